@@ -42,9 +42,7 @@ def disputed(cluster, reservation):
 def a_false_landing(cluster, naha, landing):
     """Naha reports a landing of JA01. The aircraft keeps its
     landing place, and everybody is told."""
-    code, contradicted, details = naha.do(
-        "op_landed", port="naha", pad="A", aircraft="JA01", reservation=b"", time=signer.now_ms()
-    )
+    code, contradicted, details = naha.report("op_landed", "naha", "A", "JA01", lock=0)
     assert code == "granted" and details["incursion"] == 1, (code, details)
     assert contradicted == landing, "the receipt names no landing place"
     row = until(lambda: disputed(cluster, landing), 10, "the evaluator shows it")

@@ -3,6 +3,7 @@
 from shlex import split
 
 from cluster import BIN, Cluster, run, until
+from pyclient import now_ms
 
 SPEED = 30  # a flight takes 20 s, a landing 1 s, a stay 2 s
 CONFIRMED, CLEARED, OCCUPIED = "confirmed", "cleared", "occupied"
@@ -43,6 +44,19 @@ def fault(cluster, port, pads, name, how_long, world="world"):
 def wait_ready(cluster, *ports):
     for port in ports or ("haneda", "kansai", "naha"):
         cluster.wait_rows(port, event="synced", synced=True)
+
+
+def clear_by_hand(port, reservation, leaving=""):
+    """Answer a first request in the controller's place, as soon as its window has begun.
+    `leaving` is the aircraft of a take-off."""
+    fields = {"movement": 1, "pad_state": 2} if leaving else {"movement": 2, "pad_state": 1}
+    fields |= {"reservation": reservation, "nonce": 1, "on_pad": leaving}
+
+    def is_cleared():
+        times = {"until": now_ms() + 60000, "measured": now_ms()}
+        return port.do("op_clear", **fields, **times)[0] == "granted"
+
+    until(is_cleared, 30, "the clearance")
 
 
 def request_now(cluster, alice, reservation):

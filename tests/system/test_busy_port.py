@@ -15,6 +15,7 @@ from cluster import BIN, Cluster, until
 BOOKED, IN_TX, PADS = 1500, 30, "ABC"
 MINUTE = 60000
 STALE, STALE_PADS = 540, 15
+STALE_MS, STALE_LEAD_S = 1000, 10  # the length of their windows, and the time to book them
 DEPARTURE, ARRIVAL = 1, 2
 CONTROLLER = 2  # a role
 ESTABLISHED = "01"
@@ -150,37 +151,41 @@ def register_port(cluster, name):
 
 
 def leave_stale_landings(alice, keeper):
-    """Let STALE aircraft take off for the port `busy`, with windows of a second.
-    Return the end of the last window."""
-    start = 0
+    """Let STALE aircraft leave for the port `busy` without a clearance, and ask to land in
+    windows of a second. Return the end of the last window."""
+    first, flights = signer.now_ms() + 1000 * STALE_LEAD_S, []
     for row in range(STALE // STALE_PADS):
-        start = max(start + 1000, signer.now_ms() + 5000)
+        start = first + row * STALE_MS
         slots = [{"pad": f"P{i}", "aircraft": f"JA{row}X{i}"} for i in range(STALE_PADS)]
         booked = do_all(
             alice,
             [
                 (
                     "op_reserve",
-                    {**slot, "port": port, "movement": movement, "start": at, "end": at + 1000},
+                    {**slot, "port": port, "movement": movement, "start": at, "end": at + STALE_MS},
                 )
                 for port, movement, at in (
                     ("origin", DEPARTURE, start),
-                    ("busy", ARRIVAL, start + 1000),
+                    ("busy", ARRIVAL, start + STALE_MS),
                 )
                 for slot in slots
             ],
         )
+        flights.append((slots, booked[STALE_PADS:]))
+
+    # All pads are booked now, so no request gets a longer window.
+    for slots, landings in flights:
+        left = {"port": "origin", "time": signer.now_ms()}
+        do_all(keeper, [("op_departed", {**slot, **left}) for slot in slots])
+        seen = {"port": "busy", "movement": ARRIVAL}
         do_all(
-            keeper,
+            alice,
             [
-                (
-                    "op_departed",
-                    {**slot, "port": "origin", "reservation": departure, "time": signer.now_ms()},
-                )
-                for slot, departure in zip(slots, booked)
+                ("op_request_clearance", {**slot, **seen, "reservation": landing})
+                for slot, landing in zip(slots, landings)
             ],
         )
-    return start + 2000
+    return start + 2 * STALE_MS
 
 
 def test_all_that_are_due_are_read():

@@ -1,10 +1,10 @@
 """tests/system/test_controller.py -- real controllers with simulated pads.
 
-The tests are a whole flight; a controller that is killed after a clearance;
-clearances that no controller would sign; a cluster without a majority; a port
-whose timetable changes all the time; stops by people and by a button; and a port
-with rules of its own. The simulator's closed loop covers the controller's decisions
-(services/sim/apron).
+The tests are a whole flight; a controller that is killed after a clearance; a
+passer-by and a lost disk; clearances that no controller would sign; a cluster without
+a majority; a port whose timetable changes all the time; stops by people and by a
+button; and a port with rules of its own. The simulator's closed loop covers the
+controller's decisions (services/sim/apron).
 """
 
 # test: ci seconds=300
@@ -29,17 +29,6 @@ from controllers import (
     wait_ready,
     wait_state,
 )
-
-
-def fly_to_kansai(cluster, alice, aircraft, pad="A"):
-    """Let an aircraft fly from haneda to kansai. Return the reservation of its
-    landing, which is not cleared yet."""
-    departure = alice.reserve("haneda", pad, 1, 40, aircraft, 1)
-    arrival = alice.reserve("kansai", pad, 41, 215, aircraft, 2)
-    cluster.wait_rows("haneda", event="pad", **{"is": "occupied", "aircraft": aircraft})
-    request_now(cluster, alice, departure)
-    cluster.wait_rows("haneda", event="final", op="departed", aircraft=aircraft)
-    return arrival
 
 
 # ---- a whole flight ----
@@ -125,11 +114,11 @@ def test_whole_flight():
 
 
 def test_killed_between_clear_and_landed():
-    with start_cluster() as cluster:
-        wait_ready(cluster)
+    with start_cluster(1) as cluster:
+        wait_ready(cluster, "kansai")
         alice = signer.Signer(cluster, "alice")
         fault(cluster, "kansai", "A", "overstay", "10m")
-        arrival = fly_to_kansai(cluster, alice, "JA01")
+        arrival = alice.reserve("kansai", "A", 1, 215, "JA01", 2)
         check_go_around_limits(cluster, arrival)
         # Kill the controller as soon as the ledger has the clearance. After its
         # restart, it must find out whether the aircraft was ordered to land.
@@ -172,6 +161,55 @@ def port_pad(cluster, port, pad):
     return cluster.log_rows(port, event="pad", pad=pad)[-1]
 
 
+# ---- a passer-by, and a lost disk ----
+
+# The pads are occupied while a file with their name exists. No aircraft is identified.
+PLAIN_SENSOR = """cd "$(dirname "$0")"
+while read -r command pad rest; do
+    if [ "$command" != measure ]; then continue; fi
+    if [ -e "$pad" ]; then echo "$pad occupied"; else echo "$pad empty"; fi
+done
+"""
+
+
+def test_a_lock_outlasts_a_passer_by_and_a_disk():
+    with start_cluster(1) as cluster:
+        (cluster.base / "sensor.sh").write_text(PLAIN_SENSOR)
+        cluster.set_conf("kansai", "driver = program")
+        cluster.set_conf("kansai", f'program = "sh {cluster.base}/sensor.sh"')
+        cluster.set_conf("kansai", "clearance = 290s")
+        cluster.script("restart", "kansai")
+        alice, bob = (signer.Signer(cluster, name) for name in ("alice", "bob"))
+
+        def orders(aircraft):
+            return len(cluster.log_rows("kansai", event="order", order="land", aircraft=aircraft))
+
+        landing = alice.reserve("kansai", "A", 1, 600, "JA01", 2)
+        request_now(cluster, alice, landing)
+        until(lambda: orders("JA01"), 30, "the order to land")
+
+        # Somebody crosses the pad. The pilot is still in the air, and says so.
+        (cluster.base / "A").touch()
+        cluster.wait_rows("kansai", event="final", op="landed")
+        (cluster.base / "A").unlink()
+        cluster.wait_rows("kansai", event="final", op="vacated")
+        assert alice.pad("kansai", "A")["lock"][0]["withdrawn"]
+        before = orders("JA01")
+        request_now(cluster, alice, landing)
+        until(lambda: orders("JA01") > before, 30, "a new order to land")
+
+        # The flight is ended, but its aircraft may still come. Only the lock says that.
+        cluster.script("kill", "kansai")
+        (cluster.base / "disk").mkdir()
+        cluster.set_conf("kansai", f'data = "{cluster.base}/disk"')
+        assert alice.do("op_end_flight", reservation=landing)[0] == "granted"
+        request_now(cluster, bob, bob.reserve("kansai", "A", 1, 600, "JA02", 2))
+        cluster.script("restart", "kansai")
+        cluster.wait_rows("kansai", 60, event="warning", code="locked")
+        assert not orders("JA02") and not cluster.log_rows("kansai", op="unused")
+        assert alice.pad("kansai", "A")["reports"] == 1
+
+
 # ---- what no controller would sign ----
 
 
@@ -191,7 +229,7 @@ def clear_fields(reservation, nonce, **other):
 
 
 def test_bad_clearances():
-    with Cluster(nodes=3) as cluster:
+    with Cluster(nodes=1) as cluster:
         alice, naha, haneda = (signer.Signer(cluster, name) for name in ("alice", "naha", "haneda"))
 
         def clear(who, nonce, **other):
@@ -215,19 +253,12 @@ def test_bad_clearances():
         # A clearance is granted once, and permits one landing.
         assert clear(naha, 1) == "granted", "the clearance"
         assert clear(naha, 1) in ("state", "nonce"), "a second one"
-        fact = {
-            "port": "naha",
-            "pad": "A",
-            "reservation": landing,
-            "aircraft": "JA04",
-            "time": signer.now_ms(),
-        }
-        assert haneda.do("op_landed", **fact)[0] == "not_controller", (
-            "told by another port's controller"
-        )
-        word, _, details = naha.do("op_landed", **fact)
+        fact = "op_landed", "naha", "A", "JA04"
+        assert haneda.report(*fact)[0] == "not_controller", "told by another port's controller"
+        word, _, details = naha.report(*fact, lock=1, sequence=1)
         assert word == "granted" and details["incursion"] == 0, details
-        word, _, details = naha.do("op_landed", **fact)
+        assert naha.report(*fact, lock=1, sequence=1)[0] == "sequence", "the same report"
+        word, _, details = naha.report(*fact, lock=1, sequence=2)
         assert word == "granted" and details["incursion"] == 1 and details["blocked"] == 1, (
             f"used twice: {details}"
         )
@@ -409,7 +440,7 @@ def refused_for_its_destination(cluster):
 def test_wind_and_curfew():
     """A take-off waits until a storm is over. A curfew begins meanwhile, which
     stops only new flights."""
-    with start_cluster() as cluster:
+    with start_cluster(1) as cluster:
         wait_ready(cluster, "haneda")
         rule = "haneda", "set-rule", "--port", "haneda", "--name"
         code, _, err = cluster.try_wallet(

@@ -11,7 +11,15 @@ import threading
 
 import signer
 from cluster import reserve_ports, until
-from controllers import CLEARED, fault, request_now, start_cluster, wait_ready, wait_state
+from controllers import (
+    CLEARED,
+    clear_by_hand,
+    fault,
+    request_now,
+    start_cluster,
+    wait_ready,
+    wait_state,
+)
 from heartbeats import client_of
 
 
@@ -28,7 +36,7 @@ def test_aborted():
         assert word == "granted"
         cluster.wait_rows("haneda", event="order", order="abort")
         fault(cluster, "haneda", "A", "stuck", "1ms")
-        cluster.wait_rows("haneda", 45, event="final", op="stayed")
+        cluster.wait_rows("haneda", 45, event="final", op="unused")
 
         request_now(cluster, alice, departure)
         cluster.wait_rows("haneda", event="final", op="departed")
@@ -101,6 +109,11 @@ def test_carried_away():
     port, reserved = reserve_ports()
     with reserved, start_cluster(1) as cluster:
         alice, staff = (signer.Signer(cluster, who) for who in ("alice", "haneda"))
+        cluster.script("stop", "haneda")
+        stay = alice.reserve("haneda", "A", 1, 70, "JA01", 2)
+        request_now(cluster, alice, stay)
+        clear_by_hand(staff, stay)
+        staff.report("op_landed", "haneda", "A", "JA01")
         cluster.set_conf("haneda", "driver = mavlink")
         cluster.set_conf("haneda", f'mavlink-listen = "127.0.0.1:{port}"')
         cluster.set_conf("haneda", 'mavlink-vehicles = "1:JA01:A,2:JA02"')
@@ -116,14 +129,6 @@ def test_carried_away():
 
         with switched_on(port):
             cluster.wait_rows("haneda", event="pad", aircraft="JA01")
-            staff.do(
-                "op_landed",
-                port="haneda",
-                pad="A",
-                aircraft="JA01",
-                reservation=alice.reserve("haneda", "A", 1, 9, "JA01", 2),
-                time=signer.now_ms(),
-            )
             cluster.wait_rows("haneda", event="final", op="parked")
         wait_pad("unknown")
 

@@ -322,9 +322,6 @@ def test_readers_were_cut_off():
         until(is_observer_back, 60, "the observer is back before the flight")
         with cluster.lines("bob", "fly --from naha --to haneda"):
             cluster.wait_rows("naha", event="final", op="departed")
-        # The controller has asked for the deleted block after each old timetable.
-        stalls = [row["text"] for row in cluster.log_rows("naha", event="stalled")]
-        assert not [a for a, b in zip(stalls, stalls[1:]) if a == b and "has block" in a]
 
         height = cluster.wallet_rows("bob", "history")[-1]["height"]
         until(

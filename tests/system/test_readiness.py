@@ -120,7 +120,7 @@ def test_a_wait_lasts_until_the_aircraft_is_down(cluster, web):
 
     assert Signer(cluster, "alice").request(bytes.fromhex(take_off)) == "granted"
     until(clear, 20, "the take-off is cleared")
-    assert do("op_departed", port="haneda", pad="B", aircraft="JA02", time=now_ms())
+    assert haneda.report("op_departed", "haneda", "B", "JA02")[0] == "granted"
     assert wait_after("haneda", "vacated --port haneda --pad B") == 0, "it is on its way"
 
     cluster.wallet("alice", "request-clearance", landing)

@@ -43,6 +43,7 @@ class World:
         self.cluster, self.failed, self.commands = cluster, None, {}
         self.landing = {}  # aircraft: pad
         self.names = (f"JA{i:04d}" for i in itertools.count())
+        self.locks = itertools.count(1)  # of haneda/A
         self.nodes = [node["name"] for node in cluster.json["nodes"]]
         self.pads = cluster.base
         (self.pads / "pads.sh").write_text(PADS)
@@ -188,7 +189,7 @@ class World:
             "op_departed",
             port="haneda",
             pad="A",
-            reservation=departure,
+            lock=next(self.locks),
             aircraft=aircraft,
             time=now_ms(),
         )

@@ -95,16 +95,9 @@ def clear(cluster, row, nonce, code="granted", who=None, **other):
 
 
 def report(cluster, fact, row):
-    sign(
-        cluster,
-        row["port"],
-        fact,
-        port=row["port"],
-        pad=row["pad"],
-        time=now_ms(),
-        reservation=bytes.fromhex(row["reservation"]),
-        aircraft=row["aircraft"],
-    )
+    port = Signer(cluster, row["port"])
+    assert port.report("op_" + fact, row["port"], row["pad"], row["aircraft"])[0] == "granted"
+    port.close()
 
 
 def signal_closes_request(cluster, number):
@@ -205,7 +198,7 @@ def reasons(cluster):
     cluster.wallet("alice", f"amend {take_off} --from +5h")
     expect_request(cluster, take_off, "closed", "moved")
     alice.request_clearance(take_off)
-    report(cluster, "landed", {**row, "reservation": ""})
+    report(cluster, "landed", row)
     expect_request(cluster, take_off, "closed", "movement")
     alice.request_clearance(take_off)
     alice.cancel(take_off)

@@ -9,7 +9,8 @@ from shlex import split
 import pytest
 
 import perch
-from cluster import BIN, Cluster, until
+from cluster import BIN, Cluster
+from controllers import clear_by_hand
 from legs import CAP, at, book, expect_stop, leg, set_kansai
 from signer import Signer, now_ms
 
@@ -83,18 +84,14 @@ def a_limit_holds_in_the_air(cluster):
     limit = perch.Price(50, "JPY", hourly=600)
     first = alice.fly(
         "JA7",
-        ("haneda", "B", now + minute / 2),
+        ("haneda", "B", now + minute / 20),
         ("kansai", "B", now + 10 * minute),
         arrival_price_max=limit,
     )
-    Signer(cluster, "haneda").do(
-        "op_departed",
-        port="haneda",
-        pad="B",
-        aircraft="JA7",
-        time=now_ms(),
-        reservation=bytes.fromhex(first.departure.id),
-    )
+    alice.request_clearance(first.departure)
+    haneda = Signer(cluster, "haneda")
+    clear_by_hand(haneda, bytes.fromhex(first.departure.id), leaving="JA7")
+    haneda.report("op_departed", "haneda", "B", "JA7")
     refused(
         cluster,
         "price",
@@ -218,23 +215,7 @@ def the_aircraft_is_on_its_pad(cluster):
     alice, port = Signer(cluster, "alice"), Signer(cluster, "kansai")
     landing = alice.reserve("kansai", "C", 2, 300, "JA5", 2)
     alice.request(landing)
-    until(
-        lambda: (
-            port.do(
-                "op_clear",
-                reservation=landing,
-                nonce=1,
-                movement=2,
-                pad_state=1,
-                until=now_ms() + 60000,
-                measured=now_ms(),
-                on_pad="",
-            )[0]
-            == "granted"
-        ),
-        30,
-        "the clearance",
-    )
+    clear_by_hand(port, landing)
     cluster.wallet("kansai", "landed", landing.hex())
 
     def trial(start):
