@@ -283,11 +283,14 @@ static bool insists(const struct pilot *pilot)
 static bool must_declare_again(const struct pilot *pilot)
 {
 	const struct pilot_flight *flight = &pilot->flight;
+	const struct perch_reservation *r = landing_of(pilot);
 
-	return flight->was_if_open && flight->legs[LEG_LANDING].is_emergency &&
+	return flight->has_declared &&
+	       (r->flags & (PERCH_EMERGENCY | PERCH_INSISTS)) ==
+		       PERCH_EMERGENCY &&
 	       flight->goal.urgent_since != 0 && insists(pilot) &&
-	       site_is_booked(flight->goal.site, landing_of(pilot)) &&
-	       flight->traffic.closed_from <= landing_of(pilot)->start;
+	       site_is_booked(flight->goal.site, r) &&
+	       flight->traffic.closed_from < r->asked;
 }
 
 void pilot_declare(struct pilot *pilot, const struct site *site)
@@ -305,7 +308,6 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 
 	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
 	flight->declared = *landing_of(pilot);
-	flight->is_insisting = insists(pilot);
 	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
 }
 
@@ -379,7 +381,8 @@ static bool is_move_early(const struct pilot *pilot, struct landing_needs needs)
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
 	const struct aircraft_status *is = &pilot->aircraft;
 
-	if (needs.request && leg->reservation.state == PERCH_CONTINGENT)
+	if (needs.request &&
+		(leg->was_on_pad || leg->reservation.state == PERCH_CONTINGENT))
 		return leg->request_refusal == 0 && !leg->awaits_person;
 	return is->mode == FLIGHT_MISSION &&
 	       pilot->flight.goal.urgent_since == 0 &&
@@ -425,8 +428,18 @@ static struct landing_needs find_needs(const struct pilot *pilot)
 	if (landing.state == PERCH_CONFIRMED &&
 		(!leg->has_flags || pilot_is_stale(pilot)))
 		landing.flags |= PERCH_AIRBORNE;
-	return goal_needs(
+
+	/* A request, a move and an emergency each recall a reported landing,
+	 * and make it a contingent one in the air. */
+	if (leg->was_on_pad) {
+		landing.state = PERCH_CONTINGENT;
+		landing.flags |= PERCH_AIRBORNE;
+	}
+
+	struct landing_needs needs = goal_needs(
 		&pilot->flight.goal, &landing, leg->is_emergency, pilot->now);
+	needs.request |= leg->was_on_pad;
+	return needs;
 }
 
 void pilot_serve_landing(struct pilot *pilot)

@@ -94,25 +94,28 @@ static bool is_expected(struct pilot *pilot)
 	       pilot_is_own(pilot, &leg->reservation.id);
 }
 
-/* True if the aircraft is back on its first pad, whose port has missed the hop
- * and says that it has stayed. That port will report no landing. */
-static bool is_hop_missed(const struct pilot *pilot, const struct site *here)
+/* True if a port may still report the landing. Without a lock, its report ends
+ * no flight. A lock's end can be the report that the history has yet to show.
+ */
+static bool awaits_port(struct pilot *pilot, const struct site *here)
 {
-	const struct pilot_leg *legs = pilot->flight.legs;
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
 
-	return (legs[LEG_LANDING].reservation.flags & PERCH_DISPUTED) != 0 &&
-	       site_is_booked(here, &legs[LEG_TAKE_OFF].reservation);
+	if (leg->was_on_pad || pilot->flight.has_ended_landing ||
+		here == NULL || !site_is_booked(here, &leg->reservation))
+		return false;
+	return traffic->site != here || traffic->has_own_lock ||
+	       traffic->answered_at <= pilot->in_air_at ||
+	       leg->read_height < traffic->height;
 }
 
-/* Wait for the port's report, or give back the landing of an aircraft that is
- * down elsewhere. Return true when that is done. */
+/* Wait for the port's report, or end the flight of an aircraft that is down
+ * without one. Return true when that is done. */
 static bool close_landing(struct pilot *pilot, const struct site *here)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
-	bool awaits_report = !leg->was_on_pad && !leg->is_left_over &&
-			     !pilot->flight.has_ended_landing && here != NULL &&
-			     site_is_booked(here, &leg->reservation) &&
-			     !is_hop_missed(pilot, here);
+	bool awaits_report = awaits_port(pilot, here);
 
 	if (!awaits_report && !is_expected(pilot))
 		return true;
@@ -145,6 +148,10 @@ void pilot_serve_arrival(struct pilot *pilot)
 	if (is_plan_missing(pilot) || awaits_fix)
 		return;
 
+	bool is_there = here != NULL && site_is_booked(here, &leg->reservation);
+	pilot->flight.has_touched_down |= is_there;
+	pilot_watch(pilot, is_there && !leg->was_on_pad ? here : NULL);
+
 	bool is_planned = leg->was_on_pad
 				  ? site_is_booked(to, &leg->reservation)
 				  : here == to;
@@ -162,6 +169,9 @@ void pilot_serve_arrival(struct pilot *pilot)
 		!close_landing(pilot, here))
 		return;
 
+	if (is_there && !leg->was_on_pad)
+		pilot_report(pilot, "unrecorded",
+			N_("no landing was recorded; flight ended"));
 	if (here != NULL)
 		pilot_status(pilot, "landed", N_("landed on %s"), here->name);
 	else

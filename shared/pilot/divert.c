@@ -36,6 +36,18 @@ static bool is_steerable(const struct pilot *pilot)
 			       is->mode == FLIGHT_PILOT));
 }
 
+/* A go-around ends an emergency, so the policy leaves one that may yet be
+ * cleared. */
+static bool keeps_emergency(const struct pilot *pilot)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+
+	return leg->is_emergency && pilot->now < leg->reservation.end &&
+	       !traffic_bars_landing(traffic) && !traffic->is_lock_overdue &&
+	       !traffic->exceeds_share;
+}
+
 /* True if the policy chooses now. After too many diversions, a person does. */
 static bool is_due(const struct pilot *pilot)
 {
@@ -43,7 +55,8 @@ static bool is_due(const struct pilot *pilot)
 
 	return pilot->settings.divert_ms != 0 &&
 	       pilot->now >= wait->since + pilot->settings.divert_ms &&
-	       wait->left_count < PILOT_DIVERSIONS_MAX && is_steerable(pilot);
+	       wait->left_count < PILOT_DIVERSIONS_MAX && is_steerable(pilot) &&
+	       !keeps_emergency(pilot);
 }
 
 static bool is_at(
@@ -198,17 +211,14 @@ static time_ms next_list_at(const struct pilot *pilot)
 	       (wait->has_failed ? PILOT_AGAIN_MS : PILOT_REPEAT_MS);
 }
 
-/* An emergency gets no clearance, so only an obstacle shows that it waits. And
- * after a colleague's go-around, a person decides. */
+/* After a colleague's go-around, a person decides. */
 static bool is_left_waiting(struct pilot *pilot)
 {
 	const struct pilot_leg *leg = landing_of(pilot);
 	unsigned state = leg->reservation.state;
 
 	return (state == PERCH_CONFIRMED || state == PERCH_CONTINGENT) &&
-	       !leg->was_on_pad && !leg->is_left_over && !leg->awaits_person &&
-	       (!leg->is_emergency || pilot->now >= leg->reservation.end ||
-		       traffic_bars_landing(&pilot->flight.traffic));
+	       !leg->was_on_pad && !leg->awaits_person;
 }
 
 void pilot_serve_wait(struct pilot *pilot, bool wants_to_land)

@@ -41,10 +41,29 @@ static void put_airborne_first(struct pilot_survey *survey)
 	}
 }
 
+/* The pilot has started in the air, and the ledger has no flight there. Then a
+ * sensor's word may have ended the flight, which can be recalled. */
+static const struct pilot_entry *find_recalled(const struct pilot *pilot)
+{
+	const struct pilot_survey *survey = &pilot->survey;
+
+	if (!pilot->flight.was_in_air || pilot->on_ground_at != 0 ||
+		survey->stay == NULL ||
+		!landing_can_be_recalled(
+			&survey->stay->reservation, pilot->now))
+		return NULL;
+	for (size_t i = 0; i < survey->unused_count; i++) {
+		if (has_begun(&survey->unused[i]->reservation))
+			return NULL;
+	}
+	return survey->stay;
+}
+
 /* Put the survey's next flights into `booked`. */
 static void list_flights(struct pilot *pilot)
 {
 	struct booked_flight *open = NULL; /* the flight that lacks a landing */
+	const struct pilot_entry *recalled = find_recalled(pilot);
 	time_ms last = pilot_departure(pilot);
 
 	if (pilot->flight.was_in_air)
@@ -52,6 +71,10 @@ static void list_flights(struct pilot *pilot)
 
 	pilot->booked_count = 0;
 	pilot->flight.generation = pilot->aircraft.mission.generation;
+	if (recalled != NULL)
+		pilot->booked[pilot->booked_count++] = (struct booked_flight){
+			.halves[LEG_LANDING] = recalled->reservation};
+
 	for (size_t i = 0; i < pilot->survey.unused_count; i++) {
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;

@@ -48,6 +48,9 @@ struct pilot_leg {
 	time_ms ask_at, renew_at, explain_at;
 	time_ms waits_since; /* the clearance was first needed */
 
+	/* The block since which it is cleared. An older proof is of a clearance
+	 * that was withdrawn, even if an emergency has kept its nonce. */
+	uint64_t cleared_since;
 	uint64_t cleared_height; /* block of a clearance that lacks its proof */
 	struct perch_clearance proof;
 	bool is_cut_short; /* `proof` ends with the window, before the touchdown
@@ -57,18 +60,15 @@ struct pilot_leg {
 	bool has_flags;     /* the timetable was read since the last change */
 	time_ms changed_at; /* that change was read then */
 	bool is_used;       /* that change reported a cleared movement */
-	bool was_on_pad;
-	bool is_left_over; /* see landing_is_left_over */
-	bool is_emergency; /* contingent by its operator's declaration */
+	bool was_on_pad;    /* and its landing was not recalled */
+	bool is_emergency;  /* by its flag, or by a receipt that is newer */
 	/* The port has withdrawn the take-off's clearance, or a colleague has
 	 * broken off or moved the landing. The next request must come from a
-	 * person, and then has a nonce above `stop_nonce`. */
+	 * person. */
 	bool awaits_person;
-	uint64_t stop_nonce;
-	/* The version after that change, and that in the last request's
-	 * receipt. */
-	unsigned stop_version, asked_version;
-	time_ms withdraw_at;
+	/* From the receipt of the pilot's last go-around. The next request
+	 * needs that version, and must not wait for the history. */
+	unsigned own_version;
 	struct pilot_pad sent_to; /* by that colleague, or empty */
 	struct pilot_move move;
 	time_ms sent_away_at; /* by a colleague, or by the policy */
@@ -82,7 +82,14 @@ struct pilot_traffic {
 	const struct site *site; /* NULL: nothing is known */
 	uint64_t call;
 	time_ms read_at;
+	uint64_t height;     /* of the last timetable that was answered */
+	time_ms answered_at; /* that timetable */
 	bool is_occupied;
+	bool has_own_lock; /* the port has yet to report on this movement */
+	/* The aircraft of a lock that is in the way, or empty. */
+	char locked_by[PERCH_NAME_MAX + 1];
+	bool is_lock_overdue;
+	bool exceeds_share;     /* see locked_share */
 	bool is_stopped;        /* by the staff: a person may be on it */
 	struct perch_stop stop; /* the oldest one */
 	/* The start of the pad's latest closure, or 0; and when the crew was
@@ -137,11 +144,10 @@ struct pilot_flight {
 	bool was_breaking_off;      /* its mission, when last seen in the air */
 	bool is_down;               /* last seen disarmed on the ground */
 	const struct site *down_on; /* the pad of its touchdown, or NULL */
+	bool has_touched_down;      /* it was seen on its booked pad */
 	struct goal goal;
 	struct pilot_wait wait;
 	bool has_declared;
-	bool is_insisting; /* the last emergency sent may open a closed pad */
-	bool was_if_open;  /* the one in force may not */
 	uint64_t emergency_call;
 	time_ms declare_at;
 	struct perch_reservation declared; /* the landing at that time */

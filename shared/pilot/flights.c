@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "monitor/describe.h"
+#include "plan/stop.h"
 
 /* ---- following ---- */
 
@@ -205,9 +206,8 @@ static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
 	pilot->flight.change_at = 0;
 }
 
-/* A port has reported the last touchdown outside its landing's window, which
- * keeps the aircraft from new flights. Return true while that is being ended.
- * The desk's window is ended only for an aircraft that needs a landing. */
+/* An unidentified landing keeps its window when its pad is vacated, which keeps
+ * the aircraft from new flights. Return true while that is being ended. */
 bool pilot_end_left_over(struct pilot *pilot)
 {
 	for (size_t i = 0;
@@ -215,8 +215,7 @@ bool pilot_end_left_over(struct pilot *pilot)
 		const struct pilot_entry *entry = &pilot->entries[i];
 		const struct perch_reservation *r = &entry->reservation;
 
-		if (entry->is_listed && entry->is_left_over &&
-			(entry->is_own || pilot->flight.was_in_air) &&
+		if (entry->is_listed && stop_is_vacated(r) &&
 			perch_tx_end_flight(pilot_empty(&pilot->change_tx),
 				&r->id) == PERCH_OK) {
 			pilot_try(pilot, on_left_over);

@@ -12,7 +12,8 @@ enum {
 	/* An emergency closes an approach for 15 minutes, so the port gets this
 	 * time for an ordinary clearance. */
 	CLEARANCE_TIMEOUT_MS = 12000,
-	UNREPORTED_MS = 20000,  /* a port reports a take-off sooner */
+	REPORT_MS = 8000,       /* a port reports a take-off sooner */
+	UNREPORTED_MS = 20000,  /* by then, it has missed the take-off */
 	WINDOW_LEFT_MS = 30000, /* the rule of `request_clearance` */
 	/* A turn sweeps over other places in less time. */
 	COURSE_MS = 3000,
@@ -191,6 +192,7 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		goal->is_near |= is_waiting;
 	}
 
+	goal->is_planned = aircraft->mode == FLIGHT_MISSION;
 	goal->needs_steering = aircraft->mode == FLIGHT_PILOT &&
 			       hop->sites[LEG_LANDING] != goal->site;
 
@@ -235,22 +237,30 @@ struct landing_needs goal_needs(const struct goal *goal,
 		(!is_airborne && !landing->has_pair &&
 			(!is_there || now >= landing->end)))
 		return (struct landing_needs){.booking = is_settled};
+
+	time_ms urgent_ms =
+		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
+	/* A take-off without a clearance changes no flight. The request to land
+	 * does, and lets the pilot declare an emergency. */
 	if (!is_airborne && landing->has_pair)
 		return (struct landing_needs){
 			.booking = now >= goal->since + UNREPORTED_MS,
-			.request = is_there && goal->is_near};
+			.emergency = urgent_ms >= CLEARANCE_TIMEOUT_MS &&
+				     landing->nonce != 0,
+			.request = is_there &&
+				   (goal->is_near ||
+					   (goal->is_planned &&
+						   now >= goal->since +
+								   REPORT_MS))};
 	if (has_emergency && is_there && now < landing->end)
 		return (struct landing_needs){0};
 
 	bool is_usable = is_there && landing->state == PERCH_CONFIRMED;
-	time_ms urgent_ms =
-		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
 	bool is_too_early = urgent_ms >= SETTLE_MS &&
 			    urgent_ms < CLEARANCE_TIMEOUT_MS &&
 			    landing->start > now + CLEARANCE_TIMEOUT_MS / 2;
-	bool is_late = is_there && goal->is_near &&
-		       landing->state == PERCH_CONTINGENT &&
-		       landing_needs_window(landing, now);
+	bool is_late =
+		is_there && goal->is_near && landing->state == PERCH_CONTINGENT;
 	/* The pilot may be about to fly to the pad of a declared emergency. */
 	bool may_move =
 		is_airborne && is_settled && (!has_emergency || goal->is_near);
@@ -270,7 +280,6 @@ time_ms goal_cleared_until(const struct site *site,
 	const struct perch_clearance *proof, time_ms now)
 {
 	bool is_valid = site != NULL && reservation->state == PERCH_CLEARED &&
-			proof->nonce == reservation->nonce &&
 			now < proof->until &&
 			strcmp(proof->port, site->port) == 0 &&
 			strcmp(proof->pad, site->pad) == 0;

@@ -26,8 +26,9 @@ struct goal {
 	 * the time is 0. */
 	const struct site *course;
 	time_ms course_since;
-	bool is_doubtful;    /* a return does not head for `site` */
-	bool is_diverted;    /* the crew was told to fly to the booked pad */
+	bool is_planned;  /* the mission flies there: this is no test hover */
+	bool is_doubtful; /* a return does not head for `site` */
+	bool is_diverted; /* the crew was told to fly to the booked pad */
 	bool needs_steering; /* a resumed mission may not lead to `site` */
 };
 
@@ -50,7 +51,8 @@ struct landing_needs goal_needs(const struct goal *goal,
 	time_ms now);
 
 /* Return the end of the clearance for a movement on `site`, or 0 if there is
- * none. `proof`: the last verified clearance of the reservation. */
+ * none. `proof`: the last verified clearance of the reservation, if it has
+ * been cleared ever since. */
 time_ms goal_cleared_until(const struct site *site,
 	const struct perch_reservation *reservation,
 	const struct perch_clearance *proof, time_ms now);

@@ -61,13 +61,14 @@ bool landing_is_on_pad(const struct perch_reservation *landing)
 	       (landing->flags & PERCH_ON_PAD) != 0;
 }
 
-bool landing_is_left_over(const struct perch_transition *change)
+bool landing_can_be_recalled(
+	const struct perch_reservation *landing, int64_t now)
 {
-	return change->cause == PERCH_OP_LANDED &&
-	       change->to == PERCH_CONTINGENT &&
-	       change->reservation.movement == PERCH_ARRIVAL &&
-	       (change->reservation.flags & (PERCH_ON_PAD | PERCH_AIRBORNE)) ==
-		       0;
+	enum { RECALL_MS = 15 * 60000 }; /* contract/booking/recall.h */
+
+	return (landing->flags & PERCH_UNIDENTIFIED) != 0 &&
+	       landing->state < PERCH_RELEASED &&
+	       (!landing_is_on_pad(landing) || now < landing->end + RECALL_MS);
 }
 
 bool history_view_for(
@@ -75,6 +76,7 @@ bool history_view_for(
 {
 	struct perch_reservation *r = &change->reservation;
 
+	change->cause = perch_op_newest(change->cause);
 	if (r->aircraft[0] == '\0' || strcmp(r->aircraft, aircraft) == 0)
 		return true;
 

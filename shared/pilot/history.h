@@ -31,12 +31,14 @@ bool history_same_pad(
 	const struct perch_reservation *a, const struct perch_reservation *b);
 
 bool landing_is_on_pad(const struct perch_reservation *landing);
-/* True if the port has reported the touchdown without this landing: on another
- * pad, or before the landing was moved there. No further report will come. */
-bool landing_is_left_over(const struct perch_transition *change);
+/* True if the reported landing may have been a passer-by, and its operator can
+ * still say that the aircraft flies. */
+bool landing_can_be_recalled(
+	const struct perch_reservation *landing, int64_t now);
 
 /* Rewrite a change as this aircraft sees it: a flight that goes to another
- * aircraft is cancelled. False: skip the change, because it concerns only
+ * aircraft is cancelled, and an old kind of
+ * operation is its newest one. False: skip the change, because it concerns only
  * another aircraft, or is such a hand-over before the version `since`. */
 bool history_view_for(
 	struct perch_transition *change, const char *aircraft, uint64_t since);

@@ -103,6 +103,12 @@ bool pilot_has_stayed(const struct pilot *pilot);
 time_ms pilot_touchdown_at(const struct pilot *pilot); /* if cleared now */
 /* True if the aircraft's status can be older than the leg's last change. */
 bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end);
+/* True if the aircraft comes down on its booked pad. Late telemetry shows that
+ * after the touchdown, too. */
+bool pilot_is_descending(const struct pilot *pilot);
+/* True if the port has reported an unidentified landing, and telemetry from
+ * after that report shows the aircraft in the air. */
+bool pilot_must_recall(const struct pilot *pilot);
 /* True if the reservation has ended in blocks that the evaluator lacks. */
 bool leg_is_unknown(const struct pilot_leg *leg);
 bool leg_is_over(const struct pilot_leg *leg);

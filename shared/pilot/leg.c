@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "monitor/describe.h"
+#include "plan/stop.h"
 
 enum {
 	HEAD_MS = 2000, /* between two checks of the evaluator's height */
@@ -40,7 +41,8 @@ bool leg_is_unknown(const struct pilot_leg *leg)
 bool leg_is_over(const struct pilot_leg *leg)
 {
 	return leg->reservation.state >= PERCH_RELEASED ||
-	       leg_is_unknown(leg) || describe_is_ended(&leg->reservation);
+	       leg_is_unknown(leg) || describe_is_ended(&leg->reservation) ||
+	       stop_is_vacated(&leg->reservation);
 }
 
 bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end)
@@ -95,13 +97,6 @@ bool pilot_has_caught_up(const struct pilot *pilot)
 	return true;
 }
 
-/* True if the ledger has taken a request of the pilot behind a colleague's
- * go-around. It checks no version of a landing, so it cannot refuse that. */
-static bool has_undone_go_around(const struct pilot_leg *leg)
-{
-	return leg->awaits_person && leg->asked_version >= leg->stop_version;
-}
-
 /* Without an evaluator, a revocation would not be seen. Waiting is safe on the
  * ground. In the air it is not, because no new clearance could end the hold. */
 time_ms pilot_cleared_until(
@@ -109,11 +104,39 @@ time_ms pilot_cleared_until(
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
 
-	if (end == LEG_TAKE_OFF ? pilot_is_stale(pilot)
-				: has_undone_go_around(leg))
+	if ((end == LEG_TAKE_OFF && pilot_is_stale(pilot)) ||
+		leg->proof.height < leg->cleared_since)
 		return 0;
 	return goal_cleared_until(
 		site, &leg->reservation, &leg->proof, pilot->now);
+}
+
+/* ---- a landing that a sensor has reported ---- */
+
+static bool is_above_booked_pad(const struct pilot *pilot)
+{
+	return site_is_booked(
+		sites_pad(&pilot->settings.sites, pilot->aircraft.position),
+		&pilot->flight.legs[LEG_LANDING].reservation);
+}
+
+bool pilot_is_descending(const struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+
+	return is_above_booked_pad(pilot) &&
+	       (is->sink_m_s > 0 || (is->landed == LANDING && !is->is_held));
+}
+
+bool pilot_must_recall(const struct pilot *pilot)
+{
+	const struct perch_reservation *r =
+		&pilot->flight.legs[LEG_LANDING].reservation;
+
+	return landing_can_be_recalled(r, pilot->now) &&
+	       pilot->aircraft.is_connected && !pilot_is_on_ground(pilot) &&
+	       !pilot->flight.has_touched_down && !pilot_is_descending(pilot) &&
+	       !pilot_awaits_telemetry(pilot, LEG_LANDING);
 }
 
 /* ---- requests ---- */
@@ -125,11 +148,14 @@ static bool is_landing_due(const struct pilot *pilot)
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
 	const struct perch_reservation *r = &leg->reservation;
 	bool is_ending = landing_needs_window(r, pilot->now);
+	bool may_repeat = !leg->is_requested || pilot->now >= leg->renew_at;
 
 	if (leg->read_height == 0 && !pilot_is_stale(pilot))
 		return false;
+	if (leg->was_on_pad)
+		return may_repeat && pilot_must_recall(pilot);
 	if (r->state == PERCH_CONTINGENT)
-		return is_ending && !leg->was_on_pad && !leg->is_left_over &&
+		return may_repeat &&
 		       (!leg->is_emergency || pilot->now >= r->end);
 	return r->state == PERCH_CONFIRMED &&
 	       (!leg->is_requested ||
@@ -173,7 +199,8 @@ void pilot_request(struct pilot *pilot, enum leg_end end)
 
 	struct perch_request_clearance seen = {&r->id,
 		is_landing ? PERCH_ARRIVAL : PERCH_DEPARTURE, r->port, r->pad,
-		r->version, pilot->settings.aircraft};
+		r->version > leg->own_version ? r->version : leg->own_version,
+		pilot->settings.aircraft};
 	if (perch_tx_request_clearance(tx, &seen) == PERCH_OK)
 		pilot_call(pilot, PILOT_SUBMIT, &leg->request_call)->tx = tx;
 }
@@ -205,7 +232,6 @@ static void on_request(struct pilot *pilot, enum leg_end end,
 
 	pilot_check_key(pilot, answer);
 	if (answer->outcome == PILOT_GRANTED) {
-		leg->asked_version = status->ops[0].version;
 		open_request(pilot, end, status->height);
 		return;
 	}
@@ -225,6 +251,17 @@ static bool needs_reason(const struct pilot *pilot, const struct pilot_leg *leg)
 	return leg->is_requested && pilot->now >= leg->explain_at;
 }
 
+/* Each request and each emergency takes a new nonce, and ends `went around`.
+ * The ledger refuses a request of the pilot that was on its way. So a new nonce
+ * is the person's decision. */
+static void check_person(
+	struct pilot_leg *leg, const struct perch_reservation *newer)
+{
+	if (newer->nonce > leg->reservation.nonce &&
+		(newer->flags & PERCH_WENT_AROUND) == 0)
+		leg->awaits_person = false;
+}
+
 /* A movement closes a request without an entry in the history, and the flight
  * then needs a new one. */
 static void on_timetable(struct pilot *pilot, enum leg_end end,
@@ -240,8 +277,13 @@ static void on_timetable(struct pilot *pilot, enum leg_end end,
 	leg->has_flags = answer->outcome == PILOT_GRANTED &&
 			 answer->timetable->as_of.height >=
 				 pilot->flight.legs[LEG_TAKE_OFF].cursor.height;
-	if (live != NULL && live->version == leg->reservation.version)
+	if (live != NULL && live->version == leg->reservation.version) {
 		leg->reservation.flags |= live->flags & PERCH_AIRBORNE;
+		check_person(leg, live);
+		leg->reservation.nonce = live->nonce;
+	}
+	if (leg->awaits_person)
+		leg->explain_at = pilot->now + PILOT_AGAIN_MS;
 	if (!needs_reason(pilot, leg))
 		return;
 
@@ -293,8 +335,9 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 
 	leg->proof = *proof;
 
-	bool is_short =
-		end == LEG_LANDING && proof->until < pilot_touchdown_at(pilot);
+	/* The port renews the clearance of an emergency. */
+	bool is_short = end == LEG_LANDING && !leg->is_emergency &&
+			proof->until < pilot_touchdown_at(pilot);
 	leg->is_cut_short = is_short && proof->until >= leg->reservation.end;
 	if (is_short)
 		pilot_report(pilot, "short_clearance",
@@ -320,8 +363,13 @@ struct pilot_action *pilot_send_move(struct pilot *pilot, const char *port,
 
 void pilot_end_move(struct pilot *pilot, const struct pilot_answer *answer)
 {
-	struct pilot_move *move = &pilot->flight.legs[LEG_LANDING].move;
+	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	struct pilot_move *move = &leg->move;
 
+	if (answer->outcome == PILOT_GRANTED)
+		leg->own_version =
+			answer->status->ops[answer->status->op_count - 1]
+				.version;
 	if (move->is_unanswered && answer->outcome == PILOT_GRANTED)
 		move->height = answer->status->height;
 	else if (answer->outcome == PILOT_REFUSED)
@@ -353,35 +401,6 @@ static bool awaits_receipt(
 	       !is_own_move(leg, change);
 }
 
-static void on_withdrawal(
-	struct pilot *pilot, const struct pilot_answer *answer)
-{
-	pilot_note_block(pilot, answer);
-	pilot_check_key(pilot, answer);
-}
-
-/* Repeat the colleague's go-around. Without a window, it keeps the slot. The
- * history then shows it as it has shown the first one. */
-static void withdraw_request(struct pilot *pilot)
-{
-	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
-	const struct perch_reservation *r = &leg->reservation;
-	struct perch_go_around again = {&r->id, r->version, r->port, r->pad};
-
-	if (!has_undone_go_around(leg) || pilot->now < leg->withdraw_at ||
-		(r->state != PERCH_CONFIRMED && r->state != PERCH_CLEARED) ||
-		pilot->change.call != 0 || pilot->flight.emergency_call != 0 ||
-		pilot_is_stale(pilot) ||
-		perch_tx_go_around(pilot_empty(&pilot->change_tx), &again) !=
-			PERCH_OK)
-		return;
-
-	/* A survey that is under way would begin another change. */
-	pilot_drop_survey(pilot);
-	leg->withdraw_at = pilot->now + PILOT_SOON_MS;
-	pilot_change(pilot, PILOT_SUBMIT, on_withdrawal);
-}
-
 /* ---- the history ---- */
 
 void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
@@ -390,8 +409,6 @@ void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
 
 	flight->emergency_call = 0;
 	flight->has_declared |= outcome == PILOT_GRANTED;
-	if (outcome == PILOT_GRANTED || !flight->is_insisting)
-		flight->was_if_open = !flight->is_insisting;
 	if (outcome != PILOT_UNKNOWN)
 		pilot->settings.declares_emergency = false;
 
@@ -479,19 +496,6 @@ static bool take_move(
 	return true;
 }
 
-/* A request of the pilot that is still on its way, or has arrived later, is no
- * person's decision. */
-static void await_person(struct pilot *pilot, enum leg_end end)
-{
-	struct pilot_leg *leg = &pilot->flight.legs[end];
-
-	leg->awaits_person = true;
-	leg->stop_version = leg->reservation.version;
-	leg->stop_nonce = leg->reservation.nonce +
-			  (leg->request_call != 0 || has_undone_go_around(leg));
-	about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
-}
-
 static void apply(struct pilot *pilot, enum leg_end end,
 	const struct perch_transition *change)
 {
@@ -503,12 +507,10 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	if (is_declared && pilot->flight.emergency_call != 0 &&
 		r->version > pilot->flight.declared.version)
 		pilot_end_declaring(pilot, PILOT_GRANTED);
-	if (leg->request_call != 0 && change->to == PERCH_CLEARED &&
+	if (leg->request_call != 0 && change->cause == PERCH_OP_CLEAR &&
 		r->nonce > leg->reservation.nonce)
 		open_request(pilot, end, change->height);
-	/* A new request or an emergency is the person's decision. */
-	if (r->nonce > leg->stop_nonce || is_declared)
-		leg->awaits_person = false;
+	check_person(leg, r);
 	bool is_stopped = is_news(pilot, leg, change) &&
 			  (end == LEG_LANDING ? take_move(pilot, change)
 					      : stops_take_off(change));
@@ -517,19 +519,19 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	pilot->flight.legs[LEG_LANDING].has_flags = false;
 	leg->changed_at = pilot->now;
 	leg->is_used = change->from == PERCH_CLEARED &&
-		       change->to == (end == LEG_LANDING ? PERCH_OCCUPIED
-							 : PERCH_RELEASED);
-	leg->was_on_pad |= landing_is_on_pad(r);
-	leg->is_left_over = landing_is_left_over(change);
-	leg->is_emergency = change->to == PERCH_CONTINGENT &&
-			    change->cause != PERCH_OP_GO_AROUND &&
-			    (leg->is_emergency || is_declared);
+		       (end == LEG_LANDING ? landing_is_on_pad(r)
+					   : change->to == PERCH_RELEASED);
+	leg->was_on_pad = landing_is_on_pad(r) ||
+			  (leg->was_on_pad && (r->flags & PERCH_AIRBORNE) == 0);
+	leg->is_emergency = (r->flags & PERCH_EMERGENCY) != 0;
 	if (change->to != PERCH_CONFIRMED || r->asked == 0)
 		leg->is_requested = false;
 	/* The report of the take-off voids an earlier request to land. */
 	if (end == LEG_TAKE_OFF)
 		pilot->flight.legs[LEG_LANDING].is_requested = false;
-	if (change->to == PERCH_CLEARED && change->from != PERCH_CLEARED) {
+	if (change->to == PERCH_CLEARED && change->from != PERCH_CLEARED)
+		leg->cleared_since = change->height;
+	if (change->cause == PERCH_OP_CLEAR) {
 		leg->cleared_height = change->height;
 		leg->proof_call = 0;
 	}
@@ -541,8 +543,10 @@ static void apply(struct pilot *pilot, enum leg_end end,
 		change->height > pilot->closure_height)
 		about(pilot, end, pilot_act(pilot, PILOT_SHOW_CLOSURE))
 			->number = pilot->closure_height = change->height;
-	if (is_stopped)
-		await_person(pilot, end);
+	if (is_stopped) {
+		leg->awaits_person = true;
+		about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
+	}
 }
 
 /* A spare aircraft skips what happened before it got the flight. */
@@ -654,7 +658,6 @@ void pilot_poll_legs(struct pilot *pilot)
 		pilot_call(pilot, PILOT_READ_HEAD, &pilot->head_call);
 		pilot->head_at = pilot->now;
 	}
-	withdraw_request(pilot);
 
 	for (enum leg_end end = LEG_TAKE_OFF; end <= LEG_LANDING; end++) {
 		struct pilot_leg *leg = &pilot->flight.legs[end];
@@ -669,7 +672,9 @@ void pilot_poll_legs(struct pilot *pilot)
 		if (leg->read_height != 0)
 			ask_for_proof(pilot, end);
 		if (r->state == PERCH_CONFIRMED && leg->timetable_call == 0 &&
-			(lacks_flag || needs_reason(pilot, leg)))
+			(lacks_flag || needs_reason(pilot, leg) ||
+				(leg->awaits_person &&
+					pilot->now >= leg->explain_at)))
 			pilot_call_timetable(
 				pilot, &leg->timetable_call, r->port, r->start);
 	}

@@ -108,6 +108,19 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 		flight->planned = pilot->route.hops[0];
 }
 
+/* Something has come onto the pad, and may be a person. So the landing goes on
+ * only if it is too late for a hold. A pad can be higher than the home. */
+static bool may_be_passer_by(const struct pilot *pilot)
+{
+	enum { TOUCHING_M = 5 };
+	const struct aircraft_status *is = &pilot->aircraft;
+	unsigned flags = pilot->flight.legs[LEG_LANDING].reservation.flags;
+
+	return (flags & PERCH_UNIDENTIFIED) != 0 &&
+	       (!pilot_is_descending(pilot) ||
+		       (is->height_m >= TOUCHING_M && is->sink_m_s > 0.2));
+}
+
 /* True if the port has reported a cleared movement that this link has yet to
  * show. The end of that clearance is no reason for a hold. */
 static bool is_reported_ahead(const struct pilot *pilot, enum leg_end end)
@@ -118,7 +131,8 @@ static bool is_reported_ahead(const struct pilot *pilot, enum leg_end end)
 	return leg->is_used &&
 	       hop->legs[end] == pilot->flight.planned.legs[end] &&
 	       site_is_booked(hop->sites[end], &leg->reservation) &&
-	       (end == LEG_LANDING ? !pilot_is_on_ground(pilot)
+	       (end == LEG_LANDING ? !pilot_is_on_ground(pilot) &&
+					     !may_be_passer_by(pilot)
 				   : pilot_awaits_telemetry(pilot, end));
 }
 
@@ -181,13 +195,8 @@ static bool is_field_stop(const struct pilot *pilot)
  * still shows the descent, and one by hand is not reported as LANDING. */
 static bool has_left_again(const struct pilot *pilot)
 {
-	const struct aircraft_status *is = &pilot->aircraft;
-	bool is_descending =
-		is->sink_m_s > 0 &&
-		site_is_booked(sites_pad(&pilot->settings.sites, is->position),
-			&pilot->flight.legs[LEG_LANDING].reservation);
-
-	return is->landed != LANDING && !is_descending &&
+	return pilot->aircraft.landed != LANDING &&
+	       !pilot_is_descending(pilot) &&
 	       !pilot_awaits_telemetry(pilot, LEG_LANDING);
 }
 
@@ -211,8 +220,8 @@ static void serve_mission(struct pilot *pilot)
 	} else if (pilot_is_on_ground(pilot) && !is_field_stop(pilot)) {
 		if (!is_changing)
 			pilot_serve_arrival(pilot);
-	} else if (!flight->legs[LEG_LANDING].was_on_pad &&
-		   !flight->legs[LEG_LANDING].is_left_over) {
+	} else if (!flight->legs[LEG_LANDING].was_on_pad ||
+		   pilot_must_recall(pilot)) {
 		pilot_serve_landing(pilot);
 	} else if (!is_changing && has_left_again(pilot)) {
 		pilot_forget(pilot);

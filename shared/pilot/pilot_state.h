@@ -25,8 +25,7 @@ struct pilot_entry {
 	struct history_cursor cursor;
 	enum { ENTRY_READ, ENTRY_HISTORY, ENTRY_TIMETABLE } needs;
 	uint64_t call;
-	bool is_own; /* a pilot has booked it, and not the desk */
-	bool is_left_over;
+	bool is_own;     /* a pilot has booked it, and not the desk */
 	bool is_next;    /* one of the first unused reservations */
 	bool is_listed;  /* the flight log shows it as live */
 	bool is_new;     /* was booked, and no flight log has shown it yet */

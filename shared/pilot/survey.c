@@ -113,7 +113,6 @@ static void update(struct pilot *pilot, struct pilot_entry *entry,
 	const struct perch_reservation *r = &change->reservation;
 
 	entry->reservation = *r;
-	entry->is_left_over = landing_is_left_over(change);
 	budget_settle(pilot, r);
 	for (size_t i = 0; i < 2 * pilot->booked_count; i++) {
 		struct perch_reservation *half =

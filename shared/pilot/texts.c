@@ -108,6 +108,39 @@ static bool show_pad(struct pilot *pilot, const char *pad)
 	return true;
 }
 
+/* Show why an emergency has no clearance. */
+static void show_emergency(struct pilot *pilot, const char *pad)
+{
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+	unsigned flags = pilot->flight.legs[LEG_LANDING].reservation.flags;
+	const char *code = "emergency";
+
+	if (traffic->is_stopped)
+		pilot_status(
+			pilot, code, N_("EMERGENCY: %s stopped: divert"), pad);
+	else if (traffic->is_occupied)
+		pilot_status(
+			pilot, code, N_("EMERGENCY: %s occupied: divert"), pad);
+	else if (traffic->is_lock_overdue)
+		pilot_status(
+			pilot, code, N_("EMERGENCY: %s locked: divert"), pad);
+	else if (traffic->locked_by[0] != '\0')
+		pilot_status(pilot, code,
+			N_("EMERGENCY: %s locked by %s; wait"), pad,
+			traffic->locked_by);
+	else if (traffic->exceeds_share)
+		pilot_status(pilot, code,
+			N_("EMERGENCY: %s waits for your company's other "
+			   "emergency"),
+			pad);
+	else if (traffic->closure.until > pilot->now &&
+		 (flags & PERCH_INSISTS) == 0)
+		pilot_status(pilot, code, N_("EMERGENCY: %s is closed"), pad);
+	else
+		pilot_status(pilot, code,
+			N_("EMERGENCY at %s: not cleared yet"), pad);
+}
+
 /* Show an emergency, or a person's word. Return false if there is neither. */
 static bool show_decision(
 	struct pilot *pilot, enum leg_end end, const char *pad)
@@ -116,18 +149,11 @@ static bool show_decision(
 	const struct pilot_traffic *traffic = &pilot->flight.traffic;
 	const char *code = "not_cleared";
 
-	if (leg->is_emergency && traffic_bars_landing(traffic))
-		pilot_status(pilot, "emergency",
-			traffic->is_stopped
-				? N_("EMERGENCY: %s stopped: divert")
-				: N_("EMERGENCY: %s occupied: divert"),
-			traffic->site->name);
-	else if (leg->is_emergency && pilot->aircraft.is_held)
-		pilot_status(pilot, "emergency",
-			N_("EMERGENCY at %s: land by hand"), pad);
-	else if (leg->is_emergency)
-		pilot_status(pilot, "emergency",
-			N_("EMERGENCY at %s: check the pad"), pad);
+	if (leg->is_emergency)
+		show_emergency(pilot, pad);
+	else if (leg->was_on_pad)
+		pilot_status(pilot, code, N_("NOT cleared: something is on %s"),
+			pad);
 	else if (end == LEG_TAKE_OFF && pilot->is_aborted)
 		pilot_status(pilot, code, N_("NOT cleared: take-off aborted"));
 	else if (leg->awaits_person && end == LEG_LANDING)
@@ -163,6 +189,18 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 		pilot_status(pilot, code,
 			N_("NOT cleared: %s must leave first"),
 			traffic->leaving);
+	else if (traffic->is_lock_overdue)
+		pilot_status(pilot, code,
+			N_("NOT cleared: %s locked; the port must check it"),
+			pad);
+	else if (traffic->locked_by[0] != '\0')
+		pilot_status(pilot, code, N_("NOT cleared: %s locked by %s"),
+			pad, traffic->locked_by);
+	else if ((r->flags & PERCH_DISPUTED) != 0 &&
+		 !pilot->settings.has_autopilot)
+		pilot_status(pilot, code,
+			N_("NOT cleared: a port reports the aircraft on the "
+			   "ground; if it is, run `perch-wallet end-flight`"));
 	else if (r->state > PERCH_CLEARED || pilot->now >= r->end)
 		pilot_status(
 			pilot, code, N_("NOT cleared: no slot at %s"), pad);
@@ -172,7 +210,7 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	else if (pilot->now + PILOT_AGAIN_MS < r->start)
 		pilot_status(pilot, code, N_("NOT cleared: %s slot at %s"), pad,
 			clock_text(pilot, when, r->start));
-	else if (refusal == REFUSAL_PAD_BUSY)
+	else if (refusal == REFUSAL_PAD_BUSY || refusal == REFUSAL_LOCKED)
 		pilot_status(pilot, code, N_("NOT cleared: %s is busy"), pad);
 	else if (refusal == REFUSAL_DESTINATION)
 		pilot_status(
@@ -304,7 +342,7 @@ void pilot_show_clearance(
 			N_("NOT cleared: diverted; steer to %s"), site->name);
 	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
 		 !leg->has_requested && !leg->is_emergency &&
-		 !leg->awaits_person)
+		 !leg->was_on_pad && !leg->awaits_person)
 		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
 			site->name);
 	else if (is_routine_wait(pilot, end))

@@ -1,10 +1,13 @@
 /* pilot/timed.c -- fly by the timetable, for an aircraft without an autopilot's
- * reports. The flight ends when its pad is empty again.
+ * reports. The flight ends when its pad is empty again. Nothing here shows that
+ * the aircraft still flies, so an unidentified landing counts, too.
  */
 #include "internal.h"
 
 #include <stdio.h>
 #include <string.h>
+
+#include "plan/stop.h"
 
 enum { ROUTINE_MS = 4000 }; /* most requests are cleared sooner */
 
@@ -21,8 +24,9 @@ static void end_flight(struct pilot *pilot)
 
 	if (leg_is_unknown(landing))
 		pilot_end(pilot, PILOT_UNKNOWN, "old_blocks");
-	else if (landing->reservation.state == PERCH_RELEASED &&
-		 landing->was_on_pad)
+	else if (landing->was_on_pad &&
+		 (landing->reservation.state == PERCH_RELEASED ||
+			 stop_is_vacated(&landing->reservation)))
 		pilot_end(pilot, PILOT_GRANTED, "arrived");
 	else
 		pilot_end(pilot, PILOT_REFUSED,
@@ -60,7 +64,7 @@ static void explain_wait(struct pilot *pilot, enum leg_end end, bool is_due)
 	const struct perch_reservation *r = &leg->reservation;
 	struct site *site = &flight->booked_site;
 
-	if (!is_due || leg->was_on_pad || leg->is_left_over ||
+	if (!is_due || leg->was_on_pad ||
 		(r->state != PERCH_CONFIRMED && r->state != PERCH_CONTINGENT) ||
 		!site_is_booked(site, r)) {
 		pilot_watch(pilot, NULL);

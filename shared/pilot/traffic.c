@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "plan/locked.h"
+#include "plan/stop.h"
 #include "wire/wire.h"
 
 /* NULL: the port lacks it. */
@@ -44,11 +46,11 @@ void pilot_watch(struct pilot *pilot, const struct site *site)
 		pilot_call_timetable(pilot, &traffic->call, site->port, 1);
 }
 
-/* A contingent landing has no open request. A flight from a field is in the air
+/* A late landing may have no open request. A flight from a field is in the air
  * only by its request. */
 static bool waits_to_land(const struct perch_reservation *r)
 {
-	if ((r->flags & PERCH_PRESUMED) != 0)
+	if ((r->flags & PERCH_PRESUMED) != 0 || stop_is_vacated(r))
 		return false;
 	if ((r->flags & PERCH_AIRBORNE) != 0)
 		return r->nonce != 0 ||
@@ -97,6 +99,31 @@ static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
 	traffic->is_stopped = pad->stops_count > 0;
 	traffic->stop = *oldest;
 	copy_text(traffic->stop.reason, sizeof(oldest->reason), oldest->reason);
+}
+
+static void take_locks(struct pilot *pilot,
+	const struct perch_timetable *timetable, const struct perch_pad *own,
+	enum leg_end end)
+{
+	struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const struct perch_reservation *r =
+		&pilot->flight.legs[end].reservation;
+	const struct perch_reservation *live =
+		history_find_live(timetable, &r->id);
+	const struct perch_pad *locked =
+		locked_in_way(&timetable->port, own->name, r);
+
+	traffic->has_own_lock =
+		own->lock_count > 0 &&
+		history_same_id(&own->lock->reservation, &r->id);
+	copy_text(traffic->locked_by, sizeof(traffic->locked_by),
+		locked != NULL ? locked->lock->aircraft : "");
+	traffic->is_lock_overdue =
+		locked != NULL && locked_is_overdue(locked->lock, pilot->now);
+	/* The history has no entry when a flight becomes seen. */
+	traffic->exceeds_share =
+		live != NULL && locked_share(&timetable->port, own->name, live,
+					pilot->now) != NULL;
 }
 
 /* Warn the crew of each closure that an emergency could open. */
@@ -152,9 +179,18 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	bool is_in_air = pilot->settings.has_autopilot
 				 ? pilot->flight.was_in_air
 				 : pilot_has_left(pilot);
-	take_pad(pilot, pad != NULL ? pad : &none);
-	if (is_in_air)
-		take_closures(pilot, pad != NULL ? pad : &none);
+
+	if (pad == NULL)
+		pad = &none;
+	traffic->height = timetable->as_of.height;
+	traffic->answered_at = pilot->now;
+	take_pad(pilot, pad);
+	take_locks(
+		pilot, timetable, pad, is_in_air ? LEG_LANDING : LEG_TAKE_OFF);
+	if (is_in_air && !pilot->flight.is_down &&
+		!pilot->flight.has_touched_down)
+		take_closures(pilot, pad);
+
 	traffic->leaving[0] = traffic->waiting[0] = '\0';
 	for (size_t i = 0; i < timetable->reservations_count; i++) {
 		const struct perch_reservation *r = &timetable->reservations[i];

@@ -1,6 +1,7 @@
 /* wallet/fly/show.c -- print what the pilot reports, as sentences or JSON. */
 #include "fly.h"
 
+#include "plan/stop.h"
 #include "service/output.h"
 #include "wallet/ledger/diversion.h"
 
@@ -26,9 +27,12 @@ static void print_step(const struct fly *fly, const struct pilot_action *action,
 	const struct perch_reservation *r = &action->reservation;
 	const struct wallet *wallet = fly->wallet;
 	struct json json;
-	char when[160];
+	char when[160], hex[2 * sizeof(r->id) + 1];
 
 	if (!wallet->json) {
+		if (stop_is_vacated(r))
+			step = wallet_localize(
+				wallet, "landed, and has left the pad");
 		if (step == NULL)
 			step = wallet_no_show_text(wallet, r);
 		printf("%s: %s %s  %s\n",
@@ -38,6 +42,13 @@ static void print_step(const struct fly *fly, const struct pilot_action *action,
 			step != NULL ? step : state_word(wallet, r->state),
 			r->port,
 			wallet_format_slot(when, r->pad, r->start, r->end));
+		if (stop_is_vacated(r) && fly->autopilot == NULL)
+			printf(wallet_localize(wallet,
+				       "  Only a sensor has seen this landing. "
+				       "If the aircraft is "
+				       "still in the air: perch-wallet "
+				       "request-clearance %s\n"),
+				perch_hex(hex, &r->id, sizeof(r->id)));
 		fflush(stdout);
 		return;
 	}
@@ -45,7 +56,9 @@ static void print_step(const struct fly *fly, const struct pilot_action *action,
 	json_text(&json, "leg",
 		action->end == LEG_LANDING ? "arrival" : "departure");
 	json_text(&json, "step",
-		step != NULL ? "requested" : wallet_state_name(r->state));
+		step != NULL         ? "requested"
+		: stop_is_vacated(r) ? "vacated"
+				     : wallet_state_name(r->state));
 	json_number(&json, "time", perch_now());
 	wallet_json_reservation(&json, "reservation", r);
 	wallet_json_print(&json);

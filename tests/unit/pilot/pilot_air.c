@@ -155,31 +155,6 @@ TEST(a_report_that_overtakes_the_telemetry_ends_no_flight_early)
 	assert_string_equal(host.ending.word, "arrived");
 }
 
-TEST(a_landing_that_the_ports_report_has_left_over_is_ended)
-{
-	for (int restarts = 0; restarts < 2; restarts++) {
-		set_up();
-		leave();
-		touch_down(pads[KANSAI].position);
-		landing->flags = 0;
-		change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
-		if (restarts)
-			stop_pilot();
-		run_for(20 * SECOND);
-		assert_int_equal(SENT(END_FLIGHT).count, 1);
-	}
-}
-
-TEST(an_aircraft_that_flies_on_from_a_left_over_landing_books_another)
-{
-	leave();
-	landing->flags = 0;
-	change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
-	run_for(15 * SECOND);
-	assert_int_equal(SENT(END_FLIGHT).count, 1);
-	assert_int_equal(SENT(RESERVE).count, 1);
-}
-
 TEST(a_clearance_without_time_to_leave_the_hold_does_not_end_it)
 {
 	for (int is_from_field = 0; is_from_field < 2; is_from_field++) {
@@ -221,6 +196,25 @@ TEST(a_paused_mission_takes_a_colleagues_pad_only_there_and_by_hand)
 	clear(landing, 3 * MINUTE);
 	run_for(SECOND);
 	assert_screen("CLEARED to land oshima/A by hand");
+}
+
+TEST(a_mission_that_has_left_without_a_clearance_asks_to_land)
+{
+	for (int is_hover = 0; is_hover < 2; is_hover++) {
+		set_up();
+		run_to(LIFT_OFF);
+		lift_off();
+		aircraft.mode = is_hover ? FLIGHT_PILOT : FLIGHT_MISSION;
+		run_for(10 * SECOND);
+		assert_int_equal(landing->asked == 0, is_hover);
+	}
+
+	/* The port has seen it leave, so the request begins the flight. */
+	aircraft.mode = FLIGHT_MISSION;
+	run_to_call(&REQUESTS);
+	report_take_off();
+	run_for(MINUTE);
+	assert_int_equal(SENT(RESERVE).count + SENT(CANCEL).count, 0);
 }
 
 TEST(a_take_off_that_no_port_reports_gets_a_landing_of_its_own)
@@ -586,6 +580,70 @@ TEST(refused_emergencies_leave_time_for_a_move_and_a_request)
 	assert_int_not_equal(landing->asked, 0);
 }
 
+static void wait_in_emergency(void)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	assert_declares_in_time();
+}
+
+TEST(an_emergency_is_permitted_by_its_clearance_and_each_renewal)
+{
+	wait_in_emergency();
+	assert_screen("EMERGENCY at kansai/A: not cleared yet");
+	assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+	assert_int_equal(host.lists_shown, 1);
+
+	size_t requests = REQUESTS.count;
+	for (int i = 0; i < 3; i++) {
+		clear(landing, MINUTE);
+		run_for(40 * SECOND);
+		assert_screen("CLEARED to land kansai/A");
+		assert_int_equal(
+			host.permits.until[0][LEG_LANDING], landing->until);
+	}
+	assert_int_equal(times_shown("may end before"), 0);
+
+	/* The request stays open, and the old proof does not count again. */
+	change(landing, PERCH_OP_STOP_PAD, PERCH_CONTINGENT);
+	run_for(5 * SECOND);
+	CALLS(READ_PROOF).back_ms = NEVER;
+	clear(landing, SECOND * 5);
+	run_for(SECOND);
+	assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+	assert_int_equal(REQUESTS.count + EMERGENCIES.count, requests + 1);
+}
+
+TEST(a_colleagues_emergency_interrupts_no_cleared_landing)
+{
+	static struct perch_tx tx;
+
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	run_for(SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+
+	assert_int_equal(perch_tx_declare_emergency(
+				 &tx, &landing->id, NULL, NULL, false),
+		PERCH_OK);
+	execute(&tx);
+	run_for(SECOND);
+	assert_int_equal(host.permits.until[0][LEG_LANDING], landing->until);
+}
+
+TEST(an_emergency_that_the_port_has_ended_is_declared_again)
+{
+	wait_in_emergency();
+	landing->flags = PERCH_AIRBORNE;
+	landing->end = began + now;
+	change(landing, PERCH_OP_END_EMERGENCY, PERCH_CONTINGENT);
+	run_for(5 * SECOND);
+	assert_int_equal(EMERGENCIES.count, 2);
+}
+
 /* ---- another aircraft ---- */
 
 static void wait_behind(unsigned state)
@@ -605,6 +663,19 @@ TEST(the_crew_in_the_air_reads_which_aircraft_must_leave)
 	wait_behind(PERCH_OCCUPIED);
 	run_for(SECOND);
 	assert_screen("NOT cleared: JA02 must leave first");
+}
+
+TEST(the_crew_in_the_air_reads_which_lock_is_in_the_way)
+{
+	wait_behind(PERCH_CONFIRMED);
+	lock_for(&ledger.other);
+	run_for(SECOND);
+	assert_screen("NOT cleared: kansai/A locked by JA02");
+	run_for(3 * MINUTE + 5 * SECOND);
+	assert_screen("locked; the port must check it");
+
+	assert_declares_in_time();
+	assert_screen("EMERGENCY: kansai/A locked: divert");
 }
 
 TEST(a_return_onto_another_aircraft_gets_a_warning)
@@ -675,7 +746,7 @@ TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
 	assert_true(sees_occupant());
 }
 
-/* ---- windows that are too short, or left over ---- */
+/* ---- windows that are too short, and pads that are stopped ---- */
 
 TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)
 {
@@ -712,40 +783,4 @@ TEST(a_stopped_pad_counts_as_occupied_but_a_failed_pad_does_not)
 	ledger.stop = NULL;
 	run_for(10 * SECOND);
 	assert_false(host.permits.is_pad_occupied);
-}
-
-static void leave_window_over(void)
-{
-	leave();
-	landing->flags = 0;
-	change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
-}
-
-TEST(the_desks_left_over_window_is_ended_for_a_landing)
-{
-	give_to_desk();
-	leave_window_over();
-	run_for(MINUTE);
-	assert_int_equal(landing->state, PERCH_CANCELLED);
-}
-
-TEST(an_expired_ending_of_a_left_over_window_is_repeated)
-{
-	SENT(END_FLIGHT).refusal = "expired";
-	SENT(RESERVE).refusal = "aircraft_busy";
-	leave_window_over();
-	run_to_call(&SENT(END_FLIGHT));
-	SENT(END_FLIGHT).refusal = NULL;
-	run_for(2 * MINUTE);
-	assert_int_equal(landing->state, PERCH_CANCELLED);
-}
-
-TEST(a_flight_by_hand_from_a_left_over_window_gets_a_landing)
-{
-	leave_window_over();
-	aircraft.mode = FLIGHT_PILOT;
-	aircraft.position = pads[KANSAI].position;
-	aircraft.is_near = aircraft.is_battery_low = true;
-	run_for(MINUTE);
-	assert_int_not_equal(SENT(RESERVE).count + EMERGENCIES.count, 0);
 }

@@ -151,8 +151,8 @@ static inline void serve_tx(struct fake_call *call)
 		call->answer.status = &call->status;
 	if (call->answer.reason == NULL && call->action.kind != PILOT_DRY_RUN)
 		execute(tx);
-	if (tx->ops[tx->op_count - 1].kind == PERCH_OP_REQUEST_CLEARANCE) {
-		DECODE(op_request_clearance, op, body_of(tx, tx->op_count - 1));
+	if (tx->ops[tx->op_count - 1].kind == PERCH_OP_GO_AROUND) {
+		DECODE(op_go_around, op, body_of(tx, tx->op_count - 1));
 		last->version = find(&op.reservation)->version;
 	}
 	call->status.op_count = tx->op_count;
@@ -467,6 +467,26 @@ static inline void report_landing(void)
 {
 	landing->flags = 0;
 	change(landing, PERCH_OP_LANDED, PERCH_OCCUPIED);
+}
+
+/* A sensor reports something on the pad, under the landing's clearance. */
+static inline void report_object(void)
+{
+	landing->flags = PERCH_UNIDENTIFIED;
+	change(landing, PERCH_OP_LANDED, PERCH_OCCUPIED);
+}
+
+static inline void report_object_gone(void)
+{
+	change(landing, PERCH_OP_VACATED, PERCH_CONTINGENT);
+}
+
+/* Lock the pad for a reservation, as its clearance does. */
+static inline void lock_for(const struct perch_reservation *r)
+{
+	ledger.lock = (struct perch_lock){1, 1, r->id, .movement = r->movement,
+		.until = began + now + MINUTE};
+	memcpy(ledger.lock.aircraft, r->aircraft, sizeof(r->aircraft));
 }
 
 /* A dispatcher of the same company moves the landing. */

@@ -374,6 +374,7 @@ TEST(a_landing_that_its_port_never_reports_is_kept_and_has_no_known_result)
 {
 	leave();
 	run_to(MINUTE);
+	lock_for(landing);
 	touch_down(pads[KANSAI].position);
 	run_to(4 * MINUTE);
 	assert_int_equal(host.ending.outcome, PILOT_UNKNOWN);
@@ -389,12 +390,14 @@ TEST(a_return_ends_its_own_flight_once_the_port_says_that_it_has_stayed)
 	run_to(MINUTE);
 	memcpy(landing->port, pads[HANEDA].port, sizeof(landing->port));
 	change(landing, PERCH_OP_DECLARE_EMERGENCY, PERCH_CONTINGENT);
+	lock_for(landing);
 	touch_down(pads[HANEDA].position);
 	run_for(30 * SECOND);
 	assert_int_equal(SENT(END_FLIGHT).count, 0);
 
 	landing->flags |= PERCH_DISPUTED;
-	change(landing, PERCH_OP_STAYED, PERCH_CONTINGENT);
+	ledger.lock.number = 0;
+	change(landing, PERCH_OP_UNUSED, PERCH_CONTINGENT);
 	run_for(15 * SECOND);
 	assert_int_equal(SENT(END_FLIGHT).count, 1);
 	assert_string_equal(host.ending.word, "landed_elsewhere");

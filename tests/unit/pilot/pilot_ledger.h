@@ -32,6 +32,7 @@ static struct fake_ledger {
 	time_ms closed_from;            /* each pad; 0: it is open */
 	time_ms closed_until;           /* 0: it has no end */
 	bool insists;                   /* the last emergency */
+	struct perch_lock lock;         /* each pad's, unless its number is 0 */
 } ledger;
 
 /* ---- changes ---- */
@@ -45,7 +46,12 @@ static inline void change(
 
 	assert_true(i < FAKE_MAX);
 	r->state = state;
-	r->asked = 0;
+	if (cause == PERCH_OP_GO_AROUND) {
+		r->flags &= ~(unsigned)(PERCH_EMERGENCY | PERCH_INSISTS);
+		r->flags |= PERCH_WENT_AROUND;
+	}
+	if ((r->flags & PERCH_EMERGENCY) == 0)
+		r->asked = 0;
 	r->version++;
 	ledger.changes[i] = (struct perch_transition){
 		i + 1, ++ledger.height, began + now, from, state, cause, *r};
@@ -111,6 +117,34 @@ static inline void reserve(struct view body, size_t index)
 	change(r, PERCH_OP_RESERVE, PERCH_CONFIRMED);
 }
 
+static inline bool recall(struct perch_reservation *r)
+{
+	bool is_recalled = (r->flags & PERCH_UNIDENTIFIED) != 0;
+
+	if (is_recalled)
+		r->flags = PERCH_AIRBORNE;
+	return is_recalled;
+}
+
+static inline void declare(struct view body)
+{
+	DECODE(op_declare_emergency, op, body);
+	struct perch_reservation *r = find(&op.reservation);
+	uint64_t start = (uint64_t)(began + now);
+	bool stays_cleared =
+		r->state == PERCH_CLEARED &&
+		(op.port.size == 0 || view_equal(op.port, view_text(r->port)));
+
+	ledger.insists = op.insists != 0;
+	r->flags = PERCH_AIRBORNE | PERCH_EMERGENCY |
+		   (ledger.insists ? PERCH_INSISTS : 0);
+	r->nonce++;
+	r->asked = began + now;
+	set_window(r, op.port, start, start + 15 * MINUTE);
+	change(r, PERCH_OP_DECLARE_EMERGENCY,
+		stays_cleared ? PERCH_CLEARED : PERCH_CONTINGENT);
+}
+
 static inline void execute_op(unsigned kind, struct view body)
 {
 	struct perch_reservation *r;
@@ -119,7 +153,11 @@ static inline void execute_op(unsigned kind, struct view body)
 		DECODE(op_request_clearance, op, body);
 		assert_true(view_equal(op.aircraft, view_text("JA01")));
 		r = find(&op.reservation);
-		if (r->end < began + now + 30 * SECOND &&
+		r->flags &= ~(unsigned)PERCH_WENT_AROUND;
+		if (recall(r))
+			change(r, kind, PERCH_CONTINGENT);
+		if ((r->end < began + now + 30 * SECOND ||
+			    r->state == PERCH_CONTINGENT) &&
 			(r->flags & PERCH_AIRBORNE) != 0 &&
 			!ledger.is_blocked) {
 			r->start = began + now;
@@ -133,17 +171,13 @@ static inline void execute_op(unsigned kind, struct view body)
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
 	} else if (kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, op, body);
+		recall(find(&op.reservation));
 		if (op.end != 0)
 			set_window(find(&op.reservation), op.port, op.start,
 				op.end);
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
 	} else if (kind == PERCH_OP_DECLARE_EMERGENCY) {
-		DECODE(op_declare_emergency, op, body);
-		uint64_t start = (uint64_t)(began + now);
-		ledger.insists = op.insists != 0;
-		set_window(find(&op.reservation), op.port, start,
-			start + 15 * MINUTE);
-		change(find(&op.reservation), kind, PERCH_CONTINGENT);
+		declare(body);
 	} else if (kind == PERCH_OP_AMEND) {
 		DECODE(op_amend, op, body);
 		r = find(&op.reservation);
@@ -182,8 +216,13 @@ static inline enum refusal check_seen(unsigned kind, struct view body)
 		if (!view_equal(op.port, view_text(r->port)) ||
 			!view_equal(op.pad, view_text(r->pad)))
 			return REFUSAL_MOVED;
-		if (r->movement == PERCH_DEPARTURE && op.version != r->version)
+		if ((r->movement == PERCH_DEPARTURE ||
+			    (r->flags & (PERCH_WENT_AROUND |
+						PERCH_UNIDENTIFIED)) != 0) &&
+			op.version != r->version)
 			return REFUSAL_VERSION;
+		if ((r->flags & PERCH_EMERGENCY) != 0)
+			return REFUSAL_STATE;
 		if (r->movement == PERCH_DEPARTURE && ledger.stop != NULL)
 			return REFUSAL_PAD_STOPPED;
 		if (r->state == PERCH_CONTINGENT && ledger.is_blocked)
@@ -232,7 +271,9 @@ static inline void read_log(struct perch_flight_log *out, struct perch_key key)
 			.reservation = ledger.all[i].id,
 			.operator_key = key,
 			.state = ledger.all[i].state,
-			.landed = landing_is_on_pad(&ledger.all[i]),
+			.landed =
+				landing_is_on_pad(&ledger.all[i]) ||
+				(ledger.all[i].flags & PERCH_UNIDENTIFIED) != 0,
 		};
 }
 
@@ -250,7 +291,9 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 							  : INT64_MAX,
 			.reason = "repair"}},
 		.stops_count = ledger.stop != NULL,
-		.stops = {{.since = began}}};
+		.stops = {{.since = began}},
+		.lock_count = ledger.lock.number != 0,
+		.lock = {ledger.lock}};
 	if (ledger.stop != NULL)
 		snprintf(pad->stops->reason, sizeof(pad->stops->reason), "%s",
 			ledger.stop);

@@ -366,7 +366,7 @@ static void stop_take_off(unsigned cause)
 	change(take_off, cause, PERCH_CONFIRMED);
 	run_to(MINUTE / 2);
 	take_off->flags = 0;
-	change(take_off, PERCH_OP_STAYED, PERCH_CONFIRMED);
+	change(take_off, PERCH_OP_UNUSED, PERCH_CONFIRMED);
 	run_to(MINUTE - SECOND);
 }
 
@@ -473,45 +473,41 @@ TEST(no_request_follows_a_colleagues_go_around)
 	}
 }
 
-/* The receipt comes before or after the history's news, and the port may be
- * quick. */
-TEST(a_request_that_arrives_behind_a_colleagues_go_around_is_withdrawn)
+/* The ledger refuses the pilot's request that was on its way. The person's
+ * request has no entry in the history. */
+TEST(a_persons_request_ends_the_wait_after_a_colleagues_go_around)
 {
-	for (int i = 0; i < 8; i++) {
-		bool is_port_quick = i & 4;
-
+	for (int i = 0; i < 2; i++) {
 		set_up();
-		settings.has_autopilot = i & 1;
+		settings.has_autopilot = i;
 		leave();
-		REQUESTS.there_ms = i & 2 ? SECOND : 5;
+		REQUESTS.there_ms = SECOND;
 		come_near();
 		send_to(KANSAI);
-		while (landing->asked == 0)
-			run_for(1);
-		if (is_port_quick)
-			clear(landing, 3 * MINUTE);
+		run_for(20 * SECOND);
+		assert_int_equal(landing->nonce, 0);
+		assert_int_equal(REQUESTS.count, 2);
 
-		for (int ms = 0; ms < 5 * SECOND; ms += 10) {
-			run_for(10);
-			assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
-		}
-		run_for(MINUTE);
-		assert_int_equal(landing->state, PERCH_CONFIRMED);
-		assert_int_equal(landing->asked, 0);
-		assert_int_equal(landing->nonce, 1);
+		landing->flags &= ~(unsigned)PERCH_WENT_AROUND;
+		landing->nonce++;
+		run_for(5 * SECOND);
+		assert_int_equal(REQUESTS.count, 3);
 	}
 }
 
-TEST(a_request_that_arrives_before_a_colleagues_go_around_needs_no_withdrawal)
+TEST(a_request_after_the_pilots_own_go_around_needs_no_history)
 {
 	leave();
-	REQUESTS.back_ms = SECOND;
-	come_near();
-	run_for(10);
-	send_to(KANSAI);
-	run_for(MINUTE);
-	assert_int_equal(landing->nonce, 1);
-	assert_int_equal(SENT(GO_AROUND).count, 0);
+	landing->start = began + 5 * MINUTE;
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
+	aircraft.is_near = aircraft.is_battery_low = true;
+	SENT(GO_AROUND).there_ms = SECOND;
+	run_to_call(&SENT(GO_AROUND));
+
+	delay_evaluator(NEVER);
+	run_for(8 * SECOND);
+	assert_int_equal(landing->flags, PERCH_AIRBORNE);
+	assert_int_not_equal(landing->asked, 0);
 }
 
 TEST(no_request_follows_a_landing_that_the_ledger_has_moved_in_the_air)
@@ -539,6 +535,7 @@ TEST(after_a_persons_request_the_pilot_asks_again)
 	wait_for_clearance(false);
 	send_to(OSHIMA);
 	run_for(10 * SECOND);
+	landing->flags &= ~(unsigned)PERCH_WENT_AROUND;
 	landing->nonce++;
 	clear(landing, SECOND);
 	change(landing, 0, PERCH_CONFIRMED);

@@ -57,18 +57,16 @@ TEST(the_report_of_a_cleared_landing_begins_no_hold)
 	assert_int_equal(host.permits.until[1][LEG_LANDING], 0);
 }
 
-TEST(a_reported_touchdown_on_another_pad_books_only_if_the_aircraft_flies_on)
+TEST(a_reported_touchdown_on_another_pad_ends_no_flight_in_the_air)
 {
 	ledger.is_blocked = true;
 	descend_at(OSHIMA);
 	run_for(30 * SECOND);
-	landing->flags = 0;
-	change(landing, PERCH_OP_LANDED, PERCH_CONTINGENT);
-	run_for(4 * SECOND);
-	assert_int_equal(SENT(RESERVE).count + SENT(CANCEL).count, 0);
-
+	landing->flags |= PERCH_DISPUTED;
+	change(landing, PERCH_OP_LANDED, PERCH_CONFIRMED);
 	aircraft.landed = IN_AIR;
-	run_to_call(&SENT(RESERVE));
+	run_for(20 * SECOND);
+	assert_int_equal(SENT(RESERVE).count + SENT(END_FLIGHT).count, 0);
 }
 
 TEST(a_late_descent_by_hand_books_no_second_landing)
@@ -93,6 +91,7 @@ TEST(a_landing_awaits_its_report_through_a_drift_or_a_boot_without_a_fix)
 	for (int drifts = 0; drifts < 2; drifts++) {
 		set_up();
 		descend_at(KANSAI);
+		lock_for(landing);
 		touch_down(drifts ? aircraft.position : (struct position){0});
 		run_for(SECOND);
 		aircraft.position.latitude += 7 * METRE;
@@ -144,6 +143,7 @@ TEST(a_whole_flight_in_a_radio_gap_is_no_new_mission)
 		set_up();
 		aircraft.is_armed = true;
 		run_to(LIFT_OFF);
+		lock_for(landing);
 		aircraft.is_connected = false;
 		run_for(30 * SECOND);
 		aircraft.is_connected = true;
@@ -163,6 +163,7 @@ TEST(an_unseen_flight_outlasts_a_fix_after_its_take_offs_window)
 	aircraft.is_connected = false;
 	run_for(30 * SECOND);
 	size_t requests = REQUESTS.count;
+	lock_for(landing);
 	aircraft.is_connected = true;
 	touch_down((struct position){0});
 	run_for(MINUTE);

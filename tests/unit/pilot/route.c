@@ -178,14 +178,15 @@ TEST(a_take_off_that_nobody_reports_gets_a_landing)
 	take_off();
 	landing.flags = 0;
 	assert_int_equal(needs_at(0), 0);
-	assert_int_equal(needs_at(20), BOOKING);
+	assert_int_equal(needs_at(8), REQUEST);
+	assert_int_equal(needs_at(20), REQUEST + BOOKING);
 }
 
 TEST(a_clearance_needs_its_proof_and_its_pad)
 {
 	struct perch_clearance proof = {
-		.port = "haneda", .pad = "A", .until = NOW, .nonce = 7};
-	struct perch_reservation r = {.state = PERCH_CLEARED, .nonce = 7};
+		.port = "haneda", .pad = "A", .until = NOW};
+	struct perch_reservation r = {.state = PERCH_CLEARED};
 
 	assert_int_equal(goal_cleared_until(&all[0], &r, &proof, 1), NOW);
 	assert_int_equal(goal_cleared_until(&all[0], &r, &proof, NOW), 0);
@@ -194,7 +195,5 @@ TEST(a_clearance_needs_its_proof_and_its_pad)
 	assert_int_equal(goal_cleared_until(NULL, &r, &proof, 1), 0);
 
 	r.state = PERCH_CONFIRMED; /* revoked */
-	assert_int_equal(goal_cleared_until(&all[0], &r, &proof, 1), 0);
-	r = (struct perch_reservation){.state = PERCH_CLEARED, .nonce = 8};
 	assert_int_equal(goal_cleared_until(&all[0], &r, &proof, 1), 0);
 }

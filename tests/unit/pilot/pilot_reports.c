@@ -1,0 +1,157 @@
+/* tests/unit/pilot/pilot_reports.c -- the pilot after a landing that only a
+ * sensor has seen, or that had no lock. */
+/* test: short sanitized */
+#include "pilot_fixture.h"
+
+AROUND_EACH(set_up, stop_pilot);
+
+static void get_clearance(void)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	run_for(SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+}
+
+static void descend(double height_m)
+{
+	aircraft.landed = LANDING;
+	aircraft.position = pads[KANSAI].position;
+	aircraft.height_m = height_m;
+	aircraft.sink_m_s = 1;
+}
+
+static void assert_recalled(void)
+{
+	run_for(10 * SECOND);
+	assert_int_equal(landing->state, PERCH_CONFIRMED);
+	assert_int_not_equal(landing->asked, 0);
+	assert_int_equal(SENT(RESERVE).count + SENT(END_FLIGHT).count, 0);
+	assert_int_equal(host.ended_at, 0);
+}
+
+/* ---- an unidentified landing ---- */
+
+TEST(an_aircraft_in_the_air_recalls_an_unidentified_landing)
+{
+	for (int i = 0; i < 4; i++) {
+		set_up();
+		get_clearance();
+		report_object();
+		if (i & 1)
+			report_object_gone();
+		if (i & 2)
+			stop_pilot();
+		run_for(SECOND);
+		assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+		assert_recalled();
+
+		clear(landing, 3 * MINUTE);
+		run_for(SECOND);
+		assert_screen("CLEARED to land");
+		report_landing();
+		touch_down(pads[KANSAI].position);
+		run_for(10 * SECOND);
+		assert_string_equal(host.ending.word, "arrived");
+	}
+}
+
+TEST(a_passer_by_stops_a_descent_that_is_high_enough)
+{
+	get_clearance();
+	descend(20);
+	report_object();
+	run_for(SECOND);
+	assert_int_equal(host.permits.until[0][LEG_LANDING], 0);
+
+	aircraft.is_held = true;
+	aircraft.sink_m_s = 0;
+	assert_recalled();
+}
+
+TEST(late_telemetry_recalls_no_landing)
+{
+	get_clearance();
+	descend(1);
+	report_object();
+	run_for(15 * SECOND);
+	assert_int_not_equal(host.permits.until[0][LEG_LANDING], 0);
+
+	touch_down(aircraft.position);
+	run_for(5 * SECOND);
+	assert_string_equal(host.ending.word, "arrived");
+	assert_int_equal(landing->state, PERCH_OCCUPIED);
+}
+
+TEST(without_telemetry_an_unidentified_landing_counts)
+{
+	for (int has_autopilot = 0; has_autopilot < 2; has_autopilot++) {
+		set_up();
+		settings.has_autopilot = has_autopilot;
+		get_clearance();
+		aircraft.is_connected = false;
+		report_object();
+		run_for(20 * SECOND);
+		report_object_gone();
+		run_for(20 * SECOND);
+		assert_int_equal(REQUESTS.count, 2);
+		assert_int_equal(
+			host.ending.outcome == PILOT_GRANTED, !has_autopilot);
+	}
+}
+
+TEST(an_emergency_recalls_a_landing_whose_request_is_refused)
+{
+	get_clearance();
+	REQUESTS.refusal = "pad_closed";
+	ledger.is_blocked = aircraft.is_battery_low = true;
+	report_object();
+	run_for(20 * SECOND);
+	assert_int_not_equal(landing->flags & PERCH_EMERGENCY, 0);
+}
+
+TEST(a_vacated_landing_is_ended_before_the_next_booking)
+{
+	get_clearance();
+	stop_pilot();
+	report_object();
+	report_object_gone();
+	touch_down(pads[HANEDA].position);
+
+	run_to_call(&SENT(RESERVE));
+	assert_int_equal(SENT(END_FLIGHT).count, 1);
+}
+
+/* ---- a landing without a lock ---- */
+
+TEST(a_flight_that_is_down_without_a_lock_is_ended)
+{
+	for (int has_lock = 0; has_lock < 2; has_lock++) {
+		set_up();
+		leave();
+		if (has_lock)
+			lock_for(landing);
+		touch_down(pads[KANSAI].position);
+		run_for(20 * SECOND);
+		assert_int_equal(SENT(END_FLIGHT).count, !has_lock);
+
+		ledger.lock.number = 0;
+		run_for(20 * SECOND);
+		assert_int_equal(SENT(END_FLIGHT).count, 1);
+		assert_int_equal(times_shown("no landing was recorded"), 1);
+		assert_string_equal(host.ending.word, "arrived");
+	}
+}
+
+TEST(without_telemetry_the_crew_is_told_how_to_end_a_disputed_flight)
+{
+	settings.has_autopilot = false;
+	leave();
+	landing->flags |= PERCH_DISPUTED;
+	change(landing, PERCH_OP_LANDED, PERCH_CONFIRMED);
+	run_to(2 * MINUTE);
+	assert_int_equal(times_shown("end-flight"), 1);
+	assert_int_equal(SENT(END_FLIGHT).count, 0);
+}
