@@ -60,10 +60,11 @@ static void land(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	const struct perch_reservation *r)
 {
 	time_ms now = perch_now();
-	bool has_emergency = r->state == PERCH_CONTINGENT &&
-			     aircraft->next.emergency && now < r->end;
 
-	if (has_emergency ||
+	/* An emergency is a request already. And the flight log can be older
+	 * than a reported landing, which a request would recall. */
+	if ((r->flags & (PERCH_EMERGENCY | PERCH_ON_PAD |
+				PERCH_UNIDENTIFIED)) != 0 ||
 		(r->state != PERCH_CONFIRMED && r->state != PERCH_CONTINGENT)) {
 		aircraft->waits_since = 0;
 		return;
@@ -79,7 +80,8 @@ static void land(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 	if (now >= aircraft->waits_since + fleet->divert_ms &&
 		fleet_divert(fleet, aircraft, r))
 		aircraft->waits_since = 0;
-	else if (now < r->start || now >= r->end)
+	else if (now < r->start || r->state == PERCH_CONTINGENT ||
+		 now >= r->end)
 		(void)request(fleet, r);
 }
 
