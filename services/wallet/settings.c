@@ -188,17 +188,21 @@ static bool take_name(char out[PERCH_NAME_MAX + 1], const char *from, size_t n)
 	return true;
 }
 
+bool wallet_parse_place(struct wallet_place *out, const char *text)
+{
+	size_t size = strcspn(text, "/");
+
+	*out = (struct wallet_place){0};
+	return text[size] != '\0' && take_name(out->port, text, size) &&
+	       take_name(out->pad, text + size + 1, strlen(text + size + 1));
+}
+
 struct wallet_place wallet_place(const struct wallet *wallet, const char *name)
 {
 	const char *text = wallet_text(wallet, name);
 	struct wallet_place place = {0};
-	size_t size;
 
-	if (text == NULL)
-		return place;
-	size = strcspn(text, "/");
-	if (text[size] == '\0' || !take_name(place.port, text, size) ||
-		!take_name(place.pad, text + size + 1, strlen(text + size + 1)))
+	if (text != NULL && !wallet_parse_place(&place, text))
 		wallet_refuse_value(
 			wallet, name, N_("expected PORT/PAD, like haneda/A"));
 	return place;

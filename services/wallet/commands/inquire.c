@@ -15,6 +15,7 @@
 #include "contract/contract.h"
 #include "monitor/describe.h"
 #include "service/output.h"
+#include "wallet/locks.h"
 #include "wallet/profile.h"
 #include "wallet/restrictions.h"
 #include "wallet/values.h"
@@ -91,13 +92,14 @@ static void print_pad(const struct wallet *wallet, const char *port,
 		output_line("%s %s", port, pad->name);
 }
 
-/* This may send a query, so `port` must not be used afterwards if it is a part
- * of the last answer. */
+/* Print the locks, stops and closures. This may send a query, so `port` must
+ * not be used afterwards if it is a part of the last answer. */
 static void print_restrictions(
 	struct wallet *wallet, struct json *json, const struct perch_port *port)
 {
 	static struct restrictions list;
 
+	locks_print(wallet, json, port, wallet_text(wallet, "pad"));
 	restrictions_list(&list, port, wallet_text(wallet, "pad"),
 		RESTRICTION_STOP | RESTRICTION_CLOSURE, perch_now());
 	restrictions_name(wallet, &list);
@@ -817,7 +819,8 @@ const struct command command_inquire = {
 	.group = GROUP_ASK,
 	.summary = "list ports, reservations or free pads",
 	.doc = "List all ports, their display names, telephone numbers, "
-	       "pads, stops and closures. With PORT, list its reservations. "
+	       "pads, locks, stops and closures. With PORT, list its "
+	       "reservations. "
 	       "With PORT and --from, "
 	       "list the pads that are free then, their prices, and the "
 	       "reservations in the way. With --aircraft, show which operator "

@@ -1,14 +1,16 @@
 /* wallet/commands/stayed.c -- `stayed`: report that an aircraft did not take
  * off.
  */
+#include "wallet/locks.h"
 #include "wallet/lookup.h"
 
-#include "clock/clock.h"
+#include "base/check.h"
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct perch_reservation departure;
+	struct perch_lock lock;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	int code = lookup_reservation(wallet, &id, &departure, NULL);
@@ -21,10 +23,19 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"expected a take-off whose clearance is over and "
 			"unreported; `revoke` ends a clearance");
 
-	return perch_tx_stayed(tx, departure.port, departure.pad, &id,
-		       departure.aircraft, clock_wall()) == PERCH_OK
-		       ? EXIT_GRANTED
-		       : EXIT_USAGE;
+	code = lock_read(wallet, &lock, departure.port, departure.pad);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	/* `stayed` does nothing to a take-off that still has its lock. */
+	enum perch_err err =
+		lock_belongs_to(&lock, &departure, PERCH_DEPARTURE)
+			? perch_tx_unused(tx, departure.port, departure.pad,
+				  lock.number, departure.aircraft, perch_now())
+			: perch_tx_stayed(tx, departure.port, departure.pad,
+				  &id, departure.aircraft, perch_now());
+	CHECK(err == PERCH_OK);
+	return EXIT_GRANTED;
 }
 
 const struct command command_stayed = {
@@ -32,10 +43,11 @@ const struct command command_stayed = {
 	.group = GROUP_CONTROL,
 	.summary = "report that an aircraft did not take off",
 	.doc = "Report that an aircraft is still on its pad after the "
-	       "clearance for its take-off is over. Its flight can then be "
-	       "cancelled and displaced again. perch-controller does this by "
-	       "itself. Use this command if the pad's sensor is broken, and "
-	       "only while you see the aircraft there. ID is the id of the "
+	       "clearance for its take-off is over. This ends the take-off's "
+	       "lock, and its flight can be cancelled and displaced again. "
+	       "perch-controller does this by itself. Use this command if the "
+	       "pad's sensor is broken, and only while you see the aircraft "
+	       "there, and know that it will not start. ID is the id of the "
 	       "take-off. The port's controller must sign this.",
 	.words = "ID",
 	.examples = "  perch-wallet stayed 5f0c... --config haneda.conf",
