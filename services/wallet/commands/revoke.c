@@ -1,8 +1,10 @@
-/* wallet/commands/revoke.c -- `revoke`: withdraw a clearance, end an emergency,
- * or end an overdue landing.
+/* wallet/commands/revoke.c -- `revoke`: withdraw a clearance, or end an overdue
+ * landing.
  */
 #include "wallet/lookup.h"
 #include "wallet/staff.h"
+
+#include <stdio.h>
 
 #include "base/check.h"
 #include "contract/contract.h"
@@ -21,15 +23,27 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_reservation seen;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	bool stops = lookup_quickly(wallet, &id, &seen, STAFF_LOOKUP_MS) &&
-		     needs_stop(&seen) && staff_has_key(wallet);
+	bool is_seen = lookup_quickly(wallet, &id, &seen, STAFF_LOOKUP_MS);
+	bool stops = is_seen && needs_stop(&seen) && staff_has_key(wallet);
 	if (stops)
 		staff_write_stop(wallet, tx, &seen, "clearance revoked");
 
-	/* The stop must hold even if the emergency is over already. */
-	if (stops && seen.state == PERCH_CONTINGENT)
+	/* Whoever sees a danger must not take an emergency's priority away. */
+	if (is_seen && (seen.flags & PERCH_EMERGENCY) != 0)
+		fprintf(stderr,
+			wallet_localize(wallet,
+				"The emergency goes on. If its aircraft does "
+				"not come, "
+				"run: perch-wallet end-emergency %s\n"),
+			wallet->options.args[0]);
+
+	/* The stop must hold even if the contingent window is over already. */
+	bool has_window =
+		seen.state == PERCH_CONTINGENT &&
+		(seen.flags & (PERCH_EMERGENCY | PERCH_UNIDENTIFIED)) == 0;
+	if (stops && has_window)
 		tx->mode = PERCH_EACH;
-	if (!stops || seen.state == PERCH_CONTINGENT)
+	if (!stops || has_window)
 		CHECK(perch_tx_revoke(tx, &id) == PERCH_OK);
 	return wallet_check_signal(wallet);
 }
@@ -37,10 +51,10 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 const struct command command_revoke = {
 	.name = "revoke",
 	.group = GROUP_CONTROL,
-	.summary = "withdraw an unused clearance, or end an emergency",
-	.doc = "Withdraw a clearance that was not used yet. For a reservation "
-	       "with an emergency, end its window: the aircraft keeps "
-	       "its reservation, but needs another window. For a landing whose "
+	.summary = "withdraw an unused clearance",
+	.doc = "Withdraw a clearance that was not used yet. Its lock stays "
+	       "until the port has reported what has happened, and an "
+	       "emergency goes on until `end-emergency`. For a landing whose "
 	       "aircraft has not arrived an hour after its window, end the "
 	       "reservation. ID is the id of the reservation. If the port's "
 	       "staff sign this, it stops the reservation's pad until they run "
