@@ -12,7 +12,9 @@ bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
 	struct perch_event event;
 	uint64_t request;
 
-	if (r->state != PERCH_CONFIRMED)
+	if (r->state != PERCH_CONFIRMED &&
+		(r->state != PERCH_CONTINGENT ||
+			(r->flags & PERCH_EMERGENCY) == 0))
 		return true;
 	if (perch_timetable(wallet->client, r->port, r->start, &request) !=
 			PERCH_OK ||
@@ -36,11 +38,6 @@ static const struct request_reason unknown = {"unknown", "unknown",
 static const struct request_reason movement = {"closed", "movement",
 	N_("the request is closed: the aircraft has taken off or landed since; "
 	   "request a clearance again")};
-
-static bool is_open(const struct perch_reservation *r)
-{
-	return r->state == PERCH_CONFIRMED && r->asked != 0;
-}
 
 /* `change` is the first one after which the request is not open. */
 static struct request_reason closed_by(const struct perch_transition *change,
@@ -91,7 +88,7 @@ static struct request_reason why_closed(
 		return (struct request_reason){"none", "none", NULL};
 	while ((change = history_next(wallet, &history)) != NULL) {
 		if (change->reservation.nonce == r->nonce &&
-			!is_open(&change->reservation))
+			!wallet_has_open_request(&change->reservation))
 			return closed_by(change, &before);
 		before = change->reservation;
 	}
@@ -115,15 +112,15 @@ static struct request_reason why_unanswered(const struct perch_reservation *r)
 struct request_status request_status_find(
 	struct wallet *wallet, struct perch_reservation *r)
 {
-	struct request_reason reason = !request_status_refresh(wallet, r)
-					       ? unknown
-				       : is_open(r) ? why_unanswered(r)
-						    : why_closed(wallet, r);
+	struct request_reason reason =
+		!request_status_refresh(wallet, r) ? unknown
+		: wallet_has_open_request(r)       ? why_unanswered(r)
+						   : why_closed(wallet, r);
 	struct request_status status = {
 		.state = reason.state, .code = reason.code};
 	struct uncleared search = {.height = r->height};
 
-	if (is_open(r) && uncleared_find(wallet, &search, r)) {
+	if (wallet_has_open_request(r) && uncleared_find(wallet, &search, r)) {
 		status.code = perch_refusal_name(search.outcome.code);
 		memcpy(status.text, search.text, sizeof(status.text));
 	} else if (reason.text != NULL) {
@@ -136,7 +133,7 @@ struct request_status request_status_find(
 void request_status_print_reason(const struct wallet *wallet,
 	const struct request_status *status, const struct perch_reservation *r)
 {
-	if (is_open(r))
+	if (wallet_has_open_request(r))
 		uncleared_print_text(wallet, status->text, r);
 	else if (status->text[0] != '\0')
 		puts(status->text);
@@ -146,7 +143,7 @@ void request_status_print(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct request_status status = request_status_find(wallet, r);
 
-	if (is_open(r))
+	if (wallet_has_open_request(r))
 		puts(wallet_open_request_text(wallet, r));
 	request_status_print_reason(wallet, &status, r);
 }

@@ -15,8 +15,9 @@ struct request_status {
 					 */
 };
 
-/* A request is not in the history, so update a confirmed reservation from its
- * port's timetable. Return false if the evaluator does not show it there. */
+/* The history has no request, and not the end of an emergency's window. So
+ * update a confirmed reservation or a contingent emergency from its port's
+ * timetable. Return false if the evaluator does not show it there. */
 bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r);
 
 /* Return the status of the last request. `r` is the last entry of the

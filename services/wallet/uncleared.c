@@ -1,6 +1,6 @@
 /* wallet/uncleared.c -- tells an operator why its clearance does not come: a
- * pad is stopped, closed or unusable, the destination is not ready, or the
- * ledger has refused it.
+ * pad is stopped, closed, unusable or locked, the destination is not ready, or
+ * the ledger has refused it.
  *
  * The refusal is the receipt of the controller's `clear`. It changes no state,
  * so the evaluator's history lacks it, and only the blocks have it.
@@ -11,8 +11,10 @@
 #include <string.h>
 
 #include "destination.h"
+#include "locks.h"
 #include "monitor/describe.h"
 #include "monitor/refusal_facts.h"
+#include "plan/locked.h"
 #include "restrictions.h"
 #include "wire/wire.h"
 
@@ -31,7 +33,8 @@ static bool is_answer(unsigned code)
 	       code == REFUSAL_WINDOW || code == REFUSAL_PAD_CLOSED ||
 	       code == REFUSAL_PAD_UNUSABLE || code == REFUSAL_PAD_STALE ||
 	       code == REFUSAL_PAD_BUSY || code == REFUSAL_PORT_RULE ||
-	       code == REFUSAL_DESTINATION || code == REFUSAL_PAD_STOPPED;
+	       code == REFUSAL_DESTINATION || code == REFUSAL_PAD_STOPPED ||
+	       code == REFUSAL_LOCKED || code == REFUSAL_UNSEEN_EMERGENCY;
 }
 
 /* Store the outcome and the facts of the block's last `clear` of this
@@ -125,7 +128,12 @@ void uncleared_print_text(const struct wallet *wallet, const char *text,
 		       "not cleared yet: %s\n  The port tries again while the "
 		       "request is open.\n"),
 		text);
-	if ((r->flags & PERCH_AIRBORNE) != 0)
+	if ((r->flags & PERCH_EMERGENCY) != 0)
+		printf(wallet_localize(wallet,
+			       "  To land elsewhere, choose from: "
+			       "perch-wallet places %s\n"),
+			id);
+	else if ((r->flags & PERCH_AIRBORNE) != 0)
 		printf(wallet_localize(wallet,
 			       "  If the aircraft is in the air and cannot "
 			       "wait: perch-wallet emergency %s\n"),
@@ -133,10 +141,19 @@ void uncleared_print_text(const struct wallet *wallet, const char *text,
 	fflush(stdout);
 }
 
-/* Write the stops of a pad, or else its closures that have begun. Return the
- * refusal that they cause, or 0. */
+/* An emergency that insists opens a pad that was closed before it. */
+static bool closure_applies(
+	const struct restriction *closure, const struct perch_reservation *r)
+{
+	return restriction_has_begun(closure) &&
+	       ((r->flags & PERCH_INSISTS) == 0 || closure->from >= r->asked);
+}
+
+/* Write the stops of a pad, or else the closures that apply to the reservation.
+ * Return the refusal that they cause, or 0. */
 static unsigned explain_restrictions(const struct wallet *wallet,
-	const struct restrictions *list, char *out, size_t size)
+	const struct restrictions *list, const struct perch_reservation *r,
+	char *out, size_t size)
 {
 	char text[RESTRICTION_TEXT_SIZE];
 	unsigned code = REFUSAL_GRANTED;
@@ -146,9 +163,8 @@ static unsigned explain_restrictions(const struct wallet *wallet,
 		bool is_stop = list->items[i].kind == RESTRICTION_STOP;
 		size_t used = strlen(out);
 
-		if (!is_stop &&
-			(code == REFUSAL_PAD_STOPPED ||
-				!restriction_has_begun(&list->items[i])))
+		if (!is_stop && (code == REFUSAL_PAD_STOPPED ||
+					!closure_applies(&list->items[i], r)))
 			continue;
 		restriction_text(wallet, text, list, i);
 		if (used > 0 && used + strlen(text) + 3 > size)
@@ -160,22 +176,16 @@ static unsigned explain_restrictions(const struct wallet *wallet,
 	return code;
 }
 
-/* Write why the reservation's pad cannot be used now. Return the refusal that a
- * clearance would get for that; 0: the pad can be used. */
-static unsigned explain_pad(struct wallet *wallet,
-	const struct perch_reservation *r, unsigned kinds, char *out,
-	size_t size)
+/* Write a fault of the reservation's pad. Return as explain_restrictions. */
+static unsigned explain_fault(const struct wallet *wallet,
+	const struct perch_port *port, const struct perch_reservation *r,
+	char *out, size_t size)
 {
-	static struct restrictions list;
-	struct perch_event event;
-
-	if (!restrictions_ask(wallet, &list, r->port, r->pad, kinds, &event))
+	if ((r->flags & PERCH_EMERGENCY) != 0)
 		return REFUSAL_GRANTED;
 
-	unsigned code = explain_restrictions(wallet, &list, out, size);
-	for (size_t i = 0; code == REFUSAL_GRANTED && i < list.port.pads_count;
-		i++) {
-		const struct perch_pad *pad = &list.port.pads[i];
+	for (size_t i = 0; i < port->pads_count; i++) {
+		const struct perch_pad *pad = &port->pads[i];
 		const char *reason = perch_pad_unusable(pad, perch_now());
 
 		if (reason == NULL || strcmp(pad->name, r->pad) != 0)
@@ -183,13 +193,71 @@ static unsigned explain_pad(struct wallet *wallet,
 		snprintf(out, size,
 			wallet_localize(wallet, "%s/%s cannot be used now: %s"),
 			r->port, r->pad, reason);
-		code = REFUSAL_PAD_UNUSABLE;
+		return REFUSAL_PAD_UNUSABLE;
 	}
+	return REFUSAL_GRANTED;
+}
+
+/* Write the lock or the incursion that is in the way. A controller sends no
+ * `clear` then, so no block has the refusal. Return as explain_restrictions. */
+static unsigned explain_traffic(const struct wallet *wallet,
+	const struct perch_port *port, const struct perch_reservation *r,
+	char *out, size_t size)
+{
+	const struct perch_pad *locked = locked_in_way(port, r->pad, r);
+	const struct perch_pad *held =
+		locked_share(port, r->pad, r, perch_now());
+	char text[LOCK_TEXT_SIZE];
+
+	if (locked != NULL) {
+		snprintf(out, size, "%s",
+			lock_text(wallet, text, port->name, locked));
+		return REFUSAL_LOCKED;
+	}
+
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (!port->pads[i].blocked || r->movement != PERCH_ARRIVAL ||
+			strcmp(port->pads[i].name, r->pad) != 0)
+			continue;
+		snprintf(out, size,
+			wallet_localize(wallet, "%s/%s is blocked until the "
+						"port has measured it empty"),
+			r->port, r->pad);
+		return REFUSAL_PAD_BUSY;
+	}
+
+	if (held == NULL)
+		return REFUSAL_GRANTED;
+	snprintf(out, size,
+		wallet_localize(wallet, "no port has seen this flight leave, "
+					"and such an emergency of "
+					"your company holds %s/%s already"),
+		port->name, held->name);
+	return REFUSAL_UNSEEN_EMERGENCY;
+}
+
+/* Write why the reservation's pad cannot be used now. Return the refusal that a
+ * clearance would get for that; 0: the pad can be used. Unless `is_due`, leave
+ * out what may be over before the aircraft comes: closures and traffic. */
+static unsigned explain_pad(struct wallet *wallet,
+	const struct perch_reservation *r, bool is_due, char *out, size_t size)
+{
+	static struct restrictions list;
+	struct perch_event event;
+	unsigned kinds = RESTRICTION_STOP | (is_due ? RESTRICTION_CLOSURE : 0u);
+
+	if (!restrictions_ask(wallet, &list, r->port, r->pad, kinds, &event))
+		return REFUSAL_GRANTED;
+
+	unsigned code = explain_restrictions(wallet, &list, r, out, size);
+	if (code == REFUSAL_GRANTED)
+		code = explain_fault(wallet, &list.port, r, out, size);
+	if (code == REFUSAL_GRANTED && is_due)
+		code = explain_traffic(wallet, &list.port, r, out, size);
 	return code;
 }
 
-/* Do the same for the pad on which a take-off's flight is to land. A closure
- * there may be over before the landing. */
+/* Do the same for the pad on which a take-off's flight is to land. */
 static bool explain_landing_pad(struct wallet *wallet,
 	const struct perch_reservation *r, char *out, size_t size)
 {
@@ -202,7 +270,7 @@ static bool explain_landing_pad(struct wallet *wallet,
 	while ((transition = history_next(wallet, &history)) != NULL)
 		landing = transition->reservation;
 	return landing.state == PERCH_CONFIRMED &&
-	       explain_pad(wallet, &landing, RESTRICTION_STOP, out, size) !=
+	       explain_pad(wallet, &landing, false, out, size) !=
 		       REFUSAL_GRANTED;
 }
 
@@ -242,12 +310,13 @@ bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 	/* An aircraft in the air can land early, unless its pad is barred. */
 	bool is_early = perch_now() < reservation->start &&
 			(reservation->flags & PERCH_AIRBORNE) == 0;
-	if (reservation->state != PERCH_CONFIRMED || is_early ||
-		perch_now() >= reservation->end)
+	bool waits = reservation->state == PERCH_CONFIRMED ||
+		     wallet_has_open_request(reservation);
+	if (!waits || is_early || perch_now() >= reservation->end)
 		return false;
 
-	outcome.code = explain_pad(wallet, reservation,
-		RESTRICTION_STOP | RESTRICTION_CLOSURE, text, sizeof(text));
+	outcome.code =
+		explain_pad(wallet, reservation, true, text, sizeof(text));
 	if (outcome.code == REFUSAL_GRANTED &&
 		(explain_landing_pad(wallet, reservation, text, sizeof(text)) ||
 			destination_explain(

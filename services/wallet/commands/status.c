@@ -20,7 +20,7 @@ static int print_reservation(struct wallet *wallet, struct perch_reservation *r)
 
 	if (!wallet->json) {
 		printf("%s %s\n", wallet_localize(wallet, "reservation:"),
-			perch_state_name(r->state));
+			wallet_state_word(r));
 		wallet_print_reservation(wallet, r);
 		request_status_print_reason(wallet, &request, r);
 		return EXIT_GRANTED;

@@ -19,6 +19,8 @@
 #include "wallet/quote.h"
 #include "wallet/restrictions.h"
 #include "monitor/refusal_facts.h"
+#include "pilot/history.h"
+#include "plan/stop.h"
 #include "service/output.h"
 
 /* ---- JSON objects ---- */
@@ -164,6 +166,12 @@ void wallet_json_reservation(
 	json_bool(json, "delayed", (r->flags & PERCH_DELAYED) != 0);
 	json_bool(json, "stranded", (r->flags & PERCH_STRANDED) != 0);
 	json_bool(json, "unreported", (r->flags & PERCH_UNREPORTED) != 0);
+	json_bool(json, "seen", (r->flags & PERCH_SEEN) != 0);
+	json_bool(json, "emergency", (r->flags & PERCH_EMERGENCY) != 0);
+	json_bool(json, "insists", (r->flags & PERCH_INSISTS) != 0);
+	json_bool(json, "went_around", (r->flags & PERCH_WENT_AROUND) != 0);
+	json_bool(json, "landed", landing_is_on_pad(r) || stop_is_vacated(r));
+	json_bool(json, "unidentified", (r->flags & PERCH_UNIDENTIFIED) != 0);
 	describe_terms(json, r);
 	if (r->has_pair)
 		json_hex(json, "pair", view_of(&r->pair, sizeof(r->pair)));
@@ -631,6 +639,20 @@ int wallet_print_not_found(const struct wallet *wallet, const char *text)
 		wallet_localize(wallet, text));
 }
 
+bool wallet_has_open_request(const struct perch_reservation *r)
+{
+	bool is_waiting_emergency = r->state == PERCH_CONTINGENT &&
+				    (r->flags & PERCH_EMERGENCY) != 0;
+
+	return r->asked != 0 &&
+	       (r->state == PERCH_CONFIRMED || is_waiting_emergency);
+}
+
+const char *wallet_state_word(const struct perch_reservation *r)
+{
+	return stop_is_vacated(r) ? "landed" : wallet_state_name(r->state);
+}
+
 const char *wallet_open_request_text(
 	const struct wallet *wallet, const struct perch_reservation *r)
 {
@@ -661,7 +683,7 @@ void wallet_print_reservation(
 	output_line("  %s  %s %s  %s%s%s",
 		perch_hex(hex, &r->id, sizeof(r->id)), r->port,
 		wallet_format_slot(slot, r->pad, r->start, r->end),
-		wallet_state_name(r->state), r->aircraft[0] == '\0' ? "" : "  ",
+		wallet_state_word(r), r->aircraft[0] == '\0' ? "" : "  ",
 		r->aircraft);
 	quote_print_terms(wallet, r);
 	if (describe_is_parked(r))
@@ -672,7 +694,17 @@ void wallet_print_reservation(
 			wallet_localize(wallet,
 				"the flight has ended; if the aircraft "
 				"still flies, declare an emergency"));
-	if (r->state == PERCH_CONFIRMED && r->asked != 0)
+	if ((r->flags & PERCH_EMERGENCY) != 0)
+		output_line("    %s",
+			wallet_localize(wallet, "an emergency is declared"));
+	if ((r->flags & PERCH_UNIDENTIFIED) != 0 && r->state < PERCH_RELEASED)
+		output_line("    %s",
+			wallet_localize(wallet, "the port has seen a landing, "
+						"but has not identified "
+						"the aircraft; if it is still "
+						"in the air, request a "
+						"clearance again"));
+	if (wallet_has_open_request(r))
 		output_line("    %s", wallet_open_request_text(wallet, r));
 	if (wallet_no_show_text(wallet, r) != NULL)
 		output_line("    %s", wallet_no_show_text(wallet, r));
@@ -704,7 +736,7 @@ void wallet_print_transition(
 		printf("%s  %s -> %s\n",
 			wallet_format_time(when, transition->time),
 			perch_state_name(transition->from),
-			wallet_state_name(transition->to));
+			wallet_state_word(&transition->reservation));
 		wallet_print_reservation(wallet, &transition->reservation);
 		if (transition->cause == PERCH_OP_STOP_PAD)
 			output_line("    %s",
