@@ -106,13 +106,12 @@ def test_the_staff_stop_the_pad(cluster, command, pad):
 
 def test_a_go_around_ends_no_emergency_that_it_has_not_seen(cluster):
     landing = cleared_landing(cluster, "C", "JA2")
-    cluster.wallet("alice", "go-around", landing, ALONE)
+    seen = cluster.wallet("alice", "go-around", landing, ALONE)["receipts"][0]["version"]
     cluster.wallet("alice", "emergency", landing)
 
-    refused = cluster.wallet("alice", "go-around", landing, ALONE, code=1)
+    refused = cluster.wallet("alice", "go-around", landing, ALONE, "--seen-version", seen, code=1)
     version = refused["receipts"][0]["version"]
     assert refused["code"] == "version" and "--seen-version" in refused["text"], refused
-    cluster.wallet("alice", "go-around", landing, "--seen-version", version - 1, code=1)
     cluster.wallet("alice", "go-around", landing, ALONE, "--seen-version", version)
 
     # An aircraft that is early reads the stop, too.

@@ -7,6 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/check.h"
+#include "contract/cause.h"
+
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
 	{"pad", "NAME", "pad to land on; needed with --port"},
@@ -63,15 +66,82 @@ static void explain_closed_pad(const struct wallet *wallet)
 			stderr);
 }
 
+/* ---- an aircraft that no port has reported ---- */
+
+static const struct perch_outcome *first_outcome(const struct result *result)
+{
+	const struct perch_tx_status *status = result->tx_status;
+
+	return status != NULL && status->op_count > 0 ? status->ops : NULL;
+}
+
+/* Send a request to land at the place that `seen` shows, and the emergency.
+ * Neither counts without the other. */
+static struct result send_with_request(struct wallet *wallet,
+	struct perch_tx *tx, const struct perch_outcome *seen,
+	uint64_t *request)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_request_clearance landing = {
+		&id, PERCH_ARRIVAL, seen->port, seen->pad, seen->version};
+
+	perch_tx_start(tx, PERCH_ALL);
+	CHECK(perch_tx_request_clearance(tx, &landing) == PERCH_OK);
+	(void)write_tx(wallet, tx);
+	return wallet_send(wallet, tx, request);
+}
+
+/* The ledger has this aircraft on the ground. It takes the pilot's word for a
+ * flight that is due, but only after a request to land. That request names the
+ * landing's pad, which a first refusal shows. Return `refused` again if the
+ * ledger does not take that word either. */
+static struct result declare_unreported(struct wallet *wallet,
+	struct perch_tx *tx, const struct result *refused, uint64_t *request)
+{
+	static const struct perch_outcome nowhere = {.port = "-", .pad = "-"};
+	static struct perch_tx_status kept;
+	static struct perch_tx both;
+	static char text[CAUSE_TEXT_SIZE];
+	struct result first = *refused;
+	uint64_t second;
+
+	/* The next request reuses this memory. */
+	kept = *refused->tx_status;
+	snprintf(text, sizeof(text), "%s", refused->text);
+	first.tx_status = &kept;
+	first.text = text;
+
+	struct result result =
+		send_with_request(wallet, &both, &nowhere, &second);
+	const struct perch_outcome *shown = first_outcome(&result);
+	if (shown == NULL || shown->code != REFUSAL_MOVED)
+		return first;
+
+	result = send_with_request(wallet, &both, shown, &second);
+	if (result.exit_code == EXIT_REFUSED)
+		return first;
+	*tx = both;
+	*request = second;
+	return result;
+}
+
 static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t request;
 	struct result result = wallet_send(wallet, tx, &request);
+	const struct perch_outcome *outcome = first_outcome(&result);
+
+	if (outcome != NULL && outcome->code == REFUSAL_GROUNDED)
+		result = declare_unreported(wallet, tx, &result, &request);
 
 	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL) {
-		warn_of_other_pad(wallet, &result.tx_status->ops[0]);
+		warn_of_other_pad(
+			wallet, &result.tx_status->ops[tx->op_count - 1]);
 		explain_closed_pad(wallet);
 	}
+	wallet->granted = wallet_localize(wallet,
+		"the emergency is on the ledger; an aircraft in the air needs "
+		"no request, but waits for the port's clearance");
 	return wallet_finish(wallet, tx, request, &result);
 }
 
@@ -84,7 +154,10 @@ const struct command command_emergency = {
 	       "granted at once, without regard to quotas and other "
 	       "reservations: for 15 minutes, the aircraft has its reserved "
 	       "pad, or the one that --port and --pad name, even if that pad "
-	       "is taken. The port orders the landing when the pad is free. A "
+	       "is taken. The emergency is a request to land that goes first: "
+	       "the port clears it when the pad is free, and `status` shows "
+	       "the clearance, or why there is none. If no port has reported "
+	       "the take-off of a flight that is due, name its landing. A "
 	       "closed pad opens only if --port and --pad name it "
 	       "with --insist, and a pad "
 	       "that its staff have stopped never does. The port never "
@@ -99,7 +172,6 @@ const struct command command_emergency = {
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "
 		    "--config alice.conf",
 	.settings = own,
-	.granted = N_("the emergency is on the ledger"),
 	.write_tx = write_tx,
 	.submit = submit,
 };

@@ -160,15 +160,19 @@ static void write_go_around(const struct wallet *wallet, struct perch_tx *tx,
 
 /* True if a refusal shows only a change that a go-around may undo, such as a
  * clearance. It must not undo a colleague's diversion, or end an emergency that
- * its sender has not seen. `seen` is empty if nothing was read before. */
+ * its sender has not seen, and each of those gives the landing another window.
+ * `seen` is empty if nothing was read before: then the window must not be one
+ * that has begun since the command did. */
 static bool may_repeat(const struct perch_outcome *refusal,
-	const struct perch_reservation *seen)
+	const struct perch_reservation *seen, int64_t began)
 {
-	return refusal->code == REFUSAL_VERSION &&
-	       refusal->state != PERCH_CONTINGENT &&
-	       (seen->state == PERCH_NONE ||
-		       (strcmp(refusal->port, seen->port) == 0 &&
-			       strcmp(refusal->pad, seen->pad) == 0));
+	if (refusal->code != REFUSAL_VERSION)
+		return false;
+	if (seen->state == PERCH_NONE)
+		return refusal->start < began || refusal->start > perch_now();
+	return strcmp(refusal->port, seen->port) == 0 &&
+	       strcmp(refusal->pad, seen->pad) == 0 &&
+	       refusal->start == seen->start && refusal->end == seen->end;
 }
 
 static void explain_refusal(const struct wallet *wallet, struct result *result)
@@ -186,7 +190,7 @@ static void explain_refusal(const struct wallet *wallet, struct result *result)
 }
 
 static int send_go_around(struct wallet *wallet, struct perch_go_around *op,
-	struct perch_reservation *seen, struct quotes *quotes)
+	struct perch_reservation *seen, struct quotes *quotes, int64_t began)
 {
 	bool is_stated = options_was_given(&wallet->options, "seen-version");
 	struct result result;
@@ -208,10 +212,13 @@ static int send_go_around(struct wallet *wallet, struct perch_go_around *op,
 
 		const struct perch_tx_status *status = result.tx_status;
 		if (is_stated || tries == TRIES_MAX || status == NULL ||
-			status->op_count == 0 || !may_repeat(status->ops, seen))
+			status->op_count == 0 ||
+			!may_repeat(status->ops, seen, began))
 			break;
 		op->version = status->ops[0].version;
 		seen->state = status->ops[0].state;
+		seen->start = status->ops[0].start;
+		seen->end = status->ops[0].end;
 		memcpy(seen->port, status->ops[0].port, sizeof(seen->port));
 		memcpy(seen->pad, status->ops[0].pad, sizeof(seen->pad));
 	}
@@ -224,6 +231,7 @@ static int send_go_around(struct wallet *wallet, struct perch_go_around *op,
 
 static int run_command(struct wallet *wallet)
 {
+	int64_t began = perch_now();
 	struct quotes quotes = quotes_read_in_air(wallet);
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct wallet_place to = wallet_place(wallet, "to");
@@ -257,7 +265,7 @@ static int run_command(struct wallet *wallet)
 	}
 
 	op.version = (unsigned)stated;
-	return send_go_around(wallet, &op, &seen, &quotes);
+	return send_go_around(wallet, &op, &seen, &quotes, began);
 }
 
 const struct command command_go_around = {
@@ -276,7 +284,11 @@ const struct command command_go_around = {
 	       "--max-price. If that is less than the price, the ledger counts "
 	       "an emergency. With --to, nothing is sent if that pad has no "
 	       "free slot. A go-around ends an emergency, and is refused if "
-	       "the emergency was declared after this command began. If the "
+	       "the emergency was declared after this command began. It "
+	       "recalls "
+	       "a landing whose aircraft the port has not identified. An "
+	       "aircraft that has left without a clearance needs "
+	       "`request-clearance` for its landing first. If the "
 	       "port's staff sign the command, it moves nothing, and stops the "
 	       "landing's pad until they run `release-pad`.",
 	.words = "ID",

@@ -5,7 +5,8 @@
  *
  * A request names the movement, the place and the version that its sender has
  * seen. The command reads them once, at its start, and never repeats a refused
- * request: an abort or a diversion may have come in between.
+ * request: an abort or a diversion may have come in between. Only if it has
+ * read no version of a landing, it takes the one in the refusal.
  */
 #include "wallet/destination.h"
 #include "wallet/lookup.h"
@@ -32,8 +33,10 @@ static const struct setting own[] = {
 		"PORT/PAD where you have seen the reservation; refuse if it is "
 		"elsewhere (default: read it now)"},
 	{"seen-version", "N",
-		"the version of the take-off that you have seen; refuse if it "
-		"has another (default: read it now)"},
+		"the version that you have seen; refuse a take-off, or a "
+		"landing "
+		"after a go-around or a reported landing, if it has another "
+		"(default: read it now)"},
 	{"now", NULL,
 		"take off before the window: move the flight forward to now, "
 		"if the aircraft has landed on this pad"},
@@ -193,6 +196,8 @@ static bool ask_ledger(
 	refusal = probe(wallet, result, there, true);
 	if (refusal != NULL && refusal->code == REFUSAL_STATE)
 		seen->movement = PERCH_DEPARTURE;
+	if (refusal != NULL && refusal->code == REFUSAL_VERSION)
+		seen->movement = PERCH_ARRIVAL; /* it has gone around */
 	return refusal != NULL && refusal->code != REFUSAL_MOVED;
 }
 
@@ -226,6 +231,30 @@ static int read_unstated(struct wallet *wallet, struct sighting *seen)
 }
 
 /* ---- the request ---- */
+
+/* Send the request. Most requests to land need no version, so they do not wait
+ * for one. If this one does, its refusal is the command's first read. */
+static struct result send_request(struct wallet *wallet, struct perch_tx *tx,
+	struct sighting *seen, uint64_t *request)
+{
+	int64_t valid_until = tx->valid_until;
+
+	/* Only a receipt shows the version. */
+	if (seen->version == UNSEEN && wallet->wait < PERCH_ORDERED)
+		wallet->wait = PERCH_ORDERED;
+
+	struct result result = wallet_send(wallet, tx, request);
+	const struct perch_tx_status *status = result.tx_status;
+	if (seen->version != UNSEEN || status == NULL ||
+		status->op_count == 0 || status->ops[0].code != REFUSAL_VERSION)
+		return result;
+
+	seen->version = status->ops[0].version;
+	perch_tx_start(tx, PERCH_ALL);
+	write_request(wallet, tx, seen);
+	tx->valid_until = valid_until;
+	return wallet_send(wallet, tx, request);
+}
 
 /* The warning comes last, so that it does not delay the request. */
 static int finish_granted(struct wallet *wallet, const struct perch_id *id,
@@ -264,7 +293,7 @@ static int run_command(struct wallet *wallet)
 	if (is_short || valid != 0)
 		tx.valid_until = perch_now() +
 				 (is_short ? PERCH_REQUEST_VALID_MS : valid);
-	struct result result = wallet_send(wallet, &tx, &request);
+	struct result result = send_request(wallet, &tx, &seen, &request);
 
 	if (is_take_off)
 		wallet->granted = wallet_localize(wallet,
@@ -302,6 +331,9 @@ const struct command command_request_clearance = {
 	       "A request to take off counts for 2 minutes, and only if the "
 	       "aircraft stood on the pad when it was made. Otherwise ask "
 	       "again, also after the staff have released the pad. "
+	       "A request to land says that the aircraft is in the air: it "
+	       "recalls a landing whose aircraft the port has not identified, "
+	       "and begins a flight that has left without a clearance. "
 	       "`perch-wallet status ID` shows the answer, or why there is "
 	       "none.",
 	.words = "ID",
