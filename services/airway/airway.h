@@ -122,6 +122,8 @@ struct airway_request {
 	struct perch_outcome refusal; /* or refused, if `code` is not 0 */
 	size_t refused_op;
 	unsigned refused_kind; /* that operation's kind, or 0 */
+	unsigned
+		closure; /* number of the last closure that it has made, or 0 */
 	/* reserve.c owns these. */
 	bool is_booking;        /* the request has sent a `reserve` */
 	bool is_one_way;        /* a single end gets no half on its own pad */

@@ -692,6 +692,26 @@ def test_the_end_of_a_repair_leaves_the_closure_of_the_port(cluster):
     service.stop()
 
 
+def test_a_closure_leaves_that_of_the_staff(cluster):
+    service = Service(cluster, "closer", "--controller", cluster.dir / "keys/kansai.key")
+    alice = Caller(service, "alice")
+
+    def reasons_after(status, **times):
+        alice.ok("PUT", "/info", {"dronePortId": "kansai.B", "activeStatus": status, **times})
+        return sorted(
+            each["reason"] for each in cluster.wallet("bob", "inquire kansai")["closures"]
+        )
+
+    cluster.wallet("kansai", "close-pad --port kansai --pad B --until +1m --reason repair")
+    begun = {"inactiveTimeFrom": "2020-01-01T00:00:00Z"}
+    for seconds in 50, 50, 40:  # the same one again, and then another in its place
+        end = time.strftime("%FT%TZ", time.gmtime(int(time.time() / 10) * 10 + seconds))
+        assert reasons_after(4, **begun, inactiveTimeTo=end) == ["maintenance", "repair"]
+    assert reasons_after(2) == ["repair"]
+    cluster.wallet("kansai", "open-pad --port kansai --pad B")
+    service.stop()
+
+
 def test_weather(cluster, service):
     alice, now = Caller(service, "alice"), (time.time() - EPOCH) / 60
 

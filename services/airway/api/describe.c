@@ -117,13 +117,71 @@ static bool check_status(struct airway_request *request)
 }
 
 /* True if this is a closure of the port's side, which is not over. */
-static bool is_own(const struct perch_closure *closure, time_ms now)
+static bool is_by_port(const struct perch_closure *closure, time_ms now)
 {
 	return !closure->by_authority && now < closure->until;
 }
 
-/* True if another pad has this closure, too. A request is about one pad, so it
- * does not replace the closure of a whole port. */
+/* Return the parameters of a row of `closures`. After a restore of the ledger,
+ * a number is used again, so the row also has the times. */
+static cJSON *closure_values(
+	const struct named_pad *named, const struct perch_closure *closure)
+{
+	cJSON *values = cJSON_CreateObject();
+
+	cJSON_AddStringToObject(values, "port", named->port.name);
+	cJSON_AddNumberToObject(values, "number", closure->number);
+	cJSON_AddNumberToObject(values, "start", (double)closure->from);
+	cJSON_AddNumberToObject(values, "stop", (double)closure->until);
+	return values;
+}
+
+/* Note the closure that the request has made, if any. The ledger says only that
+ * the port has made it, as it does for a closure by the port's staff. */
+static bool note_closure(
+	struct airway_request *request, const struct named_pad *named)
+{
+	const struct perch_pad *pad = &named->port.pads[named->pad];
+	bool is_noted = true;
+
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		if (!request->is_granted || request->closure == 0 ||
+			pad->closures[i].number != request->closure)
+			continue;
+
+		cJSON *values = closure_values(named, &pad->closures[i]);
+		is_noted =
+			run(request, "DELETE FROM closures WHERE stop < :now",
+				request->values) &&
+			run(request,
+				"REPLACE INTO closures VALUES (:port, :number, "
+				":start, :stop)",
+				values);
+		cJSON_Delete(values);
+	}
+	return is_noted;
+}
+
+/* True if this service has made the closure, and it is not over. */
+static bool is_own(const struct named_pad *named,
+	const struct perch_closure *closure, time_ms now)
+{
+	if (!is_by_port(closure, now))
+		return false;
+
+	cJSON *values = closure_values(named, closure);
+	cJSON *row =
+		db_row("SELECT number FROM closures WHERE port = :port AND"
+		       " number = :number AND start = :start AND stop = :stop",
+			values);
+	bool is_found = row != NULL && field_of(row, "number") != NULL;
+
+	cJSON_Delete(row);
+	cJSON_Delete(values);
+	return is_found;
+}
+
+/* True if another pad has this closure, too. */
 static bool is_shared(
 	const struct named_pad *named, const struct perch_closure *closure)
 {
@@ -140,24 +198,39 @@ static bool is_shared(
 	return false;
 }
 
-/* True if the pad has this closure already, by anybody. */
+/* True if this service has given the pad this closure already. An equal one by
+ * the staff does not count, because they may end theirs. */
 static bool has_closure(
-	const struct perch_pad *pad, time_ms from, time_ms until, time_ms now)
+	const struct named_pad *named, time_ms from, time_ms until, time_ms now)
 {
+	const struct perch_pad *pad = &named->port.pads[named->pad];
+
 	for (size_t i = 0; i < pad->closures_count; i++) {
 		const struct perch_closure *one = &pad->closures[i];
 		if (one->until == until &&
 			(one->from == from ||
-				(from <= now && one->from <= now)))
+				(from <= now && one->from <= now)) &&
+			is_own(named, one, now))
 			return true;
 	}
 	return false;
 }
 
+/* Who has made a closure by the port, and for which pads. */
+enum closure_origin { BY_SERVICE, FOR_PAD, FOR_PORT, CLOSURE_ORIGINS };
+
+static enum closure_origin origin_of(const struct named_pad *named,
+	const struct perch_closure *closure, time_ms now)
+{
+	if (is_own(named, closure, now))
+		return BY_SERVICE;
+	return is_shared(named, closure) ? FOR_PORT : FOR_PAD;
+}
+
 /* End the port's closures that are in force, or else cancel its plans. The end
- * of a repair must not open the pad in a storm, so a closure of the whole port
- * ends only if the pad has none of its own. If only the authority has closed
- * the pad, the ledger refuses and says why. */
+ * of a repair must not open the pad in a storm, so a request ends only those of
+ * the first origin that has any. If only the authority has closed the pad, the
+ * ledger refuses and says why. */
 static void write_opening(
 	struct perch_tx *tx, const struct named_pad *named, time_ms now)
 {
@@ -169,14 +242,16 @@ static void write_opening(
 
 	if (!pad->open)
 		CHECK(perch_tx_open_pad(tx, port, pad->name, 0) == PERCH_OK);
-	for (int shared = 0; shared < 2 && (!shared || tx->op_count == 0);
-		shared++) {
+	for (enum closure_origin origin = BY_SERVICE;
+		origin < CLOSURE_ORIGINS &&
+		(origin == BY_SERVICE || tx->op_count == 0);
+		origin++) {
 		for (size_t i = 0; i < pad->closures_count; i++) {
 			const struct perch_closure *one = &pad->closures[i];
 
-			if (is_own(one, now) &&
+			if (is_by_port(one, now) &&
 				(one->from <= now || !is_closed) &&
-				is_shared(named, one) == shared)
+				origin_of(named, one, now) == origin)
 				CHECK(perch_tx_open_pad(tx, port, pad->name,
 					      one->number) == PERCH_OK);
 		}
@@ -221,7 +296,7 @@ static void write_again(struct perch_tx *tx,
 		struct perch_close_pad again = {
 			named->port.name, pad->name, .number = one->number};
 
-		if (is_own(one, now) && one->until == until &&
+		if (is_by_port(one, now) && one->until == until &&
 			has_left(
 				ledger_state(request->airway), named, one, now))
 			CHECK(perch_tx_close_pad(tx, &again) == PERCH_OK);
@@ -229,8 +304,8 @@ static void write_again(struct perch_tx *tx,
 }
 
 /* Build the operations that give the pad the closure that the request wants. It
- * replaces the pad's own one of the same kind, immediate or planned. But a plan
- * never opens a pad, so it replaces no plan that has begun. */
+ * replaces this service's own one of the same kind, immediate or planned. But a
+ * plan never opens a pad, so it replaces no plan that has begun. */
 static void write_closure(struct perch_tx *tx,
 	const struct airway_request *request, const struct named_pad *named)
 {
@@ -251,7 +326,7 @@ static void write_closure(struct perch_tx *tx,
 		return;
 	}
 	if (request->is_granted || until <= now ||
-		has_closure(pad, from, until, now)) {
+		has_closure(named, from, until, now)) {
 		write_again(tx, request, named, until);
 		return;
 	}
@@ -260,9 +335,8 @@ static void write_closure(struct perch_tx *tx,
 	for (size_t i = 0; i < pad->closures_count; i++) {
 		const struct perch_closure *old = &pad->closures[i];
 
-		if (is_own(old, now) && old->planned == is_planned &&
-			(!is_planned || old->from > now) &&
-			!is_shared(named, old))
+		if (is_own(named, old, now) && old->planned == is_planned &&
+			(!is_planned || old->from > now))
 			CHECK(perch_tx_open_pad(tx, port, pad->name,
 				      old->number) == PERCH_OK);
 	}
@@ -371,7 +445,8 @@ static void describe(struct airway_request *request, bool is_new)
 		return;
 	}
 
-	if (!check_removed(request, &pad, is_new))
+	if (!note_closure(request, &pad) ||
+		!check_removed(request, &pad, is_new))
 		return;
 
 	write_closure(&tx, request, &pad);

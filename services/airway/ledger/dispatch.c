@@ -199,6 +199,15 @@ time_ms dispatch_expire(struct airway *airway, time_ms now)
 
 /* ---- answers and blocks ---- */
 
+static void read_closure(
+	struct airway_request *request, const struct op_receipt *receipt)
+{
+	struct perch_outcome outcome;
+
+	if (convert_outcome(&outcome, receipt) == ERR_OK && outcome.has_closure)
+		request->closure = outcome.closure.number;
+}
+
 /* Store the outcome of a request's transaction. */
 static void read_receipt(struct airway_request *request, struct view signed_tx,
 	struct view bytes)
@@ -212,6 +221,7 @@ static void read_receipt(struct airway_request *request, struct view signed_tx,
 	request->refused_op = 0;
 	request->refused_kind = 0;
 	for (size_t i = 0; i < receipt.ops_count; i++) {
+		read_closure(request, &receipt.ops[i]);
 		if (receipt.ops[i].code == REFUSAL_GRANTED ||
 			receipt.ops[i].code == REFUSAL_ROLLED_BACK)
 			continue;

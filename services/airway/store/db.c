@@ -21,7 +21,8 @@ enum { STEPS_MAX = 50000, ROW_STEPS_MAX = 400 };
  * a reservation when it ends: then the note gets the columns of live(), from
  * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
  * An attempt is a transaction whose outcome is not known yet. groups.c keeps
- * `members`, fleet.c `loans`, aircraft.c `claims`, and quotes.c `quotes`. */
+ * `members`, fleet.c `loans`, aircraft.c `claims`, quotes.c `quotes`, and
+ * describe.c `closures`. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
 	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
@@ -57,6 +58,9 @@ static const char schema[] =
 	" portType, visDronePortCompanyId, storedAircraftId, lat, lon, alt,"
 	" supportDroneType, activeStatus, publicFlag, operatorId, updateTime,"
 	" imageData);"
+	"CREATE TABLE IF NOT EXISTS closures (port TEXT, number, start, stop,"
+	" PRIMARY KEY (port, number)) WITHOUT ROWID;"
+	"CREATE INDEX IF NOT EXISTS by_end ON closures (stop);"
 	"CREATE TABLE IF NOT EXISTS claims (id TEXT PRIMARY KEY, company TEXT,"
 	" grouped TEXT, aircraft TEXT, serial TEXT, start, stop) WITHOUT ROWID;"
 	"CREATE INDEX IF NOT EXISTS of_aircraft ON claims (serial, company, "
