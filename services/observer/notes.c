@@ -20,6 +20,7 @@ static const char *const actions[] = {
 	[PERCH_OP_REVOKE] = "revoked the clearance:",
 	[PERCH_OP_DEPARTED] = "reported a take-off:",
 	[PERCH_OP_LANDED] = "reported a landing:",
+	[PERCH_OP_UNUSED] = "ended the lock of",
 	[PERCH_OP_VACATED] = "reported as empty:",
 	[PERCH_OP_STAYED] = "measured an aircraft still on its pad:",
 	[PERCH_OP_ABORT_TAKE_OFF] = "aborted a take-off:",
@@ -32,6 +33,7 @@ static const char *const actions[] = {
 	[PERCH_OP_TERMINATE] = "terminated",
 	[PERCH_OP_GO_AROUND] = "reported a go-around:",
 	[PERCH_OP_DECLARE_EMERGENCY] = "declared an emergency:",
+	[PERCH_OP_END_EMERGENCY] = "ended an emergency:",
 	[PERCH_OP_GRANT_TIER] = "granted a tier",
 	[PERCH_OP_SET_PARTY] = "set a party",
 	[PERCH_OP_REGISTER_PARTY] = "registered a party",
@@ -81,6 +83,8 @@ static const char *action_of(const struct perch_op *op)
 
 	if (kind == PERCH_OP_RELEASE_STOP && op->override)
 		return "overrode the stop of";
+	if (op->kind == PERCH_OP_LANDED && !op->identified)
+		return "reported an unidentified landing:";
 	if (kind == PERCH_OP_SET_PORT_RULE && op->when[0] == '\0')
 		return "removed the rule";
 	if (kind == PERCH_OP_SET_PRICE && op->formula[0] == '\0')
@@ -210,6 +214,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 	char where[130] = "", also[200] = "";
 	bool refused = outcome->code != 0;
 	const char *action = action_of(op);
+	const char *aircraft = describe_aircraft(op, outcome);
 
 	if ((op->kind == PERCH_OP_CANCEL || op->kind == PERCH_OP_AMEND) &&
 		find_changed(monitor, &op->reservation, &old)) {
@@ -242,7 +247,7 @@ static void note_op(struct monitor *monitor, const struct perch_block *block,
 			time_text(to, end));
 	else if (pad[0] != '\0')
 		snprintf(where, sizeof(where), " %s/%s%s%s", port, pad,
-			op->aircraft[0] != '\0' ? " " : "", op->aircraft);
+			aircraft[0] != '\0' ? " " : "", aircraft);
 	else if (port[0] != '\0')
 		snprintf(where, sizeof(where), " %s", port);
 	else if (memcmp(&op->reservation, &none, sizeof(none)) != 0)

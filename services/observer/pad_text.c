@@ -2,8 +2,8 @@
  *
  * An overstay or a contingent (irregular) reservation comes first, then a
  * clearance, an open request and an aircraft on the pad, then whether the pad
- * is blocked, stopped or closed. A request does not hide that, since it waits
- * for it.
+ * is blocked, stopped, closed or locked. A request does not hide that, since it
+ * waits for it.
  */
 #include "pad_text.h"
 
@@ -37,10 +37,14 @@ static enum style reservation_text(const struct perch_reservation *r,
 			name);
 		return NOTICE;
 	case PERCH_CONTINGENT:
-		if (!on_pad && now < r->start)
+		/* An unidentified landing is over when its pad is empty. */
+		if (!on_pad && (now < r->start ||
+				       (r->flags & PERCH_UNIDENTIFIED) != 0))
 			return PLAIN;
 		snprintf(out, PAD_TEXT_COLUMNS, "%.*s %s", SERIAL_MAX, name,
-			on_pad ? "came, contingent" : "contingent");
+			(r->flags & PERCH_EMERGENCY) != 0 ? "emergency"
+			: on_pad                          ? "came, contingent"
+							  : "contingent");
 		return NOTICE;
 	case PERCH_CLEARED:
 		if (now >= r->until)
@@ -71,6 +75,7 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 	bool is_usable = !pad->blocked && closure == NULL &&
 			 pad->stops_count == 0 &&
 			 perch_pad_unusable(pad, now) == NULL;
+	bool awaits_report = pad->lock_count > 0 && pad->lock->withdrawn != 0;
 	enum style style = PLAIN;
 	int best = 0;
 	char room[12];
@@ -83,7 +88,8 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 
 		if (model->bookings[i].row != row || priority(r->state) <= best)
 			continue;
-		if (!is_usable && r->state == PERCH_CONFIRMED &&
+		if ((!is_usable || awaits_report) &&
+			r->state == PERCH_CONFIRMED &&
 			(r->flags & PERCH_DISPUTED) == 0)
 			continue;
 		enum style found = reservation_text(r, now, text);
@@ -100,6 +106,12 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 	if (pad->blocked) {
 		snprintf(out, PAD_TEXT_COLUMNS, "blocked");
 		return BAD;
+	}
+
+	if (is_usable && awaits_report) {
+		snprintf(out, PAD_TEXT_COLUMNS, "locked for %.*s", SERIAL_MAX,
+			pad->lock->aircraft);
+		return NOTICE;
 	}
 
 	if (is_usable)

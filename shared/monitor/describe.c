@@ -184,6 +184,22 @@ void describe_restriction(struct json *json, const struct perch_op *op,
 		json_bool(json, "override", op->override);
 }
 
+const char *describe_aircraft(
+	const struct perch_op *op, const struct perch_outcome *outcome)
+{
+	return op->aircraft[0] == '\0' && outcome->has_fact ? outcome->aircraft
+							    : op->aircraft;
+}
+
+static void put_report(struct json *json, const struct perch_op *op)
+{
+	if (op->kind == PERCH_OP_DEPARTED || op->kind == PERCH_OP_LANDED ||
+		op->kind == PERCH_OP_UNUSED)
+		json_number(json, "lock", op->lock);
+	if (op->kind == PERCH_OP_LANDED)
+		json_bool(json, "identified", op->identified);
+}
+
 static void put_op(struct json *json, const struct perch_op *op,
 	const struct perch_outcome *outcome)
 {
@@ -208,8 +224,9 @@ static void put_op(struct json *json, const struct perch_op *op,
 	put_policy_op(json, op);
 	if (op->kind == PERCH_OP_DESCRIBE_PORT)
 		json_text(json, "port", op->port);
-	if (op->aircraft[0] != '\0')
-		json_text(json, "aircraft", op->aircraft);
+	put_report(json, op);
+	if (describe_aircraft(op, outcome)[0] != '\0')
+		json_text(json, "aircraft", describe_aircraft(op, outcome));
 	json_end(json);
 }
 

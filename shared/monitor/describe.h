@@ -21,6 +21,10 @@ bool describe_tx(struct json *json, const struct monitor *monitor,
 	const struct perch_block *block, size_t index);
 /* The result of one operation. */
 void describe_outcome(struct json *json, const struct perch_outcome *outcome);
+/* Return an operation's aircraft, or "". A report may name only its lock; then
+ * the outcome has the lock's aircraft. */
+const char *describe_aircraft(
+	const struct perch_op *op, const struct perch_outcome *outcome);
 /* True if a port has reported a landing, but the outcome's reservation has the
  * aircraft on its way to another port. */
 bool describe_contradicts(const struct perch_outcome *outcome);

@@ -93,6 +93,17 @@ static void write_note(FILE *out, const struct perch_logged_flight *line)
 	fputc(',', out);
 }
 
+/* After its pad is empty, an unidentified landing remains contingent for some
+ * minutes, in case the aircraft still flies. */
+static const char *state_word(const struct perch_logged_flight *line)
+{
+	if (!line->has_reservation)
+		return "unreserved";
+	return line->state == PERCH_CONTINGENT && line->vacated != 0
+		       ? "landed"
+		       : listing_state_name(line->state);
+}
+
 /* An evaluator of release 1.0 names no signers. */
 static void write_signers(
 	FILE *out, const struct perch_flight_log *part, size_t index)
@@ -139,8 +150,7 @@ static void write_line(FILE *out, const struct perch_logged_flight *line)
 		line->departed, line->landed, line->vacated};
 	int offset = offset_of(line);
 
-	csv_cell(out, line->has_reservation ? listing_state_name(line->state)
-					    : "unreserved");
+	csv_cell(out, state_word(line));
 	write_time(out, line->start, offset);
 	write_time(out, line->end, offset);
 	csv_cell(out, line->port);

@@ -397,6 +397,30 @@ TEST(a_request_comes_before_a_parked_aircraft)
 	assert_true(is_shown("JA1 asks to start"));
 }
 
+TEST(a_pad_shows_its_lock_and_an_emergency)
+{
+	struct perch_reservation landing = {.port = "haneda",
+		.pad = "A",
+		.aircraft = "JA1",
+		.state = PERCH_CONTINGENT,
+		.flags = PERCH_UNIDENTIFIED};
+	struct perch_port port = haneda;
+
+	port.pads[0].lock_count = 1;
+	port.pads[0].lock[0] =
+		(struct perch_lock){.aircraft = "JA1", .withdrawn = NOW};
+	model_clear_timetable(&model);
+	add_ports(&port);
+	model_add_booking(&model, &landing);
+	draw(NOW);
+	assert_line("haneda/A", "locked for JA1");
+
+	landing.flags = PERCH_EMERGENCY;
+	model_add_booking(&model, &landing);
+	draw(NOW);
+	assert_line("haneda/A", "JA1 emergency");
+}
+
 TEST(bookings_stand_at_their_minutes)
 {
 	struct perch_reservation booking = {.port = "haneda",
