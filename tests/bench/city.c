@@ -21,6 +21,9 @@ static struct city city;
 static char names[CITY_PORTS][8];
 static const char *const pads[CITY_PADS] = {"a", "b", "c", "d"};
 static uint64_t number;
+/* Each clearance has one report, so this is also the sequence of that report.
+ */
+static uint32_t last_lock[ALL_PADS];
 
 static void add_party(struct keypair *pair, uint8_t role, uint8_t a, uint8_t b)
 {
@@ -179,6 +182,7 @@ static size_t write_clear(
 		.measured = (uint64_t)city_time(now),
 	};
 
+	last_lock[lands ? flight->landing : flight->pad]++;
 	return op_clear_encode(out, 1280, &op);
 }
 
@@ -186,19 +190,20 @@ static size_t write_fact(
 	const struct flight *flight, enum step step, uint8_t out[1280])
 {
 	int pad = step == DEPART ? flight->pad : flight->landing;
-	struct op_departed_v2 op = {
+	struct op_departed op = {
 		.port = view_text(names[pad / CITY_PADS]),
 		.pad = view_text(pads[pad % CITY_PADS]),
-		.reservation = view_of(&flight->ids[step != DEPART], ID_SIZE),
+		.lock = last_lock[pad],
+		.sequence = last_lock[pad],
 		.aircraft = view_text(flight->aircraft),
 	};
-	struct op_landed_v2 landed = {
-		op.port, op.pad, op.reservation, op.aircraft, 0};
+	struct op_landed landed = {op.port, op.pad, op.lock, op.sequence,
+		op.aircraft, .identified = 1};
 	struct op_vacated vacated = {op.port, op.pad, 0};
 
 	if (step == DEPART)
-		return op_departed_v2_encode(out, 1280, &op);
-	return step == LAND ? op_landed_v2_encode(out, 1280, &landed)
+		return op_departed_encode(out, 1280, &op);
+	return step == LAND ? op_landed_encode(out, 1280, &landed)
 			    : op_vacated_encode(out, 1280, &vacated);
 }
 
@@ -271,6 +276,8 @@ void city_fill(struct mempool *pool, int64_t now)
 
 	static int64_t flying[ALL_PADS]; /* seconds from departure to landing */
 
+	if (now == 1)
+		memset(last_lock, 0, sizeof(last_lock));
 	for (int pad = 0; flying[ALL_PADS - 1] == 0 && pad < ALL_PADS; pad++) {
 		struct flight flight = flight_of(pad, stagger(pad));
 		flying[pad] = flight.lands - flight.leaves;

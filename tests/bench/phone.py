@@ -115,7 +115,7 @@ def measure_views(phone):
     phone.measure("own company busy", CITY, field.WALLETS + 1)
     phone.desk.has("#verdict[data-reason=cleared]")
 
-    fact = {"port": "p0", "pad": "a", "reservation": take_off, "aircraft": "JA1", "time": now_ms()}
+    fact = {"port": "p0", "pad": "a", "lock": 1, "aircraft": "JA1", "time": now_ms()}
     phone.net.submit(("op_departed", fact), signer="p0")
     phone.measure("pilot, in flight", PEAK)
 

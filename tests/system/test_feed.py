@@ -51,6 +51,40 @@ def slot(port, hours, **more):
     return {"port": port, "pad": "A", "start": start, "end": start + 120000, **more}
 
 
+def check_the_end_of_a_clearance(cluster, alice):
+    """The end of a take-off's clearance concerns the destination, and that of its lock
+    the operator. Neither has a changed record then."""
+    link = alice.link
+    start = signer.now_ms() + 2000
+    legs = [
+        (
+            "op_reserve",
+            {
+                "port": port,
+                "pad": "B",
+                "start": at,
+                "end": at + 60000,
+                "aircraft": "JA04",
+                "pair": 1,
+                "movement": movement,
+            },
+        )
+        for port, at, movement in (("haneda", start, 1), ("kansai", start + 120000, 2))
+    ]
+    _, status = link.ask("submit", chain=0, wait=2, tx=alice.identity.tx(legs)[2])
+    take_off = unpack("receipt", status["receipt"])["ops"][0]["reservation"]
+    assert alice.request(take_off, movement=1) == "granted"
+    until(lambda: signer.now_ms() > start + 100, 5, "the window's start")
+    haneda = signer.Signer(cluster, "haneda")
+    leaves = {"reservation": take_off, "nonce": 1, "movement": 1, "pad_state": 2, "on_pad": "JA04"}
+    height_of(haneda, "op_clear", **leaves, until=start + 60000, measured=signer.now_ms())
+    revoked, _ = height_of(haneda, "op_revoke", reservation=take_off)
+    unused = {"port": "haneda", "pad": "B", "lock": 1, "time": signer.now_ms()}
+    ended, _ = height_of(haneda, "op_unused", **unused)
+    assert read_feed(link, revoked, port="kansai") == [revoked]
+    assert read_feed(link, revoked, company=alice.identity.key) == [revoked, ended]
+
+
 def test_a_node_sends_what_concerns_the_subject():
     with Cluster(nodes=1) as cluster:
         alice, bob, naha = (signer.Signer(cluster, who) for who in ("alice", "bob", "naha"))
@@ -109,6 +143,7 @@ def test_a_node_sends_what_concerns_the_subject():
         for subject in {"port": "naha"}, {"company": alice.identity.key}:
             assert read_feed(link, restrictions[0], **subject) == restrictions
         assert read_feed(link, restrictions[0], company=bob.identity.key) == []
+        check_the_end_of_a_clearance(cluster, alice)
 
 
 def test_a_node_names_the_blocks_that_it_has_not_indexed():

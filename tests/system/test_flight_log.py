@@ -30,6 +30,11 @@ def do(signer, rule, **fields):
     return reservation
 
 
+def report(port, rule, name, pad, aircraft, **fields):
+    word, _, details = port.report(rule, name, pad, aircraft, **fields)
+    assert word == "granted", (rule, word, details)
+
+
 def book(signer, port, start, pad="A", **more):
     return do(
         signer, "op_reserve", port=port, pad=pad, start=start, end=start + 60000, **more
@@ -90,7 +95,7 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
 
     clear(alice, haneda, out, 1, "JA001P")
     left = now_ms()
-    do(haneda, "op_departed", port="haneda", pad="A", reservation=out, aircraft="JA001P", time=left)
+    report(haneda, "op_departed", "haneda", "A", "JA001P", time=left)
     do(
         alice,
         "op_go_around",
@@ -103,7 +108,7 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
     )
     clear(alice, naha, back, 2, "")
     landed = now_ms()
-    do(naha, "op_landed", port="naha", pad="A", reservation=back, aircraft="JA001P", time=landed)
+    report(naha, "op_landed", "naha", "A", "JA001P", time=landed)
     # Giving time back is no new plan.
     rows = cluster.wallet_rows("alice", "history", back.hex())
     line = flight_log(cluster, "alice")[-1]
@@ -149,9 +154,8 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
     # The aircraft's log has both operators, and a landing without any.
     cluster.wallet("bob", "lend-aircraft JA001P --end")
     own = book(Signer(cluster, "bob"), "kansai", now_ms() + HOUR, aircraft="JA001P")
-    do(
-        haneda, "op_landed", port="haneda", pad="B", reservation=b"", aircraft="ja-001p", time=0
-    )  # without a time, and not in the one form
+    # The report has no time, and not the one form of the aircraft's id.
+    report(haneda, "op_landed", "haneda", "B", "ja-001p", time=0)
     lines = flight_log(cluster, "bob", "--aircraft", "ja001p")
     assert ids(lines) == [out.hex(), back.hex(), "", own], lines
     assert lines[2]["note"] == "incursion" and ms(lines[2]["landed"]) >= landed, lines
@@ -167,16 +171,8 @@ def what_went_wrong(cluster):
             line for line in flight_log(cluster, "bob") if line["reservation"] == reservation.hex()
         )
 
-    def report(rule, reservation, aircraft):
-        do(
-            kansai,
-            rule,
-            port="kansai",
-            pad="A",
-            reservation=reservation,
-            aircraft=aircraft,
-            time=now_ms(),
-        )
+    def moves(rule, aircraft, **fields):
+        report(kansai, rule, "kansai", "A", aircraft, **fields)
 
     def vacate():
         do(kansai, "op_vacated", port="kansai", pad="A", time=now_ms())
@@ -184,29 +180,44 @@ def what_went_wrong(cluster):
     revoked = bob.reserve("kansai", "A", 1, 60, "SN1", 1)
     clear(bob, kansai, revoked, 1, "SN1")
     do(kansai, "op_revoke", reservation=revoked)
-    report("op_departed", revoked, "SN1")
+    moves("op_departed", "SN1")
     vacate()
     assert line_of(revoked)["note"] == "withdrawn incursion", line_of(revoked)
 
     late = bob.reserve("kansai", "A", 1, 5, "SN2", 2)
     clear(bob, kansai, late, 2, "", 1500)
-    report("op_landed", late, "SN2")
+    moves("op_landed", "SN2")
     until(lambda: line_of(late)["state"] == "overstay", 20, "the overstay")
     landing = line_of(late)["transaction"]
     do(bob, "op_declare_emergency", reservation=late, port="", pad="")
-    report("op_departed", late, "SN2")
+    moves("op_departed", "SN2")
     vacate()
-    line = line_of(late)
-    assert (
-        line["note"] == "emergency incursion overstay"
-        and line["state"] == "released"
-        and line["transaction"] != landing
-    ), line
+    line, take_off = flight_log(cluster, "bob", "--aircraft", "SN2")
+    assert [line[key] for key in ("note", "state", "transaction")] == [
+        "emergency overstay",
+        "released",
+        landing,
+    ], line
+    assert (take_off["note"], take_off["state"]) == ("incursion", "unreserved"), take_off
+
+    # An emergency lands with a clearance, and a passer-by is nobody's aircraft.
+    urgent = bob.reserve("kansai", "A", 1, 60, "SN3", 2)
+    clear(bob, kansai, urgent, 2, "")
+    do(bob, "op_declare_emergency", reservation=urgent, port="", pad="")
+    do(kansai, "op_revoke", reservation=urgent)
+    moves("op_landed", "", identified=0)
+    vacate()
+    renewal = {"nonce": 2, "movement": 2, "pad_state": 1, "until": now_ms() + 20000}
+    do(kansai, "op_clear", reservation=urgent, measured=now_ms(), **renewal)
+    moves("op_landed", "SN3")
+    vacate()
+    (line,) = flight_log(cluster, "bob", "--aircraft", "SN3")
+    assert line["note"] == "emergency" and line["landed"], line
 
     # A port can report any text as an aircraft.
     texts = {"x;=1+1": "x;'=1+1", "＝1+1": "'＝1+1"}
     for text in texts:
-        report("op_landed", b"", text)
+        moves("op_landed", text)
     vacate()
     shown = {line["aircraft"] for line in flight_log(cluster, "bob", "--port", "kansai")}
     assert shown >= set(texts.values())

@@ -10,7 +10,7 @@ import pytest
 
 from cluster import Cluster
 from legs import CAP, DAY, answer, at, book, expect_stop, set_kansai
-from signer import Signer, now_ms
+from signer import Signer
 from web_client import Web, get
 
 HEADINGS = "aircraft,date,from,departure,to,arrival,from_pad,to_pad\n"
@@ -102,15 +102,9 @@ def test_a_flown_flight_is_not_booked_again(cluster):
     leaves, lands = (time.strftime("%FT%T", time.gmtime(time.time() + s)) for s in (120, 600))
     day = schedule(cluster, f"JA3 haneda/A {leaves} kansai {lands}", day=leaves[:10])
     made = run(cluster, *day, *CAP)["imported"][0]["id"]
-    take_off = cluster.wallet("alice", "status", made)["receipts"][0]["reservation"]
-    Signer(cluster, "haneda").do(
-        "op_departed",
-        port="haneda",
-        pad="A",
-        aircraft="JA3",
-        time=now_ms(),
-        reservation=bytes.fromhex(take_off),
-    )
+    landing = cluster.wallet("alice", "status", made)["receipts"][1]["reservation"]
+    Signer(cluster, "haneda").report("op_departed", "haneda", "A", "JA3")
+    cluster.wallet("alice", "request-clearance", landing)  # it has left without a clearance
     assert run(cluster, *day)["existing"][0]["text"] == "already flown"
 
 

@@ -110,9 +110,11 @@ class Scene:
 
         until(attempt, 30, "a clearance")
 
-    def report(self, port, name, reservation):
+    def report(self, port, name):
+        """Report the movement of the pad's first clearance."""
         fields = {"port": self.named(port), "pad": "A", "aircraft": self.aircraft, "time": now()}
-        self.submit(port, (name, fields | {"reservation": bytes.fromhex(reservation)}))
+        seen = {"identified": 1} if name == "landed" else {}
+        self.submit(port, (name, fields | seen | {"lock": 1}))
 
     # ---- the variables of the examples ----
 
@@ -141,12 +143,13 @@ class Scene:
         return take_off
 
     def landing(self):
-        self.report("haneda", "departed", self.cleared_take_off())
+        self.cleared_take_off()
+        self.report("haneda", "departed")
         return self.its_landing
 
     def occupied(self):
         self.clear("kansai", self.landing(), movement=2, pad_state=1)
-        self.report("kansai", "landed", self.its_landing)
+        self.report("kansai", "landed")
         return self.its_landing
 
     def next_take_off(self):

@@ -398,14 +398,7 @@ def test_landing_without_programs():
             10,
             "the take-off is cleared",
         )
-        haneda.do(
-            "op_departed",
-            port="haneda",
-            pad="A",
-            reservation=departure,
-            aircraft="JA01",
-            time=now_ms(),
-        )
+        haneda.report("op_departed", "haneda", "A", "JA01")
         landing = alice.reserve("kansai", "A", 1, 280, "JA01", 2)
         cluster.script("kill", "evaluator")
         until(lambda: current() == [0, 0], 20, "the other one is dead")

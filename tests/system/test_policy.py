@@ -141,23 +141,22 @@ def hold_back(cluster):
     tower.close()
 
 
-def released_early(cluster):
-    """A port reports the take-off of a reservation that begins in 10 minutes."""
-    start = datetime.datetime.now(datetime.timezone.utc).replace(
-        microsecond=0
-    ) + datetime.timedelta(minutes=10)
-    (made,) = reserve(
-        cluster, "kansai", start, *split("--pad C --aircraft E1 --movement departure"), who="bob"
-    )["receipts"]
-    tower = Signer(cluster, "kansai")
-    tower.do(
-        "op_departed",
-        port="kansai",
-        pad="C",
-        aircraft="E1",
-        time=now_ms(),
-        reservation=bytes.fromhex(made["reservation"]),
+def dispute(cluster):
+    """A port takes a clearance back, and the aircraft lands elsewhere."""
+    bob, tower = Signer(cluster, "bob"), Signer(cluster, "kansai")
+    made = bob.reserve("kansai", "C", 1, 300, "E1", 2)
+    bob.request(made)
+    clear = {"reservation": made, "nonce": 1, "movement": 2, "pad_state": 1}
+    until(
+        lambda: (
+            tower.do("op_clear", **clear, until=now_ms() + 60000, measured=now_ms())[0] == "granted"
+        ),
+        10,
+        "a clearance",
     )
+    tower.do("op_revoke", reservation=made)
+    bob.do("op_end_flight", reservation=made)
+    bob.close()
     tower.close()
 
 
@@ -174,9 +173,9 @@ def test_prices(cluster):
         ),
     }
     cluster.wallet(*price, "--price", "300 + 20 * length", "--currency", "JPY")
+    dispute(cluster)
     cluster.wallet("alice", "reserve --port kansai --pad A --from +10s --for 2s")
     hold_back(cluster)
-    released_early(cluster)
     ids = [
         reserve(
             cluster,
@@ -239,7 +238,7 @@ def test_prices(cluster):
         and proof["receipts"][0]["price"] == line["price"] == 320
     ), proof
     states = [row["payment"] for row in statement(cluster, "bob", months)[0]]
-    assert states == ["due", "disputed", "open"]
+    assert states == ["disputed", "due", "open"]
     month = ("statement", "--month", noon.strftime("%Y-%m"))
     cluster.wallet(
         "authority",
