@@ -134,6 +134,10 @@ static void take_pad(
 
 	landing_count_move(state, self, &to);
 
+	/* The pilot has insisted on the wanted pad, and on no other one. */
+	table_touch(&state->reservations, index);
+	self->insists &= to.port == wanted->port && to.pad == wanted->pad;
+
 	if ((self->flags & FLAG_UNREPORTED) != 0)
 		flight_give_up_take_off(state, index);
 
@@ -142,7 +146,6 @@ static void take_pad(
 					      : RESERVATION_CONTINGENT;
 	to.start = free_start(context, group_of(state, to.port, to.pad));
 	to.end = to.start + EMERGENCY_MS;
-	table_touch(&state->reservations, index);
 	self->flags &= (uint8_t) ~(FLAG_UNREPORTED | FLAG_STRANDED);
 	self->flags |= FLAG_AIRBORNE;
 	self->movement = MOVEMENT_ARRIVAL;

@@ -242,6 +242,18 @@ TEST(an_emergency_moves_twice_in_two_minutes)
 	assert_true(is_at(&id, "north", "a"));
 }
 
+TEST(an_emergency_that_cannot_move_does_not_insist_on_its_old_pad)
+{
+	struct id id = move_twice();
+
+	if (!is_version_3())
+		return;
+	assert_true(moves(&id, "east", "b"));
+	GRANT(emergency(ALICE, &id, "north", "a"));
+	assert_true(is_at(&id, "east", "b"));
+	assert_int_equal(record_of(&id).flags & RECORD_INSISTS, 0);
+}
+
 TEST(a_go_around_or_an_end_gives_no_further_move)
 {
 	struct id id = move_twice();
