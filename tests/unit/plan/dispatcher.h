@@ -377,16 +377,24 @@ static void dispatcher_sign(void (*check)(void))
 		(int)(bill() - before), (int)cost);
 }
 
+static bool dispatcher_ask(
+	const struct perch_reservation *half, unsigned movement)
+{
+	struct op_request_clearance ask = {write_id(&half->id), movement,
+		view_text(half->port), view_text(half->pad), half->version,
+		view_text(half->aircraft)};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
+	return submit_op() == 0;
+}
+
 /* Let an aircraft take off or land now. False: the ledger does not clear it. */
 static bool dispatcher_move(const struct perch_reservation *half)
 {
 	struct id id = write_id(&half->id);
 
-	struct op_request_clearance ask = {id, half->movement,
-		view_text(half->port), view_text(half->pad), half->version,
-		view_text(half->aircraft)};
-	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_request_clearance, &ask);
-	if (submit_op() != 0 || clear(TOWER, &id, half->movement) != 0)
+	if (!dispatcher_ask(half, half->movement) ||
+		clear(TOWER, &id, half->movement) != 0)
 		return false;
 	assert_int_equal(
 		(half->movement == PERCH_DEPARTURE ? departed : landed)(

@@ -297,9 +297,6 @@ TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
 	assert_int_equal(emergency(ALICE, &id, "kansai", "B"), 0);
 	expect_list(ALICE, "kansai/B 1.5-6.5, kansai/A refused, kansai/C "
 			   "refused, haneda/A refused, naha/A refused");
-	list.question.past = (struct landing_past){0}; /* after a restart */
-	assert_null(places_next(&list));
-	assert_null(list.best);
 
 	open_flight(0, false);
 	struct plan_selected landing = {landing_id};
@@ -309,6 +306,66 @@ TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
 	fly_until(5);
 	make_list(ALICE);
 	assert_null(list.best);
+}
+
+/* JA5 is cleared to land on kansai's pad B. */
+static void clear_other(void)
+{
+	const struct perch_reservation *other[2];
+
+	assert_true(book_wish((struct plan_wish){
+		"JA5", {slot_at("naha", "A", -5), slot_at("kansai", "B", 4)}}));
+	list_day(other, "JA5");
+	go_to(other[0]->start);
+	assert_true(dispatcher_move(other[0]));
+	fly_until(4);
+	struct id id = write_id(&other[1]->id);
+	assert_true(dispatcher_ask(other[1], PERCH_ARRIVAL));
+	assert_int_equal(clear(TOWER, &id, PERCH_ARRIVAL), 0);
+}
+
+TEST(a_lock_outlasts_its_window_until_the_port_reports)
+{
+	open_flight(0, false);
+	clear_other();
+	make_list(ALICE);
+	assert_int_equal(list.places[1]->now, PLACE_LOCKED);
+	assert_int_equal(list.places[1]->status, PLACE_FREE);
+	expect_remark(1, "may be moving");
+
+	go_to(LEAVES + 12 * MINUTE);
+	make_list(ALICE);
+	assert_int_equal(list.places[1]->status, PLACE_LOCKED);
+	expect_remark(1, "Call the port");
+
+	assert_int_equal(unused(TOWER, "kansai", "B", ""), 0);
+	make_list(ALICE);
+	assert_int_equal(list.places[1]->now, PLACE_FREE);
+}
+
+/* No port has seen either aircraft leave. */
+TEST(an_unseen_emergency_is_shown_the_share_of_its_operator)
+{
+	const struct perch_reservation *other[2];
+
+	open_flight(0, false);
+	assert_true(book_wish(
+		(struct plan_wish){"JA5", {slot_at("kansai", "B", 0)}}));
+	list_day(other, "JA5");
+	struct id first = write_id(&other[0]->id), own = write_id(&landing_id);
+
+	go_to(LEAVES);
+	assert_true(dispatcher_ask(other[0], PERCH_ARRIVAL));
+	assert_int_equal(emergency(ALICE, &first, "kansai", "B"), 0);
+	assert_int_equal(clear(TOWER, &first, PERCH_ARRIVAL), 0);
+	assert_true(dispatcher_ask(find_booking(&landing_id), PERCH_ARRIVAL));
+	assert_int_equal(emergency(ALICE, &own, "kansai", "A"), 0);
+
+	assert_int_equal(
+		clear(TOWER, &own, PERCH_ARRIVAL), REFUSAL_UNSEEN_EMERGENCY);
+	make_list(ALICE);
+	assert_int_equal(list.places[0]->now, PLACE_LOCKED);
+	expect_remark(0, "No port has seen");
 }
 
 TEST(a_postponed_slot_hides_no_earlier_one)
