@@ -259,31 +259,48 @@ static const struct naive_entry *find_departure(const struct sim_world *world)
 	return flying < 5 ? found : NULL;
 }
 
+/* A report of the old form names its reservation, and ends that take-off. */
+static void report_v2(struct tx_draft *draft, const struct op_departed *fact,
+	const struct naive_entry *departure)
+{
+	struct op_departed_v2 departed = {fact->port, fact->pad,
+		.aircraft = fact->aircraft, .time = fact->time};
+	struct op_landed_v2 landed = {fact->port, fact->pad,
+		.aircraft = fact->aircraft, .time = fact->time};
+
+	if (departure) {
+		departed.reservation = view_of(&departure->id, ID_SIZE);
+		ADD_OP(draft, OP_DEPARTED_V2, op_departed_v2, &departed);
+	} else {
+		ADD_OP(draft, OP_LANDED_V2, op_landed_v2, &landed);
+	}
+}
+
 /* Let the controller of east report a take-off or, which is a lie, that an
- * aircraft has landed there. The flights go to west. */
+ * aircraft has landed there. The flights go to west. Locks and sequences are
+ * guessed, so most are wrong. */
 static struct sim_tx *report(struct sim_world *world)
 {
-	const struct naive_entry *departure = find_departure(world);
+	const struct naive_entry *departure =
+		world_chance(world, 500) ? find_departure(world) : NULL;
 	struct tx_draft draft = {.body = {.mode = 0}};
-	struct op_departed_v2 op = {
-		.port = port_name(0),
-		.time = (uint64_t)world_wall(world),
-	};
+	size_t pad = departure ? departure->pad : world_random(world, 3);
+	struct op_departed op = {port_name(0), view_text(pads[0][pad]),
+		.time = (uint64_t)world_wall(world)};
 
-	if (departure && world_chance(world, 500)) {
-		op.pad = view_text(pads[0][departure->pad]);
-		op.reservation = view_of(&departure->id, ID_SIZE);
-		op.aircraft = view_text(departure->aircraft);
-		ADD_OP(&draft, OP_DEPARTED_V2, op_departed_v2, &op);
-	} else {
-		struct op_landed_v2 lie = {
-			.port = op.port,
-			.pad = view_text(pads[0][world_random(world, 3)]),
-			.aircraft = any_aircraft(world),
-			.time = op.time,
-		};
-		ADD_OP(&draft, OP_LANDED_V2, op_landed_v2, &lie);
-	}
+	op.lock = world_random(world, 2);
+	op.sequence = world_random(world, 3);
+	op.aircraft = departure ? view_text(departure->aircraft)
+				: any_aircraft(world);
+	struct op_landed lie = {op.port, op.pad, op.lock, op.sequence,
+		op.aircraft, world_random(world, 2), op.time};
+
+	if (world->checker.naive.protocol.version < 3)
+		report_v2(&draft, &op, departure);
+	else if (departure)
+		ADD_OP(&draft, OP_DEPARTED, op_departed, &op);
+	else
+		ADD_OP(&draft, OP_LANDED, op_landed, &lie);
 
 	draft.body.valid_until = (uint64_t)valid_until(world);
 	return registry_sign(world, &world->setup->controllers[0], OPERATORS,
