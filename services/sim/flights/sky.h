@@ -82,6 +82,7 @@ struct sky_aircraft {
 	/* When it left without a clearance; 0: the ledger must know that it
 	 * flies. */
 	time_ms unseen_since;
+	bool is_reported; /* its port has reported that take-off in time */
 	/* The last request before the last granted abort of `aborted`. */
 	struct id aborted;
 	uint64_t aborted_nonce;
@@ -104,13 +105,13 @@ struct sky_letter {
 	uint64_t mode;
 };
 
-/* A final clearance or emergency, on which a pad may get an order. */
+/* A final clearance, on which a pad may get an order. */
 struct sky_permit {
 	struct id reservation;
 	size_t port, pad;
 	char aircraft[STATION_NAME_SIZE];
 	bool is_arrival;
-	time_ms until;   /* INT64_MAX: it has no fixed end */
+	time_ms until;
 	time_ms lost_at; /* INT64_MAX: it holds */
 };
 

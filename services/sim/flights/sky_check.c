@@ -115,24 +115,56 @@ static bool is_next_flight(
 	       (time_ms)take_off.start <= sky->now + NEAR_MS;
 }
 
-void sky_expect(struct sky *sky, const struct tx *tx)
+static void expect_from_report(struct sky *sky, const struct tx *tx)
 {
-	struct op_departed_v2 op;
+	struct op_departed op;
 
-	if (!sky->is_day || tx->ops[0].kind != OP_DEPARTED ||
-		op_departed_v2_decode(&op, tx->ops[0].body) != ERR_OK ||
+	if (op_departed_decode(&op, tx->ops[0].body) != ERR_OK ||
 		(time_ms)op.time + FRESH_MS <= sky->now)
 		return;
 
 	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
 		struct sky_aircraft *one = &sky->aircraft[i];
-		if (one->unseen_since == (time_ms)op.time &&
+
+		one->is_reported |=
+			one->unseen_since == (time_ms)op.time &&
 			view_equal(op.aircraft, view_text(one->name)) &&
 			key_equal(&tx->wallet,
 				&sky->setup->controllers[one->port].key) &&
+			is_next_flight(sky, one);
+	}
+}
+
+/* A take-off without a clearance changes no flight until its pilot asks to
+ * land. */
+static void expect_from_request(struct sky *sky, const struct tx *tx)
+{
+	struct op_request_clearance op;
+	struct record_reservation landing;
+
+	if (op_request_clearance_decode(&op, tx->ops[0].body) != ERR_OK ||
+		!state_reservation(sky->state, &op.reservation, &landing) ||
+		landing.state != RESERVATION_CONFIRMED ||
+		!view_equal(op.port, landing.port) ||
+		!view_equal(op.pad, landing.pad))
+		return;
+
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
+		struct sky_aircraft *one = &sky->aircraft[i];
+
+		if (one->is_reported && id_equal(&landing.id, &one->landing) &&
+			key_equal(&tx->wallet, &one->owner->key) &&
 			is_next_flight(sky, one))
 			one->unseen_since = 0;
 	}
+}
+
+void sky_expect(struct sky *sky, const struct tx *tx)
+{
+	if (sky->is_day && tx->ops[0].kind == OP_DEPARTED)
+		expect_from_report(sky, tx);
+	if (sky->is_day && tx->ops[0].kind == OP_REQUEST_CLEARANCE)
+		expect_from_request(sky, tx);
 }
 
 /* An aircraft cannot take off elsewhere in the middle of a booked flight. */

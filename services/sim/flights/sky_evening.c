@@ -26,6 +26,8 @@ enum {
 		12 * SKY_MINUTE_MS, /* an honest port closes no longer */
 };
 
+enum { NO_LOCK = 0, UNCOUNTED = 0, IDENTIFIED = 1 }; /* fields of a report */
+
 struct port_pad {
 	size_t port, pad;
 };
@@ -246,9 +248,10 @@ static void take_off(struct sky *sky, struct sky_aircraft *self,
 	sky_wait(sky, leg->start);
 	get_clearance(sky, self, leg->take_off, from);
 	self->is_on_pad = false;
-	MUST(sky, controller(sky, from), OP_DEPARTED_V2, op_departed_v2,
-		NAMES(sky, from), view_of(&leg->take_off, ID_SIZE),
-		view_text(self->name), (uint64_t)sky->now);
+	MUST(sky, controller(sky, from), OP_DEPARTED, op_departed,
+		NAMES(sky, from),
+		sky_lock_for(sky, from.port, from.pad, &leg->take_off),
+		UNCOUNTED, view_text(self->name), (uint64_t)sky->now);
 	report_empty(sky, from);
 	sky_wait(sky, sky->now + SKY_MINUTE_MS);
 }
@@ -266,9 +269,11 @@ static void land(struct sky *sky, struct sky_aircraft *self,
 	get_clearance(sky, self, leg->landing, leg->to);
 	put_on(self, leg->to);
 	self->landing = leg->landing;
-	MUST(sky, controller(sky, leg->to), OP_LANDED_V2, op_landed_v2,
-		NAMES(sky, leg->to), view_of(&leg->landing, ID_SIZE),
-		view_text(self->name), (uint64_t)sky->now);
+	MUST(sky, controller(sky, leg->to), OP_LANDED, op_landed,
+		NAMES(sky, leg->to),
+		sky_lock_for(sky, leg->to.port, leg->to.pad, &leg->landing),
+		UNCOUNTED, view_text(self->name), IDENTIFIED,
+		(uint64_t)sky->now);
 	sky->world->totals.evening_flights++;
 }
 
@@ -335,6 +340,19 @@ static void report_gone(struct sky *sky, struct port_pad at)
 		report_empty(sky, at);
 }
 
+/* A lock does not lapse either. Its clearance is long over. */
+static void end_lock(struct sky *sky, struct port_pad at)
+{
+	const struct sky_aircraft *on_pad = sky_on_pad(sky, at.port, at.pad);
+	uint64_t lock = sky_lock(sky, at.port, at.pad).number;
+
+	if (lock != NO_LOCK)
+		MUST(sky, controller(sky, at), OP_UNUSED, op_unused,
+			NAMES(sky, at), lock,
+			view_text(on_pad ? on_pad->name : ""),
+			(uint64_t)sky->now);
+}
+
 /* A stop does not lapse. The staff of an honest port have one key. */
 static void release(struct sky *sky, struct port_pad at)
 {
@@ -369,7 +387,9 @@ static bool waits_for_emergency(
 	const struct sky *sky, const struct record_reservation *record)
 {
 	return record->movement == MOVEMENT_ARRIVAL &&
-	       record->flags == RECORD_PRESUMED &&
+	       (record->flags &
+		       ~(uint64_t)(RECORD_SEEN | RECORD_WENT_AROUND)) ==
+		       RECORD_PRESUMED &&
 	       sky->now <= (time_ms)record->end + 3 * SKY_HOUR_MS;
 }
 
@@ -488,8 +508,8 @@ static void return_by_failsafe(struct sky *sky, struct sky_aircraft *self)
 	struct booked_leg leg = book_soon(sky, self, empty_place(sky));
 	take_off(sky, self, &leg);
 	put_on(self, dock);
-	MUST(sky, controller(sky, dock), OP_LANDED_V2, op_landed_v2,
-		NAMES(sky, dock), view_text(""), view_text(self->name),
+	MUST(sky, controller(sky, dock), OP_LANDED, op_landed, NAMES(sky, dock),
+		NO_LOCK, UNCOUNTED, view_text(self->name), IDENTIFIED,
 		(uint64_t)sky->now);
 	MUST(sky, self->owner, OP_END_FLIGHT, op_end_flight, leg.landing);
 	fly(sky, self, dock);
@@ -548,6 +568,12 @@ void sky_run_evening(struct sky *sky)
 		release(sky, place_at(i));
 	}
 	sky_wait(sky, sky->now + CLOSURE_MS_MAX);
+
+	/* A take-off that has stayed is an ordinary reservation again. */
+	for (size_t i = 0; i < PLACES; i++)
+		end_lock(sky, place_at(i));
+	for (size_t i = 0; i < SKY_AIRCRAFT; i++)
+		give_back(sky, &sky->aircraft[i]);
 	use_everything(sky);
 
 	struct sky_aircraft *self = bring_to_dock(sky);

@@ -36,17 +36,15 @@ static bool is_here(const struct sky *sky, const struct sky_aircraft *self,
 
 /* ---- movements ---- */
 
-/* Let the port notice a movement. `named`: the reservation that its staff would
- * report, or nothing. */
-static void show_movement(
-	struct sky *sky, const struct sky_aircraft *self, struct view named)
+/* Let the port notice a movement. */
+static void show_movement(struct sky *sky, const struct sky_aircraft *self)
 {
 	sky_sense(sky, self, true);
 	sky_disturb(sky, self->port, self->pad);
-	sky_staff_watch(sky, self, named);
+	sky_staff_watch(sky, self);
 }
 
-static void leave(struct sky *sky, struct sky_aircraft *self, struct view named)
+static void leave(struct sky *sky, struct sky_aircraft *self)
 {
 	if (self->has_landed)
 		sky_count(sky, self, SKY_NEXT_LEG);
@@ -57,7 +55,7 @@ static void leave(struct sky *sky, struct sky_aircraft *self, struct view named)
 	self->fuel_until = sky_later(sky, 300, 900);
 	sky->world->totals.take_offs[sky->is_day]++;
 	sky_note(sky, self, "takes off");
-	show_movement(sky, self, named);
+	show_movement(sky, self);
 }
 
 static void take_off(struct sky *sky, struct sky_aircraft *self)
@@ -65,22 +63,18 @@ static void take_off(struct sky *sky, struct sky_aircraft *self)
 	if (sky->now < (time_ms)self->plan[TAKE_OFF].start)
 		sky_count(sky, self, SKY_EARLY_DEPARTURE);
 	self->unseen_since = 0;
-	leave(sky, self, view_of(&self->take_off, ID_SIZE));
+	leave(sky, self);
 }
 
 static void leave_uncleared(struct sky *sky, struct sky_aircraft *self)
 {
-	struct record_reservation stay;
-	bool has_stay = state_reservation(sky->state, &self->stay, &stay) &&
-			sky_is_stay(&stay) && is_here(sky, self, &stay);
-
 	sky_count(sky, self, SKY_UNCLEARED_DEPARTURE);
 	self->unseen_since = sky->now;
-	leave(sky, self, view_of(&self->stay, has_stay ? ID_SIZE : 0));
+	self->is_reported = false;
+	leave(sky, self);
 }
 
-static void touch_down(
-	struct sky *sky, struct sky_aircraft *self, struct view named)
+static void touch_down(struct sky *sky, struct sky_aircraft *self)
 {
 	self->phase = SKY_LANDED;
 	self->is_on_pad = self->has_landed = true;
@@ -91,28 +85,26 @@ static void touch_down(
 	self->next_at = sky_later(sky, 5, 40);
 	sky->world->totals.landings[sky->is_day]++;
 	sky_note(sky, self, "lands");
-	show_movement(sky, self, named);
+	show_movement(sky, self);
 }
 
 /* The aircraft does not land on another one. */
 static void land(struct sky *sky, struct sky_aircraft *self)
 {
 	if (!sky_on_pad(sky, self->to_port, self->to_pad))
-		touch_down(sky, self, view_of(&self->landing, ID_SIZE));
+		touch_down(sky, self);
 }
 
 /* The autopilot returns to the pad of its take-off, and asks nobody. */
 static void return_by_failsafe(struct sky *sky, struct sky_aircraft *self)
 {
-	bool is_booked =
-		self->to_port == self->port && self->to_pad == self->pad;
 	if (sky_on_pad(sky, self->port, self->pad))
 		return;
 
 	sky_count(sky, self, SKY_FAILSAFE_RETURN);
 	self->to_port = self->port;
 	self->to_pad = self->pad;
-	touch_down(sky, self, view_of(&self->landing, is_booked ? ID_SIZE : 0));
+	touch_down(sky, self);
 }
 
 /* Give up the plan. The aircraft stays in a dock, and may stay on another pad.
@@ -521,7 +513,13 @@ static void act_in_air(struct sky *sky, struct sky_aircraft *self)
 		self->fuel_until = sky_later(sky, 10, 100);
 	} else if (sky_chance(sky, 8)) {
 		postpone_landing(sky, self);
-	} else if (sky->now < self->arrives_at) {
+	} else if (self->unseen_since != 0 && sky_chance(sky, 500)) {
+		/* Only this request tells the ledger that the flight has begun.
+		 */
+		request_clearance(sky, self, &record);
+	} else if (sky->now < self->arrives_at ||
+		   ((record.flags & RECORD_EMERGENCY) != 0 &&
+			   sky_chance(sky, 900))) {
 		return;
 	} else if (record.asked == 0 &&
 		   leg_chance(sky,

@@ -40,7 +40,7 @@ void sky_post(struct sky *sky, const struct sky_letter *letter, time_ms due)
 static bool is_report(enum op_number kind)
 {
 	return kind == OP_DEPARTED || kind == OP_LANDED || kind == OP_VACATED ||
-	       kind == OP_STAYED;
+	       kind == OP_STAYED || kind == OP_UNUSED;
 }
 
 /* A report can take longer than the flight, and overtake another one. */
@@ -171,6 +171,23 @@ bool sky_is_at(const struct sky *sky, const struct record_reservation *record,
 {
 	return view_equal(record->port, sky_port_name(sky, port)) &&
 	       view_equal(record->pad, sky_pad_name(sky, port, pad));
+}
+
+struct record_lock sky_lock(const struct sky *sky, size_t port, size_t pad)
+{
+	struct record_port record;
+
+	state_port_at(sky->state, port, &record);
+	return record.pads[pad].lock_count > 0 ? record.pads[pad].lock[0]
+					       : (struct record_lock){0};
+}
+
+uint64_t sky_lock_for(const struct sky *sky, size_t port, size_t pad,
+	const struct id *reservation)
+{
+	struct record_lock lock = sky_lock(sky, port, pad);
+
+	return id_equal(&lock.reservation, reservation) ? lock.number : 0;
 }
 
 struct op_request_clearance sky_request(

@@ -56,6 +56,11 @@ bool sky_is_of(const struct record_reservation *record,
 	const struct sky_aircraft *aircraft);
 bool sky_is_at(const struct sky *sky, const struct record_reservation *record,
 	size_t port, size_t pad);
+/* Return a pad's lock; its number is 0 if there is none. */
+struct record_lock sky_lock(const struct sky *sky, size_t port, size_t pad);
+/* Return the number of that lock if it is for this reservation, or 0. */
+uint64_t sky_lock_for(const struct sky *sky, size_t port, size_t pad,
+	const struct id *reservation);
 /* Return a request that names the reservation as it is. */
 struct op_request_clearance sky_request(
 	const struct record_reservation *record, uint64_t movement);

@@ -2,7 +2,7 @@
  *
  * A pad group has orders for one aircraft (rule 1 of safety). No landing is
  * ordered on a closed or occupied pad (rule 2). Each order rests on a final
- * clearance or emergency, and ends with it. apron/rules.h checks all ten rules,
+ * clearance, and ends with it. apron/rules.h checks all ten rules,
  * but without faulty nodes and without rogues.
  */
 #include "sky_order.h"
@@ -40,25 +40,13 @@ static void add_exception(struct sky *sky,
 		sky_locate(sky, op->port, op->pad, &added->port, &added->pad);
 }
 
-static bool has_exception(const struct sky *sky, const struct id *id)
-{
-	for (size_t i = 0; i < SKY_EXCEPTIONS_MAX; i++) {
-		if (id_equal(&sky->orders.exceptions[i].reservation, id))
-			return true;
-	}
-	return false;
-}
-
 /* A pad keeps a permit for each aircraft and movement. A new one takes the
  * place of the one that was lost first. */
 static void add_permit(struct sky *sky, const struct record_reservation *record)
 {
-	bool is_cleared = record->state == RESERVATION_CLEARED;
 	struct sky_permit permit = {record->id,
-		.is_arrival =
-			!is_cleared || record->movement == MOVEMENT_ARRIVAL,
-		.until = is_cleared ? (time_ms)record->until : INT64_MAX,
-		.lost_at = INT64_MAX};
+		.is_arrival = record->movement == MOVEMENT_ARRIVAL,
+		.until = (time_ms)record->until, .lost_at = INT64_MAX};
 
 	sky_locate(sky, record->port, record->pad, &permit.port, &permit.pad);
 	CHECK(record->aircraft.size < sizeof(permit.aircraft));
@@ -83,9 +71,7 @@ static void add_permit(struct sky *sky, const struct record_reservation *record)
 static void read_permit(
 	struct sky *sky, const struct record_reservation *record)
 {
-	if (record->state == RESERVATION_CLEARED ||
-		(record->state == RESERVATION_CONTINGENT &&
-			has_exception(sky, &record->id)))
+	if (record->state == RESERVATION_CLEARED)
 		add_permit(sky, record);
 }
 
@@ -235,7 +221,7 @@ const struct sky_permit *sky_check_order(
 	const char *why = NULL;
 
 	if (!permit || permit->lost_at < sky->now - STALE_MS)
-		why = "without a final clearance or emergency";
+		why = "without a final clearance";
 	else if (order->until > permit->until)
 		why = "for longer than its clearance";
 	else if (has_rival(sky, port, pad))

@@ -62,21 +62,26 @@ void sky_disturb(struct sky *sky, size_t port, size_t pad)
 			troubles[sky_random(sky, 4)], sky->now, until);
 }
 
-void sky_staff_watch(
-	struct sky *sky, const struct sky_aircraft *aircraft, struct view named)
+/* People name whichever lock the pad has. The ledger must see if that is for
+ * another aircraft or movement. */
+void sky_staff_watch(struct sky *sky, const struct sky_aircraft *aircraft)
 {
 	const struct keypair *key = &sky->setup->controllers[aircraft->port];
-	struct view port = sky_port_name(sky, aircraft->port);
-	struct view pad = sky_pad_name(sky, aircraft->port, aircraft->pad);
-	struct view name = view_text(aircraft->name);
-	struct op_landed_v2 landed = {
-		port, pad, named, name, (uint64_t)sky->now};
-	struct op_departed_v2 departed = {port, pad, named, name, landed.time};
+	struct op_departed departed = {
+		.port = sky_port_name(sky, aircraft->port),
+		.pad = sky_pad_name(sky, aircraft->port, aircraft->pad),
+		.lock = sky_lock(sky, aircraft->port, aircraft->pad).number,
+		.aircraft = view_text(aircraft->name),
+		.time = (uint64_t)sky->now,
+	};
+	struct op_landed landed = {departed.port, departed.pad, departed.lock,
+		.aircraft = departed.aircraft, .identified = 1,
+		.time = departed.time};
 
 	if (!sky_chance(sky, 200))
 		return;
 	if (aircraft->is_on_pad)
-		SKY_SEND(sky, key, OP_LANDED_V2, op_landed_v2, &landed);
+		SKY_SEND(sky, key, OP_LANDED, op_landed, &landed);
 	else
-		SKY_SEND(sky, key, OP_DEPARTED_V2, op_departed_v2, &departed);
+		SKY_SEND(sky, key, OP_DEPARTED, op_departed, &departed);
 }

@@ -16,9 +16,7 @@ void sky_sense(
 void sky_blind(struct sky *sky, size_t port, size_t pad, time_ms until);
 /* Sometimes begin a trouble that delays the report of a movement here. */
 void sky_disturb(struct sky *sky, size_t port, size_t pad);
-/* Let the staff see that an aircraft has just come or gone by air. `named`: the
- * reservation for their report, or nothing. */
-void sky_staff_watch(struct sky *sky, const struct sky_aircraft *aircraft,
-	struct view named);
+/* Let the staff see that an aircraft has just come or gone by air. */
+void sky_staff_watch(struct sky *sky, const struct sky_aircraft *aircraft);
 
 #endif

@@ -29,11 +29,18 @@ static void look(struct sky *sky, const struct record_reservation *record)
 		record->port, record->pad, (uint64_t)sky->now};
 	struct op_stayed stayed = {record->port, record->pad,
 		view_of(&record->id, ID_SIZE), record->aircraft, vacated.time};
+	struct op_unused unused = {record->port, record->pad,
+		sky_lock_for(sky, port, pad, &record->id), record->aircraft,
+		vacated.time};
+	bool has_stayed =
+		on_pad && !sky_is_stay(record) && sky_is_of(record, on_pad) &&
+		sky_station(sky, port)->pads[pad].order.until <= sky->now;
 
 	if (!on_pad)
 		SKY_SEND(sky, key, OP_VACATED, op_vacated, &vacated);
-	else if (!sky_is_stay(record) && sky_is_of(record, on_pad) &&
-		 sky_station(sky, port)->pads[pad].order.until <= sky->now)
+	else if (has_stayed && unused.lock != 0)
+		SKY_SEND(sky, key, OP_UNUSED, op_unused, &unused);
+	else if (has_stayed)
 		SKY_SEND(sky, key, OP_STAYED, op_stayed, &stayed);
 }
 

@@ -244,28 +244,35 @@ static void cheat_as_operator(struct sky *sky)
 
 /* ---- ports ---- */
 
-static void report_falsely(struct sky *sky, size_t port, struct view pad,
+static void report_falsely(struct sky *sky, size_t port, size_t index,
 	const struct record_reservation *record)
 {
 	const struct keypair *byzantine = &sky->setup->controllers[port];
 	struct view name = sky_port_name(sky, port);
+	struct view pad = sky_pad_name(sky, port, index);
 	struct view id =
 		view_of(&record->id, sky_chance(sky, 800) ? ID_SIZE : 0);
+	uint64_t lock = sky_chance(sky, 800) ? sky_lock(sky, port, index).number
+					     : sky_random(sky, 4);
+	uint64_t sequence = sky_chance(sky, 800) ? 0 : sky_random(sky, 4);
 	uint64_t time =
 		sky_chance(sky, 700) ? (uint64_t)sky->now : record->start;
-	struct op_departed_v2 departed = {
-		name, pad, id, record->aircraft, time};
-	struct op_landed_v2 landed = {name, pad, id, record->aircraft, time};
+	struct op_departed departed = {
+		name, pad, lock, sequence, record->aircraft, time};
+	struct op_landed landed = {name, pad, lock, sequence, record->aircraft,
+		sky_random(sky, 2), time};
+	struct op_unused unused = {name, pad, lock, record->aircraft, time};
 	struct op_stayed stayed = {name, pad, id, record->aircraft, time};
 	struct op_vacated vacated = {name, pad, time};
-	size_t pick = sky_random(sky, 10);
+	size_t pick = sky_random(sky, 12);
 
 	if (pick < 3)
-		SKY_SEND(sky, byzantine, OP_DEPARTED_V2, op_departed_v2,
-			&departed);
+		SKY_SEND(sky, byzantine, OP_DEPARTED, op_departed, &departed);
 	else if (pick < 5)
-		SKY_SEND(sky, byzantine, OP_LANDED_V2, op_landed_v2, &landed);
-	else if (pick < 7)
+		SKY_SEND(sky, byzantine, OP_LANDED, op_landed, &landed);
+	else if (pick < 8)
+		SKY_SEND(sky, byzantine, OP_UNUSED, op_unused, &unused);
+	else if (pick < 9)
 		SKY_SEND(sky, byzantine, OP_STAYED, op_stayed, &stayed);
 	else
 		SKY_SEND(sky, byzantine, OP_VACATED, op_vacated, &vacated);
@@ -288,6 +295,7 @@ static void cheat_as_port(
 		(uint64_t)sky_later(sky, 5, 10), leaves ? 2 : 1,
 		record->aircraft, (uint64_t)sky->now};
 	struct op_revoke revoke = {record->id};
+	struct op_end_emergency end = {record->id, record->nonce};
 	struct op_close_pad closure = {
 		.port = sky_chance(sky, 500) ? record->port
 					     : sky_port_name(sky, port),
@@ -300,9 +308,12 @@ static void cheat_as_port(
 	if (record->asked != 0 && pick < 16)
 		SKY_SEND(sky, byzantine, OP_CLEAR, op_clear, &clear);
 	else if (pick < 16)
-		report_falsely(sky, port, closure.pad, record);
+		report_falsely(sky, port, pad, record);
 	else if (pick < 18)
 		go_around(sky, byzantine, record);
+	else if (pick < 19 && (record->flags & RECORD_EMERGENCY) != 0)
+		SKY_SEND(sky, byzantine, OP_END_EMERGENCY, op_end_emergency,
+			&end);
 	else if (pick < 19)
 		SKY_SEND(sky, byzantine, OP_REVOKE, op_revoke, &revoke);
 	else

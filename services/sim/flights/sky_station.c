@@ -51,9 +51,11 @@ static bool is_busy(struct sky *sky, size_t port)
 	}
 	for (size_t i = 0; i < sky->record_count; i++) {
 		const struct record_reservation *at = &sky->records[i];
+		bool is_due = (at->flags & RECORD_EMERGENCY) != 0 ||
+			      (at->state == RESERVATION_CONFIRMED &&
+				      (time_ms)at->start <= sky->now);
 
-		if (at->state == RESERVATION_CONFIRMED && at->asked != 0 &&
-			(time_ms)at->start <= sky->now &&
+		if (is_due && at->asked != 0 &&
 			view_equal(at->port, sky_port_name(sky, port)))
 			return true;
 	}
