@@ -144,7 +144,7 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	/* An emergency outlasts a stop that the port has not heard. */
 	const struct apron_booking *landing = island_landing(island, aircraft);
 	twin->record.has_emergency &=
-		landing != NULL && landing->state == RESERVATION_CONTINGENT;
+		landing != NULL && (landing->flags & RECORD_EMERGENCY) != 0;
 	aircraft->crew.has_steered = aircraft->is_forced = false;
 	aircraft->crew.planned = aircraft->goal;
 }

@@ -56,7 +56,7 @@ static void read_course(struct island *island, struct island_aircraft *aircraft,
 	unsigned percent = 0;
 
 	if (has(text, "take over") || has(text, ": divert") ||
-		has(text, "land by hand") || has(text, "by hand until"))
+		has(text, "by hand until"))
 		percent = 100;
 	else if (has(text, "DIVERT: fly to"))
 		percent = 80;

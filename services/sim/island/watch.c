@@ -277,11 +277,8 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 
 	if (kind == OP_GO_AROUND || kind == OP_DECLARE_EMERGENCY)
 		check_move(island, aircraft, fact);
-	/* A reported touchdown can leave a window that is no flight's any more.
-	 */
-	bool is_left_over = fact->before.state == RESERVATION_CONTINGENT &&
-			    (fact->before.flags & RECORD_AIRBORNE) == 0;
-	if (kind == OP_END_FLIGHT && letter->is_in_air && !is_left_over)
+	if (kind == OP_END_FLIGHT && letter->is_in_air &&
+		(fact->before.flags & RECORD_UNIDENTIFIED) == 0)
 		story_fail(apron, 7, fact->before.pad, aircraft->twin,
 			"the wallet ends the flight of %s in the air",
 			aircraft->twin->name);
@@ -301,20 +298,24 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 {
 	struct apron *apron = &island->apron;
 	struct detail_fact detail;
-	struct op_landed_v2 op;
+	struct op_landed op = {0};
+	struct op_departed departed;
+	bool lands = fact->op->kind == OP_LANDED;
 
 	bool is_read =
-		op_landed_v2_decode(&op, fact->op->body) == ERR_OK &&
+		(lands ? op_landed_decode(&op, fact->op->body)
+		       : op_departed_decode(&departed, fact->op->body)) ==
+			ERR_OK &&
 		detail_fact_decode(&detail, fact->receipt->details) == ERR_OK;
 	CHECK(is_read);
-	const struct apron_pad *pad = apron_pad_named(apron, op.port, op.pad);
-	const struct apron_aircraft *twin =
-		apron_aircraft_named(apron, op.aircraft);
+	const struct apron_pad *pad =
+		apron_pad_named(apron, detail.port, detail.pad);
+	const struct apron_aircraft *twin = apron_aircraft_named(
+		apron, lands ? op.aircraft : departed.aircraft);
 	if (twin == NULL || !detail.incursion)
 		return;
 
 	const struct island_watch *watch = &island->aircraft[twin->index].watch;
-	bool lands = fact->op->kind == OP_LANDED;
 	size_t number = island_pad_number(pad);
 	const struct island_movement *moved = &watch->movements[number][lands];
 	time_ms disturbed_at = latest(lands ? watch->rivalled_at : 0,
