@@ -127,11 +127,13 @@ static void add_pads(struct controller *controller, struct port_logic *port,
 	}
 	setup->pad_count = record->pads_count;
 
-	if (controller->device == NULL)
-		controller_open(controller, port->clock.now);
-	else
+	if (controller->device != NULL) {
 		driver_add_pads(controller->driver, controller->device, setup,
 			port->clock.now);
+		return;
+	}
+	orders_save(&controller->orders); /* it has got the locks' orders */
+	controller_open(controller, port->clock.now);
 }
 
 void controller_carry_out(struct controller *controller,
@@ -141,8 +143,6 @@ void controller_carry_out(struct controller *controller,
 
 	if (action->type == PORT_ADD_PADS)
 		add_pads(controller, port, action->timetable.port);
-	else if (action->type == PORT_TAKE_OVER)
-		orders_save(&controller->orders);
 	else if (action->type == PORT_PASS_TIMETABLE &&
 		 controller->device != NULL && driver->timetable != NULL)
 		driver->timetable(controller->device, action->timetable.list,

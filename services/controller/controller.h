@@ -33,7 +33,7 @@ void controller_close(struct controller *controller);
 /* Return tenure.is_second, as an earlier process has left it. */
 bool controller_was_second(struct controller *controller);
 /* Close the driver, and let the port wait for the lease again. The caller must
- * drop the port's open queries, feed and stream. */
+ * drop the port's open queries and its feed. */
 void controller_leave(struct controller *controller, struct port_logic *port);
 /* Measure the pads into `states`, and end the orders that are over. */
 void controller_poll(struct controller *controller, time_ms now);

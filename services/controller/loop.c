@@ -52,28 +52,16 @@ static void ask_head(struct loop *loop)
 		perch_ask_height(loop->client, &loop->head_request) != PERCH_OK;
 }
 
-static void follow(struct loop *loop, const struct port_block *block)
-{
-	static const struct perch_hash unknown;
-	bool has_hash = memcmp(&block->hash, &unknown, sizeof(unknown)) != 0;
-
-	(void)perch_follow(loop->client, block->height + 1,
-		has_hash ? &block->hash : NULL);
-}
-
 static void start_feed(struct loop *loop, const struct port_action *action)
 {
 	(void)perch_feed_port(
 		loop->client, loop->port_reader.port, action->block.height);
 	perch_feed_watch(loop->client, action->time);
-	loop->feed_covered = perch_feed_covered(loop->client);
 }
 
 static void carry_out(struct loop *loop, const struct port_action *action)
 {
 	struct perch *client = loop->client;
-	const struct directory *directory = &loop->controller->orders.directory;
-	uint64_t request;
 
 	switch (action->type) {
 	case PORT_SEND_HEARTBEAT:
@@ -98,37 +86,18 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 	case PORT_SKIP_FEED:
 		perch_feed_skip(client, action->block.height);
 		break;
-	case PORT_FOLLOW:
-		follow(loop, &action->block);
-		break;
-	case PORT_UNFOLLOW:
-		perch_unfollow(client);
-		break;
 	case PORT_FORGET_HEIGHTS:
 		perch_feed_end(client);
 		perch_forget_heights(client);
 		break;
-	case PORT_ASK_FORMER_TX:
-		(void)perch_ask_tx(
-			client, &loop->former_key.key, &action->tx, &request);
-		break;
-	case PORT_ADD_PADS:
-		if (loop->controller->device == NULL)
-			former_key_open(&loop->former_key, directory,
-				&loop->key_watch.self, loop->port.clock.now);
-		break;
 	case PORT_TAKE_OVER:
-		former_key_inherit(&loop->former_key, &loop->port.core);
 		print_service(loop->controller, true);
 		break;
 	case PORT_PASS_TIMETABLE:
 		key_watch_on_port(&loop->key_watch, action->timetable.port);
 		break;
+	case PORT_ADD_PADS:
 	case PORT_PASS_VACATED:
-		break;
-	case PORT_KEEP_KEY:
-		former_key_replace(
-			&loop->former_key, directory, &loop->key_watch.self);
 		break;
 	case PORT_LOG:
 		print_note(loop->controller, client, action);
@@ -147,11 +116,6 @@ static enum perch_err send_to_nodes(
 	if (action->type == ACTION_ASK_DESTINATION)
 		heartbeats_ask_destination(&loop->heartbeats, loop->client,
 			action, loop->port.view.newest);
-	if (action->type == ACTION_ASK)
-		return perch_ask_tx(loop->client,
-			core_report_signer(&loop->port.core, &action->tx.id),
-			&action->tx.id, &request);
-
 	if (action->type != ACTION_SUBMIT && action->type != ACTION_RESEND)
 		return PERCH_OK;
 
@@ -235,7 +199,6 @@ static void leave(struct loop *loop)
 	print_service(loop->controller, false);
 	controller_leave(loop->controller, &loop->port);
 	perch_feed_end(loop->client);
-	perch_unfollow(loop->client);
 
 	loop->must_leave = false;
 	loop->head_request = loop->rules_request = 0;
@@ -312,13 +275,11 @@ static void on_rules(struct loop *loop, const struct perch_event *event)
 static void on_block(struct loop *loop, const struct perch_event *from)
 {
 	const struct perch_block *block = from->block;
-	bool is_from_feed = from->type == PERCH_EVENT_FEED_BLOCK;
 	struct perch_op op;
 	struct perch_outcome outcome;
 	struct port_event event = {.type = PORT_OP,
 		.block = {block->height, block->hash, block->time},
-		.is_from_feed = is_from_feed,
-		.is_alone = is_from_feed && perch_feed_is_alone(loop->client),
+		.is_alone = perch_feed_is_alone(loop->client),
 		.op = &op,
 		.outcome = &outcome};
 
@@ -356,17 +317,6 @@ static void on_members(struct loop *loop)
 		print_event(loop->controller, "members", unkept);
 }
 
-static void pass_coverage(struct loop *loop)
-{
-	uint64_t height = perch_feed_covered(loop->client);
-
-	if (height <= loop->feed_covered)
-		return;
-	loop->feed_covered = height;
-	step(loop,
-		(struct port_event){PORT_FEED_COVERED, .block.height = height});
-}
-
 static bool answers(const struct perch_event *event, uint64_t request)
 {
 	return request != 0 && event->request == request;
@@ -395,19 +345,14 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 	else if (answers(event, loop->rules_request))
 		on_rules(loop, event);
 
-	else if (event->type == PERCH_EVENT_BLOCK ||
-		 event->type == PERCH_EVENT_FEED_BLOCK)
+	else if (event->type == PERCH_EVENT_FEED_BLOCK)
 		on_block(loop, event);
 	else if (event->type == PERCH_EVENT_NODE)
 		on_node(loop, event);
 	else if (event->type == PERCH_EVENT_MEMBERS)
 		on_members(loop);
-	else if (event->type == PERCH_EVENT_WAKE)
-		pass_coverage(loop);
 	else if (event->type == PERCH_EVENT_FEED_STATE)
 		plain.type = PORT_FEED_STATE;
-	else if (event->type == PERCH_EVENT_STALLED)
-		plain.type = PORT_STALLED;
 	else if (event->type == PERCH_EVENT_TX_STATUS) {
 		plain.type = PORT_TX_STATUS;
 		plain.tx_status = event->tx_status;

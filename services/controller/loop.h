@@ -23,7 +23,6 @@ struct loop {
 	struct port_reader port_reader; /* the timetable and its proof */
 	bool is_unsent[PORT_RULES + 1]; /* this event must answer a query */
 	struct block_reader block_reader;
-	uint64_t feed_covered; /* as last passed to the port */
 	struct other_halves other_halves;
 	struct heartbeats heartbeats;
 	bool must_leave; /* as in struct port_actions */
@@ -39,7 +38,6 @@ struct loop {
 	struct key_watch key_watch;
 	bool is_unadmitted;       /* the nodes refuse the key */
 	enum key_fault key_fault; /* as last reported */
-	struct former_key former_key;
 };
 
 /* Read both clocks. The monotonic one also counts while the machine sleeps. */

@@ -346,7 +346,6 @@ static int run(struct controller *controller)
 		.interlock = &controller->orders.interlock,
 		.takes_vacated = controller->driver->vacated != NULL,
 		.takes_timetable = controller->driver->timetable != NULL,
-		.former_key = &loop.former_key,
 		.id = heartbeats_identity(&controller->orders.directory),
 		.is_standby = options_flag(&options, "standby"),
 		.is_second = controller_was_second(controller)};
@@ -355,7 +354,6 @@ static int run(struct controller *controller)
 	loop.port_reader.port = loop.port.core.config.port;
 	loop.client = open_client(&port.evaluator_count);
 	port.core.key = loop.key_watch.self = perch_self(loop.client);
-	port.max_faulty = perch_network_of(loop.client)->max_faulty;
 
 	if (port.is_standby && !port.is_second)
 		port.pause_ms = crashes_count_start(

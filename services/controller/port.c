@@ -3,25 +3,15 @@
 
 #include <string.h>
 
-#include "controller/view/receipt.h"
-
 enum { REST_MS_MAX = 2000 };
-
-static uint64_t seen_height(const struct journal *journal)
-{
-	return journal->resume_height > journal->seen_height
-		       ? journal->resume_height - 1
-		       : journal->seen_height;
-}
 
 void port_start(struct port_logic *port, const struct port_config *config,
 	struct clocks clocks)
 {
 	const struct interlock_record *record = &config->interlock->record;
-	struct view_config view = {config->max_faulty, config->evaluator_count,
-		config->core.journal->resume_height,
+	struct view_config view = {config->evaluator_count,
 		config->takes_timetable ? DRIVER_AHEAD_MS : READING_AHEAD_MS,
-		seen_height(config->core.journal)};
+		config->core.journal->seen_height};
 
 	port->config = *config;
 	port->pad_count = 0;
@@ -31,8 +21,7 @@ void port_start(struct port_logic *port, const struct port_config *config,
 			.paused_until = clocks.monotonic + config->pause_ms,
 			.other_at = INT64_MIN}};
 	core_start(&port->core, &config->core);
-	view_start(
-		&port->view, port->core.config.port, &view, clocks.monotonic);
+	view_start(&port->view, &view, clocks.monotonic);
 
 	port_clock_start(&port->clock, clocks);
 	for (size_t i = 0; i < record->count; i++)
@@ -41,7 +30,6 @@ void port_start(struct port_logic *port, const struct port_config *config,
 
 void port_end(struct port_logic *port)
 {
-	view_end(&port->view);
 	core_end(&port->core);
 }
 
@@ -117,11 +105,8 @@ static void update_pads(struct port_logic *port)
 }
 
 /* Process an event that the view need not judge. */
-static void update(struct port_logic *port, const struct step *step,
-	const struct port_event *event)
+static void update(const struct step *step, const struct port_event *event)
 {
-	struct core_event status;
-
 	if (event->type == PORT_PADS)
 		step_to_core(step, (struct core_event){.type = CORE_PADS,
 					   .states = event->states});
@@ -129,10 +114,6 @@ static void update(struct port_logic *port, const struct step *step,
 		step_to_core(step, (struct core_event){.type = CORE_DESTINATION,
 					   .pad = event->pad,
 					   .verdict = event->verdict});
-	else if (event->type == PORT_TX_STATUS &&
-		 receipt_to_event(
-			 step, &status, event, port->config.former_key))
-		step_to_core(step, status);
 }
 
 static void update_vacating(struct port_logic *port, const struct step *step,
@@ -143,7 +124,7 @@ static void update_vacating(struct port_logic *port, const struct step *step,
 
 	for (size_t i = 0; i < port->core.port.pads_count; i++) {
 		/* After a restore, the heights of reports are void. */
-		if (port->view.coverage.feed == FEED_OFF)
+		if (port->view.feed.state == FEED_OFF)
 			port->vacating[i].height = 0;
 		if (event->type == PORT_PADS)
 			vacating_on_pad(step, &port->vacating[i], i);
@@ -172,7 +153,7 @@ void port_step(struct port_logic *port, const struct port_event *event,
 	log_clock(port, &step);
 
 	duty_update(&step, &port->duty, event);
-	update(port, &step, event);
+	update(&step, event);
 	view_update(&step, event);
 
 	bool enters = !has_driver && adds_pads(out);
@@ -243,17 +224,22 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 		return perch_tx_stop_pad(tx, port, pad, core_tx->state.refusal);
 	case CORE_TX_DEPARTED:
 		return perch_tx_departed(
-			tx, &(struct perch_departed){port, pad,
-				    core->port.pads[core_tx->pad].last_lock, 0,
-				    core_tx->aircraft, core_tx->time});
+			tx, &(struct perch_departed){port, pad, core_tx->lock,
+				    core_tx->sequence, core_tx->aircraft,
+				    core_tx->time});
 	case CORE_TX_STAYED:
 		return perch_tx_stayed(tx, port, pad, reservation,
 			core_tx->aircraft, core_tx->time);
 	case CORE_TX_LANDED:
 		return perch_tx_landed(
-			tx, &(struct perch_landed){port, pad,
-				    core->port.pads[core_tx->pad].last_lock, 0,
-				    core_tx->aircraft, true, core_tx->time});
+			tx, &(struct perch_landed){port, pad, core_tx->lock,
+				    core_tx->sequence, core_tx->aircraft,
+				    core_tx->is_identified, core_tx->time});
+	case CORE_TX_UNUSED:
+		return perch_tx_unused(tx, port, pad, core_tx->lock,
+			core_tx->aircraft, core_tx->time);
+	case CORE_TX_END_EMERGENCY:
+		return perch_tx_end_emergency(tx, reservation, core_tx->nonce);
 	case CORE_TX_VACATED:
 		return perch_tx_vacated(tx, port, pad, core_tx->time);
 	case CORE_TX_PARKED:
@@ -264,9 +250,6 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_USABLE:
 		return perch_tx_report_unusable(
 			tx, port, pad, core_tx->state.refusal);
-	case CORE_TX_PROBE:
-		return perch_tx_report_weather(tx,
-			&(struct perch_report_weather){port, .measured = 1});
 	case CORE_TX_NONE:
 		break;
 	}

@@ -15,7 +15,6 @@
 
 #include "controller/core/core.h"
 #include "controller/duty/duty.h"
-#include "controller/io/former_key.h"
 #include "controller/view/event.h"
 #include "controller/view/port_clock.h"
 #include "controller/view/vacating.h"
@@ -25,14 +24,12 @@ struct port_config {
 	struct core_config core;
 	/* The same as core.interlock, with the orders of an earlier process. */
 	struct interlock *interlock;
-	unsigned max_faulty; /* as in the genesis */
 	size_t evaluator_count;
 	/* The driver has the function `vacated`, and `timetable`. */
 	bool takes_vacated, takes_timetable;
-	const struct former_key *former_key; /* may be NULL */
-	struct id id;                        /* as in the message `heartbeat` */
-	bool is_standby, is_second;          /* as in struct tenure */
-	time_ms pause_ms;                    /* before the first heartbeat */
+	struct id id;               /* as in the message `heartbeat` */
+	bool is_standby, is_second; /* as in struct tenure */
+	time_ms pause_ms;           /* before the first heartbeat */
 };
 
 struct port_logic {

@@ -151,6 +151,12 @@ static void print_tx(const struct controller *controller, const char *event,
 		put_id(&json, "reservation", &tx->reservation);
 	json_text(&json, "aircraft", tx->aircraft);
 	json_number(&json, "nonce", (int64_t)tx->nonce);
+	if (tx->lock != 0)
+		json_number(&json, "lock", tx->lock);
+	if (tx->sequence != 0)
+		json_number(&json, "sequence", tx->sequence);
+	if (tx->kind == CORE_TX_LANDED)
+		json_bool(&json, "identified", tx->is_identified);
 	if (has_reason)
 		json_text(&json, "reason", tx->state.refusal);
 	if (refused)
@@ -440,14 +446,7 @@ static void print_upset(
 {
 	unsigned long long height = action->block.height;
 
-	if (action->note == NOTE_SKIPPED)
-		print_warning(controller, "skipped",
-			print_localize(controller,
-				"the blocks %llu to %llu could not be read in "
-				"time; a pilot who has declared an emergency "
-				"in them must do so again"),
-			height + 1 - action->count, height);
-	else if (action->note == NOTE_RESTORED)
+	if (action->note == NOTE_RESTORED)
 		print_warning(controller, "restored",
 			print_localize(controller,
 				"the nodes have lost final blocks, up to block "
@@ -581,9 +580,6 @@ void print_note(const struct controller *controller, const struct perch *client,
 	case NOTE_NO_TIMETABLE:
 		print_event(controller, "evaluator", action->text);
 		break;
-	case NOTE_STALLED:
-		print_event(controller, "stalled", action->text);
-		break;
 	case NOTE_REFUSED:
 		print_event(controller, "refused_by_node", action->text);
 		break;
@@ -598,7 +594,6 @@ void print_note(const struct controller *controller, const struct perch *client,
 	case NOTE_SILENT_AIRCRAFT:
 		print_silent(controller, action->pad);
 		break;
-	case NOTE_SKIPPED:
 	case NOTE_RESTORED:
 	case NOTE_OTHER_PADS:
 	case NOTE_OLD_NETWORK:

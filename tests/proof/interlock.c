@@ -198,7 +198,7 @@ static bool shows_end(
 	const struct pad_state *state, const struct movement *movement)
 {
 	if (movement->is_arrival)
-		return shows(state, movement);
+		return shows(state, movement) && !state->is_unidentified;
 	return state->is == PAD_UNKNOWN
 		       ? state->departed[0] == movement->aircraft[0]
 		       : state->is == PAD_EMPTY && state->by_air;

@@ -31,23 +31,15 @@ void core_add_save(struct core_actions *out)
 
 /* ---- transactions ---- */
 
-/*~ The ledger executes each transaction id only once, so a transaction can
- * safely be sent again. The id is not random: it is a hash of what the
- * transaction is about, such as the port, the reservation and the number of the
- * request. A controller that is killed between `clear` and `landed` restarts,
- * and needs no state of its own for that. It sends the same transaction again,
- * and so gets the result of the first one. Only after the ledger has refused a
- * transaction is it tried again under another id. */
-static struct perch_id tx_id(const struct core *core, const struct core_tx *tx,
-	uint64_t about, unsigned attempt)
+/*~ A controller that is killed between `clear` and `landed` needs none of its
+ * old transactions. The pad's lock on the ledger says what it has permitted,
+ * and the ledger takes each report's sequence number only once. So the core may
+ * send anything again under a new id, and an id only has to be unused. */
+static struct perch_id new_id(struct core *core)
 {
-	uint64_t numbers[] = {(uint64_t)tx->kind, tx->nonce, about, attempt};
-	const char *pad = core->port.pads[tx->pad].name;
-	struct view parts[] = {view_text("perch-controller"),
-		view_text(core->config.port), view_of("", 1), view_text(pad),
-		view_of("", 1),
-		view_of(&tx->reservation, sizeof(tx->reservation)),
-		view_of(numbers, sizeof(numbers)), view_text(tx->aircraft)};
+	uint64_t numbers[] = {(uint64_t)core->now, core->submitted++};
+	struct view parts[] = {view_of(numbers, sizeof(numbers)),
+		view_text(core->config.port)};
 	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
 	struct perch_id id;
 
@@ -71,29 +63,26 @@ struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 static bool same_tx(const struct core_tx *a, const struct core_tx *b)
 {
 	return a->kind == b->kind && a->nonce == b->nonce &&
+	       a->sequence == b->sequence &&
 	       core_same_id(&a->reservation, &b->reservation);
 }
 
 bool core_submit(struct core *core, struct pending_submit *pending,
-	const struct core_tx *tx, uint64_t about, struct core_actions *out)
+	const struct core_tx *tx, struct core_actions *out)
 {
-	struct core_action *action;
+	if (core_is_pending(core, pending) ||
+		(same_tx(&pending->tx, tx) && core->now < pending->retry_at))
+		return false;
 
-	if (pending->is_sent)
-		return false;
-	if (!same_tx(&pending->tx, tx))
-		pending->attempt = 0;
-	else if (core->now < pending->retry_at)
-		return false;
-	action = core_add_action(out, ACTION_SUBMIT, tx->pad);
+	struct core_action *action =
+		core_add_action(out, ACTION_SUBMIT, tx->pad);
 	if (action == NULL)
 		return false;
 	pending->tx = *tx;
-	pending->tx.id = tx_id(core, tx, about, pending->attempt);
+	pending->tx.id = new_id(core);
 	pending->tx.valid_until = core->now + CORE_VALID_MS;
 	pending->is_sent = true;
-	pending->id_was_used = false;
-	pending->retry_at = core->now + CORE_ASK_MS;
+	pending->retry_at = core->now + CORE_RESEND_MS;
 	action->tx = pending->tx;
 	return true;
 }

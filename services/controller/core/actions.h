@@ -16,11 +16,10 @@ void core_add_save(struct core_actions *out);
  * NULL. */
 struct core_tx core_tx_of(enum core_tx_kind kind, size_t pad,
 	const struct core_reservation *reservation);
-/* Send a transaction. Return false if the previous one is unanswered, or if the
- * same one was refused a moment ago. `about`: a number that distinguishes the
- * transaction from earlier ones of its kind. It is valid for CORE_VALID_MS. */
+/* Send a transaction, which is valid for CORE_VALID_MS. Return false if the
+ * previous one is pending, or if the same one was answered a moment ago. */
 bool core_submit(struct core *core, struct pending_submit *pending,
-	const struct core_tx *tx, uint64_t about, struct core_actions *out);
+	const struct core_tx *tx, struct core_actions *out);
 
 /* Append an ACTION_OBSTACLE. Return false if the list is full. */
 bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,

@@ -53,8 +53,8 @@ static bool has_own_stop(const struct core *core, size_t pad)
 	for (size_t i = 0; i < record->stops_count; i++) {
 		const struct perch_key *key = &record->stops[i].key;
 
-		if (memcmp(key, &core->config.key, sizeof(*key)) == 0 ||
-			memcmp(key, &joined, sizeof(*key)) == 0)
+		if (core_same_key(key, &core->config.key) ||
+			core_same_key(key, &joined))
 			return true;
 	}
 	return false;
@@ -63,21 +63,12 @@ static bool has_own_stop(const struct core *core, size_t pad)
 static void send_stop(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct stop_button *button = &core->pads[pad].button;
-	struct pending_submit *pending = &button->pending;
 	struct core_tx tx = {
 		.kind = CORE_TX_STOP, .pad = pad, .nonce = button->presses};
 
-	/* A second stop does no harm. So replace a transaction that is about to
-	 * expire, and a valid one is on its way when an outage ends. */
-	if (pending->is_sent &&
-		core->now + CORE_SYNCED_MS >= pending->tx.valid_until) {
-		pending->is_sent = false;
-		pending->retry_at = core->now;
-	}
-
 	memcpy(tx.state.refusal, core_journal(core, pad)->press,
 		sizeof(tx.state.refusal));
-	core_submit(core, pending, &tx, (uint64_t)core->now, out);
+	core_submit(core, &button->pending, &tx, out);
 }
 
 void core_report_press(struct core *core, size_t pad, struct core_actions *out)

@@ -12,10 +12,15 @@
 #include "actions.h"
 #include "destination.h"
 #include "contract/contract.h"
-#include "permit.h"
+#include "emergency.h"
 #include "query.h"
 
-enum { PREPARE_RETRY_MS = 2 * CORE_RETRY_MS };
+enum {
+	PREPARE_RETRY_MS = 2 * CORE_RETRY_MS,
+	/* The ledger takes an empty pad as the answer to a request whose window
+	 * begins within this time. */
+	ABSENCE_AHEAD_MS = 60000,
+};
 
 /* Keep the planned window when an early request to land moves its start. */
 static void note_window(struct core_reservation *reservation)
@@ -27,6 +32,24 @@ static void note_window(struct core_reservation *reservation)
 		return;
 	reservation->planned_start = r->start;
 	reservation->planned_end = r->end;
+}
+
+/* Return when the first closure begins that counts for this reservation, and is
+ * not over. INT64_MAX: there is none. */
+static int64_t closes_at(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_pad *pad = &core->pads[reservation->pad].ledger;
+	int64_t first = INT64_MAX;
+
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *closure = &pad->closures[i];
+
+		if (core->now < closure->until && closure->from < first &&
+			core_closure_counts(closure, reservation))
+			first = closure->from;
+	}
+	return first;
 }
 
 /* An aircraft that asks early is cleared at once, but may still come as
@@ -47,6 +70,10 @@ static int64_t clearance_end(
 		until = planned + length;
 	if (until > last)
 		until = last;
+	/* An emergency's window can reach into a planned closure. */
+	if (core_is_emergency(core, reservation) &&
+		until > closes_at(core, reservation))
+		until = closes_at(core, reservation);
 	return until < r->end ? until : r->end;
 }
 
@@ -55,11 +82,12 @@ static bool is_unready(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct pad_state *state = &core->pads[reservation->pad].state;
+	const struct perch_lock *lock = core_lock(core, reservation->pad);
 	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
 
 	/* A dock cannot begin a start while it winds down the last one. The
-	 * landing dock keeps that task until `stayed`. */
-	if (state->is_bound && core_was_aborted(core, reservation))
+	 * landing dock keeps that task until `unused`. */
+	if (state->is_bound && !is_arrival && lock != NULL && lock->by_operator)
 		return true;
 	return (state->must_be_ready || (state->is_bound && is_arrival)) &&
 	       (strcmp(state->ready.aircraft, reservation->ledger.aircraft) !=
@@ -82,19 +110,87 @@ static bool is_blocked(
 static enum core_obstacle slot_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	const struct perch_pad *p = &core->pads[reservation->pad].ledger;
+	const struct perch_reservation *r = &reservation->ledger;
 	int64_t until = clearance_end(core, reservation);
 
-	if (core->now < reservation->ledger.start)
+	if (core->now < r->start && !core_is_emergency(core, reservation))
 		return OBSTACLE_EARLY;
-	if (until - core->now < CORE_CLEARANCE_MIN)
+	if (r->end - core->now < CORE_CLEARANCE_MIN)
 		return OBSTACLE_LATE;
 	if (core_is_stopped(core, reservation->pad))
 		return OBSTACLE_STOPPED;
-	if (core_is_barred(core, reservation->pad, NULL) ||
-		perch_pad_closure(p, core->now, until) != NULL)
+	if (core_is_barred(core, reservation->pad, reservation) ||
+		closes_at(core, reservation) < until ||
+		until - core->now < CORE_CLEARANCE_MIN)
 		return OBSTACLE_CLOSED;
 	return is_blocked(core, reservation) ? OBSTACLE_BLOCKED : OBSTACLE_NONE;
+}
+
+/* True if the ledger would refuse this reservation's `clear` for that pad's
+ * lock. An aircraft may renew its lock, or be sent to another pad. */
+static bool is_locked_out(const struct core *core,
+	const struct core_reservation *self, size_t pad)
+{
+	const struct perch_reservation *r = &self->ledger;
+	const struct perch_lock *lock = core_lock(core, pad);
+
+	if (lock == NULL)
+		return false;
+	if (strcmp(lock->aircraft, r->aircraft) != 0 ||
+		!core_same_key(&lock->operator_key, &r->operator_key))
+		return true;
+	return pad == self->pad &&
+	       (lock->movement != r->movement ||
+		       !core_same_id(&lock->reservation, &r->id));
+}
+
+/* Return why another movement has the approach, or OBSTACLE_NONE. */
+static enum core_obstacle group_obstacle(
+	const struct core *core, const struct core_reservation *self)
+{
+	bool is_locked = false;
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (!core_same_group(core, self->pad, i))
+			continue;
+
+		const struct core_reservation *cleared =
+			core_find_cleared(core, i);
+		if ((cleared != NULL && cleared != self) ||
+			core_is_clearing(core, i))
+			return OBSTACLE_GROUP;
+		is_locked |= is_locked_out(core, self, i);
+	}
+
+	if (core_waits_for_emergency(core, self))
+		return OBSTACLE_GROUP;
+	if (is_locked || interlock_find_blocking(core->config.interlock,
+				 self->pad, self->ledger.aircraft) != NULL)
+		return OBSTACLE_MOVING;
+	return OBSTACLE_NONE;
+}
+
+/* Return why a landing or a take-off must wait although its pad and approach
+ * are free, or OBSTACLE_NONE. None of this keeps an emergency in the air. */
+static enum core_obstacle routine_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	if (core_is_reported(&core->pads[reservation->pad]))
+		return OBSTACLE_RECOVERING;
+	if (reservation->ledger.movement == PERCH_DEPARTURE &&
+		core_is_old_request(core, reservation))
+		return OBSTACLE_OLD_REQUEST;
+	return is_unready(core, reservation) ? OBSTACLE_UNREADY : OBSTACLE_NONE;
+}
+
+/* True if the aircraft of this landing is not in the air. */
+static bool is_on_ground(
+	const struct core *core, const struct core_reservation *landing)
+{
+	if (core_is_emergency(core, landing))
+		return core_find_identified(core, landing->ledger.aircraft) >=
+		       0;
+	return landing->ledger.has_pair && !core_may_fly(core, landing);
 }
 
 /* Return why this request is not granted now, or OBSTACLE_NONE. */
@@ -102,39 +198,33 @@ static enum core_obstacle find_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
-	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
+	bool is_arrival = r->movement == PERCH_ARRIVAL;
+	bool is_emergency = core_is_emergency(core, reservation);
 
 	if (!core_is_synced(core))
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
 	if (r->aircraft[0] == '\0')
 		return OBSTACLE_NO_NAME;
 	enum err err = core_check_aircraft(core, r->aircraft);
-	if (err != ERR_OK)
+	if (err != ERR_OK && !is_emergency)
 		return err == ERR_NOT_FOUND ? OBSTACLE_UNLISTED
 					    : OBSTACLE_SILENT;
 
 	enum core_obstacle obstacle = slot_obstacle(core, reservation);
 	if (obstacle != OBSTACLE_NONE)
 		return obstacle;
-	if (r->has_pair && is_arrival && !core_may_fly(core, reservation))
+	if (is_arrival && is_on_ground(core, reservation))
 		return OBSTACLE_GROUND;
 	if (!is_arrival && core_weather_is_new(core))
 		return OBSTACLE_WEATHER;
-	if (core_group_is_cleared(core, reservation) ||
-		core_group_is_contingent(core, reservation))
-		return OBSTACLE_GROUP;
-	if (interlock_find_blocking(core->config.interlock, reservation->pad,
-		    r->aircraft) != NULL)
-		return OBSTACLE_MOVING;
 
-	obstacle = core_measured_obstacle(core, reservation);
+	obstacle = group_obstacle(core, reservation);
+	if (obstacle == OBSTACLE_NONE)
+		obstacle = core_measured_obstacle(core, reservation);
 	if (obstacle != OBSTACLE_NONE)
 		return obstacle;
-	if (core_is_reported(&core->pads[reservation->pad]))
-		return OBSTACLE_RECOVERING;
-	if (!is_arrival && core_is_old_request(core, reservation))
-		return OBSTACLE_OLD_REQUEST;
-	return is_unready(core, reservation) ? OBSTACLE_UNREADY : OBSTACLE_NONE;
+	return is_emergency ? core_emergency_obstacle(core, reservation)
+			    : routine_obstacle(core, reservation);
 }
 
 void core_report_dispute(
@@ -149,28 +239,54 @@ void core_report_dispute(
 	reservation->dispute_reported = is_disputed;
 }
 
+/* An emergency's clearance is renewed when half of its order's time is over. So
+ * the aircraft gets no `stop` in its descent, and a dead port's lock still runs
+ * out soon. */
+static bool needs_renewal(
+	const struct core *core, const struct core_reservation *emergency)
+{
+	const struct perch_lock *lock = core_lock(core, emergency->pad);
+
+	return lock != NULL &&
+	       core->pads[emergency->pad].revoked_lock != lock->number &&
+	       2 * core->now >= lock->from + lock->until - CORE_MARGIN_MS &&
+	       clearance_end(core, emergency) > lock->until;
+}
+
+/* True if the timetable may lack a change of the pad on which a `clear`
+ * depends. A `clear` could overtake it, or a late `revoke` could hit the new
+ * clearance. */
+static bool is_changing(const struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+	enum core_tx_kind kind = p->pending.tx.kind;
+
+	return core_journal(core, pad)->count > 0 ||
+	       core_is_pending(core, &p->revoking) ||
+	       (core_is_pending(core, &p->pending) &&
+		       (kind == CORE_TX_VACATED || kind == CORE_TX_UNUSED));
+}
+
 static bool has_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	const struct pending_submit *report =
-		&core->pads[reservation->pad].pending;
+	const struct perch_reservation *r = &reservation->ledger;
 
-	/* An operation has ended or replaced the timetable's request. */
-	if (reservation->withdrawn_height > core->read_height)
+	if (r->asked == 0 || core->now >= r->end ||
+		reservation->withdrawn_height > core->read_height ||
+		core_is_pending(core, &reservation->pending) ||
+		is_changing(core, reservation->pad))
 		return false;
-	/* A `clear` that overtakes `vacated` is refused. */
-	if (report->is_sent && report->tx.kind == CORE_TX_VACATED)
-		return false;
-	return reservation->ledger.state == PERCH_CONFIRMED &&
-	       reservation->ledger.asked != 0 &&
-	       core->now < reservation->ledger.end &&
-	       core_journal(core, reservation->pad)->count == 0 &&
-	       !reservation->pending.is_sent;
+	if (!core_is_emergency(core, reservation))
+		return r->state == PERCH_CONFIRMED;
+	return r->state != PERCH_CLEARED || needs_renewal(core, reservation);
 }
 
-static bool has_priority(
+static bool goes_before(const struct core *core,
 	const struct core_reservation *a, const struct core_reservation *b)
 {
+	if (core_urgency(core, a) != core_urgency(core, b))
+		return core_urgency(core, a) > core_urgency(core, b);
 	if (a->ledger.tier != b->ledger.tier)
 		return a->ledger.tier > b->ledger.tier;
 	return a->ledger.asked < b->ledger.asked;
@@ -188,7 +304,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	tx.state = core->pads[reservation->pad].state;
 	tx.weather = core_weather_to_report(core);
 	memcpy(tx.aircraft, r->aircraft, sizeof(tx.aircraft));
-	if (!core_submit(core, &reservation->pending, &tx, 0, out))
+	if (!core_submit(core, &reservation->pending, &tx, out))
 		return;
 	reservation->ruled_at = 0;
 	core_weather_sent(core, &tx.weather);
@@ -196,7 +312,8 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 
 /* Tell the ledger that the aircraft which asks to take off is not on its pad. A
  * request without an answer would put its price in doubt, and so would its
- * repetition. */
+ * repetition. That includes a request just before the window: if the aircraft
+ * is put on the pad after it, it is never granted. */
 static void report_absence(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {
@@ -205,19 +322,45 @@ static void report_absence(struct core *core,
 	struct core_tx tx =
 		core_tx_of(CORE_TX_VACATED, reservation->pad, reservation);
 
+	if (r->movement != PERCH_DEPARTURE ||
+		core_measured_obstacle(core, reservation) !=
+			OBSTACLE_NOT_THERE ||
+		pad->state.measured < r->start - ABSENCE_AHEAD_MS)
+		return;
 	if (r->terms_count == 0 || reservation->absent_asked == r->asked ||
 		pad->has_order || core_occupant(core, reservation->pad) != NULL)
 		return;
 
 	tx.time = pad->state.measured;
-	if (!core_submit(core, &pad->pending, &tx, (uint64_t)tx.time, out))
+	if (!core_submit(core, &pad->pending, &tx, out))
 		return;
 	reservation->absent_asked = r->asked;
 	pad->vacated_time = tx.time;
 }
 
-/* Grant requests for clearances: the highest tier first, then the longest
- * waiting. */
+static void answer_request(struct core *core,
+	struct core_reservation *reservation, struct core_actions *out)
+{
+	enum core_obstacle obstacle = find_obstacle(core, reservation);
+	/* An aircraft whose renewal must wait still has its clearance. */
+	bool is_news =
+		!core_is_cleared(core, reservation) &&
+		(obstacle != OBSTACLE_CUT_OFF ||
+			!(core->is_excused || core_is_old_network(core)));
+
+	if (is_news)
+		core_report_obstacle(
+			reservation, reservation->pad, obstacle, out);
+	if (obstacle == OBSTACLE_NOT_THERE || obstacle == OBSTACLE_EARLY)
+		report_absence(core, reservation, out);
+	if (obstacle == OBSTACLE_NONE &&
+		!core_waits_for_weather(core, reservation) &&
+		(reservation->ledger.movement == PERCH_ARRIVAL ||
+			core_may_start(core, reservation, out)))
+		try_clear(core, reservation, out);
+}
+
+/* Answer emergencies first, then the highest tier, then the longest waiting. */
 static void answer_requests(struct core *core, struct core_actions *out)
 {
 	for (size_t i = 0; i < core->count; i++)
@@ -225,46 +368,32 @@ static void answer_requests(struct core *core, struct core_actions *out)
 
 	for (;;) {
 		struct core_reservation *best = NULL;
-		enum core_obstacle obstacle;
 
 		for (size_t i = 0; i < core->count; i++) {
-			struct core_reservation *reservation =
-				&core->reservations[i];
+			struct core_reservation *one = &core->reservations[i];
 
-			if (!reservation->is_tried &&
-				has_request(core, reservation) &&
-				(best == NULL ||
-					has_priority(reservation, best)))
-				best = reservation;
+			if (!one->is_tried && has_request(core, one) &&
+				(best == NULL || goes_before(core, one, best)))
+				best = one;
 		}
 		if (best == NULL)
 			return;
 		best->is_tried = true;
-		obstacle = find_obstacle(core, best);
-		if (obstacle != OBSTACLE_CUT_OFF ||
-			!(core->is_excused || core_is_old_network(core)))
-			core_report_obstacle(best, best->pad, obstacle, out);
-		if (obstacle == OBSTACLE_NOT_THERE)
-			report_absence(core, best, out);
-		if (obstacle == OBSTACLE_NONE &&
-			!core_waits_for_weather(core, best) &&
-			(best->ledger.movement == PERCH_ARRIVAL ||
-				core_may_start(core, best, out)))
-			try_clear(core, best, out);
+		answer_request(core, best, out);
 	}
 }
 
-/* After a restart the permit is missing: send the same `clear` again, and take
- * the permit from its result. */
-static void recover_permit(struct core *core,
-	struct core_reservation *reservation, struct core_actions *out)
+/* Rule 6: an aircraft in the air whose window is over has no open request, for
+ * which an obstacle would be reported. */
+static void explain_wait(const struct core *core,
+	struct core_reservation *landing, struct core_actions *out)
 {
-	if (core_is_cleared(core, reservation) &&
-		!core_has_permit(reservation) && core_is_synced(core) &&
-		core->now < reservation->ledger.until - CORE_MARGIN_MS &&
-		!core_is_barred(core, reservation->pad, NULL) &&
-		core_measured_obstacle(core, reservation) == OBSTACLE_NONE)
-		try_clear(core, reservation, out);
+	if (landing->ledger.state == PERCH_CONTINGENT &&
+		!core_is_emergency(core, landing) && core_is_synced(core) &&
+		core_may_fly(core, landing) &&
+		core_find_identified(core, landing->ledger.aircraft) < 0)
+		core_report_obstacle(
+			landing, landing->pad, OBSTACLE_NO_SLOT, out);
 }
 
 /* ---- preparing pads ---- */
@@ -404,9 +533,10 @@ void core_answer_requests(struct core *core, struct core_actions *out)
 		struct core_reservation *reservation = &core->reservations[i];
 
 		note_window(reservation);
-		recover_permit(core, reservation, out);
+		explain_wait(core, reservation, out);
 		if (reservation->ledger.state == PERCH_CONFIRMED ||
-			core_needs_no_clearance(core, reservation))
+			(core_is_emergency(core, reservation) &&
+				!is_on_ground(core, reservation)))
 			prepare(core, reservation, out);
 	}
 	answer_requests(core, out);

@@ -9,16 +9,14 @@
 #include "base/check.h"
 #include "button.h"
 #include "clear.h"
-#include "contract/contract.h"
 #include "decision.h"
 #include "destination.h"
+#include "emergency.h"
 #include "facts.h"
 #include "guard.h"
-#include "match.h"
-#include "operations.h"
-#include "permit.h"
+#include "halt.h"
+#include "movements.h"
 #include "po/po.h"
-#include "predecessor.h"
 #include "query.h"
 #include "receipts.h"
 
@@ -31,10 +29,8 @@ void core_start(struct core *core, const struct core_config *config)
 void core_end(struct core *core)
 {
 	free(core->reservations);
-	free(core->notes);
 	core->reservations = NULL;
-	core->notes = NULL;
-	core->count = core->note_count = 0;
+	core->count = 0;
 }
 
 bool core_may_rest(const struct core *core)
@@ -46,7 +42,8 @@ bool core_may_rest(const struct core *core)
 			core_is_reported(pad) || pad->outage.pending.is_sent ||
 			core_journal(core, i)->count > 0 ||
 			core_journal(core, i)->press[0] != '\0' ||
-			pad->has_order || pad->pending.is_sent ||
+			pad->has_order || core_lock(core, i) != NULL ||
+			pad->pending.is_sent ||
 			core->now < pad->pending.retry_at)
 			return false;
 	}
@@ -58,119 +55,64 @@ bool core_may_rest(const struct core *core)
 	return true;
 }
 
-/* ---- processing events ---- */
+/* ---- entering service ---- */
 
-/* Return the movement that an earlier process of this controller has ordered on
- * this reservation's pad for its aircraft, or NULL. */
-static const struct movement *find_ordered(
-	const struct core *core, const struct perch_reservation *r)
+/* The other controller has reported the pads as it found them. So the old
+ * movements are void, and so is each order whose time is over. */
+static void drop_own_past(struct core *core, struct interlock_record *record)
 {
-	const struct interlock_record *record = &core->config.interlock->record;
-
-	for (size_t i = 0; i < record->count; i++) {
-		const struct interlock_order *order = &record->orders[i];
-
-		if (strcmp(order->pad, r->pad) == 0 &&
-			strcmp(order->movement.aircraft, r->aircraft) == 0)
-			return &order->movement;
+	for (size_t i = record->count; i-- > 0;) {
+		if (core_surely_reached(core) >=
+			record->orders[i].movement.until + INTERLOCK_SETTLE_MS)
+			record->orders[i] = record->orders[--record->count];
 	}
-	return NULL;
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		core_journal(core, i)->count = core->pads[i].inherited = 0;
+	core->is_unsaved = true;
 }
 
-/* Take over the movements that an earlier process of this controller has
- * ordered. If an aircraft has several reservations on the pad, prefer one that
- * permits a movement now. */
-static void take_over_orders(struct core *core)
+/* decision.c stops each of these orders that no lock in force justifies. */
+void core_enter_service(
+	struct core *core, struct interlock *interlock, bool was_replaced)
 {
-	const struct interlock_record *record = &core->config.interlock->record;
+	const struct interlock_record *record = &interlock->record;
 
-	/* decision.c stops an order whose reservation has ended meanwhile. */
+	core->is_in_service = true;
+	core->started_at = core->now;
+	if (was_replaced)
+		drop_own_past(core, &interlock->record);
+
 	for (size_t i = 0; i < record->count; i++) {
 		int pad = core_pad_named(core, record->orders[i].pad);
 
-		/* A landing comes before a take-off that is still open. */
-		if (pad < 0 || (core->pads[pad].has_order &&
-				       core->pads[pad].order.is_arrival))
+		if (pad < 0)
 			continue;
 		core->pads[pad].has_order = true;
 		core->pads[pad].order = record->orders[i].movement;
 	}
 
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *reservation =
-			&core->reservations[i];
-		const struct perch_reservation *r = &reservation->ledger;
-		struct core_pad *pad = &core->pads[reservation->pad];
-		const struct movement *ordered = find_ordered(core, r);
-		bool may_move = core_is_cleared(core, reservation) ||
-				(pad->order.is_arrival &&
-					r->state == PERCH_CONTINGENT &&
-					(r->flags & PERCH_AIRBORNE) != 0);
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		const struct perch_lock *lock = core_lock(core, i);
 
-		if (ordered == NULL)
+		if (lock == NULL)
 			continue;
-		/* The journal may have the movement already. A stay outlasts
-		 * the report of its take-off. */
-		bool is_open = core_journal(core, reservation->pad)->count == 0;
-		if (is_open && !ordered->is_arrival &&
-			r->movement != PERCH_ARRIVAL &&
-			r->start < ordered->until)
-			memcpy(pad->departed_aircraft, r->aircraft,
-				sizeof(pad->departed_aircraft));
-		/* After a go-around, the reservation has a later start. */
-		if (is_open && ordered->is_arrival &&
-			(r->start < ordered->until ||
-				(r->flags & PERCH_AIRBORNE) != 0))
-			memcpy(pad->landed_aircraft, r->aircraft,
-				sizeof(pad->landed_aircraft));
-		/* A pad can have a take-off and another aircraft's landing. */
-		if (strcmp(pad->order.aircraft, r->aircraft) != 0)
-			continue;
-		if (may_move || core_find(core, &pad->ordered_id) == NULL)
-			pad->ordered_id = r->id;
+		core->pads[i].has_order = true;
+		core->pads[i].order = core_order_of(lock);
+		interlock_assume(interlock, i, &core->pads[i].order);
 	}
 }
 
-/* Note until when an unreported take-off was cleared. After a `revoke`, the
- * ledger shows only the time of that. If the order is lost, too, assume the
- * longest clearance: the earlier process may have had other settings. */
-static void note_clearance(
-	const struct core *core, struct core_reservation *reservation)
+/* ---- processing events ---- */
+
+static void store_record(struct core_reservation *reservation,
+	const struct perch_reservation *r, size_t pad)
 {
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct movement *ordered;
-
-	if ((r->flags & PERCH_UNREPORTED) == 0) {
-		reservation->cleared_until = 0;
-		reservation->unidentified_reported &= r->state == PERCH_CLEARED;
-		return;
-	}
-	if (r->state == PERCH_CLEARED && r->until > reservation->cleared_until)
-		reservation->cleared_until = r->until;
-	if (reservation->cleared_until != 0)
-		return;
-
-	int64_t ended = r->until != 0 ? r->until : core->now;
-	ordered = find_ordered(core, r);
-	if (ordered != NULL && !ordered->is_arrival &&
-		ordered->until + CORE_MARGIN_MS >= ended)
-		reservation->cleared_until = ordered->until + CORE_MARGIN_MS;
-	else
-		reservation->cleared_until = ended + CLEARANCE_MS_MAX;
-}
-
-static void store_record(struct core *core,
-	struct core_reservation *reservation, const struct perch_reservation *r,
-	size_t pad)
-{
+	/* Each clearance can have its own warning about an object. */
+	if (reservation->ledger.state != PERCH_CLEARED &&
+		r->state == PERCH_CLEARED)
+		reservation->unidentified_reported = false;
 	reservation->ledger = *r;
 	reservation->pad = pad;
-	if (r->state != PERCH_CLEARED)
-		reservation->unordered_since = 0;
-	note_clearance(core, reservation);
-	if (core->read_height < reservation->withdrawn_height &&
-		r->state == PERCH_CLEARED)
-		reservation->ledger.state = PERCH_CONFIRMED;
 }
 
 /* Store the port's pads. The ledger only appends to their list. So a journal
@@ -188,30 +130,25 @@ static void store_pads(struct core *core, bool is_first)
 		}
 		if (is_first)
 			core->pads[i].inherited = kept->count;
-		/* An object without a name may be another one by now. */
-		if (is_first && kept->recorded_aircraft[0] == '\0' &&
-			kept->is_landing_recorded) {
-			kept->is_landing_recorded = false;
-			core->is_unsaved = true;
-		}
+		core_drop_final_movement(core, i);
 	}
 }
 
 /* Store the port and its reservations as just read from the ledger. Ignore
- * reservations at other ports. Keep the permit and the unanswered transaction
- * of each reservation that still exists. */
+ * reservations at other ports. Keep the unanswered transaction of each
+ * reservation that still exists. */
 static void on_ledger(struct core *core, const struct core_event *event)
 {
 	struct core_reservation *old = core->reservations;
 	size_t old_count = core->count, next = 0;
 	bool is_first = !core->has_ledger;
 
-	if (event->height < core->height)
+	if (event->height < core->read_height)
 		return;
 
 	core->reservations = calloc(event->count + 1, sizeof(*old));
 	CHECK(core->reservations != NULL);
-	core->height = core->read_height = event->height;
+	core->read_height = event->height;
 	core->has_ledger = true;
 	core->port = *event->port;
 	core->weather.is_expected = event->expects_landing;
@@ -236,22 +173,9 @@ static void on_ledger(struct core *core, const struct core_event *event)
 				break;
 			}
 		}
-		store_record(core, reservation, r, (size_t)pad);
+		store_record(reservation, r, (size_t)pad);
 	}
 	free(old);
-
-	core_prune_notes(core);
-	if (!core->is_in_service)
-		predecessor_on_timetable(core);
-	if (is_first && core->config.journal->resume_height == 0)
-		predecessor_on_new_journal(core);
-}
-
-void core_enter_service(struct core *core)
-{
-	core->is_in_service = true;
-	core->started_at = core->now;
-	take_over_orders(core);
 }
 
 /* The nodes have lost blocks. Measured movements stay true. A lost block may
@@ -264,20 +188,22 @@ static void on_restored(struct core *core)
 				N_("stopped before the ledger was restored"));
 	}
 
-	core->height = core->read_height = 0;
-	core->covered_height = core->config.journal->seen_height = 0;
+	core->read_height = 0;
+	core->config.journal->seen_height = 0;
 	core->synced_at = core->started_at = 0;
-	core->count = core->note_count = 0;
+	core->count = 0;
 	core->saved_at = 0;
-	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct core_pad *p = &core->pads[i];
 
-		p->closed_height = p->stopped_height = p->fact_height = 0;
-		p->assumed_cleared.height = core->predecessor_height = 0;
-		for (size_t k = 0; k < CORE_RIGHTS_MAX; k++)
-			p->assumed_rights[k].height = 0;
-		memset(p->heights_before, 0, sizeof(p->heights_before));
+		p->closed_height = p->stopped_height = 0;
+		p->revoked_lock = p->broken_off_lock = 0;
 	}
+
+	struct pending_submit *pending;
+	size_t cursor = 0;
+	while ((pending = core_next_pending(core, &cursor)) != NULL)
+		pending->height = 0;
 }
 
 static void shift(int64_t *time, int64_t step)
@@ -291,21 +217,18 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	struct core_pad *p = &core->pads[pad];
 	struct journal_pad *kept = core_journal(core, pad);
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
-		&p->unheard_at, &p->stands_since, &p->left_at,
-		&p->button.pending.retry_at, &p->idle_since,
-		&p->pending.retry_at, &p->outage.pending.retry_at,
-		&p->outage.seen_at, &p->outage.sent_at, &p->outage.ended_at,
-		&p->destination.answered_at};
+		&p->unheard_at, &p->stands_since, &p->left_at, &p->idle_since,
+		&p->unordered_since, &p->outage.seen_at, &p->outage.sent_at,
+		&p->outage.ended_at, &p->destination.answered_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);
 	/* A driver may end its order when the time goes back. */
-	p->ordered_at = 0;
+	if (p->ordered_at != 0)
+		p->ordered_at = core->now + step - CORE_RETRY_MS;
 	for (size_t i = p->inherited; i < kept->count; i++) {
 		if (!core_is_last_moment(core, kept->movements[i].time))
 			kept->movements[i].time += step;
-		if (step < 0)
-			p->heights_before[i] = 0;
 		core->is_unsaved = true;
 	}
 }
@@ -319,27 +242,26 @@ void core_correct_clock(struct core *core, int64_t step)
 	shift(&core->started_at, step);
 	shift(&core->saved_at, step);
 	shift(&core->park_at, step);
-	shift(&core->probe.retry_at, step);
-	shift(&core->weather_report.retry_at, step);
 	if (core->weather.sent_at != 0 && step < 0)
 		core->weather.sent.measured += step;
 	shift(&core->weather.sent_at, step);
 	core_weather_correct_clock(core, step);
-	predecessor_correct_clock(core, step);
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		correct_pad(core, i, step);
 
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 
-		shift(&reservation->unordered_since, step);
 		shift(&reservation->prepared_at, step);
 		shift(&reservation->overstay_at, step);
 		shift(&reservation->refused_at, step);
 		shift(&reservation->ruled_at, step);
-		shift(&reservation->permit.since, step);
-		shift(&reservation->pending.retry_at, step);
 	}
+
+	struct pending_submit *pending;
+	size_t cursor = 0;
+	while ((pending = core_next_pending(core, &cursor)) != NULL)
+		shift(&pending->retry_at, step);
 }
 
 void core_update(struct core *core, const struct core_event *event,
@@ -366,13 +288,7 @@ void core_update(struct core *core, const struct core_event *event,
 		on_ledger(core, event);
 		return;
 	case CORE_OP:
-		predecessor_on_op(core, event);
-		core_date_block(core, event->height, event->as_of);
 		core_on_op(core, event);
-		return;
-	case CORE_COVERED:
-		if (event->height > core->covered_height)
-			core->covered_height = event->height;
 		return;
 	case CORE_RESTORED:
 		on_restored(core);
@@ -391,24 +307,20 @@ void core_update(struct core *core, const struct core_event *event,
 
 /* ---- deciding ---- */
 
-/* Until the operations of an earlier process are read again, its height to
- * resume at must stay. */
+/* A newer height alone is saved only now and then, to spare the disk. */
 static void save_journal(struct core *core, struct core_actions *out)
 {
 	struct journal *journal = core->config.journal;
-	bool has_read_all = core->synced_at != 0;
-	bool is_due =
-		core->saved_at == 0 ||
-		(core->now - core->saved_at >= CORE_SAVE_MS &&
-			core_resume_height(core) != journal->resume_height);
+	bool is_due = core->synced_at != 0 &&
+		      core->read_height != journal->seen_height &&
+		      (core->saved_at == 0 ||
+			      core->now - core->saved_at >= CORE_SAVE_MS);
 
-	if ((!core->is_unsaved && !(is_due && has_read_all)) ||
-		out->count == CORE_ACTIONS_MAX)
+	if ((!core->is_unsaved && !is_due) || out->count == CORE_ACTIONS_MAX)
 		return;
-	if (has_read_all) {
+	if (core->synced_at != 0) {
 		core->saved_at = core->now;
-		journal->resume_height = core_resume_height(core);
-		journal->seen_height = core->covered_height;
+		journal->seen_height = core->read_height;
 	}
 	core->is_unsaved = false;
 	core_add_save(out);
@@ -434,8 +346,8 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 		return;
 
 	core_stop_orders(core, out);
-	if (core->read_height ==
-		0) { /* no timetable has come since a restore */
+	/* No timetable has come since a restore. */
+	if (core->read_height == 0) {
 		save_journal(core, out);
 		return;
 	}
@@ -450,7 +362,7 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 	core_give_orders(core, out);
 	core_answer_requests(core, out);
 	for (size_t i = 0; i < core->count; i++) {
-		core_guard_emergency(core, &core->reservations[i], out);
+		core_end_grounded_emergency(core, &core->reservations[i], out);
 		core_report_dispute(&core->reservations[i], out);
 	}
 
@@ -459,21 +371,12 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out)
 	save_journal(core, out);
 }
 
-void core_step(struct core *core, const struct core_event *event,
-	struct core_actions *out)
-{
-	out->count = 0;
-	core_update(core, event, out);
-	if (core->has_ledger && !core->is_in_service)
-		core_enter_service(core);
-	core_decide(core, event->now, out);
-}
-
 const char *core_tx_name(enum core_tx_kind kind)
 {
 	static const char *const names[] = {"none", "clear", "revoke",
 		"stop_pad", "departed", "stayed", "landed", "vacated",
-		"report_weather", "unusable", "usable", "parked", "probe"};
+		"report_weather", "unusable", "usable", "parked", "unused",
+		"end_emergency"};
 
 	return names[kind];
 }

@@ -6,95 +6,51 @@
 #include <string.h>
 
 #include "actions.h"
+#include "emergency.h"
 #include "guard.h"
-#include "permit.h"
 #include "query.h"
 
-/* An aircraft whose landing has moved may still come to its old pad, so the
- * interlock keeps that group. It must not collect all groups in this way. */
-enum { GROUPS_PER_AIRCRAFT_MAX = 2 };
-
-static bool is_ordered(
-	const struct core *core, const struct core_reservation *reservation)
+static bool is_same_movement(const struct movement *a, const struct movement *b)
 {
-	const struct core_pad *p = &core->pads[reservation->pad];
-
-	return p->has_order &&
-	       core_same_id(&p->ordered_id, &reservation->ledger.id);
+	return a->is_arrival == b->is_arrival &&
+	       strcmp(a->aircraft, b->aircraft) == 0;
 }
 
-/* ---- permissions of the ledger ---- */
-
-/* True if the controller is taking the reservation's permission back. */
-static bool is_being_withdrawn(const struct core_reservation *reservation)
+/* True if the aircraft has come down on another pad since its clearance. */
+static bool has_landed_beside(
+	const struct core *core, size_t pad, const struct perch_lock *lock)
 {
-	const struct pending_submit *pending = &reservation->pending;
+	int other = core_find_identified(core, lock->aircraft);
 
-	return pending->is_sent && pending->tx.kind == CORE_TX_REVOKE;
+	return other >= 0 && (size_t)other != pad &&
+	       core->pads[other].stands_since > lock->from;
 }
 
-/* True if the aircraft has come down on another pad after this time. */
-static bool has_landed_beside(const struct core *core,
-	const struct core_reservation *landing, int64_t after)
+/* Return the reservation that may move on this pad now, or NULL (rules 1 to
+ * 3). */
+static struct core_reservation *find_permitted(
+	const struct core *core, size_t pad)
 {
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		if (i != landing->pad &&
-			core_stands_on(core, i, landing->ledger.aircraft) &&
-			core->pads[i].stands_since > after)
-			return true;
-	}
-	return false;
-}
+	struct core_reservation *cleared = core_find_cleared(core, pad);
+	const struct perch_lock *lock = core_lock(core, pad);
 
-/* True if the ledger permits this reservation's movement on its pad now. */
-static bool is_permitted(const struct core *core,
-	const struct core_reservation *reservation, bool is_arrival)
-{
-	if (is_being_withdrawn(reservation) ||
-		core_is_barred(core, reservation->pad, reservation))
-		return false;
-	if (core_is_cleared(core, reservation))
-		return is_arrival == (reservation->ledger.movement ==
-					     PERCH_ARRIVAL) &&
-		       !(core_has_permit(reservation) &&
-			       has_landed_beside(core, reservation,
-				       reservation->permit.since));
-	return is_arrival && core_needs_no_clearance(core, reservation);
-}
-
-/* True if an ordered landing may be an emergency's, which the core cannot see
- * yet: it is still reading old blocks after its start, it has skipped them, or
- * the timetable lacks the emergency. A `stop` would send an aircraft around
- * that must come down. Such an order is not renewed. */
-static bool may_be_emergency(const struct core *core, size_t pad,
-	const struct core_reservation *reservation)
-{
-	const struct core_note *note =
-		core_note_of(core, &reservation->ledger.id);
-
-	if (core_is_stopped(core, pad) ||
-		core->pads[pad].closed_height > core->read_height ||
-		has_landed_beside(core, reservation, 0))
-		return false;
-	if (note != NULL && note->is_emergency &&
-		note->basis_height > core->read_height)
-		return note->pad == (int)pad &&
-		       (note->insists || !core_is_barred(core, pad, NULL));
-	return (core->synced_at == 0 ||
-		       (note == NULL && core->now < reservation->ledger.end)) &&
-	       (reservation->ledger.flags & PERCH_AIRBORNE) != 0 &&
-	       reservation->ledger.state == PERCH_CONTINGENT &&
-	       !core_is_barred(core, pad, NULL);
+	if (cleared == NULL || core->pads[pad].revoked_lock == lock->number ||
+		core_is_barred(core, pad, cleared) ||
+		has_landed_beside(core, pad, lock) ||
+		!core_is_safe(core, cleared, lock->movement == PERCH_ARRIVAL))
+		return NULL;
+	return cleared;
 }
 
 /* ---- stopping ---- */
 
 /* An emergency comes before another landing, and that before a take-off. */
-static int rank_of(const struct core *core, const struct core_pad *pad)
+static int rank_of(const struct core *core, size_t pad)
 {
-	const struct core_note *note = core_note_of(core, &pad->ordered_id);
+	const struct core_reservation *cleared = core_find_cleared(core, pad);
 
-	return pad->order.is_arrival + (note != NULL && note->is_emergency);
+	return core->pads[pad].order.is_arrival +
+	       (cleared != NULL ? core_urgency(core, cleared) : 0);
 }
 
 /* True if the pad must give way to another one that has an order, because both
@@ -110,7 +66,7 @@ static bool gives_way(const struct core *core, size_t pad)
 			strcmp(other->order.aircraft, own->order.aircraft) !=
 				0 &&
 			core_same_group(core, pad, i) &&
-			rank_of(core, other) >= rank_of(core, own))
+			rank_of(core, i) >= rank_of(core, pad))
 			return true;
 	}
 	return false;
@@ -136,42 +92,33 @@ static bool is_clear_to_land(const struct core *core, size_t pad)
 		       core->config.interlock, pad, p->order.aircraft) == NULL;
 }
 
-static bool may_go_on(struct core *core, size_t pad)
+static bool may_go_on(const struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
-	const struct core_reservation *reservation =
-		core_find(core, &p->ordered_id);
-	bool is_arrival = p->order.is_arrival;
 
 	/* A restore has voided the timetable. The landing may still finish. */
 	if (core->read_height == 0)
-		return is_arrival && !core_is_stopped(core, pad) &&
+		return p->order.is_arrival && !core_is_stopped(core, pad) &&
 		       core->now < p->order.until + CORE_MARGIN_MS &&
 		       is_clear_to_land(core, pad);
-	/* Rule 1: an order ends when its reservation moves. */
-	if (reservation == NULL || reservation->pad != pad ||
-		gives_way(core, pad))
-		return false;
-	if (core->now >= p->order.until + CORE_MARGIN_MS ||
-		!core_is_safe(core, reservation, is_arrival))
-		return false;
 	/* Rule 4: a take-off ends with the ledger, and a landing finishes. */
-	if (!is_arrival && has_lost_ledger(core))
+	if (!p->order.is_arrival && has_lost_ledger(core))
 		return false;
-	/* Rules 2 and 3. */
-	return is_permitted(core, reservation, is_arrival) ||
-	       (is_arrival && may_be_emergency(core, pad, reservation));
+	/* If the landed object is a passer-by, the aircraft must stay away. */
+	if (p->order.is_arrival &&
+		core_has_unreported_landing(core, p->order.aircraft))
+		return false;
+	if (find_permitted(core, pad) == NULL || gives_way(core, pad))
+		return false;
+
+	struct movement permitted = core_order_of(core_lock(core, pad));
+	return is_same_movement(&p->order, &permitted);
 }
 
 /* A device gets an abort from io/orders.c when the interlock ends its order. */
 static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
-
-	if (p->has_stray_order &&
-		(p->has_order ||
-			core_add_action(out, ACTION_ABORT, pad) != NULL))
-		p->has_stray_order = false;
 
 	if (!p->has_order || may_go_on(core, pad))
 		return;
@@ -190,7 +137,7 @@ static bool is_barred_to_all(const struct core *core, size_t pad)
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *one = &core->reservations[i];
 
-		if (one->pad == pad && core_needs_no_clearance(core, one) &&
+		if (one->pad == pad && core_is_emergency(core, one) &&
 			!core_is_barred(core, pad, one))
 			return false;
 	}
@@ -227,103 +174,61 @@ void core_stop_orders(struct core *core, struct core_actions *out)
 
 /* ---- ordering ---- */
 
-/* Return the order for a landing without a clearance. It is as short as a
- * clearance, and is renewed at half time while the core is current. */
-static struct movement uncleared_landing(
-	const struct core *core, const struct core_reservation *reservation)
+/* The interlock learns of an order only after this step. So a group that has an
+ * order gets no second one. */
+static bool group_has_other_order(const struct core *core, size_t pad)
 {
-	const struct core_pad *p = &core->pads[reservation->pad];
-	int64_t length = core_clearance_ms(core, true);
-	struct movement order = {
-		.is_arrival = true, .until = core->now + length};
-	int64_t left = p->order.until - core->now;
-
-	/* More than its length is left if the clock has been set back. */
-	if (is_ordered(core, reservation) && left <= length &&
-		(left > length / 2 || !core_is_synced(core)))
-		return p->order;
-
-	if (order.until > reservation->ledger.end)
-		order.until = reservation->ledger.end;
-	memcpy(order.aircraft, reservation->ledger.aircraft,
-		sizeof(order.aircraft));
-	return order;
-}
-
-/* Return why the pad or its approach cannot take an emergency, or
- * OBSTACLE_NONE. */
-static enum core_obstacle emergency_obstacle(
-	const struct core *core, const struct core_reservation *emergency)
-{
-	const struct core_pad *p = &core->pads[emergency->pad];
-
-	if (!core_pad_is_fresh(core, emergency->pad))
-		return OBSTACLE_UNMEASURED;
-	if (p->state.is != PAD_EMPTY)
-		return OBSTACLE_OCCUPIED;
-	if (core_is_unusable(p))
-		return OBSTACLE_REFUSED;
-	if (core_group_is_cleared(core, emergency))
-		return OBSTACLE_GROUP;
-	if (interlock_count_landings(core->config.interlock, emergency->pad,
-		    emergency->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX)
-		return OBSTACLE_TOO_MANY;
-	return OBSTACLE_NONE;
-}
-
-/* Find the order that the ledger and the pad's last measurement justify. */
-static bool find_order(struct core *core, struct core_reservation *reservation,
-	struct movement *order, struct core_actions *out)
-{
-
-	if (core_is_cleared(core, reservation)) {
-		/* A clock that is behind would give the device too much time.
-		 */
-		if (core->config.interlock->proved_time >
-			core->now + CORE_MARGIN_MS)
-			return false;
-		*order = reservation->permit.movement;
-		return core_measured_obstacle(core, reservation) ==
-			       OBSTACLE_NONE &&
-		       is_permitted(core, reservation, order->is_arrival) &&
-		       core_require_proof(reservation, out);
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (i != pad && core->pads[i].has_order &&
+			core_same_group(core, pad, i))
+			return true;
 	}
-
-	if (reservation->ledger.state != PERCH_CONTINGENT ||
-		!is_permitted(core, reservation, true))
-		return false;
-	*order = uncleared_landing(core, reservation);
-	return emergency_obstacle(core, reservation) == OBSTACLE_NONE;
+	return false;
 }
 
-static void give_order(struct core *core, struct core_reservation *reservation,
-	struct core_actions *out)
+/* True if the movement of the pad's lock is still ahead, and may begin now. */
+static bool may_begin(const struct core *core,
+	const struct core_reservation *cleared, const struct movement *order)
 {
-	size_t pad = reservation->pad;
-	struct core_pad *p = &core->pads[pad];
-	bool is_repeated = is_ordered(core, reservation);
-	struct movement order;
+	size_t pad = cleared->pad;
 
-	/* An unanswered report about the pad may say that this movement is
-	 * done. */
-	if (p->pending.is_sent || core_journal(core, pad)->count > 0 ||
-		!find_order(core, reservation, &order, out) ||
-		core->now >= order.until ||
-		!core_is_safe(core, reservation, order.is_arrival))
+	/* A clock that is behind would give the device too much time. */
+	if (core->now >= order->until || core->config.interlock->proved_time >
+						 core->now + CORE_MARGIN_MS)
+		return false;
+	/* Rule 4: an earlier process may have given the same order. An aircraft
+	 * that has flown and come back must not start a second time. */
+	if (!order->is_arrival &&
+		core_has_come_since(core, pad, core_lock(core, pad)->from))
+		return false;
+	return core_journal(core, pad)->count == 0 &&
+	       core_measured_obstacle(core, cleared) == OBSTACLE_NONE;
+}
+
+static void give_order(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_reservation *cleared = find_permitted(core, pad);
+	struct core_pad *p = &core->pads[pad];
+
+	if (cleared == NULL || group_has_other_order(core, pad))
+		return;
+
+	struct movement order = core_order_of(core_lock(core, pad));
+	if (!may_begin(core, cleared, &order))
 		return;
 	/* A core that lags behind the ledger may have missed a stop. So it only
 	 * repeats a landing that is under way. */
 	if (!core_is_synced(core) &&
-		!(is_repeated &&
+		!(p->has_order && p->ordered_at != 0 &&
 			interlock_has_order(core->config.interlock, pad, true)))
 		return;
 	if (interlock_find_blocking(
 		    core->config.interlock, pad, order.aircraft) != NULL) {
-		core_report_obstacle(reservation, pad, OBSTACLE_MOVING, out);
+		core_report_obstacle(cleared, pad, OBSTACLE_MOVING, out);
 		return;
 	}
-	if (p->has_order &&
-		(!is_repeated || core->now - p->ordered_at < CORE_RETRY_MS))
+	if (p->has_order && p->order.until == order.until &&
+		core->now - p->ordered_at < CORE_RETRY_MS)
 		return;
 
 	struct core_action *action = core_add_action(out, ACTION_MOVE, pad);
@@ -331,72 +236,12 @@ static void give_order(struct core *core, struct core_reservation *reservation,
 		return;
 	action->movement = p->order = order;
 	p->has_order = true;
-	p->ordered_id = reservation->ledger.id;
 	p->ordered_at = core->now;
 	p->idle_since = 0;
 }
 
-/* The interlock learns of an order only after this step. So a group that has an
- * order gets no second one. */
-static bool group_has_other_order(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		if (i != reservation->pad && core->pads[i].has_order &&
-			core_same_group(core, reservation->pad, i))
-			return true;
-	}
-	return false;
-}
-
-/* Return why a contingent landing has no order. */
-static enum core_obstacle contingent_obstacle(
-	const struct core *core, const struct core_reservation *landing)
-{
-	if (!core_is_emergency(core, landing))
-		return OBSTACLE_NO_SLOT;
-	if (core_is_stopped(core, landing->pad))
-		return OBSTACLE_STOPPED;
-	if (core_is_barred(core, landing->pad, landing))
-		return OBSTACLE_CLOSED;
-
-	enum core_obstacle obstacle = emergency_obstacle(core, landing);
-	if (obstacle == OBSTACLE_NONE &&
-		interlock_find_blocking(core->config.interlock, landing->pad,
-			landing->ledger.aircraft) != NULL)
-		return OBSTACLE_MOVING;
-	return obstacle;
-}
-
-/* Rule 6: a contingent landing has no open request, for which clear.c would
- * report an obstacle. */
-static void explain_wait(const struct core *core,
-	struct core_reservation *landing, struct core_actions *out)
-{
-	if (!core_is_synced(core) ||
-		landing->withdrawn_height > core->read_height ||
-		!core_may_fly(core, landing) ||
-		core_is_on_ground(core, landing))
-		return;
-	core_report_obstacle(landing, landing->pad,
-		is_ordered(core, landing) ? OBSTACLE_NONE
-					  : contingent_obstacle(core, landing),
-		out);
-}
-
 void core_give_orders(struct core *core, struct core_actions *out)
 {
-	if (core_is_old_network(core))
-		return;
-
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
-		unsigned state = reservation->ledger.state;
-
-		if ((state == PERCH_CLEARED || state == PERCH_CONTINGENT) &&
-			!group_has_other_order(core, reservation))
-			give_order(core, reservation, out);
-		if (state == PERCH_CONTINGENT)
-			explain_wait(core, reservation, out);
-	}
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		give_order(core, i, out);
 }

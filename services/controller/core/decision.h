@@ -1,8 +1,9 @@
 /* controller/core/decision.h -- says what each pad may do now. All else is
  * `stop`.
  *
- * No other file gives or withdraws an order. An order belongs to one pad, lasts
- * no longer than a clearance, and must be justified again in every step.
+ * No other file gives or withdraws an order. An order follows from the pad's
+ * lock in the timetable, the measurements and the time, and must be justified
+ * again in every step. It does not matter which key has set the lock.
  */
 #ifndef PERCH_CONTROLLER_CORE_DECISION_H
 #define PERCH_CONTROLLER_CORE_DECISION_H
@@ -11,8 +12,7 @@
 
 /* Withdraw each order that is no longer justified. */
 void core_stop_orders(struct core *core, struct core_actions *out);
-/* Give, repeat and renew the orders that are justified. Report why a contingent
- * landing in the air has none. */
+/* Give and repeat the orders that are justified. */
 void core_give_orders(struct core *core, struct core_actions *out);
 
 #endif

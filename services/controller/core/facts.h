@@ -1,16 +1,19 @@
-/* controller/core/facts.h -- detects what happened on a pad, and reports it to
- * the ledger. */
+/* controller/core/facts.h -- brings the ledger up to date about a pad.
+ *
+ * Take-offs and landings come first (movements.h). Every other report follows
+ * from a difference between the timetable and the present measurement. A pad
+ * has one report on its way at a time, so the ledger gets them in order.
+ */
 #ifndef PERCH_CONTROLLER_CORE_FACTS_H
 #define PERCH_CONTROLLER_CORE_FACTS_H
 
 #include "core.h"
 
-/* Store a pad's measurement. Put a take-off or landing into the journal. */
-void core_on_measured(
-	struct core *core, size_t pad, const struct pad_state *state);
-/* Report take-offs, unused clearances, landings and vacated pads. */
+/* Send the pad's next report, if one is due. */
 void core_facts(struct core *core, size_t pad, struct core_actions *out);
-/* Remove the pad's oldest movement from the journal. */
-void core_drop_movement(struct core *core, size_t pad);
+/* Report that the pad was empty at this time, or just before the next aircraft
+ * came. */
+void core_report_empty(
+	struct core *core, size_t pad, int64_t time, struct core_actions *out);
 
 #endif

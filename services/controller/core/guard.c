@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "actions.h"
-#include "permit.h"
 #include "po/po.h"
 #include "query.h"
 #include "unusable.h"
@@ -52,20 +51,27 @@ static bool is_asleep(struct core *core, size_t pad)
 	return is_there && (p->state.refusal[0] == '\0' || p->state.is_silent);
 }
 
-/* A movement that is measured keeps its clearance, which its report needs.
- * Return false if `revoke` is due, but cannot be sent now. */
-static bool withdraw(struct core *core, struct core_reservation *cleared,
-	struct core_actions *out)
+/* Decide to revoke the pad's clearance. Its lock gets no further order, even if
+ * the trouble passes before the ledger has the `revoke`. */
+static void withdraw(struct core *core, size_t pad)
+{
+	core->pads[pad].revoked_lock = core_lock(core, pad)->number;
+}
+
+/* A movement that is measured keeps its clearance, which its report needs. */
+static void send_revoke(struct core *core,
+	const struct core_reservation *cleared, struct core_actions *out)
 {
 	const struct perch_reservation *r = &cleared->ledger;
+	struct core_pad *p = &core->pads[cleared->pad];
 	struct core_tx tx = core_tx_of(CORE_TX_REVOKE, cleared->pad, cleared);
 	bool has_moved =
 		r->movement == PERCH_ARRIVAL
 			? core_has_unreported_landing(core, r->aircraft)
 			: core_has_flown(core, cleared->pad);
 
-	return has_moved ||
-	       core_submit(core, &cleared->pending, &tx, r->version, out);
+	if (p->revoked_lock == p->ledger.lock->number && !has_moved)
+		core_submit(core, &p->revoking, &tx, out);
 }
 
 /* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
@@ -90,15 +96,14 @@ static const char *guard_unknown(
 	if (!p->is_shut)
 		p->is_shut = core_add_action(out, ACTION_CLOSE, pad) != NULL;
 	if (cleared != NULL)
-		withdraw(core, cleared, out);
+		withdraw(core, pad);
 	return reason;
 }
 
 /* Abort a take-off that the device refuses, and revoke its clearance when the
  * aircraft is seen to stay. The reservation keeps the reason until then, so
  * that the order is not repeated. */
-static void stop_take_off(struct core *core, struct core_reservation *cleared,
-	struct core_actions *out)
+static void stop_take_off(struct core *core, struct core_reservation *cleared)
 {
 	const struct core_pad *p = &core->pads[cleared->pad];
 
@@ -109,13 +114,12 @@ static void stop_take_off(struct core *core, struct core_reservation *cleared,
 	}
 	if (cleared->refusal[0] != '\0' && p->state.is == PAD_OCCUPIED &&
 		p->state.measured >= cleared->refused_at + CORE_ABORT_MS)
-		withdraw(core, cleared, out);
+		withdraw(core, cleared->pad);
 }
 
 /* Return why the device refuses, if that lasts or somebody waits; else NULL. A
  * landing that is ordered goes on: the aircraft must come down. */
-static const char *guard_refused(
-	struct core *core, size_t pad, struct core_actions *out)
+static const char *guard_refused(struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
 	const char *kept = NULL;
@@ -127,7 +131,7 @@ static const char *guard_refused(
 		if (r->pad != pad)
 			continue;
 		if (is_taking_off(core, r))
-			stop_take_off(core, r, out);
+			stop_take_off(core, r);
 		else
 			r->refusal[0] = '\0';
 		if (r->refusal[0] != '\0')
@@ -243,45 +247,26 @@ bool core_is_safe(const struct core *core,
 	return fits_state(core, reservation, is_arrival);
 }
 
-/* True if the clearance should have an order by now. A `clear` that was sent
- * again for its permit is refused if the first one had another id. */
-static bool lacks_order(
-	const struct core *core, const struct core_reservation *cleared)
-{
-	const struct core_pad *p = &core->pads[cleared->pad];
-	const struct pending_submit *last = &cleared->pending;
-
-	if (core_has_permit(cleared))
-		return !p->has_order || p->ordered_at == 0 ||
-		       p->has_order_failed;
-
-	/* An order of an earlier process can be that of an earlier clearance.
-	 */
-	bool is_older = p->ordered_at == 0 &&
-			p->order.until + CORE_MARGIN_MS + CORE_UNKNOWN_MS <
-				cleared->ledger.until;
-	return (!p->has_order || is_older) && last->tx.kind == CORE_TX_CLEAR &&
-	       last->refusals > 0;
-}
-
 /* Withdraw a clearance whose order cannot be given, if the movement has not
- * taken place. Its pilot would rely on it. */
-static void guard_unordered(struct core *core, struct core_reservation *cleared,
-	struct core_actions *out)
+ * taken place. Its pilot would rely on it (rule 10). */
+static void guard_unordered(
+	struct core *core, size_t pad, const struct core_reservation *cleared)
 {
-	const struct core_pad *p = &core->pads[cleared->pad];
-	bool is_before = cleared->ledger.movement == PERCH_ARRIVAL
-				 ? p->state.is == PAD_EMPTY
-				 : core_is_still_there(core, cleared);
+	struct core_pad *p = &core->pads[pad];
+	bool lacks_order =
+		!p->has_order || p->ordered_at == 0 || p->has_order_failed;
+	bool is_ahead = cleared != NULL &&
+			core->now < cleared->ledger.until - CORE_MARGIN_MS &&
+			(cleared->ledger.movement == PERCH_ARRIVAL
+					? p->state.is == PAD_EMPTY
+					: core_is_still_there(core, cleared));
 
-	if (!lacks_order(core, cleared) || !is_before ||
-		!core_is_synced(core) ||
-		core->now >= cleared->ledger.until - CORE_MARGIN_MS)
-		cleared->unordered_since = 0;
-	else if (cleared->unordered_since == 0)
-		cleared->unordered_since = core->now;
-	else if (core->now - cleared->unordered_since >= CORE_PRECAUTION_MS)
-		withdraw(core, cleared, out);
+	if (!lacks_order || !is_ahead || !core_is_synced(core))
+		p->unordered_since = 0;
+	else if (p->unordered_since == 0)
+		p->unordered_since = core->now;
+	else if (core->now - p->unordered_since >= CORE_PRECAUTION_MS)
+		withdraw(core, pad);
 }
 
 /* A landing goes on while its device refuses for a moment. After that, the
@@ -306,23 +291,26 @@ static void guard_known(struct core *core, struct core_reservation *cleared,
 			cleared, cleared->pad, OBSTACLE_OBJECT, out);
 	if (!fits_state(core, cleared, is_arrival) ||
 		(is_arrival && is_long_refused(core, cleared->pad)))
-		withdraw(core, cleared, out);
-	guard_unordered(core, cleared, out);
+		withdraw(core, cleared->pad);
 }
 
 /* A clearance permits one approach. After the device has seen that broken off,
- * the pilot requests again. */
-static void guard_broken_off(struct core *core, size_t pad,
-	struct core_reservation *cleared, struct core_actions *out)
+ * the pilot requests again. An emergency's request is still open, so it keeps
+ * its clearance. */
+static void guard_broken_off(
+	struct core *core, size_t pad, const struct core_reservation *cleared)
 {
+	const struct perch_lock *lock = core_lock(core, pad);
 	struct core_pad *p = &core->pads[pad];
 
-	if (p->state.broken_off == p->broken_off ||
-		!core_pad_is_fresh(core, pad))
+	if (p->state.broken_off == p->broken_off)
 		return;
-	if (cleared == NULL || cleared->ledger.movement != PERCH_ARRIVAL ||
-		withdraw(core, cleared, out))
-		p->broken_off = p->state.broken_off;
+	p->broken_off = p->state.broken_off;
+	if (lock == NULL || lock->movement != PERCH_ARRIVAL ||
+		(cleared != NULL && core_is_emergency(core, cleared)))
+		return;
+	p->broken_off_lock = lock->number;
+	withdraw(core, pad);
 }
 
 /* True if the object on the pad may be the aircraft of a take-off that is due.
@@ -355,7 +343,8 @@ static bool contradicts_staff(struct core *core, size_t pad)
 		p->is_unvacated &= p->state.is_vouched;
 		return false;
 	}
-	if (core_journal(core, pad)->count > 0 || p->pending.is_sent)
+	if (core_journal(core, pad)->count > 0 ||
+		core_is_pending(core, &p->pending))
 		return false;
 
 	const struct core_reservation *occupant = core_occupant(core, pad);
@@ -370,10 +359,7 @@ static bool contradicts_staff(struct core *core, size_t pad)
 		return false;
 	}
 
-	/* core_facts reports a new landing. */
 	return p->is_unvacated && p->state.is == PAD_OCCUPIED &&
-	       (!p->state.by_air ||
-		       core_journal(core, pad)->is_landing_recorded) &&
 	       !is_about_to_leave(core, pad);
 }
 
@@ -395,13 +381,15 @@ static bool asks_to_leave(const struct core *core, size_t pad)
 }
 
 /* True if a landing waits because of an object of which the ledger knows
- * nothing, such as a crate. Without a report, its pilot would see a free pad.
- */
+ * nothing: a crate, or an aircraft that has come without a lock while no
+ * controller ran. Without a report, the pilot would see a free pad. */
 static bool hides_obstacle(struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
 
-	if (!core_is_mere_object(&p->state) || p->ledger.blocked ||
+	if (p->state.is != PAD_OCCUPIED ||
+		(p->state.aircraft[0] != '\0' && !p->state.by_air) ||
+		core_journal(core, pad)->count > 0 || p->ledger.blocked ||
 		core->now - p->stands_since < CORE_UNKNOWN_MS ||
 		core_occupant(core, pad) != NULL || asks_to_leave(core, pad))
 		return false;
@@ -441,14 +429,17 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 
 	if (is_measured) {
 		p->is_shut = false;
-		trouble = guard_refused(core, pad, out);
+		trouble = guard_refused(core, pad);
 		if (cleared != NULL)
 			guard_known(core, cleared, out);
 	} else if (is_long_unknown(core, pad, cleared, is_arrival) &&
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}
-	guard_broken_off(core, pad, cleared, out);
+	guard_unordered(core, pad, cleared);
+	guard_broken_off(core, pad, cleared);
+	if (cleared != NULL)
+		send_revoke(core, cleared, out);
 
 	if (contradicts_staff(core, pad) && trouble == NULL)
 		trouble = po_text(core->config.japanese,
@@ -458,23 +449,4 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = po_text(core->config.japanese,
 			"an unknown object is on the pad");
 	core_report_trouble(core, pad, trouble, out);
-}
-
-void core_guard_emergency(struct core *core,
-	struct core_reservation *reservation, struct core_actions *out)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-
-	if (r->state == PERCH_CONTINGENT && (r->flags & PERCH_AIRBORNE) != 0 &&
-		core->now + CORE_MARGIN_MS < r->end &&
-		reservation->withdrawn_height <= core->read_height &&
-		core_is_synced(core) && core_is_on_ground(core, reservation) &&
-		!core_has_unreported_landing(core, r->aircraft) &&
-		(!core_stands_on(core, reservation->pad, r->aircraft) ||
-			core->pads[reservation->pad].ledger.blocked)) {
-		struct core_tx tx = core_tx_of(
-			CORE_TX_REVOKE, reservation->pad, reservation);
-
-		core_submit(core, &reservation->pending, &tx, r->version, out);
-	}
 }

@@ -10,9 +10,5 @@ bool core_is_safe(const struct core *core,
 	const struct core_reservation *reservation, bool is_arrival);
 /* Revoke the clearance on a pad that is not safe, and report the pad. */
 void core_guard(struct core *core, size_t pad, struct core_actions *out);
-/* End the window of an emergency whose aircraft is on the ground elsewhere, so
- * that it holds no approach. The flight keeps its landing place. */
-void core_guard_emergency(struct core *core,
-	struct core_reservation *reservation, struct core_actions *out);
 
 #endif

@@ -56,14 +56,17 @@ static bool is_ready(
 	       stands_there(state, movement->aircraft) != movement->is_arrival;
 }
 
-/* True if the measurement shows the aircraft where the movement ends. */
+/* True if the measurement shows the aircraft where the movement ends. An
+ * unidentified object may be a passer-by, with the aircraft still on its way.
+ */
 static bool is_done(
 	const struct interlock_order *order, const struct pad_state *state)
 {
 	if (!order->was_ready)
 		return false;
 	return order->movement.is_arrival
-		       ? stands_there(state, order->movement.aircraft)
+		       ? stands_there(state, order->movement.aircraft) &&
+				 !state->is_unidentified
 		       : driver_has_departed(state, order->movement.aircraft);
 }
 

@@ -12,7 +12,7 @@ enum {
 	CORE_PREPARE_MS = 60000, /* lead time to prepare a pad for a slot */
 	CORE_RETRY_MS = 1000,    /* delay before an order, a query or a refused
 				    transaction is sent again */
-	CORE_ASK_MS = 3000,      /* delay before asking for a missing result */
+	CORE_RESEND_MS = 3000,   /* the same for an unanswered transaction */
 	CORE_VALID_MS = 30000,   /* how long a transaction is valid */
 	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
 	CORE_REFUSED_MS = 30000,     /* a refused landing keeps its clearance */
@@ -30,7 +30,6 @@ enum {
 	CORE_NEAR_MS = 10 * 60000, /* a later reservation needs no attention */
 	CORE_OVERSTAY_MS = 30000,  /* between two reports of an overstay */
 	CORE_OVERSTAY_REPORTS = 481, /* 4 hours are billed at most */
-	CORE_RIGHTS_MAX = 4,
 };
 
 #endif

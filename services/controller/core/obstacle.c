@@ -36,10 +36,8 @@ static const struct {
 	[OBSTACLE_MOVING] = {"moving",
 		N_("another aircraft climbs or descends there, or was ordered "
 		   "to move and may still do so; if its pad's device is broken "
-		   "for good, see perch-controller --free")},
-	[OBSTACLE_UNPROVED] = {"unproved",
-		N_("too few nodes have signed the block with its clearance; "
-		   "check that a majority is up")},
+		   "for good, see perch-wallet unused and perch-controller "
+		   "--free")},
 	[OBSTACLE_EARLY] = {"early", N_("the window has not begun")},
 	[OBSTACLE_LATE] = {"late", N_("too little of the window is left")},
 	[OBSTACLE_GROUND] = {"ground",
@@ -75,6 +73,10 @@ static const struct {
 		N_("it may still come to two other pad groups, to which its "
 		   "emergency was ordered; it can return to one of them, or "
 		   "wait until those orders are over")},
+	[OBSTACLE_UNSEEN] = {"unseen_emergency",
+		N_("no port has seen it leave, and such an emergency of its "
+		   "operator already holds another pad group here; it can use "
+		   "that group, or wait until that lock has ended")},
 	[OBSTACLE_DISPUTED] = {"disputed",
 		N_("a port reports that it is on the ground there. It keeps "
 		   "its landing place here; if that is true, its operator ends "

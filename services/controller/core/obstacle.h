@@ -18,10 +18,9 @@ enum core_obstacle {
 	OBSTACLE_OLD_REQUEST, /* this request must not start the aircraft */
 	OBSTACLE_GROUP,  /* another aircraft is cleared for the same approach */
 	OBSTACLE_MOVING, /* another aircraft is possibly on the approach */
-	OBSTACLE_UNPROVED, /* no certificate proves the clearance yet */
-	OBSTACLE_EARLY,    /* the reserved time has not begun */
-	OBSTACLE_LATE,     /* too little of the reserved time is left */
-	OBSTACLE_GROUND,   /* the arriving aircraft has not taken off yet */
+	OBSTACLE_EARLY,  /* the reserved time has not begun */
+	OBSTACLE_LATE,   /* too little of the reserved time is left */
+	OBSTACLE_GROUND, /* the arriving aircraft has not taken off yet */
 	OBSTACLE_WEATHER,
 	OBSTACLE_NO_NAME,     /* the reservation names no aircraft */
 	OBSTACLE_UNLISTED,    /* the device would not see this aircraft */
@@ -33,6 +32,7 @@ enum core_obstacle {
 	OBSTACLE_UNANSWERED,  /* too few nodes say whether it can */
 	OBSTACLE_NO_SLOT,     /* a contingent landing that is no emergency */
 	OBSTACLE_TOO_MANY,    /* an emergency has left two pad groups already */
+	OBSTACLE_UNSEEN, /* its operator's unseen emergency has another group */
 	/* These two are no obstacles, but a contradiction between ports. */
 	OBSTACLE_DISPUTED,  /* a port reports that it is on the ground there */
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */

@@ -8,6 +8,11 @@ bool core_same_id(const struct perch_id *a, const struct perch_id *b)
 	return memcmp(a, b, sizeof(*a)) == 0;
 }
 
+bool core_same_key(const struct perch_key *a, const struct perch_key *b)
+{
+	return memcmp(a, b, sizeof(*a)) == 0;
+}
+
 /* ---- the port and its pads ---- */
 
 bool core_is_old_network(const struct core *core)
@@ -29,12 +34,6 @@ int core_pad_named(const struct core *core, const char *name)
 			return (int)i;
 	}
 	return -1;
-}
-
-int core_pad_at(const struct core *core, const char *port, const char *pad)
-{
-	return strcmp(port, core->config.port) == 0 ? core_pad_named(core, pad)
-						    : -1;
 }
 
 bool core_same_group(const struct core *core, size_t a, size_t b)
@@ -77,6 +76,28 @@ bool core_stands_on(const struct core *core, size_t pad, const char *aircraft)
 	       aircraft[0] != '\0' && strcmp(state->aircraft, aircraft) == 0;
 }
 
+bool core_is_identified(const struct pad_state *state)
+{
+	return state->aircraft[0] != '\0' && !state->is_unidentified;
+}
+
+int core_find_identified(const struct core *core, const char *aircraft)
+{
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		if (core_stands_on(core, i, aircraft) &&
+			core_is_identified(&core->pads[i].state))
+			return (int)i;
+	}
+	return -1;
+}
+
+bool core_has_come_since(const struct core *core, size_t pad, int64_t time)
+{
+	const struct core_pad *p = &core->pads[pad];
+
+	return p->state.by_air && p->stands_since > time + CORE_SKEW_MS;
+}
+
 int64_t core_unheard_at(
 	const struct core *core, size_t pad, const char *aircraft)
 {
@@ -99,6 +120,70 @@ enum err core_check_aircraft(const struct core *core, const char *aircraft)
 	if (core->config.check_aircraft == NULL)
 		return ERR_OK;
 	return core->config.check_aircraft(*core->config.device, aircraft);
+}
+
+/* ---- locks ---- */
+
+const struct perch_lock *core_lock(const struct core *core, size_t pad)
+{
+	const struct perch_pad *record = &core->pads[pad].ledger;
+
+	return record->lock_count > 0 ? record->lock : NULL;
+}
+
+struct movement core_order_of(const struct perch_lock *lock)
+{
+	struct movement order = {.is_arrival = lock->movement == PERCH_ARRIVAL,
+		.until = lock->until - CORE_MARGIN_MS};
+
+	memcpy(order.aircraft, lock->aircraft, sizeof(order.aircraft));
+	return order;
+}
+
+bool core_is_cleared(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_lock *lock = core_lock(core, reservation->pad);
+
+	return lock != NULL && lock->withdrawn == 0 &&
+	       core->now < lock->until &&
+	       core_same_id(&lock->reservation, &reservation->ledger.id) &&
+	       reservation->ledger.state == PERCH_CLEARED &&
+	       reservation->withdrawn_height <= core->read_height;
+}
+
+struct core_reservation *core_find_cleared(const struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		struct core_reservation *reservation = &core->reservations[i];
+
+		if (reservation->pad == pad &&
+			core_is_cleared(core, reservation))
+			return reservation;
+	}
+	return NULL;
+}
+
+/* ---- transactions ---- */
+
+bool core_is_pending(
+	const struct core *core, const struct pending_submit *pending)
+{
+	return pending->is_sent || pending->height > core->read_height;
+}
+
+bool core_is_clearing(const struct core *core, size_t pad)
+{
+	for (size_t i = 0; i < core->count; i++) {
+		const struct pending_submit *pending =
+			&core->reservations[i].pending;
+
+		if (pending->tx.kind == CORE_TX_CLEAR &&
+			pending->tx.pad == pad &&
+			core_is_pending(core, pending))
+			return true;
+	}
+	return false;
 }
 
 /* ---- the journal ---- */
@@ -145,7 +230,8 @@ bool core_has_unreported_landing(const struct core *core, const char *aircraft)
 
 /* ---- reservations ---- */
 
-struct core_reservation *core_find(struct core *core, const struct perch_id *id)
+struct core_reservation *core_find(
+	const struct core *core, const struct perch_id *id)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		if (core_same_id(&core->reservations[i].ledger.id, id))
@@ -171,13 +257,6 @@ struct core_reservation *core_occupant(struct core *core, size_t pad)
 	return NULL;
 }
 
-bool core_is_cleared(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	return reservation->ledger.state == PERCH_CLEARED &&
-	       core->now < reservation->ledger.until;
-}
-
 bool core_is_last_moment(const struct core *core, int64_t time)
 {
 	for (size_t i = 0; i < core->count; i++) {
@@ -187,25 +266,12 @@ bool core_is_last_moment(const struct core *core, int64_t time)
 	return false;
 }
 
-struct core_reservation *core_find_cleared(struct core *core, size_t pad)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		struct core_reservation *reservation = &core->reservations[i];
-
-		if (reservation->pad == pad &&
-			core_is_cleared(core, reservation))
-			return reservation;
-	}
-	return NULL;
-}
-
 bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
 	return core_is_cleared(core, reservation) ||
-	       (r->state == PERCH_CONFIRMED && r->asked != 0 &&
-		       r->start <= core->now && core->now < r->end);
+	       (r->asked != 0 && r->start <= core->now && core->now < r->end);
 }
 
 bool core_is_old_request(
@@ -244,38 +310,6 @@ struct core_reservation *core_find_unreported(
 	return NULL;
 }
 
-/* Unlike `revoke`, an abort keeps the approach until the clearance's old end.
- * A clearance that ends later was given after that abort. */
-bool core_was_aborted(
-	const struct core *core, const struct core_reservation *departure)
-{
-	const struct perch_reservation *r = &departure->ledger;
-	const struct movement *last = &departure->permit.movement;
-	int64_t kept = core->pads[departure->pad].ledger.departing_until;
-
-	return (r->flags & PERCH_UNREPORTED) != 0 && r->until != 0 &&
-	       r->until < kept &&
-	       (last->is_arrival || last->until + CORE_MARGIN_MS <= kept);
-}
-
-bool core_group_is_cleared(
-	const struct core *core, const struct core_reservation *self)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *reservation =
-			&core->reservations[i];
-
-		if (reservation == self ||
-			!core_same_group(core, self->pad, reservation->pad))
-			continue;
-		if (core_is_cleared(core, reservation) ||
-			(reservation->pending.is_sent &&
-				reservation->pending.tx.kind == CORE_TX_CLEAR))
-			return true;
-	}
-	return false;
-}
-
 enum core_obstacle core_measured_obstacle(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -283,7 +317,11 @@ enum core_obstacle core_measured_obstacle(
 
 	if (!core_pad_is_fresh(core, reservation->pad))
 		return OBSTACLE_UNMEASURED;
-	if (state->refusal[0] != '\0' || reservation->refusal[0] != '\0')
+
+	bool is_waived =
+		state->is_weather && core_is_emergency(core, reservation);
+	if ((state->refusal[0] != '\0' && !is_waived) ||
+		reservation->refusal[0] != '\0')
 		return OBSTACLE_REFUSED;
 	if (reservation->ledger.movement == PERCH_ARRIVAL)
 		return state->is == PAD_EMPTY ? OBSTACLE_NONE
@@ -295,44 +333,7 @@ enum core_obstacle core_measured_obstacle(
 		       : OBSTACLE_OCCUPIED;
 }
 
-/* True if a landing cannot begin until this take-off has freed its pad. */
-static bool waits_for_take_off(const struct core_reservation *landing,
-	const struct core_reservation *self)
-{
-	return self->ledger.movement == PERCH_DEPARTURE &&
-	       landing->pad == self->pad &&
-	       (landing->ledger.flags & PERCH_AIRBORNE) != 0;
-}
-
-bool core_group_is_contingent(
-	const struct core *core, const struct core_reservation *self)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *other = &core->reservations[i];
-		const struct perch_reservation *r = &other->ledger;
-
-		if (r->state == PERCH_CONTINGENT &&
-			r->start <= core->now + core->port.before &&
-			core->now < r->end &&
-			strcmp(r->aircraft, self->ledger.aircraft) != 0 &&
-			core_same_group(core, self->pad, other->pad) &&
-			!waits_for_take_off(other, self))
-			return true;
-	}
-	return false;
-}
-
 /* ---- flights ---- */
-
-struct core_note *core_note_of(
-	const struct core *core, const struct perch_id *id)
-{
-	for (size_t i = 0; i < core->note_count; i++) {
-		if (core_same_id(&core->notes[i].id, id))
-			return &core->notes[i];
-	}
-	return NULL;
-}
 
 bool core_is_still_there(
 	const struct core *core, const struct core_reservation *departure)
@@ -356,62 +357,11 @@ bool core_may_fly(
 	return true;
 }
 
-bool core_is_on_ground(
-	const struct core *core, const struct core_reservation *landing)
-{
-	const struct perch_reservation *r = &landing->ledger;
-	const struct core_note *note = core_note_of(core, &r->id);
-
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		if (core_stands_on(core, i, r->aircraft))
-			return true;
-	}
-	return core_has_unreported_landing(core, r->aircraft) ||
-	       (note != NULL && note->origin.is_grounded &&
-		       ((r->flags & PERCH_DISPUTED) != 0 ||
-			       note->origin.height > core->read_height));
-}
-
-/* Return the note that describes this contingent window, or NULL. */
-static const struct core_note *note_of_window(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-	const struct core_note *note = core_note_of(core, &r->id);
-
-	return r->state == PERCH_CONTINGENT && note != NULL &&
-			       note->pad == (int)reservation->pad &&
-			       note->start == r->start && core->now < r->end
-		       ? note
-		       : NULL;
-}
-
 bool core_is_emergency(
 	const struct core *core, const struct core_reservation *reservation)
 {
-	const struct core_note *note = note_of_window(core, reservation);
-
-	return note != NULL && note->is_emergency;
-}
-
-bool core_looks_like_emergency(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	const struct perch_reservation *r = &reservation->ledger;
-
-	return r->state == PERCH_CONTINGENT &&
-	       (r->flags & PERCH_AIRBORNE) != 0 && core->now < r->end;
-}
-
-bool core_needs_no_clearance(
-	const struct core *core, const struct core_reservation *reservation)
-{
-	/* The ledger's time may be a moment ahead of the port's. */
-	return core_is_emergency(core, reservation) &&
-	       core->now + CORE_SKEW_MS >= reservation->ledger.start &&
-	       reservation->withdrawn_height <= core->read_height &&
-	       core_may_fly(core, reservation) &&
-	       !core_is_on_ground(core, reservation);
+	return (reservation->ledger.flags & PERCH_EMERGENCY) != 0 &&
+	       core->now < reservation->ledger.end;
 }
 
 int64_t core_surely_reached(const struct core *core)
@@ -421,19 +371,26 @@ int64_t core_surely_reached(const struct core *core)
 	return proved != 0 && proved < core->now ? proved : core->now;
 }
 
+static bool insists(const struct core_reservation *reservation)
+{
+	return reservation != NULL &&
+	       (reservation->ledger.flags & PERCH_INSISTS) != 0;
+}
+
+bool core_closure_counts(const struct perch_closure *closure,
+	const struct core_reservation *reservation)
+{
+	return !insists(reservation) ||
+	       closure->from >= reservation->ledger.asked;
+}
+
 bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation)
 {
 	const struct core_pad *p = &core->pads[pad];
-	int64_t insisted_at = 0; /* when an emergency wanted this pad */
 
 	if (core_is_stopped(core, pad) || p->closed_height > core->read_height)
 		return true;
-	if (reservation != NULL && core_is_emergency(core, reservation) &&
-		note_of_window(core, reservation)->insists &&
-		note_of_window(core, reservation)->basis_height >
-			p->closed_height)
-		insisted_at = reservation->ledger.start;
 
 	for (size_t i = 0; i < p->ledger.closures_count; i++) {
 		const struct perch_closure *closure = &p->ledger.closures[i];
@@ -443,22 +400,8 @@ bool core_is_barred(const struct core *core, size_t pad,
 			!closure->planned || closure->from <= core->now;
 
 		if (has_begun && core_surely_reached(core) < closure->until &&
-			insisted_at <= closure->from)
+			core_closure_counts(closure, reservation))
 			return true;
 	}
-	return !p->ledger.open && insisted_at == 0;
-}
-
-const struct perch_key *core_report_signer(
-	const struct core *core, const struct perch_id *tx)
-{
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		const struct journal_pad *pad = &core->config.journal->pads[i];
-		const struct measured_movement *oldest = pad->movements;
-
-		if (pad->count > 0 && oldest->valid_until != 0 &&
-			core_same_id(&oldest->tx, tx))
-			return &oldest->signer;
-	}
-	return NULL;
+	return !p->ledger.open && !insists(reservation);
 }

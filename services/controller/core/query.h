@@ -6,6 +6,7 @@
 #include "core.h"
 
 bool core_same_id(const struct perch_id *a, const struct perch_id *b);
+bool core_same_key(const struct perch_key *a, const struct perch_key *b);
 
 /* ---- the port and its pads ---- */
 /* True if the ledger's protocol version has no stops in a port's record. */
@@ -17,8 +18,6 @@ int64_t core_surely_reached(const struct core *core);
 
 /* Return the index of a pad of this port, or -1. */
 int core_pad_named(const struct core *core, const char *name);
-/* The same for a pad that may be at another port. */
-int core_pad_at(const struct core *core, const char *port, const char *pad);
 /* True if both pads share one approach. */
 bool core_same_group(const struct core *core, size_t a, size_t b);
 bool core_pad_is_fresh(const struct core *core, size_t pad);
@@ -30,6 +29,13 @@ bool core_is_unusable(const struct core_pad *pad);
 bool core_is_reported(const struct core_pad *pad);
 /* True if this aircraft is measured on the pad now. */
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
+/* True if the device has seen which aircraft is on the pad. */
+bool core_is_identified(const struct pad_state *state);
+/* Return the pad on which a device identifies this aircraft now, or -1. */
+int core_find_identified(const struct core *core, const char *aircraft);
+/* True if the aircraft on the pad has come by air, and is not known to have
+ * stood there at this time of the ledger. */
+bool core_has_come_since(const struct core *core, size_t pad, int64_t time);
 /* Return when this aircraft's silence was last the only doubt about the pad. 0:
  * never, or the pad is stopped. */
 int64_t core_unheard_at(
@@ -38,6 +44,24 @@ int64_t core_unheard_at(
 int64_t core_clearance_ms(const struct core *core, bool is_arrival);
 /* Call the driver's `check_aircraft`, if it has one. */
 enum err core_check_aircraft(const struct core *core, const char *aircraft);
+
+/* ---- locks ---- */
+/* Return the pad's lock, in force or not, or NULL. */
+const struct perch_lock *core_lock(const struct core *core, size_t pad);
+/* Return the order that a lock permits. */
+struct movement core_order_of(const struct perch_lock *lock);
+/* Return the reservation whose clearance is in force on this pad, or NULL. */
+struct core_reservation *core_find_cleared(const struct core *core, size_t pad);
+/* The same question about a reservation. */
+bool core_is_cleared(
+	const struct core *core, const struct core_reservation *reservation);
+
+/* ---- transactions ---- */
+/* True if the timetable may still lack the effect of this transaction. */
+bool core_is_pending(
+	const struct core *core, const struct pending_submit *pending);
+/* True if a `clear` for this pad is pending. */
+bool core_is_clearing(const struct core *core, size_t pad);
 
 /* ---- the journal ---- */
 struct journal_pad *core_journal(const struct core *core, size_t pad);
@@ -51,13 +75,9 @@ bool core_has_unreported_landing(const struct core *core, const char *aircraft);
 
 /* ---- reservations ---- */
 struct core_reservation *core_find(
-	struct core *core, const struct perch_id *id);
+	const struct core *core, const struct perch_id *id);
 /* Return the reservation that occupies the pad on the ledger, or NULL. */
 struct core_reservation *core_occupant(struct core *core, size_t pad);
-bool core_is_cleared(
-	const struct core *core, const struct core_reservation *reservation);
-/* Return the reservation that is cleared on this pad now, or NULL. */
-struct core_reservation *core_find_cleared(struct core *core, size_t pad);
 /* True if a clearance ends just after this time. An unheard movement gets such
  * a time from the ledger, so no correction of the port's clock applies. */
 bool core_is_last_moment(const struct core *core, int64_t time);
@@ -78,25 +98,11 @@ bool core_is_mere_object(const struct pad_state *state);
  * lacks the outcome, or NULL. aircraft "": any. */
 struct core_reservation *core_find_unreported(
 	struct core *core, size_t pad, const char *aircraft);
-/* True if the operator has aborted this take-off after its clearance, and the
- * ledger lacks the outcome. */
-bool core_was_aborted(
-	const struct core *core, const struct core_reservation *departure);
-/* True if another aircraft is cleared for the same approach (pad group), or
- * about to be. */
-bool core_group_is_cleared(
-	const struct core *core, const struct core_reservation *self);
 /* Return why the pad's measurement forbids the movement, or OBSTACLE_NONE. */
 enum core_obstacle core_measured_obstacle(
 	const struct core *core, const struct core_reservation *reservation);
-/* True if another aircraft's contingent window has the approach now. The ledger
- * then refuses this clearance. The aircraft on that window's pad may leave. */
-bool core_group_is_contingent(
-	const struct core *core, const struct core_reservation *self);
+
 /* ---- flights ---- */
-/* Return the note of a reservation's operations, or NULL. */
-struct core_note *core_note_of(
-	const struct core *core, const struct perch_id *id);
 /* True if the take-off's aircraft is measured on its pad, and has not flown. */
 bool core_is_still_there(
 	const struct core *core, const struct core_reservation *departure);
@@ -104,29 +110,16 @@ bool core_is_still_there(
  * from the take-off's clearance on, but the port of a round trip knows more. */
 bool core_may_fly(
 	const struct core *core, const struct core_reservation *landing);
-/* True if this port, or the port of its take-off, has measured the landing's
- * aircraft on a pad. The word of a third port does not count. */
-bool core_is_on_ground(
-	const struct core *core, const struct core_reservation *landing);
-/* True if the reservation's window is that of its pilot's emergency, and is not
- * over. */
+/* True if the reservation is an emergency whose window is not over. */
 bool core_is_emergency(
 	const struct core *core, const struct core_reservation *reservation);
-/* True if the timetable alone suggests such an emergency. That permits nothing.
- */
-bool core_looks_like_emergency(
-	const struct core *core, const struct core_reservation *reservation);
-/* True if an emergency permits a landing now. */
-bool core_needs_no_clearance(
-	const struct core *core, const struct core_reservation *reservation);
+/* True if a closure counts for this reservation, or for all if that is NULL. It
+ * yields only to a later emergency that insists on the pad. */
+bool core_closure_counts(const struct perch_closure *closure,
+	const struct core_reservation *reservation);
 /* True if the pad is stopped or closed for this reservation, or for all if it
- * is NULL. A closure yields only to a later emergency that insists on the pad.
- */
+ * is NULL. */
 bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation);
-/* Return the key that has signed this report of the journal, or NULL if the
- * transaction is no such report. */
-const struct perch_key *core_report_signer(
-	const struct core *core, const struct perch_id *tx);
 
 #endif

@@ -21,11 +21,11 @@ enum core_tx_kind {
 	CORE_TX_UNUSABLE,
 	CORE_TX_USABLE,
 	CORE_TX_PARKED,
-	CORE_TX_PROBE, /* a report that is always refused, to cause a block */
+	CORE_TX_UNUSED,
+	CORE_TX_END_EMERGENCY,
 };
 
-/* A transaction about one event. Its id is a hash of its kind, its pad and
- * other members, so a restarted controller computes the same id again. */
+/* A transaction about one event. Its id means nothing. */
 struct core_tx {
 	enum core_tx_kind kind;
 	struct perch_id id;
@@ -35,8 +35,10 @@ struct core_tx {
 	struct perch_id reservation;
 	char aircraft[DRIVER_NAME_SIZE];
 	enum perch_movement movement;
-	uint64_t nonce; /* the number of a request, or of a press */
-	int64_t until;  /* end of the clearance */
+	uint64_t nonce;          /* the number of a request, or of a press */
+	int64_t until;           /* end of the clearance */
+	unsigned lock, sequence; /* as in op_landed */
+	bool is_identified;
 	/* The pad as measured. `refusal` is the reason of a report or a stop.
 	 */
 	struct pad_state state;
@@ -47,11 +49,10 @@ struct core_tx {
 /* The latest transaction about a reservation or a pad, and its retries. */
 struct pending_submit {
 	struct core_tx tx;
-	unsigned attempt;
+	bool is_sent;      /* and neither answered nor expired */
+	uint64_t height;   /* the block of its certified receipt, or 0 */
 	unsigned refusals; /* consecutive ones, also of renewed requests */
-	int64_t retry_at;  /* earliest time to resend or query the tx */
-	bool is_sent;
-	bool id_was_used; /* an earlier tx has this id: ask for its result */
+	int64_t retry_at;  /* earliest time to send the same one again */
 };
 
 #endif

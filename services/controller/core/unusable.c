@@ -33,14 +33,14 @@ static bool submit(struct core *core, size_t pad, const char *reason,
 	struct outage *outage = &core->pads[pad].outage;
 	struct core_tx tx = {.pad = pad,
 		.kind = reason[0] != '\0' ? CORE_TX_UNUSABLE : CORE_TX_USABLE};
-	int64_t wait = doubled(CORE_RETRY_MS, outage->pending.attempt);
+	int64_t wait = doubled(CORE_RETRY_MS, outage->pending.refusals);
 
 	if (!core_is_synced(core) ||
 		(core->now >= outage->sent_at &&
 			core->now - outage->sent_at < wait))
 		return false;
 	snprintf(tx.state.refusal, sizeof(tx.state.refusal), "%s", reason);
-	if (!core_submit(core, &outage->pending, &tx, (uint64_t)core->now, out))
+	if (!core_submit(core, &outage->pending, &tx, out))
 		return false;
 	outage->sent_at = core->now;
 	return true;
@@ -114,16 +114,4 @@ void core_on_report(struct core *core, const struct core_tx *tx)
 		outage->relapses = is_calm ? 0 : outage->relapses + 1;
 		outage->ended_at = 0;
 	}
-
-	outage->pending.attempt = 0;
-}
-
-void core_apply_report(struct core *core, const struct core_tx *tx)
-{
-	struct core_pad *p = &core->pads[tx->pad];
-
-	snprintf(p->ledger.unusable, sizeof(p->ledger.unusable), "%s",
-		tx->state.refusal);
-	p->ledger.unusable_until =
-		core->now + (tx->kind == CORE_TX_USABLE ? 0 : UNUSABLE_MS);
 }

@@ -9,7 +9,5 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	struct core_actions *out);
 /* Process a granted CORE_TX_UNUSABLE or CORE_TX_USABLE. */
 void core_on_report(struct core *core, const struct core_tx *tx);
-/* Put a granted report into the copy of the ledger. */
-void core_apply_report(struct core *core, const struct core_tx *tx);
 
 #endif

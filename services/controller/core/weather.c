@@ -263,8 +263,7 @@ void core_report_weather(struct core *core, struct core_actions *out)
 
 	name_missing(core, out);
 	if (!core_is_synced(core) || !core_weather_is_due(core) ||
-		!core_submit(core, &core->weather_report, &tx,
-			(uint64_t)core->now, out))
+		!core_submit(core, &core->weather_report, &tx, out))
 		return;
 	core_weather_sent(core, &tx.weather);
 	watch->has_new_rules = false;
@@ -283,10 +282,8 @@ void core_rule_refused(struct core *core, const struct pending_submit *pending,
 	if (outcome == NULL || strcmp(outcome->port, core->config.port) == 0)
 		core->weather.is_needed = true;
 
-	/* The refusal of an earlier process says nothing about the present. */
-	if (reservation == NULL || pending->id_was_used)
-		return;
-	reservation->ruled_at = core->now;
+	if (reservation != NULL)
+		reservation->ruled_at = core->now;
 }
 
 /* The last report of an earlier process counts as measured now. So a landing

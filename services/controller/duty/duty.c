@@ -1,7 +1,6 @@
 /* controller/duty/duty.c -- see duty.h. */
 #include "duty.h"
 
-#include "controller/core/predecessor.h"
 #include "controller/view/port_clock.h"
 #include "controller/view/view.h"
 
@@ -12,20 +11,17 @@ static bool inherits(const struct tenure *tenure, time_ms now)
 	return tenure->is_second || tenure->other_at > now - DUTY_INHERIT_MS;
 }
 
-/* A successor first reads all blocks on which its predecessor can have acted.
- */
+/* A successor first needs a timetable with each lock on which its predecessor
+ * can have acted. */
 static void update_waiting(const struct step *step, struct duty *self)
 {
 	bool is_successor = inherits(&self->tenure, step->now);
 	bool was_waiting = step->core->is_waiting;
 
-	if (!self->tenure.is_held) {
+	if (!self->tenure.is_held)
 		self->held_since = 0;
-	} else if (self->held_since == 0) {
+	else if (self->held_since == 0)
 		self->held_since = step->now;
-		if (is_successor)
-			coverage_renew(&step->view->coverage);
-	}
 
 	step->core->is_waiting =
 		self->held_since == 0 ||
@@ -40,17 +36,9 @@ void duty_enter(
 {
 	struct tenure *tenure = &self->tenure;
 
-	if (inherits(tenure, step->now)) {
-		time_ms at = tenure->other_at == INT64_MIN
-				     ? step->now - LEASE_NEVER_MS
-				     : tenure->other_at;
-
-		predecessor_hand_over(step->core, interlock,
-			at + TENURE_MS + step->clock->offset,
-			tenure->is_second);
+	if (inherits(tenure, step->now))
 		step_add(step, PORT_TAKE_OVER);
-	}
-	core_enter_service(step->core);
+	core_enter_service(step->core, interlock, tenure->is_second);
 	tenure->is_second = tenure->has_left = false;
 }
 

@@ -16,9 +16,12 @@
 
 #include "base/format.h"
 #include "crypto/crypto.h"
-#include "old_journal.h"
+#include "service/log.h"
 
-enum { MAGIC_SIZE = 16 };
+enum {
+	MAGIC_SIZE = 16,
+	CONTENT_BYTES_MAX = 40000, /* also of an earlier release's journal */
+};
 
 struct file_kind {
 	const char *name, *draft;
@@ -30,10 +33,10 @@ struct file_kind {
 
 /* Room for any of the files, and one byte more to detect a longer one. */
 struct image {
-	uint8_t bytes[MAGIC_SIZE + OLD_JOURNAL_BYTES_MAX + HASH_SIZE + 1];
+	uint8_t bytes[MAGIC_SIZE + CONTENT_BYTES_MAX + HASH_SIZE + 1];
 };
 
-_Static_assert(sizeof(struct orders_saved) <= OLD_JOURNAL_BYTES_MAX,
+_Static_assert(sizeof(struct orders_saved) <= CONTENT_BYTES_MAX,
 	"an image must hold each file");
 
 static bool is_text(const char *text, size_t size)
@@ -66,7 +69,6 @@ static bool is_valid_journal(const void *content)
 
 		if (pad->count > JOURNAL_PAD_MOVEMENTS_MAX ||
 			!is_text(pad->name, sizeof(pad->name)) ||
-			!is_text(pad->recorded_aircraft, DRIVER_NAME_SIZE) ||
 			!is_text(pad->press, sizeof(pad->press)))
 			return false;
 		for (size_t j = 0; j < pad->count; j++) {
@@ -82,7 +84,7 @@ static const struct file_kind orders_file = {"orders", "orders.new",
 	"perch-orders 2\n", sizeof(struct interlock_record), is_valid_record,
 	"which aircraft are cleared"};
 static const struct file_kind journal_file = {"journal", "journal.new",
-	"perch-journal6\n", sizeof(struct journal), is_valid_journal,
+	"perch-journal7\n", sizeof(struct journal), is_valid_journal,
 	"which buttons were pressed and which movements are unreported"};
 
 /* ---- reading the files ---- */
@@ -105,17 +107,31 @@ static enum err decode(
 
 	struct view body = view_of(
 		file.data + MAGIC_SIZE, file.size - MAGIC_SIZE - HASH_SIZE);
-	enum err err = ERR_OK;
 	if (memcmp(file.data, kind->magic, MAGIC_SIZE) != 0)
-		err = kind == &journal_file
-			      ? old_journal_read(
-					content, (const char *)file.data, body)
-			      : ERR_VERSION;
-	else if (body.size != kind->size)
-		err = ERR_DAMAGED;
-	else
-		memcpy(content, body.data, body.size);
-	return err == ERR_OK && !kind->is_valid(content) ? ERR_DAMAGED : err;
+		return ERR_VERSION;
+	if (body.size != kind->size)
+		return ERR_DAMAGED;
+	memcpy(content, body.data, body.size);
+	return kind->is_valid(content) ? ERR_OK : ERR_DAMAGED;
+}
+
+/* The reports in an earlier release's journal name no lock, so the ledger could
+ * not use them. Keep that file for people, and begin a new one. */
+static bool set_aside(const struct orders *orders, const struct image *image)
+{
+	int fd = orders->directory.fd;
+
+	if (memcmp(image->bytes, journal_file.magic, MAGIC_SIZE) > 0 ||
+		renameat(fd, journal_file.name, fd, "journal.old") != 0)
+		return false;
+
+	log_warn("journal",
+		"%s/journal is of an earlier release, so it is not read, and "
+		"is now journal.old. A stop or a movement that only this file "
+		"had is not on the ledger; look at the pads, and use "
+		"perch-wallet stop-pad, landed or departed",
+		orders->path);
+	return true;
 }
 
 /* Without a file, nothing was ever saved, and `content` stays as it is. */
@@ -142,6 +158,9 @@ static enum err load(struct orders *orders, const struct file_kind *kind,
 		return ERR_IO;
 
 	enum err err = decode(content, kind, view_of(image.bytes, (size_t)got));
+	if (err == ERR_VERSION && kind == &journal_file &&
+		set_aside(orders, &image))
+		return ERR_OK;
 	if (err == ERR_VERSION)
 		snprintf(why, ORDERS_WHY,
 			"%s/%s %s, when nothing moves on any pad of this port",
@@ -257,7 +276,9 @@ static bool save(struct orders *orders)
 
 void orders_save(struct orders *orders)
 {
-	(void)save(orders);
+	if (memcmp(&orders->saved.record, &orders->interlock.record,
+		    sizeof(orders->saved.record)) != 0)
+		(void)save(orders);
 }
 
 /* A real write decides, because the superuser has a reserve, and some file
@@ -343,8 +364,7 @@ enum err orders_abort(struct orders *orders, size_t pad, time_ms now)
 /* If a measurement ends an order, abort the order on the device, too: the order
  * was possibly sent again after the device had carried it out. If the file
  * cannot be written, the old order only blocks the pads for longer after a
- * restart. Keep a flight in the file for now, because the journal does not have
- * it yet. */
+ * restart. */
 bool orders_measured(
 	struct orders *orders, size_t pad, const struct pad_state *state)
 {
@@ -361,8 +381,7 @@ bool orders_measured(
 
 	if (aborts)
 		(void)orders_abort(orders, pad, state->measured);
-	if (end == INTERLOCK_EXPIRED ||
-		(end == INTERLOCK_DONE && !state->by_air))
+	if (end != INTERLOCK_GOES_ON)
 		(void)save(orders);
 	return aborts;
 }
@@ -378,7 +397,6 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
 	time_ms now, char *why)
 {
 	enum core_action_type type = action->type;
-	enum core_tx_kind kind = action->tx.kind;
 
 	/* The driver's errors are ignored: a silent device's pad is unknown. */
 	why[0] = '\0';
@@ -397,8 +415,4 @@ void orders_carry_out(struct orders *orders, const struct core_action *action,
 			orders->device, action->pad, action->code != 0);
 	else if (type == ACTION_CLOSE)
 		(void)orders->driver->close(orders->device, action->pad);
-	else if (type == ACTION_DONE &&
-		 (kind == CORE_TX_DEPARTED || kind == CORE_TX_LANDED ||
-			 kind == CORE_TX_VACATED))
-		(void)save(orders);
 }

@@ -63,7 +63,7 @@ enum err orders_submit(struct orders *orders, size_t pad,
  * the device has accepted it. */
 enum err orders_abort(struct orders *orders, size_t pad, time_ms now);
 
-/* Write the interlock's record, which was changed from outside. */
+/* Write the interlock's record, if it was changed from outside. */
 void orders_save(struct orders *orders);
 /* True if the next order can be written, as far as that shows without wear. */
 bool orders_can_save(struct orders *orders);

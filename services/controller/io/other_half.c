@@ -30,7 +30,7 @@ static void find_clearances(struct other_halves *self, const struct core *core,
 		struct half_search wanted = {.pad = core->reservations[i].pad,
 			.id = r->pair,
 			.stamp = r->nonce,
-			.height = core->height,
+			.height = core->read_height,
 			.until = r->has_pair ? r->until : 0};
 
 		if (r->state == PERCH_CLEARED &&

@@ -53,14 +53,11 @@ enum port_event_type {
 	PORT_DESTINATION,  /* pad, verdict */
 	PORT_LEASE,        /* lease: one from each voter that answers */
 
-	/* A block is a PORT_OP for each operation, and then a PORT_BLOCK. */
-	PORT_OP,    /* block, is_from_feed, is_alone, signer, op, outcome */
-	PORT_BLOCK, /* block, is_from_feed, is_alone */
-	/* block.height: enough nodes have sent their feed up to this block, and
-	 * its blocks were delivered. It need not concern the port. */
-	PORT_FEED_COVERED,
+	/* A block of the feed is a PORT_OP for each operation, and then a
+	 * PORT_BLOCK. */
+	PORT_OP,         /* block, is_alone, signer, op, outcome */
+	PORT_BLOCK,      /* block, is_alone */
 	PORT_FEED_STATE, /* err: why it is not served; PERCH_OK: it is */
-	PORT_STALLED,    /* err, text: PORT_FOLLOW delivers no more blocks */
 	/* A node or an evaluator has come or gone. err, evaluator: this one was
 	 * dropped for a false proof. */
 	PORT_LINK,
@@ -92,7 +89,6 @@ struct port_event {
 	size_t pad;
 	struct readiness_verdict verdict;
 
-	bool is_from_feed; /* false: from PORT_FOLLOW */
 	/* The block is older than the feed, and too few nodes have sent it. So
 	 * it may have been lost in a restore. If enough do, it comes again. */
 	bool is_alone;
@@ -114,41 +110,33 @@ enum port_action_type {
 	/* From block.height on, in place of an older feed. Blocks before `time`
 	 * are older than the feed. */
 	PORT_START_FEED,
-	PORT_SKIP_FEED, /* leave out all up to block.height */
-	PORT_FOLLOW,   /* deliver all blocks after `block`; its hash may be 0 */
-	PORT_UNFOLLOW, /* end that */
+	PORT_SKIP_FEED,      /* leave out all up to block.height */
 	PORT_FORGET_HEIGHTS, /* no block that was final need exist any more */
-	PORT_ASK_FORMER_TX,  /* tx: for its result, as signed by the former key
-			      */
 
 	/* For controller_carry_out. */
 	PORT_ADD_PADS,       /* timetable.port has the first pads, or more */
-	PORT_TAKE_OVER,      /* the interlock has another controller's orders */
+	PORT_TAKE_OVER,      /* another controller has served before */
 	PORT_PASS_TIMETABLE, /* timetable: for the driver */
 	PORT_PASS_VACATED,   /* pad, time: the staff's report, for the driver */
 
-	PORT_KEEP_KEY, /* the present key has signed a clearance (former_key.h)
-			*/
-	PORT_LOG,      /* note, and the members that it names */
+	PORT_LOG, /* note, and the members that it names */
 };
 
 enum port_note {
 	NOTE_SYNCED,
 	NOTE_CUT_OFF,
-	NOTE_FAILOVER,     /* count: the index of the new evaluator */
-	NOTE_OLD_ANSWER,   /* count: the evaluator's index */
-	NOTE_FALSE_ANSWER, /* the same */
-	NOTE_OLD_NETWORK,  /* its protocol version is too old */
-	NOTE_NO_PORT,      /* the ledger lacks the port */
-	NOTE_NO_TIMETABLE, /* text */
-	NOTE_STALLED,      /* text */
-	NOTE_REFUSED,      /* text: a node has refused a transaction */
-	NOTE_SKIPPED,      /* `count` blocks up to block.height are not read */
-	NOTE_RESTORED,     /* the nodes have lost the block at block.height */
-	NOTE_OTHER_PADS,   /* a pad has another name than before */
-	NOTE_CLOCK,        /* time: how far the wall clock is ahead */
-	NOTE_READINESS,    /* count: an enum readiness_state */
-	NOTE_COMPANY,      /* count: an enum duty_company */
+	NOTE_FAILOVER,       /* count: the index of the new evaluator */
+	NOTE_OLD_ANSWER,     /* count: the evaluator's index */
+	NOTE_FALSE_ANSWER,   /* the same */
+	NOTE_OLD_NETWORK,    /* its protocol version is too old */
+	NOTE_NO_PORT,        /* the ledger lacks the port */
+	NOTE_NO_TIMETABLE,   /* text */
+	NOTE_REFUSED,        /* text: a node has refused a transaction */
+	NOTE_RESTORED,       /* the nodes have lost the block at block.height */
+	NOTE_OTHER_PADS,     /* a pad has another name than before */
+	NOTE_CLOCK,          /* time: how far the wall clock is ahead */
+	NOTE_READINESS,      /* count: an enum readiness_state */
+	NOTE_COMPANY,        /* count: an enum duty_company */
 	NOTE_SILENT_AIRCRAFT /* pad: the staff must report it empty */
 };
 
@@ -158,7 +146,6 @@ struct port_action {
 	struct port_block block;
 	size_t count, pad;
 	time_ms time;
-	struct perch_id tx;
 	struct port_timetable timetable;
 	const char *text;
 	const struct heartbeat *heartbeat;

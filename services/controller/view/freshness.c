@@ -32,7 +32,7 @@ bool freshness_lacks_proof(const struct port_view *view)
 {
 	const struct heads *heads = &view->heads;
 
-	return heads->count > 0 && !view->coverage.is_following &&
+	return heads->count > 0 &&
 	       view->reading.proved.height <
 		       heads->waiting[heads->count - 1].height;
 }

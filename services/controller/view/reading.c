@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "controller/core/query.h"
 #include "freshness.h"
 #include "port_clock.h"
 #include "view.h"
@@ -45,12 +46,6 @@ void reading_look_far(const struct step *step, uint64_t height)
 	self->has_read_far = false;
 	self->far_height = height;
 	reading_outdate(step);
-}
-
-bool reading_is_recent(const struct step *step)
-{
-	return !step->view->reading.is_outdated ||
-	       (step->view->is_synced && !is_late(step));
 }
 
 /* ---- the evaluator ---- */
@@ -113,14 +108,15 @@ void reading_on_dropped(const struct step *step, unsigned evaluator)
 /* ---- answers ---- */
 
 /* Count the reservations up to the last one that starts by `until`, or whose
- * aircraft may come early or has done so. */
+ * aircraft may come early, has done so, or may leave. */
 static size_t count_near(const struct port_timetable *timetable, time_ms until)
 {
 	const struct perch_reservation *list = timetable->list;
 	size_t count = timetable->count;
 
 	while (count > 0 && list[count - 1].start > until &&
-		(list[count - 1].flags & (PERCH_AIRBORNE | PERCH_ON_PAD)) == 0)
+		(list[count - 1].flags & (PERCH_AIRBORNE | PERCH_ON_PAD |
+						 PERCH_UNREPORTED)) == 0)
 		count--;
 	return count;
 }
@@ -152,7 +148,6 @@ static void pass_on(const struct step *step, const struct port_event *event)
 	self->proved = event->block;
 	self->near_count = near;
 	self->near_start = near > 0 ? timetable->list[near - 1].start : 0;
-	known_flights_set(&self->known, timetable->list, timetable->count);
 	if (event->block.height >= self->changed_height)
 		self->is_outdated = false;
 	if ((self->is_far || !timetable->has_more) &&
@@ -222,7 +217,7 @@ bool reading_on_answer(const struct step *step, const struct port_event *event)
 	bool is_good =
 		event->read == PORT_READ_PROVED && on_proved(step, event);
 	bool is_usable = is_good && !self->has_other_pads &&
-			 event->block.height >= step->core->height;
+			 event->block.height >= step->core->read_height;
 	if (event->read == PORT_READ_FALSE)
 		log_fault(step, FAULT_FALSE);
 	if (is_usable)
@@ -274,20 +269,36 @@ static void limit_pages(const struct step *step)
 		self->extra_ms += READING_PAGES_MS + self->extra_ms;
 }
 
-/* The core takes no timetable from before its last receipt. On a slow link, the
- * view would expire while it waits for such an answer and then for the next.
- * Restart only once, so that a series of receipts cannot cancel every read. */
+/* True if a change of the port is newer than the last query. */
+static bool has_news(const struct reading *self)
+{
+	return self->is_outdated &&
+	       self->changed_height > self->lag.last.height;
+}
+
+/* True if a head is newer than the last query, and an aircraft may depend on
+ * it: the view is not current, or no feed would bring a stop. */
+static bool has_urgent_head(const struct step *step)
+{
+	const struct port_view *view = step->view;
+
+	return freshness_lacks_proof(view) &&
+	       view->newest > view->reading.lag.last.height &&
+	       (!core_is_synced(step->core) || view->feed.state != FEED_SERVED);
+}
+
+/* An aircraft would wait for an answer that lacks its request, and then for the
+ * next. Restart only once, so that a busy port cannot cancel every read. */
 static void restart_if_overtaken(const struct step *step)
 {
 	struct reading *self = &step->view->reading;
 
-	if (!self->is_open || self->has_restarted ||
-		step->core->height <= self->lag.last.height)
+	if (!self->is_open || self->has_restarted || self->pages_at != 0 ||
+		!has_news(self))
 		return;
 
 	self->has_restarted = true;
 	self->is_open = false;
-	self->next_at = step->now;
 }
 
 /* Landings of aircraft that never came stay in the timetable, so any number can
@@ -299,8 +310,7 @@ static void begin(const struct step *step)
 	struct port_action *action = step_add(step, PORT_READ_TIMETABLE);
 	time_ms ahead = step->clock->now + self->ahead_ms;
 
-	self->is_far =
-		!self->has_read_far || view->coverage.feed == FEED_STALLED;
+	self->is_far = !self->has_read_far || view->feed.state == FEED_STALLED;
 	action->count = self->near_count - self->near_count % READING_STEP +
 			(self->is_far ? READING_FAR_COUNT : 2 * READING_STEP);
 	if (action->count > UINT16_MAX)
@@ -321,6 +331,8 @@ void reading_ask(const struct step *step)
 
 	if (is_wanted && self->next_at > step->now + READING_SOON_MS)
 		self->next_at = step->now + READING_SOON_MS;
+	if (has_news(self) || has_urgent_head(step))
+		self->next_at = step->now;
 	limit_pages(step);
 	restart_if_overtaken(step);
 	if (!self->is_open && step->now >= self->next_at)

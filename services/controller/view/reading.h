@@ -9,13 +9,12 @@
 #ifndef PERCH_CONTROLLER_VIEW_READING_H
 #define PERCH_CONTROLLER_VIEW_READING_H
 
-#include "concern.h"
 #include "lag.h"
 #include "step.h"
 
 enum {
-	READING_MS = 2000, /* between two reads without a cause */
-	READING_SOON_MS = 100,
+	READING_MS = 2000,          /* between two reads without a cause */
+	READING_SOON_MS = 100,      /* the same while the timetable is behind */
 	READING_OUTDATED_MS = 3000, /* time limit for an outdated timetable */
 	READING_PAGES_MS = 3000,    /* time for one evaluator to send it */
 	READING_AHEAD_MS = 31 * 60000, /* includes any go-around's window */
@@ -29,8 +28,7 @@ enum evaluator_fault { FAULT_NONE, FAULT_OLD, FAULT_FALSE };
 
 struct reading {
 	struct port_block proved; /* the core's timetable; height 0: none */
-	struct known_flights known;
-	time_ms ahead_ms;   /* READING_AHEAD_MS, or more for a driver */
+	time_ms ahead_ms;         /* READING_AHEAD_MS, or more for a driver */
 	size_t near_count;  /* how many of them start by then, or have flown */
 	time_ms near_start; /* the start of the last of those */
 
@@ -44,7 +42,7 @@ struct reading {
 	uint64_t far_height;
 
 	bool is_open, is_far; /* a query is unanswered; it reads further */
-	bool has_restarted;   /* for a receipt, since the last answer */
+	bool has_restarted;   /* for a change, since the last answer */
 	time_ms next_at;
 	time_ms pages_at; /* when its proof came; 0: not yet */
 	time_ms extra_ms; /* more time for its pages, on a slow link */
@@ -57,13 +55,10 @@ struct reading {
 
 /* Call this before a new head or a change makes the timetable old. */
 void reading_expect(const struct step *step);
-/* Note that the timetable lacks a change, so that it is read again soon. */
+/* Note that the timetable lacks a change, so that it is read again. */
 void reading_outdate(const struct step *step);
 /* Read further, in a timetable that has the block at this height. */
 void reading_look_far(const struct step *step, uint64_t height);
-/* True if the timetable lacks no known change. While clearances are issued, it
- * may do so for READING_OUTDATED_MS. */
-bool reading_is_recent(const struct step *step);
 
 /* Log an evaluator that has stayed behind the nodes. */
 void reading_on_head(const struct step *step);

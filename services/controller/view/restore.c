@@ -1,7 +1,6 @@
 /* controller/view/restore.c -- see restore.h. */
 #include "restore.h"
 
-#include "controller/core/operations.h"
 #include "freshness.h"
 #include "port_clock.h"
 #include "view.h"
@@ -60,24 +59,17 @@ void restore_begin_anew(const struct step *step, uint64_t kept)
 {
 	struct port_view *view = step->view;
 	const struct port_view old = *view;
-	uint64_t resume = step->core->has_ledger
-				  ? core_resume_height(step->core)
-				  : old.coverage.resume_height;
 
 	step_log(step, NOTE_RESTORED)->block.height = old.newest;
 	step_add(step, PORT_FORGET_HEIGHTS);
-	if (old.coverage.is_following)
-		step_add(step, PORT_UNFOLLOW);
 
 	view->newest = 0;
 	view->synced_at = 0;
 	view->heads.count = 0;
 	view->restore = (struct restore){
 		.head = kept, .lost_time = step->clock->newest.time};
-	view->coverage = (struct coverage){.may_lie = old.coverage.may_lie,
-		.resume_height = resume < kept ? resume : kept};
-	view->reading = (struct reading){.known = old.reading.known,
-		.ahead_ms = old.reading.ahead_ms,
+	view->feed = (struct port_feed){0};
+	view->reading = (struct reading){.ahead_ms = old.reading.ahead_ms,
 		.can_switch = old.reading.can_switch,
 		.evaluator = old.reading.evaluator};
 	view->rules = (struct rules){.is_open = old.rules.is_open};

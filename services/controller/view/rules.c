@@ -7,7 +7,8 @@
 #include "contract/policy/hours.h"
 #include "view.h"
 
-void rules_read_again(const struct step *step, uint64_t height)
+/* Ask for the rules as of this height, in case that a change was missed. */
+static void read_again(const struct step *step, uint64_t height)
 {
 	struct rules *self = &step->view->rules;
 
@@ -25,9 +26,8 @@ void rules_on_timetable(const struct step *step, uint64_t height)
 	if (self->set_height == 0) {
 		self->height = self->set_height = height;
 		self->wanted_at = step->now;
-	} else if (!step->view->coverage.is_following &&
-		   step->now - self->wanted_at > RULES_AGAIN_MS) {
-		rules_read_again(step, height);
+	} else if (step->now - self->wanted_at > RULES_AGAIN_MS) {
+		read_again(step, height);
 	}
 }
 

@@ -26,8 +26,6 @@ struct rules {
 	time_ms wanted_at; /* when they were last wanted without a change */
 };
 
-/* Ask for the rules as of this height, in case that a change was missed. */
-void rules_read_again(const struct step *step, uint64_t height);
 void rules_on_timetable(const struct step *step, uint64_t height);
 void rules_on_op(const struct step *step, const struct port_event *event);
 void rules_on_answer(const struct step *step, const struct port_event *event);

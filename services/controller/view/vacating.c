@@ -12,8 +12,7 @@ static bool may_be_own(
 	const struct core *core, size_t pad, const struct port_event *event)
 {
 	return event->op->time <= core->pads[pad].vacated_time &&
-	       memcmp(&event->signer, &core->config.key,
-		       sizeof(event->signer)) == 0;
+	       core_same_key(&event->signer, &core->config.key);
 }
 
 void vacating_on_op(const struct step *step, struct vacating *pads,

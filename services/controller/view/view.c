@@ -6,25 +6,18 @@
 #include "controller/core/query.h"
 #include "freshness.h"
 #include "port_clock.h"
+#include "receipt.h"
 
-void view_start(struct port_view *view, const char *port,
-	const struct view_config *config, time_ms now)
+void view_start(
+	struct port_view *view, const struct view_config *config, time_ms now)
 {
 	*view = (struct port_view){
 		.pace.stirred_at = now,
-		.reading = {.known.port = port,
-			.ahead_ms = config->ahead_ms,
+		.reading = {.ahead_ms = config->ahead_ms,
 			.can_switch = config->evaluator_count > 1},
-		.coverage = {.may_lie = config->max_faulty > 0,
-			.resume_height = config->resume_height},
 	};
 	view->restore.settled = view->restore.coming = view->newest =
 		config->seen_height;
-}
-
-void view_end(struct port_view *view)
-{
-	known_flights_end(&view->reading.known);
 }
 
 /* ---- heads ---- */
@@ -51,7 +44,7 @@ static void on_head(const struct step *step, const struct port_event *event)
 		drop_heads(heads, 1);
 	heads->waiting[heads->count++] =
 		(struct head_claim){height, heads->asked_at};
-	coverage_on_head(step, height);
+	feed_on_head(step);
 	reading_on_head(step);
 }
 
@@ -60,12 +53,7 @@ static bool has_reached(const struct step *step, uint64_t height)
 {
 	const struct port_view *view = step->view;
 
-	if (!view->rules.has_tried ||
-		!coverage_suffices(&view->coverage, height))
-		return false;
-	return view->reading.proved.height >= height ||
-	       (view->coverage.is_following && reading_is_recent(step) &&
-		       view->coverage.covered.height >= height);
+	return view->rules.has_tried && view->reading.proved.height >= height;
 }
 
 static void confirm_heads(const struct step *step)
@@ -111,16 +99,18 @@ static void on_event(const struct step *step, const struct port_event *event)
 	switch (event->type) {
 	case PORT_TIME:
 	case PORT_PADS:
-	case PORT_TX_STATUS:
 	case PORT_DESTINATION:
 	case PORT_LEASE:
+		break;
+	case PORT_TX_STATUS:
+		receipt_on_status(step, event);
 		break;
 	case PORT_HEAD:
 		on_head(step, event);
 		break;
 	case PORT_TIMETABLE:
 		if (reading_on_answer(step, event))
-			coverage_on_timetable(step);
+			feed_on_timetable(step);
 		break;
 	case PORT_NO_TIMETABLE:
 		reading_on_failure(step, event);
@@ -129,24 +119,18 @@ static void on_event(const struct step *step, const struct port_event *event)
 		rules_on_answer(step, event);
 		break;
 	case PORT_OP:
-		coverage_on_op(step, event);
+		feed_on_op(step, event);
 		break;
 	case PORT_BLOCK:
-		coverage_on_block(step, event);
-		break;
-	case PORT_FEED_COVERED:
-		coverage_on_feed(step, event->block.height);
+		feed_on_block(step, event);
 		break;
 	case PORT_FEED_STATE:
-		coverage_on_feed_state(step, event->err);
-		break;
-	case PORT_STALLED:
-		coverage_on_stall(step, event);
+		feed_on_state(step, event->err);
 		break;
 	case PORT_LINK:
 		reading_on_count(step, event->evaluator_count);
-		freshness_stir(
-			step); /* the majority or the evaluator may be gone */
+		/* The majority or the evaluator may be gone. */
+		freshness_stir(step);
 		if (event->err != PERCH_OK)
 			reading_on_dropped(step, event->evaluator);
 		break;
@@ -163,22 +147,8 @@ void view_update(const struct step *step, const struct port_event *event)
 
 	confirm_heads(step);
 	step->core->is_excused =
-		view->coverage.feed == FEED_SERVED &&
+		view->feed.state == FEED_SERVED &&
 		pace_excuses(&view->pace, view->synced_at, step->now);
-}
-
-/* A receipt shows that the timetable has changed, or was wrong. */
-static void note_receipts(const struct step *step)
-{
-	const struct core_actions *actions = &step->out->core;
-
-	if (step->core->height > step->view->newest)
-		step->view->newest = step->core->height;
-	for (size_t i = 0; i < actions->count; i++) {
-		if (actions->items[i].type == ACTION_DONE ||
-			actions->items[i].type == ACTION_REFUSED)
-			reading_outdate(step);
-	}
 }
 
 void view_ask(const struct step *step)
@@ -195,15 +165,13 @@ void view_ask(const struct step *step)
 	if (is_synced != view->is_synced)
 		step_log(step, is_synced ? NOTE_SYNCED : NOTE_CUT_OFF);
 	view->is_synced = is_synced;
-	note_receipts(step);
 	restore_settle(&view->restore, view->newest, step->now);
 
 	bool may_rest = freshness_may_rest(view, step->core);
-	if (!may_rest || view->coverage.feed != FEED_SERVED ||
+	if (!may_rest || view->feed.state != FEED_SERVED ||
 		view->restore.lacked_at != 0 || core_weather_is_due(step->core))
 		freshness_stir(step);
 
-	coverage_ask(step);
 	ask_head(step, may_rest);
 	rules_ask(step);
 	reading_ask(step);

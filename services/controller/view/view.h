@@ -1,18 +1,17 @@
-/* controller/view/view.h -- turns feeds, receipts and proofs into what is known
- * of this port, and how fresh that is.
+/* controller/view/view.h -- keeps a proved timetable of this port, and works
+ * out how fresh that is.
  *
- * The view reads the ledger in two ways. Operations come at once, from the
- * port's feed (coverage.h). The reservations come from the evaluator, as a
- * timetable with a proof, whenever they may have changed (reading.h).
+ * The port's pads, locks and reservations come from the evaluator, as one
+ * timetable with a proof (reading.h). The port's feed and the receipts only say
+ * when to read it again (feed.h, receipt.h).
  *
  * Each second, a majority of the nodes names the newest block: the head. The
  * view is current as of that question when it has a timetable of that block.
- * Without a feed, all blocks up to the head can stand in for that timetable.
  */
 #ifndef PERCH_CONTROLLER_VIEW_VIEW_H
 #define PERCH_CONTROLLER_VIEW_VIEW_H
 
-#include "coverage.h"
+#include "feed.h"
 #include "pace.h"
 #include "reading.h"
 #include "restore.h"
@@ -50,23 +49,19 @@ struct port_view {
 	struct heads heads;
 	struct pace pace;
 	struct reading reading;
-	struct coverage coverage;
+	struct port_feed feed;
 	struct rules rules;
 	struct restore restore;
 };
 
 struct view_config {
-	unsigned max_faulty;
 	size_t evaluator_count;
-	uint64_t resume_height; /* see journal.h */
-	time_ms ahead_ms;       /* how far the timetable is read at least */
+	time_ms ahead_ms;     /* how far the timetable is read at least */
 	uint64_t seen_height; /* the newest block that an earlier process saw */
 };
 
-/* `port`: the port's name, which must stay valid until view_end. */
-void view_start(struct port_view *view, const char *port,
-	const struct view_config *config, time_ms now);
-void view_end(struct port_view *view);
+void view_start(
+	struct port_view *view, const struct view_config *config, time_ms now);
 
 /* Process an event, and pass on to the core what follows from it. */
 void view_update(const struct step *step, const struct port_event *event);

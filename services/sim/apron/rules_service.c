@@ -182,17 +182,6 @@ static bool ignores_go_around(
 	       rules_healthy_since(apron, pad->port) < order->since;
 }
 
-static bool reads_all_blocks(
-	const struct apron *apron, const struct apron_pad *pad)
-{
-	const struct station *station = &pad->port->station;
-
-	return station->followed_at > apron->now - MINUTE_MS &&
-	       station->followed_at >
-		       NEWS_MS + latest(station->until[STATION_UNFED],
-					 rules_healthy_since(apron, pad->port));
-}
-
 static const struct {
 	bool (*is_undone)(const struct apron *, const struct apron_pad *);
 	int seconds;
@@ -214,8 +203,6 @@ static const struct {
 		"the device has been wrong about the staff's report"},
 	{ignores_go_around, 3,
 		"the order has outlasted a go-around that the device saw"},
-	{reads_all_blocks, 1,
-		"the controller has read all blocks, although it has a feed"},
 };
 enum { DUTIES = sizeof(duties) / sizeof(duties[0]) };
 _Static_assert((int)DUTIES <= APRON_DUTIES_MAX, "a pad has a time for each");

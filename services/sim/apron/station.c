@@ -173,7 +173,6 @@ static void start(struct station *station)
 			.journal = &controller->orders.journal,
 			.device = &controller->device},
 		.interlock = &controller->orders.interlock,
-		.max_faulty = STATION_FEEDS - 1,
 		.evaluator_count = 2,
 		.takes_vacated = true,
 		.takes_timetable = station->config.driver != NULL,

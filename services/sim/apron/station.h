@@ -132,8 +132,8 @@ struct station {
 	bool has_weather; /* the device measures it */
 	/* The first and the last measurement of the last storm. */
 	time_ms storm_began, storm_seen;
-	time_ms followed_at; /* the last block that came without a feed */
-	uint64_t queries;    /* sent so far */
+
+	uint64_t queries; /* sent so far */
 	/* Two computers, and the one that takes a step (station_state.h). */
 	struct station_process *processes, *process;
 };

@@ -244,8 +244,6 @@ void station_link_send(
 {
 	if (action->type == ACTION_SUBMIT || action->type == ACTION_RESEND)
 		submit(station, &action->tx);
-	else if (action->type == ACTION_ASK)
-		ask_tx(station, &action->tx.id);
 	else if (action->type == ACTION_ASK_DESTINATION)
 		post(station, (struct station_message){.type = PORT_DESTINATION,
 				      .pad = action->pad,
@@ -271,7 +269,6 @@ static void start_feed(struct station *station, uint64_t from)
 
 	link->has_feed = true;
 	link->feed_began = station->now;
-	link->covered = from - 1;
 	memset(link->recent, 0, sizeof(link->recent));
 	for (size_t i = 0; i < STATION_FEEDS; i++)
 		link->feeds[i] = (struct station_feed){from, arrival(station)};
@@ -327,12 +324,6 @@ void station_link_ask(struct station *station, const struct port_action *action)
 			if (link->feeds[i].next <= action->block.height)
 				link->feeds[i].next = action->block.height + 1;
 		}
-	} else if (action->type == PORT_FOLLOW) {
-		link->follows = true;
-		link->stream = (struct station_feed){
-			action->block.height + 1, arrival(station)};
-	} else if (action->type == PORT_UNFOLLOW) {
-		link->follows = false;
 	}
 }
 
@@ -439,14 +430,13 @@ static void deliver_message(
 
 /* ---- blocks ---- */
 
-static void deliver_block(struct station *station, uint64_t height,
-	bool is_from_feed, bool is_alone)
+static void deliver_block(
+	struct station *station, uint64_t height, bool is_alone)
 {
 	const struct sim_archive *archive = station->config.archive;
 	const struct archive_block *block = &archive->blocks[height];
 	struct port_event event = {.type = PORT_OP,
 		.block = block_at(station, height),
-		.is_from_feed = is_from_feed,
 		.is_alone = is_alone};
 
 	for (size_t i = 0; i < block->count; i++) {
@@ -497,18 +487,8 @@ static void answer_feed(struct station *station, size_t node)
 						    link->feed_began;
 		if (!is_alone)
 			*recent = height;
-		deliver_block(station, height, true, is_alone);
+		deliver_block(station, height, is_alone);
 	}
-
-	uint64_t next = link->feeds[0].next < link->feeds[1].next
-				? link->feeds[0].next
-				: link->feeds[1].next;
-	if (next - 1 <= link->covered)
-		return;
-	link->covered = next - 1;
-	station->process->link.deliver(
-		station, &(struct port_event){.type = PORT_FEED_COVERED,
-				 .block.height = link->covered});
 }
 
 /* The liar is either faster than the honest node, or very slow. */
@@ -551,8 +531,6 @@ void station_link_on_block(struct station *station)
 
 	for (size_t i = 0; is_news && i < STATION_FEEDS; i++)
 		wake(&link->feeds[i], feed_arrival(station, i));
-	if (link->follows)
-		wake(&link->stream, arrival(station));
 
 	for (size_t i = 0; i < block->count; i++) {
 		const struct archive_op *op = &archive->ops[block->first + i];
@@ -609,14 +587,6 @@ void station_link_step(struct station *station)
 		if (link->feeds[i].due <= station->now)
 			answer_feed(station, i);
 	}
-	if (link->stream.due > station->now)
-		return;
-	link->stream.due = INT64_MAX;
-	if (link->follows)
-		station->followed_at = station->now;
-	while (link->follows &&
-		link->stream.next <= station->config.archive->height)
-		deliver_block(station, link->stream.next++, false, false);
 }
 
 time_ms station_link_due(const struct station *station)
@@ -633,7 +603,5 @@ time_ms station_link_due(const struct station *station)
 
 	for (size_t i = 0; is_fed(link) && i < STATION_FEEDS; i++)
 		wake(&first, link->feeds[i].due);
-	if (link->follows)
-		wake(&first, link->stream.due);
 	return first.due;
 }

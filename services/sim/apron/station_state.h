@@ -54,10 +54,7 @@ struct station_link {
 	bool has_feed;
 	time_ms feed_began;
 	struct station_feed feeds[STATION_FEEDS];
-	uint64_t covered;
 	uint64_t recent[STATION_RECENT]; /* delivered blocks, by height */
-	bool follows;
-	struct station_feed stream;
 };
 
 struct station_process {

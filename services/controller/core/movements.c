@@ -1,0 +1,364 @@
+/* controller/core/movements.c -- see movements.h. */
+#include "movements.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "actions.h"
+#include "facts.h"
+#include "query.h"
+
+/* ---- the journal ---- */
+
+/* Return the pad's lock if it was set for this movement, or NULL. A `clear` can
+ * be on its way when the aircraft moves. */
+static const struct perch_lock *find_lock(const struct core *core, size_t pad,
+	const struct measured_movement *movement)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+
+	if (lock == NULL ||
+		(lock->movement == PERCH_ARRIVAL) != movement->is_arrival ||
+		movement->time + CORE_SKEW_MS < lock->from)
+		return NULL;
+	return movement->aircraft[0] == '\0' ||
+			       strcmp(movement->aircraft, lock->aircraft) == 0
+		       ? lock
+		       : NULL;
+}
+
+static void name_lock(
+	const struct core *core, size_t pad, struct measured_movement *movement)
+{
+	const struct perch_lock *lock = find_lock(core, pad, movement);
+
+	if (lock == NULL)
+		return;
+	movement->lock = lock->number;
+	memcpy(movement->aircraft, lock->aircraft, sizeof(movement->aircraft));
+}
+
+/* If the pad's share of the journal is full, the movement is lost. The ledger
+ * then gets only the pad's last state. */
+static void add_movement(struct core *core, size_t pad, const char *aircraft,
+	struct measured_movement movement)
+{
+	struct journal_pad *kept = core_journal(core, pad);
+
+	if (kept->count == JOURNAL_PAD_MOVEMENTS_MAX)
+		return;
+	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
+	name_lock(core, pad, &movement);
+	kept->movements[kept->count++] = movement;
+	core->is_unsaved = true;
+}
+
+static void drop_movement(struct core *core, size_t pad)
+{
+	struct journal_pad *kept = core_journal(core, pad);
+	struct core_pad *p = &core->pads[pad];
+
+	kept->count--;
+	memmove(kept->movements, kept->movements + 1,
+		kept->count * sizeof(kept->movements[0]));
+	memset(&kept->movements[kept->count], 0, sizeof(kept->movements[0]));
+	if (p->inherited > 0)
+		p->inherited--;
+	core->is_unsaved = true;
+}
+
+void core_drop_final_movement(struct core *core, size_t pad)
+{
+	const struct journal_pad *kept = core_journal(core, pad);
+	unsigned sequence = kept->movements[0].sequence;
+
+	if (kept->count > 0 && sequence != 0 &&
+		core->pads[pad].ledger.reports >= sequence)
+		drop_movement(core, pad);
+}
+
+/* ---- measurements ---- */
+
+/* The port's clock may have been corrected while the new state was settling. */
+static int64_t time_of(const struct core *core, int64_t moved_at,
+	const struct pad_state *state)
+{
+	int64_t before = core->stepped_from - moved_at;
+	/* A silent aircraft makes an unknown state as old as its last report.
+	 */
+	int64_t latest = state->is == PAD_UNKNOWN ? core->now : state->measured;
+
+	if (moved_at == 0)
+		return latest;
+	if (before >= 0 && before <= CORE_UNKNOWN_MS && core->step > 0 &&
+		!core_is_last_moment(core, moved_at))
+		moved_at += core->step;
+	return moved_at < latest ? moved_at : latest;
+}
+
+static void add_take_off(
+	struct core *core, size_t pad, const char *aircraft, int64_t time)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	add_movement(
+		core, pad, aircraft, (struct measured_movement){.time = time});
+	p->state.aircraft[0] = '\0';
+	p->left_at = time;
+	p->was_measured = p->was_empty = true;
+	p->is_unvacated = false;
+}
+
+static void add_landing(
+	struct core *core, size_t pad, const struct pad_state *state)
+{
+	add_movement(core, pad, state->aircraft,
+		(struct measured_movement){.is_arrival = true,
+			.is_identified = core_is_identified(state),
+			.time = time_of(core, state->landed_at, state)});
+}
+
+/* Return the pad's lock if it is for a take-off, and no lift-off was measured
+ * since it was set. Otherwise NULL. */
+static const struct perch_lock *find_open_take_off(
+	const struct core *core, size_t pad)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+
+	return lock != NULL && lock->movement == PERCH_DEPARTURE &&
+			       core->pads[pad].left_at < lock->from &&
+			       core_journal(core, pad)->count == 0
+		       ? lock
+		       : NULL;
+}
+
+/* An aircraft that comes by air has left before. If the device has not seen
+ * that, nothing shows that the aircraft has missed its clearance. */
+static void add_unseen_take_off(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	const struct perch_lock *lock = find_open_take_off(core, pad);
+
+	if (lock == NULL || strcmp(lock->aircraft, now->aircraft) != 0)
+		return;
+
+	int64_t ended = lock->withdrawn != 0 ? lock->withdrawn : lock->until;
+	int64_t back = time_of(core, now->landed_at, now);
+	add_take_off(
+		core, pad, lock->aircraft, (ended < back ? ended : back) - 1);
+}
+
+/* An object that gets its name later is the same object, unless the pad was
+ * unknown meanwhile. */
+static void note_arrival(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	struct core_pad *p = &core->pads[pad];
+	bool is_other = p->state.aircraft[0] != '\0' &&
+			now->aircraft[0] != '\0' &&
+			strcmp(p->state.aircraft, now->aircraft) != 0;
+
+	if (p->was_measured && !p->was_empty && !is_other) {
+		if (p->state.aircraft[0] == '\0' && now->aircraft[0] != '\0' &&
+			llabs(now->measured - p->state.measured) >
+				CORE_UNKNOWN_MS)
+			p->stands_since = now->measured;
+		return;
+	}
+
+	if (is_other)
+		p->is_unvacated = false; /* the first aircraft has gone */
+	if (p->was_measured && now->by_air) {
+		add_unseen_take_off(core, pad, now);
+		add_landing(core, pad, now);
+	}
+	p->stands_since = time_of(core, now->landed_at, now);
+}
+
+static void note_idle(struct core_pad *pad, const struct pad_state *state)
+{
+	if (state->is != PAD_OCCUPIED || !state->is_idle || state->may_leave ||
+		pad->has_order)
+		pad->idle_since = 0;
+	else if (pad->idle_since == 0 ||
+		 llabs(state->measured - pad->state.measured) > CORE_UNKNOWN_MS)
+		pad->idle_since = state->measured;
+}
+
+/* Keep the last aircraft's name: perhaps it is still on the pad. */
+static void store_unknown(struct pad_state *stored, const struct pad_state *now)
+{
+	/* The first reports after a silence settle without a reason. */
+	bool is_settling = stored->is == PAD_UNKNOWN && stored->is_silent &&
+			   now->refusal[0] == '\0';
+
+	stored->is = PAD_UNKNOWN;
+	stored->lifted_at = now->lifted_at;
+	memcpy(stored->departed, now->departed, sizeof(now->departed));
+	stored->is_precaution = now->is_precaution;
+	stored->has_touched_down = now->has_touched_down;
+	memcpy(stored->settled_overhead, now->settled_overhead,
+		sizeof(now->settled_overhead));
+	if (is_settling)
+		return;
+
+	stored->is_silent = now->is_silent;
+	memcpy(stored->refusal, now->refusal, sizeof(now->refusal));
+}
+
+void core_on_measured(
+	struct core *core, size_t pad, const struct pad_state *state)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	note_idle(p, state);
+	if (p->state.measured == 0 && state->is != PAD_UNKNOWN)
+		p->broken_off = state->broken_off;
+	if (core_was_occupied(p) &&
+		driver_has_departed(state, p->state.aircraft))
+		add_take_off(core, pad, p->state.aircraft,
+			time_of(core, state->lifted_at, state));
+	if (state->unheard[0] != '\0') {
+		memcpy(p->unheard, state->unheard, sizeof(p->unheard));
+		p->unheard_at = core->now;
+	}
+	if (state->is == PAD_UNKNOWN) {
+		store_unknown(&p->state, state);
+		return;
+	}
+	if (state->is == PAD_OCCUPIED)
+		note_arrival(core, pad, state);
+
+	p->was_measured = true;
+	p->was_empty = state->is == PAD_EMPTY;
+	p->state = *state;
+}
+
+/* ---- movements that no process has measured ---- */
+
+/* True if the pad shows the landing of its lock, and the ledger lacks it. An
+ * identified landing ends its lock. Any other one leaves the lock, but occupies
+ * or blocks the pad. */
+static bool shows_landing(struct core *core, size_t pad)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+	const struct core_pad *p = &core->pads[pad];
+
+	if (lock == NULL || lock->movement != PERCH_ARRIVAL ||
+		!core_pad_is_fresh(core, pad) || p->state.is != PAD_OCCUPIED ||
+		core_occupant(core, pad) != NULL ||
+		(p->ledger.blocked && !core_is_identified(&p->state)))
+		return false;
+	return p->state.aircraft[0] == '\0'
+		       ? p->state.by_air
+		       : strcmp(p->state.aircraft, lock->aircraft) == 0;
+}
+
+void core_find_missed_movement(struct core *core, size_t pad)
+{
+	struct core_pad *p = &core->pads[pad];
+	const struct perch_lock *lock = find_open_take_off(core, pad);
+
+	if (core_journal(core, pad)->count > 0 || !core_is_synced(core))
+		return;
+
+	if (shows_landing(core, pad)) {
+		add_landing(core, pad, &p->state);
+		/* A device may still have the time of an earlier flight. */
+		struct measured_movement *added =
+			core_journal(core, pad)->movements;
+		if (added->lock == 0)
+			added->time = p->state.measured;
+		return;
+	}
+
+	int64_t time = time_of(core, p->state.lifted_at, &p->state);
+	if (lock != NULL && driver_has_departed(&p->state, lock->aircraft) &&
+		time + CORE_SKEW_MS >= lock->from)
+		add_take_off(core, pad, lock->aircraft, time);
+}
+
+/* ---- reports ---- */
+
+/* Return the pad's lock if the movement names it, or NULL. */
+static const struct perch_lock *find_named_lock(const struct core *core,
+	size_t pad, const struct measured_movement *movement)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+
+	return lock != NULL && lock->first <= movement->lock &&
+			       movement->lock <= lock->number
+		       ? lock
+		       : NULL;
+}
+
+/* True if the timetable shows the movement's lock, or that it has none. A pilot
+ * can learn of a clearance before the controller does. An older timetable will
+ * do for a lock, because only this controller counts the pad's reports. */
+static bool is_lock_known(const struct core *core, size_t pad,
+	const struct measured_movement *movement)
+{
+	if (find_lock(core, pad, movement) != NULL)
+		return core->synced_at != 0;
+	return core_is_synced(core) && !core_is_clearing(core, pad);
+}
+
+/* Give the pad's oldest movement its sequence number. Return false if its
+ * report must wait, or is not needed. */
+static bool number_movement(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	struct measured_movement *movement = core_journal(core, pad)->movements;
+	const struct core_reservation *occupant = core_occupant(core, pad);
+
+	if (!is_lock_known(core, pad, movement))
+		return false;
+
+	if (occupant != NULL && movement->is_arrival) {
+		bool is_reported_by_staff =
+			movement->lock != 0 &&
+			find_named_lock(core, pad, movement) == NULL &&
+			core_could_be(occupant, movement->aircraft);
+
+		if (is_reported_by_staff)
+			drop_movement(core, pad);
+		else /* the ledger still has the pad's previous aircraft */
+			core_report_empty(core, pad, movement->time, out);
+		return false;
+	}
+
+	name_lock(core, pad, movement);
+	movement->sequence = core->pads[pad].ledger.reports + 1;
+	core->is_unsaved = true;
+	return true;
+}
+
+void core_report_movement(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	struct measured_movement *movement = core_journal(core, pad)->movements;
+	struct core_pad *p = &core->pads[pad];
+
+	/* A restore has lost earlier reports. */
+	if (movement->sequence > p->ledger.reports + 1 && core_is_synced(core))
+		movement->sequence = 0;
+	if (movement->sequence == 0 && !number_movement(core, pad, out))
+		return;
+
+	const struct perch_lock *lock = find_named_lock(core, pad, movement);
+	struct core_tx tx = {
+		.kind = movement->is_arrival ? CORE_TX_LANDED
+					     : CORE_TX_DEPARTED,
+		.pad = pad,
+		.has_reservation = lock != NULL,
+		.lock = movement->lock,
+		.sequence = movement->sequence,
+		.is_identified = movement->is_identified,
+		.time = movement->time,
+	};
+	if (lock != NULL)
+		tx.reservation = lock->reservation;
+	memcpy(tx.aircraft, movement->aircraft, sizeof(tx.aircraft));
+	core_submit(core, &p->pending, &tx, out);
+}
