@@ -107,12 +107,14 @@ void fact_find_lock(const struct op_context *context, uint64_t number,
 		lock->withdrawn == 0 || (time_ms)time < lock->withdrawn;
 
 	/* The operator may have moved the reservation since, or may have given
-	 * it to another aircraft. */
+	 * it to another aircraft. It can even have used the id of an ended
+	 * reservation for a new one. */
 	uint32_t index = reservation_find(state, &lock->reservation);
 	if (index == TABLE_NONE)
 		return;
 	const struct reservation *self = reservation_at(state, index);
-	if (self->port != out->where.port || self->pad != out->where.pad ||
+	if (self->state == RESERVATION_WAITLISTED || !is_due(state, self) ||
+		self->port != out->where.port || self->pad != out->where.pad ||
 		self->movement != movement ||
 		!view_equal(out->aircraft, reservation_aircraft(state, self)))
 		return;
