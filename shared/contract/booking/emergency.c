@@ -5,8 +5,8 @@
 #include "contract/booking/landing.h"
 #include "contract/booking/reservation.h"
 #include "contract/rule_changes.h"
+#include "contract/state/lock.h"
 #include "contract/state/pad.h"
-#include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
 void emergency_begin(struct state *state, uint32_t index, bool insists)
@@ -108,7 +108,6 @@ bool emergency_exceeds_share(
 	const struct state *state, const struct reservation *self)
 {
 	const struct port *port = &state->ports[self->port];
-	const struct key *owner = &state_party_at(state, self->party)->key;
 
 	if (!self->emergency || self->seen)
 		return false;
@@ -117,7 +116,7 @@ bool emergency_exceeds_share(
 		const struct pad *pad = &port->pads[i];
 
 		if (pad->lock.is_unseen &&
-			key_equal(&pad->lock.operator_key, owner) &&
+			lock_party(state, &pad->lock) == self->party &&
 			pad->group != port->pads[self->pad].group &&
 			!pad_is_stopped(pad) &&
 			!pad_is_unusable(pad, state->time) &&

@@ -134,7 +134,7 @@ enum refusal op_departed_apply(
 	if (fact.lock.number != 0) {
 		lock_end(state, &fact.where);
 		note_seen(state, fact.aircraft,
-			table_find(&state->parties, &fact.lock.operator_key));
+			lock_party(state, &fact.lock));
 	}
 	fact_dispute(context, &fact, false);
 	aircraft_void_requests(state, fact.aircraft, fact.where.port);

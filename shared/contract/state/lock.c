@@ -19,14 +19,21 @@ bool lock_is_for(const struct pad *pad, const struct reservation *self)
 	       id_equal(&pad->lock.reservation, &self->id);
 }
 
+uint32_t lock_party(const struct state *state, const struct pad_lock *lock)
+{
+	uint32_t party;
+
+	return state_key(state, &lock->operator_key, &party, NULL) ? party
+								   : TABLE_NONE;
+}
+
 /* An aircraft's id is only its operator's word, so the operator counts, too. */
 static bool has_same_aircraft(const struct state *state,
 	const struct pad_lock *lock, const struct reservation *self)
 {
 	return view_equal(name_view(&lock->aircraft),
 		       reservation_aircraft(state, self)) &&
-	       key_equal(&lock->operator_key,
-		       &state_party_at(state, self->party)->key);
+	       lock_party(state, lock) == self->party;
 }
 
 bool lock_is_in_way(const struct state *state, const struct reservation *self,

@@ -20,6 +20,8 @@ static inline bool pad_is_locked(const struct pad *pad)
 
 /* True if the pad's lock was set for this reservation. */
 bool lock_is_for(const struct pad *pad, const struct reservation *self);
+/* Return the lock's operator, whose key may have been replaced since. */
+uint32_t lock_party(const struct state *state, const struct pad_lock *lock);
 /* True if a lock keeps this reservation's movement from being cleared. */
 bool lock_is_in_way(const struct state *state, const struct reservation *self,
 	uint64_t movement);
