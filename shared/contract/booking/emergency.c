@@ -96,7 +96,8 @@ bool emergency_goes_first(const struct state *state,
 		if (movement == MOVEMENT_DEPARTURE && other->pad == self->pad &&
 			!reservation_on_pad(other))
 			return false;
-		is_behind |= other->aircraft != self->aircraft &&
+		is_behind |= (other->aircraft != self->aircraft ||
+				     other->party != self->party) &&
 			     has_priority(state, other);
 	}
 	return is_behind;
