@@ -241,6 +241,24 @@ static bool is_late(const struct state *state, const struct reservation *self)
 	       self->end < state->time + LANDING_MS_MIN;
 }
 
+/* True if a contingent landing, such as a recalled one, is best served by the
+ * rest of its window. A short rest is better than minutes that are taken. */
+static bool can_keep_rest(const struct state *state, uint32_t index)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window rest = {self->port, self->pad, state->time, self->end};
+	struct window next = {self->port, self->pad, state->time,
+		state->time + LATE_LANDING_MS};
+
+	if (self->start > state->time ||
+		self->end < state->time + LANDING_MS_MIN)
+		return false;
+	if (self->end >= next.end)
+		return can_divert_to(state, index, &rest, NULL);
+	return !pad_is_free_for(state, index, &next, NULL) &&
+	       pad_is_free_for(state, index, &rest, NULL);
+}
+
 /* Give a late aircraft the next minutes on its own pad. No rule of the port and
  * no other leg keeps it in the air, so the window serves only to land. */
 static enum refusal land_late(struct op_context *context, uint32_t index)
@@ -250,10 +268,7 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 	struct window to = {self->port, self->pad, context->now, self->end};
 	time_ms cleared_until = self->until;
 
-	/* A recalled landing keeps the rest of its window. */
-	if (self->start > context->now ||
-		self->end < context->now + LATE_LANDING_MS ||
-		!can_divert_to(state, index, &to, NULL))
+	if (!can_keep_rest(state, index))
 		to.end = context->now + LATE_LANDING_MS;
 
 	if (pad_is_free_for(state, index, &to, NULL)) {
