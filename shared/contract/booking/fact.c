@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/booking/stay.h"
 #include "contract/booking/transitions.h"
 #include "contract/rule_changes.h"
+#include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
@@ -120,6 +122,16 @@ void fact_find_lock(const struct op_context *context, uint64_t number,
 		return;
 	out->index = index;
 	out->cleared = self->state == RESERVATION_CLEARED;
+}
+
+uint32_t fact_find_owner(const struct state *state, const struct fact *fact)
+{
+	uint32_t next = itinerary_next_leg(state, fact->aircraft);
+
+	if (next != TABLE_NONE &&
+		reservation_at(state, next)->port == fact->where.port)
+		return next;
+	return stay_find(state, fact->aircraft, &fact->where);
 }
 
 /* If there are several landing places, only the one with the lowest id is in

@@ -56,6 +56,9 @@ enum refusal fact_count(
 void fact_find_lock(const struct op_context *context, uint64_t number,
 	struct view aircraft, uint64_t movement, uint64_t time,
 	struct fact *out);
+/* Return a reservation that shows whose aircraft has moved, or TABLE_NONE: its
+ * next one if that is at this port, or else its stay on this pad. */
+uint32_t fact_find_owner(const struct state *state, const struct fact *fact);
 /* Mark the aircraft's landing places as disputed (it is on the ground), or not
  * any more (it has departed). Put one of those into the receipt. */
 void fact_dispute(

@@ -96,17 +96,6 @@ static void note_seen(struct state *state, struct view aircraft, uint32_t party)
 	}
 }
 
-/* Return a reservation that shows whose aircraft has left, or TABLE_NONE. */
-static uint32_t find_owner(const struct state *state, const struct fact *fact)
-{
-	uint32_t next = itinerary_next_leg(state, fact->aircraft);
-
-	if (next != TABLE_NONE &&
-		reservation_at(state, next)->port == fact->where.port)
-		return next;
-	return stay_find(state, fact->aircraft, &fact->where);
-}
-
 enum refusal op_departed_apply(
 	struct op_context *context, const struct op_departed *op)
 {
@@ -125,7 +114,7 @@ enum refusal op_departed_apply(
 	if (is_used) {
 		depart(context, &fact, time);
 	} else if (fact.is_fresh) {
-		uint32_t owner = find_owner(state, &fact);
+		uint32_t owner = fact_find_owner(state, &fact);
 
 		if (owner != TABLE_NONE)
 			flight_note_departure(state, owner);

@@ -104,18 +104,14 @@ static enum reservation_state land(
 
 /* The aircraft of a test hover is down again. Only the port that its flights
  * concern can say so. */
-static void forget_departures(struct state *state, const struct fact *fact)
+static void forget_departure(struct state *state, const struct fact *fact)
 {
-	for (uint32_t at = aircraft_first(state, fact->aircraft);
-		at != TABLE_NONE && !undo_is_exceeded(state);
-		at = reservation_at(state, at)->aircraft_next) {
-		const struct reservation *one = reservation_at(state, at);
+	uint32_t owner = fact_find_owner(state, fact);
 
-		if (one->port == fact->where.port &&
-			flight_lacks_landing(state, one))
-			unpaired_leg_drop(
-				state, UNPAIRED_DEPARTURE, one, 0, INT64_MAX);
-	}
+	if (owner != TABLE_NONE &&
+		flight_lacks_landing(state, reservation_at(state, owner)))
+		unpaired_leg_drop(state, UNPAIRED_DEPARTURE,
+			reservation_at(state, owner), 0, INT64_MAX);
 }
 
 enum refusal op_landed_apply(
@@ -138,7 +134,7 @@ enum refusal op_landed_apply(
 		if (fact.lock.number != 0)
 			lock_end(state, &fact.where);
 		if (fact.is_fresh)
-			forget_departures(state, &fact);
+			forget_departure(state, &fact);
 		terms_note_seen(state, fact.aircraft, &fact.where, 0,
 			(time_ms)op->time);
 		fact_dispute(context, &fact, true);
