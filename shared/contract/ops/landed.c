@@ -59,8 +59,6 @@ static void land_contingent(struct op_context *context, const struct fact *fact)
 	self->flags |= FLAG_ON_PAD;
 	if (!fact->was_cleared || self->emergency)
 		self->until = 0;
-	if (self->emergency)
-		self->asked = 0;
 	self->emergency = self->insists = self->went_around = false;
 	reservation_end_edit(state, fact->index, from, &context->cause);
 }
@@ -93,6 +91,7 @@ static enum reservation_state land(
 
 	struct reservation *self = reservation_begin_edit(state, fact->index);
 	self->unidentified = !is_identified;
+	self->asked = 0;
 	reservation_end_edit(state, fact->index, self->state, NULL);
 
 	if (fact->cleared && !self->emergency)
