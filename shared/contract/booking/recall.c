@@ -3,6 +3,7 @@
 
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
+#include "contract/rule_changes.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 
@@ -48,9 +49,8 @@ void recall_rule_out(struct state *state, const struct reservation *take_off)
 {
 	const struct window where = window_of(take_off);
 
-	if (state->ports[where.port].pads[where.pad].last_lock == 0)
-		return; /* no landing was unidentified before there were locks
-			 */
+	if (!rule_active(state, RULE_LOCKS))
+		return;
 
 	uint32_t stay =
 		stay_find(state, reservation_aircraft(state, take_off), &where);
