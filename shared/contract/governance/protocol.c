@@ -11,6 +11,7 @@
 
 #include "contract/governance/node_change.h"
 #include "contract/rule_changes.h"
+#include "contract/state/lock.h"
 #include "contract/state/node.h"
 #include "contract/state/restriction.h"
 
@@ -58,6 +59,7 @@ void protocol_begin(struct state *state)
 		return;
 	protocol_set(state, protocol);
 	restrictions_begin_all(state);
+	locks_begin_all(state);
 }
 
 struct protocol state_protocol(const struct state *state)
