@@ -230,6 +230,16 @@ void fees_note_presence(struct state *state, uint32_t stay, time_ms time)
 			earlier_of(time, covered_from(state, stay)), time);
 }
 
+void fees_contradict_stay(
+	struct state *state, uint32_t stay, const struct cause *cause)
+{
+	struct record_terms terms = terms_of(state, stay);
+
+	if (terms.rate_count > 0)
+		terms_list_overstay(state, stay, &terms, overstay_of(&terms),
+			DUE_UNCONFIRMED, RESERVATION_CONTINGENT, cause);
+}
+
 void fees_note_delay(struct state *state, uint32_t index,
 	const struct record_terms *left, const struct window *to)
 {
@@ -533,7 +543,7 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 
 	if (has_landed(self))
 		terms_list_overstay(state, index, &terms, overstay,
-			terms.backed ? DUE_USED : DUE_UNCONFIRMED, cause);
+			terms.backed ? DUE_USED : DUE_UNCONFIRMED, to, cause);
 	else if (to != RESERVATION_RELEASED)
 		cover_stay(state, self, (time_ms)terms.until);
 }

@@ -18,6 +18,10 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause);
 /* The port has measured the aircraft of this stay on its pad at `time`. */
 void fees_note_presence(struct state *state, uint32_t stay, time_ms time);
+/* The operator says that the aircraft of a stay flies, and takes another
+ * window. List the overstay that the port has measured, as disputed. */
+void fees_contradict_stay(
+	struct state *state, uint32_t stay, const struct cause *cause);
 /* A reservation is about to move to `to`, and has settled its window as `left`.
  * If it is a take-off that ends a turnaround, the landing's paid time grows by
  * what that window has paid for. */

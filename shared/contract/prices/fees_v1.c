@@ -174,7 +174,8 @@ void fees_v1_end(struct state *state, uint32_t index, enum reservation_state to,
 	if (reason == DUE_USED && terms.rate_count > 0 &&
 		reservation_on_pad(self))
 		terms_list_overstay(state, index, &terms,
-			overstay_of(state, &terms), DUE_USED, cause);
+			overstay_of(state, &terms), DUE_USED,
+			RESERVATION_RELEASED, cause);
 	terms_store(state, index, &terms);
 
 	/* The other half ends next, and has the same fee waiver. After a

@@ -102,12 +102,12 @@ void terms_list_as(struct state *state, uint32_t index,
 
 void terms_list_overstay(struct state *state, uint32_t index,
 	const struct record_terms *terms, struct period time,
-	enum due_reason reason, const struct cause *cause)
+	enum due_reason reason, enum reservation_state to,
+	const struct cause *cause)
 {
 	const struct record_rate *rate = terms->rate;
 	struct window window = window_of(reservation_at(state, index));
-	struct due line = first_line(
-		state, index, terms, &window, RESERVATION_RELEASED, cause);
+	struct due line = first_line(state, index, terms, &window, to, cause);
 
 	line.from = time.from;
 	line.until = earlier_of(time.from + OVERSTAY_MS_MAX, time.until);

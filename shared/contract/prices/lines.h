@@ -27,7 +27,8 @@ void terms_list_as(struct state *state, uint32_t index,
 /* An overstay costs what `extend` would have, up to the signed rate. */
 void terms_list_overstay(struct state *state, uint32_t index,
 	const struct record_terms *terms, struct period time,
-	enum due_reason reason, const struct cause *cause);
+	enum due_reason reason, enum reservation_state to,
+	const struct cause *cause);
 /* Make a window free. Its lines still show how long it has blocked the pad. */
 enum due_reason terms_waive(const struct state *state, uint32_t index,
 	struct record_terms *terms, time_ms now, enum due_reason reason);
