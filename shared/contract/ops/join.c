@@ -90,6 +90,7 @@ static void set_movement(
 
 	self->movement = movement;
 	self->flags &= (uint8_t) ~(FLAG_STRANDED | FLAGS_IN_AIR);
+	self->seen = false;
 	reservation_end_edit(
 		context->state, index, RESERVATION_CONFIRMED, &context->cause);
 }
