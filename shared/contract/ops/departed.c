@@ -122,8 +122,7 @@ enum refusal op_departed_apply(
 
 	if (fact.lock.number != 0) {
 		lock_end(state, &fact.where);
-		note_seen(state, fact.aircraft,
-			lock_party(state, &fact.lock));
+		note_seen(state, fact.aircraft, lock_party(state, &fact.lock));
 	}
 	fact_dispute(context, &fact, false);
 	aircraft_void_requests(state, fact.aircraft, fact.where.port);
