@@ -127,7 +127,7 @@ static void end_in_version_1(struct naive *naive, struct naive_entry *entry)
 	} else if (entry->last == RESERVATION_NO_SHOW && !is_claimed) {
 		bill(naive, entry, unless_waived(naive, entry, now, INT64_MAX));
 	} else if (is_released && naive->kind != OP_TERMINATE &&
-		   (naive_is_on_pad(entry) || naive->kind == OP_DEPARTED)) {
+		   (naive_is_on_pad(entry) || naive->kind == OP_DEPARTED_V2)) {
 		bill(naive, entry,
 			terms->backed && blocked <= entry->start
 				? entry->start + 1
@@ -259,6 +259,22 @@ void naive_note_gone(
 		time = naive->now;
 	if (entry->terms.gone == 0)
 		entry->terms.gone = time;
+}
+
+void naive_note_seen(struct naive *naive, struct view aircraft, size_t port,
+	size_t pad, time_ms time_here, time_ms time)
+{
+	for (size_t i = 0; i < naive->count && aircraft.size > 0; i++) {
+		struct naive_entry *at = &naive->list[i];
+		bool is_here = at->port == port && at->pad == pad;
+
+		if (!naive_names(at, aircraft))
+			continue;
+		if (!is_here && naive_is_measured(naive, at) &&
+			time >= at->start)
+			at->terms.backed = false;
+		naive_note_gone(naive, at, is_here ? time_here : time);
+	}
 }
 
 /* ---- comparisons ---- */

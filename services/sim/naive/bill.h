@@ -23,6 +23,10 @@ void naive_note_claim(const struct naive *naive, struct naive_entry *entry);
 /* The reservation's aircraft was not on its pad after `time`. */
 void naive_note_gone(
 	const struct naive *naive, struct naive_entry *entry, time_ms time);
+/* An aircraft is at this place at `time`, so it has left any other pad. It has
+ * left this one at `time_here`, unless that is 0. */
+void naive_note_seen(struct naive *naive, struct view aircraft, size_t port,
+	size_t pad, time_ms time_here, time_ms time);
 bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 	const struct record_reservation *record);
 /* Compare the sum of the lines that the present block has settled. */

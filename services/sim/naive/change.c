@@ -52,7 +52,7 @@ void naive_keep_ended(struct naive *naive, struct naive_entry *entry)
 	terms->gone = terms->unbilled_until = 0;
 
 	entry->airborne = entry->delayed = entry->stranded = false;
-	entry->disputed = false;
+	entry->disputed = entry->emergency = entry->insists = false;
 	entry->presumed = true;
 	entry->movement = 2;
 	naive_move(naive, entry, &to, RESERVATION_CONTINGENT);
@@ -75,7 +75,8 @@ void naive_move(struct naive *naive, struct naive_entry *entry,
 
 	if (entry->state != RESERVATION_WAITLISTED)
 		naive_pad_freed(naive, entry->port, entry->pad);
-	if (entry->state != state || state != RESERVATION_HELD)
+	if (entry->state != state ||
+		(state != RESERVATION_HELD && state != RESERVATION_CLEARED))
 		entry->until =
 			state == RESERVATION_HELD ? naive->now + hold : 0;
 	if (state == RESERVATION_HELD && entry->until > to->end)
@@ -86,7 +87,10 @@ void naive_move(struct naive *naive, struct naive_entry *entry,
 	entry->pad = to->pad;
 	entry->start = to->start;
 	entry->end = to->end;
-	entry->asked = 0;
+	if (state == RESERVATION_CONFIRMED)
+		entry->emergency = entry->insists = false;
+	if (!entry->emergency)
+		entry->asked = 0;
 	entry->state = state;
 	entry->version++;
 }
@@ -155,4 +159,33 @@ bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
 		return false;
 	entry->end = end;
 	return true;
+}
+
+void naive_end_emergency(struct naive *naive, struct naive_entry *entry)
+{
+	if (entry->state == RESERVATION_CLEARED && entry->until > naive->now)
+		entry->until = naive->now;
+	entry->state = RESERVATION_CONTINGENT;
+	entry->emergency = entry->insists = false;
+	entry->asked = 0;
+	entry->version++;
+	naive_stop_blocking(naive, entry);
+}
+
+bool naive_can_recall(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	bool is_old = naive_is_on_pad(entry) &&
+		      naive->now >= entry->end + 15 * MINUTE;
+
+	return entry->unidentified && !is_old;
+}
+
+void naive_recall(struct naive *naive, struct naive_entry *entry)
+{
+	if (naive_is_on_pad(entry))
+		naive->pads[entry->port][entry->pad].blocked = 1;
+	naive_set(entry, RESERVATION_CONTINGENT);
+	entry->on_pad = entry->unidentified = false;
+	entry->airborne = true;
 }

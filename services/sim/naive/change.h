@@ -31,5 +31,12 @@ bool naive_divert(struct naive *naive, struct naive_entry *entry,
  * reservation of its flight. */
 void naive_displace(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *taken);
+/* End an emergency with its request, its clearance and its window. */
+void naive_end_emergency(struct naive *naive, struct naive_entry *entry);
+/* True if the operator can still say that a reported landing was none. */
+bool naive_can_recall(
+	const struct naive *naive, const struct naive_entry *entry);
+/* Put the aircraft of a reported landing into the air again. */
+void naive_recall(struct naive *naive, struct naive_entry *entry);
 
 #endif

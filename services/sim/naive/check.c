@@ -12,6 +12,7 @@
 #include "differs.h"
 #include "governance.h"
 #include "list.h"
+#include "lock.h"
 #include "outage.h"
 #include "policy_check.h"
 #include "time_line.h"
@@ -63,7 +64,8 @@ static bool is_as_granted(struct naive *naive, const struct op_receipt *receipt,
 	       !naive_differs(naive, "granted until",
 		       at->state == RESERVATION_CONFIRMED ||
 				       at->state == RESERVATION_OCCUPIED ||
-				       at->state == RESERVATION_CONTINGENT
+				       at->state == RESERVATION_CONTINGENT ||
+				       at->emergency
 			       ? 0
 			       : (uint64_t)at->until,
 		       detail->until);
@@ -208,7 +210,11 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 			 (at->disputed ? 4u : 0u) | (at->presumed ? 8u : 0u) |
 			 (at->delayed ? 16u : 0u) | (at->stranded ? 32u : 0u) |
 			 (at->unreported ? 64u : 0u) |
-			 (at->spared ? 128u : 0u) | (at->overlaps ? 256u : 0u);
+			 (at->spared ? 128u : 0u) | (at->overlaps ? 256u : 0u) |
+			 (at->seen ? 512u : 0u) | (at->emergency ? 1024u : 0u) |
+			 (at->insists ? 2048u : 0u) |
+			 (at->unidentified ? 4096u : 0u) |
+			 (at->went_around ? 8192u : 0u);
 	struct view pair = view_of(&at->pair, at->paired ? ID_SIZE : 0);
 
 	return naive_differs(naive, "state", at->state, record->state) ||
@@ -350,6 +356,7 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 				naive_differs(naive, "blocked", a->blocked,
 					b->blocked) ||
 				outages_differ(naive, a, b) ||
+				naive_locks_differ(naive, i, k, b) ||
 				naive_differs(naive, "incursions",
 					a->incursions, b->incursions))
 				return true;

@@ -13,6 +13,7 @@
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
+#include "lock.h"
 #include "units.h"
 #include "window.h"
 #include "wire/aircraft_id.h"
@@ -32,7 +33,7 @@ static time_ms buffers_of(const struct naive *naive, size_t port)
 	return (time_ms)(record->before + record->after);
 }
 
-static struct naive_entry *find_stay(
+struct naive_entry *naive_find_stay(
 	struct naive *naive, struct view aircraft, size_t port, size_t pad)
 {
 	struct naive_entry *last = NULL;
@@ -93,8 +94,7 @@ bool naive_has_landed_for(
 	return false;
 }
 
-struct naive_entry *naive_next_take_off(
-	struct naive *naive, struct view aircraft, size_t port)
+struct naive_entry *naive_first_plan(struct naive *naive, struct view aircraft)
 {
 	struct naive_entry *first = NULL;
 
@@ -112,6 +112,14 @@ struct naive_entry *naive_next_take_off(
 						0)))
 			first = at;
 	}
+	return first;
+}
+
+struct naive_entry *naive_next_take_off(
+	struct naive *naive, struct view aircraft, size_t port)
+{
+	struct naive_entry *first = naive_first_plan(naive, aircraft);
+
 	if (naive->protocol.version < 2 || first == NULL ||
 		first->movement == 2 ||
 		(first->movement == 0 && naive_landing(naive, first) == NULL) ||
@@ -173,9 +181,10 @@ static bool begin_earlier(struct naive *naive, struct naive_entry *self,
 		!is_available || !naive_may_move(naive, self, &to))
 		return false;
 	naive_fees_advance(naive, self,
-		end == self->end ? NULL
-				 : find_stay(naive, view_text(self->aircraft),
-					   self->port, self->pad),
+		end == self->end
+			? NULL
+			: naive_find_stay(naive, view_text(self->aircraft),
+				  self->port, self->pad),
 		&to);
 	naive_move(naive, self, &to, RESERVATION_CONFIRMED);
 	return true;
@@ -205,7 +214,7 @@ void naive_arrive_early(struct naive *naive, struct naive_entry *self)
 /* The caller undoes the changes of a refusal. */
 static enum refusal move_forward(struct naive *naive, struct naive_entry *self)
 {
-	struct naive_entry *stay = find_stay(
+	struct naive_entry *stay = naive_find_stay(
 		naive, view_text(self->aircraft), self->port, self->pad);
 	struct naive_entry *landing = naive_landing(naive, self);
 	struct naive_entry earliest = *self;
@@ -282,7 +291,8 @@ static bool may_start(const struct naive *naive, const struct naive_entry *self)
 			(at->unreported ||
 				(at->asked != 0 && at->movement != 2) ||
 				(at->airborne &&
-					at->state == RESERVATION_CONTINGENT)))
+					(at->state == RESERVATION_CONTINGENT ||
+						at->emergency))))
 			return true;
 	}
 	return self->airborne || self->unreported ||
@@ -325,11 +335,10 @@ static enum refusal abort_take_off(struct naive *naive,
 		return REFUSAL_STATE;
 
 	naive_note_void(naive, self);
-	if (self->unreported && self->until > naive->now) {
-		naive->pads[self->port][self->pad].departing_until =
-			(uint64_t)self->until;
+	if (self->unreported)
+		naive_give_up_take_off(naive, self);
+	if (self->unreported && self->until > naive->now)
 		self->until = naive->now;
-	}
 	if (self->state == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
 	if (naive->protocol.version == 2)
@@ -444,7 +453,7 @@ static enum refusal apply_parked(
 		return REFUSAL_NOT_CONTROLLER;
 
 	struct naive_entry *stay =
-		find_stay(naive, op.aircraft, where.port, where.pad);
+		naive_find_stay(naive, op.aircraft, where.port, where.pad);
 	if (stay == NULL)
 		return REFUSAL_STATE;
 	if (stay->state == RESERVATION_OVERSTAY)

@@ -11,6 +11,12 @@ void naive_outlast(struct naive *naive, struct naive_entry *stay);
 /* Let a landing's window begin now, if its request is early and that is free.
  */
 void naive_arrive_early(struct naive *naive, struct naive_entry *self);
+/* Return the aircraft's last stay on a pad, or NULL. */
+struct naive_entry *naive_find_stay(
+	struct naive *naive, struct view aircraft, size_t port, size_t pad);
+/* Return the next reservation of an aircraft that is not in the air, or NULL.
+ */
+struct naive_entry *naive_first_plan(struct naive *naive, struct view aircraft);
 /* Return the take-off with which an aircraft may have left a port, or NULL. */
 struct naive_entry *naive_next_take_off(
 	struct naive *naive, struct view aircraft, size_t port);

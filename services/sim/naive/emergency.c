@@ -7,9 +7,11 @@
 #include "change.h"
 #include "day.h"
 #include "decide.h"
+#include "fees.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
+#include "lock.h"
 #include "terms.h"
 #include "window.h"
 
@@ -18,7 +20,7 @@ enum { EMERGENCY = 15 * 60 * 1000 };
 static bool is_exempt(const struct naive *naive, const struct naive_entry *self,
 	const struct naive_window *to)
 {
-	return self->state == RESERVATION_CONTINGENT &&
+	return (self->state == RESERVATION_CONTINGENT || self->emergency) &&
 	       to->port == self->port && to->end <= naive->now + EMERGENCY;
 }
 
@@ -140,8 +142,14 @@ static bool is_in_air(const struct naive_entry *self)
 static void keep_slot(struct naive *naive, struct naive_entry *self)
 {
 	naive_note_void(naive, self);
-	if (!naive_stop_blocking(naive, self))
-		self->until = self->asked = 0;
+	if (self->emergency) {
+		naive_end_emergency(naive, self);
+		return;
+	}
+
+	self->asked = 0;
+	if (self->until > naive->now)
+		self->until = naive->now;
 	if (self->state == RESERVATION_CLEARED)
 		self->state = RESERVATION_CONFIRMED;
 	self->version++;
@@ -160,15 +168,18 @@ static enum refusal apply_go_around(
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
-	if (!is_in_air(self))
+	if (!is_in_air(self) && !naive_is_announced(naive, self) &&
+		!naive_can_recall(naive, self))
 		return REFUSAL_STATE;
 	if (op.version != self->version) {
 		naive->verdict.shown = self;
 		return REFUSAL_VERSION;
 	}
 
+	if (naive_can_recall(naive, self))
+		naive_recall(naive, self);
 	self = naive_fly_on(naive, self);
-	self->airborne = true;
+	self->airborne = self->went_around = true;
 	self->terms.backed |= self->terms.was_priced;
 	naive->is_bidding = true;
 	naive->bid =
@@ -246,15 +257,12 @@ const struct naive_op naive_op_go_around_v2 = {
 
 /* True if the aircraft is in the air or on the pad, or was permitted to move in
  * the last minutes, or comes from a field and has asked to land. */
-static bool can_move(const struct naive *naive, const struct naive_entry *entry)
+static bool can_move(struct naive *naive, const struct naive_entry *entry)
 {
 	bool was_cleared = entry->state != RESERVATION_HELD && entry->until > 0;
-	bool is_inbound = naive->protocol.version >= 3 && !entry->paired &&
-			  entry->movement == 2 && entry->nonce > 0 &&
-			  naive->now >= entry->start;
 
-	return is_inbound || entry->airborne || naive_is_on_pad(entry) ||
-	       naive_is_ended(entry) ||
+	return naive_is_announced(naive, entry) || entry->airborne ||
+	       naive_is_on_pad(entry) || naive_is_ended(entry) ||
 	       (was_cleared && naive->now < entry->until + EMERGENCY);
 }
 
@@ -267,19 +275,64 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	if (wanted != NULL && naive_has_room(naive, self, wanted) &&
 		naive_try_move(naive, self, wanted, 2))
 		to = *wanted;
+	else if (wanted != NULL)
+		self->insists = false;
 	to.start = naive->now;
 	while (naive_start_is_taken(naive, &to))
 		to.start++;
 	to.end = to.start + EMERGENCY;
 
-	if (self->unreported && self->until > naive->now)
-		naive->pads[self->port][self->pad].departing_until =
-			(uint64_t)self->until;
+	bool stays_cleared = self->emergency &&
+			     self->state == RESERVATION_CLEARED &&
+			     self->movement == 2 && to.port == self->port &&
+			     to.pad == self->pad &&
+			     naive_is_open_for(naive, self, self->until);
+	if (self->unreported)
+		naive_give_up_take_off(naive, self);
 	self->airborne = true;
 	self->unreported = self->stranded = self->presumed = false;
 	self->movement = 2;
 	naive_pay_move(naive, self, &to);
-	naive_move(naive, self, &to, RESERVATION_CONTINGENT);
+	naive_move(naive, self, &to,
+		stays_cleared ? RESERVATION_CLEARED : RESERVATION_CONTINGENT);
+}
+
+/* An aircraft has one emergency. Before protocol version 3, that is any
+ * contingent window. */
+static void end_others(struct naive *naive, const struct naive_entry *self)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (at == self || self->aircraft[0] == '\0' ||
+			strcmp(at->aircraft, self->aircraft) != 0 ||
+			!key_equal(&at->owner, &self->owner))
+			continue;
+		if (at->emergency)
+			naive_end_emergency(naive, at);
+		if (naive->protocol.version < 3 && !at->unreported)
+			naive_stop_blocking(naive, at);
+	}
+}
+
+/* Make a reservation an emergency that asks to land. */
+static void begin_request(struct naive *naive, struct naive_entry *self,
+	const struct naive_window *wanted, bool insists)
+{
+	bool is_elsewhere = wanted != NULL && (wanted->port != self->port ||
+						      wanted->pad != self->pad);
+
+	if (naive_can_recall(naive, self) ||
+		(naive_is_on_pad(self) && is_elsewhere)) {
+		naive_fees_overstay(naive, self, true);
+		naive_recall(naive, self);
+	}
+
+	self->emergency = true;
+	self->insists = insists;
+	self->went_around = false;
+	self->nonce = self->nonce == 9007199254740991 ? 1 : self->nonce + 1;
+	self->asked = naive->now;
 }
 
 static enum refusal declare(struct naive *naive,
@@ -300,16 +353,15 @@ static enum refusal declare(struct naive *naive,
 		(naive->protocol.version < 2 ||
 			!naive_lacks_landing(naive, self)))
 		return REFUSAL_GROUNDED;
-	self = naive_fly_on(
-		naive, half != NULL && self->movement == 1 ? half : self);
-	for (size_t i = 0; i < naive->count; i++) {
-		struct naive_entry *at = &naive->list[i];
-
-		if (at != self && self->aircraft[0] != '\0' &&
-			strcmp(at->aircraft, self->aircraft) == 0 &&
-			key_equal(&at->owner, &self->owner) && !at->unreported)
-			naive_stop_blocking(naive, at);
-	}
+	if (half != NULL && self->movement == 1)
+		self = half;
+	if (naive->protocol.version >= 3 && naive_lacks_landing(naive, self))
+		self->seen = true;
+	self = naive_fly_on(naive, self);
+	end_others(naive, self);
+	if (naive->protocol.version >= 3)
+		begin_request(naive, self, op.port.size > 0 ? &wanted : NULL,
+			op.insists != 0);
 	self->terms.backed |= self->terms.was_priced;
 	if (naive_is_on_pad(self)) {
 		naive_set(self, RESERVATION_CONTINGENT);
@@ -338,6 +390,38 @@ const struct naive_op naive_op_declare_emergency = {
 	.apply = apply_declare_emergency,
 	.roles = BY_OPERATOR,
 	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
+	.since = 3,
+};
+
+static enum refusal apply_end_emergency(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_end_emergency op;
+
+	if (op_end_emergency_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+
+	struct naive_entry *self = naive_find(naive, &op.reservation);
+	if (self == NULL)
+		return REFUSAL_UNKNOWN_RESERVATION;
+	if (context->signer->role != ROLE_AUTHORITY &&
+		!naive_controls(naive, context, self->port))
+		return REFUSAL_NOT_CONTROLLER;
+	if (!self->emergency)
+		return REFUSAL_STATE;
+	if (op.nonce != self->nonce)
+		return REFUSAL_NONCE;
+
+	naive_note_hindrance(naive, self);
+	naive_end_emergency(naive, self);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_end_emergency = {
+	.apply = apply_end_emergency,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.when_suspended = true,
 	.since = 3,
 };
 

@@ -303,18 +303,27 @@ static bool is_taken(struct naive *naive, const struct naive_entry *entry)
 	       naive->kind == OP_REVOKE || naive->kind == OP_TERMINATE;
 }
 
+void naive_fees_overstay(
+	struct naive *naive, const struct naive_entry *stay, bool is_disputed)
+{
+	time_ms over = first(overstayed(&stay->terms), 4 * HOUR);
+
+	add(naive, cost_of_more(naive, stay, over), is_disputed);
+}
+
 static void bill_used(struct naive *naive, struct naive_entry *entry)
 {
+	const struct naive_entry whole = *entry;
 	const struct naive_terms *terms = &entry->terms;
-	time_ms over = first(overstayed(terms), 4 * HOUR);
+	bool was_vacated = entry->unidentified && !naive_is_on_pad(entry);
+	time_ms left = was_vacated ? entry->until : naive->now;
 
-	naive_cut(naive, entry,
-		last(entry->start + 1, free_from(entry, naive->now)));
+	naive_cut(naive, entry, last(entry->start + 1, free_from(entry, left)));
 	add(naive, amount_of(entry),
 		rests_on_report(naive, *entry,
-			terms->claimed != 0 ? terms->claimed : naive->now));
-	if (naive_is_on_pad(entry))
-		add(naive, cost_of_more(naive, entry, over), !terms->backed);
+			terms->claimed != 0 ? terms->claimed : left));
+	if (naive_is_on_pad(entry) || was_vacated)
+		naive_fees_overstay(naive, &whole, !terms->backed);
 	else
 		waive_stay(naive, entry, true);
 }
@@ -339,8 +348,10 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 			half->terms.overdue = entry->terms.overdue;
 	}
 
-	bool is_used = is_released &&
-		       (naive_is_on_pad(entry) || naive->kind == OP_DEPARTED);
+	bool is_used =
+		is_released && (naive_is_on_pad(entry) || entry->unidentified ||
+				       naive->kind == OP_DEPARTED ||
+				       naive->kind == OP_DEPARTED_V2);
 	if (is_taken(naive, entry) || (!is_used && cannot_fly(naive, entry)))
 		waive_delays(naive, entry);
 	if (entry->state == RESERVATION_WAITLISTED || is_taken(naive, entry))

@@ -13,6 +13,9 @@ bool naive_fees_give_back(struct naive *naive, struct naive_entry *entry,
 /* Free the delays of a reservation that leaves its rate for another one, if it
  * has to. */
 void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry);
+/* Bill the overstay that the port has measured. */
+void naive_fees_overstay(
+	struct naive *naive, const struct naive_entry *stay, bool is_disputed);
 /* Bill a reservation that ends. */
 void naive_fees_end(struct naive *naive, struct naive_entry *entry);
 /* The port has measured the aircraft of a stay at `time`. */

@@ -217,6 +217,22 @@ bool naive_is_guessed(struct naive *naive, const struct naive_entry *entry)
 					  entry->aircraft, 0, INT64_MAX);
 }
 
+void naive_ground(struct naive_entry *entry)
+{
+	entry->airborne = entry->disputed = entry->delayed = false;
+	entry->seen = false;
+}
+
+bool naive_is_announced(struct naive *naive, const struct naive_entry *entry)
+{
+	const struct naive_entry *take_off = naive_pair(naive, entry);
+
+	return naive->protocol.version >= 3 &&
+	       entry->state == RESERVATION_CONFIRMED && entry->movement == 2 &&
+	       entry->nonce > 0 &&
+	       naive->now >= (take_off != NULL ? take_off : entry)->start;
+}
+
 void naive_end_guesses(struct naive *naive, const struct naive_entry *self)
 {
 	for (size_t i = 0; i < naive->count; i++) {
@@ -225,7 +241,7 @@ void naive_end_guesses(struct naive *naive, const struct naive_entry *self)
 		if (key_equal(&at->owner, &self->owner) &&
 			strcmp(at->aircraft, self->aircraft) == 0 &&
 			naive_is_guessed(naive, at))
-			at->airborne = at->disputed = at->delayed = false;
+			naive_ground(at);
 	}
 	naive_forget_left(naive, self);
 }
@@ -261,9 +277,10 @@ static void guess(struct naive *naive, struct naive_entry *self)
 		return;
 
 	if (next != NULL)
-		next->airborne = next->disputed = next->delayed = false;
+		naive_ground(next);
 	if (self->movement != 1 && !naive_is_expected(naive, self)) {
 		self->airborne = true;
+		self->seen |= naive->protocol.version >= 3;
 		self->asked = 0;
 	}
 }
@@ -358,7 +375,8 @@ void naive_link(struct naive_entry *a, struct naive_entry *b)
 
 void naive_withdraw(const struct naive *naive, struct naive_entry *entry)
 {
-	naive_set(entry, RESERVATION_CONFIRMED);
+	naive_set(entry, entry->emergency ? RESERVATION_CONTINGENT
+					  : RESERVATION_CONFIRMED);
 	if (entry->movement == 1 || naive->protocol.version >= 3)
 		entry->until = naive->now;
 	if (entry->movement != 1 && naive->protocol.version >= 3)

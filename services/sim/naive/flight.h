@@ -32,7 +32,12 @@ void naive_rebook(struct naive *naive, struct naive_entry *made);
 void naive_note_left(struct naive *naive, const struct naive_entry *departure);
 /* Remove that note. */
 void naive_forget_left(struct naive *naive, const struct naive_entry *entry);
-/* Remove that note, and the protection that only it has given. */
+/* The aircraft of this reservation is not in the air, and has not left. */
+void naive_ground(struct naive_entry *entry);
+/* True if a flight is due, and its pilot has asked to land. */
+bool naive_is_announced(struct naive *naive, const struct naive_entry *entry);
+/* Remove the note that an aircraft has left, and the protection that only it
+ * has given. */
 void naive_end_guesses(struct naive *naive, const struct naive_entry *self);
 /* Let the aircraft's first plan be its landing, after a change of its plans. */
 void naive_guess_again(struct naive *naive, struct naive_entry ended);

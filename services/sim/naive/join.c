@@ -76,6 +76,7 @@ static enum refusal apply_join(
 	down->movement = 2;
 	up->stranded = down->stranded = false;
 	up->airborne = down->airborne = up->disputed = down->disputed = false;
+	up->seen = down->seen = false;
 	up->version++;
 	down->version++;
 	return REFUSAL_GRANTED;
@@ -124,7 +125,8 @@ static void terminate_one(struct naive *naive, struct naive_entry *entry)
 {
 	if (naive_is_on_pad(entry))
 		naive->pads[entry->port][entry->pad].blocked = 1;
-	if (naive_is_on_pad(entry) || entry->state == RESERVATION_CONTINGENT)
+	if (naive_is_on_pad(entry) || entry->state == RESERVATION_CONTINGENT ||
+		entry->emergency)
 		naive_release(naive, entry);
 	else
 		naive_end(naive, entry);

@@ -17,6 +17,7 @@
 #include "gen/table.h"
 #include "governance.h"
 #include "list.h"
+#include "lock.h"
 #include "outage.h"
 #include "pads.h"
 #include "serve.h"
@@ -101,7 +102,11 @@ static void expire(struct naive *naive, struct naive_entry *entry)
 		naive_outlast(naive, entry);
 		return;
 	}
-	if (entry->state == RESERVATION_CLEARED)
+	if (entry->emergency && entry->state == RESERVATION_CONTINGENT) {
+		naive_end_emergency(naive, entry);
+		return;
+	}
+	if (entry->state == RESERVATION_CLEARED && !entry->emergency)
 		naive_set(entry, RESERVATION_CONFIRMED);
 	else if (entry->airborne)
 		naive_set(entry, RESERVATION_CONTINGENT);
@@ -129,8 +134,10 @@ void naive_begin(struct naive *naive, time_ms now)
 	naive->waivable = naive->waivers = 0;
 	naive->actor = (struct key){{0}};
 	naive->freed_count = 0;
+	naive_update_locks(naive);
 	while ((due = next_due(naive)) != NULL)
 		expire(naive, due);
+	naive_update_locks(naive);
 	naive_serve(naive);
 }
 
@@ -144,10 +151,6 @@ const struct naive_op naive_op_register_party = {NULL},
 		      naive_op_set_approvals = {NULL},
 		      naive_op_set_node = {NULL}, naive_op_set_port = {NULL},
 		      naive_op_withdraw = {NULL};
-
-/* The reports about locks are missing. */
-const struct naive_op naive_op_departed = {NULL}, naive_op_landed = {NULL},
-		      naive_op_unused = {NULL}, naive_op_end_emergency = {NULL};
 
 static const struct naive_op *const kinds[OP_LAST + 1] = {
 #define X(number, name) [number] = &naive_op_##name,
@@ -220,6 +223,8 @@ static enum refusal run_op(
 
 	enum refusal code = kinds[kind]->apply(naive, context);
 	naive->other_half.end = 0;
+	if (code == REFUSAL_GRANTED)
+		naive_update_locks(naive);
 	return code;
 }
 
@@ -267,6 +272,8 @@ bool naive_run(struct naive *naive, const struct tx_view *tx, uint16_t tx_index,
 			!naive_details_equal(
 				naive, context.signer, &receipt->ops[i]))
 			return false;
+		if (naive->undo != NULL)
+			naive_copy(naive, naive->undo);
 		if (code == REFUSAL_GRANTED) {
 			naive_op_done(
 				naive, &tx->body.ops[i], &context.signer->key);

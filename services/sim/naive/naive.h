@@ -35,6 +35,7 @@ struct naive_entry {
 	struct id id, pair;
 	bool paired, airborne, on_pad, disputed;
 	bool presumed, delayed, stranded, unreported, spared, overlaps;
+	bool seen, emergency, insists, unidentified, went_around;
 	size_t port, pad;
 	time_ms start, end, until, asked;
 	struct key owner;
@@ -47,6 +48,16 @@ struct naive_entry {
 	struct naive_terms terms;
 	/* released, no_show or expired, once it ends so */
 	enum reservation_state last;
+};
+
+/* The lock of a pad. Its number is 0 if the pad has none. */
+struct naive_lock {
+	uint64_t number, first, movement;
+	struct id reservation;
+	struct key owner;
+	char aircraft[33];
+	time_ms from, until, withdrawn;
+	bool by_operator, unseen;
 };
 
 struct naive_profile {
@@ -62,6 +73,7 @@ struct naive {
 	struct record_party parties[NAIVE_PARTIES];
 	/* A text has only its size here. A closure with `until` 0 is none. */
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
+	struct naive_lock locks[NAIVE_PORTS][NAIVE_PADS];
 	uint64_t numbers[NAIVE_PORTS]; /* the next record's number, or 0 */
 	struct record_location locations[NAIVE_PORTS];
 	uint64_t weights[NAIVE_NODES]; /* one for each node of the genesis */
@@ -115,6 +127,8 @@ struct naive {
 	 * operation's flight; `end` 0: none. */
 	struct naive_window other_half;
 	enum naive_occasion occasion;
+	/* NULL, or the state to return to once a refusal has been compared. */
+	const struct naive *undo;
 	bool is_later_op; /* not the first one of its transaction */
 	struct naive_verdict verdict;
 	/* The present operation and its signer; both zero for time. */

@@ -27,6 +27,10 @@ static time_ms usual_deadline(
 		return INT64_MAX;
 	if (naive_is_ended(entry))
 		return entry->end + 3 * HOUR;
+	if (entry->emergency)
+		return entry->end;
+	if (entry->unidentified && !naive_is_on_pad(entry))
+		return entry->until + 15 * MINUTE;
 	if (entry->state == RESERVATION_CONTINGENT &&
 		(entry->airborne || entry->on_pad))
 		return INT64_MAX;

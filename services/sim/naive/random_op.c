@@ -18,7 +18,8 @@ struct sample {
 	struct record_reservation about;
 	struct id partner; /* another reservation, which `join` names */
 	struct record_port port;
-	bool has_no_port, has_no_pad; /* some operations allow that */
+	/* Some operations allow an empty name. */
+	bool has_no_port, has_no_pad, has_no_aircraft;
 	const struct keypair *device;
 	struct signature consent;
 	struct {
@@ -157,6 +158,41 @@ static void choose_record(struct sample *s, uint64_t kind)
 	add_number(s, "override", draw(s, 2));
 }
 
+/* Choose the lock and the sequence of a report: mostly the pad's, or else their
+ * neighbours. `unused` may be about any locked pad of the port, because its
+ * reservation may have ended. */
+static void choose_report(struct sample *s, uint64_t kind)
+{
+	const struct record_pad *pad = s->port.pads;
+	uint64_t seen = 0;
+
+	for (size_t i = 0; i < s->port.pads_count; i++) {
+		if (view_equal(s->port.pads[i].name, s->about.pad))
+			pad = &s->port.pads[i];
+	}
+
+	bool takes_any = kind == OP_UNUSED ? pad->lock[0].withdrawn == 0
+					   : draw(s, 8) == 0;
+	for (size_t i = 0; i < s->port.pads_count && takes_any; i++) {
+		if (s->port.pads[i].lock[0].withdrawn != 0 &&
+			draw(s, ++seen) == 0)
+			pad = &s->port.pads[i];
+	}
+
+	const struct record_lock *lock = pad->lock;
+	const uint64_t wrong[] = {0, lock->first, lock->first - 1,
+		lock->number + 1, pad->last_lock};
+	s->about.pad = pad->name;
+	if (pad->lock_count > 0)
+		s->about.aircraft = lock->aircraft;
+	s->has_no_aircraft = draw(s, 4) == 0;
+	add_number(s, "lock", draw(s, 8) ? lock->number : wrong[draw(s, 5)]);
+	add_number(s, "sequence",
+		draw(s, 12) ? draw(s, 2) * (pad->reports + 1)
+			    : pad->reports + 2 * draw(s, 2));
+	add_number(s, "identified", draw(s, 2));
+}
+
 static void choose_texts(struct sample *s)
 {
 	static const char *const serials[] = {"", "X1", "X2", "X3"};
@@ -220,7 +256,8 @@ static struct view text_of(
 	if (strcmp(field->type, "currency") == 0)
 		return view_text(draw(s, 8) != 0 ? "JPY" : "");
 	if ((s->has_no_port && strcmp(field->name, "port") == 0) ||
-		(s->has_no_pad && strcmp(field->name, "pad") == 0))
+		(s->has_no_pad && strcmp(field->name, "pad") == 0) ||
+		(s->has_no_aircraft && strcmp(field->name, "aircraft") == 0))
 		return view_text("");
 
 	for (size_t i = 0; i < TEXTS; i++) {
@@ -318,6 +355,8 @@ uint8_t op_in_force(const struct state *state, uint8_t kind)
 	static const uint8_t forms[][2] = {
 		{OP_REQUEST_CLEARANCE_V2, OP_REQUEST_CLEARANCE},
 		{OP_ABORT_TAKE_OFF_V2, OP_ABORT_TAKE_OFF},
+		{OP_DEPARTED_V2, OP_DEPARTED},
+		{OP_LANDED_V2, OP_LANDED},
 		{OP_GO_AROUND_V2, OP_GO_AROUND},
 		{OP_DECLARE_EMERGENCY_V2, OP_DECLARE_EMERGENCY},
 		{OP_CLOSE_PAD_V2, OP_CLOSE_PAD},
@@ -330,6 +369,23 @@ uint8_t op_in_force(const struct state *state, uint8_t kind)
 			return forms[i][state_protocol(state).version >= 3];
 	}
 	return kind;
+}
+
+/* True if a pad's group has a withdrawn lock, which this reservation does not
+ * ask to renew. */
+static bool waits_for_unused(const struct record_port *port,
+	const struct record_pad *pad, const struct record_reservation *about)
+{
+	for (size_t i = 0; i < port->pads_count; i++) {
+		const struct record_lock *lock = port->pads[i].lock;
+
+		if (view_equal(port->pads[i].group, pad->group) &&
+			lock->withdrawn != 0 &&
+			(about->asked == 0 ||
+				!id_equal(&lock->reservation, &about->id)))
+			return true;
+	}
+	return false;
 }
 
 uint8_t next_op(const struct state *state, const struct id *reservation)
@@ -358,14 +414,16 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 			return OP_VACATED;
 		if (port.pads[i].stops_count > 0)
 			return OP_RELEASE_STOP;
+		if (waits_for_unused(&port, &port.pads[i], &about))
+			return OP_UNUSED;
 	}
-	if (about.asked != 0)
+	if (about.asked != 0 && about.state != RESERVATION_CLEARED)
 		return OP_CLEAR;
 	if ((about.flags & RECORD_UNREPORTED) != 0 &&
 		about.state != RESERVATION_CLEARED)
 		return OP_STAYED;
 	if (about.state == RESERVATION_CLEARED && about.movement == 2)
-		return OP_LANDED;
+		return op_in_force(state, OP_LANDED);
 	return op_in_force(state, next[about.state]);
 }
 
@@ -404,6 +462,14 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		s.has_no_pad = draw(&s, 3) == 0;
 	if (kind == OP_GO_AROUND)
 		s.has_no_port = s.has_no_pad = draw(&s, 4) == 0;
+	if (kind == OP_DEPARTED || kind == OP_LANDED || kind == OP_UNUSED)
+		choose_report(&s, kind);
+	if (kind == OP_DECLARE_EMERGENCY) {
+		s.has_no_port = s.has_no_pad = draw(&s, 4) == 0;
+		add_number(&s, "insists", draw(&s, 2));
+	}
+	if (kind == OP_END_EMERGENCY)
+		add_number(&s, "nonce", s.about.nonce - (draw(&s, 8) == 0));
 	choose_texts(&s);
 	write_rule(&s, rule);
 	size = wire_write_end(&s.writer);

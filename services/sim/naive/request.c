@@ -87,14 +87,27 @@ static enum refusal ask(struct naive *naive, struct naive_entry *self,
 	return REFUSAL_GRANTED;
 }
 
-static enum refusal check_owner(
+/* True if the aircraft was seen to leave without a clearance, and this can be
+ * its landing. */
+static bool has_slipped_away(
+	struct naive *naive, const struct naive_entry *self)
+{
+	return naive->protocol.version >= 3 &&
+	       self->state == RESERVATION_CONFIRMED && self->movement != 1 &&
+	       !self->unreported && self->start - naive->now <= 3 * HOUR &&
+	       naive_lacks_landing(naive, self);
+}
+
+static enum refusal check_owner(struct naive *naive,
 	const struct naive_context *context, const struct naive_entry *self)
 {
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
-	if (!context->signer->up && !self->airborne)
+	if (!context->signer->up && !self->airborne &&
+		!naive_can_recall(naive, self) &&
+		!has_slipped_away(naive, self))
 		return REFUSAL_SUSPENDED;
 	return REFUSAL_GRANTED;
 }
@@ -102,11 +115,16 @@ static enum refusal check_owner(
 static bool is_late(const struct naive *naive, const struct naive_entry *self)
 {
 	if (self->state == RESERVATION_CONTINGENT)
-		return self->airborne && !self->on_pad &&
-		       (self->end <= naive->now ||
-			       self->end == self->start + 1);
+		return self->airborne && !self->emergency;
 	return self->airborne && self->state == RESERVATION_CONFIRMED &&
 	       self->end - naive->now < 30 * SECOND;
+}
+
+static bool is_free(struct naive *naive, const struct naive_entry *self,
+	const struct naive_window *window)
+{
+	return naive_is_open(naive, window) &&
+	       naive_conflict(naive, window, self) == NULL;
 }
 
 static enum refusal land_late(struct naive *naive, struct naive_entry *self)
@@ -115,8 +133,16 @@ static enum refusal land_late(struct naive *naive, struct naive_entry *self)
 		self->port, self->pad, naive->now, naive->now + 3 * MINUTE};
 	time_ms cleared_until = self->until;
 
-	if (naive_is_open(naive, &to) &&
-		naive_conflict(naive, &to, self) == NULL) {
+	/* A recalled landing may have more than that left, or only less. */
+	struct naive_window rest = {to.port, to.pad, to.start, self->end};
+	if (self->start <= naive->now &&
+		self->end - naive->now >= 30 * SECOND &&
+		(rest.end >= to.end ? naive_can_move(naive, self, &rest, NULL)
+				    : !is_free(naive, self, &to) &&
+					      is_free(naive, self, &rest)))
+		to = rest;
+
+	if (is_free(naive, self, &to)) {
 		naive_pay_move(naive, self, &to);
 		self->movement = 2;
 		naive_move(naive, self, &to, RESERVATION_CONFIRMED);
@@ -133,6 +159,25 @@ static enum refusal land_late(struct naive *naive, struct naive_entry *self)
 					 : REFUSAL_PAD_CLOSED;
 }
 
+/* The operator says that the aircraft is in the air. This can move the entry in
+ * the list. */
+static enum refusal check_landing(
+	struct naive *naive, struct naive_entry *self, uint64_t version)
+{
+	if (version != self->version &&
+		(self->went_around || naive_can_recall(naive, self)))
+		return REFUSAL_VERSION;
+
+	self->went_around = false;
+	if (naive_can_recall(naive, self)) {
+		naive_recall(naive, self);
+	} else if (has_slipped_away(naive, self)) {
+		self = naive_fly_on(naive, self);
+		self->airborne = self->seen = true;
+	}
+	return is_late(naive, self) ? land_late(naive, self) : REFUSAL_GRANTED;
+}
+
 static enum refusal check_take_off(struct naive *naive,
 	const struct naive_context *context, struct naive_entry *self,
 	uint64_t version)
@@ -146,7 +191,7 @@ static enum refusal check_take_off(struct naive *naive,
 	if (!context->signer->up)
 		return REFUSAL_SUSPENDED;
 	if (self->airborne)
-		self->airborne = self->disputed = self->delayed = false;
+		naive_ground(self);
 	return REFUSAL_GRANTED;
 }
 
@@ -162,8 +207,9 @@ static enum refusal request(struct naive *naive,
 		return REFUSAL_MOVED;
 	if (self->movement != 0 && self->movement != op->movement)
 		return REFUSAL_STATE;
-	if (op->movement == 2 && is_late(naive, self))
-		RETURN_IF_REFUSED(land_late(naive, self));
+	if (op->movement == 2)
+		RETURN_IF_REFUSED(check_landing(naive, self, op->version));
+	self = naive_find(naive, &op->reservation);
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;
 	if (op->movement == 1)
@@ -187,15 +233,15 @@ static enum refusal apply_request_clearance(
 		op.movement == 0)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
-	RETURN_IF_REFUSED(check_owner(context, self));
+	RETURN_IF_REFUSED(check_owner(naive, context, self));
 
 	naive_copy(&before, naive);
 	enum refusal code = request(naive, context, self, &op);
-	if (code != REFUSAL_GRANTED && code != REFUSAL_SLOT_TAKEN)
-		naive_copy(naive, &before);
+	if (code != REFUSAL_GRANTED)
+		naive->undo = &before;
 	if (code == REFUSAL_GRANTED || code == REFUSAL_MOVED ||
 		code == REFUSAL_VERSION)
-		naive->verdict.shown = self;
+		naive->verdict.shown = naive_find(naive, &op.reservation);
 	return code;
 }
 
@@ -217,7 +263,7 @@ static enum refusal apply_request_clearance_v2(
 	if (op_request_clearance_v2_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	struct naive_entry *self = naive_find(naive, &op.reservation);
-	RETURN_IF_REFUSED(check_owner(context, self));
+	RETURN_IF_REFUSED(check_owner(naive, context, self));
 
 	if (self->state != RESERVATION_CONFIRMED)
 		return REFUSAL_STATE;

@@ -353,7 +353,7 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 	if (is_postponed && (to.start != self->start || to.pad != self->pad))
 		self->terms.backed = false;
 	if (is_postponed)
-		self->airborne = self->disputed = false;
+		self->airborne = self->disputed = self->seen = false;
 	naive_move(naive, self, &to, (enum reservation_state)self->state);
 	naive_adopt(naive, self);
 	naive_guess_again(naive, *self);

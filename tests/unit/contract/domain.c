@@ -142,6 +142,11 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 	for (size_t i = 0; i < t->naive.count; i++) {
 		t->disputed += t->naive.list[i].disputed;
 		t->overlaps += t->naive.list[i].overlaps;
+		t->cleared_emergencies +=
+			t->naive.list[i].emergency &&
+			t->naive.list[i].state == RESERVATION_CLEARED;
+		t->recallable += t->naive.list[i].unidentified &&
+				 !naive_is_on_pad(&t->naive.list[i]);
 	}
 	t->shared_stops += t->naive.pads[1][0].stops_count == 8;
 }
@@ -515,6 +520,67 @@ static enum who write_busy_pad_tx(struct test_run *t)
 	return write_flight_tx(t);
 }
 
+/* Book a landing from outside, a take-off, or a flight within east, soon. */
+static enum who write_short_leg(struct test_run *t)
+{
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	struct op_reserve legs[2];
+
+	for (int i = 0; i < 2; i++) {
+		legs[i] = likely_reserve(t, who, t->now + i * MINUTE);
+		legs[i].port = view_text("east");
+		legs[i].pad = view_text(pads[draw(t, 3)]);
+		legs[i].wait = 0;
+	}
+
+	legs[0].movement = draw(t, 3) ? MOVEMENT_ARRIVAL : draw(t, 2);
+	if (draw(t, 3) == 0) {
+		legs[0].pair = legs[1].pair = 1;
+		legs[0].movement = MOVEMENT_DEPARTURE;
+		legs[1].movement = MOVEMENT_ARRIVAL;
+		legs[1].aircraft = legs[0].aircraft;
+		legs[1].tier = legs[0].tier;
+	}
+	for (uint64_t i = 0; i <= legs[0].pair; i++)
+		ADD_OP(&t->builder, op_reserve, &legs[i]);
+	return who;
+}
+
+/* Write a transaction of a day with emergencies, passers-by and late reports.
+ * Return the party that signs it. */
+static enum who write_locked_pad_tx(struct test_run *t)
+{
+	static const uint8_t by_pilot[] = {OP_DECLARE_EMERGENCY,
+		OP_DECLARE_EMERGENCY, OP_REQUEST_CLEARANCE,
+		OP_REQUEST_CLEARANCE, OP_GO_AROUND};
+	static const uint8_t any[] = {OP_CLEAR, OP_CLEAR, OP_LANDED,
+		OP_DEPARTED, OP_UNUSED, OP_VACATED, OP_STAYED, OP_REVOKE,
+		OP_END_EMERGENCY, OP_END_FLIGHT, OP_ABORT_TAKE_OFF,
+		OP_REPORT_UNUSABLE, OP_TERMINATE};
+	struct naive_entry at = some_entry(t);
+	uint64_t choice = draw(t, 16);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (t->naive.height < 4 || draw(t, 30) == 0)
+		return write_busy_pad_tx(t);
+	if (draw(t, 1 + 2 * t->naive.count) == 0)
+		return write_short_leg(t);
+	if (choice < 2 && at.movement != MOVEMENT_DEPARTURE)
+		return add_op_on(t, &at, by_pilot[draw(t, sizeof(by_pilot))]);
+	if (choice < 6)
+		return add_op_on(t, &at, any[draw(t, sizeof(any))]);
+	if (choice < 9 && naive_is_on_pad(&at))
+		return draw(t, 2) ? add_op_on(t, &at, OP_STAYED)
+				  : write_next_leg(t, &at);
+	if (choice < 12 && at.asked != 0)
+		return add_op_on(t, &at, OP_CLEAR);
+	if (choice < 14 && at.state == RESERVATION_CONTINGENT && at.airborne &&
+		!at.emergency)
+		return add_op_on(t, &at,
+			draw(t, 2) ? OP_REQUEST_CLEARANCE : OP_TERMINATE);
+	return add_op_on(t, &at, next_op(t->fixture.memory.state, &at.id));
+}
+
 /* Let many devices of a port stop one pad, and release it. */
 static enum who write_workers_tx(struct test_run *t)
 {
@@ -581,7 +647,7 @@ static void fill_block(struct test_run *t)
 	if (t->ops >= t->upgrade_from + later &&
 		t->naive.protocol.version < test_protocol())
 		put_upgrade(t);
-	if (draw(t, 4) == 0)
+	if (draw(t, t->write_tx == write_locked_pad_tx ? 40 : 4) == 0)
 		put_policy(t);
 	if (draw(t, 50) == 0)
 		put_slash(t);
@@ -809,6 +875,44 @@ TEST(busy_pads)
 	printf("%zu operations, %zu overlaps\n", ops, overlaps);
 }
 
+/* Every fourth ledger begins with protocol version 2, which leaves clearances
+ * without locks to version 3. */
+TEST(locked_pads)
+{
+	static const enum refusal wanted[] = {REFUSAL_LOCKED,
+		REFUSAL_UNKNOWN_LOCK, REFUSAL_SEQUENCE, REFUSAL_VERSION};
+	enum { WANTED = sizeof(wanted) / sizeof(wanted[0]) };
+	uint64_t seed = test_seed("locked_pads");
+	size_t ops = 0, cleared = 0, recallable = 0, shares = 0;
+	size_t counts[WANTED] = {0};
+
+	if (test_protocol() < 3)
+		skip();
+	for (bool lacks = true; ops < ops_wanted(OPS / 8) || lacks; seed++) {
+		struct test_run *t =
+			test_run_new(seed, seed % 4 == 0 ? 2 : test_protocol(),
+				write_locked_pad_tx);
+
+		t->upgrade_from = 200;
+		while (t->ops < 1000)
+			one_block(t);
+		ops += t->ops;
+		cleared += t->cleared_emergencies;
+		recallable += t->recallable;
+		shares += t->codes[REFUSAL_UNSEEN_EMERGENCY];
+		lacks = cleared == 0 || recallable == 0;
+		for (size_t i = 0; i < WANTED; i++) {
+			counts[i] += t->codes[wanted[i]];
+			lacks |= counts[i] == 0;
+		}
+		test_run_free(t);
+		assert_true(!lacks || ops < 2 * OPS);
+	}
+	printf("%zu operations, %zu locked, %zu beyond a share; blocks with a "
+	       "cleared emergency %zu, with a vacated landing %zu\n",
+		ops, counts[0], shares, cleared, recallable);
+}
+
 TEST(workers)
 {
 	if (test_protocol() < 3)
@@ -845,7 +949,7 @@ static void run_flights(uint64_t seed, bool breaks_flights)
 		ops += t->ops;
 		own_ops += t->own_ops;
 		granted += t->codes[REFUSAL_GRANTED];
-		landed += t->kinds[OP_LANDED];
+		landed += t->kinds[OP_LANDED] + t->kinds[OP_LANDED_V2];
 		test_run_free(t);
 	}
 

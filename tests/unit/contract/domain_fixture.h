@@ -34,7 +34,8 @@ struct test_run {
 	size_t upgrade_from; /* count of operations before an upgrade */
 	size_t upgrade_step; /* the same from one upgrade to the next */
 	size_t ops, own_ops, reverted, epochs, disputed, overlaps, shared_stops,
-		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
+		cleared_emergencies, recallable, codes[REFUSAL_LAST + 1],
+		kinds[OP_LAST + 1];
 };
 
 static uint64_t draw(struct test_run *t, uint64_t bound)
@@ -160,6 +161,7 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 			 kind != OP_SET_TIME && kind != OP_REGISTER_AIRCRAFT &&
 			 kind != OP_DESCRIBE_AIRCRAFT && draw(t, 8)) ||
 		 ((kind == OP_DEPARTED || kind == OP_LANDED ||
+			  kind == OP_DEPARTED_V2 || kind == OP_LANDED_V2 ||
 			  kind == OP_REMOVE_DEVICE || kind == OP_STOP_PAD) &&
 			 draw(t, 8)));
 	return kind;
