@@ -82,7 +82,7 @@ struct pilot_traffic {
 	const struct site *site; /* NULL: nothing is known */
 	uint64_t call;
 	time_ms read_at;
-	uint64_t height;     /* of the last timetable that was answered */
+	uint64_t height;     /* the last timetable that was answered */
 	time_ms answered_at; /* that timetable */
 	bool is_occupied;
 	bool has_own_lock; /* the port has yet to report on this movement */
@@ -144,7 +144,7 @@ struct pilot_flight {
 	bool was_breaking_off;      /* its mission, when last seen in the air */
 	bool is_down;               /* last seen disarmed on the ground */
 	const struct site *down_on; /* the pad of its touchdown, or NULL */
-	bool has_touched_down;      /* it was seen on its booked pad */
+	bool has_touched_down; /* the aircraft was seen on its booked pad */
 	struct goal goal;
 	struct pilot_wait wait;
 	bool has_declared;

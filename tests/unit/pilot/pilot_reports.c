@@ -145,7 +145,7 @@ TEST(a_flight_that_is_down_without_a_lock_is_ended)
 	}
 }
 
-TEST(without_telemetry_the_crew_is_told_how_to_end_a_disputed_flight)
+TEST(without_telemetry_the_crew_reads_how_to_end_a_disputed_flight)
 {
 	settings.has_autopilot = false;
 	leave();
