@@ -46,9 +46,12 @@ def ask(controller, task, question, on_yes, on_no, on_doubt=None):
 
 
 def serve(controller, task):
+    def moved(task):  # the attendant has seen the aircraft, which a mere sensor cannot
+        controller.moved(task, identified=True)
+
     match task:
         case perch.Request(is_landing=True):
-            wish = "declares an EMERGENCY" if task.is_emergency else "asks to land"
+            wish = "has an EMERGENCY" if task.is_emergency else "asks to land"
             question = f"{task.aircraft} {wish}. Is the {'CLOSED ' * task.is_closed}pad empty?"
             ask(controller, task, question, controller.clear, controller.postpone)
         case perch.Request():
@@ -58,17 +61,14 @@ def serve(controller, task):
         case perch.Clearance():  # only this task lets an aircraft move
             verb = "land" if task.is_landing else "take off"
             done = "done so" if task.is_landing else "left the pad empty"
-            question = (
-                f"{task.aircraft} is CLEARED to {verb} until {task.until.astimezone():%X}. "
-                f"Answer y when it has {done}, or n to stop it."
-            )
-            ask(controller, task, question, controller.moved, controller.revoke)
+            question = f"{task.aircraft} is CLEARED to {verb} until {task.until.astimezone():%X}."
+            question += f" Answer y when it has {done}, or n to stop it."
+            ask(controller, task, question, moved, controller.revoke)
         case perch.Unreported():
             verb = "landed" if task.is_landing else "taken off"
             question = f"STOP {task.aircraft}: its clearance has ended. Has it {verb}?"
             question += " Answer ? if you cannot tell yet."
-            actions = controller.moved, controller.stayed, controller.postpone
-            ask(controller, task, question, *actions)
+            ask(controller, task, question, moved, controller.stayed, controller.postpone)
         case perch.Occupant():
             question = f"{task.aircraft or 'an intruder'} was here. Is the pad empty again?"
             ask(controller, task, question, controller.vacated, controller.postpone)

@@ -25,7 +25,19 @@ from cluster import ROOT, Cluster, until
 from perch import Clearance, Occupant, Request, Unreported, tasks
 from perch.calls import pause
 from perch.evaluator import Timetable
-from perch.tasks import ARRIVAL, CLEARED, CONFIRMED, CONTINGENT, DEPARTURE, OCCUPIED
+from perch.records import (
+    AIRBORNE,
+    ARRIVAL,
+    CLEARED,
+    CONFIRMED,
+    CONTINGENT,
+    DEPARTURE,
+    EMERGENCY,
+    INSISTS,
+    OCCUPIED,
+    SEEN,
+    UNIDENTIFIED,
+)
 from perch.values import time_of, window_of
 
 EXAMPLE = ROOT / "schemas/examples/controller.py"
@@ -42,27 +54,53 @@ def record(aircraft, pad="A", **fields):
         "id": aircraft.encode().ljust(15) + bytes([fields.get("movement", ARRIVAL)]),
         **dict(aircraft=aircraft, pad=pad, movement=ARRIVAL, state=CONFIRMED, tier=0, flags=0),
         **dict(start=NOW - MINUTE_MS, end=NOW + 5 * MINUTE_MS, asked=NOW, until=0, version=1),
-        "nonce": 1,
+        **dict(nonce=1, operator_key=b"alice"),
         **fields,
     }
 
 
-def cleared(aircraft, **fields):
-    return record(aircraft, **dict(state=CLEARED, asked=0, until=NOW + MINUTE_MS) | fields)
+def locking(booking, **fields):
+    """Return the booking with the lock that table_of() puts on its present pad."""
+    lock = {name: booking[name] for name in ("pad", "aircraft", "operator_key", "movement")}
+    lock |= dict(number=1, first=1, reservation=booking["id"], withdrawn=0, unseen=0)
+    return booking | {"lock": lock | {"until": NOW + MINUTE_MS} | fields}
 
 
-def emergency(aircraft, pad="A", insisted=0):
-    return record(aircraft, pad, state=CONTINGENT, flags=tasks.AIRBORNE, asked=0, insisted=insisted)
+def cleared(aircraft, number=1, **fields):
+    booking = record(aircraft, **dict(state=CLEARED, asked=0, until=NOW + MINUTE_MS) | fields)
+    return locking(booking, number=number, first=number, until=booking["until"])
+
+
+def withdrawn(aircraft, at=NOW - 1, **fields):
+    return locking(record(aircraft, **{"asked": 0} | fields), withdrawn=at)
+
+
+def emergency(aircraft, pad="A", flags=SEEN, **fields):
+    return record(aircraft, pad, state=CONTINGENT, flags=AIRBORNE | EMERGENCY | flags, **fields)
+
+
+def descending(declared, left_ms=MINUTE_MS, **lock):
+    """Return an emergency that has its clearance."""
+    until, unseen = NOW + left_ms, int(not declared["flags"] & SEEN)
+    return locking(declared | dict(state=CLEARED, until=until), until=until, unseen=unseen, **lock)
+
+
+def passer_by(aircraft):
+    """Return a landing whose report is only a sensor's."""
+    return withdrawn(aircraft, state=OCCUPIED, flags=UNIDENTIFIED)
 
 
 def table_of(*records, **pad_a):
     """Pads A and B are in one group."""
-    pad = dict(open=1, blocked=0, closures=[], stops=[], unusable_until=0, departing_until=0)
+    pad = dict(open=1, blocked=0, closures=[], stops=[], unusable_until=0, incursions=0, reports=0)
     pads = [
         pad | dict(name="A", group="AB") | pad_a,
         pad | dict(name="B", group="AB"),
         pad | dict(name="C", group="C"),
     ]
+    locks = [each["lock"] for each in records if "lock" in each]
+    for each in pads:
+        each["lock"] = [lock for lock in locks if lock["pad"] == each["name"]]
     port = {"pads": pads, "next_number": 1}
     return Timetable(1, port, {each["id"]: each for each in records}, b"")
 
@@ -71,26 +109,31 @@ def kinds_of(found):
     return [(type(each), each.aircraft) for each in found]
 
 
-def tasks_of(*records, port=None, now=NOW, is_serving=True, pending=(), **pad_a):
+def found_in(*records, now=NOW, pending=(), **pad_a):
+    return tasks.PortState(table_of(*records, **pad_a), now).tasks((), pending)
+
+
+def tasks_of(*records, **more):
     """Return each task's class and aircraft."""
-    port = port or tasks.PortState()
-    declared = {each["id"].hex(): each["insisted"] for each in records if "insisted" in each}
-    port.update(table_of(*records, **pad_a), declared)
-    return kinds_of(port.tasks(now, is_serving, pending))
+    return kinds_of(found_in(*records, **more))
 
 
-def running_port():
-    """Return the state of a controller that has found its port empty."""
-    tasks_of(port=(port := tasks.PortState()))
-    return port
-
-
-def test_a_pad_group_has_one_movement():
-    port, others = tasks.PortState(), (record("Y", "B"), record("Z", "C"))
-    assert tasks_of(cleared("X"), *others, port=port) == [(Clearance, "X"), (Request, "Z")]
-    # The ledger has lost X, which may still come. So even Y's clearance moves nothing.
-    assert tasks_of(cleared("Y", pad="B"), port=port) == [(Unreported, "X")]
+def test_a_lock_holds_its_pad_group():
+    others = record("Y", "B"), record("Z", "C")
+    assert tasks_of(cleared("X"), *others) == [(Clearance, "X"), (Request, "Z")]
+    assert tasks_of(withdrawn("X"), *others) == [(Unreported, "X"), (Request, "Z")]
+    assert tasks_of(withdrawn("X"), emergency("Y", "B")) == [(Unreported, "X")]
     assert tasks_of(*others, pending=["A"]) == [(Request, "Z")]
+
+
+def test_only_a_lock_gives_an_order():
+    assert tasks_of(record("X", state=CLEARED, asked=0, until=NOW + MINUTE_MS)) == []
+
+
+def test_a_lock_outlasts_its_reservation():
+    table = table_of(withdrawn("X"), record("Y", "B"))
+    del table.records[record("X")["id"]]
+    assert kinds_of(tasks.PortState(table, NOW).tasks((), ())) == [(Unreported, "X")]
 
 
 def test_no_landing_on_an_occupied_pad():
@@ -109,7 +152,7 @@ def test_no_landing_on_an_occupied_pad():
         dict(movement=DEPARTURE, asked=NOW - 2 * MINUTE_MS),
         dict(start=NOW + 1),
         dict(end=NOW + tasks.MARGIN_MS),
-        dict(state=CONTINGENT, flags=tasks.AIRBORNE),
+        dict(state=CONTINGENT, flags=AIRBORNE),
     ],
 )
 def test_some_requests_are_no_task(fields):
@@ -117,155 +160,110 @@ def test_some_requests_are_no_task(fields):
 
 
 @pytest.mark.parametrize(
-    "cause",
-    [
-        dict(now=NOW + MINUTE_MS - tasks.MARGIN_MS),
-        dict(stops=STOPS),
-        dict(unusable_until=NOW + 1),
-        dict(closures=[{"from": NOW, "until": NOW + 1}]),
-        dict(is_serving=False),
-    ],
-)
-def test_a_clearance_that_has_ended_never_returns(cause):
-    port, take_off = running_port(), cleared("X", movement=DEPARTURE)
-    assert tasks_of(take_off, port=port) == [(Clearance, "X")]
-    assert tasks_of(take_off, port=port, **cause) == [(Unreported, "X")]
-    port.movements.clear()
-    assert tasks_of(take_off, port=port) == [(Unreported, "X")]
-
-
-def test_without_the_ledger_only_a_landing_goes_on():
-    port, records = tasks.PortState(), (cleared("X"), record("Z", "C"))
-    assert tasks_of(*records, port=port, is_serving=False) == []
-    tasks_of(*records, port=port)
-    assert tasks_of(*records, port=port, is_serving=False) == [(Clearance, "X")]
-
-
-def test_a_former_controller_has_left_movements_unreported():
-    take_off = record("X", movement=DEPARTURE, flags=tasks.UNREPORTED, until=NOW - 1)
-    landing = record("Z", "C", until=NOW - 1)
-    assert tasks_of(take_off, landing) == [(Unreported, "X"), (Unreported, "Z")]
-
-
-@pytest.mark.parametrize(
     "others, pad", [((), dict(blocked=1)), ([record("Y", state=OCCUPIED, asked=0)], {})]
 )
-@pytest.mark.parametrize("movement", [ARRIVAL, DEPARTURE])
-def test_an_intruder_ends_a_clearance(movement, others, pad):
-    port, own = running_port(), cleared("X", movement=movement)
-    assert tasks_of(own, port=port) == [(Clearance, "X")]
-    assert tasks_of(own, *others, port=port, **pad) == [(Unreported, "X")]
+def test_an_intruder_ends_a_landing(others, pad):
+    assert tasks_of(cleared("X"), *others, **pad) == [(Unreported, "X")]
 
 
-def test_a_blocked_pad_is_checked_before_a_take_off():
+def test_the_aircraft_on_a_blocked_pad_may_leave():
     stay, take_off = record("X", state=OCCUPIED, asked=0), record("X", movement=DEPARTURE)
-    assert tasks_of(stay, take_off, blocked=1) == [(Occupant, "X")]
+    assert tasks_of(stay, take_off, blocked=1) == [(Request, "X"), (Occupant, "X")]
+    assert tasks_of(stay, cleared("X", movement=DEPARTURE), blocked=1) == [(Clearance, "X")]
 
 
-def test_a_landing_that_moves_has_a_movement_on_each_pad():
-    port, second = running_port(), cleared("X", pad="C", until=NOW + 2 * MINUTE_MS)
-    tasks_of(cleared("X"), port=port)
-    assert tasks_of(second, port=port) == [(Unreported, "X"), (Clearance, "X")]
-    on_a, on_c = port.tasks(NOW, True, ())
-    assert tasks_of(port=port) == 2 * [(Unreported, "X")]
-    assert port.finish(on_c) and not port.finish(on_c)
-    assert port.tasks(NOW, True, ()) == [on_a]
+def test_a_landing_that_moves_has_a_lock_on_each_pad():
+    left = withdrawn("X") | {"id": b"the same id would hide it"}
+    for pad in "BC":
+        assert tasks_of(left, cleared("X", pad=pad)) == [(Unreported, "X"), (Clearance, "X")]
 
 
-def test_an_old_task_finishes_no_newer_clearance():
-    port = running_port()
-    tasks_of(cleared("X"), port=port)
-    (clearance,) = port.tasks(NOW, True, ())
-    (unreported,) = port.tasks(NOW + MINUTE_MS, True, ())
-    assert port.finish(unreported)
-    assert tasks_of(cleared("X", until=NOW + 2 * MINUTE_MS), port=port) == [(Clearance, "X")]
-    assert not port.finish(clearance) and not port.finish(unreported)
+def test_two_locks_in_a_merged_group_give_no_order():
+    both = cleared("X"), cleared("Z", pad="C")
+    assert {kind for kind, _ in tasks_of(*both)} == {Clearance}
+    assert {kind for kind, _ in tasks_of(*both, group="C")} == {Unreported}
 
 
-def test_movements_follow_a_change_of_the_pads():
-    port, both = running_port(), (cleared("X"), cleared("Z", pad="C"))
-    tasks_of(*both, port=port)
-    assert {kind for kind, _ in tasks_of(*both, port=port, group="C")} == {Unreported}
-
-    port = running_port()
-    tasks_of(cleared("X"), port=port)
-    assert tasks_of(record("Y", "B"), port=port, name="D") == [(Unreported, "X")]
+def test_the_lock_of_an_unidentified_landing_runs_out():
+    both = passer_by("X"), record("Y", "B")
+    assert tasks_of(*both) == [(Occupant, "X")]
+    assert tasks_of(*both, now=NOW + MINUTE_MS) == [(Unreported, "X")]
+    recalled = withdrawn("X", asked=NOW, flags=AIRBORNE)
+    assert tasks_of(recalled, blocked=1) == [(Unreported, "X")]
 
 
-@pytest.mark.parametrize(
-    "declared", [dict(id=record("X", movement=DEPARTURE)["id"]), dict(pad="B")]
-)
-def test_an_emergency_ends_a_take_off_in_its_group(declared):
-    port, take_off = running_port(), cleared("X", movement=DEPARTURE)
-    assert tasks_of(take_off, emergency("Z", "C"), port=port).count((Clearance, "X")) == 1
-    assert tasks_of(take_off, emergency("Y") | declared, port=port) == [(Unreported, "X")]
+def test_seen_emergencies_go_first_and_then_unseen_ones():
+    take_off, landing = record("V", movement=DEPARTURE, asked=NOW - 3), record("W", asked=NOW - 2)
+    found = tasks_of(take_off, landing, emergency("X", "B", 0, asked=NOW - 1), emergency("Y", "C"))
+    assert found == [(Request, each) for each in "YXWV"]
+
+
+def test_a_group_waits_only_for_a_seen_emergency_that_can_land():
+    both = emergency("X"), record("Y", "B")
+    assert tasks_of(*both) == [(Request, "X")]
+    assert tasks_of(*both, stops=STOPS) == [(Request, "Y")]
+    assert tasks_of(emergency("X"), emergency("Y", "B", 0)) == [(Request, "X")]
+
+
+def test_unseen_emergencies_of_an_operator_get_one_group():
+    first, second = descending(emergency("X", flags=0)), emergency("Y", "C", 0)
+    assert (Request, "Y") not in tasks_of(first, second)
+    assert (Request, "Y") in tasks_of(first, second | {"operator_key": b"bob"})
+    assert (Request, "Y") in tasks_of(first, emergency("Y", "C"))
+
+
+def test_an_emergency_is_renewed_before_its_order_ends():
+    (clearance,) = found_in(descending(emergency("X")))
+    ending = descending(emergency("X"), tasks.RENEW_MS - 1)
+    renewal, same = found_in(ending)
+    assert renewal.is_renewal and same == clearance
+    assert found_in(descending(emergency("X"), number=2)) == [clearance]
+
+    assert found_in(ending | {"end": ending["until"]}) == [clearance]
+    assert tasks_of(cleared("X", until=ending["until"])) == [(Clearance, "X")]
+
+
+def test_an_unseen_emergency_is_not_renewed_while_a_seen_one_waits():
+    ending = descending(emergency("X", flags=0), tasks.RENEW_MS - 1)
+    assert tasks_of(ending, record("Y", "B")) == [(Request, "X"), (Clearance, "X")]
+    assert tasks_of(ending, emergency("Y", "B")) == [(Clearance, "X")]
+
+
+def test_a_seen_emergency_ends_a_take_off_in_its_group():
+    take_off = cleared("X", movement=DEPARTURE)
+    for harmless in emergency("Z", "C"), emergency("Y", "B", 0), emergency("Y"):
+        assert (Clearance, "X") in tasks_of(take_off, harmless)
+    assert tasks_of(take_off, emergency("Y", "B")) == [(Unreported, "X")]
 
 
 def test_the_aircraft_on_the_pad_leaves_before_an_emergency():
     stay, take_off = record("Y", state=OCCUPIED, asked=0), record("Y", movement=DEPARTURE)
-    assert (Request, "Y") in tasks_of(emergency("X"), stay, take_off, port=running_port())
-    assert (Request, "Y") not in tasks_of(emergency("X", "B"), stay, take_off, port=running_port())
+    assert (Request, "Y") in tasks_of(emergency("X"), stay, take_off)
+    assert (Request, "Y") not in tasks_of(emergency("X", "B"), stay, take_off)
 
 
-def test_a_landing_goes_on_in_an_emergency():
-    port = running_port()
-    tasks_of(cleared("X"), port=port)
-    assert tasks_of(emergency("X"), emergency("Y", "B"), port=port) == [(Clearance, "X")]
-
-
-def test_a_former_controller_may_have_admitted_each_emergency():
-    port, both = tasks.PortState(), (emergency("X"), emergency("Y", "B"))
-    assert tasks_of(*both, port=port, is_serving=False) == []
-    assert sorted(tasks_of(*both, port=port)) == [(Unreported, "X"), (Unreported, "Y")]
-    for task in port.tasks(NOW, True, ()):
-        port.finish(task)
-    assert tasks_of(*both, port=port) == [(Request, "X"), (Request, "Y")]
+def test_a_landing_goes_on_beside_an_emergency():
+    assert tasks_of(cleared("X"), emergency("Y", "B")) == [(Clearance, "X")]
 
 
 def test_the_newest_alarm_comes_first():
-    port, lapsed = running_port(), record("X", until=NOW - 1)
-    assert tasks_of(lapsed, port=port) == [(Unreported, "X")]
-    assert tasks_of(lapsed, emergency("Z", "C"), port=port) == [(Request, "Z"), (Unreported, "X")]
-
-    port, declared = running_port(), emergency("Z", "C")
-    assert tasks_of(cleared("X"), declared, port=port) == [(Request, "Z"), (Clearance, "X")]
-    assert tasks_of(declared, port=port) == [(Unreported, "X"), (Request, "Z")]
-
-
-def test_a_second_clearance_can_end_like_the_first():
-    port = running_port()
-    tasks_of(cleared("X"), port=port)
-    tasks_of(record("X"), port=port)
-    port.finish(*port.tasks(NOW, True, ()))
-    assert tasks_of(cleared("X"), port=port) == [(Clearance, "X")]
-
-
-@pytest.mark.parametrize("is_answered_first", [False, True])
-def test_a_stopped_landing_is_asked_about_once(is_answered_first):
-    port, stopped = running_port(), record("X", asked=0, until=NOW - 1, version=2)
-    tasks_of(cleared("X"), port=port)
-    tasks_of(cleared("X") if is_answered_first else stopped, port=port)
-    assert port.finish(*port.tasks(NOW, True, ()))
-    assert tasks_of(stopped, port=port) == []
-
-
-def test_a_missed_clearance_is_asked_about():
-    port = running_port()
-    tasks_of(cleared("X"), port=port)
-    port.finish(*port.tasks(NOW, True, ()))
-    assert tasks_of(record("X", until=NOW - 1, version=4), port=port) == [(Unreported, "X")]
+    stop, declared = withdrawn("X", NOW - 1), emergency("Z", "C")
+    assert tasks_of(stop, declared) == [(Request, "Z"), (Unreported, "X")]
+    assert tasks_of(stop, declared | {"asked": NOW - 2}) == [(Unreported, "X"), (Request, "Z")]
+    assert tasks_of(cleared("X"), declared) == [(Request, "Z"), (Clearance, "X")]
+    assert tasks_of(stop, withdrawn("Z", NOW, pad="C")) == [(Unreported, "Z"), (Unreported, "X")]
 
 
 def test_only_a_pilot_who_insists_overrules_an_earlier_closure():
-    def found(insisted, **pad_a):
-        port = running_port()
-        tasks_of(emergency("X", insisted=insisted), port=port, **pad_a)
-        return [each.is_closed for each in port.tasks(NOW, True, ())]
+    def found(flags, asked=NOW, **pad_a):
+        declared = emergency("X", flags=flags, asked=asked)
+        return [each.is_closed for each in found_in(declared, **pad_a)]
 
     closures = [{"from": NOW - 2, "until": NOW + 1}]
-    assert found(NOW) == [False] and found(NOW - 1, closures=closures) == [True]
-    assert found(0, closures=closures) == found(NOW - 2, closures=closures) == []
-    assert found(NOW, stops=STOPS) == []
+    assert found(INSISTS) == [False] and found(INSISTS, NOW - 1, closures=closures) == [True]
+    assert found(0, closures=closures) == found(INSISTS, NOW - 2, closures=closures) == []
+    assert found(INSISTS, stops=STOPS) == []
+    assert found(0, unusable_until=NOW + 1) == [False]
 
 
 def test_a_take_off_needs_a_request_from_after_the_release():
@@ -274,35 +272,26 @@ def test_a_take_off_needs_a_request_from_after_the_release():
         assert tasks_of(take_off, unusable_until=NOW - 1) == found
 
 
-def test_a_former_controller_may_have_stopped_a_take_off():
-    both = cleared("X", movement=DEPARTURE), cleared("Z", pad="C")
-    assert tasks_of(*both) == [(Unreported, "X"), (Clearance, "Z")]
-
-
-def test_an_emergency_ends_with_its_window():
-    port = running_port()
-    tasks_of(emergency("X"), port=port)
-    port.admit_emergency(*port.tasks(NOW, True, ()), NOW)
-    assert tasks_of(emergency("X"), port=port) == [(Clearance, "X")]
-    assert tasks_of(emergency("X") | {"end": NOW}, port=port) == [(Unreported, "X")]
-
-
 # ---- the answers ----
 
 
 @pytest.fixture
-def offline(monkeypatch):
-    """A controller that has the lease, but no threads and no network."""
+def starting(monkeypatch):
+    """A controller without threads and without a network, before its first read."""
     for name in "Client", "Heartbeats", "Controller._start":
         monkeypatch.setattr(f"perch.controller.{name}", mock.Mock())
-    monkeypatch.setattr("perch.controller.PROOF_S", 0, raising=False)
     monkeypatch.setattr("perch.controller.now_ms", lambda: NOW)
     controller = perch.Controller("", "", None, "naha")
     controller._heartbeats.configure_mock(until=math.inf, clock_error_ms=0)
-    controller._evaluators.history.return_value = []
-    controller._announced = "ready"
-    read(controller)
     return controller
+
+
+@pytest.fixture
+def offline(starting):
+    """That controller serves an empty port."""
+    starting._announced = "ready"
+    read(starting)
+    return starting
 
 
 def read(controller, *records, **pad_a):
@@ -312,57 +301,78 @@ def read(controller, *records, **pad_a):
     return controller.tasks()
 
 
-def sent(controller):
-    """Return the names of the waiting operations, which then count as delivered."""
-    waiting = [each for each in controller._answers if not each.is_over]
-    for answer in waiting:
-        answer.is_over = True
-    return [each.operation[0] for each in waiting]
+def sent(controller, *fields):
+    """Deliver the waiting answers. Return the name of each operation, with these fields."""
+    submit = controller._client.submit
+    submit.reset_mock()
+    for answer in [each for each in controller._answers if not each.is_sent]:
+        controller._deliver(answer)
+    operations = [call.args[0] for call in submit.call_args_list]
+    return [(name, *map(its.get, fields)) if fields else name for name, its in operations]
 
 
-def test_a_late_revoke_spares_an_emergency(offline, monkeypatch):
-    monkeypatch.setattr("perch.controller.sign", sign := mock.Mock())
-    monkeypatch.setattr("perch.controller.settle", mock.Mock(), raising=False)
-    offline.revoke(*read(offline, cleared("X")))
-    read(offline, record("X", state=CONTINGENT))
-    offline._deliver(*offline._answers)
-    assert not sign.called
+def lose_ledger(controller):
+    controller._read_at -= perch.controller.CURRENT_S
 
 
-def test_a_revoke_is_sent_once(offline, monkeypatch):
-    monkeypatch.setattr("perch.controller.sign", sign := mock.Mock())
-    lose = offline._client.resume = mock.Mock(side_effect=perch.NoAnswer("lost"))
-    monkeypatch.setattr("perch.controller.settle", lose, raising=False)
-    offline.revoke(*read(offline, cleared("X")))
-    offline.stayed(*offline.tasks())
-    offline._deliver(*offline._answers)
-    assert sign.call_args.args[3:] == (5000,) and sent(offline) == []
-    assert kinds_of(read(offline, cleared("X"))) == [(Unreported, "X")]
+def test_a_new_controller_starts_from_the_locks(starting):
+    """The former controller may have ended the order of the take-off."""
+    records = cleared("X", movement=DEPARTURE), cleared("Z", pad="C")
+    assert read(starting, *records) == [] and sent(starting) == []
+    starting._announced = "ready"
+    assert kinds_of(read(starting, *records)) == [(Unreported, "X"), (Clearance, "Z")]
+    assert sent(starting) == ["revoke"]
+
+
+@pytest.mark.parametrize(
+    "cause",
+    [
+        dict(unusable_until=NOW + 1),
+        dict(closures=[{"from": NOW, "until": NOW + 1}]),
+        dict(blocked=1, incursions=1),
+    ],
+)
+@pytest.mark.parametrize("movement", [ARRIVAL, DEPARTURE])
+def test_an_order_that_has_ended_never_returns(offline, movement, cause):
+    own = cleared("X", movement=movement)
+    assert kinds_of(read(offline, own)) == [(Clearance, "X")]
+    for pad in cause, {}:  # the first `revoke` is lost
+        assert kinds_of(read(offline, own, **pad)) == [(Unreported, "X")]
+        assert sent(offline) == ["revoke"]
+    assert kinds_of(read(offline, cleared("X", 2, movement=movement))) == [(Clearance, "X")]
+
+
+def test_without_the_ledger_only_a_landing_goes_on(offline):
+    records = cleared("X", movement=DEPARTURE), cleared("Z", pad="C")
+    read(offline, *records)
+    lose_ledger(offline)
+    for found in offline.tasks(), read(offline, *records):
+        assert kinds_of(found) == [(Unreported, "X"), (Clearance, "Z")]
+
+    read(offline, record("Y", "C"))
+    lose_ledger(offline)
+    assert offline.tasks() == []
 
 
 def test_no_revoke_without_a_current_read(offline):
     (clearance,) = read(offline, cleared("X"))
-    offline._read_at -= perch.controller.CURRENT_S
+    lose_ledger(offline)
     offline.revoke(clearance)
     assert sent(offline) == [] and kinds_of(offline.tasks()) == [(Unreported, "X")]
-
-
-def test_a_fault_revokes_the_clearance_at_once(offline):
-    fault = dict(unusable_until=NOW + 10 * MINUTE_MS)
     read(offline, cleared("X"))
-    for expected in ["revoke"], []:
-        assert kinds_of(read(offline, cleared("X"), **fault)) == [(Unreported, "X")]
-        assert sent(offline) == expected
+    assert sent(offline) == ["revoke"]
 
 
 def test_a_button_stops_a_pad_without_the_ledger(offline):
-    (clearance,) = read(offline, cleared("X"))
-    offline._read_at -= perch.controller.CURRENT_S
+    read(offline, cleared("X"))
+    lose_ledger(offline)
     for _ in range(2):
         offline.stop_pad("A")
     assert kinds_of(offline.tasks()) == [(Unreported, "X")]
-    (answer,) = offline._answers
-    assert answer.is_report and answer.operation[0] == "stop_pad"
+    for failure in perch.NoAnswer("down"), perch.Refused("expired", ""), None:
+        offline._client.submit.side_effect = failure
+        assert sent(offline) == ["stop_pad"]
+    assert sent(offline) == []
     with pytest.raises(ValueError, match="no pad"):
         offline.stop_pad("Z")
 
@@ -373,30 +383,81 @@ def test_an_older_network_gets_no_clearance(offline):
         offline._read_port()
 
 
+def test_a_clearance_ends_before_a_planned_closure(offline):
+    closures = [{"from": NOW + MINUTE_MS, "until": NOW + 2 * MINUTE_MS}]
+    offline.clear(*read(offline, emergency("X"), closures=closures))
+    assert sent(offline, "until") == [("clear", NOW + MINUTE_MS)]
+
+
+def test_a_renewal_interrupts_no_order(offline):
+    renewal, clearance = read(offline, descending(emergency("X"), tasks.RENEW_MS - 1))
+    offline.clear(renewal)
+    assert offline.tasks() == [clearance] and sent(offline) == ["clear"]
+    read(offline, descending(emergency("X"), number=2))
+    offline.moved(clearance)
+    assert sent(offline, "lock") == [("landed", 1)]
+
+
 def test_a_measured_movement_keeps_its_clearance(offline):
     offline.moved(*read(offline, cleared("X")))
-    read(offline, cleared("X"), open=0)
+    assert read(offline, cleared("X"), open=0) == []
     assert sent(offline) == ["landed"]
 
 
-def test_a_clearance_that_expires_is_not_revoked(offline):
+def test_a_report_is_sent_until_the_pad_has_counted_it(offline):
+    (clearance,) = read(offline, cleared("X"), reports=7)
+    for _ in range(2):
+        offline.moved(clearance, at=time_of(NOW - 1), identified=True)
+    assert sent(offline, "sequence", "time", "identified") == [("landed", 8, NOW - 1, 1)]
+
+    for reports in 7, 5:  # the transaction is lost, and then the ledger is restored
+        assert read(offline, cleared("X"), reports=reports) == []
+        assert sent(offline, "sequence") == [("landed", reports + 1)]
+    read(offline, reports=6)
+    assert offline._answers == []
+
+
+def test_an_old_task_ends_no_newer_lock(offline):
+    (clearance,) = read(offline, cleared("X"))
+    (unreported,) = read(offline, withdrawn("X"))
+    assert kinds_of(read(offline, cleared("X", 2))) == [(Clearance, "X")]
+    offline.moved(clearance), offline.revoke(clearance), offline.stayed(unreported)
+    assert sent(offline) == [] and kinds_of(offline.tasks()) == [(Clearance, "X")]
+
+
+@pytest.mark.parametrize("movement, on_pad", [(DEPARTURE, "X"), (ARRIVAL, "")])
+def test_an_unused_lock_ends_with_its_present_number(offline, movement, on_pad):
+    own = locking(record("X", movement=movement, asked=0), number=3, withdrawn=NOW)
+    offline.stayed(*read(offline, own))
+    assert offline.tasks() == []
+    assert sent(offline, "lock", "aircraft") == [("unused", 3, on_pad)]
+
+
+def test_a_clearance_that_expires_is_neither_revoked_nor_unused(offline):
     ending = cleared("X", until=NOW + tasks.MARGIN_MS)
     offline.stayed(*read(offline, ending))
-    assert sent(offline) == []
     assert read(offline, ending, record("Y", "B"), open=0) == [] and sent(offline) == []
 
 
-def test_a_report_has_its_measured_time(offline):
-    offline.moved(*read(offline, cleared("X")), at=time_of(NOW - 1))
-    assert offline._answers[0].operation[1]["time"] == NOW - 1
+@pytest.mark.parametrize("own, pad", [(passer_by("X"), {}), (withdrawn("X"), {"blocked": 1})])
+def test_an_unidentified_object_is_reported_once(offline, monkeypatch, own, pad):
+    (clearance,) = read(offline, cleared("X"))
+    offline.moved(clearance)
+    assert sent(offline, "identified") == [("landed", 0)]
+
+    read(offline, own, reports=1, **pad)
+    offline.moved(clearance)
+    assert sent(offline) == [] and offline.tasks() == []
+    monkeypatch.setattr("perch.controller.now_ms", lambda: NOW + MINUTE_MS)
+    offline.moved(clearance)
+    assert sent(offline) == ["unused"]
 
 
 def test_a_late_report_of_a_take_off_frees_no_pad(offline):
     stay = record("X", state=OCCUPIED, asked=0)
-    take_off = record("X", movement=DEPARTURE, flags=tasks.UNREPORTED)
-    offline.moved(*read(offline, stay, take_off))
+    offline.moved(*read(offline, stay, withdrawn("X", movement=DEPARTURE)))
     assert sent(offline) == ["departed"]
-    assert read(offline, stay) == [Occupant("A", "X")]
+    assert read(offline, stay, reports=1) == [Occupant("A", "X")]
 
 
 def test_an_answer_waits_for_a_read_that_began_after_its_delivery(offline):
@@ -411,36 +472,16 @@ def test_an_answer_waits_for_a_read_that_began_after_its_delivery(offline):
     assert read(offline) == []
 
 
-@pytest.mark.parametrize("error", [perch.NoAnswer("down"), perch.Refused("not_found", "pruned")])
-def test_a_missing_history_delays_only_its_flight(offline, error):
-    offline._evaluators.history.side_effect = error
-    both = emergency("X"), record("Z", "C")
-    assert kinds_of(read(offline, *both)) == [(Request, "Z")]
-    offline._look_up()
-    assert kinds_of(read(offline, *both)) == [(Request, "Z")]
-
-    offline._find_declaration = lambda lookup: setattr(lookup, "is_declared", True)
-    offline._look_up()
-    assert kinds_of(read(offline, *both)) == [(Request, "X"), (Request, "Z")]
-
-
-def test_an_unproved_emergency_is_taken_over_too(offline):
-    offline._state.is_taking_over = True
-    assert kinds_of(read(offline, emergency("X"))) == [(Unreported, "X")]
-
-
 def test_a_postponed_report_holds_only_its_group(offline):
-    records = record("X", until=NOW - 1), record("Y", "B"), record("Z", "C")
-    unreported, request = read(offline, *records)
+    unreported, request = read(offline, withdrawn("X"), record("Y", "B"), record("Z", "C"))
     offline.postpone(unreported)
     assert offline.tasks() == [request]
-
-    offline.stayed(unreported)
-    assert read(offline, record("X", until=NOW - 2)) == [unreported]
+    next_stop = locking(record("X"), number=2, first=2, withdrawn=NOW)
+    assert kinds_of(read(offline, next_stop)) == [(Unreported, "X")]
 
 
 def test_a_port_without_a_usable_pad_is_not_ready(offline):
-    for pad in offline._state.pads.values():
+    for pad in offline._table.port["pads"]:
         assert offline._find_cause() == "ready"
         pad["stops"] = STOPS
     assert offline._find_cause() == "pads"
@@ -461,13 +502,6 @@ def test_a_long_movement_leaves_the_port_ready(offline):
     read(offline, cleared("X"), record("Y", "B", asked=NOW - MINUTE_MS))
     offline._answered_at = time.monotonic() - 60
     assert kinds_of(offline.tasks()) == [(Clearance, "X")] and offline._find_cause() == "ready"
-
-
-def test_a_landing_is_reported_once_across_a_lost_lease(offline):
-    for _ in range(2):
-        offline._state.is_taking_over = True
-        offline.moved(*read(offline, emergency("X")))
-    assert sent(offline) == ["landed"]
 
 
 # ---- the example ----
@@ -513,7 +547,7 @@ def test_an_emergency_interrupts_a_question_without_its_answer(attend, capsys):
 
 
 def test_every_stop_is_shown_at_once(attend, capsys):
-    both, controller = [Unreported("", pad, pad + "1", False) for pad in "AC"], mock.Mock()
+    both, controller = [Unreported("", pad, pad + "1", False, 1) for pad in "AC"], mock.Mock()
     controller.next_task.side_effect = both[0], KeyboardInterrupt
     controller.tasks.side_effect = both, both, []
     attend[0](controller)
@@ -521,7 +555,7 @@ def test_every_stop_is_shown_at_once(attend, capsys):
 
 
 def test_the_attendant_can_leave_a_report_for_later(attend):
-    task, controller, (run, type_line) = Unreported("", "A", "X", True), mock.Mock(), attend
+    task, controller, (run, type_line) = Unreported("", "A", "X", True, 1), mock.Mock(), attend
     controller.next_task.side_effect = task, KeyboardInterrupt
     controller.tasks.side_effect = [task], []
     type_line("?")
@@ -649,6 +683,7 @@ def test_the_example_takes_over_a_silent_port(cluster, alice, caplog, monkeypatc
                 alice.request_clearance(flight.arrival)
                 assert any(f"{name} is CLEARED to land" in line for line in example.stdout)
                 until(lambda: alice.reservation(flight.arrival).state == "occupied", 20, "down")
+                assert not alice.reservation(flight.arrival).unidentified
             finally:
                 timer.cancel()
                 example.kill()
@@ -694,12 +729,51 @@ def test_an_emergency_from_before_the_start_may_land(cluster, alice):
 
         task = until(request, 30, "the request")
         assert task.is_emergency and task.is_closed
-        controller.moved(clearance := clear(controller))
+        controller.moved(clearance := clear(controller), identified=True)
         controller.postpone(Occupant("B", clearance.aircraft), timedelta(0))
         controller.vacated(task_of(controller, Occupant))
     assert alice.reservation(landing).state == "released"
+    assert alice.ask("ports", prefix="haneda")["ports"][0]["pads"][1]["incursions"] == 0
     with staff_of(cluster, "haneda") as staff:
         staff.open_pad("haneda", "B", number)
+
+
+def test_an_aircraft_lands_after_a_passer_by(alone):
+    cluster, alice = alone
+    landing = ask_to_land(alice, "naha", "A")
+
+    def has_state(condition):
+        controller.tasks()
+        return condition(alice.reservation(landing))
+
+    with perch.Controller(*settings(cluster, "naha")) as controller:
+        controller.moved(clear(controller))
+        until(lambda: has_state(lambda now: now.unidentified), 20, "the report")
+        alice.recall_landing(landing)
+        controller.stayed(task_of(controller, Unreported))
+        controller.vacated(task_of(controller, Occupant))
+
+        controller.moved(clear(controller), identified=True)
+        until(lambda: has_state(lambda now: now.landed), 20, "the landing")
+    assert not alice.pads("naha")[0].lock
+
+
+def test_an_emergency_keeps_its_order_through_a_renewal(alone, monkeypatch):
+    cluster, alice = alone
+    landing = ask_to_land(alice, "naha", "A")
+    with perch.Controller(*settings(cluster, "naha")) as controller:
+        clearance = clear(controller)
+        alice.declare_emergency(landing)
+        monkeypatch.setattr("perch.tasks.RENEW_MS", tasks.CLEARANCE_MS)
+        controller.clear(task_of(controller, Request))
+
+        def is_renewed():
+            (present,) = (each for each in controller.tasks() if each == clearance)
+            return present.until > clearance.until
+
+        until(is_renewed, 30, "the renewal")
+        controller.moved(clearance, identified=True)
+    assert alice.reservation(landing).landed and not alice.pads("naha")[0].blocked
 
 
 def test_a_revoked_take_off_stays(cluster, alice):
@@ -738,7 +812,7 @@ def test_a_slow_delivery_hides_no_stop(alone, monkeypatch):
         assert is_stuck.wait(10)
         with staff_of(cluster, "naha") as staff:
             staff.stop_pad("naha", "A", "a dog")
-        until(lambda: controller._state.pads["A"]["stops"], 8, "the stop")
+        until(lambda: controller._table.pad("A")["stops"], 8, "the stop")
         controller._answers.clear()
 
 
@@ -760,9 +834,9 @@ def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
 
         controller.stop_pad("A")
         (stop,) = until(lambda: controller.tasks() and alice.pads("naha")[0].stops, 20, "a stop")
-        controller.stayed(task_of(controller, Unreported))
+        until(lambda: clear_pad() or not alice.pads("naha")[0].lock, 20, "the end of the lock")
         alice.request_clearance(landing)
-        until(lambda: any(each["asked"] for each in controller._state.records.values()), 20, "read")
+        until(lambda: any(each["asked"] for each in controller._table.records.values()), 20, "read")
         assert controller.tasks() == [] and alice.request_status(landing).stops == [stop]
 
         with staff_of(cluster, "naha") as staff:
@@ -771,17 +845,14 @@ def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
 
 
 def test_a_report_outlasts_an_outage(cluster, alice, monkeypatch):
-    """The first signature expires unused, and the ledger is idle."""
     landing, node = ask_to_land(alice, "kansai", "A"), cluster.json["nodes"][0]["name"]
     monkeypatch.setattr("perch.controller.TRY_S", 1)
     with perch.Controller(*settings(cluster, "kansai")) as controller:
         clearance = clear(controller)
         cluster.script("kill", node)
-        with monkeypatch.context() as patch:
-            patch.setattr("perch.controller.REPORT_MS", 1)
-            controller.moved(clearance)
-            until(lambda: controller._answers[0].signed, 10, "the first signature")
-        controller._answers[0].made = 0
+        monkeypatch.setattr(controller, "_deliver", deliver := mock.Mock(wraps=controller._deliver))
+        controller.moved(clearance)
+        until(lambda: controller.tasks() == [] and deliver.call_count > 1, 20, "a second try")
         cluster.script("restart", node)
 
         def is_down():

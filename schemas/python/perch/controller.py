@@ -1,11 +1,11 @@
 """perch/controller.py -- does the protocol's part of a port's controller.
 
-Separate threads send the heartbeats, send the program's answers, look up the
-emergencies, and read the port's proved state, from which tasks.py derives the tasks. So no
-call waits for the network, and a slow transaction or history delays no stop.
+Separate threads send the heartbeats, send the program's answers, and read the port's
+proved state, from which tasks.py derives the tasks. So no call waits for the network, and
+a slow transaction delays no stop. Of the past, the controller keeps only what the ledger
+does not show yet: its answers, and the orders that it has ended.
 """
 
-import contextlib
 import math
 import pathlib
 import threading
@@ -21,33 +21,24 @@ from .evaluator import Timetable
 from .genesis import parse_zpl
 from .messages import Fields, check, must
 from .network import log
-from .proofs import block_of, name_of
 from .readiness import Heartbeats
+from .records import DEPARTURE, has_landed
 from .tasks import (
-    AIRBORNE,
-    ARRIVAL,
-    CLEARED,
-    CONTINGENT,
-    DEPARTURE,
-    ROUTINE,
     Clearance,
-    Movement,
     Occupant,
     PortState,
     Request,
     Task,
     Unreported,
-    end_of,
-    is_revocable,
-    urgency_of,
+    is_in_force,
+    is_routine,
 )
-from .transactions import encode_operations, older_network, settle, sign
-from .values import ms_of, now_ms
+from .transactions import older_network
+from .values import MILLISECOND, ms_of, now_ms
 
 EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
 READ_S = 0.5  # between two reads of the port
-PROOF_S = 1  # a read waits so long for the proof of a new emergency
 CURRENT_S = 4  # a read counts as the present state for so long
 HEARTBEAT_S, LEASE_RETRY_S = 5, 1
 KEY_TRIES = 5  # if a free lease is not granted so often, the key is wrong
@@ -55,8 +46,9 @@ HUNG_S = 10  # a program that has not called tasks() for so long gives the port 
 UNANSWERED_S = 60  # a landing may wait so long for a program that answers no task
 CLOCK_MS = 3000  # largest difference from the nodes' clocks
 MEASURED_MS = 5000  # the ledger accepts a measurement for so long
-REPORT_MS = 60_000  # validity of a report's signature
-DECLARE = "declare_emergency"
+COUNTED = "departed", "landed"
+LASTING = *COUNTED, "stop_pad"
+NO_PORT = Timetable(0, {"pads": []}, {}, b"")
 POSTPONE = timedelta(seconds=20)
 CAUSES = {
     "ledger": "it cannot read the ledger",
@@ -69,27 +61,15 @@ CAUSES = {
 
 @dataclass(eq=False)
 class Answer:
-    """An operation that is on its way to the ledger. A report or a stop is sent until
-    it is final. Any other answer is dropped when it is older than MEASURED_MS."""
+    """An operation that is on its way to the ledger. One of LASTING is sent until it is
+    final. Any other answer is dropped when it is older than MEASURED_MS."""
 
     pad: str
-    operation: tuple[str, Fields]
-    is_report: bool
+    name: str
+    fields: Fields
     made: int  # Unix ms
     request: Request | None = None  # which a `clear` answers
-    signed: bytes = b""  # a transaction whose outcome is unknown
-    is_over: bool = False
-
-
-@dataclass(eq=False)
-class Lookup:
-    """The search for the emergency that has made a version of a flight. It is repeated
-    until it has a result."""
-
-    record: Fields
-    is_declared: bool | None = None
-    insisted: int = 0  # the block's time if the pilot insists, in Unix ms
-    tried_at: float = -math.inf
+    is_sent: bool = False  # the next read shows its outcome
 
 
 class Controller:
@@ -123,12 +103,12 @@ class Controller:
         self._client = Client(genesis, key, evaluator=evaluator, timeout=timeout)
         self._network, self._evaluators = self._client._network, self._client._evaluator
         self._heartbeats = Heartbeats(self._network, port)
-        self._table: Timetable | None = None
 
         self._changed = threading.Condition()  # guards the following
-        self._state = PortState()
+        self._table = NO_PORT
         self._answers: list[Answer] = []
-        self._declared: dict[tuple[str, int], Lookup] = {}  # by id and version
+        self._stopped: set[tuple[str, int]] = set()  # see PortState.tasks()
+        self._has_served = False
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
         self._called_at = self._answered_at = time.monotonic()
@@ -136,7 +116,7 @@ class Controller:
         self._announced = "silent"  # the state in the last heartbeat
         self._denials = 0  # heartbeats in a row that did not get a free lease
 
-        work = self._keep_lease, self._follow_ledger, self._send_answers, self._prove_emergencies
+        work = self._keep_lease, self._follow_ledger, self._send_answers
         self._threads = [self._start(each) for each in work]
 
     @classmethod
@@ -165,8 +145,8 @@ class Controller:
             thread.join()
 
         for answer in self._answers:
-            if answer.is_report and not answer.is_over:
-                log.warning("pad %s: the ledger may lack '%s'", answer.pad, answer.operation[0])
+            if answer.name in LASTING:
+                log.warning("pad %s: the ledger may lack '%s'", answer.pad, answer.name)
         self._heartbeats.resign()
         self._client.close()
 
@@ -179,10 +159,10 @@ class Controller:
     # ---- tasks ----
 
     def tasks(self) -> list[Task]:
-        """Return the present tasks, the most urgent first: Unreported and emergencies, the
-        newest first; then clearances, landings, take-offs and occupants. A task stays equal
-        while it lasts. Raises PerchError if another controller serves the port or the network
-        is too old, and Refused ("not_found") if there is no such port. Then stop all aircraft."""
+        """Return the present tasks, the most urgent first: Unreported and emergencies; then
+        clearances, landings, take-offs and occupants. A task stays equal while it lasts.
+        Raises PerchError if another controller serves the port or the network is too old,
+        and Refused ("not_found") if there is no such port. Then stop all aircraft."""
         with self._changed:
             if self._failure:
                 raise self._failure
@@ -200,16 +180,43 @@ class Controller:
             while True:
                 is_clearing = any(each.request for each in self._answers)
                 for task in self.tasks():
-                    if not is_clearing or urgency_of(task) != ROUTINE:
+                    if not is_clearing or not is_routine(task):
                         return task
                 self._changed.wait(READ_S)
 
+    def _state(self) -> PortState:
+        return PortState(self._table, now_ms())
+
     def _present_tasks(self) -> list[Task]:
-        pads = [each.pad for each in self._answers]
-        self._state.stopping = [
-            each.pad for each in self._answers if each.operation[0] == "stop_pad"
+        state, is_serving = self._state(), self._is_serving()
+        self._has_served |= is_serving
+        self._end_orders(state, is_serving)
+        if not self._has_served:  # the locks are still the former controller's
+            return []
+
+        reported = {each.pad for each in self._answers if each.name in (*COUNTED, "unused")}
+        return [
+            task
+            for task in state.tasks(self._stopped, [each.pad for each in self._answers])
+            if task.pad not in reported and (is_serving or isinstance(task, Clearance | Unreported))
         ]
-        return self._state.tasks(now_ms(), self._is_serving(), pads)
+
+    def _end_orders(self, state: PortState, is_serving: bool) -> None:
+        """An order that has ended must not return when its cause passes. So its lock stays in
+        `_stopped` until the ledger has withdrawn it. Without the ledger, a take-off ends, and
+        a landing may finish."""
+        stopping = {each.pad for each in self._answers if each.name == "stop_pad"}
+        self._stopped = {
+            (pad, lock["first"])
+            for pad, lock in state.locks.items()
+            if not lock["withdrawn"]
+            and (
+                (pad, lock["first"]) in self._stopped
+                or pad in stopping
+                or (lock["movement"] == DEPARTURE and not is_serving)
+                or (is_in_force(lock, state.now) and not state.permits(pad))
+            )
+        }
 
     def _is_serving(self) -> bool:
         """The nodes must have the state, too: a round trip needs its own port to be ready."""
@@ -224,21 +231,18 @@ class Controller:
             if request not in self._present_tasks():
                 return
             self._answered_at = time.monotonic()
-            now, record = now_ms(), self._state.records[request.reservation]
-            if request.is_emergency:
-                self._state.admit_emergency(request, now)
-                return
-
+            state = self._state()
+            record = state.records[bytes.fromhex(request.reservation)]
             self._send(
                 request.pad,
                 "clear",
                 reservation=record["id"],
                 nonce=record["nonce"],
-                movement=ARRIVAL if request.is_landing else DEPARTURE,
-                until=end_of(record, now),
+                movement=record["movement"],
+                until=state.end_of(record),
                 pad_state=EMPTY if request.is_landing else OCCUPIED,
                 on_pad="" if request.is_landing else request.aircraft,
-                measured=now,
+                measured=state.now,
             ).request = request
 
     def postpone(self, task: Request | Unreported | Occupant, delay: timedelta = POSTPONE) -> None:
@@ -249,13 +253,11 @@ class Controller:
             self._postponed[task] = self._answered_at + delay.total_seconds()
 
     def revoke(self, clearance: Clearance) -> None:
-        """Withdraw a clearance. It becomes Unreported. If the ledger misses the withdrawal,
-        stayed() sends it again."""
+        """Withdraw a clearance. It becomes Unreported at once."""
         with self._changed:
-            if self._state.is_open(clearance):
-                self._answered_at = time.monotonic()
-                self._state.stop(clearance)
-                self._withdraw(clearance)
+            if self._lock_of(clearance):
+                self._stopped.add((clearance.pad, clearance.lock))
+                self._revoke_stopped()
 
     def stop_pad(self, pad: str, reason: str = "stop button") -> None:
         """Stop a pad, because a person has pressed a button beside it. Its Clearance becomes
@@ -264,37 +266,47 @@ class Controller:
         fields = {"port": self.port, "pad": pad, "reason": reason}
         check("op_stop_pad", fields)
         with self._changed:
-            known = self._state.pads
+            known = self._state().pads
             must(pad and (pad in known or not known), f"pad: {self.port} has no pad {pad!r}")
             if not any(
-                each.operation[0] == "stop_pad" and each.pad == pad and not each.is_over
+                each.name == "stop_pad" and each.pad == pad and not each.is_sent
                 for each in self._answers
             ):
-                self._send(pad, "stop_pad", **fields).is_report = True
+                self._send(pad, "stop_pad", **fields)
             self._present_tasks()  # ends the Clearance, even if the stop is released very soon
 
-    def moved(self, task: Clearance | Unreported, at: datetime | None = None) -> None:
+    def moved(
+        self, task: Clearance | Unreported, at: datetime | None = None, *, identified: bool = False
+    ) -> None:
         """Report that the aircraft has landed or taken off. `at` is the measured time of the
         movement: by default now. A movement after the end of the clearance is an incursion.
         The report outlasts an outage. For the Clearance of a take-off, it also states that
-        the pad is empty now; after Unreported, an Occupant asks for that."""
+        the pad is empty now; after Unreported, an Occupant asks for that.
+
+        Set `identified` if a person or a device has recognised the aircraft that has landed.
+        Otherwise it may be a passer-by, so the group stays locked until the clearance has run
+        out. The task then returns as Unreported, and either answer frees the group."""
         measured = now_ms() if at is None else ms_of("at", at)
         with self._changed:
-            if not self._finish(task) or self._state.is_reported(task):
+            if not (lock := self._lock_of(task)):
                 return
-            self._report(task, "landed" if task.is_landing else "departed", measured)
-            if task.is_landing:
+            if not task.is_landing:
+                self._report(task, "departed", time=measured)
+                if isinstance(task, Clearance):
+                    self._send(task.pad, "vacated", port=self.port, pad=task.pad, time=now_ms())
+            elif self._has_landing(task, identified):
+                self._end_lock(task, lock, lock["until"])
+            else:
+                self._report(task, "landed", identified=int(identified), time=measured)
                 self.postpone(Occupant(task.pad, task.aircraft))
-            elif isinstance(task, Clearance):
-                self._send(task.pad, "vacated", port=self.port, pad=task.pad, time=now_ms())
 
     def stayed(self, task: Unreported) -> None:
         """Report that the aircraft has not moved, and no longer will: it is still on the pad,
-        or has broken off its approach. Never say so because a sensor is silent."""
+        or has broken off its approach. Never say so because a sensor is silent. If the ledger
+        has not withdrawn the clearance yet, the task returns after that."""
         with self._changed:
-            # The ledger accepts `stayed` only after the clearance, so that task returns.
-            if self._finish(task) and not self._withdraw(task) and not task.is_landing:
-                self._report(task, "stayed", now_ms())
+            if lock := self._lock_of(task):
+                self._end_lock(task, lock, lock["withdrawn"])
 
     def vacated(self, occupant: Occupant) -> None:
         """Report that the pad is empty."""
@@ -303,44 +315,54 @@ class Controller:
                 self._answered_at = time.monotonic()
                 self._send(occupant.pad, "vacated", port=self.port, pad=occupant.pad, time=now_ms())
 
-    def _finish(self, task: Clearance | Unreported) -> bool:
+    def _lock_of(self, task: Clearance | Unreported) -> Fields | None:
+        """Return the lock that a task is about, unless it has its report. A Clearance can be
+        answered after its end, but an old task must not end the pad's next lock."""
         self._answered_at = time.monotonic()
-        self._postponed.pop(task, None)  # or the aircraft's next stop would be hidden
-        return self._state.finish(task)
+        lock = self._state().locks.get(task.pad)
+        is_reported = any(each.pad == task.pad and each.name in COUNTED for each in self._answers)
+        return lock if lock and lock["first"] == task.lock and not is_reported else None
 
-    def _withdraw(self, task: Movement) -> bool:
-        """Return false if the ledger has no clearance for the task."""
-        record = self._state.records.get(task.reservation)
-        if not record or record["state"] != CLEARED or record["pad"] != task.pad:
-            return False
-        operation = "revoke", {"reservation": record["id"]}
-        is_sent = any(each.operation == operation for each in self._answers)
-        if self._may_revoke(task.reservation) and not is_sent:
-            self._send(task.pad, "revoke", reservation=record["id"])
-        return True
+    def _has_landing(self, task: Clearance | Unreported, identified: bool) -> bool:
+        """True if the ledger has this report already. A second one would be an incursion."""
+        record = self._table.records.get(bytes.fromhex(task.reservation))
+        is_blocked = self._table.pad(task.pad)["blocked"]
+        is_recorded = record and record["pad"] == task.pad and has_landed(record)
+        return bool(is_recorded or (is_blocked and not identified))
 
-    def _may_revoke(self, reservation: str) -> bool:
-        """A late `revoke` would end an emergency that the pilot has declared meanwhile.
-        So it needs a current read with the clearance, and is never repeated."""
-        with self._changed:
-            record = self._state.records.get(reservation)
-            return bool(record and is_revocable(record, now_ms()) and self._is_serving())
+    def _report(self, task: Clearance | Unreported, name: str, **fields: int) -> None:
+        sequence = self._table.pad(task.pad)["reports"] + 1
+        where = {"port": self.port, "pad": task.pad, "lock": task.lock, "aircraft": task.aircraft}
+        self._send(task.pad, name, sequence=sequence, **where, **fields)
+        self._stopped.add((task.pad, task.lock))  # in case another report takes that sequence
 
-    def _report(self, task: Movement, name: str, at: int) -> None:
-        fields = {"port": self.port, "pad": task.pad, "aircraft": task.aircraft, "time": at}
-        reservation = bytes.fromhex(task.reservation)
-        # After a lost lease, a task returns although its report is on its way.
-        for sent, its_fields in (each.operation for each in self._answers):
-            if (sent, its_fields.get("reservation"), its_fields.get("pad")) == (
-                name,
-                reservation,
-                task.pad,
-            ):
-                return
-        self._send(task.pad, name, reservation=reservation, **fields).is_report = True
+    def _end_lock(self, task: Clearance | Unreported, lock: Fields, earliest: int) -> None:
+        """Send `unused`, or else ask again: only a measurement from `earliest` on counts, and
+        only after the ledger has withdrawn the lock."""
+        now = now_ms()
+        if lock["withdrawn"] and now >= earliest:
+            where = {"port": self.port, "pad": task.pad, "lock": lock["number"]}
+            on_pad = "" if task.is_landing else task.aircraft
+            self._send(task.pad, "unused", aircraft=on_pad, time=now, **where)
+            return
+
+        if not lock["withdrawn"] and not is_in_force(lock, now):
+            earliest = lock["until"]  # it runs out, and gets no `revoke`
+        again = Unreported(task.reservation, task.pad, task.aircraft, task.is_landing, task.lock)
+        self.postpone(again, max(earliest - now, int(2000 * READ_S)) * MILLISECOND)
+
+    def _revoke_stopped(self) -> None:
+        """Otherwise a pilot would see a clearance without an order. A report that is on its way
+        needs its clearance. And when no movement may begin any more, a `revoke` would protect
+        nobody, and would make the fee for an unused window disputed."""
+        state, pending = self._state(), {each.pad for each in self._answers}
+        for pad, lock in state.locks.items() if self._is_serving() else ():
+            is_stopped = (pad, lock["first"]) in self._stopped
+            if is_stopped and is_in_force(lock, state.now) and pad not in pending:
+                self._send(pad, "revoke", reservation=lock["reservation"])
 
     def _send(self, pad: str, name: str, /, **fields: object) -> Answer:
-        self._answers.append(Answer(pad, (name, fields), False, now_ms()))
+        self._answers.append(Answer(pad, name, fields, now_ms()))
         self._changed.notify_all()
         return self._answers[-1]
 
@@ -365,14 +387,14 @@ class Controller:
 
     def _find_cause(self) -> str:
         """Return the port's readiness, or "silent" if the program has stopped working."""
-        now = time.monotonic()
+        now, has_port = time.monotonic(), self._table is not NO_PORT
         if self._failure or now >= self._called_at + HUNG_S:
             return "silent"
-        if now >= self._read_at + CURRENT_S and self._table:
+        if now >= self._read_at + CURRENT_S and has_port:
             return "ledger"
         # The former controller can have acted until the lease was granted.
-        if now >= self._heartbeats.until or self._read_at < self._leased_at or not self._table:
-            return "key" if self._denials >= KEY_TRIES and self._table else "waiting"
+        if now >= self._heartbeats.until or self._read_at < self._leased_at or not has_port:
+            return "key" if self._denials >= KEY_TRIES and has_port else "waiting"
         if abs(self._heartbeats.clock_error_ms) > CLOCK_MS:
             return "clock"
         return "ready" if self._can_land() else "pads"
@@ -380,9 +402,9 @@ class Controller:
     def _can_land(self) -> bool:
         """Otherwise aircraft would start towards a port whose attendant has walked away.
         Any answer ends that state, and so does the end of the request."""
-        now, is_idle = now_ms(), time.monotonic() >= self._answered_at + UNANSWERED_S
-        is_deserted = is_idle and self._state.has_landing_since(now - 1000 * UNANSWERED_S, now)
-        return self.has_working_pad and self._state.has_usable_pad(now) and not is_deserted
+        state, is_idle = self._state(), time.monotonic() >= self._answered_at + UNANSWERED_S
+        is_deserted = is_idle and state.has_landing_since(state.now - 1000 * UNANSWERED_S)
+        return self.has_working_pad and state.has_usable_pad() and not is_deserted
 
     def _keep_lease(self) -> None:
         logged, taken_at = "", math.inf
@@ -392,7 +414,7 @@ class Controller:
                 self._log_cause(logged := cause)
 
             if not had_lease:
-                self._leased_at, self._state.is_taking_over = math.inf, True
+                self._leased_at = math.inf
             if cause == "silent":
                 self._heartbeats.resign()
                 self._await_change(cause, HEARTBEAT_S)
@@ -429,176 +451,94 @@ class Controller:
                 self._read_port()
                 logged = ""
             except (NoAnswer, Refused, Unproved) as error:
-                if isinstance(error, Refused) and error.code == "not_found" and not self._table:
+                is_missing = isinstance(error, Refused) and error.code == "not_found"
+                if is_missing and self._table is NO_PORT:
                     raise
                 if str(error) != logged:
                     log.warning("%s: %s", self.port, logged := str(error))
                 pause(READ_S)
 
             with self._changed:
-                self._changed.wait_for(lambda: any(each.is_over for each in self._answers), READ_S)
+                self._changed.wait_for(lambda: any(each.is_sent for each in self._answers), READ_S)
             pause(0)  # ends the thread after close()
 
     def _send_answers(self) -> None:
         def first() -> Answer | None:
-            return next((each for each in self._answers if not each.is_over), None)
+            return next((each for each in self._answers if not each.is_sent), None)
 
         while True:
             with self._changed:
                 answer = self._changed.wait_for(first, READ_S)
-            try:
-                if answer:
-                    self._deliver(answer)
-            except NoAnswer:  # the read shows the outage
-                pause(READ_S)
-            pause(0)
-
-    def _prove_emergencies(self) -> None:
-        while True:
-            with self._changed:
-                self._changed.wait_for(self._open_lookups, READ_S)
-            pause(0 if self._look_up() else READ_S / 2)
+            pause(READ_S if answer and not self._deliver(answer) else 0)
 
     # ---- the ledger ----
 
-    def _deliver(self, answer: Answer) -> None:
-        """Raise NoAnswer if the answer must be sent again."""
+    def _deliver(self, answer: Answer) -> bool:
+        """Sign an answer anew, and send it. Return false if it has failed. The ledger takes
+        each `sequence` once, and a repeated stop only replaces the former one."""
+        is_granted, is_lost = False, False
         try:
-            if answer.is_report:
-                self._deliver_report(answer)
-            else:
-                self._deliver_once(answer)
+            self._submit(answer)
+            is_granted = True
+        except NoAnswer:  # the read shows the outage
+            is_lost = True
         except Refused as refused:
-            log.warning("pad %s: '%s' is refused: %s", answer.pad, answer.operation[0], refused)
+            is_lost = refused.code == "expired"
+            if not is_lost and refused.code != "sequence":
+                log.warning("pad %s: '%s' is refused: %s", answer.pad, answer.name, refused)
             if answer.request:
                 self.postpone(answer.request)
+
         with self._changed:
-            answer.is_over = True
+            answer.is_sent = not (is_lost and answer.name in LASTING)
             self._changed.notify_all()
+        return is_granted
 
-    def _deliver_once(self, answer: Answer) -> None:
-        """If the outcome stays unknown, the port's state shows it."""
-        request, (name, fields) = answer.request, answer.operation
-        if name == "revoke" and not self._may_revoke(fields["reservation"].hex()):
-            return
-        with contextlib.suppress(NoAnswer):
-            if request and not request.is_landing:
-                destination = self._client.flight_readiness(request.reservation)
-                if destination.must_wait:
-                    text = f"the flight's destination is not ready ({destination.state})"
-                    raise Refused("destination", text)
-            if (left := answer.made + MEASURED_MS - now_ms()) > 0:
-                operations = encode_operations([answer.operation])
-                signed = sign(self._client._identity, operations, None, left)
-                settle(self._network, signed, time.monotonic() + TRY_S)
+    def _submit(self, answer: Answer) -> None:
+        if answer.request and not answer.request.is_landing:
+            destination = self._client.flight_readiness(answer.request.reservation)
+            if destination.must_wait:
+                text = f"the flight's destination is not ready ({destination.state})"
+                raise Refused("destination", text)
 
-    def _deliver_report(self, answer: Answer) -> None:
-        """A second report of a movement is an incursion. So sign again only if the first
-        transaction can have no effect."""
-        if not answer.signed:
-            operations, answer.made = encode_operations([answer.operation]), now_ms()
-            answer.signed = sign(self._client._identity, operations, None, REPORT_MS).data
-        elif now_ms() > answer.made + REPORT_MS:
-            # Only a later block proves the expiry. The ledger refuses this, in a block.
-            with contextlib.suppress(Refused, NoAnswer):
-                self._client.submit(("report_weather", {"port": self.port}))
-
-        try:
-            self._client.resume(answer.signed)
-        except Refused as refused:
-            if refused.code != "expired":
-                raise
-            answer.signed = b""
-            raise NoAnswer("the report has expired") from refused
+        operation = answer.name, answer.fields
+        if answer.name in LASTING:
+            self._client.submit(operation)
+        elif (left := answer.made + MEASURED_MS - now_ms()) > 0:
+            self._client.submit(operation, valid=min(left, MEASURED_MS) * MILLISECOND)
 
     def _read_port(self) -> None:
         began, evaluators = time.monotonic(), self._evaluators
-        deadline = began + TRY_S
-        # This read can lack the effect of an answer that is delivered after its start.
-        delivered = [each for each in self._answers if each.is_over]
+        deadline, known = began + TRY_S, None if self._table is NO_PORT else self._table
+        # This read can lack the effect of an answer that is sent after its start.
+        sent = [each for each in self._answers if each.is_sent]
         least = self._network.final_height(deadline)
         table = evaluators.retry(
-            lambda each: each.reread_port(
-                self.port, self._table, least, evaluators.share(deadline)
-            ),
+            lambda each: each.reread_port(self.port, known, least, evaluators.share(deadline)),
             deadline,
         )
-
-        if not table.port["next_number"]:  # its stops would be missing
+        if not table.port["next_number"]:  # its stops and locks would be missing
             raise PerchError(older_network("1 or 2"))
 
         with self._changed:
-            self._state.update(table, *self._find_emergencies(table))
-            self._table, self._read_at = table, began
-            self._answers = [each for each in self._answers if each not in delivered]
-            if self._is_serving():
-                self._revoke_unsafe()
+            before, self._table, self._read_at = self._state(), table, began
+            state = self._state()
+            for answer in sent:
+                self._check_answer(answer, state)
+            # A take-off may leave a blocked pad, but not one that has just been entered.
+            for pad in state.locks.keys() & before.pads.keys():
+                if state.pads[pad]["incursions"] > before.pads[pad]["incursions"]:
+                    self._stopped.add((pad, state.locks[pad]["first"]))
+
+            self._end_orders(state, self._is_serving())
+            self._revoke_stopped()
             self._changed.notify_all()
 
-    def _revoke_unsafe(self) -> None:
-        """Otherwise a pilot would see a clearance for an unsafe pad until somebody answers."""
-        pending = [each.pad for each in self._answers]
-        for record in self._state.unsafe_clearances(now_ms(), pending):
-            self._send(record["pad"], "revoke", reservation=record["id"])
-
-    # ---- emergencies ----
-
-    def _open_lookups(self) -> list[Lookup]:
-        return [each for each in self._declared.values() if each.is_declared is None]
-
-    def _look_up(self) -> bool:
-        """Try the lookup that has waited longest. Return false if it has failed."""
-        with self._changed:
-            lookup = min(self._open_lookups(), key=lambda each: each.tried_at, default=None)
-        if not lookup:
-            return True
-
-        try:
-            self._find_declaration(lookup)
-        except (NoAnswer, Refused, Unproved) as error:
-            if lookup.tried_at == -math.inf:
-                log.warning(
-                    "pad %s: a flight's history is missing: %s", lookup.record["pad"], error
-                )
-        with self._changed:
-            lookup.tried_at = time.monotonic()
-            self._changed.notify_all()
-        return lookup.is_declared is not None
-
-    def _find_emergencies(self, table: Timetable) -> tuple[dict[str, int], list[str]]:
-        """Return the proved emergencies as PortState has them, and the ids that lack a result.
-        A flight is also contingent when it has lost its window. That permits nothing."""
-        contingent = {
-            (key.hex(), record["version"]): Lookup(record)
-            for key, record in table.records.items()
-            if record["state"] == CONTINGENT and record["flags"] & AIRBORNE
-        }
-        new = [lookup for key, lookup in contingent.items() if key not in self._declared]
-        self._declared = {key: self._declared.get(key, each) for key, each in contingent.items()}
-
-        # Without its proof, an emergency would end the landing that its pilot has begun.
-        self._changed.notify_all()
-        self._changed.wait_for(lambda: all(each.is_declared is not None for each in new), PROOF_S)
-        found = [(key, lookup) for (key, _), lookup in self._declared.items()]
-        return (
-            {key: lookup.insisted for key, lookup in found if lookup.is_declared},
-            [key for key, lookup in found if lookup.is_declared is None],
-        )
-
-    def _find_declaration(self, lookup: Lookup) -> None:
-        """Find out whether a certified block has an emergency that made the record's version."""
-        network, record, deadline = self._network, lookup.record, time.monotonic() + TRY_S
-        history = self._evaluators.history(record["id"], deadline)
-        heights = [each["height"] for each in history if name_of(each["cause"]) == DECLARE]
-        found = []
-        if heights:
-            block = network.first(lambda node: network.certified_block(node, heights[-1]), deadline)
-            found = [
-                block["time"] if op.fields.get("insists") else 0
-                for tx in block_of(block).transactions
-                for op in tx.operations
-                if (op.name, op.code, op.reservation_id) == (DECLARE, "granted", record["id"].hex())
-                and op.details["version"] == record["version"]
-            ]
-        lookup.insisted = max(found, default=0)
-        lookup.is_declared = bool(found)
+    def _check_answer(self, answer: Answer, state: PortState) -> None:
+        """Drop an answer that was sent, unless it is a report that the pad has not counted."""
+        pad = state.pads.get(answer.pad)
+        if answer.name in COUNTED and pad and pad["reports"] < answer.fields["sequence"]:
+            answer.fields["sequence"] = pad["reports"] + 1  # lower after a restore of the ledger
+            answer.is_sent = False
+        else:
+            self._answers.remove(answer)

@@ -1,26 +1,39 @@
 """perch/tasks.py -- derives a controller's tasks from the proved state of its port
 (schemas/protocol.md, "For a port's controller").
 
-The state has the open requests, the clearances and the aircraft on the pads. So a
-controller needs no file, and continues the work of the controller before it.
-This module has no I/O and no clock. Times are Unix ms.
+The state has the open requests, the locks and the aircraft on the pads. So the tasks
+follow from one state and the time, and a controller needs no file.
+This module has no I/O, no clock and no memory. Times are Unix ms.
 """
 
-from collections.abc import Collection, Iterator, Mapping
+import math
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 
 from .evaluator import Timetable
 from .messages import Fields
+from .records import (
+    AIRBORNE,
+    ARRIVAL,
+    CLEARED,
+    DEPARTURE,
+    EMERGENCY,
+    OCCUPIED,
+    SEEN,
+    UNIDENTIFIED,
+    hindrance_of,
+    is_asking,
+    is_closed,
+    is_on_pad,
+    locked_in_way,
+)
 from .values import time_of
 
-CONFIRMED, CLEARED, OCCUPIED, OVERSTAY, CONTINGENT = range(2, 7)  # states
-ANY, DEPARTURE, ARRIVAL = range(3)  # movements
-AIRBORNE, ON_PAD, UNREPORTED = 1, 2, 64  # flags
-ALARM, MOVING, ROUTINE = range(3)  # urgencies
 CLEARANCE_MS = 120_000
 MARGIN_MS = 10_000  # no movement may begin so close to the end of its clearance
 SHORTEST_MS = MARGIN_MS + 5_000  # of a clearance that is worth giving
+RENEW_MS = MARGIN_MS + 30_000  # with less left, an emergency's clearance is renewed
 REQUEST_MS = 120_000  # an older request must not start an aircraft
 
 
@@ -48,6 +61,8 @@ class Request(Movement):
     """The time of the request. Start an aircraft only if it stood on the pad by then."""
     is_closed: bool = False
     """True if the pad is closed, and the pilot of an emergency insists on it."""
+    is_renewal: bool = False
+    """True if an emergency's Clearance ends soon. It goes on if you clear this request."""
 
 
 @dataclass(frozen=True)
@@ -55,16 +70,20 @@ class Clearance(Movement):
     """The aircraft may move, but only while tasks() returns this task.
     Answer with moved() or revoke()."""
 
-    until: datetime
-    """The last moment at which the movement may begin."""
+    lock: int
+    """The first number of the pad's lock, which tells this clearance from the next one."""
+    until: datetime = field(compare=False)
+    """The last moment at which the movement may begin. A renewal moves it."""
 
 
 @dataclass(frozen=True)
 class Unreported(Movement):
-    """A clearance has ended without a report. Stop the aircraft, but never its motors in
-    the air. Answer with moved() or stayed(); until then, its pad group gets no clearance.
-    If you cannot tell yet, postpone() it. An emergency from before the controller's start
-    begins as this task, too."""
+    """A clearance has ended, and its lock waits for a report. Stop the aircraft, but never
+    its motors in the air. Answer with moved() or stayed(); until then, its pad group gets
+    no clearance. If you cannot tell yet, postpone() it."""
+
+    lock: int
+    """The first number of the pad's lock, as in the Clearance."""
 
 
 @dataclass(frozen=True)
@@ -79,288 +98,212 @@ class Occupant:
 
 
 Task = Request | Clearance | Unreported | Occupant
-Key = tuple[str, str, bool]
 
 
-def key_of(task: Movement) -> Key:
-    """The key has the pad, because a landing that goes around can be cleared on a second
-    pad while the first pad still lacks its report."""
-    return task.reservation, task.pad, task.is_landing
+def is_routine(task: Task) -> bool:
+    return isinstance(task, Occupant) or (isinstance(task, Request) and not task.is_emergency)
 
 
-def urgency_of(task: Task) -> int:
-    if isinstance(task, Unreported) or (isinstance(task, Request) and task.is_emergency):
-        return ALARM
-    return MOVING if isinstance(task, Clearance) else ROUTINE
+def is_in_force(lock: Fields, now: int) -> bool:
+    """True if a movement may still begin under this lock."""
+    return bool(not lock["withdrawn"] and now < lock["until"] - MARGIN_MS)
 
 
-def is_on_pad(record: Fields) -> bool:
-    return record["state"] in (OCCUPIED, OVERSTAY) or bool(record["flags"] & ON_PAD)
-
-
-def is_pad_open(pad: Fields, now: int, insisted: int = 0) -> bool:
-    """A pilot who has insisted at some time overrules the closures that began before it."""
-    return bool(pad["open"] or insisted) and not any(
-        insisted <= each["from"] <= now < each["until"] for each in pad["closures"]
-    )
-
-
-def is_usable(pad: Fields, now: int, insisted: int = 0) -> bool:
-    return is_pad_open(pad, now, insisted) and pad["unusable_until"] <= now and not pad["stops"]
-
-
-def is_revocable(record: Fields, now: int) -> bool:
-    """True if a movement may still begin. After that, a `revoke` would protect nobody,
-    and would make the fee for an unused window disputed."""
-    return bool(record["state"] == CLEARED and now < record["until"] - MARGIN_MS)
-
-
-def is_cut_short(before: Fields, after: Fields) -> bool:
-    """A stop or a revoke changes `until`, but it is still the same clearance. The end of
-    a further clearance would have raised the version by at least 3."""
-    has_ended = before["state"] == CLEARED and after["state"] != CLEARED
-    return bool(has_ended and after["version"] < before["version"] + 3)
-
-
-def names_of(record: Fields) -> tuple[str, str, str]:
-    return record["id"].hex(), record["pad"], record["aircraft"]
-
-
-def end_of(record: Fields, now: int) -> int:
-    """Return the end of a clearance that is given now."""
-    return min(now + CLEARANCE_MS, int(record["end"]))
+def rank_of(record: Fields) -> tuple[int, ...]:
+    """Order requests: emergencies of flights that a port has seen leave, other emergencies,
+    landings, and take-offs; then by tier and age."""
+    if record["flags"] & EMERGENCY:
+        kind = 0 if record["flags"] & SEEN else 1
+    else:
+        kind = 2 if record["movement"] == ARRIVAL else 3
+    return kind, -record["tier"], record["asked"]
 
 
 class PortState:
-    """A port's proved state, and the movements that may be under way."""
+    """One proved state of a port, at the time `now`."""
 
-    def __init__(self) -> None:
-        self.pads: dict[str, Fields] = {}
-        self.groups: dict[str, str] = {}  # by pad; a removed pad can still have a movement
-        self.records: dict[str, Fields] = {}  # by id
-        self.emergencies: Mapping[str, int] = {}  # by id: when the pilot has insisted, or 0
-        self.unproved: Collection[str] = ()  # ids that may be emergencies
-        self.stopping: Collection[str] = ()  # pads whose stop is on its way to the ledger
-        self.movements: dict[Key, Clearance | Unreported] = {}
-        self.seen: dict[str, int] = {}  # by id: `until` of the last clearance that was a task
-        self.withdrawn: dict[str, int] = {}  # by id: `until` of the last unsafe clearance
-        self.urgent: list[Task] = []  # the tasks that are not routine, the newest first
-        self.is_taking_over = True  # another controller may have served until now
-
-    def update(
-        self, table: Timetable, emergencies: Mapping[str, int], unproved: Collection[str] = ()
-    ) -> None:
-        self.pads = {pad["name"]: pad for pad in table.port["pads"]}
-        self.groups |= {name: pad["group"] for name, pad in self.pads.items()}
-        former = self.records
-        self.records = {key.hex(): record for key, record in table.records.items()}
-        self.emergencies, self.unproved = emergencies, unproved
-
-        for key in self.seen.keys() & self.records.keys():
-            if is_cut_short(former[key], self.records[key]):
-                self.seen[key] = self.records[key]["until"]
-
-        # Forget a clearance that is gone, because the next one can have the same end.
-        untils = {key: record["until"] for key, record in self.records.items()}
-        self.seen = dict(self.seen.items() & untils.items())
-        self.withdrawn = dict(self.withdrawn.items() & untils.items())
+    def __init__(self, table: Timetable, now: int) -> None:
+        self.port, self.records, self.now = table.port, table.records, now
+        self.pads: dict[str, Fields] = {pad["name"]: pad for pad in table.port["pads"]}
+        self.locks: dict[str, Fields] = {  # by pad
+            name: lock for name, pad in self.pads.items() for lock in pad["lock"]
+        }
 
     def group(self, pad: str) -> str:
-        return self.groups[pad]
+        return str(self.pads[pad]["group"])
 
-    def moving_in(self, group: str) -> list[Clearance | Unreported]:
-        return [each for each in self.movements.values() if self.group(each.pad) == group]
+    def tasks(self, stopped: Collection[tuple[str, int]], pending: Collection[str]) -> list[Task]:
+        """Return the tasks, the most urgent first. The controller has itself ended the orders
+        of the locks in `stopped`, by pad and first number. The pads in `pending` have an answer
+        that this state may lack, so their groups get no further question."""
+        movements = list(self.movements(stopped))
+        clearances = [each for each in movements if isinstance(each, Clearance)]
+        unreported = [each for each in movements if isinstance(each, Unreported)]
 
-    def tasks(self, now: int, is_serving: bool, pending: Collection[str]) -> list[Task]:
-        """Return the tasks, the most urgent first. `is_serving`: the controller has the
-        lease, and this state is current. The pads in `pending` have an answer that
-        this state may lack."""
-        waiting = {self.group(pad) for pad in pending if pad in self.groups}
-        if is_serving:
-            self.take_over()
-            self.adopt_movements(now, waiting)
-        for movement in list(self.movements.values()):
-            if isinstance(movement, Clearance) and not self.permits(movement, now, is_serving):
-                self.stop(movement)
+        waiting = {self.group(pad) for pad in pending if pad in self.pads}
+        moving = waiting | {self.group(each.pad) for each in movements}
+        requests = [
+            each for each in self.requests(clearances) if self.group(each.pad) not in waiting
+        ]
+        return [
+            *self.alarms(unreported, [each for each in requests if each.is_emergency]),
+            *clearances,
+            *(each for each in requests if not each.is_emergency),
+            *(each for each in self.occupants() if self.group(each.pad) not in moving),
+        ]
 
-        moving = list(self.movements.values())
-        if not is_serving:
-            return self.in_order([*moving])
-        cleared = [each["pad"] for each in self.records.values() if each["state"] == CLEARED]
-        busy = waiting | {self.group(pad) for pad in (*cleared, *(each.pad for each in moving))}
-        others: list[Request | Occupant] = [*self.requests(now), *self.occupants()]
-        free = [each for each in others if self.group(each.pad) not in busy]
-        return self.in_order([*moving, *free])
-
-    def in_order(self, tasks: list[Task]) -> list[Task]:
+    def alarms(self, unreported: list[Unreported], emergencies: list[Request]) -> list[Task]:
         """A new alarm goes before an old one. Otherwise a program that shows one task at a
         time would hide a stop or an emergency behind a question that nobody can answer."""
-        urgent = [each for each in tasks if urgency_of(each) != ROUTINE]
-        new = [each for each in urgent if each not in self.urgent]
-        self.urgent = new + [each for each in self.urgent if each in urgent]
-        return sorted(self.urgent, key=urgency_of) + [each for each in tasks if each not in urgent]
 
-    # ---- movements ----
+        def since(task: Unreported) -> float:
+            return self.locks[task.pad]["withdrawn"] or math.inf
 
-    def take_over(self) -> None:
-        """The ledger does not show which emergency a former controller has admitted. That
-        aircraft may be descending while a second one is admitted, or may have landed. Nor does
-        the ledger show a take-off that was stopped during an outage, which must not start."""
-        if not self.is_taking_over:
-            return
-        self.is_taking_over = False
-        for key in (*self.emergencies, *self.unproved):
-            task = Unreported(*names_of(self.records[key]), True)
-            self.movements.setdefault(key_of(task), task)
-            self.seen[key] = self.records[key]["until"]
-        for key, record in self.records.items():
-            if record["state"] == CLEARED and record["movement"] != ARRIVAL:
-                self.seen[key] = record["until"]
+        declared = max((1000 * each.asked.timestamp() for each in emergencies), default=0)
+        unreported = sorted(unreported, key=since, reverse=True)
+        newer = sum(since(each) > declared for each in unreported)
+        return [*unreported[:newer], *emergencies, *unreported[newer:]]
 
-    def adopt_movements(self, now: int, waiting: set[str]) -> None:
-        """Take up each clearance that lacks its report, whoever has given it."""
-        for key, record in self.records.items():
-            group, is_landing = self.group(record["pad"]), record["movement"] == ARRIVAL
-            if group in waiting or self.moving_in(group) or is_on_pad(record):
-                continue
+    # ---- locks ----
 
-            is_new = self.seen.get(key) != record["until"]
-            has_lapsed = record["state"] in (CONFIRMED, CONTINGENT) and record["until"] != 0
-            if record["state"] == CLEARED and is_new:
-                until = time_of(record["until"] - MARGIN_MS)
-                self.put(Clearance(*names_of(record), is_landing, until))
-            elif record["state"] == CLEARED and not is_revocable(record, now):
-                continue  # answered; the ledger accepts `stayed` only after the expiry
-            elif (
-                record["state"] == CLEARED
-                or record["flags"] & UNREPORTED
-                or (is_landing and has_lapsed and is_new)
-            ):
-                self.put(Unreported(*names_of(record), is_landing))
-            else:
-                continue
-            self.seen[key] = record["until"]
+    def movements(self, stopped: Collection[tuple[str, int]]) -> Iterator[Clearance | Unreported]:
+        """Yield a task for each lock, whoever has set it."""
+        for pad, lock in self.locks.items():
+            names = lock["reservation"].hex(), pad, lock["aircraft"], lock["movement"] == ARRIVAL
+            if self.permits(pad) and (pad, lock["first"]) not in stopped:
+                yield Clearance(*names, lock["first"], time_of(lock["until"] - MARGIN_MS))
+            elif not self.runs_out(pad):
+                yield Unreported(*names, lock["first"])
 
-    def admit_emergency(self, request: Request, now: int) -> None:
-        """An emergency needs no clearance on the ledger."""
-        record = self.records[request.reservation]
-        until = time_of(end_of(record, now) - MARGIN_MS)
-        self.put(Clearance(*names_of(record), True, until))
-
-    def permits(self, clearance: Clearance, now: int, is_serving: bool) -> bool:
-        """Without the ledger, a take-off stops, and a landing may finish."""
-        record = self.records.get(clearance.reservation)
-        is_emergency = clearance.is_landing and clearance.reservation in self.emergencies
+    def permits(self, pad: str) -> bool:
+        """True if the pad's lock is in force, and the pad can still take its movement. A
+        change of the port's pads can bring a second lock into the group."""
+        lock = self.locks[pad]
+        record = self.records.get(lock["reservation"])
         return bool(
             record
-            and (record["state"] == CLEARED or is_emergency)
-            and record["pad"] == clearance.pad
-            and self.moving_in(self.group(clearance.pad)) == [clearance]  # groups can be merged
-            and time_of(now) < clearance.until
-            and now < record["end"]  # an emergency elsewhere ends this window at once
-            and self.can_take(record, clearance.is_landing, now)
-            and (is_serving or clearance.is_landing)
+            and is_in_force(lock, self.now)
+            and not locked_in_way(self.port, self.pads[pad], record)
+            and self.can_take(record)
         )
 
-    def unsafe_clearances(self, now: int, pending: Collection[str]) -> Iterator[Fields]:
-        """Yield each clearance on the ledger once, when its pad can no longer take it. A
-        report that is on its way needs its clearance, so the pads in `pending` wait."""
-        for key, record in self.records.items():
-            if (
-                is_revocable(record, now)
-                and record["pad"] not in pending
-                and self.withdrawn.get(key) != record["until"]
-                and not self.can_take(record, record["movement"] == ARRIVAL, now)
-            ):
-                self.withdrawn[key] = record["until"]
-                yield record
+    def runs_out(self, pad: str) -> bool:
+        """True if an unidentified object has ended a landing's order. That may have been a
+        passer-by, so the aircraft can still come until the end of its clearance."""
+        lock = self.locks[pad]
+        record = self.records.get(lock["reservation"])
+        return bool(record and record["flags"] & UNIDENTIFIED and self.now < lock["until"])
 
-    def put(self, task: Clearance | Unreported) -> None:
-        self.movements[key_of(task)] = task
+    # ---- requests ----
 
-    def is_open(self, task: Movement) -> bool:
-        """True if a task still needs its answer. A Clearance can be answered after its end,
-        but an old task must not end the aircraft's next clearance."""
-        present = self.movements.get(key_of(task))
-        return present == task or (isinstance(task, Clearance) and isinstance(present, Unreported))
+    def requests(self, clearances: list[Clearance]) -> Iterator[Request]:
+        """Yield the requests that the ledger would grant, in the order of their answers."""
+        locked = {self.group(pad) for pad in self.locks}
+        ordered = {each.reservation for each in clearances}
+        for record in sorted(self.records.values(), key=rank_of):
+            if record["id"].hex() in ordered:
+                is_due = self.needs_renewal(record)
+            else:
+                is_due = self.asks(record) and self.group(record["pad"]) not in locked
+            if is_due and self.may_clear(record):
+                yield Request(
+                    record["id"].hex(),
+                    record["pad"],
+                    record["aircraft"],
+                    is_landing=record["movement"] == ARRIVAL,
+                    is_emergency=bool(record["flags"] & EMERGENCY),
+                    asked=time_of(record["asked"]),
+                    is_closed=is_closed(self.pads[record["pad"]], self.now),
+                    is_renewal=record["state"] == CLEARED,
+                )
 
-    def stop(self, task: Movement) -> None:
-        self.put(Unreported(task.reservation, task.pad, task.aircraft, task.is_landing))
+    def asks(self, record: Fields) -> bool:
+        has_begun = record["start"] <= self.now or record["flags"] & EMERGENCY
+        return bool(
+            is_asking(record) and has_begun and self.now + SHORTEST_MS < self.end_of(record)
+        )
 
-    def finish(self, task: Movement) -> bool:
-        """End a movement. Return false if it was answered before."""
-        if is_open := self.is_open(task):
-            del self.movements[key_of(task)]
-        return is_open
+    def needs_renewal(self, record: Fields) -> bool:
+        is_ending = record["until"] < min(self.now + RENEW_MS, self.end_of(record))
+        return bool(record["flags"] & EMERGENCY and is_ending)
 
-    def is_reported(self, task: Movement) -> bool:
-        """True if the ledger has the movement already, for example from the staff."""
-        record = self.records.get(task.reservation)
-        return bool(record and is_on_pad(record)) if task.is_landing else not record
+    def end_of(self, record: Fields) -> int:
+        """Return the end of a clearance that is given now."""
+        closures = (each["from"] for each in self.pads[record["pad"]]["closures"])
+        ends = record["end"], self.now + CLEARANCE_MS, *(at for at in closures if at > self.now)
+        return int(min(ends))
 
-    # ---- requests and occupants ----
+    def may_clear(self, record: Fields) -> bool:
+        if record["movement"] == ARRIVAL:
+            is_turn = not self.must_give_way(record) and not self.exceeds_share(record)
+            return is_turn and self.can_take(record)
+        # A request from before the end of a stop or a fault would start an aircraft by surprise.
+        since = max(self.now - REQUEST_MS, self.pads[record["pad"]]["unusable_until"])
+        return bool(record["asked"] > since and self.can_take(record))
+
+    def can_take(self, record: Fields) -> bool:
+        """True if a reservation's pad can take its movement. Requests and clearances share
+        this rule, or a landing would go on after the staff report an intruder."""
+        pad, on_pad = self.pads[record["pad"]], self.on_pad(record["pad"])
+        if hindrance_of(pad, self.now, record):
+            return False
+        if record["movement"] == ARRIVAL:
+            return not on_pad and not pad["blocked"]
+
+        # The aircraft that stands on a blocked pad may leave: its measurement shows that it
+        # is the one there. But it must not climb into the approach of an emergency.
+        is_alone = all(each["aircraft"] == record["aircraft"] for each in on_pad)
+        return is_alone and not self.must_give_way(record)
+
+    def has_priority(self, record: Fields) -> bool:
+        """True for an emergency that the ledger makes its pad group wait for."""
+        if not record["flags"] & EMERGENCY or record["end"] <= self.now:
+            return False
+        is_kept_away = hindrance_of(self.pads[record["pad"]], self.now, record)
+        return is_on_pad(record) or bool(record["flags"] & SEEN and not is_kept_away)
+
+    def must_give_way(self, record: Fields) -> bool:
+        """True if an emergency goes first. A take-off that frees its pad does not wait."""
+        group = self.group(record["pad"])
+        emergencies = [
+            each
+            for each in self.records.values()
+            if each["flags"] & EMERGENCY and self.group(each["pad"]) == group
+        ]
+        frees_pad = record["movement"] == DEPARTURE and any(
+            each["pad"] == record["pad"] and not is_on_pad(each) for each in emergencies
+        )
+        others = (each for each in emergencies if each["aircraft"] != record["aircraft"])
+        return not (frees_pad or self.has_priority(record)) and any(map(self.has_priority, others))
+
+    def exceeds_share(self, record: Fields) -> bool:
+        """An operator's emergencies that no port has seen leave get one usable pad group."""
+        return record["flags"] & (EMERGENCY | SEEN) == EMERGENCY and any(
+            lock["unseen"]
+            and lock["operator_key"] == record["operator_key"]
+            and self.group(pad) != self.group(record["pad"])
+            and not hindrance_of(self.pads[pad], self.now)
+            for pad, lock in self.locks.items()
+        )
+
+    # ---- the pads ----
 
     def on_pad(self, pad: str) -> list[Fields]:
         return [each for each in self.records.values() if each["pad"] == pad and is_on_pad(each)]
 
-    def can_take(self, record: Fields, is_landing: bool, now: int) -> bool:
-        """True if a reservation's pad can take this movement. Requests and clearances
-        share this rule, or a landing would go on after the staff report an intruder."""
-        pad = self.pads[record["pad"]]
-        on_pad = {each["aircraft"] for each in self.on_pad(pad["name"])}
-        group = [each for each in self.pads.values() if each["group"] == pad["group"]]
-        insisted = self.emergencies.get(record["id"].hex(), 0) if is_landing else 0
-        if not is_usable(pad, now, insisted) or pad["blocked"] or pad["name"] in self.stopping:
-            return False
-        if is_landing:
-            return not on_pad and all(each["departing_until"] <= now for each in group)
-
-        # No aircraft may climb into the approach of an emergency, unless it frees its pad.
-        emergencies = (self.records[key] for key in self.emergencies)
-        declared = [each for each in emergencies if each["pad"] != pad["name"]]
-        return on_pad <= {record["aircraft"]} and not any(
-            self.group(each["pad"]) == pad["group"] and now < each["end"] for each in declared
+    def has_usable_pad(self) -> bool:
+        return any(
+            not (hindrance_of(pad, self.now) or pad["blocked"]) for pad in self.pads.values()
         )
 
-    def has_usable_pad(self, now: int) -> bool:
-        return any(is_usable(pad, now) and not pad["blocked"] for pad in self.pads.values())
-
-    def has_landing_since(self, since: int, now: int) -> bool:
+    def has_landing_since(self, since: int) -> bool:
         """True if an aircraft has been asking to land since that time."""
         return any(
-            self.asks(each, now)
-            and each["movement"] != DEPARTURE
+            self.asks(each)
+            and each["movement"] == ARRIVAL
             and max(each["asked"], each["start"]) <= since
             for each in self.records.values()
         )
-
-    def asks(self, record: Fields, now: int) -> bool:
-        is_open = record["state"] == CONFIRMED and record["asked"] != 0
-        is_due = record["start"] <= now < record["end"] - SHORTEST_MS
-        return bool(is_due and (is_open or record["id"].hex() in self.emergencies))
-
-    def requests(self, now: int) -> list[Request]:
-        """Return the requests that the ledger's state permits: emergencies first, then
-        landings, then by tier and age."""
-        asking = [each for each in self.records.values() if self.asks(each, now)]
-        asking.sort(key=lambda each: (-each["tier"], each["asked"]))
-        found = filter(None, (self.request_of(record, now) for record in asking))
-        return sorted(found, key=lambda each: (not each.is_emergency, not each.is_landing))
-
-    def request_of(self, record: Fields, now: int) -> Request | None:
-        is_emergency = record["id"].hex() in self.emergencies
-        is_landing = is_emergency or record["movement"] == ARRIVAL
-        # A request from before the end of a stop or a fault would start an aircraft by surprise.
-        since = max(now - REQUEST_MS, self.pads[record["pad"]]["unusable_until"])
-        if (
-            not is_landing
-            and record["asked"] <= since
-            or not self.can_take(record, is_landing, now)
-        ):
-            return None
-        asked = time_of(record["asked"] or record["start"])
-        is_closed = not is_pad_open(self.pads[record["pad"]], now)
-        return Request(*names_of(record), is_landing, is_emergency, asked, is_closed)
 
     def occupants(self) -> Iterator[Occupant]:
         """An aircraft may stay if it is parked or has a take-off on its pad, until another
@@ -378,8 +321,7 @@ class PortState:
                 each["aircraft"] == aircraft and each["movement"] == DEPARTURE for each in here
             )
             is_needed = any(
-                each["id"].hex() in self.emergencies
-                or (each["asked"] and (each["aircraft"] != aircraft or each["flags"] & AIRBORNE))
+                each["asked"] and (each["aircraft"] != aircraft or each["flags"] & AIRBORNE)
                 for each in here
             )
             if is_needed or pad["blocked"] or not may_stay:
