@@ -4,9 +4,10 @@ import {NoAnswer} from "./errors.mjs";
 import {padIn} from "./evaluator.mjs";
 import {nameOf, same, sentence, states} from "./messages.mjs";
 import {blockOf} from "./proofs.mjs";
-import {stopsOf} from "./values.mjs";
+import {isAsking, lockedInWay} from "./records.mjs";
+import {lockOf, stopsOf} from "./values.mjs";
 /** @import {Messages} from "#messages" */
-/** @import {Evaluators} from "./evaluator.mjs" */
+/** @import {Evaluators, Timetable} from "./evaluator.mjs" */
 /** @import {RequestStatus} from "./index.d.ts" */
 /** @import {Network} from "./network.mjs" */
 
@@ -15,7 +16,8 @@ const CONFIRMED = 2,
   CONTINGENT = 6;
 const BLOCKS_BACK = 512;
 const REFUSAL_MS = 30000; // a controller tries again sooner, so older ones are obsolete
-// Anybody can send a `clear`, but only that of the port can get these refusals.
+// Anybody can send a `clear`, but only that of the port can get these refusals. The
+// proved state shows `locked`, and also when it is over.
 const PORT_REFUSALS = [
   "state",
   "window",
@@ -25,6 +27,7 @@ const PORT_REFUSALS = [
   "pad_busy",
   "port_rule",
   "destination",
+  "unseen_emergency",
 ];
 /** @type {Record<string, string>} */
 const TEXTS = {
@@ -40,8 +43,15 @@ const TEXTS = {
   movement: "the aircraft has taken off or landed since; ask again",
   withdrawn:
     "the request or its clearance has ended; check the aircraft, and ask again",
-  emergency: "the flight is in an emergency, and needs no clearance",
+  emergency:
+    "the flight is in an emergency; wait for the clearance of its landing",
+  landed:
+    "the port has reported the landing; if the aircraft is still in the air, " +
+    "call recallLanding(), or declare an emergency",
 };
+
+/** @param {Date} time */
+const clockOf = (time) => `${time.toISOString().slice(11, 19)} UTC`;
 
 /**
  * @param {RequestStatus["state"]} state
@@ -53,6 +63,7 @@ export const statusOf = (state, code) => ({
   code,
   text: TEXTS[code] ?? sentence(code),
   stops: [],
+  lock: null,
 });
 
 /**
@@ -63,17 +74,35 @@ export const statusOf = (state, code) => ({
 export function stopped(state, pad) {
   const stops = stopsOf(pad);
   const why = stops
-    .map(
-      ({reason, since}) =>
-        `${reason} (since ${since.toISOString().slice(11, 19)} UTC)`,
-    )
+    .map(({reason, since}) => `${reason} (since ${clockOf(since)})`)
     .join("; ");
   return {
     state,
     code: "stopped",
     text: `the port has stopped the pad: ${why}`,
     stops,
+    lock: null,
   };
+}
+
+/**
+ * Return the status of a request while another clearance locks its pad group.
+ * @param {RequestStatus["state"]} state
+ * @param {Timetable} table
+ * @param {Messages["record_reservation"]} record
+ * @returns {RequestStatus | null}
+ */
+export function locked(state, table, record) {
+  const pad = lockedInWay(table.port, padIn(table, record.pad), record);
+  if (!pad) return null;
+
+  const lock = lockOf(pad);
+  const why = lock.withdrawn
+    ? `whose clearance ended at ${clockOf(lock.withdrawn)}. The port must report ` +
+      "that it no longer moves; if that takes minutes, call the port"
+    : `which is cleared until ${clockOf(lock.until)}`;
+  const text = `the pad's group is locked for ${lock.aircraft} on pad ${lock.pad}, ${why}`;
+  return {state, code: "locked", text, stops: [], lock};
 }
 
 /**
@@ -82,8 +111,7 @@ export function stopped(state, pad) {
  */
 function whyClosed(history, nonce) {
   const at = history.findIndex(
-    ({to, reservation}) =>
-      reservation.nonce === nonce && !(to === CONFIRMED && reservation.asked),
+    ({reservation}) => reservation.nonce === nonce && !isAsking(reservation),
   );
   if (at < 1) return "movement";
 
@@ -180,11 +208,14 @@ export async function requestStatus(evaluators, id, deadline) {
   const table = await evaluators.port(port, least, deadline);
 
   const live = table.records.find((each) => same(each.id, id));
-  const pad = live?.state === CONFIRMED ? padIn(table, live.pad) : null;
-  if (pad && live.asked)
-    return pad.stops.length > 0
-      ? stopped("open", pad)
-      : statusOf("open", await whyOpen(evaluators.network, live, deadline));
+  const pad = live && padIn(table, live.pad);
+  if (live && isAsking(live)) {
+    if (pad.stops.length > 0) return stopped("open", pad);
+    return (
+      locked("open", table, live) ??
+      statusOf("open", await whyOpen(evaluators.network, live, deadline))
+    );
+  }
 
   // The history must not be older than the timetable.
   const history = await evaluators.history(id, deadline);
@@ -196,7 +227,9 @@ export async function requestStatus(evaluators, id, deadline) {
   const {nonce} = live ?? history.at(-1).reservation;
   if (!nonce) return statusOf("none", "none");
   const code = whyClosed(history, nonce);
-  return ["stopped", "cleared"].includes(code) && pad?.stops.length > 0
+  const isStopped =
+    ["stopped", "cleared"].includes(code) && live?.state === CONFIRMED;
+  return isStopped && pad.stops.length > 0
     ? stopped("closed", pad)
     : statusOf("closed", code);
 }

@@ -3,7 +3,7 @@ import {randomBytes} from "node:crypto";
 import {existsSync, readFileSync} from "node:fs";
 import {Batcher} from "./batches.mjs";
 import {Changes} from "./changes.mjs";
-import {requestStatus} from "./clearances.mjs";
+import {requestStatus, statusOf} from "./clearances.mjs";
 import {deviceOf, readRequest, roleNumber, writeRequest} from "./devices.mjs";
 import {NoAnswer, PerchError, Refused, Unproved} from "./errors.mjs";
 import {Evaluators} from "./evaluator.mjs";
@@ -23,6 +23,7 @@ import {Network, warnIfAhead} from "./network.mjs";
 import {Places, goAroundFields, mayRepeat} from "./places.mjs";
 import {blockOf} from "./proofs.mjs";
 import {Heartbeats, readReadiness} from "./readiness.mjs";
+import {AIRBORNE} from "./records.mjs";
 import {readReservation} from "./reservations.mjs";
 import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
@@ -52,7 +53,6 @@ import {Waiting} from "./waiting.mjs";
 
 const DEPARTURE = 1,
   ARRIVAL = 2; // movements
-const AIRBORNE = 1; // a flag of a reservation
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
 const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
 const READ_MS = 3000; // an aircraft waits so long for an evaluator; a refusal has the same facts
@@ -286,6 +286,9 @@ export class Client {
       "validMs",
     );
     const seen = await this.#seenForRequest(reservation, movement);
+    if (seen.landed && seen.movement === "arrival")
+      throw new Refused("landed", statusOf("closed", "landed").text);
+
     /** @type {[string, Fields][]} */
     const operations = now
       ? [
@@ -415,9 +418,23 @@ export class Client {
       ],
     ]);
     return {
-      ...updated(unseen(reservation), done.details),
+      ...updated(unseen(reservation), done.details, {emergency: true}),
       id: done.reservationId,
+      movement: MOVEMENTS[ARRIVAL],
     };
+  }
+
+  /** @param {Reservation | string} landing */
+  async recallLanding(landing) {
+    const present = await this.#seen(hex(idOf(landing)));
+    const seen = {...present, movement: MOVEMENTS[ARRIVAL]};
+    try {
+      const [done] = await this.submit([requestOf(seen)]);
+      return updated(seen, done.details);
+    } catch (error) {
+      if (!["pad_closed", "slot_taken"].includes(error.code)) throw error;
+    }
+    return this.goAround(seen); // this needs no free window
   }
 
   /**
@@ -431,6 +448,17 @@ export class Client {
     this.#needKey();
     const id = idOf(reservation);
     if (typeof reservation === "object") return reservation;
+    const present = await this.#readQuickly(id);
+    if (present) return present;
+
+    const blank = unseen(reservation);
+    const refused = await this.#probe({...blank, movement: "arrival"});
+    if (refused.code !== "moved") throw refused;
+    return {...updated(blank, refused.details), movement: undefined};
+  }
+
+  /** @param {Uint8Array} id */
+  async #readQuickly(id) {
     try {
       return await this.#read(
         id,
@@ -440,12 +468,8 @@ export class Client {
       // A RangeError says that the nodes name no evaluator.
       if (!(error instanceof PerchError || error instanceof RangeError))
         throw error;
+      return null;
     }
-
-    const blank = unseen(reservation);
-    const refused = await this.#probe({...blank, movement: "arrival"});
-    if (refused.code !== "moved") throw refused;
-    return {...updated(blank, refused.details), movement: undefined};
   }
 
   /**
@@ -504,7 +528,7 @@ export class Client {
         const [done] = await this.submit([
           ["go_around", {...fields, version: seen.version}],
         ]);
-        return updated(seen, done.details);
+        return updated(seen, done.details, {wentAround: true});
       } catch (error) {
         if (
           error.code !== "version" ||
@@ -512,11 +536,25 @@ export class Client {
           tries === GO_AROUND_TRIES
         )
           throw error;
-        const present = updated(seen, error.details);
-        if (!mayRepeat(seen, present)) throw error;
+        const present = await this.#present(seen, error.details);
+        if (!present || !mayRepeat(seen, present)) throw error;
         seen = present;
       }
     }
+  }
+
+  /**
+   * Return the landing that a refusal shows, with its flags, or null if they are
+   * unknown. A declaration gives a new window, and a vacated landing is contingent.
+   * In those cases, only a proof has the flags.
+   * @param {Reservation} seen
+   * @param {Fields} details
+   */
+  async #present(seen, details) {
+    const shown = updated(seen, details, {emergency: seen.emergency});
+    if (+shown.start === +seen.start && shown.state !== "contingent")
+      return shown;
+    return this.#readQuickly(idOf(seen));
   }
 
   /** @param {Reservation | string} landing */

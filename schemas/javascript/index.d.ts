@@ -177,12 +177,14 @@ export interface Change extends Slot {
 export interface RequestStatus {
   /** "none" if no clearance was requested, otherwise "open" or "closed". */
   state: "none" | "open" | "closed";
-  /** The reason for the state. Open: "waiting", "stopped", or the ledger's refusal of the port's `clear`. Closed: "cleared", "stopped", "aborted", "reassigned", "moved", "movement", "contingent" or "ended". Without a request: "none". */
+  /** The reason for the state. Open: "waiting", "stopped", "locked", or the ledger's refusal of the port's `clear`. Closed: "cleared", "stopped", "aborted", "reassigned", "moved", "movement", "contingent" or "ended". Without a request: "none". */
   code: string;
   /** An English sentence that explains `code`. */
   text: string;
   /** With the code "stopped": the present stops of the pad. */
   stops: Stop[];
+  /** With the code "locked": the lock that holds the pad's group. */
+  lock: Lock | null;
 }
 
 /** The voters' answer to a heartbeat. */
@@ -366,6 +368,7 @@ export class Client {
    * Ask the port once for a clearance to take off or land, and return the reservation with its present window and version. waitForClearance() also renews the request.
    *
    * Give the Reservation that you have seen. The request is refused if that is now on another pad ("moved"), or if a take-off was aborted, stopped or changed ("version").
+   * A landing is refused after a go-around or a reported landing that you have not seen ("version"), and when it has landed ("landed"): see recallLanding().
    * An id stands for the present state, so never repeat a call with an id by program. A request to take off expires after 10 s; give `validMs` only for a landing.
    */
   requestClearance(
@@ -377,7 +380,8 @@ export class Client {
    * Ask as requestClearance() does, and renew the request until a proof shows the clearance. Return the reservation, which then has `clearedUntil`. This needs an evaluator.
    *
    * The call waits through a stop and an outage, and asks again when a landing's window is over. It undoes nobody's decision:
-   * it throws Refused with "aborted", "reassigned", "moved", "withdrawn", "emergency" or "ended". After any other error, **the request may still be open**.
+   * it throws Refused with "aborted", "reassigned", "moved", "withdrawn", "landed" or "ended", or for a take-off "emergency". After any other error, **the request may still be open**.
+   * A landing in an emergency waits for its clearance like any other.
    */
   waitForClearance(
     reservation: Reservation | string,
@@ -388,9 +392,9 @@ export class Client {
       signal?: AbortSignal;
       /** Gets each new reason for the wait. */
       onStatus?: (status: RequestStatus) => void;
-      /** After so many milliseconds without a clearance, a landing takes the best place as divert() does, and asks there, at most six times. Without this, it waits for its own pad. */
+      /** After so many milliseconds without a clearance, a landing takes the best place as divert() does, and asks there, at most six times, and never in an emergency. Without this, it waits for its own pad. */
       divertAfterMs?: number;
-      /** The most that a diversion may add to the price. Without it, a diversion must cost nothing more. */
+      /** The most that all diversions together may add to the price. Without it, a diversion must cost nothing more. */
       priceMax?: Price | null;
       /** Gets the landing after each diversion. */
       onDivert?: (landing: Reservation) => void;
@@ -408,7 +412,7 @@ export class Client {
 
   /**
    * Break off a landing: this ends its clearance, its request and an emergency. Return where the landing is now. It keeps its slot, unless `to` is free for `slotMs`, 5 minutes by default.
-   * A price above `priceMax` causes no refusal, but counts as an emergency. Throws Refused ("version") if the landing has moved, or has become contingent, since you have seen it.
+   * A price above `priceMax` causes no refusal, but counts as an emergency. Throws Refused ("version") if the landing has moved, has landed, or has a new emergency since you have seen it.
    */
   goAround(
     landing: Reservation | string,
@@ -430,13 +434,19 @@ export class Client {
   ): Promise<Reservation>;
 
   /**
-   * Declare an emergency, at the reserved pad or at `to`. Return the landing, which has that pad for 15 minutes, and needs no clearance.
-   * With `insists`, the port also lets the aircraft land on a pad that is closed already. A stop holds in any case.
+   * Declare an emergency, at the reserved pad or at `to`. Return the landing, which has a window of 15 minutes and a request that goes first: call waitForClearance() with it.
+   * With `insists`, the port also clears a pad that is closed already. A stop holds in any case.
    */
   declareEmergency(
     reservation: Reservation | string,
     options?: {to?: {port: string; pad: string}; insists?: boolean},
   ): Promise<Reservation>;
+
+  /**
+   * Say that the aircraft is still in the air, although a sensor has reported its landing (`unidentified`). Call this only if its telemetry or its pilot says so.
+   * Return the landing, for waitForClearance(). Throws Refused ("state") if the port has identified the aircraft; then only an emergency at another pad contradicts the report.
+   */
+  recallLanding(landing: Reservation | string): Promise<Reservation>;
 
   /** Give up the landing of an aircraft that is on the ground elsewhere. Never call this while the aircraft flies: it loses its landing slot. */
   endFlight(landing: Reservation | string): Promise<void>;

@@ -5,13 +5,14 @@
 // before it is signed.
 import {PerchError} from "./errors.mjs";
 import {isFree, padIn} from "./evaluator.mjs";
-import {hex, states} from "./messages.mjs";
+import {hex, same, states} from "./messages.mjs";
+import {hindranceOf, isOnPad, lockedInWay} from "./records.mjs";
 import {dryRun, encodeOperations} from "./transactions.mjs";
 import {limitsOf} from "./values.mjs";
-/** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Evaluators, Timetable} from "./evaluator.mjs" */
 /** @import {Price, Reservation} from "./index.d.ts" */
+/** @import {Booking} from "./records.mjs" */
 
 /**
  * A client, and those of its private parts that a flight needs.
@@ -29,23 +30,23 @@ import {limitsOf} from "./values.mjs";
 
 const LENGTHS_MS = [300000, 120000]; // the usual window, and the shortest
 const HORIZON_MS = 1800000; // the window of a go-around must end by then
-const ON_PAD = 2; // a flag
 
 /** @param {Place | Reservation} place */
 export const placeName = ({port, pad}) => `${port}/${pad}`;
 
-/** @param {Messages["record_reservation"]} record */
-export const isOnPad = ({state, flags}) =>
-  ["occupied", "overstay"].includes(states[state]) || (flags & ON_PAD) !== 0;
-
 /**
  * True if a go-around undoes nothing in a newer version of a landing, as after a
- * clearance. A contingent landing may be a colleague's emergency.
+ * clearance. It would end a colleague's emergency, and recall a reported landing.
  * @param {Reservation} seen
  * @param {Reservation} present
  */
-export const mayRepeat = (seen, present) =>
-  placeName(present) === placeName(seen) && present.state !== "contingent";
+export function mayRepeat(seen, present) {
+  const isNewEmergency =
+    present.emergency && !(seen.emergency && +seen.start === +present.start);
+  return (
+    placeName(present) === placeName(seen) && !isNewEmergency && !present.landed
+  );
+}
 
 /**
  * @param {Reservation} seen
@@ -64,35 +65,44 @@ export function goAroundFields({id, version}, place, priceMax) {
  * @param {Timetable} table
  * @param {string} name
  * @param {number} now
+ * @param {Booking} [record] The landing that waits there: less hinders an emergency.
  */
-export function obstacleOf(table, name, now) {
+export function obstacleOf(table, name, now, record) {
   const pad = padIn(table, name);
-  if (pad.stops.length > 0) return "stopped";
-  if (now < pad.unusable_until) return "pad_unusable";
-  if (
-    !pad.open ||
-    pad.closures.some(({from, until}) => from <= now && now < until)
-  )
-    return "pad_closed";
   const isTaken = table.records.some(
     (each) => each.pad === name && isOnPad(each),
   );
-  return isTaken || pad.blocked ? "pad_busy" : "";
+  return (
+    hindranceOf(pad, now, record) || (isTaken || pad.blocked ? "pad_busy" : "")
+  );
+}
+
+/**
+ * True if nobody knows when a pad can take a landing. A lock in force ends with
+ * its movement, but a withdrawn lock waits for the port.
+ * @param {Timetable} table
+ * @param {string} name
+ * @param {Booking} landing
+ * @param {number} now
+ */
+function isHeldUp(table, name, landing, now) {
+  const pad = lockedInWay(table.port, padIn(table, name), landing);
+  return Boolean(obstacleOf(table, name, now) || pad?.lock[0].withdrawn);
 }
 
 /**
  * Return the first free window of a pad that is usable now.
  * @param {Timetable} table
  * @param {string} name
- * @param {string} own the id of the landing
+ * @param {Booking} landing
  * @param {number} now
  * @returns {Place | null}
  */
-function firstWindow(table, name, own, now) {
-  if (obstacleOf(table, name, now)) return null;
+function firstWindow(table, name, landing, now) {
+  if (isHeldUp(table, name, landing, now)) return null;
   const {port} = table,
     pad = padIn(table, name);
-  const others = table.records.filter(({id}) => hex(id) !== own);
+  const others = table.records.filter(({id}) => !same(id, landing.id));
   const later = [
     ...others.map(({end}) => end + port.before + port.after),
     ...pad.closures.map(({until}) => until),
@@ -126,12 +136,10 @@ export class Places {
 
   /** @param {Place} place */
   async at({port, pad}) {
-    const place = firstWindow(
-      await this.#read(port),
-      pad,
-      this.#landing.id,
-      this.#now,
-    );
+    const home = await this.#read(this.#landing.port);
+    const table = port === this.#landing.port ? home : await this.#read(port);
+    const record = home.records.find(({id}) => hex(id) === this.#landing.id);
+    const place = record ? firstWindow(table, pad, record, this.#now) : null;
     return place && this.#confirm(place);
   }
 
@@ -156,36 +164,41 @@ export class Places {
    * @returns {Promise<Place[]>}
    */
   async #inOrder(mayStay) {
-    const {id, port, pad, state} = this.#landing,
+    const {id, port, pad, state, emergency} = this.#landing,
       now = this.#now;
     const table = await this.#read(port);
     const record = table.records.find((each) => hex(each.id) === id);
     if (!record) return [];
 
-    const hasWindow = state !== "contingent" && now < record.end;
+    const hasWindow = (state !== "contingent" || emergency) && now < record.end;
     const pads = mayStay && (await this.#isReady(port)) ? table.port.pads : [];
     const here = pads
       .filter(({name}) => !hasWindow || name !== pad)
-      .map(({name}) => firstWindow(table, name, id, now))
+      .map(({name}) => firstWindow(table, name, record, now))
       .filter(Boolean)
       .sort((a, b) => a.start - b.start || +(b.pad === pad) - +(a.pad === pad));
 
     const places = here.filter(({start}) => start === now);
     const alternate = {port: record.alternate_port, pad: record.alternate_pad};
-    if (await this.#isUsableAlternate(alternate)) places.push(alternate);
+    if (await this.#isUsableAlternate(alternate, record))
+      places.push(alternate);
     // A later window is no better than the landing's own window on a usable pad.
-    if (!hasWindow || obstacleOf(table, pad, now))
+    if (!hasWindow || isHeldUp(table, pad, record, now))
       places.push(...here.filter(({start}) => start > now));
     return places;
   }
 
-  /** @param {Place} place */
-  async #isUsableAlternate(place) {
+  /**
+   * @param {Place} place
+   * @param {Booking} record
+   */
+  async #isUsableAlternate(place, record) {
     if (!place.port || placeName(place) === placeName(this.#landing))
       return false;
     const table = await this.#read(place.port);
     return (
-      !obstacleOf(table, place.pad, this.#now) && this.#isReady(place.port)
+      !isHeldUp(table, place.pad, record, this.#now) &&
+      this.#isReady(place.port)
     );
   }
 

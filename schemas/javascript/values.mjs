@@ -140,12 +140,14 @@ export function reservationOf(record) {
 }
 
 /**
- * Return a reservation with the place, the state and the version of a receipt.
+ * Return a reservation with the place, the state and the version of a receipt. A
+ * receipt has no flags, so the caller gives those that its operation has set.
  * @param {Reservation} seen
  * @param {DetailFields} details
+ * @param {Pick<Reservation, "emergency" | "wentAround">} [flags]
  * @returns {Reservation}
  */
-export const updated = (seen, details) => ({
+export const updated = (seen, details, flags = {}) => ({
   ...seen,
   ...slotOf(details),
   port: details.port,
@@ -153,6 +155,11 @@ export const updated = (seen, details) => ({
   version: details.version,
   asked: null,
   clearedUntil: null,
+  emergency: false,
+  landed: hasLanded(details),
+  unidentified: false,
+  wentAround: false,
+  ...flags,
 });
 
 /**

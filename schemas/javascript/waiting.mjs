@@ -5,16 +5,23 @@
 // has no proof. So whenever the proved record changes, the certified blocks since
 // the last read say why.
 import {setTimeout as sleep} from "node:timers/promises";
-import {operationsIn, statusOf, stopped, whyOpen} from "./clearances.mjs";
+import {
+  locked,
+  operationsIn,
+  statusOf,
+  stopped,
+  whyOpen,
+} from "./clearances.mjs";
 import {NoAnswer, Refused} from "./errors.mjs";
 import {padIn} from "./evaluator.mjs";
 import {hex, nameOf, same, sentence} from "./messages.mjs";
-import {Places, isOnPad, obstacleOf, placeName} from "./places.mjs";
+import {Places, obstacleOf, placeName} from "./places.mjs";
+import {AIRBORNE, EMERGENCY, FLIGHT_ENDED, isAsking} from "./records.mjs";
 import {reservationOf, updated} from "./values.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Timetable} from "./evaluator.mjs" */
-/** @import {Client, RequestStatus, Reservation} from "./index.d.ts" */
+/** @import {Client, Operation, RequestStatus, Reservation} from "./index.d.ts" */
 /** @import {Parts} from "./places.mjs" */
 
 export const pace = {
@@ -24,8 +31,6 @@ export const pace = {
   diversionsMax: 6, // pads that never clear must not make a flight pay again and again
 };
 const WINDOW_LEFT_MS = 30000; // with less, a request to land gets a new window
-const AIRBORNE = 1; // a flag
-const FLIGHT_ENDED = 8; // a flag of a landing, after end_flight
 const UNENDED = ["held", "confirmed", "cleared", "contingent", "waitlisted"];
 const UNASKED =
   "Nothing was requested yet; requestClearance() needs no evaluator";
@@ -43,12 +48,12 @@ const PASSING = [
 const LANDING_ENDS = new Map([
   ["reassign", "reassigned"],
   ["go_around", "moved"],
-  ["declare_emergency", "emergency"],
 ]);
 const TAKE_OFF_ENDS = new Map([
   ...LANDING_ENDS,
   ["abort_take_off", "aborted"],
   ["amend", "moved"],
+  ["declare_emergency", "emergency"],
   ["revoke", "withdrawn"],
 ]);
 
@@ -75,6 +80,7 @@ export class Waiting {
   #explainAt = performance.now() + pace.retryMs;
   #divertAfterMs;
   #divertAt;
+  #priceMax; // what is left for further diversions
   /** @type {Fields[]} */
   #diversions = []; // the go-arounds that this call has sent
   #moveCount = 0; // those that have moved the landing
@@ -91,6 +97,7 @@ export class Waiting {
     this.#seen = seen;
     this.#options = options;
     this.#isLanding = seen.movement === "arrival";
+    this.#priceMax = options.priceMax;
     this.#divertAfterMs = options.divertAfterMs ?? Infinity;
     this.#divertAt = performance.now() + this.#divertAfterMs;
   }
@@ -111,6 +118,7 @@ export class Waiting {
             code: "no_answer",
             text: this.#record ? error.message : `${error.message}. ${UNASKED}`,
             stops: [],
+            lock: null,
           });
       }
       if (performance.now() >= deadline)
@@ -130,8 +138,7 @@ export class Waiting {
     const record = this.#record,
       {state} = this.#seen;
     if (state === "cleared") return reservationOf(record);
-    if (isOnPad(record) || (this.#isLanding && record.flags & FLIGHT_ENDED))
-      throw ending("ended");
+    if (this.#isLanding && record.flags & FLIGHT_ENDED) throw ending("ended");
     if (state !== "confirmed" && !(this.#isLanding && state === "contingent"))
       throw unconfirmed(this.#seen);
 
@@ -152,7 +159,8 @@ export class Waiting {
     }
     this.#report(this.#statusIn(table));
 
-    if (!(record.flags & AIRBORNE))
+    // A diversion would end an emergency.
+    if (!(record.flags & AIRBORNE) || record.flags & EMERGENCY)
       this.#divertAt = performance.now() + this.#divertAfterMs;
     else if (
       performance.now() >= this.#divertAt &&
@@ -188,6 +196,8 @@ export class Waiting {
     const present = record
       ? reservationOf(record)
       : await client.reservation(seen);
+    // A request would recall an unidentified landing.
+    if (present.landed) throw ending("landed");
     if (!UNENDED.includes(present.state)) throw ending("ended");
     if (placeName(present) !== placeName(seen)) throw ending("moved");
     if (!record) {
@@ -206,7 +216,8 @@ export class Waiting {
    * Compare the first proved state with the reservation that the caller has seen.
    * @param {Reservation} present
    */
-  async #checkFirst({id, state, movement, version, end}) {
+  async #checkFirst(present) {
+    const {state, movement, version} = present;
     const isCleared = state === "cleared";
     if (isCleared && movement !== this.#seen.movement)
       throw new Refused(
@@ -217,17 +228,29 @@ export class Waiting {
     if (!this.#isLanding && version > this.#seen.version + +isCleared)
       throw new Refused("version", sentence("version"));
 
-    if (state === "contingent" && Date.now() < +end) {
-      const {evaluators, deadline} = this.#parts;
-      const acts = (
-        await evaluators.history(Buffer.from(id, "hex"), deadline())
-      )
-        .map(({cause}) => nameOf(cause))
-        .filter((name) =>
-          ["declare_emergency", "go_around", "revoke"].includes(name),
-        );
-      if (acts.at(-1) === "declare_emergency") throw ending("emergency");
-    }
+    if (this.#isLanding && (await this.#hidesGoAround(present)))
+      throw ending("moved");
+  }
+
+  /**
+   * True if a request with the present version would undo a go-around that the
+   * caller has not seen. The end of the window raises the version, too.
+   * @param {Reservation} present
+   */
+  async #hidesGoAround({id, version, wentAround}) {
+    const seen = this.#seen;
+    if (!wentAround || version <= seen.version) return false;
+    if (!seen.wentAround) return true;
+
+    const {evaluators, deadline} = this.#parts;
+    const history = await evaluators.history(
+      Buffer.from(id, "hex"),
+      deadline(),
+    );
+    return history.some(
+      ({cause, reservation}) =>
+        nameOf(cause) === "go_around" && reservation.version > seen.version,
+    );
   }
 
   /**
@@ -248,20 +271,19 @@ export class Waiting {
       if (op.code !== "granted") continue;
       if (name === "stop_pad" && fields.port === port)
         wasStopped ||= ["", pad].includes(fields.pad);
-      else if (name === "go_around" && this.#isOwn(fields))
-        moves.push(op.details);
+      else if (name === "go_around" && this.#isOwn(fields)) moves.push(op);
       else if (
         ends.has(name) &&
         [id, pair].some((each) => same(each, fields.reservation))
-      ) {
-        if (name === "go_around" && this.#isLanding)
-          await this.#withdrawBehind(op.details.version);
+      )
         throw ending(ends.get(name));
-      }
     }
 
     this.#height = last;
-    for (const details of moves) this.#arrive(details);
+    for (const op of moves) {
+      this.#spend(op);
+      this.#arrive(op.details);
+    }
     if (
       this.#isLanding ||
       !record ||
@@ -287,11 +309,15 @@ export class Waiting {
   #statusIn(table) {
     const {pad} = this.#seen;
     const state = this.#record.asked || !this.#refusal ? "open" : "closed";
-    let obstacle = obstacleOf(table, pad, Date.now());
+    let obstacle = obstacleOf(table, pad, Date.now(), this.#record);
     if (obstacle === "stopped")
       return stopped(this.#isLanding ? state : "closed", padIn(table, pad));
     if (obstacle === "pad_busy" && !this.#isLanding) obstacle = ""; // the aircraft itself is there
-    return statusOf(state, obstacle || this.#refusal || "waiting");
+    if (obstacle) return statusOf(state, obstacle);
+    return (
+      locked(state, table, this.#record) ??
+      statusOf(state, this.#refusal || "waiting")
+    );
   }
 
   /** @param {RequestStatus} status */
@@ -305,8 +331,9 @@ export class Waiting {
 
   /** @param {Timetable} table */
   #isRequestDue(table) {
-    const {asked, pad, start, end} = this.#record;
-    const isOpen = this.#seen.state === "confirmed" && asked;
+    const {flags, pad, start, end} = this.#record;
+    if (flags & EMERGENCY) return false; // its request stays open
+    const isOpen = isAsking(this.#record);
     const ageMs = performance.now() - this.#askedAt;
     if (!this.#isLanding)
       return (
@@ -337,24 +364,10 @@ export class Waiting {
     }
   }
 
-  /**
-   * Repeat a colleague's go-around if a request of this call has arrived behind it.
-   * The ledger checks no version of a landing, so it has granted that request.
-   * @param {number} version
-   */
-  async #withdrawBehind(version) {
-    if (this.#seen.version < version) return;
-    try {
-      await this.#parts.client.goAround(this.#seen);
-    } catch (error) {
-      if (!(error instanceof Refused)) throw error; // else a later decision stands
-    }
-  }
-
   // The next read finds the go-around in its block, also after a lost answer.
   async #divert() {
     this.#divertAt = performance.now() + pace.retryMs;
-    const places = new Places(this.#parts, this.#seen, this.#options.priceMax);
+    const places = new Places(this.#parts, this.#seen, this.#priceMax);
     // A port's rule, such as one about the wind, holds for its other pads, too.
     const fields = await places.best(this.#left, this.#refusal !== "port_rule");
     if (!fields) return;
@@ -370,12 +383,23 @@ export class Waiting {
   }
 
   /**
+   * `priceMax` limits all diversions together. The booking has signed the price of
+   * the alternate, to which a go-around names no port.
+   * @param {Operation} move
+   */
+  #spend({fields, details: {price = 0}}) {
+    if (!this.#priceMax || !fields.port) return;
+    const amount = Math.max(0, this.#priceMax.amount - price);
+    this.#priceMax = {...this.#priceMax, amount};
+  }
+
+  /**
    * Take the result of a go-around that this call has sent.
    * @param {Fields} details
    */
   #arrive(details) {
     const before = this.#seen;
-    this.#seen = updated(before, details);
+    this.#seen = updated(before, details, {wentAround: true});
     [this.#askedAt, this.#refusal] = [-Infinity, ""];
     if (
       placeName(before) === placeName(this.#seen) &&

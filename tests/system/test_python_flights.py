@@ -14,7 +14,7 @@ import pytest
 
 import perch
 from cluster import Cluster, until
-from perch.values import now_ms, window_of
+from perch.values import ms_of, now_ms, window_of
 
 SECOND, MINUTE = timedelta(seconds=1), timedelta(minutes=1)
 AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
@@ -53,17 +53,18 @@ def quick(monkeypatch):
 
 
 class Port:
-    """A new port with the pads A and B, and the client of its key."""
+    """A new port, by default with the pads A and B, and the client of its key."""
 
     names = (f"port{number}" for number in itertools.count(1))
 
-    def __init__(self, cluster, authority, alice):
+    def __init__(self, cluster, authority, alice, group="", names="AB"):
         self.name, self.alice = next(self.names), alice
         key = bytes.fromhex(cluster.new_wallet(self.name))
         port = dict(name=self.name, controller=key, duration=60000)
+        pads = [{"name": name, "group": group} for name in names]
         authority.submit(
             ("register_party", dict(party=key, name=self.name, role=2)),
-            ("register_port", dict(port, pads=[{"name": "A"}, {"name": "B"}])),
+            ("register_port", dict(port, pads=pads)),
         )
         self.staff = client_of(cluster, self.name)
 
@@ -94,19 +95,29 @@ class Port:
 
         until(attempt, 20, "a clearance")
 
+    def lock(self, pad="A"):
+        return next(each.lock for each in self.staff.pads(self.name) if each.name == pad)
+
     def approach(self, **more):
         """Return a landing in the air, whose pad A is stopped, and the number of that stop."""
         self.clear(landing := self.alice.request_clearance(self.book(ARRIVAL, **more)))
         number = self.staff.stop_pad(self.name, "A", "a dog")
         return self.alice.reservation(landing), number
 
+    def passer_by(self):
+        """Return a landing as its pilot has seen it, before a sensor has reported it."""
+        self.clear(landing := self.alice.request_clearance(self.book(ARRIVAL)))
+        report = dict(port=self.name, pad="A", lock=self.lock().number, time=now_ms())
+        self.staff.submit(("landed", report))
+        return landing
+
 
 @pytest.fixture
 def new_port(cluster, authority, alice):
     with contextlib.ExitStack() as stack:
 
-        def make():
-            made = Port(cluster, authority, alice)
+        def make(**options):
+            made = Port(cluster, authority, alice, **options)
             stack.enter_context(made.staff)
             return made
 
@@ -218,12 +229,77 @@ def before_first(monkeypatch, name, act):
     monkeypatch.setattr(perch.Client, "submit", delayed)
 
 
-def test_a_request_behind_a_colleagues_go_around_is_withdrawn(alice, port, monkeypatch):
+def test_a_request_undoes_no_go_around_of_a_colleague(alice, port, monkeypatch):
     landing, _ = port.approach()
     before_first(monkeypatch, "request_clearance", lambda: alice.go_around(landing))
     with refused("moved"):
         wait(alice, landing)
+    with refused("moved"):
+        wait(alice, landing)
+    with refused("version"):
+        alice.request_clearance(landing)
     assert not alice.reservation(landing).asked
+
+
+def test_a_wait_follows_only_its_own_go_around(alice, port):
+    landing, number = port.approach()
+    port.staff.release_stop(port.name, "A", number)
+    first = alice.go_around(landing)
+    second = alice.go_around(first)
+    with refused("moved"):
+        wait(alice, first)
+
+    longer = dict(reservation=bytes.fromhex(second.id), end=ms_of("end", second.end + MINUTE))
+    alice.submit(("extend", longer))  # this raises the version
+    wait(alice, second, ("waiting", lambda _: port.clear(landing)))
+
+
+def test_a_wait_names_the_lock_of_its_group(alice, new_port):
+    port = new_port(group="G")
+    first, _ = port.approach()
+    alice.end_flight(first)
+    landing = port.book(ARRIVAL, "B")
+
+    def report_unused(status):
+        assert (status.lock.pad, status.lock.reservation) == ("A", first.id)
+        assert status.lock.withdrawn and status.lock.aircraft in status.text
+        assert alice.request_status(landing) == status
+        port.staff.unused(port.name, "A", status.lock.number)
+
+    wait(alice, landing, ("locked", report_unused), ("waiting", lambda _: port.clear(landing)))
+
+
+def test_an_aborted_take_off_stays_when_its_lock_is_unused(alice, port):
+    port.clear(take_off := alice.request_clearance(port.book(DEPARTURE)))
+    assert alice.abort(take_off).may_start
+    port.staff.unused(port.name, "A", (lock := port.lock()).number, lock.aircraft)
+    assert not alice.abort(take_off).may_start and not port.lock()
+
+
+@pytest.mark.parametrize("is_vacated", [False, True])
+def test_only_an_explicit_call_recalls_an_unidentified_landing(alice, port, is_vacated):
+    landing = port.passer_by()
+    if is_vacated:
+        port.staff.vacated(port.name, "A")
+    for call in alice.request_clearance, alice.go_around, alice.divert:
+        with refused("version"):
+            call(landing)
+    for call in alice.request_clearance, alice.wait_for_clearance:
+        with refused("landed"):
+            call(landing.id)
+    present = alice.reservation(landing)
+    assert present.landed and present.unidentified and not present.emergency
+
+    recalled = alice.recall_landing(landing)
+    port.staff.vacated(port.name, "A")
+    assert not wait(alice, recalled, ("waiting", lambda _: port.clear(landing))).landed
+
+
+def test_a_landing_is_recalled_on_a_closed_pad(alice, port):
+    landing = port.passer_by()
+    port.staff.close_pad(port.name, "A", "ice")
+    alice.recall_landing(landing)
+    assert not alice.reservation(landing).landed
 
 
 def test_a_colleagues_go_around_ends_the_policy(alice, port, new_port, monkeypatch):
@@ -295,8 +371,29 @@ def test_a_go_around_is_repeated_after_a_clearance_but_ends_no_emergency(alice, 
     for call in alice.go_around, alice.divert:
         with refused("version"):
             call(around)
-    with refused("emergency"):
-        alice.wait_for_clearance(emergency, divert_after=timedelta(0))
+    assert alice.request_status(emergency).state == "open"
+
+    story = ("waiting", lambda _: port.clear(landing))
+    cleared = wait(alice, emergency, story, divert_after=timedelta(0))
+    assert cleared.emergency and cleared.pad == "A"
+    with refused("version"):
+        alice.go_around(around)
+    assert not alice.reservation(alice.go_around(emergency)).emergency
+
+
+def test_a_wait_goes_on_in_an_emergency_without_a_diversion(alice, port):
+    landing, number = port.approach()
+    emergency = alice.declare_emergency(landing)
+    with pytest.raises(perch.NoAnswer):
+        alice.wait_for_clearance(emergency, divert_after=timedelta(0), timeout=SECOND / 2)
+
+    def declare_again(_):
+        alice.declare_emergency(landing)
+        port.staff.release_stop(port.name, "A", number)
+
+    story = ("stopped", declare_again), ("waiting", lambda _: port.clear(landing))
+    cleared = wait(alice, landing, *story)
+    assert cleared.emergency and cleared.pad == "A"
 
 
 def test_the_end_of_a_flight_ends_its_wait(alice, port):
@@ -350,6 +447,39 @@ def test_a_diversion_stays_within_the_price_limit(alice, port, new_port):
     assert moved.port == other.name
 
 
+def test_the_price_limit_counts_for_all_diversions_together(alice, new_port, monkeypatch):
+    port, places = new_port(names="ABC"), []
+    landing, _ = port.approach()
+    for pad, price in ("B", "100"), ("C", "200"):
+        fee = dict(port=port.name, name=pad.lower(), pad=pad, formula=price, currency="JPY")
+        port.staff.submit(("set_price", fee))
+
+    def on_divert(moved):
+        places.append(moved.pad)
+        port.staff.stop_pad(port.name, moved.pad, "a cat")
+
+    def best_or_end(*arguments, best=perch.places.Places.best, **more):
+        if fields := best(*arguments, **more):
+            return fields
+        raise perch.Refused("no_place", "the test has seen enough")
+
+    monkeypatch.setattr("perch.places.Places.best", best_or_end)
+    limit = perch.Price(250, "JPY", 10000)
+    with refused("no_place"):
+        wait(alice, landing, divert_after=timedelta(0), price_max=limit, on_divert=on_divert)
+    assert places == ["B"]
+    assert alice.divert(landing.id, price_max=limit).pad == "C"
+
+
+def test_no_diversion_to_a_group_whose_lock_waits_for_its_port(alice, port, new_port):
+    (landing, _), other = port.approach(), new_port(group="G")
+    alice.end_flight(other.approach()[0])
+    with refused("no_place"):
+        alice.divert(landing, (other.name, "B"))
+    other.staff.unused(other.name, "A", other.lock().number)
+    assert alice.divert(landing, (other.name, "B")).port == other.name
+
+
 def test_closures_and_stops_end_one_by_one(alice, port):
     repair = port.staff.close_pad(port.name, "A", "repair")
     wind = port.staff.close_pad(port.name, None, "wind")
@@ -377,3 +507,7 @@ def test_an_older_network_is_named_with_its_cure():
         alice.submit(("request_clearance_v2", named), ("abort_take_off_v2", named))
         causes = [(each.cause, each.nonce) for each in itertools.islice(changes, 2)]
         assert causes == [("request_clearance", 7), ("abort_take_off", 7)]
+
+        with client_of(cluster, "haneda") as staff:
+            report = dict(port="haneda", pad="B", aircraft="JA2", time=now_ms())
+            assert staff.submit(("landed_v2", report))[0].name == "landed"

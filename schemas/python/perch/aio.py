@@ -148,6 +148,8 @@ class AsyncClient:
     """Client.divert() as a coroutine."""
     declare_emergency = awaitable(Client.declare_emergency, is_urgent=True)
     """Client.declare_emergency() as a coroutine."""
+    recall_landing = awaitable(Client.recall_landing, is_urgent=True)
+    """Client.recall_landing() as a coroutine."""
     stop_pad = awaitable(Client.stop_pad, is_urgent=True)
     """Client.stop_pad() as a coroutine."""
     release_stop = awaitable(Client.release_stop, is_urgent=True)

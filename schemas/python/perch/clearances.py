@@ -4,17 +4,18 @@
 from collections.abc import Iterator
 
 from .errors import NoAnswer
-from .evaluator import Evaluators
+from .evaluator import Evaluators, Timetable
 from .genesis import Server
 from .messages import STATES, Fields, sentence
 from .network import Network, Place
 from .proofs import block_of, name_of
-from .values import Operation, RequestStatus, stops_of
+from .records import CLEARED, CONFIRMED, CONTINGENT, is_asking, locked_in_way
+from .values import Operation, RequestStatus, lock_of, stops_of
 
-CONFIRMED, CLEARED, CONTINGENT = 2, 3, 6
 BLOCKS_BACK = 512
 REFUSAL_MS = 30000  # a controller tries again sooner, so older ones are obsolete
-# Anybody can send a `clear`, but only that of the port can get these refusals.
+# Anybody can send a `clear`, but only that of the port can get these refusals. The
+# proved state shows `locked`, and also when it is over.
 PORT_REFUSALS = (
     "state",
     "window",
@@ -24,6 +25,7 @@ PORT_REFUSALS = (
     "pad_busy",
     "port_rule",
     "destination",
+    "unseen_emergency",
 )
 TEXTS = {
     "none": "no clearance was requested",
@@ -37,7 +39,9 @@ TEXTS = {
     "reassigned": "another aircraft has the flight; ask again",
     "movement": "the aircraft has taken off or landed since; ask again",
     "withdrawn": "the request or its clearance has ended; check the aircraft, and ask again",
-    "emergency": "the flight is in an emergency, and needs no clearance",
+    "emergency": "the flight is in an emergency; wait for the clearance of its landing",
+    "landed": "the port has reported the landing; if the aircraft is still in the air, call "
+    "recall_landing(), or declare an emergency",
 }
 
 
@@ -51,10 +55,27 @@ def stopped(state: str, pad: Fields) -> RequestStatus:
     return RequestStatus(state, "stopped", f"the port has stopped the pad: {why}", stops)
 
 
+def locked(state: str, table: Timetable, record: Fields) -> RequestStatus | None:
+    """Return the status of a request while another clearance locks its pad group."""
+    pad = locked_in_way(table.port, table.pad(record["pad"]), record)
+    if not (lock := lock_of(pad) if pad else None):
+        return None
+
+    text = f"the pad's group is locked for {lock.aircraft} on pad {lock.pad}"
+    if lock.withdrawn:
+        text += (
+            f", whose clearance ended at {lock.withdrawn:%H:%M:%S} UTC. The port must report "
+            "that it no longer moves; if that takes minutes, call the port"
+        )
+    else:
+        text += f", which is cleared until {lock.until:%H:%M:%S} UTC"
+    return RequestStatus(state, "locked", text, lock=lock)
+
+
 def why_closed(history: list[Fields], nonce: int) -> str:
     for before, entry in zip(history, history[1:]):
         record, cause = entry["reservation"], name_of(entry["cause"])
-        if record["nonce"] != nonce or (entry["to"] == CONFIRMED and record["asked"]):
+        if record["nonce"] != nonce or is_asking(record):
             continue
         if cause == "abort_take_off":
             return "aborted"
@@ -123,11 +144,11 @@ def request_status(evaluators: Evaluators, reservation: bytes, deadline: float) 
     table = evaluators.port(port, least, deadline)
     live = table.records.get(reservation)
     pad = table.pad(live["pad"]) if live else {"stops": []}
-    is_open = live and live["state"] == CONFIRMED and live["asked"]
-    if is_open and pad["stops"]:
-        return stopped("open", pad)
-    if live and is_open:
-        return status_of("open", why_open(evaluators.network, live, deadline))
+    if live and is_asking(live):
+        if pad["stops"]:
+            return stopped("open", pad)
+        status = locked("open", table, live)
+        return status or status_of("open", why_open(evaluators.network, live, deadline))
 
     # The history must not be older than the timetable.
     history = evaluators.history(reservation, deadline)

@@ -14,7 +14,7 @@ from typing import Any, Literal, TypeVar
 
 from .calls import Stream
 from .changes import Changes, read_reservation
-from .clearances import request_status
+from .clearances import request_status, status_of
 from .devices import Device, device_of, read_request, role_number, write_request
 from .directory import NoEvaluator
 from .errors import NoAnswer, Refused, Unproved
@@ -27,6 +27,7 @@ from .network import Network, warn_if_ahead
 from .places import Places, go_around_fields, may_repeat
 from .proofs import block_of
 from .readiness import Heartbeats, Lease, Readiness, read_readiness
+from .records import AIRBORNE, ARRIVAL, DEPARTURE
 from .transactions import Signed, encode_operations, settle, sign
 from .turnaround import HOLD, Turnaround
 from .values import (
@@ -53,8 +54,6 @@ from .waiting import Waiting
 
 T = TypeVar("T")
 Path = str | os.PathLike[str]
-DEPARTURE, ARRIVAL = 1, 2  # movements
-AIRBORNE = 1  # a flag of a reservation
 EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
 TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircraft
 READ_S = 3  # an aircraft waits so long for an evaluator; a refusal has the same facts
@@ -236,11 +235,15 @@ class Client:
 
         Give the Reservation that you have seen. The request is Refused if that is now on
         another pad ("moved"), or if a take-off was aborted, stopped or changed ("version").
+        A landing is Refused after a go-around or a reported landing that you have not seen
+        ("version"), and when it has landed ("landed"): see recall_landing().
         An id stands for the present state, so never repeat a call with an id by program.
         A slot for any movement needs `movement`. With `now`, an aircraft that has landed on
         the pad leaves before its window. `aircraft` is needed if the reservation has none.
         A request to take off expires after 10 s; give `valid` (see submit) only for a landing."""
         seen = self._seen_for_request(reservation, movement)
+        if seen.landed and seen.movement == "arrival":
+            raise Refused("landed", status_of("closed", "landed").text)
         if valid is None and seen.movement == "departure":
             valid = TAKE_OFF_VALID
 
@@ -271,12 +274,14 @@ class Client:
 
         The call waits through a stop and an outage, and asks again when a landing's window is
         over. `on_status` gets each new reason for the wait. The call undoes nobody's decision:
-        it raises Refused with "aborted", "reassigned", "moved", "withdrawn", "emergency" or
-        "ended". After `timeout`, it raises NoAnswer, and **the request may still be open**.
+        it raises Refused with "aborted", "reassigned", "moved", "withdrawn", "landed" or "ended",
+        or for a take-off "emergency". After `timeout`, it raises NoAnswer, and **the request may
+        still be open**. A landing in an emergency waits for its clearance like any other.
 
         A landing waits for its own pad, unless you give `divert_after`. After so long without a
-        clearance, the call takes the best place within `price_max` as divert() does, passes the
-        moved landing to `on_divert`, and asks there. It diverts at most six times."""
+        clearance, the call takes the best place as divert() does, passes the moved landing to
+        `on_divert`, and asks there. It diverts at most six times, and never in an emergency.
+        `price_max` limits the price of all diversions together."""
         seen = self._seen_for_request(reservation, movement)
         must(
             divert_after is None or seen.movement == "arrival" and divert_after >= timedelta(0),
@@ -306,8 +311,8 @@ class Client:
         """Break off a landing: this ends its clearance, its request and an emergency. Return
         where the landing is now. It keeps its slot, unless you name (port, pad, start) and
         that is free for `slot`. A price above `price_max` causes no refusal, but counts as
-        an emergency. Raises Refused ("version") if the landing has moved, or has become
-        contingent, since you have seen it."""
+        an emergency. Raises Refused ("version") if the landing has moved, has landed, or has a
+        new emergency since you have seen it."""
         seen = replace(self._seen(landing), movement="arrival")
         place: Fields = {"port": seen.port, "pad": seen.pad}  # without a window, it stays
         if to is not None:
@@ -349,12 +354,26 @@ class Client:
         insists: bool = False,
     ) -> Reservation:
         """Declare an emergency, at the reserved pad or at (port, pad). Return the landing, which
-        has that pad for 15 minutes, and needs no clearance. With `insists`, the port also lets
-        the aircraft land on a pad that is closed already. A stop holds in any case."""
+        has a window of 15 minutes and a request that goes first: call wait_for_clearance() with
+        it. With `insists`, the port also clears a pad that is closed already. A stop holds."""
         port, pad = to or ("", "")
         fields = {"reservation": id_of(reservation), "port": port, "pad": pad}
         (done,) = self.submit(("declare_emergency", {**fields, "insists": int(insists)}))
-        return replace(updated(unseen(reservation), done.details), id=done.reservation_id)
+        landing = updated(unseen(reservation), done.details, emergency=True)
+        return replace(landing, id=done.reservation_id, movement="arrival")
+
+    def recall_landing(self, landing: Reservation | str) -> Reservation:
+        """Say that the aircraft is still in the air, although a sensor has reported its landing
+        (`unidentified`). Call this only if its telemetry or its pilot says so. Return the
+        landing, for wait_for_clearance(). Raises Refused ("state") if the port has identified
+        the aircraft; then only an emergency at another pad contradicts the report."""
+        seen = replace(self._seen(id_of(landing).hex()), movement="arrival")
+        try:
+            return updated(seen, self.submit(request_of(seen))[0].details)
+        except Refused as refused:
+            if refused.code not in ("pad_closed", "slot_taken"):
+                raise
+        return self.go_around(seen)  # this needs no free window
 
     def _seen(self, reservation: Reservation | str) -> Reservation:
         """Return what the caller has seen. For an id, that is the present state. Without an
@@ -363,8 +382,8 @@ class Client:
         self._need_key()
         if isinstance(reservation, Reservation):
             return reservation
-        with contextlib.suppress(NoAnswer, NoEvaluator, Refused, Unproved):
-            return self._read(id_of(reservation), min(self._deadline(), time.monotonic() + READ_S))
+        if present := self._read_quickly(reservation):
+            return present
 
         refused = self._probe(blank := replace(unseen(reservation), movement="arrival"))
         if refused.code != "moved":
@@ -407,14 +426,29 @@ class Client:
         while True:
             try:
                 (done,) = self.submit(("go_around", {**fields, "version": seen.version}))
-                return updated(seen, done.details)
+                return updated(seen, done.details, went_around=True)
             except Refused as refused:
                 tries -= 1
                 if refused.code != "version" or "state" not in refused.details or not tries:
                     raise
-                if not may_repeat(seen, present := updated(seen, refused.details)):
+                present = self._present(seen, refused.details)
+                if not present or not may_repeat(seen, present):
                     raise
                 seen = present
+
+    def _present(self, seen: Reservation, details: Fields) -> Reservation | None:
+        """Return the landing that a refusal shows, with its flags, or None if they are unknown.
+        A declaration gives a new window, and a vacated landing is contingent. In those cases,
+        only a proof has the flags."""
+        shown = updated(seen, details, emergency=seen.emergency)
+        if shown.start == seen.start and shown.state != "contingent":
+            return shown
+        return self._read_quickly(seen)
+
+    def _read_quickly(self, reservation: Reservation | str) -> Reservation | None:
+        with contextlib.suppress(NoAnswer, NoEvaluator, Refused, Unproved):
+            return self._read(id_of(reservation), min(self._deadline(), time.monotonic() + READ_S))
+        return None
 
     def end_flight(self, landing: Reservation | str) -> None:
         """Give up the landing of an aircraft that is on the ground elsewhere.

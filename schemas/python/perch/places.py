@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from .errors import NoAnswer, Refused
 from .evaluator import Timetable, is_free
 from .messages import Fields
-from .tasks import CONFIRMED, is_on_pad, is_usable
+from .records import CONFIRMED, hindrance_of, is_on_pad, locked_in_way
 from .transactions import dry_run, encode_operations
 from .values import Price, Reservation, limits_of, ms_of, now_ms
 
@@ -23,8 +23,10 @@ HORIZON_MS = 1_800_000  # the window of a go-around must end by then
 
 def may_repeat(seen: Reservation, present: Reservation) -> bool:
     """True if a go-around undoes nothing in a newer version of a landing, as after a
-    clearance. A contingent landing may be a colleague's emergency."""
-    return (present.port, present.pad) == (seen.port, seen.pad) and present.state != "contingent"
+    clearance. It would end a colleague's emergency, and recall a reported landing."""
+    is_new_emergency = present.emergency and not (seen.emergency and seen.start == present.start)
+    is_there = (present.port, present.pad) == (seen.port, seen.pad)
+    return is_there and not is_new_emergency and not present.landed
 
 
 def go_around_fields(seen: Reservation, place: Fields, price_max: Price | None) -> Fields:
@@ -32,25 +34,27 @@ def go_around_fields(seen: Reservation, place: Fields, price_max: Price | None) 
     return {"reservation": bytes.fromhex(seen.id), "version": seen.version, **place, **limits}
 
 
-def obstacle_of(table: Timetable, name: str, now: int) -> str:
-    """Return why a pad can take no landing now, as the word of a refusal, or else ""."""
+def obstacle_of(table: Timetable, name: str, now: int, record: Fields | None = None) -> str:
+    """Return why a pad can take no landing now, as the word of a refusal, or else "". Give
+    the record of the landing that waits there, because less hinders an emergency."""
     pad = table.pad(name)
-    if pad["stops"]:
-        return "stopped"
-    if now < pad["unusable_until"]:
-        return "pad_unusable"
-    if not is_usable(pad, now):
-        return "pad_closed"
     is_taken = any(each["pad"] == name and is_on_pad(each) for each in table.records.values())
-    return "pad_busy" if is_taken or pad["blocked"] else ""
+    return hindrance_of(pad, now, record) or ("pad_busy" if is_taken or pad["blocked"] else "")
 
 
-def first_window(table: Timetable, name: str, own: bytes, now: int) -> Fields | None:
+def is_held_up(table: Timetable, name: str, landing: Fields, now: int) -> bool:
+    """True if nobody knows when a pad can take a landing. A lock in force ends with its
+    movement, but a withdrawn lock waits for the port."""
+    pad = locked_in_way(table.port, table.pad(name), landing)
+    return bool(obstacle_of(table, name, now) or (pad and pad["lock"][0]["withdrawn"]))
+
+
+def first_window(table: Timetable, name: str, landing: Fields, now: int) -> Fields | None:
     """Return the first free window of a pad that is usable now."""
-    if obstacle_of(table, name, now):
+    if is_held_up(table, name, landing, now):
         return None
     port, pad = table.port, table.pad(name)
-    others = [each for key, each in table.records.items() if key != own]
+    others = [each for key, each in table.records.items() if key != landing["id"]]
     ends = [each["end"] + port["before"] + port["after"] for each in others]
     ends += [each["until"] for each in pad["closures"]]
 
@@ -70,7 +74,10 @@ class Places:
         self.id, self.now = bytes.fromhex(landing.id), now_ms()
 
     def at(self, port: str, pad: str) -> Fields | None:
-        place = first_window(self.read(port), pad, self.id, self.now)
+        home = self.read(self.landing.port)
+        table = home if port == self.landing.port else self.read(port)
+        record = home.records.get(self.id)
+        place = first_window(table, pad, record, self.now) if record else None
         return self.confirm(place) if place else None
 
     def best(self, left: Collection[tuple[str, str]] = (), may_stay: bool = True) -> Fields | None:
@@ -86,27 +93,27 @@ class Places:
         if not (record := table.records.get(self.id)):
             return
 
-        has_window = landing.state != "contingent" and now < record["end"]
+        has_window = (landing.state != "contingent" or landing.emergency) and now < record["end"]
         names = [each["name"] for each in table.port["pads"]]
         if has_window:
             names.remove(landing.pad)
         if not (may_stay and self.is_ready(landing.port)):
             names.clear()
-        windows = filter(None, (first_window(table, name, self.id, now) for name in names))
+        windows = filter(None, (first_window(table, name, record, now) for name in names))
         here = sorted(windows, key=lambda each: (each["start"], each["pad"] != landing.pad))
 
         yield from (each for each in here if each["start"] == now)
         if self.has_usable_alternate(record):
             yield {"port": record["alternate_port"], "pad": record["alternate_pad"]}
         # A later window is no better than the landing's own window on a usable pad.
-        if not has_window or obstacle_of(table, landing.pad, now):
+        if not has_window or is_held_up(table, landing.pad, record, now):
             yield from (each for each in here if each["start"] > now)
 
     def has_usable_alternate(self, record: Fields) -> bool:
         port, pad = record["alternate_port"], record["alternate_pad"]
         if not port or (port, pad) == (record["port"], record["pad"]):
             return False
-        return not obstacle_of(self.read(port), pad, self.now) and self.is_ready(port)
+        return not is_held_up(self.read(port), pad, record, self.now) and self.is_ready(port)
 
     def confirm(self, place: Fields) -> Fields | None:
         """A place without a window is the alternate, whose price the booking has signed."""

@@ -225,13 +225,15 @@ class RequestStatus:
     state: str
     """The value is "none" if no clearance was requested, otherwise "open" or "closed"."""
     code: str
-    """The reason for the state. Open: "waiting", "stopped", or the ledger's refusal of the port's
-    `clear`. Closed: "cleared", "stopped", "aborted", "reassigned", "moved", "movement",
+    """The reason for the state. Open: "waiting", "stopped", "locked", or the ledger's refusal of
+    the port's `clear`. Closed: "cleared", "stopped", "aborted", "reassigned", "moved", "movement",
     "contingent" or "ended". Without a request: "none"."""
     text: str
     """An English sentence that explains `code`."""
     stops: list[Stop] = field(default_factory=list)
     """With the code "stopped": the present stops of the pad."""
+    lock: Lock | None = None
+    """With the code "locked": the lock that holds the pad's group."""
 
 
 class Flight(NamedTuple):
@@ -398,8 +400,10 @@ def reservation_of(record: Fields) -> Reservation:
     )
 
 
-def updated(seen: Reservation, details: Fields) -> Reservation:
-    """Return a reservation with the place, the state and the version of a receipt."""
+def updated(seen: Reservation, details: Fields, **flags: bool) -> Reservation:
+    """Return a reservation with the place, the state and the version of a receipt. A receipt
+    has no flags, so the caller gives those that its operation has set."""
+    unflagged = dict(emergency=False, unidentified=False, went_around=False)
     return replace(
         seen,
         **vars(slot_of(details)),
@@ -408,6 +412,8 @@ def updated(seen: Reservation, details: Fields) -> Reservation:
         version=details["version"],
         asked=None,
         cleared_until=None,
+        landed=has_landed(details),
+        **unflagged | flags,
     )
 
 

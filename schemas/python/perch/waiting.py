@@ -5,7 +5,6 @@ show who has changed a reservation, and an evaluator's history has no proof. So 
 the proved record changes, the certified blocks since the last read say why.
 """
 
-import contextlib
 import math
 import time
 from collections.abc import Callable
@@ -13,14 +12,23 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from .calls import pause
-from .clearances import operations_in, status_of, stopped, why_open
+from .clearances import locked, operations_in, status_of, stopped, why_open
 from .errors import NoAnswer, Refused
 from .evaluator import Timetable
 from .messages import Fields, sentence
 from .places import Places, obstacle_of
 from .proofs import name_of
-from .tasks import AIRBORNE, CLEARED, CONFIRMED, CONTINGENT, is_on_pad
-from .values import Price, RequestStatus, Reservation, ms_of, now_ms, reservation_of, updated
+from .records import AIRBORNE, CLEARED, CONFIRMED, CONTINGENT, EMERGENCY, FLIGHT_ENDED, is_asking
+from .values import (
+    Operation,
+    Price,
+    RequestStatus,
+    Reservation,
+    ms_of,
+    now_ms,
+    reservation_of,
+    updated,
+)
 
 if TYPE_CHECKING:
     from .client import Client
@@ -30,14 +38,14 @@ RETRY_S = 5  # between two requests, searches for a place, or searches for a ref
 RENEW_S = 20  # a port answers a request to take off only for 2 minutes
 DIVERSIONS_MAX = 6  # pads that never clear must not make a flight pay again and again
 WINDOW_LEFT_MS = 30_000  # with less, a request to land gets a new window
-FLIGHT_ENDED = 8  # a flag of a landing, after end_flight
 # These refusals of a request pass, or the next read finds their cause.
 PASSING = "expired", "moved", "pad_closed", "pad_stopped", "slot_taken", "state", "version"
 # Operations that end the wait, and the code with which they do.
-LANDING_ENDS = {"reassign": "reassigned", "go_around": "moved", "declare_emergency": "emergency"}
+LANDING_ENDS = {"reassign": "reassigned", "go_around": "moved"}
 TAKE_OFF_ENDS = LANDING_ENDS | {
     "abort_take_off": "aborted",
     "amend": "moved",
+    "declare_emergency": "emergency",
     "revoke": "withdrawn",
 }
 
@@ -111,7 +119,7 @@ class Waiting:
         record = self.record
         if record["state"] == CLEARED:
             return reservation_of(record)
-        if is_on_pad(record) or self.is_landing and record["flags"] & FLIGHT_ENDED:
+        if self.is_landing and record["flags"] & FLIGHT_ENDED:
             raise ending("ended")
         if record["state"] != CONFIRMED and not (self.is_landing and record["state"] == CONTINGENT):
             raise Refused("state", f"the reservation is {self.seen.state}, not confirmed")
@@ -125,7 +133,8 @@ class Waiting:
             self.refusal = why_open(network, record, deadline, self.first_height)
             self.explain_at = time.monotonic() + RETRY_S
         self.report(self.status_in(table))
-        if not record["flags"] & AIRBORNE:
+        # A diversion would end an emergency.
+        if not record["flags"] & AIRBORNE or record["flags"] & EMERGENCY:
             self.divert_at = time.monotonic() + self.divert_after_s
         elif time.monotonic() >= self.divert_at and self.diversions < DIVERSIONS_MAX:
             self.divert()
@@ -150,6 +159,8 @@ class Waiting:
                 return None
 
         present = reservation_of(record) if record else client.reservation(seen)
+        if present.landed:  # a request would recall an unidentified landing
+            raise ending("landed")
         if present.state not in ("held", "confirmed", "cleared", "contingent", "waitlisted"):
             raise ending("ended")
         if (present.port, present.pad) != (seen.port, seen.pad):
@@ -175,12 +186,19 @@ class Waiting:
         if not self.is_landing and record["version"] > self.seen.version + is_cleared:
             raise Refused("version", sentence("version"))
 
-        if record["state"] == CONTINGENT and now_ms() < record["end"]:
-            history = self.client._evaluator.history(self.id, self.client._deadline())
-            causes = [name_of(each["cause"]) for each in history]
-            acts = [each for each in causes if each in ("declare_emergency", "go_around", "revoke")]
-            if acts[-1:] == ["declare_emergency"]:
-                raise ending("emergency")
+        if self.is_landing and self.hides_go_around(reservation_of(record)):
+            raise ending("moved")
+
+    def hides_go_around(self, present: Reservation) -> bool:
+        """True if a request with the present version would undo a go-around that the caller
+        has not seen. The end of the window raises the version, too."""
+        if not present.went_around or present.version <= self.seen.version:
+            return False
+        return not self.seen.went_around or any(
+            name_of(each["cause"]) == "go_around"
+            and each["reservation"]["version"] > self.seen.version
+            for each in self.client._evaluator.history(self.id, self.client._deadline())
+        )
 
     def follow(self, record: Fields, height: int) -> None:
         """Find the causes of a change in the blocks up to `height`."""
@@ -193,15 +211,14 @@ class Waiting:
             if op.name == "stop_pad" and op.fields["port"] == self.seen.port:
                 was_stopped |= op.fields["pad"] in ("", self.seen.pad)
             elif op.name == "go_around" and move_of(op.fields) in self.sent:
-                moves.append(op.details)
+                moves.append(op)
             elif op.name in ends and op.fields["reservation"] in flight:
-                if op.name == "go_around" and self.is_landing:
-                    self.withdraw_behind(op.details["version"])
                 raise ending(ends[op.name])
 
         self.height = height
-        for details in moves:
-            self.arrive(details)
+        for op in moves:
+            self.spend(op)
+            self.arrive(op.details)
         if self.is_landing or not record or record["state"] != CONFIRMED:
             return
         # A movement of the aircraft, or a clearance that has expired, also ends the request.
@@ -210,11 +227,13 @@ class Waiting:
 
     def status_in(self, table: Timetable) -> RequestStatus:
         state = "open" if self.record["asked"] or not self.refusal else "closed"
-        obstacle = obstacle_of(table, self.seen.pad, now_ms())
+        obstacle = obstacle_of(table, self.seen.pad, now_ms(), self.record)
         if obstacle == "stopped":
             return stopped(state if self.is_landing else "closed", table.pad(self.seen.pad))
         if obstacle == "pad_busy" and not self.is_landing:  # the aircraft itself is there
             obstacle = ""
+        if not obstacle and (status := locked(state, table, self.record)):
+            return status
         return status_of(state, obstacle or self.refusal or "waiting")
 
     def report(self, status: RequestStatus) -> None:
@@ -227,7 +246,9 @@ class Waiting:
 
     def is_request_due(self, table: Timetable) -> bool:
         record, now, age_s = self.record, now_ms(), time.monotonic() - self.asked_at
-        is_open = record["state"] == CONFIRMED and record["asked"]
+        if record["flags"] & EMERGENCY:  # its request stays open
+            return False
+        is_open = is_asking(record)
         if not self.is_landing:
             is_stopped = table.pad(record["pad"])["stops"]
             return not is_stopped and age_s >= (RENEW_S if is_open else RETRY_S)
@@ -251,13 +272,6 @@ class Waiting:
         else:  # a change that ends this request must show in the next read
             self.record = {**self.record, "asked": -1}
 
-    def withdraw_behind(self, version: int) -> None:
-        """Repeat a colleague's go-around if a request of this call has arrived behind it. The
-        ledger checks no version of a landing, so it has granted that request."""
-        if self.seen.version >= version:
-            with contextlib.suppress(Refused):  # a later decision stands
-                self.client.go_around(self.seen)
-
     def divert(self) -> None:
         """The next read finds the go-around in its block, also after a lost answer."""
         self.divert_at = time.monotonic() + RETRY_S
@@ -271,9 +285,16 @@ class Waiting:
                 if refused.code not in PASSING:
                     raise
 
+    def spend(self, move: Operation) -> None:
+        """`price_max` limits all diversions together. The booking has signed the price of
+        the alternate, to which a go-around names no port."""
+        if self.price_max and move.fields["port"]:
+            left = max(0, self.price_max.amount - move.details.get("price", 0))
+            self.price_max = replace(self.price_max, amount=left)
+
     def arrive(self, details: Fields) -> None:
         """Take the result of a go-around that this call has sent."""
-        before, self.seen = self.seen, updated(self.seen, details)
+        before, self.seen = self.seen, updated(self.seen, details, went_around=True)
         self.asked_at, self.refusal = -math.inf, ""
         if (before.port, before.pad, before.start) == (
             self.seen.port,

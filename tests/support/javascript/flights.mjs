@@ -6,6 +6,7 @@ import {writeFileSync} from "node:fs";
 import test from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
 import {Refused} from "perch-client";
+import {Places} from "./node_modules/perch-client/places.mjs";
 import {pace} from "./node_modules/perch-client/waiting.mjs";
 import {MINUTE, clientOf, directory, tamper} from "./world.mjs";
 
@@ -15,8 +16,8 @@ Object.assign(pace, {readMs: 20, retryMs: 100, renewMs: 100});
 let count = 100; // of ports and aircraft
 const bytes = (digits) => Buffer.from(digits, "hex");
 
-/** Return a new port with the pads A and B, and the clients of alice and of its staff. */
-async function newPort(t) {
+/** Return a new port, by default with the pads A and B, and the clients of alice and of its staff. */
+async function newPort(t, {group = "", names = ["A", "B"]} = {}) {
   const port = `port${++count}`;
   const seed = randomBytes(32).toString("hex");
   writeFileSync(`${directory}/keys/${port}.key`, `seed ${seed}\n`);
@@ -31,7 +32,7 @@ async function newPort(t) {
         name: port,
         controller: key,
         duration: MINUTE,
-        pads: [{name: "A"}, {name: "B"}],
+        pads: names.map((name) => ({name, group})),
       },
     ],
   ]);
@@ -94,7 +95,9 @@ async function newPort(t) {
     const number = await stop("A");
     return [await alice.reservation(landing), number];
   }
-  return {port, alice, staff, book, clear, stop, approach};
+
+  const lockOfA = async () => (await staff.pads(port))[0].lock;
+  return {port, alice, staff, book, clear, stop, approach, lockOfA};
 }
 
 /** Wait for a clearance. The story has each expected code, and what happens then. */
@@ -207,9 +210,66 @@ test("a go-around is repeated after a clearance, but ends no emergency", async (
   const emergency = await alice.declareEmergency(landing);
   await assert.rejects(alice.goAround(around), {code: "version"});
   await assert.rejects(alice.divert(around), {code: "version"});
-  await assert.rejects(alice.waitForClearance(emergency, {divertAfterMs: 0}), {
-    code: "emergency",
+  assert.equal((await alice.requestStatus(emergency)).state, "open");
+
+  await assert.rejects(
+    alice.waitForClearance(emergency, {divertAfterMs: 0, timeoutMs: 300}),
+    /in time/,
+  );
+  const cleared = await wait(alice, emergency, [
+    ["waiting", () => clear(landing)],
+  ]);
+  assert(cleared.emergency && cleared.pad === "A");
+  await assert.rejects(alice.goAround(around), {code: "version"});
+  await alice.goAround(emergency);
+  assert(!(await alice.reservation(landing)).emergency);
+});
+
+test("a wait names the lock of its group, and no diversion goes there", async (t) => {
+  const {port, alice, staff, book, clear, approach} = await newPort(t, {
+    group: "G",
   });
+  const [first] = await approach();
+  await alice.endFlight(first);
+  const [other] = await (await newPort(t)).approach();
+  await assert.rejects(alice.divert(other, {to: {port, pad: "B"}}), {
+    code: "no_place",
+  });
+
+  const landing = await book(ARRIVAL, {pad: "B"});
+  async function reportUnused(status) {
+    const {pad, reservation, withdrawn, aircraft, number} = status.lock;
+    assert.deepEqual([pad, reservation], ["A", first.id]);
+    assert(withdrawn && status.text.includes(aircraft));
+    assert.deepEqual(await alice.requestStatus(landing), status);
+    await staff.unused({port, pad, lock: number});
+  }
+  await wait(alice, landing, [
+    ["locked", reportUnused],
+    ["waiting", () => clear(landing)],
+  ]);
+});
+
+test("only an explicit call recalls an unidentified landing", async (t) => {
+  const {port, alice, staff, book, clear, lockOfA} = await newPort(t);
+  const landing = await alice.requestClearance(await book(ARRIVAL));
+  await clear(landing);
+  const {number} = await lockOfA();
+  await staff.submit([
+    ["landed", {port, pad: "A", lock: number, time: Date.now()}],
+  ]);
+
+  for (const state of ["occupied", "contingent"]) {
+    await assert.rejects(alice.requestClearance(landing), {code: "version"});
+    await assert.rejects(alice.goAround(landing), {code: "version"});
+    await assert.rejects(alice.requestClearance(landing.id), {code: "landed"});
+    await assert.rejects(alice.waitForClearance(landing), {code: "landed"});
+    const present = await alice.reservation(landing);
+    assert(present.state === state && present.landed && present.unidentified);
+    await staff.vacated({port, pad: "A"});
+  }
+  const recalled = await alice.recallLanding(landing);
+  await wait(alice, recalled, [["waiting", () => clear(landing)]]);
 });
 
 test("a policy diverts to another pad, and then to the alternate", async (t) => {
@@ -232,7 +292,7 @@ test("a policy diverts to another pad, and then to the alternate", async (t) => 
   assert.deepEqual(places, [`${port}/B`, `${other.port}/B`]);
 });
 
-test("a request behind a colleague's go-around is withdrawn", async (t) => {
+test("a request undoes no go-around of a colleague", async (t) => {
   const {alice, approach} = await newPort(t);
   const [landing] = await approach();
   const request = alice.requestClearance.bind(alice);
@@ -241,7 +301,24 @@ test("a request behind a colleague's go-around is withdrawn", async (t) => {
     return request(...words);
   };
   await assert.rejects(wait(alice, landing, []), {code: "moved"});
+  alice.requestClearance = request;
+  await assert.rejects(wait(alice, landing, []), {code: "moved"});
   assert(!(await alice.reservation(landing)).asked);
+});
+
+test("a wait follows only its own go-around", async (t) => {
+  const {port, alice, staff, clear, approach} = await newPort(t);
+  const [landing, number] = await approach();
+  await staff.releaseStop({port, pad: "A", number});
+  const first = await alice.goAround(landing);
+  const second = await alice.goAround(first);
+  await assert.rejects(wait(alice, first, []), {code: "moved"});
+
+  const {id, end} = second; // an extension raises the version
+  await alice.submit([
+    ["extend", {reservation: bytes(id), end: +end + MINUTE}],
+  ]);
+  await wait(alice, second, [["waiting", () => clear(landing)]]);
 });
 
 test("a policy makes only so many diversions", async (t) => {
@@ -277,6 +354,40 @@ test("a diversion stays within the price limit", async (t) => {
   await assert.rejects(alice.divert(landing, {to}), {code: "no_place"});
   const priceMax = {amount: 100, hourly: 100, currency: "JPY"};
   assert.equal((await alice.divert(landing, {to, priceMax})).port, port);
+});
+
+test("the price limit counts for all diversions together", async (t) => {
+  const {port, alice, staff, stop, approach} = await newPort(t, {
+    names: ["A", "B", "C"],
+  });
+  const [landing] = await approach();
+  for (const [pad, formula] of [
+    ["B", "100"],
+    ["C", "200"],
+  ])
+    await staff.submit([
+      [
+        "set_price",
+        {port, name: pad.toLowerCase(), pad, formula, currency: "JPY"},
+      ],
+    ]);
+
+  const {best} = Places.prototype;
+  t.mock.method(Places.prototype, "best", async function (...all) {
+    const fields = await best.apply(this, all);
+    if (!fields) throw new Refused("no_place", "the test has seen enough");
+    return fields;
+  });
+
+  const stops = [];
+  const priceMax = {amount: 250, hourly: 10000, currency: "JPY"};
+  const onDivert = ({pad}) => stops.push(stop(pad));
+  await assert.rejects(
+    wait(alice, landing, [], {divertAfterMs: 0, priceMax, onDivert}),
+    {code: "no_place"},
+  );
+  assert.equal((await Promise.all(stops)).length, 1);
+  assert.equal((await alice.divert(landing.id, {priceMax})).pad, "C");
 });
 
 test("closures and stops end one by one", async (t) => {
