@@ -297,6 +297,7 @@ long)
 		"build/release/tests/unit_${engine}_exhaustive" large ||
 			bad="$bad ${engine}_exhaustive"
 	done
+	build/release/tests/unit_lock_exhaustive || bad="$bad lock_exhaustive"
 	PERCH_OPS=20000000 build/release/tests/unit_domain flights || bad="$bad flights"
 	simulate
 	;;
