@@ -19,6 +19,7 @@
 #include "gen/table.h"
 #include "plan/stop.h"
 #include "service/memory.h"
+#include "tx_closures.h"
 
 enum { ROWS_MAX = LIMIT_RESERVATIONS_MAX + 2 * ENDED_ALL_MAX };
 
@@ -377,88 +378,6 @@ static bool is_of_owner(const struct state *state, const struct key *signer,
 		       party == change->party);
 }
 
-/* Read the port, the pad and the reason of a closure, also in an old block.
- * False: the operation is none. */
-static bool read_closure(const struct op *op, struct op_close_pad *out)
-{
-	struct op_close_pad_v2 old;
-
-	if (op->kind == OP_CLOSE_PAD)
-		return op_close_pad_decode(out, op->body) == ERR_OK;
-	if (op->kind != OP_CLOSE_PAD_V2 ||
-		op_close_pad_v2_decode(&old, op->body) != ERR_OK)
-		return false;
-
-	*out = (struct op_close_pad){
-		.port = old.port, .pad = old.pad, .reason = old.reason};
-	return true;
-}
-
-/* The ledger ignores the reason in an operation that finishes a closure. */
-static struct view reason_of(
-	const struct state *state, const struct op_close_pad *op)
-{
-	static struct record_port port; /* too large for the stack */
-	size_t index;
-
-	if (op->number == 0)
-		return op->reason;
-	if (!state_port_find(state, op->port, &index))
-		return view_text("");
-
-	state_port_at(state, index, &port);
-	for (size_t i = 0; i < port.pads_count; i++) {
-		for (size_t k = 0; k < port.pads[i].closures_count; k++) {
-			if (port.pads[i].closures[k].number == op->number)
-				return port.pads[i].closures[k].reason;
-		}
-	}
-	return view_text("");
-}
-
-/* Return the reason of a transaction's closures: those of the pad of `record`,
- * or all if that is NULL. It is empty if their reasons differ. */
-static struct view closure_reason(const struct state *state,
-	const struct tx *tx, const struct record_reservation *record)
-{
-	struct view reason = view_text("");
-	struct op_close_pad op;
-	size_t count = 0;
-
-	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!read_closure(&tx->ops[i], &op))
-			continue;
-		if (record != NULL &&
-			!(view_equal(op.port, record->port) &&
-				(op.pad.size == 0 ||
-					view_equal(op.pad, record->pad))))
-			continue;
-
-		op.reason = reason_of(state, &op);
-		if (count++ > 0 && !view_equal(op.reason, reason))
-			return view_text("");
-		reason = op.reason;
-	}
-	return reason;
-}
-
-/* Return the port of a transaction's closures. It is empty if they differ. */
-static struct view closure_port(const struct tx *tx)
-{
-	struct view port = view_text("");
-	struct op_close_pad op;
-
-	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!read_closure(&tx->ops[i], &op))
-			continue;
-		if (port.size > 0 && !view_equal(op.port, port))
-			return view_text("");
-		port = op.port;
-	}
-	return port;
-}
-
-/* A transition names its transaction, but not the operation in it. */
 static void take_setback(const struct state *state, struct flight_past *past,
 	const struct transition *change, const struct tx *tx)
 {
@@ -476,12 +395,12 @@ static void take_setback(const struct state *state, struct flight_past *past,
 				  change->cause != OP_CLOSE_PAD_V2))
 		return;
 
-	struct view reason = closure_reason(state, tx, NULL);
+	struct view reason = tx_closures_reason(state, tx, NULL);
 	if (reason.size == 0 && !past->last.has_moved)
-		reason = closure_reason(state, tx, record);
+		reason = tx_closures_reason(state, tx, record);
 	convert_text(place->reason, sizeof(place->reason), reason);
 	convert_text(place->closed_port, sizeof(place->closed_port),
-		closure_port(tx));
+		tx_closures_port(tx));
 }
 
 /* `tx`: the transaction that has caused the change, or NULL. */

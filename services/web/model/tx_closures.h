@@ -1,0 +1,20 @@
+/* web/model/tx_closures.h -- what the closures of one transaction have in
+ * common.
+ *
+ * A transition names its transaction, but not the operation in it. So a flight
+ * that a closure has displaced gets a port and a reason only if the
+ * transaction's closures agree on them.
+ */
+#ifndef PERCH_WEB_TX_CLOSURES_H
+#define PERCH_WEB_TX_CLOSURES_H
+
+#include "contract/contract.h"
+
+/* Return the reason of the closures of the pad of `record`, or of all closures
+ * if that is NULL. It is empty if their reasons differ. */
+struct view tx_closures_reason(const struct state *state, const struct tx *tx,
+	const struct record_reservation *record);
+/* Return the port of the closures. It is empty if their ports differ. */
+struct view tx_closures_port(const struct tx *tx);
+
+#endif
