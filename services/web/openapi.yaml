@@ -1284,7 +1284,7 @@ components:
         pads: {type: array, items: {$ref: "#/components/schemas/Pad"}, description: the pads of the port}
     Pad:
       type: object
-      required: [name, group, open, blocked, stops, closures, unusable, unusable_until, incursions]
+      required: [name, group, open, blocked, stops, closures, lock, reports, unusable, unusable_until, incursions]
       properties:
         name: {type: string, description: name of the pad}
         group: {type: string, nullable: true, description: pads of one group share an approach}
@@ -1292,9 +1292,28 @@ components:
         blocked: {type: boolean, description: "after an incursion, until the pad is measured empty"}
         stops: {type: array, maxItems: 8, items: {$ref: "#/components/schemas/Stop"}, description: "the stops of the port's staff. While a pad has one, nothing is cleared there"}
         closures: {type: array, maxItems: 8, items: {$ref: "#/components/schemas/Closure"}, description: "the closures of the port and of the authority; each can be over"}
+        lock: {$ref: "#/components/schemas/Lock", description: "the lock of the pad's last clearance, until the port reports what has happened"}
+        reports: {type: integer, description: "`sequence` of the pad's last counted report of a movement"}
         unusable: {type: string, nullable: true, description: "the fault that the pad's device has reported, until unusable_until"}
         unusable_until: {type: integer, description: "end of the port's last report that the pad is unusable, or of its last stop, in ms since 1970"}
         incursions: {type: integer, description: number of incursions on this pad so far}
+    Lock:
+      description: while a pad has a lock, no other aircraft is cleared in its group. Only `departed`, `landed` or `unused` with its number ends it
+      type: object
+      nullable: true
+      required: [number, first, reservation, wallet, aircraft, movement, from, until, withdrawn, by_operator, unseen]
+      properties:
+        number: {type: integer, description: "number of the lock on its pad; a renewal takes the next one"}
+        first: {type: integer, description: its number before it was renewed}
+        reservation: {$ref: "#/components/schemas/Id", description: "the reservation that was cleared; it may have moved or ended since"}
+        wallet: {$ref: "#/components/schemas/Hash", description: public key of the operator}
+        aircraft: {type: string, description: id of the aircraft}
+        movement: {type: string, enum: [departure, arrival], description: the movement that was cleared}
+        from: {type: integer, description: "time of the clearance, in ms since 1970"}
+        until: {type: integer, description: "end of the clearance, in ms since 1970"}
+        withdrawn: {type: integer, description: "when the clearance was withdrawn or ran out; 0: it is in force"}
+        by_operator: {type: boolean, description: "the operator has given the clearance up, as by an abort or a go-around"}
+        unseen: {type: boolean, description: the clearance is for the emergency of a flight that no port has seen leave}
     Stop:
       description: one key's stop of a pad. It lasts until `release_stop` names its number
       type: object
@@ -1369,7 +1388,7 @@ components:
         by_authority: {type: boolean, description: "true: the port's controller cannot change it"}
     Reservation:
       type: object
-      required: [reservation, port, pad, start, end, state, wallet, operator, aircraft, version, movement, pair, tier, until, asked, airborne, on_pad, disputed, presumed, delayed, stranded, unreported]
+      required: [reservation, port, pad, start, end, state, wallet, operator, aircraft, version, movement, pair, tier, until, asked, nonce, airborne, on_pad, disputed, presumed, delayed, stranded, unreported, seen, emergency, insists, unidentified, went_around]
       properties:
         reservation: {$ref: "#/components/schemas/Id", description: id of the reservation}
         port: {type: string, description: name of the port}
@@ -1385,7 +1404,8 @@ components:
         pair: {type: string, nullable: true, description: the other half of the flight}
         tier: {type: integer, description: "priority tier, 0 to 7; a higher tier can displace a lower tier"}
         until: {type: integer, description: "held: confirm it before; cleared: end of the clearance; else 0"}
-        asked: {type: integer, description: "time of the open request for a clearance, or 0"}
+        asked: {type: integer, description: "time of the open request for a clearance, or 0. An emergency's request stays open while it is cleared"}
+        nonce: {type: integer, description: "number of the last request for a clearance or emergency, which the ledger counts; 0: none"}
         unanswered: {type: integer, description: "only in an operator's flights, and in a day's ended movements. Not 0: this `no_show`, or its take-off, asked for a clearance at that time, and got none"}
         withdrawn: {type: boolean, description: "only where `unanswered` is. The port or the authority withdrew the last clearance of this `no_show`, or of its take-off"}
         airborne: {type: boolean, description: "an arrival whose aircraft may be in the air: its take-off was cleared"}
@@ -1395,15 +1415,19 @@ components:
         delayed: {type: boolean, description: "the weather has cost this landing a window, and refuses no further one"}
         stranded: {type: boolean, description: "a take-off whose landing was taken away"}
         unreported: {type: boolean, description: "a take-off that was cleared; its port has not reported whether the aircraft left"}
+        seen: {type: boolean, description: a port has reported this flight's take-off}
+        emergency: {type: boolean, description: "the window is that of an emergency, and is not over. The state is `contingent` while it waits, and then `cleared`"}
+        insists: {type: boolean, description: the emergency opens a pad that was closed before it}
+        unidentified: {type: boolean, description: "something has come onto the pad under this landing's clearance, and may not be its aircraft. After the pad is vacated, the landing stays `contingent` for 15 minutes; show it as landed"}
+        went_around: {type: boolean, description: the next request to land needs the present `version`}
         terms: {$ref: "#/components/schemas/Terms", description: the agreed price}
     Flight:
       allOf:
         - $ref: "#/components/schemas/Reservation"
         - type: object
           description: a reservation as it is now, or as it has ended. The server knows no change from before its own start
-          required: [nonce, alternate_port, alternate_pad, change, setback, booked_in, granted_in, reassigned_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
+          required: [alternate_port, alternate_pad, change, setback, booked_in, granted_in, reassigned_in, own_length, cleared_in, uncleared_in, asked_in, may_start_until]
           properties:
-            nonce: {type: integer, description: "number of the last request for a clearance, which the ledger counts; 0: none"}
             alternate_port: {type: string, nullable: true, description: "port to divert to; null: no alternate"}
             alternate_pad: {type: string, nullable: true, description: "pad to divert to; null: no alternate"}
             change: {$ref: "#/components/schemas/FlightChange", description: the last change of the reservation}
@@ -1414,7 +1438,7 @@ components:
             own_length: {type: integer, description: "ms of its window without a turnaround, which is time added to reach the aircraft's next take-off; 0: not known"}
             cleared_in: {type: integer, description: "height of the block with its last clearance, or 0"}
             uncleared_in: {type: integer, description: "height of the last block that refused its port's `clear`, or 0"}
-            asked_in: {type: integer, description: "height of the block with its last request for a clearance, or 0"}
+            asked_in: {type: integer, description: "height of the block with its last request for a clearance or emergency, or 0"}
             may_start_until: {type: integer, description: "until then, the pad may obey an order to take off, even if the reservation has ended. 0: no take-off was cleared, or the port has reported its outcome"}
     DryRun:
       type: object
@@ -1562,8 +1586,8 @@ components:
         pad: {type: string, description: name of the pad}
         distance_m: {type: integer, description: "distance from the landing's port, in metres; missing if either has no location"}
         readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
-        status: {type: string, enum: [free, refused, taken, occupied, unusable, closed, stopped], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
-        now: {type: string, enum: [free, taken, occupied, unusable, closed, stopped], description: "the pad in the next 2 minutes, without the port's rules. An emergency that insists opens a closed pad, but never a stopped one"}
+        status: {type: string, enum: [free, refused, taken, locked, occupied, unusable, closed, stopped], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
+        now: {type: string, enum: [free, taken, locked, occupied, unusable, closed, stopped], description: "the pad in the next 2 minutes, without the port's rules. An emergency that insists opens a closed pad, but never a stopped one"}
         until: {type: integer, description: "end of the present closure, in Unix ms, if it has one"}
         text: {type: string, description: "why the place is not free, or a warning, or empty"}
         is_best: {type: boolean, description: true for at most one place to suggest}

@@ -295,6 +295,7 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 	json_number(json, "tier", reservation->tier);
 	json_number(json, "until", reservation->until);
 	json_number(json, "asked", reservation->asked);
+	json_number(json, "nonce", (int64_t)reservation->nonce);
 	json_bool(json, "airborne", reservation->flags & PERCH_AIRBORNE);
 	json_bool(json, "on_pad", reservation->flags & PERCH_ON_PAD);
 	json_bool(json, "parked", describe_is_parked(reservation));
@@ -303,6 +304,12 @@ void describe_reservation(struct json *json, const struct monitor *monitor,
 	json_bool(json, "delayed", reservation->flags & PERCH_DELAYED);
 	json_bool(json, "stranded", reservation->flags & PERCH_STRANDED);
 	json_bool(json, "unreported", reservation->flags & PERCH_UNREPORTED);
+	json_bool(json, "seen", reservation->flags & PERCH_SEEN);
+	json_bool(json, "emergency", reservation->flags & PERCH_EMERGENCY);
+	json_bool(json, "insists", reservation->flags & PERCH_INSISTS);
+	json_bool(
+		json, "unidentified", reservation->flags & PERCH_UNIDENTIFIED);
+	json_bool(json, "went_around", reservation->flags & PERCH_WENT_AROUND);
 	describe_terms(json, reservation);
 }
 

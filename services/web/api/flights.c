@@ -85,7 +85,6 @@ static void put_row(struct json *json, const char *name, const struct web *web,
 
 	json_object(json, name);
 	describe_reservation(json, &web->monitor, reservation);
-	json_number(json, "nonce", (int64_t)reservation->nonce);
 	describe_text(json, "alternate_port", reservation->alternate_port);
 	describe_text(json, "alternate_pad", reservation->alternate_pad);
 

@@ -235,6 +235,27 @@ static void put_closure(struct json *json, const struct perch_closure *closure)
 	json_end(json);
 }
 
+static void put_lock(struct json *json, const struct perch_lock *lock)
+{
+	json_object(json, "lock");
+	json_number(json, "number", lock->number);
+	json_number(json, "first", lock->first);
+	json_hex(json, "reservation",
+		view_of(&lock->reservation, sizeof(lock->reservation)));
+	json_hex(json, "wallet",
+		view_of(&lock->operator_key, sizeof(lock->operator_key)));
+	json_text(json, "aircraft", lock->aircraft);
+	json_text(json, "movement",
+		lock->movement == PERCH_DEPARTURE ? "departure" : "arrival");
+
+	json_number(json, "from", lock->from);
+	json_number(json, "until", lock->until);
+	json_number(json, "withdrawn", lock->withdrawn);
+	json_bool(json, "by_operator", lock->by_operator);
+	json_bool(json, "unseen", lock->unseen);
+	json_end(json);
+}
+
 static void put_pad(struct json *json, const struct perch_pad *pad)
 {
 	json_object(json, NULL);
@@ -252,6 +273,12 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 	for (size_t i = 0; i < pad->closures_count; i++)
 		put_closure(json, &pad->closures[i]);
 	json_end(json);
+
+	if (pad->lock_count > 0)
+		put_lock(json, &pad->lock[0]);
+	else
+		json_null(json, "lock");
+	json_number(json, "reports", pad->reports);
 
 	describe_text(json, "unusable", pad->unusable);
 	json_number(json, "unusable_until", pad->unusable_until);

@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "contract/keys.h"
+#include "plan/stop.h"
 #include "po/po.h"
 #include "web/model/flight_index.h"
 #include "web/api/flights.h"
@@ -49,6 +50,12 @@ static const char *const movements[] = {
 	[MOVEMENT_ARRIVAL] = NC_("calendar", "Landing"),
 };
 
+/* An unidentified landing stays contingent after its pad is vacated. */
+static unsigned shown_state(const struct perch_reservation *r)
+{
+	return stop_is_vacated(r) ? PERCH_RELEASED : r->state;
+}
+
 static void write_texts(
 	const struct calendar *calendar, const struct perch_reservation *r)
 {
@@ -60,7 +67,7 @@ static void write_texts(
 	ical_text(calendar->out, "UID", text);
 
 	snprintf(text, sizeof(text), "%s%s %s/%s%s%s",
-		po_text(japanese, states[r->state].title),
+		po_text(japanese, states[shown_state(r)].title),
 		po_text(japanese, movements[r->movement]), r->port, r->pad,
 		r->aircraft[0] != '\0' ? " " : "", r->aircraft);
 	ical_text(calendar->out, "SUMMARY", text);
@@ -94,7 +101,7 @@ static void write_event(
 	ical_time(out, "DTSTART", r->start);
 	ical_time(out, "DTEND", r->end + 999);
 
-	ical_text(out, "STATUS", states[r->state].status);
+	ical_text(out, "STATUS", states[shown_state(r)].status);
 	ical_text(out, "END", "VEVENT");
 }
 

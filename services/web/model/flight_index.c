@@ -44,8 +44,8 @@ struct indexed_row {
 	size_t wait; /* 1 + its place in the index's `waits`; 0: none */
 };
 
-/* The ledger closes a request in an emergency, and when its window moves or
- * ends. So only the index has the beginning of the aircraft's wait. */
+/* The ledger closes a request when its window moves or ends, and an emergency
+ * replaces it. So only the index has the beginning of the aircraft's wait. */
 struct landing_wait {
 	uint32_t row;
 	time_ms since;
@@ -295,13 +295,10 @@ static void update_wait(struct flight_index *index, uint32_t at,
 		begin_wait(index, at, is_urgent || start < time ? time : start);
 }
 
-/* True after an emergency, or if a landing has lost its clearance. */
-static bool is_urgent_change(const struct transition *change)
+static bool has_lost_clearance(const struct transition *change)
 {
-	return change->cause == OP_DECLARE_EMERGENCY ||
-	       change->cause == OP_DECLARE_EMERGENCY_V2 ||
-	       (change->from == RESERVATION_CLEARED &&
-		       change->cause != OP_DEPARTED);
+	return change->from == RESERVATION_CLEARED &&
+	       change->cause != OP_DEPARTED;
 }
 
 /* ---- requests without an answer ---- */
@@ -351,6 +348,17 @@ static void take_unanswered(const struct flight_index *index,
 
 /* ---- blocks ---- */
 
+/* True if a landing is contingent although nothing was taken from it: its
+ * emergency has landed, or waits for the next clearance, or the pad of an
+ * unidentified landing is empty again. */
+static bool is_regular_end(const struct transition *change)
+{
+	return (change->record.flags & PERCH_EMERGENCY) != 0 ||
+	       change->cause == OP_VACATED ||
+	       (change->cause == OP_LANDED &&
+		       change->from == RESERVATION_CLEARED);
+}
+
 static bool is_setback(const struct transition *change, bool is_own)
 {
 	/* An operator's own reservation can displace another one of its own. */
@@ -359,12 +367,14 @@ static bool is_setback(const struct transition *change, bool is_own)
 		       change->from != RESERVATION_NONE &&
 		       change->from != RESERVATION_WAITLISTED;
 	if (change->cause == OP_REVOKE || change->cause == OP_TERMINATE ||
-		is_withdrawal(change) || change->to > RESERVATION_RELEASED)
+		change->cause == OP_END_EMERGENCY || is_withdrawal(change) ||
+		change->to > RESERVATION_RELEASED)
 		return true;
 	if (change->left_port[0] != '\0')
 		return change->from != RESERVATION_WAITLISTED;
 	return change->to == RESERVATION_CONTINGENT &&
-	       change->from != RESERVATION_CONTINGENT;
+	       change->from != RESERVATION_CONTINGENT &&
+	       !is_regular_end(change);
 }
 
 /* The same block may have removed or replaced the signer's key. */
@@ -391,8 +401,7 @@ static void take_setback(const struct state *state, struct flight_past *past,
 		.start = (time_ms)record->start, .end = (time_ms)record->end};
 	convert_text(place->port, sizeof(place->port), record->port);
 	convert_text(place->pad, sizeof(place->pad), record->pad);
-	if (tx == NULL || (change->cause != OP_CLOSE_PAD &&
-				  change->cause != OP_CLOSE_PAD_V2))
+	if (tx == NULL || change->cause != OP_CLOSE_PAD)
 		return;
 
 	struct view reason = tx_closures_reason(state, tx, NULL);
@@ -444,13 +453,14 @@ static void take_change(struct flight_index *index,
 		change->cause != OP_AMEND && change->cause != OP_EXTEND)
 		past->own_length = (time_ms)(record->end - record->start);
 
-	if (change->cause == OP_DEPARTED || change->cause == OP_STAYED)
+	if (change->cause == OP_DEPARTED || change->cause == OP_UNUSED ||
+		change->cause == OP_STAYED)
 		past->may_start_until = 0;
 	else if (change->to == RESERVATION_CLEARED &&
 		 (record->flags & RECORD_UNREPORTED) != 0)
 		past->may_start_until = (time_ms)record->until + ORDER_MS;
 
-	update_wait(index, at, record, block->time, is_urgent_change(change));
+	update_wait(index, at, record, block->time, has_lost_clearance(change));
 	relist(index, at);
 	if (change->to >= RESERVATION_RELEASED)
 		end_row(index, at, record);
@@ -533,8 +543,7 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	const struct perch_op *op, const struct perch_outcome *outcome)
 {
 	bool is_clear = op->kind == PERCH_OP_CLEAR;
-	bool is_request = op->kind == PERCH_OP_REQUEST_CLEARANCE ||
-			  op->kind == PERCH_OP_REQUEST_CLEARANCE_V2;
+	bool is_request = op->kind == PERCH_OP_REQUEST_CLEARANCE;
 	struct record_reservation record;
 	struct id id;
 
@@ -551,7 +560,7 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 	uint32_t at = table_find(index->rows, &id);
 	struct flight_past *past = &row_at(index, at)->past;
 	update_unanswered(past, &record, state_time(index->state));
-	if (is_request) {
+	if (is_request || op->kind == PERCH_OP_DECLARE_EMERGENCY) {
 		past->asked = height;
 		update_wait(
 			index, at, &record, state_time(index->state), false);
@@ -584,20 +593,23 @@ static void take_outcome(struct flight_index *index, uint64_t height,
 		relist(index, at);
 }
 
-/* A movement closes its aircraft's requests without a transition. */
-static void take_movement(struct flight_index *index, const struct perch_op *op)
+/* A report changes its aircraft's requests and flags without a transition. Only
+ * its receipt always names the aircraft. */
+static void take_report(struct flight_index *index, const struct perch_op *op,
+	const struct perch_outcome *outcome)
 {
 	struct record_reservation record;
 	uint64_t cursor = 0;
 
 	while (state_aircraft_booking_next(
-		index->state, view_text(op->aircraft), &cursor, &record)) {
+		index->state, view_text(outcome->aircraft), &cursor, &record)) {
 		uint32_t at = table_find(index->rows, &record.id);
 		struct indexed_row *row = row_at(index, at);
 
 		update_unanswered(
 			&row->past, &record, state_time(index->state));
-		if (record.nonce != 0 && record.asked == 0)
+		if ((record.nonce != 0 && record.asked == 0) ||
+			(record.flags & RECORD_AIRBORNE) != 0)
 			relist(index, at);
 		/* A request from before the take-off begins no wait. */
 		if (op->kind == PERCH_OP_DEPARTED && row->past.cleared == 0 &&
@@ -623,24 +635,24 @@ void flight_index_take(struct flight_index *index,
 	block_reader_start(&reader, block);
 
 	for (size_t i = 0; i < transitions_stored(transitions); i++) {
-		const struct transition *change =
-			transitions_at(transitions, i);
+		struct transition change = *transitions_at(transitions, i);
 
-		if (change->cause != 0 && change->tx_index != opened) {
-			opened = change->tx_index;
+		change.cause = (uint8_t)perch_op_newest(change.cause);
+		if (change.cause != 0 && change.tx_index != opened) {
+			opened = change.tx_index;
 			enum err err = tx_open(&tx, reader.block.txs[opened]);
 			CHECK(err == ERR_OK); /* the state has executed it */
 		}
-		take_change(index, block, change,
-			change->cause != 0 ? &tx.body : NULL);
+		take_change(index, block, &change,
+			change.cause != 0 ? &tx.body : NULL);
 	}
 
 	while (block_reader_next(&reader, &op, &outcome)) {
+		op.kind = perch_op_newest(op.kind);
 		take_outcome(index, block->height, &op, &outcome);
-		if (outcome.code == 0 && (op.kind == PERCH_OP_DEPARTED ||
-						 op.kind == PERCH_OP_LANDED ||
-						 op.kind == PERCH_OP_STAYED))
-			take_movement(index, &op);
+		if (outcome.code == 0 && outcome.has_fact &&
+			outcome.aircraft[0] != '\0')
+			take_report(index, &op, &outcome);
 	}
 }
 

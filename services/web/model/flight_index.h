@@ -24,7 +24,7 @@ struct flight_change {
 	uint64_t height; /* 0: there was none, or it is not known */
 	time_ms time;
 	uint8_t from, to; /* enum reservation_state */
-	uint8_t cause;    /* an operation; 0: time */
+	uint8_t cause;    /* an operation in its newest form; 0: time */
 	bool has_moved;   /* to another window */
 };
 
@@ -54,8 +54,8 @@ struct flight_past {
 	/* Heights of the last blocks with a receipt that grants the reservation
 	 * a window, that clears it, and that refuses to clear it; or 0. */
 	uint64_t granted, cleared, uncleared;
-	uint64_t booked; /* the same for the block that has made it */
-	uint64_t asked;  /* the same for a granted request for a clearance */
+	uint64_t booked;     /* the same for the block that has made it */
+	uint64_t asked;      /* the same for a granted request or emergency */
 	uint64_t reassigned; /* the same for a change of its aircraft */
 	/* Until then, the pad may obey an order to take off, even if the
 	 * reservation has ended or has become a landing. 0: no take-off was
