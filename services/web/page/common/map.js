@@ -11,7 +11,7 @@ import {groupBy} from "./lists.js";
 import {padState} from "./timetable.js";
 import {isLarge} from "./view.js";
 import {cut, fullName, operatorName, shortName} from "./names.js";
-import {countdown, metric, number, say} from "./words.js";
+import {countdown, isVacated, metric, number, say} from "./words.js";
 /** @import {Named} from "./names.js" */
 /** @import {Pad, Port, Reservation} from "#openapi" */
 /** @import {Answer} from "./answers.d.ts" */
@@ -378,8 +378,9 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   const current = groupBy(
     [...state.reservations.values()].filter(
       (r) =>
-        ["cleared", "occupied", "overstay", "contingent"].includes(r.state) ||
-        (r.start <= now && now < r.end),
+        !isVacated(r) &&
+        (["cleared", "occupied", "overstay", "contingent"].includes(r.state) ||
+          (r.start <= now && now < r.end)),
     ),
     (r) => r.port,
   );

@@ -363,7 +363,10 @@ function takeChange(state, change, time) {
     state.flights.set(change.pair, {port: change.port, time});
   if (isTakeOff(change) || (change.unreported && change.cause === "clear"))
     markLanding(state, change.pair, {airborne: true, pair: change.reservation});
-  if (change.cause === "stayed" && change.movement === "departure")
+  if (
+    ["unused", "stayed"].includes(change.cause) &&
+    change.movement === "departure"
+  )
     markLanding(state, before?.pair, {airborne: false});
   if (change.movement === "arrival" && !change.airborne)
     state.flights.delete(change.reservation);

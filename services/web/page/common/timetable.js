@@ -14,6 +14,7 @@ import {
   say,
   settings,
   span,
+  isVacated,
   stateName,
   stateText,
 } from "./words.js";
@@ -53,7 +54,7 @@ const ON_PAD = ["occupied", "overstay", "contingent"];
  * @param {number} now
  */
 const endOf = (r, now) =>
-  ON_PAD.includes(r.state) ? Math.max(now, r.end) : r.end;
+  ON_PAD.includes(r.state) && !isVacated(r) ? Math.max(now, r.end) : r.end;
 
 /** @param {Reservation} r */
 const who = (r) =>
@@ -65,7 +66,7 @@ const who = (r) =>
  */
 function slotText(r, now) {
   if (r.state === "cleared") return `${who(r)} ${countdown(r.until - now)}`;
-  return isParked(r) ? `${who(r)} ${stateText(r)}` : who(r);
+  return isParked(r) || r.emergency ? `${who(r)} ${stateText(r)}` : who(r);
 }
 
 /**
@@ -140,7 +141,7 @@ function slotShape(r, {now, percent}, onChoose) {
     "button",
     {
       key: r.reservation,
-      class: classes("slot", r.state),
+      class: classes("slot", isVacated(r) ? "confirmed" : r.state),
       style: {left: left + "%", width: width + "%"},
       "aria-label": text,
       title: text,
@@ -341,7 +342,7 @@ export function explainTimetable(root, list, note) {
           "span",
           {},
           look === "overstay"
-            ? `${stateName(look)}, ${stateName("contingent")}`
+            ? `${stateName(look)}, ${say("emergency")}`
             : look === "forbidden"
               ? say("forbidden by a rule")
               : stateName(look),

@@ -142,6 +142,15 @@ export function translatePage() {
 export const isParked = ({state, until}) => state === "occupied" && until > 0;
 
 /**
+ * True for an unidentified landing whose pad is empty again. The ledger keeps it for
+ * 15 minutes, only so that its pilot can say that the aircraft is still in the air.
+ * @param {Partial<Reservation>} r
+ * @returns {boolean}
+ */
+export const isVacated = ({state, unidentified, on_pad}) =>
+  state === "contingent" && Boolean(unidentified) && !on_pad;
+
+/**
  * True if a port's staff have stopped a pad.
  * @param {Pad} pad
  * @returns {boolean}
@@ -170,7 +179,7 @@ const STATES = {
   cleared: N_("cleared"),
   occupied: NC_("timetable", "on the pad"),
   overstay: N_("overstays"),
-  contingent: N_("emergency"),
+  contingent: N_("not as planned"),
   waitlisted: N_("waits for a slot"),
 };
 
@@ -184,8 +193,12 @@ export const stateName = (state) => sayWord(STATES, state);
  * @param {Reservation} r
  * @returns {string}
  */
-export const stateText = (r) =>
-  isParked(r) ? say("parked") : stateName(r.state);
+export function stateText(r) {
+  if (r.emergency)
+    return r.state === "cleared" ? say("emergency, cleared") : say("emergency");
+  if (isVacated(r)) return say("landed");
+  return isParked(r) ? say("parked") : stateName(r.state);
+}
 
 /**
  * Return the words of a rule's owner, who need not have written Japanese ones.

@@ -54,6 +54,7 @@ const OF_OTHERS = [
   "clear",
   "departed",
   "landed",
+  "unused",
   "vacated",
   "report_weather",
 ];
