@@ -4,12 +4,12 @@ import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
-import {isInAir} from "./airborne.js";
 import {watchTopics} from "./link.js";
 import {DAY, MINUTE, loadClock} from "./local.js";
 import {createBoard} from "./port/board.js";
 import {createController} from "./port/controller.js";
 import {createLoader} from "./port/loader.js";
+import {createLocks} from "./port/locks.js";
 import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
@@ -38,32 +38,10 @@ import {createUrgent} from "./urgent.js";
 const PAUSE_MS = 1000;
 const TICK_MS = 3000;
 const COMING_MAX = 200;
-const CAUSES_MAX = 8;
 const TABS = [
   ["day", N_("Day and pads")],
   ["policy", N_("Hours and prices")],
 ];
-
-/**
- * Add the last change to landings without a regular slot: only its cause shows an
- * emergency.
- * @param {Reservation[]} rows
- */
-function withCauses(rows) {
-  const asked = rows
-    .filter((row) => isInAir(row) && row.state === "contingent")
-    .slice(-CAUSES_MAX);
-  return Promise.all(
-    rows.map((row) =>
-      asked.includes(row)
-        ? get(`flights/${row.reservation}`).then(
-            ({flight}) => flight,
-            () => row,
-          )
-        : row,
-    ),
-  );
-}
 
 /**
  * @param {HTMLElement} root
@@ -89,6 +67,7 @@ export function createPort(root, desk) {
   const pads = createPads(view, controller.state),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
+  const locks = createLocks(view);
   const urgent = createUrgent(root, desk, redraw);
   const parts = [loader, controller, pads, policy];
   /** @type {string | null} */
@@ -103,13 +82,14 @@ export function createPort(root, desk) {
       get("reservations", {port, from: Date.now() - DAY, limit: COMING_MAX}),
       loadClock(port),
     ]);
-    return {...answer, coming: await withCauses(reservations)};
+    return {...answer, coming: reservations};
   }
 
   /** @param {boolean} isCurrent */
   const dayShape = (isCurrent) => [
     board.shape(day, isCurrent),
-    // Requests come and go, so no button that signs may stand below them.
+    // Locks and requests come and go, so no button that signs may stand below them.
+    locks.shape(day),
     requestsShape(day.coming),
   ];
 

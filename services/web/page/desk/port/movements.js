@@ -1,6 +1,13 @@
 // A take-off or landing at a port: as a bar of the board, and in words.
 import {classes, el} from "../../common/dom.js";
-import {NC_, N_, isParked, say, sayWord} from "../../common/words.js";
+import {
+  NC_,
+  N_,
+  isParked,
+  isVacated,
+  say,
+  sayWord,
+} from "../../common/words.js";
 import {isGivenUp} from "../airborne.js";
 import {clockOf} from "../local.js";
 import {unansweredText} from "../readiness.js";
@@ -25,14 +32,19 @@ const REQUESTS = {
   may_start: N_("may start"),
 };
 
+/**
+ * An emergency's request stays open while it is cleared.
+ * @param {Pick<Reservation, "asked" | "state">} reservation
+ */
+const isWaiting = ({asked, state}) => asked > 0 && state !== "cleared";
+
 /** @param {Reservation} reservation */
 function requestText({port, state, asked, movement, airborne, unreported}) {
-  const word =
-    asked > 0
-      ? movement === "arrival" || airborne
-        ? "asked_land"
-        : "asked_start"
-      : unreported && "may_start";
+  const word = isWaiting({asked, state})
+    ? movement === "arrival" || airborne
+      ? "asked_land"
+      : "asked_start"
+    : unreported && "may_start";
   return (
     word &&
     !ENDED.includes(state) &&
@@ -65,6 +77,11 @@ const STATES = {
 /** @param {Reservation} one */
 function stateText(one) {
   if (isGivenUp(one)) return say("ended by its operator");
+  if (isVacated(one)) return say("landed");
+  if (one.emergency && !ENDED.includes(one.state))
+    return one.state === "cleared"
+      ? say("emergency, cleared")
+      : say("emergency");
   if (one.withdrawn) return say("clearance withdrawn");
   if (one.unanswered) return say("got no clearance");
   return sayWord(STATES, isParked(one) ? "parked" : one.state);
@@ -81,6 +98,7 @@ const airText = (one) =>
 /** @param {Reservation} one */
 function barMood(one) {
   if (isGivenUp(one)) return "dropped done";
+  if (isVacated(one)) return "done";
   if (ENDED.includes(one.state))
     return one.state === "released" ? "done" : "dropped done";
   const mood = MOODS[one.state] ?? (requestText(one) ? "warn" : undefined);
@@ -127,12 +145,18 @@ export const movementShape = (one) =>
     ),
     el(
       "span",
-      {class: classes("badge", !isGivenUp(one) && MOODS[one.state])},
+      {
+        class: classes(
+          "badge",
+          !isGivenUp(one) && !isVacated(one) && MOODS[one.state],
+        ),
+      },
       stateText(one),
     ),
     requestText(one) && el("small", {class: "request"}, requestText(one)),
     one.unanswered > 0 && el("small", {}, unansweredText(one)),
     airText(one) && el("small", {}, airText(one)),
+    one.unidentified && el("small", {}, say("aircraft not identified")),
   );
 
 /**
@@ -141,9 +165,7 @@ export const movementShape = (one) =>
  * @returns {Child}
  */
 export function requestsShape(next) {
-  const waiting = next
-    .filter(({asked}) => asked > 0)
-    .sort((a, b) => a.asked - b.asked);
+  const waiting = next.filter(isWaiting).sort((a, b) => a.asked - b.asked);
   return (
     waiting.length > 0 &&
     el(

@@ -52,7 +52,7 @@ import {createStops, holderText, RELEASE_VALID_MS} from "./stops.js";
 
 /** @typedef {{mood: string, text: () => string}} TaskReport */
 
-const REPORT_VALID_MS = 30000; // a late report could end the next aircraft's stay
+export const REPORT_VALID_MS = 30000; // a late report could end the next aircraft's stay
 const USUAL_HOURS = [1, 3, 24];
 const DEFAULT_HOURS = 3; // a closure without an end revokes all later days, too
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
@@ -415,6 +415,7 @@ export function createPads(view, controllerState) {
     )
       return ["", say(NC_("pad", "closed"))];
     if (pad.blocked) return ["bad", say("blocked")];
+    if (pad.lock?.withdrawn > 0) return ["warn", say(NC_("pad", "locked"))];
     if (controllerState() === "silent") return ["bad", say("no controller")];
     if (pad.unusable && pad.unusable_until > Date.now())
       return ["warn", say("unusable")];

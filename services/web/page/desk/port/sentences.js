@@ -3,6 +3,7 @@
 import {N_, say, sayWord} from "../../common/words.js";
 import {DAY, amount, clockOf, length} from "../local.js";
 import {addSentences} from "../signing.js";
+import {hex} from "../wire.js";
 import {
   HOLIDAY,
   dateText,
@@ -164,6 +165,18 @@ export function priceSentences(formula, currency) {
 const datesSentence = (text, port, dates) =>
   dates.length > 0 ? [say(text, port, listText(dates.map(dateText)))] : [];
 
+const LATE_MOVEMENT = N_(
+  "If the clearance had ended by then, this counts as an incursion, and blocks the pad until it is reported empty.",
+);
+
+/** @param {{port?: string, lock?: number, time?: number}} op */
+const lockSentence = ({port, lock, time}) =>
+  say(
+    "Seen at {0}. The report names lock {1}.",
+    clockOf(port).fullMoment(time),
+    lock,
+  );
+
 addSentences({
   close_pad: (op) => [
     op.number > 0
@@ -199,6 +212,40 @@ addSentences({
         "at the pad first. No landing is cleared while its sensor sees " +
         "something.",
     ),
+  ],
+  departed: (op) => [
+    say("{0} has taken off from {1}.", op.aircraft, whereText(op)),
+    lockSentence(op),
+    say(LATE_MOVEMENT),
+  ],
+  landed: (op) => [
+    op.identified
+      ? say("{0} has landed on {1}.", op.aircraft, whereText(op))
+      : say("Something has landed on {0}.", whereText(op)),
+    op.identified > 0 &&
+      say(
+        "You vouch that it is this aircraft. Its pilot can then no longer ask to land.",
+      ),
+    lockSentence(op),
+    say(LATE_MOVEMENT),
+  ],
+  unused: (op) => [
+    say("The clearance for {0} was not used.", whereText(op)),
+    op.aircraft !== "" && say("{0} is still on the pad.", op.aircraft),
+    say(
+      "You vouch that its aircraft is not moving there, and no longer can. Another aircraft may be cleared at once.",
+    ),
+    lockSentence(op),
+  ],
+  end_emergency: (op) => [
+    say(
+      "End the emergency of reservation {0}.",
+      hex(op.reservation).slice(0, 8),
+    ),
+    say(
+      "The aircraft loses its clearance and its priority. Sign only if you know that it is on the ground, or does not come.",
+    ),
+    say("This ends declaration {0}, and no later one.", op.nonce),
   ],
   open_pad: (op) => [
     op.number > 0
