@@ -10,7 +10,7 @@ const source = readFileSync(
   new URL("../../../services/web/page/desk/airborne.js", import.meta.url),
   "base64",
 );
-const {distressOf, isGivenUp, isOvertaken} = await import(
+const {distressOf, isGivenUp, isOvertaken, mayRecall} = await import(
   "data:text/javascript;base64," + source
 );
 
@@ -30,7 +30,7 @@ const closed = (from, until, planned = false) => ({
   closures: [{planned, from: at(from), until: at(until)}],
 });
 const [CLOSED, STOPPED] = [closed(0, 60), {isStopped: true}];
-const EMERGENCY = after("declare_emergency");
+const EMERGENCY = {state: "contingent", emergency: true};
 const ENDED = {...after("end_flight"), airborne: false, presumed: true};
 const PAST = {start: at(-9), end: at(-1)};
 
@@ -55,6 +55,8 @@ const CASES = {
   "no slot": [after("go_around"), {}, "no_slot"],
   overdue: [PAST, {}, "overdue"],
   "cleared late": [{...PAST, state: "cleared", until: at(1)}, {}, null],
+  "emergency, cleared": [{...EMERGENCY, state: "cleared"}, {}, "emergency"],
+  "emergency is over": [after("declare_emergency"), {}, "no_slot"],
   "emergency, closed": [EMERGENCY, CLOSED, "emergency"],
   "emergency, stopped": [EMERGENCY, STOPPED, "emergency"],
 };
@@ -67,12 +69,17 @@ for (const [name, [row, pad, expected]] of Object.entries(CASES))
 
 test("a move, a clearance or an emergency voids a choice", () => {
   const voids = (row) => isOvertaken(LANDING, {...LANDING, ...row});
-  assert(
-    [{pad: "B"}, {state: "cleared"}, EMERGENCY, {state: "contingent"}].every(
-      voids,
-    ),
-  );
-  assert(![{}, after("close_pad")].some(voids));
+  assert([{pad: "B"}, {state: "cleared"}, EMERGENCY].every(voids));
+  assert(![{}, after("close_pad"), {state: "contingent"}].some(voids));
+});
+
+test("only an unidentified landing can be recalled", () => {
+  const may = (row, minutes) =>
+    mayRecall({...LANDING, unidentified: true, ...row}, at(minutes));
+  assert(may({state: "occupied"}, 24) && !may({state: "overstay"}, 25));
+  assert(may({state: "contingent"}, 30), "after its pad was vacated");
+  assert(!may({state: "released"}, 6));
+  assert(!may({state: "occupied", unidentified: false}, 6));
 });
 
 test("only a landing is given up", () => {

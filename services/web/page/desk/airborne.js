@@ -7,6 +7,7 @@
 /** @typedef {Pad & {isStopped: boolean}} LandingPad */
 
 const EXPECTED = ["held", "confirmed", "cleared", "contingent"];
+const RECALL_MS = 15 * 60000;
 
 /**
  * True for a landing after `end_flight`. The ledger keeps it for 3 hours,
@@ -28,13 +29,17 @@ export const isInAir = (row) =>
   (row.airborne || (row.state === "cleared" && row.movement === "arrival"));
 
 /**
- * True if a new slot may end an emergency. A restarted server has no cause.
- * @param {Arrival} [row]
+ * True if the operator can still say that a reported landing has not taken place.
+ * Something has come onto the pad, and nothing has identified it as the aircraft.
+ * @param {Reservation} row
+ * @param {number} now
  * @returns {boolean}
  */
-export const mayHaveEmergency = (row) =>
-  row?.state === "contingent" &&
-  (!row.change || row.change.cause === "declare_emergency");
+export const mayRecall = ({unidentified, state, on_pad, end}, now) =>
+  Boolean(unidentified) &&
+  (on_pad || state === "occupied" || state === "overstay"
+    ? now < end + RECALL_MS
+    : state === "contingent");
 
 /**
  * True if a landing has got another pad, a clearance or an emergency.
@@ -46,7 +51,7 @@ export const isOvertaken = (old, row) =>
   old.port !== row.port ||
   old.pad !== row.pad ||
   (old.state !== "cleared" && row.state === "cleared") ||
-  (!mayHaveEmergency(old) && mayHaveEmergency(row));
+  (!old.emergency && Boolean(row.emergency));
 
 /**
  * An immediate closure has begun, also if this device's clock is slow.
@@ -86,10 +91,8 @@ export function padTrouble(row, pad, now) {
 export function distressOf(row, pad, now) {
   if (!isInAir(row)) return null;
 
-  const isContingent = row.state === "contingent",
-    cause = isContingent && row.change?.cause;
-  if (cause === "declare_emergency") return "emergency";
+  if (row.emergency) return "emergency";
   if (padTrouble(row, pad, now)) return "no_pad";
-  if (cause === "time" || now > Math.max(row.end, row.until)) return "overdue";
-  return isContingent ? "no_slot" : null;
+  if (now > Math.max(row.end, row.until)) return "overdue";
+  return row.state === "contingent" ? "no_slot" : null;
 }

@@ -1,10 +1,11 @@
 // Decide whether an aircraft is cleared at this moment. In any doubt, it is not.
 //
 // "Cleared" needs all of these:
-// - This browser's latest request is granted in a verified block.
+// - This browser's latest request is granted in a verified block. An emergency is a
+//   request, too.
 // - The verifier accepts a clearance file for that reservation, which the ledger
-//   has granted after that request.
-// - The request is not over: see endRequest().
+//   has granted after that request, or which the emergency has kept.
+// - The request is not over, nor is this clearance: see endRequest(), endClearance().
 // - The clearance has not ended by any clock: this device's, the server's, or that
 //   of the request's block plus all time since the request was sent. The last one
 //   can only be ahead of the ledger's, whatever the server says.
@@ -12,15 +13,15 @@
 //   in which the clearance is neither used nor revoked. No certificate proves that.
 //   answers.js bounds the age of what the server says.
 import {wait} from "../common/api.js";
-import {isStopped} from "../common/words.js";
+import {isInAir, mayRecall} from "./airborne.js";
 import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY, HOUR} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {padTrouble, whyClosed, whyFailed, whyWaiting} from "./no_clearance.js";
 import {owns} from "./party.js";
 import {RENEWAL_NOTE} from "./pending.js";
 import {followPorts} from "./port_list.js";
-import {isUnready} from "./readiness.js";
 import {causeOf} from "./signing.js";
 import {
   canTakeOff,
@@ -30,10 +31,9 @@ import {
   possibleStarts,
   signedTakeOffs,
 } from "./start.js";
-import {stoppedText} from "./stops.js";
-import {hex, operation, unhex, VALID_MS} from "./wire.js";
+import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
 /** @import {Operations} from "#messages" */
-/** @import {Port} from "#openapi" */
+/** @import {Lock, Port} from "#openapi" */
 /** @import {Clearance} from "../common/verifier.js" */
 /** @import {Heard, Moment} from "./answers.js" */
 /** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
@@ -51,6 +51,7 @@ import {hex, operation, unhex, VALID_MS} from "./wire.js";
  * @property {string} [pad]
  * @property {string} [text] why that pad is closed or unusable, or the sentence for its stop
  * @property {number} [until] the end of that pad's closure
+ * @property {Lock} [lock] that pad's lock, which is in the way
  * @property {string} [code] why the request was refused
  * @property {string} [operation] the name of its refused operation
  * @property {OpOutcome} [refusal] the port's refused `clear`
@@ -61,7 +62,6 @@ import {hex, operation, unhex, VALID_MS} from "./wire.js";
 const CLEARED_MS = 4800; // so old may the confirmation of a clearance be
 const NO_START_MS = 2800; // the same for a state that excludes a start
 const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
-const SILENT_MS = 6000; // a controller answers sooner
 const AGAIN_MS = 2000; // after a failure
 export const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 const REQUEST_MS = 120000; // a port answers no older request to take off
@@ -89,6 +89,9 @@ export const MOVEMENTS = {departure: 1, arrival: 2};
  * @property {number} [time]
  * @property {Partial<Operations["request_clearance"]>} [granted] its
  *   fields, with the version in its receipt
+ * @property {boolean} [isEmergency]
+ * @property {boolean} [keepsClearance] the emergency's receipt shows one in force
+ * @property {number} [endedIn] the height of its last clearance that has ended
  * @property {boolean} [isOver]
  * @property {Code} [proof] of its clearance, once the page has said "cleared"
  */
@@ -127,6 +130,16 @@ const isOwnRequest = (row, request) =>
   !isReplaced(row, request);
 
 /**
+ * True if a row has an emergency whose clearance this browser cannot show. The ledger
+ * takes no ordinary request then, so the pilot must declare it here.
+ * @param {Row} row
+ * @param {ClearanceRequest} [request]
+ */
+const lacksEmergency = (row, request) =>
+  row.emergency &&
+  !(request?.isEmergency && !request.isOver && isOwnRequest(row, request));
+
+/**
  * @param {string} id
  * @param {ClearanceRequest} request
  */
@@ -152,6 +165,22 @@ export function endRequest(id) {
   if (request && !request.isOver)
     storeRequest(id, {...request, isOver: true, proof: undefined});
 }
+
+/**
+ * An emergency's request outlasts its clearances, so only this one ends for good.
+ * @param {string} id
+ * @param {number} height of the clearance
+ */
+function endClearance(id, height) {
+  const request = requestOf(id);
+  if (!request.isEmergency) endRequest(id);
+  else if (height > (request.endedIn ?? 0))
+    storeRequest(id, {...request, endedIn: height, proof: undefined});
+}
+
+/** @param {Entry} entry */
+const emergencyIn = ({ops: [first]}) =>
+  first.name === "declare_emergency" ? first.fields : undefined;
 
 /** @param {Entry} entry */
 const requestIn = ({ops}) =>
@@ -232,6 +261,43 @@ function noteRenewal(id, {state, height = 0}) {
 }
 
 /**
+ * Return what an entry's receipt says about its request. An emergency counts whatever
+ * has become of the aborts after it.
+ * @param {Entry} entry
+ * @returns {Pick<ClearanceRequest, "state"> & Partial<ClearanceRequest>}
+ */
+function outcomeOf(entry) {
+  const {state, receipt, ops} = entry;
+  if (emergencyIn(entry)) {
+    const {code, details} = receipt?.ops[0] ?? {};
+    return code === "granted"
+      ? {
+          state: "granted",
+          granted: {version: details.version},
+          keepsClearance: states[details.state] === "cleared",
+        }
+      : {state};
+  }
+
+  const code = receipt && causeOf(receipt);
+  const {movement, port, pad, aircraft} = requestIn(entry) ?? {};
+  return {
+    state,
+    code,
+    operation: ops[receipt?.ops.findIndex((op) => op.code === code)]?.name,
+    ...(state === "granted" && {
+      granted: {
+        movement,
+        port,
+        pad,
+        aircraft,
+        version: receipt.ops.at(-1).details.version,
+      },
+    }),
+  };
+}
+
+/**
  * Note the requests that the outbox sends, also after a reload, and the ends
  * that the list of flights reports.
  * @param {Desk} desk
@@ -240,12 +306,12 @@ function noteRenewal(id, {state, height = 0}) {
 export function watchRequests(desk, list) {
   /** @param {Entry} entry */
   async function take(entry) {
-    const fields = requestIn(entry);
+    const isEmergency = Boolean(emergencyIn(entry));
+    const fields = emergencyIn(entry) ?? requestIn(entry);
     if (entry.wallet !== desk.party.key.hex || !fields) return;
-    const {reservation, ...asked} = fields,
-      id = hex(reservation);
-    const {state, height, validUntil} = entry;
-    if (fields.movement !== MOVEMENTS.arrival)
+    const id = hex(fields.reservation);
+    const {height, validUntil} = entry;
+    if (!isEmergency && fields.movement !== MOVEMENTS.arrival)
       noteTakeOff({
         id: entry.id,
         reservation: id,
@@ -266,27 +332,14 @@ export function watchRequests(desk, list) {
         entries: [...(latest?.entries ?? []), entry.id],
         state: "sending",
         sent: {...moment(), wall: entry.at},
+        isEmergency,
       });
 
-    const time = state === "granted" && (await desk.ledger.block(height)).time;
-    if (isLatest()) {
-      const code = entry.receipt && causeOf(entry.receipt);
-      const at = entry.receipt?.ops.findIndex((op) => op.code === code);
-      storeRequest(id, {
-        ...requestOf(id),
-        state,
-        height,
-        time,
-        code,
-        operation: entry.ops[at]?.name,
-        ...(state === "granted" && {
-          granted: {
-            ...asked,
-            version: entry.receipt.ops.at(-1).details.version,
-          },
-        }),
-      });
-    }
+    const outcome = outcomeOf(entry);
+    const time =
+      outcome.state === "granted" && (await desk.ledger.block(height)).time;
+    if (isLatest())
+      storeRequest(id, {...requestOf(id), ...outcome, height, time});
   }
 
   /**
@@ -341,8 +394,9 @@ async function renewRequest(desk, id, now) {
  * @param {number} now
  * @returns {boolean}
  */
-export const isWindowOver = ({state, airborne, on_pad, end}, now) =>
+export const isWindowOver = ({state, airborne, on_pad, emergency, end}, now) =>
   airborne &&
+  !emergency &&
   !on_pad &&
   (state === "confirmed"
     ? end - now < LAST_MS
@@ -354,6 +408,9 @@ export const isWindowOver = ({state, airborne, on_pad, end}, now) =>
  * Return {file, clearance} if a block has the clearance for this request, or
  * null. The ledger grants a request only for a reservation of the signer's party.
  * So the clearance is the party's, whichever own key it shows.
+ *
+ * An emergency on the pad of a cleared landing keeps that clearance. The emergency's
+ * verified receipt says so.
  * @param {Desk} desk
  * @param {Row} row
  * @param {ClearanceRequest} request
@@ -372,16 +429,21 @@ async function prove(desk, row, request) {
     movement: MOVEMENTS[row.movement],
   });
 
+  if (verdict !== "valid") return null;
+
+  const isAnswer =
+    clearance.nonce === String(row.nonce) &&
+    clearance.height >= request.height &&
+    clearance.version > request.granted?.version;
+  const isKept =
+    request.keepsClearance && clearance.version < request.granted.version;
   const isOwn =
-    verdict === "valid" &&
     clearance.is_clearance &&
     clearance.movement === MOVEMENTS[row.movement] &&
     clearance.aircraft === row.aircraft &&
     hex(clearance.reservation) === row.reservation &&
-    clearance.nonce === String(row.nonce) &&
     isOwnRequest(row, request) &&
-    clearance.height >= request.height &&
-    clearance.version > request.granted?.version;
+    (isAnswer || isKept);
   return isOwn ? {file, clearance} : null;
 }
 
@@ -440,111 +502,6 @@ function latest(changed) {
   };
 }
 
-// ---- why no clearance comes ----
-
-/**
- * @param {Row} row
- * @param {Port[]} ports
- * @param {number} now
- * @returns {Verdict | null}
- */
-function padTrouble({port, pad: name}, ports, now) {
-  const pad = ports
-    .find((one) => one.name === port)
-    ?.pads.find((one) => one.name === name);
-  if (!pad) return null;
-  if (isStopped(pad))
-    return {reason: "stopped", port, pad: name, text: stoppedText(port, pad)};
-  const closure = pad.closures.find(
-    ({planned, from, until}) => (!planned || from <= now) && now < until,
-  );
-  if (closure || !pad.open)
-    return {
-      reason: "closed",
-      port,
-      pad: name,
-      text: closure?.reason,
-      until: closure?.until ?? Infinity,
-    };
-  if (pad.unusable && now < pad.unusable_until)
-    return {reason: "unusable", port, pad: name, text: pad.unusable};
-  return pad.blocked ? {reason: "blocked", port, pad: name} : null;
-}
-
-/**
- * Explain an open request. other: the flight's other half, if it is live. asked: the
- * time of the pilot's own request, before its renewals.
- * @param {{row: Row, other?: Row, ports: Port[], refusal: OpOutcome, now:
- *   number, asked: number, destination: FlightAnswer["destination"]}} options
- * @returns {Verdict}
- */
-function whyWaiting({row, other, ports, refusal, now, asked, destination}) {
-  const pads = row.movement === "departure" && other ? [row, other] : [row];
-  const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
-  if (row.stranded) return {reason: "stranded"};
-  if (now < row.start) {
-    return {
-      reason: row.airborne && !other ? "not_free" : "early",
-      left: row.start - now,
-    };
-  }
-  if (row.movement === "arrival" && other && !row.airborne)
-    return {reason: "not_left"};
-  if (trouble) return trouble;
-
-  const {readiness} = ports.find(({name}) => name === row.port) ?? {};
-  if (isUnready(readiness))
-    return {reason: "unready", port: row.port, readiness};
-  if (destination?.must_wait && destination.port !== row.port)
-    return {reason: "destination", ...destination};
-  if (refusal) return {reason: "port_refused", refusal};
-
-  // A renewal gives a landing a new window, but its wait goes on.
-  const due = row.airborne ? asked : Math.max(asked, row.start);
-  return {reason: now - due > SILENT_MS ? "silent" : "asked"};
-}
-
-/**
- * Explain why the ledger's last request for a reservation is no longer open.
- * @param {Row} row
- */
-function whyClosed({change, asked_in: asked, cleared_in: cleared}) {
-  const cause = change?.height >= asked && change.cause;
-  if (cause === "abort_take_off") return "aborted";
-  if (cause === "stayed") return "stayed";
-  if (cause === "stop_pad") return "was_stopped";
-  if (
-    cause &&
-    change.from === "cleared" &&
-    !change.moved &&
-    cause !== "go_around"
-  )
-    return ["revoke", "close_pad"].includes(cause) ? "revoked" : "expired";
-  if (asked === 0 || cleared >= asked) return "ask_again";
-  if (change?.height > asked && cause !== "departed")
-    return change.moved ? "moved" : "changed";
-  return "voided";
-}
-
-/**
- * Explain the failure of this browser's latest request, unless that is old news.
- * @param {Row} row
- * @param {ClearanceRequest} request
- * @returns {Verdict | null}
- */
-function whyFailed(row, request) {
-  const isNewest = request?.height
-    ? request.height >= Math.max(row.asked_in, row.change?.height ?? 0)
-    : request?.sent.wall > (row.change?.time ?? 0);
-  if (isNewest && request.state === "refused")
-    return {
-      reason: "refused",
-      code: request.code,
-      operation: request.operation,
-    };
-  return isNewest && request.state === "lapsed" ? {reason: "lapsed"} : null;
-}
-
 // ---- one reservation ----
 
 /**
@@ -584,6 +541,8 @@ export function followClearance(desk, id, changed) {
   const portNames = new Set(); // all that were needed
   /** @type {Moment | null} */
   let watched = null; // the last time that the page showed a request that counts
+  /** @type {Awaited<ReturnType<typeof prove>>} */
+  let shown = null; // the last proof that was green
 
   /** @param {Heard} answer */
   function take(answer) {
@@ -592,6 +551,11 @@ export function followClearance(desk, id, changed) {
     [heard, isVoid, missing] = [answer, false, false];
     if (request && isPast(answer.flight, request, answer.as_of.height))
       endRequest(id);
+    else if (
+      request?.proof?.height <= answer.as_of.height &&
+      answer.flight.state !== "cleared"
+    )
+      endClearance(id, request.proof.height);
     changed();
   }
 
@@ -660,9 +624,11 @@ export function followClearance(desk, id, changed) {
    */
   function judgeCleared(row, request) {
     if (isOnItsWay(request)) return {reason: "checking"};
+    if (lacksEmergency(row, request)) return {reason: "other_emergency"};
     if (!isOwnRequest(row, request)) return {reason: "other_request"};
     if (request.isOver) return {reason: "over"};
     const key = [
+      request.height,
       row.cleared_in,
       row.nonce,
       row.port,
@@ -670,16 +636,24 @@ export function followClearance(desk, id, changed) {
       row.aircraft,
       row.movement,
     ];
-    const proof = proofOf(key.join(), () => prove(desk, row, request));
+    const newest = proofOf(key.join(), () => prove(desk, row, request));
+    // While a renewal is verified, the clearance before it still holds.
+    const isRenewed =
+      newest === undefined &&
+      row.emergency &&
+      Boolean(shown) &&
+      shown.clearance.height === request.proof?.height;
+    const proof = isRenewed ? shown : newest;
     if (!proof) return {reason: proof === undefined ? "checking" : "unproved"};
 
     const {clearance} = proof,
       {aircraft, port, height, until} = clearance;
     const left = until - latestNow(request);
-    if (!(left > 0)) {
-      endRequest(id);
+    if (!(left > 0) || height <= request.endedIn) {
+      endClearance(id, height);
       return {reason: "over"};
     }
+    shown = proof;
     if (request.proof?.height !== height)
       storeRequest(id, {
         ...request,
@@ -762,7 +736,7 @@ export function followClearance(desk, id, changed) {
 
   /**
    * @param {Row} row
-   * @param {Row} other
+   * @param {Row} [other]
    */
   function judgeWaiting(row, other) {
     refreshPorts([row.port, other?.port ?? row.port]);
@@ -799,9 +773,23 @@ export function followClearance(desk, id, changed) {
     );
   }
 
+  /**
+   * @param {Row} row
+   * @param {ClearanceRequest} request
+   * @returns {Verdict}
+   */
+  function judgeEmergency(row, request) {
+    if (isOnItsWay(request)) return {reason: "sending"};
+    return lacksEmergency(row, request)
+      ? {reason: "other_emergency"}
+      : judgeWaiting(row);
+  }
+
   /** @param {Row} row */
   const takesRequest = (row) =>
-    row.state === "confirmed" || isWindowOver(row, now());
+    row.state === "confirmed" ||
+    (row.state === "contingent" && isInAir(row) && !row.emergency) ||
+    mayRecall(row, now());
 
   /** @param {Row[]} legs */
   const starts = (legs) =>
@@ -821,9 +809,14 @@ export function followClearance(desk, id, changed) {
     const {flight: row} = heard,
       request = requestOf(id);
     if (row.state === "cleared") return judgeCleared(row, request);
+    if (row.emergency && isInAir(row)) return judgeEmergency(row, request);
     if (!takesRequest(row)) return {reason: "state"};
     if (isOnItsWay(request)) {
-      const hasExpired = canTakeOff(row) && row.asked === 0 && !isUnsettled();
+      const hasExpired =
+        !request.isEmergency &&
+        canTakeOff(row) &&
+        row.asked === 0 &&
+        !isUnsettled();
       return {reason: hasExpired ? "lapsed" : "sending"};
     }
     if (row.state !== "confirmed")

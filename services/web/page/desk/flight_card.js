@@ -3,7 +3,7 @@
 import {detailsShape, unverifiedText} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {portName} from "../common/names.js";
-import {NC_, N_, isParked, say, sayWord} from "../common/words.js";
+import {NC_, N_, isParked, isVacated, say, sayWord} from "../common/words.js";
 import {isGivenUp, isInAir} from "./airborne.js";
 import {actionName, movementText, actionsOf} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
@@ -25,6 +25,7 @@ const MOODS = {
   unverified: "warn",
   overstay: "bad",
   contingent: "bad",
+  emergency: "bad",
 };
 
 // ---- one flight ----
@@ -36,6 +37,9 @@ const MOODS = {
  */
 export function listedState(flight) {
   if (flight.legs.some(isGivenUp)) return "given_up";
+  if (flight.legs.some(isVacated)) return "landed";
+  if (flight.legs.some((leg) => leg.emergency && isLive(leg) && !leg.on_pad))
+    return "emergency";
 
   const live = flight.legs.filter(isUnfinished),
     leg = live.at(-1) ?? flight.legs.at(-1);
@@ -193,6 +197,8 @@ const STATES = {
   occupied: N_("on the pad"),
   overstay: N_("overstays"),
   contingent: N_("not as planned"),
+  emergency: N_("emergency"),
+  landed: N_("landed"),
   released: NC_("reservation", "done"),
   cancelled: NC_("reservation", "cancelled"),
   ended: N_("ended, not verified"),

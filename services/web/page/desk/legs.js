@@ -1,4 +1,5 @@
 // Predicates for an aircraft's legs, with which the board draws and warns.
+import {isVacated} from "../common/words.js";
 import {isGivenUp} from "./airborne.js";
 import {isLive} from "./flight_list.js";
 import {HOUR, clockOf} from "./local.js";
@@ -21,10 +22,18 @@ export const isOnPad = (leg) =>
   leg.on_pad || ["occupied", "overstay"].includes(leg.state);
 
 /**
+ * True if a live reservation shows as landed, whether or not its pad is empty again.
  * @param {Leg} leg
  * @returns {boolean}
  */
-export const isUnfinished = (leg) => isLive(leg) && !isGivenUp(leg);
+export const hasLanded = (leg) => isOnPad(leg) || isVacated(leg);
+
+/**
+ * @param {Leg} leg
+ * @returns {boolean}
+ */
+export const isUnfinished = (leg) =>
+  isLive(leg) && !isGivenUp(leg) && !isVacated(leg);
 
 /** @param {Leg} leg */
 export const isPlanned = (leg) =>

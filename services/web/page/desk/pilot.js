@@ -38,8 +38,8 @@ import {createSigner} from "./signing.js";
  * @property {ReturnType<typeof createPlaces>} places
  * @property {number} [signedAt] the time of the last confirmed action
  * @property {boolean} isShown
- * @property {{subject: string, at: number} | null} shown the phase and the landing's
- *   pad, and since when
+ * @property {{subject: string, at: number, isInAir?: boolean} | null} shown the phase
+ *   and the landing's pad, since when, and whether the pilot has denied a landing
  * @property {string | null} chosen the half that the pilot has picked
  * @property {string | null} asking the action whose dialog is open
  * @property {boolean} [isOnGround] the pilot has confirmed that, to end the flight

@@ -10,7 +10,8 @@
 
 /**
  * A page without a connection has only the id.
- * @typedef {{reservation: string, port?: string, pad?: string, version?: number}} Landing
+ * @typedef {{reservation: string, port?: string, pad?: string, version?: number,
+ *   start?: number, end?: number, alternate_port?: string, alternate_pad?: string}} Landing
  */
 
 /**
@@ -92,6 +93,9 @@ export const keepOrder = (shown, answer) =>
  * Return the fields of a go-around, or null if the chosen place is not free. The
  * price is the one that was tapped, so no later answer can raise it. Without a
  * choice, the go-around asks for the present pad, and offers no money.
+ *
+ * Without fields, the ledger takes the alternate. That is only for a pilot who has no
+ * list to choose from, and whose pad is closed or not known.
  * @param {Choice} choice
  * @param {number} now
  */
@@ -102,7 +106,7 @@ export function aroundFields({landing, chosen, listed, isClosed}, now) {
   const isRefused =
     status === "unknown" ? listed?.isRefused : status !== "free";
   if (isElsewhere && isRefused) return null;
-  if (!port || (isClosed && status !== "free")) return {};
+  if (!port || (isClosed && !listed && landing.alternate_port)) return {};
 
   const soon = Math.ceil((now + AROUND.after) / AROUND.after) * AROUND.after;
   const known = status === "unknown" ? chosen : listed;
@@ -148,11 +152,16 @@ export function emergencyFields(choice) {
 /**
  * True if a go-around that was refused for its version may be sent again. A clearance
  * raises the version, too, and must not defeat it. But it undoes no move and no
- * emergency that its pilot has not seen.
+ * emergency that its pilot has not seen: both give the landing another slot. A page
+ * that has shown no slot relies on the state, because no emergency is "confirmed".
  * @param {Landing} landing as the page has shown it
- * @param {{port?: string, pad?: string, state: string}} present from the receipt
+ * @param {{port?: string, pad?: string, start?: number, end?: number,
+ *   state: string}} present from the receipt
  * @returns {boolean}
  */
 export const mayRepeat = (landing, present) =>
-  (!landing.port || isSamePad(landing, present)) &&
-  present.state !== "contingent";
+  landing.port
+    ? isSamePad(landing, present) &&
+      landing.start === present.start &&
+      landing.end === present.end
+    : present.state === "confirmed";

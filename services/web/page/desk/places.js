@@ -77,6 +77,7 @@ const KINDS = {
 
 const STATUSES = {
   taken: N_("Booked"),
+  locked: N_("In use"),
   occupied: N_("Occupied"),
   closed: N_("Closed"),
   stopped: N_("Stopped"),
@@ -342,14 +343,23 @@ const insistShape = (showing, {port, pad}, isClosed, redraw) => [
 /**
  * @param {Choice} choice
  * @param {PlacesOptions} options
+ * @param {{port?: string}} fields of its operation
  */
-function labelOf(choice, {isEmergency}) {
+function labelOf(choice, {isEmergency}, fields) {
   const {chosen, landing} = choice;
   const isElsewhere = chosen && !isSamePad(chosen, landing);
   if (isEmergency)
     return isElsewhere && landing.port && !emergencyFields(choice).port
       ? say("Declare it for {0}, pad {1}", landing.port, landing.pad)
       : say("Yes, declare an emergency");
+  if (!fields.port)
+    return landing.alternate_port
+      ? say(
+          "Divert to the alternate: {0}, pad {1}",
+          landing.alternate_port,
+          landing.alternate_pad,
+        )
+      : say("Go around, to the alternate if you have one");
   return isElsewhere
     ? say("Divert to {0}, pad {1}", chosen.port, chosen.pad)
     : say("Yes, go around");
@@ -360,6 +370,7 @@ function labelOf(choice, {isEmergency}) {
  *   shape(landing, options)  the list and its button. It is refreshed only while
  *                            the view goes on drawing it
  *   statusNow(landing)       the present state of its pad, while the list has it
+ *   versionOf(landing)       its version, which a receipt can show before its row
  *   reset()                  forget the list and the choice, when the view closes it
  *   isBusy()                 a transaction is not settled yet
  * @param {Desk} desk
@@ -482,7 +493,9 @@ export function createPlaces(desk, redraw) {
     }
 
     return (isEmergency ? emergency : around).shape([op, ...more], {
-      label: fields ? labelOf(choice, options) : say("Choose another place"),
+      label: fields
+        ? labelOf(choice, options, fields)
+        : say("Choose another place"),
       isStale: !fields,
       danger: true,
       isUrgent: true,
@@ -498,7 +511,8 @@ export function createPlaces(desk, redraw) {
       onSign,
       onSettled(entry) {
         const {code, details} = entry.receipt?.ops[0] ?? {};
-        if (code === "granted")
+        // Without a row, only the refusal shows the version for a second tap.
+        if (code === "granted" || (code === "version" && !choice.landing.port))
           versions.set(choice.landing.reservation, details.version);
         onSettled?.(entry);
       },
@@ -538,6 +552,7 @@ export function createPlaces(desk, redraw) {
 
   return {
     shape,
+    versionOf: seenVersion,
     /** @param {Landing} landing */
     statusNow: (landing) =>
       showing &&

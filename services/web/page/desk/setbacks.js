@@ -37,7 +37,8 @@ export const routeOf = (legs) =>
 function setbackWord({from, to, cause, moved}) {
   if (cause === "terminate") return "terminated";
   if (!isLive({state: to})) return cause === "close_pad" ? "closed" : to;
-  if (to === "contingent")
+  if (cause === "end_emergency") return "emergency_ended";
+  if (to === "contingent" && from !== "cleared")
     return cause === "revoke" ? "unblocked" : "contingent";
   return moved ? "moved" : from === "cleared" ? "withdrawn" : "changed";
 }
@@ -46,8 +47,9 @@ function setbackWord({from, to, cause, moved}) {
  * False if a leg has no setback, or has got another slot since then.
  * @param {Row} leg
  */
-const isHit = ({setback, state, port, pad, start, end}) =>
+const isHit = ({setback, state, port, pad, start, end, emergency}) =>
   Boolean(setback) &&
+  !(emergency && setbackWord(setback) !== "withdrawn") &&
   setback.port === port &&
   setback.pad === pad &&
   setback.start <= end &&
@@ -84,6 +86,9 @@ const SETBACKS = {
   ),
   unblocked: N_(
     "{0} no longer keeps its pad free for this aircraft. Call the port.",
+  ),
+  emergency_ended: N_(
+    "The emergency at {0} was ended, and not by you. If the aircraft is in the air, declare it again, and call the port.",
   ),
   changed: N_("The port or the authority has changed it."),
 };
@@ -126,7 +131,7 @@ export function setbackText(row, form = "span") {
  * @returns {string[]}
  */
 export const portsToCall = ({setback}) =>
-  ["contingent", "unblocked"].includes(setbackWord(setback))
+  ["contingent", "unblocked", "emergency_ended"].includes(setbackWord(setback))
     ? [setback.port]
     : [];
 

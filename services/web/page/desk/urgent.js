@@ -4,13 +4,7 @@ import {unverifiedShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {isolated, operatorName, portName} from "../common/names.js";
 import {N_, isStopped, say, sayWord} from "../common/words.js";
-import {
-  distressOf,
-  isInAir,
-  isOvertaken,
-  mayHaveEmergency,
-  padTrouble,
-} from "./airborne.js";
+import {distressOf, isInAir, isOvertaken, padTrouble} from "./airborne.js";
 import {callShape} from "./call.js";
 import {isSamePad} from "./legs.js";
 import {createPlaces, placeOutcome} from "./places.js";
@@ -72,6 +66,10 @@ function factsText({row, pad, trouble}) {
         )
         .map(({reason}) => say("Reason for the closure: {0}", isolated(reason)))
         .join(" "),
+    row.emergency &&
+      (row.state === "cleared"
+        ? say("The port has cleared it to land.")
+        : say("It waits for a clearance.")),
     row.disputed && say("A port reports that it is on the ground."),
   ]
     .filter(Boolean)
@@ -106,13 +104,13 @@ const cautionShape = ({row}) =>
     say(
       "Agree on a place with the pilot first. A diversion does not steer the aircraft, and frees its old pad for others at once.",
     ),
-    mayHaveEmergency(row) && [
+    row.emergency && [
       " ",
       el(
         "b",
         {},
         say(
-          "A new slot ends any emergency and its priority. Ask the pilot first.",
+          "A new slot ends the emergency and its priority. Ask the pilot first.",
         ),
       ),
     ],

@@ -1,6 +1,13 @@
 // The reasons for which a flight needs the dispatcher. They rest on the server's word.
 import {portName} from "../../common/names.js";
-import {isParked, isStopped, N_, say, sayWord} from "../../common/words.js";
+import {
+  isParked,
+  isStopped,
+  isVacated,
+  N_,
+  say,
+  sayWord,
+} from "../../common/words.js";
 import {
   isLanding,
   isNight,
@@ -51,7 +58,9 @@ const warn = (word, text) => ({word, mood: "warn", text});
  * @returns {boolean}
  */
 export const isDropped = ({legs}) =>
-  !legs.some((leg) => isUnfinished(leg) || leg.state === "released");
+  !legs.some(
+    (leg) => isUnfinished(leg) || isVacated(leg) || leg.state === "released",
+  );
 
 /**
  * Return the flights of one aircraft that were revoked, displaced or missed, and not booked
@@ -85,7 +94,7 @@ export function lostFlights(flights) {
  */
 function requestRisk(leg) {
   const word =
-    leg.asked > 0
+    leg.asked > 0 && leg.state !== "cleared"
       ? canTakeOff(leg) && !leg.airborne
         ? "asked_start"
         : "asked_land"
@@ -222,6 +231,7 @@ const legRisks = (leg, ports) => [
       ),
     ),
   leg.state === "contingent" &&
+    !leg.emergency &&
     !leg.setback &&
     bad(
       "contingent",

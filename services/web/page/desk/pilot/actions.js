@@ -106,7 +106,7 @@ export function addPilotSentences(list) {
       place(reservation),
     ],
     end_flight: ({reservation}) => [
-      say("End the flight: the aircraft has landed elsewhere"),
+      say("End the flight: the aircraft is on the ground"),
       say(
         "The aircraft loses its landing slot, so never sign this while it " +
           "flies. You pay as for a cancellation.",
@@ -117,10 +117,10 @@ export function addPilotSentences(list) {
       say("Declare an emergency"),
       port === ""
         ? say(
-            "The aircraft gets its reserved pad for 15 minutes, before all others.",
+            "The aircraft gets its reserved pad for 15 minutes, and the port clears it first.",
           )
         : say(
-            "The aircraft gets {0}, pad {1}, for 15 minutes, before all others.",
+            "The aircraft gets {0}, pad {1}, for 15 minutes, and the port clears it first.",
             port,
             pad,
           ),

@@ -4,6 +4,7 @@ import {unverifiedShape} from "../../common/details.js";
 import {classes, el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
 import {N_, countdown, say, sayWord} from "../../common/words.js";
+import {mayRecall} from "../airborne.js";
 import {callShape} from "../call.js";
 import {isLive} from "../flight_list.js";
 import {clockOf, HOUR, length, MINUTE} from "../local.js";
@@ -56,7 +57,7 @@ const WHERE = {
     "{0} is on another flight, to {1}. Open that one to land, or for an emergency.",
   ),
   departed: N_("{0} has left {1}, pad {2}."),
-  given_up: N_("{0} is reported on the ground, outside a port."),
+  given_up: N_("You have reported {0} on the ground."),
   no_slot: N_("{0} no longer has this slot at {1}."),
 };
 
@@ -85,17 +86,24 @@ const STEPS = {
   stopped: N_("Do not take off. Ask when the port has released the pad."),
   replan: N_("Plan to land at {0}, pad {1}."),
   moved: N_("Fly to {0}, pad {1}."),
-  emergency: N_(
-    "Fly to {0}, pad {1}. Land when it is empty and ready, unless the port stops you.",
+  emergency: N_("Fly to {0}, pad {1}. Keep away from the pad until green."),
+  declare_here: N_(
+    "Fly to {0}, pad {1}. Press Emergency to get the clearance on this device.",
+  ),
+  announced: N_(
+    "If it is in the air, press Go around or Emergency. Then the port can clear it.",
   ),
   other_pad: N_("Call the port, or press Emergency to choose another pad."),
   closed_pad: N_(
-    "If you have chosen this closed pad, follow the port's orders. Otherwise, press Emergency to choose a pad.",
+    "Press Emergency to choose another pad, or to insist on this one.",
   ),
   if_flying: N_("Do not take off. Choose a place only if it is in the air."),
   stay_clear: N_("Do not go near the aircraft."),
   irregular: N_("Call {0}. Follow the port's orders."),
   landed: N_("Switch it off before you work on it."),
+  unidentified: N_(
+    "If it still flies, keep away from the pad. If it is down, switch it off before you work on it.",
+  ),
   overstay: N_("Take it off the pad, or call the port."),
   next: N_("Go on with the next leg."),
   departed: N_("It has no landing booked. To land at a port, book one."),
@@ -169,18 +177,19 @@ function stepText({situation, phase: {step}}) {
  * Describe the foot of the head: no clearance, and whether the aircraft may start.
  * @param {Scene} scene
  */
-function remarkShape({situation, followed, phase: {phase, step, start}}) {
+function remarkShape({situation, followed, phase: {phase, start}}) {
+  const {row, now} = situation;
   const isWarning = start === "may" || start === "may_on_ground";
+  const mayFly = Boolean(row) && mayRecall(row, now);
   const denial =
-    start === "may" || start === "no"
+    !mayFly && (start === "may" || start === "no")
       ? say("Not cleared.")
-      : step === "emergency"
-        ? say("An emergency needs no clearance. Do not wait for green.")
-        : say("Not cleared to land.");
+      : say("Not cleared to land.");
+  const isAtEnd = AT_END.includes(phase) && !mayFly;
   return el(
     "p",
     {key: "remark", class: classes("remark", isWarning && "caution")},
-    !AT_END.includes(phase) && [denial, " "],
+    !isAtEnd && [denial, " "],
     start && el(isWarning ? "strong" : "span", {}, sayWord(STARTS, start)),
     start === "may" &&
       el("small", {}, startText(situation, followed.hasRestarted())),
@@ -202,7 +211,7 @@ export function headShape(scene) {
   const isCleared = phase === "cleared";
   const why = !isCleared && whyText(scene);
   const mustCall =
-    reason === "silent" ||
+    ["silent", "lock_overdue"].includes(reason) ||
     ["emergency", "irregular", "terminated"].includes(phase);
   const wait = () =>
     left < HOUR ? countdown(left) : length(left - (left % MINUTE));
@@ -229,6 +238,9 @@ export function headShape(scene) {
         {},
         isCleared ? clearanceText(verdict.clearance) : whereShape(scene),
       ),
+      isCleared &&
+        row.emergency &&
+        el("p", {key: "emergency"}, el("b", {}, say("Emergency declared"))),
       why && el("p", {key: "why"}, why, phase === "moved" && unverifiedShape()),
       el("p", {key: "step", class: "step"}, stepText(scene)),
       !isCleared && remarkShape(scene),

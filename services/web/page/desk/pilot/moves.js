@@ -2,7 +2,7 @@
 // a dispatcher signs for the same operator. So the browser stores the place that its
 // pilot has accepted.
 import {isGivenUp} from "../airborne.js";
-import {isOnPad} from "../legs.js";
+import {hasLanded} from "../legs.js";
 import {recall, remember} from "../memory.js";
 import {isSamePad} from "../place_choice.js";
 /** @import {Row} from "../flight_list.js" */
@@ -67,7 +67,7 @@ export const isMeant = ({fields, details}, landing, isMoved) =>
  */
 export function checkMove(landing) {
   if (!landing || landing.movement === "departure") return false;
-  if (isOnPad(landing) || isGivenUp(landing)) return false;
+  if (hasLanded(landing) || isGivenUp(landing)) return false;
   const accepted = stored().find(
     (one) => one.reservation === landing.reservation,
   );

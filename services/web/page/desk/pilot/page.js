@@ -5,7 +5,7 @@ import {say} from "../../common/words.js";
 import {isGivenUp} from "../airborne.js";
 import {movementText} from "../flight_change.js";
 import {isLive, pilotAddress} from "../flight_list.js";
-import {isOnPad} from "../legs.js";
+import {hasLanded} from "../legs.js";
 import {clockOf} from "../local.js";
 import {isUnready, readinessText} from "../readiness.js";
 import {routeOf} from "../setbacks.js";
@@ -107,7 +107,7 @@ function destinationShape({followed, situation: {verdict, row}}) {
   const {port, readiness = "ready"} = followed.destination() ?? {};
   const matters = isUnready(readiness)
     ? !(verdict.readiness && verdict.port === port) &&
-      !isOnPad(row) &&
+      !hasLanded(row) &&
       !isGivenUp(row)
     : readiness === "unknown" && row.state === "confirmed" && !row.airborne;
   return (

@@ -2,9 +2,9 @@
 //
 // It adds no permission. Green is the verdict "cleared" of clearance.js, and only
 // start.js can exclude a start. head.js has the text for each word of the result.
-import {isGivenUp} from "../airborne.js";
+import {isGivenUp, mayRecall} from "../airborne.js";
 import {isLive} from "../flight_list.js";
-import {isOnPad} from "../legs.js";
+import {hasLanded, isOnPad} from "../legs.js";
 import {canTakeOff} from "../start.js";
 import {takeOffsOf} from "./actions.js";
 /** @import {Verdict} from "../clearance.js" */
@@ -78,7 +78,7 @@ const MUST_ASK = ["too_old", "other_asked", "not_free", "still_open"];
 const UNDER_WAY = ["sending", "asked", "checking", "in_doubt"];
 
 // These steps let a person go to the aircraft.
-const APPROACHES = ["landed", "overstay", "finished"];
+const APPROACHES = ["landed", "unidentified", "overstay", "finished"];
 
 const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
 
@@ -109,17 +109,32 @@ export const landingOf = ({legs}) => legs.findLast(isLive);
 export const needsPlaces = (phase, {reason}) =>
   phase === "no_pad" ||
   (phase === "holding" &&
-    ![...UNDER_WAY, ...UNSURE, "early", "not_left"].includes(reason));
+    ![...UNDER_WAY, ...UNSURE, "early", "not_left", "locked"].includes(reason));
 
 /** @param {Row} row */
 const hasEnded = (row) => !isLive(row) || isGivenUp(row);
 
 /**
- * @param {Row} row
- * @param {number} now
+ * True if the pilot has asked to land, although no port has reported the take-off.
+ * @param {Pick<Situation, "verdict" | "legs" | "now">} situation
  */
-const hasEmergency = ({change, end}, now) =>
-  change?.cause === "declare_emergency" && now < end;
+const isAnnounced = ({verdict, legs, now}) =>
+  verdict.reason === "not_left" && legs[0].start <= now;
+
+/**
+ * True if a landing may have taken place without a clearance. No report ends such a
+ * flight, so its pilot must.
+ * @param {Situation} situation
+ * @returns {boolean}
+ */
+export function seemsDown(situation) {
+  const {row, trouble} = situation;
+  return (
+    row === landingOf(situation) &&
+    isFlying(row) &&
+    Boolean(row.disputed || (trouble && trouble.reason === "blocked"))
+  );
+}
 
 /** @param {Row} row */
 function endedPhase(row) {
@@ -149,18 +164,11 @@ const isBarred = ({state, start}, {trouble, now}) =>
  * @param {Situation} situation
  */
 function upsetPhase(situation) {
-  const {isMoved, now} = situation,
+  const {isMoved} = situation,
     landing = landingOf(situation);
   const isContingent = landing.state === "contingent";
-  if (isContingent && hasEmergency(landing, now))
-    return isMoved ? "moved" : "emergency";
-
-  // A restarted server has no cause, so this may be an emergency.
-  const mayHaveSlot = now < landing.end && !landing.change;
-  if (
-    isFlying(landing) &&
-    (isBarred(landing, situation) || (isContingent && !mayHaveSlot))
-  )
+  if (landing.emergency) return isMoved ? "moved" : "emergency";
+  if (isFlying(landing) && (isContingent || isBarred(landing, situation)))
     return "no_pad";
   if (isMoved) return "moved";
   return isContingent ? "irregular" : null;
@@ -178,7 +186,7 @@ function findPhase(situation) {
   if (reason === "cleared") return "cleared";
   if (!row) return "unknown";
   if (hasEnded(row)) return endedPhase(row);
-  if (isOnPad(row)) return row.state === "overstay" ? "overstay" : "landed";
+  if (hasLanded(row)) return row.state === "overstay" ? "overstay" : "landed";
   if (row.state === "held" || row.state === "waitlisted") return "unbooked";
   const upset = upsetPhase(situation);
   if (upset) return upset;
@@ -206,7 +214,8 @@ function findWhere(phase, situation) {
   if (phase === "departed" || phase === "given_up") return phase;
   if (phase === "terminated") return "maybe";
   if (hasEnded(row)) return "no_slot";
-  if (isOnPad(row)) return "pad";
+  if (hasLanded(row)) return "pad";
+  if (isAnnounced(situation)) return "maybe";
 
   const live = legs.filter(isLive);
   if (live.some((leg) => leg.unreported || leg.disputed)) return "maybe";
@@ -231,6 +240,7 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
       return now < row.start ? "early" : phase;
     case "waiting":
     case "holding":
+      if (isAnnounced({legs, verdict, now})) return "announced";
       if (MUST_ASK.includes(verdict.reason)) return "ask_again";
       return needsPlaces(phase, verdict) ? "wait_or_choose" : phase;
     case "unreported":
@@ -241,11 +251,14 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
       return isLive(row) ? phase : "look";
     case "emergency":
       if (trouble?.reason === "closed") return "closed_pad";
-      return trouble ? "other_pad" : phase;
+      if (trouble) return "other_pad";
+      return verdict.reason === "other_emergency" ? "declare_here" : phase;
     case "no_pad":
       if (!isFlying(row)) return "if_flying";
       return trouble ? phase : "ask_or_choose";
     case "landed":
+      if (mayRecall(row, now)) return "unidentified";
+      return hasNext ? "next" : phase;
     case "finished":
     case "departed":
       return hasNext ? "next" : phase;
@@ -287,7 +300,7 @@ function findColour({phase, isUnsure}, {row, starts, mayStart}) {
  * @param {Situation} situation
  */
 function findButtons({phase, where, isUnsure}, situation) {
-  const {row, legs, verdict, mayStart} = situation,
+  const {row, legs, verdict, mayStart, now} = situation,
     landing = landingOf(situation);
   const mayAbort = takeOffsOf(situation).length > 0;
   const mayFly =
@@ -296,17 +309,26 @@ function findButtons({phase, where, isUnsure}, situation) {
   const mayEnd =
     isFlying(landing) &&
     legs.every((leg) => leg.state !== "cleared" || leg === landing);
+  const isOpenToRecall = Boolean(row) && mayRecall(row, now);
+  const mayHaveLeft =
+    row?.state === "confirmed" &&
+    canTakeOff(row) &&
+    Boolean(landing) &&
+    !canTakeOff(landing);
 
   const buttons = [
     mayAbort && (mayStart || verdict.reason !== "unasked") && "abort",
-    (!row || (isFlying(row) && phase !== "no_pad" && phase !== "emergency")) &&
+    (!row ||
+      isAnnounced(situation) ||
+      (isFlying(row) && phase !== "no_pad" && phase !== "emergency")) &&
       "around",
-    (mayFly || mayStart || isUnsure) && "emergency",
+    (mayFly || isOpenToRecall || mayStart || isUnsure) && "emergency",
   ].filter(Boolean);
   const more = [
     mayAbort && "abort",
     "around",
     "emergency",
+    mayHaveLeft && "left",
     mayEnd && "end",
   ].filter((name) => name && !buttons.includes(name));
   return {buttons, more};
@@ -316,13 +338,14 @@ function findButtons({phase, where, isUnsure}, situation) {
  * @param {Phase["phase"]} phase
  * @param {Situation} situation
  */
-function findHead(phase, {row, verdict, now, trouble}) {
+function findHead(phase, {row, legs, verdict, now, trouble}) {
   if (phase === "cleared")
     return verdict.clearance.movement === 1 ? "take_off" : "land";
   if (phase === "ready" && now < row.start) return "early";
   if (phase === "ready" && verdict.reason === "stopped") return "stopped";
   if (phase === "no_pad" && trouble?.reason === "stopped") return "stopped";
-  if (phase === "no_pad" && !trouble) return "overstay";
+  if (phase === "no_pad" && !trouble)
+    return now < landingOf({legs}).end ? "irregular" : "overstay";
   return phase;
 }
 

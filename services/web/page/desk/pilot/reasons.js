@@ -1,12 +1,15 @@
 // The sentences that explain why an aircraft is not cleared, or may start.
 import {isolated, portName} from "../../common/names.js";
 import {N_, isParked, ownerWords, say, sayWord} from "../../common/words.js";
+import {mayRecall} from "../airborne.js";
 import {legText} from "../flight_change.js";
 import {isLive} from "../flight_list.js";
 import {clockText} from "../link.js";
 import {clockOf} from "../local.js";
+import {reportDue} from "../locks.js";
 import {readinessText} from "../readiness.js";
 import {setbackText} from "../setbacks.js";
+import {canTakeOff} from "../start.js";
 import {landingOf} from "./phase.js";
 /** @import {Verdict} from "../clearance.js" */
 /** @import {Row} from "../flight_list.js" */
@@ -70,7 +73,16 @@ const REASONS = {
   sending: N_("Your request is on its way…"),
   asked: N_("You have asked. The port checks its pad…"),
   early: N_("You have asked. The port answers when your slot begins: {0}."),
-  not_left: N_("The take-off comes first."),
+  not_left: N_("No port has reported the take-off, so the landing waits."),
+  other_emergency: N_(
+    "The port's answer to this emergency does not appear here.",
+  ),
+  unseen_emergency: N_(
+    "No port has seen this flight take off, and another such emergency of your company holds pad {1}. Wait until it has landed, or press Emergency to choose another port.",
+  ),
+  lock_overdue: N_(
+    "{0} has not reported the last movement at pad {1}, so it clears no aircraft at your pad. Call the port.",
+  ),
   too_old: N_(
     "The request is older than 2 minutes, so the port does not answer it. Ask again, or abort the take-off.",
   ),
@@ -104,6 +116,19 @@ const REFUSALS = {
   ),
 };
 
+// A lock in the way: {0} is its pad, and {1} a time.
+const LOCKS = {
+  departure: N_(
+    "Another flight is cleared to take off from pad {0}, until {1}. Your request stays open.",
+  ),
+  arrival: N_(
+    "Another flight is cleared to land on pad {0}, until {1}. Your request stays open.",
+  ),
+  withdrawn: N_(
+    "An earlier flight may still be moving at pad {0}. The port should be free by about {1}. Your request stays open.",
+  ),
+};
+
 // Why the port does not answer, by the pad's state in the list of places.
 /** @type {Record<string, string>} */
 const IN_USE = {
@@ -120,6 +145,14 @@ export function troubleText({reason, port, pad, text}) {
   return reason === "closed" && text
     ? say("{0}, pad {1} is closed: {2}", portName(port), pad, isolated(text))
     : sayWord(REASONS, reason, portName(port), pad, text);
+}
+
+/** @param {Verdict} verdict */
+function lockText({port, pad, lock}) {
+  const {time} = clockOf(port);
+  return lock.withdrawn > 0
+    ? say(LOCKS.withdrawn, pad, time(reportDue(lock)))
+    : sayWord(LOCKS, lock.movement, pad, time(lock.until));
 }
 
 /**
@@ -145,7 +178,12 @@ function reasonText(desk, verdict, row) {
   if (reason === "clock") return clockText(error);
   if (reason === "unasked") return "";
   if (reason === "state") return stateText(row);
+  if (reason === "locked") return lockText(verdict);
   if (verdict.pad) return troubleText(verdict);
+  if (code === "version" && !canTakeOff(row))
+    return say(
+      "The landing had a go-around or a report that this page had not shown yet. Read the page, and ask again.",
+    );
   if (verdict.operation === "leave_early" && code === "destination")
     return say(REASONS.no_early_landing);
   if (
@@ -187,8 +225,12 @@ function moveText({port, start, end, setback, change}) {
  * @returns {string}
  */
 export function whyText({desk, visit, situation, phase: {phase, isUnsure}}) {
-  const {verdict, row, trouble} = situation;
+  const {verdict, row, trouble, now} = situation;
   if (!isUnsure) {
+    if (verdict.reason === "state" && mayRecall(row, now))
+      return say(
+        "The port saw something on the pad, but could not tell that it was your aircraft.",
+      );
     if (phase === "moved") return moveText(landingOf(situation));
     if (["no_pad", "emergency"].includes(phase) && trouble)
       return troubleText(trouble);

@@ -2,10 +2,10 @@
 import {el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
 import {N_, say, sayWord, settings} from "../../common/words.js";
-import {isGivenUp} from "../airborne.js";
+import {isGivenUp, mayRecall} from "../airborne.js";
 import {isWindowOver, MOVEMENTS, TAKE_OFF_VALID_MS} from "../clearance.js";
 import {isLive, pilotAddress} from "../flight_list.js";
-import {isOnPad, isSamePad} from "../legs.js";
+import {hasLanded, isOnPad, isSamePad} from "../legs.js";
 import {HOUR} from "../local.js";
 import {endsTooSoon, tooSoonText} from "../party.js";
 import {choice} from "../port/parts.js";
@@ -13,8 +13,8 @@ import {routeOf} from "../setbacks.js";
 import {canTakeOff} from "../start.js";
 import {operation, unhex} from "../wire.js";
 import {accept} from "./moves.js";
-import {isFlying, landingOf, needsPlaces} from "./phase.js";
-import {placesShape} from "./urgent.js";
+import {isFlying, landingOf, needsPlaces, seemsDown} from "./phase.js";
+import {buttonShape, placesShape} from "./urgent.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Flight, FlightList, Row} from "../flight_list.js" */
 /** @import {Scene} from "../pilot.js" */
@@ -42,7 +42,7 @@ const aircraftFlights = (list, {aircraft}) =>
  * @returns {Flight | undefined}
  */
 export function nextFlight(list, row) {
-  if (!row || !(isLive(row) ? isOnPad(row) : row.state === "released"))
+  if (!row || !(isLive(row) ? hasLanded(row) : row.state === "released"))
     return undefined;
   return aircraftFlights(list, row).find(
     ({legs: [first]}) =>
@@ -136,7 +136,8 @@ function signRequestShape(scene, name, named, label) {
       movement: isTakeOff ? MOVEMENTS.departure : MOVEMENTS.arrival,
       port: row.port,
       pad: row.pad,
-      version: row.version + (isEarly ? 1 : 0), // `leave_early` raises it
+      // `leave_early` raises it, and so has a go-around whose row is still to come.
+      version: visit.places.versionOf(row) + (isEarly ? 1 : 0),
       aircraft: named,
     }),
   ];
@@ -306,6 +307,54 @@ function movedShape({visit, draw, situation}) {
 }
 
 /**
+ * Many ports identify no landing, so the way back into the air takes a second tap.
+ * @param {Scene} scene
+ */
+function recallShape(scene) {
+  const {visit, followed, draw} = scene;
+  const onclick = () => {
+    visit.shown.isInAir = true;
+    draw();
+  };
+  if (!visit.shown.isInAir)
+    return el(
+      "button",
+      {key: "in-air", id: "in-air", onclick},
+      say("I am still in the air"),
+    );
+  return [
+    el(
+      "p",
+      {key: "recall", id: "recall", class: "message warn", role: "alert"},
+      say(
+        "Keep away from the pad: somebody may be on it. Ask to land again, or go around.",
+      ),
+    ),
+    followed.mayAsk() && requestShape(scene),
+    buttonShape(scene, "around"),
+  ];
+}
+
+/** @param {Scene} scene */
+const downShape = (scene) =>
+  el(
+    "section",
+    {key: "down", id: "down", class: "stack"},
+    el(
+      "p",
+      {},
+      scene.situation.row.disputed
+        ? say(
+            "A port reports the aircraft on the ground. If that is right, end the flight: it stays open until you do.",
+          )
+        : say(
+            "If the aircraft has landed without a clearance, end the flight: it stays open until you do.",
+          ),
+    ),
+    buttonShape(scene, "end"),
+  );
+
+/**
  * Describe what the pilot can do next, while the aircraft is not cleared.
  * @param {Scene} scene
  * @returns {Child}
@@ -313,7 +362,7 @@ function movedShape({visit, draw, situation}) {
 export function stepsShape(scene) {
   const {list, visit, followed} = scene,
     {phase} = scene.phase,
-    {row, verdict, trouble} = scene.situation;
+    {row, verdict, trouble, now} = scene.situation;
   const change = spareShape(scene) || (phase === "moved" && movedShape(scene));
   if (change) return change;
 
@@ -324,9 +373,11 @@ export function stepsShape(scene) {
     needsPlaces(phase, verdict) &&
     !visit.asking &&
     placesShape(scene, "around");
+  const down = seemsDown(scene.situation) && downShape(scene);
   return el(
     "div",
     {key: "steps", class: "stack steps"},
+    row?.disputed && down,
     trouble && places,
     mayLeaveEarly(scene) &&
       el(
@@ -334,8 +385,12 @@ export function stepsShape(scene) {
         {key: "leave", id: "leave"},
         signRequestShape(scene, "leave", row.aircraft, say("Leave now")),
       ),
-    (followed.mayAsk() || verdict.reason === "not_free") && requestShape(scene),
+    row && mayRecall(row, now)
+      ? recallShape(scene)
+      : (followed.mayAsk() || verdict.reason === "not_free") &&
+          requestShape(scene),
     !trouble && places,
+    !row?.disputed && down,
     next &&
       el(
         "a",

@@ -2,7 +2,6 @@
 // and their outcome. None needs an answer of the server to be signed.
 import {classes, el} from "../../common/dom.js";
 import {N_, say, sayWord} from "../../common/words.js";
-import {mayHaveEmergency} from "../airborne.js";
 import {callShape} from "../call.js";
 import {withdrawRequest} from "../clearance.js";
 import {loadClock} from "../local.js";
@@ -28,7 +27,8 @@ const EACH = 1; // the mode of a transaction whose operations are independent
 
 const ACTIONS = {
   abort: N_("Abort the take-off"),
-  end: N_("Landed elsewhere: end the flight…"),
+  end: N_("It has landed: end the flight…"),
+  left: N_("It has taken off: go to the landing"),
   around: N_("Go around"),
   divert: N_("Divert…"),
   more: N_("Other actions"),
@@ -127,8 +127,9 @@ const labelOf = ({phase: {phase}}, name) =>
 /**
  * @param {Scene} scene
  * @param {string} name
+ * @returns {Child}
  */
-const buttonShape = (scene, name) =>
+export const buttonShape = (scene, name) =>
   el(
     "button",
     {
@@ -140,7 +141,9 @@ const buttonShape = (scene, name) =>
       ),
       onclick() {
         if (name === "abort") abort(scene);
-        confirm(scene, name === "abort" ? null : name);
+        if (name === "left")
+          scene.visit.chosen = landingOf(scene.situation).reservation;
+        confirm(scene, name === "abort" || name === "left" ? null : name);
       },
     },
     labelOf(scene, name),
@@ -356,11 +359,11 @@ export function dialogShape(scene) {
     name && [
       el("h2", {}, labelOf(scene, name).replace("…", "")),
       name === "around" &&
-        mayHaveEmergency(landingOf(situation)) &&
+        landingOf(situation)?.emergency &&
         el(
           "p",
           {key: "ends", class: "message warn"},
-          say("This ends any emergency. To keep it, press Emergency instead."),
+          say("This ends the emergency. To keep it, press Emergency instead."),
         ),
       isOverdue(visit) &&
         el(
