@@ -10,6 +10,7 @@ from pyclient import now_ms
 from signer import Signer
 
 CLEARANCE_MS = 290000
+GREEN, AMBER, CALM, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # Hz
 # It runs before the page's scripts, and again after a reload.
 #   fault.row          fields that replace those of the pilot's row
 #   fault.list         the same for the list, by reservation; null drops a row
@@ -185,6 +186,11 @@ class Tab(Desk):
 
         self.run((self.cluster.base / "node_modules/jsqr/dist/jsQR.js").read_text())
         return until(picture, 30, "the QR code can be read")
+
+    def sounds(self, tones):
+        """The last signal has these tones, and the device vibrates with each."""
+        until(lambda: self.run("return tones")[-len(tones) :] == tones, 20, f"the tones {tones}")
+        assert len(self.run("return buzzes.at(-1)")) == 2 * len(tones)
 
     def looks(self, name):
         self.check_looks(self.is_accessible, name)

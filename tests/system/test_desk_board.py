@@ -429,7 +429,7 @@ def a_parked_aircraft_starts_from_its_dock(cluster, board):
     slot = alice.reserve("kansai", "C", 1, 600, "JA3", 2)
     clear(alice, port, slot, movement=2, pad_state=1)
     place = {"port": "kansai", "pad": "C", "aircraft": "JA3"}
-    assert port.do("op_landed", **place, reservation=slot, time=now_ms())[0] == "granted"
+    assert port.report("op_landed", **place)[0] == "granted"
     assert port.do("op_parked", **place)[0] == "granted"
 
     board.choose(slot.hex())
@@ -469,7 +469,7 @@ def take_off_for_two_legs(cluster, board):
         assert alice.do("op_join", first=take_off, second=landing)[0] == "granted"
     clear(alice, haneda, slot, movement=1, pad_state=2, on_pad="JA4")
     place = {"port": "haneda", "pad": "A", "aircraft": "JA4"}
-    assert haneda.do("op_departed", **place, reservation=slot, time=now_ms())[0] == "granted"
+    assert haneda.report("op_departed", **place)[0] == "granted"
     return board.rows()[-3:]
 
 

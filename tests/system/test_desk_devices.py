@@ -14,7 +14,6 @@ import os
 from browser import browser
 from cluster import Cluster, npm, until
 from desk_tab import Tab
-from pyclient import now_ms
 from signer import Signer
 
 TAKE_OFF = "#request .sign:not([aria-disabled=true])"
@@ -172,17 +171,12 @@ def a_device_outlasts_its_flight(cluster, phone, key, landing):
     phone.has(TAKE_OFF)
 
 
-def report(tab, rule, row):
-    place = {name: row[name] for name in ("port", "pad", "aircraft")}
-    tab.do(row["port"], rule, row["reservation"], time=now_ms(), **place)
-
-
 def take_off(phone, first, landing):
     phone.front().go("pilot?reservation=" + landing)
     phone.sees("#request", first[:8])
     row = phone.clear(phone.ask(first))
     phone.shows("cleared", "Cleared to take off")
-    report(phone, "op_departed", row)
+    phone.report("op_departed", row)
     phone.sees("#request", landing[:8])
 
 
@@ -221,7 +215,7 @@ def the_key_is_replaced_in_the_air(cluster, office, phone, landing):
         cluster.wallet("authority", f"replace-key --party {old} --by", new)
         assert phone.clear(row)["wallet"] == new
         phone.shows("cleared", "Cleared to land")
-        report(phone, "op_landed", row)
+        phone.report("op_landed", row)
         phone.shows("state", "has landed")
     is_out(office.front(), "The authority has replaced this key")
 
@@ -241,6 +235,7 @@ def a_colleague_takes_over(phone, landing):
     phone.press("[name=emergency]")
     phone.press("dialog .sign")
     phone.sees("#done", "The emergency is recorded")
+    phone.shows("cleared", "Emergency declared")  # it keeps its clearance
 
 
 def an_ended_device_says_so(cluster, phone, key):

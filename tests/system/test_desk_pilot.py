@@ -14,6 +14,7 @@ import pytest
 
 from browser import axe, browser
 from cluster import BIN, Cluster, until
+from desk import Desk
 from desk_tab import Tab
 from pyclient import now_ms
 
@@ -95,9 +96,10 @@ LAND = {**SLOT, "reservation": "2", "movement": "arrival", "start": 500}
 ASKED, LEFT = {**OFF, "asked": 1}, {**OFF, "unreported": True}
 AIR = {**LAND, "airborne": True}
 FINAL = {**AIR, "state": "cleared"}
-LOST = changed(AIR, "contingent", "time")
-MAYDAY = changed(AIR, "contingent", "declare_emergency", True)
+LOST = changed(AIR, "contingent", "time", end=100)
+MAYDAY = {**AIR, "state": "contingent", "emergency": True, "asked": 1}
 DOWN = changed(LAND, "occupied", "landed")
+UNSURE = {**DOWN, "unidentified": True}
 STOPPED, CLOSED = {"reason": "stopped"}, {"reason": "closed", "until": 600}
 
 # Colour, head, where, step, start and buttons; then the situations that give them.
@@ -124,16 +126,21 @@ PHASES = {
     ],
     "blue holding bound holding - around emergency": [
         case("asked", {**AIR, "asked": 1}),
+        case("locked", {**AIR, "asked": 1}),
         case("checking", FINAL),
     ],
-    "green land bound land - around emergency": [case("cleared", FINAL)],
+    "green land bound land - around emergency": [
+        case("cleared", FINAL),
+        case("cleared", {**MAYDAY, "state": "cleared"}),
+    ],
     "green land bound late - around emergency": [case("cleared", FINAL, left=9999)],
     "red withdrawn bound withdrawn - around emergency": [
         case("revoked", AIR),
         case("unproved", FINAL),
     ],
     "blue holding bound wait_or_choose - around emergency": [
-        case(reason, {**AIR, "asked": 1}) for reason in ("silent", "unready", "port_refused")
+        case(reason, {**AIR, "asked": 1})
+        for reason in ("silent", "unready", "port_refused", "lock_overdue")
     ],
     "grey stopped ground stopped no abort": [case("stopped", OFF, LAND)],
     "red stopped air no_pad - emergency": [case("unasked", AIR, trouble=STOPPED)],
@@ -143,7 +150,6 @@ PHASES = {
     ],
     "red overstay air ask_or_choose - emergency": [
         case("state", LOST),
-        case("state", MAYDAY, now=900),
         case("state", changed(AIR, "contingent", "go_around", end=100)),
     ],
     "red overstay air ask_or_choose may_on_ground emergency": [case("unheard", LOST)],
@@ -152,10 +158,28 @@ PHASES = {
         case("state", MAYDAY, isMoved=True),
     ],
     "red moved ground replan no": [case("unasked", OFF, LAND, isMoved=True)],
-    "red emergency air emergency - emergency": [case("state", MAYDAY)],
+    "red emergency air emergency - emergency": [
+        case("asked", MAYDAY),
+        case("checking", {**MAYDAY, "state": "cleared"}),
+    ],
+    "red emergency air declare_here - emergency": [case("other_emergency", MAYDAY)],
     "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
-    "amber irregular bound irregular - around emergency": [case("state", {**LOST, "change": None})],
-    "grey landed pad landed no": [case("state", DOWN), case("state", {**MAYDAY, "on_pad": True})],
+    "red irregular air ask_or_choose - emergency": [
+        case("state", changed(AIR, "contingent", "declare_emergency")),
+        case("state", {**AIR, "state": "contingent"}),
+    ],
+    "grey landed pad unidentified no emergency": [
+        case("state", UNSURE),
+        case("state", {**UNSURE, "state": "contingent"}),
+    ],
+    "blue holding maybe announced no abort around emergency": [
+        {**case("not_left", OFF, {**LAND, "asked": 1}), "row": {**LAND, "asked": 1}}
+    ],
+    "grey landed pad landed no": [
+        case("state", DOWN),
+        case("state", {**DOWN, "state": "contingent", "on_pad": True}),
+        case("state", UNSURE, now=900900),
+    ],
     "red emergency air closed_pad - emergency": [
         case("state", MAYDAY, trouble={"reason": "closed"})
     ],
@@ -195,7 +219,7 @@ def test_no_phase_hides_a_start(phone):
             assert found["colour"] in colours, found
             assert found["start"] in ("may", "may_on_ground"), found
             assert "emergency" in found["buttons"], found
-            assert found["step"] not in ("landed", "overstay"), found
+            assert found["step"] not in ("landed", "unidentified", "overstay"), found
 
 
 def test_moves(phone):
@@ -229,7 +253,9 @@ def test_choices(phone):
     free = {**B, **window, "status": "free", "price": 5, "hourly": 7, "currency": "JPY"}
     bid = {**B, "price_max": 5, "hourly_max": 7, "currency": "JPY"}
     assert signs("around") == {**A, **blind, "price_max": 0, "hourly_max": 0, "currency": ""}
-    assert signs("around", isClosed=True) == {}
+    closed = {"landing": {**A, "alternate_port": "naha"}, "isClosed": True}
+    assert signs("around", **closed) == {}, "without a list, only the alternate is left"
+    assert signs("around", **closed, listed={**A, "status": "closed"})["pad"] == "A"
     assert signs("around", chosen=free, listed={**free, "price": 99}) == {**bid, **window}
     assert signs("around", chosen=free, listed={**free, "start": 9999}) == {**bid, **blind}
     assert signs("around", chosen=free, listed={**B, "status": "taken"}) is None
@@ -252,9 +278,17 @@ def test_choices(phone):
     assert signs("emergency", chosen=free, listed=dropped) == {}
     assert signs("emergency", chosen=free, listed=dropped, insists=True) == {**B, "insists": 1}
 
-    cleared, mayday = {**A, "state": "cleared"}, {**A, "state": "contingent"}
-    refusals = [A, cleared], [{}, cleared], [B, cleared], [A, mayday], [{}, mayday]
-    assert call(phone, "place_choice", "mayRepeat", refusals) == [True, True, False, False, False]
+    # An emergency can be cleared, too, but it has a slot of its own.
+    cleared = {**A, **window, "state": "cleared"}
+    refusals = [
+        ({**A, **window}, cleared, True),
+        ({**B, **window}, cleared, False),
+        ({**A, **blind}, cleared, False),
+        ({}, cleared, False),
+        ({}, {**cleared, "state": "confirmed"}, True),
+    ]
+    repeats = call(phone, "place_choice", "mayRepeat", (one[:2] for one in refusals))
+    assert repeats == [one[2] for one in refusals]
 
 
 # ---- a flight ----
@@ -289,6 +323,19 @@ def tap(phone, selector):
     phone.press(selector)
 
 
+def shot(phone, name):
+    if shots := os.environ.get("PERCH_SHOTS"):
+        for language in "ja", "en":
+            phone.look(390, language=language, height=664)
+            phone.screenshot(f"{shots}/pilot-{name}-{language}.png")
+
+
+def vacate(phone):
+    assert (
+        phone.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())[0] == "granted"
+    )
+
+
 def overtake_a_go_around(phone):
     phone.run(DELAY_NEXT)
     for button in "[name=around]", "dialog .sign", "dialog .back":
@@ -299,19 +346,84 @@ def overtake_a_go_around(phone):
     phone.has("[data-phase=emergency]")
 
 
-def an_emergency_outlasts_an_earlier_go_around(phone):
-    """The aircraft comes from a field, to a port without a controller."""
-    landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2)
-    assert phone.request("alice", landing.hex()) == "granted"
-    phone.clear(phone.asked(landing.hex()))
-    phone.go("pilot?reservation=" + landing.hex())
-    phone.sees("#verdict", "JA02")
+def a_lock_keeps_the_next_aircraft_waiting(phone):
+    """The aircraft comes from a field. Nobody has ended the lock of the last one."""
+    landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2).hex()
+    phone.go("pilot?reservation=" + landing)
+    phone.sees("#request .sentences", "JA02")
+    row = phone.ask(landing)
+    phone.shows("locked", "An earlier flight may still be moving at pad A")
+    shot(phone, "locked")
+    phone.report("op_unused", {**row, "aircraft": ""})
+    phone.clear(row)
+    phone.shows("cleared")
+    return landing
 
+
+def a_passer_by_does_not_end_the_flight(phone, landing):
+    phone.report("op_landed", {**phone.row(landing), "aircraft": ""}, identified=0)
+    phone.sees("[data-phase=landed]", "Not cleared to land")
+    vacate(phone)
+    assert phone.row(landing, state="contingent", unidentified=True)["setback"] is None
+    shot(phone, "passer-by")
+    tap(phone, "#in-air")
+    phone.clear(phone.ask(landing))
+    phone.shows("cleared")
+
+
+def a_request_follows_a_go_around(phone, landing):
+    """The page's row still has the version from before the go-around."""
+    phone.fault(row={"version": phone.row(landing)["version"]})
+    for button in "[name=around]", "dialog .sign":
+        phone.press(button)
+    phone.row(landing, went_around=True)
+    phone.ask(landing)
+    phone.fault()
+
+
+def an_emergency_is_green_only_with_a_clearance(phone, landing):
+    first = phone.clear(phone.row(landing, emergency=True))
+    phone.shows("cleared", "Emergency declared")
+    shot(phone, "emergency")
+
+    def proves(row):
+        script = "return JSON.parse(localStorage.requests)[arguments[0]].proof?.height"
+        return phone.run(script, landing) == row["cleared_in"]
+
+    phone.run("reasons.clear()")
+    phone.clear(first)
+    renewed = phone.row(landing, version=first["version"] + 1)
+    until(lambda: proves(renewed), 20, "the page shows the renewal")
+    assert not phone.run("return reasons.has('checking')"), "a renewal interrupts green"
+
+    phone.do("naha", "op_revoke", landing)
+    phone.sees(".red[data-phase=emergency]", "Not cleared to land")
+    with phone.never_cleared():
+        phone.fault(row=renewed)
+        phone.shows("over")
+    phone.fault()
+    phone.clear(renewed)
+    phone.shows("cleared")
+    phone.close_notices()
+
+
+def staff_end_an_emergency(phone, landing):
+    port = Desk(phone.driver, phone.cluster, "naha", new_tab=True)
+    port.press("[data-emergency] [data-task=end_emergency]")
+    assert not port.read("#port-requests"), "a cleared emergency waits for nothing"
+    for control in "[name=sure]", ".sign":
+        port.press("#lock-task " + control)
+    port.has("#lock-report.good")
+    phone.driver.close()
+    phone.front().row(landing, emergency=False)
+    phone.has("[data-phase=no_pad] ~ .urgent [name=emergency]")
+
+
+def an_emergency_outlasts_an_earlier_go_around(phone):
     overtake_a_go_around(phone)
     answer = phone.run("return deliver().then((answer) => answer.json())")
     assert answer["ops"][0]["code"] == "version", answer
     phone.has("[data-phase=emergency]")
-    return landing.hex()
 
 
 def a_pilot_whose_slot_ends_asks_for_the_same_pad(phone):
@@ -329,7 +441,14 @@ def a_pilot_whose_slot_ends_asks_for_the_same_pad(phone):
     until(lambda: phone.row(landing)["end"] > end, 45, "the page keeps its window")
     phone.row(landing, port="naha", pad="A", state="confirmed")
     phone.has("#verdict[data-reason=silent]")
-    phone.do("alice", "op_end_flight", landing)
+
+    # It comes down without a lock, which ends no flight.
+    phone.report("op_landed", phone.row(landing), lock=0)
+    phone.sees("#down", "A port reports the aircraft on the ground")
+    for button in "#down [name=end]", "[name=on-ground]", "dialog .sign":
+        phone.press(button)
+    phone.has("[data-phase=given_up]")
+    vacate(phone)
 
 
 def only_a_pilot_who_insists_opens_a_pad(phone, landing):
@@ -372,10 +491,7 @@ def test_two_taps_divert(phone):
     phone.run("scrollTo(0, 0)")
     phone.has('[data-place="kansai/A"][data-status=free]')
     assert phone.row(landing)["pad"] == "B", "the page has chosen a place"
-    if shots := os.environ.get("PERCH_SHOTS"):
-        for language in "ja", "en":
-            phone.look(390, language=language, height=664)
-            phone.screenshot(f"{shots}/pilot-stopped-{language}.png")
+    shot(phone, "stopped")
 
     closure = {"port": "kansai", "pad": "", "until": now_ms() + 3600000, "reason": "ice"}
     kansai = phone.signers["kansai"]
@@ -395,6 +511,11 @@ def test_two_taps_divert(phone):
     tap(phone, "#request .sign")
     phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
     a_pilot_whose_slot_ends_asks_for_the_same_pad(phone)
-    landing = an_emergency_outlasts_an_earlier_go_around(phone)
+    landing = a_lock_keeps_the_next_aircraft_waiting(phone)
+    a_passer_by_does_not_end_the_flight(phone, landing)
+    a_request_follows_a_go_around(phone, landing)
+    an_emergency_outlasts_an_earlier_go_around(phone)
+    an_emergency_is_green_only_with_a_clearance(phone, landing)
+    staff_end_an_emergency(phone, landing)
     only_a_pilot_who_insists_opens_a_pad(phone, landing)
     phone.check_console()

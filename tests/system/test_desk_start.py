@@ -48,16 +48,7 @@ def flight(tab, aircraft, origin, goal, start=2, arrive=1200):
 
 
 def report(tab, rule, reservation):
-    row = tab.row(reservation)
-    tab.do(
-        row["port"],
-        rule,
-        reservation,
-        port=row["port"],
-        pad=row["pad"],
-        aircraft=row["aircraft"],
-        time=now_ms(),
-    )
+    tab.report(rule, tab.row(reservation))
 
 
 def confirm(tab, name):
@@ -153,7 +144,20 @@ def an_abort_overtakes_a_lost_request(tab, first):
     assert counts == [1, 1, 1, 0, 0, 1, 0]
 
 
-def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
+def staff_see_that_it_has_stayed(port):
+    port.front().sees("[data-lock=A]", "the clearance of JA03 to take off ended")
+    port.sees("[data-pad=A] .badge", "locked")
+    port.press("[data-lock=A] [data-task=stayed]")
+    port.sees("#lock-task .sentences", "JA03 is still on the pad")
+    port.has("#lock-task .sign[aria-disabled=true]")
+    shot(port, "port-lock")
+    for control in "[name=sure]", ".sign":
+        port.press("#lock-task " + control)
+    port.has("#lock-report.good")
+    until(lambda: not port.read("[data-lock]"), 20, "the lock has ended")
+
+
+def an_aborted_clearance_is_amber_until_stayed(tab, port, first, landing):
     row = tab.ask(first)
     with never_still(tab):
         tab.clear(row)
@@ -162,7 +166,8 @@ def an_aborted_clearance_is_amber_until_stayed(tab, first, landing):
         tab.shows("aborted", "has not yet reported")
         shot(tab, "withdrawn")
         tab.row(landing, airborne=True)
-    report(tab, "op_stayed", first)
+    staff_see_that_it_has_stayed(port)
+    tab.front()
     tab.shows("stayed", STILL)
     assert tab.run("dispatchEvent(new Event('offline'));return verdict.matches('.amber')"), (
         "no connection excludes no start"
@@ -209,7 +214,11 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     slot = tab.signers["alice"].reserve("haneda", "A", 2, 600, "JA04", 2).hex()
     assert tab.request("alice", slot) == "granted"
     tab.clear(tab.asked(slot))
-    report(tab, "op_landed", slot)
+    port.front().press("[data-lock=A] [data-task=landed]")
+    for control in "[name=sure]", ".sign":
+        port.press("#lock-task " + control)
+    port.has("#lock-report.good")
+    tab.front().row(slot, state="occupied", unidentified=False)
     tab.signers["haneda"].do("op_parked", port="haneda", pad="A", aircraft="JA04")
     tab.choose(slot)
     tab.has(".flight[data-state=parked]")
@@ -280,7 +289,7 @@ def test_desk_start():
         first, landing = flight(tab, "JA03", "haneda/A", "naha/A")
         a_colleagues_request_is_seen_and_stopped(tab, port, first)
         an_abort_overtakes_a_lost_request(tab, first)
-        an_aborted_clearance_is_amber_until_stayed(tab, first, landing)
+        an_aborted_clearance_is_amber_until_stayed(tab, port, first, landing)
         a_delivery_is_early_twice(tab, first, landing)
         staff_report_a_parked_aircraft_gone(tab, port)
         a_terminated_take_off_stays_amber(tab)

@@ -79,6 +79,10 @@ def pages_and_news(cluster, web, alice, bob):
     assert reader.sees(ids[2], state="cancelled")["setback"], "not by alice"
 
 
+def pad_b(web):
+    return web.ask("GET", "/api/v1/ports?prefix=haneda")[1]["ports"][0]["pads"][1]
+
+
 def clearances(cluster, web, alice, _):
     haneda = Signer(cluster, "haneda")
     reader = Reader(web, cluster.public_key("alice"))
@@ -102,14 +106,19 @@ def clearances(cluster, web, alice, _):
     assert clear(2) == "pad_busy" and clear(1) == "granted", "cleared"
     row = reader.sees(own, state="cleared")
     assert row["cleared_in"] == row["change"]["height"] > row["uncleared_in"] > 0, row
+    lock = pad_b(web)["lock"]
+    assert lock.items() >= {"reservation": own.hex(), "aircraft": "JA01", "withdrawn": 0}.items(), (
+        lock
+    )
     haneda.do("op_revoke", reservation=own)
     assert reader.sees(own, state="confirmed")["setback"]["cause"] == "revoke", reader.rows
+    assert pad_b(web)["lock"]["withdrawn"] >= lock["from"]
 
     alice.request(own)
     assert clear(1, nonce=2) == "granted"
     assert haneda.do("op_stop_pad", port="haneda", pad="B", reason="a child")[0] == "granted"
     until(lambda: reader.sees(own)["setback"]["cause"] == "stop_pad", 10, "the stop is a setback")
-    (stop,) = web.ask("GET", "/api/v1/ports?prefix=haneda")[1]["ports"][0]["pads"][1]["stops"]
+    (stop,) = pad_b(web)["stops"]
     assert (stop["key"], stop["reason"]) == (cluster.public_key("haneda"), "a child"), stop
     assert (
         haneda.do("op_release_stop", port="haneda", pad="B", number=stop["number"])[0] == "granted"
