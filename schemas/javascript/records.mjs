@@ -67,10 +67,11 @@ export function hindranceOf(pad, now, {flags, asked} = {flags: 0, asked: 0}) {
 export const lockedInWay = (port, pad, record) =>
   port.pads.find(({name, group, lock: [lock]}) => {
     if (!lock || group !== pad.group) return false;
-    const isOwn =
-      lock.aircraft === record.aircraft &&
-      same(lock.operator_key, record.operator_key);
-    const isSame =
-      same(lock.reservation, record.id) && lock.movement === record.movement;
-    return !isOwn || (name === pad.name && !isSame);
+
+    // The lock keeps an operator's former key, so its reservation counts, too.
+    const isFor = same(lock.reservation, record.id);
+    const isOwn = isFor || same(lock.operator_key, record.operator_key);
+    const isFree =
+      name !== pad.name || (isFor && lock.movement === record.movement);
+    return !(isOwn && isFree && lock.aircraft === record.aircraft);
   });

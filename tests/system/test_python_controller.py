@@ -130,6 +130,10 @@ def test_only_a_lock_gives_an_order():
     assert tasks_of(record("X", state=CLEARED, asked=0, until=NOW + MINUTE_MS)) == []
 
 
+def test_an_order_outlasts_a_new_key_of_its_operator():
+    assert tasks_of(cleared("X") | {"operator_key": b"new"}) == [(Clearance, "X")]
+
+
 def test_a_lock_outlasts_its_reservation():
     table = table_of(withdrawn("X"), record("Y", "B"))
     del table.records[record("X")["id"]]
@@ -203,6 +207,7 @@ def test_a_group_waits_only_for_a_seen_emergency_that_can_land():
     assert tasks_of(*both) == [(Request, "X")]
     assert tasks_of(*both, stops=STOPS) == [(Request, "Y")]
     assert tasks_of(emergency("X"), emergency("Y", "B", 0)) == [(Request, "X")]
+    assert len(tasks_of(emergency("X"), record("X", "B", id=b"1", operator_key=b"bob"))) == 1
 
 
 def test_unseen_emergencies_of_an_operator_get_one_group():

@@ -52,8 +52,12 @@ def locked_in_way(port: Fields, pad: Fields, record: Fields) -> Fields | None:
     may have a lock on another pad of the group, and may renew its own."""
     for other in port["pads"]:
         for lock in other["lock"] if other["group"] == pad["group"] else ():
-            is_own = all(lock[name] == record[name] for name in ("aircraft", "operator_key"))
-            is_same = (lock["reservation"], lock["movement"]) == (record["id"], record["movement"])
-            if not is_own or (other["name"] == pad["name"] and not is_same):
+            # The lock keeps an operator's former key, so its reservation counts, too.
+            is_for = lock["reservation"] == record["id"]
+            is_own = is_for or lock["operator_key"] == record["operator_key"]
+            is_free = other["name"] != pad["name"] or (
+                is_for and lock["movement"] == record["movement"]
+            )
+            if not (is_own and is_free and lock["aircraft"] == record["aircraft"]):
                 return dict(other)
     return None

@@ -273,7 +273,8 @@ class PortState:
         frees_pad = record["movement"] == DEPARTURE and any(
             each["pad"] == record["pad"] and not is_on_pad(each) for each in emergencies
         )
-        others = (each for each in emergencies if each["aircraft"] != record["aircraft"])
+        own = record["aircraft"], record["operator_key"]  # anybody can name an aircraft's id
+        others = (each for each in emergencies if (each["aircraft"], each["operator_key"]) != own)
         return not (frees_pad or self.has_priority(record)) and any(map(self.has_priority, others))
 
     def exceeds_share(self, record: Fields) -> bool:
