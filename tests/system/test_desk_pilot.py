@@ -172,6 +172,7 @@ PHASES = {
         case("state", UNSURE),
         case("state", {**UNSURE, "state": "contingent"}),
     ],
+    "grey landed pad unidentified no around emergency": [case("state", UNSURE, isDenied=True)],
     "blue holding maybe announced no abort around emergency": [
         {**case("not_left", OFF, {**LAND, "asked": 1}), "row": {**LAND, "asked": 1}}
     ],

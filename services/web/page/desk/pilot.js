@@ -122,6 +122,7 @@ function situationOf({list, visit, followed}, flight) {
       (visit.asking || isFlying(landing)) &&
       followed.troubleOf(landing),
     isMoved: checkMove(landing) && !isDiverting,
+    isDenied: visit.shown?.isInAir,
     elsewhere: findElsewhere(list, legs.find(isLive)),
     hasNext: Boolean(nextFlight(list, row)),
   };

@@ -24,6 +24,7 @@ import {takeOffsOf} from "./actions.js";
  * @property {Verdict} [trouble] why the last live leg's pad cannot be used
  * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
  * @property {Row} [elsewhere] another flight has the aircraft in the air, or on another pad
+ * @property {boolean} [isDenied] the pilot has said that a reported landing is false
  * @property {boolean} [hasNext] the aircraft has a later leg
  */
 
@@ -316,12 +317,15 @@ function findButtons({phase, where, isUnsure}, situation) {
     Boolean(landing) &&
     !canTakeOff(landing);
 
+  const mayGoAround =
+    !row ||
+    (isOpenToRecall && situation.isDenied) ||
+    (phase === "holding" && legs[0].start <= now) ||
+    (isFlying(row) && phase !== "no_pad" && phase !== "emergency");
+
   const buttons = [
     mayAbort && (mayStart || verdict.reason !== "unasked") && "abort",
-    (!row ||
-      isAnnounced(situation) ||
-      (isFlying(row) && phase !== "no_pad" && phase !== "emergency")) &&
-      "around",
+    mayGoAround && "around",
     (mayFly || isOpenToRecall || mayStart || isUnsure) && "emergency",
   ].filter(Boolean);
   const more = [

@@ -5,7 +5,7 @@ import {mayRecall} from "../airborne.js";
 import {legText} from "../flight_change.js";
 import {isLive} from "../flight_list.js";
 import {clockText} from "../link.js";
-import {clockOf} from "../local.js";
+import {clockOf, MINUTE} from "../local.js";
 import {reportDue} from "../locks.js";
 import {readinessText} from "../readiness.js";
 import {setbackText} from "../setbacks.js";
@@ -150,8 +150,9 @@ export function troubleText({reason, port, pad, text}) {
 /** @param {Verdict} verdict */
 function lockText({port, pad, lock}) {
   const {time} = clockOf(port);
+  const due = Math.ceil(reportDue(lock) / MINUTE) * MINUTE;
   return lock.withdrawn > 0
-    ? say(LOCKS.withdrawn, pad, time(reportDue(lock)))
+    ? say(LOCKS.withdrawn, pad, time(due))
     : sayWord(LOCKS, lock.movement, pad, time(lock.until));
 }
 

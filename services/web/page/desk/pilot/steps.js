@@ -331,7 +331,6 @@ function recallShape(scene) {
       ),
     ),
     followed.mayAsk() && requestShape(scene),
-    buttonShape(scene, "around"),
   ];
 }
 
