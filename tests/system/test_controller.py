@@ -205,7 +205,7 @@ def test_a_lock_outlasts_a_passer_by_and_a_disk():
         assert alice.do("op_end_flight", reservation=landing)[0] == "granted"
         request_now(cluster, bob, bob.reserve("kansai", "A", 1, 600, "JA02", 2))
         cluster.script("restart", "kansai")
-        cluster.wait_rows("kansai", 60, event="warning", code="locked")
+        cluster.wait_rows("kansai", 60, event="warning", code="moving")
         assert not orders("JA02") and not cluster.log_rows("kansai", op="unused")
         assert alice.pad("kansai", "A")["reports"] == 1
 
