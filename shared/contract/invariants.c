@@ -98,17 +98,19 @@ static bool lacks_protection(
 	       (reservation_at(state, half)->flags & FLAG_AIRBORNE) == 0;
 }
 
-/* True if a clearance is in force on a closed or a stopped pad. */
+/* True if a clearance is in force on a closed pad. */
 static bool clearance_in_closure(
 	const struct state *state, const struct reservation *self)
 {
 	const struct pad *pad = &state->ports[self->port].pads[self->pad];
-	/* After a correction of the ledger's time, the window may be ahead. */
+	/* After a correction of the ledger's time, the window and the clearance
+	 * may be ahead. */
 	time_ms from = self->start > state->time ? self->start : state->time;
 
+	if (pad->lock.from > from)
+		from = pad->lock.from;
 	return self->state == RESERVATION_CLEARED &&
-	       (!pad_is_open_for(state, self, from, self->until) ||
-		       pad_is_stopped(pad));
+	       !pad_is_open_for(state, self, from, self->until);
 }
 
 static bool violation_in_reservation(const struct state *state,
@@ -129,6 +131,9 @@ static bool violation_in_reservation(const struct state *state,
 
 	if (clearance_in_closure(state, self))
 		return violation_report(found, 9, &self->id);
+	if (self->state == RESERVATION_CLEARED &&
+		pad_is_stopped(&state->ports[self->port].pads[self->pad]))
+		return violation_report(found, 23, &self->id);
 	if (self->state < RESERVATION_HELD ||
 		self->state > RESERVATION_WAITLISTED)
 		return violation_report(found, 12, &self->id);
@@ -290,6 +295,42 @@ static bool relies_on_port(const struct policy *policy)
 	return false;
 }
 
+/* True if a lock in force is not that of a cleared reservation on its pad. */
+static bool lacks_clearance(
+	const struct state *state, uint32_t port, uint8_t pad)
+{
+	const struct pad_lock *lock = &state->ports[port].pads[pad].lock;
+	uint32_t index = reservation_find(state, &lock->reservation);
+
+	if (index == TABLE_NONE)
+		return true;
+
+	const struct reservation *self = reservation_at(state, index);
+	return self->state != RESERVATION_CLEARED || self->port != port ||
+	       self->pad != pad || self->movement != lock->movement ||
+	       self->until != lock->until;
+}
+
+bool violation_in_locks(
+	const struct state *state, uint32_t index, struct violation *found)
+{
+	const struct port *port = &state->ports[index];
+
+	for (uint8_t i = 0; i < port->pad_count; i++) {
+		const struct pad *pad = &port->pads[i];
+		const struct id *id = &pad->lock.reservation;
+
+		if (pad->lock.number == 0 || pad->lock.withdrawn != 0)
+			continue;
+		if (pad->stop_count > 0 && violation_report(found, 23, id))
+			return true;
+		if (lacks_clearance(state, index, i) &&
+			violation_report(found, 24, id))
+			return true;
+	}
+	return false;
+}
+
 bool violation_in_port(const struct state *state, uint32_t index, bool is_whole,
 	struct violation *found)
 {
@@ -309,7 +350,8 @@ bool violation_in_port(const struct state *state, uint32_t index, bool is_whole,
 			report_port(found, 20, port))
 			return true;
 	}
-	return miscounted(&check) && report_port(found, 11, port);
+	return (miscounted(&check) && report_port(found, 11, port)) ||
+	       violation_in_locks(state, index, found);
 }
 
 /* ---- checks of aircraft and parties ---- */

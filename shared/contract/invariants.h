@@ -36,7 +36,12 @@
 	X(20, "two rules or prices of one name at one time, or two "           \
 	      "currencies")                                                    \
 	X(21, "more is due than the operator has signed")                      \
-	X(22, "a rule of the authority depends on a setting of the port")
+	X(22, "a rule of the authority depends on a setting of the port")      \
+	X(23, "a lock on a stopped pad, or a stop ends without its key")       \
+	X(24, "a lock without its clearance, or ended without its report")     \
+	X(25, "a report changes another flight than that of its lock")         \
+	X(26, "an aircraft in the air is moved, and not by its operator")      \
+	X(27, "an operation undoes one that its sender had not seen")
 
 /* The result of a check. Fill it with zeros before the first one. */
 enum { MUTED_MAX = 256 };
@@ -59,9 +64,33 @@ const char *invariant_text(int rule);
 /* Check a whole state. True: a violation was found. */
 bool violation_in_state(const struct state *state, struct violation *found);
 
+/* A pad with a lock or a stop, as it was after the last block that changed it.
+ */
+struct recent_pad {
+	uint32_t place; /* 1 + PADS_MAX * port + pad; 0: the entry is free */
+	bool is_locked;
+	bool was_named; /* a report in this block may have ended the lock */
+	uint8_t movement;
+	uint32_t first, number; /* of the lock; both 0: not known */
+	struct id reservation;
+	uint64_t aircraft; /* serial number's hash, first 8 bytes */
+	struct {
+		uint32_t number; /* 0: none, or it was released */
+		uint32_t key;    /* its first 4 bytes */
+	} stops[RECORD_PAD_STOPS_MAX];
+};
+
+/* A reservation with an emergency, a go-around or an unidentified landing, as
+ * it was after its last transition. */
+struct recent_flight {
+	struct id reservation;
+	uint32_t version;
+	uint32_t flags;
+};
+
 /* The last few thousand movements and clearance requests, kept from block to
  * block in fixed space. Fill the struct with zeros before the first block. */
-enum { RECENT_EVENTS_MAX = 4096 };
+enum { RECENT_EVENTS_MAX = 4096, RECENT_PADS_MAX = 1024 };
 struct recent_events {
 	time_ms time;      /* block time of the last block */
 	uint64_t op_count; /* count of operations so far */
@@ -74,6 +103,8 @@ struct recent_events {
 		uint64_t aircraft; /* serial number's hash, first 8 bytes */
 		uint64_t moved;    /* op_count at the last movement */
 	} movements[RECENT_EVENTS_MAX];
+	struct recent_pad pads[RECENT_PADS_MAX];
+	struct recent_flight flights[RECENT_PADS_MAX];
 };
 
 /* Check a block that was just connected, and all that it changed. `state` is
@@ -83,7 +114,7 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 	const struct block_ref *block, const struct transitions *transitions,
 	struct violation *found);
 
-/* ---- shared by invariants.c and invariants_block.c ---- */
+/* ---- shared by the files invariants*.c ---- */
 
 /* Write the violated rule to `found`, and return true unless it is muted. */
 bool violation_report(struct violation *found, int rule, const struct id *id);
@@ -91,6 +122,14 @@ bool violation_report(struct violation *found, int rule, const struct id *id);
  * only a part of each large pad group. */
 bool violation_in_port(const struct state *state, uint32_t port, bool is_whole,
 	struct violation *found);
+/* Check the locks of a port. */
+bool violation_in_locks(
+	const struct state *state, uint32_t port, struct violation *found);
+/* Check what a block does to locks, stops and aircraft in the air (rules 23 to
+ * 27). `keeps_keys`: the block replaces and removes no key. */
+bool violation_at_pads(struct recent_events *recent, const struct state *state,
+	const struct block *body, const struct transitions *transitions,
+	bool keeps_keys, struct violation *found);
 /* Check a reservation's other half. If it is live, check it against its
  * neighbours in the pad group, and the others of its aircraft. */
 bool violation_in_booking(const struct state *state,

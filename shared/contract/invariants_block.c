@@ -229,6 +229,24 @@ static bool violation_in_fact_v2(
 	return false;
 }
 
+/* A take-off, or a landing that is identified, voids the aircraft's requests.
+ * invariants_pads.c checks the report against its lock. */
+static void store_movement(
+	struct block_check *check, const struct op *op, struct view details)
+{
+	struct detail_fact detail;
+	struct op_landed landed;
+
+	if (op->kind == OP_LANDED &&
+		op_landed_decode(&landed, op->body) == ERR_OK &&
+		landed.identified == 0)
+		return;
+	if (detail_fact_decode(&detail, details) == ERR_OK &&
+		detail.aircraft.size > 0)
+		*last_movement(check, detail.port, detail.aircraft) =
+			check->recent->op_count;
+}
+
 /* Return the own key of the party for which a key has signed. The block may
  * have removed that device since. */
 static struct key party_key_of(
@@ -276,6 +294,10 @@ static bool violation_in_op(struct block_check *check, const struct op *op,
 		return false;
 	case OP_CLEAR:
 		return violation_in_clear(check, op->body, receipt->details);
+	case OP_DEPARTED:
+	case OP_LANDED:
+		store_movement(check, op, receipt->details);
+		return false;
 	case OP_DEPARTED_V2:
 	case OP_LANDED_V2:
 		return violation_in_fact_v2(check, op, receipt->details);
@@ -632,6 +654,11 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 		return violation_report(found, 13, NULL);
 	recent->time = state_time_floor(state);
 	find_changes(&check, &body);
+
+	/* This comes first, because its memory must miss no block. */
+	if (violation_at_pads(recent, state, &body, transitions,
+		    !check.drops_keys, found))
+		return true;
 	for (size_t i = 0; i < body.txs_count; i++) {
 		check.tx_index = i;
 		if (violation_in_tx(
