@@ -214,6 +214,11 @@ static void reports_landing(void)
 	GRANT(landed(TOWER, event.at.port, event.at.pad, event.id, aircraft));
 }
 
+static void reports_object(void)
+{
+	GRANT(landed_unidentified(TOWER, event.at.port, event.at.pad));
+}
+
 static void lands(void)
 {
 	is_cleared();
@@ -258,6 +263,13 @@ static void goes_around(void)
 static void declares_emergency(void)
 {
 	GRANT(emergency(ALICE, event.id, event.at.port, event.at.pad));
+}
+
+/* Before protocol version 3, an emergency lands without a clearance. */
+static void clears_emergency(void)
+{
+	if (!ledger_is_v2())
+		GRANT(clear(TOWER, event.id, MOVEMENT_ARRIVAL));
 }
 
 static void displaces(void)
@@ -319,10 +331,12 @@ static const struct {
 	{"alice takes off", takes_off},
 	{"alice goes around", goes_around},
 	{"alice declares an emergency", declares_emergency},
+	{"clears the emergency", clears_emergency},
 	{"with a higher tier", displaces},
 	{"orders a go-around", goes_around},
 	{"measures the aircraft until ", measures},
 	{"reports a landing", reports_landing},
+	{"reports an unidentified landing", reports_object},
 	{"reports the pad empty", reports_empty},
 	{"reports the pad unusable", reports_unusable},
 	{"closes the pad", closes},

@@ -240,7 +240,8 @@ static void loses_clearance(struct life *life)
 
 /* The port reports a movement that nobody has asked for, and keeps the pad
  * blocked for hours. In protocol version 1, that costs what a cancellation at
- * its report would. Later, it is disputed at the price of a use. */
+ * its report would. In version 2, it is disputed at the price of a use. Later,
+ * the report has no lock, and changes no reservation. */
 static void is_claimed(struct life *life)
 {
 	const struct test_port *at = place_of(life);
@@ -254,12 +255,14 @@ static void is_claimed(struct life *life)
 			life->aircraft));
 	if (test_protocol() == 1)
 		give_back(life, NULL);
+	else if (test_protocol() > 2)
+		is_no_show(life);
 	else if (life->movement == MOVEMENT_DEPARTURE)
 		release(life);
 
 	wait_until(draw_time(f->now + SECOND, life->end + 2 * HOUR));
 	DO(vacated(at->tower, at->port, at->pad));
-	if (test_protocol() > 1 && life->movement == MOVEMENT_ARRIVAL)
+	if (test_protocol() == 2 && life->movement == MOVEMENT_ARRIVAL)
 		release(life);
 }
 
@@ -323,6 +326,15 @@ static void live(struct life *life)
 		wait_some(life, f->now);
 	life->ending = ending->name;
 	ending->run(life);
+}
+
+/* A clearance that was not used has left its lock. */
+static void end_locks(void)
+{
+	for (const struct test_port *at = places; at < places + PLACES; at++) {
+		if (lock_at(at->port, at->pad).number != 0)
+			DO(unused(at->tower, at->port, at->pad, ""));
+	}
 }
 
 /* ---- the statements ---- */
@@ -419,6 +431,7 @@ TEST(a_statement_is_the_sum_over_the_blocked_time)
 		wait_until((f->now > life->end ? f->now : life->end) +
 			   OVERDUE_MS + 15 * MINUTE);
 		assert_int_equal(state_of(&life->id), RESERVATION_NONE);
+		end_locks();
 	}
 
 	read_statements((struct statement_query){
