@@ -167,9 +167,13 @@ static void note_arrival(
 		return;
 	}
 
+	/* A process can start during a descent, which makes the pad unknown. */
+	bool has_descended = now->aircraft[0] != '\0' &&
+			     strcmp(now->aircraft, p->last_overhead) == 0;
+
 	if (is_other)
 		p->is_unvacated = false; /* the first aircraft has gone */
-	if (p->was_measured && now->by_air) {
+	if ((p->was_measured || has_descended) && now->by_air) {
 		add_unseen_take_off(core, pad, now);
 		add_landing(core, pad, now);
 	}
@@ -219,6 +223,9 @@ void core_on_measured(
 		driver_has_departed(state, p->state.aircraft))
 		add_take_off(core, pad, p->state.aircraft,
 			time_of(core, state->lifted_at, state));
+	if (state->settled_overhead[0] != '\0')
+		memcpy(p->last_overhead, state->settled_overhead,
+			sizeof(p->last_overhead));
 	if (state->unheard[0] != '\0') {
 		memcpy(p->unheard, state->unheard, sizeof(p->unheard));
 		p->unheard_at = core->now;

@@ -87,6 +87,8 @@ struct core_pad {
 	/* The last pad_state.unheard, and when the driver last named it. */
 	char unheard[DRIVER_NAME_SIZE];
 	int64_t unheard_at;
+	/* The last aircraft that was seen to climb or descend above the pad. */
+	char last_overhead[DRIVER_NAME_SIZE];
 	struct outage outage;
 	uint64_t closed_height, stopped_height; /* see halt.h */
 	struct stop_button button;
