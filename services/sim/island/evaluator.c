@@ -188,8 +188,8 @@ static const struct perch_flight_log *read_log(
 		if (r->state == PERCH_OCCUPIED ||
 			(r->flags & PERCH_ON_PAD) != 0)
 			line->landed = history->all[i].time;
-		if ((r->flags & PERCH_AIRBORNE) !=
-			0) /* the landing was recalled */
+		/* An operator can recall a landing. */
+		if ((r->flags & PERCH_AIRBORNE) != 0)
 			line->landed = 0;
 		if (r->state >= PERCH_RELEASED)
 			*line = out.flights[--out.flights_count];

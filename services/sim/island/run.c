@@ -234,6 +234,18 @@ static void note_descent(
 					: NULL;
 }
 
+/* A disarmed aircraft cannot use an order that was stopped: its crew would have
+ * to arm it against the port's word. */
+static void note_disarmed(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	struct apron_pad *pad = aircraft->twin->pad;
+
+	if (pad != NULL && !aircraft->craft.is_armed &&
+		pad->device->order.until <= island->apron.now)
+		pad->owed_until[aircraft->twin->index] = 0;
+}
+
 /* Somebody at the pad steers it off another aircraft, in the last moment. */
 static void fly(struct island *island, struct island_aircraft *aircraft)
 {
@@ -250,6 +262,7 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 
 	craft_step(craft);
 	note_descent(island, aircraft);
+	note_disarmed(island, aircraft);
 	note_overhead(island, aircraft);
 	aircraft->goal = island_pad_at(
 		island, craft->landed == ON_GROUND ? craft->place

@@ -293,7 +293,7 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 /* ---- rule 9 ---- */
 
 /* This also holds for a movement that the port has not heard. People can have
- * closed the pad before the report. */
+ * closed the pad, or ended its lock, before the report. */
 static void check_report(struct island *island, const struct apron_fact *fact)
 {
 	struct apron *apron = &island->apron;
@@ -322,8 +322,7 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 		latest(pad->overruled_at, twin->overruled_at));
 
 	apron->tally.incursions++;
-	if (moved->until == 0 || pad->stopped_at != 0 ||
-		pad->released_at >= moved->at ||
+	if (moved->until == 0 || pad->unlocked_at >= moved->at ||
 		disturbed_at >= moved->at - NEWS_MS ||
 		(lands &&
 			(twin->pad != pad || twin->stands_since != moved->at)))
