@@ -193,6 +193,9 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 		pilot_status(pilot, code,
 			N_("NOT cleared: %s locked; the port must check it"),
 			pad);
+	else if (strcmp(traffic->locked_by, pilot->settings.aircraft) == 0)
+		pilot_status(pilot, code,
+			N_("NOT cleared: %s locked by your last flight"), pad);
 	else if (traffic->locked_by[0] != '\0')
 		pilot_status(pilot, code, N_("NOT cleared: %s locked by %s"),
 			pad, traffic->locked_by);
