@@ -26,6 +26,7 @@ import {form} from "./parts.js";
  * @property {Lock} [lock]
  * @property {Reservation} [emergency]
  * @property {boolean} [isSure] the user has ticked what the report vouches for
+ * @property {number} [seenAt] the time of that tick, so the signed words stand still
  */
 
 const TASKS = {
@@ -60,9 +61,8 @@ const WITHDRAWN = {
 /**
  * @param {string} port
  * @param {LockTask} task
- * @param {number} now
  */
-function taskOp(port, {kind, pad, aircraft, lock, emergency}, now) {
+function taskOp(port, {kind, pad, aircraft, lock, emergency, seenAt}) {
   if (emergency)
     return operation("end_emergency", {
       reservation: unhex(emergency.reservation),
@@ -70,7 +70,7 @@ function taskOp(port, {kind, pad, aircraft, lock, emergency}, now) {
     });
 
   // A person's report has the sequence 0, and is not counted.
-  const report = {port, pad, lock: lock.number, aircraft, time: now};
+  const report = {port, pad, lock: lock.number, aircraft, time: seenAt};
   if (kind === "departed") return operation("departed", report);
   if (kind === "landed") return operation("landed", {...report, identified: 1});
   return operation("unused", {
@@ -140,7 +140,7 @@ export function createLocks(view) {
         "aria-disabled": signer.isBusy(),
         onclick() {
           if (signer.isBusy()) return;
-          [task, report] = [{...next}, null];
+          [task, report] = [{...next, seenAt: Math.round(desk.now())}, null];
           view.focus("#lock-task h4");
         },
       },
@@ -248,12 +248,13 @@ export function createLocks(view) {
             checked: Boolean(isSure),
             onchange({target}) {
               task.isSure = target.checked;
+              task.seenAt = Math.round(desk.now());
               redraw();
             },
           }),
           sayWord(OATHS, kind, aircraft, pad),
         ),
-        signer.shape([taskOp(port, task, Math.round(desk.now()))], {
+        signer.shape([taskOp(port, task)], {
           label: task.emergency
             ? say("Sign and end the emergency")
             : say("Sign and end the lock"),

@@ -233,7 +233,7 @@ addSentences({
     say("The clearance for {0} was not used.", whereText(op)),
     op.aircraft !== "" && say("{0} is still on the pad.", op.aircraft),
     say(
-      "You vouch that its aircraft is not moving there, and no longer can. Another aircraft may be cleared at once.",
+      "You vouch that the cleared aircraft is not moving there, and no longer can. Another aircraft may be cleared at once.",
     ),
     lockSentence(op),
   ],
