@@ -7,6 +7,15 @@
 /* perch-controller answers no older request to take off. */
 enum { TAKE_OFF_REQUEST_MS = 120000 };
 
+bool request_status_is_open(const struct perch_reservation *r)
+{
+	bool is_waiting_emergency = r->state == PERCH_CONTINGENT &&
+				    (r->flags & PERCH_EMERGENCY) != 0;
+
+	return r->asked != 0 &&
+	       (r->state == PERCH_CONFIRMED || is_waiting_emergency);
+}
+
 bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct perch_event event;
@@ -88,7 +97,7 @@ static struct request_reason why_closed(
 		return (struct request_reason){"none", "none", NULL};
 	while ((change = history_next(wallet, &history)) != NULL) {
 		if (change->reservation.nonce == r->nonce &&
-			!wallet_has_open_request(&change->reservation))
+			!request_status_is_open(&change->reservation))
 			return closed_by(change, &before);
 		before = change->reservation;
 	}
@@ -114,13 +123,13 @@ struct request_status request_status_find(
 {
 	struct request_reason reason =
 		!request_status_refresh(wallet, r) ? unknown
-		: wallet_has_open_request(r)       ? why_unanswered(r)
+		: request_status_is_open(r)        ? why_unanswered(r)
 						   : why_closed(wallet, r);
 	struct request_status status = {
 		.state = reason.state, .code = reason.code};
 	struct uncleared search = {.height = r->height};
 
-	if (wallet_has_open_request(r) && uncleared_find(wallet, &search, r)) {
+	if (request_status_is_open(r) && uncleared_find(wallet, &search, r)) {
 		status.code = perch_refusal_name(search.outcome.code);
 		memcpy(status.text, search.text, sizeof(status.text));
 	} else if (reason.text != NULL) {
@@ -133,7 +142,7 @@ struct request_status request_status_find(
 void request_status_print_reason(const struct wallet *wallet,
 	const struct request_status *status, const struct perch_reservation *r)
 {
-	if (wallet_has_open_request(r))
+	if (request_status_is_open(r))
 		uncleared_print_text(wallet, status->text, r);
 	else if (status->text[0] != '\0')
 		puts(status->text);
@@ -143,7 +152,7 @@ void request_status_print(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct request_status status = request_status_find(wallet, r);
 
-	if (wallet_has_open_request(r))
+	if (request_status_is_open(r))
 		puts(wallet_open_request_text(wallet, r));
 	request_status_print_reason(wallet, &status, r);
 }

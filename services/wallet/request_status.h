@@ -15,6 +15,10 @@ struct request_status {
 					 */
 };
 
+/* True if a reservation waits for the port's answer, as an emergency does
+ * whenever it is in the air without a clearance. */
+bool request_status_is_open(const struct perch_reservation *r);
+
 /* The history has no request, and not the end of an emergency's window. So
  * update a confirmed reservation or a contingent emergency from its port's
  * timetable. Return false if the evaluator does not show it there. */

@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "config/duration.h"
 #include "service/translate.h"
+#include "values.h"
 #include "wire/aircraft_id.h"
 
 static const struct setting common[] = {

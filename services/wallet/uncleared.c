@@ -15,6 +15,7 @@
 #include "monitor/describe.h"
 #include "monitor/refusal_facts.h"
 #include "plan/locked.h"
+#include "request_status.h"
 #include "restrictions.h"
 #include "wire/wire.h"
 
@@ -311,7 +312,7 @@ bool uncleared_find(struct wallet *wallet, struct uncleared *search,
 	bool is_early = perch_now() < reservation->start &&
 			(reservation->flags & PERCH_AIRBORNE) == 0;
 	bool waits = reservation->state == PERCH_CONFIRMED ||
-		     wallet_has_open_request(reservation);
+		     request_status_is_open(reservation);
 	if (!waits || is_early || perch_now() >= reservation->end)
 		return false;
 

@@ -15,4 +15,7 @@ void wallet_check_values(const struct wallet *wallet);
 _Noreturn void wallet_refuse_values(
 	const struct wallet *wallet, const char *options);
 
+/* Read an argument of the form PORT/PAD. False: it is malformed. */
+bool wallet_parse_place(struct wallet_place *out, const char *text);
+
 #endif

@@ -75,8 +75,6 @@ struct wallet_place {
 	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
 };
 struct wallet_place wallet_place(const struct wallet *wallet, const char *name);
-/* The same for any text. False: it is malformed. */
-bool wallet_parse_place(struct wallet_place *out, const char *text);
 /* Read a port from --name, --pads ("A/north,B/north,C": pad/group), --lead,
  * --before, --after, --duration, --hold and --no-show. A time that is not set
  * is -1. Return false if a name or the pad list is malformed. */
@@ -259,11 +257,6 @@ void wallet_json_outcome(const struct wallet *wallet, struct json *json,
 	const struct perch_outcome *outcome);
 void wallet_json_start(struct json *json, const struct start_verdict *start);
 void wallet_json_as_of(struct json *json, const struct perch_as_of *as_of);
-/* True if a reservation waits for the port's answer, as an emergency does
- * whenever it is in the air without a clearance. */
-bool wallet_has_open_request(const struct perch_reservation *r);
-/* Return the word for a reservation's state, for people. */
-const char *wallet_state_word(const struct perch_reservation *r);
 /* Return the sentence for a reservation with an open request. */
 const char *wallet_open_request_text(
 	const struct wallet *wallet, const struct perch_reservation *r);

@@ -216,7 +216,8 @@ static bool has_closure(
 	return false;
 }
 
-/* Who has made a closure by the port, and for which pads. */
+/* The maker of a closure by the port: this service, or another one for one pad
+ * or for all. */
 enum closure_origin { BY_SERVICE, FOR_PAD, FOR_PORT, CLOSURE_ORIGINS };
 
 static enum closure_origin origin_of(const struct named_pad *named,

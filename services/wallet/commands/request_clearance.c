@@ -197,7 +197,7 @@ static bool ask_ledger(
 	if (refusal != NULL && refusal->code == REFUSAL_STATE)
 		seen->movement = PERCH_DEPARTURE;
 	if (refusal != NULL && refusal->code == REFUSAL_VERSION)
-		seen->movement = PERCH_ARRIVAL; /* it has gone around */
+		seen->movement = PERCH_ARRIVAL; /* after a go-around */
 	return refusal != NULL && refusal->code != REFUSAL_MOVED;
 }
 

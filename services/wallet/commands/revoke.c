@@ -28,7 +28,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (stops)
 		staff_write_stop(wallet, tx, &seen, "clearance revoked");
 
-	/* Whoever sees a danger must not take an emergency's priority away. */
+	/* A person who sees a danger must not take an emergency's priority
+	 * away. */
 	if (is_seen && (seen.flags & PERCH_EMERGENCY) != 0)
 		fprintf(stderr,
 			wallet_localize(wallet,

@@ -4,6 +4,7 @@
  * if its sensor cannot show that the movement is over.
  */
 #include "wallet/locks.h"
+#include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"number", "N",

@@ -17,6 +17,7 @@
 #include "monitor/describe.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
+#include "wallet/request_status.h"
 #include "wallet/restrictions.h"
 #include "monitor/refusal_facts.h"
 #include "pilot/history.h"
@@ -639,20 +640,6 @@ int wallet_print_not_found(const struct wallet *wallet, const char *text)
 		wallet_localize(wallet, text));
 }
 
-bool wallet_has_open_request(const struct perch_reservation *r)
-{
-	bool is_waiting_emergency = r->state == PERCH_CONTINGENT &&
-				    (r->flags & PERCH_EMERGENCY) != 0;
-
-	return r->asked != 0 &&
-	       (r->state == PERCH_CONFIRMED || is_waiting_emergency);
-}
-
-const char *wallet_state_word(const struct perch_reservation *r)
-{
-	return stop_is_vacated(r) ? "landed" : wallet_state_name(r->state);
-}
-
 const char *wallet_open_request_text(
 	const struct wallet *wallet, const struct perch_reservation *r)
 {
@@ -704,7 +691,7 @@ void wallet_print_reservation(
 						"the aircraft; if it is still "
 						"in the air, request a "
 						"clearance again"));
-	if (wallet_has_open_request(r))
+	if (request_status_is_open(r))
 		output_line("    %s", wallet_open_request_text(wallet, r));
 	if (wallet_no_show_text(wallet, r) != NULL)
 		output_line("    %s", wallet_no_show_text(wallet, r));

@@ -11,6 +11,7 @@
 
 #include "client/convert.h"
 #include "monitor/listing.h"
+#include "plan/stop.h"
 
 const char *wallet_localize(const struct wallet *wallet, const char *text)
 {
@@ -144,4 +145,9 @@ const char *wallet_format_slot(
 const char *wallet_state_name(unsigned state)
 {
 	return listing_state_name(state);
+}
+
+const char *wallet_state_word(const struct perch_reservation *r)
+{
+	return stop_is_vacated(r) ? "landed" : wallet_state_name(r->state);
 }

@@ -33,5 +33,8 @@ const char *wallet_format_slot(
 /* Return the name of a reservation's state. The evaluator has the state 0 for
  * one whose end is unknown. */
 const char *wallet_state_name(unsigned state);
+/* Return the word for people: an unidentified landing reads as "landed" when
+ * its pad is empty again. */
+const char *wallet_state_word(const struct perch_reservation *r);
 
 #endif
