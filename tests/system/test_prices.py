@@ -385,6 +385,7 @@ def test_a_disputed_line_has_its_own_sum(cluster):
     made = cleared_landing(cluster)
     tower = Signer(cluster, "haneda")
     tower.do("op_revoke", reservation=bytes.fromhex(made["reservation"]))
+    tower.report("op_unused", "haneda", "B", "")
     tower.close()
     cluster.wallet("alice", f"end-flight {made['reservation']}")
 
