@@ -91,7 +91,7 @@ def test_a_flight_while_keys_change(cluster):
     replace_key(cluster, "kansai", "kansai2")
     sign(cluster, "kansai2", "op_revoke", reservation=arrival)
     assert Signer(cluster, "second").request(arrival) == "granted"
-    until(lambda: len(rows(event="final", op="clear")) == 2, 30, "the device clears")
+    until(lambda: rows(event="final", op="clear", nonce=2), 30, "the device clears")
     assert not rows(event="key")
 
     cluster.script("kill", "kansai")
