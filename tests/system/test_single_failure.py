@@ -5,7 +5,7 @@ the air. A second aircraft books its landing after the failure, so the controlle
 cannot get by with its old timetable. All transactions go through a page.
 """
 
-# test: ci seconds=130 needs=web,etcd
+# test: ci seconds=130 needs=web,etcd guards=services/controller/view
 
 import itertools
 import json
@@ -17,7 +17,7 @@ from shlex import split
 
 import pytest
 
-from cluster import BIN, ENGINES, Cluster, needs_etcd, until
+from cluster import ALL, BIN, ENGINES, Cluster, needs_etcd, until
 from pyclient import identity_of, now_ms
 
 LIMIT_S = 10  # from the request, or the controller's start, to the order to land
@@ -261,7 +261,10 @@ class World:
 def each_fails(engine):
     with Cluster(engine=engine, topology="mesh", **ENGINES[engine]) as cluster:
         world = World(cluster)
-        servers = [*world.nodes, *world.evaluators, *world.pages]
+        servers = [*world.nodes]
+        # An evaluator or a page fails alike with each engine.
+        if engine == "bft" or ALL:
+            servers += [*world.evaluators, *world.pages]
         for fail, names in (
             (world.kill, servers),
             (world.freeze, servers),
