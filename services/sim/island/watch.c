@@ -321,8 +321,15 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 	time_ms disturbed_at = latest(lands ? watch->rivalled_at : 0,
 		latest(pad->overruled_at, twin->overruled_at));
 
+	/* A stop can be in a block from before the movement, which became final
+	 * only after it. */
+	bool was_stopped_unseen =
+		apron->stalled_until >= moved->at &&
+		(pad->stopped_at != 0 || pad->released_at >= moved->at);
+
 	apron->tally.incursions++;
-	if (moved->until == 0 || pad->unlocked_at >= moved->at ||
+	if (moved->until == 0 || was_stopped_unseen ||
+		pad->unlocked_at >= moved->at ||
 		disturbed_at >= moved->at - NEWS_MS ||
 		(lands &&
 			(twin->pad != pad || twin->stands_since != moved->at)))
