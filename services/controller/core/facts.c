@@ -70,7 +70,8 @@ static bool is_claimed(
 	return false;
 }
 
-/* The interlock ends an order early if its approach was broken off. */
+/* The interlock ends an order early if its approach was broken off, or if the
+ * device has identified the aircraft after an unidentified landing. */
 static bool landing_is_over(
 	const struct core *core, size_t pad, const struct perch_lock *lock)
 {
@@ -78,6 +79,7 @@ static bool landing_is_over(
 		return true;
 	return !interlock_has_order(core->config.interlock, pad, true) &&
 	       (has_run_out(core, pad, lock) ||
+		       core_find_identified(core, lock->aircraft) == (int)pad ||
 		       core->pads[pad].broken_off_lock == lock->number);
 }
 
