@@ -37,7 +37,7 @@
 #                          finds planted faults
 #   run/test.sh mutants [lines | named | random] [OPTION...]
 #                          plant faults in copies of the controller, and count
-#                          those that the simulator finds: some minutes
+#                          those that simulator and unit tests find: some minutes
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes

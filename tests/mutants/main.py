@@ -1,11 +1,11 @@
-"""tests/mutants/main.py -- measures how well the simulator's closed loop tests the
-controller.
+"""tests/mutants/main.py -- measures how well the simulator's closed loop and the unit tests
+test the controller.
 
 lines: the share of the lines of the view and the decision that it executes.
 named: it must find each fault of named.py.
 missions: the same for the faults that only missions show.
-random: the share of random one-line faults that it finds. A fault counts if it
-changes an order or a transaction, and is found if the simulator complains.
+random: how many random one-line faults the controller's unit tests or the closed loop
+find. Each fault that compiles counts, also if it has no effect.
 """
 
 import argparse
@@ -20,11 +20,12 @@ from collections import deque
 from concurrent.futures import ThreadPoolExecutor
 
 from draw import draw
-from variant import BUILD, CONTROLLER, Builder, fly, fly_mutant, sources
+from variant import BUILD, CONTROLLER, Builder, fly, fly_mutant, prepare_unit_tests, sources
 
 from named import NAMED, NAMED_IN_MISSIONS
 
-PERCENT_MIN = 90
+LINES_PERCENT_MIN = 90
+FOUND_SHARE_MIN = 28 / 30
 NAMED_FLIGHTS_MAX = 30000
 
 
@@ -66,7 +67,7 @@ def measure_lines(options):
         if missed:
             print(f"{name}: not executed:", *missed)
     print(f"== lines: {executed} of {total} executed, {100 * executed / total:.1f} %")
-    return 100 * executed >= PERCENT_MIN * total
+    return 100 * executed >= LINES_PERCENT_MIN * total
 
 
 def fly_original(flights, seed, kind="--flights"):
@@ -102,28 +103,28 @@ def plant_in_missions(options):
 
 def plant_random(options):
     def plant(fault):
-        return fly_mutant(fault.file, fault.text(), options.flights)
+        return fly_mutant(fault.file, fault.text(), options.flights, unit_tests=unit_tests)
 
+    unit_tests = None if options.no_units else prepare_unit_tests()
     original = fly_original(options.flights, 1)
     found = counted = without_effect = 0
     for fault, outcome in in_order(plant, draw(random.Random(options.seed)), options.jobs):
         if outcome is None:
             continue
-        if outcome == original:
-            without_effect += 1
-            continue
 
         counted += 1
         found += bool(outcome.finding)
-        print(f"{fault.file}:{fault.number}: {outcome.finding or 'SURVIVES'}")
+        without_effect += outcome == original
+        survives = "SURVIVES, and changes no action" if outcome == original else "SURVIVES"
+        print(f"{fault.file}:{fault.number}: {outcome.finding or survives}")
         print(f"    - {fault.old.strip()}\n    + {fault.new.strip()}")
         if counted == options.count:
             break
     print(
         f"== random faults of seed {options.seed}: {found} of {counted} found;"
-        f" {without_effect} more have changed no action"
+        f" {without_effect} of the others have changed no action"
     )
-    return 100 * found >= PERCENT_MIN * counted
+    return found / counted >= FOUND_SHARE_MIN
 
 
 PARTS = {
@@ -144,6 +145,7 @@ def main():
     parser.add_argument("--flights", type=int, default=3000, help="for each program")
     parser.add_argument("--count", type=int, default=30, help="of random faults")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of their draw")
+    parser.add_argument("--no-units", action="store_true", help="only fly the random faults")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     options = parser.parse_args()
     sys.stdout.reconfigure(line_buffering=True)
