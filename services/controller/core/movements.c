@@ -219,7 +219,7 @@ void core_on_measured(
 	note_idle(p, state);
 	if (p->state.measured == 0 && state->is != PAD_UNKNOWN)
 		p->broken_off = state->broken_off;
-	if (core_was_occupied(p) &&
+	if (p->was_measured && !p->was_empty &&
 		driver_has_departed(state, p->state.aircraft))
 		add_take_off(core, pad, p->state.aircraft,
 			time_of(core, state->lifted_at, state));
@@ -245,8 +245,8 @@ void core_on_measured(
 /* ---- movements that no process has measured ---- */
 
 /* True if the pad shows the landing of its lock, and the ledger lacks it. An
- * identified landing ends its lock. Any other one leaves the lock, but occupies
- * or blocks the pad. */
+ * identified landing ends its lock. Any other one withdraws it, so a withdrawn
+ * lock cannot show whether an unidentified object has had its report. */
 static bool shows_landing(struct core *core, size_t pad)
 {
 	const struct perch_lock *lock = core_lock(core, pad);
@@ -255,7 +255,8 @@ static bool shows_landing(struct core *core, size_t pad)
 	if (lock == NULL || lock->movement != PERCH_ARRIVAL ||
 		!core_pad_is_fresh(core, pad) || p->state.is != PAD_OCCUPIED ||
 		core_occupant(core, pad) != NULL ||
-		(p->ledger.blocked && !core_is_identified(&p->state)))
+		((p->ledger.blocked || lock->withdrawn != 0) &&
+			!core_is_identified(&p->state)))
 		return false;
 	return p->state.aircraft[0] == '\0'
 		       ? p->state.by_air
@@ -326,6 +327,7 @@ static bool number_movement(
 		bool is_reported_by_staff =
 			movement->lock != 0 &&
 			find_named_lock(core, pad, movement) == NULL &&
+			(occupant->ledger.flags & PERCH_UNIDENTIFIED) == 0 &&
 			core_could_be(occupant, movement->aircraft);
 
 		if (is_reported_by_staff)
