@@ -353,10 +353,14 @@ static void answer_request(struct core *core,
 			reservation, reservation->pad, obstacle, out);
 	if (obstacle == OBSTACLE_NOT_THERE || obstacle == OBSTACLE_EARLY)
 		report_absence(core, reservation, out);
-	if (obstacle == OBSTACLE_NONE &&
-		!core_waits_for_weather(core, reservation) &&
-		(reservation->ledger.movement == PERCH_ARRIVAL ||
-			core_may_start(core, reservation, out)))
+	if (obstacle != OBSTACLE_NONE ||
+		core_waits_for_weather(core, reservation))
+		return;
+
+	/* The ledger has the last aircraft on an empty pad until `vacated`. */
+	if (reservation->ledger.movement == PERCH_ARRIVAL
+			? core_occupant(core, reservation->pad) == NULL
+			: core_may_start(core, reservation, out))
 		try_clear(core, reservation, out);
 }
 
