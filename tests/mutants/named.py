@@ -1,18 +1,18 @@
-"""tests/mutants/named.py -- faults that the controller or the pilot has had: title, file,
-the right text and the wrong one."""
+"""tests/mutants/named.py -- faults that the controller or the pilot has had, or their relatives:
+title, file, the right text and the wrong one."""
 
 NAMED = [
     (
-        "A closure gives no stop",
-        "core/decision.c",
-        "core_is_barred(core, reservation->pad, reservation))",
-        "core_is_stopped(core, reservation->pad))",
+        "A closure does not count",
+        "core/query.c",
+        "if (has_begun && core_surely_reached(core) < closure->until &&",
+        "if (false &&",
     ),
     (
-        '`contingent` is read as "land now"',
-        "core/query.c",
-        "return core_is_emergency(core, reservation) &&",
-        "return reservation->ledger.state == PERCH_CONTINGENT &&",
+        "An emergency gets no clearance",
+        "core/clear.c",
+        "return r->state != PERCH_CLEARED || needs_renewal(core, reservation);",
+        "return false;",
     ),
     (
         "A stop in the timetable does not count",
@@ -21,29 +21,28 @@ NAMED = [
         "return",
     ),
     (
-        "A go-around orders a landing",
-        "core/query.c",
-        "return note != NULL && note->is_emergency;",
-        "return note != NULL;",
+        "A withdrawn lock ends at once",
+        "core/facts.c",
+        "if (is_claimed(core, pad, lock))",
+        "if (true)",
     ),
     (
-        "An emergency on the ground holds its pad",
-        "core/operations.c",
-        "origin->is_grounded = op->kind == PERCH_OP_STAYED;",
-        "origin->is_grounded = false;",
+        "A lock without a movement stays for ever",
+        "core/facts.c",
+        "find_unused(core, pad, out);",
+        "",
     ),
     (
-        "The old order stays when an emergency moves",
+        "An order outlasts its lock",
         "core/decision.c",
-        "/* Rule 1: an order ends when its reservation moves. */",
-        "const struct core_note *note = core_note_of(core, &p->ordered_id);"
-        " if (note && note->is_emergency && note->pad != (int)pad) return true;",
+        "if (find_permitted(core, pad) == NULL || gives_way(core, pad))",
+        "if (find_permitted(core, pad) == NULL) return true; if (gives_way(core, pad))",
     ),
     (
-        "A report is renewed by the port's own clock",
-        "core/receipts.c",
-        "if (event->as_of <= limit) {",
-        "if (core->now <= limit) {",
+        "A report is not counted",
+        "core/movements.c",
+        ".sequence = movement->sequence,",
+        ".sequence = 0,",
     ),
     (
         "Measured movements are not kept on disk",
@@ -58,15 +57,15 @@ NAMED = [
         "false;",
     ),
     (
-        "A third port's word stops a diversion",
+        "A passer-by counts as identified",
         "core/query.c",
-        "return core_has_unreported_landing(core, r->aircraft) ||",
-        "return core_has_unreported_landing(core, r->aircraft) || (r->flags & PERCH_DISPUTED) ||",
+        "return state->aircraft[0] != '\\0' && !state->is_unidentified;",
+        "return state->aircraft[0] != '\\0';",
     ),
     (
         "`depart` goes on without the ledger",
         "core/decision.c",
-        "if (!is_arrival && has_lost_ledger(core))",
+        "if (!p->order.is_arrival && has_lost_ledger(core))",
         "if (false)",
     ),
     (
@@ -113,10 +112,10 @@ NAMED = [
         "true",
     ),
     (
-        "A standby ignores the orders in force",
-        "core/predecessor.c",
-        "return order->until != 0 &&",
-        "return false &&",
+        "A new controller does not stop the orders of the locks",
+        "core/core.c",
+        "core->pads[i].has_order = true;",
+        "",
     ),
     (
         "A controller without the lease keeps its pads",
