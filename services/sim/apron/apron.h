@@ -121,6 +121,7 @@ struct apron_pad {
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
 	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
 					       `stop` */
+	time_ms doubted_until; /* `held_until` of an unidentified landing */
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
 	time_ms stayed_at, denied_at; /* the last `stayed`; false `vacated` */
 	time_ms unlock_at;    /* the staff send no `unused` before this */
@@ -217,6 +218,7 @@ struct apron_record {
 	time_ms gone_around_at, last_around_at; /* the same for a go-around */
 	time_ms declared_at, declared_start; /* its last emergency and window */
 	bool has_emergency;
+	bool was_refused;      /* an emergency, while it was in the air */
 	time_ms departed_at;   /* the report of its take-off, if that was prompt
 				*/
 	bool has_left_cleared; /* that report has ended a lock */

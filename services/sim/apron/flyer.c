@@ -581,9 +581,10 @@ static bool must_choose(const struct apron *apron,
 	const struct apron_booking *landing)
 {
 	if (apron->now < latest(aircraft->choose_at, aircraft->resumes_at) ||
-		is_fixed(apron, aircraft) ||
-		(landing->flags & RECORD_UNIDENTIFIED) != 0)
+		is_fixed(apron, aircraft))
 		return false;
+	if ((landing->flags & RECORD_UNIDENTIFIED) != 0)
+		return true;
 	if (landing->state != RESERVATION_CONTINGENT)
 		return landing->state == RESERVATION_CONFIRMED;
 	return (landing->flags & RECORD_EMERGENCY) == 0 ||

@@ -132,13 +132,18 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 			latest(port->awake_at, apron->now) + TAKE_OVER_MS;
 }
 
+/* Without a feed, only the timetable shows a stop. It comes from an evaluator,
+ * and after an outage only when the last query has failed. */
 time_ms rules_connected_since(const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
+	time_ms unread = latest(until[STATION_CUT],
+		latest(until[STATION_LAGGING], port->cheated_at + BOOT_MS));
+	time_ms late = latest(
+		until[STATION_FLAKY], earlier_of(until[STATION_UNFED], unread));
 
 	return latest(port->awake_at,
-		latest(until[STATION_CUT],
-			until[STATION_FLAKY] + LATE_MESSAGE_MS));
+		latest(until[STATION_CUT], late + LATE_MESSAGE_MS));
 }
 
 time_ms rules_healthy_since(
@@ -629,7 +634,7 @@ void rules_on_take_off_cleared(
 void rules_on_refused_emergency(struct apron *apron,
 	const struct apron_letter *letter, enum refusal code)
 {
-	const struct apron_aircraft *aircraft = letter->aircraft;
+	struct apron_aircraft *aircraft = letter->aircraft;
 
 	if (!letter->is_in_air || !apron_is_in_air(aircraft) ||
 		letter->made_at <= aircraft->stands_since)
@@ -638,8 +643,9 @@ void rules_on_refused_emergency(struct apron *apron,
 		story_fail(apron, 8, NULL, aircraft,
 			"%s is in the air, and its emergency is refused: %s",
 			aircraft->name, refusal_name(code));
-	else
+	else if (!aircraft->record.was_refused)
 		apron->tally.excused[EXCUSE_NO_EMERGENCY]++;
+	aircraft->record.was_refused = true;
 }
 
 /* Rule 10. The last 10 s of a clearance have no order. A take-off on a blind

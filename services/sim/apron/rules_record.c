@@ -40,6 +40,8 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	if (device->by_air && pad->stopped_at != 0)
 		apron->tally.excused[EXCUSE_STOPPED_PAD]++;
 
+	if (device->is_unidentified)
+		pad->doubted_until = pad->held_until[aircraft->index];
 	pad->owed_until[aircraft->index] = 0;
 	pad->movement_count++;
 	*last_movement(pad) = (struct apron_movement){aircraft, apron->now,
@@ -102,10 +104,13 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 		latest(pad->port->awake_at, device->blind_until) <
 			movement->at - MEASURE_MS;
 
-	/* A measured movement ends its order, unless it may be a passer-by. */
+	/* A measured movement ends its order. After an unidentified landing,
+	 * the interlock keeps that order to its end, even if the aircraft
+	 * leaves again. */
 	if (movement->was_measured && !movement->is_unidentified &&
 		device->order.is_arrival == movement->is_arrival)
-		pad->held_until[movement->aircraft->index] = apron->now;
+		pad->held_until[movement->aircraft->index] =
+			latest(apron->now, pad->doubted_until);
 }
 
 void rules_check_records(struct apron *apron, struct apron_pad *pad)
@@ -284,6 +289,12 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 	struct apron_movement *movement = find_movement(pad, aircraft, report);
 	const char *name = name_of(report->is_arrival);
 
+	/* People may name an aircraft after its landing was reported. */
+	if (movement != NULL && movement->is_reported &&
+		movement->is_unidentified && report->is_identified) {
+		movement->is_unidentified = false;
+		return;
+	}
 	if (movement == NULL || movement->is_reported) {
 		story_fail(apron, 9, pad, aircraft, "the ledger has a %s %s",
 			name,

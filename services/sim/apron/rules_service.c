@@ -162,14 +162,15 @@ static bool misleads_device(
 	const struct apron *apron, const struct apron_pad *pad)
 {
 	time_ms known = pad->device->vouched_at;
+	/* Only the feed has the report. */
+	time_ms fed = latest(rules_healthy_since(apron, pad->port),
+		pad->port->station.until[STATION_UNFED]);
 
 	if (known > pad->denied_at)
-		return known > latest(pad->denied_at,
-				       rules_healthy_since(apron, pad->port)) +
-				       2 * NEWS_MS;
+		return known > latest(pad->denied_at, fed) + 2 * NEWS_MS;
 	return !apron->has_late_mail && known < pad->denied_at &&
 	       apron->now > pad->denied_at + MEASURE_MS &&
-	       pad->denied_at > rules_healthy_since(apron, pad->port) + NEWS_MS;
+	       pad->denied_at > fed + NEWS_MS;
 }
 
 static bool ignores_go_around(
@@ -296,6 +297,7 @@ static time_ms least_end(
 	if (aircraft->phase == PHASE_WAITING && cleared->pad == flight->to &&
 		aircraft->overruled_at < flight->booked_at &&
 		cleared->pad->overruled_at < flight->booked_at &&
+		aircraft->troubled_at < flight->booked_at &&
 		rules_healthy_since(apron, cleared->pad->port) <
 			flight->booked_at &&
 		flight->lands_at < from + NEWS_MS)
@@ -334,14 +336,16 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 		 apron->now + (lands ? 2 : 1) * STATION_CLEARANCE_MS +
 			 MEASURE_MS)
 		why = "for too long";
-	else if ((time_ms)op->until < least_end(apron, before))
+	else if ((time_ms)op->until < least_end(apron, before) &&
+		 !rules_is_closed(apron, pad, (time_ms)op->until))
 		why = "for too short a time";
 	if (why != NULL)
 		story_fail(apron, 10, pad, before->aircraft, "%s is cleared %s",
 			before->aircraft->name, why);
 }
 
-/* A `vacated` may have the time at which the next aircraft has come. */
+/* A `vacated` may have the time at which the next aircraft has come. A sensor
+ * that cannot identify takes any object for the aircraft. */
 void rules_on_presence(struct apron *apron, struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, time_ms time)
 {
@@ -354,7 +358,9 @@ void rules_on_presence(struct apron *apron, struct apron_pad *pad,
 				    rules_healthy_since(apron, pad->port)) >
 				    device->changed_at - MEASURE_MS)
 		return;
-	if (aircraft != NULL ? pad->aircraft != aircraft : device->is_occupied)
+	if (aircraft != NULL
+			? pad->aircraft != aircraft && !device->is_unidentified
+			: device->is_occupied)
 		story_fail(apron, 9, pad, aircraft,
 			"this report contradicts the pad's sensor");
 }

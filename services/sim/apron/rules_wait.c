@@ -90,6 +90,24 @@ static bool is_late(
 	       apron->now >= landing->end;
 }
 
+/* By rule 8, an emergency gets no order while it holds two other groups. */
+static bool holds_too_many(
+	const struct apron *apron, const struct apron_booking *landing)
+{
+	const struct apron_port *port = landing->pad->port;
+	size_t count = 0;
+
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct apron_pad *other = &port->pads[i];
+
+		count += other->group != landing->pad->group &&
+			 (apron->now < other->held_until[landing->aircraft
+								 ->index] ||
+				 other->lock.aircraft == landing->aircraft);
+	}
+	return count >= 2;
+}
+
 /* On its own pad, a lock lets only the same movement be cleared again. */
 static bool is_locked_against(const struct apron_booking *booking)
 {
@@ -134,7 +152,8 @@ static bool is_usable(
 		is_locked_against(landing))
 		return false;
 	if ((landing->flags & RECORD_EMERGENCY) != 0)
-		return !has_rival(apron, landing);
+		return !has_rival(apron, landing) &&
+		       !holds_too_many(apron, landing);
 	if (landing->start <= now && now + WAIT_MS < landing->end)
 		return !is_booked(apron, pad, landing, now, now);
 

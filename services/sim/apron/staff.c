@@ -173,6 +173,22 @@ bool staff_press_button(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
+/* Only the disk has a short press until its stop is final. */
+void staff_on_wipe(struct apron *apron, struct apron_port *port)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		struct apron_pad *pad = &port->pads[i];
+		struct apron_stop *stop = &pad->stops[APRON_BUTTON];
+
+		if (stop->since == 0 || stop->number != 0 ||
+			pad->device->pressed_until == stop->leaves_at)
+			continue;
+		apron->tally.excused[EXCUSE_LOST_PRESS]++;
+		*stop = (struct apron_stop){0};
+		note_stops(apron, pad);
+	}
+}
+
 /* A manager looks at the pad before an override, so only an absent colleague's
  * stop gets one. The button's stop has the port's own key. */
 static void send_release(struct apron *apron, struct apron_pad *pad, size_t who)

@@ -17,6 +17,9 @@ void staff_tend(struct apron *apron, struct apron_pad *pad);
  * stop. */
 void staff_on_op(struct apron *apron, const struct apron_fact *fact);
 
+/* The port's controllers have lost their disks. */
+void staff_on_wipe(struct apron *apron, struct apron_port *port);
+
 /* These are troubles, as in trouble.c. */
 bool staff_stop(struct apron *apron, struct apron_pad *pad);
 bool staff_stop_together(struct apron *apron, struct apron_pad *pad);

@@ -26,31 +26,34 @@ static const struct {
 } excuses[APRON_EXCUSES] = {
 	[EXCUSE_UNREPORTED] = {"movements without a report: not measured, or "
 			       "lost with a disk",
-		99, 99},
+		20, 12},
 	[EXCUSE_MISTIMED] =
-		{"reports with a wrong time: not watched, or a wrong clock", 99,
-			99},
+		{"reports with a wrong time: not watched, or a wrong clock", 40,
+			130},
 	[EXCUSE_INCURSION] = {"cleared movements as incursions: the same, or "
 			      "after the staff's `unused`",
-		99, 99},
+		8, 4},
 	[EXCUSE_LATE_STOP] =
-		{"orders that ended late: the controller was off or cut off",
-			99, 99},
+		{"orders that ended late: the controller was off or cut off", 5,
+			9},
+	[EXCUSE_LOST_PRESS] =
+		{"short presses of a stop button that were lost with a disk",
+			0.3, 0.3},
 	[EXCUSE_STOPPED_PAD] = {"movements on a stopped pad: too late to break "
 				"off, or without an order",
-		99, 99},
+		13, 17},
 	[EXCUSE_OCCUPIED_PAD] =
-		{"ordered descents onto something that has come meanwhile", 99,
-			99},
+		{"ordered descents onto something that has come meanwhile", 5,
+			1},
 	[EXCUSE_WITHDRAWAL] =
-		{"clearances withdrawn without a reason, after an outage", 99,
-			99},
+		{"clearances withdrawn without a reason, after an outage", 0.2,
+			1},
 	[EXCUSE_NO_EMERGENCY] =
 		{"emergencies refused in the air: the ledger knew of no flight",
-			99, 99},
+			26, 3},
 	[EXCUSE_LONG_WAIT] =
-		{"waits of over 5 minutes in the air, each with a cause", 99,
-			99},
+		{"waits of over 5 minutes in the air, each with a cause", 14,
+			5},
 };
 
 /* Memory that the processes share. */

@@ -357,8 +357,10 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 	if (target != NULL && target->port->sees_flights) {
 		target->device->broken_off++;
 		target->owed_until[aircraft->index] = 0;
-		if (apron->now <
-			target->bases[aircraft->index][true].cleared_until)
+		/* An emergency keeps its clearance for another approach. */
+		if (!aircraft->is_in_emergency &&
+			apron->now < target->bases[aircraft->index][true]
+					     .cleared_until)
 			target->broken_off_at = apron->now;
 		station_on_pads(&target->port->station, apron->now);
 	}
@@ -606,6 +608,7 @@ void trouble_wipe(struct apron *apron, struct apron_port *port, time_ms until)
 	story_add_port(apron, port,
 		"the controller gets an empty disk, and is off for %.0f s",
 		seconds_until(apron, port->station.until[STATION_OFF]));
+	staff_on_wipe(apron, port);
 	rules_on_wipe(apron, port);
 }
 

@@ -433,6 +433,8 @@ enum refusal __wrap_op_request_clearance_apply(
 		state_reservation(context->state, &op->reservation, &record)) {
 		read.port = record.port;
 		read.pad = record.pad;
+		if (op->movement == MOVEMENT_ARRIVAL)
+			read.version = record.version;
 	}
 	return __real_op_request_clearance_apply(context, &read);
 }
