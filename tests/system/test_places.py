@@ -40,7 +40,7 @@ def flight(cluster):
     alice.request(take_off["reservation"])
     until(clear, 30, "the clearance")
     place = {"port": "haneda", "pad": "A", "aircraft": "JA1"}
-    assert tower.do("op_departed", **take_off, **place, time=now_ms())[0] == "granted"
+    assert tower.report("op_departed", **place)[0] == "granted"
     alice.close()
     tower.close()
     return ids
