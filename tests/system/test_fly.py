@@ -29,7 +29,7 @@ def take_off(tower, flying):
 
     until(clear, 15, "the clearance")
     place = {name: slot[name] for name in ("port", "pad", "aircraft")}
-    assert tower.do("op_departed", **fields, **place, time=now_ms())[0] == "granted"
+    assert tower.report("op_departed", **place)[0] == "granted"
 
 
 def test_a_stopped_pad():
