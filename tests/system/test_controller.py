@@ -30,7 +30,6 @@ from controllers import (
     wait_state,
 )
 
-
 # ---- a whole flight ----
 
 
