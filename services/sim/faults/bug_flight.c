@@ -35,11 +35,12 @@ WRAPPED(flight_stop_movement);
 WRAPPED(flight_landing);
 WRAPPED(flight_protect);
 WRAPPED(flight_strand);
-WRAPPED(fact_find_reservation);
+WRAPPED(flight_note_departure);
+WRAPPED(fact_find_lock);
 WRAPPED(aircraft_id_is_canonical);
 WRAPPED(approvals_check);
 WRAPPED(op_clear_apply);
-WRAPPED(op_stayed_apply);
+WRAPPED(op_unused_apply);
 WRAPPED(op_revoke_apply);
 WRAPPED(op_go_around_apply);
 WRAPPED(op_declare_emergency_apply);
@@ -104,14 +105,22 @@ void __wrap_flight_stop_movement(
 		assume_on_ground(state, index);
 }
 
-enum refusal __wrap_op_stayed_apply(
-	struct op_context *context, const struct op_stayed *op)
+enum refusal __wrap_op_unused_apply(
+	struct op_context *context, const struct op_unused *op)
 {
-	struct op_stayed read = *op;
+	struct op_unused read = *op;
+	struct fact fact;
 
-	if (bug_planted() == BUG_OLD_STAY)
+	if (bug_planted() == BUG_OLD_STAY &&
+		fact_find_pad(context, op->port, op->pad, &fact) ==
+			REFUSAL_GRANTED) {
+		const struct port *port =
+			&context->state->ports[fact.where.port];
+
+		read.lock = port->pads[fact.where.pad].lock.number;
 		read.time = (uint64_t)context->now;
-	return __real_op_stayed_apply(context, &read);
+	}
+	return __real_op_unused_apply(context, &read);
 }
 
 uint32_t __wrap_flight_landing(const struct state *state, uint32_t departure)
@@ -250,24 +259,29 @@ enum refusal __wrap_op_terminate_apply(
 	return __real_op_terminate_apply(context, op);
 }
 
-enum refusal __wrap_fact_find_reservation(const struct op_context *context,
-	struct view reservation, struct view aircraft, uint64_t movement,
-	uint64_t time, struct fact *out)
+void __wrap_fact_find_lock(const struct op_context *context, uint64_t number,
+	struct view aircraft, uint64_t movement, uint64_t time,
+	struct fact *out)
 {
-	enum refusal code = __real_fact_find_reservation(
-		context, reservation, aircraft, movement, time, out);
-	if (bug_planted() != BUG_FAR_REPORT || code != REFUSAL_GRANTED)
-		return code;
+	const struct state *state = context->state;
 
-	uint32_t index = reservation_find(context->state, &out->id);
-	if (index == TABLE_NONE)
-		return code;
-	const struct reservation *self = reservation_at(context->state, index);
-	if (self->state == RESERVATION_CONFIRMED &&
-		self->movement == MOVEMENT_DEPARTURE &&
-		self->port == out->where.port && self->pad == out->where.pad)
-		out->index = index;
-	return code;
+	__real_fact_find_lock(context, number, aircraft, movement, time, out);
+	if (bug_planted() != BUG_FAR_REPORT || out->lock.number != 0 ||
+		movement != MOVEMENT_DEPARTURE)
+		return;
+
+	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+		at = reservation_at(state, at)->aircraft_next) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (one->state == RESERVATION_CONFIRMED &&
+			one->movement == MOVEMENT_DEPARTURE &&
+			one->port == out->where.port &&
+			one->pad == out->where.pad) {
+			out->index = at;
+			out->id = one->id;
+		}
+	}
 }
 
 enum refusal __wrap_approvals_check(const struct op_context *context)
@@ -296,12 +310,17 @@ enum refusal __wrap_op_describe_aircraft_apply(
 
 /* ---- the ledger knows slots, and no aircraft ---- */
 
+void __wrap_flight_note_departure(struct state *state, uint32_t departure)
+{
+	if (bug_planted() != BUG_UNSEEN_LEG)
+		__real_flight_note_departure(state, departure);
+}
+
 bool __wrap_rule_active(const struct state *state, enum rule_change rule)
 {
 	enum bug bug = bug_planted();
 
-	if ((bug == BUG_UNSEEN_LEG && rule == RULE_SEEN_TO_LEAVE) ||
-		(bug == BUG_TWO_FLIGHTS && rule == RULE_ONE_LEG_AT_A_TIME) ||
+	if ((bug == BUG_TWO_FLIGHTS && rule == RULE_ONE_LEG_AT_A_TIME) ||
 		(bug == BUG_SILENT_STRAND && rule == RULE_LANDING_LOST) ||
 		(bug == BUG_REVOKE_UNDONE && rule == RULE_STAFF_REVOKE_STOPS) ||
 		(bug == BUG_NO_EARLY_LANDING && rule == RULE_EARLY_ARRIVAL))
