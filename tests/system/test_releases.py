@@ -438,7 +438,7 @@ def begins_with(new, old):
 
 # No release 1.x gets the new values, because it cannot follow protocol version 3.
 LIMITS_OF_2_0 = {
-    ("record_reservation", "flags"): [0, 511],
+    ("record_reservation", "flags"): [0, 16383],
     ("record_pad", "closures"): [0, 8],
     ("proof", "port"): [1, 36000],
     ("ports", "ports"): [0, 32],
