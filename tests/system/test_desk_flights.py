@@ -14,7 +14,6 @@ from browser import axe, browser
 from cluster import Cluster, until
 from desk_tab import SETBACK, Tab
 
-
 HOSTILE = "<img src=x onerror=alert(1)>"
 DAY, LATER = (time.strftime("%Y-%m-%d", time.gmtime(time.time() + days * 86400)) for days in (3, 6))
 

@@ -1,5 +1,5 @@
-/* web/model/tx_closures.h -- what the closures of one transaction have in
- * common.
+/* web/model/tx_closures.h -- the common port and reason of a transaction's
+ * closures.
  *
  * A transition names its transaction, but not the operation in it. So a flight
  * that a closure has displaced gets a port and a reason only if the
