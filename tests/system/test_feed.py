@@ -250,7 +250,7 @@ def lands(world, alice, port, aircraft):
 @pytest.mark.separate
 def test_controller():
     """Even if all nodes hide the feed's blocks, the proofs show a request. If the evaluator
-    stops, the feed shows a revocation. If no node serves the feed, it takes all blocks."""
+    stops, the feed shows a revocation. If no node serves the feed, the proofs suffice."""
     with Cluster(nodes=3, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
         alice, kansai = (signer.Signer(cluster, who) for who in ("alice", "kansai"))
         alice.reserve("kansai", "C", 300, 360, "JA00", ARRIVAL)  # a movement is near
@@ -271,9 +271,8 @@ def test_controller():
                 os.kill(cluster.pid("evaluator"), signal.SIGCONT)
 
         with controller(world, "naha", lie := lies.Answers(["feed_query"], refused("type"))):
-            until(lambda: follows_blocks(world), 20, "the controller takes all blocks")
             lands(world, alice, "naha", "JA02")
-            assert lie.told
+            assert lie.told and not follows_blocks(world)
 
 
 class LowersHead(Conduct):
