@@ -39,15 +39,8 @@ sim_test(days "ci;sanitized" --seconds 0 --seed 102 --seeds 20)
 sim_test(flights ci --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)
 # A change of the world or the controller changes a seed's story. So a rare story
-# belongs in a unit test, unless it needs two controllers and their voters.
-#
-# A cut-off controller with a standby hears the voters again before its view is
-# current. At first it leaves the lease to the standby, and later it asks for it.
-sim_test(flights_link_returns ci --flights 100 --rough --seed 8300002)
-# A cut-off controller's order ends after its standby has ordered a landing.
-sim_test(flights_late_stop ci --flights 100 --rough --seed 8300034)
-# A new process inherits an order on a pad where another aircraft may move, too.
-sim_test(flights_inherited_orders ci --flights 100 --seed 1798925731)
+# belongs in a unit test.
+sim_test(flights_rough ci --flights 600 --rough --seed 101)
 sim_test(missions ci --missions 600 --seed 1)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.

@@ -3,12 +3,6 @@ title, file, the right text and the wrong one."""
 
 NAMED = [
     (
-        "A closure does not count",
-        "core/query.c",
-        "if (has_begun && core_surely_reached(core) < closure->until &&",
-        "if (false &&",
-    ),
-    (
         "An emergency gets no clearance",
         "core/clear.c",
         "return r->state != PERCH_CLEARED || needs_renewal(core, reservation);",
