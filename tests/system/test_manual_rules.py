@@ -79,8 +79,9 @@ class Scene:
                 self.values[match[1]] = getattr(self, match[1].lower())()
             return self.values[match[1]]
 
-        if text in ("haneda", "kansai"):
-            return self.named(text)
+        port, slash, pad = text.partition("/")
+        if port in ("haneda", "kansai"):
+            return self.named(port) + slash + pad
         return re.sub(r"\$(\w+)", variable, text.replace("JA01XY", self.aircraft))
 
     def submit(self, signer, *operations):
