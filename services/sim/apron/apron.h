@@ -148,7 +148,7 @@ struct apron_port {
 	struct key key, workers[APRON_WORKERS];
 	struct station station;
 	bool sees_flights; /* its sensors know a flight without an order, too */
-	/* What its sensors show when something comes under an order to land. */
+	/* The name that its sensors give to a newcomer under `land`. */
 	enum {
 		SENSOR_IDENTIFIES,
 		SENSOR_GUESSES,  /* the order's aircraft, as with the driver
@@ -247,7 +247,7 @@ struct apron_aircraft {
 	struct apron_port *port;    /* its place, or its destination */
 	struct apron_pad *pad;      /* the pad under it, or NULL */
 	struct apron_pad *target;   /* the pad of its start or descent */
-	struct apron_pad *test_pad; /* it hovers above this pad for a test */
+	struct apron_pad *test_pad; /* the pad of its test hover */
 	time_ms stands_since, stays_until;
 	struct apron_flight flight, next;
 

@@ -524,12 +524,12 @@ static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
 	const struct apron_booking *landing = follow_landing(apron, aircraft);
 
 	if (apron->now < aircraft->done_at) {
-		bool must_tell = !aircraft->was_cleared_off &&
-				 is_mistaken(aircraft, landing);
+		bool must_report = !aircraft->was_cleared_off &&
+				   is_mistaken(aircraft, landing);
 
-		if (must_tell && apron->now >= aircraft->ask_at)
+		if (must_report && apron->now >= aircraft->ask_at)
 			request(apron, aircraft, landing, REPEAT_MS);
-		if (aircraft->emergency_moves == 0 && !must_tell)
+		if (aircraft->emergency_moves == 0 && !must_report)
 			aircraft->next_at = aircraft->done_at;
 		return;
 	}

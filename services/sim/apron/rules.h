@@ -20,7 +20,7 @@ struct apron_report {
 	time_ms time;
 	bool is_incursion;
 	bool is_identified;
-	bool ends_flight; /* it has changed a reservation */
+	bool ends_flight; /* the report has changed a reservation */
 };
 
 /* Call each of these every RULES_EVERY_MS. */

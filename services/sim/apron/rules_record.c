@@ -268,7 +268,8 @@ static void check_uncleared(struct apron *apron, const struct apron_pad *pad,
 			movement->aircraft->name);
 }
 
-/* The ledger takes a report for news only while it is fresh. */
+/* The ledger takes a report for news only while it is fresh, and only if it
+ * names the aircraft. */
 static void note_departure(struct apron *apron,
 	const struct apron_movement *movement,
 	const struct apron_report *report)
@@ -314,5 +315,6 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 			movement->aircraft->name);
 	check_time(apron, pad, movement, report);
 	check_uncleared(apron, pad, movement, report);
-	note_departure(apron, movement, report);
+	if (aircraft != NULL)
+		note_departure(apron, movement, report);
 }
