@@ -513,15 +513,23 @@ static void end_lock(struct naive *naive, const struct naive_fact *fact)
 	naive->locks[fact->port][fact->pad] = (struct naive_lock){0};
 }
 
-/* Return a reservation of the operator whose aircraft has moved, or NULL. */
-static struct naive_entry *find_owner(
-	struct naive *naive, const struct naive_fact *fact)
+/* Note that an aircraft has left without a take-off, or that it is back. That
+ * concerns the operators of its next plan here, and of its stay. */
+static void note_hover(
+	struct naive *naive, const struct naive_fact *fact, bool is_back)
 {
-	struct naive_entry *next = naive_first_plan(naive, fact->aircraft);
+	const struct naive_entry *both[] = {
+		naive_first_plan(naive, fact->aircraft),
+		naive_find_stay(naive, fact->aircraft, fact->port, fact->pad)};
 
-	if (next != NULL && next->port == fact->port)
-		return next;
-	return naive_find_stay(naive, fact->aircraft, fact->port, fact->pad);
+	for (size_t i = 0; i < 2 && is_fresh(naive, fact); i++) {
+		if (both[i] == NULL || both[i]->port != fact->port)
+			continue;
+		if (!is_back)
+			naive_note_left(naive, both[i]);
+		else if (naive_lacks_landing(naive, both[i]))
+			naive_forget_left(naive, both[i]);
+	}
 }
 
 static enum refusal apply_departed(
@@ -541,8 +549,8 @@ static enum refusal apply_departed(
 		fact->time, fact->time);
 	if (fact->self != NULL && !fact->self->airborne)
 		leave(naive, fact->self, fact->time);
-	else if (is_fresh(naive, fact) && find_owner(naive, fact) != NULL)
-		naive_note_left(naive, find_owner(naive, fact));
+	else
+		note_hover(naive, fact, false);
 
 	if (report.lock.number != 0)
 		end_lock(naive, fact);
@@ -622,10 +630,7 @@ static enum refusal apply_landed(
 	if (report.lock.number != 0)
 		end_lock(naive, fact);
 
-	const struct naive_entry *owner = find_owner(naive, fact);
-	if (is_fresh(naive, fact) && owner != NULL &&
-		naive_lacks_landing(naive, owner))
-		naive_forget_left(naive, owner);
+	note_hover(naive, fact, true);
 	naive_note_seen(
 		naive, fact->aircraft, fact->port, fact->pad, 0, fact->time);
 	dispute(naive, fact, true);

@@ -124,14 +124,15 @@ void fact_find_lock(const struct op_context *context, uint64_t number,
 	out->cleared = self->state == RESERVATION_CLEARED;
 }
 
-uint32_t fact_find_owner(const struct state *state, const struct fact *fact)
+void fact_find_owners(const struct state *state, const struct fact *fact,
+	uint32_t out[FACT_OWNERS])
 {
 	uint32_t next = itinerary_next_leg(state, fact->aircraft);
+	bool is_here = next != TABLE_NONE &&
+		       reservation_at(state, next)->port == fact->where.port;
 
-	if (next != TABLE_NONE &&
-		reservation_at(state, next)->port == fact->where.port)
-		return next;
-	return stay_find(state, fact->aircraft, &fact->where);
+	out[0] = is_here ? next : TABLE_NONE;
+	out[1] = stay_find(state, fact->aircraft, &fact->where);
 }
 
 /* If there are several landing places, only the one with the lowest id is in

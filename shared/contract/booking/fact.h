@@ -56,9 +56,12 @@ enum refusal fact_count(
 void fact_find_lock(const struct op_context *context, uint64_t number,
 	struct view aircraft, uint64_t movement, uint64_t time,
 	struct fact *out);
-/* Return a reservation that shows whose aircraft has moved, or TABLE_NONE: its
- * next one if that is at this port, or else its stay on this pad. */
-uint32_t fact_find_owner(const struct state *state, const struct fact *fact);
+/* Find the reservations that show whose aircraft has moved: its next one if
+ * that is at this port, and its stay on this pad. Each may be TABLE_NONE. A
+ * port cannot tell an owner from a hirer, so both count. */
+enum { FACT_OWNERS = 2 };
+void fact_find_owners(const struct state *state, const struct fact *fact,
+	uint32_t out[FACT_OWNERS]);
 /* Mark the aircraft's landing places as disputed (it is on the ground), or not
  * any more (it has departed). Put one of those into the receipt. */
 void fact_dispute(

@@ -96,6 +96,18 @@ static void note_seen(struct state *state, struct view aircraft, uint32_t party)
 	}
 }
 
+/* The aircraft has left without a take-off, and may need to land. */
+static void note_departure(struct state *state, const struct fact *fact)
+{
+	uint32_t owners[FACT_OWNERS];
+
+	fact_find_owners(state, fact, owners);
+	for (size_t i = 0; i < FACT_OWNERS; i++) {
+		if (owners[i] != TABLE_NONE)
+			flight_note_departure(state, owners[i]);
+	}
+}
+
 enum refusal op_departed_apply(
 	struct op_context *context, const struct op_departed *op)
 {
@@ -111,14 +123,10 @@ enum refusal op_departed_apply(
 	bool is_used = is_departure(context, fact.index);
 	fact_check_incursion(context, &fact, is_used);
 	terms_note_seen(state, fact.aircraft, &fact.where, time, time);
-	if (is_used) {
+	if (is_used)
 		depart(context, &fact, time);
-	} else if (fact.is_fresh) {
-		uint32_t owner = fact_find_owner(state, &fact);
-
-		if (owner != TABLE_NONE)
-			flight_note_departure(state, owner);
-	}
+	else if (fact.is_fresh)
+		note_departure(state, &fact);
 
 	if (fact.lock.number != 0) {
 		lock_end(state, &fact.where);

@@ -105,12 +105,19 @@ static enum reservation_state land(
  * concern can say so. */
 static void forget_departure(struct state *state, const struct fact *fact)
 {
-	uint32_t owner = fact_find_owner(state, fact);
+	uint32_t owners[FACT_OWNERS];
 
-	if (owner != TABLE_NONE &&
-		flight_lacks_landing(state, reservation_at(state, owner)))
-		unpaired_leg_drop(state, UNPAIRED_DEPARTURE,
-			reservation_at(state, owner), 0, INT64_MAX);
+	fact_find_owners(state, fact, owners);
+	for (size_t i = 0; i < FACT_OWNERS; i++) {
+		if (owners[i] == TABLE_NONE)
+			continue;
+
+		const struct reservation *one =
+			reservation_at(state, owners[i]);
+		if (flight_lacks_landing(state, one))
+			unpaired_leg_drop(
+				state, UNPAIRED_DEPARTURE, one, 0, INT64_MAX);
+	}
 }
 
 enum refusal op_landed_apply(
