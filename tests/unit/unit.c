@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "crypto/crypto.h"
 
-enum { TESTS_MAX = 128, EXIT_SKIPPED = 77 };
+enum { TESTS_MAX = 256, EXIT_SKIPPED = 77 };
 
 /* cmocka skips the entries without a name. */
 static struct CMUnitTest tests[TESTS_MAX];

@@ -144,15 +144,17 @@ TEST(only_a_measurement_after_the_clearance_counts)
 		struct flight_plan flight = book_flight(how);
 		const struct id *id = &flight.departure;
 		time_ms until = f->now + MINUTE;
+		uint64_t stale = ledger_is_v2() ? 0 : REFUSAL_PAD_STALE;
 
 		assert_int_equal(clear_take_off(&flight), 0);
 		stay(&flight);
 		next_block(MINUTE);
 		assert_int_equal(
-			stayed_at(until - 1, TOWER, "east", "a", id, "X1"), 0);
+			stayed_at(until - 1, TOWER, "east", "a", id, "X1"),
+			stale);
 		assert_int_equal(
 			stayed_at(until + HOUR, TOWER, "east", "a", id, "X1"),
-			0);
+			stale);
 		assert_int_equal(
 			stayed_at(until, TOWER, "north", "a", id, "X1"), 0);
 		assert_int_equal(take_landing(&flight), REFUSAL_PRIORITY);
@@ -185,7 +187,8 @@ TEST(a_port_does_not_ground_an_aircraft_that_goes_around)
 
 	stay(&flight);
 	assert_int_equal(record_at(&flight.arrival).flags,
-		RECORD_AIRBORNE | RECORD_DISPUTED);
+		RECORD_AIRBORNE | RECORD_DISPUTED |
+			from_version_3(RECORD_WENT_AROUND));
 	assert_int_equal(cancel(ALICE, &flight.arrival), 0);
 }
 
@@ -402,6 +405,8 @@ TEST(a_round_trip)
  * snapshot, so it must not show in the transitions. */
 TEST(a_landing_releases_other_places_in_order_of_id)
 {
+	only_before_locks();
+
 	for (int i = 0; i < 4; i++) {
 		struct flight_plan flight = book_flight(AS_PAIR);
 		const struct id *ids[2] = {&flight.arrival, &flight.departure};
@@ -651,6 +656,8 @@ TEST(an_emergency_does_not_free_the_approach_of_a_cleared_take_off)
 
 TEST(a_report_binds_a_reservation_only_near_its_window)
 {
+	only_before_locks();
+
 	struct flight_plan flight =
 		plan_flight((test_protocol() < 2 ? 15 * MINUTE : 3 * HOUR) + 1);
 

@@ -220,10 +220,9 @@ TEST(an_expired_hold_delays_no_early_take_off)
 	state_set_chain(f->memory.state, CHAIN_POW);
 	struct flight_plan out = plan_flight(0);
 	assert_int_equal(confirm(ALICE, &out.departure, 1), 0);
-	assert_int_equal(departed(TOWER, "east", "a", &out.departure, "X1"), 0);
+	leave_cleared(TOWER, "east", "a", &out.departure);
 	next_block(10 * MINUTE);
-	assert_int_equal(
-		landed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	land_cleared(WEST_TOWER, "west", "b", &out.arrival);
 
 	reserve_many("east", "c", f->now + HOUR, CROWD, "");
 	struct flight_plan back = plan_return(20 * MINUTE);
@@ -283,6 +282,7 @@ TEST(a_lapsed_clearance_blocks_no_other)
 
 	fall_behind(&ids[0], RESERVATION_CLEARED);
 	assert_int_equal(request_movement(BOB, &ids[1], MOVEMENT_ARRIVAL), 0);
+	unlock(WEST_TOWER, "west", "b");
 	assert_int_equal(clear(WEST_TOWER, &ids[1], MOVEMENT_ARRIVAL), 0);
 }
 

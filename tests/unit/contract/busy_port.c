@@ -685,28 +685,18 @@ TEST(waiting_lists_beyond_the_journal_come_before_a_newcomer)
 
 static void add_landed(struct tx_builder *builder)
 {
-	struct op_landed_v2 op = {.port = view_text("hub"),
-		.pad = view_text("b"),
-		.aircraft = view_text("X1"),
-		.time = T0 - HOUR};
-
-	ADD_OP(builder, op_landed_v2, &op);
+	add_landed_op(builder, T0 - HOUR, "hub", "b", NULL, "X1");
 }
 
 TEST(operations_beyond_the_journal_are_refused)
 {
-	struct op_departed_v2 left = {.port = view_text("hub"),
-		.pad = view_text("b"),
-		.aircraft = view_text("X1"),
-		.time = T0};
-
 	/* Each of these reports changes all reservations of the aircraft. */
 	occupy(8192);
 	arena_mark mark = clean_mark();
 	struct tx_builder *builder = new_tx(TOWER, TX_MODE_EACH);
 	for (size_t i = 0; i < TX_OPS_MAX / 2; i++) {
 		add_landed(builder);
-		ADD_OP(builder, op_departed_v2, &left);
+		add_departed_op(builder, T0, "hub", "b", NULL, "X1");
 	}
 	assert_int_equal(submit_op(), 0);
 	assert_int_equal(f->result.receipt.ops[1].code, 0);

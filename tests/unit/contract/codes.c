@@ -193,6 +193,8 @@ TEST(days)
 	assert_int_equal(
 		leave_early(ALICE, &back.departure), REFUSAL_DESTINATION);
 	assert_int_equal(departed(WEST_TOWER, "west", "b", &id, "X1"), 0);
+	if (!ledger_is_v2()) /* only the pilot says which flight that was */
+		assert_int_equal(request_clearance(ALICE, &back.arrival, 1), 0);
 	assert_int_equal(
 		abort_take_off(ALICE, &back.arrival, 0), REFUSAL_AIRBORNE);
 
@@ -798,7 +800,7 @@ TEST(a_full_aircraft)
 	op.movement = MOVEMENT_DEPARTURE;
 	assert_int_equal(reserve_as(ALICE, &op), 0);
 	struct id departure = granted_id();
-	assert_int_equal(departed(TOWER, "east", "a", &departure, "X1"), 0);
+	leave_cleared(TOWER, "east", "a", &departure);
 
 	for (int i = 0; i <= AIRCRAFT_LIVE_MAX; i++, at += MINUTE) {
 		op.start = (uint64_t)at;

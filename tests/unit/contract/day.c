@@ -97,7 +97,9 @@ TEST(abort_after_clearance)
 	assert_int_equal(abort_take_off(ALICE, &flight.departure, 0), 0);
 	assert_int_equal(state_of(&flight.departure), RESERVATION_CONFIRMED);
 	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
-	assert_int_equal(pad_at("east", 0).departing_until, f->now + MINUTE);
+	assert_int_equal(ledger_is_v2() ? pad_at("east", 0).departing_until
+					: lock_at("east", "a").until,
+		f->now + MINUTE);
 
 	next_block(5000);
 	stay(&flight);
@@ -328,6 +330,8 @@ TEST(offers_have_a_limit_of_work)
 
 TEST(seen_to_leave)
 {
+	only_before_locks();
+
 	struct flight_plan out = fly_west(), back = plan_return(HOUR),
 			   later = plan_return(2 * HOUR);
 
@@ -346,6 +350,7 @@ TEST(seen_to_leave)
 
 TEST(vacated_overtakes_departed)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan out = fly_west(), back = plan_return(10 * MINUTE);
 
@@ -367,6 +372,7 @@ TEST(repeated_report_takes_no_second_leg)
 
 TEST(seen_to_leave_after_its_clearance)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan flight = begin_flight();
 
@@ -378,6 +384,7 @@ TEST(seen_to_leave_after_its_clearance)
 
 TEST(seen_to_leave_for_a_single_landing)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan out = fly_west(), back = plan_return(HOUR);
 
@@ -390,6 +397,7 @@ TEST(seen_to_leave_for_a_single_landing)
 
 TEST(seen_to_leave_with_slots_for_any_movement)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan out = fly_west();
 	struct id up = book_single(ALICE, "west", "b", HOUR, MOVEMENT_ANY);
@@ -404,6 +412,7 @@ TEST(seen_to_leave_with_slots_for_any_movement)
 
 TEST(its_last_slot_is_its_landing)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan out = fly_west();
 	struct id down = book_single(ALICE, "west", "b", HOUR, MOVEMENT_ANY);
@@ -415,6 +424,7 @@ TEST(its_last_slot_is_its_landing)
 
 TEST(seen_to_leave_another_pad)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan out = fly_west(), back = plan_return(HOUR),
 			   next = plan_flight(2 * HOUR);
@@ -473,14 +483,17 @@ TEST(owner_leaves_before_the_hirers_flight)
 	assert_int_equal(leave_early(BOB, &hired), REFUSAL_TOO_EARLY);
 	assert_int_equal(
 		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
+	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
 	assert_int_equal(state_of(&hired), RESERVATION_CONFIRMED);
 
 	struct id down = book_single(ALICE, "east", "a", 0, MOVEMENT_ARRIVAL);
-	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
+	assert_int_equal(record_of(&down).flags,
+		RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
 }
 
 TEST(a_wrong_report_takes_no_flight)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan flight = plan_flight(20 * MINUTE);
 
@@ -586,6 +599,7 @@ TEST(only_the_next_leg_leaves_early)
 
 TEST(first_leg_leaves_an_hour_early)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan flight = plan_flight(HOUR);
 
@@ -597,6 +611,7 @@ TEST(first_leg_leaves_an_hour_early)
 /* The aircraft flew to a field, and was carried to the pad of its next slot. */
 TEST(leaves_with_its_guessed_landing)
 {
+	only_before_locks();
 	needs_version_2();
 	struct flight_plan out = fly_west();
 
@@ -691,6 +706,7 @@ TEST(early_arrival_needs_quota_and_rules)
 	assert_int_equal(
 		departed(WEST_TOWER, "west", "b", &out.arrival, "X1"), 0);
 	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 1, 1), 0);
+	assert_int_equal(request_movement(ALICE, &down, MOVEMENT_ARRIVAL), 0);
 	assert_false(begins_now(&down));
 
 	next_block(90 * MINUTE);

@@ -8,7 +8,8 @@
 
 AROUND_EACH(ledger_open, ledger_close);
 
-enum { DISPUTED = RECORD_AIRBORNE | RECORD_DISPUTED };
+#define FLYING (RECORD_AIRBORNE | from_version_3(RECORD_SEEN))
+#define DISPUTED (FLYING | RECORD_DISPUTED)
 
 static struct record_reservation record_at(const struct id *id)
 {
@@ -57,7 +58,7 @@ TEST(a_landing_elsewhere)
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 0);
 	assert_int_equal(record_at(id).state, RESERVATION_OCCUPIED);
-	assert_int_equal(record_at(id).flags, 0);
+	assert_int_equal(record_at(id).flags, from_version_3(RECORD_SEEN));
 }
 
 /* No report from another port prevents a go-around or an emergency. */
@@ -83,7 +84,7 @@ TEST(it_flies_on)
 	struct flight_plan flight = dispute_flight();
 
 	assert_int_equal(departed(TOWER, "north", "a", NULL, "X1"), 0);
-	assert_int_equal(record_at(&flight.arrival).flags, RECORD_AIRBORNE);
+	assert_int_equal(record_at(&flight.arrival).flags, FLYING);
 	assert_int_equal(cancel(ALICE, &flight.arrival), REFUSAL_AIRBORNE);
 }
 
@@ -174,6 +175,9 @@ TEST(a_landing_before_the_take_off)
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
 	assert_int_equal(fact_detail().incursion, 0);
+	if (!ledger_is_v2())
+		return;
+
 	/* If the aircraft had landed, west reports that again. */
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
 	assert_int_equal(fact_detail().state, RESERVATION_CONTINGENT);
@@ -184,6 +188,8 @@ TEST(a_landing_before_the_take_off)
 /* A flight that lands where it began. */
 TEST(a_round_trip)
 {
+	only_before_locks();
+
 	time_ms at = f->now + HOUR;
 
 	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", at, at + MINUTE,

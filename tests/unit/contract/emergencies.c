@@ -25,6 +25,17 @@ static struct id reserve_a_day(void)
 	return granted_id();
 }
 
+/* Report the landing of an emergency. From protocol version 3 on, the port
+ * clears it first. */
+static void land_in_emergency(
+	enum who who, const char *port, const char *pad, const struct id *id)
+{
+	if (!ledger_is_v2())
+		assert_int_equal(clear(who, id, MOVEMENT_ARRIVAL), 0);
+	assert_int_equal(landed(who, port, pad, id, "X1"), 0);
+	assert_int_equal(fact_detail().state, RESERVATION_CONTINGENT);
+}
+
 TEST(refusals)
 {
 	struct flight_plan flight = take_off();
@@ -61,8 +72,13 @@ TEST(it_takes_a_pad_for_minutes)
 	assert_int_equal(clear(TOWER, &other, 2), 0);
 	/* The aircraft has not landed yet: it keeps a landing place. */
 	next_block(5 * HOUR);
-	assert_int_equal(record_at(id).flags, RECORD_AIRBORNE);
-	assert_int_equal(landed(TOWER, "east", "c", id, "X1"), 0);
+	assert_int_equal(record_at(id).flags,
+		RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
+	if (!ledger_is_v2()) {
+		unlock(TOWER, "east", "c");
+		assert_int_equal(emergency(ALICE, id, NULL, NULL), 0);
+	}
+	land_in_emergency(TOWER, "east", "c", id);
 	next_block(HOUR);
 	assert_int_equal(state_of(id), RESERVATION_CONTINGENT);
 	assert_int_equal(vacated(TOWER, "east", "c"), 0);
@@ -108,11 +124,12 @@ TEST(after_a_clearance_to_take_off)
 			state_of(&flight.departure), RESERVATION_CONTINGENT);
 		assert_int_equal(record_at(&flight.departure).end,
 			f->now + (i >= 2 ? 0 : MINUTE));
-		assert_int_equal(record_at(id).flags, RECORD_AIRBORNE);
+		assert_int_equal(record_at(id).flags,
+			RECORD_AIRBORNE | from_version_3(RECORD_EMERGENCY |
+							 RECORD_INSISTS));
 		assert_int_equal(record_at(id).end, f->now + EMERGENCY);
-		next_block(HOUR);
-		assert_int_equal(landed(TOWER, "east", "c", id, "X1"), 0);
-		assert_int_equal(fact_detail().state, RESERVATION_CONTINGENT);
+		next_block(ledger_is_v2() ? HOUR : 10 * MINUTE);
+		land_in_emergency(TOWER, "east", "c", id);
 	}
 	/* A reservation without a landing becomes one. */
 	ledger_restart(&state_limits_small);
@@ -124,8 +141,7 @@ TEST(after_a_clearance_to_take_off)
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), 0);
 	assert_int_equal(emergency(ALICE, &id, "west", "b"), 0);
 	assert_int_equal(departed(TOWER, "east", "a", &id, "X1"), 0);
-	assert_int_equal(landed(WEST_TOWER, "west", "b", &id, "X1"), 0);
-	assert_int_equal(fact_detail().state, RESERVATION_CONTINGENT);
+	land_in_emergency(WEST_TOWER, "west", "b", &id);
 }
 
 /* An emergency on the pad keeps others away from it, but not for its whole
@@ -137,9 +153,13 @@ TEST(on_the_pad)
 	assert_int_equal(request_clearance(BOB, &id, 1), 0);
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(landed(TOWER, "east", "c", &id, "X7"), 0);
-	assert_int_equal(emergency(BOB, &id, "west", "b"), 0);
+	/* From version 3 on, another pad says that the aircraft flies. */
+	assert_int_equal(ledger_is_v2() ? emergency(BOB, &id, "west", "b")
+					: emergency(BOB, &id, NULL, NULL),
+		0);
 	assert_true(view_equal(record_at(&id).port, view_text("east")));
-	assert_int_equal(record_at(&id).flags, RECORD_ON_PAD);
+	assert_int_equal(record_at(&id).flags,
+		RECORD_ON_PAD | from_version_3(RECORD_EMERGENCY));
 	assert_int_equal(record_at(&id).end, f->now + EMERGENCY);
 	next_block(HOUR);
 	assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
@@ -164,7 +184,7 @@ TEST(one_pad_per_aircraft)
 		f->now + HOUR, "X1", 0, MOVEMENT_ARRIVAL);
 	assert_int_equal(submit_op(), 0);
 	struct id second = granted_id();
-	assert_int_equal(landed(TOWER, "east", "c", &second, "X1"), 0);
+	land_cleared(TOWER, "east", "c", &second);
 	assert_int_equal(emergency(ALICE, id, "west", "b"), 0);
 	assert_int_equal(record_at(id).end, f->now + EMERGENCY);
 	next_block(MINUTE);
@@ -183,20 +203,19 @@ TEST(the_port_ends_it)
 		const struct id *id = &flight.arrival;
 		struct id other = reserve_a_day();
 
-		assert_int_equal(
-			revoke_clearance(WEST_TOWER, id), REFUSAL_STATE);
+		assert_int_equal(end_emergency(WEST_TOWER, id), REFUSAL_STATE);
 		assert_int_equal(emergency(ALICE, id, "east", "c"), 0);
 		next_block(MINUTE);
 		assert_int_equal(request_clearance(BOB, &other, 1), 0);
 		assert_int_equal(clear(TOWER, &other, 2), REFUSAL_PAD_BUSY);
-		assert_int_equal(revoke_clearance(WEST_TOWER, id),
-			REFUSAL_NOT_CONTROLLER);
 		assert_int_equal(
-			revoke_clearance(i ? AUTHORITY : TOWER, id), 0);
-		assert_int_equal(revoke_clearance(TOWER, id), REFUSAL_STATE);
+			end_emergency(WEST_TOWER, id), REFUSAL_NOT_CONTROLLER);
+		assert_int_equal(end_emergency(i ? AUTHORITY : TOWER, id), 0);
+		assert_int_equal(end_emergency(TOWER, id), REFUSAL_STATE);
 		assert_int_equal(clear(TOWER, &other, 2), 0);
 		next_block(HOUR / 2);
-		assert_int_equal(record_at(id).flags, RECORD_AIRBORNE);
+		assert_int_equal(record_at(id).flags,
+			RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
 		assert_int_equal(go_around(ALICE, id, "west", "b", f->now,
 					 f->now + 9 * MINUTE),
 			0);

@@ -206,7 +206,11 @@ TEST(a_delayed_turnaround_pays_no_time_twice)
 			land(&stay);
 
 		measure_until(&stay.id, up.start);
-		GRANT(departed(WEST_TOWER, "west", "b", &stay.id, "X1"));
+		if (ledger_is_v2())
+			GRANT(departed(
+				WEST_TOWER, "west", "b", &stay.id, "X1"));
+		else
+			leave_cleared(WEST_TOWER, "west", "b", &up.id);
 		GRANT(vacated(WEST_TOWER, "west", "b"));
 		assert_int_equal(
 			bill(&stay.id) + bill(&up.id), 2 * 5000 + 100 * 22);
@@ -228,7 +232,7 @@ TEST(a_landing_that_moves_pays_no_time_of_a_delayed_take_off)
 					  start + 8 * MINUTE)
 				: move_to(&made.id, start, 8));
 		wait_until(start);
-		GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+		land_cleared(WEST_TOWER, "west", "b", &made.id);
 		GRANT(vacated(WEST_TOWER, "west", "b"));
 		assert_int_equal(bill(&made.id), 5000 + 100 * 10);
 		wait_until(f->now + DAY);
@@ -435,7 +439,7 @@ TEST(parking_is_free_only_while_the_take_off_pays)
 	wait_until(up.start + 16 * MINUTE);
 	GRANT(cancel(ALICE, &up.id));
 	measure_until(&made.id, up.start + 20 * MINUTE);
-	GRANT(emergency(ALICE, &made.id, "north", "a"));
+	GRANT(emergency(ALICE, &made.id, NULL, NULL));
 	GRANT(vacated(WEST_TOWER, "west", "b"));
 	assert_int_equal(bill(&made.id) + bill(&up.id), 2 * 5000 + 100 * 30);
 }
@@ -546,6 +550,8 @@ TEST(a_landing_shares_the_dispute_of_its_take_off)
 /* A cancellation would have cost as much, so the report changes nothing. */
 TEST(landing_without_a_request_disputes_only_the_overstay)
 {
+	only_before_locks();
+
 	struct booked made = book_landing(10);
 
 	wait_until(made.start);
@@ -718,4 +724,56 @@ TEST(a_late_landing_pays_for_its_minutes)
 	wait_until(f->now + 3 * MINUTE - 1);
 	GRANT(vacated(WEST_TOWER, "west", "b"));
 	assert_int_equal(bill(&made.id), 6300);
+}
+
+TEST(a_vacated_landing_is_billed_as_if_it_had_ended_then)
+{
+	uint64_t bills[2];
+
+	only_in_version(3);
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	for (int is_identified = 0; is_identified < 2; is_identified++) {
+		struct booked made = book_landing(30);
+
+		be_cleared(&made);
+		struct op_landed op =
+			landed_op("west", "b", is_identified ? "X1" : "");
+		GRANT(landed_with(WEST_TOWER, &op));
+		wait_until(made.start + 4 * MINUTE);
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		unlock(WEST_TOWER, "west", "b");
+		wait_until(made.start + HOUR);
+		bills[is_identified] = bill(&made.id);
+	}
+	assert_int_equal(bills[0], 5000 + 100 * 4);
+	assert_int_equal(bills[1], bills[0]);
+}
+
+TEST(an_emergency_for_another_pad_only_disputes_an_overstay)
+{
+	only_in_version(3);
+	struct booked made = book_landing(10);
+
+	land(&made);
+	measure_until(&made.id, made.start + 15 * MINUTE);
+	GRANT(emergency(ALICE, &made.id, "north", "a"));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 10);
+	assert_int_equal(disputed(&made.id), 100 * 5);
+}
+
+/* The aircraft is put on the pad after the request, which is then too old. */
+TEST(an_empty_pad_answers_a_request_before_its_window)
+{
+	only_in_version(3);
+	for (int is_empty = 0; is_empty < 2; is_empty++) {
+		struct booked up = book_take_off(f->now + HOUR, 5);
+
+		wait_until(up.start - 30 * 1000);
+		GRANT(request_clearance(ALICE, &up.id, 1));
+		if (is_empty)
+			GRANT(vacated(WEST_TOWER, "west", "b"));
+		wait_until(up.start + HOUR);
+		assert_int_equal(last_line()->reason,
+			is_empty ? DUE_NO_SHOW : DUE_UNANSWERED);
+	}
 }

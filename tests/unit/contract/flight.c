@@ -44,7 +44,8 @@ TEST(flight)
 	assert_int_equal(state_of(&flight.departure), RESERVATION_NONE);
 	assert_true(
 		state_reservation(f->memory.state, &flight.arrival, &record));
-	assert_int_equal(record.flags, RECORD_AIRBORNE);
+	assert_int_equal(
+		record.flags, RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
 
 	next_block(9 * MINUTE + 1);
 	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
@@ -301,6 +302,10 @@ TEST(expiry)
 	next_block(5 * HOUR);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
+	if (!ledger_is_v2()) { /* it had no lock, so its operator ends it */
+		assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
+		next_block(3 * HOUR);
+	}
 	assert_int_equal(state_live_count(f->memory.state), 0);
 }
 

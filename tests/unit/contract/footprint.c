@@ -127,7 +127,7 @@ TEST(ports)
 {
 	begin();
 	add_ports();
-	assert_true(growth("an empty port", PORTS) <= 8000);
+	assert_true(growth("an empty port", PORTS) <= 10200);
 
 	for (uint32_t i = 0; i < PORTS; i++) {
 		next_block(1);

@@ -213,9 +213,14 @@ static void stage_block(struct stage *s, enum who who)
 	s->now += 1000;
 	s->block = build(&s->fixture, s->now, false);
 	mempool_remove(s->fixture.pool, &key, &id);
-	assert_true(s->fixture.transitions->count > 0 ||
-		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE ||
-		    s->builder.tx.ops[0].kind == OP_REQUEST_CLEARANCE_V2);
+
+	struct block body;
+	struct receipt receipt;
+	assert_int_equal(block_decode(&body, s->block.bytes), ERR_OK);
+	assert_int_equal(
+		receipt_decode(&receipt, body.receipts[body.txs_count - 1]),
+		ERR_OK);
+	assert_int_equal(receipt.ops[0].code, REFUSAL_GRANTED);
 }
 
 static int violated_rule(struct stage *s)
@@ -321,16 +326,20 @@ static void plant_departed(struct stage *s)
 	struct state *state = s->fixture.memory.state;
 	struct state_memory other;
 
-	EXPECT_RULE(s, transitions->count, 0, 4);
-	EXPECT_RULE(
-		s, transitions->items[0].record.aircraft, view_text("X2"), 4);
-	EXPECT_RULE(s, transitions->items[0].record.pad, view_text("b"), 4);
+	if (test_protocol() < 3) {
+		EXPECT_RULE(s, transitions->count, 0, 4);
+		EXPECT_RULE(s, transitions->items[0].record.aircraft,
+			view_text("X2"), 4);
+		EXPECT_RULE(
+			s, transitions->items[0].record.pad, view_text("b"), 4);
+	}
 	EXPECT_RULE(s, transitions->items[0].record.flags, RECORD_AIRBORNE, 8);
 	/* The block's transaction was never executed in this state, which
 	 * breaks rule 15. */
 	state_memory_open(
 		&other, s->genesis, &state_limits_small, JOURNAL_BYTES);
 	other.state->time = state->time;
+	other.state->protocol.version = 1; /* it has no locks to check */
 	s->fixture.memory.state = other.state;
 	assert_int_equal(violated_rule(s), 15);
 	s->fixture.memory.state = state;
@@ -343,13 +352,8 @@ static void plant_disputed(struct stage *s, const struct id *arrival)
 {
 	struct transition *transition = &s->fixture.transitions->items[0];
 	struct op_cancel cancel = {.reservation = *arrival};
-	struct op_landed_v2 landed = {
-		.port = view_text("north"),
-		.pad = view_text("a"),
-		.aircraft = view_text("X1"),
-	};
 
-	ADD_OP(stage_write(s, TOWER), op_landed_v2, &landed);
+	add_landed_op(stage_write(s, TOWER), 0, "north", "a", NULL, "X1");
 	stage_block(s, TOWER);
 	assert_int_equal(s->fixture.transitions->count, 1);
 	EXPECT_RULE(s, transition->record.flags, RECORD_AIRBORNE, 8);
@@ -416,7 +420,11 @@ TEST(blocks_of_a_flight)
 		.reservation = view_of(&departure, ID_SIZE),
 		.aircraft = view_text("X1"),
 	};
-	ADD_OP(stage_write(s, TOWER), op_departed_v2, &left);
+	struct op_departed locked = {left.port, left.pad, .lock = 1};
+	if (test_protocol() < 3)
+		ADD_OP(stage_write(s, TOWER), op_departed_v2, &left);
+	else
+		ADD_OP(stage_write(s, TOWER), op_departed, &locked);
 	stage_block(s, TOWER);
 	plant_departed(s);
 	accept_block(s);
@@ -457,6 +465,8 @@ TEST(blocks_of_a_landing_for_the_aircraft_of_another)
 /* The state after the block no longer shows that the aircraft had left. */
 TEST(blocks_of_a_landing_that_is_used_at_once)
 {
+	only_before_locks();
+
 	struct stage *s = stage_open();
 	struct state *state = s->fixture.memory.state;
 	struct reservation left = {
@@ -484,6 +494,175 @@ TEST(blocks_of_a_landing_that_is_used_at_once)
 	EXPECT_RULE(s, s->fixture.transitions->count, 1, 19);
 	stage_close(s);
 }
+
+/* ---- locks, stops and late operations ---- */
+
+static struct pad *stage_pad(struct stage *s)
+{
+	struct state *state = s->fixture.memory.state;
+	uint32_t east;
+
+	assert_true(port_find(state, view_text("east"), &east));
+	return &state->ports[east].pads[0];
+}
+
+/* Return what the check remembers of the only pad with a lock or a stop. */
+static struct recent_pad *known_pad(struct stage *s)
+{
+	for (size_t i = 0; i < RECENT_PADS_MAX; i++) {
+		if (s->watch.pads[i].place != 0)
+			return &s->watch.pads[i];
+	}
+	fail();
+	return NULL;
+}
+
+static struct recent_flight *known_flight(struct stage *s)
+{
+	for (size_t i = 0; i < RECENT_PADS_MAX; i++) {
+		if (s->watch.flights[i].flags != 0)
+			return &s->watch.flights[i];
+	}
+	fail();
+	return NULL;
+}
+
+static struct record_reservation stage_record(
+	struct stage *s, const struct id *id)
+{
+	struct record_reservation record;
+
+	assert_true(state_reservation(s->fixture.memory.state, id, &record));
+	return record;
+}
+
+/* Make a block with one operation. The test accepts it. */
+#define STAGE(s, who, kind, ...)                                               \
+	do {                                                                   \
+		struct kind staged = {__VA_ARGS__};                            \
+		ADD_OP(stage_write(s, who), kind, &staged);                    \
+		stage_block(s, who);                                           \
+	} while (0)
+#define EAST_A view_text("east"), view_text("a")
+
+static void stage_request(struct stage *s, const struct id *id)
+{
+	STAGE(s, ALICE, op_request_clearance, *id, MOVEMENT_ARRIVAL, EAST_A,
+		stage_record(s, id).version);
+}
+
+static void stage_clear(struct stage *s, const struct id *id)
+{
+	STAGE(s, TOWER, op_clear, *id, stage_record(s, id).nonce,
+		MOVEMENT_ARRIVAL, (uint64_t)(s->now + MINUTE), PAD_EMPTY,
+		.measured = (uint64_t)s->now);
+}
+
+/* Return a stage on which a landing is cleared on east/a. */
+static struct stage *stage_approach(struct id *id)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	struct stage *s = stage_open();
+	add_reserve(stage_write(s, ALICE), "east", "a", s->now + 1000,
+		s->now + HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	stage_block(s, ALICE);
+	*id = s->fixture.transitions->items[0].record.id;
+	accept_block(s);
+	stage_request(s, id);
+	accept_block(s);
+	stage_clear(s, id);
+	accept_block(s);
+	return s;
+}
+
+TEST(blocks_of_a_stop)
+{
+	struct id id;
+	struct stage *s = stage_approach(&id);
+
+	STAGE(s, TOWER, op_stop_pad, EAST_A);
+	EXPECT_RULE(s, stage_pad(s)->lock.withdrawn, 0, 23);
+	accept_block(s);
+
+	/* Another operation takes the stop away. */
+	STAGE(s, TOWER, op_unused, EAST_A, 1, .time = (uint64_t)s->now);
+	EXPECT_RULE(s, stage_pad(s)->stop_count, 0, 23);
+	accept_block(s);
+
+	/* The release is by another key, or of an earlier stop. */
+	STAGE(s, TOWER, op_release_stop, EAST_A, 1);
+	EXPECT_RULE(s, known_pad(s)->stops[0].key, 7, 23);
+	EXPECT_RULE(s, known_pad(s)->stops[0].number, 2, 23);
+	accept_block(s);
+	stage_close(s);
+}
+
+TEST(blocks_of_a_lock)
+{
+	struct id id, other = {{7}};
+	struct stage *s = stage_approach(&id);
+
+	STAGE(s, TOWER, op_revoke, id);
+	EXPECT_RULE(s, stage_pad(s)->lock.withdrawn, 0, 24);
+	EXPECT_RULE(s, stage_pad(s)->lock.number, 0, 24);
+	accept_block(s);
+	stage_request(s, &id);
+	accept_block(s);
+
+	/* The clearance replaces another lock, or is given during a stop. */
+	stage_clear(s, &id);
+	EXPECT_RULE(s, known_pad(s)->reservation, other, 24);
+	EXPECT_RULE(s, known_pad(s)->stops[0].number, 1, 23);
+	accept_block(s);
+
+	/* An unidentified landing ends no lock. */
+	STAGE(s, TOWER, op_landed, EAST_A, 1, .time = (uint64_t)s->now);
+	EXPECT_RULE(s, stage_pad(s)->lock.number, 0, 24);
+	EXPECT_RULE(s, known_pad(s)->reservation, other, 25);
+	EXPECT_RULE(s, known_pad(s)->first, 2, 4);
+	accept_block(s);
+
+	/* Nor does an `unused` from before a renewal. */
+	STAGE(s, TOWER, op_unused, EAST_A, 2, .time = (uint64_t)s->now);
+	EXPECT_RULE(s, known_pad(s)->number, 3, 24);
+	accept_block(s);
+	stage_close(s);
+}
+
+TEST(blocks_of_an_aircraft_in_the_air)
+{
+	struct id id;
+	struct stage *s = stage_approach(&id);
+	struct transition *first = &s->fixture.transitions->items[0];
+
+	STAGE(s, ALICE, op_go_around, id, stage_record(s, &id).version, EAST_A,
+		(uint64_t)s->now, (uint64_t)(s->now + 5 * MINUTE));
+	EXPECT_RULE(s, first->party, first->party + 1, 26);
+	EXPECT_RULE(s, first->record.version, 9, 27);
+	accept_block(s);
+
+	/* The request was signed before the go-around. */
+	stage_request(s, &id);
+	EXPECT_RULE(s, known_flight(s)->version, 9, 27);
+	accept_block(s);
+
+	STAGE(s, ALICE, op_declare_emergency, id);
+	accept_block(s);
+	stage_clear(s, &id);
+	accept_block(s);
+	STAGE(s, TOWER, op_revoke, id);
+	EXPECT_RULE(s, first->record.flags, RECORD_AIRBORNE, 27);
+	accept_block(s);
+
+	STAGE(s, TOWER, op_end_emergency, id, stage_record(s, &id).nonce);
+	EXPECT_RULE(s, first->record.nonce, 9, 27);
+	accept_block(s);
+	stage_close(s);
+}
+
+/* ---- other blocks ---- */
 
 TEST(blocks_of_tiers)
 {

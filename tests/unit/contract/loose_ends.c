@@ -310,6 +310,8 @@ TEST(a_flight_that_the_authority_has_ended_cannot_be_booked_again)
 
 TEST(a_take_off_without_a_clearance_ends_the_entry_too)
 {
+	only_before_locks();
+
 	leave_without_landing();
 	struct flight_plan flight = plan_flight(10 * MINUTE);
 
@@ -479,6 +481,8 @@ TEST(lost_landings_do_not_push_out_a_departure)
 
 TEST(the_approach_is_taken_until_the_clearance_or_the_report_ends_it)
 {
+	only_before_locks();
+
 	for (int is_reported = 0; is_reported < 2; is_reported++) {
 		struct id take_off = clear_lone_take_off();
 

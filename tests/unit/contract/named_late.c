@@ -47,6 +47,8 @@ static void name_landing(const struct flight_plan *flight)
 
 TEST(the_landing_of_a_flight_is_no_guess)
 {
+	only_before_locks();
+
 	struct violation found = {0};
 	struct flight_plan flight = book_unnamed(NULL);
 

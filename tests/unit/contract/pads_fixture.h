@@ -94,6 +94,24 @@ static inline struct id approach_east(void)
 	return landing;
 }
 
+/* Return a landing from outside the network, whose pilot has asked to land on a
+ * pad of east. Its window is five minutes from now on. */
+static inline struct id call_in(
+	enum who who, const char *aircraft, const char *pad)
+{
+	GRANT(reserve_for(who, aircraft, pad, f->now, f->now + 5 * MINUTE,
+		MOVEMENT_ARRIVAL));
+	struct id id = granted_id();
+
+	GRANT(request_clearance(who, &id, 1));
+	return id;
+}
+
+static inline bool has_flag(const struct id *id, uint64_t flag)
+{
+	return (record_at(id).flags & flag) != 0;
+}
+
 static inline bool is_on(const struct id *id, const char *pad)
 {
 	return view_equal(record_at(id).pad, view_text(pad));

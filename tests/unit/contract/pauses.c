@@ -205,9 +205,9 @@ TEST(clocks_that_were_ahead)
 TEST(an_emergency_from_a_wrong_time_keeps_its_pad_until_it_is_vacated)
 {
 	time_ms now = f->now, far = now + 48 * HOUR;
-	struct id id = reserve_at(now + 10 * MINUTE, HOUR);
+	struct id id = reserve_at(now, HOUR);
 
-	assert_int_equal(landed(TOWER, "east", "a", &id, "X1"), 0);
+	land_cleared(TOWER, "east", "a", &id);
 	next_block_after_outage(72 * HOUR);
 	assert_int_equal(emergency(ALICE, &id, "", ""), 0);
 	assert_int_equal(set_time(now), 0);

@@ -103,6 +103,10 @@ TEST(go_around_and_emergency)
 	assert_int_equal(used(ALICE), 1);
 	assert_int_equal(emergency(ALICE, &flight.arrival, "west", "b"), 0);
 	assert_int_equal(used(ALICE), 1);
+	if (!ledger_is_v2())
+		assert_int_equal(
+			clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL),
+			0);
 	assert_int_equal(
 		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);

@@ -231,6 +231,8 @@ static void launch_flights(time_ms start)
 /* Each report disputes all landings of the aircraft, or ends that dispute. */
 TEST(a_full_undo_journal_refuses_further_operations)
 {
+	only_before_locks();
+
 	struct op_landed_v2 down = {view_text("east"), view_text("c"),
 		.aircraft = view_text("X1"), .time = T0};
 	struct op_departed_v2 up = {
@@ -438,6 +440,8 @@ TEST(a_confidential_hold_ends_with_its_shortened_window)
 
 TEST(a_held_landing_does_not_expire_in_flight)
 {
+	only_before_locks();
+
 	ledger_restart_hold(MINUTE, 0);
 	struct flight_plan flight = plan_flight(0);
 
@@ -494,6 +498,8 @@ TEST(version_1_confirms_a_take_off_without_its_landing)
 
 TEST(only_version_1_cancels_a_landing_that_was_named_in_the_air)
 {
+	only_before_locks();
+
 	struct id left = book_half("east", "c", f->now, MOVEMENT_DEPARTURE);
 	struct id up = book_slot(ALICE, "east", "a", f->now, MINUTE, "");
 	struct id down =
@@ -638,6 +644,8 @@ TEST(a_withdrawal_leaves_the_approvals_of_other_keys)
 /* The port has reported nothing about either clearance. */
 TEST(a_nameless_departure_uses_the_last_take_off_whose_clearance_has_lapsed)
 {
+	only_before_locks();
+
 	struct id take_offs[2];
 
 	if (test_protocol() < 2)

@@ -359,7 +359,9 @@ TEST(go_around)
 	struct record_reservation record;
 	assert_true(state_reservation(f->memory.state, id, &record));
 	assert_true(view_equal(record.port, view_text("east")));
-	assert_int_equal(record.flags, RECORD_AIRBORNE);
+	assert_int_equal(record.flags,
+		RECORD_AIRBORNE |
+			from_version_3(RECORD_SEEN | RECORD_WENT_AROUND));
 }
 
 TEST(alternate)
@@ -448,6 +450,10 @@ TEST(down_in_flight)
 	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
 	assert_int_equal(go_around(ALICE, id, NULL, NULL, 0, 0), 0);
 	assert_int_equal(state_of(id), state_without_a_place());
+	if (!ledger_is_v2()) {
+		assert_int_equal(emergency(ALICE, id, NULL, NULL), 0);
+		assert_int_equal(clear(WEST_TOWER, id, MOVEMENT_ARRIVAL), 0);
+	}
 	assert_int_equal(landed(WEST_TOWER, "west", "b", id, "X1"), 0);
 	next_block(2 * HOUR);
 	assert_int_equal(state_of(id), RESERVATION_CONTINGENT);

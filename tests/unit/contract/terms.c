@@ -118,7 +118,7 @@ TEST(no_price_keeps_an_aircraft_in_the_air)
 	down.currency = view_text("JPY");
 	assert_int_equal(reserve_as(ALICE, &down), REFUSAL_PRICE);
 
-	assert_int_equal(departed(TOWER, "east", "a", &left.id, "X1"), 0);
+	leave_cleared(TOWER, "east", "a", &left.id);
 	struct booked made = book_as(&down);
 	assert_int_equal(price(), 700);
 
@@ -338,6 +338,8 @@ TEST(the_alternate_has_the_prices_of_the_booking)
 
 TEST(a_false_landing_takes_no_free_cancellation_away)
 {
+	only_before_locks();
+
 	struct booked made = book_landing(10);
 
 	wait_until(made.start - MINUTE);
@@ -352,6 +354,8 @@ TEST(a_false_landing_takes_no_free_cancellation_away)
 
 TEST(a_false_take_off_makes_no_landing_due)
 {
+	only_before_locks();
+
 	struct flight_plan flight = plan_flight(MINUTE);
 
 	assert_int_equal(
@@ -390,6 +394,7 @@ TEST(a_port_cannot_make_a_no_show)
 				0);
 
 		wait_until(made.start + HOUR);
+		unlock(WEST_TOWER, "west", "b");
 		end_if_airborne(&made.id);
 		assert_int_equal(bill(&made.id), 0);
 		assert_int_equal(last_line()->reason,

@@ -166,6 +166,7 @@ TEST(a_dear_pad_is_not_had_for_the_cheap_one)
 		/* The first landing has signed for the cheap pad only. */
 		assert_int_equal(due_of(&made.id), is_alternate ? 700 : 500);
 		assert_int_equal(emergencies(), 1);
+		unlock(TOWER, "east", "a");
 	}
 }
 
@@ -187,6 +188,7 @@ TEST(a_missed_window_is_not_taken_away)
 		wait_until(f->now + 2 * HOUR);
 		assert_int_equal(revoke_clearance(WEST_TOWER, &made.id), 0);
 		assert_int_equal(bill(&made.id), 1500);
+		unlock(WEST_TOWER, "west", "b");
 	}
 }
 

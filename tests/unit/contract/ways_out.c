@@ -124,8 +124,7 @@ TEST(go_around_to_another_pad)
 	struct flight_plan back = plan_return(0), next = plan_flight(HOUR);
 
 	assert_int_equal(extend(ALICE, &back.arrival, next.leaves), 0);
-	assert_int_equal(
-		departed(WEST_TOWER, "west", "b", &back.departure, "X1"), 0);
+	leave_cleared(WEST_TOWER, "west", "b", &back.departure);
 	assert_int_equal(go_around(port_or_alice(TOWER), &back.arrival, "east",
 				 "c", back.lands, back.lands + MINUTE),
 		0);
@@ -233,6 +232,13 @@ TEST(no_end_on_a_pad)
 	needs_version_2();
 	struct flight_plan flight = take_off();
 
+	if (!ledger_is_v2()) {
+		assert_int_equal(
+			emergency(ALICE, &flight.arrival, NULL, NULL), 0);
+		assert_int_equal(
+			clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL),
+			0);
+	}
 	assert_int_equal(
 		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
 	assert_int_equal(end_flight(ALICE, &flight.arrival), REFUSAL_STATE);
@@ -245,8 +251,7 @@ TEST(ends_the_window_on_the_pad_that_it_missed)
 	needs_version_2();
 	struct flight_plan back = plan_return(0);
 
-	assert_int_equal(
-		departed(WEST_TOWER, "west", "b", &back.departure, "X1"), 0);
+	leave_cleared(WEST_TOWER, "west", "b", &back.departure);
 	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
 	assert_int_equal(end_flight(ALICE, &back.arrival), 0);
 }
@@ -275,7 +280,8 @@ TEST(starts_after_its_flight_was_ended)
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
 
 	struct id down = book_single(ALICE, "west", "b", 0, MOVEMENT_ARRIVAL);
-	assert_int_equal(record_of(&down).flags, RECORD_AIRBORNE);
+	assert_int_equal(record_of(&down).flags,
+		RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
 }
 
 TEST(lost_landing_is_replaced)

@@ -22,7 +22,7 @@ TEST(a_go_around_ends_only_an_emergency_that_it_has_seen)
 
 	GRANT(emergency(ALICE, &id, "east", "a"));
 	assert_int_equal(go_around_with(ALICE, &op), REFUSAL_VERSION);
-	assert_int_equal(grant_detail().state, RESERVATION_CONTINGENT);
+	assert_int_equal(grant_detail().state, RESERVATION_CLEARED);
 
 	op.version = grant_detail().version;
 	GRANT(go_around_with(ALICE, &op));
@@ -95,4 +95,32 @@ TEST(a_start_that_has_passed_counts_as_now)
 		ALICE, &id, "east", "c", f->now - 5000, f->now + MINUTE));
 	assert_true(is_on(&id, "c"));
 	assert_int_equal(record_at(&id).start, f->now);
+}
+
+TEST(a_request_behind_a_go_around_is_refused)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_request_clearance op = request_op(&id);
+
+	GRANT(go_around(ALICE, &id, "east", "a", f->now, f->now + 5 * MINUTE));
+	assert_int_equal(request_with(ALICE, &op), REFUSAL_VERSION);
+	assert_int_equal(record_at(&id).asked, 0);
+
+	op.version = grant_detail().version;
+	GRANT(request_with(ALICE, &op));
+
+	/* A repetition undoes nothing, so it needs no version. */
+	op.version = 0;
+	GRANT(request_with(ALICE, &op));
+}
+
+TEST(an_aircraft_from_outside_goes_around_at_a_stopped_pad)
+{
+	hire_workers();
+	stop_by(ANN, "a");
+	struct id id = call_in(ALICE, "X1", "a");
+
+	GRANT(go_around(ALICE, &id, "east", "c", f->now, f->now + 5 * MINUTE));
+	assert_true(is_on(&id, "c") && !has_flag(&id, RECORD_SEEN));
 }

@@ -76,7 +76,7 @@ TEST(a_request_to_land_needs_only_the_right_pad)
 	struct id id = fly_east();
 	struct op_request_clearance op = request_op(&id);
 
-	GRANT(go_around(ALICE, &id, "east", "c", f->now, f->now + 5 * MINUTE));
+	GRANT(amend(ALICE, &id, 1, "c", f->now, f->now + 5 * MINUTE));
 	assert_int_equal(request_with(ALICE, &op), REFUSAL_MOVED);
 	assert_shown(&id);
 	assert_int_equal(record_at(&id).asked, 0);
@@ -263,9 +263,7 @@ TEST(a_contingent_landing_of_version_2_gets_a_window)
 	GRANT(open_pad(TOWER, "east", "a"));
 	raise_to_version_3();
 
-	/* The landing looks like an emergency in its window. */
-	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_STATE);
-	GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
+	assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
 	GRANT(request_clearance(ALICE, &id, 1));
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 }

@@ -1,0 +1,151 @@
+/* tests/unit/contract/ops/declare_emergency.c -- an emergency is a
+ * request that goes first. */
+#include "unit/contract/pads_fixture.h"
+
+/* Return the emergency of an aircraft that no port has seen. */
+static struct id make_up(const char *aircraft, const char *pad)
+{
+	struct id id = call_in(BOB, aircraft, pad);
+
+	GRANT(emergency(BOB, &id, NULL, NULL));
+	return id;
+}
+
+TEST(an_emergency_is_cleared_and_renewed)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(emergency(ALICE, &id, NULL, NULL));
+	time_ms asked = f->now;
+	assert_int_equal(request_clearance(ALICE, &id, 1), REFUSAL_STATE);
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	next_block(30 * 1000);
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	assert_int_equal(lock_at("east", "a").first, 1);
+	assert_int_equal(lock_at("east", "a").number, 2);
+
+	next_block(MINUTE);
+	reload();
+	assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
+	assert_int_equal(record_at(&id).asked, asked);
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	assert_false(fact_detail().incursion);
+	assert_int_equal(record_at(&id).flags, RECORD_ON_PAD | RECORD_SEEN);
+}
+
+TEST(an_emergency_ends_with_its_window)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(emergency(ALICE, &id, "east", "a"));
+	next_block(15 * MINUTE);
+	assert_int_equal(record_at(&id).flags, RECORD_AIRBORNE | RECORD_SEEN);
+	assert_int_equal(record_at(&id).asked, 0);
+	GRANT(request_clearance(ALICE, &id, 1));
+}
+
+TEST(an_emergency_keeps_a_clearance_on_its_pad)
+{
+	needs_version_3();
+	struct id id = approach_east();
+
+	GRANT(emergency(ALICE, &id, "east", "a"));
+	assert_int_equal(state_of(&id), RESERVATION_CLEARED);
+	assert_int_equal(lock_at("east", "a").withdrawn, 0);
+	assert_sound();
+}
+
+TEST(an_emergency_waives_a_fault_and_an_earlier_closure_but_no_stop)
+{
+	hire_workers();
+	struct id id = fly_east();
+
+	GRANT(report_unusable(TOWER, "east", "a", "light"));
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
+	next_block(1);
+	GRANT(emergency(ALICE, &id, NULL, NULL));
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_PAD_CLOSED);
+	GRANT(emergency(ALICE, &id, "east", "a"));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	assert_sound();
+
+	uint64_t number = stop_by(ANN, "a");
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_PAD_STOPPED);
+	GRANT(release_by(ANN, "a", number));
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "fire"));
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_PAD_CLOSED);
+}
+
+TEST(made_up_emergencies_hold_one_group_and_keep_nobody_waiting)
+{
+	needs_version_3();
+	struct id real = fly_east();
+	struct id first = make_up("B1", "b"), second = make_up("B2", "c");
+
+	GRANT(clear(TOWER, &first, MOVEMENT_ARRIVAL));
+	assert_int_equal(lock_at("east", "b").unseen, 1);
+	assert_int_equal(clear(TOWER, &second, MOVEMENT_ARRIVAL),
+		REFUSAL_UNSEEN_EMERGENCY);
+
+	/* A flight that was seen gets the other group, or stops the renewal. */
+	GRANT(emergency(ALICE, &real, "east", "a"));
+	assert_int_equal(
+		clear(TOWER, &first, MOVEMENT_ARRIVAL), REFUSAL_PAD_BUSY);
+	GRANT(emergency(ALICE, &real, "east", "c"));
+	GRANT(clear(TOWER, &real, MOVEMENT_ARRIVAL));
+}
+
+TEST(a_seen_emergency_goes_first_unless_its_pad_is_stopped)
+{
+	hire_workers();
+	struct id id = fly_east();
+
+	/* Nobody has registered X1, so BOB can use that name, too. */
+	struct id other = call_in(BOB, "X1", "b");
+	GRANT(emergency(ALICE, &id, NULL, NULL));
+	assert_int_equal(
+		clear(TOWER, &other, MOVEMENT_ARRIVAL), REFUSAL_PAD_BUSY);
+	stop_by(ANN, "a");
+	GRANT(clear(TOWER, &other, MOVEMENT_ARRIVAL));
+}
+
+TEST(two_emergencies_block_neither_aircraft_on_their_pads)
+{
+	needs_version_3();
+	struct id one = fly_east(), two, ups[2];
+
+	GRANT(emergency(ALICE, &one, "north", "a"));
+	GRANT(reserve_for(
+		BOB, "X2", "c", f->now, f->now + MINUTE, MOVEMENT_DEPARTURE));
+	two = granted_id();
+	GRANT(request_clearance(BOB, &two, 1));
+	GRANT(clear(TOWER, &two, MOVEMENT_DEPARTURE));
+	GRANT(emergency(BOB, &two, NULL, NULL));
+	GRANT(departed(TOWER, "east", "c", &two, "X2"));
+	assert_true(has_flag(&two, RECORD_SEEN));
+
+	for (int i = 0; i < 2; i++) {
+		time_ms start = f->now + (1 + i) * MINUTE;
+
+		GRANT(reserve_for(CAROL, i == 0 ? "C1" : "C2",
+			i == 0 ? "a" : "b", start, start + MINUTE,
+			MOVEMENT_DEPARTURE));
+		ups[i] = granted_id();
+	}
+	GRANT(emergency(ALICE, &one, "east", "a"));
+	GRANT(emergency(BOB, &two, "east", "b"));
+
+	for (int i = 0; i < 2; i++) {
+		next_block(MINUTE);
+		GRANT(request_clearance(CAROL, &ups[i], 1));
+		GRANT(clear(TOWER, &ups[i], MOVEMENT_DEPARTURE));
+		GRANT(departed(TOWER, "east", i == 0 ? "a" : "b", &ups[i], ""));
+	}
+	GRANT(clear(TOWER, &one, MOVEMENT_ARRIVAL));
+}
