@@ -391,12 +391,21 @@ static bool hides_obstacle(struct core *core, size_t pad)
 		(p->state.aircraft[0] != '\0' && !p->state.by_air) ||
 		core_journal(core, pad)->count > 0 || p->ledger.blocked ||
 		core->now - p->stands_since < CORE_UNKNOWN_MS ||
-		core_occupant(core, pad) != NULL || asks_to_leave(core, pad))
+		core_occupant(core, pad) != NULL)
+		return false;
+
+	/* The pilot's aircraft may be elsewhere. So that word alone does not
+	 * hide a nameless object from an emergency, whose window may overlap
+	 * the take-off. */
+	bool is_claimed = asks_to_leave(core, pad);
+	if (is_claimed && p->state.aircraft[0] != '\0')
 		return false;
 
 	for (size_t i = 0; i < core->count; i++) {
 		const struct core_reservation *landing = &core->reservations[i];
 
+		if (is_claimed && !core_is_emergency(core, landing))
+			continue;
 		if (landing->pad == pad &&
 			landing->ledger.movement == PERCH_ARRIVAL &&
 			(core_is_waiting(core, landing) ||
