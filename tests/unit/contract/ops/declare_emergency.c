@@ -105,9 +105,8 @@ TEST(a_seen_emergency_goes_first_unless_its_pad_is_stopped)
 {
 	hire_workers();
 	struct id id = fly_east();
+	struct id other = call_in(BOB, "X2", "b");
 
-	/* Nobody has registered X1, so BOB can use that name, too. */
-	struct id other = call_in(BOB, "X1", "b");
 	GRANT(emergency(ALICE, &id, NULL, NULL));
 	assert_int_equal(
 		clear(TOWER, &other, MOVEMENT_ARRIVAL), REFUSAL_PAD_BUSY);

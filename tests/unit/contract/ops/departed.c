@@ -106,20 +106,20 @@ TEST(a_pilot_who_has_left_without_a_clearance_asks_to_land)
 TEST(a_lock_does_not_pass_to_a_new_reservation_of_its_id)
 {
 	needs_version_3();
+	struct op_reserve op = reserve_op("east", "a", f->now, f->now + MINUTE);
 	uint64_t number = f->number;
 
-	GRANT(reserve_for(
-		ALICE, "X1", "a", f->now, f->now + MINUTE, MOVEMENT_DEPARTURE));
+	op.aircraft = view_text("X1");
+	op.movement = MOVEMENT_DEPARTURE;
+	GRANT(reserve_as(ALICE, &op));
 	struct id id = granted_id();
 	GRANT(request_clearance(ALICE, &id, 1));
 	GRANT(clear(TOWER, &id, MOVEMENT_DEPARTURE));
 	next_block(DAY);
 
-	struct op_reserve op =
-		reserve_op("east", "a", f->now + MINUTE, f->now + 2 * MINUTE);
-	GRANT(reserve_as(BOB, &op));
-	op.aircraft = view_text("X1");
-	op.movement = MOVEMENT_DEPARTURE;
+	op.start = (uint64_t)(f->now + MINUTE);
+	op.end = op.start + MINUTE;
+	GRANT(reserve(BOB, "east", "a", f->now, f->now + HOUR));
 	op.wait = 1;
 	f->number = number;
 	GRANT(reserve_as(ALICE, &op));

@@ -66,7 +66,8 @@ TEST(a_passer_by_locks_no_pilot_out)
 		reload();
 
 		if (way % 3 == 1)
-			GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
+			GRANT(go_around(ALICE, &id, "east", "a", f->now,
+				f->now + 5 * MINUTE));
 		GRANT(way % 3 == 2 ? emergency(ALICE, &id, NULL, NULL)
 				   : request_clearance(ALICE, &id, 1));
 		assert_true(flies(&id) && !has_flag(&id, RECORD_UNIDENTIFIED));

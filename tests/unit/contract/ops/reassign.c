@@ -184,6 +184,5 @@ TEST(reassign_waits_until_a_cleared_aircraft_has_stayed)
 		departed_at(flight.leaves + 1000, TOWER, "east", "a", id, "X2"),
 		0);
 	assert_true(fact_detail().incursion);
-	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
-	assert_int_equal(give(&flight.arrival, "X1"), REFUSAL_STATE);
+	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
 }
