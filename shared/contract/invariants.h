@@ -71,7 +71,7 @@ struct recent_pad {
 	bool is_locked;
 	bool was_named; /* a report in this block may have ended the lock */
 	uint8_t movement;
-	uint32_t first, number; /* of the lock; both 0: not known */
+	uint32_t first, number; /* the lock's; both 0: not known */
 	struct id reservation;
 	uint64_t aircraft; /* serial number's hash, first 8 bytes */
 	struct {

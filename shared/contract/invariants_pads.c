@@ -252,15 +252,15 @@ static bool violation_in_clear(
 	return false;
 }
 
-/* What the three reports have in common. */
-struct report {
+/* The fields that the three reports have in common. */
+struct lock_report {
 	struct view port, pad;
 	uint64_t lock;
 	uint64_t movement; /* MOVEMENT_ANY: `unused` */
 	bool ends_lock;
 };
 
-static bool read_report(const struct op *op, struct report *out)
+static bool read_report(const struct op *op, struct lock_report *out)
 {
 	struct op_departed departed;
 	struct op_landed landed;
@@ -268,16 +268,16 @@ static bool read_report(const struct op *op, struct report *out)
 
 	if (op->kind == OP_DEPARTED &&
 		op_departed_decode(&departed, op->body) == ERR_OK)
-		*out = (struct report){departed.port, departed.pad,
+		*out = (struct lock_report){departed.port, departed.pad,
 			departed.lock, MOVEMENT_DEPARTURE, true};
 	else if (op->kind == OP_LANDED &&
 		 op_landed_decode(&landed, op->body) == ERR_OK)
-		*out = (struct report){landed.port, landed.pad, landed.lock,
-			MOVEMENT_ARRIVAL, landed.identified != 0};
+		*out = (struct lock_report){landed.port, landed.pad,
+			landed.lock, MOVEMENT_ARRIVAL, landed.identified != 0};
 	else if (op->kind == OP_UNUSED &&
 		 op_unused_decode(&unused, op->body) == ERR_OK)
-		*out = (struct report){unused.port, unused.pad, unused.lock,
-			MOVEMENT_ANY, true};
+		*out = (struct lock_report){unused.port, unused.pad,
+			unused.lock, MOVEMENT_ANY, true};
 	else
 		return false;
 	return true;
@@ -285,7 +285,7 @@ static bool read_report(const struct op *op, struct report *out)
 
 /* An `unused` from before a renewal must not end the renewed lock. */
 static bool names_lock(
-	const struct report *report, const struct recent_pad *entry)
+	const struct lock_report *report, const struct recent_pad *entry)
 {
 	if (!entry->is_locked || report->lock == 0)
 		return false;
@@ -300,7 +300,7 @@ static bool violation_in_report(struct pads_check *check, const struct op *op,
 	const struct op_receipt *receipt)
 {
 	struct detail_fact detail;
-	struct report report;
+	struct lock_report report;
 
 	if (!read_report(op, &report) ||
 		detail_fact_decode(&detail, receipt->details) != ERR_OK)

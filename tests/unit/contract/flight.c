@@ -302,7 +302,7 @@ TEST(expiry)
 	next_block(5 * HOUR);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONTINGENT);
 	assert_int_equal(vacated(WEST_TOWER, "west", "b"), 0);
-	if (!ledger_is_v2()) { /* it had no lock, so its operator ends it */
+	if (!ledger_is_v2()) { /* the landing had no lock */
 		assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
 		next_block(3 * HOUR);
 	}

@@ -339,7 +339,7 @@ static void plant_departed(struct stage *s)
 	state_memory_open(
 		&other, s->genesis, &state_limits_small, JOURNAL_BYTES);
 	other.state->time = state->time;
-	other.state->protocol.version = 1; /* it has no locks to check */
+	other.state->protocol.version = 1; /* no locks are checked */
 	s->fixture.memory.state = other.state;
 	assert_int_equal(violated_rule(s), 15);
 	s->fixture.memory.state = state;
