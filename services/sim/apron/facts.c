@@ -267,6 +267,7 @@ static void on_movement(struct apron *apron, const struct apron_fact *fact,
 		report->is_identified ? "" : ", unidentified",
 		detail.incursion ? ", an incursion" : "");
 	pad->reported_at = apron->now;
+	report->made_at = fact->letter->made_at;
 	report->is_incursion = detail.incursion != 0;
 	report->ends_flight = detail.state != RESERVATION_NONE;
 	if (is_own) {

@@ -19,6 +19,7 @@ struct apron_report {
 	bool is_arrival;
 	time_ms time;
 	bool is_incursion;
+	time_ms made_at; /* when the controller has sent it */
 	bool is_identified;
 	bool ends_flight; /* the report has changed a reservation */
 };

@@ -148,7 +148,8 @@ static bool fits(const struct apron_movement *movement,
 	const struct apron_aircraft *aircraft,
 	const struct apron_report *report)
 {
-	if (movement->at == 0 || movement->is_arrival != report->is_arrival)
+	if (movement->at == 0 || movement->at > report->made_at ||
+		movement->is_arrival != report->is_arrival)
 		return false;
 	if (!report->is_identified)
 		return movement->is_unidentified ||
