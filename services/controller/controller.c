@@ -132,7 +132,7 @@ static void add_pads(struct controller *controller, struct port_logic *port,
 			port->clock.now);
 		return;
 	}
-	orders_save(&controller->orders); /* it has got the locks' orders */
+	orders_save(&controller->orders); /* keep the locks' orders */
 	controller_open(controller, port->clock.now);
 }
 

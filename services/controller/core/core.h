@@ -77,7 +77,7 @@ enum core_event_type {
 struct core_event {
 	enum core_event_type type;
 	int64_t now;
-	uint64_t height;   /* of the event's final block; 0: none */
+	uint64_t height;   /* the event's final block; 0: none */
 	bool is_certified; /* CORE_TX_STATUS: a quorum has signed that block */
 	int64_t as_of;     /* CORE_SYNC: when the nodes were asked */
 	const struct perch_op *op;      /* CORE_OP */

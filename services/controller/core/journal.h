@@ -1,5 +1,5 @@
-/* controller/core/journal.h -- what the port has measured, and the ledger may
- * still lack. It outlasts a restart, because no device can show it again.
+/* controller/core/journal.h -- the measured movements that the ledger may still
+ * lack. They outlast a restart, because no device can show them again.
  *
  * No order rests on the journal. The core changes it, and asks for ACTION_SAVE
  * before any transaction that depends on the change. io/orders.h keeps it on
@@ -22,7 +22,7 @@ struct measured_movement {
 	bool is_identified; /* the device has seen which aircraft it is */
 	int64_t time;       /* lift-off or touchdown, ms UTC */
 	unsigned lock;      /* the number of its lock; 0: it had none */
-	unsigned sequence;  /* of its report; 0: that was not sent yet */
+	unsigned sequence;  /* its report's number; 0: not sent yet */
 };
 
 struct journal_pad {

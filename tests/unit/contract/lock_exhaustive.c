@@ -32,15 +32,15 @@ enum {
 /* Mistakes of a controller. The search must find each. */
 enum bug {
 	BUG_NONE,
-	BUG_NO_SETTLING,   /* it ends a lock as soon as that is withdrawn */
-	BUG_BELIEVES,      /* it takes any object for the aircraft */
+	BUG_NO_SETTLING,   /* ends a lock as soon as that is withdrawn */
+	BUG_NAMES_ANY,     /* takes any object for the aircraft */
 	BUG_UNCOUNTED,     /* its reports have no sequence */
-	BUG_IGNORES_STOPS, /* it gives orders under a withdrawn lock */
+	BUG_IGNORES_STOPS, /* gives orders under a withdrawn lock */
 };
 
 struct craft {
 	int pad;               /* NOBODY: it is on none of these pads */
-	bool is_coming;        /* in the air, with its landing here */
+	bool is_coming;        /* the aircraft flies, with its landing here */
 	time_ms permits[PADS]; /* until when an order can still move it */
 };
 
@@ -59,7 +59,7 @@ struct message {
 	bool was_cleared; /* a report of a movement that had a clearance */
 };
 
-/* What the controller knows of the ledger. */
+/* The controller's copy of the port's state. */
 struct port_view {
 	struct pad_view {
 		uint32_t lock, reports;
@@ -90,7 +90,7 @@ struct world {
 	bool view_lags;
 	struct port_view view;
 	struct message delayed;
-	bool is_old;       /* it expires with the next tick */
+	bool is_old;       /* the message expires with the next tick */
 	bool is_overtaken; /* its sender has said stop since */
 };
 
@@ -334,7 +334,7 @@ static void measure(struct world *world, int pad, int object, bool is_arrival)
 	assert_true(journal->count < JOURNAL_MAX);
 	struct report *report = &journal->reports[journal->count++];
 	report->is_arrival = is_arrival;
-	report->is_identified = has_name || search.bug == BUG_BELIEVES;
+	report->is_identified = has_name || search.bug == BUG_NAMES_ANY;
 	report->craft = has_name ? object : NOBODY;
 	report->lock = seen->lock;
 	report->was_cleared =
@@ -422,7 +422,7 @@ static struct message clear_message(const struct world *world, int craft)
 	return message;
 }
 
-/* ---- what people send ---- */
+/* ---- people's transactions ---- */
 
 static struct message request_message(const struct world *world, int craft)
 {
@@ -769,7 +769,8 @@ static void calm_tick(struct world *world, int number)
 			continue;
 		world->crafts[i].pad = NOBODY;
 
-		/* It may have come down on a pad that its flight had left. */
+		/* The aircraft may have come down on a pad that its flight had
+		 * left. */
 		MESSAGE(owners[i], END_FLIGHT, op_end_flight, search.legs[i]);
 		send(world, message, false);
 	}
@@ -928,7 +929,7 @@ TEST(the_search_finds_a_wrong_controller)
 {
 	assert_string_equal(
 		run(true, true, 0, BUG_NO_SETTLING), "one at a time");
-	assert_string_equal(run(false, false, 1, BUG_BELIEVES),
+	assert_string_equal(run(false, false, 1, BUG_NAMES_ANY),
 		"a pilot in the air can declare an emergency");
 	assert_string_equal(run(true, true, 0, BUG_UNCOUNTED),
 		"a movement is recorded once");

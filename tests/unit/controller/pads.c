@@ -120,7 +120,7 @@ static void lands_when_cleared(void)
 
 /* Something else comes onto the pad, while the cleared aircraft is still in the
  * air. */
-static void a_stranger_is_not_the_cleared_aircraft(void)
+static void an_object_is_not_the_cleared_aircraft(void)
 {
 	finish();
 	begin_slowly(rig.ops);
@@ -309,7 +309,7 @@ static const struct {
 	{"closed is closed", closed_is_closed},
 	{"lands when cleared", lands_when_cleared},
 	{"a stranger is not the cleared aircraft",
-		a_stranger_is_not_the_cleared_aircraft},
+		an_object_is_not_the_cleared_aircraft},
 	{"goes around", goes_around},
 	{"an intruder is seen", intruder_is_seen},
 	{"silence is unknown", silence_is_unknown},

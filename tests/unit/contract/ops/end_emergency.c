@@ -38,7 +38,7 @@ TEST(a_late_revoke_ends_no_emergency)
 	GRANT(emergency(ALICE, &id, "east", "c"));
 	assert_int_equal(revoke_clearance(TOWER, &id), REFUSAL_STATE);
 
-	/* It only withdraws a clearance, and the request stays open. */
+	/* `revoke` only withdraws a clearance, and the request stays open. */
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 	GRANT(revoke_clearance(TOWER, &id));
 	assert_true(has_flag(&id, RECORD_EMERGENCY));
