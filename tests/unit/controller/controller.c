@@ -1,6 +1,5 @@
 /* tests/unit/controller/controller.c -- when a port's controller clears an
- * aircraft and when it does not: one test for each case, and then random
- * events. */
+ * aircraft and when it does not. */
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
@@ -14,7 +13,7 @@ TEST(nothing_moves_before_it_is_final)
 	assert_int_equal(tx.until, fixture.now + MINUTE);
 	assert_int_equal(tx.state.is, PAD_EMPTY);
 	assert_int_equal(tx.state.measured, fixture.now);
-	pass_time(CORE_ASK_MS);
+	pass_time(CORE_RESEND_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_memory_equal(&find_action(ACTION_RESEND, CORE_TX_CLEAR)->tx, &tx,
 		sizeof(tx));
@@ -78,7 +77,7 @@ TEST(absence_answers_a_priced_request_once)
 	assert_int_equal(tx.time, fixture.now);
 
 	grant(&tx, NULL);
-	pass_time(CORE_ASK_MS);
+	pass_time(CORE_RESEND_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
 
 	/* A repetition has the same number, and needs an answer of its own. */
@@ -88,6 +87,56 @@ TEST(absence_answers_a_priced_request_once)
 	grant(&tx, NULL);
 	set_pad(PAD_A, "JA01", false);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* If the aircraft is put on the pad after the request, that is never granted.
+ */
+TEST(absence_also_answers_a_request_in_the_minute_before_its_window)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	r->terms_count = 1;
+	r->start = fixture.now + MINUTE + 1000;
+	request_clearance(r);
+	assert_false(comes_within(CORE_TX_VACATED, 500));
+	assert_true(comes_within(CORE_TX_VACATED, 500));
+}
+
+TEST(an_early_request_of_a_landing_or_of_a_present_aircraft_is_no_absence)
+{
+	for (int lands = 0; lands <= 1; lands++) {
+		struct perch_reservation *r =
+			begin_with(lands ? PERCH_ARRIVAL : PERCH_DEPARTURE);
+
+		r->terms_count = 1;
+		r->start = fixture.now + 10000;
+		set_pad(PAD_A, lands ? NULL : "JA01", false);
+		request_clearance(r);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	}
+}
+
+TEST(the_older_request_goes_first)
+{
+	struct perch_reservation *newer = begin_with(PERCH_ARRIVAL);
+
+	newer->asked = fixture.now;
+	add_reservation(PAD_B, "JA02", PERCH_ARRIVAL)->asked = fixture.now - 1;
+	send_ledger();
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_B);
+}
+
+TEST(no_clearance_reaches_into_a_planned_closure)
+{
+	for (int64_t gap = -1; gap <= 0; gap++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		close_pad(PAD_A, fixture.now - MINUTE, fixture.now);
+		close_pad(PAD_A, fixture.now + MINUTE + gap, r->end);
+		request_clearance(r);
+		assert_int_equal(found_obstacle(),
+			gap < 0 ? OBSTACLE_CLOSED : OBSTACLE_NONE);
+	}
 }
 
 /* Add an order to land to the interlock, as if the controller had given it
@@ -111,10 +160,8 @@ TEST(orders_outlive_the_process)
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
 		add_old_order(PAD_A, "JA01");
-		if (revoked_later) {
-			r->state = PERCH_CLEARED;
-			r->until = fixture.now + MINUTE;
-		}
+		if (revoked_later)
+			set_lock(r, fixture.now + MINUTE);
 		restart_core();
 		assert_int_equal(
 			has_action(ACTION_ABORT, CORE_TX_NONE), !revoked_later);
@@ -132,8 +179,7 @@ TEST(a_good_order_goes_on)
 
 	add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
 	r = add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
-	r->state = PERCH_CLEARED;
-	r->until = fixture.now + MINUTE;
+	set_lock(r, fixture.now + MINUTE);
 	add_old_order(PAD_A, "JA01");
 	restart_core();
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
@@ -175,9 +221,8 @@ static void cause_obstacle(
 		r->aircraft[0] = '\0';
 		break;
 	case OBSTACLE_GROUP:
-		add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
-		fixture.reservations[1].state = PERCH_CLEARED;
-		fixture.reservations[1].until = fixture.now + MINUTE;
+		set_lock(add_reservation(PAD_B, "JA02", PERCH_ARRIVAL),
+			fixture.now + MINUTE);
 		fixture.pads[PAD_B].is =
 			PAD_UNKNOWN; /* not measured: JA02 gets no order */
 		break;
@@ -189,7 +234,6 @@ static void cause_obstacle(
 	case OBSTACLE_NOT_THERE:
 	case OBSTACLE_UNLISTED:
 	case OBSTACLE_SILENT:
-	case OBSTACLE_UNPROVED:
 	case OBSTACLE_REFUSED: /* see controller_refusal.c */
 	case OBSTACLE_UNREADY:
 	case OBSTACLE_STOPPED: /* see controller_stop.c */
@@ -200,6 +244,7 @@ static void cause_obstacle(
 	case OBSTACLE_UNANNOUNCED:
 	case OBSTACLE_NO_SLOT: /* see controller_waiting.c */
 	case OBSTACLE_TOO_MANY:
+	case OBSTACLE_UNSEEN: /* see controller_emergency.c */
 	case OBSTACLE_DISPUTED:
 	case OBSTACLE_ELSEWHERE:
 	case OBSTACLE_UNIDENTIFIED:
@@ -288,7 +333,6 @@ TEST(refused_is_tried_again_under_another_id)
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = first.id,
-		.tx_status = TX_STATUS_REFUSED,
 		.code = REFUSAL_PAD_STALE});
 	assert_true(has_action(ACTION_REFUSED, CORE_TX_CLEAR));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
@@ -297,21 +341,59 @@ TEST(refused_is_tried_again_under_another_id)
 	assert_memory_not_equal(&first.id, &second.id, sizeof(first.id));
 }
 
-/* The controller orders no movement before a certificate proves that the
- * clearance is final. */
-TEST(nothing_moves_unproved)
+TEST(a_receipt_moves_nothing)
 {
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+
+	apply(&tx);
+	send_receipt(&tx, NULL);
+	assert_true(has_action(ACTION_DONE, CORE_TX_CLEAR));
+	pass_time(CORE_PRECAUTION_MS);
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	assert_false(has_action(ACTION_RESEND, CORE_TX_NONE));
+
+	send_ledger();
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
+/* One node could name a height that no timetable ever reaches. */
+TEST(a_receipt_without_a_certificate_holds_nothing_up)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
 
 	fixture.no_certificates = true;
+	send_receipt(&tx, NULL);
+	assert_false(comes_within(CORE_TX_CLEAR, CORE_RETRY_MS - 500));
+	assert_true(comes_within(CORE_TX_CLEAR, 500));
+}
+
+TEST(an_unanswered_transaction_is_repeated_until_it_expires)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+
+	assert_int_equal(tx.valid_until, fixture.now + CORE_VALID_MS);
+	for (int i = 1; i < CORE_VALID_MS / CORE_RESEND_MS; i++) {
+		fixture.actions.count = 0;
+		pass_time(CORE_RESEND_MS - 500);
+		assert_false(has_action(ACTION_RESEND, CORE_TX_CLEAR));
+		pass_time(500);
+		assert_true(has_action(ACTION_RESEND, CORE_TX_CLEAR));
+	}
+	assert_true(comes_within(CORE_TX_CLEAR, CORE_RESEND_MS));
+	assert_int_equal(fixture.now, tx.valid_until);
+}
+
+TEST(a_transaction_from_a_clock_that_was_ahead_is_replaced)
+{
+	begin();
+	fixture.port.pads[PAD_A].blocked = true;
 	send_ledger();
-	struct core_tx tx = request_clear(r);
-	grant(&tx, NULL);
-	pass_time(1000);
-	assert_int_equal(found_obstacle(), OBSTACLE_UNPROVED);
-	pass_time(CORE_PRECAUTION_MS);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
-	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+
+	fixture.actions.count = 0;
+	core_correct_clock(&fixture.core, -10 * MINUTE);
+	fixture.now -= 10 * MINUTE;
+	assert_true(comes_within(CORE_TX_VACATED, 500));
 }
 
 TEST(an_excused_view_clears_nothing)
@@ -330,49 +412,4 @@ TEST(an_excused_view_clears_nothing)
 	assert_int_equal(found_obstacle(), OBSTACLE_CUT_OFF);
 	send_sync();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-}
-
-/* A clearance on the ledger permits no movement unless it comes from this
- * controller's own `clear`. */
-TEST(nothing_moves_on_a_foreign_clearance)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	r->state = PERCH_CLEARED;
-	r->until = fixture.now + MINUTE;
-	send_ledger();
-	/* The ledger refuses this controller's own `clear`, so the clearance on
-	 * the ledger comes from another controller. */
-	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.height = ++fixture.height,
-		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.code = REFUSAL_STATE});
-	pass_time(MINUTE);
-	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-}
-
-/* A controller that was killed after it sent a `clear` sends the same one
- * again. The ledger answers that the id was used, so the controller asks for
- * the result of that transaction. */
-TEST(a_restart_has_the_same_ids)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	struct core_tx first = request_clear(r);
-	fixture.actions.count = 0;
-	fixture.now += 2000;
-	restart_core();
-	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
-	assert_memory_equal(&first.id, &second.id, sizeof(first.id));
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = second.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.id_was_used = true,
-		.code = REFUSAL_REPLAY});
-	pass_time(CORE_ASK_MS + 500);
-	assert_true(has_action(ACTION_ASK, CORE_TX_CLEAR));
-	grant(&second, NULL);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }

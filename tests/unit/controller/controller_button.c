@@ -4,17 +4,15 @@
 
 enum { OWN_KEY = 1, OTHER_KEY }; /* first bytes of keys */
 
-/* Begin with an emergency that is ordered to land on pad A. It gets its order
- * back as soon as the pad is not stopped. */
+/* Begin with an emergency that is ordered to land on pad A. Its lock stays in
+ * force, so it gets its order back as soon as the pad is not stopped. */
 static void begin_ordered(void)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
 	fixture.key.bytes[0] = OWN_KEY;
 	fixture.core.config.key = fixture.key;
-	declare_emergency(r, true);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-	fixture.actions.count = 0;
+	clear_emergency(r, true);
 }
 
 static void set_button(bool is_pressed)
@@ -42,7 +40,6 @@ static void record(struct core_tx tx)
 {
 	add_stop(PAD_A, OWN_KEY);
 	grant(&tx, NULL);
-	send_ledger();
 }
 
 static void release_newest(void)
@@ -71,7 +68,7 @@ TEST(only_a_persons_release_ends_a_press)
 	assert_false(gets_order());
 
 	add_stop(PAD_A, OWN_KEY);
-	grant(&tx, NULL);
+	send_receipt(&tx, NULL);
 	assert_false(gets_order());
 	send_ledger();
 	assert_false(gets_order());
@@ -161,9 +158,8 @@ TEST(a_refused_stop_is_repeated_seldom_and_the_pad_stays_stopped)
 	for (int i = 0; i < 300; i++) {
 		assert_false(gets_order());
 		count += pending->is_sent;
-		send_event((struct core_event){.type = CORE_TX_STATUS,
-			.id = pending->tx.id,
-			.tx_status = TX_STATUS_REFUSED});
+		send_event((struct core_event){
+			.type = CORE_TX_STATUS, .id = pending->tx.id});
 	}
 	assert_in_range(count, 25, 45);
 }

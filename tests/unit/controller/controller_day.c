@@ -4,8 +4,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-#include "contract/state/pad.h"
-
 /* Begin with JA01 on pad A, after a cleared landing. */
 static struct perch_reservation *begin_stay(bool by_air)
 {
@@ -30,10 +28,8 @@ static size_t count_refused(enum core_tx_kind kind, enum refusal code)
 
 		struct core_tx tx = submitted_tx(kind);
 		fixture.actions.count = 0;
-		send_event((struct core_event){.type = CORE_TX_STATUS,
-			.id = tx.id,
-			.tx_status = TX_STATUS_REFUSED,
-			.code = code});
+		send_event((struct core_event){
+			.type = CORE_TX_STATUS, .id = tx.id, .code = code});
 		count++;
 	}
 	return count;
@@ -71,22 +67,6 @@ TEST(a_failsafe_return_does_not_use_up_the_next_round_trip)
 	send_ledger();
 	set_pad(PAD_A, "JA01", true);
 	assert_false(submitted_tx(CORE_TX_LANDED).has_reservation);
-}
-
-TEST(an_early_landing_belongs_to_the_present_flight)
-{
-	begin_with(PERCH_ARRIVAL)->state = PERCH_CONTINGENT;
-	struct perch_reservation *r =
-		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
-
-	r->start = fixture.now + 2 * MINUTE;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
-	request_clearance(r);
-	set_pad(PAD_A, "JA01", true);
-
-	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
-	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
 }
 
 /* ---- home docks ---- */
@@ -199,6 +179,7 @@ TEST(an_order_of_an_earlier_flight_proves_no_landing)
 	struct perch_reservation *r = begin_cleared();
 
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	fixture.port.pads[PAD_A].lock_count = 0;
 	restart_core();
 	r->id.bytes[0]++;
 	r->state = PERCH_CONFIRMED;
@@ -227,10 +208,10 @@ TEST(a_take_off_is_not_reported_by_a_timetable_that_lacks_its_clearance)
 
 	struct perch_reservation *r =
 		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
-	r->flags = PERCH_UNREPORTED;
+	set_lock(r, fixture.now + MINUTE);
 	send_ledger();
-	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).reservation.bytes[0],
-		r->id.bytes[0]);
+	send_sync();
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).lock, 1);
 }
 
 TEST(a_landing_is_cleared_as_soon_as_its_pad_is_unblocked)
@@ -240,10 +221,8 @@ TEST(a_landing_is_cleared_as_soon_as_its_pad_is_unblocked)
 	fixture.port.pads[PAD_A].blocked = true;
 	send_ledger();
 	struct core_tx vacated = submitted_tx(CORE_TX_VACATED);
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.code = REFUSAL_PAD_BUSY});
+	send_event((struct core_event){
+		.type = CORE_TX_STATUS, .id = tx.id, .code = REFUSAL_PAD_BUSY});
 	grant(&vacated, &(struct perch_outcome){.has_fact = true});
 	pass_time(CORE_RETRY_MS);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));

@@ -7,16 +7,13 @@
 TEST(a_whole_arrival)
 {
 	struct perch_reservation *r = begin_cleared();
-	struct perch_outcome landed = {
-		.has_fact = true, .state = PERCH_OCCUPIED};
-	struct perch_outcome vacated = {
-		.has_fact = true, .state = PERCH_RELEASED};
 
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
 	assert_true(tx.has_reservation);
 	assert_string_equal(tx.aircraft, "JA01");
-	grant(&tx, &landed);
+	assert_true(tx.lock == 1 && tx.sequence == 1 && tx.is_identified);
+	grant(&tx, NULL);
 	/* An aircraft that stays long after its reservation's end still
 	 * occupies the pad. */
 	r->state = PERCH_OVERSTAY;
@@ -26,7 +23,7 @@ TEST(a_whole_arrival)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 	set_pad(PAD_A, NULL, false);
 	tx = submitted_tx(CORE_TX_VACATED);
-	grant(&tx, &vacated);
+	grant(&tx, NULL);
 	pass_time(3000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 }
@@ -34,15 +31,13 @@ TEST(a_whole_arrival)
 TEST(a_whole_departure)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-	struct perch_outcome departed = {
-		.has_fact = true, .state = PERCH_RELEASED};
 
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
 	set_pad(PAD_A, NULL, true);
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
 	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
-	grant(&tx, &departed);
+	grant(&tx, NULL);
 	fixture.count = 0;
 	send_ledger();
 	pass_time(3000);
@@ -54,8 +49,6 @@ TEST(a_whole_departure)
 TEST(a_departure_that_leaves_the_pad_unknown)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-	struct perch_outcome departed = {
-		.has_fact = true, .state = PERCH_RELEASED};
 
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
@@ -66,7 +59,7 @@ TEST(a_departure_that_leaves_the_pad_unknown)
 	fixture.pads[PAD_A] = (struct pad_state){.departed = "JA01"};
 	send_pads();
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
-	grant(&tx, &departed);
+	grant(&tx, NULL);
 	pass_time(3000);
 	set_pad(PAD_A, NULL, true);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
@@ -141,101 +134,6 @@ TEST(a_landing_happens_once)
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
-/* Count the reports of a landing, except those valid until the time `but`. */
-static unsigned landings_sent(int64_t but)
-{
-	unsigned count = 0;
-
-	for (size_t i = 0; i < fixture.actions.count; i++) {
-		const struct core_action *action = &fixture.actions.items[i];
-
-		count += (action->type == ACTION_SUBMIT ||
-				 action->type == ACTION_RESEND) &&
-			 action->tx.kind == CORE_TX_LANDED &&
-			 action->tx.valid_until != but;
-	}
-	fixture.actions.count = 0;
-	return count;
-}
-
-/* Report to the core that the transaction is in no block after `since`, up to
- * the newest final one, which has the time `as_of`. */
-static void answer_unknown(
-	const struct core_tx *tx, int64_t as_of, int64_t since)
-{
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx->id,
-		.tx_status = TX_STATUS_UNKNOWN,
-		.height = fixture.height,
-		.as_of = as_of,
-		.since = since});
-	pass_time(CORE_ASK_MS);
-}
-
-static struct core_tx lose_landing(void)
-{
-	begin_cleared();
-	set_pad(PAD_A, "JA01", true);
-	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
-
-	pass_time(CORE_VALID_MS);
-	assert_int_equal(landings_sent(tx.valid_until), 0);
-	pass_time(2 * CORE_SYNCED_MS);
-	assert_true(has_action(ACTION_ASK, CORE_TX_LANDED));
-	return tx;
-}
-
-/* A second report would count as an incursion. The first one may be in a block
- * that is not final yet, however late the port's clock says that it is. */
-TEST(a_landing_is_reported_again_only_after_a_later_block)
-{
-	struct core_tx tx = lose_landing();
-
-	pass_time(MINUTE);
-	fixture.actions.count = 0;
-	answer_unknown(&tx, tx.valid_until, 1);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_PROBE));
-	assert_int_equal(landings_sent(tx.valid_until), 0);
-
-	answer_unknown(&tx, tx.valid_until + 1, 1);
-	assert_true(landings_sent(tx.valid_until) > 0);
-}
-
-/* A second `clear` would be refused, and its receipt would hide the permit. */
-TEST(a_clear_is_sent_anew_only_after_a_later_block)
-{
-	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
-
-	pass_time(CORE_VALID_MS + CORE_SYNCED_MS);
-	fixture.actions.count = 0;
-	answer_unknown(&tx, tx.valid_until, 1);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_PROBE));
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-
-	answer_unknown(&tx, tx.valid_until + 1, 1);
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
-}
-
-TEST(the_timetable_decides_about_a_report_whose_blocks_are_deleted)
-{
-	for (int was_executed = 0; was_executed <= 1; was_executed++) {
-		struct core_tx tx = lose_landing();
-
-		if (was_executed)
-			fixture.reservations[0].state = PERCH_OCCUPIED;
-		fixture.height++;
-		answer_unknown(&tx, fixture.now, tx.valid_until - 1000);
-		assert_int_equal(landings_sent(tx.valid_until), 0);
-
-		send_ledger();
-		answer_unknown(&tx, fixture.now, tx.valid_until - 1000);
-		assert_int_equal(
-			landings_sent(tx.valid_until) > 0, !was_executed);
-		assert_int_equal(
-			fixture.saved.pads[PAD_A].count, !was_executed);
-	}
-}
-
 /* The port is cut off. The aircraft lands and leaves again, and the staff
  * restart the computer. */
 TEST(measured_movements_outlast_a_restart)
@@ -252,20 +150,16 @@ TEST(measured_movements_outlast_a_restart)
 	fixture.now += 5000;
 	fixture.actions.count = 0;
 	restart_core();
-	const struct core_action *again =
-		find_action(ACTION_RESEND, CORE_TX_LANDED);
-	assert_non_null(again);
-	assert_memory_equal(&again->tx.id, &landed.id, sizeof(landed.id));
-	assert_int_equal(again->tx.time, landed.time);
-	assert_int_equal(again->tx.valid_until, landed.valid_until);
+	struct core_tx again = submitted_tx(CORE_TX_LANDED);
+	assert_int_equal(again.time, landed.time);
+	assert_int_equal(again.sequence, landed.sequence);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
 
-	grant(&landed, &(struct perch_outcome){
-			       .has_fact = true, .state = PERCH_OCCUPIED});
+	grant(&again, NULL);
 	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
 	assert_int_equal(departed.time, left_at);
-	grant(&departed, &(struct perch_outcome){
-				 .has_fact = true, .state = PERCH_RELEASED});
+	assert_true(departed.sequence == 2 && departed.lock == 0);
+	grant(&departed, NULL);
 	assert_int_equal(fixture.saved.pads[PAD_A].count, 0);
 }
 
@@ -276,15 +170,12 @@ TEST(a_landing_while_the_ledger_is_ahead)
 	begin_cleared();
 	set_pad(PAD_A, "JA01", true);
 	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.is_expired = true});
+	send_event((struct core_event){
+		.type = CORE_TX_STATUS, .id = tx.id, .is_expired = true});
 	set_pad(PAD_A, NULL, false);
-	pass_time(CORE_VALID_MS + 2 * CORE_SYNCED_MS);
-	landings_sent(0);
-	answer_unknown(&tx, fixture.now, 1);
-	assert_true(landings_sent(tx.valid_until) > 0);
+	fixture.actions.count = 0;
+	assert_true(comes_within(CORE_TX_LANDED, CORE_RETRY_MS));
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).time, tx.time);
 }
 
 /* The controller was killed after it ordered a landing. The aircraft landed
@@ -360,48 +251,16 @@ TEST(a_mere_object_has_not_landed)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 }
 
-/* The ledger shows that the aircraft on the pad is in the air, so it has
- * landed. Before its take-off, it has not. */
-TEST(an_aircraft_on_the_pad_is_not_in_the_air)
+/* Nothing shows how or when it has come. The next pilot learns of it. */
+TEST(an_aircraft_that_a_new_process_finds_without_a_lock_is_no_landing)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
-	r->has_pair = true;
-	set_pad(PAD_A, "JA01", false);
-	send_ledger();
+	r->flags = PERCH_AIRBORNE;
+	fixture.pads[PAD_A] = (struct pad_state){PAD_OCCUPIED, "JA02", true};
 	restart_core();
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
-	struct core_tx tx = submitted_tx(CORE_TX_LANDED);
-	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
-}
-
-/* The landing was reported before the take-off. So the ledger has blocked the
- * pad, and still has the aircraft on its way: report the landing again. */
-TEST(a_landing_before_its_take_off_is_reported_again)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-
-	struct perch_outcome incursion = {
-		.has_fact = true, .incursion = true, .blocked = true};
-
-	r->has_pair = true;
-	set_pad(PAD_A, "JA01", true);
-	struct core_tx first = submitted_tx(CORE_TX_LANDED);
-	grant(&first, &incursion);
-	fixture.actions.count = 0;
-	fixture.port.pads[PAD_A].blocked = true;
-	fixture.port.pads[PAD_A].incursions = 1;
-	send_ledger();
-	pass_time(3000);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
-	r->flags = PERCH_AIRBORNE;
-	send_ledger();
-	struct core_tx second = submitted_tx(CORE_TX_LANDED);
-	assert_memory_equal(&second.reservation, &r->id, sizeof(r->id));
-	assert_memory_not_equal(&first.id, &second.id, sizeof(first.id));
+	assert_false(comes_within(CORE_TX_NONE, CORE_UNKNOWN_MS - 500));
+	assert_true(comes_within(CORE_TX_UNUSABLE, 500));
 }
 
 static size_t count_obstacles(enum core_obstacle obstacle)
@@ -427,12 +286,12 @@ TEST(a_disputed_landing)
 	send_ledger();
 	pass_time(2000);
 	assert_int_equal(count_obstacles(OBSTACLE_DISPUTED), 1);
-	r->flags = PERCH_AIRBORNE;
+	r->flags ^= PERCH_DISPUTED;
 	send_ledger();
 	r->flags |= PERCH_DISPUTED;
 	send_ledger();
 	assert_int_equal(count_obstacles(OBSTACLE_DISPUTED), 2);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	grant_clear();
 }
 
 /* This port has reported a landing, and the ledger has the aircraft on its way
@@ -450,19 +309,6 @@ TEST(a_landing_that_another_port_expects)
 	fixture.actions.count = 0;
 	grant(&tx, &outcome);
 	assert_int_equal(count_obstacles(OBSTACLE_ELSEWHERE), 1);
-}
-
-/* The aircraft did not land while the controller was down. Later it rolls onto
- * the pad, which is no landing. */
-TEST(an_old_order_is_no_landing)
-{
-	struct perch_reservation *r = begin_cleared();
-
-	r->state = PERCH_CONFIRMED;
-	fixture.now = r->until + 1;
-	restart_core();
-	set_pad(PAD_A, "JA01", false);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 }
 
 /* The controller was killed after it ordered a take-off, and started again when
@@ -486,32 +332,21 @@ TEST(a_departure_before_a_restart_is_reported)
 }
 
 /* The controller was killed before it ordered the movement, and the clearance
- * is still valid. The restarted controller sends the same `clear` again, and so
- * finds the block that contains it. */
+ * is still valid. */
 TEST(a_clearance_outlives_its_issuer)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
 
-	struct core_tx first = request_clear(r);
-	r->state = PERCH_CLEARED;
-	r->until = first.until;
-	r->asked = 0;
+	apply(&tx);
 	fixture.now += 2000;
 	fixture.actions.count = 0;
-	restart_core();
+	start_core();
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
-	struct core_tx second = submitted_tx(CORE_TX_CLEAR);
-	assert_memory_equal(&first.id, &second.id, sizeof(first.id));
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = second.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.id_was_used = true});
-	assert_true(has_action(ACTION_ASK, CORE_TX_CLEAR));
-	grant(&first, NULL);
-	const struct core_action *order =
-		find_action(ACTION_MOVE, CORE_TX_NONE);
-	assert_non_null(order);
-	assert_int_equal(order->movement.until, first.until - CORE_MARGIN_MS);
+
+	send_sync();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
+	assert_int_equal(find_action(ACTION_MOVE, CORE_TX_NONE)->movement.until,
+		tx.until - CORE_MARGIN_MS);
 }
 
 TEST(an_incursion_is_reported_once)
@@ -533,16 +368,15 @@ TEST(an_incursion_is_reported_once)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
 }
 
-/* A departure without a clearance is reported, with its reservation if any. */
-TEST(an_uncleared_departure_is_reported)
+/* This may be a mechanic's test hover. */
+TEST(an_uncleared_departure_names_no_flight)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
+	begin_reserved(PERCH_DEPARTURE);
 	set_pad(PAD_A, "JA01", false);
-	fixture.actions.count = 0;
 	set_pad(PAD_A, NULL, true);
+
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
-	assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
+	assert_true(tx.lock == 0 && !tx.has_reservation);
 	assert_string_equal(tx.aircraft, "JA01");
 }
 
@@ -636,7 +470,7 @@ TEST(an_unseen_departure_is_reported)
 	pass_time(CORE_RETRY_MS);
 	tx = submitted_tx(CORE_TX_DEPARTED);
 	assert_string_equal(tx.aircraft, "JA01");
-	assert_false(tx.has_reservation);
+	assert_int_equal(tx.lock, 1);
 	grant(&tx, NULL);
 	/* An aircraft that rolled off its pad has not flown, even if the pad
 	 * was not measured meanwhile. */
@@ -685,9 +519,9 @@ TEST(a_broken_off_approach_ends_its_clearance_and_no_later_one)
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
 
-	r->state = PERCH_CONFIRMED;
 	grant(&tx, NULL);
-	send_ledger();
+	assert_true(comes_within(CORE_TX_UNUSED, 500));
+	grant_next(CORE_TX_UNUSED);
 	clear(r);
 	pass_time(3000);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
@@ -730,8 +564,11 @@ TEST(old_readings_are_ignored)
 	grant(&tx, NULL);
 	fixture.height -= 3;
 	fixture.actions.count = 0;
+	unclear(r);
+	r->asked = fixture.now;
 	send_ledger(); /* an older state, without the clearance */
 	pass_time(2000);
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 

@@ -4,8 +4,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-#include "contract/contract.h"
-
 /* Begin with JA01 on pad A, ordered to take off. */
 static struct perch_reservation *begin_take_off(void)
 {
@@ -13,21 +11,7 @@ static struct perch_reservation *begin_take_off(void)
 
 	set_pad(PAD_A, "JA01", false);
 	clear(r);
-	r->flags = PERCH_UNREPORTED;
-	send_ledger();
 	return r;
-}
-
-/* Let time pass until the core submits this transaction. False: it does not. */
-static bool comes_within(enum core_tx_kind kind, int64_t how_long)
-{
-	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
-		if (has_action(ACTION_SUBMIT, kind))
-			return true;
-		fixture.actions.count = 0;
-		pass_time(500);
-	}
-	return has_action(ACTION_SUBMIT, kind);
 }
 
 /* End the clearance on the ledger now, as `revoke` does. */
@@ -40,7 +24,7 @@ static void end_clearance(struct perch_reservation *r)
 
 /* ---- the outcome of a take-off ---- */
 
-TEST(stayed_waits_until_no_order_can_move_the_aircraft)
+TEST(unused_waits_until_no_order_can_move_the_aircraft)
 {
 	for (int restarts = 0; restarts < 2; restarts++) {
 		struct perch_reservation *r = begin_take_off();
@@ -50,99 +34,82 @@ TEST(stayed_waits_until_no_order_can_move_the_aircraft)
 		assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 		if (restarts > 0)
 			restart_core();
-		assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
-		struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+		assert_true(comes_within(CORE_TX_UNUSED, 2 * MINUTE));
+		struct core_tx tx = submitted_tx(CORE_TX_UNUSED);
 		assert_int_equal(tx.time, over);
 		assert_memory_equal(&tx.reservation, &r->id, sizeof(r->id));
 		assert_string_equal(tx.aircraft, "JA01");
+		assert_int_equal(tx.lock, 1);
 
-		grant(&tx, &(struct perch_outcome){
-				   .has_fact = true, .state = PERCH_CONFIRMED});
-		assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+		grant(&tx, NULL);
+		assert_false(comes_within(CORE_TX_NONE, MINUTE));
 	}
 }
 
-TEST(stayed_is_prompt_after_a_clearance_that_no_timetable_has_shown)
+/* Let the take-off's lock end with the pad in this state. */
+static void end_lock_with(struct pad_state state)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	struct core_tx tx = request_clear(r);
-	uint64_t height = ++fixture.height;
-	r->flags = PERCH_UNREPORTED;
-	r->asked = 0;
-	end_clearance(r);
-	grant_at(height, &tx, NULL);
-	send_op_at(height,
-		(struct perch_op){PERCH_OP_CLEAR, .reservation = r->id},
-		clear_outcome(&tx));
-
-	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
-	assert_int_equal(submitted_tx(CORE_TX_STAYED).time,
-		tx.until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS);
+	end_clearance(begin_take_off());
+	fixture.pads[PAD_A] = state;
+	assert_true(comes_within(CORE_TX_UNUSED, 2 * MINUTE));
+	assert_string_equal(grant_next(CORE_TX_UNUSED).aircraft, "");
 }
 
-TEST(stayed_waits_for_a_newer_clearance_that_only_the_feed_shows)
+TEST(a_stay_needs_a_measurement_of_this_aircraft)
 {
-	struct perch_reservation *r = begin_take_off();
-
-	end_clearance(r);
-	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
-	send_op_at(++fixture.height,
-		(struct perch_op){PERCH_OP_CLEAR, .reservation = r->id},
-		(struct perch_outcome){.until = fixture.now + MINUTE});
-	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
-}
-
-TEST(stayed_needs_a_measurement_of_this_aircraft)
-{
-	static const struct pad_state others[] = {{PAD_UNKNOWN, "JA01"},
+	static const struct pad_state others[] = {
 		{PAD_EMPTY}, {PAD_OCCUPIED, ""}, {PAD_OCCUPIED, "JA02"}};
 
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-		struct perch_reservation *r = begin_take_off();
-
-		fixture.pads[PAD_A] = others[i];
-		fixture.now += 2 * MINUTE;
-		send_pads();
-		end_clearance(r);
-		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+		end_lock_with(others[i]);
 		assert_false(comes_within(CORE_TX_STAYED, 4000));
 
+		fixture.pads[PAD_A].may_leave = true;
 		set_pad(PAD_A, "JA01", false);
-		assert_true(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+		fixture.pads[PAD_A].may_leave = false;
+		send_pads();
+		assert_string_equal(
+			submitted_tx(CORE_TX_STAYED).aircraft, "JA01");
 	}
 }
 
-/* The ledger does not show when a revoked clearance would have ended, and the
- * earlier process may have had other settings. */
+TEST(an_aircraft_that_has_come_by_air_since_has_not_stayed)
+{
+	end_lock_with((struct pad_state){PAD_EMPTY});
+	set_pad(PAD_A, "JA01", true);
+	grant_next(CORE_TX_LANDED);
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
+
+TEST(a_lock_that_the_staff_have_ended_early_proves_no_stay)
+{
+	struct perch_reservation *r = begin_take_off();
+	int64_t over = r->until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
+
+	fixture.port.pads[PAD_A].lock_count = 0;
+	end_clearance(r);
+	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	assert_int_equal(fixture.now, over);
+}
+
+TEST(no_lock_ends_on_a_blind_pad)
+{
+	end_clearance(begin_take_off());
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_false(comes_within(CORE_TX_UNUSED, 10 * MINUTE));
+}
+
 TEST(without_its_orders_a_controller_assumes_that_it_has_ordered)
 {
-	enum { STILL_CLEARED, REVOKED, WITHOUT_END, OLDER_FILE, CASES };
+	struct perch_reservation *r = begin_take_off();
+	int64_t over = r->until - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS;
 
-	for (int i = 0; i < CASES; i++) {
-		struct perch_reservation *r = begin_take_off();
-		int64_t end = i == STILL_CLEARED
-				      ? r->until
-				      : fixture.now + CLEARANCE_MS_MAX;
-
-		if (i != STILL_CLEARED)
-			end_clearance(r);
-		if (i == WITHOUT_END)
-			r->until = 0;
-		if (i == OLDER_FILE)
-			fixture.interlock.record.orders[0].movement.until -=
-				MINUTE + 1000;
-		else
-			fixture.interlock.record.count = 0;
-		restart_core();
-		if (i == STILL_CLEARED)
-			end_clearance(r);
-
-		assert_true(comes_within(CORE_TX_STAYED, 10 * MINUTE));
-		assert_int_equal(submitted_tx(CORE_TX_STAYED).time,
-			end - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS);
-	}
+	end_clearance(r);
+	lose_disk();
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	assert_true(comes_within(CORE_TX_UNUSED, 10 * MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_UNUSED).time, over);
 }
 
 TEST(people_learn_once_that_a_stay_cannot_be_proved)
@@ -152,6 +119,9 @@ TEST(people_learn_once_that_a_stay_cannot_be_proved)
 
 	set_pad(PAD_A, "", false);
 	end_clearance(r);
+	assert_true(comes_within(CORE_TX_UNUSED, 2 * MINUTE));
+	grant_next(CORE_TX_UNUSED);
+	count += found_obstacle() == OBSTACLE_UNIDENTIFIED;
 	request_clearance(r);
 	while (fixture.now < BEGIN + 4 * MINUTE) {
 		fixture.actions.count = 0;
@@ -166,20 +136,18 @@ TEST(people_learn_once_that_a_stay_cannot_be_proved)
 	assert_int_equal(count, 1);
 }
 
-TEST(an_old_measurement_is_no_stay)
+TEST(a_measurement_from_before_the_withdrawal_ends_no_lock)
 {
 	struct perch_reservation *r = begin_take_off();
 
 	fixture.now += 2 * MINUTE;
+	send_sync();
 	send_pads();
-	fixture.now += 1000;
-	end_clearance(r);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
-
-	r->until -= 1000;
-	fixture.now += CORE_MEASURED_MS;
+	unclear(r);
+	lock_at(PAD_A)->withdrawn = fixture.now + 1;
 	send_ledger();
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSED));
+	assert_true(comes_within(CORE_TX_UNUSED, 500));
 }
 
 TEST(an_aircraft_that_can_still_leave_has_not_stayed)
@@ -188,10 +156,10 @@ TEST(an_aircraft_that_can_still_leave_has_not_stayed)
 
 	fixture.pads[PAD_A].may_leave = true;
 	end_clearance(r);
-	assert_false(comes_within(CORE_TX_STAYED, 10 * MINUTE));
+	assert_false(comes_within(CORE_TX_UNUSED, 10 * MINUTE));
 
 	fixture.pads[PAD_A].may_leave = false;
-	assert_true(comes_within(CORE_TX_STAYED, 1000));
+	assert_true(comes_within(CORE_TX_UNUSED, 1000));
 }
 
 /* The clock is wrong for one measurement, which ends the interlock's order. */
@@ -205,18 +173,19 @@ TEST(a_step_of_the_clock_does_not_shorten_the_wait)
 	fixture.now -= 5 * MINUTE;
 	send_pads();
 	end_clearance(r);
-	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
-	assert_int_equal(submitted_tx(CORE_TX_STAYED).time, over);
+	assert_true(comes_within(CORE_TX_UNUSED, 2 * MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_UNUSED).time, over);
 }
 
 /* The ledger ignores a measurement from a clock that is ahead. */
 TEST(an_ignored_stay_is_seldom_repeated)
 {
-	end_clearance(begin_take_off());
-	assert_true(comes_within(CORE_TX_STAYED, 2 * MINUTE));
+	end_lock_with((struct pad_state){PAD_EMPTY});
+	set_pad(PAD_A, "JA01", false);
 	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
 
-	grant(&tx, &(struct perch_outcome){.has_fact = true});
+	send_receipt(&tx, &(struct perch_outcome){.has_fact = true});
+	send_ledger();
 	assert_false(comes_within(CORE_TX_STAYED, MINUTE - 1000));
 	assert_true(comes_within(CORE_TX_STAYED, 2000));
 }
@@ -224,8 +193,7 @@ TEST(an_ignored_stay_is_seldom_repeated)
 /* JA02 was carried away before its port could report that it has stayed. */
 TEST(one_take_off_is_reported_for_one_aircraft)
 {
-	struct perch_reservation *r = begin_take_off();
-
+	begin_take_off();
 	add_reservation(PAD_A, "JA02", PERCH_DEPARTURE)->flags =
 		PERCH_UNREPORTED;
 	send_ledger();
@@ -233,10 +201,7 @@ TEST(one_take_off_is_reported_for_one_aircraft)
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
 	assert_string_equal(tx.aircraft, "JA01");
 
-	*r = fixture.reservations[--fixture.count];
-	send_ledger();
-	grant(&tx, &(struct perch_outcome){
-			   .has_fact = true, .state = PERCH_RELEASED});
+	grant(&tx, NULL);
 	assert_false(comes_within(CORE_TX_DEPARTED, MINUTE));
 }
 
@@ -311,8 +276,8 @@ TEST(the_ledger_shows_which_take_off_lacks_its_report)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
 
-	r->flags = PERCH_UNREPORTED;
-	r->until = fixture.now - 10 * MINUTE;
+	set_lock(r, fixture.now + MINUTE);
+	fixture.now += 10 * MINUTE;
 	fixture.pads[PAD_A].by_air = true;
 	restart_core();
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
@@ -330,7 +295,7 @@ static void send_abort(const struct perch_reservation *r, uint64_t height)
 /* Change the ledger as `abort_take_off` does. */
 static void abort_take_off(struct perch_reservation *r)
 {
-	fixture.port.pads[PAD_A].departing_until = r->until;
+	lock_at(PAD_A)->by_operator = true;
 	end_clearance(r);
 }
 
@@ -346,18 +311,19 @@ TEST(an_older_timetable_does_not_undo_an_abort)
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
-TEST(a_late_receipt_does_not_undo_an_abort)
+TEST(an_abort_counts_before_the_timetable_has_its_clearance)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 
 	set_pad(PAD_A, "JA01", false);
 	struct core_tx tx = request_clear(r);
-	send_abort(r, fixture.height + 1);
+	send_abort(r, fixture.height + 3);
 	grant(&tx, NULL);
 	pass_time(5000);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 
+	end_clearance(r);
 	clear(r);
 }
 
@@ -398,15 +364,14 @@ TEST(an_idle_device_proves_a_stay_soon_after_an_abort)
 	abort_take_off(r);
 	request_clearance(r);
 	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
-	assert_false(comes_within(CORE_TX_STAYED, 20000));
+	assert_false(comes_within(CORE_TX_UNUSED, 20000));
 
 	fixture.pads[PAD_A].is_idle = true;
-	assert_false(comes_within(CORE_TX_STAYED, CORE_IDLE_MS));
-	assert_true(comes_within(CORE_TX_STAYED, 1000));
+	assert_false(comes_within(CORE_TX_UNUSED, CORE_IDLE_MS));
+	assert_true(comes_within(CORE_TX_UNUSED, 1000));
 
-	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
-	grant(&tx, &(struct perch_outcome){
-			   .has_fact = true, .state = PERCH_CONFIRMED});
+	struct core_tx tx = submitted_tx(CORE_TX_UNUSED);
+	grant(&tx, NULL);
 	tx = submitted_tx(CORE_TX_CLEAR);
 	grant(&tx, NULL);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
@@ -416,7 +381,7 @@ TEST(an_idle_device_proves_nothing_after_a_revoke)
 {
 	end_clearance(begin_take_off());
 	fixture.pads[PAD_A].is_idle = true;
-	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+	assert_false(comes_within(CORE_TX_UNUSED, MINUTE));
 }
 
 TEST(an_abort_after_an_emergency_is_as_quick)
@@ -427,27 +392,16 @@ TEST(an_abort_after_an_emergency_is_as_quick)
 	r->state = PERCH_CONTINGENT;
 	send_ledger();
 	fixture.pads[PAD_A].is_idle = true;
-	assert_true(comes_within(CORE_TX_STAYED, 2 * CORE_IDLE_MS));
+	assert_true(comes_within(CORE_TX_UNUSED, 2 * CORE_IDLE_MS));
 }
 
-TEST(a_revoke_is_not_taken_for_an_earlier_abort)
-{
-	struct perch_reservation *r = begin_take_off();
-
-	fixture.port.pads[PAD_A].departing_until = r->until - 5000;
-	end_clearance(r);
-	fixture.pads[PAD_A].is_idle = true;
-	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
-}
-
-/* `length`: for how long the order to land must go on. */
+/* `length`: for how long the clearance lasts. */
 static void end_emergency(int64_t landing_ms, int64_t length)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
 	fixture.core.config.landing_ms = landing_ms;
-	declare_emergency(r, false);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	clear_emergency(r, false);
 
 	fixture.count = 0;
 	send_ledger();
@@ -456,9 +410,12 @@ static void end_emergency(int64_t landing_ms, int64_t length)
 	r = add_reservation(PAD_B, "JA02", PERCH_ARRIVAL);
 	send_ledger();
 	request_clearance(r);
-	assert_false(comes_within(
-		CORE_TX_CLEAR, length + INTERLOCK_SETTLE_MS - 1000));
-	assert_true(comes_within(CORE_TX_CLEAR, 2000));
+	assert_false(comes_within(CORE_TX_NONE,
+		length - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS - 500));
+	assert_true(comes_within(CORE_TX_UNUSED, 500));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	grant_next(CORE_TX_UNUSED);
+	grant_clear();
 }
 
 TEST(an_emergency_that_ends_in_a_field_frees_the_approach)
@@ -488,7 +445,7 @@ TEST(an_aircraft_that_has_not_left_has_not_landed)
 	add_return(r, PAD_A);
 	end_clearance(r);
 	assert_false(comes_within(CORE_TX_LANDED, MINUTE));
-	assert_true(comes_within(CORE_TX_STAYED, MINUTE));
+	assert_true(comes_within(CORE_TX_UNUSED, MINUTE));
 }
 
 TEST(an_aircraft_that_has_not_left_gets_no_landing)
@@ -516,20 +473,15 @@ TEST(a_take_off_is_reported_before_the_return)
 	send_ledger();
 	set_pad(PAD_A, NULL, true);
 	int64_t left_at = fixture.now;
-	struct core_tx first = submitted_tx(CORE_TX_DEPARTED);
 	fixture.now += 2 * MINUTE;
 	end_clearance(r);
 	set_pad(PAD_A, "JA01", true);
 
 	fixture.actions.count = 0;
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = first.id,
-		.tx_status = TX_STATUS_REFUSED});
-	assert_true(comes_within(CORE_TX_DEPARTED, 2000));
+	assert_true(comes_within(CORE_TX_DEPARTED, CORE_VALID_MS));
 	struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
 	assert_int_equal(tx.time, left_at);
-	grant(&tx, &(struct perch_outcome){
-			   .has_fact = true, .state = PERCH_RELEASED});
+	grant(&tx, NULL);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
 }
 

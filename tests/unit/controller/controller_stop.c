@@ -69,7 +69,7 @@ static void close_at_once(struct perch_reservation *r)
 {
 	close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
 	if (r->state == PERCH_CLEARED)
-		r->state = PERCH_CONFIRMED;
+		unclear(r);
 	send_op_at(++fixture.height, op_at_pad_a(PERCH_OP_CLOSE_PAD),
 		(struct perch_outcome){0});
 }
@@ -91,15 +91,14 @@ TEST(a_closed_pad_opens_only_for_a_later_emergency_that_insists)
 	close_at_once(r);
 	pass_time(1000);
 	declare_emergency(r, false);
-	assert_false(gets_order(2000));
-	declare_emergency(r, true);
-	assert_true(gets_order(2000));
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	clear_emergency(r, true);
 
 	fixture.port.pads[PAD_A].closures_count = 0;
 	close_at_once(r);
 	assert_true(is_stopped());
 	send_ledger();
-	assert_false(gets_order(2000));
+	assert_false(comes_within(CORE_TX_CLEAR, 2000));
 }
 
 TEST(a_stop_or_a_closure_without_a_pad_bars_each_pad_of_its_port)
@@ -133,17 +132,13 @@ TEST(the_rest_of_a_planned_closure_stops_no_landing)
 	assert_false(is_stopped());
 }
 
-/* The starts in a pad group differ, so a window can begin after its block. */
 TEST(a_closure_holds_against_an_emergency_of_its_own_block)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
+	close_pad(PAD_A, fixture.now, fixture.now + MINUTE);
 	declare_emergency(r, true);
-	close_pad(PAD_A, r->start - 1, fixture.now + MINUTE);
-	send_op_at(fixture.height - 1, op_at_pad_a(PERCH_OP_CLOSE_PAD),
-		(struct perch_outcome){0});
-	send_ledger();
-	assert_true(is_stopped());
+	assert_int_equal(found_obstacle(), OBSTACLE_CLOSED);
 }
 
 TEST(a_clock_that_is_ahead_does_not_end_a_closure)
@@ -153,9 +148,9 @@ TEST(a_clock_that_is_ahead_does_not_end_a_closure)
 	close_pad(PAD_A, fixture.now - 3 * MINUTE, fixture.now - MINUTE);
 	interlock_prove_time(&fixture.interlock, fixture.now - 2 * MINUTE);
 	declare_emergency(r, false);
-	assert_false(gets_order(2000));
+	assert_false(comes_within(CORE_TX_CLEAR, 2000));
 	interlock_prove_time(&fixture.interlock, fixture.now);
-	assert_true(gets_order(2000));
+	assert_true(comes_within(CORE_TX_CLEAR, 500));
 }
 
 /* ---- emergencies and go-arounds ---- */
@@ -168,12 +163,14 @@ TEST(an_emergency_does_not_interrupt_a_landing_on_its_pad)
 
 TEST(the_order_of_an_emergency_is_short_and_renewed)
 {
-	declare_emergency(begin_reserved(PERCH_ARRIVAL), false);
+	clear_emergency(begin_reserved(PERCH_ARRIVAL), false);
 	for (int i = 0; i < 10; i++) {
-		assert_true(gets_order(20000));
-		assert_in_range(
-			fixture.core.pads[PAD_A].order.until - fixture.now,
-			MINUTE / 2 - 1000, MINUTE);
+		assert_false(comes_within(CORE_TX_CLEAR, 24500));
+		assert_true(comes_within(CORE_TX_CLEAR, 500));
+		grant_next(CORE_TX_CLEAR);
+		assert_false(is_stopped());
+		assert_int_equal(fixture.core.pads[PAD_A].order.until,
+			fixture.now + MINUTE - CORE_MARGIN_MS);
 	}
 
 	/* Without the ledger, the landing may finish, and no more. */
@@ -195,95 +192,53 @@ TEST(a_go_around_ends_the_order_even_of_an_emergency)
 	declare_emergency(r, false);
 	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
 	assert_true(is_stopped());
-	send_ledger();
-	assert_false(gets_order(MINUTE));
+	assert_false(gets_order(2000));
 }
 
-TEST(an_emergency_stops_a_take_off_whose_pair_the_timetable_lacks)
+TEST(an_operation_about_its_landing_stops_a_take_off)
 {
-	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
-	const struct perch_reservation *landing =
-		add_reservation(PAD_C, "JA01", PERCH_ANY);
+	const unsigned kinds[] = {PERCH_OP_DECLARE_EMERGENCY,
+		PERCH_OP_GO_AROUND, PERCH_OP_END_FLIGHT,
+		PERCH_OP_END_EMERGENCY};
+	struct perch_reservation landing = {.id = {{9}}};
 
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+		r->pair = landing.id;
+		clear(r);
+		send_op((struct perch_op){kinds[i]}, &landing);
+		assert_false(is_stopped());
+
+		r->has_pair = true;
+		send_ledger();
+		send_op((struct perch_op){kinds[i]}, &landing);
+		assert_true(is_stopped());
+	}
+}
+
+TEST(an_operation_about_its_take_off_stops_no_landing)
+{
+	struct perch_reservation take_off = {.id = {{9}}};
+	struct perch_reservation *r = begin_landing();
+
+	r->has_pair = true;
+	r->pair = take_off.id;
 	send_ledger();
-	struct core_tx tx = request_clear(r);
-	grant(&tx, NULL);
-	send_op((struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, landing);
-	assert_true(is_stopped());
+	send_op((struct perch_op){PERCH_OP_REVOKE}, &take_off);
+	assert_false(is_stopped());
 }
 
 TEST(a_moved_emergency_leaves_its_old_pad)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	declare_emergency(r, false);
+	clear_emergency(r, false);
 	memcpy(r->pad, "C", sizeof("C"));
 	fixture.actions.count = 0;
 	declare_emergency(r, true);
 	assert_int_equal(find_action(ACTION_ABORT, CORE_TX_NONE)->pad, PAD_A);
-	assert_int_equal(find_action(ACTION_MOVE, CORE_TX_NONE)->pad, PAD_C);
-}
-
-TEST(only_the_port_of_departure_ends_an_emergency_on_the_ground)
-{
-	for (int is_origin = 0; is_origin <= 1; is_origin++) {
-		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-		struct perch_op op = {PERCH_OP_STAYED, .port = "naha"};
-
-		r->has_pair = true;
-		op.reservation = r->pair = (struct perch_id){{9}};
-		declare_emergency(r, false);
-		fixture.actions.count = 0;
-		r->flags |= PERCH_DISPUTED;
-		send_op_at(++fixture.height, op,
-			(struct perch_outcome){.has_fact = true,
-				.state = is_origin ? PERCH_RELEASED
-						   : PERCH_NONE});
-		send_ledger();
-		assert_int_equal(is_stopped(), is_origin);
-		assert_int_equal(
-			has_action(ACTION_SUBMIT, CORE_TX_REVOKE), is_origin);
-	}
-}
-
-/* Pass a report of the landing's port of departure. */
-static void report_take_off(
-	uint64_t height, unsigned kind, struct perch_reservation *landing)
-{
-	landing->has_pair = true;
-	landing->pair.bytes[0] = 99;
-	send_op_at(height,
-		(struct perch_op){
-			kind, .port = "naha", .reservation = landing->pair},
-		(struct perch_outcome){.state = PERCH_RELEASED});
-}
-
-TEST(a_stay_counts_if_it_comes_before_the_timetables)
-{
-	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-
-	report_take_off(fixture.height + 3, PERCH_OP_STAYED, r);
-	declare_emergency(r, false);
-	r->flags |= PERCH_DISPUTED;
-	send_ledger();
-	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
-	assert_false(gets_order(2000));
-}
-
-TEST(an_emergency_goes_on_while_a_new_process_reads_old_blocks)
-{
-	struct perch_reservation *r = begin_landing();
-	struct perch_reservation before = *r;
-
-	declare_emergency(r, false);
-	fixture.actions.count = 0;
-	start_core();
-	fixture.height = 0;
-	send_op((struct perch_op){PERCH_OP_CLEAR}, &before);
-	send_op((struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, r);
-	send_sync();
-	assert_false(is_stopped());
-	assert_true(gets_order(2 * MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
 }
 
 /* The interlock's record is in no particular order. */
@@ -338,14 +293,9 @@ TEST(no_order_follows_a_withdrawal_that_a_block_may_have)
 {
 	begin_landing();
 	set_pad(PAD_A, "", false);
-	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_false(gets_order(CORE_VALID_MS + CORE_SYNCED_MS));
 	set_pad(PAD_A, NULL, false);
-
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx.id,
-		.height = fixture.height,
-		.as_of = BEGIN});
 	assert_false(gets_order(5000));
 }
 
@@ -367,20 +317,21 @@ TEST(a_stop_holds_against_an_emergency_until_a_timetable_has_no_stop)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	declare_emergency(r, true);
+	clear_emergency(r, true);
 	stop_by(ANN);
+	unclear(r);
 	assert_true(is_stopped());
 	stop_by(BEN);
 	declare_emergency(r, true);
-	assert_false(gets_order(MINUTE));
+	assert_false(comes_within(CORE_TX_CLEAR, MINUTE));
 
 	release();
 	send_ledger();
-	assert_false(gets_order(2000));
+	assert_false(comes_within(CORE_TX_CLEAR, 2000));
 	release();
-	assert_false(gets_order(2000));
+	assert_false(comes_within(CORE_TX_CLEAR, 2000));
 	send_ledger();
-	assert_true(gets_order(2000));
+	grant_clear();
 }
 
 TEST(an_older_timetable_does_not_undo_a_stop)
@@ -423,32 +374,13 @@ TEST(the_reason_of_a_report_means_nothing)
 	assert_false(core_is_stopped(&fixture.core, PAD_A));
 }
 
-TEST(a_revoke_by_another_key_is_a_stop_until_the_next_timetable)
-{
-	for (uint8_t key = 0; key <= ANN; key++) {
-		struct perch_reservation *r = begin_landing();
-
-		fixture.op_signer.bytes[0] = key;
-		r->state = PERCH_CONFIRMED;
-		send_op((struct perch_op){PERCH_OP_REVOKE}, r);
-		assert_true(is_stopped());
-		assert_int_equal(
-			core_is_stopped(&fixture.core, PAD_A), key == ANN);
-
-		send_ledger();
-		clear(r);
-	}
-}
-
 TEST(a_new_process_stops_a_revoked_emergency_at_once)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	declare_emergency(r, false);
+	clear_emergency(r, false);
 	start_core();
 	assert_false(is_stopped());
-	fixture.hides_blocks = true;
-	fixture.op_signer.bytes[0] = ANN;
 	send_op((struct perch_op){PERCH_OP_REVOKE}, r);
 	assert_true(is_stopped());
 }

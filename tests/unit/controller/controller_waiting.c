@@ -59,7 +59,7 @@ TEST(the_log_says_why_an_emergency_waits)
 	assert_only_explains(OBSTACLE_CLOSED);
 }
 
-TEST(an_emergency_gets_no_order_in_a_third_group)
+TEST(an_emergency_gets_no_clearance_in_a_third_group)
 {
 	struct perch_reservation *r = begin_in_the_air();
 	const struct movement order = {"JA01", true, fixture.now + 5 * MINUTE};
@@ -108,8 +108,7 @@ TEST(the_aircraft_on_the_pad_leaves_before_a_landing_in_the_same_window)
 	dock->ready = (struct movement){"JA01", .is_arrival = true};
 	set_pad(PAD_A, NULL, true);
 	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
-	grant(&departed, &(struct perch_outcome){
-				 .has_fact = true, .state = PERCH_RELEASED});
+	grant(&departed, NULL);
 	assert_string_equal(submitted_tx(CORE_TX_CLEAR).aircraft, "JA01");
 }
 
@@ -123,6 +122,7 @@ TEST(the_aircraft_on_the_pad_leaves_before_an_emergency)
 
 	set_pad(PAD_A, "JA02", false);
 	set_pad(PAD_B, "JA03", false);
+	emergency->flags |= PERCH_SEEN;
 	declare_emergency(emergency, false);
 	request_clearance(beside);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
@@ -131,12 +131,8 @@ TEST(the_aircraft_on_the_pad_leaves_before_an_emergency)
 	set_pad(PAD_A, NULL, true);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
-	grant(&departed, &(struct perch_outcome){
-				 .has_fact = true, .state = PERCH_RELEASED});
-	const struct core_action *order =
-		find_action(ACTION_MOVE, CORE_TX_NONE);
-	assert_non_null(order);
-	assert_string_equal(order->movement.aircraft, "JA01");
+	grant(&departed, NULL);
+	assert_string_equal(submitted_tx(CORE_TX_CLEAR).aircraft, "JA01");
 }
 
 TEST(a_take_off_without_its_aircraft_keeps_no_dock_from_a_landing)

@@ -23,7 +23,6 @@ static void refuse(struct core_tx tx)
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_TX_STATUS,
 		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
 		.code = REFUSAL_PORT_RULE});
 }
 
@@ -128,28 +127,12 @@ TEST(other_rules_and_a_new_request_end_the_wait)
 	request_clear(r);
 }
 
-/* A restarted controller meets the ids of its refused transactions again. */
-TEST(an_old_refusal_causes_no_wait)
-{
-	begin_storm();
-	fixture.actions.count = 0;
-	restart_core();
-	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.id_was_used = true});
-	refuse(tx);
-	assert_int_equal(wait_for_clear(), CORE_RETRY_MS);
-}
-
 TEST(an_emergency_lands_in_the_storm)
 {
 	struct perch_reservation *r = begin_storm();
 	pass_time(CORE_RULE_SAME_MS - 500);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
-	declare_emergency(r, false);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	clear_emergency(r, false);
 }
 
 /* ---- lulls ---- */
@@ -266,10 +249,8 @@ TEST(a_report_that_was_lost_is_sent_again)
 	measure(PAD_A, WEATHER_WIND, 15);
 	struct core_tx tx = submitted_tx(CORE_TX_WEATHER);
 	fixture.actions.count = 0;
-	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.id = tx.id,
-		.tx_status = TX_STATUS_REFUSED,
-		.is_expired = true});
+	send_event((struct core_event){
+		.type = CORE_TX_STATUS, .id = tx.id, .is_expired = true});
 	assert_int_equal(blow(15, 2 * MINUTE, &last), 1);
 }
 

@@ -1,6 +1,7 @@
 /* tests/unit/controller/core_fixture.h -- a simulated port for tests of the
  * controller's core (services/controller/core/core.h). Pads A and B form one
- * group, pad C another. The test sets the ledger and the measurements. */
+ * group, pad C another. The test sets the ledger and the measurements. The
+ * fixture keeps the pads' locks, and applies what the test grants. */
 #ifndef PERCH_TESTS_UNIT_CONTROLLER_CORE_FIXTURE_H
 #define PERCH_TESTS_UNIT_CONTROLLER_CORE_FIXTURE_H
 
@@ -10,6 +11,7 @@
 #include <string.h>
 
 #include "contract/refusal.h"
+#include "contract/state/pad.h"
 #include "controller/core/core.h"
 #include "controller/core/query.h"
 
@@ -32,27 +34,20 @@ static struct {
 	struct interlock interlock;
 	struct journal journal, saved;
 	struct perch_key key; /* the next process signs with it */
-	struct perch_key op_signer;
-	bool hides_blocks; /* no feed confirms that the operations are complete
-			    */
 } fixture;
 
 /* ---- sending events ---- */
 
 static inline void send_event(struct core_event event);
 
-/* Carry out an action of the core. The interlock must not refuse an order,
- * unless another order is open, as with two simultaneous emergencies. A
- * requested certificate arrives at once. */
+/* Carry out an action of the core. The interlock must not refuse an order. */
 static inline void act(const struct core_action *action)
 {
 	bool is_new;
 
-	if (action->type == ACTION_MOVE &&
-		!interlock_order(&fixture.interlock, action->pad,
-			&action->movement, fixture.now, &is_new))
-		assert_non_null(interlock_find_blocking(&fixture.interlock,
-			action->pad, action->movement.aircraft));
+	if (action->type == ACTION_MOVE)
+		assert_true(interlock_order(&fixture.interlock, action->pad,
+			&action->movement, fixture.now, &is_new));
 	if (action->type == ACTION_ABORT)
 		interlock_aborted(&fixture.interlock, action->pad, fixture.now);
 	if (action->type == ACTION_SAVE)
@@ -64,7 +59,11 @@ static inline void send_event(struct core_event event)
 	struct core_actions out;
 
 	event.now = fixture.now;
-	core_step(&fixture.core, &event, &out);
+	out.count = 0;
+	core_update(&fixture.core, &event, &out);
+	if (fixture.core.has_ledger && !fixture.core.is_in_service)
+		core_enter_service(&fixture.core, &fixture.interlock, false);
+	core_decide(&fixture.core, fixture.now, &out);
 	for (size_t i = 0; i < out.count; i++) {
 		if (out.items[i].type == ACTION_ASK_DESTINATION)
 			continue;
@@ -94,25 +93,14 @@ static inline void send_pads(void)
 		(struct core_event){.type = CORE_PADS, .states = fixture.pads});
 }
 
-static inline void send_covered(uint64_t height)
-{
-	if (!fixture.hides_blocks)
-		send_event((struct core_event){
-			.type = CORE_COVERED, .height = height});
-}
-
-/* Pass a granted operation of the block at `height`, which a person has signed.
- */
+/* Pass a granted operation of the block at `height`. */
 static inline void send_op_at(
 	uint64_t height, struct perch_op op, struct perch_outcome outcome)
 {
 	send_event((struct core_event){.type = CORE_OP,
 		.height = height,
-		.as_of = fixture.now,
-		.signer = fixture.op_signer,
 		.op = &op,
 		.outcome = &outcome});
-	send_covered(height);
 }
 
 /* Pass an operation about a reservation, in a new block. The receipt shows the
@@ -133,8 +121,77 @@ static inline void send_op(
 	send_op_at(++fixture.height, op, outcome);
 }
 
+static inline struct perch_reservation *find_reservation(
+	const struct perch_id *id)
+{
+	for (size_t i = 0; i < fixture.count; i++) {
+		if (core_same_id(&fixture.reservations[i].id, id))
+			return &fixture.reservations[i];
+	}
+	return NULL;
+}
+
+static inline struct perch_lock *lock_at(size_t pad)
+{
+	return fixture.port.pads[pad].lock;
+}
+
+/* Clear a reservation on the ledger, as anybody's `clear` does. */
+static inline void set_lock(struct perch_reservation *r, int64_t until)
+{
+	struct perch_pad *pad = &fixture.port.pads[r->pad[0] - 'A'];
+	unsigned number = ++pad->last_lock;
+
+	*pad->lock = (struct perch_lock){.number = number,
+		.first = pad->lock_count > 0 ? pad->lock->first : number,
+		.reservation = r->id,
+		.operator_key = r->operator_key,
+		.movement = r->movement,
+		.from = fixture.now,
+		.until = until,
+		.unseen = (r->flags & (PERCH_EMERGENCY | PERCH_SEEN)) ==
+			  PERCH_EMERGENCY};
+	memcpy(pad->lock->aircraft, r->aircraft, sizeof(r->aircraft));
+	pad->lock_count = 1;
+
+	r->state = PERCH_CLEARED;
+	r->until = until;
+	r->version++;
+	if (r->movement == PERCH_DEPARTURE)
+		r->flags |= PERCH_UNREPORTED;
+	if ((r->flags & PERCH_EMERGENCY) == 0)
+		r->asked = 0;
+}
+
+static inline void unclear(struct perch_reservation *r)
+{
+	r->state = (r->flags & PERCH_EMERGENCY) != 0 ? PERCH_CONTINGENT
+						     : PERCH_CONFIRMED;
+	if (r->until > fixture.now)
+		r->until = fixture.now;
+}
+
+/* Withdraw a lock whose clearance has run out, or whose reservation the test
+ * has changed. */
+static inline void update_lock(size_t pad)
+{
+	struct perch_lock *lock = lock_at(pad);
+	struct perch_reservation *r = find_reservation(&lock->reservation);
+	bool is_cleared = r != NULL && r->state == PERCH_CLEARED &&
+			  r->pad[0] == fixture.port.pads[pad].name[0];
+
+	if (fixture.port.pads[pad].lock_count == 0 || lock->withdrawn != 0 ||
+		(is_cleared && fixture.now < lock->until))
+		return;
+	if (is_cleared)
+		unclear(r);
+	lock->withdrawn = fixture.now < lock->until ? fixture.now : lock->until;
+}
+
 static inline void send_ledger(void)
 {
+	for (size_t i = 0; i < PADS; i++)
+		update_lock(i);
 	send_event((struct core_event){.type = CORE_LEDGER,
 		.height = ++fixture.height,
 		.port = &fixture.port,
@@ -180,6 +237,15 @@ static inline void restart_core(void)
 {
 	start_core();
 	send_sync();
+}
+
+/* Restart on a new computer. */
+static inline void lose_disk(void)
+{
+	memset(&fixture.saved, 0, sizeof(fixture.saved));
+	fixture.interlock.record.count = 0;
+	fixture.actions.count = 0;
+	restart_core();
 }
 
 static inline void begin(void)
@@ -254,18 +320,20 @@ static inline void request_clearance(struct perch_reservation *r)
 /* Change the ledger as `declare_emergency` does for an aircraft in the air. */
 static inline void declare_emergency(struct perch_reservation *r, bool insists)
 {
-	struct perch_op op = {PERCH_OP_DECLARE_EMERGENCY, .insists = insists};
+	const struct perch_pad *pad = &fixture.port.pads[r->pad[0] - 'A'];
 
-	r->state = PERCH_CONTINGENT;
-	r->flags |= PERCH_AIRBORNE;
+	if (r->state != PERCH_CLEARED || r->movement != PERCH_ARRIVAL ||
+		pad->lock_count == 0)
+		r->state = PERCH_CONTINGENT;
+	r->flags &= ~(unsigned)(PERCH_INSISTS | PERCH_UNREPORTED);
+	r->flags |= PERCH_AIRBORNE | PERCH_EMERGENCY |
+		    (insists ? PERCH_INSISTS : 0);
 	r->movement = PERCH_ARRIVAL;
-	r->start = fixture.now;
+	r->start = r->asked = fixture.now;
 	r->end = fixture.now + 15 * MINUTE;
-	r->asked = r->until = 0;
+	r->nonce++;
 	r->version++;
-	memcpy(op.port, r->port, sizeof(op.port));
-	memcpy(op.pad, r->pad, sizeof(op.pad));
-	send_op(op, r);
+	send_op((struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, r);
 	send_ledger();
 }
 
@@ -341,68 +409,142 @@ static inline enum core_obstacle found_obstacle(void)
 	return action == NULL ? OBSTACLE_NONE : action->obstacle;
 }
 
-/* Return the receipt of a `clear`, as the contract writes it. */
-static inline struct perch_outcome clear_outcome(const struct core_tx *tx)
-{
-	struct perch_outcome outcome = {
-		.has_clearance = true,
-		.port = "haneda",
-		.movement = tx->movement,
-		.nonce = tx->nonce,
-		.from = fixture.now,
-		.until = tx->until,
-	};
+/* ---- results of transactions ---- */
 
-	memcpy(outcome.pad, fixture.port.pads[tx->pad].name,
-		sizeof(outcome.pad));
-	memcpy(outcome.aircraft, tx->aircraft, sizeof(outcome.aircraft));
-	return outcome;
+static inline void remove_reservation(struct perch_reservation *r)
+{
+	r->state = PERCH_RELEASED;
+	r->flags = 0;
+	r->pad[0] = r->port[0] = 'Z'; /* the core ignores other ports */
 }
 
-/* Report to the core that this block has granted its transaction. If `outcome`
- * is NULL, a `clear` gets its usual receipt, and others get none. */
-static inline void grant_at(uint64_t height, const struct core_tx *tx,
-	const struct perch_outcome *outcome)
+static inline void apply_movement(const struct core_tx *tx)
 {
-	struct perch_outcome clearance = clear_outcome(tx);
+	struct perch_pad *pad = &fixture.port.pads[tx->pad];
+	struct perch_reservation *r = find_reservation(&pad->lock->reservation);
 
-	if (outcome == NULL && tx->kind == CORE_TX_CLEAR)
-		outcome = &clearance;
-	if (tx->kind == CORE_TX_UNUSABLE || tx->kind == CORE_TX_USABLE) {
-		struct perch_pad *pad = &fixture.port.pads[tx->pad];
+	assert_int_equal(tx->sequence, ++pad->reports);
+	if (pad->lock_count == 0 || tx->lock < pad->lock->first) {
+		pad->blocked = true;
+		return;
+	}
 
+	if (tx->kind == CORE_TX_DEPARTED || tx->is_identified)
+		pad->lock_count = 0;
+	if (r != NULL && tx->kind == CORE_TX_DEPARTED) {
+		remove_reservation(r);
+	} else if (r != NULL) {
+		r->state = PERCH_OCCUPIED;
+		r->flags = tx->is_identified ? 0 : PERCH_UNIDENTIFIED;
+		r->asked = r->until = 0;
+	}
+}
+
+static inline void apply_vacated(struct perch_pad *pad)
+{
+	pad->blocked = false;
+	for (size_t i = 0; i < fixture.count; i++) {
+		struct perch_reservation *r = &fixture.reservations[i];
+
+		if (r->pad[0] == pad->name[0] &&
+			(r->state == PERCH_OCCUPIED ||
+				r->state == PERCH_OVERSTAY ||
+				(r->flags & PERCH_ON_PAD) != 0))
+			remove_reservation(r);
+	}
+}
+
+/* Change the ledger roughly as the contract does. */
+static inline void apply(const struct core_tx *tx)
+{
+	struct perch_pad *pad = &fixture.port.pads[tx->pad];
+	struct perch_reservation *r = find_reservation(&tx->reservation);
+	enum core_tx_kind kind = tx->kind;
+
+	if (kind == CORE_TX_CLEAR)
+		set_lock(r, tx->until);
+	if (kind == CORE_TX_REVOKE)
+		unclear(r);
+	if (kind == CORE_TX_DEPARTED || kind == CORE_TX_LANDED)
+		apply_movement(tx);
+	if (kind == CORE_TX_VACATED)
+		apply_vacated(pad);
+	if (kind == CORE_TX_PARKED)
+		r->until = CLOSED_FOR_EVER;
+	if (kind == CORE_TX_UNUSED)
+		pad->lock_count = 0;
+	if ((kind == CORE_TX_UNUSED || kind == CORE_TX_STAYED) && r != NULL &&
+		tx->aircraft[0] != '\0')
+		r->flags &= ~(unsigned)PERCH_UNREPORTED;
+	if (kind == CORE_TX_UNUSABLE || kind == CORE_TX_USABLE) {
 		memcpy(pad->unusable, tx->state.refusal, sizeof(pad->unusable));
 		pad->unusable_until = fixture.now + 10 * MINUTE;
 	}
+}
+
+/* Send only the receipt of a transaction that a new block has granted. */
+static inline void send_receipt(
+	const struct core_tx *tx, const struct perch_outcome *outcome)
+{
 	fixture.actions.count = 0;
 	send_event((struct core_event){.type = CORE_TX_STATUS,
-		.height = height,
+		.height = ++fixture.height,
 		.is_certified = !fixture.no_certificates,
 		.id = tx->id,
-		.tx_status = TX_STATUS_GRANTED,
+		.is_granted = true,
 		.outcome = outcome});
 }
 
-/* Grant the transaction in a new block. */
+/* Grant the transaction, and let the core read the timetable that has it. */
 static inline void grant(
 	const struct core_tx *tx, const struct perch_outcome *outcome)
 {
-	grant_at(++fixture.height, tx, outcome);
+	apply(tx);
+	send_receipt(tx, outcome);
+	send_ledger();
 }
 
-/* Get a clearance for this reservation, and put it into the ledger. */
+/* Grant the first transaction of this kind among the actions, and return it. */
+static inline struct core_tx grant_next(enum core_tx_kind kind)
+{
+	struct core_tx tx = submitted_tx(kind);
+
+	grant(&tx, NULL);
+	return tx;
+}
+
+/* Let time pass until the core submits this transaction. False: it does not. */
+static inline bool comes_within(enum core_tx_kind kind, int64_t how_long)
+{
+	for (int64_t end = fixture.now + how_long; fixture.now < end;) {
+		if (has_action(ACTION_SUBMIT, kind))
+			return true;
+		fixture.actions.count = 0;
+		pass_time(500);
+	}
+	return has_action(ACTION_SUBMIT, kind);
+}
+
+/* Grant the `clear` that the core has submitted. Its order must follow. */
+static inline void grant_clear(void)
+{
+	grant_next(CORE_TX_CLEAR);
+	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
+	fixture.actions.count = 0;
+}
+
+/* Get a clearance for this reservation, and its order. */
 static inline void clear(struct perch_reservation *r)
 {
-	struct core_tx tx = request_clear(r);
+	request_clearance(r);
+	grant_clear();
+}
 
-	r->state = PERCH_CLEARED;
-	r->until = tx.until;
-	r->asked = 0;
-	r->version++;
-	grant(&tx, NULL);
-	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
-	send_ledger();
-	fixture.actions.count = 0;
+/* The same for an emergency. */
+static inline void clear_emergency(struct perch_reservation *r, bool insists)
+{
+	declare_emergency(r, insists);
+	grant_clear();
 }
 
 /* Begin a test in which JA01 is cleared to land on pad A. */

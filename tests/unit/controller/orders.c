@@ -165,63 +165,36 @@ TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
 	finish(bench);
 }
 
-/* Write a journal of release 1.2, in which the second pad is stopped, and has
- * an unreported landing. */
-static void write_old_journal(struct bench *bench, size_t missing)
+static void write_journal(struct bench *bench, const char *magic)
 {
-	static struct {
-		char magic[16];
-		uint64_t resume_height, stops_height;
-		struct {
-			char name[DRIVER_NAME_SIZE], stop[DRIVER_REASON_SIZE];
-			int64_t stop_height, released_at, release_at;
-			size_t count;
-			struct measured_movement movements[8];
-			struct {
-				struct perch_id reservation;
-				int64_t nonce, from, until, start, wanted_at;
-				char aircraft[DRIVER_NAME_SIZE], has_left;
-			} offers[8];
-			bool is_landing_recorded;
-			char recorded_aircraft[DRIVER_NAME_SIZE];
-		} pads[PERCH_PADS_MAX];
-		struct journal_block blocks[32];
-	} old = {"perch-journal4\n", 7, 9,
-		.pads[1] = {"B", "stop: a crate", .count = 1,
-			.movements = {{"JA01", true, .time = BEGIN}},
-			.is_landing_recorded = true,
-			.recorded_aircraft = "JA02"},
-		.blocks[31].height = 5};
-	size_t size = sizeof(old) - missing;
-	struct hash hash = hash_bytes(view_of(&old, size));
-	char path[PATH_SIZE];
+	char content[64] = "", path[PATH_SIZE];
+
+	snprintf(content, sizeof(content), "%s", magic);
+	struct hash hash = hash_bytes(view_of(content, sizeof(content)));
 	FILE *file = fopen(
 		path_of(path, bench->folder, "haneda.pads/journal"), "wb");
 
 	assert_non_null(file);
-	fwrite(&old, size, 1, file);
+	fwrite(content, sizeof(content), 1, file);
 	fwrite(&hash, sizeof(hash), 1, file);
 	fclose(file);
 }
 
-TEST(an_old_journal_keeps_its_reports_and_its_stops)
+TEST(an_old_journal_is_set_aside_and_a_later_one_refused)
 {
 	struct bench *bench = begin();
-	const struct journal *journal = &bench->orders.journal;
+	char path[PATH_SIZE];
 
 	orders_close(&bench->orders);
-	write_old_journal(bench, 1);
-	assert_int_equal(try_open(bench), ERR_DAMAGED);
+	write_journal(bench, "perch-journal8\n");
+	assert_int_equal(try_open(bench), ERR_VERSION);
 
-	write_old_journal(bench, 0);
+	write_journal(bench, "perch-journal4\n");
 	assert_int_equal(try_open(bench), ERR_OK);
-	assert_int_equal(journal->resume_height, 7);
-	assert_string_equal(journal->pads[0].press, "");
-	assert_string_equal(journal->pads[1].press, "stop: a crate");
-	assert_int_equal(journal->pads[1].count, 1);
-	assert_int_equal(journal->pads[1].movements[0].time, BEGIN);
-	assert_string_equal(journal->pads[1].recorded_aircraft, "JA02");
-	assert_int_equal(journal->blocks[31].height, 5);
+	path_of(path, bench->folder, "haneda.pads/journal.old");
+	assert_int_equal(access(path, F_OK), 0);
+	path_of(path, bench->folder, "haneda.pads/journal");
+	assert_int_not_equal(access(path, F_OK), 0);
 	finish(bench);
 }
 
@@ -390,9 +363,7 @@ TEST(one_process_a_port)
 	finish(bench);
 }
 
-/* After a restart, the controller reports the flight if the ledger lacks it. An
- * order that has expired leaves the file at once. */
-TEST(a_flight_stays_until_the_ledger_has_it)
+TEST(an_order_that_is_over_leaves_the_file)
 {
 	struct bench *bench = begin();
 	struct movement movement = {
@@ -405,15 +376,9 @@ TEST(a_flight_stays_until_the_ledger_has_it)
 		orders_submit(&bench->orders, 0, &movement, BEGIN, bench->why),
 		ERR_OK);
 	orders_measured(&bench->orders, 0, &empty);
-	assert_int_equal(count_kept(bench->folder), 1);
-	carry_out(bench,
-		(struct core_action){ACTION_DONE, .tx.kind = CORE_TX_LANDED});
 	assert_int_equal(count_kept(bench->folder), 0);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN + 1000), ERR_OK);
 	measure(bench, 0, "JA01", BEGIN + 2000);
-	assert_int_equal(count_kept(bench->folder), 1);
-	carry_out(bench,
-		(struct core_action){ACTION_DONE, .tx.kind = CORE_TX_LANDED});
 	assert_int_equal(count_kept(bench->folder), 0);
 	measure(bench, 0, NULL, BEGIN + 3000);
 	assert_int_equal(land(bench, 0, "JA01", BEGIN + 3000), ERR_OK);

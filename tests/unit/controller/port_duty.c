@@ -1,7 +1,6 @@
 /* tests/unit/controller/port_duty.c -- the lease, readiness, and taking a port
  * over. The voters keep the nodes' real records. */
 /* test: short sanitized arm64 */
-#include "controller/core/predecessor.h"
 #include "controller/io/crashes.h"
 #include "port_fixture.h"
 #include "scratch_data.h"
@@ -268,100 +267,87 @@ TEST(rare_crashes_keep_the_lease)
 static const char *take_over(void)
 {
 	pass_time(LEASE_MS + 2 * SECOND);
-	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
 	pass_time(2 * SECOND);
 	assert_int_equal(world.counts[PORT_TAKE_OVER], 1);
 	return interlock_find_blocking(&world.interlock, 0, "JA02");
 }
 
-static void publish_clearance(void)
+/* Lock pad A for a landing of JA01, in a block that no feed brings. */
+static struct perch_lock *lock_pad(void)
 {
-	publish((struct perch_op){PERCH_OP_CLEAR},
-		(struct perch_outcome){.has_clearance = true,
-			.port = "haneda",
-			.pad = "A",
-			.aircraft = "JA01",
-			.movement = PERCH_ARRIVAL,
-			.until = true_time() + MINUTE});
+	struct perch_pad *pad = &world.record.pads[0];
+
+	pad->open = true;
+	pad->lock_count = 1;
+	*pad->lock = (struct perch_lock){.number = 1,
+		.first = 1,
+		.reservation = {{1}},
+		.aircraft = "JA01",
+		.movement = PERCH_ARRIVAL,
+		.from = true_time(),
+		.until = true_time() + MINUTE};
+	add_blocks(1);
+	return pad->lock;
 }
 
 TEST(a_standby_keeps_the_pad_for_an_order_whose_flight_has_moved)
 {
 	start_beside(ALL, true);
-	publish_clearance();
+	lock_pad()->withdrawn = true_time();
 	assert_non_null(take_over());
-}
-
-TEST(a_new_disk_assumes_the_orders_of_an_emergency_and_of_an_aborted_start)
-{
-	for (int lands = 0; lands <= 1; lands++) {
-		set_up();
-		struct perch_reservation *r = book(0);
-
-		if (lands) {
-			r->state = PERCH_CONTINGENT;
-			r->flags = PERCH_AIRBORNE;
-		} else {
-			r->movement = PERCH_DEPARTURE;
-			r->flags = PERCH_UNREPORTED;
-			r->until = true_time();
-		}
-		world.record.pads[0].open = true;
-		send_other(serving, ALL);
-		start_with_feed();
-		assert_non_null(take_over());
-
-		/* A `stop` would send the emergency around. */
-		assert_int_equal(port.core.pads[0].has_order, lands);
-	}
-}
-
-TEST(a_new_disk_ends_the_orders_that_no_timetable_shows)
-{
-	send_other(serving, ALL);
-	start_with_feed();
-	assert_null(take_over());
 	assert_int_equal(world.aborts, 1);
 }
 
-TEST(a_reported_landing_ends_the_assumed_order)
+TEST(a_standby_and_a_new_computer_go_on_with_a_landing)
+{
+	for (int is_standby = 0; is_standby <= 1; is_standby++) {
+		set_up();
+		send_other(serving, ALL);
+		if (is_standby)
+			start_beside(ALL, true);
+		else
+			start_with_feed();
+
+		struct perch_reservation *r = book(0);
+		r->state = PERCH_CLEARED;
+		r->until = lock_pad()->until;
+		assert_non_null(take_over());
+		assert_int_not_equal(port.core.pads[0].ordered_at, 0);
+		assert_int_equal(world.aborts, 0);
+	}
+}
+
+TEST(a_successor_waits_for_a_timetable_from_after_its_lease)
 {
 	start_beside(ALL, true);
-	publish_clearance();
-	publish((struct perch_op){PERCH_OP_LANDED, .port = "haneda", .pad = "A",
-			.aircraft = "JA01"},
-		(struct perch_outcome){0});
+	world.frozen = world.head;
+	pass_time(LEASE_MS - 2 * SECOND);
+	lock_pad();
+	pass_time(10 * SECOND);
+	assert_false(port.core.is_in_service);
+
+	world.frozen.height = 0;
+	assert_non_null(take_over());
+}
+
+TEST(a_lock_that_has_ended_leaves_no_order)
+{
+	start_beside(ALL, true);
+	lock_pad();
+	beside(serving, ALL, 3 * SECOND);
+	world.record.pads[0].lock_count = 0;
+	add_blocks(1);
 	assert_null(take_over());
 }
 
-TEST(a_standby_keeps_the_pad_for_an_emergency_that_has_moved)
+/* The other controller has reported the pads as it found them. */
+TEST(a_controller_that_was_replaced_drops_its_old_reports_and_orders)
 {
+	world.journal.pads[0] = (struct journal_pad){"A", .count = 1};
+	world.interlock.record = (struct interlock_record){
+		2, {{"lost", {"JA07", true, BEGIN - MINUTE}},
+			   {"A", {"JA08", true, BEGIN + MINUTE}}}};
 	start_beside(ALL, true);
-	publish((struct perch_op){PERCH_OP_DECLARE_EMERGENCY},
-		(struct perch_outcome){.reservation = {{7}},
-			.has_slot = true,
-			.port = "haneda",
-			.pad = "A",
-			.end = true_time() + 15 * MINUTE});
-	assert_non_null(take_over());
-	assert_true(world.interlock.record.orders[0].movement.until <
-		    true_time() + MINUTE);
-}
-
-TEST(an_assumed_order_lasts_while_consensus_delays_its_end)
-{
-	start_beside(ALL, true);
-	publish((struct perch_op){PERCH_OP_DECLARE_EMERGENCY},
-		(struct perch_outcome){.reservation = {{7}},
-			.has_slot = true,
-			.port = "haneda",
-			.pad = "A",
-			.end = true_time() + 15 * MINUTE});
-	predecessor_on_op(&port.core,
-		&(struct core_event){.height = world.head.height + 1,
-			.as_of = true_time() - 5 * MINUTE,
-			.op = &(struct perch_op){PERCH_OP_END_FLIGHT,
-				.reservation = {{7}}},
-			.outcome = &(struct perch_outcome){0}});
-	assert_non_null(take_over());
+	assert_string_equal(take_over(), "JA08");
+	assert_int_equal(world.journal.pads[0].count, 0);
 }

@@ -172,9 +172,7 @@ static inline void deliver(struct port_event event, struct perch_op op,
 /* Put an operation into a new block of the feed. */
 static inline void publish(struct perch_op op, struct perch_outcome outcome)
 {
-	deliver((struct port_event){.block = add_blocks(1),
-			.is_from_feed = true},
-		op, outcome);
+	deliver((struct port_event){.block = add_blocks(1)}, op, outcome);
 }
 
 /* Append a landing on pad A. Its id begins with its index plus 1. */
@@ -234,7 +232,6 @@ static inline void set_up(void)
 					     .interlock = &world.interlock,
 					     .journal = &world.journal},
 			.interlock = &world.interlock,
-			.max_faulty = 1,
 			.evaluator_count = 2};
 	world.record = (struct perch_port){.name = "haneda",
 		.next_number = 1,

@@ -3,8 +3,6 @@
 /* test: short sanitized arm64 */
 #include "port_fixture.h"
 
-#include "controller/view/receipt.h"
-
 /* ---- the clock ---- */
 
 static time_ms port_error(void)
@@ -157,93 +155,66 @@ TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
 /* ---- transactions ---- */
 
 static struct perch_tx_status status;
-static struct core_event converted;
 
-static bool read_status(const char *failure, const struct former_key *former)
+/* Let the controller send a transaction, and prepare its receipt. */
+static const struct pending_submit *submit(void)
 {
-	const struct step step = {
-		&port.view, &port.core, &port.clock, &actions};
-	const struct port_event event = {
-		PORT_TX_STATUS, .text = failure, .tx_status = &status};
-
-	actions.count = 0;
-	return receipt_to_event(&step, &converted, &event, former);
+	set_up();
+	start_with_feed();
+	world.record.pads[0].blocked = true;
+	change_port();
+	status = (struct perch_tx_status){.id = port.core.pads[0].pending.tx.id,
+		.status = PERCH_FINAL,
+		.has_receipt = true,
+		.height = world.head.height + 1,
+		.op_count = 1};
+	return &port.core.pads[0].pending;
 }
 
-TEST(only_an_answer_shows_that_a_transaction_is_in_no_block)
+static void send_status(void)
 {
-	status = (struct perch_tx_status){.status = PERCH_UNKNOWN,
-		.as_of = HEIGHT,
-		.as_of_time = BEGIN,
-		.since = 1000};
-
-	assert_true(read_status(NULL, NULL));
-	assert_int_equal(converted.tx_status, TX_STATUS_UNKNOWN);
-	assert_true(converted.height == HEIGHT && converted.as_of == BEGIN &&
-		    converted.since == 1000);
-
-	assert_true(read_status("no node has answered", NULL));
-	assert_true(converted.height == 0 && converted.as_of == 0);
+	send_event((struct port_event){PORT_TX_STATUS, .tx_status = &status});
 }
 
-TEST(only_a_proved_receipt_is_certified)
+TEST(a_receipt_wakes_a_read_but_only_a_proved_one_is_waited_for)
 {
-	status = (struct perch_tx_status){
-		.status = PERCH_FINAL, .has_receipt = true, .op_count = 1};
-
 	for (int proved = 0; proved <= 1; proved++) {
+		const struct pending_submit *pending = submit();
+		size_t reads = world.counts[PORT_READ_TIMETABLE];
+
 		status.proved = proved;
-		assert_true(read_status(NULL, NULL));
-		assert_int_equal(converted.is_certified, proved);
+		send_status();
+		assert_int_equal(actions.core.items[0].type, ACTION_DONE);
+		assert_int_equal(core_is_pending(&port.core, pending), proved);
+		assert_int_equal(port.view.newest == status.height, proved);
+		pass_time(proved ? 0 : READING_SOON_MS);
+		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
 	}
 }
 
-TEST(a_former_key_gives_a_permit_only_with_a_clearance_at_this_port)
+TEST(only_a_receipt_or_a_refusal_answers_a_transaction)
 {
-	const struct former_key former = {{{5}}, .until = INT64_MAX};
+	const struct pending_submit *pending = submit();
 
-	start();
-	status = (struct perch_tx_status){.id = {{9}},
-		.status = PERCH_FINAL,
-		.has_receipt = true,
-		.op_count = 1,
-		.ops = {{.code = REFUSAL_STATE}}};
-	assert_false(read_status(NULL, &former));
-	assert_int_equal(actions.items[0].type, PORT_ASK_FORMER_TX);
-	assert_int_equal(actions.items[0].tx.bytes[0], 9);
+	status.status = PERCH_UNKNOWN;
+	status.has_receipt = false;
+	send_status();
+	assert_true(pending->is_sent);
 
-	status.wallet = former.key;
-	status.ops[0] =
-		(struct perch_outcome){.has_clearance = true, .port = "naha"};
-	assert_true(read_status(NULL, &former));
-	assert_int_equal(converted.tx_status, TX_STATUS_REFUSED);
-	assert_int_equal(converted.code, REFUSAL_STATE);
-
-	memcpy(status.ops[0].port, "haneda", sizeof("haneda"));
-	assert_true(read_status(NULL, &former));
-	assert_int_equal(converted.tx_status, TX_STATUS_GRANTED);
-	assert_int_equal(actions.count, 0);
-
-	status.wallet.bytes[0]++;
-	assert_true(read_status(NULL, &former));
-	assert_int_equal(actions.items[0].type, PORT_KEEP_KEY);
+	status.refused = true;
+	send_status();
+	assert_int_equal(actions.core.items[0].type, ACTION_REFUSED);
 }
 
-TEST(the_receipt_of_a_former_keys_report_counts)
+TEST(the_operation_that_has_reverted_the_others_is_the_cause)
 {
-	const struct former_key former = {{{5}}, .until = INT64_MAX};
-
-	start_with_feed();
-	world.journal.pads[0].count = 1;
-	world.journal.pads[0].movements[0] = (struct measured_movement){
-		.valid_until = BEGIN, .tx = {{9}}, .signer = former.key};
-	status = (struct perch_tx_status){.id = {{9}},
-		.wallet = former.key,
-		.status = PERCH_FINAL,
-		.has_receipt = true,
-		.op_count = 1};
-	assert_true(read_status(NULL, &former));
-	assert_int_equal(converted.tx_status, TX_STATUS_GRANTED);
+	submit();
+	status.op_count = 2;
+	status.ops[0].code = REFUSAL_STATE;
+	status.ops[1].code = REFUSAL_ROLLED_BACK;
+	send_status();
+	assert_int_equal(actions.core.items[0].type, ACTION_REFUSED);
+	assert_int_equal(actions.core.items[0].code, REFUSAL_STATE);
 }
 
 TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)

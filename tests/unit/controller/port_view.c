@@ -19,19 +19,6 @@ static void pass_busy_time(time_ms how_long)
 	}
 }
 
-static void follow_blocks(size_t count)
-{
-	for (size_t i = 0; i < count; i++)
-		send_event((struct port_event){
-			PORT_BLOCK, .block = add_blocks(1)});
-}
-
-static struct perch_op request(const struct perch_reservation *r)
-{
-	return (struct perch_op){
-		PERCH_OP_REQUEST_CLEARANCE, .reservation = r->id};
-}
-
 /* ---- with a feed ---- */
 
 TEST(a_view_is_as_old_as_the_question_for_its_head)
@@ -53,7 +40,7 @@ TEST(a_view_is_as_old_as_the_question_for_its_head)
 	assert_true(port.is_synced);
 }
 
-TEST(an_old_evaluator_is_named_but_no_reason_to_read_all_blocks)
+TEST(an_old_evaluator_is_named)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -65,7 +52,6 @@ TEST(an_old_evaluator_is_named_but_no_reason_to_read_all_blocks)
 	world.frozen.height = 0;
 	pass_busy_time(SECOND);
 	assert_true(is_current());
-	assert_int_equal(world.counts[PORT_FOLLOW], 0);
 }
 
 TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
@@ -80,7 +66,7 @@ TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
 }
 
-TEST(a_read_that_a_receipt_overtakes_restarts_once)
+TEST(a_read_that_a_change_overtakes_restarts_once)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -90,8 +76,8 @@ TEST(a_read_that_a_receipt_overtakes_restarts_once)
 			pass_time(STEP_MS);
 		size_t reads = world.counts[PORT_READ_TIMETABLE];
 
-		for (int receipt = 0; receipt < 2; receipt++) {
-			port.core.height = add_blocks(1).height;
+		for (int change = 0; change < 2; change++) {
+			publish((struct perch_op){PERCH_OP_RESERVE}, here);
 			pass_time(STEP_MS);
 			assert_int_equal(
 				world.counts[PORT_READ_TIMETABLE], reads + 1);
@@ -100,6 +86,28 @@ TEST(a_read_that_a_receipt_overtakes_restarts_once)
 		pass_time(STEP_MS);
 	}
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
+}
+
+TEST(a_block_of_the_feed_causes_one_read_at_once)
+{
+	book(MINUTE);
+	start_with_feed();
+	size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
+	pass_time(STEP_MS);
+	send_event((struct port_event){PORT_BLOCK, .block = world.head});
+	pass_time(SECOND);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
+}
+
+TEST(a_refused_operation_stops_nothing)
+{
+	start_with_feed();
+	publish((struct perch_op){PERCH_OP_STOP_PAD, .port = "haneda"},
+		(struct perch_outcome){.code = REFUSAL_ROLE});
+	assert_false(core_is_stopped(&port.core, 0));
 }
 
 TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
@@ -121,21 +129,6 @@ TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
 	pass_time(4 * STEP_MS);
 	assert_true(is_current());
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
-}
-
-TEST(a_block_of_the_feed_covers_those_before_it_only_if_no_node_lies)
-{
-	for (unsigned faulty = 0; faulty <= 1; faulty++) {
-		set_up();
-		world.config.max_faulty = faulty;
-		start_with_feed();
-		publish((struct perch_op){PERCH_OP_RESERVE}, here);
-		assert_int_equal(
-			port.view.coverage.covered.height, HEIGHT + 1 - faulty);
-	}
-
-	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
-	assert_int_equal(port.view.coverage.covered.height, HEIGHT + 1);
 }
 
 /* ---- how much of the timetable is read ---- */
@@ -204,8 +197,8 @@ TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
 
 	/* This block is in the feed for its booking. */
 	send_event((struct port_event){PORT_OP, .block = add_blocks(1),
-		.is_from_feed = true, .op = &take_off, .outcome = &naha});
-	deliver((struct port_event){.block = world.head, .is_from_feed = true},
+		.op = &take_off, .outcome = &naha});
+	deliver((struct port_event){.block = world.head},
 		(struct perch_op){PERCH_OP_RESERVE}, here);
 	pass_time(4 * STEP_MS);
 	assert_int_equal(count_read(), 32);
@@ -214,6 +207,31 @@ TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
 	publish(take_off, naha);
 	pass_time(4 * STEP_MS);
 	assert_non_null(core_find(&port.core, &world.booked[100].id));
+}
+
+TEST(a_report_here_about_an_unlisted_flight_extends_the_timetable)
+{
+	const unsigned flags[] = {PERCH_ON_PAD, PERCH_UNREPORTED};
+
+	for (size_t i = 0; i < 2; i++) {
+		set_up();
+		book_a_month();
+		start_with_feed();
+		pass_time(READING_MS);
+
+		struct perch_outcome outcome = {.port = "haneda",
+			.has_reservation = true,
+			.reservation = world.booked[0].id};
+		publish((struct perch_op){PERCH_OP_LANDED}, outcome);
+		pass_time(4 * STEP_MS);
+		assert_int_equal(count_read(), 32);
+
+		world.booked[100].flags = flags[i];
+		outcome.reservation = world.booked[100].id;
+		publish((struct perch_op){PERCH_OP_LANDED}, outcome);
+		pass_time(4 * STEP_MS);
+		assert_non_null(core_find(&port.core, &outcome.reservation));
+	}
 }
 
 /* ---- evaluators ---- */
@@ -256,81 +274,58 @@ TEST(a_new_rule_may_need_weather_until_it_is_read)
 	assert_false(port.core.weather.is_needed);
 }
 
-/* ---- gaps ---- */
+/* ---- without a feed ---- */
 
-TEST(a_restart_is_current_only_after_the_operations_in_between)
+TEST(a_restart_needs_no_old_block)
 {
-	world.journal.resume_height = HEIGHT - 50;
-	start();
-	set_feed(PERCH_OK);
-	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 50);
-
-	send_event((struct port_event){
-		PORT_FEED_COVERED, .block.height = HEIGHT - 1});
-	pass_time(2 * SECOND);
-	assert_false(is_current());
-	send_event(
-		(struct port_event){PORT_FEED_COVERED, .block.height = HEIGHT});
-	assert_true(is_current());
-	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
-}
-
-TEST(a_new_disk_reads_an_emergency_from_the_block_of_its_booking_on)
-{
-	struct perch_reservation *r = book(0);
-
-	r->state = PERCH_CONTINGENT;
-	r->flags = PERCH_AIRBORNE;
-	r->height = HEIGHT - 50;
-	start();
-	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 50);
-}
-
-TEST(a_gap_without_a_feed_is_read_block_by_block)
-{
-	world.journal.resume_height = HEIGHT - 1;
-	start();
-	set_feed(PERCH_ERR_NOT_FOUND);
-	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT - 2);
-
-	send_event((struct port_event){PORT_BLOCK, .block.height = HEIGHT - 1});
-	set_feed(PERCH_OK);
-	assert_int_equal(world.last[PORT_SKIP_FEED].block.height, HEIGHT - 1);
-	assert_false(is_current() || world.counts[PORT_UNFOLLOW] > 0);
-	send_event((struct port_event){PORT_BLOCK, .block = world.head});
-	assert_true(is_current() && world.counts[PORT_UNFOLLOW] == 1);
-	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
-}
-
-TEST(of_a_long_gap_the_newest_blocks_are_tried_for_some_seconds)
-{
-	world.journal.resume_height = 1;
-	start();
-	set_feed(PERCH_ERR_NOT_FOUND);
-	assert_int_equal(world.last[PORT_FOLLOW].block.height,
-		HEIGHT - COVERAGE_GAP_BLOCKS);
-
-	pass_time(COVERAGE_GAP_MS);
-	assert_false(is_current());
-	pass_time(2 * SECOND);
-	assert_true(is_current());
-	assert_int_equal(
-		world.last_note[NOTE_SKIPPED].count, COVERAGE_GAP_BLOCKS);
-	assert_int_equal(world.last[PORT_FOLLOW].block.height, HEIGHT);
-}
-
-TEST(a_stop_in_skipped_blocks_holds)
-{
-	world.journal.resume_height = 1;
+	world.journal.seen_height = 1;
 	world.record.pads[0].stops_count = 1;
 	start();
-	pass_time(COVERAGE_GAP_MS + 2 * SECOND);
+	pass_time(SECOND);
 	assert_true(is_current());
-	assert_int_equal(world.note_counts[NOTE_SKIPPED], 1);
 	assert_true(core_is_stopped(&port.core, 0));
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
+	assert_int_equal(world.journal.seen_height, HEIGHT);
 }
 
-TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
+TEST(without_a_feed_each_new_head_causes_a_read_at_once)
+{
+	book(MINUTE);
+	start_with_feed();
+	set_feed(PERCH_ERR_UNREACHABLE);
+	for (int i = 0; i < 5; i++) {
+		size_t heads = world.counts[PORT_ASK_HEAD];
+
+		add_blocks(1);
+		while (world.counts[PORT_ASK_HEAD] == heads)
+			pass_time(STEP_MS);
+		assert_int_equal(port.core.read_height, world.head.height);
+	}
+	assert_int_equal(world.counts[PORT_START_FEED], 1);
+	assert_int_equal(world.counts[PORT_SKIP_FEED], 0);
+}
+
+TEST(without_a_feed_a_far_flight_is_read)
+{
+	book_a_month();
+	start_with_feed();
+	set_feed(PERCH_ERR_UNREACHABLE);
+	world.booked[100].flags = PERCH_AIRBORNE;
+	pass_busy_time(2 * SECOND);
+	assert_non_null(core_find(&port.core, &world.booked[100].id));
+}
+
+TEST(a_feed_skips_the_blocks_that_no_node_has)
+{
+	start_with_feed();
+	set_feed(PERCH_ERR_NOT_FOUND);
+	add_blocks(100000);
+	pass_time(2 * SECOND);
+	assert_int_equal(
+		world.last[PORT_SKIP_FEED].block.height, world.head.height);
+}
+
+TEST(an_outage_renews_the_feed_but_the_view_does_not_wait_for_it)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -343,32 +338,7 @@ TEST(no_block_of_an_outage_is_skipped_while_the_feed_can_bring_it)
 	pass_time(2 * SECOND);
 	assert_int_equal(world.counts[PORT_START_FEED], 2);
 	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
-	set_feed(PERCH_OK);
-	assert_false(is_current());
-	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
 	assert_true(is_current());
-	assert_int_equal(world.note_counts[NOTE_SKIPPED], 0);
-}
-
-/* ---- without a feed ---- */
-
-TEST(all_blocks_stand_in_for_a_timetable_until_one_concerns_the_port)
-{
-	struct perch_reservation *landing = book(5 * MINUTE);
-
-	start_with_feed();
-	set_feed(PERCH_ERR_UNREACHABLE);
-	world.is_evaluator_silent = true;
-	for (int i = 0; i < 10; i++) {
-		follow_blocks(10);
-		pass_time(SECOND);
-	}
-	assert_true(is_current());
-
-	deliver((struct port_event){.block = add_blocks(1)}, request(landing),
-		(struct perch_outcome){0});
-	pass_time(READING_OUTDATED_MS + CORE_SYNCED_MS + SECOND);
-	assert_false(is_current());
 }
 
 /* ---- restores ---- */
@@ -398,8 +368,7 @@ TEST(a_head_that_stays_back_shows_a_restore)
 
 	world.frozen.height = 0;
 	pass_time(SECOND);
-	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 5);
-	send_event((struct port_event){PORT_FEED_COVERED, .block = world.head});
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 4);
 	pass_time(MINUTE);
 	assert_true(is_current());
 	assert_int_equal(port.core.read_height, HEIGHT - 5);
@@ -413,8 +382,7 @@ TEST(heads_that_lag_behind_the_feed_show_no_restore)
 	for (int i = 0; i < 200; i++) {
 		struct port_block next = {add_blocks(1).height + 10};
 
-		send_event((struct port_event){
-			PORT_BLOCK, .block = next, .is_from_feed = true});
+		send_event((struct port_event){PORT_BLOCK, .block = next});
 		pass_time(STEP_MS);
 	}
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 0);
@@ -427,15 +395,11 @@ TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
 	add_blocks(0);
 	pass_time(READING_MS);
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
-
-	send_event(
-		(struct port_event){PORT_STALLED, .err = PERCH_ERR_RESTORED});
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 2);
 }
 
 TEST(a_restore_during_a_restart_is_noticed)
 {
-	world.journal.resume_height = HEIGHT + 5;
+	world.journal.seen_height = HEIGHT + 4;
 	start();
 	pass_time(RESTORE_LACK_MS);
 	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
@@ -445,15 +409,12 @@ TEST(a_restore_during_a_restart_is_noticed)
 
 TEST(an_old_block_from_one_node_can_stop_but_permits_nothing)
 {
-	struct port_event alone = {.is_from_feed = true, .is_alone = true};
+	struct port_event alone = {.is_alone = true};
 	const struct perch_op stop = {PERCH_OP_STOP_PAD, .port = "haneda"};
-	const struct perch_op emergency = {PERCH_OP_DECLARE_EMERGENCY};
 
 	start_with_feed();
 	publish((struct perch_op){PERCH_OP_RESERVE}, here);
 	alone.block = world.head;
-	deliver(alone, emergency, here);
-	assert_int_equal(port.core.note_count, 0);
 	deliver(alone, stop, here);
 	assert_true(core_is_stopped(&port.core, 0));
 
@@ -461,7 +422,4 @@ TEST(an_old_block_from_one_node_can_stop_but_permits_nothing)
 	deliver(alone, stop, here);
 	assert_int_equal(port.core.pads[0].stopped_height, HEIGHT + 1);
 	assert_int_equal(port.view.newest, HEIGHT + 1);
-
-	publish(emergency, here);
-	assert_int_equal(port.core.note_count, 1);
 }
