@@ -10,7 +10,8 @@ static struct perch_reservation *begin_stay(bool by_air)
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
 	r->state = PERCH_OCCUPIED;
-	fixture.pads[PAD_A] = (struct pad_state){PAD_OCCUPIED, "JA01", by_air};
+	fixture.pads[PAD_A] =
+		(struct pad_state){PAD_OCCUPIED, "JA01", .by_air = by_air};
 	restart_core();
 	return r;
 }

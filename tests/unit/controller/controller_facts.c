@@ -257,7 +257,8 @@ TEST(an_aircraft_that_a_new_process_finds_without_a_lock_is_no_landing)
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
 	r->flags = PERCH_AIRBORNE;
-	fixture.pads[PAD_A] = (struct pad_state){PAD_OCCUPIED, "JA02", true};
+	fixture.pads[PAD_A] =
+		(struct pad_state){PAD_OCCUPIED, "JA02", .by_air = true};
 	restart_core();
 	assert_false(comes_within(CORE_TX_NONE, CORE_UNKNOWN_MS - 500));
 	assert_true(comes_within(CORE_TX_UNUSABLE, 500));

@@ -19,7 +19,8 @@ static struct perch_reservation *begin_take_off(bool by_air)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
 
-	fixture.pads[PAD_A] = (struct pad_state){PAD_OCCUPIED, "JA01", by_air};
+	fixture.pads[PAD_A] =
+		(struct pad_state){PAD_OCCUPIED, "JA01", .by_air = by_air};
 	restart_core();
 	clear(r);
 	return r;
@@ -29,7 +30,7 @@ static struct perch_reservation *begin_take_off(bool by_air)
 
 TEST(anybodys_lock_gets_its_order_once_a_second)
 {
-	set_lock(begin_with(PERCH_ARRIVAL), fixture.now + MINUTE);
+	set_lock(begin_with(PERCH_ARRIVAL), BEGIN + MINUTE);
 	send_ledger();
 	assert_true(is_ordered());
 
@@ -78,14 +79,14 @@ TEST(the_order_of_one_lock_does_not_go_on_under_the_next)
 
 TEST(no_order_begins_in_the_last_seconds_of_its_lock)
 {
-	set_lock(begin_with(PERCH_ARRIVAL), fixture.now + CORE_MARGIN_MS);
+	set_lock(begin_with(PERCH_ARRIVAL), BEGIN + CORE_MARGIN_MS);
 	send_ledger();
 	assert_false(is_ordered());
 }
 
 TEST(a_clock_that_is_behind_gives_no_order)
 {
-	set_lock(begin_with(PERCH_ARRIVAL), fixture.now + MINUTE);
+	set_lock(begin_with(PERCH_ARRIVAL), BEGIN + MINUTE);
 	interlock_prove_time(
 		&fixture.interlock, fixture.now + CORE_MARGIN_MS + 1);
 	send_ledger();
@@ -439,7 +440,7 @@ TEST(the_take_off_of_another_aircraft_is_not_reported_for_the_lock)
 
 TEST(a_lift_off_from_before_the_lock_is_not_its_take_off)
 {
-	set_lock(begin_with(PERCH_DEPARTURE), fixture.now + MINUTE);
+	set_lock(begin_with(PERCH_DEPARTURE), BEGIN + MINUTE);
 	fixture.pads[PAD_A].by_air = true;
 	fixture.pads[PAD_A].lifted_at = fixture.now - CORE_SKEW_MS - 1;
 	restart_core();
