@@ -60,8 +60,8 @@ STOPS = [
     ),
     (
         "services/controller/core/actions.c",
-        "about, attempt}",
-        "about, core->now}",
+        "{(uint64_t)core->now, core->submitted++}",
+        "{0, 0}",
         "unit_controller",
     ),
     (
