@@ -20,6 +20,14 @@ static bool is_seen(const struct core_reservation *reservation)
 	return (reservation->ledger.flags & PERCH_SEEN) != 0;
 }
 
+/* Two operators can use the same name. */
+static bool is_same_aircraft(
+	const struct perch_reservation *a, const struct perch_reservation *b)
+{
+	return strcmp(a->aircraft, b->aircraft) == 0 &&
+	       core_same_key(&a->operator_key, &b->operator_key);
+}
+
 int core_urgency(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -58,8 +66,7 @@ bool core_waits_for_emergency(
 			other->pad == self->pad && !is_on_pad(other))
 			return false;
 		is_behind |= has_priority(core, other) &&
-			     strcmp(other->ledger.aircraft,
-				     self->ledger.aircraft) != 0;
+			     !is_same_aircraft(&other->ledger, &self->ledger);
 	}
 	return is_behind;
 }

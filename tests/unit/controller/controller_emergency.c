@@ -58,6 +58,7 @@ TEST(a_group_waits_only_for_an_emergency_that_was_seen_and_may_land)
 			emergency->end = fixture.now;
 		fixture.pads[pad].is = PAD_UNKNOWN;
 		send_pads();
+		r->flags = PERCH_AIRBORNE | PERCH_SEEN;
 		request_clearance(r);
 		assert_int_equal(is_cleared(), i > ON_PAD);
 	}
@@ -225,8 +226,25 @@ TEST(an_emergency_ends_if_its_aircraft_is_identified_on_a_pad)
 			CORE_TX_END_EMERGENCY, CORE_SKEW_MS - 500));
 		assert_int_equal(
 			comes_within(CORE_TX_END_EMERGENCY, 500), i == STANDS);
-		if (i == STANDS)
-			assert_int_equal(
-				submitted_tx(CORE_TX_END_EMERGENCY).nonce, 5);
+		if (i != STANDS)
+			continue;
+
+		struct core_tx tx = submitted_tx(CORE_TX_END_EMERGENCY);
+		assert_int_equal(tx.nonce, 5);
+		assert_string_equal(tx.aircraft, "JA01");
+	}
+}
+
+/* Any operator can give an aircraft any name. */
+TEST(an_emergency_keeps_a_namesake_of_another_operator_waiting)
+{
+	for (uint8_t key = 0; key <= 1; key++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		set_pad(PAD_B, "JA09", false);
+		add_emergency(PAD_B, "JA01", PERCH_SEEN);
+		r->operator_key.bytes[0] = key;
+		request_clearance(r);
+		assert_int_equal(is_cleared(), key == 0);
 	}
 }
