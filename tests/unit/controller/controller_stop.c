@@ -122,11 +122,14 @@ TEST(a_stop_or_a_closure_without_a_pad_bars_each_pad_of_its_port)
 	}
 }
 
-TEST(the_rest_of_a_planned_closure_stops_no_landing)
+TEST(a_planned_closure_and_its_rest_stop_no_landing)
 {
-	struct perch_op rest = op_at_pad_a(PERCH_OP_CLOSE_PAD);
+	struct perch_op planned = op_at_pad_a(PERCH_OP_CLOSE_PAD);
+	struct perch_op rest = planned;
 
 	begin_landing();
+	planned.from = fixture.now + 10 * MINUTE;
+	send_op_at(++fixture.height, planned, (struct perch_outcome){0});
 	rest.number = 1;
 	send_op_at(++fixture.height, rest, (struct perch_outcome){0});
 	assert_false(is_stopped());
@@ -229,16 +232,37 @@ TEST(an_operation_about_its_take_off_stops_no_landing)
 	assert_false(is_stopped());
 }
 
+/* An unseen one holds its old group until that lock has ended. */
 TEST(a_moved_emergency_leaves_its_old_pad)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	for (int is_seen = 0; is_seen <= 1; is_seen++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 
-	clear_emergency(r, false);
-	memcpy(r->pad, "C", sizeof("C"));
-	fixture.actions.count = 0;
-	declare_emergency(r, true);
-	assert_int_equal(find_action(ACTION_ABORT, CORE_TX_NONE)->pad, PAD_A);
-	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
+		r->flags = is_seen ? PERCH_SEEN : 0;
+		clear_emergency(r, false);
+		memcpy(r->pad, "C", sizeof("C"));
+		declare_emergency(r, true);
+		assert_int_equal(
+			find_action(ACTION_ABORT, CORE_TX_NONE)->pad, PAD_A);
+		if (!is_seen) {
+			assert_int_equal(found_obstacle(), OBSTACLE_UNSEEN);
+			assert_true(comes_within(CORE_TX_UNUSED, 2 * MINUTE));
+			grant_next(CORE_TX_UNUSED);
+		}
+		assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_C);
+	}
+}
+
+TEST(an_abort_stops_the_take_off_that_its_receipt_names)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	clear(r);
+	send_op_at(++fixture.height,
+		(struct perch_op){
+			PERCH_OP_ABORT_TAKE_OFF, .reservation = {{9}}},
+		(struct perch_outcome){.reservation = r->id});
+	assert_true(is_stopped());
 }
 
 /* The interlock's record is in no particular order. */

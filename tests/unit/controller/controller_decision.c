@@ -1,0 +1,224 @@
+/* tests/unit/controller/controller_decision.c -- when an order goes on, and
+ * when a device learns that its pad is barred. */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+static bool is_aborted(void)
+{
+	return has_action(ACTION_ABORT, CORE_TX_NONE);
+}
+
+static bool is_ordered(void)
+{
+	return has_action(ACTION_MOVE, CORE_TX_NONE);
+}
+
+static struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	return r;
+}
+
+/* ---- orders ---- */
+
+TEST(an_order_is_aborted_once)
+{
+	unclear(begin_cleared());
+	send_ledger();
+	assert_true(is_aborted());
+
+	fixture.actions.count = 0;
+	pass_time(2000);
+	assert_false(is_aborted());
+}
+
+TEST(a_finished_movement_needs_no_abort)
+{
+	begin_cleared();
+	set_pad(PAD_A, "JA01", true);
+	assert_false(is_aborted());
+	assert_false(fixture.core.pads[PAD_A].has_order);
+}
+
+TEST(an_order_to_take_off_does_not_go_on_under_a_lock_to_land)
+{
+	unclear(begin_take_off());
+	set_lock(add_reservation(PAD_A, "JA01", PERCH_ARRIVAL),
+		fixture.now + MINUTE);
+	send_ledger();
+	assert_true(is_aborted());
+	assert_false(is_ordered());
+}
+
+TEST(a_landing_ends_when_its_aircraft_appears_on_another_pad)
+{
+	for (int was_there = 0; was_there <= 1; was_there++) {
+		struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+		if (was_there)
+			set_pad(PAD_C, "JA01", false);
+		clear(r);
+		pass_time(500);
+		set_pad(PAD_B, "JA02", false);
+		assert_false(is_aborted());
+
+		set_pad(PAD_C, "JA01", false);
+		assert_int_equal(is_aborted(), !was_there);
+	}
+}
+
+TEST(a_lock_gets_no_order_while_a_movement_of_its_pad_is_unreported)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "JA02", false);
+	set_pad(PAD_A, NULL, true);
+	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+	set_lock(r, fixture.now + MINUTE);
+	send_ledger();
+	assert_false(is_ordered());
+
+	grant(&departed, NULL);
+	assert_true(is_ordered());
+}
+
+TEST(orders_in_two_groups_go_on_together)
+{
+	begin_cleared();
+	clear(add_reservation(PAD_C, "JA02", PERCH_ARRIVAL));
+	pass_time(CORE_RETRY_MS);
+	assert_false(is_aborted());
+}
+
+TEST(two_locks_in_one_group_get_one_order)
+{
+	set_lock(begin_with(PERCH_ARRIVAL), fixture.now + MINUTE);
+	set_lock(add_reservation(PAD_B, "JA02", PERCH_ARRIVAL),
+		fixture.now + MINUTE);
+	send_ledger();
+	assert_true(fixture.core.pads[PAD_A].has_order);
+	assert_false(fixture.core.pads[PAD_B].has_order);
+}
+
+TEST(a_renewed_lock_gets_its_order_at_once)
+{
+	set_lock(begin_cleared(), fixture.now + 2 * MINUTE);
+	send_ledger();
+	assert_int_equal(find_action(ACTION_MOVE, CORE_TX_NONE)->movement.until,
+		fixture.now + 2 * MINUTE - CORE_MARGIN_MS);
+}
+
+/* ---- without the ledger ---- */
+
+TEST(a_new_process_lets_a_take_off_go_on_only_until_the_ledger_is_due)
+{
+	begin_take_off();
+	start_core();
+	fixture.now += CORE_SYNCED_MS;
+	send_pads();
+	assert_false(is_aborted());
+	assert_false(is_ordered());
+
+	fixture.now++;
+	send_pads();
+	assert_true(is_aborted());
+}
+
+TEST(a_take_off_ends_with_the_lease)
+{
+	begin_take_off();
+	fixture.core.lacks_lease = true;
+	send_pads();
+	assert_true(is_aborted());
+}
+
+TEST(a_restore_ends_a_take_off)
+{
+	begin_take_off();
+	fixture.core.pads[PAD_A].was_empty = true;
+	send_event((struct core_event){.type = CORE_RESTORED});
+	assert_true(is_aborted());
+}
+
+TEST(after_a_restore_a_landing_goes_on_only_while_nothing_speaks_against_it)
+{
+	enum { IN_TIME, OVER, STOPPED, CRATE, SILENT, OVERHEAD, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct pad_state *pad = &fixture.pads[PAD_A];
+
+		begin_cleared();
+		send_event((struct core_event){.type = CORE_RESTORED});
+		fixture.now += i == OVER ? MINUTE : MINUTE - 1;
+		pad->is_stop_pressed = i == STOPPED;
+		if (i == CRATE)
+			pad->is = PAD_OCCUPIED;
+		if (i == SILENT)
+			pad->is = PAD_UNKNOWN;
+		if (i == OVERHEAD)
+			memcpy(fixture.pads[PAD_B].overhead, "JA02", 5);
+		send_pads();
+		assert_int_equal(is_aborted(), i != IN_TIME);
+	}
+}
+
+/* ---- barred pads ---- */
+
+/* Return what the device was told: 1 for barred, 0 for free, -1 for nothing. */
+static int told(void)
+{
+	const struct core_action *action =
+		find_action(ACTION_BAR, CORE_TX_NONE);
+
+	return action == NULL ? -1 : (int)action->code;
+}
+
+TEST(only_its_own_emergency_that_insists_opens_a_closed_pad)
+{
+	enum { INSISTS, MODEST, ELSEWHERE, OVER, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin();
+		close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
+		send_ledger();
+		assert_int_equal(told(), 1);
+
+		fixture.actions.count = 0;
+		pass_time(500);
+		struct perch_reservation *r = add_reservation(
+			i == ELSEWHERE ? PAD_B : PAD_A, "JA01", PERCH_ARRIVAL);
+		declare_emergency(r, i != MODEST);
+		if (i == OVER) {
+			fixture.actions.count = 0;
+			r->end = fixture.now;
+			send_ledger();
+			assert_int_equal(told(), 1);
+		} else {
+			assert_int_equal(told(), i == INSISTS ? 0 : -1);
+		}
+	}
+}
+
+TEST(a_stop_aborts_once_and_only_what_was_prepared_or_ordered)
+{
+	enum { IDLE, PREPARED, ORDERED, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		if (i != IDLE)
+			send_ledger();
+		if (i == ORDERED)
+			clear(r);
+		fixture.actions.count = 0;
+		add_stop(PAD_A, 1);
+		send_ledger();
+		assert_int_equal(is_aborted(), i != IDLE);
+		assert_int_equal(told(), 1);
+		assert_int_equal(fixture.actions.count, 1 + (i != IDLE));
+		assert_false(fixture.core.pads[PAD_A].is_prepared);
+	}
+}
