@@ -155,7 +155,7 @@ TEST(a_gap_in_the_descent_takes_nothing)
 
 TEST(a_gap_does_not_stop_an_emergency)
 {
-	declare_emergency(start(PERCH_ARRIVAL), true);
+	clear_emergency(start(PERCH_ARRIVAL), true);
 	descend_unheard();
 }
 
@@ -367,17 +367,6 @@ TEST(a_drifting_height_at_a_stop_is_no_take_off)
 
 /* ---- movements that the port has not heard ---- */
 
-/* Grant the report that is due, and return it. */
-static struct core_tx grant_report(enum core_tx_kind kind)
-{
-	struct core_tx tx = submitted_tx(kind);
-
-	grant(&tx, &(struct perch_outcome){.has_fact = true,
-			   .state = kind == CORE_TX_LANDED ? PERCH_OCCUPIED
-							   : PERCH_RELEASED});
-	return tx;
-}
-
 static void lapse(struct perch_reservation *take_off)
 {
 	take_off->state = PERCH_CONFIRMED;
@@ -475,8 +464,9 @@ TEST(a_restart_keeps_the_clearance_of_an_unheard_take_off)
 	for (int is = 0; is < CASES; is++) {
 		struct perch_reservation *r = start(PERCH_DEPARTURE);
 
-		r->until = fixture.now + MINUTE;
-		if (is != NO_ORDER)
+		if (is == NO_ORDER)
+			set_lock(r, fixture.now + MINUTE);
+		else
 			clear(r);
 		if (is == NO_TIMETABLE)
 			(void)lookout_clear(&lookout, PAD_A,
@@ -513,23 +503,38 @@ TEST(the_staffs_report_does_not_hide_an_unheard_take_off)
 	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).time, r->until - 1);
 }
 
-TEST(a_return_proves_a_take_off_that_was_missed)
+/* JA01 is cleared, silent for a while, and then heard on the ground elsewhere.
+ */
+static struct perch_reservation *miss_take_off(time_ms silence)
 {
 	struct perch_reservation *r = start(PERCH_DEPARTURE);
 
 	clear(r);
 	*one = (struct craft){ON_GROUND, FAR, .is_silent = true};
-	run(2 * MINUTE);
-	lapse(r);
+	run(silence);
 	send_ledger();
 	one->is_silent = false;
 	run(10 * SECOND);
+	return r;
+}
+
+TEST(a_missed_take_off_ends_its_lock_but_stays_unreported)
+{
+	miss_take_off(2 * MINUTE);
+	assert_string_equal(submitted_tx(CORE_TX_UNUSED).aircraft, "");
+	assert_false(has_sent(CORE_TX_DEPARTED));
+}
+
+TEST(a_return_proves_a_take_off_that_was_missed)
+{
+	struct perch_reservation *r = miss_take_off(70 * SECOND);
+
 	*one = (struct craft){LANDING, 0, 10};
 	run(5 * SECOND);
 	*one = (struct craft){ON_GROUND};
 	run(5 * SECOND);
 
-	assert_int_equal(grant_report(CORE_TX_DEPARTED).time, r->until - 1);
+	assert_int_equal(grant_next(CORE_TX_DEPARTED).time, r->until - 1);
 	fixture.count = 0;
 	send_ledger();
 	assert_true(has_sent(CORE_TX_LANDED));
@@ -552,7 +557,7 @@ TEST(a_hop_ends_the_old_stay_and_is_a_new_landing)
 		clear(take_off);
 		*one = (struct craft){LANDING, 0, 10};
 		run(4 * SECOND);
-		grant_report(CORE_TX_DEPARTED);
+		grant_next(CORE_TX_DEPARTED);
 		fixture.reservations[0] = fixture.reservations[--fixture.count];
 		send_ledger();
 		if (is == RESTARTED)
@@ -563,7 +568,7 @@ TEST(a_hop_ends_the_old_stay_and_is_a_new_landing)
 		*one = (struct craft){ON_GROUND};
 		run(5 * SECOND);
 		assert_false(has_sent(CORE_TX_DEPARTED));
-		grant_report(CORE_TX_VACATED);
+		grant_next(CORE_TX_VACATED);
 		fixture.count = 0;
 		send_ledger();
 		assert_true(has_sent(CORE_TX_LANDED));
@@ -597,13 +602,13 @@ TEST(a_lift_off_is_reported_once_and_for_the_last_clearance)
 
 	lapse(old);
 	old->until = fixture.now;
+	set_lock(r, fixture.now + MINUTE);
 	lapse(r);
-	r->until = fixture.now + MINUTE;
 	send_ledger();
 	*one = (struct craft){IN_AIR, FAR, 30};
 	run(5 * SECOND);
 
-	struct core_tx tx = grant_report(CORE_TX_DEPARTED);
+	struct core_tx tx = grant_next(CORE_TX_DEPARTED);
 	assert_true(core_same_id(&tx.reservation, &r->id));
 	fixture.count = 1;
 	send_ledger();
@@ -621,28 +626,17 @@ TEST(the_last_lift_off_follows_a_step_of_the_clock)
 		fixture.journal.pads[PAD_A].movements[0].time);
 }
 
-TEST(a_clearance_with_only_an_older_order_is_withdrawn)
+TEST(a_restart_renews_an_older_order_from_the_lock)
 {
-	for (int is_older = 0; is_older < 2; is_older++) {
-		struct perch_reservation *r = start(PERCH_ARRIVAL);
+	struct perch_reservation *r = start(PERCH_ARRIVAL);
 
-		clear(r);
-		r->until += is_older * MINUTE;
-		restart();
-		for (int i = 0; i < 30 && !has_sent(CORE_TX_REVOKE); i++) {
-			if (has_sent(CORE_TX_CLEAR)) {
-				struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
-
-				fixture.actions.count = 0;
-				send_event((struct core_event){CORE_TX_STATUS,
-					.id = tx.id,
-					.tx_status = TX_STATUS_REFUSED,
-					.code = REFUSAL_STATE});
-			}
-			run(SECOND);
-		}
-		assert_int_equal(has_sent(CORE_TX_REVOKE), is_older);
-	}
+	clear(r);
+	set_lock(r, r->until + MINUTE);
+	restart();
+	run(30 * SECOND);
+	assert_false(has_sent(CORE_TX_REVOKE));
+	assert_int_equal(lookout.fleet.pads[PAD_A].movement.until,
+		r->until - CORE_MARGIN_MS);
 }
 
 TEST(a_second_aircraft_in_the_air_does_not_hide_a_cleared_landing)

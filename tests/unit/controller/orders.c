@@ -145,13 +145,18 @@ TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
 
 	memcpy(pad->press, "a crate", sizeof("a crate"));
 	pad->count = 1;
-	pad->movements[0].time = BEGIN;
+	pad->movements[0] = (struct measured_movement){
+		"JA01", .time = BEGIN, .lock = 3, .sequence = 5};
+	bench->orders.journal.seen_height = 7;
 	carry_out(bench, (struct core_action){ACTION_SAVE});
 	assert_string_equal(bench->why, "");
 	orders_close(&bench->orders);
 	assert_int_equal(try_open(bench), ERR_OK);
 	assert_string_equal(pad->press, "a crate");
 	assert_int_equal(pad->movements[0].time, BEGIN);
+	assert_int_equal(pad->movements[0].lock, 3);
+	assert_int_equal(pad->movements[0].sequence, 5);
+	assert_int_equal(bench->orders.journal.seen_height, 7);
 
 	pad->count = JOURNAL_PAD_MOVEMENTS_MAX + 1;
 	carry_out(bench, (struct core_action){ACTION_SAVE});
@@ -165,36 +170,56 @@ TEST(the_journal_outlasts_the_process_and_its_damage_is_named)
 	finish(bench);
 }
 
-static void write_journal(struct bench *bench, const char *magic)
+/* Write a file of another release, with a valid hash. */
+static void write_other(
+	struct bench *bench, const char *name, const char *magic)
 {
 	char content[64] = "", path[PATH_SIZE];
 
 	snprintf(content, sizeof(content), "%s", magic);
 	struct hash hash = hash_bytes(view_of(content, sizeof(content)));
-	FILE *file = fopen(
-		path_of(path, bench->folder, "haneda.pads/journal"), "wb");
-
+	FILE *file = fopen(path_of(path, bench->folder, name), "wb");
 	assert_non_null(file);
 	fwrite(content, sizeof(content), 1, file);
 	fwrite(&hash, sizeof(hash), 1, file);
 	fclose(file);
 }
 
-TEST(an_old_journal_is_set_aside_and_a_later_one_refused)
+static bool has_file(struct bench *bench, const char *name)
+{
+	char path[PATH_SIZE];
+
+	return access(path_of(path, bench->folder, name), F_OK) == 0;
+}
+
+TEST(only_the_journal_of_an_earlier_release_is_set_aside)
+{
+	struct bench *bench = begin();
+
+	orders_close(&bench->orders);
+	write_other(bench, "haneda.pads/journal", "perch-journal9\n");
+	assert_int_equal(try_open(bench), ERR_VERSION);
+	write_other(bench, "haneda.pads/journal", "perch-journal7\n");
+	assert_int_equal(try_open(bench), ERR_DAMAGED);
+	assert_false(has_file(bench, "haneda.pads/journal.old"));
+
+	write_other(bench, "haneda.pads/journal", "perch-journal4\n");
+	assert_int_equal(try_open(bench), ERR_OK);
+	assert_true(has_file(bench, "haneda.pads/journal.old"));
+	assert_false(has_file(bench, "haneda.pads/journal"));
+	finish(bench);
+}
+
+TEST(a_journal_that_cannot_be_written_is_named)
 {
 	struct bench *bench = begin();
 	char path[PATH_SIZE];
 
-	orders_close(&bench->orders);
-	write_journal(bench, "perch-journal8\n");
-	assert_int_equal(try_open(bench), ERR_VERSION);
-
-	write_journal(bench, "perch-journal4\n");
-	assert_int_equal(try_open(bench), ERR_OK);
-	path_of(path, bench->folder, "haneda.pads/journal.old");
-	assert_int_equal(access(path, F_OK), 0);
-	path_of(path, bench->folder, "haneda.pads/journal");
-	assert_int_not_equal(access(path, F_OK), 0);
+	path_of(path, bench->folder, "haneda.pads/journal.new");
+	assert_int_equal(mkdir(path, 0700), 0);
+	carry_out(bench, (struct core_action){ACTION_SAVE});
+	assert_non_null(strstr(bench->why, "journal cannot be written"));
+	assert_int_equal(rmdir(path), 0);
 	finish(bench);
 }
 
@@ -273,24 +298,14 @@ TEST(what_is_not_saved_is_not_ordered)
 TEST(a_file_of_an_earlier_release_is_refused)
 {
 	struct bench *bench = begin();
-	const char old[64] = "perch-orders 1\n";
-	struct hash hash = hash_bytes(view_of(old, sizeof(old)));
-	char path[PATH_SIZE];
 
 	orders_close(&bench->orders);
-	path_of(path, bench->folder, "haneda.pads/orders");
-	FILE *file = fopen(path, "wb");
-	assert_non_null(file);
-	fwrite(old, sizeof(old), 1, file);
-	fwrite(&hash, sizeof(hash), 1, file);
-	fclose(file);
-
+	write_other(bench, "haneda.pads/orders", "perch-orders 1\n");
 	assert_int_equal(try_open(bench), ERR_VERSION);
 	assert_non_null(strstr(bench->why, "by another release"));
 	finish(bench);
 }
 
-/* An orders file with a changed, missing or extra byte is rejected. */
 /* Even root cannot read a folder like a file. */
 TEST(an_unreadable_file_frees_nothing)
 {
@@ -311,6 +326,7 @@ TEST(an_unreadable_file_frees_nothing)
 	finish(bench);
 }
 
+/* An orders file with a changed, missing or extra byte is rejected. */
 TEST(a_damaged_file_frees_nothing)
 {
 	struct bench *bench = begin();
@@ -363,28 +379,38 @@ TEST(one_process_a_port)
 	finish(bench);
 }
 
-TEST(an_order_that_is_over_leaves_the_file)
+TEST(an_order_leaves_the_file_when_it_is_done_or_has_expired)
 {
 	struct bench *bench = begin();
-	struct movement movement = {
-		.aircraft = "JA01", .until = BEGIN + MINUTE};
-	struct pad_state empty = {
-		.is = PAD_EMPTY, .by_air = true, .measured = BEGIN + 1000};
 
-	measure(bench, 0, "JA01", BEGIN);
-	assert_int_equal(
-		orders_submit(&bench->orders, 0, &movement, BEGIN, bench->why),
-		ERR_OK);
-	orders_measured(&bench->orders, 0, &empty);
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	measure(bench, 0, "JA01", BEGIN + 1000);
 	assert_int_equal(count_kept(bench->folder), 0);
-	assert_int_equal(land(bench, 0, "JA01", BEGIN + 1000), ERR_OK);
-	measure(bench, 0, "JA01", BEGIN + 2000);
-	assert_int_equal(count_kept(bench->folder), 0);
-	measure(bench, 0, NULL, BEGIN + 3000);
-	assert_int_equal(land(bench, 0, "JA01", BEGIN + 3000), ERR_OK);
+
+	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_OK);
 	assert_int_equal(count_kept(bench->folder), 1);
-	measure(bench, 0, NULL, BEGIN + 3 * MINUTE);
+	measure(bench, 1, NULL, BEGIN + 3 * MINUTE);
 	assert_int_equal(count_kept(bench->folder), 0);
+	finish(bench);
+}
+
+/* It may be a passer-by, with the aircraft still on its way. */
+TEST(an_unidentified_object_ends_no_order_to_land)
+{
+	struct bench *bench = begin();
+	struct pad_state state = {.is = PAD_OCCUPIED,
+		.aircraft = "JA01",
+		.by_air = true,
+		.is_unidentified = true,
+		.measured = BEGIN + 1000};
+
+	assert_int_equal(land(bench, 0, "JA01", BEGIN), ERR_OK);
+	assert_false(orders_measured(&bench->orders, 0, &state));
+	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_BUSY);
+
+	state.is_unidentified = false;
+	assert_true(orders_measured(&bench->orders, 0, &state));
+	assert_int_equal(land(bench, 1, "JA02", BEGIN), ERR_OK);
 	finish(bench);
 }
 

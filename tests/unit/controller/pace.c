@@ -1,8 +1,13 @@
 /* tests/unit/controller/pace.c -- when a controller is idle. */
 /* test: short sanitized arm64 */
-#include "core_fixture.h"
+#include "unit/unit.h"
 
+#include "controller/core/limits.h"
 #include "controller/view/pace.h"
+
+#define BEGIN INT64_C(1800000000000)
+
+enum { MINUTE = 60000 };
 
 TEST(a_controller_becomes_idle_without_events)
 {

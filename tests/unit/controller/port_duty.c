@@ -266,78 +266,80 @@ TEST(rare_crashes_keep_the_lease)
 /* Return the aircraft that keeps another one off the pad afterwards. */
 static const char *take_over(void)
 {
-	pass_time(LEASE_MS + 2 * SECOND);
-	pass_time(2 * SECOND);
+	pass_time(LEASE_MS + 4 * SECOND);
 	assert_int_equal(world.counts[PORT_TAKE_OVER], 1);
 	return interlock_find_blocking(&world.interlock, 0, "JA02");
 }
 
-/* Lock pad A for a landing of JA01, in a block that no feed brings. */
-static struct perch_lock *lock_pad(void)
+TEST(a_lone_controller_takes_nothing_over)
 {
-	struct perch_pad *pad = &world.record.pads[0];
-
-	pad->open = true;
-	pad->lock_count = 1;
-	*pad->lock = (struct perch_lock){.number = 1,
-		.first = 1,
-		.reservation = {{1}},
-		.aircraft = "JA01",
-		.movement = PERCH_ARRIVAL,
-		.from = true_time(),
-		.until = true_time() + MINUTE};
-	add_blocks(1);
-	return pad->lock;
+	start_with_feed();
+	assert_int_equal(world.counts[PORT_TAKE_OVER], 0);
 }
 
-TEST(a_standby_keeps_the_pad_for_an_order_whose_flight_has_moved)
+TEST(a_standby_without_a_lock_keeps_no_pad)
+{
+	book(0);
+	start_beside(ALL, true);
+	assert_int_equal(port.duty.company, DUTY_STANDS_BY);
+	assert_null(take_over());
+	assert_false(port.duty.tenure.is_second);
+}
+
+TEST(a_standby_goes_on_with_the_landing_of_a_lock_in_force)
 {
 	start_beside(ALL, true);
-	lock_pad()->withdrawn = true_time();
-	assert_non_null(take_over());
-	assert_int_equal(world.aborts, 1);
+	const struct perch_lock *lock = lock_pad(book(0));
+	add_blocks(1);
+	assert_string_equal(take_over(), "JA01");
+
+	/* A `stop` would send the aircraft around. */
+	assert_int_equal(world.core_counts[ACTION_ABORT], 0);
+	assert_int_equal(world.last_core[ACTION_MOVE].movement.until,
+		lock->until - CORE_MARGIN_MS);
 }
 
-TEST(a_standby_and_a_new_computer_go_on_with_a_landing)
+TEST(a_new_disk_stops_the_order_of_a_withdrawn_lock_and_keeps_its_pad)
 {
-	for (int is_standby = 0; is_standby <= 1; is_standby++) {
+	for (int lands = 0; lands <= 1; lands++) {
 		set_up();
-		send_other(serving, ALL);
-		if (is_standby)
-			start_beside(ALL, true);
-		else
-			start_with_feed();
-
 		struct perch_reservation *r = book(0);
-		r->state = PERCH_CLEARED;
-		r->until = lock_pad()->until;
-		assert_non_null(take_over());
-		assert_int_not_equal(port.core.pads[0].ordered_at, 0);
-		assert_int_equal(world.aborts, 0);
+
+		r->movement = lands ? PERCH_ARRIVAL : PERCH_DEPARTURE;
+		lock_pad(r)->withdrawn = true_time();
+		world.count = 0; /* the flight has moved */
+		send_other(serving, ALL);
+		start_with_feed();
+		assert_string_equal(take_over(), "JA01");
+		assert_true(interlock_has_order(&world.interlock, 0, lands));
+		assert_int_equal(world.core_counts[ACTION_ABORT], 1);
+		assert_int_equal(world.core_counts[ACTION_MOVE], 0);
 	}
 }
 
-TEST(a_successor_waits_for_a_timetable_from_after_its_lease)
+TEST(a_standby_waits_for_a_timetable_with_its_predecessors_last_lock)
 {
 	start_beside(ALL, true);
 	world.frozen = world.head;
-	pass_time(LEASE_MS - 2 * SECOND);
-	lock_pad();
-	pass_time(10 * SECOND);
+	while (!port.duty.tenure.is_held && world.elapsed < MINUTE)
+		pass_time(STEP_MS);
+	lock_pad(book(0));
+	add_blocks(1);
+	pass_time(2 * SECOND);
+	assert_true(port.duty.tenure.is_held);
 	assert_false(port.core.is_in_service);
 
 	world.frozen.height = 0;
-	assert_non_null(take_over());
+	assert_string_equal(take_over(), "JA01");
 }
 
-TEST(a_lock_that_has_ended_leaves_no_order)
+TEST(a_controller_that_was_not_replaced_keeps_its_old_reports)
 {
-	start_beside(ALL, true);
-	lock_pad();
-	beside(serving, ALL, 3 * SECOND);
-	world.record.pads[0].lock_count = 0;
-	add_blocks(1);
-	assert_null(take_over());
+	world.journal.pads[0] = (struct journal_pad){
+		"A", .count = 1, .movements = {{"JA01", .time = BEGIN}}};
+	start_with_feed();
+	assert_int_equal(
+		world.last_core[ACTION_SUBMIT].tx.kind, CORE_TX_DEPARTED);
 }
 
 /* The other controller has reported the pads as it found them. */

@@ -35,6 +35,7 @@ static struct port_world {
 	struct lease_book books[VOTERS];
 	unsigned silent_voters; /* one bit each */
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
+	unsigned weather_fields; /* that the port's rules read */
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
 
@@ -42,7 +43,8 @@ static struct port_world {
 	size_t counts[KINDS_MAX], note_counts[KINDS_MAX];
 	struct port_action last[KINDS_MAX], last_note[KINDS_MAX];
 	bool is_open[KINDS_MAX];
-	size_t aborts;
+	size_t core_counts[KINDS_MAX];
+	struct core_action last_core[KINDS_MAX];
 } world;
 
 static inline time_ms true_time(void)
@@ -60,8 +62,12 @@ static inline void send_event(struct port_event event)
 {
 	event.clocks = clocks();
 	port_step(&port, &event, &actions);
-	for (size_t i = 0; i < actions.core.count; i++)
-		world.aborts += actions.core.items[i].type == ACTION_ABORT;
+	for (size_t i = 0; i < actions.core.count; i++) {
+		const struct core_action *action = &actions.core.items[i];
+
+		world.core_counts[action->type]++;
+		world.last_core[action->type] = *action;
+	}
 
 	for (size_t i = 0; i < actions.count; i++) {
 		const struct port_action *action = &actions.items[i];
@@ -145,8 +151,9 @@ static inline void pass_time(time_ms how_long)
 		if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
 			send_timetable();
 		if (take(PORT_READ_RULES))
-			send_event((struct port_event){
-				PORT_RULES, .block = world.head});
+			send_event((struct port_event){PORT_RULES,
+				.block = world.head,
+				.weather_fields = world.weather_fields});
 	}
 }
 
@@ -190,6 +197,24 @@ static inline struct perch_reservation *book(time_ms after)
 		.start = true_time() + after,
 		.end = true_time() + after + MINUTE};
 	return r;
+}
+
+/* Give the reservation a clearance of one minute, and pad A its lock. */
+static inline struct perch_lock *lock_pad(struct perch_reservation *r)
+{
+	struct perch_pad *pad = &world.record.pads[0];
+
+	r->state = PERCH_CLEARED;
+	r->until = true_time() + MINUTE;
+	pad->lock_count = 1;
+	pad->lock[0] = (struct perch_lock){.number = 1,
+		.first = 1,
+		.reservation = r->id,
+		.aircraft = "JA01",
+		.movement = r->movement,
+		.from = true_time(),
+		.until = r->until};
+	return pad->lock;
 }
 
 static inline void set_feed(enum perch_err err)
@@ -236,7 +261,7 @@ static inline void set_up(void)
 	world.record = (struct perch_port){.name = "haneda",
 		.next_number = 1,
 		.pads_count = 1,
-		.pads = {{.name = "A"}}};
+		.pads = {{.name = "A", .open = true}}};
 	add_blocks(HEIGHT);
 }
 

@@ -154,67 +154,70 @@ TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
 
 /* ---- transactions ---- */
 
-static struct perch_tx_status status;
-
-/* Let the controller send a transaction, and prepare its receipt. */
-static const struct pending_submit *submit(void)
+/* Let the core send `vacated` for a blocked pad. Return a receipt for it. */
+static struct perch_tx_status submit(void)
 {
-	set_up();
-	start_with_feed();
 	world.record.pads[0].blocked = true;
-	change_port();
-	status = (struct perch_tx_status){.id = port.core.pads[0].pending.tx.id,
+	start_with_feed();
+	while (world.core_counts[ACTION_SUBMIT] == 0 && world.elapsed < MINUTE)
+		pass_time(STEP_MS);
+	assert_true(port.core.pads[0].pending.is_sent);
+	return (struct perch_tx_status){
+		.id = world.last_core[ACTION_SUBMIT].tx.id,
 		.status = PERCH_FINAL,
+		.height = HEIGHT + 1,
 		.has_receipt = true,
-		.height = world.head.height + 1,
 		.op_count = 1};
-	return &port.core.pads[0].pending;
 }
 
-static void send_status(void)
+static void send_status(const struct perch_tx_status *status, const char *text)
 {
-	send_event((struct port_event){PORT_TX_STATUS, .tx_status = &status});
+	send_event((struct port_event){
+		PORT_TX_STATUS, .text = text, .tx_status = status});
 }
 
-TEST(a_receipt_wakes_a_read_but_only_a_proved_one_is_waited_for)
+TEST(a_receipt_causes_a_read_but_only_a_proved_one_names_its_height)
 {
 	for (int proved = 0; proved <= 1; proved++) {
-		const struct pending_submit *pending = submit();
-		size_t reads = world.counts[PORT_READ_TIMETABLE];
+		set_up();
+		struct perch_tx_status status = submit();
 
 		status.proved = proved;
-		send_status();
-		assert_int_equal(actions.core.items[0].type, ACTION_DONE);
-		assert_int_equal(core_is_pending(&port.core, pending), proved);
-		assert_int_equal(port.view.newest == status.height, proved);
-		pass_time(proved ? 0 : READING_SOON_MS);
-		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
+		send_status(&status, NULL);
+		assert_int_equal(world.core_counts[ACTION_DONE], 1);
+		assert_int_equal(port.core.pads[0].pending.height,
+			proved ? HEIGHT + 1 : 0);
+		assert_int_equal(port.view.newest, HEIGHT + proved);
+		assert_true(port.view.reading.is_outdated);
 	}
 }
 
-TEST(only_a_receipt_or_a_refusal_answers_a_transaction)
+TEST(the_operation_that_has_reverted_the_others_is_the_refusal)
 {
-	const struct pending_submit *pending = submit();
+	struct perch_tx_status status = submit();
 
-	status.status = PERCH_UNKNOWN;
-	status.has_receipt = false;
-	send_status();
-	assert_true(pending->is_sent);
-
-	status.refused = true;
-	send_status();
-	assert_int_equal(actions.core.items[0].type, ACTION_REFUSED);
-}
-
-TEST(the_operation_that_has_reverted_the_others_is_the_cause)
-{
-	submit();
+	status.height = HEIGHT;
 	status.op_count = 2;
 	status.ops[0].code = REFUSAL_STATE;
 	status.ops[1].code = REFUSAL_ROLLED_BACK;
-	send_status();
-	assert_int_equal(actions.core.items[0].type, ACTION_REFUSED);
-	assert_int_equal(actions.core.items[0].code, REFUSAL_STATE);
+	send_status(&status, NULL);
+	assert_int_equal(world.last_core[ACTION_REFUSED].code, REFUSAL_STATE);
+	assert_false(port.view.reading.is_outdated);
+}
+
+TEST(only_a_receipt_or_a_nodes_refusal_ends_a_transaction)
+{
+	struct perch_tx_status status = submit();
+
+	status.has_receipt = false;
+	send_status(&status, "no node has answered");
+	assert_true(port.core.pads[0].pending.is_sent);
+
+	status.refused = true;
+	send_status(&status, "the pool is full");
+	assert_int_equal(world.core_counts[ACTION_REFUSED], 1);
+	assert_string_equal(
+		world.last_note[NOTE_REFUSED].text, "the pool is full");
 }
 
 TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)
@@ -230,4 +233,99 @@ TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)
 	assert_int_equal(tx.id.bytes[0], 9);
 	assert_int_equal(tx.valid_until, 2000);
 	assert_int_equal(tx.ops[0].kind, PERCH_OP_VACATED);
+}
+
+static struct perch_tx expected;
+
+/* Check that the transaction has the operations of `expected`, and empty that.
+ * Return its mode. */
+static enum perch_mode check_tx(struct core_tx tx, enum core_tx_kind kind)
+{
+	static struct perch_tx made;
+
+	tx.kind = kind;
+	assert_int_equal(port_make_tx(&made, &port, &tx), PERCH_OK);
+	assert_int_equal(made.op_count, expected.op_count);
+	for (size_t i = 0; i < made.op_count; i++) {
+		assert_int_equal(made.ops[i].kind, expected.ops[i].kind);
+		assert_int_equal(made.ops[i].size, expected.ops[i].size);
+		assert_memory_equal(made.ops[i].body, expected.ops[i].body,
+			made.ops[i].size);
+	}
+	expected.op_count = 0;
+	return made.mode;
+}
+
+#define EXPECT(name, ...)                                                      \
+	assert_int_equal(perch_tx_##name(&expected, __VA_ARGS__), PERCH_OK)
+
+TEST(a_report_names_its_lock_and_its_sequence)
+{
+	struct core_tx tx = {
+		.aircraft = "JA01", .lock = 3, .sequence = 5, .time = BEGIN};
+
+	start();
+	EXPECT(departed,
+		&(struct perch_departed){"haneda", "A", 3, 5, "JA01", BEGIN});
+	check_tx(tx, CORE_TX_DEPARTED);
+	EXPECT(unused, "haneda", "A", 3, "JA01", BEGIN);
+	check_tx(tx, CORE_TX_UNUSED);
+
+	for (int is_identified = 0; is_identified <= 1; is_identified++) {
+		tx.is_identified = is_identified;
+		EXPECT(landed, &(struct perch_landed){"haneda", "A", 3, 5,
+				       "JA01", is_identified, BEGIN});
+		check_tx(tx, CORE_TX_LANDED);
+	}
+}
+
+TEST(each_other_transaction_has_its_operation)
+{
+	const struct core_tx tx = {.has_reservation = true,
+		.reservation = {{7}},
+		.aircraft = "JA01",
+		.nonce = 4,
+		.state.refusal = "a crate",
+		.time = BEGIN};
+
+	start();
+	EXPECT(revoke, &tx.reservation);
+	check_tx(tx, CORE_TX_REVOKE);
+	EXPECT(end_emergency, &tx.reservation, 4);
+	check_tx(tx, CORE_TX_END_EMERGENCY);
+	EXPECT(stayed, "haneda", "A", &tx.reservation, "JA01", BEGIN);
+	check_tx(tx, CORE_TX_STAYED);
+	EXPECT(parked, "haneda", "A", "JA01");
+	check_tx(tx, CORE_TX_PARKED);
+	EXPECT(stop_pad, "haneda", "A", "a crate");
+	check_tx(tx, CORE_TX_STOP);
+	EXPECT(report_unusable, "haneda", "A", "a crate");
+	check_tx(tx, CORE_TX_UNUSABLE);
+}
+
+TEST(a_clearance_follows_its_weather_and_names_only_what_is_on_the_pad)
+{
+	struct core_tx tx = {.movement = PERCH_DEPARTURE,
+		.state = {.is = PAD_OCCUPIED, .aircraft = "JA01"}};
+	struct perch_clear clear = {.reservation = &tx.reservation,
+		.movement = PERCH_DEPARTURE,
+		.pad_state = PERCH_PAD_OCCUPIED,
+		.on_pad = "JA01"};
+	const struct perch_report_weather weather = {
+		"haneda", BEGIN, 15, 1, 2, 3, 4};
+
+	start();
+	EXPECT(clear, &clear);
+	assert_int_equal(check_tx(tx, CORE_TX_CLEAR), PERCH_ALL);
+
+	tx.state.is = PAD_EMPTY;
+	tx.weather = (struct core_weather){BEGIN, 15, {1, 2, 3, 4}};
+	clear.pad_state = PERCH_PAD_EMPTY;
+	clear.on_pad = NULL;
+	EXPECT(report_weather, &weather);
+	EXPECT(clear, &clear);
+	assert_int_equal(check_tx(tx, CORE_TX_CLEAR), PERCH_EACH);
+
+	EXPECT(report_weather, &weather);
+	check_tx(tx, CORE_TX_WEATHER);
 }

@@ -40,7 +40,7 @@ TEST(a_view_is_as_old_as_the_question_for_its_head)
 	assert_true(port.is_synced);
 }
 
-TEST(an_old_evaluator_is_named)
+TEST(an_old_evaluator_is_named_once)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -66,7 +66,7 @@ TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
 }
 
-TEST(a_read_that_a_change_overtakes_restarts_once)
+TEST(a_read_that_a_block_overtakes_restarts_once)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -76,7 +76,7 @@ TEST(a_read_that_a_change_overtakes_restarts_once)
 			pass_time(STEP_MS);
 		size_t reads = world.counts[PORT_READ_TIMETABLE];
 
-		for (int change = 0; change < 2; change++) {
+		for (int block = 0; block < 2; block++) {
 			publish((struct perch_op){PERCH_OP_RESERVE}, here);
 			pass_time(STEP_MS);
 			assert_int_equal(
@@ -86,28 +86,6 @@ TEST(a_read_that_a_change_overtakes_restarts_once)
 		pass_time(STEP_MS);
 	}
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
-}
-
-TEST(a_block_of_the_feed_causes_one_read_at_once)
-{
-	book(MINUTE);
-	start_with_feed();
-	size_t reads = world.counts[PORT_READ_TIMETABLE];
-
-	publish((struct perch_op){PERCH_OP_RESERVE}, here);
-	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
-	pass_time(STEP_MS);
-	send_event((struct port_event){PORT_BLOCK, .block = world.head});
-	pass_time(SECOND);
-	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
-}
-
-TEST(a_refused_operation_stops_nothing)
-{
-	start_with_feed();
-	publish((struct perch_op){PERCH_OP_STOP_PAD, .port = "haneda"},
-		(struct perch_outcome){.code = REFUSAL_ROLE});
-	assert_false(core_is_stopped(&port.core, 0));
 }
 
 TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
@@ -234,6 +212,16 @@ TEST(a_report_here_about_an_unlisted_flight_extends_the_timetable)
 	}
 }
 
+TEST(without_a_feed_a_far_flight_is_read)
+{
+	book_a_month();
+	start_with_feed();
+	set_feed(PERCH_ERR_UNREACHABLE);
+	world.booked[100].flags = PERCH_AIRBORNE;
+	pass_busy_time(2 * SECOND);
+	assert_non_null(core_find(&port.core, &world.booked[100].id));
+}
+
 /* ---- evaluators ---- */
 
 TEST(a_false_timetable_is_logged_once_and_changes_the_evaluator)
@@ -274,71 +262,130 @@ TEST(a_new_rule_may_need_weather_until_it_is_read)
 	assert_false(port.core.weather.is_needed);
 }
 
-/* ---- without a feed ---- */
+/* ---- the feed ---- */
 
-TEST(a_restart_needs_no_old_block)
+TEST(a_restart_needs_no_block_in_between)
 {
 	world.journal.seen_height = 1;
 	world.record.pads[0].stops_count = 1;
-	start();
-	pass_time(SECOND);
+	start_with_feed();
 	assert_true(is_current());
 	assert_true(core_is_stopped(&port.core, 0));
-	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
 	assert_int_equal(world.journal.seen_height, HEIGHT);
-}
-
-TEST(without_a_feed_each_new_head_causes_a_read_at_once)
-{
-	book(MINUTE);
-	start_with_feed();
-	set_feed(PERCH_ERR_UNREACHABLE);
-	for (int i = 0; i < 5; i++) {
-		size_t heads = world.counts[PORT_ASK_HEAD];
-
-		add_blocks(1);
-		while (world.counts[PORT_ASK_HEAD] == heads)
-			pass_time(STEP_MS);
-		assert_int_equal(port.core.read_height, world.head.height);
-	}
 	assert_int_equal(world.counts[PORT_START_FEED], 1);
-	assert_int_equal(world.counts[PORT_SKIP_FEED], 0);
+	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
+	assert_in_range(world.last[PORT_START_FEED].time, BEGIN, true_time());
 }
 
-TEST(without_a_feed_a_far_flight_is_read)
+TEST(a_block_causes_a_read_at_once_unless_the_timetable_has_it)
 {
-	book_a_month();
+	start_with_feed();
+	size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+	send_event((struct port_event){PORT_BLOCK, .block = world.head});
+	pass_time(4 * STEP_MS);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
+
+	send_event((struct port_event){PORT_BLOCK, .block = add_blocks(1)});
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads + 1);
+}
+
+TEST(only_a_granted_stop_ends_an_order_before_the_next_timetable)
+{
+	const struct perch_op stop = {PERCH_OP_STOP_PAD, .port = "haneda"};
+
+	lock_pad(book(0));
+	start_with_feed();
+	assert_true(world.core_counts[ACTION_MOVE] > 0);
+	world.is_evaluator_silent = true;
+	publish(stop, (struct perch_outcome){.code = REFUSAL_STATE});
+	assert_int_equal(world.core_counts[ACTION_ABORT], 0);
+	publish(stop, here);
+	assert_int_equal(world.core_counts[ACTION_ABORT], 1);
+}
+
+TEST(a_feed_that_is_behind_skips_to_the_timetable)
+{
 	start_with_feed();
 	set_feed(PERCH_ERR_UNREACHABLE);
-	world.booked[100].flags = PERCH_AIRBORNE;
-	pass_busy_time(2 * SECOND);
-	assert_non_null(core_find(&port.core, &world.booked[100].id));
-}
+	pass_busy_time(READING_MS);
+	assert_int_equal(world.counts[PORT_SKIP_FEED], 0);
 
-TEST(a_feed_skips_the_blocks_that_no_node_has)
-{
-	start_with_feed();
+	add_blocks(1);
 	set_feed(PERCH_ERR_NOT_FOUND);
-	add_blocks(100000);
-	pass_time(2 * SECOND);
+	pass_time(READING_MS);
 	assert_int_equal(
 		world.last[PORT_SKIP_FEED].block.height, world.head.height);
+	assert_int_equal(world.counts[PORT_START_FEED], 1);
 }
 
-TEST(an_outage_renews_the_feed_but_the_view_does_not_wait_for_it)
+TEST(after_an_outage_only_a_stalled_feed_starts_again)
 {
-	book(MINUTE);
-	start_with_feed();
-	world.is_cut_off = true;
-	set_feed(PERCH_ERR_UNREACHABLE);
-	add_blocks(100000);
-	pass_time(MINUTE);
+	for (int has_stalled = 0; has_stalled <= 1; has_stalled++) {
+		set_up();
+		book(MINUTE);
+		start_with_feed();
+		world.is_cut_off = true;
+		set_feed(has_stalled ? PERCH_ERR_UNREACHABLE : PERCH_OK);
+		add_blocks(100000);
+		pass_time(CORE_SYNCED_MS + STEP_MS);
 
-	world.is_cut_off = false;
-	pass_time(2 * SECOND);
-	assert_int_equal(world.counts[PORT_START_FEED], 2);
-	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT + 1);
+		world.is_cut_off = false;
+		pass_time(2 * SECOND);
+		assert_true(is_current());
+		assert_int_equal(
+			world.counts[PORT_START_FEED], 1 + has_stalled);
+	}
+}
+
+TEST(without_a_feed_each_new_head_is_read_at_once_and_further)
+{
+	start_with_feed();
+	set_feed(PERCH_ERR_UNREACHABLE);
+	pass_time(2 * PACE_SETTLE_MS);
 	assert_true(is_current());
+
+	for (int i = 0; i < 3; i++) {
+		send_event((struct port_event){
+			PORT_HEAD, .block.height = add_blocks(1).height});
+		assert_true(take(PORT_READ_TIMETABLE));
+		send_timetable();
+	}
+	assert_int_equal(
+		world.last[PORT_READ_TIMETABLE].count, READING_FAR_COUNT);
+}
+
+/* Return true if the operation makes the controller read further. */
+static bool looks_far(struct perch_op op, struct perch_outcome outcome)
+{
+	publish(op, outcome);
+	size_t count = world.last[PORT_READ_TIMETABLE].count;
+
+	pass_time(4 * STEP_MS);
+	return count == READING_FAR_COUNT;
+}
+
+TEST(only_a_flight_that_the_timetable_lacks_extends_it)
+{
+	const struct perch_outcome naha = {.port = "naha"};
+	struct perch_op flights[] = {{PERCH_OP_REQUEST_CLEARANCE},
+		{PERCH_OP_CLEAR}, {PERCH_OP_DEPARTED}, {PERCH_OP_LANDED},
+		{PERCH_OP_GO_AROUND}, {PERCH_OP_DECLARE_EMERGENCY}};
+	struct perch_reservation *r = book(MINUTE);
+
+	r->has_pair = true;
+	r->pair.bytes[0] = 77;
+	start_with_feed();
+	for (size_t i = 0; i < sizeof(flights) / sizeof(*flights); i++) {
+		assert_true(looks_far(flights[i], here));
+		assert_true(looks_far(flights[i], naha));
+		assert_false(looks_far(flights[i],
+			(struct perch_outcome){.has_reservation = true,
+				.reservation = r->pair}));
+		flights[i].reservation = r->id;
+		assert_false(looks_far(flights[i], here));
+	}
+	assert_false(looks_far((struct perch_op){PERCH_OP_RESERVE}, naha));
 }
 
 /* ---- restores ---- */
@@ -399,7 +446,7 @@ TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
 
 TEST(a_restore_during_a_restart_is_noticed)
 {
-	world.journal.seen_height = HEIGHT + 4;
+	world.journal.seen_height = HEIGHT + 5;
 	start();
 	pass_time(RESTORE_LACK_MS);
 	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
@@ -407,7 +454,7 @@ TEST(a_restore_during_a_restart_is_noticed)
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
 }
 
-TEST(an_old_block_from_one_node_can_stop_but_permits_nothing)
+TEST(an_old_block_from_one_node_can_only_stop)
 {
 	struct port_event alone = {.is_alone = true};
 	const struct perch_op stop = {PERCH_OP_STOP_PAD, .port = "haneda"};
@@ -415,6 +462,8 @@ TEST(an_old_block_from_one_node_can_stop_but_permits_nothing)
 	start_with_feed();
 	publish((struct perch_op){PERCH_OP_RESERVE}, here);
 	alone.block = world.head;
+	deliver(alone, (struct perch_op){PERCH_OP_DECLARE_EMERGENCY}, here);
+	assert_true(port.view.reading.has_read_far);
 	deliver(alone, stop, here);
 	assert_true(core_is_stopped(&port.core, 0));
 
