@@ -197,7 +197,7 @@ static void on_restored(struct core *core)
 		struct core_pad *p = &core->pads[i];
 
 		p->closed_height = p->stopped_height = 0;
-		p->revoked_lock = p->broken_off_lock = 0;
+		p->revoked_lock = p->broken_off_lock = p->cut_off_lock = 0;
 	}
 
 	struct pending_submit *pending;

@@ -115,6 +115,19 @@ static bool may_go_on(const struct core *core, size_t pad)
 	return is_same_movement(&p->order, &permitted);
 }
 
+/* Rule 4: people have seen the `stop`, so the aircraft must not start when the
+ * ledger returns. guard.c withdraws the clearance if the aircraft has stayed.
+ */
+static void note_cut_off(struct core *core, size_t pad)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+	struct core_pad *p = &core->pads[pad];
+
+	if (lock != NULL && !p->order.is_arrival && p->ordered_at != 0 &&
+		core->read_height != 0 && has_lost_ledger(core))
+		p->cut_off_lock = lock->number;
+}
+
 /* A device gets an abort from io/orders.c when the interlock ends its order. */
 static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
@@ -122,6 +135,8 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 
 	if (!p->has_order || may_go_on(core, pad))
 		return;
+
+	note_cut_off(core, pad);
 	if (!interlock_has_order(
 		    core->config.interlock, pad, p->order.is_arrival))
 		p->has_order = false;
@@ -201,7 +216,8 @@ static bool may_begin(const struct core *core,
 	if (!order->is_arrival &&
 		core_has_come_since(core, pad, core_lock(core, pad)->from))
 		return false;
-	return core_journal(core, pad)->count == 0 &&
+	return core->pads[pad].cut_off_lock != core_lock(core, pad)->number &&
+	       core_journal(core, pad)->count == 0 &&
 	       core_measured_obstacle(core, cleared) == OBSTACLE_NONE;
 }
 

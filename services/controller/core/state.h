@@ -110,6 +110,8 @@ struct core_pad {
 	/* The numbers of the last lock that the core has decided to revoke, and
 	 * of the last one whose approach was broken off. */
 	unsigned revoked_lock, broken_off_lock;
+	/* The last lock whose take-off was stopped for lack of the ledger. */
+	unsigned cut_off_lock;
 	struct pending_submit revoking;
 	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
 	struct pending_submit pending; /* last report about the pad */

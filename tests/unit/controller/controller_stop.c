@@ -505,3 +505,30 @@ TEST(a_take_off_ends_with_the_ledger_and_a_landing_goes_on)
 		assert_int_equal(is_stopped(), is_take_off);
 	}
 }
+
+TEST(a_take_off_does_not_return_with_the_ledger)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	clear(r);
+	fixture.now += CORE_SYNCED_MS + 1;
+	send_pads();
+	assert_false(gets_order(CORE_PRECAUTION_MS));
+
+	assert_true(comes_within(CORE_TX_REVOKE, 1000));
+	grant_next(CORE_TX_REVOKE);
+	clear(r);
+}
+
+TEST(an_aircraft_that_has_come_back_unseen_has_not_stayed)
+{
+	clear(begin_on_pad(PERCH_DEPARTURE));
+	fixture.now += 5 * MINUTE;
+	fixture.pads[PAD_A].by_air = true;
+	fixture.pads[PAD_A].landed_at = fixture.now - MINUTE;
+	lose_disk();
+
+	assert_true(comes_within(CORE_TX_UNUSED, 1000));
+	assert_string_equal(grant_next(CORE_TX_UNUSED).aircraft, "");
+	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+}
