@@ -105,7 +105,11 @@ static void find_unused(struct core *core, size_t pad, struct core_actions *out)
 		.reservation = lock->reservation,
 		.lock = lock->number,
 		.time = p->state.measured};
-	if (core_stands_on(core, pad, lock->aircraft))
+	/* An aircraft may have flown and come back while no process ran. */
+	bool has_returned = lock->movement == PERCH_DEPARTURE &&
+			    p->state.landed_at != 0 &&
+			    core_has_come_since(core, pad, lock->withdrawn);
+	if (core_stands_on(core, pad, lock->aircraft) && !has_returned)
 		memcpy(tx.aircraft, lock->aircraft, sizeof(tx.aircraft));
 	core_submit(core, &p->pending, &tx, out);
 }
