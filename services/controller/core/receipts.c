@@ -62,13 +62,15 @@ static void report_elsewhere(const struct core_tx *tx,
 	action->obstacle = OBSTACLE_ELSEWHERE;
 }
 
-/* The trouble at a destination can last for hours, and so can a key that may
- * not stop a pad. Each refusal takes a block. So wait longer each time. */
+/* The trouble at a destination can last for hours, and so can a suspension, or
+ * a key that may not stop a pad. Each refusal takes a block. So wait longer
+ * each time. */
 static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
 {
 	int64_t longer = (int64_t)pending->refusals * CORE_RETRY_MS;
 
-	if (code != REFUSAL_DESTINATION && pending->tx.kind != CORE_TX_STOP)
+	if (code != REFUSAL_DESTINATION && code != REFUSAL_SUSPENDED &&
+		pending->tx.kind != CORE_TX_STOP)
 		return CORE_RETRY_MS;
 	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
 }

@@ -218,7 +218,7 @@ TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
 	assert_in_range(count, 10, 25);
 }
 
-TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
+static void assert_tried_seldom(unsigned code)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 	size_t count = 0;
@@ -240,9 +240,19 @@ TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
 		count += pending->is_sent;
 		send_event((struct core_event){.type = CORE_TX_STATUS,
 			.id = pending->tx.id,
-			.code = REFUSAL_DESTINATION});
+			.code = code});
 	}
 	assert_in_range(count, 40, 70);
+}
+
+TEST(a_take_off_to_an_unusable_pad_is_tried_seldom)
+{
+	assert_tried_seldom(REFUSAL_DESTINATION);
+}
+
+TEST(a_take_off_is_tried_seldom_during_a_suspension)
+{
+	assert_tried_seldom(REFUSAL_SUSPENDED);
 }
 
 TEST(a_new_process_withdraws_an_old_report)
