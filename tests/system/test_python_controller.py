@@ -374,7 +374,8 @@ def test_a_button_stops_a_pad_without_the_ledger(offline):
     for _ in range(2):
         offline.stop_pad("A")
     assert kinds_of(offline.tasks()) == [(Unreported, "X")]
-    for failure in perch.NoAnswer("down"), perch.Refused("expired", ""), None:
+    refusals = (perch.Refused(code, "") for code in ("expired", "role"))
+    for failure in perch.NoAnswer("down"), *refusals, None:
         offline._client.submit.side_effect = failure
         assert sent(offline) == ["stop_pad"]
     assert sent(offline) == []

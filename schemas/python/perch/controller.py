@@ -488,6 +488,8 @@ class Controller:
                 log.warning("pad %s: '%s' is refused: %s", answer.pad, answer.name, refused)
             if answer.request:
                 self.postpone(answer.request)
+            # Until the ledger has a stop, only its answer keeps aircraft off the pad.
+            is_lost |= answer.name == "stop_pad" and refused.code != "unknown_pad"
 
         with self._changed:
             answer.is_sent = not (is_lost and answer.name in LASTING)
