@@ -161,6 +161,7 @@ static void write_go_around(const struct wallet *wallet, struct perch_tx *tx,
 /* True if a refusal shows only a change that a go-around may undo, such as a
  * clearance. It must not undo a colleague's diversion, or end an emergency that
  * its sender has not seen, and each of those gives the landing another window.
+ * A reported landing keeps its window, and is occupied or contingent.
  * `seen` is empty if nothing was read before: then the window must not be one
  * that has begun since the command did. */
 static bool may_repeat(const struct perch_outcome *refusal,
@@ -168,8 +169,16 @@ static bool may_repeat(const struct perch_outcome *refusal,
 {
 	if (refusal->code != REFUSAL_VERSION)
 		return false;
+
+	/* This machine's clock may be behind, but no emergency is confirmed. */
 	if (seen->state == PERCH_NONE)
-		return refusal->start < began || refusal->start > perch_now();
+		return refusal->start < began ||
+		       (refusal->start > perch_now() &&
+			       refusal->state == PERCH_CONFIRMED);
+	if (refusal->state != PERCH_CONFIRMED &&
+		refusal->state != PERCH_CLEARED &&
+		refusal->state != seen->state)
+		return false;
 	return strcmp(refusal->port, seen->port) == 0 &&
 	       strcmp(refusal->pad, seen->pad) == 0 &&
 	       refusal->start == seen->start && refusal->end == seen->end;
