@@ -285,6 +285,8 @@ def test_choices(phone):
         ({**A, **window}, cleared, True),
         ({**B, **window}, cleared, False),
         ({**A, **blind}, cleared, False),
+        (cleared, {**cleared, "state": "occupied"}, False),
+        (cleared, {**cleared, "state": "contingent"}, False),
         ({}, cleared, False),
         ({}, {**cleared, "state": "confirmed"}, True),
     ]

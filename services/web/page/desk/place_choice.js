@@ -11,7 +11,8 @@
 /**
  * A page without a connection has only the id.
  * @typedef {{reservation: string, port?: string, pad?: string, version?: number,
- *   start?: number, end?: number, alternate_port?: string, alternate_pad?: string}} Landing
+ *   state?: string, start?: number, end?: number, alternate_port?: string,
+ *   alternate_pad?: string}} Landing
  */
 
 /**
@@ -152,7 +153,8 @@ export function emergencyFields(choice) {
 /**
  * True if a go-around that was refused for its version may be sent again. A clearance
  * raises the version, too, and must not defeat it. But it undoes no move and no
- * emergency that its pilot has not seen: both give the landing another slot. A page
+ * emergency that its pilot has not seen: both give the landing another slot. Nor does
+ * it recall a landing, which keeps its slot, and is occupied or contingent. A page
  * that has shown no slot relies on the state, because no emergency is "confirmed".
  * @param {Landing} landing as the page has shown it
  * @param {{port?: string, pad?: string, start?: number, end?: number,
@@ -163,5 +165,6 @@ export const mayRepeat = (landing, present) =>
   landing.port
     ? isSamePad(landing, present) &&
       landing.start === present.start &&
-      landing.end === present.end
+      landing.end === present.end &&
+      ["confirmed", "cleared", landing.state].includes(present.state)
     : present.state === "confirmed";
