@@ -405,6 +405,16 @@ static void vacate(struct naive *naive, struct naive_entry *stay)
 	stay->until = naive->now;
 }
 
+/* True if a stay has begun while a report from `time` was on its way. */
+static bool is_newer(
+	const struct naive *naive, const struct naive_entry *stay, time_ms time)
+{
+	time_ms age = naive->now - stay->start;
+
+	return naive->protocol.version >= 3 && time != 0 &&
+	       stay->start - time > 5 * SECOND && age >= 0 && age < 5 * MINUTE;
+}
+
 static enum refusal apply_vacated(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -418,15 +428,20 @@ static enum refusal apply_vacated(
 		return code;
 
 	bool was_empty = !naive->pads[where.port][where.pad].blocked;
+	bool is_late = false;
 	for (size_t i = naive->count; i > 0; i--) {
 		struct naive_entry *at = &naive->list[i - 1];
 
-		if (at->port == where.port && at->pad == where.pad &&
-			naive_is_on_pad(at)) {
-			naive_note_gone(naive, at, (time_ms)op.time);
-			vacate(naive, at);
-			was_empty = false;
+		if (at->port != where.port || at->pad != where.pad ||
+			!naive_is_on_pad(at))
+			continue;
+		was_empty = false;
+		if (is_newer(naive, at, (time_ms)op.time)) {
+			is_late = true;
+			continue;
 		}
+		naive_note_gone(naive, at, (time_ms)op.time);
+		vacate(naive, at);
 	}
 
 	time_ms ahead = naive->protocol.version >= 3 ? MINUTE : 0;
@@ -438,7 +453,8 @@ static enum refusal apply_vacated(
 			at->start - ahead <= (time_ms)op.time)
 			naive_note_void(naive, at);
 	}
-	naive->pads[where.port][where.pad].blocked = 0;
+	if (!is_late)
+		naive->pads[where.port][where.pad].blocked = 0;
 	return REFUSAL_GRANTED;
 }
 

@@ -8,6 +8,7 @@
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/mark.h"
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
@@ -22,6 +23,19 @@ static void unblock(struct state *state, const struct window *where)
 	arena_touch(state->arena, pad, sizeof(*pad));
 	pad->blocked = false;
 	mark_port(state, where->port);
+}
+
+/* True if the pad was measured before this stay began, and the report may have
+ * been on its way since. Later, only its sender's clock can be wrong, and that
+ * must not keep the pad occupied. The time 0 says nothing. */
+static bool is_overtaken(
+	const struct state *state, const struct reservation *stay, time_ms time)
+{
+	if (!rule_active(state, RULE_LOCKS))
+		return false;
+	return time != 0 && time + MEASURED_MS_MAX < stay->start &&
+	       stay->start <= state->time &&
+	       state->time < stay->start + TX_VALID_MS_MAX;
 }
 
 enum refusal op_vacated_apply(
@@ -42,10 +56,16 @@ enum refusal op_vacated_apply(
 
 	struct occupant_walk walk =
 		occupants_of(state, fact.where.port, fact.where.pad);
+	bool is_late = false;
 	uint32_t index;
 	while (undo_has_room(state) &&
 		(index = occupant_next(state, &walk)) != TABLE_NONE) {
 		const struct reservation *self = reservation_at(state, index);
+
+		if (is_overtaken(state, self, (time_ms)op->time)) {
+			is_late = true;
+			continue;
+		}
 
 		fact.id = self->id;
 		terms_note_gone(state, index, (time_ms)op->time);
@@ -57,7 +77,8 @@ enum refusal op_vacated_apply(
 			reservation_end(state, index, became, &context->cause);
 		}
 	}
-	unblock(state, &fact.where);
+	if (!is_late)
+		unblock(state, &fact.where);
 	fact_write_details(context, &fact, became);
 	return REFUSAL_GRANTED;
 }

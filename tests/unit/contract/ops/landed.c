@@ -173,3 +173,24 @@ TEST(only_an_emergency_for_another_pad_contradicts_a_device)
 	assert_true(flies(&id) && is_on(&id, "c"));
 	assert_true(pad_named("east", "a").blocked);
 }
+
+TEST(a_late_vacated_releases_no_newer_stay)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	next_block(9 * MINUTE);
+	struct op_vacated op = {
+		view_text("east"), view_text("a"), (uint64_t)f->now};
+	next_block(MINUTE);
+	land_cleared(TOWER, "east", "a", &id);
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_vacated, &op);
+	GRANT(submit_op());
+	assert_int_equal(state_of(&id), RESERVATION_OCCUPIED);
+
+	/* No transaction is on its way for so long. */
+	next_block(5 * MINUTE);
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_vacated, &op);
+	GRANT(submit_op());
+	assert_int_equal(state_of(&id), RESERVATION_NONE);
+}
