@@ -5,6 +5,7 @@
 
 #include "bill.h"
 #include "decide.h"
+#include "fees.h"
 #include "flight.h"
 #include "list.h"
 #include "terms.h"
@@ -183,6 +184,7 @@ bool naive_can_recall(
 
 void naive_recall(struct naive *naive, struct naive_entry *entry)
 {
+	naive_fees_overstay(naive, entry, true);
 	if (naive_is_on_pad(entry))
 		naive->pads[entry->port][entry->pad].blocked = 1;
 	naive_set(entry, RESERVATION_CONTINGENT);

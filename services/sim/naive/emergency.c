@@ -7,7 +7,6 @@
 #include "change.h"
 #include "day.h"
 #include "decide.h"
-#include "fees.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
@@ -323,10 +322,8 @@ static void begin_request(struct naive *naive, struct naive_entry *self,
 						      wanted->pad != self->pad);
 
 	if (naive_can_recall(naive, self) ||
-		(naive_is_on_pad(self) && is_elsewhere)) {
-		naive_fees_overstay(naive, self, true);
+		(naive_is_on_pad(self) && is_elsewhere))
 		naive_recall(naive, self);
-	}
 
 	self->emergency = true;
 	self->insists = insists;

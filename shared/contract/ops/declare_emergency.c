@@ -11,7 +11,6 @@
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
-#include "contract/prices/fees.h"
 #include "contract/prices/quote.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
@@ -188,10 +187,8 @@ static uint32_t declare_flying(struct op_context *context, uint32_t index,
 	if (flight_lacks_landing(state, reservation_at(state, index)))
 		flight_note_seen(state, index);
 	flight_leave_departure(state, index, &context->cause);
-	if (contradicts_landing(state, reservation_at(state, index), wanted)) {
-		fees_contradict_stay(state, index, &context->cause);
+	if (contradicts_landing(state, reservation_at(state, index), wanted))
 		recall_landing(state, index, &context->cause);
-	}
 
 	end_others(context, index);
 	emergency_begin(state, index, insists);

@@ -761,6 +761,28 @@ TEST(an_emergency_for_another_pad_only_disputes_an_overstay)
 	assert_int_equal(disputed(&made.id), 100 * 5);
 }
 
+TEST(a_recall_only_disputes_an_overstay)
+{
+	only_in_version(3);
+	for (int way = 0; way < 4; way++) {
+		struct booked made = book_landing(10);
+
+		be_cleared(&made);
+		GRANT(landed_unidentified(WEST_TOWER, "west", "b"));
+		measure_until(&made.id, made.start + 15 * MINUTE);
+		if (way >= 2)
+			GRANT(vacated(WEST_TOWER, "west", "b"));
+		GRANT(way % 2 == 0
+				? request_clearance(ALICE, &made.id, 1)
+				: go_around(ALICE, &made.id, NULL, NULL, 0, 0));
+		GRANT(end_flight(ALICE, &made.id));
+		assert_int_equal(disputed(&made.id), 100 * 5);
+
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		unlock(WEST_TOWER, "west", "b");
+	}
+}
+
 /* The aircraft is put on the pad after the request, which is then too old. */
 TEST(an_empty_pad_answers_a_request_before_its_window)
 {
