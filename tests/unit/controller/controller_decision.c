@@ -1,7 +1,9 @@
-/* tests/unit/controller/controller_decision.c -- when an order goes on, and
- * when a device learns that its pad is barred. */
+/* tests/unit/controller/controller_decision.c -- when an order goes on, when a
+ * device learns that its pad is barred, and the limits of a clearance. */
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
+
+#include "contract/contract.h"
 
 static bool is_aborted(void)
 {
@@ -220,5 +222,61 @@ TEST(a_stop_aborts_once_and_only_what_was_prepared_or_ordered)
 		assert_int_equal(told(), 1);
 		assert_int_equal(fixture.actions.count, 1 + (i != IDLE));
 		assert_false(fixture.core.pads[PAD_A].is_prepared);
+	}
+}
+
+/* ---- clearances ---- */
+
+/* The ledger has one clearance in force for each pad group. */
+TEST(an_aircraft_is_not_cleared_for_two_pads_of_a_group)
+{
+	begin_cleared();
+	request_clearance(add_reservation(PAD_B, "JA01", PERCH_ARRIVAL));
+	assert_int_equal(found_obstacle(), OBSTACLE_GROUP);
+}
+
+TEST(a_clearance_is_shorter_than_the_ledger_allows)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	fixture.core.config.landing_ms = CLEARANCE_MS_MAX;
+	r->end = fixture.now + 2 * CLEARANCE_MS_MAX;
+	assert_int_equal(request_clear(r).until,
+		fixture.now + CLEARANCE_MS_MAX - CORE_MARGIN_MS);
+}
+
+TEST(an_ordinary_clearance_is_not_shortened_for_a_planned_closure)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	close_pad(PAD_A, fixture.now + MINUTE - 1, fixture.now + 2 * MINUTE);
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_CLOSED);
+}
+
+TEST(a_blocked_pad_gets_no_landing_although_it_is_measured_empty)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	fixture.port.pads[PAD_A].blocked = true;
+	send_ledger();
+	send_event((struct core_event){
+		CORE_TX_STATUS, .id = submitted_tx(CORE_TX_VACATED).id});
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_BLOCKED);
+}
+
+TEST(a_dock_starts_no_aircraft_while_it_winds_down_an_aborted_start)
+{
+	for (int by_operator = 0; by_operator <= 1; by_operator++) {
+		struct perch_reservation *r = begin_take_off();
+
+		fixture.pads[PAD_A].is_bound = true;
+		pass_time(2000);
+		unclear(r);
+		lock_at(PAD_A)->by_operator = by_operator;
+		request_clearance(r);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_CLEAR), !by_operator);
 	}
 }
