@@ -1,0 +1,385 @@
+/* tests/unit/controller/controller_reports.c -- a controller's reports about an
+ * aircraft that does not move, and what it does with their receipts. */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+#include "controller/core/receipts.h"
+
+static struct pad_state *const measured = &fixture.pads[PAD_A];
+
+/* Begin with JA01 on pad A. The core has not read its stay yet. */
+static struct perch_reservation *begin_stay(void)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_OCCUPIED;
+	set_pad(PAD_A, "JA01", false);
+	return r;
+}
+
+static void refuse_tx(const struct core_tx *tx, struct core_event event)
+{
+	event.type = CORE_TX_STATUS;
+	event.id = tx->id;
+	fixture.actions.count = 0;
+	send_event(event);
+}
+
+/* Return how long it takes until the core submits this transaction. */
+static int64_t wait_for(enum core_tx_kind kind)
+{
+	int64_t since = fixture.now;
+
+	assert_true(comes_within(kind, 15 * MINUTE));
+	return fixture.now - since;
+}
+
+/* ---- empty pads ---- */
+
+TEST(a_pad_is_vacated_at_the_time_of_a_fresh_measurement)
+{
+	begin_stay();
+	set_pad(PAD_A, NULL, false);
+	fixture.now += CORE_MEASURED_MS + 1;
+	send_ledger();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+
+	send_pads();
+	assert_int_equal(submitted_tx(CORE_TX_VACATED).time, fixture.now);
+	assert_int_equal(fixture.core.pads[PAD_A].vacated_time, fixture.now);
+}
+
+/* ---- take-offs that have not happened ---- */
+
+static struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	return r;
+}
+
+TEST(an_idle_device_counts_only_from_the_abort_on)
+{
+	unclear(begin_take_off());
+	lock_at(PAD_A)->by_operator = true;
+	lock_at(PAD_A)->withdrawn = BEGIN + 5000;
+	measured->is_idle = true;
+	send_ledger();
+	assert_int_equal(wait_for(CORE_TX_UNUSED), 5000 + CORE_IDLE_MS);
+}
+
+TEST(a_lock_runs_out_only_by_a_measurement_from_after_its_time)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	set_lock(r, BEGIN + MINUTE);
+	unclear(r);
+	send_ledger();
+	fixture.now += MINUTE - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS - 1;
+	send_pads();
+	fixture.now++;
+	send_sync();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSED));
+	send_pads();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSED));
+}
+
+TEST(a_lock_stays_while_the_interlock_has_a_longer_order)
+{
+	unclear(begin_take_off());
+	fixture.interlock.record.orders[0].movement.until = BEGIN + 3 * MINUTE;
+	send_ledger();
+	assert_int_equal(
+		wait_for(CORE_TX_UNUSED), 3 * MINUTE + INTERLOCK_SETTLE_MS);
+}
+
+TEST(an_aircraft_that_has_landed_since_its_lock_was_withdrawn_has_not_stayed)
+{
+	for (int has_returned = 0; has_returned <= 1; has_returned++) {
+		unclear(begin_take_off());
+		send_ledger();
+		fixture.now += 5 * MINUTE;
+		measured->by_air = true;
+		measured->landed_at = BEGIN + (has_returned ? MINUTE : -MINUTE);
+		lose_disk();
+		assert_string_equal(submitted_tx(CORE_TX_UNUSED).aircraft,
+			has_returned ? "" : "JA01");
+	}
+}
+
+TEST(a_stay_is_measured_after_the_end_of_its_clearance)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	r->flags = PERCH_UNREPORTED;
+	r->until = BEGIN + 2000;
+	send_ledger();
+	pass_time(1000);
+	assert_int_equal(found_obstacle(), OBSTACLE_NONE);
+
+	set_pad(PAD_A, "JA01", false);
+	assert_int_equal(wait_for(CORE_TX_STAYED), 1000);
+	assert_int_equal(submitted_tx(CORE_TX_STAYED).time, r->until);
+}
+
+TEST(an_empty_pad_is_no_object_without_a_name)
+{
+	begin_with(PERCH_DEPARTURE)->flags = PERCH_UNREPORTED;
+	send_ledger();
+	assert_int_equal(found_obstacle(), OBSTACLE_NONE);
+}
+
+/* ---- parking ---- */
+
+TEST(only_the_stay_s_own_aircraft_is_parked_and_only_at_rest)
+{
+	enum { RESTS, MAY_LEAVE, NAMELESS, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin_stay();
+		measured->is_home = true;
+		measured->may_leave = i == MAY_LEAVE;
+		set_pad(PAD_A, i == NAMELESS ? "" : "JA01", false);
+		send_ledger();
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_PARKED), i == RESTS);
+		if (i == RESTS)
+			assert_string_equal(
+				submitted_tx(CORE_TX_PARKED).aircraft, "JA01");
+	}
+}
+
+TEST(only_its_own_take_off_within_the_margins_makes_parking_needless)
+{
+	enum { BOOKED, CLEARED, HELD, LANDING, OTHER_PAD, LATER, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *stay = begin_stay();
+		struct perch_reservation *next =
+			add_reservation(i == OTHER_PAD ? PAD_C : PAD_A, "JA01",
+				i == LANDING ? PERCH_ARRIVAL : PERCH_DEPARTURE);
+
+		fixture.port.before = 1000;
+		fixture.port.after = 2000;
+		next->start = stay->end + 3000 + (i == LATER);
+		if (i == CLEARED || i == HELD)
+			next->state = i == HELD ? PERCH_HELD : PERCH_CLEARED;
+		measured->is_home = true;
+		send_pads();
+		send_ledger();
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_PARKED), i > CLEARED);
+	}
+}
+
+/* ---- overstays ---- */
+
+/* The core has not read it yet. */
+static struct perch_reservation *begin_overstay(void)
+{
+	struct perch_reservation *r = begin_stay();
+
+	r->state = PERCH_OVERSTAY;
+	r->terms_count = r->terms->rate_count = 1;
+	r->terms->rate->hourly_max = 6000;
+	r->terms->until = BEGIN - 1;
+	return r;
+}
+
+TEST(an_overstay_is_reported_only_if_it_can_be_billed)
+{
+	enum { DUE, NO_TERMS, NO_RATE, FREE, HOME, PARKED, CUT_OFF, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *r = begin_overstay();
+
+		r->terms_count = i != NO_TERMS;
+		r->terms->rate_count = i != NO_RATE;
+		r->terms->rate->hourly_max = i != FREE;
+		r->until = i == PARKED ? CLOSED_FOR_EVER : 0;
+		measured->is_home = i == HOME;
+		fixture.now += i == CUT_OFF ? CORE_SYNCED_MS + 1 : 0;
+		send_pads();
+		send_ledger();
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_STAYED), i == DUE);
+	}
+}
+
+TEST(the_reports_of_an_overstay_end_when_no_more_is_billed)
+{
+	struct perch_reservation *r = begin_overstay();
+	struct perch_outcome noted = {.state = PERCH_OVERSTAY};
+
+	/* A report before the window's end does not count. */
+	r->state = PERCH_OCCUPIED;
+	send_ledger();
+	r->state = PERCH_OVERSTAY;
+	for (int i = 0; i <= CORE_OVERSTAY_REPORTS; i++) {
+		struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+
+		assert_int_equal(tx.time, fixture.now);
+		assert_string_equal(tx.aircraft, "JA01");
+		grant(&tx, &noted);
+		fixture.now += CORE_OVERSTAY_MS - 500;
+		pass_time(500);
+	}
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
+}
+
+TEST(a_report_that_must_wait_does_not_count_as_sent)
+{
+	begin_overstay();
+	send_ledger();
+	grant_next(CORE_TX_STAYED); /* the ledger ignores it */
+	fixture.now += 1000;
+	assert_int_equal(wait_for(CORE_TX_STAYED), CORE_IGNORED_MS - 1000);
+	assert_int_equal(fixture.core.reservations->overstay_reports, 2);
+}
+
+/* ---- receipts ---- */
+
+TEST(a_refusal_is_reported_with_its_code_and_its_receipt)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+	struct perch_outcome outcome = {0};
+
+	refuse_tx(&tx, (struct core_event){
+			       .code = REFUSAL_PAD_STALE, .outcome = &outcome});
+	const struct core_action *action =
+		find_action(ACTION_REFUSED, CORE_TX_CLEAR);
+	assert_int_equal(action->code, REFUSAL_PAD_STALE);
+	assert_ptr_equal(action->outcome, &outcome);
+
+	/* A second node gives the same answer. */
+	refuse_tx(&tx, (struct core_event){.code = REFUSAL_PAD_STALE});
+	assert_false(has_action(ACTION_REFUSED, CORE_TX_NONE));
+}
+
+TEST(only_a_lasting_cause_makes_the_pause_after_a_refusal_grow)
+{
+	static const unsigned codes[] = {
+		REFUSAL_PAD_STALE, REFUSAL_DESTINATION, REFUSAL_SUSPENDED};
+
+	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+		struct core_event refusal = {.code = codes[i]};
+
+		begin();
+		fixture.port.pads[PAD_A].blocked = true;
+		send_ledger();
+		for (int64_t count = 1; count <= 22; count++) {
+			struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+			int64_t pause = (i == 0 ? 1 : count) * CORE_RETRY_MS;
+
+			refuse_tx(&tx, refusal);
+			assert_int_equal(wait_for(CORE_TX_VACATED),
+				pause < CORE_RULE_SAME_MS ? pause
+							  : CORE_RULE_SAME_MS);
+		}
+		assert_int_equal(fixture.core.park_at, 0);
+
+		grant_next(CORE_TX_VACATED);
+		assert_int_equal(fixture.core.pads[PAD_A].pending.refusals, 0);
+	}
+}
+
+TEST(a_parking_that_came_at_a_bad_moment_is_repeated_soon)
+{
+	static const struct core_event refusals[] = {
+		{.code = REFUSAL_STATE}, {.is_expired = true}};
+
+	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++) {
+		begin_stay();
+		measured->is_home = true;
+		send_pads();
+		send_ledger();
+
+		struct core_tx tx = submitted_tx(CORE_TX_PARKED);
+		refuse_tx(&tx, refusals[i]);
+		assert_int_equal(wait_for(CORE_TX_PARKED), CORE_RETRY_MS);
+	}
+}
+
+TEST(a_rule_s_refusal_shows_that_the_port_needs_weather)
+{
+	struct core_tx tx = request_clear(begin_reserved(PERCH_ARRIVAL));
+
+	refuse_tx(&tx, (struct core_event){.code = REFUSAL_PORT_RULE});
+	assert_true(fixture.core.weather.is_needed);
+	assert_int_equal(fixture.core.reservations->ruled_at, fixture.now);
+}
+
+TEST(only_a_receipt_from_a_block_confirms_the_weather)
+{
+	for (uint64_t height = 0; height <= 1; height++) {
+		struct core_tx tx =
+			request_clear(begin_reserved(PERCH_ARRIVAL));
+
+		fixture.core.weather.is_unconfirmed = true;
+		refuse_tx(&tx, (struct core_event){.height = height});
+		assert_int_equal(fixture.core.weather.is_unconfirmed, !height);
+	}
+}
+
+TEST(only_a_trouble_after_a_granted_recovery_is_a_relapse)
+{
+	begin_reserved(PERCH_ARRIVAL);
+	for (unsigned relapses = 0; relapses <= 1; relapses++) {
+		measured->is = PAD_UNKNOWN;
+		wait_for(CORE_TX_UNUSABLE);
+		grant_next(CORE_TX_UNUSABLE);
+		set_pad(PAD_A, NULL, false);
+		assert_int_equal(
+			wait_for(CORE_TX_USABLE), CORE_RECOVER_MS << relapses);
+		grant_next(CORE_TX_USABLE);
+	}
+}
+
+TEST(only_a_landing_that_has_changed_no_named_flight_is_expected_elsewhere)
+{
+	static const struct perch_outcome outcomes[] = {
+		{.has_reservation = true, .reservation = {{9}}},
+		{.has_reservation = true, .state = PERCH_OCCUPIED}, {0}};
+
+	for (size_t i = 0; i < sizeof(outcomes) / sizeof(outcomes[0]); i++) {
+		begin();
+		set_pad(PAD_A, "JA01", true);
+		struct core_tx tx = submitted_tx(CORE_TX_LANDED);
+
+		grant(&tx, &outcomes[i]);
+		assert_int_equal(found_obstacle(),
+			i == 0 ? OBSTACLE_ELSEWHERE : OBSTACLE_NONE);
+		if (i > 0)
+			continue;
+		tx = find_action(ACTION_OBSTACLE, CORE_TX_NONE)->tx;
+		assert_int_equal(tx.reservation.bytes[0], 9);
+		assert_string_equal(tx.aircraft, "JA01");
+	}
+}
+
+TEST(a_full_list_of_actions_only_delays_a_repetition)
+{
+	static struct core_actions full;
+
+	begin();
+	set_pad(PAD_A, "JA01", true);
+	fixture.now += CORE_RESEND_MS;
+	fixture.core.now = fixture.now;
+	full.count = CORE_ACTIONS_MAX - 1;
+	core_repeat_transactions(&fixture.core, &full);
+	send_sync();
+	assert_true(has_action(ACTION_RESEND, CORE_TX_LANDED));
+}
+
+TEST(the_weather_report_is_the_last_transaction_that_can_be_open)
+{
+	struct pending_submit *pending, *last = NULL;
+	size_t cursor = 0;
+
+	begin_reserved(PERCH_ARRIVAL);
+	while ((pending = core_next_pending(&fixture.core, &cursor)) != NULL)
+		last = pending;
+	assert_ptr_equal(last, &fixture.core.weather_report);
+}
