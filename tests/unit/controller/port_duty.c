@@ -217,6 +217,146 @@ TEST(a_controller_out_of_service_still_sends_a_press_of_its_journal)
 	assert_true(port.core.pads[0].button.pending.is_sent);
 }
 
+TEST(the_log_names_each_change_of_company_and_of_readiness_once)
+{
+	send_other(serving, ALL);
+	start_with_feed();
+	assert_int_equal(world.last_note[NOTE_COMPANY].count, DUTY_WAITS);
+	pass_time(LEASE_MS + 4 * SECOND);
+	assert_int_equal(world.note_counts[NOTE_COMPANY], 2);
+	assert_int_equal(
+		world.last_note[NOTE_READINESS].count, READINESS_READY);
+	assert_in_range(world.note_counts[NOTE_READINESS], 2, 3);
+
+	beside((struct heartbeat){0}, ALL, 6 * SECOND);
+	assert_int_equal(port.duty.company, DUTY_HAS_SECOND);
+}
+
+TEST(a_lone_controller_first_waits_for_the_other_voters)
+{
+	world.silent_voters = 12;
+	start_with_feed();
+	assert_false(port.core.is_in_service);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 2);
+	pass_time(TENURE_ALONE_MS);
+	assert_true(port.core.is_in_service);
+}
+
+TEST(a_new_link_causes_a_heartbeat_within_a_second)
+{
+	start_with_feed();
+	pass_time(2 * SECOND);
+	world.counts[PORT_SEND_HEARTBEAT] = 0;
+	send_event((struct port_event){PORT_LINK});
+	pass_time(3 * SECOND);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 1);
+}
+
+/* ---- the fence ---- */
+
+static void lose_lease(void)
+{
+	world.silent_voters = ALL;
+	for (time_ms i = 0; i < LEASE_MS && !port.core.lacks_lease;
+		i += STEP_MS)
+		pass_time(STEP_MS);
+	assert_true(port.core.lacks_lease);
+	memset(world.core_counts, 0, sizeof(world.core_counts));
+}
+
+TEST(a_fenced_controller_can_only_stop_its_landing)
+{
+	world.config.is_standby = true;
+	lock_pad(book(0));
+	start_with_feed();
+	lose_lease();
+	world.record.pads[0].blocked = true;
+	add_blocks(1);
+	pass_time(4 * SECOND);
+	assert_int_equal(world.core_counts[ACTION_MOVE], 0);
+	assert_int_equal(world.core_counts[ACTION_SUBMIT], 0);
+	assert_int_equal(world.core_counts[ACTION_RESEND], 0);
+
+	memcpy(world.journal.pads[0].press, "a dog", sizeof("a dog"));
+	pass_time(STEP_MS);
+	assert_int_equal(world.last_core[ACTION_SUBMIT].tx.kind, CORE_TX_STOP);
+	assert_true(actions.must_leave);
+}
+
+TEST(a_fenced_controller_stays_for_a_landing_and_stops_a_take_off)
+{
+	for (int lands = 0; lands <= 1; lands++) {
+		set_up();
+		struct perch_reservation *r = book(0);
+
+		world.config.is_standby = true;
+		world.aircraft = lands ? NULL : "JA01";
+		r->movement = lands ? PERCH_ARRIVAL : PERCH_DEPARTURE;
+		lock_pad(r);
+		start_with_feed();
+		lose_lease();
+		assert_int_equal(actions.must_leave, !lands);
+
+		if (lands)
+			publish((struct perch_op){PERCH_OP_STOP_PAD,
+					.port = "haneda"},
+				(struct perch_outcome){0});
+		assert_int_equal(actions.core.items[0].type, ACTION_ABORT);
+	}
+}
+
+TEST(a_lone_controller_resumes_unless_another_has_had_the_lease)
+{
+	for (int is_replaced = 0; is_replaced <= 1; is_replaced++) {
+		set_up();
+		start_with_feed();
+		lose_lease();
+		pass_time(LEASE_MS);
+		assert_false(actions.must_leave);
+		assert_int_equal(port.duty.state, READINESS_LEDGER);
+
+		send_other(serving, is_replaced ? ALL : 0);
+		pass_time(LEASE_MS + SECOND);
+		world.silent_voters = 0;
+		pass_time(3 * SECOND);
+		assert_int_equal(actions.must_leave, is_replaced);
+		assert_int_equal(port.core.lacks_lease, is_replaced);
+	}
+}
+
+TEST(a_controller_leaves_even_a_landing_to_one_that_serves)
+{
+	lock_pad(book(0));
+	start_with_feed();
+	lose_lease();
+	beside(serving, ALL, 4 * SECOND);
+	world.silent_voters = 0;
+	beside(serving, ALL, 2 * SECOND);
+	assert_true(port.duty.is_fenced && !actions.must_leave);
+	beside(serving, ALL, 8 * SECOND);
+	assert_true(actions.must_leave);
+}
+
+TEST(a_controller_that_has_left_keeps_its_time_its_fault_and_its_voters)
+{
+	world.wall_error = HOUR;
+	start_with_feed();
+	port.duty.fault = READINESS_KEY;
+	send_event((struct port_event){PORT_LINK, .evaluator_count = 1});
+
+	world.interlock.pad_count = 0;
+	port_restart(&port);
+	assert_false(port.core.is_in_service || port.is_synced);
+	assert_int_equal(port.view.reading.proved.height, 0);
+	assert_false(port.view.reading.can_switch);
+	assert_int_equal(port.clock.now, true_time());
+	assert_true(port.duty.tenure.is_held && port.duty.tenure.has_left);
+
+	pass_time(SECOND);
+	assert_true(port.core.is_in_service && !port.duty.tenure.has_left);
+	assert_int_equal(port.duty.state, READINESS_KEY);
+}
+
 /* ---- crash loops ---- */
 
 /* Restart the controller for 5 minutes. Return how long its lease was free. */

@@ -1,6 +1,6 @@
 /* tests/unit/controller/port_fixture.h -- nodes and an evaluator for tests of
  * the controller's view (services/controller/port.h). They answer each query in
- * the next step, as the test has set them up. All pads are empty. */
+ * the next step, as the test has set them up. */
 #ifndef PERCH_TESTS_UNIT_CONTROLLER_PORT_FIXTURE_H
 #define PERCH_TESTS_UNIT_CONTROLLER_PORT_FIXTURE_H
 
@@ -35,6 +35,8 @@ static struct port_world {
 	struct lease_book books[VOTERS];
 	unsigned silent_voters; /* one bit each */
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
+	const char *aircraft;    /* on each pad; NULL: they are empty */
+	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
 	unsigned weather_fields; /* that the port's rules read */
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
@@ -125,6 +127,21 @@ static inline void answer_heartbeat(struct heartbeat beat)
 	}
 }
 
+static inline struct pad_state measure(void)
+{
+	struct pad_state state = {.is = PAD_EMPTY,
+		.is_silent = world.is_aircraft_silent,
+		.measured = port_time(&port, clocks())};
+
+	if (world.are_pads_silent) {
+		state.is = PAD_UNKNOWN;
+	} else if (world.aircraft != NULL) {
+		state.is = PAD_OCCUPIED;
+		memcpy(state.aircraft, world.aircraft, strlen(world.aircraft));
+	}
+	return state;
+}
+
 static inline void pass_time(time_ms how_long)
 {
 	struct pad_state states[PERCH_PADS_MAX] = {0};
@@ -132,10 +149,7 @@ static inline void pass_time(time_ms how_long)
 	for (time_ms end = world.elapsed + how_long; world.elapsed < end;) {
 		world.elapsed += STEP_MS;
 		for (size_t i = 0; i < port.pad_count; i++)
-			states[i] = (struct pad_state){
-				.is = world.are_pads_silent ? PAD_UNKNOWN
-							    : PAD_EMPTY,
-				.measured = port_time(&port, clocks())};
+			states[i] = measure();
 		send_event((struct port_event){
 			port.pad_count > 0 ? PORT_PADS : PORT_TIME,
 			.states = states});

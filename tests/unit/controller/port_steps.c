@@ -73,6 +73,39 @@ TEST(the_interlock_counts_from_blocks_and_saved_orders_only)
 	assert_int_equal(world.interlock.proved_time, true_time());
 }
 
+TEST(the_nodes_bound_a_clock_only_if_it_is_far_from_theirs)
+{
+	struct port_clock clock;
+
+	port_clock_start(&clock, (struct clocks){BEGIN, HOUR});
+	assert_int_equal(port_clock_read(&clock, clock.read), 0);
+	time_ms offset = clock.offset;
+
+	port_clock_resume(&clock, BEGIN);
+	port_clock_bound(&clock, offset - MINUTE, offset - PORT_CLOCK_NEAR_MS);
+	assert_int_equal(port_clock_read(&clock, clock.read), 0);
+	assert_int_equal(port_clock_proved(&clock), BEGIN);
+
+	port_clock_bound(&clock, offset - HOUR, offset - MINUTE);
+	assert_int_equal(port_clock_read(&clock, clock.read), -MINUTE);
+	assert_int_equal(port_clock_proved(&clock), BEGIN - MINUTE);
+}
+
+TEST(a_slow_answer_allows_each_time_from_question_to_answer)
+{
+	world.silent_voters = 15;
+	start();
+	world.is_cut_off = true;
+	struct heartbeat beat = port.duty.tenure.sent;
+	pass_time(SECOND);
+
+	world.silent_voters = 0;
+	answer_heartbeat(beat);
+	assert_int_equal(port.clock.low, port.clock.offset);
+	assert_int_equal(port.clock.high - port.clock.low,
+		clocks().monotonic - (time_ms)beat.sequence);
+}
+
 /* ---- pads ---- */
 
 static void change_port(void)
@@ -150,6 +183,43 @@ TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
 	report_vacated(true_time());
 	pass_time(DRIVER_VACATED_MS + SECOND);
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+}
+
+TEST(the_driver_gets_no_other_operation_as_a_report_of_the_staff)
+{
+	world.config.takes_vacated = true;
+	start_with_feed();
+	struct perch_op op = {PERCH_OP_VACATED, .port = "haneda", .pad = "A",
+		.time = true_time()};
+
+	publish(op, (struct perch_outcome){.code = REFUSAL_STATE});
+	deliver((struct port_event){.block = world.head, .is_alone = true}, op,
+		(struct perch_outcome){0});
+	op.kind = PERCH_OP_STAYED;
+	publish(op, (struct perch_outcome){0});
+	op.kind = PERCH_OP_VACATED;
+	op.port[0] = 'x';
+	publish(op, (struct perch_outcome){0});
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
+}
+
+TEST(the_staff_are_asked_once_about_a_silent_aircraft_on_a_free_pad)
+{
+	enum { FREE, BROKEN, OCCUPIED, CASES };
+
+	for (int is = 0; is < CASES; is++) {
+		set_up();
+		world.config.takes_vacated = world.are_pads_silent = true;
+		world.is_aircraft_silent = is != BROKEN;
+		if (is == OCCUPIED)
+			book(0)->state = PERCH_OCCUPIED;
+		start_with_feed();
+		assert_int_equal(world.note_counts[NOTE_SILENT_AIRCRAFT], 0);
+		pass_time(CORE_UNKNOWN_MS);
+		assert_int_equal(
+			world.note_counts[NOTE_SILENT_AIRCRAFT], is == FREE);
+	}
 }
 
 /* ---- transactions ---- */

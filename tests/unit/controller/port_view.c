@@ -3,6 +3,8 @@
 /* test: short sanitized arm64 */
 #include "port_fixture.h"
 
+#include "contract/policy/expression.h"
+
 static const struct perch_outcome here = {.port = "haneda"};
 
 static bool is_current(void)
@@ -17,6 +19,12 @@ static void pass_busy_time(time_ms how_long)
 		add_blocks(1);
 		pass_time(STEP_MS);
 	}
+}
+
+static size_t count_queries(void)
+{
+	return world.counts[PORT_ASK_HEAD] + world.counts[PORT_READ_TIMETABLE] +
+	       world.counts[PORT_SEND_HEARTBEAT];
 }
 
 /* ---- with a feed ---- */
@@ -109,6 +117,54 @@ TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
 }
 
+TEST(a_resting_port_misses_nothing_that_is_due)
+{
+	start_with_feed();
+	for (int i = 0; i < 1000; i++) {
+		time_ms until = port_rests_until(&port);
+		size_t queries = count_queries();
+
+		assert_in_range(until, true_time(), true_time() + 2 * SECOND);
+		pass_time(STEP_MS);
+		if (count_queries() != queries)
+			assert_true(until <= true_time());
+		else
+			assert_true(until > true_time());
+	}
+}
+
+TEST(a_head_is_asked_for_each_second_but_not_while_a_query_is_open)
+{
+	book(MINUTE);
+	start_with_feed();
+	memset(world.counts, 0, sizeof(world.counts));
+	pass_time(10 * SECOND);
+	assert_int_equal(world.counts[PORT_ASK_HEAD], 10);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 5);
+	assert_int_equal(port.view.heads.count, 0);
+
+	world.is_cut_off = true;
+	pass_time(MINUTE);
+	assert_int_equal(world.counts[PORT_ASK_HEAD], 11);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 6);
+
+	send_event((struct port_event){
+		PORT_HEAD, .block = world.head, .err = PERCH_ERR_UNREACHABLE});
+	assert_int_equal(port.view.heads.count, 0);
+}
+
+TEST(an_evaluator_has_3_seconds_for_a_change)
+{
+	start_with_feed();
+	pass_time(2 * PACE_SETTLE_MS);
+	world.frozen = world.head;
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	pass_time(READING_OUTDATED_MS);
+	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
+	pass_time(2 * SECOND);
+	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 1);
+}
+
 /* ---- how much of the timetable is read ---- */
 
 static void book_a_month(void)
@@ -128,6 +184,16 @@ TEST(a_booked_port_reads_its_near_reservations_and_some_more)
 	start_with_feed();
 	pass_time(READING_MS);
 	assert_int_equal(count_read(), 32);
+	assert_int_equal(port.core.count, 1);
+	assert_in_range(world.last[PORT_READ_TIMETABLE].time - READING_AHEAD_MS,
+		BEGIN, true_time());
+}
+
+TEST(a_slow_clock_hides_no_near_reservation)
+{
+	world.wall_error = -HOUR;
+	book(MINUTE);
+	start_without_quorum();
 	assert_int_equal(port.core.count, 1);
 }
 
@@ -249,6 +315,142 @@ TEST(pages_that_never_end_get_more_time_from_each_evaluator)
 		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i + 1);
 		assert_int_equal(world.counts[PORT_READ_TIMETABLE], i + 2);
 	}
+}
+
+TEST(each_cause_of_a_missing_first_timetable_is_logged_once)
+{
+	struct port_event failure = {
+		PORT_NO_TIMETABLE, .err = PERCH_ERR_NOT_FOUND, .text = "why"};
+
+	world.is_evaluator_silent = true;
+	start();
+	send_event(failure);
+	send_event(failure);
+	assert_int_equal(world.note_counts[NOTE_NO_PORT], 1);
+	world.counts[PORT_READ_TIMETABLE] = 0;
+	pass_time(VIEW_HEAD_MS - STEP_MS);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 0);
+	pass_time(STEP_MS);
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 1);
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
+
+	failure.err = PERCH_ERR_UNREACHABLE;
+	failure.lacks_block = true;
+	send_event(failure);
+	assert_int_equal(world.note_counts[NOTE_NO_TIMETABLE], 1);
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 1);
+
+	/* No feed was started. */
+	set_feed(PERCH_OK);
+	assert_int_equal(port.view.feed.state, FEED_OFF);
+}
+
+TEST(a_dropped_evaluator_is_named_and_the_last_one_is_kept)
+{
+	start_with_feed();
+	send_event((struct port_event){
+		PORT_LINK, .err = PERCH_ERR_ENCODING, .evaluator = 1});
+	assert_int_equal(world.last_note[NOTE_FAILOVER].count, 1);
+	assert_int_equal(world.last_note[NOTE_FALSE_ANSWER].count, 1);
+	assert_true(port.view.reading.is_outdated);
+	assert_true(port.view.reading.can_switch);
+
+	send_event((struct port_event){PORT_LINK, .evaluator_count = 1});
+	send_event(
+		(struct port_event){PORT_TIMETABLE, .read = PORT_READ_FALSE});
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
+	assert_int_equal(world.note_counts[NOTE_FAILOVER], 1);
+}
+
+TEST(a_slow_evaluator_is_left_if_the_view_has_expired)
+{
+	book(MINUTE);
+	start_with_feed();
+	world.is_evaluator_silent = true;
+	pass_busy_time(2 * CORE_SYNCED_MS);
+	send_timetable();
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 1);
+}
+
+/* ---- rules ---- */
+
+TEST(the_rules_are_read_at_the_start_and_then_every_15_seconds)
+{
+	book(MINUTE);
+	start_with_feed();
+	assert_int_equal(world.counts[PORT_READ_RULES], 1);
+	world.weather_fields = 1;
+	publish((struct perch_op){PERCH_OP_SET_PORT_RULE, .port = "naha"},
+		here);
+	pass_time(RULES_AGAIN_MS - 2 * SECOND);
+	assert_false(port.core.weather.is_needed);
+
+	pass_time(2 * READING_MS);
+	assert_int_equal(world.counts[PORT_READ_RULES], 2);
+	assert_true(port.core.weather.is_needed);
+	assert_int_equal(port.core.weather.fields, 1);
+}
+
+TEST(an_answer_without_the_new_rule_is_asked_for_again)
+{
+	start_with_feed();
+	pass_time(RULES_RETRY_MS);
+	world.is_cut_off = true;
+	publish((struct perch_op){PERCH_OP_SET_PORT_RULE, .port = "haneda"},
+		here);
+	send_event((struct port_event){PORT_RULES, .block.height = HEIGHT});
+	send_event((struct port_event){
+		PORT_RULES, .block = world.head, .err = PERCH_ERR_UNREACHABLE});
+	assert_true(port.core.weather.is_needed);
+	assert_int_equal(world.counts[PORT_READ_RULES], 2);
+	pass_time(3 * RULES_RETRY_MS);
+	assert_int_equal(world.counts[PORT_READ_RULES], 3);
+}
+
+static void set_text(char *to, const char *text)
+{
+	memcpy(to, text, strlen(text) + 1);
+}
+
+TEST(rules_and_opening_hours_name_the_weather_that_they_read)
+{
+	static struct perch_policy policy = {
+		.rules_count = 1, .hours_count = 2, .weather.measured = BEGIN};
+	struct port_event event = {0};
+
+	set_text(policy.rules[0].expression, "wind > 8 and tier < 6");
+	set_text(policy.hours[0].expression, "24/7");
+	set_text(policy.hours[1].expression, "24/7 if rain > 2");
+	rules_read_policy(&event, &policy);
+	assert_int_equal(
+		event.weather_fields, 1 << WEATHER_WIND | 1 << WEATHER_RAIN);
+	assert_int_equal(event.weather.measured, BEGIN);
+
+	/* A rule of a later release may read anything. */
+	set_text(policy.rules[0].expression, "hail > 1");
+	rules_read_policy(&event, &policy);
+	assert_int_equal(event.weather_fields, FIELDS_WEATHER >> FIELD_WIND);
+}
+
+TEST(only_a_landing_of_the_next_two_days_is_expected)
+{
+	struct perch_reservation *r = book(48 * HOUR);
+	struct port_timetable timetable = {&world.record, r, 1};
+
+	assert_true(rules_expect_landing(&timetable, BEGIN));
+	assert_false(rules_expect_landing(&timetable, BEGIN - 1));
+	r->state = PERCH_OCCUPIED;
+	assert_false(rules_expect_landing(&timetable, BEGIN));
+	r->state = PERCH_OVERSTAY;
+	assert_false(rules_expect_landing(&timetable, BEGIN));
+	r->state = PERCH_CONFIRMED;
+	r->movement = PERCH_DEPARTURE;
+	assert_false(rules_expect_landing(&timetable, BEGIN));
+
+	/* One may be among those that were not read. */
+	timetable.has_more = true;
+	assert_true(rules_expect_landing(&timetable, BEGIN));
+	assert_false(rules_expect_landing(&timetable, BEGIN - 1));
 }
 
 TEST(a_new_rule_may_need_weather_until_it_is_read)
