@@ -209,23 +209,25 @@ TEST(an_unidentified_occupant_is_no_report_of_the_staff)
 TEST(a_sequence_is_saved_before_its_report_leaves_and_only_then)
 {
 	begin();
+	fixture.port.pads[PAD_A].reports = 6;
+	send_ledger();
 	fixture.now += CORE_SYNCED_MS + 1;
 	set_pad(PAD_A, "JA01", true);
 	assert_int_equal(fixture.saved.pads[PAD_A].movements[0].sequence, 0);
 
 	fixture.actions.count = 0;
 	send_sync();
-	assert_int_equal(fixture.saved.pads[PAD_A].movements[0].sequence, 1);
+	assert_int_equal(fixture.saved.pads[PAD_A].movements[0].sequence, 7);
 	assert_true(find_action(ACTION_SAVE, CORE_TX_NONE) <
 		    find_action(ACTION_SUBMIT, CORE_TX_LANDED));
 
 	fixture.actions.count = 0;
 	pass_time(CORE_VALID_MS);
-	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 1);
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 7);
 	assert_false(has_action(ACTION_SAVE, CORE_TX_NONE));
 }
 
-/* ---- what else a measurement tells ---- */
+/* ---- idle devices and unknown pads ---- */
 
 TEST(a_device_is_idle_only_without_a_gap_and_without_an_order)
 {

@@ -97,15 +97,18 @@ TEST(a_lock_stays_while_the_interlock_has_a_longer_order)
 
 TEST(an_aircraft_that_has_landed_since_its_lock_was_withdrawn_has_not_stayed)
 {
-	for (int has_returned = 0; has_returned <= 1; has_returned++) {
+	const int64_t touchdowns[] = {0, BEGIN - MINUTE, BEGIN + MINUTE};
+
+	for (size_t i = 0; i < sizeof(touchdowns) / sizeof(touchdowns[0]);
+		i++) {
 		unclear(begin_take_off());
 		send_ledger();
 		fixture.now += 5 * MINUTE;
 		measured->by_air = true;
-		measured->landed_at = BEGIN + (has_returned ? MINUTE : -MINUTE);
+		measured->landed_at = touchdowns[i];
 		lose_disk();
 		assert_string_equal(submitted_tx(CORE_TX_UNUSED).aircraft,
-			has_returned ? "" : "JA01");
+			touchdowns[i] > BEGIN ? "" : "JA01");
 	}
 }
 
@@ -206,6 +209,18 @@ TEST(an_overstay_is_reported_only_if_it_can_be_billed)
 		assert_int_equal(
 			has_action(ACTION_SUBMIT, CORE_TX_STAYED), i == DUE);
 	}
+}
+
+TEST(no_overstay_is_reported_while_the_pad_has_an_order)
+{
+	begin_overstay();
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+
+	r->start = BEGIN + MINUTE;
+	set_lock(r, BEGIN + 2 * MINUTE);
+	restart_core();
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
 }
 
 TEST(the_reports_of_an_overstay_end_when_no_more_is_billed)
