@@ -4,6 +4,7 @@
 #include "core_fixture.h"
 
 #include "contract/contract.h"
+#include "controller/core/decision.h"
 
 static bool is_aborted(void)
 {
@@ -113,7 +114,66 @@ TEST(a_renewed_lock_gets_its_order_at_once)
 		fixture.now + 2 * MINUTE - CORE_MARGIN_MS);
 }
 
+TEST(an_emergency_does_not_give_way_to_a_landing_that_joins_its_group)
+{
+	clear_emergency(begin_reserved(PERCH_ARRIVAL), false);
+	clear(add_reservation(PAD_C, "JA02", PERCH_ARRIVAL));
+	memcpy(fixture.port.pads[PAD_C].group, "near", sizeof("near"));
+	send_ledger();
+	assert_true(fixture.core.pads[PAD_A].has_order);
+	assert_false(fixture.core.pads[PAD_C].has_order);
+}
+
+TEST(a_clock_may_be_behind_by_the_margin)
+{
+	set_lock(begin_with(PERCH_ARRIVAL), fixture.now + MINUTE);
+	interlock_prove_time(&fixture.interlock, fixture.now + CORE_MARGIN_MS);
+	send_ledger();
+	assert_true(is_ordered());
+}
+
+TEST(what_finds_no_room_in_a_step_follows_in_the_next)
+{
+	static struct core_actions full = {.count = CORE_ACTIONS_MAX - 1};
+
+	begin_cleared();
+	fixture.now += CORE_RETRY_MS;
+	fixture.core.now = fixture.now;
+	core_give_orders(&fixture.core, &full);
+	send_pads();
+	assert_true(is_ordered());
+
+	fixture.core.pads[PAD_A].stopped_height = fixture.height + 1;
+	fixture.core.pads[PAD_B].stopped_height = fixture.height + 1;
+	core_stop_orders(&fixture.core, &full);
+	fixture.actions.count = 0;
+	send_pads();
+	assert_true(is_aborted());
+	assert_int_equal(fixture.actions.count, 3);
+}
+
 /* ---- without the ledger ---- */
+
+/* The timetable does not confirm the closure that has ended the order. */
+TEST(an_order_returns_unless_it_is_a_take_off_that_has_lost_the_ledger)
+{
+	for (int is_take_off = 0; is_take_off <= 1; is_take_off++) {
+		if (is_take_off) {
+			begin_take_off();
+		} else {
+			begin_cleared();
+			fixture.now += CORE_SYNCED_MS + 1;
+		}
+		send_op_at(++fixture.height,
+			(struct perch_op){PERCH_OP_CLOSE_PAD, .port = "haneda"},
+			(struct perch_outcome){0});
+		assert_true(is_aborted());
+
+		send_ledger();
+		pass_time(500);
+		assert_true(is_ordered());
+	}
+}
 
 TEST(a_new_process_lets_a_take_off_go_on_only_until_the_ledger_is_due)
 {
@@ -127,6 +187,9 @@ TEST(a_new_process_lets_a_take_off_go_on_only_until_the_ledger_is_due)
 	fixture.now++;
 	send_pads();
 	assert_true(is_aborted());
+
+	send_sync();
+	assert_true(is_ordered());
 }
 
 TEST(a_take_off_ends_with_the_lease)
@@ -279,4 +342,59 @@ TEST(a_dock_starts_no_aircraft_while_it_winds_down_an_aborted_start)
 		assert_int_equal(
 			has_action(ACTION_SUBMIT, CORE_TX_CLEAR), !by_operator);
 	}
+}
+
+TEST(a_dock_that_is_ready_for_another_aircraft_clears_none)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	fixture.pads[PAD_A].must_be_ready = true;
+	fixture.pads[PAD_A].ready = (struct movement){"JA02", true};
+	send_pads();
+	request_clearance(r);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNREADY);
+}
+
+TEST(the_old_request_of_a_contingent_landing_gets_no_clearance)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	r->state = PERCH_CONTINGENT;
+	request_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(no_clear_overtakes_the_report_of_a_take_off)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "JA02", false);
+	set_pad(PAD_A, NULL, true);
+	request_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(no_clear_overtakes_a_vacated_although_the_staff_were_faster)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	fixture.port.pads[PAD_A].blocked = true;
+	send_ledger();
+	fixture.port.pads[PAD_A].blocked = false;
+	request_clearance(r);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	grant_next(CORE_TX_VACATED);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_lock_is_not_renewed_between_two_attempts_to_revoke_it)
+{
+	clear_emergency(begin_reserved(PERCH_ARRIVAL), false);
+	assert_false(comes_within(CORE_TX_CLEAR, 24500));
+	set_pad(PAD_A, "", false);
+	send_event((struct core_event){
+		CORE_TX_STATUS, .id = submitted_tx(CORE_TX_REVOKE).id});
+	set_pad(PAD_A, NULL, false);
+	assert_false(comes_within(CORE_TX_CLEAR, 2000));
 }
