@@ -232,8 +232,8 @@ TEST(after_a_restore_a_landing_goes_on_only_while_nothing_speaks_against_it)
 
 /* ---- barred pads ---- */
 
-/* Return what the device was told: 1 for barred, 0 for free, -1 for nothing. */
-static int told(void)
+/* Return what the device has got: 1 for barred, 0 for free, -1 for nothing. */
+static int sent_bar(void)
 {
 	const struct core_action *action =
 		find_action(ACTION_BAR, CORE_TX_NONE);
@@ -249,7 +249,7 @@ TEST(only_its_own_emergency_that_insists_opens_a_closed_pad)
 		begin();
 		close_pad(PAD_A, fixture.now, fixture.now + 60 * MINUTE);
 		send_ledger();
-		assert_int_equal(told(), 1);
+		assert_int_equal(sent_bar(), 1);
 
 		fixture.actions.count = 0;
 		pass_time(500);
@@ -260,9 +260,9 @@ TEST(only_its_own_emergency_that_insists_opens_a_closed_pad)
 			fixture.actions.count = 0;
 			r->end = fixture.now;
 			send_ledger();
-			assert_int_equal(told(), 1);
+			assert_int_equal(sent_bar(), 1);
 		} else {
-			assert_int_equal(told(), i == INSISTS ? 0 : -1);
+			assert_int_equal(sent_bar(), i == INSISTS ? 0 : -1);
 		}
 	}
 }
@@ -282,7 +282,7 @@ TEST(a_stop_aborts_once_and_only_what_was_prepared_or_ordered)
 		add_stop(PAD_A, 1);
 		send_ledger();
 		assert_int_equal(is_aborted(), i != IDLE);
-		assert_int_equal(told(), 1);
+		assert_int_equal(sent_bar(), 1);
 		assert_int_equal(fixture.actions.count, 1 + (i != IDLE));
 		assert_false(fixture.core.pads[PAD_A].is_prepared);
 	}
