@@ -394,7 +394,7 @@ TEST(an_order_leaves_the_file_when_it_is_done_or_has_expired)
 	finish(bench);
 }
 
-/* It may be a passer-by, with the aircraft still on its way. */
+/* The object may be a passer-by, with the aircraft still on its way. */
 TEST(an_unidentified_object_ends_no_order_to_land)
 {
 	struct bench *bench = begin();

@@ -76,6 +76,14 @@ TEST(a_port_without_a_working_pad_is_not_ready)
 	assert_int_equal(state_at_voter(), READINESS_PADS);
 }
 
+TEST(a_port_whose_devices_refuse_is_not_ready)
+{
+	start_with_feed();
+	world.do_pads_refuse = true;
+	pass_time(DUTY_PADS_MS + SECOND);
+	assert_int_equal(state_at_voter(), READINESS_PADS);
+}
+
 TEST(a_wrong_clock_gives_way_to_the_nodes_clocks)
 {
 	for (time_ms error = -HOUR; error <= HOUR; error += 2 * HOUR) {
@@ -240,6 +248,32 @@ TEST(a_lone_controller_first_waits_for_the_other_voters)
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 2);
 	pass_time(TENURE_ALONE_MS);
 	assert_true(port.core.is_in_service);
+}
+
+TEST(a_lost_heartbeat_is_repeated_only_if_the_quorum_needs_it)
+{
+	for (unsigned silent = 1; silent <= 3; silent += 2) {
+		set_up();
+		start_with_feed();
+		world.silent_voters = silent;
+		world.counts[PORT_SEND_HEARTBEAT] = 0;
+		pass_time(LEASE_HEARTBEAT_MS + 2 * SECOND);
+		assert_int_equal(
+			world.counts[PORT_SEND_HEARTBEAT] > 1, silent == 3);
+	}
+}
+
+TEST(a_controller_gives_way_only_once_in_10_minutes)
+{
+	world.config.is_standby = true;
+	start_with_feed();
+	port.duty.fault = READINESS_DISK;
+	port.duty.tenure.resigned_at =
+		clocks().monotonic - DUTY_SWAP_MS + MINUTE;
+	beside(waiting, ALL, MINUTE - SECOND);
+	assert_false(actions.must_leave);
+	beside(waiting, ALL, 2 * SECOND);
+	assert_true(actions.must_leave);
 }
 
 TEST(a_new_link_causes_a_heartbeat_within_a_second)

@@ -37,6 +37,7 @@ static struct port_world {
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
 	const char *aircraft;    /* on each pad; NULL: they are empty */
 	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
+	bool do_pads_refuse;
 	unsigned weather_fields; /* that the port's rules read */
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
@@ -133,6 +134,7 @@ static inline struct pad_state measure(void)
 		.is_silent = world.is_aircraft_silent,
 		.measured = port_time(&port, clocks())};
 
+	state.refusal[0] = world.do_pads_refuse ? 'x' : '\0';
 	if (world.are_pads_silent) {
 		state.is = PAD_UNKNOWN;
 	} else if (world.aircraft != NULL) {

@@ -151,6 +151,8 @@ static void report_vacated(time_ms time)
 TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 {
 	world.config.takes_vacated = true;
+	world.record.pads[0].name[0] = 'B';
+	world.record.pads[world.record.pads_count++].name[0] = 'A';
 	start_with_feed();
 	report_vacated(BEGIN - 1);
 	pass_time(DRIVER_VACATED_MS);
@@ -165,6 +167,7 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	pass_time(SECOND);
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
 	assert_int_equal(world.last[PORT_PASS_VACATED].time, reported);
+	assert_int_equal(world.last[PORT_PASS_VACATED].pad, 1);
 }
 
 TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
@@ -303,6 +306,15 @@ TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)
 	assert_int_equal(tx.id.bytes[0], 9);
 	assert_int_equal(tx.valid_until, 2000);
 	assert_int_equal(tx.ops[0].kind, PERCH_OP_VACATED);
+}
+
+TEST(the_answer_about_a_destination_reaches_its_pad)
+{
+	start_with_feed();
+	port.core.pads[0].destination.is_open = true;
+	send_event((struct port_event){
+		PORT_DESTINATION, .verdict = {true, READINESS_READY}});
+	assert_false(port.core.pads[0].destination.is_open);
 }
 
 static struct perch_tx expected;

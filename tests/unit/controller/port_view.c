@@ -96,6 +96,17 @@ TEST(a_read_that_a_block_overtakes_restarts_once)
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
 }
 
+TEST(a_port_that_loses_its_feed_wakes_up)
+{
+	start_with_feed();
+	pass_time(2 * PACE_SETTLE_MS);
+	add_blocks(1);
+	set_feed(PERCH_ERR_UNREACHABLE);
+	pass_time(4 * STEP_MS);
+	assert_true(is_current());
+	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
+}
+
 TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
 {
 	start_with_feed();
@@ -370,6 +381,15 @@ TEST(a_slow_evaluator_is_left_if_the_view_has_expired)
 	pass_busy_time(2 * CORE_SYNCED_MS);
 	send_timetable();
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 1);
+
+	/* One that answers in time is not the cause. */
+	world.is_cut_off = true;
+	pass_busy_time(2 * CORE_SYNCED_MS);
+	send_timetable();
+	pass_time(READING_MS);
+	size_t switches = world.counts[PORT_SWITCH_EVALUATOR];
+	send_timetable();
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], switches);
 }
 
 /* ---- rules ---- */
@@ -506,6 +526,16 @@ TEST(only_a_granted_stop_ends_an_order_before_the_next_timetable)
 	assert_int_equal(world.core_counts[ACTION_ABORT], 1);
 }
 
+TEST(nothing_is_decided_between_the_operations_of_a_block)
+{
+	lock_pad(book(0));
+	start_with_feed();
+	send_event((struct port_event){PORT_OP, .block = add_blocks(1),
+		.op = &(struct perch_op){PERCH_OP_STOP_PAD, .port = "haneda"},
+		.outcome = &here});
+	assert_int_equal(actions.count + actions.core.count, 0);
+}
+
 TEST(a_feed_that_is_behind_skips_to_the_timetable)
 {
 	start_with_feed();
@@ -565,6 +595,25 @@ static bool looks_far(struct perch_op op, struct perch_outcome outcome)
 
 	pass_time(4 * STEP_MS);
 	return count == READING_FAR_COUNT;
+}
+
+TEST(it_reads_further_until_the_timetable_has_the_block_of_the_flight)
+{
+	const struct port_action *query = &world.last[PORT_READ_TIMETABLE];
+	const struct perch_op clear = {PERCH_OP_CLEAR};
+
+	start_with_feed();
+	world.frozen = world.head;
+	publish(clear, here);
+	world.counts[PORT_READ_TIMETABLE] = 0;
+	pass_time(SECOND);
+	assert_in_range(world.counts[PORT_READ_TIMETABLE], 5, 10);
+	assert_int_equal(query->count, READING_FAR_COUNT);
+
+	world.frozen.height = 0;
+	pass_time(SECOND);
+	deliver((struct port_event){.block = world.head}, clear, here);
+	assert_true(port.view.reading.has_read_far);
 }
 
 TEST(only_a_flight_that_the_timetable_lacks_extends_it)
@@ -644,6 +693,14 @@ TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
 	add_blocks(0);
 	pass_time(READING_MS);
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
+}
+
+TEST(the_block_that_shows_a_restore_is_not_used)
+{
+	start_with_feed();
+	add_blocks(0);
+	send_timetable();
+	assert_int_equal(port.core.read_height, 0);
 }
 
 TEST(a_restore_during_a_restart_is_noticed)
