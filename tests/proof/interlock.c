@@ -194,14 +194,20 @@ static bool shows_start(
 		       : shows(state, movement);
 }
 
+static bool shows_take_off(
+	const struct pad_state *state, const struct movement *movement)
+{
+	return state->is == PAD_UNKNOWN
+		       ? state->departed[0] == movement->aircraft[0]
+		       : state->is == PAD_EMPTY && state->by_air;
+}
+
 static bool shows_end(
 	const struct pad_state *state, const struct movement *movement)
 {
 	if (movement->is_arrival)
 		return shows(state, movement) && !state->is_unidentified;
-	return state->is == PAD_UNKNOWN
-		       ? state->departed[0] == movement->aircraft[0]
-		       : state->is == PAD_EMPTY && state->by_air;
+	return shows_take_off(state, movement);
 }
 
 /* ---- the parts of each step ---- */
@@ -271,6 +277,15 @@ static void claim_induction(void)
 		"only interlock_prove_time changes the proved time");
 }
 
+static void claim_none_superseded(void)
+{
+	struct interlock_order old, new;
+
+	if (pick_order(&after, &new) && new.is_superseded)
+		CLAIM(has(&before, &new, &old) && old.is_superseded,
+			"only a given order supersedes another");
+}
+
 static bool same_order(
 	const struct interlock_order *a, const struct interlock_order *b)
 {
@@ -322,13 +337,17 @@ static void step_order(size_t pad)
 	claim_induction();
 	if (!is_given || !is_new)
 		claim_same_orders(); /* else the caller saves the record */
-	if (!is_given)
+	if (!is_given) {
+		claim_none_superseded();
 		return;
+	}
 
 	CLAIM(has(&after, &given, &new) &&
 			new.movement.until >= movement->until &&
 			!new.is_called_off,
 		"a given order is open until its end");
+	CLAIM(!movement->is_arrival || !new.is_superseded,
+		"the newest order to land is not superseded");
 	CLAIM(!is_new || (new.gone_around == 0 &&
 				 (!new.was_ready ||
 					 shows_start(&p->state, movement))),
@@ -356,6 +375,11 @@ static void step_order(size_t pad)
 							  old.movement.until
 					: same_order(&old, &new)),
 		"an order ends or shortens no other");
+	CLAIM(old.is_superseded || !new.is_superseded ||
+			(old.pad[0] == p->name[0] && !movement->is_arrival &&
+				shows(&p->state, &old.movement)),
+		"only a take-off from its pad supersedes an aircraft's "
+		"landing");
 }
 
 void prove_order(void)
@@ -370,6 +394,8 @@ static bool may_end(
 	time_ms end = movement->until + INTERLOCK_SETTLE_MS;
 
 	if (order->was_ready && shows_end(state, movement))
+		return true;
+	if (order->is_superseded && shows_take_off(state, movement))
 		return true;
 	if (state->is == PAD_UNKNOWN ||
 		(!movement->is_arrival && state->may_leave))
@@ -391,6 +417,7 @@ static void step_measured(size_t pad)
 
 	(void)interlock_measured(&after, pad, &state);
 	claim_induction();
+	claim_none_superseded();
 	if (pick_order(&after, &new))
 		CLAIM(has(&before, &new, &old), "a measurement adds no order");
 	if (!pick_order(&before, &old))
@@ -430,6 +457,7 @@ static void step_aborted(size_t pad)
 
 	interlock_aborted(&after, pad, now);
 	claim_induction();
+	claim_none_superseded();
 	CLAIM(after.record.count == before.record.count, "no order is added");
 	if (!pick_order(&before, &old))
 		return;
@@ -474,6 +502,7 @@ void prove_restart(void)
 
 	before.proved_time = 0; /* until the caller proves it again */
 	claim_induction();
+	claim_none_superseded();
 	CLAIM(after.record.count == before.record.count, "no order is added");
 	if (!pick_order(&before, &old))
 		return;

@@ -16,6 +16,7 @@ void interlock_start(
 
 		order->counted_at = order->gone_around = 0;
 		order->is_called_off = false;
+		order->is_superseded = false;
 	}
 }
 
@@ -58,12 +59,15 @@ static bool is_ready(
 
 /* True if the measurement shows the aircraft where the movement ends. An
  * unidentified object may be a passer-by, with the aircraft still on its way.
- */
+ * But one that takes off under the aircraft's later order was that aircraft. */
 static bool is_done(
 	const struct interlock_order *order, const struct pad_state *state)
 {
 	if (!order->was_ready)
 		return false;
+	if (order->is_superseded &&
+		driver_has_departed(state, order->movement.aircraft))
+		return true;
 	return order->movement.is_arrival
 		       ? stands_there(state, order->movement.aircraft) &&
 				 !state->is_unidentified
@@ -257,6 +261,20 @@ static struct interlock_order *find(struct interlock *interlock,
 	return NULL;
 }
 
+/* Note whether the aircraft's newest order on this pad is one to leave it. */
+static void note_newest(struct interlock *interlock,
+	const struct interlock_pad *pad, const struct movement *movement)
+{
+	struct interlock_order *landing = find(
+		interlock, pad->name, &(struct movement){.is_arrival = true});
+
+	if (landing != NULL)
+		landing->is_superseded =
+			!movement->is_arrival &&
+			(landing->is_superseded ||
+				stands_there(&pad->state, movement->aircraft));
+}
+
 bool interlock_order(struct interlock *interlock, size_t pad,
 	const struct movement *movement, time_ms now, bool *is_new)
 {
@@ -269,6 +287,7 @@ bool interlock_order(struct interlock *interlock, size_t pad,
 	if (blocking != NULL || !has_room(&p->state, movement, now) ||
 		(order == NULL && record->count == INTERLOCK_ORDERS_MAX))
 		return false;
+	note_newest(interlock, p, movement);
 	*is_new = order == NULL || order->is_called_off ||
 		  order->movement.until < movement->until;
 	if (!*is_new)
@@ -299,6 +318,7 @@ void interlock_assume(struct interlock *interlock, size_t pad,
 				sizeof(DRIVER_SEVERAL));
 		if (order->movement.until < movement->until)
 			order->movement.until = movement->until;
+		order->is_superseded = false;
 		return;
 	}
 

@@ -36,6 +36,9 @@ struct interlock_order {
 	time_ms counted_at;
 	time_ms gone_around; /* last measurement before a go-around; 0: none */
 	bool is_called_off; /* the device accepted an abort after a go-around */
+	/* An order to land, after which the aircraft has stood on the pad and
+	 * got an order to depart. */
+	bool is_superseded;
 };
 
 struct interlock_record {

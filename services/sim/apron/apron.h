@@ -121,7 +121,6 @@ struct apron_pad {
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
 	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
 					       `stop` */
-	time_ms doubted_until; /* `held_until` of an unidentified landing */
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
 	time_ms stayed_at, denied_at; /* the last `stayed`; false `vacated` */
 	time_ms unlock_at;    /* the staff send no `unused` before this */

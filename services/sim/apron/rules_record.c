@@ -40,8 +40,6 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	if (device->by_air && pad->stopped_at != 0)
 		apron->tally.excused[EXCUSE_STOPPED_PAD]++;
 
-	if (device->is_unidentified)
-		pad->doubted_until = pad->held_until[aircraft->index];
 	pad->owed_until[aircraft->index] = 0;
 	pad->movement_count++;
 	*last_movement(pad) = (struct apron_movement){aircraft, apron->now,
@@ -105,12 +103,11 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 			movement->at - MEASURE_MS;
 
 	/* A measured movement ends its order. After an unidentified landing,
-	 * the interlock keeps that order to its end, even if the aircraft
-	 * leaves again. */
+	 * the interlock keeps that order until the aircraft takes off under a
+	 * later one. */
 	if (movement->was_measured && !movement->is_unidentified &&
 		device->order.is_arrival == movement->is_arrival)
-		pad->held_until[movement->aircraft->index] =
-			latest(apron->now, pad->doubted_until);
+		pad->held_until[movement->aircraft->index] = apron->now;
 }
 
 void rules_check_records(struct apron *apron, struct apron_pad *pad)

@@ -304,7 +304,8 @@ static uint64_t hash_record(uint64_t hash, const struct world *world,
 
 		hash = mix(hash, o->pad[0] * 256 + o->movement.aircraft[3]);
 		hash = mix(hash, o->movement.is_arrival + 2 * o->was_ready +
-					 4 * o->is_called_off);
+					 4 * o->is_called_off +
+					 8 * o->is_superseded);
 		hash = mix(hash, o->broken_off);
 		hash = mix_time(hash, world, o->gone_around);
 		hash = mix_time(hash, world, o->counted_at);
@@ -474,6 +475,41 @@ TEST(a_take_off_ends_on_a_pad_that_is_unknown)
 	pad = (struct pad_state){.is = PAD_UNKNOWN, .departed = "JA01"};
 	assert_int_equal(
 		interlock_measured(&interlock, NEAR_A, &pad), INTERLOCK_DONE);
+}
+
+/* Land JA01 unidentified, and give it these orders: 'd' departs, 'l' lands.
+ * Return true if JA02 may land beside it after its take-off. */
+static bool is_free_after(const char *orders)
+{
+	struct interlock interlock;
+	struct pad_state pad = {.is = PAD_OCCUPIED,
+		.aircraft = "JA01",
+		.measured = BEGIN,
+		.is_unidentified = true};
+	struct movement take_off = {"JA01", .until = BEGIN + TICK_MS};
+	bool is_new;
+
+	open_port(&interlock);
+	assert_true(land(&interlock, NEAR_A, "JA01", BEGIN));
+	interlock_measured(&interlock, NEAR_A, &pad);
+	for (; *orders != '\0'; orders++)
+		assert_true(*orders == 'l'
+				    ? land(&interlock, NEAR_A, "JA01", BEGIN)
+				    : interlock_order(&interlock, NEAR_A,
+					      &take_off, BEGIN, &is_new));
+	assert_false(land(&interlock, NEAR_B, "JA02", BEGIN));
+
+	pad = (struct pad_state){
+		.is = PAD_EMPTY, .measured = BEGIN, .by_air = true};
+	interlock_measured(&interlock, NEAR_A, &pad);
+	return land(&interlock, NEAR_B, "JA02", BEGIN);
+}
+
+TEST(an_ordered_take_off_ends_an_earlier_landing)
+{
+	assert_true(is_free_after("d"));
+	assert_false(is_free_after(""));   /* a bird may have flown away */
+	assert_false(is_free_after("dl")); /* the aircraft may come back */
 }
 
 TEST(nobody_lands_on_what_is_not_empty)
