@@ -34,6 +34,7 @@ static void read_timetable(struct loop *loop, const struct port_action *action)
 		reader->is_proved = false;
 	reader->first = (uint16_t)action->count;
 	reader->until = action->time;
+	reader->expects_change = action->expects_change;
 	reader->request = 0;
 	port_reader_request(reader, loop->client);
 	loop->is_unsent[PORT_NO_TIMETABLE] = reader->request == 0;
@@ -327,6 +328,8 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 	struct port_event plain = {.err = event->err, .text = text_of(event)};
 	struct port_event answer;
 
+	if (port_reader_takes_early(&loop->port_reader, event))
+		return;
 	if (heartbeats_on_event(
 		    &loop->heartbeats, loop->client, event, &answer)) {
 		step(loop, answer);

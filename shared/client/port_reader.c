@@ -23,6 +23,8 @@ void port_reader_request(struct port_reader *reader, struct perch *client)
 {
 	if (reader->request != 0)
 		return;
+	reader->early.request = 0;
+	reader->early.has_come = false;
 	if (reader->needs_no_proof) {
 		reader->count = 0;
 		(void)ask_page(reader, client);
@@ -39,6 +41,29 @@ void port_reader_request(struct port_reader *reader, struct perch *client)
 				  known, &reader->request);
 	if (err != PERCH_OK)
 		reader->request = 0;
+	else if (reader->expects_change &&
+		 perch_timetable(client, reader->port, 0,
+			 &reader->early.request) != PERCH_OK)
+		reader->early.request = 0;
+}
+
+/* A proof is late if its block needs a certificate from a node. */
+bool port_reader_takes_early(
+	struct port_reader *reader, const struct perch_event *event)
+{
+	struct port_reader_early *early = &reader->early;
+
+	if (early->request == 0 || event->request != early->request ||
+		event->request == reader->request)
+		return false;
+
+	early->request = 0;
+	early->has_come = event->type == PERCH_EVENT_TIMETABLE;
+	if (early->has_come) {
+		early->evaluator = event->evaluator;
+		early->page = *event->timetable;
+	}
+	return true;
 }
 
 bool port_reader_has(
@@ -54,33 +79,6 @@ bool port_reader_has(
 			return true;
 	}
 	return false;
-}
-
-static enum port_read_result on_proof(struct port_reader *reader,
-	struct perch *client, const struct perch_proof *proof)
-{
-	bool is_same =
-		reader->is_proved && memcmp(&reader->proof.live, &proof->live,
-					     sizeof(proof->live)) == 0;
-
-	if (strcmp(proof->port.name, reader->port) != 0 ||
-		(proof->cuts_count > 0 && proof->covered < reader->first))
-		return PORT_READ_FALSE;
-
-	/* A change after the first reservations leaves them as they are. */
-	reader->proof = *proof;
-	reader->is_proved =
-		is_same || (reader->is_proved && proof->cuts_count > 0 &&
-				   perch_proof_check(proof, reader->list,
-					   reader->count) == PERCH_OK);
-	if (!is_same)
-		reader->has_more = proof->cuts_count > 0;
-	if (reader->is_proved)
-		return PORT_READ_PROVED;
-
-	reader->is_mixed = false;
-	reader->count = 0;
-	return ask_page(reader, client);
 }
 
 /* Return how many reservations the list is to have at most. */
@@ -121,14 +119,68 @@ static enum port_read_result on_page(struct port_reader *reader,
 	return reader->is_mixed ? PORT_READ_OUTDATED : PORT_READ_FALSE;
 }
 
+static enum port_read_result on_early_page(struct port_reader *reader,
+	struct perch *client, const struct perch_timetable *page,
+	unsigned evaluator)
+{
+	reader->early.request = 0;
+	reader->early.has_come = false;
+	if (page->as_of.height != reader->proof.height ||
+		evaluator != reader->evaluator)
+		return ask_page(reader, client);
+	return on_page(reader, client, page);
+}
+
+static enum port_read_result on_proof(struct port_reader *reader,
+	struct perch *client, const struct perch_proof *proof)
+{
+	bool is_same =
+		reader->is_proved && memcmp(&reader->proof.live, &proof->live,
+					     sizeof(proof->live)) == 0;
+
+	if (strcmp(proof->port.name, reader->port) != 0 ||
+		(proof->cuts_count > 0 && proof->covered < reader->first))
+		return PORT_READ_FALSE;
+
+	/* A change after the first reservations leaves them as they are. */
+	reader->proof = *proof;
+	reader->is_proved =
+		is_same || (reader->is_proved && proof->cuts_count > 0 &&
+				   perch_proof_check(proof, reader->list,
+					   reader->count) == PERCH_OK);
+	if (!is_same)
+		reader->has_more = proof->cuts_count > 0;
+	if (reader->is_proved)
+		return PORT_READ_PROVED;
+
+	reader->is_mixed = false;
+	reader->count = 0;
+	if (reader->early.has_come)
+		return on_early_page(reader, client, &reader->early.page,
+			reader->early.evaluator);
+	reader->request = reader->early.request;
+	return reader->request != 0 ? PORT_READ_PARTIAL
+				    : ask_page(reader, client);
+}
+
+static enum port_read_result on_answer(struct port_reader *reader,
+	struct perch *client, const struct perch_event *event)
+{
+	if (event->type == PERCH_EVENT_PROOF) {
+		reader->evaluator = event->evaluator;
+		return on_proof(reader, client, event->proof);
+	}
+	if (reader->early.request != 0)
+		return on_early_page(
+			reader, client, event->timetable, event->evaluator);
+	return on_page(reader, client, event->timetable);
+}
+
 enum port_read_result port_reader_on_answer(struct port_reader *reader,
 	struct perch *client, const struct perch_event *event)
 {
 	reader->request = 0;
-	enum port_read_result result =
-		event->type == PERCH_EVENT_PROOF
-			? on_proof(reader, client, event->proof)
-			: on_page(reader, client, event->timetable);
+	enum port_read_result result = on_answer(reader, client, event);
 	if (result != PORT_READ_PROVED || !reader->has_more ||
 		reader->count == 0 ||
 		reader->list[reader->count - 1].start > reader->until)

@@ -4,6 +4,10 @@
  * The evaluator is not a node, and is not trusted. It first sends a proof of
  * the port at its newest final block, and then the reservations, page by page.
  * They are used only if they are exactly those that the proof covers.
+ *
+ * A caller that knows of a change can have the first page requested together
+ * with the proof, which saves a round trip. This early page is used only if it
+ * has the proof's height and sender. Otherwise it is requested again.
  */
 #ifndef PERCH_CLIENT_PORT_READER_H
 #define PERCH_CLIENT_PORT_READER_H
@@ -18,10 +22,18 @@ enum port_read_result {
 	PORT_READ_UNPROVED, /* all reservations were read, without a proof */
 };
 
+struct port_reader_early {
+	uint64_t request; /* id of the open request for it; 0: none */
+	bool has_come;    /* before the proof */
+	unsigned evaluator;
+	struct perch_timetable page;
+};
+
 struct port_reader {
 	uint64_t request; /* id of the open request; 0: none */
 	const char *port;
 	bool needs_no_proof;
+	bool expects_change; /* request the first page with the proof */
 	/* Read only the first so many reservations, or a few more. 0: all. */
 	uint16_t first;
 	/* Raise `first` until the proved list has all reservations that start
@@ -29,6 +41,8 @@ struct port_reader {
 	int64_t until;
 	bool has_more; /* the port has later reservations than `list` */
 	struct perch_proof proof;
+	unsigned evaluator; /* index of the one that has sent the proof */
+	struct port_reader_early early;
 	bool is_proved; /* the list matches the ledger's proof */
 	bool is_mixed;  /* a page is of another height than the proof */
 	size_t count;   /* number of reservations in `list` */
@@ -37,6 +51,10 @@ struct port_reader {
 
 /* Start reading the reservations, unless a request is still open. */
 void port_reader_request(struct port_reader *reader, struct perch *client);
+/* With `expects_change`, call this first for each event. Return true if it has
+ * kept or dropped an early page that came before the proof. */
+bool port_reader_takes_early(
+	struct port_reader *reader, const struct perch_event *event);
 /* Process the evaluator's answer to the open request. */
 enum port_read_result port_reader_on_answer(struct port_reader *reader,
 	struct perch *client, const struct perch_event *event);

@@ -103,7 +103,8 @@ enum port_action_type {
 	PORT_SEND_HEARTBEAT, /* heartbeat: to every voter */
 	PORT_ASK_HEAD,
 	/* Read the first `count` reservations (0: all), and all that start by
-	 * `time`. This replaces an open query. */
+	 * `time`. This replaces an open query. `expects_change`: the pages will
+	 * be needed. */
 	PORT_READ_TIMETABLE,
 	PORT_READ_RULES,
 	PORT_SWITCH_EVALUATOR,
@@ -146,6 +147,7 @@ struct port_action {
 	struct port_block block;
 	size_t count, pad;
 	time_ms time;
+	bool expects_change;
 	struct port_timetable timetable;
 	const char *text;
 	const struct heartbeat *heartbeat;

@@ -287,6 +287,17 @@ static bool has_urgent_head(const struct step *step)
 	       (!core_is_synced(step->core) || view->feed.state != FEED_SERVED);
 }
 
+/* Most blocks are of other ports. So a newer head is worth a page only if it
+ * may have a stop for an open order, which no feed would bring. */
+static bool expects_change(const struct step *step)
+{
+	const struct port_view *view = step->view;
+
+	return has_news(&view->reading) ||
+	       (view->feed.state != FEED_SERVED && has_urgent_head(step) &&
+		       step->core->config.interlock->record.count > 0);
+}
+
 /* An aircraft would wait for an answer that lacks its request, and then for the
  * next. Restart only once, so that a busy port cannot cancel every read. */
 static void restart_if_overtaken(const struct step *step)
@@ -316,6 +327,7 @@ static void begin(const struct step *step)
 	if (action->count > UINT16_MAX)
 		action->count = 0;
 	action->time = self->near_start > ahead ? self->near_start : ahead;
+	action->expects_change = expects_change(step);
 
 	self->is_open = true;
 	self->pages_at = 0;

@@ -15,6 +15,7 @@
 #include "client/port_reader.h"
 
 enum { LIST_MAX = 400, PAGE = 64, LENGTH = 50, PADS = 3, ROUNDS = 3000 };
+enum { PROOF_REQUEST = 7, PAGE_REQUEST };
 
 /* ---- a ledger, and an evaluator that sends it in pages ---- */
 
@@ -26,6 +27,8 @@ static struct ledger {
 
 static int64_t page_from; /* start time of the requested page; -1: a proof */
 static size_t covered;    /* reservations that the next proof covers; 0: all */
+static size_t pages_asked;
+static unsigned page_sender; /* index of an evaluator; 0 sends the proofs */
 static struct port_reader port_reader;
 
 enum perch_err perch_prove_port(
@@ -34,7 +37,7 @@ enum perch_err perch_prove_port(
 	(void)client;
 	assert_string_equal(port, "haneda");
 	page_from = -1;
-	*request = 7;
+	*request = PROOF_REQUEST;
 	return PERCH_OK;
 }
 
@@ -52,7 +55,8 @@ enum perch_err perch_timetable(
 	(void)client;
 	assert_string_equal(port, "haneda");
 	page_from = from;
-	*request = 7;
+	*request = PAGE_REQUEST;
+	pages_asked++;
 	return PERCH_OK;
 }
 
@@ -107,8 +111,10 @@ static enum port_read_result send_proof(void)
 static enum port_read_result send_page(size_t without)
 {
 	static struct perch_timetable page;
-	struct perch_event event = {
-		.type = PERCH_EVENT_TIMETABLE, .timetable = &page};
+	struct perch_event event = {.type = PERCH_EVENT_TIMETABLE,
+		.timetable = &page,
+		.request = PAGE_REQUEST,
+		.evaluator = page_sender};
 
 	page = (struct perch_timetable){.as_of.height = ledger.version};
 	for (size_t i = 0; i < ledger.count; i++) {
@@ -120,6 +126,8 @@ static enum port_read_result send_page(size_t without)
 		}
 		page.reservations[page.reservations_count++] = ledger.list[i];
 	}
+	if (port_reader_takes_early(&port_reader, &event))
+		return PORT_READ_PARTIAL;
 	return port_reader_on_answer(&port_reader, NULL, &event);
 }
 
@@ -142,7 +150,7 @@ TEST(any_timetable)
 		assert_int_equal(page_from, -1);
 		result = send_proof();
 		while (result == PORT_READ_PARTIAL) {
-			assert_int_equal(port_reader.request, 7);
+			assert_int_equal(port_reader.request, PAGE_REQUEST);
 			if (transitions && random_chance(&random, 300))
 				change_ledger(&random);
 			result = send_page(hidden);
@@ -211,4 +219,84 @@ TEST(the_first_ones)
 	covered = PAGE - 1;
 	assert_int_equal(send_proof(), PORT_READ_FALSE);
 	covered = port_reader.first = 0;
+}
+
+/* ---- the first page is requested together with the proof ---- */
+
+static void request_changed_port(void)
+{
+	struct random random;
+
+	random_seed(&random, ledger.version);
+	change_ledger(&random);
+	ledger.count %= PAGE;
+
+	memset(&port_reader, 0, sizeof(port_reader));
+	port_reader.port = "haneda";
+	port_reader.expects_change = true;
+	pages_asked = page_sender = 0;
+	port_reader_request(&port_reader, NULL);
+	assert_int_equal(pages_asked, 1);
+}
+
+TEST(early_page_before_or_after_the_proof)
+{
+	request_changed_port();
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PROVED);
+	assert_int_equal(pages_asked, 1);
+
+	request_changed_port();
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PARTIAL);
+	assert_int_equal(send_proof(), PORT_READ_PROVED);
+	assert_int_equal(pages_asked, 1);
+}
+
+static void expect_second_page(void)
+{
+	assert_int_equal(pages_asked, 2);
+	page_sender = 0;
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PROVED);
+}
+
+TEST(unfit_early_page_is_requested_again)
+{
+	request_changed_port();
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PARTIAL);
+	ledger.version++;
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+	expect_second_page();
+
+	/* The sender of the proof is not blamed for another one's lie. */
+	request_changed_port();
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+	page_sender = 1;
+	assert_int_equal(send_page(0), PORT_READ_PARTIAL);
+	expect_second_page();
+
+	struct perch_event failure = {
+		.type = PERCH_EVENT_FAILED, .request = PAGE_REQUEST};
+	request_changed_port();
+	assert_true(port_reader_takes_early(&port_reader, &failure));
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+	expect_second_page();
+}
+
+/* The page is not awaited, and its late answer changes nothing. */
+TEST(early_page_of_an_unchanged_port)
+{
+	request_changed_port();
+	assert_int_equal(send_proof(), PORT_READ_PARTIAL);
+	assert_int_equal(send_page(LIST_MAX), PORT_READ_PROVED);
+
+	port_reader_request(&port_reader, NULL);
+	assert_int_equal(send_proof(), PORT_READ_PROVED);
+	assert_int_equal(send_page(0), PORT_READ_PARTIAL);
+	assert_true(port_reader.is_proved && port_reader.request == 0);
+
+	port_reader.expects_change = false;
+	pages_asked = 0;
+	port_reader_request(&port_reader, NULL);
+	assert_int_equal(send_proof(), PORT_READ_PROVED);
+	assert_int_equal(pages_asked, 0);
 }
