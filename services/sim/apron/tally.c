@@ -33,9 +33,9 @@ static const struct {
 	[EXCUSE_INCURSION] = {"cleared movements as incursions: the same, or "
 			      "after the staff's `unused`",
 		8, 4},
-	[EXCUSE_LATE_STOP] =
-		{"orders that ended late: the controller was off or cut off", 5,
-			9},
+	[EXCUSE_LATE_STOP] = {"orders that ended late: the controller could "
+			      "not read the ledger",
+		5, 9},
 	[EXCUSE_LOST_PRESS] =
 		{"short presses of a stop button that were lost with a disk",
 			0.3, 0.3},
