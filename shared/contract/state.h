@@ -9,6 +9,7 @@
 
 #include "base/arena.h"
 #include "base/table.h"
+#include "contract/flags.h"
 #include "contract/genesis.h"
 #include "contract/policy/expression.h"
 #include "contract/policy/local_time.h"
@@ -38,24 +39,6 @@ enum { MOVEMENT_ANY, MOVEMENT_DEPARTURE, MOVEMENT_ARRIVAL };
 
 /* A commitment that begins with this many zero bytes is a public label. */
 enum { LABEL_ZEROS = 4 };
-
-/* Bits of record_reservation.flags; contract.cddl explains them. */
-enum {
-	RECORD_AIRBORNE = 1,
-	RECORD_ON_PAD = 2,
-	RECORD_DISPUTED = 4,
-	RECORD_PRESUMED = 8,
-	RECORD_DELAYED = 16,
-	RECORD_STRANDED = 32,
-	RECORD_UNREPORTED = 64,
-	RECORD_SPARED = 128,
-	RECORD_OVERLAPS = 256,
-	RECORD_SEEN = 512,
-	RECORD_EMERGENCY = 1024,
-	RECORD_INSISTS = 2048,
-	RECORD_UNIDENTIFIED = 4096,
-	RECORD_WENT_AROUND = 8192,
-};
 
 /* How long a report lasts that a pad is unusable. */
 enum { UNUSABLE_MS = 10 * 60 * 1000 };

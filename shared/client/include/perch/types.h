@@ -123,8 +123,8 @@ enum {
 	PERCH_OVERLAPS = 256,
 	PERCH_SEEN = 512,       /* a port has reported this flight's take-off */
 	PERCH_EMERGENCY = 1024, /* an emergency whose window is not over */
-	PERCH_INSISTS = 2048,   /* it opens a pad that was closed before it */
-	/* What has come onto the pad may not be this landing's aircraft. */
+	PERCH_INSISTS = 2048,   /* the emergency opens a closed pad */
+	/* The object on the pad may not be this landing's aircraft. */
 	PERCH_UNIDENTIFIED = 4096,
 	PERCH_WENT_AROUND = 8192, /* a request needs the present version */
 };

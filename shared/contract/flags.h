@@ -1,0 +1,25 @@
+/* contract/flags.h -- the bits of record_reservation.flags.
+ *
+ * schemas/contract.cddl explains them.
+ */
+#ifndef PERCH_CONTRACT_FLAGS_H
+#define PERCH_CONTRACT_FLAGS_H
+
+enum {
+	RECORD_AIRBORNE = 1,
+	RECORD_ON_PAD = 2,
+	RECORD_DISPUTED = 4,
+	RECORD_PRESUMED = 8,
+	RECORD_DELAYED = 16,
+	RECORD_STRANDED = 32,
+	RECORD_UNREPORTED = 64,
+	RECORD_SPARED = 128,
+	RECORD_OVERLAPS = 256,
+	RECORD_SEEN = 512,
+	RECORD_EMERGENCY = 1024,
+	RECORD_INSISTS = 2048,
+	RECORD_UNIDENTIFIED = 4096,
+	RECORD_WENT_AROUND = 8192,
+};
+
+#endif
