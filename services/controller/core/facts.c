@@ -226,7 +226,7 @@ static void find_overstay(
 
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
-	const struct core_pad *p = &core->pads[pad];
+	struct core_pad *p = &core->pads[pad];
 
 	core_find_missed_movement(core, pad);
 	if (core_is_pending(core, &p->pending))
@@ -238,11 +238,15 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	if (!core_pad_is_fresh(core, pad))
 		return;
 
+	/* A crate that comes right after a take-off must not keep the stay of
+	 * that aircraft, and make it an overstay. */
 	const struct core_reservation *occupant = core_occupant(core, pad);
+	p->owes_vacated &= occupant != NULL;
 	if (p->state.is == PAD_EMPTY && (occupant != NULL || p->ledger.blocked))
 		core_report_empty(core, pad, p->state.measured, out);
 	else if (occupant != NULL &&
-		 !core_could_be(occupant, p->state.aircraft))
+		 (p->owes_vacated ||
+			 !core_could_be(occupant, p->state.aircraft)))
 		core_report_empty(core, pad, p->stands_since, out);
 	find_unused(core, pad, out);
 	if (p->state.is != PAD_OCCUPIED)

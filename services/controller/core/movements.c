@@ -106,6 +106,7 @@ static void add_take_off(
 		core, pad, aircraft, (struct measured_movement){.time = time});
 	p->state.aircraft[0] = '\0';
 	p->left_at = time;
+	p->owes_vacated = true;
 	p->was_measured = p->was_empty = true;
 	p->is_unvacated = false;
 }
@@ -113,6 +114,7 @@ static void add_take_off(
 static void add_landing(
 	struct core *core, size_t pad, const struct pad_state *state)
 {
+	core->pads[pad].owes_vacated = false; /* see number_movement */
 	add_movement(core, pad, state->aircraft,
 		(struct measured_movement){.is_arrival = true,
 			.is_identified = core_is_identified(state),

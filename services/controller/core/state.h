@@ -97,6 +97,8 @@ struct core_pad {
 	bool was_empty;   /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t left_at;      /* the last lift-off that was measured */
+	/* The ledger may still have the stay of the aircraft that has left. */
+	bool owes_vacated;
 	/* The ledger has had something on the pad, and the device has not
 	 * measured it empty since. The caller keeps this across a restart. */
 	bool is_unvacated;

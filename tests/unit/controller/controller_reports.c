@@ -49,6 +49,22 @@ TEST(a_pad_is_vacated_at_the_time_of_a_fresh_measurement)
 	assert_int_equal(fixture.core.pads[PAD_A].vacated_time, fixture.now);
 }
 
+TEST(an_object_after_a_take_off_is_not_the_aircraft_that_has_left)
+{
+	begin_stay();
+	set_pad(PAD_A, "JA01", false);
+	send_pads();
+	set_pad(PAD_A, NULL, true);
+	send_pads();
+	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+
+	pass_time(1000);
+	set_pad(PAD_A, "", false);
+	send_pads();
+	grant(&departed, NULL);
+	assert_int_equal(grant_next(CORE_TX_VACATED).time, fixture.now);
+}
+
 /* ---- take-offs that have not happened ---- */
 
 static struct perch_reservation *begin_take_off(void)
