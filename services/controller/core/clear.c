@@ -22,12 +22,13 @@ enum {
 	ABSENCE_AHEAD_MS = 60000,
 };
 
-/* Keep the planned window when an early request to land moves its start. */
+/* Keep the planned window when an early request to land moves its start, also
+ * while a passer-by counts as that landing. */
 static void note_window(struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
 
-	if ((r->flags & PERCH_AIRBORNE) != 0 &&
+	if ((r->flags & (PERCH_AIRBORNE | PERCH_UNIDENTIFIED)) != 0 &&
 		r->end == reservation->planned_end)
 		return;
 	reservation->planned_start = r->start;

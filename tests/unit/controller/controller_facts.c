@@ -115,6 +115,9 @@ TEST(an_early_clearance_to_land_covers_the_planned_time)
 		send_ledger();
 		r->start = fixture.now;
 		send_ledger();
+		r->flags = PERCH_UNIDENTIFIED; /* a passer-by, and a recall */
+		send_ledger();
+		r->flags = PERCH_AIRBORNE;
 		assert_int_equal(
 			request_clear(r).until - r->start, cases[i][1]);
 	}
