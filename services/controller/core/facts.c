@@ -241,7 +241,9 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	/* A crate that comes right after a take-off must not keep the stay of
 	 * that aircraft, and make it an overstay. */
 	const struct core_reservation *occupant = core_occupant(core, pad);
-	p->owes_vacated &= occupant != NULL;
+	p->owes_vacated &=
+		occupant != NULL && occupant->ledger.start <= p->left_at &&
+		!core_stands_on(core, pad, occupant->ledger.aircraft);
 	if (p->state.is == PAD_EMPTY && (occupant != NULL || p->ledger.blocked))
 		core_report_empty(core, pad, p->state.measured, out);
 	else if (occupant != NULL &&

@@ -51,18 +51,26 @@ TEST(a_pad_is_vacated_at_the_time_of_a_fresh_measurement)
 
 TEST(an_object_after_a_take_off_is_not_the_aircraft_that_has_left)
 {
-	begin_stay();
-	set_pad(PAD_A, "JA01", false);
-	send_pads();
-	set_pad(PAD_A, NULL, true);
-	send_pads();
-	struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+	enum { CRATE, CARRIED_BACK, LATER_STAY, CASES };
 
-	pass_time(1000);
-	set_pad(PAD_A, "", false);
-	send_pads();
-	grant(&departed, NULL);
-	assert_int_equal(grant_next(CORE_TX_VACATED).time, fixture.now);
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *stay = begin_stay();
+
+		set_pad(PAD_A, "JA01", false);
+		send_pads();
+		set_pad(PAD_A, NULL, true);
+		send_pads();
+		struct core_tx departed = submitted_tx(CORE_TX_DEPARTED);
+
+		pass_time(1000);
+		if (i == LATER_STAY) /* which the staff have reported */
+			stay->start = fixture.now;
+		set_pad(PAD_A, i == CARRIED_BACK ? "JA01" : "", false);
+		send_pads();
+		grant(&departed, NULL);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_VACATED), i == CRATE);
+	}
 }
 
 /* ---- take-offs that have not happened ---- */
