@@ -273,6 +273,14 @@ TEST(pilot_and_port_read_until_the_landing)
 	add_all_keys();
 	assert_true(is_valid(pilot) && is_valid(port));
 
+	/* From version 3 on, only a landing with a lock ends the flight. */
+	if (!ledger_is_v2()) {
+		assert_int_equal(
+			request_clearance(ALICE, &flight.arrival, 1), 0);
+		assert_int_equal(
+			clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL),
+			0);
+	}
 	assert_int_equal(
 		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
 	f->now += SUSPENSION_SEARCH_MS;
