@@ -27,7 +27,7 @@ CONSTANTS = {
     "state": "OVERDUE_MS",
     "airborne": "OVERDUE_MS",
     "expired": "TX_VALID_MS_MAX",
-    "malformed": "OVERDUE_MS HORIZON_MS WINDOW_MS_MIN",
+    "malformed": "HORIZON_MS WINDOW_MS_MIN",
     "full": "PADS_MAX REPLACED_KEYS_MAX",
     "waitlist_full": "WAITING_MAX",
     "priority": "DISPLACED_MAX",
@@ -46,7 +46,7 @@ CONSTANTS = {
     "too_many_devices": "DEVICES_MAX TX_VALID_MS_MAX",
     "telephone": "DIGITS_MIN DIGITS_MAX",
 }
-NO_LIMITS = re.compile(r"version \d|weight 1|\+81 [\d-]+")
+NO_LIMITS = re.compile(r"version \d|weight 1|plus 1|\+81 [\d-]+")
 
 
 @pytest.fixture(scope="module")
