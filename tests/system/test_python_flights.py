@@ -80,7 +80,9 @@ class Port:
 
     def clear(self, reservation):
         def attempt():
-            records = self.staff.ask("timetable", port=self.name)["reservations"]
+            records = []
+            with contextlib.suppress(perch.Refused):  # the evaluator may lack the new port
+                records = self.staff.ask("timetable", port=self.name)["reservations"]
             record = next((each for each in records if each["id"].hex() == reservation.id), None)
             if record is None:  # the evaluator lags
                 return None

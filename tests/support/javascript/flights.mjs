@@ -61,7 +61,13 @@ async function newPort(t, {group = "", names = ["A", "B"]} = {}) {
   /** Answer the next request of a reservation. */
   async function clear({id}) {
     for (const end = Date.now() + MINUTE; ; await sleep(50)) {
-      const {reservations} = await staff.ask("timetable", {port});
+      const {reservations} = await staff
+        .ask("timetable", {port})
+        .catch((error) => {
+          // The evaluator may not have the new port yet.
+          if (error.code !== "not_found") throw error;
+          return {reservations: []};
+        });
       const record =
         reservations.find((each) => bytes(id).equals(each.id)) ?? {};
       const {nonce = 0, movement = ARRIVAL, aircraft} = record;
