@@ -114,3 +114,18 @@ void core_report_obstacle(struct core_reservation *reservation, size_t pad,
 	if (obstacle != OBSTACLE_NONE)
 		core_add_obstacle(reservation, pad, obstacle, out);
 }
+
+void core_report_empty(
+	struct core *core, size_t pad, int64_t time, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
+
+	tx.time = time;
+	if (occupant != NULL)
+		memcpy(tx.aircraft, occupant->ledger.aircraft,
+			sizeof(tx.aircraft));
+	if (core_submit(core, &p->pending, &tx, out) && time > p->vacated_time)
+		p->vacated_time = time;
+}

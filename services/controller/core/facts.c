@@ -9,21 +9,6 @@
 #include "movements.h"
 #include "query.h"
 
-void core_report_empty(
-	struct core *core, size_t pad, int64_t time, struct core_actions *out)
-{
-	struct core_pad *p = &core->pads[pad];
-	const struct core_reservation *occupant = core_occupant(core, pad);
-	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
-
-	tx.time = time;
-	if (occupant != NULL)
-		memcpy(tx.aircraft, occupant->ledger.aircraft,
-			sizeof(tx.aircraft));
-	if (core_submit(core, &p->pending, &tx, out) && time > p->vacated_time)
-		p->vacated_time = time;
-}
-
 /* ---- locks that were not used ---- */
 
 /* True if the interlock would have ended an order for this lock by now. That

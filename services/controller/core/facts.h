@@ -11,9 +11,5 @@
 
 /* Send the pad's next report, if one is due. */
 void core_facts(struct core *core, size_t pad, struct core_actions *out);
-/* Report that the pad was empty at this time, or just before the next aircraft
- * came. */
-void core_report_empty(
-	struct core *core, size_t pad, int64_t time, struct core_actions *out);
 
 #endif

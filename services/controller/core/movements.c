@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "actions.h"
-#include "facts.h"
 #include "query.h"
 
 /* ---- the journal ---- */
