@@ -7,15 +7,6 @@
 /* perch-controller answers no older request to take off. */
 enum { TAKE_OFF_REQUEST_MS = 120000 };
 
-bool request_status_is_open(const struct perch_reservation *r)
-{
-	bool is_waiting_emergency = r->state == PERCH_CONTINGENT &&
-				    (r->flags & PERCH_EMERGENCY) != 0;
-
-	return r->asked != 0 &&
-	       (r->state == PERCH_CONFIRMED || is_waiting_emergency);
-}
-
 bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct perch_event event;

@@ -17,7 +17,14 @@ struct request_status {
 
 /* True if a reservation waits for the port's answer, as an emergency does
  * whenever it is in the air without a clearance. */
-bool request_status_is_open(const struct perch_reservation *r);
+static inline bool request_status_is_open(const struct perch_reservation *r)
+{
+	bool is_waiting_emergency = r->state == PERCH_CONTINGENT &&
+				    (r->flags & PERCH_EMERGENCY) != 0;
+
+	return r->asked != 0 &&
+	       (r->state == PERCH_CONFIRMED || is_waiting_emergency);
+}
 
 /* The history has no request, and not the end of an emergency's window. So
  * update a confirmed reservation or a contingent emergency from its port's
