@@ -736,7 +736,7 @@ FAULTS = [
     ),
     # An aircraft that has never left can declare an emergency.
     (
-        CONTRACT + "ops/stayed.c",
+        CONTRACT + "booking/grounding.c",
         "landing_drop_ended(state, fact->index, &context->cause);",
         "",
         "unit_pilot_emergency an_aircraft_that_has_not_left_keeps_no_landing",

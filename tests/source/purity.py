@@ -66,7 +66,7 @@ ALLOWED["pilot"] = (
     | {
         "calloc|free|llabs|atan2|cos|sin|sincos|hypot|sqrt|remainder|fm(in|ax)f?",
         "perch_tx_(?!start)\\w+",  # that one draws an id
-        "perch_(pad_unusable|refusal_name|state_name)|describe_is_ended",
+        "perch_(op_newest|pad_unusable|refusal_name|state_name)|describe_is_ended",
         "mavlink_((un)?pack_\\w+|command|text)|position_(distance|is_valid)",
     }
 )
