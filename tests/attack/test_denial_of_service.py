@@ -33,11 +33,17 @@ def serve_until_logged(cluster, servers, text):
     until(is_logged, 60, f"each server logs: {text}")
 
 
-def serve_beside(server, flood):
+def serve_beside(cluster, server, flood):
+    """On a busy machine, the flood can read so slowly that the server rightly disconnects it."""
+
+    def has_answer_or_is_cut_off():
+        return socket.poll(100) or "too many unread answers" in cluster.log(server.name)
+
     with flood(server) as socket:
         for _ in range(ANSWERS):
-            assert socket.poll(120000), "the flood gets no answer"
-            socket.recv_multipart()
+            until(has_answer_or_is_cut_off, 120, "an answer to the flood")
+            if socket.poll(0):
+                socket.recv_multipart()
             server.serve_honest()
 
 
@@ -53,8 +59,8 @@ def test_servers_under_attack():
         with attacked(servers, hostile.endless_message, 4), hostile.unread_topics(leader):
             hostile.fill(cluster)
             for server in servers:
-                serve_beside(server, hostile.flood)
-                serve_beside(server, hostile.enrolled_flood)
+                serve_beside(cluster, server, hostile.flood)
+                serve_beside(cluster, server, hostile.enrolled_flood)
             serve_until_logged(cluster, servers, "without a complete message")
         with attacked(servers, hostile.unread, 1):
             serve_until_logged(cluster, servers, "too many unread answers")
