@@ -49,6 +49,21 @@ TEST(a_pad_is_vacated_at_the_time_of_a_fresh_measurement)
 	assert_int_equal(fixture.core.pads[PAD_A].vacated_time, fixture.now);
 }
 
+TEST(a_second_landing_names_no_lock_of_the_first)
+{
+	begin_cleared();
+	for (int i = 0; i < 3; i++) { /* no timetable comes meanwhile */
+		fixture.now += 1000;
+		set_pad(PAD_A, i == 1 ? NULL : "JA01", i != 1);
+		send_pads();
+	}
+
+	const struct journal_pad *kept = fixture.core.config.journal->pads;
+	assert_int_equal(kept[PAD_A].count, 2);
+	assert_int_not_equal(kept[PAD_A].movements[0].lock, 0);
+	assert_int_equal(kept[PAD_A].movements[1].lock, 0);
+}
+
 TEST(an_object_after_a_take_off_is_not_the_aircraft_that_has_left)
 {
 	enum { CRATE, CARRIED_BACK, LATER_STAY, CASES };
