@@ -417,6 +417,10 @@ static enum refusal apply_end_flight(
 		 self->unreported || half != NULL)
 		return REFUSAL_STATE;
 
+	if (self->unidentified) {
+		self->version += naive_stop_blocking(naive, self);
+		return REFUSAL_GRANTED;
+	}
 	if (naive->protocol.version < 3 || !flies) {
 		naive_give_up(naive, self);
 		return REFUSAL_GRANTED;

@@ -53,6 +53,16 @@ static bool may_be_wrong(
 	return is_expected(self);
 }
 
+/* An unidentified landing remains for its time all the same (recall.h). The
+ * sensor and the operator's office can both be wrong. */
+static void give_window_back(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+
+	if (contingent_blocks(state, reservation_at(state, index)))
+		contingent_end_window(state, index, &context->cause);
+}
+
 enum refusal op_end_flight_apply(
 	struct op_context *context, const struct op_end_flight *op)
 {
@@ -78,6 +88,8 @@ enum refusal op_end_flight_apply(
 		flight_withdraw_clearance(state, index, &context->cause);
 	if (remains)
 		landing_set_ended(state, index, &context->cause);
+	else if (self->unidentified)
+		give_window_back(context, index);
 	else if (!landing_is_ended(self))
 		landing_end(
 			state, index, RESERVATION_CANCELLED, &context->cause);

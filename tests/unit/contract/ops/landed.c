@@ -118,14 +118,15 @@ TEST(a_vacated_landing_remains_for_15_minutes)
 		struct id id = approach_east();
 
 		pass_by();
+		if (is_ended) { /* which may be a mistake, too */
+			GRANT(end_flight(ALICE, &id));
+			assert_true((time_ms)record_at(&id).end <= f->now + 1);
+		}
 		next_block(15 * MINUTE - 1);
 		assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
 		assert_int_equal(record_at(&id).flags,
 			RECORD_SEEN | RECORD_UNIDENTIFIED);
-		if (is_ended)
-			GRANT(end_flight(ALICE, &id));
-		else
-			next_block(1);
+		next_block(1);
 		assert_int_equal(state_of(&id), RESERVATION_NONE);
 	}
 }
