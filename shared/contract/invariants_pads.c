@@ -357,6 +357,11 @@ static bool violation_in_request(struct pads_check *check, struct view body,
 			    !view_equal(op.pad, now.pad) ||
 			    (op.movement == MOVEMENT_DEPARTURE &&
 				    op.version != now.version);
+
+	/* A second request in this transaction finds the flags gone. */
+	if (flags_before(check, &op.reservation) != 0)
+		flight_of(check, &op.reservation)->flags &=
+			~(uint32_t)FLAGS_GUARDED;
 	return is_stale && violation_report(check->found, 27, &op.reservation);
 }
 
