@@ -20,7 +20,7 @@ import {
   withIds,
 } from "./messages.mjs";
 import {Network, warnIfAhead} from "./network.mjs";
-import {Places, goAroundFields, mayRepeat} from "./places.mjs";
+import {Places, goAroundFields, mayEnd, mayRepeat} from "./places.mjs";
 import {blockOf} from "./proofs.mjs";
 import {Heartbeats, readReadiness} from "./readiness.mjs";
 import {AIRBORNE} from "./records.mjs";
@@ -57,7 +57,7 @@ const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
 const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
 const READ_MS = 3000; // an aircraft waits so long for an evaluator; a refusal has the same facts
 const NOWHERE = "?"; // no port or pad has this name
-const GO_AROUND_TRIES = 3;
+const VERSION_TRIES = 3;
 
 /** @param {Reservation | string} reservation */
 const idOf = (reservation) =>
@@ -523,21 +523,39 @@ export class Client {
    * @param {Fields} fields
    */
   async #goAround(seen, fields) {
+    const {found, details} = await this.#submitAsSeen(
+      "go_around",
+      fields,
+      seen,
+      mayRepeat,
+    );
+    return updated(found, details, {wentAround: true});
+  }
+
+  /**
+   * Submit an operation with the version of a landing, and again after a harmless
+   * change. Return the landing that it has found, and the details of its receipt.
+   * @param {string} name
+   * @param {Fields} fields
+   * @param {Reservation} seen
+   * @param {(seen: Reservation, present: Reservation) => boolean | Promise<boolean>} isHarmless
+   */
+  async #submitAsSeen(name, fields, seen, isHarmless) {
     for (let tries = 1; ; tries++) {
       try {
         const [done] = await this.submit([
-          ["go_around", {...fields, version: seen.version}],
+          [name, {...fields, version: seen.version}],
         ]);
-        return updated(seen, done.details, {wentAround: true});
+        return {found: seen, details: done.details};
       } catch (error) {
         if (
           error.code !== "version" ||
           !error.details.state ||
-          tries === GO_AROUND_TRIES
+          tries === VERSION_TRIES
         )
           throw error;
         const present = await this.#present(seen, error.details);
-        if (!present || !mayRepeat(seen, present)) throw error;
+        if (!present || !(await isHarmless(seen, present))) throw error;
         seen = present;
       }
     }
@@ -559,7 +577,15 @@ export class Client {
 
   /** @param {Reservation | string} landing */
   async endFlight(landing) {
-    await this.submit([["end_flight", {reservation: idOf(landing)}]]);
+    const reservation = idOf(landing);
+    await this.#submitAsSeen(
+      "end_flight",
+      {reservation},
+      await this.#seen(landing),
+      // No receipt shows a go-around.
+      async (seen, shown) =>
+        mayEnd(seen, (await this.#readQuickly(reservation)) ?? shown),
+    );
   }
 
   /** @param {Argument<"vacated", 0>} place */

@@ -448,7 +448,10 @@ export class Client {
    */
   recallLanding(landing: Reservation | string): Promise<Reservation>;
 
-  /** Give up the landing of an aircraft that is on the ground elsewhere. Never call this while the aircraft flies: it loses its landing slot. */
+  /**
+   * Give up the landing of an aircraft that is on the ground elsewhere. Never call this while the aircraft flies: it loses its landing slot.
+   * Throws Refused ("version") if the landing has moved, has gone around, was recalled, or has a new emergency since you have seen it.
+   */
   endFlight(landing: Reservation | string): Promise<void>;
 
   /**

@@ -40,12 +40,28 @@ export const placeName = ({port, pad}) => `${port}/${pad}`;
  * @param {Reservation} seen
  * @param {Reservation} present
  */
-export function mayRepeat(seen, present) {
+export const mayRepeat = (seen, present) =>
+  !isRerouted(seen, present) && !present.landed;
+
+/**
+ * True if nothing in a newer version of a landing says that its aircraft still flies.
+ * @param {Reservation} seen
+ * @param {Reservation} present
+ */
+export function mayEnd(seen, present) {
+  const isRecalled = seen.landed && !present.landed;
+  return !(isRerouted(seen, present) || present.wentAround || isRecalled);
+}
+
+/**
+ * True if a landing has another pad, or a new emergency.
+ * @param {Reservation} seen
+ * @param {Reservation} present
+ */
+function isRerouted(seen, present) {
   const isNewEmergency =
     present.emergency && !(seen.emergency && +seen.start === +present.start);
-  return (
-    placeName(present) === placeName(seen) && !isNewEmergency && !present.landed
-  );
+  return isNewEmergency || placeName(present) !== placeName(seen);
 }
 
 /**

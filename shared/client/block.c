@@ -54,6 +54,7 @@ unsigned perch_op_newest(unsigned kind)
 		{PERCH_OP_REPORT_UNUSABLE_V2, PERCH_OP_REPORT_UNUSABLE},
 		{PERCH_OP_DEPARTED_V2, PERCH_OP_DEPARTED},
 		{PERCH_OP_LANDED_V2, PERCH_OP_LANDED},
+		{PERCH_OP_END_FLIGHT_V2, PERCH_OP_END_FLIGHT},
 	};
 
 	for (size_t i = 0; i < sizeof(replaced) / sizeof(replaced[0]); i++) {

@@ -549,6 +549,7 @@ static bool violation_in_transition(
 		(record->flags & RECORD_AIRBORNE) != 0 &&
 		transition->cause != OP_TERMINATE &&
 		transition->cause != OP_END_FLIGHT &&
+		transition->cause != OP_END_FLIGHT_V2 &&
 		!may_end_in_flight(check, transition))
 		return violation_report(check->found, 8, id);
 	if (transition->to == RESERVATION_PREEMPTED &&

@@ -339,6 +339,15 @@ static uint32_t flags_before(
 	return id_equal(&flight->reservation, id) ? flight->flags : 0;
 }
 
+/* True if an emergency, a go-around or an unidentified landing has given the
+ * reservation a later version than this one. */
+static bool is_outdated(
+	const struct pads_check *check, const struct id *id, uint64_t version)
+{
+	return flags_before(check, id) != 0 &&
+	       version < flight_of(check, id)->version;
+}
+
 static bool violation_in_request(struct pads_check *check, struct view body,
 	const struct op_receipt *receipt)
 {
@@ -388,6 +397,7 @@ static bool violation_in_op(struct pads_check *check, const struct op *op,
 {
 	struct op_go_around around;
 	struct op_end_emergency end;
+	struct op_end_flight ended;
 
 	switch (op->kind) {
 	case OP_RELEASE_STOP:
@@ -411,6 +421,10 @@ static bool violation_in_op(struct pads_check *check, const struct op *op,
 		       !has_found(
 			       check, op->kind, &end.reservation, end.nonce) &&
 		       violation_report(check->found, 27, &end.reservation);
+	case OP_END_FLIGHT:
+		return op_end_flight_decode(&ended, op->body) == ERR_OK &&
+		       is_outdated(check, &ended.reservation, ended.version) &&
+		       violation_report(check->found, 27, &ended.reservation);
 	default:
 		return false;
 	}

@@ -3,6 +3,8 @@
  */
 #include "internal.h"
 
+#include "base/check.h"
+
 enum { DOWN_MS = 8000 }; /* by then, a port has reported a landing */
 
 static bool is_overdue(const struct pilot *pilot)
@@ -65,16 +67,44 @@ static bool give_rest_back(struct pilot *pilot)
 	return false;
 }
 
+static bool is_seen_on_ground(const struct pilot *pilot)
+{
+	return pilot->aircraft.is_connected && pilot_is_on_ground(pilot);
+}
+
 static void on_ending(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_flight *flight = &pilot->flight;
+	const struct perch_id *id = &flight->legs[LEG_LANDING].reservation.id;
 
 	flight->has_tried_ending = true;
 	flight->has_ended_landing = answer->outcome == PILOT_GRANTED;
-	if (answer->outcome == PILOT_REFUSED && pilot->change.tries++ == 0 &&
-		perch_tx_cancel(pilot_empty(&pilot->change_tx),
-			&flight->legs[LEG_LANDING].reservation.id) == PERCH_OK)
-		pilot_try(pilot, on_ending);
+	if (answer->outcome != PILOT_REFUSED || pilot->change.tries++ > 0)
+		return;
+
+	/* The change may be a colleague's emergency, which only the telemetry
+	 * can contradict. Without telemetry, the next try reads the landing. */
+	bool has_changed = pilot_is_refused_for_version(answer);
+	if (has_changed && !is_seen_on_ground(pilot))
+		return;
+
+	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
+	CHECK((has_changed ? perch_tx_end_flight(
+				     tx, id, answer->status->ops[0].version)
+			   : perch_tx_cancel(tx, id)) == PERCH_OK);
+	pilot_try(pilot, on_ending);
+}
+
+/* True if somebody has declared an emergency since the touchdown. The aircraft
+ * may have started again with a new battery, unheard by this program. */
+static bool may_fly_again(const struct pilot *pilot)
+{
+	const struct perch_reservation *landing =
+		&pilot->flight.legs[LEG_LANDING].reservation;
+
+	return !is_seen_on_ground(pilot) &&
+	       (landing->flags & PERCH_EMERGENCY) != 0 &&
+	       landing->asked > pilot->in_air_at;
 }
 
 /* True if the ledger still expects this flight to land. */
@@ -120,7 +150,8 @@ static bool close_landing(struct pilot *pilot, const struct site *here)
 	if (!awaits_report && !is_expected(pilot))
 		return true;
 
-	if (awaits_report || pilot->flight.has_tried_ending) {
+	bool must_wait = awaits_report || may_fly_again(pilot);
+	if (must_wait || pilot->flight.has_tried_ending) {
 		pilot_status(pilot, "unreported",
 			N_("landed, but not yet on the ledger"));
 		if (is_overdue(pilot) && !pilot->aircraft.is_armed) {
@@ -128,9 +159,9 @@ static bool close_landing(struct pilot *pilot, const struct site *here)
 			return false;
 		}
 	}
-	if (!awaits_report &&
-		perch_tx_end_flight(pilot_empty(&pilot->change_tx),
-			&leg->reservation.id) == PERCH_OK)
+	if (!must_wait && perch_tx_end_flight(pilot_empty(&pilot->change_tx),
+				  &leg->reservation.id,
+				  leg->reservation.version) == PERCH_OK)
 		pilot_try(pilot, on_ending);
 	return false;
 }

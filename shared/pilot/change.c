@@ -103,3 +103,9 @@ void pilot_try(struct pilot *pilot, pilot_handler *on_end)
 	pilot->change.began = pilot->now;
 	pilot_change(pilot, PILOT_DRY_RUN, on_dry_run);
 }
+
+bool pilot_is_refused_for_version(const struct pilot_answer *answer)
+{
+	return answer->outcome == PILOT_REFUSED && answer->status != NULL &&
+	       answer->reason != NULL && strcmp(answer->reason, "version") == 0;
+}

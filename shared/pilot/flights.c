@@ -202,6 +202,10 @@ bool pilot_give_rest_back(struct pilot *pilot)
 
 static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
 {
+	/* The next survey shows whether the landing is still left over. */
+	if (pilot_is_refused_for_version(answer))
+		return;
+
 	pilot->flight.keeps_left_over = answer->outcome == PILOT_REFUSED;
 	pilot->flight.change_at = 0;
 }
@@ -217,7 +221,7 @@ bool pilot_end_left_over(struct pilot *pilot)
 
 		if (entry->is_listed && stop_is_vacated(r) &&
 			perch_tx_end_flight(pilot_empty(&pilot->change_tx),
-				&r->id) == PERCH_OK) {
+				&r->id, r->version) == PERCH_OK) {
 			pilot_try(pilot, on_left_over);
 			return true;
 		}

@@ -127,6 +127,8 @@ void pilot_expect(struct pilot *pilot, const struct perch_id *id);
 /* True if a change may begin, because a survey has just ended, with or without
  * success. Otherwise start one if it is due. */
 bool pilot_may_change(struct pilot *pilot);
+/* True if a transaction's receipt shows a newer version of its reservation. */
+bool pilot_is_refused_for_version(const struct pilot_answer *answer);
 /* Submit `change_tx`, unless a dry run refuses it. `on_end` may be NULL. */
 void pilot_try(struct pilot *pilot, pilot_handler *on_end);
 /* True if the aircraft no longer does what the change was meant for. */

@@ -58,8 +58,8 @@ def a_killed_controller(cluster, alice):
     cluster.wait_rows("naha", event="order", order="land", aircraft="JA01")
     cluster.script("kill", "naha")
     authority = signer.Signer(cluster, "authority")
-    for who, rule in ((authority, "op_revoke"), (alice, "op_end_flight")):
-        assert who.do(rule, reservation=landing)[0] == "granted", rule
+    assert authority.do("op_revoke", reservation=landing)[0] == "granted"
+    assert alice.end_flight(landing) == "granted"
     authority.close()
     ask_to_land(alice, "naha", "A", "JA02")
     cluster.script("restart", "naha")

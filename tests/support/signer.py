@@ -116,6 +116,13 @@ class Signer:
             word = ask()
         return word
 
+    def end_flight(self, landing):
+        """End a flight as a pilot who has just looked at it, and return the word of the code."""
+        word, _, shown = self.do("op_end_flight", reservation=landing)
+        if word == "version":
+            word = self.do("op_end_flight", reservation=landing, version=shown["version"])[0]
+        return word
+
     def pad(self, port, pad):
         """Return a pad's record, from an evaluator that has the node's last final block."""
         height = self.link.ask("head_query", chain=self.chain)[1]["final_height"]

@@ -201,7 +201,7 @@ def test_a_lock_outlasts_a_passer_by_and_a_disk():
         cluster.script("kill", "kansai")
         (cluster.base / "disk").mkdir()
         cluster.set_conf("kansai", f'data = "{cluster.base}/disk"')
-        assert alice.do("op_end_flight", reservation=landing)[0] == "granted"
+        assert alice.end_flight(landing) == "granted"
         request_now(cluster, bob, bob.reserve("kansai", "A", 1, 600, "JA02", 2))
         cluster.script("restart", "kansai")
         cluster.wait_rows("kansai", 60, event="warning", code="moving")

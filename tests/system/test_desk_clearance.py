@@ -357,7 +357,7 @@ def no_other_clearance_will_do(tab, old, landing):
         assert tab.request("bob", bobs) == "granted"
         bobs = tab.clear(tab.asked(bobs))
         tab.do("naha", "op_revoke", bobs["reservation"])
-        tab.do("bob", "op_end_flight", bobs["reservation"])
+        assert tab.signers["bob"].end_flight(bytes.fromhex(bobs["reservation"])) == "granted"
         tab.report("op_unused", bobs)
 
         refuses(row, cleared_in=old["cleared_in"])

@@ -448,7 +448,15 @@ def a_pilot_whose_slot_ends_asks_for_the_same_pad(phone):
     # It comes down without a lock, which ends no flight.
     phone.report("op_landed", phone.row(landing), lock=0)
     phone.sees("#down", "A port reports the aircraft on the ground")
-    for button in "#down [name=end]", "[name=on-ground]", "dialog .sign":
+
+    # The dialog hides a colleague's emergency, which its button must not end.
+    phone.press("#down [name=end]")
+    phone.do("alice", "op_declare_emergency", landing)
+    phone.has("[data-phase=emergency]")
+    for button in "[name=on-ground]", "dialog .sign":
+        phone.press(button)
+    phone.sees("#done", "the landing has just changed")
+    for button in "[name=more]", "dialog [name=end]", "[name=on-ground]", "dialog .sign":
         phone.press(button)
     phone.has("[data-phase=given_up]")
     vacate(phone)

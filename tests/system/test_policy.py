@@ -155,7 +155,7 @@ def dispute(cluster):
         "a clearance",
     )
     tower.do("op_revoke", reservation=made)
-    bob.do("op_end_flight", reservation=made)
+    assert bob.end_flight(made) == "granted"
     bob.close()
     tower.close()
 

@@ -368,9 +368,11 @@ def test_a_go_around_is_repeated_after_a_clearance_but_ends_no_emergency(alice, 
     port.clear(landing := alice.request_clearance(port.book(ARRIVAL)))
     around = alice.go_around(landing)
     assert (around.pad, around.end, around.state) == ("A", landing.end, "confirmed")
+    with refused("version"):
+        alice.end_flight(landing)
 
     emergency = alice.declare_emergency(landing)
-    for call in alice.go_around, alice.divert:
+    for call in alice.go_around, alice.divert, alice.end_flight:
         with refused("version"):
             call(around)
     assert alice.request_status(emergency).state == "open"

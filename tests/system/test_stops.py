@@ -112,6 +112,8 @@ def test_a_go_around_ends_no_emergency_that_it_has_not_seen(cluster):
     refused = cluster.wallet("alice", "go-around", landing, ALONE, "--seen-version", seen, code=1)
     version = refused["receipts"][0]["version"]
     assert refused["code"] == "version" and "--seen-version" in refused["text"], refused
+    refused = cluster.wallet("alice", "end-flight", landing, "--seen-version", seen, code=1)
+    assert refused["code"] == "version" and "--seen-version" in refused["text"], refused
     cluster.wallet("alice", "go-around", landing, ALONE, "--seen-version", version)
 
     # An aircraft that is early reads the stop, too.
@@ -120,6 +122,7 @@ def test_a_go_around_ends_no_emergency_that_it_has_not_seen(cluster):
     cluster.wallet("alice", "request-clearance", landing)
     assert cluster.wallet("alice", "status", landing)["request"]["code"] == "pad_stopped"
     cluster.wallet("ann", "release-pad --port kansai --pad C")
+    cluster.wallet("alice", "end-flight", landing, ALONE)
 
 
 @pytest.mark.parametrize("hour, options", [(1, ()), (4, (ALONE,))])

@@ -190,6 +190,7 @@ def test_the_wallet_on_an_older_network():
             ("kansai", "open-pad --port kansai --pad A"),
             ("alice", f"request-clearance {take_off}"),
             ("alice", f"request-clearance {take_off} --evaluator="),
+            ("alice", f"end-flight {take_off}"),
             ("alice", "fly --from haneda --to naha"),
         ):
             code, out, err = cluster.try_wallet(who, words)

@@ -24,7 +24,7 @@ from .keys import Identity, parse_key, read_seed
 from .links import Links
 from .messages import RULES, STATES, Fields, check, must, with_ids
 from .network import Network, warn_if_ahead
-from .places import Places, go_around_fields, may_repeat
+from .places import Places, go_around_fields, may_end, may_repeat
 from .proofs import block_of
 from .readiness import Heartbeats, Lease, Readiness, read_readiness
 from .records import AIRBORNE, ARRIVAL, DEPARTURE
@@ -58,7 +58,7 @@ EVALUATOR_FROM = 40  # messages with lower numbers are for nodes
 TAKE_OFF_VALID = timedelta(seconds=10)  # a late request must not start an aircraft
 READ_S = 3  # an aircraft waits so long for an evaluator; a refusal has the same facts
 NOWHERE = "?"  # no port or pad has this name
-GO_AROUND_TRIES = 3
+VERSION_TRIES = 3
 
 
 class Client:
@@ -422,17 +422,29 @@ class Client:
         return "any"
 
     def _go_around(self, seen: Reservation, fields: Fields) -> Reservation:
-        tries = GO_AROUND_TRIES
+        present, details = self._submit_as_seen("go_around", fields, seen, may_repeat)
+        return updated(present, details, went_around=True)
+
+    def _submit_as_seen(
+        self,
+        name: str,
+        fields: Fields,
+        seen: Reservation,
+        is_harmless: Callable[[Reservation, Reservation], bool],
+    ) -> tuple[Reservation, Fields]:
+        """Submit an operation with the version of a landing, and again after a harmless
+        change. Return the landing that it has found, and the details of its receipt."""
+        tries = VERSION_TRIES
         while True:
             try:
-                (done,) = self.submit(("go_around", {**fields, "version": seen.version}))
-                return updated(seen, done.details, went_around=True)
+                (done,) = self.submit((name, {**fields, "version": seen.version}))
+                return seen, done.details
             except Refused as refused:
                 tries -= 1
                 if refused.code != "version" or "state" not in refused.details or not tries:
                     raise
                 present = self._present(seen, refused.details)
-                if not present or not may_repeat(seen, present):
+                if not present or not is_harmless(seen, present):
                     raise
                 seen = present
 
@@ -452,8 +464,15 @@ class Client:
 
     def end_flight(self, landing: Reservation | str) -> None:
         """Give up the landing of an aircraft that is on the ground elsewhere.
-        Never call this while the aircraft flies: it loses its landing slot."""
-        self.submit(("end_flight", {"reservation": id_of(landing)}))
+        Never call this while the aircraft flies: it loses its landing slot. Raises Refused
+        ("version") if the landing has moved, has gone around, was recalled, or has a new
+        emergency since you have seen it."""
+
+        def is_harmless(seen: Reservation, shown: Reservation) -> bool:
+            return may_end(seen, self._read_quickly(seen) or shown)  # no receipt shows a go-around
+
+        fields = {"reservation": id_of(landing)}
+        self._submit_as_seen("end_flight", fields, self._seen(landing), is_harmless)
 
     def vacated(self, port: str, pad: str) -> None:
         """Report, with the port's key, that you see this pad empty now."""

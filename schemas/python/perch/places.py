@@ -24,9 +24,19 @@ HORIZON_MS = 1_800_000  # the window of a go-around must end by then
 def may_repeat(seen: Reservation, present: Reservation) -> bool:
     """True if a go-around undoes nothing in a newer version of a landing, as after a
     clearance. It would end a colleague's emergency, and recall a reported landing."""
+    return not is_rerouted(seen, present) and not present.landed
+
+
+def may_end(seen: Reservation, present: Reservation) -> bool:
+    """True if nothing in a newer version of a landing says that its aircraft still flies."""
+    is_recalled = seen.landed and not present.landed
+    return not (is_rerouted(seen, present) or present.went_around or is_recalled)
+
+
+def is_rerouted(seen: Reservation, present: Reservation) -> bool:
+    """True if a landing has another pad, or a new emergency."""
     is_new_emergency = present.emergency and not (seen.emergency and seen.start == present.start)
-    is_there = (present.port, present.pad) == (seen.port, seen.pad)
-    return is_there and not is_new_emergency and not present.landed
+    return is_new_emergency or (present.port, present.pad) != (seen.port, seen.pad)
 
 
 def go_around_fields(seen: Reservation, place: Fields, price_max: Price | None) -> Fields:

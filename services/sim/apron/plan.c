@@ -162,7 +162,9 @@ void plan_leave_first(struct apron *apron, struct apron_aircraft *aircraft,
 void plan_end_flight(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct id *landing)
 {
-	struct op_end_flight end = {*landing};
+	const struct apron_booking *booking = ledger_find(apron, landing);
+	struct op_end_flight end = {
+		*landing, booking != NULL ? booking->version : 0};
 
 	LEDGER_SEND(apron, ledger_by_pilot(apron, aircraft), OP_END_FLIGHT,
 		op_end_flight, &end);

@@ -319,7 +319,8 @@ static void give_back(struct sky *sky, const struct sky_aircraft *self)
 		TRY(sky, self->owner, OP_ABORT_TAKE_OFF, op_abort_take_off,
 			ids[i]);
 	for (size_t i = 0; i < count; i++) {
-		TRY(sky, self->owner, OP_END_FLIGHT, op_end_flight, ids[i]);
+		TRY(sky, self->owner, OP_END_FLIGHT, op_end_flight, ids[i],
+			look_up(sky, ids[i]).version);
 		TRY(sky, self->owner, OP_CANCEL, op_cancel, ids[i]);
 	}
 }
@@ -511,7 +512,8 @@ static void return_by_failsafe(struct sky *sky, struct sky_aircraft *self)
 	MUST(sky, controller(sky, dock), OP_LANDED, op_landed, NAMES(sky, dock),
 		NO_LOCK, UNCOUNTED, view_text(self->name), IDENTIFIED,
 		(uint64_t)sky->now);
-	MUST(sky, self->owner, OP_END_FLIGHT, op_end_flight, leg.landing);
+	MUST(sky, self->owner, OP_END_FLIGHT, op_end_flight, leg.landing,
+		look_up(sky, leg.landing).version);
 	fly(sky, self, dock);
 }
 

@@ -285,7 +285,7 @@ static void act_after_landing(struct sky *sky, struct sky_aircraft *self)
 static bool give_back(struct sky *sky, const struct sky_aircraft *self,
 	const struct record_reservation *record)
 {
-	struct op_end_flight end = {record->id};
+	struct op_end_flight end = {record->id, record->version};
 	struct op_cancel cancel = {record->id};
 	bool is_over = (time_ms)record->end <= sky->now;
 

@@ -388,14 +388,13 @@ const struct naive_op naive_op_abort_take_off_v2 = {
 	.until = 2,
 };
 
-static enum refusal apply_end_flight(
-	struct naive *naive, const struct naive_context *context)
+/* version: the one that the sender has seen, or NULL. */
+static enum refusal end_flight(struct naive *naive,
+	const struct naive_context *context, const struct id *id,
+	const uint64_t *version)
 {
-	struct op_end_flight op;
+	struct naive_entry *self = naive_find(naive, id);
 
-	if (op_end_flight_decode(&op, context->body) != ERR_OK)
-		return REFUSAL_MALFORMED;
-	struct naive_entry *self = naive_find(naive, &op.reservation);
 	if (self == NULL)
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (!key_equal(&self->owner, &context->signer->key))
@@ -406,17 +405,22 @@ static enum refusal apply_end_flight(
 		self->paired ? naive_find(naive, &self->pair) : NULL;
 	if (up != NULL && up->unreported && up->until > naive->now)
 		return REFUSAL_STATE;
-	if (naive_is_ended(self))
-		return REFUSAL_GRANTED;
 
 	bool is_cleared = self->state == RESERVATION_CLEARED;
 	bool flies = self->airborne || (is_cleared && self->movement == 2);
+	if (!flies && !naive_is_ended(self) &&
+		(self->state != RESERVATION_CONTINGENT || self->on_pad ||
+			self->unreported || half != NULL))
+		return REFUSAL_STATE;
+	if (version != NULL && *version != self->version) {
+		naive->verdict.shown = self;
+		return REFUSAL_VERSION;
+	}
+
+	if (naive_is_ended(self))
+		return REFUSAL_GRANTED;
 	if (flies)
 		self = naive_fly_on(naive, self);
-	else if (self->state != RESERVATION_CONTINGENT || self->on_pad ||
-		 self->unreported || half != NULL)
-		return REFUSAL_STATE;
-
 	if (self->unidentified) {
 		self->version += naive_stop_blocking(naive, self);
 		return REFUSAL_GRANTED;
@@ -434,12 +438,41 @@ static enum refusal apply_end_flight(
 	return REFUSAL_GRANTED;
 }
 
+static enum refusal apply_end_flight(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_end_flight op;
+
+	if (op_end_flight_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	return end_flight(naive, context, &op.reservation, &op.version);
+}
+
 const struct naive_op naive_op_end_flight = {
 	.apply = apply_end_flight,
 	.roles = BY_OPERATOR,
 	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
 	.when_suspended = true,
+	.since = 3,
+};
+
+static enum refusal apply_end_flight_v2(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_end_flight_v2 op;
+
+	if (op_end_flight_v2_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	return end_flight(naive, context, &op.reservation, NULL);
+}
+
+const struct naive_op naive_op_end_flight_v2 = {
+	.apply = apply_end_flight_v2,
+	.roles = BY_OPERATOR,
+	.devices = FROM_MANAGE | FROM_BOOK | FROM_FLY,
+	.when_suspended = true,
 	.since = 2,
+	.until = 2,
 };
 
 static enum refusal apply_parked(

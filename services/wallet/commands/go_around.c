@@ -162,19 +162,15 @@ static void write_go_around(const struct wallet *wallet, struct perch_tx *tx,
  * clearance. It must not undo a colleague's diversion, or end an emergency that
  * its sender has not seen, and each of those gives the landing another window.
  * A reported landing keeps its window, and is occupied or contingent.
- * `seen` is empty if nothing was read before: then the window must not be one
- * that has begun since the command did. */
+ * `seen` is empty if nothing was read before. */
 static bool may_repeat(const struct perch_outcome *refusal,
 	const struct perch_reservation *seen, int64_t began)
 {
 	if (refusal->code != REFUSAL_VERSION)
 		return false;
 
-	/* This machine's clock may be behind, but no emergency is confirmed. */
 	if (seen->state == PERCH_NONE)
-		return refusal->start < began ||
-		       (refusal->start > perch_now() &&
-			       refusal->state == PERCH_CONFIRMED);
+		return diversion_is_older(refusal, began);
 	if (refusal->state != PERCH_CONFIRMED &&
 		refusal->state != PERCH_CLEARED &&
 		refusal->state != seen->state)

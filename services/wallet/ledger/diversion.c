@@ -189,3 +189,11 @@ int diversion_list(struct wallet *wallet, struct place_list *out,
 			"give "
 			"--port and --pad"));
 }
+
+/* This machine's clock may be behind, but no emergency is confirmed. */
+bool diversion_is_older(const struct perch_outcome *refusal, int64_t began)
+{
+	return refusal->start < began ||
+	       (refusal->start > perch_now() &&
+		       refusal->state == PERCH_CONFIRMED);
+}

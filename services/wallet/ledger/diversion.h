@@ -15,6 +15,10 @@ int diversion_list(struct wallet *wallet, struct place_list *out,
 bool diversion_read(struct wallet *wallet, struct place_list *out,
 	const struct perch_reservation *landing);
 
+/* True if the landing that a refusal shows has no emergency from after the time
+ * `began`. An emergency's window begins with its declaration. */
+bool diversion_is_older(const struct perch_outcome *refusal, int64_t began);
+
 /* print/place.c: print a place with its slot, price and warnings. */
 void diversion_print(const struct wallet *wallet, const struct place_list *list,
 	const struct landing_place *place);

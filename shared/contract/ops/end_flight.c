@@ -6,6 +6,7 @@
  */
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
+#include "contract/booking/window.h"
 #include "contract/rule_changes.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
@@ -63,25 +64,37 @@ static void give_window_back(struct op_context *context, uint32_t index)
 		contingent_end_window(state, index, &context->cause);
 }
 
-enum refusal op_end_flight_apply(
-	struct op_context *context, const struct op_end_flight *op)
+/* Find the signer's landing, and check that it can end. */
+static enum refusal find_landing(
+	const struct op_context *context, const struct id *id, uint32_t *out)
 {
-	struct state *state = context->state;
-	uint32_t index = reservation_find(state, &op->reservation);
+	const struct state *state = context->state;
 
-	if (index == TABLE_NONE)
+	*out = reservation_find(state, id);
+	if (*out == TABLE_NONE)
 		return REFUSAL_UNKNOWN_RESERVATION;
-	const struct reservation *self = reservation_at(state, index);
+
+	const struct reservation *self = reservation_at(state, *out);
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
-
-	uint32_t half = reservation_half(state, self);
 	if (may_start(state, self))
 		return REFUSAL_STATE;
+	if (!is_expected(self) &&
+		(!is_left_over(self) ||
+			reservation_half(state, self) != TABLE_NONE))
+		return REFUSAL_STATE;
+	return REFUSAL_GRANTED;
+}
+
+static void end_landing(struct op_context *context, uint32_t index)
+{
+	struct state *state = context->state;
+	const struct reservation *self = reservation_at(state, index);
+
+	context->reservation = self->id;
+	context->has_reservation = true;
 	if (is_expected(self))
 		flight_leave_departure(state, index, &context->cause);
-	else if (!is_left_over(self) || half != TABLE_NONE)
-		return REFUSAL_STATE;
 
 	bool remains = may_be_wrong(state, self);
 	if (self->state == RESERVATION_CLEARED)
@@ -93,7 +106,33 @@ enum refusal op_end_flight_apply(
 	else if (!landing_is_ended(self))
 		landing_end(
 			state, index, RESERVATION_CANCELLED, &context->cause);
-	context->reservation = op->reservation;
-	context->has_reservation = true;
+}
+
+enum refusal op_end_flight_apply(
+	struct op_context *context, const struct op_end_flight *op)
+{
+	uint32_t index;
+
+	RETURN_IF_REFUSED(find_landing(context, &op->reservation, &index));
+
+	/* An emergency or a go-around since then says that it still flies. */
+	if (reservation_at(context->state, index)->version != op->version) {
+		window_write_grant(context, index);
+		return REFUSAL_VERSION;
+	}
+
+	end_landing(context, index);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol version 2 ---- */
+
+enum refusal op_end_flight_v2_apply(
+	struct op_context *context, const struct op_end_flight_v2 *op)
+{
+	uint32_t index;
+
+	RETURN_IF_REFUSED(find_landing(context, &op->reservation, &index));
+	end_landing(context, index);
 	return REFUSAL_GRANTED;
 }

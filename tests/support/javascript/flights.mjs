@@ -212,8 +212,10 @@ test("a go-around is repeated after a clearance, but ends no emergency", async (
   await clear(landing);
   const around = await alice.goAround(landing);
   assert.deepEqual([around.end, around.state], [landing.end, "confirmed"]);
+  await assert.rejects(alice.endFlight(landing), {code: "version"});
 
   const emergency = await alice.declareEmergency(landing);
+  await assert.rejects(alice.endFlight(around), {code: "version"});
   await assert.rejects(alice.goAround(around), {code: "version"});
   await assert.rejects(alice.divert(around), {code: "version"});
   assert.equal((await alice.requestStatus(emergency)).state, "open");

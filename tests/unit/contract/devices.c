@@ -48,6 +48,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_GO_AROUND] = "ombf...",
 	[OP_REQUEST_CLEARANCE_V2] = "ombf...",
 	[OP_ABORT_TAKE_OFF_V2] = "ombf...",
+	[OP_END_FLIGHT_V2] = "ombf...",
 	[OP_DECLARE_EMERGENCY_V2] = "ombf...",
 	[OP_GO_AROUND_V2] = "ombfomc",
 	[OP_ADD_DEVICE] = "om..om.",

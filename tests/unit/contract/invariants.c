@@ -659,6 +659,13 @@ TEST(blocks_of_an_aircraft_in_the_air)
 	STAGE(s, TOWER, op_end_emergency, id, stage_record(s, &id).nonce);
 	EXPECT_RULE(s, first->record.nonce, 9, 27);
 	accept_block(s);
+
+	/* The end of the flight was signed before the emergency. */
+	STAGE(s, ALICE, op_declare_emergency, id);
+	accept_block(s);
+	STAGE(s, ALICE, op_end_flight, id, stage_record(s, &id).version);
+	EXPECT_RULE(s, known_flight(s)->version, 99, 27);
+	accept_block(s);
 	stage_close(s);
 }
 

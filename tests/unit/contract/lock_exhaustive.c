@@ -771,7 +771,8 @@ static void calm_tick(struct world *world, int number)
 
 		/* The aircraft may have come down on a pad that its flight had
 		 * left. */
-		MESSAGE(owners[i], END_FLIGHT, op_end_flight, search.legs[i]);
+		MESSAGE(owners[i], END_FLIGHT, op_end_flight, search.legs[i],
+			leg_of(i).version);
 		send(world, message, false);
 	}
 	advance(world);

@@ -155,6 +155,10 @@ static inline void serve_tx(struct fake_call *call)
 		DECODE(op_go_around, op, body_of(tx, tx->op_count - 1));
 		last->version = find(&op.reservation)->version;
 	}
+	if (tx->ops[0].kind == PERCH_OP_END_FLIGHT) {
+		DECODE(op_end_flight, op, body_of(tx, 0));
+		last->version = find(&op.reservation)->version;
+	}
 	call->status.op_count = tx->op_count;
 	call->status.height = ledger.height;
 }

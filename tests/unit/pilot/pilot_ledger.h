@@ -145,6 +145,13 @@ static inline void declare(struct view body)
 		stays_cleared ? PERCH_CLEARED : PERCH_CONTINGENT);
 }
 
+static inline void cancel_flight(struct perch_reservation *r, unsigned cause)
+{
+	change(r, cause, PERCH_CANCELLED);
+	if (r->has_pair && find(&r->pair)->state < PERCH_RELEASED)
+		change(find(&r->pair), cause, PERCH_CANCELLED);
+}
+
 static inline void execute_op(unsigned kind, struct view body)
 {
 	struct perch_reservation *r;
@@ -192,12 +199,12 @@ static inline void execute_op(unsigned kind, struct view body)
 		DECODE(op_leave_early, op, body);
 		find(&op.reservation)->start = began + now;
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
+	} else if (kind == PERCH_OP_END_FLIGHT) {
+		DECODE(op_end_flight, op, body);
+		cancel_flight(find(&op.reservation), kind);
 	} else {
-		DECODE(op_cancel, op, body); /* or end_flight */
-		r = find(&op.reservation);
-		change(r, kind, PERCH_CANCELLED);
-		if (r->has_pair && find(&r->pair)->state < PERCH_RELEASED)
-			change(find(&r->pair), kind, PERCH_CANCELLED);
+		DECODE(op_cancel, op, body);
+		cancel_flight(find(&op.reservation), kind);
 	}
 }
 
@@ -206,6 +213,10 @@ static inline enum refusal check_seen(unsigned kind, struct view body)
 {
 	if (kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, op, body);
+		if (op.version != find(&op.reservation)->version)
+			return REFUSAL_VERSION;
+	} else if (kind == PERCH_OP_END_FLIGHT) {
+		DECODE(op_end_flight, op, body);
 		if (op.version != find(&op.reservation)->version)
 			return REFUSAL_VERSION;
 	} else if (kind == PERCH_OP_REQUEST_CLEARANCE) {

@@ -145,6 +145,44 @@ TEST(a_flight_that_is_down_without_a_lock_is_ended)
 	}
 }
 
+TEST(only_the_telemetry_ends_an_emergency_from_after_the_touchdown)
+{
+	for (int has_link = 0; has_link < 2; has_link++) {
+		set_up();
+		leave();
+		SENT(END_FLIGHT).there_ms = SECOND;
+		touch_down(pads[KANSAI].position);
+		run_to_call(&SENT(END_FLIGHT));
+
+		aircraft.is_connected = has_link;
+		landing->flags |= PERCH_EMERGENCY;
+		landing->asked = began + now;
+		change(landing, PERCH_OP_DECLARE_EMERGENCY, PERCH_CONTINGENT);
+		run_for(20 * SECOND);
+		assert_int_equal(landing->state == PERCH_CANCELLED, has_link);
+
+		aircraft.is_connected = true;
+		run_for(20 * SECOND);
+		assert_int_equal(landing->state, PERCH_CANCELLED);
+		assert_int_equal(SENT(CANCEL).count, 0);
+	}
+}
+
+TEST(a_vacated_landing_is_ended_although_its_version_has_changed)
+{
+	get_clearance();
+	stop_pilot();
+	report_object();
+	report_object_gone();
+	touch_down(pads[HANEDA].position);
+	SENT(END_FLIGHT).there_ms = SECOND;
+	run_to_call(&SENT(END_FLIGHT));
+	change(landing, PERCH_OP_EXTEND, PERCH_CONTINGENT);
+
+	run_to_call(&SENT(RESERVE));
+	assert_int_equal(landing->state, PERCH_CANCELLED);
+}
+
 TEST(without_telemetry_the_crew_reads_how_to_end_a_disputed_flight)
 {
 	settings.has_autopilot = false;

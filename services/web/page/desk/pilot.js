@@ -42,6 +42,7 @@ import {createSigner} from "./signing.js";
  *   and the landing's pad, since when, and whether the pilot has denied a landing
  * @property {string | null} chosen the half that the pilot has picked
  * @property {string | null} asking the action whose dialog is open
+ * @property {number} [seenVersion] the landing's version when that dialog opened
  * @property {boolean} [isOnGround] the pilot has confirmed that, to end the flight
  * @property {string | null} movement the pilot's choice in a slot for any movement
  * @property {string} typed the aircraft for a slot that names none

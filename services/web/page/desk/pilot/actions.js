@@ -55,11 +55,13 @@ export const abortOps = (situation) =>
 
 /**
  * @param {Situation} situation
+ * @param {number} version of the landing, as the pilot has seen it
  * @returns {EncodedOp[]}
  */
-export const endOps = ({id, legs}) => [
+export const endOps = ({id, legs}, version) => [
   operation("end_flight", {
     reservation: unhex(legs.findLast(isLive)?.reservation ?? id),
+    version,
   }),
 ];
 

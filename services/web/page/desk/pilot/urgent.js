@@ -97,11 +97,22 @@ async function abort(scene) {
 }
 
 /**
+ * Return the version that the refusal of the last action has shown, or 0.
+ * @param {Scene["visit"]} visit
+ * @returns {number}
+ */
+const refusedVersion = ({done}) => done?.receipt?.ops[0]?.details?.version ?? 0;
+
+/**
  * Open the dialog of an action, or close it.
  * @param {Scene} scene
  * @param {string | null} name
  */
-export function confirm({root, visit, draw}, name) {
+export function confirm({root, visit, situation, draw}, name) {
+  // The dialog hides the flight, so the pilot sees no change after this one.
+  // Without a row, only a refusal shows the version.
+  if (!visit.asking)
+    visit.seenVersion = landingOf(situation)?.version ?? refusedVersion(visit);
   Object.assign(visit, {asking: name, isOnGround: false});
   visit.places.reset();
   draw();
@@ -329,7 +340,7 @@ function contentShape(scene, name) {
 
   return [
     groundShape(scene),
-    visit.signers.end.shape(endOps(situation), {
+    visit.signers.end.shape(endOps(situation, visit.seenVersion), {
       ...signOptions(scene, name),
       label: say("Yes, it is on the ground"),
       isStale: !visit.isOnGround,
