@@ -305,4 +305,6 @@ void state_proof(struct state *state, size_t port, struct proof *out,
 	out->live_path_count =
 		tree_path(&state->live_tree, number, out->live_path);
 	out->rekeys = state->rekeys;
+	out->signatures_count = 0;
+	out->round = 0;
 }

@@ -440,6 +440,8 @@ def proof_example(out, network, node):
         "live_path": live_path,
         "rest": rest,
         "rekeys": rekeys,
+        "signatures": [],
+        "round": 0,
     }
     out.vector("proof", "narita", proof)
 
