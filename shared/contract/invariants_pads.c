@@ -120,12 +120,21 @@ static bool loses_stop(
 	return false;
 }
 
+/* True if a clearance may take over the pad's lock. */
+static bool renews(
+	const struct recent_pad *before, const struct recent_pad *after)
+{
+	return id_equal(&before->reservation, &after->reservation) ||
+	       (before->movement == MOVEMENT_ARRIVAL &&
+		       after->movement == MOVEMENT_ARRIVAL &&
+		       before->aircraft == after->aircraft);
+}
+
 static bool loses_lock(
 	const struct recent_pad *before, const struct recent_pad *after)
 {
 	return before->is_locked && !before->was_named &&
-	       !(after->is_locked &&
-		       id_equal(&before->reservation, &after->reservation));
+	       !(after->is_locked && renews(before, after));
 }
 
 /* Compare a port's pads with what they were, and keep them as they are now. */
@@ -236,8 +245,11 @@ static bool violation_in_clear(
 			return violation_report(check->found, 23, &id);
 	}
 
+	const struct recent_pad cleared = {.reservation = id,
+		.movement = (uint8_t)detail.movement,
+		.aircraft = hash_of(detail.aircraft)};
 	bool is_renewal = entry->is_locked && !entry->was_named;
-	if (is_renewal && !id_equal(&entry->reservation, &id))
+	if (is_renewal && !renews(entry, &cleared))
 		return violation_report(check->found, 24, &entry->reservation);
 
 	if (is_renewal && entry->number != 0)
@@ -247,8 +259,8 @@ static bool violation_in_clear(
 	entry->is_locked = true;
 	entry->was_named = false;
 	entry->reservation = id;
-	entry->movement = (uint8_t)detail.movement;
-	entry->aircraft = hash_of(detail.aircraft);
+	entry->movement = cleared.movement;
+	entry->aircraft = cleared.aircraft;
 	return false;
 }
 

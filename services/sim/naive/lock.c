@@ -98,8 +98,10 @@ enum refusal naive_check_locks(
 
 		if (lock->number == 0)
 			continue;
-		if (pad == entry->pad && (naive_lock_of(naive, entry) == NULL ||
-						 lock->movement != movement))
+		if (pad == entry->pad && lock->movement != movement)
+			return REFUSAL_LOCKED;
+		if (pad == entry->pad && movement == MOVEMENT_DEPARTURE &&
+			naive_lock_of(naive, entry) == NULL)
 			return REFUSAL_LOCKED;
 
 		if (naive_same_group(naive, entry->port, pad, entry->pad)) {

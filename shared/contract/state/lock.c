@@ -50,9 +50,11 @@ bool lock_is_in_way(const struct state *state, const struct reservation *self,
 			return true;
 	}
 
-	/* On its own pad, a clearance can only renew the same movement. */
-	return pad_is_locked(own) &&
-	       (!lock_is_for(own, self) || own->lock.movement != movement);
+	/* On its own pad, a clearance can only renew the same movement. An
+	 * earlier take-off needs its own report, but any landing will do. */
+	return pad_is_locked(own) && (own->lock.movement != movement ||
+					     (movement != MOVEMENT_ARRIVAL &&
+						     !lock_is_for(own, self)));
 }
 
 static struct pad *edit(struct state *state, uint32_t port, uint8_t pad)

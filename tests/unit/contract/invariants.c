@@ -613,7 +613,10 @@ TEST(blocks_of_a_lock)
 
 	/* The clearance replaces another lock, or is given during a stop. */
 	stage_clear(s, &id);
-	EXPECT_RULE(s, known_pad(s)->reservation, other, 24);
+	struct recent_pad foreign = *known_pad(s);
+	foreign.reservation = other;
+	foreign.aircraft++;
+	EXPECT_RULE(s, *known_pad(s), foreign, 24);
 	EXPECT_RULE(s, known_pad(s)->stops[0].number, 1, 23);
 	accept_block(s);
 

@@ -55,6 +55,26 @@ TEST(a_lock_lets_its_own_aircraft_use_another_pad)
 	assert_sound();
 }
 
+TEST(a_new_landing_takes_over_the_lock_of_its_aircraft)
+{
+	needs_version_3();
+	struct id first = approach_east();
+
+	GRANT(end_flight(ALICE, &first));
+	struct id other = call_in(ALICE, "X2", "a");
+	assert_int_equal(
+		clear(TOWER, &other, MOVEMENT_ARRIVAL), REFUSAL_LOCKED);
+	GRANT(cancel(ALICE, &other));
+
+	struct id second = call_in(ALICE, "X1", "a");
+	GRANT(clear(TOWER, &second, MOVEMENT_ARRIVAL));
+	assert_int_equal(lock_at("east", "a").first, 1);
+	assert_int_equal(lock_at("east", "a").number, 2);
+	GRANT(landed(TOWER, "east", "a", &second, "X1"));
+	assert_int_equal(state_of(&second), RESERVATION_OCCUPIED);
+	assert_sound();
+}
+
 TEST(a_lock_stays_its_operators_after_a_new_key)
 {
 	needs_version_3();
