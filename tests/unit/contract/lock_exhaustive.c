@@ -11,428 +11,22 @@
  * permits one more.
  */
 /* test: ci optimised */
-#include "unit/fixtures/explored.h"
-#include "unit/fixtures/ledger_fixture.h"
+#include "lock_world.h"
 
 #include "contract/invariants.h"
-#include "contract/keys.h"
-
-enum {
-	PADS = 2,
-	CRAFTS = 2,
-	TICK_MS = 30000, /* also a clearance's length */
-	SETTLE_MS = TICK_MS,
-	TICKS = 3,
-	CALM_TICKS = 12, /* for every aircraft to come down afterwards */
-	JOURNAL_MAX = 3,
-	NOBODY = -1,
-	PASSER_BY = CRAFTS,
-};
-
-/* Mistakes of a controller. The search must find each. */
-enum bug {
-	BUG_NONE,
-	BUG_NO_SETTLING,   /* ends a lock as soon as that is withdrawn */
-	BUG_NAMES_ANY,     /* takes any object for the aircraft */
-	BUG_UNCOUNTED,     /* its reports have no sequence */
-	BUG_IGNORES_STOPS, /* gives orders under a withdrawn lock */
-};
-
-struct craft {
-	int pad;               /* NOBODY: it is on none of these pads */
-	bool is_coming;        /* the aircraft flies, with its landing here */
-	time_ms permits[PADS]; /* until when an order can still move it */
-};
-
-struct report {
-	bool is_arrival, is_identified, was_cleared;
-	int craft; /* NOBODY: the sensor has no name for it */
-	uint32_t lock, sequence;
-	time_ms time;
-};
-
-struct message {
-	enum who who;
-	uint8_t kind; /* 0: there is none */
-	uint8_t size;
-	uint8_t body[72];
-	bool was_cleared; /* a report of a movement that had a clearance */
-};
-
-/* The controller's copy of the port's state. */
-struct port_view {
-	struct pad_view {
-		uint32_t lock, reports;
-		int craft;
-		bool is_arrival, is_withdrawn, is_taken, is_stopped;
-		time_ms until;
-	} pads[PADS];
-	struct request_view {
-		int pad;
-		bool is_open, is_arrival;
-		uint64_t nonce;
-		time_ms end;
-	} requests[CRAFTS];
-};
-
-/* Everything but the ledger. It is compared byte by byte, so it is changed only
- * member by member. */
-struct world {
-	time_ms now;
-	int troubles;
-	struct craft crafts[CRAFTS];
-	int passer_by; /* the pad that somebody crosses, or NOBODY */
-	struct journal {
-		int count;
-		struct report reports[JOURNAL_MAX];
-	} journals[PADS];
-	int unrecorded[PADS]; /* measured, and not on the ledger */
-	bool view_lags;
-	struct port_view view;
-	struct message delayed;
-	bool is_old;       /* the message expires with the next tick */
-	bool is_overtaken; /* its sender has said stop since */
-};
-
-static const char *const pad_names[] = {"a", "b"};
-static const char *const craft_names[] = {"X1", "Y1"};
-static const enum who owners[] = {ALICE, BOB};
-
-static struct search {
-	enum bug bug;
-	bool identifies; /* the sensors read an aircraft's id */
-	int troubles_max;
-	time_ms start;
-	struct id legs[CRAFTS];
-	struct explored explored;
-	const char *broken; /* the first rule that was broken */
-	size_t depth, broken_depth;
-	const char *path[256];
-} search;
-
-static void expect(bool holds, const char *rule)
-{
-	if (holds || search.broken != NULL)
-		return;
-	search.broken = rule;
-	search.broken_depth = search.depth;
-}
-
-/* ---- the ledger ---- */
-
-#define MESSAGE(signer, NAME, rule, ...)                                       \
-	struct message message = {signer, OP_##NAME};                          \
-	message.size = (uint8_t)rule##_encode(message.body,                    \
-		sizeof(message.body), &(struct rule){__VA_ARGS__})
-
-static struct record_pad pad_record(int pad)
-{
-	static struct record_port port;
-	size_t index;
-
-	assert_true(
-		state_port_find(f->memory.state, view_text("east"), &index));
-	state_port_at(f->memory.state, index, &port);
-	return port.pads[pad];
-}
-
-/* An ended reservation has the state 0. */
-static struct record_reservation leg_of(int craft)
-{
-	struct record_reservation record = {.state = 0};
-
-	(void)state_reservation(f->memory.state, &search.legs[craft], &record);
-	return record;
-}
-
-static int pad_of(const struct record_reservation *leg)
-{
-	return view_equal(leg->pad, view_text("a")) ? 0 : 1;
-}
-
-static bool is_on_pad(const struct record_reservation *leg)
-{
-	return leg->state == RESERVATION_OCCUPIED ||
-	       leg->state == RESERVATION_OVERSTAY ||
-	       (leg->flags & RECORD_ON_PAD) != 0;
-}
-
-/* Apply an operation without a transaction around it, whose id would make equal
- * states differ. */
-static bool apply(const struct message *message, struct op_context *context)
-{
-	static struct tx_view tx;
-	struct state *state = f->memory.state;
-	arena_mark mark = arena_now(&f->memory.arena);
-
-	assert_true(message->size > 0);
-	tx.body.wallet = keys_of(message->who)->key;
-	*context = (struct op_context){
-		.state = state, .now = state_time(state), .tx = &tx};
-	assert_true(state_key(state, &tx.body.wallet, &context->party, NULL));
-	context->cause =
-		(struct cause){.kind = message->kind, .signer = context->party};
-
-	struct op op = {message->kind, view_of(message->body, message->size)};
-	if (op_apply(context, &op) == REFUSAL_GRANTED)
-		return true;
-	arena_rollback(&f->memory.arena, mark);
-	return false;
-}
-
-static void check_report(struct world *world, const struct message *message,
-	const struct op_context *context)
-{
-	struct detail_fact fact;
-
-	assert_int_equal(
-		detail_fact_decode(&fact,
-			view_of(context->details, context->details_size)),
-		ERR_OK);
-	int pad = view_equal(fact.pad, view_text("a")) ? 0 : 1;
-
-	expect(world->unrecorded[pad]-- > 0, "a movement is recorded once");
-	expect(!message->was_cleared || fact.incursion == 0,
-		"a cleared movement is no incursion");
-}
-
-static bool deliver(struct world *world, const struct message *message)
-{
-	bool is_report =
-		message->kind == OP_DEPARTED || message->kind == OP_LANDED;
-	uint64_t versions[CRAFTS];
-	bool is_locked[CRAFTS] = {false};
-	struct op_context context;
-
-	for (int i = 0; is_report && i < CRAFTS; i++) {
-		versions[i] = leg_of(i).version;
-		for (int pad = 0; pad < PADS; pad++) {
-			struct record_pad record = pad_record(pad);
-
-			is_locked[i] |= record.lock_count > 0 &&
-					id_equal(&record.lock->reservation,
-						&search.legs[i]);
-		}
-	}
-	if (!apply(message, &context))
-		return false;
-
-	if (is_report)
-		check_report(world, message, &context);
-	for (int i = 0; is_report && i < CRAFTS; i++)
-		expect(is_locked[i] || leg_of(i).version == versions[i],
-			"a report changes no flight without a lock");
-
-	if (world->delayed.kind == OP_REQUEST_CLEARANCE &&
-		world->delayed.who == message->who)
-		world->is_overtaken |= message->kind == OP_ABORT_TAKE_OFF ||
-				       message->kind == OP_GO_AROUND;
-	return true;
-}
-
-/* ---- the controller ---- */
-
-static int object_on(const struct world *world, int pad)
-{
-	for (int i = 0; i < CRAFTS; i++) {
-		if (world->crafts[i].pad == pad)
-			return i;
-	}
-	return world->passer_by == pad ? PASSER_BY : NOBODY;
-}
-
-static void read_port(struct port_view *view)
-{
-	memset(view, 0, sizeof(*view));
-	for (int pad = 0; pad < PADS; pad++) {
-		struct record_pad record = pad_record(pad);
-		struct pad_view *seen = &view->pads[pad];
-
-		seen->reports = (uint32_t)record.reports;
-		seen->is_taken = record.blocked != 0;
-		seen->is_stopped = record.stops_count > 0;
-		if (record.lock_count == 0)
-			continue;
-		seen->lock = (uint32_t)record.lock->number;
-		seen->craft = !id_equal(&record.lock->reservation, search.legs);
-		seen->is_arrival = record.lock->movement == MOVEMENT_ARRIVAL;
-		seen->is_withdrawn = record.lock->withdrawn != 0;
-		seen->until = (time_ms)record.lock->until;
-	}
-
-	for (int i = 0; i < CRAFTS; i++) {
-		struct record_reservation leg = leg_of(i);
-		struct request_view *request = &view->requests[i];
-
-		request->pad = pad_of(&leg);
-		request->is_open =
-			leg.asked != 0 && leg.state != RESERVATION_CLEARED;
-		request->is_arrival = leg.movement == MOVEMENT_ARRIVAL;
-		request->nonce = leg.nonce;
-		request->end = (time_ms)leg.end;
-		view->pads[request->pad].is_taken |= is_on_pad(&leg);
-	}
-}
-
-static bool pad_fits(const struct world *world, int pad, int craft, bool lands)
-{
-	return world->journals[pad].count == 0 &&
-	       object_on(world, pad) == (lands ? NOBODY : craft);
-}
-
-static void give_order(struct world *world, int pad)
-{
-	const struct pad_view *seen = &world->view.pads[pad];
-
-	if (seen->lock == 0 || world->now >= seen->until ||
-		(seen->is_withdrawn && search.bug != BUG_IGNORES_STOPS) ||
-		!pad_fits(world, pad, seen->craft, seen->is_arrival))
-		return;
-
-	expect(!seen->is_stopped, "a stopped pad has no order");
-	const struct craft *other = &world->crafts[1 - seen->craft];
-	for (int i = 0; i < PADS; i++)
-		expect(other->permits[i] <= world->now, "one at a time");
-
-	struct craft *craft = &world->crafts[seen->craft];
-	if (craft->is_coming == seen->is_arrival)
-		craft->permits[pad] = seen->until + SETTLE_MS;
-}
-
-/* The controller's step after any event. */
-static void control(struct world *world)
-{
-	if (!world->view_lags)
-		read_port(&world->view);
-
-	for (int pad = 0; pad < PADS; pad++) {
-		struct journal *journal = &world->journals[pad];
-		struct report *oldest = journal->reports;
-		uint32_t reports = world->view.pads[pad].reports;
-
-		if (journal->count > 0 && oldest->sequence != 0 &&
-			oldest->sequence <= reports) {
-			memmove(oldest, oldest + 1,
-				(JOURNAL_MAX - 1) * sizeof(*oldest));
-			memset(&oldest[--journal->count], 0, sizeof(*oldest));
-		}
-		if (journal->count > 0 && oldest->sequence == 0)
-			oldest->sequence = reports + 1;
-		give_order(world, pad);
-	}
-}
-
-/* A movement under a lock in force is dated before this tick's operations. */
-static void measure(struct world *world, int pad, int object, bool is_arrival)
-{
-	struct journal *journal = &world->journals[pad];
-	const struct pad_view *seen = &world->view.pads[pad];
-	struct record_pad truth = pad_record(pad);
-	bool has_name =
-		object != PASSER_BY && (search.identifies || !is_arrival);
-
-	assert_true(journal->count < JOURNAL_MAX);
-	struct report *report = &journal->reports[journal->count++];
-	report->is_arrival = is_arrival;
-	report->is_identified = has_name || search.bug == BUG_NAMES_ANY;
-	report->craft = has_name ? object : NOBODY;
-	report->lock = seen->lock;
-	report->was_cleared =
-		seen->lock != 0 && seen->craft == object &&
-		seen->is_arrival == is_arrival && truth.lock_count > 0 &&
-		truth.lock->withdrawn == 0 && truth.lock->first <= seen->lock;
-	report->time = world->now - report->was_cleared;
-	world->unrecorded[pad]++;
-}
-
-static struct view name_of(int craft)
-{
-	return view_text(craft == NOBODY || craft == PASSER_BY
-				 ? ""
-				 : craft_names[craft]);
-}
-
-static struct message report_message(int pad, const struct report *report)
-{
-	struct view port = view_text("east"), name = view_text(pad_names[pad]);
-	uint32_t sequence = search.bug == BUG_UNCOUNTED ? 0 : report->sequence;
-
-	if (report->is_arrival) {
-		MESSAGE(TOWER, LANDED, op_landed, port, name, report->lock,
-			sequence, name_of(report->craft), report->is_identified,
-			(uint64_t)report->time);
-		message.was_cleared = report->was_cleared;
-		return message;
-	}
-
-	MESSAGE(TOWER, DEPARTED, op_departed, port, name, report->lock,
-		sequence, name_of(report->craft), (uint64_t)report->time);
-	message.was_cleared = report->was_cleared;
-	return message;
-}
-
-/* Return what the controller sends about a pad. Without its journal, it finds a
- * movement only by the difference between the lock and the pad. */
-static struct message pad_message(const struct world *world, int pad)
-{
-	const struct pad_view *seen = &world->view.pads[pad];
-	struct view port = view_text("east"), name = view_text(pad_names[pad]);
-	int object = object_on(world, pad);
-
-	if (world->journals[pad].count > 0)
-		return report_message(pad, world->journals[pad].reports);
-
-	bool has_moved = seen->is_arrival
-				 ? object == seen->craft && search.identifies
-				 : object == NOBODY;
-	if (seen->lock != 0 && has_moved)
-		return report_message(
-			pad, &(struct report){seen->is_arrival, true, false,
-				     seen->craft, seen->lock, seen->reports + 1,
-				     world->now});
-
-	if (object == NOBODY && seen->is_taken) {
-		MESSAGE(TOWER, VACATED, op_vacated, port, name,
-			(uint64_t)world->now);
-		return message;
-	}
-
-	bool is_over = search.bug == BUG_NO_SETTLING ||
-		       world->now >= seen->until + SETTLE_MS;
-	if (seen->lock == 0 || !seen->is_withdrawn || !is_over)
-		return (struct message){.kind = 0};
-	MESSAGE(TOWER, UNUSED, op_unused, port, name, seen->lock,
-		name_of(object), (uint64_t)world->now);
-	return message;
-}
-
-static struct message clear_message(const struct world *world, int craft)
-{
-	const struct request_view *request = &world->view.requests[craft];
-	bool lands = request->is_arrival;
-
-	if (!request->is_open || !pad_fits(world, request->pad, craft, lands))
-		return (struct message){.kind = 0};
-
-	MESSAGE(TOWER, CLEAR, op_clear, search.legs[craft], request->nonce,
-		lands ? MOVEMENT_ARRIVAL : MOVEMENT_DEPARTURE,
-		(uint64_t)earlier_of(world->now + TICK_MS, request->end),
-		lands ? 1 : 2, name_of(lands ? NOBODY : craft),
-		(uint64_t)world->now);
-	return message;
-}
 
 /* ---- people's transactions ---- */
 
-static struct message request_message(const struct world *world, int craft)
+static struct lock_message request_message(
+	const struct lock_world *world, int craft)
 {
 	struct record_reservation leg = leg_of(craft);
-	const struct craft *self = &world->crafts[craft];
+	const struct lock_craft *self = &world->crafts[craft];
 	bool wants = leg.movement == MOVEMENT_ARRIVAL ? self->is_coming
 						      : self->pad != NOBODY;
 
 	if (!wants || leg.state == 0 || leg.asked != 0)
-		return (struct message){.kind = 0};
+		return (struct lock_message){.kind = 0};
 	MESSAGE(owners[craft], REQUEST_CLEARANCE, op_request_clearance, leg.id,
 		leg.movement, leg.port, leg.pad, leg.version);
 	return message;
@@ -440,8 +34,8 @@ static struct message request_message(const struct world *world, int craft)
 
 /* Go around to a pad, or abort a take-off. The first pad is the flight's own,
  * and no window is named for it. */
-static struct message give_up_message(
-	const struct world *world, int craft, int beside)
+static struct lock_message give_up_message(
+	const struct lock_world *world, int craft, int beside)
 {
 	struct record_reservation leg = leg_of(craft);
 	time_ms start = world->now + (time_ms)beside * TICK_MS;
@@ -449,7 +43,7 @@ static struct message give_up_message(
 	if (!world->crafts[craft].is_coming) {
 		MESSAGE(owners[craft], ABORT_TAKE_OFF, op_abort_take_off,
 			search.legs[craft]);
-		return beside ? (struct message){.kind = 0} : message;
+		return beside ? (struct lock_message){.kind = 0} : message;
 	}
 
 	MESSAGE(owners[craft], GO_AROUND, op_go_around, search.legs[craft],
@@ -459,7 +53,7 @@ static struct message give_up_message(
 	return message;
 }
 
-static struct message emergency_message(int craft, int pad)
+static struct lock_message emergency_message(int craft, int pad)
 {
 	MESSAGE(owners[craft], DECLARE_EMERGENCY, op_declare_emergency,
 		search.legs[craft], view_text("east"),
@@ -468,7 +62,7 @@ static struct message emergency_message(int craft, int pad)
 }
 
 /* Stop a pad, or release it. */
-static struct message staff_message(int pad)
+static struct lock_message staff_message(int pad)
 {
 	struct record_pad record = pad_record(pad);
 
@@ -485,14 +79,15 @@ static struct message staff_message(int pad)
 /* ---- steps ---- */
 
 /* A step with a number from 0 to 3. False: it is not possible now. */
-typedef bool step_function(struct world *world, int which);
+typedef bool step_function(struct lock_world *world, int which);
 
-static bool spend(struct world *world)
+static bool spend(struct lock_world *world)
 {
 	return world->troubles++ < search.troubles_max;
 }
 
-static bool send(struct world *world, struct message message, bool is_delayed)
+static bool send(
+	struct lock_world *world, struct lock_message message, bool is_delayed)
 {
 	if (message.kind == 0)
 		return false;
@@ -509,12 +104,12 @@ static bool send(struct world *world, struct message message, bool is_delayed)
 	return spend(world);
 }
 
-static bool request(struct world *world, int which)
+static bool request(struct lock_world *world, int which)
 {
 	return send(world, request_message(world, which % 2), which / 2);
 }
 
-static bool clear(struct world *world, int which)
+static bool clear(struct lock_world *world, int which)
 {
 	struct record_reservation leg = leg_of(which % 2);
 
@@ -524,40 +119,40 @@ static bool clear(struct world *world, int which)
 	return send(world, clear_message(world, which % 2), which / 2);
 }
 
-static bool report(struct world *world, int which)
+static bool report(struct lock_world *world, int which)
 {
 	return send(world, pad_message(world, which % 2), which / 2);
 }
 
-static bool give_up(struct world *world, int which)
+static bool give_up(struct lock_world *world, int which)
 {
 	return spend(world) &&
 	       send(world, give_up_message(world, which % 2, which / 2), false);
 }
 
-static bool declare(struct world *world, int which)
+static bool declare(struct lock_world *world, int which)
 {
 	return world->crafts[which % 2].is_coming && spend(world) &&
 	       send(world, emergency_message(which % 2, which / 2), false);
 }
 
-static bool stop_or_release(struct world *world, int pad)
+static bool stop_or_release(struct lock_world *world, int pad)
 {
-	struct message message = staff_message(pad);
+	struct lock_message message = staff_message(pad);
 
 	return (message.kind == OP_RELEASE_STOP || spend(world)) &&
 	       send(world, message, false);
 }
 
-static void drop_delayed(struct world *world)
+static void drop_delayed(struct lock_world *world)
 {
 	memset(&world->delayed, 0, sizeof(world->delayed));
 	world->is_old = world->is_overtaken = false;
 }
 
-static bool arrive_late(struct world *world, int unused)
+static bool arrive_late(struct lock_world *world, int unused)
 {
-	struct message message = world->delayed;
+	struct lock_message message = world->delayed;
 	bool is_overtaken = world->is_overtaken;
 	int craft = message.who == BOB;
 	bool had_asked = leg_of(craft).asked != 0;
@@ -575,9 +170,9 @@ static bool arrive_late(struct world *world, int unused)
 	return true;
 }
 
-static void leave(struct world *world, int craft)
+static void leave(struct lock_world *world, int craft)
 {
-	struct craft *self = &world->crafts[craft];
+	struct lock_craft *self = &world->crafts[craft];
 	int pad = self->pad;
 
 	self->pad = NOBODY;
@@ -585,10 +180,10 @@ static void leave(struct world *world, int craft)
 	measure(world, pad, craft, false);
 }
 
-static bool move(struct world *world, int which)
+static bool move(struct lock_world *world, int which)
 {
 	int craft = which % 2, pad = which / 2;
-	struct craft *self = &world->crafts[craft];
+	struct lock_craft *self = &world->crafts[craft];
 
 	if (self->permits[pad] <= world->now ||
 		object_on(world, pad) != (self->is_coming ? NOBODY : craft))
@@ -606,7 +201,7 @@ static bool move(struct world *world, int which)
 }
 
 /* A mechanic lifts an aircraft that has no order, and sets it down again. */
-static bool hover(struct world *world, int craft)
+static bool hover(struct lock_world *world, int craft)
 {
 	int pad = world->crafts[craft].pad;
 
@@ -619,7 +214,7 @@ static bool hover(struct world *world, int craft)
 }
 
 /* A sensor that reads ids takes no passer-by for an aircraft. */
-static bool pass_by(struct world *world, int pad)
+static bool pass_by(struct lock_world *world, int pad)
 {
 	const struct pad_view *seen = &world->view.pads[pad];
 
@@ -637,30 +232,32 @@ static bool pass_by(struct world *world, int pad)
 	return true;
 }
 
-static bool lose_disk(struct world *world, int unused)
+static bool lose_disk(struct lock_world *world, int unused)
 {
 	(void)unused;
 	if (world->journals[0].count + world->journals[1].count == 0)
 		return false;
 	memset(world->journals, 0, sizeof(world->journals));
+	world->new_for = 2;
 	return spend(world);
 }
 
 /* A view is never older than a tick. */
-static bool lag(struct world *world, int unused)
+static bool lag(struct lock_world *world, int unused)
 {
 	(void)unused;
 	world->view_lags = !world->view_lags;
 	return !world->view_lags || spend(world);
 }
 
-static void advance(struct world *world)
+static void advance(struct lock_world *world)
 {
 	struct state *state = f->memory.state;
 	time_ms due;
 
 	world->now += TICK_MS;
 	world->view_lags = false;
+	world->new_for -= world->new_for > 0;
 	if (world->is_old)
 		drop_delayed(world);
 	world->is_old = world->delayed.kind != 0;
@@ -679,7 +276,7 @@ static void advance(struct world *world)
 	}
 }
 
-static bool tick(struct world *world, int unused)
+static bool tick(struct lock_world *world, int unused)
 {
 	(void)unused;
 	if (world->now >= search.start + TICKS * TICK_MS)
@@ -713,7 +310,7 @@ static const struct step {
 
 /* ---- checks of a state ---- */
 
-static void check_state(struct world *world)
+static void check_state(struct lock_world *world)
 {
 	struct violation found = {0};
 	struct op_context context;
@@ -723,7 +320,7 @@ static void check_state(struct world *world)
 
 	for (int i = 0; i < CRAFTS; i++) {
 		arena_mark mark = arena_now(&f->memory.arena);
-		struct message message = emergency_message(i, 0);
+		struct lock_message message = emergency_message(i, 0);
 
 		if (!world->crafts[i].is_coming)
 			continue;
@@ -734,7 +331,7 @@ static void check_state(struct world *world)
 	}
 }
 
-static bool is_at_rest(const struct world *world)
+static bool is_at_rest(const struct lock_world *world)
 {
 	return !world->crafts[0].is_coming && !world->crafts[1].is_coming &&
 	       world->view.pads[0].lock == 0 && world->view.pads[1].lock == 0;
@@ -742,7 +339,7 @@ static bool is_at_rest(const struct world *world)
 
 /* Let everybody do their part. A pilot who finds no place for a while declares
  * an emergency, and the staff carry aircraft off the pads. */
-static void calm_tick(struct world *world, int number)
+static void calm_tick(struct lock_world *world, int number)
 {
 	static step_function *const in_order[] = {
 		report, report, report, request, clear, move, report};
@@ -779,7 +376,7 @@ static void calm_tick(struct world *world, int number)
 	control(world);
 }
 
-static void check_way_out(struct world world)
+static void check_way_out(struct lock_world world)
 {
 	arena_mark mark = arena_now(&f->memory.arena);
 
@@ -791,7 +388,7 @@ static void check_way_out(struct world world)
 
 /* ---- the search ---- */
 
-static uint64_t digest_of(const struct world *world)
+static uint64_t digest_of(const struct lock_world *world)
 {
 	struct hash root = state_root(f->memory.state);
 	uint64_t words[sizeof(*world) / 8], sum;
@@ -803,12 +400,12 @@ static uint64_t digest_of(const struct world *world)
 	return sum;
 }
 
-static void explore(const struct world *world)
+static void explore(const struct lock_world *world)
 {
 	for (size_t i = 0; i < 4 * sizeof(steps) / sizeof(*steps); i++) {
 		const char *name = steps[i / 4].names[i % 4];
 		arena_mark mark = arena_now(&f->memory.arena);
-		struct world next;
+		struct lock_world next;
 
 		if (name == NULL || search.broken != NULL)
 			continue;
@@ -831,7 +428,8 @@ static void explore(const struct world *world)
 }
 
 /* Book a flight from west/b to a pad here, and let it take off. */
-static void send_in(struct world *world, int craft, time_ms start, time_ms end)
+static void send_in(
+	struct lock_world *world, int craft, time_ms start, time_ms end)
 {
 	struct tx_builder *tx = new_tx(owners[craft], TX_MODE_ALL);
 	struct view port = view_text("west"), pad = view_text("b");
@@ -845,7 +443,7 @@ static void send_in(struct world *world, int craft, time_ms start, time_ms end)
 	struct id take_off = granted_id();
 	search.legs[craft] = receipt_id(&f->result.receipt, 1);
 
-	struct message all[3];
+	struct lock_message all[3];
 	{
 		MESSAGE(owners[craft], REQUEST_CLEARANCE, op_request_clearance,
 			take_off, MOVEMENT_DEPARTURE, port, pad, 1);
@@ -870,12 +468,12 @@ static void send_in(struct world *world, int craft, time_ms start, time_ms end)
 /* X1 has the first minute on pad a, to take off or to land. Y1 has the second
  * on pad b. Returns the rule that was broken, or NULL. */
 static const char *run(
-	bool takes_off, bool identifies, int troubles_max, enum bug bug)
+	bool takes_off, bool identifies, int troubles_max, enum lock_bug bug)
 {
-	static struct world world;
+	static struct lock_world world;
 
 	ledger_open();
-	search = (struct search){
+	search = (struct lock_search){
 		bug, identifies, troubles_max, f->now + 2 * MINUTE};
 	memset(&world, 0, sizeof(world));
 	world.now = search.start;
@@ -936,4 +534,7 @@ TEST(the_search_finds_a_wrong_controller)
 		"a movement is recorded once");
 	assert_string_equal(run(true, true, 1, BUG_IGNORES_STOPS),
 		"a stopped pad has no order");
+	if (troubles() > 1)
+		assert_string_equal(run(false, false, 2, BUG_NO_WAIT),
+			"a cleared movement is no incursion");
 }
