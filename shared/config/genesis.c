@@ -518,6 +518,7 @@ static bool read_port(struct genesis_reader *reader, const struct zpl *entry)
 				      "with perch-wallet register port");
 
 	struct record_port *port = &out->ports[out->port_count++];
+	memset(port, 0, sizeof(*port));
 	port->duration = 5 * 60 * 1000;
 	if (!read_name(reader, entry->name, &port->name) ||
 		!read_items(reader, entry, read_port_item, port))
@@ -700,11 +701,21 @@ static enum err read_tree(struct genesis_reader *reader, struct zpl *root)
 	return good ? ERR_OK : ERR_CONFIG;
 }
 
+/* The ports take 20 MB, so only those that the file has are touched. */
+static void clear_all_but_ports(struct genesis *out)
+{
+	size_t start = offsetof(struct genesis, ports);
+	size_t end = start + sizeof(out->ports);
+
+	memset(out, 0, start);
+	memset((char *)out + end, 0, sizeof(*out) - end);
+}
+
 static enum err load(struct genesis_reader *reader)
 {
 	struct genesis *out = reader->out;
 	struct zpl *root = NULL;
-	memset(out, 0, sizeof(*out));
+	clear_all_but_ports(out);
 	enum err err =
 		zpl_load(&root, &out->network, reader->path, reader->why);
 	return err != ERR_OK ? err : read_tree(reader, root);
@@ -728,7 +739,7 @@ static enum err parse(struct genesis_reader *reader, struct view text)
 {
 	struct genesis *out = reader->out;
 	struct zpl *root = NULL;
-	memset(out, 0, sizeof(*out));
+	clear_all_but_ports(out);
 	enum err err = zpl_parse(
 		&root, &out->network, reader->path, text, reader->why);
 	return err != ERR_OK ? err : read_tree(reader, root);

@@ -1,5 +1,5 @@
 """tests/system/test_idle.py -- the programs of an idle network sleep, and its
-nodes are small.
+nodes and controllers are small.
 """
 
 # test: ci needs=web
@@ -14,7 +14,8 @@ from cluster import SANITIZED, Cluster, memory_kb
 # Wake-ups a second of the main thread: about twice the usual number.
 NODE_MAX, CLIENT_MAX = 20, 10
 WINDOW_S = 2
-NODE_KB_MAX = 40000  # resident at the peak, with the libraries
+# Resident at the peak, with the libraries: about 1.6 times the usual size.
+NODE_KB_MAX, CONTROLLER_KB_MAX = 33000, 20000
 
 
 @pytest.fixture(scope="module")
@@ -55,3 +56,4 @@ def test_is_small(cluster):
     sizes = [memory_kb(cluster.pid(node["name"]), "VmHWM") for node in cluster.json["nodes"]]
     print(sizes, "kB")
     assert SANITIZED or max(sizes) <= NODE_KB_MAX, "a node is too large"
+    assert SANITIZED or memory_kb(cluster.pid("haneda"), "VmHWM") <= CONTROLLER_KB_MAX
