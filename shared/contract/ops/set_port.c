@@ -11,6 +11,7 @@
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/state/freed.h"
+#include "contract/state/lock.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/port.h"
@@ -128,6 +129,8 @@ static enum refusal fit_reservations(
 	const struct port *port = &state->ports[index];
 
 	if (!keeps_groups(port, former)) {
+		if (locks_clash(state, port))
+			return REFUSAL_PAD_BUSY;
 		RETURN_IF_REFUSED(reservation_regroup(state, index));
 	} else if (port->before + port->after <=
 		   former->before + former->after) {

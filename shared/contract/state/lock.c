@@ -57,6 +57,26 @@ bool lock_is_in_way(const struct state *state, const struct reservation *self,
 						     !lock_is_for(own, self)));
 }
 
+bool locks_clash(const struct state *state, const struct port *port)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct pad *a = &port->pads[i];
+
+		for (size_t k = 0; k < i && pad_is_locked(a); k++) {
+			const struct pad *b = &port->pads[k];
+
+			if (pad_is_locked(b) && a->group == b->group &&
+				(lock_party(state, &a->lock) !=
+						lock_party(state, &b->lock) ||
+					!view_equal(
+						name_view(&a->lock.aircraft),
+						name_view(&b->lock.aircraft))))
+				return true;
+		}
+	}
+	return false;
+}
+
 static struct pad *edit(struct state *state, uint32_t port, uint8_t pad)
 {
 	struct pad *self = &state->ports[port].pads[pad];

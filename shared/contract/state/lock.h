@@ -25,6 +25,8 @@ uint32_t lock_party(const struct state *state, const struct pad_lock *lock);
 /* True if a lock keeps this reservation's movement from being cleared. */
 bool lock_is_in_way(const struct state *state, const struct reservation *self,
 	uint64_t movement);
+/* True if a pad group has locks for two aircraft, which must never be. */
+bool locks_clash(const struct state *state, const struct port *port);
 
 /* Lock the pad of a reservation that has just been cleared, or renew its lock.
  */

@@ -572,6 +572,8 @@ TEST(merged_groups)
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), 0);
 	assert_int_equal(set_group("east", "c", "a"), REFUSAL_PAD_BUSY);
 	assert_int_equal(revoke_clearance(TOWER, &id), 0);
+	if (!ledger_is_v2())
+		assert_int_equal(unused(TOWER, "east", "c", ""), 0);
 
 	assert_int_equal(set_group("south", "a", "b"), REFUSAL_UNKNOWN_PAD);
 	assert_int_equal(reserve(ALICE, "east", "a", at, at + HOUR), 0);

@@ -75,6 +75,21 @@ TEST(a_new_landing_takes_over_the_lock_of_its_aircraft)
 	assert_sound();
 }
 
+TEST(groups_with_locks_of_two_aircraft_are_not_merged)
+{
+	needs_version_3();
+	struct id first = call_in(ALICE, "X1", "a");
+	struct id second = call_in(BOB, "X2", "c");
+
+	GRANT(clear(TOWER, &first, MOVEMENT_ARRIVAL));
+	GRANT(clear(TOWER, &second, MOVEMENT_ARRIVAL));
+	GRANT(end_flight(BOB, &second));
+	assert_int_equal(set_group("east", "c", "a"), REFUSAL_PAD_BUSY);
+
+	GRANT(unused(TOWER, "east", "c", ""));
+	GRANT(set_group("east", "c", "a"));
+}
+
 TEST(a_lock_stays_its_operators_after_a_new_key)
 {
 	needs_version_3();
