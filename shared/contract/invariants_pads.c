@@ -562,6 +562,18 @@ static void forget_guards(
 	}
 }
 
+/* A transaction can end a reservation, and give its id to a new one. */
+static void forget_reused_ids(struct pads_check *check)
+{
+	for (size_t i = check->first; i < check->end; i++) {
+		const struct transition *at = &check->transitions->items[i];
+
+		if (at->from == RESERVATION_NONE &&
+			flags_before(check, &at->record.id) != 0)
+			flight_of(check, &at->record.id)->flags = 0;
+	}
+}
+
 static bool violation_in_tx(
 	struct pads_check *check, const struct block *body, size_t index)
 {
@@ -580,6 +592,7 @@ static bool violation_in_tx(
 	while (check->end < transitions->count &&
 		transitions->items[check->end].tx_index <= index)
 		check->end++;
+	forget_reused_ids(check);
 
 	for (size_t i = 0; i < receipt.ops_count; i++) {
 		if (receipt.ops[i].code == REFUSAL_GRANTED &&

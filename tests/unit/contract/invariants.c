@@ -672,6 +672,27 @@ TEST(blocks_of_an_aircraft_in_the_air)
 	stage_close(s);
 }
 
+TEST(blocks_of_a_reservation_with_the_id_of_an_ended_one)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	struct stage *s = stage_open();
+	struct tx_builder *tx = stage_write(s, ALICE);
+	struct id id = reservation_id_of(&keys_of(ALICE)->key, &tx->tx.id, 0);
+	struct op_request_clearance request = {id, MOVEMENT_ARRIVAL, EAST_A, 1};
+
+	add_reserve(tx, "east", "a", s->now + 1000, s->now + HOUR, "X1", 0,
+		MOVEMENT_ARRIVAL);
+	ADD_OP(tx, op_request_clearance, &request);
+	stage_block(s, ALICE);
+	for (size_t i = 0; i < RECENT_PADS_MAX; i++)
+		s->watch.flights[i] =
+			(struct recent_flight){id, 9, RECORD_WENT_AROUND};
+	accept_block(s);
+	stage_close(s);
+}
+
 /* ---- other blocks ---- */
 
 TEST(blocks_of_tiers)
