@@ -102,6 +102,15 @@ def submit(signer, operations):
     return [op["reservation"] for op in ops]
 
 
+class PageServer(Web):
+    """The perch-web that a cluster has started for its pages. A second one follows the ledger
+    at its own pace, so it can lack a block that a page shows, or have one before it."""
+
+    def __init__(self, cluster):
+        self.port = int(re.search(r'listen = ".*:(\d+)"', cluster.conf("web").read_text())[1])
+        until(self.is_ready, 20, "perch-web has a state")
+
+
 def get(web, path, after=None):
     """Return an answer. after: a transaction that perch-web must have first."""
     until(

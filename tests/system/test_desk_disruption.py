@@ -13,7 +13,7 @@ from cluster import BIN, Cluster, run, until
 from desk import Desk
 from pyclient import now_ms
 from signer import Signer
-from web_client import Web, get, submit
+from web_client import PageServer, get, submit
 
 MINUTE, HOUR = 60000, 3600000
 PADS = "ABCDEFGHIJKLMNOP"  # as many as a port can have
@@ -65,7 +65,7 @@ def cluster():
 
 @pytest.fixture(scope="module")
 def web(cluster):
-    return Web(cluster)
+    return PageServer(cluster)
 
 
 @pytest.fixture(scope="module")

@@ -18,7 +18,7 @@ from desk import Desk
 from hours_form import hours_of_form, random_hours
 from pyclient import identity_of, unpack
 from signer import CODES, Signer
-from web_client import RAW, Web, get
+from web_client import RAW, PageServer, get
 
 from selenium.webdriver import ActionChains, Keys
 
@@ -92,7 +92,7 @@ def cluster():
 
 @pytest.fixture(scope="module")
 def web(cluster):
-    return Web(cluster)
+    return PageServer(cluster)
 
 
 @pytest.fixture(scope="module", autouse=True)
