@@ -195,8 +195,8 @@ paths:
         The owner changes the fields that it sends; dronePortId is needed. An
         empty text removes a value. activeStatus 3 and 4 close the pad on the
         ledger, which ends the reservations in that time; they replace only a
-        closure that this service has made. 1 and 2 end the port's own closure,
-        or else its plan, but never a closure of the authority.
+        closure that this service has made. 1 and 2 end that closure, or else
+        its plan, but never one of the port's staff or the authority.
         portType 0 is a rule on the ledger that refuses new reservations.
       requestBody:
         required: true

@@ -677,18 +677,20 @@ def test_closes_pads(cluster, service):
     )
 
 
-def test_the_end_of_a_repair_leaves_the_closure_of_the_port(cluster):
+def test_no_status_opens_a_pad_that_the_staff_have_closed(cluster):
     service = Service(cluster, "opener", "--controller", cluster.dir / "keys/kansai.key")
     for more in "--pad B --reason repair", "--all-pads --reason wind":
         cluster.wallet("kansai", f"close-pad --port kansai --until +1m {more}")
 
     alice = Caller(service, "alice")
     until(lambda: "kansai.C" in alice.ports(activeStatus="3,4"), 20, "the closures")
-    for pads in "ABC", "AC":
-        alice.ok("PUT", "/info", {"dronePortId": "kansai.B", "activeStatus": 2})
-        (wind,) = cluster.wallet("bob", "inquire kansai")["closures"]
-        assert (wind["reason"], wind["pads"]) == ("wind", list(pads))
-    cluster.wallet("kansai", "open-pad --port kansai --all-pads")
+    for pad in "kansai.B", "kansai.C":
+        text = alice.refused(409, "PUT", "/info", {"dronePortId": pad, "activeStatus": 2})
+        assert "open-pad" in text, text
+    closures = cluster.wallet("bob", "inquire kansai")["closures"]
+    assert sorted(each["pads"] for each in closures) == [list("ABC"), ["B"]]
+    for more in "--all-pads", "--pad B":
+        cluster.wallet("kansai", f"open-pad --port kansai {more}")
     service.stop()
 
 
@@ -708,6 +710,7 @@ def test_a_closure_leaves_that_of_the_staff(cluster):
         end = time.strftime("%FT%TZ", time.gmtime(int(time.time() / 10) * 10 + seconds))
         assert reasons_after(4, **begun, inactiveTimeTo=end) == ["maintenance", "repair"]
     assert reasons_after(2) == ["repair"]
+    alice.refused(409, "PUT", "/info", {"dronePortId": "kansai.B", "activeStatus": 2})
     cluster.wallet("kansai", "open-pad --port kansai --pad B")
     service.stop()
 

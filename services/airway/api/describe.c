@@ -181,23 +181,6 @@ static bool is_own(const struct named_pad *named,
 	return is_found;
 }
 
-/* True if another pad has this closure, too. */
-static bool is_shared(
-	const struct named_pad *named, const struct perch_closure *closure)
-{
-	for (size_t i = 0; i < named->port.pads_count; i++) {
-		const struct perch_pad *pad = &named->port.pads[i];
-
-		for (size_t k = 0; i != named->pad && k < pad->closures_count;
-			k++) {
-			if (pad->closures[k].number == closure->number &&
-				pad->closures[k].from == closure->from)
-				return true;
-		}
-	}
-	return false;
-}
-
 /* True if this service has given the pad this closure already. An equal one by
  * the staff does not count, because they may end theirs. */
 static bool has_closure(
@@ -216,23 +199,11 @@ static bool has_closure(
 	return false;
 }
 
-/* The maker of a closure by the port: this service, or another one for one pad
- * or for all. */
-enum closure_origin { BY_SERVICE, FOR_PAD, FOR_PORT, CLOSURE_ORIGINS };
-
-static enum closure_origin origin_of(const struct named_pad *named,
-	const struct perch_closure *closure, time_ms now)
-{
-	if (is_own(named, closure, now))
-		return BY_SERVICE;
-	return is_shared(named, closure) ? FOR_PORT : FOR_PAD;
-}
-
-/* End the port's closures that are in force, or else cancel its plans. The end
- * of a repair must not open the pad in a storm, so a request ends only those of
- * the first origin that has any. If only the authority has closed the pad, the
- * ledger refuses and says why. */
-static void write_opening(
+/* End this service's closures that are in force, or else cancel its plans. It
+ * ends no other closure: a caller repeats its requests, and does not know why
+ * the staff have closed the pad. Return false if only they keep it closed. If
+ * the authority does, the ledger refuses and says why. */
+static bool write_opening(
 	struct perch_tx *tx, const struct named_pad *named, time_ms now)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
@@ -243,23 +214,21 @@ static void write_opening(
 
 	if (!pad->open)
 		CHECK(perch_tx_open_pad(tx, port, pad->name, 0) == PERCH_OK);
-	for (enum closure_origin origin = BY_SERVICE;
-		origin < CLOSURE_ORIGINS &&
-		(origin == BY_SERVICE || tx->op_count == 0);
-		origin++) {
-		for (size_t i = 0; i < pad->closures_count; i++) {
-			const struct perch_closure *one = &pad->closures[i];
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		const struct perch_closure *one = &pad->closures[i];
 
-			if (is_by_port(one, now) &&
-				(one->from <= now || !is_closed) &&
-				origin_of(named, one, now) == origin)
-				CHECK(perch_tx_open_pad(tx, port, pad->name,
-					      one->number) == PERCH_OK);
-		}
+		if ((one->from <= now || !is_closed) && is_own(named, one, now))
+			CHECK(perch_tx_open_pad(tx, port, pad->name,
+				      one->number) == PERCH_OK);
 	}
-	if (tx->op_count == 0 && present != NULL)
-		CHECK(perch_tx_open_pad(tx, port, pad->name, present->number) ==
-			PERCH_OK);
+	if (tx->op_count > 0 || present == NULL)
+		return true;
+	if (!present->by_authority)
+		return false;
+
+	CHECK(perch_tx_open_pad(tx, port, pad->name, present->number) ==
+		PERCH_OK);
+	return true;
 }
 
 /* True if the pad has a reservation that this closure must move or end. */
@@ -306,8 +275,9 @@ static void write_again(struct perch_tx *tx,
 
 /* Build the operations that give the pad the closure that the request wants. It
  * replaces this service's own one of the same kind, immediate or planned. But a
- * plan never opens a pad, so it replaces no plan that has begun. */
-static void write_closure(struct perch_tx *tx,
+ * plan never opens a pad, so it replaces no plan that has begun. Return false
+ * if the request wants to open a pad that the staff have closed. */
+static bool write_closure(struct perch_tx *tx,
 	const struct airway_request *request, const struct named_pad *named)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
@@ -321,15 +291,13 @@ static void write_closure(struct perch_tx *tx,
 		status == STATUS_MAINTENANCE ? "maintenance" : "not usable";
 
 	perch_tx_start(tx, PERCH_ALL);
-	if (status < STATUS_NOT_USABLE) {
-		if (status != 0 && !request->is_granted)
-			write_opening(tx, named, now);
-		return;
-	}
+	if (status < STATUS_NOT_USABLE)
+		return status == 0 || request->is_granted ||
+		       write_opening(tx, named, now);
 	if (request->is_granted || until <= now ||
 		has_closure(named, from, until, now)) {
 		write_again(tx, request, named, until);
-		return;
+		return true;
 	}
 
 	bool is_planned = from > now;
@@ -345,6 +313,7 @@ static void write_closure(struct perch_tx *tx,
 	struct perch_close_pad closure = {port, pad->name,
 		is_planned ? from : 0, until == FOR_EVER ? 0 : until, reason};
 	CHECK(perch_tx_close_pad(tx, &closure) == PERCH_OK);
+	return true;
 }
 
 /* Find the key of --controller that may do most at a port, or NULL. */
@@ -450,7 +419,18 @@ static void describe(struct airway_request *request, bool is_new)
 		!check_removed(request, &pad, is_new))
 		return;
 
-	write_closure(&tx, request, &pad);
+	if (!write_closure(&tx, request, &pad)) {
+		airway_refuse(request, HTTP_CONFLICT,
+			TEXT(request,
+				"the port's staff have closed %s, and this "
+				"service ends only its own closures; "
+				"leave out activeStatus, or ask the staff to "
+				"open the pad at their desk or with "
+				"perch-wallet open-pad"),
+			id);
+		return;
+	}
+
 	if (is_new || field_of(request->values, "portType") != NULL)
 		ban_write(&tx, request, &pad,
 			field_integer(request->values, "portType", 1) == 0
