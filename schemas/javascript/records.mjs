@@ -5,6 +5,9 @@ import {same, states} from "./messages.mjs";
 /** @typedef {Messages["record_reservation"]} Booking */
 /** @typedef {Messages["record_pad"]} PadRecord */
 
+export const DEPARTURE = 1,
+  ARRIVAL = 2; // movements
+
 // The flags of a reservation.
 export const AIRBORNE = 1,
   ON_PAD = 2,
@@ -60,6 +63,7 @@ export function hindranceOf(pad, now, {flags, asked} = {flags: 0, asked: 0}) {
 /**
  * Return the pad whose lock keeps a reservation from a clearance on `pad`. An
  * aircraft may have a lock on another pad of the group, and may renew its own.
+ * Any of its landings renews the lock of a landing.
  * @param {Messages["record_port"]} port
  * @param {PadRecord} pad
  * @param {Booking} record
@@ -71,7 +75,8 @@ export const lockedInWay = (port, pad, record) =>
     // The lock keeps an operator's former key, so its reservation counts, too.
     const isFor = same(lock.reservation, record.id);
     const isOwn = isFor || same(lock.operator_key, record.operator_key);
-    const isFree =
-      name !== pad.name || (isFor && lock.movement === record.movement);
+    const isRenewal =
+      lock.movement === record.movement && (isFor || lock.movement === ARRIVAL);
+    const isFree = name !== pad.name || isRenewal;
     return !(isOwn && isFree && lock.aircraft === record.aircraft);
   });

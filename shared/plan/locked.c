@@ -27,11 +27,14 @@ static bool has_aircraft(
 	       has_operator(lock, flight);
 }
 
+/* Any landing of an aircraft renews the lock of its earlier landing. */
 static bool can_renew(
 	const struct perch_lock *lock, const struct perch_reservation *flight)
 {
-	return memcmp(&lock->reservation, &flight->id, ID_SIZE) == 0 &&
-	       lock->movement == flight->movement && has_aircraft(lock, flight);
+	return lock->movement == flight->movement &&
+	       has_aircraft(lock, flight) &&
+	       (lock->movement == PERCH_ARRIVAL ||
+		       memcmp(&lock->reservation, &flight->id, ID_SIZE) == 0);
 }
 
 const struct perch_pad *locked_in_way(const struct perch_port *port,

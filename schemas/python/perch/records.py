@@ -49,14 +49,15 @@ def hindrance_of(pad: Fields, now: int, record: Fields | None = None) -> str:
 
 def locked_in_way(port: Fields, pad: Fields, record: Fields) -> Fields | None:
     """Return the pad whose lock keeps a reservation from a clearance on `pad`. An aircraft
-    may have a lock on another pad of the group, and may renew its own."""
+    may have a lock on another pad of the group, and may renew its own. Any of its landings
+    renews the lock of a landing."""
     for other in port["pads"]:
         for lock in other["lock"] if other["group"] == pad["group"] else ():
             # The lock keeps an operator's former key, so its reservation counts, too.
             is_for = lock["reservation"] == record["id"]
             is_own = is_for or lock["operator_key"] == record["operator_key"]
             is_free = other["name"] != pad["name"] or (
-                is_for and lock["movement"] == record["movement"]
+                lock["movement"] == record["movement"] and (is_for or lock["movement"] == ARRIVAL)
             )
             if not (is_own and is_free and lock["aircraft"] == record["aircraft"]):
                 return dict(other)

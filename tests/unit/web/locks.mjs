@@ -47,7 +47,8 @@ const LOCKS = {
   "another group": ["C", OTHER, false],
   "a renewal": ["A", OWN, false],
   "its own take-off": ["A", {...OWN, movement: "departure"}, true],
-  "its earlier landing": ["A", {...OWN, reservation: "2"}, true],
+  "its earlier landing": ["A", {...OWN, reservation: "2"}, false],
+  "another operator's landing": ["A", {...OWN, wallet: "bob"}, true],
   "its own lock beside it": ["B", {...OWN, reservation: "2"}, false],
   "another operator's word": ["B", {...OWN, wallet: "bob"}, true],
 };

@@ -27,7 +27,8 @@ export function lockedPad(row, pads) {
 
     const isOwn = lock.aircraft === row.aircraft && lock.wallet === row.wallet;
     const isRenewal =
-      lock.reservation === row.reservation && lock.movement === row.movement;
+      lock.movement === row.movement &&
+      (lock.reservation === row.reservation || lock.movement === "arrival");
     return !isOwn || (pad === own && !isRenewal);
   });
 }
