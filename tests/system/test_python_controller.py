@@ -126,6 +126,20 @@ def test_a_lock_holds_its_pad_group():
     assert tasks_of(*others, pending=["A"]) == [(Request, "Z")]
 
 
+def test_a_landing_renews_the_withdrawn_lock_of_its_aircraft():
+    again = record("X", id=b"another landing")
+    assert tasks_of(withdrawn("X"), again) == [(Unreported, "X"), (Request, "X")]
+    assert tasks_of(withdrawn("X", asked=NOW)) == [(Unreported, "X"), (Request, "X")]
+    for locked, asking in (
+        (cleared("X"), again),
+        (withdrawn("X", movement=DEPARTURE), again),
+        (withdrawn("X"), again | {"operator_key": b"bob"}),
+        (withdrawn("X"), again | {"pad": "B"}),
+        (withdrawn("X", movement=DEPARTURE), again | {"movement": DEPARTURE}),
+    ):
+        assert (Request, "X") not in tasks_of(locked, asking)
+
+
 def test_only_a_lock_gives_an_order():
     assert tasks_of(record("X", state=CLEARED, asked=0, until=NOW + MINUTE_MS)) == []
 
@@ -193,7 +207,7 @@ def test_the_lock_of_an_unidentified_landing_runs_out():
     assert tasks_of(*both) == [(Occupant, "X")]
     assert tasks_of(*both, now=NOW + MINUTE_MS) == [(Unreported, "X")]
     recalled = withdrawn("X", asked=NOW, flags=AIRBORNE)
-    assert tasks_of(recalled, blocked=1) == [(Unreported, "X")]
+    assert tasks_of(recalled, blocked=1) == [(Unreported, "X"), (Occupant, "")]
 
 
 def test_seen_emergencies_go_first_and_then_unseen_ones():
@@ -383,6 +397,24 @@ def test_a_button_stops_a_pad_without_the_ledger(offline):
         offline.stop_pad("Z")
 
 
+def test_a_refused_stop_holds_but_is_repeated_ever_more_rarely(offline, monkeypatch):
+    _, other = read(offline, record("X"), record("Z", "C"))
+    offline.stop_pad("A")
+    offline.clear(other)
+    offline._client.submit.side_effect = perch.Refused("role", "")
+    began, tries = time.monotonic(), []
+    for tick in range(1200):  # 10 minutes
+        monkeypatch.setattr("time.monotonic", lambda at=began + tick / 2: at)
+        if answer := offline._next_answer():
+            offline._deliver(answer)
+            tries.append(answer.name)
+    assert tries[:2] == ["stop_pad", "clear"] and 5 < len(tries) < 15
+
+    assert read(offline, record("X")) == [] and not offline._next_answer()
+    offline.stop_pad("A")
+    assert offline._next_answer().name == "stop_pad"
+
+
 def test_an_older_network_gets_no_clearance(offline):
     offline._evaluators.retry.return_value.port["next_number"] = 0
     with pytest.raises(perch.PerchError, match="raise the version"):
@@ -459,6 +491,40 @@ def test_an_unidentified_object_is_reported_once(offline, monkeypatch, own, pad)
     assert sent(offline) == ["unused"]
 
 
+@pytest.mark.parametrize("movement, name", [(ARRIVAL, "landed"), (DEPARTURE, "departed")])
+def test_a_movement_is_reported_once_after_the_staff_have_ended_its_lock(offline, movement, name):
+    (unreported,) = read(offline, withdrawn("X", movement=movement))
+    unlocked = record("X", movement=movement, asked=0)
+    for reports, wanted in (0, [(name, 1)]), (1, []):
+        read(offline, unlocked, reports=reports)
+        offline.moved(unreported, identified=True)
+        assert sent(offline, "sequence") == wanted
+
+
+def test_a_movement_that_the_staff_have_reported_is_not_repeated(offline):
+    for task in read(offline, cleared("X"), cleared("Z", pad="C", movement=DEPARTURE)):
+        read(offline, record("X", state=OCCUPIED, asked=0))
+        offline.moved(task, identified=True)
+    assert sent(offline) == []
+
+
+@pytest.mark.parametrize("answer", [perch.Controller.moved, perch.Controller.stayed])
+def test_no_unused_overtakes_the_former_controllers_landing(offline, answer):
+    offline._leased_at = time.monotonic()
+    over = locking(record("X", asked=0), withdrawn=NOW - 1, until=NOW - 1)
+    (unreported,) = read(offline, over, blocked=1)
+    for leased_s, wanted in (1, []), (59, []), (64, ["unused"]):
+        offline._leased_at = time.monotonic() - leased_s
+        answer(offline, unreported)
+        assert sent(offline) == wanted
+
+
+def test_a_new_controller_frees_an_empty_pad_at_once(offline):
+    offline._leased_at = time.monotonic()
+    offline.stayed(*read(offline, withdrawn("X")))
+    assert sent(offline) == ["unused"]
+
+
 def test_a_late_report_of_a_take_off_frees_no_pad(offline):
     stay = record("X", state=OCCUPIED, asked=0)
     offline.moved(*read(offline, stay, withdrawn("X", movement=DEPARTURE)))
@@ -482,7 +548,7 @@ def test_a_postponed_report_holds_only_its_group(offline):
     unreported, request = read(offline, withdrawn("X"), record("Y", "B"), record("Z", "C"))
     offline.postpone(unreported)
     assert offline.tasks() == [request]
-    next_stop = locking(record("X"), number=2, first=2, withdrawn=NOW)
+    next_stop = locking(record("X", asked=0), number=2, first=2, withdrawn=NOW)
     assert kinds_of(read(offline, next_stop)) == [(Unreported, "X")]
 
 

@@ -3,7 +3,7 @@
 Separate threads send the heartbeats, send the program's answers, and read the port's
 proved state, from which tasks.py derives the tasks. So no call waits for the network, and
 a slow transaction delays no stop. Of the past, the controller keeps only what the ledger
-does not show yet: its answers, and the orders that it has ended.
+does not show: its answers, the orders that it has ended, and each pad's last movement.
 """
 
 import math
@@ -33,13 +33,14 @@ from .tasks import (
     is_in_force,
     is_routine,
 )
-from .transactions import older_network
+from .transactions import VALID_MS, older_network
 from .values import MILLISECOND, ms_of, now_ms
 
 EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
 READ_S = 0.5  # between two reads of the port
 CURRENT_S = 4  # a read counts as the present state for so long
+REFUSED_MAX_S = 300  # longest pause before an answer is repeated that the ledger refuses
 HEARTBEAT_S, LEASE_RETRY_S = 5, 1
 KEY_TRIES = 5  # if a free lease is not granted so often, the key is wrong
 HUNG_S = 10  # a program that has not called tasks() for so long gives the port up
@@ -70,6 +71,8 @@ class Answer:
     made: int  # Unix ms
     request: Request | None = None  # which a `clear` answers
     is_sent: bool = False  # the next read shows its outcome
+    pause_s: float = READ_S  # doubles with each refusal, because each try takes a block
+    due_at: float = -math.inf  # of the next try, in time.monotonic()
 
 
 class Controller:
@@ -86,8 +89,9 @@ class Controller:
     minute in which your program has answered no task.
 
     An answer states what you measure at that moment. It returns at once, and is sent in
-    the background. An answer to a task that is out of date has no effect. The logger
-    "perch" gets outages, and the ledger's refusals; a refused task returns later.
+    the background. An answer to a task that is out of date has no effect, except that
+    moved() reports any new movement. The logger "perch" gets outages, and the ledger's
+    refusals; a refused task returns later.
     Threads can share a Controller.
     """
 
@@ -108,6 +112,8 @@ class Controller:
         self._table = NO_PORT
         self._answers: list[Answer] = []
         self._stopped: set[tuple[str, int]] = set()  # see PortState.tasks()
+        self._moved: dict[str, int] = {}  # by pad: the last lock that a movement has ended
+        self._inherited: set[tuple[str, int]] = set()  # the locks when the lease was granted
         self._has_served = False
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
@@ -247,7 +253,7 @@ class Controller:
 
     def postpone(self, task: Request | Unreported | Occupant, delay: timedelta = POSTPONE) -> None:
         """Leave a task out of tasks() for `delay`: by default 20 s. The pad group of an
-        Unreported gets no clearance meanwhile."""
+        Unreported gets no clearance for another aircraft meanwhile."""
         with self._changed:
             self._answered_at = time.monotonic()
             self._postponed[task] = self._answered_at + delay.total_seconds()
@@ -262,16 +268,18 @@ class Controller:
     def stop_pad(self, pad: str, reason: str = "stop button") -> None:
         """Stop a pad, because a person has pressed a button beside it. Its Clearance becomes
         Unreported at once, also without the network. The stop reaches the ledger later, and
-        belongs to the controller's key. Only the staff release it."""
+        belongs to the controller's key. Only the staff release it. If the ledger refuses
+        the stop, it holds here, and is repeated after ever longer pauses."""
         fields = {"port": self.port, "pad": pad, "reason": reason}
         check("op_stop_pad", fields)
         with self._changed:
             known = self._state().pads
             must(pad and (pad in known or not known), f"pad: {self.port} has no pad {pad!r}")
-            if not any(
-                each.name == "stop_pad" and each.pad == pad and not each.is_sent
-                for each in self._answers
-            ):
+            for each in self._answers:
+                if each.name == "stop_pad" and each.pad == pad and not each.is_sent:
+                    each.due_at = -math.inf
+                    break
+            else:
                 self._send(pad, "stop_pad", **fields)
             self._present_tasks()  # ends the Clearance, even if the stop is released very soon
 
@@ -279,34 +287,43 @@ class Controller:
         self, task: Clearance | Unreported, at: datetime | None = None, *, identified: bool = False
     ) -> None:
         """Report that the aircraft has landed or taken off. `at` is the measured time of the
-        movement: by default now. A movement after the end of the clearance is an incursion.
-        The report outlasts an outage. For the Clearance of a take-off, it also states that
-        the pad is empty now; after Unreported, an Occupant asks for that.
+        movement: by default now. A movement after the end of the clearance is an incursion,
+        and so is one whose lock the staff have ended meanwhile. The report outlasts an outage.
+        For the Clearance of a take-off, it also states that the pad is empty now; after
+        Unreported, an Occupant asks for that.
 
         Set `identified` if a person or a device has recognised the aircraft that has landed.
         Otherwise it may be a passer-by, so the group stays locked until the clearance has run
         out. The task then returns as Unreported, and either answer frees the group."""
         measured = now_ms() if at is None else ms_of("at", at)
         with self._changed:
-            if not (lock := self._lock_of(task)):
+            lock = self._lock_of(task)
+            if not lock and not self._lacks_movement(task, identified):
                 return
+            if identified or not task.is_landing:
+                self._moved[task.pad] = task.lock
+
             if not task.is_landing:
                 self._report(task, "departed", time=measured)
                 if isinstance(task, Clearance):
                     self._send(task.pad, "vacated", port=self.port, pad=task.pad, time=now_ms())
-            elif self._has_landing(task, identified):
-                self._end_lock(task, lock, lock["until"])
+            elif lock and self._has_landing(task.pad, lock["reservation"], identified):
+                self._end_lock(task, lock, max(lock["until"], self._inherited_until(task)))
             else:
                 self._report(task, "landed", identified=int(identified), time=measured)
                 self.postpone(Occupant(task.pad, task.aircraft))
 
     def stayed(self, task: Unreported) -> None:
         """Report that the aircraft has not moved, and no longer will: it is still on the pad,
-        or has broken off its approach. Never say so because a sensor is silent. If the ledger
-        has not withdrawn the clearance yet, the task returns after that."""
+        or has broken off its approach. Never say so because a sensor is silent, and answer
+        with moved() if an unknown object is on a landing's pad. If the ledger has not
+        withdrawn the clearance yet, the task returns after that."""
         with self._changed:
-            if lock := self._lock_of(task):
-                self._end_lock(task, lock, lock["withdrawn"])
+            if not (lock := self._lock_of(task)):
+                return
+            is_taken = self._table.pad(task.pad)["blocked"] or self._state().on_pad(task.pad)
+            inherited = self._inherited_until(task) if task.is_landing and is_taken else 0
+            self._end_lock(task, lock, max(lock["withdrawn"], inherited))
 
     def vacated(self, occupant: Occupant) -> None:
         """Report that the pad is empty."""
@@ -320,15 +337,41 @@ class Controller:
         answered after its end, but an old task must not end the pad's next lock."""
         self._answered_at = time.monotonic()
         lock = self._state().locks.get(task.pad)
-        is_reported = any(each.pad == task.pad and each.name in COUNTED for each in self._answers)
-        return lock if lock and lock["first"] == task.lock and not is_reported else None
+        is_own = lock and lock["first"] == task.lock
+        return lock if is_own and not self._is_reporting(task.pad) else None
 
-    def _has_landing(self, task: Clearance | Unreported, identified: bool) -> bool:
+    def _is_reporting(self, pad: str) -> bool:
+        return any(each.pad == pad and each.name in COUNTED for each in self._answers)
+
+    def _lacks_movement(self, task: Clearance | Unreported, identified: bool) -> bool:
+        """True if a task's lock has ended without its movement, as by the staff's `unused`.
+        Without a report, the ledger would take the pad of a landed aircraft for empty."""
+        state, reservation = self._state(), bytes.fromhex(task.reservation)
+        if task.pad not in state.pads or self._is_reporting(task.pad):
+            return False
+        if task.lock <= self._moved.get(task.pad, 0):
+            return False
+
+        newer = state.locks.get(task.pad)
+        if newer and newer["aircraft"] == task.aircraft:  # its task gets the movement
+            return False
+        if task.is_landing:
+            return not self._has_landing(task.pad, reservation, identified)
+        return reservation in state.records  # a report of the take-off releases it
+
+    def _has_landing(self, pad: str, reservation: bytes, identified: bool) -> bool:
         """True if the ledger has this report already. A second one would be an incursion."""
-        record = self._table.records.get(bytes.fromhex(task.reservation))
-        is_blocked = self._table.pad(task.pad)["blocked"]
-        is_recorded = record and record["pad"] == task.pad and has_landed(record)
-        return bool(is_recorded or (is_blocked and not identified))
+        record = self._table.records.get(reservation)
+        is_recorded = record and record["pad"] == pad and has_landed(record)
+        return bool(is_recorded or (self._table.pad(pad)["blocked"] and not identified))
+
+    def _inherited_until(self, task: Clearance | Unreported) -> int:
+        """Return when the former controller's last report under a lock expires, or 0. An
+        earlier `unused` could overtake its `landed`, which would then be an incursion."""
+        if (task.pad, task.lock) not in self._inherited:
+            return 0
+        leased = now_ms() - int(1000 * max(time.monotonic() - self._leased_at, 0))
+        return leased + VALID_MS + CLOCK_MS
 
     def _report(self, task: Clearance | Unreported, name: str, **fields: int) -> None:
         sequence = self._table.pad(task.pad)["reports"] + 1
@@ -463,13 +506,14 @@ class Controller:
             pause(0)  # ends the thread after close()
 
     def _send_answers(self) -> None:
-        def first() -> Answer | None:
-            return next((each for each in self._answers if not each.is_sent), None)
-
         while True:
             with self._changed:
-                answer = self._changed.wait_for(first, READ_S)
+                answer = self._changed.wait_for(self._next_answer, READ_S)
             pause(READ_S if answer and not self._deliver(answer) else 0)
+
+    def _next_answer(self) -> Answer | None:
+        due = (each for each in self._answers if each.due_at <= time.monotonic())
+        return next((each for each in due if not each.is_sent), None)
 
     # ---- the ledger ----
 
@@ -486,6 +530,8 @@ class Controller:
             is_lost = refused.code == "expired"
             if not is_lost and refused.code != "sequence":
                 log.warning("pad %s: '%s' is refused: %s", answer.pad, answer.name, refused)
+                answer.pause_s = min(2 * answer.pause_s, REFUSED_MAX_S)
+                answer.due_at = time.monotonic() + answer.pause_s
             if answer.request:
                 self.postpone(answer.request)
             # Until the ledger has a stop, only its answer keeps aircraft off the pad.
@@ -523,8 +569,11 @@ class Controller:
             raise PerchError(older_network("1 or 2"))
 
         with self._changed:
+            is_first = self._read_at < self._leased_at <= began
             before, self._table, self._read_at = self._state(), table, began
             state = self._state()
+            if is_first:
+                self._inherited = {(pad, lock["first"]) for pad, lock in state.locks.items()}
             for answer in sent:
                 self._check_answer(answer, state)
             # A take-off may leave a blocked pad, but not one that has just been entered.

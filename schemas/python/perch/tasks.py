@@ -80,7 +80,8 @@ class Clearance(Movement):
 class Unreported(Movement):
     """A clearance has ended, and its lock waits for a report. Stop the aircraft, but never
     its motors in the air. Answer with moved() or stayed(); until then, its pad group gets
-    no clearance. If you cannot tell yet, postpone() it."""
+    no clearance, except for this aircraft's new Request to land on this pad. If you cannot
+    tell yet, postpone() it."""
 
     lock: int
     """The first number of the pad's lock, as in the Clearance."""
@@ -141,7 +142,9 @@ class PortState:
         unreported = [each for each in movements if isinstance(each, Unreported)]
 
         waiting = {self.group(pad) for pad in pending if pad in self.pads}
-        moving = waiting | {self.group(each.pad) for each in movements}
+        moving = waiting | {
+            self.group(each.pad) for each in movements if not self.asks_again(each.pad)
+        }
         requests = [
             each for each in self.requests(clearances) if self.group(each.pad) not in waiting
         ]
@@ -198,13 +201,12 @@ class PortState:
 
     def requests(self, clearances: list[Clearance]) -> Iterator[Request]:
         """Yield the requests that the ledger would grant, in the order of their answers."""
-        locked = {self.group(pad) for pad in self.locks}
         ordered = {each.reservation for each in clearances}
         for record in sorted(self.records.values(), key=rank_of):
             if record["id"].hex() in ordered:
                 is_due = self.needs_renewal(record)
             else:
-                is_due = self.asks(record) and self.group(record["pad"]) not in locked
+                is_due = self.asks(record) and not self.is_locked_out(record)
             if is_due and self.may_clear(record):
                 yield Request(
                     record["id"].hex(),
@@ -216,6 +218,20 @@ class PortState:
                     is_closed=is_closed(self.pads[record["pad"]], self.now),
                     is_renewal=record["state"] == CLEARED,
                 )
+
+    def is_locked_out(self, record: Fields) -> bool:
+        """True if a lock of the group needs its report first. A landing may renew its own
+        aircraft's withdrawn lock on its pad, which protects nobody from that aircraft."""
+        pad = self.pads[record["pad"]]
+        locked = [name for name in self.locks if self.group(name) == pad["group"]]
+        if locked != [pad["name"]] or record["movement"] != ARRIVAL:
+            return bool(locked)
+        return not pad["lock"][0]["withdrawn"] or bool(locked_in_way(self.port, pad, record))
+
+    def asks_again(self, pad: str) -> bool:
+        """True if a landing could renew the pad's lock, so an Occupant must not wait for it."""
+        here = (each for each in self.records.values() if each["pad"] == pad)
+        return any(self.asks(each) and not self.is_locked_out(each) for each in here)
 
     def asks(self, record: Fields) -> bool:
         has_begun = record["start"] <= self.now or record["flags"] & EMERGENCY
