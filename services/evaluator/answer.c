@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/convert.h"
+#include "client/stream.h"
 #include "clock/clock.h"
 #include "contract/keys.h"
 #include "contract/policy/policy.h"
@@ -182,9 +183,20 @@ static enum err on_simulate(struct evaluator *evaluator,
 	return ERR_OK;
 }
 
+static void certify(const struct evaluator *evaluator, struct proof *proof)
+{
+	const struct perch *client = evaluator->newest == &evaluator->replay
+					     ? evaluator->client
+					     : evaluator->present.client;
+
+	if (client != NULL)
+		stream_certify(client, &evaluator->newest->head, proof);
+}
+
 /* Prove the port of this name, and set `index` to its position. */
-static enum err prove(struct evaluator *evaluator, struct proof *out,
-	uint8_t port[RECORD_PORT_BYTES_MAX], size_t *index, struct view name)
+static enum err prove(struct evaluator *evaluator, const struct query *query,
+	struct proof *out, uint8_t port[RECORD_PORT_BYTES_MAX], size_t *index,
+	struct view name)
 {
 	const struct replay *newest = evaluator->newest;
 
@@ -195,6 +207,8 @@ static enum err prove(struct evaluator *evaluator, struct proof *out,
 	out->header = newest->head.header_bytes;
 	out->signature = newest->head.signature;
 	state_proof(newest->state, *index, out, port);
+	if (query->origin.takes_certificates)
+		certify(evaluator, out);
 	return ERR_OK;
 }
 
@@ -204,8 +218,8 @@ static enum err on_proof(struct evaluator *evaluator, const struct query *query,
 	struct proof proof;
 	uint8_t port[RECORD_PORT_BYTES_MAX];
 	size_t index;
-	enum err err =
-		prove(evaluator, &proof, port, &index, query->proof.port);
+	enum err err = prove(
+		evaluator, query, &proof, port, &index, query->proof.port);
 
 	if (err != ERR_OK)
 		return err;
@@ -222,8 +236,8 @@ static enum err on_first(struct evaluator *evaluator, const struct query *query,
 	struct first_proof first;
 	uint8_t port[RECORD_PORT_BYTES_MAX];
 	size_t index;
-	enum err err =
-		prove(evaluator, &first.proof, port, &index, asked->port);
+	enum err err = prove(
+		evaluator, query, &first.proof, port, &index, asked->port);
 
 	if (err != ERR_OK)
 		return err;
@@ -246,8 +260,8 @@ static enum err on_window(struct evaluator *evaluator,
 
 	if (asked->end <= asked->start)
 		return ERR_TIME;
-	enum err err =
-		prove(evaluator, &found.proof, port, &index, asked->port);
+	enum err err = prove(
+		evaluator, query, &found.proof, port, &index, asked->port);
 	if (err != ERR_OK)
 		return err;
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/stream.h"
 #include "clock/clock.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
@@ -229,14 +230,16 @@ static void save(struct evaluator *evaluator)
 }
 
 /* Take one step of the archive's work, or wait for one. While the disk or the
- * signatures are behind, execute no block, and answer queries. */
-static void follow(struct evaluator *evaluator, time_ms wait_ms)
+ * signatures are behind, execute no block, and answer queries. Return true if
+ * it has executed a block, and the next one is at hand. */
+static bool follow(struct evaluator *evaluator, time_ms wait_ms)
 {
 	bool is_full = archive_is_due(evaluator->archive) &&
 		       archive_is_committing(evaluator->archive);
 	bool has_query;
 	bool is_saving = saver_step(&evaluator->saver);
 	bool is_behind = signatures_are_behind(evaluator) || is_full;
+	bool has_more = false;
 	struct perch_event event;
 
 	bus_set_idle(evaluator->server.socket,
@@ -251,12 +254,15 @@ static void follow(struct evaluator *evaluator, time_ms wait_ms)
 			   present_wait(evaluator, is_saving ? 0 : wait_ms))) {
 		on_event(evaluator, &event);
 		/* More blocks may wait, and they come first. */
-		if (event.type == PERCH_EVENT_BLOCK)
+		if (event.type == PERCH_EVENT_BLOCK) {
 			bus_set_idle(evaluator->server.socket, false);
+			has_more = stream_has_more(evaluator->client);
+		}
 	}
 
 	if (archive_is_due(evaluator->archive))
 		save(evaluator);
+	return has_more;
 }
 
 static int run(struct evaluator *evaluator, int signal_fd)
@@ -271,10 +277,14 @@ static int run(struct evaluator *evaluator, int signal_fd)
 	present_open(evaluator);
 	perch_wake_on(evaluator->client, signal_fd);
 	while (signals_take(signal_fd) == 0) {
-		follow(evaluator, has_keys_left ? 0 : SAVE_MS);
+		bool has_more = follow(evaluator, has_keys_left ? 0 : SAVE_MS);
+
 		present_work(evaluator);
 		check_nodes(evaluator);
-		answer_requests(evaluator);
+		/* Proofs need a certificate, which only the last one of the
+		 * blocks that came together has. */
+		if (!has_more || evaluator->newest != &evaluator->replay)
+			answer_requests(evaluator);
 		has_keys_left = update_keys(evaluator);
 
 		time_ms now = clock_monotonic();

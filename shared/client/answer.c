@@ -312,8 +312,8 @@ static enum perch_event_type proof_event(const struct request *request)
 							   : PERCH_EVENT_PROOF;
 }
 
-/* Decode a proof of a port's reservations. If the signatures of its block are
- * not verified yet, ask a node for them first. */
+/* Decode a proof of a port's reservations. If neither it nor an earlier answer
+ * has proved that its block is final, ask a node for the certificate first. */
 static enum err answer_proof(struct perch *client, struct request *request,
 	struct conn *conn, struct view body, struct perch_event *event)
 {

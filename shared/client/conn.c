@@ -157,8 +157,8 @@ static enum err hello_send(struct perch *client, struct conn *conn)
 	struct hello hello = {
 		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
-		.features = {view_text("proofs")},
-		.features_count = client->prove ? 1 : 0,
+		.features = {view_text("certificates"), view_text("proofs")},
+		.features_count = client->prove ? 2 : 1,
 		.network = client->network,
 		.key = client->pair.key,
 	};

@@ -18,6 +18,9 @@
 #include "crypto/merkle.h"
 #include "ledger/vote.h"
 
+/* Less than it takes to stop, restore and start all nodes. */
+enum { RECENT_MS = 5000 };
+
 enum err block_check(const struct perch *client, struct block_ref *out,
 	struct block *decoded, struct view bytes)
 {
@@ -371,7 +374,30 @@ static void export_window(
 	memcpy(out->hashes, in->hashes, in->hashes_count * HASH_SIZE);
 }
 
-static enum err open_proof(const struct perch *client, struct perch_proof *out,
+bool prove_is_recent(time_ms block_time)
+{
+	time_ms now = clock_wall();
+
+	return block_time >= now - RECENT_MS && block_time <= now + RECENT_MS;
+}
+
+/* Verify the certificate that came with a proof. A node must still be asked if
+ * unknown members have signed it, or if the block is old: a block that a
+ * restore has lost keeps its certificate, but no honest node sends that any
+ * more. */
+static enum err take_certificate(struct perch *client,
+	const struct block_ref *ref, const struct proof *proof)
+{
+	if (proof->signatures_count == 0 ||
+		!prove_is_recent((time_ms)ref->header.time))
+		return ERR_OK;
+
+	enum err err = check_signatures(client, ref, proof->signatures,
+		proof->signatures_count, proof->round);
+	return err == ERR_SIGNERS ? ERR_OK : err;
+}
+
+static enum err open_proof(struct perch *client, struct perch_proof *out,
 	struct vote_statement *block, const struct proof *proof)
 {
 	struct record_port port;
@@ -388,6 +414,8 @@ static enum err open_proof(const struct perch *client, struct perch_proof *out,
 	err = block_verify(&ref, &client->network);
 	if (err == ERR_OK)
 		err = proof_check(proof, &ref.header.state_root);
+	if (err == ERR_OK)
+		err = take_certificate(client, &ref, proof);
 	if (err != ERR_OK)
 		return err;
 	*block = statement_of(&ref);

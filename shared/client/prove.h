@@ -40,8 +40,12 @@ MUST_CHECK enum err prove_finish(struct perch *client,
 MUST_CHECK enum err prove_block(struct perch *client, uint64_t height,
 	const struct certified *certified);
 /* Decode a port's proof, a message of this type, into client->answer, and check
- * it against its header. The caller checks that a quorum has signed `block`. */
+ * it against its header. If its own certificate proves `block`, that becomes
+ * client->certified. Otherwise the caller checks that a quorum has signed it.
+ */
 MUST_CHECK enum err prove_port(struct perch *client, uint8_t type,
 	struct view body, struct vote_statement *block);
+/* True if a block with this time is so new that no restore can have lost it. */
+bool prove_is_recent(time_ms block_time);
 
 #endif

@@ -337,6 +337,19 @@ static enum err on_unknown_signers(
 	return members_refresh(client, conn, now);
 }
 
+static void accept_certificate(struct stream *stream,
+	const struct vote_statement *statement,
+	const struct certificate *certificate)
+{
+	struct stream_certificate *kept = &stream->certificate;
+
+	stream->is_proved = true;
+	kept->statement = *statement;
+	kept->count = certificate->signatures_count;
+	memcpy(kept->signatures, certificate->signatures,
+		kept->count * sizeof(kept->signatures[0]));
+}
+
 /* Check the signatures under the last block of an answer. */
 static enum err on_proof(struct perch *client, const struct conn *conn,
 	struct view body, time_ms now)
@@ -362,8 +375,23 @@ static enum err on_proof(struct perch *client, const struct conn *conn,
 	else if (!statement_same_block(&statement, &stream->last))
 		blocks_reject(client, ERR_PARENT, now);
 	else
-		stream->is_proved = true;
+		accept_certificate(stream, &statement, certificate);
 	return ERR_OK;
+}
+
+void stream_certify(const struct perch *client, const struct block_ref *block,
+	struct proof *proof)
+{
+	const struct stream_certificate *kept = &client->stream.certificate;
+
+	_Static_assert(sizeof(proof->signatures) == sizeof(kept->signatures),
+		"all fit");
+	if (!hash_equal(&kept->statement.hash, &block->hash) ||
+		!prove_is_recent((time_ms)block->header.time))
+		return;
+	proof->round = kept->statement.round;
+	proof->signatures_count = kept->count;
+	memcpy(proof->signatures, kept->signatures, sizeof(kept->signatures));
 }
 
 /* Note that a node had no new block. It may be cut off, so ask all other nodes
@@ -498,6 +526,13 @@ bool stream_tick(struct perch *client, struct perch_event *event, time_ms now)
 	return stream->stalled && stream_tick(client, event, now);
 }
 
+bool stream_has_more(const struct perch *client)
+{
+	const struct stream *stream = &client->stream;
+
+	return stream->is_proved && stream->delivered < stream->count;
+}
+
 time_ms stream_deadline(const struct perch *client)
 {
 	const struct stream *stream = &client->stream;
@@ -505,8 +540,7 @@ time_ms stream_deadline(const struct perch *client)
 
 	if (!stream->on)
 		return INT64_MAX;
-	if (stream->stalled ||
-		(stream->is_proved && stream->delivered < stream->count))
+	if (stream->stalled || stream_has_more(client))
 		return 0;
 	if (!is_waiting(client)) {
 		at = stream->polled_at + CLIENT_POLL_MS;

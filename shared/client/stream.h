@@ -8,8 +8,16 @@
 #include <perch/client.h>
 
 struct perch;
+struct block_ref;
 struct conn;
 struct request;
+
+/* The signatures that have last proved blocks of the stream. */
+struct stream_certificate {
+	struct vote_statement statement;
+	size_t count;
+	struct commit_signature signatures[CERTIFICATE_SIGNATURES_MAX];
+};
 
 struct stream {
 	bool on;
@@ -41,12 +49,21 @@ struct stream {
 	time_ms join_until;
 	struct vote_statement last; /* height, hashes of the last block */
 	bool is_proved;             /* a quorum has signed `last` */
-	int source;                 /* index of the node that sent the blocks */
+	struct stream_certificate certificate;
+	int source;         /* index of the node that sent the blocks */
 	bool members_asked; /* a node was asked for changes of the members */
 	uint64_t members_changed; /* height of the last known change then */
 	bool stalled;             /* report PERCH_EVENT_STALLED next */
 	enum err err;
 };
+
+/* True if proved blocks wait for delivery. Only the last of them has a
+ * certificate. */
+bool stream_has_more(const struct perch *client);
+/* Put the certificate of this block into a proof, if the stream has it. Leave
+ * it out if the block is so old that a client would ask a node in any case. */
+void stream_certify(const struct perch *client, const struct block_ref *block,
+	struct proof *proof);
 
 /* Deliver the next block, or ask for it. Return true if `event` was filled. */
 bool stream_tick(struct perch *client, struct perch_event *event, time_ms now);

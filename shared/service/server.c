@@ -163,16 +163,33 @@ static void refuse_frame(struct server *server, const struct origin *origin,
 		server_refuse(server, origin, err);
 }
 
+static bool has_feature(const struct hello *hello, const char *name)
+{
+	for (size_t i = 0; i < hello->features_count; i++) {
+		if (view_equal(hello->features[i], view_text(name)))
+			return true;
+	}
+	return false;
+}
+
 static void note_features(
 	struct server *server, uint32_t client, const struct hello *hello)
 {
-	uint64_t *noted = &server->takes_proofs[client % BUS_CLIENTS_MAX];
+	server->features[client % BUS_CLIENTS_MAX] = (struct client_features){
+		.client = client,
+		.proofs = has_feature(hello, "proofs"),
+		.certificates = has_feature(hello, "certificates"),
+	};
+}
 
-	*noted = 0;
-	for (size_t i = 0; i < hello->features_count; i++) {
-		if (view_equal(hello->features[i], view_text("proofs")))
-			*noted = (uint64_t)client + 1;
-	}
+static void recall_features(const struct server *server, struct origin *origin)
+{
+	const struct client_features *noted =
+		&server->features[origin->client % BUS_CLIENTS_MAX];
+	bool is_noted = noted->client == origin->client;
+
+	origin->takes_proofs = is_noted && noted->proofs;
+	origin->takes_certificates = is_noted && noted->certificates;
 }
 
 static enum err serve_hello(struct server *server, const struct query *query)
@@ -371,9 +388,7 @@ static void serve_message(struct server *server, const struct service *service,
 	origin->route_size = message->route_size;
 	origin->client = message->client;
 	origin->is_bundled = false;
-	origin->takes_proofs =
-		server->takes_proofs[origin->client % BUS_CLIENTS_MAX] ==
-		(uint64_t)origin->client + 1;
+	recall_features(server, origin);
 	query.sender = message->sender;
 	query.share = message->share;
 	memcpy(origin->request, message->frames[0].data,

@@ -24,6 +24,13 @@ struct origin {
 	uint8_t request[REQUEST_ID_SIZE];
 	bool is_bundled;   /* the request came in a bundle */
 	bool takes_proofs; /* the connection's hello had the feature `proofs` */
+	bool takes_certificates; /* likewise, `certificates` */
+};
+
+/* The features of a connection's hello. */
+struct client_features {
+	uint32_t client; /* number of the connection */
+	bool proofs, certificates;
 };
 
 /* Answers to bundled requests, until server_flush. */
@@ -44,9 +51,8 @@ struct server {
 	/* The service encodes an answer here, and then calls server_answer. */
 	uint8_t body[ENVELOPE_BODY_BYTES_MAX];
 	struct held_answers held;
-	/* The number of each connection that takes proofs, plus 1. Index:
-	 * client % BUS_CLIENTS_MAX. */
-	uint64_t takes_proofs[BUS_CLIENTS_MAX];
+	/* Index: client % BUS_CLIENTS_MAX. */
+	struct client_features features[BUS_CLIENTS_MAX];
 };
 
 struct query {

@@ -77,6 +77,39 @@ def test_wallet():
     )
 
 
+def test_certificate_in_a_proof():
+    """A new block's certificate comes with the proof. It proves no other header."""
+    proofs = []
+
+    def notes(name, fields):
+        if name in ("proof", "first_proof", "window_proof"):
+            proofs.append(fields.get("proof", fields))
+
+    def borrows_the_certificate(name, fields):
+        notes(name, fields)
+        if name.endswith("proof"):
+            proof, header = proofs[-1], unpack("header", proofs[-1]["header"])
+            proof["header"] = pack("header", **{**header, "height": header["height"] + 1})
+            proof["signature"] = lies.signature(node, "block", proof["header"])
+
+    def inquires_after_a_block(lie):
+        """Return what the wallet has done, if the evaluator had a block that was still new."""
+        seen = len(proofs)
+        alice.reserve("kansai", "A", 900 + 120 * seen, 960 + 120 * seen, "", 0)
+        with LyingEvaluator(cluster, lie) as liar:
+            options = " ".join(liar.option)
+            done = cluster.try_wallet("alice", f"inquire kansai --prove --timeout 2s {options}")
+        return proofs[seen:] and proofs[seen]["signatures"] and done
+
+    with Cluster(nodes=1) as cluster, contextlib.closing(signer.Signer(cluster, "alice")) as alice:
+        node = identity_of(cluster, cluster.json["nodes"][0]["name"])
+        code, out, err = until(lambda: inquires_after_a_block(notes), 30, "a certificate")
+        assert code == 0 and '"reservation"' in out, (out, err)
+
+        code, out, err = until(lambda: inquires_after_a_block(borrows_the_certificate), 30, "a lie")
+        assert code != 0 and '"reservation"' not in out, (out, err)
+
+
 def test_history_goes_on():
     """The first evaluator has other sequence numbers, as after a gap. It fails
     after one page, which ends inside a block."""

@@ -6,6 +6,7 @@
 
 #include "unit/fixtures/client_fixture.h"
 #include "unit/fixtures/certificate_builder.h"
+#include "clock/clock.h"
 #include "contract/state/layout.h"
 #include "gen/export.h"
 
@@ -226,6 +227,87 @@ TEST(a_certificate_of_one_member)
 		net.nodes[i].certificate = signed_certificate(&statement,
 			&net.nodes[1].pair, 1, &f->genesis->network);
 	assert_int_equal(ask()->type, PERCH_EVENT_FAILED);
+}
+
+/* ---- a certificate in the proof ---- */
+
+/* Let the proof be of a block of this age, and carry the nodes' certificate. */
+static void attach_certificate(time_ms age)
+{
+	struct certificate made;
+
+	f->now = clock_wall() - age;
+	sign_header(node_keys(0));
+	certify();
+	assert_int_equal(
+		certificate_decode(&made, net.nodes[0].certificate), ERR_OK);
+	memcpy(scene.proof.signatures, made.signatures,
+		sizeof(made.signatures));
+	scene.proof.signatures_count = made.signatures_count;
+	scene.proof.round = 2;
+}
+
+static unsigned certificate_queries(void)
+{
+	unsigned count = 0;
+
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		count += net.nodes[i].request_counts[MESSAGE_CERTIFICATE_QUERY];
+	return count;
+}
+
+/* The proof holds if the nodes certify its block, and only then. */
+static void assert_needs_a_node(void)
+{
+	assert_int_equal(ask()->type, PERCH_EVENT_PROOF);
+	assert_int_equal(certificate_queries(), 1);
+	perch_close(&net.client);
+
+	for (size_t i = 0; i < FAKE_NODES; i++)
+		net.nodes[i].refusal = "not_found";
+	assert_int_equal(ask()->type, PERCH_EVENT_FAILED);
+}
+
+TEST(a_proof_with_its_certificate_needs_no_node)
+{
+	attach_certificate(0);
+	assert_int_equal(ask()->type, PERCH_EVENT_PROOF);
+	assert_int_equal(certificate_queries(), 0);
+}
+
+TEST(a_false_or_foreign_certificate_in_a_proof)
+{
+	attach_certificate(0);
+	scene.proof.signatures[1].signature.bytes[0] ^= 1;
+	assert_refused(PERCH_ERR_SIGNATURE);
+
+	attach_certificate(0);
+	scene.proof.round++;
+	assert_refused(PERCH_ERR_SIGNATURE);
+
+	attach_certificate(0);
+	scene.proof.signatures[1] = scene.proof.signatures[0];
+	assert_refused(PERCH_ERR_ENCODING);
+
+	attach_certificate(0);
+	f->height++; /* the certificate is now that of another block */
+	sign_header(node_keys(0));
+	assert_refused(PERCH_ERR_SIGNATURE);
+}
+
+/* The others may be new members, whom the client does not know yet. */
+TEST(a_proof_with_too_few_known_signers)
+{
+	attach_certificate(0);
+	scene.proof.signatures_count = 1;
+	assert_needs_a_node();
+}
+
+/* A restore may have lost the block. */
+TEST(a_proof_with_the_certificate_of_an_old_block)
+{
+	attach_certificate(6000);
+	assert_needs_a_node();
 }
 
 /* The same voters sign both chains of a network. */
