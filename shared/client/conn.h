@@ -24,6 +24,8 @@ struct sequence {
 struct conn_feed {
 	uint64_t request_id;   /* 0: the node is not asked */
 	uint64_t next;         /* the node has covered the blocks below this */
+	uint64_t first;        /* the node has left out the blocks below */
+	unsigned gaps;         /* number of times that it has done so */
 	uint64_t final_height; /* a block that was final before the query */
 	bool has_answered;     /* since it was last chosen */
 	time_ms retry_at;      /* do not choose it before this time */

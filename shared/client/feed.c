@@ -5,6 +5,10 @@
  * query at the same time, each with its own position, and a block is delivered
  * when the first of them sends it. A node that replaces another one begins
  * where an honest node has been.
+ *
+ * A node that has just started has no feed for the blocks before. It does not
+ * count as serving then. But it is asked for the later blocks until enough
+ * others serve, because it may be the only honest node that sends a stop.
  */
 #include "client/feed.h"
 
@@ -24,6 +28,7 @@ enum {
 	WAIT_MS = 30000,
 	STALL_MS = 2000,
 	RETRY_MS = 1000,
+	GAPS_MAX = 2, /* for each time that a node is chosen */
 };
 
 /* ---- starting and ending a feed ---- */
@@ -159,7 +164,47 @@ static bool is_voter(const struct perch *client, const struct conn *conn)
 	return signers_have(&client->signers, &conn->key);
 }
 
-/* Give up the nodes that have failed. Return how many are still asked. */
+/* True if a node has left out blocks that the feed has not covered. */
+static bool has_gap(const struct perch *client, const struct conn *conn)
+{
+	return conn->feed.first > client->feed.next;
+}
+
+/* Return the nodes that serve the feed, and have covered the blocks below
+ * `next`: one bit each. */
+static uint64_t nodes_at(const struct perch *client, uint64_t next)
+{
+	uint64_t nodes = 0;
+
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		const struct conn *conn = &client->conns[i];
+
+		if (conn->feed.has_answered && conn->feed.next >= next &&
+			!has_gap(client, conn))
+			nodes |= UINT64_C(1) << i;
+	}
+	return nodes;
+}
+
+/* If `wanted` nodes serve the feed, stop asking all others. */
+static void drop_surplus(struct perch *client, size_t wanted)
+{
+	uint64_t serving = nodes_at(client, 0);
+
+	if ((size_t)__builtin_popcountll(serving) < wanted)
+		return;
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		struct conn *conn = &client->conns[i];
+
+		if (wanted > 0 && (serving >> i & 1) != 0)
+			wanted--;
+		else if (conn->feed.request_id != 0)
+			release(client, conn);
+	}
+}
+
+/* Give up the nodes that have failed. Return how many are still asked, and have
+ * no gap. */
 static size_t drop_failed(struct perch *client, time_ms now)
 {
 	size_t count = 0;
@@ -174,7 +219,7 @@ static size_t drop_failed(struct perch *client, time_ms now)
 		else if (request_find(client, conn->feed.request_id) == NULL)
 			give_up(client, conn, ERR_TIMEOUT, CLIENT_AVOID_MS,
 				now);
-		else
+		else if (!has_gap(client, conn))
 			count++;
 	}
 	return count;
@@ -205,21 +250,7 @@ static void choose_nodes(struct perch *client, time_ms now)
 
 	if (count < wanted) /* connect to another node, if there is one */
 		(void)conns_next_after(client, useless, true);
-}
-
-/* Return the nodes that serve the feed, and have covered the blocks below
- * `next`: one bit each. */
-static uint64_t nodes_at(const struct perch *client, uint64_t next)
-{
-	uint64_t nodes = 0;
-
-	for (size_t i = 0; i < client->net.node_count; i++) {
-		const struct conn_feed *each = &client->conns[i].feed;
-
-		if (each->has_answered && each->next >= next)
-			nodes |= UINT64_C(1) << i;
-	}
-	return nodes;
+	drop_surplus(client, wanted);
 }
 
 /* Even where no node may lie, one can be cut off. So two must serve. */
@@ -291,7 +322,21 @@ static enum err take_block(
 	return ERR_OK;
 }
 
-/* ERR_NOT_FOUND: the node has not indexed the blocks that were asked for.
+/* Go on at the first block that a node has indexed. A full index loses its
+ * oldest blocks all the time, so after a second gap go on at the newest one. */
+static enum err pass_gap(
+	const struct perch *client, struct conn_feed *node, uint64_t first)
+{
+	if (node->gaps == GAPS_MAX || !block_is_possible(first, clock_wall()))
+		return ERR_NOT_FOUND;
+
+	if (++node->gaps == GAPS_MAX && first < client->failover.final_height)
+		first = client->failover.final_height;
+	node->first = node->next = first;
+	return ERR_OK;
+}
+
+/* ERR_NOT_FOUND: the node keeps leaving out blocks that were asked for.
  * ERR_BEHIND: it has waited, and still lacks a block that was final before. */
 static enum err take_answer(struct perch *client, struct conn *conn,
 	struct view body, bool is_early)
@@ -311,7 +356,7 @@ static enum err take_answer(struct perch *client, struct conn *conn,
 	if (answer.chain != client->chain)
 		return ERR_NETWORK;
 	if (answer.from > from)
-		return ERR_NOT_FOUND;
+		return pass_gap(client, &conn->feed, answer.from);
 	/* Empty answers without a pause would use up a metered link. */
 	if (answer.from < from || answer.next < from ||
 		!block_is_possible(answer.next, clock_wall()) ||
@@ -413,7 +458,17 @@ static void explain_stall(struct perch *client)
 			: err_text(err));
 }
 
-/* Report that the feed is served, or is no longer. */
+static bool has_any_gap(const struct perch *client)
+{
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		if (has_gap(client, &client->conns[i]))
+			return true;
+	}
+	return false;
+}
+
+/* Report that the feed is served, or is no longer. Report a stall again if it
+ * now has a gap, because that lasts until the user skips it. */
 static bool report_state(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
@@ -424,12 +479,17 @@ static bool report_state(
 		feed->stall_at = 0;
 	else if (feed->stall_at == 0)
 		feed->stall_at = now + STALL_MS;
-	if (is_served ? feed->is_served
-		      : feed->is_stalled || now < feed->stall_at)
+
+	bool is_gap = !is_served && has_any_gap(client);
+	bool is_new_stall = !feed->is_stalled || (is_gap && !feed->has_gap);
+	if (is_served ? feed->is_served : !is_new_stall || now < feed->stall_at)
 		return false;
 
 	feed->is_served = is_served;
 	feed->is_stalled = !is_served;
+	feed->has_gap = is_gap;
+	if (is_gap)
+		feed->err = ERR_NOT_FOUND;
 	event->type = PERCH_EVENT_FEED_STATE;
 	if (!is_served) {
 		explain_stall(client);

@@ -35,6 +35,7 @@ struct client_feed {
 	int source; /* index of their node */
 	/* as last reported by PERCH_EVENT_FEED_STATE; neither at first */
 	bool is_served, is_stalled;
+	bool has_gap;     /* the reported stall was for blocks without a feed */
 	time_ms stall_at; /* when to report a stall; 0: it is served */
 	enum err err;     /* why a node was last given up */
 };

@@ -19,6 +19,7 @@ from gate import Conduct, refused
 from pyclient import expect_refused, h, pack, unpack
 
 ARRIVAL = 2
+BFT = 2  # the chain's number
 SETTLE_S = 10  # until a controller is idle
 
 
@@ -40,7 +41,7 @@ def read_feed(link, first, **subject):
 
 def height_of(who, rule, code="granted", **fields):
     """Return the height of an operation, and its reservation."""
-    _, status = who.link.ask("submit", chain=0, wait=2, tx=who.sign(rule, **fields))
+    _, status = who.link.ask("submit", chain=who.chain, wait=2, tx=who.sign(rule, **fields))
     result = unpack("receipt", status["receipt"])["ops"][0]
     assert signer.CODES[result["code"]] == code, result
     return status["height"], result["reservation"]
@@ -183,6 +184,20 @@ class FeedWorld(World):
         assert lie.told, type(lie).__name__
 
 
+class LosesIndex(Conduct):
+    """Has no feed below `first`. Its index is full, so its first answer names an earlier block."""
+
+    def __init__(self, first):
+        self.first = first
+
+    def answer(self, name, query):
+        if name != "feed_query" or query["from"] >= self.first:
+            return None
+        self.told += 1
+        first = self.first if query["wait"] else self.first - 1
+        return "feed", {"chain": query["chain"], "from": first, "next": first, "blocks": []}
+
+
 @pytest.mark.separate
 def test_libperch():
     command = [DOUBLES / "perch-booker"]
@@ -205,6 +220,10 @@ def test_libperch():
             lies.Answers(["feed_query"], refused("type")),
         ):
             world.follows(lie)
+
+        lie = LosesIndex(world.add(3))
+        with world.conduct(lie, lie), Client(world, "feed", "haneda", 1) as client:
+            assert client.wait(1) == [world.line_of(lie.first)], "the blocks after a gap"
 
 
 # ---- perch-controller ----
@@ -273,6 +292,37 @@ def test_controller():
         with controller(world, "naha", lie := lies.Answers(["feed_query"], refused("type"))):
             lands(world, alice, "naha", "JA02")
             assert lie.told and not follows_blocks(world)
+
+
+@pytest.mark.separate
+def test_a_stop_after_a_restart_of_all_nodes():
+    """No node has a feed for the blocks after the port's last one, and no evaluator shows that
+    the controller may skip them."""
+    with Cluster(nodes=4, max_faulty=1, engine="bft", controllers="sim", speed=1) as cluster:
+        names = [node["name"] for node in cluster.json["nodes"]]
+        for name in names:  # a node indexes the blocks after its last snapshot
+            cluster.set_conf(name, "keep-blocks = 8")
+        cluster.script("restart", "all")
+        alice = signer.Signer(cluster, "alice", BFT)
+        landing = alice.reserve("kansai", "A", 1, 280, "JA01", ARRIVAL)
+        assert alice.request(landing) == "granted"
+        cluster.wait_rows("kansai", event="order", order="land", aircraft="JA01")
+
+        os.kill(cluster.pid("evaluator"), signal.SIGSTOP)
+        try:
+            for hours in range(1, 25):
+                last, _ = height_of(alice, "op_reserve", **slot("naha", hours))
+            cluster.script("stop", *names)
+            cluster.script("restart", *names)
+            cluster.wait_final(last)
+
+            kansai = signer.Signer(cluster, "kansai", BFT)
+            _, feed = kansai.link.ask("feed_query", chain=BFT, from_=last - 23, port="kansai")
+            assert feed["from"] > last - 23, "the nodes have a gap"
+            height_of(kansai, "op_stop_pad", port="kansai", pad="A", reason="at work")
+            cluster.wait_rows("kansai", 10, event="order", order="abort", pad="A")
+        finally:
+            os.kill(cluster.pid("evaluator"), signal.SIGCONT)
 
 
 class LowersHead(Conduct):
