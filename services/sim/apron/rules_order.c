@@ -132,18 +132,28 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 			latest(port->awake_at, apron->now) + TAKE_OVER_MS;
 }
 
-/* Without a feed, only the timetable shows a stop. It comes from an evaluator,
- * and after an outage only when the last query has failed. */
 time_ms rules_connected_since(const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
-	time_ms unread = latest(until[STATION_CUT],
-		latest(until[STATION_LAGGING], port->cheated_at + BOOT_MS));
-	time_ms late = latest(
-		until[STATION_FLAKY], earlier_of(until[STATION_UNFED], unread));
 
 	return latest(port->awake_at,
-		latest(until[STATION_CUT], late + LATE_MESSAGE_MS));
+		latest(until[STATION_CUT],
+			until[STATION_FLAKY] + LATE_MESSAGE_MS));
+}
+
+/* Return since when the controller can know a fact that became final at this
+ * time. If it was cut off then, and all nodes have restarted since, only the
+ * timetable shows the fact. That is read when the last query has failed. */
+static time_ms known_since(const struct apron_port *port, time_ms final_at)
+{
+	const time_ms *until = port->station.until;
+	time_ms since = latest(final_at, rules_connected_since(port));
+	time_ms unread = latest(until[STATION_CUT],
+		latest(until[STATION_LAGGING], port->cheated_at + BOOT_MS));
+
+	return final_at > port->station.unfed_at
+		       ? since
+		       : latest(since, unread + LATE_MESSAGE_MS);
 }
 
 time_ms rules_healthy_since(
@@ -194,7 +204,7 @@ static bool breaks(struct apron *apron, struct apron_pad *pad, bool is_new,
 	struct apron_ban ban)
 {
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
-	time_ms known = latest(ban.since, rules_connected_since(pad->port));
+	time_ms known = known_since(pad->port, ban.since);
 
 	if (ban.since == 0)
 		return false;

@@ -154,8 +154,7 @@ static void measure(struct station *station)
 		port_rests_until(&process->port) - process->port.clock.now;
 	if (wait < STEP_MS || station->now < station->process->settles_at)
 		wait = STEP_MS;
-	/* Without a feed, a stop waits for the step that asks for a head. */
-	if (is_ageing(process) || station->now < station->until[STATION_UNFED])
+	if (is_ageing(process))
 		wait = STEP_SOON_MS;
 	process->poll_at =
 		station->now + (wait < REST_MS_MAX ? wait : REST_MS_MAX);

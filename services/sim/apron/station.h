@@ -81,7 +81,7 @@ enum station_trouble {
 	STATION_LAGGING, /* the evaluator answers with an old timetable */
 	STATION_LIED_TO, /* one of its two feeds hides or delays blocks */
 	STATION_SKEWED,  /* its wall clock is wrong by `skew` */
-	STATION_UNFED,   /* its nodes serve no feed */
+	STATION_UNFED,   /* its nodes restart, and lose their feeds' index */
 	STATION_CHEATED, /* the evaluator `cheat` sends no true timetable */
 	STATION_MOVED,   /* libperch has not found the moved evaluators yet */
 	STATION_STORM,   /* gusts or fog, with lulls */
@@ -125,6 +125,7 @@ struct station {
 	time_ms next_at; /* when station_step is due */
 	struct station_pad pads[STATION_PADS_MAX];
 	time_ms until[STATION_TROUBLES]; /* when each trouble ends, or ended */
+	time_ms unfed_at; /* the last block that the feed lacks became final */
 	time_ms skew;
 	unsigned cheat;
 	bool has_standby; /* two computers are wired to the pads */

@@ -386,7 +386,7 @@ static enum perch_err feed_state(const struct station_link *link)
 {
 	if (link->is_down)
 		return PERCH_ERR_TIMEOUT;
-	return link->is_unfed ? PERCH_ERR_TYPE : PERCH_OK;
+	return link->is_unfed ? PERCH_ERR_NOT_FOUND : PERCH_OK;
 }
 
 static void deliver_message(
@@ -479,6 +479,7 @@ static void answer_feed(struct station *station, size_t node)
 		uint64_t *recent = &link->recent[height % STATION_RECENT];
 
 		if (!concerns(station, height) || *recent == height ||
+			height < link->feed_first ||
 			height < link->feeds[0].next - (node == 0) ||
 			(lies && random_chance(&station->random, 500)))
 			continue;
@@ -529,6 +530,13 @@ void station_link_on_block(struct station *station)
 	if (!station->process->is_running)
 		return;
 
+	/* Nodes restart one after the other, and libperch goes on after their
+	 * gaps. So only a controller without a link loses blocks. */
+	if (is_news && has(station, STATION_UNFED) &&
+		has(station, STATION_CUT)) {
+		link->feed_first = archive->height + 1;
+		station->unfed_at = station->now;
+	}
 	for (size_t i = 0; is_news && i < STATION_FEEDS; i++)
 		wake(&link->feeds[i], feed_arrival(station, i));
 
@@ -561,11 +569,6 @@ static void note_link(struct station *station)
 		wake(&link->feeds[i], arrival(station));
 }
 
-static bool is_fed(const struct station_link *link)
-{
-	return link->has_feed && !link->is_unfed;
-}
-
 void station_link_step(struct station *station)
 {
 	struct station_link *link = &station->process->link;
@@ -583,7 +586,7 @@ void station_link_step(struct station *station)
 	if (link->is_down)
 		return;
 
-	for (size_t i = 0; is_fed(link) && i < STATION_FEEDS; i++) {
+	for (size_t i = 0; link->has_feed && i < STATION_FEEDS; i++) {
 		if (link->feeds[i].due <= station->now)
 			answer_feed(station, i);
 	}
@@ -601,7 +604,7 @@ time_ms station_link_due(const struct station *station)
 		return first.due;
 	}
 
-	for (size_t i = 0; is_fed(link) && i < STATION_FEEDS; i++)
+	for (size_t i = 0; link->has_feed && i < STATION_FEEDS; i++)
 		wake(&first, link->feeds[i].due);
 	return first.due;
 }

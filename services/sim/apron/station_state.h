@@ -53,6 +53,7 @@ struct station_link {
 	struct id sent[STATION_RECENT]; /* the last transactions */
 	bool has_feed;
 	time_ms feed_began;
+	uint64_t feed_first; /* the nodes have no feed below this height */
 	struct station_feed feeds[STATION_FEEDS];
 	uint64_t recent[STATION_RECENT]; /* delivered blocks, by height */
 };

@@ -731,10 +731,10 @@ static bool lie(struct apron *apron, struct apron_pad *pad)
 		"one of the controller's two nodes hides or delays blocks");
 }
 
-static bool stop_feeds(struct apron *apron, struct apron_pad *pad)
+static bool restart_nodes(struct apron *apron, struct apron_pad *pad)
 {
-	return disturb(
-		apron, pad->port, STATION_UNFED, "the nodes serve no feed");
+	return disturb(apron, pad->port, STATION_UNFED,
+		"the nodes restart in turn, and their feeds have gaps");
 }
 
 static bool cheat(struct apron *apron, struct apron_pad *pad)
@@ -829,7 +829,7 @@ static const struct {
 	{crowd_and_jump, 100},
 	{linger, 100},
 	{stay_for_leg, 100},
-	{stop_feeds, 40, true},
+	{restart_nodes, 40, true},
 	{cheat, 40, true},
 	{storm, 100},
 	{move_evaluators, 20},
