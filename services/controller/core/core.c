@@ -197,6 +197,7 @@ static void on_restored(struct core *core)
 		struct core_pad *p = &core->pads[i];
 
 		p->closed_height = p->stopped_height = 0;
+		p->taken_sequence = 0;
 		p->revoked_lock = p->broken_off_lock = p->cut_off_lock = 0;
 	}
 
@@ -229,7 +230,7 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	for (size_t i = p->inherited; i < kept->count; i++) {
 		if (!core_is_last_moment(core, kept->movements[i].time))
 			kept->movements[i].time += step;
-		core->is_unsaved = true;
+		core->is_unsaved = p->is_time_unsure = true;
 	}
 }
 
@@ -289,6 +290,7 @@ void core_update(struct core *core, const struct core_event *event,
 		return;
 	case CORE_OP:
 		core_on_op(core, event);
+		core_on_reported_movement(core, event);
 		return;
 	case CORE_RESTORED:
 		on_restored(core);

@@ -80,17 +80,55 @@ static void drop_movement(struct core *core, size_t pad)
 	memset(&kept->movements[kept->count], 0, sizeof(kept->movements[0]));
 	if (p->inherited > 0)
 		p->inherited--;
+	p->is_time_unsure = false;
 	core->is_unsaved = true;
 }
 
 void core_drop_final_movement(struct core *core, size_t pad)
 {
-	const struct journal_pad *kept = core_journal(core, pad);
+	struct journal_pad *kept = core_journal(core, pad);
+	const struct core_pad *p = &core->pads[pad];
 	unsigned sequence = kept->movements[0].sequence;
 
-	if (kept->count > 0 && sequence != 0 &&
-		core->pads[pad].ledger.reports >= sequence)
+	if (kept->count == 0 || sequence == 0 || p->ledger.reports < sequence)
+		return;
+	if (sequence == p->taken_sequence)
+		kept->movements[0].sequence = 0;
+	else
 		drop_movement(core, pad);
+	core->is_unsaved = true;
+}
+
+/* ---- reports of others ---- */
+
+/* After a lost disk or a takeover, a predecessor's report can still be on its
+ * way, and take the number of this process's first one. If both are about one
+ * movement, that is as it should be. Otherwise this one needs a new number. */
+static void note_taken_sequence(
+	struct core *core, size_t pad, const struct perch_op *op)
+{
+	const struct measured_movement *own =
+		core_journal(core, pad)->movements;
+	struct core_pad *p = &core->pads[pad];
+	bool is_later = p->inherited == 0 && !p->is_time_unsure &&
+			own->time > op->time + CORE_SKEW_MS;
+
+	if (own->sequence == op->sequence &&
+		(is_later || own->is_arrival != (op->kind == PERCH_OP_LANDED)))
+		p->taken_sequence = op->sequence;
+}
+
+void core_on_reported_movement(
+	struct core *core, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	int pad = core_pad_named(core, op->pad);
+
+	if ((op->kind != PERCH_OP_DEPARTED && op->kind != PERCH_OP_LANDED) ||
+		strcmp(op->port, core->config.port) != 0 || pad < 0)
+		return;
+	if (op->sequence != 0)
+		note_taken_sequence(core, (size_t)pad, op);
 }
 
 /* ---- measurements ---- */
@@ -164,6 +202,7 @@ static void add_unseen_take_off(
 	int64_t back = time_of(core, now->landed_at, now);
 	add_take_off(
 		core, pad, lock->aircraft, (ended < back ? ended : back) - 1);
+	core->pads[pad].is_time_unsure = true;
 }
 
 /* An object that gets its name later is the same object, unless the pad was
@@ -295,13 +334,16 @@ void core_find_missed_movement(struct core *core, size_t pad)
 			core_journal(core, pad)->movements;
 		if (added->lock == 0)
 			added->time = p->state.measured;
+		p->is_time_unsure = true;
 		return;
 	}
 
 	int64_t time = time_of(core, p->state.lifted_at, &p->state);
 	if (lock != NULL && driver_has_departed(&p->state, lock->aircraft) &&
-		time + CORE_SKEW_MS >= lock->from)
+		time + CORE_SKEW_MS >= lock->from) {
 		add_take_off(core, pad, lock->aircraft, time);
+		p->is_time_unsure = true;
+	}
 }
 
 /* ---- reports ---- */

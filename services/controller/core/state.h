@@ -94,7 +94,13 @@ struct core_pad {
 	struct stop_button button;
 	int64_t vacated_time; /* the latest time in a `vacated` of its own */
 	size_t inherited; /* movements of an earlier process in the journal */
-	bool was_empty;   /* the last known state */
+	/* The oldest movement was inferred, or the clock has changed its time.
+	 */
+	bool is_time_unsure;
+	/* The last sequence that a predecessor's report of another movement
+	 * has taken. */
+	unsigned taken_sequence;
+	bool was_empty;       /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t left_at;      /* the last lift-off that was measured */
 	/* The ledger may still have the stay of the aircraft that has left. */

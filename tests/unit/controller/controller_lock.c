@@ -346,6 +346,47 @@ TEST(a_report_is_sent_again_until_a_timetable_has_counted_it)
 	assert_false(comes_within(CORE_TX_NONE, MINUTE));
 }
 
+/* Let the feed show a report about pad A's first lock, in a new block. */
+static void send_report(
+	enum perch_op_kind kind, unsigned sequence, int64_t time)
+{
+	send_op_at(++fixture.height,
+		(struct perch_op){kind, .port = "haneda", .pad = "A", .lock = 1,
+			.sequence = sequence, .time = time, .identified = 1},
+		(struct perch_outcome){.aircraft = "JA01"});
+}
+
+TEST(a_predecessors_late_report_takes_the_place_only_of_its_own_movement)
+{
+	enum { EARLIER, OTHER_KIND, SAME, INFERRED, CORRECTED, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin_cleared();
+		fixture.now += 20000;
+		if (i == INFERRED)
+			fixture.pads[PAD_A] =
+				(struct pad_state){PAD_OCCUPIED, "JA01"};
+		lose_disk();
+		set_pad(PAD_A, "JA01", true);
+		struct core_tx own = submitted_tx(CORE_TX_LANDED);
+		if (i == CORRECTED)
+			core_correct_clock(&fixture.core, 1000);
+
+		send_report(
+			i == OTHER_KIND ? PERCH_OP_DEPARTED : PERCH_OP_LANDED,
+			1, i == SAME || i == OTHER_KIND ? own.time : BEGIN);
+		fixture.port.pads[PAD_A].reports = 1;
+		fixture.port.pads[PAD_A].lock_count = 0;
+		send_ledger();
+		fixture.actions.count = 0;
+		assert_int_equal(
+			comes_within(CORE_TX_LANDED, MINUTE), i <= OTHER_KIND);
+		if (i <= OTHER_KIND)
+			assert_int_equal(
+				submitted_tx(CORE_TX_LANDED).sequence, 2);
+	}
+}
+
 TEST(a_report_gets_a_new_sequence_after_a_restore)
 {
 	begin();
