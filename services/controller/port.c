@@ -166,10 +166,12 @@ void port_step(struct port_logic *port, const struct port_event *event,
 	if (event->type == PORT_OP)
 		return; /* a later one of its block may undo it */
 
-	if (has_driver)
+	if (has_driver) {
+		core_confirm_locks(&port->core, port->config.interlock);
 		core_decide(&port->core, port->clock.now, &out->core);
-	else if (!enters)
+	} else if (!enters) {
 		core_wait(&port->core, port->clock.now, &out->core);
+	}
 	view_ask(&step);
 	duty_finish(&step, &port->duty);
 	port->is_synced = port->view.is_synced;

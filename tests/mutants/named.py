@@ -108,7 +108,7 @@ NAMED = [
     (
         "A new controller does not stop the orders of the locks",
         "core/core.c",
-        "core->pads[i].has_order = true;",
+        "p->has_order = true;",
         "",
     ),
     (

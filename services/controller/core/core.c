@@ -57,18 +57,49 @@ bool core_may_rest(const struct core *core)
 
 /* ---- entering service ---- */
 
+/* Remove the orders whose time is over: at this pad, or all if it is NULL. */
+static void drop_old_orders(const struct core *core,
+	struct interlock_record *record, const char *pad)
+{
+	for (size_t i = record->count; i-- > 0;) {
+		const struct interlock_order *order = &record->orders[i];
+
+		if ((pad == NULL || strcmp(order->pad, pad) == 0) &&
+			core_surely_reached(core) >=
+				order->movement.until + INTERLOCK_SETTLE_MS)
+			record->orders[i] = record->orders[--record->count];
+	}
+}
+
 /* The other controller has reported the pads as it found them. So the old
  * movements are void, and so is each order whose time is over. */
 static void drop_own_past(struct core *core, struct interlock_record *record)
 {
-	for (size_t i = record->count; i-- > 0;) {
-		if (core_surely_reached(core) >=
-			record->orders[i].movement.until + INTERLOCK_SETTLE_MS)
-			record->orders[i] = record->orders[--record->count];
-	}
+	drop_old_orders(core, record, NULL);
 	for (size_t i = 0; i < core->port.pads_count; i++)
 		core_journal(core, i)->count = core->pads[i].inherited = 0;
 	core->is_unsaved = true;
+}
+
+/* Assume that the pad's lock has had its order, unless the journal shows that
+ * its movement is over. */
+static void inherit_lock(
+	struct core *core, struct interlock *interlock, size_t pad)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+	struct core_pad *p = &core->pads[pad];
+
+	if (lock == NULL || lock->number == p->ordered_lock ||
+		core_is_lock_used(core, pad))
+		return;
+
+	p->is_assumed = !interlock_has_order(interlock, pad, true) &&
+			!interlock_has_order(interlock, pad, false);
+	p->has_order = true;
+	p->order = core_order_of(lock);
+	p->ordered_lock = lock->number;
+	p->ordered_at = 0;
+	interlock_assume(interlock, pad, &p->order);
 }
 
 /* decision.c stops each of these orders that no lock in force justifies. */
@@ -91,14 +122,28 @@ void core_enter_service(
 		core->pads[pad].order = record->orders[i].movement;
 	}
 
+	for (size_t i = 0; i < core->port.pads_count; i++)
+		inherit_lock(core, interlock, i);
+}
+
+/* The first timetable may have come from an evaluator that lags. A lock that
+ * had already ended then must not keep its group, and a newer one counts. */
+void core_confirm_locks(struct core *core, struct interlock *interlock)
+{
+	if (core->has_confirmed_locks || !core_is_synced(core) ||
+		core->read_height == 0)
+		return;
+	core->has_confirmed_locks = true;
+
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		const struct perch_lock *lock = core_lock(core, i);
+		struct core_pad *p = &core->pads[i];
 
-		if (lock == NULL)
-			continue;
-		core->pads[i].has_order = true;
-		core->pads[i].order = core_order_of(lock);
-		interlock_assume(interlock, i, &core->pads[i].order);
+		if (p->is_assumed &&
+			(lock == NULL || lock->first > p->ordered_lock))
+			interlock_remove_orders(interlock, p->ledger.name);
+		inherit_lock(core, interlock, i);
+		p->is_assumed = false;
 	}
 }
 
@@ -193,11 +238,13 @@ static void on_restored(struct core *core)
 	core->synced_at = core->started_at = 0;
 	core->count = 0;
 	core->saved_at = 0;
+	core->has_confirmed_locks = false;
 	for (size_t i = 0; i < core->port.pads_count; i++) {
 		struct core_pad *p = &core->pads[i];
 
 		p->closed_height = p->stopped_height = 0;
-		p->taken_sequence = 0;
+		p->taken_sequence = p->ordered_lock = 0;
+		p->is_assumed = false;
 		p->revoked_lock = p->broken_off_lock = p->cut_off_lock = 0;
 	}
 

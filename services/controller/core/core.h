@@ -110,8 +110,11 @@ void core_decide(struct core *core, int64_t now, struct core_actions *out);
  * `was_replaced`: another controller has served since this one did. */
 void core_enter_service(
 	struct core *core, struct interlock *interlock, bool was_replaced);
-/* Call this in place of core_decide until then. It only keeps the journal, and
- * sends the stops that the journal still has. */
+/* Call this before each core_decide. It repeats that with the first timetable
+ * that is known to be current, also after a restore. */
+void core_confirm_locks(struct core *core, struct interlock *interlock);
+/* Call this in place of core_decide before the service. It only keeps the
+ * journal, and sends the stops that the journal still has. */
 void core_wait(struct core *core, int64_t now, struct core_actions *out);
 
 /* The port's clock was wrong, and is set ahead by `step` ms, or back. */

@@ -253,6 +253,7 @@ static void give_order(struct core *core, size_t pad, struct core_actions *out)
 	action->movement = p->order = order;
 	p->has_order = true;
 	p->ordered_at = core->now;
+	p->ordered_lock = core_lock(core, pad)->number;
 	p->idle_since = 0;
 }
 

@@ -38,21 +38,6 @@ static void name_lock(
 	memcpy(movement->aircraft, lock->aircraft, sizeof(movement->aircraft));
 }
 
-/* True if a report in the journal ends this lock. While the evaluator lags, the
- * timetable can still have the lock when the aircraft makes its next flight. */
-static bool is_lock_used(
-	const struct journal_pad *kept, const struct perch_lock *lock)
-{
-	for (size_t i = 0; lock != NULL && i < kept->count; i++) {
-		const struct measured_movement *one = &kept->movements[i];
-
-		if (one->lock >= lock->first &&
-			(one->is_identified || !one->is_arrival))
-			return true;
-	}
-	return false;
-}
-
 /* If the pad's share of the journal is full, the movement is lost. The ledger
  * then gets only the pad's last state. */
 static void add_movement(struct core *core, size_t pad, const char *aircraft,
@@ -63,7 +48,7 @@ static void add_movement(struct core *core, size_t pad, const char *aircraft,
 	if (kept->count == JOURNAL_PAD_MOVEMENTS_MAX)
 		return;
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
-	if (!is_lock_used(kept, core_lock(core, pad)))
+	if (!core_is_lock_used(core, pad))
 		name_lock(core, pad, &movement);
 	kept->movements[kept->count++] = movement;
 	core->is_unsaved = true;

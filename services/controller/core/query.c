@@ -213,6 +213,21 @@ bool core_has_flown(const struct core *core, size_t pad)
 	return false;
 }
 
+bool core_is_lock_used(const struct core *core, size_t pad)
+{
+	const struct journal_pad *kept = core_journal(core, pad);
+	const struct perch_lock *lock = core_lock(core, pad);
+
+	for (size_t i = 0; lock != NULL && i < kept->count; i++) {
+		const struct measured_movement *one = &kept->movements[i];
+
+		if (one->lock >= lock->first &&
+			(one->is_identified || !one->is_arrival))
+			return true;
+	}
+	return false;
+}
+
 bool core_has_unreported_landing(const struct core *core, const char *aircraft)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {

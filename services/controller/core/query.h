@@ -68,6 +68,10 @@ struct journal_pad *core_journal(const struct core *core, size_t pad);
 /* True if the timetable has a stop of the pad, or lacks one that an operation
  * or the pad's button has made. */
 bool core_is_stopped(const struct core *core, size_t pad);
+/* True if a report in the journal ends the pad's lock. While the evaluator
+ * lags, the timetable can still have that lock at the aircraft's next flight.
+ */
+bool core_is_lock_used(const struct core *core, size_t pad);
 /* True if a take-off from the pad is measured, and not final yet. */
 bool core_has_flown(const struct core *core, size_t pad);
 /* The same for a landing of this aircraft on any pad. */

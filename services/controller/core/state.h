@@ -113,7 +113,10 @@ struct core_pad {
 	bool is_prepared;      /* the device may expect a movement */
 	bool has_order;        /* the device has got `order`, and no abort */
 	struct movement order;
-	int64_t ordered_at;      /* 0: only an earlier process has given it */
+	int64_t ordered_at;    /* 0: only an earlier process has given it */
+	unsigned ordered_lock; /* the number of the last order's lock */
+	/* Only a timetable that may be old says that it had this order. */
+	bool is_assumed;
 	int64_t unordered_since; /* its lock lacks an order; 0: it does not */
 	/* The numbers of the last lock that the core has decided to revoke, and
 	 * of the last one whose approach was broken off. */
@@ -134,6 +137,7 @@ struct core {
 	 * is not reported as an obstacle. */
 	bool is_excused;
 	bool is_in_service;
+	bool has_confirmed_locks; /* see core_confirm_locks */
 	/* Set by duty/duty.h: the controller may not enter service yet; it is
 	 * in service, but its lease has ended. */
 	bool is_waiting, lacks_lease;

@@ -146,6 +146,64 @@ TEST(a_take_off_gives_way_to_a_landing_and_that_to_an_emergency)
 	}
 }
 
+/* ---- locks that a new process finds ---- */
+
+static bool blocks_group(void)
+{
+	return interlock_find_blocking(&fixture.interlock, PAD_B, "JA02") !=
+	       NULL;
+}
+
+/* A passer-by has crossed the pad, so it no longer shows the take-off. */
+TEST(a_lock_whose_movement_is_over_gets_no_assumed_order)
+{
+	for (int has_journal = 0; has_journal <= 1; has_journal++) {
+		begin_take_off(false);
+		set_pad(PAD_A, NULL, true);
+		struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
+
+		if (!has_journal)
+			memset(&fixture.saved, 0, sizeof(fixture.saved));
+		fixture.pads[PAD_A].by_air = false;
+		start_core();
+		assert_int_equal(blocks_group(), !has_journal);
+
+		/* Only the first timetable was old. */
+		apply(&tx);
+		send_ledger();
+		send_sync();
+		assert_false(blocks_group());
+	}
+}
+
+TEST(an_order_on_disk_and_one_for_a_current_lock_outlast_their_lock)
+{
+	for (int has_disk = 0; has_disk <= 1; has_disk++) {
+		unclear(begin_cleared());
+		if (has_disk)
+			start_core();
+		else
+			lose_disk();
+
+		fixture.port.pads[PAD_A].lock_count = 0;
+		send_ledger();
+		send_sync();
+		assert_true(blocks_group());
+	}
+}
+
+TEST(a_lock_that_the_first_timetable_lacks_gets_its_stop)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	start_core();
+	set_lock(r, fixture.now + MINUTE);
+	withdraw(r);
+	send_sync();
+	assert_true(blocks_group());
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
 /* ---- clearances beside a lock ---- */
 
 /* No order was given for these locks, so only the ledger keeps their group. */

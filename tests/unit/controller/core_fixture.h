@@ -63,6 +63,7 @@ static inline void send_event(struct core_event event)
 	core_update(&fixture.core, &event, &out);
 	if (fixture.core.has_ledger && !fixture.core.is_in_service)
 		core_enter_service(&fixture.core, &fixture.interlock, false);
+	core_confirm_locks(&fixture.core, &fixture.interlock);
 	core_decide(&fixture.core, fixture.now, &out);
 	for (size_t i = 0; i < out.count; i++) {
 		if (out.items[i].type == ACTION_ASK_DESTINATION)
