@@ -99,6 +99,10 @@ static void inherit_lock(
 	p->order = core_order_of(lock);
 	p->ordered_lock = lock->number;
 	p->ordered_at = 0;
+
+	/* An old order of another aircraft would merge with this one, and then
+	 * block the lock's own aircraft. */
+	drop_old_orders(core, &interlock->record, p->ledger.name);
 	interlock_assume(interlock, pad, &p->order);
 }
 

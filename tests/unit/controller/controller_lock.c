@@ -192,6 +192,21 @@ TEST(an_order_on_disk_and_one_for_a_current_lock_outlast_their_lock)
 	}
 }
 
+/* Another computer has served meanwhile, and this one has not seen it. */
+TEST(an_order_on_disk_blocks_a_later_lock_only_until_its_time_is_over)
+{
+	for (int is_over = 0; is_over <= 1; is_over++) {
+		remove_reservation(begin_cleared());
+		fixture.now += MINUTE - CORE_MARGIN_MS + INTERLOCK_SETTLE_MS -
+			       !is_over;
+		fixture.port.pads[PAD_A].lock_count = 0;
+		set_lock(add_reservation(PAD_A, "JA02", PERCH_ARRIVAL),
+			fixture.now + MINUTE);
+		restart_core();
+		assert_int_equal(is_ordered(), is_over);
+	}
+}
+
 TEST(a_lock_that_the_first_timetable_lacks_gets_its_stop)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
