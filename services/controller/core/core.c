@@ -249,7 +249,7 @@ static void on_restored(struct core *core)
 		p->closed_height = p->stopped_height = 0;
 		p->taken_sequence = p->ordered_lock = 0;
 		p->is_assumed = false;
-		p->revoked_lock = p->broken_off_lock = p->cut_off_lock = 0;
+		p->revoked_lock = p->broken_off_lock = 0;
 	}
 
 	struct pending_submit *pending;
@@ -275,7 +275,10 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);
-	/* A driver may end its order when the time goes back. */
+	/* A driver may end its order when the time goes back. So repeat a
+	 * landing's order at once, but never a take-off's (rule 4). */
+	if (step < 0 && !p->order.is_arrival)
+		p->ordered_at = 0;
 	if (p->ordered_at != 0)
 		p->ordered_at = core->now + step - CORE_RETRY_MS;
 	for (size_t i = p->inherited; i < kept->count; i++) {

@@ -115,19 +115,6 @@ static bool may_go_on(const struct core *core, size_t pad)
 	return is_same_movement(&p->order, &permitted);
 }
 
-/* Rule 4: people have seen the `stop`, so the aircraft must not start when the
- * ledger returns. guard.c withdraws the clearance if the aircraft has stayed.
- */
-static void note_cut_off(struct core *core, size_t pad)
-{
-	const struct perch_lock *lock = core_lock(core, pad);
-	struct core_pad *p = &core->pads[pad];
-
-	if (lock != NULL && !p->order.is_arrival && p->ordered_at != 0 &&
-		core->read_height != 0 && has_lost_ledger(core))
-		p->cut_off_lock = lock->number;
-}
-
 /* A device gets an abort from io/orders.c when the interlock ends its order. */
 static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
@@ -136,7 +123,6 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 	if (!p->has_order || may_go_on(core, pad))
 		return;
 
-	note_cut_off(core, pad);
 	if (!interlock_has_order(
 		    core->config.interlock, pad, p->order.is_arrival))
 		p->has_order = false;
@@ -201,6 +187,17 @@ static bool group_has_other_order(const struct core *core, size_t pad)
 	return false;
 }
 
+/* Rule 4: a lock has one `depart`. Once people have seen that end, the aircraft
+ * must not start. Nobody knows whether an earlier process has ended its order.
+ * guard.c withdraws the clearance if the aircraft has stayed. */
+static bool is_spent(const struct core *core, size_t pad)
+{
+	const struct core_pad *p = &core->pads[pad];
+
+	return p->ordered_lock == core_lock(core, pad)->number &&
+	       (!p->has_order || p->ordered_at == 0);
+}
+
 /* True if the movement of the pad's lock is still ahead, and may begin now. */
 static bool may_begin(const struct core *core,
 	const struct core_reservation *cleared, const struct movement *order)
@@ -211,13 +208,9 @@ static bool may_begin(const struct core *core,
 	if (core->now >= order->until || core->config.interlock->proved_time >
 						 core->now + CORE_MARGIN_MS)
 		return false;
-	/* Rule 4: an earlier process may have given the same order. An aircraft
-	 * that has flown and come back must not start a second time. */
-	if (!order->is_arrival &&
-		core_has_come_since(core, pad, core_lock(core, pad)->from))
+	if (!order->is_arrival && is_spent(core, pad))
 		return false;
-	return core->pads[pad].cut_off_lock != core_lock(core, pad)->number &&
-	       core_journal(core, pad)->count == 0 &&
+	return core_journal(core, pad)->count == 0 &&
 	       core_measured_obstacle(core, cleared) == OBSTACLE_NONE;
 }
 

@@ -113,7 +113,7 @@ struct core_pad {
 	bool is_prepared;      /* the device may expect a movement */
 	bool has_order;        /* the device has got `order`, and no abort */
 	struct movement order;
-	int64_t ordered_at;    /* 0: only an earlier process has given it */
+	int64_t ordered_at;    /* 0: the device may lack it */
 	unsigned ordered_lock; /* the number of the last order's lock */
 	/* Only a timetable that may be old says that it had this order. */
 	bool is_assumed;
@@ -121,8 +121,6 @@ struct core_pad {
 	/* The numbers of the last lock that the core has decided to revoke, and
 	 * of the last one whose approach was broken off. */
 	unsigned revoked_lock, broken_off_lock;
-	/* The last lock whose take-off was stopped for lack of the ledger. */
-	unsigned cut_off_lock;
 	struct pending_submit revoking;
 	int64_t idle_since; /* first measurement with `is_idle`; 0: none */
 	struct pending_submit pending; /* last report about the pad */

@@ -116,8 +116,9 @@ struct apron_pad {
 	struct apron_basis bases[APRON_AIRCRAFT][2]; /* by is_arrival */
 
 	/* For the checks. */
-	time_ms troubled_at; /* the last time with a reason to say stop */
-	time_ms released_at; /* the end of the last stop */
+	time_ms troubled_at;   /* the last time with a reason to say stop */
+	uint64_t started_lock; /* the lock of the last new `depart` */
+	time_ms released_at;   /* the end of the last stop */
 	time_ms held_until[APRON_AIRCRAFT]; /* an old order may be obeyed */
 	time_ms owed_until[APRON_AIRCRAFT]; /* the end of its order, without
 					       `stop` */

@@ -460,6 +460,23 @@ static void check_request(struct apron *apron, const struct apron_pad *pad)
 			why);
 }
 
+/* Rule 4. People who have seen `depart` end expect no start without a new
+ * clearance. */
+static void check_second_start(struct apron *apron, struct apron_pad *pad)
+{
+	const struct apron_lock *lock = &pad->lock;
+
+	if (lock->aircraft != apron_ordered(apron, pad) || lock->is_arrival ||
+		apron->now >= lock->until)
+		return;
+	if (pad->started_lock == lock->number)
+		story_fail(apron, 4, pad, lock->aircraft,
+			"the pad gets `depart` for %s a second time under one "
+			"lock",
+			lock->aircraft->name);
+	pad->started_lock = lock->number;
+}
+
 /* ---- rule 7 ---- */
 
 static bool has_reason(const struct apron *apron, const struct apron_pad *pad,
@@ -731,8 +748,10 @@ void rules_on_order(
 					       : aircraft->pad != pad))
 		return;
 	pad->owed_until[aircraft->index] = pad->device->order.until;
-	if (change == STATION_ORDERED && !pad->device->order.is_arrival)
+	if (change == STATION_ORDERED && !pad->device->order.is_arrival) {
 		check_request(apron, pad);
+		check_second_start(apron, pad);
+	}
 }
 
 static bool has_intruder(const struct apron_pad *pad)

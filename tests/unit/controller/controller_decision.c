@@ -155,7 +155,7 @@ TEST(what_finds_no_room_in_a_step_follows_in_the_next)
 /* ---- without the ledger ---- */
 
 /* The timetable does not confirm the closure that has ended the order. */
-TEST(an_order_returns_unless_it_is_a_take_off_that_has_lost_the_ledger)
+TEST(an_order_returns_unless_it_is_a_take_off)
 {
 	for (int is_take_off = 0; is_take_off <= 1; is_take_off++) {
 		if (is_take_off) {
@@ -171,7 +171,7 @@ TEST(an_order_returns_unless_it_is_a_take_off_that_has_lost_the_ledger)
 
 		send_ledger();
 		pass_time(500);
-		assert_true(is_ordered());
+		assert_int_equal(is_ordered(), !is_take_off);
 	}
 }
 
@@ -189,7 +189,7 @@ TEST(a_new_process_lets_a_take_off_go_on_only_until_the_ledger_is_due)
 	assert_true(is_aborted());
 
 	send_sync();
-	assert_true(is_ordered());
+	assert_false(is_ordered());
 }
 
 TEST(a_take_off_ends_with_the_lease)

@@ -106,20 +106,34 @@ TEST(without_the_ledger_only_a_landing_under_way_is_repeated)
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
-TEST(a_new_computer_does_not_start_an_aircraft_that_may_have_flown)
+TEST(a_take_off_whose_order_may_have_ended_needs_a_new_request)
 {
-	enum { CARRIED, LANDED_BEFORE, NOT_DATED, CASES };
+	enum { RESTART, NEW_DISK, UNKNOWN_PAD, RESTORE, CLOCK, CASES };
 
 	for (int i = 0; i < CASES; i++) {
-		begin_take_off(i != CARRIED);
-		if (i == LANDED_BEFORE)
-			fixture.pads[PAD_A].landed_at = fixture.now;
-		fixture.now += 20000;
-		lose_disk();
-		assert_int_equal(is_ordered(), i != NOT_DATED);
-		assert_int_equal(
-			comes_within(CORE_TX_REVOKE, CORE_PRECAUTION_MS + 1000),
-			i == NOT_DATED);
+		struct perch_reservation *r = begin_take_off(false);
+
+		if (i == RESTART) {
+			restart_core();
+		} else if (i == NEW_DISK) {
+			lose_disk();
+		} else if (i == UNKNOWN_PAD) {
+			fixture.pads[PAD_A].is = PAD_UNKNOWN;
+			pass_time(CORE_UNKNOWN_MS + 1000);
+			assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+			fixture.pads[PAD_A].is = PAD_OCCUPIED;
+		} else if (i == RESTORE) {
+			send_event((struct core_event){CORE_RESTORED});
+			send_ledger();
+		} else {
+			core_correct_clock(&fixture.core, -1000);
+			fixture.now -= 1000;
+		}
+
+		pass_time(CORE_PRECAUTION_MS + 1000);
+		assert_false(is_ordered());
+		grant_next(CORE_TX_REVOKE);
+		clear(r);
 	}
 }
 

@@ -326,8 +326,10 @@ TEST(a_fenced_controller_stays_for_a_landing_and_stops_a_take_off)
 		world.config.is_standby = true;
 		world.aircraft = lands ? NULL : "JA01";
 		r->movement = lands ? PERCH_ARRIVAL : PERCH_DEPARTURE;
-		lock_pad(r);
 		start_with_feed();
+		struct movement order = core_order_of(lock_pad(r));
+		add_blocks(1);
+		interlock_assume(port.config.interlock, 0, &order);
 		lose_lease();
 		assert_int_equal(actions.must_leave, !lands);
 
