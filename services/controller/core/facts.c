@@ -55,11 +55,24 @@ static bool is_claimed(
 	return false;
 }
 
+/* After a lost disk or a takeover, the predecessor's report of the object on
+ * the pad may still be on its way. `unused` has no sequence number, so it could
+ * overtake that report, and turn a cleared landing into an incursion. */
+static bool awaits_predecessor(const struct core *core, size_t pad)
+{
+	const struct pad_state *state = &core->pads[pad].state;
+
+	return state->is == PAD_OCCUPIED && !core_is_identified(state) &&
+	       core->now < core->started_at + CORE_VALID_MS + CORE_SKEW_MS;
+}
+
 /* The interlock ends an order early if its approach was broken off, or if the
  * device has identified the aircraft after an unidentified landing. */
 static bool landing_is_over(
 	const struct core *core, size_t pad, const struct perch_lock *lock)
 {
+	if (awaits_predecessor(core, pad))
+		return false;
 	if (is_claimed(core, pad, lock))
 		return true;
 	return !interlock_has_order(core->config.interlock, pad, true) &&

@@ -10,7 +10,8 @@
 enum {
 	/* A movement may be under way for so long after its clearance. */
 	MOVEMENT_MS = MINUTE_MS,
-	UNUSED_MS = 15 * SECOND_MS, /* until a due `unused` is final */
+	UNUSED_MS = 15 * SECOND_MS,      /* until a due `unused` is final */
+	PREDECESSOR_MS = 30 * SECOND_MS, /* until a transaction has expired */
 	/* The staff end a dead port's lock, also after a stall. */
 	LOCK_MS_MAX = 10 * MINUTE_MS,
 };
@@ -44,6 +45,10 @@ void rules_check_lock(struct apron *apron, struct apron_pad *pad)
 	due = latest(due, latest(device->blind_until, device->changed_at));
 	due = latest(due, rules_healthy_since(apron, pad->port));
 	due = latest(due, last_overhead(pad));
+	/* A new process lets its predecessor's report of an object go first. */
+	if (lock->is_arrival && device->is_occupied &&
+		(device->is_unidentified || device->aircraft[0] == '\0'))
+		due = latest(due, pad->port->awake_at + PREDECESSOR_MS);
 
 	if (apron->now > earlier_of(due + UNUSED_MS, lock->until + LOCK_MS_MAX))
 		story_fail(apron, APRON_RULE_HELD, pad, lock->aircraft,

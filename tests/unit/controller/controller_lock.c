@@ -375,6 +375,26 @@ TEST(a_recalled_landing_is_not_reported_again)
 	assert_true(comes_within(CORE_TX_LANDED, 500));
 }
 
+TEST(a_new_process_lets_its_predecessor_report_an_object_before_unused)
+{
+	enum { NAMELESS, GUESSED, GONE, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin_cleared();
+		fixture.now += 2 * MINUTE;
+		if (i != GONE)
+			fixture.pads[PAD_A] = (struct pad_state){PAD_OCCUPIED,
+				.by_air = true, .is_unidentified = true};
+		if (i == GUESSED)
+			memcpy(fixture.pads[PAD_A].aircraft, "JA01", 5);
+		lose_disk();
+
+		assert_int_equal(
+			comes_within(CORE_TX_UNUSED, CORE_VALID_MS), i == GONE);
+		assert_true(comes_within(CORE_TX_UNUSED, CORE_SKEW_MS));
+	}
+}
+
 TEST(only_its_operators_request_to_take_off_ends_that_lock_early)
 {
 	enum {
@@ -389,6 +409,7 @@ TEST(only_its_operators_request_to_take_off_ends_that_lock_early)
 
 	for (int i = 0; i < CASES; i++) {
 		land_unidentified("JA01");
+		pass_time(CORE_VALID_MS + CORE_SKEW_MS);
 		struct perch_reservation *r = add_reservation(
 			i == OTHER_PAD ? PAD_C : PAD_A,
 			i == OTHER_AIRCRAFT ? "JA02" : "JA01", PERCH_DEPARTURE);
