@@ -3,6 +3,7 @@
 
 #include "actions.h"
 #include "button.h"
+#include "contract/contract.h"
 #include "contract/refusal.h"
 #include "query.h"
 #include "unusable.h"
@@ -62,16 +63,12 @@ static void report_elsewhere(const struct core_tx *tx,
 	action->obstacle = OBSTACLE_ELSEWHERE;
 }
 
-/* The trouble at a destination can last for hours, and so can a suspension, or
- * a key that may not stop a pad. Each refusal takes a block. So wait longer
- * each time. */
-static int64_t retry_delay(const struct pending_submit *pending, unsigned code)
+/* The cause of a refusal can last for hours, and each refusal by the ledger
+ * takes a block. So wait longer each time. But see is_urgent. */
+static int64_t retry_delay(const struct pending_submit *pending)
 {
 	int64_t longer = (int64_t)pending->refusals * CORE_RETRY_MS;
 
-	if (code != REFUSAL_DESTINATION && code != REFUSAL_SUSPENDED &&
-		pending->tx.kind != CORE_TX_STOP)
-		return CORE_RETRY_MS;
 	return longer < CORE_RULE_SAME_MS ? longer : CORE_RULE_SAME_MS;
 }
 
@@ -99,7 +96,7 @@ static void on_refused(struct core *core, struct pending_submit *pending,
 	const struct core_event *event)
 {
 	pending->refusals++;
-	pending->retry_at = core->now + retry_delay(pending, event->code);
+	pending->retry_at = core->now + retry_delay(pending);
 
 	if (event->code == REFUSAL_PORT_RULE)
 		core_rule_refused(core, pending, event->outcome);
@@ -162,6 +159,27 @@ static void repeat(struct core *core, struct pending_submit *pending,
 	pending->retry_at = core->now + CORE_RESEND_MS;
 }
 
+/* True if an aircraft in the air may wait for this transaction: here for its
+ * pad group, or elsewhere for the report of its take-off. */
+static bool is_urgent(const struct core *core, const struct core_tx *tx)
+{
+	if (tx->kind == CORE_TX_STOP)
+		return false; /* the pad is stopped without it */
+	if (tx->kind == CORE_TX_DEPARTED &&
+		core->now < tx->time + CLEARANCE_MS_MAX)
+		return true;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *one = &core->reservations[i];
+
+		if (one->ledger.movement == PERCH_ARRIVAL &&
+			core_is_waiting(core, one) &&
+			core_same_group(core, one->pad, tx->pad))
+			return true;
+	}
+	return false;
+}
+
 void core_repeat_transactions(struct core *core, struct core_actions *out)
 {
 	struct pending_submit *pending;
@@ -170,5 +188,9 @@ void core_repeat_transactions(struct core *core, struct core_actions *out)
 	while ((pending = core_next_pending(core, &cursor)) != NULL) {
 		if (pending->is_sent)
 			repeat(core, pending, out);
+		else if (pending->refusals > 0 &&
+			 pending->retry_at > core->now + CORE_RETRY_MS &&
+			 is_urgent(core, &pending->tx))
+			pending->retry_at = core->now + CORE_RETRY_MS;
 	}
 }

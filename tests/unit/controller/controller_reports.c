@@ -312,10 +312,10 @@ TEST(a_refusal_is_reported_with_its_code_and_its_receipt)
 	assert_false(has_action(ACTION_REFUSED, CORE_TX_NONE));
 }
 
-TEST(only_a_lasting_cause_makes_the_pause_after_a_refusal_grow)
+TEST(the_pause_grows_with_each_refusal)
 {
-	static const unsigned codes[] = {
-		REFUSAL_PAD_STALE, REFUSAL_DESTINATION, REFUSAL_SUSPENDED};
+	static const unsigned codes[] = {0, REFUSAL_PAD_STALE,
+		REFUSAL_NOT_CONTROLLER, REFUSAL_SUSPENDED};
 
 	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
 		struct core_event refusal = {.code = codes[i]};
@@ -325,7 +325,7 @@ TEST(only_a_lasting_cause_makes_the_pause_after_a_refusal_grow)
 		send_ledger();
 		for (int64_t count = 1; count <= 22; count++) {
 			struct core_tx tx = submitted_tx(CORE_TX_VACATED);
-			int64_t pause = (i == 0 ? 1 : count) * CORE_RETRY_MS;
+			int64_t pause = count * CORE_RETRY_MS;
 
 			refuse_tx(&tx, refusal);
 			assert_int_equal(wait_for(CORE_TX_VACATED),
@@ -337,6 +337,40 @@ TEST(only_a_lasting_cause_makes_the_pause_after_a_refusal_grow)
 		grant_next(CORE_TX_VACATED);
 		assert_int_equal(fixture.core.pads[PAD_A].pending.refusals, 0);
 	}
+}
+
+static void refuse_often(enum core_tx_kind kind)
+{
+	for (int i = 0; i < 10; i++) {
+		wait_for(kind);
+		struct core_tx tx = submitted_tx(kind);
+
+		refuse_tx(&tx, (struct core_event){.code = REFUSAL_PAD_STALE});
+	}
+}
+
+TEST(no_aircraft_in_the_air_waits_for_a_long_pause)
+{
+	for (size_t pad = PAD_A; pad <= PAD_C; pad++) {
+		begin();
+		fixture.port.pads[PAD_A].blocked = true;
+		send_ledger();
+		refuse_often(CORE_TX_VACATED);
+
+		request_clearance(add_reservation(pad, "JA02", PERCH_ARRIVAL));
+		assert_int_equal(wait_for(CORE_TX_VACATED),
+			(pad == PAD_C ? 10 : 1) * CORE_RETRY_MS);
+	}
+
+	request_clearance(begin_reserved(PERCH_ARRIVAL));
+	refuse_often(CORE_TX_CLEAR);
+	assert_int_equal(wait_for(CORE_TX_CLEAR), CORE_RETRY_MS);
+
+	begin();
+	set_pad(PAD_A, "JA01", false);
+	set_pad(PAD_A, NULL, true);
+	refuse_often(CORE_TX_DEPARTED);
+	assert_int_equal(wait_for(CORE_TX_DEPARTED), CORE_RETRY_MS);
 }
 
 TEST(a_parking_that_came_at_a_bad_moment_is_repeated_soon)
