@@ -248,6 +248,7 @@ static void on_restored(struct core *core)
 
 		p->closed_height = p->stopped_height = 0;
 		p->taken_sequence = p->ordered_lock = 0;
+		p->by_staff = (struct staff_report){0};
 		p->is_assumed = false;
 		p->revoked_lock = p->broken_off_lock = 0;
 	}
@@ -271,7 +272,8 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
 		&p->unheard_at, &p->stands_since, &p->left_at, &p->idle_since,
 		&p->unordered_since, &p->outage.seen_at, &p->outage.sent_at,
-		&p->outage.ended_at, &p->destination.answered_at};
+		&p->outage.ended_at, &p->destination.answered_at,
+		&p->by_staff.seen_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);

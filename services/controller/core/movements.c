@@ -38,6 +38,19 @@ static void name_lock(
 	memcpy(movement->aircraft, lock->aircraft, sizeof(movement->aircraft));
 }
 
+/* The staff can be faster than a sensor, above all a silent one. Their report
+ * has then ended the lock of the movement that the sensor shows next. */
+static void name_reported_lock(
+	struct staff_report *report, struct measured_movement *movement)
+{
+	if (report->seen_at != 0 && movement->lock == 0 &&
+		movement->is_arrival == report->is_arrival &&
+		(movement->aircraft[0] == '\0' ||
+			strcmp(movement->aircraft, report->aircraft) == 0))
+		movement->lock = report->lock;
+	report->seen_at = 0;
+}
+
 /* If the pad's share of the journal is full, the movement is lost. The ledger
  * then gets only the pad's last state. */
 static void add_movement(struct core *core, size_t pad, const char *aircraft,
@@ -50,6 +63,7 @@ static void add_movement(struct core *core, size_t pad, const char *aircraft,
 	snprintf(movement.aircraft, sizeof(movement.aircraft), "%s", aircraft);
 	if (!core_is_lock_used(core, pad))
 		name_lock(core, pad, &movement);
+	name_reported_lock(&core->pads[pad].by_staff, &movement);
 	kept->movements[kept->count++] = movement;
 	core->is_unsaved = true;
 }
@@ -103,6 +117,25 @@ static void note_taken_sequence(
 		p->taken_sequence = op->sequence;
 }
 
+/* A person's report has no sequence, so the ledger would take the same movement
+ * a second time, as an incursion. Only the feed tells that report from the
+ * staff's `unused`, after which the movement still needs one. */
+static void note_staff_report(
+	struct core *core, size_t pad, const struct core_event *event)
+{
+	const struct perch_op *op = event->op;
+	struct core_pad *p = &core->pads[pad];
+	bool is_arrival = op->kind == PERCH_OP_LANDED;
+
+	if (event->outcome->incursion || (is_arrival && !op->identified) ||
+		op->lock <= p->by_staff.lock || op->lock < p->ordered_lock)
+		return;
+	p->by_staff = (struct staff_report){
+		op->lock, is_arrival, .seen_at = core->now};
+	memcpy(p->by_staff.aircraft, event->outcome->aircraft,
+		sizeof(p->by_staff.aircraft));
+}
+
 void core_on_reported_movement(
 	struct core *core, const struct core_event *event)
 {
@@ -114,6 +147,8 @@ void core_on_reported_movement(
 		return;
 	if (op->sequence != 0)
 		note_taken_sequence(core, (size_t)pad, op);
+	else
+		note_staff_report(core, (size_t)pad, event);
 }
 
 /* ---- measurements ---- */
@@ -277,6 +312,8 @@ void core_on_measured(
 	}
 	if (state->is == PAD_OCCUPIED)
 		note_arrival(core, pad, state);
+	if (state->measured > p->by_staff.seen_at + CORE_SKEW_MS)
+		p->by_staff.seen_at = 0;
 
 	p->was_measured = true;
 	p->was_empty = state->is == PAD_EMPTY;
@@ -392,6 +429,12 @@ void core_report_movement(
 {
 	struct measured_movement *movement = core_journal(core, pad)->movements;
 	struct core_pad *p = &core->pads[pad];
+
+	if (movement->lock != 0 && movement->lock <= p->by_staff.lock &&
+		movement->is_arrival == p->by_staff.is_arrival) {
+		drop_movement(core, pad);
+		return;
+	}
 
 	/* A restore has lost earlier reports. */
 	if (movement->sequence > p->ledger.reports + 1 && core_is_synced(core))

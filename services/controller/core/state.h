@@ -67,6 +67,15 @@ struct stop_button {
 	struct pending_submit pending;
 };
 
+/* A person's report of the movement of a pad's lock, as the feed has shown it.
+ */
+struct staff_report {
+	unsigned lock; /* 0: there is none */
+	bool is_arrival;
+	char aircraft[DRIVER_NAME_SIZE];
+	int64_t seen_at; /* 0: the device has shown the pad since */
+};
+
 /* The last query about the destination of a pad's take-off (destination.h). */
 struct core_destination {
 	struct perch_id take_off;
@@ -100,6 +109,7 @@ struct core_pad {
 	/* The last sequence that a predecessor's report of another movement
 	 * has taken. */
 	unsigned taken_sequence;
+	struct staff_report by_staff;
 	bool was_empty;       /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t left_at;      /* the last lift-off that was measured */

@@ -649,6 +649,49 @@ TEST(a_landing_that_the_staff_have_reported_is_no_incursion)
 	assert_int_equal(fixture.saved.pads[PAD_A].count, 0);
 }
 
+TEST(a_take_off_that_the_staff_have_reported_is_no_incursion)
+{
+	enum { MEASURED_FIRST, SILENT_SENSOR, LATER, ONLY_UNUSED, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_reservation *r = begin_take_off(false);
+
+		if (i == MEASURED_FIRST || i == ONLY_UNUSED) {
+			start_core();
+			set_pad(PAD_A, NULL, true);
+		} else if (i == SILENT_SENSOR) {
+			fixture.pads[PAD_A].is = PAD_UNKNOWN;
+			send_pads();
+		}
+		if (i != ONLY_UNUSED)
+			send_report(PERCH_OP_DEPARTED, 0, fixture.now);
+		remove_reservation(r);
+		fixture.port.pads[PAD_A].lock_count = 0;
+		send_ledger();
+
+		pass_time(10000);
+		set_pad(PAD_A, NULL, true);
+		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED),
+			i == LATER || i == ONLY_UNUSED);
+	}
+}
+
+TEST(a_landing_that_the_staff_have_reported_is_not_repeated_after_a_gap)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	send_pads();
+	send_report(PERCH_OP_LANDED, 0, fixture.now);
+	r->state = PERCH_OCCUPIED;
+	fixture.port.pads[PAD_A].lock_count = 0;
+	send_ledger();
+
+	pass_time(3000);
+	set_pad(PAD_A, "JA01", true);
+	assert_false(comes_within(CORE_TX_NONE, 5000));
+}
+
 TEST(a_test_hover_ends_the_stay_before_its_landing_is_reported)
 {
 	begin_with(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
