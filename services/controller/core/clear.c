@@ -128,7 +128,8 @@ static enum core_obstacle slot_obstacle(
 }
 
 /* True if the ledger would refuse this reservation's `clear` for that pad's
- * lock. An aircraft may renew its lock, or be sent to another pad. */
+ * lock. An aircraft may renew its lock, or be sent to another pad. A landing
+ * also renews the lock of its aircraft's earlier landing. */
 static bool is_locked_out(const struct core *core,
 	const struct core_reservation *self, size_t pad)
 {
@@ -142,7 +143,8 @@ static bool is_locked_out(const struct core *core,
 		return true;
 	return pad == self->pad &&
 	       (lock->movement != r->movement ||
-		       !core_same_id(&lock->reservation, &r->id));
+		       (r->movement != PERCH_ARRIVAL &&
+			       !core_same_id(&lock->reservation, &r->id)));
 }
 
 /* Return why another movement has the approach, or OBSTACLE_NONE. */

@@ -108,15 +108,12 @@ static bool holds_too_many(
 	return count >= 2;
 }
 
-/* On its own pad, a lock lets only the same movement be cleared again. */
-static bool is_locked_against(const struct apron_booking *booking)
+/* On its own pad, an aircraft can only renew the lock of a landing. */
+static bool is_locked_against(const struct apron_booking *landing)
 {
-	const struct apron_lock *lock = &booking->pad->lock;
+	const struct apron_lock *lock = &landing->pad->lock;
 
-	return lock->aircraft != NULL &&
-	       (!id_equal(&lock->reservation, &booking->id) ||
-		       lock->is_arrival !=
-			       (booking->movement == MOVEMENT_ARRIVAL));
+	return lock->aircraft != NULL && !lock->is_arrival;
 }
 
 /* Rule 8: an emergency waits only for another one. One whose take-off a port

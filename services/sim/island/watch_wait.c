@@ -113,20 +113,6 @@ static bool has_unused_clearance(
 	return false;
 }
 
-/* The lock of an aircraft's earlier flight is in the way of its next landing on
- * that pad, too. apron/rules_lock.c checks that it ends in time. */
-static bool has_old_lock(const struct apron *apron, const struct apron_pad *pad,
-	const struct apron_aircraft *twin)
-{
-	const struct apron_booking *booking =
-		ledger_find(apron, &pad->lock.reservation);
-
-	return pad->lock.aircraft == twin &&
-	       (booking == NULL || booking->pad != pad ||
-		       (booking->state > RESERVATION_CLEARED &&
-			       (booking->flags & RECORD_AIRBORNE) == 0));
-}
-
 static const char *why_not_landed(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -135,7 +121,6 @@ static const char *why_not_landed(
 	const struct apron *apron = &island->apron;
 
 	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
-		has_old_lock(apron, pad, aircraft->twin) ||
 		(from != NULL &&
 			apron->now < rules_healthy_since(apron, from->port)))
 		return NULL;

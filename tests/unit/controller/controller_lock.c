@@ -236,7 +236,7 @@ TEST(a_lock_that_the_first_timetable_lacks_gets_its_stop)
 /* ---- clearances beside a lock ---- */
 
 /* No order was given for these locks, so only the ledger keeps their group. */
-TEST(a_withdrawn_lock_keeps_its_group_for_its_own_flight)
+TEST(a_withdrawn_lock_keeps_its_group_for_its_own_aircraft)
 {
 	static const struct {
 		size_t pad;
@@ -244,8 +244,8 @@ TEST(a_withdrawn_lock_keeps_its_group_for_its_own_flight)
 		uint8_t key;
 		bool is_cleared;
 	} cases[] = {{PAD_B, "JA02", 0, false}, {PAD_B, "JA01", 1, false},
-		{PAD_A, "JA01", 0, false}, {PAD_B, "JA01", 0, true},
-		{PAD_C, "JA02", 0, true}};
+		{PAD_A, "JA01", 1, false}, {PAD_A, "JA01", 0, true},
+		{PAD_B, "JA01", 0, true}, {PAD_C, "JA02", 0, true}};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
@@ -260,6 +260,23 @@ TEST(a_withdrawn_lock_keeps_its_group_for_its_own_flight)
 			cases[i].is_cleared ? OBSTACLE_NONE : OBSTACLE_MOVING);
 		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_CLEAR),
 			cases[i].is_cleared);
+	}
+}
+
+TEST(the_next_flight_of_an_aircraft_renews_only_a_landings_lock)
+{
+	for (int lands = 0; lands <= 1; lands++) {
+		remove_reservation(
+			lands ? begin_cleared() : begin_take_off(false));
+		send_ledger();
+		pass_time(1000);
+		request_clearance(add_reservation(PAD_A, "JA01",
+			lands ? PERCH_ARRIVAL : PERCH_DEPARTURE));
+
+		if (lands)
+			grant_clear();
+		else
+			assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
 	}
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/random.h"
 #include "dispatcher.h"
+#include "plan/locked.h"
 
 #define LEAVES (MONDAY + 6 * HOUR)
 
@@ -341,6 +342,18 @@ TEST(a_lock_outlasts_its_window_until_the_port_reports)
 	assert_int_equal(unused(TOWER, "kansai", "B", ""), 0);
 	make_list(ALICE);
 	assert_int_equal(list.places[1]->now, PLACE_FREE);
+}
+
+TEST(the_lock_of_an_earlier_flight_is_in_the_way_only_of_a_take_off)
+{
+	static struct perch_port port = {
+		.pads_count = 1, .pads = {{.name = "A", .lock_count = 1}}};
+	struct perch_reservation next = {.id = {{1}}};
+
+	next.movement = port.pads->lock->movement = PERCH_ARRIVAL;
+	assert_null(locked_in_way(&port, "A", &next));
+	next.movement = port.pads->lock->movement = PERCH_DEPARTURE;
+	assert_non_null(locked_in_way(&port, "A", &next));
 }
 
 /* No port has seen either aircraft leave. */
