@@ -160,6 +160,19 @@ static bool is_usable(
 	       !is_booked(apron, pad, landing, now, now + WINDOW_MS);
 }
 
+/* True if a plain program asks for another pad, or as it did before a
+ * go-around. By rules 3 and 7, the ledger must refuse that. */
+static bool asks_in_vain(
+	const struct apron *apron, const struct apron_booking *landing)
+{
+	const struct apron_aircraft *aircraft = landing->aircraft;
+
+	return apron->now < aircraft->fixed_until &&
+	       (landing->pad != aircraft->flight.to ||
+		       ((landing->flags & RECORD_WENT_AROUND) != 0 &&
+			       landing->version != aircraft->fixed_version));
+}
+
 /* True if the aircraft asks for its landing's pad, and has no order. */
 static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 {
@@ -168,8 +181,7 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 	if (apron_ordered(apron, landing->pad) == aircraft ||
 		aircraft->port != landing->pad->port ||
 		apron->now < aircraft->resumes_at ||
-		(apron->now < aircraft->fixed_until &&
-			landing->pad != aircraft->flight.to))
+		asks_in_vain(apron, landing))
 		return false;
 	if (is_late(apron, landing))
 		return true;
