@@ -112,6 +112,11 @@ bool naive_partner_is_busy(struct naive *naive, const char *aircraft,
 	return false;
 }
 
+static bool is_vacated(const struct naive_entry *entry)
+{
+	return entry->unidentified && !naive_is_on_pad(entry);
+}
+
 bool naive_in_other_leg(struct naive *naive, const struct naive_entry *entry)
 {
 	const struct naive_entry *half =
@@ -139,7 +144,7 @@ bool naive_in_other_leg(struct naive *naive, const struct naive_entry *entry)
 				id_equal(&at->id, &entry->id)) ||
 			!key_equal(&at->owner, &entry->owner) ||
 			strcmp(at->aircraft, entry->aircraft) != 0 ||
-			at->end <= all.start ||
+			at->end <= all.start || is_vacated(at) ||
 			(is_flight && !flies &&
 				at->state > RESERVATION_CLEARED))
 			continue;
@@ -167,6 +172,7 @@ bool naive_busy(struct naive *naive, const struct naive_entry *entry,
 				!id_equal(&at->id, &entry->id)) &&
 			key_equal(&at->owner, owner) &&
 			at->state != RESERVATION_WAITLISTED &&
+			!is_vacated(at) &&
 			!(pair != NULL && id_equal(&at->id, pair)) &&
 			strcmp(at->aircraft, aircraft) == 0 &&
 			at->start < window->end && window->start < at->end)

@@ -171,6 +171,13 @@ static bool keeps_its_leg(
 		       self->end == window->end);
 }
 
+/* An unidentified landing whose pad is empty again holds only that pad. If it
+ * is recalled, it may overlap the next leg, as any late landing may. */
+static bool needs_aircraft(const struct reservation *self)
+{
+	return !self->unidentified || reservation_on_pad(self);
+}
+
 enum refusal window_check_aircraft(const struct state *state,
 	const struct booking_request *request, const struct id *pair)
 {
@@ -186,6 +193,7 @@ enum refusal window_check_aircraft(const struct state *state,
 
 		if (at->start < window->end && window->start < at->end &&
 			index != without && at->party == party &&
+			needs_aircraft(at) &&
 			(pair == NULL || !id_equal(&at->id, pair)))
 			return REFUSAL_AIRCRAFT_BUSY;
 		own += at->party == party;

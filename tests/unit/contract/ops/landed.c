@@ -131,6 +131,33 @@ TEST(a_vacated_landing_remains_for_15_minutes)
 	}
 }
 
+TEST(a_vacated_landing_keeps_its_aircraft_from_no_booking)
+{
+	needs_version_3();
+	for (int way = 0; way < 3; way++) {
+		ledger_restart(&state_limits_small);
+		struct id id = approach_east();
+
+		pass_by();
+		time_ms end = f->now + 5 * MINUTE;
+		assert_int_equal(reserve(BOB, "east", "a", f->now, end),
+			REFUSAL_SLOT_TAKEN);
+		GRANT(reserve_for(
+			ALICE, "X1", "c", f->now, end, MOVEMENT_DEPARTURE));
+
+		/* It was a passer-by, and the aircraft still has to land. */
+		if (way == 1)
+			GRANT(go_around(ALICE, &id, "east", "a", f->now, end));
+		GRANT(way == 2 ? emergency(ALICE, &id, NULL, NULL)
+			       : request_clearance(ALICE, &id, 1));
+		assert_sound();
+		GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+		GRANT(landed(TOWER, "east", "a", &id, "X1"));
+		assert_false(flies(&id) || fact_detail().incursion);
+		assert_sound();
+	}
+}
+
 TEST(a_passer_by_after_a_withdrawal_is_only_an_incursion)
 {
 	needs_version_3();
