@@ -131,6 +131,7 @@ struct apron_pad {
 	time_ms excused_since; /* the start of the last order that ended late */
 	time_ms faulty_at;     /* the last time with a reason to report it */
 	time_ms broken_off_at; /* the device saw a cleared landing go around */
+	time_ms seen_empty_at; /* its sensor has last shown it empty */
 	bool was_seen_empty;   /* when its sensor last worked */
 	time_ms fit_at;   /* the last time with nothing that a pilot must see */
 	time_ms free_at;  /* the last time at which it was not wrongly held */

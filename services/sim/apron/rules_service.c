@@ -217,6 +217,8 @@ void rules_check_duties(struct apron *apron, struct apron_pad *pad)
 		pad->was_seen_empty =
 			!device->is_occupied &&
 			apron->now > device->changed_at + MEASURE_MS && is_due;
+	if (!is_blind(apron, pad) && !device->is_occupied)
+		pad->seen_empty_at = apron->now;
 	if (pad->stopped_at != 0 ||
 		apron->now < latest(device->blind_until, device->refuses_until))
 		pad->faulty_at = apron->now;
@@ -377,6 +379,8 @@ void rules_on_unusable(
 				 device->changed_at <
 					 rules_healthy_since(apron, pad->port));
 
+	/* A silent sensor has missed that one object has replaced another. */
+	is_denied |= device->is_occupied && pad->denied_at > pad->seen_empty_at;
 	/* Without a sensor, nothing confirms the staff's report before the next
 	 * aircraft comes. */
 	is_denied |= apron->options->has_missions && device->is_occupied &&
