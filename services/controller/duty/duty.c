@@ -36,8 +36,10 @@ void duty_enter(
 {
 	struct tenure *tenure = &self->tenure;
 
-	if (inherits(tenure, step->now))
+	if (inherits(tenure, step->now)) {
 		step_add(step, PORT_TAKE_OVER);
+		rules_on_takeover(step);
+	}
 	core_enter_service(step->core, interlock, tenure->is_second);
 	tenure->is_second = tenure->has_left = false;
 }

@@ -31,6 +31,13 @@ void rules_on_timetable(const struct step *step, uint64_t height)
 	}
 }
 
+void rules_on_takeover(const struct step *step)
+{
+	read_again(step, step->view->reading.proved.height);
+	step->view->rules.is_routine = false;
+	step->core->weather.sent = (struct core_weather){0};
+}
+
 void rules_on_op(const struct step *step, const struct port_event *event)
 {
 	struct rules *self = &step->view->rules;

@@ -27,6 +27,9 @@ struct rules {
 };
 
 void rules_on_timetable(const struct step *step, uint64_t height);
+/* Call this at a takeover. The port's last weather report comes with the rules,
+ * and the predecessor may have made a newer one since they were read. */
+void rules_on_takeover(const struct step *step);
 void rules_on_op(const struct step *step, const struct port_event *event);
 void rules_on_answer(const struct step *step, const struct port_event *event);
 void rules_ask(const struct step *step);

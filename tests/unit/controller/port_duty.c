@@ -462,6 +462,21 @@ TEST(a_standby_without_a_lock_keeps_no_pad)
 	assert_false(port.duty.tenure.is_second);
 }
 
+/* Otherwise a new storm would be no worse than the report, and get none. */
+TEST(a_standby_compares_the_weather_with_its_predecessors_last_report)
+{
+	world.weather_fields = 1 << WEATHER_WIND;
+	world.weather = (struct core_weather){
+		true_time(), 1 << WEATHER_WIND, {[WEATHER_WIND] = 20}};
+	start_beside(ALL, true);
+	assert_int_equal(port.core.weather.sent.values[WEATHER_WIND], 20);
+
+	world.weather.values[WEATHER_WIND] = 3;
+	take_over();
+	pass_time(3 * SECOND);
+	assert_int_equal(port.core.weather.sent.values[WEATHER_WIND], 3);
+}
+
 TEST(a_standby_goes_on_with_the_landing_of_a_lock_in_force)
 {
 	start_beside(ALL, true);

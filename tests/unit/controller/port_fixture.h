@@ -38,7 +38,8 @@ static struct port_world {
 	const char *aircraft;    /* on each pad; NULL: they are empty */
 	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
 	bool do_pads_refuse;
-	unsigned weather_fields; /* that the port's rules read */
+	unsigned weather_fields;     /* that the port's rules read */
+	struct core_weather weather; /* its last report */
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
 
@@ -169,7 +170,8 @@ static inline void pass_time(time_ms how_long)
 		if (take(PORT_READ_RULES))
 			send_event((struct port_event){PORT_RULES,
 				.block = world.head,
-				.weather_fields = world.weather_fields});
+				.weather_fields = world.weather_fields,
+				.weather = world.weather});
 	}
 }
 
