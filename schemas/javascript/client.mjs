@@ -411,17 +411,41 @@ export class Client {
       "insists",
     );
     const {port, pad} = optionsOf("to", to, "port", "pad");
-    const [done] = await this.submit([
-      [
-        "declare_emergency",
-        {reservation: idOf(reservation), port, pad, insists: insists ? 1 : 0},
-      ],
-    ]);
+    const id = idOf(reservation);
+    /** @type {[string, Fields]} */
+    const emergency = [
+      "declare_emergency",
+      {reservation: id, port, pad, insists: insists ? 1 : 0},
+    ];
+    const [done] = await this.submit([emergency]).catch((error) => {
+      if (error.code !== "grounded") throw error;
+      return this.#declareUnreported(hex(id), emergency, error);
+    });
     return {
       ...updated(unseen(reservation), done.details, {emergency: true}),
       id: done.reservationId,
       movement: MOVEMENTS[ARRIVAL],
     };
+  }
+
+  /**
+   * The ledger takes the pilot's word for a flight that is due, but only after a
+   * request to land. Send both, so that neither counts alone. A refusal shows the
+   * request's pad.
+   * @param {string} landing
+   * @param {[string, Fields]} emergency
+   * @param {Refused} grounded
+   */
+  async #declareUnreported(landing, emergency, grounded) {
+    const blank = {...unseen(landing), movement: MOVEMENTS[ARRIVAL]};
+    const {code, details} = await this.#probe(blank);
+    if (code !== "moved") throw grounded;
+    try {
+      const request = requestOf(updated(blank, details));
+      return (await this.submit([request, emergency])).slice(1);
+    } catch (error) {
+      throw error instanceof Refused ? grounded : error;
+    }
   }
 
   /** @param {Reservation | string} landing */

@@ -14,6 +14,7 @@ import pytest
 
 import perch
 from cluster import Cluster, until
+from perch.client import id_of
 from perch.values import ms_of, now_ms, window_of
 
 SECOND, MINUTE = timedelta(seconds=1), timedelta(minutes=1)
@@ -70,7 +71,7 @@ class Port:
 
     def book(self, movement, pad="A", length=5 * MINUTE, **more):
         """Book with the shortest notice that this machine can give."""
-        fields = dict(port=self.name, pad=pad, aircraft=next(AIRCRAFT), movement=movement, **more)
+        fields = dict(port=self.name, pad=pad, aircraft=next(AIRCRAFT), movement=movement) | more
         for lead in (SECOND * 2**i / 4 for i in itertools.count()):
             window = window_of(datetime.now(timezone.utc) + lead, length)
             try:
@@ -383,6 +384,23 @@ def test_a_go_around_is_repeated_after_a_clearance_but_ends_no_emergency(alice, 
     with refused("version"):
         alice.go_around(around)
     assert not alice.reservation(alice.go_around(emergency)).emergency
+
+
+def test_an_emergency_needs_no_report_of_the_take_off(alice, port):
+    take_off = port.book(DEPARTURE, aircraft="UNSEEN1")
+    start = take_off.start + 60 * MINUTE
+    fields = dict(port=port.name, pad="A", aircraft="UNSEEN1", movement=ARRIVAL)
+    (done,) = alice.submit(("reserve", fields | window_of(start, 5 * MINUTE)))
+    landing = done.reservation
+    with refused("grounded"):  # alone, it is not due
+        alice.declare_emergency(landing)
+    assert alice.request_status(landing).state == "none"
+
+    alice.submit(("join", dict(first=id_of(take_off), second=id_of(landing))))
+    until(lambda: datetime.now(timezone.utc) > take_off.start + SECOND, 60, "it is due")
+    emergency = alice.declare_emergency(landing, (port.name, "B"))
+    assert (emergency.id, emergency.pad) == (landing.id, "B")
+    assert alice.reservation(landing).emergency
 
 
 def test_a_wait_goes_on_in_an_emergency_without_a_diversion(alice, port):

@@ -355,12 +355,30 @@ class Client:
     ) -> Reservation:
         """Declare an emergency, at the reserved pad or at (port, pad). Return the landing, which
         has a window of 15 minutes and a request that goes first: call wait_for_clearance() with
-        it. With `insists`, the port also clears a pad that is closed already. A stop holds."""
+        it. With `insists`, the port also clears a pad that is closed already. A stop holds.
+        If no port has reported the take-off of a flight that is due, give its landing."""
         port, pad = to or ("", "")
-        fields = {"reservation": id_of(reservation), "port": port, "pad": pad}
-        (done,) = self.submit(("declare_emergency", {**fields, "insists": int(insists)}))
+        fields: Fields = {"reservation": id_of(reservation), "port": port, "pad": pad}
+        emergency = "declare_emergency", {**fields, "insists": int(insists)}
+        try:
+            (done,) = self.submit(emergency)
+        except Refused as refused:
+            if refused.code != "grounded":
+                raise
+            done = self._declare_unreported(reservation, emergency, refused)
         landing = updated(unseen(reservation), done.details, emergency=True)
         return replace(landing, id=done.reservation_id, movement="arrival")
+
+    def _declare_unreported(
+        self, landing: Reservation | str, emergency: tuple[str, Fields], grounded: Refused
+    ) -> Operation:
+        """The ledger takes the pilot's word for a flight that is due, but only after a request
+        to land. Send both, so that neither counts alone. A refusal shows the request's pad."""
+        blank = replace(unseen(id_of(landing).hex()), movement="arrival")
+        if (shown := self._probe(blank)).code == "moved":
+            with contextlib.suppress(Refused):
+                return self.submit(request_of(updated(blank, shown.details)), emergency)[1]
+        raise grounded
 
     def recall_landing(self, landing: Reservation | str) -> Reservation:
         """Say that the aircraft is still in the air, although a sensor has reported its landing

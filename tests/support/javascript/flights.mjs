@@ -206,6 +206,30 @@ test("a landing waits for its own pad, and asks again at the end of its window",
   assert(cleared.pad === "A" && +cleared.end > +landing.end + MINUTE);
 });
 
+test("an emergency needs no report of the take-off", async (t) => {
+  const {port, alice, book} = await newPort(t);
+  const takeOff = await book(DEPARTURE, {aircraft: "UNSEEN1"});
+  const start = takeOff.start.getTime() + 60 * MINUTE;
+  const landing = await book(ARRIVAL, {
+    start,
+    end: start + 5 * MINUTE,
+    aircraft: "UNSEEN1",
+  });
+  // Alone, it is not due.
+  await assert.rejects(alice.declareEmergency(landing), {code: "grounded"});
+  assert.equal((await alice.requestStatus(landing)).state, "none");
+
+  await alice.submit([
+    ["join", {first: bytes(takeOff.id), second: bytes(landing.id)}],
+  ]);
+  while (Date.now() < takeOff.start.getTime() + 1000) await sleep(50);
+  const {id, pad} = await alice.declareEmergency(landing, {
+    to: {port, pad: "B"},
+  });
+  assert.deepEqual([id, pad], [landing.id, "B"]);
+  assert((await alice.reservation(landing)).emergency);
+});
+
 test("a go-around is repeated after a clearance, but ends no emergency", async (t) => {
   const {alice, book, clear} = await newPort(t);
   const landing = await alice.requestClearance(await book(ARRIVAL));
