@@ -230,6 +230,32 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     tab.front().row(slot, state="released")
 
 
+def an_unreported_flight_has_an_emergency(tab):
+    """The aircraft has left without a clearance, and no port has seen that."""
+    later = tab.signers["alice"].reserve("kansai", "A", 7200, 7500, "JA08", 2).hex()
+    tab.go("pilot?reservation=" + later)
+    tab.sees("#request", later[:8])
+    confirm(tab, "emergency")
+    tab.press("#in-air .sign")
+    tab.sees("#done .bad", "call the port now")
+    shot(tab, "not-due")
+    tab.row(later, asked=0)
+
+    first, landing = flight(tab, "JA07", "kansai/A", "naha/A", arrive=2400)
+    until(lambda: now_ms() > tab.row(first)["start"] + 1000, 20, "the flight is due")
+    tab.ask(first)
+    tab.press("[name=emergency]")
+    tab.press('[data-place="kansai/A"]')
+    tab.press("dialog .sign")
+    tab.sees("#done", "No emergency is recorded")
+    tab.press("#in-air .sign")
+    tab.sees("#done", "The emergency is recorded. You have kansai, pad A")
+    tab.has("[data-phase=emergency]")
+    shot(tab, "in-air")
+    tab.clear(tab.asked(landing))
+    tab.shows("cleared", "Cleared to land")
+
+
 def all_views_name_a_port_that_is_not_ready(tab, port):
     tab.signers["alice"] = Signer(tab.cluster, "alice")  # the node has restarted
     first, _ = flight(tab, "JA06", "kansai/B", "haneda/B")
@@ -294,4 +320,5 @@ def test_desk_start():
         staff_report_a_parked_aircraft_gone(tab, port)
         a_terminated_take_off_stays_amber(tab)
         all_views_name_a_port_that_is_not_ready(tab, port)
+        an_unreported_flight_has_an_emergency(tab)
         tab.check_console()

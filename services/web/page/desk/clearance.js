@@ -179,12 +179,20 @@ function endClearance(id, height) {
 }
 
 /** @param {Entry} entry */
-const emergencyIn = ({ops: [first]}) =>
-  first.name === "declare_emergency" ? first.fields : undefined;
+const emergencyAt = ({ops}) =>
+  ops.findIndex(({name}) => name === "declare_emergency");
 
 /** @param {Entry} entry */
-const requestIn = ({ops}) =>
-  ops.find(({name}) => name === "request_clearance")?.fields;
+const emergencyIn = (entry) => entry.ops[emergencyAt(entry)]?.fields;
+
+/**
+ * A request that comes with an emergency is only a part of that.
+ * @param {Entry} entry
+ */
+const requestIn = (entry) =>
+  emergencyIn(entry)
+    ? undefined
+    : entry.ops.find(({name}) => name === "request_clearance")?.fields;
 
 /**
  * End the latest request, and stop sending it: it must not overtake the abort
@@ -269,7 +277,7 @@ function noteRenewal(id, {state, height = 0}) {
 function outcomeOf(entry) {
   const {state, receipt, ops} = entry;
   if (emergencyIn(entry)) {
-    const {code, details} = receipt?.ops[0] ?? {};
+    const {code, details} = receipt?.ops[emergencyAt(entry)] ?? {};
     return code === "granted"
       ? {
           state: "granted",

@@ -35,6 +35,7 @@ import {createSigner} from "./signing.js";
  * @property {number} [askedAt] the time of the last request to take off
  * @property {string} [aircraft] the aircraft that the pilot expects
  * @property {Entry | null} done the entry of its last action
+ * @property {Entry} [grounded] the last emergency that was refused with `grounded`
  * @property {ReturnType<typeof createPlaces>} places
  * @property {number} [signedAt] the time of the last confirmed action
  * @property {boolean} isShown
@@ -63,7 +64,7 @@ import {createSigner} from "./signing.js";
  */
 
 const DRAW_MS = 100;
-const SIGNERS = ["request", "leave", "end"];
+const SIGNERS = ["request", "leave", "end", "inAir"];
 /** @type {Omit<Visit, "signers" | "places" | "aborts">} */
 const HIDDEN = {
   isShown: false,

@@ -185,6 +185,11 @@ export function actionText(desk, entry) {
     code = entry.receipt?.ops[0]?.code;
   if (name === "go_around") return placeOutcome(desk, entry).text;
   const texts = new Set(grantsOf(entry).map(grantText));
+  if (code === "grounded")
+    return [
+      ...texts,
+      say("No emergency is recorded yet: no port has reported a take-off."),
+    ].join(" ");
 
   if (texts.size === 0) {
     const hasGone =
@@ -197,10 +202,6 @@ export function actionText(desk, entry) {
       : outcomeText(entry, desk);
   }
   if (name === "declare_emergency" && code !== "granted")
-    texts.add(
-      code === "grounded"
-        ? say("No emergency is recorded, because the aircraft does not fly.")
-        : outcomeText(entry, desk),
-    );
+    texts.add(outcomeText(entry, desk));
   return [...texts].join(" ");
 }

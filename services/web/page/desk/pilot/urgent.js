@@ -3,11 +3,11 @@
 import {classes, el} from "../../common/dom.js";
 import {N_, say, sayWord} from "../../common/words.js";
 import {callShape} from "../call.js";
-import {withdrawRequest} from "../clearance.js";
+import {MOVEMENTS, withdrawRequest} from "../clearance.js";
 import {loadClock} from "../local.js";
 import {placeOutcome} from "../places.js";
-import {errorText} from "../signing.js";
-import {hex} from "../wire.js";
+import {errorText, sentencesShape} from "../signing.js";
+import {hex, operation} from "../wire.js";
 import {
   abortOps,
   actionText,
@@ -212,7 +212,74 @@ function newsOf({desk, visit, situation}) {
     grants.some(isPlacing) &&
     isPlacing(done.ops[0]) &&
     !placeOutcome(desk, done).isAsChosen;
-  return [grants.length === 0 || isMissed, !isOld && actionText(desk, done)];
+  return [
+    grants.length === 0 || isMissed || done === visit.grounded,
+    !isOld && actionText(desk, done),
+  ];
+}
+
+/**
+ * Offer a refused emergency again, behind a request to land: then the ledger takes
+ * the pilot's word for a flight that is due. That gives up the take-off, which a
+ * pilot on the ground does not want. So it needs a tap of its own.
+ * @param {Scene} scene
+ * @returns {Child}
+ */
+function inAirShape(scene) {
+  const {done, grounded, signers} = scene.visit,
+    landing = landingOf(scene.situation);
+  const isOffered =
+    grounded && done === grounded && landing?.movement !== "departure";
+  if (!isOffered && !signers.inAir.isBusy()) return null;
+
+  const [emergency] = grounded.ops,
+    {reservation} = emergency.fields;
+  /** @param {{port?: string, pad?: string, version?: number}} seen */
+  const opsAt = ({port, pad, version}) => [
+    operation("request_clearance", {
+      reservation,
+      movement: MOVEMENTS.arrival,
+      port,
+      pad,
+      version,
+      aircraft: "",
+    }),
+    operation("declare_emergency", emergency.fields),
+  ];
+  const options = signOptions(scene, "emergency");
+
+  return el(
+    "div",
+    {key: "in-air", id: "in-air"},
+    // Without a row, a refusal shows the landing's pad.
+    signers.inAir.shape(opsAt(landing ?? {port: "-", pad: "-", version: 0}), {
+      ...options,
+      words: sentencesShape([emergency]),
+      label: say("It is in the air: declare the emergency"),
+      danger: true,
+      isUrgent: true,
+      again({receipt}) {
+        const {code, details} = receipt?.ops[0] ?? {};
+        return code === "moved" ? opsAt(details) : null;
+      },
+      onSettled: (entry) => options.onSettled(withoutRequest(entry)),
+    }),
+  );
+}
+
+/**
+ * Return the entry of a granted emergency as if that had been sent alone.
+ * @param {Entry} entry
+ * @returns {Entry}
+ */
+function withoutRequest(entry) {
+  const {state, ops, receipt} = entry;
+  if (state !== "granted") return entry;
+  return {
+    ...entry,
+    ops: ops.slice(1),
+    receipt: {...receipt, ops: receipt.ops.slice(1)},
+  };
 }
 
 /**
@@ -231,6 +298,7 @@ export function doneShape(scene) {
         text,
         isBad && callsShape(scene),
       ),
+    inAirShape(scene),
   );
 }
 
@@ -242,7 +310,7 @@ export function doneShape(scene) {
  * @returns {boolean}
  */
 export const isOverdue = ({places, signers, signedAt}) =>
-  [places, signers.end].some((one) => one.isBusy()) &&
+  [places, signers.end, signers.inAir].some((one) => one.isBusy()) &&
   performance.now() > signedAt + UNSENT_MS;
 
 /**
@@ -266,6 +334,7 @@ function signOptions(scene, name) {
     onSettled(entry) {
       if (entry.problem?.code === "dismissed") return;
       visit.done = entry;
+      if (entry.receipt?.ops[0]?.code === "grounded") visit.grounded = entry;
       for (const {reservation, fields, details} of grantsOf(entry).filter(
         isPlacing,
       )) {
