@@ -112,7 +112,7 @@ static time_ms busy_from(const struct state *state,
 	/* The aircraft has arrived, so the rest of that window is no leg. */
 	if (leg->is_flight && !is_in_air && one->state > RESERVATION_CLEARED)
 		return INT64_MAX;
-	/* It has even left the pad again (booking/recall.h). */
+	/* A vacated landing holds only its pad (booking/recall.h). */
 	if (one->unidentified && !reservation_on_pad(one))
 		return INT64_MAX;
 	/* An aircraft in the air may book another place to land. */

@@ -145,7 +145,7 @@ TEST(a_vacated_landing_keeps_its_aircraft_from_no_booking)
 		GRANT(reserve_for(
 			ALICE, "X1", "c", f->now, end, MOVEMENT_DEPARTURE));
 
-		/* It was a passer-by, and the aircraft still has to land. */
+		/* The aircraft is still in the air, and has to land. */
 		if (way == 1)
 			GRANT(go_around(ALICE, &id, "east", "a", f->now, end));
 		GRANT(way == 2 ? emergency(ALICE, &id, NULL, NULL)
