@@ -21,8 +21,6 @@ from shlex import split
 
 import paho.mqtt.publish
 import pytest
-from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
 import airways
 from airways import (
@@ -36,10 +34,8 @@ from airways import (
     element,
     flight,
     has,
-    jwk,
     new_id,
     timetable,
-    token,
 )
 from cluster import Cluster, run, until
 
@@ -413,114 +409,6 @@ def test_wrong_requests(service):
     has(alice.detail(made), reservationTimeFrom=at(200))
     alice.headers["Content-Length"] = "70000"
     alice.refused(413, "POST", "/reserve")
-
-
-def status_with(service, text):
-    return Caller(service, Authorization="Bearer " + text).ask("GET", "/info/detail/naha")[0]
-
-
-def test_tokens(service):
-    alice, bob = Caller(service, "alice"), Caller(service, "bob")
-    [made] = alice.book(element("naha", 210))
-    now, foreign = int(time.time()), ec.generate_private_key(ec.SECP256R1())
-    body = token("alice").split(".")[1]
-    head, _, signature = token("bob").split(".")
-    texts = set()
-    for wrong in (
-        None,
-        "",
-        "a.b.c",
-        token("alice", key=foreign),
-        ".".join([head, body, signature]),
-        token("alice", None, "none"),
-        token("alice", headers={"crit": ["x"], "x": 1}),
-        *[
-            token("alice", **claims)
-            for claims in (
-                {"exp": now - 1},
-                {"exp": None},
-                {"exp": str(2 * now)},
-                {"nbf": now + 3600},
-                {"nbf": "0"},
-                {"aud": "other"},
-                {"aud": ["a", "b"]},
-                {"aud": None},
-                {"iss": "other"},
-                {"iss": None},
-                {"operator_id": None},
-            )
-        ],
-    ):
-        caller = Caller(service, **({} if wrong is None else {"Authorization": "Bearer " + wrong}))
-        texts.add(caller.refused(401, "POST", "/reserve", {"data": [element("naha", 220)]}))
-    for caller in alice, Caller(service, ASSET_API_Key="wrong"):
-        texts.add(caller.refused(401, "GET", "/info/publicDataExtract"))
-    Caller(service, ASSET_API_Key=API_KEY).refused(401, "GET", "/info/list")
-    assert len(texts) == 1
-    assert status_with(service, token("alice", aud=["other", "asset"])) == 200
-    assert status_with(service, token("carol")) == 403
-    text = Caller(service, "dave").refused(
-        403, "POST", "/reserve", {"data": [element("naha", 220)]}
-    )
-    assert "ask the authority" in text, text
-    texts = {
-        bob.refused(403, "GET", "/reserve/detail/" + made),
-        bob.refused(
-            403, "PUT", "/reserve", {"dronePortReservationId": made, "routeReservationId": ""}
-        ),
-        bob.refused(403, "DELETE", "/reserve/" + made, dronePortReservationIdFlag="true"),
-        bob.refused(403, "DELETE", "/info/naha"),
-    }
-    assert len(texts) == 1
-    assert alice.listed(timeFrom=at(210), timeTo=at(230)) == [made]
-
-    def is_accepted_first():
-        short = token("alice", exp=time.time() + 0.5)
-        return status_with(service, short) == 200 and short
-
-    short = until(is_accepted_first, 20, "a short token is accepted")
-    until(lambda: status_with(service, short) == 401, 20, "it expires")
-
-
-def test_new_keys(cluster, service):
-    big, other = (rsa.generate_private_key(65537, 2048), ec.generate_private_key(ec.SECP256R1()))
-    old = token("alice")
-    assert status_with(service, old) == 200
-    service.set_keys(
-        json.dumps(
-            {
-                "keys": [
-                    {"kty": "OKP", "crv": "Ed25519", "x": "AA"},
-                    jwk(other, kid="one"),
-                    jwk(airways.KEY, use="enc"),
-                    jwk(big, kid="two"),
-                ]
-            }
-        )
-    )
-    until(lambda: status_with(service, old) == 401, 20, "the old key is gone")
-    for algorithm, kid, status in (
-        ("RS256", "two", 200),
-        ("PS256", None, 200),
-        ("RS256", "one", 401),
-    ):
-        assert status_with(service, token("alice", big, algorithm, kid and {"kid": kid})) == status
-    service.set_keys("{")
-    until(lambda: "old keys stay" in cluster.log(service.name), 20, "it is logged")
-    assert status_with(service, token("alice", other)) == 200
-    for key, algorithm, gone in (
-        (big, "RS512", token("alice", other)),
-        (airways.KEY, "ES256", token("alice", big, "RS256")),
-    ):
-        service.set_keys(
-            key.public_key()
-            .public_bytes(
-                serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo
-            )
-            .decode()
-        )
-        until(lambda: status_with(service, gone) == 401, 20, "PEM is read")
-        assert status_with(service, token("alice", key, algorithm)) == 200
 
 
 PRICE = {

@@ -6,6 +6,7 @@ it with the reason. And a problem with one company's key harms no other one."""
 import base64
 import datetime
 import json
+import time
 from pathlib import Path
 
 import pytest
@@ -14,7 +15,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
 import airways
-from airways import Caller, Service, element, jwk, new_id, token
+from airways import API_KEY, Caller, Service, at, element, jwk, new_id, token
 from cluster import Cluster, until
 from networks import change_genesis
 
@@ -27,7 +28,8 @@ def cluster():
 
 @pytest.fixture(scope="module", autouse=True)
 def service(cluster):
-    return Service(cluster)
+    cluster.new_wallet("dave")  # not on the ledger
+    return Service(cluster, "first", "--company", f"dave={cluster.dir}/keys/dave.key")
 
 
 def new_key():
@@ -72,6 +74,110 @@ def certificate(key, signer):
         .public_bytes(serialization.Encoding.PEM)
         .decode()
     )
+
+
+def test_tokens(service):
+    alice, bob = Caller(service, "alice"), Caller(service, "bob")
+    [made] = alice.book(element("naha", 210))
+    now, foreign = int(time.time()), ec.generate_private_key(ec.SECP256R1())
+    body = token("alice").split(".")[1]
+    head, _, signature = token("bob").split(".")
+    texts = set()
+    for wrong in (
+        None,
+        "",
+        "a.b.c",
+        token("alice", key=foreign),
+        ".".join([head, body, signature]),
+        token("alice", None, "none"),
+        token("alice", headers={"crit": ["x"], "x": 1}),
+        *[
+            token("alice", **claims)
+            for claims in (
+                {"exp": now - 1},
+                {"exp": None},
+                {"exp": str(2 * now)},
+                {"nbf": now + 3600},
+                {"nbf": "0"},
+                {"aud": "other"},
+                {"aud": ["a", "b"]},
+                {"aud": None},
+                {"iss": "other"},
+                {"iss": None},
+                {"operator_id": None},
+            )
+        ],
+    ):
+        caller = Caller(service, **({} if wrong is None else {"Authorization": "Bearer " + wrong}))
+        texts.add(caller.refused(401, "POST", "/reserve", {"data": [element("naha", 220)]}))
+    for caller in alice, Caller(service, ASSET_API_Key="wrong"):
+        texts.add(caller.refused(401, "GET", "/info/publicDataExtract"))
+    Caller(service, ASSET_API_Key=API_KEY).refused(401, "GET", "/info/list")
+    assert len(texts) == 1
+    assert status_with(service, token("alice", aud=["other", "asset"])) == 200
+    assert status_with(service, token("carol")) == 403
+    text = Caller(service, "dave").refused(
+        403, "POST", "/reserve", {"data": [element("naha", 220)]}
+    )
+    assert "ask the authority" in text, text
+    texts = {
+        bob.refused(403, "GET", "/reserve/detail/" + made),
+        bob.refused(
+            403, "PUT", "/reserve", {"dronePortReservationId": made, "routeReservationId": ""}
+        ),
+        bob.refused(403, "DELETE", "/reserve/" + made, dronePortReservationIdFlag="true"),
+        bob.refused(403, "DELETE", "/info/naha"),
+    }
+    assert len(texts) == 1
+    assert alice.listed(timeFrom=at(210), timeTo=at(230)) == [made]
+
+    def is_accepted_first():
+        short = token("alice", exp=time.time() + 0.5)
+        return status_with(service, short) == 200 and short
+
+    short = until(is_accepted_first, 20, "a short token is accepted")
+    until(lambda: status_with(service, short) == 401, 20, "it expires")
+
+
+def test_new_keys(cluster, service):
+    big, other = (rsa.generate_private_key(65537, 2048), ec.generate_private_key(ec.SECP256R1()))
+    old = token("alice")
+    assert status_with(service, old) == 200
+    service.set_keys(
+        json.dumps(
+            {
+                "keys": [
+                    {"kty": "OKP", "crv": "Ed25519", "x": "AA"},
+                    jwk(other, kid="one"),
+                    jwk(airways.KEY, use="enc"),
+                    jwk(big, kid="two"),
+                ]
+            }
+        )
+    )
+    until(lambda: status_with(service, old) == 401, 20, "the old key is gone")
+    for algorithm, kid, status in (
+        ("RS256", "two", 200),
+        ("PS256", None, 200),
+        ("RS256", "one", 401),
+    ):
+        assert status_with(service, token("alice", big, algorithm, kid and {"kid": kid})) == status
+    service.set_keys("{")
+    until(lambda: "old keys stay" in cluster.log(service.name), 20, "it is logged")
+    assert status_with(service, token("alice", other)) == 200
+    for key, algorithm, gone in (
+        (big, "RS512", token("alice", other)),
+        (airways.KEY, "ES256", token("alice", big, "RS256")),
+    ):
+        service.set_keys(
+            key.public_key()
+            .public_bytes(
+                serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo
+            )
+            .decode()
+        )
+        until(lambda: status_with(service, gone) == 401, 20, "PEM is read")
+        assert status_with(service, token("alice", key, algorithm)) == 200
 
 
 def test_certificates(cluster, service):
