@@ -5,7 +5,7 @@ import {Batcher} from "./batches.mjs";
 import {Changes} from "./changes.mjs";
 import {requestStatus, statusOf} from "./clearances.mjs";
 import {deviceOf, readRequest, roleNumber, writeRequest} from "./devices.mjs";
-import {NoAnswer, PerchError, Refused, Unproved} from "./errors.mjs";
+import {NoAnswer, Refused} from "./errors.mjs";
 import {Evaluators} from "./evaluator.mjs";
 import {parseEvaluators, readGenesis} from "./genesis.mjs";
 import {Identity, parseKey, readSeed} from "./keys.mjs";
@@ -20,11 +20,12 @@ import {
   withIds,
 } from "./messages.mjs";
 import {Network, warnIfAhead} from "./network.mjs";
-import {Places, goAroundFields, mayEnd, mayRepeat} from "./places.mjs";
+import {Places, goAroundFields, mayRepeat} from "./places.mjs";
 import {blockOf} from "./proofs.mjs";
 import {Heartbeats, readReadiness} from "./readiness.mjs";
-import {AIRBORNE} from "./records.mjs";
+import {AIRBORNE, ARRIVAL, DEPARTURE} from "./records.mjs";
 import {readReservation} from "./reservations.mjs";
+import {Sightings, idOf, requestOf, unseen} from "./sightings.mjs";
 import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
 import {HOLD, Turnaround, reserves} from "./turnaround.mjs";
@@ -51,56 +52,8 @@ import {Waiting} from "./waiting.mjs";
 
 /** @typedef {import("./index.d.ts").Client} Declared */
 
-const DEPARTURE = 1,
-  ARRIVAL = 2; // movements
 const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
 const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
-const READ_MS = 3000; // an aircraft waits so long for an evaluator; a refusal has the same facts
-const NOWHERE = "?"; // no port or pad has this name
-const VERSION_TRIES = 3;
-
-/** @param {Reservation | string} reservation */
-const idOf = (reservation) =>
-  parseHex("reservation", Object(reservation).id ?? reservation, 16);
-
-/**
- * Return the reservation, or for an id one that is at no place and has no version.
- * @param {Reservation | string} reservation
- * @returns {Reservation}
- */
-const unseen = (reservation) =>
-  typeof reservation === "object"
-    ? reservation
-    : {
-        id: hex(idOf(reservation)),
-        port: NOWHERE,
-        pad: NOWHERE,
-        start: new Date(0),
-        end: new Date(0),
-        state: "",
-        operator: "",
-        price: 0,
-        currency: "",
-        movement: "any",
-        version: 0,
-      };
-
-/**
- * @param {Reservation} seen
- * @param {string} [aircraft]
- * @returns {[string, Fields]}
- */
-const requestOf = ({id, movement, port, pad, version}, aircraft = "") => [
-  "request_clearance",
-  {
-    reservation: idOf(id),
-    movement: MOVEMENTS.indexOf(movement),
-    port,
-    pad,
-    version,
-    aircraft,
-  },
-];
 
 /**
  * An empty or missing name, for example from an empty form, must not mean all pads.
@@ -117,6 +70,7 @@ export class Client {
   #links;
   #network;
   #evaluator;
+  #sightings;
   #canSign;
   #timeoutMs;
   /** @type {Map<string, Heartbeats>} */
@@ -150,6 +104,11 @@ export class Client {
       this.#network,
       evaluator === undefined ? [] : parseEvaluators(evaluator),
     );
+    this.#sightings = new Sightings({
+      submit: (operations) => this.submit(operations),
+      read: (id, latest) => this.#read(id, Math.min(this.#deadline(), latest)),
+      needKey: () => this.#needKey(),
+    });
   }
 
   get key() {
@@ -285,7 +244,7 @@ export class Client {
       "aircraft",
       "validMs",
     );
-    const seen = await this.#seenForRequest(reservation, movement);
+    const seen = await this.#sightings.seenForRequest(reservation, movement);
     if (seen.landed && seen.movement === "arrival")
       throw new Refused("landed", statusOf("closed", "landed").text);
 
@@ -324,7 +283,7 @@ export class Client {
       "priceMax",
       "onDivert",
     );
-    const seen = await this.#seenForRequest(reservation, movement);
+    const seen = await this.#sightings.seenForRequest(reservation, movement);
     must(
       divertAfterMs === undefined ||
         (seen.movement === "arrival" && divertAfterMs >= 0),
@@ -355,7 +314,7 @@ export class Client {
       slotMs = 300000,
       priceMax,
     } = optionsOf("options", options, "to", "slotMs", "priceMax");
-    const seen = await this.#seen(landing);
+    const seen = await this.#sightings.seen(landing);
     /** @type {Fields} */
     let place = {port: seen.port, pad: seen.pad}; // without a window, it stays
     if (to !== undefined) {
@@ -366,7 +325,7 @@ export class Client {
         ...windowOf(start, new Date(msOf("start", start) + slotMs)),
       };
     }
-    return this.#goAround(
+    return this.#sightings.goAround(
       {...seen, movement: "arrival"},
       goAroundFields(seen, place, priceMax),
     );
@@ -390,7 +349,7 @@ export class Client {
     const fields = await (to === undefined
       ? places.best()
       : places.at(optionsOf("to", to, "port", "pad")));
-    if (fields) return this.#goAround(present, fields);
+    if (fields) return this.#sightings.goAround(present, fields);
     throw new Refused(
       "no_place",
       "no such place is usable, free and within priceMax, or the aircraft is " +
@@ -438,7 +397,7 @@ export class Client {
    */
   async #declareUnreported(landing, emergency, grounded) {
     const blank = {...unseen(landing), movement: MOVEMENTS[ARRIVAL]};
-    const {code, details} = await this.#probe(blank);
+    const {code, details} = await this.#sightings.probe(blank);
     if (code !== "moved") throw grounded;
     try {
       const request = requestOf(updated(blank, details));
@@ -450,7 +409,7 @@ export class Client {
 
   /** @param {Reservation | string} landing */
   async recallLanding(landing) {
-    const present = await this.#seen(hex(idOf(landing)));
+    const present = await this.#sightings.seen(hex(idOf(landing)));
     const seen = {...present, movement: MOVEMENTS[ARRIVAL]};
     try {
       const [done] = await this.submit([requestOf(seen)]);
@@ -461,155 +420,9 @@ export class Client {
     return this.goAround(seen); // this needs no free window
   }
 
-  /**
-   * Return what the caller has seen. For an id, that is the present state. Without
-   * an evaluator, the ledger shows it when it refuses a request for another place.
-   * The movement of the result is then undefined.
-   * @param {Reservation | string} reservation
-   * @returns {Promise<Reservation>}
-   */
-  async #seen(reservation) {
-    this.#needKey();
-    const id = idOf(reservation);
-    if (typeof reservation === "object") return reservation;
-    const present = await this.#readQuickly(id);
-    if (present) return present;
-
-    const blank = unseen(reservation);
-    const refused = await this.#probe({...blank, movement: "arrival"});
-    if (refused.code !== "moved") throw refused;
-    return {...updated(blank, refused.details), movement: undefined};
-  }
-
-  /** @param {Uint8Array} id */
-  async #readQuickly(id) {
-    try {
-      return await this.#read(
-        id,
-        Math.min(this.#deadline(), performance.now() + READ_MS),
-      );
-    } catch (error) {
-      // A RangeError says that the nodes name no evaluator.
-      if (!(error instanceof PerchError || error instanceof RangeError))
-        throw error;
-      return null;
-    }
-  }
-
-  /**
-   * Return the ledger's refusal of a request. The second operation is always
-   * refused, so the request has no effect.
-   * @param {Reservation} seen
-   */
-  async #probe(seen) {
-    try {
-      await this.submit([requestOf(seen), requestOf({...seen, port: NOWHERE})]);
-    } catch (error) {
-      if (error instanceof Refused) return error;
-      throw error;
-    }
-    throw new Unproved("a receipt that grants a request for no port");
-  }
-
-  /**
-   * @param {Reservation | string} reservation
-   * @param {"departure" | "arrival"} [movement]
-   */
-  async #seenForRequest(reservation, movement) {
-    must(
-      [undefined, "departure", "arrival"].includes(movement),
-      `movement: ${movement}, not "departure" or "arrival"`,
-    );
-    const seen = await this.#seen(reservation);
-    const meant = movement ?? seen.movement ?? (await this.#onlyMovement(seen));
-    must(
-      meant !== "any",
-      'the reservation permits any movement; give the movement "departure" or "arrival"',
-    );
-    return {...seen, movement: meant};
-  }
-
-  /**
-   * The ledger refuses a movement that the reservation does not permit with `state`.
-   * @param {Reservation} seen
-   * @returns {Promise<Reservation["movement"]>}
-   */
-  async #onlyMovement(seen) {
-    /** @param {Reservation["movement"]} movement */
-    const isRefused = async (movement) =>
-      (await this.#probe({...seen, movement})).code === "state";
-    if (await isRefused("departure")) return "arrival";
-    return (await isRefused("arrival")) ? "departure" : "any";
-  }
-
-  /**
-   * @param {Reservation} seen
-   * @param {Fields} fields
-   */
-  async #goAround(seen, fields) {
-    const {found, details} = await this.#submitAsSeen(
-      "go_around",
-      fields,
-      seen,
-      mayRepeat,
-    );
-    return updated(found, details, {wentAround: true});
-  }
-
-  /**
-   * Submit an operation with the version of a landing, and again after a harmless
-   * change. Return the landing that it has found, and the details of its receipt.
-   * @param {string} name
-   * @param {Fields} fields
-   * @param {Reservation} seen
-   * @param {(seen: Reservation, present: Reservation) => boolean | Promise<boolean>} isHarmless
-   */
-  async #submitAsSeen(name, fields, seen, isHarmless) {
-    for (let tries = 1; ; tries++) {
-      try {
-        const [done] = await this.submit([
-          [name, {...fields, version: seen.version}],
-        ]);
-        return {found: seen, details: done.details};
-      } catch (error) {
-        if (
-          error.code !== "version" ||
-          !error.details.state ||
-          tries === VERSION_TRIES
-        )
-          throw error;
-        const present = await this.#present(seen, error.details);
-        if (!present || !(await isHarmless(seen, present))) throw error;
-        seen = present;
-      }
-    }
-  }
-
-  /**
-   * Return the landing that a refusal shows, with its flags, or null if they are
-   * unknown. A declaration gives a new window, and a vacated landing is contingent.
-   * In those cases, only a proof has the flags.
-   * @param {Reservation} seen
-   * @param {Fields} details
-   */
-  async #present(seen, details) {
-    const shown = updated(seen, details, {emergency: seen.emergency});
-    if (+shown.start === +seen.start && shown.state !== "contingent")
-      return shown;
-    return this.#readQuickly(idOf(seen));
-  }
-
   /** @param {Reservation | string} landing */
   async endFlight(landing) {
-    const reservation = idOf(landing);
-    await this.#submitAsSeen(
-      "end_flight",
-      {reservation},
-      await this.#seen(landing),
-      // No receipt shows a go-around.
-      async (seen, shown) =>
-        mayEnd(seen, (await this.#readQuickly(reservation)) ?? shown),
-    );
+    await this.#sightings.endFlight(landing);
   }
 
   /** @param {Argument<"vacated", 0>} place */
