@@ -343,11 +343,17 @@ static bool contradicts_staff(struct core *core, size_t pad)
 		p->is_unvacated &= p->state.is_vouched;
 		return false;
 	}
+
+	/* The device shows another aircraft, so the ledger's has gone. The
+	 * `vacated` that follows is the controller's own. */
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	if (occupant != NULL && p->state.is == PAD_OCCUPIED &&
+		!core_could_be(occupant, p->state.aircraft))
+		p->is_unvacated = false;
 	if (core_journal(core, pad)->count > 0 ||
 		core_is_pending(core, &p->pending))
 		return false;
 
-	const struct core_reservation *occupant = core_occupant(core, pad);
 	if (occupant != NULL || p->ledger.blocked) {
 		/* The timetable may still show an aircraft that has gone. */
 		p->is_unvacated |=

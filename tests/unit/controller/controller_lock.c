@@ -731,6 +731,18 @@ TEST(another_aircraft_on_the_pad_ends_the_stay_of_the_first)
 	assert_string_equal(submitted_tx(CORE_TX_VACATED).aircraft, "JA01");
 }
 
+TEST(a_new_process_does_not_take_its_own_vacated_for_the_staffs)
+{
+	begin_with(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	restart_core();
+	pass_time(2 * CORE_UNKNOWN_MS);
+
+	set_pad(PAD_A, "JA02", false);
+	grant_next(CORE_TX_VACATED);
+	assert_false(comes_within(CORE_TX_UNUSABLE, MINUTE));
+}
+
 TEST(a_flickering_sensor_fills_only_its_share_of_the_journal)
 {
 	begin();
