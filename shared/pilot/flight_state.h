@@ -61,6 +61,7 @@ struct pilot_leg {
 	time_ms changed_at; /* that change was read then */
 	bool is_used;       /* that change reported a cleared movement */
 	bool was_on_pad;    /* and its landing was not recalled */
+	bool is_doubted;    /* the crew was warned that it is something else */
 	bool is_emergency;  /* by its flag, or by a receipt that is newer */
 	/* The port has withdrawn the take-off's clearance, or a colleague has
 	 * broken off or moved the landing. The next request must come from a

@@ -103,6 +103,7 @@ bool pilot_has_stayed(const struct pilot *pilot);
 time_ms pilot_touchdown_at(const struct pilot *pilot); /* if cleared now */
 /* True if the aircraft's status can be older than the leg's last change. */
 bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end);
+bool pilot_is_above_pad(const struct pilot *pilot); /* the booked one */
 /* True if the aircraft comes down on its booked pad. Late telemetry shows that
  * after the touchdown, too. */
 bool pilot_is_descending(const struct pilot *pilot);
@@ -247,6 +248,9 @@ void pilot_show_clearance(
 	struct pilot *pilot, enum leg_end end, const struct site *site);
 /* Show why a movement on this pad has no clearance. */
 void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad);
+/* Replace "CLEARED to land" after an unidentified landing. `is_other`: what is
+ * on the pad can hardly be this aircraft. */
+void pilot_show_unidentified(struct pilot *pilot, bool is_other);
 /* Replace a "CLEARED take-off" that is no longer true. */
 void pilot_withdraw_take_off(struct pilot *pilot);
 void pilot_show_device(struct pilot *pilot);

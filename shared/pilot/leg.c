@@ -113,7 +113,7 @@ time_ms pilot_cleared_until(
 
 /* ---- a landing that a sensor has reported ---- */
 
-static bool is_above_booked_pad(const struct pilot *pilot)
+bool pilot_is_above_pad(const struct pilot *pilot)
 {
 	return site_is_booked(
 		sites_pad(&pilot->settings.sites, pilot->aircraft.position),
@@ -124,7 +124,7 @@ bool pilot_is_descending(const struct pilot *pilot)
 {
 	const struct aircraft_status *is = &pilot->aircraft;
 
-	return is_above_booked_pad(pilot) &&
+	return pilot_is_above_pad(pilot) &&
 	       (is->sink_m_s > 0 || (is->landed == LANDING && !is->is_held));
 }
 
@@ -523,6 +523,7 @@ static void apply(struct pilot *pilot, enum leg_end end,
 					   : change->to == PERCH_RELEASED);
 	leg->was_on_pad = landing_is_on_pad(r) ||
 			  (leg->was_on_pad && (r->flags & PERCH_AIRBORNE) == 0);
+	leg->is_doubted &= leg->was_on_pad;
 	leg->is_emergency = (r->flags & PERCH_EMERGENCY) != 0;
 	if (change->to != PERCH_CONFIRMED || r->asked == 0)
 		leg->is_requested = false;

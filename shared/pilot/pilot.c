@@ -200,9 +200,18 @@ static bool has_left_again(const struct pilot *pilot)
 	       !pilot_awaits_telemetry(pilot, LEG_LANDING);
 }
 
+/* An aircraft that rests above its pad may stand on it: an autopilot needs a
+ * moment to notice the ground. */
+static bool must_warn_of_passer_by(const struct pilot *pilot)
+{
+	return may_be_passer_by(pilot) &&
+	       (pilot_is_descending(pilot) || !pilot_is_above_pad(pilot));
+}
+
 static void serve_mission(struct pilot *pilot)
 {
 	const struct pilot_flight *flight = &pilot->flight;
+	unsigned flags = flight->legs[LEG_LANDING].reservation.flags;
 	bool is_changing = pilot->change.call != 0;
 
 	/* The battery may be pulled before the flight has ended on the ledger.
@@ -225,6 +234,9 @@ static void serve_mission(struct pilot *pilot)
 		pilot_serve_landing(pilot);
 	} else if (!is_changing && has_left_again(pilot)) {
 		pilot_forget(pilot);
+	} else if ((flags & PERCH_UNIDENTIFIED) != 0 &&
+		   !flight->has_touched_down) {
+		pilot_show_unidentified(pilot, must_warn_of_passer_by(pilot));
 	} else if (!flight->goal.is_near && flight->goal.site != NULL) {
 		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
 			flight->goal.site->name);

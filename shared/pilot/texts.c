@@ -141,6 +141,29 @@ static void show_emergency(struct pilot *pilot, const char *pad)
 			N_("EMERGENCY at %s: not cleared yet"), pad);
 }
 
+static void show_object(struct pilot *pilot, const char *pad)
+{
+	pilot->flight.legs[LEG_LANDING].is_doubted = true;
+	pilot_status(pilot, "not_cleared",
+		N_("NOT cleared: something is on %s"), pad);
+}
+
+/* Such a report follows each touchdown on some pads, so it is no warning by
+ * itself. But a warning stays while the aircraft goes on descending. */
+void pilot_show_unidentified(struct pilot *pilot, bool is_other)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	char pad[2 * (PERCH_NAME_MAX + 1)];
+
+	snprintf(pad, sizeof(pad), "%s/%s", leg->reservation.port,
+		leg->reservation.pad);
+	if (is_other || leg->is_doubted)
+		show_object(pilot, pad);
+	else
+		pilot_status(pilot, "en_route",
+			N_("%s reports a landing; check the pad"), pad);
+}
+
 /* Show an emergency, or a person's word. Return false if there is neither. */
 static bool show_decision(
 	struct pilot *pilot, enum leg_end end, const char *pad)
@@ -152,8 +175,7 @@ static bool show_decision(
 	if (leg->is_emergency)
 		show_emergency(pilot, pad);
 	else if (leg->was_on_pad)
-		pilot_status(pilot, code, N_("NOT cleared: something is on %s"),
-			pad);
+		show_object(pilot, pad);
 	else if (end == LEG_TAKE_OFF && pilot->is_aborted)
 		pilot_status(pilot, code, N_("NOT cleared: take-off aborted"));
 	else if (leg->awaits_person && end == LEG_LANDING)

@@ -71,6 +71,44 @@ TEST(a_passer_by_stops_a_descent_that_is_high_enough)
 	assert_recalled();
 }
 
+TEST(a_descent_that_nothing_holds_is_warned_of_a_passer_by)
+{
+	for (int is_by_hand = 0; is_by_hand < 2; is_by_hand++) {
+		set_up();
+		get_clearance();
+		descend(20);
+		aircraft.mode = is_by_hand ? FLIGHT_PILOT : FLIGHT_RETURNING;
+		aircraft.landed = IN_AIR;
+		run_for(SECOND);
+		assert_screen("CLEARED to land");
+		report_object();
+		run_for(SECOND);
+		assert_screen("NOT cleared: something is on kansai/A");
+
+		aircraft.height_m = 2;
+		run_for(SECOND);
+		assert_screen("NOT cleared: something is on kansai/A");
+	}
+}
+
+/* The autopilot needs a moment to notice the ground, and the pad can be on a
+ * roof. */
+TEST(a_report_that_may_be_the_touchdown_ends_the_clearance_without_a_warning)
+{
+	for (int is_down = 0; is_down < 2; is_down++) {
+		set_up();
+		get_clearance();
+		descend(is_down ? 20 : 1);
+		aircraft.landed = IN_AIR;
+		aircraft.sink_m_s = !is_down;
+		host.terminal[0] = '\0';
+		report_object();
+		run_for(2 * SECOND);
+		assert_screen("kansai/A reports a landing");
+		assert_int_equal(times_shown("NOT cleared"), 0);
+	}
+}
+
 TEST(late_telemetry_recalls_no_landing)
 {
 	get_clearance();
