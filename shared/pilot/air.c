@@ -498,8 +498,11 @@ void pilot_serve_unheard(struct pilot *pilot)
 		pilot_find(pilot);
 		return;
 	}
-	pilot_status(
-		pilot, "unheard", N_("waiting for the aircraft's telemetry"));
+	if (pilot_is_missing(pilot))
+		pilot_show_missing(pilot);
+	else
+		pilot_status(pilot, "unheard",
+			N_("waiting for the aircraft's telemetry"));
 	if (!flight->was_in_air || flight->is_down)
 		return;
 

@@ -211,14 +211,16 @@ static time_ms next_list_at(const struct pilot *pilot)
 	       (wait->has_failed ? PILOT_AGAIN_MS : PILOT_REPEAT_MS);
 }
 
-/* After a colleague's go-around, a person decides. */
+/* After a colleague's go-around, and about an aircraft that is missing, a
+ * person decides. */
 static bool is_left_waiting(struct pilot *pilot)
 {
 	const struct pilot_leg *leg = landing_of(pilot);
 	unsigned state = leg->reservation.state;
 
 	return (state == PERCH_CONFIRMED || state == PERCH_CONTINGENT) &&
-	       !leg->was_on_pad && !leg->awaits_person;
+	       !leg->was_on_pad && !leg->awaits_person &&
+	       !pilot_is_missing(pilot);
 }
 
 void pilot_serve_wait(struct pilot *pilot, bool wants_to_land)

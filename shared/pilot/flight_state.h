@@ -56,6 +56,9 @@ struct pilot_leg {
 	bool is_cut_short; /* `proof` ends with the window, before the touchdown
 			    */
 	time_ms short_since; /* the window ends before the touchdown; or 0 */
+	/* The first request for a new window since the last telemetry or
+	 * go-around; or 0. */
+	time_ms late_since;
 
 	bool has_flags;     /* the timetable was read since the last change */
 	time_ms changed_at; /* that change was read then */

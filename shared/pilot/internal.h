@@ -82,6 +82,9 @@ bool pilot_on_legs(struct pilot *pilot, const struct pilot_answer *answer);
 bool pilot_is_stale(const struct pilot *pilot);
 /* True if the legs show the pilot's last change, or will not soon. */
 bool pilot_has_caught_up(const struct pilot *pilot);
+/* True if the landing's window is used up, and only telemetry or a person may
+ * ask for another one. */
+bool pilot_is_missing(const struct pilot *pilot);
 /* Request a clearance, unless a request is open or was just sent, or a person
  * has said stop. Renew an open request where that helps. */
 void pilot_request(struct pilot *pilot, enum leg_end end);
@@ -253,6 +256,7 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad);
 void pilot_show_unidentified(struct pilot *pilot, bool is_other);
 /* Replace a "CLEARED take-off" that is no longer true. */
 void pilot_withdraw_take_off(struct pilot *pilot);
+void pilot_show_missing(struct pilot *pilot);
 void pilot_show_device(struct pilot *pilot);
 void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 	const struct site *site, const struct perch_reservation *booked);

@@ -18,6 +18,7 @@ enum {
 	 * it came before the aircraft or before the pad's release. */
 	RENEW_MS = 20000,
 	RENEW_LANDING_MS = 2 * PILOT_AGAIN_MS,
+	LATE_MS = 600000, /* see pilot_is_missing */
 };
 
 static struct pilot_action *about(const struct pilot *pilot, enum leg_end end,
@@ -141,6 +142,22 @@ bool pilot_must_recall(const struct pilot *pilot)
 
 /* ---- requests ---- */
 
+/* Each new window keeps the pad from others, and the port from ending the
+ * landing. So an aircraft that may be in a field or a van gets them only for
+ * some minutes, and none if a port reports it on the ground. */
+bool pilot_is_missing(const struct pilot *pilot)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+	const struct perch_reservation *r = &leg->reservation;
+
+	return !pilot->aircraft.is_connected && !leg->was_on_pad &&
+	       !leg_is_over(leg) && r->state != PERCH_CLEARED &&
+	       landing_needs_window(r, pilot->now) &&
+	       ((r->flags & PERCH_DISPUTED) != 0 ||
+		       (leg->late_since != 0 &&
+			       pilot->now >= leg->late_since + LATE_MS));
+}
+
 /* Only a new request lets a window begin when its pad has become free, or
  * replaces a window that is over. */
 static bool is_landing_due(const struct pilot *pilot)
@@ -151,6 +168,8 @@ static bool is_landing_due(const struct pilot *pilot)
 	bool may_repeat = !leg->is_requested || pilot->now >= leg->renew_at;
 
 	if (leg->read_height == 0 && !pilot_is_stale(pilot))
+		return false;
+	if (describe_is_ended(r) || pilot_is_missing(pilot))
 		return false;
 	if (leg->was_on_pad)
 		return may_repeat && pilot_must_recall(pilot);
@@ -192,6 +211,8 @@ void pilot_request(struct pilot *pilot, enum leg_end end)
 	if (!leg->is_renewal)
 		leg->ask_at = leg->explain_at = pilot->now + PILOT_AGAIN_MS;
 	leg->has_requested = leg->is_unconfirmed = true;
+	if (leg->late_since == 0 && landing_needs_window(r, pilot->now))
+		leg->late_since = pilot->now;
 
 	struct perch_tx *tx = pilot_empty(&pilot->request_txs[end]);
 	if (!is_landing)
@@ -536,6 +557,8 @@ static void apply(struct pilot *pilot, enum leg_end end,
 		leg->cleared_height = change->height;
 		leg->proof_call = 0;
 	}
+	if (change->cause == PERCH_OP_GO_AROUND)
+		leg->late_since = 0;
 	if (change->cause == PERCH_OP_ABORT_TAKE_OFF)
 		pilot->is_aborted |= is_news(pilot, leg, change);
 

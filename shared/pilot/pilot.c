@@ -87,6 +87,7 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 
 	note_unseen_flight(pilot);
 	pilot->received_at = pilot->now;
+	flight->legs[LEG_LANDING].late_since = 0;
 	flight->is_down = flight->was_in_air && is_on_ground && !is->is_armed;
 	if (!flight->was_in_air)
 		flight->planned = pilot->route.hops[0];

@@ -164,7 +164,15 @@ void pilot_show_unidentified(struct pilot *pilot, bool is_other)
 			N_("%s reports a landing; check the pad"), pad);
 }
 
-/* Show an emergency, or a person's word. Return false if there is neither. */
+void pilot_show_missing(struct pilot *pilot)
+{
+	pilot_status(pilot, "not_cleared",
+		N_("NOT cleared: the slot is used up, and nothing shows that "
+		   "the aircraft flies; if it does, run `perch-wallet "
+		   "request-clearance`, or else `end-flight`"));
+}
+
+/* Show an emergency, or why a person must act. Return false otherwise. */
 static bool show_decision(
 	struct pilot *pilot, enum leg_end end, const char *pad)
 {
@@ -181,6 +189,8 @@ static bool show_decision(
 	else if (leg->awaits_person && end == LEG_LANDING)
 		pilot_status(
 			pilot, code, N_("NOT cleared: went around; ask again"));
+	else if (end == LEG_LANDING && pilot_is_missing(pilot))
+		pilot_show_missing(pilot);
 	else if (leg->awaits_person && !traffic->is_stopped)
 		pilot_status(
 			pilot, code, N_("NOT cleared: revoked; call the port"));

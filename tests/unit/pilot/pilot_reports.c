@@ -231,3 +231,92 @@ TEST(without_telemetry_the_crew_reads_how_to_end_a_disputed_flight)
 	assert_int_equal(times_shown("end-flight"), 1);
 	assert_int_equal(SENT(END_FLIGHT).count, 0);
 }
+
+/* ---- nothing shows that the aircraft still flies ---- */
+
+static void lose_aircraft(bool has_autopilot)
+{
+	set_up();
+	settings.has_autopilot = has_autopilot;
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	run_for(SECOND);
+	aircraft.is_connected = false;
+}
+
+/* The port clears each request, and nothing lands. */
+static void clear_in_vain(time_ms end)
+{
+	while (now < end) {
+		if (landing->state == PERCH_CLEARED &&
+			began + now >= landing->until)
+			change(landing, 0, PERCH_CONFIRMED);
+		else if (landing->asked != 0)
+			clear(landing, 3 * MINUTE);
+		run_for(SECOND);
+	}
+}
+
+TEST(without_telemetry_the_requests_end_some_minutes_after_the_window)
+{
+	for (int i = 0; i < 6; i++) {
+		lose_aircraft(i % 2);
+		if (i / 2 == 1)
+			clear_in_vain(40 * MINUTE);
+		if (i / 2 == 2)
+			delay_evaluator(NEVER);
+		run_to(40 * MINUTE);
+		assert_in_range(REQUESTS.last, 16 * MINUTE, 20 * MINUTE);
+		assert_int_equal(times_shown("`end-flight`"), 1);
+		assert_int_equal(SENT(END_FLIGHT).count, 0);
+	}
+}
+
+/* Any port can raise a dispute, so it takes nothing away that was booked. */
+TEST(without_telemetry_a_disputed_landing_keeps_its_window_but_gets_no_other)
+{
+	for (int has_autopilot = 0; has_autopilot < 2; has_autopilot++) {
+		lose_aircraft(has_autopilot);
+		landing->flags |= PERCH_DISPUTED;
+		change(landing, PERCH_OP_LANDED, PERCH_CONFIRMED);
+		clear_in_vain(20 * MINUTE);
+		assert_in_range(REQUESTS.last, 6 * MINUTE, 10 * MINUTE);
+		assert_int_equal(landing->end, began + 10 * MINUTE);
+	}
+}
+
+TEST(an_overdue_aircraft_is_served_as_soon_as_its_telemetry_returns)
+{
+	lose_aircraft(true);
+	run_to(30 * MINUTE);
+	aircraft.is_connected = true;
+	run_for(SECOND);
+	assert_true(landing->end > began + now);
+	assert_true(REQUESTS.last >= 30 * MINUTE);
+
+	aircraft.is_connected = false;
+	run_to(35 * MINUTE);
+	assert_true(landing->end > began + now);
+}
+
+TEST(an_overdue_aircraft_is_served_in_the_window_that_a_person_has_asked_for)
+{
+	lose_aircraft(false);
+	run_to(30 * MINUTE);
+	landing->end = began + now + 3 * MINUTE;
+	change(landing, PERCH_OP_REQUEST_CLEARANCE, PERCH_CONFIRMED);
+	run_for(SECOND);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(no_policy_diverts_an_overdue_aircraft)
+{
+	lose_aircraft(false);
+	stop_pilot();
+	settings.divert_ms = 30 * SECOND;
+	run_to(30 * MINUTE);
+	host.free_pads = 1 << OSHIMA;
+	run_for(MINUTE);
+	assert_int_equal(SENT(GO_AROUND).count, 0);
+}
