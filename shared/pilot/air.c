@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "contract/policy/local_time.h"
+#include "monitor/describe.h"
 
 enum {
 	EXTENSION_MS = 90000,
@@ -293,21 +294,46 @@ static bool must_declare_again(const struct pilot *pilot)
 	       flight->traffic.closed_from < r->asked;
 }
 
+/* Return the landing that remains after a wrong `end_flight`, if an emergency
+ * needs it; or NULL. The ledger takes the aircraft to be on the ground, so it
+ * refuses an emergency with a new landing until that is due. */
+static const struct perch_reservation *find_ended(const struct pilot *pilot)
+{
+	const struct perch_reservation *r = landing_of(pilot);
+	bool is_ahead = r->state == PERCH_CONFIRMED && !r->has_pair &&
+			(r->flags & PERCH_AIRBORNE) == 0 &&
+			pilot->now < r->start;
+
+	if (r->state == PERCH_CONTINGENT && describe_is_ended(r))
+		return r;
+	if (r->state != 0 && !is_ahead)
+		return NULL;
+
+	for (size_t i = 0; i < pilot->entry_count; i++) {
+		r = &pilot->entries[i].reservation;
+		if (r->state == PERCH_CONTINGENT && describe_is_ended(r))
+			return r;
+	}
+	return NULL;
+}
+
 void pilot_declare(struct pilot *pilot, const struct site *site)
 {
 	struct pilot_flight *flight = &pilot->flight;
+	const struct perch_reservation *ended = find_ended(pilot);
+	const struct perch_reservation *r =
+		ended != NULL ? ended : landing_of(pilot);
 	struct perch_tx *tx = &pilot->emergency_tx;
 
 	if (flight->emergency_call != 0 || pilot->now < flight->declare_at ||
-		perch_tx_declare_emergency(pilot_empty(tx),
-			&landing_of(pilot)->id,
+		perch_tx_declare_emergency(pilot_empty(tx), &r->id,
 			site != NULL ? site->port : NULL,
 			site != NULL ? site->pad : NULL,
 			insists(pilot)) != PERCH_OK)
 		return;
 
 	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
-	flight->declared = *landing_of(pilot);
+	flight->declared = *r;
 	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;
 }
 
@@ -321,6 +347,14 @@ void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
 	pilot_note_block(pilot, answer);
 	pilot_check_key(pilot, answer);
 	pilot_end_declaring(pilot, answer->outcome);
+
+	/* The next survey finds the landing that is in the air again. */
+	if (answer->outcome != PILOT_REFUSED &&
+		!history_same_id(&flight->declared.id, &leg->reservation.id)) {
+		pilot_drop_survey(pilot);
+		flight->is_followed = false;
+		flight->change_at = 0;
+	}
 
 	/* A move or a request needs a pause between two tries. */
 	if (answer->outcome == PILOT_GRANTED)
@@ -439,6 +473,8 @@ static struct landing_needs find_needs(const struct pilot *pilot)
 	struct landing_needs needs = goal_needs(
 		&pilot->flight.goal, &landing, leg->is_emergency, pilot->now);
 	needs.request |= leg->was_on_pad;
+	needs.emergency |= find_ended(pilot) != NULL &&
+			   goal_is_emergency(&pilot->flight.goal, pilot->now);
 	return needs;
 }
 

@@ -215,6 +215,12 @@ void goal_update(struct goal *goal, const struct sites *sites,
 		goal->urgent_since = now;
 }
 
+bool goal_is_emergency(const struct goal *goal, time_ms now)
+{
+	return goal->urgent_since != 0 &&
+	       now >= goal->urgent_since + CLEARANCE_TIMEOUT_MS;
+}
+
 bool landing_needs_window(const struct perch_reservation *landing, time_ms now)
 {
 	return landing->end < now + WINDOW_LEFT_MS;
@@ -238,14 +244,12 @@ struct landing_needs goal_needs(const struct goal *goal,
 			(!is_there || now >= landing->end)))
 		return (struct landing_needs){.booking = is_settled};
 
-	time_ms urgent_ms =
-		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
 	/* A take-off without a clearance changes no flight. The request to land
 	 * does, and lets the pilot declare an emergency. */
 	if (!is_airborne && landing->has_pair)
 		return (struct landing_needs){
 			.booking = now >= goal->since + UNREPORTED_MS,
-			.emergency = urgent_ms >= CLEARANCE_TIMEOUT_MS &&
+			.emergency = goal_is_emergency(goal, now) &&
 				     landing->nonce != 0,
 			.request = is_there &&
 				   (goal->is_near ||
@@ -255,6 +259,8 @@ struct landing_needs goal_needs(const struct goal *goal,
 	if (has_emergency && is_there && now < landing->end)
 		return (struct landing_needs){0};
 
+	time_ms urgent_ms =
+		goal->urgent_since != 0 ? now - goal->urgent_since : 0;
 	bool is_usable = is_there && landing->state == PERCH_CONFIRMED;
 	bool is_too_early = urgent_ms >= SETTLE_MS &&
 			    urgent_ms < CLEARANCE_TIMEOUT_MS &&
@@ -267,7 +273,7 @@ struct landing_needs goal_needs(const struct goal *goal,
 	return (struct landing_needs){
 		.move = may_move && (!is_there || is_too_early ||
 					    landing->state == PERCH_CONTINGENT),
-		.emergency = urgent_ms >= CLEARANCE_TIMEOUT_MS,
+		.emergency = goal_is_emergency(goal, now),
 		.extension =
 			is_usable &&
 			landing->end < now + goal->remaining_ms + GOAL_SPARE_MS,

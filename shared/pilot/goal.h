@@ -37,6 +37,9 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	const struct aircraft_status *aircraft, const struct trip_route *route,
 	const struct perch_reservation *landing, time_ms now);
 
+/* True if the aircraft must land, and has waited too long for a clearance. */
+bool goal_is_emergency(const struct goal *goal, time_ms now);
+
 /* True if a request for this landing asks for a new window on its pad. */
 bool landing_needs_window(const struct perch_reservation *landing, time_ms now);
 

@@ -219,6 +219,12 @@ static inline enum refusal check_seen(unsigned kind, struct view body)
 		DECODE(op_end_flight, op, body);
 		if (op.version != find(&op.reservation)->version)
 			return REFUSAL_VERSION;
+	} else if (kind == PERCH_OP_DECLARE_EMERGENCY) {
+		DECODE(op_declare_emergency, op, body);
+		const struct perch_reservation *r = find(&op.reservation);
+
+		if (!r->has_pair && r->flags == 0 && began + now < r->start)
+			return REFUSAL_GROUNDED;
 	} else if (kind == PERCH_OP_REQUEST_CLEARANCE) {
 		DECODE(op_request_clearance, op, body);
 		const struct perch_reservation *r = find(&op.reservation);

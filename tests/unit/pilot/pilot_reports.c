@@ -232,6 +232,46 @@ TEST(without_telemetry_the_crew_reads_how_to_end_a_disputed_flight)
 	assert_int_equal(SENT(END_FLIGHT).count, 0);
 }
 
+/* ---- a wrong `end_flight` ---- */
+
+/* As landing_set_ended() of the contract does. */
+static void end_by_mistake(void)
+{
+	landing->flags = PERCH_PRESUMED;
+	landing->end = began + now;
+	landing->start = landing->end - 1;
+	change(landing, PERCH_OP_END_FLIGHT, PERCH_CONTINGENT);
+}
+
+TEST(a_flight_that_was_ended_in_the_air_gets_its_emergency)
+{
+	for (int i = 0; i < 4; i++) {
+		set_up();
+		leave();
+		end_by_mistake();
+		if (i & 1)
+			stop_pilot();
+		if (i & 2)
+			host.free_at = 20 * MINUTE;
+		else
+			SENT(RESERVE).refusal = "pad_closed";
+		SENT(AMEND).refusal = "slot_taken";
+		run_for(10 * SECOND);
+		aircraft.is_near = true;
+		run_for(MINUTE);
+		assert_int_equal(ledger.count, i & 2 ? 3 : 2);
+		assert_int_equal(SENT(DECLARE_EMERGENCY).count, 0);
+
+		aircraft.is_battery_low = true;
+		run_for(20 * SECOND);
+		assert_int_equal(SENT(DECLARE_EMERGENCY).count, 1);
+		assert_int_not_equal(landing->flags & PERCH_EMERGENCY, 0);
+		clear(landing, 3 * MINUTE);
+		run_for(SECOND);
+		assert_screen("CLEARED to land");
+	}
+}
+
 /* ---- nothing shows that the aircraft still flies ---- */
 
 static void lose_aircraft(bool has_autopilot)
