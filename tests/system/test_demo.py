@@ -211,6 +211,10 @@ def test_the_island_service():
         move_to_now("amend", ids[0], "--pad", "C")
         until(lambda: log()[ids[0]]["departed"], 60, "the take-off at its new time")
         move_to_now("go-around", ids[1], "--port", "kabashima", "--pad", "B", "--for", "2m")
+        fleet = directory / "logs/fleet_alice.log"
+        until(lambda: "PARCEL4 was sent around" in fleet.read_text(), 60, "the wait for a person")
+        assert log()[ids[1]]["state"] == "confirmed"
+        wallet("request-clearance", ids[1])
         until(lambda: log()[ids[1]]["vacated"], 60, "the landing")
 
         # Without its return, the aircraft cannot fly its third leg.
@@ -247,6 +251,31 @@ def test_a_closed_port_shows_a_diversion():
 
         assert not is_elsewhere()
         until(is_elsewhere, 240, "a landing place at another port")
+
+
+@pytest.mark.separate("all guards=services/demo/fleet")
+def test_an_aircraft_that_was_sent_around_and_forgotten_lands():
+    with Demo("--nodes", "1", "--faults", "lost=0", terminal=False) as demo:
+        directory = Path(demo.wait_for("ready: in (.*);", 120)[1])
+
+        def wallet(words):
+            config = directory / "wallets/bob.conf"
+            code, out, err = run(BIN / "perch-wallet", *words.split(), "--config", config)
+            assert code == 0, out + err
+            return out
+
+        def log():
+            return list(csv.DictReader(wallet("history --csv --aircraft MEDIC4").splitlines()))
+
+        _, landing = until(
+            lambda: (rows := log()) and rows[0]["departed"] and rows, 60, "the take-off"
+        )
+        place = f"--port {landing['port']} --pad {landing['pad']} --from +5s --for 1m"
+        wallet(f"go-around {landing['reservation']} {place}")
+
+        until(lambda: any(row["landed"] for row in log()), 300, "the landing")
+        said = (directory / "logs/fleet_bob.log").read_text()
+        assert re.search("(?s)MEDIC4 was sent around.*MEDIC4 .* diverts", said), said
 
 
 OUT_OF_VIEW = """

@@ -127,12 +127,15 @@ bool fleet_divert(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 
 	perch_tx_start(&tx, PERCH_ALL);
 	CHECK(places_write(&tx, &list, place) == PERCH_OK);
-	if (!fleet_send_checked(fleet, &tx))
+	const struct perch_tx_status *receipt = fleet_send_checked(fleet, &tx);
+	if (receipt == NULL)
 		return false;
 
 	log_info("pilot", "%s cannot land on %s/%s, and diverts to %s/%s",
 		aircraft->name, landing->port, landing->pad, place->port->name,
 		place->pad);
 	aircraft->arrives_at = place->port->arrival;
+	aircraft->diverted = landing->id;
+	aircraft->diverted_version = receipt->ops[0].version;
 	return true;
 }

@@ -45,6 +45,12 @@ struct fleet_aircraft {
 	time_ms waits_since; /* for a clearance to land; or 0 */
 	time_ms act_at;      /* no request to land is renewed before then */
 	time_ms arrives_at;  /* the estimate after a diversion; or 0 */
+
+	/* The landing after the last diversion. Any other go-around is a
+	 * person's. */
+	struct perch_id diverted;
+	unsigned diverted_version;
+	bool awaits_person;
 };
 
 struct demo_fleet {
@@ -73,8 +79,10 @@ const struct perch_tx_status *fleet_try(
 	struct demo_fleet *fleet, struct perch_tx *tx);
 const struct perch_tx_status *fleet_send(
 	struct demo_fleet *fleet, struct perch_tx *tx);
-/* Send a transaction unless a dry run refuses it. True: it was granted. */
-bool fleet_send_checked(struct demo_fleet *fleet, struct perch_tx *tx);
+/* Send a transaction unless a dry run refuses it. Return its receipt if it was
+ * granted. */
+const struct perch_tx_status *fleet_send_checked(
+	struct demo_fleet *fleet, struct perch_tx *tx);
 /* Return the position of the first operation that is refused or displaces a
  * reservation, or PERCH_OPS_MAX. */
 size_t fleet_find_obstacle(const struct perch_tx_status *receipt);

@@ -150,14 +150,18 @@ const struct perch_tx_status *fleet_send(
 	return receipt;
 }
 
-bool fleet_send_checked(struct demo_fleet *fleet, struct perch_tx *tx)
+const struct perch_tx_status *fleet_send_checked(
+	struct demo_fleet *fleet, struct perch_tx *tx)
 {
 	const struct perch_tx_status *receipt = fleet_try(fleet, tx);
 
 	if (receipt == NULL || fleet_find_obstacle(receipt) != PERCH_OPS_MAX)
-		return false;
+		return NULL;
+
 	receipt = fleet_send(fleet, tx);
-	return receipt != NULL && fleet_find_obstacle(receipt) == PERCH_OPS_MAX;
+	if (receipt == NULL || fleet_find_obstacle(receipt) != PERCH_OPS_MAX)
+		return NULL;
+	return receipt;
 }
 
 size_t fleet_find_obstacle(const struct perch_tx_status *receipt)

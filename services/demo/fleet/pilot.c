@@ -24,7 +24,7 @@ static bool request(struct demo_fleet *fleet, const struct perch_reservation *r)
 	perch_tx_start(&tx, PERCH_ALL);
 	tx.valid_until = perch_now() + PERCH_REQUEST_VALID_MS;
 	return perch_tx_request_clearance(&tx, &seen) == PERCH_OK &&
-	       fleet_send_checked(fleet, &tx);
+	       fleet_send_checked(fleet, &tx) != NULL;
 }
 
 static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
@@ -49,10 +49,39 @@ static void take_off(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 
 	perch_tx_start(&tx, PERCH_ALL);
 	CHECK(perch_tx_cancel(&tx, &r->id) == PERCH_OK);
-	if (fleet_send_checked(fleet, &tx))
+	if (fleet_send_checked(fleet, &tx) != NULL)
 		log_info("pilot",
 			"%s is at %s, so its leg from %s is cancelled",
 			aircraft->name, here, r->port);
+}
+
+static bool was_sent_around(const struct fleet_aircraft *aircraft,
+	const struct perch_reservation *r)
+{
+	return (r->flags & PERCH_WENT_AROUND) != 0 &&
+	       (r->version != aircraft->diverted_version ||
+		       memcmp(&r->id, &aircraft->diverted, sizeof(r->id)) != 0);
+}
+
+/* A request would undo a person's go-around. But nobody may be watching a demo,
+ * so the aircraft takes another place when the window is over. */
+static void await_person(struct demo_fleet *fleet,
+	struct fleet_aircraft *aircraft, const struct perch_reservation *r)
+{
+	time_ms now = perch_now();
+
+	if (!aircraft->awaits_person)
+		log_info("pilot",
+			"%s was sent around, and waits for a person's request "
+			"to land on %s/%s",
+			aircraft->name, r->port, r->pad);
+	aircraft->awaits_person = true;
+	aircraft->waits_since = 0;
+	if (now < r->end || now < aircraft->act_at)
+		return;
+
+	aircraft->act_at = now + AGAIN_MS;
+	(void)fleet_divert(fleet, aircraft, r);
 }
 
 /* A request also replaces a window that is over, if the pad is free. */
@@ -69,6 +98,12 @@ static void land(struct demo_fleet *fleet, struct fleet_aircraft *aircraft,
 		aircraft->waits_since = 0;
 		return;
 	}
+	if (was_sent_around(aircraft, r)) {
+		await_person(fleet, aircraft, r);
+		return;
+	}
+
+	aircraft->awaits_person = false;
 	if (aircraft->waits_since == 0)
 		aircraft->waits_since = now;
 	if (r->state == PERCH_CONFIRMED && r->asked == 0 && request(fleet, r))
