@@ -74,7 +74,7 @@ static enum perch_err write_hop(
 
 static void give_up(struct pilot *pilot, const struct pilot_answer *answer)
 {
-	pilot->flight.keeps_left_over = false;
+	pilot->flight.has_tried_left_over = false;
 	pilot->is_price_refused = answer->is_price_refused;
 	pilot->flight.change_at = pilot->now + PILOT_REFUSED_MS;
 	pilot_status(pilot, "not_reserved", N_("NOT cleared: not booked, %s"),

@@ -138,7 +138,7 @@ struct pilot_flight {
 	const struct site *cleared_site; /* as the screen says, or NULL */
 	bool is_unwanted; /* the mission has changed, and needs other flights */
 	bool is_resting;  /* a planned stop needs no clearance yet */
-	bool has_sent_abort, has_given_back, keeps_left_over;
+	bool has_sent_abort, has_given_back, has_tried_left_over;
 	unsigned lost_state;   /* how its slot has ended */
 	unsigned restarts;     /* the aircraft's, while it had its slot */
 	time_ms differs_since; /* from the mission; 0: it does not */

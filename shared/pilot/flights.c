@@ -206,20 +206,23 @@ static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
 	if (pilot_is_refused_for_version(answer))
 		return;
 
-	pilot->flight.keeps_left_over = answer->outcome == PILOT_REFUSED;
+	pilot->flight.has_tried_left_over = answer->outcome != PILOT_UNKNOWN;
 	pilot->flight.change_at = 0;
 }
 
-/* An unidentified landing keeps its window when its pad is vacated, which keeps
- * the aircraft from new flights. Return true while that is being ended. */
+/* An unidentified landing keeps its window when its pad is vacated, and a new
+ * flight may need that pad. Return true while the window is being given back.
+ * The landing itself remains, so try only once for each booking. */
 bool pilot_end_left_over(struct pilot *pilot)
 {
 	for (size_t i = 0;
-		i < pilot->entry_count && !pilot->flight.keeps_left_over; i++) {
+		i < pilot->entry_count && !pilot->flight.has_tried_left_over;
+		i++) {
 		const struct pilot_entry *entry = &pilot->entries[i];
 		const struct perch_reservation *r = &entry->reservation;
 
 		if (entry->is_listed && stop_is_vacated(r) &&
+			r->end > pilot->now &&
 			perch_tx_end_flight(pilot_empty(&pilot->change_tx),
 				&r->id, r->version) == PERCH_OK) {
 			pilot_try(pilot, on_left_over);

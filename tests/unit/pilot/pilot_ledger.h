@@ -152,6 +152,17 @@ static inline void cancel_flight(struct perch_reservation *r, unsigned cause)
 		change(find(&r->pair), cause, PERCH_CANCELLED);
 }
 
+/* An unidentified landing remains, and gives only its window back. */
+static inline void end_flight(struct perch_reservation *r)
+{
+	if ((r->flags & PERCH_UNIDENTIFIED) == 0) {
+		cancel_flight(r, PERCH_OP_END_FLIGHT);
+		return;
+	}
+	r->end = began + now;
+	change(r, PERCH_OP_END_FLIGHT, PERCH_CONTINGENT);
+}
+
 static inline void execute_op(unsigned kind, struct view body)
 {
 	struct perch_reservation *r;
@@ -201,7 +212,7 @@ static inline void execute_op(unsigned kind, struct view body)
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
 	} else if (kind == PERCH_OP_END_FLIGHT) {
 		DECODE(op_end_flight, op, body);
-		cancel_flight(find(&op.reservation), kind);
+		end_flight(find(&op.reservation));
 	} else {
 		DECODE(op_cancel, op, body);
 		cancel_flight(find(&op.reservation), kind);

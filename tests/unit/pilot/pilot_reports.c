@@ -218,7 +218,7 @@ TEST(a_vacated_landing_is_ended_although_its_version_has_changed)
 	change(landing, PERCH_OP_EXTEND, PERCH_CONTINGENT);
 
 	run_to_call(&SENT(RESERVE));
-	assert_int_equal(landing->state, PERCH_CANCELLED);
+	assert_true(landing->end <= began + now);
 }
 
 TEST(without_telemetry_the_crew_reads_how_to_end_a_disputed_flight)
