@@ -144,7 +144,7 @@ bool pilot_must_recall(const struct pilot *pilot)
 
 /* Each new window keeps the pad from others, and the port from ending the
  * landing. So an aircraft that may be in a field or a van gets them only for
- * some minutes, and none if a port reports it on the ground. */
+ * some minutes. A dispute does not shorten those: any port can raise one. */
 bool pilot_is_missing(const struct pilot *pilot)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -152,10 +152,8 @@ bool pilot_is_missing(const struct pilot *pilot)
 
 	return !pilot->aircraft.is_connected && !leg->was_on_pad &&
 	       !leg_is_over(leg) && r->state != PERCH_CLEARED &&
-	       landing_needs_window(r, pilot->now) &&
-	       ((r->flags & PERCH_DISPUTED) != 0 ||
-		       (leg->late_since != 0 &&
-			       pilot->now >= leg->late_since + LATE_MS));
+	       landing_needs_window(r, pilot->now) && leg->late_since != 0 &&
+	       pilot->now >= leg->late_since + LATE_MS;
 }
 
 /* Only a new request lets a window begin when its pad has become free, or

@@ -313,16 +313,15 @@ TEST(without_telemetry_the_requests_end_some_minutes_after_the_window)
 	}
 }
 
-/* Any port can raise a dispute, so it takes nothing away that was booked. */
-TEST(without_telemetry_a_disputed_landing_keeps_its_window_but_gets_no_other)
+/* Any port can raise a dispute, so it takes nothing away. */
+TEST(without_telemetry_a_disputed_landing_is_served_as_long_as_any_other)
 {
 	for (int has_autopilot = 0; has_autopilot < 2; has_autopilot++) {
 		lose_aircraft(has_autopilot);
 		landing->flags |= PERCH_DISPUTED;
 		change(landing, PERCH_OP_LANDED, PERCH_CONFIRMED);
-		clear_in_vain(20 * MINUTE);
-		assert_in_range(REQUESTS.last, 6 * MINUTE, 10 * MINUTE);
-		assert_int_equal(landing->end, began + 10 * MINUTE);
+		clear_in_vain(30 * MINUTE);
+		assert_in_range(REQUESTS.last, 16 * MINUTE, 20 * MINUTE);
 	}
 }
 
