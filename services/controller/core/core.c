@@ -295,6 +295,7 @@ void core_correct_clock(struct core *core, int64_t step)
 {
 	core->stepped_from = core->now;
 	core->step = step;
+	core->is_set_back |= step < 0;
 	shift(&core->synced_at, step);
 	shift(&core->started_at, step);
 	shift(&core->saved_at, step);
@@ -330,6 +331,7 @@ void core_update(struct core *core, const struct core_event *event,
 	case CORE_TIME:
 		return;
 	case CORE_PADS:
+		core->is_set_back = false;
 		for (size_t i = 0; i < core->port.pads_count; i++) {
 			core_on_button(
 				core, i, event->states[i].is_stop_pressed);

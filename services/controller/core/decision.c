@@ -208,7 +208,9 @@ static bool may_begin(const struct core *core,
 	if (core->now >= order->until || core->config.interlock->proved_time >
 						 core->now + CORE_MARGIN_MS)
 		return false;
-	if (!order->is_arrival && is_spent(core, pad))
+	/* A driver may end its order when it sees that the time has gone back.
+	 */
+	if (!order->is_arrival && (is_spent(core, pad) || core->is_set_back))
 		return false;
 	return core_journal(core, pad)->count == 0 &&
 	       core_measured_obstacle(core, cleared) == OBSTACLE_NONE;

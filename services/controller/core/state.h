@@ -141,6 +141,7 @@ struct core {
 	struct core_config config;
 	int64_t now, started_at, synced_at, saved_at;
 	int64_t step, stepped_from; /* the last correction of the clock */
+	bool is_set_back; /* and the driver has not been polled since */
 	/* The caller has let the view expire (pace.h). That clears nothing, but
 	 * is not reported as an obstacle. */
 	bool is_excused;

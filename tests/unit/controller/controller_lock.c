@@ -137,6 +137,20 @@ TEST(a_take_off_whose_order_may_have_ended_needs_a_new_request)
 	}
 }
 
+TEST(a_take_off_waits_until_the_driver_has_seen_the_clock_go_back)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	request_clearance(r);
+	core_correct_clock(&fixture.core, -500);
+	fixture.now -= 500;
+	grant_next(CORE_TX_CLEAR);
+	assert_false(is_ordered());
+	send_pads();
+	assert_true(is_ordered());
+}
+
 /* The port's pads were put into one group while both had an order. */
 TEST(a_take_off_gives_way_to_a_landing_and_that_to_an_emergency)
 {
