@@ -80,7 +80,8 @@ struct core_event {
 	uint64_t height;   /* the event's final block; 0: none */
 	bool is_certified; /* CORE_TX_STATUS: a quorum has signed that block */
 	int64_t as_of;     /* CORE_SYNC: when the nodes were asked */
-	const struct perch_op *op;      /* CORE_OP */
+	const struct perch_op *op; /* CORE_OP */
+	bool is_alone; /* CORE_OP: a restore may have lost its block */
 	const struct pad_state *states; /* CORE_PADS: the state of each pad */
 	const struct perch_port *port;  /* CORE_LEDGER: the port's record */
 	const struct perch_reservation *reservations;

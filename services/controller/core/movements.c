@@ -143,7 +143,8 @@ void core_on_reported_movement(
 	int pad = core_pad_named(core, op->pad);
 
 	if ((op->kind != PERCH_OP_DEPARTED && op->kind != PERCH_OP_LANDED) ||
-		strcmp(op->port, core->config.port) != 0 || pad < 0)
+		strcmp(op->port, core->config.port) != 0 || pad < 0 ||
+		event->is_alone)
 		return;
 	if (op->sequence != 0)
 		note_taken_sequence(core, (size_t)pad, op);

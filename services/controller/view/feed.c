@@ -126,6 +126,7 @@ void feed_on_op(const struct step *step, const struct port_event *event)
 	step_to_core(step, (struct core_event){.type = CORE_OP,
 				   .height = event->block.height,
 				   .op = event->op,
+				   .is_alone = event->is_alone,
 				   .outcome = event->outcome});
 	if (event->is_alone)
 		return;

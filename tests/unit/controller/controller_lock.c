@@ -707,6 +707,20 @@ TEST(a_take_off_that_the_staff_have_reported_is_no_incursion)
 	}
 }
 
+TEST(a_report_that_one_node_alone_shows_replaces_no_movement)
+{
+	begin_take_off(false);
+	send_event((struct core_event){.type = CORE_OP,
+		.height = fixture.height,
+		.is_alone = true,
+		.op = &(struct perch_op){PERCH_OP_DEPARTED, .port = "haneda",
+			.pad = "A", .lock = 9},
+		.outcome = &(struct perch_outcome){.aircraft = "JA01"}});
+
+	set_pad(PAD_A, NULL, true);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
 TEST(a_landing_that_the_staff_have_reported_is_not_repeated_after_a_gap)
 {
 	struct perch_reservation *r = begin_cleared();
