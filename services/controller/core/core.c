@@ -247,7 +247,8 @@ static void on_restored(struct core *core)
 		struct core_pad *p = &core->pads[i];
 
 		p->closed_height = p->stopped_height = 0;
-		p->taken_sequence = p->ordered_lock = 0;
+		p->ordered_lock = 0;
+		p->counted = (struct counted_report){0};
 		p->by_staff = (struct staff_report){0};
 		p->is_assumed = false;
 		p->revoked_lock = p->broken_off_lock = 0;

@@ -83,6 +83,20 @@ static void drop_movement(struct core *core, size_t pad)
 	core->is_unsaved = true;
 }
 
+/* After a lost disk or a takeover, a predecessor's report can still be on its
+ * way, and take the number of this process's first one. If both are about one
+ * movement, that is as it should be. Otherwise this one needs a new number. */
+static bool is_sequence_taken(
+	const struct core_pad *pad, const struct measured_movement *own)
+{
+	const struct counted_report *other = &pad->counted;
+	bool is_later = pad->inherited == 0 && !pad->is_time_unsure &&
+			own->time > other->time + CORE_SKEW_MS;
+
+	return own->sequence == other->sequence &&
+	       (is_later || own->is_arrival != other->is_arrival);
+}
+
 void core_drop_final_movement(struct core *core, size_t pad)
 {
 	struct journal_pad *kept = core_journal(core, pad);
@@ -91,7 +105,7 @@ void core_drop_final_movement(struct core *core, size_t pad)
 
 	if (kept->count == 0 || sequence == 0 || p->ledger.reports < sequence)
 		return;
-	if (sequence == p->taken_sequence)
+	if (is_sequence_taken(p, kept->movements))
 		kept->movements[0].sequence = 0;
 	else
 		drop_movement(core, pad);
@@ -99,23 +113,6 @@ void core_drop_final_movement(struct core *core, size_t pad)
 }
 
 /* ---- reports of others ---- */
-
-/* After a lost disk or a takeover, a predecessor's report can still be on its
- * way, and take the number of this process's first one. If both are about one
- * movement, that is as it should be. Otherwise this one needs a new number. */
-static void note_taken_sequence(
-	struct core *core, size_t pad, const struct perch_op *op)
-{
-	const struct measured_movement *own =
-		core_journal(core, pad)->movements;
-	struct core_pad *p = &core->pads[pad];
-	bool is_later = p->inherited == 0 && !p->is_time_unsure &&
-			own->time > op->time + CORE_SKEW_MS;
-
-	if (own->sequence == op->sequence &&
-		(is_later || own->is_arrival != (op->kind == PERCH_OP_LANDED)))
-		p->taken_sequence = op->sequence;
-}
 
 /* A person's report has no sequence, so the ledger would take the same movement
  * a second time, as an incursion. Only the feed tells that report from the
@@ -147,7 +144,8 @@ void core_on_reported_movement(
 		event->is_alone)
 		return;
 	if (op->sequence != 0)
-		note_taken_sequence(core, (size_t)pad, op);
+		core->pads[pad].counted = (struct counted_report){
+			op->sequence, op->kind == PERCH_OP_LANDED, op->time};
 	else
 		note_staff_report(core, (size_t)pad, event);
 }

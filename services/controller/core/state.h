@@ -67,6 +67,13 @@ struct stop_button {
 	struct pending_submit pending;
 };
 
+/* The last numbered report about a pad, as the feed has shown it. */
+struct counted_report {
+	unsigned sequence; /* 0: there is none */
+	bool is_arrival;
+	int64_t time;
+};
+
 /* A person's report of the movement of a pad's lock, as the feed has shown it.
  */
 struct staff_report {
@@ -106,9 +113,7 @@ struct core_pad {
 	/* The oldest movement was inferred, or the clock has changed its time.
 	 */
 	bool is_time_unsure;
-	/* The last sequence that a predecessor's report of another movement
-	 * has taken. */
-	unsigned taken_sequence;
+	struct counted_report counted;
 	struct staff_report by_staff;
 	bool was_empty;       /* the last known state */
 	int64_t stands_since; /* when the present aircraft was first seen */

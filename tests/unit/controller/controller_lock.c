@@ -526,6 +526,23 @@ TEST(a_predecessors_late_report_takes_the_place_only_of_its_own_movement)
 	}
 }
 
+TEST(a_report_that_the_timetable_lacks_takes_no_later_movements_place)
+{
+	begin_cleared();
+	fixture.now += 20000;
+	lose_disk();
+	send_report(PERCH_OP_DEPARTED, 1, BEGIN);
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 1);
+
+	fixture.port.pads[PAD_A].reports = 1;
+	fixture.port.pads[PAD_A].lock_count = 0;
+	send_ledger();
+	fixture.actions.count = 0;
+	assert_true(comes_within(CORE_TX_LANDED, MINUTE));
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 2);
+}
+
 TEST(a_report_gets_a_new_sequence_after_a_restore)
 {
 	begin();
