@@ -144,8 +144,10 @@ void core_confirm_locks(struct core *core, struct interlock *interlock)
 		struct core_pad *p = &core->pads[i];
 
 		if (p->is_assumed &&
-			(lock == NULL || lock->first > p->ordered_lock))
+			(lock == NULL || lock->first > p->ordered_lock)) {
 			interlock_remove_orders(interlock, p->ledger.name);
+			p->owes_abort = true;
+		}
 		inherit_lock(core, interlock, i);
 		p->is_assumed = false;
 	}

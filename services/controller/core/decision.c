@@ -123,11 +123,11 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 	if (!p->has_order || may_go_on(core, pad))
 		return;
 
-	if (!interlock_has_order(
-		    core->config.interlock, pad, p->order.is_arrival))
+	if (!p->owes_abort && !interlock_has_order(core->config.interlock, pad,
+				      p->order.is_arrival))
 		p->has_order = false;
 	else if (core_add_action(out, ACTION_ABORT, pad) != NULL)
-		p->has_order = p->is_prepared = false;
+		p->has_order = p->is_prepared = p->owes_abort = false;
 }
 
 /* True if the pad is stopped, or closed without an emergency that opens it. */
@@ -247,6 +247,7 @@ static void give_order(struct core *core, size_t pad, struct core_actions *out)
 		return;
 	action->movement = p->order = order;
 	p->has_order = true;
+	p->owes_abort = false;
 	p->ordered_at = core->now;
 	p->ordered_lock = core_lock(core, pad)->number;
 	p->idle_since = 0;

@@ -132,6 +132,7 @@ struct core_pad {
 	unsigned ordered_lock; /* the number of the last order's lock */
 	/* Only a timetable that may be old says that it had this order. */
 	bool is_assumed;
+	bool owes_abort;         /* the interlock has dropped such an order */
 	int64_t unordered_since; /* its lock lacks an order; 0: it does not */
 	/* The numbers of the last lock that the core has decided to revoke, and
 	 * of the last one whose approach was broken off. */

@@ -235,6 +235,20 @@ TEST(an_order_on_disk_blocks_a_later_lock_only_until_its_time_is_over)
 	}
 }
 
+TEST(an_order_that_only_an_old_timetable_shows_gets_its_stop)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	fixture.interlock.record.count = 0;
+	start_core();
+	fixture.actions.count = 0;
+	unclear(r);
+	fixture.port.pads[PAD_A].lock_count = 0;
+	fixture.core.synced_at = fixture.now;
+	send_ledger();
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+}
+
 TEST(a_lock_that_the_first_timetable_lacks_gets_its_stop)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
