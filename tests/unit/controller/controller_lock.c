@@ -738,6 +738,22 @@ TEST(a_take_off_that_the_staff_have_reported_is_no_incursion)
 	}
 }
 
+TEST(a_restart_repeats_no_take_off_that_the_staff_have_reported)
+{
+	for (int is_reported = 0; is_reported <= 1; is_reported++) {
+		struct perch_reservation *r = begin_take_off(false);
+
+		set_pad(PAD_A, NULL, true);
+		fixture.port.pads[PAD_A].lock_count = 0;
+		if (is_reported)
+			remove_reservation(r);
+		fixture.actions.count = 0;
+		restart_core();
+		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED),
+			!is_reported);
+	}
+}
+
 TEST(a_report_that_one_node_alone_shows_replaces_no_movement)
 {
 	begin_take_off(false);
