@@ -380,7 +380,9 @@ void rules_on_unusable(
 					 rules_healthy_since(apron, pad->port));
 
 	/* A silent sensor has missed that one object has replaced another. */
-	is_denied |= device->is_occupied && pad->denied_at > pad->seen_empty_at;
+	is_denied |= device->is_occupied &&
+		     pad->denied_at > pad->seen_empty_at &&
+		     device->blind_until > pad->denied_at;
 	/* Without a sensor, nothing confirms the staff's report before the next
 	 * aircraft comes. */
 	is_denied |= apron->options->has_missions && device->is_occupied &&
