@@ -397,7 +397,7 @@ def test_a_button_stops_a_pad_without_the_ledger(offline):
         offline.stop_pad("Z")
 
 
-def test_a_refused_stop_holds_but_is_repeated_ever_more_rarely(offline, monkeypatch):
+def test_a_refused_stop_holds_but_is_repeated_only_every_few_seconds(offline, monkeypatch):
     _, other = read(offline, record("X"), record("Z", "C"))
     offline.stop_pad("A")
     offline.clear(other)
@@ -408,7 +408,7 @@ def test_a_refused_stop_holds_but_is_repeated_ever_more_rarely(offline, monkeypa
         if answer := offline._next_answer():
             offline._deliver(answer)
             tries.append(answer.name)
-    assert tries[:2] == ["stop_pad", "clear"] and 5 < len(tries) < 15
+    assert tries[:2] == ["stop_pad", "clear"] and 60 < len(tries) < 90
 
     assert read(offline, record("X")) == [] and not offline._next_answer()
     offline.stop_pad("A")

@@ -40,7 +40,7 @@ EMPTY, OCCUPIED = 1, 2  # results of a measurement
 TRY_S = 5  # limit for one try with the network
 READ_S = 0.5  # between two reads of the port
 CURRENT_S = 4  # a read counts as the present state for so long
-REFUSED_MAX_S = 300  # longest pause before an answer is repeated that the ledger refuses
+REFUSED_MAX_S = 8  # longest pause after a refused answer; its pad group waits meanwhile
 HEARTBEAT_S, LEASE_RETRY_S = 5, 1
 KEY_TRIES = 5  # if a free lease is not granted so often, the key is wrong
 HUNG_S = 10  # a program that has not called tasks() for so long gives the port up
@@ -269,7 +269,7 @@ class Controller:
         """Stop a pad, because a person has pressed a button beside it. Its Clearance becomes
         Unreported at once, also without the network. The stop reaches the ledger later, and
         belongs to the controller's key. Only the staff release it. If the ledger refuses
-        the stop, it holds here, and is repeated after ever longer pauses."""
+        the stop, it holds here, and is repeated every few seconds."""
         fields = {"port": self.port, "pad": pad, "reason": reason}
         check("op_stop_pad", fields)
         with self._changed:
