@@ -23,13 +23,16 @@ enum {
 };
 
 /* Keep the planned window when an early request to land moves its start, also
- * while a passer-by counts as that landing. */
-static void note_window(struct core_reservation *reservation)
+ * while a passer-by counts as that landing. Its recall can bring a new window,
+ * which begins at once and is no plan. */
+static void note_window(
+	const struct core *core, struct core_reservation *reservation)
 {
 	const struct perch_reservation *r = &reservation->ledger;
 
 	if ((r->flags & (PERCH_AIRBORNE | PERCH_UNIDENTIFIED)) != 0 &&
-		r->end == reservation->planned_end)
+		(r->end == reservation->planned_end ||
+			r->start <= core->now + CORE_SKEW_MS))
 		return;
 	reservation->planned_start = r->start;
 	reservation->planned_end = r->end;
@@ -539,7 +542,7 @@ void core_answer_requests(struct core *core, struct core_actions *out)
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 
-		note_window(reservation);
+		note_window(core, reservation);
 		explain_wait(core, reservation, out);
 		if (reservation->ledger.state == PERCH_CONFIRMED ||
 			(core_is_emergency(core, reservation) &&

@@ -118,6 +118,7 @@ TEST(an_early_clearance_to_land_covers_the_planned_time)
 		r->flags = PERCH_UNIDENTIFIED; /* a passer-by, and a recall */
 		send_ledger();
 		r->flags = PERCH_AIRBORNE;
+		r->end = fixture.now + 3 * MINUTE;
 		assert_int_equal(
 			request_clear(r).until - r->start, cases[i][1]);
 	}
