@@ -114,9 +114,10 @@ void core_drop_final_movement(struct core *core, size_t pad)
 
 /* ---- reports of others ---- */
 
-/* A person's report has no sequence, so the ledger would take the same movement
- * a second time, as an incursion. Only the feed tells that report from the
- * staff's `unused`, after which the movement still needs one. */
+/* A person's report takes the number of a movement that is in the journal. One
+ * that is measured later would count again, as an incursion. Only the feed
+ * tells that report from the staff's `unused`, after which the movement still
+ * needs one. */
 static void note_staff_report(
 	struct core *core, size_t pad, const struct core_event *event)
 {
@@ -423,49 +424,14 @@ static bool number_movement(
 	return true;
 }
 
-/* True if the pad's timetable has a take-off that this one can have been. */
-static bool awaits_take_off(const struct core *core, size_t pad,
-	const struct measured_movement *movement)
-{
-	for (size_t i = 0; i < core->count; i++) {
-		const struct core_reservation *one = &core->reservations[i];
-
-		if (one->pad == pad &&
-			one->ledger.movement == PERCH_DEPARTURE &&
-			one->ledger.start <= movement->time + CORE_SKEW_MS &&
-			core_could_be(one, movement->aircraft))
-			return true;
-	}
-	return false;
-}
-
-/* True if the staff have reported the pad's oldest movement. The feed has shown
- * that, unless it was before this process began. A take-off's report has then
- * ended both its lock and its reservation. */
-static bool is_reported_by_staff(const struct core *core, size_t pad)
-{
-	const struct measured_movement *movement =
-		core_journal(core, pad)->movements;
-	const struct core_pad *p = &core->pads[pad];
-
-	if (movement->lock == 0)
-		return false;
-	if (movement->lock <= p->by_staff.lock &&
-		movement->is_arrival == p->by_staff.is_arrival)
-		return true;
-	return p->inherited > 0 && !movement->is_arrival &&
-	       movement->lock <= p->ledger.last_lock &&
-	       find_named_lock(core, pad, movement) == NULL &&
-	       !awaits_take_off(core, pad, movement);
-}
-
 void core_report_movement(
 	struct core *core, size_t pad, struct core_actions *out)
 {
 	struct measured_movement *movement = core_journal(core, pad)->movements;
 	struct core_pad *p = &core->pads[pad];
 
-	if (is_reported_by_staff(core, pad)) {
+	if (movement->lock != 0 && movement->lock <= p->by_staff.lock &&
+		movement->is_arrival == p->by_staff.is_arrival) {
 		drop_movement(core, pad);
 		return;
 	}

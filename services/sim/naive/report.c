@@ -475,6 +475,18 @@ struct naive_report {
 	struct aircraft_id spelling;
 };
 
+static enum refusal count_report(struct naive *naive,
+	const struct naive_report *report, uint64_t sequence)
+{
+	uint64_t *reports =
+		&naive->pads[report->fact.port][report->fact.pad].reports;
+
+	if (sequence != 0 && sequence != *reports + 1)
+		return REFUSAL_SEQUENCE;
+	*reports += sequence != 0 || report->lock.number != 0;
+	return REFUSAL_GRANTED;
+}
+
 /* Read a report about a pad. `op` has the fields that all such reports have. */
 static enum refusal begin_report(struct naive *naive,
 	const struct naive_context *context, const struct op_departed *op,
@@ -484,10 +496,6 @@ static enum refusal begin_report(struct naive *naive,
 	struct naive_window at;
 
 	RETURN_IF_REFUSED(find_pad(naive, context, op->port, op->pad, &at));
-	uint64_t *reports = &naive->pads[at.port][at.pad].reports;
-	if (op->sequence != 0 && op->sequence != *reports + 1)
-		return REFUSAL_SEQUENCE;
-	*reports += op->sequence != 0;
 
 	const struct naive_lock *lock = &naive->locks[at.port][at.pad];
 	*out = (struct naive_report){.fact = {.port = at.port, .pad = at.pad}};
@@ -558,6 +566,7 @@ static enum refusal apply_departed(
 	if (op_departed_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	RETURN_IF_REFUSED(begin_report(naive, context, &op, 1, &report));
+	RETURN_IF_REFUSED(count_report(naive, &report, op.sequence));
 
 	if (!fact->was_cleared)
 		note_incursion(naive, fact);
@@ -635,6 +644,7 @@ static enum refusal apply_landed(
 	const struct op_departed same = {
 		op.port, op.pad, op.lock, op.sequence, op.aircraft, op.time};
 	RETURN_IF_REFUSED(begin_report(naive, context, &same, 2, &report));
+	RETURN_IF_REFUSED(count_report(naive, &report, op.sequence));
 
 	if (!fact->was_cleared)
 		note_incursion(naive, fact);

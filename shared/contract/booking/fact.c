@@ -76,12 +76,12 @@ enum refusal fact_count(
 {
 	struct pad *pad = &state->ports[fact->where.port].pads[fact->where.pad];
 
-	if (sequence == 0)
+	if (sequence == 0 && fact->lock.number == 0)
 		return REFUSAL_GRANTED;
-	if (sequence != (uint64_t)pad->reports + 1)
+	if (sequence != 0 && sequence != (uint64_t)pad->reports + 1)
 		return REFUSAL_SEQUENCE;
 
-	set_u32(state, &pad->reports, (uint32_t)sequence);
+	set_u32(state, &pad->reports, pad->reports + 1);
 	mark_port(state, fact->where.port);
 	return REFUSAL_GRANTED;
 }

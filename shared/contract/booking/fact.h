@@ -48,7 +48,9 @@ enum refusal fact_find_pad(const struct op_context *context, struct view port,
 enum refusal fact_find_reservation(const struct op_context *context,
 	struct view reservation, struct view aircraft, uint64_t movement,
 	uint64_t time, struct fact *out);
-/* Count a report of the pad. SEQUENCE: it is not the next one. */
+/* Count a report of the pad, after fact_find_lock. SEQUENCE: it is not the next
+ * one. A person's report of the lock's movement takes the next number, so the
+ * controller's own report of that movement cannot count again. */
 enum refusal fact_count(
 	struct state *state, const struct fact *fact, uint64_t sequence);
 /* Find the lock that a report names, if that is for this aircraft and movement,

@@ -116,9 +116,9 @@ enum refusal op_departed_apply(
 	struct fact fact;
 
 	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
-	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
 	fact_find_lock(context, op->lock, op->aircraft, MOVEMENT_DEPARTURE,
 		op->time, &fact);
+	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
 
 	bool is_used = is_departure(context, fact.index);
 	fact_check_incursion(context, &fact, is_used);

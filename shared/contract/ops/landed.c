@@ -127,9 +127,9 @@ enum refusal op_landed_apply(
 	struct fact fact;
 
 	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
-	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
 	fact_find_lock(context, op->lock, op->aircraft, MOVEMENT_ARRIVAL,
 		op->time, &fact);
+	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
 
 	enum reservation_state became = land(context, &fact, op->identified);
 	fact_check_incursion(context, &fact, became != RESERVATION_NONE);

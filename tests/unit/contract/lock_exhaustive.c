@@ -530,7 +530,7 @@ TEST(the_search_finds_a_wrong_controller)
 		run(true, true, 0, BUG_NO_SETTLING), "one at a time");
 	assert_string_equal(run(false, false, 1, BUG_NAMES_ANY),
 		"a pilot in the air can declare an emergency");
-	assert_string_equal(run(true, true, 0, BUG_UNCOUNTED),
+	assert_string_equal(run(true, true, 1, BUG_UNCOUNTED),
 		"a movement is recorded once");
 	assert_string_equal(run(true, true, 1, BUG_IGNORES_STOPS),
 		"a stopped pad has no order");

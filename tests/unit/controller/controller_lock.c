@@ -745,8 +745,8 @@ TEST(a_restart_repeats_no_take_off_that_the_staff_have_reported)
 
 		set_pad(PAD_A, NULL, true);
 		fixture.port.pads[PAD_A].lock_count = 0;
-		if (is_reported)
-			remove_reservation(r);
+		fixture.port.pads[PAD_A].reports += (unsigned)is_reported;
+		remove_reservation(r);
 		fixture.actions.count = 0;
 		restart_core();
 		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED),

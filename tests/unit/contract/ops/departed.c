@@ -22,10 +22,24 @@ TEST(a_take_off_ends_its_lock_and_is_counted_once)
 	assert_int_equal(departed_with(TOWER, &op), REFUSAL_SEQUENCE);
 	assert_int_equal(pad_named("east", "a").incursions, 0);
 
-	/* A person's report is not counted. */
+	/* A person's report without a lock is not counted. */
 	op.sequence = 0;
 	GRANT(departed_with(TOWER, &op));
 	assert_int_equal(pad_named("east", "a").reports, 1);
+}
+
+/* The controller was cut off, and has the same movement in its journal. */
+TEST(a_persons_report_takes_the_place_of_the_controllers)
+{
+	needs_version_3();
+	begin_flight();
+	struct op_departed own = departed_op("east", "a", ""), by_hand = own;
+
+	by_hand.sequence = 0;
+	GRANT(departed_with(TOWER, &by_hand));
+	assert_int_equal(departed_with(TOWER, &own), REFUSAL_SEQUENCE);
+	assert_int_equal(pad_named("east", "a").reports, own.sequence);
+	assert_int_equal(pad_named("east", "a").incursions, 0);
 }
 
 TEST(another_aircraft_or_number_does_not_end_a_lock)

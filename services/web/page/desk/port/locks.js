@@ -69,7 +69,7 @@ function taskOp(port, {kind, pad, aircraft, lock, emergency, seenAt}) {
       nonce: emergency.nonce,
     });
 
-  // A person's report has the sequence 0, and is not counted.
+  // A person's report has the sequence 0: the ledger numbers it.
   const report = {port, pad, lock: lock.number, aircraft, time: seenAt};
   if (kind === "departed") return operation("departed", report);
   if (kind === "landed") return operation("landed", {...report, identified: 1});
