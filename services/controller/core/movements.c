@@ -310,6 +310,8 @@ void core_on_measured(
 		store_unknown(&p->state, state);
 		return;
 	}
+	if (p->was_empty != (state->is == PAD_EMPTY))
+		p->has_moved_unlocked = false;
 	if (state->is == PAD_OCCUPIED)
 		note_arrival(core, pad, state);
 	if (state->measured > p->by_staff.seen_at + CORE_SKEW_MS)
@@ -346,7 +348,9 @@ void core_find_missed_movement(struct core *core, size_t pad)
 	struct core_pad *p = &core->pads[pad];
 	const struct perch_lock *lock = find_open_take_off(core, pad);
 
-	if (core_journal(core, pad)->count > 0 || !core_is_synced(core))
+	/* A `clear` that was on its way can set a lock after the movement. */
+	if (core_journal(core, pad)->count > 0 || !core_is_synced(core) ||
+		p->has_moved_unlocked)
 		return;
 
 	if (shows_landing(core, pad)) {
@@ -384,7 +388,7 @@ static const struct perch_lock *find_named_lock(const struct core *core,
 
 /* True if the timetable shows the movement's lock, or that it has none. A pilot
  * can learn of a clearance before the controller does. An older timetable will
- * do for a lock, because only this controller counts the pad's reports. */
+ * do for a lock: whoever else takes the number reports the same movement. */
 static bool is_lock_known(const struct core *core, size_t pad,
 	const struct measured_movement *movement)
 {
@@ -419,6 +423,7 @@ static bool number_movement(
 	}
 
 	name_lock(core, pad, movement);
+	core->pads[pad].has_moved_unlocked = movement->lock == 0;
 	movement->sequence = core->pads[pad].ledger.reports + 1;
 	core->is_unsaved = true;
 	return true;
