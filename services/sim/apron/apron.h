@@ -217,6 +217,7 @@ struct apron_record {
 	time_ms answered_time;         /* the block time of that clearance */
 	time_ms aborted_at, last_abort_at; /* final and not lifted; final */
 	time_ms gone_around_at, last_around_at; /* the same for a go-around */
+	struct id sent_around;               /* the landing of the last one */
 	time_ms declared_at, declared_start; /* its last emergency and window */
 	bool has_emergency;
 	bool was_refused;      /* an emergency, while it was in the air */

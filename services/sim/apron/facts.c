@@ -93,6 +93,7 @@ static void on_go_around(struct apron *apron, const struct apron_fact *fact)
 	if (aircraft->record.gone_around_at == 0)
 		aircraft->record.gone_around_at = apron->now;
 	aircraft->record.last_around_at = apron->now;
+	aircraft->record.sent_around = fact->before.id;
 	aircraft->has_moved |= is_own;
 
 	story_add(apron, fact->before.pad, aircraft,

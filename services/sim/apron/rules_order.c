@@ -296,6 +296,20 @@ static void check_course(struct apron *apron, const struct apron_pad *pad)
 			aircraft->name);
 }
 
+/* A go-around is about one landing. It does not end an emergency that its
+ * operator has declared, by mistake, for the aircraft's earlier flight. */
+static time_ms gone_around_since(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_record *record)
+{
+	const struct apron_booking *locked =
+		ledger_find(apron, &pad->lock.reservation);
+
+	if (locked != NULL && (locked->flags & RECORD_EMERGENCY) != 0 &&
+		!id_equal(&locked->id, &record->sent_around))
+		return 0;
+	return record->gone_around_at;
+}
+
 static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 {
 	const struct station_order *order = &pad->device->order;
@@ -318,7 +332,7 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 		{closed, lands && is_new ? 2 : 3, "its closure"},
 		{pad->stopped_at, 3, "a stop that is not released"},
 		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
-		{lands ? record->gone_around_at : 0, 3,
+		{lands ? gone_around_since(apron, pad, record) : 0, 3,
 			"the pilot's go-around"},
 		{basis->has_moved_away ? basis->lost_at : 0, 1,
 			"its landing has moved"},
