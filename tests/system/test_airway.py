@@ -575,6 +575,10 @@ def test_no_status_opens_a_pad_that_the_staff_have_closed(cluster):
     for pad in "kansai.B", "kansai.C":
         text = alice.refused(409, "PUT", "/info", {"dronePortId": pad, "activeStatus": 2})
         assert "open-pad" in text, text
+    new = {"dronePortName": "B", "dronePortManufacturerId": "MAKER", "lat": 34, "lon": 135}
+    alice.ok(
+        "POST", "/info", {**new, "dronePortId": "kansai.B", "activeStatus": 2, "publicFlag": True}
+    )
     closures = cluster.wallet("bob", "inquire kansai")["closures"]
     assert sorted(each["pads"] for each in closures) == [list("ABC"), ["B"]]
     for more in "--all-pads", "--pad B":

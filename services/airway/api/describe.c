@@ -210,10 +210,11 @@ static bool write_opening(
 	const char *port = named->port.name;
 	const struct perch_closure *present =
 		perch_pad_closure(pad, now, now + 1);
-	bool is_closed = !pad->open || present != NULL;
+	bool is_closed = present != NULL;
 
+	/* An earlier protocol version has closed the pad, without a number. */
 	if (!pad->open)
-		CHECK(perch_tx_open_pad(tx, port, pad->name, 0) == PERCH_OK);
+		return false;
 	for (size_t i = 0; i < pad->closures_count; i++) {
 		const struct perch_closure *one = &pad->closures[i];
 
@@ -419,11 +420,12 @@ static void describe(struct airway_request *request, bool is_new)
 		!check_removed(request, &pad, is_new))
 		return;
 
-	if (!write_closure(&tx, request, &pad)) {
+	/* A new description must have a status, so it cannot leave that out. */
+	if (!write_closure(&tx, request, &pad) && !is_new) {
 		airway_refuse(request, HTTP_CONFLICT,
 			TEXT(request,
-				"the port's staff have closed %s, and this "
-				"service ends only its own closures; "
+				"%s is closed, and this service has no record "
+				"of making that closure; "
 				"leave out activeStatus, or ask the staff to "
 				"open the pad at their desk or with "
 				"perch-wallet open-pad"),
