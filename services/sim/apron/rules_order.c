@@ -296,6 +296,22 @@ static void check_course(struct apron *apron, const struct apron_pad *pad)
 			aircraft->name);
 }
 
+/* A button's stop that no controller has seen ends when its person leaves.
+ * staff_tend notes that only at the staff's next look. */
+static time_ms stopped_since(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	for (size_t i = 0; i < APRON_STOPS; i++) {
+		const struct apron_stop *stop = &pad->stops[i];
+
+		if (stop->since != 0 &&
+			(i != APRON_BUTTON || stop->number != 0 ||
+				apron->now < stop->leaves_at))
+			return pad->stopped_at;
+	}
+	return 0;
+}
+
 /* A go-around is about one landing. It does not end an emergency that its
  * operator has declared, by mistake, for the aircraft's earlier flight. */
 static time_ms gone_around_since(const struct apron *apron,
@@ -330,7 +346,7 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 		{entered_since(apron, pad), 3,
 			"the stop of a person who is still on it"},
 		{closed, lands && is_new ? 2 : 3, "its closure"},
-		{pad->stopped_at, 3, "a stop that is not released"},
+		{stopped_since(apron, pad), 3, "a stop that is not released"},
 		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
 		{lands ? gone_around_since(apron, pad, record) : 0, 3,
 			"the pilot's go-around"},
