@@ -10,6 +10,15 @@
 
 /* ---- the journal ---- */
 
+/* Compare direction and aircraft, but no time. */
+static bool is_same_movement(
+	const struct perch_lock *lock, const struct measured_movement *movement)
+{
+	return (lock->movement == PERCH_ARRIVAL) == movement->is_arrival &&
+	       (movement->aircraft[0] == '\0' ||
+		       strcmp(movement->aircraft, lock->aircraft) == 0);
+}
+
 /* Return the pad's lock if it was set for this movement, or NULL. A `clear` can
  * be on its way when the aircraft moves. */
 static const struct perch_lock *find_lock(const struct core *core, size_t pad,
@@ -17,14 +26,9 @@ static const struct perch_lock *find_lock(const struct core *core, size_t pad,
 {
 	const struct perch_lock *lock = core_lock(core, pad);
 
-	if (lock == NULL ||
-		(lock->movement == PERCH_ARRIVAL) != movement->is_arrival ||
-		movement->time + CORE_SKEW_MS < lock->from)
+	if (lock == NULL || movement->time + CORE_SKEW_MS < lock->from)
 		return NULL;
-	return movement->aircraft[0] == '\0' ||
-			       strcmp(movement->aircraft, lock->aircraft) == 0
-		       ? lock
-		       : NULL;
+	return is_same_movement(lock, movement) ? lock : NULL;
 }
 
 static void name_lock(
@@ -73,6 +77,9 @@ static void drop_movement(struct core *core, size_t pad)
 	struct journal_pad *kept = core_journal(core, pad);
 	struct core_pad *p = &core->pads[pad];
 
+	p->unlocked = kept->movements[0];
+	if (p->unlocked.lock != 0)
+		p->unlocked.time = 0;
 	kept->count--;
 	memmove(kept->movements, kept->movements + 1,
 		kept->count * sizeof(kept->movements[0]));
@@ -310,8 +317,8 @@ void core_on_measured(
 		store_unknown(&p->state, state);
 		return;
 	}
-	if (p->was_empty != (state->is == PAD_EMPTY))
-		p->has_moved_unlocked = false;
+	if (p->was_measured && p->was_empty != (state->is == PAD_EMPTY))
+		p->unlocked.time = 0;
 	if (state->is == PAD_OCCUPIED)
 		note_arrival(core, pad, state);
 	if (state->measured > p->by_staff.seen_at + CORE_SKEW_MS)
@@ -343,14 +350,23 @@ static bool shows_landing(struct core *core, size_t pad)
 		       : strcmp(p->state.aircraft, lock->aircraft) == 0;
 }
 
+/* True if the lock's movement has had its report as an incursion. A `clear`
+ * that was on its way can set a lock after the movement. */
+static bool is_lock_late(const struct core *core, size_t pad)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+	const struct measured_movement *last = &core->pads[pad].unlocked;
+
+	return lock != NULL && last->time != 0 && is_same_movement(lock, last);
+}
+
 void core_find_missed_movement(struct core *core, size_t pad)
 {
 	struct core_pad *p = &core->pads[pad];
 	const struct perch_lock *lock = find_open_take_off(core, pad);
 
-	/* A `clear` that was on its way can set a lock after the movement. */
 	if (core_journal(core, pad)->count > 0 || !core_is_synced(core) ||
-		p->has_moved_unlocked)
+		is_lock_late(core, pad))
 		return;
 
 	if (shows_landing(core, pad)) {
@@ -423,7 +439,6 @@ static bool number_movement(
 	}
 
 	name_lock(core, pad, movement);
-	core->pads[pad].has_moved_unlocked = movement->lock == 0;
 	movement->sequence = core->pads[pad].ledger.reports + 1;
 	core->is_unsaved = true;
 	return true;

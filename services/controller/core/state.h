@@ -113,8 +113,9 @@ struct core_pad {
 	/* The oldest movement was inferred, or the clock has changed its time.
 	 */
 	bool is_time_unsure;
-	/* The pad's last change was reported as a movement without a lock. */
-	bool has_moved_unlocked;
+	/* The last final report, if its movement had no lock and the pad has
+	 * not changed since. Otherwise its time is 0. */
+	struct measured_movement unlocked;
 	struct counted_report counted;
 	struct staff_report by_staff;
 	bool was_empty;       /* the last known state */

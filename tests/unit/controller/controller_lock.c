@@ -557,28 +557,6 @@ TEST(a_report_that_the_timetable_lacks_takes_no_later_movements_place)
 	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 2);
 }
 
-TEST(a_lock_that_comes_after_its_movement_brings_no_second_report)
-{
-	for (int lands = 0; lands <= 1; lands++) {
-		struct perch_reservation *r =
-			begin_reserved(lands ? PERCH_ARRIVAL : PERCH_DEPARTURE);
-		enum core_tx_kind kind =
-			lands ? CORE_TX_LANDED : CORE_TX_DEPARTED;
-
-		set_pad(PAD_A, lands ? NULL : "JA01", false);
-		set_pad(PAD_A, lands ? "JA01" : NULL, true);
-		assert_int_equal(submitted_tx(kind).lock, 0);
-
-		pass_time(20000);
-		set_lock(r, fixture.now + MINUTE);
-		fixture.port.pads[PAD_A].reports = 1;
-		fixture.port.pads[PAD_A].blocked = true;
-		fixture.actions.count = 0;
-		send_ledger();
-		assert_false(comes_within(kind, MINUTE));
-	}
-}
-
 TEST(a_report_gets_a_new_sequence_after_a_restore)
 {
 	begin();

@@ -17,6 +17,49 @@ static void step_clock(int64_t step)
 	fixture.now += step;
 }
 
+/* ---- a lock that comes late ---- */
+
+TEST(a_lock_that_comes_after_its_movement_brings_no_second_report)
+{
+	for (int i = 0; i < 4; i++) {
+		bool lands = i % 2 == 1, restarts = i >= 2;
+		struct perch_reservation *r =
+			begin_reserved(lands ? PERCH_ARRIVAL : PERCH_DEPARTURE);
+		enum core_tx_kind kind =
+			lands ? CORE_TX_LANDED : CORE_TX_DEPARTED;
+
+		set_pad(PAD_A, lands ? NULL : "JA01", false);
+		set_pad(PAD_A, lands ? "JA01" : NULL, true);
+		assert_int_equal(submitted_tx(kind).lock, 0);
+
+		pass_time(20000);
+		set_lock(r, fixture.now + MINUTE);
+		fixture.port.pads[PAD_A].reports = 1;
+		fixture.port.pads[PAD_A].blocked = true;
+		fixture.actions.count = 0;
+		if (restarts)
+			restart_core();
+		send_ledger();
+		assert_false(comes_within(kind, MINUTE));
+	}
+}
+
+TEST(an_incursion_before_a_restart_hides_no_landing_under_a_lock)
+{
+	begin_cleared();
+	set_pad(PAD_A, "JA02", true);
+	set_pad(PAD_A, NULL, true);
+
+	*measured = (struct pad_state){PAD_OCCUPIED, "JA01", .by_air = true};
+	fixture.actions.count = 0;
+	restart_core();
+	grant_next(CORE_TX_LANDED);
+	grant_next(CORE_TX_DEPARTED);
+	assert_true(comes_within(CORE_TX_LANDED, MINUTE));
+	assert_string_equal(submitted_tx(CORE_TX_LANDED).aircraft, "JA01");
+	assert_int_not_equal(submitted_tx(CORE_TX_LANDED).lock, 0);
+}
+
 /* ---- times ---- */
 
 TEST(a_touchdown_that_settles_during_a_correction_of_the_clock_moves_with_it)
