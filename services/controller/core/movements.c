@@ -188,7 +188,7 @@ static void add_take_off(
 	p->left_at = time;
 	p->owes_vacated = true;
 	p->was_measured = p->was_empty = true;
-	p->is_unvacated = false;
+	p->is_unvacated = p->came_by_air = false;
 }
 
 static void add_landing(
@@ -233,7 +233,30 @@ static void add_unseen_take_off(
 }
 
 /* An object that gets its name later is the same object, unless the pad was
- * unknown meanwhile. */
+ * unknown meanwhile. If it had not come by air, a landing is another one,
+ * unless the ledger has that landing already. */
+static void note_replacement(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	struct core_pad *p = &core->pads[pad];
+	const struct core_reservation *occupant = core_occupant(core, pad);
+	bool is_recorded = occupant != NULL && !p->owes_vacated &&
+			   core_could_be(occupant, now->aircraft);
+
+	if (now->by_air && !p->came_by_air && !is_recorded) {
+		struct pad_state landed = *now;
+
+		/* The device may still have the first object's time. */
+		if (landed.landed_at == p->state.landed_at)
+			landed.landed_at = 0;
+		add_landing(core, pad, &landed);
+		p->stands_since = time_of(core, landed.landed_at, now);
+	} else if (now->aircraft[0] != '\0' &&
+		   llabs(now->measured - p->state.measured) > CORE_UNKNOWN_MS) {
+		p->stands_since = now->measured;
+	}
+}
+
 static void note_arrival(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
@@ -243,10 +266,8 @@ static void note_arrival(
 			strcmp(p->state.aircraft, now->aircraft) != 0;
 
 	if (p->was_measured && !p->was_empty && !is_other) {
-		if (p->state.aircraft[0] == '\0' && now->aircraft[0] != '\0' &&
-			llabs(now->measured - p->state.measured) >
-				CORE_UNKNOWN_MS)
-			p->stands_since = now->measured;
+		if (p->state.aircraft[0] == '\0')
+			note_replacement(core, pad, now);
 		return;
 	}
 
@@ -326,6 +347,7 @@ void core_on_measured(
 
 	p->was_measured = true;
 	p->was_empty = state->is == PAD_EMPTY;
+	p->came_by_air = !p->was_empty && (state->by_air || p->came_by_air);
 	p->state = *state;
 }
 

@@ -119,6 +119,7 @@ struct core_pad {
 	struct counted_report counted;
 	struct staff_report by_staff;
 	bool was_empty;       /* the last known state */
+	bool came_by_air;     /* its object, by any measurement */
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t left_at;      /* the last lift-off that was measured */
 	/* The ledger may still have the stay of the aircraft that has left. */

@@ -129,6 +129,41 @@ TEST(an_object_that_gets_its_name_after_a_gap_may_be_another_one)
 	}
 }
 
+TEST(an_aircraft_that_lands_in_a_nameless_objects_place_is_reported)
+{
+	begin();
+	measured->landed_at = BEGIN;
+	set_pad(PAD_A, "", false);
+	measured->is = PAD_UNKNOWN;
+	pass_time(MINUTE);
+	fixture.actions.count = 0;
+	set_pad(PAD_A, "JA02", true);
+
+	struct core_tx landing = grant_next(CORE_TX_LANDED);
+	assert_string_equal(landing.aircraft, "JA02");
+	assert_int_equal(landing.time, BEGIN + MINUTE);
+	assert_int_equal(count_kept(), 0);
+}
+
+TEST(an_aircraft_that_a_camera_loses_and_finds_again_lands_once)
+{
+	begin();
+	set_pad(PAD_A, "JA02", true);
+	grant_next(CORE_TX_LANDED);
+	set_pad(PAD_A, "", false);
+	set_pad(PAD_A, "JA02", true);
+	assert_int_equal(count_kept(), 0);
+}
+
+TEST(a_camera_that_repeats_a_recorded_landing_brings_no_second_report)
+{
+	begin_with(PERCH_ARRIVAL)->state = PERCH_OCCUPIED;
+	*measured = (struct pad_state){PAD_OCCUPIED};
+	restart_core();
+	set_pad(PAD_A, "JA01", true);
+	assert_int_equal(count_kept(), 0);
+}
+
 /* ---- take-offs ---- */
 
 TEST(the_take_off_of_a_nameless_object_outlasts_an_unknown_pad)
