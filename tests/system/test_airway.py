@@ -583,6 +583,16 @@ def test_no_status_opens_a_pad_that_the_staff_have_closed(cluster):
     assert sorted(each["pads"] for each in closures) == [list("ABC"), ["B"]]
     for more in "--all-pads", "--pad B":
         cluster.wallet("kansai", f"open-pad --port kansai {more}")
+
+    # The same holds for the authority's closure.
+    until(lambda: "kansai.C" not in alice.ports(activeStatus="3,4"), 20, "the opening")
+    cluster.wallet("authority", "close-pad --port kansai --pad C --until +1m --reason ice")
+    until(lambda: "kansai.C" in alice.ports(activeStatus="3,4"), 20, "the closure")
+    alice.ok(
+        "POST", "/info", {**new, "dronePortId": "kansai.C", "activeStatus": 2, "publicFlag": True}
+    )
+    assert "kansai.C" in alice.ports(activeStatus="3,4")
+    cluster.wallet("authority", "open-pad --port kansai --pad C")
     service.stop()
 
 

@@ -202,19 +202,18 @@ static bool has_closure(
 /* End this service's closures that are in force, or else cancel its plans. It
  * ends no other closure: a caller repeats its requests, and does not know why
  * the staff have closed the pad. Return false if only they keep it closed. If
- * the authority does, the ledger refuses and says why. */
-static bool write_opening(
-	struct perch_tx *tx, const struct named_pad *named, time_ms now)
+ * the authority does, the ledger refuses and says why. A new description must
+ * have a status, so it leaves such closures and is not refused. */
+static bool write_opening(struct perch_tx *tx, const struct named_pad *named,
+	bool is_new, time_ms now)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
 	const char *port = named->port.name;
 	const struct perch_closure *present =
 		perch_pad_closure(pad, now, now + 1);
-	bool is_closed = present != NULL;
+	/* A closure of an earlier protocol version has no number. */
+	bool is_closed = !pad->open || present != NULL;
 
-	/* An earlier protocol version has closed the pad, without a number. */
-	if (!pad->open)
-		return false;
 	for (size_t i = 0; i < pad->closures_count; i++) {
 		const struct perch_closure *one = &pad->closures[i];
 
@@ -222,9 +221,9 @@ static bool write_opening(
 			CHECK(perch_tx_open_pad(tx, port, pad->name,
 				      one->number) == PERCH_OK);
 	}
-	if (tx->op_count > 0 || present == NULL)
+	if (tx->op_count > 0 || !is_closed || is_new)
 		return true;
-	if (!present->by_authority)
+	if (present == NULL || !present->by_authority)
 		return false;
 
 	CHECK(perch_tx_open_pad(tx, port, pad->name, present->number) ==
@@ -279,7 +278,8 @@ static void write_again(struct perch_tx *tx,
  * plan never opens a pad, so it replaces no plan that has begun. Return false
  * if the request wants to open a pad that the staff have closed. */
 static bool write_closure(struct perch_tx *tx,
-	const struct airway_request *request, const struct named_pad *named)
+	const struct airway_request *request, const struct named_pad *named,
+	bool is_new)
 {
 	const struct perch_pad *pad = &named->port.pads[named->pad];
 	const char *port = named->port.name;
@@ -294,7 +294,7 @@ static bool write_closure(struct perch_tx *tx,
 	perch_tx_start(tx, PERCH_ALL);
 	if (status < STATUS_NOT_USABLE)
 		return status == 0 || request->is_granted ||
-		       write_opening(tx, named, now);
+		       write_opening(tx, named, is_new, now);
 	if (request->is_granted || until <= now ||
 		has_closure(named, from, until, now)) {
 		write_again(tx, request, named, until);
@@ -420,8 +420,7 @@ static void describe(struct airway_request *request, bool is_new)
 		!check_removed(request, &pad, is_new))
 		return;
 
-	/* A new description must have a status, so it cannot leave that out. */
-	if (!write_closure(&tx, request, &pad) && !is_new) {
+	if (!write_closure(&tx, request, &pad, is_new)) {
 		airway_refuse(request, HTTP_CONFLICT,
 			TEXT(request,
 				"%s is closed, and this service has no record "
