@@ -296,7 +296,7 @@ static void check_course(struct apron *apron, const struct apron_pad *pad)
 			aircraft->name);
 }
 
-/* A button's stop that no controller has seen ends when its person leaves.
+/* A button's stop that the ledger lacks ends when its person leaves.
  * staff_tend notes that only at the staff's next look. */
 static time_ms stopped_since(
 	const struct apron *apron, const struct apron_pad *pad)
