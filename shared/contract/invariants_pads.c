@@ -574,18 +574,17 @@ static void forget_reused_ids(struct pads_check *check)
 	}
 }
 
-static bool violation_in_tx(
-	struct pads_check *check, const struct block *body, size_t index)
+static bool violation_in_tx(struct pads_check *check, const struct block *body,
+	size_t index, struct tx_view *tx)
 {
 	const struct transitions *transitions = check->transitions;
 	struct receipt receipt;
-	struct tx_view tx;
 
-	if (tx_open(&tx, body->txs[index]) != ERR_OK ||
+	if (tx_open(tx, body->txs[index]) != ERR_OK ||
 		receipt_decode(&receipt, body->receipts[index]) != ERR_OK)
 		return violation_report(check->found, 12, NULL);
 
-	check->tx = &tx.body;
+	check->tx = &tx->body;
 	check->named_count = 0;
 	check->names_unknown_lock = false;
 	check->first = check->end;
@@ -597,7 +596,7 @@ static bool violation_in_tx(
 	for (size_t i = 0; i < receipt.ops_count; i++) {
 		if (receipt.ops[i].code == REFUSAL_GRANTED &&
 			violation_in_op(
-				check, &tx.body.ops[i], &receipt.ops[i]))
+				check, &tx->body.ops[i], &receipt.ops[i]))
 			return true;
 	}
 	if (violation_in_transitions(check))
@@ -609,12 +608,15 @@ static bool violation_in_tx(
 static bool violation_in_all(struct pads_check *check, const struct block *body)
 {
 	for (size_t i = 0; i < body->txs_count; i++) {
-		if (violation_in_tx(check, body, i))
+		struct tx_view tx;
+		bool is_bad = violation_in_tx(check, body, i, &tx);
+
+		check->tx = NULL;
+		if (is_bad)
 			return true;
 	}
 
 	/* A block without transactions has only the effects of time. */
-	check->tx = NULL;
 	check->first = check->end;
 	check->end = check->transitions->count;
 	return violation_in_transitions(check) ||

@@ -376,8 +376,10 @@ void places_put_json(struct json *json, const struct place_list *list)
 		view_of(&list->question.landing.id, ID_SIZE));
 	json_number(json, "version", list->question.landing.version);
 	json_array(json, "places");
-	for (size_t i = 0; i < list->count; i++)
-		put_place(
-			json, list, list->places[i], list->places[i] == choice);
+	for (size_t i = 0; i < list->count; i++) {
+		const struct landing_place *place = list->places[i];
+
+		put_place(json, list, place, choice != NULL && place == choice);
+	}
 	json_end(json);
 }

@@ -276,6 +276,8 @@ static bool save(struct orders *orders)
 
 void orders_save(struct orders *orders)
 {
+	/* Padding that differs only causes a needless write. */
+	/* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison) */
 	if (memcmp(&orders->saved.record, &orders->interlock.record,
 		    sizeof(orders->saved.record)) != 0)
 		(void)save(orders);

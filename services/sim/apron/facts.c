@@ -274,6 +274,7 @@ static void on_movement(struct apron *apron, const struct apron_fact *fact,
 	if (is_own) {
 		rules_on_report(apron, pad, aircraft, report);
 	} else {
+		CHECK(aircraft != NULL); /* the staff name a lock */
 		aircraft->record.is_belied = true;
 		pad->troubled_at = apron->now;
 	}

@@ -222,6 +222,7 @@ static const struct pad_stop *stop_append(
 	struct pad_stop *stop =
 		&port->restrictions[pad].stops[port->pads[pad].stop_count++];
 
+	/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): an array's item */
 	stop->key = record->key;
 	stop->since = (time_ms)record->since;
 	stop->number = (uint32_t)record->number;
