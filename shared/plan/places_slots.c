@@ -98,13 +98,26 @@ static time_ms leaves_at(
 		       : stay->end;
 }
 
+/* A port that has missed a take-off still has the aircraft on its pad, and
+ * clears no landing while it measures anything there. */
+static bool is_unseen_departure(
+	const struct pad_search *search, const struct known_block *stay)
+{
+	const struct perch_reservation *landing = &search->question->landing;
+
+	return stay->pad == search->pad && !is_of_flight(search, &stay->id) &&
+	       strcmp(stay->aircraft, landing->aircraft) == 0 &&
+	       (landing->flags & (PERCH_AIRBORNE | PERCH_EMERGENCY)) != 0;
+}
+
 static bool is_occupied(const struct pad_search *search, time_ms at)
 {
 	for (size_t i = 0; i < search->port->present_count; i++) {
 		const struct known_block *stay = &search->port->present[i];
 
-		if (is_other_aircraft(search, stay) &&
-			at < leaves_at(search, stay))
+		if (is_unseen_departure(search, stay) ||
+			(is_other_aircraft(search, stay) &&
+				at < leaves_at(search, stay)))
 			return true;
 	}
 	return search->port->record.pads[search->pad].blocked;

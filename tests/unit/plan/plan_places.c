@@ -290,6 +290,32 @@ TEST(an_aircraft_that_lands_first_may_stay)
 	expect_remark(1, "even for an emergency");
 }
 
+TEST(a_pad_whose_port_has_missed_the_take_off_is_occupied)
+{
+	const struct perch_reservation *day[4];
+
+	open_flight(0, false);
+	assert_true(book_wish((struct plan_wish){"JA1",
+		{slot_at("naha", "A", -20), slot_at("haneda", "A", -10)}}));
+	list_day(day, "JA1");
+	for (size_t i = 0; i < 2; i++) {
+		go_to(day[i]->start);
+		assert_true(dispatcher_move(day[i]));
+	}
+
+	struct id take_off = write_id(&take_off_id);
+	struct id landing = write_id(&landing_id);
+	go_to(LEAVES);
+	assert_true(dispatcher_ask(day[2], PERCH_DEPARTURE));
+	assert_int_equal(clear(TOWER, &take_off, PERCH_DEPARTURE), 0);
+	go_to(LEAVES + 3 * MINUTE);
+	assert_int_equal(emergency(ALICE, &landing, "haneda", "A"), 0);
+	make_list(ALICE);
+	assert_string_equal(list.places[0]->port->name, "haneda");
+	assert_int_equal(list.places[0]->now, PLACE_OCCUPIED);
+	assert_int_equal(list.places[0]->status, PLACE_OCCUPIED);
+}
+
 TEST(no_go_around_is_suggested_in_an_emergency_or_far_out)
 {
 	open_flight(0, false);
