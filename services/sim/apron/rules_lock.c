@@ -132,6 +132,19 @@ static bool goes_first(
 	       apron->now < landing->end && is_in_service(apron, landing->pad);
 }
 
+/* True if the aircraft stood on the pad when the `clear` was sent. Its pilot
+ * may not have waited for the order. */
+static bool was_on_pad(
+	const struct apron *apron, const struct apron_booking *cleared)
+{
+	const struct apron_aircraft *aircraft = cleared->aircraft;
+
+	return cleared->pad->aircraft == aircraft ||
+	       (id_equal(&cleared->id, &aircraft->flight.take_off) &&
+		       apron_is_in_air(aircraft) &&
+		       apron->now < aircraft->phase_at + 4 * SECOND_MS);
+}
+
 static void check_priority(
 	struct apron *apron, const struct apron_booking *cleared)
 {
@@ -146,7 +159,7 @@ static void check_priority(
 		const struct apron_booking *other = &apron->bookings[i];
 
 		/* The aircraft on an emergency's pad has to leave first. */
-		if (other->pad == pad && pad->aircraft == cleared->aircraft &&
+		if (other->pad == pad && was_on_pad(apron, cleared) &&
 			(other->flags & RECORD_EMERGENCY) != 0)
 			return;
 		if (other->aircraft != cleared->aircraft &&
