@@ -60,6 +60,26 @@ TEST(an_incursion_before_a_restart_hides_no_landing_under_a_lock)
 	assert_int_not_equal(submitted_tx(CORE_TX_LANDED).lock, 0);
 }
 
+/* ---- a revoke that comes late ---- */
+
+TEST(a_lost_revoke_is_not_repeated_after_the_touchdown)
+{
+	for (int lands = 0; lands <= 1; lands++) {
+		begin_cleared();
+		measured->broken_off++;
+		send_pads();
+
+		struct core_tx revoke = submitted_tx(CORE_TX_REVOKE);
+		if (lands)
+			set_pad(PAD_A, "JA01", true);
+		fixture.actions.count = 0;
+		send_event((struct core_event){.type = CORE_TX_STATUS,
+			.id = revoke.id,
+			.is_expired = true});
+		assert_int_equal(comes_within(CORE_TX_REVOKE, 10000), !lands);
+	}
+}
+
 /* ---- times ---- */
 
 TEST(a_touchdown_that_settles_during_a_correction_of_the_clock_moves_with_it)

@@ -69,6 +69,21 @@ TEST(the_worst_values_are_reported_with_the_oldest_time)
 	assert_int_equal(weather.values[WEATHER_VISIBILITY], 999);
 }
 
+TEST(a_correction_of_the_clock_forgets_no_gust)
+{
+	begin();
+	send_rules(true);
+	measure(PAD_A, WEATHER_WIND, 15);
+	core_correct_clock(&fixture.core, 60 * MINUTE);
+	fixture.now += 60 * MINUTE;
+	measure(PAD_A, WEATHER_WIND, 3);
+
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	send_ledger();
+	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
+}
+
 TEST(nothing_is_reported_without_a_sensor)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);

@@ -566,6 +566,29 @@ TEST(an_aircraft_above_a_pad_blocks_its_group)
 	assert_true(land(&interlock, NEAR_B, "JA01", BEGIN));
 }
 
+TEST(two_assumed_orders_of_a_pad_last_until_the_later_end)
+{
+	for (int later = 0; later <= 1; later++) {
+		struct interlock interlock;
+		struct pad_state pad = {
+			.is = PAD_EMPTY, .measured = BEGIN + LONG_AGO_MS};
+
+		open_port(&interlock);
+		for (int i = 0; i <= 1; i++)
+			interlock_assume(&interlock, NEAR_A,
+				&(struct movement){.aircraft = "JA01",
+					.is_arrival = true,
+					.until = i == later ? pad.measured
+							    : BEGIN});
+		interlock_measured(&interlock, NEAR_A, &pad);
+		assert_true(interlock_has_order(&interlock, NEAR_A, true));
+
+		pad.measured += LONG_AGO_MS;
+		interlock_measured(&interlock, NEAR_A, &pad);
+		assert_false(interlock_has_order(&interlock, NEAR_A, true));
+	}
+}
+
 TEST(an_armed_aircraft_keeps_its_order)
 {
 	struct interlock interlock;
