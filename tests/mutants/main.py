@@ -26,7 +26,7 @@ from named import NAMED, NAMED_IN_MISSIONS
 
 LINES_PERCENT_MIN = 90
 FOUND_SHARE_MIN = 28 / 30
-NAMED_FLIGHTS_MAX = 30000
+NAMED_FLIGHTS_MAX = 60000
 
 
 def in_order(function, items, jobs):

@@ -160,7 +160,11 @@ time_ms rules_healthy_since(
 	const struct apron *apron, const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
-	time_ms since = latest(until[STATION_LAGGING], until[STATION_SKEWED]);
+	/* Only a step of the clock is an excuse: the nodes show the time. */
+	time_ms stepped = apron->now < until[STATION_SKEWED]
+				  ? port->station.skewed_at
+				  : until[STATION_SKEWED];
+	time_ms since = latest(until[STATION_LAGGING], stepped);
 
 	/* The controller needs a moment to turn to the honest evaluator. */
 	since = latest(since, port->cheated_at + BOOT_MS);

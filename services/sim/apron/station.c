@@ -402,6 +402,8 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 	struct station_process *spare = &station->processes[1];
 
 	station->now = now;
+	if (trouble == STATION_SKEWED)
+		station->skewed_at = now;
 	if (trouble == STATION_SPARE) {
 		kill_process(spare);
 		spare->is_second = false;

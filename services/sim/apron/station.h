@@ -126,7 +126,7 @@ struct station {
 	struct station_pad pads[STATION_PADS_MAX];
 	time_ms until[STATION_TROUBLES]; /* when each trouble ends, or ended */
 	time_ms unfed_at; /* the last block that the feed lacks became final */
-	time_ms skew;
+	time_ms skew, skewed_at;
 	unsigned cheat;
 	bool has_standby; /* two computers are wired to the pads */
 	bool has_docks;   /* a pad must be ready for each movement */
