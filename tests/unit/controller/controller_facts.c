@@ -612,6 +612,20 @@ TEST(an_overstay_is_reported_while_it_is_measured)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STAYED));
 }
 
+TEST(an_overstay_is_reported_after_the_clock_was_set_back)
+{
+	begin_overstay()->terms->until -= 120 * MINUTE;
+	send_ledger();
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+	grant(&tx, &(struct perch_outcome){
+			   .has_fact = true, .state = PERCH_OVERSTAY});
+
+	core_correct_clock(&fixture.core, -60 * MINUTE);
+	fixture.now -= 60 * MINUTE;
+	fixture.actions.count = 0;
+	assert_true(comes_within(CORE_TX_STAYED, CORE_OVERSTAY_MS + 1000));
+}
+
 /* The order to start, and `departed`, would wait for such a report. */
 TEST(no_overstay_is_reported_during_the_next_take_off)
 {

@@ -589,6 +589,21 @@ TEST(two_assumed_orders_of_a_pad_last_until_the_later_end)
 	}
 }
 
+TEST(a_landing_ends_an_order_that_began_with_the_aircraft_on_the_pad)
+{
+	struct interlock interlock;
+	struct pad_state pad = {PAD_OCCUPIED, "JA01", .measured = BEGIN};
+
+	open_port(&interlock);
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_true(land(&interlock, NEAR_A, "JA01", BEGIN));
+	pad = (struct pad_state){PAD_EMPTY, .measured = BEGIN};
+	interlock_measured(&interlock, NEAR_A, &pad);
+	pad = (struct pad_state){PAD_OCCUPIED, "JA01", .measured = BEGIN};
+	interlock_measured(&interlock, NEAR_A, &pad);
+	assert_false(interlock_has_order(&interlock, NEAR_A, true));
+}
+
 TEST(an_armed_aircraft_keeps_its_order)
 {
 	struct interlock interlock;

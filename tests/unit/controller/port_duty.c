@@ -76,6 +76,15 @@ TEST(a_port_without_a_working_pad_is_not_ready)
 	assert_int_equal(state_at_voter(), READINESS_PADS);
 }
 
+TEST(a_new_process_gives_its_pads_time_to_answer)
+{
+	world.are_pads_silent = true;
+	start_with_feed();
+	assert_int_equal(state_at_voter(), READINESS_WAITING);
+	pass_time(DUTY_PADS_MS);
+	assert_int_equal(state_at_voter(), READINESS_PADS);
+}
+
 TEST(a_port_whose_devices_refuse_is_not_ready)
 {
 	start_with_feed();
@@ -120,6 +129,8 @@ TEST(an_idle_port_sends_a_heartbeat_every_5_s)
 	world.counts[PORT_SEND_HEARTBEAT] = 0;
 	pass_time(MINUTE);
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 12);
+	assert_true(
+		view_equal(port.duty.tenure.sent.port, view_text("haneda")));
 }
 
 TEST(on_an_old_network_it_warns_once_and_begins_after_the_upgrade)

@@ -264,6 +264,24 @@ TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
 	assert_non_null(core_find(&port.core, &world.booked[100].id));
 }
 
+TEST(a_take_off_extends_a_timetable_that_was_read_before_the_feed_brought_it)
+{
+	book_a_month();
+	start_with_feed();
+	pass_time(READING_MS);
+
+	world.booked[100].flags = PERCH_AIRBORNE;
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	pass_time(4 * STEP_MS);
+	assert_null(core_find(&port.core, &world.booked[100].id));
+
+	deliver((struct port_event){.block = world.head},
+		(struct perch_op){PERCH_OP_CLEAR, .reservation = {{9, 9}}},
+		(struct perch_outcome){.port = "naha"});
+	pass_time(4 * STEP_MS);
+	assert_non_null(core_find(&port.core, &world.booked[100].id));
+}
+
 TEST(a_report_here_about_an_unlisted_flight_extends_the_timetable)
 {
 	const unsigned flags[] = {PERCH_ON_PAD, PERCH_UNREPORTED};
