@@ -28,6 +28,22 @@ TEST(a_take_off_waits_until_its_destination_is_ready)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
+TEST(the_log_tells_silent_voters_from_a_port_without_heartbeats)
+{
+	for (int is_known = 0; is_known <= 1; is_known++) {
+		struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+		fixture.destination = READINESS_DISK;
+		set_pad(PAD_A, "JA01", false);
+		request_clearance(r);
+		fixture.actions.count = 0;
+		send_event((struct core_event){CORE_DESTINATION, .pad = PAD_A,
+			.verdict = {is_known, READINESS_UNKNOWN}});
+		assert_int_equal(found_obstacle(),
+			is_known ? OBSTACLE_UNANNOUNCED : OBSTACLE_UNANSWERED);
+	}
+}
+
 TEST(a_landing_needs_no_word_of_the_voters)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);

@@ -80,6 +80,27 @@ TEST(a_lost_revoke_is_not_repeated_after_the_touchdown)
 	}
 }
 
+TEST(a_lost_revoke_is_not_repeated_after_the_lift_off)
+{
+	for (int leaves = 0; leaves <= 1; leaves++) {
+		struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+		set_pad(PAD_A, "JA01", false);
+		clear(r);
+		restart_core();
+		assert_true(comes_within(CORE_TX_REVOKE, MINUTE));
+
+		struct core_tx revoke = submitted_tx(CORE_TX_REVOKE);
+		if (leaves)
+			set_pad(PAD_A, NULL, true);
+		fixture.actions.count = 0;
+		send_event((struct core_event){.type = CORE_TX_STATUS,
+			.id = revoke.id,
+			.is_expired = true});
+		assert_int_equal(comes_within(CORE_TX_REVOKE, 10000), !leaves);
+	}
+}
+
 /* ---- times ---- */
 
 TEST(a_touchdown_that_settles_during_a_correction_of_the_clock_moves_with_it)

@@ -170,6 +170,28 @@ TEST(a_lasting_refusal_is_repeated_seldom)
 
 /* For an hour, the device refuses for 6 s with a new reason each time, and is
  * in order for 6 s. */
+TEST(no_pad_is_reported_from_an_outdated_view)
+{
+	begin();
+	refuse("rain");
+	fixture.now += CORE_SYNCED_MS;
+	for (int i = 0; i < 60; i++) {
+		fixture.now += 500;
+		send_pads();
+	}
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
+	assert_true(comes_within(CORE_TX_UNUSABLE, 1000));
+}
+
+TEST(an_unreported_take_off_leaves_no_other_silent_pad_open)
+{
+	begin_with(PERCH_DEPARTURE)->flags = PERCH_UNREPORTED;
+	send_ledger();
+	fixture.pads[PAD_C].is = PAD_UNKNOWN;
+	pass_time(CORE_UNKNOWN_MS + 1000);
+	assert_true(has_action(ACTION_CLOSE, CORE_TX_NONE));
+}
+
 TEST(a_device_that_flickers_causes_few_blocks)
 {
 	char reason[DRIVER_REASON_SIZE];

@@ -84,6 +84,17 @@ TEST(a_correction_of_the_clock_forgets_no_gust)
 	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
 }
 
+TEST(a_reading_from_the_future_is_not_reported)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	send_rules(true);
+	fixture.pads[PAD_A].weather[WEATHER_WIND] =
+		(struct weather_reading){3, fixture.now + MINUTE};
+	send_pads();
+	assert_int_equal(request_clear(r).weather.has, 0);
+}
+
 TEST(nothing_is_reported_without_a_sensor)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);

@@ -713,6 +713,22 @@ TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
 	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
 }
 
+TEST(a_head_that_goes_back_twice_for_a_moment_shows_no_restore)
+{
+	book(MINUTE);
+	start_with_feed();
+	pass_time(2 * RESTORE_SETTLE_MS);
+	for (int i = 0; i < 2; i++) {
+		struct port_block head = world.head;
+
+		restore_to(HEIGHT - 5);
+		pass_time(RESTORE_LACK_MS / 2);
+		world.head = head;
+		pass_time(RESTORE_LACK_MS);
+	}
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 0);
+}
+
 TEST(the_block_that_shows_a_restore_is_not_used)
 {
 	start_with_feed();
