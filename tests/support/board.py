@@ -124,7 +124,10 @@ class Board(Desk):
         """Confirm the plan that has these texts. Return the rows afterwards."""
         self.offers(*texts)
         self.press(SIGN)
-        until(lambda: not self.read("#side .remarks, #job"), 30, "all steps are granted")
+        try:
+            until(lambda: not self.read("#side .remarks, #job"), 30, "all steps are granted")
+        except AssertionError as error:
+            raise AssertionError(self.read("#job, #notices, #side .remarks")) from error
         return self.rows()
 
     def rows(self):

@@ -49,6 +49,20 @@ window.fetch = async (address, options) => {
     throw new TypeError("lost");
 };
 """
+# The first dry run after a transaction is answered from the state before that one's block.
+LAG = """
+const load = fetch;
+let height = 0;
+window.fetch = async (address, options) => {
+    const answer = await load(address, options);
+    if (/transactions$/.test(address))
+        ({height} = await answer.clone().json());
+    if (!height || !/simulate-series$/.test(address))
+        return answer;
+    window.fetch = load;
+    return new Response(JSON.stringify({as_of: {height: height - 1}, results: []}));
+};
+"""
 # The next `early` plans and dry runs have half of each fee, as they had some minutes ago.
 EARLY = """
 const load = fetch;
@@ -155,6 +169,7 @@ def a_drag_delays_the_fleet(board, rows):
     board.press("[name=fleet]")
     board.offers("Moved flights: 40.")
     assert len(board.read(".item.marked")) == 40
+    board.run(LAG)
     moved = board.sign("Moved flights: 40.", "No change in price")
     assert shifts(rows, moved) == [20] * 80 and board.actions <= 4
     check_turnarounds(moved, MINUTE)

@@ -1,6 +1,6 @@
 // Ask the server what a transaction would get now. The answer has no proof: it
 // helps to choose, and is never shown as an outcome.
-import {post} from "../common/api.js";
+import {post, wait} from "../common/api.js";
 import {packEach} from "../javascript/codec.mjs";
 import {openReceipt, unhex, unsignedTx} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -18,6 +18,26 @@ const SERIES_TXS_MAX = 64;
 const SERIES_BYTES_MAX = 128 * 1024;
 const SERIES_MS = 30000; // a large series can wait for its client's turn
 const FEE_RISE = 1.05;
+const LAGGING_MS = 200; // between two questions to a server that lacks a block
+
+/**
+ * Like post(), for a question about the server's state. Ask again until that state
+ * includes what this page has signed. An older one would refuse a plan's second
+ * step, because the first has not happened there.
+ * @template {string} Path
+ * @param {Desk} desk
+ * @param {Path} path
+ * @param {Uint8Array<ArrayBuffer>} body
+ * @param {number} [timeout]
+ * @returns {Promise<Answer<Path, "post">>}
+ */
+export async function postCurrent(desk, path, body, timeout) {
+  for (; ; await wait(LAGGING_MS)) {
+    const answer = await post(path, body, timeout);
+    const {as_of} = /** @type {Answer<"simulate", "post">} */ (answer);
+    if (!desk.outbox.isAhead(as_of.height)) return answer;
+  }
+}
 
 /**
  * Each operation has a quote or null, whatever its
@@ -28,7 +48,8 @@ const FEE_RISE = 1.05;
  * @returns {Promise<Result>}
  */
 export async function simulate(desk, ops, mode = 0) {
-  const {receipt, quotes, fees} = await post(
+  const {receipt, quotes, fees} = await postCurrent(
+    desk,
     "simulate",
     unsignedTx(desk.party.key.hex, ops, mode),
   );
@@ -48,7 +69,7 @@ export async function simulateSeries(desk, series) {
   );
   if (series.length > SERIES_TXS_MAX || body.length > SERIES_BYTES_MAX)
     return [];
-  const {results} = await post("simulate-series", body, SERIES_MS);
+  const {results} = await postCurrent(desk, "simulate-series", body, SERIES_MS);
   return results.map((one) => ({
     ...one,
     receipt: openReceipt(unhex(one.receipt)),

@@ -59,6 +59,7 @@ import {hex, openTx, signTx, unpack, unsignedTx} from "./wire.js";
 const TIMEOUTS_MS = [5000, 10000, 30000, 60000]; // for the first tries, and later
 const PAUSE_MS = [200, 500, 1000, 2000, 5000];
 const WINDOW_MS = 300000; // a block can have a transaction so long before its end
+const LAG_MS = 30000; // so long may the server's state lack a block that it has named
 const KEPT_MS = 24 * 3600000; // then a settled entry is dropped
 
 /**
@@ -118,9 +119,12 @@ export function openOutbox(ledger) {
   const running = new Map(); // promises of send(), by wallet and operations
   /** @type {Set<(entry: Entry) => void>} */
   const watchers = new Set();
+  let newest = {height: 0, at: 0}; // the last block with an outcome, and when it was seen
 
   /** @param {Entry} entry */
   function report(entry) {
+    const {height = 0} = entry;
+    if (height > newest.height) newest = {height, at: Date.now()};
     entries.set(entry.id, entry);
     watchers.forEach((watcher) => queueMicrotask(() => watcher(entry)));
     return entry;
@@ -277,6 +281,13 @@ export function openOutbox(ledger) {
     ready, // a promise: the entries of earlier pages are known
     resume, // also take those that other tabs have stored since
     send,
+    /**
+     * True if a state of this height lacks an outcome that has just been proved.
+     * The nodes can send an outcome before the server has executed its block.
+     * @param {number} height
+     */
+    isAhead: (height) =>
+      height < newest.height && Math.abs(Date.now() - newest.at) < LAG_MS,
     /**
      * Return the entries of a wallet, the oldest first.
      * @param {string} wallet

@@ -1,8 +1,9 @@
 // Ask the server's planner for the transactions of a request, and check them.
-import {failure, loadPorts, post} from "../../common/api.js";
+import {failure, loadPorts} from "../../common/api.js";
 import {groupBy} from "../../common/lists.js";
 import {N_, say, sayWord, settings} from "../../common/words.js";
 import {risksAhead} from "../board/risks.js";
+import {postCurrent} from "../dry_run.js";
 import {flightList, isLive} from "../flight_list.js";
 import {isNight} from "../legs.js";
 import {clockOf, loadClock} from "../local.js";
@@ -139,7 +140,8 @@ async function findRisks(desk, {flights}) {
 async function loadOffer(desk, request) {
   const seen = await flightList(desk).loaded();
   const body = JSON.stringify({...request, wallet: desk.party.key.hex});
-  const plan = await post(
+  const plan = await postCurrent(
+    desk,
     `plan?lang=${settings.language}`,
     new TextEncoder().encode(body),
     PLAN_MS,

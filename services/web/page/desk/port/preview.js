@@ -1,9 +1,10 @@
 // Asks the server what operations would change, and shows that. A preview is the
 // server's word, and nothing of it is signed.
-import {get, loadRefusals, post, queryText} from "../../common/api.js";
+import {get, loadRefusals, queryText} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
 import {NC_, N_, number, say, sayWord, settings} from "../../common/words.js";
+import {postCurrent} from "../dry_run.js";
 import {clockOf} from "../local.js";
 import {causeOf} from "../signing.js";
 import {hex, openOperation, openReceipt, unhex, unsignedTx} from "../wire.js";
@@ -75,7 +76,8 @@ async function load(desk, port, ops, query) {
   const name = encodeURIComponent(port);
   if (!ops) return get(`previews/${name}?${queryText(query)}`);
 
-  const answer = await post(
+  const answer = await postCurrent(
+    desk,
     `previews/${name}?${queryText(query)}`,
     unsignedTx(desk.party.key.hex, ops),
   );
