@@ -3,11 +3,14 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
+#include "controller/core/actions.h"
+
 TEST(nothing_moves_before_it_is_final)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
 	struct core_tx tx = request_clear(r);
+	assert_string_equal(core_tx_name(tx.kind), "clear");
 	assert_int_equal(tx.movement, PERCH_ARRIVAL);
 	assert_int_equal(tx.nonce, r->nonce);
 	assert_int_equal(tx.until, fixture.now + MINUTE);
@@ -124,6 +127,20 @@ TEST(the_older_request_goes_first)
 	add_reservation(PAD_B, "JA02", PERCH_ARRIVAL)->asked = fixture.now - 1;
 	send_ledger();
 	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_B);
+}
+
+TEST(a_request_at_another_port_or_an_unknown_pad_is_ignored)
+{
+	for (int is_own_port = 0; is_own_port <= 1; is_own_port++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		if (is_own_port)
+			r->pad[0] = 'D';
+		else
+			memcpy(r->port, "narita", sizeof("narita"));
+		request_clearance(r);
+		assert_int_equal(fixture.actions.count, 0);
+	}
 }
 
 TEST(no_clearance_reaches_into_a_planned_closure)
@@ -274,6 +291,9 @@ TEST(every_obstacle)
 		send_ledger();
 		request_clearance(r);
 		assert_int_equal(found_obstacle(), obstacles[i]);
+		assert_memory_equal(&find_action(ACTION_OBSTACLE, CORE_TX_NONE)
+					     ->tx.reservation,
+			&r->id, sizeof(r->id));
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 		assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 		assert_true(
@@ -412,4 +432,72 @@ TEST(an_excused_view_clears_nothing)
 	assert_int_equal(found_obstacle(), OBSTACLE_CUT_OFF);
 	send_sync();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(new_rules_do_not_void_the_answer_of_a_destination)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	send_event((struct core_event){.type = CORE_RULES});
+	assert_int_equal(fixture.actions.count, 0);
+}
+
+TEST(each_clearance_has_one_warning_about_an_object_on_its_pad)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	for (int i = 0; i < 2; i++) {
+		set_pad(PAD_A, "", false);
+		assert_int_equal(found_obstacle(), OBSTACLE_OBJECT);
+		struct core_tx revoke = submitted_tx(CORE_TX_REVOKE);
+
+		fixture.actions.count = 0;
+		send_ledger();
+		assert_int_equal(found_obstacle(), OBSTACLE_NONE);
+
+		grant(&revoke, NULL);
+		set_pad(PAD_A, NULL, false);
+		pass_time(CORE_RETRY_MS);
+		set_lock(r, fixture.now + MINUTE);
+		send_ledger();
+	}
+}
+
+/* ---- a full list of actions ---- */
+
+TEST(every_dispute_is_reported_although_one_step_has_no_room_for_all)
+{
+	enum { COUNT = CORE_ACTIONS_MAX + 10 };
+	static struct perch_reservation disputed[COUNT];
+	const struct perch_reservation *model = begin_with(PERCH_ANY);
+
+	for (size_t i = 0; i < COUNT; i++) {
+		disputed[i] = *model;
+		disputed[i].id.bytes[0] = (uint8_t)i;
+		disputed[i].flags = PERCH_DISPUTED;
+	}
+	pass_time(CORE_SAVE_MS);
+	send_event((struct core_event){CORE_LEDGER, .height = ++fixture.height,
+		.port = &fixture.port, .reservations = disputed,
+		.count = COUNT});
+	assert_true(has_action(ACTION_SAVE, CORE_TX_NONE));
+	size_t first = fixture.actions.count - 1;
+
+	fixture.actions.count = 0;
+	send_pads();
+	assert_int_equal(first + fixture.actions.count, COUNT);
+}
+
+TEST(a_transaction_that_finds_no_room_does_not_count_as_sent)
+{
+	static struct core_actions full = {.count = CORE_ACTIONS_MAX - 1};
+	const struct core_tx tx = {.kind = CORE_TX_VACATED};
+	struct pending_submit pending = {0};
+
+	begin();
+	assert_false(core_submit(&fixture.core, &pending, &tx, &full));
+	assert_true(
+		core_submit(&fixture.core, &pending, &tx, &fixture.actions));
 }

@@ -136,6 +136,20 @@ TEST(a_second_press_needs_a_stop_of_its_own)
 	assert_false(gets_order());
 }
 
+TEST(a_press_between_a_receipt_and_its_timetable_needs_a_stop_of_its_own)
+{
+	begin_ordered();
+	struct core_tx first = press();
+
+	add_stop(PAD_A, OWN_KEY);
+	send_receipt(&first, NULL);
+	set_button(true);
+	set_button(false);
+	release_newest();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STOP));
+	assert_false(gets_order());
+}
+
 TEST(a_receipt_without_a_certificate_does_not_end_a_press)
 {
 	begin_ordered();

@@ -70,6 +70,45 @@ TEST(a_failsafe_return_does_not_use_up_the_next_round_trip)
 	assert_false(submitted_tx(CORE_TX_LANDED).has_reservation);
 }
 
+TEST(a_round_trip_has_flown_although_it_is_back_before_its_report)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	const struct core_reservation *take_off =
+		core_find(&fixture.core, &r->id);
+	assert_true(core_is_still_there(&fixture.core, take_off));
+
+	set_pad(PAD_A, NULL, true);
+	set_pad(PAD_A, "JA01", true);
+	assert_false(core_is_still_there(&fixture.core, take_off));
+}
+
+TEST(a_take_off_that_is_aborted_just_after_a_landing_has_not_flown)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	fixture.pads[PAD_A] = (struct pad_state){
+		PAD_OCCUPIED, "JA01", .by_air = true, .landed_at = BEGIN};
+	restart_core();
+	clear(r);
+	pass_time(2000);
+	unclear(r);
+	send_ledger();
+	assert_true(comes_within(CORE_TX_UNUSED, 3 * MINUTE));
+	assert_string_equal(submitted_tx(CORE_TX_UNUSED).aircraft, "JA01");
+}
+
+TEST(the_report_of_a_second_landing_follows_the_first_at_once)
+{
+	begin();
+	set_pad(PAD_A, "JA01", true);
+	set_pad(PAD_A, "JA02", true);
+	grant_next(CORE_TX_LANDED);
+	assert_string_equal(submitted_tx(CORE_TX_LANDED).aircraft, "JA02");
+}
+
 /* ---- home docks ---- */
 
 TEST(an_aircraft_at_home_is_parked_once)
@@ -110,6 +149,23 @@ TEST(a_refused_parking_is_seldom_repeated)
 	begin_stay(true);
 	fixture.pads[PAD_A].is_home = true;
 	assert_int_equal(count_refused(CORE_TX_PARKED, REFUSAL_ROLE), 1);
+}
+
+TEST(an_unanswered_parking_holds_up_no_landing_on_the_next_pad)
+{
+	begin_stay(true);
+	fixture.pads[PAD_A].is_home = true;
+	send_pads();
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_PARKED));
+	clear(add_reservation(PAD_B, "JA02", PERCH_ARRIVAL));
+}
+
+TEST(an_aircraft_without_a_stay_may_be_switched_off_on_its_pad)
+{
+	begin();
+	set_pad(PAD_A, "JA01", false);
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	assert_false(comes_within(CORE_TX_UNUSABLE, MINUTE));
 }
 
 /* ---- the staff's report ---- */

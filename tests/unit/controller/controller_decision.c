@@ -88,6 +88,30 @@ TEST(a_lock_gets_no_order_while_a_movement_of_its_pad_is_unreported)
 	assert_true(is_ordered());
 }
 
+TEST(an_order_goes_on_beside_an_unreported_movement_that_is_not_its_own)
+{
+	begin_cleared();
+	set_pad(PAD_C, "JA02", true);
+	assert_false(is_aborted());
+
+	/* JA01 flies from pad C to pad A. */
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	set_pad(PAD_C, "JA01", false);
+	set_pad(PAD_C, NULL, true);
+	clear(r);
+	pass_time(CORE_RETRY_MS);
+	assert_true(is_ordered() && !is_aborted());
+
+	/* JA01 has landed on pad C, and is carried to pad A. */
+	r = begin_reserved(PERCH_DEPARTURE);
+	set_pad(PAD_C, "JA01", true);
+	set_pad(PAD_C, NULL, false);
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	pass_time(CORE_RETRY_MS);
+	assert_true(is_ordered() && !is_aborted());
+}
+
 TEST(orders_in_two_groups_go_on_together)
 {
 	begin_cleared();
@@ -150,6 +174,24 @@ TEST(what_finds_no_room_in_a_step_follows_in_the_next)
 	send_pads();
 	assert_true(is_aborted());
 	assert_int_equal(fixture.actions.count, 3);
+}
+
+/* The device has had an order since it was last seen idle. */
+TEST(idle_time_before_an_order_does_not_count_after_its_abort)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	fixture.pads[PAD_A].is_idle = true;
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	unclear(r);
+	lock_at(PAD_A)->by_operator = true;
+	send_ledger();
+
+	fixture.now += 3000;
+	send_pads();
+	assert_false(comes_within(CORE_TX_UNUSED, CORE_IDLE_MS - 500));
+	assert_true(comes_within(CORE_TX_UNUSED, 500));
 }
 
 /* ---- without the ledger ---- */
@@ -267,6 +309,29 @@ TEST(only_its_own_emergency_that_insists_opens_a_closed_pad)
 	}
 }
 
+TEST(a_planned_closure_bars_its_pad_from_its_start)
+{
+	begin();
+	close_pad(PAD_A, fixture.now + 1000, fixture.now + MINUTE);
+	send_ledger();
+	pass_time(500);
+	assert_int_equal(sent_bar(), -1);
+	pass_time(500);
+	assert_int_equal(sent_bar(), 1);
+}
+
+TEST(a_pad_that_is_not_open_takes_only_an_emergency_that_insists)
+{
+	for (int insists = 0; insists <= 1; insists++) {
+		struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+		fixture.port.pads[PAD_A].open = false;
+		declare_emergency(r, insists);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_CLEAR), insists);
+	}
+}
+
 TEST(a_stop_aborts_once_and_only_what_was_prepared_or_ordered)
 {
 	enum { IDLE, PREPARED, ORDERED, CASES };
@@ -362,6 +427,16 @@ TEST(the_old_request_of_a_contingent_landing_gets_no_clearance)
 	r->state = PERCH_CONTINGENT;
 	request_clearance(r);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(an_emergency_is_cleared_although_a_silent_pad_last_had_its_aircraft)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	set_pad(PAD_C, "JA01", false);
+	fixture.pads[PAD_C].is = PAD_UNKNOWN;
+	send_pads();
+	clear_emergency(r, false);
 }
 
 TEST(no_clear_overtakes_the_report_of_a_take_off)

@@ -53,6 +53,103 @@ TEST(a_landing_needs_no_word_of_the_voters)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
+/* ---- nodes that take time to answer ---- */
+
+/* Pass an event, but leave a query about the destination unanswered. The
+ * fixture gets the actions of this step alone. */
+static void step(struct core_event event)
+{
+	event.now = fixture.now;
+	fixture.actions.count = 0;
+	core_update(&fixture.core, &event, &fixture.actions);
+	core_decide(&fixture.core, fixture.now, &fixture.actions);
+}
+
+/* Let the core read a timetable with a new request for this take-off. */
+static void request_take_off(struct perch_reservation *r)
+{
+	r->nonce++;
+	r->asked = fixture.now;
+	step((struct core_event){CORE_LEDGER, .height = ++fixture.height,
+		.port = &fixture.port, .reservations = r, .count = 1});
+}
+
+static void answer(bool is_known, enum readiness_state state)
+{
+	step((struct core_event){
+		CORE_DESTINATION, .pad = PAD_A, .verdict = {is_known, state}});
+}
+
+static bool is_asked(void)
+{
+	return has_action(ACTION_ASK_DESTINATION, CORE_TX_NONE);
+}
+
+static struct perch_reservation *begin_asked(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	request_take_off(r);
+	assert_true(is_asked());
+	return r;
+}
+
+TEST(a_take_off_waits_for_the_answer_to_a_single_query)
+{
+	const struct perch_reservation *r = begin_asked();
+
+	assert_memory_equal(&find_action(ACTION_ASK_DESTINATION, CORE_TX_NONE)
+				     ->tx.reservation,
+		&r->id, sizeof(r->id));
+	fixture.now += 2 * CORE_RETRY_MS;
+	step((struct core_event){CORE_TIME});
+	assert_false(is_asked());
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	answer(true, READINESS_READY);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_take_off_waits_while_too_few_nodes_answer)
+{
+	begin_asked();
+	answer(false, READINESS_UNKNOWN);
+	assert_int_equal(found_obstacle(), OBSTACLE_UNANSWERED);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	fixture.now += CORE_RETRY_MS;
+	step((struct core_event){CORE_TIME});
+	assert_true(is_asked());
+}
+
+/* Its pilot may have chosen another destination meanwhile. */
+TEST(an_answer_does_not_count_for_a_later_request)
+{
+	struct perch_reservation *r = begin_asked();
+
+	request_take_off(r);
+	answer(true, READINESS_READY);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+	assert_true(is_asked());
+}
+
+TEST(a_query_that_finds_no_room_clears_nothing_and_comes_in_the_next_step)
+{
+	static struct core_actions full = {.count = CORE_ACTIONS_MAX - 1};
+
+	begin_asked();
+	answer(true, READINESS_DISK);
+	fixture.now += CORE_RETRY_MS;
+	core_decide(&fixture.core, fixture.now, &full);
+
+	step((struct core_event){CORE_TIME});
+	assert_true(is_asked());
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+/* ---- counting the votes ---- */
+
 /* Each digit is a voter's state. Return -1 if there is no verdict. */
 static int verdict_of(const char *answers, unsigned honest)
 {

@@ -176,6 +176,16 @@ TEST(a_renewal_that_must_wait_is_no_obstacle)
 	assert_int_equal(fixture.actions.count, 0);
 }
 
+/* The ledger may leave a clearance from before its locks without one. */
+TEST(a_clearance_without_a_lock_is_neither_renewed_nor_ordered)
+{
+	begin();
+	add_emergency(PAD_A, "JA01", 0)->state = PERCH_CLEARED;
+	send_ledger();
+	assert_false(is_cleared());
+	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
+}
+
 TEST(a_lapsed_emergency_is_cleared_again_without_a_new_request)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
@@ -195,6 +205,22 @@ TEST(an_emergency_that_goes_around_is_not_cleared_from_the_old_timetable)
 	clear_emergency(r, false);
 	send_op((struct perch_op){PERCH_OP_GO_AROUND}, r);
 	assert_false(comes_within(CORE_TX_CLEAR, MINUTE));
+}
+
+/* An abort may name either half of a flight, but it stops only the take-off. */
+TEST(an_abort_that_names_an_emergency_does_not_stop_its_landing)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+	const struct perch_id take_off = {{9}};
+
+	r->has_pair = true;
+	r->pair = take_off;
+	clear_emergency(r, false);
+	send_op_at(++fixture.height,
+		(struct perch_op){
+			PERCH_OP_ABORT_TAKE_OFF, .reservation = r->id},
+		(struct perch_outcome){.reservation = take_off});
+	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
 
 TEST(an_emergency_keeps_its_clearance_after_a_broken_off_approach)

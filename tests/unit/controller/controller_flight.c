@@ -76,10 +76,13 @@ TEST(a_stay_needs_a_measurement_of_this_aircraft)
 
 TEST(an_aircraft_that_has_come_by_air_since_has_not_stayed)
 {
-	end_lock_with((struct pad_state){PAD_EMPTY});
-	set_pad(PAD_A, "JA01", true);
-	grant_next(CORE_TX_LANDED);
-	assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+	for (int has_object = 0; has_object <= 1; has_object++) {
+		end_lock_with((struct pad_state){
+			has_object ? PAD_OCCUPIED : PAD_EMPTY});
+		set_pad(PAD_A, "JA01", true);
+		grant_next(CORE_TX_LANDED);
+		assert_false(comes_within(CORE_TX_STAYED, MINUTE));
+	}
 }
 
 TEST(a_lock_that_the_staff_have_ended_early_proves_no_stay)

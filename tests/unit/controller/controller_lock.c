@@ -318,6 +318,17 @@ TEST(a_take_off_lock_is_not_renewed_for_a_landing)
 	assert_int_equal(found_obstacle(), OBSTACLE_MOVING);
 }
 
+TEST(a_take_off_lock_does_not_keep_its_aircraft_from_the_next_pad)
+{
+	struct perch_reservation *r = begin_take_off(false);
+
+	set_pad(PAD_A, NULL, false);
+	grant_next(CORE_TX_REVOKE);
+	r->pad[0] = 'B';
+	declare_emergency(r, false);
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_B);
+}
+
 TEST(clear_and_unused_are_never_on_their_way_together)
 {
 	for (int asks_first = 0; asks_first <= 1; asks_first++) {

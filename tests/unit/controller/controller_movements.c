@@ -60,6 +60,40 @@ TEST(an_incursion_before_a_restart_hides_no_landing_under_a_lock)
 	assert_int_not_equal(submitted_tx(CORE_TX_LANDED).lock, 0);
 }
 
+/* The device cannot show how an aircraft has come. */
+TEST(an_incursion_hides_no_landing_once_the_pad_has_been_empty)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "JA01", true);
+	grant_next(CORE_TX_LANDED);
+	set_pad(PAD_A, NULL, false);
+	grant_next(CORE_TX_VACATED);
+
+	clear(r);
+	set_pad(PAD_A, "JA01", false);
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).lock, 1);
+}
+
+/* A standby has served meanwhile, and has cleared the aircraft's next flight.
+ */
+TEST(a_cleared_landing_in_an_old_journal_hides_no_later_landing)
+{
+	begin_cleared();
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx first = submitted_tx(CORE_TX_LANDED);
+
+	apply(&first);
+	apply_vacated(&fixture.port.pads[PAD_A]);
+	fixture.now += 10 * MINUTE;
+	set_lock(add_reservation(PAD_A, "JA01", PERCH_ARRIVAL),
+		fixture.now + MINUTE);
+
+	fixture.actions.count = 0;
+	restart_core();
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).lock, 2);
+}
+
 /* ---- a revoke that comes late ---- */
 
 TEST(a_lost_revoke_is_not_repeated_after_the_touchdown)

@@ -168,8 +168,6 @@ TEST(a_lasting_refusal_is_repeated_seldom)
 	assert_string_equal(fixture.port.pads[PAD_A].unusable, "");
 }
 
-/* For an hour, the device refuses for 6 s with a new reason each time, and is
- * in order for 6 s. */
 TEST(no_pad_is_reported_from_an_outdated_view)
 {
 	begin();
@@ -192,6 +190,8 @@ TEST(an_unreported_take_off_leaves_no_other_silent_pad_open)
 	assert_true(has_action(ACTION_CLOSE, CORE_TX_NONE));
 }
 
+/* For an hour, the device refuses for 6 s with a new reason each time, and is
+ * in order for 6 s. */
 TEST(a_device_that_flickers_causes_few_blocks)
 {
 	char reason[DRIVER_REASON_SIZE];

@@ -88,6 +88,23 @@ TEST(an_object_after_a_take_off_is_not_the_aircraft_that_has_left)
 	}
 }
 
+/* JA02 leaves late, when the window of JA01 has begun. The device names no
+ * aircraft that lands. */
+TEST(a_take_off_does_not_vacate_the_stay_of_the_next_landing)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	set_pad(PAD_A, "JA02", false);
+	set_pad(PAD_A, NULL, true);
+	grant_next(CORE_TX_DEPARTED);
+	grant_next(CORE_TX_VACATED);
+
+	clear(r);
+	set_pad(PAD_A, "", true);
+	grant_next(CORE_TX_LANDED);
+	assert_false(comes_within(CORE_TX_VACATED, 5000));
+}
+
 /* ---- take-offs that have not happened ---- */
 
 static struct perch_reservation *begin_take_off(void)
@@ -293,6 +310,18 @@ TEST(a_report_that_must_wait_does_not_count_as_sent)
 	assert_int_equal(fixture.core.reservations->overstay_reports, 2);
 }
 
+TEST(parking_waits_until_the_report_of_an_overstay_is_final)
+{
+	begin_overstay();
+	send_ledger();
+	struct core_tx stayed = submitted_tx(CORE_TX_STAYED);
+
+	measured->is_home = true;
+	assert_false(comes_within(CORE_TX_PARKED, 5000));
+	grant(&stayed, &(struct perch_outcome){.state = PERCH_OVERSTAY});
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_PARKED));
+}
+
 /* ---- receipts ---- */
 
 TEST(a_refusal_is_reported_with_its_code_and_its_receipt)
@@ -371,6 +400,15 @@ TEST(no_aircraft_in_the_air_waits_for_a_long_pause)
 	set_pad(PAD_A, NULL, true);
 	refuse_often(CORE_TX_DEPARTED);
 	assert_int_equal(wait_for(CORE_TX_DEPARTED), CORE_RETRY_MS);
+}
+
+TEST(a_landing_that_is_only_booked_shortens_no_pause)
+{
+	begin_with(PERCH_ARRIVAL);
+	fixture.port.pads[PAD_A].blocked = true;
+	send_ledger();
+	refuse_often(CORE_TX_VACATED);
+	assert_int_equal(wait_for(CORE_TX_VACATED), 10 * CORE_RETRY_MS);
 }
 
 TEST(a_parking_that_came_at_a_bad_moment_is_repeated_soon)
@@ -459,6 +497,28 @@ TEST(a_full_list_of_actions_only_delays_a_repetition)
 	core_repeat_transactions(&fixture.core, &full);
 	send_sync();
 	assert_true(has_action(ACTION_RESEND, CORE_TX_LANDED));
+}
+
+TEST(a_full_list_of_actions_loses_only_the_messages_about_a_receipt)
+{
+	static struct core_actions full = {.count = CORE_ACTIONS_MAX - 1};
+	struct perch_outcome elsewhere = {.has_reservation = true};
+
+	begin();
+	set_pad(PAD_A, "JA01", true);
+	struct core_event receipt = {.type = CORE_TX_STATUS,
+		.now = fixture.now,
+		.id = submitted_tx(CORE_TX_LANDED).id,
+		.is_granted = true,
+		.outcome = &elsewhere};
+
+	core_update(&fixture.core, &receipt, &full);
+	assert_int_equal(full.count, CORE_ACTIONS_MAX - 1);
+
+	fixture.port.pads[PAD_A].reports = 1;
+	send_ledger();
+	pass_time(CORE_RESEND_MS);
+	assert_false(has_action(ACTION_RESEND, CORE_TX_LANDED));
 }
 
 TEST(the_weather_report_is_the_last_transaction_that_can_be_open)

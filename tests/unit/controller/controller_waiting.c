@@ -46,6 +46,20 @@ TEST(a_contingent_landing_without_an_emergency_permits_nothing)
 	assert_only_explains(OBSTACLE_NO_SLOT);
 }
 
+TEST(a_contingent_landing_causes_no_warning_before_its_aircraft_has_left)
+{
+	begin_with(PERCH_ARRIVAL)->state = PERCH_CONTINGENT;
+	send_ledger();
+	assert_only_explains(OBSTACLE_NONE);
+}
+
+TEST(a_clearance_on_its_way_is_no_obstacle_to_its_own_request)
+{
+	request_clear(begin_in_the_air());
+	pass_time(CORE_RESEND_MS);
+	assert_int_equal(found_obstacle(), OBSTACLE_NONE);
+}
+
 TEST(the_log_says_why_an_emergency_waits)
 {
 	struct perch_reservation *r = begin_in_the_air();
@@ -188,4 +202,103 @@ TEST(a_crate_is_reported_while_a_landing_waits_for_its_pad)
 	request_clearance(take_off);
 	pass_time(CORE_RECOVER_MS);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
+}
+
+/* ---- the length of a clearance ---- */
+
+/* The ledger has moved the start to the time of the request, by its clock. */
+TEST(an_early_landing_keeps_its_planned_time_if_the_ports_clock_is_behind)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+	int64_t planned = fixture.now + 50000;
+
+	r->flags = PERCH_AIRBORNE;
+	r->start = planned;
+	send_ledger();
+	r->start = fixture.now + 2 * CORE_SKEW_MS;
+	request_clearance(r);
+	assert_true(comes_within(CORE_TX_CLEAR, 2 * CORE_SKEW_MS));
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).until, planned + MINUTE);
+}
+
+/* A longer clearance would keep the pad group from others for nothing. */
+TEST(the_clearance_of_an_advanced_take_off_does_not_cover_its_old_time)
+{
+	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
+
+	r->start = fixture.now + 50000;
+	set_pad(PAD_A, "JA01", false);
+	send_ledger();
+	r->start = fixture.now;
+	assert_int_equal(request_clear(r).until, fixture.now + MINUTE);
+}
+
+/* ---- the weather ---- */
+
+/* Begin with an aircraft in the air, and a port whose rules read the wind. */
+static struct perch_reservation *begin_in_the_wind(void)
+{
+	struct perch_reservation *r = begin_in_the_air();
+
+	send_event((struct core_event){CORE_RULES, .needs_weather = true});
+	fixture.pads[PAD_A].weather[WEATHER_WIND] =
+		(struct weather_reading){15, fixture.now};
+	send_pads();
+	return r;
+}
+
+static void refuse_clear(unsigned code)
+{
+	struct core_tx tx = submitted_tx(CORE_TX_CLEAR);
+
+	fixture.actions.count = 0;
+	send_event(
+		(struct core_event){CORE_TX_STATUS, .id = tx.id, .code = code});
+}
+
+TEST(a_landing_waits_for_other_weather_only_if_a_rule_has_refused_it_last)
+{
+	struct perch_reservation *r = begin_in_the_wind();
+
+	request_clearance(r);
+	refuse_clear(REFUSAL_PORT_RULE);
+	request_clearance(r);
+	refuse_clear(REFUSAL_PAD_STALE);
+	assert_true(comes_within(CORE_TX_CLEAR, CORE_RETRY_MS));
+}
+
+/* A separate report would take another block. */
+TEST(the_weather_that_a_clearance_has_carried_is_not_reported_again)
+{
+	struct perch_reservation *r = begin_in_the_wind();
+
+	for (int64_t time = 0; time <= 2 * MINUTE; time += 1000) {
+		fixture.pads[PAD_A].weather[WEATHER_WIND].at = fixture.now;
+		pass_time(1000);
+	}
+	fixture.expects_landing = true;
+	fixture.actions.count = 0;
+	r->asked = fixture.now;
+	send_ledger();
+	assert_int_equal(
+		submitted_tx(CORE_TX_CLEAR).weather.values[WEATHER_WIND], 15);
+	assert_false(comes_within(CORE_TX_WEATHER, CORE_WORSE_MS));
+}
+
+/* Other ports would clear take-offs to this one by the older, calmer report. */
+TEST(a_gust_is_reported_although_the_clearance_that_would_carry_it_is_not_sent)
+{
+	struct perch_reservation *r = begin_in_the_wind();
+
+	fixture.expects_landing = true;
+	request_clearance(r);
+	refuse_clear(REFUSAL_PAD_STALE);
+	fixture.pads[PAD_A].weather[WEATHER_WIND].value = 25;
+	send_pads();
+
+	r->asked = 0;
+	send_ledger();
+	assert_true(comes_within(CORE_TX_WEATHER, CORE_WORSE_MS));
+	assert_int_equal(
+		submitted_tx(CORE_TX_WEATHER).weather.values[WEATHER_WIND], 25);
 }

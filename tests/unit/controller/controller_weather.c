@@ -69,7 +69,18 @@ TEST(the_worst_values_are_reported_with_the_oldest_time)
 	assert_int_equal(weather.values[WEATHER_VISIBILITY], 999);
 }
 
-TEST(a_correction_of_the_clock_forgets_no_gust)
+TEST(a_failed_sensor_makes_no_other_value_younger)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	send_rules(true);
+	measure(PAD_A, WEATHER_WIND, 3);
+	pass_time(2000);
+	measure(PAD_C, WEATHER_RAIN, -1);
+	assert_int_equal(request_clear(r).weather.measured, BEGIN);
+}
+
+TEST(a_correction_of_the_clock_forgets_no_gust_and_invents_no_fog)
 {
 	begin();
 	send_rules(true);
@@ -77,11 +88,14 @@ TEST(a_correction_of_the_clock_forgets_no_gust)
 	core_correct_clock(&fixture.core, 60 * MINUTE);
 	fixture.now += 60 * MINUTE;
 	measure(PAD_A, WEATHER_WIND, 3);
+	measure(PAD_A, WEATHER_VISIBILITY, 5000);
 
 	struct perch_reservation *r =
 		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
 	send_ledger();
-	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
+	struct core_weather weather = request_clear(r).weather;
+	assert_int_equal(weather.values[WEATHER_WIND], 15);
+	assert_int_equal(weather.values[WEATHER_VISIBILITY], 5000);
 }
 
 TEST(a_reading_from_the_future_is_not_reported)
@@ -112,6 +126,27 @@ TEST(nothing_is_reported_until_a_rule_is_known)
 	refuse(tx);
 	assert_int_equal(wait_for_clear(), CORE_RULE_CHANGED_MS);
 	assert_int_equal(submitted_tx(CORE_TX_CLEAR).weather.measured, BEGIN);
+}
+
+TEST(only_a_refusal_by_a_rule_of_this_port_starts_the_reports)
+{
+	for (int is_own = 0; is_own <= 1; is_own++) {
+		struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+		struct perch_outcome own = {.port = "haneda"};
+		struct perch_outcome destination = {.port = "naha"};
+
+		set_pad(PAD_A, "JA01", false);
+		measure(PAD_A, WEATHER_WIND, 3);
+		pass_time(2 * MINUTE);
+		send_event((struct core_event){.type = CORE_TX_STATUS,
+			.id = request_clear(r).id,
+			.code = REFUSAL_PORT_RULE,
+			.outcome = is_own ? &own : &destination});
+		fixture.actions.count = 0;
+		wait_for_clear();
+		assert_int_equal(submitted_tx(CORE_TX_CLEAR).weather.has,
+			is_own ? PERCH_HAS_WIND : 0);
+	}
 }
 
 TEST(a_silent_or_failed_sensor_is_not_calm)
@@ -210,6 +245,21 @@ TEST(a_lull_counts_when_it_has_lasted)
 		submitted_tx(CORE_TX_CLEAR).weather.values[WEATHER_WIND], 0);
 }
 
+TEST(a_gust_counts_for_the_whole_span_whenever_it_comes)
+{
+	begin();
+	send_rules(true);
+	for (int i = 0; i < 2000; i++) {
+		fixture.now = BEGIN + (int64_t)i * (5 * MINUTE + 7);
+		measure(PAD_A, WEATHER_GUST, 20);
+		fixture.now += 2 * MINUTE;
+		measure(PAD_A, WEATHER_GUST, 0);
+		assert_int_equal(core_weather_to_report(&fixture.core)
+					 .values[WEATHER_GUST],
+			20);
+	}
+}
+
 TEST(a_take_off_waits_until_the_weather_was_watched)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
@@ -225,6 +275,38 @@ TEST(a_take_off_waits_until_the_weather_was_watched)
 
 	pass_time(500);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+}
+
+TEST(a_take_off_does_not_wait_for_weather_that_no_rule_reads)
+{
+	for (int has_rule = 0; has_rule <= 1; has_rule++) {
+		struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+		struct core_weather last;
+
+		set_pad(PAD_A, "JA01", false);
+		if (has_rule)
+			send_wind_rule((struct core_weather){0});
+		blow(0, 3 * MINUTE, &last);
+		measure(PAD_A, WEATHER_RAIN, 0);
+		clear(r);
+	}
+}
+
+TEST(a_correction_of_the_clock_does_not_change_how_long_a_take_off_waits)
+{
+	struct core_weather last;
+
+	begin();
+	set_pad(PAD_A, "JA01", false);
+	send_wind_rule((struct core_weather){0});
+	measure(PAD_A, WEATHER_WIND, 0);
+	blow(0, MINUTE + 20000, &last);
+	core_correct_clock(&fixture.core, 60 * MINUTE);
+	fixture.now += 60 * MINUTE;
+	measure(PAD_A, WEATHER_WIND, 0);
+
+	request_clearance(add_reservation(PAD_A, "JA01", PERCH_DEPARTURE));
+	assert_int_equal(wait_for_clear(), 40000);
 }
 
 TEST(a_sensor_that_was_away_is_watched_again)
@@ -254,6 +336,16 @@ TEST(a_restart_keeps_the_storm_of_the_last_report)
 	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
 }
 
+TEST(a_restart_does_not_revive_the_storm_of_an_old_report)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	measure(PAD_A, WEATHER_WIND, 0);
+	send_wind_rule((struct core_weather){
+		BEGIN - CORE_WEATHER_MS - 1, PERCH_HAS_WIND, {15}});
+	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 0);
+}
+
 /* ---- reports for take-offs elsewhere ---- */
 
 static void begin_calm(void)
@@ -278,6 +370,37 @@ TEST(a_report_that_was_lost_is_sent_again)
 	send_event((struct core_event){
 		.type = CORE_TX_STATUS, .id = tx.id, .is_expired = true});
 	assert_int_equal(blow(15, 2 * MINUTE, &last), 1);
+}
+
+/* The controller must not rest before it has the report's result. */
+TEST(a_report_is_due_until_it_has_a_result)
+{
+	begin_calm();
+	measure(PAD_A, WEATHER_WIND, 15);
+	assert_true(core_weather_is_due(&fixture.core));
+	grant_next(CORE_TX_WEATHER);
+	assert_false(core_weather_is_due(&fixture.core));
+}
+
+/* Only a new process takes the ledger's report for a measurement. */
+TEST(new_rules_get_a_report_of_the_measured_weather_at_once)
+{
+	begin_calm();
+	send_wind_rule((struct core_weather){
+		fixture.now - 1000, PERCH_HAS_WIND, {15}});
+	assert_int_equal(
+		submitted_tx(CORE_TX_WEATHER).weather.values[WEATHER_WIND], 3);
+}
+
+TEST(an_old_reading_does_not_replace_the_report_of_the_staff)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+	send_wind_rule((struct core_weather){BEGIN, PERCH_HAS_WIND, {3}});
+	clear(r);
+	fixture.pads[PAD_A].weather[WEATHER_WIND] =
+		(struct weather_reading){15, BEGIN - MINUTE};
+	assert_false(comes_within(CORE_TX_WEATHER, 3 * MINUTE));
 }
 
 TEST(a_storm_is_reported_after_the_clock_was_set_back)
@@ -341,4 +464,38 @@ TEST(a_value_that_a_rule_lacks_is_named_once)
 	fixture.actions.count = 0;
 	pass_time(MINUTE);
 	assert_false(has_action(ACTION_UNMEASURED, CORE_TX_NONE));
+}
+
+/* Return the time until the controller names a missing value. */
+static int64_t wait_for_warning(void)
+{
+	int64_t begun = fixture.now;
+
+	while (!has_action(ACTION_UNMEASURED, CORE_TX_NONE)) {
+		assert_true(fixture.now < begun + MINUTE);
+		pass_time(500);
+	}
+	fixture.actions.count = 0;
+	return fixture.now - begun;
+}
+
+TEST(each_failure_of_a_sensor_is_named_after_ten_seconds)
+{
+	struct core_weather last;
+
+	begin_calm();
+	for (int i = 0; i < 2; i++) {
+		blow(3, MINUTE, &last);
+		measure(PAD_A, WEATHER_WIND, -1);
+		assert_int_equal(wait_for_warning(), 10000);
+	}
+}
+
+TEST(a_missing_value_is_named_again_for_new_rules)
+{
+	begin();
+	for (int i = 0; i < 2; i++) {
+		send_wind_rule((struct core_weather){0});
+		assert_int_equal(wait_for_warning(), 10000);
+	}
 }

@@ -93,6 +93,34 @@ TEST(a_port_whose_devices_refuse_is_not_ready)
 	assert_int_equal(state_at_voter(), READINESS_PADS);
 }
 
+TEST(a_pad_whose_aircraft_is_switched_off_still_works)
+{
+	start_with_feed();
+	world.are_pads_silent = world.is_aircraft_silent = true;
+	pass_time(2 * DUTY_PADS_MS);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+/* Radio links fail near the ground. The port must not turn other flights away
+ * at the moment when the aircraft's reports come back. */
+TEST(an_unknown_pad_counts_as_broken_only_from_the_end_of_a_radio_gap)
+{
+	start_with_feed();
+	world.are_pads_silent = true;
+	for (time_ms i = 0; i < 2 * DUTY_PADS_MS; i += SECOND) {
+		struct pad_state state = measure();
+
+		memcpy(state.unheard, "JA01", sizeof("JA01"));
+		send_event((struct port_event){PORT_PADS, .states = &state});
+		pass_time(SECOND);
+	}
+
+	pass_time(DUTY_PADS_MS - 2 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+	pass_time(2 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_PADS);
+}
+
 TEST(a_wrong_clock_gives_way_to_the_nodes_clocks)
 {
 	for (time_ms error = -HOUR; error <= HOUR; error += 2 * HOUR) {
@@ -176,6 +204,33 @@ TEST(one_voter_cannot_stop_a_port)
 	assert_int_equal(state_at_voter(), READINESS_READY);
 }
 
+TEST(a_replacement_asks_each_second_and_a_standby_only_every_5_s)
+{
+	send_other(serving, ALL);
+	start_with_feed();
+	world.counts[PORT_SEND_HEARTBEAT] = 0;
+	pass_time(10 * SECOND);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 10);
+
+	set_up();
+	start_beside(ALL, true);
+	world.counts[PORT_SEND_HEARTBEAT] = 0;
+	beside(serving, ALL, 10 * SECOND);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 2);
+}
+
+TEST(a_controller_opens_its_driver_as_soon_as_it_has_the_lease)
+{
+	world.silent_voters = ALL;
+	start_with_feed();
+	assert_int_equal(world.counts[PORT_ADD_PADS], 0);
+
+	world.silent_voters = 0;
+	answer_heartbeat(*world.last[PORT_SEND_HEARTBEAT].heartbeat);
+	pass_time(READING_SOON_MS);
+	assert_int_equal(world.counts[PORT_ADD_PADS], 1);
+}
+
 TEST(a_controller_without_a_quorum_gives_its_grants_back)
 {
 	start_beside(12, true);
@@ -190,6 +245,17 @@ TEST(a_lone_controller_needs_no_quorum_within_reach)
 	start_with_feed();
 	pass_time(MINUTE);
 	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+/* The voters out of reach may have given the other controller its quorum. */
+TEST(a_lone_controller_needs_a_quorum_once_any_voter_names_another)
+{
+	start_without_quorum();
+	assert_int_equal(port.duty.state, READINESS_READY);
+
+	world.books[1] = (struct lease_book){0};
+	beside(serving, 2, LEASE_HEARTBEAT_MS);
+	assert_int_equal(port.duty.state, READINESS_LEDGER);
 }
 
 TEST(a_controller_leaves_before_its_standby_can_get_the_lease)
@@ -218,6 +284,47 @@ TEST(a_controller_with_a_fault_gives_way_only_to_a_standby)
 	assert_true(actions.must_leave);
 	send_other(serving, ALL);
 	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+TEST(short_faults_do_not_add_up_to_a_swap)
+{
+	world.config.is_standby = true;
+	start_with_feed();
+	for (int i = 0; i < 3; i++) {
+		port.duty.fault = 0;
+		beside(waiting, ALL, 2 * DUTY_UNREADY_MS);
+		assert_int_equal(state_at_voter(), READINESS_READY);
+
+		port.duty.fault = READINESS_DISK;
+		beside(waiting, ALL, DUTY_UNREADY_MS - SECOND);
+		assert_false(actions.must_leave);
+	}
+}
+
+TEST(a_controller_with_a_fault_keeps_the_lease_during_its_landing)
+{
+	world.config.is_standby = true;
+	lock_pad(book(0));
+	start_with_feed();
+	port.duty.fault = READINESS_KEY;
+	beside(waiting, ALL, 2 * DUTY_UNREADY_MS);
+	assert_int_equal(state_at_voter(), READINESS_KEY);
+	assert_int_equal(world.core_counts[ACTION_ABORT], 0);
+}
+
+/* The standby must not open the devices while this driver still has them. */
+TEST(a_controller_that_resigns_frees_the_lease_after_its_driver_has_closed)
+{
+	world.config.is_standby = true;
+	start_with_feed();
+	tenure_resign(&port.duty.tenure, clocks().monotonic);
+	assert_false(port.duty.tenure.is_held);
+
+	pass_time(TENURE_CLOSE_MS - STEP_MS);
+	assert_true(actions.must_leave);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+	pass_time(STEP_MS);
+	assert_int_equal(state_at_voter(), READINESS_SILENT);
 }
 
 TEST(a_controller_that_could_not_come_back_does_not_give_way)
@@ -259,6 +366,7 @@ TEST(a_lone_controller_first_waits_for_the_other_voters)
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 2);
 	pass_time(TENURE_ALONE_MS);
 	assert_true(port.core.is_in_service);
+	assert_int_equal(world.note_counts[NOTE_COMPANY], 0);
 }
 
 TEST(a_lost_heartbeat_is_repeated_only_if_the_quorum_needs_it)
@@ -293,6 +401,8 @@ TEST(a_new_link_causes_a_heartbeat_within_a_second)
 	pass_time(2 * SECOND);
 	world.counts[PORT_SEND_HEARTBEAT] = 0;
 	send_event((struct port_event){PORT_LINK});
+	pass_time(SECOND);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 1);
 	pass_time(3 * SECOND);
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 1);
 }
@@ -328,6 +438,28 @@ TEST(a_fenced_controller_can_only_stop_its_landing)
 	assert_true(actions.must_leave);
 }
 
+/* The device may already have an order of the successor. */
+TEST(a_fenced_controller_bars_a_stopped_pad_but_aborts_only_its_own_orders)
+{
+	world.config.is_standby = true;
+	world.record.pads[world.record.pads_count++] =
+		(struct perch_pad){.name = "B", .open = true};
+	lock_pad(book(0));
+	struct perch_reservation *next = book(MINUTE / 2);
+	next->pad[0] = 'B';
+	memcpy(next->aircraft, "JA02", sizeof("JA02"));
+	start_with_feed();
+	assert_int_equal(world.last_core[ACTION_PREPARE].pad, 1);
+
+	lose_lease();
+	world.record.pads[1].stops_count = 1;
+	add_blocks(1);
+	pass_time(4 * SECOND);
+	assert_int_equal(world.core_counts[ACTION_BAR], 1);
+	assert_int_equal(world.core_counts[ACTION_ABORT], 0);
+	assert_false(actions.must_leave);
+}
+
 TEST(a_fenced_controller_stays_for_a_landing_and_stops_a_take_off)
 {
 	for (int lands = 0; lands <= 1; lands++) {
@@ -348,6 +480,7 @@ TEST(a_fenced_controller_stays_for_a_landing_and_stops_a_take_off)
 			publish((struct perch_op){PERCH_OP_STOP_PAD,
 					.port = "haneda"},
 				(struct perch_outcome){0});
+		assert_true(actions.core.count > 0);
 		assert_int_equal(actions.core.items[0].type, ACTION_ABORT);
 	}
 }
@@ -371,6 +504,20 @@ TEST(a_lone_controller_resumes_unless_another_has_had_the_lease)
 	}
 }
 
+TEST(a_successor_does_not_take_its_predecessor_for_a_replacement)
+{
+	send_other(serving, ALL);
+	start_with_feed();
+	pass_time(LEASE_MS + 4 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+
+	lose_lease();
+	world.silent_voters = 0;
+	pass_time(3 * SECOND);
+	assert_false(actions.must_leave);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
 TEST(a_controller_leaves_even_a_landing_to_one_that_serves)
 {
 	lock_pad(book(0));
@@ -381,6 +528,11 @@ TEST(a_controller_leaves_even_a_landing_to_one_that_serves)
 	beside(serving, ALL, 2 * SECOND);
 	assert_true(port.duty.is_fenced && !actions.must_leave);
 	beside(serving, ALL, 8 * SECOND);
+	assert_true(actions.must_leave);
+
+	/* Silent voters are no sign that the other controller has gone. */
+	world.silent_voters = ALL;
+	pass_time(LEASE_MS);
 	assert_true(actions.must_leave);
 }
 
@@ -402,6 +554,45 @@ TEST(a_controller_that_has_left_keeps_its_time_its_fault_and_its_voters)
 	pass_time(SECOND);
 	assert_true(port.core.is_in_service && !port.duty.tenure.has_left);
 	assert_int_equal(port.duty.state, READINESS_KEY);
+}
+
+/* ---- after an outage ---- */
+
+/* The other controller has the orders and the journal. */
+TEST(a_standby_that_was_cut_off_gives_the_other_controller_time_to_return)
+{
+	start_beside(ALL, true);
+	world.silent_voters = ALL;
+	pass_time(2 * LEASE_MS);
+
+	world.silent_voters = 0;
+	pass_time(TENURE_DEFER_MS);
+	assert_int_equal(state_at_voter(), READINESS_SILENT);
+	pass_time(4 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+/* A standby that was not cut off can serve at once. */
+TEST(a_controller_that_has_left_delays_its_claim_while_its_view_is_old)
+{
+	for (int is_old = 0; is_old <= 1; is_old++) {
+		set_up();
+		world.config.is_standby = true;
+		start_with_feed();
+		lose_lease();
+		world.is_evaluator_silent = is_old;
+		world.interlock.pad_count = 0;
+		port_restart(&port);
+		pass_time(LEASE_MS);
+
+		world.silent_voters = 0;
+		pass_time(TENURE_DEFER_MS / 2);
+		assert_int_equal(state_at_voter(),
+			is_old ? READINESS_SILENT : READINESS_READY);
+		pass_time(2 * SECOND);
+		assert_int_equal(state_at_voter(),
+			is_old ? READINESS_LEDGER : READINESS_READY);
+	}
 }
 
 /* ---- crash loops ---- */
@@ -462,6 +653,21 @@ TEST(a_lone_controller_takes_nothing_over)
 {
 	start_with_feed();
 	assert_int_equal(world.counts[PORT_TAKE_OVER], 0);
+}
+
+/* A lone predecessor may have served with only a few voters within reach. */
+TEST(one_voter_is_enough_to_show_a_recent_predecessor)
+{
+	for (int is_recent = 0; is_recent <= 1; is_recent++) {
+		set_up();
+		send_other(serving, ALL);
+		world.elapsed += DUTY_INHERIT_MS + MINUTE;
+		send_other(serving, is_recent ? 1 : 0);
+		start_with_feed();
+		pass_time(3 * SECOND);
+		assert_true(port.core.is_in_service);
+		assert_int_equal(world.counts[PORT_TAKE_OVER], is_recent);
+	}
 }
 
 TEST(a_standby_without_a_lock_keeps_no_pad)
@@ -533,6 +739,42 @@ TEST(a_standby_waits_for_a_timetable_with_its_predecessors_last_lock)
 
 	world.frozen.height = 0;
 	assert_string_equal(take_over(), "JA01");
+}
+
+TEST(a_successor_that_loses_the_lease_while_it_waits_for_a_timetable_stays_out)
+{
+	send_other(serving, ALL);
+	start_with_feed();
+	world.frozen = world.head;
+	add_blocks(1);
+	pass_time(LEASE_MS + 4 * SECOND);
+	assert_true(port.duty.tenure.is_held);
+
+	world.silent_voters = ALL;
+	pass_time(LEASE_MS);
+	world.frozen.height = 0;
+	pass_time(5 * SECOND);
+	assert_true(port.is_synced);
+	assert_int_equal(world.counts[PORT_ADD_PADS], 0);
+}
+
+/* Otherwise a landing that is long over would keep others off the pad. */
+TEST(a_lock_that_only_a_lagging_first_timetable_has_keeps_no_pad)
+{
+	lock_pad(book(0));
+	world.frozen = world.head;
+	add_blocks(1);
+	start();
+	pass_time(SECOND);
+	assert_string_equal(
+		interlock_find_blocking(&world.interlock, 0, "JA02"), "JA01");
+
+	world.record.pads[0].lock_count = 0;
+	world.count = 0;
+	world.frozen.height = 0;
+	pass_time(SECOND);
+	assert_null(interlock_find_blocking(&world.interlock, 0, "JA02"));
+	assert_int_equal(world.core_counts[ACTION_ABORT], 1);
 }
 
 TEST(a_controller_that_was_not_replaced_keeps_its_old_reports)

@@ -10,6 +10,14 @@ static time_ms port_error(void)
 	return port_time(&port, clocks()) - true_time();
 }
 
+TEST(each_event_sets_the_time_even_before_the_pads_are_measured)
+{
+	world.is_cut_off = true;
+	start();
+	pass_time(SECOND);
+	assert_int_equal(port.clock.now, true_time());
+}
+
 TEST(a_step_away_from_the_ledger_is_logged_once_and_not_followed)
 {
 	for (time_ms step = -3 * MINUTE; step <= 3 * MINUTE;
@@ -121,7 +129,8 @@ TEST(pads_are_added_and_regrouped_while_the_port_runs)
 		(struct perch_pad){.name = "A", .group = "north"};
 	world.record.pads[world.record.pads_count++] =
 		(struct perch_pad){.name = "B", .group = "north"};
-	change_port();
+	add_blocks(1);
+	send_timetable();
 
 	assert_int_equal(world.counts[PORT_ADD_PADS], 2);
 	assert_int_equal(world.interlock.pad_count, 2);
@@ -168,6 +177,44 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
 	assert_int_equal(world.last[PORT_PASS_VACATED].time, reported);
 	assert_int_equal(world.last[PORT_PASS_VACATED].pad, 1);
+}
+
+TEST(a_proved_report_of_the_staff_needs_no_further_answer_of_the_nodes)
+{
+	world.config.takes_vacated = true;
+	start_with_feed();
+	report_vacated(true_time());
+	pass_time(SECOND);
+
+	world.is_cut_off = true;
+	pass_time(DRIVER_VACATED_MS);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+}
+
+TEST(a_driver_that_takes_no_report_of_the_staff_gets_none)
+{
+	start_with_feed();
+	report_vacated(true_time());
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
+}
+
+TEST(after_a_restore_a_report_of_the_staff_counts_in_a_lower_block)
+{
+	world.config.takes_vacated = true;
+	start_with_feed();
+	report_vacated(true_time());
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+
+	world.head.height = HEIGHT - 5;
+	add_blocks(1);
+	pass_time(10 * SECOND);
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
+
+	report_vacated(true_time());
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 2);
 }
 
 TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
@@ -306,6 +353,15 @@ TEST(a_transaction_is_sent_again_with_its_id_and_its_expiry)
 	assert_int_equal(tx.id.bytes[0], 9);
 	assert_int_equal(tx.valid_until, 2000);
 	assert_int_equal(tx.ops[0].kind, PERCH_OP_VACATED);
+}
+
+TEST(a_transaction_without_a_kind_is_an_error)
+{
+	static struct perch_tx tx;
+	const struct core_tx none = {.kind = CORE_TX_NONE};
+
+	start();
+	assert_int_equal(port_make_tx(&tx, &port, &none), PERCH_ERR_TYPE);
 }
 
 TEST(the_answer_about_a_destination_reaches_its_pad)

@@ -48,7 +48,7 @@ TEST(a_view_is_as_old_as_the_question_for_its_head)
 	assert_true(port.is_synced);
 }
 
-TEST(an_old_evaluator_is_named_once)
+TEST(an_evaluator_is_named_once_each_time_that_it_falls_behind)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -60,6 +60,10 @@ TEST(an_old_evaluator_is_named_once)
 	world.frozen.height = 0;
 	pass_busy_time(SECOND);
 	assert_true(is_current());
+
+	world.frozen = world.head;
+	pass_busy_time(6 * SECOND);
+	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 2);
 }
 
 TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
@@ -71,6 +75,7 @@ TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
 			world.head.height - 30, .time = BEGIN - SECOND};
 		pass_busy_time(STEP_MS);
 	}
+	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
 }
 
@@ -206,6 +211,7 @@ TEST(a_slow_clock_hides_no_near_reservation)
 	book(MINUTE);
 	start_without_quorum();
 	assert_int_equal(port.core.count, 1);
+	assert_in_range(world.last[PORT_START_FEED].time, BEGIN, true_time());
 }
 
 TEST(a_driver_gets_a_whole_hour_but_the_core_does_not)
@@ -420,6 +426,7 @@ TEST(the_rules_are_read_at_the_start_and_then_every_15_seconds)
 	world.weather_fields = 1;
 	publish((struct perch_op){PERCH_OP_SET_PORT_RULE, .port = "naha"},
 		here);
+	publish((struct perch_op){PERCH_OP_RESERVE, .port = "haneda"}, here);
 	pass_time(RULES_AGAIN_MS - 2 * SECOND);
 	assert_false(port.core.weather.is_needed);
 
@@ -427,6 +434,22 @@ TEST(the_rules_are_read_at_the_start_and_then_every_15_seconds)
 	assert_int_equal(world.counts[PORT_READ_RULES], 2);
 	assert_true(port.core.weather.is_needed);
 	assert_int_equal(port.core.weather.fields, 1);
+}
+
+TEST(a_computer_that_has_just_booted_reads_the_rules_at_once)
+{
+	world.drift = SECOND - HOUR;
+	start_with_feed();
+	assert_int_equal(world.counts[PORT_READ_RULES], 1);
+}
+
+TEST(unchanged_rules_do_not_repeat_the_warning_about_missing_weather)
+{
+	book(MINUTE);
+	world.weather_fields = 1 << WEATHER_WIND;
+	start_with_feed();
+	pass_time(4 * RULES_AGAIN_MS);
+	assert_int_equal(world.core_counts[ACTION_UNMEASURED], 1);
 }
 
 TEST(an_answer_without_the_new_rule_is_asked_for_again)
@@ -493,8 +516,9 @@ TEST(only_a_landing_of_the_next_two_days_is_expected)
 
 TEST(a_new_rule_may_need_weather_until_it_is_read)
 {
+	book(MINUTE);
 	start_with_feed();
-	pass_time(RULES_RETRY_MS);
+	pass_time(RULES_AGAIN_MS + READING_MS + RULES_RETRY_MS);
 	publish((struct perch_op){PERCH_OP_SET_PORT_RULE, .port = "haneda"},
 		here);
 	assert_true(port.core.weather.is_needed);
@@ -735,6 +759,76 @@ TEST(the_block_that_shows_a_restore_is_not_used)
 	add_blocks(0);
 	send_timetable();
 	assert_int_equal(port.core.read_height, 0);
+}
+
+/* Return true if a stop in this block of the feed stops pad A at once. */
+static bool stops_pad(struct port_block block)
+{
+	deliver((struct port_event){.block = block},
+		(struct perch_op){PERCH_OP_STOP_PAD, .port = "haneda"}, here);
+	return core_is_stopped(&port.core, 0);
+}
+
+/* Start, lose the last 5 blocks, and stop in the step that notices that. */
+static void suffer_restore(void)
+{
+	book(MINUTE);
+	start_with_feed();
+	pass_time(2 * RESTORE_SETTLE_MS);
+	restore_to(HEIGHT - 5);
+	world.is_evaluator_silent = true;
+	while (world.note_counts[NOTE_RESTORED] == 0 && world.elapsed < MINUTE)
+		pass_time(STEP_MS);
+	world.is_evaluator_silent = false;
+}
+
+/* No timetable would reach the height of a lost stop, so the pad would stay
+ * stopped. */
+TEST(after_a_restore_only_a_new_block_of_the_new_feed_stops_a_pad)
+{
+	suffer_restore();
+	assert_false(stops_pad(
+		(struct port_block){HEIGHT + 1, .time = BEGIN + SECOND}));
+	pass_time(2 * SECOND);
+	set_feed(PERCH_OK);
+
+	assert_false(stops_pad((struct port_block){HEIGHT, .time = BEGIN}));
+	assert_false(port.view.reading.is_outdated);
+	assert_true(stops_pad(add_blocks(1)));
+}
+
+TEST(after_a_restore_an_old_block_counts_once_the_nodes_have_it_again)
+{
+	suffer_restore();
+	restore_to(HEIGHT - 3);
+	pass_time(2 * SECOND);
+	assert_true(is_current());
+	assert_int_equal(port.core.read_height, HEIGHT - 3);
+}
+
+TEST(after_a_restore_the_rules_are_read_again)
+{
+	suffer_restore();
+	world.weather_fields = 1;
+	pass_time(SECOND);
+	assert_int_equal(port.core.weather.fields, 1);
+}
+
+TEST(no_head_from_before_a_restore_makes_the_view_current)
+{
+	start_with_feed();
+	pass_time(2 * PACE_SETTLE_MS);
+	world.is_cut_off = true;
+	send_event((struct port_event){PORT_HEAD, .block.height = HEIGHT + 1});
+	add_blocks(0);
+	send_timetable();
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
+
+	add_blocks(1);
+	send_timetable();
+	send_event((struct port_event){PORT_RULES, .block = world.head});
+	set_feed(PERCH_OK);
+	assert_false(port.is_synced);
 }
 
 TEST(a_restore_during_a_restart_is_noticed)

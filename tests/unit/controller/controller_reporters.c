@@ -1,0 +1,227 @@
+/* tests/unit/controller/controller_reporters.c -- a controller that is not the
+ * only one to report a movement: the staff or its predecessor can be faster.
+ * The ledger must get each movement once. */
+/* test: short sanitized arm64 */
+#include "core_fixture.h"
+
+static struct pad_state *const measured = &fixture.pads[PAD_A];
+static struct perch_pad *const record = &fixture.port.pads[PAD_A];
+
+/* Begin with JA01 on pad A, ordered to take off. */
+static struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
+	clear(r);
+	return r;
+}
+
+/* Return a person's report about the first lock of pad A. */
+static struct perch_op report_of(enum perch_op_kind kind)
+{
+	return (struct perch_op){kind, .port = "haneda", .pad = "A", .lock = 1,
+		.time = fixture.now, .identified = true};
+}
+
+/* Pass an operation about JA01, as the feed does. */
+static void send_report(struct perch_op op)
+{
+	send_op_at(++fixture.height, op,
+		(struct perch_outcome){.aircraft = "JA01"});
+}
+
+/* ---- the staff ---- */
+
+/* Let the staff report the movement that this reservation is cleared for. */
+static void report_by_staff(struct perch_reservation *r)
+{
+	bool lands = r->movement == PERCH_ARRIVAL;
+
+	send_report(report_of(lands ? PERCH_OP_LANDED : PERCH_OP_DEPARTED));
+	if (lands)
+		r->state = PERCH_OCCUPIED;
+	else
+		remove_reservation(r);
+	record->lock_count = 0;
+	record->reports++;
+	fixture.actions.count = 0;
+	send_ledger();
+}
+
+/* A second report would block the pad as an incursion. */
+TEST(a_sensor_may_show_a_take_off_some_seconds_after_the_staffs_report)
+{
+	for (int is_late = 0; is_late <= 1; is_late++) {
+		report_by_staff(begin_take_off());
+		pass_time(CORE_SKEW_MS + (is_late ? 500 : 0));
+		set_pad(PAD_A, NULL, true);
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_DEPARTED), is_late);
+	}
+}
+
+TEST(the_staffs_report_of_a_landing_covers_no_other_aircraft)
+{
+	for (int is_other = 0; is_other <= 1; is_other++) {
+		struct perch_reservation *r = begin_cleared();
+
+		measured->is = PAD_UNKNOWN;
+		send_pads();
+		report_by_staff(r);
+		set_pad(PAD_A, is_other ? "JA02" : "", true);
+		if (!is_other) {
+			assert_false(comes_within(CORE_TX_NONE, 5000));
+			continue;
+		}
+
+		grant_next(CORE_TX_VACATED);
+		assert_string_equal(
+			submitted_tx(CORE_TX_LANDED).aircraft, "JA02");
+	}
+}
+
+TEST(the_staffs_report_of_a_landing_gives_its_lock_to_no_take_off)
+{
+	struct perch_reservation *r = begin_cleared();
+
+	set_pad(PAD_A, "JA01", true);
+	struct core_tx own = submitted_tx(CORE_TX_LANDED);
+	report_by_staff(r);
+	send_event((struct core_event){.type = CORE_TX_STATUS, .id = own.id});
+
+	set_pad(PAD_A, NULL, true);
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).lock, 0);
+}
+
+/* The aircraft comes straight back, and leaves again without a clearance. */
+TEST(the_staffs_report_covers_one_take_off_even_if_the_feed_repeats_it)
+{
+	for (int repeats = 0; repeats <= 1; repeats++) {
+		report_by_staff(begin_take_off());
+		set_pad(PAD_A, NULL, true);
+		set_pad(PAD_A, "JA01", false);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+
+		if (repeats)
+			send_report(report_of(PERCH_OP_DEPARTED));
+		set_pad(PAD_A, NULL, true);
+		assert_int_equal(submitted_tx(CORE_TX_DEPARTED).lock, 0);
+	}
+}
+
+/* The feed lags so far that the aircraft has had its next clearance. */
+TEST(the_staffs_report_about_an_earlier_lock_covers_no_new_movement)
+{
+	begin();
+	record->last_lock = 1;
+	clear(add_reservation(PAD_A, "JA01", PERCH_ARRIVAL));
+	set_pad(PAD_A, "JA01", true);
+	grant_next(CORE_TX_LANDED);
+
+	send_report(report_of(PERCH_OP_DEPARTED));
+	set_pad(PAD_A, NULL, true);
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).lock, 0);
+}
+
+/* The controller has measured the take-off before it could reach the nodes.
+ * After a restart, nothing would show that the staff have reported it. */
+TEST(a_movement_that_the_staff_have_reported_leaves_the_saved_journal)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	start_core();
+	set_pad(PAD_A, NULL, true);
+	assert_int_equal(fixture.saved.pads[PAD_A].count, 1);
+
+	report_by_staff(r);
+	restart_core();
+	assert_false(comes_within(CORE_TX_DEPARTED, 5000));
+}
+
+TEST(a_landing_is_reported_after_a_report_that_has_not_ended_its_lock)
+{
+	enum { INCURSION, UNIDENTIFIED, OTHER_PORT, OTHER_PAD, NEW_PAD, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		begin_cleared();
+		struct perch_op op = report_of(PERCH_OP_LANDED);
+
+		op.identified = i != UNIDENTIFIED;
+		if (i == OTHER_PORT)
+			snprintf(op.port, sizeof(op.port), "narita");
+		if (i == OTHER_PAD || i == NEW_PAD)
+			op.pad[0] = i == OTHER_PAD ? 'B' : 'D';
+		send_op_at(++fixture.height, op,
+			(struct perch_outcome){.aircraft = "JA01",
+				.incursion = i == INCURSION});
+
+		set_pad(PAD_A, "JA01", true);
+		assert_int_equal(submitted_tx(CORE_TX_LANDED).lock, 1);
+	}
+}
+
+TEST(a_take_off_is_reported_although_the_staff_have_called_its_lock_unused)
+{
+	unclear(begin_take_off());
+	send_report(report_of(PERCH_OP_UNUSED));
+	record->lock_count = 0;
+	send_ledger();
+
+	set_pad(PAD_A, NULL, true);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
+}
+
+/* ---- a predecessor ---- */
+
+/* Let a predecessor's report of a take-off at `time` take the pad's next
+ * number. This process has sent its own report with that number. */
+static void report_by_predecessor(int64_t time)
+{
+	struct perch_op op = report_of(PERCH_OP_DEPARTED);
+
+	op.sequence = ++record->reports;
+	op.time = time;
+	assert_int_equal(submitted_tx(CORE_TX_DEPARTED).sequence, op.sequence);
+
+	send_report(op);
+	record->lock_count = 0;
+	fixture.actions.count = 0;
+	send_ledger();
+}
+
+/* The new process can only guess the time of the lift-off, so a different time
+ * does not show a different take-off. */
+TEST(an_inferred_take_off_is_the_one_that_the_predecessor_has_reported)
+{
+	for (int is_back = 0; is_back <= 1; is_back++) {
+		begin_take_off();
+		fixture.now += 20000;
+		*measured = (struct pad_state){PAD_EMPTY, .by_air = !is_back};
+		lose_disk();
+		if (is_back)
+			set_pad(PAD_A, "JA01", true);
+
+		report_by_predecessor(BEGIN + 1000);
+		assert_false(comes_within(CORE_TX_DEPARTED, MINUTE));
+	}
+}
+
+/* The predecessor has measured the landing, and then a test hover. */
+TEST(a_measured_take_off_whose_number_is_taken_outlasts_a_restart)
+{
+	for (int restarts = 0; restarts <= 1; restarts++) {
+		begin_cleared();
+		fixture.now += 20000;
+		*measured = (struct pad_state){PAD_OCCUPIED, "JA01"};
+		lose_disk();
+		grant_next(CORE_TX_LANDED);
+		set_pad(PAD_A, NULL, true);
+
+		report_by_predecessor(BEGIN + 10000);
+		if (restarts)
+			restart_core();
+		assert_true(comes_within(CORE_TX_DEPARTED, MINUTE));
+		assert_int_equal(submitted_tx(CORE_TX_DEPARTED).sequence, 3);
+	}
+}
