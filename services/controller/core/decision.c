@@ -39,6 +39,10 @@ static struct core_reservation *find_permitted(
 		has_landed_beside(core, pad, lock) ||
 		!core_is_safe(core, cleared, lock->movement == PERCH_ARRIVAL))
 		return NULL;
+	/* If the landed object is a passer-by, the aircraft must stay away. */
+	if (lock->movement == PERCH_ARRIVAL &&
+		core_has_unreported_landing(core, lock->aircraft))
+		return NULL;
 	return cleared;
 }
 
@@ -103,10 +107,6 @@ static bool may_go_on(const struct core *core, size_t pad)
 		       is_clear_to_land(core, pad);
 	/* Rule 4: a take-off ends with the ledger, and a landing finishes. */
 	if (!p->order.is_arrival && has_lost_ledger(core))
-		return false;
-	/* If the landed object is a passer-by, the aircraft must stay away. */
-	if (p->order.is_arrival &&
-		core_has_unreported_landing(core, p->order.aircraft))
 		return false;
 	if (find_permitted(core, pad) == NULL || gives_way(core, pad))
 		return false;

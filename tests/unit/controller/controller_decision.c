@@ -88,6 +88,25 @@ TEST(a_lock_gets_no_order_while_a_movement_of_its_pad_is_unreported)
 	assert_true(is_ordered());
 }
 
+/* The aircraft has come down on pad C, and is carried away at once. */
+TEST(a_landing_is_not_ordered_while_its_aircraft_has_an_unreported_one)
+{
+	for (int is_lock_late = 0; is_lock_late <= 1; is_lock_late++) {
+		struct perch_reservation *r =
+			is_lock_late ? begin_with(PERCH_ARRIVAL)
+				     : begin_cleared();
+
+		set_pad(PAD_C, "JA01", true);
+		fixture.actions.count = 0;
+		set_pad(PAD_C, NULL, false);
+		if (is_lock_late)
+			set_lock(r, fixture.now + MINUTE);
+		send_ledger();
+		pass_time(2000);
+		assert_false(is_ordered());
+	}
+}
+
 TEST(an_order_goes_on_beside_an_unreported_movement_that_is_not_its_own)
 {
 	begin_cleared();
