@@ -408,7 +408,7 @@ static void explain_wait(const struct core *core,
 
 /* ---- preparing pads ---- */
 
-/* True if no aircraft is on the pad and no earlier reservation still runs. */
+/* True if no aircraft is on the pad, and each earlier reservation has ended. */
 static bool is_next(struct core *core, const struct core_reservation *self)
 {
 	for (size_t i = 0; i < core->count; i++) {
@@ -416,8 +416,7 @@ static bool is_next(struct core *core, const struct core_reservation *self)
 			&core->reservations[i].ledger;
 
 		if (core->reservations[i].pad == self->pad &&
-			r->start <= core->now && core->now < r->end &&
-			r->start < self->ledger.start)
+			core->now < r->end && r->start < self->ledger.start)
 			return false;
 	}
 	return core_occupant(core, self->pad) == NULL;

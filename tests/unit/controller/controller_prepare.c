@@ -104,19 +104,20 @@ TEST(a_preparation_that_finds_no_room_comes_in_the_next_step)
 /* ---- devices that bring aircraft, and move them away ---- */
 
 /* The aircraft would stand in the way of the earlier landing. */
-TEST(no_aircraft_is_brought_to_a_pad_while_an_earlier_window_runs_there)
+TEST(no_aircraft_is_brought_to_a_pad_before_an_earlier_window_ends_there)
 {
-	enum { RUNS, OVER, OTHER_PAD, CASES };
+	enum { AHEAD, RUNS, OVER, OTHER_PAD, CASES };
 
 	for (int i = 0; i < CASES; i++) {
-		begin_with(PERCH_DEPARTURE);
+		begin_with(PERCH_DEPARTURE)->start = BEGIN + 50000;
 		struct perch_reservation *earlier = add_earlier(
 			i == OTHER_PAD ? PAD_B : PAD_A, PERCH_ARRIVAL);
 
-		if (i == OVER)
-			earlier->end = fixture.now;
+		earlier->end = fixture.now + (i == OVER ? 0 : 45000);
+		if (i == AHEAD)
+			earlier->start = fixture.now + 5000;
 		send_ledger();
-		assert_int_equal(is_prepared_for("JA01"), i != RUNS);
+		assert_int_equal(is_prepared_for("JA01"), i >= OVER);
 	}
 }
 
