@@ -92,11 +92,22 @@ static void on_granted(struct core *core, struct pending_submit *pending,
 		pending->retry_at = core->now + CORE_IGNORED_MS;
 }
 
+/* The ledger lacks this transaction. If it was to answer a request with the
+ * aircraft's absence, that request is still open. */
+static void reopen_request(struct core *core, const struct core_tx *tx)
+{
+	struct core_reservation *take_off = core_find(core, &tx->reservation);
+
+	if (tx->kind == CORE_TX_VACATED && take_off != NULL)
+		take_off->absent_asked = 0;
+}
+
 static void on_refused(struct core *core, struct pending_submit *pending,
 	const struct core_event *event)
 {
 	pending->refusals++;
 	pending->retry_at = core->now + retry_delay(pending);
+	reopen_request(core, &pending->tx);
 
 	if (event->code == REFUSAL_PORT_RULE)
 		core_rule_refused(core, pending, event->outcome);
@@ -146,6 +157,7 @@ static void repeat(struct core *core, struct pending_submit *pending,
 	if (left <= 0 || left > CORE_VALID_MS + CORE_SKEW_MS) {
 		pending->is_sent = false;
 		pending->retry_at = core->now;
+		reopen_request(core, &pending->tx);
 		return;
 	}
 	if (core->now < pending->retry_at)

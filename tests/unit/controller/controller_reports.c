@@ -531,3 +531,20 @@ TEST(the_weather_report_is_the_last_transaction_that_can_be_open)
 		last = pending;
 	assert_ptr_equal(last, &fixture.core.weather_report);
 }
+
+TEST(an_absence_that_the_ledger_has_not_taken_is_reported_again)
+{
+	for (int is_refused = 0; is_refused <= 1; is_refused++) {
+		struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+		r->terms_count = 1;
+		request_clearance(r);
+		struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+		fixture.actions.count = 0;
+		if (is_refused)
+			send_event((struct core_event){.type = CORE_TX_STATUS,
+				.id = tx.id,
+				.is_expired = true});
+		assert_true(comes_within(CORE_TX_VACATED, 2 * CORE_VALID_MS));
+	}
+}
