@@ -119,8 +119,9 @@ void core_weather_measured(struct core *core, const struct pad_state *states)
 			core->now < series->since)
 			series->since = core->now;
 		series->known_at = core->now;
-		weather.values[kind] =
+		series->worst =
 			add_value(core, kind, weather.values[kind], core->now);
+		weather.values[kind] = series->worst;
 	}
 	core->weather.worst = weather;
 }
@@ -130,12 +131,11 @@ void core_weather_correct_clock(struct core *core, int64_t step)
 	for (size_t kind = 0; kind < WEATHER_KINDS; kind++) {
 		struct weather_series *series = &core->weather.series[kind];
 
-		if (!has_kind(&core->weather.worst, kind))
+		if (series->known_at == 0)
 			continue;
-		*series = (struct weather_series){
-			series->since + step, series->known_at + step};
-		add_value(core, kind, core->weather.worst.values[kind],
-			core->now + step);
+		*series = (struct weather_series){series->since + step,
+			series->known_at + step, series->worst};
+		add_value(core, kind, series->worst, series->known_at);
 	}
 }
 

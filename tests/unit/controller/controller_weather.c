@@ -98,6 +98,22 @@ TEST(a_correction_of_the_clock_forgets_no_gust_and_invents_no_fog)
 	assert_int_equal(weather.values[WEATHER_VISIBILITY], 5000);
 }
 
+TEST(a_gust_outlasts_a_correction_of_the_clock_while_its_sensor_fails)
+{
+	begin();
+	send_rules(true);
+	measure(PAD_A, WEATHER_WIND, 15);
+	measure(PAD_A, WEATHER_WIND, -1);
+	core_correct_clock(&fixture.core, -60 * MINUTE);
+	fixture.now -= 60 * MINUTE;
+	measure(PAD_A, WEATHER_WIND, 3);
+
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	send_ledger();
+	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
+}
+
 TEST(a_reading_from_the_future_is_not_reported)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
