@@ -135,8 +135,8 @@ static void note_staff_report(
 	if (event->outcome->incursion || (is_arrival && !op->identified) ||
 		op->lock <= p->by_staff.lock || op->lock < p->ordered_lock)
 		return;
-	p->by_staff = (struct staff_report){
-		op->lock, is_arrival, .seen_at = core->now};
+	p->by_staff = (struct staff_report){op->lock, is_arrival,
+		.height = event->height, .seen_at = core->now};
 	memcpy(p->by_staff.aircraft, event->outcome->aircraft,
 		sizeof(p->by_staff.aircraft));
 }
@@ -443,7 +443,9 @@ static bool number_movement(
 	struct measured_movement *movement = core_journal(core, pad)->movements;
 	const struct core_reservation *occupant = core_occupant(core, pad);
 
-	if (!is_lock_known(core, pad, movement))
+	/* An older timetable offers the number that the staff have taken. */
+	if (core->read_height < core->pads[pad].by_staff.height ||
+		!is_lock_known(core, pad, movement))
 		return false;
 
 	if (occupant != NULL && movement->is_arrival) {

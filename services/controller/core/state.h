@@ -80,6 +80,7 @@ struct staff_report {
 	unsigned lock; /* 0: there is none */
 	bool is_arrival;
 	char aircraft[DRIVER_NAME_SIZE];
+	uint64_t height; /* the report's block */
 	int64_t seen_at; /* 0: the device has shown the pad since */
 };
 

@@ -139,6 +139,27 @@ TEST(a_movement_that_the_staff_have_reported_leaves_the_saved_journal)
 	assert_false(comes_within(CORE_TX_DEPARTED, 5000));
 }
 
+/* The staff's report has taken the number that the old timetable offers. */
+TEST(the_next_movement_is_numbered_after_the_staffs_report)
+{
+	struct perch_reservation *r = begin_take_off();
+
+	start_core();
+	set_pad(PAD_A, NULL, true);
+	fixture.now += 20000;
+	set_pad(PAD_A, "JA02", true);
+	send_report(report_of(PERCH_OP_DEPARTED));
+	send_sync();
+	pass_time(500);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+
+	remove_reservation(r);
+	record->lock_count = 0;
+	record->reports++;
+	send_ledger();
+	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 2);
+}
+
 TEST(a_landing_is_reported_after_a_report_that_has_not_ended_its_lock)
 {
 	enum { INCURSION, UNIDENTIFIED, OTHER_PORT, OTHER_PAD, NEW_PAD, CASES };
