@@ -6,7 +6,6 @@
  */
 #include "clear.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "actions.h"

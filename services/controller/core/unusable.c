@@ -27,7 +27,7 @@ static int64_t doubled(int64_t time, unsigned count)
 }
 
 /* Send the report. After refusals by the ledger, wait longer each time. */
-static bool submit(struct core *core, size_t pad, const char *reason,
+static void submit(struct core *core, size_t pad, const char *reason,
 	struct core_actions *out)
 {
 	struct outage *outage = &core->pads[pad].outage;
@@ -38,12 +38,10 @@ static bool submit(struct core *core, size_t pad, const char *reason,
 	if (!core_is_synced(core) ||
 		(core->now >= outage->sent_at &&
 			core->now - outage->sent_at < wait))
-		return false;
+		return;
 	snprintf(tx.state.refusal, sizeof(tx.state.refusal), "%s", reason);
-	if (!core_submit(core, &outage->pending, &tx, out))
-		return false;
-	outage->sent_at = core->now;
-	return true;
+	if (core_submit(core, &outage->pending, &tx, out))
+		outage->sent_at = core->now;
 }
 
 /* True if the ledger lacks this reason, or its report will lapse soon. */

@@ -148,7 +148,7 @@ static bool is_alone(const struct tenure *self,
 	const struct tenure_tally *tally, time_ms now)
 {
 	if (self->is_standby || self->had_standby || self->claims_since == 0 ||
-		self->answered_since == 0 || tally->opposed > 0)
+		tally->opposed > 0)
 		return false;
 	return self->is_held || tally->free >= self->quorum.weight ||
 	       now - self->answered_since >= TENURE_ALONE_MS;

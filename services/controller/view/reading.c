@@ -8,7 +8,8 @@
 #include "port_clock.h"
 #include "view.h"
 
-enum { EXTRA_MS_MAX = 60000 };
+/* The time for a timetable's pages doubles until it has grown by this much. */
+enum { EXTRA_MS_ENOUGH = 60000 };
 
 /* ---- the age of the timetable ---- */
 
@@ -265,7 +266,7 @@ static void limit_pages(const struct step *step)
 	switch_evaluator(step);
 	self->is_open = false;
 	self->next_at = step->now;
-	if (self->extra_ms < EXTRA_MS_MAX)
+	if (self->extra_ms < EXTRA_MS_ENOUGH)
 		self->extra_ms += READING_PAGES_MS + self->extra_ms;
 }
 
