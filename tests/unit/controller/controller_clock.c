@@ -7,21 +7,14 @@
 
 enum { HOUR = 60 * MINUTE };
 
-static void step_clock(int64_t step)
+/* Correct the clock, and drop the actions from before the correction. */
+static void step_clock_afresh(int64_t step)
 {
-	core_correct_clock(&fixture.core, step);
-	fixture.now += step;
+	step_clock(step);
 	fixture.actions.count = 0;
 }
 
-static void begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
-}
-
+/* Let the ledger refuse the submitted transaction of this kind. */
 static void refuse(enum core_tx_kind kind, enum refusal code)
 {
 	send_event((struct core_event){
@@ -60,16 +53,12 @@ static bool may_rest_after(int64_t how_long)
 
 TEST(a_port_does_not_rest_from_a_refusal_until_its_report_is_withdrawn)
 {
-	char *refusal = fixture.pads[PAD_A].refusal;
-
 	begin();
-	memcpy(refusal, "jammed", sizeof("jammed"));
-	send_pads();
+	set_refusal("jammed");
 	assert_false(may_rest_after(0));
 
 	assert_true(comes_within(CORE_TX_UNUSABLE, CORE_UNKNOWN_MS));
-	refusal[0] = '\0';
-	send_pads();
+	set_refusal("");
 	assert_false(may_rest_after(0));
 	grant_next(CORE_TX_UNUSABLE);
 	assert_false(may_rest_after(0));
@@ -117,7 +106,7 @@ TEST(a_port_does_not_rest_while_a_report_may_have_to_be_repeated)
 TEST(a_landing_is_ordered_again_as_soon_as_the_clock_is_set_back)
 {
 	begin_cleared();
-	step_clock(-5000);
+	step_clock_afresh(-5000);
 	send_pads();
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
@@ -125,7 +114,7 @@ TEST(a_landing_is_ordered_again_as_soon_as_the_clock_is_set_back)
 TEST(a_take_off_keeps_its_order_when_the_clock_is_set_ahead)
 {
 	begin_take_off();
-	step_clock(5000);
+	step_clock_afresh(5000);
 	pass_time(CORE_RETRY_MS);
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 	assert_false(comes_within(CORE_TX_REVOKE, 2 * CORE_PRECAUTION_MS));
@@ -135,7 +124,7 @@ TEST(a_step_of_the_clock_does_not_end_the_first_wait_for_the_ledger)
 {
 	begin_take_off();
 	start_core();
-	step_clock(2 * CORE_SYNCED_MS);
+	step_clock_afresh(2 * CORE_SYNCED_MS);
 	send_pads();
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
 }
@@ -143,7 +132,7 @@ TEST(a_step_of_the_clock_does_not_end_the_first_wait_for_the_ledger)
 TEST(a_pad_is_still_prepared_after_the_clock_was_set_back)
 {
 	begin_reserved(PERCH_ARRIVAL);
-	step_clock(-30000);
+	step_clock_afresh(-30000);
 	pass_time(2 * CORE_RETRY_MS);
 	assert_true(has_action(ACTION_PREPARE, CORE_TX_NONE));
 }
@@ -154,9 +143,8 @@ TEST(a_pad_is_still_prepared_after_the_clock_was_set_back)
 TEST(a_step_of_the_clock_does_not_hasten_the_revoke_of_a_refused_take_off)
 {
 	begin_take_off();
-	memcpy(fixture.pads[PAD_A].refusal, "jammed", sizeof("jammed"));
-	send_pads();
-	step_clock(CORE_ABORT_MS);
+	set_refusal("jammed");
+	step_clock_afresh(CORE_ABORT_MS);
 	assert_due_in(CORE_TX_REVOKE, CORE_ABORT_MS);
 }
 
@@ -164,7 +152,7 @@ TEST(a_step_of_the_clock_does_not_hasten_a_clear_that_a_rule_has_refused)
 {
 	request_clearance(begin_reserved(PERCH_ARRIVAL));
 	refuse(CORE_TX_CLEAR, REFUSAL_PORT_RULE);
-	step_clock(MINUTE);
+	step_clock_afresh(MINUTE);
 	assert_due_in(CORE_TX_CLEAR, CORE_RULE_SAME_MS);
 }
 
@@ -175,7 +163,7 @@ TEST(a_step_of_the_clock_does_not_delay_a_parking_that_was_refused)
 		(struct pad_state){PAD_OCCUPIED, "JA01", .is_home = true};
 	restart_core();
 	refuse(CORE_TX_PARKED, REFUSAL_ROLE);
-	step_clock(-HOUR);
+	step_clock_afresh(-HOUR);
 	assert_due_in(CORE_TX_PARKED, CORE_PARK_MS);
 }
 
@@ -183,7 +171,7 @@ TEST(a_step_of_the_clock_does_not_delay_the_saving_of_a_new_height)
 {
 	begin();
 	send_ledger();
-	step_clock(-HOUR);
+	step_clock_afresh(-HOUR);
 	pass_time(CORE_SAVE_MS - 500);
 	assert_true(fixture.saved.seen_height < fixture.height);
 	pass_time(500);
@@ -197,7 +185,7 @@ TEST(an_older_reading_replaces_no_persons_report_after_the_clock_was_set_back)
 	send_event((struct core_event){CORE_RULES, .needs_weather = true,
 		.weather_fields = PERCH_HAS_WIND,
 		.weather = {BEGIN - HOUR, PERCH_HAS_WIND, {3}}});
-	step_clock(-HOUR);
+	step_clock_afresh(-HOUR);
 	fixture.pads[PAD_A].weather[WEATHER_WIND] =
 		(struct weather_reading){15, fixture.now - 1000};
 	assert_false(comes_within(CORE_TX_WEATHER, 1000));

@@ -11,20 +11,6 @@ static bool is_aborted(void)
 	return has_action(ACTION_ABORT, CORE_TX_NONE);
 }
 
-static bool is_ordered(void)
-{
-	return has_action(ACTION_MOVE, CORE_TX_NONE);
-}
-
-static struct perch_reservation *begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
-	return r;
-}
-
 /* ---- orders ---- */
 
 TEST(an_order_is_aborted_once)
@@ -111,7 +97,8 @@ TEST(an_order_goes_on_beside_an_unreported_movement_that_is_not_its_own)
 {
 	begin_cleared();
 	set_pad(PAD_C, "JA02", true);
-	assert_false(is_aborted());
+	pass_time(CORE_RETRY_MS);
+	assert_true(is_ordered() && !is_aborted());
 
 	/* JA01 flies from pad C to pad A. */
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);

@@ -123,7 +123,7 @@ TEST(a_take_off_waits_while_too_few_nodes_answer)
 	assert_true(is_asked());
 }
 
-/* Its pilot may have chosen another destination meanwhile. */
+/* The pilot may have chosen another destination between the requests. */
 TEST(an_answer_does_not_count_for_a_later_request)
 {
 	struct perch_reservation *r = begin_asked();

@@ -176,7 +176,7 @@ TEST(a_renewal_that_must_wait_is_no_obstacle)
 	assert_int_equal(fixture.actions.count, 0);
 }
 
-/* The ledger may leave a clearance from before its locks without one. */
+/* A clearance has no lock if it is older than the locks in the protocol. */
 TEST(a_clearance_without_a_lock_is_neither_renewed_nor_ordered)
 {
 	begin();

@@ -65,14 +65,6 @@ TEST(a_departure_that_leaves_the_pad_unknown)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
 }
 
-static void set_overhead(size_t pad, const char *aircraft)
-{
-	snprintf(fixture.pads[pad].overhead, DRIVER_NAME_SIZE, "%s", aircraft);
-	snprintf(fixture.pads[pad].settled_overhead, DRIVER_NAME_SIZE, "%s",
-		aircraft);
-	send_pads();
-}
-
 /* JA02 comes down in a failsafe. A movement that has begun goes on. */
 TEST(an_intruder_in_the_group_ends_an_unused_clearance)
 {

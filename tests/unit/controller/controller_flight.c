@@ -4,16 +4,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-/* Begin with JA01 on pad A, ordered to take off. */
-static struct perch_reservation *begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
-	return r;
-}
-
 /* End the clearance on the ledger now, as `revoke` does. */
 static void end_clearance(struct perch_reservation *r)
 {

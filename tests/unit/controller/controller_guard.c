@@ -8,28 +8,12 @@ static bool has_submitted(enum core_tx_kind kind)
 	return has_action(ACTION_SUBMIT, kind);
 }
 
-/* Let the device of pad A refuse. "": it is in order. */
-static void refuse(const char *reason)
-{
-	snprintf(fixture.pads[PAD_A].refusal, DRIVER_REASON_SIZE, "%s", reason);
-	send_pads();
-}
-
 /* Make pad A unknown. `unheard`: the aircraft whose silence is the only cause,
  * or "". */
 static void fall_silent(const char *unheard)
 {
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	snprintf(fixture.pads[PAD_A].unheard, DRIVER_NAME_SIZE, "%s", unheard);
-	send_pads();
-}
-
-static void set_overhead(size_t pad, const char *aircraft)
-{
-	struct pad_state *state = &fixture.pads[pad];
-
-	snprintf(state->overhead, DRIVER_NAME_SIZE, "%s", aircraft);
-	snprintf(state->settled_overhead, DRIVER_NAME_SIZE, "%s", aircraft);
 	send_pads();
 }
 
@@ -41,15 +25,6 @@ static int64_t wait_and_grant(enum core_tx_kind kind)
 	assert_true(comes_within(kind, 5 * MINUTE));
 	grant_next(kind);
 	return fixture.now - begun;
-}
-
-/* Begin with JA01 on pad A, cleared to take off. */
-static void begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
 }
 
 /* Begin with JA01 on pad A, where the ledger has its stay. */
@@ -69,7 +44,7 @@ static struct perch_reservation *begin_stay(void)
 TEST(a_take_off_is_revoked_while_its_device_still_refuses)
 {
 	begin_take_off();
-	refuse("no route");
+	set_refusal("no route");
 	assert_int_equal(wait_and_grant(CORE_TX_REVOKE), CORE_ABORT_MS);
 }
 
@@ -260,7 +235,7 @@ TEST(only_a_take_off_that_waits_on_its_pad_makes_an_object_an_aircraft)
 
 /* JA02 has come while no controller ran, and a report would keep it on the pad.
  * But if the device cannot name the object, JA02 may be elsewhere. */
-TEST(an_emergency_is_warned_of_an_object_unless_that_is_seen_to_want_to_leave)
+TEST(an_emergency_is_warned_of_an_object_but_not_of_a_departing_aircraft)
 {
 	for (int is_named = 0; is_named <= 1; is_named++) {
 		struct perch_reservation *emergency = begin_with(PERCH_ARRIVAL);
@@ -280,7 +255,7 @@ TEST(an_emergency_is_warned_of_an_object_unless_that_is_seen_to_want_to_leave)
 	}
 }
 
-/* The report of the incursion blocks the pad, and says more. */
+/* The `landed` of the incursion already blocks the pad, and names JA02. */
 TEST(an_aircraft_that_was_seen_to_land_is_no_unknown_object)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
@@ -300,19 +275,19 @@ TEST(a_short_refusal_is_not_reported_for_a_landing_on_another_pad)
 {
 	begin();
 	clear(add_reservation(PAD_C, "JA01", PERCH_ARRIVAL));
-	refuse("lid");
+	set_refusal("lid");
 	assert_int_equal(wait_and_grant(CORE_TX_UNUSABLE), CORE_UNKNOWN_MS);
 }
 
 TEST(another_reason_is_reported_a_minute_after_the_first_was_sent)
 {
 	begin();
-	refuse("lid");
+	set_refusal("lid");
 	assert_true(comes_within(CORE_TX_UNUSABLE, CORE_UNKNOWN_MS));
 	pass_time(5000); /* the ledger is slow */
 	grant_next(CORE_TX_UNUSABLE);
 
-	refuse("motor");
+	set_refusal("motor");
 	assert_int_equal(wait_and_grant(CORE_TX_UNUSABLE), MINUTE - 5000);
 	assert_string_equal(fixture.port.pads[PAD_A].unusable, "motor");
 }
@@ -320,9 +295,9 @@ TEST(another_reason_is_reported_a_minute_after_the_first_was_sent)
 /* Let pad A refuse until the ledger has the report. Then put it in order. */
 static void have_trouble(void)
 {
-	refuse("lid");
+	set_refusal("lid");
 	assert_int_equal(wait_and_grant(CORE_TX_UNUSABLE), CORE_UNKNOWN_MS);
-	refuse("");
+	set_refusal("");
 }
 
 TEST(each_relapse_doubles_the_recovery_until_ten_calm_minutes_have_passed)
@@ -347,7 +322,7 @@ TEST(a_short_silence_or_refusal_starts_the_recovery_again)
 		if (is_silent)
 			fall_silent("");
 		else
-			refuse("lid");
+			set_refusal("lid");
 		assert_false(
 			comes_within(CORE_TX_USABLE, CORE_UNKNOWN_MS - 500));
 
@@ -358,7 +333,8 @@ TEST(a_short_silence_or_refusal_starts_the_recovery_again)
 	}
 }
 
-/* An aircraft on the ground can wait, and one for another pad need not. */
+/* Only a landing that waits for this pad shortens the recovery. A take-off can
+ * wait, and a landing on another pad is not held up. */
 TEST(a_take_off_or_a_landing_elsewhere_shortens_no_recovery)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);

@@ -3,11 +3,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-static bool is_ordered(void)
-{
-	return has_action(ACTION_MOVE, CORE_TX_NONE);
-}
-
 static void withdraw(struct perch_reservation *r)
 {
 	unclear(r);
@@ -15,7 +10,7 @@ static void withdraw(struct perch_reservation *r)
 }
 
 /* Begin with JA01 on pad A, ordered to take off. */
-static struct perch_reservation *begin_take_off(bool by_air)
+static struct perch_reservation *begin_take_off_after_restart(bool by_air)
 {
 	struct perch_reservation *r = begin_with(PERCH_DEPARTURE);
 
@@ -111,7 +106,8 @@ TEST(a_take_off_whose_order_may_have_ended_needs_a_new_request)
 	enum { RESTART, NEW_DISK, UNKNOWN_PAD, RESTORE, CLOCK, CASES };
 
 	for (int i = 0; i < CASES; i++) {
-		struct perch_reservation *r = begin_take_off(false);
+		struct perch_reservation *r =
+			begin_take_off_after_restart(false);
 
 		if (i == RESTART) {
 			restart_core();
@@ -186,7 +182,7 @@ static bool blocks_group(void)
 TEST(a_lock_whose_movement_is_over_gets_no_assumed_order)
 {
 	for (int has_journal = 0; has_journal <= 1; has_journal++) {
-		begin_take_off(false);
+		begin_take_off_after_restart(false);
 		set_pad(PAD_A, NULL, true);
 		struct core_tx tx = submitted_tx(CORE_TX_DEPARTED);
 
@@ -294,8 +290,8 @@ TEST(a_withdrawn_lock_keeps_its_group_for_its_own_aircraft)
 TEST(the_next_flight_of_an_aircraft_renews_only_a_landings_lock)
 {
 	for (int lands = 0; lands <= 1; lands++) {
-		remove_reservation(
-			lands ? begin_cleared() : begin_take_off(false));
+		remove_reservation(lands ? begin_cleared()
+					 : begin_take_off_after_restart(false));
 		send_ledger();
 		pass_time(1000);
 		request_clearance(add_reservation(PAD_A, "JA01",
@@ -310,7 +306,7 @@ TEST(the_next_flight_of_an_aircraft_renews_only_a_landings_lock)
 
 TEST(a_take_off_lock_is_not_renewed_for_a_landing)
 {
-	struct perch_reservation *r = begin_take_off(false);
+	struct perch_reservation *r = begin_take_off_after_restart(false);
 
 	set_pad(PAD_A, NULL, false);
 	grant_next(CORE_TX_REVOKE);
@@ -320,7 +316,7 @@ TEST(a_take_off_lock_is_not_renewed_for_a_landing)
 
 TEST(a_take_off_lock_does_not_keep_its_aircraft_from_the_next_pad)
 {
-	struct perch_reservation *r = begin_take_off(false);
+	struct perch_reservation *r = begin_take_off_after_restart(false);
 
 	set_pad(PAD_A, NULL, false);
 	grant_next(CORE_TX_REVOKE);
@@ -651,7 +647,7 @@ TEST(another_aircraft_or_movement_does_not_name_the_lock)
 
 TEST(the_take_off_of_another_aircraft_is_not_reported_for_the_lock)
 {
-	begin_take_off(false);
+	begin_take_off_after_restart(false);
 	pass_time(1000);
 	set_pad(PAD_A, "JA02", false);
 	set_pad(PAD_A, NULL, true);
@@ -671,7 +667,7 @@ TEST(a_lift_off_from_before_the_lock_is_not_its_take_off)
 
 TEST(a_new_process_reports_a_take_off_from_a_pad_that_is_unknown_now)
 {
-	begin_take_off(false);
+	begin_take_off_after_restart(false);
 	fixture.now += 20000;
 	fixture.pads[PAD_A] = (struct pad_state){
 		.departed = "JA01", .lifted_at = fixture.now - 5000};
@@ -685,7 +681,7 @@ TEST(a_new_process_reports_a_take_off_from_a_pad_that_is_unknown_now)
 
 TEST(an_aircraft_that_returns_has_used_its_lock)
 {
-	struct perch_reservation *r = begin_take_off(false);
+	struct perch_reservation *r = begin_take_off_after_restart(false);
 
 	pass_time(5000);
 	withdraw(r);
@@ -727,7 +723,8 @@ TEST(a_take_off_that_the_staff_have_reported_is_no_incursion)
 	enum { MEASURED_FIRST, SILENT_SENSOR, LATER, ONLY_UNUSED, CASES };
 
 	for (int i = 0; i < CASES; i++) {
-		struct perch_reservation *r = begin_take_off(false);
+		struct perch_reservation *r =
+			begin_take_off_after_restart(false);
 
 		if (i == MEASURED_FIRST || i == ONLY_UNUSED) {
 			start_core();
@@ -752,7 +749,8 @@ TEST(a_take_off_that_the_staff_have_reported_is_no_incursion)
 TEST(a_restart_repeats_no_take_off_that_the_staff_have_reported)
 {
 	for (int is_reported = 0; is_reported <= 1; is_reported++) {
-		struct perch_reservation *r = begin_take_off(false);
+		struct perch_reservation *r =
+			begin_take_off_after_restart(false);
 
 		set_pad(PAD_A, NULL, true);
 		fixture.port.pads[PAD_A].lock_count = 0;
@@ -767,7 +765,7 @@ TEST(a_restart_repeats_no_take_off_that_the_staff_have_reported)
 
 TEST(a_report_that_one_node_alone_shows_replaces_no_movement)
 {
-	begin_take_off(false);
+	begin_take_off_after_restart(false);
 	send_event((struct core_event){.type = CORE_OP,
 		.height = fixture.height,
 		.is_alone = true,

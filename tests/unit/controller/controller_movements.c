@@ -11,12 +11,6 @@ static size_t count_kept(void)
 	return fixture.journal.pads[PAD_A].count;
 }
 
-static void step_clock(int64_t step)
-{
-	core_correct_clock(&fixture.core, step);
-	fixture.now += step;
-}
-
 /* ---- a lock that comes late ---- */
 
 TEST(a_lock_that_comes_after_its_movement_brings_no_second_report)
@@ -75,8 +69,7 @@ TEST(an_incursion_hides_no_landing_once_the_pad_has_been_empty)
 	assert_int_equal(submitted_tx(CORE_TX_LANDED).lock, 1);
 }
 
-/* A standby has served meanwhile, and has cleared the aircraft's next flight.
- */
+/* A standby has served meanwhile, and has cleared the next flight of JA01. */
 TEST(a_cleared_landing_in_an_old_journal_hides_no_later_landing)
 {
 	begin_cleared();

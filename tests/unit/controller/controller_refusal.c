@@ -5,13 +5,7 @@
 
 #include "contract/refusal.h"
 
-static void refuse(const char *reason)
-{
-	snprintf(fixture.pads[PAD_A].refusal, DRIVER_REASON_SIZE, "%s", reason);
-	send_pads();
-}
-
-static struct perch_reservation *begin_take_off(void)
+static struct perch_reservation *begin_short_take_off(void)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 	r->end = fixture.now + 40000;
@@ -54,12 +48,12 @@ static size_t count_reports(int64_t how_long)
  * again. */
 TEST(a_refused_take_off_keeps_its_reservation)
 {
-	struct perch_reservation *r = begin_take_off();
-	refuse("no route");
+	struct perch_reservation *r = begin_short_take_off();
+	set_refusal("no route");
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
 	grant_report("no route");
 
-	refuse("");
+	set_refusal("");
 	pass_time(CORE_ABORT_MS);
 	assert_false(has_action(ACTION_MOVE, CORE_TX_NONE));
 	struct core_tx tx = submitted_tx(CORE_TX_REVOKE);
@@ -76,8 +70,8 @@ TEST(a_refused_take_off_keeps_its_reservation)
 
 TEST(an_aircraft_that_leaves_all_the_same_keeps_its_clearance)
 {
-	begin_take_off();
-	refuse("wind");
+	begin_short_take_off();
+	set_refusal("wind");
 	pass_time(CORE_ABORT_MS - 500);
 	set_pad(PAD_A, NULL, true);
 	pass_time(CORE_UNKNOWN_MS);
@@ -88,7 +82,7 @@ TEST(an_aircraft_that_leaves_all_the_same_keeps_its_clearance)
 TEST(a_request_is_not_cleared)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
-	refuse("rain");
+	set_refusal("rain");
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 	request_clearance(r);
 	assert_int_equal(found_obstacle(), OBSTACLE_REFUSED);
@@ -99,7 +93,7 @@ TEST(a_request_is_not_cleared)
 TEST(a_refused_landing_goes_on_for_half_a_minute)
 {
 	begin_cleared();
-	refuse("rain");
+	set_refusal("rain");
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_UNUSABLE));
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 	assert_false(has_action(ACTION_ABORT, CORE_TX_NONE));
@@ -116,7 +110,7 @@ TEST(a_refused_landing_goes_on_for_half_a_minute)
 TEST(nothing_is_sent_to_a_pad_that_refuses)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
-	refuse("emergency stop");
+	set_refusal("emergency stop");
 	declare_emergency(r, false);
 	pass_time(CORE_UNKNOWN_MS);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
@@ -127,13 +121,13 @@ TEST(an_emergency_lands_in_bad_weather)
 {
 	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
 	fixture.pads[PAD_A].is_weather = true;
-	refuse("rain");
+	set_refusal("rain");
 	clear_emergency(r, false);
 }
 
 TEST(no_revoke_while_the_aircraft_may_be_in_the_air)
 {
-	begin_take_off();
+	begin_short_take_off();
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
 	pass_time(2 * CORE_UNKNOWN_MS);
 	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
@@ -154,7 +148,7 @@ TEST(a_dock_is_cleared_only_for_its_task)
 TEST(a_lasting_refusal_is_repeated_seldom)
 {
 	begin();
-	refuse("rain");
+	set_refusal("rain");
 	assert_int_equal(count_reports(CORE_UNKNOWN_MS - 500), 0);
 	assert_int_equal(count_reports(500), 1);
 	for (int minute = 0; minute < 60; minute += 6) {
@@ -163,7 +157,7 @@ TEST(a_lasting_refusal_is_repeated_seldom)
 			    fixture.now + 4 * MINUTE);
 	}
 
-	refuse("");
+	set_refusal("");
 	assert_int_equal(count_reports(MINUTE), 1);
 	assert_string_equal(fixture.port.pads[PAD_A].unusable, "");
 }
@@ -171,7 +165,7 @@ TEST(a_lasting_refusal_is_repeated_seldom)
 TEST(no_pad_is_reported_from_an_outdated_view)
 {
 	begin();
-	refuse("rain");
+	set_refusal("rain");
 	fixture.now += CORE_SYNCED_MS;
 	for (int i = 0; i < 60; i++) {
 		fixture.now += 500;
@@ -200,9 +194,9 @@ TEST(a_device_that_flickers_causes_few_blocks)
 	begin();
 	for (int i = 0; i < 300; i++) {
 		snprintf(reason, sizeof(reason), "gust %d", i);
-		refuse(reason);
+		set_refusal(reason);
 		count += count_reports(6000);
-		refuse("");
+		set_refusal("");
 		count += count_reports(6000);
 	}
 	assert_in_range(count, 2, 70);
@@ -212,11 +206,11 @@ TEST(a_pad_recovers_soon_for_an_aircraft_from_a_field)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	refuse("rain");
+	set_refusal("rain");
 	assert_int_equal(count_reports(6000), 1);
 	fixture.core.pads[PAD_A].outage.relapses = 5;
 	request_clearance(r);
-	refuse("");
+	set_refusal("");
 	pass_time(CORE_RECOVER_MS);
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_USABLE));
 }
@@ -229,7 +223,7 @@ TEST(a_report_that_the_ledger_refuses_is_repeated_seldom)
 	size_t count = 0;
 
 	begin();
-	refuse("rain");
+	set_refusal("rain");
 	for (int i = 0; i < 600; i++) {
 		fixture.actions.count = 0;
 		pass_time(1000);
@@ -280,7 +274,7 @@ TEST(a_take_off_is_tried_seldom_during_a_suspension)
 TEST(a_new_process_withdraws_an_old_report)
 {
 	begin();
-	refuse("rain");
+	set_refusal("rain");
 	assert_int_equal(count_reports(MINUTE), 1);
 	fixture.pads[PAD_A].refusal[0] = '\0';
 	restart_core();
@@ -294,11 +288,11 @@ TEST(each_report_has_its_own_id)
 	struct core_tx reports[2];
 	begin();
 	for (size_t i = 0; i < 2; i++) {
-		refuse("gusts");
+		set_refusal("gusts");
 		pass_time(CORE_UNKNOWN_MS);
 		reports[i] = submitted_tx(CORE_TX_UNUSABLE);
 		grant(&reports[i], NULL);
-		refuse("");
+		set_refusal("");
 		assert_int_equal(count_reports(MINUTE), 1);
 	}
 	assert_memory_not_equal(
@@ -310,7 +304,7 @@ TEST(an_unknown_pad_names_its_cause)
 	begin_reserved(PERCH_DEPARTURE);
 	set_pad(PAD_A, "JA01", false);
 	fixture.pads[PAD_A].is = PAD_UNKNOWN;
-	refuse("an intruder");
+	set_refusal("an intruder");
 	pass_time(CORE_UNKNOWN_MS);
 	grant_report("an intruder");
 }

@@ -7,16 +7,6 @@
 static struct pad_state *const measured = &fixture.pads[PAD_A];
 static struct perch_pad *const record = &fixture.port.pads[PAD_A];
 
-/* Begin with JA01 on pad A, ordered to take off. */
-static struct perch_reservation *begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
-	return r;
-}
-
 /* Return a person's report about the first lock of pad A. */
 static struct perch_op report_of(enum perch_op_kind kind)
 {

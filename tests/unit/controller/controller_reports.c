@@ -107,15 +107,6 @@ TEST(a_take_off_does_not_vacate_the_stay_of_the_next_landing)
 
 /* ---- take-offs that have not happened ---- */
 
-static struct perch_reservation *begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
-	return r;
-}
-
 TEST(an_idle_device_counts_only_from_the_abort_on)
 {
 	unclear(begin_take_off());

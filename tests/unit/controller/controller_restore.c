@@ -3,15 +3,6 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-static struct perch_reservation *begin_take_off(void)
-{
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
-
-	set_pad(PAD_A, "JA01", false);
-	clear(r);
-	return r;
-}
-
 /* True if no other aircraft may use the approach of pads A and B. */
 static bool is_approach_taken(void)
 {

@@ -85,8 +85,7 @@ TEST(a_correction_of_the_clock_forgets_no_gust_and_invents_no_fog)
 	begin();
 	send_rules(true);
 	measure(PAD_A, WEATHER_WIND, 15);
-	core_correct_clock(&fixture.core, 60 * MINUTE);
-	fixture.now += 60 * MINUTE;
+	step_clock(60 * MINUTE);
 	measure(PAD_A, WEATHER_WIND, 3);
 	measure(PAD_A, WEATHER_VISIBILITY, 5000);
 
@@ -317,8 +316,7 @@ TEST(a_correction_of_the_clock_does_not_change_how_long_a_take_off_waits)
 	send_wind_rule((struct core_weather){0});
 	measure(PAD_A, WEATHER_WIND, 0);
 	blow(0, MINUTE + 20000, &last);
-	core_correct_clock(&fixture.core, 60 * MINUTE);
-	fixture.now += 60 * MINUTE;
+	step_clock(60 * MINUTE);
 	measure(PAD_A, WEATHER_WIND, 0);
 
 	request_clearance(add_reservation(PAD_A, "JA01", PERCH_DEPARTURE));

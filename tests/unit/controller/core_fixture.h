@@ -366,6 +366,30 @@ static inline void set_pad(size_t pad, const char *aircraft, bool by_air)
 	send_pads();
 }
 
+/* Let the device of pad A refuse for this reason. "": the device works. */
+static inline void set_refusal(const char *reason)
+{
+	snprintf(fixture.pads[PAD_A].refusal, DRIVER_REASON_SIZE, "%s", reason);
+	send_pads();
+}
+
+/* Let the pad's device report an aircraft above the pad. */
+static inline void set_overhead(size_t pad, const char *aircraft)
+{
+	struct pad_state *state = &fixture.pads[pad];
+
+	snprintf(state->overhead, DRIVER_NAME_SIZE, "%s", aircraft);
+	snprintf(state->settled_overhead, DRIVER_NAME_SIZE, "%s", aircraft);
+	send_pads();
+}
+
+/* Correct the port's clock by `step` ms. No time passes. */
+static inline void step_clock(int64_t step)
+{
+	core_correct_clock(&fixture.core, step);
+	fixture.now += step;
+}
+
 /* ---- checking the actions ---- */
 
 static inline const struct core_action *find_action(
@@ -385,6 +409,11 @@ static inline bool has_action(
 	enum core_action_type type, enum core_tx_kind kind)
 {
 	return find_action(type, kind) != NULL;
+}
+
+static inline bool is_ordered(void)
+{
+	return has_action(ACTION_MOVE, CORE_TX_NONE);
 }
 
 static inline struct core_tx submitted_tx(enum core_tx_kind kind)
@@ -553,6 +582,16 @@ static inline struct perch_reservation *begin_cleared(void)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
+	clear(r);
+	return r;
+}
+
+/* Begin a test in which JA01 stands on pad A, and is ordered to take off. */
+static inline struct perch_reservation *begin_take_off(void)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	set_pad(PAD_A, "JA01", false);
 	clear(r);
 	return r;
 }

@@ -5,8 +5,6 @@
 #include "port_fixture.h"
 #include "scratch_data.h"
 
-enum { ALL = 15 }; /* voters, one bit each */
-
 /* Another controller sends a heartbeat to these voters. */
 static void send_other(struct heartbeat other, unsigned voters)
 {

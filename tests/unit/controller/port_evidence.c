@@ -56,7 +56,7 @@ TEST(a_lost_block_proves_no_time)
 	assert_int_equal(port_clock_proved(&own), BEGIN);
 }
 
-/* State that all nodes have this time now. */
+/* Let the clocks of all nodes show this time now. */
 static void show_nodes(time_ms time)
 {
 	time_ms offset = time - own.read.monotonic;

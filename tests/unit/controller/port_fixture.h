@@ -15,6 +15,7 @@
 
 enum { STEP_MS = 50, SECOND = 1000, MINUTE = 60000, HOUR = 60 * MINUTE };
 enum { HEIGHT = 10000, BOOKED_MAX = 600, KINDS_MAX = 32, VOTERS = 4 };
+enum { ALL = (1 << VOTERS) - 1 }; /* voters, one bit each */
 
 #define BEGIN INT64_C(1800000000000)
 
@@ -100,6 +101,8 @@ static inline void send_timetable(void)
 	const struct port_action *query = &world.last[PORT_READ_TIMETABLE];
 	size_t count = query->count < world.count ? query->count : world.count;
 
+	if (query->count == 0) /* the query asks for all reservations */
+		count = world.count;
 	while (count < world.count &&
 		world.booked[count - 1].start <= query->time)
 		count++;

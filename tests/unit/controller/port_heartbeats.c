@@ -3,13 +3,12 @@
 /* test: short sanitized arm64 */
 #include "port_fixture.h"
 
-enum { ALL = 15 }; /* voters, one bit each */
-
-static const struct perch_lease granted = {.holder = HOLDER_SENDER,
-					.other_age = LEASE_NEVER_MS},
-				nobodys = {.holder = HOLDER_NOBODY,
-					.other_age = LEASE_NEVER_MS},
-				taken = {.holder = HOLDER_OTHER};
+/* A voter's answers: the sender has the lease, nobody has, or a rival has. */
+static const struct perch_lease granted = {
+	.holder = HOLDER_SENDER, .other_age = LEASE_NEVER_MS};
+static const struct perch_lease vacant = {
+	.holder = HOLDER_NOBODY, .other_age = LEASE_NEVER_MS};
+static const struct perch_lease taken = {.holder = HOLDER_OTHER};
 
 static struct heartbeat last_heartbeat(void)
 {
@@ -57,7 +56,7 @@ TEST(a_controller_without_the_lease_delays_each_heartbeat_by_its_id)
 
 	world.config.id.bytes[0] = ID;
 	world.config.is_standby = true;
-	world.silent_voters = 12;
+	world.silent_voters = 12; /* voters 2 and 3: no quorum */
 	start_with_feed();
 
 	struct heartbeat first = next_heartbeat();
@@ -112,7 +111,7 @@ TEST(grants_that_a_controller_has_given_back_do_not_count_for_its_next_claim)
 	beat = next_heartbeat();
 	assert_int_equal(beat.claim, LEASE_DECLINES);
 
-	send_answer(2, beat, nobodys);
+	send_answer(2, beat, vacant);
 	beat = next_heartbeat();
 	assert_int_equal(beat.claim, LEASE_ASKS);
 	send_answer(2, beat, granted);
@@ -128,10 +127,10 @@ TEST(a_lone_controller_begins_at_once_if_a_quorum_names_no_holder)
 	start_unanswered(false);
 	struct heartbeat beat = next_heartbeat();
 
-	send_answer(0, beat, nobodys);
-	send_answer(1, beat, nobodys);
+	send_answer(0, beat, vacant);
+	send_answer(1, beat, vacant);
 	assert_false(port.duty.tenure.is_held);
-	send_answer(2, beat, nobodys);
+	send_answer(2, beat, vacant);
 	assert_true(port.duty.tenure.is_held);
 }
 
@@ -154,7 +153,7 @@ TEST(an_answer_beyond_the_largest_number_of_voters_is_ignored)
 	struct heartbeat beat = next_heartbeat();
 
 	for (size_t i = 0; i < PERCH_NODES_MAX; i++)
-		send_answer(i, beat, i < 2 ? granted : nobodys);
+		send_answer(i, beat, i < 2 ? granted : vacant);
 	send_answer(PERCH_NODES_MAX, beat, granted);
 	assert_false(port.duty.tenure.is_held);
 

@@ -13,14 +13,20 @@ static size_t count_reads(void)
 	return world.counts[PORT_READ_TIMETABLE];
 }
 
-/* Wait for the next query, and leave it unanswered. */
-static void open_read(void)
+/* Wait for a query of this type, which the fixture must not answer. */
+static void wait_for_query(enum port_action_type type)
 {
-	world.is_evaluator_silent = true;
-	while (!take(PORT_READ_TIMETABLE)) {
+	while (!take(type)) {
 		assert_true(world.elapsed < HOUR);
 		pass_time(STEP_MS);
 	}
+}
+
+/* Wait for the next read of the timetable, and leave it unanswered. */
+static void open_read(void)
+{
+	world.is_evaluator_silent = true;
+	wait_for_query(PORT_READ_TIMETABLE);
 }
 
 static void send_proof(unsigned evaluator)
@@ -114,7 +120,7 @@ TEST(pages_are_requested_with_the_proof_after_a_block_of_the_feed)
 }
 
 /* Without a feed, only the timetable brings the stop for a moving aircraft. */
-TEST(a_new_head_is_worth_the_pages_only_with_an_order_and_without_a_feed)
+TEST(a_new_head_requests_the_pages_only_with_an_order_and_without_a_feed)
 {
 	for (int has_order = 0; has_order <= 1; has_order++) {
 		for (int has_feed = 0; has_feed <= 1; has_feed++) {
@@ -292,8 +298,8 @@ TEST(an_evaluator_is_not_called_old_while_the_timetable_has_the_head)
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
 }
 
-/* Answer a request that knew the block `newest` with a timetable of `height`.
- * Return the time as of which the timetable is complete. */
+/* Answer a request that was sent at the head `newest` with a timetable of
+ * `height`. Return the time as of which the timetable is complete. */
 static int64_t answer(
 	struct lag *lag, int64_t asked_at, uint64_t newest, uint64_t height)
 {
@@ -324,8 +330,7 @@ TEST(a_lagging_evaluator_confirms_the_heads_one_by_one)
 	start_with_feed();
 	world.is_cut_off = true;
 	for (size_t i = 0; i < 3; i++) {
-		while (!take(PORT_ASK_HEAD))
-			pass_time(STEP_MS);
+		wait_for_query(PORT_ASK_HEAD);
 		asked[i] = true_time();
 		heads[i] = add_blocks(1);
 		send_head(heads[i]);
@@ -403,8 +408,7 @@ TEST(a_head_that_goes_back_wakes_an_idle_port)
 {
 	start_idle();
 	world.is_cut_off = true;
-	while (!take(PORT_ASK_HEAD))
-		pass_time(STEP_MS);
+	wait_for_query(PORT_ASK_HEAD);
 	send_head((struct port_block){HEIGHT - 5});
 	assert_true(world.is_open[PORT_ASK_HEAD]);
 }
@@ -416,6 +420,7 @@ TEST(a_port_without_answers_rests_until_its_view_expires)
 	start_with_feed();
 	world.is_cut_off = true;
 	while (core_is_synced(&port.core)) {
+		assert_true(world.elapsed < MINUTE);
 		until = port_rests_until(&port);
 		assert_true(until > true_time());
 		pass_time(STEP_MS);

@@ -769,7 +769,8 @@ static bool stops_pad(struct port_block block)
 	return core_is_stopped(&port.core, 0);
 }
 
-/* Start, lose the last 5 blocks, and stop in the step that notices that. */
+/* Start, lose the last 5 blocks, and return when the controller notices that.
+ */
 static void suffer_restore(void)
 {
 	book(MINUTE);
@@ -779,6 +780,7 @@ static void suffer_restore(void)
 	world.is_evaluator_silent = true;
 	while (world.note_counts[NOTE_RESTORED] == 0 && world.elapsed < MINUTE)
 		pass_time(STEP_MS);
+	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
 	world.is_evaluator_silent = false;
 }
 
