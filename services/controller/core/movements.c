@@ -443,9 +443,7 @@ static bool number_movement(
 	struct measured_movement *movement = core_journal(core, pad)->movements;
 	const struct core_reservation *occupant = core_occupant(core, pad);
 
-	/* An older timetable offers the number that the staff have taken. */
-	if (core->read_height < core->pads[pad].by_staff.height ||
-		!is_lock_known(core, pad, movement))
+	if (!is_lock_known(core, pad, movement))
 		return false;
 
 	if (occupant != NULL && movement->is_arrival) {
@@ -463,6 +461,9 @@ static bool number_movement(
 	}
 
 	name_lock(core, pad, movement);
+	/* An older timetable offers the number that the staff have taken. */
+	if (core->read_height < core->pads[pad].by_staff.height)
+		return false;
 	movement->sequence = core->pads[pad].ledger.reports + 1;
 	core->is_unsaved = true;
 	return true;
