@@ -83,13 +83,27 @@ static struct core_weather present_weather(
 	return weather;
 }
 
+static int64_t part_length(const struct core *core)
+{
+	return core->config.weather_ms / WEATHER_PARTS + 1;
+}
+
+/* True if the part that begins at `start` has a value that still counts. */
+static bool is_in_span(const struct core *core, int64_t start, int64_t now)
+{
+	int64_t length = part_length(core);
+
+	return start != 0 &&
+	       llabs(now - now % length - start) <= WEATHER_PARTS * length;
+}
+
 /* Add a value that holds now. Return the worst one of the span, which can be
  * one part longer than the setting. */
 static unsigned add_value(
 	struct core *core, size_t kind, unsigned value, int64_t now)
 {
 	struct weather_series *series = &core->weather.series[kind];
-	int64_t length = core->config.weather_ms / WEATHER_PARTS + 1;
+	int64_t length = part_length(core);
 	int64_t start = now - now % length;
 	size_t at = (size_t)(start / length % (WEATHER_PARTS + 1));
 
@@ -99,8 +113,7 @@ static unsigned add_value(
 	series->parts[at].worst = value;
 
 	for (size_t i = 0; i <= WEATHER_PARTS; i++) {
-		if (llabs(start - series->parts[i].start) <=
-			WEATHER_PARTS * length)
+		if (is_in_span(core, series->parts[i].start, now))
 			value = worse_of(kind, value, series->parts[i].worst);
 	}
 	return value;
@@ -119,23 +132,30 @@ void core_weather_measured(struct core *core, const struct pad_state *states)
 			core->now < series->since)
 			series->since = core->now;
 		series->known_at = core->now;
-		series->worst =
+		weather.values[kind] =
 			add_value(core, kind, weather.values[kind], core->now);
-		weather.values[kind] = series->worst;
 	}
 	core->weather.worst = weather;
 }
 
+/* The values of the span count as measured at the new time. That includes those
+ * of a sensor that has just failed. */
 void core_weather_correct_clock(struct core *core, int64_t step)
 {
 	for (size_t kind = 0; kind < WEATHER_KINDS; kind++) {
 		struct weather_series *series = &core->weather.series[kind];
+		const struct weather_series old = *series;
 
-		if (series->known_at == 0)
-			continue;
-		*series = (struct weather_series){series->since + step,
-			series->known_at + step, series->worst};
-		add_value(core, kind, series->worst, series->known_at);
+		memset(series->parts, 0, sizeof(series->parts));
+		for (size_t i = 0; i <= WEATHER_PARTS; i++) {
+			if (is_in_span(core, old.parts[i].start, core->now))
+				add_value(core, kind, old.parts[i].worst,
+					core->now + step);
+		}
+		if (series->known_at != 0) {
+			series->since += step;
+			series->known_at += step;
+		}
 	}
 }
 

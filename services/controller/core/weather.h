@@ -32,7 +32,6 @@ struct core_weather {
 struct weather_series {
 	int64_t since;    /* the measuring has had no long gap since then */
 	int64_t known_at; /* when it last had a value; 0: never */
-	unsigned worst;   /* the worst value of the span at that time */
 	struct {
 		int64_t start;
 		unsigned worst;

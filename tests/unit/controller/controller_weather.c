@@ -221,6 +221,34 @@ static void send_wind_rule(struct core_weather last)
 		.weather = last});
 }
 
+TEST(the_gust_of_an_earlier_process_outlasts_a_correction_of_the_clock)
+{
+	begin();
+	send_wind_rule((struct core_weather){BEGIN, PERCH_HAS_WIND, {15}});
+	step_clock(-60 * MINUTE);
+	measure(PAD_A, WEATHER_WIND, 3);
+
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	send_ledger();
+	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 15);
+}
+
+TEST(a_correction_of_the_clock_brings_no_old_gust_back)
+{
+	begin();
+	send_rules(true);
+	measure(PAD_A, WEATHER_WIND, 15);
+	pass_time(30 * MINUTE);
+	step_clock(-30 * MINUTE);
+	measure(PAD_A, WEATHER_WIND, 3);
+
+	struct perch_reservation *r =
+		add_reservation(PAD_A, "JA01", PERCH_ARRIVAL);
+	send_ledger();
+	assert_int_equal(request_clear(r).weather.values[WEATHER_WIND], 3);
+}
+
 /* Let the wind blow, and grant the reports. Return their number. */
 static unsigned blow(double wind, int64_t how_long, struct core_weather *last)
 {
