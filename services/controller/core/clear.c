@@ -335,6 +335,9 @@ static void report_absence(struct core *core,
 	if (r->terms_count == 0 || reservation->absent_asked == r->asked ||
 		pad->has_order || core_occupant(core, reservation->pad) != NULL)
 		return;
+	/* core_submit delays only the same report, so two would take turns. */
+	if (pad->pending.refusals > 0 && core->now < pad->pending.retry_at)
+		return;
 
 	tx.time = pad->state.measured;
 	if (!core_submit(core, &pad->pending, &tx, out))

@@ -539,3 +539,26 @@ TEST(an_absence_that_the_ledger_has_not_taken_is_reported_again)
 		assert_true(comes_within(CORE_TX_VACATED, 2 * CORE_VALID_MS));
 	}
 }
+
+/* Each refusal takes a block, and the pad's other reports wait meanwhile. */
+TEST(two_refused_absences_do_not_take_turns_without_a_pause)
+{
+	begin();
+	for (int i = 0; i < 2; i++) {
+		struct perch_reservation *r = add_reservation(
+			PAD_A, i == 0 ? "JA01" : "JA02", PERCH_DEPARTURE);
+
+		r->terms_count = 1;
+		request_clearance(r);
+	}
+
+	struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+	for (int i = 0; i < 2; i++) {
+		fixture.actions.count = 0;
+		send_event((struct core_event){
+			CORE_TX_STATUS, .id = tx.id, .code = REFUSAL_STATE});
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+		assert_true(comes_within(CORE_TX_VACATED, MINUTE));
+		tx = submitted_tx(CORE_TX_VACATED);
+	}
+}
