@@ -494,6 +494,17 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 	return state->is == PAD_EMPTY || stands_there;
 }
 
+/* True if another aircraft may still land on the pad of this reservation. Its
+ * lock can outlast its window. */
+static bool is_locked_for_landing(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct perch_lock *lock = core_lock(core, self->pad);
+
+	return lock != NULL && lock->movement == PERCH_ARRIVAL &&
+	       strcmp(lock->aircraft, self->ledger.aircraft) != 0;
+}
+
 static bool needs_preparation(
 	struct core *core, const struct core_reservation *reservation)
 {
@@ -502,6 +513,8 @@ static bool needs_preparation(
 
 	if (r->movement == PERCH_ANY || (r->flags & PERCH_ON_PAD) != 0 ||
 		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
+		return false;
+	if (!is_arrival && is_locked_for_landing(core, reservation))
 		return false;
 	if (core->pads[reservation->pad].state.must_be_ready)
 		return is_due(core, reservation);

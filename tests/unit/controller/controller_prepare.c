@@ -121,6 +121,26 @@ TEST(no_aircraft_is_brought_to_a_pad_before_an_earlier_window_ends_there)
 	}
 }
 
+/* The window is over, but the cleared aircraft may still descend. */
+TEST(no_take_off_is_prepared_under_the_lock_of_another_aircrafts_landing)
+{
+	for (int is_dock = 0; is_dock <= 1; is_dock++) {
+		struct perch_reservation *landing = begin_cleared();
+
+		fixture.pads[PAD_A].must_be_ready = is_dock;
+		send_pads();
+		landing->end = fixture.now;
+		add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+		send_ledger();
+		assert_false(is_prepared_for("JA02"));
+
+		remove_reservation(landing);
+		fixture.port.pads[PAD_A].lock_count = 0;
+		send_ledger();
+		assert_true(is_prepared_for("JA02"));
+	}
+}
+
 /* A preparation moves away what is on the pad. */
 TEST(only_an_aircraft_that_was_brought_to_a_pad_makes_room_for_a_landing)
 {
