@@ -42,15 +42,21 @@ static void name_lock(
 	memcpy(movement->aircraft, lock->aircraft, sizeof(movement->aircraft));
 }
 
+static bool could_be_reported(const struct staff_report *report,
+	const struct measured_movement *movement)
+{
+	return movement->lock == 0 &&
+	       movement->is_arrival == report->is_arrival &&
+	       (movement->aircraft[0] == '\0' ||
+		       strcmp(movement->aircraft, report->aircraft) == 0);
+}
+
 /* The staff can be faster than a sensor, above all a silent one. Their report
  * has then ended the lock of the movement that the sensor shows next. */
 static void name_reported_lock(
 	struct staff_report *report, struct measured_movement *movement)
 {
-	if (report->seen_at != 0 && movement->lock == 0 &&
-		movement->is_arrival == report->is_arrival &&
-		(movement->aircraft[0] == '\0' ||
-			strcmp(movement->aircraft, report->aircraft) == 0))
+	if (report->seen_at != 0 && could_be_reported(report, movement))
 		movement->lock = report->lock;
 	report->seen_at = 0;
 }
@@ -139,6 +145,11 @@ static void note_staff_report(
 		.height = event->height, .seen_at = core->now};
 	memcpy(p->by_staff.aircraft, event->outcome->aircraft,
 		sizeof(p->by_staff.aircraft));
+
+	/* The movement may have come before any timetable with its lock. */
+	struct journal_pad *kept = core_journal(core, pad);
+	if (kept->count > 0 && could_be_reported(&p->by_staff, kept->movements))
+		name_reported_lock(&p->by_staff, kept->movements);
 }
 
 void core_on_reported_movement(

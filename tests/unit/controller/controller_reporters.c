@@ -150,32 +150,49 @@ TEST(the_next_movement_is_numbered_after_the_staffs_report)
 	assert_int_equal(submitted_tx(CORE_TX_LANDED).sequence, 2);
 }
 
-/* Only one timetable, between the `clear` and the staff's report, has the lock.
- */
+/* The pilot has learnt of the clearance before the controller. One timetable
+ * shows the lock before the staff's report ends it, or none does. */
 TEST(a_movement_that_waits_for_the_staffs_block_is_no_incursion)
 {
-	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+	for (int shows_lock = 0; shows_lock <= 1; shows_lock++) {
+		struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
 
-	set_pad(PAD_A, "JA01", false);
-	struct core_tx tx = request_clear(r);
-	apply(&tx);
-	send_receipt(&tx, NULL);
-	fixture.now += 3000;
+		set_pad(PAD_A, "JA01", false);
+		struct core_tx tx = request_clear(r);
+		apply(&tx);
+		send_receipt(&tx, NULL);
+		fixture.now += 3000;
+		set_pad(PAD_A, NULL, true);
+
+		uint64_t reported = fixture.height + 5;
+		send_op_at(reported, report_of(PERCH_OP_DEPARTED),
+			(struct perch_outcome){.aircraft = "JA01"});
+		if (shows_lock)
+			send_ledger();
+		send_sync();
+
+		fixture.height = reported;
+		remove_reservation(r);
+		record->lock_count = 0;
+		record->reports++;
+		fixture.actions.count = 0;
+		send_ledger();
+		assert_false(comes_within(CORE_TX_DEPARTED, 5000));
+	}
+}
+
+TEST(the_staffs_report_covers_no_unreported_movement_of_another_aircraft)
+{
+	begin();
+	set_pad(PAD_A, "JA02", false);
+	fixture.now += CORE_SYNCED_MS + 1;
 	set_pad(PAD_A, NULL, true);
+	send_report(report_of(PERCH_OP_DEPARTED));
 
-	uint64_t reported = fixture.height + 5;
-	send_op_at(reported, report_of(PERCH_OP_DEPARTED),
-		(struct perch_outcome){.aircraft = "JA01"});
+	record->reports++;
 	send_ledger();
 	send_sync();
-
-	fixture.height = reported;
-	remove_reservation(r);
-	record->lock_count = 0;
-	record->reports++;
-	fixture.actions.count = 0;
-	send_ledger();
-	assert_false(comes_within(CORE_TX_DEPARTED, 5000));
+	assert_string_equal(submitted_tx(CORE_TX_DEPARTED).aircraft, "JA02");
 }
 
 TEST(a_landing_is_reported_after_a_report_that_has_not_ended_its_lock)
