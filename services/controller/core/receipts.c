@@ -92,7 +92,7 @@ static void on_granted(struct core *core, struct pending_submit *pending,
 		pending->retry_at = core->now + CORE_IGNORED_MS;
 }
 
-/* The ledger lacks this transaction. If it was to answer a request with the
+/* No block has this transaction. If it was to answer a request with the
  * aircraft's absence, that request is still open. */
 static void reopen_request(struct core *core, const struct core_tx *tx)
 {
@@ -107,8 +107,9 @@ static void on_refused(struct core *core, struct pending_submit *pending,
 {
 	pending->refusals++;
 	pending->retry_at = core->now + retry_delay(pending);
-	reopen_request(core, &pending->tx);
 
+	if (event->height == 0)
+		reopen_request(core, &pending->tx);
 	if (event->code == REFUSAL_PORT_RULE)
 		core_rule_refused(core, pending, event->outcome);
 	if (pending->tx.kind == CORE_TX_PARKED &&

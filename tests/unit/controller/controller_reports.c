@@ -540,7 +540,21 @@ TEST(an_absence_that_the_ledger_has_not_taken_is_reported_again)
 	}
 }
 
-/* Each refusal takes a block, and the pad's other reports wait meanwhile. */
+/* The ledger would refuse it again, and a landing's request would wait. */
+TEST(an_absence_that_a_block_has_refused_is_not_reported_again)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	r->terms_count = 1;
+	request_clearance(r);
+	struct core_tx tx = submitted_tx(CORE_TX_VACATED);
+	fixture.actions.count = 0;
+	send_event((struct core_event){CORE_TX_STATUS, .id = tx.id,
+		.height = fixture.height, .code = REFUSAL_NOT_CONTROLLER});
+	assert_false(comes_within(CORE_TX_VACATED, MINUTE));
+}
+
+/* A node refuses them at once if the port's clock is far behind. */
 TEST(two_refused_absences_do_not_take_turns_without_a_pause)
 {
 	begin();
@@ -556,7 +570,7 @@ TEST(two_refused_absences_do_not_take_turns_without_a_pause)
 	for (int i = 0; i < 2; i++) {
 		fixture.actions.count = 0;
 		send_event((struct core_event){
-			CORE_TX_STATUS, .id = tx.id, .code = REFUSAL_STATE});
+			CORE_TX_STATUS, .id = tx.id, .is_expired = true});
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
 		assert_true(comes_within(CORE_TX_VACATED, MINUTE));
 		tx = submitted_tx(CORE_TX_VACATED);
