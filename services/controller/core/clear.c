@@ -471,15 +471,21 @@ static bool comes_first(const struct core *core,
 	return a->ledger.start < b->ledger.start;
 }
 
+/* True if this is a take-off, and the object on its pad may be its aircraft. */
+static bool stands_ready(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct pad_state *state = &core->pads[self->pad].state;
+
+	return self->ledger.movement == PERCH_DEPARTURE &&
+	       state->is == PAD_OCCUPIED &&
+	       core_could_be(self, state->aircraft);
+}
+
 /* True if a device that confirms its preparation shall prepare for this
  * reservation. It prepares for one at a time, also with the aircraft on it. */
 static bool is_due(const struct core *core, const struct core_reservation *self)
 {
-	const struct pad_state *state = &core->pads[self->pad].state;
-	bool stands_there = self->ledger.movement == PERCH_DEPARTURE &&
-			    state->is == PAD_OCCUPIED &&
-			    core_could_be(self, state->aircraft);
-
 	for (size_t i = 0; i < core->count; i++) {
 		const struct perch_reservation *r =
 			&core->reservations[i].ledger;
@@ -491,18 +497,17 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 			return false;
 	}
 
-	return state->is == PAD_EMPTY || stands_there;
+	return core->pads[self->pad].state.is == PAD_EMPTY ||
+	       stands_ready(core, self);
 }
 
-/* True if another aircraft may still land on the pad of this reservation. Its
- * lock can outlast its window. */
-static bool is_locked_for_landing(
-	const struct core *core, const struct core_reservation *self)
+/* True if an aircraft may still land on this pad. A lock can outlast its
+ * window. */
+static bool is_locked_for_landing(const struct core *core, size_t pad)
 {
-	const struct perch_lock *lock = core_lock(core, self->pad);
+	const struct perch_lock *lock = core_lock(core, pad);
 
-	return lock != NULL && lock->movement == PERCH_ARRIVAL &&
-	       strcmp(lock->aircraft, self->ledger.aircraft) != 0;
+	return lock != NULL && lock->movement == PERCH_ARRIVAL;
 }
 
 static bool needs_preparation(
@@ -514,7 +519,8 @@ static bool needs_preparation(
 	if (r->movement == PERCH_ANY || (r->flags & PERCH_ON_PAD) != 0 ||
 		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
 		return false;
-	if (!is_arrival && is_locked_for_landing(core, reservation))
+	if (!is_arrival && is_locked_for_landing(core, reservation->pad) &&
+		!stands_ready(core, reservation))
 		return false;
 	if (core->pads[reservation->pad].state.must_be_ready)
 		return is_due(core, reservation);

@@ -122,23 +122,39 @@ TEST(no_aircraft_is_brought_to_a_pad_before_an_earlier_window_ends_there)
 }
 
 /* The window is over, but the cleared aircraft may still descend. */
-TEST(no_take_off_is_prepared_under_the_lock_of_another_aircrafts_landing)
+TEST(no_aircraft_is_brought_to_a_pad_that_is_locked_for_a_landing)
 {
-	for (int is_dock = 0; is_dock <= 1; is_dock++) {
+	for (int i = 0; i < 4; i++) {
+		const char *aircraft = i < 2 ? "JA01" : "JA02";
 		struct perch_reservation *landing = begin_cleared();
 
-		fixture.pads[PAD_A].must_be_ready = is_dock;
+		fixture.pads[PAD_A].must_be_ready = i % 2 != 0;
 		send_pads();
 		landing->end = fixture.now;
-		add_reservation(PAD_A, "JA02", PERCH_DEPARTURE);
+		add_reservation(PAD_A, aircraft, PERCH_DEPARTURE);
+		fixture.actions.count = 0;
 		send_ledger();
-		assert_false(is_prepared_for("JA02"));
+		assert_false(is_prepared_for(aircraft));
 
 		remove_reservation(landing);
 		fixture.port.pads[PAD_A].lock_count = 0;
 		send_ledger();
-		assert_true(is_prepared_for("JA02"));
+		assert_true(is_prepared_for(aircraft));
 	}
+}
+
+/* An unidentified landing keeps its lock for a while. */
+TEST(a_dock_prepares_the_take_off_of_the_aircraft_that_has_just_landed)
+{
+	struct perch_reservation *landing = begin_cleared();
+
+	fixture.pads[PAD_A].must_be_ready = true;
+	set_pad(PAD_A, "", true);
+	landing->end = fixture.now;
+	add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
+	fixture.actions.count = 0;
+	send_ledger();
+	assert_true(is_prepared_for("JA01"));
 }
 
 /* A preparation moves away what is on the pad. */
