@@ -82,8 +82,9 @@ Promise.all([import("/desk/dry_run.js"), import("/desk/wire.js")])
         const start = Date.now() + 5 * 86400000;
         const op = operation("reserve",
             {port: "naha", pad: "A", start, end: start + 60000});
+        const outbox = {isAhead: () => false};
         return Promise.all(wallets.map(([hex, count]) =>
-            simulate({party: {key: {hex}}}, Array(count).fill(op)).then(
+            simulate({party: {key: {hex}}, outbox}, Array(count).fill(op)).then(
                 ({receipt}) => receipt.ops.at(-1).code, ({code}) => code)));
     }).then(done);
 """
