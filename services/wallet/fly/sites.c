@@ -115,6 +115,8 @@ int sites_load(struct wallet *wallet, struct sites *out)
 	unsigned skip = 0;
 
 	read_list(wallet, out);
+	/* With a port's old buffers, a mission's own slots would collide. */
+	wallet_await_evaluator(wallet);
 	for (size_t page = 0; page < PORT_PAGES; page++) {
 		if (perch_ports_after(wallet->client, NULL, skip, &request) !=
 				PERCH_OK ||
