@@ -37,6 +37,10 @@ struct waiting_query {
 	struct query query;       /* the views in this copy are invalid */
 	uint64_t task;   /* the question to the majority; 0: the next one */
 	uint64_t height; /* the block whose certificate is wanted */
+	/* For a heartbeat: its answer so far, and its port in the feed's index.
+	 */
+	struct lease lease;
+	uint32_t subject;
 };
 
 /* A query that waits for the next final block. */
@@ -191,6 +195,8 @@ enum err wait_for_majority(struct node_chain *chain, const struct query *query);
 void ask_majority(struct node_chain *chain);
 /* `ok` is true if a majority has answered the question with this number. */
 void finish_read(struct node_chain *chain, uint64_t task, bool ok);
+/* Answer a heartbeat; with `fresh`, only after that question. */
+enum err serve_heartbeat(struct node_chain *chain, const struct query *query);
 void answer_head(struct node_chain *chain, const struct origin *origin);
 
 /* ---- certify.c: certificates and evidence ---- */

@@ -65,3 +65,36 @@ enum err envelope_open(
 		*out = envelope;
 	return err;
 }
+
+size_t compact_build(uint8_t *out, size_t size,
+	const uint8_t id[REQUEST_ID_SIZE], enum message_type type,
+	struct view body)
+{
+	CHECK(!message_signed((uint8_t)type) && body.size > 0);
+	if (size < COMPACT_HEAD_SIZE + body.size)
+		return 0;
+
+	memcpy(out, id, REQUEST_ID_SIZE);
+	out[REQUEST_ID_SIZE] = (uint8_t)type;
+	memcpy(out + COMPACT_HEAD_SIZE, body.data, body.size);
+	return COMPACT_HEAD_SIZE + body.size;
+}
+
+enum err compact_open(
+	struct envelope *out, struct view frame, const struct key *sender)
+{
+	if (frame.size <= COMPACT_HEAD_SIZE)
+		return ERR_LENGTH;
+
+	uint8_t type = frame.data[REQUEST_ID_SIZE];
+	if (type != MESSAGE_HEARTBEAT && type != MESSAGE_LEASE &&
+		type != MESSAGE_REFUSED)
+		return ERR_TYPE;
+
+	*out = (struct envelope){.version = ENCODING_VERSION,
+		.type = type,
+		.sender = *sender,
+		.body = view_of(frame.data + COMPACT_HEAD_SIZE,
+			frame.size - COMPACT_HEAD_SIZE)};
+	return ERR_OK;
+}

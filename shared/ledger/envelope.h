@@ -36,4 +36,20 @@ MUST_CHECK enum err envelope_open(
 MUST_CHECK enum err envelope_open_unverified(
 	struct envelope *out, struct view bytes);
 
+/* A compact frame replaces both frames of a heartbeat, or of its answer: the
+ * request's id, one byte for the type, and the body. A port on a metered link
+ * sends 70,000 a day, and the connection already names the sender. */
+enum { REQUEST_ID_SIZE = 8, COMPACT_HEAD_SIZE = REQUEST_ID_SIZE + 1 };
+
+/* Write a compact frame of an unsigned type. Return the size, or 0 if it does
+ * not fit. */
+size_t compact_build(uint8_t *out, size_t size,
+	const uint8_t id[REQUEST_ID_SIZE], enum message_type type,
+	struct view body);
+/* Read a compact frame, which begins with its request's id, as an envelope of
+ * this sender. Errors: ERR_LENGTH; ERR_TYPE: it is no heartbeat, lease or
+ * refusal. */
+MUST_CHECK enum err compact_open(
+	struct envelope *out, struct view frame, const struct key *sender);
+
 #endif

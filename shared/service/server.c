@@ -9,22 +9,41 @@
 
 enum { BUSY_MS = 50 }; /* retry delay that a busy server suggests */
 
-static void send_envelope(struct server *server, const struct origin *origin,
-	struct view envelope)
+static void send_frames(struct server *server, const struct origin *origin,
+	const struct view *frames, size_t count)
 {
 	struct bus_message to = {.route_size = origin->route_size};
-	struct view frames[2] = {
-		view_of(origin->request, sizeof(origin->request)),
-		envelope,
-	};
 
 	memcpy(to.route, origin->route, origin->route_size);
 	/* If the client is gone or stalled, the answer is lost. The client can
 	 * send its request again. */
-	enum err err = bus_answer(server->socket, &to, frames, 2);
+	enum err err = bus_answer(server->socket, &to, frames, count);
 	if (err != ERR_OK)
 		log_debug("request", "cannot deliver an answer to a client: %s",
 			err_name(err));
+}
+
+static void send_envelope(struct server *server, const struct origin *origin,
+	struct view envelope)
+{
+	const struct view frames[2] = {
+		view_of(origin->request, sizeof(origin->request)),
+		envelope,
+	};
+
+	send_frames(server, origin, frames, 2);
+}
+
+static void send_compact(struct server *server, const struct origin *origin,
+	enum message_type type, struct view body)
+{
+	uint8_t bytes[COMPACT_HEAD_SIZE + REFUSED_BYTES_MAX];
+	struct view frame =
+		view_of(bytes, compact_build(bytes, sizeof(bytes),
+				       origin->request, type, body));
+
+	CHECK(frame.size > 0);
+	send_frames(server, origin, &frame, 1);
 }
 
 bool origin_same_client(const struct origin *a, const struct origin *b)
@@ -97,6 +116,12 @@ void server_answer(struct server *server, const struct origin *origin,
 	uint8_t bytes[BUS_FRAME_MAX];
 
 	CHECK(body_size > 0);
+	if (origin->is_compact) {
+		send_compact(
+			server, origin, type, view_of(server->body, body_size));
+		return;
+	}
+
 	size_t size = envelope_build(bytes, sizeof(bytes), type,
 		view_of(server->body, body_size), server->self,
 		server->network);
@@ -388,16 +413,19 @@ static void serve_message(struct server *server, const struct service *service,
 	origin->route_size = message->route_size;
 	origin->client = message->client;
 	origin->is_bundled = false;
+	origin->is_compact = message->frame_count == 1;
 	recall_features(server, origin);
 	query.sender = message->sender;
 	query.share = message->share;
 	memcpy(origin->request, message->frames[0].data,
 		sizeof(origin->request));
 
-	enum err err =
-		envelope_open(&envelope, message->frames[1], server->network);
+	enum err err = origin->is_compact
+			       ? compact_open(&envelope, message->frames[0],
+					 &message->sender)
+			       : envelope_open(&envelope, message->frames[1],
+					 server->network);
 	if (err == ERR_OK) {
-		query.is_relayed = !key_equal(&envelope.sender, &query.sender);
 		query.type = envelope.type;
 		query.body = envelope.body;
 		if (query.type == MESSAGE_HELLO)
@@ -409,10 +437,23 @@ static void serve_message(struct server *server, const struct service *service,
 			err = service->serve(service->context, &query);
 	}
 
-	if (err != ERR_OK)
+	if (err != ERR_OK && origin->is_compact)
+		server_refuse(server, origin, err);
+	else if (err != ERR_OK)
 		refuse_frame(server, origin, err, message->frames[1]);
 	server_flush(server);
 	bus_charge(server->socket, query.cost_us);
+}
+
+/* A malformed message has no id that an answer could name. */
+static bool has_id(const struct bus_message *message)
+{
+	if (message->frame_count == 1)
+		return message->frames[0].size > COMPACT_HEAD_SIZE &&
+		       message->frames[0].data[REQUEST_ID_SIZE] ==
+			       MESSAGE_HEARTBEAT;
+	return message->frame_count == 2 &&
+	       message->frames[0].size == REQUEST_ID_SIZE;
 }
 
 bool server_work(struct server *server, size_t requests_max,
@@ -425,9 +466,7 @@ bool server_work(struct server *server, size_t requests_max,
 		enum err err = bus_receive(server->socket, &message);
 		if (err == ERR_TIMEOUT)
 			return false;
-		/* A malformed message has no id that an answer could name. */
-		if (err == ERR_OK && message.frame_count == 2 &&
-			message.frames[0].size == REQUEST_ID_SIZE)
+		if (err == ERR_OK && has_id(&message))
 			serve_message(server, &service, &message);
 	}
 	return true;

@@ -14,8 +14,6 @@
 #include "ledger/block.h"
 #include "ledger/envelope.h"
 
-enum { REQUEST_ID_SIZE = 8 };
-
 /* The client and the request that an answer belongs to. */
 struct origin {
 	uint8_t route[64];
@@ -23,6 +21,7 @@ struct origin {
 	uint32_t client; /* number of the connection: see struct bus_message */
 	uint8_t request[REQUEST_ID_SIZE];
 	bool is_bundled;   /* the request came in a bundle */
+	bool is_compact;   /* request and answer are compact frames */
 	bool takes_proofs; /* the connection's hello had the feature `proofs` */
 	bool takes_certificates; /* likewise, `certificates` */
 };
@@ -60,7 +59,6 @@ struct query {
 	struct key sender;  /* the client's key; all zero: the bus lacks it */
 	struct share share; /* all zero: not enrolled, or no longer */
 	uint64_t type;      /* enum message_type */
-	bool is_relayed;    /* the envelope names another sender */
 	/* Set by the service: microseconds that the request costs elsewhere. */
 	uint64_t cost_us;
 	struct view body;

@@ -17,6 +17,7 @@
 #include "gen/request.h"
 #include "gen/table.h"
 #include "lab/link.h"
+#include "ledger/envelope.h"
 #include "ledger/signed_batch.h"
 #include "mavlink/position.h"
 #include "support/wire_any.h"
@@ -75,6 +76,23 @@ static void fuzz_frame(struct view bytes)
 		CHECK(submit_decode(&submit, envelope.body) == ERR_OK);
 		fuzz_frame(submit.tx);
 	}
+}
+
+/* Decode a compact frame as a service or a client does. A frame that opens is
+ * the only one for its id, type and body. */
+static void fuzz_compact(struct view bytes)
+{
+	static const struct key sender = {{1}};
+	static uint8_t again[INPUT_MAX];
+	struct envelope envelope;
+
+	if (bytes.size > sizeof(again) ||
+		compact_open(&envelope, bytes, &sender) != ERR_OK)
+		return;
+	size_t size = compact_build(again, bytes.size, bytes.data,
+		(enum message_type)envelope.type, envelope.body);
+	CHECK(view_equal(view_of(again, size), bytes));
+	(void)decode(schema_of_message((uint8_t)envelope.type), envelope.body);
 }
 
 /* Describe the first wrong byte of a frame. The text must be printable. */
@@ -296,6 +314,7 @@ static void fuzz_lab_link(struct view input)
 
 const struct fuzz_target fuzz_targets[] = {
 	{"frame", fuzz_frame},
+	{"compact", fuzz_compact},
 	{"differ", fuzz_differ},
 	{"explain", fuzz_explain},
 	{"open", fuzz_open},

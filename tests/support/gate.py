@@ -10,6 +10,7 @@ from member import Member
 from pyclient import NAMES, identity_of, keys, pack, unpack
 
 SILENCE = None, None
+PORTS = "haneda", "kansai", "naha"
 
 
 def refused(code, **more):
@@ -43,7 +44,8 @@ class Conduct:
 class Gate(Member):
     """Listens at the endpoints of `front`, and forwards to the node that
     cluster.json has under `name`. With `key_of`, it has this party's key instead. The
-    evaluator always gets the truth."""
+    evaluator always gets the truth. A node grants a lease only to the key of a connection,
+    so a port's requests are forwarded with that port's key."""
 
     def __init__(self, cluster, name, front, key_of=None):
         super().__init__(cluster, name)
@@ -51,6 +53,9 @@ class Gate(Member):
         self.node = self.nodes[name]
         self.identity = identity_of(cluster, key_of or name)
         self.evaluator = bytes.fromhex(cluster.public_key("evaluator"))
+        ports = [identity_of(cluster, port) for port in PORTS]
+        self.ports = {port.key: port for port in ports}
+        self.senders = {}  # the identity for a port's connection
         self.upstream = {}  # a socket to the node for each client's connection
         self.spared = set()  # the evaluator's connections
         # libperch sends requests right after hello, and ignores an answer that
@@ -73,10 +78,10 @@ class Gate(Member):
             self.context.destroy(0)
             self.thread, self.upstream = None, {}
 
-    def to_node(self, kind, endpoint):
+    def to_node(self, kind, endpoint, identity=None):
         """Return a socket that queues requests while the node is down."""
         return keys.Identity.connect(
-            self.identity,
+            identity or self.identity,
             self.context.socket(kind),
             self.node[endpoint],
             bytes.fromhex(self.node["key"]),
@@ -91,7 +96,7 @@ class Gate(Member):
             for socket in routes.keys() & set(ready):
                 self.on_answer(routes[socket], *socket.recv_multipart())
             if self.clients in ready:
-                self.on_request(*self.clients.recv_multipart())
+                self.on_request(*self.receive_request(self.clients))
             if topics in ready:
                 frames = topics.recv_multipart()
                 if not self.conduct.loses(frames[0]):
@@ -101,6 +106,7 @@ class Gate(Member):
         name, query = opened(envelope)
         if name == "hello":
             self.early[route] = []
+            self.senders[route] = self.ports.get(query["key"])
         elif route in self.early:
             self.early[route].append((request, envelope))
             return
@@ -111,7 +117,9 @@ class Gate(Member):
             return
 
         # A node accepts 64 connections with one key. Close the idlest one.
-        socket = self.upstream.pop(route, None) or self.to_node(zmq.DEALER, "request")
+        socket = self.upstream.pop(route, None) or self.to_node(
+            zmq.DEALER, "request", self.senders.get(route)
+        )
         self.upstream[route] = socket
         if len(self.upstream) > 16:
             self.upstream.pop(next(iter(self.upstream))).close()

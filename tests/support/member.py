@@ -66,6 +66,14 @@ class Member:
             second_signature=signatures[1],
         )
 
+    def receive_request(self, socket):
+        """Return the route, the id and the envelope of a client's request. A compact
+        heartbeat gets an envelope here, and libperch accepts its answer in one."""
+        route, request, *envelope = socket.recv_multipart()
+        if envelope:
+            return route, request, *envelope
+        return route, request[:8], self.identity.envelope(pyclient.NAMES[request[8]], request[9:])
+
     def bind(self, kind, endpoint):
         """Open a socket to which clients connect as if it were the node's."""
         socket = self.context.socket(kind)
@@ -141,7 +149,7 @@ class Server(Member):
         while not self.stopping.is_set():
             if not self.socket.poll(100):
                 continue
-            route, request, envelope = self.socket.recv_multipart()
+            route, request, envelope = self.receive_request(self.socket)
             envelope = pyclient.unpack("envelope", envelope)
             name = pyclient.NAMES[envelope["type"]]
             answer = getattr(self, name, self.refuse)(envelope["body"])

@@ -443,7 +443,10 @@ LIMITS_OF_2_0 = {
     ("proof", "port"): [1, 36000],
     ("ports", "ports"): [0, 32],
     ("ports", "locations"): [0, 32],
+    ("feed_query", "wait"): [0, 600000],
 }
+# Release 2.0 has removed these messages. No other message may get their numbers.
+RETIRED = {"heartbeat_query": 102, "last_heartbeat": 103}
 
 
 def own_limits(limits):
@@ -457,12 +460,16 @@ def test_messages():
     """Each message, operation, state and refusal keeps its number and fields. A
     field keeps its limits, because an earlier release refuses a message beyond them."""
     new = json.loads(MESSAGES.read_text())
+    for name, rule in new["rules"].items():
+        assert rule.get("message") not in RETIRED.values(), f"{name} has a retired number"
     for archive in archives():
         with tarfile.open(archive) as tar:
             old = next(json.load(tar.extractfile(it)) for it in tar if it.name == MESSAGES.name)
         for name in ("refusals", "states", "engines"):
             assert begins_with(new[name], old[name]), name + " have changed"
         for name, rule in old["rules"].items():
+            if name in RETIRED:
+                continue
             now = new["rules"].get(name + "_v2") or new["rules"].get(name, {})
             assert begins_with(now.get("fields"), rule["fields"]) and all(
                 now.get(mark) == rule.get(mark) for mark in ("message", "op", "signed")

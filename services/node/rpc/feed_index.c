@@ -40,7 +40,7 @@ bool feed_subject(const struct state *state, struct view port,
 void feed_index_start(struct feed_index *index, uint64_t height)
 {
 	CHECK(height >= index->next);
-	index->first = index->next = height;
+	index->start = index->first = index->next = height;
 }
 
 /* Note that the block at index->next concerns a subject. */
@@ -284,4 +284,19 @@ uint64_t feed_index_find(
 			return index->heights[i % FEED_ENTRIES_MAX];
 	}
 	return index->next;
+}
+
+uint64_t feed_index_last(
+	const struct feed_index *index, uint32_t subject, uint64_t final)
+{
+	CHECK(subject <= FEED_EVERYBODY);
+	if (index->next != final + 1 || subject == FEED_EVERYBODY)
+		return final;
+
+	uint64_t last = index->start > 0 ? index->start - 1 : 0;
+	if (index->newest[subject] > last)
+		last = index->newest[subject];
+	if (index->newest[FEED_EVERYBODY] > last)
+		last = index->newest[FEED_EVERYBODY];
+	return last;
 }

@@ -21,6 +21,7 @@ enum {
 /* A zeroed index has not started. */
 struct feed_index {
 	uint64_t first, next; /* heights [first, next) are indexed */
+	uint64_t start;       /* `newest` covers the heights from here on */
 	uint64_t count; /* entries so far; the ring has the last of them */
 	uint64_t heights[FEED_ENTRIES_MAX];
 	uint32_t subjects[FEED_ENTRIES_MAX];
@@ -42,5 +43,10 @@ bool feed_subject(const struct state *state, struct view port,
  * index->next. `from` is not below index->first. */
 uint64_t feed_index_find(
 	const struct feed_index *index, uint32_t subject, uint64_t from);
+/* Return a height after which no block up to `final` concerns a subject: that
+ * of its last block, or a later one if the index lacks blocks. FEED_EVERYBODY
+ * stands for an unknown subject, which any block may concern. */
+uint64_t feed_index_last(
+	const struct feed_index *index, uint32_t subject, uint64_t final);
 
 #endif

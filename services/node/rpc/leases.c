@@ -116,24 +116,24 @@ static void store(
 		port->saved = record;
 }
 
-/* Nobody may repeat another one's heartbeat. A manager may end the heartbeats,
- * because the controller may be gone. */
+/* Only the key that the connection has authenticated counts, so nobody can pass
+ * on another one's heartbeat. A manager may end the heartbeats, because the
+ * controller may be gone. */
 static bool is_entitled(const struct state *state, const struct query *query)
 {
 	const struct key *key = &query->sender;
 	time_ms now = clock_wall();
 	size_t port;
 
-	if (query->is_relayed ||
-		!state_port_find(state, query->beat.port, &port))
+	if (!state_port_find(state, query->beat.port, &port))
 		return false;
 	return port_has_key(state, port, key, DEVICE_CONTROL, now) ||
 	       (query->beat.state == READINESS_UNKNOWN &&
 		       port_has_key(state, port, key, DEVICE_MANAGE, now));
 }
 
-void leases_serve_heartbeat(struct leases *leases, const struct state *state,
-	struct server *server, const struct query *query)
+struct lease leases_record(struct leases *leases, const struct state *state,
+	const struct query *query)
 {
 	const struct heartbeat *beat = &query->beat;
 	struct lease_book book = book_of(leases, beat->port);
@@ -145,10 +145,7 @@ void leases_serve_heartbeat(struct leases *leases, const struct state *state,
 		store(leases, beat->port, &book);
 	}
 
-	struct lease lease = lease_book_answer(&book, beat, is_granted, now);
-	lease.time = (uint64_t)clock_wall();
-	server_answer(server, &query->origin, MESSAGE_LEASE,
-		lease_encode(server->body, sizeof(server->body), &lease));
+	return lease_book_answer(&book, beat, is_granted, now);
 }
 
 static enum err list_ports(struct readiness *out, struct view *aircraft,

@@ -1,4 +1,4 @@
-/* node/rpc/leases.h -- answers heartbeats, and queries for readiness.
+/* node/rpc/leases.h -- records heartbeats, and answers queries for readiness.
  *
  * The file `leases` names each port that sends heartbeats, and its last holder.
  * So a restarted node neither grants a lease twice, nor takes a dead port for
@@ -26,9 +26,10 @@ struct leases {
 /* Read the file in a chain's directory. An error is only logged. */
 void leases_open(struct leases *leases, const char *directory);
 void leases_close(struct leases *leases);
-/* Answer a `heartbeat`. One without a right to its port changes nothing. */
-void leases_serve_heartbeat(struct leases *leases, const struct state *state,
-	struct server *server, const struct query *query);
+/* Record a `heartbeat`, and return its answer without time and heights. One
+ * without a right to its port changes nothing. */
+struct lease leases_record(struct leases *leases, const struct state *state,
+	const struct query *query);
 /* Answer or refuse a `readiness_query`. */
 void leases_serve_readiness(const struct leases *leases,
 	const struct state *state, struct server *server,

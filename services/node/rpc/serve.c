@@ -239,14 +239,6 @@ static enum err serve_state(struct node_chain *chain, const struct query *query)
 
 /* ---- the ports' controllers ---- */
 
-static enum err serve_heartbeat(
-	struct node_chain *chain, const struct query *query)
-{
-	leases_serve_heartbeat(&chain->leases, io_ledger(chain->io),
-		&chain->node->server, query);
-	return ERR_OK;
-}
-
 static enum err serve_readiness(
 	struct node_chain *chain, const struct query *query)
 {

@@ -1,8 +1,9 @@
 /* node/rpc/waiting.c -- queries whose answer waits for other nodes.
  *
- * Before a node says what its ledger's end is, or that a transaction is
- * unknown, a majority confirms that it is not behind. One question to the
- * majority serves all queries that waited when it was asked.
+ * Before a node says what its ledger's end is, that a transaction is unknown,
+ * or that a port has not changed, a majority confirms that it is not behind.
+ * One question to the majority serves all queries that waited when it was
+ * asked.
  */
 #include "node/node.h"
 
@@ -66,6 +67,56 @@ enum err wait_for_majority(struct node_chain *chain, const struct query *query)
 	return ERR_OK;
 }
 
+/* ---- heartbeats ---- */
+
+static void send_lease(struct node_chain *chain, const struct origin *origin,
+	struct lease lease)
+{
+	struct server *server = &chain->node->server;
+
+	lease.time = (uint64_t)clock_wall();
+	server_answer(server, origin, MESSAGE_LEASE,
+		lease_encode(server->body, sizeof(server->body), &lease));
+}
+
+/* A heartbeat is never refused for want of a majority or of a place to wait:
+ * the lease must work while no block becomes final. */
+enum err serve_heartbeat(struct node_chain *chain, const struct query *query)
+{
+	const struct state *state = io_ledger(chain->io);
+	struct lease lease = leases_record(&chain->leases, state, query);
+	struct waiting_query *entry = NULL;
+
+	if (query->beat.fresh == 1)
+		entry = waiting_add(chain->node->read_queries, READ_QUERIES_MAX,
+			chain, query);
+	if (entry == NULL) {
+		send_lease(chain, &query->origin, lease);
+		return ERR_OK;
+	}
+
+	entry->lease = lease;
+	if (!state_port_number(state, query->beat.port, &entry->subject))
+		entry->subject = FEED_EVERYBODY;
+	chain->reads_unasked++;
+	return ERR_OK;
+}
+
+static void answer_heartbeat(struct node_chain *chain,
+	const struct waiting_query *entry, bool is_confirmed)
+{
+	struct lease lease = entry->lease;
+
+	if (is_confirmed) {
+		lease.height = replica_final(chain->io->replica);
+		lease.changed = feed_index_last(
+			&chain->feeds.index, entry->subject, lease.height);
+	}
+	send_lease(chain, &entry->query.origin, lease);
+}
+
+/* ---- the question to the majority ---- */
+
 void ask_majority(struct node_chain *chain)
 {
 	struct node *node = chain->node;
@@ -118,7 +169,9 @@ void finish_read(struct node_chain *chain, uint64_t task, bool ok)
 		if (entry->chain != chain || (ok && entry->task != task))
 			continue;
 		entry->chain = NULL;
-		if (!ok)
+		if (query->type == MESSAGE_HEARTBEAT)
+			answer_heartbeat(chain, entry, ok);
+		else if (!ok)
 			server_refuse(
 				&node->server, &query->origin, ERR_BEHIND);
 		else if (query->type == MESSAGE_HEAD_QUERY)

@@ -88,15 +88,23 @@ static void answer_hello(struct fake *fake, const struct bus_message *to)
 	fake_answer(fake, to, MESSAGE_HELLO, view_of(body, size));
 }
 
+static enum err open_request(const struct fake *fake, struct envelope *out,
+	const struct bus_message *message)
+{
+	if (message->frame_count == 1)
+		return compact_open(out, message->frames[0], &message->sender);
+	CHECK(message->frame_count == 2 &&
+		message->frames[0].size == REQUEST_ID_SIZE);
+	return envelope_open(out, message->frames[1], &fake->chain->network);
+}
+
 static void step_one(struct fake *fake, const struct bus_message *message)
 {
 	struct envelope envelope;
-	enum err err;
+	enum err err = open_request(fake, &envelope, message);
 
-	CHECK(message->frame_count == 2 && message->frames[0].size == 8);
-	err = envelope_open(
-		&envelope, message->frames[1], &fake->chain->network);
 	CHECK(err == ERR_OK);
+	fake->compact_count += message->frame_count == 1;
 	fake->request_counts[envelope.type]++;
 	if (envelope.type == MESSAGE_HELLO) {
 		answer_hello(fake, message);
@@ -151,7 +159,9 @@ static void step_message(struct fake *fake, const struct bus_message *message)
 {
 	struct envelope envelope;
 
-	if (envelope_open_unverified(&envelope, message->frames[1]) == ERR_OK &&
+	if (message->frame_count == 2 &&
+		envelope_open_unverified(&envelope, message->frames[1]) ==
+			ERR_OK &&
 		envelope.type == MESSAGE_BUNDLE)
 		step_bundle(fake, message, envelope.body);
 	else

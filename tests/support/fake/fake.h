@@ -133,6 +133,16 @@ struct fake {
 	uint64_t lag;
 	uint64_t boot, counters[5];
 	unsigned request_counts[FAKE_TYPES]; /* number of requests, by type */
+	unsigned compact_count; /* number of requests that came in one frame */
+	/* The answer to a heartbeat, or NULL: the node refuses the type. */
+	const struct lease *lease;
+	struct heartbeat beat; /* the last heartbeat; its views are invalid */
+	/* The last query for a feed. If it may wait, only fake_send_feed
+	 * answers it. */
+	struct {
+		struct bus_message to; /* without frames */
+		uint64_t id, from, wait_ms;
+	} feed;
 	/* While the node serves a bundle: the answers so far, and their room.
 	 */
 	struct bundle *answers;
@@ -149,6 +159,8 @@ void fake_stop(struct fake *fake);
 /* Answer all requests that have arrived. Wait up to timeout_ms for the
  * first. */
 void fake_step(struct fake *fake, time_ms timeout_ms);
+/* Answer the waiting query for a feed with the block at this height. */
+void fake_send_feed(struct fake *fake, uint64_t height);
 /* Publish the block at this height. */
 void fake_publish_block(struct fake *fake, uint64_t height);
 void fake_publish_status(struct fake *fake);

@@ -18,12 +18,16 @@ void fake_answer(struct fake *fake, const struct bus_message *to,
 {
 	static uint8_t frame[BUS_FRAME_MAX];
 	struct view frames[2] = {to->frames[0]};
-	size_t size = envelope_build(frame, sizeof(frame), type, body,
-		&fake->pair, &fake->chain->network);
+	bool is_compact = to->frame_count == 1;
+	size_t size = is_compact
+			      ? compact_build(frame, sizeof(frame),
+					to->frames[0].data, type, body)
+			      : envelope_build(frame, sizeof(frame), type, body,
+					&fake->pair, &fake->chain->network);
 
 	CHECK(size > 0);
 	if (fake->lie == FAKE_GARBAGE && type != MESSAGE_HELLO)
-		frame[0] ^= 0x10;
+		frame[is_compact ? REQUEST_ID_SIZE : 0] ^= 0x10;
 	frames[1] = view_of(frame, size);
 	if (fake->answers != NULL) {
 		size_t i = fake->answers->items_count++;
@@ -35,7 +39,8 @@ void fake_answer(struct fake *fake, const struct bus_message *to,
 			frames[0], view_of(fake->answer_bytes[i], size)};
 		return;
 	}
-	if (bus_answer(fake->request, to, frames, 2) != ERR_OK)
+	if (bus_answer(fake->request, to, frames + is_compact,
+		    to->frame_count) != ERR_OK)
 		return; /* the client has disconnected */
 }
 
@@ -303,8 +308,8 @@ static struct vote_statement sign_statement(const struct fake *fake,
 	return statement;
 }
 
-static void answer_certified(
-	struct fake *fake, const struct bus_message *to, struct view block)
+/* The result is valid until the next answer. */
+static struct view certify(const struct fake *fake, struct view block)
 {
 	struct certified certified = {.block = block, .signatures_count = 3};
 
@@ -316,9 +321,62 @@ static void answer_certified(
 		certified.signatures_count = 1;
 	}
 
-	fake_answer(fake, to, MESSAGE_CERTIFIED,
-		view_of(body,
-			certified_encode(body, sizeof(body), &certified)));
+	return view_of(body, certified_encode(body, sizeof(body), &certified));
+}
+
+static void answer_certified(
+	struct fake *fake, const struct bus_message *to, struct view block)
+{
+	fake_answer(fake, to, MESSAGE_CERTIFIED, certify(fake, block));
+}
+
+/* Answer the last query for a feed with one certified block, or with none. */
+static void answer_feed(struct fake *fake, struct view certified)
+{
+	static uint8_t bytes[FEED_BYTES_MAX];
+	struct bus_message to = fake->feed.to;
+	struct feed feed = {.chain = fake->chain->number,
+		.from = fake->feed.from,
+		.next = fake->chain->count + 1,
+		.blocks = {certified},
+		.blocks_count = certified.size > 0};
+
+	to.frames[0] = view_of(&fake->feed.id, sizeof(fake->feed.id));
+	fake_answer(fake, &to, MESSAGE_FEED,
+		view_of(bytes, feed_encode(bytes, sizeof(bytes), &feed)));
+}
+
+void fake_send_feed(struct fake *fake, uint64_t height)
+{
+	static uint8_t shown[SHOWN_MAX];
+
+	CHECK(fake->feed.wait_ms > 0);
+	answer_feed(fake, certify(fake, block_shown(fake, height, shown)));
+}
+
+static void on_feed(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	struct feed_query query;
+	enum err err = feed_query_decode(&query, request);
+
+	CHECK(err == ERR_OK);
+	fake->feed.to = *to;
+	fake->feed.id = fake->last_id;
+	fake->feed.from = query.from;
+	fake->feed.wait_ms = query.wait;
+	if (query.wait == 0)
+		answer_feed(fake, view_of(NULL, 0));
+}
+
+static void on_heartbeat(
+	struct fake *fake, const struct bus_message *to, struct view request)
+{
+	enum err err = heartbeat_decode(&fake->beat, request);
+
+	CHECK(err == ERR_OK);
+	fake_answer(fake, to, MESSAGE_LEASE,
+		view_of(body, lease_encode(body, sizeof(body), fake->lease)));
 }
 
 static void on_certificate(
@@ -702,8 +760,10 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_AIRCRAFT_QUERY, .answer = on_aircraft},
 		{MESSAGE_POLICY_QUERY, .answer = on_unknown},
 		{MESSAGE_PARTY_QUERY, .answer = on_unknown},
-		{MESSAGE_HEARTBEAT_QUERY, .answer = on_unknown},
-		{MESSAGE_HEARTBEAT, .answer = on_unknown},
+		{MESSAGE_HEARTBEAT, .answer = fake->lease == NULL
+						      ? on_unknown
+						      : on_heartbeat},
+		{MESSAGE_FEED_QUERY, .answer = on_feed},
 		{MESSAGE_READINESS_QUERY, .answer = on_unknown},
 		{MESSAGE_QUOTE_QUERY, .answer = on_quote},
 		{MESSAGE_CERTIFICATE_QUERY, .answer = on_certificate},

@@ -92,3 +92,64 @@ TEST(a_block_that_is_partly_overwritten_is_not_covered)
 	for (uint64_t height = 2; height <= BLOCKS; height++)
 		assert_int_equal(feed_index_find(feeds, 0, height), height);
 }
+
+TEST(the_last_block_of_a_subject)
+{
+	for (uint32_t height = 1; height < 10; height++)
+		add_ports(height, height % 4, 1);
+
+	assert_int_equal(feed_index_last(feeds, 0, 9), 8);
+	assert_int_equal(feed_index_last(feeds, 1, 9), 9);
+	assert_int_equal(feed_index_last(feeds, 2, 9), 6);
+	assert_int_equal(feed_index_last(feeds, 7, 9), 0);
+}
+
+TEST(any_block_before_the_start_may_be_the_last)
+{
+	assert_int_equal(feed_index_last(feeds, 0, 4), 4);
+	feed_index_start(feeds, 5);
+	assert_int_equal(feed_index_last(feeds, 0, 4), 4);
+
+	add_ports(5, 1, 1);
+	assert_int_equal(feed_index_last(feeds, 0, 5), 4);
+	assert_int_equal(feed_index_last(feeds, 1, 5), 5);
+}
+
+TEST(a_skipped_block_may_be_the_last)
+{
+	add_ports(1, 0, 1);
+	assert_int_equal(feed_index_last(feeds, 0, 3), 3);
+
+	add_ports(4, 1, 1);
+	add_ports(5, 1, 1);
+	assert_int_equal(feed_index_last(feeds, 0, 5), 3);
+}
+
+/* Otherwise each quiet port of a busy network would read its timetable again
+ * after each heartbeat. */
+TEST(the_last_block_outlasts_its_entry_in_the_ring)
+{
+	enum { EACH = 1000, FINAL = FEED_ENTRIES_MAX / EACH + 5 };
+
+	add_ports(1, 0, 1);
+	for (uint64_t height = 2; height <= FINAL; height++)
+		add_ports(height, 1, EACH);
+
+	assert_true(feeds->first > 2);
+	assert_int_equal(feed_index_last(feeds, 0, FINAL), 1);
+	assert_int_equal(feed_index_last(feeds, 1, FINAL), FINAL);
+	assert_int_equal(feed_index_last(feeds, EACH + 1, FINAL), 0);
+}
+
+TEST(a_block_for_everybody_is_the_last_until_a_later_one)
+{
+	add_ports(1, 0, 1);
+	add(2, NULL);
+	add_ports(3, 1, 1);
+	add_ports(4, 2, 1);
+
+	assert_int_equal(feed_index_last(feeds, 0, 4), 2);
+	assert_int_equal(feed_index_last(feeds, 1, 4), 3);
+	/* Any block may concern an unknown subject. */
+	assert_int_equal(feed_index_last(feeds, FEED_EVERYBODY, 4), 4);
+}
