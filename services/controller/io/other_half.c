@@ -2,6 +2,7 @@
  */
 #include "other_half.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static bool same_id(const struct perch_id *a, const struct perch_id *b)
@@ -111,8 +112,10 @@ static void ask_history(
 static void fail_over(struct other_halves *self, struct perch *client)
 {
 	(void)perch_switch_evaluator(client);
-	for (size_t i = 0; i < 2 * PERCH_PADS_MAX; i++)
+	for (size_t i = 0; i < 2 * PERCH_PADS_MAX; i++) {
 		self->searches[i].tries = 0;
+		self->searches[i].sequence = 0;
+	}
 }
 
 void other_halves_step(struct other_halves *self, struct perch *client,
@@ -128,18 +131,25 @@ void other_halves_step(struct other_halves *self, struct perch *client,
 		(search = find_due(self, core->now)) == NULL)
 		return;
 
-	/* A take-off that is over is never found, so it is sought less often.
-	 */
-	search->due_at = core->now + (search->is_origin ? CORE_RETRY_MS
-							: CORE_RETRY_MS / 4);
-	if (!search->may_be_over && search->tries++ == OTHER_HALF_TRIES) {
+	if (llabs(core->now - search->proved_at) >= OTHER_HALF_PROVE_MS)
+		search->sequence = 0;
+	if (search->sequence != 0) {
+		search->due_at = core->now + OTHER_HALF_REFRESH_MS;
+	} else {
+		search->proved_at = core->now;
+		search->due_at =
+			core->now +
+			(search->is_origin ? CORE_RETRY_MS : CORE_RETRY_MS / 4);
+	}
+	if (!search->may_be_over && search->sequence == 0 &&
+		search->tries++ == OTHER_HALF_TRIES) {
 		fail_over(self, client);
 		search->tries = 1;
 	}
 
 	self->present = search;
 	self->pages = 0;
-	ask_history(self, client, 0);
+	ask_history(self, client, search->sequence);
 }
 
 void other_halves_forget(struct other_halves *self)
@@ -148,11 +158,24 @@ void other_halves_forget(struct other_halves *self)
 	self->request = self->reader.request = 0;
 }
 
-static void on_history(struct other_halves *self, struct perch *client,
-	const struct perch_history *history)
+/* Each evaluator has its own sequence numbers, and any query can cause a
+ * failover. */
+static void note_evaluator(struct other_halves *self, unsigned evaluator)
 {
+	if (evaluator == self->evaluator)
+		return;
+	self->evaluator = evaluator;
+	for (size_t i = 0; i < 2 * PERCH_PADS_MAX; i++)
+		self->searches[i].sequence = 0;
+}
+
+static void on_history(struct other_halves *self, struct perch *client,
+	const struct perch_event *event)
+{
+	const struct perch_history *history = event->history;
 	const struct perch_transition *last;
 
+	note_evaluator(self, event->evaluator);
 	if (history->transitions_count == 0 || ++self->pages > OTHER_HALF_PAGES)
 		return;
 	last = &history->transitions[history->transitions_count - 1];
@@ -161,6 +184,8 @@ static void on_history(struct other_halves *self, struct perch *client,
 		return;
 	}
 
+	self->present->sequence = 0;
+	self->sequence = last->sequence;
 	memcpy(self->port, last->reservation.port, sizeof(self->port));
 	self->reader.port = self->port;
 	self->reader.until = last->reservation.start;
@@ -179,6 +204,9 @@ static void on_proved(
 	if (self->reader.proof.height < search->height)
 		return;
 
+	/* A take-off that is over is never found. */
+	if (search->may_be_over)
+		search->sequence = self->sequence;
 	for (size_t i = 0; i < self->reader.count; i++) {
 		const struct perch_reservation *half = &self->reader.list[i];
 
@@ -187,7 +215,7 @@ static void on_proved(
 		search->tries = 0;
 		if (search->is_origin) {
 			search->height = self->reader.proof.height;
-			search->due_at += OTHER_HALF_REFRESH_MS - CORE_RETRY_MS;
+			search->sequence = self->sequence;
 			driver->origin(controller->device, search->pad, half);
 		} else {
 			search->until = 0;
@@ -218,7 +246,7 @@ bool other_halves_on_event(struct other_halves *self, struct perch *client,
 		return false;
 	self->request = 0;
 	if (event->type == PERCH_EVENT_HISTORY)
-		on_history(self, client, event->history);
+		on_history(self, client, event);
 	else if (event->type != PERCH_EVENT_PROOF &&
 		 event->type != PERCH_EVENT_TIMETABLE)
 		self->reader.request = 0;

@@ -16,9 +16,10 @@
 enum {
 	/* The take-off of a later landing is not searched yet. */
 	OTHER_HALF_AHEAD_MS = 3600000,
-	/* A take-off can move without a change of its landing, so the search
-	 * for it is repeated. */
+	/* A take-off can move without a change of its landing, so its history
+	 * is asked for news. A proof follows only news, or after 5 minutes. */
 	OTHER_HALF_REFRESH_MS = 4000,
+	OTHER_HALF_PROVE_MS = 5 * 60000,
 	OTHER_HALF_FIRST = 48, /* reservations that are read first: one page */
 	/* A history has no proof, so an evaluator could hide a half. The next
 	 * evaluator is asked after this many searches without a result. */
@@ -35,7 +36,11 @@ struct half_search {
 	int64_t until;   /* end of the search; 0: none is needed */
 	int64_t due_at;
 	bool may_be_over; /* the half is a take-off that may have happened */
-	unsigned tries;   /* since the last result or failover */
+	/* The last entry of the history that a proof has covered, and when; 0:
+	 * none. */
+	uint64_t sequence;
+	int64_t proved_at;
+	unsigned tries; /* since the last result or failover */
 };
 
 /* One search runs at a time. */
@@ -45,6 +50,8 @@ struct other_halves {
 	struct half_search *present; /* or the last one */
 	uint64_t request;            /* for the half's history; 0: none */
 	unsigned pages;              /* read of that history */
+	uint64_t sequence;           /* its last entry */
+	unsigned evaluator;          /* the sender of the last history */
 	char port[DRIVER_NAME_SIZE];
 	struct port_reader reader;
 };
