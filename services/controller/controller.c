@@ -40,6 +40,8 @@ void controller_close(struct controller *controller)
 		controller->driver->end(controller->device);
 	free(controller->device);
 	controller->device = NULL;
+	free(controller->timetable);
+	controller->timetable = NULL;
 }
 
 static const struct pad_mark second_mark = {"second", "", ""};
@@ -81,13 +83,47 @@ static struct pad_mark unvacated_mark(
 	return (struct pad_mark){"unvacated", controller->setup.pads[pad], ""};
 }
 
+static void pass_timetable(struct controller *controller, time_ms now)
+{
+	controller->timetable_at = now;
+	controller->driver->timetable(controller->device, controller->timetable,
+		controller->timetable_count);
+}
+
+static void keep_timetable(
+	struct controller *controller, const struct port_timetable *timetable)
+{
+	free(controller->timetable);
+	controller->timetable =
+		calloc(timetable->count + 1, sizeof(*timetable->list));
+	CHECK(controller->timetable != NULL);
+	for (size_t i = 0; i < timetable->count; i++)
+		controller->timetable[i] = timetable->list[i];
+	controller->timetable_count = timetable->count;
+}
+
+/* A slot begins without a change on the ledger, and so without a read. A driver
+ * that expects an aircraft from then on must see the timetable again. */
+static void repeat_timetable(
+	struct controller *controller, const struct port_logic *port)
+{
+	time_ms now = port->clock.read.monotonic;
+
+	if (controller->timetable != NULL && port->is_synced &&
+		now - controller->timetable_at >= CONTROLLER_TIMETABLE_MS)
+		pass_timetable(controller, now);
+}
+
 void controller_measure(struct controller *controller, struct port_logic *port,
 	struct clocks clocks, struct port_actions *out)
 {
 	struct port_event event = {.type = PORT_TIME, .clocks = clocks};
 
 	if (controller->device != NULL) {
-		controller_poll(controller, port_time(port, clocks));
+		time_ms now = port_time(port, clocks);
+
+		repeat_timetable(controller, port);
+		controller_poll(controller, now);
 		event.type = PORT_PADS;
 		event.states = controller->states;
 	}
@@ -141,12 +177,13 @@ void controller_carry_out(struct controller *controller,
 {
 	const struct driver *driver = controller->driver;
 
-	if (action->type == PORT_ADD_PADS)
+	if (action->type == PORT_ADD_PADS) {
 		add_pads(controller, port, action->timetable.port);
-	else if (action->type == PORT_PASS_TIMETABLE &&
-		 controller->device != NULL && driver->timetable != NULL)
-		driver->timetable(controller->device, action->timetable.list,
-			action->timetable.count);
-	else if (action->type == PORT_PASS_VACATED)
+	} else if (action->type == PORT_PASS_TIMETABLE &&
+		   controller->device != NULL && driver->timetable != NULL) {
+		keep_timetable(controller, &action->timetable);
+		pass_timetable(controller, port->clock.read.monotonic);
+	} else if (action->type == PORT_PASS_VACATED) {
 		driver->vacated(controller->device, action->pad, action->time);
+	}
 }

@@ -11,6 +11,8 @@
 #include "controller/port.h"
 
 enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3, POLL_MS = 50 };
+/* A driver gets an unchanged timetable again after this time. */
+enum { CONTROLLER_TIMETABLE_MS = 1000 };
 
 struct controller {
 	bool json, japanese;
@@ -23,6 +25,10 @@ struct controller {
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */
 	bool is_second;                 /* tenure.is_second, on disk */
 	struct orders orders;
+	/* The timetable that the driver has last got, and when (monotonic). */
+	struct perch_reservation *timetable;
+	size_t timetable_count;
+	time_ms timetable_at;
 };
 
 /* Open the pad driver for the pads of `setup`. A wrong setting ends the

@@ -76,8 +76,9 @@ struct driver {
 	void (*list_aircraft)(const void *self, struct aircraft_tags *out);
 	/* Receive the port's first live reservations, in order of start, as the
 	 * ledger proves them: those of the next DRIVER_AHEAD_MS, those whose
-	 * aircraft is in the air or on a pad, and 17 or more later ones. NULL:
-	 * the device needs none. */
+	 * aircraft is in the air or on a pad, and 17 or more later ones. They
+	 * come again about every second while they are current. NULL: the
+	 * device needs none. */
 	void (*timetable)(
 		void *self, const struct perch_reservation *list, size_t count);
 	/* Receive the proved landing of the flight that is cleared to take off

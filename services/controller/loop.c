@@ -47,10 +47,10 @@ static void read_rules(struct loop *loop)
 			&loop->rules_request) != PERCH_OK;
 }
 
-static void ask_head(struct loop *loop)
+static void probe_evaluator(struct loop *loop)
 {
-	loop->is_unsent[PORT_HEAD] =
-		perch_ask_height(loop->client, &loop->head_request) != PERCH_OK;
+	loop->is_unsent[PORT_PROBE] = perch_probe_evaluators(loop->client,
+					      &loop->probe_request) != PERCH_OK;
 }
 
 static void start_feed(struct loop *loop, const struct port_action *action)
@@ -69,8 +69,8 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 		heartbeats_send(&loop->heartbeats, client, loop->controller,
 			*action->heartbeat);
 		break;
-	case PORT_ASK_HEAD:
-		ask_head(loop);
+	case PORT_PROBE_EVALUATOR:
+		probe_evaluator(loop);
 		break;
 	case PORT_READ_TIMETABLE:
 		read_timetable(loop, action);
@@ -96,6 +96,7 @@ static void carry_out(struct loop *loop, const struct port_action *action)
 		break;
 	case PORT_PASS_TIMETABLE:
 		key_watch_on_port(&loop->key_watch, action->timetable.port);
+		loop->has_timetable = true;
 		break;
 	case PORT_ADD_PADS:
 	case PORT_PASS_VACATED:
@@ -202,7 +203,7 @@ static void leave(struct loop *loop)
 	perch_feed_end(loop->client);
 
 	loop->must_leave = false;
-	loop->head_request = loop->rules_request = 0;
+	loop->probe_request = loop->rules_request = 0;
 	loop->port_reader.request = 0;
 	loop->port_reader.is_proved = false;
 	memset(loop->is_unsent, 0, sizeof(loop->is_unsent));
@@ -221,17 +222,23 @@ static const char *text_of(const struct perch_event *event)
 	return event->failure != NULL ? event->failure->text : NULL;
 }
 
-static void on_head(struct loop *loop, const struct perch_event *event)
+static void on_probe(struct loop *loop, const struct perch_event *event)
 {
-	struct port_event head = {.type = PORT_HEAD, .err = event->err};
+	struct port_event probe = {.type = PORT_PROBE, .err = event->err};
 
-	if (event->type == PERCH_EVENT_HEAD) {
-		head.block.height = event->head->final_height;
+	if (event->type == PERCH_EVENT_HISTORY)
+		probe.block.height = event->history->as_of.height;
+	loop->probe_request = 0;
+	step(loop, probe);
+}
+
+/* Process an answer to a heartbeat, or about a destination. */
+static void on_voter(struct loop *loop, const struct port_event *answer)
+{
+	if (answer->type == PORT_LEASE)
 		loop->is_unadmitted = false;
-	}
-	loop->is_unadmitted |= event->err == PERCH_ERR_ROLE;
-	loop->head_request = 0;
-	step(loop, head);
+	step(loop, *answer);
+	perch_note_height(loop->client, loop->port.view.newest);
 }
 
 static void on_timetable(struct loop *loop, const struct perch_event *event)
@@ -306,6 +313,7 @@ static void on_node(struct loop *loop, const struct perch_event *event)
 	step(loop,
 		(struct port_event){.type = PORT_LINK,
 			.err = has_lied ? event->err : PERCH_OK,
+			.is_evaluator = is_evaluator,
 			.evaluator_count = perch_evaluator_count(loop->client),
 			.evaluator = event->evaluator});
 }
@@ -332,7 +340,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 		return;
 	if (heartbeats_on_event(
 		    &loop->heartbeats, loop->client, event, &answer)) {
-		step(loop, answer);
+		on_voter(loop, &answer);
 		return;
 	}
 	if (other_halves_on_event(&loop->other_halves, loop->client, event,
@@ -341,8 +349,8 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 			loop->port_reader.port, loop->port.clock.now))
 		return;
 
-	if (answers(event, loop->head_request))
-		on_head(loop, event);
+	if (answers(event, loop->probe_request))
+		on_probe(loop, event);
 	else if (answers(event, loop->port_reader.request))
 		on_timetable(loop, event);
 	else if (answers(event, loop->rules_request))
@@ -372,9 +380,11 @@ static void watch_key(struct loop *loop)
 	struct key_watch *watch = &loop->key_watch;
 	enum key_fault fault = watch->verdict;
 
-	if (!pace_is_idle(&port->view.pace, port->clock.read.monotonic) ||
-		loop->head_request != 0)
-		key_watch_step(watch, loop->client, port->clock.now);
+	bool may_lack_right = fault != KEY_IN_ORDER || watch->is_contradicted ||
+			      port->duty.tenure.is_refused;
+	if ((loop->has_timetable || may_lack_right) &&
+		key_watch_step(watch, loop->client, port->clock.now))
+		loop->has_timetable = false;
 
 	if (fault == KEY_IN_ORDER && loop->is_unadmitted &&
 		!core_is_synced(&port->core))

@@ -19,7 +19,7 @@ struct loop {
 	struct port_actions actions;
 
 	/* The open queries, or 0. */
-	uint64_t head_request, rules_request;
+	uint64_t probe_request, rules_request;
 	struct port_reader port_reader; /* the timetable and its proof */
 	bool is_unsent[PORT_RULES + 1]; /* this event must answer a query */
 	struct block_reader block_reader;
@@ -36,7 +36,8 @@ struct loop {
 	time_ms disk_at;   /* when to check the disk next */
 	bool has_disk_fault;
 	struct key_watch key_watch;
-	bool is_unadmitted;       /* the nodes refuse the key */
+	bool has_timetable; /* one has come since the key was last checked */
+	bool is_unadmitted; /* the nodes refuse the key */
 	enum key_fault key_fault; /* as last reported */
 };
 

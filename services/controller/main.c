@@ -289,6 +289,7 @@ static struct perch *open_client(size_t *evaluator_count)
 		fprintf(stderr, "%s: %s\n", options.program, why);
 		exit(EXIT_USAGE);
 	}
+	perch_save_data(client);
 	prefer(client);
 	*evaluator_count = config.evaluator_count;
 	return client;

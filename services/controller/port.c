@@ -10,7 +10,8 @@ void port_start(struct port_logic *port, const struct port_config *config,
 {
 	const struct interlock_record *record = &config->interlock->record;
 	struct view_config view = {config->evaluator_count,
-		config->takes_timetable ? DRIVER_AHEAD_MS : READING_AHEAD_MS,
+		config->takes_timetable ? DRIVER_AHEAD_MS + READING_MS
+					: READING_AHEAD_MS,
 		config->core.journal->seen_height};
 
 	port->config = *config;

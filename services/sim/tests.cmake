@@ -45,7 +45,7 @@ sim_test(missions ci --missions 600 --seed 1)
 sim_test(missions_sanitized "ci;sanitized" --missions 100 --seed 7)
 # A search for a planted bug ends with the first seed that finds it.
 sim_test(planted_flights "ci;busy" --plant-all --seconds 0 --seed 181 --seeds 200)
-sim_test(planted_pads ci --flights 3000 --plant-all --rough --seed 1)
+sim_test(planted_pads ci --flights 10000 --plant-all --rough --seed 1)
 sim_test(planted_raft "ci;busy" --plant-all --no-sky --seed 1120 --seeds 200)
 sim_test(planted_bft "ci;busy" --plant-all --no-sky --engine bft
 	--seed 583 --seeds 200)

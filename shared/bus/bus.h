@@ -88,6 +88,9 @@ MUST_CHECK enum err bus_bind(struct bus *bus, struct bus_socket **out,
  * server's Ed25519 key. */
 MUST_CHECK enum err bus_connect(struct bus *bus, struct bus_socket **out,
 	enum bus_kind kind, const char *endpoint, const struct key *server);
+/* Let the BUS_REQUEST_CLIENT sockets that are opened from now on send no pings.
+ * The caller then has to notice a dead connection by a missing answer. */
+void bus_omit_pings(struct bus *bus);
 void bus_drop(struct bus *bus, struct bus_socket **socket);
 
 /* State of the connection of a client socket. The bus reconnects after every

@@ -47,6 +47,7 @@ struct bus {
 	struct handshake_failures failures;
 	struct handshake_limiter limiter; /* at the socket for other nodes */
 	struct names names;
+	bool omits_pings; /* see bus_omit_pings */
 };
 
 struct bus_socket {

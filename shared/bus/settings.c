@@ -173,11 +173,19 @@ void *settings_socket(
 		return NULL; /* no file descriptor left */
 	for (size_t i = 0; i < SETTINGS; i++) {
 		int64_t value = settings[i].values[kind];
+		if (settings[i].option == ZMQ_HEARTBEAT_IVL &&
+			kind == BUS_REQUEST_CLIENT && bus->omits_pings)
+			value = 0;
 		if (value != NONE)
 			apply(socket, &settings[i], value);
 	}
 	apply_curve(socket, bus, kind, server_curve);
 	return socket;
+}
+
+void bus_omit_pings(struct bus *bus)
+{
+	bus->omits_pings = true;
 }
 
 void settings_allow_ipv6(void *socket)

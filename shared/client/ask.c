@@ -257,15 +257,6 @@ enum perch_err perch_ask_any_head(struct perch *client, uint64_t *request)
 	return err;
 }
 
-enum perch_err perch_ask_height(struct perch *client, uint64_t *request)
-{
-	enum perch_err err = perch_ask_head(client, true, request);
-
-	if (err == PERCH_OK)
-		request_find(client, *request)->takes_height = true;
-	return err;
-}
-
 enum perch_err perch_ask_blocks(struct perch *client, uint64_t from,
 	unsigned blocks_max, uint64_t *request)
 {
@@ -390,16 +381,26 @@ static enum perch_err ask_one_evaluator(struct perch *client,
 	return ask_send(client, pending, request);
 }
 
-enum perch_err perch_probe_evaluator(
-	struct perch *client, unsigned evaluator, uint64_t *request)
+/* The history of no operator: the smallest answer that has a height. */
+static struct view probe_of(struct perch *client)
 {
 	static const struct key nobody;
 
+	return ENCODE(client, history_query,
+		.wallet = view_of(&nobody, sizeof(nobody)));
+}
+
+enum perch_err perch_probe_evaluator(
+	struct perch *client, unsigned evaluator, uint64_t *request)
+{
 	return ask_one_evaluator(client, evaluator, MESSAGE_HISTORY_QUERY,
-		MESSAGE_HISTORY,
-		ENCODE(client, history_query,
-			.wallet = view_of(&nobody, sizeof(nobody))),
-		request);
+		MESSAGE_HISTORY, probe_of(client), request);
+}
+
+enum perch_err perch_probe_evaluators(struct perch *client, uint64_t *request)
+{
+	return ask(client, EVALUATOR, MESSAGE_HISTORY_QUERY, MESSAGE_HISTORY,
+		probe_of(client), request);
 }
 
 enum perch_err perch_ask_flight_log(struct perch *client,

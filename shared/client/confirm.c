@@ -319,8 +319,6 @@ enum head_verdict confirm_head(struct perch *client, struct request *request,
 	}
 	head->height = head->final_height = height;
 	head->time = (int64_t)nth_lowest(claims, all, CLAIM_TIME, needed);
-	if (request->takes_height && count_of(all) >= 2 * needed - 1)
-		return HEAD_CONFIRMED;
 	return HEAD_NEEDS_CERTIFICATE;
 }
 

@@ -14,12 +14,18 @@
 #include "client/internal.h"
 #include "client/subscription.h"
 #include "clock/clock.h"
+#include "contract/readiness/lease_book.h"
 #include "inet/endpoint.h"
 #include "ledger/envelope.h"
 #include "po/po.h"
 
 /* libzmq needs that many to connect. */
 enum { HANDSHAKE_ROUND_TRIPS = 5 };
+
+/* A node may waste 100 kB an hour, and 256 kB at once. */
+enum { WASTE_MS_PER_BYTE = 36, WASTE_BURST_MS = 256000 * WASTE_MS_PER_BYTE };
+/* A handshake, and the queries and heartbeats that a new connection causes. */
+enum { CONNECTION_BYTES = 6000 };
 
 /* A connection may carry this many more answers than requests. */
 enum { SURPLUS_ANSWERS_MAX = 64 };
@@ -47,6 +53,49 @@ void conns_forget_leader(struct perch *client, unsigned txs_before_search)
 	client->txs_before_search = txs_before_search;
 }
 
+/* The others must agree on who has the lease, or a liar among them could
+ * withhold the grant that completes a quorum. */
+static bool others_are_quorum(
+	const struct perch *client, const struct conn *conn)
+{
+	uint64_t by_holder[HOLDER_OTHER + 1] = {0};
+
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		const struct conn *other = &client->conns[i];
+
+		if (other->is_current && other != conn)
+			by_holder[other->holder] |= UINT64_C(1) << i;
+	}
+	return conns_are_quorum(client, by_holder[HOLDER_NOBODY]) ||
+	       conns_are_quorum(client, by_holder[HOLDER_SENDER]) ||
+	       conns_are_quorum(client, by_holder[HOLDER_OTHER]);
+}
+
+/* Return the time before which the client does without this node, or 0. */
+static time_ms spared_until(const struct perch *client, const struct conn *conn)
+{
+	return conn->wasted_until > WASTE_BURST_MS &&
+			       others_are_quorum(client, conn)
+		       ? conn->wasted_until - WASTE_BURST_MS
+		       : 0;
+}
+
+/* A leaky bucket: it is empty at the time `wasted_until`. A node that was
+ * needed for long owes no more than twice the burst. */
+bool conn_waste(struct perch *client, struct conn *conn, size_t bytes)
+{
+	time_ms now = clock_monotonic();
+
+	if (!client->saves_data || conn->index >= (int)client->net.node_count)
+		return false;
+	if (conn->wasted_until < now)
+		conn->wasted_until = now;
+	conn->wasted_until = earliest(
+		conn->wasted_until + (time_ms)bytes * WASTE_MS_PER_BYTE,
+		now + 2 * WASTE_BURST_MS);
+	return now < spared_until(client, conn);
+}
+
 void conn_fail(
 	struct perch *client, struct conn *conn, enum err err, const char *why)
 {
@@ -54,6 +103,9 @@ void conn_fail(
 
 	if (conn->state == PERCH_UP || conn->err != err)
 		conn->event_due = true;
+	if (conn_is_open(conn) || err != ERR_UNREACHABLE)
+		(void)conn_waste(client, conn, CONNECTION_BYTES);
+	conn->is_current = false;
 	bus_drop(client->bus, &conn->request_socket);
 	conn->state = PERCH_DOWN;
 	conn->err = err;
@@ -344,6 +396,22 @@ static void connect_more(struct perch *client, time_ms now)
 	}
 }
 
+static time_ms reconnect_at(const struct perch *client, const struct conn *conn)
+{
+	time_ms until = spared_until(client, conn);
+
+	return until > conn->retry_at ? until : conn->retry_at;
+}
+
+/* A node that is needed gets a new allowance. Otherwise a liar could make the
+ * client drop an honest node again and again, for the cost of reconnecting. */
+static void reconnect(struct perch *client, struct conn *conn)
+{
+	if (!others_are_quorum(client, conn))
+		conn->wasted_until = 0;
+	conn_open(client, conn);
+}
+
 void conns_tick(struct perch *client, time_ms now)
 {
 	connect_more(client, now);
@@ -360,8 +428,8 @@ void conns_tick(struct perch *client, time_ms now)
 			connecting_tick(client, conn, now);
 			break;
 		case PERCH_DOWN:
-			if (now >= conn->retry_at)
-				conn_open(client, conn);
+			if (now >= reconnect_at(client, conn))
+				reconnect(client, conn);
 			break;
 		}
 	}
@@ -380,7 +448,8 @@ time_ms conns_deadline(const struct perch *client, time_ms now)
 				deadline = earliest(deadline,
 					conn->since + CLIENT_REACH_MS);
 		} else if (conn->state == PERCH_DOWN)
-			deadline = earliest(deadline, conn->retry_at);
+			deadline =
+				earliest(deadline, reconnect_at(client, conn));
 	}
 	return deadline;
 }
@@ -681,12 +750,27 @@ static struct view bundle_of(
 	return view_of(client->scratch, size);
 }
 
+static enum err send_requests(struct perch *client, struct conn *conn,
+	struct request *const *requests, size_t count)
+{
+	struct request *first = requests[0];
+	struct view frames[2] = {
+		view_of(&first->id, sizeof(first->id)), frame_of(first)};
+
+	if (first->query.type == MESSAGE_HEARTBEAT) {
+		memcpy(first->query.frame, &first->id, sizeof(first->id));
+		return bus_send(conn->request_socket, &frames[1], 1);
+	}
+	if (count > 1)
+		frames[1] = bundle_of(client, requests, count);
+	return bus_send(conn->request_socket, frames, 2);
+}
+
 void conns_send_together(struct perch *client, struct request *const *requests,
 	size_t count, time_ms now)
 {
 	struct request *first = requests[0];
 	struct conn *conn = conn_choose(client, first, now);
-	struct view frames[2];
 
 	if (conn == NULL && first->checking) {
 		request_cancel_check(client, first);
@@ -695,10 +779,7 @@ void conns_send_together(struct perch *client, struct request *const *requests,
 	if (conn == NULL)
 		return;
 
-	frames[0] = view_of(&first->id, sizeof(first->id));
-	frames[1] = count == 1 ? frame_of(first)
-			       : bundle_of(client, requests, count);
-	enum err err = bus_send(conn->request_socket, frames, 2);
+	enum err err = send_requests(client, conn, requests, count);
 	if (err != ERR_OK && err != ERR_BUSY) {
 		conn_fail(client, conn, ERR_UNREACHABLE,
 			"the connection was lost");

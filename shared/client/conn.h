@@ -29,6 +29,7 @@ struct conn_feed {
 	uint64_t final_height; /* a block that was final before the query */
 	bool has_answered;     /* since it was last chosen */
 	time_ms retry_at;      /* do not choose it before this time */
+	size_t cost; /* bytes that it has caused since it was chosen */
 };
 
 struct conn {
@@ -50,6 +51,9 @@ struct conn {
 	time_ms backoff;
 	time_ms avoid_until; /* prefer other nodes until this time */
 	time_ms received_at; /* time of the last answer from the node */
+	bool is_current; /* a majority has confirmed the node's last `lease` */
+	uint8_t holder;  /* lease.holder, but at most HOLDER_OTHER */
+	time_ms wasted_until; /* see conn_waste */
 	unsigned in_flight;
 	unsigned answers_left; /* messages that the node may still send */
 	struct conn_feed feed;
@@ -76,6 +80,11 @@ void conn_fail(
  * Retry later, and prefer other nodes for CLIENT_AVOID_MS. */
 void conn_distrust(
 	struct perch *client, struct conn *conn, enum err err, const char *why);
+/* Count bytes that a node has cost a client with `saves_data` in vain. Return
+ * true if it has used up its allowance, and a quorum of the others is current
+ * and agrees on the lease. Such a node is not connected again while both hold.
+ */
+bool conn_waste(struct perch *client, struct conn *conn, size_t bytes);
 /* Prefer other nodes until this time, at least. The connection stays. */
 void conn_avoid(struct conn *conn, time_ms until);
 /* True if these nodes, one bit each, are a quorum of the voters. */

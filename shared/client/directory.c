@@ -282,7 +282,8 @@ static time_ms ask_at(const struct perch *client, const struct conn *conn)
 		return list->asked_at + earliest(list->pause_ms, OUTAGE_MS);
 	if (self->failed != 0 || !list->is_answered)
 		return list->asked_at + list->pause_ms;
-	return list->asked_at + REFRESH_MS;
+	return list->asked_at +
+	       (client->saves_data ? CLIENT_SAVING_MS : REFRESH_MS);
 }
 
 static void ask(struct perch *client, struct conn *conn, time_ms now)

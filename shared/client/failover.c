@@ -108,6 +108,13 @@ void perch_forget_heights(struct perch *client)
 	self->final_height = self->coming_height = self->due_height = 0;
 }
 
+void perch_note_height(struct perch *client, uint64_t height)
+{
+	if (height > client->failover.final_height)
+		client->failover.final_height = height;
+	advance_due_height(&client->failover, clock_monotonic());
+}
+
 void failover_on_event(
 	struct perch *client, const struct perch_event *event, time_ms now)
 {

@@ -9,6 +9,11 @@
  * A node that has just started has no feed for the blocks before. It does not
  * count as serving then. But it is asked for the later blocks until enough
  * others serve, because it may be the only honest node that sends a stop.
+ *
+ * A controller's queries wait for minutes, so its leases must show a node that
+ * is cut off. A node could also waste its data with the blocks of other ports.
+ * So the nodes take turns of equal cost, and a liar costs no more than the
+ * port's real events do.
  */
 #include "client/feed.h"
 
@@ -28,7 +33,9 @@ enum {
 	WAIT_MS = 30000,
 	STALL_MS = 2000,
 	RETRY_MS = 1000,
-	GAPS_MAX = 2, /* for each time that a node is chosen */
+	TURN_BYTES = 512 * 1024,
+	READ_BYTES = 16 * 1024, /* the read that a block causes */
+	GAPS_MAX = 2,           /* for each time that a node is chosen */
 };
 
 /* ---- starting and ending a feed ---- */
@@ -96,13 +103,12 @@ void perch_feed_skip(struct perch *client, uint64_t height)
 {
 	if (height >= client->feed.next &&
 		block_is_possible(height, clock_wall()))
-		client->feed.reported_next = client->feed.next = height + 1;
+		client->feed.next = height + 1;
 }
 
 void perch_feed_watch(struct perch *client, int64_t since)
 {
 	client->feed.since = since;
-	client->feed.reported_next = client->feed.next;
 }
 
 bool perch_feed_is_alone(const struct perch *client)
@@ -110,13 +116,6 @@ bool perch_feed_is_alone(const struct perch *client)
 	const struct client_feed *feed = &client->feed;
 
 	return feed->delivered > 0 && feed->is_alone[feed->delivered - 1];
-}
-
-uint64_t perch_feed_covered(const struct perch *client)
-{
-	uint64_t next = client->feed.reported_next;
-
-	return next > 0 ? next - 1 : 0;
 }
 
 /* ---- choosing and asking nodes ---- */
@@ -134,7 +133,8 @@ static void give_up(struct perch *client, struct conn *conn, enum err err,
 static void ask(struct perch *client, struct conn *conn, time_ms now)
 {
 	const struct client_feed *feed = &client->feed;
-	time_ms wait_ms = conn->feed.has_answered ? WAIT_MS : 0;
+	time_ms longest = client->saves_data ? CLIENT_SAVING_MS : WAIT_MS;
+	time_ms wait_ms = conn->feed.has_answered ? longest : 0;
 	size_t key_size = feed->port[0] == '\0' ? sizeof(feed->company) : 0;
 	struct request *request;
 	enum err err = request_new(client, &request, REQUEST_FEED,
@@ -170,8 +170,22 @@ static bool has_gap(const struct perch *client, const struct conn *conn)
 	return conn->feed.first > client->feed.next;
 }
 
-/* Return the nodes that serve the feed, and have covered the blocks below
- * `next`: one bit each. */
+/* Return the nodes that serve the feed, one bit each. */
+static uint64_t serving_nodes(const struct perch *client)
+{
+	uint64_t nodes = 0;
+
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		const struct conn *conn = &client->conns[i];
+
+		if (conn->feed.has_answered && !has_gap(client, conn))
+			nodes |= UINT64_C(1) << i;
+	}
+	return nodes;
+}
+
+/* Return the nodes that have covered the blocks below `next`, in this turn or
+ * in their last one: one bit each. */
 static uint64_t nodes_at(const struct perch *client, uint64_t next)
 {
 	uint64_t nodes = 0;
@@ -179,8 +193,7 @@ static uint64_t nodes_at(const struct perch *client, uint64_t next)
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		const struct conn *conn = &client->conns[i];
 
-		if (conn->feed.has_answered && conn->feed.next >= next &&
-			!has_gap(client, conn))
+		if (conn->feed.next >= next && !has_gap(client, conn))
 			nodes |= UINT64_C(1) << i;
 	}
 	return nodes;
@@ -189,7 +202,7 @@ static uint64_t nodes_at(const struct perch *client, uint64_t next)
 /* If `wanted` nodes serve the feed, stop asking all others. */
 static void drop_surplus(struct perch *client, size_t wanted)
 {
-	uint64_t serving = nodes_at(client, 0);
+	uint64_t serving = serving_nodes(client);
 
 	if ((size_t)__builtin_popcountll(serving) < wanted)
 		return;
@@ -203,9 +216,28 @@ static void drop_surplus(struct perch *client, size_t wanted)
 	}
 }
 
+/* Return the nodes, one bit each, that the feed may use. If `wanted` voters are
+ * current by their leases, it uses no others. */
+static uint64_t usable_nodes(const struct perch *client, size_t wanted)
+{
+	uint64_t voters = 0, current = 0;
+
+	for (size_t i = 0; i < client->net.node_count; i++) {
+		const struct conn *conn = &client->conns[i];
+
+		if (!is_voter(client, conn))
+			continue;
+		voters |= UINT64_C(1) << i;
+		if (conn->is_current)
+			current |= UINT64_C(1) << i;
+	}
+	return (size_t)__builtin_popcountll(current) >= wanted ? current
+							       : voters;
+}
+
 /* Give up the nodes that have failed. Return how many are still asked, and have
  * no gap. */
-static size_t drop_failed(struct perch *client, time_ms now)
+static size_t drop_failed(struct perch *client, uint64_t usable, time_ms now)
 {
 	size_t count = 0;
 
@@ -214,7 +246,7 @@ static size_t drop_failed(struct perch *client, time_ms now)
 
 		if (conn->feed.request_id == 0)
 			continue;
-		if (conn->state != PERCH_UP || !is_voter(client, conn))
+		if (conn->state != PERCH_UP || (usable >> i & 1) == 0)
 			give_up(client, conn, ERR_UNREACHABLE, 0, now);
 		else if (request_find(client, conn->feed.request_id) == NULL)
 			give_up(client, conn, ERR_TIMEOUT, CLIENT_AVOID_MS,
@@ -228,24 +260,29 @@ static size_t drop_failed(struct perch *client, time_ms now)
 static void choose_nodes(struct perch *client, time_ms now)
 {
 	size_t wanted = confirm_count(client) < 2 ? 2 : confirm_count(client);
-	size_t count = drop_failed(client, now);
+	uint64_t usable = usable_nodes(client, wanted);
+	size_t count = drop_failed(client, usable, now);
+	size_t first = client->prefer + client->feed.turn;
 	uint64_t useless = 0;
 
 	for (size_t i = 0; i < client->net.node_count && count < wanted; i++) {
-		size_t index = (client->prefer + i) % client->net.node_count;
+		size_t index = (first + i) % client->net.node_count;
 		struct conn *conn = &client->conns[index];
 		bool is_free = conn->feed.request_id == 0 &&
 			       now >= conn->feed.retry_at &&
-			       is_voter(client, conn);
+			       (usable >> index & 1) != 0;
 
 		if (is_free && conn->state != PERCH_UP)
 			continue;
 		useless |= UINT64_C(1) << index;
 		if (!is_free)
 			continue;
-		conn->feed.next = client->feed.next;
+		if (conn->feed.next < client->feed.next)
+			conn->feed.next = client->feed.next;
 		ask(client, conn, now);
 		count++;
+		if (client->saves_data)
+			client->feed.turn = first - client->prefer + i + 1;
 	}
 
 	if (count < wanted) /* connect to another node, if there is one */
@@ -384,6 +421,16 @@ static void advance(struct perch *client)
 	}
 }
 
+/* The node keeps its position. Otherwise a liar that stays behind would make
+ * each new turn repeat the same blocks, and never reach the newest one. */
+static void end_turn(struct perch *client, struct conn *conn)
+{
+	uint64_t next = has_gap(client, conn) ? 0 : conn->feed.next;
+
+	release(client, conn);
+	conn->feed.next = next;
+}
+
 static enum err refusal_of(struct view body)
 {
 	struct refused refused;
@@ -411,8 +458,13 @@ void feed_on_answer(struct perch *client, struct conn *conn,
 		err = take_answer(client, conn, envelope->body, is_early);
 	if (err == ERR_OK) {
 		conn->feed.has_answered = true;
+		conn->feed.cost +=
+			envelope->body.size + READ_BYTES * client->feed.count;
 		advance(client);
-		ask(client, conn, now);
+		if (client->saves_data && conn->feed.cost >= TURN_BYTES)
+			end_turn(client, conn);
+		else
+			ask(client, conn, now);
 		return;
 	}
 
@@ -473,7 +525,7 @@ static bool report_state(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
 	struct client_feed *feed = &client->feed;
-	bool is_served = are_enough(client, nodes_at(client, 0));
+	bool is_served = are_enough(client, serving_nodes(client));
 
 	if (is_served)
 		feed->stall_at = 0;
@@ -507,11 +559,6 @@ bool feed_tick(struct perch *client, struct perch_event *event, time_ms now)
 		return false;
 	if (feed->delivered < feed->count) {
 		deliver(client, event);
-		return true;
-	}
-	if (feed->since != 0 && feed->reported_next != feed->next) {
-		feed->reported_next = feed->next;
-		event->type = PERCH_EVENT_WAKE;
 		return true;
 	}
 	choose_nodes(client, now);

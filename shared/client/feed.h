@@ -22,7 +22,6 @@ struct client_feed {
 	uint64_t next; /* an honest node has covered the blocks below this */
 	/* see perch_feed_watch; `since` 0: it was not called */
 	time_ms since;
-	uint64_t reported_next;
 	/* a ring of the last blocks that were accepted, and who sent each */
 	struct hash seen[FEED_SEEN_MAX];
 	uint64_t senders[FEED_SEEN_MAX];
@@ -32,7 +31,9 @@ struct client_feed {
 	struct view blocks[FEED_BLOCKS_MAX];
 	bool is_alone[FEED_BLOCKS_MAX];
 	size_t count, delivered;
-	int source; /* index of their node */
+	int source;  /* index of their node */
+	size_t turn; /* the next node to choose, counted from the preferred one
+		      */
 	/* as last reported by PERCH_EVENT_FEED_STATE; neither at first */
 	bool is_served, is_stalled;
 	bool has_gap;     /* the reported stall was for blocks without a feed */

@@ -11,6 +11,12 @@
  * requests: a process has only one bus. */
 struct bus *perch_bus(const struct perch *client);
 
+/* Save data, for a port's controller. Call this before the first request. The
+ * caller must send heartbeats (voters.h), and probe the evaluators: those alone
+ * show a dead connection or a useless feed. The client then sends no pings, and
+ * repeats its own queries only every 10 minutes. */
+void perch_save_data(struct perch *client);
+
 /* Return the value of perch_set_timeout. */
 int64_t perch_timeout_of(const struct perch *client);
 /* Drop a request if it is open. A transaction can still take effect. */
@@ -57,6 +63,8 @@ void perch_announce(struct perch *client, const struct endpoint *address);
  * PERCH_EVENT_HISTORY. */
 enum perch_err perch_probe_evaluator(
 	struct perch *client, unsigned evaluator, uint64_t *request);
+/* The same with failover: it fails only if no evaluator answers. */
+enum perch_err perch_probe_evaluators(struct perch *client, uint64_t *request);
 /* Return the index of the node that has this name, or -1. */
 int perch_node_named(const struct perch_network *network, const char *name);
 
@@ -71,9 +79,6 @@ bool perch_has_honest(const struct perch *client, uint64_t nodes);
 /* Like perch_ask_head, but report the first answer without confirming it. This
  * is for a caller that compares the nodes' heads itself. */
 enum perch_err perch_ask_any_head(struct perch *client, uint64_t *request);
-/* Like perch_ask_head with `fresh`, but only `final_height` of the answer is
- * confirmed. If the nodes' heads differ, this saves a round trip. */
-enum perch_err perch_ask_height(struct perch *client, uint64_t *request);
 
 /* Ask the evaluator for the names that are nearest to a typed one:
  * PERCH_EVENT_NAMES. */
@@ -112,15 +117,14 @@ bool perch_is_fetching(const struct perch *client);
  * restored from a backup. */
 bool perch_is_rolled_back(const struct perch *client);
 
-/* Call this after perch_feed_port, for two more things. PERCH_EVENT_WAKE comes
- * when perch_feed_covered has grown. And a block before the time `since`, which
- * a restore may have lost, comes again when enough nodes have sent it to
+/* Call this after perch_feed_port. A block before the time `since`, which a
+ * restore may have lost, then comes again when enough nodes have sent it to
  * include an honest one. Until then, perch_feed_is_alone is true after it. */
 void perch_feed_watch(struct perch *client, int64_t since);
 bool perch_feed_is_alone(const struct perch *client);
-/* Return the height up to which the feed has delivered all that an honest node
- * has sent, or was told to skip. */
-uint64_t perch_feed_covered(const struct perch *client);
+/* State that the block at this height is final. An evaluator that lacks it a
+ * moment later is left for the next one. */
+void perch_note_height(struct perch *client, uint64_t height);
 /* After a restore, stop expecting the lost blocks of nodes and evaluators. */
 void perch_forget_heights(struct perch *client);
 

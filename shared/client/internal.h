@@ -47,6 +47,7 @@ enum {
 	CLIENT_RETRY_MS = 50,      /* default delay before a retry */
 	CLIENT_SILENT_MS = 3500,   /* limit for the silence of a publisher */
 	CLIENT_POLL_MS = 2000,     /* interval of queries for new blocks */
+	CLIENT_SAVING_MS = 600000, /* between own queries, with saves_data */
 	CLIENT_INDEX_BITS = 16,
 	CLIENT_REQUESTS_OWN = 6,   /* entries for the client's own requests */
 	CLIENT_WATCHED_MAX = 1024, /* maximum number of watched transactions */
@@ -94,6 +95,7 @@ struct perch {
 	unsigned chain;
 	bool prove;
 	bool follows_lazily; /* the stream subscribes to no node */
+	bool saves_data;     /* see perch_save_data */
 	struct failover failover;
 	struct client_directory directory;
 	unsigned conns_max;

@@ -124,7 +124,8 @@ static void search_end(struct perch *client, time_ms now)
 	struct member_search *search = &client->member_search;
 	bool soon = search->seen_height > client->net.changed;
 	bool is_unconfirmed = search->shown > 0;
-	time_ms pause = is_unconfirmed ? RESET_MS : SEARCH_MS;
+	time_ms routine = client->saves_data ? CLIENT_SAVING_MS : SEARCH_MS;
+	time_ms pause = is_unconfirmed ? RESET_MS : routine;
 
 	client->net.settled = !soon && is_enough(client, search->unchanged);
 	search_clear(client);

@@ -25,6 +25,8 @@ enum { EMPTY_MS = 5 };
  * and the caller get their turn. A node can publish faster than we verify. */
 enum { PUBLISHED_PER_TURN = 64 };
 
+enum { LEASE_FRAME_BYTES = 100 }; /* a lease of this release takes about 40 */
+
 static void event_clear(struct perch_event *event)
 {
 	memset(event, 0, sizeof(*event));
@@ -177,6 +179,18 @@ static bool inbox_read(
 	return false;
 }
 
+/* Open the frames of an answer. In both forms, they begin with its id. */
+static enum err frames_open(const struct perch *client, const struct conn *conn,
+	struct envelope *out, const struct bus_message *message)
+{
+	if (message->frame_count == 1)
+		return compact_open(out, message->frames[0], &conn->key);
+	if (message->frame_count != 2 ||
+		message->frames[0].size != REQUEST_ID_SIZE)
+		return ERR_LENGTH;
+	return reply_open(client, conn, out, message->frames[1]);
+}
+
 static bool reply_read(struct perch *client, struct conn *conn,
 	const struct bus_message *message, struct perch_event *event,
 	time_ms now)
@@ -186,9 +200,7 @@ static bool reply_read(struct perch *client, struct conn *conn,
 	enum err err;
 
 	conn->received_at = now;
-	err = message->frame_count == 2 && message->frames[0].size == sizeof(id)
-		      ? reply_open(client, conn, &envelope, message->frames[1])
-		      : ERR_LENGTH;
+	err = frames_open(client, conn, &envelope, message);
 	if (err == ERR_OK && envelope.type == MESSAGE_BUNDLE)
 		err = inbox_open_bundle(
 			&client->inbox, &conn->key, envelope.body);
@@ -209,7 +221,8 @@ static bool reply_read(struct perch *client, struct conn *conn,
 			conn_on_hello(client, conn, &envelope, now);
 		return false;
 	}
-	if (prove_share_answer(client, conn, id, message->frames[1]))
+	if (message->frame_count == 2 &&
+		prove_share_answer(client, conn, id, message->frames[1]))
 		return inbox_read(client, event, now);
 	return reply_handle(client, conn, id, &envelope, event, now);
 }
@@ -219,6 +232,32 @@ static bool may_have_message(const struct perch *client,
 {
 	return socket != NULL &&
 	       (!bus_is_empty(socket) || now >= client->waited_at + EMPTY_MS);
+}
+
+/* Return the bytes of a message that a port's events do not explain. A node can
+ * pad a lease or a list, refuse at length, or answer no open request. The feed
+ * has its own limit. */
+static size_t wasted_by(struct perch *client, const struct conn *conn,
+	const struct bus_message *message)
+{
+	const struct request *pending = NULL;
+	size_t size = 0;
+	uint64_t id;
+
+	for (size_t i = 0; i < message->frame_count; i++)
+		size += message->frames[i].size;
+	if (message->frame_count == 2 &&
+		message->frames[0].size == sizeof(id)) {
+		memcpy(&id, message->frames[0].data, sizeof(id));
+		pending = request_find(client, id);
+	}
+
+	bool is_wanted = pending != NULL && pending->node == conn->index &&
+			 pending->query.type != MESSAGE_HEARTBEAT &&
+			 (pending->purpose == REQUEST_USER ||
+				 pending->purpose == REQUEST_FEED);
+	return is_wanted || size < LEASE_FRAME_BYTES ? 0
+						     : size - LEASE_FRAME_BYTES;
 }
 
 /* Read a node's answers until one gives an event. Their queue has no limit
@@ -244,6 +283,14 @@ static bool receive_answer(struct perch *client, struct conn *conn,
 			return false;
 		}
 		conn->answers_left--;
+		if (client->saves_data &&
+			conn_waste(client, conn,
+				wasted_by(client, conn, &message))) {
+			conn_distrust(client, conn, ERR_FULL,
+				"the node sends more data than it was asked "
+				"for; doing without it for a while");
+			return false;
+		}
 		if (reply_read(client, conn, &message, event, now))
 			return true;
 	}

@@ -243,6 +243,23 @@ void perch_change_key(struct perch *client, const struct keypair *pair)
 	}
 }
 
+/* perch_open has begun to connect, with sockets that would send pings. */
+void perch_save_data(struct perch *client)
+{
+	client->saves_data = true;
+	bus_omit_pings(client->bus);
+
+	for (size_t i = 0; i < client->conn_count; i++) {
+		struct conn *conn = &client->conns[i];
+
+		if (conn->state != PERCH_CONNECTING)
+			continue;
+		conn_close(client, conn);
+		conn->state = PERCH_IDLE;
+		conn_open(client, conn);
+	}
+}
+
 void perch_set_timeout(struct perch *client, int64_t timeout_ms)
 {
 	if (timeout_ms > 0)

@@ -34,7 +34,8 @@ static struct request *find_free_entry(struct perch *client)
 	return NULL;
 }
 
-/* Encode a query in its envelope. `body` is copied. */
+/* Encode a query in its envelope, or a heartbeat in a compact frame. `body` is
+ * copied. */
 static enum err query_encode(const struct perch *client,
 	struct encoded_query *out, uint8_t type, uint8_t answer_type,
 	struct view body)
@@ -43,8 +44,12 @@ static enum err query_encode(const struct perch *client,
 	uint8_t *frame = malloc(size);
 
 	CHECK(frame != NULL);
-	size = envelope_build(frame, size, (enum message_type)type, body,
-		&client->pair, &client->network);
+	if (type == MESSAGE_HEARTBEAT) /* conn.c fills in the id */
+		size = compact_build(frame, size,
+			(const uint8_t[REQUEST_ID_SIZE]){0}, type, body);
+	else
+		size = envelope_build(frame, size, (enum message_type)type,
+			body, &client->pair, &client->network);
 	if (size == 0) {
 		free(frame);
 		return ERR_LENGTH;

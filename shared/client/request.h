@@ -73,7 +73,6 @@ struct request {
 	struct claims
 		*claims;      /* unproved answers (confirm.c), or NULL; owned */
 	bool takes_any_head;  /* see perch_ask_any_head */
-	bool takes_height;    /* see perch_ask_height */
 	uint32_t expired;     /* number of ERR_EXPIRED answers */
 	unsigned sent;        /* number of times that the request was sent */
 	unsigned in_vain;     /* the same for nodes that have refused hello */

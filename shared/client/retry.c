@@ -363,7 +363,9 @@ bool request_on_refusal(struct perch *client, struct request *request,
 		return false;
 	}
 
-	if (refusal_is_temporary(err)) {
+	/* The next heartbeat is the retry, so no node can ask for more. */
+	if (refusal_is_temporary(err) &&
+		request->query.type != MESSAGE_HEARTBEAT) {
 		request->last_refusal = (uint8_t)err;
 		if (err == ERR_BUSY)
 			read_refusal(&client->refusal, refused);

@@ -8,9 +8,12 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "clock/clock.h"
+#include "contract/readiness/lease_book.h"
 
 enum {
 	ANSWER_MS = 3000,
+	/* A node waits so long for a majority (consensus/reads.h). */
+	FRESH_MS = 2000,
 	/* After a quorum, the other voters get so long. */
 	STRAGGLER_MS = 250,
 };
@@ -52,7 +55,7 @@ static void end_by(struct perch *client, struct request *request, time_ms at)
 }
 
 static void ask_all(struct voters_round *round, struct perch *client,
-	uint8_t type, uint8_t answer_type, struct view body)
+	uint8_t type, uint8_t answer_type, struct view body, time_ms wait_ms)
 {
 	time_ms now = clock_monotonic();
 
@@ -70,7 +73,9 @@ static void ask_all(struct voters_round *round, struct perch *client,
 		round->requests[round->open++] = request->number;
 		if (conn->state == PERCH_IDLE)
 			conn_open(client, conn);
-		end_by(client, request, now + ANSWER_MS + 3 * conn->round_trip);
+		request->wait_ms = wait_ms;
+		end_by(client, request,
+			now + wait_ms + ANSWER_MS + 3 * conn->round_trip);
 		conns_send(client, request, now);
 	}
 }
@@ -81,8 +86,28 @@ void voters_send_heartbeat(
 	uint8_t body[HEARTBEAT_BYTES_MAX];
 
 	beat.chain = client->chain;
+	beat.fresh = 1;
 	ask_all(round, client, MESSAGE_HEARTBEAT, MESSAGE_LEASE,
-		view_of(body, heartbeat_encode(body, sizeof(body), &beat)));
+		view_of(body, heartbeat_encode(body, sizeof(body), &beat)),
+		FRESH_MS);
+}
+
+uint64_t voters_on_lease(struct perch *client, const struct perch_event *event)
+{
+	if (event->node < 0)
+		return 0;
+
+	struct conn *conn = &client->conns[event->node];
+	conn->is_current =
+		event->type == PERCH_EVENT_LEASE && event->lease->height != 0;
+	if (conn->is_current)
+		conn->holder = event->lease->holder < HOLDER_OTHER
+				       ? (uint8_t)event->lease->holder
+				       : HOLDER_OTHER;
+	/* A node that is cut off from the others passes no transaction on. */
+	if (!conn->is_current)
+		conn_avoid(conn, clock_monotonic() + CLIENT_BACKOFF_MAX_MS);
+	return conn->hello_id;
 }
 
 /* ---- readiness ---- */
@@ -101,7 +126,8 @@ static void begin(struct readiness_reader *reader, struct perch *client,
 	ask_all(&reader->round, client, MESSAGE_READINESS_QUERY,
 		MESSAGE_READINESS,
 		view_of(body,
-			readiness_query_encode(body, sizeof(body), query)));
+			readiness_query_encode(body, sizeof(body), query)),
+		0);
 }
 
 void readiness_read_ports(struct readiness_reader *reader, struct perch *client,

@@ -30,11 +30,13 @@ bool voters_take(struct voters_round *round, const struct perch_event *event);
 /* Drop the round's open requests. They cause no event. */
 void voters_cancel(struct voters_round *round, struct perch *client);
 
-/* Send a heartbeat, in place of the round's open requests. This sets its chain.
- * Each voter answers PERCH_EVENT_LEASE, or PERCH_EVENT_FAILED: with
- * PERCH_ERR_TYPE if its release is older than 1.2. */
+/* Send a heartbeat, in place of the round's open requests. This sets its chain
+ * and `fresh`. Each voter answers PERCH_EVENT_LEASE, or PERCH_EVENT_FAILED. */
 void voters_send_heartbeat(struct voters_round *round, struct perch *client,
 	struct heartbeat beat);
+/* Call this with each of those events, so that the client avoids nodes that are
+ * not current. Return a number that differs for each connection. */
+uint64_t voters_on_lease(struct perch *client, const struct perch_event *event);
 
 /* ---- readiness ---- */
 

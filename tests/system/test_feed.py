@@ -16,11 +16,13 @@ from cluster import DOUBLES, Cluster, until
 from conformance import new_cluster
 from conformance_world import Client, PortWorld, World
 from gate import Conduct, refused
+from port_link import Records, height_of, lands, slot
 from pyclient import expect_refused, h, pack, unpack
 
 ARRIVAL = 2
 BFT = 2  # the chain's number
 SETTLE_S = 10  # until a controller is idle
+VIEW_MS = 4000  # a view is current for so long after a heartbeat
 
 
 def heights_of(feed):
@@ -37,19 +39,6 @@ def read_feed(link, first, **subject):
         heights += heights_of(feed)
         first = feed["next"]
     return heights
-
-
-def height_of(who, rule, code="granted", **fields):
-    """Return the height of an operation, and its reservation."""
-    _, status = who.link.ask("submit", chain=who.chain, wait=2, tx=who.sign(rule, **fields))
-    result = unpack("receipt", status["receipt"])["ops"][0]
-    assert signer.CODES[result["code"]] == code, result
-    return status["height"], result["reservation"]
-
-
-def slot(port, hours, **more):
-    start = (signer.now_ms() // 60000 + 60 * hours) * 60000
-    return {"port": port, "pad": "A", "start": start, "end": start + 120000, **more}
 
 
 def check_the_end_of_a_clearance(cluster, alice):
@@ -229,20 +218,6 @@ def test_libperch():
 # ---- perch-controller ----
 
 
-class Counts(Conduct):
-    """Is `inner`, and counts the requests by name."""
-
-    def __init__(self, inner):
-        self.inner, self.names = inner, []
-
-    def answer(self, name, query):
-        self.names.append(name)
-        return self.inner.answer(name, query)
-
-    def change(self, name, answer):
-        return self.inner.change(name, answer)
-
-
 def follows_blocks(world):
     """True if a gate has a subscriber beside the evaluator."""
     ports = {f":{int(gate.front['publish'].rsplit(':', 1)[1]):04X}" for gate in world.gates}
@@ -252,34 +227,31 @@ def follows_blocks(world):
 
 @contextlib.contextmanager
 def controller(world, port, conduct):
-    """Run a port's controller, with this conduct at all gates. Yield the names of its requests."""
-    before, counts = len(world.cluster.log_rows(port, event="synced", synced=True)), Counts(conduct)
-    with world.conduct(counts, counts), world.fault("restart", port, fix=["stop", port]):
-        world.cluster.wait_rows(port, count=before + 1, event="synced", synced=True)
-        yield counts.names
-
-
-def lands(world, alice, port, aircraft):
-    landing = alice.reserve(port, "A", 1, 280, aircraft, ARRIVAL)
-    assert alice.request(landing) == "granted"
-    world.wait_row(port, event="order", order="land", aircraft=aircraft)
-    return landing
+    """Run a port's controller, with this conduct at all gates. Yield their Records. Wait
+    until the port is ready: with its first lease, a controller still needs the evaluator
+    to enter service."""
+    ready, records = {"event": "readiness", "code": "ready"}, Records(conduct)
+    before = len(world.cluster.log_rows(port, **ready))
+    with world.conduct(records, records), world.fault("restart", port, fix=["stop", port]):
+        world.cluster.wait_rows(port, count=before + 1, **ready)
+        yield records
 
 
 @pytest.mark.separate
 def test_controller():
-    """Even if all nodes hide the feed's blocks, the proofs show a request. If the evaluator
-    stops, the feed shows a revocation. If no node serves the feed, the proofs suffice."""
+    """Even if all nodes hide the feed's blocks, the leases show a request. If the evaluator
+    stops, the feed shows a revocation. If no node serves the feed, the leases suffice."""
     with Cluster(nodes=3, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
         alice, kansai = (signer.Signer(cluster, who) for who in ("alice", "kansai"))
         alice.reserve("kansai", "C", 300, 360, "JA00", ARRIVAL)  # a movement is near
 
         with controller(world, "kansai", lie := lies.HidesFeed()):
-            landing = lands(world, alice, "kansai", "JA01")
+            landing = lands(cluster, alice, "kansai", "JA01")
             assert lie.told
 
+        orders = len(cluster.log_rows("kansai", event="order", order="land"))
         with controller(world, "kansai", Conduct()):
-            world.cluster.wait_rows("kansai", count=2, event="order", order="land")
+            cluster.wait_rows("kansai", count=orders + 1, event="order", order="land")
             os.kill(cluster.pid("evaluator"), signal.SIGSTOP)
             try:
                 assert kansai.do("op_revoke", reservation=landing)[0] == "granted"
@@ -290,7 +262,7 @@ def test_controller():
                 os.kill(cluster.pid("evaluator"), signal.SIGCONT)
 
         with controller(world, "naha", lie := lies.Answers(["feed_query"], refused("type"))):
-            lands(world, alice, "naha", "JA02")
+            lands(cluster, alice, "naha", "JA02")
             assert lie.told and not follows_blocks(world)
 
 
@@ -325,11 +297,13 @@ def test_a_stop_after_a_restart_of_all_nodes():
             os.kill(cluster.pid("evaluator"), signal.SIGCONT)
 
 
-class LowersHead(Conduct):
+class LowersLease(Conduct):
     is_on = False
 
     def change(self, name, answer):
-        return (name, {**answer, "final_height": 1}) if name == "head" and self.is_on else None
+        if name != "lease" or not self.is_on:
+            return None
+        return name, {**answer, "height": 1, "changed": 1}
 
 
 class SendsLostBlock(Conduct):
@@ -349,7 +323,7 @@ class SendsLostBlock(Conduct):
 
 @pytest.mark.separate
 def test_controller_after_a_restore():
-    """A lost block keeps its certificate, and the nodes' head goes back."""
+    """A lost block keeps its certificate, and the height in the nodes' leases goes back."""
     with Cluster(nodes=2, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
         alice = signer.Signer(cluster, "alice")
         landing = alice.reserve("kansai", "A", 1, 280, "JA01", ARRIVAL)
@@ -363,11 +337,11 @@ def test_controller_after_a_restore():
             world.wait_row("kansai", event="order", order="land", aircraft="JA01")
 
         alice.reserve("naha", "A", 300, 360, "JA00", ARRIVAL)  # so the port is not idle
-        with controller(world, "naha", lie := LowersHead()):
+        with controller(world, "naha", lie := LowersLease()):
             lie.is_on = True
             world.wait_row("naha", event="warning", code="restored")
             lie.is_on = False
-            lands(world, alice, "naha", "JA02")
+            lands(cluster, alice, "naha", "JA02")
 
 
 @pytest.mark.separate
@@ -375,19 +349,18 @@ def test_idle_controller():
     """An idle controller lets its view expire without an alarm, and renews it for a request."""
     with Cluster(nodes=2, controllers="sim", speed=1) as cluster, PortWorld(cluster) as world:
         alice = signer.Signer(cluster, "alice")
-        with controller(world, "kansai", Conduct()) as names:
-            heads = []
+        with controller(world, "kansai", Conduct()) as records:
+            seen_at = {}  # by the number of heartbeats
 
-            def is_idle():
-                """True after 5 s without a query for the head."""
-                heads.append((names.count("head_query"), signer.now_ms()))
-                return heads[-1][1] - next(t for n, t in heads if n == heads[-1][0]) > 5000
+            def has_expired():
+                now = signer.now_ms()
+                return now - seen_at.setdefault(len(records.named("heartbeat")), now) > VIEW_MS
 
-            until(is_idle, 3 * SETTLE_S, "the controller is idle")
-            begun, rows = signer.now_ms(), len(cluster.log_rows("kansai"))
+            until(has_expired, 3 * SETTLE_S, "the controller is idle")
+            rows = len(cluster.log_rows("kansai"))
             assert cluster.log_rows("kansai", event="synced")[-1]["synced"]
-            lands(world, alice, "kansai", "JA01")
+            lands(cluster, alice, "kansai", "JA01")
 
-            assert signer.now_ms() - begun < 20000, "the next regular proof is due after 25 s"
-            assert names.count("head_query") > heads[-1][0], "a majority has confirmed"
+            names = [name for name, _ in records.messages if name in ("heartbeat", "submit")]
+            assert names.index("submit") > max(seen_at), "a heartbeat precedes the clearance"
             assert all(row.get("code") != "cut_off" for row in cluster.log_rows("kansai")[rows:])

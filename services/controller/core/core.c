@@ -239,7 +239,7 @@ static void on_restored(struct core *core)
 				N_("stopped before the ledger was restored"));
 	}
 
-	core->read_height = 0;
+	core->read_height = core->awaited_height = 0;
 	core->config.journal->seen_height = 0;
 	core->synced_at = core->started_at = 0;
 	core->count = 0;

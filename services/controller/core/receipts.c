@@ -125,9 +125,14 @@ void core_on_tx_status(struct core *core, const struct core_event *event,
 	if (pending == NULL)
 		return;
 
-	/* A single node could name a height that no timetable ever reaches. */
+	/* A single node could name a height that no timetable ever reaches. The
+	 * weather is in no timetable, so its report waits for none. */
+	bool needs_read =
+		event->is_certified && pending->tx.kind != CORE_TX_WEATHER;
 	pending->is_sent = false;
-	pending->height = event->is_certified ? event->height : 0;
+	pending->height = needs_read ? event->height : 0;
+	if (pending->height > core->awaited_height)
+		core->awaited_height = pending->height;
 	if (event->height != 0)
 		core_weather_recorded(core, &pending->tx.weather);
 

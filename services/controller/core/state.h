@@ -150,6 +150,8 @@ struct core_pad {
 
 struct core {
 	struct core_config config;
+	uint64_t awaited_height; /* a receipt waits for a timetable of this
+				    block */
 	int64_t now, started_at, synced_at, saved_at;
 	int64_t step, stepped_from; /* the last correction of the clock */
 	bool is_set_back; /* and the driver has not been polled since */

@@ -200,7 +200,8 @@ void duty_finish(const struct step *step, struct duty *self)
 	self->company = company;
 	self->state = state;
 	resign_if_unready(step, self);
-	tenure_send(step, &self->tenure, state);
+	if (tenure_send(step, &self->tenure, state, view_next_heartbeat(step)))
+		view_on_heartbeat(step);
 
 	if (!self->is_fenced)
 		return;

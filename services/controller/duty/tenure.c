@@ -11,7 +11,7 @@ enum { DELAY_MS = 2000 };
 /* The recent answers. */
 struct tenure_tally {
 	size_t all, granted, renewed, free; /* weights */
-	unsigned opposed, serving, overdue, standby, second;
+	unsigned refused, opposed, serving, overdue, standby, second;
 	time_ms other_at;
 };
 
@@ -128,6 +128,9 @@ static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
 				      ? answer->weight
 				      : 0;
 		tally.all += answer->weight;
+		tally.refused += answer->lease.holder == HOLDER_NOBODY &&
+				 self->claims_since != 0 &&
+				 answer->sent_at >= self->claims_since;
 		if (now - vote->received_at <
 			LEASE_HEARTBEAT_MS + TENURE_RETRY_MS)
 			tally.renewed += answer->weight;
@@ -161,12 +164,12 @@ void tenure_update(const struct step *step, struct tenure *self,
 
 	if (event->type == PORT_LEASE)
 		store(self, event->lease, now);
-	if (event->type == PORT_LINK)
+	if (event->type == PORT_LINK && !event->is_evaluator)
 		self->has_new_link = true;
 	drop_old_votes(self, now);
 	if (self->count == 0 || self->count < self->quorum.honest) {
 		self->answered_since = 0;
-		self->is_held = self->is_opposed = false;
+		self->is_held = self->is_opposed = self->is_refused = false;
 		return;
 	}
 
@@ -177,6 +180,7 @@ void tenure_update(const struct step *step, struct tenure *self,
 
 	struct tenure_tally tally = count_votes(self, now);
 	unsigned honest = self->quorum.honest;
+	self->is_refused = tally.refused >= honest;
 	self->has_standby = tally.standby >= honest;
 	self->has_second = tally.second >= honest;
 	self->had_standby |= self->has_standby;
@@ -230,13 +234,15 @@ static enum lease_claim choose_claim(const struct tenure *self,
 }
 
 /* Return the time from the last heartbeat to this one. Rivals take different
- * times, so that one of them is first. */
+ * times, so that one of them is first. `wanted_ms`: the view's interval. */
 static time_ms interval_of(const struct tenure *self,
-	const struct tenure_tally *tally, const struct heartbeat *beat)
+	const struct tenure_tally *tally, const struct heartbeat *beat,
+	time_ms wanted_ms)
 {
 	time_ms offset = self->is_held ? 0 : 2 * (time_ms)self->self.bytes[0];
 
-	if (beat->state != self->sent.state || beat->claim != self->sent.claim)
+	if (beat->state != self->sent.state ||
+		beat->claim != self->sent.claim || wanted_ms < TENURE_GAP_MS)
 		return TENURE_GAP_MS + offset;
 	if (self->has_new_link || self->answered_since == 0 ||
 		beat->claim == LEASE_ASKS ||
@@ -244,11 +250,12 @@ static time_ms interval_of(const struct tenure *self,
 			tally->renewed < tally->all) ||
 		(!self->is_held && tally->overdue >= self->quorum.honest))
 		return TENURE_RETRY_MS + offset;
-	return LEASE_HEARTBEAT_MS;
+	return wanted_ms + offset < LEASE_HEARTBEAT_MS ? wanted_ms + offset
+						       : LEASE_HEARTBEAT_MS;
 }
 
-void tenure_send(const struct step *step, struct tenure *self,
-	enum readiness_state state)
+bool tenure_send(const struct step *step, struct tenure *self,
+	enum readiness_state state, time_ms wanted_at)
 {
 	struct tenure_tally tally = count_votes(self, step->now);
 	struct heartbeat beat = {.controller = self->self,
@@ -257,11 +264,12 @@ void tenure_send(const struct step *step, struct tenure *self,
 		.claim = choose_claim(self, &tally, state, step->now),
 		.standby = self->is_standby};
 
-	self->due_at = self->sent_at + interval_of(self, &tally, &beat);
+	self->due_at = self->sent_at + interval_of(self, &tally, &beat,
+					       wanted_at - self->sent_at);
 	if ((self->sent_at != 0 && step->now < self->due_at) ||
 		step->now < self->paused_until ||
 		has_resigned(self, TENURE_CLOSE_MS, step->now))
-		return;
+		return false;
 
 	if (beat.claim == LEASE_DECLINES)
 		self->claims_since = 0;
@@ -273,4 +281,5 @@ void tenure_send(const struct step *step, struct tenure *self,
 	self->due_at = step->now + TENURE_RETRY_MS;
 	self->has_new_link = false;
 	step_add(step, PORT_SEND_HEARTBEAT)->heartbeat = &self->sent;
+	return true;
 }

@@ -54,6 +54,7 @@ struct tenure {
 	/* The results. Each needs the word of an honest voter. */
 	bool is_held;
 	bool is_opposed; /* another controller has the lease */
+	bool is_refused; /* the lease is free, but not granted to this key */
 	bool has_standby, has_second;
 	bool had_standby; /* at any time since the start */
 	/* When another controller has last got the lease, by any voter's word.
@@ -67,8 +68,9 @@ void tenure_update(const struct step *step, struct tenure *tenure,
 	const struct port_event *event);
 /* Give the lease up, and do not ask for it for LEASE_MS. */
 void tenure_resign(struct tenure *tenure, time_ms now);
-/* Send a heartbeat with this state, if one is due. */
-void tenure_send(const struct step *step, struct tenure *tenure,
-	enum readiness_state state);
+/* Send a heartbeat with this state, if the lease needs one, or the view does
+ * from `wanted_at` on. Return true if one is sent. */
+bool tenure_send(const struct step *step, struct tenure *tenure,
+	enum readiness_state state, time_ms wanted_at);
 
 #endif

@@ -59,10 +59,11 @@ void heartbeats_ask_destination(struct heartbeats *self, struct perch *client,
 }
 
 /* Return false if the node has failed to answer, or is no voter any more. */
-static bool read_answer(struct port_lease_answer *out,
-	const struct perch *client, const struct perch_event *event)
+static bool read_answer(struct port_lease_answer *out, struct perch *client,
+	const struct perch_event *event)
 {
 	*out = (struct port_lease_answer){
+		.connection = voters_on_lease(client, event),
 		.weight = voters_weight(client, event->node),
 		.quorum = voters_quorum(client)};
 	if (out->weight == 0 || event->type != PERCH_EVENT_LEASE)

@@ -37,14 +37,15 @@ void key_watch_on_port(struct key_watch *watch, const struct perch_port *port)
 	}
 }
 
-void key_watch_step(struct key_watch *watch, struct perch *client, int64_t now)
+bool key_watch_step(struct key_watch *watch, struct perch *client, int64_t now)
 {
 	if (!watch->is_needed || watch->query != 0 ||
 		is_waiting(watch->query_at, now, QUERY_MS))
-		return;
+		return false;
 	watch->query_at = now + QUERY_MS;
 	if (perch_ask_party(client, NULL, &watch->query) != PERCH_OK)
 		watch->query = 0;
+	return true;
 }
 
 /* ---- the evaluator's hint ---- */

@@ -38,8 +38,8 @@ struct key_watch {
 
 /* Take the port's own key from a proof. */
 void key_watch_on_port(struct key_watch *watch, const struct perch_port *port);
-/* Ask the evaluator if that is due. */
-void key_watch_step(struct key_watch *watch, struct perch *client, int64_t now);
+/* Ask the evaluator, but not more often than every 5 s. True: it has asked. */
+bool key_watch_step(struct key_watch *watch, struct perch *client, int64_t now);
 /* Call this with each event. True: it answers a request of the watch. */
 bool key_watch_on_event(struct key_watch *watch, struct perch *client,
 	const struct perch_event *event, const char *port, int64_t now);

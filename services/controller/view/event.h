@@ -15,7 +15,7 @@ struct clocks {
 	time_ms wall, monotonic;
 };
 
-/* A final block that a certificate or a majority of the nodes confirms. */
+/* A final block that a certificate confirms. */
 struct port_block {
 	uint64_t height;
 	struct perch_hash hash;
@@ -37,6 +37,7 @@ struct port_lease_answer {
 	struct voters_quorum quorum;
 	time_ms sent_at; /* the heartbeat's `sequence` */
 	struct perch_lease lease;
+	uint64_t connection; /* differs after each restart of the node */
 };
 
 /* Each comment names the members of port_event that are used. */
@@ -45,7 +46,7 @@ enum port_event_type {
 	PORT_PADS, /* states: the pads were measured (controller_measure) */
 
 	/* Answers. Each query gets one, unless a newer one has replaced it. */
-	PORT_HEAD,         /* block.height; err: no majority confirms one */
+	PORT_PROBE,        /* block.height: the evaluator's; or err */
 	PORT_TIMETABLE,    /* read, evaluator; if proved: block, timetable */
 	PORT_NO_TIMETABLE, /* err, text, lacks_block: the query has failed */
 	PORT_RULES,        /* block.height, weather_fields, weather; or err */
@@ -80,6 +81,7 @@ struct port_event {
 	bool lacks_block;   /* no node has the block of the evaluator's proof */
 
 	unsigned evaluator_count; /* PORT_LINK has it; 0: as before */
+	bool is_evaluator;        /* PORT_LINK is about one */
 
 	unsigned weather_fields; /* as in core_event */
 	struct core_weather weather;
@@ -100,8 +102,8 @@ struct port_event {
 /* Each comment names the members of port_action that are used. */
 enum port_action_type {
 	/* For the nodes and the evaluator. */
-	PORT_SEND_HEARTBEAT, /* heartbeat: to every voter */
-	PORT_ASK_HEAD,
+	PORT_SEND_HEARTBEAT,  /* heartbeat: to every voter */
+	PORT_PROBE_EVALUATOR, /* ask for its height, and nothing else */
 	/* Read the first `count` reservations (0: all), and all that start by
 	 * `time`. This replaces an open query. `expects_change`: the pages will
 	 * be needed. */

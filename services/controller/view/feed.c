@@ -31,22 +31,24 @@ void feed_on_timetable(const struct step *step)
 }
 
 /* After an outage, a new feed does not avoid the nodes that have failed
- * meanwhile. */
-void feed_on_head(const struct step *step)
+ * meanwhile. A feed that is behind goes on after the next timetable. */
+void feed_on_lease(const struct step *step)
 {
 	struct port_feed *self = &step->view->feed;
 
 	if (self->state == FEED_STALLED &&
-		step->now - self->head_at > CORE_SYNCED_MS)
+		step->now - self->lease_at > CORE_SYNCED_MS)
 		start(step);
-	self->head_at = step->now;
+	if (self->is_behind)
+		reading_want(step, step->view->newest);
+	self->lease_at = step->now;
 }
 
 void feed_on_state(const struct step *step, enum perch_err err)
 {
 	struct port_feed *self = &step->view->feed;
 
-	freshness_stir(step);
+	freshness_wake(step);
 	if (self->state == FEED_OFF)
 		return;
 	self->state = err == PERCH_OK ? FEED_SERVED : FEED_STALLED;
@@ -141,10 +143,9 @@ void feed_on_block(const struct step *step, const struct port_event *event)
 {
 	struct port_feed *self = &step->view->feed;
 
-	freshness_stir(step);
-	if (accepts(step, event) &&
-		event->block.height > step->view->reading.proved.height)
-		reading_outdate(step);
+	freshness_wake(step);
+	if (accepts(step, event))
+		reading_want(step, event->block.height);
 	if (self->has_unlisted && !self->names_port)
 		reading_look_far(step, event->block.height);
 	self->names_port = self->has_unlisted = false;

@@ -2,7 +2,8 @@
  *
  * The feed only makes the controller fast. A block wakes a read of the
  * timetable, and an operation may end an order before that (core/halt.h).
- * Nothing depends on a complete feed: without one, each new head causes a read.
+ * Nothing depends on a complete feed: without one, the next heartbeat shows the
+ * change.
  */
 #ifndef PERCH_CONTROLLER_VIEW_FEED_H
 #define PERCH_CONTROLLER_VIEW_FEED_H
@@ -13,8 +14,8 @@ enum feed_state { FEED_OFF, FEED_STARTING, FEED_SERVED, FEED_STALLED };
 
 struct port_feed {
 	enum feed_state state;
-	bool is_behind;  /* the nodes have no feed for its next block */
-	time_ms head_at; /* when the last head came */
+	bool is_behind;   /* the nodes have no feed for its next block */
+	time_ms lease_at; /* when voters last confirmed a heartbeat */
 
 	/* The operations of the block that is being read. */
 	bool names_port; /* one names this port, or a flight of its timetable */
@@ -24,7 +25,8 @@ struct port_feed {
 /* Call this when the core has got a timetable. The first one starts the feed.
  */
 void feed_on_timetable(const struct step *step);
-void feed_on_head(const struct step *step);
+/* Call this when enough voters have confirmed a heartbeat. */
+void feed_on_lease(const struct step *step);
 void feed_on_op(const struct step *step, const struct port_event *event);
 void feed_on_block(const struct step *step, const struct port_event *event);
 /* Process PORT_FEED_STATE. */

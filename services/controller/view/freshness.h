@@ -5,14 +5,12 @@
 
 #include "step.h"
 
-/* Note that something needs attention. An idle controller renews its view. */
-void freshness_stir(const struct step *step);
+/* End the idle pace, so that the heartbeats keep the view current. */
+void freshness_wake(const struct step *step);
 /* Note a certified block. */
 void freshness_on_certified(
 	const struct step *step, const struct port_block *block);
 /* True if the view is current, and nothing is near or in trouble. */
 bool freshness_may_rest(const struct port_view *view, const struct core *core);
-/* True if a head waits for a timetable of its height. */
-bool freshness_lacks_proof(const struct port_view *view);
 
 #endif

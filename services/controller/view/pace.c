@@ -13,14 +13,36 @@ bool pace_is_idle(const struct pace *pace, int64_t now)
 	return now - pace->stirred_at >= PACE_SETTLE_MS;
 }
 
-bool pace_stir(struct pace *pace, int64_t now)
+void pace_stir(struct pace *pace, int64_t now)
 {
-	bool was_idle = pace_is_idle(pace, now);
-
-	if (was_idle)
+	if (pace_is_idle(pace, now))
 		pace->woke_at = now;
 	pace->stirred_at = now;
-	return was_idle;
+}
+
+static int64_t clamp(int64_t ms, int64_t most)
+{
+	if (ms > most)
+		return most;
+	return ms < PACE_LEAST_MS ? PACE_LEAST_MS : ms;
+}
+
+/* The view must last until the next heartbeat is answered, and until a change
+ * that this answer names is read: two round trips. */
+int64_t pace_interval(
+	const struct pace *pace, int64_t delay_ms, bool lacks_feed, int64_t now)
+{
+	if (pace_is_idle(pace, now))
+		return PACE_IDLE_MS;
+	if (lacks_feed)
+		return PACE_LEAST_MS;
+	return clamp(
+		CORE_SYNCED_MS - 2 * delay_ms - PACE_MARGIN_MS, PACE_AWAKE_MS);
+}
+
+int64_t pace_retry(int64_t interval, int64_t delay_ms)
+{
+	return clamp(2 * delay_ms, interval);
 }
 
 bool pace_excuses(const struct pace *pace, int64_t synced_at, int64_t now)

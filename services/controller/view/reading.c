@@ -13,29 +13,39 @@ enum { EXTRA_MS_ENOUGH = 60000 };
 
 /* ---- the age of the timetable ---- */
 
-static bool is_behind(const struct port_view *view)
-{
-	return view->reading.is_outdated || freshness_lacks_proof(view);
-}
-
 static bool is_late(const struct step *step)
 {
 	return step->now - step->view->reading.lag.since > READING_OUTDATED_MS;
 }
 
-void reading_expect(const struct step *step)
+bool reading_is_stuck(const struct step *step)
 {
-	if (!is_behind(step->view))
-		step->view->reading.lag.since = step->now;
+	const struct reading *self = &step->view->reading;
+
+	return self->is_outdated &&
+	       step->now - self->lag.since > CORE_SYNCED_MS;
+}
+
+static void outdate(const struct step *step, uint64_t height)
+{
+	struct reading *self = &step->view->reading;
+
+	if (!self->is_outdated)
+		self->lag.since = step->now;
+	self->is_outdated = true;
+	if (height > self->changed_height)
+		self->changed_height = height;
+}
+
+void reading_want(const struct step *step, uint64_t height)
+{
+	if (height > step->view->reading.proved.height)
+		outdate(step, height);
 }
 
 void reading_outdate(const struct step *step)
 {
-	struct reading *self = &step->view->reading;
-
-	reading_expect(step);
-	self->is_outdated = true;
-	self->changed_height = step->view->newest;
+	outdate(step, step->view->newest);
 }
 
 void reading_look_far(const struct step *step, uint64_t height)
@@ -46,7 +56,7 @@ void reading_look_far(const struct step *step, uint64_t height)
 		return;
 	self->has_read_far = false;
 	self->far_height = height;
-	reading_outdate(step);
+	outdate(step, height);
 }
 
 /* ---- the evaluator ---- */
@@ -77,14 +87,12 @@ static void switch_evaluator(const struct step *step)
 		step_add(step, PORT_SWITCH_EVALUATOR);
 }
 
-void reading_on_head(const struct step *step)
+void reading_on_lease(const struct step *step)
 {
-	const struct port_view *view = step->view;
-	const struct reading *self = &view->reading;
+	const struct reading *self = &step->view->reading;
 
 	if (self->proved.height != 0 && self->fault == FAULT_NONE &&
-		self->proved.height < view->heads.waiting[0].height &&
-		is_behind(view) && is_late(step))
+		self->proved.height < self->changed_height && is_late(step))
 		log_fault(step, FAULT_OLD);
 }
 
@@ -211,9 +219,7 @@ bool reading_on_answer(const struct step *step, const struct port_event *event)
 	bool is_too_slow = self->proved.height != 0 && !view->is_synced &&
 			   step->now - self->lag.last.at > READING_OUTDATED_MS;
 	self->is_open = self->has_restarted = false;
-	self->next_at =
-		step->now + (pace_is_idle(&view->pace, step->now) ? PACE_IDLE_MS
-								  : READING_MS);
+	self->next_at = step->now + READING_MS;
 
 	bool is_good =
 		event->read == PORT_READ_PROVED && on_proved(step, event);
@@ -237,7 +243,7 @@ void reading_on_failure(const struct step *step, const struct port_event *event)
 	struct reading *self = &step->view->reading;
 
 	self->is_open = false;
-	self->next_at = step->now + VIEW_HEAD_MS;
+	self->next_at = step->now + READING_RETRY_MS;
 	if (event->lacks_block)
 		switch_evaluator(step);
 
@@ -277,36 +283,34 @@ static bool has_news(const struct reading *self)
 	       self->changed_height > self->lag.last.height;
 }
 
-/* True if a head is newer than the last query, and an aircraft may depend on
- * it: the view is not current, or no feed would bring a stop. */
-static bool has_urgent_head(const struct step *step)
-{
-	const struct port_view *view = step->view;
-
-	return freshness_lacks_proof(view) &&
-	       view->newest > view->reading.lag.last.height &&
-	       (!core_is_synced(step->core) || view->feed.state != FEED_SERVED);
-}
-
-/* Most blocks are of other ports. So a newer head is worth a page only if it
- * may have a stop for an open order, which no feed would bring. */
+/* After a change, the first page is requested with the proof. An evaluator that
+ * has stayed behind would send the same page again and again. */
 static bool expects_change(const struct step *step)
 {
-	const struct port_view *view = step->view;
+	const struct reading *self = &step->view->reading;
 
-	return has_news(&view->reading) ||
-	       (view->feed.state != FEED_SERVED && has_urgent_head(step) &&
-		       step->core->config.interlock->record.count > 0);
+	return has_news(self) ||
+	       (self->proved.height < self->changed_height && !is_late(step));
+}
+
+/* True if the view expires before a query that is sent now has its answer. */
+static bool expires_soon(const struct step *step)
+{
+	const struct port_view *view = step->view;
+	time_ms left = view->synced_at + CORE_SYNCED_MS - step->now;
+
+	return left >= 0 && left < view->beats.delay_ms + PACE_MARGIN_MS;
 }
 
 /* An aircraft would wait for an answer that lacks its request, and then for the
- * next. Restart only once, so that a busy port cannot cancel every read. */
+ * next. Restart only once, so that a busy port cannot cancel every read. On a
+ * slow link, only the open read may be in time to keep the view current. */
 static void restart_if_overtaken(const struct step *step)
 {
 	struct reading *self = &step->view->reading;
 
 	if (!self->is_open || self->has_restarted || self->pages_at != 0 ||
-		!has_news(self))
+		!has_news(self) || expires_soon(step))
 		return;
 
 	self->has_restarted = true;
@@ -338,13 +342,14 @@ static void begin(const struct step *step)
 void reading_ask(const struct step *step)
 {
 	struct reading *self = &step->view->reading;
-	bool is_wanted = self->proved.height == 0
-				 ? self->is_outdated
-				 : is_behind(step->view) || !self->has_read_far;
+	bool is_wanted = self->is_outdated ||
+			 (self->proved.height != 0 && !self->has_read_far);
+	time_ms soon = step->now + (reading_is_stuck(step) ? READING_STUCK_MS
+							   : READING_SOON_MS);
 
-	if (is_wanted && self->next_at > step->now + READING_SOON_MS)
-		self->next_at = step->now + READING_SOON_MS;
-	if (has_news(self) || has_urgent_head(step))
+	if (is_wanted && self->next_at > soon)
+		self->next_at = soon;
+	if (has_news(self))
 		self->next_at = step->now;
 	limit_pages(step);
 	restart_if_overtaken(step);

@@ -13,8 +13,12 @@
 #include "step.h"
 
 enum {
-	READING_MS = 2000,          /* between two reads without a cause */
-	READING_SOON_MS = 100,      /* the same while the timetable is behind */
+	/* Between two reads without a cause. Only these would show a change
+	 * that more than max_faulty voters hide. */
+	READING_MS = 5 * 60000,
+	READING_SOON_MS = 100,   /* the same while the timetable is outdated */
+	READING_STUCK_MS = 2000, /* the same if it has been so for seconds */
+	READING_RETRY_MS = 1000, /* after a query has failed */
 	READING_OUTDATED_MS = 3000, /* time limit for an outdated timetable */
 	READING_PAGES_MS = 3000,    /* time for one evaluator to send it */
 	READING_AHEAD_MS = 31 * 60000, /* includes any go-around's window */
@@ -53,15 +57,18 @@ struct reading {
 	enum perch_err failure;     /* why a query has last failed */
 };
 
-/* Call this before a new head or a change makes the timetable old. */
-void reading_expect(const struct step *step);
-/* Note that the timetable lacks a change, so that it is read again. */
+/* Read the timetable again, unless it has the final block at this height. */
+void reading_want(const struct step *step, uint64_t height);
+/* Read it again in any case, with the newest block that is known. */
 void reading_outdate(const struct step *step);
 /* Read further, in a timetable that has the block at this height. */
 void reading_look_far(const struct step *step, uint64_t height);
 
+/* True if no evaluator has proved the timetable that is wanted in time. */
+bool reading_is_stuck(const struct step *step);
+
 /* Log an evaluator that has stayed behind the nodes. */
-void reading_on_head(const struct step *step);
+void reading_on_lease(const struct step *step);
 /* Return true if the core has got a new timetable. */
 bool reading_on_answer(const struct step *step, const struct port_event *event);
 void reading_on_failure(

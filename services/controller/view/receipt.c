@@ -37,8 +37,7 @@ void receipt_on_status(const struct step *step, const struct port_event *event)
 		step_to_core(step, event_of_receipt(status));
 		if (status->proved && status->height > view->newest)
 			view->newest = status->height;
-		if (status->height > view->reading.proved.height)
-			reading_outdate(step);
+		reading_want(step, step->core->awaited_height);
 	} else if (status->refused) {
 		if (event->text != NULL)
 			step_log(step, NOTE_REFUSED)->text = event->text;

@@ -6,7 +6,8 @@
 
 #include "step.h"
 
-/* Process PORT_TX_STATUS. A receipt also wakes a read of the timetable. */
+/* Process PORT_TX_STATUS. A proved receipt also causes a read of the timetable,
+ * unless it is for a report of the weather. */
 void receipt_on_status(const struct step *step, const struct port_event *event);
 
 #endif

@@ -14,27 +14,21 @@ void restore_settle(struct restore *self, uint64_t newest, time_ms now)
 	self->next_at = now + RESTORE_SETTLE_MS;
 }
 
-void restore_on_ask(struct restore *self)
-{
-	self->asked = self->settled;
-}
-
-bool restore_accepts_head(const struct step *step, uint64_t height)
+bool restore_accepts_result(
+	const struct step *step, const struct beat_result *result)
 {
 	struct restore *self = &step->view->restore;
 
-	self->head = height;
-	if (height >= self->asked) {
+	self->head = result->height;
+	if (!result->lacks_known) {
 		self->lacked_at = 0;
-		if (height > step->view->newest)
-			step->view->newest = height;
 		return true;
 	}
 
 	if (self->lacked_at == 0)
 		self->lacked_at = step->now;
 	if (step->now - self->lacked_at >= RESTORE_LACK_MS)
-		restore_begin_anew(step, height);
+		restore_begin_anew(step, result->height);
 	return false;
 }
 
@@ -65,7 +59,8 @@ void restore_begin_anew(const struct step *step, uint64_t kept)
 
 	view->newest = 0;
 	view->synced_at = 0;
-	view->heads.count = 0;
+	view->beats = (struct beats){0};
+	view->probe = (struct port_probe){0};
 	view->restore = (struct restore){
 		.head = kept, .lost_time = step->clock->newest.time};
 	view->feed = (struct port_feed){0};
@@ -75,6 +70,6 @@ void restore_begin_anew(const struct step *step, uint64_t kept)
 	view->rules = (struct rules){.is_open = old.rules.is_open};
 
 	port_clock_forget(step->clock);
-	freshness_stir(step);
+	freshness_wake(step);
 	step_to_core(step, (struct core_event){.type = CORE_RESTORED});
 }

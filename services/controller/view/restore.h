@@ -8,6 +8,7 @@
 #ifndef PERCH_CONTROLLER_VIEW_RESTORE_H
 #define PERCH_CONTROLLER_VIEW_RESTORE_H
 
+#include "beats.h"
 #include "step.h"
 
 enum {
@@ -19,20 +20,21 @@ enum {
 };
 
 struct restore {
-	/* The heights that were known RESTORE_SETTLE_MS ago or earlier, and
-	 * when the head was asked for. `coming` is `settled` from `next_at`. */
-	uint64_t settled, asked, coming;
+	/* The height that was known RESTORE_SETTLE_MS ago or earlier. `coming`
+	 * is `settled` from `next_at`. */
+	uint64_t settled, coming;
 	time_ms next_at;
-	time_ms lacked_at; /* since when heads are too low; 0: they are not */
-	uint64_t head;     /* the last one */
+	time_ms lacked_at; /* since when the voters lack that block; 0: they do
+			      not */
+	uint64_t head;     /* the last height that they have named */
 	time_ms lost_time; /* no block that is known to be lost is later */
 };
 
 /* Call this in each step, with the highest final block that is known. */
 void restore_settle(struct restore *restore, uint64_t newest, time_ms now);
-void restore_on_ask(struct restore *restore);
-/* False if a majority has confirmed a head that lacks a final block. */
-bool restore_accepts_head(const struct step *step, uint64_t height);
+/* False if the answers to a heartbeat show that a final block is missing. */
+bool restore_accepts_result(
+	const struct step *step, const struct beat_result *result);
 /* False if a certified block may be a lost one, or shows a restore. */
 bool restore_accepts_block(
 	const struct step *step, const struct port_block *block);

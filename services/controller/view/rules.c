@@ -17,6 +17,7 @@ static void read_again(const struct step *step, uint64_t height)
 	if (self->height < height)
 		self->height = height;
 	self->wanted_at = step->now;
+	self->has_timetable = false;
 }
 
 void rules_on_timetable(const struct step *step, uint64_t height)
@@ -26,8 +27,8 @@ void rules_on_timetable(const struct step *step, uint64_t height)
 	if (self->set_height == 0) {
 		self->height = self->set_height = height;
 		self->wanted_at = step->now;
-	} else if (step->now - self->wanted_at > RULES_AGAIN_MS) {
-		read_again(step, height);
+	} else {
+		self->has_timetable = true;
 	}
 }
 
@@ -78,6 +79,8 @@ void rules_ask(const struct step *step)
 {
 	struct rules *self = &step->view->rules;
 
+	if (self->has_timetable && step->now - self->wanted_at > RULES_AGAIN_MS)
+		read_again(step, step->view->reading.proved.height);
 	if (self->height == 0 || self->is_open || step->now < self->next_at)
 		return;
 	self->is_open = true;

@@ -3,8 +3,8 @@
  *
  * Without such a rule, the controller reports no weather. The evaluator is
  * asked at the start, and after each block that changes a rule. A timetable
- * does not show a rule that the feed has hidden, so it is also asked every
- * RULES_AGAIN_MS.
+ * does not show a rule that the feed has hidden, so it is also asked after each
+ * timetable, but only once in RULES_AGAIN_MS.
  */
 #ifndef PERCH_CONTROLLER_VIEW_RULES_H
 #define PERCH_CONTROLLER_VIEW_RULES_H
@@ -19,6 +19,7 @@ struct rules {
 	uint64_t height; /* an answer needs this height; 0: none is wanted */
 	uint64_t set_height; /* a rule of this block or an older one is no news
 			      */
+	bool has_timetable;  /* one has come since `wanted_at` */
 	bool is_routine;   /* no change is known: the same answer is no news */
 	bool is_open;      /* a query is unanswered */
 	bool has_tried;    /* the first one has ended */

@@ -1,8 +1,6 @@
 /* controller/view/view.c -- see view.h. */
 #include "view.h"
 
-#include <string.h>
-
 #include "controller/core/query.h"
 #include "freshness.h"
 #include "port_clock.h"
@@ -20,76 +18,59 @@ void view_start(
 		config->seen_height;
 }
 
-/* ---- heads ---- */
+/* ---- heartbeats ---- */
 
-static void drop_heads(struct heads *heads, size_t count)
-{
-	heads->count -= count;
-	memmove(heads->waiting, heads->waiting + count,
-		heads->count * sizeof(heads->waiting[0]));
-}
-
-static void on_head(const struct step *step, const struct port_event *event)
-{
-	struct port_view *view = step->view;
-	struct heads *heads = &view->heads;
-	uint64_t height = event->block.height;
-
-	heads->is_open = false;
-	if (event->err != PERCH_OK || !restore_accepts_head(step, height))
-		return;
-
-	reading_expect(step);
-	if (heads->count == VIEW_HEADS_MAX)
-		drop_heads(heads, 1);
-	heads->waiting[heads->count++] =
-		(struct head_claim){height, heads->asked_at};
-	feed_on_head(step);
-	reading_on_head(step);
-}
-
-/* True if the core has all that has happened here up to this block. */
-static bool has_reached(const struct step *step, uint64_t height)
+time_ms view_next_heartbeat(const struct step *step)
 {
 	const struct port_view *view = step->view;
+	const struct beats *beats = &view->beats;
+	time_ms interval = pace_interval(&view->pace, beats->delay_ms,
+		view->feed.state == FEED_STALLED, step->now);
+	time_ms due = beats->confirmed_at + interval;
+	time_ms retry = beats->sent_at + pace_retry(interval, beats->delay_ms);
 
-	return view->rules.has_tried && view->reading.proved.height >= height;
+	return beats->sent_at > beats->confirmed_at && retry > due ? retry
+								   : due;
 }
 
-static void confirm_heads(const struct step *step)
+void view_on_heartbeat(const struct step *step)
+{
+	beats_on_send(
+		&step->view->beats, step->view->restore.settled, step->now);
+}
+
+static void on_lease(const struct step *step, const struct port_event *event)
 {
 	struct port_view *view = step->view;
-	size_t count = view->heads.count;
+	struct beat_result result;
 
-	while (count > 0 &&
-		!has_reached(step, view->heads.waiting[count - 1].height))
-		count--;
-	if (count == 0)
+	if (!beats_on_answer(&view->beats, &result, event->lease, step->now) ||
+		!restore_accepts_result(step, &result))
 		return;
 
-	view->synced_at = view->heads.waiting[count - 1].asked_at;
-	drop_heads(&view->heads, count);
-	step_to_core(
-		step, (struct core_event){.type = CORE_SYNC,
-			      .as_of = view->synced_at + step->clock->offset});
+	if (result.height > view->newest)
+		view->newest = result.height;
+	reading_want(step, result.changed);
+	reading_on_lease(step);
+	feed_on_lease(step);
 }
 
-static void ask_head(const struct step *step, bool may_rest)
+/* The core has all that has happened here up to the timetable's block, once the
+ * rules were asked for. */
+static void confirm(const struct step *step)
 {
-	struct heads *heads = &step->view->heads;
+	struct port_view *view = step->view;
+	uint64_t needed = beats_needed(&view->beats, step->now);
+	time_ms current_at =
+		beats_current_at(&view->beats, view->reading.proved.height);
 
-	if (heads->is_open || step->now < heads->next_at)
+	reading_want(step, needed < view->newest ? needed : view->newest);
+	if (!view->rules.has_tried || current_at <= view->synced_at)
 		return;
 
-	step_add(step, PORT_ASK_HEAD);
-	restore_on_ask(&step->view->restore);
-	heads->is_open = true;
-	heads->asked_at = step->now;
-	if (pace_is_idle(&step->view->pace, step->now))
-		heads->next_at = step->now + PACE_IDLE_MS;
-	else
-		heads->next_at = step->now +
-				 (may_rest ? VIEW_HEAD_REST_MS : VIEW_HEAD_MS);
+	view->synced_at = current_at;
+	step_to_core(step, (struct core_event){.type = CORE_SYNC,
+				   .as_of = current_at + step->clock->offset});
 }
 
 /* ---- a step ---- */
@@ -100,17 +81,21 @@ static void on_event(const struct step *step, const struct port_event *event)
 	case PORT_TIME:
 	case PORT_PADS:
 	case PORT_DESTINATION:
+		break;
 	case PORT_LEASE:
+		on_lease(step, event);
 		break;
 	case PORT_TX_STATUS:
 		receipt_on_status(step, event);
 		break;
-	case PORT_HEAD:
-		on_head(step, event);
+	case PORT_PROBE:
+		probe_on_answer(step, event);
 		break;
 	case PORT_TIMETABLE:
-		if (reading_on_answer(step, event))
-			feed_on_timetable(step);
+		if (!reading_on_answer(step, event))
+			break;
+		probe_postpone(step);
+		feed_on_timetable(step);
 		break;
 	case PORT_NO_TIMETABLE:
 		reading_on_failure(step, event);
@@ -129,8 +114,8 @@ static void on_event(const struct step *step, const struct port_event *event)
 		break;
 	case PORT_LINK:
 		reading_on_count(step, event->evaluator_count);
-		/* The majority or the evaluator may be gone. */
-		freshness_stir(step);
+		if (event->is_evaluator)
+			probe_soon(step);
 		if (event->err != PERCH_OK)
 			reading_on_dropped(step, event->evaluator);
 		break;
@@ -145,18 +130,32 @@ void view_update(const struct step *step, const struct port_event *event)
 	if (event->type == PORT_OP)
 		return;
 
-	confirm_heads(step);
+	confirm(step);
 	step->core->is_excused =
-		view->feed.state == FEED_SERVED &&
+		(view->feed.state == FEED_SERVED || step->core->is_waiting) &&
 		pace_excuses(&view->pace, view->synced_at, step->now);
+}
+
+/* A standby needs a current view only when it has got the lease. */
+static bool needs_current_view(const struct step *step)
+{
+	const struct port_view *view = step->view;
+
+	if (!view->is_synced || view->restore.lacked_at != 0)
+		return true;
+	return !step->core->is_waiting &&
+	       (!freshness_may_rest(view, step->core) ||
+		       view->feed.state != FEED_SERVED ||
+		       core_weather_is_due(step->core));
 }
 
 void view_ask(const struct step *step)
 {
 	struct port_view *view = step->view;
 	bool is_old = core_is_old_network(step->core);
-	bool is_synced = core_is_synced(step->core) ||
-			 (step->core->is_excused && !is_old);
+	bool is_current = core_is_synced(step->core) ||
+			  (step->core->is_excused && !is_old);
+	bool is_synced = is_current && !reading_is_stuck(step);
 
 	if (is_old && !view->is_old_network)
 		step_log(step, NOTE_OLD_NETWORK);
@@ -167,27 +166,19 @@ void view_ask(const struct step *step)
 	view->is_synced = is_synced;
 	restore_settle(&view->restore, view->newest, step->now);
 
-	bool may_rest = freshness_may_rest(view, step->core);
-	if (!may_rest || view->feed.state != FEED_SERVED ||
-		view->restore.lacked_at != 0 || core_weather_is_due(step->core))
-		freshness_stir(step);
+	if (needs_current_view(step))
+		freshness_wake(step);
 
-	ask_head(step, may_rest);
+	probe_ask(step);
 	rules_ask(step);
 	reading_ask(step);
 }
 
 time_ms view_rests_until(const struct port_view *view, const struct core *core)
 {
-	time_ms until = INT64_MAX;
-
-	if (!freshness_may_rest(view, core))
+	if (!freshness_may_rest(view, core) || view->probe.asked_at != 0 ||
+		view->synced_at < view->beats.confirmed_at)
 		return 0;
-	if (!core->is_excused)
-		until = view->synced_at + CORE_SYNCED_MS + 1;
-	if (!view->heads.is_open && until > view->heads.next_at)
-		until = view->heads.next_at;
-	if (!view->reading.is_open && until > view->reading.next_at)
-		until = view->reading.next_at;
-	return until;
+	return core->is_excused ? INT64_MAX
+				: view->synced_at + CORE_SYNCED_MS + 1;
 }

@@ -5,50 +5,31 @@
  * timetable with a proof (reading.h). The port's feed and the receipts only say
  * when to read it again (feed.h, receipt.h).
  *
- * Each second, a majority of the nodes names the newest block: the head. The
- * view is current as of that question when it has a timetable of that block.
+ * The answers to each heartbeat show whether that timetable is still current
+ * (beats.h). So nothing is read while nothing happens at the port.
  */
 #ifndef PERCH_CONTROLLER_VIEW_VIEW_H
 #define PERCH_CONTROLLER_VIEW_VIEW_H
 
+#include "beats.h"
 #include "feed.h"
 #include "pace.h"
+#include "probe.h"
 #include "reading.h"
 #include "restore.h"
 #include "rules.h"
 
-enum {
-	VIEW_HEAD_MS = 1000,
-	/* The same at rest. If a node is silent, another one is asked 2 s
-	 * later, and that must be within CORE_SYNCED_MS. */
-	VIEW_HEAD_REST_MS = 1500,
-	VIEW_HEADS_MAX =
-		CORE_SYNCED_MS / VIEW_HEAD_MS, /* older ones are stale */
-};
-
-struct head_claim {
-	uint64_t height;
-	time_ms asked_at;
-};
-
-struct heads {
-	bool is_open; /* a query is unanswered */
-	time_ms asked_at, next_at;
-	/* Confirmed heads that the view has not reached yet, oldest first. */
-	size_t count;
-	struct head_claim waiting[VIEW_HEADS_MAX];
-};
-
 struct port_view {
 	uint64_t newest;   /* the highest final block that is known */
-	time_ms synced_at; /* when the last head that it reached was asked for
-			    */
-	/* The view is current, or that of an idle port, as last logged. */
+	time_ms synced_at; /* when the timetable was last known to be current */
+	/* As last logged: the view is current, or that of an idle port, and an
+	 * evaluator would prove a change. */
 	bool is_synced;
 	bool is_old_network; /* as last logged */
-	struct heads heads;
+	struct beats beats;
 	struct pace pace;
 	struct reading reading;
+	struct port_probe probe;
 	struct port_feed feed;
 	struct rules rules;
 	struct restore restore;
@@ -67,8 +48,12 @@ void view_start(
 void view_update(const struct step *step, const struct port_event *event);
 /* Call this after the core has decided. Ask for what is due. */
 void view_ask(const struct step *step);
-/* Return the monotonic time until which nothing is due. 0: something may be,
- * because the port does not rest. */
+/* Return the monotonic time at which the view needs the next heartbeat. */
+time_ms view_next_heartbeat(const struct step *step);
+/* Note that a heartbeat is sent in this step. */
+void view_on_heartbeat(const struct step *step);
+/* Return the monotonic time until which nothing is due but a heartbeat, or a
+ * routine query that can be late. 0: the port does not rest. */
 time_ms view_rests_until(const struct port_view *view, const struct core *core);
 
 #endif

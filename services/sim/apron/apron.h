@@ -173,8 +173,14 @@ struct apron_port {
 	time_ms suspended_until; /* the end so far; may be in the future */
 	time_ms readmit_at;      /* when the authority next signs the end */
 	time_ms wiped_at;        /* its controllers last got empty disks */
-	unsigned wipe_in;   /* they get them after so many steps; 0: never */
-	time_ms cheated_at; /* an evaluator has last begun to lie */
+	unsigned wipe_in;    /* they get them after so many steps; 0: never */
+	time_ms cheated_at;  /* an evaluator has last begun to lie */
+	time_ms majority_at; /* the nodes have last had a majority */
+	time_ms slowed_at;   /* its link has last become slow */
+	time_ms serving_at;  /* the last time in service, or excused */
+	/* The station's counts when rules_view.c began to count anew. */
+	time_ms counted_at;
+	uint64_t heartbeats, idle_reads;
 };
 
 /* A live reservation on the final ledger. */

@@ -28,6 +28,7 @@ static void store_block(struct sim_archive *archive)
 void archive_start(struct sim_archive *archive, struct state *state)
 {
 	memset(archive->leases, 0, sizeof(archive->leases));
+	memset(archive->changed, 0, sizeof(archive->changed));
 	archive->state = state;
 	archive->height = archive->op_count = archive->bytes_used = 0;
 	archive->leaderless_until = 0;
@@ -111,8 +112,8 @@ void archive_add_tx(struct sim_archive *archive, const struct tx_view *tx,
 
 /* protocol.md, "A feed for one port or company", says which blocks concern a
  * port. */
-void archive_end_block(
-	struct sim_archive *archive, struct transitions *transitions)
+void archive_end_block(struct sim_archive *archive,
+	struct transitions *transitions, time_ms now)
 {
 	transitions_list_ports(transitions, archive->state);
 	for (size_t i = 0; i < transitions->port_count; i++)
@@ -122,7 +123,37 @@ void archive_end_block(
 
 	archive->height++;
 	CHECK(archive->height == state_height(archive->state));
+	archive->next.final_at = now;
 	store_block(archive);
+	for (uint32_t port = 0; port < ARCHIVE_PORTS_MAX; port++) {
+		if (archive_concerns(archive, port, archive->height))
+			archive->changed[port] = archive->height;
+	}
+}
+
+bool archive_concerns(
+	const struct sim_archive *archive, uint32_t port, uint64_t height)
+{
+	return archive->blocks[height].ports >> port & 1;
+}
+
+uint64_t archive_height_at(const struct sim_archive *archive, time_ms time)
+{
+	uint64_t height = archive->height;
+
+	while (height > 0 && archive->blocks[height].final_at > time)
+		height--;
+	return height;
+}
+
+uint64_t archive_last_change(
+	const struct sim_archive *archive, uint32_t port, uint64_t height)
+{
+	if (archive->changed[port] <= height)
+		return archive->changed[port];
+	while (height > 0 && !archive_concerns(archive, port, height))
+		height--;
+	return height;
 }
 
 const struct archive_op *archive_find_tx(const struct sim_archive *archive,

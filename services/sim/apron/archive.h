@@ -28,7 +28,7 @@ struct archive_op {
 };
 
 struct archive_block {
-	time_ms time;
+	time_ms time, final_at;
 	uint32_t ports; /* bit n: it is in the feed of the port with number n */
 	size_t first, count; /* its operations */
 };
@@ -36,7 +36,8 @@ struct archive_block {
 struct sim_archive {
 	struct state *state; /* after the last final block */
 	uint64_t height;
-	/* Until then, no majority of the nodes confirms a head. */
+	uint64_t changed[ARCHIVE_PORTS_MAX]; /* each port's last block */
+	/* Until then, no majority confirms that a node is not behind. */
 	time_ms leaderless_until;
 	struct lease_book leases[ARCHIVE_PORTS_MAX][ARCHIVE_VOTERS];
 	struct archive_block *blocks; /* by height */
@@ -55,8 +56,17 @@ void archive_free(struct sim_archive *archive);
 void archive_add_tx(struct sim_archive *archive, const struct tx_view *tx,
 	const struct receipt *receipt);
 /* Make that block final. This fills in `transitions->ports`. */
-void archive_end_block(
-	struct sim_archive *archive, struct transitions *transitions);
+void archive_end_block(struct sim_archive *archive,
+	struct transitions *transitions, time_ms now);
+
+/* True if this block is in the feed of the port with this number. */
+bool archive_concerns(
+	const struct sim_archive *archive, uint32_t port, uint64_t height);
+/* Return the final height at a recent time. */
+uint64_t archive_height_at(const struct sim_archive *archive, time_ms time);
+/* Return the port's last block up to a recent height, or 0. */
+uint64_t archive_last_change(
+	const struct sim_archive *archive, uint32_t port, uint64_t height);
 
 /* Return the first operation of the last transaction with this id, or NULL. */
 const struct archive_op *archive_find_tx(const struct sim_archive *archive,

@@ -296,7 +296,7 @@ static void make_block(struct apron *apron, time_ms time)
 		execute(apron, letter, &transitions);
 		*letter = apron->letters[--apron->letter_count];
 	}
-	archive_end_block(apron->archive, &transitions);
+	archive_end_block(apron->archive, &transitions, apron->now);
 	apron->tally.blocks++;
 
 	uint32_t ports = apron->archive->blocks[apron->archive->height].ports;

@@ -3,9 +3,10 @@
  * rules_order.c checks the orders at the pads (rules 1 to 5, 7, 8 and 10),
  * rules_wait.c the waits (rule 6, and pads that are held for ever),
  * rules_record.c the reports (rule 9), rules_lock.c the ends of locks and the
- * order of emergencies (rules 1 and 8), and rules_service.c what else a user
- * would call a fault. A time limit counts from the final block or from the end
- * of the controller's trouble, whichever is later.
+ * order of emergencies (rules 1 and 8), rules_view.c the controller's view
+ * (rules 8 and 10), and rules_service.c what else a user would call a fault. A
+ * time limit counts from the final block or from the end of the controller's
+ * trouble, whichever is later.
  */
 #ifndef PERCH_SIM_APRON_RULES_H
 #define PERCH_SIM_APRON_RULES_H
@@ -26,6 +27,7 @@ struct apron_report {
 
 /* Call each of these every RULES_EVERY_MS. */
 void rules_check_controllers(struct apron *apron, struct apron_port *port);
+void rules_check_view(struct apron *apron, struct apron_port *port);
 void rules_check_orders(struct apron *apron, struct apron_pad *pad);
 void rules_check_records(struct apron *apron, struct apron_pad *pad);
 void rules_check_held(struct apron *apron, struct apron_pad *pad);
@@ -93,6 +95,10 @@ time_ms rules_connected_since(const struct apron_port *port);
  * right, blocks become final, and the port is not suspended. One lying node is
  * no excuse. */
 time_ms rules_healthy_since(
+	const struct apron *apron, const struct apron_port *port);
+/* Return how much longer a round trip takes during STATION_SLOW, and until its
+ * last messages have arrived; else 0. */
+time_ms rules_link_delay(
 	const struct apron *apron, const struct apron_port *port);
 /* True if the port's rule about storms may refuse a clearance now. */
 bool rules_may_be_stormy(

@@ -13,8 +13,8 @@
 
 enum {
 	STOP_MS = 2000,
-	/* A view is current for 4 s, and its timetable can be 3 s older. */
-	STALE_MS = 8000,
+	/* A view is current for 4 s, and a station steps once a second. */
+	STALE_MS = STATION_VIEW_MS + 2000,
 	/* A controller reads the ledger this soon after its start. A query that
 	 * has failed before takes 5 s. */
 	BOOT_MS = 8000,
@@ -100,7 +100,8 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
-	time_ms link = latest(until[STATION_CUT], until[STATION_FLAKY]);
+	time_ms link = latest(until[STATION_CUT],
+		latest(until[STATION_FLAKY], until[STATION_STARVED]));
 	time_ms down = latest(until[STATION_OFF], until[STATION_CUT]);
 	bool has_standby = port->station.has_standby;
 
@@ -136,9 +137,19 @@ time_ms rules_connected_since(const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
 
-	return latest(port->awake_at,
+	return latest(latest(port->awake_at, until[STATION_STARVED]),
 		latest(until[STATION_CUT],
 			until[STATION_FLAKY] + LATE_MESSAGE_MS));
+}
+
+time_ms rules_link_delay(
+	const struct apron *apron, const struct apron_port *port)
+{
+	const struct station *station = &port->station;
+
+	return apron->now < station->until[STATION_SLOW] + LATE_MESSAGE_MS
+		       ? station->round_trip_ms
+		       : 0;
 }
 
 /* Return since when the controller can know a fact that became final at this
@@ -169,6 +180,8 @@ time_ms rules_healthy_since(
 	/* The controller needs a moment to turn to the honest evaluator. */
 	since = latest(since, port->cheated_at + BOOT_MS);
 	since = latest(since, port->suspended_until);
+	/* Its heartbeats adapt to a slow link only after a slow answer. */
+	since = latest(since, port->slowed_at);
 	return latest(latest(since, apron->stalled_until),
 		       rules_connected_since(port)) +
 	       BOOT_MS;
@@ -208,7 +221,8 @@ static bool breaks(struct apron *apron, struct apron_pad *pad, bool is_new,
 	struct apron_ban ban)
 {
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
-	time_ms known = known_since(pad->port, ban.since);
+	time_ms delay = rules_link_delay(apron, pad->port);
+	time_ms known = known_since(pad->port, ban.since) + delay;
 
 	if (ban.since == 0)
 		return false;
@@ -222,7 +236,7 @@ static bool breaks(struct apron *apron, struct apron_pad *pad, bool is_new,
 			aircraft->name,
 			(double)(apron->now - ban.since) / SECOND_MS, ban.why);
 
-	if (apron->now > ban.since + STOP_MS &&
+	if (apron->now > ban.since + delay + STOP_MS &&
 		pad->excused_since != pad->device->order.since) {
 		pad->excused_since = pad->device->order.since;
 		apron->tally.excused[EXCUSE_LATE_STOP]++;

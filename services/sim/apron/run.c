@@ -178,6 +178,7 @@ static void check(struct apron *apron)
 	apron->check_at = apron->now + RULES_EVERY_MS;
 	for (size_t i = 0; i < APRON_PORTS; i++) {
 		rules_check_controllers(apron, &apron->ports[i]);
+		rules_check_view(apron, &apron->ports[i]);
 		for (size_t k = 0; k < apron->ports[i].pad_count; k++) {
 			struct apron_pad *pad = &apron->ports[i].pads[k];
 

@@ -8,10 +8,12 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "controller/core/query.h"
 #include "station_state.h"
 
 /* The real loop measures every 50 ms. A station does so when a pad changes,
- * soon after news, and otherwise just often enough for fresh measurements. */
+ * soon after news, when a heartbeat is due, and otherwise just often enough for
+ * fresh measurements. */
 enum {
 	STEP_SOON_MS = 150,
 	STEP_MS = 1000,
@@ -87,12 +89,42 @@ static void log_note(
 
 /* ---- steps ---- */
 
+/* Return the true time for a reading of the monotonic clock. */
+static time_ms true_time(const struct station *station, time_ms monotonic)
+{
+	return monotonic + station->now - clocks_of(station).monotonic;
+}
+
+/* The view names a time at which its timetable was current. While the core acts
+ * on the view, that time must also be recent. */
+static void check_view(struct station *station)
+{
+	const struct sim_archive *archive = station->config.archive;
+	const struct port_logic *port = &station->process->port;
+	uint32_t number = station->config.number;
+	time_ms at = true_time(station, port->view.synced_at);
+
+	if (port->core.read_height >= archive->changed[number] ||
+		port->view.synced_at == 0 || !core_is_synced(&port->core))
+		return;
+	if (at < station->now - STATION_VIEW_MS)
+		at = station->now - STATION_VIEW_MS;
+
+	uint64_t changed = archive_last_change(
+		archive, number, archive_height_at(archive, at - 1));
+	if (changed > port->core.read_height)
+		station->missed = changed;
+}
+
 static void carry_out(struct station *station, const struct port_actions *out)
 {
 	struct station_process *process = station->process;
+	time_ms beat_at = true_time(station, process->port.duty.tenure.due_at);
 	char why[ORDERS_WHY];
 
 	process->must_leave = out->must_leave;
+	process->beat_at = beat_at > station->now ? beat_at : INT64_MAX;
+	check_view(station);
 
 	for (size_t i = 0; i < out->count; i++) {
 		controller_carry_out(
@@ -121,8 +153,8 @@ static bool is_ageing(const struct station_process *process)
 	const struct port_logic *port = &process->port;
 	time_ms age = port->clock.now - port->core.synced_at;
 
-	return port->view.heads.count > 0 && age > CORE_SYNCED_MS / 2 &&
-	       age <= CORE_SYNCED_MS;
+	return port->view.synced_at < port->view.beats.sent_at &&
+	       age > CORE_SYNCED_MS / 2 && age <= CORE_SYNCED_MS;
 }
 
 static void deliver(struct station *station, struct port_event *event)
@@ -247,6 +279,11 @@ static time_ms runs_from(const struct station *station, size_t index)
 		       : until[STATION_OFF];
 }
 
+static time_ms measures_at(const struct station_process *process)
+{
+	return earlier_of(process->poll_at, process->beat_at);
+}
+
 /* The host calls this in the middle of a step, too. */
 static void schedule(struct station *station)
 {
@@ -258,7 +295,7 @@ static void schedule(struct station *station)
 			&station->processes[i];
 		time_ms due = process->is_running
 				      ? earlier_of(station_link_due(station),
-						process->poll_at)
+						measures_at(process))
 				      : runs_from(station, i);
 
 		station->next_at = earlier_of(station->next_at, due);
@@ -302,7 +339,7 @@ static void step_computer(struct station *station, size_t index)
 		start(station);
 
 	process->must_leave = false;
-	if (station->now >= process->poll_at)
+	if (station->now >= measures_at(process))
 		measure(station);
 	station_link_step(station);
 	if (process->must_leave)
@@ -384,6 +421,8 @@ static void disturb_computer(
 
 	if (trouble == STATION_DEAD || trouble == STATION_PARTED)
 		process->is_struck = is_serving(process);
+	if (trouble == STATION_CHEATED)
+		process->link.is_deceived = false;
 	if (trouble == STATION_LAGGING)
 		station_link_evaluate(station);
 
@@ -416,5 +455,6 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 		disturb_computer(station, i, trouble);
 	if (until > station->until[trouble])
 		station->until[trouble] = until;
+	station_voters_disturb(station, trouble);
 	station_on_pads(station, now);
 }

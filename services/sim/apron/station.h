@@ -19,6 +19,7 @@ enum {
 	STATION_SETTLE_MS = 2000,     /* until a new state of a pad counts */
 	STATION_PREPARE_MS = 4000,    /* until a dock is ready */
 	STATION_WEATHER_MS = 120000,  /* the controller's --weather-span */
+	STATION_VIEW_MS = 4000,       /* the greatest age of a current view */
 	STATION_OPS_MAX =
 		6, /* a stay and two flights, or their cancellations */
 	STATION_BODY_MAX = 256,
@@ -79,7 +80,7 @@ enum station_trouble {
 	STATION_CUT,     /* the link is down */
 	STATION_FLAKY,   /* its messages come late, twice or never */
 	STATION_LAGGING, /* the evaluator answers with an old timetable */
-	STATION_LIED_TO, /* one of its two feeds hides or delays blocks */
+	STATION_LIED_TO, /* a voter lies in its leases and in its feed */
 	STATION_SKEWED,  /* its wall clock is wrong by `skew` */
 	STATION_UNFED,   /* its nodes restart, and lose their feeds' index */
 	STATION_CHEATED, /* the evaluator `cheat` sends no true timetable */
@@ -89,7 +90,31 @@ enum station_trouble {
 	/* With a standby: the computer in service dies, or loses its link. */
 	STATION_DEAD,
 	STATION_PARTED,
+	STATION_ISOLATED, /* a voter of its feed is cut off from the others */
+	STATION_NARROWED, /* only max_faulty + 1 voters are in reach */
+	STATION_SLOW,     /* each round trip takes `round_trip_ms` longer */
+	/* station_disturb derives this: the voters that the port reaches are
+	 * too few for a standby's lease, or one of the only two is faulty. */
+	STATION_STARVED,
 	STATION_TROUBLES
+};
+
+/* The liar's `height` and `changed`. */
+enum station_lie {
+	LIE_HIDES,       /* no new change, and no block in its feed */
+	LIE_INVENTS,     /* a change in a block that does not exist */
+	LIE_NAMES_ALL,   /* a change in every block */
+	LIE_STALE,       /* its ledger ends where the lie began */
+	LIE_UNCONFIRMED, /* no height, as without a majority */
+	LIE_MIXED,       /* any of these in each answer */
+	STATION_LIES
+};
+
+/* A voter, as this port sees it. */
+struct station_voter {
+	uint64_t connection; /* counts its restarts */
+	uint64_t started;    /* its height at the last restart */
+	time_ms restart_at;  /* 0: no restart is planned */
 };
 
 struct driver;
@@ -128,6 +153,13 @@ struct station {
 	time_ms unfed_at; /* the last block that the feed lacks became final */
 	time_ms skew, skewed_at;
 	unsigned cheat;
+	time_ms deceived_at; /* a controller has first asked it for a timetable
+			      */
+	time_ms round_trip_ms;
+	enum station_lie lie;
+	bool is_liar_fast;  /* its lease comes before all others */
+	uint64_t lied_from; /* the final height when the lie began */
+	struct station_voter voters[ARCHIVE_VOTERS];
 	bool has_standby; /* two computers are wired to the pads */
 	bool has_docks;   /* a pad must be ready for each movement */
 	bool has_weather; /* the device measures it */
@@ -135,6 +167,12 @@ struct station {
 	time_ms storm_began, storm_seen;
 
 	uint64_t queries; /* sent so far */
+	/* Two parts of those. A read is idle if the controller's timetable
+	 * already has the port's last change, and the block of each receipt. */
+	uint64_t heartbeats, idle_reads;
+	/* A block that a view has lacked, although it was final before the time
+	 * at which the controller calls the view current; 0: none. */
+	uint64_t missed;
 	/* Two computers, and the one that takes a step (station_state.h). */
 	struct station_process *processes, *process;
 };
@@ -150,7 +188,8 @@ void station_step(struct station *station, time_ms now);
 void station_on_block(struct station *station, time_ms now);
 /* Call this after changing a member of `pads`. */
 void station_on_pads(struct station *station, time_ms now);
-/* Begin a trouble, or let it last longer. Set `skew` before STATION_SKEWED. */
+/* Begin a trouble, or let it last longer. Set its members of `station` first,
+ * such as `skew` for STATION_SKEWED. */
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until);
 

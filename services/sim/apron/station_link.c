@@ -11,9 +11,9 @@
 #include "station_state.h"
 
 enum {
-	TIMEOUT_MS = 5000, /* libperch gives up a query */
-	LEASE_ANSWER_MS = 15,
-	FEED_WAIT_MS = 30000, /* a feed without news answers after this */
+	TIMEOUT_MS = 5000,     /* libperch gives up a query */
+	UNCONFIRMED_MS = 2000, /* a node waits so long for a majority */
+	FEED_WAIT_MS = 600000, /* a feed without news answers after this */
 };
 
 static time_ms cut_until(const struct station *station)
@@ -46,10 +46,22 @@ static bool is_flaky(struct station *station, unsigned permille)
 	       random_chance(&station->random, permille);
 }
 
+static time_ms slowness(const struct station *station)
+{
+	return has(station, STATION_SLOW) ? station->round_trip_ms : 0;
+}
+
+/* Return when the answer to a query arrives. */
 static time_ms arrival(struct station *station)
 {
-	return station->now +
+	return station->now + slowness(station) +
 	       draw(station, 20, is_flaky(station, 400) ? 4000 : 200);
+}
+
+/* The same for a transaction, or a block of the feed. */
+static time_ms one_way_arrival(struct station *station)
+{
+	return arrival(station) - slowness(station) / 2;
 }
 
 static struct port_block block_at(
@@ -65,9 +77,8 @@ static struct port_block block_at(
 
 static bool concerns(const struct station *station, uint64_t height)
 {
-	return station->config.archive->blocks[height].ports >>
-		       station->config.number &
-	       1;
+	return archive_concerns(
+		station->config.archive, station->config.number, height);
 }
 
 /* ---- answers ---- */
@@ -78,7 +89,8 @@ static void remove_message(struct station_link *link, size_t index)
 }
 
 /* The controller repeats heartbeats and questions about a transaction, so
- * such an answer can be lost. Every other query ends with an error then. */
+ * such an answer can be lost. Every other query ends with an error then. A
+ * message that has no `due` takes a round trip. */
 static void post(struct station *station, struct station_message message)
 {
 	struct station_link *link = &station->process->link;
@@ -94,17 +106,15 @@ static void post(struct station *station, struct station_message message)
 			remove_message(link, i);
 	}
 
-	/* A lease takes fewer round trips than a proof. */
-	message.due = message.type == PORT_LEASE && !has(station, STATION_FLAKY)
-			      ? station->now + LEASE_ANSWER_MS
-			      : arrival(station);
+	if (message.due == 0)
+		message.due = arrival(station);
 	if (is_lost || message.err == PERCH_ERR_TIMEOUT) {
 		message.err = PERCH_ERR_TIMEOUT;
 		message.due = station->now + TIMEOUT_MS;
 	}
 	link->messages[link->count++] = message;
 	if (is_repeated && is_flaky(station, 200)) {
-		message.due = arrival(station);
+		message.due += draw(station, 0, 500);
 		link->messages[link->count++] = message;
 	}
 }
@@ -234,8 +244,8 @@ static void submit(struct station *station, const struct core_tx *wanted)
 		post_result(station, &tx.id, NULL, PERCH_ERR_EXPIRED);
 	} else {
 		link->sent[link->sent_count++ % STATION_RECENT] = tx.id;
-		config->host.on_tx(
-			config->host.self, station, &tx, arrival(station));
+		config->host.on_tx(config->host.self, station, &tx,
+			one_way_arrival(station));
 	}
 }
 
@@ -277,16 +287,55 @@ static void start_feed(struct station *station, uint64_t from)
 			(struct station_message){.type = PORT_FEED_STATE});
 }
 
+/* A voter reads its height at some time before its answer arrives. `due`: the
+ * arrival if a majority confirms at once. */
+static void ask_voter(struct station *station, size_t node,
+	const struct heartbeat *beat, time_ms due)
+{
+	struct station_message message = {due, PORT_LEASE,
+		.lease = station_voter_answer(station, node, beat)};
+	time_ms wait_ms =
+		station_voter_confirmed_from(station, node) - station->now;
+
+	if (wait_ms < 0)
+		wait_ms = 0;
+	if (wait_ms < UNCONFIRMED_MS)
+		message.read_at =
+			wait_ms + draw(station, station->now,
+					  due - slowness(station) / 2);
+	message.due += earlier_of(wait_ms, UNCONFIRMED_MS);
+	post(station, message);
+}
+
+/* Most answers arrive together, because each further step costs time. */
 static void send_heartbeat(
 	struct station *station, const struct heartbeat *beat)
 {
+	time_ms common = arrival(station);
+
 	for (size_t node = 0; node < ARCHIVE_VOTERS; node++) {
-		if (!has(station, STATION_CUT) && !is_flaky(station, 150))
-			post(station,
-				(struct station_message){.type = PORT_LEASE,
-					.lease = station_voter_answer(
-						station, node, beat)});
+		time_ms due = common;
+
+		if (has(station, STATION_CUT) || is_flaky(station, 150) ||
+			!station_voter_is_reached(station, node))
+			continue;
+		if (station_voter_lies(station, node) && station->is_liar_fast)
+			due = station->now + slowness(station) + 1;
+		else if (has(station, STATION_FLAKY) ||
+			 random_chance(&station->random, 100))
+			due = arrival(station);
+		ask_voter(station, node, beat, due);
 	}
+}
+
+static bool lacks_news(const struct station *station)
+{
+	const struct station_process *process = station->process;
+	uint64_t height = process->port.core.read_height;
+
+	return height < process->link.receipt_height ||
+	       height <
+		       station->config.archive->changed[station->config.number];
 }
 
 void station_link_ask(struct station *station, const struct port_action *action)
@@ -295,22 +344,31 @@ void station_link_ask(struct station *station, const struct port_action *action)
 	struct station_link *link = &station->process->link;
 	struct station_message answer = {.height = archive->height};
 
-	station->queries += action->type == PORT_ASK_HEAD ||
+	station->queries += action->type == PORT_SEND_HEARTBEAT ||
+			    action->type == PORT_PROBE_EVALUATOR ||
 			    action->type == PORT_READ_TIMETABLE ||
 			    action->type == PORT_READ_RULES;
-	if (action->type == PORT_ASK_HEAD) {
-		answer.type = PORT_HEAD;
-		if (station->now < archive->leaderless_until)
+	if (action->type == PORT_PROBE_EVALUATOR) {
+		station_link_evaluate(station);
+		answer.type = PORT_PROBE;
+		answer.height = station->process->evaluator.height;
+		if (has(station, STATION_MOVED))
 			answer.err = PERCH_ERR_TIMEOUT;
 		post(station, answer);
 	} else if (action->type == PORT_READ_TIMETABLE) {
 		station_link_evaluate(station);
+		station->idle_reads += !lacks_news(station);
 		answer.type = PORT_TIMETABLE;
 		answer.read = next_read(station);
+		if (answer.read != PORT_READ_PROVED && !link->is_deceived) {
+			link->is_deceived = true;
+			station->deceived_at = station->now;
+		}
 		if (has(station, STATION_MOVED))
 			answer.err = PERCH_ERR_TIMEOUT;
 		post(station, answer);
 	} else if (action->type == PORT_SEND_HEARTBEAT) {
+		station->heartbeats++;
 		send_heartbeat(station, action->heartbeat);
 	} else if (action->type == PORT_SWITCH_EVALUATOR) {
 		link->evaluator = !link->evaluator;
@@ -389,10 +447,35 @@ static enum perch_err feed_state(const struct station_link *link)
 	return link->is_unfed ? PERCH_ERR_NOT_FOUND : PERCH_OK;
 }
 
+static void wake(struct station_feed *feed, time_ms due)
+{
+	if (due < feed->due)
+		feed->due = due;
+}
+
+/* libperch's feed leaves a voter whose lease is unconfirmed, if it reaches
+ * another. */
+static void read_lease(struct station *station, struct station_message *message)
+{
+	struct station_link *link = &station->process->link;
+	bool had_left = link->has_left_first;
+
+	if (message->read_at != 0)
+		station_voter_confirm(
+			station, &message->lease, message->read_at);
+	if (message->lease.node.bytes[0] != STATION_FIRST_VOTER)
+		return;
+	link->has_left_first =
+		message->read_at == 0 && !has(station, STATION_NARROWED);
+	if (link->has_left_first && !had_left)
+		wake(&link->feeds[0], arrival(station));
+}
+
 static void deliver_message(
-	struct station *station, const struct station_message *message)
+	struct station *station, struct station_message *message)
 {
 	const struct station_timetable *table = &station->process->evaluator;
+	struct station_link *link = &station->process->link;
 	struct port_event event = {.type = message->type,
 		.err = message->err,
 		.lease = &message->lease,
@@ -412,20 +495,24 @@ static void deliver_message(
 	}
 	if (message->type == PORT_TX_STATUS) {
 		event.tx_status = status_of(station, message);
+		if (event.tx_status->height > link->receipt_height)
+			link->receipt_height = event.tx_status->height;
+	} else if (message->type == PORT_LEASE) {
+		read_lease(station, message);
 	} else if (message->type == PORT_FEED_STATE) {
-		event.err = feed_state(&station->process->link);
+		event.err = feed_state(link);
 	} else if (message->type == PORT_RULES && station->has_weather) {
 		read_rules(&event, station);
 	} else if (message->type == PORT_TIMETABLE) {
 		event.read = message->read;
-		event.evaluator = station->process->link.evaluator;
+		event.evaluator = link->evaluator;
 		event.block = block_at(station, table->height);
 		event.timetable = (struct port_timetable){
 			&table->port, table->list, table->count};
 		if (message->err != PERCH_OK)
 			event.type = PORT_NO_TIMETABLE;
 	}
-	station->process->link.deliver(station, &event);
+	link->deliver(station, &event);
 }
 
 /* ---- blocks ---- */
@@ -473,6 +560,12 @@ static void answer_feed(struct station *station, size_t node)
 	struct station_feed *feed = &link->feeds[node];
 	bool lies = node > 0 && has(station, STATION_LIED_TO);
 
+	if (node == 0 && has(station, STATION_ISOLATED) &&
+		!link->has_left_first) {
+		feed->due = station->until[STATION_ISOLATED];
+		return;
+	}
+
 	feed->due = station->now + FEED_WAIT_MS;
 	while (feed->next <= station->config.archive->height) {
 		uint64_t height = feed->next++;
@@ -481,7 +574,8 @@ static void answer_feed(struct station *station, size_t node)
 		if (!concerns(station, height) || *recent == height ||
 			height < link->feed_first ||
 			height < link->feeds[0].next - (node == 0) ||
-			(lies && random_chance(&station->random, 500)))
+			(lies && (station->lie == LIE_HIDES ||
+					 random_chance(&station->random, 500))))
 			continue;
 
 		bool is_alone = node > 0 && block_at(station, height).time <
@@ -496,18 +590,12 @@ static void answer_feed(struct station *station, size_t node)
 static time_ms feed_arrival(struct station *station, size_t node)
 {
 	if (!has(station, STATION_LIED_TO))
-		return arrival(station);
+		return one_way_arrival(station);
 	if (node == 0)
-		return arrival(station) + draw(station, 0, 1000);
+		return one_way_arrival(station) + draw(station, 0, 1000);
 	return station->now + (station->until[STATION_LIED_TO] % 2 == 0
 					      ? 1
 					      : draw(station, 5000, 60000));
-}
-
-static void wake(struct station_feed *feed, time_ms due)
-{
-	if (due < feed->due)
-		feed->due = due;
 }
 
 static bool is_awaited(const struct station_link *link, const struct id *tx)

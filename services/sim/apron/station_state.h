@@ -11,6 +11,9 @@ enum {
 	STATION_RECORDS_MAX = 128,
 	STATION_FEEDS = 2, /* max_faulty + 1; the first one is honest */
 	STATION_RECENT = 16,
+	/* The voters of the two feeds. STATION_NARROWED leaves only these. */
+	STATION_FIRST_VOTER = 0,
+	STATION_LIAR = ARCHIVE_VOTERS - 1,
 };
 
 /* An answer on its way to the controller. */
@@ -23,6 +26,7 @@ struct station_message {
 	struct id tx;
 	size_t op; /* 1 + index in archive.ops of the transaction; 0: none */
 	struct port_lease_answer lease;
+	time_ms read_at; /* when the voter reads its height; 0: unconfirmed */
 	size_t pad;
 	struct readiness_verdict verdict;
 };
@@ -46,11 +50,14 @@ struct station_link {
 	void (*deliver)(struct station *station, struct port_event *event);
 	bool is_down;
 	bool is_unfed;
-	unsigned evaluator; /* the one of two that it asks */
+	bool is_deceived;    /* since STATION_CHEATED has last begun */
+	bool has_left_first; /* another voter serves the first feed */
+	unsigned evaluator;  /* the one of two that it asks */
 	size_t count;
 	struct station_message messages[STATION_MESSAGES_MAX];
 	size_t sent_count;
 	struct id sent[STATION_RECENT]; /* the last transactions */
+	uint64_t receipt_height;        /* the newest that was delivered */
 	bool has_feed;
 	time_ms feed_began;
 	uint64_t feed_first; /* the nodes have no feed below this height */
@@ -66,6 +73,7 @@ struct station_process {
 	uint8_t boots;
 	time_ms unpacked_at; /* the last STATION_SPARE has begun */
 	time_ms poll_at, settles_at;
+	time_ms beat_at; /* the next heartbeat is due */
 	struct controller controller;
 	struct port_logic port;
 	struct orders_saved disk;
@@ -87,8 +95,20 @@ void station_link_step(struct station *station);
 time_ms station_link_due(const struct station *station);
 
 /* station_voters.c */
+bool station_voter_is_reached(const struct station *station, size_t node);
+bool station_voter_lies(const struct station *station, size_t node);
+/* Return from when a majority confirms that this voter is not behind. */
+time_ms station_voter_confirmed_from(
+	const struct station *station, size_t node);
+/* Record a heartbeat. The answer is unconfirmed until station_voter_confirm. */
 struct port_lease_answer station_voter_answer(
 	struct station *station, size_t node, const struct heartbeat *beat);
+/* Add what the voter has read at that time to its answer. */
+void station_voter_confirm(struct station *station,
+	struct port_lease_answer *answer, time_ms read_at);
+/* Call this after `until` has changed. */
+void station_voters_disturb(
+	struct station *station, enum station_trouble trouble);
 struct readiness_verdict station_voters_read(
 	const struct station *station, const struct perch_id *take_off);
 

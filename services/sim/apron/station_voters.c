@@ -8,10 +8,71 @@
 static const struct voters_quorum QUORUM = {
 	.honest = STATION_FEEDS, .weight = ARCHIVE_VOTERS - 1};
 
-static bool lies(const struct station *station, size_t node)
+static bool has(const struct station *station, enum station_trouble trouble)
 {
-	return node == ARCHIVE_VOTERS - 1 &&
-	       station->now < station->until[STATION_LIED_TO];
+	return station->now < station->until[trouble];
+}
+
+bool station_voter_is_reached(const struct station *station, size_t node)
+{
+	return !has(station, STATION_NARROWED) || node == STATION_FIRST_VOTER ||
+	       node == STATION_LIAR;
+}
+
+bool station_voter_lies(const struct station *station, size_t node)
+{
+	return node == STATION_LIAR && has(station, STATION_LIED_TO);
+}
+
+time_ms station_voter_confirmed_from(const struct station *station, size_t node)
+{
+	time_ms from = station->config.archive->leaderless_until;
+	time_ms isolated = station->until[STATION_ISOLATED];
+
+	if (station_voter_lies(station, node))
+		return 0;
+	return node == STATION_FIRST_VOTER && isolated > from ? isolated : from;
+}
+
+/* ---- troubles ---- */
+
+static void starve(struct station *station, time_ms until)
+{
+	until = earlier_of(until, station->until[STATION_NARROWED]);
+	if (until > station->now && until > station->until[STATION_STARVED])
+		station->until[STATION_STARVED] = until;
+}
+
+/* The voters restart in turn. A liar restarts when it is repaired. */
+void station_voters_disturb(
+	struct station *station, enum station_trouble trouble)
+{
+	const time_ms *until = station->until;
+
+	for (time_ms i = 0; trouble == STATION_UNFED && i < ARCHIVE_VOTERS; i++)
+		station->voters[i].restart_at =
+			station->now +
+			(until[trouble] - station->now) * i / ARCHIVE_VOTERS;
+	if (trouble == STATION_LIED_TO)
+		station->lied_from = station->config.archive->height;
+	if (has(station, STATION_LIED_TO))
+		station->voters[STATION_LIAR].restart_at =
+			until[STATION_LIED_TO];
+
+	starve(station, until[STATION_LIED_TO]);
+	starve(station, until[STATION_ISOLATED]);
+	if (station->has_standby)
+		starve(station, INT64_MAX);
+}
+
+/* ---- leases ---- */
+
+static void restart_if_due(struct station *station, struct station_voter *voter)
+{
+	if (voter->restart_at == 0 || station->now < voter->restart_at)
+		return;
+	*voter = (struct station_voter){voter->connection + 1,
+		archive_height_at(station->config.archive, voter->restart_at)};
 }
 
 /* The liar grants the lease to everybody or to nobody, and its clock is an hour
@@ -28,7 +89,9 @@ struct port_lease_answer station_voter_answer(
 		{{(uint8_t)node}}, 1, QUORUM, (time_ms)beat->sequence};
 	time_ms time = station->now;
 
-	if (lies(station, node)) {
+	restart_if_due(station, &station->voters[node]);
+	out.connection = station->voters[node].connection;
+	if (station_voter_lies(station, node)) {
 		bool grants = station->until[STATION_LIED_TO] % 4 < 2;
 
 		lease.holder = grants ? HOLDER_SENDER : HOLDER_SERVING;
@@ -40,6 +103,46 @@ struct port_lease_answer station_voter_answer(
 	lease_export(&out.lease, &lease);
 	return out;
 }
+
+static void falsify(struct station *station, struct perch_lease *lease)
+{
+	enum station_lie lie = station->lie;
+
+	if (lie == LIE_MIXED)
+		lie = (enum station_lie)random_below(
+			&station->random, LIE_MIXED);
+	if (lie == LIE_INVENTS)
+		lease->height +=
+			random_chance(&station->random, 500) ? 1 : 9000;
+	else if (lie == LIE_STALE)
+		lease->height = station->lied_from;
+	else if (lie == LIE_UNCONFIRMED)
+		lease->height = 0;
+	lease->changed =
+		lie == LIE_HIDES || lie == LIE_STALE ? 0 : lease->height;
+}
+
+/* A node has no index of the blocks before its start, so any of them may have
+ * concerned the port. */
+void station_voter_confirm(struct station *station,
+	struct port_lease_answer *answer, time_ms read_at)
+{
+	const struct sim_archive *archive = station->config.archive;
+	size_t node = answer->node.bytes[0];
+	const struct station_voter *voter = &station->voters[node];
+	struct perch_lease *lease = &answer->lease;
+
+	lease->height = archive_height_at(archive, read_at);
+	lease->changed = archive_last_change(
+		archive, station->config.number, lease->height);
+	if (answer->connection == voter->connection &&
+		lease->changed < voter->started)
+		lease->changed = voter->started;
+	if (station_voter_lies(station, node))
+		falsify(station, lease);
+}
+
+/* ---- readiness ---- */
 
 static uint64_t state_of(const struct station *station, size_t node,
 	const struct readiness *flight, struct view aircraft, size_t index)
@@ -76,7 +179,9 @@ struct readiness_verdict station_voters_read(
 			state_of(station, node, &flight, aircraft, 0),
 			state_of(station, node, &flight, aircraft, 1));
 
-		if (lies(station, node))
+		if (!station_voter_is_reached(station, node))
+			continue;
+		if (station_voter_lies(station, node))
 			state = readiness_grounds(state) ? READINESS_READY
 							 : READINESS_SILENT;
 		readiness_vote(&votes, state);

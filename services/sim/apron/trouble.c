@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "disturb.h"
 #include "ledger.h"
 #include "flyer.h"
 #include "phantom.h"
@@ -555,17 +556,6 @@ static bool refuse(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
-static bool disturb(struct apron *apron, struct apron_port *port,
-	enum station_trouble trouble, const char *text)
-{
-	station_disturb(&port->station, trouble, apron->now,
-		apron_some_time_later(apron));
-	story_add_port(apron, port, "%s for %.0f s", text,
-		seconds_until(apron, port->station.until[trouble]));
-	rules_on_disturbance(apron, port);
-	return true;
-}
-
 static bool step_clock(struct apron *apron, struct apron_pad *pad)
 {
 	static const time_ms steps[] = {2000, 4000, 20000, 180000, 3600000};
@@ -576,7 +566,7 @@ static bool step_clock(struct apron *apron, struct apron_pad *pad)
 	story_add_port(apron, pad->port,
 		"the controller's clock steps to %+d s",
 		(int)(station->skew / SECOND_MS));
-	return disturb(apron, pad->port, STATION_SKEWED, "it stays wrong");
+	return disturb_port(apron, pad->port, STATION_SKEWED, "it stays wrong");
 }
 
 /* The clock is ahead for a moment, just when the interlock must hold back an
@@ -597,7 +587,7 @@ static bool crowd_and_jump(struct apron *apron, struct apron_pad *pad)
 
 static bool restart(struct apron *apron, struct apron_pad *pad)
 {
-	disturb(apron, pad->port, STATION_OFF, "the controller is off");
+	disturb_port(apron, pad->port, STATION_OFF, "the controller is off");
 	return true;
 }
 
@@ -671,10 +661,10 @@ static bool strike_computer(struct apron *apron, struct apron_pad *pad)
 	if (!pad->port->station.has_standby || !is_settled(apron, pad->port))
 		return false;
 	if (apron_chance(apron, 60))
-		disturb(apron, pad->port, STATION_DEAD,
+		disturb_port(apron, pad->port, STATION_DEAD,
 			"the computer in service is dead");
 	else
-		disturb(apron, pad->port, STATION_PARTED,
+		disturb_port(apron, pad->port, STATION_PARTED,
 			"the computer in service has no link");
 	rules_on_strike(apron, pad->port);
 	return true;
@@ -691,58 +681,9 @@ static bool start_spare(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
-static bool cut_link(struct apron *apron, struct apron_pad *pad)
-{
-	return disturb(
-		apron, pad->port, STATION_CUT, "the controller has no link");
-}
-
 static bool press_without_link(struct apron *apron, struct apron_pad *pad)
 {
-	return staff_press_button(apron, pad) && cut_link(apron, pad);
-}
-
-static bool spoil_link(struct apron *apron, struct apron_pad *pad)
-{
-	return disturb(apron, pad->port, STATION_FLAKY,
-		"the controller's link delays and loses messages");
-}
-
-static bool delay_evaluator(struct apron *apron, struct apron_pad *pad)
-{
-	return disturb(apron, pad->port, STATION_LAGGING, "the evaluator lags");
-}
-
-/* The checks excuse this like a lag, which lasts until the last query fails. */
-static bool move_evaluators(struct apron *apron, struct apron_pad *pad)
-{
-	struct station *station = &pad->port->station;
-
-	disturb(apron, pad->port, STATION_MOVED, "the evaluators are moving");
-	station_disturb(station, STATION_LAGGING, apron->now,
-		station->until[STATION_MOVED] + 5 * SECOND_MS);
-	rules_on_disturbance(apron, pad->port);
-	return true;
-}
-
-static bool lie(struct apron *apron, struct apron_pad *pad)
-{
-	return disturb(apron, pad->port, STATION_LIED_TO,
-		"one of the controller's two nodes hides or delays blocks");
-}
-
-static bool restart_nodes(struct apron *apron, struct apron_pad *pad)
-{
-	return disturb(apron, pad->port, STATION_UNFED,
-		"the nodes restart in turn, and their feeds have gaps");
-}
-
-static bool cheat(struct apron *apron, struct apron_pad *pad)
-{
-	pad->port->station.cheat = apron_chance(apron, 50);
-	pad->port->cheated_at = apron->now;
-	return disturb(apron, pad->port, STATION_CHEATED,
-		"one of two evaluators lies");
+	return staff_press_button(apron, pad) && disturb_cut_link(apron, pad);
 }
 
 /* A port makes its rule about storms when the first one comes. */
@@ -751,7 +692,8 @@ static bool storm(struct apron *apron, struct apron_pad *pad)
 	if (!pad->port->station.has_weather)
 		return false;
 	set_rule(apron, pad);
-	return disturb(apron, pad->port, STATION_STORM, "there is a storm");
+	return disturb_port(
+		apron, pad->port, STATION_STORM, "there is a storm");
 }
 
 static bool stall(struct apron *apron, struct apron_pad *pad)
@@ -819,20 +761,23 @@ static const struct {
 	{leave_unasked, 60},
 	{phantom_invent, 20},
 	{boot_with_wrong_clock, 15},
-	{cut_link, 50, true},
-	{spoil_link, 40, true},
-	{delay_evaluator, 40, true},
-	{lie, 60, true},
+	{disturb_cut_link, 50, true},
+	{disturb_spoil_link, 40, true},
+	{disturb_delay_evaluator, 40, true},
+	{disturb_lie, 100, true},
 	{stall, 25, true},
 	{deny_aircraft, 100},
 	{crowd, 40},
 	{crowd_and_jump, 100},
 	{linger, 100},
 	{stay_for_leg, 100},
-	{restart_nodes, 40, true},
-	{cheat, 40, true},
+	{disturb_restart_nodes, 40, true},
+	{disturb_cheat, 40, true},
 	{storm, 100},
-	{move_evaluators, 20},
+	{disturb_move_evaluators, 20},
+	{disturb_isolate_voter, 40, true},
+	{disturb_narrow_link, 40, true},
+	{disturb_slow_link, 40, true},
 	{start_spare, 30},
 	/* Few ports have a standby, so this is drawn more often. */
 	{strike_computer, 100},

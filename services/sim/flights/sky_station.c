@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sky_check.h"
 #include "sky_flight.h"
 #include "sky_mail.h"
 #include "sky_order.h"
@@ -170,7 +171,13 @@ void sky_step_stations(struct sky *sky)
 			continue;
 		if (sky->now > sky->awake_until[port - SIM_PORTS])
 			sky_wake(sky, port, sky->now);
-		station_step(sky_station(sky, port), sky->now);
+
+		struct station *station = sky_station(sky, port);
+		station_step(station, sky->now);
+		if (station->missed != 0)
+			sky_fail(sky,
+				"the current view of %s lacks a final block",
+				station->config.port);
 		sky_check_standing_orders(sky, port);
 	}
 }
@@ -182,7 +189,7 @@ void sky_publish_block(struct sky *sky)
 
 	if (!sky->has_stations)
 		return;
-	archive_end_block(&sky->archive, &none);
+	archive_end_block(&sky->archive, &none, sky->now);
 	sky_read_permits(sky);
 
 	uint32_t ports = sky->archive.blocks[sky->archive.height].ports;

@@ -380,6 +380,7 @@ static void tick(struct island *island)
 		struct apron_port *port = &apron->ports[i];
 
 		station_on_pads(&port->station, apron->now);
+		rules_check_view(apron, port);
 		for (size_t k = 0; k < port->pad_count; k++) {
 			notice(island, &port->pads[k]);
 			inspect(island, &port->pads[k]);

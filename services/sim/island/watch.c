@@ -335,9 +335,12 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 			(twin->pad != pad || twin->stands_since != moved->at)))
 		return;
 
-	/* A port needs a few reports to notice a movement, and a silence. */
-	bool has_lasted =
-		watch->cleared_at[number][lands] > moved->at + 2 * NEWS_MS;
+	/* A port needs a few reports to notice a movement, and a silence. In a
+	 * stall, a clearance is withdrawn long before that becomes final. */
+	time_ms lasted_until = watch->cleared_at[number][lands];
+	if (pad->lock.aircraft == twin && pad->lock.withdrawn != 0)
+		lasted_until = earlier_of(lasted_until, pad->lock.withdrawn);
+	bool has_lasted = lasted_until > moved->at + 2 * NEWS_MS;
 	if ((lands && apron->now < moved->until) ||
 		(moved->was_ordered && has_lasted))
 		story_fail(apron, 9, pad, twin,

@@ -100,6 +100,24 @@ TEST(settings)
 	}
 }
 
+TEST(only_a_client_of_requests_omits_pings)
+{
+	static const enum bus_kind kinds[] = {
+		BUS_REQUEST_CLIENT, BUS_SUBSCRIBE, BUS_PEER_CLIENT};
+	struct bus *bus = fixture.buses[SERVER];
+	uint8_t curve[32];
+
+	assert_int_equal(
+		curve_from_key(curve, &fixture.pairs[ALICE].key), ERR_OK);
+	bus_omit_pings(bus);
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		open_socket = settings_socket(bus, kinds[i], curve);
+		assert_int_equal(setting_of(open_socket, ZMQ_HEARTBEAT_IVL),
+			kinds[i] == BUS_REQUEST_CLIENT ? 0 : 3500);
+		close_socket();
+	}
+}
+
 TEST(zap_decide)
 {
 	struct bus *bus = fixture.buses[SERVER];

@@ -205,24 +205,6 @@ TEST(head_of_a_growing_chain)
 	assert_true(net.event.head->time <= (int64_t)net.chain.time);
 }
 
-/* No two heads are equal, and the liar's is far ahead. */
-TEST(a_height_needs_no_certificate)
-{
-	liar->chain = &own;
-	own.later_ms = 5000;
-	add_blocks(&own, 9);
-	add_blocks(&net.chain, 1);
-	open_connected();
-	assert_int_equal(perch_ask_height(net.client, &request), PERCH_OK);
-	until_asked(1, MESSAGE_HEAD_QUERY, 1);
-	add_blocks(&net.chain, 2);
-	assert_int_equal(answered(request)->type, PERCH_EVENT_HEAD);
-	assert_int_equal(net.event.head->final_height, 3);
-	assert_int_equal(net.nodes[net.event.node]
-				 .request_counts[MESSAGE_CERTIFICATE_QUERY],
-		0);
-}
-
 TEST(false_certificate)
 {
 	liar->lie = FAKE_SIGNATURE;

@@ -6,6 +6,14 @@
 
 static struct fake spare;
 static struct perch_node both[2];
+static time_ms skipped_ms;
+
+__typeof__(clock_monotonic) __real_clock_monotonic, __wrap_clock_monotonic;
+
+time_ms __wrap_clock_monotonic(void)
+{
+	return __real_clock_monotonic() + skipped_ms;
+}
 
 static void start(void)
 {
@@ -158,6 +166,43 @@ TEST(the_one_that_lags_least)
 		spare.lag = 4;
 	} while (query()->evaluator == 0);
 	assert_served_by(1);
+	stop();
+}
+
+/* A controller asks for no head: its leases name the final height. */
+TEST(an_evaluator_that_lacks_a_noted_height_is_left)
+{
+	start();
+	for (int i = 0; i < 9; i++)
+		fake_chain_add(&net.chain, (struct view){0});
+	connect_first();
+	net.evaluator.lag = 8;
+	skipped_ms += 1000;
+	assert_served_by(0);
+
+	perch_note_height(net.client, 9);
+	perch_note_height(net.client, 1); /* a late lease lowers nothing */
+	skipped_ms += 1000;
+	assert_served_by(1);
+	stop();
+}
+
+TEST(a_probe_of_all_fails_only_with_the_last_evaluator)
+{
+	uint64_t request;
+
+	start();
+	connect_first();
+	net.evaluator.refusal = "root";
+	assert_int_equal(
+		perch_probe_evaluators(net.client, &request), PERCH_OK);
+	assert_int_equal(finish(request)->type, PERCH_EVENT_HISTORY);
+	assert_int_equal(net.event.evaluator, 1);
+
+	spare.refusal = "root";
+	assert_int_equal(
+		perch_probe_evaluators(net.client, &request), PERCH_OK);
+	assert_int_equal(finish(request)->err, PERCH_ERR_ROOT);
 	stop();
 }
 

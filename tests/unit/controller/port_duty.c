@@ -36,10 +36,12 @@ static void start_beside(unsigned voters, bool is_standby)
 	beside(serving, voters, 10 * SECOND);
 }
 
-static uint64_t state_at_voter(void)
+/* Return just after a heartbeat of an idle port. */
+static void start_idle(void)
 {
-	return lease_book_read(&world.books[0], view_text(""), true_time())
-		.state;
+	start_with_feed();
+	pass_time(2 * PACE_SETTLE_MS);
+	next_heartbeat();
 }
 
 /* ---- readiness ---- */
@@ -151,7 +153,7 @@ TEST(without_a_quorums_clocks_a_slow_clock_is_a_fault)
 
 TEST(an_idle_port_sends_a_heartbeat_every_5_s)
 {
-	start_with_feed();
+	start_idle();
 	world.counts[PORT_SEND_HEARTBEAT] = 0;
 	pass_time(MINUTE);
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 12);
@@ -177,12 +179,31 @@ TEST(on_an_old_network_it_warns_once_and_begins_after_the_upgrade)
 
 /* ---- the lease ---- */
 
+TEST(only_two_voters_that_withhold_a_free_lease_refuse_the_key)
+{
+	world.silent_voters = ALL;
+	start();
+	struct heartbeat beat = next_heartbeat();
+
+	for (uint8_t i = 0; i < 3; i++) {
+		struct port_lease_answer answer = answer_of(i, beat);
+
+		if (i > 0)
+			answer.lease.holder = HOLDER_NOBODY;
+		send_event((struct port_event){PORT_LEASE, .lease = &answer});
+		assert_int_equal(port.duty.tenure.is_refused, i == 2);
+	}
+	pass_time(TENURE_MS);
+	assert_false(port.duty.tenure.is_refused);
+}
+
 TEST(a_second_controller_does_nothing_even_if_the_first_dies)
 {
 	start_beside(ALL, false);
 	pass_time(MINUTE);
 	assert_int_equal(world.counts[PORT_ADD_PADS], 0);
 	assert_int_equal(port.duty.company, DUTY_IS_SECOND);
+	assert_false(port.duty.tenure.is_refused);
 	assert_int_equal(state_at_voter(), READINESS_SILENT);
 }
 
@@ -217,10 +238,24 @@ TEST(a_replacement_asks_each_second_and_a_standby_only_every_5_s)
 	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 2);
 }
 
+TEST(a_standby_keeps_the_idle_pace_beside_a_near_reservation_and_without_a_feed)
+{
+	book(MINUTE);
+	start_beside(ALL, true);
+	set_feed(PERCH_ERR_UNREACHABLE);
+	beside(serving, ALL, 2 * PACE_SETTLE_MS);
+	memset(world.counts, 0, sizeof(world.counts));
+	beside(serving, ALL, MINUTE);
+	assert_int_equal(world.counts[PORT_SEND_HEARTBEAT], 12);
+	assert_int_equal(world.counts[PORT_LOG], 0);
+	assert_int_equal(port.duty.state, READINESS_WAITING);
+}
+
 TEST(a_controller_opens_its_driver_as_soon_as_it_has_the_lease)
 {
 	world.silent_voters = ALL;
-	start_with_feed();
+	start();
+	pass_time(SECOND);
 	assert_int_equal(world.counts[PORT_ADD_PADS], 0);
 
 	world.silent_voters = 0;
@@ -371,7 +406,7 @@ TEST(a_lost_heartbeat_is_repeated_only_if_the_quorum_needs_it)
 {
 	for (unsigned silent = 1; silent <= 3; silent += 2) {
 		set_up();
-		start_with_feed();
+		start_idle();
 		world.silent_voters = silent;
 		world.counts[PORT_SEND_HEARTBEAT] = 0;
 		pass_time(LEASE_HEARTBEAT_MS + 2 * SECOND);
@@ -395,7 +430,7 @@ TEST(a_controller_gives_way_only_once_in_10_minutes)
 
 TEST(a_new_link_causes_a_heartbeat_within_a_second)
 {
-	start_with_feed();
+	start_idle();
 	pass_time(2 * SECOND);
 	world.counts[PORT_SEND_HEARTBEAT] = 0;
 	send_event((struct port_event){PORT_LINK});
@@ -407,14 +442,18 @@ TEST(a_new_link_causes_a_heartbeat_within_a_second)
 
 /* ---- the fence ---- */
 
-static void lose_lease(void)
+/* Return in the step that loses the lease, and count the core's actions from
+ * that step on. If two voters go on answering, they confirm the view, and only
+ * a controller with a standby loses its lease. */
+static void lose_lease(unsigned silent_voters)
 {
-	world.silent_voters = ALL;
+	world.silent_voters = silent_voters;
 	for (time_ms i = 0; i < LEASE_MS && !port.core.lacks_lease;
-		i += STEP_MS)
+		i += STEP_MS) {
+		memset(world.core_counts, 0, sizeof(world.core_counts));
 		pass_time(STEP_MS);
+	}
 	assert_true(port.core.lacks_lease);
-	memset(world.core_counts, 0, sizeof(world.core_counts));
 }
 
 TEST(a_fenced_controller_can_only_stop_its_landing)
@@ -422,7 +461,7 @@ TEST(a_fenced_controller_can_only_stop_its_landing)
 	world.config.is_standby = true;
 	lock_pad(book(0));
 	start_with_feed();
-	lose_lease();
+	lose_lease(12);
 	world.record.pads[0].blocked = true;
 	add_blocks(1);
 	pass_time(4 * SECOND);
@@ -449,7 +488,7 @@ TEST(a_fenced_controller_bars_a_stopped_pad_but_aborts_only_its_own_orders)
 	start_with_feed();
 	assert_int_equal(world.last_core[ACTION_PREPARE].pad, 1);
 
-	lose_lease();
+	lose_lease(12);
 	world.record.pads[1].stops_count = 1;
 	add_blocks(1);
 	pass_time(4 * SECOND);
@@ -471,15 +510,15 @@ TEST(a_fenced_controller_stays_for_a_landing_and_stops_a_take_off)
 		struct movement order = core_order_of(lock_pad(r));
 		add_blocks(1);
 		interlock_assume(port.config.interlock, 0, &order);
-		lose_lease();
+		lose_lease(12);
 		assert_int_equal(actions.must_leave, !lands);
+		assert_int_equal(world.core_counts[ACTION_ABORT], !lands);
 
 		if (lands)
 			publish((struct perch_op){PERCH_OP_STOP_PAD,
 					.port = "haneda"},
 				(struct perch_outcome){0});
-		assert_true(actions.core.count > 0);
-		assert_int_equal(actions.core.items[0].type, ACTION_ABORT);
+		assert_int_equal(world.core_counts[ACTION_ABORT], 1);
 	}
 }
 
@@ -488,7 +527,7 @@ TEST(a_lone_controller_resumes_unless_another_has_had_the_lease)
 	for (int is_replaced = 0; is_replaced <= 1; is_replaced++) {
 		set_up();
 		start_with_feed();
-		lose_lease();
+		lose_lease(ALL);
 		pass_time(LEASE_MS);
 		assert_false(actions.must_leave);
 		assert_int_equal(port.duty.state, READINESS_LEDGER);
@@ -509,7 +548,7 @@ TEST(a_successor_does_not_take_its_predecessor_for_a_replacement)
 	pass_time(LEASE_MS + 4 * SECOND);
 	assert_int_equal(state_at_voter(), READINESS_READY);
 
-	lose_lease();
+	lose_lease(ALL);
 	world.silent_voters = 0;
 	pass_time(3 * SECOND);
 	assert_false(actions.must_leave);
@@ -520,7 +559,7 @@ TEST(a_controller_leaves_even_a_landing_to_one_that_serves)
 {
 	lock_pad(book(0));
 	start_with_feed();
-	lose_lease();
+	lose_lease(ALL);
 	beside(serving, ALL, 4 * SECOND);
 	world.silent_voters = 0;
 	beside(serving, ALL, 2 * SECOND);
@@ -577,7 +616,7 @@ TEST(a_controller_that_has_left_delays_its_claim_while_its_view_is_old)
 		set_up();
 		world.config.is_standby = true;
 		start_with_feed();
-		lose_lease();
+		lose_lease(ALL);
 		world.is_evaluator_silent = is_old;
 		world.interlock.pad_count = 0;
 		port_restart(&port);
@@ -623,8 +662,8 @@ static time_ms restart_every(time_ms period, bool crashes)
 
 TEST(a_crash_loop_frees_the_lease_once)
 {
-	assert_in_range(restart_every(8 * SECOND, true), LEASE_HEARTBEAT_MS,
-		2 * LEASE_HEARTBEAT_MS);
+	assert_in_range(restart_every(8 * SECOND, true),
+		LEASE_HEARTBEAT_MS - STEP_MS, 2 * LEASE_HEARTBEAT_MS);
 }
 
 TEST(orderly_restarts_keep_the_lease)
@@ -727,10 +766,11 @@ TEST(a_standby_waits_for_a_timetable_with_its_predecessors_last_lock)
 {
 	start_beside(ALL, true);
 	world.frozen = world.head;
-	while (!port.duty.tenure.is_held && world.elapsed < MINUTE)
-		pass_time(STEP_MS);
+	pass_time(TENURE_MS - SECOND);
 	lock_pad(book(0));
 	add_blocks(1);
+	while (!port.duty.tenure.is_held && world.elapsed < MINUTE)
+		pass_time(STEP_MS);
 	pass_time(2 * SECOND);
 	assert_true(port.duty.tenure.is_held);
 	assert_false(port.core.is_in_service);
@@ -739,8 +779,33 @@ TEST(a_standby_waits_for_a_timetable_with_its_predecessors_last_lock)
 	assert_string_equal(take_over(), "JA01");
 }
 
+/* The predecessor can get a lock until its lease ends. */
+TEST(a_standby_needs_a_heartbeat_from_after_it_has_got_the_lease)
+{
+	start_beside(ALL, true);
+	world.is_cut_off = true;
+	while (!port.duty.tenure.is_held) {
+		struct heartbeat beat = next_heartbeat();
+
+		assert_true(world.elapsed < MINUTE);
+		pass_time(STEP_MS);
+		answer_heartbeat(beat);
+	}
+	world.is_cut_off = false;
+	world.unconfirmed_voters = ALL;
+	lock_pad(book(0));
+	add_blocks(1);
+	pass_time(3 * SECOND);
+	assert_true(port.duty.tenure.is_held && is_current());
+	assert_false(port.core.is_in_service);
+
+	world.unconfirmed_voters = 0;
+	assert_string_equal(take_over(), "JA01");
+}
+
 TEST(a_successor_that_loses_the_lease_while_it_waits_for_a_timetable_stays_out)
 {
+	world.config.is_standby = true;
 	send_other(serving, ALL);
 	start_with_feed();
 	world.frozen = world.head;
@@ -748,7 +813,7 @@ TEST(a_successor_that_loses_the_lease_while_it_waits_for_a_timetable_stays_out)
 	pass_time(LEASE_MS + 4 * SECOND);
 	assert_true(port.duty.tenure.is_held);
 
-	world.silent_voters = ALL;
+	world.silent_voters = 12;
 	pass_time(LEASE_MS);
 	world.frozen.height = 0;
 	pass_time(5 * SECOND);

@@ -19,6 +19,15 @@ enum { ALL = (1 << VOTERS) - 1 }; /* voters, one bit each */
 
 #define BEGIN INT64_C(1800000000000)
 
+/* How a voter falsifies the heights in its answers. */
+enum lie {
+	LIE_NONE,
+	LIE_HIGH,   /* a height and a change that do not exist */
+	LIE_CHANGE, /* each block concerns the port */
+	LIE_LOW,    /* no block has concerned the port since it connected */
+	LIE_STALE,  /* its height is 1 */
+};
+
 static struct port_logic port;
 static struct port_actions actions; /* the last step's */
 
@@ -30,15 +39,21 @@ static struct port_world {
 	time_ms drift; /* the monotonic clock's error */
 
 	struct port_block head;
+	uint64_t changed; /* the last block that concerned the port */
 	struct perch_port record;
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
 	struct lease_book books[VOTERS];
-	unsigned silent_voters; /* one bit each */
+	struct voters_quorum quorum;
+	enum lie lies[VOTERS];
+	uint64_t connections[VOTERS];
+	unsigned silent_voters;      /* one bit each */
+	unsigned unconfirmed_voters; /* the same: they reach no majority */
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
 	const char *aircraft;    /* on each pad; NULL: they are empty */
 	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
 	bool do_pads_refuse;
+	double wind; /* that the pads measure; 0: they have no sensor */
 	unsigned weather_fields;     /* that the port's rules read */
 	struct core_weather weather; /* its last report */
 	struct port_block
@@ -63,10 +78,8 @@ static inline struct clocks clocks(void)
 		HOUR + world.elapsed + world.drift};
 }
 
-static inline void send_event(struct port_event event)
+static inline void record_actions(void)
 {
-	event.clocks = clocks();
-	port_step(&port, &event, &actions);
 	for (size_t i = 0; i < actions.core.count; i++) {
 		const struct core_action *action = &actions.core.items[i];
 
@@ -87,6 +100,13 @@ static inline void send_event(struct port_event event)
 	}
 }
 
+static inline void send_event(struct port_event event)
+{
+	event.clocks = clocks();
+	port_step(&port, &event, &actions);
+	record_actions();
+}
+
 /* True once for each query of this type. */
 static inline bool take(enum port_action_type type)
 {
@@ -94,6 +114,11 @@ static inline bool take(enum port_action_type type)
 
 	world.is_open[type] = false;
 	return was_open;
+}
+
+static inline struct port_block evaluators_block(void)
+{
+	return world.frozen.height != 0 ? world.frozen : world.head;
 }
 
 static inline void send_timetable(void)
@@ -108,26 +133,51 @@ static inline void send_timetable(void)
 		count++;
 	send_event((struct port_event){.type = PORT_TIMETABLE,
 		.read = PORT_READ_PROVED,
-		.block = world.frozen.height != 0 ? world.frozen : world.head,
+		.block = evaluators_block(),
 		.timetable = {&world.record, world.booked, count,
 			count < world.count}});
+}
+
+static inline void name_heights(struct perch_lease *out, enum lie lie)
+{
+	out->height = world.head.height;
+	out->changed =
+		world.changed < out->height ? world.changed : out->height;
+	if (lie == LIE_HIGH)
+		out->height = out->changed = 1000 * world.head.height;
+	if (lie == LIE_CHANGE)
+		out->changed = out->height;
+	if (lie == LIE_LOW)
+		out->changed = 0;
+	if (lie == LIE_STALE)
+		out->height = out->changed = 1;
+}
+
+/* Let a voter record the heartbeat now, and return its answer. */
+static inline struct port_lease_answer answer_of(
+	uint8_t voter, struct heartbeat beat)
+{
+	struct lease_book *book = &world.books[voter];
+	bool is_granted = lease_book_record(book, &beat, true_time());
+	struct lease lease =
+		lease_book_answer(book, &beat, is_granted, true_time());
+	struct port_lease_answer answer = {{{voter}}, 1, world.quorum,
+		(time_ms)beat.sequence, .connection = world.connections[voter]};
+
+	lease.time = (uint64_t)true_time();
+	lease_export(&answer.lease, &lease);
+	if ((world.unconfirmed_voters >> voter & 1) == 0)
+		name_heights(&answer.lease, world.lies[voter]);
+	return answer;
 }
 
 static inline void answer_heartbeat(struct heartbeat beat)
 {
 	for (uint8_t i = 0; i < VOTERS; i++) {
-		struct port_lease_answer answer = {
-			{{i}}, 1, {2, 3}, (time_ms)beat.sequence};
-
 		if ((world.silent_voters >> i & 1) != 0)
 			continue;
 
-		bool is_granted =
-			lease_book_record(&world.books[i], &beat, true_time());
-		struct lease lease = lease_book_answer(
-			&world.books[i], &beat, is_granted, true_time());
-		lease.time = (uint64_t)true_time();
-		lease_export(&answer.lease, &lease);
+		struct port_lease_answer answer = answer_of(i, beat);
 		send_event((struct port_event){PORT_LEASE, .lease = &answer});
 	}
 }
@@ -139,6 +189,9 @@ static inline struct pad_state measure(void)
 		.measured = port_time(&port, clocks())};
 
 	state.refusal[0] = world.do_pads_refuse ? 'x' : '\0';
+	if (world.wind != 0)
+		state.weather[WEATHER_WIND] =
+			(struct weather_reading){world.wind, state.measured};
 	if (world.are_pads_silent) {
 		state.is = PAD_UNKNOWN;
 	} else if (world.aircraft != NULL) {
@@ -146,6 +199,24 @@ static inline struct pad_state measure(void)
 		memcpy(state.aircraft, world.aircraft, strlen(world.aircraft));
 	}
 	return state;
+}
+
+static inline void answer_queries(void)
+{
+	if (world.is_cut_off)
+		return;
+
+	if (take(PORT_SEND_HEARTBEAT))
+		answer_heartbeat(*world.last[PORT_SEND_HEARTBEAT].heartbeat);
+	if (!world.is_evaluator_silent && take(PORT_PROBE_EVALUATOR))
+		send_event((struct port_event){
+			PORT_PROBE, .block.height = evaluators_block().height});
+	if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
+		send_timetable();
+	if (take(PORT_READ_RULES))
+		send_event((struct port_event){PORT_RULES, .block = world.head,
+			.weather_fields = world.weather_fields,
+			.weather = world.weather});
 }
 
 static inline void pass_time(time_ms how_long)
@@ -159,30 +230,57 @@ static inline void pass_time(time_ms how_long)
 		send_event((struct port_event){
 			port.pad_count > 0 ? PORT_PADS : PORT_TIME,
 			.states = states});
-		if (world.is_cut_off)
-			continue;
-
-		if (take(PORT_SEND_HEARTBEAT))
-			answer_heartbeat(
-				*world.last[PORT_SEND_HEARTBEAT].heartbeat);
-		if (take(PORT_ASK_HEAD))
-			send_event((struct port_event){
-				PORT_HEAD, .block.height = world.head.height});
-		if (!world.is_evaluator_silent && take(PORT_READ_TIMETABLE))
-			send_timetable();
-		if (take(PORT_READ_RULES))
-			send_event((struct port_event){PORT_RULES,
-				.block = world.head,
-				.weather_fields = world.weather_fields,
-				.weather = world.weather});
+		answer_queries();
 	}
 }
 
-static inline struct port_block add_blocks(uint64_t count)
+/* Add blocks that concern only other ports. */
+static inline struct port_block add_other_blocks(uint64_t count)
 {
 	world.head.height += count;
 	world.head.time = true_time();
 	return world.head;
+}
+
+/* Add blocks, the last of which concerns this port. No feed brings them. */
+static inline struct port_block add_blocks(uint64_t count)
+{
+	world.changed = add_other_blocks(count).height;
+	return world.head;
+}
+
+/* Other ports fly: a block in each step. */
+static inline void pass_busy_time(time_ms how_long)
+{
+	for (time_ms time = 0; time < how_long; time += STEP_MS) {
+		add_other_blocks(1);
+		pass_time(STEP_MS);
+	}
+}
+
+/* Pass the time until the next heartbeat is sent, and return that. The voters
+ * answer in the same step, if they do at all. */
+static inline struct heartbeat next_heartbeat(void)
+{
+	size_t count = world.counts[PORT_SEND_HEARTBEAT];
+
+	for (time_ms i = 0; world.counts[PORT_SEND_HEARTBEAT] == count;
+		i += STEP_MS) {
+		assert_true(i < LEASE_HEARTBEAT_MS);
+		pass_time(STEP_MS);
+	}
+	return *world.last[PORT_SEND_HEARTBEAT].heartbeat;
+}
+
+static inline bool is_current(void)
+{
+	return core_is_synced(&port.core);
+}
+
+static inline uint64_t state_at_voter(void)
+{
+	return lease_book_read(&world.books[0], view_text(""), true_time())
+		.state;
 }
 
 /* Deliver a block with one operation. */
@@ -260,7 +358,16 @@ static inline void start_with_feed(void)
 	assert_true(port.is_synced);
 }
 
-/* The same, but too few voters answer for their clocks to bound the port's. */
+/* New connections cause one more read, after the next block of any port. */
+static inline void pass_first_block(void)
+{
+	add_other_blocks(1);
+	next_heartbeat();
+	assert_int_equal(port.core.read_height, world.head.height);
+}
+
+/* Start with a feed, but too few voters answer for their clocks to bound the
+ * port's. */
 static inline void start_without_quorum(void)
 {
 	world.silent_voters = 12;
@@ -283,6 +390,7 @@ static inline void set_up(void)
 		.next_number = 1,
 		.pads_count = 1,
 		.pads = {{.name = "A", .open = true}}};
+	world.quorum = (struct voters_quorum){2, 3};
 	add_blocks(HEIGHT);
 }
 

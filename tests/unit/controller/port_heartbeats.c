@@ -10,24 +10,6 @@ static const struct perch_lease vacant = {
 	.holder = HOLDER_NOBODY, .other_age = LEASE_NEVER_MS};
 static const struct perch_lease taken = {.holder = HOLDER_OTHER};
 
-static struct heartbeat last_heartbeat(void)
-{
-	return *world.last[PORT_SEND_HEARTBEAT].heartbeat;
-}
-
-/* Pass the time until the controller sends a heartbeat, and return that. */
-static struct heartbeat next_heartbeat(void)
-{
-	size_t count = world.counts[PORT_SEND_HEARTBEAT];
-
-	for (time_ms i = 0; world.counts[PORT_SEND_HEARTBEAT] == count;
-		i += STEP_MS) {
-		assert_true(i < LEASE_HEARTBEAT_MS);
-		pass_time(STEP_MS);
-	}
-	return last_heartbeat();
-}
-
 static void send_answer(
 	size_t voter, struct heartbeat beat, struct perch_lease lease)
 {
@@ -36,6 +18,7 @@ static void send_answer(
 		(time_ms)beat.sequence, lease};
 
 	answer.lease.time = true_time();
+	name_heights(&answer.lease, LIE_NONE);
 	send_event((struct port_event){PORT_LEASE, .lease = &answer});
 }
 
@@ -44,7 +27,8 @@ static void start_unanswered(bool is_standby)
 {
 	world.config.is_standby = is_standby;
 	world.silent_voters = ALL;
-	start_with_feed();
+	start();
+	set_feed(PERCH_OK);
 }
 
 /* ---- heartbeats ---- */

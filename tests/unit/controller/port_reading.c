@@ -13,31 +13,23 @@ static size_t count_reads(void)
 	return world.counts[PORT_READ_TIMETABLE];
 }
 
-/* Wait for a query of this type, which the fixture must not answer. */
-static void wait_for_query(enum port_action_type type)
-{
-	while (!take(type)) {
-		assert_true(world.elapsed < HOUR);
-		pass_time(STEP_MS);
-	}
-}
-
 /* Wait for the next read of the timetable, and leave it unanswered. */
 static void open_read(void)
 {
 	world.is_evaluator_silent = true;
-	wait_for_query(PORT_READ_TIMETABLE);
+	while (!take(PORT_READ_TIMETABLE)) {
+		assert_true(world.elapsed < HOUR);
+		pass_time(STEP_MS);
+		if (take(PORT_PROBE_EVALUATOR))
+			send_event((struct port_event){
+				PORT_PROBE, .block = world.head});
+	}
 }
 
 static void send_proof(unsigned evaluator)
 {
 	send_event((struct port_event){PORT_TIMETABLE,
 		.read = PORT_READ_PARTIAL, .evaluator = evaluator});
-}
-
-static void send_head(struct port_block block)
-{
-	send_event((struct port_event){PORT_HEAD, .block = block});
 }
 
 static void publish_booking(void)
@@ -77,25 +69,28 @@ TEST(a_change_that_the_answer_already_has_is_not_read_again)
 	send_proof(0);
 	publish_booking();
 	send_timetable();
+	world.is_evaluator_silent = false;
 	pass_time(READING_MS - STEP_MS);
 	assert_int_equal(count_reads(), reads);
 	assert_true(port_rests_until(&port) > true_time());
 }
 
-TEST(with_a_feed_a_new_head_is_urgent_only_if_the_view_has_expired)
+TEST(a_change_that_only_the_voters_name_is_read_at_once)
 {
-	for (size_t has_expired = 0; has_expired <= 1; has_expired++) {
-		set_up();
-		book(MINUTE);
-		start_with_feed();
-		world.is_cut_off = has_expired;
-		pass_time(CORE_SYNCED_MS + STEP_MS);
-		send_timetable();
-		size_t reads = count_reads();
+	start_with_feed();
+	pass_first_block();
+	size_t reads = count_reads();
 
-		send_head(add_blocks(1));
-		assert_int_equal(count_reads(), reads + has_expired);
-	}
+	world.silent_voters = ALL;
+	struct heartbeat beat = next_heartbeat();
+
+	add_blocks(1);
+	world.silent_voters = 14;
+	answer_heartbeat(beat);
+	assert_int_equal(count_reads(), reads);
+	world.silent_voters = 13;
+	answer_heartbeat(beat);
+	assert_int_equal(count_reads(), reads + 1);
 }
 
 TEST(a_proof_without_its_pages_starts_no_feed)
@@ -119,25 +114,35 @@ TEST(pages_are_requested_with_the_proof_after_a_block_of_the_feed)
 	assert_true(query->expects_change);
 }
 
-/* Without a feed, only the timetable brings the stop for a moving aircraft. */
-TEST(a_new_head_requests_the_pages_only_with_an_order_and_without_a_feed)
+TEST(pages_are_requested_with_the_proof_after_a_change_that_the_voters_name)
 {
-	for (int has_order = 0; has_order <= 1; has_order++) {
-		for (int has_feed = 0; has_feed <= 1; has_feed++) {
-			set_up();
-			if (has_order)
-				lock_pad(book(0));
-			start_with_feed();
-			set_feed(has_feed ? PERCH_OK : PERCH_ERR_UNREACHABLE);
-			pass_time(READING_MS);
-			assert_false(query->expects_change);
+	start_with_feed();
+	pass_first_block();
+	pass_busy_time(READING_MS);
+	assert_false(query->expects_change);
+	size_t reads = count_reads();
 
-			send_head(add_blocks(1));
-			open_read();
-			assert_int_equal(
-				query->expects_change, has_order && !has_feed);
-		}
-	}
+	add_blocks(1);
+	next_heartbeat();
+	assert_true(query->expects_change);
+	assert_int_equal(port.core.read_height, world.head.height);
+	pass_busy_time(MINUTE);
+	assert_int_equal(count_reads(), reads + 1);
+}
+
+TEST(an_evaluator_that_stays_behind_is_asked_rarely_and_for_no_page)
+{
+	start_with_feed();
+	world.frozen = world.head;
+	publish_booking();
+	pass_time(SECOND);
+	assert_true(query->expects_change);
+
+	pass_time(CORE_SYNCED_MS);
+	size_t reads = count_reads();
+	pass_time(10 * READING_STUCK_MS);
+	assert_in_range(count_reads(), reads + 9, reads + 10);
+	assert_false(query->expects_change);
 }
 
 TEST(a_read_that_began_before_the_hint_at_a_far_flight_is_not_enough)
@@ -146,7 +151,7 @@ TEST(a_read_that_began_before_the_hint_at_a_far_flight_is_not_enough)
 		book(HOUR + i * HOUR);
 	start_with_feed();
 	world.booked[100].flags = PERCH_AIRBORNE;
-	send_head(add_blocks(1));
+	add_blocks(1);
 	open_read();
 
 	deliver((struct port_event){.block = world.head},
@@ -164,7 +169,7 @@ TEST(a_port_does_not_rest_until_it_has_looked_for_a_far_flight)
 {
 	start_with_feed();
 	add_blocks(1);
-	pass_time(READING_MS);
+	next_heartbeat();
 	deliver((struct port_event){.block = world.head},
 		(struct perch_op){PERCH_OP_CLEAR}, here);
 	assert_int_equal(port_rests_until(&port), 0);
@@ -253,7 +258,7 @@ TEST(a_port_that_has_just_woken_asks_the_next_evaluator_at_once)
 	open_read();
 	send_proof(0);
 	pass_time(READING_PAGES_MS - STEP_MS);
-	send_event((struct port_event){PORT_LINK});
+	set_feed(PERCH_OK);
 	pass_time(STEP_MS);
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 1);
 	assert_true(take(PORT_READ_TIMETABLE));
@@ -319,27 +324,26 @@ TEST(a_timetable_is_as_old_as_a_request_whose_newest_block_it_has)
 	assert_int_equal(answer(&lag, 5000, 50, 50), 5000);
 }
 
-/* ---- heads ---- */
+/* ---- heartbeats ---- */
 
-TEST(a_lagging_evaluator_confirms_the_heads_one_by_one)
+TEST(a_lagging_evaluator_confirms_the_heartbeats_one_by_one)
 {
-	struct port_block heads[3];
-	time_ms asked[3];
+	struct port_block changes[3];
+	time_ms sent[3];
 
 	book(MINUTE);
 	start_with_feed();
-	world.is_cut_off = true;
+	world.is_evaluator_silent = true;
 	for (size_t i = 0; i < 3; i++) {
-		wait_for_query(PORT_ASK_HEAD);
-		asked[i] = true_time();
-		heads[i] = add_blocks(1);
-		send_head(heads[i]);
+		changes[i] = add_blocks(1);
+		next_heartbeat();
+		sent[i] = true_time();
 	}
 
 	for (size_t i = 0; i < 3; i++) {
-		world.frozen = heads[i];
+		world.frozen = changes[i];
 		send_timetable();
-		assert_int_equal(port.core.synced_at, asked[i]);
+		assert_int_equal(port.core.synced_at, sent[i]);
 	}
 }
 
@@ -350,14 +354,12 @@ TEST(a_failed_read_or_a_transactions_status_answers_no_other_query)
 	world.is_cut_off = true;
 	start();
 	send_timetable();
-	assert_int_equal(world.counts[PORT_ASK_HEAD], 1);
 	assert_int_equal(world.counts[PORT_READ_RULES], 1);
 
 	send_event((struct port_event){
 		PORT_NO_TIMETABLE, .err = PERCH_ERR_UNREACHABLE});
 	send_event((struct port_event){PORT_TX_STATUS, .tx_status = &pending});
 	pass_time(2 * RULES_RETRY_MS);
-	assert_int_equal(world.counts[PORT_ASK_HEAD], 1);
 	assert_int_equal(world.counts[PORT_READ_RULES], 1);
 }
 
@@ -367,12 +369,13 @@ static void start_idle(void)
 {
 	start_with_feed();
 	pass_time(2 * PACE_SETTLE_MS);
+	next_heartbeat();
+	pass_time(CORE_SYNCED_MS + STEP_MS);
 	assert_false(core_is_synced(&port.core));
 	assert_true(port.is_synced);
 }
 
-/* The read waits a moment for the head, so that one read is enough. */
-TEST(any_news_of_the_feed_or_of_a_link_wakes_an_idle_port)
+TEST(any_news_of_the_feed_or_of_a_node_renews_an_idle_view_without_a_read)
 {
 	const enum port_event_type news[] = {
 		PORT_BLOCK, PORT_FEED_STATE, PORT_LINK};
@@ -383,15 +386,14 @@ TEST(any_news_of_the_feed_or_of_a_link_wakes_an_idle_port)
 		size_t reads = count_reads();
 
 		send_event((struct port_event){news[i], .block = world.head});
-		assert_true(world.is_open[PORT_ASK_HEAD]);
-		assert_int_equal(count_reads(), reads);
+		assert_true(world.is_open[PORT_SEND_HEARTBEAT]);
 		pass_time(READING_SOON_MS);
-		assert_int_equal(count_reads(), reads + 1);
+		assert_int_equal(count_reads(), reads);
 		assert_true(core_is_synced(&port.core));
 	}
 }
 
-TEST(an_idle_port_without_its_feed_is_cut_off_until_it_has_a_new_head)
+TEST(an_idle_port_without_its_feed_is_cut_off_until_a_heartbeat_is_answered)
 {
 	start_idle();
 	set_feed(PERCH_ERR_UNREACHABLE);
@@ -402,15 +404,6 @@ TEST(an_idle_port_without_its_feed_is_cut_off_until_it_has_a_new_head)
 	assert_true(core_is_synced(&port.core));
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 1);
 	assert_int_equal(world.note_counts[NOTE_FALSE_ANSWER], 0);
-}
-
-TEST(a_head_that_goes_back_wakes_an_idle_port)
-{
-	start_idle();
-	world.is_cut_off = true;
-	wait_for_query(PORT_ASK_HEAD);
-	send_head((struct port_block){HEIGHT - 5});
-	assert_true(world.is_open[PORT_ASK_HEAD]);
 }
 
 TEST(a_port_without_answers_rests_until_its_view_expires)

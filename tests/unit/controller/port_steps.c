@@ -119,7 +119,7 @@ TEST(a_slow_answer_allows_each_time_from_question_to_answer)
 static void change_port(void)
 {
 	add_blocks(1);
-	pass_time(READING_MS + STEP_MS);
+	next_heartbeat();
 }
 
 TEST(pads_are_added_and_regrouped_while_the_port_runs)
@@ -296,7 +296,7 @@ static void send_status(const struct perch_tx_status *status, const char *text)
 		PORT_TX_STATUS, .text = text, .tx_status = status});
 }
 
-TEST(a_receipt_causes_a_read_but_only_a_proved_one_names_its_height)
+TEST(only_a_proved_receipt_names_a_new_height_and_causes_a_read)
 {
 	for (int proved = 0; proved <= 1; proved++) {
 		set_up();
@@ -308,7 +308,65 @@ TEST(a_receipt_causes_a_read_but_only_a_proved_one_names_its_height)
 		assert_int_equal(port.core.pads[0].pending.height,
 			proved ? HEIGHT + 1 : 0);
 		assert_int_equal(port.view.newest, HEIGHT + proved);
-		assert_true(port.view.reading.is_outdated);
+		assert_int_equal(port.view.reading.is_outdated, proved);
+	}
+}
+
+TEST(after_an_unproved_receipt_the_leases_cause_the_read)
+{
+	struct perch_tx_status status = submit();
+
+	pass_first_block();
+	add_other_blocks(1);
+	next_heartbeat();
+	status.height = add_blocks(1).height;
+	send_status(&status, NULL);
+	assert_false(port.view.reading.is_outdated);
+	next_heartbeat();
+	assert_int_equal(port.core.read_height, status.height);
+}
+
+/* Let the pad measure this wind until the core reports it. Return a proved
+ * receipt, of a block that does not concern the port. */
+static struct perch_tx_status report_wind(double wind)
+{
+	const struct core_tx *tx = &world.last_core[ACTION_SUBMIT].tx;
+	size_t count = world.core_counts[ACTION_SUBMIT];
+	time_ms end = world.elapsed + 2 * MINUTE;
+
+	world.wind = wind;
+	while (world.core_counts[ACTION_SUBMIT] == count && world.elapsed < end)
+		pass_time(STEP_MS);
+	assert_int_equal(world.core_counts[ACTION_SUBMIT], count + 1);
+	assert_int_equal(tx->kind, CORE_TX_WEATHER);
+	assert_int_equal(tx->weather.values[WEATHER_WIND], wind);
+
+	return (struct perch_tx_status){.id = tx->id,
+		.status = PERCH_FINAL,
+		.height = add_other_blocks(1).height,
+		.has_receipt = true,
+		.proved = true,
+		.op_count = 1};
+}
+
+TEST(a_weather_receipt_causes_no_read_and_delays_no_later_report)
+{
+	book(HOUR);
+	world.weather_fields = 1 << WEATHER_WIND;
+	start_with_feed();
+	pass_first_block();
+	size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+	for (size_t wind = 1; wind <= 3; wind++) {
+		time_ms before = world.elapsed;
+		struct perch_tx_status status = report_wind((double)wind);
+
+		if (wind > 1) /* the first report needs a minute of values */
+			assert_in_range(world.elapsed - before, 0,
+				CORE_WORSE_MS + SECOND);
+		send_status(&status, NULL);
+		assert_int_equal(world.core_counts[ACTION_DONE], wind);
+		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
 	}
 }
 

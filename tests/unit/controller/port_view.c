@@ -7,13 +7,8 @@
 
 static const struct perch_outcome here = {.port = "haneda"};
 
-static bool is_current(void)
-{
-	return core_is_synced(&port.core);
-}
-
-/* Other ports fly: a block in each step. */
-static void pass_busy_time(time_ms how_long)
+/* Each step has a block that concerns the port, and that no feed brings. */
+static void pass_time_with_changes(time_ms how_long)
 {
 	for (time_ms time = 0; time < how_long; time += STEP_MS) {
 		add_blocks(1);
@@ -21,30 +16,30 @@ static void pass_busy_time(time_ms how_long)
 	}
 }
 
-static size_t count_queries(void)
+/* Change the port, and let the controller read it. */
+static void read_again(void)
 {
-	return world.counts[PORT_ASK_HEAD] + world.counts[PORT_READ_TIMETABLE] +
-	       world.counts[PORT_SEND_HEARTBEAT];
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	pass_time(4 * STEP_MS);
 }
 
 /* ---- with a feed ---- */
 
-TEST(a_view_is_as_old_as_the_question_for_its_head)
+TEST(a_view_is_as_old_as_the_heartbeat_that_confirms_it)
 {
 	book(MINUTE);
 	start_with_feed();
-	world.is_cut_off = true;
-	while (!world.is_open[PORT_ASK_HEAD])
-		pass_time(STEP_MS);
-	time_ms asked = true_time();
+	world.silent_voters = ALL;
+	struct heartbeat beat = next_heartbeat();
+	time_ms sent = true_time();
 
 	pass_time(5 * SECOND);
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 1);
-	world.is_cut_off = false;
-	pass_time(STEP_MS);
-	assert_int_equal(port.core.synced_at, asked);
+	world.silent_voters = 0;
+	answer_heartbeat(beat);
+	assert_int_equal(port.core.synced_at, sent);
 	assert_false(port.is_synced);
-	pass_time(STEP_MS);
+	next_heartbeat();
 	assert_true(port.is_synced);
 }
 
@@ -53,16 +48,16 @@ TEST(an_evaluator_is_named_once_each_time_that_it_falls_behind)
 	book(MINUTE);
 	start_with_feed();
 	world.frozen = world.head;
-	pass_busy_time(6 * SECOND);
+	pass_time_with_changes(9 * SECOND);
 	assert_false(is_current());
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 1);
 
 	world.frozen.height = 0;
-	pass_busy_time(SECOND);
+	pass_time_with_changes(READING_STUCK_MS + SECOND);
 	assert_true(is_current());
 
 	world.frozen = world.head;
-	pass_busy_time(6 * SECOND);
+	pass_time_with_changes(9 * SECOND);
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 2);
 }
 
@@ -72,8 +67,8 @@ TEST(an_evaluator_that_is_steadily_behind_keeps_the_view_current)
 	start_with_feed();
 	for (int i = 0; i < 200; i++) {
 		world.frozen = (struct port_block){
-			world.head.height - 30, .time = BEGIN - SECOND};
-		pass_busy_time(STEP_MS);
+			world.head.height - 20, .time = BEGIN - SECOND};
+		pass_time_with_changes(STEP_MS);
 	}
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
@@ -85,8 +80,8 @@ TEST(a_read_that_a_block_overtakes_restarts_once)
 	start_with_feed();
 	for (int round = 0; round < 2; round++) {
 		world.is_evaluator_silent = true;
-		while (!world.is_open[PORT_READ_TIMETABLE])
-			pass_time(STEP_MS);
+		publish((struct perch_op){PERCH_OP_RESERVE}, here);
+		assert_true(world.is_open[PORT_READ_TIMETABLE]);
 		size_t reads = world.counts[PORT_READ_TIMETABLE];
 
 		for (int block = 0; block < 2; block++) {
@@ -101,6 +96,22 @@ TEST(a_read_that_a_block_overtakes_restarts_once)
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 0);
 }
 
+TEST(a_read_does_not_restart_if_the_view_would_expire_meanwhile)
+{
+	book(MINUTE);
+	start_with_feed();
+	world.is_evaluator_silent = true;
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	while (clocks().monotonic - port.view.synced_at <
+		CORE_SYNCED_MS - 4 * STEP_MS)
+		pass_time(STEP_MS);
+	size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	assert_true(is_current());
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
+}
+
 TEST(a_port_that_loses_its_feed_wakes_up)
 {
 	start_with_feed();
@@ -112,61 +123,36 @@ TEST(a_port_that_loses_its_feed_wakes_up)
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
 }
 
-TEST(an_idle_port_asks_rarely_and_wakes_for_its_feed)
+TEST(an_idle_port_lets_its_view_expire_and_wakes_for_its_feed)
 {
 	start_with_feed();
-	pass_busy_time(PACE_SETTLE_MS + 2 * SECOND);
-	size_t heads = world.counts[PORT_ASK_HEAD];
-	size_t reads = world.counts[PORT_READ_TIMETABLE];
-
-	pass_busy_time(2 * PACE_IDLE_MS + 10 * SECOND);
-	assert_int_equal(world.counts[PORT_ASK_HEAD], heads + 2);
-	assert_in_range(
-		world.counts[PORT_READ_TIMETABLE], reads + 2, reads + 4);
+	pass_busy_time(2 * PACE_SETTLE_MS);
+	next_heartbeat();
+	pass_busy_time(CORE_SYNCED_MS + STEP_MS);
 	assert_false(is_current());
 	assert_true(port_rests_until(&port) > true_time());
 
 	publish((struct perch_op){PERCH_OP_RESERVE}, here);
 	assert_int_equal(port_rests_until(&port), 0);
-	pass_time(4 * STEP_MS);
+	pass_time(STEP_MS);
 	assert_true(is_current());
 	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
 }
 
-TEST(a_resting_port_misses_nothing_that_is_due)
+TEST(a_resting_port_misses_no_heartbeat_that_is_due)
 {
 	start_with_feed();
 	for (int i = 0; i < 1000; i++) {
 		time_ms until = port_rests_until(&port);
-		size_t queries = count_queries();
+		size_t beats = world.counts[PORT_SEND_HEARTBEAT];
 
 		assert_in_range(until, true_time(), true_time() + 2 * SECOND);
 		pass_time(STEP_MS);
-		if (count_queries() != queries)
+		if (world.counts[PORT_SEND_HEARTBEAT] != beats)
 			assert_true(until <= true_time());
 		else
 			assert_true(until > true_time());
 	}
-}
-
-TEST(a_head_is_asked_for_each_second_but_not_while_a_query_is_open)
-{
-	book(MINUTE);
-	start_with_feed();
-	memset(world.counts, 0, sizeof(world.counts));
-	pass_time(10 * SECOND);
-	assert_int_equal(world.counts[PORT_ASK_HEAD], 10);
-	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 5);
-	assert_int_equal(port.view.heads.count, 0);
-
-	world.is_cut_off = true;
-	pass_time(MINUTE);
-	assert_int_equal(world.counts[PORT_ASK_HEAD], 11);
-	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 6);
-
-	send_event((struct port_event){
-		PORT_HEAD, .block = world.head, .err = PERCH_ERR_UNREACHABLE});
-	assert_int_equal(port.view.heads.count, 0);
 }
 
 TEST(an_evaluator_has_3_seconds_for_a_change)
@@ -177,7 +163,7 @@ TEST(an_evaluator_has_3_seconds_for_a_change)
 	publish((struct perch_op){PERCH_OP_RESERVE}, here);
 	pass_time(READING_OUTDATED_MS);
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 0);
-	pass_time(2 * SECOND);
+	next_heartbeat();
 	assert_int_equal(world.note_counts[NOTE_OLD_ANSWER], 1);
 }
 
@@ -198,7 +184,7 @@ TEST(a_booked_port_reads_its_near_reservations_and_some_more)
 {
 	book_a_month();
 	start_with_feed();
-	pass_time(READING_MS);
+	read_again();
 	assert_int_equal(count_read(), 32);
 	assert_int_equal(port.core.count, 1);
 	assert_in_range(world.last[PORT_READ_TIMETABLE].time - READING_AHEAD_MS,
@@ -214,14 +200,17 @@ TEST(a_slow_clock_hides_no_near_reservation)
 	assert_in_range(world.last[PORT_START_FEED].time, BEGIN, true_time());
 }
 
+/* The hour must still be whole just before the next routine read. */
 TEST(a_driver_gets_a_whole_hour_but_the_core_does_not)
 {
 	for (time_ms i = 0; i < BOOKED_MAX; i++)
 		book(i * MINUTE + 30 * SECOND);
 	world.config.takes_timetable = true;
 	start_with_feed();
-	pass_time(READING_MS);
-	assert_in_range(count_read(), 60 + 17, 60 + 32);
+	read_again();
+	assert_in_range(count_read(), 65 + 17, 65 + 32);
+	assert_true(world.last[PORT_READ_TIMETABLE].time >
+		    BEGIN + HOUR + READING_MS);
 	assert_int_equal(port.core.count, 31);
 }
 
@@ -230,7 +219,8 @@ TEST(a_restarted_controller_keeps_seeing_a_flight_long_before_its_slot)
 	book_a_month();
 	world.booked[100].flags = PERCH_AIRBORNE;
 	start_with_feed();
-	pass_time(3 * READING_MS);
+	read_again();
+	read_again();
 	assert_non_null(core_find(&port.core, &world.booked[100].id));
 	assert_true(count_read() < 140);
 
@@ -254,7 +244,7 @@ TEST(a_take_off_that_the_timetable_does_not_explain_extends_it)
 
 	book_a_month();
 	start_with_feed();
-	pass_time(READING_MS);
+	read_again();
 
 	/* This block is in the feed for its booking. */
 	send_event((struct port_event){PORT_OP, .block = add_blocks(1),
@@ -274,7 +264,7 @@ TEST(a_take_off_extends_a_timetable_that_was_read_before_the_feed_brought_it)
 {
 	book_a_month();
 	start_with_feed();
-	pass_time(READING_MS);
+	read_again();
 
 	world.booked[100].flags = PERCH_AIRBORNE;
 	publish((struct perch_op){PERCH_OP_RESERVE}, here);
@@ -296,7 +286,7 @@ TEST(a_report_here_about_an_unlisted_flight_extends_the_timetable)
 		set_up();
 		book_a_month();
 		start_with_feed();
-		pass_time(READING_MS);
+		read_again();
 
 		struct perch_outcome outcome = {.port = "haneda",
 			.has_reservation = true,
@@ -319,7 +309,8 @@ TEST(without_a_feed_a_far_flight_is_read)
 	start_with_feed();
 	set_feed(PERCH_ERR_UNREACHABLE);
 	world.booked[100].flags = PERCH_AIRBORNE;
-	pass_busy_time(2 * SECOND);
+	add_blocks(1);
+	pass_time(2 * SECOND);
 	assert_non_null(core_find(&port.core, &world.booked[100].id));
 }
 
@@ -341,6 +332,7 @@ TEST(pages_that_never_end_get_more_time_from_each_evaluator)
 {
 	world.is_evaluator_silent = true;
 	start();
+	world.counts[PORT_READ_TIMETABLE] = 0;
 	for (size_t i = 0; i < 2; i++) {
 		send_event((struct port_event){
 			PORT_TIMETABLE, .read = PORT_READ_PARTIAL});
@@ -348,7 +340,7 @@ TEST(pages_that_never_end_get_more_time_from_each_evaluator)
 		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i);
 		pass_time(STEP_MS);
 		assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], i + 1);
-		assert_int_equal(world.counts[PORT_READ_TIMETABLE], i + 2);
+		assert_int_equal(world.counts[PORT_READ_TIMETABLE], i + 1);
 	}
 }
 
@@ -359,11 +351,12 @@ TEST(each_cause_of_a_missing_first_timetable_is_logged_once)
 
 	world.is_evaluator_silent = true;
 	start();
+	pass_time(CORE_SYNCED_MS); /* until then, it retries sooner */
 	send_event(failure);
 	send_event(failure);
 	assert_int_equal(world.note_counts[NOTE_NO_PORT], 1);
 	world.counts[PORT_READ_TIMETABLE] = 0;
-	pass_time(VIEW_HEAD_MS - STEP_MS);
+	pass_time(READING_RETRY_MS - STEP_MS);
 	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 0);
 	pass_time(STEP_MS);
 	assert_int_equal(world.counts[PORT_READ_TIMETABLE], 1);
@@ -402,23 +395,24 @@ TEST(a_slow_evaluator_is_left_if_the_view_has_expired)
 	book(MINUTE);
 	start_with_feed();
 	world.is_evaluator_silent = true;
-	pass_busy_time(2 * CORE_SYNCED_MS);
+	add_blocks(1);
+	pass_time(2 * CORE_SYNCED_MS);
 	send_timetable();
 	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 1);
 
 	/* One that answers in time is not the cause. */
 	world.is_cut_off = true;
 	pass_busy_time(2 * CORE_SYNCED_MS);
+	assert_false(port.is_synced);
+	publish((struct perch_op){PERCH_OP_RESERVE}, here);
+	pass_time(2 * SECOND);
 	send_timetable();
-	pass_time(READING_MS);
-	size_t switches = world.counts[PORT_SWITCH_EVALUATOR];
-	send_timetable();
-	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], switches);
+	assert_int_equal(world.counts[PORT_SWITCH_EVALUATOR], 1);
 }
 
 /* ---- rules ---- */
 
-TEST(the_rules_are_read_at_the_start_and_then_every_15_seconds)
+TEST(the_rules_are_read_after_a_timetable_but_only_once_in_15_seconds)
 {
 	book(MINUTE);
 	start_with_feed();
@@ -430,9 +424,22 @@ TEST(the_rules_are_read_at_the_start_and_then_every_15_seconds)
 	pass_time(RULES_AGAIN_MS - 2 * SECOND);
 	assert_false(port.core.weather.is_needed);
 
-	pass_time(2 * READING_MS);
+	pass_time(2 * SECOND);
 	assert_int_equal(world.counts[PORT_READ_RULES], 2);
 	assert_true(port.core.weather.is_needed);
+	assert_int_equal(port.core.weather.fields, 1);
+
+	pass_busy_time(4 * RULES_AGAIN_MS);
+	assert_int_equal(world.counts[PORT_READ_RULES], 2);
+}
+
+TEST(a_rule_that_the_feed_hides_is_read_after_the_next_heartbeat)
+{
+	start_with_feed();
+	pass_time(MINUTE);
+	world.weather_fields = 1;
+	add_blocks(1);
+	next_heartbeat();
 	assert_int_equal(port.core.weather.fields, 1);
 }
 
@@ -448,7 +455,8 @@ TEST(unchanged_rules_do_not_repeat_the_warning_about_missing_weather)
 	book(MINUTE);
 	world.weather_fields = 1 << WEATHER_WIND;
 	start_with_feed();
-	pass_time(4 * RULES_AGAIN_MS);
+	pass_time_with_changes(4 * RULES_AGAIN_MS);
+	assert_true(world.counts[PORT_READ_RULES] > 3);
 	assert_int_equal(world.core_counts[ACTION_UNMEASURED], 1);
 }
 
@@ -518,7 +526,8 @@ TEST(a_new_rule_may_need_weather_until_it_is_read)
 {
 	book(MINUTE);
 	start_with_feed();
-	pass_time(RULES_AGAIN_MS + READING_MS + RULES_RETRY_MS);
+	read_again();
+	pass_time(RULES_AGAIN_MS + RULES_RETRY_MS);
 	publish((struct perch_op){PERCH_OP_SET_PORT_RULE, .port = "haneda"},
 		here);
 	assert_true(port.core.weather.is_needed);
@@ -581,13 +590,14 @@ TEST(nothing_is_decided_between_the_operations_of_a_block)
 TEST(a_feed_that_is_behind_skips_to_the_timetable)
 {
 	start_with_feed();
+	pass_first_block();
 	set_feed(PERCH_ERR_UNREACHABLE);
-	pass_busy_time(READING_MS);
+	pass_time_with_changes(2 * SECOND);
 	assert_int_equal(world.counts[PORT_SKIP_FEED], 0);
 
-	add_blocks(1);
+	add_other_blocks(1);
 	set_feed(PERCH_ERR_NOT_FOUND);
-	pass_time(READING_MS);
+	next_heartbeat();
 	assert_int_equal(
 		world.last[PORT_SKIP_FEED].block.height, world.head.height);
 	assert_int_equal(world.counts[PORT_START_FEED], 1);
@@ -612,18 +622,22 @@ TEST(after_an_outage_only_a_stalled_feed_starts_again)
 	}
 }
 
-TEST(without_a_feed_each_new_head_is_read_at_once_and_further)
+TEST(without_a_feed_each_change_is_read_within_a_second_and_further)
 {
 	start_with_feed();
+	pass_first_block();
 	set_feed(PERCH_ERR_UNREACHABLE);
 	pass_time(2 * PACE_SETTLE_MS);
+	size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+	pass_busy_time(10 * SECOND);
 	assert_true(is_current());
+	assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
 
 	for (int i = 0; i < 3; i++) {
-		send_event((struct port_event){
-			PORT_HEAD, .block.height = add_blocks(1).height});
-		assert_true(take(PORT_READ_TIMETABLE));
-		send_timetable();
+		add_blocks(1);
+		pass_time(SECOND);
+		assert_int_equal(port.core.read_height, world.head.height);
 	}
 	assert_int_equal(
 		world.last[PORT_READ_TIMETABLE].count, READING_FAR_COUNT);
@@ -679,168 +693,6 @@ TEST(only_a_flight_that_the_timetable_lacks_extends_it)
 		assert_false(looks_far(flights[i], here));
 	}
 	assert_false(looks_far((struct perch_op){PERCH_OP_RESERVE}, naha));
-}
-
-/* ---- restores ---- */
-
-static void restore_to(uint64_t height)
-{
-	world.head = (struct port_block){height, .time = BEGIN - HOUR};
-}
-
-TEST(a_head_that_stays_back_shows_a_restore)
-{
-	book(MINUTE);
-	start_with_feed();
-	pass_time(2 * RESTORE_SETTLE_MS);
-	struct port_block lost = world.frozen = world.head;
-	time_ms synced_at = port.core.synced_at;
-
-	restore_to(HEIGHT - 5);
-	pass_time(RESTORE_LACK_MS);
-	assert_int_equal(port.core.synced_at, synced_at);
-	pass_time(5 * SECOND);
-	assert_int_equal(
-		world.last_note[NOTE_RESTORED].block.height, lost.height);
-	assert_int_equal(world.counts[PORT_FORGET_HEIGHTS], 1);
-	assert_false(
-		is_current()); /* the evaluator still has the lost blocks */
-
-	world.frozen.height = 0;
-	pass_time(SECOND);
-	assert_int_equal(world.last[PORT_START_FEED].block.height, HEIGHT - 4);
-	pass_time(MINUTE);
-	assert_true(is_current());
-	assert_int_equal(port.core.read_height, HEIGHT - 5);
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
-}
-
-TEST(heads_that_lag_behind_the_feed_show_no_restore)
-{
-	book(MINUTE);
-	start_with_feed();
-	for (int i = 0; i < 200; i++) {
-		struct port_block next = {add_blocks(1).height + 10};
-
-		send_event((struct port_event){PORT_BLOCK, .block = next});
-		pass_time(STEP_MS);
-	}
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 0);
-	assert_int_equal(world.note_counts[NOTE_CUT_OFF], 0);
-}
-
-TEST(a_later_block_in_place_of_a_final_one_shows_a_restore)
-{
-	start_with_feed();
-	add_blocks(0);
-	pass_time(READING_MS);
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
-}
-
-TEST(a_head_that_goes_back_twice_for_a_moment_shows_no_restore)
-{
-	book(MINUTE);
-	start_with_feed();
-	pass_time(2 * RESTORE_SETTLE_MS);
-	for (int i = 0; i < 2; i++) {
-		struct port_block head = world.head;
-
-		restore_to(HEIGHT - 5);
-		pass_time(RESTORE_LACK_MS / 2);
-		world.head = head;
-		pass_time(RESTORE_LACK_MS);
-	}
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 0);
-}
-
-TEST(the_block_that_shows_a_restore_is_not_used)
-{
-	start_with_feed();
-	add_blocks(0);
-	send_timetable();
-	assert_int_equal(port.core.read_height, 0);
-}
-
-/* Return true if a stop in this block of the feed stops pad A at once. */
-static bool stops_pad(struct port_block block)
-{
-	deliver((struct port_event){.block = block},
-		(struct perch_op){PERCH_OP_STOP_PAD, .port = "haneda"}, here);
-	return core_is_stopped(&port.core, 0);
-}
-
-/* Start, lose the last 5 blocks, and return when the controller notices that.
- */
-static void suffer_restore(void)
-{
-	book(MINUTE);
-	start_with_feed();
-	pass_time(2 * RESTORE_SETTLE_MS);
-	restore_to(HEIGHT - 5);
-	world.is_evaluator_silent = true;
-	while (world.note_counts[NOTE_RESTORED] == 0 && world.elapsed < MINUTE)
-		pass_time(STEP_MS);
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
-	world.is_evaluator_silent = false;
-}
-
-/* No timetable would reach the height of a lost stop, so the pad would stay
- * stopped. */
-TEST(after_a_restore_only_a_new_block_of_the_new_feed_stops_a_pad)
-{
-	suffer_restore();
-	assert_false(stops_pad(
-		(struct port_block){HEIGHT + 1, .time = BEGIN + SECOND}));
-	pass_time(2 * SECOND);
-	set_feed(PERCH_OK);
-
-	assert_false(stops_pad((struct port_block){HEIGHT, .time = BEGIN}));
-	assert_false(port.view.reading.is_outdated);
-	assert_true(stops_pad(add_blocks(1)));
-}
-
-TEST(after_a_restore_an_old_block_counts_once_the_nodes_have_it_again)
-{
-	suffer_restore();
-	restore_to(HEIGHT - 3);
-	pass_time(2 * SECOND);
-	assert_true(is_current());
-	assert_int_equal(port.core.read_height, HEIGHT - 3);
-}
-
-TEST(after_a_restore_the_rules_are_read_again)
-{
-	suffer_restore();
-	world.weather_fields = 1;
-	pass_time(SECOND);
-	assert_int_equal(port.core.weather.fields, 1);
-}
-
-TEST(no_head_from_before_a_restore_makes_the_view_current)
-{
-	start_with_feed();
-	pass_time(2 * PACE_SETTLE_MS);
-	world.is_cut_off = true;
-	send_event((struct port_event){PORT_HEAD, .block.height = HEIGHT + 1});
-	add_blocks(0);
-	send_timetable();
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
-
-	add_blocks(1);
-	send_timetable();
-	send_event((struct port_event){PORT_RULES, .block = world.head});
-	set_feed(PERCH_OK);
-	assert_false(port.is_synced);
-}
-
-TEST(a_restore_during_a_restart_is_noticed)
-{
-	world.journal.seen_height = HEIGHT + 5;
-	start();
-	pass_time(RESTORE_LACK_MS);
-	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
-	pass_time(SECOND);
-	assert_int_equal(world.note_counts[NOTE_RESTORED], 1);
 }
 
 TEST(an_old_block_from_one_node_can_only_stop)

@@ -14,7 +14,7 @@ enum {
 	/* The field may be another port's pad, whose denial must come first.
 	   PX4 waits for 1 s by default. */
 	YIELD_MS = 500,
-	TIMETABLE_MS = 30000, /* age limit of a timetable; usual: 2 s */
+	TIMETABLE_MS = 30000, /* age limit of a timetable; usual: 1 s */
 };
 
 /* MAVLink's numbers of commands and reasons (common.xml). */

@@ -1,0 +1,145 @@
+/* tests/unit/controller/port_driver.c -- the pad driver gets the timetable
+ * again and again, although the controller reads it only after a change. */
+/* test: short sanitized arm64 */
+#include "port_fixture.h"
+
+#include "controller/controller.h"
+
+static struct controller controller;
+static struct driver driver; /* `mavlink`, with counted timetables */
+static size_t timetables, last_count;
+
+static void count_timetable(
+	void *device, const struct perch_reservation *list, size_t count)
+{
+	timetables++;
+	last_count = count;
+	driver_find("mavlink")->timetable(device, list, count);
+}
+
+static void run(time_ms how_long)
+{
+	for (time_ms end = world.elapsed + how_long; world.elapsed < end;) {
+		world.elapsed += STEP_MS;
+		controller_measure(&controller, &port, clocks(), &actions);
+		record_actions();
+		answer_queries();
+
+		if (take(PORT_ADD_PADS))
+			controller_carry_out(
+				&controller, &port, &world.last[PORT_ADD_PADS]);
+		if (take(PORT_PASS_TIMETABLE))
+			controller_carry_out(&controller, &port,
+				&world.last[PORT_PASS_TIMETABLE]);
+	}
+}
+
+/* The driver lists the aircraft JA01, which sends nothing. */
+static void start_controller(void)
+{
+	static struct setting settings[16];
+	static struct options options = {
+		.program = "unit_port_driver", .settings = settings};
+	char why[ORDERS_WHY];
+
+	driver = *driver_find("mavlink");
+	driver.timetable = count_timetable;
+	for (size_t i = 0; driver.settings[i].name != NULL; i++) {
+		settings[i] = driver.settings[i];
+		if (strcmp(settings[i].name, "mavlink-listen") == 0)
+			settings[i].value = "127.0.0.1:0";
+		if (strcmp(settings[i].name, "mavlink-vehicles") == 0)
+			settings[i].value = "1:JA01";
+		if (strcmp(settings[i].name, "mavlink-pads") == 0)
+			settings[i].value = "A@35.5:139";
+	}
+
+	controller = (struct controller){.driver = &driver,
+		.setup = {.port = "haneda", .options = &options}};
+	assert_int_equal(
+		orders_open(&controller.orders, NULL, "haneda", why), ERR_OK);
+	world.config.takes_timetable = true;
+	port_start(&port, &world.config, clocks());
+	run(2 * STEP_MS);
+	set_feed(PERCH_OK);
+	run(20 * SECOND);
+	assert_true(port.is_synced);
+}
+
+static size_t timetables_in(time_ms how_long)
+{
+	timetables = 0;
+	run(how_long);
+	return timetables;
+}
+
+TEST(a_current_timetable_comes_every_second_without_a_read)
+{
+	for (time_ms after = MINUTE; after <= HOUR; after += HOUR - MINUTE) {
+		set_up();
+		book(after);
+		start_controller();
+		size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+		assert_int_equal(timetables_in(20 * SECOND), 20);
+		assert_int_equal(last_count, 1);
+		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
+		controller_close(&controller);
+	}
+}
+
+TEST(the_repeated_timetable_is_the_last_proved_one)
+{
+	start_controller();
+	book(HOUR);
+	add_blocks(1);
+	run(10 * SECOND);
+
+	world.count = 0; /* the reader's list is being overwritten */
+	assert_int_equal(timetables_in(SECOND), 1);
+	assert_int_equal(last_count, 1);
+	controller_close(&controller);
+}
+
+TEST(no_timetable_comes_while_the_view_is_not_current)
+{
+	for (int has_nodes = 0; has_nodes <= 1; has_nodes++) {
+		set_up();
+		start_controller();
+		world.silent_voters = has_nodes ? 0 : ALL;
+		world.is_evaluator_silent = has_nodes;
+		add_blocks(1);
+		run(10 * SECOND);
+		assert_int_equal(timetables_in(10 * SECOND), 0);
+
+		world.silent_voters = 0;
+		world.is_evaluator_silent = false;
+		run(10 * SECOND);
+		assert_int_equal(timetables_in(10 * SECOND), 10);
+		controller_close(&controller);
+	}
+}
+
+/* A silent aircraft is in the air. From the start of its slot, it may have
+ * landed unseen. No block marks that moment. */
+TEST(a_slot_that_begins_after_the_last_read_makes_its_pad_unknown)
+{
+	static const char aircraft[][5] = {"JA01", "JA99"}; /* one is listed */
+
+	for (size_t i = 0; i < 2; i++) {
+		set_up();
+		struct perch_reservation *landing = book(2 * MINUTE);
+
+		memcpy(landing->aircraft, aircraft[i], sizeof(aircraft[i]));
+		landing->flags = PERCH_AIRBORNE;
+		start_controller();
+		size_t reads = world.counts[PORT_READ_TIMETABLE];
+
+		run(landing->start - true_time() - SECOND);
+		assert_int_equal(controller.states[0].is, PAD_EMPTY);
+		run(3 * SECOND);
+		assert_int_equal(controller.states[0].is, PAD_UNKNOWN);
+		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
+		controller_close(&controller);
+	}
+}
