@@ -20,16 +20,13 @@ import results
 from cluster import BIN, IS_BIN_GIVEN, ROOT
 
 PARTS = [*ports.PARTS, "booking", "compare"]
-DESCRIPTION = """\
+DESCRIPTION = f"""\
 Measure the network that `perch-wallet new-network` makes of four nodes.
 Nothing else should run meanwhile. The parts are:
 
-  flights  the time from a request to the pad's order, and a port's bytes
-  far      the time in which a port behind 300 ms can clear nothing
-  pause    the controllers that read all blocks after the evaluator's pause
-  crowd    many controllers at once
-  booking  the time of a booking at a city's peak, also with distant nodes
-  compare  the throughput, and a lone booking; also with three raft nodes"""
+{ports.HELP}\
+  booking     the time of a booking at a city's peak, also with distant nodes
+  compare     the throughput, and a lone booking; also with three raft nodes"""
 
 
 def parse():
@@ -89,8 +86,8 @@ def booking(directory, options):
     job = "--rate", field.CITY_RATE, "--flight", 64, "--wallets", field.WALLETS, "--prove"
     for name, nodes, peers_ms in (
         ("near", 4, 0),
-        ("distant", 4, ports.NODES_MS),
-        ("distant_raft", 3, ports.NODES_MS),
+        ("distant", 4, network.NODES_MS),
+        ("distant_raft", 3, network.NODES_MS),
     ):
         with network.running(nodes=nodes, peers_ms=peers_ms) as cluster:
             network.load(cluster, 2, *job)  # a new leader first measures its distance
@@ -121,11 +118,11 @@ def compare(directory, options):
 
 def run(options):
     with results.directory(options.out) as directory:
-        for part in options.only or PARTS:
-            if part in ports.PARTS:
-                ports.measure(directory, part, {"new": BIN}, options)
-            else:
-                {"booking": booking, "compare": compare}[part](directory, options)
+        chosen = options.only or PARTS
+        ports.measure(directory, chosen, {"new": (ROOT, BIN)}, options)
+        for part in booking, compare:
+            if part.__name__ in chosen:
+                part(directory, options)
         print(report.text(directory))
 
 

@@ -24,6 +24,7 @@ from pyclient import h
 
 PADS = "abcd"
 LIMITS_MAX = "limits\n    reservations = 4194304\n    ports = 16384\n    operators = 16384\n"
+NODES_MS = 16  # each way, between distant nodes
 QUIET = 0.05  # share of a CPU that idle nodes may use
 
 # ---- files ----
@@ -195,7 +196,7 @@ def evaluator(cluster):
 
 def check_alive(cluster):
     """End the benchmark with the last lines of a process that has ended."""
-    for name, process in cluster.processes.items():
+    for name, process in list(cluster.processes.items()):  # a thread may start more
         if (code := process.poll()) is not None:
             sys.exit(f"run/bench.sh: {name} has ended with {code}:\n{cluster.log(name)[-2000:]}")
 

@@ -2,12 +2,9 @@
 """tests/bench/release.py -- compares this checkout with another release.
 
 Each side has its own nodes, programs and packages.
-These parts measure ports, and `--only ports` selects all three:
+These parts measure ports, and `--only ports` selects them all:
 
-  flights     the time from a request to the pad's order, and a port's bytes
-  far         the time in which a port behind 300 ms can clear nothing
-  pause       the controllers that read all blocks after the evaluator's pause
-
+{ports}
 The other parts measure times in alternating rounds, and bytes once:
 
   wallet      a command of perch-wallet, with 1,000 parties in the genesis
@@ -158,7 +155,7 @@ def memory(side, _):
 
 
 def distant(side, options):
-    with network.running(side.build, peers_ms=ports.NODES_MS, wallets=2) as cluster:
+    with network.running(side.build, peers_ms=network.NODES_MS, wallets=2) as cluster:
         while True:
             yield network.load(cluster, options.seconds, "--flight", 1, "--wallets", 2, "--prove")
 
@@ -174,7 +171,6 @@ PARTS |= {
     part: functools.partial(reserve, job)
     for part, job in (("companies", "companies"), ("client", "1"))
 }
-PORT_PARTS = ["flights", "far", "pause"]
 
 
 def alternate(directory, part, sides, options):
@@ -202,7 +198,7 @@ def checkout(text):
 def parse():
     parser = argparse.ArgumentParser(
         prog="run/bench.sh release",
-        description=__doc__.partition("\n\n")[2],
+        description=__doc__.partition("\n\n")[2].format(ports=ports.HELP),
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument(
@@ -210,7 +206,7 @@ def parse():
     )
     parser.add_argument(
         "--only",
-        choices=["ports", *PORT_PARTS, *PARTS],
+        choices=["ports", *ports.PARTS, *PARTS],
         metavar="PART",
         action="append",
         help="measure only this part; may be repeated",
@@ -228,11 +224,9 @@ def main():
             "new": Side(ROOT, BIN, stack),
             "old": Side(options.old, options.old / "build/release/bin", stack),
         }
-        builds = {name: side.build for name, side in sides.items()}
+        builds = {name: (side.root, side.build) for name, side in sides.items()}
         chosen = options.only or ["ports", *PARTS]
-        for part in PORT_PARTS:
-            if part in chosen or "ports" in chosen:
-                ports.measure(directory, part, builds, options)
+        ports.measure(directory, ports.PARTS if "ports" in chosen else chosen, builds, options)
         for part in PARTS:
             if part in chosen:
                 alternate(directory, part, sides, options)

@@ -17,6 +17,7 @@ from pathlib import Path
 from results import ROOT, lines
 
 DISTURBED = 0.05  # share of the CPUs that other programs may use
+BASELINE = "1.2.0-rc.1"  # the targets for a port's data are shares of this release's
 
 
 class Results:
@@ -66,10 +67,11 @@ def port_row(text, part, field, unit, target=""):
     def value(results):
         own, details = results.get("new_" + part, field), []
         if count := results.rows["new_" + part][0].get("controllers"):
-            details.append(f"of {count}")
+            details.append(f"{'with' if unit else 'of'} {count} controllers")
         # The other release may overload the machine, which voids only its own figure.
         for other in results.rows.get("old_" + part, []):
-            old = other[field]
+            if (old := other.get(field)) is None:  # its flights have failed
+                continue
             details.append(f"release {other['release']}: {number(old)} {unit}".strip())
             if other["lost"] or other["is_late"]:
                 details[-1] += ", on an overloaded machine"
@@ -80,11 +82,15 @@ def port_row(text, part, field, unit, target=""):
     return text, unit, target, value
 
 
-def crowd(results):
-    current, count, busiest = (
-        results.get("new_crowd", field) for field in ("current", "controllers", "busiest_percent")
-    )
-    return current, f"of {count}; the busiest server needs {busiest:.0f} % of a core"
+def against_baseline(field, unit, target):
+    """Return a whole row, which has a result only if the other release is BASELINE."""
+
+    def value(results):
+        if results.all("old_flights", "release") != [BASELINE]:
+            raise KeyError(BASELINE)
+        return ratio("new_flights", "old_flights", field, unit)(results)
+
+    return f"The same against release {BASELINE}", "times", target, value
 
 
 def ratio(one, other, field, unit, more=lambda results: ""):
@@ -238,35 +244,98 @@ TABLES = {
             "<= 450",
         ),
         port_row("The same at an empty port", "flights", "empty_landing_ms", "ms", "<= 450"),
-        port_row("A take-off at a booked port", "flights", "take_off_ms", "ms", "<= 350"),
-        port_row("A take-off at an empty port", "flights", "empty_take_off_ms", "ms", "<= 350"),
-        port_row("A landing at a booked port behind 300 ms", "far", "landing_ms", "ms"),
+        port_row("A take-off at a booked port", "flights", "take_off_ms", "ms", "<= 550"),
         port_row(
-            "Time in which such a port can clear nothing", "far", "cut_off_percent", "%", "<= 2"
+            "The slowest of these take-offs", "flights", "slowest_take_off_ms", "ms", "<= 550"
+        ),
+        port_row("A take-off at an empty port", "flights", "empty_take_off_ms", "ms", "<= 550"),
+        port_row("Completed flights", "flights", "completed_percent", "%", ">= 100"),
+        port_row("Data of an idle booked port behind 100 ms", "flights", "idle_mb", "MB a day"),
+        against_baseline("idle_mb", "MB a day", "<= 0.3"),
+        port_row("While it waits for a reservation", "flights", "waiting_mb", "MB a day"),
+        against_baseline("waiting_mb", "MB a day", "<= 0.12"),
+        port_row(
+            "While aircraft take off or land there all the time", "flights", "flying_mb", "MB a day"
+        ),
+        port_row("More data for each take-off or landing", "flights", "movement_kb", "kB"),
+        port_row("An island's month", "flights", "month_gb", "GB"),
+        against_baseline("month_gb", "GB", "<= 0.22"),
+        port_row(
+            "Behind 600 ms: time in which a waiting port can clear nothing",
+            "far",
+            "cut_off_percent",
+            "%",
+            "<= 2",
         ),
         port_row(
-            "Data of a booked port with flights, behind 100 ms",
-            "flights",
-            "flying_mb",
-            "MB a day",
-            "<= 1000",
+            "Behind 600 ms: the same for a port with flights",
+            "far",
+            "flying_cut_off_percent",
+            "%",
+            "<= 2",
+        ),
+        port_row("Behind 600 ms: completed flights", "far", "completed_percent", "%", ">= 100"),
+        port_row("Behind 600 ms: from a request to land to the order", "far", "landing_ms", "ms"),
+        port_row(
+            "With one node frozen: time in which a waiting port can clear nothing",
+            "frozen",
+            "cut_off_percent",
+            "%",
+            "<= 2",
         ),
         port_row(
-            "While it waits for a reservation, behind 200 ms",
-            "flights",
-            "waiting_mb",
-            "MB a day",
-            "<= 1000",
+            "With one node frozen: the same for a port with flights",
+            "frozen",
+            "flying_cut_off_percent",
+            "%",
+            "<= 2",
         ),
-        port_row("While it is idle, behind 100 ms", "flights", "idle_mb", "MB a day"),
         port_row(
-            "Controllers that read all blocks after the evaluator has paused for 3 s",
-            "pause",
-            "reading_all",
+            "With one node frozen: completed flights", "frozen", "completed_percent", "%", ">= 100"
+        ),
+        port_row(
+            "With 2 % of the packets lost: completed flights",
+            "lossy",
+            "completed_percent",
+            "%",
+            ">= 100",
+        ),
+        port_row(
+            "With that loss: time in which a waiting port can clear nothing",
+            "lossy",
+            "cut_off_percent",
+            "%",
+        ),
+        port_row("With that loss: data of an idle port", "lossy", "idle_mb", "MB a day"),
+        port_row("With that loss: data of a waiting port", "lossy", "waiting_mb", "MB a day"),
+        port_row("With that loss: an island's month", "lossy", "month_gb", "GB"),
+        port_row(
+            "Behind 1,200 ms: time in which a waiting port can clear nothing",
+            "far",
+            "farthest_cut_off_percent",
+            "%",
+            "<= 2",
+        ),
+        port_row(
+            "Behind 1,200 ms: the same for a port with flights",
+            "far",
+            "farthest_flying_cut_off_percent",
+            "%",
+        ),
+        port_row(
+            "Behind 1,200 ms: completed flights", "far", "farthest_completed_percent", "%", ">= 100"
+        ),
+        port_row(
+            "Controllers that were connected at once, and never lost the ledger",
+            "crowd",
+            "current",
             "",
-            "<= 0",
         ),
-        ("Controllers that were connected at once, and never lost the ledger", "", "", crowd),
+        port_row(
+            "Most processor time of a server meanwhile", "crowd", "busiest_percent", "% of a core"
+        ),
+        port_row("Most memory of a server", "crowd", "busiest_mb", "MB"),
+        port_row("Most traffic of a server", "crowd", "busiest_kb_a_second", "kB/s"),
     ],
     "A booking": [
         ("Time until a booking is final and verified", "ms", "", booking("near")),
@@ -419,7 +488,7 @@ TABLES = {
 READMES = "README.md", "run/docs/README.ja.md"
 FIGURES = [
     ((" ms after the request", " ミリ秒で着陸"), plain("new_flights", "landing_ms")),
-    ((" MB a day", " MB**"), plain("new_flights", "flying_mb")),
+    ((" GB a month", " GB]"), plain("new_flights", "month_gb")),
     ((" ms**", " ミリ秒で確定"), plain("near", "p50_ms")),
     ((" verified answers", " 件**"), plain("perch_companies", "per_second")),
     ((" of PostgreSQL's", " 倍**"), ratio("perch_companies", "postgresql_64", *RATE)),

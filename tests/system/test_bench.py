@@ -12,6 +12,7 @@ import tempfile
 from shlex import split
 
 import field
+import lossy_link
 import peers
 import report
 from cluster import BIN, BUILD, ROOT, run, why_no_etcd
@@ -90,11 +91,22 @@ def test_only_the_measured_part_of_an_outage_counts():
     assert field.cut_off_percent(rows, 100, 200) == 10 + 5 + 20
 
 
+def test_only_the_baseline_has_targets_for_data(tmp_path):
+    for release, wanted in (report.BASELINE, ["", "MISSED"]), ("1.1.0", [""]):
+        common = {"release": release, "lost": 0, "is_late": False}
+        rows = [{"name": f"{side}_flights", "idle_mb": 100, **common} for side in ("new", "old")]
+        (tmp_path / "ports-flights.jsonl").write_text("\n".join(map(json.dumps, rows)))
+        assert [row[3] for row in rows_of(tmp_path, "Ports and flights")] == wanted
+
+
 def test_ports_are_measured():
-    """The part `far` flies in the same way, and would take as long again."""
-    parts = "--only flights --only pause --only crowd --flights 1 --controllers 2"
-    missing = measure(["Ports and flights"], *split(parts))
-    assert len(missing) == 2, f"not measured: {missing}"
+    """The parts `far` and `frozen` fly in the same way, and would take as long again.
+    Some machines cannot run `lossy`, and a flight may fail there."""
+    parts = "--only flights --only lossy --only crowd"
+    sizes = "--flights 1 --controllers 2 --duration 1"
+    missing = measure(["Ports and flights"], *split(parts), *split(sizes))
+    assert all(text.startswith(("Behind", "With", "The same against")) for text in missing), missing
+    assert not lossy_link.is_possible() or "With that loss: data of an idle port" not in missing
 
 
 def has_account():
