@@ -30,6 +30,9 @@ struct engine_block {
 	 * with a leader gets no such block. */
 	bool is_early;
 	bool is_own; /* SAVE: this node has built the block */
+	/* SAVE: this node has verified the proposer's signature on this copy.
+	 * The signatures of the transactions are not included. */
+	bool is_verified;
 	bool has_change;
 	struct engine_member change;
 };

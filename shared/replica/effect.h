@@ -73,7 +73,8 @@ enum replica_effect_type {
 	 * timer. */
 	REPLICA_EFFECT_TIMER,
 	/* Verify all signatures in the `blocks` of the REPLICA_EFFECT_SAVE with
-	 * this `task`, and answer with REPLICA_EVENT_VERIFIED. */
+	 * this `task`, and answer with REPLICA_EVENT_VERIFIED. Of a block with
+	 * `is_verified`, only the transactions need that. */
 	REPLICA_EFFECT_VERIFY,
 	/* The block with `height`, `hash` and `state_root` needs this node's
 	 * signature. The replica has queued it: see replica_wants_to_sign. */

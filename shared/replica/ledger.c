@@ -244,11 +244,35 @@ static bool is_own(const struct replica *replica, const struct block_ref *block)
 		       sizeof(block->signature)) == 0;
 }
 
+enum err ledger_verify_block(
+	struct replica *replica, const struct block_ref *block)
+{
+	enum err err = block_verify(block, &replica->config.genesis->network);
+	if (err != ERR_OK)
+		return err;
+
+	replica->ledger.verified[block->header.height % VERIFIED_BLOCKS_MAX] =
+		(struct verified_block){block->hash, block->signature};
+	return ERR_OK;
+}
+
+static bool is_verified(
+	const struct replica *replica, const struct block_ref *block)
+{
+	size_t at = block->header.height % VERIFIED_BLOCKS_MAX;
+	const struct verified_block *cached = &replica->ledger.verified[at];
+
+	return hash_equal(&block->hash, &cached->hash) &&
+	       memcmp(&block->signature, &cached->signature,
+		       sizeof(block->signature)) == 0;
+}
+
 void ledger_keep_block(struct replica *replica, struct engine_block *kept,
 	const struct engine_block *block)
 {
 	copy_block(replica, kept, block);
 	kept->is_own = is_own(replica, &kept->ref);
+	kept->is_verified = is_verified(replica, &kept->ref);
 }
 
 void ledger_store_body(struct replica *replica, const struct block_ref *block)

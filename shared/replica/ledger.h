@@ -11,6 +11,9 @@
 
 /* The changed reservations are kept for at most so many blocks. */
 enum { REPLICA_TRANSITIONS_MAX = 32 };
+/* One verified block is cached for each height that can get votes. A block that
+ * was evicted is verified again. */
+enum { VERIFIED_BLOCKS_MAX = 2 };
 
 /* The newest block that changes the members. */
 struct member_change {
@@ -23,6 +26,13 @@ struct member_change {
 struct refused_block {
 	uint64_t height; /* 0: none so far */
 	struct hash hash;
+};
+
+/* A block whose signature is valid. The hash does not cover the signature, so
+ * only both together identify the copy that was verified. */
+struct verified_block {
+	struct hash hash;
+	struct signature signature;
 };
 
 /* A snapshot that is replacing the state. */
@@ -48,6 +58,8 @@ struct replica_ledger {
 	/* The last block that this node has built. */
 	struct hash built_hash;
 	struct signature built_signature;
+	/* The last blocks that ledger_verify_block has accepted, by height. */
+	struct verified_block verified[VERIFIED_BLOCKS_MAX];
 	/* Changed reservations of the blocks at these heights, to be reported
 	 * once a block is final. */
 	uint64_t transitions_heights[REPLICA_TRANSITIONS_MAX];
@@ -76,6 +88,10 @@ bool ledger_open_recent(
 /* Decode a block, with the change of members that it makes, if any. */
 enum err ledger_open_block(
 	struct replica *replica, struct engine_block *out, struct view bytes);
+/* Verify the proposer's signature, and cache a valid one, so that
+ * ledger_keep_block can set `is_verified`. The errors are block_verify's. */
+MUST_CHECK enum err ledger_verify_block(
+	struct replica *replica, const struct block_ref *block);
 /* Copy a block, with bytes that are valid until its REPLICA_EFFECT_SAVE is
  * dispatched. */
 void ledger_keep_block(struct replica *replica, struct engine_block *kept,

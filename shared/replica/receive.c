@@ -61,13 +61,13 @@ static bool refuses_early(struct replica *replica)
  * block with a false one. Verify it at once if this node may vote for the
  * block. For later blocks, a REPLICA_EFFECT_VERIFY follows. `pow` verifies its
  * blocks itself. */
-static bool is_false_copy(const struct replica *replica,
+static bool is_false_copy(struct replica *replica,
 	const struct block_ref *block, size_t block_count)
 {
 	return !replica->host.ops->mines &&
 	       (block_count == 1 ||
 		       block->header.height <= replica->ledger.final + 2) &&
-	       block_verify(block, &replica->config.genesis->network) != ERR_OK;
+	       ledger_verify_block(replica, block) != ERR_OK;
 }
 
 /* Decode received blocks. `opened`: the number of valid ones before the first

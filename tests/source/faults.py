@@ -34,6 +34,13 @@ FAULTS = [
         "item->valid = true;",
         "unit_io_follower a_forged_transaction_in_a_block",
     ),
+    # Each block counts as verified on arrival.
+    (
+        NODE + "io/verify.c",
+        "valid = block->is_verified;",
+        "valid = true;",
+        "unit_io_follower a_forged_signature_of_a_block",
+    ),
     # A follower verifies only the first block of a message.
     (
         NODE + "io/verify.c",

@@ -2,7 +2,8 @@
  *
  * One or two signatures are verified in the main thread, more by the worker
  * threads. A block's transactions are not verified again if that was done when
- * they entered the mempool.
+ * they entered the mempool, nor is the proposer's signature if the replica
+ * verified it when the block arrived.
  */
 #include "verify.h"
 
@@ -42,6 +43,19 @@ static enum err add_tx(struct io *io, struct verify_job *job, struct view tx)
 		return err;
 	struct verify_item *item = &job->items[job->count - 1];
 	item->valid = verified_has(io->verified, &item->seal);
+	return ERR_OK;
+}
+
+/* Add the proposer's signature to the job. A signature that was verified before
+ * is added too, marked as valid: its item names the block to remove if one of
+ * the transactions after it is invalid. */
+static enum err add_header(
+	struct verify_job *job, const struct engine_block *block)
+{
+	enum err err = verify_job_add_block(job, &block->ref);
+	if (err != ERR_OK)
+		return err;
+	job->items[job->count - 1].valid = block->is_verified;
 	return ERR_OK;
 }
 
@@ -115,20 +129,20 @@ static struct verify_job *next_job(struct io *io, struct verify_job *job)
 
 /* Add a block's signatures to the job. False if a transaction does not
  * decode. */
-static bool add_block(
-	struct io *io, struct verify_job **job, const struct block_ref *block)
+static bool add_block(struct io *io, struct verify_job **job,
+	const struct engine_block *block)
 {
 	struct block *body = malloc(sizeof(*body));
 	CHECK(body != NULL);
 
-	enum err err = verify_job_add_block(*job, block);
+	enum err err = add_header(*job, block);
 	if (err == ERR_FULL) {
 		*job = next_job(io, *job);
-		err = verify_job_add_block(*job, block);
+		err = add_header(*job, block);
 	}
 
 	if (err == ERR_OK)
-		err = block_decode(body, block->bytes);
+		err = block_decode(body, block->ref.bytes);
 	for (size_t i = 0; err == ERR_OK && i < body->txs_count; i++) {
 		struct view tx = body->txs[i];
 		err = add_tx(io, *job, tx);
@@ -148,7 +162,7 @@ void io_verify_save(struct io *io, const struct replica_effect *effect)
 		verify_job_new(&io->config.genesis->network, effect->task);
 	/* Ignore a block that does not decode: the replica refuses it. */
 	for (size_t i = 0; i < effect->block_count; i++) {
-		if (!add_block(io, &job, &effect->blocks[i].ref))
+		if (!add_block(io, &job, &effect->blocks[i]))
 			break;
 	}
 	job->is_last = true;

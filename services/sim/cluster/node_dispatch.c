@@ -372,7 +372,7 @@ static void on_verify(struct sim_world *world, struct sim_node *node,
 	const struct sim_block *bad = NULL;
 	int64_t after_us = world_between(world, 0, 3000);
 	for (uint32_t i = 0; i < effect->block_count && !bad; i++) {
-		if (world->lies.count > 0 &&
+		if (world->lies.count > 0 && !effect->blocks[i].is_verified &&
 			block_verify(&effect->blocks[i].ref, network) != ERR_OK)
 			bad = block_to_save(world, &effect->blocks[i].ref);
 	}

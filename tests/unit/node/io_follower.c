@@ -11,6 +11,7 @@
 #include "consensus/raft/raft.h"
 #include "gen/peer.h"
 #include "ledger/envelope.h"
+#include "node/io/verify.h"
 #include "unit/fixtures/snapshot_fixture.h"
 #include "support/fake/fake.h"
 
@@ -211,6 +212,31 @@ TEST(a_forged_signature_of_a_block)
 {
 	send_blocks(LAST_BLOCK);
 	assert_tip(TIP - 1);
+}
+
+/* Both signatures are forged, so only one that is skipped counts as valid. */
+TEST(a_verified_block_has_only_its_transactions_verified)
+{
+	start_follower();
+	chain_fixture_open(&leader, bench.genesis, &state_limits_small);
+	put_tx(1, true);
+	struct engine_block block = {
+		.ref = build_as(&leader, LEADER, clock_wall(), true),
+		.is_verified = true,
+	};
+	struct replica_effect verify = {.blocks = &block, .block_count = 1};
+	block.ref.signature.bytes[0] ^= 1;
+
+	io_verify_save(bench.io, &verify);
+	struct verify_job *job = bench.io->verified_jobs;
+	bench.io->verified_jobs = NULL;
+	assert_non_null(job);
+	assert_int_equal(job->count, 2);
+	assert_true(job->items[0].is_block && job->items[0].valid);
+	assert_false(job->items[1].valid);
+
+	free(job);
+	chain_fixture_close(&leader);
 }
 
 /* ---- a fetched state ---- */
