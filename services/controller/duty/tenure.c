@@ -58,8 +58,9 @@ static time_ms offset_of(const struct tenure_vote *vote, int sign)
 		       (sign > 0 ? vote->received_at : vote->answer.sent_at));
 }
 
-/* Return the highest such value that a quorum reaches, or INT64_MIN. */
-static time_ms agreed_offset(const struct tenure *self, int sign)
+/* Return the highest such value that voters of this weight reach. They exist.
+ */
+static time_ms agreed_offset(const struct tenure *self, size_t needed, int sign)
 {
 	time_ms best = INT64_MIN;
 
@@ -73,18 +74,29 @@ static time_ms agreed_offset(const struct tenure *self, int sign)
 			if (offset_of(vote, sign) >= offset)
 				weight += vote->answer.weight;
 		}
-		if (weight >= self->quorum.weight && offset > best)
+		if (weight >= needed && offset > best)
 			best = offset;
 	}
 	return best;
 }
 
-static void bound_clock(const struct tenure *self, struct port_clock *clock)
+/* A port that has never reached a quorum takes the range of all the clocks that
+ * it reaches. One of those is honest, so a liar can only widen the range. */
+static void bound_clock(struct tenure *self, struct port_clock *clock)
 {
-	time_ms low = agreed_offset(self, 1);
+	size_t weight = 0;
 
-	if (low != INT64_MIN)
-		port_clock_bound(clock, low, -agreed_offset(self, -1));
+	for (size_t i = 0; i < self->count; i++)
+		weight += self->votes[i].answer.weight;
+	if (weight >= self->quorum.weight) {
+		weight = self->quorum.weight;
+		self->had_quorum = true;
+	} else if (self->had_quorum || self->count < 2) {
+		return;
+	}
+
+	port_clock_bound(clock, agreed_offset(self, weight, 1),
+		-agreed_offset(self, weight, -1));
 }
 
 /* ---- the lease ---- */

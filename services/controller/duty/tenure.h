@@ -41,6 +41,7 @@ struct tenure {
 	size_t count;
 	struct tenure_vote votes[PERCH_NODES_MAX];
 	struct voters_quorum quorum;
+	bool had_quorum;        /* a quorum's clocks have bounded the port's */
 	time_ms answered_since; /* without a gap of TENURE_MS */
 
 	time_ms sent_at, due_at;

@@ -40,8 +40,8 @@ time_ms port_clock_read(struct port_clock *clock, struct clocks clocks);
 /* Take the time of a certified block that has just come. */
 void port_clock_on_block(
 	struct port_clock *clock, const struct port_block *block);
-/* State that a quorum's clocks have an offset of `low` or more, and a quorum's
- * clocks one of `high` or less. */
+/* State that an honest node's clock has an offset of `low` or more, and an
+ * honest node's clock one of `high` or less. */
 void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high);
 /* Forget the blocks, because a restore has lost some. */
 void port_clock_forget(struct port_clock *clock);

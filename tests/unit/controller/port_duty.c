@@ -151,6 +151,26 @@ TEST(without_a_quorums_clocks_a_slow_clock_is_a_fault)
 	assert_int_equal(port.duty.state, READINESS_CLOCK);
 }
 
+TEST(two_voters_correct_a_clock_that_is_wrong_from_the_start)
+{
+	world.wall_error = -HOUR;
+	world.silent_voters = 12;
+	start_with_feed();
+	pass_time(TENURE_ALONE_MS);
+	assert_int_equal(port.duty.state, READINESS_READY);
+	assert_in_range(port.clock.now, true_time() - SECOND, true_time());
+}
+
+/* One of the two may lie, and must not make room for a wrong step. */
+TEST(two_voters_do_not_widen_the_bounds_of_a_quorum)
+{
+	start_with_feed();
+	world.silent_voters = 12;
+	world.voter_errors[0] = 2 * HOUR;
+	pass_time(MINUTE);
+	assert_in_range(port.clock.high - port.clock.low, 0, SECOND);
+}
+
 TEST(an_idle_port_sends_a_heartbeat_every_5_s)
 {
 	start_idle();

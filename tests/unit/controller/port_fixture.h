@@ -44,6 +44,7 @@ static struct port_world {
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
 	struct lease_book books[VOTERS];
+	time_ms voter_errors[VOTERS]; /* of their clocks */
 	struct voters_quorum quorum;
 	enum lie lies[VOTERS];
 	uint64_t connections[VOTERS];
@@ -164,7 +165,7 @@ static inline struct port_lease_answer answer_of(
 	struct port_lease_answer answer = {{{voter}}, 1, world.quorum,
 		(time_ms)beat.sequence, .connection = world.connections[voter]};
 
-	lease.time = (uint64_t)true_time();
+	lease.time = (uint64_t)(true_time() + world.voter_errors[voter]);
 	lease_export(&answer.lease, &lease);
 	if ((world.unconfirmed_voters >> voter & 1) == 0)
 		name_heights(&answer.lease, world.lies[voter]);
@@ -366,11 +367,13 @@ static inline void pass_first_block(void)
 	assert_int_equal(port.core.read_height, world.head.height);
 }
 
-/* Start with a feed, but too few voters answer for their clocks to bound the
- * port's. */
+/* Start with a feed, but only two voters answer, and their clocks are too far
+ * apart to bound the port's. */
 static inline void start_without_quorum(void)
 {
 	world.silent_voters = 12;
+	world.voter_errors[0] = -10 * HOUR;
+	world.voter_errors[1] = 10 * HOUR;
 	start_with_feed();
 	pass_time(TENURE_ALONE_MS);
 }
