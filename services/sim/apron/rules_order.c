@@ -88,7 +88,11 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 	if (count > 1 || station_spare_serves(&port->station))
 		story_fail(apron, 10, port->pads, NULL,
 			"a second controller speaks for the port");
-	if (port->struck_at == 0 || apron->now < port->struck_at + TAKE_OVER_MS)
+
+	/* The standby finds the lease free, asks for it, confirms its view, and
+	 * reads the timetable: four round trips. */
+	time_ms limit = TAKE_OVER_MS + 4 * rules_link_delay(apron, port);
+	if (port->struck_at == 0 || apron->now < port->struck_at + limit)
 		return;
 
 	port->struck_at = 0;

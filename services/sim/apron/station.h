@@ -94,7 +94,8 @@ enum station_trouble {
 	STATION_NARROWED, /* only max_faulty + 1 voters are in reach */
 	STATION_SLOW,     /* each round trip takes `round_trip_ms` longer */
 	/* station_disturb derives this: the voters that the port reaches are
-	 * too few for a standby's lease, or one of the only two is faulty. */
+	 * too few for a standby's lease, or one of the only two is faulty or
+	 * restarts. */
 	STATION_STARVED,
 	STATION_TROUBLES
 };

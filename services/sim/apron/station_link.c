@@ -372,6 +372,9 @@ void station_link_ask(struct station *station, const struct port_action *action)
 		send_heartbeat(station, action->heartbeat);
 	} else if (action->type == PORT_SWITCH_EVALUATOR) {
 		link->evaluator = !link->evaluator;
+		/* A bad link makes the honest evaluator look slow, too. */
+		link->is_deceived &= station->now >=
+				     station->until[STATION_FLAKY] + TIMEOUT_MS;
 	} else if (action->type == PORT_READ_RULES) {
 		answer.type = PORT_RULES;
 		post(station, answer);

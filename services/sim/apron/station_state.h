@@ -50,7 +50,7 @@ struct station_link {
 	void (*deliver)(struct station *station, struct port_event *event);
 	bool is_down;
 	bool is_unfed;
-	bool is_deceived;    /* since STATION_CHEATED has last begun */
+	bool is_deceived;    /* since STATION_CHEATED or a bad link */
 	bool has_left_first; /* another voter serves the first feed */
 	unsigned evaluator;  /* the one of two that it asks */
 	size_t count;

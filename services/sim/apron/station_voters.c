@@ -61,6 +61,7 @@ void station_voters_disturb(
 
 	starve(station, until[STATION_LIED_TO]);
 	starve(station, until[STATION_ISOLATED]);
+	starve(station, until[STATION_UNFED]);
 	if (station->has_standby)
 		starve(station, INT64_MAX);
 }
