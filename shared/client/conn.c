@@ -59,11 +59,12 @@ static bool others_are_quorum(
 	const struct perch *client, const struct conn *conn)
 {
 	uint64_t by_holder[HOLDER_OTHER + 1] = {0};
+	time_ms now = clock_monotonic();
 
 	for (size_t i = 0; i < client->net.node_count; i++) {
 		const struct conn *other = &client->conns[i];
 
-		if (other->is_current && other != conn)
+		if (now < other->current_until && other != conn)
 			by_holder[other->holder] |= UINT64_C(1) << i;
 	}
 	return conns_are_quorum(client, by_holder[HOLDER_NOBODY]) ||
@@ -105,7 +106,7 @@ void conn_fail(
 		conn->event_due = true;
 	if (conn_is_open(conn) || err != ERR_UNREACHABLE)
 		(void)conn_waste(client, conn, CONNECTION_BYTES);
-	conn->is_current = false;
+	conn->current_until = 0;
 	bus_drop(client->bus, &conn->request_socket);
 	conn->state = PERCH_DOWN;
 	conn->err = err;
@@ -396,10 +397,14 @@ static void connect_more(struct perch *client, time_ms now)
 	}
 }
 
+/* A node waits until its allowance has room for a connection. Otherwise its
+ * answer to hello would exceed the allowance again. */
 static time_ms reconnect_at(const struct perch *client, const struct conn *conn)
 {
 	time_ms until = spared_until(client, conn);
 
+	if (until != 0)
+		until += (time_ms)CONNECTION_BYTES * WASTE_MS_PER_BYTE;
 	return until > conn->retry_at ? until : conn->retry_at;
 }
 

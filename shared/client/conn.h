@@ -51,8 +51,9 @@ struct conn {
 	time_ms backoff;
 	time_ms avoid_until; /* prefer other nodes until this time */
 	time_ms received_at; /* time of the last answer from the node */
-	bool is_current; /* a majority has confirmed the node's last `lease` */
-	uint8_t holder;  /* lease.holder, but at most HOLDER_OTHER */
+	/* Until then, the node's last `lease` shows that it is not behind. */
+	time_ms current_until;
+	uint8_t holder;       /* lease.holder, but at most HOLDER_OTHER */
 	time_ms wasted_until; /* see conn_waste */
 	unsigned in_flight;
 	unsigned answers_left; /* messages that the node may still send */

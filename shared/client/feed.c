@@ -218,7 +218,8 @@ static void drop_surplus(struct perch *client, size_t wanted)
 
 /* Return the nodes, one bit each, that the feed may use. If `wanted` voters are
  * current by their leases, it uses no others. */
-static uint64_t usable_nodes(const struct perch *client, size_t wanted)
+static uint64_t usable_nodes(
+	const struct perch *client, size_t wanted, time_ms now)
 {
 	uint64_t voters = 0, current = 0;
 
@@ -228,7 +229,7 @@ static uint64_t usable_nodes(const struct perch *client, size_t wanted)
 		if (!is_voter(client, conn))
 			continue;
 		voters |= UINT64_C(1) << i;
-		if (conn->is_current)
+		if (now < conn->current_until)
 			current |= UINT64_C(1) << i;
 	}
 	return (size_t)__builtin_popcountll(current) >= wanted ? current
@@ -260,7 +261,7 @@ static size_t drop_failed(struct perch *client, uint64_t usable, time_ms now)
 static void choose_nodes(struct perch *client, time_ms now)
 {
 	size_t wanted = confirm_count(client) < 2 ? 2 : confirm_count(client);
-	uint64_t usable = usable_nodes(client, wanted);
+	uint64_t usable = usable_nodes(client, wanted, now);
 	size_t count = drop_failed(client, usable, now);
 	size_t first = client->prefer + client->feed.turn;
 	uint64_t useless = 0;

@@ -14,6 +14,7 @@ enum {
 	ANSWER_MS = 3000,
 	/* A node waits so long for a majority (consensus/reads.h). */
 	FRESH_MS = 2000,
+	CURRENT_MS = LEASE_HEARTBEAT_MS + FRESH_MS, /* until the next lease */
 	/* After a quorum, the other voters get so long. */
 	STRAGGLER_MS = 250,
 };
@@ -98,15 +99,17 @@ uint64_t voters_on_lease(struct perch *client, const struct perch_event *event)
 		return 0;
 
 	struct conn *conn = &client->conns[event->node];
-	conn->is_current =
-		event->type == PERCH_EVENT_LEASE && event->lease->height != 0;
-	if (conn->is_current)
+	time_ms now = clock_monotonic();
+	if (event->type == PERCH_EVENT_LEASE && event->lease->height != 0) {
+		conn->current_until = now + CURRENT_MS;
 		conn->holder = event->lease->holder < HOLDER_OTHER
 				       ? (uint8_t)event->lease->holder
 				       : HOLDER_OTHER;
-	/* A node that is cut off from the others passes no transaction on. */
-	if (!conn->is_current)
-		conn_avoid(conn, clock_monotonic() + CLIENT_BACKOFF_MAX_MS);
+	} else {
+		conn->current_until = 0;
+		/* A node that is cut off passes no transaction on. */
+		conn_avoid(conn, now + CLIENT_BACKOFF_MAX_MS);
+	}
 	return conn->hello_id;
 }
 

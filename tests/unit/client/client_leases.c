@@ -293,11 +293,34 @@ static unsigned flap(bool saves_data, enum err err)
 	return count;
 }
 
-TEST(a_flapping_node_gets_a_handshake_every_few_minutes)
+/* Let time pass, in which nodes 1 and 2 confirm each heartbeat. */
+static void pass_confirmed(time_ms ms)
 {
+	skipped_ms += ms;
+	for (size_t i = 1; i < FAKE_NODES; i++)
+		net.client->conns[i].current_until += ms;
+}
+
+/* The answer to hello counts as waste, too, so it needs room. */
+TEST(a_flapping_node_comes_back_after_a_few_minutes)
+{
+	time_ms waited_ms = 0;
+
 	assert_in_range(flap(true, ERR_UNREACHABLE), 40, 45);
+	for (; !reconnects(); waited_ms += 100)
+		pass_confirmed(100);
+	assert_in_range(waited_ms, 1, 4 * MINUTE_MS);
+	assert_false(conn_waste(net.client, &net.client->conns[0], 1000));
+	await_link(0);
+}
+
+/* A heartbeat that a later one has replaced ends without an event. */
+TEST(a_node_is_needed_if_another_one_falls_silent)
+{
+	flap(true, ERR_TIMEOUT);
+	skipped_ms += LEASE_HEARTBEAT_MS;
 	assert_false(reconnects());
-	skipped_ms += 4 * MINUTE_MS;
+	skipped_ms += LEASE_HEARTBEAT_MS / 2;
 	assert_true(reconnects());
 }
 
@@ -327,10 +350,10 @@ TEST(a_node_is_needed_if_the_others_disagree_on_the_lease)
 TEST(a_node_that_was_needed_is_not_dropped_for_its_old_waste)
 {
 	flap(true, ERR_TIMEOUT);
-	net.client->conns[1].is_current = false;
+	net.client->conns[1].current_until = 0;
 	assert_true(reconnects());
 
-	net.client->conns[1].is_current = true;
+	net.client->conns[1].current_until = INT64_MAX;
 	assert_false(conn_waste(net.client, &net.client->conns[0], 1000));
 }
 
