@@ -212,6 +212,8 @@ void rules_check_duties(struct apron *apron, struct apron_pad *pad)
 {
 	const struct station_pad *device = pad->device;
 	bool is_due = is_steady(apron, pad->port, NEWS_MS);
+	/* A later change can make a read start again. */
+	time_ms delay = rules_link_delay(apron, pad->port);
 
 	if (!is_blind(apron, pad))
 		pad->was_seen_empty =
@@ -227,8 +229,9 @@ void rules_check_duties(struct apron *apron, struct apron_pad *pad)
 		if (!is_due || pad->done_at[i] == 0 ||
 			!duties[i].is_undone(apron, pad))
 			pad->done_at[i] = apron->now;
-		else if (apron->now >
-			 pad->done_at[i] + duties[i].seconds * SECOND_MS)
+		else if (apron->now > pad->done_at[i] +
+					      duties[i].seconds * SECOND_MS +
+					      delay)
 			story_fail(apron, APRON_RULE_SERVICE, pad,
 				pad->aircraft, "for %d s, %s",
 				duties[i].seconds, duties[i].text);

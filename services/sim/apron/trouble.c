@@ -670,9 +670,15 @@ static bool strike_computer(struct apron *apron, struct apron_pad *pad)
 	return true;
 }
 
+/* A controller that has reached too few voters has a quorum's lease again only
+ * after its next heartbeat. Until then, a spare may count as its replacement.
+ */
 static bool start_spare(struct apron *apron, struct apron_pad *pad)
 {
-	if (pad->port->station.has_standby || !is_settled(apron, pad->port))
+	const struct station *station = &pad->port->station;
+
+	if (station->has_standby || !is_settled(apron, pad->port) ||
+		apron->now < station->until[STATION_NARROWED] + LEASE_MS)
 		return false;
 	station_disturb(&pad->port->station, STATION_SPARE, apron->now,
 		apron_later(apron, 30, 600));
