@@ -59,6 +59,7 @@ static void start_controller(void)
 	assert_int_equal(
 		orders_open(&controller.orders, NULL, "haneda", why), ERR_OK);
 	world.config.takes_timetable = true;
+	port_end(&port);
 	port_start(&port, &world.config, clocks());
 	run(2 * STEP_MS);
 	set_feed(PERCH_OK);

@@ -44,7 +44,7 @@ static struct port_world {
 	size_t count;
 	struct perch_reservation booked[BOOKED_MAX];
 	struct lease_book books[VOTERS];
-	time_ms voter_errors[VOTERS]; /* of their clocks */
+	time_ms voter_errors[VOTERS]; /* how far their clocks are ahead */
 	struct voters_quorum quorum;
 	enum lie lies[VOTERS];
 	uint64_t connections[VOTERS];
