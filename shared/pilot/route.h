@@ -15,6 +15,7 @@ struct site {
 	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
 	char name[2 * PERCH_NAME_MAX + 2]; /* PORT/PAD, or PORT */
 	struct position position;
+	double elevation_m; /* the pad's height above the sea */
 	bool is_listed; /* by the operator, and not only by the ledger */
 	time_ms lead_ms, buffers_ms; /* its port's settings */
 };

@@ -67,6 +67,7 @@ struct aircraft_status {
 	struct position position, home; /* not valid while unknown */
 	time_ms position_age_ms; /* also that of the height and the speeds */
 	double height_m;         /* above home */
+	double home_m;           /* the height of home above the sea */
 	double speed_m_s;        /* over the ground */
 	double north_m_s, east_m_s, sink_m_s;
 	unsigned restarts; /* how often its time since boot has begun again */

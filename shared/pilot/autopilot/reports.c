@@ -147,7 +147,7 @@ static void on_position(struct autopilot_reports *reports,
 	status->east_m_s = report.vy / 100.0;
 	status->sink_m_s = report.vz / 100.0;
 	status->speed_m_s = hypot(status->north_m_s, status->east_m_s);
-	reports->home_m = report.alt / 1000.0 - status->height_m;
+	status->home_m = report.alt / 1000.0 - status->height_m;
 	if (status->speed_m_s < 1 && fabs(status->sink_m_s) < 0.3)
 		reports->still_at = now;
 }
@@ -164,7 +164,7 @@ static bool is_still_down(
 	return (landed == LANDING ||
 		       (landed == IN_AIR && reports->modes == &arduplane)) &&
 	       status->landed == ON_GROUND &&
-	       reports->home_m + status->height_m <
+	       status->home_m + status->height_m <
 		       reports->ground_m + RISEN_M &&
 	       position_distance(reports->ground, status->position) < MOVED_M;
 }
@@ -188,7 +188,7 @@ static void on_landed(struct autopilot_reports *reports,
 
 	if (landed == ON_GROUND) {
 		reports->ground = status->position;
-		reports->ground_m = reports->home_m + status->height_m;
+		reports->ground_m = status->home_m + status->height_m;
 	}
 	if (landed == LANDING && status->landed != LANDING)
 		reports->descent_since =

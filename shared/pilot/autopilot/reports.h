@@ -42,7 +42,6 @@ struct autopilot_reports {
 	const struct flight_modes *modes; /* NULL: they are unknown */
 	uint32_t mode;
 	uint8_t vtol_state;
-	double home_m;          /* above the sea */
 	struct position ground; /* the last place on the ground */
 	double ground_m;        /* its height above the sea */
 	struct boot_clock boot;

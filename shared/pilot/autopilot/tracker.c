@@ -131,7 +131,7 @@ static struct mission_start start_here(const struct autopilot_reports *reports)
 		.place = status->position,
 		.home = status->home,
 		.height_m = status->height_m,
-		.home_m = reports->home_m,
+		.home_m = status->home_m,
 		.cruise_m_s = parameters_cruise_m_s(&reports->parameters),
 		.is_arduplane = reports->parameters.airframe == ARDUPLANE,
 	};
