@@ -60,7 +60,7 @@ def c_type(item):
     if item.kind == "uint":
         if item.alias in TIMES:
             return "int64_t"
-        if item.alias in DEGREES:
+        if item.alias in (*DEGREES, "elevation"):
             return "double"
         return "bool" if item.max == 1 else "unsigned" if item.max < 2**32 else "uint64_t"
     return "char" if item.kind == "text" else "struct perch_bytes"
@@ -169,6 +169,8 @@ def export_line(rule, item, to, source):
         if item.fixed:
             return f"convert_{identity(item)}(&{to}, &{source});"
         return f"{to.replace('->', '->has_')} = convert_optional(&{to}, sizeof({to}), {source});"
+    if item.alias == "elevation":
+        return f"{to} = convert_elevation({source});"
     if c_type(item) == "double":
         return f"{to} = convert_degrees({source}, {item.max});"
     if item.kind == "uint":
@@ -285,6 +287,8 @@ def argument(rule, field):
             f"write_{'reported' if rule.reports_aircraft else 'aircraft'}(&err, &"
             f'(struct aircraft_id){{""}}, {value})'
         )
+    if field.item.alias == "elevation":
+        return f"write_elevation(&err, {value})"
     if c_type(field.item) == "double":
         return f"write_degrees(&err, {value}, {field.item.max})"
     if field.item.kind == "text":
@@ -436,7 +440,8 @@ def files(rules, schemas):
             "the ledger's records and the nodes' messages, as structs.",
             "state is an enum perch_reservation_state, movement an "
             "enum perch_movement.\n * Latitudes and longitudes are in degrees; "
-            "south and west are negative.\n * Text ends with a NUL. In reservations "
+            "south and west are negative.\n * An elevation is in metres above mean sea level.\n"
+            " * Text ends with a NUL. In reservations "
             "and "
             "ports, it may have hidden\n * characters: do not send it to a "
             "terminal as it is. A struct perch_bytes\n * borrows from the "

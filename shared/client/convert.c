@@ -67,6 +67,11 @@ double convert_degrees(uint64_t in, uint64_t max)
 	return ((double)in - (double)(max / 2)) / 1e7;
 }
 
+double convert_elevation(uint64_t in)
+{
+	return ((double)in - ELEVATION_SEA) / ELEVATION_PER_M;
+}
+
 bool convert_optional(void *out, size_t size, struct view in)
 {
 	memset(out, 0, size);

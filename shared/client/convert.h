@@ -21,6 +21,10 @@ struct id write_id(const struct perch_id *in);
 /* Convert a latitude or longitude to degrees. `max`: its maximum, at 90 degrees
  * north or 180 degrees east. */
 double convert_degrees(uint64_t in, uint64_t max);
+/* The schema's `elevation` counts decimetres from 1,000 m below the sea. */
+enum { ELEVATION_PER_M = 10, ELEVATION_SEA = 10000, ELEVATION_MAX = 100000 };
+/* Convert an elevation to metres above mean sea level. */
+double convert_elevation(uint64_t in);
 /* Copy a hash, key or id. Return false if `in` is empty. */
 bool convert_optional(void *out, size_t size, struct view in);
 /* Convert a certificate. `out` will point to `bytes`, its encoded form. */

@@ -5,6 +5,7 @@
 #include <perch/policy.h>
 #include <string.h>
 
+#include "client/convert.h"
 #include "client/write.h"
 
 void perch_tx_start(struct perch_tx *tx, enum perch_mode mode)
@@ -97,6 +98,16 @@ uint64_t write_degrees(enum err *err, double degrees, uint64_t max)
 	double units = degrees * 1e7 + (double)(max / 2);
 
 	if (units >= 0 && units <= (double)max)
+		return (uint64_t)(units + 0.5);
+	fail(err, ERR_ENCODING);
+	return 0;
+}
+
+uint64_t write_elevation(enum err *err, double metres)
+{
+	double units = metres * ELEVATION_PER_M + ELEVATION_SEA;
+
+	if (units >= 0 && units <= ELEVATION_MAX)
 		return (uint64_t)(units + 0.5);
 	fail(err, ERR_ENCODING);
 	return 0;

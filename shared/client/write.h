@@ -24,6 +24,8 @@ struct view write_bytes(
 uint64_t write_time(enum err *err, int64_t time);
 /* The opposite of convert_degrees. */
 uint64_t write_degrees(enum err *err, double degrees, uint64_t max);
+/* The opposite of convert_elevation. */
+uint64_t write_elevation(enum err *err, double metres);
 struct view write_optional_id(const struct perch_id *id);
 struct view write_optional_key(const struct perch_key *key);
 struct view write_optional_hash(const struct perch_hash *hash);

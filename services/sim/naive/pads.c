@@ -607,3 +607,17 @@ const struct naive_op naive_op_set_location = {
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
 	.devices = FROM_MANAGE,
 };
+
+static enum refusal apply_set_pad_position(
+	struct naive *naive, const struct naive_context *context)
+{
+	(void)naive;
+	(void)context;
+	return REFUSAL_UNKNOWN_PAD;
+}
+
+const struct naive_op naive_op_set_pad_position = {
+	.apply = apply_set_pad_position,
+	.roles = BY_CONTROLLER | BY_AUTHORITY,
+	.devices = FROM_MANAGE,
+};

@@ -267,6 +267,11 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	set_unusable(pad, record);
 	pad->incursions = (uint32_t)record->incursions;
 	pad->departing_until = (time_ms)record->departing_until;
+	if (record->position_count > 0)
+		pad->position = (struct pad_position){true,
+			(uint32_t)record->position->latitude,
+			(uint32_t)record->position->longitude,
+			(uint32_t)record->position->elevation};
 	if (!lock_fill(pad, record))
 		return ERR_ENCODING;
 	return restrictions_fill(port, port->pad_count++, record);

@@ -30,6 +30,12 @@ enum {
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
 };
 
+/* The numbers are those of record_position. */
+struct pad_position {
+	bool is_known;
+	uint32_t latitude, longitude, elevation;
+};
+
 struct pad {
 	struct name name;
 	uint8_t group;
@@ -41,6 +47,7 @@ struct pad {
 	struct pad_closure closures[CLOSURES_MAX]; /* by number, with gaps */
 	struct pad_lock lock;                      /* lock.h */
 	uint32_t last_lock, reports;
+	struct pad_position position;
 	/* Before locks: the end of a take-off's clearance whose reservation an
 	 * emergency has moved; 0: none, or the take-off was reported. */
 	time_ms departing_until;

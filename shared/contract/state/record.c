@@ -89,6 +89,10 @@ void record_of_port(const struct port *port, struct record_port *out)
 			.unusable_until = (uint64_t)pad->unusable_until,
 			.departing_until = (uint64_t)pad->departing_until,
 			.incursions = pad->incursions,
+			.position_count = pad->position.is_known,
+			.position = {{pad->position.latitude,
+				pad->position.longitude,
+				pad->position.elevation}},
 		};
 		restrictions_record(port, (uint8_t)i, &out->pads[i]);
 		lock_record(pad, &out->pads[i]);
