@@ -96,6 +96,8 @@ struct pilot_traffic {
 	bool exceeds_share;     /* see locked_share */
 	bool is_stopped;        /* by the staff: a person may be on it */
 	struct perch_stop stop; /* the oldest one */
+	unsigned newest_stop;   /* the highest number of a stop so far */
+	unsigned hazards;       /* as in struct next_pad */
 	/* The start of the pad's latest closure, or 0; and when the crew was
 	 * warned. */
 	time_ms closed_from, warned_at;

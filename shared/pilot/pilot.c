@@ -48,7 +48,6 @@ static bool is_flying(const struct pilot *pilot)
  * new battery, the first fix comes long after the gap. */
 static void note_unseen_flight(struct pilot *pilot)
 {
-	enum { MOVED_M = 30 };
 	struct pilot_flight *flight = &pilot->flight;
 	const struct aircraft_status *is = &pilot->aircraft;
 
@@ -58,7 +57,8 @@ static void note_unseen_flight(struct pilot *pilot)
 
 	if (flight->was_unheard && !flight->was_in_air &&
 		position_is_valid(flight->armed_on) &&
-		position_distance(flight->armed_on, is->position) > MOVED_M) {
+		position_distance(flight->armed_on, is->position) >
+			GNSS_ERROR_M) {
 		flight->was_in_air = true;
 		pilot->in_air_at = pilot->now;
 	}
@@ -109,6 +109,20 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 		flight->planned = pilot->route.hops[0];
 }
 
+static struct next_pad next_pad_of(const struct pilot *pilot)
+{
+	const struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const struct site *site = pilot->route.hops[0].sites[LEG_LANDING];
+
+	if (site == NULL)
+		return (struct next_pad){0};
+	return (struct next_pad){
+		.hazards = traffic->site == site ? traffic->hazards : 0,
+		.has_elevation = true,
+		.elevation_m = site->elevation_m,
+	};
+}
+
 /* Something has come onto the pad, and may be a person. So the landing goes on
  * only if it is too late for a hold. A pad can be higher than the home. */
 static bool may_be_passer_by(const struct pilot *pilot)
@@ -116,10 +130,12 @@ static bool may_be_passer_by(const struct pilot *pilot)
 	enum { TOUCHING_M = 5 };
 	const struct aircraft_status *is = &pilot->aircraft;
 	unsigned flags = pilot->flight.legs[LEG_LANDING].reservation.flags;
+	struct next_pad pad = next_pad_of(pilot);
 
 	return (flags & PERCH_UNIDENTIFIED) != 0 &&
 	       (!pilot_is_descending(pilot) ||
-		       (is->height_m >= TOUCHING_M && is->sink_m_s > 0.2));
+		       (next_pad_height_m(&pad, is) >= TOUCHING_M &&
+			       is->sink_m_s > 0.2));
 }
 
 /* True if the port has reported a cleared movement that this link has yet to
@@ -163,7 +179,6 @@ static time_ms permitted_until(
 static void permit(struct pilot *pilot)
 {
 	const struct mission_plan *mission = &pilot->aircraft.mission;
-	const struct pilot_traffic *traffic = &pilot->flight.traffic;
 	struct pilot_permits *permits =
 		&pilot_act(pilot, PILOT_PERMIT)->permits;
 
@@ -174,9 +189,7 @@ static void permit(struct pilot *pilot)
 			permits->until[leg][end] =
 				permitted_until(pilot, leg, end);
 	}
-	permits->is_pad_occupied =
-		traffic_bars_landing(traffic) &&
-		traffic->site == pilot->route.hops[0].sites[LEG_LANDING];
+	permits->pad = next_pad_of(pilot);
 }
 
 /* ---- the phase ---- */

@@ -118,7 +118,7 @@ struct pilot_permits {
 	unsigned generation;
 	size_t leg_count;
 	time_ms until[MISSION_LEGS_MAX][2]; /* by enum leg_end */
-	bool is_pad_occupied;
+	struct next_pad pad;
 };
 
 struct pilot_text {

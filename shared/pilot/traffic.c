@@ -96,6 +96,12 @@ static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
 		if (pad->stops[i].since < oldest->since)
 			oldest = &pad->stops[i];
 	}
+	for (size_t i = 0; i < pad->stops_count; i++) {
+		if (pad->stops[i].number > traffic->newest_stop) {
+			traffic->newest_stop = pad->stops[i].number;
+			traffic->hazards++;
+		}
+	}
 	traffic->is_stopped = pad->stops_count > 0;
 	traffic->stop = *oldest;
 	copy_text(traffic->stop.reason, sizeof(oldest->reason), oldest->reason);
@@ -150,6 +156,7 @@ static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 
 	if (from > traffic->closed_from) {
 		traffic->warned_at = pilot->now;
+		traffic->hazards++;
 		pilot_report(pilot, "pad_closed",
 			N_("%s is CLOSED: land elsewhere"),
 			traffic->site->name);
@@ -176,6 +183,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	static const struct perch_pad none;
 	const struct perch_pad *pad = pad_of(timetable, traffic->site);
 	bool was_awaited = traffic->waiting[0] != '\0';
+	bool was_occupied = traffic->is_occupied;
 	bool is_in_air = pilot->settings.has_autopilot
 				 ? pilot->flight.was_in_air
 				 : pilot_has_left(pilot);
@@ -200,6 +208,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 			take_other(pilot, traffic, r);
 	}
 
+	traffic->hazards += traffic->is_occupied && !was_occupied;
 	if (!was_awaited && traffic->waiting[0] != '\0' && !is_in_air)
 		pilot_report(pilot, "awaited",
 			N_("%s waits to land: you leave first"),

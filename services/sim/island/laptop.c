@@ -180,7 +180,7 @@ static void permit(struct flight_tracker *tracker,
 			tracker_clear(tracker, permits->generation, leg, end,
 				permits->until[leg][end], now);
 	}
-	tracker->is_pad_occupied = permits->is_pad_occupied;
+	tracker->pad = permits->pad;
 }
 
 static void end(struct island *island, struct island_aircraft *aircraft,

@@ -301,10 +301,10 @@ void autopilot_clear(struct autopilot *self, unsigned generation, size_t leg,
 	pthread_mutex_unlock(&self->lock);
 }
 
-void autopilot_set_pad_occupied(struct autopilot *self, bool is_occupied)
+void autopilot_set_pad(struct autopilot *self, struct next_pad pad)
 {
 	pthread_mutex_lock(&self->lock);
-	self->tracker.is_pad_occupied = is_occupied;
+	self->tracker.pad = pad;
 	pthread_mutex_unlock(&self->lock);
 }
 

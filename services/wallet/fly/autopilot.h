@@ -31,9 +31,8 @@ void autopilot_status(struct autopilot *autopilot, struct aircraft_status *out);
  * take-off is the pilot's, and is never held. */
 void autopilot_clear(struct autopilot *autopilot, unsigned generation,
 	size_t leg, enum leg_end end, time_ms until);
-/* Say whether another aircraft is on the pad of the next landing, or the staff
- * have stopped it. If so, the mission is held even with a low battery. */
-void autopilot_set_pad_occupied(struct autopilot *autopilot, bool is_occupied);
+/* Describe the pad of the next landing. */
+void autopilot_set_pad(struct autopilot *autopilot, struct next_pad pad);
 
 /* Show an ASCII text on the ground station, after "perch: ". More than 43 bytes
  * are split at spaces into several lines. */

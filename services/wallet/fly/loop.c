@@ -90,8 +90,7 @@ static void carry_out(struct fly *fly, const struct pilot_action *action)
 			autopilot_clear(fly->autopilot, permits->generation,
 				i / 2, (enum leg_end)(i % 2),
 				permits->until[i / 2][i % 2]);
-		autopilot_set_pad_occupied(
-			fly->autopilot, permits->is_pad_occupied);
+		autopilot_set_pad(fly->autopilot, permits->pad);
 	} else if (action->kind == PILOT_END) {
 		fly->end = *action;
 		fly_reset_limits(fly);

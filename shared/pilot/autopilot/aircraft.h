@@ -12,6 +12,8 @@ enum {
 	MISSION_DELIVERIES_MAX = 32,
 	RALLY_POINTS_MAX = 16,
 	REFUSAL_TEXT_SIZE = 96,
+	GNSS_ERROR_M =
+		30, /* a smaller change of the position shows no flight */
 };
 
 /* A flight from a take-off to the next landing. Times are estimates. */
@@ -97,6 +99,27 @@ struct aircraft_status {
 	 * seconds, or that point is passed. */
 	bool is_near;
 };
+
+/* What the ledger says of the pad of the mission's next landing. */
+struct next_pad {
+	/* This grows with each stop, closure or other aircraft that appears
+	 * there while the landing waits. */
+	unsigned hazards;
+	bool has_elevation; /* false: the mission lands in a field */
+	double elevation_m; /* above the sea */
+};
+
+/* Return the aircraft's height above its next landing. A pad can lie far below
+ * home, and its elevation can be wrong. So the greater height counts, and no
+ * descent seems too low for a hold by mistake. */
+static inline double next_pad_height_m(
+	const struct next_pad *pad, const struct aircraft_status *aircraft)
+{
+	double below_home_m = aircraft->home_m - pad->elevation_m;
+
+	return aircraft->height_m +
+	       (pad->has_elevation && below_home_m > 0 ? below_home_m : 0);
+}
 
 enum leg_end { LEG_TAKE_OFF, LEG_LANDING };
 

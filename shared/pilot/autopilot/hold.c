@@ -3,6 +3,7 @@
 #include "hold.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "po/po.h"
 
@@ -20,11 +21,19 @@ enum {
 	PENDING_STEPS = 3,
 	BRAKING_S = 5,
 	RESTS = 3,   /* PX4 overshoots, stands for a moment, and comes back */
-	MOVED_M = 8, /* more than wind and GNSS move an aircraft that holds */
+	MOVED_M = 8, /* more than wind moves an aircraft that holds */
+	/* A remote control's switch passes through other modes on its way to
+	 * the mission. One heartbeat may show such a mode. */
+	SWITCH_MS = 2500,
 };
 
+static const double still_m_s = 0.5;
+
 static const char interrupted[] = N_("failsafe interrupted: take over");
-static const char occupied[] = N_("battery low, pad occupied: take over");
+static const char failsafe[] = N_("failsafe: no hold, no resume");
+static const char cannot_hold[] = N_("NOT cleared and cannot hold: take over");
+static const char cannot_resume[] = N_("cannot resume the mission: take over");
+static const char ended[] = N_("hold ended: continue by hand when cleared");
 
 /* The arguments of hold_step. */
 struct hold_turn {
@@ -121,15 +130,14 @@ static void announce(
 	t->hold->warn_at = t->now + WARN_MS;
 }
 
-static void yield(const struct hold_turn *t)
+/* Leave the present mode to the pilot or the failsafe. That ends no protection:
+ * back in its mission, the aircraft is held again. */
+static void release(const struct hold_turn *t)
 {
-	enter(t->hold, HOLD_YIELDED);
-	if (t->hold->warning == interrupted)
-		return;
-	announce(t, SEVERITY_WARNING,
-		t->status->is_failsafe
-			? N_("failsafe: no hold, no resume")
-			: N_("pilot has control: no hold, no resume"));
+	enter(t->hold, HOLD_NONE);
+	if (t->hold->warning != interrupted)
+		announce(t, SEVERITY_WARNING,
+			t->status->is_failsafe ? failsafe : ended);
 }
 
 static void set_mode(const struct hold_turn *t, uint32_t mode)
@@ -199,32 +207,14 @@ static void restore_speed(const struct hold_turn *t)
 
 /* ---- conditions ---- */
 
-static bool must_land(const struct hold_turn *t)
-{
-	return !t->hold->is_on_ground &&
-	       (t->status->is_battery_low || t->reports->level_heartbeats == 0);
-}
-
-/* The mission would land on another aircraft or a person. Only the pilot or
- * the failsafe can choose a better place. */
-static bool has_no_place(const struct hold_turn *t)
-{
-	return must_land(t) && t->facts->is_pad_occupied &&
-	       !t->facts->is_cleared;
-}
-
 /* Return why the aircraft must not be stopped, or NULL. */
 static const char *obstacle(const struct hold_turn *t)
 {
 	if (t->status->is_failsafe)
-		return N_("failsafe: no hold, no resume");
-	if (must_land(t) && t->status->is_battery_low && !has_no_place(t))
-		return N_("battery low: no hold, NOT cleared");
+		return failsafe;
 	if (t->facts->is_too_late || !t->status->can_hold ||
 		mode_for_hold(t->reports) == 0)
-		return has_no_place(t) && t->status->is_battery_low
-			       ? occupied
-			       : N_("NOT cleared and cannot hold: take over");
+		return cannot_hold;
 	return NULL;
 }
 
@@ -235,11 +225,10 @@ static bool would_restart(const struct hold_turn *t)
 
 static bool should_resume(const struct hold_turn *t)
 {
-	if (t->status->is_failsafe || has_no_place(t) || would_restart(t))
+	if (t->status->is_failsafe || would_restart(t) ||
+		(t->hold->is_on_ground && t->status->is_battery_low))
 		return false;
-	return must_land(t) ||
-	       (t->facts->is_cleared && !t->facts->is_too_early &&
-		       !t->status->is_battery_low);
+	return t->facts->is_cleared && !t->facts->is_too_early;
 }
 
 /* True if the autopilot took our mode, and somebody has changed it back. */
@@ -257,17 +246,6 @@ static bool is_pending(const struct hold_turn *t)
 	       reports_is_fresh(t->hold->sent_at, t->now);
 }
 
-/* A pilot's "Go to" or "Change altitude" leaves PX4 in the mode Hold. */
-static bool was_moved(const struct hold_turn *t)
-{
-	if (reports_has_wing(t->reports) &&
-		t->hold->hold_mode != ARDUPLANE_GUIDED)
-		return false;
-	return hypot(position_distance(t->hold->place, t->status->position),
-		       t->hold->height_m - t->status->height_m) >
-	       t->hold->radius_m;
-}
-
 /* The pilot starts another mission or leg, also one that needs no clearance. */
 static bool was_replanned(const struct hold_turn *t)
 {
@@ -275,6 +253,8 @@ static bool was_replanned(const struct hold_turn *t)
 	       (t->hold->generation != t->status->mission.generation ||
 		       t->hold->leg != t->status->leg);
 }
+
+/* ---- steering within a hold ---- */
 
 static double speed_of(const struct hold_turn *t)
 {
@@ -287,19 +267,54 @@ static void anchor(const struct hold_turn *t, double radius_m)
 	t->hold->place = t->status->position;
 	t->hold->height_m = t->status->height_m;
 	t->hold->radius_m = radius_m;
+	memset(t->hold->flown_m, 0, sizeof(t->hold->flown_m));
+}
+
+static void add_flown(const struct hold_turn *t)
+{
+	double seconds = (double)(t->now - t->hold->step_at) / 1000;
+
+	if (!reports_is_fresh(t->hold->step_at, t->now) ||
+		speed_of(t) < still_m_s)
+		return;
+	t->hold->flown_m[0] += seconds * t->status->north_m_s;
+	t->hold->flown_m[1] += seconds * t->status->east_m_s;
+	t->hold->flown_m[2] += seconds * t->status->sink_m_s;
+}
+
+/* A pilot's "Go to" or "Change altitude" leaves the aircraft in PX4's Hold, and
+ * in GUIDED. The wallet must not resume the mission from there. After a GNSS
+ * error the position jumps at a speed of 0, so the speeds must show the move,
+ * too, unless a radio gap has hidden them. */
+static bool was_steered(const struct hold_turn *t)
+{
+	const struct mission_hold *hold = t->hold;
+	double away_m =
+		hypot(position_distance(hold->place, t->status->position),
+			hold->height_m - t->status->height_m);
+	double flown_m = hypot(
+		hypot(hold->flown_m[0], hold->flown_m[1]), hold->flown_m[2]);
+
+	if (t->reports->autopilot != AUTOPILOT_PX4 &&
+		hold->hold_mode != ARDUPLANE_GUIDED)
+		return false;
+	return away_m > hold->radius_m &&
+	       (flown_m > hold->radius_m ||
+		       !reports_is_fresh(hold->step_at, t->now));
 }
 
 /* ---- stages ---- */
 
 static void on_none(const struct hold_turn *t)
 {
-	if (!t->facts->is_due)
-		return;
-	if (t->status->mode != FLIGHT_MISSION) {
-		yield(t);
+	/* The pilot's link may have been the failsafe's cause. */
+	if (t->hold->warning == interrupted &&
+		t->reports->mode == t->hold->their_mode) {
+		announce(t, SEVERITY_CRITICAL, interrupted);
 		return;
 	}
-	if (t->facts->is_cleared)
+	if (!t->facts->is_due || t->facts->is_cleared ||
+		t->status->mode != FLIGHT_MISSION)
 		return;
 	if (obstacle(t) != NULL) {
 		announce(t, SEVERITY_WARNING, obstacle(t));
@@ -314,61 +329,77 @@ static void on_none(const struct hold_turn *t)
 	t->hold->generation = t->status->mission.generation;
 	t->hold->was_paused = false;
 	t->hold->rests = 0;
+	t->hold->warning = NULL; /* each hold is announced at once */
 	try_mode(t, t->hold->hold_mode);
+}
+
+/* Say why the hold lasts, and whether the pilot must end it. */
+static void announce_hold(const struct hold_turn *t)
+{
+	bool is_in_air = !t->hold->is_on_ground;
+
+	if (t->status->is_failsafe)
+		announce(t, SEVERITY_WARNING,
+			N_("failsafe during the hold: take over"));
+	else if (is_in_air && t->status->is_battery_low &&
+		 !t->facts->is_cleared)
+		announce(t, SEVERITY_CRITICAL,
+			N_("battery low, NOT cleared: take over"));
+	else if (t->status->is_battery_low || would_restart(t))
+		announce(t, SEVERITY_WARNING, cannot_resume);
+	else if (is_in_air && !t->status->can_hold)
+		announce(t, SEVERITY_CRITICAL,
+			N_("the hold is not safe: take over"));
+	else if (!t->facts->is_cleared)
+		announce(t, SEVERITY_WARNING,
+			is_in_air ? N_("holding: not cleared to land")
+				  : N_("holding: not cleared to take off"));
 }
 
 static void on_held(const struct hold_turn *t)
 {
 	struct mission_hold *hold = t->hold;
 
-	if (was_moved(t) || was_replanned(t)) {
-		yield(t);
+	if (was_steered(t) || was_replanned(t)) {
+		release(t);
 		return;
 	}
-	if (speed_of(t) < 0.5 && ++hold->rests == RESTS)
+	if (speed_of(t) < still_m_s && ++hold->rests == RESTS)
 		anchor(t, MOVED_M);
 
 	if (should_resume(t)) {
 		enter(hold, HOLD_RESUMING);
 		try_mode(t, hold->mission_mode);
-	} else if (t->status->is_failsafe) {
-		announce(t, SEVERITY_WARNING,
-			N_("failsafe during the hold: take over"));
-	} else if (has_no_place(t)) {
-		announce(t, SEVERITY_CRITICAL, occupied);
-	} else if (t->status->is_battery_low || would_restart(t)) {
-		announce(t, SEVERITY_WARNING,
-			N_("cannot resume the mission: take over"));
-	} else if (!t->facts->is_cleared) {
-		announce(t, SEVERITY_WARNING,
-			hold->is_on_ground
-				? N_("holding: not cleared to take off")
-				: N_("holding: not cleared to land"));
+	} else {
+		announce_hold(t);
 	}
 }
 
 static void on_stopping(const struct hold_turn *t)
 {
+	/* The pilot cannot have overridden a hold that was never announced. */
+	if (t->reports->mode == t->hold->mission_mode && was_reverted(t))
+		t->hold->accepted_at = 0;
+
 	/* A pilot who was told to take over may choose the same mode. */
 	bool is_ours = t->hold->accepted_at != 0 ||
 		       (is_pending(t) && t->hold->tries <= TRIES_QUIET);
 
 	if (t->reports->mode == t->hold->sent_mode && is_ours) {
 		enter(t->hold, HOLD_HELD);
+		t->hold->held_at = t->now;
 		anchor(t, reports_has_wing(t->reports)
 				  ? hold_distance_m(t->reports, speed_of(t))
 				  : 2 * MOVED_M + BRAKING_S * speed_of(t));
 		on_held(t);
-	} else if (t->reports->mode != t->hold->mission_mode ||
-		   was_reverted(t)) {
-		yield(t);
+	} else if (t->reports->mode != t->hold->mission_mode) {
+		release(t);
 	} else if (t->facts->is_due && !t->facts->is_cleared &&
 		   obstacle(t) == NULL &&
 		   mode_for_hold(t->reports) == t->hold->hold_mode) {
 		try_mode(t, t->hold->sent_mode);
 		if (t->hold->tries > TRIES_QUIET)
-			announce(t, SEVERITY_WARNING,
-				N_("NOT cleared and cannot hold: take over"));
+			announce(t, SEVERITY_WARNING, cannot_hold);
 	} else if (!is_pending(t)) {
 		enter(t->hold, HOLD_NONE);
 	}
@@ -378,24 +409,60 @@ static void on_resuming(const struct hold_turn *t)
 {
 	if (t->reports->mode == t->hold->mission_mode && is_pending(t)) {
 		enter(t->hold, HOLD_NONE);
-		if (t->facts->is_cleared || !must_land(t))
-			announce(t, SEVERITY_NOTICE, N_("mission resumed"));
-		else if (has_no_place(t))
-			announce(t, SEVERITY_CRITICAL, occupied);
-		else
-			announce(t, SEVERITY_WARNING, obstacle(t));
-
+		announce(t, SEVERITY_NOTICE, N_("mission resumed"));
 		t->hold->speed_tries = SPEED_TRIES;
 	} else if (t->reports->mode != t->hold->hold_mode || was_reverted(t) ||
-		   was_moved(t) || was_replanned(t)) {
-		yield(t);
+		   was_steered(t) || was_replanned(t)) {
+		release(t);
 	} else if (should_resume(t)) {
 		try_mode(t, t->hold->mission_mode);
 		if (t->hold->tries > TRIES_QUIET)
-			announce(t, SEVERITY_WARNING,
-				N_("cannot resume the mission: take over"));
+			announce(t, SEVERITY_WARNING, cannot_resume);
 	} else if (!is_pending(t)) {
 		enter(t->hold, HOLD_HELD);
+	}
+}
+
+/* True while the aircraft flies on to the movement that the pilot has chosen to
+ * make without a clearance, and the pilot knows all that is in its way. After a
+ * clearance, its revocation is a new hold. */
+static bool is_override_valid(const struct hold_turn *t)
+{
+	return t->status->mode == FLIGHT_MISSION && !t->status->is_failsafe &&
+	       !was_replanned(t) && !t->status->mission.is_replaced &&
+	       !t->facts->is_cleared &&
+	       (t->facts->is_due || t->status->is_near) &&
+	       (t->facts->hazards == 0 ||
+		       t->facts->hazards == t->hold->hazards);
+}
+
+static void on_overridden(const struct hold_turn *t)
+{
+	if (is_override_valid(t)) {
+		announce(t, SEVERITY_CRITICAL,
+			N_("hold overridden: NOT cleared"));
+		return;
+	}
+	enter(t->hold, HOLD_NONE);
+	on_none(t);
+}
+
+/* Only a switch from the hold to the mission is an override. After a takeover,
+ * a failsafe or a radio gap, nothing shows that the pilot wants to land without
+ * a clearance. */
+static void on_left(const struct hold_turn *t)
+{
+	bool is_switching = !t->status->is_failsafe && t->hold->held_at != 0 &&
+			    t->now - t->hold->held_at <= SWITCH_MS;
+
+	if (t->status->mode == FLIGHT_MISSION) {
+		enter(t->hold, is_switching ? HOLD_OVERRIDDEN : HOLD_NONE);
+		if (is_switching)
+			on_overridden(t);
+		else
+			on_none(t);
+	} else if (!is_switching || t->reports->mode == t->hold->hold_mode) {
+		release(t);
 	}
 }
 
@@ -413,14 +480,14 @@ static void on_restoring(const struct hold_turn *t)
 
 	if (!reports_is_fresh(hold->sent_at, t->now) ||
 		hold->tries > TRIES_QUIET) {
-		yield(t);
+		release(t);
 	} else if (t->reports->mode == hold->sent_mode &&
 		   !is_px4_failsafe(t->reports)) {
 		set_mode(t, hold->their_mode);
 		if (hold->was_failsafe)
 			announce(t, SEVERITY_CRITICAL, interrupted);
 	} else if (hold->tries > 0 || t->reports->mode != hold->their_mode) {
-		yield(t);
+		release(t);
 	}
 }
 
@@ -448,7 +515,10 @@ static void on_heartbeat(struct mission_hold *hold,
 	uint32_t mode = reports->mode;
 
 	if (hold->stage == HOLD_HELD && mode != hold->hold_mode)
-		enter(hold, HOLD_YIELDING);
+		enter(hold, HOLD_LEFT);
+	else if (hold->stage == HOLD_HELD)
+		/* A command to resume that seemed lost may yet arrive. */
+		hold->held_at = hold->sent_mode == mode ? now : 0;
 	if (!is_changing(hold) || hold->accepted_at != 0)
 		return;
 
@@ -465,12 +535,15 @@ static void on_accepted(struct mission_hold *hold,
 	const struct autopilot_reports *reports, time_ms now)
 {
 	if (hold->was_paused &&
-		(hold->stage == HOLD_STOPPING || hold->stage == HOLD_HELD))
-		enter(hold, HOLD_YIELDING);
-	else if (is_changing(hold))
+		(hold->stage == HOLD_STOPPING || hold->stage == HOLD_HELD)) {
+		enter(hold, HOLD_LEFT);
+		hold->held_at = 0;
+	} else if (is_changing(hold)) {
 		hold->accepted_at = now;
-	else if (reports->mode != hold->sent_mode || is_px4_failsafe(reports))
+	} else if (reports->mode != hold->sent_mode ||
+		   is_px4_failsafe(reports)) {
 		begin_restoring(hold, reports, now);
+	}
 }
 
 void hold_read(struct mission_hold *hold,
@@ -510,38 +583,7 @@ void hold_note_gap(struct mission_hold *hold, struct autopilot_outbox *out)
 	outbox_note(out, text);
 }
 
-/* Only the pilot's own choice ends the holds of a leg. A gap can hide a
- * failsafe, and also a whole stop. */
-static void take_back(const struct hold_turn *t)
-{
-	struct mission_hold *hold = t->hold;
-	bool is_after_gap =
-		hold->step_at != 0 && !reports_is_fresh(hold->step_at, t->now);
-	bool is_in_mission = t->reports->mode == t->reports->modes->mission;
-
-	if (!is_in_mission && t->reports->mode != hold->hold_mode &&
-		t->reports->mode != hold->step_mode)
-		hold->was_diverted |= is_after_gap;
-	if (t->status->is_failsafe &&
-		(!is_in_mission || hold->stage == HOLD_YIELDING))
-		hold->was_diverted |= !hold_is_ours(hold);
-
-	if (is_in_mission && !t->status->is_failsafe) {
-		if ((hold->stage == HOLD_YIELDING ||
-			    hold->stage == HOLD_YIELDED) &&
-			(hold->was_diverted ||
-				(is_after_gap &&
-					hold->step_leg != t->status->leg)))
-			enter(hold, HOLD_NONE);
-		hold->was_diverted = false;
-	}
-
-	hold->steps++;
-	hold->step_at = t->now;
-	hold->step_leg = t->status->leg;
-	hold->step_mode = t->reports->mode;
-	hold->has_noted_gap = false;
-}
+/* ---- each heartbeat ---- */
 
 void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	const struct autopilot_reports *reports, const struct hold_facts *facts,
@@ -558,16 +600,17 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 			reports->mode == hold->mission_mode)
 			on_resuming(&turn);
 		else if (hold_is_ours(hold) || hold->stage == HOLD_STOPPING)
-			announce(&turn, SEVERITY_WARNING,
-				N_("hold ended: continue by hand when "
-				   "cleared"));
+			announce(&turn, SEVERITY_WARNING, ended);
 		*hold = (struct mission_hold){.is_on_ground = is_on_ground,
 			.step_at = now,
 			.speed_tries = hold->speed_tries};
 		return;
 	}
 
-	take_back(&turn);
+	hold->steps++;
+	hold->has_noted_gap = false;
+	add_flown(&turn);
+
 	switch (hold->stage) {
 	case HOLD_NONE:
 		on_none(&turn);
@@ -584,15 +627,17 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	case HOLD_RESTORING:
 		on_restoring(&turn);
 		break;
-	case HOLD_YIELDING:
-		yield(&turn);
+	case HOLD_LEFT:
+		on_left(&turn);
 		break;
-	case HOLD_YIELDED:
-		/* The pilot's link may have been the failsafe's cause. */
-		if (hold->warning == interrupted &&
-			reports->mode == hold->their_mode)
-			announce(&turn, SEVERITY_CRITICAL, interrupted);
+	case HOLD_OVERRIDDEN:
+		on_overridden(&turn);
 		break;
 	}
+
+	/* The pilot overrides what was shown during the hold. */
+	if (hold_is_ours(hold) || facts->hazards == 0)
+		hold->hazards = facts->hazards;
+	hold->step_at = now;
 	restore_speed(&turn);
 }

@@ -1,5 +1,10 @@
 /* pilot/autopilot/hold.h -- stops a mission, and resumes it.
  *
+ * The rule: an aircraft that flies its mission towards a movement without a
+ * clearance is held. Nothing that happened earlier changes that, except that
+ * the pilot has overridden this very hold. A low battery is no exception,
+ * because only a clearance shows that the pad is free.
+ *
  * A hold is a change of mode, like a ground station's "Pause": BRAKE in
  * ArduCopter, Hold in PX4. So the pilot sees it and ends it as usual, and it
  * lasts if this program dies. PX4 lacks MAV_CMD_DO_PAUSE_CONTINUE, and
@@ -24,9 +29,9 @@ enum hold_stage {
 	HOLD_STOPPING,
 	HOLD_HELD,
 	HOLD_RESUMING,
-	HOLD_RESTORING, /* our command may have replaced somebody's mode */
-	HOLD_YIELDING,  /* the next step tells the pilot */
-	HOLD_YIELDED,   /* no command until the next touchdown or lift-off */
+	HOLD_RESTORING,  /* our command may have replaced somebody's mode */
+	HOLD_LEFT,       /* somebody else has changed the mode of our hold */
+	HOLD_OVERRIDDEN, /* the pilot has switched from there to the mission */
 };
 
 /* The facts about the next landing, or on the ground the next take-off. */
@@ -34,9 +39,9 @@ struct hold_facts {
 	bool is_due;      /* the aircraft must stop now unless it is cleared */
 	bool is_too_late; /* a stop would not be safe */
 	bool is_cleared;
-	bool is_pad_occupied; /* by another aircraft, or it is stopped */
-	bool is_too_early;    /* the planned wait on the pad is not over */
-	double speed_m_s;     /* set by the mission; 0: the default */
+	bool is_too_early; /* the planned wait on the pad is not over */
+	unsigned hazards;  /* as in struct next_pad */
+	double speed_m_s;  /* set by the mission; 0: the default */
 };
 
 /* All zero at first. */
@@ -54,14 +59,16 @@ struct mission_hold {
 	unsigned tries;
 	unsigned steps; /* since the last command */
 	time_ms step_at;
-	size_t step_leg;
-	uint32_t step_mode;
-	bool was_diverted; /* by a failsafe, or during a radio gap */
+	/* The last heartbeat of our hold; 0: its end can be no override. */
+	time_ms held_at;
+	unsigned hazards; /* those that the pilot has overridden */
 	bool has_noted_gap;
 	unsigned speed_tries;         /* left, to restore the speed */
 	time_ms sent_at, accepted_at; /* the last command; 0: never */
 	struct position place;        /* the aircraft should stay near this */
 	double height_m, radius_m;
+	/* The way from that place by the reported speeds: north, east, down. */
+	double flown_m[3];
 	unsigned rests;      /* heartbeats at which it stood still */
 	const char *warning; /* the last one, and when to repeat it */
 	time_ms warn_at;

@@ -154,11 +154,11 @@ static void on_position(struct autopilot_reports *reports,
 
 /* On the pad, ArduPlane reports LANDING once more when it ends the landing, and
  * IN_AIR for minutes in QRTL. PX4 reports LANDING for seconds if its estimate
- * of the height drifts. */
+ * of the height drifts. Meanwhile, a GNSS error can move the position. */
 static bool is_still_down(
 	const struct autopilot_reports *reports, enum landed landed)
 {
-	enum { RISEN_M = 2, MOVED_M = 10 };
+	enum { RISEN_M = 2 };
 	const struct aircraft_status *status = &reports->status;
 
 	return (landed == LANDING ||
@@ -166,7 +166,8 @@ static bool is_still_down(
 	       status->landed == ON_GROUND &&
 	       status->home_m + status->height_m <
 		       reports->ground_m + RISEN_M &&
-	       position_distance(reports->ground, status->position) < MOVED_M;
+	       position_distance(reports->ground, status->position) <
+		       GNSS_ERROR_M;
 }
 
 static void on_landed(struct autopilot_reports *reports,

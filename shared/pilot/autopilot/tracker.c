@@ -65,6 +65,7 @@ void tracker_read(struct flight_tracker *tracker,
 {
 	struct autopilot_reports *reports = &tracker->reports;
 	bool was_armed = reports->status.is_armed;
+	uint32_t mode_before = reports->mode;
 	bool had_link = reports_is_fresh(reports->heartbeat_at, now);
 
 	if (!tracker_wants(tracker, frame))
@@ -87,7 +88,13 @@ void tracker_read(struct flight_tracker *tracker,
 	if (was_armed && !reports->status.is_armed)
 		memset(tracker->cleared_until, 0,
 			sizeof(tracker->cleared_until));
-	if (!had_link || (!was_armed && reports->status.is_armed))
+
+	/* A pilot who gives the aircraft back may have uploaded a mission. */
+	bool is_given_back = reports->modes != NULL &&
+			     reports->mode == reports->modes->mission &&
+			     reports->mode != mode_before;
+	if (!had_link || is_given_back ||
+		(!was_armed && reports->status.is_armed))
 		download_refresh(&tracker->download, now);
 }
 
@@ -334,7 +341,7 @@ static void check_landing(struct flight_tracker *tracker,
 	bool is_placing = current_kind(tracker) == ITEM_PLACE &&
 			  status->speed_m_s < STILL_M_S;
 
-	facts->is_pad_occupied = tracker->is_pad_occupied;
+	facts->hazards = tracker->pad.hazards;
 	status->remaining_ms = rest->time_ms;
 	status->is_near = rest->distance_m <= stop_m + speed * ASK_S ||
 			  hold_is_ours(&tracker->hold);
@@ -367,12 +374,12 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 	struct aircraft_status *status = &tracker->reports.status;
 	const struct mission_rest *rest = &tracker->rest;
 	bool is_descending = status->landed == LANDING;
+	bool is_low = next_pad_height_m(&tracker->pad, status) < LOW_M;
 	bool may_touch = status->sink_m_s < 0.2 &&
 			 !reports_is_fresh(reports->descent_since, now);
 	struct hold_facts facts = {
 		.is_due = is_descending,
-		.is_too_late = is_descending &&
-			       (status->height_m < LOW_M || may_touch),
+		.is_too_late = is_descending && (is_low || may_touch),
 		.speed_m_s = rest->speed_m_s != tracker->rest_start.cruise_m_s
 				     ? rest->speed_m_s
 				     : 0,
@@ -380,7 +387,7 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 
 	/* Older releases of ArduPlane report a descent as IN_AIR. */
 	if (reports_has_wing(reports) && reports->vtol_state != VTOL_ON_WING &&
-		status->height_m < LOW_M)
+		is_low)
 		facts.is_too_late = true;
 
 	status->is_near = false;

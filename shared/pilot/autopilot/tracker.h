@@ -33,7 +33,7 @@ struct flight_tracker {
 	struct position ground; /* start of this leg */
 	double away_m;          /* greatest distance from there since */
 	time_ms cleared_until[MISSION_LEGS_MAX][2]; /* by enum leg_end */
-	bool is_pad_occupied; /* see autopilot_set_pad_occupied */
+	struct next_pad pad;                        /* set by the caller */
 	struct autopilot_outbox out;
 };
 

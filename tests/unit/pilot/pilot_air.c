@@ -720,10 +720,10 @@ TEST(an_early_flight_from_a_field_pays_for_its_window_only_in_the_air)
 	assert_int_equal(host.booking.spent, PRICE);
 }
 
-static bool sees_occupant(void)
+static unsigned hazards(void)
 {
 	run_for(3 * SECOND);
-	return host.permits.is_pad_occupied;
+	return host.permits.pad.hazards;
 }
 
 TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
@@ -731,19 +731,26 @@ TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
 	struct perch_reservation *other = &ledger.other;
 
 	wait_behind(PERCH_CONFIRMED);
-	assert_false(sees_occupant());
+	assert_int_equal(hazards(), 0);
 	other->state = PERCH_CLEARED;
-	assert_true(sees_occupant());
+	assert_int_equal(hazards(), 1);
+	other->state = PERCH_CONFIRMED;
+	assert_int_equal(hazards(), 1);
 	other->state = PERCH_OCCUPIED;
-	assert_true(sees_occupant());
+	assert_int_equal(hazards(), 2);
 
 	other->state = PERCH_CONFIRMED;
+	assert_int_equal(hazards(), 2);
 	other->movement = PERCH_DEPARTURE;
-	assert_true(sees_occupant());
 	other->pad[0] = 'B';
-	assert_false(sees_occupant());
+	assert_int_equal(hazards(), 2);
+	other->pad[0] = 'A';
+	assert_int_equal(hazards(), 3);
+
+	other->pad[0] = 'B';
+	assert_int_equal(hazards(), 3);
 	ledger.is_blocked = true;
-	assert_true(sees_occupant());
+	assert_int_equal(hazards(), 4);
 }
 
 /* ---- windows that are too short, and pads that are stopped ---- */
@@ -768,19 +775,23 @@ TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)
 	assert_int_equal(MOVES.count, 0);
 }
 
-TEST(a_stopped_pad_counts_as_occupied_but_a_failed_pad_does_not)
+/* An uncleared descent can itself make the port report a fault. */
+TEST(each_stop_and_closure_is_a_hazard_but_a_fault_is_none)
 {
 	leave();
 	aircraft.is_near = aircraft.is_held = true;
 	ledger.fault = "stop: the sensor is silent"; /* a text means nothing */
 	run_for(10 * SECOND);
-	assert_false(host.permits.is_pad_occupied);
+	assert_int_equal(hazards(), 0);
+
+	ledger.stop = "a gull";
+	assert_int_equal(hazards(), 1);
+	assert_int_equal(hazards(), 1);
 
 	ledger.stop = "a child";
-	run_for(10 * SECOND);
-	assert_true(host.permits.is_pad_occupied);
+	ledger.stops_before = 1;
+	assert_int_equal(hazards(), 2);
 
-	ledger.stop = NULL;
-	run_for(10 * SECOND);
-	assert_false(host.permits.is_pad_occupied);
+	ledger.closed_from = began + now;
+	assert_int_equal(hazards(), 3);
 }

@@ -29,6 +29,7 @@ static struct fake_ledger {
 	struct perch_reservation other; /* another aircraft's, or all zero */
 	bool is_blocked;                /* each pad */
 	const char *fault, *stop;       /* the reason for each pad, or NULL */
+	unsigned stops_before;          /* the number of earlier stops */
 	time_ms closed_from;            /* each pad; 0: it is open */
 	time_ms closed_until;           /* 0: it has no end */
 	bool insists;                   /* the last emergency */
@@ -319,7 +320,7 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 							  : INT64_MAX,
 			.reason = "repair"}},
 		.stops_count = ledger.stop != NULL,
-		.stops = {{.since = began}},
+		.stops = {{.number = 1 + ledger.stops_before, .since = began}},
 		.lock_count = ledger.lock.number != 0,
 		.lock = {ledger.lock}};
 	if (ledger.stop != NULL)

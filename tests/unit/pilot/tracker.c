@@ -68,14 +68,15 @@ TEST(a_mission_that_would_restart_is_not_resumed)
 	assert_no_order(5);
 }
 
-TEST(an_unknown_battery_level_ends_a_hold_but_a_lost_link_does_not)
+TEST(an_unknown_battery_level_calls_the_pilot_but_a_lost_link_does_not)
 {
 	obey(BRAKE);
 	now += 60000;
 	copter.percent = 255;
 	assert_no_order(29);
-	obey(AUTO);
+	assert_shown("holding");
 	assert_no_order(30);
+	assert_shown("not safe: take over");
 }
 
 TEST(a_mode_is_restored_however_late_our_command_arrives)
@@ -94,7 +95,7 @@ static void assert_never_resumed(void)
 	assert_no_order(5);
 	clear(status->leg, LEG_LANDING, 60);
 	assert_no_order(5);
-	assert_shown("pilot has control");
+	assert_shown("continue by hand");
 }
 
 TEST(a_pause_just_before_ours_is_the_pilots)
@@ -130,7 +131,9 @@ TEST(a_pause_within_auto_is_the_pilots)
 	copter.is_paused = true;
 	assert_no_order(2);
 	clear(0, LEG_LANDING, 0);
-	assert_never_resumed();
+	assert_no_order(5);
+	copter.is_paused = false;
+	obey(BRAKE);
 }
 
 TEST(a_short_change_of_mode_ends_our_hold)
@@ -201,49 +204,13 @@ TEST(a_lost_resume_does_not_outlast_its_clearance)
 	obey(AUTO);
 }
 
-TEST(a_lost_resume_is_not_repeated_against_the_pilot)
-{
-	lose_resume();
-	copter.height_m += 30;
-	assert_never_resumed();
-}
-
-TEST(a_pilot_who_resumes_wins)
-{
-	obey(BRAKE);
-	copter.mode = AUTO;
-	assert_no_order(30);
-	copter.mode = BRAKE;
-	clear(0, LEG_LANDING, 60);
-	assert_no_order(30);
-}
-
-TEST(a_pilot_who_resumes_between_two_heartbeats_wins)
-{
-	assert_int_equal(run(1), BRAKE);
-	accept_order();
-	assert_no_order(30);
-	assert_shown("pilot has control");
-}
-
-TEST(a_pilot_who_moves_the_aircraft_wins)
-{
-	obey(BRAKE);
-	copter.north_m -= 10; /* the end of an overshoot */
-	assert_no_order(3);
-	assert_true(status->is_held);
-	copter.height_m += 10;
-	clear(0, LEG_LANDING, 60);
-	assert_no_order(5);
-}
-
-TEST(a_pause_of_somebody_else_is_left_alone)
+TEST(a_pause_of_somebody_else_is_left_alone_until_it_ends)
 {
 	copter.mode = BRAKE;
 	clear(0, LEG_LANDING, 30);
 	assert_no_order(40);
 	copter.mode = AUTO;
-	assert_no_order(5);
+	obey(BRAKE);
 }
 
 TEST(a_mode_that_came_just_before_ours_is_restored)
@@ -270,45 +237,19 @@ TEST(a_failsafe_is_neither_held_nor_resumed)
 	assert_no_order(5);
 }
 
-TEST(a_low_battery_ends_all_holds)
+TEST(a_low_battery_waits_for_its_clearance_or_its_pilot)
 {
-	obey(BRAKE);
 	copter.percent = 20;
-	obey(AUTO);
-	copter.percent = 25;
+	obey(BRAKE);
 	assert_no_order(30);
-	assert_shown("battery low");
-}
-
-TEST(a_low_battery_resumes_no_mission_onto_another_aircraft)
-{
-	obey(BRAKE);
-	tracker.is_pad_occupied = true;
-	copter.percent = 20;
-	assert_no_order(30);
-	assert_shown("pad occupied: take over");
-	tracker.is_pad_occupied = false;
-	obey(AUTO);
-}
-
-TEST(a_clearance_outweighs_an_occupied_pad)
-{
-	obey(BRAKE);
-	tracker.is_pad_occupied = true;
-	copter.percent = 20;
+	assert_shown("battery low, NOT cleared: take over");
 	clear(0, LEG_LANDING, 60);
 	obey(AUTO);
-}
 
-TEST(a_low_battery_is_held_before_an_occupied_pad)
-{
-	tracker.is_pad_occupied = true;
-	copter.percent = 20;
+	clear(0, LEG_LANDING, 0);
 	obey(BRAKE);
+	copter.mode = AUTO;
 	assert_no_order(30);
-	assert_shown("pad occupied: take over");
-	tracker.is_pad_occupied = false;
-	obey(AUTO);
 }
 
 TEST(a_descent_outlasts_its_clearance)
@@ -326,6 +267,23 @@ TEST(a_descent_is_not_stopped_near_the_ground)
 	copter.height_m = 4;
 	assert_no_order(5);
 	copter.height_m = 9;
+	obey(BRAKE);
+}
+
+TEST(a_descent_to_a_pad_below_home_is_stopped_above_that_pad)
+{
+	tracker.pad = (struct next_pad){.has_elevation = true, -50};
+	copter.landed = LANDING;
+	copter.height_m = -46;
+	assert_no_order(5);
+	copter.height_m = -40;
+	obey(BRAKE);
+}
+
+TEST(an_elevation_that_is_too_high_prevents_no_hold)
+{
+	tracker.pad = (struct next_pad){.has_elevation = true, 36};
+	copter.landed = LANDING;
 	obey(BRAKE);
 }
 

@@ -9,6 +9,7 @@
 /* test: short sanitized */
 #include "unit/unit.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -247,4 +248,55 @@ TEST(a_vtol_skips_the_delay_of_its_stop)
 	assert_story("arduplane_vtol_stop", items, "GMGM");
 	assert_int_equal(status->leg, 1);
 	assert_true(status->north_m_s < -20);
+}
+
+/* ---- GNSS errors ---- */
+
+static struct position first_position;
+static double jump_m;
+
+static void note_jump(const struct mavlink_frame *frame, time_ms now)
+{
+	narrate(frame, now);
+	if (!position_is_valid(first_position))
+		first_position = status->position;
+	else
+		jump_m = fmax(jump_m,
+			position_distance(first_position, status->position));
+}
+
+TEST(a_parked_copter_does_not_fly_when_its_position_jumps)
+{
+	tracker = (struct flight_tracker){.may_hold = true};
+	story = (struct flight_story){0};
+	first_position = (struct position){0};
+	jump_m = 0;
+
+	read_all(FLIGHT("arducopter_parked_gnss_jump"), note_jump);
+	assert_in_range((int)jump_m, 14, 16);
+	assert_string_equal(story.letters, "G");
+}
+
+/* The recording begins in BRAKE, so the test makes that hold ours. */
+static void stay_held(const struct mavlink_frame *frame, time_ms now)
+{
+	enum { BRAKE = 17 };
+
+	if (status->is_connected && tracker.hold.hold_mode == 0)
+		tracker.hold =
+			(struct mission_hold){HOLD_STOPPING, .hold_mode = BRAKE,
+				.sent_mode = BRAKE, .accepted_at = now};
+	note_jump(frame, now);
+}
+
+TEST(a_hold_stays_ours_when_the_position_jumps)
+{
+	tracker = (struct flight_tracker){.may_hold = true};
+	story = (struct flight_story){0};
+	first_position = (struct position){0};
+	jump_m = 0;
+
+	read_all(FLIGHT("arducopter_hold_gnss_jump"), stay_held);
+	assert_in_range((int)jump_m, 14, 17);
+	assert_true(status->is_held);
 }

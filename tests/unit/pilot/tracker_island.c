@@ -186,18 +186,6 @@ TEST(a_mission_is_held_again_after_a_failsafe)
 	assert_no_order(9);
 }
 
-TEST(a_gap_does_not_take_the_control_from_the_pilot)
-{
-	fly_to(1960);
-	obey(BRAKE);
-	copter.mode = LOITER;
-	assert_no_order(2);
-	gap(4);
-	assert_no_order(2);
-	copter.mode = AUTO;
-	assert_no_order(9);
-}
-
 TEST(the_leg_after_a_stop_in_a_gap_is_held_again)
 {
 	PLAN({NAV_LAND, 2000}, {NAV_DELAY, 0, 30}, {NAV_TAKEOFF},
@@ -362,6 +350,9 @@ TEST(a_vtol_is_on_its_pad_until_it_rises)
 	copter.mode = QRTL;
 	copter.landed = IN_AIR;
 	run(120);
+	assert_int_equal(status->landed, ON_GROUND);
+	copter.north_m = 15; /* a GNSS error */
+	run(9);
 	assert_int_equal(status->landed, ON_GROUND);
 	copter.height_m = 3;
 	run(1);
