@@ -10,7 +10,8 @@ time_ms apron_draw(struct apron *apron, time_ms low, time_ms high)
 time_ms apron_later(struct apron *apron, time_ms low, time_ms high)
 {
 	return apron->now +
-	       apron_draw(apron, low * SECOND_MS, high * SECOND_MS);
+	       apron_draw(apron, low * SECOND_MS, high * SECOND_MS) /
+		       apron->haste;
 }
 
 time_ms apron_some_time_later(struct apron *apron)
@@ -31,18 +32,24 @@ struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port)
 	return &port->pads[apron_draw(apron, 0, (time_ms)port->pad_count - 1)];
 }
 
-/* The names of ports begin with a, b, c, and pads are A, B, C, D. */
 struct apron_port *apron_port_named(struct apron *apron, struct view name)
 {
-	return &apron->ports[name.data[0] - 'a'];
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		if (view_equal(name, view_text(apron->ports[i].name)))
+			return &apron->ports[i];
+	}
+	return NULL;
 }
 
+/* Pads are A, B, C, D. */
 struct apron_pad *apron_pad_named(
 	struct apron *apron, struct view port, struct view pad)
 {
-	if (port.size == 0 || pad.size == 0)
+	struct apron_port *named = apron_port_named(apron, port);
+
+	if (named == NULL || pad.size == 0)
 		return NULL;
-	return &apron_port_named(apron, port)->pads[pad.data[0] - 'A'];
+	return &named->pads[pad.data[0] - 'A'];
 }
 
 const char *apron_pad_name(const struct apron_pad *pad)
@@ -52,12 +59,19 @@ const char *apron_pad_name(const struct apron_pad *pad)
 	return names[pad->index];
 }
 
+/* A name ends with the number of its aircraft. */
 struct apron_aircraft *apron_aircraft_named(
 	struct apron *apron, struct view name)
 {
-	return name.size == 0
-		       ? NULL
-		       : &apron->aircraft[name.data[name.size - 1] - '1'];
+	if (name.size == 0)
+		return NULL;
+
+	size_t index = (size_t)(name.data[name.size - 1] - '1');
+	return index < APRON_AIRCRAFT &&
+			       view_equal(name,
+				       view_text(apron->aircraft[index].name))
+		       ? &apron->aircraft[index]
+		       : NULL;
 }
 
 struct apron_aircraft *apron_ordered(

@@ -1,11 +1,11 @@
 /* sim/apron/apron.h -- the closed loop: the real contract and the real
  * controllers, with simulated aircraft, pads and people.
  *
- * There is no consensus: ledger.c makes the blocks itself. Each party has the
- * time of its next step, and a run jumps from one to the next. The checks
- * (rules.h) read only this world: the orders at the pads, the true places, and
- * what people did and when that became final. All times are the true time in
- * ms, and 0 means "never" or "not now".
+ * There is no consensus: ledger.c makes the blocks itself, unless a host does
+ * that (flights/sky.h). Each party has the time of its next step, and a run
+ * jumps from one to the next. The checks (rules.h) read only this world: the
+ * orders at the pads, the true places, and what people did and when that became
+ * final. All times are the true time in ms, and 0 means "never" or "not now".
  */
 #ifndef PERCH_SIM_APRON_APRON_H
 #define PERCH_SIM_APRON_APRON_H
@@ -146,6 +146,7 @@ struct apron_pad {
 struct apron_port {
 	const char *name;
 	size_t index;
+	uint32_t number; /* on the ledger, which may have further ports */
 	struct key key, workers[APRON_WORKERS];
 	struct station station;
 	bool sees_flights; /* its sensors know a flight without an order, too */
@@ -289,7 +290,13 @@ struct apron_aircraft {
 struct apron_letter {
 	struct station_tx tx;
 	time_ms made_at, due;
-	enum { BY_CONTROLLER, BY_STAFF, BY_PILOT, BY_AUTHORITY } by;
+	enum {
+		BY_CONTROLLER,
+		BY_STAFF,
+		BY_PILOT,
+		BY_AUTHORITY,
+		BY_OTHER, /* the world notes no fact of it */
+	} by;
 	struct apron_aircraft *aircraft; /* BY_PILOT */
 	bool is_in_air;                  /* its aircraft, at `made_at` */
 	size_t worker; /* BY_STAFF: who signs; APRON_BUTTON: the port's key */
@@ -310,12 +317,14 @@ struct apron {
 	uint64_t seed;
 	struct random random;
 	time_ms began_at, now;
+	time_ms haste; /* people and troubles are so many times as fast */
 	struct apron_port ports[APRON_PORTS];
 	struct apron_aircraft aircraft[APRON_AIRCRAFT];
 	struct key authority;
 
 	/* ledger.c */
 	struct arena arena;
+	struct hash network;
 	struct state *state;
 	struct sim_archive *archive;
 	const struct transitions *transitions; /* the last block's */
@@ -338,6 +347,8 @@ struct apron {
 	/* The ledger passes on what has become final (facts.h). */
 	void (*on_op)(struct apron *apron, const struct apron_fact *fact);
 	void (*on_block)(struct apron *apron, uint32_t ports);
+	/* If not NULL, this gets a broken rule in place of the tally. */
+	void (*on_broken)(struct apron *apron, unsigned rule, const char *text);
 
 	struct apron_tally tally;
 	size_t line_count;
@@ -346,14 +357,14 @@ struct apron {
 
 /* Return a number from `low` to `high`. */
 time_ms apron_draw(struct apron *apron, time_ms low, time_ms high);
-/* Return a time from `low` to `high` seconds from now. */
+/* Return a time from `low` to `high` seconds from now, or sooner in haste. */
 time_ms apron_later(struct apron *apron, time_ms low, time_ms high);
 /* Return the end of a trouble. Most are short, and some last for minutes. */
 time_ms apron_some_time_later(struct apron *apron);
 bool apron_chance(struct apron *apron, unsigned percent);
 struct apron_pad *apron_any_pad(struct apron *apron, struct apron_port *port);
-struct apron_port *apron_port_named(struct apron *apron, struct view name);
 /* These return NULL for a name that the world does not have. */
+struct apron_port *apron_port_named(struct apron *apron, struct view name);
 struct apron_pad *apron_pad_named(
 	struct apron *apron, struct view port, struct view pad);
 struct apron_aircraft *apron_aircraft_named(

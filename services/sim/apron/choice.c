@@ -11,11 +11,14 @@
 static enum readiness_state read_readiness(const struct apron *apron,
 	const struct place_port *port, const struct apron_aircraft *aircraft)
 {
-	const struct lease_book *book =
-		apron->archive->leases[port->name[0] - 'a'];
+	uint32_t number;
+	bool is_found =
+		state_port_number(apron->state, view_text(port->name), &number);
 
+	CHECK(is_found);
 	return (enum readiness_state)lease_book_read(
-		book, view_text(aircraft->name), apron->now)
+		apron->archive->leases[number], view_text(aircraft->name),
+		apron->now)
 		.state;
 }
 
@@ -109,6 +112,8 @@ void choice_make(struct apron *apron, struct apron_aircraft *aircraft,
 		time_ms from = free_from(place, place->start);
 
 		if (place->status != PLACE_FREE || !looks_usable(place) ||
+			!apron_port_named(
+				apron, view_text(place->port->name)) ||
 			from >= first ||
 			(place == own && apron->now < landing->end &&
 				is_unanswered))

@@ -510,7 +510,7 @@ static void read_port(struct apron *apron, struct apron_port *port)
 {
 	struct record_port record;
 
-	state_port_at(apron->state, port->index, &record);
+	state_port_at(apron->state, port->number, &record);
 	for (size_t i = 0; i < record.pads_count; i++) {
 		struct apron_pad *pad = &port->pads[i];
 
@@ -524,7 +524,7 @@ static void read_port(struct apron *apron, struct apron_port *port)
 void facts_on_block(struct apron *apron, uint32_t ports)
 {
 	for (size_t i = 0; i < APRON_PORTS; i++) {
-		if (ports >> i & 1)
+		if (ports >> apron->ports[i].number & 1)
 			read_port(apron, &apron->ports[i]);
 	}
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++)

@@ -35,6 +35,11 @@ enum {
 	LONG_WAIT_MS = 5 * MINUTE_MS,
 };
 
+static time_ms next_look(const struct apron *apron)
+{
+	return apron->now + LOOK_MS / apron->haste;
+}
+
 static void set_overhead(
 	struct apron *apron, struct apron_pad *pad, const char *name)
 {
@@ -122,12 +127,12 @@ static void carry_off(struct apron *apron, struct apron_aircraft *aircraft)
 	flyer_move(apron, aircraft, aircraft->pad, false, false);
 }
 
-/* The crew keeps off a pad that has an order. */
+/* The crew keeps off a dock, and off a pad that has an order. */
 static void carry_on(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad)
 {
-	if (pad->device->is_occupied || pad->mover != NULL ||
-		apron->now < pad->device->order.until ||
+	if (pad->device->is_occupied || pad->device->is_home ||
+		pad->mover != NULL || apron->now < pad->device->order.until ||
 		apron->now < pad->device->changed_at + 2 * STATION_SETTLE_MS)
 		return;
 	story_add(apron, pad, aircraft, "%s is carried onto the pad",
@@ -194,7 +199,7 @@ static void forget_flight(struct apron *apron, struct apron_aircraft *aircraft)
 	aircraft->flight.kind = aircraft->next.kind = FLIGHT_NONE;
 	aircraft->fixed_until = 0;
 	aircraft->tidy_at = latest(aircraft->tidy_at, apron->now + PATIENCE_MS);
-	enter(apron, aircraft, PHASE_IDLE, apron->now + LOOK_MS);
+	enter(apron, aircraft, PHASE_IDLE, next_look(apron));
 }
 
 static void begin_flight(struct apron *apron, struct apron_aircraft *aircraft)
@@ -205,7 +210,7 @@ static void begin_flight(struct apron *apron, struct apron_aircraft *aircraft)
 	aircraft->emergency_moves = 0;
 	aircraft->ask_at = aircraft->resumes_at = aircraft->waited_ms = 0;
 	aircraft->tidy_at = 0;
-	enter(apron, aircraft, PHASE_READY, apron->now + LOOK_MS);
+	enter(apron, aircraft, PHASE_READY, next_look(apron));
 }
 
 static void fly(struct apron *apron, struct apron_aircraft *aircraft)
@@ -213,11 +218,12 @@ static void fly(struct apron *apron, struct apron_aircraft *aircraft)
 	const struct apron_flight *flight = &aircraft->flight;
 	time_ms planned = flight->lands_at + apron_draw(apron, -25, 30) * 1000;
 
+	planned = apron->now + (planned - apron->now) / apron->haste;
 	aircraft->port = flight->to->port;
 	aircraft->ask_at = 0;
 	enter(apron, aircraft, PHASE_CRUISING,
 		latest(planned, apron_later(apron, 20, 40)));
-	aircraft->next_at = apron->now + LOOK_MS;
+	aircraft->next_at = next_look(apron);
 	apron_invite_trouble(apron, flight->to, 6);
 }
 
@@ -280,7 +286,7 @@ void flyer_count_landing(
 	aircraft->emergency_moves = 0;
 }
 
-static void land_in_field(struct apron *apron, struct apron_aircraft *aircraft)
+void flyer_land_in_field(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	story_add(apron, NULL, aircraft, "%s lands in a field", aircraft->name);
 	forget_flight(apron, aircraft);
@@ -345,7 +351,7 @@ static void go_back(struct apron *apron, struct apron_aircraft *aircraft)
 	story_add(apron, aircraft->target, aircraft, "%s breaks off its %s",
 		aircraft->name, is_start ? "start" : "descent");
 	enter(apron, aircraft, is_start ? PHASE_READY : PHASE_WAITING,
-		apron->now + LOOK_MS);
+		next_look(apron));
 }
 
 bool flyer_break_off(struct apron *apron, struct apron_aircraft *aircraft)
@@ -394,7 +400,7 @@ static void step_idle(struct apron *apron, struct apron_aircraft *aircraft)
 	next->kind = FLIGHT_NONE;
 	if (aircraft->pad != NULL && apron->now < aircraft->stays_until)
 		return;
-	if (aircraft->pad != NULL)
+	if (aircraft->pad != NULL && !aircraft->pad->device->is_home)
 		carry_off(apron, aircraft);
 	else if (plan_tidy(apron, aircraft) &&
 		 plan_book(apron, &aircraft->flight, aircraft, NULL))
@@ -485,7 +491,7 @@ static const struct apron_booking *follow_landing(
 	story_add(apron, NULL, aircraft, "%s turns towards %s", aircraft->name,
 		aircraft->port->name);
 	enter(apron, aircraft, PHASE_CRUISING, apron_later(apron, 20, 60));
-	aircraft->next_at = apron->now + LOOK_MS;
+	aircraft->next_at = next_look(apron);
 	return landing;
 }
 
@@ -540,7 +546,7 @@ static void step_cruising(struct apron *apron, struct apron_aircraft *aircraft)
 	story_add(apron, NULL, aircraft, "%s has reached %s, and waits",
 		aircraft->name, aircraft->port->name);
 	enter(apron, aircraft, PHASE_WAITING, apron->now + 1);
-	aircraft->choose_at = apron->now + CHOICE_MS;
+	aircraft->choose_at = apron->now + CHOICE_MS / apron->haste;
 	land_early(apron, aircraft, landing);
 }
 
@@ -609,9 +615,9 @@ static void step_waiting(struct apron *apron, struct apron_aircraft *aircraft)
 	 */
 	bool is_lost = landing == NULL;
 	if (waited >= EMPTY_BATTERY_MS || (is_lost && waited >= MINUTE_MS)) {
-		land_in_field(apron, aircraft);
+		flyer_land_in_field(apron, aircraft);
 	} else if (!is_lost && must_choose(apron, aircraft, landing)) {
-		aircraft->choose_at = apron->now + CHOICE_MS;
+		aircraft->choose_at = apron->now + CHOICE_MS / apron->haste;
 		choice_make(apron, aircraft, landing,
 			apron->now >
 				latest(aircraft->phase_at, landing->start) +
@@ -642,7 +648,7 @@ static void step_descending(
 
 void flyer_step(struct apron *apron, struct apron_aircraft *aircraft)
 {
-	aircraft->next_at = apron->now + LOOK_MS;
+	aircraft->next_at = next_look(apron);
 	if (aircraft->test_pad != NULL) {
 		end_test(apron, aircraft);
 		return;

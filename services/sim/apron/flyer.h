@@ -30,6 +30,7 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 bool flyer_break_off(struct apron *apron, struct apron_aircraft *aircraft);
 void flyer_descend(struct apron *apron, struct apron_aircraft *aircraft,
 	struct apron_pad *pad, bool is_by_hand);
+void flyer_land_in_field(struct apron *apron, struct apron_aircraft *aircraft);
 /* Lift off without an order: for some seconds, or for the booked flight. */
 void flyer_test_hover(struct apron *apron, struct apron_aircraft *aircraft);
 void flyer_leave_unasked(struct apron *apron, struct apron_aircraft *aircraft);

@@ -16,7 +16,7 @@
 
 enum { JOURNAL_BYTES = 1 << 20, VALID_MS = MINUTE_MS };
 
-static const struct state_limits limits = {
+static const struct state_limits own_limits = {
 	.ports_max = APRON_PORTS,
 	.parties_max = 8,
 	.operators_max = APRON_COMPANIES,
@@ -76,8 +76,6 @@ void ledger_open(struct apron *apron)
 	static const char *const companies[APRON_COMPANIES] = {
 		"fay", "gus", "hal"};
 	static struct genesis genesis; /* too large for the stack */
-	static struct sim_archive
-		archive; /* keeps its memory for the next seed */
 
 	genesis.port_count = genesis.party_count = 0;
 	genesis.protocol_version = PROTOCOL_NEWEST;
@@ -96,15 +94,25 @@ void ledger_open(struct apron *apron)
 				       .company;
 	}
 	add_party(&genesis, &apron->authority, ROLE_AUTHORITY, "office");
+	ledger_open_with(apron, &genesis, &own_limits);
+}
 
-	void *memory = calloc(1, state_bytes(&limits));
+void ledger_open_with(struct apron *apron, const struct genesis *genesis,
+	const struct state_limits *limits)
+{
+	/* This keeps its memory for the next seed. */
+	static struct sim_archive archive;
+	void *memory = calloc(1, state_bytes(limits));
 	void *journal = malloc(JOURNAL_BYTES);
+
 	CHECK(memory != NULL && journal != NULL);
-	arena_init(&apron->arena, memory, state_bytes(&limits), journal,
+	arena_init(&apron->arena, memory, state_bytes(limits), journal,
 		JOURNAL_BYTES);
 	enum err err =
-		state_init(&apron->state, &apron->arena, &limits, &genesis);
+		state_init(&apron->state, &apron->arena, limits, genesis);
 	CHECK(err == ERR_OK);
+
+	apron->network = genesis->network;
 	apron->archive = &archive;
 	archive_start(&archive, apron->state);
 	apron->block_at = apron->now;
@@ -155,6 +163,14 @@ struct apron_letter ledger_by_authority(struct apron *apron)
 	struct apron_letter letter = letter_of(apron, &apron->authority);
 
 	letter.by = BY_AUTHORITY;
+	return letter;
+}
+
+struct apron_letter ledger_by_other(struct apron *apron, const struct key *key)
+{
+	struct apron_letter letter = letter_of(apron, key);
+
+	letter.by = BY_OTHER;
 	return letter;
 }
 
@@ -229,45 +245,74 @@ static void read_bookings(struct apron *apron)
 	uint32_t cursor = 0;
 
 	apron->booking_count = 0;
-	while (state_reservation_next(apron->state, &cursor, &record))
-		apron->bookings[apron->booking_count++] =
-			booking_of(apron, &record);
+	while (state_reservation_next(apron->state, &cursor, &record)) {
+		struct apron_booking booking = booking_of(apron, &record);
+
+		if (booking.pad == NULL || booking.aircraft == NULL)
+			continue;
+		CHECK(apron->booking_count < APRON_BOOKINGS_MAX);
+		apron->bookings[apron->booking_count++] = booking;
+	}
 }
 
 /* ---- blocks ---- */
 
-/* A builder leaves out a transaction that has expired or was executed. */
-static void execute(struct apron *apron, const struct apron_letter *letter,
-	struct transitions *transitions)
+static struct transitions block_transitions;
+
+void ledger_begin_block(struct apron *apron, time_ms time)
+{
+	block_transitions.count = 0;
+	apron->transitions = &block_transitions;
+	arena_keep(&apron->arena, arena_now(&apron->arena));
+	contract_begin(apron->state, state_height(apron->state) + 1, time,
+		&block_transitions);
+}
+
+bool ledger_execute(struct apron *apron, struct receipt *out,
+	const struct apron_letter *letter, const struct tx_view *tx)
 {
 	static uint8_t scratch[RECEIPT_SCRATCH];
+	const struct op *op = &tx->body.ops[tx->body.ops_count - 1];
 	struct apron_booking before = {.pad = NULL};
-	struct receipt receipt;
-	struct tx_view tx;
 	bool member_free = true;
 	struct id id;
 
-	station_tx_open(&tx, &letter->tx);
-	const struct op *op = &tx.body.ops[tx.body.ops_count - 1];
 	if (op_read_reservation(op, &id))
 		before = ledger_read(apron, &id);
 
-	if (!contract_execute(apron->state, &tx,
-		    (uint16_t)apron->archive->next.count, &member_free,
-		    &receipt, scratch, transitions) ||
-		receipt.code == REFUSAL_REPLAY ||
-		receipt.code == REFUSAL_EXPIRED || receipt.code == REFUSAL_FULL)
-		return;
+	if (!contract_execute(apron->state, tx,
+		    (uint16_t)apron->archive->next.count, &member_free, out,
+		    scratch, &block_transitions) ||
+		out->code == REFUSAL_REPLAY || out->code == REFUSAL_EXPIRED ||
+		out->code == REFUSAL_FULL)
+		return false;
 
-	archive_add_tx(apron->archive, &tx, &receipt);
-	if (receipt.ops_count == tx.body.ops_count)
-		apron->on_op(apron,
-			&(struct apron_fact){letter, op,
-				&receipt.ops[receipt.ops_count - 1], before});
+	archive_add_tx(apron->archive, tx, out);
+	if (letter->by == BY_OTHER)
+		return true;
+	if (out->ops_count == tx->body.ops_count)
+		apron->on_op(
+			apron, &(struct apron_fact){letter, op,
+				       &out->ops[out->ops_count - 1], before});
 	else if (letter->by == BY_STAFF) /* refused for its signer */
 		apron->on_op(apron,
 			&(struct apron_fact){letter, op,
-				&(struct op_receipt){receipt.code}, before});
+				&(struct op_receipt){out->code}, before});
+	return true;
+}
+
+void ledger_end_block(struct apron *apron)
+{
+	archive_end_block(apron->archive, &block_transitions, apron->now);
+	apron->tally.blocks++;
+
+	uint32_t ports = apron->archive->blocks[apron->archive->height].ports;
+	if (ports != 0) {
+		read_bookings(apron);
+		apron->on_block(apron, ports);
+	}
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		station_on_block(&apron->ports[i].station, apron->now);
 }
 
 static struct apron_letter *first_letter(struct apron *apron)
@@ -281,31 +326,30 @@ static struct apron_letter *first_letter(struct apron *apron)
 	return first;
 }
 
+bool ledger_take(struct apron *apron, struct apron_letter *out, time_ms time)
+{
+	struct apron_letter *first = first_letter(apron);
+
+	if (first == NULL || first->due > time)
+		return false;
+	*out = *first;
+	*first = apron->letters[--apron->letter_count];
+	return true;
+}
+
 static void make_block(struct apron *apron, time_ms time)
 {
-	static struct transitions transitions;
-	struct apron_letter *letter;
+	struct apron_letter letter;
+	struct receipt receipt;
+	struct tx_view tx;
 
-	transitions.count = 0;
-	apron->transitions = &transitions;
-	arena_keep(&apron->arena, arena_now(&apron->arena));
-	contract_begin(apron->state, state_height(apron->state) + 1, time,
-		&transitions);
-	while ((letter = first_letter(apron)) != NULL && letter->due <= time &&
-		apron->archive->next.count < BLOCK_TXS_MAX) {
-		execute(apron, letter, &transitions);
-		*letter = apron->letters[--apron->letter_count];
+	ledger_begin_block(apron, time);
+	while (apron->archive->next.count < BLOCK_TXS_MAX &&
+		ledger_take(apron, &letter, time)) {
+		station_tx_open(&tx, &letter.tx);
+		(void)ledger_execute(apron, &receipt, &letter, &tx);
 	}
-	archive_end_block(apron->archive, &transitions, apron->now);
-	apron->tally.blocks++;
-
-	uint32_t ports = apron->archive->blocks[apron->archive->height].ports;
-	if (ports != 0) {
-		read_bookings(apron);
-		apron->on_block(apron, ports);
-	}
-	for (size_t i = 0; i < APRON_PORTS; i++)
-		station_on_block(&apron->ports[i].station, apron->now);
+	ledger_end_block(apron);
 }
 
 static time_ms next_block_time(struct apron *apron)
@@ -322,9 +366,15 @@ static time_ms next_block_time(struct apron *apron)
 	return latest(time, state_time(apron->state) + 1);
 }
 
+bool ledger_is_due(struct apron *apron)
+{
+	apron->block_at = next_block_time(apron);
+	return apron->block_at <= apron->now;
+}
+
 void ledger_step(struct apron *apron)
 {
-	while ((apron->block_at = next_block_time(apron)) <= apron->now)
+	while (ledger_is_due(apron))
 		make_block(apron, apron->block_at);
 }
 

@@ -14,6 +14,8 @@ bool phantom_invent(struct apron *apron, struct apron_pad *pad)
 	time_ms ends_at = apron_later(apron, 60, 300);
 	bool has_booked = false;
 
+	if (apron->options->has_rogues)
+		return false;
 	for (size_t i = APRON_REAL_AIRCRAFT; i < APRON_AIRCRAFT; i++) {
 		struct apron_aircraft *phantom = &apron->aircraft[i];
 		struct apron_pad *to =

@@ -18,7 +18,7 @@ static time_ms find_window(const struct apron *apron,
 	struct free_slot slot;
 
 	if (pad->stopped_at != 0 ||
-		contract_free_slots(apron->state, pad->port->index,
+		contract_free_slots(apron->state, pad->port->number,
 			view_text(apron_pad_name(pad)), start, length, &slot,
 			1) == 0)
 		return 0;
@@ -75,15 +75,20 @@ static void send_booking(struct apron *apron, struct apron_flight *flight,
 bool plan_book(struct apron *apron, struct apron_flight *out,
 	struct apron_aircraft *aircraft, const struct apron_booking *after)
 {
-	time_ms kind = after != NULL ? 0 : apron_draw(apron, 0, 9);
+	struct apron_pad *here = after != NULL ? after->pad : aircraft->pad;
+	time_ms kind = here != NULL ? 0 : apron_draw(apron, 0, 9);
 	struct apron_flight flight = {.kind = kind < 8    ? FLIGHT_PAIR
 					      : kind == 8 ? FLIGHT_SINGLES
 							  : FLIGHT_INBOUND,
-		.from = after ? after->pad : apron_any_pad(apron, NULL),
+		.from = here ? here : apron_any_pad(apron, NULL),
 		.to = apron_any_pad(apron, NULL),
 		.booked_at = apron->now};
 	time_ms take_off_ms = apron_draw(apron, 60, 180) * SECOND_MS;
 	time_ms landing_ms = apron_draw(apron, 90, 240) * SECOND_MS;
+
+	/* An aircraft comes to a dock only by air. */
+	if (here == NULL && flight.from->device->is_home)
+		return false;
 
 	flight.starts_at = apron_later(apron, 10, 30);
 	if (after != NULL)

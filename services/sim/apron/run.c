@@ -35,6 +35,12 @@ static void note_action(struct apron *apron, struct view action)
 	apron->tally.actions = hash;
 }
 
+static struct apron_port *port_of(
+	struct apron *apron, const struct station *station)
+{
+	return apron_port_named(apron, view_text(station->config.port));
+}
+
 static void on_tx(void *self, const struct station *station,
 	const struct station_tx *tx, time_ms due)
 {
@@ -52,8 +58,7 @@ static void on_order(void *self, const struct station *station, size_t index,
 	enum station_change change)
 {
 	struct apron *apron = self;
-	struct apron_pad *pad =
-		&apron->ports[station->config.number].pads[index];
+	struct apron_pad *pad = &port_of(apron, station)->pads[index];
 	const struct station_order *order = &pad->device->order;
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 	time_ms action[] = {station->config.number, (time_ms)index, change,
@@ -77,10 +82,7 @@ static void on_order(void *self, const struct station *station, size_t index,
 
 static void on_log(void *self, const struct station *station, const char *text)
 {
-	const struct apron *apron = self;
-
-	story_trace(apron, &apron->ports[station->config.number],
-		"controller %s", text);
+	story_trace(self, port_of(self, station), "controller %s", text);
 }
 
 /* ---- the beginning ---- */
@@ -92,6 +94,7 @@ static void build_port(struct apron *apron, size_t index)
 
 	port->name = names[index];
 	port->index = index;
+	port->number = (uint32_t)index;
 	port->sees_flights = apron_chance(apron, 50);
 	port->buffers = apron_chance(apron, 30) ? 10 * SECOND_MS : 0;
 	port->pad_count =
@@ -129,15 +132,14 @@ static void equip(struct apron *apron, struct apron_port *port)
 			op_set_price, &price);
 }
 
-void apron_build(struct apron *apron, const struct driver *driver)
+void apron_draw_world(struct apron *apron, time_ms now, time_ms haste)
 {
-	const struct apron_options *options = apron->options;
-
 	apron->on_op = facts_on_op;
 	apron->on_block = facts_on_block;
 
 	random_seed(&apron->random, apron->seed);
-	apron->began_at = apron->now = apron->check_at = BEGIN_MS;
+	apron->began_at = apron->now = apron->check_at = now;
+	apron->haste = haste;
 
 	for (size_t i = 0; i < APRON_PORTS; i++)
 		build_port(apron, i);
@@ -152,12 +154,16 @@ void apron_build(struct apron *apron, const struct driver *driver)
 					    ? APRON_NEVER
 					    : apron_later(apron, 5, 60);
 	}
-	ledger_open(apron);
-	trouble_start(apron);
+}
 
+void apron_open_ports(struct apron *apron, const struct driver *driver)
+{
+	const struct apron_options *options = apron->options;
+
+	trouble_start(apron);
 	for (size_t i = 0; i < APRON_PORTS; i++) {
 		struct apron_port *port = &apron->ports[i];
-		struct station_config config = {port->name, (uint32_t)i,
+		struct station_config config = {port->name, port->number,
 			port->key, apron->archive,
 			{apron, on_tx, on_order,
 				options->trace ? on_log : NULL},
@@ -165,10 +171,17 @@ void apron_build(struct apron *apron, const struct driver *driver)
 
 		station_open(&port->station, &config, apron->now);
 		staff_hire(apron, port);
-		if (driver == NULL)
+		if (driver == NULL && !options->has_rogues)
 			equip(apron, port);
 		port->awake_at = apron->now + 5 * SECOND_MS;
 	}
+}
+
+void apron_build(struct apron *apron, const struct driver *driver)
+{
+	apron_draw_world(apron, BEGIN_MS, 1);
+	ledger_open(apron);
+	apron_open_ports(apron, driver);
 }
 
 /* ---- steps ---- */
@@ -203,14 +216,19 @@ time_ms apron_next_time(const struct apron *apron)
 	return next;
 }
 
-void apron_step_ledger(struct apron *apron)
+static void step_troubles(struct apron *apron)
 {
-	if (apron->now >= apron->block_at)
-		ledger_step(apron);
 	if (apron->now >= apron->trouble_at)
 		trouble_step(apron);
 	if (apron->now >= apron->staff_at)
 		trouble_step_staff(apron);
+}
+
+void apron_step_ledger(struct apron *apron)
+{
+	if (apron->now >= apron->block_at)
+		ledger_step(apron);
+	step_troubles(apron);
 }
 
 void apron_step_stations(struct apron *apron)
@@ -226,15 +244,18 @@ void apron_step_stations(struct apron *apron)
 	}
 }
 
-static void step(struct apron *apron)
+time_ms apron_flights_due(const struct apron *apron)
 {
 	time_ms next = earlier_of(apron_next_time(apron), apron->check_at);
 
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++)
 		next = earlier_of(next, apron->aircraft[i].next_at);
-	apron->now = latest(next, apron->now);
+	return latest(next, apron->now);
+}
 
-	apron_step_ledger(apron);
+void apron_step_flights(struct apron *apron)
+{
+	step_troubles(apron);
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
 		struct apron_aircraft *aircraft = &apron->aircraft[i];
 
@@ -296,8 +317,12 @@ struct apron_tally apron_run(const struct apron_options *options, uint64_t seed)
 	apron->options = options;
 	apron->seed = seed;
 	apron_build(apron, NULL);
-	while (apron_goes_on(apron, count_landed(&apron->tally)))
-		step(apron);
+	while (apron_goes_on(apron, count_landed(&apron->tally))) {
+		apron->now = apron_flights_due(apron);
+		if (apron->now >= apron->block_at)
+			ledger_step(apron);
+		apron_step_flights(apron);
+	}
 
 	struct apron_tally tally = apron_finish(apron);
 	free(apron);

@@ -1,4 +1,5 @@
-/* sim/apron/run.h -- the parts of a run that flights and missions share. */
+/* sim/apron/run.h -- the parts of a run that flights, missions and skies share.
+ */
 #ifndef PERCH_SIM_APRON_RUN_H
 #define PERCH_SIM_APRON_RUN_H
 
@@ -11,6 +12,15 @@ struct apron_tally apron_run(
 /* Build the world from its options and its seed. `driver`: as in struct
  * station_config. */
 void apron_build(struct apron *apron, const struct driver *driver);
+/* Its parts before and after ledger_open, for a host with its own genesis. */
+void apron_draw_world(struct apron *apron, time_ms now, time_ms haste);
+void apron_open_ports(struct apron *apron, const struct driver *driver);
+
+/* Return when a block or apron_step_flights is due. */
+time_ms apron_flights_due(const struct apron *apron);
+/* Take all steps that are due, and check the rules. This makes no block. */
+void apron_step_flights(struct apron *apron);
+
 /* Return when one of the next two functions is due. */
 time_ms apron_next_time(const struct apron *apron);
 /* Make the blocks and troubles, and take the staff's steps, that are due. */

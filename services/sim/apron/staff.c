@@ -14,16 +14,23 @@ enum {
 	PRESS_MS = 3 * SECOND_MS, /* a driver shows a short press for so long */
 };
 
+void staff_make_keys(
+	struct keypair *out, const struct apron_port *port, size_t worker)
+{
+	const uint8_t seed[32] = {(uint8_t)port->index, (uint8_t)worker, 1};
+
+	keypair_from_seed(out, seed);
+}
+
 void staff_hire(struct apron *apron, struct apron_port *port)
 {
 	for (size_t i = 0; i < APRON_WORKERS; i++) {
-		const uint8_t seed[32] = {(uint8_t)port->index, (uint8_t)i};
 		struct apron_letter letter = ledger_by_staff(apron, port);
 		struct signature consent;
 		struct keypair pair;
 
-		keypair_from_seed(&pair, seed);
-		consent_sign(&consent, &pair, &(struct hash){{0}},
+		staff_make_keys(&pair, port, i);
+		consent_sign(&consent, &pair, &apron->network,
 			view_text(port->name));
 		port->workers[i] = pair.key;
 
@@ -227,7 +234,7 @@ static void enter(struct apron *apron, const struct apron_letter *letter,
 	time_ms release_at = leaves_at + (is_lax ? MINUTE_MS : 0);
 	struct record_port record;
 
-	state_port_at(apron->state, port->index, &record);
+	state_port_at(apron->state, port->number, &record);
 	for (size_t i = 0; i < record.pads_count; i++) {
 		struct apron_pad *pad = &port->pads[i];
 		struct apron_stop *stop = &pad->stops[letter->worker];
@@ -259,7 +266,7 @@ static void on_button(struct apron *apron, const struct op_stop_pad *op)
 		story_fail(apron, 3, pad, NULL,
 			"nobody has pressed the pad's stop button");
 
-	state_port_at(apron->state, pad->port->index, &record);
+	state_port_at(apron->state, pad->port->number, &record);
 	if (stop->since == 0)
 		stop->since = apron->now;
 	stop->renewed_at = apron->now;
@@ -396,7 +403,7 @@ static void on_closed(struct apron *apron, const struct apron_fact *fact)
 		op.until != 0 ? (time_ms)op.until : APRON_NEVER,
 		op.from != 0 ? APRON_NEVER : apron_some_time_later(apron)};
 
-	state_port_at(apron->state, port->index, &record);
+	state_port_at(apron->state, port->number, &record);
 	for (size_t i = 0; i < record.pads_count; i++) {
 		if (op.pad.size == 0 || view_equal(op.pad, record.pads[i].name))
 			add_closure(apron, &port->pads[i], &closure);

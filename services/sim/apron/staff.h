@@ -9,6 +9,8 @@
 
 #include "facts.h"
 
+void staff_make_keys(
+	struct keypair *out, const struct apron_port *port, size_t worker);
 /* Let the port give its workers their keys. */
 void staff_hire(struct apron *apron, struct apron_port *port);
 /* Release, open and unlock what is due on this pad. */

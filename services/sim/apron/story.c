@@ -138,6 +138,14 @@ void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
 	struct apron_line line = {apron->now, pad ? pad->port : NULL, pad};
 	va_list list;
 
+	va_start(list, format);
+	vsnprintf(line.text, sizeof(line.text), format, list);
+	va_end(list);
+	if (apron->on_broken != NULL) {
+		apron->on_broken(apron, rule, line.text);
+		return;
+	}
+
 	if (apron->options->is_planted &&
 		(rule == APRON_RULE_HELD || rule == APRON_RULE_SERVICE))
 		return;
@@ -146,9 +154,6 @@ void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
 		return;
 	apron->tally.broken[rule] = apron->tally.failed_seeds = 1;
 
-	va_start(list, format);
-	vsnprintf(line.text, sizeof(line.text), format, list);
-	va_end(list);
 	printf("BROKEN: %s: seed %" PRIu64 "\n", story_rule_name(rule),
 		apron->seed);
 	if (!apron->options->trace)

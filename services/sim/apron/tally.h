@@ -35,6 +35,8 @@ struct apron_options {
 	unsigned jobs;
 	bool trace, go_on;
 	bool has_missions; /* sim/island flies, and `flights` counts missions */
+	bool has_rogues;   /* sim/flights adds parties, and the phantoms are
+			      theirs */
 	struct apron_tally (*run)(
 		const struct apron_options *options, uint64_t seed);
 	/* A bug is planted, so only the ten rules count. */
