@@ -149,7 +149,7 @@ def type_of(field):
 def field_rows(rule, prefix=""):
     for field in rule.fields:
         text = field.comment
-        if field.type_name in ("latitude", "longitude"):
+        if field.type_name in ("latitude", "longitude", "elevation"):
             text += ", as " + field.item.comment
         elif field.name == "price_max":
             text += f"; {field.item.max}: any price"

@@ -51,6 +51,7 @@ static const char *const actions[] = {
 	[PERCH_OP_RESET_NODES] = "let one node go on alone",
 	[PERCH_OP_EXTEND] = "extended",
 	[PERCH_OP_SET_LOCATION] = "located a port",
+	[PERCH_OP_SET_PAD_POSITION] = "set the position of",
 	[PERCH_OP_SET_WEIGHT] = "set the weight of a voter",
 	[PERCH_OP_SET_LIMITS] = "raised the limits of the network",
 	[PERCH_OP_SLASH] = "slashed a voter that signed twice",
@@ -91,6 +92,8 @@ static const char *action_of(const struct perch_op *op)
 		return "removed the price";
 	if (kind == PERCH_OP_SET_HOURS && op->hours[0] == '\0')
 		return "removed the hours";
+	if (kind == PERCH_OP_SET_PAD_POSITION && op->remove)
+		return "removed the position of";
 	if (kind == PERCH_OP_REPORT_UNUSABLE && op->reason[0] == '\0')
 		return "reported as usable:";
 	if (kind < sizeof(actions) / sizeof(actions[0]) &&

@@ -136,7 +136,9 @@ static enum err read_refusal(
 		READ(detail_quote);
 	else if (code == REFUSAL_BAD_RULE)
 		READ(detail_bad_rule);
-	else if (code == REFUSAL_PORT_SETTING)
+	else if (code == REFUSAL_PORT_SETTING ||
+		 code == REFUSAL_FAR_FROM_PORT ||
+		 code == REFUSAL_POSITION_TAKEN)
 		READ(detail_former);
 	else if (code == REFUSAL_VERSION || code == REFUSAL_MOVED)
 		READ(detail_granted);

@@ -7,10 +7,12 @@
 #include "base/hex.h"
 #include "contract/booking/emergency.h"
 #include "contract/rule_changes.h"
+#include "contract/state/location.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/policy_layout.h"
 #include "contract/state/timetable.h"
+#include "gen/table.h"
 
 const char *invariant_text(int rule)
 {
@@ -331,6 +333,19 @@ bool violation_in_locks(
 	return false;
 }
 
+static bool has_bad_position(const struct state *state, const struct port *port)
+{
+	bool may_have = port->is_located &&
+			op_is_in_version(op_find(OP_SET_PAD_POSITION),
+				state->protocol.version);
+
+	for (size_t i = 0; i < port->pad_count; i++) {
+		if (port->pads[i].position.is_known && !may_have)
+			return true;
+	}
+	return location_far_pad(port, EARTH_POINT(port)) != NULL;
+}
+
 bool violation_in_port(const struct state *state, uint32_t index, bool is_whole,
 	struct violation *found)
 {
@@ -339,6 +354,8 @@ bool violation_in_port(const struct state *state, uint32_t index, bool is_whole,
 
 	if (port->has_policy && relies_on_port(port->policy) &&
 		report_port(found, 22, port))
+		return true;
+	if (has_bad_position(state, port) && report_port(found, 28, port))
 		return true;
 
 	for (size_t i = 0; i < port->group_count; i++) {

@@ -41,7 +41,8 @@
 	X(24, "a lock without its clearance, or ended without its report")     \
 	X(25, "a report changes another flight than that of its lock")         \
 	X(26, "an aircraft in the air is moved, and not by its operator")      \
-	X(27, "an operation undoes one that its sender had not seen")
+	X(27, "an operation undoes one that its sender had not seen")          \
+	X(28, "a pad's position is far from its port, or precedes version 3")
 
 /* The result of a check. Fill it with zeros before the first one. */
 enum { MUTED_MAX = 256 };

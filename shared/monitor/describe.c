@@ -216,7 +216,8 @@ static void put_op(struct json *json, const struct perch_op *op,
 	describe_outcome(json, outcome);
 	if (!outcome->has_slot && op->end > 0) {
 		put_slot(json, op->port, op->pad, op->start, op->end);
-	} else if (describe_restriction_number(op, outcome) != 0) {
+	} else if (describe_restriction_number(op, outcome) != 0 ||
+		   op->kind == PERCH_OP_SET_PAD_POSITION) {
 		json_text(json, "port", op->port);
 		json_text(json, "pad", op->pad);
 	}

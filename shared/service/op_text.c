@@ -48,6 +48,10 @@ static void add_number(struct op_line *line, const struct schema_field *field)
 		/* The middle of the range is 0 degrees. */
 		add(line, " %s=%.10g", field->name,
 			((double)value - (double)field->max / 2) / 1e7);
+	} else if (strcmp(field->type, "elevation") == 0) {
+		/* Decimetres, from 1,000 m below the sea. */
+		add(line, " %s=%.1fm", field->name,
+			((double)value - 10000) / 10);
 	} else if (strcmp(field->type, "time") == 0 && value >= DATE_MIN) {
 		strftime(date, sizeof(date), "%FT%T", gmtime_r(&seconds, &utc));
 		add(line, " %s=%s", field->name, date);

@@ -352,6 +352,7 @@ def proof_example(out, network, node):
                     "lock": [],
                     "last_lock": 0,
                     "reports": 0,
+                    "position": [],
                 }
                 for pad in ("a", "b2")
             ],

@@ -333,6 +333,23 @@ static bool location_differs(struct naive *naive, const struct state *state,
 				       record.longitude)));
 }
 
+static bool positions_differ(struct naive *naive, const struct record_pad *a,
+	const struct record_pad *b)
+{
+	const struct record_position *own = a->position, *real = b->position;
+
+	if (naive_differs(
+		    naive, "a position", a->position_count, b->position_count))
+		return true;
+	return a->position_count > 0 &&
+	       (naive_differs(naive, "a pad's latitude", own->latitude,
+			real->latitude) ||
+		       naive_differs(naive, "a pad's longitude", own->longitude,
+			       real->longitude) ||
+		       naive_differs(naive, "a pad's elevation", own->elevation,
+			       real->elevation));
+}
+
 static bool ports_differ(struct naive *naive, const struct state *state)
 {
 	for (size_t i = 0; i < naive->genesis->port_count; i++) {
@@ -356,6 +373,7 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 				naive_differs(naive, "blocked", a->blocked,
 					b->blocked) ||
 				outages_differ(naive, a, b) ||
+				positions_differ(naive, a, b) ||
 				naive_locks_differ(naive, i, k, b) ||
 				naive_differs(naive, "incursions",
 					a->incursions, b->incursions))

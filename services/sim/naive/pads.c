@@ -588,6 +588,8 @@ static enum refusal apply_set_location(
 		if (is_own &&
 			naive_authority_reads(naive, i, FIELD_BIT(DAYLIGHT)))
 			return REFUSAL_AUTHORITY_RULE;
+		if (naive_has_far_pad(naive, i, EARTH_POINT(&op)))
+			return REFUSAL_FAR_FROM_PORT;
 
 		naive->sites[i].has_policy |= is_own;
 		naive->sites[i].own_location = is_own;
@@ -604,20 +606,6 @@ static enum refusal apply_set_location(
 
 const struct naive_op naive_op_set_location = {
 	.apply = apply_set_location,
-	.roles = BY_CONTROLLER | BY_AUTHORITY,
-	.devices = FROM_MANAGE,
-};
-
-static enum refusal apply_set_pad_position(
-	struct naive *naive, const struct naive_context *context)
-{
-	(void)naive;
-	(void)context;
-	return REFUSAL_UNKNOWN_PAD;
-}
-
-const struct naive_op naive_op_set_pad_position = {
-	.apply = apply_set_pad_position,
 	.roles = BY_CONTROLLER | BY_AUTHORITY,
 	.devices = FROM_MANAGE,
 };

@@ -1,9 +1,10 @@
-/* sim/naive/pads.h -- the naive contract (naive.h): the stops and closures of
- * pads.
+/* sim/naive/pads.h -- the naive contract (naive.h): the stops, closures and
+ * positions of pads.
  */
 #ifndef PERCH_SIM_NAIVE_PADS_H
 #define PERCH_SIM_NAIVE_PADS_H
 
+#include "contract/earth.h"
 #include "ops.h"
 
 /* Give each port its first number, once protocol version 3 has begun. */
@@ -12,5 +13,8 @@ void naive_begin_numbers(struct naive *naive);
  * port. Return its number. */
 uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
 	const struct naive_window *where, size_t reason_size);
+/* True if a pad is too far from this location of its port. */
+bool naive_has_far_pad(
+	const struct naive *naive, size_t port, struct earth_point location);
 
 #endif

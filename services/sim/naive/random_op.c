@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "contract/earth.h"
 #include "contract/keys.h"
 #include "contract/limits.h"
 #include "gen/table.h"
@@ -191,6 +192,26 @@ static void choose_report(struct sample *s, uint64_t kind)
 		draw(s, 12) ? draw(s, 2) * (pad->reports + 1)
 			    : pad->reports + 2 * draw(s, 2));
 	add_number(s, "identified", draw(s, 2));
+}
+
+/* Choose a position at the port's location or at one of its pads, or north of
+ * that: on either side of each distance that the contract checks. */
+static void choose_position(struct sample *s, size_t port)
+{
+	static const uint64_t north[] = {
+		0, 0, 88, 92, 3595, 3600, 35970, 35976};
+	const struct record_pad *pad =
+		&s->port.pads[draw(s, s->port.pads_count)];
+	struct record_location location;
+
+	(void)state_location_at(s->source->state, port, &location);
+	struct earth_point from = pad->position_count > 0 && draw(s, 2)
+					  ? EARTH_POINT(pad->position)
+					  : EARTH_POINT(&location);
+	add_number(s, "latitude", from.latitude + north[draw(s, 8)]);
+	add_number(s, "longitude", from.longitude);
+	add_number(s, "elevation", 10000 + draw(s, 2));
+	add_number(s, "remove", draw(s, 3) == 0);
 }
 
 static void choose_texts(struct sample *s)
@@ -469,6 +490,8 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		s.has_no_port = s.has_no_pad = draw(&s, 4) == 0;
 		add_number(&s, "insists", draw(&s, 2));
 	}
+	if (kind == OP_SET_PAD_POSITION)
+		choose_position(&s, port);
 	if (kind == OP_END_EMERGENCY)
 		add_number(&s, "nonce", s.about.nonce - (draw(&s, 8) == 0));
 	choose_texts(&s);

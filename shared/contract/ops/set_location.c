@@ -19,6 +19,13 @@ enum refusal op_set_location_apply(
 			      state, &state->ports[port], FIELD_BIT(DAYLIGHT)))
 		return REFUSAL_AUTHORITY_RULE;
 
+	const struct port *old = &state->ports[port];
+	const struct pad *far = location_far_pad(old, EARTH_POINT(op));
+	if (far != NULL) {
+		location_write_pad(context, old, far);
+		return REFUSAL_FAR_FROM_PORT;
+	}
+
 	if (is_own || state->ports[port].has_policy) {
 		bool *own_location = &policy_edit(state, port)->own_location;
 
@@ -26,7 +33,6 @@ enum refusal op_set_location_apply(
 		*own_location = is_own;
 	}
 
-	const struct port *old = &state->ports[port];
 	if (old->is_located)
 		FORMER(context, op_set_location, op->port, old->latitude,
 			old->longitude);

@@ -2,7 +2,7 @@
  * groups.
  *
  * Reservations stay as they are. So a change is refused if it would make two of
- * them overlap. A pad keeps its position and is never removed, because records
+ * them overlap. A pad keeps its index and is never removed, because records
  * of the past name it.
  */
 #include <string.h>

@@ -13,8 +13,9 @@
  */
 #include "contract/policy/sun.h"
 
+#include "contract/sine.h"
+
 #define EPOCH_SECONDS UINT64_C(946728000)
-#define QUARTER_TURN (UINT32_C(1) << 30)
 
 enum {
 	ONE = 1 << 30,
@@ -54,24 +55,6 @@ static uint32_t angle_at(struct rotation rotation, int64_t second)
 	uint64_t since = (uint64_t)second - EPOCH_SECONDS;
 	return (uint32_t)((rotation.at_epoch + rotation.per_second * since) >>
 			  32);
-}
-
-/* Taylor's series up to the 11th power, in the first quarter of a turn. */
-static int64_t sine(uint32_t angle)
-{
-	uint64_t x = angle % (2 * QUARTER_TURN);
-	if (x > QUARTER_TURN)
-		x = 2 * QUARTER_TURN - x;
-
-	uint64_t square = x * x >> 30, sum = 3864;
-	sum = 172272 - (sum * square >> 30);
-	sum = 5026995 - (sum * square >> 30);
-	sum = 85569306 - (sum * square >> 30);
-	sum = 693598668 - (sum * square >> 30);
-	sum = 1686629713 - (sum * square >> 30);
-
-	int64_t size = (int64_t)(sum * x >> 30);
-	return angle < 2 * QUARTER_TURN ? size : -size;
 }
 
 static int64_t cosine(uint32_t angle)

@@ -5,9 +5,11 @@
 #include "contract/state/location.h"
 
 #include "base/check.h"
+#include "contract/state/former.h"
 #include "contract/state/mark.h"
 #include "contract/state/port.h"
 #include "contract/state/profile.h"
+#include "gen/table.h"
 
 void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	uint64_t longitude)
@@ -22,6 +24,32 @@ void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	set_u32(state, &self->latitude, (uint32_t)latitude);
 	set_u32(state, &self->longitude, (uint32_t)longitude);
 	mark_location(state, port);
+}
+
+const struct pad *location_far_pad(
+	const struct port *port, struct earth_point location)
+{
+	for (size_t i = 0; i < port->pad_count; i++) {
+		const struct pad_position *at = &port->pads[i].position;
+
+		if (at->is_known && !earth_is_within(EARTH_POINT(at), location,
+					    PAD_TO_PORT_CM_MAX))
+			return &port->pads[i];
+	}
+	return NULL;
+}
+
+void location_write_pad(struct op_context *context, const struct port *port,
+	const struct pad *pad)
+{
+	const struct pad_position *at = &pad->position;
+	struct op_set_pad_position op = {name_view(&port->name),
+		name_view(&pad->name), at->latitude, at->longitude,
+		at->elevation};
+	uint8_t body[FORMER_BYTES_MAX];
+	size_t size = op_set_pad_position_encode(body, sizeof(body), &op);
+
+	former_write_as(context, OP_SET_PAD_POSITION, view_of(body, size));
 }
 
 bool record_of_location(

@@ -5,10 +5,19 @@
 #ifndef PERCH_CONTRACT_STATE_LOCATION_H
 #define PERCH_CONTRACT_STATE_LOCATION_H
 
+#include "contract/contract.h"
+#include "contract/earth.h"
 #include "contract/state/layout.h"
 
 void location_set(struct state *state, uint32_t port, uint64_t latitude,
 	uint64_t longitude);
+/* Return a pad whose position is too far from this location of its port, or
+ * NULL. */
+const struct pad *location_far_pad(
+	const struct port *port, struct earth_point location);
+/* Write a pad's position to the receipt, as detail_former. */
+void location_write_pad(struct op_context *context, const struct port *port,
+	const struct pad *pad);
 /* False: the port with this number has no location. */
 bool record_of_location(const struct state *state, uint32_t number,
 	struct record_location *out);

@@ -55,6 +55,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_REMOVE_DEVICE] = "om..om.",
 	[OP_DESCRIBE_PORT] = "....om.",
 	[OP_SET_LOCATION] = "....om.",
+	[OP_SET_PAD_POSITION] = "....om.",
 	[OP_SET_LOCAL_TIME] = "....om.",
 	[OP_SET_HOURS] = "....om.",
 	[OP_SET_HOLIDAYS] = "....om.",

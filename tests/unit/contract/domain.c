@@ -581,6 +581,26 @@ static enum who write_locked_pad_tx(struct test_run *t)
 	return add_op_on(t, &at, next_op(t->fixture.memory.state, &at.id));
 }
 
+/* On such a day, move pads and ports around one spot. */
+static enum who write_position_tx(struct test_run *t)
+{
+	struct naive_entry at = {.port = draw(t, t->genesis->port_count)};
+	struct op_set_location location = {t->genesis->ports[at.port].name,
+		900000000 + 35970 * draw(t, 3), 0};
+	uint64_t choice = draw(t, 12);
+
+	if (choice > 3)
+		return write_locked_pad_tx(t);
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (choice == 0) {
+		ADD_OP(&t->builder, op_set_location, &location);
+		return some_signer(t, OP_SET_LOCATION, &at);
+	}
+	if (choice == 1)
+		at = some_entry(t);
+	return add_op_on(t, &at, OP_SET_PAD_POSITION);
+}
+
 /* Let many devices of a port stop one pad, and release it. */
 static enum who write_workers_tx(struct test_run *t)
 {
@@ -911,6 +931,30 @@ TEST(locked_pads)
 	printf("%zu operations, %zu locked, %zu beyond a share; blocks with a "
 	       "cleared emergency %zu, with a vacated landing %zu\n",
 		ops, counts[0], shares, cleared, recallable);
+}
+
+TEST(positions)
+{
+	uint64_t seed = test_seed("positions");
+	size_t ops = 0, stated = 0, far = 0, taken = 0;
+
+	if (test_protocol() < 3)
+		skip();
+	while (ops < ops_wanted(OPS / 30)) {
+		struct test_run *t = test_run_new(
+			seed++, test_protocol(), write_position_tx);
+
+		while (t->ops < 1000)
+			one_block(t);
+		ops += t->ops;
+		stated += t->kinds[OP_SET_PAD_POSITION];
+		far += t->codes[REFUSAL_FAR_FROM_PORT];
+		taken += t->codes[REFUSAL_POSITION_TAKEN];
+		test_run_free(t);
+	}
+	printf("%zu operations, %zu granted, %zu too far, %zu taken\n", ops,
+		stated, far, taken);
+	assert_true(stated > 0 && far > 0 && taken > 0);
 }
 
 TEST(workers)

@@ -64,6 +64,24 @@ TEST(prices)
 	assert_int_equal(violated_state_rule(), 20);
 }
 
+TEST(positions)
+{
+	uint32_t east;
+
+	assert_true(port_find(f->memory.state, view_text("east"), &east));
+	struct pad_position *at =
+		&f->memory.state->ports[east].pads[1].position;
+	at->is_known = true;
+	assert_int_equal(violated_state_rule(), 28);
+
+	at->is_known = false;
+	assert_int_equal(set_location(TOWER, "east", 0, 0), 0);
+	at->is_known = true;
+	assert_int_equal(violated_state_rule(), test_protocol() < 3 ? 28 : 0);
+	at->latitude = 36000;
+	assert_int_equal(violated_state_rule(), 28);
+}
+
 TEST(group)
 {
 	time_ms from = f->now + HOUR;

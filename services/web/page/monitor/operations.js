@@ -56,6 +56,7 @@ const OPERATIONS = {
   register_port: N_("registers a port:"),
   set_port: N_("changes a port:"),
   set_location: N_("sets a port's location:"),
+  set_pad_position: N_("changes a pad's position:"),
   set_notice: N_("sets a notice period:"),
   register_party: N_("registers a party"),
   set_party: N_("changes a party's quota or status"),

@@ -1,0 +1,37 @@
+/* contract/earth.h -- distances between positions, the same on every machine.
+ *
+ * The earth is a sphere here, which errs by 0.6 % at most. The integers add up
+ * to 4 cm. The formula needs no special case at 180 degrees or at the poles.
+ */
+#ifndef PERCH_CONTRACT_EARTH_H
+#define PERCH_CONTRACT_EARTH_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The limits of op_set_pad_position. */
+enum {
+	/* The old Tokyo datum is 400 to 500 m away from WGS 84. */
+	PAD_TO_PORT_CM_MAX = 40000,
+	PAD_TO_PAD_CM_MIN = 100,
+	/* A wallet takes a landing near a pad for a landing on that pad. So a
+	 * port must not be able to claim the place of another port's pad. */
+	PAD_TO_FOREIGN_PAD_CM_MIN = 4000,
+	/* Further from a port's location, no pad of that port is too near. The
+	 * extra metre covers the rounding. */
+	PORT_REACH_CM = PAD_TO_PORT_CM_MAX + PAD_TO_FOREIGN_PAD_CM_MIN + 100,
+};
+
+/* The units are those of contract.cddl. */
+struct earth_point {
+	uint64_t latitude, longitude;
+};
+/* Make a point from any struct that has these two members. */
+#define EARTH_POINT(at) ((struct earth_point){(at)->latitude, (at)->longitude})
+
+/* Return the length of the straight line between two points at sea level. */
+uint64_t earth_distance_cm(struct earth_point a, struct earth_point b);
+/* True if that distance is `cm` or less. This is fast for distant points. */
+bool earth_is_within(struct earth_point a, struct earth_point b, uint32_t cm);
+
+#endif

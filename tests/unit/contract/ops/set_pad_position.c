@@ -1,0 +1,185 @@
+/* tests/unit/contract/ops/set_pad_position.c -- a pad is near its port, and
+ * alone on its spot. */
+#include "unit/contract/pads_fixture.h"
+#include "unit/fixtures/policy_ops.h"
+
+/* Haneda. A metre north is 89.93 units. */
+#define LATITUDE UINT64_C(1255494000)
+#define LONGITUDE UINT64_C(3197798000)
+
+static uint64_t north(double metres)
+{
+	return (uint64_t)((double)LATITUDE + metres * 89.932);
+}
+
+static struct op_set_pad_position position_op(
+	const char *port, const char *pad, double north_m)
+{
+	return (struct op_set_pad_position){view_text(port), view_text(pad),
+		north(north_m), LONGITUDE, 10050};
+}
+
+static uint64_t position_with(
+	enum who who, const struct op_set_pad_position *op)
+{
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_set_pad_position, op);
+	return submit_authority_op();
+}
+
+static uint64_t put_pad(
+	enum who who, const char *port, const char *pad, double north_m)
+{
+	struct op_set_pad_position op = position_op(port, pad, north_m);
+
+	return position_with(who, &op);
+}
+
+static uint64_t remove_position(enum who who, const char *port, const char *pad)
+{
+	struct op_set_pad_position op = position_op(port, pad, 9999);
+
+	op.remove = 1;
+	return position_with(who, &op);
+}
+
+static uint64_t put_port(enum who who, const char *port, double north_m)
+{
+	return set_location(who, port, north(north_m), LONGITUDE);
+}
+
+/* Check the pad and the position that the last receipt has. */
+static void assert_names(const char *port, const char *pad, double north_m)
+{
+	struct op_set_pad_position op;
+	struct detail_former detail;
+
+	assert_int_equal(
+		detail_former_decode(&detail, f->result.receipt.ops[0].details),
+		ERR_OK);
+	assert_int_equal(detail.former.kind, OP_SET_PAD_POSITION);
+	assert_int_equal(
+		op_set_pad_position_decode(&op, detail.former.body), ERR_OK);
+	assert_true(view_equal(op.port, view_text(port)));
+	assert_true(view_equal(op.pad, view_text(pad)));
+	assert_int_equal(op.latitude, north(north_m));
+}
+
+static void locate_east(void)
+{
+	needs_version_3();
+	GRANT(put_port(TOWER, "east", 0));
+}
+
+TEST(a_position_is_for_the_own_port)
+{
+	needs_version_3();
+	assert_int_equal(put_pad(TOWER, "east", "z", 0), REFUSAL_UNKNOWN_PAD);
+	assert_int_equal(
+		put_pad(WEST_TOWER, "east", "a", 0), REFUSAL_NOT_CONTROLLER);
+	assert_int_equal(put_pad(TOWER, "east", "a", 0), REFUSAL_NO_LOCATION);
+	GRANT(remove_position(TOWER, "east", "a"));
+}
+
+TEST(a_position_outlasts_a_snapshot)
+{
+	locate_east();
+	GRANT(put_pad(TOWER, "east", "a", 10));
+	assert_int_equal(f->result.receipt.ops[0].details.size, 0);
+	GRANT(put_pad(TOWER, "east", "a", 20));
+	assert_names("east", "a", 10);
+
+	reload();
+	struct record_pad pad = pad_named("east", "a");
+	assert_int_equal(pad.position_count, 1);
+	assert_int_equal(pad.position->latitude, north(20));
+	assert_int_equal(pad.position->longitude, LONGITUDE);
+	assert_int_equal(pad.position->elevation, 10050);
+	assert_int_equal(pad_named("east", "b").position_count, 0);
+
+	GRANT(remove_position(TOWER, "east", "a"));
+	assert_names("east", "a", 20);
+	assert_int_equal(pad_named("east", "a").position_count, 0);
+}
+
+TEST(a_pad_is_within_400_m_of_its_port)
+{
+	locate_east();
+	assert_int_equal(
+		put_pad(TOWER, "east", "a", 400.1), REFUSAL_FAR_FROM_PORT);
+	assert_int_equal(
+		put_pad(AUTHORITY, "east", "a", -400.1), REFUSAL_FAR_FROM_PORT);
+	GRANT(put_pad(TOWER, "east", "a", 399.9));
+
+	/* The location cannot leave the pad behind. */
+	assert_int_equal(
+		put_port(AUTHORITY, "east", -1), REFUSAL_FAR_FROM_PORT);
+	assert_names("east", "a", 399.9);
+	GRANT(put_port(TOWER, "east", 799));
+	GRANT(remove_position(TOWER, "east", "a"));
+	GRANT(put_port(TOWER, "east", 9000));
+}
+
+TEST(two_pads_of_a_port_are_1_m_apart)
+{
+	locate_east();
+	GRANT(put_pad(TOWER, "east", "a", 0));
+	assert_int_equal(
+		put_pad(AUTHORITY, "east", "b", 0.9), REFUSAL_POSITION_TAKEN);
+	assert_names("east", "a", 0);
+	GRANT(put_pad(TOWER, "east", "b", 1.1));
+	GRANT(put_pad(TOWER, "east", "a", -0.5));
+}
+
+/* The two locations are as far apart as such pads allow. */
+TEST(only_the_authority_puts_a_pad_beside_another_port)
+{
+	locate_east();
+	GRANT(put_port(WEST_TOWER, "west", 839));
+	GRANT(put_pad(TOWER, "east", "a", 399.9));
+
+	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 439.8),
+		REFUSAL_POSITION_TAKEN);
+	assert_names("east", "a", 399.9);
+	GRANT(put_pad(WEST_TOWER, "west", "b", 440));
+	GRANT(put_pad(AUTHORITY, "west", "b", 439.1));
+
+	/* The owner keeps that spot, and can correct its elevation. */
+	struct op_set_pad_position op = position_op("west", "b", 439.1);
+	op.elevation++;
+	GRANT(position_with(WEST_TOWER, &op));
+	assert_int_equal(pad_named("west", "b").position->elevation, 10051);
+	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 439.2),
+		REFUSAL_POSITION_TAKEN);
+}
+
+TEST(a_locked_pad_does_not_move)
+{
+	locate_east();
+	GRANT(put_pad(TOWER, "east", "a", 0));
+	struct id landing = approach_east();
+	struct op_set_pad_position higher = position_op("east", "a", 0);
+
+	higher.elevation++;
+	GRANT(put_pad(TOWER, "east", "a", 0));
+	GRANT(put_pad(TOWER, "east", "b", 30));
+	assert_int_equal(position_with(TOWER, &higher), REFUSAL_LOCKED);
+	assert_int_equal(remove_position(TOWER, "east", "a"), REFUSAL_LOCKED);
+	assert_int_equal(put_pad(AUTHORITY, "east", "a", 5), REFUSAL_LOCKED);
+
+	/* A port that never reports cannot keep a false position. */
+	GRANT(revoke_clearance(AUTHORITY, &landing));
+	assert_int_equal(put_pad(TOWER, "east", "a", 5), REFUSAL_LOCKED);
+	GRANT(put_pad(AUTHORITY, "east", "a", 5));
+
+	GRANT(unused(TOWER, "east", "a", ""));
+	GRANT(put_pad(TOWER, "east", "a", 0));
+}
+
+TEST(no_pad_has_a_position_before_version_3)
+{
+	restart_in_version_2();
+	GRANT(put_port(TOWER, "east", 0));
+	assert_int_equal(put_pad(TOWER, "east", "a", 0), REFUSAL_MALFORMED);
+	raise_to_version_3();
+	GRANT(put_pad(TOWER, "east", "a", 0));
+}
