@@ -7,7 +7,7 @@ set(verifier_sources
 	base/base45 base/check base/err base/hex base/view base/windows
 	client/clearance client/clearance_text client/convert client/members
 	config/duration config/engine_names config/genesis config/member_changes
-	config/zpl contract/cause contract/clearance_file
+	config/zpl contract/cause contract/clearance_file contract/earth
 	contract/governance/node_change
 	contract/governance/protocol contract/refusal crypto/crypto
 	crypto/ed25519 crypto/merkle inet/endpoint inet/ip

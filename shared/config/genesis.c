@@ -14,12 +14,14 @@
 #include "config/duration.h"
 #include "config/engine_names.h"
 #include "config/zpl.h"
+#include "contract/earth.h"
 #include "contract/limits.h"
 #include "inet/endpoint.h"
 #include "ledger/block.h"
 #include "po/po.h"
 
 enum { QUOTA_DEFAULT = 100 }; /* pad-hours */
+enum { POSITIONS_SINCE = 3 }; /* the protocol version */
 
 /* The file that is being read, and the current position in it. */
 struct genesis_reader {
@@ -170,30 +172,57 @@ static bool read_time(
 	       refuse(reader, "expected a time like 2026-01-31T08:30:00Z");
 }
 
-/* Read a latitude or longitude from -limit to limit, in the units of
- * record_location. Digits after the seventh are ignored. This uses no floating
- * point, because all nodes must get the same result. */
-static bool read_degrees(struct genesis_reader *reader, const char *text,
-	uint64_t limit, uint64_t *out)
+/* Read a number like -43.5, with `unit` for 1. Digits below that are ignored.
+ * This uses no floating point, because all nodes must get the same result. */
+static bool parse_decimal(
+	const char *text, size_t digits_max, int64_t unit, int64_t *out)
 {
-	const uint64_t unit = 10000000;
 	bool is_negative = *text == '-';
 	const char *start = text + is_negative;
 	const char *at = start + strspn(start, "0123456789");
-	uint64_t value = strtoull(start, NULL, 10) * unit;
-	bool is_whole = at > start && at - start <= 3;
 
+	if (at == start || (size_t)(at - start) > digits_max)
+		return false;
+
+	int64_t value = strtoll(start, NULL, 10) * unit;
 	if (*at == '.') {
-		for (uint64_t digit = unit / 10; *++at >= '0' && *at <= '9';
+		for (int64_t digit = unit / 10; *++at >= '0' && *at <= '9';
 			digit /= 10)
-			value += digit * (uint64_t)(*at - '0');
+			value += digit * (*at - '0');
 	}
+	*out = is_negative ? -value : value;
+	return *at == '\0';
+}
 
-	if (!is_whole || *at != '\0' || value > limit * unit)
+/* Read a latitude or longitude from -limit to limit, in the units of
+ * record_location. */
+static bool read_degrees(struct genesis_reader *reader, const char *text,
+	int64_t limit, uint64_t *out)
+{
+	const int64_t unit = 10000000;
+	int64_t value;
+
+	if (!parse_decimal(text, 3, unit, &value) || value < -limit * unit ||
+		value > limit * unit)
 		return refuse(reader,
 			"expected degrees like 35.5494 or -43; a "
 			"latitude is up to 90, a longitude up to 180");
-	*out = is_negative ? limit * unit - value : limit * unit + value;
+	*out = (uint64_t)(limit * unit + value);
+	return true;
+}
+
+/* Read metres above the sea, in the unit of record_position. */
+static bool read_elevation(
+	struct genesis_reader *reader, const char *text, uint64_t *out)
+{
+	enum { LOWEST_DM = -10000, HIGHEST_DM = 90000 };
+	int64_t dm;
+
+	if (!parse_decimal(text, 4, 10, &dm) || dm < LOWEST_DM ||
+		dm > HIGHEST_DM)
+		return refuse(reader, "expected metres above mean sea level "
+				      "like 12.5, from -1000 to 9000");
+	*out = (uint64_t)(dm - LOWEST_DM);
 	return true;
 }
 
@@ -449,6 +478,28 @@ static bool read_node(struct genesis_reader *reader, const struct zpl *entry)
 		&(struct record_party){.key = node->key, .role = ROLE_NODE});
 }
 
+#define PAD_SETTINGS                                                           \
+	"unknown setting; a pad takes only group = NAME, latitude, longitude " \
+	"and elevation"
+
+static bool read_pad_item(
+	struct genesis_reader *reader, const struct zpl *item, void *to)
+{
+	struct record_pad *pad = to;
+	const char *name = item->name, *text = item->value;
+
+	if (streq(name, "group"))
+		return read_name(reader, text, &pad->group);
+	if (streq(name, "latitude"))
+		return read_degrees(reader, text, 90, &pad->position->latitude);
+	if (streq(name, "longitude"))
+		return read_degrees(
+			reader, text, 180, &pad->position->longitude);
+	if (streq(name, "elevation"))
+		return read_elevation(reader, text, &pad->position->elevation);
+	return refuse(reader, PAD_SETTINGS);
+}
+
 static bool read_pad(
 	struct genesis_reader *reader, const struct zpl *entry, void *to)
 {
@@ -462,13 +513,18 @@ static bool read_pad(
 		return false;
 	pad->group = pad->name;
 
-	const struct zpl *item = entry->child;
-	if (item == NULL && *entry->value == '\0')
-		return true;
-	if (item == NULL || !streq(item->name, "group") || item->next != NULL)
-		return refuse(reader,
-			"unknown setting; a pad takes only group = NAME");
-	return read_name(reader, item->value, &pad->group);
+	if (entry->child == NULL && *entry->value != '\0')
+		return refuse(reader, PAD_SETTINGS);
+	if (!read_items(reader, entry, read_pad_item, pad))
+		return false;
+
+	int numbers = (zpl_find(entry, "latitude") != NULL) +
+		      (zpl_find(entry, "longitude") != NULL) +
+		      (zpl_find(entry, "elevation") != NULL);
+	pad->position_count = numbers > 0;
+	return numbers == 0 || numbers == 3 ||
+	       refuse(reader,
+		       "give latitude, longitude and elevation, or none");
 }
 
 static bool read_port_item(
@@ -661,6 +717,83 @@ static bool check_limits(struct genesis_reader *reader)
 		       "the genesis has more operators; raise this limit");
 }
 
+/* Return one of the first `count` pads of a port that is less than `cm` from a
+ * point, or NULL. */
+static const struct record_pad *find_near_pad(const struct record_port *port,
+	size_t count, struct earth_point point, uint32_t cm)
+{
+	for (size_t i = 0; i < count; i++) {
+		const struct record_pad *pad = &port->pads[i];
+
+		if (pad->position_count > 0 &&
+			earth_is_within(
+				point, EARTH_POINT(pad->position), cm - 1))
+			return pad;
+	}
+	return NULL;
+}
+
+/* Check a position as op_set_pad_position does for a port, against the pads
+ * before it. Return the cause of a refusal, or NULL. */
+static const char *check_position(
+	const struct genesis *genesis, size_t port, size_t pad)
+{
+	const struct record_port *own = &genesis->ports[port];
+	const struct record_location *location = &genesis->locations[port];
+	struct earth_point point = EARTH_POINT(own->pads[pad].position);
+
+	if (genesis->protocol_version < POSITIONS_SINCE)
+		return N_("a pad's position needs protocol version 3; raise "
+			  "the version, or remove the position");
+	if (location->port.size == 0)
+		return "a pad's position needs the port's latitude and "
+		       "longitude; add them";
+	if (!earth_is_within(point, EARTH_POINT(location), PAD_TO_PORT_CM_MAX))
+		return N_("a pad is within 400 m of its port's location; "
+			  "check both on a map, and correct the wrong one");
+	if (find_near_pad(own, pad, point, PAD_TO_PAD_CM_MIN) != NULL)
+		return N_("an earlier pad of this port is less than 1 m away; "
+			  "give each pad its own position");
+
+	for (size_t i = 0; i < port; i++) {
+		const struct record_port *other = &genesis->ports[i];
+
+		if (earth_is_within(point, EARTH_POINT(&genesis->locations[i]),
+			    PORT_REACH_CM) &&
+			find_near_pad(other, other->pads_count, point,
+				PAD_TO_FOREIGN_PAD_CM_MIN) != NULL)
+			return N_("a pad of an earlier port is less than 40 m "
+				  "away; if that is right, let the authority "
+				  "set this position later");
+	}
+	return NULL;
+}
+
+static bool check_positions(struct genesis_reader *reader)
+{
+	const struct genesis *out = reader->out;
+
+	for (size_t i = 0; i < out->port_count; i++) {
+		const struct record_port *port = &out->ports[i];
+
+		for (size_t k = 0; k < port->pads_count; k++) {
+			const char *cause = port->pads[k].position_count > 0
+						    ? check_position(out, i, k)
+						    : NULL;
+			if (cause == NULL)
+				continue;
+
+			/* The names are C strings: see copy_text. */
+			enter(reader, "ports");
+			enter(reader, (const char *)port->name.data);
+			enter(reader, "pads");
+			return refuse_below(reader,
+				(const char *)port->pads[k].name.data, cause);
+		}
+	}
+	return true;
+}
+
 static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 {
 	struct genesis *out = reader->out;
@@ -678,7 +811,8 @@ static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
 	return check_max_faulty(reader) && check_approvals(reader) &&
-	       check_limits(reader);
+	       check_limits(reader) &&
+	       (reader->is_client || check_positions(reader));
 }
 
 /* Read and free the tree of a genesis. */

@@ -403,6 +403,72 @@ TEST(without_chains_and_proof_of_work)
 	genesis_free(&genesis);
 }
 
+#define AT_PORT(north) "        latitude = " north "\n        longitude = -1\n"
+#define AT_PAD(north, elevation)                                               \
+	"                latitude = " north                                    \
+	"\n                longitude = -1\n"                                   \
+	"                elevation = " elevation "\n"
+
+/* Load a genesis whose last pad, B of the second port, has these settings. */
+static const char *load_position(unsigned version, const char *settings)
+{
+	static char why[GENESIS_WHY];
+	char pattern[TEXT_MAX];
+
+	snprintf(pattern, sizeof(pattern),
+		"perch\n    name = demo\n    time = 1000\n"
+		"    protocol-version = %u\n"
+		"nodes\n    one\n        key = $1\n"
+		"        request = tcp://127.0.0.1:1\n"
+		"        publish = tcp://127.0.0.1:2\n"
+		"        peer = tcp://127.0.0.1:3\n"
+		"ports\n"
+		"    p\n        controller = $3\n%s        pads\n            "
+		"A\n%s"
+		"    q\n        controller = $4\n%s        pads\n            "
+		"A\n%s"
+		"            B\n%s",
+		version, AT_PORT("0.0035"), AT_PAD("0.002", "1"), AT_PORT("0"),
+		AT_PAD("0", "1"), settings);
+	return load_pattern(pattern, why) == ERR_OK ? "loads" : why;
+}
+
+TEST(positions_of_pads)
+{
+	static const struct {
+		unsigned version;
+		const char *settings, *words;
+	} cases[] = {
+		{3, "", "loads"},
+		{2, "", "p/pads/A: a pad's position needs protocol version 3"},
+		{3, AT_PAD("-0.0036", "1"), "q/pads/B: a pad is within 400 m"},
+		{3, AT_PAD("0.000008", "1"), "q/pads/B: an earlier pad of"},
+		{3, AT_PAD("0.0017", "1"),
+			"q/pads/B: a pad of an earlier port"},
+		{3, AT_PAD("0.001", "9000.1"), "B/elevation: expected metres"},
+		{3, AT_PAD("0.001", "5m"), "B/elevation: expected metres"},
+		{3, "                elevation = 5\n", "B: give latitude,"},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		const char *why =
+			load_position(cases[i].version, cases[i].settings);
+
+		if (strstr(why, cases[i].words) == NULL)
+			fail_msg("%s\nis not said in\n%s", cases[i].words, why);
+		genesis_free(&genesis);
+	}
+
+	assert_string_equal(
+		load_position(3, AT_PAD("0.0016", "-2.5")), "loads");
+	const struct record_pad *pad = &genesis.ports[1].pads[1];
+	assert_int_equal(pad->position_count, 1);
+	assert_int_equal(pad->position->latitude, 900016000);
+	assert_int_equal(pad->position->longitude, 1790000000);
+	assert_int_equal(pad->position->elevation, 9975);
+	genesis_free(&genesis);
+}
+
 TEST(a_key_of_small_order_is_refused)
 {
 	char text[TEXT_MAX];
