@@ -73,19 +73,31 @@ static void warn_of_misfit(
 			location_misfit_text(wallet, longitude, offset));
 }
 
+bool location_ask_offset(
+	struct wallet *wallet, const char *port, unsigned *offset)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	if (!lookup_can_ask(wallet) ||
+		perch_ask_policy(wallet->client, port, &request) != PERCH_OK ||
+		!wallet_wait(wallet, request, &event) ||
+		event.type != PERCH_EVENT_POLICY ||
+		!event.policy->policy.has_local_time)
+		return false;
+	*offset = event.policy->policy.offset;
+	return true;
+}
+
 void location_check_at(struct wallet *wallet, const char *port)
 {
 	const char *text = wallet_text(wallet, "at");
-	struct perch_event event;
-	uint64_t request;
+	unsigned offset;
 	double at[2];
 
-	if (text != NULL && parse_at(at, text) && lookup_can_ask(wallet) &&
-		perch_ask_policy(wallet->client, port, &request) == PERCH_OK &&
-		wallet_wait(wallet, request, &event) &&
-		event.type == PERCH_EVENT_POLICY &&
-		event.policy->policy.has_local_time)
-		warn_of_misfit(wallet, at[1], event.policy->policy.offset);
+	if (text != NULL && parse_at(at, text) &&
+		location_ask_offset(wallet, port, &offset))
+		warn_of_misfit(wallet, at[1], offset);
 }
 
 const struct perch_location *location_of_first(const struct perch_ports *ports)
@@ -97,8 +109,8 @@ const struct perch_location *location_of_first(const struct perch_ports *ports)
 		       : NULL;
 }
 
-void location_check_offset(
-	struct wallet *wallet, const char *port, unsigned offset)
+enum location_answer location_ask(
+	struct wallet *wallet, const char *port, struct perch_location *out)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -107,10 +119,23 @@ void location_check_offset(
 		perch_ports_after(wallet->client, port, 0, &request) !=
 			PERCH_OK ||
 		!wallet_wait(wallet, request, &event) ||
-		event.type != PERCH_EVENT_PORTS)
-		return;
+		event.type != PERCH_EVENT_PORTS ||
+		event.ports->ports_count == 0 ||
+		strcmp(event.ports->ports[0].name, port) != 0)
+		return LOCATION_UNKNOWN;
 
 	const struct perch_location *at = location_of_first(event.ports);
-	if (at != NULL && strcmp(at->port, port) == 0)
-		warn_of_misfit(wallet, at->longitude, offset);
+	if (at == NULL)
+		return LOCATION_NONE;
+	*out = *at;
+	return LOCATION_FOUND;
+}
+
+void location_check_offset(
+	struct wallet *wallet, const char *port, unsigned offset)
+{
+	struct perch_location at;
+
+	if (location_ask(wallet, port, &at) == LOCATION_FOUND)
+		warn_of_misfit(wallet, at.longitude, offset);
 }

@@ -18,6 +18,17 @@ bool location_fits_offset(double longitude, unsigned offset);
 const char *location_misfit_text(
 	const struct wallet *wallet, double longitude, unsigned offset);
 
+enum location_answer {
+	LOCATION_UNKNOWN, /* no evaluator answers, or it has no such port */
+	LOCATION_NONE,
+	LOCATION_FOUND,
+};
+enum location_answer location_ask(
+	struct wallet *wallet, const char *port, struct perch_location *out);
+/* False: the port has no local time, or no evaluator answers. */
+bool location_ask_offset(
+	struct wallet *wallet, const char *port, unsigned *offset);
+
 /* Warn if --at does not fit the port's clock, or a new offset its location.
  * Both check nothing unless an evaluator answers within seconds. */
 void location_check_at(struct wallet *wallet, const char *port);

@@ -15,6 +15,8 @@
 #include "consensus/member.h"
 #include "crypto/crypto.h"
 #include "po/po.h"
+#include "sheet/coordinates.h"
+#include "sheet/pad_position.h"
 
 #define TEXT(roster, text) po_text((roster)->is_japanese, text)
 
@@ -49,6 +51,8 @@ const struct roster_role roster_roles[ROSTER_KINDS] = {
 		"page view"},
 	[ROSTER_OBSERVER] = {"observer", "observers", .options = PARTY_OPTIONS,
 		.example = "observer desk"},
+	[ROSTER_PAD] = {"pad", .options = " at= elevation=",
+		.example = "pad haneda/A at=35.549612,139.779834 elevation=5"},
 };
 
 bool roster_refuse(struct roster *roster, const char *format, ...)
@@ -77,6 +81,20 @@ size_t roster_count(const struct roster *roster, enum roster_kind kind)
 	for (size_t i = 0; i < roster->count; i++)
 		count += roster->parties[i].kind == kind;
 	return count;
+}
+
+const struct roster_pad *roster_find_pad(
+	const struct roster *roster, const char *port, const struct view *pad)
+{
+	for (size_t i = 0; i < roster->pad_count; i++) {
+		const struct roster_pad *each = &roster->pads[i];
+
+		if (strcmp(each->port, port) == 0 &&
+			(pad == NULL ||
+				view_equal(view_text(each->name), *pad)))
+			return each;
+	}
+	return NULL;
 }
 
 const struct roster_entry *roster_evaluator(
@@ -353,6 +371,9 @@ static bool read_option(
 		entry->machine = value;
 		return check_name(roster, value);
 	}
+	if (entry->kind == ROSTER_PAD)
+		return true; /* read_pad has the better messages */
+
 	const char *example = check_value(name, value);
 	return example == NULL ||
 	       roster_refuse(roster,
@@ -454,6 +475,59 @@ static bool add_entry(struct roster *roster, const struct roster_entry *entry)
 	       roster_take_key(roster, added, key);
 }
 
+static bool add_pad(struct roster *roster, const struct roster_pad *pad)
+{
+	struct view name = view_text(pad->name);
+	const struct roster_pad *old =
+		roster_find_pad(roster, pad->port, &name);
+
+	if (old != NULL)
+		return roster_refuse(roster,
+			TEXT(roster, "line %zu has the position of this pad "
+				     "already; remove one"),
+			old->line);
+	if (roster->pad_count == ROSTER_PADS_MAX)
+		return roster_refuse(roster,
+			TEXT(roster,
+				"a list has at most %d positions; set the "
+				"others later with `perch-wallet set-pad`"),
+			ROSTER_PADS_MAX);
+	roster->pads[roster->pad_count++] = *pad;
+	return true;
+}
+
+/* Read what follows the word `pad`. `rest` is the state of strtok_r. */
+static bool read_pad(struct roster *roster, char **rest)
+{
+	struct roster_entry entry = {.kind = ROSTER_PAD};
+	char *word = strtok_r(NULL, " \t", rest);
+	char *slash = word != NULL ? strchr(word, '/') : NULL;
+
+	if (slash == NULL)
+		return refuse_short_line(roster, ROSTER_PAD);
+	*slash = '\0';
+	struct roster_pad pad = {roster->line, word, slash + 1};
+	if (!check_name(roster, pad.port) || !check_name(roster, pad.name))
+		return false;
+	while ((word = strtok_r(NULL, " \t", rest)) != NULL) {
+		if (!read_option(roster, &entry, word))
+			return false;
+	}
+
+	const char *at = roster_option(&entry, "at");
+	if (at == NULL)
+		return refuse_short_line(roster, ROSTER_PAD);
+	const char *why = pad_position_read(&pad.position, at);
+	if (why != NULL)
+		return roster_refuse(roster, "at=: %s", TEXT(roster, why));
+	why = pad_position_read_elevation(
+		&pad.position, roster_option(&entry, "elevation"));
+	if (why != NULL)
+		return roster_refuse(
+			roster, "elevation=: %s", TEXT(roster, why));
+	return add_pad(roster, &pad);
+}
+
 static bool read_line(struct roster *roster, char *line)
 {
 	struct roster_entry entry = {.line = roster->line};
@@ -466,10 +540,13 @@ static bool read_line(struct roster *roster, char *line)
 		entry.kind++;
 	if (entry.kind == ROSTER_KINDS)
 		return roster_refuse(roster,
-			TEXT(roster, "\"%s\" is unknown; begin a line with "
-				     "network, node, evaluator, port, page, "
-				     "operator, observer or authority"),
+			TEXT(roster,
+				"\"%s\" is unknown; begin a line with "
+				"network, node, evaluator, port, pad, page, "
+				"operator, observer or authority"),
 			shown(word));
+	if (entry.kind == ROSTER_PAD)
+		return read_pad(roster, &rest);
 
 	const struct roster_role *role = &roster_roles[entry.kind];
 	word = strtok_r(NULL, " \t", &rest);
@@ -566,6 +643,53 @@ static bool check_evaluators(struct roster *roster)
 	return true;
 }
 
+/* True if a list like "A/north,B" has this pad. */
+static bool lists_pad(const char *list, const char *pad)
+{
+	for (const char *at = list;; at++) {
+		if (view_equal(view_of(at, strcspn(at, ",/")), view_text(pad)))
+			return true;
+		at = strchr(at, ',');
+		if (at == NULL)
+			return false;
+	}
+}
+
+/* The reader of the genesis checks the distances between the pads. */
+static bool check_pad(struct roster *roster, const struct roster_pad *pad)
+{
+	const struct roster_entry *port = NULL;
+
+	roster->line = pad->line;
+	for (size_t i = 0; i < roster->count; i++) {
+		if (roster->parties[i].kind == ROSTER_PORT &&
+			strcmp(roster->parties[i].name, pad->port) == 0)
+			port = &roster->parties[i];
+	}
+	if (port == NULL || !lists_pad(roster_option(port, "pads"), pad->name))
+		return roster_refuse(roster,
+			TEXT(roster, "no port has this pad; check the names, "
+				     "or add a line like \"port %s pads=%s\""),
+			shown(pad->port), shown(pad->name));
+
+	const char *text = roster_option(port, "at");
+	const struct perch_pad_position *first =
+		&roster_find_pad(roster, pad->port, NULL)->position;
+	double at[2] = {first->latitude, first->longitude};
+	if (text != NULL && !coordinates_parse(at, text))
+		return true; /* the reader of the genesis refuses it */
+
+	struct perch_location location = {
+		.latitude = at[0], .longitude = at[1]};
+	const char *why = pad_position_check(&pad->position, &location);
+	return why == NULL ||
+	       roster_refuse(roster,
+		       TEXT(roster, "the pad is %.0f m from its port at "
+				    "%.7f,%.7f: %s"),
+		       pad_position_distance(&pad->position, &location), at[0],
+		       at[1], TEXT(roster, why));
+}
+
 static bool check_whole(struct roster *roster)
 {
 	const char *engine = roster_option(&roster->network, "engine");
@@ -590,6 +714,10 @@ static bool check_whole(struct roster *roster)
 			roster_roles[missing].example);
 	if (!check_evaluators(roster))
 		return false;
+	for (size_t i = 0; i < roster->pad_count; i++) {
+		if (!check_pad(roster, &roster->pads[i]))
+			return false;
+	}
 
 	roster->line = roster->network.line;
 	return engine == NULL || strcmp(engine, "bft") != 0 ||
@@ -606,7 +734,7 @@ bool roster_read(
 {
 	roster->is_japanese = is_japanese;
 	roster->network = (struct roster_entry){0};
-	roster->line = roster->count = 0;
+	roster->line = roster->count = roster->pad_count = 0;
 	if (windows_is_utf16(view_of(text, size)))
 		return roster_refuse(roster, "%s", TEXT(roster, WINDOWS_UTF16));
 	size = windows_clean(text, size);

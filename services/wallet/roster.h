@@ -8,6 +8,7 @@
 #ifndef PERCH_WALLET_ROSTER_H
 #define PERCH_WALLET_ROSTER_H
 
+#include <perch/records.h>
 #include <stdio.h>
 
 #include "contract/genesis.h"
@@ -25,6 +26,7 @@ enum roster_kind {
 	ROSTER_EVALUATOR,
 	ROSTER_PAGE,
 	ROSTER_OBSERVER,
+	ROSTER_PAD, /* no party: the position of a port's pad */
 	ROSTER_KINDS
 };
 
@@ -57,6 +59,14 @@ struct roster_entry {
 	struct key key; /* zero until it is known */
 };
 
+/* A line that states where a pad is. */
+struct roster_pad {
+	size_t line;
+	const char *port, *name;
+	struct perch_pad_position position;
+};
+enum { ROSTER_PADS_MAX = 4096 };
+
 /* A function that returns false has put the cause and the fix into `why`. */
 struct roster {
 	bool is_japanese;
@@ -65,6 +75,8 @@ struct roster {
 	struct roster_entry network;
 	size_t count;
 	struct roster_entry parties[GENESIS_PARTIES_MAX];
+	size_t pad_count;
+	struct roster_pad pads[ROSTER_PADS_MAX];
 };
 
 /* The settings that decide which faults a network withstands. */
@@ -84,6 +96,10 @@ bool roster_read(
 /* Return the value of an option, or NULL. */
 const char *roster_option(const struct roster_entry *entry, const char *name);
 size_t roster_count(const struct roster *roster, enum roster_kind kind);
+/* Return the position of a port's pad, or with `pad` NULL the first one that
+ * the list has for this port. NULL: there is none. */
+const struct roster_pad *roster_find_pad(
+	const struct roster *roster, const char *port, const struct view *pad);
 /* Return the evaluator that a party must reach: the one on its machine, or else
  * the first one. NULL: there is none, or the party asks none. */
 const struct roster_entry *roster_evaluator(
@@ -115,6 +131,8 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now);
 /* Read this genesis as every program will, and get the network id. */
 bool roster_check_genesis(
 	struct roster *roster, struct view text, struct hash *id);
+/* Write each pad's position in degrees, for people to check. */
+void roster_write_positions(FILE *file, const struct roster *roster);
 void roster_write_settings(FILE *file, const struct roster *roster,
 	const struct roster_entry *entry);
 

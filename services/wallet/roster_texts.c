@@ -20,22 +20,48 @@ static const char *key_text(
 
 /* ---- the genesis ---- */
 
-static void write_pads(FILE *file, const char *at)
+static void write_degrees_of(
+	FILE *file, int indent, const struct roster_pad *pad)
+{
+	fprintf(file, "%*slatitude = %.7f\n%*slongitude = %.7f\n", indent, "",
+		pad->position.latitude, indent, "", pad->position.longitude);
+}
+
+static void write_pads(FILE *file, const struct roster *roster,
+	const char *port, const char *at)
 {
 	fprintf(file, "        pads\n");
 	for (bool is_group = false;; is_group = *at++ == '/') {
-		int size = (int)strcspn(at, ",/");
+		struct view name = view_of(at, strcspn(at, ",/"));
+		const struct roster_pad *pad =
+			is_group ? NULL : roster_find_pad(roster, port, &name);
 
 		fprintf(file, "            %s%.*s\n",
-			is_group ? "    group = " : "", size, at);
-		at += size;
+			is_group ? "    group = " : "", (int)name.size, at);
+		if (pad != NULL) {
+			write_degrees_of(file, 16, pad);
+			fprintf(file, "                elevation = %.1f\n",
+				pad->position.elevation);
+		}
+		at += name.size;
 		if (*at == '\0')
 			return;
 	}
 }
 
+/* Return the pad whose position is its port's location, because the port's line
+ * has none; or NULL. */
+static const struct roster_pad *locating_pad(
+	const struct roster *roster, const struct roster_entry *entry)
+{
+	return entry->kind == ROSTER_PORT && roster_option(entry, "at") == NULL
+		       ? roster_find_pad(roster, entry->name, NULL)
+		       : NULL;
+}
+
 /* Write the options that belong to the genesis. */
-static void write_options(FILE *file, const struct roster_entry *entry)
+static void write_options(FILE *file, const struct roster *roster,
+	const struct roster_entry *entry)
 {
 	const char *indent = entry->kind == ROSTER_NETWORK ? "" : "    ";
 
@@ -45,7 +71,7 @@ static void write_options(FILE *file, const struct roster_entry *entry)
 		int first = (int)strcspn(value, ",");
 
 		if (strcmp(name, "pads") == 0)
-			write_pads(file, value);
+			write_pads(file, roster, entry->name, value);
 		else if (strcmp(name, "at") == 0)
 			fprintf(file,
 				"        latitude = %.*s\n"
@@ -58,7 +84,8 @@ static void write_options(FILE *file, const struct roster_entry *entry)
 	}
 }
 
-static void write_party(FILE *file, const struct roster_entry *entry)
+static void write_party(FILE *file, const struct roster *roster,
+	const struct roster_entry *entry)
 {
 	static const char *const sockets[] = {"request", "publish", "peer"};
 	char key[2 * KEY_SIZE + 1];
@@ -69,7 +96,9 @@ static void write_party(FILE *file, const struct roster_entry *entry)
 	for (unsigned i = 0; entry->kind == ROSTER_NODE && i < 3; i++)
 		fprintf(file, "        %s = \"tcp://%s:%u\"\n", sockets[i],
 			entry->host, entry->endpoint.port + i);
-	write_options(file, entry);
+	if (locating_pad(roster, entry) != NULL)
+		write_degrees_of(file, 8, locating_pad(roster, entry));
+	write_options(file, roster, entry);
 }
 
 void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
@@ -92,7 +121,7 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 		fprintf(file, "    max-faulty = %zu\n", trust.max_faulty);
 	if (roster_option(network, "approvals") == NULL && trust.approvals > 1)
 		fprintf(file, "    approvals = %zu\n", trust.approvals);
-	write_options(file, network);
+	write_options(file, roster, network);
 	fprintf(file, "chains\n    main = %s\n", trust.engine);
 
 	/* The kinds that share a section are neighbours. */
@@ -103,16 +132,51 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 			if (strcmp(section, roster_roles[kind].section) != 0)
 				fprintf(file, "%s\n",
 					section = roster_roles[kind].section);
-			write_party(file, &roster->parties[i]);
+			write_party(file, roster, &roster->parties[i]);
 		}
 	}
+}
+
+void roster_write_positions(FILE *file, const struct roster *roster)
+{
+	for (size_t i = 0; i < roster->pad_count; i++) {
+		const struct roster_pad *pad = &roster->pads[i];
+
+		fprintf(file,
+			po_text(roster->is_japanese,
+				"The position of %s/%s in degrees is "
+				"%.7f,%.7f, at %.1f m above sea level.\n"),
+			pad->port, pad->name, pad->position.latitude,
+			pad->position.longitude, pad->position.elevation);
+	}
+	for (size_t i = 0; i < roster->count; i++) {
+		const struct roster_pad *pad =
+			locating_pad(roster, &roster->parties[i]);
+
+		if (pad != NULL)
+			fprintf(file,
+				po_text(roster->is_japanese,
+					"%s has no at=, so the position of pad "
+					"%s is its location, too.\n"),
+				pad->port, pad->name);
+	}
+	if (roster->pad_count > 0)
+		fputc('\n', file);
 }
 
 /* Return the line from which a path like "ports/haneda/lead: ..." was made. */
 static size_t line_of(const struct roster *roster, const char *path)
 {
-	char start[64];
+	char start[96];
 
+	for (size_t i = 0; i < roster->pad_count; i++) {
+		const struct roster_pad *pad = &roster->pads[i];
+		size_t size = (size_t)snprintf(start, sizeof(start),
+			"ports/%s/pads/%s:", pad->port, pad->name);
+
+		if (strncmp(path, start, size) == 0)
+			return pad->line;
+	}
 	for (size_t i = 0; i < roster->count; i++) {
 		const struct roster_entry *entry = &roster->parties[i];
 		size_t size = (size_t)snprintf(start, sizeof(start), "%s/%s",

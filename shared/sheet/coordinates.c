@@ -6,7 +6,14 @@
 #include "text/number.h"
 #include "text/scan.h"
 
+#define DIGITS "0123456789"
+
 enum { SPELLINGS_MAX = 5 };
+
+struct coordinate {
+	double degrees;
+	double step; /* degrees for 1 in its last digit */
+};
 
 /* By axis: the positive and the negative half, as a letter and in Japanese. */
 static const char *const hemispheres[2][2][SPELLINGS_MAX] = {
@@ -19,6 +26,16 @@ static const char *const units[3][SPELLINGS_MAX] = {
 	{"'", "\u2032", "\u2019", "\u5206"},
 	{"\"", "''", "\u2033", "\u201d", "\u79d2"},
 };
+
+/* Return the value of the last of so many decimals. */
+static double last_digit(long decimals)
+{
+	double value = 1;
+
+	for (long i = 0; i < decimals && i < 20; i++)
+		value /= 10;
+	return value;
+}
 
 /* Take one of these spellings, and the spaces before it. */
 static bool scan_any(const char **text, const char *const list[SPELLINGS_MAX])
@@ -44,11 +61,12 @@ static int scan_hemisphere(const char **at, enum coordinate_axis axis)
 }
 
 /* Take degrees, and then minutes and seconds that have their signs. */
-static bool scan_angle(const char **text, double *out, const char *marks)
+static bool scan_angle(
+	const char **text, struct coordinate *out, const char *marks)
 {
 	static const double per_degree[] = {1, 60, 3600};
 
-	*out = 0;
+	out->degrees = 0;
 	for (size_t i = 0; i < 3; i++) {
 		const char *at = *text;
 		int64_t whole;
@@ -62,7 +80,8 @@ static bool scan_angle(const char **text, double *out, const char *marks)
 		if (i > 0 && (!has_unit || whole >= 60))
 			return scan_any(&at, units[0]); /* the longitude */
 
-		*out += ((double)whole + fraction) / per_degree[i];
+		out->degrees += ((double)whole + fraction) / per_degree[i];
+		out->step = last_digit((long)decimals) / per_degree[i];
 		*text = at;
 		if (decimals > 0 || !has_unit)
 			break;
@@ -72,12 +91,27 @@ static bool scan_angle(const char **text, double *out, const char *marks)
 
 /* Take degrees in any form of a float, like 1e-05, if the coordinate ends with
  * them. */
-static bool scan_float(const char **text, double *out, const char *marks)
+static bool scan_float(
+	const char **text, struct coordinate *out, const char *marks)
 {
 	const char *at = *text;
 
-	if (strspn(at, "0123456789.") == 0 || !number_scan(&at, out))
+	if (strspn(at, DIGITS ".") == 0 || !number_scan(&at, &out->degrees))
 		return false;
+
+	const char *end = *text + strspn(*text, DIGITS);
+	long decimals = *end == '.' ? (long)strspn(++end, DIGITS) : 0;
+	end += decimals;
+	int64_t exponent = 0;
+	if (end < at && scan_text(&end, "e")) {
+		bool is_small = scan_minus(&end);
+
+		(void)scan_text(&end, "+");
+		(void)scan_digits(&end, &exponent, 1, 3);
+		decimals += (long)(is_small ? exponent : -exponent);
+	}
+	out->step = last_digit(decimals);
+
 	scan_spaces(&at);
 	if (*at != '\0' && (*at != ',' || strchr(marks, ',') != NULL))
 		return false;
@@ -87,8 +121,8 @@ static bool scan_float(const char **text, double *out, const char *marks)
 }
 
 /* Take DDMM or DDMMSS. A longitude has three digits of degrees. */
-static bool scan_packed(const char **at, double *out, const char *marks,
-	enum coordinate_axis axis)
+static bool scan_packed(const char **at, struct coordinate *out,
+	const char *marks, enum coordinate_axis axis)
 {
 	size_t size = axis == AXIS_LATITUDE ? 4 : 5;
 	int64_t number;
@@ -97,7 +131,8 @@ static bool scan_packed(const char **at, double *out, const char *marks,
 
 	if (!has_seconds && !scan_digits(at, &number, size, size))
 		return false;
-	(void)scan_fraction(at, &fraction, marks);
+	out->step = last_digit((long)scan_fraction(at, &fraction, marks)) /
+		    (has_seconds ? 3600 : 60);
 	if (!has_seconds) {
 		number *= 100;
 		fraction *= 60;
@@ -105,19 +140,19 @@ static bool scan_packed(const char **at, double *out, const char *marks,
 
 	int64_t minutes = number / 100 % 100, seconds = number % 100;
 	int64_t total = number / 10000 * 3600 + minutes * 60 + seconds;
-	*out = ((double)total + fraction) / 3600;
+	out->degrees = ((double)total + fraction) / 3600;
 	return minutes < 60 && seconds < 60;
 }
 
-static bool scan_coordinate(const char **at, double *out, const char *marks,
-	enum coordinate_axis axis)
+static bool scan_coordinate(const char **at, struct coordinate *out,
+	const char *marks, enum coordinate_axis axis)
 {
 	int hemisphere = scan_hemisphere(at, axis);
 
 	scan_spaces(at);
 	bool has_minus = scan_minus(at);
 	bool has_sign = has_minus || scan_text(at, "+");
-	bool is_packed = strspn(*at, "0123456789") > 3;
+	bool is_packed = strspn(*at, DIGITS) > 3;
 	/* The E of N35E139 is no exponent. */
 	bool is_float =
 		!is_packed && hemisphere == 0 && scan_float(at, out, marks);
@@ -129,38 +164,48 @@ static bool scan_coordinate(const char **at, double *out, const char *marks,
 	if (hemisphere == 0)
 		hemisphere = scan_hemisphere(at, axis);
 	if ((hemisphere == 0 ? is_packed : has_sign) ||
-		*out > (axis == AXIS_LATITUDE ? 90 : 180))
+		out->degrees > (axis == AXIS_LATITUDE ? 90 : 180))
 		return false;
 
 	if (has_minus || hemisphere < 0)
-		*out = -*out;
+		out->degrees = -out->degrees;
 	scan_spaces(at);
 	return true;
 }
 
 bool coordinate_parse(double *out, const char *text, enum coordinate_axis axis)
 {
-	double degrees;
+	struct coordinate one;
 
-	if (!scan_coordinate(&text, &degrees, ".,", axis) || *text != '\0')
+	if (!scan_coordinate(&text, &one, ".,", axis) || *text != '\0')
 		return false;
-	*out = degrees;
+	*out = one.degrees;
 	return true;
 }
 
-bool coordinates_parse(double out[2], const char *text)
+bool coordinates_parse_step(double out[2], double *step, const char *text)
 {
-	double degrees[2];
+	struct coordinate north, east;
 
-	if (!scan_coordinate(&text, &degrees[0], ".", AXIS_LATITUDE))
+	if (!scan_coordinate(&text, &north, ".", AXIS_LATITUDE))
 		return false;
 	/* 35-33 is no pair. */
 	if (!scan_text(&text, ",") && !scan_text(&text, "/") && *text == '-' &&
 		text[-1] != ' ')
 		return false;
-	if (!scan_coordinate(&text, &degrees[1], ".", AXIS_LONGITUDE) ||
+	if (!scan_coordinate(&text, &east, ".", AXIS_LONGITUDE) ||
 		*text != '\0')
 		return false;
-	memcpy(out, degrees, sizeof(degrees));
+
+	out[0] = north.degrees;
+	out[1] = east.degrees;
+	*step = north.step > east.step ? north.step : east.step;
 	return true;
+}
+
+bool coordinates_parse(double out[2], const char *text)
+{
+	double step;
+
+	return coordinates_parse_step(out, &step, text);
 }

@@ -14,5 +14,7 @@ enum coordinate_axis { AXIS_LATITUDE, AXIS_LONGITUDE };
 bool coordinate_parse(double *out, const char *text, enum coordinate_axis axis);
 /* Parse a latitude and then a longitude. */
 bool coordinates_parse(double out[2], const char *text);
+/* The same. `step`: the degrees for 1 in the last digit of the coarser one. */
+bool coordinates_parse_step(double out[2], double *step, const char *text);
 
 #endif

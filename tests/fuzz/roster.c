@@ -83,17 +83,21 @@ static void try_list(struct view list)
 
 void fuzz_roster(struct view bytes)
 {
-	static const char *const pieces[32] = {"\nnode a h", "\nnode b [::1]",
+	static const char *const pieces[] = {"\nnode a h", "\nnode b [::1]",
 		"\nport p pads=A", "\nport q pads=A/n,B", "\npage w",
 		"\noperator o", "\nobserver node", "\nauthority", "\n", " on=m",
 		" on=", " key=", " at=1,", " lead=", " quota=", " driver=sim",
 		":", "7002", "1", "5m", ",", "/", "..", "-", "A", " ", "\"",
-		"#", "=", "]", "::", SECRET};
+		"#", "=", "]", "::", SECRET,
+		"\npad p/A at=1.00000,2.00000 elevation=",
+		"\npad q/B at=1.00000,2.00030 elevation=5"};
+	const size_t count = sizeof(pieces) / sizeof(pieces[0]);
 	char text[1024] = "network n\nauthority c\nevaluator e h\nnode m h:9";
 	size_t size = strlen(text);
 
 	for (size_t i = 0; i < bytes.size && i <= bytes.size % 8; i++) {
-		const char *piece = pieces[bytes.data[bytes.size - 1 - i] % 32];
+		const char *piece =
+			pieces[bytes.data[bytes.size - 1 - i] % count];
 
 		memcpy(text + size, piece, strlen(piece));
 		size += strlen(piece);

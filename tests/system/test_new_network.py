@@ -69,6 +69,7 @@ node blue\t2001:DB8:0::1 key={keys[0]}   # no port
 node white [2001:db8::1]:7004 key=b.pub
 evaluator chart chart.example on=blue key=c.pub
 port haneda pads=A/north,B at=35.5,-139.7 lead=1m
+pad haneda/A at=353000.0N1394200.0W elevation=-2
 operator alice on=desk quota=7
 authority on=desk
 page view perch.example""".replace("\n", "\r\n"),
@@ -92,10 +93,12 @@ page view perch.example""".replace("\n", "\r\n"),
             'peer = "tcp://[2001:db8::1]:7006"',
             "quota = 7",
             "longitude = -139.7",
+            "longitude = -139.7000000\n                elevation = -2.0",
             "lead = 1m",
             "2026-01-01T00:00:00Z",
         ):
             assert part in genesis, f"{part} is not in {genesis}"
+        assert "haneda/A in degrees is 35.5000000,-139.7000000, at -2.0 m" in out, out
         assert out.count("SECRET") == len(secrets), out
         assert "of white beside node.conf, as node.key" in out, out
         assert hashlib.blake2b(genesis.encode(), digest_size=32).hexdigest() in out, out
@@ -193,6 +196,7 @@ def test_safe_defaults():
 def mistakes(public, seed):
     """Return wrong lists, each with the start of its message."""
     many = "".join(f"node n{i} h{i}\n" for i in range(16))
+    spot = "at=1.00000,2.00000 elevation=5"
     cases = [
         ("nod white h", '5: "nod" is unknown'),
         ("node white", '5: this line is incomplete; write it like "node'),
@@ -221,6 +225,13 @@ def mistakes(public, seed):
         ("port p pads=A, B", "5: pads= has a wrong value"),
         ("port p pads=A,A", "5: ports/p/pads/A: this is here twice"),
         ("port p pads=A at=91,0", "5: ports/p/latitude: expected degrees"),
+        ("pad p at=1.00000,2.00000 elevation=5", "5: this line is incomplete"),
+        ("pad p/A at=1.00000,2.00000", "5: elevation=: the pad's elevation is missing"),
+        ("pad p/A at=1.0000,2.0000 elevation=5", "5: at=: too few digits"),
+        (f"port p pads=A/B\npad p/B {spot}", "6: no port has this pad"),
+        (f"pad p/A {spot}\npad p/A {spot}", "6: line 5 has the position of this pad"),
+        (f"pad p/A {spot}\nport p pads=A at=1,-2", "5: the pad is 444"),
+        (f"port p pads=A,B\npad p/A {spot}\npad p/B {spot}", "7: ports/p/pads/B: an earlier"),
         ("port p pads=A driver=simm", "5: driver= has a wrong value"),
         ("operator o tier=8", "5: operators/o/tier: expected"),
         (f"observer a key={public}\nobserver b key=a.pub", "6: line 5 has the same key"),

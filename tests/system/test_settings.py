@@ -119,3 +119,32 @@ def test_answers_show_the_former_value(cluster):
         cluster.wallet(who, *command, first)
         answer = said(cluster, who, *command, second)
         assert "replaced: " in answer and shown in answer, answer
+
+
+def test_the_position_of_a_pad(cluster):
+    def set_pad(pad, at):
+        command = "set-pad --port deck --elevation 12.5 --pad", pad, "--at", at
+        return cluster.try_wallet("authority", *command)
+
+    key = cluster.new_wallet("deck")
+    cluster.wallet("authority", "register port --name deck --pads A,B --party", key)
+    cluster.wallet("authority", "set-local-time --port deck --zone -06:00")
+
+    code, _, err = set_pad("A", "32.90000,97.04000")
+    assert code == 2 and "far from the time zone" in err, err
+    code, _, err = set_pad("A", "325400.0N0970224.0W")
+    assert code == 0 and "is 32.9000000,-97.0400000" in err and "becomes its location" in err, err
+    code, out, _ = set_pad("B", "32.900001,-97.04000")
+    assert code == 1 and "pad deck/A is too near" in out, out
+    code, out, _ = cluster.try_wallet("authority", "set-port --name deck --at 33,-97")
+    assert code == 1 and "pad A would be over 400 m" in out, out
+
+    (port,) = cluster.wallet("alice", "inquire --prefix deck")["ports"]
+    place = {"latitude": 32.9, "longitude": -97.04}
+    assert port["positions"] == [{"pad": "A", **place, "elevation": 12.5}]
+    assert place.items() <= port.items()
+    listing = said(cluster, "alice", "inquire", "--prefix", "deck")
+    assert "deck A  at 32.9000000,-97.0400000, 12.5 m above sea level\ndeck B\n" in listing
+
+    answer = said(cluster, "authority", "set-pad", "--port", "deck", "--pad", "A", "--remove")
+    assert "latitude=32.9 longitude=-97.04 elevation=12.5m" in answer, answer

@@ -78,18 +78,28 @@ static void print_pad(const struct wallet *wallet, const char *port,
 {
 	int64_t now = perch_now();
 	const char *reason = perch_pad_unusable(pad, now);
+	const struct perch_pad_position *at = pad->position;
+	char name[256];
+
+	int size = snprintf(name, sizeof(name), "%s %s%s", port, pad->name,
+		pad->position_count > 0 ? "  " : "");
+	if (pad->position_count > 0)
+		snprintf(name + size, sizeof(name) - (size_t)size,
+			wallet_localize(
+				wallet, "at %.7f,%.7f, %.1f m above sea level"),
+			at->latitude, at->longitude, at->elevation);
 
 	if (pad->stops_count > 0)
-		output_line("%s %s  (%s)", port, pad->name,
-			wallet_localize(wallet, "stopped"));
+		output_line(
+			"%s  (%s)", name, wallet_localize(wallet, "stopped"));
 	else if (perch_pad_closure(pad, now, now + 1) != NULL)
-		output_line("%s %s  (%s)", port, pad->name,
-			wallet_localize(wallet, "closed"));
+		output_line(
+			"%s  (%s)", name, wallet_localize(wallet, "closed"));
 	else if (reason != NULL)
-		output_line("%s %s  (%s: %s)", port, pad->name,
+		output_line("%s  (%s: %s)", name,
 			wallet_localize(wallet, "unusable"), reason);
 	else
-		output_line("%s %s", port, pad->name);
+		output_line("%s", name);
 }
 
 /* Print the locks, stops and closures. This may send a query, so `port` must
@@ -119,6 +129,24 @@ static void write_location(
 	}
 }
 
+static void write_positions(struct json *json, const struct perch_port *port)
+{
+	json_array(json, "positions");
+	for (size_t i = 0; i < port->pads_count; i++) {
+		const struct perch_pad *pad = &port->pads[i];
+
+		if (pad->position_count == 0)
+			continue;
+		json_object(json, NULL);
+		json_text(json, "pad", pad->name);
+		json_degrees(json, "latitude", pad->position->latitude);
+		json_degrees(json, "longitude", pad->position->longitude);
+		json_degrees(json, "elevation", pad->position->elevation);
+		json_end(json);
+	}
+	json_end(json);
+}
+
 static void print_port(struct wallet *wallet, struct json *json,
 	const struct perch_port *port, const struct perch_ports *page,
 	const struct perch_profiles *profiles)
@@ -135,6 +163,7 @@ static void print_port(struct wallet *wallet, struct json *json,
 			print_pad(wallet, port->name, &port->pads[i]);
 	}
 	json_end(json);
+	write_positions(json, port);
 	print_restrictions(wallet, json, port);
 	json_end(json);
 }

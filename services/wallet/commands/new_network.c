@@ -342,6 +342,7 @@ static void print_steps(const struct new_network *job)
 		printf("\n");
 	}
 
+	roster_write_positions(stdout, roster);
 	roster_write_faults(stdout, roster);
 	printf("\n");
 	printf(wallet_localize(job->wallet,
@@ -422,7 +423,8 @@ static int run_command(struct wallet *wallet)
 /* Two spaces after a term give it a paragraph in the manual page. */
 static const char *notes(void)
 {
-	return "LIST has a line for each party; # begins a comment:\n\n"
+	return "LIST has a line for each party, and for each pad's position;\n"
+	       "# begins a comment:\n\n"
 	       "  network NAME                once; engine=raft|bft|pow|etcd "
 	       "max-faulty=N\n"
 	       "                              observers=anyone "
@@ -432,6 +434,10 @@ static const char *notes(void)
 	       "  evaluator NAME HOST[:PORT]  on 7100; a port needs one\n"
 	       "  port NAME pads=A,B          driver=program|mqtt|mavlink|sim "
 	       "at=35.55,139.78\n"
+	       "  pad PORT/PAD                its position: "
+	       "at=35.549612,139.779834\n"
+	       "                              elevation=METRES above mean sea "
+	       "level\n"
 	       "  page NAME [HOST[:PORT]]     perch-web, on 127.0.0.1:8080\n"
 	       "  operator NAME               reserves; quota=N tier=N\n"
 	       "  observer NAME               only reads\n"
