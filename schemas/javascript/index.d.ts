@@ -113,6 +113,16 @@ export interface Lock {
   withdrawn: Date | null;
 }
 
+/** The centre of a pad, in WGS 84. */
+export interface Position {
+  /** Degrees north; south is negative. */
+  latitude: number;
+  /** Degrees east; west is negative. */
+  longitude: number;
+  /** Metres above mean sea level. */
+  elevation: number;
+}
+
 /** A pad and its condition. */
 export interface Pad {
   /** The name of the pad. */
@@ -129,6 +139,8 @@ export interface Pad {
   blocked: boolean;
   /** The lock of the pad's last clearance, until a report ends it. */
   lock: Lock | null;
+  /** Where the pad is, if its port has stated that. */
+  position: Position | null;
 }
 
 /** The options of a request for a clearance. */

@@ -194,6 +194,19 @@ export function lockOf({name, lock: [lock]}) {
 
 /**
  * @param {Messages["record_pad"]} pad
+ * @returns {Pad["position"]}
+ */
+function positionOf({position: [at]}) {
+  if (!at) return null;
+  return {
+    latitude: (at.latitude - 900_000_000) / 1e7,
+    longitude: (at.longitude - 1_800_000_000) / 1e7,
+    elevation: (at.elevation - 10_000) / 10,
+  };
+}
+
+/**
+ * @param {Messages["record_pad"]} pad
  * @param {number} now
  * @returns {Pad}
  */
@@ -221,5 +234,6 @@ export function padOf(pad, now) {
     fault: now < pad.unusable_until ? pad.unusable : "",
     blocked: pad.blocked === 1,
     lock: lockOf(pad),
+    position: positionOf(pad),
   };
 }

@@ -517,6 +517,16 @@ def test_closures_and_stops_end_one_by_one(alice, port):
         port.staff.release_stop(port.name, "", stop)
 
 
+def test_a_pad_has_its_position_in_degrees(port):
+    place = dict(port=port.name, latitude=561_000_000, longitude=1_094_999_990)
+    port.staff.submit(
+        ("set_location", place), ("set_pad_position", dict(place, pad="B", elevation=9975))
+    )
+
+    a, b = port.staff.pads(port.name)
+    assert (a.position, b.position) == (None, perch.Position(-33.9, -70.500001, -2.5))
+
+
 def test_an_older_network_is_named_with_its_cure():
     with Cluster(nodes=1, protocol=2) as cluster, client_of(cluster, "alice") as alice:
         start = datetime.now(timezone.utc) + 60 * MINUTE

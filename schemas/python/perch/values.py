@@ -151,6 +151,18 @@ class Lock:
 
 
 @dataclass(frozen=True)
+class Position:
+    """The centre of a pad, in WGS 84."""
+
+    latitude: float
+    """Degrees north; south is negative."""
+    longitude: float
+    """Degrees east; west is negative."""
+    elevation: float
+    """Metres above mean sea level."""
+
+
+@dataclass(frozen=True)
 class Pad:
     """A pad and its condition."""
 
@@ -168,6 +180,8 @@ class Pad:
     """True after an incursion, until the pad is measured empty."""
     lock: Lock | None
     """The lock of the pad's last clearance, until a report ends it."""
+    position: Position | None
+    """Where the pad is, if its port has stated that."""
 
 
 @dataclass(frozen=True)
@@ -440,6 +454,17 @@ def lock_of(pad: Fields) -> Lock | None:
     )
 
 
+def position_of(pad: Fields) -> Position | None:
+    if not pad["position"]:
+        return None
+    (at,) = pad["position"]
+    return Position(
+        latitude=(at["latitude"] - 900_000_000) / 1e7,
+        longitude=(at["longitude"] - 1_800_000_000) / 1e7,
+        elevation=(at["elevation"] - 10_000) / 10,
+    )
+
+
 def pad_of(pad: Fields, now: int) -> Pad:
     closures = [] if pad["open"] else [Closure(0, False, "", EPOCH, None)]
     for each in pad["closures"]:
@@ -448,5 +473,13 @@ def pad_of(pad: Fields, now: int) -> Pad:
             side, start = bool(each["by_authority"]), time_of(each["from"])
             closures.append(Closure(each["number"], side, each["reason"], start, end))
     fault = pad["unusable"] if now < pad["unusable_until"] else ""
-    blocked = bool(pad["blocked"])
-    return Pad(pad["name"], pad["group"], stops_of(pad), closures, fault, blocked, lock_of(pad))
+    return Pad(
+        name=pad["name"],
+        group=pad["group"],
+        stops=stops_of(pad),
+        closures=closures,
+        fault=fault,
+        blocked=bool(pad["blocked"]),
+        lock=lock_of(pad),
+        position=position_of(pad),
+    )

@@ -437,3 +437,18 @@ test("closures and stops end one by one", async (t) => {
   assert.deepEqual([a.stops, b.closures, b.stops[0].number], [[], [], number]);
   await assert.rejects(staff.releaseStop({port, number}), /null for all pads/);
 });
+
+test("a pad has its position in degrees", async (t) => {
+  const {port, staff} = await newPort(t);
+  const place = {port, latitude: 561_000_000, longitude: 1_094_999_990};
+  await staff.submit([
+    ["set_location", place],
+    ["set_pad_position", {...place, pad: "B", elevation: 9975}],
+  ]);
+
+  const [a, b] = await staff.pads(port);
+  assert.deepEqual(
+    [a.position, b.position],
+    [null, {latitude: -33.9, longitude: -70.500001, elevation: -2.5}],
+  );
+});
