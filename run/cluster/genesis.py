@@ -88,6 +88,10 @@ def zpl(tree: dict, depth: int = 0) -> list[str]:
 
 def genesis(cluster: Cluster, options: Options) -> dict:
     """Return the sections of the genesis."""
+    protocol = options.protocol or newest_protocol()
+    # People move the airports of a trial network to their own fields, and a port
+    # whose pads have positions cannot move.
+    has_positions = cluster.islands and protocol >= 3
 
     def key(name: str) -> dict:
         return {"key": public_key(cluster, name)}
@@ -103,7 +107,7 @@ def genesis(cluster: Cluster, options: Options) -> dict:
             "latitude": site.latitude,
             "longitude": site.longitude,
             **({"duration": "3m"} if cluster.islands else {}),
-            "pads": {pad: {} for pad in site.pads},
+            "pads": {pad: site.position(pad) if has_positions else {} for pad in site.pads},
         }
 
     mining = {"pow": {"interval": options.interval, "bits": options.bits or "1e010000"}}
@@ -112,7 +116,7 @@ def genesis(cluster: Cluster, options: Options) -> dict:
             "name": "islands" if cluster.islands else "demo",
             "time": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
             "observers": "anyone",
-            "protocol-version": options.protocol or newest_protocol(),
+            "protocol-version": protocol,
             "max-faulty": options.max_faulty or 0,
         },
         "chains": chains(cluster),

@@ -14,6 +14,15 @@ class Port:
         self.pads = tuple(pads)
         self.display_name = display_name
 
+    def position(self, pad: str) -> dict[str, str]:
+        """Return an invented position: the pads are about 30 m apart, in rows of four."""
+        row, column = divmod(self.pads.index(pad), 4)
+        return {
+            "latitude": f"{float(self.latitude) + 0.00027 * (0.5 - row):.6f}",
+            "longitude": f"{float(self.longitude) + 0.00032 * (column - 1.5):.6f}",
+            "elevation": "10",
+        }
+
 
 AIRPORTS = {
     "haneda": Port("35.5494", "139.7798", "AB", "Haneda 羽田"),
