@@ -148,6 +148,31 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 	}
 }
 
+static struct position position_of(const struct perch_pad *pad)
+{
+	if (pad->position_count == 0)
+		return (struct position){0};
+	return position_of_degrees(
+		pad->position->latitude, pad->position->longitude);
+}
+
+static void move_pads(
+	struct controller *controller, const struct perch_port *record)
+{
+	struct driver_setup *setup = &controller->setup;
+	bool has_moved = false;
+
+	for (size_t i = 0; i < setup->pad_count && i < record->pads_count;
+		i++) {
+		struct position position = position_of(&record->pads[i]);
+
+		has_moved |= !position_equals(position, setup->positions[i]);
+		setup->positions[i] = position;
+	}
+	if (has_moved && controller->driver->move_pads != NULL)
+		controller->driver->move_pads(controller->device, setup);
+}
+
 static void add_pads(struct controller *controller, struct port_logic *port,
 	const struct perch_port *record)
 {
@@ -156,6 +181,7 @@ static void add_pads(struct controller *controller, struct port_logic *port,
 	for (size_t i = setup->pad_count; i < record->pads_count; i++) {
 		memcpy(setup->pads[i], record->pads[i].name,
 			sizeof(setup->pads[i]));
+		setup->positions[i] = position_of(&record->pads[i]);
 		controller->is_marked[i] =
 			marks_has(&controller->orders.directory,
 				unvacated_mark(controller, i));
@@ -180,7 +206,10 @@ void controller_carry_out(struct controller *controller,
 	if (action->type == PORT_ADD_PADS) {
 		add_pads(controller, port, action->timetable.port);
 	} else if (action->type == PORT_PASS_TIMETABLE &&
-		   controller->device != NULL && driver->timetable != NULL) {
+		   controller->device != NULL) {
+		move_pads(controller, action->timetable.port);
+		if (driver->timetable == NULL)
+			return;
 		keep_timetable(controller, &action->timetable);
 		pass_timetable(controller, port->clock.read.monotonic);
 	} else if (action->type == PORT_PASS_VACATED) {

@@ -18,6 +18,7 @@
 
 #include "base/err.h"
 #include "base/view.h"
+#include "mavlink/position.h"
 #include "pad_state.h"
 #include "service/options.h"
 
@@ -36,6 +37,9 @@ struct driver_setup {
 	const struct options *options; /* all settings of the program */
 	bool japanese;                 /* the language of refusals */
 	const struct directory *data;  /* for io/marks.h; may be NULL */
+	/* As the ledger proves them. Not valid: the pad has no position. */
+	struct position positions[PERCH_PADS_MAX];
+	bool lacks_ledger; /* the pads are those of the setting `pads` */
 };
 
 struct driver {
@@ -59,6 +63,10 @@ struct driver {
 	 * the driver keeps no list of pads. */
 	void (*add_pads)(
 		void *self, const struct driver_setup *setup, time_ms now);
+	/* Take the setup's positions, of which some were set, changed or
+	 * removed. That moves no aircraft, so it must not free a pad. NULL: the
+	 * driver needs no positions. */
+	void (*move_pads)(void *self, const struct driver_setup *setup);
 	/* Read what the device has sent. Called at least ten times a second,
 	 * except while the port rests. */
 	void (*poll)(void *self, time_ms now);

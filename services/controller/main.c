@@ -133,6 +133,7 @@ static void read_pads(struct driver_setup *setup)
 {
 	const char *at = options_text(&options, "pads");
 
+	setup->lacks_ledger = true;
 	while (*at != '\0') {
 		size_t size = strcspn(at, ",");
 

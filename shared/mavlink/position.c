@@ -4,9 +4,6 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
-
-#include "text/number.h"
 
 enum { DEGREE = 10000000, EARTH_RADIUS_M = 6371009 };
 
@@ -42,37 +39,25 @@ double position_distance(struct position a, struct position b)
 	return 2 * EARTH_RADIUS_M * asin(sqrt(fmin(fabs(haversine), 1)));
 }
 
-/* Read `sign` and a number of degrees, and move *at past them. */
-static bool read_degrees(
-	int32_t *out, const char **at, char sign, double degrees_max)
+unsigned position_bearing(struct position from, struct position to)
 {
-	if (**at != sign)
-		return false;
+	double a = radians(from.latitude), b = radians(to.latitude);
+	double turn = radians(to.longitude) - radians(from.longitude);
+	double east = sin(turn) * cos(b);
+	double north = cos(a) * sin(b) - sin(a) * cos(b) * cos(turn);
 
-	const char *end = *at + 1;
-	double degrees;
-	if (!number_scan(&end, &degrees) || fabs(degrees) > degrees_max)
-		return false;
-
-	*out = (int32_t)lround(degrees * DEGREE);
-	*at = end;
-	return true;
+	return (unsigned)lround(atan2(east, north) * 180 / M_PI + 360) % 360;
 }
 
-enum err position_read(
-	struct position *out, struct view *name, const char **list)
+static int32_t coordinate_of(double degrees)
 {
-	size_t size = strcspn(*list, "@,");
-	const char *at = *list + size;
-	struct position position;
+	int32_t value = (int32_t)lround(degrees * DEGREE);
 
-	if (size == 0 || !read_degrees(&position.latitude, &at, '@', 90) ||
-		!read_degrees(&position.longitude, &at, ':', 180) ||
-		(*at != ',' && *at != '\0'))
-		return ERR_ENCODING;
+	return value != 0 ? value : 1;
+}
 
-	*out = position;
-	*name = view_of(*list, size);
-	*list = at + (*at == ',');
-	return ERR_OK;
+struct position position_of_degrees(double latitude, double longitude)
+{
+	return (struct position){
+		coordinate_of(latitude), coordinate_of(longitude)};
 }

@@ -1,11 +1,10 @@
-/* mavlink/position.h -- places on the earth, as MAVLink and the settings give
- * them.
+/* mavlink/position.h -- places on the earth, as MAVLink gives them.
  */
 #ifndef PERCH_MAVLINK_POSITION_H
 #define PERCH_MAVLINK_POSITION_H
 
-#include "base/err.h"
-#include "base/view.h"
+#include <stdbool.h>
+#include <stdint.h>
 
 /* WGS 84, in 1e-7 degrees, as in GLOBAL_POSITION_INT and MISSION_ITEM_INT. */
 struct position {
@@ -20,10 +19,17 @@ bool position_is_valid(struct position position);
  * so the error is up to 0.6 %. */
 double position_distance(struct position a, struct position b);
 
-/* Read the item NAME@LATITUDE:LONGITUDE at *list, in degrees, and move *list
- * past it and its comma. `name` points into the list. ERR_ENCODING: it has
- * another form, or a coordinate is out of range. */
-MUST_CHECK enum err position_read(
-	struct position *out, struct view *name, const char **list);
+/* Return the direction from one place to another: 0 to 359 degrees, clockwise
+ * from true north. */
+unsigned position_bearing(struct position from, struct position to);
+
+/* Convert degrees, as the ledger has them. A place on the equator or on the
+ * prime meridian moves by 1 cm, because a coordinate of 0 is not valid. */
+struct position position_of_degrees(double latitude, double longitude);
+
+static inline bool position_equals(struct position a, struct position b)
+{
+	return a.latitude == b.latitude && a.longitude == b.longitude;
+}
 
 #endif

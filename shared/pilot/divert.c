@@ -70,13 +70,11 @@ static bool is_at(
 static bool has_position(
 	const struct pilot *pilot, const struct landing_place *place)
 {
-	const struct sites *sites = &pilot->settings.sites;
+	const struct site *site = sites_find(
+		&pilot->settings.sites, place->port->name, place->pad);
 
-	for (size_t i = 0; i < sites->count; i++) {
-		if (is_at(place, sites->all[i].port, sites->all[i].pad))
-			return true;
-	}
-	return !pilot->settings.has_autopilot;
+	return !pilot->settings.has_autopilot ||
+	       (site != NULL && position_is_valid(site->position));
 }
 
 static bool was_left(

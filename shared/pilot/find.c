@@ -228,8 +228,8 @@ void pilot_find(struct pilot *pilot)
 		(void)pilot_give_back(pilot, count, 0);
 	} else if (hop->sites[0] == NULL && hop->sites[1] == NULL) {
 		pilot_status(pilot, "bad_mission",
-			N_("NOT cleared: the mission uses no pad of "
-			   "--mavlink-pads"));
+			N_("NOT cleared: the mission uses no pad; a port's "
+			   "owner states where its pads are with set-pad"));
 	} else if (pilot->now >= pilot->pending_until &&
 		   !pilot_end_left_over(pilot)) {
 		/* Earlier, a second booking could find its pads taken by the

@@ -33,7 +33,7 @@ static void head_for(struct goal *goal, const struct site *site,
 {
 	goal->site = site;
 	goal->is_near = false;
-	if (site == NULL)
+	if (site == NULL || !position_is_valid(site->position))
 		return;
 
 	double metres = position_distance(aircraft->position, site->position);
@@ -45,14 +45,14 @@ static void head_for(struct goal *goal, const struct site *site,
 			  DESCENT_MS_PER_M * fmax(aircraft->height_m, 0));
 }
 
+/* NULL: the pad has no position. */
 static const struct site *booked_site(
 	const struct sites *sites, const struct perch_reservation *landing)
 {
-	for (size_t i = 0; i < sites->count; i++) {
-		if (site_is_booked(&sites->all[i], landing))
-			return &sites->all[i];
-	}
-	return NULL;
+	const struct site *site =
+		sites_find(sites, landing->port, landing->pad);
+
+	return site != NULL && position_is_valid(site->position) ? site : NULL;
 }
 
 /* Return how far the aircraft is from heading for a place: up to 1 if it flies
@@ -285,7 +285,8 @@ time_ms goal_cleared_until(const struct site *site,
 	const struct perch_reservation *reservation,
 	const struct perch_clearance *proof, time_ms now)
 {
-	bool is_valid = site != NULL && reservation->state == PERCH_CLEARED &&
+	bool is_valid = site != NULL && !site->is_unproved &&
+			reservation->state == PERCH_CLEARED &&
 			now < proof->until &&
 			strcmp(proof->port, site->port) == 0 &&
 			strcmp(proof->pad, site->pad) == 0;

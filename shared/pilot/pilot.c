@@ -79,9 +79,7 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 		pilot->aircraft.refusal[0] = '\0';
 	}
 
-	/* A mission that has ended would start from its beginning. */
-	route_plan(&pilot->route, &pilot->settings.sites, is,
-		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
+	pilot_plan_route(pilot);
 	if (!is->is_connected)
 		return;
 
@@ -159,9 +157,12 @@ static time_ms permitted_until(
 {
 	const struct mission_leg *one = &pilot->aircraft.mission.legs[leg];
 	const struct hop *hop = &pilot->route.hops[0];
-	struct position place = end == LEG_LANDING ? one->to : one->from;
+	struct site_match match =
+		end == LEG_LANDING
+			? pilot_match_landing(pilot, one->to)
+			: sites_match(&pilot->settings.sites, one->from);
 
-	if (sites_match(&pilot->settings.sites, place).fit == SITE_FIELD)
+	if (match.fit == SITE_FIELD)
 		return INT64_MAX;
 	if (pilot->route.count == 0 || leg != hop->legs[end])
 		return 0;
@@ -280,14 +281,17 @@ static void on_tick(struct pilot *pilot, const struct aircraft_status *aircraft)
 		return;
 
 	pilot_poll_survey(pilot);
-	read_aircraft(pilot, aircraft);
+	if (pilot_has_sites(pilot))
+		read_aircraft(pilot, aircraft);
+	pilot_poll_ports(pilot);
+	pilot_check_elevation(pilot);
 }
 
 /* Return false if there is nothing new to decide. */
 static bool on_answer(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	CHECK(answer->ticket != 0);
-	if (pilot_on_legs(pilot, answer))
+	if (pilot_on_legs(pilot, answer) || pilot_on_ports(pilot, answer))
 		return false;
 
 	if (pilot_is_answer(&pilot->company.call, answer))
@@ -342,6 +346,13 @@ void pilot_step(struct pilot *pilot, struct pilot_actions *out,
 		pilot_serve_timed(pilot);
 		return;
 	}
+	if (!pilot_has_sites(pilot)) {
+		if (pilot->ports.has_failed)
+			pilot_status(pilot, "not_cleared",
+				N_("NOT cleared: no answer from the ledger"));
+		return;
+	}
+
 	permit(pilot);
 	if (pilot->pause.is_on)
 		pilot_serve_pause(pilot);

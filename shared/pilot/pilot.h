@@ -81,6 +81,8 @@ enum pilot_action_kind {
 	PILOT_READ_LOG,       /* from, until, next -> log of the aircraft */
 	PILOT_READ_HISTORY,   /* id, number: `after` -> history, evaluator */
 	PILOT_READ_TIMETABLE, /* port, from -> timetable */
+	PILOT_READ_PORTS,     /* number: how many to skip -> ports */
+	PILOT_PROVE_PORT,     /* port -> record, if verified */
 	PILOT_READ_QUOTE,     /* tx -> quote of its first operation, or NULL */
 	/* id, end, number: a height -> that block's clearance, if verified */
 	PILOT_READ_PROOF,
@@ -195,6 +197,8 @@ struct pilot_answer {
 		const struct perch_flight_log *log;
 		const struct perch_history *history;
 		const struct perch_timetable *timetable;
+		const struct perch_ports *ports;
+		const struct perch_proof *record;
 		const struct perch_outcome *quote;
 		const struct place_list *places;
 		const struct perch_clearance *clearance;

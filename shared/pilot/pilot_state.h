@@ -96,6 +96,22 @@ struct pilot_company {
 	struct perch_key keys[PILOT_KEYS_MAX]; /* the present one is first */
 };
 
+/* The reading of the pads' positions and the ports' settings. */
+struct pilot_ports {
+	uint64_t list_call, proof_call;
+	unsigned skip;            /* ports on the list's earlier pages */
+	time_ms began, listed_at; /* the start of this list, and of the last
+				     whole one */
+	time_ms proof_began;
+	time_ms list_after, proof_after; /* no call is made before then */
+	bool has_failed;                 /* the last call */
+
+	/* A mission is booked only by what was read since it came. */
+	unsigned generation;
+	time_ms needed_at;
+	const struct site *doubted; /* the crew was warned of its elevation */
+};
+
 /* The time between two missions. */
 struct pilot_pause {
 	bool is_on;
@@ -122,6 +138,7 @@ struct pilot {
 
 	/* The ledger. */
 	struct pilot_company company;
+	struct pilot_ports ports;
 	uint64_t head_call;
 	uint64_t head_height; /* the nodes' final height */
 	time_ms head_at;      /* the last call for it began or ended */

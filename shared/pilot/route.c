@@ -10,14 +10,12 @@ enum {
 	PAD_M = 5, /* the default of a port's --mavlink-radius */
 	AMBIGUOUS_M = 1,
 	BESIDE_M = 20,
-	PORT_M = 100,
 	CLEARANCE_MS = 60000, /* the default of a port's --clearance */
 	ERROR_PART = 4,       /* an estimate may be wrong by a quarter */
 };
 
-/* Any port can claim any location, so the operator's list goes first. */
 static struct site_match match_pad(
-	const struct sites *sites, struct position at, bool is_listed)
+	const struct sites *sites, struct position at)
 {
 	struct site_match best = {SITE_FIELD, NULL, INFINITY};
 	double second_m = INFINITY;
@@ -25,7 +23,7 @@ static struct site_match match_pad(
 	for (size_t i = 0; i < sites->count; i++) {
 		const struct site *site = &sites->all[i];
 
-		if (site->pad[0] == '\0' || site->is_listed != is_listed)
+		if (!position_is_valid(site->position))
 			continue;
 		double metres = position_distance(at, site->position);
 		second_m = fmin(second_m, fmax(metres, best.distance_m));
@@ -40,22 +38,31 @@ static struct site_match match_pad(
 	return best;
 }
 
+static bool is_within(struct position at, struct position place, double metres)
+{
+	return position_is_valid(place) &&
+	       position_distance(at, place) <= metres;
+}
+
 struct site_match sites_match(const struct sites *sites, struct position at)
 {
 	if (!position_is_valid(at))
 		return (struct site_match){SITE_NO_POSITION};
 
-	struct site_match match = match_pad(sites, at, true);
-	if (match.fit == SITE_FIELD)
-		match = match_pad(sites, at, false);
-
+	/* A field needs no clearance, so a place that may be a pad is none. */
+	struct site_match match = match_pad(sites, at);
 	for (size_t i = 0; i < sites->count && match.fit == SITE_FIELD; i++) {
 		const struct site *site = &sites->all[i];
-		double metres = position_distance(at, site->position);
+		bool was_here = is_within(at, site->former, BESIDE_M);
 
-		if (!site->is_listed && metres <= PORT_M)
+		if (position_is_valid(site->position) && was_here)
+			match = (struct site_match){SITE_BESIDE, site,
+				position_distance(at, site->position)};
+		else if (!position_is_valid(site->position) &&
+			 (was_here ||
+				 is_within(at, site->location, SITE_PORT_M)))
 			match = (struct site_match){
-				SITE_UNLISTED, site, metres};
+				SITE_UNPLACED, site, INFINITY};
 	}
 	return match;
 }
@@ -65,6 +72,17 @@ const struct site *sites_pad(const struct sites *sites, struct position at)
 	struct site_match match = sites_match(sites, at);
 
 	return match.fit == SITE_PAD ? match.site : NULL;
+}
+
+const struct site *sites_find(
+	const struct sites *sites, const char *port, const char *pad)
+{
+	for (size_t i = 0; i < sites->count; i++) {
+		if (strcmp(sites->all[i].port, port) == 0 &&
+			strcmp(sites->all[i].pad, pad) == 0)
+			return &sites->all[i];
+	}
+	return NULL;
 }
 
 bool site_is_booked(const struct site *site, const struct perch_reservation *r)

@@ -295,6 +295,12 @@ void pilot_serve_take_off(struct pilot *pilot)
 		pilot_status(pilot, "idle", N_("reading the mission"));
 		return;
 	}
+	if (!flight->is_followed && !pilot_has_read_route(pilot)) {
+		if (pilot->ports.has_failed)
+			pilot_status(pilot, "not_cleared",
+				N_("NOT cleared: no answer from the ledger"));
+		return;
+	}
 	if (was_rewound(pilot)) {
 		pilot_status(pilot, "not_cleared",
 			N_("NOT cleared: set the mission to item %u"),

@@ -439,11 +439,11 @@ bool pilot_show_fault(struct pilot *pilot)
 			N_("NOT cleared: item %u delivers at %s; land there, "
 			   "to get a slot"),
 			item, fault->site->name);
-	else if (fault->fit == SITE_UNLISTED)
+	else if (fault->fit == SITE_UNPLACED)
 		pilot_status(pilot, code,
-			N_("NOT cleared: item %u is at %s; list its pads in "
-			   "--mavlink-pads"),
-			item, fault->site->port);
+			N_("NOT cleared: %s has no position, and item %u may "
+			   "be on it; the port's owner runs set-pad"),
+			fault->site->name, item);
 	else
 		return false;
 	return true;

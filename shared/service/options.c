@@ -136,8 +136,11 @@ static _Noreturn void refuse_key(
 	char hint[NEAREST_TEXT_SIZE];
 	bool japanese = uses_japanese();
 
-	for (const struct setting *s = options->settings; s->name != NULL; s++)
-		nearest_offer(&nearest, view_text(s->name));
+	for (const struct setting *s = options->settings; s->name != NULL;
+		s++) {
+		if (s->doc != NULL)
+			nearest_offer(&nearest, view_text(s->name));
+	}
 
 	fprintf(stderr, "%s: ", options->program);
 	if (where == NULL)
@@ -378,9 +381,10 @@ static void check_option_names(const struct options *options,
 
 	for (size_t i = 0; known[i].name != NULL; i++)
 		names[3 + i] = (struct option){known[i].name,
-			known[i].arg == NULL  ? no_argument
-			: known[i].flags != 0 ? optional_argument
-					      : required_argument,
+			known[i].arg == NULL ? no_argument
+			: (known[i].flags & OPTION_ARG_OPTIONAL) != 0
+				? optional_argument
+				: required_argument,
 			NULL, known[i].key};
 
 	optind = 0; /* begin anew: a wallet may read its options twice */
@@ -418,6 +422,8 @@ void options_read(struct options *options, int argc, char **argv)
 		table[i].doc = options->settings[i].doc;
 		if (options->settings[i].optional)
 			table[i].flags = OPTION_ARG_OPTIONAL;
+		if (options->settings[i].doc == NULL)
+			table[i].flags |= OPTION_HIDDEN;
 	}
 
 	if (options->has_config) {

@@ -19,7 +19,6 @@
 #include "lab/link.h"
 #include "ledger/envelope.h"
 #include "ledger/signed_batch.h"
-#include "mavlink/position.h"
 #include "support/wire_any.h"
 #include "wire/explain.h"
 #include "wire/wire.h"
@@ -171,30 +170,6 @@ static void fuzz_mavlink(struct view bytes)
 	}
 }
 
-/* Each item of a list of pads has a name and a place on the earth. */
-static void fuzz_position(struct view bytes)
-{
-	char text[256] = "";
-	const char *at = text, *item = text;
-	struct position position, last = {0};
-	struct view name;
-
-	if (bytes.size == 0 || bytes.size >= sizeof(text))
-		return;
-	memcpy(text, bytes.data, bytes.size);
-
-	while (position_read(&position, &name, &at) == ERR_OK) {
-		CHECK(name.size > 0 && item[name.size] == '@');
-		CHECK(item < at && at <= text + strlen(text));
-		CHECK(llabs(position.latitude) <= 900000000 &&
-			llabs(position.longitude) <= 1800000000);
-		CHECK(position_distance(last, position) < 20016000);
-		last = position;
-		item = at;
-	}
-	CHECK(at == item);
-}
-
 /* Each aircraft of an accepted file can be told from the others. */
 static void fuzz_aircraft_list(struct view bytes)
 {
@@ -329,7 +304,6 @@ const struct fuzz_target fuzz_targets[] = {
 	{"ed25519", fuzz_ed25519, .is_slow = true},
 	{"mavlink", fuzz_mavlink},
 	{"aircraft_list", fuzz_aircraft_list},
-	{"position", fuzz_position},
 	{"pad_report", fuzz_pad_report},
 	{"connect", fuzz_connect},
 	{"zap", fuzz_zap},

@@ -32,12 +32,14 @@ FIELD = (355494000, 1397823000)
 pytestmark = pytest.mark.separate
 
 
-def pads(prefix=""):
-    return "--mavlink-pads=" + ",".join(
-        f"{name[len(prefix) :]}@{at[0] / 1e7:.7f}:{at[1] / 1e7:.7f}"
-        for name, at in PADS.items()
-        if name.startswith(prefix)
-    )
+def place_pads(cluster, port):
+    """Put the port's pads on the ledger, and the port at its pad A."""
+    at = {name: f"--at={north / 1e7:.7f},{east / 1e7:.7f}" for name, (north, east) in PADS.items()}
+    cluster.wallet(port, f"set-port --name={port}", at[port + "/A"])
+    for pad in "AB":
+        cluster.wallet(
+            port, f"set-pad --port={port} --pad={pad} --elevation=0", at[f"{port}/{pad}"]
+        )
 
 
 @contextlib.contextmanager
@@ -45,6 +47,7 @@ def two_ports(**options):
     with Cluster(nodes=1, **options) as cluster, contextlib.ExitStack() as copters:
         cluster.udp_ports, cluster.copters = [], copters
         for port in "haneda", "kansai":
+            place_pads(cluster, port)
             cluster.udp_ports.append(cluster.free_ports(1, socket.SOCK_DGRAM))
             access = re.findall(
                 r'^(genesis|key|evaluator) = "?([^"\n]*)',
@@ -61,7 +64,6 @@ def two_ports(**options):
                 "--driver=mavlink",
                 "--mavlink-vehicles=1:JA1,2:JA2",
                 f"--mavlink-listen=127.0.0.1:{cluster.udp_ports[-1]}",
-                pads(port + "/"),
             )
         yield cluster
 
@@ -99,7 +101,6 @@ class Pilot(Copter):
             BIN / "perch-wallet",
             "fly",
             "--json",
-            pads(),
             "--config",
             self.cluster.wallet_conf("alice"),
             "--aircraft",

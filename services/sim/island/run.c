@@ -84,7 +84,6 @@ static void add_site(struct island *island, const struct apron_pad *pad)
 	struct site *site = &island->sites[island->site_count++];
 
 	*site = (struct site){.position = spot_position(island_pad_spot(pad)),
-		.is_listed = true,
 		.buffers_ms = pad->port->buffers};
 	snprintf(site->port, sizeof(site->port), "%s", pad->port->name);
 	snprintf(site->pad, sizeof(site->pad), "%s", apron_pad_name(pad));

@@ -20,7 +20,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
+#include "contract/limits.h"
 #include "service/log.h"
 #include "service/output.h"
 
@@ -77,10 +79,7 @@ static const struct setting own[] = {
 		"listen for an autopilot on this UDP address, like "
 		"127.0.0.1:14551, and book and clear its mission; needs "
 		"--aircraft"},
-	{"mavlink-pads", "LIST",
-		"positions of the pads: haneda/A@35.549400:139.779800,... "
-		"(default for a port with one pad: its location on the "
-		"ledger)"},
+	{"mavlink-pads", "LIST"}, /* retired */
 	{"mavlink-key", "FILE",
 		"file with the aircraft's signing passphrase, or its key as 64 "
 		"hex digits"},
@@ -406,10 +405,16 @@ static int fly_missions(struct fly *fly, struct wallet *wallet)
 	prepare(fly, wallet);
 	read_mission_settings(wallet, &fly->settings);
 	fly_load_bookings(fly);
-	int code = sites_load(wallet, &fly->settings.sites);
-	if (code == EXIT_GRANTED)
-		code = check_history(wallet);
 
+	/* The system provides memory only for the sites that are used. */
+	struct sites *sites = &fly->settings.sites;
+	sites->room = LIMIT_PORTS_MAX * PERCH_PADS_MAX;
+	sites->all = calloc(sites->room, sizeof(*sites->all));
+	CHECK(sites->all != NULL);
+
+	/* With a port's old buffers, a mission's own slots would collide. */
+	wallet_await_evaluator(wallet);
+	int code = check_history(wallet);
 	if (code == EXIT_GRANTED) {
 		/* The crew must learn soon that the ledger is silent. */
 		wallet->is_urgent = true;
@@ -422,7 +427,7 @@ static int fly_missions(struct fly *fly, struct wallet *wallet)
 		code = fly_run(fly);
 		autopilot_close(&fly->autopilot);
 	}
-	free(fly->settings.sites.all);
+	free(sites->all);
 	return code;
 }
 
@@ -512,6 +517,19 @@ static bool has_autopilot(const struct wallet *wallet)
 	return true;
 }
 
+/* A file may serve a wallet that nobody attends, so it gets only a warning. */
+static void check_retired(const struct wallet *wallet)
+{
+	const char *advice = wallet_localize(wallet,
+		"the ledger has the pads' positions now; remove this option, "
+		"and let each port's owner run `perch-wallet set-pad`");
+
+	if (options_was_given(&wallet->options, "mavlink-pads"))
+		wallet_refuse(wallet, "--mavlink-pads", advice);
+	if (wallet_text(wallet, "mavlink-pads") != NULL)
+		fprintf(stderr, "mavlink-pads: %s\n", advice);
+}
+
 static void check_policy(const struct wallet *wallet, bool is_mission)
 {
 	if (wallet_text(wallet, "divert") == NULL)
@@ -533,6 +551,7 @@ static int run_command(struct wallet *wallet)
 	static struct fly fly;
 	int code;
 
+	check_retired(wallet);
 	check_policy(wallet, is_mission);
 	if (path != NULL)
 		clearance_check_path(wallet, path);

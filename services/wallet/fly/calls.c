@@ -36,6 +36,12 @@ static enum perch_err send_request(struct fly *fly, struct fly_call *call)
 	case PILOT_READ_TIMETABLE:
 		return perch_timetable(
 			client, action->port, action->from, request);
+	case PILOT_READ_PORTS:
+		return perch_ports_after(
+			client, NULL, (unsigned)action->number, request);
+	case PILOT_PROVE_PORT:
+		return perch_prove_first(
+			client, action->port, 1, NULL, request);
 	case PILOT_READ_QUOTE:
 		return perch_ask_quote(
 			client, &fly->settings.key, call->tx, 0, request);
@@ -148,6 +154,11 @@ bool fly_read_reply(struct fly *fly, struct pilot_answer *out,
 		answer.history = event->history;
 	} else if (event->type == PERCH_EVENT_TIMETABLE) {
 		answer.timetable = event->timetable;
+	} else if (event->type == PERCH_EVENT_PORTS) {
+		answer.ports = event->ports;
+	} else if (event->type == PERCH_EVENT_PROOF &&
+		   strcmp(event->proof->port.name, call->action.port) == 0) {
+		answer.record = event->proof;
 	} else if (event->type == PERCH_EVENT_QUOTE) {
 		answer.quote = event->quote->quote_count > 0
 				       ? event->quote->quote

@@ -75,12 +75,6 @@ void fly_reset_limits(struct fly *fly);
 /* The result is valid until the next booking. */
 struct result fly_book(struct fly *fly, struct fly_call *call);
 
-/* ---- sites.c ---- */
-
-/* Read --mavlink-pads, and add the ledger's ports. Exit if the list is wrong.
- * Return an exit code. The caller frees out->all. */
-int sites_load(struct wallet *wallet, struct sites *out);
-
 /* ---- show.c ---- */
 
 /* Print an action PILOT_SHOW_*. */

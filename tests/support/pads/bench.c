@@ -144,6 +144,7 @@ void close_driver(void)
 	if (driver()->end != NULL)
 		driver()->end(rig.device);
 	free(rig.device);
+	rig.device = NULL;
 }
 
 void restart_with_pads(size_t count)
@@ -160,6 +161,24 @@ void add_pad(void)
 	driver_add_pads(driver(), rig.device, &setup, rig.now);
 }
 
+void place_pads(const char *list)
+{
+	char name[2];
+	double latitude, longitude;
+	int size;
+
+	memset(setup.positions, 0, sizeof(setup.positions));
+	while (sscanf(list, "%1s@%lf:%lf%n", name, &latitude, &longitude,
+		       &size) == 3) {
+		setup.positions[name[0] - 'A'] =
+			position_of_degrees(latitude, longitude);
+		list += size + (list[size] == ',');
+	}
+	assert_string_equal(list, "");
+	if (rig.device != NULL)
+		driver()->move_pads(rig.device, &setup);
+}
+
 /* The clock is a day ahead, so a driver that reads the wall clock fails. */
 static void begin_rig(const struct rig_ops *ops, bool is_slow)
 {
@@ -172,7 +191,9 @@ static void begin_rig(const struct rig_ops *ops, bool is_slow)
 	setup = (struct driver_setup){.port = "haneda",
 		.pad_count = RIG_PADS,
 		.pads = {"A", "B", "C"},
-		.options = &options};
+		.options = &options,
+		.positions = {
+			{350001000, 1390000000}, {350002000, 1390000000}}};
 	slow = 0;
 	may_be_empty = true;
 

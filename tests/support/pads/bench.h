@@ -25,6 +25,8 @@ void close_driver(void);
 /* The port's pads are A, B and C. The rig has no device for C. */
 void restart_with_pads(size_t count);
 void add_pad(void);
+/* Replace the positions on the ledger, like "A@35.5:139.7,B@35.6:139.7". */
+void place_pads(const char *list);
 
 const struct driver *driver(void);
 struct pad_state read_pad(size_t pad);

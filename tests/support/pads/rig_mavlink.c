@@ -125,7 +125,6 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	add_buttons(rig);
 	rig_set(rig, "mavlink-listen", own->listen);
 	rig_set(rig, "mavlink-vehicles", "1:ja01,2:JA-02,3:JA03,4:JA04");
-	rig_set(rig, "mavlink-pads", "A@35.0001:139.0,B@35.0002:139.0");
 	for (size_t i = 0; i < RIG_AIRCRAFT_MAX; i++) {
 		own->crafts[i] = (struct craft){
 			.fd = socket(AF_INET, SOCK_DGRAM, 0),

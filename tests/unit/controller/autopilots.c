@@ -212,22 +212,34 @@ TEST(a_flight_to_the_pad_ends_the_staffs_report)
 
 /* ---- commands and their answers ---- */
 
+static FILE *log_file;
+static int real_stderr;
+
+static void begin_log(void)
+{
+	log_file = tmpfile();
+	real_stderr = dup(STDERR_FILENO);
+	assert_true(dup2(fileno(log_file), STDERR_FILENO) >= 0);
+}
+
+static const char *end_log(void)
+{
+	static char text[4096];
+
+	assert_true(dup2(real_stderr, STDERR_FILENO) >= 0);
+	close(real_stderr);
+	rewind(log_file);
+	text[fread(text, 1, sizeof(text) - 1, log_file)] = '\0';
+	fclose(log_file);
+	return text;
+}
+
 /* Advance the clock, and return the log of that time. */
 static const char *log_of(time_ms how_long)
 {
-	static char text[4096];
-	FILE *file = tmpfile();
-	int saved = dup(STDERR_FILENO);
-
-	assert_true(dup2(fileno(file), STDERR_FILENO) >= 0);
+	begin_log();
 	advance(how_long);
-	assert_true(dup2(saved, STDERR_FILENO) >= 0);
-	close(saved);
-
-	rewind(file);
-	text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
-	fclose(file);
-	return text;
+	return end_log();
 }
 
 /* The rig fails on any command that would steer. Status 5 is a failsafe. */
@@ -408,13 +420,42 @@ TEST(landing_on_the_wrong_pad)
 	finish();
 }
 
+TEST(the_retired_list_of_pads_gets_the_commands_that_replace_it)
+{
+	begin(&rig_mavlink);
+	close_driver();
+	place_pads("A@35.0001:139.0");
+	rig_set(&rig, "mavlink-pads", "A@35.0001:139,B@-35.0002:139,nonsense");
+	begin_log();
+	open_driver();
+	const char *log = end_log();
+
+	assert_non_null(strstr(log, "pad B has no position"));
+	assert_non_null(strstr(log,
+		"set-pad --port haneda --pad B --at -35.0002000,139.0000000 "));
+	assert_null(strstr(log, "--pad A"));
+	finish();
+}
+
+TEST(a_pad_that_moves_under_a_silent_aircraft_is_unknown)
+{
+	begin(&rig_mavlink);
+	roll_in(A);
+	set_silent(true);
+	advance(SOON_MS);
+	assert_int_equal(read_pad(1).is, PAD_EMPTY);
+	place_pads("B@35.0001:139.0");
+	assert_int_equal(read_pad(1).is, PAD_UNKNOWN);
+	finish();
+}
+
 /* The aircraft may be cleared at another port, so its pilot gets no warning. */
 TEST(landing_without_a_position)
 {
 	begin(&rig_mavlink);
 	fly_here(A);
 	close_driver();
-	rig_set(&rig, "mavlink-pads", "");
+	place_pads("");
 	rig_set(&rig, "mavlink-vehicles", "1:JA01:A");
 	open_driver();
 	rig.ops->land(&rig, 0, A);
@@ -511,7 +552,7 @@ static void begin_replay(const char *path, const char *pads)
 	close_driver();
 	set_silent(true);
 	rig_set(&rig, "mavlink-vehicles", "1:JA01");
-	rig_set(&rig, "mavlink-pads", pads);
+	place_pads(pads);
 	open_driver();
 	tlog.at = tlog.count = 0;
 	tlog.begin = rig.now;

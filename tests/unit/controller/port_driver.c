@@ -4,6 +4,7 @@
 #include "port_fixture.h"
 
 #include "controller/controller.h"
+#include "controller/drivers/mavlink/mavlink_send.h"
 
 static struct controller controller;
 static struct driver driver; /* `mavlink`, with counted timetables */
@@ -50,8 +51,6 @@ static void start_controller(void)
 			settings[i].value = "127.0.0.1:0";
 		if (strcmp(settings[i].name, "mavlink-vehicles") == 0)
 			settings[i].value = "1:JA01";
-		if (strcmp(settings[i].name, "mavlink-pads") == 0)
-			settings[i].value = "A@35.5:139";
 	}
 
 	controller = (struct controller){.driver = &driver,
@@ -99,6 +98,29 @@ TEST(the_repeated_timetable_is_the_last_proved_one)
 	world.count = 0; /* the reader's list is being overwritten */
 	assert_int_equal(timetables_in(SECOND), 1);
 	assert_int_equal(last_count, 1);
+	controller_close(&controller);
+}
+
+TEST(the_driver_gets_each_change_of_a_position)
+{
+	struct perch_pad *pad = world.record.pads;
+
+	pad->position_count = 1;
+	*pad->position = (struct perch_pad_position){35.5, 139};
+	start_controller();
+	const struct fleet_pad *known =
+		((struct mav *)controller.device)->lookout.fleet.pads;
+	assert_int_equal(known->position.latitude, 355000000);
+
+	pad->position->latitude = 35.501;
+	add_blocks(1);
+	run(10 * SECOND);
+	assert_int_equal(known->position.latitude, 355010000);
+
+	pad->position_count = 0;
+	add_blocks(1);
+	run(10 * SECOND);
+	assert_false(known->has_position);
 	controller_close(&controller);
 }
 

@@ -140,7 +140,8 @@ static void begin(const char *port, const char *list)
 		.pad_count = 2,
 		.pads = {"A", "B"},
 		.data = &data,
-		.options = &options};
+		.options = &options,
+		.positions = {{ON_A, 1390000000}, {ON_B, 1390000000}}};
 
 	snprintf(data_path, sizeof(data_path), "/tmp/perch-marks-XXXXXX");
 	assert_non_null(mkdtemp(data_path));
@@ -156,8 +157,6 @@ static void begin(const char *port, const char *list)
 			settings[i].value = "127.0.0.1:0";
 		if (strcmp(settings[i].name, "mavlink-aircraft") == 0)
 			settings[i].value = path;
-		if (strcmp(settings[i].name, "mavlink-pads") == 0)
-			settings[i].value = "A@35.5:139,B@35.501:139";
 	}
 	now = 1800000000000;
 	memset(&mav, 0, sizeof(mav));

@@ -1,4 +1,4 @@
-/* tests/unit/mavlink/position.c -- distances, and positions in settings. */
+/* tests/unit/mavlink/position.c -- distances, bearings and degrees. */
 /* test: short sanitized arm64 */
 #include "unit/unit.h"
 
@@ -23,28 +23,30 @@ TEST(distances)
 			(float)cases[i].metres, 1);
 }
 
-TEST(a_list)
+TEST(bearings)
 {
-	const char *list = "haneda/A@35.5494:139.7798,B@-90:-180";
-	struct position position;
-	struct view name;
+	static const struct {
+		struct position from, to;
+		unsigned degrees;
+	} cases[] = {
+		{{355494000, 1397798000}, {355497000, 1397798000}, 0},
+		{{355494000, 1397798000}, {355594000, 1397797999}, 0},
+		{{355494000, 1397798000}, {355494000, 1397848000}, 90},
+		{{355494000, 1397798000}, {355491000, 1397798000}, 180},
+		/* At 60 degrees north, a degree of longitude is half as long.
+		 */
+		{{600000000, 100020000}, {600010000, 100000000}, 315},
+		{{-166900000, -1798770000}, {-168030000, 1793410000}, 261},
+	};
 
-	assert_int_equal(position_read(&position, &name, &list), ERR_OK);
-	assert_int_equal(name.size, 8);
-	assert_int_equal(position.latitude, 355494000);
-	assert_int_equal(position_read(&position, &name, &list), ERR_OK);
-	assert_int_equal(position.longitude, -1800000000);
-	assert_string_equal(list, "");
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		assert_int_equal(position_bearing(cases[i].from, cases[i].to),
+			cases[i].degrees);
 }
 
-TEST(wrong_items)
+TEST(a_pad_on_the_prime_meridian_has_a_position)
 {
-	const char *items[] = {"", "A", "@1:2", "A@1", "A@1:", "A@:2", "A@91:2",
-		"A@1:181", "A@nan:2", "A@1:2m", "A,B@1:2"};
-	struct position position;
-	struct view name;
-
-	for (size_t i = 0; i < sizeof(items) / sizeof(items[0]); i++)
-		assert_int_equal(position_read(&position, &name, &items[i]),
-			ERR_ENCODING);
+	assert_true(position_is_valid(position_of_degrees(51.4779, 0)));
+	assert_true(position_equals(position_of_degrees(35.5494, -139.7798),
+		(struct position){355494000, -1397798000}));
 }

@@ -17,10 +17,14 @@ enum { TIMEOUT_MS = 10 * SECOND, NEVER = HOUR, OPEN_MAX = 24, OP_KINDS = 256 };
 /* From the field, the pads are about 550 m to the south, north and east. */
 static const struct position field = {355544000, 1397798000};
 static struct site pads[PAD_COUNT] = {
-	{"haneda", "A", "haneda/A", {355494000, 1397798000}, true},
-	{"kansai", "A", "kansai/A", {355594000, 1397798000}, true},
-	{"oshima", "A", "oshima/A", {355544000, 1397858000}, true},
+	{"haneda", "A", "haneda/A", {355494000, 1397798000}},
+	{"kansai", "A", "kansai/A", {355594000, 1397798000}},
+	{"oshima", "A", "oshima/A", {355544000, 1397858000}},
 };
+
+/* The ports as the ledger has them, and as the evaluator lists them. A pilot
+ * reads them only if its sites have room. */
+static struct perch_ports true_ports, listed_ports;
 
 /* The way of one kind of call, and its uses. */
 struct fake_link {
@@ -191,6 +195,30 @@ static inline const struct place_list *read_places(void)
 	return &list;
 }
 
+/* Each page has one port. */
+static inline const struct perch_ports *read_ports(size_t skip)
+{
+	static struct perch_ports page;
+
+	page = listed_ports;
+	page.as_of.height = ledger.height;
+	page.ports[0] = listed_ports.ports[skip];
+	page.ports_count = 1;
+	page.more = skip + 1 < listed_ports.ports_count;
+	return &page;
+}
+
+static inline const struct perch_proof *prove_port(const char *name)
+{
+	static struct perch_proof proof;
+	const struct perch_port *port = true_ports.ports;
+
+	while (strcmp(port->name, name) != 0)
+		assert_true(++port < true_ports.ports + PAD_COUNT);
+	proof = (struct perch_proof){ledger.height, .port = *port};
+	return &proof;
+}
+
 static inline void serve_call(struct fake_call *call)
 {
 	static const struct perch_outcome quote = {.forfeit = PRICE / 2};
@@ -219,6 +247,12 @@ static inline void serve_call(struct fake_call *call)
 	case PILOT_READ_TIMETABLE:
 		read_timetable(&call->timetable, action->port);
 		answer->timetable = &call->timetable;
+		break;
+	case PILOT_READ_PORTS:
+		answer->ports = read_ports(action->number);
+		break;
+	case PILOT_PROVE_PORT:
+		answer->record = prove_port(action->port);
 		break;
 	case PILOT_READ_QUOTE:
 		answer->quote = &quote;

@@ -18,12 +18,12 @@ enum { NOW = 1000000 };
 enum { BOOKING = 1, MOVE = 2, EMERGENCY = 4, EXTENSION = 8, REQUEST = 16 };
 
 static struct site all[] = {
-	{"haneda", "A", "", NORTH(0), true, 0, 10000},
-	{"haneda", "B", "", NORTH(4), true, 0, 10000},
-	{"kansai", "A", "", NORTH(1000), true, 0, 30000},
-	{"squatter", "A", "", NORTH(1001)},
+	{"haneda", "A", "", NORTH(0), .buffers_ms = 10000},
+	{"haneda", "B", "", NORTH(4), .buffers_ms = 10000},
+	{"kansai", "A", "", NORTH(1000), .buffers_ms = 30000},
+	{"moved", "A", "", NORTH(1500), .former = NORTH(1600)},
 	{"single", "A", "", NORTH(2000)},
-	{"large", "", "", NORTH(3000)},
+	{"large", "A", .location = NORTH(3000)},
 };
 static const struct sites sites = {all, sizeof(all) / sizeof(*all)};
 
@@ -86,7 +86,9 @@ TEST(the_nearest_pad_counts)
 	assert_int_equal(sites_match(&sites, AT(2)).fit, SITE_AMBIGUOUS);
 	assert_int_equal(sites_match(&sites, AT(10)).fit, SITE_BESIDE);
 	assert_int_equal(sites_match(&sites, AT(30)).fit, SITE_FIELD);
-	assert_int_equal(sites_match(&sites, AT(3000)).fit, SITE_UNLISTED);
+	assert_int_equal(sites_match(&sites, AT(1615)).fit, SITE_BESIDE);
+	assert_int_equal(sites_match(&sites, AT(3390)).fit, SITE_UNPLACED);
+	assert_int_equal(sites_match(&sites, AT(3410)).fit, SITE_FIELD);
 	assert_int_equal(sites_match(&sites, (struct position){0}).fit,
 		SITE_NO_POSITION);
 }

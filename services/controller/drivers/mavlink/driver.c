@@ -39,9 +39,7 @@ static const struct setting settings[] = {
 	{"mavlink-vehicles", "LIST",
 		"mavlink: the aircraft, each as system id, serial number and "
 		"optionally its own pad, like 1:JA01XY:A,2:JA02XY"},
-	{"mavlink-pads", "LIST",
-		"mavlink: positions of the pads, latitude and longitude in "
-		"degrees, like A@35.5494:139.7798,B@35.5495:139.7798"},
+	{"mavlink-pads", "LIST"}, /* retired */
 	{"mavlink-radius", "M",
 		"mavlink: distance up to which an aircraft counts as on the "
 		"pad, in metres (default: 5)",
@@ -160,6 +158,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->setup = *setup;
 	lookout_start(&mav->lookout, &mav->setup, system, now);
 	pad_settings_read(&mav->lookout.fleet, setup);
+	pad_settings_warn_of_list(setup);
 	memory_load_claims(&mav->lookout.fleet, setup);
 	memory_load_vacated(mav);
 	visitors_open(mav);
@@ -178,6 +177,14 @@ static void mav_add_pads(
 	mav->file.is_handled = false;
 }
 
+static void mav_move_pads(void *self, const struct driver_setup *setup)
+{
+	struct mav *mav = self;
+
+	mav->setup = *setup;
+	pad_settings_read(&mav->lookout.fleet, setup);
+}
+
 static void mav_end(void *self)
 {
 	struct mav *mav = self;
@@ -194,6 +201,7 @@ const struct driver driver_mavlink = {
 	.open = mav_open,
 	.end = mav_end,
 	.add_pads = mav_add_pads,
+	.move_pads = mav_move_pads,
 	.poll = mav_poll,
 	.pad_state = mav_pad_state,
 	.check_aircraft = mav_check_aircraft,

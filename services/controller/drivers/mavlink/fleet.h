@@ -126,6 +126,10 @@ struct fleet {
 
 /* Take more pads into use. The caller has set their positions. */
 void fleet_grow(struct fleet *fleet, size_t pad_count);
+/* Set a pad's position, or remove it with one that is not valid. No claim ends
+ * by that. An aircraft that was last seen at the new position claims the pad.
+ */
+void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position);
 
 /* List an aircraft, with the claims that it has from before. It keeps its index
  * while it is listed or claims a pad. NULL: there is no room. */

@@ -1,5 +1,5 @@
 /* controller/drivers/mavlink/fleet_marks.c -- keep the claims of aircraft
- * across a restart, and across a change of their list.
+ * across a restart, and across a change of their list or of a pad's position.
  */
 #include <stdio.h>
 #include <string.h>
@@ -83,6 +83,21 @@ void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad)
 
 	if (vehicle != NULL)
 		vehicle->claims |= 1u << pad;
+}
+
+void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position)
+{
+	fleet->pads[pad].position = position;
+	fleet->pads[pad].has_position = position_is_valid(position);
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+
+		if (vehicle->position_at != 0)
+			vehicle->claims |= set_of((int)pad) &
+					   pads_within(fleet, vehicle->position,
+						   fleet->radius);
+	}
 }
 
 uint64_t fleet_marks(const struct vehicle *vehicle)

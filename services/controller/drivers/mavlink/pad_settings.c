@@ -9,47 +9,15 @@
 #include "service/log.h"
 #include "text/number.h"
 
-/* Read the positions of the pads, such as "A@35.5494:139.7798". The port may
- * get a pad later. */
-static void read_positions(
-	struct fleet *fleet, const struct driver_setup *setup)
+/* Warn if one position can fit this pad and one of the set `others`. */
+static void check_distance(const struct fleet *fleet,
+	const struct driver_setup *setup, size_t pad, unsigned others)
 {
-	const char *at = options_text(setup->options, "mavlink-pads");
-
-	while (at != NULL && *at != '\0') {
-		const char *item = at;
-		char pad[DRIVER_NAME_SIZE] = "";
-		struct position position = {0};
-		struct view name;
-
-		if (position_read(&position, &name, &at) == ERR_OK &&
-			name.size < sizeof(pad))
-			memcpy(pad, name.data, name.size);
-
-		if (pad[0] == '\0')
-			driver_refuse(setup, "mavlink-pads", item,
-				"expected pad@latitude:longitude, like "
-				"A@35.5494:139.7798");
-
-		int index = driver_pad(setup, pad);
-		if (index < 0) {
-			driver_warn_of_pad("mavlink-pads", pad);
-			continue;
-		}
-		fleet->pads[index].position = position;
-		fleet->pads[index].has_position = true;
-	}
-}
-
-/* Warn if one position can fit this pad and an earlier one. */
-static void check_distance(
-	const struct fleet *fleet, const struct driver_setup *setup, size_t pad)
-{
-	for (size_t i = 0; i < pad && fleet->pads[pad].has_position; i++) {
+	for (size_t i = 0; i < setup->pad_count; i++) {
 		double distance = position_distance(
 			fleet->pads[i].position, fleet->pads[pad].position);
 
-		if (fleet->pads[i].has_position &&
+		if ((others >> i & 1) != 0 && fleet->pads[i].has_position &&
 			distance <= 2 * fleet->radius)
 			log_warn("mavlink",
 				"pads %s and %s are %.1f m apart, so positions "
@@ -75,11 +43,74 @@ static double read_radius(const struct options *options)
 	return radius;
 }
 
+static void log_position(const struct driver_setup *setup, size_t pad)
+{
+	struct position at = setup->positions[pad];
+
+	if (position_is_valid(at))
+		log_info("mavlink", "pad %s is at %.7f,%.7f", setup->pads[pad],
+			at.latitude / 1e7, at.longitude / 1e7);
+	else if (!setup->lacks_ledger)
+		log_warn("mavlink",
+			"pad %s has no position, so only clearances show who "
+			"is on it, and no mission can use it. The port's owner "
+			"runs: perch-wallet set-pad --port %s --pad %s --at "
+			"LAT,LON --elevation METRES",
+			setup->pads[pad], setup->port, setup->pads[pad]);
+}
+
 void pad_settings_read(struct fleet *fleet, const struct driver_setup *setup)
 {
+	unsigned unchanged = 0;
+
 	fleet->radius = read_radius(setup->options);
-	read_positions(fleet, setup);
-	for (size_t i = fleet->pad_count; i < setup->pad_count; i++)
-		check_distance(fleet, setup, i);
+	for (size_t i = 0; i < setup->pad_count; i++) {
+		if (i < fleet->pad_count &&
+			position_equals(
+				fleet->pads[i].position, setup->positions[i]))
+			unchanged |= 1u << i;
+		else
+			fleet_move_pad(fleet, i, setup->positions[i]);
+	}
 	fleet_grow(fleet, setup->pad_count);
+
+	/* Each pair of pads gets one warning. */
+	for (size_t i = 0; i < setup->pad_count; i++) {
+		if ((unchanged >> i & 1) != 0)
+			continue;
+		log_position(setup, i);
+		if (fleet->pads[i].has_position)
+			check_distance(
+				fleet, setup, i, unchanged | ((1u << i) - 1));
+	}
+}
+
+void pad_settings_warn_of_list(const struct driver_setup *setup)
+{
+	const char *list = options_text(setup->options, "mavlink-pads");
+	char pad[DRIVER_NAME_SIZE], north[24], east[24];
+	double latitude, longitude;
+	int size;
+
+	if (list == NULL)
+		return;
+	log_warn("mavlink",
+		"mavlink-pads is ignored, because the ledger has the pads' "
+		"positions now. Remove the setting when each pad has one");
+
+	/* An item is like "A@35.5494:139.7798". set-pad wants more digits. */
+	while (sscanf(list, " %32[^@,]@%23[^:,]:%23[^,]%n", pad, north, east,
+		       &size) == 3 &&
+		number_parse(&latitude, north) &&
+		number_parse(&longitude, east)) {
+		int index = driver_pad(setup, pad);
+
+		if (index < 0 || !position_is_valid(setup->positions[index]))
+			log_warn("mavlink",
+				"to replace mavlink-pads, the port's owner "
+				"runs: perch-wallet set-pad --port %s --pad %s "
+				"--at %.7f,%.7f --elevation METRES",
+				setup->port, pad, latitude, longitude);
+		list += size + (list[size] == ',');
+	}
 }

@@ -1,0 +1,370 @@
+/* pilot/ports.c -- keep the sites in step with the ledger.
+ *
+ * The evaluator's list of all ports has no proof. It only shows which ports a
+ * mission uses. Their records are then read with a proof, again and again, and
+ * a clearance counts only for a pad whose position is proved. So an evaluator
+ * cannot send an aircraft to another pad than the cleared one. It can still
+ * leave a pad out of the list: the crew then reads that the mission lands in a
+ * field.
+ */
+#include "internal.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "contract/limits.h"
+
+enum {
+	PROOF_MS = 10000,
+	/* The list of a large network is long, and a link may be slow. It is
+	 * read more often only while a mission waits for a port's set-pad. */
+	LIST_MS = 300000,
+	LIST_AGAIN_MS = 10000,
+	/* GNSS errs by less in height. In Japan, the ellipsoid is 26 m or more
+	 * below the sea. */
+	ELEVATION_M = 25,
+	USED_MAX = 2 * MISSION_LEGS_MAX + 3,
+};
+
+/* ---- the route ---- */
+
+/* The pad may have moved while no wallet ran, so that nothing shows its former
+ * place. Then only the booking shows that the mission meant a pad. */
+struct site_match pilot_match_landing(
+	const struct pilot *pilot, struct position at)
+{
+	const struct site *missed = pilot->flight.missed;
+	struct site_match match = sites_match(&pilot->settings.sites, at);
+
+	if (match.fit != SITE_FIELD || missed == NULL ||
+		position_distance(at, missed->location) > SITE_PORT_M)
+		return match;
+	return (struct site_match){
+		SITE_BESIDE, missed, position_distance(at, missed->position)};
+}
+
+static const struct site *booked_pad(const struct pilot *pilot)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+
+	if (!leg->exists || leg_is_over(leg) || leg->was_on_pad)
+		return NULL;
+	return sites_find(&pilot->settings.sites, leg->reservation.port,
+		leg->reservation.pad);
+}
+
+void pilot_plan_route(struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+	struct trip_route *route = &pilot->route;
+	const struct hop *hop = route->hops;
+	bool is_on_ground = pilot_is_on_ground(pilot);
+
+	/* A mission that has ended would start from its beginning. */
+	route_plan(route, &pilot->settings.sites, is,
+		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
+	if (is_on_ground || route->count == 0)
+		return;
+
+	/* At a touchdown, the item can change before the state does. */
+	const struct site *booked = booked_pad(pilot);
+	if (booked != NULL && booked != hop->sites[LEG_LANDING] &&
+		is->landed != LANDING)
+		pilot->flight.missed = booked;
+	if (pilot->flight.missed == NULL || route->fault.fit != SITE_PAD)
+		return;
+
+	const struct mission_leg *leg = &is->mission.legs[is->leg];
+	struct site_match match = pilot_match_landing(pilot, leg->to);
+	if (match.fit == SITE_BESIDE) {
+		route->fault = match;
+		route->fault_item = leg->landing_item;
+	}
+}
+
+/* List the pads that the aircraft may use, the next ones first. Some entries
+ * are NULL. Return their number. */
+static size_t list_used(
+	const struct pilot *pilot, const struct site *out[USED_MAX])
+{
+	size_t count = 0;
+
+	out[count++] = pilot->flight.goal.site;
+	out[count++] = booked_pad(pilot);
+	for (size_t i = 0; i < 2 * pilot->route.count; i++)
+		out[count++] = pilot->route.hops[i / 2].sites[i % 2];
+	out[count++] = pilot->route.fault.site;
+	return count;
+}
+
+/* Return the used pad whose proof is the oldest, or NULL. */
+static const struct site *find_oldest(const struct pilot *pilot)
+{
+	const struct site *used[USED_MAX], *oldest = NULL;
+	size_t count = list_used(pilot, used);
+
+	for (size_t i = 0; i < count; i++) {
+		if (used[i] != NULL &&
+			(oldest == NULL ||
+				used[i]->proved_at < oldest->proved_at))
+			oldest = used[i];
+	}
+	return oldest;
+}
+
+static bool is_in_mission(const struct pilot *pilot, const struct site *site)
+{
+	for (size_t i = 0; i < 2 * pilot->route.count; i++) {
+		if (pilot->route.hops[i / 2].sites[i % 2] == site)
+			return true;
+	}
+	return false;
+}
+
+/* ---- a port's record ---- */
+
+/* Only an evaluator that invents pads can use up the room. */
+static void add_site(struct pilot *pilot, const char *port, const char *pad)
+{
+	struct sites *sites = &pilot->settings.sites;
+
+	if (sites->count == sites->room)
+		return;
+
+	struct site *site = &sites->all[sites->count++];
+	*site = (struct site){.is_unproved = true};
+	snprintf(site->port, sizeof(site->port), "%s", port);
+	snprintf(site->pad, sizeof(site->pad), "%s", pad);
+	snprintf(site->name, sizeof(site->name), "%s/%s", port, pad);
+}
+
+/* After two moves, the place that matters is the one in the mission. */
+static void move_site(
+	struct pilot *pilot, struct site *site, struct position to)
+{
+	bool is_used = is_in_mission(pilot, site);
+
+	if (is_used || !position_is_valid(site->former))
+		site->former = site->position;
+	if (is_used && position_is_valid(to))
+		pilot_report(pilot, "pad_moved", N_("%s has moved by %.0f m"),
+			site->name, position_distance(site->position, to));
+	site->position = to;
+}
+
+/* `pad` is NULL if the port has no pad of this name. */
+static void take_pad(struct pilot *pilot, struct site *site,
+	const struct perch_port *port, const struct perch_pad *pad)
+{
+	struct position position = {0};
+	double elevation_m = 0;
+
+	if (pad != NULL && pad->position_count > 0) {
+		position = position_of_degrees(
+			pad->position->latitude, pad->position->longitude);
+		elevation_m = pad->position->elevation;
+	}
+
+	bool has_moved = !position_equals(position, site->position);
+	if (has_moved || elevation_m != site->elevation_m) {
+		site->is_unproved = true;
+		site->proved_at = 0;
+	}
+	if (has_moved)
+		move_site(pilot, site, position);
+	site->elevation_m = elevation_m;
+	site->lead_ms = port->lead;
+	site->buffers_ms = port->before + port->after;
+}
+
+static const struct perch_pad *find_pad(
+	const struct perch_port *port, const char *name)
+{
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (strcmp(port->pads[i].name, name) == 0)
+			return &port->pads[i];
+	}
+	return NULL;
+}
+
+/* Take a record of the block at `height`. A list gives the port's `location`,
+ * and a proof gives NULL. */
+static void take_port(struct pilot *pilot, const struct perch_port *port,
+	uint64_t height, const struct position *location)
+{
+	struct sites *sites = &pilot->settings.sites;
+
+	for (size_t i = 0; i < port->pads_count; i++) {
+		if (sites_find(sites, port->name, port->pads[i].name) == NULL)
+			add_site(pilot, port->name, port->pads[i].name);
+	}
+
+	for (struct site *site = sites->all; site < sites->all + sites->count;
+		site++) {
+		/* A page of the list can be older than a proof that came first.
+		 */
+		if (strcmp(site->port, port->name) != 0 ||
+			(location != NULL && height < site->proved_height))
+			continue;
+
+		take_pad(pilot, site, port, find_pad(port, site->pad));
+		if (location != NULL) {
+			site->location = *location;
+		} else {
+			site->is_unproved = false;
+			site->proved_height = height;
+			site->proved_at = pilot->ports.proof_began;
+		}
+	}
+}
+
+/* ---- calls ---- */
+
+static struct position location_of(
+	const struct perch_ports *page, const char *port)
+{
+	for (size_t i = 0; i < page->locations_count; i++) {
+		const struct perch_location *at = &page->locations[i];
+
+		if (strcmp(at->port, port) == 0)
+			return position_of_degrees(at->latitude, at->longitude);
+	}
+	return (struct position){0};
+}
+
+static void on_page(struct pilot *pilot, const struct perch_ports *page)
+{
+	struct pilot_ports *ports = &pilot->ports;
+
+	for (size_t i = 0; i < page->ports_count; i++) {
+		struct position location =
+			location_of(page, page->ports[i].name);
+
+		take_port(
+			pilot, &page->ports[i], page->as_of.height, &location);
+	}
+
+	ports->skip += (unsigned)page->ports_count;
+	if (!page->more || page->ports_count == 0 ||
+		ports->skip >= LIMIT_PORTS_MAX) {
+		ports->skip = 0;
+		ports->listed_at = ports->began;
+	}
+}
+
+static bool is_list_due(const struct pilot *pilot)
+{
+	const struct pilot_ports *ports = &pilot->ports;
+	const struct trip_route *route = &pilot->route;
+	bool lacks_pad =
+		route->count > 0 && pilot_is_on_ground(pilot) &&
+		(route->fault.site != NULL || find_oldest(pilot) == NULL);
+
+	return ports->skip > 0 || ports->listed_at < ports->needed_at ||
+	       pilot->now >=
+		       ports->listed_at + (lacks_pad ? LIST_AGAIN_MS : LIST_MS);
+}
+
+static void ask(struct pilot *pilot)
+{
+	struct pilot_ports *ports = &pilot->ports;
+	const struct site *oldest = find_oldest(pilot);
+
+	if (ports->list_call == 0 && pilot->now >= ports->list_after &&
+		is_list_due(pilot)) {
+		if (ports->skip == 0)
+			ports->began = pilot->now;
+		pilot_call(pilot, PILOT_READ_PORTS, &ports->list_call)->number =
+			ports->skip;
+	}
+
+	if (ports->proof_call == 0 && pilot->now >= ports->proof_after &&
+		oldest != NULL &&
+		(oldest->proved_at < ports->needed_at ||
+			pilot->now >= oldest->proved_at + PROOF_MS)) {
+		struct pilot_action *call =
+			pilot_call(pilot, PILOT_PROVE_PORT, &ports->proof_call);
+
+		memcpy(call->port, oldest->port, sizeof(call->port));
+		ports->proof_began = pilot->now;
+	}
+}
+
+void pilot_poll_ports(struct pilot *pilot)
+{
+	struct pilot_ports *ports = &pilot->ports;
+	unsigned generation = pilot->aircraft.mission.generation;
+
+	if (pilot->settings.sites.room == 0)
+		return;
+	if (pilot->pause.is_on || generation != ports->generation)
+		ports->needed_at = pilot->now;
+	ports->generation = generation;
+	if (!pilot->pause.is_on)
+		ask(pilot);
+}
+
+bool pilot_on_ports(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	struct pilot_ports *ports = &pilot->ports;
+	bool is_page = pilot_is_answer(&ports->list_call, answer);
+
+	if (!is_page && !pilot_is_answer(&ports->proof_call, answer))
+		return false;
+
+	ports->has_failed = answer->outcome != PILOT_GRANTED;
+	if (ports->has_failed && is_page)
+		ports->list_after = pilot->now + PILOT_AGAIN_MS;
+	else if (ports->has_failed)
+		ports->proof_after = pilot->now + PILOT_AGAIN_MS;
+	else if (is_page)
+		on_page(pilot, answer->ports);
+	else
+		take_port(pilot, &answer->record->port, answer->record->height,
+			NULL);
+
+	pilot_plan_route(pilot);
+	if (!pilot->pause.is_on)
+		ask(pilot);
+	return true;
+}
+
+bool pilot_has_sites(const struct pilot *pilot)
+{
+	return pilot->settings.sites.room == 0 || pilot->ports.listed_at != 0;
+}
+
+bool pilot_has_read_route(const struct pilot *pilot)
+{
+	const struct pilot_ports *ports = &pilot->ports;
+	const struct site *oldest = find_oldest(pilot);
+
+	return ports->listed_at >= ports->needed_at &&
+	       (oldest == NULL || oldest->proved_at >= ports->needed_at);
+}
+
+/* ---- the elevation ---- */
+
+void pilot_check_elevation(struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+	double aircraft_m = is->home_m + is->height_m;
+
+	if (!pilot_is_on_ground(pilot)) {
+		pilot->ports.doubted = NULL;
+		return;
+	}
+
+	const struct site *site =
+		sites_pad(&pilot->settings.sites, is->position);
+	if (!is->is_connected || site == NULL || site->is_unproved ||
+		site == pilot->ports.doubted ||
+		fabs(aircraft_m - site->elevation_m) <= ELEVATION_M)
+		return;
+	pilot->ports.doubted = site;
+	pilot_report(pilot, "elevation",
+		N_("%s is %.0f m above the sea, but the aircraft says %.0f m; "
+		   "check both"),
+		site->name, site->elevation_m, aircraft_m);
+}

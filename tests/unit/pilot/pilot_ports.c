@@ -1,0 +1,202 @@
+/* tests/unit/pilot/pilot_ports.c -- the pilot reads the pads' positions from
+ * the ledger, which changes, through an evaluator, which may lie. */
+/* test: short sanitized */
+#include "pilot_fixture.h"
+
+/* The time within which a pilot reads the port of a used pad again. */
+enum { SEEN_MS = 11 * SECOND };
+
+#define BOOKINGS SENT(RESERVE)
+#define LANDING_PERMIT host.permits.until[0][LEG_LANDING]
+
+static struct position north_of(size_t pad, int metres)
+{
+	return (struct position){pads[pad].position.latitude + 90 * metres,
+		pads[pad].position.longitude};
+}
+
+static void place(struct perch_ports *ports, size_t port, struct position at)
+{
+	struct perch_pad *pad = ports->ports[port].pads;
+
+	pad->position_count = position_is_valid(at);
+	pad->position->latitude = at.latitude / 1e7;
+	pad->position->longitude = at.longitude / 1e7;
+}
+
+static void set_pad(size_t port, struct position at)
+{
+	place(&true_ports, port, at);
+	listed_ports = true_ports;
+	ledger.height++;
+}
+
+static void set_up_ports(void)
+{
+	static struct site room[2 * PAD_COUNT];
+
+	set_up_unbooked();
+	settings.sites = (struct sites){room, .room = 2 * PAD_COUNT};
+	memset(&true_ports, 0, sizeof(true_ports));
+	true_ports.ports_count = true_ports.locations_count = PAD_COUNT;
+
+	for (size_t i = 0; i < PAD_COUNT; i++) {
+		struct perch_port *port = &true_ports.ports[i];
+		struct perch_location *location = &true_ports.locations[i];
+
+		memcpy(port->name, pads[i].port, sizeof(port->name));
+		port->pads_count = 1;
+		port->pads->name[0] = 'A';
+		memcpy(location->port, port->name, sizeof(port->name));
+		location->latitude = pads[i].position.latitude / 1e7;
+		location->longitude = pads[i].position.longitude / 1e7;
+		set_pad(i, pads[i].position);
+	}
+}
+
+AROUND_EACH(set_up_ports, stop_pilot);
+
+static void fly_to_kansai(void)
+{
+	book(HANEDA, KANSAI, 0);
+	leave();
+	run_to(MINUTE);
+}
+
+TEST(a_mission_waits_for_its_pads_position)
+{
+	set_pad(KANSAI, (struct position){0});
+	run_for(MINUTE);
+	assert_screen("NOT cleared: kansai/A has no position");
+	assert_screen("set-pad");
+	assert_int_equal(BOOKINGS.count, 0);
+	assert_int_equal(LANDING_PERMIT, 0);
+
+	set_pad(KANSAI, pads[KANSAI].position);
+	run_for(SEEN_MS);
+	assert_string_equal(landing->port, "kansai");
+}
+
+TEST(a_new_mission_finds_a_new_port_and_new_buffers)
+{
+	listed_ports.ports_count = OSHIMA;
+	aircraft.mission = (struct mission_plan){MISSION_EMPTY, 1};
+	run_for(10 * SECOND);
+
+	true_ports.ports[OSHIMA].after = 7 * MINUTE;
+	listed_ports = true_ports;
+	aircraft.mission = (struct mission_plan){MISSION_READY, 2};
+	add_leg(HANEDA, OSHIMA);
+	add_leg(OSHIMA, HANEDA);
+	run_to_call(&BOOKINGS);
+	assert_string_equal(landing->port, "oshima");
+	assert_int_equal(ledger.all[2].start - landing->end, 7 * MINUTE);
+}
+
+TEST(nothing_is_a_field_before_the_list_is_read)
+{
+	CALLS(READ_PORTS).back_ms = NEVER;
+	lift_off();
+	run_for(MINUTE);
+	assert_int_equal(LANDING_PERMIT, 0);
+	assert_int_equal(times_shown("no answer from the ledger"), 1);
+}
+
+TEST(a_list_that_swaps_two_pads_books_no_wrong_one)
+{
+	place(&listed_ports, KANSAI, pads[OSHIMA].position);
+	place(&listed_ports, OSHIMA, pads[KANSAI].position);
+	CALLS(PROVE_PORT).back_ms = 2 * SECOND;
+	run_for(MINUTE);
+	assert_string_not_equal(landing->port, "oshima");
+	assert_int_not_equal(LANDING_PERMIT, INT64_MAX);
+}
+
+TEST(a_clearance_counts_only_for_a_proved_position)
+{
+	CALLS(PROVE_PORT).refusal = "timeout";
+	book(HANEDA, KANSAI, 0);
+	lift_off();
+	report_take_off();
+	aircraft.is_near = true;
+	run_to(MINUTE);
+	clear(landing, 3 * MINUTE);
+	run_for(10 * SECOND);
+	assert_int_equal(LANDING_PERMIT, 0);
+
+	CALLS(PROVE_PORT).refusal = NULL;
+	run_for(5 * SECOND);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
+TEST(the_former_place_of_a_pad_is_no_field_before_the_take_off)
+{
+	book(HANEDA, KANSAI, 0);
+	run_for(5 * SECOND);
+	set_pad(KANSAI, north_of(KANSAI, 60));
+	run_for(SEEN_MS);
+	assert_int_equal(times_shown("kansai/A has moved by 60 m"), 1);
+
+	set_pad(KANSAI, north_of(KANSAI, 900));
+	clear(take_off, MINUTE);
+	run_for(SEEN_MS);
+	assert_screen("is beside kansai/A");
+	assert_int_equal(
+		host.permits.until[0][LEG_TAKE_OFF] + LANDING_PERMIT, 0);
+}
+
+TEST(a_pad_that_moves_or_loses_its_position_in_flight_is_no_field)
+{
+	for (int i = 0; i < 4; i++) {
+		bool is_removed = i % 2, restarts = i / 2;
+
+		set_up_ports();
+		fly_to_kansai();
+		if (restarts)
+			stop_pilot();
+		set_pad(KANSAI, is_removed ? (struct position){0}
+					   : north_of(KANSAI, 60));
+		run_for(SEEN_MS);
+		assert_screen(is_removed ? "kansai/A has no position"
+					 : "is beside kansai/A");
+
+		aircraft.is_near = true;
+		clear(landing, 3 * MINUTE);
+		run_for(SEEN_MS);
+		assert_int_equal(LANDING_PERMIT, 0);
+	}
+}
+
+TEST(a_small_correction_in_flight_changes_nothing)
+{
+	fly_to_kansai();
+	set_pad(KANSAI, north_of(KANSAI, 2));
+	aircraft.is_near = true;
+	run_for(SEEN_MS);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
+TEST(a_field_far_from_the_booked_port_needs_no_clearance)
+{
+	fly_to_kansai();
+	aircraft.mission.generation++;
+	aircraft.mission.legs[0].to = field;
+	run_for(SECOND);
+	assert_int_equal(LANDING_PERMIT, INT64_MAX);
+}
+
+TEST(the_crew_is_warned_once_of_a_wrong_elevation)
+{
+	true_ports.ports[HANEDA].pads->position->elevation = 5;
+	aircraft.home_m = 29;
+	run_for(10 * SECOND);
+	assert_int_equal(times_shown("above the sea"), 0);
+
+	aircraft.home_m = 41;
+	run_for(MINUTE);
+	assert_int_equal(times_shown("haneda/A is 5 m above the sea, but the "
+				     "aircraft says 41 m"),
+		1);
+}
