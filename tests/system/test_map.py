@@ -37,7 +37,7 @@ FIJI = [(-16.69, -179.877), (-16.803, 179.341)]  # 84 km apart
 
 # Put a new map of some places before the page. `picked` gets the clicked ports.
 SHOW = """
-const [places, done] = arguments;
+const [places, pads, done] = arguments;
 Promise.all([import("/common/dom.js"), import("/common/map.js")]).then(
     ([{el, fill}, {createMap}]) => {
     document.querySelector("#tested")?.remove();
@@ -50,7 +50,8 @@ Promise.all([import("/common/dom.js"), import("/common/map.js")]).then(
         view: {}, reservations: new Map([["A", 50000], ["B", 40000]].map(
             ([pad, until]) => [pad, {port: "port0", pad, state: "cleared", until}])),
         ports: places.map(([latitude, longitude], i) => ({name: "port" + i, latitude, longitude,
-            pads: [..."AB"].map((name) => ({name, open: true, closures: []}))}))}, 0);
+            pads: [..."AB"].map((name, k) => ({name, open: true, closures: [],
+                latitude: pads[k]?.[0], longitude: pads[k]?.[1]}))}))}, 0);
     done();
 });
 """
@@ -67,8 +68,8 @@ LOADED = "return performance.getEntriesByType('resource').map(({name}) => name)"
 
 
 class Map(Desk):
-    def show(self, *places):
-        self.driver.execute_async_script(SHOW, places)
+    def show(self, *places, pads=()):
+        self.driver.execute_async_script(SHOW, places, pads)
         self.has("#tested .dot")
 
     def has_ground(self, *wanted):
@@ -162,6 +163,27 @@ def the_ports_of_a_town_are_apart(page):
     dot = page.driver.find_element("css selector", "#tested .dot:last-child")
     ActionChains(page.driver).drag_and_drop_by_offset(dot, 6, 0).perform()
     assert page.run("return picked") == [f"port{i}" for i in range(6)], "a drag is no click"
+
+
+def close_pads_are_at_their_positions(page):
+    def zoom_in(levels):
+        for _ in range(levels):
+            page.click("#tested .tools button")
+
+    port, north, near = (35.55, 139.78), (35.5503, 139.78), (35.55002, 139.78)
+    page.show(port, pads=[port, north])
+    assert page.read("#tested .label .pad") == ["A", "B"]
+    zoom_in(7)
+    page.sees("#tested .scale", "20 m")
+    a, b = page.run(BOXES, ".placed .pad circle")
+    metres = (a["y"] - b["y"]) * 20 / page.run(BOXES, ".scale i")[0]["width"]
+    assert a["x"] == b["x"] and metres == pytest.approx(33, rel=0.05)
+    assert page.read("#tested .label .pad") == []
+
+    page.show(port, pads=[port, near])
+    zoom_in(7)
+    page.sees("#tested .scale", "20 m")
+    assert page.read("#tested .label .pad") == ["A", "B"], "they would hide each other"
 
 
 def the_map_crosses_the_180th_meridian(cluster, web, page):
@@ -265,6 +287,7 @@ def test_map():
             only_a_map_loads_its_files(web, page)
             ports_are_on_land(page)
             the_ports_of_a_town_are_apart(page)
+            close_pads_are_at_their_positions(page)
             the_coast_follows_two_fingers(page)
             the_map_crosses_the_180th_meridian(cluster, web, page)
             a_lost_script_is_loaded_again(page)

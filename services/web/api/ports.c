@@ -263,6 +263,11 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 	describe_text(json, "group", pad->group);
 	json_bool(json, "open", pad->open);
 	json_bool(json, "blocked", pad->blocked);
+	if (pad->position_count > 0) {
+		json_degrees(json, "latitude", pad->position->latitude);
+		json_degrees(json, "longitude", pad->position->longitude);
+		json_degrees(json, "elevation", pad->position->elevation);
+	}
 
 	json_array(json, "stops");
 	for (size_t i = 0; i < pad->stops_count; i++)

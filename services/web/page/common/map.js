@@ -1,7 +1,8 @@
 // The ports on a map, with their pads, clearances, and aircraft on their way.
 // Each port is a dot with a label beside it. Without coordinates or Leaflet, the
 // dots are on a circle. In a large network, only the state's ports have pads, and
-// the others are counted where they are dense.
+// the others are counted where they are dense. From close by, a pad is drawn at its
+// position, and no longer in the label.
 import {wait} from "./api.js";
 import {createBasemap, loadLibrary, placesOf} from "./basemap.js";
 import {createCells} from "./cells.js";
@@ -32,13 +33,15 @@ import {countdown, isVacated, metric, number, say} from "./words.js";
 
 /** @typedef {(port: Located) => Point} Projection */
 
-/** @typedef {{size: Size, project: Projection | null, cells: Cell[]}} Scene */
+/** @typedef {{size: Size, project: Projection | null, cells: Cell[],
+ * isClose: boolean}} Scene */
 
 /** @typedef {Area & {pads: Pad[], note: string}} Label */
 
 const DOT = 4.5; // radius of a port
 const PAD = 7; // radius of a pad
 const PAD_WIDTH = 2 * PAD + 2;
+const CLOSE_M = 2.5; // metres of a pixel up to which pads are at their positions
 const PADS_ACROSS = 8; // in one row of a label
 const LABEL_HEIGHT = 22; // without pads
 const LABEL_PADDING = 4;
@@ -169,6 +172,38 @@ function padShape(pad, place, use, now) {
 }
 
 /**
+ * Return the reservation that decides a pad's look, if there is one.
+ * @param {Pad} pad
+ * @param {Reservation[]} current
+ */
+const useOf = (pad, current) =>
+  current
+    .filter((r) => r.pad === pad.name)
+    .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
+
+/**
+ * Return the pixels of those pads that can be drawn at their positions. Pads that
+ * would hide each other stay in the label.
+ * @param {Pad[]} pads
+ * @param {Scene} scene
+ * @returns {Map<Pad, Point>}
+ */
+function spread(pads, {project, isClose}) {
+  const all = (isClose ? pads.filter(onEarth) : []).map((pad) => ({
+    pad,
+    pixel: project(pad),
+  }));
+  const apart = all.filter(({pad, pixel: [x, y]}) =>
+    all.every(
+      (other) =>
+        other.pad === pad ||
+        Math.hypot(other.pixel[0] - x, other.pixel[1] - y) >= 2 * PAD,
+    ),
+  );
+  return new Map(apart.map(({pad, pixel}) => [pad, pixel]));
+}
+
+/**
  * Return the pad and the remaining time of the clearance that ends first, or "".
  * @param {Reservation[]} current
  * @param {number} now
@@ -238,11 +273,6 @@ function leaderShape([x1, y1], {middle: [x, y2], width, height}) {
  * @param {number} now
  */
 function labelShapes(port, {width, height, pads, note}, current, now) {
-  /** @param {Pad} pad */
-  const use = (pad) =>
-    current
-      .filter((r) => r.pad === pad.name)
-      .sort((a, b) => RANK.indexOf(b.state) - RANK.indexOf(a.state))[0];
   const top = -height / 2;
   const across = Math.min(pads.length, PADS_ACROSS);
   /** @param {number} i */
@@ -254,7 +284,7 @@ function labelShapes(port, {width, height, pads, note}, current, now) {
   return [
     el("rect", {x: -width / 2, y: top, width, height, rx: 6}),
     el("text", {class: "name", y: top + 15}, shortName(port)),
-    pads.map((pad, i) => padShape(pad, place(i), use(pad), now)),
+    pads.map((pad, i) => padShape(pad, place(i), useOf(pad, current), now)),
     note && el("text", {class: "left", y: -top - 4}, note),
   ];
 }
@@ -324,7 +354,8 @@ function aircraftShape(flight, room) {
  * @param {Scene} scene
  * @param {(port: Named) => string} noteOf
  */
-function arrange(state, places, {size, project, cells}, noteOf) {
+function arrange(state, places, scene, noteOf) {
+  const {size, project, cells} = scene;
   const others = cells
     .filter((cell) => !places.has(cell.name))
     .map((cell) => ({
@@ -338,12 +369,17 @@ function arrange(state, places, {size, project, cells}, noteOf) {
     count: 1,
     pixel: places.get(port.name),
   }));
-  const all = [...own, ...others];
+  const all = [...own, ...others].map((port) => ({
+    ...port,
+    placed: spread(state.route ? [] : port.pads, scene),
+  }));
 
   const taken = all.map(({pixel, count}) => {
     const width = 2 * radiusOf(count);
     return {middle: pixel, width, height: width};
   });
+  for (const middle of all.flatMap(({placed}) => [...placed.values()]))
+    taken.push({middle, width: 2 * PAD, height: 2 * PAD});
   // Among the many dots of a large network, nobody could follow a long line.
   const reach = others.length > 0 ? 0 : LABEL_REACH;
   const room = {picture: size, taken, reach};
@@ -357,7 +393,7 @@ function arrange(state, places, {size, project, cells}, noteOf) {
         ...port,
         label: takeLabel(
           port,
-          state.route ? [] : port.pads,
+          state.route ? [] : port.pads.filter((pad) => !port.placed.has(pad)),
           noteOf(port),
           port.pixel,
           room,
@@ -438,6 +474,22 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
           el("circle", {r: DOT}),
         ]),
       ),
+    ),
+    el(
+      "g",
+      {},
+      ports
+        .filter(({placed}) => placed.size > 0)
+        .map((port) =>
+          portShape(
+            port,
+            "placed",
+            [0, 0],
+            [...port.placed].map(([pad, pixel]) =>
+              padShape(pad, pixel, useOf(pad, currentAt(port)), now),
+            ),
+          ),
+        ),
     ),
     el(
       "g",
@@ -709,6 +761,7 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
       size,
       project: basemap?.pixelOf,
       cells: hasCells ? cells : [],
+      isClose: basemap?.metresPerPixel() <= CLOSE_M,
     };
     const hasFlights = drawPicture(svg, state, scene, now, {
       pick: onPick,
