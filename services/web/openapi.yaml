@@ -1288,6 +1288,9 @@ components:
       properties:
         name: {type: string, description: name of the pad}
         group: {type: string, nullable: true, description: pads of one group share an approach}
+        latitude: {type: number, description: "the pad's position, in degrees north; absent: the port has stated none"}
+        longitude: {type: number, description: degrees east}
+        elevation: {type: number, description: metres above mean sea level}
         open: {type: boolean, description: "false: the genesis has closed the pad, and nobody has opened it. Other closures are in `closures`"}
         blocked: {type: boolean, description: "after an incursion, until the pad is measured empty"}
         stops: {type: array, maxItems: 8, items: {$ref: "#/components/schemas/Stop"}, description: "the stops of the port's staff. While a pad has one, nothing is cleared there"}
@@ -1584,7 +1587,10 @@ components:
         kind: {type: string, enum: [same_pad, same_port, alternate, back, nearby], description: "how the place relates to the flight; `back` is the port of departure"}
         port: {type: string, description: name of the port}
         pad: {type: string, description: name of the pad}
-        distance_m: {type: integer, description: "distance from the landing's port, in metres; missing if either has no location"}
+        distance_m: {type: integer, description: "distance from the landing's pad, in metres. Unless both pads have a position, it is that of their ports; missing if one of these has no location"}
+        latitude: {type: number, description: "the pad's position, in degrees north; absent: unknown"}
+        longitude: {type: number, description: degrees east}
+        elevation: {type: number, description: metres above mean sea level}
         readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
         status: {type: string, enum: [free, refused, taken, locked, occupied, unusable, closed, stopped], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
         now: {type: string, enum: [free, taken, locked, occupied, unusable, closed, stopped], description: "the pad in the next 2 minutes, without the port's rules. An emergency that insists opens a closed pad, but never a stopped one"}

@@ -132,6 +132,7 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 
 	pilot_send_move(pilot, place->port->name, place->pad, on_diversion);
 	landing_of(pilot)->move.arrives_at = place->port->arrival;
+	landing_of(pilot)->move.position = place->position;
 }
 
 /* ---- the list ---- */
@@ -155,9 +156,12 @@ static void show_places(struct pilot *pilot, const struct place_list *list,
 	wait->advice = advice;
 	pilot_act(pilot, PILOT_SHOW_PLACES)->places =
 		(struct pilot_places){list, choice};
-	if (choice != NULL && choice->kind != PLACE_SAME_PAD)
-		pilot_report(pilot, "place", N_("another place is free: %s/%s"),
-			advice.port, advice.pad);
+	if (choice == NULL || choice->kind == PLACE_SAME_PAD)
+		return;
+
+	pilot_report(pilot, "place", N_("another place is free: %s/%s"),
+		advice.port, advice.pad);
+	pilot_show_way(pilot, advice.port, advice.pad, choice->position);
 }
 
 void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer)

@@ -21,8 +21,9 @@ struct pilot_move {
 	struct pilot_pad to;
 	time_ms valid_until;
 	bool is_unanswered;
-	uint64_t height;    /* its block, from the receipt; or 0 */
-	time_ms arrives_at; /* the estimate for a diversion; else 0 */
+	uint64_t height;          /* its block, from the receipt; or 0 */
+	time_ms arrives_at;       /* the estimate for a diversion; else 0 */
+	struct position position; /* that of a diversion's pad, by the list */
 };
 
 /* Half of the followed flight. Its source is the evaluator's history, which

@@ -273,6 +273,10 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad);
 void pilot_show_unidentified(struct pilot *pilot, bool is_other);
 /* Replace a "CLEARED take-off" that is no longer true. */
 void pilot_withdraw_take_off(struct pilot *pilot);
+/* Show where a pad is, as seen from the aircraft. `listed`: its position in a
+ * list of places, for a pilot without sites; or not valid. */
+void pilot_show_way(struct pilot *pilot, const char *port, const char *pad,
+	struct position listed);
 void pilot_show_missing(struct pilot *pilot);
 void pilot_show_device(struct pilot *pilot);
 void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,

@@ -478,6 +478,7 @@ static void on_diverted(struct pilot *pilot, const struct perch_reservation *to)
 			? N_("DIVERT: fly to %s/%s by hand")
 			: N_("DIVERT: fly to %s/%s"),
 		to->port, to->pad);
+	pilot_show_way(pilot, to->port, to->pad, leg->move.position);
 }
 
 /* True if somebody else has broken off or moved the landing. Without an
@@ -512,6 +513,8 @@ static bool take_move(
 		memcpy(leg->sent_to.port, r->port, sizeof(r->port));
 		memcpy(leg->sent_to.pad, r->pad, sizeof(r->pad));
 	}
+	if (is_moved && r->version > leg->old_version)
+		pilot_show_way(pilot, r->port, r->pad, (struct position){0});
 	return true;
 }
 

@@ -343,8 +343,14 @@ static void put_place(struct json *json, const struct place_list *list,
 	json_text(json, "kind", kind_names[place->kind]);
 	json_text(json, "port", place->port->name);
 	json_text(json, "pad", place->pad);
-	if (place->port->distance_m >= 0)
-		json_number(json, "distance_m", place->port->distance_m);
+	if (place->distance_m >= 0)
+		json_number(json, "distance_m", place->distance_m);
+	if (position_is_valid(place->position)) {
+		json_degrees(json, "latitude", place->position.latitude / 1e7);
+		json_degrees(
+			json, "longitude", place->position.longitude / 1e7);
+		json_degrees(json, "elevation", place->elevation_m);
+	}
 	json_text(json, "readiness", readiness_name(place->port->readiness));
 
 	json_text(json, "status", status_names[place->status]);

@@ -14,6 +14,7 @@
 #define PERCH_PLAN_PLACES_H
 
 #include "contract/readiness/readiness.h"
+#include "mavlink/position.h"
 #include "plan/plan.h"
 #include "service/json.h"
 
@@ -60,6 +61,12 @@ struct landing_place {
 	enum place_status now;      /* for an emergency, which ignores rules */
 	time_ms closed_until;       /* 0: open now, or closed without an end */
 	struct place_remark remark; /* why it is not free, or a warning */
+
+	struct position position; /* not valid: the ledger has none */
+	double elevation_m;
+	/* From the landing's pad. Unless both have a position, this is the
+	 * distance of their ports. Negative: unknown. */
+	int64_t distance_m;
 
 	/* A free place has these. */
 	time_ms start, end;

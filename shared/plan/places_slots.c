@@ -4,6 +4,8 @@
  * or on which an aircraft is parked. No clearance would follow, so such a pad
  * is not free.
  */
+#include <math.h>
+
 #include "client/convert.h"
 #include "plan/facts_state.h"
 #include "plan/locked.h"
@@ -381,7 +383,40 @@ static enum place_kind kind_of(const struct perch_reservation *landing,
 							 : port->kind;
 }
 
-static void add_pad(struct place_port *port, const struct pad_search *search)
+static struct position position_of(const struct perch_pad *pad)
+{
+	if (pad->position_count == 0)
+		return (struct position){0};
+	return position_of_degrees(
+		pad->position->latitude, pad->position->longitude);
+}
+
+static struct position find_goal(
+	const struct perch_reservation *landing, const struct plan_facts *facts)
+{
+	const struct known_port *port = known_find_port(facts, landing->port);
+
+	for (size_t i = 0; port != NULL && i < port->record.pads_count; i++) {
+		if (strcmp(port->record.pads[i].name, landing->pad) == 0)
+			return position_of(&port->record.pads[i]);
+	}
+	return (struct position){0};
+}
+
+static void locate(struct landing_place *place, const struct perch_pad *pad,
+	struct position goal)
+{
+	place->position = position_of(pad);
+	place->elevation_m = pad->position->elevation;
+	place->distance_m =
+		position_is_valid(goal) && position_is_valid(place->position)
+			? llround(position_distance(goal, place->position))
+			: place->port->distance_m;
+}
+
+/* `goal`: the position of the landing's pad. */
+static void add_pad(struct place_port *port, const struct pad_search *search,
+	struct position goal)
 {
 	const char *name = search->port->record.pads[search->pad].name;
 	const char *only = search->question->only_pad;
@@ -400,6 +435,7 @@ static void add_pad(struct place_port *port, const struct pad_search *search)
 		.closed_until =
 			present.until < now + HORIZON_MS ? present.until : 0};
 	SET_TEXT(place->pad, name);
+	locate(place, &search->port->record.pads[search->pad], goal);
 
 	find_slot(place, search);
 	if (place->status == PLACE_FREE)
@@ -410,6 +446,8 @@ static void add_pad(struct place_port *port, const struct pad_search *search)
 
 void places_find(struct place_list *list, const struct plan_facts *facts)
 {
+	struct position goal = find_goal(&list->question.landing, facts);
+
 	for (size_t i = 0; i < list->port_count; i++) {
 		struct place_port *port = &list->ports[i];
 		struct pad_search search = {&list->question,
@@ -418,6 +456,6 @@ void places_find(struct place_list *list, const struct plan_facts *facts)
 		for (; search.port != NULL &&
 			(size_t)search.pad < search.port->record.pads_count;
 			search.pad++)
-			add_pad(port, &search);
+			add_pad(port, &search, goal);
 	}
 }

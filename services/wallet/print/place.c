@@ -32,12 +32,21 @@ void diversion_print(const struct wallet *wallet, const struct place_list *list,
 	const struct place_port *port = place->port;
 	char distance[32] = "", when[64], text[PLAN_TEXT_SIZE];
 
-	if (port->distance_m > 0)
+	if (place->distance_m >= 1000)
 		snprintf(distance, sizeof(distance), ", %.1f km",
-			(double)port->distance_m / 1000);
+			(double)place->distance_m / 1000);
+	else if (place->distance_m > 0)
+		snprintf(distance, sizeof(distance), ", %" PRId64 " m",
+			place->distance_m);
 	output_line("%s/%s (%s%s)", port->name, place->pad,
 		wallet_localize(wallet, kinds[place->kind]), distance);
 
+	if (position_is_valid(place->position))
+		output_line(
+			wallet_localize(wallet,
+				"    is at %.7f,%.7f, %.1f m above the sea"),
+			place->position.latitude / 1e7,
+			place->position.longitude / 1e7, place->elevation_m);
 	if (place->status == PLACE_FREE)
 		output_line(wallet_localize(wallet, "    has a slot from %s"),
 			wallet_format_time(when, place->start));

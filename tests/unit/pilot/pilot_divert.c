@@ -47,6 +47,42 @@ TEST(without_a_policy_the_crew_gets_the_places_and_nothing_moves)
 	}
 }
 
+/* The aircraft waits over the field, 556 m north of haneda. */
+TEST(each_other_place_comes_with_the_way_there)
+{
+	enum { ADVICE, POLICY, COLLEAGUE };
+
+	for (int cause = ADVICE; cause <= COLLEAGUE; cause++) {
+		arrive_at_stop(true, cause == POLICY ? DIVERT_MS : 0);
+		if (cause == COLLEAGUE)
+			send_to(HANEDA);
+		run_for(cause == COLLEAGUE ? SECOND : DIVERT_MS + SECOND);
+
+		size_t count = cause == POLICY ? 2 : 1; /* after the advice */
+		assert_int_equal(
+			times_shown("haneda/A: 556 m, bearing 180 true"),
+			count);
+		assert_int_equal(
+			times_shown("haneda/A is at 35.549400,139.779800"),
+			count);
+	}
+}
+
+TEST(without_an_autopilot_a_diversion_has_the_coordinates)
+{
+	set_up();
+	settings = (struct pilot_settings){"JA01", .began = began,
+		.timeout_ms = TIMEOUT_MS, .divert_ms = DIVERT_MS};
+	host.free_pads = 1 << HANEDA;
+	ledger.stop = "a gull";
+	leave();
+	run_to(MINUTE + DIVERT_MS + SECOND);
+	assert_int_equal(times_shown("DIVERT: fly to haneda/A\nhaneda/A is at "
+				     "35.549400,139.779800"),
+		1);
+	assert_int_equal(times_shown("bearing"), 0);
+}
+
 TEST(the_crew_reads_a_closures_reason_and_end_or_a_fault)
 {
 	for (int i = 0; i < 2; i++) {

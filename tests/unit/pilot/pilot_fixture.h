@@ -187,6 +187,7 @@ static inline const struct place_list *read_places(void)
 		port->arrival = began + now + (time_ms)(i + 1) * MINUTE;
 		*place = (struct landing_place){port, "A",
 			is_own ? PLACE_SAME_PAD : PLACE_NEARBY, status, status,
+			.position = pads[i].position,
 			.start = port->arrival + 30 * SECOND,
 			.end = port->arrival + 5 * MINUTE,
 			.price = {host.place_price, .currency = "JPY"}};

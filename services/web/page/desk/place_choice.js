@@ -39,11 +39,22 @@ export const isSamePad = (a, b) => a.port === b?.port && a.pad === b?.pad;
  * @param {Place} place
  * @returns {Place}
  */
-const unconfirmed = ({kind, port, pad, distance_m, status, wasClosed}) => ({
+const unconfirmed = ({
   kind,
   port,
   pad,
   distance_m,
+  latitude,
+  longitude,
+  status,
+  wasClosed,
+}) => ({
+  kind,
+  port,
+  pad,
+  distance_m,
+  latitude,
+  longitude,
   status: "unknown",
   wasClosed: wasClosed || status === "closed",
   isRefused: true,

@@ -182,13 +182,25 @@ function readyText({readiness}) {
     : say("readiness unknown");
 }
 
+/** @param {number} metres */
+const distanceText = (metres) =>
+  metres < 1000 ? `${number(metres)} m` : say("{0} km", number(metres / 1000));
+
+/**
+ * A ground station takes this form, whatever the language is.
+ * @param {Place} place
+ */
+const positionText = ({latitude, longitude}) =>
+  latitude !== undefined && `${latitude.toFixed(6)},${longitude.toFixed(6)}`;
+
 /** @param {Place} place */
 function factsText(place) {
   const {kind, distance_m: metres, status, port, start, text} = place;
   const clock = clockOf(port);
   return [
     sayWord(KINDS, kind),
-    metres > 0 && say("{0} km", number(Math.max(metres / 1000, 0.1))),
+    metres > 0 && distanceText(metres),
+    positionText(place),
     start > 0 && say("from {0}", clock.withZone(clock.time(start), start)),
     (status === "free" || isUnready(place.readiness)) && readyText(place),
     text && isolated(text),
