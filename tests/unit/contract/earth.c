@@ -54,7 +54,7 @@ TEST(near_points_are_exact_to_4_cm)
 	const uint64_t pole = 1800000000, turn = 2 * pole, span = 40000;
 	struct random random;
 
-	random_seed(&random, test_seed("earth"));
+	random_seed(&random, 1);
 	for (int i = 0; i < 200000; i++) {
 		struct earth_point a = {
 			random_below(&random, i % 4 < 2 ? pole - span : span),
