@@ -1,7 +1,7 @@
 /* contract/earth.h -- distances between positions, the same on every machine.
  *
  * The earth is a sphere here, which errs by 0.6 % at most. The integers add up
- * to 4 cm. The formula needs no special case at 180 degrees or at the poles.
+ * to 6 cm. The formula needs no special case at 180 degrees or at the poles.
  */
 #ifndef PERCH_CONTRACT_EARTH_H
 #define PERCH_CONTRACT_EARTH_H

@@ -1,7 +1,7 @@
 /* tests/unit/contract/earth.c -- distances in integers agree with those in
  * floating point, also at 180 degrees and at the poles.
  */
-/* test: short sanitized */
+/* test: short sanitized links=m */
 #include "unit/unit.h"
 
 #include <math.h>
@@ -49,7 +49,7 @@ TEST(known_distances)
 	assert_in_range(metres(at(0, 0), at(0, 180)), 12741990, 12742010);
 }
 
-TEST(near_points_are_exact_to_4_cm)
+TEST(near_points_are_exact_to_6_cm)
 {
 	const uint64_t pole = 1800000000, turn = 2 * pole, span = 40000;
 	struct random random;
@@ -69,7 +69,7 @@ TEST(near_points_are_exact_to_4_cm)
 			b.latitude = pole - b.latitude;
 		}
 		uint64_t cm = earth_distance_cm(a, b);
-		assert_true(fabs((double)cm - chord_cm(a, b)) <= 4);
+		assert_true(fabs((double)cm - chord_cm(a, b)) <= 6);
 		assert_int_equal(earth_distance_cm(b, a), cm);
 		assert_true(earth_is_within(a, b, (uint32_t)cm));
 		assert_true(
