@@ -277,7 +277,7 @@ static const struct {
 	{"lead = 30s", "led = 30s", "ports/haneda/led: expected"},
 	{"role = learner", "rank = learner", "nodes/white/rank: expected"},
 	{"group = north\n            B", "area = north\n            B",
-		"ports/haneda/pads/A: unknown setting; a pad"},
+		"ports/haneda/pads/A/area: unknown setting; a pad"},
 	{"            C\n", "            C = 5\n",
 		"ports/haneda/pads/C: unknown setting; a pad"},
 	{"quota = 7", "limit = 7", "operators/alice/limit: expected"},
