@@ -495,7 +495,7 @@ void pilot_serve_landing(struct pilot *pilot)
 		(goal->site == NULL && pilot->aircraft.is_held) ||
 		(pilot->route.fault.site != NULL && goal->is_planned &&
 			!goal->is_near) ||
-		(pilot->route.fault.fit == SITE_DELIVERY && !goal->is_near);
+		(pilot->route.fault.fit >= SITE_DELIVERY && !goal->is_near);
 	if (!has_fault || !pilot_show_fault(pilot))
 		pilot_show_clearance(pilot, LEG_LANDING, goal->site);
 

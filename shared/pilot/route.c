@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "overflight.h"
 
 enum {
 	PAD_M = 5, /* the default of a port's --mavlink-radius */
 	AMBIGUOUS_M = 1,
-	BESIDE_M = 20,
 	CLEARANCE_MS = 60000, /* the default of a port's --clearance */
 	ERROR_PART = 4,       /* an estimate may be wrong by a quarter */
 };
@@ -27,7 +27,7 @@ static struct site_match match_pad(
 			continue;
 		double metres = position_distance(at, site->position);
 		second_m = fmin(second_m, fmax(metres, best.distance_m));
-		if (metres < best.distance_m && metres <= BESIDE_M)
+		if (metres < best.distance_m && metres <= SITE_NEAR_M)
 			best = (struct site_match){
 				metres <= PAD_M ? SITE_PAD : SITE_BESIDE, site,
 				metres};
@@ -53,7 +53,7 @@ struct site_match sites_match(const struct sites *sites, struct position at)
 	struct site_match match = match_pad(sites, at);
 	for (size_t i = 0; i < sites->count && match.fit == SITE_FIELD; i++) {
 		const struct site *site = &sites->all[i];
-		bool was_here = is_within(at, site->former, BESIDE_M);
+		bool was_here = is_within(at, site->former, SITE_NEAR_M);
 
 		if (position_is_valid(site->position) && was_here)
 			match = (struct site_match){SITE_BESIDE, site,
@@ -105,24 +105,19 @@ static const struct site *visit(struct trip_route *route,
 	return match.fit == SITE_PAD ? match.site : NULL;
 }
 
-/* An aircraft that lowers a load reports no landing. So its port could neither
- * record that use of the pad, nor see its end. */
-static void check_deliveries(struct trip_route *route,
-	const struct sites *sites, const struct mission_plan *mission,
-	unsigned first_item)
+static void check_overflight(struct trip_route *route,
+	const struct sites *sites, const struct aircraft_status *aircraft,
+	size_t leg)
 {
-	for (size_t i = 0; i < mission->delivery_count; i++) {
-		const struct mission_delivery *delivery =
-			&mission->deliveries[i];
-		struct site_match match = sites_match(sites, delivery->place);
+	struct pad_use use = overflight_find(sites, aircraft, leg);
 
-		if (match.site != NULL && delivery->item >= first_item &&
-			route->fault.fit == SITE_PAD) {
-			route->fault = match;
-			route->fault.fit = SITE_DELIVERY;
-			route->fault_item = delivery->item;
-		}
-	}
+	if (use.site == NULL)
+		return;
+	route->fault = (struct site_match){
+		use.is_release ? SITE_DELIVERY : SITE_LOW, use.site};
+	if (!position_is_valid(use.site->position))
+		route->fault.fit = SITE_UNPLACED;
+	route->fault_item = use.item;
 }
 
 void route_plan(struct trip_route *out, const struct sites *sites,
@@ -157,10 +152,8 @@ void route_plan(struct trip_route *out, const struct sites *sites,
 		hop = (struct hop){.sites = {to}, .legs = {i + 1}};
 	}
 
-	if (leg < mission->leg_count)
-		check_deliveries(out, sites, mission,
-			is_flying ? aircraft->item
-				  : mission->legs[leg].take_off_item);
+	if (out->fault.fit == SITE_PAD)
+		check_overflight(out, sites, aircraft, leg);
 }
 
 /* Return the time from the start of a take-off's window to its landing's. */

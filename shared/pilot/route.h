@@ -39,6 +39,8 @@ struct sites {
 	size_t room;
 };
 
+enum { SITE_NEAR_M = 20 }; /* no place within this of a pad is a field */
+
 enum site_fit {
 	SITE_PAD,
 	SITE_FIELD,
@@ -46,8 +48,9 @@ enum site_fit {
 	SITE_AMBIGUOUS, /* another pad is about as near */
 	SITE_UNPLACED,  /* at the port of a pad that has no position */
 	SITE_NO_POSITION,
-	SITE_DELIVERY, /* a load is set down at a pad, which no port would see
-			*/
+	/* The mission uses a pad without landing on it (overflight.h). */
+	SITE_DELIVERY,
+	SITE_LOW,
 };
 
 struct site_match {

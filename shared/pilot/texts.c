@@ -458,6 +458,11 @@ bool pilot_show_fault(struct pilot *pilot)
 			N_("NOT cleared: item %u delivers at %s; land there, "
 			   "to get a slot"),
 			item, fault->site->name);
+	else if (fault->fit == SITE_LOW)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u is low above %s; land there, "
+			   "or stay 10 m above it"),
+			item, fault->site->name);
 	else if (fault->fit == SITE_UNPLACED)
 		pilot_status(pilot, code,
 			N_("NOT cleared: %s has no position, and item %u may "

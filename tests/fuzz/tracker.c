@@ -17,8 +17,7 @@ static void check_tracker(const struct flight_tracker *tracker)
 
 	CHECK((plan->leg_count > 0) == (plan->status == MISSION_READY));
 	CHECK(status->leg <= plan->leg_count && status->remaining_ms >= 0);
-	CHECK(status->rally_count <= RALLY_POINTS_MAX &&
-		plan->delivery_count <= MISSION_DELIVERIES_MAX);
+	CHECK(status->rally_count <= RALLY_POINTS_MAX);
 	for (size_t i = 0; i < plan->leg_count; i++)
 		CHECK(plan->legs[i].flight_ms > 0 &&
 			plan->legs[i].ground_ms >= 0);

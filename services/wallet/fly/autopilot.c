@@ -42,6 +42,9 @@ struct autopilot {
 	const struct hash *key; /* NULL: no signatures */
 	bool is_japanese;
 	pthread_t thread;
+	/* The caller's thread reads this copy without the lock. */
+	struct mission items;
+	unsigned items_generation;
 
 	pthread_mutex_t lock; /* for all below */
 	bool must_end;
@@ -283,6 +286,11 @@ void autopilot_status(struct autopilot *self, struct aircraft_status *out)
 {
 	pthread_mutex_lock(&self->lock);
 	*out = self->tracker.reports.status;
+	if (out->mission.generation != self->items_generation) {
+		self->items = *out->mission.items;
+		self->items_generation = out->mission.generation;
+	}
+	out->mission.items = &self->items;
 	/* After a freeze of the process, this thread can run first. */
 	out->is_connected &= reports_is_fresh(
 		self->tracker.reports.heartbeat_at, clock_uptime());

@@ -9,7 +9,6 @@
 
 enum {
 	MISSION_LEGS_MAX = 16,
-	MISSION_DELIVERIES_MAX = 32,
 	RALLY_POINTS_MAX = 16,
 	REFUSAL_TEXT_SIZE = 96,
 	GNSS_ERROR_M =
@@ -31,7 +30,7 @@ enum mission_status {
 	MISSION_READY,
 	MISSION_EMPTY,
 	MISSION_NO_LANDING, /* the mission ends in the air */
-	MISSION_TOO_LONG,   /* too many items, legs or deliveries */
+	MISSION_TOO_LONG,   /* too many items or legs */
 	MISSION_LOOPS,      /* DO_JUMP repeats a landing, or never takes off */
 };
 
@@ -43,13 +42,18 @@ struct mission_plan {
 	unsigned generation;
 	size_t leg_count; /* 0 unless the status is MISSION_READY */
 	struct mission_leg legs[MISSION_LEGS_MAX];
-	/* The places at which a load is set down without a landing. */
-	size_t delivery_count;
-	struct mission_delivery {
-		struct position place;
-		uint16_t item;
-	} deliveries[MISSION_DELIVERIES_MAX];
+	/* The items of these legs, or NULL. They last until the next status. */
+	const struct mission *items;
 	bool is_replaced; /* by other items, which are not read yet */
+};
+
+/* The airframe and the parameters decide how a mission's items are flown. */
+struct flight_habits {
+	double cruise_m_s;
+	double circle_m; /* the default radius of a circle */
+	bool is_arduplane;
+	bool can_hover; /* a VTOL stands still in some kinds of loiter */
+	bool disarms_at_stops;
 };
 
 enum flight_mode {
@@ -90,6 +94,7 @@ struct aircraft_status {
 	char refusal[REFUSAL_TEXT_SIZE];
 
 	struct mission_plan mission;
+	struct flight_habits habits;
 	uint16_t item; /* the current item */
 	/* The leg that is flown; on the ground, the one that would be flown
 	 * next. mission.leg_count: none. */

@@ -3,9 +3,6 @@
 #include "mission.h"
 
 #include <math.h>
-#include <string.h>
-
-enum { ENDLESS_STEPS = 10 * MISSION_ITEMS_MAX };
 
 static const double climb_m_s = 2, descent_m_s = 1.5;
 static const double turn_s = 3;       /* lost by braking and accelerating */
@@ -23,7 +20,7 @@ static const struct item_command {
 } item_commands[] = {
 	{16, ITEM_WAYPOINT, true},     /* NAV_WAYPOINT */
 	{17, ITEM_LOITER, false},      /* NAV_LOITER_UNLIM */
-	{18, ITEM_WAYPOINT, false},    /* NAV_LOITER_TURNS */
+	{18, ITEM_TURNS, true},        /* NAV_LOITER_TURNS */
 	{19, ITEM_WAYPOINT, true},     /* NAV_LOITER_TIME */
 	{20, ITEM_RETURN, false},      /* NAV_RETURN_TO_LAUNCH */
 	{21, ITEM_LAND, false},        /* NAV_LAND */
@@ -36,12 +33,21 @@ static const struct item_command {
 	{85, ITEM_LAND, true},         /* NAV_VTOL_LAND */
 	{93, ITEM_DELAY, true},        /* NAV_DELAY */
 	{94, ITEM_PLACE, false},       /* NAV_PAYLOAD_PLACE */
+	{112, ITEM_LATER, true},       /* CONDITION_DELAY */
+	{113, ITEM_UNKNOWN, false},    /* CONDITION_CHANGE_ALT */
 	{114, ITEM_NEAR, true},        /* CONDITION_DISTANCE */
+	{176, ITEM_UNKNOWN, false},    /* DO_SET_MODE */
 	{177, ITEM_JUMP, true},        /* DO_JUMP */
 	{178, ITEM_SPEED, false},      /* DO_CHANGE_SPEED */
+	{179, ITEM_UNKNOWN, false},    /* DO_SET_HOME */
+	{185, ITEM_UNKNOWN, false},    /* DO_FLIGHTTERMINATION */
+	{186, ITEM_UNKNOWN, false},    /* DO_CHANGE_ALTITUDE */
 	{188, ITEM_ALTERNATE, false},  /* DO_RETURN_PATH_START */
 	{189, ITEM_ALTERNATE, false},  /* DO_LAND_START */
+	{192, ITEM_UNKNOWN, false},    /* DO_REPOSITION */
+	{193, ITEM_UNKNOWN, false},    /* DO_PAUSE_CONTINUE */
 	{213, ITEM_UNKNOWN, false},    /* NAV_SET_YAW_SPEED */
+	{224, ITEM_UNKNOWN, false},    /* DO_SET_MISSION_CURRENT */
 	{600, ITEM_TAG, true},         /* JUMP_TAG */
 	{601, ITEM_JUMP_TO_TAG, true}, /* DO_JUMP_TAG */
 	{42702, ITEM_UNKNOWN, false},  /* NAV_SCRIPT_TIME */
@@ -74,8 +80,15 @@ static enum item_kind other_kind(const struct mavlink_mission_item_int *report)
 	enum { NAV_FIRST = 16, NAV_LAST = 95 };
 	enum { DO_GRIPPER = 211, DO_VTOL_TRANSITION = 3000, DO_WINCH = 42600 };
 	enum { GRIPPER_RELEASE = 0, TO_ROTORS = 3 };
+	enum { DO_FENCE_ENABLE = 207, FENCE_OFF = 0, FENCE_ON };
+	enum { DO_PARACHUTE = 208, PARACHUTE_RELEASE = 2 };
 	uint16_t command = report->command;
 
+	if (command == DO_FENCE_ENABLE &&
+		(report->param1 == FENCE_OFF || report->param1 == FENCE_ON))
+		return ITEM_FENCE;
+	if (command == DO_PARACHUTE && report->param1 == PARACHUTE_RELEASE)
+		return ITEM_UNKNOWN;
 	if ((command == DO_GRIPPER && report->param2 == GRIPPER_RELEASE) ||
 		(command == DO_WINCH && lets_out(report)))
 		return ITEM_RELEASE;
@@ -85,22 +98,73 @@ static enum item_kind other_kind(const struct mavlink_mission_item_int *report)
 							  : ITEM_OTHER;
 }
 
-/* True if an item takes the aircraft into the air, or keeps it there. */
-static bool is_flight(enum item_kind kind)
+bool mission_is_flight(enum item_kind kind)
 {
 	return kind == ITEM_TAKE_OFF || kind == ITEM_WAYPOINT ||
-	       kind == ITEM_LOITER || kind == ITEM_PLACE;
+	       kind == ITEM_LOITER || kind == ITEM_TURNS || kind == ITEM_PLACE;
+}
+
+static enum item_level level_of(
+	const struct mavlink_mission_item_int *report, enum airframe airframe)
+{
+	/* MAV_FRAME */
+	enum { SEA = 0, SEA_INT = 5, TERRAIN = 10, TERRAIN_INT };
+	bool is_px4 = (airframe & (PX4_COPTER | PX4_PLANE)) != 0;
+
+	if (isnan(report->z) || (report->z == 0 && !is_px4))
+		return LEVEL_KEPT;
+	if (report->frame == SEA || report->frame == SEA_INT)
+		return LEVEL_SEA;
+	return report->frame == TERRAIN || report->frame == TERRAIN_INT
+		       ? LEVEL_TERRAIN
+		       : LEVEL_HOME;
+}
+
+static void read_place(struct mission_item *item,
+	const struct mavlink_mission_item_int *report, enum airframe airframe)
+{
+	enum { NAV_LOITER_UNLIM = 17, NAV_LOITER_TURNS, NAV_LOITER_TIME };
+	enum { NAV_LAND = 21, NAV_TAKEOFF, NAV_LOITER_TO_ALT = 31 };
+	uint16_t command = report->command;
+	bool has_wing = (airframe & (ARDUPLANE | PX4_PLANE)) != 0;
+	float radius_m =
+		command == NAV_LOITER_TO_ALT ? report->param2 : report->param3;
+
+	item->place = (struct position){report->x, report->y};
+	item->height_m = clamp(report->z, -10000, 10000);
+	item->level = level_of(report, airframe);
+	item->may_use_runway = command == NAV_LAND || command == NAV_TAKEOFF;
+
+	if (command == NAV_LOITER_TURNS ||
+		(has_wing && command == NAV_LOITER_TO_ALT))
+		item->shape = SHAPE_CIRCLE;
+	else if (has_wing &&
+		 (command == NAV_LOITER_UNLIM || command == NAV_LOITER_TIME))
+		item->shape = SHAPE_HOVER_OR_CIRCLE;
+	/* ArduPilot reports 1 or -1 for the direction of a default circle. */
+	if (item->shape != SHAPE_POINT && fabsf(radius_m) > 1)
+		item->radius_m = fminf(fabsf(radius_m), UINT16_MAX);
+}
+
+/* Without seconds, ArduPilot waits for the hour, minute and second that are not
+ * -1. So a Delay that is all 0 lasts until midnight. */
+static bool has_time_of_day(const struct mavlink_mission_item_int *delay)
+{
+	return !(delay->param1 > 0) &&
+	       (delay->param2 >= 0 || delay->param3 >= 0 || delay->param4 >= 0);
 }
 
 struct mission_item mission_item_of(
-	const struct mavlink_mission_item_int *report, bool is_arduplane)
+	const struct mavlink_mission_item_int *report, enum airframe airframe)
 {
-	enum { NAV_LAND = 21, NAV_TAKEOFF };
-	enum { FRAME_GLOBAL = 0, FRAME_GLOBAL_INT = 5 };
+	bool is_arduplane = airframe == ARDUPLANE;
 	enum { SPEED_OVER_GROUND = 1, SPEED_OF_CLIMB, SPEED_DEFAULT = -2 };
 	float first = clamp(report->param1, 0, UINT16_MAX);
 	float second = clamp(report->param2, SPEED_DEFAULT, INT16_MAX);
-	struct mission_item item = {other_kind(report)};
+	/* ArduPilot ignores the flag "autocontinue". */
+	struct mission_item item = {other_kind(report),
+		.is_halting = (airframe & (PX4_COPTER | PX4_PLANE)) != 0 &&
+			      !report->autocontinue};
 
 	for (size_t i = 0; i < sizeof(item_commands) / sizeof(*item_commands);
 		i++) {
@@ -120,18 +184,20 @@ struct mission_item mission_item_of(
 		if (first >= SPEED_OF_CLIMB ||
 			(is_arduplane && first == SPEED_OVER_GROUND) ||
 			(second < 0.1f && second > SPEED_DEFAULT))
-			return (struct mission_item){0};
+			return (struct mission_item){
+				.is_halting = item.is_halting};
 		item.value = fmaxf(second, 0);
-	} else if (is_flight(item.kind) || item.kind == ITEM_LAND) {
-		item.place = (struct position){report->x, report->y};
-		item.height_m = clamp(report->z, -10000, 10000);
-		item.is_above_sea = report->frame == FRAME_GLOBAL ||
-				    report->frame == FRAME_GLOBAL_INT;
-		item.may_use_runway = report->command == NAV_LAND ||
-				      report->command == NAV_TAKEOFF;
+	} else if (item.kind == ITEM_DELAY && has_time_of_day(report)) {
+		item.kind = ITEM_UNTIL;
+	} else if (item.kind == ITEM_FENCE) {
+		item.value = first;
+	} else if (mission_is_flight(item.kind) || item.kind == ITEM_LAND) {
+		read_place(&item, report, airframe);
 	}
 	return item;
 }
+
+/* ---- their order ---- */
 
 static bool is_landing(const struct mission_item *item)
 {
@@ -143,7 +209,7 @@ size_t mission_item_count(const struct mission *mission)
 	return mission->count <= MISSION_ITEMS_MAX ? mission->count : 0;
 }
 
-static size_t jump_target(
+size_t mission_jump_target(
 	const struct mission *mission, const struct mission_item *jump)
 {
 	if (jump->kind == ITEM_JUMP)
@@ -160,43 +226,68 @@ static size_t jump_target(
 static size_t next_forwards(const struct mission *mission, size_t index)
 {
 	const struct mission_item *item = &mission->items[index];
-	size_t target = item->repeats != 0 ? jump_target(mission, item) : 0;
+	size_t target =
+		item->repeats != 0 ? mission_jump_target(mission, item) : 0;
 
 	return target > index ? target : index + 1;
 }
 
-/* Return the next item that moves the aircraft, or one that is all zero. */
-static struct mission_item next_move(
-	const struct mission *mission, size_t index)
+size_t mission_next_move(const struct mission *mission, size_t index)
 {
 	for (size_t i = index; i < mission->count;
 		i = next_forwards(mission, i)) {
-		if (is_flight(mission->items[i].kind) ||
+		if (mission_is_flight(mission->items[i].kind) ||
 			is_landing(&mission->items[i]))
-			return mission->items[i];
+			return i;
 	}
-	return (struct mission_item){0};
+	return mission->count;
 }
 
-/* True if an item is an endless jump that leads back to itself without a
- * landing. */
-static bool ends_pattern(const struct mission *mission, size_t index)
+bool mission_ends_pattern(const struct mission *mission, size_t index)
 {
 	if (mission->items[index].repeats >= 0)
 		return false;
 
-	size_t i = jump_target(mission, &mission->items[index]);
+	size_t i = mission_jump_target(mission, &mission->items[index]);
 	while (i < index && !is_landing(&mission->items[i]))
 		i = next_forwards(mission, i);
 	return i == index;
 }
 
+void mission_advance(struct mission_order *order, const struct mission *mission,
+	bool is_flying)
+{
+	size_t index = order->index;
+	const struct mission_item *item = &mission->items[index];
+	bool is_endless = item->repeats < 0 &&
+			  (!is_flying || !mission_ends_pattern(mission, index));
+
+	order->steps++;
+	order->index = order->jumps[index]++ < item->repeats || is_endless
+			       ? mission_jump_target(mission, item)
+			       : index + 1;
+}
+
 /* ---- estimates ---- */
+
+double mission_wait_s(const struct mission_item *item,
+	const struct mission_start *start, double speed_m_s)
+{
+	/* The defaults of WP_LOITER_RAD, and of ArduCopter's CIRCLE_RATE. */
+	enum { PLANE_RADIUS_M = 60, COPTER_TURN_S = 18 };
+	double radius_m = item->radius_m > 0 || !start->is_arduplane
+				  ? item->radius_m
+				  : PLANE_RADIUS_M;
+
+	if (item->kind != ITEM_TURNS)
+		return item->value;
+	return item->value * fmax(2 * M_PI * radius_m / speed_m_s,
+				     start->is_arduplane ? 0 : COPTER_TURN_S);
+}
 
 struct mission_walk {
 	struct mission_start at;
 	double speed_m_s, distance_m, seconds;
-	const struct mission_item *near; /* ITEM_NEAR since the last move */
 };
 
 static void move(struct mission_walk *walk, struct position to, double height_m)
@@ -210,7 +301,6 @@ static void move(struct mission_walk *walk, struct position to, double height_m)
 	}
 	walk->at.height_m = height_m;
 	walk->distance_m += distance_m;
-	walk->near = NULL;
 
 	double seconds = fmax(distance_m / walk->speed_m_s,
 		fmax(up_m / climb_m_s, -up_m / descent_m_s));
@@ -220,17 +310,15 @@ static void move(struct mission_walk *walk, struct position to, double height_m)
 static void walk_item(
 	struct mission_walk *walk, const struct mission_item *item)
 {
-	double height_m =
-		item->height_m - (item->is_above_sea ? walk->at.home_m : 0);
+	double height_m = item->height_m -
+			  (item->level == LEVEL_SEA ? walk->at.home_m : 0);
 
-	if (item->height_m == 0) /* ArduPilot keeps its height then */
+	if (item->level == LEVEL_KEPT)
 		height_m = walk->at.height_m;
 
 	if (item->kind == ITEM_SPEED) {
 		walk->speed_m_s =
 			item->value > 0 ? item->value : walk->at.cruise_m_s;
-	} else if (item->kind == ITEM_NEAR) {
-		walk->near = item;
 	} else if (item->kind == ITEM_TAKE_OFF) {
 		move(walk, walk->at.place, height_m);
 	} else if (item->kind == ITEM_DELAY) {
@@ -241,9 +329,10 @@ static void walk_item(
 		move(walk, item->place, height_m);
 		walk->seconds += fabs(height_m) / descent_m_s + touchdown_s +
 				 fabs(height_m) / climb_m_s;
-	} else if (is_flight(item->kind)) {
+	} else if (mission_is_flight(item->kind)) {
 		move(walk, item->place, height_m);
-		walk->seconds += item->value;
+		walk->seconds +=
+			mission_wait_s(item, &walk->at, walk->speed_m_s);
 	} else if (is_landing(item)) {
 		move(walk,
 			item->kind == ITEM_RETURN ? walk->at.home : item->place,
@@ -269,43 +358,33 @@ static time_ms take_time(struct mission_walk *walk)
 	return time;
 }
 
-static struct position delivery_place(const struct mission *mission,
-	size_t index, const struct mission_walk *walk)
+static bool takes_off_next(const struct mission *mission, size_t index)
 {
-	struct mission_item next = next_move(mission, index);
-	struct position from = walk->at.place;
-	struct position to =
-		next.kind == ITEM_RETURN ? walk->at.home : next.place;
+	size_t next = mission_next_move(mission, index);
 
-	if (walk->near == NULL || !position_is_valid(to))
-		return from;
-
-	double part = fmin(
-		1, walk->near->value / fmax(1, position_distance(from, to)));
-	return (struct position){
-		(int32_t)(part * from.latitude + (1 - part) * to.latitude),
-		(int32_t)(part * from.longitude + (1 - part) * to.longitude)};
+	return next < mission->count &&
+	       mission->items[next].kind == ITEM_TAKE_OFF;
 }
 
 static enum mission_status walk_legs(const struct mission *mission,
 	struct mission_plan *out, const struct mission_start *start)
 {
 	struct mission_walk walk = {*start, start->cruise_m_s};
-	int16_t visits[MISSION_ITEMS_MAX];
+	struct mission_order order = {0};
 	struct mission_leg *leg = NULL; /* NULL: on the ground */
 	size_t after_landing = 0;
 
-	memset(visits, 0, mission->count * sizeof(*visits));
-	for (size_t i = 0, steps = 0; i < mission->count; steps++) {
+	while (order.index < mission->count) {
+		size_t i = order.index;
 		const struct mission_item *item = &mission->items[i];
 
-		if (steps == ENDLESS_STEPS || i < after_landing)
+		if (order.steps == MISSION_STEPS_MAX || i < after_landing)
 			return MISSION_LOOPS;
 		if (leg == NULL && out->leg_count > 0 &&
 			item->kind == ITEM_ALTERNATE &&
-			next_move(mission, i).kind != ITEM_TAKE_OFF)
+			!takes_off_next(mission, i))
 			break;
-		if (leg == NULL && is_flight(item->kind)) {
+		if (leg == NULL && mission_is_flight(item->kind)) {
 			if (out->leg_count == MISSION_LEGS_MAX)
 				return MISSION_TOO_LONG;
 			leg = &out->legs[out->leg_count++];
@@ -315,16 +394,6 @@ static enum mission_status walk_legs(const struct mission *mission,
 		}
 
 		walk_item(&walk, item);
-		if (leg != NULL && visits[i] == 0 &&
-			(item->kind == ITEM_PLACE ||
-				item->kind == ITEM_RELEASE)) {
-			if (out->delivery_count == MISSION_DELIVERIES_MAX)
-				return MISSION_TOO_LONG;
-			out->deliveries[out->delivery_count++] =
-				(struct mission_delivery){
-					delivery_place(mission, i, &walk),
-					(uint16_t)i};
-		}
 		if (leg != NULL && is_landing(item)) {
 			leg->to = walk.at.place;
 			leg->landing_item = (uint16_t)i;
@@ -334,13 +403,7 @@ static enum mission_status walk_legs(const struct mission *mission,
 		}
 		if (item->kind == ITEM_RETURN)
 			break;
-
-		if (visits[i]++ < item->repeats ||
-			(item->repeats < 0 &&
-				(leg == NULL || !ends_pattern(mission, i))))
-			i = jump_target(mission, item);
-		else
-			i++;
+		mission_advance(&order, mission, leg != NULL);
 	}
 
 	if (leg != NULL)
@@ -351,12 +414,13 @@ static enum mission_status walk_legs(const struct mission *mission,
 void mission_find_legs(const struct mission *mission, struct mission_plan *out,
 	const struct mission_start *start)
 {
-	out->leg_count = out->delivery_count = 0;
+	out->items = mission;
+	out->leg_count = 0;
 	out->status = mission->count > MISSION_ITEMS_MAX
 			      ? MISSION_TOO_LONG
 			      : walk_legs(mission, out, start);
 	if (out->status != MISSION_READY)
-		out->leg_count = out->delivery_count = 0;
+		out->leg_count = 0;
 }
 
 struct mission_rest mission_rest_from(const struct mission *mission,
@@ -376,7 +440,7 @@ struct mission_rest mission_rest_from(const struct mission *mission,
 	for (size_t i = item; i < count; i = next_forwards(mission, i)) {
 		walk_item(&walk, &mission->items[i]);
 		rest.has_wait |= mission->items[i].kind == ITEM_LOITER ||
-				 ends_pattern(mission, i);
+				 mission_ends_pattern(mission, i);
 		if (is_landing(&mission->items[i])) {
 			rest.landing_item = i;
 			rest.to = walk.at.place;
@@ -397,7 +461,7 @@ time_ms mission_last_delay(const struct mission *mission, size_t item)
 	for (size_t i = item + 1; i < mission->count; i++) {
 		enum item_kind kind = mission->items[i].kind;
 
-		if (is_flight(kind))
+		if (mission_is_flight(kind))
 			return (time_ms)(mission->items[item].value * 1000);
 		if (kind == ITEM_DELAY)
 			break;

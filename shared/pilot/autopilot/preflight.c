@@ -3,6 +3,7 @@
  */
 #include "preflight.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -362,8 +363,7 @@ static void check_item(const struct preflight_turn *t, size_t index)
 static void check_stop(
 	const struct preflight_turn *t, const struct mission_leg *leg)
 {
-	if (t->airframe == ARDUPLANE ||
-		bits(t, MIS_OPTIONS, CONTINUE_AFTER_LAND) == 0) {
+	if (t->status->habits.disarms_at_stops) {
 		add_item(t, WARNING, leg[-1].landing_item,
 			"disarms there, arm it by hand", disarms);
 		return;
@@ -382,9 +382,9 @@ static void check_leg(
 {
 	const struct mission *mission = &t->download->mission;
 	bool has_rally = t->download->rally.count > 0;
+	bool is_return = mission->items[leg->landing_item].kind == ITEM_RETURN;
 
-	if (mission->items[leg->landing_item].kind == ITEM_RETURN &&
-		(has_rally || t->airframe == ARDUPLANE))
+	if (is_return && (has_rally || t->airframe == ARDUPLANE))
 		add_item(t, has_rally ? REFUSAL : HOLD_REFUSAL,
 			leg->landing_item, "replace RTL with a landing",
 			returns);
@@ -422,6 +422,26 @@ static void check_rally(const struct preflight_turn *t)
 
 /* ---- all checks ---- */
 
+static struct flight_habits habits_of(const struct preflight_turn *t)
+{
+	enum { COPTER_CIRCLE_M = 10, PLANE_CIRCLE_M = 60 }; /* the defaults */
+	const struct autopilot_parameters *parameters = &t->reports->parameters;
+	double circle_m = fabsf(parameters->values[WP_LOITER_RAD]);
+
+	if (circle_m <= 1)
+		circle_m = reports_has_wing(t->reports) ? PLANE_CIRCLE_M
+							: COPTER_CIRCLE_M;
+	return (struct flight_habits){
+		.cruise_m_s = parameters_cruise_m_s(parameters),
+		.circle_m = circle_m,
+		.is_arduplane = t->airframe == ARDUPLANE,
+		.can_hover = value(t, Q_GUIDED_MODE) > 0,
+		.disarms_at_stops =
+			t->airframe == ARDUPLANE ||
+			bits(t, MIS_OPTIONS, CONTINUE_AFTER_LAND) == 0,
+	};
+}
+
 static void check_all(const struct preflight_turn *t)
 {
 	const struct mission_plan *plan = &t->status->mission;
@@ -431,6 +451,7 @@ static void check_all(const struct preflight_turn *t)
 	t->status->can_hold = true;
 	t->status->is_checking = false;
 	t->status->refusal[0] = '\0';
+	t->status->habits = habits_of(t);
 
 	check_aircraft(t);
 	for (size_t i = 0; i < mission_item_count(&t->download->mission); i++)

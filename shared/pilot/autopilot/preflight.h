@@ -27,8 +27,8 @@ struct preflight {
 	bool was_armed;
 };
 
-/* Update can_hold, is_checking and refusal of the status, and show the findings
- * that are new. */
+/* Update can_hold, is_checking, refusal and habits of the status, and show the
+ * findings that are new. */
 void preflight_step(struct preflight *preflight, struct autopilot_outbox *out,
 	struct autopilot_reports *reports,
 	const struct mission_download *download, bool may_hold);

@@ -24,8 +24,8 @@ static enum mission_status add(struct planned item)
 {
 	struct mavlink_mission_item_int report = item_report(item, 0);
 
-	mission.items[mission.count++] =
-		mission_item_of(&report, start.is_arduplane);
+	mission.items[mission.count++] = mission_item_of(
+		&report, start.is_arduplane ? ARDUPLANE : ARDUCOPTER);
 	mission_find_legs(&mission, &plan, &start);
 	return plan.status;
 }
@@ -123,43 +123,17 @@ TEST(legs_are_limited)
 	assert_int_equal(ADD(NAV_TAKEOFF), MISSION_TOO_LONG);
 }
 
-TEST(a_load_that_leaves_in_the_air_is_a_delivery)
-{
-	ADD(DO_GRIPPER); /* on the ground */
-	ADD(NAV_TAKEOFF);
-	ADD(NAV_PAYLOAD_PLACE, 100);
-	ADD(NAV_WAYPOINT, 200);
-	ADD(DO_WINCH, 0, 1, 1, 15);
-	ADD(NAV_WAYPOINT, 300);
-	ADD(DO_WINCH, 0, 1, 1, -15);
-	ADD(DO_GRIPPER, 0, 1, 1); /* grab */
-	ADD(DO_GRIPPER);
-	ADD(DO_JUMP, 0, 2, 99);
-	ADD(NAV_LAND, 900);
-	assert_int_equal(plan.delivery_count, 3);
-	for (int i = 0; i < 3; i++)
-		assert_at(plan.deliveries[i].place, 100 * (i + 1));
-	assert_int_equal(plan.deliveries[2].item, 8);
-
-	for (int i = 3; i < MISSION_DELIVERIES_MAX; i++)
-		assert_int_equal(ADD(NAV_PAYLOAD_PLACE), MISSION_NO_LANDING);
-	assert_int_equal(ADD(NAV_PAYLOAD_PLACE), MISSION_TOO_LONG);
-}
-
-TEST(a_release_can_wait_for_the_next_waypoint)
+TEST(turns_take_their_time)
 {
 	ADD(NAV_TAKEOFF);
-	ADD(CONDITION_DISTANCE, 0, 5);
-	ADD(DO_GRIPPER);
-	ADD(NAV_WAYPOINT, 500);
-	ADD(DO_GRIPPER);
-	ADD(CONDITION_DISTANCE, 0, 9000);
-	ADD(DO_GRIPPER);
-	ADD(NAV_LAND, 900);
-	assert_true(
-		position_distance(plan.deliveries[0].place, north(495)) < 1);
-	assert_at(plan.deliveries[1].place, 500);
-	assert_at(plan.deliveries[2].place, 500);
+	ADD(NAV_LAND, 1000);
+	time_ms direct_ms = plan.legs[0].flight_ms;
+
+	mission.count = 1;
+	ADD(NAV_LOITER_TURNS, 0, 10, 0, -100); /* 628 m each, at 10 m/s */
+	ADD(NAV_LOITER_TURNS, 0, 5);           /* 18 s each */
+	ADD(NAV_LAND, 1000);
+	assert_in_range(plan.legs[0].flight_ms - direct_ms, 718000, 719000);
 }
 
 TEST(arduplane_skips_a_delay_in_the_air_and_a_ground_speed)

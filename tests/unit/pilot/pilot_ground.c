@@ -3,6 +3,8 @@
 /* test: short sanitized */
 #include "pilot_fixture.h"
 
+#include "pilot/autopilot/mission.h"
+
 AROUND_EACH(set_up, stop_pilot);
 
 /* ---- booking ---- */
@@ -78,16 +80,52 @@ TEST(a_booked_take_off_is_not_requested_during_a_new_check)
 	run_to_call(&REQUESTS);
 }
 
-TEST(a_delivery_is_booked_only_if_it_is_on_no_pad)
+/* Give the mission a waypoint 1 m above a place, and return that item. */
+static struct mission_item *put_stop(struct position place)
+{
+	static struct mission mission = {4};
+
+	mission.items[1] = (struct mission_item){
+		ITEM_TAKE_OFF, .height_m = 30, .level = LEVEL_HOME};
+	mission.items[2] = (struct mission_item){
+		ITEM_WAYPOINT, place, 1, .level = LEVEL_TERRAIN};
+	mission.items[3] = (struct mission_item){ITEM_LAND};
+	aircraft.mission.items = &mission;
+	aircraft.mission.legs[0].take_off_item = 1;
+	aircraft.mission.legs[0].landing_item = 3;
+	aircraft.habits.cruise_m_s = 10;
+	return &mission.items[2];
+}
+
+TEST(a_mission_that_uses_a_pad_without_a_landing_is_not_booked)
 {
 	set_up_unbooked();
-	aircraft.mission.delivery_count = 1;
-	aircraft.mission.deliveries[0] =
-		(struct mission_delivery){pads[OSHIMA].position, 3};
-	assert_books_nothing("item 3 delivers at oshima/A");
+	struct mission_item *stop = put_stop(pads[OSHIMA].position);
 
-	aircraft.mission.deliveries[0].place = field;
+	stop->kind = ITEM_PLACE;
+	assert_books_nothing("item 2 delivers at oshima/A");
+	stop->kind = ITEM_WAYPOINT;
+	assert_books_nothing("item 2 is low above oshima/A");
+
+	stop->place = field;
 	run_to_call(&SENT(RESERVE));
+}
+
+TEST(such_a_mission_is_named_in_the_air_until_its_item_is_passed)
+{
+	set_up_unbooked();
+	run_to_call(&REQUESTS);
+	clear(take_off, MINUTE);
+	run_for(3 * SECOND);
+	leave();
+	aircraft.item = 2;
+	put_stop(pads[OSHIMA].position);
+	run_for(5 * SECOND);
+	assert_screen("item 2 is low above oshima/A");
+
+	aircraft.item = 3;
+	run_for(5 * SECOND);
+	assert_screen("will ask to land");
 }
 
 TEST(a_refused_booking_is_tried_again_only_for_an_armed_aircraft)

@@ -198,7 +198,7 @@ static const char *story_of(const char *path, const struct planned *items)
 
 		item.z = 40;
 		mission->items[mission->count++] =
-			mission_item_of(&item, false);
+			mission_item_of(&item, ARDUCOPTER);
 	}
 	read_all(path, narrate);
 	return story.letters;

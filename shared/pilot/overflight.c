@@ -1,0 +1,217 @@
+/* pilot/overflight.c -- see overflight.h.
+ */
+#include "overflight.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "pilot/autopilot/flat.h"
+#include "pilot/autopilot/path.h"
+
+enum {
+	LOW_M = 9, /* a route that is planned at 10 m passes */
+	/* A take-off and a landing may differ this much from the direct way. A
+	 * hold begins 30 m or more before a pad, and a clearance lasts 60 s. */
+	DETOUR_M = 30,
+	REVERSAL_M = 6,
+	WAIT_S = 60,
+};
+
+/* One stretch near one site. The map's origin is that site. */
+struct site_pass {
+	const struct mission_path *path;
+	const struct path_stretch *stretch;
+	const struct site *site;
+	struct flat_map map;
+	struct flat_line line;
+	double parts[2]; /* the first and the last that use the site */
+};
+
+/* A pad without a position may be anywhere around its port's location. */
+static struct position centre_of(const struct site *site)
+{
+	return position_is_valid(site->position) ? site->position
+						 : site->location;
+}
+
+/* A pad without a position counts as level with home. */
+static double height_above(
+	const struct site *site, const struct path_point *point, double home_m)
+{
+	if (point->is_above_terrain || !position_is_valid(site->position))
+		return point->height_m;
+	return home_m + point->height_m - site->elevation_m;
+}
+
+/* Narrow the parts to the low ones. Return false if none is left. */
+static bool keep_low(struct site_pass *pass, double home_m)
+{
+	double from_m = height_above(pass->site, &pass->stretch->from, home_m);
+	double to_m = height_above(pass->site, &pass->stretch->to, home_m);
+
+	if (from_m >= LOW_M && to_m >= LOW_M)
+		return false;
+	if (from_m >= LOW_M)
+		pass->parts[0] = fmax(
+			pass->parts[0], (from_m - LOW_M) / (from_m - to_m));
+	if (to_m >= LOW_M)
+		pass->parts[1] = fmin(
+			pass->parts[1], (LOW_M - from_m) / (to_m - from_m));
+	return pass->parts[0] <= pass->parts[1];
+}
+
+/* True if a movement at a place may pass low over the site. A port's pad groups
+ * say which of its pads share their air. Another port's pad that is so near
+ * that the two areas overlap cannot be avoided.
+ */
+static bool is_neighbour(
+	const struct sites *sites, const struct site *site, struct position at)
+{
+	const struct site *own = sites_match(sites, at).site;
+
+	return own != NULL &&
+	       (strcmp(site->port, own->port) == 0 ||
+		       position_distance(site->position, own->position) <=
+			       2 * SITE_NEAR_M);
+}
+
+static double distance_at(
+	const struct site_pass *pass, double part, struct position to)
+{
+	return flat_distance(
+		flat_along(pass->line, part), flat_point_of(&pass->map, to));
+}
+
+/* True if the aircraft has come directly from its lift-off to the end of the
+ * pass. */
+static bool is_leaving(const struct site_pass *pass, struct position lift_off)
+{
+	const struct path_sums *before = &pass->stretch->before;
+	const struct path_sums *own = &pass->stretch->own;
+	double part = pass->parts[1];
+
+	return before->length_m + part * own->length_m <=
+		       distance_at(pass, part, lift_off) + DETOUR_M &&
+	       before->sink_m + part * own->sink_m <= REVERSAL_M &&
+	       before->wait_s + (part == 1 ? own->wait_s : 0) <= WAIT_S;
+}
+
+/* True if the aircraft goes directly from the start of the pass to its
+ * touchdown. */
+static bool is_arriving(const struct site_pass *pass)
+{
+	const struct path_sums *before = &pass->stretch->before;
+	const struct path_sums *own = &pass->stretch->own;
+	const struct path_sums *total = &pass->path->total;
+	double part = pass->parts[0];
+
+	return total->length_m - before->length_m - part * own->length_m <=
+		       distance_at(pass, part, pass->path->leg->to) +
+			       DETOUR_M &&
+	       total->climb_m - before->climb_m - part * own->climb_m <=
+		       REVERSAL_M &&
+	       total->wait_s - before->wait_s <= WAIT_S;
+}
+
+/* True if the aircraft is low there now, and its mission leads away. A pilot or
+ * a failsafe has brought it there. */
+static bool is_behind(const struct site_pass *pass)
+{
+	const struct path_start *start = &pass->path->start;
+
+	return start->is_flying && pass->parts[0] == 0 && pass->parts[1] < 1 &&
+	       memcmp(&pass->stretch->from.place, &start->at.place,
+		       sizeof(start->at.place)) == 0;
+}
+
+static bool find_near(struct site_pass *pass)
+{
+	const struct site *site = pass->site;
+
+	pass->map = flat_map_at(centre_of(site));
+	pass->line = (struct flat_line){
+		flat_point_of(&pass->map, pass->stretch->from.place),
+		flat_point_of(&pass->map, pass->stretch->to.place)};
+	return flat_find_within(pass->parts, pass->line,
+		position_is_valid(site->position) ? SITE_NEAR_M : SITE_PORT_M);
+}
+
+/* This spares most sites of a large network the exact test. */
+static bool is_far(const struct site *site, const struct path_stretch *stretch)
+{
+	enum { MARGIN = 100 * SITE_PORT_M }; /* a unit is about 1 cm */
+	int64_t from = stretch->from.place.latitude;
+	int64_t to = stretch->to.place.latitude;
+	int64_t at = centre_of(site).latitude;
+
+	return !position_is_valid(centre_of(site)) ||
+	       (at < from - MARGIN && at < to - MARGIN) ||
+	       (at > from + MARGIN && at > to + MARGIN);
+}
+
+/* `home_m` is the height of home on the scale of the pads' heights. */
+static struct pad_use find_on_path(
+	struct mission_path *path, const struct sites *sites, double home_m)
+{
+	struct position lift_off =
+		path->start.is_flying ? path->leg->from : path->start.at.place;
+	const struct path_stretch *stretch;
+
+	while ((stretch = path_next(path)) != NULL) {
+		for (size_t i = 0; i < sites->count; i++) {
+			const struct site *site = &sites->all[i];
+			struct site_pass pass = {path, stretch, site};
+
+			if (is_far(site, stretch) || !find_near(&pass))
+				continue;
+			if (stretch->is_release)
+				return (struct pad_use){
+					site, stretch->item, true};
+
+			if (!keep_low(&pass, home_m) || is_behind(&pass) ||
+				(is_leaving(&pass, lift_off) &&
+					is_neighbour(sites, site, lift_off)) ||
+				(is_arriving(&pass) && is_neighbour(sites, site,
+							       path->leg->to)))
+				continue;
+			return (struct pad_use){site, stretch->item};
+		}
+	}
+	return (struct pad_use){0};
+}
+
+/* Return the ledger's height of the pad at a place, or `otherwise_m`. */
+static double elevation_at(
+	const struct sites *sites, struct position at, double otherwise_m)
+{
+	const struct site *site = sites_pad(sites, at);
+
+	return site != NULL ? site->elevation_m : otherwise_m;
+}
+
+/* An autopilot's height above the sea errs by metres, so a pad under its home
+ * corrects that. A stop in a field counts as level with home. */
+struct pad_use overflight_find(const struct sites *sites,
+	const struct aircraft_status *aircraft, size_t leg)
+{
+	const struct mission_plan *plan = &aircraft->mission;
+	struct pad_use use = {0};
+
+	if (plan->items == NULL)
+		return use;
+
+	struct path_start start = path_start_of(aircraft);
+	double error_m = start.at.home_m -
+			 elevation_at(sites, start.at.home, start.at.home_m);
+	for (size_t i = leg; i < plan->leg_count && use.site == NULL; i++) {
+		const struct mission_leg *one = &plan->legs[i];
+		double home_m = start.at.home_m - error_m;
+		struct mission_path path;
+
+		path_begin(&path, plan->items, one, &start);
+		use = find_on_path(&path, sites, home_m);
+		path_start_after(&start, one,
+			elevation_at(sites, one->to, home_m) - home_m);
+	}
+	return use;
+}
