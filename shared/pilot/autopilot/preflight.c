@@ -14,6 +14,7 @@ enum {
 	OPTIONAL_S = 3, /* seconds with a link in which answers are awaited */
 	REQUIRED_S = 20,
 	STOP_MS_MIN = 5000,
+	START_MS_MAX = 5000, /* a first Delay, which lets the motors spin up */
 	CONTINUE_AFTER_LAND = 4, /* a bit of MIS_OPTIONS */
 };
 
@@ -91,6 +92,18 @@ static const char spiral[] =
 static const char short_leg[] =
 	N_("A leg is so short that the VTOL would circle above a pad in a "
 	   "hold. Plan a longer route.");
+static const char late_start[] =
+	N_("The aircraft would lift off by itself when the Delay ends, and its "
+	   "clearance may be over then. Remove the Delay, and give --depart.");
+static const char time_of_day[] =
+	N_("A Delay without seconds lasts until a time of day, so no slot fits "
+	   "the flight. Give it seconds, or remove it and give --depart.");
+static const char halts[] =
+	N_("PX4 waits at an item without \"autocontinue\", so no slot fits the "
+	   "flight. Set that flag.");
+static const char moved_home[] = N_(
+	"Arming at a stop moves home there, so a later item RTL would return "
+	"to that stop. End the mission with a landing item.");
 
 enum finding_level {
 	WARNING,
@@ -327,6 +340,14 @@ static void check_aircraft(const struct preflight_turn *t)
 
 /* ---- the mission ---- */
 
+/* On the ground, a mission that has ended would start from its beginning. */
+static size_t next_leg(const struct aircraft_status *status)
+{
+	bool has_ended = status->leg >= status->mission.leg_count;
+
+	return has_ended && status->landed == ON_GROUND ? 0 : status->leg;
+}
+
 static void check_item(const struct preflight_turn *t, size_t index)
 {
 	enum { RUNWAY_TAKE_OFF = 2, RUNWAY_LANDING = 4, SPIRAL = 16 };
@@ -340,6 +361,11 @@ static void check_item(const struct preflight_turn *t, size_t index)
 		(item->kind == ITEM_PLACE && is_plane))
 		add_item(t, REFUSAL, index, "not supported, remove it",
 			unknown_item);
+	if (item->kind == ITEM_UNTIL)
+		add_item(t, REFUSAL, index,
+			"waits for a time of day, use --depart", time_of_day);
+	if (item->is_halting && index + 1 < t->download->mission.count)
+		add_item(t, REFUSAL, index, "set its autocontinue", halts);
 	if (item->may_use_runway && bits(t, Q_OPTIONS, option) > 0)
 		add_item(t, REFUSAL, index, "needs a runway, use the VTOL item",
 			runway);
@@ -357,6 +383,26 @@ static void check_item(const struct preflight_turn *t, size_t index)
 		!t->status->is_armed)
 		add_item(t, WARNING, index, "to fly, make a take-off current",
 			stuck);
+}
+
+/* The pilot starts the mission when it is cleared, and no hold protects the
+ * first take-off. So the lift-off must follow at once. */
+static void check_start(const struct preflight_turn *t)
+{
+	const struct mission *mission = &t->download->mission;
+
+	if (t->status->landed != ON_GROUND || next_leg(t->status) > 0 ||
+		t->status->mission.legs[0].ground_ms <= START_MS_MAX)
+		return;
+
+	for (size_t i = 0; i < mission->count; i++) {
+		if (mission->items[i].kind == ITEM_DELAY) {
+			add_item(t, REFUSAL, i,
+				"delays the take-off, use --depart",
+				late_start);
+			return;
+		}
+	}
 }
 
 /* Check the stop between a leg and the one before it. */
@@ -384,7 +430,11 @@ static void check_leg(
 	bool has_rally = t->download->rally.count > 0;
 	bool is_return = mission->items[leg->landing_item].kind == ITEM_RETURN;
 
-	if (is_return && (has_rally || t->airframe == ARDUPLANE))
+	if (is_return && t->status->habits.disarms_at_stops &&
+		leg > &t->status->mission.legs[next_leg(t->status)])
+		add_item(t, REFUSAL, leg->landing_item,
+			"replace RTL with a landing", moved_home);
+	else if (is_return && (has_rally || t->airframe == ARDUPLANE))
 		add_item(t, has_rally ? REFUSAL : HOLD_REFUSAL,
 			leg->landing_item, "replace RTL with a landing",
 			returns);
@@ -454,6 +504,8 @@ static void check_all(const struct preflight_turn *t)
 	t->status->habits = habits_of(t);
 
 	check_aircraft(t);
+	if (plan->leg_count > 0)
+		check_start(t);
 	for (size_t i = 0; i < mission_item_count(&t->download->mission); i++)
 		check_item(t, i);
 	for (size_t i = 0; i < plan->leg_count; i++) {

@@ -185,3 +185,76 @@ TEST(the_wait_for_answers_ends_and_does_not_return)
 	run(1);
 	assert_true(status->can_hold && !status->is_checking);
 }
+
+/* ---- waits ---- */
+
+/* Put a Delay before the first take-off. */
+static void start_after(enum airframe airframe, struct planned delay)
+{
+	park(airframe);
+	copter.items[1] = delay;
+	PLAN({NAV_TAKEOFF}, {NAV_LAND, 2000});
+	run(3);
+}
+
+TEST(the_first_lift_off_must_follow_the_start)
+{
+	for (unsigned airframe = ARDUCOPTER; airframe <= PX4_COPTER;
+		airframe *= 2) {
+		start_after(airframe, (struct planned){NAV_DELAY, 0, 6});
+		assert_refused("item 1: delays the take-off, use --depart");
+		start_after(airframe, (struct planned){NAV_DELAY, 0, 5});
+		assert_accepted();
+	}
+
+	start_after(ARDUCOPTER, (struct planned){NAV_DELAY, 0, 600});
+	copter.is_disarmed = false;
+	copter.landed = IN_AIR;
+	run(1);
+	assert_accepted();
+}
+
+TEST(a_wait_without_a_known_end_is_refused)
+{
+	const struct {
+		enum airframe airframe;
+		struct planned item;
+		const char *refusal;
+	} cases[] = {
+		{ARDUCOPTER, {NAV_DELAY, 0, -1, 14, 30}, "item 2: waits for"},
+		{ARDUCOPTER, {NAV_DELAY, 0, -1, -1, -1, 0},
+			"item 2: waits for"},
+		{ARDUCOPTER, {NAV_DELAY}, "item 2: waits for"},
+		{ARDUCOPTER, {NAV_DELAY, 0, -1, -1, -1, -1}, NULL},
+		{ARDUCOPTER, {NAV_DELAY, 0, 600, 14, 30}, NULL},
+		{ARDUCOPTER, {CONDITION_DELAY, 0, 600}, NULL},
+		{ARDUCOPTER, {NAV_WAYPOINT, 500, .halts = true}, NULL},
+		{PX4_COPTER, {NAV_WAYPOINT, 500, .halts = true}, "item 2: set"},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		park(cases[i].airframe);
+		PLAN(cases[i].item, {NAV_LAND, 2000, .halts = true});
+		run(3);
+		if (cases[i].refusal != NULL)
+			assert_refused(cases[i].refusal);
+		else
+			assert_accepted();
+	}
+}
+
+TEST(a_return_to_a_home_that_has_moved_is_refused)
+{
+	park(ARDUCOPTER);
+	PLAN({DO_SET_HOME, 700}, {NAV_RTL});
+	run(3);
+	assert_refused("item 2: not supported");
+
+	park(ARDUCOPTER);
+	PLAN({NAV_LAND, 500}, {NAV_DELAY, 0, 30}, {NAV_TAKEOFF}, {NAV_RTL});
+	run(3);
+	assert_accepted();
+	set_parameter("MIS_OPTIONS", 0);
+	run(1);
+	assert_refused("item 5: replace RTL");
+}
