@@ -5,10 +5,35 @@
  */
 #include "targets.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "pilot/autopilot/tracker.h"
+
+/* Few inputs have the parameters that switch a fence on, so this check has
+ * rules of its own. */
+static void check_paths(const struct flight_tracker *tracker)
+{
+	const struct aircraft_status *status = &tracker->reports.status;
+	const struct mission_plan *plan = &status->mission;
+	struct fence_rules rules = {.uses_list = true, .is_union = true};
+	struct path_start start = path_start_of(status);
+	const struct path_stretch *stretch;
+	struct mission_path path;
+
+	start.is_fenced = true;
+	for (size_t i = 0; i < plan->leg_count; i++) {
+		path_begin(&path, plan->items, &plan->legs[i], &start);
+		while ((stretch = path_next(&path)) != NULL) {
+			CHECK(stretch->item <= plan->legs[i].landing_item &&
+				isfinite(stretch->own.length_m));
+			(void)fence_check(&rules, &tracker->download.fence,
+				status->home, stretch, 0);
+		}
+		path_start_after(&start, &plan->legs[i], 0);
+	}
+}
 
 static void check_tracker(const struct flight_tracker *tracker)
 {
@@ -56,4 +81,5 @@ void fuzz_tracker(struct view bytes)
 		check_tracker(&tracker);
 		tracker.out.frame_count = 0;
 	}
+	check_paths(&tracker);
 }

@@ -15,6 +15,7 @@
 enum { NOTHING = -1, AUTO = 3, LOITER = 5, RTL = 6, BRAKE = 17 };
 enum { PLANE_AUTO = 10, PLANE_LOITER = 12, PLANE_GUIDED = 15, QRTL = 21 };
 enum { SETTINGS_MAX = 8 };
+enum { LIST_MISSION, LIST_FENCE, LIST_RALLY }; /* MAV_MISSION_TYPE */
 
 static struct flight_tracker tracker;
 static const struct aircraft_status *const status = &tracker.reports.status;
@@ -31,6 +32,8 @@ static struct test_copter {
 		float value; /* below 0: no answer */
 	} settings[SETTINGS_MAX];
 	struct planned items[MISSION_ITEMS_MAX];
+	struct planned fence[16];
+	int fence_count; /* below 0: no answer */
 	unsigned requests, lose_each;
 	int ordered; /* the mode in the last command */
 	int ordered_item, speed_type;
@@ -129,8 +132,9 @@ static inline void on_read(struct mavlink_param_request_read request)
 
 static inline void on_list(struct mavlink_mission_request_list request)
 {
-	int count =
-		request.mission_type == 0 ? copter.count : copter.rally_count;
+	int count = request.mission_type == LIST_MISSION ? copter.count
+		    : request.mission_type == LIST_FENCE ? copter.fence_count
+							 : copter.rally_count;
 
 	if (count >= 0)
 		FEED(mission_count, (uint16_t)count, 1, copter.target,
@@ -141,7 +145,9 @@ static inline void on_request(struct mavlink_mission_request_int request)
 {
 	struct planned rally = {NAV_RALLY_POINT, 1000 * (request.seq + 1)};
 	struct mavlink_mission_item_int item = item_report(
-		request.mission_type == 0 ? copter.items[request.seq] : rally,
+		request.mission_type == LIST_MISSION ? copter.items[request.seq]
+		: request.mission_type == LIST_FENCE ? copter.fence[request.seq]
+						     : rally,
 		request.seq);
 
 	item.mission_type = request.mission_type;

@@ -16,7 +16,7 @@ enum {
 	REFRESH_ITEM_MS = 1000, /* so that it takes 50 bytes/s of a radio */
 	FAILURES_NOTED = 3,
 };
-enum { TYPE_MISSION = 0, TYPE_RALLY = 2 };             /* MAV_MISSION_TYPE */
+enum { TYPE_MISSION, TYPE_FENCE, TYPE_RALLY };         /* MAV_MISSION_TYPE */
 enum { MISSION_ACCEPTED = 0, MISSION_CANCELLED = 15 }; /* MAV_MISSION_RESULT */
 
 static void enter(struct mission_download *download, enum download_stage stage,
@@ -38,22 +38,45 @@ void download_refresh(struct mission_download *download, time_ms now)
 {
 	if (download->is_current && download->checksum == 0 &&
 		(download->stage == DOWNLOAD_IDLE ||
-			download->list == TYPE_RALLY))
+			download->list != TYPE_MISSION))
 		schedule(download, TYPE_MISSION, now);
+}
+
+static void set_fence_reading(
+	struct mission_download *download, enum fence_reading reading)
+{
+	download->fence_generation += reading != download->fence_reading;
+	download->fence_reading = reading;
 }
 
 static void end_rally(
 	struct mission_download *download, bool is_answered, time_ms now)
 {
-	time_ms due_at = now + REFRESH_MS +
-			 (time_ms)mission_item_count(&download->mission) *
-				 REFRESH_ITEM_MS;
+	download->has_missed_rally = !is_answered;
+	schedule(download, TYPE_FENCE, now);
+}
+
+/* The fence is the last list of a round. */
+static void end_fence(
+	struct mission_download *download, bool is_answered, time_ms now)
+{
+	size_t count = mission_item_count(&download->mission);
+
+	if (download->fence.count <= FENCE_POINTS_MAX)
+		count += download->fence.count;
+	time_ms due_at = now + REFRESH_MS + (time_ms)count * REFRESH_ITEM_MS;
+
+	if (is_answered)
+		set_fence_reading(download, FENCE_READ);
+	else if (download->fence_reading == FENCE_AWAITED)
+		set_fence_reading(download, FENCE_UNANSWERED);
 
 	if (download->checksum == 0)
 		schedule(download, TYPE_MISSION, due_at);
+	else if (is_answered && !download->has_missed_rally)
+		schedule(download, TYPE_RALLY, INT64_MAX);
 	else
-		schedule(
-			download, TYPE_RALLY, is_answered ? INT64_MAX : due_at);
+		schedule(download, TYPE_RALLY, due_at);
 }
 
 static void fail(struct mission_download *download,
@@ -61,6 +84,10 @@ static void fail(struct mission_download *download,
 {
 	if (download->list == TYPE_RALLY) {
 		end_rally(download, false, now);
+		return;
+	}
+	if (download->list == TYPE_FENCE) {
+		end_fence(download, false, now);
 		return;
 	}
 
@@ -105,28 +132,50 @@ static void keep_rally(struct mission_download *download, time_ms now)
 	end_rally(download, true, now);
 }
 
+static void keep_fence(struct mission_download *download, time_ms now)
+{
+	const struct fence_list *draft = &download->fence_draft;
+	size_t size = download->next * sizeof(*draft->points);
+
+	if (draft->count != download->fence.count ||
+		memcmp(draft->points, download->fence.points, size) != 0) {
+		download->fence = *draft;
+		download->fence_generation++;
+	}
+	end_fence(download, true, now);
+}
+
+/* True if the rest of the list that is being read has no room. */
+static bool is_full(const struct mission_download *download)
+{
+	if (download->list == TYPE_RALLY)
+		return download->next == RALLY_POINTS_MAX;
+	return download->draft.count > (download->list == TYPE_FENCE
+						       ? FENCE_POINTS_MAX
+						       : MISSION_ITEMS_MAX);
+}
+
 /* Request the next item, or end the transfer. */
 static void advance(struct mission_download *download,
 	struct autopilot_outbox *out, const struct autopilot_reports *reports,
 	time_ms now)
 {
-	bool is_rally = download->list == TYPE_RALLY;
 	bool is_whole = download->next == download->draft.count;
-	bool is_full = is_rally ? download->next == RALLY_POINTS_MAX
-				: download->draft.count > MISSION_ITEMS_MAX;
 	struct mavlink_mission_ack ack = {reports->status.system,
 		COMPONENT_AUTOPILOT,
 		.type = is_whole ? MISSION_ACCEPTED : MISSION_CANCELLED,
 		.mission_type = download->list};
 
-	if (!is_whole && !is_full) {
+	if (!is_whole && !is_full(download)) {
 		enter(download, DOWNLOAD_ITEMS, now);
 		return;
 	}
 
 	outbox_frame(out, mavlink_pack_mission_ack(ack));
-	if (is_rally)
+	if (download->list == TYPE_RALLY)
 		keep_rally(download, now);
+	else if (download->list == TYPE_FENCE)
+		keep_fence(download, now);
 	else
 		keep_mission(download, reports, now);
 }
@@ -134,6 +183,7 @@ static void advance(struct mission_download *download,
 static void mark_changed(struct mission_download *download, time_ms now)
 {
 	download->is_current = false;
+	set_fence_reading(download, FENCE_AWAITED);
 	schedule(download, TYPE_MISSION, now + YIELD_MS);
 }
 
@@ -151,12 +201,14 @@ static void on_current(struct mission_download *download,
 				 report.mission_id != download->checksum))
 		mark_changed(download, now);
 	if (download->is_current &&
-		report.rally_points_id != download->rally_checksum)
+		(report.rally_points_id != download->rally_checksum ||
+			report.fence_id != download->fence_checksum))
 		schedule(download, TYPE_RALLY, now + YIELD_MS);
 
 	download->total = report.total;
 	download->checksum = report.mission_id;
 	download->rally_checksum = report.rally_points_id;
+	download->fence_checksum = report.fence_id;
 }
 
 /* True if a message of the mission protocol belongs to our transfer. */
@@ -175,7 +227,7 @@ static bool take_count(
 		!IS_OURS(report, download, frame))
 		return false;
 
-	download->draft.count = report.count;
+	download->draft.count = download->fence_draft.count = report.count;
 	download->rally_draft = (struct rally_points){report.count};
 	download->next = 0;
 	return true;
@@ -195,9 +247,12 @@ static bool take_item(struct mission_download *download,
 	if (download->list == TYPE_RALLY)
 		download->rally_draft.places[report.seq] =
 			(struct position){report.x, report.y};
+	else if (download->list == TYPE_FENCE)
+		download->fence_draft.points[report.seq] =
+			fence_point_of(&report);
 	else
 		download->draft.items[report.seq] =
-			mission_item_of(&report, airframe == ARDUPLANE);
+			mission_item_of(&report, airframe);
 	download->next++;
 	return true;
 }

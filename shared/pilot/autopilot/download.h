@@ -3,16 +3,20 @@
  *
  * A router does not show us a ground station's upload. PX4 reports a checksum
  * of its mission. ArduPilot sends only a text, which can be lost, so its
- * mission is also read again from time to time. The rally points are read after
- * each transfer of the mission.
+ * mission is also read again from time to time. The rally points and the fence
+ * are read after each transfer of the mission.
  */
 #ifndef PERCH_WALLET_MAVLINK_DOWNLOAD_H
 #define PERCH_WALLET_MAVLINK_DOWNLOAD_H
 
+#include "fence.h"
 #include "mission.h"
 #include "reports.h"
 
 enum download_stage { DOWNLOAD_IDLE, DOWNLOAD_COUNT, DOWNLOAD_ITEMS };
+
+/* A fence that was read once stays read, until the mission changes. */
+enum fence_reading { FENCE_AWAITED, FENCE_READ, FENCE_UNANSWERED };
 
 struct rally_points {
 	size_t count; /* can be more than were read */
@@ -27,16 +31,21 @@ struct mission_download {
 	unsigned failures;      /* transfers that failed since */
 	struct rally_points rally;
 	unsigned rally_generation;
+	struct fence_list fence;
+	enum fence_reading fence_reading;
+	unsigned fence_generation; /* grows when one of these two changes */
 
 	enum download_stage stage;
 	uint8_t list; /* MAV_MISSION_TYPE of this transfer */
 	struct mission draft;
 	struct rally_points rally_draft;
-	uint16_t next; /* the item that is requested */
+	struct fence_list fence_draft;
+	bool has_missed_rally; /* the last request for them failed */
+	uint16_t next;         /* the item that is requested */
 	unsigned tries;
 	time_ms due_at; /* when to send the next request */
-	uint16_t total; /* these three as in the last MISSION_CURRENT */
-	uint32_t checksum, rally_checksum;
+	uint16_t total; /* these four as in the last MISSION_CURRENT */
+	uint32_t checksum, rally_checksum, fence_checksum;
 };
 
 /* Read a frame of the autopilot, before reports_read does. */

@@ -24,6 +24,10 @@
 
 #include "reports.h"
 
+/* A hold takes effect this late: the wait for a heartbeat, one lost command,
+ * and the link. */
+enum { REACTION_S = 3 };
+
 enum hold_stage {
 	HOLD_NONE,
 	HOLD_STOPPING,

@@ -10,7 +10,7 @@
 
 /* Ground stations show only texts with the aircraft's system id. So the wallet
  * sends as a component of the aircraft: MAV_COMP_ID_USER1. */
-enum { COMPONENT_WALLET = 25, OUTBOX_SIZE = 32 };
+enum { COMPONENT_WALLET = 25, OUTBOX_SIZE = 48 };
 
 struct autopilot_outbox {
 	struct mavlink_frame frames[OUTBOX_SIZE];

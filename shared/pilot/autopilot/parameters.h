@@ -28,6 +28,13 @@ enum parameter {
 	MIS_RESTART,
 	MIS_OPTIONS,
 	FENCE_ACTION,
+	FENCE_ENABLE,
+	FENCE_AUTOENABLE,
+	FENCE_TYPE,
+	FENCE_RADIUS,
+	FENCE_ALT_MAX,
+	FENCE_OPTIONS,
+	OA_TYPE,
 	RALLY_LIMIT_KM,
 	RALLY_INCL_HOME,
 	FS_THR_ENABLE,
@@ -47,6 +54,9 @@ enum parameter {
 	COM_RCL_EXCEPT,
 	COM_DLL_EXCEPT,
 	NAV_DLL_ACT,
+	GF_ACTION,
+	GF_MAX_HOR_DIST,
+	GF_MAX_VER_DIST,
 	WPNAV_SPEED, /* the speeds begin here; this one is in cm/s */
 	WP_SPD,      /* its name since 4.7 */
 	AIRSPEED_CRUISE,

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "flat.h"
 #include "hold.h"
 #include "po/po.h"
 
@@ -15,6 +16,7 @@ enum {
 	REQUIRED_S = 20,
 	STOP_MS_MIN = 5000,
 	START_MS_MAX = 5000, /* a first Delay, which lets the motors spin up */
+	TAILWIND_M_S = 8,
 	CONTINUE_AFTER_LAND = 4, /* a bit of MIS_OPTIONS */
 };
 
@@ -104,6 +106,15 @@ static const char halts[] =
 static const char moved_home[] = N_(
 	"Arming at a stop moves home there, so a later item RTL would return "
 	"to that stop. End the mission with a landing item.");
+static const char leaves_fence[] = N_(
+	"The route leaves the autopilot's fence, which would end the mission "
+	"there. Change the route or the fence.");
+static const char narrow_fence[] = N_(
+	"The circle of a hold could break the autopilot's fence, which would "
+	"end the mission. Widen the fence around the approach and the pad.");
+static const char unread_fence[] =
+	N_("The wallet could not read the fence's polygons and circles. Check "
+	   "yourself that the route and a hold fit into them.");
 
 enum finding_level {
 	WARNING,
@@ -470,6 +481,128 @@ static void check_rally(const struct preflight_turn *t)
 		add(t, WARNING, "rally points", "only 16 are read", many_rally);
 }
 
+/* ---- the fence ---- */
+
+static void check_fence_list(
+	const struct preflight_turn *t, const struct fence_rules *rules)
+{
+	const struct mission_download *download = t->download;
+
+	if (!rules->is_on || !rules->uses_list)
+		return;
+	if (download->fence_reading == FENCE_AWAITED)
+		t->status->is_checking = true;
+	else if (download->fence_reading == FENCE_UNANSWERED)
+		add(t, WARNING, "fence", "no answer, not checked",
+			unread_fence);
+	else if (download->fence.count > FENCE_POINTS_MAX)
+		add(t, WARNING, "fence", "too many points, not checked",
+			unread_fence);
+}
+
+static void watch_fence(
+	const struct preflight_turn *t, const struct fence_rules *rules)
+{
+	watch(t, rules->switched_by);
+	watch(t, rules->radius_by);
+	watch(t, rules->height_by);
+}
+
+/* Return false if the path leaves the fence. */
+static bool check_route(const struct preflight_turn *t,
+	const struct fence_rules *rules, struct mission_path path)
+{
+	const struct path_stretch *stretch;
+	char cure[REFUSAL_TEXT_SIZE / 2] = "leaves the fence, change the route";
+
+	while ((stretch = path_next(&path)) != NULL) {
+		enum fence_breach breach = fence_check(rules,
+			&t->download->fence, path.start.at.home, stretch, 0);
+
+		if (breach == BREACH_NONE || stretch->is_release)
+			continue;
+		if (breach != BREACH_LIST)
+			snprintf(cure, sizeof(cure),
+				"leaves the fence, raise %s",
+				parameters_name(breach == BREACH_HEIGHT
+							? rules->height_by
+							: rules->radius_by));
+		add_item(t, REFUSAL, stretch->item, cure, leaves_fence);
+		watch_fence(t, rules);
+		return false;
+	}
+	return true;
+}
+
+/* Return a stretch without its first metres. */
+static struct path_stretch shorten(struct path_stretch stretch, double metres)
+{
+	struct flat_map map = flat_map_at(stretch.from.place);
+	struct flat_line line = {.to = flat_point_of(&map, stretch.to.place)};
+
+	if (metres > 0)
+		stretch.from.place = flat_position_of(
+			&map, flat_along(line, metres / stretch.own.length_m));
+	return stretch;
+}
+
+/* A VTOL circles around the place where its hold begins. With a tailwind that
+ * is earlier, and after a revocation it can be anywhere up to the pad. */
+static void check_room(const struct preflight_turn *t,
+	const struct fence_rules *rules, struct mission_path path)
+{
+	const struct mission_leg *leg = path.leg;
+	double speed_m_s = mission_rest_from(
+		path.mission, leg->landing_item, &path.start.at)
+				   .speed_m_s;
+	double room_m = hold_room_m(t->reports, speed_m_s);
+	double fast_m_s = speed_m_s + TAILWIND_M_S;
+	double free_m = path.total.length_m - fast_m_s * REACTION_S -
+			hold_distance_m(t->reports, fast_m_s);
+	const struct path_stretch *stretch;
+	char cure[REFUSAL_TEXT_SIZE / 2];
+
+	while ((stretch = path_next(&path)) != NULL) {
+		double early_m = free_m - stretch->before.length_m;
+
+		if (early_m > stretch->own.length_m || stretch->is_release)
+			continue;
+		struct path_stretch part = shorten(*stretch, early_m);
+		if (fence_check(rules, &t->download->fence, path.start.at.home,
+			    &part, room_m) == BREACH_NONE)
+			continue;
+
+		snprintf(cure, sizeof(cure), "a hold needs %.0f m to the fence",
+			ceil(room_m));
+		add_item(t, HOLD_REFUSAL, stretch->item, cure, narrow_fence);
+		watch_fence(t, rules);
+		return;
+	}
+}
+
+/* Follow the rest of the mission. The height of a stop is unknown here. */
+static void check_fence(const struct preflight_turn *t)
+{
+	const struct mission_plan *plan = &t->status->mission;
+	struct fence_rules rules = fence_rules_of(&t->reports->parameters);
+	struct path_start start = path_start_of(t->status);
+	struct mission_path path;
+
+	if (!rules.uses_list && rules.radius_m <= 0 && rules.height_m <= 0)
+		return;
+	check_fence_list(t, &rules);
+
+	start.is_fenced = rules.is_on;
+	for (size_t i = next_leg(t->status); i < plan->leg_count; i++) {
+		path_begin(
+			&path, &t->download->mission, &plan->legs[i], &start);
+		/* A copter holds on its route. */
+		if (check_route(t, &rules, path) && t->airframe == ARDUPLANE)
+			check_room(t, &rules, path);
+		path_start_after(&start, &plan->legs[i], 0);
+	}
+}
+
 /* ---- all checks ---- */
 
 static struct flight_habits habits_of(const struct preflight_turn *t)
@@ -490,6 +623,22 @@ static struct flight_habits habits_of(const struct preflight_turn *t)
 			t->airframe == ARDUPLANE ||
 			bits(t, MIS_OPTIONS, CONTINUE_AFTER_LAND) == 0,
 	};
+}
+
+/* True if the route must be checked again, from the aircraft's new place. */
+static bool has_moved(
+	const struct preflight *preflight, const struct aircraft_status *status)
+{
+	enum { GROUND_M = 2, AIR_M = 50 };
+	const struct path_start *from = &preflight->start;
+	struct path_start to = path_start_of(status);
+
+	return from->item != to.item || preflight->leg != status->leg ||
+	       from->is_flying != to.is_flying ||
+	       fabs(from->at.home_m - to.at.home_m) > GROUND_M ||
+	       position_distance(from->at.home, to.at.home) > GROUND_M ||
+	       position_distance(from->at.place, to.at.place) >
+		       (to.is_flying ? AIR_M : GROUND_M);
 }
 
 static void check_all(const struct preflight_turn *t)
@@ -513,6 +662,7 @@ static void check_all(const struct preflight_turn *t)
 			check_stop(t, &plan->legs[i]);
 		check_leg(t, &plan->legs[i]);
 	}
+	check_fence(t);
 	check_rally(t);
 }
 
@@ -554,12 +704,13 @@ void preflight_step(struct preflight *preflight, struct autopilot_outbox *out,
 	/* No term ever falls, so the sum changes with each. */
 	unsigned revision = reports->revision + download->generation +
 			    download->rally_generation +
+			    download->fence_generation +
 			    (reports->link_s >= OPTIONAL_S) +
 			    (reports->link_s >= REQUIRED_S);
 
 	if (!status->is_connected)
 		return;
-	if (revision != preflight->revision) {
+	if (revision != preflight->revision || has_moved(preflight, status)) {
 		struct preflight_findings before = preflight->findings;
 		bool has_armed = status->is_armed && !preflight->was_armed;
 
@@ -574,6 +725,8 @@ void preflight_step(struct preflight *preflight, struct autopilot_outbox *out,
 					!(has_armed && one->is_refusal);
 		}
 		preflight->revision = revision;
+		preflight->start = path_start_of(status);
+		preflight->leg = status->leg;
 		preflight->was_armed = status->is_armed;
 	}
 	if (!status->is_checking && out->frame_count < OUTBOX_SIZE / 2)

@@ -23,7 +23,9 @@ struct preflight_findings {
 /* All zero at first. */
 struct preflight {
 	struct preflight_findings findings;
-	unsigned revision; /* identifies the facts that were checked */
+	unsigned revision;       /* identifies the facts that were checked */
+	struct path_start start; /* the aircraft at that check */
+	size_t leg;
 	bool was_armed;
 };
 

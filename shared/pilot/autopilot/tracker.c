@@ -10,7 +10,6 @@
 enum {
 	LISTEN_MS = 1500, /* each autopilot sends a heartbeat in this time */
 	ANSWER_MS = 7000, /* for a request, with repeats */
-	REACTION_S = 3,   /* wait for a heartbeat, one lost command, the link */
 	TRANSITION_MS = 15000, /* a VTOL loses this before its descent */
 	ASK_S = 10,            /* time to get a clearance before a hold */
 	LOW_M = 5,             /* a descent is not stopped below this height */

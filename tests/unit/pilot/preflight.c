@@ -258,3 +258,209 @@ TEST(a_return_to_a_home_that_has_moved_is_refused)
 	run(1);
 	assert_refused("item 5: replace RTL");
 }
+
+/* ---- fences ---- */
+
+enum { FENCE_HEIGHT = 1, FENCE_CIRCLE = 2, FENCE_SHAPES = 4 };
+
+#define FENCE(...)                                                             \
+	do {                                                                   \
+		const struct planned points[] = {__VA_ARGS__};                 \
+		memcpy(copter.fence, points, sizeof(points));                  \
+		copter.fence_count = sizeof(points) / sizeof(*points);         \
+	} while (0)
+#define BOX(command, south, north, west, east)                                 \
+	{command, south, 4, .east_m = west},                                   \
+		{command, north, 4, .east_m = west},                           \
+		{command, north, 4, .east_m = east},                           \
+	{                                                                      \
+		command, south, 4, .east_m = east                              \
+	}
+
+/* The mission leads 2,000 m to the north, 20 m high. */
+static void park_in_fence(enum airframe airframe, int types)
+{
+	park(airframe);
+	set_parameter("FENCE_ENABLE", 1);
+	set_parameter("FENCE_ACTION", 1);
+	set_parameter("FENCE_TYPE", (float)types);
+}
+
+/* The wallet reads ArduPilot's lists again within this time. */
+static void await_lists(void)
+{
+	run(40);
+}
+
+TEST(a_route_must_fit_the_radius_and_the_height)
+{
+	park_in_fence(ARDUCOPTER, FENCE_HEIGHT | FENCE_CIRCLE);
+	tracker.may_hold = false;
+	set_parameter("FENCE_RADIUS", 300);
+	set_parameter("FENCE_ALT_MAX", 15);
+	run(3);
+	assert_refused("item 1: leaves the fence, raise FENCE_ALT_MAX");
+	set_parameter("FENCE_TYPE", FENCE_CIRCLE);
+	run(1);
+	assert_refused("item 2: leaves the fence, raise FENCE_RADIUS");
+
+	setting_of("FENCE_RADIUS")->value = 2010; /* its report is lost */
+	run(25);
+	assert_accepted();
+	copter.north_m = -20; /* somebody carries it, and home follows */
+	run(1);
+	assert_refused("FENCE_RADIUS");
+}
+
+TEST(only_a_fence_that_would_act_counts)
+{
+	park_in_fence(ARDUCOPTER, FENCE_CIRCLE);
+	set_parameter("FENCE_RADIUS", 300);
+	set_parameter("FENCE_ACTION", 0);
+	run(3);
+	assert_accepted();
+	set_parameter("FENCE_ACTION", 1);
+	set_parameter("FENCE_ENABLE", 0);
+	run(1);
+	assert_accepted();
+	set_parameter("FENCE_AUTOENABLE", 3);
+	run(1);
+	assert_refused("fence");
+
+	PLAN({DO_FENCE_ENABLE, 0, 0}, {NAV_WAYPOINT, 900}, {NAV_LAND, 2000});
+	await_lists();
+	assert_accepted();
+	set_parameter("FENCE_AUTOENABLE", 0);
+	PLAN({NAV_WAYPOINT, 900}, {DO_FENCE_ENABLE, 0, 1}, {NAV_LAND, 2000});
+	await_lists();
+	assert_refused("item 4: leaves the fence");
+}
+
+TEST(the_radius_moves_with_home)
+{
+	park_in_fence(ARDUCOPTER, FENCE_CIRCLE);
+	set_parameter("FENCE_RADIUS", 600);
+	PLAN({NAV_LAND, 500}, {NAV_DELAY, 0, 30}, {NAV_TAKEOFF},
+		{NAV_LAND, 1000});
+	run(3);
+	assert_refused("item 5: leaves the fence");
+	set_parameter("MIS_OPTIONS", 0);
+	run(1);
+	assert_accepted();
+}
+
+TEST(a_route_must_fit_polygons_and_circles)
+{
+	const struct {
+		struct planned points[9];
+		int count;
+		bool fits;
+	} cases[] = {
+		{{BOX(FENCE_POLYGON_IN, -9, 2010, -5, 5)}, 4, true},
+		{{BOX(FENCE_POLYGON_IN, -9, 1990, -5, 5)}, 4, false},
+		{{BOX(FENCE_POLYGON_IN, -9, 2010, 5, 50)}, 4, false},
+		{{BOX(FENCE_POLYGON_OUT, 900, 910, 5, 50)}, 4, true},
+		{{BOX(FENCE_POLYGON_OUT, 900, 910, -5, 5)}, 4, false},
+		{{BOX(FENCE_POLYGON_OUT, -9, 2010, -5, 5)}, 4, false},
+		{{{FENCE_CIRCLE_IN, 1000, 1010}}, 1, true},
+		{{{FENCE_CIRCLE_IN, 1100, 1010}}, 1, false},
+		{{{FENCE_CIRCLE_OUT, 900, 45, .east_m = 50}}, 1, true},
+		{{{FENCE_CIRCLE_OUT, 900, 55, .east_m = 50}}, 1, false},
+		/* A return point, and two polygons in a row. */
+		{{{5000, 1}, BOX(FENCE_POLYGON_IN, -9, 2010, -5, 5),
+			 BOX(FENCE_POLYGON_IN, -9, 1000, -5, 5)},
+			9, false},
+	};
+
+	for (size_t i = 0; i < 2 * sizeof(cases) / sizeof(*cases); i++) {
+		park_in_fence(i % 2 ? PX4_COPTER : ARDUCOPTER, FENCE_SHAPES);
+		set_parameter("GF_ACTION", 3);
+		memcpy(copter.fence, cases[i / 2].points,
+			sizeof(cases->points));
+		copter.fence_count = cases[i / 2].count;
+		run(3);
+		if (cases[i / 2].fits)
+			assert_accepted();
+		else
+			assert_refused("leaves the fence, change the route");
+	}
+}
+
+TEST(a_union_of_inclusions_must_have_no_gap)
+{
+	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
+	FENCE(BOX(FENCE_POLYGON_IN, -9, 710, -5, 5),
+		{FENCE_CIRCLE_IN, 1400, 700});
+	run(3);
+	assert_refused("fence");
+	set_parameter("FENCE_OPTIONS", 2);
+	run(1);
+	assert_accepted();
+	copter.fence[4].first = 680;
+	await_lists();
+	assert_refused("fence");
+}
+
+TEST(a_way_around_an_exclusion_fits)
+{
+	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
+	FENCE({FENCE_CIRCLE_OUT, 900, 30});
+	set_parameter("OA_TYPE", 2);
+	run(3);
+	assert_accepted();
+
+	set_parameter("OA_TYPE", 0);
+	PLAN({NAV_LOITER_TURNS, 900, 1, 0, 40}, {NAV_LAND, 1});
+	await_lists();
+	assert_accepted();
+	FENCE({FENCE_CIRCLE_OUT, 900, 30, .east_m = 60});
+	await_lists();
+	assert_refused("item 2: leaves the fence");
+}
+
+/* A simulated QuadPlane broke a fence 65 m beside its route. */
+TEST(a_vtol_needs_room_for_its_circle_where_a_hold_can_begin)
+{
+	park_in_fence(ARDUPLANE, FENCE_SHAPES);
+	FENCE(BOX(FENCE_POLYGON_IN, -50, 2200, -65, 200));
+	run(3);
+	assert_refused("item 2: a hold needs 120 m to the fence, or omit");
+
+	FENCE(BOX(FENCE_POLYGON_IN, -50, 2200, -125, 125),
+		{FENCE_CIRCLE_OUT, 1200, 10, .east_m = 30});
+	await_lists();
+	assert_accepted();
+	copter.fence[4].north_m = 1300;
+	await_lists();
+	assert_refused("a hold needs");
+
+	park_in_fence(ARDUPLANE, FENCE_CIRCLE);
+	set_parameter("FENCE_RADIUS", 2100);
+	run(3);
+	assert_refused("a hold needs");
+	tracker.may_hold = false;
+	set_parameter("FENCE_RADIUS", 2101);
+	run(1);
+	assert_accepted();
+}
+
+TEST(a_fence_that_cannot_be_read_gets_a_warning)
+{
+	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
+	copter.fence_count = -1;
+	run(8);
+	assert_true(status->is_checking);
+	run(10);
+	assert_false(status->is_checking);
+	assert_warned("fence: no answer");
+
+	copter.fence_count = FENCE_POINTS_MAX + 1;
+	await_lists();
+	assert_warned("fence: too many points");
+	assert_accepted();
+
+	park(ARDUCOPTER);
+	copter.fence_count = -1;
+	run(3);
+	assert_false(status->is_checking);
+}

@@ -1,0 +1,50 @@
+/* pilot/autopilot/fence.h -- an autopilot's fence, and whether a line stays
+ * inside it.
+ *
+ * Sources: AC_Fence.cpp and AC_PolyFence_loader.cpp of ArduPilot, and PX4's
+ * geofence.cpp.
+ */
+#ifndef PERCH_WALLET_MAVLINK_FENCE_H
+#define PERCH_WALLET_MAVLINK_FENCE_H
+
+#include "parameters.h"
+#include "path.h"
+
+enum { FENCE_POINTS_MAX = 256 };
+
+/* The mission protocol's list of polygons and circles. */
+struct fence_list {
+	size_t count; /* above FENCE_POINTS_MAX, no point is read */
+	struct fence_point {
+		struct position place;
+		uint16_t corners; /* the size of its polygon, or 0 */
+		bool is_circle;
+		bool is_exclusion;
+		float radius_m; /* No padding follows: memcmp compares. */
+	} points[FENCE_POINTS_MAX];
+};
+
+/* The parts of a fence whose breach ends a mission. */
+struct fence_rules {
+	bool is_on;                /* a mission item can switch this */
+	double radius_m, height_m; /* from home; 0: no limit */
+	enum parameter switched_by, radius_by, height_by;
+	bool uses_list;
+	bool is_union; /* one inclusion suffices, and not only all of them */
+	bool plans_around; /* the autopilot finds a way between two items */
+};
+
+enum fence_breach { BREACH_NONE, BREACH_HEIGHT, BREACH_RADIUS, BREACH_LIST };
+
+struct fence_point fence_point_of(
+	const struct mavlink_mission_item_int *report);
+/* A parameter that is unknown sets no limit. */
+struct fence_rules fence_rules_of(
+	const struct autopilot_parameters *parameters);
+/* Return what a stretch breaks, if the aircraft needs this room to each side.
+ * The height of a point above the terrain is unknown, and breaks nothing. */
+enum fence_breach fence_check(const struct fence_rules *rules,
+	const struct fence_list *list, struct position home,
+	const struct path_stretch *stretch, double room_m);
+
+#endif
