@@ -186,6 +186,7 @@ static void add_pads(struct controller *controller, struct port_logic *port,
 			marks_has(&controller->orders.directory,
 				unvacated_mark(controller, i));
 		port->core.pads[i].is_unvacated |= controller->is_marked[i];
+		setup->was_unusable[i] = record->pads[i].unusable[0] != '\0';
 	}
 	setup->pad_count = record->pads_count;
 
@@ -194,6 +195,7 @@ static void add_pads(struct controller *controller, struct port_logic *port,
 			port->clock.now);
 		return;
 	}
+	setup->was_replaced = port->core.was_replaced;
 	orders_save(&controller->orders); /* keep the locks' orders */
 	controller_open(controller, port->clock.now);
 }

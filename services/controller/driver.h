@@ -40,6 +40,10 @@ struct driver_setup {
 	/* As the ledger proves them. Not valid: the pad has no position. */
 	struct position positions[PERCH_PADS_MAX];
 	bool lacks_ledger; /* the pads are those of the setting `pads` */
+	/* Another controller has served the port since `data` was written. */
+	bool was_replaced;
+	/* The ledger had the pad as unusable when the driver got it. */
+	bool was_unusable[PERCH_PADS_MAX];
 };
 
 struct driver {

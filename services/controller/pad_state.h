@@ -65,7 +65,10 @@ struct pad_state {
 	 * reason. The operator reads it on the ledger. A refusal withdraws
 	 * the clearance for a take-off, but ends no reservation. */
 	char refusal[DRIVER_REASON_SIZE];
-	bool is_silent;  /* this refusal only names an aircraft that is off */
+	bool is_silent; /* this refusal only names an aircraft that is off */
+	/* The pad is unknown because the position of an aircraft has left it
+	 * without a flight. Only the staff can tell whether that has gone. */
+	bool is_position_off;
 	bool is_weather; /* this refusal does not keep off an emergency */
 	/* The aircraft on the pad can leave without another order: its motors
 	 * run, or its dock has begun a start. */
@@ -88,8 +91,9 @@ struct pad_state {
 	/* The aircraft that is cleared to land here has reported its touchdown
 	 * here, but that may not count yet. */
 	bool has_touched_down;
-	/* The pad is unknown only because this aircraft has fallen silent. That
-	 * closes the pad to others, and takes nothing from the aircraft. */
+	/* The pad is unknown only because this aircraft has fallen silent, or
+	 * because its position is off. That closes the pad to others, and takes
+	 * nothing from the aircraft. */
 	char unheard[DRIVER_NAME_SIZE];
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */

@@ -349,6 +349,25 @@ static void print_silent(const struct controller *controller, size_t pad)
 	end(controller, &json, "%s", message);
 }
 
+static void print_position_off(const struct controller *controller, size_t pad)
+{
+	const char *name = pad_name(controller, pad);
+	char message[LINE_BYTES / 2];
+	struct json json = begin("warning");
+
+	snprintf(message, sizeof(message),
+		print_localize(controller,
+			"an aircraft may stand on pad %s, although its "
+			"position "
+			"is off the pad; if you see that the pad is empty, run "
+			"`perch-wallet vacated --port %s --pad %s`"),
+		name, controller->setup.port, name);
+	json_text(&json, "code", "position_off");
+	json_text(&json, "pad", name);
+	json_text(&json, "text", message);
+	end(controller, &json, "%s", message);
+}
+
 void print_key_end(const struct controller *controller, int64_t until)
 {
 	char message[LINE_BYTES / 2], when[32];
@@ -590,6 +609,9 @@ void print_note(const struct controller *controller, const struct perch *client,
 	case NOTE_COMPANY:
 		print_role(controller, companies[action->count].code,
 			companies[action->count].text);
+		break;
+	case NOTE_POSITION_OFF:
+		print_position_off(controller, action->pad);
 		break;
 	case NOTE_SILENT_AIRCRAFT:
 		print_silent(controller, action->pad);

@@ -113,6 +113,7 @@ void core_enter_service(
 	const struct interlock_record *record = &interlock->record;
 
 	core->is_in_service = true;
+	core->was_replaced = was_replaced;
 	core->started_at = core->now;
 	if (was_replaced)
 		drop_own_past(core, &interlock->record);

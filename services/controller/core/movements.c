@@ -316,6 +316,7 @@ static void store_unknown(struct pad_state *stored, const struct pad_state *now)
 	stored->lifted_at = now->lifted_at;
 	memcpy(stored->departed, now->departed, sizeof(now->departed));
 	stored->is_precaution = now->is_precaution;
+	stored->is_position_off = now->is_position_off;
 	stored->has_touched_down = now->has_touched_down;
 	memcpy(stored->settled_overhead, now->settled_overhead,
 		sizeof(now->settled_overhead));

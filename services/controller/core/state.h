@@ -159,6 +159,7 @@ struct core {
 	 * is not reported as an obstacle. */
 	bool is_excused;
 	bool is_in_service;
+	bool was_replaced; /* another controller has served before that */
 	bool has_confirmed_locks; /* see core_confirm_locks */
 	/* Set by duty/duty.h: the controller may not enter service yet; it is
 	 * in service, but its lease has ended. */

@@ -140,6 +140,7 @@ enum port_note {
 	NOTE_CLOCK,          /* time: how far the wall clock is ahead */
 	NOTE_READINESS,      /* count: an enum readiness_state */
 	NOTE_COMPANY,        /* count: an enum duty_company */
+	NOTE_POSITION_OFF,   /* pad: the staff must look at it */
 	NOTE_SILENT_AIRCRAFT /* pad: the staff must report it empty */
 };
 

@@ -37,8 +37,9 @@ void vacating_on_op(const struct step *step, struct vacating *pads,
 }
 
 /* The ledger does not keep a report, so one that this process has not read is
- * lost. Say what to do if a pad is free there, but unknown here. Nobody is sent
- * to a pad that has an order. */
+ * lost. Say what to do if a pad is free there, but unknown here, or if the
+ * position of its aircraft is off. Nobody is sent to a pad that has an order.
+ */
 static void ask_staff(
 	const struct step *step, struct vacating *self, size_t pad)
 {
@@ -46,10 +47,14 @@ static void ask_staff(
 	bool is_needed =
 		self->staff_at == 0 && !p->has_order && p->unknown_since != 0 &&
 		step->clock->now - p->unknown_since >= CORE_UNKNOWN_MS &&
-		p->state.is_silent && core_occupant(step->core, pad) == NULL;
+		(p->state.is_position_off ||
+			(p->state.is_silent &&
+				core_occupant(step->core, pad) == NULL));
 
 	if (is_needed && !self->has_asked)
-		step_log(step, NOTE_SILENT_AIRCRAFT)->pad = pad;
+		step_log(step, p->state.is_position_off ? NOTE_POSITION_OFF
+							: NOTE_SILENT_AIRCRAFT)
+			->pad = pad;
 	self->has_asked = is_needed;
 }
 

@@ -139,7 +139,7 @@ TEST(a_long_climb)
 
 /* ---- aircraft that are switched off ---- */
 
-TEST(the_staff_speak_only_for_a_silent_aircraft)
+TEST(the_staff_do_not_overrule_an_aircraft_on_its_pad)
 {
 	begin(&rig_mavlink);
 	roll_in(A);
@@ -572,7 +572,14 @@ static bool send_recorded(void)
 		assert_int_equal(mavlink_read(&frame, &tlog.at,
 					 view_of(tlog.bytes, tlog.size), NULL),
 			ERR_OK);
-		rig_send(&rig, A, view_of(tlog.bytes + first, tlog.at - first));
+
+		/* A recorded signature is too old, so it is left out. */
+		struct view sent = view_of(tlog.bytes + first, tlog.at - first);
+		uint8_t bytes[MAVLINK_FRAME_MAX];
+		if (frame.version == 2)
+			sent = view_of(
+				bytes, mavlink_write(bytes, &frame, NULL));
+		rig_send(&rig, A, sent);
 	}
 	return false;
 }
@@ -810,5 +817,40 @@ TEST(a_recorded_stop_of_a_vtol)
 	expect_pads(123, 130, "empty", "empty");
 	assert_string_equal(read_pad(1).overhead, A);
 	assert_int_equal(read_pad(1).broken_off, 1);
+	finish();
+}
+
+/* A parked ArduCopter's position is 15 m north from 18 s to 85 s. Pad B is far
+ * away, or at that place. */
+TEST(a_recorded_gnss_error_on_the_pad)
+{
+	for (int is_on_b = 0; is_on_b < 2; is_on_b++) {
+		begin_replay(FLIGHTS "arducopter_parked_gnss_jump.tlog",
+			is_on_b ? "A@35.5566:139.7798,B@35.556735:139.7798"
+				: "A@35.5566:139.7798,B@35.5575:139.7798");
+		expect_pads(6, 17, A, "empty");
+		may_be_empty = false;
+		expect_pads(22, 84,
+			"position off; if gone, report vacated: JA01",
+			is_on_b ? "too close to this pad: JA01" : "empty");
+		expect_pads(89, 93, A, "empty");
+		assert_false(read_pad(0).by_air || read_pad(1).by_air);
+		may_be_empty = true;
+		finish();
+	}
+}
+
+/* ArduCopter hovers above A, and its position jumps onto B at 14 s. That is no
+ * movement, and it takes nothing from the aircraft's clearance. */
+TEST(a_recorded_gnss_error_in_a_hold)
+{
+	begin_replay(FLIGHTS "arducopter_hold_gnss_jump.tlog",
+		"A@35.5503122:139.7798131,B@35.5503122:139.7799813");
+	expect_pads(6, 10, "empty", "empty");
+	assert_int_equal(clear_arrival(A), ERR_OK);
+	expect_pads(10, 51, "empty", "empty");
+	assert_string_equal(read_pad(1).overhead, "");
+	assert_int_equal(read_pad(0).broken_off, 0);
+	assert_string_equal(rig_autopilot(&rig, A)->text, "");
 	finish();
 }

@@ -154,6 +154,18 @@ TEST(a_lift_off)
 	}
 }
 
+TEST(a_disarmed_aircraft_does_not_lift_off)
+{
+	for (enum landed landed = IN_AIR; landed <= LANDING; landed++) {
+		begin_arrival();
+		is_disarmed = true;
+		report(ON_GROUND, 3 * SECOND);
+		report(landed, 10 * SECOND);
+		assert_int_equal(pad_is(), PAD_OCCUPIED);
+		is_disarmed = false;
+	}
+}
+
 /* The last heartbeat before the flight does not put the aircraft down. */
 TEST(landing_without_heartbeats)
 {
@@ -255,7 +267,7 @@ TEST(an_old_position)
 }
 
 /* JA01 stands on the pad. A single position is far off, also if no other
- * follows. Then JA01 rolls away. */
+ * follows. Then JA01 is carried away. */
 TEST(a_wrong_position)
 {
 	const int32_t pad = 350000000, far = 350010000;
@@ -274,7 +286,7 @@ TEST(a_wrong_position)
 	report(ON_GROUND, 5 * SECOND);
 	assert_int_equal(pad_is(), PAD_UNKNOWN);
 	report_at(far, ON_GROUND, 4 * SECOND);
-	assert_int_equal(pad_is(), PAD_EMPTY);
+	assert_unknown("position off; if gone, report vacated: JA01");
 }
 
 /* JA01 lands on the pad. Its first position there is far off. */

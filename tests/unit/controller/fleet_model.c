@@ -1,7 +1,8 @@
 /* tests/unit/controller/fleet_model.c -- random flights of MAVLink aircraft,
  * whose true places the test knows. Positions are inexact, links and satellites
- * fail, and the controller restarts. No pad with an aircraft may be empty, and
- * no pad may stay unknown when all aircraft are seen elsewhere. */
+ * fail, the position of a parked aircraft jumps, and the controller restarts.
+ * No pad with an aircraft may be empty, and no pad may stay unknown when all
+ * aircraft are carried away and the staff have reported that. */
 /* test: short arm64 */
 #include "unit/unit.h"
 
@@ -18,7 +19,9 @@ static struct craft {
 	int place, goal; /* a pad, or FIELD */
 	enum landed landed;
 	bool is_booked, has_link, has_fix;
+	bool is_known; /* its last flight was booked, or heard */
 	int error;
+	int jump; /* a further error of a parked aircraft, in metres */
 	int steps, clear_steps; /* steps of this phase, and since a fault */
 } crafts[CRAFTS];
 
@@ -41,7 +44,7 @@ static struct position position_of(int place, int error)
 	return (struct position){350000000 + 90 * north, 1390000000};
 }
 
-/* Only the claims outlast a restart. claims.c tests their files. */
+/* Only the marks outlast a restart. claims.c tests their files. */
 static void restart(void)
 {
 	static struct fleet old;
@@ -54,9 +57,11 @@ static void restart(void)
 	for (int i = 0; i < PADS; i++)
 		fleet.pads[i] = (struct fleet_pad){
 			.has_position = true, .position = position_of(i, 0)};
-	for (int i = 0; i < CRAFTS; i++)
-		fleet_add(&fleet, serials[i], -1)->claims =
-			old.vehicles[i].claims;
+	for (int i = 0; i < CRAFTS; i++) {
+		fleet_restore(
+			&fleet, serials[i], fleet_marks(&old.vehicles[i]));
+		fleet_add(&fleet, serials[i], -1);
+	}
 }
 
 /* A flight begins only after the port has seen the end of the last one. */
@@ -74,6 +79,7 @@ static void fly(struct craft *craft)
 		craft->landed = TAKEOFF;
 		craft->goal = below(PADS + 1);
 		craft->is_booked = craft->goal != FIELD && below(3) != 0;
+		craft->is_known = craft->is_booked;
 	} else if (craft->landed == TAKEOFF) {
 		craft->landed = IN_AIR;
 		craft->place = FIELD;
@@ -92,6 +98,15 @@ static void disturb(struct craft *craft)
 	if (below(8) == 0)
 		craft->error = below(2 * ERROR_M + 1) - ERROR_M;
 
+	/* The port must have seen where the aircraft has come down. */
+	if (craft->landed != ON_GROUND) {
+		craft->jump = 0;
+		craft->is_known |= craft->clear_steps >= PHASE_STEPS / 2;
+	} else if (craft->is_known && craft->clear_steps >= PHASE_STEPS &&
+		   below(20) == 0) {
+		craft->jump = (int[]){0, 15, -15, spacing, 500}[below(5)];
+	}
+
 	/* The port cannot know of an unbooked landing that it never sees. */
 	if (!craft->is_booked && craft->landed == LANDING && craft->steps < 2)
 		craft->has_link = craft->has_fix = true;
@@ -106,7 +121,8 @@ static void report(void)
 	for (int i = 0; i < CRAFTS; i++) {
 		struct craft *craft = &crafts[i];
 		struct vehicle *vehicle = &fleet.vehicles[i];
-		struct position at = position_of(craft->place, craft->error);
+		struct position at =
+			position_of(craft->place, craft->error + craft->jump);
 
 		if (craft->is_booked) {
 			list[count] = (struct perch_reservation){
@@ -160,6 +176,9 @@ static void carry_all_away(void)
 			.has_fix = true};
 	for (int i = 0; i < PHASE_STEPS; i++)
 		report();
+	for (size_t i = 0; i < PADS; i++)
+		fleet_vacated(&fleet, i, fleet.now);
+	report();
 
 	for (size_t i = 0; i < PADS; i++) {
 		struct pad_state state;

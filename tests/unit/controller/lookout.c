@@ -3,6 +3,7 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
+#include "controller/drivers/mavlink/arming.h"
 #include "controller/drivers/mavlink/lookout.h"
 
 enum { SECOND = 1000, STEP_MS = 500, EAST = 1390000000, NORTH = 350000000 };
@@ -590,6 +591,115 @@ TEST(an_aircraft_that_is_carried_from_a_field_has_not_landed_here)
 		assert_int_equal(fixture.pads[PAD_A].is, PAD_OCCUPIED);
 		assert_int_equal(has_sent(CORE_TX_LANDED), booked);
 	}
+}
+
+/* ---- positions that are off (rule 11) ---- */
+
+enum { ERROR = 15 };
+
+TEST(a_jump_on_the_pad_keeps_the_stay_and_clears_nobody)
+{
+	struct perch_reservation *landing = start(PERCH_ARRIVAL);
+	struct perch_reservation *stay =
+		add_reservation(PAD_A, "JA02", PERCH_ARRIVAL);
+
+	two->north = 0;
+	run(5 * SECOND);
+	stay->state = PERCH_OCCUPIED;
+	request_clearance(landing);
+	send_ledger();
+	fixture.actions.count = 0;
+
+	two->north = ERROR;
+	run(MINUTE);
+	assert_string_equal(submitted_tx(CORE_TX_UNUSABLE).state.refusal,
+		"position off; if gone, report vacated: JA02");
+	two->north = 0;
+	run(10 * SECOND);
+	assert_string_equal(fixture.pads[PAD_A].aircraft, "JA02");
+	assert_false(has_sent(CORE_TX_CLEAR) || has_sent(CORE_TX_VACATED) ||
+		     has_sent(CORE_TX_DEPARTED) || has_sent(CORE_TX_LANDED));
+}
+
+/* The stay has run out, or the operator has ended the flight. */
+TEST(no_change_on_the_ledger_frees_a_pad_whose_aircraft_is_off)
+{
+	struct perch_reservation *r = start(PERCH_ARRIVAL);
+
+	clear(r);
+	*one = (struct craft){ON_GROUND, ERROR};
+	run(5 * MINUTE);
+	assert_false(has_sent(CORE_TX_UNUSED));
+	fixture.count = 0;
+	send_ledger();
+	run(5 * MINUTE);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
+}
+
+TEST(a_jump_in_the_descent_takes_nothing)
+{
+	clear(start(PERCH_ARRIVAL));
+	*one = (struct craft){LANDING, 0, 10};
+	run(5 * SECOND);
+	one->north = ERROR;
+	run(10 * SECOND);
+
+	time_ms before = fixture.now;
+	*one = (struct craft){ON_GROUND, ERROR};
+	run(30 * SECOND);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
+	assert_false(has_sent(CORE_TX_REVOKE) || has_sent(CORE_TX_LANDED));
+	one->north = 0;
+	run(5 * SECOND);
+	assert_in_range(
+		submitted_tx(CORE_TX_LANDED).time, before, before + SECOND);
+}
+
+TEST(a_jump_before_the_lift_off_takes_nothing)
+{
+	clear(start(PERCH_DEPARTURE));
+	one->north = ERROR;
+	run(20 * SECOND);
+	assert_true(arming_cleared_until(&lookout, lookout.fleet.vehicles) >
+		    fixture.now);
+	*one = (struct craft){TAKEOFF, ERROR, 5};
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).has_reservation);
+}
+
+TEST(a_jump_does_not_lift_a_vtol_that_reports_the_air_on_its_pad)
+{
+	start(PERCH_DEPARTURE);
+	one->landed = IN_AIR;
+	run(10 * SECOND);
+	one->north = ERROR;
+	run(MINUTE);
+	for (int i = 0; i < 20; i++) { /* now its positions are lost */
+		lookout_set_time(&lookout, fixture.now += SECOND);
+		fleet_landed(&lookout.fleet, lookout.fleet.vehicles, IN_AIR);
+	}
+	run(SECOND);
+	assert_int_equal(fixture.pads[PAD_A].is, PAD_UNKNOWN);
+	assert_false(has_sent(CORE_TX_DEPARTED));
+}
+
+TEST(the_lift_off_of_an_aircraft_beside_the_pad_uses_no_other_clearance)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	two->north = 0;
+	run(5 * SECOND);
+	two->north = ERROR;
+	run(15 * SECOND);
+	clear(r);
+	run(2 * SECOND);
+	*two = (struct craft){TAKEOFF, ERROR, 5};
+	for (int i = 0; i < 4; i++) {
+		lookout_set_time(&lookout, fixture.now += SECOND);
+		report(1);
+	}
+	assert_int_equal(lookout.fleet.vehicles[1].place, PLACE_AIR);
+	assert_true(lookout.fleet.pads[PAD_A].is_cleared);
 }
 
 /* ---- old clearances, and a second aircraft ---- */

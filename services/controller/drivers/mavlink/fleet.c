@@ -47,6 +47,18 @@ static unsigned pads_of_others(
 	return set;
 }
 
+/* Return the pads that the aircraft's position fits, if it is meant to be
+ * there.
+ */
+static unsigned fitting_pads(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	if (vehicle->close != 0)
+		return vehicle->close;
+	return pads_within(fleet, vehicle->position, 2 * fleet->radius) |
+	       pads_without_position(fleet);
+}
+
 /* Return the pad at the aircraft's position, or -1. If the position fits
  * several, take the one where the aircraft is meant to be, or else the nearest.
  * Positions fluctuate, so it has left or missed its pad only beyond twice the
@@ -55,18 +67,20 @@ static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	unsigned landing = set_of(landing_pad(fleet, vehicle));
 	unsigned standing = set_of(standing_pad(vehicle));
-	unsigned own = standing | landing |
+	unsigned own = vehicle->stood | landing |
 		       (vehicle->place == PLACE_UNKNOWN ? vehicle->claims : 0);
 	unsigned set = vehicle->close;
 
 	if (set == 0)
 		set = (own & pads_within(fleet, vehicle->position,
 				     2 * fleet->radius)) |
-		      ((standing | landing) & pads_without_position(fleet));
+		      ((vehicle->stood | landing) &
+			      pads_without_position(fleet));
 	set = prefer(set, landing);
 	set = prefer(set, vehicle->leaving);
 	set = prefer(set, ~pads_of_others(fleet, vehicle));
 	set = prefer(set, standing);
+	set = prefer(set, vehicle->stood);
 	set = prefer(set, vehicle->standing);
 	set = prefer(set, vehicle->booked);
 
@@ -193,6 +207,7 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 	if (by_air)
 		vehicle->has_stopped = true;
 	if (pad >= 0) {
+		claim_standing(fleet, vehicle, set_of(pad));
 		fleet->pads[pad].by_air = by_air;
 		fleet->pads[pad].lifted_at = 0;
 		fleet->pads[pad].departed[0] = '\0';
@@ -212,6 +227,97 @@ static int resting_pad(const struct vehicle *vehicle)
 	return __builtin_ctz(set);
 }
 
+static unsigned pads_within_error(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return pads_within(
+		fleet, vehicle->position, fleet->radius + FLEET_ERROR_M);
+}
+
+/* Return the pads that an aircraft on this pad (or -1) always claims. */
+static unsigned pads_beside(const struct fleet *fleet, int pad)
+{
+	if (pad < 0 || !fleet->pads[pad].has_position)
+		return 0;
+	return pads_within(fleet, fleet->pads[pad].position, fleet->radius);
+}
+
+/* Return the pads on which an aircraft may have come down, although its
+ * position is beside them, or on a pad that does not expect it. An aircraft
+ * that is only switched on there has none. */
+static unsigned doubtful_pads(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	unsigned expected =
+		vehicle->booked | set_of(landing_pad(fleet, vehicle));
+	unsigned set = expected & vehicle->claims;
+
+	if (vehicle->has_stopped || has(expected, vehicle->near))
+		return 0;
+	if (vehicle->place == PLACE_AIR)
+		set = expected | vehicle->descended |
+		      (vehicle->near < 0 ? vehicle->claims : 0);
+
+	/* A position between two pads may be nearer to the wrong one. */
+	set |= vehicle->close & ~pads_beside(fleet, vehicle->near);
+
+	/* A predecessor may have given a pad up because of this aircraft. */
+	if (vehicle->place == PLACE_UNKNOWN && vehicle->near < 0 &&
+		fleet->now - fleet->opened_at < FLEET_AWAY_MS)
+		set |= fleet->unusable & ~vehicle->vacated;
+	return set & pads_within_error(fleet, vehicle);
+}
+
+static void begin_flight(struct vehicle *vehicle, time_ms at)
+{
+	vehicle->lifted_at = at;
+	vehicle->left_off = vehicle->stood & vehicle->off;
+	vehicle->stood = 0;
+	vehicle->unheard_ms = 0;
+}
+
+/* True if a whole flight lies in a radio gap: the aircraft was cleared to take
+ * off, and is now far away, but no farther than the gap allows. */
+static bool has_flown_unheard(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	double reach = FLEET_SPEED_M_S * (double)vehicle->unheard_ms / 1000;
+	unsigned far = pads_within(fleet, vehicle->position, reach) &
+		       ~pads_within(fleet, vehicle->position, FLEET_DRIFT_M);
+
+	return vehicle->stood != 0 && (vehicle->stood & ~far) == 0;
+}
+
+/* Place an aircraft on the ground whose positions agree. They choose among the
+ * pads on which it may stand, and take it off none. */
+static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
+{
+	if (has_flown_unheard(fleet, vehicle))
+		begin_flight(vehicle, fleet->now);
+	if (is_tracked(fleet, vehicle))
+		vehicle->unheard_ms = 0;
+
+	/* An aircraft that is off its old pad may have flown to its booked pad
+	 * in a silence. Any other pad at its position is no more than a claim.
+	 */
+	if (vehicle->stood == 0)
+		claim_standing(fleet, vehicle,
+			set_of(vehicle->near) | doubtful_pads(fleet, vehicle));
+	else if ((vehicle->stood & ~vehicle->off) == 0)
+		claim_standing(fleet, vehicle,
+			vehicle->presumed & pads_within_error(fleet, vehicle));
+
+	unsigned set = vehicle->stood;
+	if (set == 0 || (set & ~vehicle->off) != 0) {
+		set_place(fleet, vehicle, pad_at(fleet, vehicle));
+		return;
+	}
+	set = prefer(set, set_of(standing_pad(vehicle)));
+	set = prefer(set, vehicle->standing);
+	set = prefer(set, set_of(landing_pad(fleet, vehicle)));
+	set_place(fleet, vehicle, __builtin_ctz(prefer(set, vehicle->booked)));
+}
+
 /* Find out on which pad an aircraft on the ground is: by a position from the
  * ground, or else by the pad that it was cleared to when it began to land,
  * unless that descent was seen elsewhere. */
@@ -223,15 +329,19 @@ static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
 	if (is_located(fleet, vehicle)) {
 		if (is_settled(vehicle) &&
 			vehicle->position_at >= vehicle->reported_since)
-			set_place(fleet, vehicle, vehicle->near);
+			place_by_position(fleet, vehicle);
 		return;
 	}
 	if (vehicle->place == PLACE_PAD || vehicle->place == PLACE_ELSEWHERE)
 		return; /* the aircraft has not moved since */
-	if (pad >= 0 && !(vehicle->has_flown && vehicle->misses_pads))
-		set_place(fleet, vehicle, pad);
-	else
+	if (pad < 0 || (vehicle->has_flown && vehicle->misses_pads)) {
 		vehicle->place = PLACE_UNKNOWN;
+		return;
+	}
+
+	/* A position from the air does not show that it is off this pad. */
+	vehicle->off &= vehicle->stood;
+	set_place(fleet, vehicle, pad);
 }
 
 static void set_departed(
@@ -289,7 +399,10 @@ static void in_air(
 
 	if (vehicle->place == PLACE_PAD) {
 		set_departed(fleet, vehicle, vehicle->pad);
-		fleet->pads[vehicle->pad].is_cleared = false; /* used up */
+		/* Its own clearance is used up. */
+		if (strcmp(fleet->pads[vehicle->pad].movement.aircraft,
+			    vehicle->aircraft) == 0)
+			fleet->pads[vehicle->pad].is_cleared = false;
 		vehicle->moving |= set_of(vehicle->pad);
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
 		   cleared >= 0 && !vehicle->is_in_failsafe &&
@@ -298,6 +411,8 @@ static void in_air(
 	} else if (vehicle->place == PLACE_UNKNOWN) {
 		find_take_off(fleet, vehicle);
 	}
+	if (vehicle->place != PLACE_AIR || vehicle->stood != 0)
+		begin_flight(vehicle, vehicle->air_since);
 	vehicle->place = PLACE_AIR;
 	vehicle->has_flown = true;
 }
@@ -361,6 +476,17 @@ static bool lifts_off(const struct vehicle *vehicle, int pad)
 	return standing_pad(vehicle) == pad && is_airborne(vehicle->reported);
 }
 
+/* A GNSS error outlasts the lift-off, so an aircraft has not flown away while
+ * its position is where it stood. */
+static bool is_above(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return has(vehicle->close, pad) ||
+	       (has(vehicle->left_off, pad) &&
+		       position_distance(vehicle->ground_position,
+			       vehicle->position) <= fleet->radius);
+}
+
 /* True if a movement above this pad begins or goes on. */
 static bool moves_above(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
@@ -372,7 +498,7 @@ static bool moves_above(
 	if (fleet->now < vehicle->overhead_until[pad])
 		return is_changing_height(vehicle) ||
 		       (is_tracked_at(fleet, vehicle, pad) &&
-			       has(vehicle->close, pad));
+			       is_above(fleet, vehicle, pad));
 	return shows_movement(fleet, vehicle, pad);
 }
 
@@ -440,8 +566,7 @@ static bool descends_elsewhere(
 	return vehicle->is_descending &&
 	       is_tracked_at(fleet, vehicle, vehicle->descent_pad) &&
 	       is_settled(vehicle) &&
-	       !has(pads_within(fleet, vehicle->position, 2 * fleet->radius),
-		       vehicle->descent_pad);
+	       !has(pads_within_error(fleet, vehicle), vehicle->descent_pad);
 }
 
 /* After a silence, it may be another descent. */
@@ -483,6 +608,12 @@ static void count_state(
 
 	vehicle->landed = landed;
 	vehicle->is_descending &= landed == LANDING;
+	if (vehicle->place != PLACE_AIR || landed == IN_AIR ||
+		landed == TAKEOFF)
+		vehicle->descended = 0;
+	else if (landed == LANDING && is_tracked(fleet, vehicle) &&
+		 is_settled(vehicle))
+		vehicle->descended |= set_of(vehicle->near);
 }
 
 /* Claim the pads on which an aircraft may come down or stand, if no position
@@ -537,10 +668,8 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 
 	vehicle->vacated = 0;
 	vehicle->claims &= vehicle->presumed;
-	vehicle->claims |= vehicle->close | set_of(pad);
-	if (pad >= 0 && fleet->pads[pad].has_position)
-		vehicle->claims |= pads_within(
-			fleet, fleet->pads[pad].position, fleet->radius);
+	vehicle->claims |=
+		vehicle->close | vehicle->stood | pads_beside(fleet, pad);
 	if (vehicle->place == PLACE_AIR)
 		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
 
@@ -553,19 +682,27 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 
 /* An armed QuadPlane can report IN_AIR for minutes after its touchdown. PX4
  * reports LANDING for seconds of a stop if its estimate of the height drifts.
- */
+ * A position that jumps or is lost meanwhile shows no flight either. */
 static bool is_still_down(const struct fleet *fleet,
 	const struct vehicle *vehicle, enum landed landed)
 {
 	bool is_on_pad = vehicle->place == PLACE_PAD;
 	bool may_err =
 		landed == LANDING
-			? is_on_pad && vehicle->near == vehicle->pad
+			? is_on_pad
 			: landed == IN_AIR && vehicle->is_vtol &&
 				  (is_on_pad || vehicle->reported == ON_GROUND);
+	bool was_erring = vehicle->reported == ON_GROUND &&
+			  vehicle->reported_value == landed;
+	unsigned around =
+		is_on_pad
+			? vehicle->stood & pads_within(fleet, vehicle->position,
+						   FLEET_DRIFT_M)
+			: doubtful_pads(fleet, vehicle);
 
 	return may_err && !vehicle->has_taken_off &&
-	       is_tracked(fleet, vehicle) && vehicle->near >= 0 &&
+	       (vehicle->near >= 0 || around != 0) &&
+	       (is_tracked(fleet, vehicle) || was_erring) &&
 	       llabs(vehicle->altitude - vehicle->ground_altitude) <
 		       FLEET_LIFT_MM;
 }
@@ -583,8 +720,12 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 		landed = ON_GROUND;
 	vehicle->reported_value = value;
 	note_descent(fleet, vehicle, landed);
+	note_silence(fleet, vehicle);
 
-	bool counts = record_report(fleet, vehicle, landed);
+	/* No aircraft flies off a pad without its motors. */
+	bool is_false = is_airborne(landed) && vehicle->stood != 0 &&
+			is_disarmed(fleet, vehicle);
+	bool counts = record_report(fleet, vehicle, landed) && !is_false;
 	note_approach(fleet, vehicle);
 	claim_blindly(fleet, vehicle);
 	if (counts)
@@ -594,7 +735,6 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 		note_flight(fleet, vehicle);
 	note_overhead(fleet, vehicle);
 
-	vehicle->claims |= set_of(standing_pad(vehicle));
 	if (is_certain(fleet, vehicle))
 		renew_claims(fleet, vehicle);
 }
@@ -617,6 +757,14 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 		vehicle->close_since = fleet->now;
 	vehicle->close = close;
 	vehicle->claims |= close;
+
+	vehicle->off = ~fitting_pads(fleet, vehicle);
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (!has(vehicle->off, (int)i))
+			vehicle->shown_at[i] = fleet->now;
+	}
+	if (vehicle->reported == ON_GROUND)
+		vehicle->ground_position = position;
 
 	int near = pad_at(fleet, vehicle);
 	if (is_new || near != vehicle->near)

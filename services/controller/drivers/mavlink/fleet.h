@@ -8,6 +8,11 @@
  * claim, or the staff's. A new state or place counts after FLEET_SETTLE_MS:
  * some aircraft bounce, and single positions can be far off.
  *
+ * An aircraft leaves a pad by a flight, or by the staff's word (rule 11). A
+ * GNSS error moves the position of a parked aircraft just as people do who
+ * carry it. So no position ends the claim to a pad on which an aircraft has
+ * `stood`. While the position is `off` that pad, the pad is unknown.
+ *
  * The take-off is the lift-off. ArduPilot and PX4 report TAKEOFF and LANDING
  * only in the air, and TAKEOFF until they have their height, however long that
  * takes. The pad is empty then, but the aircraft is `overhead` until it has
@@ -27,6 +32,7 @@ enum {
 	FLEET_POSITION_MS = 10000, /* age limit of positions */
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 	FLEET_DRIFT_M = 100, /* how far an aircraft without a position drifts */
+	FLEET_ERROR_M = 30,  /* a GNSS error that a touchdown may have */
 	FLEET_LIFT_MM = 2000,    /* more than a barometer drifts in minutes */
 	FLEET_SINK_CM_S = 30,    /* least sink rate of a descent by hand */
 	FLEET_SPEED_M_S = 60,    /* no approach is faster */
@@ -38,13 +44,19 @@ enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 
 /* Marks have a set of pads for each kind. An aircraft claims its own pad once,
  * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
- * when it was last heard, it could still use its last clearance there. */
+ * when it was last heard, it could still use its last clearance there.
+ * MARK_STOOD has the set `stood` of struct vehicle. */
 enum claim_mark {
 	MARK_CLAIM,
 	MARK_VACATED,
 	MARK_HOME,
 	MARK_IN_TIME,
+	MARK_STOOD,
 	MARK_KINDS
+};
+
+struct claim_marks {
+	unsigned pads[MARK_KINDS];
 };
 
 struct vehicle {
@@ -71,7 +83,11 @@ struct vehicle {
 	time_ms ground_at;   /* time of the last one from the ground */
 	time_ms flying_at;   /* and from its flight; 0: that is over */
 	time_ms away_until;  /* that flight was on no pad here before then */
-	time_ms position_at; /* time of the last position; 0: none */
+	time_ms lifted_at; /* the begin of its last flight; 0: none is known */
+	/* Its silence on a pad, during which it could use a clearance to take
+	 * off. 0: its positions have decided since. */
+	time_ms unheard_ms;
+	time_ms position_at;      /* time of the last position; 0: none */
 	struct position position; /* the last valid one */
 	int near;                 /* index of the pad at this position, or -1 */
 	time_ms near_since;       /* time of the first position there */
@@ -82,6 +98,10 @@ struct vehicle {
 	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
 	/* Since when each report has shown a movement above it; 0: none. */
 	time_ms moving_since[PERCH_PADS_MAX];
+	/* When it has last touched down on each pad, or had its position there.
+	 */
+	time_ms shown_at[PERCH_PADS_MAX];
+	struct position ground_position; /* the last one before its lift-off */
 	time_ms received_at; /* time of its last message of any kind; 0: none */
 	/* The end of its last clearance on each pad, by the ledger; 0: none. */
 	time_ms landing_until[PERCH_PADS_MAX], take_off_until[PERCH_PADS_MAX];
@@ -89,17 +109,21 @@ struct vehicle {
 		ground_altitude; /* mm; the last one, and on the ground */
 	/* Sets of pads, with one bit for each. */
 	unsigned close; /* within the radius of `position` */
+	unsigned off;   /* `position` does not fit them */
 	unsigned claims;
-	unsigned moving;     /* its present movement above them has lasted */
-	unsigned vacated;    /* staff have ended its claim */
-	unsigned booked;     /* the ledger has it on its way there */
-	unsigned due;        /* the aircraft may land there by now */
-	unsigned presumed;   /* claimed because the aircraft was due there */
-	unsigned standing;   /* the ledger has it there */
-	unsigned leaving;    /* a request to take off there is open and due */
+	unsigned stood;     /* claims that only a flight or the staff end */
+	unsigned descended; /* its present descent was seen above them */
+	unsigned left_off;  /* it lifted off there while its position was off */
+	unsigned moving;    /* its present movement above them has lasted */
+	unsigned vacated;   /* staff have ended its claim */
+	unsigned booked;    /* the ledger has it on its way there */
+	unsigned due;       /* the aircraft may land there by now */
+	unsigned presumed;  /* claimed because the aircraft was due there */
+	unsigned standing;  /* the ledger has it there */
+	unsigned leaving;   /* a request to take off there is open and due */
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
-	uint64_t marked;     /* the marks on disk (memory.h) */
+	struct claim_marks marked; /* the marks on disk (memory.h) */
 };
 
 struct fleet_pad {
@@ -119,6 +143,8 @@ struct fleet {
 	time_ms failed_at; /* when a mark could not be written */
 	bool japanese;     /* the language of reasons */
 	double radius;     /* metres by which a position may miss its pad */
+	bool was_replaced; /* as in struct driver_setup */
+	unsigned unusable; /* the same, as a set of pads */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
@@ -139,11 +165,11 @@ void fleet_remove(struct vehicle *vehicle);
 /* Let an unlisted aircraft claim a pad, if the table has room. */
 void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad);
 /* Return the marks that must outlast a restart. */
-uint64_t fleet_marks(const struct vehicle *vehicle);
+struct claim_marks fleet_marks(const struct vehicle *vehicle);
 /* Take stored marks, before the aircraft's fleet_add. NULL: there is no room.
  */
 struct vehicle *fleet_restore(
-	struct fleet *fleet, const char *aircraft, uint64_t marks);
+	struct fleet *fleet, const char *aircraft, struct claim_marks marks);
 
 /* Let aircraft at an unknown place claim the pads that expect them. */
 void fleet_expect(struct fleet *fleet);
@@ -165,7 +191,8 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate);
 /* Process any message of an aircraft. */
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
-/* Process the staff's report that a pad was empty at the time `at`. */
+/* Process the staff's report that a pad was empty at the time `at`. The report
+ * covers each aircraft that has been silent, or off that pad, since then. */
 void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at);
 
 /* True if the position of at least one pad is set. */

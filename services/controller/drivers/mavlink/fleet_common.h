@@ -67,6 +67,40 @@ static inline int standing_pad(const struct vehicle *vehicle)
 	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;
 }
 
+/* True if the aircraft may stand on this pad, although its position does not
+ * say so. */
+static inline bool is_off(const struct vehicle *vehicle, int pad)
+{
+	return has(vehicle->stood & vehicle->off, pad);
+}
+
+/* Record that only a flight or the staff end the claims to these pads. */
+static inline void claim_standing(
+	const struct fleet *fleet, struct vehicle *vehicle, unsigned pads)
+{
+	for (unsigned set = pads & ~vehicle->stood; set != 0; set &= set - 1)
+		vehicle->shown_at[__builtin_ctz(set)] = fleet->now;
+	vehicle->stood |= pads;
+	vehicle->claims |= pads;
+}
+
+/* Record for how long a silent aircraft may have flown on its clearance. A
+ * process that has never heard it has only the ledger's word for that. */
+static inline void note_silence(
+	const struct fleet *fleet, struct vehicle *vehicle)
+{
+	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {
+		bool may_have_left = may_leave_in_time(vehicle, pad) ||
+				     (vehicle->reported_at == 0 &&
+					     has(vehicle->unreported, pad));
+
+		if (may_have_left && has(vehicle->stood, pad) &&
+			fleet_is_silent(fleet, vehicle) &&
+			vehicle->unheard_ms < fleet->now - vehicle->ground_at)
+			vehicle->unheard_ms = fleet->now - vehicle->ground_at;
+	}
+}
+
 /* True if positions show on which pad an aircraft is. An old position does not:
  * it may have lost its satellites before it landed. */
 static inline bool is_located(

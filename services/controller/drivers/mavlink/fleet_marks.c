@@ -6,16 +6,13 @@
 
 #include "fleet_common.h"
 
-_Static_assert(MARK_KINDS <= 64 / PERCH_PADS_MAX, "marks have 64 bits");
-
-static uint64_t to_marks(enum claim_mark kind, unsigned pads)
+static bool has_marks(const struct vehicle *vehicle)
 {
-	return (uint64_t)pads << kind * PERCH_PADS_MAX;
-}
-
-static unsigned to_pads(enum claim_mark kind, uint64_t marks)
-{
-	return (marks >> kind * PERCH_PADS_MAX) & ((1u << PERCH_PADS_MAX) - 1);
+	for (size_t kind = 0; kind < MARK_KINDS; kind++) {
+		if (vehicle->marked.pads[kind] != 0)
+			return true;
+	}
+	return false;
 }
 
 /* Return the aircraft's entry, which may be new. NULL: there is no room. */
@@ -29,7 +26,7 @@ static struct vehicle *entry_of(struct fleet *fleet, const char *aircraft)
 		if (strcmp(vehicle->aircraft, aircraft) == 0)
 			return vehicle;
 		if (!vehicle->is_listed && vehicle->claims == 0 &&
-			vehicle->marked == 0)
+			!has_marks(vehicle))
 			unused = vehicle;
 	}
 
@@ -44,17 +41,30 @@ static struct vehicle *entry_of(struct fleet *fleet, const char *aircraft)
 }
 
 struct vehicle *fleet_restore(
-	struct fleet *fleet, const char *aircraft, uint64_t marks)
+	struct fleet *fleet, const char *aircraft, struct claim_marks marks)
 {
 	struct vehicle *vehicle = entry_of(fleet, aircraft);
 
 	if (vehicle == NULL)
 		return NULL;
-	vehicle->claims |= to_pads(MARK_CLAIM, marks & ~vehicle->marked);
-	vehicle->vacated |= to_pads(MARK_VACATED, marks & ~vehicle->marked);
-	if (to_pads(MARK_IN_TIME, marks & ~vehicle->marked) != 0)
+	for (size_t kind = 0; kind < MARK_KINDS; kind++) {
+		marks.pads[kind] &= ~vehicle->marked.pads[kind];
+		vehicle->marked.pads[kind] |= marks.pads[kind];
+	}
+
+	/* Another controller may have seen the aircraft fly since. Then the
+	 * ledger shows where it stands, and a position ends an old claim. */
+	if (!fleet->was_replaced)
+		vehicle->stood |= marks.pads[MARK_STOOD];
+	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
+	vehicle->vacated |= marks.pads[MARK_VACATED];
+	if (marks.pads[MARK_IN_TIME] != 0)
 		vehicle->flying_at = vehicle->ground_at = FLEET_LONG_AGO;
-	vehicle->marked |= marks;
+
+	/* The ledger may have ended that take-off, after a landing elsewhere.
+	 */
+	if ((marks.pads[MARK_IN_TIME] & marks.pads[MARK_STOOD]) != 0)
+		vehicle->unheard_ms = fleet->now - FLEET_LONG_AGO;
 	return vehicle;
 }
 
@@ -66,7 +76,7 @@ struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home)
 		return NULL;
 	if (home >= 0 && home != vehicle->home)
 		vehicle->claims |=
-			(1u << home) & ~to_pads(MARK_HOME, vehicle->marked);
+			(1u << home) & ~vehicle->marked.pads[MARK_HOME];
 	vehicle->home = home;
 	vehicle->is_listed = true;
 	return vehicle;
@@ -100,18 +110,19 @@ void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position)
 	}
 }
 
-uint64_t fleet_marks(const struct vehicle *vehicle)
+struct claim_marks fleet_marks(const struct vehicle *vehicle)
 {
-	uint64_t marks = to_marks(MARK_CLAIM, vehicle->claims);
+	struct claim_marks marks = {{[MARK_CLAIM] = vehicle->claims,
+		[MARK_STOOD] = vehicle->stood}};
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
 		if (may_land_in_time(vehicle, pad) ||
 			may_leave_in_time(vehicle, pad))
-			marks |= to_marks(MARK_IN_TIME, set_of(pad));
+			marks.pads[MARK_IN_TIME] |= set_of(pad);
 	}
-	if (vehicle->is_listed)
-		marks |= to_marks(MARK_VACATED, vehicle->vacated) |
-			 to_marks(MARK_HOME,
-				 vehicle->home < 0 ? 0 : 1u << vehicle->home);
+	if (vehicle->is_listed) {
+		marks.pads[MARK_VACATED] = vehicle->vacated;
+		marks.pads[MARK_HOME] = set_of(vehicle->home);
+	}
 	return marks;
 }

@@ -47,7 +47,8 @@ static bool has_touched_down(
 {
 	return cleared_to_land(fleet, vehicle) == pad &&
 	       reports_ground(fleet, vehicle) &&
-	       (vehicle->near == pad || !is_settled(vehicle));
+	       (vehicle->near == pad || has(vehicle->stood, pad) ||
+		       !is_settled(vehicle));
 }
 
 static const char *reason_in_air(
@@ -82,9 +83,16 @@ static const char *find_reason(
 	if (vehicle->place == PLACE_AIR)
 		return reason_in_air(fleet, vehicle, pad);
 
-	/* The aircraft may have rolled away, or the position is wrong. */
+	/* People may have carried it away, or the position is wrong. */
+	if (is_off(vehicle, pad))
+		return has_position && !is_settled(vehicle)
+			       ? ""
+			       : N_("position off; if gone, report vacated: "
+				    "%s");
 	if (has_position && vehicle->reported == ON_GROUND &&
-		vehicle->near != standing_pad(vehicle))
+		vehicle->near != standing_pad(vehicle) &&
+		!(is_settled(vehicle) &&
+			is_off(vehicle, standing_pad(vehicle))))
 		return "";
 	if (standing_pad(vehicle) == pad)
 		return NULL;
@@ -144,12 +152,13 @@ static void set_occupied(const struct fleet *fleet, struct pad_state *out,
 	memcpy(out->aircraft, vehicle->aircraft, sizeof(out->aircraft));
 }
 
-/* True if an aircraft may just as well stand on another pad. If this one is
+/* True if an aircraft may just as well stand elsewhere. If this one is
  * taken, it does: neighbours must not keep each other on the ground. */
 static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 {
-	return vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
-	       vehicle->claims != set_of(pad);
+	return is_off(vehicle, pad) ||
+	       (vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
+		       vehicle->claims != set_of(pad));
 }
 
 /* True if the newest position contradicts a claim, as after a stray one. */
@@ -157,7 +166,7 @@ static bool is_seen_elsewhere(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
 	return is_tracked_at(fleet, vehicle, pad) &&
-	       !has(vehicle->close, pad) && standing_pad(vehicle) != pad &&
+	       !has(vehicle->close, pad) && !has(vehicle->stood, pad) &&
 	       !fleet_is_silent(fleet, vehicle);
 }
 
@@ -188,6 +197,8 @@ static void add_claim(const struct fleet *fleet, struct pad_state *out,
 	if (reason != NULL)
 		set_unknown(fleet, out, vehicle, reason,
 			is_seen_elsewhere(fleet, vehicle, pad));
+	out->is_position_off |=
+		is_off(vehicle, pad) && !fleet_is_silent(fleet, vehicle);
 }
 
 /* True if an aircraft is cleared to land on another pad that positions cannot
@@ -255,9 +266,9 @@ static void add_awaited(const struct fleet *fleet, struct pad_state *out,
 	driver_copy_reason(out->refusal, view_text(text));
 }
 
-/* Return the aircraft whose silence is the only doubt about a pad, or NULL. One
- * that was never heard has not fallen silent, unless an earlier process has
- * cleared it. */
+/* Return the aircraft whose silence or position is the only doubt about a pad,
+ * or NULL. One that was never heard has not fallen silent, unless an earlier
+ * process has cleared it. */
 static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
 {
 	const struct vehicle *found = NULL;
@@ -270,7 +281,8 @@ static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
 				find_reason(fleet, vehicle, pad) == NULL))
 			continue;
 		if (found != NULL || !vehicle->is_listed ||
-			!fleet_is_silent(fleet, vehicle) ||
+			(!fleet_is_silent(fleet, vehicle) &&
+				!is_off(vehicle, pad)) ||
 			(vehicle->received_at == 0 &&
 				vehicle->landing_until[pad] == 0))
 			return NULL;
@@ -295,6 +307,7 @@ void fleet_pad_state(
 		const struct vehicle *vehicle = &fleet->vehicles[i];
 
 		if (standing_pad(vehicle) == (int)pad &&
+			!is_off(vehicle, (int)pad) &&
 			!fleet_is_silent(fleet, vehicle))
 			set_occupied(fleet, out, vehicle);
 	}

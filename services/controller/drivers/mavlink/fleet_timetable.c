@@ -61,8 +61,14 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		return;
 	}
 
+	/* The stay is all that a new computer has of an aircraft whose position
+	 * is off. A stay from before the aircraft's last flight is over. */
 	if (is_stay(fleet, r, index)) {
 		vehicle->standing |= pad;
+		if (r->start >= vehicle->lifted_at &&
+			(vehicle->place != PLACE_AIR ||
+				fleet_is_silent(fleet, vehicle)))
+			claim_standing(fleet, vehicle, pad);
 	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
 		vehicle->booked |= pad;
 		if (has_begun && (r->flags & PERCH_DISPUTED) == 0 &&
@@ -116,30 +122,51 @@ void fleet_expect(struct fleet *fleet)
 			(!fleet_is_silent(fleet, vehicle) &&
 				vehicle->place != PLACE_UNKNOWN))
 			continue;
+		note_silence(fleet, vehicle);
 		vehicle->claims |= vehicle->standing | vehicle->leaving |
 				   set_of(cleared_to_land(fleet, vehicle));
 		claim_due(vehicle);
 	}
 }
 
+/* True if the aircraft has sent nothing since the staff have looked. */
+static bool is_silent_since(
+	const struct fleet *fleet, const struct vehicle *vehicle, time_ms at)
+{
+	return fleet->now - vehicle->received_at > FLEET_SILENT_MS &&
+	       vehicle->received_at <= at + FLEET_SILENT_MS;
+}
+
+/* True if its position has not been on the pad since the staff have looked. */
+static bool is_off_since(const struct vehicle *vehicle, int pad, time_ms at)
+{
+	return is_off(vehicle, pad) &&
+	       vehicle->shown_at[pad] <= at + FLEET_SILENT_MS;
+}
+
 void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 {
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
+		bool is_silent = is_silent_since(fleet, vehicle, at);
 
 		if (!has(vehicle->claims, (int)pad) ||
-			fleet->now - vehicle->received_at <= FLEET_SILENT_MS ||
-			vehicle->received_at > at + FLEET_SILENT_MS)
+			(!is_silent && !is_off_since(vehicle, (int)pad, at)))
 			continue;
 
 		vehicle->claims &= ~(1u << pad);
+		vehicle->stood &= ~(1u << pad);
 		vehicle->close &= ~(1u << pad);
 		vehicle->vacated |= 1u << pad;
 		if (may_land_in_time(vehicle, (int)pad) &&
 			vehicle->away_until < at)
 			vehicle->away_until = at;
+
+		/* A heard aircraft is down, so its booking claims nothing. */
+		vehicle->has_stopped |= !is_silent;
 		if (standing_pad(vehicle) == (int)pad) {
-			vehicle->place = PLACE_UNKNOWN;
+			vehicle->place =
+				is_silent ? PLACE_UNKNOWN : PLACE_ELSEWHERE;
 			vehicle->has_flown = false;
 			fleet->pads[pad].by_air = false;
 		}

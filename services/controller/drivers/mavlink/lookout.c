@@ -15,6 +15,10 @@ void lookout_start(struct lookout *lookout, const struct driver_setup *setup,
 	lookout->system = system;
 	lookout->fleet.now = lookout->fleet.opened_at = now;
 	lookout->fleet.japanese = setup->japanese;
+	lookout->fleet.was_replaced = setup->was_replaced;
+	for (size_t i = 0; i < setup->pad_count; i++)
+		lookout->fleet.unusable |= (unsigned)setup->was_unusable[i]
+					   << i;
 }
 
 struct lookout_memory lookout_save(

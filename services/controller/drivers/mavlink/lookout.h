@@ -75,7 +75,7 @@ struct lookout {
 
 /* The facts about an aircraft that outlast a restart. */
 struct lookout_memory {
-	uint64_t marks;       /* fleet_marks */
+	struct claim_marks marks; /* fleet_marks */
 	struct perch_id left; /* the landing to which it has flown; 0: none */
 };
 

@@ -13,24 +13,21 @@ enum { RETRY_MS = 10000, ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1 };
 /* ---- claims ---- */
 
 static const char *const kinds[MARK_KINDS] = {
-	"claim", "vacated", "home", "in-time"};
-
-static struct pad_mark mark_of(
-	const struct driver_setup *setup, const char *aircraft, size_t bit)
-{
-	return (struct pad_mark){kinds[bit / PERCH_PADS_MAX],
-		setup->pads[bit % PERCH_PADS_MAX], aircraft};
-}
+	"claim", "vacated", "home", "in-time", "stood"};
 
 static void load(struct fleet *fleet, const struct driver_setup *setup,
 	const char *aircraft)
 {
-	uint64_t marks = 0;
+	struct claim_marks marks = {0};
 
-	for (size_t bit = 0; bit < (size_t)MARK_KINDS * PERCH_PADS_MAX; bit++) {
-		if (bit % PERCH_PADS_MAX < setup->pad_count &&
-			marks_has(setup->data, mark_of(setup, aircraft, bit)))
-			marks |= UINT64_C(1) << bit;
+	for (size_t kind = 0; kind < MARK_KINDS; kind++) {
+		for (size_t pad = 0; pad < setup->pad_count; pad++) {
+			struct pad_mark mark = {
+				kinds[kind], setup->pads[pad], aircraft};
+
+			if (marks_has(setup->data, mark))
+				marks.pads[kind] |= 1u << pad;
+		}
 	}
 	(void)fleet_restore(fleet, aircraft, marks);
 }
@@ -61,28 +58,43 @@ void memory_load_claims(struct fleet *fleet, const struct driver_setup *setup)
 		&(struct loading){fleet, setup});
 }
 
+/* Write one of the aircraft's new marks, or remove one of its old marks. Return
+ * false if there is none. */
+static bool save_mark(struct fleet *fleet, const struct driver_setup *setup,
+	struct vehicle *vehicle, bool is_new)
+{
+	struct claim_marks marks = fleet_marks(vehicle);
+
+	for (size_t kind = 0; kind < MARK_KINDS; kind++) {
+		unsigned *marked = &vehicle->marked.pads[kind];
+		unsigned changed = is_new ? marks.pads[kind] & ~*marked
+					  : *marked & ~marks.pads[kind];
+
+		if (changed == 0)
+			continue;
+
+		int pad = __builtin_ctz(changed);
+		struct pad_mark mark = {
+			kinds[kind], setup->pads[pad], vehicle->aircraft};
+		if (marks_put(setup->data, mark, is_new))
+			*marked ^= 1u << pad;
+		else
+			fleet->failed_at = fleet->now;
+		return true;
+	}
+	return false;
+}
+
 void memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
 {
 	if (llabs(fleet->now - fleet->failed_at) < RETRY_MS)
 		return;
 
+	/* New claims go first, so a crash leaves rather too many. */
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		struct vehicle *vehicle = &fleet->vehicles[i];
-		uint64_t changed = fleet_marks(vehicle) ^ vehicle->marked;
-		uint64_t added = changed & ~vehicle->marked;
-
-		if (changed == 0)
-			continue;
-
-		/* New claims go first, so a crash leaves rather too many. */
-		size_t bit =
-			(size_t)__builtin_ctzll(added != 0 ? added : changed);
-		if (marks_put(setup->data,
-			    mark_of(setup, vehicle->aircraft, bit), added != 0))
-			vehicle->marked ^= UINT64_C(1) << bit;
-		else
-			fleet->failed_at = fleet->now;
-		return;
+		if (save_mark(fleet, setup, &fleet->vehicles[i], true) ||
+			save_mark(fleet, setup, &fleet->vehicles[i], false))
+			return;
 	}
 }
 
