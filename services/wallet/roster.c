@@ -677,7 +677,7 @@ static bool check_pad(struct roster *roster, const struct roster_pad *pad)
 		&roster_find_pad(roster, pad->port, NULL)->position;
 	double at[2] = {first->latitude, first->longitude};
 	if (text != NULL && !coordinates_parse(at, text))
-		return true; /* the reader of the genesis refuses it */
+		return true; /* the reader of the genesis checks it */
 
 	struct perch_location location = {
 		.latitude = at[0], .longitude = at[1]};

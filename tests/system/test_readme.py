@@ -133,7 +133,9 @@ def execute(command, shown, language, checkout=ROOT):
 
         code = child.wait(COMMAND_S * TIMEOUT_FACTOR)
         assert matches(shown, printed()), f"{command} prints\n{printed()}"
-        assert code == bool(re.search(FAILS, shown)), f"{command} ends with {code}"
+        is_misuse = re.search(r"^perch-wallet [\w-]+: --", shown, re.M)
+        wanted = 2 if is_misuse else bool(re.search(FAILS, shown))
+        assert code == wanted, f"{command} ends with {code}"
         return printed()
 
 
