@@ -126,23 +126,6 @@ void pilot_on_survey(struct pilot *pilot, const struct pilot_answer *answer);
 /* Count a new booking. No survey is complete that lacks it. */
 void pilot_expect(struct pilot *pilot, const struct perch_id *id);
 
-/* ---- ports.c: the pads on the ledger ---- */
-
-void pilot_poll_ports(struct pilot *pilot);
-/* Take an answer if it is about the ports. True if it was. */
-bool pilot_on_ports(struct pilot *pilot, const struct pilot_answer *answer);
-/* True if the pilot can tell a pad from a field. */
-bool pilot_has_sites(const struct pilot *pilot);
-/* True if the route's ports are fresh enough for a booking. */
-bool pilot_has_read_route(const struct pilot *pilot);
-/* Plan the rest of the mission. */
-void pilot_plan_route(struct pilot *pilot);
-/* Like sites_match, for a landing of the mission. */
-struct site_match pilot_match_landing(
-	const struct pilot *pilot, struct position at);
-/* Warn once if the aircraft stands far above or below its pad. */
-void pilot_check_elevation(struct pilot *pilot);
-
 /* ---- change.c ---- */
 
 /* True if a change may begin, because a survey has just ended, with or without

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "ports.h"
 
 /* A ledger that was restored from a backup may never have a block again. */
 enum { OWN_BLOCK_MS = 60000 };

@@ -1,19 +1,12 @@
-/* pilot/ports.c -- keep the sites in step with the ledger.
- *
- * The evaluator's list of all ports has no proof. It only shows which ports a
- * mission uses. Their records are then read with a proof, again and again, and
- * a clearance counts only for a pad whose position is proved. So an evaluator
- * cannot send an aircraft to another pad than the cleared one. It can still
- * leave a pad out of the list: the crew then reads that the mission lands in a
- * field.
- */
-#include "internal.h"
+/* pilot/ports.c -- see ports.h. */
+#include "ports.h"
 
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "contract/limits.h"
+#include "internal.h"
 
 enum {
 	PROOF_MS = 10000,

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "monitor/listing.h"
+#include "ports.h"
 
 /* ---- giving up a flight ---- */
 
