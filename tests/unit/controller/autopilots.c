@@ -437,6 +437,26 @@ TEST(the_retired_list_of_pads_gets_the_commands_that_replace_it)
 	finish();
 }
 
+/* The aircraft stands at A's first position all the time. */
+TEST(a_change_of_its_position_frees_no_pad)
+{
+	static const char *const changes[] = {"A@35.0010:139.0,B@35.0002:139.0",
+		"A@35.0002:139.0,B@35.0001:139.0", "B@35.0002:139.0", ""};
+
+	for (size_t i = 0; i < 2 * sizeof(changes) / sizeof(*changes); i++) {
+		begin(&rig_mavlink);
+		roll_in(A);
+		may_be_empty = false;
+		set_silent(i % 2);
+		place_pads(changes[i / 2]);
+		advance(SOON_MS);
+		place_pads("A@35.0020:139.0,B@35.0002:139.0");
+		advance(SOON_MS);
+		may_be_empty = true;
+		finish();
+	}
+}
+
 TEST(a_pad_that_moves_under_a_silent_aircraft_is_unknown)
 {
 	begin(&rig_mavlink);
