@@ -18,6 +18,9 @@ from web_client import Web, get
 def cluster():
     with Cluster(nodes=1) as running:
         set_kansai(running)
+        running.wallet("kansai", "set-port --name kansai --at 34.43200,135.23040")
+        for pad, at in ("A", "34.43200,135.23040"), ("B", "34.43230,135.23040"):
+            running.wallet("kansai", f"set-pad --port kansai --pad {pad} --at {at} --elevation 5.5")
         running.add_device("alice", "phone", "fly")
         running.web = Web(running)
         yield running
@@ -65,6 +68,11 @@ def test_a_closed_pad(cluster, flight):
     assert (places["kansai/B"]["is_best"], places["kansai/B"]["hourly"]) == (True, 600)
     assert places["kansai/B"]["is_choice"]
     assert places["haneda/A"]["kind"] == "back" and places["haneda/A"]["distance_m"] > 400_000
+    position = {"latitude": 34.4323, "longitude": 135.2304, "elevation": 5.5}
+    assert places["kansai/B"].items() >= {**position, "distance_m": 33}.items()
+    assert "latitude" not in places["haneda/A"]
+    (kansai,) = get(cluster.web, "ports?prefix=kansai")["ports"]
+    assert kansai["pads"][1].items() >= position.items()
     assert "gale" in places["haneda/A"]["text"]
 
     for pad in "AZ":
@@ -75,6 +83,7 @@ def test_a_closed_pad(cluster, flight):
         word for word in cluster.wallet_words("phone", "places", flight[0]) if word != "--json"
     ]
     text = run(*words)[1]
+    assert "kansai/B (same port, 33 m)\n    is at 34.4323000,135.2304000, 5.5 m above" in text
     (moved,) = cluster.wallet("phone", *split(text.splitlines()[-1])[1:])["receipts"]
     assert (moved["pad"], moved["state"]) == ("B", "confirmed")
     assert all(moved[name] == places["kansai/B"][name] for name in ("start", "end", "price"))
@@ -86,3 +95,5 @@ def test_wrong_requests(cluster):
     cluster.web.refuses(404, "GET", f"/api/v1/places?reservation={none}&wallet={key}")
     cluster.wallet("alice", "places", none, code=1)
     assert cluster.try_wallet("alice", "go-around --to kansai/B --for 2m", none)[0] == 2
+    code, _, error = cluster.try_wallet("alice", "fly --mavlink-pads haneda/A@35.5:139.7")
+    assert code == 2 and "set-pad" in error
