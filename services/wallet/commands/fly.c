@@ -12,12 +12,10 @@
 #include "wallet/policy.h"
 #include "wallet/protocol.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -308,85 +306,6 @@ static int reserve_pair(struct flight *flight)
 	return code;
 }
 
-/* ---- the pilot's settings ---- */
-
-static time_ms utc_offset(time_ms at)
-{
-	time_t seconds = (time_t)(at / 1000);
-	struct tm local = {0};
-
-	localtime_r(&seconds, &local);
-	return (time_ms)local.tm_gmtoff * 1000;
-}
-
-static void read_limits(
-	const struct wallet *wallet, struct pilot_settings *settings)
-{
-	const struct quotes limits = quotes_read(wallet);
-
-	settings->has_max_price = limits.has_max_price;
-	settings->max_price = limits.max_price;
-	settings->max_hourly =
-		limits.has_max_hourly ? limits.max_hourly : limits.max_price;
-	memcpy(settings->currency, limits.currency, sizeof(settings->currency));
-	if (wallet_text(wallet, "divert") != NULL)
-		settings->divert_ms = wallet_duration(wallet, "divert");
-}
-
-static void prepare(struct fly *fly, struct wallet *wallet)
-{
-	const char *aircraft =
-		wallet_aircraft(wallet, wallet_text(wallet, "aircraft"));
-	struct pilot_settings *settings = &fly->settings;
-
-	memset(fly, 0, sizeof(*fly));
-	fly->wallet = wallet;
-	*settings = (struct pilot_settings){
-		.key = perch_self(wallet->client),
-		.began = perch_now(),
-		.timeout_ms = wallet->timeout_ms,
-		.is_japanese = wallet->japanese,
-		.utc_offset = utc_offset,
-		.wants_proofs = wallet_text(wallet, "clearance-out") != NULL,
-	};
-	read_limits(wallet, settings);
-
-	if (aircraft != NULL)
-		snprintf(settings->aircraft, sizeof(settings->aircraft), "%s",
-			aircraft);
-	else
-		snprintf(settings->aircraft, sizeof(settings->aircraft),
-			"JA%06" PRIX64, clock_random() % (UINT64_C(1) << 24));
-}
-
-static void read_mission_settings(
-	const struct wallet *wallet, struct pilot_settings *settings)
-{
-	const struct options *options = &wallet->options;
-	const char *depart = wallet_text(wallet, "depart");
-
-	if (options_flag(options, "allow-gaps") ||
-		options_flag(options, "free-nights") ||
-		options_flag(options, "change-pads"))
-		wallet_refuse(wallet,
-			"--allow-gaps --free-nights --change-pads",
-			"a mission has its own stops; leave these options out "
-			"with --mavlink");
-
-	settings->has_autopilot = true;
-	settings->flies_again = options_flag(options, "again");
-	settings->is_carried_away = options_flag(options, "carried-away");
-	settings->tier = (unsigned)options_number(options, "tier", 0, 7);
-	settings->window_ms = wallet_duration(wallet, "for");
-
-	settings->has_departure = options_was_given(options, "depart");
-	if (depart != NULL && depart[0] == '+')
-		settings->depart_in_ms =
-			wallet_time(wallet, "depart") - perch_now();
-	else
-		settings->depart_at = wallet_time(wallet, "depart");
-}
-
 /* ---- flying ---- */
 
 /* A new evaluator refuses queries for the history for a while, and then nothing
@@ -402,8 +321,7 @@ static int check_history(struct wallet *wallet)
 
 static int fly_missions(struct fly *fly, struct wallet *wallet)
 {
-	prepare(fly, wallet);
-	read_mission_settings(wallet, &fly->settings);
+	fly_prepare_missions(fly, wallet);
 	fly_load_bookings(fly);
 
 	/* The system provides memory only for the sites that are used. */
@@ -436,7 +354,7 @@ static int fly_once(struct fly *fly, struct wallet *wallet)
 	struct flight flight = {wallet, fly, fly->settings.aircraft,
 		{{wallet, .limits = quotes_read(wallet)}}};
 
-	prepare(fly, wallet);
+	fly_prepare(fly, wallet);
 	fly->settings.declares_emergency =
 		clock_random() % 100 <
 		options_number(&wallet->options, "emergency", 0, 100);

@@ -52,6 +52,13 @@ struct fly {
 	time_ms remind_at;
 };
 
+/* ---- settings.c ---- */
+
+/* Clear `fly`, and read its settings from the options. Exit if one is wrong. */
+void fly_prepare(struct fly *fly, struct wallet *wallet);
+/* The same with --mavlink. */
+void fly_prepare_missions(struct fly *fly, struct wallet *wallet);
+
 /* ---- loop.c ---- */
 
 /* Run a pilot with `settings` until it ends. Return the exit code. */
