@@ -10,8 +10,8 @@ import struct
 import threading
 import time
 
-GROUND, AIR, TAKING_OFF, LANDING = 1, 2, 3, 4  # MAV_LANDED_STATE
-AUTO, GUIDED, RTL, LAND, BRAKE = 3, 4, 6, 9, 17
+GROUND, AIR, LANDING = 1, 2, 4  # MAV_LANDED_STATE
+AUTO, GUIDED, RTL, BRAKE = 3, 4, 6, 17
 NAV_WAYPOINT, NAV_LAND, NAV_TAKEOFF, NAV_DELAY, SET_MODE = 16, 21, 22, 93, 176
 # Messages of common.xml: those that are sent have their CRC_EXTRA.
 HEARTBEAT, POSITION, CURRENT, COUNT = (0, 50), (33, 104), (42, 28), (44, 221)
@@ -26,6 +26,7 @@ PARAMETERS = {
     b"FS_OPTIONS": 8,
     b"MIS_OPTIONS": 4,
 }  # the others are 0
+STOP_S, BATTERY_PERCENT = 20, 90
 
 
 def checksum(data):
@@ -45,9 +46,8 @@ class Copter:
         self.system, self.udp_ports = system, udp_ports
         self.place = self.home = place
         self.state, self.mode, self.item = GROUND, GUIDED, 0
-        self.is_on, self.is_armed, self.is_failsafe = True, False, False
+        self.is_armed = False
         self.items, self.texts, self.sequence = [], [], 0
-        self.sends_mission, self.battery_percent = True, 90
         self.booted_at = time.monotonic() - 60
         self.lock = threading.Lock()
         self.socket = socket.socket(type=socket.SOCK_DGRAM)
@@ -63,19 +63,17 @@ class Copter:
 
     def set(self, **fields):
         with self.lock:
-            if fields.get("is_on") and not self.is_on:
-                self.booted_at = time.monotonic()
             vars(self).update(fields)
             self.report()
 
-    def upload(self, *landings, wait=20):
+    def upload(self, *landings):
         """Leg n takes off with item 3n + 1, and lands with the next one."""
         items = [(NAV_WAYPOINT, 0, self.home, 0)]
         for place in landings:
             items += [
                 (NAV_TAKEOFF, 0, (0, 0), 10),
                 (NAV_LAND, 0, place, 0),
-                (NAV_DELAY, wait, (0, 0), 0),
+                (NAV_DELAY, STOP_S, (0, 0), 0),
             ]
         with self.lock:
             self.items, self.item = items[:-1], 0
@@ -94,20 +92,20 @@ class Copter:
         self.send_frames(self.frame(message, form, *values))
 
     def send_frames(self, *frames):
-        for port in self.udp_ports if self.is_on else ():
+        for port in self.udp_ports:
             self.socket.sendto(b"".join(frames), ("127.0.0.1", port))
 
     def report(self):
         """Use one datagram. The copter jumps, so half a report can be a state that
         no test means, such as on the ground at the place of its flight."""
         height = 0 if self.state == GROUND else 10000
-        status = 5 if self.is_failsafe else 3 if self.state == GROUND else 4
+        status = 3 if self.state == GROUND else 4
         boot_ms = 1 + int(1000 * (time.monotonic() - self.booted_at))
         self.send_frames(
             self.frame(POSITION, "I4i8x", boot_ms, *self.place, height, height),
             self.frame(CURRENT, "HH", self.item, len(self.items[1:])),
             self.frame(STATE, "xB", self.state),
-            self.frame(BATTERY, "35xb", self.battery_percent),
+            self.frame(BATTERY, "35xb", BATTERY_PERCENT),
             self.frame(HOME, "2i44x", *self.home),
             self.frame(HEARTBEAT, "I5B", self.mode, 2, 3, 81 + 128 * self.is_armed, status, 3),
         )
@@ -122,7 +120,7 @@ class Copter:
             self.send(PARAMETER, "f4x16sB", PARAMETERS.get(name, 0), name, 2)
         elif message == REQUEST_LIST and payload[2] != 0:  # it has no rally points
             self.send(COUNT, "H3B", 0, *sender, payload[2])
-        elif message == REQUEST_LIST and self.sends_mission:
+        elif message == REQUEST_LIST:
             self.send(COUNT, "H2B", len(self.items), *sender)
         elif message == REQUEST_ITEM and payload[0] < len(self.items):
             command, wait, place, height = self.items[payload[0]]
