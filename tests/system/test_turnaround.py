@@ -1,5 +1,10 @@
 """tests/system/test_turnaround.py -- the wallet starts a next leg on the pad of the
-last landing, and holds that pad for the time between."""
+last landing, and holds that pad for the time between.
+
+The scenes of tests/unit/plan test the planner's decisions. This file has what they
+lack: the price limits of the wallet and the Python package, the wallet's output, `fly`,
+and an aircraft that a real evaluator shows in the air or on its pad.
+"""
 
 # test: ci
 
@@ -20,58 +25,20 @@ def refused(cluster, code, *command):
     assert row["code"] == code, row
 
 
-def the_hold_follows_its_leg(cluster):
-    _, landing = book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
-    for place in "kansai/A", "haneda/A":
-        refused(cluster, "aircraft_elsewhere", *leg("JA1", f"{place} 11:00 naha 11:15"))
+def a_turnaround_needs_a_limit(cluster):
+    book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
     onward = leg("JA1", "kansai 11:00 naha 11:45")
     refused(cluster, "price", *onward)
-    for limit in "389", "439":
-        refused(cluster, "price", *onward, "--max-price", limit)
+    refused(cluster, "price", *onward, "--max-price", "439")
     made = cluster.wallet(*onward, "--max-price", "440")
     assert [quote["price"] for quote in made["signed"]] == [50, 390], made
     expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
 
-    take_off = made["receipts"][0]["reservation"]
-    cluster.wallet("alice", f"amend {take_off} --from {at('11:30')}", *CAP)
-    expect_stop(cluster, "JA1", "B 10:15-11:29", "B 11:30-11:35")
-    cluster.wallet("alice", f"amend {take_off} --from {at('10:40')}")
-    expect_stop(cluster, "JA1", "B 10:15-10:39", "B 10:40-10:45")
-    refused(cluster, "aircraft_elsewhere", "alice", "amend", take_off, "--pad", "A")
-    cluster.wallet("alice", f"amend {landing} --pad A --from {at('10:20')}", *CAP)
-    expect_stop(cluster, "JA1", "A 10:20-10:39", "A 10:40-10:45")
-
-    # The receipt also names the landing of the first flight, which must stay.
+    # Scripts take each receipt for a half of the flight. The transaction also names
+    # the landing of the first flight, which its cancellation must keep.
+    assert len(made["receipts"]) == 2, made
     cluster.wallet("alice", f"cancel {made['id']}")
-    expect_stop(cluster, "JA1", "A 10:20-10:25")
-    book(cluster, "JA1", "kansai/B 11:00 naha 11:15", "--carried-away")
-    expect_stop(cluster, "JA1", "A 10:20-10:25", "B 11:00-11:05")
-
-
-def legs_come_in_any_order(cluster):
-    take_off, _ = book(cluster, "JA2", "kansai/B 14:00 naha 14:15")
-    refused(cluster, "aircraft_elsewhere", *leg("JA2", "haneda 12:00 kansai/A 12:15"))
-    refused(cluster, "price", *leg("JA2", "haneda 12:00 kansai 12:15"))
-    _, landing = book(cluster, "JA2", "haneda 12:00 kansai 12:15")
-    expect_stop(cluster, "JA2", "B 12:15-13:59", "B 14:00-14:05")
-
-    # Scripts take each receipt for a half of the flight.
-    made = book(cluster, "JA2", "kansai 12:30 haneda 12:45")
-    assert len(made) == 2 and landing not in made, made
-    book(cluster, "JA2", "haneda 13:00 kansai 13:15")
-    first = "B 12:15-12:29", "B 12:30-12:35"
-    expect_stop(cluster, "JA2", *first, "B 13:15-13:59", "B 14:00-14:05")
-    cluster.wallet("alice", f"amend {take_off} --carried-away")
-    expect_stop(cluster, "JA2", *first, "B 13:15-13:20", "B 14:00-14:05")
-
-
-def own_time_is_kept(cluster):
-    _, landing = book(cluster, "JA6", "haneda 06:00 kansai/B 06:15")
-    cluster.wallet("alice", f"amend {landing} --for 29m")
-    for start in "06:45", "07:00":
-        take_off = book(cluster, "JA6", f"kansai {start} naha 07:15")[0]
-        cluster.wallet("alice", f"cancel {take_off}")
-        expect_stop(cluster, "JA6", "B 06:15-06:44")
+    expect_stop(cluster, "JA1", "B 10:15-10:20")
 
 
 def a_limit_holds_in_the_air(cluster):
@@ -164,22 +131,17 @@ def a_package_adds_legs_between(cluster):
         assert f"{made.arrival.end:%H:%M}" == end, (yen, is_taken)
 
 
-def a_taken_stop_gets_another_pad(cluster):
+def the_advice_for_a_taken_stop_works(cluster):
     book(cluster, "JA3", "haneda 16:00 kansai/B 16:15")
     cluster.wallet("bob", f"reserve --port kansai --pad B --from {at('16:30')}")
-    for start in "16:30", "17:00":
-        onward = leg("JA3", f"kansai {start} naha 17:15")
-        code, _, err = cluster.try_wallet(*onward, *CAP)
-        assert code == 1 and "free for the whole stop" in err, err
+    onward = leg("JA3", "kansai 17:00 naha 17:15")
+    code, _, err = cluster.try_wallet(*onward, *CAP)
+    assert code == 1 and "free for the whole stop" in err, err
+
     advice = err.split()[-4:]
     cluster.wallet("alice", *advice)
     cluster.wallet(*onward, *CAP)
     expect_stop(cluster, "JA3", advice[-1] + " 16:15-16:59", advice[-1] + " 17:00-17:05")
-
-    code, _, err = cluster.try_wallet(
-        "alice", "pair --aircraft JA3 --port naha --from +120h --to-port haneda --arrive +121h"
-    )
-    assert code == 0 and "longer than 24 hours" in err, err
 
 
 def fly(cluster, aircraft, name, *words):
@@ -239,10 +201,8 @@ def the_aircraft_is_on_its_pad(cluster):
 def test_stops_between_legs():
     with Cluster(nodes=1) as cluster:
         set_kansai(cluster)
-        the_hold_follows_its_leg(cluster)
-        legs_come_in_any_order(cluster)
-        a_taken_stop_gets_another_pad(cluster)
-        own_time_is_kept(cluster)
+        a_turnaround_needs_a_limit(cluster)
+        the_advice_for_a_taken_stop_works(cluster)
         a_limit_holds_in_the_air(cluster)
         a_package_adds_legs_between(cluster)
         fly_takes_the_pads(cluster)
