@@ -111,15 +111,23 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 static struct next_pad next_pad_of(const struct pilot *pilot)
 {
 	const struct pilot_traffic *traffic = &pilot->flight.traffic;
-	const struct site *site = pilot->route.hops[0].sites[LEG_LANDING];
+	const struct aircraft_status *is = &pilot->aircraft;
+	const struct trip_route *route = &pilot->route;
+	const struct site *site = route->hops[0].sites[LEG_LANDING];
+	struct next_pad pad = {0};
 
-	if (site == NULL)
-		return (struct next_pad){0};
-	return (struct next_pad){
-		.hazards = traffic->site == site ? traffic->hazards : 0,
-		.has_elevation = true,
-		.elevation_m = site->elevation_m,
-	};
+	if (site != NULL) {
+		pad.hazards = traffic->site == site ? traffic->hazards : 0;
+		pad.has_elevation = true;
+		pad.elevation_m = site->elevation_m;
+	}
+
+	/* A mission that is uploaded in the air cannot be refused. */
+	if (route->fault.fit >= SITE_DELIVERY &&
+		is->leg < is->mission.leg_count &&
+		route->fault_item <= is->mission.legs[is->leg].landing_item)
+		pad.overflown = route->fault.site->position;
+	return pad;
 }
 
 /* Something has come onto the pad, and may be a person. So the landing goes on

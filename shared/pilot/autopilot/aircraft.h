@@ -11,8 +11,7 @@ enum {
 	MISSION_LEGS_MAX = 16,
 	RALLY_POINTS_MAX = 16,
 	REFUSAL_TEXT_SIZE = 96,
-	GNSS_ERROR_M =
-		30, /* a smaller change of the position shows no flight */
+	GNSS_ERROR_M = 30, /* a smaller change of place shows no flight */
 };
 
 /* A flight from a take-off to the next landing. Times are estimates. */
@@ -105,13 +104,16 @@ struct aircraft_status {
 	bool is_near;
 };
 
-/* What the ledger says of the pad of the mission's next landing. */
+/* The ledger's facts about the pad of the mission's next landing. */
 struct next_pad {
 	/* This grows with each stop, closure or other aircraft that appears
 	 * there while the landing waits. */
 	unsigned hazards;
 	bool has_elevation; /* false: the mission lands in a field */
 	double elevation_m; /* above the sea */
+	/* On its way there, the mission would use the pad at this position
+	 * without landing on it (overflight.h). Not valid: it uses none. */
+	struct position overflown;
 };
 
 /* Return the aircraft's height above its next landing. A pad can lie far below

@@ -350,6 +350,9 @@ static void announce_hold(const struct hold_turn *t)
 	else if (is_in_air && !t->status->can_hold)
 		announce(t, SEVERITY_CRITICAL,
 			N_("the hold is not safe: take over"));
+	else if (t->facts->is_overflight)
+		announce(
+			t, SEVERITY_WARNING, N_("holding: change the mission"));
 	else if (!t->facts->is_cleared)
 		announce(t, SEVERITY_WARNING,
 			is_in_air ? N_("holding: not cleared to land")
@@ -432,6 +435,7 @@ static bool is_override_valid(const struct hold_turn *t)
 	       !was_replanned(t) && !t->status->mission.is_replaced &&
 	       !t->facts->is_cleared &&
 	       (t->facts->is_due || t->status->is_near) &&
+	       t->facts->is_overflight == t->hold->is_overflight &&
 	       (t->facts->hazards == 0 ||
 		       t->facts->hazards == t->hold->hazards);
 }
@@ -638,6 +642,8 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	/* The pilot overrides what was shown during the hold. */
 	if (hold_is_ours(hold) || facts->hazards == 0)
 		hold->hazards = facts->hazards;
+	if (hold_is_ours(hold))
+		hold->is_overflight = facts->is_overflight;
 	hold->step_at = now;
 	restore_speed(&turn);
 }

@@ -43,9 +43,10 @@ struct hold_facts {
 	bool is_due;      /* the aircraft must stop now unless it is cleared */
 	bool is_too_late; /* a stop would not be safe */
 	bool is_cleared;
-	bool is_too_early; /* the planned wait on the pad is not over */
-	unsigned hazards;  /* as in struct next_pad */
-	double speed_m_s;  /* set by the mission; 0: the default */
+	bool is_overflight; /* the hold is due for next_pad.overflown */
+	bool is_too_early;  /* the planned wait on the pad is not over */
+	unsigned hazards;   /* as in struct next_pad */
+	double speed_m_s;   /* set by the mission; 0: the default */
 };
 
 /* All zero at first. */
@@ -65,7 +66,9 @@ struct mission_hold {
 	time_ms step_at;
 	/* The last heartbeat of our hold; 0: its end can be no override. */
 	time_ms held_at;
-	unsigned hazards; /* those that the pilot has overridden */
+	/* These facts of a hold are those that its pilot can override. */
+	unsigned hazards;
+	bool is_overflight;
 	bool has_noted_gap;
 	unsigned speed_tries;         /* left, to restore the speed */
 	time_ms sent_at, accepted_at; /* the last command; 0: never */

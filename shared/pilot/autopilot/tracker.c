@@ -320,14 +320,27 @@ static void check_take_off(
 	facts->is_too_early = left > 0;
 }
 
+static double approach_m_s(const struct flight_tracker *tracker)
+{
+	return fmax(tracker->reports.status.speed_m_s, tracker->rest.speed_m_s);
+}
+
+/* Return the distance from a pad at which the command for a hold is sent. */
+static double stop_distance_m(const struct flight_tracker *tracker)
+{
+	double speed = approach_m_s(tracker);
+
+	return hold_distance_m(&tracker->reports, speed) + speed * REACTION_S;
+}
+
 static void check_landing(struct flight_tracker *tracker,
 	struct hold_facts *facts, const struct mission_rest *rest, time_ms now)
 {
 	const struct autopilot_reports *reports = &tracker->reports;
 	struct aircraft_status *status = &tracker->reports.status;
 	time_ms until = tracker->cleared_until[status->leg][LEG_LANDING];
-	double speed = fmax(status->speed_m_s, rest->speed_m_s);
-	double stop_m = hold_distance_m(reports, speed) + speed * REACTION_S;
+	double speed = approach_m_s(tracker);
+	double stop_m = stop_distance_m(tracker);
 	/* Between pads that are close together, it holds half way. */
 	bool has_left =
 		status->landed == IN_AIR &&
@@ -342,8 +355,9 @@ static void check_landing(struct flight_tracker *tracker,
 
 	facts->hazards = tracker->pad.hazards;
 	status->remaining_ms = rest->time_ms;
-	status->is_near = rest->distance_m <= stop_m + speed * ASK_S ||
-			  hold_is_ours(&tracker->hold);
+	status->is_near =
+		rest->distance_m <= stop_m + speed * ASK_S ||
+		(hold_is_ours(&tracker->hold) && !tracker->hold.is_overflight);
 	/* A VTOL has time to ask during its transition. */
 	if (reports_has_wing(reports) && status->landed == TAKEOFF)
 		status->is_near = false;
@@ -363,6 +377,21 @@ static void check_landing(struct flight_tracker *tracker,
 		facts->is_due = has_left && !is_placing && !rest->has_wait &&
 				rest->distance_m <= stop_m;
 	}
+}
+
+/* No clearance covers a mission that uses a pad without landing on it. */
+static void check_overflight(
+	const struct flight_tracker *tracker, struct hold_facts *facts)
+{
+	const struct aircraft_status *status = &tracker->reports.status;
+
+	if (!position_is_valid(tracker->pad.overflown) ||
+		status->landed != IN_AIR ||
+		position_distance(status->position, tracker->pad.overflown) >
+			stop_distance_m(tracker))
+		return;
+	facts->is_due = facts->is_overflight = true;
+	facts->is_cleared = false;
 }
 
 /* Without a leg nothing is cleared, and the descent is the first sign of a
@@ -398,6 +427,7 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 		check_take_off(tracker, &facts, now);
 	else if (status->landed != UNDEFINED)
 		check_landing(tracker, &facts, rest, now);
+	check_overflight(tracker, &facts);
 
 	/* A mission that we have not read yet may land elsewhere. */
 	if (!tracker->download.is_current)

@@ -122,10 +122,13 @@ TEST(such_a_mission_is_named_in_the_air_until_its_item_is_passed)
 	put_stop(pads[OSHIMA].position);
 	run_for(5 * SECOND);
 	assert_screen("item 2 is low above oshima/A");
+	assert_int_equal(host.permits.pad.overflown.latitude,
+		pads[OSHIMA].position.latitude);
 
 	aircraft.item = 3;
 	run_for(5 * SECOND);
 	assert_screen("will ask to land");
+	assert_false(position_is_valid(host.permits.pad.overflown));
 }
 
 TEST(a_refused_booking_is_tried_again_only_for_an_armed_aircraft)

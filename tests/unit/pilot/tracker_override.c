@@ -54,7 +54,7 @@ static void upload(int north_m)
 	FEED(statustext, SEVERITY_INFO, "Flight plan received");
 }
 
-/* ---- what an override is ---- */
+/* ---- overrides ---- */
 
 TEST(an_override_lasts_until_the_touchdown)
 {
@@ -149,7 +149,7 @@ TEST(an_upload_whose_text_is_lost_is_read_when_the_mission_goes_on)
 	assert_int_equal(run(2), BRAKE);
 }
 
-/* ---- what ends an override ---- */
+/* ---- the end of an override ---- */
 
 TEST(another_mode_ends_an_override)
 {
@@ -196,6 +196,27 @@ TEST(a_hazard_that_appears_during_the_switch_is_a_new_hold)
 {
 	obey(BRAKE);
 	tracker.pad.hazards = 1;
+	assert_held_again();
+}
+
+TEST(a_mission_is_held_before_a_pad_that_it_would_use_without_landing)
+{
+	tracker.pad.overflown = north(1500);
+	clear(0, LEG_LANDING, 600);
+	copter.north_m = 1400;
+	assert_no_order(3);
+	copter.north_m = 1460;
+	obey(BRAKE);
+	assert_no_order(30);
+	assert_shown("change the mission");
+	assert_false(status->is_near);
+}
+
+TEST(the_override_of_such_a_hold_does_not_cover_the_landing)
+{
+	tracker.pad.overflown = north(1930);
+	override();
+	tracker.pad.overflown = (struct position){0};
 	assert_held_again();
 }
 
