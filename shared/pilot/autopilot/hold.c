@@ -246,6 +246,16 @@ static bool is_pending(const struct hold_turn *t)
 	       reports_is_fresh(t->hold->sent_at, t->now);
 }
 
+/* A hold can begin while an upload is still being read. That mission is older
+ * than the hold, so it is the one to resume. */
+static void note_mission(const struct hold_turn *t)
+{
+	if (t->hold->generation != 0 || t->status->mission.is_replaced)
+		return;
+	t->hold->generation = t->status->mission.generation;
+	t->hold->leg = t->status->leg;
+}
+
 /* The pilot starts another mission or leg, also one that needs no clearance. */
 static bool was_replanned(const struct hold_turn *t)
 {
@@ -325,8 +335,8 @@ static void on_none(const struct hold_turn *t)
 	t->hold->mission_mode = t->reports->mode;
 	t->hold->hold_mode = mode_for_hold(t->reports);
 	t->hold->item = t->status->item;
-	t->hold->leg = t->status->leg;
-	t->hold->generation = t->status->mission.generation;
+	t->hold->generation = 0;
+	note_mission(t);
 	t->hold->was_paused = false;
 	t->hold->rests = 0;
 	t->hold->warning = NULL; /* each hold is announced at once */
@@ -614,6 +624,7 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	hold->steps++;
 	hold->has_noted_gap = false;
 	add_flown(&turn);
+	note_mission(&turn);
 
 	switch (hold->stage) {
 	case HOLD_NONE:

@@ -134,6 +134,17 @@ TEST(a_new_mission_in_a_hold_is_not_resumed_but_held)
 	assert_held_again();
 }
 
+/* The wallet holds until it has read the upload. Nobody touches that hold. */
+TEST(a_hold_that_begins_after_an_upload_is_resumed)
+{
+	upload(1990);
+	obey(BRAKE);
+	assert_no_order(8);
+	clear(0, LEG_LANDING, 60);
+	obey(AUTO);
+	assert_shown("mission resumed");
+}
+
 TEST(a_mission_that_is_not_read_yet_is_not_overridden)
 {
 	obey(BRAKE);
