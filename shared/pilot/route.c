@@ -15,7 +15,7 @@ enum {
 };
 
 static struct site_match match_pad(
-	const struct sites *sites, struct position at)
+	const struct sites *sites, struct position at, double near_m)
 {
 	struct site_match best = {SITE_FIELD, NULL, INFINITY};
 	double second_m = INFINITY;
@@ -27,7 +27,7 @@ static struct site_match match_pad(
 			continue;
 		double metres = position_distance(at, site->position);
 		second_m = fmin(second_m, fmax(metres, best.distance_m));
-		if (metres < best.distance_m && metres <= SITE_NEAR_M)
+		if (metres < best.distance_m && metres <= near_m)
 			best = (struct site_match){
 				metres <= PAD_M ? SITE_PAD : SITE_BESIDE, site,
 				metres};
@@ -50,7 +50,7 @@ struct site_match sites_match(const struct sites *sites, struct position at)
 		return (struct site_match){SITE_NO_POSITION};
 
 	/* A field needs no clearance, so a place that may be a pad is none. */
-	struct site_match match = match_pad(sites, at);
+	struct site_match match = match_pad(sites, at, SITE_NEAR_M);
 	for (size_t i = 0; i < sites->count && match.fit == SITE_FIELD; i++) {
 		const struct site *site = &sites->all[i];
 		bool was_here = is_within(at, site->former, SITE_NEAR_M);
@@ -93,11 +93,20 @@ bool site_is_booked(const struct site *site, const struct perch_reservation *r)
 	       strcmp(site->pad, r->pad) == 0;
 }
 
-static const struct site *visit(struct trip_route *route,
-	const struct sites *sites, struct position at, unsigned item)
+/* An aircraft that stands on a pad can report a place this far from it. A
+ * take-off from there must not count as one from a field. */
+static struct site_match match_start(
+	const struct sites *sites, struct position at)
 {
 	struct site_match match = sites_match(sites, at);
 
+	return match.fit == SITE_FIELD ? match_pad(sites, at, GNSS_ERROR_M)
+				       : match;
+}
+
+static const struct site *visit(
+	struct trip_route *route, struct site_match match, unsigned item)
+{
 	if (match.fit > SITE_FIELD && route->fault.fit == SITE_PAD) {
 		route->fault = match;
 		route->fault_item = item;
@@ -129,13 +138,14 @@ void route_plan(struct trip_route *out, const struct sites *sites,
 
 	*out = (struct trip_route){0};
 	if (!is_flying && leg < mission->leg_count)
-		hop.sites[LEG_TAKE_OFF] = visit(out, sites, aircraft->position,
-			mission->legs[leg].take_off_item);
+		hop.sites[LEG_TAKE_OFF] =
+			visit(out, match_start(sites, aircraft->position),
+				mission->legs[leg].take_off_item);
 
 	for (size_t i = leg; i < mission->leg_count; i++) {
 		const struct mission_leg *one = &mission->legs[i];
-		const struct site *to =
-			visit(out, sites, one->to, one->landing_item);
+		const struct site *to = visit(
+			out, sites_match(sites, one->to), one->landing_item);
 
 		if (i == hop.legs[LEG_TAKE_OFF])
 			hop.ground_ms = one->ground_ms;

@@ -114,6 +114,20 @@ TEST(a_stop_in_a_field_is_part_of_a_flight)
 	assert_int_equal(needs_at(0), 0);
 }
 
+TEST(a_gnss_error_puts_no_parked_aircraft_into_a_field)
+{
+	plan();
+	aircraft.position = AT(-25);
+	route_plan(&route, &sites, &aircraft, 0);
+	assert_int_equal(route.fault.fit, SITE_BESIDE);
+	assert_ptr_equal(route.fault.site, &all[0]);
+
+	aircraft.position = AT(-35);
+	route_plan(&route, &sites, &aircraft, 0);
+	assert_int_equal(route.fault.fit, SITE_PAD);
+	assert_null(route.hops[0].sites[LEG_TAKE_OFF]);
+}
+
 TEST(windows_hold_the_pad_between_flights)
 {
 	plan();
