@@ -404,6 +404,22 @@ static void sink(int32_t latitude, int rate, time_ms how_long)
 	}
 }
 
+/* The pilot takes over in a cleared descent, and goes on down or stops. */
+TEST(only_an_aircraft_that_stops_sinking_has_broken_off)
+{
+	for (int rate = 0; rate <= 50; rate += 50) {
+		begin_located();
+		sink(HERE, 50, 5 * SECOND);
+		fleet.pads[PAD].is_cleared = true;
+		fleet.pads[PAD].movement = (struct movement){.aircraft = "JA01",
+			.is_arrival = true,
+			.until = INT64_MAX};
+		report_at(HERE, LANDING, 3 * SECOND);
+		sink(HERE, rate, 5 * SECOND);
+		assert_int_equal(fleet.pads[PAD].broken_off, rate == 0);
+	}
+}
+
 TEST(a_descent_by_hand)
 {
 	begin_located();

@@ -392,6 +392,14 @@ static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 	}
 }
 
+/* True if the aircraft has gone on sinking in its new state. A pilot who takes
+ * over in the descent reports IN_AIR, but still lands. */
+static bool sinks_on(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return fleet->now < vehicle->sinks_until &&
+	       vehicle->level_at < vehicle->reported_since;
+}
+
 static void in_air(
 	struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
 {
@@ -406,7 +414,8 @@ static void in_air(
 		vehicle->moving |= set_of(vehicle->pad);
 	} else if (vehicle->landed == LANDING && landed != LANDING &&
 		   cleared >= 0 && !vehicle->is_in_failsafe &&
-		   fleet->pads[cleared].is_approached) {
+		   fleet->pads[cleared].is_approached &&
+		   !sinks_on(fleet, vehicle)) {
 		fleet->pads[cleared].broken_off++;
 	} else if (vehicle->place == PLACE_UNKNOWN) {
 		find_take_off(fleet, vehicle);
