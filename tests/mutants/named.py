@@ -145,4 +145,53 @@ NAMED_IN_MISSIONS = [
         "if (tracker->may_hold && tracker->has_heartbeat &&",
         "if (tracker->may_hold && tracker->has_heartbeat && !reports_has_wing(reports) &&",
     ),
+    (
+        "A braking distance lacks its square",
+        PILOT + "autopilot/hold.c",
+        "speed_m_s * speed_m_s / (2 * braking)",
+        "speed_m_s / (2 * braking)",
+    ),
+    (
+        "A low battery resumes the mission towards an occupied pad",
+        PILOT + "autopilot/hold.c",
+        "return t->facts->is_cleared && !t->facts->is_too_early;",
+        "return t->status->is_battery_low || (t->facts->is_cleared && !t->facts->is_too_early);",
+    ),
+    (
+        "A stale view ends the landing's clearance, and not the take-off's",
+        PILOT + "leg.c",
+        "(end == LEG_TAKE_OFF && pilot_is_stale(pilot))",
+        "(end == LEG_LANDING && pilot_is_stale(pilot))",
+    ),
+    (
+        "With a stale view, an emergency ends the aircraft's own clearance",
+        PILOT + "air.c",
+        "!site_is_booked(flight->goal.site, &leg->reservation);",
+        "true;",
+    ),
+    (
+        "A takeover ends the later holds",
+        PILOT + "autopilot/hold.c",
+        "bool is_switching = !t->status->is_failsafe && t->hold->held_at != 0 &&",
+        "bool is_switching = !t->status->is_failsafe ||",
+    ),
+    (
+        "A new mission ends the later holds",
+        PILOT + "autopilot/hold.c",
+        "if (!t->facts->is_due || t->facts->is_cleared ||",
+        "if (!t->facts->is_due || t->facts->is_cleared || was_replanned(t) ||",
+    ),
+    (
+        "An override lasts until the touchdown",
+        PILOT + "autopilot/hold.c",
+        "if (is_override_valid(t)) {",
+        "if (true) {",
+    ),
+    (
+        "A jump of the position ends a hold",
+        PILOT + "autopilot/hold.c",
+        "if (was_steered(t) || was_replanned(t)) {",
+        "if (was_replanned(t) || (!reports_has_wing(t->reports) &&"
+        " position_distance(hold->place, t->status->position) > hold->radius_m)) {",
+    ),
 ]

@@ -23,6 +23,7 @@ const char *story_rule_name(unsigned rule)
 		"Rule 8, one party's mistake stays small",
 		"Rule 9, the record is true",
 		"Rule 10, green is true",
+		"Rule 11, no guess gives a pad away or ends a protection",
 		"A port serves promptly, and sends nothing needless",
 	};
 

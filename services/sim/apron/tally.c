@@ -3,6 +3,7 @@
 #include "tally.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,8 +19,16 @@
 enum { JOBS_MAX = 64, LIMITS_SEEDS_MIN = 30 };
 enum { EXCUSES_FREE = 10, EXCUSES_ROUGH_FACTOR = 5 };
 
-/* The limits are for 1,000 flights or missions, and about twice what a long run
- * has. */
+#define DESCENT(cause, text, limit)                                            \
+	[EXCUSE_DESCENT + (cause)] = {                                         \
+		"descents onto an aircraft or a stopped pad: " text, 0,        \
+		(limit)}
+#define UNCLEARED(cause, text, limit)                                          \
+	[EXCUSE_UNCLEARED + (cause)] = {                                       \
+		"other landings without a clearance: " text, 0, (limit)}
+
+/* The limits are for 1,000 flights or missions. Those for flights are about
+ * twice what a long run has, and those for missions 1.3 times. */
 static const struct {
 	const char *text;
 	double max, missions_max;
@@ -54,6 +63,32 @@ static const struct {
 	[EXCUSE_LONG_WAIT] =
 		{"waits of over 5 minutes in the air, each with a cause", 14,
 			5},
+	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.5),
+	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.3),
+	DESCENT(CAUSE_PILOT, "the crew flew", 5.5),
+	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.6),
+	DESCENT(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
+	DESCENT(CAUSE_UNINFORMED, "no current evaluator", 0.2),
+	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.7),
+	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 5),
+	UNCLEARED(CAUSE_PILOT, "the crew flew", 38),
+	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 1.3),
+	UNCLEARED(CAUSE_UNLINKED, "no wallet or no radio", 0.4),
+	UNCLEARED(CAUSE_UNINFORMED, "no current evaluator", 0.2),
+	[EXCUSE_UNHEARD_AIRCRAFT] = {"cleared descents onto an aircraft that "
+				     "the port could not know of",
+		0, 0.3},
+	[EXCUSE_UNCLEARED_START] = {"take-offs without a clearance: it ended "
+				    "too late, or no hold was possible",
+		0, 6},
+	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 72},
+	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 42},
+	[EXCUSE_OWN_CLEARANCE] = {"clearances that the own wallet ended: not "
+				  "read yet, or too short",
+		0, 1.2},
+	[EXCUSE_GIVEN_UP] =
+		{"missions given up on the ground, each wait with a cause", 0,
+			170},
 };
 
 /* Memory that the processes share. */
@@ -82,9 +117,6 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->in_field += from->in_field;
 	to->forced_down += from->forced_down;
 	to->missions += from->missions;
-	to->given_up += from->given_up;
-	to->incursions += from->incursions;
-	to->near_misses += from->near_misses;
 	to->wait_ms += from->wait_ms;
 	to->troubles += from->troubles;
 	to->sent += from->sent;
@@ -139,8 +171,10 @@ static double excuse_limit(const struct apron_tally *tally, size_t index)
 
 static void print_excuses(const struct apron_tally *tally)
 {
+	size_t count = tally->missions != 0 ? APRON_EXCUSES : EXCUSE_DESCENT;
+
 	printf("excused: count, in 1,000 flights, limit\n");
-	for (size_t i = 0; i < APRON_EXCUSES; i++)
+	for (size_t i = 0; i < count; i++)
 		printf("%6" PRIu64 " %6.2f %5.1f  %s\n", tally->excused[i],
 			10 * percent(tally->excused[i], tally->flights),
 			excuse_limit(tally, i), excuses[i].text);
@@ -149,11 +183,7 @@ static void print_excuses(const struct apron_tally *tally)
 static void print_tally(const struct apron_tally *tally, bool has_table)
 {
 	if (tally->missions != 0)
-		printf("%" PRIu64 " missions: %" PRIu64 " incursions, %" PRIu64
-		       " near misses; %" PRIu64
-		       " more were given up on the ground\n",
-			tally->missions, tally->incursions, tally->near_misses,
-			tally->given_up);
+		printf("%" PRIu64 " missions\n", tally->missions);
 	printf("%" PRIu64 " flights in %" PRIu64 " seeds: %.0f hours, %" PRIu64
 	       " blocks, %" PRIu64 " troubles\n",
 		tally->flights, tally->seeds,
@@ -225,13 +255,15 @@ static bool is_poor(const struct apron_tally *tally)
 	return false;
 }
 
-/* A small count varies much, so a few outcomes are always allowed. */
+/* A small count varies much, so a few outcomes are always allowed. The tighter
+ * limits of missions get four standard deviations of a Poisson count. */
 static bool is_overexcused(const struct apron_tally *tally, double factor)
 {
 	for (size_t i = 0; i < APRON_EXCUSES; i++) {
-		double max = EXCUSES_FREE + factor * excuse_limit(tally, i) *
-						    (double)tally->flights /
-						    1000;
+		double count = factor * excuse_limit(tally, i) *
+			       (double)tally->flights / 1000;
+		double chance = tally->missions != 0 ? 4 * sqrt(count) : 0;
+		double max = count + fmax(chance, EXCUSES_FREE);
 
 		if ((double)tally->excused[i] <= max)
 			continue;

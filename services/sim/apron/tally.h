@@ -8,11 +8,22 @@
 
 enum {
 	APRON_SEED_FLIGHTS = 100, /* flights of one seed */
-	/* Rules 1 to 10 are those of safety. This index counts pad groups that
+	/* Rules 1 to 11 are those of safety. This index counts pad groups that
 	 * are held for ever. */
 	APRON_RULE_HELD = 0,
-	APRON_RULE_SERVICE = 11, /* rules_service.c */
-	APRON_RULES = 12,
+	APRON_RULE_SERVICE = 12, /* rules_service.c */
+	APRON_RULES = 13,
+};
+
+/* Why a mission was not held before a landing without a clearance. */
+enum mission_cause {
+	CAUSE_LATE, /* the clearance has ended in the last metres */
+	CAUSE_FAILSAFE,
+	CAUSE_PILOT, /* the crew flies, or has given back in the last metres */
+	CAUSE_OVERRIDE,
+	CAUSE_UNLINKED,   /* the wallet is off, starts, or lacks its radio */
+	CAUSE_UNINFORMED, /* the evaluator hides the end of the clearance */
+	MISSION_CAUSES
 };
 
 /* Outcomes that a rule excuses. Each has a limit (tally.c). */
@@ -27,6 +38,16 @@ enum apron_excuse {
 	EXCUSE_WITHDRAWAL,
 	EXCUSE_NO_EMERGENCY,
 	EXCUSE_LONG_WAIT,
+	/* Only missions have the rest. The first two have one for each cause.
+	 */
+	EXCUSE_DESCENT,
+	EXCUSE_UNCLEARED = EXCUSE_DESCENT + MISSION_CAUSES,
+	EXCUSE_UNHEARD_AIRCRAFT = EXCUSE_UNCLEARED + MISSION_CAUSES,
+	EXCUSE_UNCLEARED_START,
+	EXCUSE_ANY_INCURSION,
+	EXCUSE_BESIDE_PAD,
+	EXCUSE_OWN_CLEARANCE,
+	EXCUSE_GIVEN_UP,
 	APRON_EXCUSES
 };
 
@@ -39,7 +60,7 @@ struct apron_options {
 			      theirs */
 	struct apron_tally (*run)(
 		const struct apron_options *options, uint64_t seed);
-	/* A bug is planted, so only the ten rules count. */
+	/* A bug is planted, so only the rules of safety count. */
 	bool is_planted;
 	bool rough; /* about three times as many troubles */
 };
@@ -53,9 +74,8 @@ struct apron_tally {
 	 * another pad, by hand on a pad, and in a field. */
 	uint64_t as_planned, diverted, by_hand, in_field;
 	uint64_t wait_ms, wait_ms_max, wait_seed; /* hovering at a port */
-	/* With missions, `by_hand` counts the landings without a clearance. A
-	 * near miss is a descent onto another aircraft. */
-	uint64_t missions, given_up, incursions, near_misses;
+	/* With missions, `by_hand` counts the landings without a clearance. */
+	uint64_t missions;
 	/* The part of `in_field` after an injected failsafe or recall. */
 	uint64_t forced_down;
 	uint64_t troubles, blocks, simulated_ms;

@@ -6,15 +6,30 @@
 
 #include "base/check.h"
 
-enum { SPIN_UP_S = 3, PLANE_SETTLE_S = 3, CIRCLE_M = 70, PLANE_RETURN_M = 15 };
+enum {
+	SPIN_UP_S = 3,
+	PLANE_SETTLE_S = 3,
+	PLANE_RETURN_M = 15,
+	GLITCH_S = 10, /* the estimate ignores a step of the receiver so long */
+	SEA_M = 40,    /* the sea lies this far below the origin */
+};
 
 static const double acceleration_m_s2 = 2.5;
 
+struct spot spot_add(struct spot a, double times, struct spot b)
+{
+	return (struct spot){
+		a.north + times * b.north, a.east + times * b.east};
+}
+
+double spot_length(struct spot spot)
+{
+	return sqrt(spot.north * spot.north + spot.east * spot.east);
+}
+
 double spot_distance(struct spot a, struct spot b)
 {
-	double north = a.north - b.north, east = a.east - b.east;
-
-	return sqrt(north * north + east * east);
+	return spot_length(spot_add(a, -1, b));
 }
 
 struct position spot_position(struct spot spot)
@@ -30,6 +45,40 @@ int craft_battery_percent(const struct craft *craft)
 	return percent > 0 ? percent : 0;
 }
 
+double craft_ground_m(const struct craft *craft, struct spot spot)
+{
+	return SEA_M + craft->slope * spot.north;
+}
+
+/* ---- the estimate ---- */
+
+struct spot craft_estimate(const struct craft *craft)
+{
+	return spot_add(craft->place, 1, craft->error);
+}
+
+/* Return the true place at which the aircraft has this estimate. */
+static struct spot truth_of(const struct craft *craft, struct spot estimate)
+{
+	return spot_add(estimate, -1, craft->error);
+}
+
+/* A drift is followed at once, and so it moves an aircraft in the air. A step
+ * is followed later, in one jump that moves nothing. */
+static void follow_receiver(struct craft *craft)
+{
+	struct spot change = spot_add(craft->gnss_error, -1, craft->error);
+	bool is_step = spot_length(change) > 1;
+
+	if (is_step && ++craft->glitch_s <= GLITCH_S)
+		return;
+	if (!is_step && craft->landed != ON_GROUND &&
+		craft->mode != CRAFT_STICKS)
+		craft->place = spot_add(craft->place, -1, change);
+	craft->error = craft->gnss_error;
+	craft->glitch_s = 0;
+}
+
 /* ---- commands ---- */
 
 void craft_boot(struct craft *craft)
@@ -40,7 +89,7 @@ void craft_boot(struct craft *craft)
 	craft->landed = ON_GROUND;
 	craft->item = 0;
 	craft->uptime_s = craft->flown_s = 0;
-	craft->home = craft->place;
+	craft->home = craft_estimate(craft);
 }
 
 void craft_set_item(struct craft *craft, size_t item)
@@ -65,7 +114,7 @@ void craft_upload(
 void craft_arm(struct craft *craft)
 {
 	craft->is_armed = true;
-	craft->home = craft->place;
+	craft->home = craft_estimate(craft);
 	craft->waited_s = 0;
 }
 
@@ -119,12 +168,14 @@ struct spot craft_destination(const struct craft *craft)
 {
 	if (craft->mode == CRAFT_RETURN || craft->mode == CRAFT_GUIDED)
 		return craft->target;
+	if (craft->mode == CRAFT_STICKS && craft->lands_by_hand)
+		return spot_add(craft->target, 1, craft->error);
 	for (size_t i = craft->item;
 		i < craft->item_count && craft->mode != CRAFT_LAND; i++) {
 		if (craft->items[i].kind == CRAFT_LANDING)
 			return craft->items[i].place;
 	}
-	return craft->place;
+	return craft_estimate(craft);
 }
 
 /* ---- movements ---- */
@@ -132,13 +183,35 @@ struct spot craft_destination(const struct craft *craft)
 static void advance(struct craft *craft, double speed_m_s)
 {
 	craft->speed_m_s = speed_m_s;
-	craft->place.north += craft->heading.north * speed_m_s;
-	craft->place.east += craft->heading.east * speed_m_s;
+	craft->place = spot_add(craft->place, speed_m_s, craft->heading);
+}
+
+/* A copter keeps its speed over the ground, and a wing its airspeed. */
+static double next_speed(const struct craft *craft)
+{
+	double tailwind = craft->wind.north * craft->heading.north +
+			  craft->wind.east * craft->heading.east;
+
+	return fmin(craft->cruise_m_s + (craft->is_plane ? tailwind : 0),
+		craft->speed_m_s + acceleration_m_s2);
+}
+
+static double braking_m_s2(const struct craft *craft)
+{
+	return craft->is_heavy ? acceleration_m_s2 : 2 * acceleration_m_s2;
 }
 
 static void brake(struct craft *craft)
 {
-	advance(craft, fmax(craft->speed_m_s - 2 * acceleration_m_s2, 0));
+	advance(craft, fmax(craft->speed_m_s - braking_m_s2(craft), 0));
+}
+
+double craft_stopping_m(const struct craft *craft)
+{
+	double speed = craft->cruise_m_s;
+
+	return craft->is_plane ? CRAFT_CIRCLE_M + speed
+			       : speed * speed / (2 * braking_m_s2(craft));
 }
 
 static bool climb_to(struct craft *craft, double height_m)
@@ -167,7 +240,7 @@ static bool turn(struct craft *craft, struct spot wanted, double distance_m)
 
 	craft->heading = (struct spot){is.north * cosine - is.east * side,
 		is.north * side + is.east * cosine};
-	if (craft->is_plane && distance_m > 2 * CIRCLE_M)
+	if (craft->is_plane && distance_m > 2 * CRAFT_CIRCLE_M)
 		advance(craft, craft->speed_m_s);
 	else
 		brake(craft);
@@ -178,8 +251,6 @@ static bool turn(struct craft *craft, struct spot wanted, double distance_m)
 static bool fly_to(struct craft *craft, struct spot to, bool stops)
 {
 	double metres = spot_distance(craft->place, to);
-	double speed =
-		fmin(craft->cruise_m_s, craft->speed_m_s + acceleration_m_s2);
 
 	if (metres < 0.1) {
 		craft->speed_m_s = 0;
@@ -191,8 +262,11 @@ static bool fly_to(struct craft *craft, struct spot to, bool stops)
 		    metres))
 		return false;
 
+	/* The last metres are slow. */
+	double speed = next_speed(craft);
 	if (stops)
-		speed = fmin(speed, sqrt(2 * metres));
+		speed = fmin(speed, fmin(sqrt(2 * acceleration_m_s2 * metres),
+					    1.5 + metres / 4));
 	advance(craft, fmin(speed, metres));
 	return !stops && metres <= 2 * speed;
 }
@@ -202,17 +276,16 @@ static void circle(struct craft *craft)
 {
 	double angle = atan2(craft->place.east - craft->target.east,
 			       craft->place.north - craft->target.north) +
-		       craft->cruise_m_s / CIRCLE_M;
-	struct spot to = {craft->target.north + CIRCLE_M * cos(angle),
-		craft->target.east + CIRCLE_M * sin(angle)};
+		       next_speed(craft) / CRAFT_CIRCLE_M;
+	struct spot to = spot_add(craft->target, CRAFT_CIRCLE_M,
+		(struct spot){cos(angle), sin(angle)});
 	double metres = spot_distance(craft->place, to);
 
-	if (spot_distance(craft->place, craft->target) > CIRCLE_M / 2.0)
+	if (spot_distance(craft->place, craft->target) > CRAFT_CIRCLE_M / 2.0)
 		craft->heading =
 			(struct spot){(to.north - craft->place.north) / metres,
 				(to.east - craft->place.east) / metres};
-	advance(craft,
-		fmin(craft->cruise_m_s, craft->speed_m_s + acceleration_m_s2));
+	advance(craft, next_speed(craft));
 }
 
 static void descend(struct craft *craft)
@@ -271,9 +344,9 @@ static bool fly_item(struct craft *craft, const struct craft_item *item)
 		return take_off(craft, item->height_m);
 	case CRAFT_WAYPOINT:
 		(void)climb_to(craft, item->height_m);
-		return fly_to(craft, item->place, false);
+		return fly_to(craft, truth_of(craft, item->place), false);
 	case CRAFT_LANDING:
-		return land_at(craft, item->place);
+		return land_at(craft, truth_of(craft, item->place));
 	case CRAFT_DELAY:
 		return craft->is_plane || ++craft->waited_s >= item->seconds;
 	case CRAFT_LAND_START:
@@ -292,6 +365,17 @@ static void fly_mission(struct craft *craft)
 		disarm(craft);
 }
 
+/* A landing by hand reports IN_AIR until it is down. */
+static void fly_by_hand(struct craft *craft)
+{
+	if (craft->landed == ON_GROUND) {
+		if (++craft->waited_s >= PLANE_SETTLE_S)
+			disarm(craft);
+	} else if (fly_to(craft, craft->target, true) && craft->lands_by_hand) {
+		descend(craft);
+	}
+}
+
 static void fly(struct craft *craft)
 {
 	bool is_wing = craft->is_plane && craft->landed == IN_AIR;
@@ -299,12 +383,14 @@ static void fly(struct craft *craft)
 	if (craft->mode == CRAFT_AUTO || craft->mode == CRAFT_SEQUENCE) {
 		fly_mission(craft);
 	} else if (craft->mode == CRAFT_GUIDED) {
-		if (fly_to(craft, craft->target, true))
+		if (fly_to(craft, truth_of(craft, craft->target), true))
 			craft_set_mode(craft, CRAFT_LAND);
+	} else if (craft->mode == CRAFT_STICKS) {
+		fly_by_hand(craft);
 	} else if (craft->mode == CRAFT_RETURN) {
 		if (is_wing)
 			(void)climb_to(craft, PLANE_RETURN_M);
-		if (land_at(craft, craft->target))
+		if (land_at(craft, truth_of(craft, craft->target)))
 			disarm(craft);
 	} else if (is_wing && !craft->hovers) {
 		circle(craft);
@@ -319,6 +405,7 @@ void craft_step(struct craft *craft)
 {
 	craft->uptime_s++;
 	craft->sink_m_s = 0;
+	follow_receiver(craft);
 	if (!craft->is_armed)
 		return;
 

@@ -1,13 +1,14 @@
 /* sim/island/craft_link.c -- the MAVLink of craft.h. */
 #include "craft.h"
 
+#include <math.h>
 #include <string.h>
 
 enum { SYSTEM = 1, LIST_MISSION = 0, LIST_RALLY = 2, PLANE_GUIDED = 15 };
 
 /* By is_plane and enum craft_mode. */
 static const uint32_t mode_numbers[2][CRAFT_MODES] = {
-	{0, 3, 17, 6, 27, 9, 4}, {5, 10, 12, 21, 21, 20, 19}};
+	{0, 3, 17, 6, 27, 9, 4, 5}, {5, 10, 12, 21, 21, 20, 19, 18}};
 
 static size_t add_heads(struct mavlink_frame *frames, size_t count)
 {
@@ -40,29 +41,52 @@ static struct mavlink_frame heartbeat_of(const struct craft *craft)
 		.mavlink_version = 3});
 }
 
+/* Return how far gusts have pushed a hovering aircraft at this second. In a
+ * wind of 8 m/s, that is up to 0.5 m for a copter, and 3 m for a QuadPlane. */
+static struct spot sway_of(const struct craft *craft, int second)
+{
+	double seconds = (craft->is_plane ? 3 : 0.5) / 8;
+
+	if (craft->mode != CRAFT_HOLD || craft->landed == ON_GROUND ||
+		craft->speed_m_s > 0)
+		return (struct spot){0};
+	return spot_add((struct spot){0},
+		seconds * sin(0.5 * second) * sin(0.13 * second), craft->wind);
+}
+
 static struct mavlink_frame position_of(const struct craft *craft)
 {
-	struct position at = spot_position(craft->place);
-	double cm_s = 100 * craft->speed_m_s;
+	struct spot sway = sway_of(craft, craft->uptime_s);
+	struct position at =
+		spot_position(spot_add(craft_estimate(craft), 1, sway));
+	struct spot m_s = spot_add(
+		spot_add(sway, -1, sway_of(craft, craft->uptime_s - 1)),
+		craft->speed_m_s, craft->heading);
+	double above_sea_m =
+		craft_ground_m(craft, craft->place) + craft->height_m;
 
-	return mavlink_pack_global_position_int(
-		(struct mavlink_global_position_int){
-			.time_boot_ms = 1000 * (uint32_t)craft->uptime_s,
-			.lat = at.latitude,
-			.lon = at.longitude,
-			.alt = (int32_t)(1000 * craft->height_m),
-			.relative_alt = (int32_t)(1000 * craft->height_m),
-			.vx = (int16_t)(cm_s * craft->heading.north),
-			.vy = (int16_t)(cm_s * craft->heading.east),
-			.vz = (int16_t)(100 * craft->sink_m_s)});
+	return mavlink_pack_global_position_int((
+		struct mavlink_global_position_int){
+		.time_boot_ms = 1000 * (uint32_t)craft->uptime_s,
+		.lat = at.latitude,
+		.lon = at.longitude,
+		.alt = (int32_t)(1000 * above_sea_m),
+		.relative_alt =
+			(int32_t)(1000 * (above_sea_m - craft_ground_m(craft,
+								craft->home))),
+		.vx = (int16_t)(100 * m_s.north),
+		.vy = (int16_t)(100 * m_s.east),
+		.vz = (int16_t)(100 * craft->sink_m_s)});
 }
 
 static struct mavlink_frame state_of(const struct craft *craft)
 {
 	enum { ON_ROTORS = 3, ON_WING, WING_M_S = 17 };
+	struct spot airspeed =
+		spot_add(craft->wind, -craft->speed_m_s, craft->heading);
 	bool is_on_wing =
-		craft->is_plane &&
-		(craft->speed_m_s > WING_M_S || craft->mode == CRAFT_MANUAL);
+		craft->is_plane && (spot_length(airspeed) > WING_M_S ||
+					   craft->mode == CRAFT_MANUAL);
 
 	return mavlink_pack_extended_sys_state((
 		struct mavlink_extended_sys_state){
@@ -182,12 +206,14 @@ static size_t answer_item(const struct craft *craft, struct mavlink_frame *out,
 	struct position at = {0};
 	if (item->kind == CRAFT_WAYPOINT || item->kind == CRAFT_LANDING)
 		at = spot_position(is_rally ? craft->rally : item->place);
+	double rise_m = craft_ground_m(craft, item->place) -
+			craft_ground_m(craft, craft->home);
 
 	*out = mavlink_pack_mission_item_int((struct mavlink_mission_item_int){
 		.param1 = (float)item->seconds,
 		.x = at.latitude,
 		.y = at.longitude,
-		.z = (float)item->height_m,
+		.z = (float)(item->height_m + rise_m),
 		.seq = asked.seq,
 		.command = is_rally ? RALLY_POINT
 				    : commands[craft->is_plane][item->kind],

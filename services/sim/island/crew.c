@@ -58,8 +58,7 @@ static size_t write_leg(struct island *island, struct craft_item *out,
 
 	if (spot_distance(from, to) < SIGHT_M)
 		way.north -= 400;
-	out[count++] =
-		(struct craft_item){CRAFT_TAKE_OFF, .height_m = height_m};
+	out[count++] = (struct craft_item){CRAFT_TAKE_OFF, from, height_m};
 	out[count++] = (struct craft_item){CRAFT_WAYPOINT, way, height_m};
 	if (has_sequence)
 		out[count++] = (struct craft_item){CRAFT_LAND_START};
@@ -104,6 +103,33 @@ static void upload(struct island *island, struct island_aircraft *aircraft)
 		!craft->is_plane && apron_chance(apron, 50));
 	craft_upload(craft, items, count);
 	craft_set_mode(craft, CRAFT_AUTO);
+}
+
+/* The current item keeps its number. Half of the new missions keep their pad.
+ */
+void crew_replan(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	struct craft *craft = &aircraft->craft;
+	struct craft_item *landing = &craft->items[craft->item];
+
+	while (landing->kind != CRAFT_LANDING)
+		landing++;
+	if (landing + 1 == craft->items + craft->item_count &&
+		apron_chance(apron, 50))
+		landing->place =
+			island_pad_spot(choose_pad(island, craft->place));
+	craft->items[1].height_m++;
+	craft->has_new_mission = true;
+
+	struct apron_pad *pad = island_pad_near(island, landing->place);
+	story_add(apron, pad, aircraft->twin,
+		"%s gets another mission in the air, to %s",
+		aircraft->twin->name, pad != NULL ? "this pad" : "a field");
+	aircraft->crew.planned = pad;
+	aircraft->crew.uploaded_at = apron->now;
+	if (craft->mode == CRAFT_HOLD)
+		aircraft->crew.gives_back_at = apron_later(apron, 1, 20);
 }
 
 /* ---- on the ground ---- */
@@ -155,13 +181,29 @@ static void step_resting(
 	craft_boot(&aircraft->craft);
 	island_carry(island, aircraft,
 		is_from_field ? island_field_near(aircraft, spot) : spot);
-	begin(island, &aircraft->crew, CREW_PREPARING, 4, 8);
+	if (!is_from_field && !apron->is_quiet && apron_chance(apron, 10))
+		begin(island, &aircraft->crew, CREW_PARKING, 20, 120);
+	else
+		begin(island, &aircraft->crew, CREW_PREPARING, 4, 8);
+}
+
+static void step_parking(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	begin(island, &aircraft->crew,
+		apron_chance(&island->apron, 70) ? CREW_PREPARING
+						 : CREW_LEAVING,
+		0, 0);
 }
 
 static void step_preparing(
 	struct island *island, struct island_aircraft *aircraft)
 {
 	struct island_crew *crew = &aircraft->crew;
+
+	/* An aircraft that has come down beside its pad is put onto it. */
+	if (aircraft->twin->pad != NULL)
+		aircraft->craft.place = island_pad_spot(aircraft->twin->pad);
 
 	crew->has_wish = true;
 	if (!aircraft->craft.is_on) {
@@ -192,7 +234,7 @@ static void give_up(struct island *island, struct island_aircraft *aircraft)
 {
 	story_add(&island->apron, aircraft->twin->pad, aircraft->twin,
 		"the crew of %s gives up", aircraft->twin->name);
-	island->apron.tally.given_up++;
+	island->apron.tally.excused[EXCUSE_GIVEN_UP]++;
 	aircraft->craft.is_armed = false;
 	leave(island, aircraft);
 }
@@ -225,6 +267,8 @@ static void step_waiting(
 		craft_set_mode(&aircraft->craft, CRAFT_AUTO);
 		craft_arm(&aircraft->craft);
 		crew->takes_over_at = crew->resumes_at = crew->books_at = 0;
+		crew->gives_back_at = 0;
+		crew->is_distracted = apron_chance(&island->apron, 20);
 		begin(island, crew, CREW_FLYING, PATIENCE_S, PATIENCE_S);
 	} else if (island->apron.now >= crew->until) {
 		give_up(island, aircraft);
@@ -275,8 +319,7 @@ static void step_unloading(
 	}
 }
 
-/* The port sees an aircraft leave only while that is switched on. Otherwise the
- * staff report the empty pad. */
+/* The staff then report the empty pad, also if the aircraft is switched on. */
 static void step_leaving(
 	struct island *island, struct island_aircraft *aircraft)
 {
@@ -297,16 +340,33 @@ static void step_leaving(
 
 /* ---- the flight ---- */
 
+static void choose_mode(struct island *island, struct island_aircraft *aircraft,
+	enum craft_mode mode)
+{
+	aircraft->crew.switched_at = island->apron.now;
+	aircraft->crew.gives_back_at = 0;
+	aircraft->craft.hovers = aircraft->craft.lands_by_hand = false;
+	craft_set_mode(&aircraft->craft, mode);
+}
+
+void crew_interrupt(struct island *island, struct island_aircraft *aircraft,
+	enum craft_mode mode, time_ms seconds)
+{
+	choose_mode(island, aircraft, mode);
+	aircraft->crew.gives_back_at = island->apron.now + seconds * SECOND_MS;
+}
+
 void crew_steer(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_pad *pad)
 {
 	struct craft *craft = &aircraft->craft;
+	bool is_by_hand = apron_chance(&island->apron, 40);
 
 	story_add(&island->apron, pad, aircraft->twin,
 		"the crew of %s takes over, for %s", aircraft->twin->name,
 		pad != NULL ? "this pad" : "a field");
-	aircraft->crew.has_steered = true;
-	craft_set_mode(craft, CRAFT_GUIDED);
+	choose_mode(island, aircraft, is_by_hand ? CRAFT_STICKS : CRAFT_GUIDED);
+	craft->lands_by_hand = is_by_hand;
 	craft->target = pad != NULL ? island_pad_spot(pad)
 				    : island_field_near(aircraft, craft->place);
 }
@@ -361,13 +421,17 @@ static void step_flying(struct island *island, struct island_aircraft *aircraft)
 
 	if (is_due(island, &crew->takes_over_at) && craft->landed != ON_GROUND)
 		crew_steer(island, aircraft, crew->named_pad);
-	/* A restarted wallet does not end the hold of the one before. */
-	if (is_due(island, &crew->resumes_at) && craft->mode == CRAFT_HOLD) {
+
+	/* The wallet ends only a hold of its own that nobody has touched. */
+	bool is_cleared =
+		is_due(island, &crew->resumes_at) && craft->mode == CRAFT_HOLD;
+	bool gives_back = is_due(island, &crew->gives_back_at) &&
+			  craft->landed == IN_AIR && !craft->is_failsafe;
+	if (is_cleared || gives_back) {
 		story_add(apron, NULL, aircraft->twin,
 			"the crew of %s resumes the mission",
 			aircraft->twin->name);
-		crew->has_steered = true;
-		craft_set_mode(craft, CRAFT_AUTO);
+		choose_mode(island, aircraft, CRAFT_AUTO);
 	}
 }
 
@@ -376,6 +440,7 @@ void crew_step(struct island *island, struct island_aircraft *aircraft)
 	static void (*const steps[])(
 		struct island *, struct island_aircraft *) = {
 		[CREW_RESTING] = step_resting,
+		[CREW_PARKING] = step_parking,
 		[CREW_PREPARING] = step_preparing,
 		[CREW_WAITING] = step_waiting,
 		[CREW_FLYING] = step_flying,
@@ -386,12 +451,12 @@ void crew_step(struct island *island, struct island_aircraft *aircraft)
 	bool is_at_screen =
 		crew->task == CREW_WAITING || crew->task == CREW_FLYING;
 
-	if (crew->has_wish)
-		crew->wished_at = island->apron.now;
 	if (is_due(island, &crew->restarts_at))
 		laptop_start(island, aircraft);
 	if (is_due(island, &crew->asks_at) && is_at_screen)
 		ask_again(&island->apron, aircraft->twin);
 	if (is_at_screen || island->apron.now >= crew->until)
 		steps[crew->task](island, aircraft);
+	if (crew->has_wish)
+		crew->wished_at = island->apron.now;
 }

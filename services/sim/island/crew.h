@@ -10,5 +10,10 @@ void crew_step(struct island *island, struct island_aircraft *aircraft);
 /* Take over, and land on this pad; NULL: in the nearest field. */
 void crew_steer(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_pad *pad);
+/* Choose a mode, and the mission again after so many seconds. */
+void crew_interrupt(struct island *island, struct island_aircraft *aircraft,
+	enum craft_mode mode, time_ms seconds);
+/* Upload a mission in which the present leg has another route or landing. */
+void crew_replan(struct island *island, struct island_aircraft *aircraft);
 
 #endif

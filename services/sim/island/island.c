@@ -6,7 +6,7 @@
 #include "sim/apron/flyer.h"
 #include "sim/apron/story.h"
 
-enum { PAD_M = 3, NEAR_M = 12, PADS_APART_M = 40, FIELD_M = 120 };
+enum { NEAR_M = 12, PADS_APART_M = 40, FIELD_M = 120 };
 
 static const struct spot ports[APRON_PORTS] = {{0, 0}, {600, 0}, {300, 700}};
 
@@ -49,9 +49,21 @@ struct apron_pad *island_pad_at(struct island *island, struct spot spot)
 {
 	struct apron_pad *pad = island_pad_near(island, spot);
 
-	return pad != NULL && spot_distance(spot, island_pad_spot(pad)) < PAD_M
+	return pad != NULL && spot_distance(spot, island_pad_spot(pad)) <
+				       ISLAND_PAD_M
 		       ? pad
 		       : NULL;
+}
+
+struct apron_pad *island_pad_taken(
+	struct island *island, const struct craft *craft, struct spot estimate)
+{
+	struct apron_pad *pad =
+		island_pad_near(island, spot_add(estimate, -1, craft->error));
+
+	return pad != NULL || spot_length(craft->error) == 0
+		       ? pad
+		       : island_pad_near(island, estimate);
 }
 
 struct apron_pad *island_pad_in(struct island *island, const char *text)
@@ -90,6 +102,7 @@ void island_carry(
 	if (twin->pad != NULL) {
 		story_add(apron, twin->pad, twin, "%s is carried off the pad",
 			twin->name);
+		island->needs_report[island_pad_number(twin->pad)] = true;
 		flyer_move(apron, twin, twin->pad, false, false);
 	}
 	if (pad != NULL) {
@@ -97,5 +110,6 @@ void island_carry(
 			twin->name);
 		flyer_move(apron, twin, pad, true, false);
 	}
-	aircraft->craft.place = aircraft->craft.home = to;
+	aircraft->craft.place = to;
+	aircraft->craft.home = craft_estimate(&aircraft->craft);
 }

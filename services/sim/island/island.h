@@ -19,7 +19,8 @@ enum {
 	ISLAND_PADS = APRON_PORTS * ISLAND_PORT_PADS,
 	ISLAND_CALLS_MAX = 48,
 	ISLAND_LOSS_PERCENT = 30, /* frames that a bad radio loses */
-	ISLAND_SHADOW_M = 10,     /* a radio can fail below this height */
+	ISLAND_PAD_M = 3,
+	ISLAND_SHADOW_M = 10, /* a radio can fail below this height */
 };
 
 /* One run of `perch-wallet fly --mavlink --hold --again`. */
@@ -46,9 +47,17 @@ struct island_radio {
 	time_ms received_at; /* the last second without a loss */
 };
 
+/* The present error of an aircraft's GNSS. */
+struct island_gnss {
+	time_ms wrong_until;
+	struct spot drift; /* metres a second */
+	time_ms misled_at; /* its last wrong position near a pad */
+};
+
 struct island_crew {
 	enum crew_task {
 		CREW_RESTING,
+		CREW_PARKING, /* on a pad, without a booking */
 		CREW_PREPARING,
 		CREW_WAITING, /* for the word to arm */
 		CREW_FLYING,
@@ -60,10 +69,26 @@ struct island_crew {
 	time_ms arms_at, takes_over_at, resumes_at, asks_at, books_at,
 		restarts_at;
 	struct apron_pad *named_pad; /* by the text "fly to" */
-	bool has_steered;            /* since the take-off */
+	time_ms gives_back_at; /* the return to the mission, cleared or not */
+	time_ms switched_at;   /* the last choice of a mode */
+	time_ms uploaded_at;   /* the last upload in the air */
+	bool is_distracted;    /* misses "take over" in this flight */
 	time_ms wished_at; /* the last time with a sign that it wants to fly */
 	bool has_wish;
 	struct apron_pad *planned; /* the mission's next landing */
+};
+
+/* For the checks of watch_hold.c. */
+struct island_hold {
+	time_ms since;         /* the wallet's present hold; 0: there is none */
+	int away_s;            /* heartbeats with other modes since then */
+	time_ms overridden_at; /* 0: no override is in force */
+	time_ms unread_until;  /* the wallet may lack the newest mission */
+	time_ms shown_at;      /* the screen has first shown this clearance */
+	int chances; /* seconds in which the wallet should have held it */
+	int resume_chances;       /* the same for the end of a hold */
+	enum mission_cause cause; /* the last reason not to be held */
+	double room_m;            /* its greatest distance to the pad since */
 };
 
 /* For the checks. */
@@ -80,12 +105,18 @@ struct island_watch {
 					*/
 	time_ms aimed_since; /* the wallet has heard of the true one */
 	time_ms linked_ms;   /* this wallet has had a good radio for so long */
-	time_ms warned_at;   /* the screen has said "take over" */
-	int chances;       /* seconds in which the wallet should have held it */
+	struct island_hold hold;
+	time_ms steered_at; /* the last time in a mode of the crew */
+	/* The port has received reports from this pad, or from a descent to it,
+	 * for so many seconds. They have been enough since `placed_at`. */
+	struct apron_pad *placed_pad;
+	int placed_s;
+	time_ms placed_at;
 	time_ms paused_at; /* the last time in a hold, or steered */
 	time_ms level_at;  /* the last time before its descent */
 	const char *wait;  /* its present wait without a reason, or NULL */
 	bool was_diverted;
+	bool was_landing;     /* sinks ever since it reported LANDING */
 	bool was_seen_flying; /* by its wallet, after the climb */
 	time_ms excused_at;   /* the last time with a reason to wait */
 	time_ms rivalled_at;  /* the last time with a reason to take its pad */
@@ -103,6 +134,7 @@ struct island_aircraft {
 	size_t report_count;
 	struct mavlink_frame reports[CRAFT_REPORTS_MAX];
 	struct island_radio radios[RADIO_ENDS];
+	struct island_gnss gnss;
 	struct island_crew crew;
 	struct island_watch watch;
 	struct apron_pad *goal;        /* its true destination; NULL: a field */
@@ -124,8 +156,11 @@ struct island {
 	struct lookout_memory disks[APRON_PORTS][ISLAND_AIRCRAFT];
 	/* The staff will report a pad as empty. */
 	time_ms inspect_at[ISLAND_PADS];
+	/* Only that report can show that the pad's last aircraft has left. */
+	bool needs_report[ISLAND_PADS];
 	time_ms ticked_at, mishap_at, mishap_every;
-	uint32_t mishaps; /* bits of those that this seed has */
+	struct island_aircraft *invited; /* gets the next mishap; NULL: any */
+	uint32_t mishaps;                /* bits of those that this seed has */
 };
 
 static inline struct island *island_of(struct apron *apron)
@@ -152,6 +187,10 @@ struct spot island_field_near(
 struct apron_pad *island_pad_at(struct island *island, struct spot spot);
 /* The same, as far as a port may take an aircraft to be on the pad. */
 struct apron_pad *island_pad_near(struct island *island, struct spot spot);
+/* Return the pad that an aircraft takes up if it is down with this estimate:
+ * the one under it, or else the one that it reports. */
+struct apron_pad *island_pad_taken(
+	struct island *island, const struct craft *craft, struct spot estimate);
 /* Return the pad that a text names as PORT/PAD, or NULL. */
 struct apron_pad *island_pad_in(struct island *island, const char *text);
 /* Return the landing that the final ledger has in the air, or NULL. */

@@ -6,9 +6,11 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "mishap.h"
 #include "screen.h"
 #include "sim/apron/ledger.h"
 #include "sim/apron/story.h"
+#include "watch.h"
 
 enum {
 	TIMEOUT_MS = 10 * SECOND_MS, /* the default of --timeout */
@@ -64,6 +66,7 @@ static bool flush(struct island *island, struct island_aircraft *aircraft)
 	struct flight_tracker *tracker = &aircraft->wallet.tracker;
 	bool is_deaf = aircraft->radios[RADIO_WALLET].is_deaf;
 	struct mavlink_frame answers[OUTBOX_SIZE * CRAFT_ANSWERS_MAX];
+	enum craft_mode mode = aircraft->craft.mode;
 	size_t count = 0;
 
 	for (size_t i = 0; i < tracker->out.frame_count; i++) {
@@ -78,6 +81,10 @@ static bool flush(struct island *island, struct island_aircraft *aircraft)
 				&aircraft->craft, answers + count, frame);
 	}
 	tracker->out.frame_count = tracker->out.note_count = 0;
+	if (aircraft->craft.mode != mode) {
+		watch_command(island, aircraft, mode);
+		mishap_invite(island, aircraft, 25);
+	}
 
 	for (size_t i = 0; i < count; i++) {
 		if (island->apron.now >=

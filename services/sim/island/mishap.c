@@ -5,13 +5,25 @@
  */
 #include "mishap.h"
 
+#include <math.h>
+
+#include "crew.h"
 #include "laptop.h"
 #include "sim/apron/ledger.h"
 #include "sim/apron/story.h"
 
+enum { ERROR_MAX_M = 20, WIND_MAX_M_S = 8 };
+
 static time_ms some_seconds(struct apron *apron)
 {
 	return apron_draw(apron, 2, apron_chance(apron, 75) ? 15 : 90);
+}
+
+static struct spot any_direction(struct apron *apron, double length)
+{
+	double angle = (double)apron_draw(apron, 0, 359) * M_PI / 180;
+
+	return (struct spot){length * cos(angle), length * sin(angle)};
 }
 
 /* Telemetry cannot tell a lower hop from a drifting barometer. */
@@ -127,6 +139,63 @@ void mishap_step_radios(struct island *island, struct island_aircraft *aircraft)
 	}
 }
 
+/* ---- GNSS ---- */
+
+static bool is_gnss_right(const struct island_aircraft *aircraft)
+{
+	return aircraft->gnss.wrong_until == 0 &&
+	       spot_length(aircraft->craft.error) == 0;
+}
+
+static bool jump(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	time_ms metres = apron_draw(apron, 6, ERROR_MAX_M);
+	time_ms seconds = apron_draw(apron, 12, 120);
+
+	if (!is_gnss_right(aircraft))
+		return false;
+	aircraft->craft.gnss_error = any_direction(apron, (double)metres);
+	aircraft->gnss.wrong_until = apron->now + seconds * SECOND_MS;
+	aircraft->gnss.drift = (struct spot){0};
+	story_add(apron, aircraft->twin->pad, aircraft->twin,
+		"the GNSS of %s errs by %d m for %d s", aircraft->twin->name,
+		(int)metres, (int)seconds);
+	return true;
+}
+
+static bool drift(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	time_ms metres = apron_draw(apron, 3, ERROR_MAX_M);
+	time_ms seconds = apron_draw(apron, 60, 240);
+
+	if (!is_gnss_right(aircraft))
+		return false;
+	aircraft->gnss.wrong_until = apron->now + seconds * SECOND_MS;
+	aircraft->gnss.drift =
+		any_direction(apron, (double)metres / (double)seconds);
+	story_add(apron, aircraft->twin->pad, aircraft->twin,
+		"the GNSS of %s will drift by %d m in %d s",
+		aircraft->twin->name, (int)metres, (int)seconds);
+	return true;
+}
+
+void mishap_step_gnss(struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_gnss *gnss = &aircraft->gnss;
+	struct spot *error = &aircraft->craft.gnss_error;
+
+	if (island->apron.now < gnss->wrong_until) {
+		*error = spot_add(*error, 1, gnss->drift);
+	} else if (gnss->wrong_until != 0) {
+		gnss->wrong_until = 0;
+		*error = (struct spot){0};
+		story_add(&island->apron, aircraft->twin->pad, aircraft->twin,
+			"the GNSS of %s is right again", aircraft->twin->name);
+	}
+}
+
 /* ---- aircraft ---- */
 
 static enum craft_mode any_action(struct apron *apron)
@@ -152,16 +221,6 @@ static bool fail(struct island *island, struct island_aircraft *aircraft)
 	return true;
 }
 
-static bool call_back(struct island *island, struct island_aircraft *aircraft)
-{
-	(void)island;
-	if (!is_under_way(&aircraft->craft) || aircraft->craft.landed != IN_AIR)
-		return false;
-	craft_set_mode(&aircraft->craft, CRAFT_RETURN);
-	aircraft->is_forced = true;
-	return true;
-}
-
 static bool drain(struct island *island, struct island_aircraft *aircraft)
 {
 	struct craft *craft = &aircraft->craft;
@@ -172,6 +231,94 @@ static bool drain(struct island *island, struct island_aircraft *aircraft)
 	craft->battery_action = any_action(&island->apron);
 	story_add(&island->apron, NULL, aircraft->twin,
 		"the battery of %s drops to 22 %%", aircraft->twin->name);
+	return true;
+}
+
+/* ---- pilots ---- */
+
+/* A pilot needs the ground station's radio, and leaves a failsafe alone. */
+static bool can_steer(const struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+
+	return is_under_way(craft) && craft->landed != TAKEOFF &&
+	       !craft->is_failsafe && !aircraft->radios[RADIO_WALLET].is_deaf;
+}
+
+/* Some pilots change their minds on the way home. */
+static bool call_back(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+
+	if (!can_steer(aircraft) || aircraft->craft.landed != IN_AIR)
+		return false;
+	crew_interrupt(island, aircraft, CRAFT_RETURN, some_seconds(apron));
+	if (apron_chance(apron, 70))
+		aircraft->crew.gives_back_at = 0;
+	aircraft->is_forced = true;
+	return true;
+}
+
+static bool take_over(struct island *island, struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	struct craft *craft = &aircraft->craft;
+
+	if (!can_steer(aircraft))
+		return false;
+	crew_interrupt(
+		island, aircraft, CRAFT_STICKS, apron_draw(apron, 3, 20));
+	craft->target = spot_add(craft->place, (double)apron_draw(apron, 0, 40),
+		any_direction(apron, 1));
+	return true;
+}
+
+/* A QuadPlane's LOITER would leave a descent on the wing. */
+static bool pause_mission(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+
+	if (!can_steer(aircraft) || craft->mode != CRAFT_AUTO ||
+		(craft->is_plane && craft->landed == LANDING))
+		return false;
+	story_add(&island->apron, NULL, aircraft->twin,
+		"the crew of %s pauses the mission", aircraft->twin->name);
+	crew_interrupt(island, aircraft, CRAFT_HOLD,
+		apron_draw(&island->apron, 2, 40));
+	return true;
+}
+
+/* A mode switch can pass through another mode. */
+static bool override(struct island *island, struct island_aircraft *aircraft)
+{
+	struct craft *craft = &aircraft->craft;
+
+	if (!can_steer(aircraft) || craft->mode != CRAFT_HOLD)
+		return false;
+	if (apron_chance(&island->apron, 50)) {
+		aircraft->crew.gives_back_at = island->apron.now;
+	} else {
+		crew_interrupt(island, aircraft, CRAFT_STICKS, 1);
+		craft->target = craft->place;
+	}
+	return true;
+}
+
+static bool take_landing(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	if (!can_steer(aircraft) || aircraft->watch.green_pad == NULL)
+		return false;
+	crew_steer(island, aircraft, aircraft->watch.green_pad);
+	return true;
+}
+
+static bool replan(struct island *island, struct island_aircraft *aircraft)
+{
+	if (!can_steer(aircraft) || aircraft->craft.landed != IN_AIR)
+		return false;
+	crew_replan(island, aircraft);
 	return true;
 }
 
@@ -212,6 +359,21 @@ static bool disturb_evaluator(
 	return true;
 }
 
+/* The wallet must serve an emergency without knowing its clearance. */
+static bool drain_in_silence(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	time_ms seconds = apron_draw(&island->apron, 30, 70);
+
+	if (aircraft->watch.green_pad != NULL || !drain(island, aircraft))
+		return false;
+	island->evaluator.silent_until =
+		island->apron.now + seconds * SECOND_MS;
+	story_add(&island->apron, NULL, NULL,
+		"the wallets' evaluator is silent for %d s", (int)seconds);
+	return true;
+}
+
 /* Another company books a pad that the aircraft may need, and does not come. */
 static bool book_rival(struct island *island, struct island_aircraft *aircraft)
 {
@@ -243,7 +405,9 @@ static bool book_rival(struct island *island, struct island_aircraft *aircraft)
 
 static bool (*const mishaps[])(struct island *, struct island_aircraft *) = {
 	cut_radio, cut_radio, cut_radio, spoil_radio, shade_radio, shade_radio,
-	fail, fail, call_back, drain, crash, disturb_evaluator, book_rival};
+	jump, jump, drift, fail, fail, drain, call_back, take_over, take_over,
+	pause_mission, override, override, take_landing, replan, replan, crash,
+	disturb_evaluator, drain_in_silence, book_rival};
 enum { MISHAPS = sizeof(mishaps) / sizeof(*mishaps) };
 
 void mishap_start(struct island *island)
@@ -252,8 +416,22 @@ void mishap_start(struct island *island)
 
 	for (size_t i = 0; i < MISHAPS && !apron->is_quiet; i++)
 		island->mishaps |= (uint32_t)apron_chance(apron, 65) << i;
-	island->mishap_every = apron_draw(apron, 30, 120) * SECOND_MS /
+	island->mishap_every = apron_draw(apron, 20, 80) * SECOND_MS /
 			       (apron->options->rough ? 3 : 1);
+
+	struct spot wind = any_direction(
+		apron, (double)apron_draw(apron, 0, WIND_MAX_M_S));
+	for (size_t i = 0; i < island->aircraft_count; i++)
+		island->aircraft[i].craft.wind = wind;
+}
+
+void mishap_invite(struct island *island, struct island_aircraft *aircraft,
+	unsigned percent)
+{
+	if (!apron_chance(&island->apron, percent))
+		return;
+	island->invited = aircraft;
+	island->mishap_at = apron_later(&island->apron, 1, 8);
 }
 
 void mishap_step(struct island *island)
@@ -268,6 +446,9 @@ void mishap_step(struct island *island)
 	time_ms kind = apron_draw(apron, 0, MISHAPS - 1);
 	struct island_aircraft *aircraft = &island->aircraft[apron_draw(
 		apron, 0, (time_ms)island->aircraft_count - 1)];
+	if (island->invited != NULL)
+		aircraft = island->invited;
+	island->invited = NULL;
 	if ((island->mishaps >> kind & 1) != 0 && aircraft->craft.is_on &&
 		mishaps[kind](island, aircraft))
 		apron->tally.troubles++;

@@ -1,5 +1,5 @@
-/* sim/island/mishap.h -- the troubles of radios, aircraft and wallets. Those of
- * the ports are in apron/trouble.c. */
+/* sim/island/mishap.h -- the troubles of radios, aircraft, pilots and wallets.
+ * Those of the ports are in apron/trouble.c. */
 #ifndef PERCH_SIM_ISLAND_MISHAP_H
 #define PERCH_SIM_ISLAND_MISHAP_H
 
@@ -12,5 +12,11 @@ void mishap_step(struct island *island);
 /* Decide what the aircraft's radios lose in this second. */
 void mishap_step_radios(
 	struct island *island, struct island_aircraft *aircraft);
+/* Let the aircraft's GNSS error grow, or end. Call this each second. */
+void mishap_step_gnss(struct island *island, struct island_aircraft *aircraft);
+/* With this chance, let the next mishap come to this aircraft within seconds.
+ */
+void mishap_invite(struct island *island, struct island_aircraft *aircraft,
+	unsigned percent);
 
 #endif

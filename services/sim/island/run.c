@@ -17,7 +17,7 @@
 #include "sim/apron/story.h"
 #include "watch.h"
 
-enum { VEER_M = 2 };
+enum { VEER_M = 2, BESIDE_M = 36 };
 
 /* ---- the ledger ---- */
 
@@ -37,6 +37,18 @@ static void note_flight(struct apron *apron, const struct apron_booking *first)
 	}
 }
 
+static void note_vacated(struct island *island, const struct apron_fact *fact)
+{
+	struct op_vacated op;
+
+	bool is_read = op_vacated_decode(&op, fact->op->body) == ERR_OK;
+	CHECK(is_read);
+	const struct apron_pad *pad =
+		apron_pad_named(&island->apron, op.port, op.pad);
+	if ((time_ms)op.time >= pad->device->changed_at)
+		island->needs_report[island_pad_number(pad)] = false;
+}
+
 static void on_op(struct apron *apron, const struct apron_fact *fact)
 {
 	struct island *island = island_of(apron);
@@ -49,6 +61,9 @@ static void on_op(struct apron *apron, const struct apron_fact *fact)
 	facts_on_op(apron, fact);
 	if (is_granted)
 		watch_op(island, fact);
+	if (is_granted && fact->op->kind == OP_VACATED &&
+		letter->by == BY_STAFF)
+		note_vacated(island, fact);
 	if (letter->by == BY_PILOT && letter->aircraft->index < ISLAND_AIRCRAFT)
 		laptop_on_tx(island, &island->aircraft[letter->aircraft->index],
 			&letter->tx.id);
@@ -84,6 +99,8 @@ static void add_site(struct island *island, const struct apron_pad *pad)
 	struct site *site = &island->sites[island->site_count++];
 
 	*site = (struct site){.position = spot_position(island_pad_spot(pad)),
+		.elevation_m = craft_ground_m(
+			&island->aircraft->craft, island_pad_spot(pad)),
 		.buffers_ms = pad->port->buffers};
 	snprintf(site->port, sizeof(site->port), "%s", pad->port->name);
 	snprintf(site->pad, sizeof(site->pad), "%s", apron_pad_name(pad));
@@ -99,33 +116,54 @@ static void build(struct island *island)
 	apron->on_op = on_op;
 	apron->on_block = on_block;
 	island->ticked_at = apron->now;
-	for (size_t i = 0; i < APRON_PORTS; i++) {
-		for (size_t k = 0; k < apron->ports[i].pad_count; k++)
-			add_site(island, &apron->ports[i].pads[k]);
-	}
 
-	island->aircraft_count = (size_t)apron_draw(apron, 2,
-		earlier_of(ISLAND_AIRCRAFT, (time_ms)island->site_count - 1));
+	time_ms pad_count = 0;
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		pad_count += (time_ms)apron->ports[i].pad_count;
+	island->aircraft_count = (size_t)apron_draw(
+		apron, 2, earlier_of(ISLAND_AIRCRAFT, pad_count - 1));
+
+	double slope = (double)apron_draw(apron, -15, 15) / 1000;
 	for (size_t i = 0; i < island->aircraft_count; i++) {
 		struct island_aircraft *aircraft = &island->aircraft[i];
 		bool is_plane = apron_chance(apron, 40);
 
 		aircraft->twin = &apron->aircraft[i];
 		aircraft->craft = (struct craft){is_plane,
-			is_plane ? 25 : (double)apron_draw(apron, 10, 15),
-			(int)apron_draw(apron, 500, 900), CRAFT_RETURN,
-			.item_count = 1, .landed = ON_GROUND,
+			.battery_action = CRAFT_RETURN, .item_count = 1,
+			.slope = slope, .landed = ON_GROUND,
 			.place = island_field_near(aircraft, (struct spot){0})};
+		aircraft->craft.is_heavy = !is_plane && apron_chance(apron, 50);
+		aircraft->craft.cruise_m_s =
+			is_plane ? 25 : (double)apron_draw(apron, 10, 22);
+		aircraft->craft.endurance_s = (int)apron_draw(apron, 500, 900);
 		aircraft->crew.until = apron_later(apron, 10, 40);
 		if (apron_chance(apron, 50))
 			aircraft->wallet.divert_ms =
 				apron_draw(apron, 15, 60) * SECOND_MS;
 		laptop_kill(aircraft);
 	}
+
+	for (size_t i = 0; i < APRON_PORTS; i++) {
+		for (size_t k = 0; k < apron->ports[i].pad_count; k++)
+			add_site(island, &apron->ports[i].pads[k]);
+	}
 	mishap_start(island);
 }
 
 /* ---- aircraft ---- */
+
+/* An aircraft that descends to a pad takes it up, wherever its GNSS leads it.
+ */
+static struct apron_pad *pad_below(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+
+	if (aircraft->descent_pad != NULL && craft->landed != IN_AIR)
+		return aircraft->descent_pad;
+	return island_pad_taken(island, craft, craft_estimate(craft));
+}
 
 static void lift_off(struct island *island, struct island_aircraft *aircraft)
 {
@@ -144,8 +182,24 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	const struct apron_booking *landing = island_landing(island, aircraft);
 	twin->record.has_emergency &=
 		landing != NULL && (landing->flags & RECORD_EMERGENCY) != 0;
-	aircraft->crew.has_steered = aircraft->is_forced = false;
+	aircraft->is_forced = false;
 	aircraft->crew.planned = aircraft->goal;
+}
+
+/* No port can tell a landing beside a pad from one on it with a GNSS error. */
+static void note_landing_beside(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	struct spot estimate = craft_estimate(&aircraft->craft);
+
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		const struct apron_pad *pad = island_pad(island, i);
+
+		if (pad->index < pad->port->pad_count &&
+			spot_distance(estimate, island_pad_spot(pad)) <
+				BESIDE_M)
+			island->needs_report[i] = true;
+	}
 }
 
 static void touch_down(struct island *island, struct island_aircraft *aircraft)
@@ -153,7 +207,7 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 	struct apron *apron = &island->apron;
 	struct apron_tally *tally = &apron->tally;
 	struct apron_aircraft *twin = aircraft->twin;
-	struct apron_pad *pad = island_pad_at(island, aircraft->craft.place);
+	struct apron_pad *pad = pad_below(island, aircraft);
 	bool is_planned = pad == aircraft->crew.planned;
 	uint64_t *how = is_planned ? &tally->as_planned : &tally->in_field;
 
@@ -172,6 +226,7 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 	/* An aircraft that is down uses no other order to land. */
 	for (size_t i = 0; i < ISLAND_PADS; i++)
 		island_pad(island, i)->owed_until[twin->index] = 0;
+	note_landing_beside(island, aircraft);
 	twin->phase = PHASE_IDLE;
 	flyer_count_landing(apron, twin, how);
 }
@@ -180,7 +235,7 @@ static void note_mode(struct island *island, struct island_aircraft *aircraft)
 {
 	static const char *const texts[CRAFT_MODES] = {"", "flies its mission",
 		"holds", "returns", "flies its landing sequence",
-		"lands where it is", "is steered"};
+		"lands where it is", "is steered", "is flown by hand"};
 	const struct craft *craft = &aircraft->craft;
 
 	if (craft->mode != aircraft->noted_mode && craft->is_armed)
@@ -199,12 +254,13 @@ static void note_overhead(
 	struct island *island, struct island_aircraft *aircraft)
 {
 	struct craft *craft = &aircraft->craft;
-	struct apron_pad *pad = island_pad_near(island, craft->place);
+	struct apron_pad *pad = pad_below(island, aircraft);
 	time_ms now = island->apron.now;
 
 	if (pad == NULL || craft->landed == ON_GROUND)
 		return;
-	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0)
+	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0 &&
+		spot_length(craft->error) == 0)
 		craft->place = island_pad_spot(pad);
 	if (craft->mode == CRAFT_AUTO &&
 		(craft->landed == TAKEOFF ||
@@ -228,9 +284,10 @@ static void note_descent(
 
 	if (pad != NULL && craft->landed == IN_AIR)
 		pad->owed_until[aircraft->twin->index] = 0;
-	aircraft->descent_pad = craft->landed == LANDING
-					? island_pad_near(island, craft->place)
-					: NULL;
+	aircraft->descent_pad =
+		craft->landed == LANDING ? pad_below(island, aircraft) : NULL;
+	if (pad == NULL && aircraft->descent_pad != NULL)
+		mishap_invite(island, aircraft, 10);
 }
 
 /* A disarmed aircraft cannot use an order that was stopped: its crew would have
@@ -250,26 +307,29 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 {
 	struct craft *craft = &aircraft->craft;
 	bool was_in_air = apron_is_in_air(aircraft->twin);
-	struct apron_pad *pad = aircraft->goal;
+	bool comes_down = was_in_air && craft->height_m < VEER_M &&
+			  (craft->landed == LANDING || craft->sink_m_s > 0);
+	struct apron_pad *pad = comes_down ? pad_below(island, aircraft) : NULL;
 
-	if (craft->landed == LANDING && craft->height_m < VEER_M &&
-		pad != NULL && pad->aircraft != NULL) {
+	if (pad != NULL && pad->aircraft != NULL) {
 		(void)watch_movement(island, aircraft, pad, true);
-		island->apron.tally.near_misses++;
 		crew_steer(island, aircraft, NULL);
+		craft->height_m = VEER_M;
 	}
 
+	mishap_step_gnss(island, aircraft);
 	craft_step(craft);
-	note_descent(island, aircraft);
 	note_disarmed(island, aircraft);
 	note_overhead(island, aircraft);
-	aircraft->goal = island_pad_at(
-		island, craft->landed == ON_GROUND ? craft->place
-						   : craft_destination(craft));
-	note_mode(island, aircraft);
 	if (was_in_air && craft->landed == ON_GROUND)
 		touch_down(island, aircraft);
-	else if (!was_in_air && craft->landed != ON_GROUND)
+	note_descent(island, aircraft);
+	aircraft->goal = craft->landed == ON_GROUND
+				 ? aircraft->twin->pad
+				 : island_pad_taken(island, craft,
+					   craft_destination(craft));
+	note_mode(island, aircraft);
+	if (!was_in_air && craft->landed != ON_GROUND)
 		lift_off(island, aircraft);
 	if (was_in_air && craft->mode == CRAFT_HOLD)
 		aircraft->twin->waited_ms += SECOND_MS;
@@ -278,17 +338,41 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 
 /* ---- pads ---- */
 
+/* True if the aircraft reports another place than the one at which it is, or
+ * than the pad on which it stands. */
+static bool is_misplaced(const struct island_aircraft *aircraft)
+{
+	const struct apron_pad *pad = aircraft->twin->pad;
+	const struct craft *craft = &aircraft->craft;
+
+	return spot_distance(craft_estimate(craft),
+		       pad != NULL ? island_pad_spot(pad) : craft->place) >=
+	       ISLAND_PAD_M;
+}
+
+/* Return the last time at which the ports lacked its true place. */
+static time_ms unclear_at(const struct island_aircraft *aircraft)
+{
+	return latest(aircraft->radios[RADIO_PORTS].flawed_at,
+		aircraft->gnss.misled_at);
+}
+
 /* A port has no sensor. So its pad is blind while it does not hear an aircraft
- * that is there, that it has last heard there, or that the ledger expects. */
+ * that is there, that it has last heard there, or that the ledger expects. A
+ * wrong position near the pad does the same. */
 static void note_silence(
 	struct island *island, struct island_aircraft *aircraft)
 {
 	struct apron *apron = &island->apron;
 	const struct apron_booking *landing = island_landing(island, aircraft);
-	struct apron_pad *here = island_pad_near(island, aircraft->craft.place);
+	struct apron_pad *here = aircraft->twin->pad != NULL
+					 ? aircraft->twin->pad
+					 : pad_below(island, aircraft);
+
+	if (here != NULL && is_misplaced(aircraft))
+		aircraft->gnss.misled_at = apron->now;
 	bool is_received =
-		apron->now >
-		aircraft->radios[RADIO_PORTS].flawed_at + STATION_SETTLE_MS;
+		apron->now > unclear_at(aircraft) + STATION_SETTLE_MS;
 
 	if (landing != NULL)
 		aircraft->twin->flight.landing = landing->id;
@@ -314,26 +398,33 @@ static void note_silence(
 	}
 }
 
-static void notice(const struct island *island, struct apron_pad *pad)
+static void notice(struct island *island, struct apron_pad *pad)
 {
 	time_ms now = island->apron.now;
 
 	if (pad->aircraft == NULL ||
 		(pad->noticed_at >= now - SECOND_MS &&
 			now <= latest(pad->port->awake_at,
-				       island->aircraft[pad->aircraft->index]
-					       .radios[RADIO_PORTS]
-					       .flawed_at)))
+				       unclear_at(
+					       &island->aircraft
+							[pad->aircraft->index]))))
 		pad->noticed_at = now;
+	if (pad->aircraft != NULL)
+		island->needs_report[island_pad_number(pad)] = false;
+	if (island->needs_report[island_pad_number(pad)])
+		pad->device->blind_until = now + STATION_SETTLE_MS;
 }
 
-/* The staff report a pad that has been empty, but unknown to the controller. */
+/* The staff report an empty pad if an aircraft was carried off it, or if the
+ * controller shows it as unknown. */
 static void inspect(struct island *island, struct apron_pad *pad)
 {
 	struct apron *apron = &island->apron;
 	time_ms *at = &island->inspect_at[island_pad_number(pad)];
-	bool is_due = pad->aircraft == NULL &&
-		      station_is_unknown(&pad->port->station, pad->index);
+	bool is_due =
+		pad->aircraft == NULL &&
+		(island->needs_report[island_pad_number(pad)] ||
+			station_is_unknown(&pad->port->station, pad->index));
 
 	for (size_t i = 0; i < island->aircraft_count; i++)
 		is_due &= island->aircraft[i].goal != pad ||
@@ -371,6 +462,7 @@ static void tick(struct island *island)
 		mishap_step_radios(island, aircraft);
 		note_silence(island, aircraft);
 		watch_step(island, aircraft);
+		watch_hold(island, aircraft);
 		watch_wait(island, aircraft);
 		laptop_tick(island, aircraft);
 	}

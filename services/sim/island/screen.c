@@ -18,6 +18,14 @@ static void plan(struct island *island, time_ms *at, time_ms seconds_max)
 		*at = apron_later(&island->apron, 1, seconds_max);
 }
 
+/* The wallet gets the time to end its own hold. */
+static void plan_resume(struct island *island, struct island_aircraft *aircraft)
+{
+	if (aircraft->craft.mode == CRAFT_HOLD &&
+		aircraft->crew.resumes_at == 0)
+		aircraft->crew.resumes_at = apron_later(&island->apron, 10, 15);
+}
+
 static void read_verdict(struct island *island,
 	struct island_aircraft *aircraft, const char *text)
 {
@@ -32,12 +40,12 @@ static void read_verdict(struct island *island,
 			watch_course(island, aircraft);
 		if (!is_to_land)
 			plan(island, &crew->arms_at, 6);
-		if (aircraft->craft.mode == CRAFT_HOLD && crew->resumes_at == 0)
-			crew->resumes_at = apron_later(&island->apron, 10, 15);
+		plan_resume(island, aircraft);
 		crew->takes_over_at = 0;
 	} else if (has(text, "no clearance is needed")) {
 		aircraft->watch.green_pad = NULL;
 		plan(island, &crew->arms_at, 6);
+		plan_resume(island, aircraft);
 	} else if (has(text, "NOT cleared") || has(text, "not cleared") ||
 		   has(text, "EMERGENCY") || has(text, "wait") ||
 		   has(text, "will ask") || has(text, "landed") ||
@@ -55,8 +63,9 @@ static void read_course(struct island *island, struct island_aircraft *aircraft,
 	struct island_crew *crew = &aircraft->crew;
 	unsigned percent = 0;
 
-	if (has(text, "take over") || has(text, ": divert") ||
-		has(text, "by hand until"))
+	if (has(text, "take over") || has(text, ": divert"))
+		percent = crew->is_distracted ? 0 : 100;
+	else if (has(text, "by hand until"))
 		percent = 100;
 	else if (has(text, "DIVERT: fly to"))
 		percent = 80;
@@ -81,9 +90,6 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 	story_add(&island->apron, NULL, aircraft->twin, "%s reads \"%s\"",
 		aircraft->twin->name, text);
 	read_verdict(island, aircraft, text);
-
-	if (has(text, "take over"))
-		aircraft->watch.warned_at = island->apron.now;
 	read_course(island, aircraft, text);
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(

@@ -7,13 +7,10 @@
 #include "sim/apron/story.h"
 
 enum {
-	NEWS_MS = 3 * SECOND_MS,    /* from a block to the screen */
+	NEWS_MS = WATCH_NEWS_MS,
 	STALE_MS = 15 * SECOND_MS,  /* the same, if the evaluator has trouble */
 	REPEAT_MS = 25 * SECOND_MS, /* a lost warning comes again */
-	BOOT_MS = 10 * SECOND_MS,   /* a wallet reads mission and parameters */
-	CHANCES_MAX = 6,
-	HOLD_M = 30,     /* a hold begins at least this far from the pad */
-	TOO_LOW_M = 6,   /* no descent is stopped below this */
+	PLACED_S = 4,    /* a port needs these reports to place an aircraft */
 	APPROACH_M = 30, /* an aircraft this near may be using the pad */
 	REASON_MS = 45 * SECOND_MS,
 };
@@ -87,7 +84,9 @@ void watch_course(struct island *island, struct island_aircraft *aircraft)
 
 	/* Nobody can know where the crew steers. */
 	time_ms aimed_at = aircraft->watch.aimed_at[island_pad_number(pad)];
-	if (!aircraft->crew.has_steered && apron->now > aimed_at + STALE_MS &&
+	if (apron->now > latest(aimed_at, aircraft->watch.steered_at) +
+				 STALE_MS &&
+		apron->now > aircraft->watch.hold.unread_until &&
 		aircraft->goal != pad &&
 		spot_distance(aircraft->craft.place, island_pad_spot(pad)) >
 			near_m)
@@ -97,110 +96,145 @@ void watch_course(struct island *island, struct island_aircraft *aircraft)
 			aircraft->twin->name);
 }
 
-/* ---- rules 2 and 4: holds ---- */
+/* ---- rules 2 and 4: movements ---- */
 
-/* True if the wallet has all that it needs to stop the mission now. */
-static bool can_hold(
-	const struct island *island, const struct island_aircraft *aircraft)
+/* True if nothing has kept the wallet from holding a take-off since then. */
+static bool was_protected(const struct island_aircraft *aircraft, time_ms since)
 {
-	const struct craft *craft = &aircraft->craft;
-
 	return aircraft->wallet.pilot != NULL &&
-	       aircraft->watch.linked_ms > BOOT_MS &&
-	       aircraft->radios[RADIO_WALLET].received_at ==
-		       island->apron.now &&
-	       craft->mode == CRAFT_AUTO && craft->is_armed &&
-	       !aircraft->crew.has_steered &&
-	       craft_battery_percent(craft) > CRAFT_LOW_PERCENT;
-}
-
-/* A clearance also covers the rest of a descent that it has begun, and one
- * whose end the evaluator hides. */
-static bool must_hold(
-	const struct island *island, const struct island_aircraft *aircraft)
-{
-	const struct craft *craft = &aircraft->craft;
-	const struct island_watch *watch = &aircraft->watch;
-	const struct apron_pad *pad = aircraft->goal;
-	time_ms now = island->apron.now;
-
-	if (pad == NULL || craft->items[craft->item].kind != CRAFT_LANDING ||
-		craft->height_m < TOO_LOW_M ||
-		spot_distance(craft->place, island_pad_spot(pad)) >
-			HOLD_M + 4 * craft->cruise_m_s)
-		return false;
-
-	time_ms cleared_at = watch->cleared_at[island_pad_number(pad)][true];
-	if (craft->landed == LANDING &&
-		cleared_at > watch->level_at - NEWS_MS &&
-		watch->cleared_until <= cleared_at + NEWS_MS)
-		return false;
-	return now > cleared_at + NEWS_MS &&
-	       now > earlier_of(watch->cleared_until + MINUTE_MS,
-			     watch_informed_since(island) + NEWS_MS);
-}
-
-static void check_hold(struct island *island, struct island_aircraft *aircraft)
-{
-	struct island_watch *watch = &aircraft->watch;
-
-	if (!must_hold(island, aircraft) || aircraft->craft.mode != CRAFT_AUTO)
-		watch->chances = 0;
-	else if (can_hold(island, aircraft) && ++watch->chances > CHANCES_MAX &&
-		 island->apron.now > watch->warned_at + REPEAT_MS)
-		story_fail(&island->apron, 2, aircraft->goal, aircraft->twin,
-			"%s comes to land without a clearance%s, and is not "
-			"held",
-			aircraft->twin->name,
-			aircraft->goal->aircraft ? " on another aircraft" : "");
-}
-
-/* True if nothing has kept the wallet from protecting the aircraft since then.
- */
-static bool was_protected(const struct island *island,
-	const struct island_aircraft *aircraft, time_ms since)
-{
-	return can_hold(island, aircraft) &&
+	       aircraft->craft.mode == CRAFT_AUTO &&
+	       aircraft->crew.switched_at < since &&
 	       latest(aircraft->wallet.began_at,
 		       aircraft->radios[RADIO_WALLET].flawed_at) +
-			       BOOT_MS <
+			       WATCH_BOOT_MS <
 		       since;
+}
+
+static void check_take_off(struct island *island,
+	const struct island_aircraft *aircraft, const struct apron_pad *pad)
+{
+	struct apron *apron = &island->apron;
+	time_ms cleared_at =
+		aircraft->watch.cleared_at[island_pad_number(pad)][false];
+	/* From then on, the take-off could not be stopped any more. */
+	time_ms bound_at = apron->now - 10 * SECOND_MS;
+
+	if (is_cleared(island, aircraft, pad, false))
+		return;
+	apron->tally.excused[EXCUSE_UNCLEARED_START]++;
+	if (latest(cleared_at, watch_informed_since(island)) < bound_at &&
+		was_protected(aircraft, bound_at))
+		story_fail(apron, 4, pad, aircraft->twin,
+			"%s takes off as planned, without a clearance",
+			aircraft->twin->name);
+}
+
+/* watch_hold.c has failed the seed if a landing lacks a cause. A clearance is
+ * none if the port has heard the other aircraft on the pad. */
+static void check_landing(struct island *island,
+	const struct island_aircraft *aircraft, const struct apron_pad *pad)
+{
+	struct apron *apron = &island->apron;
+	uint64_t *excused = apron->tally.excused;
+	enum mission_cause cause = aircraft->watch.hold.cause;
+	bool has_clearance = is_cleared(island, aircraft, pad, true);
+
+	if (pad->aircraft == NULL)
+		excused[EXCUSE_BESIDE_PAD] +=
+			spot_distance(aircraft->craft.place,
+				island_pad_spot(pad)) >= ISLAND_PAD_M;
+	if (!has_clearance && (pad->aircraft != NULL || pad->stopped_at != 0))
+		excused[EXCUSE_DESCENT + cause]++;
+	else if (!has_clearance)
+		excused[EXCUSE_UNCLEARED + cause]++;
+	if (!has_clearance || pad->aircraft == NULL)
+		return;
+
+	time_ms placed_at =
+		island->aircraft[pad->aircraft->index].watch.placed_at;
+	excused[EXCUSE_UNHEARD_AIRCRAFT]++;
+	if (placed_at != 0 &&
+		apron->now > latest(latest(placed_at, pad->device->changed_at),
+				     rules_healthy_since(apron, pad->port)) +
+				     STALE_MS)
+		story_fail(apron, 2, pad, aircraft->twin,
+			"%s comes down on %s, with a clearance",
+			aircraft->twin->name, pad->aircraft->name);
 }
 
 bool watch_movement(struct island *island, struct island_aircraft *aircraft,
 	struct apron_pad *pad, bool is_arrival)
 {
-	struct apron *apron = &island->apron;
-	struct apron_aircraft *twin = aircraft->twin;
 	struct island_watch *watch = &aircraft->watch;
-	time_ms cleared_at =
-		watch->cleared_at[island_pad_number(pad)][is_arrival];
 	const struct apron_basis *basis = basis_of(aircraft, pad, is_arrival);
 	bool has_clearance = is_cleared(island, aircraft, pad, is_arrival);
-	/* From then on, the movement could not be stopped any more. */
-	time_ms bound_at = is_arrival ? watch->level_at - 30 * SECOND_MS
-				      : apron->now - 10 * SECOND_MS;
 
 	watch->green_pad = NULL;
 	watch->movements[island_pad_number(pad)][is_arrival] =
-		(struct island_movement){apron->now,
+		(struct island_movement){island->apron.now,
 			has_clearance ? basis->cleared_until : 0,
 			pad->device->order.until > basis->cleared_at};
-	if (latest(cleared_at, watch_informed_since(island)) < bound_at &&
-		!has_clearance && was_protected(island, aircraft, bound_at))
-		story_fail(apron, is_arrival ? 2 : 4, pad, twin,
-			"%s %s as planned, without a clearance", twin->name,
-			is_arrival ? "lands" : "takes off");
-
-	/* The port must have heard the other aircraft there. */
-	if (is_arrival && has_clearance && pad->aircraft != NULL &&
-		apron->now > latest(pad->noticed_at,
-				     rules_healthy_since(apron, pad->port)) +
-				     STALE_MS)
-		story_fail(apron, 2, pad, twin,
-			"%s comes down on %s, with a clearance", twin->name,
-			pad->aircraft->name);
+	(is_arrival ? check_landing : check_take_off)(island, aircraft, pad);
 	return has_clearance;
+}
+
+/* ---- rule 11: an aircraft leaves a pad by a flight, or by the staff's word */
+
+/* Count the seconds in which a running port has received the aircraft from its
+ * pad, or from the descent to it. A later error of its GNSS changes nothing. */
+static void note_place(struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_watch *watch = &aircraft->watch;
+	struct apron_pad *pad = aircraft->twin->pad != NULL
+					? aircraft->twin->pad
+					: aircraft->descent_pad;
+	time_ms now = island->apron.now;
+
+	if (pad != watch->placed_pad ||
+		(pad != NULL && pad->denied_at >= now - STALE_MS))
+		watch->placed_at = watch->placed_s = 0;
+	watch->placed_pad = pad;
+	if (pad == NULL || watch->placed_at != 0)
+		return;
+
+	if (aircraft->radios[RADIO_PORTS].flawed_at == now ||
+		now < pad->port->awake_at ||
+		spot_distance(craft_estimate(&aircraft->craft),
+			island_pad_spot(pad)) >= ISLAND_PAD_M)
+		watch->placed_s = 0;
+	else if (++watch->placed_s > PLACED_S)
+		watch->placed_at = now;
+}
+
+/* The controller has signed an operation that needs an empty pad. */
+static void check_empty(struct island *island, const struct apron_fact *fact,
+	const struct apron_pad *pad, time_ms at, const char *what)
+{
+	if (pad->aircraft == NULL || pad->aircraft == fact->before.aircraft)
+		return;
+
+	const struct island_aircraft *aircraft =
+		&island->aircraft[pad->aircraft->index];
+	if (aircraft->watch.placed_at != 0 &&
+		at > latest(aircraft->watch.placed_at,
+			     pad->device->changed_at) &&
+		spot_distance(aircraft->craft.place, island_pad_spot(pad)) <
+			2 * ISLAND_PAD_M)
+		story_fail(&island->apron, 11, pad, pad->aircraft,
+			"the port %s, but %s stands on it", what,
+			pad->aircraft->name);
+}
+
+static void check_vacated(struct island *island, const struct apron_fact *fact)
+{
+	struct op_vacated op;
+
+	bool is_read = op_vacated_decode(&op, fact->op->body) == ERR_OK;
+	CHECK(is_read);
+	check_empty(island, fact,
+		apron_pad_named(&island->apron, op.port, op.pad),
+		earlier_of((time_ms)op.time, fact->letter->made_at),
+		"reports the pad as empty");
 }
 
 /* ---- rule 7 ---- */
@@ -268,6 +302,32 @@ static void check_move(struct island *island, struct island_aircraft *aircraft,
 			aircraft->twin->name);
 }
 
+/* A move or an emergency ends the clearance that the aircraft is using. The
+ * wallet may do that only to one that came too late for it to read, or that
+ * ends too soon. */
+static void check_own_clearance(struct island *island,
+	const struct island_aircraft *aircraft, const struct apron_fact *fact)
+{
+	struct apron *apron = &island->apron;
+	const struct apron_booking *before = &fact->before;
+	time_ms made_at = fact->letter->made_at;
+
+	if (before->state != RESERVATION_CLEARED ||
+		before->movement != MOVEMENT_ARRIVAL ||
+		before->pad != aircraft->goal ||
+		ledger_read(apron, &before->id).pad != before->pad)
+		return;
+	if (before->until < made_at + MINUTE_MS ||
+		basis_of(aircraft, before->pad, true)->cleared_at +
+				STALE_MS / 2 >
+			made_at)
+		apron->tally.excused[EXCUSE_OWN_CLEARANCE]++;
+	else
+		story_fail(apron, 7, before->pad, aircraft->twin,
+			"the wallet of %s ends the clearance for its own pad",
+			aircraft->twin->name);
+}
+
 static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_fact *fact)
 {
@@ -275,8 +335,10 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_letter *letter = fact->letter;
 	uint64_t kind = fact->op->kind;
 
-	if (kind == OP_GO_AROUND || kind == OP_DECLARE_EMERGENCY)
+	if (kind == OP_GO_AROUND || kind == OP_DECLARE_EMERGENCY) {
 		check_move(island, aircraft, fact);
+		check_own_clearance(island, aircraft, fact);
+	}
 	if (kind == OP_END_FLIGHT && letter->is_in_air &&
 		(fact->before.flags & RECORD_UNIDENTIFIED) == 0)
 		story_fail(apron, 7, fact->before.pad, aircraft->twin,
@@ -327,7 +389,7 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 		apron->stalled_until >= moved->at &&
 		(pad->stopped_at != 0 || pad->released_at >= moved->at);
 
-	apron->tally.incursions++;
+	apron->tally.excused[EXCUSE_ANY_INCURSION]++;
 	if (moved->until == 0 || was_stopped_unseen ||
 		pad->unlocked_at >= moved->at ||
 		disturbed_at >= moved->at - NEWS_MS ||
@@ -363,6 +425,11 @@ void watch_op(struct island *island, const struct apron_fact *fact)
 
 	if (kind == OP_LANDED || kind == OP_DEPARTED)
 		check_report(island, fact);
+	else if (kind == OP_VACATED)
+		check_vacated(island, fact);
+	else if (kind == OP_CLEAR && fact->before.movement == MOVEMENT_ARRIVAL)
+		check_empty(island, fact, fact->before.pad, letter->made_at,
+			"clears a landing on the pad");
 	else if (kind == OP_REVOKE)
 		check_withdrawal(island,
 			&island->aircraft[fact->before.aircraft->index],
@@ -411,6 +478,21 @@ static void note_course(struct island *island, struct island_aircraft *aircraft)
 	}
 }
 
+/* An aircraft that stops in its descent has broken off the approach. One whose
+ * pilot takes over, and goes on down, has not. */
+static void note_break_off(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_watch *watch = &aircraft->watch;
+	const struct craft *craft = &aircraft->craft;
+
+	if (watch->was_landing && craft->landed == IN_AIR &&
+		craft->sink_m_s <= 0)
+		watch->rivalled_at = island->apron.now;
+	watch->was_landing = craft->landed == LANDING ||
+			     (watch->was_landing && craft->sink_m_s > 0);
+}
+
 void watch_step(struct island *island, struct island_aircraft *aircraft)
 {
 	const struct island_radio *radio = &aircraft->radios[RADIO_WALLET];
@@ -420,11 +502,16 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 	note_clearances(island, aircraft);
 	if (aircraft->twin->pad != NULL && aircraft->twin->pad->stopped_at != 0)
 		watch->rivalled_at = now;
-	if (aircraft->craft.mode == CRAFT_HOLD ||
-		aircraft->craft.mode == CRAFT_GUIDED)
+	if (aircraft->craft.mode == CRAFT_GUIDED ||
+		aircraft->craft.mode == CRAFT_STICKS ||
+		(aircraft->craft.mode == CRAFT_LAND &&
+			watch->steered_at >= now - SECOND_MS))
+		watch->steered_at = now;
+	if (aircraft->craft.mode == CRAFT_HOLD || watch->steered_at == now)
 		watch->paused_at = now;
 	if (aircraft->craft.landed == IN_AIR)
 		watch->level_at = now;
+	note_break_off(island, aircraft);
 	if (aircraft->wallet.pilot == NULL)
 		watch->linked_ms = 0;
 	else if (radio->flawed_at != now)
@@ -438,7 +525,8 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 
 	if (watch->received_goal != aircraft->goal)
 		watch->aimed_since = now;
-	if (radio->received_at == now)
+	if (radio->received_at == now && now >= watch->hold.unread_until &&
+		now != aircraft->crew.uploaded_at)
 		watch->received_goal = aircraft->goal;
 	if (aircraft->craft.mode == CRAFT_RETURN &&
 		aircraft->craft.speed_m_s > 0)
@@ -449,5 +537,5 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 	if (watch->green_pad != NULL &&
 		watch->is_green_to_land == apron_is_in_air(aircraft->twin))
 		check_green(island, aircraft, radio->flawed_at + REPEAT_MS);
-	check_hold(island, aircraft);
+	note_place(island, aircraft);
 }

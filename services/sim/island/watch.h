@@ -2,8 +2,8 @@
  *
  * apron/rules.h checks the ports' orders and reports. These checks compare what
  * an aircraft truly does with the final ledger and with its crew's screen. They
- * read no state of a pilot, a tracker or a controller. watch_wait.c has the
- * waits.
+ * read no state of a pilot, a tracker or a controller. watch_hold.c has the
+ * holds, and watch_wait.c the waits.
  */
 #ifndef PERCH_SIM_ISLAND_WATCH_H
 #define PERCH_SIM_ISLAND_WATCH_H
@@ -11,8 +11,15 @@
 #include "island.h"
 #include "sim/apron/facts.h"
 
-/* Call these each second. */
+enum {
+	WATCH_NEWS_MS = 3 * SECOND_MS, /* from a block to the screen */
+	/* A wallet reads mission and parameters. */
+	WATCH_BOOT_MS = 10 * SECOND_MS,
+};
+
+/* Call these each second, in this order. */
 void watch_step(struct island *island, struct island_aircraft *aircraft);
+void watch_hold(struct island *island, struct island_aircraft *aircraft);
 void watch_wait(struct island *island, struct island_aircraft *aircraft);
 /* The screen shows CLEARED. */
 void watch_green(struct island *island, struct island_aircraft *aircraft,
@@ -23,6 +30,9 @@ void watch_course(struct island *island, struct island_aircraft *aircraft);
  * is cleared for that. */
 bool watch_movement(struct island *island, struct island_aircraft *aircraft,
 	struct apron_pad *pad, bool is_arrival);
+/* The wallet has replaced this mode. */
+void watch_command(struct island *island, struct island_aircraft *aircraft,
+	enum craft_mode before);
 /* The ledger has granted an operation. */
 void watch_op(struct island *island, const struct apron_fact *fact);
 /* Return the end of the last trouble of the wallets' evaluator. */

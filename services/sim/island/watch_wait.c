@@ -26,7 +26,8 @@ static bool is_served(
 			aircraft->wallet.mislaid_until));
 
 	return aircraft->wallet.pilot != NULL && aircraft->crew.asks_at == 0 &&
-	       island->apron.now > latest(radio, ledger);
+	       island->apron.now > latest(radio, ledger) &&
+	       island->apron.now > aircraft->gnss.misled_at;
 }
 
 static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
@@ -121,6 +122,7 @@ static const char *why_not_landed(
 	const struct apron *apron = &island->apron;
 
 	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
+		aircraft->crew.gives_back_at != 0 ||
 		(from != NULL &&
 			apron->now < rules_healthy_since(apron, from->port)))
 		return NULL;

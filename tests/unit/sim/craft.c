@@ -1,9 +1,11 @@
 /* tests/unit/sim/craft.c -- the simulator's aircraft report the same modes and
- * landed states as the recorded autopilots, for about as long. */
+ * landed states as the recorded autopilots, for about as long, and the same
+ * jumps of the position. */
 /* test: short links=perch_mavlink sources=../services/sim/island/craft.c */
 /* test: sources=../services/sim/island/craft_link.c */
 #include "unit/unit.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -33,7 +35,29 @@ struct flight_stages {
 		time_ms since, length;
 	} all[STAGES_MAX], now;
 	struct position end;
+	/* The steps of the position that its speed does not explain. */
+	size_t jump_count;
+	struct flight_jump {
+		time_ms at;
+		double metres;
+	} jumps[STAGES_MAX];
+	double fastest_m_s;
 };
+
+static void take_position(struct flight_stages *stages,
+	struct mavlink_global_position_int report, time_ms at)
+{
+	struct position position = {report.lat, report.lon};
+	double metres = position_distance(stages->end, position);
+	double speed_m_s = hypot(report.vx, report.vy) / 100;
+
+	if (position_is_valid(stages->end) && metres > 5 && speed_m_s < 1 &&
+		stages->jump_count < STAGES_MAX)
+		stages->jumps[stages->jump_count++] =
+			(struct flight_jump){at, metres};
+	stages->fastest_m_s = fmax(stages->fastest_m_s, speed_m_s);
+	stages->end = position;
+}
 
 static bool is_same(const struct flight_stage *a, const struct flight_stage *b)
 {
@@ -57,10 +81,8 @@ static bool take(struct flight_stages *stages,
 		is->landed =
 			mavlink_unpack_extended_sys_state(frame).landed_state;
 	} else if (frame->message == MAVLINK_GLOBAL_POSITION_INT) {
-		struct mavlink_global_position_int place =
-			mavlink_unpack_global_position_int(frame);
-
-		stages->end = (struct position){place.lat, place.lon};
+		take_position(
+			stages, mavlink_unpack_global_position_int(frame), at);
 	}
 	if (is_same(&was, is))
 		return true;
@@ -217,4 +239,118 @@ TEST(a_quadplane_skips_its_delay)
 		TAKE_OFF(25), {CRAFT_LANDING});
 	compare(fly(&craft, EVENTS({0})),
 		replay(FLIGHT("arduplane_vtol_stop"), 0));
+}
+
+/* ---- GNSS errors, wind and pilots ---- */
+
+/* Let the receiver err by 15 m for some time, and compare the reports. */
+static void compare_jumps(struct craft *craft, time_ms from_s, time_ms until_s,
+	time_ms seconds, struct flight_stages real)
+{
+	struct flight_stages model = {0};
+	struct mavlink_frame frames[CRAFT_REPORTS_MAX];
+	struct spot place = craft->place;
+
+	for (time_ms second = 0; second < seconds; second++) {
+		craft->gnss_error.north =
+			second >= from_s && second < until_s ? 15 : 0;
+		craft_step(craft);
+
+		size_t count = craft_report(craft, frames);
+		for (size_t i = 0; i < count; i++)
+			(void)take(&model, &frames[i], 1000 * second);
+	}
+
+	assert_true(spot_distance(craft->place, place) == 0);
+	assert_true(model.now.is_armed == real.now.is_armed &&
+		    model.now.landed == real.now.landed &&
+		    !real.now.is_failsafe && !model.now.is_failsafe);
+	assert_true(fabs(model.fastest_m_s - real.fastest_m_s) < 0.5);
+	assert_true(real.jump_count > 0);
+	assert_int_equal(model.jump_count, real.jump_count);
+	for (size_t i = 0; i < real.jump_count; i++) {
+		assert_in_range(
+			llabs(model.jumps[i].at - real.jumps[i].at), 0, 1500);
+		assert_true(
+			fabs(model.jumps[i].metres - real.jumps[i].metres) < 1);
+	}
+}
+
+TEST(the_position_of_a_parked_copter_jumps_away_and_back)
+{
+	struct craft craft = {.endurance_s = 1000, .item_count = 1};
+
+	craft_boot(&craft);
+	compare_jumps(&craft, 8, 75, 95,
+		replay(FLIGHT("arducopter_parked_gnss_jump"), 0));
+}
+
+/* Fly a mission to a pad 900 m north, until the aircraft is this near. */
+static void approach(struct craft *craft, double metres)
+{
+	MISSION(craft, TAKE_OFF(20), {CRAFT_LANDING, {900}});
+	craft->endurance_s = 1000;
+	craft_set_mode(craft, CRAFT_AUTO);
+	craft_arm(craft);
+	while (craft->place.north < 900 - metres)
+		craft_step(craft);
+}
+
+static void step_for(struct craft *craft, int seconds)
+{
+	while (seconds-- > 0)
+		craft_step(craft);
+}
+
+TEST(a_copter_lands_beside_its_pad_after_a_jump_in_its_hold)
+{
+	struct craft craft = {.cruise_m_s = 10, .wind = {0, 8}};
+	struct spot pad = {900};
+
+	approach(&craft, 85);
+	craft_set_mode(&craft, CRAFT_HOLD);
+	step_for(&craft, 5);
+	compare_jumps(&craft, 4, 99, 52,
+		replay(FLIGHT("arducopter_hold_gnss_jump"), 0));
+
+	craft_set_mode(&craft, CRAFT_AUTO);
+	step_for(&craft, 90);
+	assert_int_equal(craft.landed, ON_GROUND);
+	assert_true(spot_distance(craft_estimate(&craft), pad) < 0.5);
+	assert_true(fabs(spot_distance(craft.place, pad) - 15) < 0.5);
+}
+
+/* A QuadPlane was seen to leave its wing 60 m before the pad against a wind of
+ * 8 m/s, 120 m before it in a calm, and 200 m before it with that wind. */
+TEST(the_wind_moves_the_braking_of_a_quadplane)
+{
+	static const double braking_m[] = {60, 120, 200};
+
+	for (int i = 0; i < 3; i++) {
+		struct craft craft = {.is_plane = true,
+			.cruise_m_s = 25,
+			.wind = {8 * (i - 1)}};
+
+		approach(&craft, 300);
+		double speed_m_s = craft.speed_m_s, left_m = 0;
+		assert_true(speed_m_s == 25 + craft.wind.north);
+		while (craft.speed_m_s == speed_m_s) {
+			left_m = 900 - craft.place.north;
+			craft_step(&craft);
+		}
+		assert_true(fabs(left_m - braking_m[i]) < speed_m_s);
+	}
+}
+
+TEST(a_landing_by_hand_never_reports_landing)
+{
+	struct craft craft = {.cruise_m_s = 10};
+
+	approach(&craft, 85);
+	craft_set_mode(&craft, CRAFT_STICKS);
+	craft.target = (struct spot){900};
+	craft.lands_by_hand = true;
+	for (int second = 0; second < 90 && craft.landed == IN_AIR; second++)
+		craft_step(&craft);
+	assert_int_equal(craft.landed, ON_GROUND);
 }

@@ -1,0 +1,303 @@
+/* sim/island/watch_hold.c -- rules 2, 7 and 11: the holds before a landing.
+ *
+ * A mission that comes to land without a clearance must be held, unless one of
+ * the causes of enum mission_cause applies in that very second. So a low
+ * battery, a warning on the screen and an earlier takeover excuse nothing.
+ */
+#include "watch.h"
+
+#include <math.h>
+
+#include "sim/apron/story.h"
+
+enum {
+	/* The wallet reads a mission this soon after the autopilot's text. If
+	 * that is lost, only its regular reading finds the change. */
+	READ_MS = 5 * SECOND_MS,
+	REREAD_MS = 35 * SECOND_MS,
+	CHANCES_MAX = 3,
+	RESUME_CHANCES_MAX = 6,
+	SWITCH_S = 4,  /* an override can pass through other modes so long */
+	HOLD_M = 30,   /* a hold keeps this distance from the pad */
+	DELAY_S = 3,   /* from the need of a hold to its command */
+	TOO_LOW_M = 6, /* no descent is stopped below this */
+	/* A shorter rest of a clearance may not last until the touchdown. */
+	SHORT_MS = 90 * SECOND_MS,
+};
+
+static double distance_m(const struct island_aircraft *aircraft)
+{
+	return spot_distance(craft_estimate(&aircraft->craft),
+		island_pad_spot(aircraft->goal));
+}
+
+static time_ms cleared_at(const struct island_aircraft *aircraft)
+{
+	return aircraft->watch
+		.cleared_at[island_pad_number(aircraft->goal)][true];
+}
+
+static bool is_linked(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	time_ms now = island->apron.now;
+
+	return aircraft->watch.linked_ms > WATCH_BOOT_MS &&
+	       aircraft->radios[RADIO_WALLET].received_at == now &&
+	       now >= aircraft->watch.hold.unread_until;
+}
+
+/* ---- uploads, overrides and texts ---- */
+
+static void note_upload(struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_hold *hold = &aircraft->watch.hold;
+	time_ms now = island->apron.now;
+
+	if (now == aircraft->crew.uploaded_at)
+		hold->unread_until = latest(hold->unread_until, now + READ_MS);
+	if (now < hold->unread_until &&
+		aircraft->radios[RADIO_WALLET].flawed_at == now)
+		hold->unread_until = now + REREAD_MS;
+}
+
+/* An override is a switch from the wallet's hold to the mission. It ends with
+ * another mode, another mission, a clearance or a new stop. Only modes count
+ * whose heartbeats have reached the wallet. */
+static void note_override(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_hold *hold = &aircraft->watch.hold;
+	const struct apron_pad *pad = aircraft->goal;
+	enum craft_mode mode = aircraft->craft.mode;
+	time_ms now = island->apron.now;
+	bool is_received = aircraft->radios[RADIO_WALLET].received_at == now;
+
+	if (hold->since != 0 && mode == CRAFT_AUTO) {
+		if (hold->away_s <= SWITCH_S &&
+			aircraft->crew.uploaded_at <= hold->since)
+			hold->overridden_at = now;
+		hold->since = 0;
+	} else if (mode != CRAFT_HOLD) {
+		hold->away_s += is_received;
+	}
+
+	if ((mode != CRAFT_AUTO && is_received) || pad == NULL ||
+		aircraft->craft.landed == ON_GROUND ||
+		aircraft->crew.uploaded_at >= hold->overridden_at ||
+		hold->shown_at > hold->overridden_at + WATCH_NEWS_MS ||
+		(pad->stopped_at > hold->overridden_at + WATCH_NEWS_MS &&
+			now > latest(pad->stopped_at,
+				      watch_informed_since(island)) +
+					2 * WATCH_NEWS_MS))
+		hold->overridden_at = 0;
+}
+
+static void note_screen(struct island *island, struct island_aircraft *aircraft)
+{
+	const struct island_watch *watch = &aircraft->watch;
+	struct island_hold *hold = &aircraft->watch.hold;
+	time_ms now = island->apron.now;
+
+	if (aircraft->goal == NULL || cleared_at(aircraft) != now ||
+		watch->linked_ms <= WATCH_BOOT_MS || now < hold->unread_until ||
+		(aircraft->craft.mode != CRAFT_AUTO && hold->since == 0))
+		hold->shown_at = 0;
+	else if (hold->shown_at == 0 && watch->green_pad == aircraft->goal &&
+		 watch->is_green_to_land)
+		hold->shown_at = now;
+}
+
+/* ---- a hold that is due ---- */
+
+/* A clearance also covers the rest of a descent that it has begun, as long as
+ * the pad stays free. */
+static bool is_covered(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct island_watch *watch = &aircraft->watch;
+	const struct apron_pad *pad = aircraft->goal;
+	time_ms at = cleared_at(aircraft);
+
+	if (island->apron.now <= at + WATCH_NEWS_MS)
+		return true;
+	return aircraft->craft.landed == LANDING &&
+	       at > watch->level_at - WATCH_NEWS_MS &&
+	       watch->cleared_until <= at + WATCH_NEWS_MS &&
+	       pad->aircraft == NULL && pad->stopped_at == 0;
+}
+
+static bool is_end_hidden(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	return island->apron.now <=
+	       earlier_of(aircraft->watch.cleared_until + MINUTE_MS,
+		       watch_informed_since(island) + WATCH_NEWS_MS);
+}
+
+/* Return why the aircraft need not be held now, or MISSION_CAUSES. */
+static enum mission_cause find_cause(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+
+	if (craft->is_failsafe)
+		return CAUSE_FAILSAFE;
+	if (craft->mode != CRAFT_AUTO &&
+		(craft->mode != CRAFT_HOLD || aircraft->watch.hold.since == 0))
+		return CAUSE_PILOT;
+	if (aircraft->watch.hold.overridden_at != 0)
+		return CAUSE_OVERRIDE;
+	if (aircraft->goal == NULL || is_covered(island, aircraft))
+		return CAUSE_LATE;
+	if (!is_linked(island, aircraft))
+		return CAUSE_UNLINKED;
+	return is_end_hidden(island, aircraft) ? CAUSE_UNINFORMED
+					       : MISSION_CAUSES;
+}
+
+static void check_held(struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_hold *hold = &aircraft->watch.hold;
+	const struct island_crew *crew = &aircraft->crew;
+	const struct craft *craft = &aircraft->craft;
+	const struct apron_pad *pad = aircraft->goal;
+
+	if (craft->mode != CRAFT_AUTO || craft->height_m < TOO_LOW_M ||
+		craft->items[craft->item].kind != CRAFT_LANDING ||
+		distance_m(aircraft) > HOLD_M) {
+		hold->chances = 0;
+		return;
+	}
+
+	bool was_touched = latest(crew->switched_at, crew->uploaded_at) >
+			   aircraft->twin->stands_since;
+	if (++hold->chances > CHANCES_MAX)
+		story_fail(&island->apron, was_touched ? 11 : 2, pad,
+			aircraft->twin,
+			"%s comes to land without a clearance%s, and is not "
+			"held",
+			aircraft->twin->name,
+			pad->aircraft != NULL  ? " on another aircraft"
+			: pad->stopped_at != 0 ? " on a stopped pad"
+					       : "");
+}
+
+/* The wallet has had twice the room that this aircraft needs for a hold. Half
+ * of it may be spent on leaving the last pad. */
+static void check_distance(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+	double needed_m =
+		HOLD_M + DELAY_S * craft->cruise_m_s + craft_stopping_m(craft);
+
+	if (aircraft->watch.hold.room_m > 2 * needed_m &&
+		distance_m(aircraft) + spot_length(craft->error) < HOLD_M)
+		story_fail(&island->apron, 2, aircraft->goal, aircraft->twin,
+			"the hold lets %s come within %.0f m of the pad",
+			aircraft->twin->name, distance_m(aircraft));
+}
+
+/* ---- the end of a hold ---- */
+
+static bool is_untouched(const struct island_aircraft *aircraft)
+{
+	const struct island_crew *crew = &aircraft->crew;
+
+	return aircraft->watch.hold.since >=
+	       latest(aircraft->wallet.began_at,
+		       latest(crew->switched_at, crew->uploaded_at));
+}
+
+static bool has_long_clearance(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	return aircraft->watch.hold.shown_at != 0 &&
+	       aircraft->watch.cleared_until > island->apron.now + SHORT_MS;
+}
+
+static void check_resumed(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_hold *hold = &aircraft->watch.hold;
+
+	if (aircraft->craft.mode != CRAFT_HOLD || aircraft->craft.is_failsafe ||
+		!is_untouched(aircraft) ||
+		!has_long_clearance(island, aircraft))
+		hold->resume_chances = 0;
+	else if (is_linked(island, aircraft) &&
+		 ++hold->resume_chances > RESUME_CHANCES_MAX)
+		story_fail(&island->apron, 11, aircraft->goal, aircraft->twin,
+			"%s is cleared, but its hold is not resumed, although "
+			"nobody has touched it",
+			aircraft->twin->name);
+}
+
+/* ---- entry points ---- */
+
+void watch_command(struct island *island, struct island_aircraft *aircraft,
+	enum craft_mode before)
+{
+	struct apron *apron = &island->apron;
+	struct island_hold *hold = &aircraft->watch.hold;
+	const struct craft *craft = &aircraft->craft;
+	const char *name = aircraft->twin->name;
+	bool stops = craft->mode == CRAFT_HOLD;
+	bool is_landing = craft->landed != ON_GROUND && aircraft->goal != NULL;
+
+	if (craft->is_failsafe || before != (stops ? CRAFT_AUTO : CRAFT_HOLD) ||
+		(!stops && hold->since == 0))
+		story_fail(apron, 7, aircraft->goal, aircraft->twin,
+			"the wallet of %s ends a mode that it has not chosen",
+			name);
+	else if (is_landing && stops && has_long_clearance(island, aircraft) &&
+		 apron->now > hold->shown_at + WATCH_NEWS_MS)
+		story_fail(apron, 7, aircraft->goal, aircraft->twin,
+			"%s is held, although it still has its clearance",
+			name);
+	else if (is_landing && !stops &&
+		 find_cause(island, aircraft) == MISSION_CAUSES)
+		story_fail(apron, 2, aircraft->goal, aircraft->twin,
+			"the wallet resumes the mission of %s without a "
+			"clearance%s",
+			name,
+			aircraft->goal->aircraft != NULL
+				? ", towards another aircraft"
+				: "");
+
+	hold->since = stops ? apron->now : 0;
+	hold->away_s = 0;
+}
+
+void watch_hold(struct island *island, struct island_aircraft *aircraft)
+{
+	struct island_hold *hold = &aircraft->watch.hold;
+	const struct craft *craft = &aircraft->craft;
+
+	note_upload(island, aircraft);
+	note_screen(island, aircraft);
+	note_override(island, aircraft);
+	if (craft->landed == ON_GROUND || craft->landed == TAKEOFF) {
+		hold->room_m = 0;
+		return;
+	}
+	check_resumed(island, aircraft);
+
+	enum mission_cause cause = find_cause(island, aircraft);
+	if (cause == MISSION_CAUSES) {
+		hold->room_m = fmax(hold->room_m, distance_m(aircraft));
+		check_held(island, aircraft);
+		if (craft->mode == CRAFT_HOLD)
+			check_distance(island, aircraft);
+		return;
+	}
+
+	/* Below the last height for a hold, only a new mode changes the cause.
+	 */
+	if (craft->height_m >= TOO_LOW_M || craft->mode != CRAFT_AUTO)
+		hold->cause = cause;
+	hold->room_m = 0;
+	if (cause != CAUSE_UNLINKED)
+		hold->chances = 0;
+}
