@@ -563,8 +563,33 @@ TEST(the_staff_free_a_pad_that_the_position_has_left_before)
 	assert_pads("empty", "empty");
 }
 
+TEST(a_clock_that_was_set_back_delays_no_report)
+{
+	stand_on_a();
+	fleet.now += 3600 * SECOND;
+	settle();
+	be(one, ON_GROUND, ERROR);
+	fleet.now -= 3600 * SECOND;
+	settle();
+	fleet_vacated(&fleet, A, fleet.now);
+	assert_pads("empty", "empty");
+}
+
+/* The pads are too near for a flight to show by its distance. */
+TEST(a_hop_in_a_gap_may_end_on_either_pad)
+{
+	stand_on_a();
+	switch_off(one);
+	book((struct perch_reservation){.pad = "B", .flags = PERCH_AIRBORNE});
+	be(one, ON_GROUND, APART);
+	assert_pads(off, "JA01");
+	be(one, ON_GROUND, APART - ERROR);
+	assert_pads(off, off);
+}
+
 TEST(an_aircraft_that_is_switched_on_beside_a_pad_blocks_nothing)
 {
+	one->home = A;
 	start(APART);
 	be(one, ON_GROUND, ERROR);
 	book((struct perch_reservation){.pad = "A", .asked = 1});
@@ -605,6 +630,22 @@ TEST(a_touchdown_beside_an_expected_pad_may_be_on_it)
 		assert_pads(is < UNEXPECTED ? off : "empty", "empty");
 		vacate(A);
 		assert_pads("empty", "empty");
+	}
+}
+
+/* No booking is left, as after the operator has ended the flight. */
+TEST(an_aircraft_that_was_lost_above_a_pad_may_be_on_it)
+{
+	for (int restarts = 0; restarts < 2; restarts++) {
+		one->home = restarts ? GUEST : A;
+		start(APART);
+		be(one, IN_AIR, 0);
+		switch_off(one);
+		if (restarts)
+			start(APART);
+		be(one, ON_GROUND, NO_FIX);
+		be(one, ON_GROUND, ERROR);
+		assert_pads(off, "empty");
 	}
 }
 
@@ -661,7 +702,7 @@ TEST(a_new_computer_has_the_ledgers_stay)
 }
 
 /* An aircraft that people have put on its pad has no stay. */
-TEST(a_new_computer_doubts_a_pad_that_the_ledger_has_as_unusable)
+TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
 {
 	*one = (struct craft){"JA01", GUEST, ERROR, true, .landed = ON_GROUND};
 	unusable = 1u << A | 1u << B;
@@ -692,7 +733,7 @@ TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
 		NEW_DISK,
 		UNCLEARED,
 		LATE,
-		HEARD,
+		NO_GAP,
 		NEAR,
 		TOO_FAR,
 		CASES
@@ -718,7 +759,7 @@ TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
 		list[1].until = fleet.now + (is == LATE ? SECOND : 60 * SECOND);
 		fleet_timetable(&fleet, &setup, list, is == UNCLEARED ? 1 : 2);
 		settle();
-		if (is != HEARD)
+		if (is != NO_GAP)
 			switch_off(one);
 		if (is == RESTARTED)
 			start(APART);

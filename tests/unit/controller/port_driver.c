@@ -124,6 +124,23 @@ TEST(the_driver_gets_each_change_of_a_position)
 	controller_close(&controller);
 }
 
+TEST(the_driver_gets_what_a_predecessor_has_left)
+{
+	for (unsigned is_second = 0; is_second <= 1; is_second++) {
+		set_up();
+		world.config.is_standby = true;
+		world.config.is_second = is_second;
+		world.record.pads[0].unusable[0] = is_second ? 'x' : '\0';
+		start_controller();
+
+		const struct fleet *fleet =
+			&((struct mav *)controller.device)->lookout.fleet;
+		assert_int_equal(fleet->was_replaced, is_second);
+		assert_int_equal(fleet->unusable, is_second);
+		controller_close(&controller);
+	}
+}
+
 TEST(no_timetable_comes_while_the_view_is_not_current)
 {
 	for (int has_nodes = 0; has_nodes <= 1; has_nodes++) {

@@ -53,6 +53,7 @@ static struct port_world {
 	bool is_cut_off, is_evaluator_silent, are_pads_silent;
 	const char *aircraft;    /* on each pad; NULL: they are empty */
 	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
+	bool is_position_off;    /* another cause */
 	bool do_pads_refuse;
 	double wind; /* that the pads measure; 0: they have no sensor */
 	unsigned weather_fields;     /* that the port's rules read */
@@ -187,6 +188,7 @@ static inline struct pad_state measure(void)
 {
 	struct pad_state state = {.is = PAD_EMPTY,
 		.is_silent = world.is_aircraft_silent,
+		.is_position_off = world.is_position_off,
 		.measured = port_time(&port, clocks())};
 
 	state.refusal[0] = world.do_pads_refuse ? 'x' : '\0';

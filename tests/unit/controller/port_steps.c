@@ -272,6 +272,18 @@ TEST(the_staff_are_asked_once_about_a_silent_aircraft_on_a_free_pad)
 	}
 }
 
+TEST(the_staff_are_asked_once_about_a_position_that_is_off_its_stay)
+{
+	world.config.takes_vacated = world.are_pads_silent = true;
+	world.is_position_off = true;
+	book(0)->state = PERCH_OCCUPIED;
+	start_with_feed();
+	assert_int_equal(world.note_counts[NOTE_POSITION_OFF], 0);
+	pass_time(3 * CORE_UNKNOWN_MS);
+	assert_int_equal(world.note_counts[NOTE_POSITION_OFF], 1);
+	assert_int_equal(world.note_counts[NOTE_SILENT_AIRCRAFT], 0);
+}
+
 /* ---- transactions ---- */
 
 /* Let the core send `vacated` for a blocked pad. Return a receipt for it. */

@@ -250,21 +250,28 @@ static unsigned doubtful_pads(
 {
 	unsigned expected =
 		vehicle->booked | set_of(landing_pad(fleet, vehicle));
-	unsigned set = expected & vehicle->claims;
+	bool is_from_air =
+		vehicle->place == PLACE_AIR || vehicle->flying_at != 0;
+	unsigned set = is_from_air ? expected | vehicle->descended
+				   : expected & vehicle->claims;
 
 	if (vehicle->has_stopped || has(expected, vehicle->near))
 		return 0;
-	if (vehicle->place == PLACE_AIR)
-		set = expected | vehicle->descended |
-		      (vehicle->near < 0 ? vehicle->claims : 0);
 
 	/* A position between two pads may be nearer to the wrong one. */
 	set |= vehicle->close & ~pads_beside(fleet, vehicle->near);
 
-	/* A predecessor may have given a pad up because of this aircraft. */
-	if (vehicle->place == PLACE_UNKNOWN && vehicle->near < 0 &&
-		fleet->now - fleet->opened_at < FLEET_AWAY_MS)
-		set |= fleet->unusable & ~vehicle->vacated;
+	/* The first position after a silence or a restart may be the wrong one.
+	 * An aircraft claims its home pad without having been there. */
+	if (vehicle->near < 0 && is_from_air)
+		set |= vehicle->claims;
+	if (vehicle->near < 0 && vehicle->place == PLACE_UNKNOWN) {
+		set |= vehicle->claims & ~set_of(vehicle->home);
+
+		/* A predecessor may have given a pad up for this aircraft. */
+		if (fleet->now - fleet->opened_at < FLEET_AWAY_MS)
+			set |= fleet->unusable & ~vehicle->vacated;
+	}
 	return set & pads_within_error(fleet, vehicle);
 }
 
@@ -767,9 +774,11 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	vehicle->close = close;
 	vehicle->claims |= close;
 
+	/* A clock that was set back must not delay the staff's report. */
 	vehicle->off = ~fitting_pads(fleet, vehicle);
 	for (size_t i = 0; i < fleet->pad_count; i++) {
-		if (!has(vehicle->off, (int)i))
+		if (!has(vehicle->off, (int)i) ||
+			vehicle->shown_at[i] > fleet->now)
 			vehicle->shown_at[i] = fleet->now;
 	}
 	if (vehicle->reported == ON_GROUND)

@@ -111,16 +111,16 @@ struct vehicle {
 	unsigned close; /* within the radius of `position` */
 	unsigned off;   /* `position` does not fit them */
 	unsigned claims;
-	unsigned stood;     /* claims that only a flight or the staff end */
-	unsigned descended; /* its present descent was seen above them */
-	unsigned left_off;  /* it lifted off there while its position was off */
-	unsigned moving;    /* its present movement above them has lasted */
-	unsigned vacated;   /* staff have ended its claim */
-	unsigned booked;    /* the ledger has it on its way there */
-	unsigned due;       /* the aircraft may land there by now */
-	unsigned presumed;  /* claimed because the aircraft was due there */
-	unsigned standing;  /* the ledger has it there */
-	unsigned leaving;   /* a request to take off there is open and due */
+	unsigned stood;      /* claims that only a flight or the staff end */
+	unsigned descended;  /* its present descent was seen above them */
+	unsigned left_off;   /* `off` and `stood` at its last lift-off */
+	unsigned moving;     /* its present movement above them has lasted */
+	unsigned vacated;    /* staff have ended its claim */
+	unsigned booked;     /* the ledger has it on its way there */
+	unsigned due;        /* the aircraft may land there by now */
+	unsigned presumed;   /* claimed because the aircraft was due there */
+	unsigned standing;   /* the ledger has it there */
+	unsigned leaving;    /* a request to take off there is open and due */
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
 	struct claim_marks marked; /* the marks on disk (memory.h) */

@@ -63,7 +63,7 @@ struct vehicle *fleet_restore(
 
 	/* The ledger may have ended that take-off, after a landing elsewhere.
 	 */
-	if ((marks.pads[MARK_IN_TIME] & marks.pads[MARK_STOOD]) != 0)
+	if ((marks.pads[MARK_IN_TIME] & vehicle->stood) != 0)
 		vehicle->unheard_ms = fleet->now - FLEET_LONG_AGO;
 	return vehicle;
 }
