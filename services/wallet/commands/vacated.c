@@ -42,7 +42,7 @@ const struct command command_vacated = {
 	.doc = "Report that a pad is empty. This ends the reservations of all "
 	       "aircraft on it, also an overstay, and unblocks the pad. "
 	       "perch-controller does this by itself. Use this command if an "
-	       "aircraft was switched off and carried away, and only while you "
+	       "aircraft was carried away, and only while you "
 	       "see the empty pad. The port still clears no landing while a "
 	       "sensor sees something there. ID is the id of the aircraft's "
 	       "landing. The port's controller must sign this.",
