@@ -160,14 +160,33 @@ static bool is_still_down(
 {
 	enum { RISEN_M = 2 };
 	const struct aircraft_status *status = &reports->status;
+	double risen_m = status->home_m + status->height_m - reports->ground_m;
 
+	/* An aircraft that sinks further has not been on the ground. */
+	if (reports->modes == &arduplane)
+		risen_m = fabs(risen_m);
 	return (landed == LANDING ||
 		       (landed == IN_AIR && reports->modes == &arduplane)) &&
-	       status->landed == ON_GROUND &&
-	       status->home_m + status->height_m <
-		       reports->ground_m + RISEN_M &&
+	       status->landed == ON_GROUND && risen_m < RISEN_M &&
 	       position_distance(reports->ground, status->position) <
 		       GNSS_ERROR_M;
+}
+
+/* In a descent after a hover, ArduPlane can report ON_GROUND for a second, high
+ * above the pad. After a real touchdown, it disarms. */
+static bool is_still_up(
+	struct autopilot_reports *reports, enum landed landed, time_ms now)
+{
+	enum { LASTING_MS = 1500 };
+
+	if (landed != ON_GROUND)
+		reports->touching_since = 0;
+	else if (reports->touching_since == 0)
+		reports->touching_since = now;
+
+	return landed == ON_GROUND && reports->modes == &arduplane &&
+	       reports->status.is_armed && reports->status.landed > ON_GROUND &&
+	       now - reports->touching_since < LASTING_MS;
 }
 
 static void on_landed(struct autopilot_reports *reports,
@@ -184,7 +203,7 @@ static void on_landed(struct autopilot_reports *reports,
 		reports->revision += reports->vtol_state == VTOL_NONE;
 		reports->vtol_state = report.vtol_state;
 	}
-	if (is_still_down(reports, landed))
+	if (is_still_up(reports, landed, now) || is_still_down(reports, landed))
 		return;
 
 	if (landed == ON_GROUND) {

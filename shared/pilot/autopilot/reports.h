@@ -55,8 +55,9 @@ struct autopilot_reports {
 	unsigned pauses;    /* reports in a row of a pause within AUTO */
 	time_ms item_since; /* first report of the current item */
 	bool saw_item_begin;
-	time_ms still_at;      /* the last report without a movement */
-	time_ms descent_since; /* the earliest time at which LANDING began */
+	time_ms still_at;       /* the last report without a movement */
+	time_ms touching_since; /* the first of the reports of ON_GROUND */
+	time_ms descent_since;  /* the earliest time at which LANDING began */
 
 	time_ms heartbeat_at, at[REPORT_KINDS];
 	time_ms request_at;            /* when to request what is missing */
