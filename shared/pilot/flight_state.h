@@ -89,8 +89,8 @@ struct pilot_traffic {
 	time_ms read_at;
 	uint64_t height;     /* the last timetable that was answered */
 	time_ms answered_at; /* that timetable */
-	bool is_occupied;
-	bool has_own_lock; /* the port has yet to report on this movement */
+	unsigned occupants;  /* other aircraft or objects that use the pad */
+	bool has_own_lock;   /* the port has yet to report on this movement */
 	/* The aircraft of a lock that is in the way, or empty. */
 	char locked_by[PERCH_NAME_MAX + 1];
 	bool is_lock_overdue;
@@ -104,6 +104,7 @@ struct pilot_traffic {
 	time_ms closed_from, warned_at;
 	struct perch_closure closure;     /* the present one that ends last */
 	char fault[PILOT_TEXT_SIZE / 2];  /* the device's report, or empty */
+	bool had_fault;                   /* at any time of this wait */
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
 };

@@ -114,10 +114,13 @@ static struct next_pad next_pad_of(const struct pilot *pilot)
 	const struct aircraft_status *is = &pilot->aircraft;
 	const struct trip_route *route = &pilot->route;
 	const struct site *site = route->hops[0].sites[LEG_LANDING];
+	enum leg_end next =
+		is->landed == ON_GROUND ? LEG_TAKE_OFF : LEG_LANDING;
 	struct next_pad pad = {0};
 
+	if (traffic->site == route->hops[0].sites[next])
+		pad.hazards = traffic->hazards;
 	if (site != NULL) {
-		pad.hazards = traffic->site == site ? traffic->hazards : 0;
 		pad.has_elevation = true;
 		pad.elevation_m = site->elevation_m;
 	}

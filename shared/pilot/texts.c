@@ -137,7 +137,7 @@ static void show_emergency(struct pilot *pilot, const char *pad)
 	if (traffic->is_stopped)
 		pilot_status(
 			pilot, code, N_("EMERGENCY: %s stopped: divert"), pad);
-	else if (traffic->is_occupied)
+	else if (traffic->occupants > 0)
 		pilot_status(
 			pilot, code, N_("EMERGENCY: %s occupied: divert"), pad);
 	else if (traffic->is_lock_overdue)
@@ -336,7 +336,7 @@ static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 	enum flight_mode mode = pilot->aircraft.mode;
 
 	return site != NULL && site == flight->traffic.site &&
-	       flight->traffic.is_occupied &&
+	       flight->traffic.occupants > 0 &&
 	       !flight->legs[LEG_LANDING].is_emergency &&
 	       (mode == FLIGHT_RETURNING || mode == FLIGHT_LANDING ||
 		       sites_pad(&pilot->settings.sites,

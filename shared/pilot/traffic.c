@@ -67,7 +67,7 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 		landing_is_on_pad(r) ||
 		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
 
-	traffic->is_occupied |= is_there || r->state == PERCH_CLEARED;
+	traffic->occupants += is_there || r->state == PERCH_CLEARED;
 	if (is_there)
 		memcpy(traffic->leaving, r->aircraft, sizeof(r->aircraft));
 	else if (waits_to_land(r) && traffic->waiting[0] == '\0')
@@ -87,10 +87,15 @@ static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
 	const char *fault = perch_pad_unusable(pad, pilot->now);
 	const struct perch_stop *oldest = pad->stops;
 
-	traffic->is_occupied = pad->blocked;
+	traffic->occupants = pad->blocked;
 	traffic->fault[0] = '\0';
 	if (fault != NULL)
 		copy_text(traffic->fault, sizeof(traffic->fault), fault);
+
+	/* An uncleared descent can itself be reported as a fault. If each fault
+	 * counted, the pilot could never override that hold. */
+	traffic->hazards += fault != NULL && !traffic->had_fault;
+	traffic->had_fault |= fault != NULL;
 
 	for (size_t i = 1; i < pad->stops_count; i++) {
 		if (pad->stops[i].since < oldest->since)
@@ -166,7 +171,7 @@ static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 
 bool traffic_bars_landing(const struct pilot_traffic *traffic)
 {
-	return traffic->is_occupied || traffic->is_stopped;
+	return traffic->occupants > 0 || traffic->is_stopped;
 }
 
 void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
@@ -183,7 +188,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	static const struct perch_pad none;
 	const struct perch_pad *pad = pad_of(timetable, traffic->site);
 	bool was_awaited = traffic->waiting[0] != '\0';
-	bool was_occupied = traffic->is_occupied;
+	unsigned occupants_before = traffic->occupants;
 	bool is_in_air = pilot->settings.has_autopilot
 				 ? pilot->flight.was_in_air
 				 : pilot_has_left(pilot);
@@ -208,7 +213,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 			take_other(pilot, traffic, r);
 	}
 
-	traffic->hazards += traffic->is_occupied && !was_occupied;
+	traffic->hazards += traffic->occupants > occupants_before;
 	if (!was_awaited && traffic->waiting[0] != '\0' && !is_in_air)
 		pilot_report(pilot, "awaited",
 			N_("%s waits to land: you leave first"),

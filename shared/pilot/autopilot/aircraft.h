@@ -84,6 +84,8 @@ struct aircraft_status {
 	bool is_failsafe, is_battery_low;
 	bool can_hold; /* its type, battery and parameters allow that */
 	bool is_held;  /* by us, in the air or on the pad */
+	/* The aircraft is held, or would be before it lands uncleared. */
+	bool is_protected;
 	/* The aircraft waits in a hold's mode, whoever has chosen that. */
 	bool is_paused;
 
@@ -106,8 +108,9 @@ struct aircraft_status {
 
 /* The ledger's facts about the pad of the mission's next landing. */
 struct next_pad {
-	/* This grows with each stop, closure or other aircraft that appears
-	 * there while the landing waits. */
+	/* This grows with each stop, closure, fault or other aircraft that
+	 * appears there during a wait. On the ground, it is about the pad of
+	 * the take-off. */
 	unsigned hazards;
 	bool has_elevation; /* false: the mission lands in a field */
 	double elevation_m; /* above the sea */

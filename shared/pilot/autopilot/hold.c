@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "flat.h"
 #include "po/po.h"
 
 enum {
@@ -25,12 +26,14 @@ enum {
 	/* A remote control's switch passes through other modes on its way to
 	 * the mission. One heartbeat may show such a mode. */
 	SWITCH_MS = 2500,
+	/* A pilot needs this time to read why the aircraft is held. An earlier
+	 * switch may be a ground station that repeats its last command. */
+	READING_MS = 3000,
 };
 
 static const double still_m_s = 0.5;
 
 static const char interrupted[] = N_("failsafe interrupted: take over");
-static const char failsafe[] = N_("failsafe: no hold, no resume");
 static const char cannot_hold[] = N_("NOT cleared and cannot hold: take over");
 static const char cannot_resume[] = N_("cannot resume the mission: take over");
 static const char ended[] = N_("hold ended: continue by hand when cleared");
@@ -137,7 +140,9 @@ static void release(const struct hold_turn *t)
 	enter(t->hold, HOLD_NONE);
 	if (t->hold->warning != interrupted)
 		announce(t, SEVERITY_WARNING,
-			t->status->is_failsafe ? failsafe : ended);
+			t->status->is_failsafe
+				? N_("failsafe: no hold, no resume")
+				: ended);
 }
 
 static void set_mode(const struct hold_turn *t, uint32_t mode)
@@ -211,7 +216,7 @@ static void restore_speed(const struct hold_turn *t)
 static const char *obstacle(const struct hold_turn *t)
 {
 	if (t->status->is_failsafe)
-		return failsafe;
+		return N_("failsafe: NOT cleared, no hold");
 	if (t->facts->is_too_late || !t->status->can_hold ||
 		mode_for_hold(t->reports) == 0)
 		return cannot_hold;
@@ -292,25 +297,35 @@ static void add_flown(const struct hold_turn *t)
 	t->hold->flown_m[2] += seconds * t->status->sink_m_s;
 }
 
-/* A pilot's "Go to" or "Change altitude" leaves the aircraft in PX4's Hold, and
- * in GUIDED. The wallet must not resume the mission from there. After a GNSS
- * error the position jumps at a speed of 0, so the speeds must show the move,
- * too, unless a radio gap has hidden them. */
+/* True if the pilot has moved the aircraft, so that the wallet must not resume
+ * the mission from there. A "Go to" or "Change altitude" leaves it in PX4's
+ * Hold, and in GUIDED. A radio gap can hide any other mode.
+ *
+ * After a GNSS error the position jumps at a speed of 0, and the autopilot may
+ * fly back to its target. So the speeds must lead away, too. */
 static bool was_steered(const struct hold_turn *t)
 {
 	const struct mission_hold *hold = t->hold;
-	double away_m =
-		hypot(position_distance(hold->place, t->status->position),
-			hold->height_m - t->status->height_m);
-	double flown_m = hypot(
-		hypot(hold->flown_m[0], hold->flown_m[1]), hold->flown_m[2]);
+	const double *flown = hold->flown_m;
+	struct flat_map map = flat_map_at(hold->place);
+	struct flat_point at = flat_point_of(&map, t->status->position);
+	double down_m = hold->height_m - t->status->height_m;
+	double across_m = hypot(at.north_m, at.east_m);
+	double away_m = hypot(across_m, down_m);
+	bool is_guided = hold->hold_mode == ARDUPLANE_GUIDED;
 
-	if (t->reports->autopilot != AUTOPILOT_PX4 &&
-		hold->hold_mode != ARDUPLANE_GUIDED)
+	if (reports_has_wing(t->reports) && !is_guided)
 		return false;
-	return away_m > hold->radius_m &&
-	       (flown_m > hold->radius_m ||
-		       !reports_is_fresh(hold->step_at, t->now));
+	if (!reports_is_fresh(hold->step_at, t->now))
+		return across_m > hold->radius_m + GNSS_ERROR_M ||
+		       fabs(down_m) > hold->radius_m;
+
+	return (is_guided || t->reports->autopilot == AUTOPILOT_PX4) &&
+	       away_m > hold->radius_m &&
+	       (flown[0] * at.north_m + flown[1] * at.east_m +
+		       flown[2] * down_m) /
+			       away_m >
+		       hold->radius_m;
 }
 
 /* ---- stages ---- */
@@ -319,7 +334,8 @@ static void on_none(const struct hold_turn *t)
 {
 	/* The pilot's link may have been the failsafe's cause. */
 	if (t->hold->warning == interrupted &&
-		t->reports->mode == t->hold->their_mode) {
+		t->reports->mode == t->hold->their_mode &&
+		t->reports->mode != t->reports->modes->mission) {
 		announce(t, SEVERITY_CRITICAL, interrupted);
 		return;
 	}
@@ -400,7 +416,7 @@ static void on_stopping(const struct hold_turn *t)
 
 	if (t->reports->mode == t->hold->sent_mode && is_ours) {
 		enter(t->hold, HOLD_HELD);
-		t->hold->held_at = t->now;
+		t->hold->held_at = t->hold->shown_at = t->now;
 		anchor(t, reports_has_wing(t->reports)
 				  ? hold_distance_m(t->reports, speed_of(t))
 				  : 2 * MOVED_M + BRAKING_S * speed_of(t));
@@ -441,13 +457,20 @@ static void on_resuming(const struct hold_turn *t)
  * clearance, its revocation is a new hold. */
 static bool is_override_valid(const struct hold_turn *t)
 {
-	return t->status->mode == FLIGHT_MISSION && !t->status->is_failsafe &&
-	       !was_replanned(t) && !t->status->mission.is_replaced &&
-	       !t->facts->is_cleared &&
-	       (t->facts->is_due || t->status->is_near) &&
-	       t->facts->is_overflight == t->hold->is_overflight &&
-	       (t->facts->hazards == 0 ||
-		       t->facts->hazards == t->hold->hazards);
+	const struct mission_hold *hold = t->hold;
+	const struct aircraft_status *status = t->status;
+	const struct hold_facts *facts = t->facts;
+	bool is_same_way = !was_replanned(t) &&
+			   status->mission.is_replaced == hold->is_unread &&
+			   (status->item == hold->item || facts->is_due ||
+				   status->is_near);
+	bool has_same_cause =
+		!facts->is_cleared &&
+		facts->is_overflight == hold->is_overflight &&
+		(facts->hazards == 0 || facts->hazards == hold->hazards);
+
+	return status->mode == FLIGHT_MISSION && !status->is_failsafe &&
+	       is_same_way && has_same_cause;
 }
 
 static void on_overridden(const struct hold_turn *t)
@@ -455,10 +478,12 @@ static void on_overridden(const struct hold_turn *t)
 	if (is_override_valid(t)) {
 		announce(t, SEVERITY_CRITICAL,
 			N_("hold overridden: NOT cleared"));
-		return;
+	} else if (t->reports->mode == t->hold->hold_mode) {
+		release(t);
+	} else {
+		enter(t->hold, HOLD_NONE);
+		on_none(t);
 	}
-	enter(t->hold, HOLD_NONE);
-	on_none(t);
 }
 
 /* Only a switch from the hold to the mission is an override. After a takeover,
@@ -467,7 +492,8 @@ static void on_overridden(const struct hold_turn *t)
 static void on_left(const struct hold_turn *t)
 {
 	bool is_switching = !t->status->is_failsafe && t->hold->held_at != 0 &&
-			    t->now - t->hold->held_at <= SWITCH_MS;
+			    t->now - t->hold->held_at <= SWITCH_MS &&
+			    t->now - t->hold->shown_at >= READING_MS;
 
 	if (t->status->mode == FLIGHT_MISSION) {
 		enter(t->hold, is_switching ? HOLD_OVERRIDDEN : HOLD_NONE);
@@ -599,6 +625,28 @@ void hold_note_gap(struct mission_hold *hold, struct autopilot_outbox *out)
 
 /* ---- each heartbeat ---- */
 
+/* The pilot overrides the cause that was shown during the hold. */
+static void note_cause(const struct hold_turn *t)
+{
+	struct mission_hold *hold = t->hold;
+	const struct hold_facts *facts = t->facts;
+
+	if (hold_is_ours(hold))
+		hold->is_unread = t->status->mission.is_replaced;
+
+	/* The count begins again when the wallet no longer watches the pad. */
+	if (facts->hazards == 0)
+		hold->hazards = 0;
+	if (!hold_is_ours(hold) ||
+		(hold->hazards == facts->hazards &&
+			hold->is_overflight == facts->is_overflight))
+		return;
+
+	hold->hazards = facts->hazards;
+	hold->is_overflight = facts->is_overflight;
+	hold->shown_at = t->now;
+}
+
 void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 	const struct autopilot_reports *reports, const struct hold_facts *facts,
 	time_ms now)
@@ -650,11 +698,7 @@ void hold_step(struct mission_hold *hold, struct autopilot_outbox *out,
 		break;
 	}
 
-	/* The pilot overrides what was shown during the hold. */
-	if (hold_is_ours(hold) || facts->hazards == 0)
-		hold->hazards = facts->hazards;
-	if (hold_is_ours(hold))
-		hold->is_overflight = facts->is_overflight;
+	note_cause(&turn);
 	hold->step_at = now;
 	restore_speed(&turn);
 }

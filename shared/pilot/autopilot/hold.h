@@ -69,6 +69,8 @@ struct mission_hold {
 	/* These facts of a hold are those that its pilot can override. */
 	unsigned hazards;
 	bool is_overflight;
+	bool is_unread;   /* an upload has not been read yet */
+	time_ms shown_at; /* when the hold began, or these facts last changed */
 	bool has_noted_gap;
 	unsigned speed_tries;         /* left, to restore the speed */
 	time_ms sent_at, accepted_at; /* the last command; 0: never */

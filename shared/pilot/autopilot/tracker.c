@@ -353,7 +353,6 @@ static void check_landing(struct flight_tracker *tracker,
 	bool is_placing = current_kind(tracker) == ITEM_PLACE &&
 			  status->speed_m_s < STILL_M_S;
 
-	facts->hazards = tracker->pad.hazards;
 	status->remaining_ms = rest->time_ms;
 	status->is_near =
 		rest->distance_m <= stop_m + speed * ASK_S ||
@@ -407,6 +406,7 @@ static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 			 !reports_is_fresh(reports->descent_since, now);
 	struct hold_facts facts = {
 		.is_due = is_descending,
+		.hazards = tracker->pad.hazards,
 		.is_too_late = is_descending && (is_low || may_touch),
 		.speed_m_s = rest->speed_m_s != tracker->rest_start.cruise_m_s
 				     ? rest->speed_m_s
@@ -479,6 +479,10 @@ void tracker_step(struct flight_tracker *tracker, time_ms now)
 	status->is_held = hold_is_ours(&tracker->hold);
 	if (status->is_held)
 		status->mode = FLIGHT_MISSION;
+	status->is_protected = tracker->may_hold && status->can_hold &&
+			       status->mode == FLIGHT_MISSION &&
+			       !status->is_failsafe &&
+			       tracker->hold.stage != HOLD_OVERRIDDEN;
 }
 
 void tracker_clear(struct flight_tracker *tracker, unsigned generation,

@@ -530,6 +530,22 @@ TEST(a_new_closure_holds_until_the_crew_could_turn_away)
 	assert_true(ledger.insists);
 }
 
+TEST(a_crew_insists_on_a_closed_pad_only_by_overriding_its_hold)
+{
+	leave();
+	run_to(MINUTE);
+	ledger.closed_from = began;
+	aircraft.is_near = aircraft.is_battery_low = true;
+	aircraft.is_protected = true;
+	run_for(MINUTE);
+	assert_int_equal(EMERGENCIES.count, 1);
+	assert_false(ledger.insists);
+
+	aircraft.is_protected = false;
+	run_for(10 * SECOND);
+	assert_true(ledger.insists);
+}
+
 TEST(a_closure_after_the_emergency_causes_no_second_one)
 {
 	divert();
@@ -751,6 +767,8 @@ TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
 	assert_int_equal(hazards(), 3);
 	ledger.is_blocked = true;
 	assert_int_equal(hazards(), 4);
+	other->pad[0] = 'A';
+	assert_int_equal(hazards(), 5);
 }
 
 /* ---- windows that are too short, and pads that are stopped ---- */
@@ -775,12 +793,10 @@ TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)
 	assert_int_equal(MOVES.count, 0);
 }
 
-/* An uncleared descent can itself make the port report a fault. */
-TEST(each_stop_and_closure_is_a_hazard_but_a_fault_is_none)
+TEST(each_stop_each_closure_and_the_first_fault_are_hazards)
 {
 	leave();
 	aircraft.is_near = aircraft.is_held = true;
-	ledger.fault = "stop: the sensor is silent"; /* a text means nothing */
 	run_for(10 * SECOND);
 	assert_int_equal(hazards(), 0);
 
@@ -794,4 +810,11 @@ TEST(each_stop_and_closure_is_a_hazard_but_a_fault_is_none)
 
 	ledger.closed_from = began + now;
 	assert_int_equal(hazards(), 3);
+
+	for (int i = 0; i < 2; i++) {
+		ledger.fault = "landing without a clearance: JA01";
+		assert_int_equal(hazards(), 4);
+		ledger.fault = NULL;
+		assert_int_equal(hazards(), 4);
+	}
 }

@@ -248,6 +248,7 @@ TEST(a_low_battery_waits_for_its_clearance_or_its_pilot)
 
 	clear(0, LEG_LANDING, 0);
 	obey(BRAKE);
+	assert_no_order(3);
 	copter.mode = AUTO;
 	assert_no_order(30);
 }
@@ -302,6 +303,18 @@ TEST(a_take_off_waits_for_its_clearance_and_its_delay)
 	clear(1, LEG_TAKE_OFF, 60);
 	assert_no_order(2);
 	obey(AUTO);
+}
+
+TEST(a_new_stop_ends_the_override_of_a_take_off)
+{
+	touch_down();
+	assert_no_order(16);
+	obey(BRAKE);
+	assert_no_order(3);
+	copter.mode = AUTO;
+	assert_no_order(5);
+	tracker.pad.hazards = 1;
+	obey(BRAKE);
 }
 
 TEST(a_low_battery_is_no_reason_to_take_off)
@@ -373,13 +386,12 @@ TEST(a_new_mission_needs_a_new_clearance)
 	obey(BRAKE);
 }
 
-TEST(a_new_mission_close_to_the_pad_waits_for_the_pilot)
+TEST(an_upload_close_to_the_pad_is_held_despite_the_old_clearance)
 {
 	clear(0, LEG_LANDING, 60);
 	copter.items[2].north_m = 490;
 	FEED(statustext, SEVERITY_INFO, "Flight plan received");
 	obey(BRAKE);
-	assert_never_resumed();
 }
 
 TEST(a_silent_change_is_found_but_a_new_home_is_none)

@@ -180,6 +180,7 @@ TEST(a_mission_is_held_again_after_a_failsafe)
 	copter.mode = AUTO;
 	obey(BRAKE);
 
+	assert_no_order(3);
 	copter.mode = AUTO; /* the pilot insists */
 	assert_no_order(2);
 	gap(20);
@@ -192,6 +193,7 @@ TEST(the_leg_after_a_stop_in_a_gap_is_held_again)
 		{NAV_LAND, 1960});
 	fly_to(1960);
 	obey(BRAKE);
+	assert_no_order(3);
 	copter.mode = AUTO;
 	assert_no_order(2);
 	gap(90);

@@ -34,10 +34,19 @@ static void choose(uint8_t mode, int seconds)
 	assert_no_order(seconds);
 }
 
-static void override(void)
+/* Hold for long enough that the pilot has read why. */
+static void hold(void)
 {
 	obey(BRAKE);
+	assert_no_order(3);
+}
+
+static void override(void)
+{
+	hold();
+	assert_true(status->is_protected);
 	choose(AUTO, 5);
+	assert_false(status->is_protected);
 	assert_shown("hold overridden: NOT cleared");
 }
 
@@ -69,16 +78,17 @@ TEST(an_override_lasts_until_the_touchdown)
 
 TEST(a_switch_may_pass_through_another_mode)
 {
-	obey(BRAKE);
+	hold();
 	choose(LOITER, 1);
 	choose(AUTO, 30);
 }
 
 TEST(a_takeover_is_no_override)
 {
-	obey(BRAKE);
+	hold();
 	choose(LOITER, 2);
 	assert_held_again();
+	assert_no_order(3);
 	choose(LOITER, 5);
 	assert_shown("continue by hand");
 	assert_held_again();
@@ -92,7 +102,7 @@ TEST(a_takeover_before_the_hold_is_no_override)
 
 TEST(a_short_failsafe_is_no_override)
 {
-	obey(BRAKE);
+	hold();
 	copter.state = MAV_STATE_CRITICAL;
 	choose(RTL, 1);
 	copter.state = MAV_STATE_ACTIVE;
@@ -101,7 +111,7 @@ TEST(a_short_failsafe_is_no_override)
 
 TEST(a_change_of_mode_in_a_radio_gap_is_no_override)
 {
-	obey(BRAKE);
+	hold();
 	now += 20000;
 	assert_held_again();
 }
@@ -113,9 +123,77 @@ TEST(a_hold_that_was_never_shown_is_not_overridden)
 	assert_held_again();
 }
 
+TEST(a_command_that_the_ground_station_repeats_is_no_override)
+{
+	choose(LOITER, 5);
+	assert_held_again();
+	assert_held_again();
+}
+
+TEST(a_hazard_that_the_pilot_cannot_have_read_is_not_overridden)
+{
+	hold();
+	tracker.pad.hazards = 1;
+	assert_no_order(1);
+	assert_held_again();
+}
+
+TEST(a_late_heartbeat_of_the_mission_leaves_no_false_text)
+{
+	hold();
+	choose(AUTO, 1);
+	choose(BRAKE, 1);
+	assert_shown("continue by hand");
+}
+
+TEST(a_landing_outside_the_legs_can_be_overridden)
+{
+	PLAN({NAV_LAND, 2000}, {DO_LAND_START}, {NAV_LAND, 700});
+	copter.north_m = 700;
+	copter.item = 4;
+	assert_no_order(5);
+	copter.landed = LANDING;
+	obey(BRAKE);
+	copter.landed = IN_AIR;
+	assert_no_order(3);
+	choose(AUTO, 1);
+	copter.landed = LANDING;
+	assert_no_order(30);
+}
+
+TEST(a_mission_that_cannot_be_read_can_be_overridden)
+{
+	copter.lose_each = 1;
+	upload(1990);
+	override();
+	assert_no_order(30);
+
+	copter.lose_each = 0;
+	assert_int_equal(run(5), BRAKE); /* the mission is read after all */
+}
+
+TEST(a_false_touchdown_of_a_vtol_ends_no_protection)
+{
+	for (int seconds = 1; seconds <= 4; seconds += 3) {
+		approach(ARDUPLANE);
+		clear(0, LEG_LANDING, 60);
+		copter.landed = LANDING;
+		assert_no_order(1);
+		copter.landed = ON_GROUND;
+		assert_no_order(seconds);
+		assert_int_equal(status->landed == ON_GROUND, seconds > 2);
+
+		copter.landed = LANDING;
+		copter.height_m -= 3;
+		assert_no_order(1);
+		clear(0, LEG_LANDING, 0);
+		obey(PLANE_GUIDED);
+	}
+}
+
 TEST(our_own_late_command_is_no_override)
 {
-	obey(BRAKE);
+	hold();
 	clear(0, LEG_LANDING, 60);
 	assert_int_equal(run(1), AUTO);
 	clear(0, LEG_LANDING, 0);
@@ -125,7 +203,7 @@ TEST(our_own_late_command_is_no_override)
 
 TEST(a_new_mission_in_a_hold_is_not_resumed_but_held)
 {
-	obey(BRAKE);
+	hold();
 	upload(1990);
 	assert_no_order(8);
 	clear(0, LEG_LANDING, 60);
@@ -138,7 +216,7 @@ TEST(a_new_mission_in_a_hold_is_not_resumed_but_held)
 TEST(a_hold_that_begins_after_an_upload_is_resumed)
 {
 	upload(1990);
-	obey(BRAKE);
+	hold();
 	assert_no_order(8);
 	clear(0, LEG_LANDING, 60);
 	obey(AUTO);
@@ -147,14 +225,14 @@ TEST(a_hold_that_begins_after_an_upload_is_resumed)
 
 TEST(a_mission_that_is_not_read_yet_is_not_overridden)
 {
-	obey(BRAKE);
+	hold();
 	upload(1990);
 	assert_held_again();
 }
 
 TEST(an_upload_whose_text_is_lost_is_read_when_the_mission_goes_on)
 {
-	obey(BRAKE);
+	hold();
 	copter.items[3].north_m = 1990;
 	copter.mode = AUTO;
 	assert_int_equal(run(2), BRAKE);
@@ -200,12 +278,13 @@ TEST(a_new_hazard_on_the_pad_is_a_new_hold)
 	override();
 	tracker.pad.hazards = 2;
 	assert_held_again();
+	assert_no_order(3);
 	choose(AUTO, 30);
 }
 
 TEST(a_hazard_that_appears_during_the_switch_is_a_new_hold)
 {
-	obey(BRAKE);
+	hold();
 	tracker.pad.hazards = 1;
 	assert_held_again();
 }
@@ -273,9 +352,9 @@ TEST(nobody_can_steer_in_brake)
 TEST(a_jump_of_the_position_is_no_steering)
 {
 	hover_in_guided();
-	copter.north_m += 15;
+	copter.north_m += 30;
 	assert_no_order(30);
-	move_north(-3, 5); /* the autopilot returns to its target */
+	move_north(-3, 10); /* the autopilot returns to its target */
 	assert_no_order(30);
 	clear(0, LEG_LANDING, 60);
 	obey(PLANE_AUTO);
@@ -305,6 +384,20 @@ TEST(an_aircraft_that_has_moved_in_a_radio_gap_is_not_resumed)
 	now += 20000;
 	copter.height_m += 30;
 	assert_left_to_pilot();
+}
+
+TEST(a_radio_gap_can_hide_a_takeover_but_a_jump_in_it_is_none)
+{
+	hold();
+	now += 20000;
+	copter.north_m -= 15;
+	assert_no_order(3);
+	assert_true(status->is_held);
+
+	now += 60000;
+	copter.north_m -= 300;
+	assert_no_order(3);
+	assert_false(status->is_held);
 }
 
 TEST(a_lost_resume_is_not_repeated_against_the_pilot)
