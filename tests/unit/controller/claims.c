@@ -630,6 +630,11 @@ TEST(a_touchdown_beside_an_expected_pad_may_be_on_it)
 		assert_pads(is < UNEXPECTED ? off : "empty", "empty");
 		vacate(A);
 		assert_pads("empty", "empty");
+
+		/* The ledger still has JA01 on its way. */
+		fleet.pads[A].is_cleared = false;
+		switch_off(one);
+		assert_pads("empty", "empty");
 	}
 }
 
