@@ -464,6 +464,9 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
       "g",
       {class: "leaders"},
       labelled.map(({pixel, label}) => leaderShape(pixel, label)),
+      ports.map(({pixel: [x1, y1], placed}) =>
+        [...placed.values()].map(([x2, y2]) => el("line", {x1, y1, x2, y2})),
+      ),
     ),
     el(
       "g",
