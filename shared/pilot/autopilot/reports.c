@@ -172,8 +172,8 @@ static bool is_still_down(
 		       GNSS_ERROR_M;
 }
 
-/* In a descent after a hover, ArduPlane can report ON_GROUND for a second, high
- * above the pad. After a real touchdown, it disarms. */
+/* ArduPlane can report ON_GROUND for a second high above the pad, when it
+ * descends after a hover. After a real touchdown, it disarms. */
 static bool is_still_up(
 	struct autopilot_reports *reports, enum landed landed, time_ms now)
 {
