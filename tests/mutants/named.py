@@ -170,6 +170,12 @@ NAMED_IN_MISSIONS = [
         "true;",
     ),
     (
+        "A position on the ground frees a pad",
+        "drivers/mavlink/fleet.c",
+        "if (has_flown_unheard(fleet, vehicle))",
+        "vehicle->stood &= ~vehicle->off; if (has_flown_unheard(fleet, vehicle))",
+    ),
+    (
         "A takeover ends the later holds",
         PILOT + "autopilot/hold.c",
         "bool is_switching = !t->status->is_failsafe && t->hold->held_at != 0 &&",
