@@ -35,60 +35,65 @@ static const struct {
 } excuses[APRON_EXCUSES] = {
 	[EXCUSE_UNREPORTED] = {"movements without a report: not measured, or "
 			       "lost with a disk",
-		20, 12},
+		20, 13},
 	[EXCUSE_MISTIMED] =
 		{"reports with a wrong time: not watched, or a wrong clock", 40,
-			130},
+			95},
 	[EXCUSE_INCURSION] = {"cleared movements as incursions: the same, or "
 			      "after the staff's `unused`",
-		8, 4},
+		8, 1.3},
 	[EXCUSE_LATE_STOP] = {"orders that ended late: the controller could "
 			      "not read the ledger",
-		5, 9},
+		5, 4.4},
 	[EXCUSE_LOST_PRESS] =
 		{"short presses of a stop button that were lost with a disk",
 			0.3, 0.3},
 	[EXCUSE_STOPPED_PAD] = {"movements on a stopped pad: too late to break "
 				"off, or without an order",
-		13, 17},
+		13, 6.5},
 	[EXCUSE_OCCUPIED_PAD] =
 		{"ordered descents onto something that has come meanwhile", 5,
-			1},
+			0.1},
 	[EXCUSE_WITHDRAWAL] =
 		{"clearances withdrawn without a reason, after an outage", 0.2,
-			1},
+			0.1},
 	[EXCUSE_NO_EMERGENCY] =
 		{"emergencies refused in the air: the ledger knew of no flight",
-			26, 3},
+			26, 0.2},
 	[EXCUSE_LONG_WAIT] =
 		{"waits of over 5 minutes in the air, each with a cause", 14,
-			5},
-	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.5),
-	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.3),
-	DESCENT(CAUSE_PILOT, "the crew flew", 5.5),
-	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.6),
+			1.4},
+	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.6),
+	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.7),
+	DESCENT(CAUSE_PILOT, "the crew flew", 5.3),
+	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
 	DESCENT(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
-	DESCENT(CAUSE_UNINFORMED, "no current evaluator", 0.2),
-	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.7),
-	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 5),
-	UNCLEARED(CAUSE_PILOT, "the crew flew", 38),
-	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 1.3),
-	UNCLEARED(CAUSE_UNLINKED, "no wallet or no radio", 0.4),
-	UNCLEARED(CAUSE_UNINFORMED, "no current evaluator", 0.2),
+	DESCENT(CAUSE_UNINFORMED, "no current evaluator", 0.1),
+	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.5),
+	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 4.8),
+	UNCLEARED(CAUSE_PILOT, "the crew flew", 39),
+	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
+	UNCLEARED(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
+	UNCLEARED(CAUSE_UNINFORMED, "no current evaluator", 0.1),
 	[EXCUSE_UNHEARD_AIRCRAFT] = {"cleared descents onto an aircraft that "
 				     "the port could not know of",
-		0, 0.3},
+		0, 0.2},
 	[EXCUSE_UNCLEARED_START] = {"take-offs without a clearance: it ended "
 				    "too late, or no hold was possible",
-		0, 6},
-	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 72},
-	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 42},
+		0, 5.7},
+	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 76},
+	[EXCUSE_FIELD_START] = {"starts from a field as incursions: the staff "
+				"had not reported the pad empty",
+		0, 15},
+	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 48},
 	[EXCUSE_OWN_CLEARANCE] = {"clearances that the own wallet ended: not "
 				  "read yet, or too short",
-		0, 1.2},
+		0, 0.8},
+	[EXCUSE_CROSSED_FAILSAFE] =
+		{"failsafes that a wallet's command has crossed", 0, 0.1},
 	[EXCUSE_GIVEN_UP] =
 		{"missions given up on the ground, each wait with a cause", 0,
-			170},
+			155},
 };
 
 /* Memory that the processes share. */

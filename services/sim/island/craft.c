@@ -107,6 +107,7 @@ void craft_upload(
 	CHECK(count < CRAFT_ITEMS_MAX);
 	memcpy(craft->items + 1, items, count * sizeof(*items));
 	craft->item_count = count + 1;
+	craft->base_m = craft_ground_m(craft, craft->place);
 	craft->has_new_mission = true;
 	craft_set_item(craft, 1);
 }

@@ -79,6 +79,7 @@ struct craft {
 	int uptime_s, flown_s;
 	int waited_s; /* time in the present item or mode */
 	struct spot place, home, target;
+	double base_m;       /* the ground's height at the mission's upload */
 	struct spot error;   /* from the place to the estimate */
 	int glitch_s;        /* the estimate has ignored the receiver so long */
 	struct spot heading; /* a unit vector */

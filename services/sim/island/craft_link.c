@@ -206,8 +206,7 @@ static size_t answer_item(const struct craft *craft, struct mavlink_frame *out,
 	struct position at = {0};
 	if (item->kind == CRAFT_WAYPOINT || item->kind == CRAFT_LANDING)
 		at = spot_position(is_rally ? craft->rally : item->place);
-	double rise_m = craft_ground_m(craft, item->place) -
-			craft_ground_m(craft, craft->home);
+	double rise_m = craft_ground_m(craft, item->place) - craft->base_m;
 
 	*out = mavlink_pack_mission_item_int((struct mavlink_mission_item_int){
 		.param1 = (float)item->seconds,

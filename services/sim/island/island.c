@@ -103,11 +103,14 @@ void island_carry(
 		story_add(apron, twin->pad, twin, "%s is carried off the pad",
 			twin->name);
 		island->needs_report[island_pad_number(twin->pad)] = true;
+		aircraft->carried_from = twin->pad;
+		aircraft->vacated_at = 0;
 		flyer_move(apron, twin, twin->pad, false, false);
 	}
 	if (pad != NULL) {
 		story_add(apron, pad, twin, "%s is carried onto the pad",
 			twin->name);
+		aircraft->carried_from = NULL;
 		flyer_move(apron, twin, pad, true, false);
 	}
 	aircraft->craft.place = to;

@@ -84,6 +84,7 @@ struct island_hold {
 	int away_s;            /* heartbeats with other modes since then */
 	time_ms overridden_at; /* 0: no override is in force */
 	time_ms unread_until;  /* the wallet may lack the newest mission */
+	time_ms crossed_at;    /* a command has last crossed a failsafe */
 	time_ms shown_at;      /* the screen has first shown this clearance */
 	int chances; /* seconds in which the wallet should have held it */
 	int resume_chances;       /* the same for the end of a hold */
@@ -106,6 +107,7 @@ struct island_watch {
 	time_ms aimed_since; /* the wallet has heard of the true one */
 	time_ms linked_ms;   /* this wallet has had a good radio for so long */
 	struct island_hold hold;
+	time_ms lifted_at;
 	time_ms steered_at; /* the last time in a mode of the crew */
 	/* The port has received reports from this pad, or from a descent to it,
 	 * for so many seconds. They have been enough since `placed_at`. */
@@ -139,6 +141,14 @@ struct island_aircraft {
 	struct island_watch watch;
 	struct apron_pad *goal;        /* its true destination; NULL: a field */
 	struct apron_pad *descent_pad; /* below its present descent, or NULL */
+	/* The last one that it has broken off, and when. */
+	struct apron_pad *broken_pad;
+	time_ms broken_at;
+	/* Its port has it on this pad until the staff's report, and takes a
+	 * start from the field for one from there. NULL after its next arrival
+	 * on a pad. */
+	struct apron_pad *carried_from;
+	time_ms vacated_at; /* that report became final; 0: not yet */
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low
 	 * battery does not count, because a long hold can be its cause. */

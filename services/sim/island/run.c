@@ -45,8 +45,16 @@ static void note_vacated(struct island *island, const struct apron_fact *fact)
 	CHECK(is_read);
 	const struct apron_pad *pad =
 		apron_pad_named(&island->apron, op.port, op.pad);
-	if ((time_ms)op.time >= pad->device->changed_at)
-		island->needs_report[island_pad_number(pad)] = false;
+	if ((time_ms)op.time < pad->device->changed_at)
+		return;
+
+	island->needs_report[island_pad_number(pad)] = false;
+	for (size_t i = 0; i < island->aircraft_count; i++) {
+		struct island_aircraft *aircraft = &island->aircraft[i];
+
+		if (aircraft->carried_from == pad && aircraft->vacated_at == 0)
+			aircraft->vacated_at = island->apron.now;
+	}
 }
 
 static void on_op(struct apron *apron, const struct apron_fact *fact)
@@ -172,6 +180,7 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	struct apron_pad *pad = twin->pad;
 
 	story_add(apron, pad, twin, "%s takes off", twin->name);
+	aircraft->watch.lifted_at = apron->now;
 	twin->was_cleared_off =
 		pad != NULL && watch_movement(island, aircraft, pad, false);
 	if (pad != NULL)
@@ -218,6 +227,7 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 			how = &tally->by_hand;
 		else if (!is_planned)
 			how = &tally->diverted;
+		aircraft->carried_from = NULL;
 		flyer_move(apron, twin, pad, true, true);
 	} else if (!is_planned && aircraft->is_forced) {
 		tally->forced_down++;
@@ -256,13 +266,17 @@ static void note_overhead(
 	struct craft *craft = &aircraft->craft;
 	struct apron_pad *pad = pad_below(island, aircraft);
 	time_ms now = island->apron.now;
+	bool seems_to_leave =
+		craft->landed == TAKEOFF && aircraft->carried_from != NULL;
 
+	if (seems_to_leave)
+		pad = aircraft->carried_from;
 	if (pad == NULL || craft->landed == ON_GROUND)
 		return;
 	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0 &&
 		spot_length(craft->error) == 0)
 		craft->place = island_pad_spot(pad);
-	if (craft->mode == CRAFT_AUTO &&
+	if (craft->mode == CRAFT_AUTO && !seems_to_leave &&
 		(craft->landed == TAKEOFF ||
 			now < pad->bases[aircraft->twin->index][true]
 					.cleared_until))
@@ -275,15 +289,23 @@ static void note_overhead(
 }
 
 /* An aircraft that breaks off its descent to a pad gives up that pad's order,
- * like one that goes around in apron/trouble.c. */
+ * like one that goes around in apron/trouble.c. That includes an order which
+ * the port renews before it has noticed. */
 static void note_descent(
 	struct island *island, struct island_aircraft *aircraft)
 {
 	const struct craft *craft = &aircraft->craft;
 	struct apron_pad *pad = aircraft->descent_pad;
+	time_ms now = island->apron.now;
 
-	if (pad != NULL && craft->landed == IN_AIR)
-		pad->owed_until[aircraft->twin->index] = 0;
+	if (pad != NULL && craft->landed == IN_AIR) {
+		aircraft->broken_pad = pad;
+		aircraft->broken_at = now;
+	}
+	if (aircraft->broken_pad != NULL && craft->landed == IN_AIR &&
+		now <= aircraft->broken_at + STATION_SETTLE_MS)
+		aircraft->broken_pad->owed_until[aircraft->twin->index] = 0;
+
 	aircraft->descent_pad =
 		craft->landed == LANDING ? pad_below(island, aircraft) : NULL;
 	if (pad == NULL && aircraft->descent_pad != NULL)

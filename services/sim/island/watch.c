@@ -225,16 +225,22 @@ static void check_empty(struct island *island, const struct apron_fact *fact,
 			pad->aircraft->name);
 }
 
+/* Before a late report of a landing, `vacated` ends the stay before it. */
 static void check_vacated(struct island *island, const struct apron_fact *fact)
 {
 	struct op_vacated op;
 
 	bool is_read = op_vacated_decode(&op, fact->op->body) == ERR_OK;
 	CHECK(is_read);
-	check_empty(island, fact,
-		apron_pad_named(&island->apron, op.port, op.pad),
-		earlier_of((time_ms)op.time, fact->letter->made_at),
-		"reports the pad as empty");
+	const struct apron_pad *pad =
+		apron_pad_named(&island->apron, op.port, op.pad);
+	const struct apron_movement *last =
+		&pad->movements[(pad->movement_count - 1) %
+				APRON_MOVEMENTS_MAX];
+	if (!last->by_air || last->is_reported)
+		check_empty(island, fact, pad,
+			earlier_of((time_ms)op.time, fact->letter->made_at),
+			"reports the pad as empty");
 }
 
 /* ---- rule 7 ---- */
@@ -251,6 +257,10 @@ static bool is_contested(const struct island *island,
 		const struct apron_booking *landing =
 			island_landing(island, other);
 
+		if (other->carried_from != NULL &&
+			other->carried_from->port == pad->port &&
+			other->craft.landed == TAKEOFF)
+			return true;
 		if (other != aircraft &&
 			((landing != NULL && landing->pad->port == pad->port &&
 				 landing->start <= apron->now) ||
@@ -317,7 +327,7 @@ static void check_own_clearance(struct island *island,
 		before->pad != aircraft->goal ||
 		ledger_read(apron, &before->id).pad != before->pad)
 		return;
-	if (before->until < made_at + MINUTE_MS ||
+	if (before->until < made_at + WATCH_SHORT_MS ||
 		basis_of(aircraft, before->pad, true)->cleared_at +
 				STALE_MS / 2 >
 			made_at)
@@ -353,6 +363,28 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 }
 
 /* ---- rule 9 ---- */
+
+/* A port takes the start of an aircraft that was carried away for one from its
+ * pad, until it has read the staff's report. */
+static void check_field_start(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	struct apron *apron = &island->apron;
+	const struct apron_pad *pad = aircraft->carried_from;
+	time_ms vacated_at = aircraft->vacated_at;
+
+	apron->tally.excused[EXCUSE_FIELD_START]++;
+	if (vacated_at != 0 &&
+		aircraft->watch.lifted_at > vacated_at + STALE_MS &&
+		rules_healthy_since(apron, pad->port) <
+			vacated_at - MINUTE_MS &&
+		aircraft->radios[RADIO_PORTS].flawed_at <
+			vacated_at - MINUTE_MS)
+		story_fail(apron, 9, pad, aircraft->twin,
+			"%s has started from a field, but is recorded at the "
+			"pad that the staff had reported as empty",
+			aircraft->twin->name);
+}
 
 /* This also holds for a movement that the port has not heard. People can have
  * closed the pad, or ended its lock, before the report. */
@@ -390,6 +422,10 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 		(pad->stopped_at != 0 || pad->released_at >= moved->at);
 
 	apron->tally.excused[EXCUSE_ANY_INCURSION]++;
+	if (!lands && island->aircraft[twin->index].carried_from == pad) {
+		check_field_start(island, &island->aircraft[twin->index]);
+		return;
+	}
 	if (moved->until == 0 || was_stopped_unseen ||
 		pad->unlocked_at >= moved->at ||
 		disturbed_at >= moved->at - NEWS_MS ||

@@ -15,6 +15,8 @@ enum {
 	WATCH_NEWS_MS = 3 * SECOND_MS, /* from a block to the screen */
 	/* A wallet reads mission and parameters. */
 	WATCH_BOOT_MS = 10 * SECOND_MS,
+	/* A shorter rest of a clearance may not last until the touchdown. */
+	WATCH_SHORT_MS = 2 * MINUTE_MS,
 };
 
 /* Call these each second, in this order. */

@@ -15,14 +15,13 @@ enum {
 	 * that is lost, only its regular reading finds the change. */
 	READ_MS = 5 * SECOND_MS,
 	REREAD_MS = 35 * SECOND_MS,
+	RESTORE_MS = 5 * SECOND_MS,
 	CHANCES_MAX = 3,
 	RESUME_CHANCES_MAX = 6,
 	SWITCH_S = 4,  /* an override can pass through other modes so long */
 	HOLD_M = 30,   /* a hold keeps this distance from the pad */
 	DELAY_S = 3,   /* from the need of a hold to its command */
 	TOO_LOW_M = 6, /* no descent is stopped below this */
-	/* A shorter rest of a clearance may not last until the touchdown. */
-	SHORT_MS = 90 * SECOND_MS,
 };
 
 static double distance_m(const struct island_aircraft *aircraft)
@@ -214,7 +213,8 @@ static bool has_long_clearance(
 	const struct island *island, const struct island_aircraft *aircraft)
 {
 	return aircraft->watch.hold.shown_at != 0 &&
-	       aircraft->watch.cleared_until > island->apron.now + SHORT_MS;
+	       aircraft->watch.cleared_until >
+		       island->apron.now + WATCH_SHORT_MS;
 }
 
 static void check_resumed(
@@ -246,8 +246,19 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 	bool stops = craft->mode == CRAFT_HOLD;
 	bool is_landing = craft->landed != ON_GROUND && aircraft->goal != NULL;
 
-	if (craft->is_failsafe || before != (stops ? CRAFT_AUTO : CRAFT_HOLD) ||
-		(!stops && hold->since == 0))
+	/* A failsafe can begin after the last report, and cross a command.
+	 * The next commands restore its mode. */
+	if (before != aircraft->noted_mode && craft->is_failsafe &&
+		apron->now > hold->crossed_at + RESTORE_MS) {
+		apron->tally.excused[EXCUSE_CROSSED_FAILSAFE]++;
+		hold->crossed_at = apron->now;
+	}
+
+	if (apron->now <= hold->crossed_at + RESTORE_MS)
+		stops = false;
+	else if (craft->is_failsafe ||
+		 before != (stops ? CRAFT_AUTO : CRAFT_HOLD) ||
+		 (!stops && hold->since == 0))
 		story_fail(apron, 7, aircraft->goal, aircraft->twin,
 			"the wallet of %s ends a mode that it has not chosen",
 			name);
