@@ -10,6 +10,9 @@
 
 enum {
 	LOW_M = 9, /* a route that is planned at 10 m passes */
+	/* A height above the ellipsoid, stated by mistake, is about this much
+	 * too great. */
+	BELOW_M = 40,
 	/* A take-off and a landing may differ this much from the direct way. A
 	 * hold begins 30 m or more before a pad, and a clearance lasts 60 s. */
 	DETOUR_M = 30,
@@ -43,21 +46,39 @@ static double height_above(
 	return home_m + point->height_m - site->elevation_m;
 }
 
-/* Narrow the parts to the low ones. Return false if none is left. */
+/* Narrow the parts to those at a level, from which the stretch's ends have
+ * these heights. Return false, and change nothing, if none is left. */
+static bool keep_level(double parts[2], double from_m, double to_m)
+{
+	if (from_m == to_m)
+		return from_m >= -BELOW_M && from_m < LOW_M;
+
+	double top = (LOW_M - from_m) / (to_m - from_m);
+	double bottom = (-BELOW_M - from_m) / (to_m - from_m);
+	double first = fmax(parts[0], fmin(top, bottom));
+	double last = fmin(parts[1], fmax(top, bottom));
+
+	if (first > last || fmin(from_m, to_m) >= LOW_M)
+		return false;
+	parts[0] = first;
+	parts[1] = last;
+	return true;
+}
+
+/* Narrow the parts to the low ones. Return false if none is left. No aircraft
+ * flies far below a pad, so such a pad's elevation is wrong, and it counts as
+ * level with home. */
 static bool keep_low(struct site_pass *pass, double home_m)
 {
-	double from_m = height_above(pass->site, &pass->stretch->from, home_m);
-	double to_m = height_above(pass->site, &pass->stretch->to, home_m);
+	const struct path_stretch *stretch = pass->stretch;
+	double from_m = height_above(pass->site, &stretch->from, home_m);
+	double to_m = height_above(pass->site, &stretch->to, home_m);
 
-	if (from_m >= LOW_M && to_m >= LOW_M)
-		return false;
-	if (from_m >= LOW_M)
-		pass->parts[0] = fmax(
-			pass->parts[0], (from_m - LOW_M) / (from_m - to_m));
-	if (to_m >= LOW_M)
-		pass->parts[1] = fmin(
-			pass->parts[1], (LOW_M - from_m) / (to_m - from_m));
-	return pass->parts[0] <= pass->parts[1];
+	if (keep_level(pass->parts, from_m, to_m))
+		return true;
+	return from_m + pass->parts[0] * (to_m - from_m) < 0 &&
+	       keep_level(pass->parts, stretch->from.height_m,
+		       stretch->to.height_m);
 }
 
 /* True if a movement at a place may pass low over the site. A port's pad groups

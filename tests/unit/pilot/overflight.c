@@ -203,6 +203,23 @@ TEST(the_pad_under_home_corrects_the_autopilots_height)
 	assert_string_equal(use_on_hill(HILL_M + 8, ABOVE_HOME), "3 hill/A");
 }
 
+TEST(a_pad_far_above_the_route_counts_as_level_with_home)
+{
+	add_site("tower", "A", 300, 8000);
+	assert_use("", CLIMB(100), LAND(KANSAI));
+	assert_use("3 tower/A", CLIMB(20), GO(300, 20), HOVER(30, 1), GO(0, 20),
+		LAND(KANSAI));
+
+	all[4].elevation_m = SEA_M + 139;
+	assert_use("2 tower/A", CLIMB(100), LAND(KANSAI));
+	all[4].elevation_m = SEA_M + 141;
+	assert_use("", CLIMB(100), LAND(KANSAI));
+
+	/* A pad in a valley is not level with home. */
+	all[4].elevation_m = SEA_M - 50;
+	assert_use("", CLIMB(5), LAND(KANSAI));
+}
+
 TEST(arming_at_a_stop_moves_home)
 {
 	for (int disarms = 0; disarms < 2; disarms++) {
