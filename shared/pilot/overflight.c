@@ -37,6 +37,12 @@ static struct position centre_of(const struct site *site)
 						 : site->location;
 }
 
+/* Return the distance from its centre within which a site is used. */
+static double reach_of(const struct site *site)
+{
+	return position_is_valid(site->position) ? SITE_NEAR_M : SITE_PORT_M;
+}
+
 /* A pad without a position counts as level with home. */
 static double height_above(
 	const struct site *site, const struct path_point *point, double home_m)
@@ -90,10 +96,9 @@ static bool is_neighbour(
 {
 	const struct site *own = sites_match(sites, at).site;
 
-	return own != NULL &&
-	       (strcmp(site->port, own->port) == 0 ||
-		       position_distance(site->position, own->position) <=
-			       2 * SITE_NEAR_M);
+	return own != NULL && (strcmp(site->port, own->port) == 0 ||
+				      position_distance(centre_of(site), at) <=
+					      reach_of(site) + SITE_NEAR_M);
 }
 
 static double distance_at(
@@ -153,8 +158,7 @@ static bool find_near(struct site_pass *pass)
 	pass->line = (struct flat_line){
 		flat_point_of(&pass->map, pass->stretch->from.place),
 		flat_point_of(&pass->map, pass->stretch->to.place)};
-	return flat_find_within(pass->parts, pass->line,
-		position_is_valid(site->position) ? SITE_NEAR_M : SITE_PORT_M);
+	return flat_find_within(pass->parts, pass->line, reach_of(site));
 }
 
 /* This spares most sites of a large network the exact test. */

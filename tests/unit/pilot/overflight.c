@@ -295,6 +295,17 @@ TEST(a_pad_without_a_position_may_be_anywhere_at_its_port)
 		{NAV_RTL});
 }
 
+TEST(a_neighbours_pad_without_a_position_does_not_close_a_port)
+{
+	add_site("other", "A", 0, 0);
+	all[4].position = (struct position){0};
+	all[4].location = north(KANSAI + 300);
+	assert_use("", CLIMB(30), GO(KANSAI, 30), GO(KANSAI, 5), LAND(KANSAI),
+		CLIMB(5), GO(100, 30), LAND(HANEDA));
+	assert_use("3 other/A", CLIMB(30), GO(800, 30), HOVER(30, 1), GO(0, 30),
+		LAND(KANSAI));
+}
+
 TEST(in_the_air_only_the_way_ahead_counts)
 {
 	aircraft.is_armed = true;
