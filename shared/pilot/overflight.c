@@ -18,6 +18,7 @@ enum {
 	DETOUR_M = 30,
 	REVERSAL_M = 6,
 	WAIT_S = 60,
+	DRIFT_M = 5, /* a hover may move this far from its place */
 };
 
 /* One stretch near one site. The map's origin is that site. */
@@ -87,18 +88,31 @@ static bool keep_low(struct site_pass *pass, double home_m)
 		       stretch->to.height_m);
 }
 
-/* True if a movement at a place may pass low over the site. A port's pad groups
- * say which of its pads share their air. Another port's pad that is so near
- * that the two areas overlap cannot be avoided.
- */
-static bool is_neighbour(
-	const struct sites *sites, const struct site *site, struct position at)
+/* True if the pass ends in a wait that is nearer to its site than to any other,
+ * and not at the place of the movement. */
+static bool waits_aside(const struct site_pass *pass, const struct sites *sites,
+	struct position at)
 {
+	struct position end = pass->stretch->to.place;
+
+	return pass->stretch->own.wait_s > 0 && pass->parts[1] == 1 &&
+	       position_distance(end, at) > DRIFT_M &&
+	       sites_match(sites, end).site == pass->site;
+}
+
+/* True if a movement at a place may make this pass. A pad that is so near that
+ * the two areas overlap cannot be avoided, but a wait above it can. */
+static bool is_unavoidable(const struct site_pass *pass,
+	const struct sites *sites, struct position at)
+{
+	const struct site *site = pass->site;
 	const struct site *own = sites_match(sites, at).site;
 
-	return own != NULL && (strcmp(site->port, own->port) == 0 ||
-				      position_distance(centre_of(site), at) <=
-					      reach_of(site) + SITE_NEAR_M);
+	if (own == NULL || own == site)
+		return own == site;
+	return position_distance(centre_of(site), at) <=
+		       reach_of(site) + SITE_NEAR_M &&
+	       !waits_aside(pass, sites, at);
 }
 
 static double distance_at(
@@ -195,9 +209,11 @@ static struct pad_use find_on_path(
 
 			if (!keep_low(&pass, home_m) || is_behind(&pass) ||
 				(is_leaving(&pass, lift_off) &&
-					is_neighbour(sites, site, lift_off)) ||
-				(is_arriving(&pass) && is_neighbour(sites, site,
-							       path->leg->to)))
+					is_unavoidable(
+						&pass, sites, lift_off)) ||
+				(is_arriving(&pass) &&
+					is_unavoidable(
+						&pass, sites, path->leg->to)))
 				continue;
 			return (struct pad_use){site, stretch->item};
 		}

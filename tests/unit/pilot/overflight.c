@@ -11,7 +11,7 @@
 #include "support/missions.h"
 
 /* Metres to the north. An item at 0 would have no place. */
-enum { HANEDA = 1, HANEDA_B = 41, KANSAI = 600, HILL = 1200, FIELD = 2000 };
+enum { HANEDA = 1, HANEDA_B = 39, KANSAI = 600, HILL = 1200, FIELD = 2000 };
 enum { SEA_M = 30, HILL_M = 100 }; /* haneda above the sea; the hill above it */
 
 static struct site all[5];
@@ -280,6 +280,27 @@ TEST(another_ports_pad_is_passed_only_if_it_cannot_be_avoided)
 	assert_use("", CLIMB(5), LAND(KANSAI));
 	all[4].position = north(KANSAI - 60);
 	assert_use("2 other/A", CLIMB(5), LAND(KANSAI));
+}
+
+TEST(another_pad_of_the_own_port_is_used_like_any_other)
+{
+	add_site("kansai", "B", KANSAI - 200, 0);
+	assert_use("3 kansai/B", CLIMB(20), GO(KANSAI - 200, 20), HOVER(55, 1),
+		GO(0, 5), LAND(KANSAI));
+	all[1].position = north(200);
+	assert_use("2 haneda/B", CLIMB(5), GO(200, 5), HOVER(55, 1), GO(0, 20),
+		LAND(KANSAI));
+}
+
+TEST(a_low_wait_above_the_next_pad_can_be_avoided)
+{
+	add_site("kansai", "B", KANSAI - 15, 0);
+	assert_use("3 kansai/B", CLIMB(20), GO(KANSAI - 15, 20), HOVER(55, 1),
+		GO(0, 5), LAND(KANSAI));
+	assert_use("", CLIMB(20), GO(KANSAI - 15, 5), LAND(KANSAI));
+	assert_use("", CLIMB(20), GO(KANSAI, 20), HOVER(55, 1), LAND(KANSAI));
+	assert_use("3 haneda/B", CLIMB(5), GO(HANEDA_B, 5), HOVER(55, 1),
+		GO(0, 20), LAND(KANSAI));
 }
 
 TEST(a_pad_without_a_position_may_be_anywhere_at_its_port)
