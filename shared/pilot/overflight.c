@@ -188,6 +188,17 @@ static bool is_far(const struct site *site, const struct path_stretch *stretch)
 	       (at > from + MARGIN && at > to + MARGIN);
 }
 
+static struct pad_use use_of(const struct site_pass *pass)
+{
+	struct pad_use use = {pass->site, pass->stretch->item,
+		pass->stretch->is_release, pass->site->position};
+
+	if (!position_is_valid(use.place))
+		use.place = flat_position_of(
+			&pass->map, flat_along(pass->line, pass->parts[0]));
+	return use;
+}
+
 /* `home_m` is the height of home on the scale of the pads' heights. */
 static struct pad_use find_on_path(
 	struct mission_path *path, const struct sites *sites, double home_m)
@@ -204,8 +215,7 @@ static struct pad_use find_on_path(
 			if (is_far(site, stretch) || !find_near(&pass))
 				continue;
 			if (stretch->is_release)
-				return (struct pad_use){
-					site, stretch->item, true};
+				return use_of(&pass);
 
 			if (!keep_low(&pass, home_m) || is_behind(&pass) ||
 				(is_leaving(&pass, lift_off) &&
@@ -215,7 +225,7 @@ static struct pad_use find_on_path(
 					is_unavoidable(
 						&pass, sites, path->leg->to)))
 				continue;
-			return (struct pad_use){site, stretch->item};
+			return use_of(&pass);
 		}
 	}
 	return (struct pad_use){0};

@@ -9,12 +9,6 @@
 
 #include "route.h"
 
-struct pad_use {
-	const struct site *site; /* NULL: no pad is used */
-	uint16_t item;
-	bool is_release;
-};
-
 /* Return the first use in the rest of the mission, from this leg and the
  * aircraft's place. */
 struct pad_use overflight_find(const struct sites *sites,

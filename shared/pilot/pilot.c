@@ -126,10 +126,10 @@ static struct next_pad next_pad_of(const struct pilot *pilot)
 	}
 
 	/* A mission that is uploaded in the air cannot be refused. */
-	if (route->fault.fit >= SITE_DELIVERY &&
-		is->leg < is->mission.leg_count &&
-		route->fault_item <= is->mission.legs[is->leg].landing_item)
-		pad.overflown = route->fault.site->position;
+	if (route->overflight.site != NULL && is->leg < is->mission.leg_count &&
+		route->overflight.item <=
+			is->mission.legs[is->leg].landing_item)
+		pad.overflown = route->overflight.place;
 	return pad;
 }
 

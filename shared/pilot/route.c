@@ -120,7 +120,8 @@ static void check_overflight(struct trip_route *route,
 {
 	struct pad_use use = overflight_find(sites, aircraft, leg);
 
-	if (use.site == NULL)
+	route->overflight = use;
+	if (use.site == NULL || route->fault.fit != SITE_PAD)
 		return;
 	route->fault = (struct site_match){
 		use.is_release ? SITE_DELIVERY : SITE_LOW, use.site};
@@ -162,8 +163,7 @@ void route_plan(struct trip_route *out, const struct sites *sites,
 		hop = (struct hop){.sites = {to}, .legs = {i + 1}};
 	}
 
-	if (out->fault.fit == SITE_PAD)
-		check_overflight(out, sites, aircraft, leg);
+	check_overflight(out, sites, aircraft, leg);
 }
 
 /* Return the time from the start of a take-off's window to its landing's. */

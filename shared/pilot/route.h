@@ -77,13 +77,23 @@ struct hop {
 	time_ms start[2], end[2];     /* windows, from route_schedule */
 };
 
+/* A mission's use of a pad without a landing (overflight.h). */
+struct pad_use {
+	const struct site *site; /* NULL: no pad is used */
+	uint16_t item;
+	bool is_release;
+	/* The pad's position. Without one, the place where the use begins. */
+	struct position place;
+};
+
 struct trip_route {
 	struct hop hops[MISSION_LEGS_MAX];
 	size_t count;
 	/* The first place that is neither a pad nor a field; it counts as a
 	 * field. SITE_PAD: there is none. */
 	struct site_match fault;
-	unsigned fault_item; /* its mission item */
+	unsigned fault_item;       /* its mission item */
+	struct pad_use overflight; /* also if the fault is another one */
 };
 
 /* Plan the rest of the mission, from this leg and the aircraft's place. */

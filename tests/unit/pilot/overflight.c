@@ -310,6 +310,8 @@ TEST(a_pad_without_a_position_may_be_anywhere_at_its_port)
 	assert_use("", CLIMB(5), GO(-700, 5), {NAV_RTL});
 	all[4].location = north(-1000);
 	assert_use("2 other/A", CLIMB(5), GO(-700, 5), {NAV_RTL});
+	struct position edge = overflight_find(&sites, &aircraft, 0).place;
+	assert_true(position_distance(edge, north(-600)) < 2);
 	assert_use("", CLIMB(5), LAND(-590));
 	assert_use("", CLIMB(20), GO(-700, 20), {NAV_RTL});
 	assert_use("3 other/A release", CLIMB(20), GO(-700, 20), {DO_GRIPPER},

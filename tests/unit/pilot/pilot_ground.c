@@ -125,6 +125,14 @@ TEST(such_a_mission_is_named_in_the_air_until_its_item_is_passed)
 	assert_int_equal(host.permits.pad.overflown.latitude,
 		pads[OSHIMA].position.latitude);
 
+	/* Another fault of the mission does not hide it. */
+	struct position landing_place = aircraft.mission.legs[0].to;
+	aircraft.mission.legs[0].to.latitude += 1000;
+	run_for(5 * SECOND);
+	assert_screen("is beside");
+	assert_true(position_is_valid(host.permits.pad.overflown));
+	aircraft.mission.legs[0].to = landing_place;
+
 	aircraft.item = 3;
 	run_for(5 * SECOND);
 	assert_screen("will ask to land");
