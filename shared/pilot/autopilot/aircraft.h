@@ -30,7 +30,7 @@ enum mission_status {
 	MISSION_EMPTY,
 	MISSION_NO_LANDING, /* the mission ends in the air */
 	MISSION_TOO_LONG,   /* too many items or legs */
-	MISSION_LOOPS,      /* DO_JUMP repeats a landing, or never takes off */
+	MISSION_LOOPS,      /* DO_JUMP leaves its leg, or never takes off */
 };
 
 struct mission_plan {

@@ -366,20 +366,39 @@ static bool takes_off_next(const struct mission *mission, size_t index)
 	       mission->items[next].kind == ITEM_TAKE_OFF;
 }
 
+/* True if a jump has led to an item that breaks the order of the legs. The
+ * tracker and the path find a leg by the number of an item, so its way must lie
+ * between its take-off and its landing. `leg` is NULL on the ground. */
+static bool is_out_of_order(const struct mission *mission, size_t index,
+	const struct mission_leg *leg, size_t highest)
+{
+	const struct mission_item *item = &mission->items[index];
+
+	if (leg == NULL)
+		return index < highest && mission_is_flight(item->kind);
+	if (is_landing(item))
+		return index < highest;
+	return index < leg->take_off_item &&
+	       (mission_is_flight(item->kind) || item->repeats != 0);
+}
+
 static enum mission_status walk_legs(const struct mission *mission,
 	struct mission_plan *out, const struct mission_start *start)
 {
 	struct mission_walk walk = {*start, start->cruise_m_s};
 	struct mission_order order = {0};
 	struct mission_leg *leg = NULL; /* NULL: on the ground */
-	size_t after_landing = 0;
+	size_t after_landing = 0, highest = 0;
 
 	while (order.index < mission->count) {
 		size_t i = order.index;
 		const struct mission_item *item = &mission->items[i];
 
-		if (order.steps == MISSION_STEPS_MAX || i < after_landing)
+		if (order.steps == MISSION_STEPS_MAX || i < after_landing ||
+			is_out_of_order(mission, i, leg, highest))
 			return MISSION_LOOPS;
+		if (i > highest)
+			highest = i;
 		if (leg == NULL && out->leg_count > 0 &&
 			item->kind == ITEM_ALTERNATE &&
 			!takes_off_next(mission, i))

@@ -94,6 +94,33 @@ TEST(a_loop_may_be_endless_but_must_not_land)
 	assert_int_equal(plan.leg_count, 0);
 }
 
+TEST(a_leg_must_not_fly_items_behind_its_landing)
+{
+	for (float repeats = -1; repeats <= 1; repeats += 2) {
+		set_up();
+		ADD(NAV_TAKEOFF);
+		ADD(DO_JUMP, 0, 3, repeats);
+		ADD(NAV_RTL);
+		ADD(NAV_WAYPOINT, 600);
+		assert_int_equal(ADD(DO_JUMP, 0, 2, repeats), MISSION_LOOPS);
+	}
+}
+
+TEST(a_leg_must_not_fly_items_before_its_take_off)
+{
+	ADD(DO_JUMP, 0, 2, 1);
+	ADD(NAV_WAYPOINT, 600);
+	ADD(NAV_TAKEOFF);
+	ADD(DO_JUMP, 0, 0, 1);
+	assert_int_equal(ADD(NAV_LAND), MISSION_LOOPS);
+
+	set_up();
+	ADD(DO_SPEED, 0, 1, 5);
+	ADD(NAV_TAKEOFF);
+	ADD(DO_JUMP, 0, 0, 1);
+	assert_int_equal(ADD(NAV_LAND), MISSION_READY);
+}
+
 TEST(px4_reports_an_endless_jump_without_a_sign)
 {
 	ADD(NAV_TAKEOFF);

@@ -131,6 +131,19 @@ TEST(a_waiting_pattern_asks_to_land_and_is_held_only_after_it)
 	}
 }
 
+TEST(a_mission_that_jumps_behind_its_landing_is_held_in_the_descent)
+{
+	PLAN({DO_JUMP, 0, 4, 1}, {NAV_LAND, 2000}, {NAV_WAYPOINT, 600},
+		{DO_JUMP, 0, 3, 1});
+	fly_to(1000);
+	assert_int_equal(status->mission.status, MISSION_LOOPS);
+	clear(0, LEG_LANDING, 600);
+	copter.item = 3;
+	copter.north_m = 2000;
+	copter.landed = LANDING;
+	obey(BRAKE);
+}
+
 TEST(a_copter_is_not_held_while_it_sets_a_load_down)
 {
 	PLAN({NAV_PAYLOAD_PLACE, 1960}, {NAV_LAND, 2000});
