@@ -259,6 +259,10 @@ struct pad_use overflight_find(const struct sites *sites,
 		double home_m = start.at.home_m - error_m;
 		struct mission_path path;
 
+		/* A hold would not cure an error of the height, and so would
+		 * never end. */
+		if (start.is_flying)
+			path_start_as_planned(&start, plan->items, one);
 		path_begin(&path, plan->items, one, &start);
 		use = find_on_path(&path, sites, home_m);
 		path_start_after(&start, one,

@@ -226,13 +226,66 @@ struct path_start path_start_of(const struct aircraft_status *status)
 void path_start_after(struct path_start *start, const struct mission_leg *leg,
 	double ground_m)
 {
-	start->is_flying = false;
+	start->is_flying = start->is_above_terrain = false;
 	start->at.place = leg->to;
 	start->at.height_m = ground_m;
 	if (start->habits.disarms_at_stops) {
 		start->at.home = leg->to;
 		start->at.home_m += ground_m;
 		start->at.height_m = 0;
+	}
+}
+
+/* Return the point of a stretch that is as far from its end as a place is. Two
+ * kinds of height have none between them, so the greater one counts. */
+static struct path_point point_beside(
+	const struct path_stretch *stretch, struct position place)
+{
+	struct path_point from = stretch->from, to = stretch->to;
+	double length_m = position_distance(from.place, to.place);
+	double left_m = position_distance(place, to.place);
+
+	if (from.is_above_terrain != to.is_above_terrain)
+		return from.height_m > to.height_m ? from : to;
+	if (left_m >= length_m)
+		return from;
+	to.height_m += (from.height_m - to.height_m) * left_m / length_m;
+	return to;
+}
+
+/* A loop or a circle gives an item several stretches. The nearest counts. */
+void path_start_as_planned(struct path_start *start,
+	const struct mission *mission, const struct mission_leg *leg)
+{
+	struct flat_map map = flat_map_at(start->at.place);
+	size_t next = mission_next_move(mission, start->item);
+	struct path_start ground = *start;
+	const struct path_stretch *stretch;
+	double nearest_m = INFINITY;
+	struct mission_path path;
+
+	ground.is_flying = false;
+	if (position_is_valid(leg->from))
+		ground.at.place = leg->from;
+	path_begin(&path, mission, leg, &ground);
+	while ((stretch = path_next(&path)) != NULL) {
+		if (stretch->is_release ||
+			(stretch->item != start->item && stretch->item != next))
+			continue;
+
+		struct flat_line line = {
+			flat_point_of(&map, stretch->from.place),
+			flat_point_of(&map, stretch->to.place)};
+		double metres =
+			flat_distance_to_point(line, (struct flat_point){0});
+		if (metres >= nearest_m)
+			continue;
+
+		struct path_point point =
+			point_beside(stretch, start->at.place);
+		nearest_m = metres;
+		start->at.height_m = point.height_m;
+		start->is_above_terrain = point.is_above_terrain;
 	}
 }
 
@@ -260,7 +313,8 @@ void path_begin(struct mission_path *out, const struct mission *mission,
 			       : leg->take_off_item;
 
 	*out = (struct mission_path){mission, leg, *start, .order.index = first,
-		.at = {start->at.place, start->at.height_m},
+		.at = {start->at.place, start->at.height_m,
+			start->is_above_terrain},
 		.is_flying = start->is_flying, .is_fenced = start->is_fenced,
 		.speed_m_s = start->at.cruise_m_s};
 	for (size_t i = 0; i < first && i < leg->landing_item; i++)

@@ -38,8 +38,9 @@ struct path_start {
 	struct mission_start at;
 	struct flight_habits habits;
 	bool is_flying;
-	size_t item;    /* the current item, if it is flying */
-	bool is_fenced; /* unless the mission switches the fence */
+	size_t item;           /* the current item, if it is flying */
+	bool is_fenced;        /* unless the mission switches the fence */
+	bool is_above_terrain; /* at.height_m; false: above home */
 };
 
 struct mission_path {
@@ -65,6 +66,9 @@ struct path_start path_start_of(const struct aircraft_status *status);
 /* Move a start to the end of a leg, whose ground is this high above home. */
 void path_start_after(struct path_start *start, const struct mission_leg *leg,
 	double ground_m);
+/* Give a start in the air the height that the mission plans for its place. */
+void path_start_as_planned(struct path_start *start,
+	const struct mission *mission, const struct mission_leg *leg);
 
 /* Begin a leg of the mission's plan. A copy of the path can be read again. */
 void path_begin(struct mission_path *out, const struct mission *mission,

@@ -337,15 +337,42 @@ TEST(in_the_air_only_the_way_ahead_counts)
 	aircraft.height_m = 5;
 	aircraft.item = 3;
 	assert_use("", CLIMB(5), GO(900, 5), LAND(950));
-	assert_use("3 kansai/A", CLIMB(20), GO(100, 20), LAND(300));
+	assert_use("3 kansai/A", CLIMB(20), GO(100, 5), LAND(300));
 	assert_use(
 		"3 kansai/A", CLIMB(20), GO(100, 20), GO(KANSAI, 1), LAND(9));
 
 	/* The pilot has steered it there. */
 	aircraft.position = north(KANSAI);
-	assert_use("", CLIMB(20), GO(100, 20), LAND(300));
+	assert_use("", CLIMB(20), GO(100, 5), LAND(300));
 	assert_use(
 		"3 kansai/A", CLIMB(20), GO(100, 20), HOVER(9, 1), LAND(300));
+}
+
+TEST(in_the_air_the_planned_height_counts)
+{
+	aircraft.is_armed = true;
+	aircraft.landed = IN_AIR;
+	aircraft.position = north(540);
+	aircraft.height_m = 8.7;
+	aircraft.item = 2;
+	assert_use("", CLIMB(10), GO(1000, 10), LAND(0));
+	assert_use("", CLIMB(10), LAND(1000));
+
+	/* These climb or sink, and are 8 m or 10 m high at the pad's edge. */
+	assert_use("2 kansai/A", CLIMB(70), GO(700, 0.1f), LAND(0));
+	assert_use("", CLIMB(88), GO(700, 0.1f), LAND(0));
+	aircraft.item = 3;
+	aircraft.height_m = 2;
+	assert_use("3 kansai/A", CLIMB(9), GO(500, 0.1f), GO(700, 20), LAND(0));
+	assert_use("", CLIMB(9), GO(500, 0.1f), GO(700, 25), LAND(0));
+
+	/* It follows the terrain up to the hill. */
+	aircraft.position = north(HILL - 100);
+	aircraft.height_m = HILL_M - 20;
+	assert_use("", CLIMB(20),
+		{NAV_WAYPOINT, 900, .height_m = 10, .level = ABOVE_TERRAIN},
+		{NAV_WAYPOINT, FIELD, .height_m = 10, .level = ABOVE_TERRAIN},
+		LAND(0));
 }
 
 /* ---- releases ---- */
