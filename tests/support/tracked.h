@@ -32,7 +32,7 @@ static struct test_copter {
 		float value; /* below 0: no answer */
 	} settings[SETTINGS_MAX];
 	struct planned items[MISSION_ITEMS_MAX];
-	struct planned fence[16];
+	struct planned fence[FENCE_POINTS_MAX];
 	int fence_count; /* below 0: no answer */
 	unsigned requests, lose_each;
 	int ordered; /* the mode in the last command */

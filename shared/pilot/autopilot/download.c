@@ -38,8 +38,10 @@ void download_refresh(struct mission_download *download, time_ms now)
 {
 	if (download->is_current && download->checksum == 0 &&
 		(download->stage == DOWNLOAD_IDLE ||
-			download->list != TYPE_MISSION))
+			download->list != TYPE_MISSION)) {
+		download->fence_due_at = now;
 		schedule(download, TYPE_MISSION, now);
+	}
 }
 
 static void set_fence_reading(
@@ -49,14 +51,30 @@ static void set_fence_reading(
 	download->fence_reading = reading;
 }
 
+static time_ms refresh_at(size_t count, time_ms now)
+{
+	return now + REFRESH_MS + (time_ms)count * REFRESH_ITEM_MS;
+}
+
+/* Without a checksum, the list whose timer ends first is the next. */
+static void schedule_refresh(struct mission_download *download)
+{
+	if (download->fence_due_at < download->mission_due_at)
+		schedule(download, TYPE_FENCE, download->fence_due_at);
+	else
+		schedule(download, TYPE_MISSION, download->mission_due_at);
+}
+
 static void end_rally(
 	struct mission_download *download, bool is_answered, time_ms now)
 {
 	download->has_missed_rally = !is_answered;
-	schedule(download, TYPE_FENCE, now);
+	if (download->checksum == 0)
+		schedule_refresh(download);
+	else
+		schedule(download, TYPE_FENCE, now);
 }
 
-/* The fence is the last list of a round. */
 static void end_fence(
 	struct mission_download *download, bool is_answered, time_ms now)
 {
@@ -64,7 +82,7 @@ static void end_fence(
 
 	if (download->fence.count <= FENCE_POINTS_MAX)
 		count += download->fence.count;
-	time_ms due_at = now + REFRESH_MS + (time_ms)count * REFRESH_ITEM_MS;
+	download->fence_due_at = refresh_at(count, now);
 
 	if (is_answered)
 		set_fence_reading(download, FENCE_READ);
@@ -72,11 +90,11 @@ static void end_fence(
 		set_fence_reading(download, FENCE_UNANSWERED);
 
 	if (download->checksum == 0)
-		schedule(download, TYPE_MISSION, due_at);
+		schedule_refresh(download);
 	else if (is_answered && !download->has_missed_rally)
 		schedule(download, TYPE_RALLY, INT64_MAX);
 	else
-		schedule(download, TYPE_RALLY, due_at);
+		schedule(download, TYPE_RALLY, download->fence_due_at);
 }
 
 static void fail(struct mission_download *download,
@@ -114,10 +132,13 @@ static void keep_mission(struct mission_download *download,
 		download->mission.count = draft->count;
 		memcpy(download->mission.items, draft->items, size);
 		download->generation++;
+		download->fence_due_at = now;
 	}
 
 	download->is_current = true;
 	download->failures = 0;
+	download->mission_due_at =
+		refresh_at(mission_item_count(&download->mission), now);
 	schedule(download, TYPE_RALLY, now);
 }
 
@@ -183,6 +204,7 @@ static void advance(struct mission_download *download,
 static void mark_changed(struct mission_download *download, time_ms now)
 {
 	download->is_current = false;
+	download->fence_due_at = now;
 	set_fence_reading(download, FENCE_AWAITED);
 	schedule(download, TYPE_MISSION, now + YIELD_MS);
 }
@@ -202,8 +224,10 @@ static void on_current(struct mission_download *download,
 		mark_changed(download, now);
 	if (download->is_current &&
 		(report.rally_points_id != download->rally_checksum ||
-			report.fence_id != download->fence_checksum))
+			report.fence_id != download->fence_checksum)) {
+		download->fence_due_at = now;
 		schedule(download, TYPE_RALLY, now + YIELD_MS);
+	}
 
 	download->total = report.total;
 	download->checksum = report.mission_id;

@@ -3,8 +3,9 @@
  *
  * A router does not show us a ground station's upload. PX4 reports a checksum
  * of its mission. ArduPilot sends only a text, which can be lost, so its
- * mission is also read again from time to time. The rally points and the fence
- * are read after each transfer of the mission.
+ * mission is also read again from time to time. The rally points are read
+ * after each transfer of the mission. A fence can be long, and has its own
+ * timer.
  */
 #ifndef PERCH_WALLET_MAVLINK_DOWNLOAD_H
 #define PERCH_WALLET_MAVLINK_DOWNLOAD_H
@@ -44,6 +45,7 @@ struct mission_download {
 	uint16_t next;         /* the item that is requested */
 	unsigned tries;
 	time_ms due_at; /* when to send the next request */
+	time_ms mission_due_at, fence_due_at; /* when to read them again */
 	uint16_t total; /* these four as in the last MISSION_CURRENT */
 	uint32_t checksum, rally_checksum, fence_checksum;
 };

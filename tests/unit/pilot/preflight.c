@@ -444,6 +444,28 @@ TEST(a_vtol_needs_room_for_its_circle_where_a_hold_can_begin)
 	assert_accepted();
 }
 
+TEST(a_long_fence_does_not_delay_the_reading_of_the_mission)
+{
+	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
+	copter.fence_count = FENCE_POINTS_MAX;
+	await_lists();
+	assert_int_equal(tracker.download.fence_reading, FENCE_READ);
+
+	/* The mission is read in this time, and the fence is not. */
+	copter.fence[0] = (struct planned){FENCE_CIRCLE_OUT, 900, 30};
+	await_lists();
+	assert_accepted();
+	copter.items[2].north_m = 1900;
+	run(25);
+	assert_int_equal(status->mission.generation, 2);
+	await_lists();
+	assert_refused("leaves the fence");
+
+	copter.fence[0].east_m = 100;
+	run(300);
+	assert_accepted();
+}
+
 TEST(a_fence_that_cannot_be_read_gets_a_warning)
 {
 	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
