@@ -101,15 +101,18 @@ static bool waits_aside(const struct site_pass *pass, const struct sites *sites,
 }
 
 /* True if a movement at a place may make this pass. A pad that is so near that
- * the two areas overlap cannot be avoided, but a wait above it can. */
+ * the two areas overlap cannot be avoided, but a wait above it can, and so
+ * can a loop. */
 static bool is_unavoidable(const struct site_pass *pass,
 	const struct sites *sites, struct position at)
 {
 	const struct site *site = pass->site;
 	const struct site *own = sites_match(sites, at).site;
 
-	if (own == NULL || own == site)
-		return own == site;
+	if (own == NULL || pass->stretch->is_repeated)
+		return false;
+	if (own == site)
+		return true;
 	return position_distance(centre_of(site), at) <=
 		       reach_of(site) + SITE_NEAR_M &&
 	       !waits_aside(pass, sites, at);

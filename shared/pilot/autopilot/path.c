@@ -20,11 +20,14 @@ static void add(struct mission_path *path, struct path_stretch stretch)
 
 	stretch.item = (uint16_t)path->order.index;
 	stretch.is_fenced = path->is_fenced;
+	stretch.is_repeated = path->rounds[path->order.index] > 0;
 	stretch.before = path->done;
 	path->done.length_m += stretch.own.length_m;
 	path->done.climb_m += stretch.own.climb_m;
 	path->done.sink_m += stretch.own.sink_m;
 	path->done.wait_s += stretch.own.wait_s;
+	if (path->is_known)
+		return;
 
 	CHECK(path->ready_count < sizeof(path->ready) / sizeof(*path->ready));
 	path->ready[path->ready_count++] = stretch;
@@ -86,9 +89,10 @@ static void circle(struct mission_path *path, struct path_point centre,
 	struct flat_map map = flat_map_at(centre.place);
 	struct flat_point from = flat_point_of(&map, path->at.place);
 	double first = atan2(from.east_m, from.north_m);
+	int chords = path->is_known ? 1 : PATH_CHORDS;
 
-	for (int i = 0; i <= PATH_CHORDS; i++) {
-		double angle = first + 2 * M_PI * i / PATH_CHORDS;
+	for (int i = 0; i <= chords; i++) {
+		double angle = first + 2 * M_PI * i / chords;
 		struct path_point to = centre;
 
 		to.place = flat_position_of(
@@ -98,7 +102,7 @@ static void circle(struct mission_path *path, struct path_point centre,
 			move(path, to, 0);
 		else
 			add(path, (struct path_stretch){path->at, to,
-					  .own.wait_s = wait_s / PATH_CHORDS});
+					  .own.wait_s = wait_s / chords});
 		path->at = to;
 	}
 }
@@ -209,6 +213,38 @@ static void follow(struct mission_path *path, const struct mission_item *item)
 		close_pattern(path);
 }
 
+/* Return a digest (FNV-1a, by words) of all that shapes the next stretches. */
+static uint32_t state_of(const struct mission_path *path)
+{
+	enum { GRID = 16 }; /* a circle's rounding moves a place by less */
+	const int64_t facts[] = {path->at.place.latitude / GRID,
+		path->at.place.longitude / GRID,
+		llround(10 * path->at.height_m), path->at.is_above_terrain,
+		path->is_fenced, llround(10 * path->speed_m_s),
+		llround(path->later_s),
+		path->near != NULL ? path->near - path->mission->items : -1};
+	uint32_t digest = 2166136261u;
+
+	for (size_t i = 0; i < sizeof(facts) / sizeof(*facts); i++)
+		digest = (digest ^ (uint32_t)facts[i]) * 16777619u;
+	return digest;
+}
+
+/* The number of a round does not show whether it is new: another jump may have
+ * run out, and changed the way. */
+static void follow_round(struct mission_path *path)
+{
+	size_t index = path->order.index;
+	uint32_t state = state_of(path);
+
+	path->is_known =
+		path->rounds[index] == 2 && path->states[index] == state;
+	follow(path, &path->mission->items[index]);
+	path->states[index] = state;
+	if (path->rounds[index] < 2)
+		path->rounds[index]++;
+}
+
 /* ---- the whole leg ---- */
 
 /* Arming moves home to the aircraft, also in height. */
@@ -299,7 +335,7 @@ const struct path_stretch *path_next(struct mission_path *path)
 			return NULL;
 
 		path->ready_count = path->taken_count = 0;
-		follow(path, &path->mission->items[order->index]);
+		follow_round(path);
 		mission_advance(order, path->mission, true);
 	}
 	return &path->ready[path->taken_count++];

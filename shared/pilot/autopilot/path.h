@@ -3,7 +3,8 @@
  *
  * The checks of pads and fences read these stretches, and no item's kind. The
  * stretches are made one by one, so no table limits a mission. They leave out
- * the vertical climb from the ground, and the vertical descent to it.
+ * the vertical climb from the ground, and the vertical descent to it. They
+ * also leave out the rounds of a loop after the second that are like the last.
  */
 #ifndef PERCH_WALLET_MAVLINK_PATH_H
 #define PERCH_WALLET_MAVLINK_PATH_H
@@ -31,6 +32,7 @@ struct path_stretch {
 	struct path_sums before; /* all earlier stretches of the leg */
 	bool is_release;         /* a load leaves the aircraft on it */
 	bool is_fenced;          /* the fence is switched on */
+	bool is_repeated;        /* a jump has led to its item again */
 };
 
 struct path_start {
@@ -57,6 +59,11 @@ struct mission_path {
 	double speed_m_s;
 	const struct mission_item *near; /* ITEM_NEAR since the last move */
 	double later_s;                  /* ITEM_LATER since the last move */
+	/* For each item: how often it was followed, up to 2, and a digest of
+	 * the state in which it last began. */
+	uint8_t rounds[MISSION_ITEMS_MAX];
+	uint32_t states[MISSION_ITEMS_MAX];
+	bool is_known; /* this round of the item counts only in the sums */
 	struct path_stretch ready[PATH_CHORDS + 2];
 	size_t ready_count, taken_count;
 };

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "pilot/autopilot/mission.h"
+#include "pilot/autopilot/path.h"
 #include "pilot/overflight.h"
 #include "support/missions.h"
 
@@ -143,6 +143,34 @@ TEST(jumps_and_circles_count)
 		"3 kansai/A", CLIMB(20), GO(540, 20), HOVER(9, 5), LAND(400));
 	aircraft.habits.can_hover = true;
 	assert_use("", CLIMB(20), GO(540, 20), HOVER(9, 5), LAND(400));
+}
+
+TEST(the_later_rounds_of_a_loop_count_only_in_the_sums)
+{
+	struct path_start start = path_start_of(&aircraft);
+	struct mission_path path;
+	size_t count = 0;
+
+	assert_use("", CLIMB(20), {NAV_LOITER_TURNS, 300, 1, 0, 30},
+		{DO_JUMP, 0, 2, 9000}, LAND(KANSAI));
+	path_begin(&path, &mission, aircraft.mission.legs, &start);
+	while (path_next(&path) != NULL)
+		count++;
+	assert_in_range(count, 2 * PATH_CHORDS, 4 * PATH_CHORDS);
+	assert_int_equal((int)(path.total.wait_s / 9001), 18);
+
+	assert_use("2 haneda/A", CLIMB(2), HOVER(1, 2), {DO_JUMP, 0, 2, 99},
+		GO(300, 20), LAND(KANSAI));
+}
+
+TEST(a_late_round_that_differs_counts)
+{
+	/* The height of item 5 reaches item 3 only in its seventh round. */
+	assert_use("3 kansai/A", CLIMB(20),
+		{NAV_WAYPOINT, 500, .level = HEIGHT_OF_0},
+		{NAV_WAYPOINT, 700, .level = HEIGHT_OF_0}, {DO_JUMP, 0, 2, 5},
+		{NAV_WAYPOINT, 600, .east_m = 99, .height_m = 5},
+		{DO_JUMP, 0, 2, 1}, GO(0, 20), LAND(400));
 }
 
 TEST(no_survey_is_too_long)
