@@ -178,17 +178,44 @@ static bool find_near(struct site_pass *pass)
 	return flat_find_within(pass->parts, pass->line, reach_of(site));
 }
 
-/* This spares most sites of a large network the exact test. */
-static bool is_far(const struct site *site, const struct path_stretch *stretch)
+/* True if a site is far to the north or south of all latitudes between two.
+ * This spares most sites of a large network the exact test. */
+static bool is_far(const struct site *site, int64_t from, int64_t to)
 {
-	enum { MARGIN = 100 * SITE_PORT_M }; /* a unit is about 1 cm */
-	int64_t from = stretch->from.place.latitude;
-	int64_t to = stretch->to.place.latitude;
+	int64_t margin =
+		100 * (int64_t)reach_of(site); /* a unit is about 1 cm */
 	int64_t at = centre_of(site).latitude;
 
 	return !position_is_valid(centre_of(site)) ||
-	       (at < from - MARGIN && at < to - MARGIN) ||
-	       (at > from + MARGIN && at > to + MARGIN);
+	       (at < from - margin && at < to - margin) ||
+	       (at > from + margin && at > to + margin);
+}
+
+/* The sites that a leg may use. */
+struct site_choice {
+	const struct site *few[256];
+	size_t count; /* if `few` has no room, that of all sites */
+	bool is_all;
+};
+
+static void choose_sites(struct site_choice *out, const struct sites *sites,
+	const struct mission_path *path)
+{
+	*out = (struct site_choice){0};
+	for (size_t i = 0; i < sites->count; i++) {
+		const struct site *site = &sites->all[i];
+
+		if (is_far(site, path->south, path->north) ||
+			position_distance(centre_of(site), path->leg->to) >
+				path->far_m + 2 * reach_of(site))
+			continue;
+		if (out->count == sizeof(out->few) / sizeof(*out->few)) {
+			out->count = sites->count;
+			out->is_all = true;
+			return;
+		}
+		out->few[out->count++] = site;
+	}
 }
 
 static struct pad_use use_of(const struct site_pass *pass)
@@ -209,13 +236,20 @@ static struct pad_use find_on_path(
 	struct position lift_off =
 		path->start.is_flying ? path->leg->from : path->start.at.place;
 	const struct path_stretch *stretch;
+	struct site_choice choice;
 
+	choose_sites(&choice, sites, path);
 	while ((stretch = path_next(path)) != NULL) {
-		for (size_t i = 0; i < sites->count; i++) {
-			const struct site *site = &sites->all[i];
-			struct site_pass pass = {path, stretch, site};
+		for (size_t i = 0; i < choice.count; i++) {
+			const struct site *site =
+				choice.is_all ? &sites->all[i] : choice.few[i];
 
-			if (is_far(site, stretch) || !find_near(&pass))
+			if (is_far(site, stretch->from.place.latitude,
+				    stretch->to.place.latitude))
+				continue;
+
+			struct site_pass pass = {path, stretch, site};
+			if (!find_near(&pass))
 				continue;
 			if (stretch->is_release)
 				return use_of(&pass);

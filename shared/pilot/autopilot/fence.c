@@ -108,6 +108,26 @@ static bool is_to_the_east(struct flat_line edge, struct flat_point point)
 	return flat_along(edge, part).east_m > point.east_m;
 }
 
+/* True if two ranges of numbers, each in any order, are more than a gap apart.
+ */
+static bool are_apart(double a, double b, double c, double d, double gap)
+{
+	return (a > b ? a : b) + gap < (c < d ? c : d) ||
+	       (c > d ? c : d) + gap < (a < b ? a : b);
+}
+
+/* The first two tests spare most edges the exact one. */
+static bool touches(const struct fence_corridor *way, struct flat_line edge)
+{
+	const struct flat_line *line = &way->line;
+
+	return !are_apart(line->from.north_m, line->to.north_m,
+		       edge.from.north_m, edge.to.north_m, way->room_m) &&
+	       !are_apart(line->from.east_m, line->to.east_m, edge.from.east_m,
+		       edge.to.east_m, way->room_m) &&
+	       flat_distance_to_line(*line, edge) <= way->room_m;
+}
+
 /* True if the corridor is all on the permitted side of a polygon. */
 static bool keeps_to_polygon(
 	const struct fence_corridor *way, const struct fence_point *corners)
@@ -120,7 +140,7 @@ static bool keeps_to_polygon(
 	for (size_t i = 0; i < count; i++) {
 		edge = (struct flat_line){
 			edge.to, flat_point_of(&way->map, corners[i].place)};
-		if (flat_distance_to_line(way->line, edge) <= way->room_m)
+		if (touches(way, edge))
 			return false;
 		is_inside ^= is_to_the_east(edge, way->line.from);
 	}

@@ -21,8 +21,9 @@ struct flat_point flat_point_of(const struct flat_map *map, struct position at)
 	double north = (double)at.latitude - map->origin.latitude;
 	double east = (double)at.longitude - map->origin.longitude;
 
-	return (struct flat_point){north * north_scale,
-		remainder(east, full_circle) * map->east_scale};
+	if (fabs(east) > full_circle / 2)
+		east = remainder(east, full_circle);
+	return (struct flat_point){north * north_scale, east * map->east_scale};
 }
 
 struct position flat_position_of(

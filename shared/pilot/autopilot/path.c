@@ -341,6 +341,16 @@ const struct path_stretch *path_next(struct mission_path *path)
 	return &path->ready[path->taken_count++];
 }
 
+static void include(struct mission_path *path, struct position place)
+{
+	if (place.latitude < path->south)
+		path->south = place.latitude;
+	if (place.latitude > path->north)
+		path->north = place.latitude;
+	path->far_m =
+		fmax(path->far_m, position_distance(place, path->leg->to));
+}
+
 void path_begin(struct mission_path *out, const struct mission *mission,
 	const struct mission_leg *leg, const struct path_start *start)
 {
@@ -360,7 +370,13 @@ void path_begin(struct mission_path *out, const struct mission *mission,
 			position_distance(leg->from, start->at.place);
 
 	struct mission_path whole = *out;
-	while (path_next(&whole) != NULL)
-		continue;
+	const struct path_stretch *stretch;
+
+	out->south = INT32_MAX;
+	out->north = INT32_MIN;
+	while ((stretch = path_next(&whole)) != NULL) {
+		include(out, stretch->from.place);
+		include(out, stretch->to.place);
+	}
 	out->total = whole.done;
 }

@@ -50,6 +50,8 @@ struct mission_path {
 	const struct mission_leg *leg;
 	struct path_start start;
 	struct path_sums total; /* all stretches together */
+	int32_t south, north;   /* their least and greatest latitude */
+	double far_m;           /* their greatest distance from the landing */
 
 	/* The rest is private. */
 	struct mission_order order;

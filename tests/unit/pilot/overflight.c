@@ -14,7 +14,7 @@
 enum { HANEDA = 1, HANEDA_B = 39, KANSAI = 600, HILL = 1200, FIELD = 2000 };
 enum { SEA_M = 30, HILL_M = 100 }; /* haneda above the sea; the hill above it */
 
-static struct site all[5];
+static struct site all[300];
 static struct sites sites = {all};
 static struct mission mission;
 static struct aircraft_status aircraft;
@@ -185,6 +185,14 @@ TEST(no_survey_is_too_long)
 	assert_string_equal(use_in(items, count), "");
 	items[count - 2] = (struct planned)GO(KANSAI, 3);
 	assert_string_equal(use_in(items, count), "1998 kansai/A");
+}
+
+TEST(no_number_of_pads_is_too_great)
+{
+	while (sites.count < sizeof(all) / sizeof(*all) - 1)
+		add_site("valley", "A", 200, -50);
+	add_site("last", "A", 300, 0);
+	assert_use("2 last/A", CLIMB(5), LAND(KANSAI));
 }
 
 /* ---- heights ---- */
