@@ -237,7 +237,10 @@ struct landing_needs goal_needs(const struct goal *goal,
 
 	bool is_there = site_is_booked(goal->site, landing);
 	bool is_settled = now >= goal->since + SETTLE_MS;
-	bool is_airborne = (landing->flags & PERCH_AIRBORNE) != 0;
+	/* A flight from a field has no flag, but its clearance counts the same.
+	 */
+	bool is_airborne = (landing->flags & PERCH_AIRBORNE) != 0 ||
+			   landing->state == PERCH_CLEARED;
 	if (landing->state == 0 || landing->state >= PERCH_RELEASED ||
 		describe_is_ended(landing) ||
 		(!is_airborne && !landing->has_pair &&

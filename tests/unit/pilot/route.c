@@ -128,6 +128,18 @@ TEST(a_gnss_error_puts_no_parked_aircraft_into_a_field)
 	assert_null(route.hops[0].sites[LEG_TAKE_OFF]);
 }
 
+/* The ledger cancels no cleared landing, so a new booking would never come. */
+TEST(a_cleared_flight_from_a_field_moves_its_landing_to_a_new_goal)
+{
+	take_off();
+	landing.has_pair = false;
+	landing.flags = 0;
+	landing.state = PERCH_CLEARED;
+	aircraft.mission.legs[0].to = AT(2004);
+	assert_int_equal(needs_at(0), 0);
+	assert_int_equal(needs_at(3), MOVE);
+}
+
 TEST(windows_hold_the_pad_between_flights)
 {
 	plan();
