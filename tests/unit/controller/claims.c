@@ -602,7 +602,7 @@ TEST(an_aircraft_that_is_switched_on_beside_a_pad_blocks_nothing)
 	assert_pads("empty", "empty");
 }
 
-TEST(a_touchdown_beside_an_expected_pad_may_be_on_it)
+TEST(a_touchdown_beside_a_pad_may_be_on_it)
 {
 	enum { CLEARED, BOOKED, UNHEARD, JUMPS, UNEXPECTED, TOO_FAR, CASES };
 
@@ -627,7 +627,7 @@ TEST(a_touchdown_beside_an_expected_pad_may_be_on_it)
 		time_ms before = fleet.now - FLEET_SILENT_MS;
 		be(one, ON_GROUND, north);
 		fleet_vacated(&fleet, A, before);
-		assert_pads(is < UNEXPECTED ? off : "empty", "empty");
+		assert_pads(is != TOO_FAR ? off : "empty", "empty");
 		vacate(A);
 		assert_pads("empty", "empty");
 

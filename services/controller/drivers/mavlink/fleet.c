@@ -261,10 +261,12 @@ static unsigned doubtful_pads(
 	/* A position between two pads may be nearer to the wrong one. */
 	set |= vehicle->close & ~pads_beside(fleet, vehicle->near);
 
+	/* A pilot lands by sight, also on a pad that is not booked. */
+	if (vehicle->near < 0 && is_from_air)
+		set = ~0u;
+
 	/* The first position after a silence or a restart may be the wrong one.
 	 * An aircraft claims its home pad without having been there. */
-	if (vehicle->near < 0 && is_from_air)
-		set |= vehicle->claims;
 	if (vehicle->near < 0 && vehicle->place == PLACE_UNKNOWN) {
 		set |= vehicle->claims & ~set_of(vehicle->home);
 
