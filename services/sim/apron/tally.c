@@ -44,7 +44,7 @@ static const struct {
 		8, 1.3},
 	[EXCUSE_LATE_STOP] = {"orders that ended late: the controller could "
 			      "not read the ledger",
-		5, 4.4},
+		5, 3.8},
 	[EXCUSE_LOST_PRESS] =
 		{"short presses of a stop button that were lost with a disk",
 			0.3, 0.3},
@@ -64,14 +64,14 @@ static const struct {
 		{"waits of over 5 minutes in the air, each with a cause", 14,
 			1.4},
 	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.6),
-	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.7),
-	DESCENT(CAUSE_PILOT, "the crew flew", 5.3),
-	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
+	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.4),
+	DESCENT(CAUSE_PILOT, "the crew flew", 5.8),
+	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.6),
 	DESCENT(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
 	DESCENT(CAUSE_UNINFORMED, "no current evaluator", 0.1),
-	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.5),
-	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 4.8),
-	UNCLEARED(CAUSE_PILOT, "the crew flew", 39),
+	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.6),
+	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 4.4),
+	UNCLEARED(CAUSE_PILOT, "the crew flew", 37),
 	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
 	UNCLEARED(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
 	UNCLEARED(CAUSE_UNINFORMED, "no current evaluator", 0.1),
@@ -81,10 +81,10 @@ static const struct {
 	[EXCUSE_UNCLEARED_START] = {"take-offs without a clearance: it ended "
 				    "too late, or no hold was possible",
 		0, 5.7},
-	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 76},
+	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 73},
 	[EXCUSE_FIELD_START] = {"starts from a field as incursions: the staff "
 				"had not reported the pad empty",
-		0, 15},
+		0, 14},
 	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 48},
 	[EXCUSE_OWN_CLEARANCE] = {"clearances that the own wallet ended: not "
 				  "read yet, or too short",
@@ -93,7 +93,7 @@ static const struct {
 		{"failsafes that a wallet's command has crossed", 0, 0.1},
 	[EXCUSE_GIVEN_UP] =
 		{"missions given up on the ground, each wait with a cause", 0,
-			155},
+			135},
 };
 
 /* Memory that the processes share. */
@@ -260,15 +260,23 @@ static bool is_poor(const struct apron_tally *tally)
 	return false;
 }
 
-/* A small count varies much, so a few outcomes are always allowed. The tighter
- * limits of missions get four standard deviations of a Poisson count. */
+/* The limits of missions are tight, so they get four standard deviations of the
+ * count. A seed's own rate varies by about half of the average. */
+static double chance_of(const struct apron_tally *tally, double count)
+{
+	if (tally->missions == 0)
+		return 0;
+	return 4 * sqrt(count + count * count / (4 * (double)tally->seeds));
+}
+
+/* A small count varies much, so a few outcomes are always allowed. */
 static bool is_overexcused(const struct apron_tally *tally, double factor)
 {
 	for (size_t i = 0; i < APRON_EXCUSES; i++) {
 		double count = factor * excuse_limit(tally, i) *
 			       (double)tally->flights / 1000;
-		double chance = tally->missions != 0 ? 4 * sqrt(count) : 0;
-		double max = count + fmax(chance, EXCUSES_FREE);
+		double max =
+			count + fmax(chance_of(tally, count), EXCUSES_FREE);
 
 		if ((double)tally->excused[i] <= max)
 			continue;
