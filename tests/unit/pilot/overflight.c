@@ -402,7 +402,7 @@ TEST(in_the_air_the_planned_height_counts)
 	assert_use("3 kansai/A", CLIMB(9), GO(500, 0.1f), GO(700, 20), LAND(0));
 	assert_use("", CLIMB(9), GO(500, 0.1f), GO(700, 25), LAND(0));
 
-	/* It follows the terrain up to the hill. */
+	/* The aircraft follows the terrain up to the hill. */
 	aircraft.position = north(HILL - 100);
 	aircraft.height_m = HILL_M - 20;
 	assert_use("", CLIMB(20),
