@@ -115,6 +115,10 @@ static const char narrow_fence[] = N_(
 static const char unread_fence[] =
 	N_("The wallet could not read the fence's polygons and circles. Check "
 	   "yourself that the route and a hold fit into them.");
+static const char long_approach[] =
+	N_("ArduPlane finishes its landing item in a failsafe, and cannot be "
+	   "held then. Put a waypoint 300 m before the pad, so that a hold "
+	   "comes first.");
 
 enum finding_level {
 	WARNING,
@@ -434,6 +438,18 @@ static void check_stop(
 		"put a Delay of 30 s before it", no_delay);
 }
 
+/* Return the distance that the aircraft flies within a leg's landing item. */
+static double landing_item_m(
+	const struct mission *mission, const struct mission_leg *leg)
+{
+	for (size_t i = leg->landing_item; i-- > leg->take_off_item + 1u;) {
+		if (position_is_valid(mission->items[i].place))
+			return position_distance(
+				mission->items[i].place, leg->to);
+	}
+	return position_distance(leg->from, leg->to);
+}
+
 static void check_leg(
 	const struct preflight_turn *t, const struct mission_leg *leg)
 {
@@ -459,6 +475,12 @@ static void check_leg(
 	if (way.distance_m < 2 * hold_room_m(t->reports, way.speed_m_s))
 		add_item(t, HOLD_WARNING, leg->landing_item,
 			"a hold would circle over a pad", short_leg);
+
+	double stop_m = hold_distance_m(t->reports, way.speed_m_s) +
+			way.speed_m_s * REACTION_S;
+	if (!is_return && landing_item_m(mission, leg) > stop_m)
+		add_item(t, HOLD_WARNING, leg->landing_item,
+			"put a waypoint 300 m before it", long_approach);
 }
 
 static void check_rally(const struct preflight_turn *t)

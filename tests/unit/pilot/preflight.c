@@ -14,6 +14,7 @@ TEST(the_aircraft_of_the_guides_have_no_findings)
 	for (unsigned airframe = ARDUCOPTER; airframe <= PX4_COPTER;
 		airframe *= 2) {
 		park((enum airframe)airframe);
+		PLAN({NAV_WAYPOINT, 1700}, {NAV_LAND, 2000});
 		copter.rally_count = 1;
 		run(3);
 		assert_true(status->can_hold && !status->is_checking);
@@ -47,6 +48,7 @@ static const struct parameter_case surprising[] = {
 static void connect_with(const struct parameter_case *one, bool may_hold)
 {
 	park(one->airframe);
+	PLAN({NAV_WAYPOINT, 1700}, {NAV_LAND, 2000});
 	tracker.may_hold = may_hold;
 	copter.rally_count = 1;
 	set_parameter(one->name, one->value);
@@ -101,6 +103,15 @@ TEST(each_finding_is_named)
 	assert_warned("item 5: a hold would circle");
 	assert_warned("item 5: disarms");
 	assert_warned("item 7: replace RTL");
+}
+
+TEST(a_vtol_should_be_held_before_its_landing_item_begins)
+{
+	park(ARDUPLANE);
+	PLAN({NAV_WAYPOINT, 1400}, {NAV_VTOL_LAND, 2000});
+	run(5);
+	assert_accepted();
+	assert_warned("item 3: put a waypoint 300 m before it");
 }
 
 TEST(other_kinds_of_aircraft_are_refused)
