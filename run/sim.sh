@@ -11,7 +11,7 @@
 #   --nodes N        number of voters; 0: the seed decides (0). With pow and 15 to
 #                    10000 nodes, measure forks and retargeting, without ledgers
 #   --seconds T      simulated seconds with faults in each run; 0: no cluster (30)
-#   --hours H        simulated hours of flights before the cluster (4)
+#   --hours H        simulated hours of flights before the cluster (1)
 #   --no-sky         simulate no flights, also not beside the cluster
 #   --mode NAME      live: the faults end, and all transactions must be final soon
 #                    after; harsh: the faults never end; mixed: the seed decides

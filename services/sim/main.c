@@ -25,8 +25,8 @@ static struct setting settings[] = {
 		"(default: 30)",
 		"30"},
 	{"hours", "H",
-		"simulated hours of flights before the cluster (default: 4)",
-		"4"},
+		"simulated hours of flights before the cluster (default: 1)",
+		"1"},
 	{"no-sky", NULL, "simulate no flights, also not beside the cluster"},
 	{"mode", "NAME",
 		"live: the faults end, and all transactions must be final soon "

@@ -149,9 +149,9 @@ static void add_honest_ports(struct setup *setup)
 			.controller = setup->controllers[i].key,
 			.duration = 60000,
 		};
-		add_pad(port, "a", "a");
-		add_pad(port, "b", "b");
-		add_pad(port, "c", i == SIM_PORTS ? "b" : "c");
+		add_pad(port, "A", "A");
+		add_pad(port, "B", "B");
+		add_pad(port, "C", i == SIM_PORTS ? "B" : "C");
 	}
 
 	genesis->ports[SIM_PORTS + 1].after = 10000;
@@ -182,6 +182,23 @@ void setup_add_sky(struct setup *setup)
 		party->tier = key_equal(&party->key, &setup->rogue.key) ||
 			      key_equal(&party->key, &setup->operators[0].key);
 	}
+}
+
+const struct keypair *setup_find_keys(
+	const struct setup *setup, const struct key *key)
+{
+	for (size_t i = 0; i < ALL_PORTS; i++) {
+		if (key_equal(&setup->controllers[i].key, key))
+			return &setup->controllers[i];
+	}
+	for (size_t i = 0; i < PILOTS; i++) {
+		if (key_equal(&setup->pilots[i].key, key))
+			return &setup->pilots[i];
+	}
+	if (key_equal(&setup->rogue.key, key))
+		return &setup->rogue;
+	return key_equal(&setup->operators[0].key, key) ? &setup->operators[0]
+							: NULL;
 }
 
 void setup_close(struct setup *setup)

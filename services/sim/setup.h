@@ -31,6 +31,9 @@ struct setup {
 void setup_open(struct setup *setup);
 /* Add the ports and parties of the sky (sky.h) to the genesis. */
 void setup_add_sky(struct setup *setup);
+/* Return the keys of a port or an operator of the sky, or NULL. */
+const struct keypair *setup_find_keys(
+	const struct setup *setup, const struct key *key);
 void setup_close(struct setup *setup);
 /* Set the members of the genesis: first the voters, then the learners. */
 void setup_members(struct setup *setup, size_t voters, size_t learners);

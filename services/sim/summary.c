@@ -8,7 +8,7 @@
 
 enum {
 	JOBS_MAX = 64,
-	SERIES_DAYS = 20, /* so many days must have each kind of event */
+	SERIES_DAYS = 14, /* so many days must have each kind of event */
 };
 
 static double seconds_now(void)

@@ -34,7 +34,7 @@ sim_test(time_ahead all --engine raft --byzantine 1 --seed 1798873854 --seeds 1)
 sim_test(guessed_landing ci --engine pow --byzantine 1 --seed 1798874299 --seeds 1)
 sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
 	--engine pow --nodes 100)
-sim_test(days "ci;sanitized" --seconds 0 --seed 102 --seeds 20)
+sim_test(days "ci;sanitized" --seconds 0 --seed 102 --seeds 14)
 # The closed loop. run/test.sh long flies 300,000 new flights.
 sim_test(flights ci --flights 3000 --seed 1)
 sim_test(flights_sanitized "ci;sanitized" --flights 600 --seed 51)

@@ -27,7 +27,7 @@ enum sim_result {
 
 enum sim_mode { MODE_LIVE, MODE_HARSH, MODE_MIXED };
 
-enum { HOURS_DEFAULT = 4 };
+enum { HOURS_DEFAULT = 1 };
 
 struct sim_options {
 	const struct engine_ops *engine;

@@ -190,8 +190,6 @@ void world_reset(struct sim_world *world, const struct sim_options *options,
 
 static void begin_cluster(struct sim_world *world)
 {
-	if (!world->options->no_sky)
-		sky_begin(world);
 	fault_begin(world);
 	etcd_begin(world);
 	begin_nodes(world);
@@ -406,13 +404,13 @@ static void run_cluster(struct sim_world *world)
 		world->now_us < world->end_us &&
 		queue_take(&world->plans, &plan)) {
 		sim_world_step(world, &plan);
-		if (world->sky)
+		if (!world->options->no_sky)
 			sky_step(world);
 	}
 
 	world->totals.upgrades = world->checker.naive.protocol.version >
 				 world->setup->genesis->protocol_version;
-	if (world->sky)
+	if (!world->options->no_sky)
 		sky_follow(world);
 	if (world->result == RESULT_PASSED)
 		check_end(world);
@@ -423,8 +421,8 @@ enum sim_result world_run(struct sim_world *world,
 {
 	/* A planted bug has to be found in the part of a run that it is for. */
 	bool is_for_day = bug_is_of_flights(options->bug);
-	bool has_day =
-		!options->no_sky && (options->bug == BUG_NONE || is_for_day);
+	bool has_day = !options->no_sky && options->hours > 0 &&
+		       (options->bug == BUG_NONE || is_for_day);
 	bool has_cluster = options->seconds > 0 && !is_for_day;
 
 	world_reset(world, options, seed);
@@ -433,8 +431,7 @@ enum sim_result world_run(struct sim_world *world,
 		sky_run_day(world);
 	if (has_cluster && world->result == RESULT_PASSED)
 		run_cluster(world);
-	sky_free(world->sky);
-	world->sky = NULL;
+	sky_end(world);
 
 	world->totals.runs = 1;
 	world->totals.virtual_us = (uint64_t)world->now_us;

@@ -196,10 +196,10 @@ struct apron_booking {
 };
 
 struct apron_flight {
-	enum {
+	enum apron_flight_kind {
 		FLIGHT_NONE,
 		FLIGHT_PAIR,
-		FLIGHT_SINGLES, /* two slots for any movement */
+		FLIGHT_SINGLES, /* two slots that are no pair */
 		FLIGHT_INBOUND, /* from a field to a slot for any movement */
 	} kind;
 	struct id take_off, landing;

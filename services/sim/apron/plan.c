@@ -53,6 +53,12 @@ static void send_booking(struct apron *apron, struct apron_flight *flight,
 		take_off.movement = MOVEMENT_DEPARTURE;
 		landing.movement = MOVEMENT_ARRIVAL;
 	}
+	if (flight->kind == FLIGHT_SINGLES && apron->options->has_rogues) {
+		take_off.movement = apron_chance(apron, 70) ? MOVEMENT_DEPARTURE
+							    : MOVEMENT_ANY;
+		landing.movement = apron_chance(apron, 70) ? MOVEMENT_ARRIVAL
+							   : MOVEMENT_ANY;
+	}
 	if (alternate != flight->to && apron_chance(apron, 50)) {
 		landing.alternate_port = view_text(alternate->port->name);
 		landing.alternate_pad = view_text(apron_pad_name(alternate));
@@ -72,14 +78,23 @@ static void send_booking(struct apron *apron, struct apron_flight *flight,
 	ledger_send(apron, &letter);
 }
 
+/* Among rogues, the ledger must find more flights in single slots. */
+static enum apron_flight_kind draw_kind(struct apron *apron, bool is_next_leg)
+{
+	if (apron->options->has_rogues && apron_chance(apron, 40))
+		return FLIGHT_SINGLES;
+
+	time_ms kind = is_next_leg ? 0 : apron_draw(apron, 0, 9);
+	return kind < 8    ? FLIGHT_PAIR
+	       : kind == 8 ? FLIGHT_SINGLES
+			   : FLIGHT_INBOUND;
+}
+
 bool plan_book(struct apron *apron, struct apron_flight *out,
 	struct apron_aircraft *aircraft, const struct apron_booking *after)
 {
 	struct apron_pad *here = after != NULL ? after->pad : aircraft->pad;
-	time_ms kind = here != NULL ? 0 : apron_draw(apron, 0, 9);
-	struct apron_flight flight = {.kind = kind < 8    ? FLIGHT_PAIR
-					      : kind == 8 ? FLIGHT_SINGLES
-							  : FLIGHT_INBOUND,
+	struct apron_flight flight = {.kind = draw_kind(apron, here != NULL),
 		.from = here ? here : apron_any_pad(apron, NULL),
 		.to = apron_any_pad(apron, NULL),
 		.booked_at = apron->now};

@@ -361,6 +361,13 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 	/* The order has been carried out, and can move nothing any more. */
 	if (!is_new && (aircraft->pad == pad) == lands)
 		return;
+	/* The same after people have carried the aircraft off. With an empty
+	 * disk, and a lock that their report has ended, no controller knows of
+	 * it. */
+	if (!is_new && lands && !apron_is_in_air(aircraft) &&
+		order->since <
+			earlier_of(aircraft->stands_since, pad->port->wiped_at))
+		return;
 
 	check_button(apron, pad);
 

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "contract/policy/policy.h"
-#include "sky.h"
 #include "sky_mail.h"
 #include "sky_price.h"
 #include "sim/world.h"
@@ -17,15 +16,15 @@
 enum {
 	/* The allowance: a go-around or an emergency needs no quota, and gets a
 	 * window of this length at most, which ends so soon. */
-	EXCEPTION_MS_MAX = 15 * SKY_MINUTE_MS,
-	EXCEPTION_AHEAD_MS_MAX = 30 * SKY_MINUTE_MS,
+	EXCEPTION_MS_MAX = 15 * MINUTE_MS,
+	EXCEPTION_AHEAD_MS_MAX = 30 * MINUTE_MS,
 	/* No aircraft can be on its way to a window that is so far ahead. */
 	FAR_MS = 3 * SKY_DAY_MS,
 	/* A report of a take-off without a clearance counts if it is so fresh,
 	 * and the booked take-off so near. */
-	FRESH_MS = SKY_MINUTE_MS,
-	NEAR_MS = 15 * SKY_MINUTE_MS,
-	DRY_RUNS_PERMILLE = 100, /* share of the blocks with dry runs */
+	FRESH_MS = MINUTE_MS,
+	NEAR_MS = 15 * MINUTE_MS,
+	DRY_RUNS_PERCENT = 10, /* share of the blocks with dry runs */
 };
 
 void sky_fail(const struct sky *sky, const char *format, ...)
@@ -41,34 +40,35 @@ void sky_fail(const struct sky *sky, const char *format, ...)
 		: sky->is_day ? "day"
 			      : "sky",
 		sky->step ? sky->step : "",
-		(double)(sky->now - sky->setup->start) / 1e3, text);
+		(double)(sky->apron.now - sky->apron.began_at) / 1e3, text);
 }
 
 static bool is_suspended(const struct sky *sky, const struct key *key)
 {
 	struct record_party party;
-	return state_party(sky->state, key, &party) && !party.up;
+	return state_party(sky->apron.state, key, &party) && !party.up;
 }
 
 /* ---- an aircraft in the air ---- */
 
 /* The aircraft's operator can go around, and declare an emergency. */
-static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft,
+static void try_landing(struct sky *sky, const struct apron_aircraft *aircraft,
 	const struct record_reservation *landing)
 {
-	struct sky_letter letter = {aircraft->owner, .count = 1};
+	struct apron_letter letter = sky_letter(sky, &aircraft->company);
 	struct op_go_around around = {landing->id, landing->version};
 	struct op_declare_emergency emergency = {
-		.reservation = aircraft->landing};
+		.reservation = aircraft->flight.landing};
 
-	SKY_OP(&letter.ops[0], OP_GO_AROUND, op_go_around, &around);
+	LEDGER_OP(&letter, OP_GO_AROUND, op_go_around, &around);
 	enum refusal code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED)
 		sky_fail(sky,
 			"%s is in the air, and is refused a go-around (%d)",
 			aircraft->name, code);
 
-	SKY_OP(&letter.ops[0], OP_DECLARE_EMERGENCY, op_declare_emergency,
+	letter = sky_letter(sky, &aircraft->company);
+	LEDGER_OP(&letter, OP_DECLARE_EMERGENCY, op_declare_emergency,
 		&emergency);
 	code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED)
@@ -77,14 +77,26 @@ static void try_landing(struct sky *sky, const struct sky_aircraft *aircraft,
 			aircraft->name, code);
 }
 
+bool sky_is_known_to_fly(
+	const struct sky *sky, const struct apron_aircraft *aircraft)
+{
+	const struct sky_flight *flight = &sky->flights[aircraft->index];
+
+	return apron_is_in_air(aircraft) &&
+	       id_equal(&aircraft->flight.landing, aircraft->was_cleared_off
+							   ? &flight->cleared
+							   : &flight->asked);
+}
+
 /* An aircraft that was cleared or seen to leave has a landing place until it is
  * down: the reservation that its operator was granted for this flight. */
-static void check_landing(struct sky *sky, const struct sky_aircraft *aircraft,
-	bool with_dry_runs)
+static void check_landing(struct sky *sky,
+	const struct apron_aircraft *aircraft, bool with_dry_runs)
 {
 	struct record_reservation landing;
 
-	if (!state_reservation(sky->state, &aircraft->landing, &landing))
+	if (!state_reservation(
+		    sky->apron.state, &aircraft->flight.landing, &landing))
 		sky_fail(sky, "%s is in the air, and has no landing place",
 			aircraft->name);
 	else if (with_dry_runs)
@@ -93,12 +105,14 @@ static void check_landing(struct sky *sky, const struct sky_aircraft *aircraft,
 
 /* True if the aircraft's flight is booked, near, and the first of its plans. */
 static bool is_next_flight(
-	const struct sky *sky, const struct sky_aircraft *aircraft)
+	const struct sky *sky, const struct apron_aircraft *aircraft)
 {
 	struct record_reservation take_off, landing;
 
-	if (!state_reservation(sky->state, &aircraft->take_off, &take_off) ||
-		!state_reservation(sky->state, &aircraft->landing, &landing))
+	if (!state_reservation(
+		    sky->apron.state, &aircraft->flight.take_off, &take_off) ||
+		!state_reservation(
+			sky->apron.state, &aircraft->flight.landing, &landing))
 		return false;
 
 	for (size_t i = 0; i < sky->record_count; i++) {
@@ -112,7 +126,7 @@ static bool is_next_flight(
 	 * clearance, or after an earlier take-off without a landing. */
 	return (take_off.flags & RECORD_AIRBORNE) == 0 &&
 	       take_off.movement != MOVEMENT_ARRIVAL &&
-	       (time_ms)take_off.start <= sky->now + NEAR_MS;
+	       (time_ms)take_off.start <= sky->apron.now + NEAR_MS;
 }
 
 static void expect_from_report(struct sky *sky, const struct tx *tx)
@@ -120,18 +134,18 @@ static void expect_from_report(struct sky *sky, const struct tx *tx)
 	struct op_departed op;
 
 	if (op_departed_decode(&op, tx->ops[0].body) != ERR_OK ||
-		(time_ms)op.time + FRESH_MS <= sky->now)
+		(time_ms)op.time + FRESH_MS <= sky->apron.now)
 		return;
 
-	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
-		struct sky_aircraft *one = &sky->aircraft[i];
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++) {
+		const struct apron_aircraft *one = &sky->apron.aircraft[i];
 
-		one->is_reported |=
-			one->unseen_since == (time_ms)op.time &&
+		if (apron_is_in_air(one) &&
+			one->stands_since == (time_ms)op.time &&
 			view_equal(op.aircraft, view_text(one->name)) &&
-			key_equal(&tx->wallet,
-				&sky->setup->controllers[one->port].key) &&
-			is_next_flight(sky, one);
+			key_equal(&tx->wallet, &one->flight.from->port->key) &&
+			is_next_flight(sky, one))
+			sky->flights[i].reported = one->flight.landing;
 	}
 }
 
@@ -143,19 +157,21 @@ static void expect_from_request(struct sky *sky, const struct tx *tx)
 	struct record_reservation landing;
 
 	if (op_request_clearance_decode(&op, tx->ops[0].body) != ERR_OK ||
-		!state_reservation(sky->state, &op.reservation, &landing) ||
+		!state_reservation(
+			sky->apron.state, &op.reservation, &landing) ||
 		landing.state != RESERVATION_CONFIRMED ||
 		!view_equal(op.port, landing.port) ||
 		!view_equal(op.pad, landing.pad))
 		return;
 
-	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
-		struct sky_aircraft *one = &sky->aircraft[i];
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++) {
+		const struct apron_aircraft *one = &sky->apron.aircraft[i];
 
-		if (one->is_reported && id_equal(&landing.id, &one->landing) &&
-			key_equal(&tx->wallet, &one->owner->key) &&
+		if (id_equal(&landing.id, &sky->flights[i].reported) &&
+			id_equal(&landing.id, &one->flight.landing) &&
+			key_equal(&tx->wallet, &one->company) &&
 			is_next_flight(sky, one))
-			one->unseen_since = 0;
+			sky->flights[i].asked = landing.id;
 	}
 }
 
@@ -167,31 +183,117 @@ void sky_expect(struct sky *sky, const struct tx *tx)
 		expect_from_request(sky, tx);
 }
 
+/* True if the aircraft has a slot that belongs to neither of its flights. */
+static bool has_spare_slot(
+	const struct sky *sky, const struct apron_aircraft *aircraft)
+{
+	const struct apron_flight *flight = &aircraft->flight,
+				  *next = &aircraft->next;
+
+	for (size_t i = 0; i < sky->record_count; i++) {
+		const struct record_reservation *at = &sky->records[i];
+		bool is_next = next->kind != FLIGHT_NONE &&
+			       (id_equal(&at->id, &next->take_off) ||
+				       id_equal(&at->id, &next->landing));
+
+		if (sky_is_of(at, aircraft) && !sky_is_stay(at) && !is_next &&
+			!id_equal(&at->id, &flight->take_off) &&
+			!id_equal(&at->id, &flight->landing))
+			return true;
+	}
+	return false;
+}
+
+/* The ledger may take a spare slot for the landing of a single take-off, and a
+ * new one for the replacement of a lost landing. */
+static void on_cleared(struct sky *sky, const struct apron_aircraft *aircraft,
+	struct view body)
+{
+	struct sky_flight *flight = &sky->flights[aircraft->index];
+	struct op_clear op;
+
+	if (op_clear_decode(&op, body) != ERR_OK ||
+		op.movement != MOVEMENT_DEPARTURE)
+		return;
+
+	const struct id *landing = &aircraft->flight.landing;
+	bool is_unclear = id_equal(&flight->replaced, landing) ||
+			  (aircraft->flight.kind == FLIGHT_SINGLES &&
+				  has_spare_slot(sky, aircraft));
+	flight->cleared = is_unclear ? (struct id){{0}} : *landing;
+	if (id_equal(&flight->aborted, landing) &&
+		op.nonce <= flight->aborted_nonce)
+		sky_fail(sky, "%s is cleared after its pilot has aborted",
+			aircraft->name);
+}
+
+static void on_aborted(struct sky *sky, const struct apron_aircraft *aircraft)
+{
+	struct sky_flight *flight = &sky->flights[aircraft->index];
+	struct apron_booking take_off =
+		ledger_read(&sky->apron, &aircraft->flight.take_off);
+
+	/* The controller reads the abort itself, and would hide this fault. */
+	if (take_off.state == RESERVATION_CONFIRMED && take_off.asked != 0)
+		sky_fail(sky, "the request of %s stays open after its abort",
+			aircraft->name);
+	flight->aborted = aircraft->flight.landing;
+	flight->aborted_nonce = take_off.nonce;
+}
+
+/* Note a granted operation, if it names the aircraft's present flight. */
+static void follow_flight(struct sky *sky,
+	const struct apron_aircraft *aircraft, const struct op *op)
+{
+	struct sky_flight *flight = &sky->flights[aircraft->index];
+	struct op_reserve reserve;
+	struct id id;
+
+	if (op->kind == OP_RESERVE &&
+		op_reserve_decode(&reserve, op->body) == ERR_OK &&
+		view_equal(reserve.aircraft, view_text(aircraft->name)) &&
+		!ledger_read(&sky->apron, &aircraft->flight.landing).pad)
+		flight->replaced = aircraft->flight.landing;
+	if (!op_read_reservation(op, &id))
+		return;
+	if (op->kind == OP_CLEAR && id_equal(&id, &aircraft->flight.take_off))
+		on_cleared(sky, aircraft, op->body);
+	if (op->kind == OP_ABORT_TAKE_OFF &&
+		id_equal(&id, &aircraft->flight.take_off))
+		on_aborted(sky, aircraft);
+	/* A pilot who ends the wrong flight has given up its landing place. */
+	if (op->kind == OP_END_FLIGHT &&
+		id_equal(&id, &aircraft->flight.landing))
+		flight->cleared = flight->reported = flight->asked =
+			(struct id){{0}};
+}
+
 /* An aircraft cannot take off elsewhere in the middle of a booked flight. */
 static void try_second_flight(
-	struct sky *sky, const struct sky_aircraft *aircraft)
+	struct sky *sky, const struct apron_aircraft *aircraft)
 {
-	struct sky_letter letter = {aircraft->owner, .count = 2};
+	struct apron_letter letter = sky_letter(sky, &aircraft->company);
 	struct record_reservation take_off;
 
-	if (aircraft->plan[0].pair == 0 ||
-		!state_reservation(
-			sky->state, &aircraft->take_off, &take_off) ||
-		(time_ms)take_off.start <= sky->now)
+	if (aircraft->flight.kind != FLIGHT_PAIR ||
+		aircraft->flight.lands_at < aircraft->flight.ends_at ||
+		!state_reservation(sky->apron.state, &aircraft->flight.take_off,
+			&take_off) ||
+		(time_ms)take_off.start <= sky->apron.now)
 		return;
 
 	for (size_t i = 0; i < 2; i++) {
 		struct op_reserve op = {
 			.port = sky_port_name(sky, 0),
-			.pad = sky_pad_name(sky, 0, 0),
-			.start = take_off.end + i * SKY_MINUTE_MS,
-			.end = take_off.end + (i + 1) * SKY_MINUTE_MS,
+			.pad = sky_any_pad(sky, 0),
+			.start = take_off.end + i * MINUTE_MS,
+			.end = take_off.end + (i + 1) * MINUTE_MS,
 			.aircraft = take_off.aircraft,
 			.movement =
 				i == 0 ? MOVEMENT_DEPARTURE : MOVEMENT_ARRIVAL,
 			.pair = 1,
 		};
-		SKY_OP(&letter.ops[i], OP_RESERVE, op_reserve, &op);
+		LEDGER_OP(&letter, OP_RESERVE, op_reserve, &op);
 	}
 	sky_sign_prices(sky, &letter);
 	if (sky_try(sky, &letter) == REFUSAL_GRANTED)
@@ -201,11 +303,10 @@ static void try_second_flight(
 /* Only an aircraft in the air keeps its place whatever people say. */
 static void try_cancel(struct sky *sky, const struct record_reservation *record)
 {
-	struct keypair owner = {.key = record->operator_key};
-	struct sky_letter letter = {&owner, .count = 1};
+	struct apron_letter letter = sky_letter(sky, &record->operator_key);
 	struct op_cancel op = {record->id};
 
-	SKY_OP(&letter.ops[0], OP_CANCEL, op_cancel, &op);
+	LEDGER_OP(&letter, OP_CANCEL, op_cancel, &op);
 	enum refusal code = sky_try(sky, &letter);
 	if (code != REFUSAL_GRANTED && code != REFUSAL_SUSPENDED)
 		sky_fail(sky,
@@ -221,7 +322,8 @@ static void try_cancel(struct sky *sky, const struct record_reservation *record)
  * more reservations either, so its exceptions fit into these hours. */
 static void check_quota(const struct sky *sky, const struct record_party *party)
 {
-	uint64_t now = (uint64_t)state_time(sky->state), held = 0, count = 0;
+	uint64_t now = (uint64_t)state_time(sky->apron.state), held = 0,
+		 count = 0;
 
 	for (size_t i = 0; i < sky->record_count; i++) {
 		const struct record_reservation *at = &sky->records[i];
@@ -246,16 +348,16 @@ static void check_go_around(const struct sky *sky, struct view body)
 {
 	struct op_go_around op;
 	struct record_reservation record;
-	uint64_t now = (uint64_t)state_time(sky->state);
+	uint64_t now = (uint64_t)state_time(sky->apron.state);
 
 	if (op_go_around_decode(&op, body) == ERR_OK &&
-		state_reservation(sky->state, &op.reservation, &record) &&
+		state_reservation(sky->apron.state, &op.reservation, &record) &&
 		record.start == op.start && record.end == op.end &&
 		(op.end - op.start > EXCEPTION_MS_MAX ||
 			op.end > now + EXCEPTION_AHEAD_MS_MAX))
 		sky_fail(sky, "a go-around takes %u minutes, and ends in %u",
-			(unsigned)((op.end - op.start) / SKY_MINUTE_MS),
-			(unsigned)((op.end - now) / SKY_MINUTE_MS));
+			(unsigned)((op.end - op.start) / MINUTE_MS),
+			(unsigned)((op.end - now) / MINUTE_MS));
 }
 
 /* ---- owners of aircraft, and decisions of the authority ---- */
@@ -283,10 +385,10 @@ static bool is_spelling(struct view text, const char *name)
 static void check_owner(
 	const struct sky *sky, struct view name, const struct key *signer)
 {
-	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
-		const struct sky_aircraft *aircraft = &sky->aircraft[i];
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++) {
+		const struct apron_aircraft *aircraft = &sky->apron.aircraft[i];
 		if (is_spelling(name, aircraft->name) &&
-			!key_equal(signer, &aircraft->owner->key))
+			!key_equal(signer, &aircraft->company))
 			sky_fail(sky, "another operator gets %s as \"%.*s\"",
 				aircraft->name, (int)name.size,
 				(const char *)name.data);
@@ -300,16 +402,15 @@ static void check_terminated(const struct sky *sky, struct view body)
 	struct op_terminate op;
 	struct record_reservation record;
 	if (op_terminate_decode(&op, body) != ERR_OK ||
-		!state_reservation(sky->state, &op.reservation, &record))
+		!state_reservation(sky->apron.state, &op.reservation, &record))
 		return;
 
 	if (is_suspended(sky, &record.operator_key))
 		sky_fail(sky, "the authority cannot end a reservation of a "
 			      "suspended operator");
-	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
-		const struct sky_aircraft *aircraft = &sky->aircraft[i];
-		if (aircraft->phase == SKY_LOST &&
-			id_equal(&aircraft->landing, &record.id))
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++) {
+		const struct apron_aircraft *aircraft = &sky->apron.aircraft[i];
+		if (id_equal(&sky->flights[i].lost, &record.id))
 			sky_fail(sky,
 				"%s is lost, and the authority cannot end its "
 				"landing",
@@ -322,13 +423,13 @@ static void check_mass(const struct sky *sky)
 	struct record_description description;
 
 	if (!state_aircraft_description(
-		    sky->state, view_text(SKY_WEIGHED), &description) ||
+		    sky->apron.state, view_text(SKY_WEIGHED), &description) ||
 		description.mass != SKY_SIGNED_MASS)
 		sky_fail(sky, "the mass that the authority has signed is gone");
 }
 
 static void check_granted(
-	const struct sky *sky, const struct op *op, const struct key *signer)
+	struct sky *sky, const struct op *op, const struct key *signer)
 {
 	struct op_reserve reserve;
 	struct op_register_aircraft registration;
@@ -344,6 +445,8 @@ static void check_granted(
 		check_owner(sky, registration.aircraft, signer);
 	if (op->kind == OP_GO_AROUND)
 		check_go_around(sky, op->body);
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++)
+		follow_flight(sky, &sky->apron.aircraft[i], op);
 }
 
 void sky_check_receipt(
@@ -360,14 +463,14 @@ void sky_check_receipt(
 void sky_check(struct sky *sky)
 {
 	const struct genesis *genesis = sky->setup->genesis;
-	bool with_dry_runs = sky_chance(sky, DRY_RUNS_PERMILLE);
-	time_ms far = sky->now + FAR_MS;
+	bool with_dry_runs = apron_chance(&sky->apron, DRY_RUNS_PERCENT);
+	time_ms far = sky->apron.now + FAR_MS;
 
-	for (size_t i = 0; i < SKY_AIRCRAFT; i++) {
-		const struct sky_aircraft *one = &sky->aircraft[i];
-		if (one->phase == SKY_FLYING && one->unseen_since == 0)
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++) {
+		const struct apron_aircraft *one = &sky->apron.aircraft[i];
+		if (sky_is_known_to_fly(sky, one))
 			check_landing(sky, one, with_dry_runs);
-		if (one->phase == SKY_READY && sky->is_day && with_dry_runs)
+		if (one->phase == PHASE_READY && sky->is_day && with_dry_runs)
 			try_second_flight(sky, one);
 	}
 	for (size_t i = 0; i < genesis->party_count; i++) {

@@ -7,6 +7,9 @@
 /* Fail the run, unless it has failed already. */
 void sky_fail(const struct sky *sky, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+/* True if the aircraft is in the air, and was cleared or seen to leave. */
+bool sky_is_known_to_fly(
+	const struct sky *sky, const struct apron_aircraft *aircraft);
 /* Note what the ledger is about to learn from a transaction. */
 void sky_expect(struct sky *sky, const struct tx *tx);
 /* Check the outcome of a transaction that was just executed. */

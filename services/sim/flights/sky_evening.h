@@ -4,9 +4,9 @@
 
 #include "sky.h"
 
-/* Fly each aircraft and land on each pad, without the authority. The ledger has
- * protocol version 2, no aircraft flies, and no honest party is suspended. A
- * step that is refused fails the run. */
+/* Fly each aircraft and land on each pad, without the authority. No aircraft
+ * flies, and no honest party is suspended. A step that is refused fails the
+ * run. */
 void sky_run_evening(struct sky *sky);
 
 #endif

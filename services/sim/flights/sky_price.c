@@ -13,7 +13,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "sky.h"
 #include "sky_mail.h"
 #include "sim/world.h"
 
@@ -30,7 +29,8 @@ bool sky_draw_prices(struct sky *sky, struct sky_price_change *out)
 		return false;
 
 	size_t port = (size_t)draw(sky, ALL_PORTS);
-	struct sky_letter letter = {&sky->setup->controllers[port], .count = 2};
+	struct apron_letter letter =
+		sky_letter(sky, &sky->setup->controllers[port].key);
 	uint64_t greed = draw(sky, 5) == 0 ? 1000 : 1;
 	struct sky_tariff tariff = {greed * (1 + draw(sky, 500)),
 		greed * draw(sky, 50),
@@ -45,8 +45,8 @@ bool sky_draw_prices(struct sky *sky, struct sky_price_change *out)
 		.currency = YEN};
 	struct op_set_notice notice = {price.port, (uint64_t)tariff.notice};
 
-	SKY_OP(&letter.ops[0], OP_SET_PRICE, op_set_price, &price);
-	SKY_OP(&letter.ops[1], OP_SET_NOTICE, op_set_notice, &notice);
+	LEDGER_OP(&letter, OP_SET_PRICE, op_set_price, &price);
+	LEDGER_OP(&letter, OP_SET_NOTICE, op_set_notice, &notice);
 	*out = (struct sky_price_change){letter, port, tariff};
 	return true;
 }
@@ -60,10 +60,13 @@ bool sky_draw_prices(struct sky *sky, struct sky_price_change *out)
 		(op).notice_max = (quote).notice,                              \
 		(op).currency = (op).alternate_currency = YEN)
 
+#define ENCODE(op, rule, in)                                                   \
+	((op)->size = rule##_encode((op)->body, STATION_BODY_MAX, in))
+
 static void sign_op(
-	struct sky *sky, const struct key *signer, struct sky_op *op)
+	struct sky *sky, const struct key *signer, struct station_op *op)
 {
-	const struct sky_op old = *op;
+	const struct station_op old = *op;
 	const struct op asked = {old.kind, view_of(old.body, old.size)};
 	struct detail_quote quote;
 	struct op_reserve reserve;
@@ -71,36 +74,38 @@ static void sign_op(
 	struct op_extend extend;
 	struct op_go_around around;
 
-	if (state_quote(sky->state, signer, &asked, state_time(sky->state),
-		    &quote) != REFUSAL_GRANTED)
+	if (state_quote(sky->apron.state, signer, &asked,
+		    state_time(sky->apron.state), &quote) != REFUSAL_GRANTED)
 		return;
 
 	if (old.kind == OP_RESERVE &&
 		op_reserve_decode(&reserve, asked.body) == ERR_OK) {
 		AGREE(reserve, quote);
-		SKY_OP(op, OP_RESERVE, op_reserve, &reserve);
+		ENCODE(op, op_reserve, &reserve);
 	} else if (old.kind == OP_AMEND &&
 		   op_amend_decode(&amend, asked.body) == ERR_OK) {
 		AGREE(amend, quote);
-		SKY_OP(op, OP_AMEND, op_amend, &amend);
+		ENCODE(op, op_amend, &amend);
 	} else if (old.kind == OP_EXTEND &&
 		   op_extend_decode(&extend, asked.body) == ERR_OK) {
 		extend.price_max = quote.price;
 		extend.currency = YEN;
-		SKY_OP(op, OP_EXTEND, op_extend, &extend);
-	} else if (old.kind == OP_GO_AROUND && draw(sky, 3) > 0 &&
+		ENCODE(op, op_extend, &extend);
+	} else if (old.kind == OP_GO_AROUND &&
 		   op_go_around_decode(&around, asked.body) == ERR_OK) {
+		if (draw(sky, 3) == 0)
+			quote.price = quote.hourly = 0;
 		around.price_max = quote.price;
 		around.hourly_max = quote.hourly;
 		around.currency = YEN;
-		SKY_OP(op, OP_GO_AROUND, op_go_around, &around);
+		ENCODE(op, op_go_around, &around);
 	}
 }
 
-void sky_sign_prices(struct sky *sky, struct sky_letter *letter)
+void sky_sign_prices(struct sky *sky, struct apron_letter *letter)
 {
-	for (size_t i = 0; sky->prices.is_on && i < letter->count; i++)
-		sign_op(sky, &letter->signer->key, &letter->ops[i]);
+	for (size_t i = 0; sky->prices.is_on && i < letter->tx.count; i++)
+		sign_op(sky, &letter->tx.wallet, &letter->tx.ops[i]);
 }
 
 /* ---- the account ---- */
@@ -122,9 +127,8 @@ static uint64_t larger(uint64_t a, uint64_t b)
 static void open_account(struct sky *sky, const struct id *id,
 	const struct key *owner, const struct op_reserve *op)
 {
-	size_t port, pad;
+	size_t port = sky_port_number(sky, op->port);
 
-	sky_locate(sky, op->port, op->pad, &port, &pad);
 	CHECK(sky->prices.count < SKY_RECORDS_MAX);
 	sky->prices.accounts[sky->prices.count++] = (struct sky_account){
 		.id = *id,
@@ -183,8 +187,8 @@ static uint64_t blocked_cost(
 				: now + account->tariff.notice;
 	uint64_t sum = account->tariff.base + account->tariff.per_minute;
 
-	for (time_ms at = account->start + SKY_MINUTE_MS;
-		at < account->end && at < until; at += SKY_MINUTE_MS)
+	for (time_ms at = account->start + MINUTE_MS;
+		at < account->end && at < until; at += MINUTE_MS)
 		sum += account->tariff.per_minute;
 	return sum;
 }
@@ -193,8 +197,7 @@ static uint64_t blocked_cost(
 static uint64_t hourly_limit(
 	const struct sky_account *account, const struct due *line)
 {
-	uint64_t minutes =
-		(uint64_t)(line->until - line->from) / SKY_MINUTE_MS + 1;
+	uint64_t minutes = (uint64_t)(line->until - line->from) / MINUTE_MS + 1;
 
 	return (account->hourly * minutes + 59) / 60;
 }
@@ -234,7 +237,8 @@ static void check_line(
 			line->state >= RESERVATION_RELEASED &&
 			line->state != RESERVATION_EXPIRED) ||
 		(line->reason == DUE_GIVEN_BACK && line->cause == OP_CANCEL);
-	uint64_t cost = blocked_cost(account, line, state_time(sky->state));
+	uint64_t cost =
+		blocked_cost(account, line, state_time(sky->apron.state));
 	uint64_t signed_price = line->kind == DUE_OVERSTAY
 					? hourly_limit(account, line)
 					: account->left;
@@ -256,19 +260,20 @@ static void check_line(
 /* A half that is given back in time does not show its closure as the reason. */
 static bool has_met_closure(const struct sky *sky, const struct due *line)
 {
-	size_t port, pad;
+	struct record_pad pad =
+		sky_read_pad(sky, view_text(line->port), view_text(line->pad));
 
-	sky_locate(
-		sky, view_text(line->port), view_text(line->pad), &port, &pad);
-	return line->reason == DUE_TAKEN_AWAY || line->waiver == DUE_WAIVING ||
-	       line->start < sky->orders.closures[port][pad].until;
+	for (size_t i = 0; i < pad.closures_count; i++) {
+		if (line->start < (time_ms)pad.closures[i].until)
+			return true;
+	}
+	return line->reason == DUE_TAKEN_AWAY || line->waiver == DUE_WAIVING;
 }
 
-void sky_read_lines(struct sky *sky, const struct transitions *transitions)
+void sky_read_lines(struct sky *sky, const struct sky_changes *changes)
 {
-	for (size_t i = 0; sky->prices.is_on && i < transitions->due_count;
-		i++) {
-		const struct due *line = &transitions->dues[i];
+	for (size_t i = 0; sky->prices.is_on && i < changes->due_count; i++) {
+		const struct due *line = &changes->dues[i];
 		struct sky_account *account =
 			find_account(sky, &line->reservation);
 
@@ -282,7 +287,7 @@ void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 		/* A closure at one half of a flight makes the other free, too.
 		 */
 		if (line->cause == OP_CANCEL &&
-			has_met_closure(sky, transitions->dues) &&
+			has_met_closure(sky, changes->dues) &&
 			line->amount == 0)
 			account->is_changed = true;
 		if (line->kind != DUE_OVERSTAY && line->kind != DUE_EXTENSION)
@@ -294,7 +299,7 @@ void sky_read_lines(struct sky *sky, const struct transitions *transitions)
 }
 
 void sky_read_prices(struct sky *sky, const struct tx *tx,
-	const struct receipt *receipt, const struct transitions *transitions)
+	const struct receipt *receipt, const struct sky_changes *changes)
 {
 	struct op_reserve reserve;
 	struct id id;
@@ -310,11 +315,11 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 		memcpy(&id, receipt->ops[i].reservation.data, ID_SIZE);
 		open_account(sky, &id, &tx->wallet, &reserve);
 	}
-	sky_read_lines(sky, transitions);
+	sky_read_lines(sky, changes);
 
 	/* Leaving early also shortens the window of the aircraft's stay. */
-	for (size_t i = 0; sky->prices.is_on && i < transitions->count; i++) {
-		const struct transition *change = &transitions->items[i];
+	for (size_t i = 0; sky->prices.is_on && i < changes->count; i++) {
+		const struct transition *change = &changes->items[i];
 		if (change->cause == OP_LEAVE_EARLY &&
 			sky_is_stay(&change->record))
 			find_account(sky, &change->record.id)->is_changed =
@@ -330,8 +335,8 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 	struct sky_account *account = find_account(sky, &id);
 	if (account && key_equal(&account->owner, &tx->wallet))
 		note_change(account, &tx->ops[0],
-			transitions->due_count > 0 &&
-				transitions->dues[0].reason != DUE_OPEN);
+			changes->due_count > 0 &&
+				changes->dues[0].reason != DUE_OPEN);
 }
 
 void sky_close_accounts(struct sky *sky)
@@ -341,7 +346,7 @@ void sky_close_accounts(struct sky *sky)
 	for (size_t i = sky->prices.count; i-- > 0;) {
 		struct sky_account *account = &sky->prices.accounts[i];
 
-		if (state_reservation(sky->state, &account->id, &record))
+		if (state_reservation(sky->apron.state, &account->id, &record))
 			continue;
 		if (account->is_open)
 			world_fail(sky->world, RESULT_WRONG,
