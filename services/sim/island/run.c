@@ -205,6 +205,7 @@ static void note_landing_beside(
 		const struct apron_pad *pad = island_pad(island, i);
 
 		if (pad->index < pad->port->pad_count &&
+			pad != aircraft->twin->pad &&
 			spot_distance(estimate, island_pad_spot(pad)) <
 				BESIDE_M)
 			island->needs_report[i] = true;
@@ -431,9 +432,8 @@ static void notice(struct island *island, struct apron_pad *pad)
 					       &island->aircraft
 							[pad->aircraft->index]))))
 		pad->noticed_at = now;
-	if (pad->aircraft != NULL)
-		island->needs_report[island_pad_number(pad)] = false;
-	if (island->needs_report[island_pad_number(pad)])
+	if (pad->aircraft == NULL &&
+		island->needs_report[island_pad_number(pad)])
 		pad->device->blind_until = now + STATION_SETTLE_MS;
 }
 
