@@ -355,7 +355,12 @@ static bool go_around(struct apron *apron, struct apron_pad *pad)
 	struct apron_pad *target = aircraft->target;
 	if (!flyer_break_off(apron, aircraft))
 		return false;
-	if (target != NULL && target->port->sees_flights) {
+
+	/* A device does not take one aircraft's go-around for another's. */
+	const struct apron_aircraft *ordered =
+		target != NULL ? apron_ordered(apron, target) : NULL;
+	if (target != NULL && target->port->sees_flights &&
+		(ordered == NULL || ordered == aircraft)) {
 		target->device->broken_off++;
 		target->owed_until[aircraft->index] = 0;
 		/* An emergency keeps its clearance for another approach. */
