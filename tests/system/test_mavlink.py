@@ -189,7 +189,7 @@ def whole(version, *passphrase, **where):
         # departure.
         assert arm(craft, REJECTED) == 0, "no reason is generic"
         order(pad, "land A JA01 30s")
-        assert arm(craft, DENIED) == IN_USE, "the pad is another's"
+        assert arm(craft, DENIED) == IN_USE, "the pad is cleared for a landing"
         order(pad, "depart A JA01 30s")
         assert arm(craft, ACCEPTED) == 3, "an abort must take effect soon"
         order(pad, "depart A JA01 500ms")

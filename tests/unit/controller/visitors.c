@@ -255,6 +255,25 @@ TEST(a_visitor_is_added_with_its_own_key)
 	finish();
 }
 
+TEST(only_an_order_for_another_aircraft_makes_the_pad_anothers)
+{
+	struct movement landing = {
+		.aircraft = "JA01", .is_arrival = true, .until = INT64_MAX};
+	struct movement take_off = {.aircraft = "JA02", .until = INT64_MAX};
+
+	begin("haneda", FIRST SECOND);
+	assert_int_equal(driver->clear_arrival(&mav, 0, &landing), ERR_OK);
+	assert_int_equal(ask(first, STEP_MS), DENIED);
+	assert_string_equal(mavlink_unpack_statustext(&first->text).text,
+		"perch: not cleared to take off");
+
+	assert_int_equal(driver->clear_departure(&mav, 0, &take_off), ERR_OK);
+	assert_int_equal(ask(first, STEP_MS), DENIED);
+	assert_string_equal(mavlink_unpack_statustext(&first->text).text,
+		"perch: the pad is another's");
+	finish();
+}
+
 TEST(a_removed_aircraft_leaves_its_pad_unknown)
 {
 	begin("haneda", FIRST SECOND);

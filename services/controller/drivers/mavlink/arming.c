@@ -86,6 +86,8 @@ static void answer_on_pad(
 	const struct fleet_pad *pad = &lookout->fleet.pads[vehicle->pad];
 	time_ms until = arming_cleared_until(lookout, vehicle);
 	time_ms left = until - lookout->fleet.now;
+	/* ArduPilot can disarm, and ask, before its landing order has ended. */
+	bool is_own = strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
 
 	if (left > AUTHORISED_MS)
 		left = AUTHORISED_MS;
@@ -105,7 +107,8 @@ static void answer_on_pad(
 			"perch: the clearance is over");
 	else if (pad->is_cleared)
 		deny(lookout, vehicle, DENIED, AIRSPACE_IN_USE,
-			"perch: the pad is another's");
+			is_own ? "perch: not cleared to take off"
+			       : "perch: the pad is another's");
 	else
 		deny(lookout, vehicle, TEMPORARILY_REJECTED, GENERIC,
 			"perch: not cleared to take off");
