@@ -569,7 +569,8 @@ static struct path_stretch shorten(struct path_stretch stretch, double metres)
 }
 
 /* A VTOL circles around the place where its hold begins. With a tailwind that
- * is earlier, and after a revocation it can be anywhere up to the pad. */
+ * is earlier, and after a revocation it can be anywhere up to the pad. The turn
+ * back to the mission can lead outwards, so it needs as much room again. */
 static void check_room(const struct preflight_turn *t,
 	const struct fence_rules *rules, struct mission_path path)
 {
@@ -577,7 +578,7 @@ static void check_room(const struct preflight_turn *t,
 	double speed_m_s = mission_rest_from(
 		path.mission, leg->landing_item, &path.start.at)
 				   .speed_m_s;
-	double room_m = hold_room_m(t->reports, speed_m_s);
+	double room_m = 2 * hold_room_m(t->reports, speed_m_s);
 	double fast_m_s = speed_m_s + TAILWIND_M_S;
 	double free_m = path.total.length_m - fast_m_s * REACTION_S -
 			hold_distance_m(t->reports, fast_m_s);

@@ -429,19 +429,20 @@ TEST(a_way_around_an_exclusion_fits)
 	assert_refused("item 2: leaves the fence");
 }
 
-/* A simulated QuadPlane broke a fence 65 m beside its route. */
+/* A simulated QuadPlane broke a fence 65 m beside its route in its circle, and
+ * a fence 150 m beside its route when it was resumed. */
 TEST(a_vtol_needs_room_for_its_circle_where_a_hold_can_begin)
 {
 	park_in_fence(ARDUPLANE, FENCE_SHAPES);
-	FENCE(BOX(FENCE_POLYGON_IN, -50, 2200, -65, 200));
+	FENCE(BOX(FENCE_POLYGON_IN, -50, 2300, -150, 300));
 	run(3);
-	assert_refused("item 2: a hold needs 120 m to the fence, or omit");
+	assert_refused("item 2: a hold needs 239 m to the fence, or omit");
 
-	FENCE(BOX(FENCE_POLYGON_IN, -50, 2200, -125, 125),
-		{FENCE_CIRCLE_OUT, 1200, 10, .east_m = 30});
+	FENCE(BOX(FENCE_POLYGON_IN, -50, 2300, -245, 245),
+		{FENCE_CIRCLE_OUT, 1100, 10, .east_m = 30});
 	await_lists();
 	assert_accepted();
-	copter.fence[4].north_m = 1300;
+	copter.fence[4].north_m = 1200;
 	await_lists();
 	assert_refused("a hold needs");
 
