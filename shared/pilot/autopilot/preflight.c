@@ -585,6 +585,10 @@ static void check_room(const struct preflight_turn *t,
 	const struct path_stretch *stretch;
 	char cure[REFUSAL_TEXT_SIZE / 2];
 
+	/* An aircraft this close may circle already, and so use that room. */
+	if (path.start.is_flying && path.done.length_m >= free_m)
+		return;
+
 	while ((stretch = path_next(&path)) != NULL) {
 		double early_m = free_m - stretch->before.length_m;
 

@@ -478,6 +478,28 @@ TEST(a_long_fence_does_not_delay_the_reading_of_the_mission)
 	assert_accepted();
 }
 
+static void fly_near_the_fence(int north_m)
+{
+	park_in_fence(ARDUPLANE, FENCE_SHAPES);
+	FENCE(BOX(FENCE_POLYGON_IN, -50, 2300, -245, 245));
+	run(3);
+	copter.is_disarmed = false;
+	copter.landed = IN_AIR;
+	copter.item = 2;
+	copter.height_m = 40;
+	copter.north_m = north_m;
+	FENCE(BOX(FENCE_POLYGON_IN, -50, 2300, -145, 345));
+	await_lists();
+}
+
+TEST(a_vtol_that_may_circle_already_needs_no_further_room)
+{
+	fly_near_the_fence(1000);
+	assert_refused("a hold needs");
+	fly_near_the_fence(1600);
+	assert_accepted();
+}
+
 TEST(a_fence_that_cannot_be_read_gets_a_warning)
 {
 	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
