@@ -589,7 +589,6 @@ TEST(a_hop_in_a_gap_may_end_on_either_pad)
 
 TEST(an_aircraft_that_is_switched_on_beside_a_pad_blocks_nothing)
 {
-	one->home = A;
 	start(APART);
 	be(one, ON_GROUND, ERROR);
 	book((struct perch_reservation){.pad = "A", .asked = 1});
@@ -600,6 +599,50 @@ TEST(an_aircraft_that_is_switched_on_beside_a_pad_blocks_nothing)
 	step();
 	be(one, ON_GROUND, ERROR);
 	assert_pads("empty", "empty");
+}
+
+TEST(a_request_to_take_off_says_where_an_aircraft_stands)
+{
+	const struct perch_reservation request = {
+		.pad = "A", .movement = PERCH_DEPARTURE, .asked = 1};
+
+	start(APART);
+	be(one, ON_GROUND, ERROR);
+	book(request);
+	assert_pads(off, "empty");
+	vacate(A);
+	book(request);
+	assert_pads("empty", "empty");
+}
+
+TEST(a_hover_with_a_small_error_keeps_the_pad)
+{
+	stand_on_a();
+	be(one, ON_GROUND, -7);
+	be(one, IN_AIR, -7);
+	assert_string_equal(state_of(A)->overhead, "JA01");
+	be(one, ON_GROUND, ERROR);
+	assert_pads(off, "empty");
+}
+
+TEST(a_position_after_a_gap_is_not_where_the_aircraft_stood)
+{
+	struct position at = position_at(FAR);
+
+	stand_on_a();
+	switch_off(one);
+	fleet_position(&fleet, one->vehicle, at.latitude, at.longitude);
+	be(one, IN_AIR, FAR);
+	assert_string_equal(state_of(A)->overhead, "");
+}
+
+TEST(an_aircraft_that_was_carried_to_another_pad_keeps_that_too)
+{
+	stand_on_a();
+	be(one, ON_GROUND, APART);
+	be(one, ON_GROUND, FAR);
+	vacate(A);
+	assert_pads("empty", off);
 }
 
 TEST(a_touchdown_beside_a_pad_may_be_on_it)
@@ -721,6 +764,17 @@ TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
 	assert_pads("empty", "empty");
 }
 
+TEST(a_stored_claim_explains_an_unusable_pad)
+{
+	stand_on_a();
+	switch_off(one);
+	be(two, ON_GROUND, ERROR);
+	unusable = 1u << A;
+	start(APART);
+	be(one, IN_AIR, FAR);
+	assert_pads("empty", "empty");
+}
+
 TEST(another_controller_may_have_seen_the_flight)
 {
 	stand_on_a();
@@ -728,6 +782,19 @@ TEST(another_controller_may_have_seen_the_flight)
 	was_replaced = true;
 	start(APART);
 	assert_pads("empty", "empty");
+}
+
+/* The marks of release 1 have only the claim, too. */
+TEST(a_claim_to_the_home_pad_outlasts_another_controller)
+{
+	one->home = A;
+	for (int north = ERROR; north <= APART; north += APART - ERROR) {
+		stand_on_a();
+		one->north = north;
+		was_replaced = true;
+		start(APART);
+		assert_string_equal(describe(A), off);
+	}
 }
 
 TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
@@ -741,6 +808,7 @@ TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
 		NO_GAP,
 		NEAR,
 		TOO_FAR,
+		WAS_OFF,
 		CASES
 	};
 
@@ -764,6 +832,8 @@ TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
 		list[1].until = fleet.now + (is == LATE ? SECOND : 60 * SECOND);
 		fleet_timetable(&fleet, &setup, list, is == UNCLEARED ? 1 : 2);
 		settle();
+		if (is == WAS_OFF)
+			be(one, ON_GROUND, 200);
 		if (is != NO_GAP)
 			switch_off(one);
 		if (is == RESTARTED)

@@ -227,19 +227,18 @@ static int resting_pad(const struct vehicle *vehicle)
 	return __builtin_ctz(set);
 }
 
-static unsigned pads_within_error(
-	const struct fleet *fleet, const struct vehicle *vehicle)
+/* Return the pads that an aircraft on one of these pads always claims. */
+static unsigned pads_beside(const struct fleet *fleet, unsigned pads)
 {
-	return pads_within(
-		fleet, vehicle->position, fleet->radius + FLEET_ERROR_M);
-}
+	unsigned set = 0;
 
-/* Return the pads that an aircraft on this pad (or -1) always claims. */
-static unsigned pads_beside(const struct fleet *fleet, int pad)
-{
-	if (pad < 0 || !fleet->pads[pad].has_position)
-		return 0;
-	return pads_within(fleet, fleet->pads[pad].position, fleet->radius);
+	for (; pads != 0; pads &= pads - 1) {
+		const struct fleet_pad *pad = &fleet->pads[__builtin_ctz(pads)];
+
+		if (pad->has_position)
+			set |= pads_within(fleet, pad->position, fleet->radius);
+	}
+	return set;
 }
 
 /* Return the pads on which an aircraft may have come down, although its
@@ -254,33 +253,34 @@ static unsigned doubtful_pads(
 		vehicle->place == PLACE_AIR || vehicle->flying_at != 0;
 	unsigned set = is_from_air ? expected | vehicle->descended
 				   : expected & vehicle->claims;
+	unsigned apart = ~pads_beside(fleet, set_of(vehicle->near));
 
 	if (vehicle->has_stopped || has(expected, vehicle->near))
 		return 0;
 
 	/* A position between two pads may be nearer to the wrong one. */
-	set |= vehicle->close & ~pads_beside(fleet, vehicle->near);
+	set |= vehicle->close & apart;
 
 	/* A pilot lands by sight, also on a pad that is not booked. */
 	if (vehicle->near < 0 && is_from_air)
 		set = ~0u;
 
 	/* The first position after a silence or a restart may be the wrong one.
-	 * An aircraft claims its home pad without having been there. */
-	if (vehicle->near < 0 && vehicle->place == PLACE_UNKNOWN) {
-		set |= vehicle->claims & ~set_of(vehicle->home);
+	 */
+	if (is_from_air || vehicle->place == PLACE_UNKNOWN)
+		set |= vehicle->claims & apart;
 
-		/* A predecessor may have given a pad up for this aircraft. */
-		if (fleet->now - fleet->opened_at < FLEET_AWAY_MS)
-			set |= fleet->unusable & ~vehicle->vacated;
-	}
+	/* A predecessor may have given a pad up for this aircraft. */
+	if (vehicle->near < 0 && vehicle->place == PLACE_UNKNOWN &&
+		fleet->now - fleet->opened_at < FLEET_AWAY_MS)
+		set |= fleet->unusable & ~vehicle->vacated;
 	return set & pads_within_error(fleet, vehicle);
 }
 
 static void begin_flight(struct vehicle *vehicle, time_ms at)
 {
 	vehicle->lifted_at = at;
-	vehicle->left_off = vehicle->stood & vehicle->off;
+	vehicle->left = vehicle->stood;
 	vehicle->stood = 0;
 	vehicle->unheard_ms = 0;
 }
@@ -297,6 +297,19 @@ static bool has_flown_unheard(
 	return vehicle->stood != 0 && (vehicle->stood & ~far) == 0;
 }
 
+/* Return the pads to which an aircraft may have come that is off its own: its
+ * booked pad, in a silence, or a pad that its position has just left. A pad at
+ * its present position is claimed anyway. */
+static unsigned later_pads(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	unsigned passed = vehicle->claims & ~vehicle->close &
+			  ~vehicle->presumed &
+			  ~pads_beside(fleet, vehicle->stood);
+
+	return passed | (vehicle->presumed & pads_within_error(fleet, vehicle));
+}
+
 /* Place an aircraft on the ground whose positions agree. They choose among the
  * pads on which it may stand, and take it off none. */
 static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
@@ -306,15 +319,11 @@ static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
 	if (is_tracked(fleet, vehicle))
 		vehicle->unheard_ms = 0;
 
-	/* An aircraft that is off its old pad may have flown to its booked pad
-	 * in a silence. Any other pad at its position is no more than a claim.
-	 */
 	if (vehicle->stood == 0)
 		claim_standing(fleet, vehicle,
 			set_of(vehicle->near) | doubtful_pads(fleet, vehicle));
 	else if ((vehicle->stood & ~vehicle->off) == 0)
-		claim_standing(fleet, vehicle,
-			vehicle->presumed & pads_within_error(fleet, vehicle));
+		claim_standing(fleet, vehicle, later_pads(fleet, vehicle));
 
 	unsigned set = vehicle->stood;
 	if (set == 0 || (set & ~vehicle->off) != 0) {
@@ -500,7 +509,7 @@ static bool is_above(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
 	return has(vehicle->close, pad) ||
-	       (has(vehicle->left_off, pad) &&
+	       (has(vehicle->left, pad) &&
 		       position_distance(vehicle->ground_position,
 			       vehicle->position) <= fleet->radius);
 }
@@ -686,8 +695,8 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 
 	vehicle->vacated = 0;
 	vehicle->claims &= vehicle->presumed;
-	vehicle->claims |=
-		vehicle->close | vehicle->stood | pads_beside(fleet, pad);
+	vehicle->claims |= vehicle->close | vehicle->stood |
+			   pads_beside(fleet, vehicle->stood);
 	if (vehicle->place == PLACE_AIR)
 		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
 
@@ -783,7 +792,7 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 			vehicle->shown_at[i] > fleet->now)
 			vehicle->shown_at[i] = fleet->now;
 	}
-	if (vehicle->reported == ON_GROUND)
+	if (vehicle->reported == ON_GROUND && !fleet_is_silent(fleet, vehicle))
 		vehicle->ground_position = position;
 
 	int near = pad_at(fleet, vehicle);

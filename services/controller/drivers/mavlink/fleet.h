@@ -113,7 +113,7 @@ struct vehicle {
 	unsigned claims;
 	unsigned stood;      /* claims that only a flight or the staff end */
 	unsigned descended;  /* its present descent was seen above them */
-	unsigned left_off;   /* `off` and `stood` at its last lift-off */
+	unsigned left;       /* `stood` at its last lift-off */
 	unsigned moving;     /* its present movement above them has lasted */
 	unsigned vacated;    /* staff have ended its claim */
 	unsigned booked;     /* the ledger has it on its way there */
@@ -144,7 +144,7 @@ struct fleet {
 	bool japanese;     /* the language of reasons */
 	double radius;     /* metres by which a position may miss its pad */
 	bool was_replaced; /* as in struct driver_setup */
-	unsigned unusable; /* the same, as a set of pads */
+	unsigned unusable; /* the same, but without pads with a stored claim */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];

@@ -33,6 +33,13 @@ static inline unsigned pads_within(
 	return set;
 }
 
+static inline unsigned pads_within_error(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return pads_within(
+		fleet, vehicle->position, fleet->radius + FLEET_ERROR_M);
+}
+
 static inline int cleared_to_land(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -85,7 +92,8 @@ static inline void claim_standing(
 }
 
 /* Record for how long a silent aircraft may have flown on its clearance. A
- * process that has never heard it has only the ledger's word for that. */
+ * process that has never heard it has only the ledger's word for that. A
+ * position that was off before the silence cannot show a flight after it. */
 static inline void note_silence(
 	const struct fleet *fleet, struct vehicle *vehicle)
 {
@@ -94,7 +102,7 @@ static inline void note_silence(
 				     (vehicle->reported_at == 0 &&
 					     has(vehicle->unreported, pad));
 
-		if (may_have_left && has(vehicle->stood, pad) &&
+		if (may_have_left && has(vehicle->stood & ~vehicle->off, pad) &&
 			fleet_is_silent(fleet, vehicle) &&
 			vehicle->unheard_ms < fleet->now - vehicle->ground_at)
 			vehicle->unheard_ms = fleet->now - vehicle->ground_at;

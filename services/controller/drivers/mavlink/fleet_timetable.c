@@ -78,11 +78,23 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	}
 }
 
+/* People may have put an aircraft on a pad while its position was off. Only its
+ * request to take off shows that. Each request counts once, so that the staff's
+ * report ends the claim. */
+static void claim_asked(
+	const struct fleet *fleet, struct vehicle *vehicle, unsigned asked)
+{
+	if (vehicle->place == PLACE_ELSEWHERE && is_located(fleet, vehicle))
+		claim_standing(fleet, vehicle,
+			asked & pads_within_error(fleet, vehicle));
+}
+
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count)
 {
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
+		unsigned was_leaving = vehicle->leaving;
 
 		vehicle->booked = vehicle->due = 0;
 		vehicle->standing = vehicle->leaving = vehicle->unreported = 0;
@@ -95,6 +107,7 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 				note_reservation(fleet, vehicle, &list[j],
 					driver_pad(setup, list[j].pad));
 		}
+		claim_asked(fleet, vehicle, vehicle->leaving & ~was_leaving);
 		if (vehicle->booked == 0) {
 			vehicle->has_stopped = false;
 			vehicle->presumed = 0;
