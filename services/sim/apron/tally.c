@@ -82,7 +82,7 @@ static const struct {
 				    "too late, or no hold was possible",
 		0, 5.7},
 	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 73},
-	[EXCUSE_FIELD_START] = {"starts from a field as incursions: the staff "
+	[EXCUSE_FIELD_START] = {"starts elsewhere as incursions: the staff "
 				"had not reported the pad empty",
 		0, 14},
 	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 48},

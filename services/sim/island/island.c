@@ -110,7 +110,8 @@ void island_carry(
 	if (pad != NULL) {
 		story_add(apron, pad, twin, "%s is carried onto the pad",
 			twin->name);
-		aircraft->carried_from = NULL;
+		if (aircraft->carried_from == pad)
+			aircraft->carried_from = NULL;
 		flyer_move(apron, twin, pad, true, false);
 	}
 	aircraft->craft.place = to;

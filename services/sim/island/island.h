@@ -145,10 +145,12 @@ struct island_aircraft {
 	struct apron_pad *broken_pad;
 	time_ms broken_at;
 	/* Its port has it on this pad until the staff's report, and takes a
-	 * start from the field for one from there. NULL after its next arrival
-	 * on a pad. */
+	 * start elsewhere for one from there. NULL after its next landing on a
+	 * pad, or when it is carried back. */
 	struct apron_pad *carried_from;
 	time_ms vacated_at; /* that report became final; 0: not yet */
+	/* Its touchdown, or the end of a gap that has hidden it from a port. */
+	time_ms unplaced_at;
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low
 	 * battery does not count, because a long hold can be its cause. */

@@ -197,19 +197,30 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	aircraft->crew.planned = aircraft->goal;
 }
 
-/* No port can tell a landing beside a pad from one on it with a GNSS error. */
+/* No port can tell a landing beside a pad from one on it with a GNSS error. It
+ * judges by the first positions that it receives from the ground. */
 static void note_landing_beside(
-	struct island *island, const struct island_aircraft *aircraft)
+	struct island *island, struct island_aircraft *aircraft)
 {
 	struct spot estimate = craft_estimate(&aircraft->craft);
+	time_ms now = island->apron.now;
+
+	if (aircraft->craft.landed != ON_GROUND ||
+		now > aircraft->unplaced_at + 2 * STATION_SETTLE_MS)
+		return;
+	if (aircraft->radios[RADIO_PORTS].flawed_at == now)
+		aircraft->unplaced_at = now;
 
 	for (size_t i = 0; i < ISLAND_PADS; i++) {
 		const struct apron_pad *pad = island_pad(island, i);
 
-		if (pad->index < pad->port->pad_count &&
-			pad != aircraft->twin->pad &&
-			spot_distance(estimate, island_pad_spot(pad)) <
+		if (pad->index >= pad->port->pad_count ||
+			spot_distance(estimate, island_pad_spot(pad)) >=
 				BESIDE_M)
+			continue;
+		if (now < pad->port->awake_at)
+			aircraft->unplaced_at = now;
+		if (pad != aircraft->twin->pad)
 			island->needs_report[i] = true;
 	}
 }
@@ -239,7 +250,7 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 	/* An aircraft that is down uses no other order to land. */
 	for (size_t i = 0; i < ISLAND_PADS; i++)
 		island_pad(island, i)->owed_until[twin->index] = 0;
-	note_landing_beside(island, aircraft);
+	aircraft->unplaced_at = apron->now;
 	twin->phase = PHASE_IDLE;
 	flyer_count_landing(apron, twin, how);
 }
@@ -261,6 +272,14 @@ static void note_mode(struct island *island, struct island_aircraft *aircraft)
 	aircraft->noted_mode = craft->mode;
 }
 
+static void trouble_group(const struct apron_pad *pad, time_ms now)
+{
+	for (size_t i = 0; i < pad->port->pad_count; i++) {
+		if (pad->port->pads[i].group == pad->group)
+			pad->port->pads[i].troubled_at = now;
+	}
+}
+
 /* An aircraft that is above a pad without a clearance troubles the pad's group.
  * No aircraft lands on the edge of a pad. */
 static void note_overhead(
@@ -269,26 +288,20 @@ static void note_overhead(
 	struct craft *craft = &aircraft->craft;
 	struct apron_pad *pad = pad_below(island, aircraft);
 	time_ms now = island->apron.now;
-	bool seems_to_leave =
-		craft->landed == TAKEOFF && aircraft->carried_from != NULL;
 
-	if (seems_to_leave)
-		pad = aircraft->carried_from;
+	if (craft->landed == TAKEOFF && aircraft->carried_from != NULL)
+		trouble_group(aircraft->carried_from, now);
 	if (pad == NULL || craft->landed == ON_GROUND)
 		return;
 	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0 &&
 		spot_length(craft->error) == 0)
 		craft->place = island_pad_spot(pad);
-	if (craft->mode == CRAFT_AUTO && !seems_to_leave &&
+	if (craft->mode == CRAFT_AUTO &&
 		(craft->landed == TAKEOFF ||
 			now < pad->bases[aircraft->twin->index][true]
 					.cleared_until))
 		return;
-
-	for (size_t i = 0; i < pad->port->pad_count; i++) {
-		if (pad->port->pads[i].group == pad->group)
-			pad->port->pads[i].troubled_at = now;
-	}
+	trouble_group(pad, now);
 }
 
 /* An aircraft that breaks off its descent to a pad gives up that pad's order,
@@ -484,6 +497,7 @@ static void tick(struct island *island)
 		crew_step(island, aircraft);
 		fly(island, aircraft);
 		mishap_step_radios(island, aircraft);
+		note_landing_beside(island, aircraft);
 		note_silence(island, aircraft);
 		watch_step(island, aircraft);
 		watch_hold(island, aircraft);

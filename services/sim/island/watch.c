@@ -381,7 +381,7 @@ static void check_field_start(
 		aircraft->radios[RADIO_PORTS].flawed_at <
 			vacated_at - MINUTE_MS)
 		story_fail(apron, 9, pad, aircraft->twin,
-			"%s has started from a field, but is recorded at the "
+			"%s has started elsewhere, but is recorded at the "
 			"pad that the staff had reported as empty",
 			aircraft->twin->name);
 }
