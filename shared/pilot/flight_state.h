@@ -54,6 +54,9 @@ struct pilot_leg {
 	uint64_t cleared_since;
 	uint64_t cleared_height; /* block of a clearance that lacks its proof */
 	struct perch_clearance proof;
+	/* The clearance that `proof` renews. It counts until the port is proved
+	 * again. */
+	struct perch_clearance renewed;
 	bool is_cut_short; /* `proof` ends with the window, before the touchdown
 			    */
 	time_ms short_since; /* the window ends before the touchdown; or 0 */

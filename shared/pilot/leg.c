@@ -8,6 +8,7 @@
 
 #include "monitor/describe.h"
 #include "plan/stop.h"
+#include "ports.h"
 
 enum {
 	HEAD_MS = 2000, /* between two checks of the evaluator's height */
@@ -104,12 +105,13 @@ time_ms pilot_cleared_until(
 	const struct pilot *pilot, enum leg_end end, const struct site *site)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct perch_clearance *proof =
+		pilot_placed_clearance(pilot, end);
 
 	if ((end == LEG_TAKE_OFF && pilot_is_stale(pilot)) ||
-		leg->proof.height < leg->cleared_since)
+		proof->height < leg->cleared_since)
 		return 0;
-	return goal_cleared_until(
-		site, &leg->reservation, &leg->proof, pilot->now);
+	return goal_cleared_until(site, &leg->reservation, proof, pilot->now);
 }
 
 /* ---- a landing that a sensor has reported ---- */
@@ -352,6 +354,7 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 		proof->height <= pilot->used_height)
 		return;
 
+	leg->renewed = *pilot_placed_clearance(pilot, end);
 	leg->proof = *proof;
 
 	/* The port renews the clearance of an emergency. */
@@ -656,6 +659,7 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 	if (!pilot->settings.has_autopilot)
 		pilot->current_at = pilot->now;
 	ask_for_proof(pilot, end);
+	pilot_prove_cleared_port(pilot);
 }
 
 static void on_head(struct pilot *pilot, const struct pilot_answer *answer)

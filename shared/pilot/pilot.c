@@ -185,7 +185,7 @@ static time_ms permitted_until(
 	if (pilot->flight.legs[end].is_cut_short)
 		return 0;
 	if (is_reported_ahead(pilot, end))
-		return pilot->flight.legs[end].proof.until;
+		return pilot_placed_clearance(pilot, end)->until;
 	return pilot_cleared_until(pilot, end, hop->sites[end]);
 }
 

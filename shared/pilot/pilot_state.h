@@ -103,6 +103,7 @@ struct pilot_ports {
 	time_ms began, listed_at; /* the start of this list, and of the last
 				     whole one */
 	time_ms proof_began;
+	uint64_t proof_for; /* the last clearance that has asked for a proof */
 	time_ms list_after, proof_after; /* no call is made before then */
 	bool has_failed;                 /* the last call */
 
@@ -110,6 +111,9 @@ struct pilot_ports {
 	unsigned generation;
 	time_ms needed_at;
 	const struct site *doubted; /* the crew was warned of its elevation */
+
+	/* The sites by a hash of their port's name, linked by `next`. */
+	struct site *buckets[1024];
 };
 
 /* The time between two missions. */

@@ -14,6 +14,7 @@ enum {
 	 * read more often only while a mission waits for a port's set-pad. */
 	LIST_MS = 300000,
 	LIST_AGAIN_MS = 10000,
+	BEHIND_AGAIN_MS = 500, /* an evaluator may lack a block's certificate */
 	/* GNSS errs by less in height. In Japan, the ellipsoid is 26 m or more
 	 * below the sea. */
 	ELEVATION_M = 25,
@@ -117,16 +118,34 @@ static bool is_in_mission(const struct pilot *pilot, const struct site *site)
 
 /* ---- a port's record ---- */
 
+static struct site **bucket_of(struct pilot *pilot, const char *port)
+{
+	struct pilot_ports *ports = &pilot->ports;
+	size_t hash = 0;
+
+	for (; *port != '\0'; port++)
+		hash = 31 * hash + (unsigned char)*port;
+	return &ports->buckets[hash % (sizeof(ports->buckets) /
+					      sizeof(*ports->buckets))];
+}
+
 /* Only an evaluator that invents pads can use up the room. */
-static void add_site(struct pilot *pilot, const char *port, const char *pad)
+static void add_site_if_new(
+	struct pilot *pilot, const char *port, const char *pad)
 {
 	struct sites *sites = &pilot->settings.sites;
+	struct site **bucket = bucket_of(pilot, port);
 
+	for (const struct site *old = *bucket; old != NULL; old = old->next) {
+		if (strcmp(old->port, port) == 0 && strcmp(old->pad, pad) == 0)
+			return;
+	}
 	if (sites->count == sites->room)
 		return;
 
 	struct site *site = &sites->all[sites->count++];
-	*site = (struct site){.is_unproved = true};
+	*site = (struct site){.is_unproved = true, .next = *bucket};
+	*bucket = site;
 	snprintf(site->port, sizeof(site->port), "%s", port);
 	snprintf(site->pad, sizeof(site->pad), "%s", pad);
 	snprintf(site->name, sizeof(site->name), "%s/%s", port, pad);
@@ -186,19 +205,14 @@ static const struct perch_pad *find_pad(
 static void take_port(struct pilot *pilot, const struct perch_port *port,
 	uint64_t height, const struct position *location)
 {
-	struct sites *sites = &pilot->settings.sites;
+	for (size_t i = 0; i < port->pads_count; i++)
+		add_site_if_new(pilot, port->name, port->pads[i].name);
 
-	for (size_t i = 0; i < port->pads_count; i++) {
-		if (sites_find(sites, port->name, port->pads[i].name) == NULL)
-			add_site(pilot, port->name, port->pads[i].name);
-	}
-
-	for (struct site *site = sites->all; site < sites->all + sites->count;
-		site++) {
-		/* A page of the list can be older than a proof that came first.
-		 */
+	for (struct site *site = *bucket_of(pilot, port->name); site != NULL;
+		site = site->next) {
+		/* A page can be late, and a proof can be replayed. */
 		if (strcmp(site->port, port->name) != 0 ||
-			(location != NULL && height < site->proved_height))
+			height < site->proved_height)
 			continue;
 
 		take_pad(pilot, site, port, find_pad(port, site->pad));
@@ -212,7 +226,88 @@ static void take_port(struct pilot *pilot, const struct perch_port *port,
 	}
 }
 
+/* ---- clearances ---- */
+
+/* A clearance locks its pad's position, but only from its own block on. */
+static bool is_proved_since(
+	const struct pilot *pilot, const struct site *site, uint64_t height)
+{
+	return pilot->settings.sites.room == 0 ||
+	       (site != NULL && site->proved_height >= height);
+}
+
+const struct perch_clearance *pilot_placed_clearance(
+	const struct pilot *pilot, enum leg_end end)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct site *site = sites_find(
+		&pilot->settings.sites, leg->proof.port, leg->proof.pad);
+
+	return is_proved_since(pilot, site, leg->proof.height) ? &leg->proof
+							       : &leg->renewed;
+}
+
+/* The history names a clearance's block before its proof has come. */
+static uint64_t clearance_height(const struct pilot_leg *leg)
+{
+	return leg->cleared_height != 0 ? leg->cleared_height
+					: leg->proof.height;
+}
+
+const struct site *pilot_awaited_site(
+	const struct pilot *pilot, enum leg_end end)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[end];
+	const struct perch_reservation *r = &leg->reservation;
+
+	if (r->state != PERCH_CLEARED)
+		return NULL;
+
+	const struct site *site =
+		sites_find(&pilot->settings.sites, r->port, r->pad);
+	return is_proved_since(pilot, site, clearance_height(leg)) ? NULL
+								   : site;
+}
+
+/* Return the leg whose clearance is the next to need a proof of its port. */
+static enum leg_end awaiting_end(const struct pilot *pilot)
+{
+	return pilot_awaited_site(pilot, LEG_LANDING) != NULL ? LEG_LANDING
+							      : LEG_TAKE_OFF;
+}
+
+static bool is_proof_awaited(const struct pilot *pilot)
+{
+	return pilot_awaited_site(pilot, awaiting_end(pilot)) != NULL;
+}
+
 /* ---- calls ---- */
+
+static void prove(struct pilot *pilot, const struct site *site)
+{
+	struct pilot_action *call =
+		pilot_call(pilot, PILOT_PROVE_PORT, &pilot->ports.proof_call);
+
+	memcpy(call->port, site->port, sizeof(call->port));
+	pilot->ports.proof_began = pilot->now;
+}
+
+void pilot_prove_cleared_port(struct pilot *pilot)
+{
+	struct pilot_ports *ports = &pilot->ports;
+	enum leg_end end = awaiting_end(pilot);
+	const struct site *site = pilot_awaited_site(pilot, end);
+	uint64_t height = clearance_height(&pilot->flight.legs[end]);
+
+	/* A new clearance does not wait for an older call. */
+	if (site != NULL &&
+		(height != ports->proof_for ||
+			(ports->proof_call == 0 &&
+				pilot->now >= ports->proof_after))) {
+		ports->proof_for = height;
+		prove(pilot, site);
+	}
+}
 
 static struct position location_of(
 	const struct perch_ports *page, const char *port)
@@ -250,13 +345,28 @@ static bool is_list_due(const struct pilot *pilot)
 {
 	const struct pilot_ports *ports = &pilot->ports;
 	const struct trip_route *route = &pilot->route;
-	bool lacks_pad =
-		route->count > 0 && pilot_is_on_ground(pilot) &&
-		(route->fault.site != NULL || find_oldest(pilot) == NULL);
+	bool lacks_pad = route->fault.site != NULL && pilot_is_on_ground(pilot);
 
 	return ports->skip > 0 || ports->listed_at < ports->needed_at ||
 	       pilot->now >=
 		       ports->listed_at + (lacks_pad ? LIST_AGAIN_MS : LIST_MS);
+}
+
+static bool is_proof_due(const struct pilot *pilot, const struct site *site)
+{
+	return site->proved_at < pilot->ports.needed_at ||
+	       pilot->now >= site->proved_at + PROOF_MS;
+}
+
+static void on_proof(struct pilot *pilot, const struct perch_proof *proof)
+{
+	const struct site *site = sites_find(&pilot->settings.sites,
+		proof->port.name, proof->port.pads->name);
+	bool is_old = site != NULL && proof->height < site->proved_height;
+
+	take_port(pilot, &proof->port, proof->height, NULL);
+	if (is_old || is_proof_awaited(pilot))
+		pilot->ports.proof_after = pilot->now + BEHIND_AGAIN_MS;
 }
 
 static void ask(struct pilot *pilot)
@@ -272,16 +382,21 @@ static void ask(struct pilot *pilot)
 			ports->skip;
 	}
 
+	pilot_prove_cleared_port(pilot);
 	if (ports->proof_call == 0 && pilot->now >= ports->proof_after &&
-		oldest != NULL &&
-		(oldest->proved_at < ports->needed_at ||
-			pilot->now >= oldest->proved_at + PROOF_MS)) {
-		struct pilot_action *call =
-			pilot_call(pilot, PILOT_PROVE_PORT, &ports->proof_call);
+		oldest != NULL && is_proof_due(pilot, oldest))
+		prove(pilot, oldest);
+}
 
-		memcpy(call->port, oldest->port, sizeof(call->port));
-		ports->proof_began = pilot->now;
-	}
+/* A mission that is uploaded on the ground is judged by the pads as they are.
+ */
+static void forget_former_places(struct pilot *pilot)
+{
+	struct sites *sites = &pilot->settings.sites;
+
+	for (size_t i = 0; i < sites->count; i++)
+		sites->all[i].former = (struct position){0};
+	pilot_plan_route(pilot);
 }
 
 void pilot_poll_ports(struct pilot *pilot)
@@ -293,6 +408,9 @@ void pilot_poll_ports(struct pilot *pilot)
 		return;
 	if (pilot->pause.is_on || generation != ports->generation)
 		ports->needed_at = pilot->now;
+	if (generation != ports->generation && pilot_is_on_ground(pilot) &&
+		!pilot->aircraft.is_armed)
+		forget_former_places(pilot);
 	ports->generation = generation;
 	if (!pilot->pause.is_on)
 		ask(pilot);
@@ -306,6 +424,7 @@ bool pilot_on_ports(struct pilot *pilot, const struct pilot_answer *answer)
 	if (!is_page && !pilot_is_answer(&ports->proof_call, answer))
 		return false;
 
+	bool was_awaited = !is_page && is_proof_awaited(pilot);
 	ports->has_failed = answer->outcome != PILOT_GRANTED;
 	if (ports->has_failed && is_page)
 		ports->list_after = pilot->now + PILOT_AGAIN_MS;
@@ -314,13 +433,12 @@ bool pilot_on_ports(struct pilot *pilot, const struct pilot_answer *answer)
 	else if (is_page)
 		on_page(pilot, answer->ports);
 	else
-		take_port(pilot, &answer->record->port, answer->record->height,
-			NULL);
+		on_proof(pilot, answer->record);
 
 	pilot_plan_route(pilot);
 	if (!pilot->pause.is_on)
 		ask(pilot);
-	return true;
+	return !was_awaited;
 }
 
 bool pilot_has_sites(const struct pilot *pilot)

@@ -142,6 +142,7 @@ void route_plan(struct trip_route *out, const struct sites *sites,
 		hop.sites[LEG_TAKE_OFF] =
 			visit(out, match_start(sites, aircraft->position),
 				mission->legs[leg].take_off_item);
+	out->is_fault_at_start = out->fault.fit != SITE_PAD;
 
 	for (size_t i = leg; i < mission->leg_count; i++) {
 		const struct mission_leg *one = &mission->legs[i];

@@ -28,6 +28,7 @@ struct site {
 	bool is_unproved;       /* only the evaluator says that it is there */
 	uint64_t proved_height; /* the last proof of its port; or 0 */
 	time_ms proved_at;
+	struct site *next; /* the next site of its bucket */
 };
 
 struct sites {
@@ -93,6 +94,7 @@ struct trip_route {
 	 * field. SITE_PAD: there is none. */
 	struct site_match fault;
 	unsigned fault_item;       /* its mission item */
+	bool is_fault_at_start;    /* that place is where the aircraft stands */
 	struct pad_use overflight; /* also if the fault is another one */
 };
 

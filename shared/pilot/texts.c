@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "contract/refusal.h"
+#include "ports.h"
 
 enum {
 	/* The port reports a landing, and then clears the take-off. */
@@ -292,7 +293,8 @@ static bool is_routine_wait(struct pilot *pilot, enum leg_end end)
 
 	if (*since == 0 || (end == LEG_TAKE_OFF && pilot->flight.is_resting))
 		*since = pilot->now;
-	return pilot->flight.legs[end].proof.until == 0 &&
+	return (pilot->flight.legs[end].proof.until == 0 ||
+		       pilot_awaited_site(pilot, end) != NULL) &&
 	       !pilot->aircraft.is_held &&
 	       !pilot->flight.legs[end].is_emergency &&
 	       !pilot->flight.legs[end].awaits_person && !pilot->is_aborted &&
@@ -443,6 +445,11 @@ bool pilot_show_fault(struct pilot *pilot)
 	else if (fault->fit == SITE_NO_POSITION)
 		pilot_status(pilot, code,
 			N_("NOT cleared: item %u has no position yet"), item);
+	else if (fault->fit == SITE_BESIDE && pilot->route.is_fault_at_start)
+		pilot_status(pilot, code,
+			N_("NOT cleared: aircraft is beside %s; put it on the "
+			   "pad, or wait for a better GNSS fix"),
+			fault->site->name);
 	else if (fault->fit == SITE_BESIDE)
 		pilot_status(pilot, code,
 			N_("NOT cleared: item %u is beside %s; move it onto "

@@ -42,6 +42,7 @@ static struct fake_host {
 	bool is_busy; /* each tick has a block */
 	uint64_t lag; /* the evaluator is so many blocks behind */
 	bool hides_log;
+	const struct perch_proof *replayed; /* for each proof of its port */
 	time_ms free_at; /* not 0: the next booking must leave then */
 	size_t taken; /* so many dry runs of a move find their window taken */
 
@@ -214,6 +215,9 @@ static inline const struct perch_proof *prove_port(const char *name)
 	static struct perch_proof proof;
 	const struct perch_port *port = true_ports.ports;
 
+	if (host.replayed != NULL &&
+		strcmp(host.replayed->port.name, name) == 0)
+		return host.replayed;
 	while (strcmp(port->name, name) != 0)
 		assert_true(++port < true_ports.ports + PAD_COUNT);
 	proof = (struct perch_proof){ledger.height, .port = *port};

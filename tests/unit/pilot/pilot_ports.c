@@ -129,6 +129,131 @@ TEST(a_clearance_counts_only_for_a_proved_position)
 	assert_int_equal(LANDING_PERMIT, landing->until);
 }
 
+static void approach_kansai(void)
+{
+	fly_to_kansai();
+	aircraft.is_near = true;
+	run_for(SEEN_MS);
+}
+
+static void replay_kansai(void)
+{
+	static struct perch_proof old;
+
+	old = *prove_port("kansai");
+	host.replayed = &old;
+}
+
+TEST(a_proof_from_before_a_clearance_hides_no_move_of_its_pad)
+{
+	for (int is_silent = 0; is_silent < 2; is_silent++) {
+		set_up_ports();
+		approach_kansai();
+		replay_kansai();
+		CALLS(PROVE_PORT).back_ms = is_silent ? NEVER : 0;
+		place(&true_ports, KANSAI, north_of(KANSAI, 60));
+		clear(landing, 3 * MINUTE);
+		run_for(30 * SECOND);
+		assert_int_equal(LANDING_PERMIT, 0);
+		assert_int_equal(times_shown("CLEARED to land"), 0);
+	}
+}
+
+TEST(an_older_proof_does_not_move_a_pad_back)
+{
+	fly_to_kansai();
+	replay_kansai();
+	const struct perch_proof *old = host.replayed;
+
+	host.replayed = NULL;
+	set_pad(KANSAI, north_of(KANSAI, 60));
+	run_for(SEEN_MS);
+	host.replayed = old;
+	size_t calls = CALLS(PROVE_PORT).count;
+	run_for(30 * SECOND);
+	assert_int_equal(settings.sites.all[KANSAI].position.latitude,
+		north_of(KANSAI, 60).latitude);
+	assert_in_range(CALLS(PROVE_PORT).count - calls, 1, 60);
+}
+
+TEST(a_clearance_and_its_port_are_proved_at_the_same_time)
+{
+	approach_kansai();
+	CALLS(PROVE_PORT).back_ms = NEVER;
+	run_to_call(&CALLS(PROVE_PORT));
+
+	CALLS(PROVE_PORT).back_ms = CALLS(READ_PROOF).back_ms = 2 * SECOND;
+	clear(landing, 3 * MINUTE);
+	run_for(3 * SECOND);
+	assert_int_equal(CALLS(PROVE_PORT).last, CALLS(READ_PROOF).last);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
+TEST(a_cleared_landing_needs_no_further_proof_of_its_port)
+{
+	approach_kansai();
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+	time_ms until = landing->until;
+
+	CALLS(PROVE_PORT).refusal = "timeout";
+	run_for(30 * SECOND);
+	assert_int_equal(LANDING_PERMIT, until);
+
+	/* Only the time that a renewal adds waits for one. */
+	clear(landing, 3 * MINUTE);
+	run_for(5 * SECOND);
+	assert_int_equal(LANDING_PERMIT, until);
+	CALLS(PROVE_PORT).refusal = NULL;
+	run_for(5 * SECOND);
+	assert_true(landing->until > until);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
+TEST(a_mission_between_fields_reads_the_list_seldom)
+{
+	aircraft.position = aircraft.mission.legs[0].from =
+		aircraft.mission.legs[0].to = field;
+	run_for(10 * SECOND);
+	size_t calls = CALLS(READ_PORTS).count;
+
+	run_for(2 * MINUTE);
+	assert_int_equal(CALLS(READ_PORTS).count, calls);
+}
+
+TEST(a_corrected_position_is_a_field_again_for_the_next_mission)
+{
+	set_pad(OSHIMA, field);
+	run_for(5 * SECOND);
+	set_pad(OSHIMA, pads[OSHIMA].position);
+	aircraft.mission.generation++;
+	run_for(5 * SECOND);
+
+	aircraft.mission.generation++;
+	aircraft.mission.legs[0].to = field;
+	run_for(5 * SECOND);
+	assert_int_equal(LANDING_PERMIT, INT64_MAX);
+}
+
+TEST(a_start_beside_a_pad_is_the_fault_of_no_item)
+{
+	aircraft.position = north_of(HANEDA, 25);
+	run_for(5 * SECOND);
+	assert_screen("aircraft is beside haneda/A");
+}
+
+/* "Aa" and "BB" have the same hash. */
+TEST(two_ports_in_one_bucket_keep_their_own_pads)
+{
+	snprintf(true_ports.ports[KANSAI].name, 3, "Aa");
+	snprintf(true_ports.ports[OSHIMA].name, 3, "BB");
+	listed_ports = true_ports;
+	run_for(SEEN_MS);
+	for (size_t i = 0; i < PAD_COUNT; i++)
+		assert_true(position_equals(
+			settings.sites.all[i].position, pads[i].position));
+}
+
 TEST(the_former_place_of_a_pad_is_no_field_before_the_take_off)
 {
 	book(HANEDA, KANSAI, 0);
