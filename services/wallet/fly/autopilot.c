@@ -297,6 +297,14 @@ void autopilot_status(struct autopilot *self, struct aircraft_status *out)
 	pthread_mutex_unlock(&self->lock);
 }
 
+bool autopilot_is_armed(struct autopilot *self)
+{
+	pthread_mutex_lock(&self->lock);
+	bool is_armed = self->tracker.reports.status.is_armed;
+	pthread_mutex_unlock(&self->lock);
+	return is_armed;
+}
+
 void autopilot_clear(struct autopilot *self, unsigned generation, size_t leg,
 	enum leg_end end, time_ms until)
 {

@@ -22,7 +22,9 @@ struct autopilot *autopilot_open(const struct options *options);
  * pilot is told so. */
 void autopilot_close(struct autopilot **autopilot);
 
+/* The mission's `items` are valid until the next call. */
 void autopilot_status(struct autopilot *autopilot, struct aircraft_status *out);
+bool autopilot_is_armed(struct autopilot *autopilot);
 
 /* Let a leg's landing or take-off go ahead until a time of clock_wall. 0
  * revokes that; INT64_MAX is for a place that needs no clearance. The call is

@@ -100,15 +100,13 @@ static bool can_record(const struct fly *fly)
 static bool on_question(void *context)
 {
 	struct fly *fly = context;
-	struct aircraft_status aircraft;
 
 	if (perch_now() >= fly->remind_at) {
 		fly->remind_at = perch_now() + REMIND_MS;
 		autopilot_show(fly->autopilot, SEVERITY_WARNING,
 			"NOT cleared: sign the price in the terminal");
 	}
-	autopilot_status(fly->autopilot, &aircraft);
-	return !aircraft.is_armed;
+	return !autopilot_is_armed(fly->autopilot);
 }
 
 void fly_reset_limits(struct fly *fly)

@@ -118,6 +118,7 @@ TEST(a_restarted_router_replaces_a_silent_aircraft_but_a_second_one_does_not)
 	beat_long(-1, other);
 	autopilot_status(autopilot, &status);
 	assert_false(status.is_armed);
+	assert_false(autopilot_is_armed(autopilot));
 
 	beat(aircraft, COPTER, 0, NULL);
 	for (int i = 0; i < 5 && !status.is_armed; i++) {
@@ -125,5 +126,6 @@ TEST(a_restarted_router_replaces_a_silent_aircraft_but_a_second_one_does_not)
 		autopilot_status(autopilot, &status);
 	}
 	assert_true(status.is_armed);
+	assert_true(autopilot_is_armed(autopilot));
 	autopilot_close(&autopilot);
 }
