@@ -435,17 +435,16 @@ static bool has_autopilot(const struct wallet *wallet)
 	return true;
 }
 
-/* A file may serve a wallet that nobody attends, so it gets only a warning. */
-static void check_retired(const struct wallet *wallet)
+/* A pad that only this list names would be a field, where nothing is held. */
+static void check_retired(const struct wallet *wallet, bool is_mission)
 {
-	const char *advice = wallet_localize(wallet,
-		"the ledger has the pads' positions now; remove this option, "
-		"and let each port's owner run `perch-wallet set-pad`");
-
-	if (options_was_given(&wallet->options, "mavlink-pads"))
-		wallet_refuse(wallet, "--mavlink-pads", advice);
-	if (wallet_text(wallet, "mavlink-pads") != NULL)
-		fprintf(stderr, "mavlink-pads: %s\n", advice);
+	if (options_was_given(&wallet->options, "mavlink-pads") ||
+		(is_mission && wallet_text(wallet, "mavlink-pads") != NULL))
+		wallet_refuse(wallet, "--mavlink-pads",
+			"the ledger has the pads' positions now; let each "
+			"port's owner run `perch-wallet set-pad`, check them "
+			"with `perch-wallet inquire`, and then remove this "
+			"setting, also from the configuration file");
 }
 
 static void check_policy(const struct wallet *wallet, bool is_mission)
@@ -469,7 +468,7 @@ static int run_command(struct wallet *wallet)
 	static struct fly fly;
 	int code;
 
-	check_retired(wallet);
+	check_retired(wallet, is_mission);
 	check_policy(wallet, is_mission);
 	if (path != NULL)
 		clearance_check_path(wallet, path);
