@@ -717,24 +717,23 @@ static bool check_limits(struct genesis_reader *reader)
 		       "the genesis has more operators; raise this limit");
 }
 
-/* Return one of the first `count` pads of a port that is less than `cm` from a
- * point, or NULL. */
-static const struct record_pad *find_near_pad(const struct record_port *port,
-	size_t count, struct earth_point point, uint32_t cm)
+/* True if one of the first `count` pads of a port is too near to a point. */
+static bool has_near_pad(
+	const struct record_port *port, size_t count, struct earth_point point)
 {
 	for (size_t i = 0; i < count; i++) {
 		const struct record_pad *pad = &port->pads[i];
 
 		if (pad->position_count > 0 &&
-			earth_is_within(
-				point, EARTH_POINT(pad->position), cm - 1))
-			return pad;
+			earth_is_within(point, EARTH_POINT(pad->position),
+				PAD_TO_PAD_CM_MIN - 1))
+			return true;
 	}
-	return NULL;
+	return false;
 }
 
-/* Check a position as op_set_pad_position does for a port, against the pads
- * before it. Return the cause of a refusal, or NULL. */
+/* Check a position as op_set_pad_position does for the authority, against the
+ * pads before it. Return the cause of a refusal, or NULL. */
 static const char *check_position(
 	const struct genesis *genesis, size_t port, size_t pad)
 {
@@ -751,21 +750,9 @@ static const char *check_position(
 	if (!earth_is_within(point, EARTH_POINT(location), PAD_TO_PORT_CM_MAX))
 		return N_("a pad is within 400 m of its port's location; "
 			  "check both on a map, and correct the wrong one");
-	if (find_near_pad(own, pad, point, PAD_TO_PAD_CM_MIN) != NULL)
+	if (has_near_pad(own, pad, point))
 		return N_("an earlier pad of this port is less than 1 m away; "
 			  "give each pad its own position");
-
-	for (size_t i = 0; i < port; i++) {
-		const struct record_port *other = &genesis->ports[i];
-
-		if (earth_is_within(point, EARTH_POINT(&genesis->locations[i]),
-			    PORT_REACH_CM) &&
-			find_near_pad(other, other->pads_count, point,
-				PAD_TO_FOREIGN_PAD_CM_MIN) != NULL)
-			return N_("a pad of an earlier port is less than 40 m "
-				  "away; if that is right, let the authority "
-				  "set this position later");
-	}
 	return NULL;
 }
 

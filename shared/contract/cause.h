@@ -6,7 +6,7 @@
  *	op             the refused operation, like "confirm"
  *	signers        the roles that may sign it, like "controller+authority"
  *	port, pad ...  its fields, and those of the receipt's details
- *	other_port, other_pad  the pad whose position is in the way
+ *	other_port, other_pad  the port or the pad that is in the way
  *	state, paired  the reservation's state then; 1 in a flight
  *	validity       "past" or "ahead": valid_until by a node's clock
  *

@@ -9,17 +9,17 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The limits of op_set_pad_position. */
+/* The limits of op_set_location and op_set_pad_position. */
 enum {
-	/* The old Tokyo datum is 400 to 500 m away from WGS 84. */
+	/* The radius of a port's area, in which its pads lie. The old Tokyo
+	 * datum is 400 to 500 m away from WGS 84. */
 	PAD_TO_PORT_CM_MAX = 40000,
 	PAD_TO_PAD_CM_MIN = 100,
-	/* A wallet takes a landing near a pad for a landing on that pad. So a
-	 * port must not be able to claim the place of another port's pad. */
-	PAD_TO_FOREIGN_PAD_CM_MIN = 4000,
-	/* Further from a port's location, no pad of that port is too near. The
-	 * extra metre covers the rounding. */
-	PORT_REACH_CM = PAD_TO_PORT_CM_MAX + PAD_TO_FOREIGN_PAD_CM_MIN + 100,
+	/* A wallet takes a landing near a pad for a landing on that pad, and
+	 * refuses a mission that is low above one. So a port keeps its pads and
+	 * its own area 100 m from the area of each other port. */
+	PAD_TO_FOREIGN_PORT_CM = PAD_TO_PORT_CM_MAX + 10000,
+	PORT_TO_FOREIGN_PORT_CM = PAD_TO_FOREIGN_PORT_CM + PAD_TO_PORT_CM_MAX,
 };
 
 /* The units are those of contract.cddl. */

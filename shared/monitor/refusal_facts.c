@@ -86,25 +86,27 @@ void refusal_facts_add_op(
 		add_fields(facts, rule, body);
 }
 
-/* Add the pad whose position is in the way. */
-static void add_other_pad(
+/* Add the pad or the port that is in the way. */
+static void add_obstacle(
 	struct refusal_facts *facts, const struct perch_former *former)
 {
 	struct view body = view_of(former->body.data, former->body.size);
-	struct op_set_pad_position other;
+	struct op_set_pad_position pad;
+	struct op_set_location port;
 
-	if (former->kind != OP_SET_PAD_POSITION ||
-		op_set_pad_position_decode(&other, body) != ERR_OK)
-		return;
-	add(facts, "other_port", other.port);
-	add(facts, "other_pad", other.pad);
+	if (former->kind == OP_SET_PAD_POSITION &&
+		op_set_pad_position_decode(&pad, body) == ERR_OK)
+		add(facts, "other_pad", pad.pad);
+	if (former->kind == OP_SET_LOCATION &&
+		op_set_location_decode(&port, body) == ERR_OK)
+		add(facts, "other_port", port.port);
 }
 
 void refusal_facts_add_outcome(
 	struct refusal_facts *facts, const struct perch_outcome *outcome)
 {
 	if (outcome->has_former)
-		add_other_pad(facts, &outcome->former);
+		add_obstacle(facts, &outcome->former);
 	if (!outcome->has_quota)
 		return;
 

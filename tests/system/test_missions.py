@@ -36,12 +36,12 @@ pytestmark = pytest.mark.separate
 
 
 def place_pads(cluster, port):
-    """Put the port's pads on the ledger, and the port at its pad A."""
+    """Put the port's pads on the ledger, and the port at its pad A. The other port is near."""
     at = {name: f"--at={north / 1e7:.7f},{east / 1e7:.7f}" for name, (north, east) in PADS.items()}
-    cluster.wallet(port, f"set-port --name={port}", at[port + "/A"])
+    cluster.wallet("authority", f"set-port --name={port}", at[port + "/A"])
     for pad in "AB":
         cluster.wallet(
-            port, f"set-pad --port={port} --pad={pad} --elevation=0", at[f"{port}/{pad}"]
+            "authority", f"set-pad --port={port} --pad={pad} --elevation=0", at[f"{port}/{pad}"]
         )
 
 

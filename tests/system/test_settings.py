@@ -139,6 +139,9 @@ def test_the_position_of_a_pad(cluster):
     code, out, _ = cluster.try_wallet("authority", "set-port --name deck --at 33,-97")
     assert code == 1 and "pad A would be over 400 m" in out, out
 
+    code, out, _ = cluster.try_wallet("kansai", "set-port --name kansai --at 32.9,-97.04")
+    assert code == 1 and "port deck is within 900 m" in out, out
+
     (port,) = cluster.wallet("alice", "inquire --prefix deck")["ports"]
     place = {"latitude": 32.9, "longitude": -97.04}
     assert port["positions"] == [{"pad": "A", **place, "elevation": 12.5}]

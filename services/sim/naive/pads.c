@@ -591,6 +591,14 @@ static enum refusal apply_set_location(
 		if (naive_has_far_pad(naive, i, EARTH_POINT(&op)))
 			return REFUSAL_FAR_FROM_PORT;
 
+		const struct record_location *old = &naive->locations[i];
+		bool stays = old->port.size > 0 &&
+			     old->latitude == op.latitude &&
+			     old->longitude == op.longitude;
+		if (naive->protocol.version >= 3 && is_own && !stays &&
+			naive_has_neighbour(naive, i, EARTH_POINT(&op), 90000))
+			return REFUSAL_POSITION_TAKEN;
+
 		naive->sites[i].has_policy |= is_own;
 		naive->sites[i].own_location = is_own;
 		naive_port_freed(naive, i);

@@ -16,5 +16,8 @@ uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
 /* True if a pad is too far from this location of its port. */
 bool naive_has_far_pad(
 	const struct naive *naive, size_t port, struct earth_point location);
+/* True if the location of another port is within `cm` of a point. */
+bool naive_has_neighbour(const struct naive *naive, size_t port,
+	struct earth_point point, uint64_t cm);
 
 #endif

@@ -199,7 +199,7 @@ static void choose_report(struct sample *s, uint64_t kind)
 static void choose_position(struct sample *s, size_t port)
 {
 	static const uint64_t north[] = {
-		0, 0, 88, 92, 3595, 3600, 35970, 35976};
+		0, 0, 88, 92, 3595, 4496, 35970, 35976};
 	const struct record_pad *pad =
 		&s->port.pads[draw(s, s->port.pads_count)];
 	struct record_location location;

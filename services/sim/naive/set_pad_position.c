@@ -26,6 +26,19 @@ bool naive_has_far_pad(
 	return false;
 }
 
+bool naive_has_neighbour(const struct naive *naive, size_t port,
+	struct earth_point point, uint64_t cm)
+{
+	for (size_t i = 0; i < naive->genesis->port_count; i++) {
+		const struct record_location *other = &naive->locations[i];
+
+		if (i != port && other->port.size > 0 &&
+			earth_distance_cm(EARTH_POINT(other), point) <= cm)
+			return true;
+	}
+	return false;
+}
+
 static enum refusal check_point(const struct naive *naive, bool by_authority,
 	const struct naive_window *where, struct earth_point point)
 {
@@ -36,18 +49,14 @@ static enum refusal check_point(const struct naive *naive, bool by_authority,
 	if (earth_distance_cm(EARTH_POINT(location), point) > 40000)
 		return REFUSAL_FAR_FROM_PORT;
 
-	for (size_t i = 0; i < naive->genesis->port_count; i++) {
-		uint64_t least = i == where->port ? 100
-				 : by_authority   ? 0
-						  : 4000;
-
-		for (size_t k = 0; k < NAIVE_PADS; k++) {
-			if ((i != where->port || k != where->pad) &&
-				distance_cm(&naive->pads[i][k], point, least) <
-					least)
-				return REFUSAL_POSITION_TAKEN;
-		}
+	for (size_t i = 0; i < NAIVE_PADS; i++) {
+		if (i != where->pad && distance_cm(&naive->pads[where->port][i],
+					       point, 100) < 100)
+			return REFUSAL_POSITION_TAKEN;
 	}
+	if (!by_authority &&
+		naive_has_neighbour(naive, where->port, point, 50000))
+		return REFUSAL_POSITION_TAKEN;
 	return REFUSAL_GRANTED;
 }
 

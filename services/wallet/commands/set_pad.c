@@ -130,7 +130,8 @@ const struct command command_set_pad = {
 	       "location; if the port has none, it gets this position. A pad "
 	       "cannot move while a clearance locks it. The port's key, a "
 	       "device with the role manage, or the authority must sign this; "
-	       "only the authority if another port has a pad within 40 m.",
+	       "only the authority if another port is within 500 m of the pad, "
+	       "or within 900 m of a new location.",
 	.examples = "  perch-wallet set-pad --port haneda --pad A --at "
 		    "35.549612,139.779834 \\\n"
 		    "      --elevation 5 --config haneda.conf",

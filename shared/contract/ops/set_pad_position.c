@@ -7,40 +7,21 @@
 #include "contract/state/restriction.h"
 #include "gen/operations.h"
 
-/* Refuse a point within `cm` of a pad of this port, other than `moved`. */
+/* Refuse a point that is too near to a pad of this port, other than `moved`. */
 static enum refusal check_pads(struct op_context *context,
 	const struct port *port, const struct pad *moved,
-	struct earth_point point, uint32_t cm)
+	struct earth_point point)
 {
 	for (size_t i = 0; i < port->pad_count; i++) {
 		const struct pad *pad = &port->pads[i];
 
 		work_add(context->state, WORK_SCAN);
 		if (pad != moved && pad->position.is_known &&
-			earth_is_within(
-				point, EARTH_POINT(&pad->position), cm - 1)) {
+			earth_is_within(point, EARTH_POINT(&pad->position),
+				PAD_TO_PAD_CM_MIN - 1)) {
 			location_write_pad(context, port, pad);
 			return REFUSAL_POSITION_TAKEN;
 		}
-	}
-	return REFUSAL_GRANTED;
-}
-
-/* Each pad is near its port's location, so most ports cost one look. */
-static enum refusal check_other_ports(struct op_context *context,
-	const struct port *own, struct earth_point point)
-{
-	const struct state *state = context->state;
-
-	for (uint32_t i = 0; i < state->port_count; i++) {
-		const struct port *port = &state->ports[i];
-
-		work_add(state, WORK_SCAN);
-		if (port != own && port->is_located &&
-			earth_is_within(
-				point, EARTH_POINT(port), PORT_REACH_CM))
-			RETURN_IF_REFUSED(check_pads(context, port, NULL, point,
-				PAD_TO_FOREIGN_PAD_CM_MIN));
 	}
 	return REFUSAL_GRANTED;
 }
@@ -53,11 +34,9 @@ static enum refusal check_point(struct op_context *context,
 		return REFUSAL_NO_LOCATION;
 	if (!earth_is_within(point, EARTH_POINT(port), PAD_TO_PORT_CM_MAX))
 		return REFUSAL_FAR_FROM_PORT;
-	RETURN_IF_REFUSED(
-		check_pads(context, port, pad, point, PAD_TO_PAD_CM_MIN));
-	return is_by_authority(context)
-		       ? REFUSAL_GRANTED
-		       : check_other_ports(context, port, point);
+	RETURN_IF_REFUSED(check_pads(context, port, pad, point));
+	return location_check_others(
+		context, port, point, PAD_TO_FOREIGN_PORT_CM);
 }
 
 /* Only the port ends a lock. If a withdrawn one bound the authority, a port
@@ -91,7 +70,7 @@ enum refusal op_set_pad_position_apply(
 		return REFUSAL_GRANTED;
 
 	/* The owner can correct the elevation of a pad that the authority has
-	 * put beside another port's. */
+	 * put beside another port. Small moves could add up to any. */
 	if (moves && next.is_known)
 		RETURN_IF_REFUSED(
 			check_point(context, port, pad, EARTH_POINT(op)));

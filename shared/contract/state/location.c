@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "contract/state/former.h"
 #include "contract/state/mark.h"
+#include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/profile.h"
 #include "gen/table.h"
@@ -37,6 +38,37 @@ const struct pad *location_far_pad(
 			return &port->pads[i];
 	}
 	return NULL;
+}
+
+static void write_location(struct op_context *context, const struct port *port)
+{
+	struct op_set_location op = {
+		name_view(&port->name), port->latitude, port->longitude};
+	uint8_t body[FORMER_BYTES_MAX];
+	size_t size = op_set_location_encode(body, sizeof(body), &op);
+
+	former_write_as(context, OP_SET_LOCATION, view_of(body, size));
+}
+
+enum refusal location_check_others(struct op_context *context,
+	const struct port *own, struct earth_point point, uint32_t cm)
+{
+	const struct state *state = context->state;
+
+	if (is_by_authority(context))
+		return REFUSAL_GRANTED;
+
+	for (uint32_t i = 0; i < state->port_count; i++) {
+		const struct port *port = &state->ports[i];
+
+		work_add(state, WORK_SCAN);
+		if (port != own && port->is_located &&
+			earth_is_within(point, EARTH_POINT(port), cm)) {
+			write_location(context, port);
+			return REFUSAL_POSITION_TAKEN;
+		}
+	}
+	return REFUSAL_GRANTED;
 }
 
 void location_write_pad(struct op_context *context, const struct port *port,

@@ -15,6 +15,10 @@ void location_set(struct state *state, uint32_t port, uint64_t latitude,
  * NULL. */
 const struct pad *location_far_pad(
 	const struct port *port, struct earth_point location);
+/* Refuse a point within `cm` of the location of another port than `own`, and
+ * write that location to the receipt. The authority is never refused. */
+enum refusal location_check_others(struct op_context *context,
+	const struct port *own, struct earth_point point, uint32_t cm);
 /* Write a pad's position to the receipt, as detail_former. */
 void location_write_pad(struct op_context *context, const struct port *port,
 	const struct pad *pad);

@@ -586,7 +586,7 @@ static enum who write_position_tx(struct test_run *t)
 {
 	struct naive_entry at = {.port = draw(t, t->genesis->port_count)};
 	struct op_set_location location = {t->genesis->ports[at.port].name,
-		900000000 + 35970 * draw(t, 3), 0};
+		900000000 + 40470 * draw(t, 4), 0};
 	uint64_t choice = draw(t, 12);
 
 	if (choice > 3)

@@ -160,10 +160,10 @@ static inline void place_pad(const struct site *site, struct position at)
 		(uint64_t)(at.longitude + INT64_C(1800000000)), ELEVATION_SEA};
 
 	assert_int_equal(
-		set_location(TOWER, site->port, op.latitude, op.longitude),
+		set_location(AUTHORITY, site->port, op.latitude, op.longitude),
 		REFUSAL_GRANTED);
-	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_set_pad_position, &op);
-	assert_int_equal(submit_op(), REFUSAL_GRANTED);
+	ADD_OP(new_tx(AUTHORITY, TX_MODE_ALL), op_set_pad_position, &op);
+	assert_int_equal(submit_authority_op(), REFUSAL_GRANTED);
 }
 
 static inline size_t port_index(const char *name)

@@ -130,26 +130,76 @@ TEST(two_pads_of_a_port_are_1_m_apart)
 	GRANT(put_pad(TOWER, "east", "a", -0.5));
 }
 
-/* The two locations are as far apart as such pads allow. */
+/* Check the port and the location that the last receipt has. */
+static void assert_names_port(const char *port, double north_m)
+{
+	struct op_set_location op;
+	struct detail_former detail;
+
+	assert_int_equal(
+		detail_former_decode(&detail, f->result.receipt.ops[0].details),
+		ERR_OK);
+	assert_int_equal(detail.former.kind, OP_SET_LOCATION);
+	assert_int_equal(
+		op_set_location_decode(&op, detail.former.body), ERR_OK);
+	assert_true(view_equal(op.port, view_text(port)));
+	assert_int_equal(op.latitude, north(north_m));
+}
+
+/* East has no positions yet, as after an upgrade. */
+TEST(only_the_authority_puts_a_port_beside_another_one)
+{
+	locate_east();
+	assert_int_equal(
+		put_port(WEST_TOWER, "west", 0), REFUSAL_POSITION_TAKEN);
+	assert_int_equal(
+		put_port(WEST_TOWER, "west", 899.9), REFUSAL_POSITION_TAKEN);
+	assert_names_port("east", 0);
+
+	/* Ports that are far enough apart can use their whole areas. */
+	GRANT(put_port(WEST_TOWER, "west", 900.2));
+	GRANT(put_pad(WEST_TOWER, "west", "b", 500.3));
+	GRANT(put_pad(TOWER, "east", "a", 399.9));
+
+	GRANT(put_port(AUTHORITY, "west", 200));
+	GRANT(put_port(WEST_TOWER, "west", 200));
+	assert_int_equal(
+		put_port(WEST_TOWER, "west", 201), REFUSAL_POSITION_TAKEN);
+}
+
 TEST(only_the_authority_puts_a_pad_beside_another_port)
 {
 	locate_east();
-	GRANT(put_port(WEST_TOWER, "west", 839));
-	GRANT(put_pad(TOWER, "east", "a", 399.9));
+	GRANT(put_port(AUTHORITY, "west", 200));
 
-	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 439.8),
+	assert_int_equal(
+		put_pad(WEST_TOWER, "west", "b", 0), REFUSAL_POSITION_TAKEN);
+	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 499.9),
 		REFUSAL_POSITION_TAKEN);
-	assert_names("east", "a", 399.9);
-	GRANT(put_pad(WEST_TOWER, "west", "b", 440));
-	GRANT(put_pad(AUTHORITY, "west", "b", 439.1));
+	assert_names_port("east", 0);
+	GRANT(put_pad(WEST_TOWER, "west", "b", 500.1));
+	GRANT(put_pad(AUTHORITY, "west", "b", 200));
 
 	/* The owner keeps that spot, and can correct its elevation. */
-	struct op_set_pad_position op = position_op("west", "b", 439.1);
+	struct op_set_pad_position op = position_op("west", "b", 200);
 	op.elevation++;
 	GRANT(position_with(WEST_TOWER, &op));
 	assert_int_equal(pad_named("west", "b").position->elevation, 10051);
-	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 439.2),
+	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 199.9),
 		REFUSAL_POSITION_TAKEN);
+}
+
+/* A port that has moved there before the upgrade gains no pad by that. */
+TEST(a_port_can_move_beside_another_one_before_version_3)
+{
+	restart_in_version_2();
+	GRANT(put_port(TOWER, "east", 0));
+	GRANT(put_port(WEST_TOWER, "west", 10));
+	raise_to_version_3();
+	assert_int_equal(
+		put_pad(WEST_TOWER, "west", "b", 10), REFUSAL_POSITION_TAKEN);
+	GRANT(put_port(AUTHORITY, "west", 9000));
+	GRANT(put_pad(TOWER, "east", "a", 10));
 }
 
 TEST(a_locked_pad_does_not_move)
