@@ -102,8 +102,8 @@ struct island_watch {
 	time_ms cleared_until; /* the planned end of the last one to land */
 	/* Its destination when the wallet last heard it; NULL: a field. */
 	struct apron_pad *received_goal;
-	time_ms aimed_at[ISLAND_PADS]; /* the last time with this received_goal
-					*/
+	/* The last time at which the wallet could take a pad for that. */
+	time_ms aimed_at[ISLAND_PADS];
 	time_ms aimed_since; /* the wallet has heard of the true one */
 	time_ms linked_ms;   /* this wallet has had a good radio for so long */
 	struct island_hold hold;

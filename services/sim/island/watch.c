@@ -569,6 +569,9 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 		note_course(island, aircraft);
 	if (watch->received_goal != NULL)
 		watch->aimed_at[island_pad_number(watch->received_goal)] = now;
+	/* A wallet may read a new mission sooner than it must. */
+	if (radio->received_at == now && aircraft->goal != NULL)
+		watch->aimed_at[island_pad_number(aircraft->goal)] = now;
 
 	if (watch->green_pad != NULL &&
 		watch->is_green_to_land == apron_is_in_air(aircraft->twin))
