@@ -231,8 +231,12 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 {
 	struct pilot_change *change = &pilot->change;
 
-	if (!(needs.booking || needs.move || needs.extension) ||
-		!pilot_may_change(pilot))
+	if (!(needs.booking || needs.move || needs.extension)) {
+		if ((landing_of(pilot)->flags & PERCH_AIRBORNE) != 0)
+			pilot_give_second_landing_back(pilot);
+		return;
+	}
+	if (!pilot_may_change(pilot))
 		return;
 	if (needs.booking) {
 		pilot_book_landing(pilot);

@@ -272,6 +272,31 @@ TEST(a_flight_that_was_ended_in_the_air_gets_its_emergency)
 	}
 }
 
+TEST(an_emergency_on_an_ended_landing_leaves_no_second_request)
+{
+	const struct perch_reservation *second = &ledger.all[2];
+
+	leave();
+	end_by_mistake();
+	host.free_at = 20 * MINUTE;
+	SENT(AMEND).refusal = "slot_taken";
+	run_for(10 * SECOND);
+	aircraft.is_near = true;
+	run_for(MINUTE);
+	assert_int_not_equal(second->asked, 0);
+	assert_int_equal(second->state, PERCH_CONFIRMED);
+
+	aircraft.is_battery_low = true;
+	SENT(CANCEL).there_ms = NEVER;
+	run_to_call(&SENT(CANCEL));
+	assert_int_not_equal(landing->flags & PERCH_EMERGENCY, 0);
+
+	SENT(CANCEL).there_ms = 0;
+	run_for(MINUTE);
+	assert_int_equal(second->state, PERCH_CANCELLED);
+	assert_int_equal(SENT(CANCEL).count, 2);
+}
+
 /* ---- nothing shows that the aircraft still flies ---- */
 
 static void lose_aircraft(bool has_autopilot)
