@@ -227,13 +227,46 @@ static void on_pad(struct pilot *pilot, const struct pilot_answer *answer)
 			&(struct pilot_answer){.outcome = PILOT_GRANTED});
 }
 
+/* An emergency can bring an ended landing back, beside the one that was booked
+ * in its place. Return that one while the port would still answer its request;
+ * or NULL. */
+static const struct perch_reservation *find_second(const struct pilot *pilot)
+{
+	const struct perch_reservation *landing = landing_of(pilot);
+
+	if ((landing->flags & PERCH_AIRBORNE) == 0)
+		return NULL;
+	for (size_t i = 0; i < pilot->entry_count; i++) {
+		const struct pilot_entry *entry = &pilot->entries[i];
+		const struct perch_reservation *r = &entry->reservation;
+
+		if (entry->is_listed && r->state == PERCH_CONFIRMED &&
+			r->movement == PERCH_ARRIVAL && r->asked != 0 &&
+			!r->has_pair && (r->flags & PERCH_AIRBORNE) == 0 &&
+			!history_same_id(&r->id, &landing->id))
+			return r;
+	}
+	return NULL;
+}
+
+static void drop_second_landing(struct pilot *pilot)
+{
+	const struct perch_reservation *second = find_second(pilot);
+
+	if (second == NULL || !pilot_may_change(pilot) ||
+		perch_tx_cancel(pilot_empty(&pilot->change_tx), &second->id) !=
+			PERCH_OK)
+		return;
+	pilot->flight.has_dropped_later = true;
+	pilot_try(pilot, NULL);
+}
+
 static void change_landing(struct pilot *pilot, struct landing_needs needs)
 {
 	struct pilot_change *change = &pilot->change;
 
 	if (!(needs.booking || needs.move || needs.extension)) {
-		if ((landing_of(pilot)->flags & PERCH_AIRBORNE) != 0)
-			pilot_give_second_landing_back(pilot);
+		drop_second_landing(pilot);
 		return;
 	}
 	if (!pilot_may_change(pilot))

@@ -200,27 +200,6 @@ bool pilot_give_rest_back(struct pilot *pilot)
 	return send_cancels(pilot);
 }
 
-/* An emergency can bring an ended landing back, beside the one that was booked
- * in its place. The port would still answer the request of that one. */
-void pilot_give_second_landing_back(struct pilot *pilot)
-{
-	for (size_t i = 0; i < pilot->entry_count; i++) {
-		const struct pilot_entry *entry = &pilot->entries[i];
-		const struct perch_reservation *r = &entry->reservation;
-
-		if (!entry->is_listed || !is_other_flight(pilot, r) ||
-			r->movement != PERCH_ARRIVAL || r->asked == 0 ||
-			(r->flags & PERCH_AIRBORNE) != 0)
-			continue;
-		if (pilot_may_change(pilot)) {
-			CHECK(perch_tx_cancel(pilot_empty(&pilot->change_tx),
-				      &r->id) == PERCH_OK);
-			(void)send_cancels(pilot);
-		}
-		return;
-	}
-}
-
 static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	/* The next survey shows whether the landing is still left over. */

@@ -208,7 +208,6 @@ void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until);
 bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until);
 /* The same for all own flights but the followed one. */
 bool pilot_give_rest_back(struct pilot *pilot);
-void pilot_give_second_landing_back(struct pilot *pilot);
 bool pilot_end_left_over(struct pilot *pilot);
 
 /* ---- book.c ---- */
