@@ -310,10 +310,11 @@ enum refusal __wrap_op_describe_aircraft_apply(
 
 /* ---- the ledger knows slots, and no aircraft ---- */
 
-void __wrap_flight_note_departure(struct state *state, uint32_t departure)
+void __wrap_flight_note_departure(
+	struct state *state, uint32_t departure, time_ms time)
 {
 	if (bug_planted() != BUG_UNSEEN_LEG)
-		__real_flight_note_departure(state, departure);
+		__real_flight_note_departure(state, departure, time);
 }
 
 bool __wrap_rule_active(const struct state *state, enum rule_change rule)

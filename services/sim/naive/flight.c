@@ -156,13 +156,27 @@ void naive_forget_left(struct naive *naive, const struct naive_entry *entry)
 	*left = without(left, entry->aircraft, 0, INT64_MAX);
 }
 
-void naive_note_left(struct naive *naive, const struct naive_entry *departure)
+bool naive_has_left_since(
+	struct naive *naive, const struct naive_entry *entry, time_ms time)
 {
-	if (naive_is_expected(naive, departure))
+	return has_note(notes_of(naive, naive->left, entry), entry->aircraft,
+		time + 1, naive->now);
+}
+
+void naive_note_left(
+	struct naive *naive, const struct naive_entry *departure, time_ms time)
+{
+	if (naive->protocol.version < 3 || time > naive->now)
+		time = naive->now;
+	if (time < naive->now - MINUTE)
+		time = naive->now - MINUTE;
+
+	if (naive_is_expected(naive, departure) ||
+		naive_has_left_since(naive, departure, time))
 		return;
 	naive_forget_left(naive, departure);
 	note(notes_of(naive, naive->left, departure), departure->aircraft,
-		naive->now);
+		time);
 }
 
 static bool has_left(struct naive *naive, const char *aircraft,

@@ -28,8 +28,13 @@ bool naive_may_book(struct naive *naive, const struct naive_entry *entry);
 void naive_strand(struct naive *naive, const struct naive_entry *landing);
 /* Let a new reservation be the landing that such a take-off needs. */
 void naive_rebook(struct naive *naive, struct naive_entry *made);
-/* Note that the aircraft of a take-off has left, unless it has a landing. */
-void naive_note_left(struct naive *naive, const struct naive_entry *departure);
+/* Note that the aircraft of a take-off has left at `time`, unless it has a
+ * landing. */
+void naive_note_left(
+	struct naive *naive, const struct naive_entry *departure, time_ms time);
+/* True if such a note is after `time`, and not in the future. */
+bool naive_has_left_since(
+	struct naive *naive, const struct naive_entry *entry, time_ms time);
 /* Remove that note. */
 void naive_forget_left(struct naive *naive, const struct naive_entry *entry);
 /* The aircraft of this reservation is not in the air, and has not left. */

@@ -74,7 +74,7 @@ static void end_in_time(struct naive *naive, struct naive_entry *entry)
 	if (entry->state == RESERVATION_HELD)
 		naive_strand(naive, entry);
 	if (entry->state == RESERVATION_CONFIRMED && entry->unreported)
-		naive_note_left(naive, entry);
+		naive_note_left(naive, entry, naive->now);
 	if (half == NULL || half->airborne ||
 		half->state == RESERVATION_CLEARED) {
 		naive_end(naive, entry);

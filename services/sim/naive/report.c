@@ -153,7 +153,7 @@ static void leave(struct naive *naive, struct naive_entry *self, time_ms time)
 	if (half == NULL &&
 		(!has_flown_on || (naive->protocol.version >= 2 &&
 					  naive->now - time < 60000)))
-		naive_note_left(naive, self);
+		naive_note_left(naive, self, time);
 	if (half != NULL) {
 		if (self->nonce == 0)
 			naive_note_claim(naive, half);
@@ -213,7 +213,7 @@ static enum refusal apply_departed_v2(
 	if (leg != NULL && leg->start - naive->now > 15 * 60000 &&
 		!naive_is_first_leg(naive, leg, fact.pad) &&
 		!naive_has_landed_for(naive, leg)) {
-		naive_note_left(naive, leg);
+		naive_note_left(naive, leg, naive->now);
 		leg = NULL;
 	}
 	if (leg != NULL)
@@ -550,8 +550,9 @@ static void note_hover(
 		if (both[i] == NULL || both[i]->port != fact->port)
 			continue;
 		if (!is_back)
-			naive_note_left(naive, both[i]);
-		else if (naive_lacks_landing(naive, both[i]))
+			naive_note_left(naive, both[i], fact->time);
+		else if (naive_lacks_landing(naive, both[i]) &&
+			 !naive_has_left_since(naive, both[i], fact->time))
 			naive_forget_left(naive, both[i]);
 	}
 }

@@ -129,14 +129,23 @@ void flight_note_seen(struct state *state, uint32_t landing)
 	mark_reservation(state, reservation_at(state, landing));
 }
 
-void flight_note_departure(struct state *state, uint32_t departure)
+bool flight_has_left_since(
+	const struct state *state, const struct reservation *self, time_ms time)
+{
+	return unpaired_leg_exists(
+		state, UNPAIRED_DEPARTURE, self, time + 1, state->time);
+}
+
+void flight_note_departure(
+	struct state *state, uint32_t departure, time_ms time)
 {
 	const struct reservation *self = reservation_at(state, departure);
 
-	if (has_landing_place(state, self))
+	if (has_landing_place(state, self) ||
+		flight_has_left_since(state, self, time))
 		return;
 	forget_departure(state, departure);
-	unpaired_leg_add(state, UNPAIRED_DEPARTURE, self, state->time);
+	unpaired_leg_add(state, UNPAIRED_DEPARTURE, self, time);
 }
 
 /* True if the aircraft has left without a landing for this party, and may still

@@ -32,8 +32,14 @@ void flight_adopt(
 void flight_begin(struct state *state, uint32_t landing, time_ms since,
 	const struct cause *cause);
 /* Remember that the aircraft of this take-off has left, or may have, unless it
- * has a landing place. */
-void flight_note_departure(struct state *state, uint32_t departure);
+ * has a landing place, or has left again since `time`. */
+void flight_note_departure(
+	struct state *state, uint32_t departure, time_ms time);
+/* True if the ledger has noted that this reservation's aircraft left after
+ * `time`. A note from the future, which `set_time` can leave, does not count.
+ */
+bool flight_has_left_since(const struct state *state,
+	const struct reservation *self, time_ms time);
 /* True if this reservation's aircraft has left, and has no landing place. */
 bool flight_lacks_landing(
 	const struct state *state, const struct reservation *self);

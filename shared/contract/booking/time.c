@@ -140,7 +140,7 @@ void time_apply_deadline(
 		flight_strand(state, index);
 	if (from == RESERVATION_CONFIRMED &&
 		(self->flags & FLAG_UNREPORTED) != 0)
-		flight_note_departure(state, index);
+		flight_note_departure(state, index, state->time);
 	reservation_end(state, index, to, cause);
 	if (half == TABLE_NONE ||
 		(reservation_at(state, half)->flags & FLAG_AIRBORNE) != 0)

@@ -60,6 +60,20 @@ static bool shows_flight(const struct state *state, const struct fact *fact)
 	return fact->is_fresh;
 }
 
+/* Return the time to note for a take-off that was measured at `time`. Only
+ * fresh landings are compared with it, so it need not be older than those. A
+ * wrong clock thus hardly changes how long the aircraft may be in the air. */
+static time_ms time_to_note(const struct state *state, time_ms time)
+{
+	time_ms oldest = state->time - PAIR_FLIGHT_MS_MIN;
+
+	if (!rule_active(state, RULE_LOCKS))
+		return state->time;
+	if (time > state->time)
+		return state->time;
+	return time > oldest ? time : oldest;
+}
+
 /* End the take-off, and protect its landing. If the flight has gone on without
  * its take-off, the next landing is another one's. */
 static void depart(
@@ -74,7 +88,8 @@ static void depart(
 
 	bool is_in_air = !has_flown_on || shows_flight(state, fact);
 	if (landing == TABLE_NONE && is_in_air)
-		flight_note_departure(state, fact->index);
+		flight_note_departure(
+			state, fact->index, time_to_note(state, time));
 	if (landing != TABLE_NONE)
 		(self->nonce != 0 ? terms_note_backing : terms_note_claim)(
 			state, landing);
@@ -97,14 +112,16 @@ static void note_seen(struct state *state, struct view aircraft, uint32_t party)
 }
 
 /* The aircraft has left without a take-off, and may need to land. */
-static void note_departure(struct state *state, const struct fact *fact)
+static void note_departure(
+	struct state *state, const struct fact *fact, time_ms time)
 {
 	uint32_t owners[FACT_OWNERS];
 
 	fact_find_owners(state, fact, owners);
 	for (size_t i = 0; i < FACT_OWNERS; i++) {
 		if (owners[i] != TABLE_NONE)
-			flight_note_departure(state, owners[i]);
+			flight_note_departure(
+				state, owners[i], time_to_note(state, time));
 	}
 }
 
@@ -126,7 +143,7 @@ enum refusal op_departed_apply(
 	if (is_used)
 		depart(context, &fact, time);
 	else if (fact.is_fresh)
-		note_departure(state, &fact);
+		note_departure(state, &fact, time);
 
 	if (fact.lock.number != 0) {
 		lock_end(state, &fact.where);
@@ -271,7 +288,7 @@ static void depart_unplanned_v2(struct op_context *context,
 	if (is_used)
 		depart(context, &leg, time);
 	else if (leg.index != TABLE_NONE)
-		flight_note_departure(state, leg.index);
+		flight_note_departure(state, leg.index, state->time);
 	if (!is_departure(context, fact->index))
 		return;
 

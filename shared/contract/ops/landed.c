@@ -102,8 +102,9 @@ static enum reservation_state land(
 }
 
 /* The aircraft of a test hover is down again. Only the port that its flights
- * concern can say so. */
-static void forget_departure(struct state *state, const struct fact *fact)
+ * concern can say so. A late report does not undo a later take-off. */
+static void forget_departure(
+	struct state *state, const struct fact *fact, time_ms time)
 {
 	uint32_t owners[FACT_OWNERS];
 
@@ -114,7 +115,8 @@ static void forget_departure(struct state *state, const struct fact *fact)
 
 		const struct reservation *one =
 			reservation_at(state, owners[i]);
-		if (flight_lacks_landing(state, one))
+		if (flight_lacks_landing(state, one) &&
+			!flight_has_left_since(state, one, time))
 			unpaired_leg_drop(
 				state, UNPAIRED_DEPARTURE, one, 0, INT64_MAX);
 	}
@@ -140,7 +142,7 @@ enum refusal op_landed_apply(
 		if (fact.lock.number != 0)
 			lock_end(state, &fact.where);
 		if (fact.is_fresh)
-			forget_departure(state, &fact);
+			forget_departure(state, &fact, (time_ms)op->time);
 		terms_note_seen(state, fact.aircraft, &fact.where, 0,
 			(time_ms)op->time);
 		fact_dispute(context, &fact, true);

@@ -115,6 +115,35 @@ TEST(a_pilot_who_has_left_without_a_clearance_asks_to_land)
 	GRANT(clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL));
 }
 
+/* An aircraft moves three times, 10 s apart: up, down, and up again. */
+TEST(late_reports_do_not_undo_a_later_take_off)
+{
+	needs_version_3();
+	struct flight_plan flight = plan_flight(HOUR);
+
+	GRANT(departed(TOWER, "east", "a", NULL, "X1"));
+	time_ms left = f->now;
+
+	next_block(10 * 1000);
+	GRANT(departed_at(left - 20 * 1000, TOWER, "east", "a", NULL, "X1"));
+	GRANT(landed_at(left - 10 * 1000, TOWER, "east", "a", NULL, "X1"));
+	GRANT(request_clearance(ALICE, &flight.arrival, 1));
+	assert_true(flies(&flight.arrival));
+}
+
+TEST(a_test_hover_is_over_if_both_reports_are_late)
+{
+	needs_version_3();
+	struct flight_plan flight = plan_flight(HOUR);
+	time_ms left = f->now;
+
+	next_block(30 * 1000);
+	GRANT(departed_at(left, TOWER, "east", "a", NULL, "X1"));
+	GRANT(landed_at(left + 10 * 1000, TOWER, "east", "a", NULL, "X1"));
+	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL),
+		REFUSAL_GROUNDED);
+}
+
 /* An id follows from its transaction, which an operator can sign again once the
  * ledger has forgotten it. */
 TEST(a_lock_does_not_pass_to_a_new_reservation_of_its_id)
