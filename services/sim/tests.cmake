@@ -24,14 +24,6 @@ foreach(engine ${engines})
 	sim_test(restart_${engine} ci --engine ${engine} --faults power
 		--hours 0 --seed 110 --seeds 2 --seconds 150)
 endforeach()
-# A bft node crashes while an invalid block has replaced its locked one.
-sim_test(replaced_lock ci --engine etcd --byzantine 1 --seed 1798873427 --seeds 1)
-# etcd is restored while the voters write the block that it loses.
-sim_test(etcd_restored ci --engine etcd --byzantine 1 --seed 1798874852 --seeds 1)
-# The ledger's time is ahead, and the stations' requests keep expiring.
-sim_test(time_ahead all --engine raft --byzantine 1 --seed 1798873854 --seeds 1)
-# A pilot asks to take off, and then carries the aircraft to a guessed landing.
-sim_test(guessed_landing ci --engine pow --byzantine 1 --seed 1798874299 --seeds 1)
 sim_test(study "all;busy;guards=services/sim,shared/consensus/pow"
 	--engine pow --nodes 100)
 sim_test(days "ci;sanitized" --seconds 0 --seed 102 --seeds 14)

@@ -470,6 +470,19 @@ TEST(a_voter_agrees_if_the_leader_has_what_it_signed)
 	assert_int_equal(votes, 1);
 }
 
+TEST(a_voter_refuses_a_leader_that_lacks_what_it_is_about_to_sign)
+{
+	struct raft_message message = {
+		.kind = RAFT_PRE_VOTE, .term = 1, .height = 2};
+
+	send_answer(B, 0, 3, 0); /* the blocks still wait for the disk */
+	assert_int_equal(signed_height, 0);
+	receive(B, &message);
+	assert_int_equal(votes, 0);
+	save_all();
+	assert_int_equal(signed_height, 3);
+}
+
 TEST(an_etcd_with_another_block_is_reported)
 {
 	make_chains(3);
