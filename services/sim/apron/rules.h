@@ -1,4 +1,4 @@
-/* sim/apron/rules.h -- checks the ten rules of safety against the world.
+/* sim/apron/rules.h -- checks the rules of safety against the world.
  *
  * rules_order.c checks the orders at the pads (rules 1 to 5, 7, 8 and 10),
  * rules_wait.c the waits (rule 6, and pads that are held for ever),

@@ -1,6 +1,6 @@
-/* sim/apron/rules_service.c -- checks what the ten rules leave open, and a user
- * would call a fault: a port that is slow, says what is not so, or sends what
- * nobody needs.
+/* sim/apron/rules_service.c -- checks what the rules of safety leave open, and
+ * a user would call a fault: a port that is slow, says what is not so, or sends
+ * what nobody needs.
  *
  * These checks are strict, so they hold only at a port without recent trouble.
  */
