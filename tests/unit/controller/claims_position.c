@@ -1,0 +1,374 @@
+/* tests/unit/controller/claims_position.c -- the claims of a MAVLink aircraft
+ * whose position is off its pad (rule 11). */
+/* test: short sanitized arm64 */
+#include "claims_fixture.h"
+
+enum { ERROR = -15 }; /* south of A, and so far from B */
+
+static void stand_on_a(void)
+{
+	start(APART);
+	be(one, ON_GROUND, 0);
+}
+
+TEST(no_position_takes_an_aircraft_off_its_pad)
+{
+	stand_on_a();
+	for (int north = 0; north > ERROR; north--)
+		be(one, ON_GROUND, north);
+	assert_pads(off, "empty");
+	assert_true(state_of(A)->is_position_off);
+	be(one, ON_GROUND, FAR);
+	assert_pads(off, "empty");
+
+	switch_off(one); /* a new battery */
+	assert_pads(unheard, "empty");
+	be(one, UNDEFINED, NO_FIX);
+	be(one, ON_GROUND, NO_FIX);
+	assert_pads(off, "empty");
+	be(one, ON_GROUND, FAR);
+	start(APART);
+	assert_pads(off, "empty");
+
+	be(one, ON_GROUND, 0);
+	assert_pads("JA01", "empty");
+	assert_false(state_of(A)->by_air);
+}
+
+TEST(a_jump_onto_another_pad_frees_nothing)
+{
+	stand_on_a();
+	be(one, ON_GROUND, APART);
+	assert_pads(off, too_close);
+	start(APART);
+	assert_pads(off, too_close);
+	be(one, ON_GROUND, 0);
+	assert_pads("JA01", "empty");
+
+	be(one, ON_GROUND, APART); /* now people have carried it */
+	vacate(B);
+	assert_pads(off, too_close);
+	vacate(A);
+	assert_pads("empty", "JA01");
+	assert_false(state_of(A)->by_air || state_of(B)->by_air);
+}
+
+TEST(a_lift_off_with_a_wrong_position_is_the_pads_take_off)
+{
+	for (int north = ERROR; north <= APART; north += APART - ERROR) {
+		stand_on_a();
+		be(one, ON_GROUND, north);
+		be(one, IN_AIR, north);
+		assert_true(driver_has_departed(state_of(A), "JA01"));
+		assert_string_equal(state_of(A)->overhead, "JA01");
+		assert_false(driver_has_departed(state_of(B), "JA01"));
+
+		be(one, IN_AIR, FAR);
+		assert_string_equal(state_of(A)->overhead, "");
+		be(one, ON_GROUND, FAR);
+		start(APART);
+		assert_pads("empty", "empty");
+	}
+}
+
+TEST(the_staff_free_a_pad_that_the_position_has_left_before)
+{
+	stand_on_a();
+	time_ms before = fleet.now;
+	vacate(A);
+	assert_pads("JA01", "empty");
+	be(one, ON_GROUND, ERROR);
+	fleet_vacated(&fleet, A, before);
+	assert_pads(off, "empty");
+
+	vacate(A);
+	assert_pads("empty", "empty");
+	assert_false(state_of(A)->by_air);
+	start(APART);
+	assert_pads("empty", "empty");
+}
+
+TEST(a_clock_that_was_set_back_delays_no_report)
+{
+	stand_on_a();
+	fleet.now += 3600 * SECOND;
+	settle();
+	be(one, ON_GROUND, ERROR);
+	fleet.now -= 3600 * SECOND;
+	settle();
+	fleet_vacated(&fleet, A, fleet.now);
+	assert_pads("empty", "empty");
+}
+
+/* The pads are too near for a flight to show by its distance. */
+TEST(a_hop_in_a_gap_may_end_on_either_pad)
+{
+	stand_on_a();
+	switch_off(one);
+	book((struct perch_reservation){.pad = "B", .flags = PERCH_AIRBORNE});
+	be(one, ON_GROUND, APART);
+	assert_pads(off, "JA01");
+	be(one, ON_GROUND, APART - ERROR);
+	assert_pads(off, off);
+}
+
+TEST(an_aircraft_that_is_switched_on_beside_a_pad_blocks_nothing)
+{
+	start(APART);
+	be(one, ON_GROUND, ERROR);
+	book((struct perch_reservation){.pad = "A", .asked = 1});
+	assert_pads("empty", "empty");
+
+	book((struct perch_reservation){.pad = "A"});
+	one->north = 0; /* one stray position */
+	step();
+	be(one, ON_GROUND, ERROR);
+	assert_pads("empty", "empty");
+}
+
+TEST(a_request_to_take_off_says_where_an_aircraft_stands)
+{
+	const struct perch_reservation request = {
+		.pad = "A", .movement = PERCH_DEPARTURE, .asked = 1};
+
+	start(APART);
+	be(one, ON_GROUND, ERROR);
+	book(request);
+	assert_pads(off, "empty");
+	vacate(A);
+	book(request);
+	assert_pads("empty", "empty");
+}
+
+TEST(a_hover_with_a_small_error_keeps_the_pad)
+{
+	stand_on_a();
+	be(one, ON_GROUND, -7);
+	be(one, IN_AIR, -7);
+	assert_string_equal(state_of(A)->overhead, "JA01");
+	be(one, ON_GROUND, ERROR);
+	assert_pads(off, "empty");
+}
+
+TEST(a_position_after_a_gap_is_not_where_the_aircraft_stood)
+{
+	struct position at = position_at(FAR);
+
+	stand_on_a();
+	switch_off(one);
+	fleet_position(&fleet, one->vehicle, at.latitude, at.longitude);
+	be(one, IN_AIR, FAR);
+	assert_string_equal(state_of(A)->overhead, "");
+}
+
+TEST(an_aircraft_that_was_carried_to_another_pad_keeps_that_too)
+{
+	stand_on_a();
+	be(one, ON_GROUND, APART);
+	be(one, ON_GROUND, FAR);
+	vacate(A);
+	assert_pads("empty", off);
+}
+
+TEST(a_touchdown_beside_a_pad_may_be_on_it)
+{
+	enum { CLEARED, BOOKED, UNHEARD, JUMPS, UNEXPECTED, TOO_FAR, CASES };
+
+	for (int is = 0; is < CASES; is++) {
+		int north = is == TOO_FAR ? -40 : -30;
+
+		one->is_on = false;
+		start(APART);
+		be(one, is == UNHEARD ? ON_GROUND : IN_AIR, FAR);
+		if (is == CLEARED || is == TOO_FAR)
+			clear_to_land(one, A);
+		if (is == BOOKED || is == UNHEARD)
+			book((struct perch_reservation){
+				.pad = "A", .flags = PERCH_AIRBORNE});
+		if (is == JUMPS)
+			be(one, LANDING, 0);
+		if (is == UNHEARD)
+			switch_off(one);
+		else
+			be(one, LANDING, north);
+
+		time_ms before = fleet.now - FLEET_SILENT_MS;
+		be(one, ON_GROUND, north);
+		fleet_vacated(&fleet, A, before);
+		assert_pads(is != TOO_FAR ? off : "empty", "empty");
+		vacate(A);
+		assert_pads("empty", "empty");
+
+		/* The ledger still has JA01 on its way. */
+		fleet.pads[A].is_cleared = false;
+		switch_off(one);
+		assert_pads("empty", "empty");
+	}
+}
+
+/* No booking is left, as after the operator has ended the flight. */
+TEST(an_aircraft_that_was_lost_above_a_pad_may_be_on_it)
+{
+	for (int restarts = 0; restarts < 2; restarts++) {
+		one->home = restarts ? GUEST : A;
+		start(APART);
+		be(one, IN_AIR, 0);
+		switch_off(one);
+		if (restarts)
+			start(APART);
+		be(one, ON_GROUND, NO_FIX);
+		be(one, ON_GROUND, ERROR);
+		assert_pads(off, "empty");
+	}
+}
+
+TEST(a_touchdown_on_another_pad_may_be_on_the_cleared_one)
+{
+	start(APART);
+	be(one, IN_AIR, FAR);
+	clear_to_land(one, A);
+	be(one, LANDING, APART);
+	be(one, ON_GROUND, APART);
+	assert_pads(off, "JA01");
+	assert_true(state_of(B)->by_air);
+	vacate(A);
+	assert_pads("empty", "JA01");
+}
+
+TEST(a_position_between_two_pads_may_be_nearer_to_the_wrong_one)
+{
+	start(7);
+	be(one, ON_GROUND, 3);
+	be(one, ON_GROUND, ERROR);
+	assert_pads(off, off);
+}
+
+TEST(an_aircraft_beside_a_pad_keeps_nobody_on_it)
+{
+	start(APART);
+	be(two, ON_GROUND, 0);
+	be(one, IN_AIR, FAR);
+	book((struct perch_reservation){.pad = "A", .flags = PERCH_AIRBORNE});
+	be(one, ON_GROUND, ERROR);
+	assert_pads("JA02", "empty");
+	be(two, IN_AIR, FAR);
+	assert_pads(off, "empty");
+	assert_true(driver_has_departed(state_of(A), "JA02"));
+}
+
+TEST(a_new_computer_has_the_ledgers_stay)
+{
+	const struct perch_reservation stay = {
+		.pad = "A", .state = PERCH_OCCUPIED};
+
+	start(APART);
+	be(one, ON_GROUND, ERROR);
+	book(stay);
+	assert_pads(off, "empty");
+
+	/* Its take-off is not on the ledger yet. */
+	be(one, IN_AIR, FAR);
+	be(one, ON_GROUND, FAR);
+	fleet.pads[A].departed[0] = '\0';
+	book(stay);
+	assert_pads("empty", "empty");
+}
+
+/* An aircraft that people have put on its pad has no stay. */
+TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
+{
+	*one = (struct test_craft){
+		"JA01", GUEST, ERROR, true, .landed = ON_GROUND};
+	unusable = 1u << A | 1u << B;
+	start(APART);
+	assert_pads(off, "empty");
+	vacate(A);
+	assert_pads("empty", "empty");
+
+	fleet.now += FLEET_AWAY_MS;
+	be(two, ON_GROUND, ERROR);
+	assert_pads("empty", "empty");
+}
+
+TEST(a_stored_claim_explains_an_unusable_pad)
+{
+	stand_on_a();
+	switch_off(one);
+	be(two, ON_GROUND, ERROR);
+	unusable = 1u << A;
+	start(APART);
+	be(one, IN_AIR, FAR);
+	assert_pads("empty", "empty");
+}
+
+TEST(another_controller_may_have_seen_the_flight)
+{
+	stand_on_a();
+	one->north = FAR;
+	was_replaced = true;
+	start(APART);
+	assert_pads("empty", "empty");
+}
+
+/* The marks of release 1 have only the claim, too. */
+TEST(a_claim_to_the_home_pad_outlasts_another_controller)
+{
+	one->home = A;
+	for (int north = ERROR; north <= APART; north += APART - ERROR) {
+		stand_on_a();
+		one->north = north;
+		was_replaced = true;
+		start(APART);
+		assert_string_equal(describe(A), off);
+	}
+}
+
+TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
+{
+	enum {
+		FLOWN,
+		RESTARTED,
+		NEW_DISK,
+		UNCLEARED,
+		LATE,
+		NO_GAP,
+		NEAR,
+		TOO_FAR,
+		WAS_OFF,
+		CASES
+	};
+
+	for (int is = 0; is < CASES; is++) {
+		struct perch_reservation list[] = {
+			{.pad = "A",
+				.aircraft = "JA01",
+				.state = PERCH_OCCUPIED},
+			{.pad = "A",
+				.aircraft = "JA01",
+				.state = PERCH_CONFIRMED,
+				.movement = PERCH_DEPARTURE,
+				.flags = PERCH_UNREPORTED}};
+
+		tear_down();
+		set_up();
+		if (is == NEW_DISK)
+			start(APART);
+		else
+			stand_on_a();
+		list[1].until = fleet.now + (is == LATE ? SECOND : 60 * SECOND);
+		fleet_timetable(&fleet, &setup, list, is == UNCLEARED ? 1 : 2);
+		settle();
+		if (is == WAS_OFF)
+			be(one, ON_GROUND, 200);
+		if (is != NO_GAP)
+			switch_off(one);
+		if (is == RESTARTED)
+			start(APART);
+
+		be(one, ON_GROUND,
+			is == NEAR      ? -90
+			: is == TOO_FAR ? FAR
+					: 200);
+		assert_pads(is <= NEW_DISK ? "empty" : off, "empty");
+	}
+}
