@@ -140,6 +140,31 @@ TEST(a_request_to_take_off_says_where_an_aircraft_stands)
 	assert_pads("empty", "empty");
 }
 
+TEST(a_request_to_take_off_counts_when_the_aircraft_has_come_near)
+{
+	for (int is_on = 0; is_on < 2; is_on++) {
+		start(APART);
+		be(one, ON_GROUND, FAR);
+		vacate(A);
+		if (!is_on)
+			switch_off(one);
+		book((struct perch_reservation){
+			.pad = "A", .movement = PERCH_DEPARTURE, .asked = 1});
+		be(one, ON_GROUND, ERROR);
+		assert_pads(off, "empty");
+	}
+}
+
+TEST(a_request_to_take_off_counts_before_the_report_about_the_old_pad)
+{
+	start(APART);
+	be(one, ON_GROUND, APART);
+	be(one, ON_GROUND, ERROR);
+	book((struct perch_reservation){
+		.pad = "A", .movement = PERCH_DEPARTURE, .asked = 1});
+	assert_pads(off, off);
+}
+
 TEST(a_hover_with_a_small_error_keeps_the_pad)
 {
 	stand_on_a();

@@ -227,20 +227,6 @@ static int resting_pad(const struct vehicle *vehicle)
 	return __builtin_ctz(set);
 }
 
-/* Return the pads that an aircraft on one of these pads always claims. */
-static unsigned pads_beside(const struct fleet *fleet, unsigned pads)
-{
-	unsigned set = 0;
-
-	for (; pads != 0; pads &= pads - 1) {
-		const struct fleet_pad *pad = &fleet->pads[__builtin_ctz(pads)];
-
-		if (pad->has_position)
-			set |= pads_within(fleet, pad->position, fleet->radius);
-	}
-	return set;
-}
-
 /* Return the pads on which an aircraft may have come down, although its
  * position is beside them, or on a pad that does not expect it. An aircraft
  * that is only switched on there has none. */
@@ -310,6 +296,16 @@ static unsigned later_pads(
 	return passed | (vehicle->presumed & pads_within_error(fleet, vehicle));
 }
 
+/* People may have put an aircraft on a pad while its position was off. Only its
+ * request to take off shows that. */
+static unsigned asked_pads(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->near < 0
+		       ? vehicle->asked & pads_within_error(fleet, vehicle)
+		       : 0;
+}
+
 /* Place an aircraft on the ground whose positions agree. They choose among the
  * pads on which it may stand, and take it off none. */
 static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
@@ -321,9 +317,12 @@ static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
 
 	if (vehicle->stood == 0)
 		claim_standing(fleet, vehicle,
-			set_of(vehicle->near) | doubtful_pads(fleet, vehicle));
+			set_of(vehicle->near) | doubtful_pads(fleet, vehicle) |
+				asked_pads(fleet, vehicle));
 	else if ((vehicle->stood & ~vehicle->off) == 0)
-		claim_standing(fleet, vehicle, later_pads(fleet, vehicle));
+		claim_standing(fleet, vehicle,
+			later_pads(fleet, vehicle) |
+				asked_pads(fleet, vehicle));
 
 	unsigned set = vehicle->stood;
 	if (set == 0 || (set & ~vehicle->off) != 0) {

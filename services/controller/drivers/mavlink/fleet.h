@@ -121,6 +121,7 @@ struct vehicle {
 	unsigned presumed;   /* claimed because the aircraft was due there */
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
+	unsigned asked;      /* the same, and no staff report has followed */
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
 	struct claim_marks marked; /* the marks on disk (memory.h) */

@@ -33,6 +33,20 @@ static inline unsigned pads_within(
 	return set;
 }
 
+/* Return the pads that an aircraft on one of these pads always claims. */
+static inline unsigned pads_beside(const struct fleet *fleet, unsigned pads)
+{
+	unsigned set = 0;
+
+	for (; pads != 0; pads &= pads - 1) {
+		const struct fleet_pad *pad = &fleet->pads[__builtin_ctz(pads)];
+
+		if (pad->has_position)
+			set |= pads_within(fleet, pad->position, fleet->radius);
+	}
+	return set;
+}
+
 static inline unsigned pads_within_error(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {

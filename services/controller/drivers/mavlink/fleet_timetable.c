@@ -78,17 +78,6 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	}
 }
 
-/* People may have put an aircraft on a pad while its position was off. Only its
- * request to take off shows that. Each request counts once, so that the staff's
- * report ends the claim. */
-static void claim_asked(
-	const struct fleet *fleet, struct vehicle *vehicle, unsigned asked)
-{
-	if (vehicle->place == PLACE_ELSEWHERE && is_located(fleet, vehicle))
-		claim_standing(fleet, vehicle,
-			asked & pads_within_error(fleet, vehicle));
-}
-
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count)
 {
@@ -107,7 +96,8 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 				note_reservation(fleet, vehicle, &list[j],
 					driver_pad(setup, list[j].pad));
 		}
-		claim_asked(fleet, vehicle, vehicle->leaving & ~was_leaving);
+		vehicle->asked =
+			vehicle->leaving & (vehicle->asked | ~was_leaving);
 		if (vehicle->booked == 0) {
 			vehicle->has_stopped = false;
 			vehicle->presumed = 0;
@@ -167,6 +157,7 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 			(!is_silent && !is_off_since(vehicle, (int)pad, at)))
 			continue;
 
+		vehicle->asked &= ~(1u << pad);
 		vehicle->claims &= ~(1u << pad);
 		vehicle->stood &= ~(1u << pad);
 		vehicle->close &= ~(1u << pad);
