@@ -195,6 +195,18 @@ TEST(an_aircraft_that_was_carried_to_another_pad_keeps_that_too)
 	assert_pads("empty", off);
 }
 
+TEST(a_jump_at_the_report_about_the_old_pad_does_not_free_the_new_one)
+{
+	stand_on_a();
+	be(one, ON_GROUND, APART);
+	one->north = APART - ERROR;
+	step();
+	vacate(A);
+	assert_pads("empty", off);
+	be(one, ON_GROUND, APART);
+	assert_pads("empty", "JA01");
+}
+
 TEST(a_touchdown_beside_a_pad_may_be_on_it)
 {
 	enum { CLEARED, BOOKED, UNHEARD, JUMPS, UNEXPECTED, TOO_FAR, CASES };

@@ -157,6 +157,14 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 			(!is_silent && !is_off_since(vehicle, (int)pad, at)))
 			continue;
 
+		/* People may have carried it to the pad that its position
+		 * shows, or has just left. */
+		if (!is_silent && vehicle->stood == 1u << pad)
+			claim_standing(fleet, vehicle,
+				vehicle->claims & ~vehicle->presumed &
+					pads_within_error(fleet, vehicle) &
+					~pads_beside(fleet, vehicle->stood));
+
 		vehicle->asked &= ~(1u << pad);
 		vehicle->claims &= ~(1u << pad);
 		vehicle->stood &= ~(1u << pad);
