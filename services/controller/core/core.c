@@ -277,7 +277,7 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 		&p->unheard_at, &p->stands_since, &p->left_at, &p->idle_since,
 		&p->unordered_since, &p->outage.seen_at, &p->outage.sent_at,
 		&p->outage.ended_at, &p->destination.answered_at,
-		&p->by_staff.seen_at};
+		&p->by_staff.seen_at, &p->explained_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);

@@ -74,18 +74,28 @@ static void send_revoke(struct core *core,
 		core_submit(core, &p->revoking, &tx, out);
 }
 
-/* Withdraw the clearance on a pad whose state nobody knows. Return why the pad
- * is unusable. */
+/* Return why nobody knows the pad's state, or NULL to leave its report as it
+ * is. A driver has no reason for a moment while its measurement changes. */
+static const char *explain_unknown(
+	const struct core *core, const struct core_pad *p)
+{
+	if (p->state.refusal[0] != '\0')
+		return p->state.refusal;
+	if (core_is_reported(p) &&
+		core->now - p->explained_at < CORE_UNKNOWN_MS)
+		return NULL;
+	return po_text(core->config.japanese,
+		"state unknown: the pad's device is silent");
+}
+
+/* Withdraw the clearance on a pad whose state nobody knows. Return the reason
+ * to report, or NULL. */
 static const char *guard_unknown(
 	struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	struct core_reservation *cleared = core_find_cleared(core, pad);
-	const char *reason =
-		p->state.refusal[0] != '\0'
-			? p->state.refusal
-			: po_text(core->config.japanese,
-				  "state unknown: the pad's device is silent");
+	const char *reason = explain_unknown(core, p);
 
 	/* The aircraft may have used its clearance, which the report of the
 	 * take-off then needs. */
@@ -436,6 +446,8 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		p->refused_since = 0;
 	else if (p->refused_since == 0 && is_measured)
 		p->refused_since = core->now;
+	if (p->state.refusal[0] != '\0')
+		p->explained_at = core->now;
 
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	bool is_arrival =

@@ -100,6 +100,7 @@ struct core_pad {
 	uint32_t broken_off;   /* count of broken-off approaches handled */
 	int64_t unknown_since; /* when the state became unknown; 0: known */
 	int64_t refused_since; /* 0: the device does not refuse */
+	int64_t explained_at;  /* when its state last had a reason; 0: never */
 	bool is_shut;          /* the driver has blocked the unknown pad */
 	/* The last pad_state.unheard, and when the driver last named it. */
 	char unheard[DRIVER_NAME_SIZE];

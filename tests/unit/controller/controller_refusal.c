@@ -135,6 +135,18 @@ TEST(no_revoke_while_the_aircraft_may_be_in_the_air)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
 }
 
+TEST(a_moment_without_a_reason_does_not_replace_the_reported_one)
+{
+	begin();
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	set_refusal("position off");
+	assert_int_equal(count_reports(2 * MINUTE), 1);
+
+	set_refusal("");
+	assert_int_equal(count_reports(CORE_UNKNOWN_MS - 1000), 0);
+	assert_int_equal(count_reports(1000), 1);
+}
+
 TEST(a_dock_is_cleared_only_for_its_task)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
