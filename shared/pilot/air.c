@@ -308,15 +308,17 @@ static bool drop_overtaken(struct pilot *pilot)
 /* ---- an emergency ---- */
 
 /* True if the crew was warned of the pad's closure, and still comes. A crew
- * that leaves its aircraft in a hold has decided nothing: it insists by
- * overriding that hold. */
+ * that leaves its aircraft in a hold, or takes over, has decided nothing. It
+ * insists by overriding that hold, or by coming down above the pad. */
 static bool insists(const struct pilot *pilot)
 {
 	const struct pilot_traffic *traffic = &pilot->flight.traffic;
 	const struct aircraft_status *is = &pilot->aircraft;
 
 	return traffic->closed_from != 0 && !is->is_protected && !is->is_held &&
-	       !is->is_paused && pilot->now >= traffic->warned_at + REACTION_MS;
+	       !is->is_paused &&
+	       goal_is_chosen(&pilot->flight.goal, pilot->now) &&
+	       pilot->now >= traffic->warned_at + REACTION_MS;
 }
 
 /* True if an earlier closure bars the own emergency, and the aircraft must

@@ -27,6 +27,8 @@ enum {
 	TOUCHDOWN_MS = 15000,
 };
 
+static const double still_m_s = 0.3; /* neither a climb nor a descent */
+
 /* Estimate a straight flight to a pad. */
 static void head_for(struct goal *goal, const struct site *site,
 	const struct aircraft_status *aircraft)
@@ -66,7 +68,7 @@ static double miss_of(
 	if (!position_is_valid(to) || !position_is_valid(at))
 		return INFINITY;
 	if (aircraft->speed_m_s < MOVING_M_S)
-		return aircraft->sink_m_s < -0.3
+		return aircraft->sink_m_s < -still_m_s
 			       ? INFINITY
 			       : position_distance(at, to) / NEAR_M;
 
@@ -77,6 +79,18 @@ static double miss_of(
 	double turn = atan2(east, north) -
 		      atan2(aircraft->east_m_s, aircraft->north_m_s);
 	return fabs(remainder(turn, 2 * M_PI)) / (COURSE_DEGREES * degree);
+}
+
+static bool is_coming(const struct goal *goal, const struct sites *sites,
+	const struct aircraft_status *aircraft)
+{
+	bool comes_down = aircraft->mode == FLIGHT_LANDING ||
+			  aircraft->landed == LANDING ||
+			  aircraft->sink_m_s > still_m_s;
+
+	return aircraft->mode == FLIGHT_MISSION ||
+	       (comes_down &&
+		       sites_pad(sites, aircraft->position) == goal->site);
 }
 
 /* Return the end of a return that the aircraft heads for; not valid: none. */
@@ -195,6 +209,10 @@ void goal_update(struct goal *goal, const struct sites *sites,
 	goal->is_planned = aircraft->mode == FLIGHT_MISSION;
 	goal->needs_steering = aircraft->mode == FLIGHT_PILOT &&
 			       hop->sites[LEG_LANDING] != goal->site;
+	if (goal->site != before || !is_coming(goal, sites, aircraft))
+		goal->coming_since = 0;
+	else if (goal->coming_since == 0)
+		goal->coming_since = now;
 
 	goal->is_doubtful = aircraft->mode == FLIGHT_RETURNING &&
 			    goal->site != NULL && !goal->is_near &&
@@ -219,6 +237,11 @@ bool goal_is_emergency(const struct goal *goal, time_ms now)
 {
 	return goal->urgent_since != 0 &&
 	       now >= goal->urgent_since + CLEARANCE_TIMEOUT_MS;
+}
+
+bool goal_is_chosen(const struct goal *goal, time_ms now)
+{
+	return goal->coming_since != 0 && now >= goal->coming_since + SETTLE_MS;
 }
 
 bool landing_needs_window(const struct perch_reservation *landing, time_ms now)

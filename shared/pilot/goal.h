@@ -26,6 +26,9 @@ struct goal {
 	 * the time is 0. */
 	const struct site *course;
 	time_ms course_since;
+	/* Since then, the mission flies to `site`, or the aircraft comes down
+	 * on it; or 0. */
+	time_ms coming_since;
 	bool is_planned;  /* the mission flies there: this is no test hover */
 	bool is_doubtful; /* a return does not head for `site` */
 	bool is_diverted; /* the crew was told to fly to the booked pad */
@@ -39,6 +42,10 @@ void goal_update(struct goal *goal, const struct sites *sites,
 
 /* True if the aircraft must land, and has waited too long for a clearance. */
 bool goal_is_emergency(const struct goal *goal, time_ms now);
+
+/* True if the aircraft shows that it is going to land on its goal. A takeover
+ * or a return near that pad may just as well lead away from it. */
+bool goal_is_chosen(const struct goal *goal, time_ms now);
 
 /* True if a request for this landing asks for a new window on its pad. */
 bool landing_needs_window(const struct perch_reservation *landing, time_ms now);

@@ -546,6 +546,34 @@ TEST(a_crew_insists_on_a_closed_pad_only_by_overriding_its_hold)
 	assert_true(ledger.insists);
 }
 
+TEST(a_crew_that_takes_over_insists_only_by_sinking_above_the_closed_pad)
+{
+	leave();
+	run_to(MINUTE);
+	ledger.closed_from = began;
+	aircraft.is_near = aircraft.is_battery_low = aircraft.is_held = true;
+	run_for(MINUTE);
+
+	aircraft.is_held = false;
+	aircraft.mode = FLIGHT_PILOT;
+	aircraft.position = pads[KANSAI].position;
+	aircraft.speed_m_s = 0;
+	run_for(MINUTE);
+	assert_int_equal(EMERGENCIES.count, 1);
+	aircraft.mode = FLIGHT_RETURNING;
+	run_for(5 * SECOND);
+	aircraft.mode = FLIGHT_PILOT;
+	aircraft.sink_m_s = 1;
+	run_for(SECOND);
+	aircraft.position.latitude += 15 * 90; /* a neighbour, 15 m away */
+	run_for(10 * SECOND);
+	assert_false(ledger.insists);
+
+	aircraft.position = pads[KANSAI].position;
+	run_for(10 * SECOND);
+	assert_true(ledger.insists);
+}
+
 TEST(a_closure_after_the_emergency_causes_no_second_one)
 {
 	divert();
