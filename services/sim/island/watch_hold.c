@@ -182,16 +182,19 @@ static void check_held(struct island *island, struct island_aircraft *aircraft)
 					       : "");
 }
 
+static double needed_m(const struct craft *craft)
+{
+	return HOLD_M + DELAY_S * craft->cruise_m_s + craft_stopping_m(craft);
+}
+
 /* The wallet has had twice the room that this aircraft needs for a hold. Half
  * of it may be spent on leaving the last pad. */
 static void check_distance(
 	struct island *island, const struct island_aircraft *aircraft)
 {
 	const struct craft *craft = &aircraft->craft;
-	double needed_m =
-		HOLD_M + DELAY_S * craft->cruise_m_s + craft_stopping_m(craft);
 
-	if (aircraft->watch.hold.room_m > 2 * needed_m &&
+	if (aircraft->watch.hold.room_m > 2 * needed_m(craft) &&
 		distance_m(aircraft) + spot_length(craft->error) < HOLD_M)
 		story_fail(&island->apron, 2, aircraft->goal, aircraft->twin,
 			"the hold lets %s come within %.0f m of the pad",
@@ -234,6 +237,16 @@ static void check_resumed(
 			aircraft->twin->name);
 }
 
+/* True if the hold began before the wallet had read an upload, whose landing is
+ * so far away that another hold has room. */
+static bool was_needless(const struct island_aircraft *aircraft)
+{
+	const struct island_hold *hold = &aircraft->watch.hold;
+
+	return hold->since <= hold->unread_until &&
+	       distance_m(aircraft) > needed_m(&aircraft->craft);
+}
+
 /* ---- entry points ---- */
 
 void watch_command(struct island *island, struct island_aircraft *aircraft,
@@ -267,7 +280,7 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 		story_fail(apron, 7, aircraft->goal, aircraft->twin,
 			"%s is held, although it still has its clearance",
 			name);
-	else if (is_landing && !stops &&
+	else if (is_landing && !stops && !was_needless(aircraft) &&
 		 find_cause(island, aircraft) == MISSION_CAUSES)
 		story_fail(apron, 2, aircraft->goal, aircraft->twin,
 			"the wallet resumes the mission of %s without a "

@@ -29,6 +29,8 @@ enum {
 	/* A pilot needs this time to read why the aircraft is held. An earlier
 	 * switch may be a ground station that repeats its last command. */
 	READING_MS = 3000,
+	/* Another thread looks for pads that a new mission passes too low. */
+	CHECKING_MS = 1000,
 };
 
 static const double still_m_s = 0.5;
@@ -228,11 +230,24 @@ static bool would_restart(const struct hold_turn *t)
 	return parameters_get(&t->reports->parameters, MIS_RESTART) > 0;
 }
 
+/* True if the upload is read and checked now, and its landing is too far for a
+ * hold. A mission that is refused has no leg, and may land anywhere. */
+static bool is_needless(const struct hold_turn *t)
+{
+	return t->hold->is_precaution && !t->hold->is_on_ground &&
+	       !t->status->mission.is_replaced &&
+	       t->now >= t->hold->read_at + CHECKING_MS &&
+	       t->status->leg < t->status->mission.leg_count &&
+	       !t->facts->is_due;
+}
+
 static bool should_resume(const struct hold_turn *t)
 {
 	if (t->status->is_failsafe || would_restart(t) ||
 		(t->hold->is_on_ground && t->status->is_battery_low))
 		return false;
+	if (is_needless(t))
+		return true;
 	return t->facts->is_cleared && !t->facts->is_too_early;
 }
 
@@ -259,6 +274,7 @@ static void note_mission(const struct hold_turn *t)
 		return;
 	t->hold->generation = t->status->mission.generation;
 	t->hold->leg = t->status->leg;
+	t->hold->read_at = t->now;
 }
 
 /* The pilot starts another mission or leg, also one that needs no clearance. */
@@ -352,6 +368,7 @@ static void on_none(const struct hold_turn *t)
 	t->hold->hold_mode = mode_for_hold(t->reports);
 	t->hold->item = t->status->item;
 	t->hold->generation = 0;
+	t->hold->is_precaution = t->status->mission.is_replaced;
 	note_mission(t);
 	t->hold->was_paused = false;
 	t->hold->rests = 0;

@@ -58,7 +58,9 @@ struct mission_hold {
 	uint16_t item; /* these three at that time */
 	size_t leg;
 	unsigned generation;
-	bool was_paused; /* before the answer to our first command */
+	bool is_precaution; /* an upload was unread when the hold began */
+	time_ms read_at;    /* since then, `generation` is known */
+	bool was_paused;    /* before the answer to our first command */
 	uint32_t sent_mode, their_mode;
 	bool was_failsafe; /* our command ends a failsafe of PX4 */
 	unsigned tries;

@@ -356,7 +356,8 @@ static void check_landing(struct flight_tracker *tracker,
 	status->remaining_ms = rest->time_ms;
 	status->is_near =
 		rest->distance_m <= stop_m + speed * ASK_S ||
-		(hold_is_ours(&tracker->hold) && !tracker->hold.is_overflight);
+		(hold_is_ours(&tracker->hold) && !tracker->hold.is_overflight &&
+			!tracker->hold.is_precaution);
 	/* A VTOL has time to ask during its transition. */
 	if (reports_has_wing(reports) && status->landed == TAKEOFF)
 		status->is_near = false;

@@ -223,6 +223,22 @@ TEST(a_hold_that_begins_after_an_upload_is_resumed)
 	assert_shown("mission resumed");
 }
 
+TEST(a_hold_ends_when_the_upload_turns_out_to_land_far_away)
+{
+	upload(500);
+	obey(BRAKE);
+	assert_int_equal(run(8), AUTO);
+	assert_false(status->is_near);
+}
+
+TEST(a_hold_lasts_if_the_upload_turns_out_to_have_no_usable_landing)
+{
+	copter.items[3].command = NAV_WAYPOINT;
+	upload(1990);
+	obey(BRAKE);
+	assert_no_order(30);
+}
+
 TEST(a_mission_that_is_not_read_yet_is_not_overridden)
 {
 	hold();
