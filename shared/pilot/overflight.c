@@ -9,7 +9,8 @@
 #include "pilot/autopilot/path.h"
 
 enum {
-	LOW_M = 9, /* a route that is planned at 10 m passes */
+	LOW_M = 9,        /* a route that is planned at 10 m passes */
+	BELOW_PLAN_M = 3, /* an autopilot keeps a height better than this */
 	/* A height above the ellipsoid, stated by mistake, is about this much
 	 * too great. */
 	BELOW_M = 40,
@@ -297,9 +298,12 @@ struct pad_use overflight_find(const struct sites *sites,
 		struct mission_path path;
 
 		/* A hold would not cure an error of the height, and so would
-		 * never end. */
+		 * never end. A take-off still climbs to its plan. */
 		if (start.is_flying)
-			path_start_as_planned(&start, plan->items, one);
+			path_start_as_planned(&start, plan->items, one,
+				aircraft->landed == TAKEOFF
+					? INFINITY
+					: start.at.height_m + BELOW_PLAN_M);
 		path_begin(&path, plan->items, one, &start);
 		use = find_on_path(&path, sites, home_m);
 		path_start_after(&start, one,

@@ -75,9 +75,11 @@ struct path_start path_start_of(const struct aircraft_status *status);
 /* Move a start to the end of a leg, whose ground is this high above home. */
 void path_start_after(struct path_start *start, const struct mission_leg *leg,
 	double ground_m);
-/* Give a start in the air the height that the mission plans for its place. */
+/* Give a start in the air the height that the mission plans for its place, but
+ * at most `highest_m` above home. A height above the terrain has no limit. */
 void path_start_as_planned(struct path_start *start,
-	const struct mission *mission, const struct mission_leg *leg);
+	const struct mission *mission, const struct mission_leg *leg,
+	double highest_m);
 
 /* Begin a leg of the mission's plan. A copy of the path can be read again. */
 void path_begin(struct mission_path *out, const struct mission *mission,

@@ -395,10 +395,11 @@ TEST(in_the_air_the_planned_height_counts)
 	assert_use("", CLIMB(10), LAND(1000));
 
 	/* These climb or sink, and are 8 m or 10 m high at the pad's edge. */
+	aircraft.height_m = 18;
 	assert_use("2 kansai/A", CLIMB(70), GO(700, 0.1f), LAND(0));
 	assert_use("", CLIMB(88), GO(700, 0.1f), LAND(0));
 	aircraft.item = 3;
-	aircraft.height_m = 2;
+	aircraft.height_m = 2.5;
 	assert_use("3 kansai/A", CLIMB(9), GO(500, 0.1f), GO(700, 20), LAND(0));
 	assert_use("", CLIMB(9), GO(500, 0.1f), GO(700, 25), LAND(0));
 
@@ -409,6 +410,20 @@ TEST(in_the_air_the_planned_height_counts)
 		{NAV_WAYPOINT, 900, .height_m = 10, .level = ABOVE_TERRAIN},
 		{NAV_WAYPOINT, FIELD, .height_m = 10, .level = ABOVE_TERRAIN},
 		LAND(0));
+}
+
+TEST(an_aircraft_far_below_its_plan_is_low)
+{
+	aircraft.is_armed = true;
+	aircraft.landed = IN_AIR;
+	aircraft.position = north(540);
+	aircraft.height_m = 3;
+	aircraft.item = 2;
+	assert_use("2 kansai/A", CLIMB(30), GO(1000, 30), LAND(0));
+
+	/* Without a take-off item, PX4 first climbs where it is. */
+	aircraft.landed = TAKEOFF;
+	assert_use("", CLIMB(30), GO(1000, 30), LAND(0));
 }
 
 /* ---- releases ---- */
