@@ -15,6 +15,7 @@ enum {
 	LIST_MS = 300000,
 	LIST_AGAIN_MS = 10000,
 	BEHIND_AGAIN_MS = 500, /* an evaluator may lack a block's certificate */
+	RESTORED_MS = 60000,   /* no evaluator is behind for so long */
 	/* GNSS errs by less in height. In Japan, the ellipsoid is 26 m or more
 	 * below the sea. */
 	ELEVATION_M = 25,
@@ -200,6 +201,17 @@ static const struct perch_pad *find_pad(
 	return NULL;
 }
 
+/* A page can be late, and a proof can be replayed. But a ledger that was
+ * restored from a backup has only lower blocks, and must not ground the
+ * aircraft. */
+static bool is_outdated(
+	const struct pilot *pilot, const struct site *site, uint64_t height)
+{
+	return height < site->proved_height &&
+	       (!pilot_is_on_ground(pilot) ||
+		       pilot->now < site->proved_at + RESTORED_MS);
+}
+
 /* Take a record of the block at `height`. A list gives the port's `location`,
  * and a proof gives NULL. */
 static void take_port(struct pilot *pilot, const struct perch_port *port,
@@ -210,9 +222,8 @@ static void take_port(struct pilot *pilot, const struct perch_port *port,
 
 	for (struct site *site = *bucket_of(pilot, port->name); site != NULL;
 		site = site->next) {
-		/* A page can be late, and a proof can be replayed. */
 		if (strcmp(site->port, port->name) != 0 ||
-			height < site->proved_height)
+			is_outdated(pilot, site, height))
 			continue;
 
 		take_pad(pilot, site, port, find_pad(port, site->pad));
@@ -358,12 +369,23 @@ static bool is_proof_due(const struct pilot *pilot, const struct site *site)
 	       pilot->now >= site->proved_at + PROOF_MS;
 }
 
+/* After a restore, a diversion may need the proof of any other port. */
+static void forget_heights(struct pilot *pilot)
+{
+	struct sites *sites = &pilot->settings.sites;
+
+	for (size_t i = 0; i < sites->count; i++)
+		sites->all[i].proved_height = 0;
+}
+
 static void on_proof(struct pilot *pilot, const struct perch_proof *proof)
 {
 	const struct site *site = sites_find(&pilot->settings.sites,
 		proof->port.name, proof->port.pads->name);
 	bool is_old = site != NULL && proof->height < site->proved_height;
 
+	if (is_old && !is_outdated(pilot, site, proof->height))
+		forget_heights(pilot);
 	take_port(pilot, &proof->port, proof->height, NULL);
 	if (is_old || is_proof_awaited(pilot))
 		pilot->ports.proof_after = pilot->now + BEHIND_AGAIN_MS;

@@ -176,6 +176,20 @@ TEST(an_older_proof_does_not_move_a_pad_back)
 	assert_in_range(CALLS(PROVE_PORT).count - calls, 1, 60);
 }
 
+TEST(on_the_ground_the_proofs_of_a_restored_ledger_count)
+{
+	ledger.height += 1000;
+	book(HANEDA, KANSAI, 10 * MINUTE);
+	run_for(SEEN_MS);
+	settings.sites.all[OSHIMA].proved_height = ledger.height;
+	ledger.height -= 1000;
+	set_pad(KANSAI, north_of(KANSAI, 60));
+	run_for(2 * MINUTE);
+	assert_int_equal(settings.sites.all[OSHIMA].proved_height, 0);
+	assert_int_equal(settings.sites.all[KANSAI].position.latitude,
+		north_of(KANSAI, 60).latitude);
+}
+
 TEST(a_clearance_and_its_port_are_proved_at_the_same_time)
 {
 	approach_kansai();
