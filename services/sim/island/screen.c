@@ -26,6 +26,18 @@ static void plan_resume(struct island *island, struct island_aircraft *aircraft)
 		aircraft->crew.resumes_at = apron_later(&island->apron, 10, 15);
 }
 
+/* A crew that is half way through a switch of modes reads the new text first.
+ * The wallet takes a mode of under 3 s for noise. */
+static void plan_booking(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	time_ms *at = &aircraft->crew.books_at;
+
+	plan(island, at, 20);
+	if (aircraft->craft.mode != CRAFT_AUTO)
+		*at = latest(*at, island->apron.now + 5 * SECOND_MS);
+}
+
 static void read_verdict(struct island *island,
 	struct island_aircraft *aircraft, const char *text)
 {
@@ -95,7 +107,7 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));
 	if (has(text, "next mission"))
-		plan(island, &crew->books_at, 20);
+		plan_booking(island, aircraft);
 	if (has(text, "ask again") || has(text, "call the port"))
 		plan(island, &crew->asks_at, 20);
 }
