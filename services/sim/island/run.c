@@ -436,16 +436,25 @@ static void note_silence(
 	}
 }
 
+/* True if the port cannot know yet that this pad has its aircraft. One or two
+ * positions there, before a GNSS error, may be stray ones. */
+static bool is_unnoticed(
+	const struct island *island, const struct apron_pad *pad)
+{
+	const struct island_aircraft *aircraft =
+		&island->aircraft[pad->aircraft->index];
+	time_ms now = island->apron.now;
+
+	return (pad->noticed_at >= now - SECOND_MS ||
+		       aircraft->watch.placed_at == 0) &&
+	       now <= latest(pad->port->awake_at, unclear_at(aircraft));
+}
+
 static void notice(struct island *island, struct apron_pad *pad)
 {
 	time_ms now = island->apron.now;
 
-	if (pad->aircraft == NULL ||
-		(pad->noticed_at >= now - SECOND_MS &&
-			now <= latest(pad->port->awake_at,
-				       unclear_at(
-					       &island->aircraft
-							[pad->aircraft->index]))))
+	if (pad->aircraft == NULL || is_unnoticed(island, pad))
 		pad->noticed_at = now;
 	if (pad->aircraft == NULL &&
 		island->needs_report[island_pad_number(pad)])
