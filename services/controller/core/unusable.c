@@ -73,10 +73,20 @@ static bool is_awaited(const struct core *core, size_t pad)
 	return false;
 }
 
+/* True if the device sees an aircraft on a pad that the staff have reported as
+ * empty. Only its take-off ends that trouble, and each slot that expires is a
+ * relapse. So a growing delay would keep it there for ever. */
+static bool is_denied(struct core *core, size_t pad)
+{
+	return core->pads[pad].is_unvacated && core_occupant(core, pad) == NULL;
+}
+
 static void withdraw(struct core *core, size_t pad, struct core_actions *out)
 {
 	const struct outage *outage = &core->pads[pad].outage;
-	unsigned doublings = is_awaited(core, pad) ? 0 : outage->relapses;
+	unsigned doublings = is_awaited(core, pad) || is_denied(core, pad)
+				     ? 0
+				     : outage->relapses;
 
 	if (core->now - outage->seen_at >= doubled(CORE_RECOVER_MS, doublings))
 		submit(core, pad, "", out);

@@ -183,6 +183,8 @@ TEST(a_sensor_overrules_the_staff_until_the_aircraft_leaves)
 		pass_time(MINUTE);
 		assert_false(has_action(ACTION_SUBMIT, CORE_TX_NONE));
 
+		/* Each slot that has expired was followed by a relapse. */
+		fixture.core.pads[PAD_A].outage.relapses = 5;
 		struct perch_reservation *r =
 			add_reservation(PAD_A, "JA01", PERCH_DEPARTURE);
 		send_ledger();
