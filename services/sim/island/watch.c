@@ -47,8 +47,11 @@ static void check_green(
 	const struct island_watch *watch = &aircraft->watch;
 	struct apron *apron = &island->apron;
 	const struct apron_pad *pad = watch->green_pad;
-	time_ms cleared_at = watch->cleared_at[island_pad_number(pad)]
-					      [watch->is_green_to_land];
+	/* A clearance can begin and end between two steps. */
+	time_ms cleared_at = latest(watch->cleared_at[island_pad_number(pad)]
+						     [watch->is_green_to_land],
+		basis_of(aircraft, pad, watch->is_green_to_land)->lost_at -
+			SECOND_MS);
 	time_ms delay =
 		watch_informed_since(island) > cleared_at ? STALE_MS : NEWS_MS;
 
