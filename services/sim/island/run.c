@@ -225,12 +225,27 @@ static void note_landing_beside(
 	}
 }
 
+/* A position that is about to jump onto a pad puts the landing there, too. No
+ * port can tell that from a GNSS error which ends at the touchdown. */
+static struct apron_pad *pad_touched(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+	struct apron_pad *pad = pad_below(island, aircraft);
+
+	if (pad != NULL)
+		return pad;
+	pad = island_pad_near(
+		island, spot_add(craft->place, 1, craft->gnss_error));
+	return pad != NULL && pad->aircraft == NULL ? pad : NULL;
+}
+
 static void touch_down(struct island *island, struct island_aircraft *aircraft)
 {
 	struct apron *apron = &island->apron;
 	struct apron_tally *tally = &apron->tally;
 	struct apron_aircraft *twin = aircraft->twin;
-	struct apron_pad *pad = pad_below(island, aircraft);
+	struct apron_pad *pad = pad_touched(island, aircraft);
 	bool is_planned = pad == aircraft->crew.planned;
 	uint64_t *how = is_planned ? &tally->as_planned : &tally->in_field;
 
