@@ -50,7 +50,7 @@ static const struct {
 			0.3, 0.3},
 	[EXCUSE_STOPPED_PAD] = {"movements on a stopped pad: too late to break "
 				"off, or without an order",
-		13, 6.5},
+		13, 7.4},
 	[EXCUSE_OCCUPIED_PAD] =
 		{"ordered descents onto something that has come meanwhile", 5,
 			0.1},
@@ -63,16 +63,16 @@ static const struct {
 	[EXCUSE_LONG_WAIT] =
 		{"waits of over 5 minutes in the air, each with a cause", 14,
 			1.4},
-	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.6),
+	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.9),
 	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.4),
 	DESCENT(CAUSE_PILOT, "the crew flew", 5.8),
-	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.6),
+	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
 	DESCENT(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
 	DESCENT(CAUSE_UNINFORMED, "no current evaluator", 0.1),
-	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.6),
-	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 4.4),
+	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.7),
+	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 3.8),
 	UNCLEARED(CAUSE_PILOT, "the crew flew", 37),
-	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
+	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 0.8),
 	UNCLEARED(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
 	UNCLEARED(CAUSE_UNINFORMED, "no current evaluator", 0.1),
 	[EXCUSE_UNHEARD_AIRCRAFT] = {"cleared descents onto an aircraft that "
@@ -80,11 +80,11 @@ static const struct {
 		0, 0.2},
 	[EXCUSE_UNCLEARED_START] = {"take-offs without a clearance: it ended "
 				    "too late, or no hold was possible",
-		0, 5.7},
+		0, 6.8},
 	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 73},
 	[EXCUSE_FIELD_START] = {"starts elsewhere as incursions: the staff "
 				"had not reported the pad empty",
-		0, 14},
+		0, 21},
 	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 48},
 	[EXCUSE_OWN_CLEARANCE] = {"clearances that the own wallet ended: not "
 				  "read yet, or too short",
