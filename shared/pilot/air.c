@@ -516,6 +516,7 @@ static struct landing_needs find_needs(const struct pilot *pilot)
 		&pilot->flight.goal, &landing, leg->is_emergency, pilot->now);
 	needs.request |= leg->was_on_pad;
 	needs.emergency |= find_ended(pilot) != NULL &&
+			   pilot->flight.goal.site != NULL &&
 			   goal_is_emergency(&pilot->flight.goal, pilot->now);
 	return needs;
 }

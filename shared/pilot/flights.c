@@ -185,6 +185,24 @@ bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until)
 	return send_cancels(pilot);
 }
 
+/* True if an emergency has left this landing in the air, beside the one that is
+ * followed. The ledger lets only a guessed one be cancelled, so that is tried
+ * first. */
+static bool is_second_landing(
+	const struct pilot *pilot, const struct pilot_entry *entry)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+	const struct perch_reservation *r = &entry->reservation;
+
+	return (r->flags & PERCH_AIRBORNE) != 0 &&
+	       !history_same_id(
+		       &r->id, &flight->legs[LEG_LANDING].reservation.id) &&
+	       (entry->is_own ||
+		       history_same_id(&r->id, &flight->declared.id)) &&
+	       pilot->aircraft.is_connected &&
+	       (flight->has_tried_cancels || r->state > PERCH_CONFIRMED);
+}
+
 /* `booked` lacks the flights of a mission that was changed in the air. */
 bool pilot_give_rest_back(struct pilot *pilot)
 {
@@ -194,7 +212,10 @@ bool pilot_give_rest_back(struct pilot *pilot)
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;
 
-		if (entry->is_own && is_other_flight(pilot, r))
+		if (is_second_landing(pilot, entry))
+			CHECK(perch_tx_end_flight(tx, &r->id, r->version) ==
+				PERCH_OK);
+		else if (entry->is_own && is_other_flight(pilot, r))
 			CHECK(perch_tx_cancel(tx, &r->id) == PERCH_OK);
 	}
 	return send_cancels(pilot);

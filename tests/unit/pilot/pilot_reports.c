@@ -243,6 +243,8 @@ static void end_by_mistake(void)
 	change(landing, PERCH_OP_END_FLIGHT, PERCH_CONTINGENT);
 }
 
+static const struct position a_field = {350000000, 1380000000};
+
 TEST(a_flight_that_was_ended_in_the_air_gets_its_emergency)
 {
 	for (int i = 0; i < 4; i++) {
@@ -295,6 +297,39 @@ TEST(an_emergency_on_an_ended_landing_leaves_no_second_request)
 	run_for(MINUTE);
 	assert_int_equal(second->state, PERCH_CANCELLED);
 	assert_int_equal(SENT(CANCEL).count, 2);
+}
+
+TEST(each_landing_in_the_air_ends_after_the_touchdown)
+{
+	struct perch_reservation *second = &ledger.all[2];
+
+	leave();
+	end_by_mistake();
+	host.free_at = 20 * MINUTE;
+	SENT(AMEND).refusal = "slot_taken";
+	SENT(CANCEL).refusal = "airborne";
+	run_for(10 * SECOND);
+	aircraft.is_near = aircraft.is_battery_low = true;
+	run_for(MINUTE);
+	assert_int_not_equal(landing->flags & PERCH_EMERGENCY, 0);
+
+	second->flags |= PERCH_AIRBORNE;
+	change(second, PERCH_OP_DEPARTED, PERCH_CONFIRMED);
+	touch_down(a_field);
+	run_for(30 * SECOND);
+	assert_int_equal(landing->state, PERCH_CANCELLED);
+	assert_int_equal(second->state, PERCH_CANCELLED);
+}
+
+TEST(an_ended_landing_gets_no_emergency_for_a_landing_in_a_field)
+{
+	leave();
+	aircraft.mission.legs[0].to = a_field;
+	end_by_mistake();
+	run_for(10 * SECOND);
+	aircraft.is_near = aircraft.is_battery_low = true;
+	run_for(MINUTE);
+	assert_int_equal(SENT(DECLARE_EMERGENCY).count, 0);
 }
 
 /* ---- nothing shows that the aircraft still flies ---- */
