@@ -374,6 +374,11 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 			insists(pilot)) != PERCH_OK)
 		return;
 
+	/* A late emergency that names a pad would undo a later move. Only the
+	 * first one expires so soon, because the link may be slower than that.
+	 */
+	if (flight->declare_at == 0 && site != NULL)
+		tx->valid_until = pilot->now + pilot->settings.timeout_ms;
 	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
 	flight->declared = *r;
 	pilot_call(pilot, PILOT_SUBMIT, &flight->emergency_call)->tx = tx;

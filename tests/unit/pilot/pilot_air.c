@@ -584,6 +584,19 @@ TEST(a_closure_after_the_emergency_causes_no_second_one)
 	assert_int_equal(EMERGENCIES.count, 1);
 }
 
+/* A late one would undo a move to another pad. A slow link needs more time. */
+TEST(only_the_first_emergency_expires_when_the_pilot_stops_waiting)
+{
+	divert();
+	aircraft.is_battery_low = ledger.is_blocked = true;
+	EMERGENCIES.there_ms = TIMEOUT_MS + SECOND;
+	run_to_call(&EMERGENCIES);
+	run_for(TIMEOUT_MS + 2 * SECOND);
+	assert_int_equal(landing->flags & PERCH_EMERGENCY, 0);
+	run_for(TIMEOUT_MS + 2 * SECOND);
+	assert_int_not_equal(landing->flags & PERCH_EMERGENCY, 0);
+}
+
 TEST(a_late_move_does_not_end_an_emergency)
 {
 	divert();
