@@ -58,6 +58,8 @@ static size_t write_leg(struct island *island, struct craft_item *out,
 
 	if (spot_distance(from, to) < SIGHT_M)
 		way.north -= 400;
+	/* The wallet books again only for a mission that differs. */
+	way.east += (double)(apron->tally.missions % 100) / 50;
 	out[count++] = (struct craft_item){CRAFT_TAKE_OFF, from, height_m};
 	out[count++] = (struct craft_item){CRAFT_WAYPOINT, way, height_m};
 	if (has_sequence)
