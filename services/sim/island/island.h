@@ -86,6 +86,7 @@ struct island_hold {
 	time_ms unread_until;  /* the wallet may lack the newest mission */
 	time_ms crossed_at;    /* a command has last crossed a failsafe */
 	time_ms shown_at;      /* the screen has first shown this clearance */
+	time_ms given_up_at; /* the screen has said that no hold is possible */
 	int chances; /* seconds in which the wallet should have held it */
 	int resume_chances;       /* the same for the end of a hold */
 	enum mission_cause cause; /* the last reason not to be held */

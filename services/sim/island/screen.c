@@ -103,6 +103,8 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 		aircraft->twin->name, text);
 	read_verdict(island, aircraft, text);
 	read_course(island, aircraft, text);
+	if (has(text, "cannot hold: take over"))
+		aircraft->watch.hold.given_up_at = island->apron.now;
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));

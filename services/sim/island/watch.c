@@ -441,7 +441,15 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 	time_ms lasted_until = watch->cleared_at[number][lands];
 	if (pad->lock.aircraft == twin && pad->lock.withdrawn != 0)
 		lasted_until = earlier_of(lasted_until, pad->lock.withdrawn);
-	bool has_lasted = lasted_until > moved->at + 2 * NEWS_MS;
+	/* A port that was off or deaf until a withdrawal cannot know whether
+	 * the movement came before it. */
+	time_ms seen_at = moved->at;
+	if (lasted_until + 2 * NEWS_MS < earlier_of(moved->until, apron->now))
+		seen_at = latest(seen_at, latest(pad->port->awake_at,
+						  island->aircraft[twin->index]
+							  .radios[RADIO_PORTS]
+							  .flawed_at));
+	bool has_lasted = lasted_until > seen_at + 2 * NEWS_MS;
 	if ((lands && apron->now < moved->until) ||
 		(moved->was_ordered && has_lasted))
 		story_fail(apron, 9, pad, twin,

@@ -203,13 +203,17 @@ static void check_distance(
 
 /* ---- the end of a hold ---- */
 
+/* After its commands were lost, the wallet asks the crew to take over. A hold
+ * just after that may be the crew's own, for all that the wallet knows. */
 static bool is_untouched(const struct island_aircraft *aircraft)
 {
+	const struct island_hold *hold = &aircraft->watch.hold;
 	const struct island_crew *crew = &aircraft->crew;
 
-	return aircraft->watch.hold.since >=
-	       latest(aircraft->wallet.began_at,
-		       latest(crew->switched_at, crew->uploaded_at));
+	return hold->since >=
+		       latest(aircraft->wallet.began_at,
+			       latest(crew->switched_at, crew->uploaded_at)) &&
+	       hold->since > hold->given_up_at + RESTORE_MS;
 }
 
 static bool has_long_clearance(
