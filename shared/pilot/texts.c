@@ -35,6 +35,9 @@ void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 	const struct site *site, const struct perch_reservation *booked)
 {
 	const char *code = "wrong_pad";
+	/* Otherwise the crew has chosen to leave the booked pad. */
+	bool is_sent = pilot->flight.goal.is_diverted ||
+		       pilot->flight.legs[LEG_LANDING].sent_to.port[0] != '\0';
 
 	if (booked->port[0] == '\0')
 		pilot_status(pilot, code, N_("NOT cleared: %s is not booked"),
@@ -43,7 +46,7 @@ void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 		pilot_status(pilot, code,
 			N_("NOT cleared: take-off is booked at %s/%s"),
 			booked->port, booked->pad);
-	else if (site != NULL &&
+	else if (site != NULL && is_sent &&
 		 (pilot->aircraft.is_held || pilot->aircraft.is_paused))
 		pilot_status(pilot, code,
 			N_("NOT cleared: fly to %s/%s, or wait"), booked->port,

@@ -179,6 +179,16 @@ TEST(a_clearance_without_time_to_leave_the_hold_does_not_end_it)
 	}
 }
 
+TEST(a_new_mission_in_a_hold_does_not_send_the_crew_to_the_old_pad)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = aircraft.is_held = true;
+	aircraft.mission.legs[0].to = pads[OSHIMA].position;
+	run_for(SECOND);
+	assert_screen("NOT cleared: lands on oshima/A, booked kansai/A");
+}
+
 TEST(a_paused_mission_takes_a_colleagues_pad_only_there_and_by_hand)
 {
 	leave();
