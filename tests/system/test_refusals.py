@@ -18,7 +18,7 @@ from perch.messages import RULES
 from perch.refusals import PLACEHOLDER, TABLE, explain
 
 SECOND, MINUTE, HOUR, DAY = 1000, 60_000, 3_600_000, 86_400_000
-UNITS = {"second": SECOND, "minute": MINUTE, "hour": HOUR, "day": DAY}
+UNITS = {"second": SECOND, "minute": MINUTE, "hour": HOUR, "day": DAY, "m": 100}  # in ms, cm
 # The constants of C that the messages of each code quote.
 CONSTANTS = {
     "horizon": "HORIZON_MS",
@@ -45,8 +45,10 @@ CONSTANTS = {
     "too_early": "EARLY_MS",
     "too_many_devices": "DEVICES_MAX TX_VALID_MS_MAX",
     "telephone": "DIGITS_MIN DIGITS_MAX",
+    "far_from_port": "PAD_TO_PORT_CM_MAX",
+    "position_taken": "PAD_TO_PAD_CM_MIN PAD_TO_FOREIGN_PORT_CM PORT_TO_FOREIGN_PORT_CM",
 }
-NO_LIMITS = re.compile(r"version \d|weight 1|plus 1|\+81 [\d-]+")
+NO_LIMITS = re.compile(r"version \d|weight 1|plus 1|WGS 84|\+81 [\d-]+")
 
 
 @pytest.fixture(scope="module")
@@ -127,7 +129,7 @@ def test_javascript_chooses_the_same_messages():
 
 
 def test_messages_use_real_facts_and_no_commands():
-    general = {"op", "signers", "state", "paired", "validity"}
+    general = {"op", "signers", "state", "paired", "validity", "other_port", "other_pad"}
     general.update(*(RULES[name]["fields"] for name in RULES if name.startswith("detail_")))
     for _, conditions, english, japanese in TABLE["messages"]:
         names = conditions.get("op", TABLE["signers"])
@@ -143,6 +145,7 @@ def value_of(term, source):
     """Evaluate a constant expression of C that has one kind of operator."""
     for sign, combine in (
         (" * ", math.prod),
+        (" + ", sum),
         (" - ", lambda both: both[0] - both[1]),
         (" << ", lambda both: both[0] << both[1]),
     ):
@@ -150,7 +153,7 @@ def value_of(term, source):
             return combine([value_of(part, source) for part in term.split(sign)])
     if term.isdigit():
         return int(term)
-    (definition,) = set(re.findall(rf"\s{re.escape(term)} = \{{?(\w[\w *<-]*)", source))
+    (definition,) = set(re.findall(rf"\s{re.escape(term)} = \{{?(\w[\w *+<-]*)", source))
     return value_of(definition.strip(), source)
 
 
