@@ -79,6 +79,8 @@ class Scene:
                 self.values[match[1]] = getattr(self, match[1].lower())()
             return self.values[match[1]]
 
+        # Two ports cannot have one location, so each example gets its own longitude.
+        text = re.sub(r"(?<=\d,)139(?=\.)", str(self.suffix), text)
         port, slash, pad = text.partition("/")
         if port in ("haneda", "kansai"):
             return self.named(port) + slash + pad
