@@ -7,10 +7,10 @@ set(verifier_sources
 	base/base45 base/check base/err base/hex base/view base/windows
 	client/clearance client/clearance_text client/convert client/members
 	config/duration config/engine_names config/genesis config/member_changes
-	config/zpl contract/cause contract/clearance_file contract/earth
+	config/zpl contract/cause contract/clearance_file
 	contract/governance/node_change
-	contract/governance/protocol contract/refusal crypto/crypto
-	crypto/ed25519 crypto/merkle inet/endpoint inet/ip
+	contract/governance/protocol contract/refusal contract/state/earth
+	crypto/crypto crypto/ed25519 crypto/merkle inet/endpoint inet/ip
 	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
 	po/po service/json wire/aircraft_id wire/text wire/wire)
 list(TRANSFORM verifier_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/shared/\\0.c")

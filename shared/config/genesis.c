@@ -14,7 +14,7 @@
 #include "config/duration.h"
 #include "config/engine_names.h"
 #include "config/zpl.h"
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "contract/limits.h"
 #include "inet/endpoint.h"
 #include "ledger/block.h"

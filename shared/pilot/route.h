@@ -8,7 +8,7 @@
 
 #include <perch/client.h>
 
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "pilot/autopilot/aircraft.h"
 
 /* The ledger keeps each pad within this distance of its port's location. */

@@ -6,7 +6,7 @@
 
 #include "client/convert.h"
 #include "client/write.h"
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "po/po.h"
 #include "sheet/coordinates.h"
 #include "text/number.h"

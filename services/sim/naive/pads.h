@@ -4,7 +4,7 @@
 #ifndef PERCH_SIM_NAIVE_PADS_H
 #define PERCH_SIM_NAIVE_PADS_H
 
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "ops.h"
 
 /* Give each port its first number, once protocol version 3 has begun. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "contract/keys.h"
 #include "contract/limits.h"
 #include "gen/table.h"

@@ -1,7 +1,7 @@
 /* sim/naive/set_pad_position.c -- the naive contract (naive.h): the positions
  * of pads.
  */
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "gen/table.h"
 #include "list.h"
 #include "pads.h"

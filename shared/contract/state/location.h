@@ -6,7 +6,7 @@
 #define PERCH_CONTRACT_STATE_LOCATION_H
 
 #include "contract/contract.h"
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 #include "contract/state/layout.h"
 
 void location_set(struct state *state, uint32_t port, uint64_t latitude,

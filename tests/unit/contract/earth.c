@@ -7,7 +7,7 @@
 #include <math.h>
 
 #include "base/random.h"
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 
 static struct earth_point at(double north, double east)
 {

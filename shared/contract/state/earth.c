@@ -1,4 +1,4 @@
-/* contract/earth.c -- see earth.h.
+/* contract/state/earth.c -- see earth.h.
  *
  * This is the haversine formula, for the chord. With D the earth's diameter:
  *
@@ -6,7 +6,7 @@
  *   east  = D sin(difference of the longitudes / 2)
  *   distance^2 = north^2 + (east cos latitude a) (east cos latitude b)
  */
-#include "contract/earth.h"
+#include "contract/state/earth.h"
 
 #include "contract/sine.h"
 

@@ -1,10 +1,11 @@
-/* contract/earth.h -- distances between positions, the same on every machine.
+/* contract/state/earth.h -- distances between positions, the same on every
+ * machine.
  *
  * The earth is a sphere here, which errs by 0.6 % at most. The integers add up
  * to 6 cm. The formula needs no special case at 180 degrees or at the poles.
  */
-#ifndef PERCH_CONTRACT_EARTH_H
-#define PERCH_CONTRACT_EARTH_H
+#ifndef PERCH_CONTRACT_STATE_EARTH_H
+#define PERCH_CONTRACT_STATE_EARTH_H
 
 #include <stdbool.h>
 #include <stdint.h>
