@@ -117,3 +117,12 @@ void island_carry(
 	aircraft->craft.place = to;
 	aircraft->craft.home = craft_estimate(&aircraft->craft);
 }
+
+void island_invite_mishap(struct island *island,
+	struct island_aircraft *aircraft, unsigned percent)
+{
+	if (!apron_chance(&island->apron, percent))
+		return;
+	island->invited = aircraft;
+	island->mishap_at = apron_later(&island->apron, 1, 8);
+}

@@ -212,5 +212,9 @@ const struct apron_booking *island_landing(
 /* Let the crew carry the aircraft to a place. */
 void island_carry(struct island *island, struct island_aircraft *aircraft,
 	struct spot to);
+/* With this chance, let the next mishap come to this aircraft within seconds.
+ */
+void island_invite_mishap(struct island *island,
+	struct island_aircraft *aircraft, unsigned percent);
 
 #endif

@@ -6,7 +6,6 @@
 
 #include "base/check.h"
 #include "client/convert.h"
-#include "mishap.h"
 #include "screen.h"
 #include "sim/apron/ledger.h"
 #include "sim/apron/story.h"
@@ -83,7 +82,7 @@ static bool flush(struct island *island, struct island_aircraft *aircraft)
 	tracker->out.frame_count = tracker->out.note_count = 0;
 	if (aircraft->craft.mode != mode) {
 		watch_command(island, aircraft, mode);
-		mishap_invite(island, aircraft, 25);
+		island_invite_mishap(island, aircraft, 25);
 	}
 
 	for (size_t i = 0; i < count; i++) {

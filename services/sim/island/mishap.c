@@ -425,15 +425,6 @@ void mishap_start(struct island *island)
 		island->aircraft[i].craft.wind = wind;
 }
 
-void mishap_invite(struct island *island, struct island_aircraft *aircraft,
-	unsigned percent)
-{
-	if (!apron_chance(&island->apron, percent))
-		return;
-	island->invited = aircraft;
-	island->mishap_at = apron_later(&island->apron, 1, 8);
-}
-
 void mishap_step(struct island *island)
 {
 	struct apron *apron = &island->apron;

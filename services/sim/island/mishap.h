@@ -14,9 +14,5 @@ void mishap_step_radios(
 	struct island *island, struct island_aircraft *aircraft);
 /* Let the aircraft's GNSS error grow, or end. Call this each second. */
 void mishap_step_gnss(struct island *island, struct island_aircraft *aircraft);
-/* With this chance, let the next mishap come to this aircraft within seconds.
- */
-void mishap_invite(struct island *island, struct island_aircraft *aircraft,
-	unsigned percent);
 
 #endif

@@ -340,7 +340,7 @@ static void note_descent(
 	aircraft->descent_pad =
 		craft->landed == LANDING ? pad_below(island, aircraft) : NULL;
 	if (pad == NULL && aircraft->descent_pad != NULL)
-		mishap_invite(island, aircraft, 10);
+		island_invite_mishap(island, aircraft, 10);
 }
 
 /* A disarmed aircraft cannot use an order that was stopped: its crew would have
