@@ -64,18 +64,20 @@ ALLOWED["pilot"] = (
     STRING
     | COMPILER
     | {
-        "calloc|free|llabs|atan2|cos|sin|sincos|hypot|sqrt|remainder|fm(in|ax)f?",
+        "calloc|free|llabs|l?lround|atan2|cos|sin|sincos|hypot|sqrt|remainder|fm(in|ax)f?",
         "perch_tx_(?!start)\\w+",  # that one draws an id
         "perch_(op_newest|pad_unusable|refusal_name|state_name)|describe_is_ended",
-        "mavlink_((un)?pack_\\w+|command|text)|position_(distance|is_valid)",
+        "mavlink_((un)?pack_\\w+|command|text)",
+        "position_(distance|bearing|is_valid|of_degrees)",
     }
 )
 ALLOWED["plan"] = (
     STRING
     | COMPILER
     | {
-        "malloc|calloc|realloc|free|qsort|fm(in|ax)|l?lround|remainder|position_distance",
-        "json_(object|array|end|text|hex|number|bool)",  # these fill in the caller's buffer
+        "malloc|calloc|realloc|free|qsort|fm(in|ax)|l?lround|remainder",
+        "position_(distance|is_valid|of_degrees)",
+        "json_(object|array|end|text|hex|number|degrees|bool)",  # these fill in the caller's buffer
         "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id",
     }
 )
