@@ -149,3 +149,22 @@ void pilot_status(
 	show(pilot, true, code, format, values);
 	va_end(values);
 }
+
+void pilot_show_way(struct pilot *pilot, const char *port, const char *pad,
+	struct position listed)
+{
+	const struct site *site = sites_find(&pilot->settings.sites, port, pad);
+	struct position from = pilot->aircraft.position;
+	struct position to = site != NULL ? site->position : listed;
+
+	if (!position_is_valid(to))
+		return;
+
+	if (pilot->aircraft.is_connected && position_is_valid(from))
+		pilot_report(pilot, "way",
+			N_("%s/%s: %.0f m, bearing %03u true"), port, pad,
+			position_distance(from, to),
+			position_bearing(from, to));
+	pilot_report(pilot, "way", N_("%s/%s is at %.6f,%.6f"), port, pad,
+		to.latitude / 1e7, to.longitude / 1e7);
+}

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "monitor/describe.h"
+#include "plan/stop.h"
 
 struct pilot_entry *pilot_entry(struct pilot *pilot, const struct perch_id *id)
 {
@@ -58,4 +60,16 @@ bool pilot_is_breaking_off(const struct pilot *pilot)
 	return aircraft->mode == FLIGHT_RETURNING ||
 	       (aircraft->is_failsafe && (aircraft->mode != FLIGHT_MISSION ||
 						 !aircraft->is_armed));
+}
+
+bool leg_is_unknown(const struct pilot_leg *leg)
+{
+	return leg->cursor.height > 0 && leg->reservation.state == 0;
+}
+
+bool leg_is_over(const struct pilot_leg *leg)
+{
+	return leg->reservation.state >= PERCH_RELEASED ||
+	       leg_is_unknown(leg) || describe_is_ended(&leg->reservation) ||
+	       stop_is_vacated(&leg->reservation);
 }

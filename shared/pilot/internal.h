@@ -52,6 +52,10 @@ __attribute__((format(printf, 3, 4))) void pilot_report(
 /* Show a state if it is new. The ground station also gets repetitions. */
 __attribute__((format(printf, 3, 4))) void pilot_status(
 	struct pilot *pilot, const char *code, const char *format, ...);
+/* Show where a pad is, as seen from the aircraft. `listed`: its position in a
+ * list of places, for a pilot without sites; or not valid. */
+void pilot_show_way(struct pilot *pilot, const char *port, const char *pad,
+	struct position listed);
 
 /* ---- facts.c ---- */
 
@@ -61,6 +65,9 @@ bool pilot_is_own(struct pilot *pilot, const struct perch_id *id);
 /* Return when a mission that is booked now is meant to leave. */
 time_ms pilot_departure(const struct pilot *pilot);
 bool pilot_is_breaking_off(const struct pilot *pilot);
+/* True if the reservation has ended in blocks that the evaluator lacks. */
+bool leg_is_unknown(const struct pilot_leg *leg);
+bool leg_is_over(const struct pilot_leg *leg);
 
 /* ---- company.c ---- */
 
@@ -113,9 +120,6 @@ bool pilot_is_descending(const struct pilot *pilot);
 /* True if the port has reported an unidentified landing, and telemetry from
  * after that report shows the aircraft in the air. */
 bool pilot_must_recall(const struct pilot *pilot);
-/* True if the reservation has ended in blocks that the evaluator lacks. */
-bool leg_is_unknown(const struct pilot_leg *leg);
-bool leg_is_over(const struct pilot_leg *leg);
 
 /* ---- survey.c: all reservations of the aircraft ---- */
 
@@ -256,10 +260,6 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad);
 void pilot_show_unidentified(struct pilot *pilot, bool is_other);
 /* Replace a "CLEARED take-off" that is no longer true. */
 void pilot_withdraw_take_off(struct pilot *pilot);
-/* Show where a pad is, as seen from the aircraft. `listed`: its position in a
- * list of places, for a pilot without sites; or not valid. */
-void pilot_show_way(struct pilot *pilot, const char *port, const char *pad,
-	struct position listed);
 void pilot_show_missing(struct pilot *pilot);
 void pilot_show_device(struct pilot *pilot);
 void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "monitor/describe.h"
-#include "plan/stop.h"
 #include "ports.h"
 
 enum {
@@ -34,18 +33,6 @@ static struct pilot_action *about(const struct pilot *pilot, enum leg_end end,
 }
 
 /* ---- the state of the flight ---- */
-
-bool leg_is_unknown(const struct pilot_leg *leg)
-{
-	return leg->cursor.height > 0 && leg->reservation.state == 0;
-}
-
-bool leg_is_over(const struct pilot_leg *leg)
-{
-	return leg->reservation.state >= PERCH_RELEASED ||
-	       leg_is_unknown(leg) || describe_is_ended(&leg->reservation) ||
-	       stop_is_vacated(&leg->reservation);
-}
 
 bool pilot_awaits_telemetry(const struct pilot *pilot, enum leg_end end)
 {
