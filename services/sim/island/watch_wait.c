@@ -114,6 +114,18 @@ static bool has_unused_clearance(
 	return false;
 }
 
+/* A restarted wallet takes an earlier hold for the crew's own mode. After its
+ * diversion, it keeps the new pad, and asks the crew to steer there. */
+static bool awaits_crew(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct apron_booking *landing = island_landing(island, aircraft);
+
+	return landing != NULL && landing->pad != aircraft->goal &&
+	       aircraft->wallet.divert_ms != 0 &&
+	       aircraft->watch.hold.since < aircraft->wallet.began_at;
+}
+
 static const char *why_not_landed(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -123,6 +135,7 @@ static const char *why_not_landed(
 
 	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
 		aircraft->crew.gives_back_at != 0 ||
+		awaits_crew(island, aircraft) ||
 		(from != NULL &&
 			apron->now < rules_healthy_since(apron, from->port)))
 		return NULL;
