@@ -268,6 +268,13 @@ static void note_replacement(
 	}
 }
 
+/* True if several aircraft were above the pad before its first measurement. */
+static bool had_several_overhead(const struct core_pad *p)
+{
+	return !p->was_measured &&
+	       strcmp(p->last_overhead, DRIVER_SEVERAL) == 0;
+}
+
 static void note_arrival(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
@@ -284,7 +291,8 @@ static void note_arrival(
 
 	/* A process can start during a descent, which makes the pad unknown. */
 	bool has_descended = now->aircraft[0] != '\0' &&
-			     strcmp(now->aircraft, p->last_overhead) == 0;
+			     (strcmp(now->aircraft, p->last_overhead) == 0 ||
+				     had_several_overhead(p));
 
 	if (is_other)
 		p->is_unvacated = false; /* the first aircraft has gone */
@@ -339,7 +347,7 @@ void core_on_measured(
 		driver_has_departed(state, p->state.aircraft))
 		add_take_off(core, pad, p->state.aircraft,
 			time_of(core, state->lifted_at, state));
-	if (state->settled_overhead[0] != '\0')
+	if (state->settled_overhead[0] != '\0' && !had_several_overhead(p))
 		memcpy(p->last_overhead, state->settled_overhead,
 			sizeof(p->last_overhead));
 	if (state->unheard[0] != '\0') {

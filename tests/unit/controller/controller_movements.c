@@ -285,6 +285,17 @@ TEST(a_process_that_starts_during_an_uncleared_descent_reports_the_landing)
 	}
 }
 
+TEST(a_process_that_starts_during_two_descents_reports_the_first_landing)
+{
+	begin();
+	*measured = (struct pad_state){.settled_overhead = DRIVER_SEVERAL};
+	restart_core();
+	*measured = (struct pad_state){.settled_overhead = "JA02"};
+	pass_time(1000);
+	set_pad(PAD_A, "JA01", true);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_LANDED));
+}
+
 /* Under a withdrawn lock, the object may have had its report, and the staff may
  * have freed the pad since. */
 TEST(a_new_process_reports_an_unidentified_object_only_under_a_lock_in_force)
