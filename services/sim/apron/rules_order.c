@@ -166,6 +166,12 @@ static time_ms known_since(const struct apron_port *port, time_ms final_at)
 	time_ms unread = latest(until[STATION_CUT],
 		latest(until[STATION_LAGGING], port->cheated_at + BOOT_MS));
 
+	/* Two faulty voters can serve both feeds. */
+	time_ms hidden = earlier_of(until[STATION_LAGGING],
+		earlier_of(until[STATION_LIED_TO], until[STATION_ISOLATED]));
+	if (final_at < hidden)
+		since = latest(since, hidden + LATE_MESSAGE_MS);
+
 	return final_at > port->station.unfed_at
 		       ? since
 		       : latest(since, unread + LATE_MESSAGE_MS);

@@ -58,10 +58,15 @@ static void check_service(struct apron *apron, struct apron_port *port)
 	time_ms switched = port->station.deceived_at + SWITCH_MS +
 			   2 * rules_link_delay(apron, port);
 
+	/* A gap in a feed needs a heartbeat, and then the timetable. */
+	time_ms unserved_ms = UNSERVED_MS;
+	if (port->serving_at < port->station.until[STATION_UNFED])
+		unserved_ms += 2 * rules_link_delay(apron, port);
+
 	if (apron->now <= latest(rules_healthy_since(apron, port), switched) ||
 		station_count_serving(&port->station) > 0)
 		port->serving_at = apron->now;
-	else if (apron->now > port->serving_at + UNSERVED_MS)
+	else if (apron->now > port->serving_at + unserved_ms)
 		story_fail(apron, 8, port->pads, NULL,
 			"for %.0f s, the port has had no controller with a "
 			"current view",

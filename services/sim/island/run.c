@@ -308,6 +308,10 @@ static void note_overhead(
 		trouble_group(aircraft->carried_from, now);
 	if (pad == NULL || craft->landed == ON_GROUND)
 		return;
+	/* A port cannot measure a pad onto which a second aircraft descends. */
+	if (pad->aircraft != NULL && aircraft->descent_pad == pad)
+		pad->device->blind_until =
+			latest(pad->device->blind_until, now + SECOND_MS);
 	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0 &&
 		spot_length(craft->error) == 0)
 		craft->place = island_pad_spot(pad);
