@@ -87,6 +87,9 @@ struct island_hold {
 	time_ms crossed_at;    /* a command has last crossed a failsafe */
 	time_ms shown_at;      /* the screen has first shown this clearance */
 	time_ms given_up_at; /* the screen has said that no hold is possible */
+	/* Until then, the aircraft is held before a pad that it would pass low,
+	 * whatever its landing's clearance. */
+	time_ms low_until;
 	int chances; /* seconds in which the wallet should have held it */
 	int resume_chances;       /* the same for the end of a hold */
 	enum mission_cause cause; /* the last reason not to be held */

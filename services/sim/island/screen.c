@@ -6,6 +6,8 @@
 #include "sim/apron/story.h"
 #include "watch.h"
 
+enum { LOW_M = 9 };
+
 static bool has(const char *text, const char *words)
 {
 	return strstr(text, words) != NULL;
@@ -105,6 +107,9 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 	read_course(island, aircraft, text);
 	if (has(text, "cannot hold: take over"))
 		aircraft->watch.hold.given_up_at = island->apron.now;
+	/* A mission that is changed in a descent flies on at that height. */
+	if (has(text, "is low above") && aircraft->craft.height_m < LOW_M)
+		aircraft->watch.hold.low_until = island->apron.now + MINUTE_MS;
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));

@@ -220,6 +220,7 @@ static bool has_long_clearance(
 	const struct island *island, const struct island_aircraft *aircraft)
 {
 	return aircraft->watch.hold.shown_at != 0 &&
+	       island->apron.now >= aircraft->watch.hold.low_until &&
 	       aircraft->watch.cleared_until >
 		       island->apron.now + WATCH_SHORT_MS;
 }

@@ -135,6 +135,7 @@ static const char *why_not_landed(
 
 	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
 		aircraft->crew.gives_back_at != 0 ||
+		apron->now < aircraft->watch.hold.low_until ||
 		awaits_crew(island, aircraft) ||
 		(from != NULL &&
 			apron->now < rules_healthy_since(apron, from->port)))
