@@ -195,6 +195,19 @@ TEST(an_aircraft_that_was_carried_to_another_pad_keeps_that_too)
 	assert_pads("empty", off);
 }
 
+TEST(an_aircraft_that_has_made_room_stands_on_its_new_pad)
+{
+	stand_on_a();
+	be(one, ON_GROUND, APART);
+	be(two, IN_AIR, FAR);
+	be(two, ON_GROUND, 0);
+	assert_pads("JA02", "JA01");
+
+	/* Both positions may be wrong. */
+	be(two, IN_AIR, FAR);
+	assert_pads(off, "JA01");
+}
+
 TEST(a_jump_at_the_report_about_the_old_pad_does_not_free_the_new_one)
 {
 	stand_on_a();

@@ -283,9 +283,26 @@ static bool has_flown_unheard(
 	return vehicle->stood != 0 && (vehicle->stood & ~far) == 0;
 }
 
+/* True if other aircraft stand on all pads that this one is off. The staff
+ * cannot report those pads as empty, so nothing else would let it leave. */
+static bool is_displaced(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	unsigned taken = 0;
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct vehicle *other = &fleet->vehicles[i];
+
+		if (other != vehicle)
+			taken |= set_of(standing_pad(other)) & ~other->off;
+	}
+	return (vehicle->stood & ~taken) == 0;
+}
+
 /* Return the pads to which an aircraft may have come that is off its own: its
  * booked pad, in a silence, or a pad that its position has just left. A pad at
- * its present position is claimed anyway. */
+ * its present position is claimed anyway, and needs more only if the aircraft
+ * is displaced. */
 static unsigned later_pads(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -293,6 +310,8 @@ static unsigned later_pads(
 			  ~vehicle->presumed &
 			  ~pads_beside(fleet, vehicle->stood);
 
+	if (is_displaced(fleet, vehicle))
+		passed |= set_of(vehicle->near);
 	return passed | (vehicle->presumed & pads_within_error(fleet, vehicle));
 }
 
