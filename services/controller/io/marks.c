@@ -115,13 +115,13 @@ bool marks_put(
 	return put_durably(directory, mark, is_set, view_text(""));
 }
 
-void marks_put_number(
+bool marks_put_number(
 	const struct directory *directory, struct pad_mark mark, int64_t number)
 {
 	char text[NUMBER_SIZE + 1];
 
 	snprintf(text, sizeof(text), "%20" PRId64 "\n", number);
-	(void)put_durably(directory, mark, number != 0, view_text(text));
+	return put_durably(directory, mark, number != 0, view_text(text));
 }
 
 static bool read_whole(const struct directory *directory, struct pad_mark mark,

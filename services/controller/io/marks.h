@@ -29,8 +29,8 @@ bool marks_put(
 
 /* A mark can also hold a number. One that is missing or unreadable is 0. */
 int64_t marks_number(const struct directory *directory, struct pad_mark mark);
-/* Store a number durably; 0 removes the mark. If that fails, log the cause. */
-void marks_put_number(const struct directory *directory, struct pad_mark mark,
+/* Store a number durably; 0 removes the mark. Fails like marks_put. */
+bool marks_put_number(const struct directory *directory, struct pad_mark mark,
 	int64_t number);
 
 /* The same for a text. One that is missing or unreadable is "". */

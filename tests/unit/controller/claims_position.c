@@ -324,6 +324,31 @@ TEST(a_new_computer_has_the_ledgers_stay)
 	assert_pads("empty", "empty");
 }
 
+TEST(a_restart_does_not_bring_back_the_stay_before_a_flight)
+{
+	struct perch_reservation stay = {.pad = "A", .state = PERCH_OVERSTAY};
+
+	stand_on_a();
+	stay.start = fleet.now;
+	book(stay);
+	be(one, IN_AIR, FAR);
+	book(stay);
+	switch_off(one);
+	start(APART);
+	book(stay);
+	assert_pads("empty", "empty");
+	be(one, ON_GROUND, FAR);
+	book(stay);
+	assert_pads("empty", "empty");
+
+	/* The staff have reported its return while no controller ran. */
+	one->north = ERROR;
+	stay.start = fleet.now;
+	start(APART);
+	book(stay);
+	assert_pads(off, "empty");
+}
+
 /* An aircraft that people have put on its pad has no stay. */
 TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
 {

@@ -45,18 +45,21 @@ enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 /* Marks have a set of pads for each kind. An aircraft claims its own pad once,
  * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
  * when it was last heard, it could still use its last clearance there.
- * MARK_STOOD has the set `stood` of struct vehicle. */
+ * MARK_STOOD has the set `stood` of struct vehicle. MARK_LIFTED: its last
+ * flight began there, at `lifted_at`, and has ended its stay. */
 enum claim_mark {
 	MARK_CLAIM,
 	MARK_VACATED,
 	MARK_HOME,
 	MARK_IN_TIME,
 	MARK_STOOD,
+	MARK_LIFTED,
 	MARK_KINDS
 };
 
 struct claim_marks {
 	unsigned pads[MARK_KINDS];
+	time_ms lifted_at;
 };
 
 struct vehicle {

@@ -60,6 +60,10 @@ struct vehicle *fleet_restore(
 	}
 	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
 	vehicle->vacated |= marks.pads[MARK_VACATED];
+	if (marks.pads[MARK_LIFTED] != 0) {
+		vehicle->left = marks.pads[MARK_LIFTED];
+		vehicle->lifted_at = marks.lifted_at;
+	}
 	if (marks.pads[MARK_IN_TIME] != 0)
 		vehicle->flying_at = vehicle->ground_at = FLEET_LONG_AGO;
 
@@ -125,6 +129,8 @@ struct claim_marks fleet_marks(const struct vehicle *vehicle)
 	if (vehicle->is_listed) {
 		marks.pads[MARK_VACATED] = vehicle->vacated;
 		marks.pads[MARK_HOME] = set_of(vehicle->home);
+		marks.pads[MARK_LIFTED] = vehicle->left & ~vehicle->stood;
+		marks.lifted_at = vehicle->lifted_at;
 	}
 	return marks;
 }

@@ -64,10 +64,12 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	/* The stay is all that a new computer has of an aircraft whose position
 	 * is off. A stay from before the aircraft's last flight is over. */
 	if (is_stay(fleet, r, index)) {
-		vehicle->standing |= pad;
-		if (r->start >= vehicle->lifted_at &&
-			(vehicle->place != PLACE_AIR ||
-				fleet_is_silent(fleet, vehicle)))
+		bool is_over = r->start < vehicle->lifted_at;
+
+		if (!is_over || !has(vehicle->left & ~vehicle->stood, index))
+			vehicle->standing |= pad;
+		if (!is_over && (vehicle->place != PLACE_AIR ||
+					fleet_is_silent(fleet, vehicle)))
 			claim_standing(fleet, vehicle, pad);
 	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
 		vehicle->booked |= pad;

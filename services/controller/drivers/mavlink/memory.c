@@ -13,7 +13,7 @@ enum { RETRY_MS = 10000, ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1 };
 /* ---- claims ---- */
 
 static const char *const kinds[MARK_KINDS] = {
-	"claim", "vacated", "home", "in-time", "stood"};
+	"claim", "vacated", "home", "in-time", "stood", "lifted"};
 
 static void load(struct fleet *fleet, const struct driver_setup *setup,
 	const char *aircraft)
@@ -25,8 +25,12 @@ static void load(struct fleet *fleet, const struct driver_setup *setup,
 			struct pad_mark mark = {
 				kinds[kind], setup->pads[pad], aircraft};
 
-			if (marks_has(setup->data, mark))
-				marks.pads[kind] |= 1u << pad;
+			if (!marks_has(setup->data, mark))
+				continue;
+			marks.pads[kind] |= 1u << pad;
+			if (kind == MARK_LIFTED)
+				marks.lifted_at =
+					marks_number(setup->data, mark);
 		}
 	}
 	(void)fleet_restore(fleet, aircraft, marks);
@@ -76,7 +80,10 @@ static bool save_mark(struct fleet *fleet, const struct driver_setup *setup,
 		int pad = __builtin_ctz(changed);
 		struct pad_mark mark = {
 			kinds[kind], setup->pads[pad], vehicle->aircraft};
-		if (marks_put(setup->data, mark, is_new))
+		if (kind == MARK_LIFTED && is_new
+				? marks_put_number(
+					  setup->data, mark, marks.lifted_at)
+				: marks_put(setup->data, mark, is_new))
 			*marked ^= 1u << pad;
 		else
 			fleet->failed_at = fleet->now;
