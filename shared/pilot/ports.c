@@ -369,13 +369,15 @@ static bool is_proof_due(const struct pilot *pilot, const struct site *site)
 	       pilot->now >= site->proved_at + PROOF_MS;
 }
 
-/* After a restore, a diversion may need the proof of any other port. */
+/* After a restore, the ledger uses its heights a second time. A diversion may
+ * then need the proof of any other port, and each flight needs clearances. */
 static void forget_heights(struct pilot *pilot)
 {
 	struct sites *sites = &pilot->settings.sites;
 
 	for (size_t i = 0; i < sites->count; i++)
 		sites->all[i].proved_height = 0;
+	pilot->used_height = pilot->closure_height = 0;
 }
 
 static void on_proof(struct pilot *pilot, const struct perch_proof *proof)

@@ -190,6 +190,33 @@ TEST(on_the_ground_the_proofs_of_a_restored_ledger_count)
 		north_of(KANSAI, 60).latitude);
 }
 
+TEST(a_restored_ledger_clears_below_the_height_of_an_earlier_flight)
+{
+	struct perch_reservation *next = &ledger.all[2];
+
+	settings.flies_again = true;
+	ledger.height += 1000;
+	approach_kansai();
+	clear(landing, MINUTE);
+	run_for(SEEN_MS);
+	touch_down(pads[KANSAI].position);
+	report_landing();
+	run_for(SEEN_MS);
+
+	ledger.height -= 900;
+	for (size_t i = 0; i < ledger.change_count; i++)
+		ledger.changes[i].height %= 1000;
+	run_for(2 * MINUTE);
+	aircraft.mission =
+		(struct mission_plan){MISSION_READY, .generation = 2};
+	add_leg(KANSAI, HANEDA);
+	run_for(SEEN_MS);
+	run_to(next->start - began + LIFT_OFF);
+	clear(next, MINUTE);
+	run_for(5 * SECOND);
+	assert_int_equal(host.permits.until[0][LEG_TAKE_OFF], next->until);
+}
+
 TEST(a_clearance_and_its_port_are_proved_at_the_same_time)
 {
 	approach_kansai();
