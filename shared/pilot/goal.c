@@ -88,6 +88,9 @@ static bool is_coming(const struct goal *goal, const struct sites *sites,
 			  aircraft->landed == LANDING ||
 			  aircraft->sink_m_s > still_m_s;
 
+	/* A hold is no part of the time for which a crew has chosen the pad. */
+	if (aircraft->is_held)
+		return false;
 	return aircraft->mode == FLIGHT_MISSION ||
 	       (comes_down &&
 		       sites_pad(sites, aircraft->position) == goal->site);

@@ -568,6 +568,9 @@ TEST(a_crew_that_takes_over_insists_only_by_sinking_above_the_closed_pad)
 	aircraft.mode = FLIGHT_PILOT;
 	aircraft.position = pads[KANSAI].position;
 	aircraft.speed_m_s = 0;
+	aircraft.sink_m_s = 1; /* the throttle is a little low */
+	run_for(SECOND);
+	aircraft.sink_m_s = 0;
 	run_for(MINUTE);
 	assert_int_equal(EMERGENCIES.count, 1);
 	aircraft.mode = FLIGHT_RETURNING;
