@@ -52,12 +52,13 @@ static const struct site *find_pad(struct pilot *pilot)
 /* ---- giving back ---- */
 
 /* Return false while the other flights are worth another try. */
-static bool give_rest_back(struct pilot *pilot)
+static bool give_rest_back(struct pilot *pilot, bool goes_on)
 {
 	struct pilot_flight *flight = &pilot->flight;
 
 	if ((flight->has_tried_cancels && is_overdue(pilot)) ||
-		(pilot->survey.is_complete && pilot_give_rest_back(pilot)))
+		(pilot->survey.is_complete &&
+			pilot_give_rest_back(pilot, goes_on)))
 		return true;
 
 	if (flight->has_tried_cancels || !pilot->survey.is_complete)
@@ -196,7 +197,8 @@ void pilot_serve_arrival(struct pilot *pilot)
 	if (!leg->was_on_pad && (pilot->now < pilot->in_air_at + DOWN_MS ||
 					(aircraft->is_armed && !goes_on)))
 		return;
-	if (!pilot_may_change(pilot) || (!goes_on && !give_rest_back(pilot)) ||
+	if (!pilot_may_change(pilot) ||
+		(!goes_on && !give_rest_back(pilot, false)) ||
 		!close_landing(pilot, here))
 		return;
 
@@ -213,7 +215,7 @@ void pilot_serve_arrival(struct pilot *pilot)
 		pilot_show_stay(pilot, &leg->reservation);
 		pilot_end(pilot, is_planned ? PILOT_GRANTED : PILOT_REFUSED,
 			is_planned ? "arrived" : "landed_elsewhere");
-	} else if (pilot->survey.is_complete) {
+	} else if (pilot->survey.is_complete && give_rest_back(pilot, true)) {
 		pilot_advance(pilot);
 	}
 }

@@ -186,8 +186,8 @@ bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until)
 }
 
 /* True if an emergency has left this landing in the air, beside the one that is
- * followed. The ledger lets only a guessed one be cancelled, so that is tried
- * first. */
+ * followed. A landing with a take-off belongs to a later leg. Without
+ * telemetry, a request since the touchdown may be for a new flight. */
 static bool is_second_landing(
 	const struct pilot *pilot, const struct pilot_entry *entry)
 {
@@ -197,25 +197,31 @@ static bool is_second_landing(
 	return (r->flags & PERCH_AIRBORNE) != 0 &&
 	       !history_same_id(
 		       &r->id, &flight->legs[LEG_LANDING].reservation.id) &&
-	       (entry->is_own ||
+	       ((entry->is_own && !r->has_pair) ||
 		       history_same_id(&r->id, &flight->declared.id)) &&
-	       pilot->aircraft.is_connected &&
-	       (flight->has_tried_cancels || r->state > PERCH_CONFIRMED);
+	       (pilot->aircraft.is_connected ||
+		       (flight->is_down && r->asked <= pilot->in_air_at));
 }
 
-/* `booked` lacks the flights of a mission that was changed in the air. */
-bool pilot_give_rest_back(struct pilot *pilot)
+/* `booked` lacks the flights of a mission that was changed in the air. A
+ * mission that `goes_on` keeps its later legs. */
+bool pilot_give_rest_back(struct pilot *pilot, bool goes_on)
 {
 	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
 
 	for (size_t i = 0; i < pilot->survey.unused_count; i++) {
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;
+		bool is_second = is_second_landing(pilot, entry);
 
-		if (is_second_landing(pilot, entry))
+		/* A landing that the ledger has only guessed to be in the air
+		 * must be cancelled, so that is tried first. */
+		if (is_second && (pilot->flight.has_tried_cancels ||
+					 r->state > PERCH_CONFIRMED))
 			CHECK(perch_tx_end_flight(tx, &r->id, r->version) ==
 				PERCH_OK);
-		else if (entry->is_own && is_other_flight(pilot, r))
+		else if (is_second || (!goes_on && entry->is_own &&
+					      is_other_flight(pilot, r)))
 			CHECK(perch_tx_cancel(tx, &r->id) == PERCH_OK);
 	}
 	return send_cancels(pilot);

@@ -210,8 +210,8 @@ void pilot_write_cancels(
 void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until);
 /* Return true if none of these flights is left. Otherwise cancel them. */
 bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until);
-/* The same for all own flights but the followed one. */
-bool pilot_give_rest_back(struct pilot *pilot);
+/* The same for all own flights that are no longer needed. */
+bool pilot_give_rest_back(struct pilot *pilot, bool goes_on);
 bool pilot_end_left_over(struct pilot *pilot);
 
 /* ---- book.c ---- */

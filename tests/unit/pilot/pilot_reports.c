@@ -299,7 +299,9 @@ TEST(an_emergency_on_an_ended_landing_leaves_no_second_request)
 	assert_int_equal(SENT(CANCEL).count, 2);
 }
 
-TEST(each_landing_in_the_air_ends_after_the_touchdown)
+/* An emergency revives the ended landing, beside the one that has replaced it.
+ * Return that one. */
+static struct perch_reservation *get_second_landing(void)
 {
 	struct perch_reservation *second = &ledger.all[2];
 
@@ -315,9 +317,33 @@ TEST(each_landing_in_the_air_ends_after_the_touchdown)
 
 	second->flags |= PERCH_AIRBORNE;
 	change(second, PERCH_OP_DEPARTED, PERCH_CONFIRMED);
-	touch_down(a_field);
+	return second;
+}
+
+TEST(each_landing_in_the_air_ends_after_the_touchdown)
+{
+	for (int is_switched_off = 0; is_switched_off < 2; is_switched_off++) {
+		set_up();
+		struct perch_reservation *second = get_second_landing();
+
+		touch_down(a_field);
+		run_for(SECOND);
+		aircraft.is_connected = !is_switched_off;
+		run_for(30 * SECOND);
+		assert_int_equal(second->state, PERCH_CANCELLED);
+		if (!is_switched_off)
+			assert_int_equal(landing->state, PERCH_CANCELLED);
+	}
+}
+
+TEST(a_second_landing_ends_before_the_next_leg)
+{
+	struct perch_reservation *second = get_second_landing();
+
+	add_leg(KANSAI, HANEDA);
+	touch_down(pads[KANSAI].position);
+	report_landing();
 	run_for(30 * SECOND);
-	assert_int_equal(landing->state, PERCH_CANCELLED);
 	assert_int_equal(second->state, PERCH_CANCELLED);
 }
 
