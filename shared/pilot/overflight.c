@@ -301,9 +301,8 @@ struct pad_use overflight_find(const struct sites *sites,
 		 * never end. A take-off still climbs to its plan. */
 		if (start.is_flying)
 			path_start_as_planned(&start, plan->items, one,
-				aircraft->landed == TAKEOFF
-					? INFINITY
-					: start.at.height_m + BELOW_PLAN_M);
+				aircraft->landed == TAKEOFF ? INFINITY
+							    : BELOW_PLAN_M);
 		path_begin(&path, plan->items, one, &start);
 		use = find_on_path(&path, sites, home_m);
 		path_start_after(&start, one,

@@ -292,9 +292,10 @@ static struct path_point point_beside(
 /* A loop or a circle gives an item several stretches. The nearest counts. */
 void path_start_as_planned(struct path_start *start,
 	const struct mission *mission, const struct mission_leg *leg,
-	double highest_m)
+	double margin_m)
 {
 	struct flat_map map = flat_map_at(start->at.place);
+	double real_m = start->at.height_m;
 	size_t next = mission_next_move(mission, start->item);
 	struct path_start ground = *start;
 	const struct path_stretch *stretch;
@@ -321,9 +322,10 @@ void path_start_as_planned(struct path_start *start,
 		struct path_point point =
 			point_beside(stretch, start->at.place);
 		nearest_m = metres;
-		start->at.height_m = point.is_above_terrain
-					     ? point.height_m
-					     : fmin(point.height_m, highest_m);
+		start->at.height_m = point.height_m;
+		if (!point.is_above_terrain &&
+			real_m < point.height_m - margin_m)
+			start->at.height_m = real_m;
 		start->is_above_terrain = point.is_above_terrain;
 	}
 }

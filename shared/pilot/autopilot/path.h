@@ -75,11 +75,12 @@ struct path_start path_start_of(const struct aircraft_status *status);
 /* Move a start to the end of a leg, whose ground is this high above home. */
 void path_start_after(struct path_start *start, const struct mission_leg *leg,
 	double ground_m);
-/* Give a start in the air the height that the mission plans for its place, but
- * at most `highest_m` above home. A height above the terrain has no limit. */
+/* Give a start in the air the height that the mission plans for its place,
+ * unless it is over `margin_m` lower. A height above the terrain always counts.
+ */
 void path_start_as_planned(struct path_start *start,
 	const struct mission *mission, const struct mission_leg *leg,
-	double highest_m);
+	double margin_m);
 
 /* Begin a leg of the mission's plan. A copy of the path can be read again. */
 void path_begin(struct mission_path *out, const struct mission *mission,

@@ -421,6 +421,11 @@ TEST(an_aircraft_far_below_its_plan_is_low)
 	aircraft.item = 2;
 	assert_use("2 kansai/A", CLIMB(30), GO(1000, 30), LAND(0));
 
+	/* A landing keeps its height, so this one never climbs back. */
+	aircraft.height_m = 7;
+	assert_use("2 kansai/A", CLIMB(30), LAND(1000));
+	aircraft.height_m = 3;
+
 	/* Without a take-off item, PX4 first climbs where it is. */
 	aircraft.landed = TAKEOFF;
 	assert_use("", CLIMB(30), GO(1000, 30), LAND(0));
