@@ -88,6 +88,8 @@ void rules_on_unusable(
 void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 	uint64_t kind, enum refusal code);
 
+/* Return until when a port has a lying voter and one that is cut off. */
+time_ms rules_two_faulty_until(const struct apron_port *port);
 /* Return since when a port's controller runs and gets final blocks in time. The
  * result is in the future while it does not. */
 time_ms rules_connected_since(const struct apron_port *port);

@@ -156,6 +156,13 @@ time_ms rules_link_delay(
 		       : 0;
 }
 
+time_ms rules_two_faulty_until(const struct apron_port *port)
+{
+	const time_ms *until = port->station.until;
+
+	return earlier_of(until[STATION_LIED_TO], until[STATION_ISOLATED]);
+}
+
 /* Return since when the controller can know a fact that became final at this
  * time. If it was cut off then, and all nodes have restarted since, only the
  * timetable shows the fact. That is read when the last query has failed. */
@@ -166,9 +173,12 @@ static time_ms known_since(const struct apron_port *port, time_ms final_at)
 	time_ms unread = latest(until[STATION_CUT],
 		latest(until[STATION_LAGGING], port->cheated_at + BOOT_MS));
 
-	/* Two faulty voters can serve both feeds. */
-	time_ms hidden = earlier_of(until[STATION_LAGGING],
-		earlier_of(until[STATION_LIED_TO], until[STATION_ISOLATED]));
+	/* Two faulty voters can serve both feeds. Then the fact comes with the
+	 * timetable after the next heartbeat, or the view expires. */
+	time_ms unfed = rules_two_faulty_until(port);
+	time_ms hidden = earlier_of(until[STATION_LAGGING], unfed);
+	if (final_at < unfed)
+		since = latest(since, final_at + STATION_VIEW_MS);
 	if (final_at < hidden)
 		since = latest(since, hidden + LATE_MESSAGE_MS);
 

@@ -51,8 +51,8 @@ static void check_majority(struct apron *apron, struct apron_port *port)
 			NOTICE_MS / SECOND_MS);
 }
 
-/* Rule 8: a lying voter does not stop the port. A lying evaluator does so once,
- * because only the next read of the timetable shows its lie. */
+/* Rule 8: one faulty voter does not stop the port. A lying evaluator does so
+ * once, because only the next read of the timetable shows its lie. */
 static void check_service(struct apron *apron, struct apron_port *port)
 {
 	time_ms switched = port->station.deceived_at + SWITCH_MS +
@@ -64,6 +64,7 @@ static void check_service(struct apron *apron, struct apron_port *port)
 		unserved_ms += 2 * rules_link_delay(apron, port);
 
 	if (apron->now <= latest(rules_healthy_since(apron, port), switched) ||
+		apron->now <= rules_two_faulty_until(port) + SWITCH_MS ||
 		station_count_serving(&port->station) > 0)
 		port->serving_at = apron->now;
 	else if (apron->now > port->serving_at + unserved_ms)
