@@ -240,6 +240,13 @@ static struct apron_pad *pad_touched(
 	return pad != NULL && pad->aircraft == NULL ? pad : NULL;
 }
 
+/* A port cannot measure a pad onto which a second aircraft comes down. */
+static void blind_for_a_moment(const struct apron_pad *pad, time_ms now)
+{
+	pad->device->blind_until =
+		latest(pad->device->blind_until, now + SECOND_MS);
+}
+
 static void touch_down(struct island *island, struct island_aircraft *aircraft)
 {
 	struct apron *apron = &island->apron;
@@ -256,6 +263,8 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 			how = &tally->by_hand;
 		else if (!is_planned)
 			how = &tally->diverted;
+		if (pad->aircraft != NULL)
+			blind_for_a_moment(pad, apron->now);
 		aircraft->carried_from = NULL;
 		flyer_move(apron, twin, pad, true, true);
 	} else if (!is_planned && aircraft->is_forced) {
@@ -308,10 +317,11 @@ static void note_overhead(
 		trouble_group(aircraft->carried_from, now);
 	if (pad == NULL || craft->landed == ON_GROUND)
 		return;
-	/* A port cannot measure a pad onto which a second aircraft descends. */
-	if (pad->aircraft != NULL && aircraft->descent_pad == pad)
-		pad->device->blind_until =
-			latest(pad->device->blind_until, now + SECOND_MS);
+	/* An order for this descent must still end: the port hears the other
+	 * aircraft. */
+	if (pad->aircraft != NULL && aircraft->descent_pad == pad &&
+		apron_ordered(&island->apron, pad) != aircraft->twin)
+		blind_for_a_moment(pad, now);
 	if (craft->mode == CRAFT_LAND && craft->speed_m_s == 0 &&
 		spot_length(craft->error) == 0)
 		craft->place = island_pad_spot(pad);
