@@ -108,8 +108,14 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 	if (has(text, "cannot hold: take over"))
 		aircraft->watch.hold.given_up_at = island->apron.now;
 	/* A mission that is changed in a descent flies on at that height. */
-	if (has(text, "is low above") && aircraft->craft.height_m < LOW_M)
-		aircraft->watch.hold.low_until = island->apron.now + MINUTE_MS;
+	if (has(text, "is low above") && aircraft->craft.height_m < LOW_M &&
+		aircraft->craft.landed != ON_GROUND) {
+		time_ms *until = &aircraft->watch.hold.low_until;
+
+		island->apron.tally.excused[EXCUSE_LOW_HOLD] +=
+			*until <= island->apron.now;
+		*until = island->apron.now + MINUTE_MS;
+	}
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));
