@@ -7,6 +7,7 @@ agree. Each key runs the same command, at its own time.
 import contextlib
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from pathlib import Path
 from shlex import split
@@ -196,6 +197,28 @@ def test_seats():
 
         assert cluster.wallet("third", "set-approvals --keys 3", code=1)["code"] == "suspended"
         agree(cluster, "set-approvals --keys 3")
+
+
+def test_both_keys_wait_for_a_reset():
+    """The ledger refuses the transaction that it executes first, for lack of approvals.
+    That key's command must report the reset, too."""
+    with network(nodes=2) as cluster:
+        stays, lost = (node["name"] for node in cluster.json["nodes"])
+        cluster.wallet("alice", "reserve", *slot(1))
+        cluster.wait_agreement()
+        cluster.script("kill", lost)
+
+        def sign(key):
+            genesis = use_own_genesis(cluster, key)
+            code, out, err = cluster.try_wallet(
+                key, "reset-nodes --name", stays, "--yes", "--timeout", "60s"
+            )
+            assert code == 0, out + err
+            return Path(f"{genesis}.members").read_bytes()
+
+        with ThreadPoolExecutor() as threads:
+            first, second = threads.map(sign, ("authority", "second"))
+        assert first == second
 
 
 def test_lost_quorum():

@@ -243,6 +243,15 @@ static void print_plan(struct wallet *wallet, const char *name,
 			"ports and the operators."));
 }
 
+/* True if this wallet has verified that the node is the only voter. */
+static bool is_only_voter(
+	const struct wallet *wallet, const struct perch_node *node)
+{
+	return wallet->network->signer_count == 1 &&
+	       memcmp(&wallet->network->signers[0], &node->key,
+		       sizeof(node->key)) == 0;
+}
+
 static int print_done(const struct wallet *wallet)
 {
 	struct result result = {
@@ -272,9 +281,7 @@ static int run_command(struct wallet *wallet)
 		fetch_members(wallet, true)) {
 		/* An earlier try has reset the nodes. If voters were added
 		 * since, they may be lost again. */
-		if (wallet->network->signer_count == 1 &&
-			memcmp(&wallet->network->signers[0], &survivor.key,
-				sizeof(survivor.key)) == 0)
+		if (is_only_voter(wallet, &survivor))
 			return wallet_close(wallet, print_done(wallet));
 		code = check_reset(wallet, &status);
 	}
@@ -299,6 +306,14 @@ static int run_command(struct wallet *wallet)
 	uint64_t request;
 	tx.valid_until = perch_now() + SIGNING_MS;
 	struct result result = wallet_send(wallet, &tx, &request);
+
+	/* Only the approval that is executed last is granted, and it need not
+	 * be the one that was sent last. The others are refused for lack of
+	 * approvals. The wallet can verify such a receipt only after it has
+	 * accepted the reset, so the members show the outcome. */
+	if (result.exit_code != EXIT_GRANTED &&
+		is_only_voter(wallet, &survivor))
+		return wallet_close(wallet, print_done(wallet));
 	if (result.exit_code == EXIT_UNKNOWN && !result.not_sent)
 		fputs(wallet_localize(wallet,
 			      "If several keys must agree, the others must run "
