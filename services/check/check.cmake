@@ -6,8 +6,8 @@ set(CHECK_HTML ${CMAKE_BINARY_DIR}/share/perch/check.html)
 set(verifier_sources
 	base/base45 base/check base/err base/hex base/view base/windows
 	client/clearance client/clearance_text client/convert client/members
-	config/duration config/engine_names config/genesis config/member_changes
-	config/zpl contract/cause contract/clearance_file
+	config/duration config/engine_names config/genesis config/genesis_check
+	config/member_changes config/zpl contract/cause contract/clearance_file
 	contract/governance/node_change
 	contract/governance/protocol contract/refusal contract/state/earth
 	crypto/crypto crypto/ed25519 crypto/merkle inet/endpoint inet/ip

@@ -13,21 +13,19 @@
 #include "base/hex.h"
 #include "config/duration.h"
 #include "config/engine_names.h"
+#include "config/genesis_check.h"
 #include "config/zpl.h"
-#include "contract/state/earth.h"
 #include "contract/limits.h"
 #include "inet/endpoint.h"
 #include "ledger/block.h"
-#include "po/po.h"
 
 enum { QUOTA_DEFAULT = 100 }; /* pad-hours */
-enum { POSITIONS_SINCE = 3 }; /* the protocol version */
 
 /* The file that is being read, and the current position in it. */
 struct genesis_reader {
 	const char *path;
 	char *why;
-	char at[120]; /* current section or entry: "ports/haneda/pads" */
+	char at[GENESIS_AT_BYTES]; /* current entry: "ports/haneda/pads" */
 	struct genesis *out;
 	bool nodes_only; /* skip the ports, the operators and the observers */
 	bool is_client;  /* see genesis_load_as_client */
@@ -675,112 +673,6 @@ static bool read_section(
 	return read_items(reader, section, read_entry, (void *)name);
 }
 
-/* The honest voters must be a quorum even if all lying nodes are silent. */
-static bool check_max_faulty(struct genesis_reader *reader)
-{
-	const struct genesis *out = reader->out;
-	size_t voters = 0;
-	for (size_t i = 0; i < out->node_count; i++)
-		voters += out->nodes[i].role == 2;
-	return out->max_faulty == 0 ||
-	       voters >= 3 * (size_t)out->max_faulty + 1 ||
-	       refuse_below(reader, "perch/max-faulty",
-		       N_("1 needs at least 4 voters, 2 needs 7, 3 needs 10; "
-			  "add nodes, or lower it"));
-}
-
-static bool check_approvals(struct genesis_reader *reader)
-{
-	const struct genesis *out = reader->out;
-	size_t keys = 0;
-
-	for (size_t i = 0; i < out->party_count; i++)
-		keys += out->parties[i].role == ROLE_AUTHORITY;
-	return out->approvals <= keys ||
-	       refuse_below(reader, "perch/approvals",
-		       N_("the authority has fewer keys than that; use a "
-			  "smaller number"));
-}
-
-static bool check_limits(struct genesis_reader *reader)
-{
-	const struct genesis *out = reader->out;
-	size_t operators = 0;
-
-	for (size_t i = 0; i < out->party_count; i++)
-		operators += out->parties[i].role == ROLE_OPERATOR;
-	if (out->port_count > out->limits.ports)
-		return refuse_below(reader, "limits/ports",
-			"the genesis has more ports; raise this limit");
-	return operators <= out->limits.operators ||
-	       refuse_below(reader, "limits/operators",
-		       "the genesis has more operators; raise this limit");
-}
-
-/* True if one of the first `count` pads of a port is too near to a point. */
-static bool has_near_pad(
-	const struct record_port *port, size_t count, struct earth_point point)
-{
-	for (size_t i = 0; i < count; i++) {
-		const struct record_pad *pad = &port->pads[i];
-
-		if (pad->position_count > 0 &&
-			earth_is_within(point, EARTH_POINT(pad->position),
-				PAD_TO_PAD_CM_MIN - 1))
-			return true;
-	}
-	return false;
-}
-
-/* Check a position as op_set_pad_position does for the authority, against the
- * pads before it. Return the cause of a refusal, or NULL. */
-static const char *check_position(
-	const struct genesis *genesis, size_t port, size_t pad)
-{
-	const struct record_port *own = &genesis->ports[port];
-	const struct record_location *location = &genesis->locations[port];
-	struct earth_point point = EARTH_POINT(own->pads[pad].position);
-
-	if (genesis->protocol_version < POSITIONS_SINCE)
-		return N_("a pad's position needs protocol version 3; raise "
-			  "the version, or remove the position");
-	if (location->port.size == 0)
-		return "a pad's position needs the port's latitude and "
-		       "longitude; add them";
-	if (!earth_is_within(point, EARTH_POINT(location), PAD_TO_PORT_CM_MAX))
-		return N_("a pad is within 400 m of its port's location; "
-			  "check both on a map, and correct the wrong one");
-	if (has_near_pad(own, pad, point))
-		return N_("an earlier pad of this port is less than 1 m away; "
-			  "give each pad its own position");
-	return NULL;
-}
-
-static bool check_positions(struct genesis_reader *reader)
-{
-	const struct genesis *out = reader->out;
-
-	for (size_t i = 0; i < out->port_count; i++) {
-		const struct record_port *port = &out->ports[i];
-
-		for (size_t k = 0; k < port->pads_count; k++) {
-			const char *cause = port->pads[k].position_count > 0
-						    ? check_position(out, i, k)
-						    : NULL;
-			if (cause == NULL)
-				continue;
-
-			/* The names are C strings: see copy_text. */
-			enter(reader, "ports");
-			enter(reader, (const char *)port->name.data);
-			enter(reader, "pads");
-			return refuse_below(reader,
-				(const char *)port->pads[k].name.data, cause);
-		}
-	}
-	return true;
-}
-
 static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 {
 	struct genesis *out = reader->out;
@@ -797,9 +689,11 @@ static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 	if (out->pow.half_life_ms == 0)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
-	return check_max_faulty(reader) && check_approvals(reader) &&
-	       check_limits(reader) &&
-	       (reader->is_client || check_positions(reader));
+
+	const char *cause = genesis_check_counts(reader->at, out);
+	if (cause == NULL && !reader->is_client)
+		cause = genesis_check_positions(reader->at, out);
+	return cause == NULL || refuse(reader, cause);
 }
 
 /* Read and free the tree of a genesis. */
