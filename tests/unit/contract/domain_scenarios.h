@@ -1,0 +1,326 @@
+/* tests/unit/contract/domain_scenarios.h -- the transactions of the runs of
+ * domain.c that have a theme, such as flights, bad days or locked pads.
+ *
+ * Operations that are drawn evenly seldom reach these cases. A run selects its
+ * theme with `write_tx` of struct test_run.
+ */
+#ifndef PERCH_TESTS_UNIT_CONTRACT_DOMAIN_SCENARIOS_H
+#define PERCH_TESTS_UNIT_CONTRACT_DOMAIN_SCENARIOS_H
+
+#include "domain_fixture.h"
+
+/* Write a transaction that reserves at east, or changes a reservation there.
+ * Return the party that signs it. */
+static enum who write_east_tx(struct test_run *t)
+{
+	static const uint8_t kinds[] = {
+		OP_CANCEL, OP_CANCEL, OP_EXTEND, OP_EXTEND, OP_AMEND};
+	struct naive_entry at = some_entry(t);
+	struct op_reserve op = some_reserve(t);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
+	if (t->naive.count > 0 && draw(t, 3) == 0) {
+		at = t->naive.list[draw(t, t->naive.count)];
+		return add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);
+	}
+	if (t->naive.count > 0 && draw(t, 2) == 0)
+		return add_op_on(
+			t, &at, next_op(t->fixture.memory.state, &at.id));
+
+	op.port = view_text("east");
+	op.pad = view_text(pads[draw(t, 3)]);
+	op.aircraft = view_text("");
+	op.wait = draw(t, 4) != 0;
+	if (op.alternate_port.size > 0)
+		op.alternate_port = op.port;
+	ADD_OP(&t->builder, op_reserve, &op);
+	return draw(t, 2) ? ALICE : BOB;
+}
+
+/* Return a `reserve` that the contract usually grants. */
+static struct op_reserve likely_reserve(
+	struct test_run *t, enum who who, time_ms start)
+{
+	static const char *const fleets[][4] = {
+		[ALICE] = {"", "X1", "A1", "A2"},
+		[BOB] = {"", "X2", "B1", "B2"},
+	};
+	static const char *const places[][2] = {{"west", "b"}, {"east", "a"},
+		{"east", "c"}, {"north", "a"}, {"wide", "a"}, {"wide", "d"}};
+	const char *const *place = places[draw(t, 6)];
+	struct op_reserve op = some_reserve(t);
+
+	op.port = view_text(place[0]);
+	op.pad = view_text(place[1]);
+	op.start = (uint64_t)start;
+	op.end = op.start + (1 + draw(t, 5)) * 30000;
+	op.aircraft = view_text(fleets[who][draw(t, 4)]);
+	op.tier = who == BOB ? draw(t, 3) : 0;
+	if (op.alternate_port.size > 0) {
+		place = places[draw(t, 6)];
+		op.alternate_port = view_text(place[0]);
+		op.alternate_pad = view_text(place[1]);
+	}
+	return op;
+}
+
+/* Book the next leg of an aircraft on a pad, or let it leave early. */
+static enum who write_next_leg(
+	struct test_run *t, const struct naive_entry *stay)
+{
+	const struct record_port *port = &t->genesis->ports[stay->port];
+	struct naive_entry *next = naive_next_plan(&t->naive, stay);
+	time_ms start = stay->end + (time_ms)(port->before + port->after +
+					      draw(t, 2) * MINUTE);
+
+	if (next != NULL)
+		return add_op_on(t, next, OP_LEAVE_EARLY);
+
+	struct op_reserve up = likely_reserve(t, ALICE, start);
+	struct op_reserve down = likely_reserve(t, ALICE, start + 4 * MINUTE);
+	up.port = port->name;
+	up.pad = port->pads[stay->pad].name;
+	up.aircraft = down.aircraft = view_text(stay->aircraft);
+	up.pair = down.pair = draw(t, 4) != 0;
+	up.movement = MOVEMENT_DEPARTURE;
+	down.movement = MOVEMENT_ARRIVAL;
+	ADD_OP(&t->builder, op_reserve, &up);
+	ADD_OP(&t->builder, op_reserve, &down);
+	return owner_of(stay);
+}
+
+/* Write a transaction that books a flight or a single slot, or that takes the
+ * next step of a reservation. Return the party that signs it. */
+static enum who write_flight_tx(struct test_run *t)
+{
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	struct naive_entry at = some_entry(t);
+
+	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (naive_is_on_pad(&at) && draw(t, 4) != 0)
+		return write_next_leg(t, &at);
+	if (draw(t, 3 + t->naive.count) >= 3)
+		return add_op_on(t, &at, some_kind(t, &at));
+
+	time_ms start = t->now + (time_ms)draw(t, draw(t, 2) ? 2 : 8) * MINUTE;
+	struct op_reserve first = likely_reserve(t, who, start);
+	struct op_reserve second = likely_reserve(
+		t, who, start + (time_ms)(1 + draw(t, 6)) * MINUTE);
+
+	second.aircraft = first.aircraft;
+	second.tier = first.tier;
+	if (draw(t, 4) != 0) {
+		first.pair = second.pair = 1;
+		first.movement = MOVEMENT_DEPARTURE;
+		second.movement = MOVEMENT_ARRIVAL;
+	} else {
+		t->builder.tx.mode = draw(t, 2);
+	}
+	ADD_OP(&t->builder, op_reserve, &first);
+	ADD_OP(&t->builder, op_reserve, &second);
+	return who;
+}
+
+/* Give a port a long notice, and a price that may depend on the aircraft. */
+static enum who write_tariff(struct test_run *t)
+{
+	struct op_set_price price = {.port = likely_reserve(t, ALICE, 0).port,
+		.name = view_text("fee"),
+		.formula = view_text(
+			draw(t, 3) ? "500 + 20 * length" : "mass + length"),
+		.currency = view_text("JPY")};
+	struct op_set_notice notice = {price.port, 6 * MINUTE};
+
+	ADD_OP(&t->builder, op_set_price, &price);
+	ADD_OP(&t->builder, op_set_notice, &notice);
+	return AUTHORITY;
+}
+
+static enum who write_mass(struct test_run *t)
+{
+	static const char *const names[] = {"X1", "X2", "A1", "B1", "A2", "B2"};
+	uint64_t at = draw(t, 6);
+	enum who who = at % 2 == 0 ? ALICE : BOB;
+	struct op_register_aircraft own = {
+		view_text(names[at]), view_of(&keys_of(who)->key, KEY_SIZE)};
+	struct op_describe_aircraft mass = {own.aircraft, 1, 1 + draw(t, 3)};
+
+	ADD_OP(&t->builder, op_register_aircraft, &own);
+	ADD_OP(&t->builder, op_describe_aircraft, &mass);
+	return who;
+}
+
+/* Write a transaction of a day with prices, delays, spare aircraft and short
+ * closures. Return the party that signs it. */
+static enum who write_bad_day_tx(struct test_run *t)
+{
+	uint64_t choice = draw(t, t->naive.height < 8 ? 2 : 30);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (choice < 2)
+		return choice == 0 ? write_tariff(t) : write_mass(t);
+	if (choice >= 16 || t->naive.count == 0)
+		return write_flight_tx(t);
+
+	struct naive_entry at = t->naive.list[draw(t, t->naive.count)];
+	const struct record_port *port = &t->genesis->ports[at.port];
+	struct view pad = port->pads[at.pad].name;
+	if (choice < 7)
+		return add_op_on(t, &at, OP_REASSIGN);
+	if (choice < 9 && at.terms.carried > 0) {
+		struct op_close_pad closure = {port->name, pad, 0,
+			(uint64_t)at.start + 1, view_text("wind")};
+
+		ADD_OP(&t->builder, op_close_pad, &closure);
+		return AUTHORITY;
+	}
+
+	uint64_t by = (1 + draw(t, 4)) * 30000;
+	struct op_amend delay = {at.id, at.version, pad,
+		(uint64_t)at.start + by, (uint64_t)at.end + by, PRICE_ANY,
+		PRICE_ANY, .alternate_price_max = PRICE_ANY,
+		.alternate_hourly_max = PRICE_ANY};
+	ADD_OP(&t->builder, op_amend, &delay);
+	return owner_of(&at);
+}
+
+/* Book or move a take-off into the window of a landing. */
+static enum who write_take_off_into(
+	struct test_run *t, const struct naive_entry *landing)
+{
+	const struct record_port *port = &t->genesis->ports[landing->port];
+	struct naive_entry other = some_entry(t);
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	time_ms start = t->now + (time_ms)(port->lead + draw(t, 2) * 20000);
+	struct op_reserve op = likely_reserve(t, who, start);
+
+	op.port = port->name;
+	op.pad = port->pads[landing->pad].name;
+	op.movement = MOVEMENT_DEPARTURE;
+	if (other.port != landing->port ||
+		other.movement != MOVEMENT_DEPARTURE) {
+		ADD_OP(&t->builder, op_reserve, &op);
+		return who;
+	}
+	add_amend(&t->builder, &other.id, other.version, pads[landing->pad],
+		start, (time_ms)op.end);
+	return owner_of(&other);
+}
+
+/* Write a transaction of a day with stops, closures, late aircraft and pads
+ * that are swapped. Return the party that signs it. */
+static enum who write_busy_pad_tx(struct test_run *t)
+{
+	static const uint8_t at_port[] = {OP_STOP_PAD, OP_RELEASE_STOP,
+		OP_RELEASE_STOP, OP_CLOSE_PAD, OP_OPEN_PAD, OP_OPEN_PAD};
+	struct naive_entry at = some_entry(t);
+	uint64_t choice = draw(t, 16);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (t->naive.height < 4)
+		return write_tariff(t);
+	if (choice < 2)
+		return add_op_on(t, &at, at_port[draw(t, sizeof(at_port))]);
+	if (choice < 5 && at.airborne)
+		return add_op_on(t, &at, OP_REQUEST_CLEARANCE);
+	if (choice < 9 && at.airborne)
+		return write_take_off_into(t, &at);
+	return write_flight_tx(t);
+}
+
+/* Book a landing from outside, a take-off, or a flight within east, soon. */
+static enum who write_short_leg(struct test_run *t)
+{
+	enum who who = draw(t, 2) ? ALICE : BOB;
+	struct op_reserve legs[2];
+
+	for (int i = 0; i < 2; i++) {
+		legs[i] = likely_reserve(t, who, t->now + i * MINUTE);
+		legs[i].port = view_text("east");
+		legs[i].pad = view_text(pads[draw(t, 3)]);
+		legs[i].wait = 0;
+	}
+
+	legs[0].movement = draw(t, 3) ? MOVEMENT_ARRIVAL : draw(t, 2);
+	if (draw(t, 3) == 0) {
+		legs[0].pair = legs[1].pair = 1;
+		legs[0].movement = MOVEMENT_DEPARTURE;
+		legs[1].movement = MOVEMENT_ARRIVAL;
+		legs[1].aircraft = legs[0].aircraft;
+		legs[1].tier = legs[0].tier;
+	}
+	for (uint64_t i = 0; i <= legs[0].pair; i++)
+		ADD_OP(&t->builder, op_reserve, &legs[i]);
+	return who;
+}
+
+/* Write a transaction of a day with emergencies, passers-by and late reports.
+ * Return the party that signs it. */
+static enum who write_locked_pad_tx(struct test_run *t)
+{
+	static const uint8_t by_pilot[] = {OP_DECLARE_EMERGENCY,
+		OP_DECLARE_EMERGENCY, OP_REQUEST_CLEARANCE,
+		OP_REQUEST_CLEARANCE, OP_GO_AROUND};
+	static const uint8_t any[] = {OP_CLEAR, OP_CLEAR, OP_LANDED,
+		OP_DEPARTED, OP_UNUSED, OP_VACATED, OP_STAYED, OP_REVOKE,
+		OP_END_EMERGENCY, OP_END_FLIGHT, OP_ABORT_TAKE_OFF,
+		OP_REPORT_UNUSABLE, OP_TERMINATE};
+	struct naive_entry at = some_entry(t);
+	uint64_t choice = draw(t, 16);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (t->naive.height < 4 || draw(t, 30) == 0)
+		return write_busy_pad_tx(t);
+	if (draw(t, 1 + 2 * t->naive.count) == 0)
+		return write_short_leg(t);
+	if (choice < 2 && at.movement != MOVEMENT_DEPARTURE)
+		return add_op_on(t, &at, by_pilot[draw(t, sizeof(by_pilot))]);
+	if (choice < 6)
+		return add_op_on(t, &at, any[draw(t, sizeof(any))]);
+	if (choice < 9 && naive_is_on_pad(&at))
+		return draw(t, 2) ? add_op_on(t, &at, OP_STAYED)
+				  : write_next_leg(t, &at);
+	if (choice < 12 && at.asked != 0)
+		return add_op_on(t, &at, OP_CLEAR);
+	if (choice < 14 && at.state == RESERVATION_CONTINGENT && at.airborne &&
+		!at.emergency)
+		return add_op_on(t, &at,
+			draw(t, 2) ? OP_REQUEST_CLEARANCE : OP_TERMINATE);
+	return add_op_on(t, &at, next_op(t->fixture.memory.state, &at.id));
+}
+
+/* On such a day, move pads and ports around one spot. */
+static enum who write_position_tx(struct test_run *t)
+{
+	struct naive_entry at = {.port = draw(t, t->genesis->port_count)};
+	struct op_set_location location = {t->genesis->ports[at.port].name,
+		900000000 + 40470 * draw(t, 4), 0};
+	uint64_t choice = draw(t, 12);
+
+	if (choice > 3)
+		return write_locked_pad_tx(t);
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (choice == 0) {
+		ADD_OP(&t->builder, op_set_location, &location);
+		return some_signer(t, OP_SET_LOCATION, &at);
+	}
+	if (choice == 1)
+		at = some_entry(t);
+	return add_op_on(t, &at, OP_SET_PAD_POSITION);
+}
+
+/* Let many devices of a port stop one pad, and release it. */
+static enum who write_workers_tx(struct test_run *t)
+{
+	struct op_stop_pad stop = {view_text("east"),
+		view_text(draw(t, 2) ? "a" : ""), view_text("work")};
+
+	start_tx(&t->builder, TOWER, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (draw(t, 4) == 0)
+		add_op_on(t, &(struct naive_entry){.port = 1}, OP_RELEASE_STOP);
+	else
+		ADD_OP(&t->builder, op_stop_pad, &stop);
+	return TOWER;
+}
+
+#endif
