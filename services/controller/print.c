@@ -331,38 +331,28 @@ static void print_synced(const struct controller *controller, bool synced)
 				 OBSTACLE_CUT_OFF, controller->japanese));
 }
 
-static void print_silent(const struct controller *controller, size_t pad)
+/* Warn that an aircraft may be on a pad: the aircraft is silent, or its
+ * position is off the pad. */
+static void print_maybe_occupied(
+	const struct controller *controller, size_t pad, bool is_silent)
 {
+	static const char silent[] =
+		N_("a silent aircraft may be on pad %s; if you see that the "
+		   "pad is empty, run `perch-wallet vacated --port %s --pad "
+		   "%s`, even if you have done so before");
+	static const char off_pad[] =
+		N_("an aircraft may stand on pad %s, although its position is "
+		   "off the pad; if you see that the pad is empty, run "
+		   "`perch-wallet vacated --port %s --pad %s`");
+	const char *code = is_silent ? "silent_aircraft" : "position_off";
 	const char *name = pad_name(controller, pad);
 	char message[LINE_BYTES / 2];
 	struct json json = begin("warning");
 
 	snprintf(message, sizeof(message),
-		print_localize(controller,
-			"a silent aircraft may be on pad %s; if you see that "
-			"the pad is empty, run `perch-wallet vacated --port %s "
-			"--pad %s`, even if you have done so before"),
-		name, controller->setup.port, name);
-	json_text(&json, "code", "silent_aircraft");
-	json_text(&json, "pad", name);
-	json_text(&json, "text", message);
-	end(controller, &json, "%s", message);
-}
-
-static void print_position_off(const struct controller *controller, size_t pad)
-{
-	const char *name = pad_name(controller, pad);
-	char message[LINE_BYTES / 2];
-	struct json json = begin("warning");
-
-	snprintf(message, sizeof(message),
-		print_localize(controller,
-			"an aircraft may stand on pad %s, although its "
-			"position "
-			"is off the pad; if you see that the pad is empty, run "
-			"`perch-wallet vacated --port %s --pad %s`"),
-		name, controller->setup.port, name);
-	json_text(&json, "code", "position_off");
+		print_localize(controller, is_silent ? silent : off_pad), name,
+		controller->setup.port, name);
+	json_text(&json, "code", code);
 	json_text(&json, "pad", name);
 	json_text(&json, "text", message);
 	end(controller, &json, "%s", message);
@@ -611,10 +601,10 @@ void print_note(const struct controller *controller, const struct perch *client,
 			companies[action->count].text);
 		break;
 	case NOTE_POSITION_OFF:
-		print_position_off(controller, action->pad);
+		print_maybe_occupied(controller, action->pad, false);
 		break;
 	case NOTE_SILENT_AIRCRAFT:
-		print_silent(controller, action->pad);
+		print_maybe_occupied(controller, action->pad, true);
 		break;
 	case NOTE_RESTORED:
 	case NOTE_OTHER_PADS:
