@@ -283,9 +283,10 @@ static bool has_flown_unheard(
 	return vehicle->stood != 0 && (vehicle->stood & ~far) == 0;
 }
 
-/* True if other aircraft stand on all pads that this one is off. The staff
- * cannot report those pads as empty, so nothing else would let it leave. */
-static bool is_displaced(
+/* Return the free pad at an aircraft's position, if others stand on all pads
+ * that it is off. The staff cannot report those as empty, so nothing else would
+ * let it leave. */
+static unsigned pad_of_displaced(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	unsigned taken = 0;
@@ -296,7 +297,8 @@ static bool is_displaced(
 		if (other != vehicle)
 			taken |= set_of(standing_pad(other)) & ~other->off;
 	}
-	return (vehicle->stood & ~taken) == 0;
+	return (vehicle->stood & ~taken) == 0 ? set_of(vehicle->near) & ~taken
+					      : 0;
 }
 
 /* Return the pads to which an aircraft may have come that is off its own: its
@@ -310,9 +312,8 @@ static unsigned later_pads(
 			  ~vehicle->presumed &
 			  ~pads_beside(fleet, vehicle->stood);
 
-	if (is_displaced(fleet, vehicle))
-		passed |= set_of(vehicle->near);
-	return passed | (vehicle->presumed & pads_within_error(fleet, vehicle));
+	return passed | pad_of_displaced(fleet, vehicle) |
+	       (vehicle->presumed & pads_within_error(fleet, vehicle));
 }
 
 /* People may have put an aircraft on a pad while its position was off. Only its
