@@ -341,6 +341,15 @@ TEST(a_restart_does_not_bring_back_the_stay_before_a_flight)
 	book(stay);
 	assert_pads("empty", "empty");
 
+	/* Another controller may have seen it return to the same stay. */
+	was_replaced = true;
+	switch_off(one);
+	start(APART);
+	book(stay);
+	assert_pads(unheard, "empty");
+	was_replaced = false;
+	one->is_on = true;
+
 	/* The staff have reported its return while no controller ran. */
 	one->north = ERROR;
 	stay.start = fleet.now;

@@ -60,7 +60,7 @@ struct vehicle *fleet_restore(
 	}
 	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
 	vehicle->vacated |= marks.pads[MARK_VACATED];
-	if (marks.pads[MARK_LIFTED] != 0) {
+	if (!fleet->was_replaced && marks.pads[MARK_LIFTED] != 0) {
 		vehicle->left = marks.pads[MARK_LIFTED];
 		vehicle->lifted_at = marks.lifted_at;
 	}
