@@ -39,10 +39,18 @@ void pilot_follow_first(struct pilot *pilot)
 
 void pilot_forget(struct pilot *pilot)
 {
-	/* A used clearance has a valid proof until it expires. */
+	/* A used clearance has a valid proof until it expires. Afterwards its
+	 * height says nothing: a restored ledger uses that a second time. */
+	if (pilot->now >= pilot->used_until)
+		pilot->used_height = 0;
 	for (size_t i = 0; i < 2 && pilot->flight.was_in_air; i++) {
-		if (pilot->flight.legs[i].proof.height > pilot->used_height)
-			pilot->used_height = pilot->flight.legs[i].proof.height;
+		const struct perch_clearance *proof =
+			&pilot->flight.legs[i].proof;
+
+		if (proof->height > pilot->used_height)
+			pilot->used_height = proof->height;
+		if (proof->until > pilot->used_until)
+			pilot->used_until = proof->until;
 	}
 
 	pilot_drop_survey(pilot);

@@ -338,7 +338,8 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 	if (answer->outcome != PILOT_GRANTED ||
 		!pilot->settings.has_autopilot ||
 		proof->height < leg->request_height ||
-		proof->height <= pilot->used_height)
+		(proof->height <= pilot->used_height &&
+			pilot->now < pilot->used_until))
 		return;
 
 	leg->renewed = *pilot_placed_clearance(pilot, end);

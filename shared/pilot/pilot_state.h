@@ -154,6 +154,7 @@ struct pilot {
 	time_ms own_at;
 	uint64_t closure_height; /* block of the last closure that was shown */
 	uint64_t used_height;    /* block of the last clearance that was used */
+	time_ms used_until;      /* its end */
 	time_ms latency_ms;      /* duration of the last transaction */
 	time_ms move_extra_ms;   /* more time, after a move that has failed */
 	struct pilot_survey survey;

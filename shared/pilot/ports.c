@@ -370,14 +370,14 @@ static bool is_proof_due(const struct pilot *pilot, const struct site *site)
 }
 
 /* After a restore, the ledger uses its heights a second time. A diversion may
- * then need the proof of any other port, and each flight needs clearances. */
+ * then need the proof of any other port. */
 static void forget_heights(struct pilot *pilot)
 {
 	struct sites *sites = &pilot->settings.sites;
 
 	for (size_t i = 0; i < sites->count; i++)
 		sites->all[i].proved_height = 0;
-	pilot->used_height = pilot->closure_height = 0;
+	pilot->closure_height = 0;
 }
 
 static void on_proof(struct pilot *pilot, const struct perch_proof *proof)
