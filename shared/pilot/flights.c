@@ -142,9 +142,11 @@ static bool is_other_flight(
 	       !(r->has_pair && r->movement == PERCH_ARRIVAL);
 }
 
-static bool is_in_booked(const struct pilot *pilot, const struct perch_id *id)
+/* True if the reservation is a half of booked[first], or of a later flight. */
+static bool is_in_booked(
+	const struct pilot *pilot, size_t first, const struct perch_id *id)
 {
-	for (size_t i = 0; i < 2 * pilot->booked_count; i++) {
+	for (size_t i = 2 * first; i < 2 * pilot->booked_count; i++) {
 		if (history_same_id(id, &pilot->booked[i / 2].halves[i % 2].id))
 			return true;
 	}
@@ -159,8 +161,9 @@ void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until)
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;
 
-		if (is_other_flight(pilot, r) && !is_in_booked(pilot, &r->id) &&
-			r->until == 0 && (r->flags & PERCH_AIRBORNE) == 0 &&
+		if (is_other_flight(pilot, r) &&
+			!is_in_booked(pilot, 0, &r->id) && r->until == 0 &&
+			(r->flags & PERCH_AIRBORNE) == 0 &&
 			(entry->is_own || r->start < needed_until))
 			CHECK(perch_tx_cancel(&pilot->change_tx, &r->id) ==
 				PERCH_OK);
@@ -179,23 +182,37 @@ static void on_cancels(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot->change_tx.op_count);
 }
 
-static bool send_cancels(struct pilot *pilot)
+static bool send_cancels(struct pilot *pilot, pilot_handler *on_end)
 {
 	if (pilot->change_tx.op_count == 0)
 		return true;
-	pilot_try(pilot, on_cancels);
+	pilot_try(pilot, on_end);
 	return false;
 }
 
 bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until)
 {
 	pilot_write_cancels(pilot, first, needed_until);
-	return send_cancels(pilot);
+	return send_cancels(pilot, on_cancels);
+}
+
+/* True if the aircraft may yet use this landing. Without telemetry, it may have
+ * started again: a request since the touchdown, or a clearance that has
+ * answered one, can be for that flight. */
+static bool may_be_needed(const struct pilot *pilot,
+	const struct perch_reservation *r, bool goes_on)
+{
+	bool is_later = is_in_booked(pilot, 1, &r->id);
+
+	if (pilot->aircraft.is_connected)
+		return goes_on && is_later;
+	return is_later || !pilot->flight.is_down ||
+	       r->asked > pilot->in_air_at ||
+	       (r->state == PERCH_CLEARED && r->asked == 0);
 }
 
 /* True if an emergency has left this landing in the air, beside the one that is
- * followed. A landing with a take-off belongs to a later leg. Without
- * telemetry, a request since the touchdown may be for a new flight. */
+ * followed. */
 static bool is_second_landing(
 	const struct pilot *pilot, const struct pilot_entry *entry)
 {
@@ -205,10 +222,14 @@ static bool is_second_landing(
 	return (r->flags & PERCH_AIRBORNE) != 0 &&
 	       !history_same_id(
 		       &r->id, &flight->legs[LEG_LANDING].reservation.id) &&
-	       ((entry->is_own && !r->has_pair) ||
-		       history_same_id(&r->id, &flight->declared.id)) &&
-	       (pilot->aircraft.is_connected ||
-		       (flight->is_down && r->asked <= pilot->in_air_at));
+	       (entry->is_own || history_same_id(&r->id, &flight->declared.id));
+}
+
+static void on_second_landing(
+	struct pilot *pilot, const struct pilot_answer *answer)
+{
+	if (answer->outcome == PILOT_GRANTED)
+		pilot->flight.change_at = 0;
 }
 
 /* `booked` lacks the flights of a mission that was changed in the air. A
@@ -220,7 +241,8 @@ bool pilot_give_rest_back(struct pilot *pilot, bool goes_on)
 	for (size_t i = 0; i < pilot->survey.unused_count; i++) {
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;
-		bool is_second = is_second_landing(pilot, entry);
+		bool is_second = is_second_landing(pilot, entry) &&
+				 !may_be_needed(pilot, r, goes_on);
 
 		/* A landing that the ledger has only guessed to be in the air
 		 * must be cancelled, so that is tried first. */
@@ -232,7 +254,7 @@ bool pilot_give_rest_back(struct pilot *pilot, bool goes_on)
 					      is_other_flight(pilot, r)))
 			CHECK(perch_tx_cancel(tx, &r->id) == PERCH_OK);
 	}
-	return send_cancels(pilot);
+	return send_cancels(pilot, goes_on ? on_second_landing : on_cancels);
 }
 
 static void on_left_over(struct pilot *pilot, const struct pilot_answer *answer)

@@ -336,6 +336,18 @@ TEST(each_landing_in_the_air_ends_after_the_touchdown)
 	}
 }
 
+TEST(a_cleared_landing_stays_while_the_aircraft_may_fly_unheard)
+{
+	struct perch_reservation *second = get_second_landing();
+
+	touch_down(a_field);
+	run_for(SECOND);
+	aircraft.is_connected = false;
+	clear(second, MINUTE);
+	run_for(30 * SECOND);
+	assert_int_equal(second->state, PERCH_CLEARED);
+}
+
 TEST(a_second_landing_ends_before_the_next_leg)
 {
 	struct perch_reservation *second = get_second_landing();
