@@ -174,6 +174,8 @@ struct island {
 	time_ms inspect_at[ISLAND_PADS];
 	/* Only that report can show that the pad's last aircraft has left. */
 	bool needs_report[ISLAND_PADS];
+	/* A controller that is off before then loses the last report. */
+	time_ms report_due_at[ISLAND_PADS];
 	time_ms ticked_at, mishap_at, mishap_every;
 	struct island_aircraft *invited; /* gets the next mishap; NULL: any */
 	uint32_t mishaps;                /* bits of those that this seed has */

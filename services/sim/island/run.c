@@ -48,7 +48,11 @@ static void note_vacated(struct island *island, const struct apron_fact *fact)
 	if ((time_ms)op.time < pad->device->changed_at)
 		return;
 
-	island->needs_report[island_pad_number(pad)] = false;
+	size_t number = island_pad_number(pad);
+	if (island->needs_report[number])
+		island->report_due_at[number] =
+			island->apron.now + DRIVER_VACATED_MS + SECOND_MS;
+	island->needs_report[number] = false;
 	for (size_t i = 0; i < island->aircraft_count; i++) {
 		struct island_aircraft *aircraft = &island->aircraft[i];
 
@@ -482,11 +486,13 @@ static bool is_unnoticed(
 static void notice(struct island *island, struct apron_pad *pad)
 {
 	time_ms now = island->apron.now;
+	size_t number = island_pad_number(pad);
 
 	if (pad->aircraft == NULL || is_unnoticed(island, pad))
 		pad->noticed_at = now;
-	if (pad->aircraft == NULL &&
-		island->needs_report[island_pad_number(pad)])
+	if (now <= island->report_due_at[number] && now < pad->port->awake_at)
+		island->needs_report[number] = true;
+	if (pad->aircraft == NULL && island->needs_report[number])
 		pad->device->blind_until = now + STATION_SETTLE_MS;
 }
 
