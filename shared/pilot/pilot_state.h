@@ -172,7 +172,12 @@ struct pilot {
 	time_ms pending_until; /* an unanswered booking is valid up to then */
 	size_t next_leg;       /* after a stop on a pad, or 0 */
 	unsigned stop_generation; /* the mission at that stop */
-	struct position origin;   /* place of the first take-off */
+	/* The pad on which it has stood since its last flight and restart. */
+	struct pilot_stand {
+		const struct site *pad; /* or NULL */
+		unsigned restarts;
+	} stood;
+	struct position origin; /* place of the first take-off */
 	uint64_t settled; /* price of ended reservations and of moved windows */
 	/* The last move without an answer. It counts once the landing has left
 	 * this window. */

@@ -19,6 +19,7 @@ enum {
 	/* GNSS errs by less in height. In Japan, the ellipsoid is 26 m or more
 	 * below the sea. */
 	ELEVATION_M = 25,
+	JUMP_M = 100, /* a parked aircraft's position may jump this far */
 	USED_MAX = 2 * MISSION_LEGS_MAX + 3,
 };
 
@@ -49,6 +50,27 @@ static const struct site *booked_pad(const struct pilot *pilot)
 		leg->reservation.pad);
 }
 
+/* No position takes a parked aircraft off its pad, as at the port (rule 11). A
+ * start from a field would need no clearance. After a restart, the first
+ * position is all that is known. */
+static void keep_on_pad(struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+	struct trip_route *route = &pilot->route;
+	const struct site *pad =
+		sites_pad(&pilot->settings.sites, is->position);
+
+	if (pad != NULL || is->restarts != pilot->stood.restarts)
+		pilot->stood = (struct pilot_stand){pad, is->restarts};
+
+	const struct site *stood = pilot->stood.pad;
+	if (pad != NULL || stood == NULL || route->fault.fit != SITE_PAD ||
+		position_distance(is->position, stood->position) > JUMP_M)
+		return;
+	route->fault = (struct site_match){SITE_LEFT, stood};
+	route->is_fault_at_start = true;
+}
+
 void pilot_plan_route(struct pilot *pilot)
 {
 	const struct aircraft_status *is = &pilot->aircraft;
@@ -59,6 +81,10 @@ void pilot_plan_route(struct pilot *pilot)
 	/* A mission that has ended would start from its beginning. */
 	route_plan(route, &pilot->settings.sites, is,
 		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
+	if (is_on_ground)
+		keep_on_pad(pilot);
+	else if (is->landed != UNDEFINED)
+		pilot->stood.pad = NULL;
 	if (is_on_ground || route->count == 0)
 		return;
 

@@ -46,6 +46,7 @@ enum site_fit {
 	SITE_AMBIGUOUS, /* another pad is about as near */
 	SITE_UNPLACED,  /* at the port of a pad that has no position */
 	SITE_NO_POSITION,
+	SITE_LEFT, /* the position has left a pad without a flight */
 	/* The mission uses a pad without landing on it (overflight.h). */
 	SITE_DELIVERY,
 	SITE_LOW,

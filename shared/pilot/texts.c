@@ -434,6 +434,11 @@ bool pilot_show_fault(struct pilot *pilot)
 			N_("NOT cleared: aircraft is beside %s; put it on the "
 			   "pad, or wait for a better GNSS fix"),
 			fault->site->name);
+	else if (fault->fit == SITE_LEFT)
+		pilot_status(pilot, code,
+			N_("NOT cleared: position is off %s; if carried away, "
+			   "restart the aircraft"),
+			fault->site->name);
 	else if (fault->fit == SITE_BESIDE)
 		pilot_status(pilot, code,
 			N_("NOT cleared: item %u is beside %s; move it onto "

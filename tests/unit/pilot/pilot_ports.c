@@ -283,6 +283,22 @@ TEST(a_start_beside_a_pad_is_the_fault_of_no_item)
 	assert_screen("aircraft is beside haneda/A");
 }
 
+TEST(no_jump_makes_a_field_of_the_pad_under_an_aircraft)
+{
+	book(HANEDA, KANSAI, 10 * MINUTE);
+	run_for(5 * SECOND);
+	aircraft.position = north_of(HANEDA, 60);
+	run_for(MINUTE);
+	assert_screen("position is off haneda/A");
+	assert_int_equal(take_off->state, PERCH_CONFIRMED);
+	assert_int_equal(host.permits.until[0][LEG_TAKE_OFF], 0);
+
+	/* People have carried it there. */
+	aircraft.restarts++;
+	run_for(MINUTE);
+	assert_int_not_equal(times_shown("no clearance is needed"), 0);
+}
+
 /* "Aa" and "BB" have the same hash. */
 TEST(two_ports_in_one_bucket_keep_their_own_pads)
 {
