@@ -91,8 +91,9 @@ static const struct {
 		0, 0.8},
 	[EXCUSE_CROSSED_FAILSAFE] =
 		{"failsafes that a wallet's command has crossed", 0, 0.1},
-	[EXCUSE_LOW_HOLD] = {"holds before a pad that would be passed low", 0,
-		0.5},
+	[EXCUSE_LOW_HOLD] = {"warnings of a way that is low above a pad, which "
+			     "excuse a hold",
+		0, 6.8},
 	[EXCUSE_GIVEN_UP] =
 		{"missions given up on the ground, each wait with a cause", 0,
 			135},
