@@ -12,7 +12,8 @@ enum {
 	/* A state must last this long before and after a change. */
 	MEASURE_MS = STATION_SETTLE_MS + 2000,
 	TIME_MS = STATION_SETTLE_MS + 1000, /* tolerance of a reported time */
-	REPORT_MS = 90 * SECOND_MS,         /* at a healthy controller */
+	HOP_MS = 30 * SECOND_MS,
+	REPORT_MS = 90 * SECOND_MS, /* at a healthy controller */
 };
 
 static const char *name_of(bool is_arrival)
@@ -84,6 +85,21 @@ void rules_on_lock(struct apron *apron, struct apron_pad *pad)
 	}
 }
 
+/* True if the last movement ends a hop whose take-off the port has missed. A
+ * device that has heard only its last metres takes them for a drifting height.
+ */
+static bool ends_unseen_hop(struct apron_pad *pad)
+{
+	const struct apron_movement *landing = last_movement(pad);
+	const struct apron_movement *before =
+		&pad->movements[(pad->movement_count + APRON_MOVEMENTS_MAX -
+					2) %
+				APRON_MOVEMENTS_MAX];
+
+	return landing->is_arrival && before->aircraft == landing->aircraft &&
+	       !before->was_measured && landing->at < before->at + HOP_MS;
+}
+
 /* A movement counts as measured if a running controller with a working sensor
  * has watched the pad before and after it. */
 static void check_measured(struct apron *apron, struct apron_pad *pad)
@@ -100,7 +116,8 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 		movement->by_air && device->changed_at == movement->at &&
 		pad->known_at < movement->at - MEASURE_MS &&
 		latest(pad->port->awake_at, device->blind_until) <
-			movement->at - MEASURE_MS;
+			movement->at - MEASURE_MS &&
+		!(apron->options->has_missions && ends_unseen_hop(pad));
 
 	/* A measured movement ends its order. After an unidentified landing,
 	 * the interlock keeps that order until the aircraft takes off under a

@@ -58,10 +58,11 @@ static void check_service(struct apron *apron, struct apron_port *port)
 	time_ms switched = port->station.deceived_at + SWITCH_MS +
 			   2 * rules_link_delay(apron, port);
 
-	/* A gap in a feed needs a heartbeat, and then the timetable. */
-	time_ms unserved_ms = UNSERVED_MS;
+	/* A block that comes as the view expires needs the timetable. A gap in
+	 * a feed needs a heartbeat before that. */
+	time_ms unserved_ms = UNSERVED_MS + rules_link_delay(apron, port);
 	if (port->serving_at < port->station.until[STATION_UNFED])
-		unserved_ms += 2 * rules_link_delay(apron, port);
+		unserved_ms += rules_link_delay(apron, port);
 
 	if (apron->now <= latest(rules_healthy_since(apron, port), switched) ||
 		apron->now <= rules_two_faulty_until(port) + SWITCH_MS ||

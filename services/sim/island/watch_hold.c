@@ -243,13 +243,15 @@ static void check_resumed(
 }
 
 /* True if the hold began before the wallet had read an upload, whose landing is
- * so far away that another hold has room. */
+ * so far away that another hold has room. A circling plane has come nearer
+ * while the command was on its way. */
 static bool was_needless(const struct island_aircraft *aircraft)
 {
 	const struct island_hold *hold = &aircraft->watch.hold;
 
 	return hold->since <= hold->unread_until &&
-	       distance_m(aircraft) > needed_m(&aircraft->craft);
+	       distance_m(aircraft) >
+		       needed_m(&aircraft->craft) - aircraft->craft.cruise_m_s;
 }
 
 /* ---- entry points ---- */
