@@ -90,7 +90,8 @@ static const struct {
 				  "read yet, or too short",
 		0, 0.8},
 	[EXCUSE_CROSSED_FAILSAFE] =
-		{"failsafes that a wallet's command has crossed", 0, 0.1},
+		{"failsafes or takeovers that a wallet's command has crossed",
+			0, 0.1},
 	[EXCUSE_LOW_HOLD] = {"warnings of a way that is low above a pad, which "
 			     "excuse a hold",
 		0, 6.8},

@@ -268,8 +268,14 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 
 	/* A failsafe can begin after the last report, and cross a command.
 	 * The next commands restore its mode. */
-	if (before != aircraft->noted_mode && craft->is_failsafe &&
-		apron->now > hold->crossed_at + RESTORE_MS) {
+	bool has_crossed = before != aircraft->noted_mode && craft->is_failsafe;
+
+	/* A command is lost, and the crew takes over and gives back at once.
+	 * That looks like the command's effect, so the takeover is restored. */
+	has_crossed |= before == CRAFT_AUTO && !stops &&
+		       apron->now <= aircraft->radios[RADIO_WALLET].flawed_at +
+					     RESTORE_MS;
+	if (has_crossed && apron->now > hold->crossed_at + RESTORE_MS) {
 		apron->tally.excused[EXCUSE_CROSSED_FAILSAFE]++;
 		hold->crossed_at = apron->now;
 	}
