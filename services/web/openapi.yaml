@@ -1484,12 +1484,15 @@ components:
             properties:
               reservation: {$ref: "#/components/schemas/Id", description: "either half of a flight, or a single slot"}
               start: {type: integer, format: int64, description: "to finish an interrupted delay: the reservation moves alone, and only if it still has this start"}
+              aircraft: {type: string, description: "to finish an interrupted swap: the aircraft that this flight is to get"}
         scope: {type: string, enum: [flight, day, fleet], description: "`day` also selects the rest of the aircraft's working day, and `fleet` that time of all aircraft; default: `flight`"}
         is_series: {type: boolean, description: also select the same flights on later days}
         by_ms: {type: integer, description: "`delay` and `amend`: so much later; negative: earlier"}
         pads: {type: array, items: {type: string}, description: "`delay` of one flight: the new pads of take-off and landing; `amend`: the new pad. Empty: the same pad"}
         length_ms: {type: integer, description: "`amend`: the new length; 0: the same"}
         aircraft: {type: string, description: "`reassign`: the aircraft that takes over"}
+        swaps: {type: boolean, description: "`reassign`: the aircraft of the one selected flight gets the flights that `aircraft` has in the same time"}
+        stand_in: {type: string, description: "`swaps`: a free aircraft through which overlapping flights pass. Empty: `SWAP` and 8 hexadecimal digits, which has no class or mass"}
         weekdays: {type: integer, description: "`repeat`: a bit for each day; bit 0 is Monday"}
         last_date: {type: integer, format: int64, description: "`repeat`: the last local date, as its midnight in UTC"}
         skips_days: {type: boolean, description: "`repeat`: leave out an aircraft's day that has an obstacle"}

@@ -383,6 +383,21 @@ static const struct half *find_lost_leg(
 	return first != NULL && first->port != take_off->port ? first : NULL;
 }
 
+/* True if a swap makes an aircraft begin at another place than it would have.
+ */
+static bool begins_elsewhere(
+	struct plan_draft *draft, const struct half *take_off)
+{
+	if (!draft->request->swaps || !half_changes_aircraft(take_off))
+		return false;
+
+	struct halves day = draft_day(draft, take_off->aircraft, true);
+	bool differs = day.count > 0 && !shared_pad(day.items[0], take_off);
+
+	free(day.items);
+	return differs;
+}
+
 /* Check an aircraft's first take-off. People may have moved the aircraft since
  * its last flight, so only a flight that is booked again is refused. */
 static void connect_first(struct plan_draft *draft, struct half *take_off,
@@ -407,6 +422,9 @@ static void connect_first(struct plan_draft *draft, struct half *take_off,
 			need_port(draft, lost->port->record.name) != NULL)
 			draft_note(draft, PLAN_WARNING, NOTE_LEG_LOST, take_off,
 				lost);
+		else if (begins_elsewhere(draft, take_off))
+			draft_note(draft, PLAN_WARNING, NOTE_NEXT_ELSEWHERE,
+				take_off, take_off);
 	} else if (landed->port == take_off->port && take_off->row == NULL &&
 		   !take_off->has_fixed_pad) {
 		take_off->want.pad = take_off->usual_pad = landed->old.pad;

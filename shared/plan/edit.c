@@ -383,6 +383,18 @@ static const char *asked_pad(
 				     request->pads[1][0] != '\0')];
 }
 
+/* Return the aircraft that PLAN_REASSIGN gives a selected flight. */
+static const char *taker_of(
+	const struct plan_draft *draft, const struct half *first)
+{
+	if (first->taker != NULL)
+		return first->taker;
+	return draft->giver != NULL && strcmp(first->row->record.aircraft,
+					       draft->request->aircraft) == 0
+		       ? draft->giver
+		       : draft->request->aircraft;
+}
+
 static void change_flight(
 	struct plan_draft *draft, struct half *first, size_t flight)
 {
@@ -396,7 +408,7 @@ static void change_flight(
 	for (size_t i = 0; i < 2 && both[i] != NULL && !both[i]->is_open; i++) {
 		if (request->action == PLAN_REASSIGN) {
 			shift_half(draft, both[i], flight, 0);
-			both[i]->aircraft = request->aircraft;
+			both[i]->aircraft = taker_of(draft, first);
 			continue;
 		}
 		shift_half(draft, both[i], flight, request->by_ms);
@@ -438,8 +450,9 @@ static void change_flights(
  * flight is past that. The ledger decides about a named flight that is under
  * way. */
 static struct half *find_subject(
-	const struct plan_request *request, struct half *first)
+	const struct plan_draft *draft, struct half *first)
 {
+	const struct plan_request *request = draft->request;
 	bool is_named = select_is_explicit(request) && !resumes_delay(request);
 	struct half *pair = first->pair;
 
@@ -449,7 +462,7 @@ static struct half *find_subject(
 			       ? half_first(first)
 			       : NULL;
 	if (request->action == PLAN_REASSIGN &&
-		strcmp(first->aircraft, request->aircraft) == 0)
+		strcmp(first->aircraft, taker_of(draft, first)) == 0)
 		return NULL;
 	if (half_can_change(first))
 		return first;
@@ -472,7 +485,7 @@ static void edit_selection(struct plan_draft *draft)
 	list.count = 0;
 	for (size_t i = 0; i < count; i++) {
 		struct half *first = list.items[i],
-			    *subject = find_subject(request, first);
+			    *subject = find_subject(draft, first);
 
 		if (subject != NULL)
 			list.items[list.count++] = subject;

@@ -38,7 +38,8 @@ struct half {
 	bool is_gone;   /* the plan cancels it */
 	bool is_marked; /* selected, or matched with a wish */
 	bool has_fixed_pad, has_fixed_end;
-	int usual_pad; /* people expect the aircraft there */
+	const char *taker; /* the aircraft that a resumed swap names */
+	int usual_pad;     /* people expect the aircraft there */
 
 	/* connect.c: the halves of the aircraft's flights before and after. */
 	struct half *old_neighbour, *neighbour;
@@ -57,7 +58,8 @@ struct half {
 	struct pad_time at, goal;
 	unsigned version;
 	bool is_booked, is_reassigned, is_split, is_in_tx;
-	struct half *twin; /* replaces it, with another route */
+	const char *stand_in; /* has the flight until it is reassigned */
+	struct half *twin;    /* replaces it, with another route */
 };
 
 /* An owned array of halves. */
@@ -90,6 +92,10 @@ struct plan_draft {
 	bool is_too_large;
 	bool is_malformed; /* a port, a pad or a value is wrong */
 	bool is_reordered; /* a flight gets another neighbour */
+
+	/* A swap gives the flights of the request's aircraft to `giver`. */
+	const char *giver;
+	char stand_in[PLAN_NAME_SIZE];
 
 	struct flight_copy
 		*copies; /* one for each flight; outlasts the draft */

@@ -47,6 +47,10 @@ static const char *const texts[] = {
 			     "The aircraft may still be at {1}."),
 	[NOTE_TWO_STEPS] = N_("Some flights or turnarounds change in two "
 			      "steps. Do not stop before the last step."),
+	[NOTE_STAND_IN] =
+		N_("This swap takes several steps. If it stops between two, "
+		   "every slot is kept, but some flights are listed under {2} "
+		   "until you finish it."),
 	[NOTE_NO_DETAILS] = N_("A new flight gets no label or confidential "
 			       "details, and a copy no priority."),
 	[NOTE_NO_ALTERNATE] = N_("This flight was diverted, and its history is "

@@ -40,6 +40,7 @@ struct plan_window {
 	X(NEXT_ELSEWHERE, "next_elsewhere") /* must get to `other` */          \
 	X(LEG_LOST, "leg_lost")                                                \
 	X(TWO_STEPS, "two_steps")                                              \
+	X(STAND_IN, "stand_in")                                                \
 	X(NO_DETAILS, "no_details")                                            \
 	X(NO_ALTERNATE, "no_alternate")                                        \
 	X(WAS_DROPPED, "was_dropped")                                          \

@@ -4,6 +4,9 @@
  * with their turnarounds. A half takes all halves along that it depends on. If
  * a transaction ends between a held landing and its take-off, the landing ends
  * with that take-off, whichever of the two has moved: it bridges the stop.
+ *
+ * The flights of a swap overlap in a chain. Where a transaction must cut that
+ * chain, the next flight stays with the stand-in until the next transaction.
  */
 #include "plan/steps.h"
 #include "plan/timetable.h"
@@ -16,7 +19,9 @@ struct tx_cutter {
 	struct plan_draft *draft;
 	struct halves booked; /* the open halves that can be in the way */
 	struct halves tx;     /* the halves of the present transaction */
-	bool has_gap;       /* a transaction leaves a flight or a stop in two */
+	struct halves aside;  /* later flights that must step aside for them */
+	bool has_stand_in; /* a transaction leaves a flight with the stand-in */
+	bool has_gap;      /* a transaction leaves a flight or a stop in two */
 	struct half *stuck; /* no order of operations changes this half */
 };
 
@@ -70,12 +75,15 @@ static size_t count_ops(const struct tx_cutter *self)
 
 		count += is_first &&
 			 (half->is_gone || half_changes_aircraft(half));
+		count += is_first && steps_can_step_aside(self->draft, half);
 		count += !half->is_gone && !is_same;
 		count += steps_split(half);
 		count += half_is_take_off(half) &&
 			 can_bridge(self->draft, half) &&
 			 !half->partner->is_in_tx;
 	}
+	for (size_t i = 0; i < self->aside.count; i++)
+		count += !self->aside.items[i]->is_in_tx;
 	return count;
 }
 
@@ -98,6 +106,15 @@ static void drop_from(struct tx_cutter *self, size_t count)
 		half->is_in_tx = false;
 		half->goal = half->at;
 	}
+}
+
+static void put_aside(struct tx_cutter *self, struct half *first)
+{
+	for (size_t i = 0; i < self->aside.count; i++) {
+		if (self->aside.items[i] == first)
+			return;
+	}
+	halves_add(&self->aside, first);
 }
 
 static void take_ties(
@@ -130,7 +147,12 @@ static void take_ties(
 	for (size_t i = 0; i < self->booked.count; i++) {
 		struct half *other = self->booked.items[i];
 
-		if (!other->is_in_tx && steps_wait_for(half, way, other))
+		if (other->is_in_tx || !steps_wait_for(half, way, other))
+			continue;
+		if (level > KEEPS_STOPS &&
+			steps_pass(self->draft, half, way, other))
+			put_aside(self, half_first(other));
+		else
 			take(self, other);
 	}
 }
@@ -140,16 +162,18 @@ static void take_ties(
 static bool take_group(
 	struct tx_cutter *self, struct half *half, enum cut_level level)
 {
-	size_t count = self->tx.count, at = count;
+	size_t count = self->tx.count, at = count, aside = self->aside.count;
 
 	take(self, half);
 	while (at < self->tx.count &&
 		draft_spend(self->draft, 2 * self->tx.count) &&
 		count_ops(self) <= PERCH_OPS_MAX)
 		take_ties(self, self->tx.items[at++], level);
-	if (at == self->tx.count)
+	if (at == self->tx.count && (self->aside.count == aside ||
+					    count_ops(self) <= PERCH_OPS_MAX))
 		return true;
 	drop_from(self, count);
+	self->aside.count = aside;
 	return false;
 }
 
@@ -206,7 +230,10 @@ static void finish_tx(struct tx_cutter *self)
 	}
 
 	if (self->stuck == NULL)
-		self->stuck = steps_write(self->draft, &self->tx);
+		self->stuck = steps_write(self->draft, &self->tx, &self->aside);
+	for (size_t i = 0; i < self->aside.count; i++)
+		self->has_stand_in |= !self->aside.items[i]->is_in_tx;
+	self->aside.count = 0;
 	drop_from(self, 0);
 	for (size_t i = 0; i < self->booked.count; i++) {
 		if (is_pending(self->booked.items[i]))
@@ -279,9 +306,15 @@ void order_steps(struct plan_draft *draft)
 		if (draft->plan->obstacle_count == 0)
 			draft_note(draft, PLAN_OBSTACLE, NOTE_NO_ORDER,
 				self.stuck, NULL);
+	} else if (self.has_stand_in) {
+		SET_TEXT(draft_note(
+				 draft, PLAN_WARNING, NOTE_STAND_IN, NULL, NULL)
+				 ->detail,
+			draft->stand_in);
 	} else if (self.has_gap) {
 		draft_note(draft, PLAN_WARNING, NOTE_TWO_STEPS, NULL, NULL);
 	}
 	free(self.booked.items);
 	free(self.tx.items);
+	free(self.aside.items);
 }

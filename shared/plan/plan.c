@@ -45,6 +45,21 @@ static bool is_valid_wish(const struct plan_wish *wish, enum plan_action action)
 			       wish->halves[1].port[0] != '\0'));
 }
 
+/* A swap names one flight, or else the aircraft of each flight. */
+static bool is_valid_swap(const struct plan_request *request)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < request->selected_count; i++)
+		count += request->selected[i].aircraft[0] != '\0';
+	if (!request->swaps)
+		return count == 0;
+	if (count > 0)
+		return count == request->selected_count &&
+		       select_is_explicit(request);
+	return request->selected_count == 1 && request->scope != PLAN_FLEET;
+}
+
 static bool is_valid(const struct plan_request *request)
 {
 	for (size_t i = 0;
@@ -68,7 +83,8 @@ static bool is_valid(const struct plan_request *request)
 	       request->by_ms < 12 * HORIZON_MS &&
 	       is_length(request->length_ms) && is_length(request->step_ms) &&
 	       (request->action != PLAN_REASSIGN ||
-		       request->aircraft[0] != '\0');
+		       (request->aircraft[0] != '\0' &&
+			       is_valid_swap(request)));
 }
 
 static void check_request(struct plan_draft *draft)

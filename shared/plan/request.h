@@ -27,7 +27,7 @@ enum plan_action {
 	 * with `length_ms`. */
 	PLAN_AMEND,
 	PLAN_CANCEL,
-	PLAN_REASSIGN, /* give it to `aircraft` */
+	PLAN_REASSIGN, /* give it to `aircraft`; see `swaps` */
 };
 
 enum plan_scope {
@@ -69,6 +69,9 @@ struct plan_selected {
 	/* To finish an interrupted delay, list its reservations with their old
 	 * starts. Each moves alone, and only if it still has that start. */
 	time_ms start;
+	/* To finish an interrupted swap, list its flights, each with the
+	 * aircraft that it is to get. */
+	char aircraft[PLAN_NAME_SIZE];
 };
 
 struct plan_request {
@@ -93,6 +96,12 @@ struct plan_request {
 	char pads[2][PLAN_NAME_SIZE]; /* empty: the same pad */
 	time_ms length_ms;            /* 0: the same length */
 	char aircraft[PLAN_NAME_SIZE];
+	/* PLAN_REASSIGN: the selection's aircraft gets the flights that
+	 * `aircraft` has in the same time. The ledger never lets an aircraft
+	 * have two flights at once, so some flights pass through `stand_in`.
+	 * Empty: an id that no aircraft has, and so without class and mass. */
+	bool swaps;
+	char stand_in[PLAN_NAME_SIZE];
 	unsigned weekdays; /* bit 0: Monday */
 	time_ms last_date; /* a local date, as its midnight in UTC */
 	/* PLAN_REPEAT: leave out an aircraft's day that has an obstacle. */

@@ -42,8 +42,8 @@ static int by_aircraft(const void *a, const void *b)
 }
 
 /* A working day goes on after midnight, until the aircraft's next long stop. */
-static void add_rest_of_day(
-	struct plan_draft *draft, struct halves *list, const struct half *named)
+static void add_rest_of_day(struct plan_draft *draft, struct halves *list,
+	const struct half *named, const char *aircraft)
 {
 	time_ms from = named->old.start, landed = from;
 	time_ms midnight = local_day(&named->port->clock, from).until;
@@ -58,7 +58,7 @@ static void add_rest_of_day(
 				latest_of(midnight, from + LOCAL_DAY_MS) &&
 			is_candidate(draft, half, named) &&
 			(draft->request->scope == PLAN_FLEET ||
-				strcmp(half->aircraft, named->aircraft) == 0))
+				strcmp(half->aircraft, aircraft) == 0))
 			halves_add(&later, half);
 	}
 	halves_sort(&later, by_aircraft);
@@ -76,6 +76,54 @@ static void add_rest_of_day(
 	}
 	free(later.items);
 }
+
+/* ---- the other side of a swap ---- */
+
+/* Return when a flight is over, without its turnaround. */
+static time_ms end_of_flight(const struct half *first)
+{
+	const struct half *last = first->pair != NULL ? first->pair : first;
+
+	return last->old.start + first->old.end - first->old.start;
+}
+
+/* Add the flights that the request's aircraft has in the time of the listed
+ * ones. That time begins with the first flight that can still change. */
+static void add_other_side(struct plan_draft *draft, struct halves *list)
+{
+	const struct plan_request *request = draft->request;
+	const struct half *first = NULL;
+
+	for (size_t i = 0; i < list->count && first == NULL; i++) {
+		if (half_can_change(list->items[i]))
+			first = list->items[i];
+	}
+	if (first == NULL || first->aircraft[0] == '\0' ||
+		strcmp(first->aircraft, request->aircraft) == 0)
+		return;
+	if (request->is_series)
+		(void)need_flights(draft, PLAN_NEED_LOG, request->aircraft,
+			first->old.start);
+	if (!need_flights(draft, PLAN_NEED_FLIGHTS, request->aircraft,
+		    first->old.start))
+		return;
+
+	draft->giver = first->aircraft;
+	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 2);
+		i++) {
+		struct half *half = &draft->halves[i];
+
+		if (strcmp(half->aircraft, request->aircraft) == 0 &&
+			is_candidate(draft, half, first) &&
+			half->old.start < end_of_flight(first) &&
+			first->old.start < end_of_flight(half))
+			pick(list, half);
+	}
+	if (request->scope == PLAN_DAY)
+		add_rest_of_day(draft, list, first, request->aircraft);
+}
+
+/* ---- series ---- */
 
 /* Return the flight of one date that repeats another, or NULL. Either can have
  * been delayed, so their times at the copy's booking count first. */
@@ -150,6 +198,8 @@ static void add_series(
 	free(later.items);
 }
 
+/* ---- the selection ---- */
+
 /* Return the half with which a named flight begins, or NULL. */
 static struct half *find_named(
 	struct plan_draft *draft, const struct plan_selected *selected)
@@ -196,9 +246,14 @@ struct halves select_flights(struct plan_draft *draft)
 		if (named == NULL || !need_record(draft, named))
 			continue;
 		pick(&list, named);
+		if (request->selected[i].aircraft[0] != '\0')
+			named->taker = request->selected[i].aircraft;
 		if (is_wider && request->scope != PLAN_FLIGHT)
-			add_rest_of_day(draft, &list, named);
+			add_rest_of_day(draft, &list, named, named->aircraft);
 	}
+	if (request->action == PLAN_REASSIGN && request->swaps &&
+		request->selected[0].aircraft[0] == '\0')
+		add_other_side(draft, &list);
 
 	size_t count =
 		is_wider && request->is_series && request->action != PLAN_REPEAT

@@ -3,6 +3,10 @@
  * The ledger checks each operation by itself. So a half changes only when no
  * other half of the transaction is in its way any more. In a delay, the latest
  * window moves first, and makes room for the one before it.
+ *
+ * In a swap, two flights wait for each other's aircraft. One of them then steps
+ * aside: it passes through a stand-in, and keeps its slots. Only the flights of
+ * one aircraft do that, so the stand-in never has two flights at once.
  */
 #include "plan/steps.h"
 
@@ -34,9 +38,10 @@ bool steps_split(const struct half *half)
 
 static const char *present_aircraft(const struct half *half)
 {
-	return half->row == NULL || half->is_reassigned
-		       ? half->aircraft
-		       : half->row->record.aircraft;
+	if (half->row == NULL || half->is_reassigned)
+		return half->aircraft;
+	return half->stand_in != NULL ? half->stand_in
+				      : half->row->record.aircraft;
 }
 
 /* Return the time for which a window and its other half keep their aircraft
@@ -103,6 +108,23 @@ bool steps_wait_for(
 		       flight_time(time, pair != NULL ? &pair->want : NULL));
 }
 
+bool steps_can_step_aside(
+	const struct plan_draft *draft, const struct half *half)
+{
+	return draft->request->action == PLAN_REASSIGN &&
+	       draft->request->swaps && half_changes_aircraft(half) &&
+	       !half->is_reassigned && half->stand_in == NULL &&
+	       strcmp(half->aircraft, draft->request->aircraft) == 0;
+}
+
+bool steps_pass(const struct plan_draft *draft, const struct half *half,
+	struct pad_time time, const struct half *other)
+{
+	return steps_can_step_aside(draft, other) && other != half->pair &&
+	       steps_wait_for(half, time, other) &&
+	       !is_on_pad_of(other, half, time);
+}
+
 /* ---- operations ---- */
 
 static struct plan_step *add_step(
@@ -139,6 +161,35 @@ static void add_for_flight(
 		both[i]->is_booked = kind != PERCH_OP_CANCEL;
 		both[i]->is_reassigned |= kind == PERCH_OP_REASSIGN;
 		both[i]->is_split = kind == PERCH_OP_SPLIT;
+	}
+}
+
+/* The default id has a part of a reservation's id, so that no other company
+ * happens to use it. plan/check.js of the desk knows this form. */
+static const char *name_stand_in(struct plan_draft *draft)
+{
+	const struct plan_request *request = draft->request;
+	const uint8_t *id = (const uint8_t *)&request->selected[0].id;
+
+	if (request->stand_in[0] != '\0')
+		SET_TEXT(draft->stand_in, request->stand_in);
+	else
+		snprintf(draft->stand_in, sizeof(draft->stand_in),
+			"SWAP%02X%02X%02X%02X", id[0], id[1], id[2], id[3]);
+	return draft->stand_in;
+}
+
+static void step_aside(struct plan_draft *draft, struct half *half)
+{
+	struct half *first = half_first(half), *landing = half_live_pair(first);
+	struct plan_step *step = add_step(draft, PERCH_OP_REASSIGN, first);
+
+	first->stand_in = name_stand_in(draft);
+	step->after = step->before;
+	SET_TEXT(step->after.aircraft, first->stand_in);
+	if (landing != NULL) {
+		landing->stand_in = first->stand_in;
+		landing->version++;
 	}
 }
 
@@ -262,10 +313,36 @@ int steps_by_direction(const void *a, const void *b)
 	return is_late ? halves_by_start(b, a) : halves_by_start(a, b);
 }
 
-struct half *steps_write(struct plan_draft *draft, struct halves *tx)
+/* Let the first flight step aside that a half waits for. False: there is none.
+ */
+static bool break_cycle(struct plan_draft *draft, const struct halves *tx)
+{
+	for (size_t i = 0; i < tx->count && draft_spend(draft, tx->count);
+		i++) {
+		for (size_t k = 0; k < tx->count; k++) {
+			const struct half *half = tx->items[k];
+
+			if (steps_are_left(half, half->goal) &&
+				steps_pass(draft, half, half->goal,
+					tx->items[i])) {
+				step_aside(draft, tx->items[i]);
+				return true;
+			}
+		}
+	}
+	return false;
+}
+
+struct half *steps_write(
+	struct plan_draft *draft, struct halves *tx, const struct halves *aside)
 {
 	struct plan *plan = draft->plan;
 	size_t first = plan->step_count, done = 0;
+
+	for (size_t i = 0; i < aside->count; i++) {
+		if (!aside->items[i]->is_in_tx)
+			step_aside(draft, aside->items[i]);
+	}
 
 	halves_sort(tx, by_rank);
 	for (size_t i = 0; i < tx->count;) {
@@ -280,6 +357,8 @@ struct half *steps_write(struct plan_draft *draft, struct halves *tx)
 		} else {
 			i++;
 		}
+		if (i == tx->count && done < i && break_cycle(draft, tx))
+			i = done;
 	}
 
 	CHECK(plan->step_count - first <= PERCH_OPS_MAX);

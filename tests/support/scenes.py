@@ -20,6 +20,7 @@ OPTIONS = {
     "one-by-one": ({"is_one_by_one": True}, ""),
     "allow-gaps": ({"allows_jumps": True}, "--allow-gaps"),
     "carried-away": ({"is_carried": True}, "--carried-away"),
+    "swap": ({"swaps": True}, "--swap"),
     "first-free": ({"searches": True}, "--first-free"),
     "later-days": ({"is_series": True}, "--later-days"),
     **{word: ({"scope": word}, f"--select {word}") for word in ("day", "fleet")},

@@ -302,6 +302,20 @@ def a_spare_takes_over_six_legs(board, rows, is_accessible):
     assert shifts(rows[20:32], taken) == [0] * 12 and board.actions <= 5
 
 
+def two_aircraft_swap_their_days(board, rows):
+    before = [row for row in board.rows() if row["aircraft"] in ("JA3", "JA4")]
+    board.choose(rows[32]["reservation"])
+    board.actions = 1
+    board.press("[name=reassign]")
+    board.press("[name=spare-JA4]")
+    after = {row["reservation"]: row for row in board.sign("JA3 → JA4", "JA4 → JA3")}
+    assert board.actions <= 5
+    for row in before:
+        new = after[row["reservation"]]
+        assert {row["aircraft"], new["aircraft"]} == {"JA3", "JA4"}
+        assert (new["start"], new["end"], new["pad"]) == (row["start"], row["end"], row["pad"])
+
+
 def a_return_starts_where_the_aircraft_is(cluster, board, rows):
     """Its port only holds a slot, and the aircraft has become slow."""
     cluster.wallet("authority", "set-port --name naha --hold 10m")
@@ -333,6 +347,7 @@ def test_a_day_by_hand():
         a_closure_is_mended(cluster, board, rows, is_accessible)
         a_series_is_moved_and_cancelled(board, a_route_is_repeated(cluster, board, rows))
         a_spare_takes_over_six_legs(board, rows, is_accessible)
+        two_aircraft_swap_their_days(board, rows)
         a_return_starts_where_the_aircraft_is(cluster, board, rows)
         board.check_console()
 

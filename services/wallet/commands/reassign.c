@@ -5,16 +5,27 @@
 static const struct setting own[] = {
 	{"aircraft", "SERIAL", "serial number of the aircraft that takes over",
 		NULL, true},
+	{"swap", NULL,
+		"also give that aircraft's flights in the same time to the "
+		"first aircraft"},
+	{"stand-in", "SERIAL",
+		"with --swap: a third, free aircraft, if a port needs a class "
+		"or a mass; it does not fly"},
 	SETTINGS_SELECTION,
 	{0},
 };
 
 static int run_command(struct wallet *wallet)
 {
-	struct plan_request request = {PLAN_REASSIGN};
+	struct plan_request request = {
+		PLAN_REASSIGN, .swaps = options_flag(&wallet->options, "swap")};
+	const char *stand_in = wallet_text(wallet, "stand-in");
 
 	snprintf(request.aircraft, sizeof(request.aircraft), "%s",
 		wallet_aircraft(wallet, wallet_text(wallet, "aircraft")));
+	if (stand_in != NULL)
+		snprintf(request.stand_in, sizeof(request.stand_in), "%s",
+			wallet_aircraft(wallet, stand_in));
 	return selection_run(wallet, request);
 }
 
@@ -23,10 +34,9 @@ const struct command command_reassign = {
 	.group = GROUP_RESERVE,
 	.summary = "give flights to another aircraft",
 	.doc = "Give the selected flights to another aircraft, without losing "
-	       "a slot. ID is the id of a flight's take-off or landing. Before "
-	       "protocol version 3, each flight is cancelled and booked again "
-	       "in one transaction, so it gets new ids, and can cost a fee. "
-	       "The wallet first shows how much more that costs.",
+	       "a slot. ID is the id of a flight's take-off or landing. With "
+	       "--swap, two aircraft exchange their flights. The wallet first "
+	       "shows how the cost of the turnarounds changes.",
 	.words = "ID",
 	.examples = "  perch-wallet reassign 5f0c... --aircraft JA02XY "
 		    "--select day \\\n"

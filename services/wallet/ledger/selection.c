@@ -51,6 +51,15 @@ static int print_refusal(struct planning *self, size_t tx, size_t step)
 			refused->after.port[0] != '\0' ? &refused->after
 						       : &refused->before,
 			self->fetch.facts, self->wallet->japanese));
+	if (refused->kind == PERCH_OP_REASSIGN &&
+		strcmp(refused->after.aircraft,
+			self->plan.flights[refused->flight].wish.aircraft) != 0)
+		fprintf(stderr,
+			wallet_localize(self->wallet,
+				"the swap cannot pass through %s; give "
+				"--stand-in with a third aircraft that is "
+				"free, and that the ports admit\n"),
+			refused->after.aircraft);
 	return wallet_print_result(self->wallet, &result);
 }
 
@@ -244,6 +253,10 @@ int selection_run(struct wallet *wallet, struct plan_request request)
 		wallet_refuse(wallet, "--pad --to-pad",
 			"only a single flight can get new pads; leave out "
 			"--select and --later-days");
+
+	if (request.swaps && request.scope == PLAN_FLEET)
+		wallet_refuse(wallet, "--swap",
+			"only two aircraft can swap; select flight or day");
 
 	struct planning planning = {
 		wallet, request, .limits = quotes_read(wallet)};

@@ -18,10 +18,11 @@ bool unfinished_has(const struct plan *plan, size_t tx, size_t flight)
 	return false;
 }
 
-/* A delay lists each half that moves. */
-static void write_flight(
-	FILE *file, const struct plan_flight *flight, bool is_delay)
+/* A delay lists each half that moves, and a swap each flight's new aircraft. */
+static void write_flight(FILE *file, const struct plan_flight *flight,
+	const struct plan_request *request)
 {
+	bool is_delay = request->by_ms != 0;
 	char hex[33];
 
 	for (size_t i = 0; i < 2; i++) {
@@ -30,9 +31,10 @@ static void write_flight(
 		if (old->port[0] == '\0' ||
 			(is_delay && old->start == flight->after[i].start))
 			continue;
-		fprintf(file, "%s %lld\n",
+		fprintf(file, "%s %lld %s\n",
 			perch_hex(hex, &old->id, sizeof(old->id)),
-			is_delay ? (long long)old->start : 0);
+			is_delay ? (long long)old->start : 0,
+			request->swaps ? flight->wish.aircraft : "");
 		if (!is_delay)
 			return;
 	}
@@ -58,8 +60,7 @@ int unfinished_save(const struct unfinished *self,
 	fputs(self->heading, file);
 	for (size_t i = 0; i < plan->flight_count; i++) {
 		if (unfinished_has(plan, tx, i))
-			write_flight(
-				file, &plan->flights[i], request->by_ms != 0);
+			write_flight(file, &plan->flights[i], request);
 	}
 
 	bool is_saved = fflush(file) == 0 && !ferror(file) && fsync(fd) == 0 &&
@@ -82,7 +83,9 @@ static bool is_done(struct planning *planning, const struct plan_selected *line)
 	return now.state >= PERCH_RELEASED ||
 	       (line->start != 0 && now.start != line->start) ||
 	       (request->action == PLAN_REASSIGN &&
-		       strcmp(now.aircraft, request->aircraft) == 0);
+		       strcmp(now.aircraft, request->swaps
+						    ? line->aircraft
+						    : request->aircraft) == 0);
 }
 
 /* False: the file is damaged, or has another heading. */
@@ -105,7 +108,9 @@ static bool read_lines(
 		*start = '\0';
 		if (perch_unhex(&next->id, sizeof(next->id), line) != PERCH_OK)
 			return false;
-		next->start = strtoll(start + 1, NULL, 10);
+		next->start = strtoll(start + 1, &start, 10);
+		if (sscanf(start, "%32s", next->aircraft) != 1)
+			next->aircraft[0] = '\0';
 		*count += !is_done(planning, next);
 	}
 	return !ferror(file);
@@ -122,9 +127,10 @@ void unfinished_load(struct unfinished *self, struct planning *planning)
 		perch_hex(hex, &request->selected->id, sizeof(struct perch_id)),
 		wallet->command->name);
 	snprintf(self->heading, sizeof(self->heading),
-		"scope=%d later_days=%d by_ms=%lld aircraft=%s\n",
+		"scope=%d later_days=%d by_ms=%lld aircraft=%s%s\n",
 		(int)request->scope, request->is_series,
-		(long long)request->by_ms, request->aircraft);
+		(long long)request->by_ms, request->aircraft,
+		request->swaps ? " swap" : "");
 
 	FILE *file = fopen(self->path, "re");
 	if (file == NULL && errno != ENOENT)

@@ -43,6 +43,13 @@ static const char *advice_for(
 		return N_("Give --changed apply to change the booked flight, "
 			  "--changed add to book both, or --changed keep to "
 			  "skip the row.");
+	if (note->kind == NOTE_BUSY && self->request.action == PLAN_REASSIGN &&
+		!self->request.swaps)
+		return N_("--swap exchanges the flights of the two aircraft.");
+	if (note->kind == NOTE_NO_ORDER && self->request.swaps &&
+		self->plan.has_jump)
+		return N_("If people move the aircraft, give --allow-gaps or "
+			  "--carried-away.");
 	if (note->kind == NOTE_ELSEWHERE || note->kind == NOTE_NEXT_ELSEWHERE)
 		return N_("If people move the aircraft, give --allow-gaps or "
 			  "--carried-away.");

@@ -161,17 +161,17 @@ static void read_name(
 	copy_name(reader, out, name, read_text(reader, name));
 }
 
-static void read_aircraft(struct field_reader *reader, char out[PLAN_NAME_SIZE])
+static void read_aircraft(
+	struct field_reader *reader, char out[PLAN_NAME_SIZE], const char *name)
 {
 	struct aircraft_id id;
 	enum err err =
-		aircraft_id_read(&id, view_text(read_text(reader, "aircraft")));
+		aircraft_id_read(&id, view_text(read_text(reader, name)));
 
 	if (err == ERR_OK)
-		copy_name(reader, out, "aircraft", id.text);
+		copy_name(reader, out, name, id.text);
 	else
-		reject(reader, "aircraft", "%s",
-			aircraft_id_advice(err, false));
+		reject(reader, name, "%s", aircraft_id_advice(err, false));
 }
 
 /* Return the first item of a list of cJSON_Object or cJSON_String, or NULL. */
@@ -217,7 +217,7 @@ static void read_wish(struct field_reader reader, struct plan_wish *out)
 				  reader.position},
 			&out->halves[i]);
 
-	read_aircraft(&reader, out->aircraft);
+	read_aircraft(&reader, out->aircraft, "aircraft");
 	out->prefers_pads = read_flag(&reader, "prefers_pads");
 	read_name(&reader, out->alternate_port, "alternate_port");
 	read_name(&reader, out->alternate_pad, "alternate_pad");
@@ -230,6 +230,7 @@ static void read_selected(struct field_reader reader, struct plan_selected *out)
 {
 	read_hex(&reader, &out->id, sizeof(out->id), "reservation");
 	out->start = read_number(&reader, "start", 0, TIME_LAST);
+	read_aircraft(&reader, out->aircraft, "aircraft");
 	reject_others(&reader);
 }
 
@@ -285,7 +286,9 @@ static void read_request(struct field_reader *reader, struct plan_request *out)
 
 	out->by_ms = read_number(reader, "by_ms", -TIME_LAST, TIME_LAST);
 	out->length_ms = read_number(reader, "length_ms", 0, TIME_LAST);
-	read_aircraft(reader, out->aircraft);
+	read_aircraft(reader, out->aircraft, "aircraft");
+	out->swaps = read_flag(reader, "swaps");
+	read_aircraft(reader, out->stand_in, "stand_in");
 	out->weekdays =
 		(unsigned)read_number(reader, "weekdays", 0, ALL_WEEKDAYS);
 	out->last_date = read_number(reader, "last_date", 0, TIME_LAST);

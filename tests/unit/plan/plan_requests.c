@@ -234,6 +234,7 @@ static void some_options(struct plan_request *request)
 	request->is_one_by_one =
 		request->action == PLAN_IMPORT && below(2) == 0;
 	SET_NAME(request->aircraft, fleet[below(FLEET)]);
+	request->swaps = request->action == PLAN_REASSIGN && below(2) == 0;
 	if (below(5) == 0)
 		request->pads[below(2)][0] = 'A';
 	if (request->action == PLAN_AMEND)
@@ -467,6 +468,77 @@ TEST(each_transaction_leaves_whole_flights_and_held_stops)
 		plan.note_count = 0;
 		find_gaps(true);
 	}
+}
+
+/* Each aircraft circles at its own port, so that all flights overlap. */
+static void book_circles(size_t count)
+{
+	static struct plan_wish wishes[PLAN_FLIGHTS_MAX];
+
+	for (size_t i = 0; i < 2 * count; i++) {
+		time_ms start = MONDAY + 6 * HOUR + (time_ms)i * 10 * MINUTE;
+
+		wishes[i] = (struct plan_wish){
+			.halves = {{.start = start},
+				{.start = start + 10 * MINUTE}}};
+		SET_NAME(wishes[i].aircraft, fleet[i % 2]);
+		SET_NAME(wishes[i].halves[0].port, ports[1 + i % 2]);
+		SET_NAME(wishes[i].halves[1].port, ports[1 + i % 2]);
+	}
+	assert_true(dispatcher_plan(
+		&(struct plan_request){PLAN_BOOK, wishes, 2 * count}));
+	dispatcher_sign(NULL);
+}
+
+/* Swap two days, and plan the rest anew after `done` transactions. */
+static void swap_circles(size_t count, size_t tx_count, size_t done)
+{
+	static struct plan_flight flights[PLAN_FLIGHTS_MAX];
+	static struct plan_selected rest[PLAN_FLIGHTS_MAX];
+
+	open_day(1);
+	book_circles(count);
+	list_day(day, "JA1");
+	rest[0] = (struct plan_selected){day[0]->id};
+	struct plan_request request = {PLAN_REASSIGN, .selected = rest,
+		.selected_count = 1, .scope = PLAN_DAY, .aircraft = "JA2",
+		.swaps = true};
+	assert_true(dispatcher_plan(&request));
+	assert_int_equal(plan.flight_count, 2 * count);
+	assert_int_equal(plan.tx_count, tx_count);
+	assert_int_equal(plan.notes[plan.note_count - 1].kind == NOTE_STAND_IN,
+		tx_count > 1);
+
+	memcpy(flights, plan.flights, 2 * count * sizeof(*flights));
+	for (size_t i = 0; i < done; i++)
+		dispatcher_send(i);
+	for (size_t i = 0; i < 2 * count; i++) {
+		rest[i].id = flights[i].before[0].id;
+		SET_NAME(rest[i].aircraft, flights[i].after[0].aircraft);
+	}
+	request.selected_count = 2 * count;
+	request.scope = PLAN_FLIGHT;
+	if (done < tx_count) {
+		EXPECT(dispatcher_plan(&request), "the rest is refused");
+		dispatcher_sign(NULL);
+	}
+
+	for (size_t i = 0; i < 4 * count; i++) {
+		const struct plan_window *old = &flights[i / 2].before[i % 2];
+		const struct perch_reservation *now = find_booking(&old->id);
+
+		assert_true(now->state == PERCH_CONFIRMED &&
+			    now->start == old->start && now->end == old->end);
+		assert_string_equal(now->aircraft,
+			strcmp(old->aircraft, "JA1") == 0 ? "JA2" : "JA1");
+	}
+}
+
+TEST(a_long_swap_keeps_each_slot_wherever_it_stops)
+{
+	swap_circles(21, 1, 1);
+	for (size_t done = 0; done <= 3; done++)
+		swap_circles(50, 3, done);
 }
 
 TEST(a_plan_has_a_limit_of_work)

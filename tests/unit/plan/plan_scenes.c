@@ -80,7 +80,7 @@ static void read_option(size_t i)
 		{"allow-gaps", &next.allows_jumps},
 		{"carried-away", &next.is_carried},
 		{"first-free", &next.searches}, {"later-days", &next.is_series},
-		{"skip-days", &next.skips_days},
+		{"swap", &next.swaps}, {"skip-days", &next.skips_days},
 		{"one-by-one", &next.is_one_by_one}};
 	bool is_known = false;
 

@@ -216,6 +216,30 @@ test("a spare aircraft gets each flight once", () => {
   expect("operation", request, [op("cancel", "b0"), ...anew]);
 });
 
+test("a swap exchanges the flights of two aircraft, and nothing else", () => {
+  const give = (id, aircraft) => op("reassign", id, {aircraft});
+  const swap = {aircraft: "JA2", scope: "day", swaps: true};
+  const request = select("reassign", "b0", swap);
+  const honest = [give("b0", "SWAPB0"), give("c0", "JA1"), give("b0", "JA2")];
+  expect(null, request, honest);
+  expect("flight", {...request, swaps: false}, honest);
+  expect("flight", {...request, scope: "flight"}, honest);
+  expect("flight", request, [...honest, give("a0", "JA2")]);
+  expect("flight", request, [...honest, give("f0", "JA2")]);
+  expect("aircraft", request, honest.slice(0, 2));
+  expect("aircraft", request, [give("c0", "JA3")]);
+
+  const viaSpare = [give("b0", "JA3"), ...honest.slice(1)];
+  expect("aircraft", request, viaSpare);
+  expect(null, {...request, stand_in: "JA3"}, viaSpare);
+
+  const selected = [{reservation: "c0", aircraft: "JA1"}];
+  const rest = {...request, scope: "flight", selected};
+  expect(null, rest, [give("c0", "JA1")]);
+  expect("aircraft", rest, [give("c0", "JA3")]);
+  expect("flight", rest, honest);
+});
+
 test("copies have their days, and only an ended flight is booked again", () => {
   const tuesday = select("repeat", "c0", {
     weekdays: 0b10,

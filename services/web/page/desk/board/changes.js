@@ -13,6 +13,7 @@ import {
   boardRequest,
   button,
   carriedShape,
+  checkbox,
   editorOf,
   inputField,
   scopeShape,
@@ -32,6 +33,7 @@ import {OPS_MAX, hex, openOperation, operation, unhex} from "../wire.js";
 
 const DELAY_MS_MAX = 12 * HOUR;
 const SPARES_SHOWN = 12;
+const STAND_INS_TRIED = 3;
 
 /** @param {Flight} flight */
 const timeOf = ({legs: [{port, start}]}) => clockOf(port).time(start);
@@ -391,6 +393,31 @@ function cancelTask(desk, flight, ask) {
 }
 
 /**
+ * Return the offer for a swap. A port that asks for a class or a mass refuses the
+ * planner's own stand-in, so then try the company's other aircraft.
+ * @param {Desk} desk
+ * @param {Request} request
+ * @param {string[]} pair the two aircraft
+ * @param {string[]} spares the least busy first
+ */
+async function planSwap(desk, request, pair, spares) {
+  const others = spares.filter((one) => !pair.includes(one));
+  for (const stand_in of ["", ...others.slice(0, STAND_INS_TRIED)]) {
+    const offer = await askPlanner(desk, {...request, stand_in}),
+      op = offer.refused?.op;
+    if (op?.name !== "reassign" || pair.includes(op.fields.aircraft))
+      return offer;
+  }
+  return emptyOffer(
+    say(
+      "A port asks for each aircraft's class or mass, so this swap needs a third " +
+        "registered aircraft that is free meanwhile. It does not fly.",
+    ),
+  );
+}
+
+/**
+ * If the chosen aircraft is busy, the task proposes that the two swap.
  * @param {Desk} desk
  * @param {Flight} flight
  * @param {string[]} fleet
@@ -400,6 +427,12 @@ function cancelTask(desk, flight, ask) {
 export function reassignTask(desk, flight, fleet, ask) {
   const request = {...boardRequest("reassign", flight, "day"), aircraft: ""},
     edit = editorOf(request, ask);
+  let hasDecided = false; // the user has set `swaps` for this aircraft
+  /** @param {string} aircraft */
+  function choose(aircraft) {
+    hasDecided = false;
+    edit({aircraft, swaps: false});
+  }
   const [{aircraft: old}] = flight.legs;
   /** @param {string} aircraft */
   const workOf = (aircraft) =>
@@ -415,11 +448,27 @@ export function reassignTask(desk, flight, fleet, ask) {
     if (!request.aircraft) return emptyOffer();
     const verifier = await desk.ledger.verifier();
     const aircraft = verifier.aircraftId(request.aircraft, settings.language);
-    return askPlanner(desk, {...request, aircraft});
+    const asked = JSON.stringify(request);
+    if (!request.swaps) {
+      const offer = await askPlanner(desk, {...request, aircraft});
+      const isBusy = offer.notes.some(({word}) => word === "aircraft_busy");
+      if (!isBusy || !old || hasDecided || asked !== JSON.stringify(request))
+        return offer;
+      request.swaps = true;
+    }
+    return planSwap(desk, {...request, aircraft}, [old, aircraft], spares);
   }
 
   return {
-    title: () => say("Replace {0} from {1}", old, timeOf(flight)),
+    title: () =>
+      request.swaps
+        ? say(
+            "Swap {0} and {1} from {2}",
+            old,
+            request.aircraft,
+            timeOf(flight),
+          )
+        : say("Replace {0} from {1}", old, timeOf(flight)),
     request,
     plan,
     fields: (offer) => [
@@ -433,17 +482,31 @@ export function reassignTask(desk, flight, fleet, ask) {
           spellcheck: "false",
           value: request.aircraft,
         },
-        (text) => edit({aircraft: text.trim()}),
+        (text) => choose(text.trim()),
       ),
       el(
         "div",
         {class: "choice"},
         spares.map((aircraft) =>
-          button("spare-" + aircraft, aircraft, () => edit({aircraft}), {
+          button("spare-" + aircraft, aircraft, () => choose(aircraft), {
             "aria-pressed": aircraft === request.aircraft,
           }),
         ),
       ),
+      old &&
+        (request.swaps ||
+          hasDecided ||
+          (spares.includes(request.aircraft) &&
+            workOf(request.aircraft) > 0)) &&
+        checkbox(
+          "swaps",
+          say("{0} takes the flights of {1}", old, request.aircraft),
+          request.swaps,
+          (swaps) => {
+            hasDecided = true;
+            edit({swaps});
+          },
+        ),
       stopsShape(request, edit, offer),
     ],
   };

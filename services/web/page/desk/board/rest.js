@@ -17,7 +17,7 @@ import {hex, openOperation} from "../wire.js";
 
 /**
  * The flights that a transaction books, and the reservations that it moves, cancels
- * or reassigns, with their old starts.
+ * or reassigns, with their old starts. A swap's also have their new aircraft.
  * @typedef {Pick<Request, "flights" | "selected">} Purpose
  */
 
@@ -64,8 +64,14 @@ export function purposesOf({request, ops, flights, seen}) {
   const starts = new Map(
     seen.flatMap(({legs}) => legs).map((row) => [row.reservation, row.start]),
   );
-  return ops.map((encoded) => {
-    const tx = encoded.map(openOperation);
+  const txs = ops.map((tx) => tx.map(openOperation));
+  const takers = new Map(
+    txs
+      .flat()
+      .filter(({name}) => request?.swaps && name === "reassign")
+      .map(({fields}) => [hex(fields.reservation), fields.aircraft]),
+  );
+  return txs.map((tx) => {
     const ids = isSingle(request)
       ? [request.selected[0].reservation]
       : tx
@@ -77,7 +83,11 @@ export function purposesOf({request, ops, flights, seen}) {
           .map(({fields}) => hex(fields.reservation));
     return {
       flights: newFlightsOf(tx).map((halves) => wishOf(halves, flights)),
-      selected: ids.map((id) => ({reservation: id, start: starts.get(id)})),
+      selected: ids.map((id) => ({
+        reservation: id,
+        start: starts.get(id),
+        aircraft: takers.get(id),
+      })),
     };
   });
 }
@@ -108,22 +118,25 @@ function restOf({request, batches, done}, list) {
       flights: purposes.flatMap(({flights}) => flights),
     };
 
-  const starts = new Map(
+  const left = new Map(
     purposes
       .flatMap(({selected}) => selected)
-      .map((one) => [one.reservation, one.start]),
+      .map((one) => [one.reservation, one]),
   );
   const moves = ["delay", "amend"].includes(action);
   rest.selected = list.flights
     .flatMap(({legs}) => legs)
-    .filter((row) => starts.has(row.reservation) && isLive(row))
+    .filter((row) => left.has(row.reservation) && isLive(row))
     .filter((row) =>
       moves
-        ? row.start === starts.get(row.reservation)
-        : row.aircraft !== request.aircraft,
+        ? row.start === left.get(row.reservation).start
+        : row.aircraft !==
+          (left.get(row.reservation).aircraft ?? request.aircraft),
     )
     .map(({reservation, start}) =>
-      moves && !isSingle(request) ? {reservation, start} : {reservation},
+      moves && !isSingle(request)
+        ? {reservation, start}
+        : {reservation, aircraft: left.get(reservation).aircraft},
     );
   return rest;
 }

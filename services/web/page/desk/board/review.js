@@ -64,7 +64,9 @@ function labelOf({request}) {
     case "cancel":
       return say("Sign and cancel");
     case "reassign":
-      return say("Sign and change the aircraft");
+      return request.swaps
+        ? say("Sign and swap")
+        : say("Sign and change the aircraft");
     case "delay":
     case "amend":
       return request.length_ms ? say("Sign and shorten") : say("Sign and move");

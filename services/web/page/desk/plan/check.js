@@ -93,6 +93,13 @@ const named = (steps, ...names) =>
   steps.filter(({name}) => names.includes(name));
 
 /**
+ * @param {{reservation: string}} selected
+ * @param {Known} known
+ */
+const flightWith = ({reservation}, {flights}) =>
+  flights.find(({legs}) => legs.some((leg) => leg.reservation === reservation));
+
+/**
  * True if each item can have a fitting place of its own. An earlier item gives up its
  * place if it finds another one (Kuhn's algorithm).
  * @template Item, Place
@@ -193,15 +200,36 @@ function seriesAfter(flight, {flights, clockOf}) {
 }
 
 /**
+ * True if two flights overlap, without their turnarounds.
+ * @param {Flight} a
+ * @param {Flight} b
+ */
+function overlap(a, b) {
+  /** @param {Flight} flight */
+  const endOf = ({legs}) => legs.at(-1).start + lengthOf(legs[0]);
+  return a.legs[0].start < endOf(b) && b.legs[0].start < endOf(a);
+}
+
+/**
+ * Return the flights that a swap takes from the other aircraft for a named flight.
+ * @param {Request} request
+ * @param {Flight} flight
+ * @param {Known} known
+ */
+const otherSideOf = ({aircraft, scope}, flight, known) =>
+  [
+    ...known.flights.filter((one) => overlap(one, flight)),
+    ...(scope === "day" ? restOfDay(flight.legs[0], known) : []),
+  ].filter(({legs}) => legs[0].aircraft === aircraft);
+
+/**
  * Return the flights that a request selects, whatever their state.
  * @param {Request} request
  * @param {Known} known
  * @returns {Flight[]}
  */
-export function selectionOf(
-  {selected = [], scope = "flight", is_series},
-  known,
-) {
+export function selectionOf(request, known) {
+  const {selected = [], scope = "flight", is_series, swaps} = request;
   const ids = new Set(selected.map(({reservation}) => reservation));
   const chosen = known.flights
     .filter(({legs}) => legs.some(({reservation}) => ids.has(reservation)))
@@ -212,6 +240,12 @@ export function selectionOf(
             ({legs}) =>
               scope === "fleet" || legs[0].aircraft === flight.legs[0].aircraft,
           ),
+    );
+  if (swaps && chosen.length > 0 && !selected[0].aircraft)
+    chosen.push(
+      ...otherSideOf(request, flightWith(selected[0], known), known).filter(
+        (one) => !chosen.includes(one),
+      ),
     );
   const later = is_series
     ? chosen.flatMap((one) => seriesAfter(one, known))
@@ -514,6 +548,30 @@ function leavesWholeFlights({request: {action}}, tx) {
 }
 
 /**
+ * Each flight ends with the requested aircraft. In a swap, it can first pass through
+ * the stand-in.
+ * @param {Case} plan
+ * @param {Step} step
+ * @param {Known} known
+ */
+function hasAskedAircraft({request, after}, {fields, row, flight}, known) {
+  const {aircraft, swaps, stand_in, selected} = request,
+    last = after.get(row)?.aircraft;
+  if (!swaps) return fields.aircraft === (aircraft ?? last);
+
+  const taker = selected[0].aircraft
+    ? selected.find(({reservation}) =>
+        flight.legs.some((leg) => leg.reservation === reservation),
+      )?.aircraft
+    : row.aircraft === aircraft
+      ? flightWith(selected[0], known)?.legs[0].aircraft
+      : aircraft;
+  const standIn =
+    stand_in || "SWAP" + selected[0].reservation.slice(0, 8).toUpperCase();
+  return last === taker && [taker, standIn].includes(fields.aircraft);
+}
+
+/**
  * True if a step leaves a reservation's start, or gives it the requested start.
  * @param {Case} plan
  * @param {Step} step
@@ -717,9 +775,8 @@ export function excessOf(request, ops, cost, known) {
       named(steps, "cancel", "reassign", "split", "join").every(({flight}) =>
         changeable.has(flight),
       ),
-    aircraft: named(steps, "reassign").every(
-      ({fields, row}) =>
-        fields.aircraft === (request.aircraft ?? after.get(row)?.aircraft),
+    aircraft: named(steps, "reassign").every((step) =>
+      hasAskedAircraft(plan, step, known),
     ),
     time: named(steps, "amend").every((step) => hasAskedStart(plan, step)),
     pad: named(steps, "amend").every((step) => hasAskedPad(plan, step)),
