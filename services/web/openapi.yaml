@@ -1545,16 +1545,17 @@ components:
         after: {type: array, items: {$ref: "#/components/schemas/PlanWindow"}, description: the same after the plan}
     PlanNote:
       type: object
-      required: [word, level, text, pattern, flight, subject, other, detail, is_in_stop, landing, free_pad]
+      required: [word, level, text, pattern, flight, subject, other, detail, closed_until, is_in_stop, landing, free_pad]
       properties:
         word: {type: string, description: "names the note, like `held` or `slot_taken`; later releases can add words"}
         level: {type: string, enum: [remark, warning, skipped, obstacle], description: "`skipped`: an obstacle for which a day is left out"}
         text: {type: string, description: "sentences in the language of `lang`; they do not name the subject"}
-        pattern: {type: string, description: "`text` with `{0}` in place of `other`, `{1}` of its port and pad, and `{2}` of `detail`"}
+        pattern: {type: string, description: "`text` with `{0}` in place of `other`, `{1}` of its port and pad, `{2}` of `detail`, and `{4}` of `closed_until`"}
         flight: {type: integer, nullable: true, description: "a position in `flights`, from 0"}
         subject: {$ref: "#/components/schemas/PlanWindow", description: the half that the note is about}
         other: {$ref: "#/components/schemas/PlanWindow", description: the window that the text names}
         detail: {type: string, description: "an operator's name, a reason, or empty"}
+        closed_until: {type: integer, format: int64, description: "if a closure of `other` is the cause: its end, rounded up to a minute; 4102444800000: until further notice; 0: no closure. Without a pad in `other`, the whole port is closed"}
         is_in_stop: {type: boolean, description: the obstacle is in a turnaround}
         landing: {type: string, nullable: true, description: "id of the landing before that turnaround, if it is booked"}
         free_pad: {type: string, nullable: true, description: "with `changes_pads`, the stop would get this pad"}

@@ -5,7 +5,8 @@
 #include "po/po.h"
 
 /* {0} is the note's other window, and {1} only its port and pad. {2} is the
- * detail, and {3} names that window's operator and aircraft. */
+ * detail, and {3} names that window's operator and aircraft. {4} is the end of
+ * a closure. */
 static const char *const texts[] = {
 	[NOTE_HELD] = N_("The turnaround will be held: {0}."),
 	[NOTE_RETURNED] = N_("You give back {0}."),
@@ -108,6 +109,46 @@ const char *plan_note_word(enum plan_note_kind kind)
 	return words[kind];
 }
 
+/* Return the sentence that follows a closure and its reason. */
+static const char *sequel_of(const struct plan_note *note)
+{
+	if (note->kind == NOTE_LATER)
+		return N_("This is the first free time after that.");
+	if (note->kind != NOTE_NO_ROOM)
+		return NULL;
+	return note->closed_until == PLAN_NO_END
+		       ? N_("Left out: book it again when it is open.")
+		       : N_("Left out: after that, the flight does not fit "
+			    "into the aircraft's day. Delay the later legs, or "
+			    "book another day.");
+}
+
+/* Return a note's sentences with their placeholders. They can be in `out`. */
+static const char *template_of(char out[PLAN_TEXT_SIZE],
+	const struct plan_note *note, bool is_japanese)
+{
+	if (note->closed_until == 0)
+		return po_text(is_japanese, texts[note->kind]);
+
+	const char *sentences[] = {
+		note->closed_until == PLAN_NO_END
+			? N_("{1} is closed until further notice.")
+			: N_("{1} is closed until {4}."),
+		note->detail[0] != '\0' ? N_("Reason: {2}.") : NULL,
+		sequel_of(note)};
+
+	out[0] = '\0';
+	for (size_t i = 0; i < 3; i++) {
+		size_t size = strlen(out);
+
+		if (sentences[i] != NULL)
+			snprintf(out + size, PLAN_TEXT_SIZE - size, "%s%s",
+				i == 0 || is_japanese ? "" : " ",
+				po_text(is_japanese, sentences[i]));
+	}
+	return out;
+}
+
 /* Copy a text, with a value in place of each {N}. */
 static const char *fill_in(
 	char out[PLAN_TEXT_SIZE], const char *text, const char *const *values)
@@ -158,9 +199,8 @@ static void append_time(char out[PLAN_TEXT_SIZE], const char *separator,
 		day, (int)date->minute / 60, (int)date->minute % 60);
 }
 
-const char *plan_window_text(char out[PLAN_TEXT_SIZE],
-	const struct plan_window *window, const struct plan_facts *facts,
-	bool is_japanese)
+static void append_times(char out[PLAN_TEXT_SIZE], const char *separator,
+	const struct plan_window *window, const struct plan_facts *facts)
 {
 	static const struct local_time utc;
 	const struct known_port *port = known_find_port(facts, window->port);
@@ -169,14 +209,32 @@ const char *plan_window_text(char out[PLAN_TEXT_SIZE],
 			  end = local_date_at(clock, window->end);
 	int64_t offset = local_offset_minutes(clock, window->start);
 
-	place_text(out, window, facts, is_japanese);
-	append_time(out, ", ", &start, true);
+	append_time(out, separator, &start, true);
 	if (window->end > window->start)
 		append_time(out, end.day != start.day ? " - " : "-", &end,
 			end.day != start.day);
 	append_time(out, offset < 0 ? " -" : " +",
 		&(struct local_date){.minute = latest_of(offset, -offset)},
 		false);
+}
+
+const char *plan_window_text(char out[PLAN_TEXT_SIZE],
+	const struct plan_window *window, const struct plan_facts *facts,
+	bool is_japanese)
+{
+	place_text(out, window, facts, is_japanese);
+	append_times(out, ", ", window, facts);
+	return out;
+}
+
+static const char *reopening_text(char out[PLAN_TEXT_SIZE],
+	const struct plan_note *note, const struct plan_facts *facts)
+{
+	struct plan_window moment = note->other;
+
+	moment.start = moment.end = note->closed_until;
+	out[0] = '\0';
+	append_times(out, "", &moment, facts);
 	return out;
 }
 
@@ -196,21 +254,23 @@ const char *plan_note_text(char out[PLAN_TEXT_SIZE],
 	bool is_japanese)
 {
 	char window[PLAN_TEXT_SIZE], place[PLAN_TEXT_SIZE],
-		owner[PLAN_TEXT_SIZE];
+		owner[PLAN_TEXT_SIZE], until[PLAN_TEXT_SIZE],
+		text[PLAN_TEXT_SIZE];
 	const char *values[] = {
 		plan_window_text(window, &note->other, facts, is_japanese),
 		place_text(place, &note->other, facts, is_japanese),
-		note->detail, owner_text(owner, note, is_japanese)};
+		note->detail, owner_text(owner, note, is_japanese),
+		reopening_text(until, note, facts)};
 
-	return fill_in(out, po_text(is_japanese, texts[note->kind]), values);
+	return fill_in(out, template_of(text, note, is_japanese), values);
 }
 
 const char *plan_note_pattern(char out[PLAN_TEXT_SIZE],
 	const struct plan_note *note, bool is_japanese)
 {
-	char owner[PLAN_TEXT_SIZE];
-	const char *values[] = {
-		"{0}", "{1}", "{2}", owner_text(owner, note, is_japanese)};
+	char owner[PLAN_TEXT_SIZE], text[PLAN_TEXT_SIZE];
+	const char *values[] = {"{0}", "{1}", "{2}",
+		owner_text(owner, note, is_japanese), "{4}"};
 
-	return fill_in(out, po_text(is_japanese, texts[note->kind]), values);
+	return fill_in(out, template_of(text, note, is_japanese), values);
 }

@@ -16,6 +16,8 @@ struct plan_window {
 	unsigned movement;
 };
 
+#define PLAN_NO_END INT64_C(4102444800000) /* of a closure */
+
 /* X(name, word). A word that is also a refusal's has the same meaning.
  * The ledger checks TAKEN to PAIR_TIME itself. From UNKNOWN_PAD on, a note ends
  * the planning. */
@@ -88,6 +90,10 @@ struct plan_note {
 	struct plan_window subject, other;
 	char detail[PLAN_DETAIL_SIZE]; /* an operator's name, or a reason */
 
+	/* A closure of `other` is the cause, and ends then; 0: none. Without a
+	 * pad in `other`, the whole port is closed. */
+	time_ms closed_until;
+
 	/* The obstacle is in a turnaround, after this landing. */
 	bool is_in_stop;
 	struct perch_id landing;
@@ -102,7 +108,8 @@ const char *plan_note_text(char out[PLAN_TEXT_SIZE],
 	const struct plan_note *note, const struct plan_facts *facts,
 	bool is_japanese);
 /* The same for a client with its own form of names and times: {0} stays for
- * the window `other`, {1} for its port and pad, and {2} for the detail. */
+ * the window `other`, {1} for its port and pad, {2} for the detail, and {4} for
+ * the end of a closure. */
 const char *plan_note_pattern(char out[PLAN_TEXT_SIZE],
 	const struct plan_note *note, bool is_japanese);
 /* Write a window: "kansai, pad B, 2027-01-04 10:15-10:59 +09:00". */

@@ -232,6 +232,9 @@ static void force(struct plan_draft *draft, struct half *stay, int pad)
 		is_after_landing && last->is_edited ? last : stay, NULL);
 
 	describe_block(note, &question, pad);
+	if (block->kind == NOTE_CLOSED)
+		pads_explain(draft, note, question.half,
+			(struct pad_time){pad, question.start, question.end});
 	note->is_in_stop = stay->is_held && is_after_landing &&
 			   (question.half == stay || block->kind == NOTE_TAKEN);
 	note->landing = half_window(stay, stay->want).id;

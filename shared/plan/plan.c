@@ -4,8 +4,9 @@
 #include "plan/steps.h"
 #include "plan/timetable.h"
 
-/* A proposed delay is at most so much longer than the wished one. Its search
- * takes larger steps with many flights, and has a limit of its own. */
+/* A proposed delay is at most so much longer than the wished one, or than a
+ * port's closure demands. Its search takes larger steps with many flights, and
+ * has a limit of its own. */
 #define BETTER_MS_MAX (2 * LOCAL_HOUR_MS)
 enum { MANY_FLIGHTS = 100, BETTER_WORK_MAX = 4000000 };
 
@@ -300,6 +301,23 @@ static enum err skip_days(const struct plan_draft *draft)
 	return err;
 }
 
+/* Return by how much more a plan must be delayed to pass each closed port. */
+static time_ms wait_for_ports(const struct plan *plan)
+{
+	time_ms wait_ms = 0;
+
+	for (size_t i = 0; i < plan->note_count; i++) {
+		const struct plan_note *note = &plan->notes[i];
+
+		if (note->closed_until != 0 &&
+			note->closed_until != PLAN_NO_END &&
+			note->other.pad[0] == '\0')
+			wait_ms = latest_of(wait_ms,
+				note->closed_until - note->other.start);
+	}
+	return wait_ms;
+}
+
 /* A move to an earlier time may be shorter, and a delay longer. */
 static void find_better_delay(struct plan_draft draft)
 {
@@ -307,9 +325,12 @@ static void find_better_delay(struct plan_draft draft)
 	struct plan_request request = *draft.request;
 	time_ms step_ms =
 		(plan->flight_count > MANY_FLIGHTS ? 5 : 1) * LOCAL_MINUTE_MS;
-	time_ms last = request.by_ms + BETTER_MS_MAX;
+	bool is_earlier = request.by_ms < 0;
 
-	if (request.by_ms < 0)
+	request.by_ms +=
+		latest_of(wait_for_ports(plan) - 1, 0) / step_ms * step_ms;
+	time_ms last = request.by_ms + BETTER_MS_MAX;
+	if (is_earlier)
 		last = earlier_of(last, 0);
 	draft.plan = &tried;
 	draft.request = &request;

@@ -286,22 +286,47 @@ static void keep_trip(struct trip_search *self)
 	}
 }
 
+/* Name the closure that is in the way of the trip's wished times, if any. */
+static void explain(const struct trip_search *self, struct plan_note *note)
+{
+	struct plan_draft *draft = self->draft;
+	time_ms late_ms = latest_of(
+		draft->now + PLAN_SIGNING_MS - self->legs[0].wished, 0);
+
+	for (size_t i = 0; i < 2 * self->count; i++) {
+		const struct trip_leg *leg = &self->legs[i / 2];
+		const struct half *half = i % 2 == 0 ? leg->first : leg->last;
+		time_ms by_ms = leg->wished + late_ms - leg->first->want.start;
+
+		pads_explain(draft, note, half,
+			(struct pad_time){
+				half->has_fixed_pad ? half->want.pad : NO_PAD,
+				half->want.start + by_ms,
+				half->want.end + by_ms});
+	}
+}
+
 /* A trip that was wished as soon as possible is late only if a stop gets
- * longer. */
+ * longer, or a port is closed. */
 static void note_delay(const struct trip_search *self)
 {
 	const struct trip_leg *legs = self->legs;
 	bool is_soonest = legs[0].wished <= self->draft->now + PLAN_SIGNING_MS;
 	time_ms by_ms =
 		is_soonest ? legs[0].first->want.start - legs[0].wished : 0;
+	const struct half *late = NULL;
 
-	for (size_t i = 0; i < self->count; i++) {
-		if (legs[i].first->want.start > legs[i].wished + by_ms) {
-			draft_note(self->draft, PLAN_WARNING, NOTE_LATER,
-				legs[i].first, NULL);
-			return;
-		}
+	for (size_t i = 0; i < self->count && late == NULL; i++) {
+		if (legs[i].first->want.start > legs[i].wished + by_ms)
+			late = legs[i].first;
 	}
+
+	struct plan_note closure = {0};
+	explain(self, &closure);
+	if (late != NULL || closure.closed_until != 0)
+		explain(self,
+			draft_note(self->draft, PLAN_WARNING, NOTE_LATER,
+				late != NULL ? late : legs[0].first, NULL));
 }
 
 /* Without free times, a booking keeps its wish, which then shows the obstacle.
@@ -320,8 +345,8 @@ static void give_up(struct trip_search *self)
 			continue;
 		leg->first->is_gone = leg->last->is_gone = true;
 		draft->plan->flights[leg->first->flight].status = PLAN_LEFT_OUT;
-		draft_note_wish(draft, PLAN_WARNING, NOTE_NO_ROOM,
-			leg->first->flight, NULL);
+		explain(self, draft_note_wish(draft, PLAN_WARNING, NOTE_NO_ROOM,
+				      leg->first->flight, NULL));
 	}
 }
 

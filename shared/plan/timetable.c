@@ -74,6 +74,81 @@ unsigned pads_open(struct plan_draft *draft, struct pad_question *question)
 	return pads;
 }
 
+/* ---- the end of a closure ---- */
+
+/* Return the closure with which a pad opens again, if a closure overlaps a
+ * time. Closures can follow each other without a gap. */
+static const struct known_block *last_closure(struct plan_draft *draft,
+	const struct known_port *port, struct pad_time time)
+{
+	const struct known_block *last = NULL;
+
+	for (size_t i = 0; i < port->closed_count && draft_spend(draft, 1);) {
+		const struct known_block *block = &port->closed[i++];
+
+		if (block->kind == NOTE_CLOSED &&
+			(block->pads >> time.pad & 1) != 0 &&
+			block->start < time.end && time.start < block->end) {
+			last = block;
+			time.start = block->end;
+			time.end = earlier_of(block->end, PLAN_NO_END) + 1;
+			i = 0;
+		}
+	}
+	return last;
+}
+
+/* The same for the pad that opens first. NULL: a pad is open. */
+static const struct known_block *port_closure(struct plan_draft *draft,
+	const struct known_port *port, struct pad_time time)
+{
+	const struct known_block *first = NULL;
+
+	for (time.pad = 0; time.pad < (int)port->record.pads_count;
+		time.pad++) {
+		const struct known_block *block =
+			last_closure(draft, port, time);
+
+		if (block == NULL)
+			return NULL;
+		if (first == NULL || block->end < first->end)
+			first = block;
+	}
+	return first;
+}
+
+void pads_explain(struct plan_draft *draft, struct plan_note *note,
+	const struct half *half, struct pad_time time)
+{
+	const struct known_block *closure =
+		port_closure(draft, half->port, time);
+	const struct known_block *own =
+		time.pad != NO_PAD ? last_closure(draft, half->port, time)
+				   : NULL;
+	bool is_port =
+		closure != NULL && (own == NULL || own->end == closure->end ||
+					   !half_has_fixed_pad(half, draft));
+
+	if (!is_port)
+		closure = own;
+	if (closure == NULL)
+		return;
+
+	time_ms until = earlier_of(closure->end, PLAN_NO_END);
+	until = (until + LOCAL_MINUTE_MS - 1) / LOCAL_MINUTE_MS *
+		LOCAL_MINUTE_MS;
+	if (until <= note->closed_until)
+		return;
+
+	note->closed_until = until;
+	note->other = half_window(half, time);
+	note->other.id = (struct perch_id){0};
+	note->other.aircraft[0] = '\0';
+	if (is_port)
+		note->other.pad[0] = '\0';
+	SET_TEXT(note->detail, closure->detail);
+}
+
 /* ---- reservations ---- */
 
 /* A walk over the windows of a port in a period: the timetable's, and in place

@@ -21,6 +21,11 @@ struct pad_question {
 /* Return those of the pads that are open, or that are also free. */
 unsigned pads_open(struct plan_draft *draft, struct pad_question *question);
 unsigned pads_free(struct plan_draft *draft, struct pad_question *question);
+/* Let a note name the closure that keeps a half from all pads that it may
+ * take, or else from `time.pad`. A closure that ends later stays in the note.
+ */
+void pads_explain(struct plan_draft *draft, struct plan_note *note,
+	const struct half *half, struct pad_time time);
 /* Return the one of some free pads on which the aircraft is least likely to
  * meet another, from the start of `first` to the end of `last`. */
 int pads_best(struct plan_draft *draft, const struct half *first,

@@ -10,6 +10,7 @@ from cluster import ROOT
 MINUTE, DAY = 60_000, 86_400_000
 FIRST = (int(time.time()) // 86400 + 2) * DAY
 IN_MEMORY = {"buffers", "at", "summer", "no-history", "flies", "parked", "vacated", "diverts"}
+IN_MEMORY |= {"says"}
 BOOKINGS = {"given": "book", "add": "book", "import": "import"}
 CHANGES = "delay", "amend", "cancel", "rebook", "reassign", "repeat"
 # Each option's fields in a request, and its words for the wallet.

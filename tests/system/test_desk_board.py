@@ -235,14 +235,16 @@ def a_closure_is_mended(cluster, board, rows, is_accessible):
     landing = rows[-3]
     times = "--from", iso(landing["start"]), "--until", iso(landing["start"] + 10 * MINUTE)
     cluster.wallet("naha", "close-pad --port naha --pad A", *times, "--reason", "Crane")
-    board.sees("#lost", "Crane")
+    reopens = time.strftime("%H:%M", time.gmtime(landing["start"] / 1000 + 600))
+    for text in "naha is closed until", reopens, "Crane":
+        board.sees("#lost", text)
     board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
     board.has(bar(rows[-2]) + ".bad")
     assert not board.read("#notices .bad"), "a notice repeats the board"
     is_accessible(board)
 
     board.press("[name=again]")
-    mended = board.sign("New flights: 1.")
+    mended = board.sign("New flights: 1.", "naha is closed until", reopens)
     assert mended[-3]["start"] == landing["start"] + 10 * MINUTE
     check_turnarounds(mended, MINUTE)
     until(lambda: not board.read("#lost, #alerts"), 20, "nothing needs attention")

@@ -225,7 +225,7 @@ def setbacks_are_told(cluster, tab):
         HOSTILE,
     )
     tab.driver.get(page)
-    tab.sees("#notices .bad", "18:00 (UTC+9): Revoked, because a pad was closed")
+    tab.sees("#notices .bad", "18:00 (UTC+9): Revoked. haneda, pad A is closed until")
     assert len(tab.read("#notices .bad")) == 1, tab.read("#notices")
     tab.go("flights")
     tab.sees("#lost", HOSTILE)

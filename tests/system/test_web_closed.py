@@ -363,7 +363,7 @@ def one_tab_does_not_lock_the_other_out(site, carol):
     row = site.get("flights/" + leg, site.token("bob2"))[1]["flight"]
     place = "--port", row["port"], "--pad", row["pad"]
     cluster.wallet(row["port"], "close-pad", *place, "--reason", "ice")
-    carol.sees("#verdict", "because a pad was closed")
+    carol.sees("#verdict", "Revoked")
     until(lambda: carol.read("#link") == [""], 30, "the desk has a connection again")
 
 

@@ -290,6 +290,8 @@ static void print_json(const struct planning *self, bool has_cost)
 		json_text(&json, "level", levels[note->level].word);
 		json_text(&json, "code", plan_note_word(note->kind));
 		json_text(&json, "text", planning_note_text(self, text, note));
+		if (note->closed_until != 0)
+			json_number(&json, "closed_until", note->closed_until);
 		if (note->flight != PLAN_NO_FLIGHT)
 			json_number(&json, "flight", (int64_t)note->flight);
 		json_end(&json);

@@ -5,7 +5,7 @@
 
 #include "dispatcher.h"
 
-enum { WORDS_MAX = 32, ROWS_MAX = 16 };
+enum { WORDS_MAX = 48, ROWS_MAX = 16 };
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -226,6 +226,24 @@ static void expect_notes(enum plan_level level)
 	expect_words(1, found);
 }
 
+/* Compare the texts of the warnings and obstacles that people read. */
+static void expect_texts(void)
+{
+	struct plan_facts *facts = plan_facts_new();
+	char found[PLAN_TEXT_SIZE] = "", text[PLAN_TEXT_SIZE], *rest;
+
+	for (size_t i = 0; i < plan.note_count; i++) {
+		if (plan.notes[i].level == PLAN_REMARK)
+			continue;
+		plan_note_text(text, &plan.notes[i], facts, false);
+		for (char *word = strtok_r(text, " ", &rest); word != NULL;
+			word = strtok_r(NULL, " ", &rest))
+			append(found, word);
+	}
+	plan_facts_free(&facts);
+	expect_words(1, found);
+}
+
 static bool check_result(void)
 {
 	static const char *const statuses[] = {"new", "changed", "same",
@@ -241,6 +259,8 @@ static bool check_result(void)
 		expect_notes(is(0, "warns")   ? PLAN_WARNING
 			     : is(0, "skips") ? PLAN_SKIPPED
 					      : PLAN_OBSTACLE);
+	else if (is(0, "says"))
+		expect_texts();
 	else if (is(0, "rows"))
 		expect_words(1, found);
 	else if (is(0, "costs"))
@@ -275,7 +295,7 @@ static uint64_t run_port(const char *rest)
 	EXPECT(is(0, "closed"), "unknown line");
 	return close_pad(TOWER, slot.port, slot.pad,
 		slot.start > f->now ? slot.start : 0,
-		slot.start + slot.length_ms, "wind");
+		slot.length_ms != 0 ? slot.start + slot.length_ms : 0, "wind");
 }
 
 static uint64_t run_aircraft(void)

@@ -50,12 +50,17 @@ const limitsOf = ({ops: [ops]}) =>
   String(ops.map((op) => limitSentences(openOperation(op).fields)));
 
 /**
- * The view itself says that an offer is later than wished, or too fast.
+ * The view itself says that an offer is later than wished, or too fast. A closure is
+ * named once: here, unless the obstacle does.
  * @param {Booking} offer
+ * @param {Obstacle} [obstacle]
  */
-const notesShape = ({notes, risks}) => [
+const notesShape = ({notes, risks}, obstacle) => [
   notes
-    .filter(({word}) => word !== "later")
+    .filter(
+      ({word, closed_until}) =>
+        word !== "later" || (closed_until && obstacle?.code !== "pad_closed"),
+    )
     .map((note) =>
       el(
         "p",
@@ -253,7 +258,7 @@ export function createOffer(
           : say("Sign and book this next free time");
     return [
       costShape(offer.cost, true),
-      notesShape(offer),
+      notesShape(offer, obstacle),
       signer.shape(offer.ops[0], {
         label,
         isStale: isAsking || obstacle?.code === "itinerary",

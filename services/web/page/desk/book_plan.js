@@ -1,5 +1,7 @@
 // The requests with which the booking view asks the planner: for a wish, and for the
 // next best offer.
+import {loadPort} from "../common/api.js";
+import {closedText} from "./closed.js";
 import {simulate} from "./dry_run.js";
 import {flightList, isLive} from "./flight_list.js";
 import {MINUTE} from "./local.js";
@@ -107,8 +109,12 @@ async function propose(desk, wish, start, searches) {
  * @param {Booking} offer
  * @returns {Promise<Obstacle | null>}
  */
-export const check = async (desk, {ops: [ops]}) =>
-  refusalOf(desk, ops, (await simulate(desk, ops)).receipt);
+export async function check(desk, {ops: [ops]}) {
+  const refusal = refusalOf(desk, ops, (await simulate(desk, ops)).receipt);
+  if (refusal?.code !== "pad_closed" || !refusal.leg) return refusal;
+  const port = await loadPort(refusal.leg.port);
+  return {...refusal, closure: closedText(port, refusal.leg)};
+}
 
 /**
  * Return the first offer from a start on that avoids an obstacle, or null.

@@ -3,15 +3,18 @@
 //
 // The browser stores which setbacks a visible page has told, and which flights
 // were live. So it also notices a flight that the server no longer lists.
+import {loadPort} from "../common/api.js";
 import {isolated, portName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {isGivenUp} from "./airborne.js";
+import {closedText} from "./closed.js";
 import {isLive} from "./flight_list.js";
 import {clockOf, DAY, HOUR, loadClock} from "./local.js";
 import {recall, remember} from "./memory.js";
+import {followPorts} from "./port_list.js";
 import {unansweredText} from "./readiness.js";
 import {signal} from "./signals.js";
-/** @import {FlightChange} from "#openapi" */
+/** @import {FlightChange, Port} from "#openapi" */
 /** @import {Flight, FlightList, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 
@@ -25,6 +28,13 @@ import {signal} from "./signals.js";
 const NOTICES_MAX = 2; // at one time; one more counts the others
 const OPEN_MAX = 16; // more notices than the page holds
 const LIVE_MAX = 500; // so many of the next flights are stored
+
+/**
+ * Return a lost flight's slot at the port that has closed, and that port as it is now.
+ * watchSetbacks() sets this.
+ * @type {(row: Row) => [Port?, Row?]}
+ */
+let closedSlotOf = () => [];
 
 /**
  * @param {Row[]} legs
@@ -93,6 +103,10 @@ const SETBACKS = {
   changed: N_("The port or the authority has changed it."),
 };
 
+/** @param {Row} row */
+const isClosedOut = ({setback}) =>
+  Boolean(setback?.closed_port) && setbackWord(setback) === "closed";
+
 /** @param {FlightChange} setback */
 const closureText = ({closed_port: port, reason}) =>
   port
@@ -115,6 +129,11 @@ export function setbackText(row, form = "span") {
 
   const {setback} = row,
     {port, pad, start, end} = setback;
+  const [closed, slot] = isClosedOut(row) ? closedSlotOf(row) : [];
+  const closure =
+    slot && closedText(closed, slot, form === "span" ? "moment" : "fullMoment");
+  if (closure) return `${say("Revoked.")} ${closure}`;
+
   const text = sayWord(
     SETBACKS,
     setbackWord(setback),
@@ -185,6 +204,11 @@ export function watchSetbacks(desk, list, drawBoard) {
   let shown = new Set(); // the ids of the flights whose setbacks the board shows
   /** @type {{news: News[], close: () => void}[]} */
   let notices = [];
+  const closed = followPorts(desk, drawBoard);
+  closedSlotOf = ({reservation, setback: {closed_port: name}}) => [
+    closed.ports.get(name),
+    list.flightOf(reservation)?.legs.findLast(({port}) => port === name),
+  ];
 
   /** @param {Flight} flight */
   const briefOf = ({id, legs}) => ({
@@ -208,6 +232,15 @@ export function watchSetbacks(desk, list, drawBoard) {
     ];
   }
 
+  /**
+   * A notice is written once, so it waits for the closure's end.
+   * @param {string} port
+   */
+  async function loadClosed(port) {
+    const [record] = await Promise.all([loadPort(port), loadClock(port)]);
+    if (record) closed.ports.set(port, record);
+  }
+
   /** @param {News[]} all */
   async function tell(all) {
     if (all.length === 0) return;
@@ -218,9 +251,10 @@ export function watchSetbacks(desk, list, drawBoard) {
     const first = news.slice(0, NOTICES_MAX),
       rest = news.slice(NOTICES_MAX);
     await Promise.allSettled(
-      first.flatMap(({brief, leg}) =>
-        [brief, leg ?? brief].map(({port}) => loadClock(port)),
-      ),
+      first.flatMap(({brief, leg}) => [
+        ...[brief, leg ?? brief].map(({port}) => loadClock(port)),
+        leg && isClosedOut(leg) && loadClosed(leg.setback.closed_port),
+      ]),
     );
 
     signal("setback");
@@ -271,6 +305,11 @@ export function watchSetbacks(desk, list, drawBoard) {
         ...hit,
         key: `${hit.leg.reservation} ${hit.leg.setback.height}`,
       }));
+    closed.need(
+      hits
+        .filter(({leg}) => isClosedOut(leg))
+        .map(({leg}) => leg.setback.closed_port),
+    );
     const gone = live.filter(
       ({id, end}) => list.isComplete && end > now && !listed.has(id),
     );

@@ -217,10 +217,10 @@ export function tripTask(desk, first, ask, redraw) {
 
     const flights = (await Promise.all(own.map(legsOf))).flat();
     const offer = await askPlanner(desk, {...request, flights});
-    // The soonest time cannot be later than wished.
+    // The soonest time cannot be later than wished, but a closure is news.
     const notes = offer.notes.filter(
-      ({word, subject}) =>
-        word !== "later" || trips.get(subject?.aircraft)?.time,
+      ({word, subject, closed_until}) =>
+        word !== "later" || closed_until || trips.get(subject?.aircraft)?.time,
     );
     return {...offer, notes};
   }

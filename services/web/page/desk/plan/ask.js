@@ -26,6 +26,7 @@ import {excessOf} from "./check.js";
  * @property {Op} [op]
  * @property {Partial<Leg>} [leg] the window that the operation asks for
  * @property {OpDetails | null} [details]
+ * @property {string} [closure] says until when its pad is closed
  */
 
 /**

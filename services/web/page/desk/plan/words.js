@@ -28,15 +28,21 @@ export const about = (leg, text) =>
  * @param {PlanNote} note
  * @returns {string}
  */
-export function noteText({text, pattern, other, detail}) {
+export function noteText({text, pattern, other, detail, closed_until}) {
   if (!pattern || !other) return text;
 
   const {port, pad, start, end} = other,
     clock = clockOf(port);
   const place = pad ? say("{0}, pad {1}", portName(port), pad) : portName(port);
   const when = end > start ? clock.span(start, end) : clock.moment(start);
-  const values = [`${place}, ${when}`, place, detail];
-  return pattern.replace(/\{([012])\}/g, (_, i) => values[i]).trimEnd();
+  const values = [
+    `${place}, ${when}`,
+    place,
+    detail,
+    "",
+    clock.moment(closed_until),
+  ];
+  return pattern.replace(/\{([0124])\}/g, (_, i) => values[i]).trimEnd();
 }
 
 /**
@@ -123,7 +129,8 @@ export function freePadShape(notes, move) {
  * @param {Refusal} refusal
  * @returns {string[]}
  */
-export function refusalTexts(desk, {code, op, leg, details}) {
+export function refusalTexts(desk, {code, op, leg, details, closure}) {
+  if (closure) return [closure];
   switch (details?.type) {
     case "slot_taken":
       if (details.conflicts.length === 0) return [desk.refusal("slot_taken")];
