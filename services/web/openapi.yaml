@@ -1545,7 +1545,7 @@ components:
         after: {type: array, items: {$ref: "#/components/schemas/PlanWindow"}, description: the same after the plan}
     PlanNote:
       type: object
-      required: [word, level, text, pattern, flight, subject, other, detail, closed_until, is_in_stop, landing, free_pad]
+      required: [word, level, text, pattern, flight, subject, other, detail, closed_until, is_repeated, flight_count, is_in_stop, landing, free_pad]
       properties:
         word: {type: string, description: "names the note, like `held` or `slot_taken`; later releases can add words"}
         level: {type: string, enum: [remark, warning, skipped, obstacle], description: "`skipped`: an obstacle for which a day is left out"}
@@ -1556,6 +1556,8 @@ components:
         other: {$ref: "#/components/schemas/PlanWindow", description: the window that the text names}
         detail: {type: string, description: "an operator's name, a reason, or empty"}
         closed_until: {type: integer, format: int64, description: "if a closure of `other` is the cause: its end, rounded up to a minute; 4102444800000: until further notice; 0: no closure. Without a pad in `other`, the whole port is closed"}
+        is_repeated: {type: boolean, description: "another note stands for the same cause, so people need not read this one"}
+        flight_count: {type: integer, description: "above 1: this note stands for so many flights"}
         is_in_stop: {type: boolean, description: the obstacle is in a turnaround}
         landing: {type: string, nullable: true, description: "id of the landing before that turnaround, if it is booked"}
         free_pad: {type: string, nullable: true, description: "with `changes_pads`, the stop would get this pad"}

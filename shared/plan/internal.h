@@ -241,4 +241,7 @@ void connect_flights(struct plan_draft *draft);
 void choose_pads(struct plan_draft *draft);
 void order_steps(struct plan_draft *draft);
 
+/* causes.c: mark the notes of a finished plan that repeat a cause. */
+void causes_merge(struct plan *plan, const struct plan_request *request);
+
 #endif

@@ -94,6 +94,11 @@ struct plan_note {
 	 * pad in `other`, the whole port is closed. */
 	time_ms closed_until;
 
+	/* One note stands for all that have its cause, and counts their
+	 * flights. People need not read the others. */
+	bool is_repeated;
+	size_t flight_count;
+
 	/* The obstacle is in a turnaround, after this landing. */
 	bool is_in_stop;
 	struct perch_id landing;

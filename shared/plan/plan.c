@@ -380,5 +380,6 @@ enum err plan_make(struct plan *out, const struct plan_facts *facts,
 	if (err != ERR_OK)
 		out->flight_count = out->note_count = out->step_count =
 			out->tx_count = out->obstacle_count = 0;
+	causes_merge(out, request);
 	return err;
 }

@@ -28,7 +28,7 @@ static int print_obstacle(struct planning *self)
 	char text[PLANNING_TEXT_SIZE];
 
 	planning_print(self, false);
-	while (note->level != PLAN_OBSTACLE)
+	while (note->level != PLAN_OBSTACLE || note->is_repeated)
 		note++;
 	return wallet_print_error(self->wallet, EXIT_REFUSED,
 		plan_note_word(note->kind),

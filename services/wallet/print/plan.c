@@ -159,13 +159,18 @@ static void print_notes(const struct planning *self, FILE *out, size_t flight)
 	for (size_t i = 0; i < self->plan.note_count; i++) {
 		const struct plan_note *note = &self->plan.notes[i];
 
-		if (note->flight == flight &&
-			(note->kind != NOTE_HELD ||
-				self->plan.flight_count == 1))
-			fprintf(out, "  %s: %s\n",
-				wallet_localize(
-					self->wallet, levels[note->level].text),
-				planning_note_text(self, text, note));
+		if (note->flight != flight || note->is_repeated ||
+			(note->kind == NOTE_HELD &&
+				self->plan.flight_count != 1))
+			continue;
+		fprintf(out, "  %s: %s\n",
+			wallet_localize(self->wallet, levels[note->level].text),
+			planning_note_text(self, text, note));
+		if (note->flight_count > 1)
+			fprintf(out,
+				wallet_localize(self->wallet,
+					"    Flights with this cause: %zu.\n"),
+				note->flight_count);
 	}
 }
 

@@ -123,6 +123,8 @@ static void put_note(struct json *json, const struct plan_note *note,
 	put_window(json, "other", &note->other);
 	json_text(json, "detail", note->detail);
 	json_number(json, "closed_until", note->closed_until);
+	json_bool(json, "is_repeated", note->is_repeated);
+	json_number(json, "flight_count", (int64_t)note->flight_count);
 
 	json_bool(json, "is_in_stop", note->is_in_stop);
 	put_id(json, "landing", &note->landing);

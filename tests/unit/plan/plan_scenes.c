@@ -233,12 +233,17 @@ static void expect_texts(void)
 	char found[PLAN_TEXT_SIZE] = "", text[PLAN_TEXT_SIZE], *rest;
 
 	for (size_t i = 0; i < plan.note_count; i++) {
-		if (plan.notes[i].level == PLAN_REMARK)
+		if (plan.notes[i].level == PLAN_REMARK ||
+			plan.notes[i].is_repeated)
 			continue;
 		plan_note_text(text, &plan.notes[i], facts, false);
 		for (char *word = strtok_r(text, " ", &rest); word != NULL;
 			word = strtok_r(NULL, " ", &rest))
 			append(found, word);
+		snprintf(text, sizeof(text), "(%zu)",
+			plan.notes[i].flight_count);
+		if (plan.notes[i].flight_count > 1)
+			append(found, text);
 	}
 	plan_facts_free(&facts);
 	expect_words(1, found);

@@ -110,18 +110,23 @@ const refusalText = (desk, refusal) =>
 const noteTexts = ({notes, flights}, ...levels) =>
   notes
     .filter(
-      ({level, word}) =>
+      ({level, word, is_repeated}) =>
         levels.includes(level) &&
+        !is_repeated &&
         (flights.length === 1 || !ROUTINE.includes(word)),
     )
     .map((note) => {
       const row = flights[note.flight]?.wish.row;
-      const text = ROUTINE.includes(note.word)
-        ? noteText(note)
-        : about(note.subject, noteText(note));
+      const text =
+        ROUTINE.includes(note.word) ||
+        (note.word === "later" && note.closed_until)
+          ? noteText(note)
+          : about(note.subject, noteText(note));
       const placed = row ? say("Row {0}: {1}", row, text) : text;
       return [
         note.level === "skipped" ? say("Skipped: {0}", placed) : placed,
+        note.flight_count > 1 &&
+          " " + say("Flights with this cause: {0}.", number(note.flight_count)),
         noteCallShape(note),
       ];
     });
