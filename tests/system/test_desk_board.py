@@ -304,7 +304,12 @@ def a_spare_takes_over_six_legs(board, rows, is_accessible):
     assert shifts(rows[20:32], taken) == [0] * 12 and board.actions <= 5
 
 
-def two_aircraft_swap_their_days(board, rows):
+def two_aircraft_swap_their_days(cluster, board, rows):
+    """A weight limit refuses the planner's own stand-in, so the desk takes JA9."""
+    for aircraft in "JA3", "JA4", "JA9":
+        cluster.wallet("alice", f"register-aircraft {aircraft} --class 2 --mass 4kg")
+    cluster.wallet("haneda", "set-rule --port haneda --name light --text No --when 'mass > 25000'")
+    board.reload()
     before = [row for row in board.rows() if row["aircraft"] in ("JA3", "JA4")]
     board.choose(rows[32]["reservation"])
     board.actions = 1
@@ -316,6 +321,7 @@ def two_aircraft_swap_their_days(board, rows):
         new = after[row["reservation"]]
         assert {row["aircraft"], new["aircraft"]} == {"JA3", "JA4"}
         assert (new["start"], new["end"], new["pad"]) == (row["start"], row["end"], row["pad"])
+    cluster.wallet("haneda", "set-rule --port haneda --name light --remove")
 
 
 def a_return_starts_where_the_aircraft_is(cluster, board, rows):
@@ -349,7 +355,7 @@ def test_a_day_by_hand():
         a_closure_is_mended(cluster, board, rows, is_accessible)
         a_series_is_moved_and_cancelled(board, a_route_is_repeated(cluster, board, rows))
         a_spare_takes_over_six_legs(board, rows, is_accessible)
-        two_aircraft_swap_their_days(board, rows)
+        two_aircraft_swap_their_days(cluster, board, rows)
         a_return_starts_where_the_aircraft_is(cluster, board, rows)
         board.check_console()
 

@@ -115,6 +115,27 @@ def test_an_interrupted_delay_is_finished_and_not_doubled(cluster):
     assert len(slots(cluster, "haneda", "JA4", "JA5")) == 4 * 18
 
 
+def test_an_interrupted_swap_is_finished_and_swaps_nothing_back(cluster):
+    first, _ = book(cluster, "JB1", "kansai/A 02:00 kansai/A 02:15")
+    other, _ = book(cluster, "JB2", "kansai/B 02:00 kansai/B 02:15")
+    command = f"reassign {first} --aircraft JB2"
+    assert "--swap" in run(cluster, command, code=1)[1]["text"]
+
+    def pads():
+        return {row["aircraft"]: row["pad"] for row in slots(cluster, "kansai", "JB1", "JB2")}
+
+    run(cluster, f"reassign {first} --aircraft SWAP0")
+    run(cluster, f"reassign {other} --aircraft JB1")
+    left = cluster.dir / f"keys/alice.key.{first}.reassign"
+    heading = "scope=0 later_days=0 by_ms=0 aircraft=JB2 swap"
+    left.write_text(f"{heading}\n{first} 0 JB2\n{other} 0 JB1\n")
+    run(cluster, command, "--swap")
+    assert pads() == {"JB2": "A", "JB1": "B"} and not left.exists()
+
+    run(cluster, f"reassign {first} --aircraft JB1 --swap")
+    assert pads() == {"JB1": "A", "JB2": "B"}
+
+
 def test_a_delay_that_never_reached_the_ledger_keeps_its_pads(cluster):
     made = cluster.wallet(*leg("JA7", "kansai/A 06:00 kansai/A 06:15"), *CAP)["receipts"]
     first = made[0]["reservation"]
