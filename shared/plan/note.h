@@ -16,7 +16,8 @@ struct plan_window {
 	unsigned movement;
 };
 
-#define PLAN_NO_END INT64_C(4102444800000) /* of a closure */
+/* A closure until further notice has this end. */
+#define PLAN_NO_END INT64_C(4102444800000)
 
 /* X(name, word). A word that is also a refusal's has the same meaning.
  * The ledger checks TAKEN to PAIR_TIME itself. From UNKNOWN_PAD on, a note ends
