@@ -41,6 +41,7 @@ class Files:
     def __init__(self, directory: Path) -> None:
         self.dir = directory
         self.genesis = directory / "genesis.zpl"
+        self.planner = directory / "genesis.zpl.planner"  # the packages read its address here
 
     def conf(self, name: str) -> Path:
         return self.dir / "conf" / f"{name}.conf"

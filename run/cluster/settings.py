@@ -99,6 +99,7 @@ def write_views(cluster: Cluster, options: Options) -> None:
 
     genesis = f'genesis = "{cluster.genesis}"'
     page = []
+    cluster.planner.unlink(missing_ok=True)
     if options.web:
         listen = options.listen or f"127.0.0.1:{cluster.web_port}"
         token = os.urandom(8).hex()
@@ -113,6 +114,7 @@ def write_views(cluster: Cluster, options: Options) -> None:
             mode=0o600,
         )
         host, port = page_address(cluster)
+        write(cluster.planner, f"http://{host}:{port}")
         page = [f'page = "http://{host}:{port}/#{token}"']
         if VERIFIER.is_file():
             page.append(f'desk = "http://{host}:{port}/desk/#demo={token}"')
