@@ -5,6 +5,17 @@ import urllib.error
 import urllib.request
 
 from cluster import BIN, run
+from networks import change_genesis
+
+
+def close_network(cluster):
+    """Let only enrolled keys read a cluster that has a page. This begins its ledger again."""
+    change_genesis(cluster, "observers = anyone", "observers = enrolled")
+    page = cluster.new_wallet("page")
+    cluster.wallet("authority", f"register observer --name page --party {page}")
+    cluster.set_conf("web", f'key = "{cluster.dir}/keys/page.key"')
+    cluster.script("restart", "evaluator")
+    cluster.script("restart", "web")
 
 
 def ask_url(url, method="GET", headers=()):

@@ -16,11 +16,10 @@ import urllib.request
 from browser import Page, address, browser
 from cluster import BIN, ROOT, Cluster, run, until
 from desk import Desk
-from networks import change_genesis
 from pyclient import identity_of, now_ms, signed_bytes
 from signer import Signer
 from web_client import API, RAW, check, schema_of, submit
-from web_session import ask_url, bearer, sign_in
+from web_session import ask_url, bearer, close_network, sign_in
 
 BOOK = 2  # a role of a device
 MINUTE, START = 60000, now_ms() + 2 * 86400000
@@ -47,12 +46,8 @@ class Site:
 
     def __init__(self, cluster):
         self.cluster, self.url = cluster, address(cluster).split("/#")[0]
-        change_genesis(cluster, "observers = anyone", "observers = enrolled")
-        page = cluster.new_wallet("page")
-        cluster.wallet("authority", f"register observer --name page --party {page}")
-        cluster.set_conf("web", f'key = "{cluster.dir}/keys/page.key"')
-        cluster.script("restart", "evaluator")
-        self.restart()
+        close_network(cluster)
+        self.wait_health(200)
         self.alice = Signer(cluster, "alice")
 
     def wait_health(self, status):
