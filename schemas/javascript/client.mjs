@@ -10,25 +10,17 @@ import {Evaluators} from "./evaluator.mjs";
 import {parseEvaluators, readGenesis} from "./genesis.mjs";
 import {Identity, parseKey, readSeed} from "./keys.mjs";
 import {Links} from "./links.mjs";
-import {
-  check,
-  hex,
-  must,
-  parseHex,
-  rules,
-  states,
-  withIds,
-} from "./messages.mjs";
+import {check, hex, must, parseHex, rules, withIds} from "./messages.mjs";
 import {Network, warnIfAhead} from "./network.mjs";
 import {Places, goAroundFields, mayRepeat} from "./places.mjs";
+import {Planner, requestFor} from "./planner.mjs";
 import {blockOf} from "./proofs.mjs";
 import {Heartbeats, readReadiness} from "./readiness.mjs";
-import {AIRBORNE, ARRIVAL, DEPARTURE} from "./records.mjs";
+import {ARRIVAL, DEPARTURE} from "./records.mjs";
 import {readReservation} from "./reservations.mjs";
 import {Sightings, idOf, requestOf, unseen} from "./sightings.mjs";
 import sodium from "./sodium.cjs";
 import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
-import {HOLD, Turnaround, reserves} from "./turnaround.mjs";
 import {
   MOVEMENTS,
   limitsOf,
@@ -70,6 +62,7 @@ export class Client {
   #links;
   #network;
   #evaluator;
+  #planner;
   #sightings;
   #canSign;
   #timeoutMs;
@@ -86,8 +79,16 @@ export class Client {
     const {
       key,
       evaluator,
+      planner,
       timeoutMs = 60000,
-    } = optionsOf("options", options, "key", "evaluator", "timeoutMs");
+    } = optionsOf(
+      "options",
+      options,
+      "key",
+      "evaluator",
+      "planner",
+      "timeoutMs",
+    );
     const genesis = readGenesis(path);
     must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
     // Only a stream has no deadline.
@@ -104,6 +105,7 @@ export class Client {
       this.#network,
       evaluator === undefined ? [] : parseEvaluators(evaluator),
     );
+    this.#planner = new Planner(planner, this.#identity, this.#evaluator);
     this.#sightings = new Sightings({
       submit: (operations) => this.submit(operations),
       read: (id, latest) => this.#read(id, Math.min(this.#deadline(), latest)),
@@ -199,19 +201,26 @@ export class Client {
 
     const takeOff = half("departure", DEPARTURE);
     const landing = half("arrival", ARRIVAL);
-    const operations =
-      after === undefined
-        ? reserves(takeOff, landing)
-        : await this.#withStops(flight, takeOff, landing);
+    if (after !== undefined) {
+      const {priceMax: first, ...departure} = flight.departure,
+        {priceMax: second, ...arrival} = flight.arrival;
+      const [made] = await this.plan({
+        book: [{aircraft, departure, arrival}],
+        slotMs,
+        holdsNights: true,
+        priceMax: [first, second, flight.turnaroundPriceMax].filter(Boolean),
+        file,
+      });
+      return made;
+    }
 
-    // The halves keep the numbers 0 and 1, also after a shortened landing.
-    const shortens = operations[0][0] === "amend";
-    const made = await this.submit(operations, {file}).catch((error) => {
-      if (shortens && error instanceof Refused && error.operation !== null)
-        error.operation = [HOLD, 0, 1][error.operation];
-      throw error;
-    });
-    const [first, second] = made.slice(shortens ? 1 : 0);
+    const [first, second] = await this.submit(
+      [
+        ["reserve", takeOff],
+        ["reserve", landing],
+      ],
+      {file},
+    );
     return {departure: first.reservation, arrival: second.reservation};
   }
 
@@ -227,8 +236,43 @@ export class Client {
       "file",
       "validMs",
     );
-    await this.submit([["cancel", {reservation: idOf(reservation)}]], signing);
-    if (after !== undefined) await this.#giveBack(after);
+    if (after === undefined)
+      await this.submit(
+        [["cancel", {reservation: idOf(reservation)}]],
+        signing,
+      );
+    else
+      await this.plan({cancel: [reservation], holdsNights: true, ...signing});
+  }
+
+  /** @param {Argument<"plan", 0> & Validity} planning */
+  async plan(planning) {
+    const {priceMax, file, validMs} = optionsOf(
+      "the plan",
+      planning,
+      ...["book", "delay", "cancel", "reassign", "byMs", "aircraft", "slotMs"],
+      ...["holdsNights", "priceMax", "file", "validMs"],
+    );
+    const request = requestFor(planning),
+      limits = [priceMax ?? []].flat();
+    for (const each of limits)
+      check("op_reservation", {port: "any", ...limitsOf(each)});
+    this.#needKey();
+
+    const operations = await (file && existsSync(file)
+      ? this.#planner.recall(request, file, this.#deadline())
+      : this.#planner.plan(request, limits, this.#deadline()));
+    const done = await this.submit(operations, {file, validMs});
+    return request.flights.map(({aircraft, halves}) => {
+      const [departure, arrival] = halves.map(
+        ({start}) =>
+          done.find(
+            ({fields}) =>
+              fields.aircraft === aircraft && fields.start === start,
+          ).reservation,
+      );
+      return {departure, arrival};
+    });
   }
 
   /**
@@ -775,46 +819,6 @@ export class Client {
       (node) => this.#links.ask(node, rule, null, fields),
       this.#deadline(),
     );
-  }
-
-  /**
-   * Return the operations of a leg and of its turnarounds.
-   * @param {Argument<"fly", 0>} flight
-   * @param {Fields} takeOff
-   * @param {Fields} landing
-   */
-  async #withStops({after, turnaroundPriceMax, file}, takeOff, landing) {
-    const identity = this.#identity;
-    const stops = new Turnaround(this, identity, after, turnaroundPriceMax);
-    if (!file || !existsSync(file)) return stops.plan(takeOff, landing);
-    const {tx} = openSigned(identity.network, readFileSync(file), file);
-    return stops.recall(takeOff, landing, tx);
-  }
-
-  /**
-   * Restore the end of a landing, unless its aircraft needs the time.
-   * @param {Reservation} reservation
-   */
-  async #giveBack({id, port, pad, start, end}) {
-    const window = windowOf(start, end);
-    await this.inquire({port, start, end}); // awaits the hold
-    const {reservations} =
-      /** @type {{reservations: Messages["record_reservation"][]}} */ (
-        await this.ask("inquire", {port, pad, ...window})
-      );
-    const record = reservations.find((one) => hex(one.id) === id);
-    if (
-      states[record?.state] === "confirmed" &&
-      !(record.flags & AIRBORNE) &&
-      record.start === window.start &&
-      record.end > window.end
-    )
-      await this.submit([
-        [
-          "amend",
-          {reservation: record.id, version: record.version, pad, ...window},
-        ],
-      ]);
   }
 
   /** @returns {import("./places.mjs").Parts} */

@@ -325,6 +325,38 @@ export interface Place {
   priceMax?: Price | null;
 }
 
+/** A flight for plan() to book. Without a pad, the planner chooses. */
+export interface Leg {
+  /** The id of the aircraft. */
+  aircraft: string;
+  /** The place and the start of the take-off. */
+  departure: {port: string; pad?: string; start: Date};
+  /** The place and the start of the landing. */
+  arrival: {port: string; pad?: string; start: Date};
+}
+
+/** A request for plan(). Give one of `book`, `delay`, `cancel` and `reassign`. */
+export interface Planning extends Signing {
+  /** New flights. */
+  book?: Leg[];
+  /** Either half of each flight that moves by `byMs`. */
+  delay?: (Reservation | string)[];
+  /** Either half of each flight to cancel. */
+  cancel?: (Reservation | string)[];
+  /** Either half of each flight that goes to `aircraft`. */
+  reassign?: (Reservation | string)[];
+  /** The delay in milliseconds, up to 12 hours. A negative one moves flights backwards. */
+  byMs?: number;
+  /** The aircraft that takes the flights of `reassign`. */
+  aircraft?: string;
+  /** The length of each new window without a turnaround, 5 minutes by default. */
+  slotMs?: number;
+  /** Also hold a pad overnight. */
+  holdsNights?: boolean;
+  /** The limit for all added prices together. Give an array for several currencies. */
+  priceMax?: Price | Price[] | null;
+}
+
 /**
  * A client of a Perch network.
  *
@@ -342,6 +374,8 @@ export class Client {
       key?: string;
       /** KEY@tcp://host:port, in place of the evaluators that the nodes name. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
+      /** The address of a perch-web, such as https://perch.example.com, for plan(). By default, it is read from the file GENESIS.planner. */
+      planner?: string;
       /** The time limit of a call in milliseconds, 60,000 by default. The call then throws NoAnswer. A stream waits for ever, and emits a PerchWarning with the cause. */
       timeoutMs?: number;
     },
@@ -356,9 +390,8 @@ export class Client {
   ): Promise<Reservation>;
 
   /** Reserve a take-off and a landing: both, or neither. Each lasts `slotMs`, 5 minutes by default.
-   * `after` is the aircraft's last landing: the flight must start on its pad, which is then held until the take-off.
-   * The new landing is held until the aircraft's next take-off on its pad.
-   * `turnaroundPriceMax` limits both holds together. They need an evaluator. */
+   * Without `after`, no turnaround is held. With `after`, the aircraft's last landing, this is plan() with `book` and `holdsNights`.
+   * The three price limits then count together. */
   fly(
     flight: Signing & {
       aircraft: string;
@@ -370,11 +403,15 @@ export class Client {
     },
   ): Promise<Flight>;
 
-  /** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, a second transaction gives the turnaround back. An error can then concern only that one, with the flight already cancelled. */
+  /** Cancel a reservation, and the other half of its flight. With the `after` of `fly`, this is plan() with `cancel`, which gives the turnaround back. */
   cancel(
     reservation: Reservation | string,
     options?: Signing & {after?: Reservation},
   ): Promise<void>;
+
+  /** Book or change flights with their turnarounds: all, or none. Ask the planner, check its plan, and sign it. Return the new flights in the order of `book`. This needs a planner and an evaluator.
+   * Throws Refused with the planner's obstacle, or with "price" and a `quote`. Throws Unproved if the plan does anything else than you ask. */
+  plan(planning: Planning): Promise<Flight[]>;
 
   /**
    * Ask the port once for a clearance to take off or land, and return the reservation with its present window and version. waitForClearance() also renews the request.

@@ -111,7 +111,7 @@ export function openReceiptProof(genesis, receipt, proof) {
  * @param {Messages["op"]} op
  * @param {Messages["op_receipt"]} result
  */
-function operationOf(wallet, op, result) {
+export function operationOf(wallet, op, result) {
   const {name: opened, fields} = openOperation(op);
   const name = opened === "unknown" ? opened : nameOf(op.kind);
   const code = refusal(result.code),

@@ -383,15 +383,22 @@ export async function settle(network, signed, deadline) {
     await checkProtocol(network, signed.tx.ops, deadline);
   if (final.code !== "granted")
     throw new Refused(final.code, sentence(final.code));
-  for (const [i, {name, fields, code, details}] of final.operations.entries())
-    if (code !== "granted" && code !== "rolled_back") {
-      // A message names the version that was signed, and not the present one.
-      const values = {...fields, ...details};
-      if ("version" in fields) values.version = fields.version;
-      const [text, textJa] = explain(code, name, values);
-      throw new Refused(code, text, details, i, textJa);
-    }
+  for (const [i, op] of final.operations.entries())
+    if (op.code !== "granted" && op.code !== "rolled_back")
+      throw refusalOf(op, i);
   return final.operations;
+}
+
+/**
+ * @param {Operation} op
+ * @param {number | null} position
+ */
+export function refusalOf({name, fields, code, details}, position) {
+  // A message names the version that was signed, and not the present one.
+  const values = {...fields, ...details};
+  if ("version" in fields) values.version = fields.version;
+  const [text, textJa] = explain(code, name, values);
+  return new Refused(code, text, details, position, textJa);
 }
 
 /**

@@ -124,37 +124,15 @@ assert.deepEqual(
   [busy.reservations, busy.free.includes("A")],
   [[flight.arrival], false],
 );
-const flyOn = (pad) =>
-  client.fly({
-    aircraft: "JA78",
-    after: flight.arrival,
-    departure: {port: "kansai", pad, start: at(190)},
-    arrival: {port: "haneda", pad: "A", start: at(220)},
-  });
-const stop = {port: "kansai", start: at(180), end: at(181)};
-await assert.rejects(flyOn("B"), /lands on kansai\/A/);
-const next = await flyOn("A");
-assert(!(await client.inquire(stop)).free.includes("A"));
-
-// A leg between the two: in the held stop, again from its file, and without that hold.
-const between = {
-  aircraft: "JA78",
-  after: flight.arrival,
-  departure: {port: "kansai", pad: "A", start: at(167)},
-  arrival: {port: "kansai", pad: "A", start: at(173)},
-};
-const stored = {...between, file: `${directory}/between.tx`};
-const trip = await client.fly(stored);
-assert.deepEqual([trip.departure.start, trip.arrival.end], [at(167), at(190)]);
-assert.deepEqual(await client.fly(stored), trip);
-await client.cancel(trip.departure, {after: flight.arrival});
-const {arrival: held} = await client.fly(between);
-assert.deepEqual(held.end, at(190));
-await client.submit([operationOf({name: "cancel", body: `91c410${held.id}`})]);
+await assert.rejects(
+  client.cancel(flight.arrival, {after: flight.arrival}),
+  /needs a planner/,
+);
+assert.equal(
+  operationOf({name: "cancel", body: `91c410${flight.arrival.id}`})[0],
+  "cancel",
+);
 assert.throws(() => operationOf({name: "add_device", body: ""}), /do not sign/);
-await client.cancel(next.departure, {after: flight.arrival});
-const [restored, ...others] = (await client.inquire(window)).reservations;
-assert.deepEqual([{...restored, version: 1}, ...others], [flight.arrival]);
 
 // A request is open until it is aborted, and shows the refusal of the port's `clear`.
 const haneda = new Client(genesis, {key: `${directory}/keys/haneda.key`});

@@ -139,26 +139,6 @@ def wrong_arguments(cluster):
         fails(str(path), client.resume, path)
 
 
-def next_leg(cluster, alice, landing):
-    def fly(pad):
-        return alice.fly(
-            "ja-77",
-            ("kansai", pad, landing.start + 30 * MINUTE),
-            ("haneda", "A", landing.start + 60 * MINUTE),
-            after=landing,
-            file=cluster.base / "next-leg.tx",
-        )
-
-    def is_free():
-        return "A" in alice.inquire("kansai", landing.start + 20 * MINUTE, MINUTE).free
-
-    fails("lands on kansai/A", fly, "B")
-    flight = fly("A")
-    assert fly("A") == flight and not is_free(), "the pad is not held"
-    alice.cancel(flight.departure, after=landing)
-    assert is_free(), "the pad is still held"
-
-
 def bookings(cluster):
     """It leaves more reservations at kansai than one page has."""
     alice, bob, start = (client_of(cluster, "alice"), client_of(cluster, "bob"), soon(600))
@@ -170,7 +150,6 @@ def bookings(cluster):
     ), found
     taken = fails("another reservation holds", bob.reserve, "haneda", "A", start, MINUTE)
     assert (taken.conflicts[0].operator, bool(taken.free)) == ("alice", True), taken.details
-    next_leg(cluster, alice, flight.arrival)
     alice.cancel(flight.arrival)
     assert "A" in bob.inquire("haneda", start, MINUTE).free, "not cancelled"
     fails("not_found", bob.inquire, "nowhere", start, MINUTE)

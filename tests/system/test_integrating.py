@@ -74,9 +74,9 @@ def test_the_python_examples(cluster):
 
 def test_the_planning_examples(cluster):
     program = examples("integrating/planning.md", "Book and change a day", "python")
-    program = program.replace("8080", str(Web(cluster).port)).replace(
-        "/tmp/perch", str(cluster.dir)
-    )
+    (cluster.dir / "genesis.zpl.planner").write_text(f"http://127.0.0.1:{Web(cluster).port}\n")
+    program = re.sub('KEY@[^"]*', evaluator_of(cluster), program)
+    program = program.replace("/tmp/perch", str(cluster.dir))
     assert output(cluster, sys.executable, "-Bc", program) == shown(program)
 
 

@@ -1,8 +1,8 @@
-"""tests/system/test_scenes.py -- the HTTP route, the wallet and both packages give the
+"""tests/system/test_scenes.py -- the wallet and both packages give the
 same windows and bills in the scenes of tests/unit/plan/scenes.txt.
 
 Each client plays each scene with an operator, ports and aircraft of its own. The
-desk's check must accept each plan of the route.
+desk's check must accept each plan of the route, and so must the packages' checks.
 """
 
 # test: ci needs=web
@@ -17,11 +17,10 @@ from types import SimpleNamespace
 import pytest
 from nacl.signing import SigningKey
 
-import packages
 import perch
 import scenes
 from cluster import ROOT, Cluster, until
-from plans import ask_plan, catch_up, client_of, fetch, sign_plan
+from plans import ask_plan, catch_up, client_of, fetch, javascript_plans, python_plans, sign_plan
 from scenes import DAY, FIRST, MINUTE, date_of, minutes_ms, ms_of, text_of
 from web_client import Web
 
@@ -29,26 +28,25 @@ SCENES = scenes.read_scenes()
 PADS = {"haneda": "AB", "kansai": "ABC", "naha": "A"}
 LEVELS = {"refused": "obstacle", "warns": "warning", "skips": "skipped"}
 LIMIT = perch.Price(99999, "JPY", hourly=600)
+PLAN_FIELDS = {"action", "flights", "selected", "by_ms", "pads", "aircraft", "holds_nights"}
 NUMBERS = itertools.count()
 
 
 @pytest.fixture(scope="module")
 def network():
     with Cluster(nodes=1, protocol=3) as cluster, ExitStack() as stack:
-        installed = stack.enter_context(packages.javascript("--install-links"))
-        command = installed.command("tests/support/javascript/legs.mjs")
         evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
-        command += cluster.json["genesis"], evaluator
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-        node, desk = (
-            stack.enter_context(subprocess.Popen(words, **pipes))
-            for words in (command, ["node", ROOT / "tests/support/javascript/excess.mjs"])
-        )
+        command = ["node", ROOT / "tests/support/javascript/excess.mjs"]
+        desk = stack.enter_context(subprocess.Popen(command, **pipes))
+        calls = {
+            each: stack.enter_context(each(cluster)) for each in (python_plans, javascript_plans)
+        }
         clients = {
             name: stack.enter_context(client_of(cluster, name)) for name in ("authority", "bob")
         }
         web = Web(cluster, "--evaluator", evaluator)
-        yield SimpleNamespace(cluster=cluster, web=web, node=node, desk=desk, **clients)
+        yield SimpleNamespace(cluster=cluster, web=web, calls=calls, desk=desk, **clients)
 
 
 def register(network, suffix):
@@ -204,40 +202,59 @@ class Wallet(Route):
 
 
 class Python(Route):
-    """Books each single leg that follows a landing of the same day, on the plan's pads."""
+    """Leaves each request that plan() can express to the package."""
+
+    package = staticmethod(python_plans)
 
     def sign(self, request):
-        if request["action"] == "book" and len(self.flights) == 1 and not self.options:
-            halves = self.plan["flights"][0]["after"]
-            aircraft, start = halves[0]["aircraft"], halves[0]["start"]
-            day = [r for r in self.live(aircraft) if start - start % DAY <= r["start"] < start]
-            if day:
-                self.fly(aircraft, halves, day[-1]["reservation"])
-                return
-        super().sign(request)
-
-    def fly(self, aircraft, halves, after):
-        self.client.fly(
-            aircraft,
-            *((half["port"], half["pad"], date_of(half["start"])) for half in halves),
-            after=self.client.reservation(after),
-            **{f"{name}_price_max": LIMIT for name in ("departure", "arrival", "turnaround")},
-        )
+        planning = planning_of(request)
+        if planning is None or len(self.plan["transactions"]) != 1:
+            super().sign(request)
+            return
+        options = {"planner": f"http://127.0.0.1:{self.network.web.port}"}
+        outcome = self.network.calls[self.package](self.suffix, planning, options)
+        assert "ids" in outcome, outcome
 
 
 class JavaScript(Python):
-    def fly(self, aircraft, halves, after):
-        key = str(self.network.cluster.dir / f"keys/{self.suffix}.key")
-        leg = {"key": key, "aircraft": aircraft, "halves": halves, "after": after}
-        print(json.dumps(leg), file=self.network.node.stdin, flush=True)
-        assert self.network.node.stdout.readline() == "booked\n"
+    package = staticmethod(javascript_plans)
+
+
+def planning_of(request):
+    """Return the argument of plan() in JavaScript, or None if it lacks a part of a request."""
+    action, wishes = request["action"], request["flights"]
+    if (
+        action not in ("book", "delay", "cancel", "reassign")
+        or request.keys() - PLAN_FIELDS
+        or any(request.get("pads", []))
+        or abs(request.get("by_ms", 0)) > DAY / 2
+        or any(wish["alternate_port"] for wish in wishes)
+        or any(
+            half["length_ms"] not in (0, 5 * MINUTE) for each in wishes for half in each["halves"]
+        )
+    ):
+        return None
+
+    def leg_of(wish):
+        places = ({key: half[key] for key in ("port", "pad", "start")} for half in wish["halves"])
+        return {"aircraft": wish["aircraft"], **dict(zip(("departure", "arrival"), places))}
+
+    return {
+        action: [
+            *map(leg_of, wishes),
+            *(each["reservation"] for each in request.get("selected", [])),
+        ],
+        "byMs": request.get("by_ms", 0),
+        "aircraft": request.get("aircraft", ""),
+        "holdsNights": request.get("holds_nights", False),
+        "priceMax": {"amount": LIMIT.amount, "currency": "JPY", "hourly": 600, "noticeMs": 7 * DAY},
+    }
 
 
 @pytest.mark.parametrize("title", SCENES)
 def test_scene(network, title):
     verbs = {line.split()[0] for line in SCENES[title]}
-    adds_leg = {"given", "add"} <= verbs and not verbs & {"taken", "notice"}
-    kinds = [Route, Wallet] + [Python, JavaScript] * adds_leg
+    kinds = [Python, Wallet] + [JavaScript] * bool(verbs & {"add", "reassign"})
 
     with ExitStack() as stack:
         clients = [kind(network, stack) for kind in kinds]

@@ -2,16 +2,14 @@
 last landing, and holds that pad for the time between.
 
 The scenes of tests/unit/plan test the planner's decisions. This file has what they
-lack: the price limits of the wallet and the Python package, the wallet's output, `fly`,
-and an aircraft that a real evaluator shows in the air or on its pad.
+lack: the wallet's price limits, its output, `fly`, and an aircraft that a real evaluator
+shows in the air or on its pad.
 """
 
 # test: ci
 
 from datetime import datetime, timedelta, timezone
 from shlex import split
-
-import pytest
 
 import perch
 from cluster import BIN, Cluster
@@ -66,69 +64,6 @@ def a_limit_holds_in_the_air(cluster):
         "pair",
         *split("--aircraft JA7 --port kansai --from +40m --to-port haneda --arrive +50m"),
     )
-
-    def fly_on(price):
-        return alice.fly(
-            "JA7",
-            ("kansai", "B", now + 40 * minute),
-            ("haneda", "B", now + 50 * minute),
-            after=first.arrival,
-            departure_price_max=limit,
-            turnaround_price_max=price,
-        )
-
-    try:
-        raise AssertionError(fly_on(perch.Price(239, "JPY")))
-    except perch.Refused as error:
-        assert (error.code, error.operation) == ("price", 2), error
-        fly_on(error.quote)
-
-
-def a_package_adds_legs_between(cluster):
-    alice = perch.Client(
-        cluster.json["genesis"],
-        cluster.dir / "keys/alice.key",
-        evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
-    )
-    limit = perch.Price(50, "JPY", hourly=600)
-
-    def fly_leg(text, after=None, yen=0, **more):
-        origin, start, goal, arrival = text.split()
-        halves = (
-            (port, "C", datetime.strptime(at(clock), "%Y-%m-%dT%H:%M:%S%z"))
-            for port, clock in ((origin, start), (goal, arrival))
-        )
-        more |= {"departure_price_max": limit, "arrival_price_max": limit, "after": after}
-        return alice.fly("JA8", *halves, turnaround_price_max=perch.Price(yen, "JPY"), **more)
-
-    first = fly_leg("kansai 00:10 kansai 00:20").arrival
-    fly_leg("kansai 03:00 kansai 03:10", first, 1540)
-    with pytest.raises(perch.Refused) as caught:
-        fly_leg("kansai 01:00 kansai 01:10", first, 1039)
-    assert (caught.value.operation, caught.value.quote.amount) == (2, 1040)
-
-    # The second call finds other windows, and must send the same transaction.
-    between = "kansai 01:00 kansai 01:10", first, 1040
-    made = fly_leg(*between, file=cluster.dir / "leg.tx")
-    assert fly_leg(*between, file=cluster.dir / "leg.tx") == made
-    last = "C 03:00-03:05", "C 03:10-03:15"
-    start = "C 00:10-00:15", "C 00:20-00:59", "C 01:00-01:05"
-    alice.inquire("kansai", first.start, first.end)  # awaits the evaluator
-    expect_stop(cluster, "JA8", *start, "C 01:10-02:59", *last)
-
-    # Outside a held stop, a second hold that is too dear or taken refuses no leg.
-    for yen, is_taken, end in (1379, False, "01:15"), (1380, False, "02:59"), (1380, True, "01:15"):
-        alice.cancel(made.departure, after=first)
-        if is_taken:
-            alice.reserve(
-                "kansai",
-                "C",
-                first.start + timedelta(hours=2),
-                timedelta(minutes=5),
-                price_max=limit,
-            )
-        made = fly_leg("kansai 01:00 kansai 01:10", first, yen)
-        assert f"{made.arrival.end:%H:%M}" == end, (yen, is_taken)
 
 
 def the_advice_for_a_taken_stop_works(cluster):
@@ -204,6 +139,5 @@ def test_stops_between_legs():
         a_turnaround_needs_a_limit(cluster)
         the_advice_for_a_taken_stop_works(cluster)
         a_limit_holds_in_the_air(cluster)
-        a_package_adds_legs_between(cluster)
         fly_takes_the_pads(cluster)
         the_aircraft_is_on_its_pad(cluster)

@@ -99,9 +99,10 @@ class AsyncClient:
         key: Path | None = None,
         *,
         evaluator: str | Sequence[str] | None = None,
+        planner: str | None = None,
         timeout: timedelta = timedelta(minutes=1),
     ) -> None:
-        self._client = Client(genesis, key, evaluator=evaluator, timeout=timeout)
+        self._client = Client(genesis, key, evaluator=evaluator, planner=planner, timeout=timeout)
         self._places = asyncio.Semaphore(CALLS_MAX)
         # These never wait.
         self.key, self.close = self._client.key, self._client.close
@@ -119,6 +120,8 @@ class AsyncClient:
     """Client.fly() as a coroutine."""
     cancel = awaitable(Client.cancel)
     """Client.cancel() as a coroutine."""
+    plan = awaitable(Client.plan)
+    """Client.plan() as a coroutine."""
     add_device = awaitable(Client.add_device)
     """Client.add_device() as a coroutine."""
     devices = awaitable(Client.devices)

@@ -22,14 +22,14 @@ from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, parse_key, read_seed
 from .links import Links
-from .messages import RULES, STATES, Fields, check, must, with_ids
+from .messages import RULES, Fields, aircraft_id, check, must, with_ids
 from .network import Network, warn_if_ahead
 from .places import Places, go_around_fields, may_end, may_repeat
+from .planner import DELAY_MAX, Leg, Planner, wish_of
 from .proofs import block_of
 from .readiness import Heartbeats, Lease, Readiness, read_readiness
-from .records import AIRBORNE, ARRIVAL, DEPARTURE
+from .records import ARRIVAL, DEPARTURE
 from .transactions import Signed, encode_operations, settle, sign
-from .turnaround import HOLD, Turnaround
 from .values import (
     EPOCH,
     MILLISECOND,
@@ -69,6 +69,8 @@ class Client:
       It must have no passphrase. Without a key, the client can only read.
     - `evaluator` is `KEY@tcp://host:port`, in place of those that the nodes name.
       For failover, give a list, or several with commas.
+    - `planner` is the address of a perch-web, such as `https://perch.example.com`,
+      for plan(). By default, it is read from the file `GENESIS.planner`.
     - `timeout` limits each call, which then raises NoAnswer. A stream logs why it
       waits, and goes on.
 
@@ -88,6 +90,7 @@ class Client:
         key: Path | None = None,
         *,
         evaluator: str | Sequence[str] | None = None,
+        planner: str | None = None,
         timeout: timedelta = timedelta(minutes=1),
     ) -> None:
         read = read_genesis(pathlib.Path(genesis))
@@ -102,6 +105,7 @@ class Client:
         self._evaluator = Evaluators(
             self._network, [] if evaluator is None else parse_evaluators(evaluator)
         )
+        self._planner = Planner(planner, self._identity, self._evaluator)
 
     @property
     def key(self) -> str:
@@ -169,10 +173,20 @@ class Client:
         file: Path | None = None,
     ) -> Flight:
         """Reserve a take-off and a landing: both, or neither. Each is (port,
-        pad, start), and lasts `slot`. `after` is the aircraft's last landing:
-        the flight must start on its pad, which is then held until the take-off.
-        The new landing is held until the aircraft's next take-off on its pad.
-        `turnaround_price_max` limits both holds together. They need an evaluator."""
+        pad, start), and lasts `slot`. Without `after`, no turnaround is held.
+
+        With `after`, the aircraft's last landing, this is plan(book=..., holds_nights=True).
+        The three price limits then count together."""
+        if after is not None:
+            limits = departure_price_max, arrival_price_max, turnaround_price_max
+            return self.plan(
+                book=[(aircraft, departure, arrival)],
+                slot=slot,
+                holds_nights=True,
+                price_max=[each for each in limits if each is not None],
+                file=file,
+            )[0]
+
         take_off, landing = (
             {
                 "port": port,
@@ -188,23 +202,7 @@ class Client:
                 (arrival, ARRIVAL, arrival_price_max),
             )
         )
-        operations = [("reserve", take_off), ("reserve", landing)]
-        if after is not None:
-            stops = Turnaround(self.ask, self._identity, after, turnaround_price_max)
-            if file and os.path.exists(file):
-                stored = Signed(self._identity.network, pathlib.Path(file).read_bytes(), file)
-                operations = stops.recall(take_off, landing, stored.tx)
-            else:
-                operations = stops.plan(take_off, landing)
-
-        # The halves keep the numbers 0 and 1, also after a shortened landing.
-        shortens = operations[0][0] == "amend"
-        try:
-            first, second, *_ = self.submit(*operations, file=file)[int(shortens) :]
-        except Refused as refused:
-            if shortens and refused.operation is not None:
-                refused.operation = (HOLD, 0, 1)[refused.operation]
-            raise
+        first, second = self.submit(("reserve", take_off), ("reserve", landing), file=file)
         assert first.reservation and second.reservation
         return Flight(first.reservation, second.reservation)
 
@@ -216,10 +214,76 @@ class Client:
         file: Path | None = None,
     ) -> None:
         """Cancel a reservation, and the other half of its flight. With the
-        `after` of fly(), a second transaction gives the turnaround back."""
-        self.submit(("cancel", {"reservation": id_of(reservation)}), file=file)
-        if after is not None:
-            self._give_back(after)
+        `after` of fly(), this is plan(cancel=...), which gives the turnaround back."""
+        if after is None:
+            self.submit(("cancel", {"reservation": id_of(reservation)}), file=file)
+        else:
+            self.plan(cancel=[reservation], holds_nights=True, file=file)
+
+    def plan(
+        self,
+        *,
+        book: Sequence[Leg] = (),
+        delay: Sequence[Reservation | str] = (),
+        cancel: Sequence[Reservation | str] = (),
+        reassign: Sequence[Reservation | str] = (),
+        by: timedelta = timedelta(0),
+        aircraft: str = "",
+        slot: timedelta = timedelta(minutes=5),
+        holds_nights: bool = False,
+        price_max: Price | Sequence[Price] | None = None,
+        file: Path | None = None,
+    ) -> list[Flight]:
+        """Book or change flights with their turnarounds: all, or none. Ask the planner, check
+        its plan, and sign it. Return the new flights in the order of `book`. This needs a
+        planner and an evaluator. Give one of these:
+
+        - `book`: (aircraft, departure, arrival) as for fly(). For the pad None, the planner
+          chooses.
+        - `delay`: either half of each flight. They move `by` up to 12 hours, also backwards.
+        - `cancel`: either half of each flight.
+        - `reassign`: either half of each flight. They go to `aircraft`.
+
+        With `holds_nights`, a pad is also held overnight. `price_max` limits all added prices
+        together; give a list for several currencies. Raises Refused with the planner's
+        obstacle, or with "price" and a `quote`. Raises Unproved if the plan does anything
+        else than you ask."""
+        lists = {"book": book, "delay": delay, "cancel": cancel, "reassign": reassign}
+        actions = [name for name, flights in lists.items() if flights]
+        must(len(actions) == 1, "give flights as one of book, delay, cancel, reassign")
+        must(
+            bool(delay) == bool(by) and abs(by) <= DELAY_MAX,
+            "by: only a delay needs it, with up to 12 hours",
+        )
+        must(bool(reassign) == bool(aircraft), "aircraft: only reassign needs it")
+        limits = list(price_max) if isinstance(price_max, Sequence) else [price_max or Price(0, "")]
+        for each in limits:
+            check("op_reservation", {"port": NOWHERE, **limits_of(each)})
+        self._need_key()
+
+        wishes = [wish_of(leg, slot) for leg in book]
+        request = {
+            "action": actions[0],
+            "flights": wishes,
+            "selected": [{"reservation": id_of(one).hex()} for one in (*delay, *cancel, *reassign)],
+            "by_ms": by // MILLISECOND,
+            "aircraft": aircraft_id(aircraft),
+            "holds_nights": holds_nights,
+        }
+        if file and os.path.exists(file):
+            operations = self._planner.recall(request, pathlib.Path(file), self._deadline())
+        else:
+            operations = self._planner.plan(request, limits, self._deadline())
+
+        made = {
+            (each.fields["aircraft"], each.fields["start"]): each.reservation
+            for each in self.submit(*operations, file=file)
+            if each.reservation
+        }
+        return [
+            Flight(*(made[wish["aircraft"], half["start"]] for half in wish["halves"]))
+            for wish in wishes
+        ]
 
     def request_clearance(
         self,
@@ -733,32 +797,6 @@ class Client:
         return self._network.first(
             lambda node: self._links.ask(node, rule, **fields), self._deadline()
         )
-
-    def _give_back(self, landing: Reservation) -> None:
-        """Restore the end of a landing, unless its aircraft needs the time."""
-        window = window_of(landing.start, landing.end)
-        self.inquire(landing.port, landing.start, landing.end)  # awaits the hold
-        for record in self.ask("inquire", port=landing.port, pad=landing.pad, **window)[
-            "reservations"
-        ]:
-            if (
-                record["id"].hex() == landing.id
-                and STATES[record["state"]] == "confirmed"
-                and not record["flags"] & AIRBORNE
-                and record["start"] == window["start"]
-                and record["end"] > window["end"]
-            ):
-                self.submit(
-                    (
-                        "amend",
-                        {
-                            "reservation": record["id"],
-                            "version": record["version"],
-                            "pad": landing.pad,
-                            **window,
-                        },
-                    )
-                )
 
     def _deadline(self) -> float:
         return time.monotonic() + self._timeout_s

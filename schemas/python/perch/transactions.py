@@ -252,6 +252,13 @@ def ask_outcome(network: Network, node: Server, signed: Signed) -> Transaction:
     return found
 
 
+def refusal_of(op: Operation, position: int | None) -> Refused:
+    # A message names the version that was signed, and not the present one.
+    signed_version = {name: op.fields[name] for name in op.fields.keys() & {"version"}}
+    text, text_ja = explain(op.code, op.name, op.fields | op.details | signed_version)
+    return Refused(op.code, text, op.details, position, text_ja)
+
+
 def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]:
     """Send a transaction until it is final. Return its granted operations."""
     voters = len(network.members.weights)
@@ -285,8 +292,5 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
         raise Refused(final.code, sentence(final.code))
     for i, op in enumerate(final.operations):
         if op.code not in ("granted", "rolled_back"):
-            # A message names the version that was signed, and not the present one.
-            signed_version = {name: op.fields[name] for name in op.fields.keys() & {"version"}}
-            text, text_ja = explain(op.code, op.name, op.fields | op.details | signed_version)
-            raise Refused(op.code, text, op.details, i, text_ja)
+            raise refusal_of(op, i)
     return final.operations
