@@ -1600,7 +1600,9 @@ components:
         readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft}
         status: {type: string, enum: [free, refused, taken, locked, occupied, unusable, closed, stopped], description: "`free`: the pad has a slot for a go-around. Otherwise, what is in the way"}
         now: {type: string, enum: [free, taken, locked, occupied, unusable, closed, stopped], description: "the pad in the next 2 minutes, without the port's rules. An emergency that insists opens a closed pad, but never a stopped one"}
-        until: {type: integer, description: "end of the present closure, in Unix ms, if it has one"}
+        until: {type: integer, description: "if `status` or `now` is `closed`: end of the closure, in Unix ms, if it has one"}
+        reason: {type: string, description: "if closed: the port's reason, or empty"}
+        is_blocked: {type: boolean, description: "if closed: the pad is also occupied or unusable, so not even an emergency can land"}
         text: {type: string, description: "why the place is not free, or a warning, or empty"}
         is_best: {type: boolean, description: true for at most one place to suggest}
         is_choice: {type: boolean, description: "true for the place that the policy of `fly --divert` takes, without a price limit"}

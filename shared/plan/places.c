@@ -295,6 +295,64 @@ void places_set_price(
 	SET_TEXT(place->price.currency, quote->currency);
 }
 
+/* ---- the order for people ---- */
+
+bool place_is_closed(const struct landing_place *place)
+{
+	return place->status == PLACE_CLOSED || place->now == PLACE_CLOSED;
+}
+
+enum place_row {
+	ROW_BEST,
+	ROW_USABLE,
+	ROW_LATER, /* free later, or at a port that is not ready */
+	ROW_NO_SLOT,
+	ROW_OUT_OF_SERVICE,
+	ROW_CLOSED,
+};
+
+static enum place_row row_of(
+	const struct place_list *list, const struct landing_place *place)
+{
+	if (place == list->best)
+		return ROW_BEST;
+	if (place->status == PLACE_FREE)
+		return is_usable(place) && place->now < PLACE_UNUSABLE
+			       ? ROW_USABLE
+			       : ROW_LATER;
+	if (place->status == PLACE_CLOSED)
+		return ROW_CLOSED;
+	return place->status < PLACE_UNUSABLE ? ROW_NO_SLOT
+					      : ROW_OUT_OF_SERVICE;
+}
+
+static bool repeats_closure(const struct landing_place *const *rows,
+	size_t count, const struct landing_place *place)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (rows[i]->port == place->port && place_is_closed(rows[i]))
+			return place_is_closed(place);
+	}
+	return false;
+}
+
+size_t places_arrange(const struct landing_place *out[PLACES_MAX],
+	const struct place_list *list)
+{
+	size_t count = 0;
+
+	for (enum place_row row = ROW_BEST; row <= ROW_CLOSED; row++) {
+		for (size_t i = 0; i < list->count; i++) {
+			const struct landing_place *place = list->places[i];
+
+			if (row_of(list, place) == row &&
+				!repeats_closure(out, count, place))
+				out[count++] = place;
+		}
+	}
+	return count;
+}
+
 /* ---- texts ---- */
 
 const char *place_remark_text(char out[PLAN_TEXT_SIZE],
@@ -357,6 +415,10 @@ static void put_place(struct json *json, const struct place_list *list,
 	json_text(json, "now", status_names[place->now]);
 	if (place->closed_until != 0)
 		json_number(json, "until", place->closed_until);
+	if (place_is_closed(place)) {
+		json_text(json, "reason", place->closed_for);
+		json_bool(json, "is_blocked", place->is_blocked);
+	}
 	json_text(json, "text", place_remark_text(text, list, place));
 	json_bool(json, "is_best", place == list->best);
 	json_bool(json, "is_choice", is_choice);

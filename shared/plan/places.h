@@ -59,8 +59,12 @@ struct landing_place {
 	enum place_kind kind;
 	enum place_status status;   /* for a go-around */
 	enum place_status now;      /* for an emergency, which ignores rules */
-	time_ms closed_until;       /* 0: open now, or closed without an end */
 	struct place_remark remark; /* why it is not free, or a warning */
+
+	/* A closed place has these. */
+	time_ms closed_until; /* 0: the closure has no end */
+	char closed_for[PLAN_DETAIL_SIZE];
+	bool is_blocked; /* not even an emergency that insists can land */
 
 	struct position position; /* not valid: the ledger has none */
 	double elevation_m;
@@ -168,6 +172,14 @@ struct place_wishes {
  * NULL: there is none, or the landing has that slot already. */
 const struct landing_place *places_choose(
 	const struct place_list *list, const struct place_wishes *wishes);
+
+/* True if the pad is closed now, or if a closure leaves it no slot. */
+bool place_is_closed(const struct landing_place *place);
+/* Write the places of a final list in the order for people, and return their
+ * number. Usable places are first. One place stands for all closed pads of its
+ * port. The desk's place_choice.js has the same order. */
+size_t places_arrange(const struct landing_place *out[PLACES_MAX],
+	const struct place_list *list);
 
 /* Return a place's remark in the question's language. */
 const char *place_remark_text(char out[PLAN_TEXT_SIZE],

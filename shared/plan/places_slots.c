@@ -37,7 +37,8 @@ struct pad_search {
 struct pad_obstacle {
 	enum place_status status;
 	const char *sentence, *detail;
-	time_ms until;
+	const struct known_block *closure;
+	bool is_blocked; /* also without that closure */
 };
 
 static bool overlaps(struct period time, time_ms start, time_ms end)
@@ -193,12 +194,11 @@ static struct pad_obstacle obstacle_on_pad(
 		return (struct pad_obstacle){PLACE_CLOSED,
 			N_("The pad is closed and blocked, even for an "
 			   "emergency."),
-			is_unusable ? pad->unusable : closure->detail,
-			closure->end};
+			is_unusable ? pad->unusable : closure->detail, closure,
+			true};
 	if (closure != NULL)
 		return (struct pad_obstacle){PLACE_CLOSED,
-			N_("The pad is closed."), closure->detail,
-			closure->end};
+			N_("The pad is closed."), closure->detail, closure};
 	if (is_unusable)
 		return (struct pad_obstacle){PLACE_UNUSABLE,
 			N_("The pad cannot be used."), pad->unusable};
@@ -249,6 +249,20 @@ static void set_remark(
 		view_text(detail != NULL ? detail : ""));
 }
 
+static void set_closure(struct landing_place *place,
+	const struct pad_obstacle *obstacle, time_ms now)
+{
+	const struct known_block *closure = obstacle->closure;
+
+	if (closure == NULL)
+		return;
+	place->closed_until =
+		closure->end < now + HORIZON_MS ? closure->end : 0;
+	place->is_blocked = obstacle->is_blocked;
+	convert_printable(place->closed_for, sizeof(place->closed_for),
+		view_text(closure->detail));
+}
+
 /* Return the times in which the slot must be. It ends within GO_AROUND_MS_MAX,
  * even if the aircraft comes later. */
 static struct period search_range(const struct place_question *question,
@@ -289,6 +303,7 @@ static void find_slot(
 		set_remark(place, first.sentence, first.detail);
 	if (slot.until > range.until) {
 		place->status = first.status;
+		set_closure(place, &first, search->question->now);
 		return;
 	}
 
@@ -431,9 +446,7 @@ static void add_pad(struct place_port *port, const struct pad_search *search,
 
 	*place = (struct landing_place){port,
 		.kind = kind_of(&search->question->landing, port, name),
-		.now = present.status,
-		.closed_until =
-			present.until < now + HORIZON_MS ? present.until : 0};
+		.now = present.status};
 	SET_TEXT(place->pad, name);
 	locate(place, &search->port->record.pads[search->pad], goal);
 
@@ -442,6 +455,7 @@ static void add_pad(struct place_port *port, const struct pad_search *search,
 		weigh(place, search);
 	if (place->now >= PLACE_LOCKED)
 		set_remark(place, present.sentence, present.detail);
+	set_closure(place, &present, now);
 }
 
 void places_find(struct place_list *list, const struct plan_facts *facts)

@@ -36,8 +36,7 @@ static int run_command(struct wallet *wallet)
 		places_put_json(&json, &list);
 		wallet_json_print(&json);
 	} else {
-		for (size_t i = 0; i < list.count; i++)
-			diversion_print(wallet, &list, list.places[i]);
+		diversion_print_list(wallet, &list);
 		print_advice(wallet, &list);
 	}
 	return wallet_close(wallet, code);

@@ -178,8 +178,7 @@ static void print_places(
 	}
 
 	output_line("%s", wallet_localize(wallet, "Places to land:"));
-	for (size_t i = 0; i < list->count; i++)
-		diversion_print(wallet, list, list->places[i]);
+	diversion_print_list(wallet, list);
 	if (places->choice == NULL) {
 		output_line("%s",
 			wallet_localize(wallet,

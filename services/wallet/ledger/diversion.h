@@ -22,6 +22,9 @@ bool diversion_is_older(const struct perch_outcome *refusal, int64_t began);
 /* print/place.c: print a place with its slot, price and warnings. */
 void diversion_print(const struct wallet *wallet, const struct place_list *list,
 	const struct landing_place *place);
+/* Print a whole list: usable places first, and a closed port once. */
+void diversion_print_list(
+	const struct wallet *wallet, const struct place_list *list);
 /* Print the command that takes a free place. */
 void diversion_print_command(
 	const struct place_list *list, const struct landing_place *place);

@@ -59,7 +59,52 @@ void diversion_print(const struct wallet *wallet, const struct place_list *list,
 			(unsigned long long)place->price.hourly);
 	if (place_remark_text(text, list, place)[0] != '\0')
 		output_line("    %s", text);
+	if (place->closed_until != 0)
+		output_line(wallet_localize(wallet, "    is closed until %s"),
+			wallet_format_time(when, place->closed_until));
 	print_readiness(wallet, port->readiness);
+}
+
+/* Name the other closed pads for which `shown` stands: those that are also
+ * blocked, or those that are not. */
+static void print_closed_pads(const struct wallet *wallet,
+	const struct place_list *list, const struct landing_place *shown,
+	bool is_blocked)
+{
+	char pads[PLACES_MAX * (PLAN_NAME_SIZE + 2)];
+	size_t used = 0;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct landing_place *place = list->places[i];
+
+		if (place != shown && place->port == shown->port &&
+			place_is_closed(place) &&
+			place->is_blocked == is_blocked)
+			used += (size_t)snprintf(pads + used,
+				sizeof(pads) - used, "%s%s",
+				used > 0 ? ", " : "", place->pad);
+	}
+	if (used > 0)
+		output_line(wallet_localize(wallet,
+				    is_blocked ? N_("    closed and blocked, "
+						    "even for an emergency: %s")
+					       : N_("    also closed: %s")),
+			pads);
+}
+
+void diversion_print_list(
+	const struct wallet *wallet, const struct place_list *list)
+{
+	const struct landing_place *rows[PLACES_MAX];
+	size_t count = places_arrange(rows, list);
+
+	for (size_t i = 0; i < count; i++) {
+		diversion_print(wallet, list, rows[i]);
+		if (!place_is_closed(rows[i]))
+			continue;
+		print_closed_pads(wallet, list, rows[i], false);
+		print_closed_pads(wallet, list, rows[i], true);
+	}
 }
 
 void diversion_print_command(

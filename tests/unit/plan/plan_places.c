@@ -179,6 +179,41 @@ TEST(a_pad_that_opens_soon_is_still_closed_for_an_emergency)
 	assert_int_equal(list.places[0]->closed_until, LEAVES + 11 * MINUTE);
 }
 
+static void expect_rows(const char *expected)
+{
+	const struct landing_place *rows[PLACES_MAX];
+	char text[256] = "";
+	size_t used = 0;
+
+	make_list(ALICE);
+	for (size_t i = 0, count = places_arrange(rows, &list); i < count; i++)
+		used += (size_t)snprintf(text + used, sizeof(text) - used,
+			"%s%s/%s", i > 0 ? " " : "", rows[i]->port->name,
+			rows[i]->pad);
+	assert_string_equal(text, expected);
+}
+
+TEST(a_closed_port_is_one_row_after_the_usable_places)
+{
+	open_flight(0, false);
+	assert_int_equal(landed(TOWER, "kansai", "B", NULL, "JA9"), 0);
+	fly_until(3);
+	expect_rows("kansai/C kansai/A haneda/A naha/A kansai/B");
+
+	for (size_t i = 0; i < 3; i++)
+		assert_int_equal(close_pad(TOWER, "kansai", pads[i], 0,
+					 LEAVES + 90 * MINUTE, "wind"),
+			0);
+	expect_rows("haneda/A naha/A kansai/A");
+	for (size_t i = 0; i < 3; i++) {
+		const struct landing_place *place = list.places[i];
+
+		assert_string_equal(place->closed_for, "wind");
+		assert_int_equal(place->closed_until, LEAVES + 90 * MINUTE);
+		assert_int_equal(place->is_blocked, i == 1);
+	}
+}
+
 TEST(a_slot_that_would_get_no_clearance_is_not_free)
 {
 	open_flight(0, true);
