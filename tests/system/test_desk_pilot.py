@@ -74,6 +74,10 @@ def changed(row, state, cause, moved=False, **more):
     return {**row, "state": state, "change": {"cause": cause, "moved": moved, "height": 5}, **more}
 
 
+def ended(row, cause):
+    return {**row, "state": "released", "change": {"from": row["state"], "cause": cause}}
+
+
 def case(reason, *legs, stage=None, left=60000, **more):
     """Return a situation at the time 100. It follows its first leg."""
     row = legs[0] if legs else None
@@ -196,6 +200,23 @@ PHASES = {
     ],
     "grey given_up given_up look no": [case("state", changed(AIR, "cancelled", "end_flight"))],
     "grey cancelled no_slot cancelled no": [case("state", changed(LAND, "revoked", "close_pad"))],
+    "grey finished was_on_pad finished no": [
+        case("state", ended(DOWN, "vacated")),
+        case("state", ended(DOWN, "departed")),
+        case("state", ended({**DOWN, "state": "overstay"}, "vacated")),
+        case("state", ended({**DOWN, "state": "contingent", "on_pad": True}, "departed")),
+        case("state", ended({**DOWN, "movement": "any"}, "vacated")),
+        case("state", ended({**UNSURE, "state": "contingent"}, "time")),
+    ],
+    "grey finished was_on_pad next no": [case("state", ended(DOWN, "vacated"), hasNext=True)],
+    "grey finished pad finished no": [case("state", ended(DOWN, "terminate"))],
+    "grey finished unreported finished no": [
+        case("state", ended({**OFF, "state": "contingent"}, "request_clearance")),
+        case("state", ended({**LEFT, "state": "contingent"}, "time")),
+    ],
+    "grey finished no_slot finished no": [
+        case("state", ended({**LAND, "state": "contingent"}, "cancel"))
+    ],
     "red terminated maybe terminated no": [case("state", changed(AIR, "revoked", "terminate"))],
     "amber unheard bound unknown may_on_ground around emergency": [case("unheard", FINAL)],
     "amber unheard unknown unknown may abort around emergency": [case("unheard")],
@@ -333,10 +354,8 @@ def shot(phone, name):
             phone.screenshot(f"{shots}/pilot-{name}-{language}.png")
 
 
-def vacate(phone):
-    assert (
-        phone.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())[0] == "granted"
-    )
+def vacate(phone, port="naha"):
+    assert phone.signers[port].do("op_vacated", port=port, pad="A", time=now_ms())[0] == "granted"
 
 
 def overtake_a_go_around(phone):
@@ -471,6 +490,8 @@ def only_a_pilot_who_insists_opens_a_pad(phone, landing):
     for button in "[name=emergency]", '[data-place="kansai/A"]', "[name=insist]", "dialog .sign":
         phone.press(button)
     phone.sees("#view-pilot", "JA02 has landed at kansai", 30)
+    vacate(phone, "kansai")
+    phone.sees("[data-phase=finished]", "JA02 has landed at kansai, pad A, and has since left")
 
 
 def test_two_taps_divert(phone):

@@ -52,11 +52,13 @@ const WHERE = {
   air: N_("{0} is in the air."),
   bound: N_("{0} is in the air, bound for {1}, pad {2}."),
   pad: N_("{0} has landed at {1}, pad {2}."),
+  was_on_pad: N_("{0} has landed at {1}, pad {2}, and has since left the pad."),
   other_pad: N_("{0} is not on this take-off's pad, but at {1}, pad {2}."),
   other_flight: N_(
     "{0} is on another flight, to {1}. Open that one to land, or for an emergency.",
   ),
   departed: N_("{0} has left {1}, pad {2}."),
+  unreported: N_("{1} has not reported the take-off of {0}."),
   given_up: N_("You have reported {0} on the ground."),
   no_slot: N_("{0} no longer has this slot at {1}."),
 };

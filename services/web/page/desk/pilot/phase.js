@@ -81,6 +81,15 @@ const UNDER_WAY = ["sending", "asked", "checking", "in_doubt"];
 // These steps let a person go to the aircraft.
 const APPROACHES = ["landed", "unidentified", "overstay", "finished"];
 
+// For the landing, these operations end a take-off that no port has reported.
+const IN_FLIGHT = [
+  "request_clearance",
+  "go_around",
+  "declare_emergency",
+  "clear",
+  "landed",
+];
+
 const LATE_MS = 10000; // no movement should begin in a clearance's last seconds
 
 /**
@@ -135,6 +144,23 @@ export function seemsDown(situation) {
     isFlying(row) &&
     Boolean(row.disputed || (trouble && trouble.reason === "blocked"))
   );
+}
+
+/**
+ * Return where the aircraft of an ended reservation is. A slot that was used ends as
+ * `released`, but so does a contingent one that was taken away.
+ * @param {Row} row
+ */
+function endedWhere(row) {
+  const {from, cause} = row.change ?? {};
+  if (row.state !== "released") return "no_slot";
+
+  const before = {...row, state: from};
+  if (cause === "terminate" && isOnPad(before)) return "pad";
+  if (cause === "vacated" || hasLanded(before)) return "was_on_pad";
+  return canTakeOff(row) && (row.unreported || IN_FLIGHT.includes(cause))
+    ? "unreported"
+    : "no_slot";
 }
 
 /** @param {Row} row */
@@ -214,7 +240,7 @@ function findWhere(phase, situation) {
   if (!row) return "unknown";
   if (phase === "departed" || phase === "given_up") return phase;
   if (phase === "terminated") return "maybe";
-  if (hasEnded(row)) return "no_slot";
+  if (hasEnded(row)) return endedWhere(row);
   if (hasLanded(row)) return "pad";
   if (isAnnounced(situation)) return "maybe";
 
