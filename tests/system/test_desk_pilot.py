@@ -267,6 +267,29 @@ def test_moves(phone):
 # ---- the list of places ----
 
 
+def test_a_closed_port_is_one_row_after_the_usable_places(phone):
+    def pads(names, status, port="kansai", **more):
+        kind = "same_port" if port == "kansai" else "nearby"
+        return [{"port": port, "pad": pad, "status": status, "kind": kind, **more} for pad in names]
+
+    def rows(*answers):
+        shown = []
+        for answer in answers:
+            [shown] = call(phone, "place_choice", "keepOrder", [[shown, answer]])
+        [found] = call(phone, "place_choice", "rowsOf", [[shown]])
+        return [row[0]["port"] + "/" + "".join(one["pad"] for one in row) for row in found]
+
+    naha, haneda = pads("B", "free", "naha"), pads("A", "free", "haneda", is_best=True)
+    before, closed = pads("ABC", "free") + naha, pads("ABC", "closed") + naha
+    assert rows(closed + haneda) == ["haneda/A", "naha/B", "kansai/ABC"]
+    assert rows(before, closed + haneda) == ["haneda/A", "naha/B", "kansai/ABC"]
+    assert rows(closed, closed + haneda) == ["naha/B", "haneda/A", "kansai/ABC"]
+    assert rows(pads("ABC", "free", now="closed") + naha) == ["naha/B", "kansai/ABC"]
+    assert rows(closed, before) == ["naha/B", "kansai/A", "kansai/B", "kansai/C"]
+    assert rows(naha + haneda, pads("A", "closed", "naha") + haneda) == ["haneda/A", "naha/AB"]
+    assert rows(pads("A", "stopped") + pads("B", "taken") + naha)[0] == "naha/B"
+
+
 def test_choices(phone):
     def signs(name, **choice):
         return call(phone, "place_choice", name + "Fields", [[{"landing": A, **choice}, 0]])[0]

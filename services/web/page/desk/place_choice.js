@@ -1,5 +1,6 @@
 // The decisions of places.js, without a DOM: the order of its rows, and the fields
 // that a choice signs.
+import {isUnready} from "./readiness.js";
 
 /**
  * A row of /api/v1/places. Its status is "unknown" once the server no longer
@@ -83,23 +84,83 @@ export const atPresent = (place) => ({
   start: undefined,
 });
 
+/** @param {string} [status] */
+const isOut = (status) => ["unusable", "stopped", "closed"].includes(status);
+
 /**
- * Return the rows after an answer. No row moves, because a finger may be on its way
- * to it: a place that the answer lacks stays, and new places come last. Among those,
- * the suggestion is first, because a phone shows only a few rows.
+ * True if the pad is closed now, or if a closure leaves it no slot.
+ * @param {Place} place
+ * @returns {boolean}
+ */
+export const isClosedPad = ({status, now, wasClosed}) =>
+  status === "closed" || now === "closed" || Boolean(wasClosed);
+
+/**
+ * A lower rank comes first. places_arrange() gives the wallet the same order.
+ * @param {Place} place
+ */
+function rankOf({status, now, readiness, is_best, wasClosed}) {
+  if (is_best) return 0;
+  if (status === "free") return isOut(now) || isUnready(readiness) ? 2 : 1;
+  if (status === "closed" || wasClosed) return 5;
+  return isOut(status) ? 4 : 3;
+}
+
+/**
+ * Return the places after an answer, the usable ones first. A finger may be on its
+ * way to a row, so the order is kept: a place that the answer lacks stays, and new
+ * places follow the others that are in service. Only a pad that goes out of service,
+ * or returns, has the whole list sorted again.
  * @param {Place[]} shown
  * @param {Place[]} answer
  * @returns {Place[]}
  */
-export const keepOrder = (shown, answer) =>
-  [
-    ...shown.map(
-      (old) => answer.find((one) => isSamePad(one, old)) ?? unconfirmed(old),
-    ),
-    ...answer
-      .filter((one) => !shown.some((old) => isSamePad(one, old)))
-      .sort((a, b) => Number(b.is_best) - Number(a.is_best)),
-  ].slice(0, PLACES_MAX);
+export function keepOrder(shown, answer) {
+  /** @param {Place[]} places */
+  const sorted = (places) => [...places].sort((a, b) => rankOf(a) - rankOf(b));
+  /** @param {Place} place */
+  const isLast = ({status, wasClosed}) => isOut(status) || Boolean(wasClosed);
+  /** @param {Place} place */
+  const service = (place) => [isLast(place), isClosedPad(place)].join();
+
+  const kept = shown.map(
+    (old) => answer.find((one) => isSamePad(one, old)) ?? unconfirmed(old),
+  );
+  const added = answer.filter(
+    (one) => !shown.some((old) => isSamePad(one, old)),
+  );
+  const all = [...kept, ...sorted(added)].slice(0, PLACES_MAX);
+  return kept.some((one, i) => service(one) !== service(shown[i]))
+    ? sorted(all)
+    : all.sort((a, b) => Number(isLast(a)) - Number(isLast(b)));
+}
+
+/**
+ * Return the places of each row. All closed pads of a port share a row. The list has
+ * only one pad of another port, so that row also takes the pads that it had before.
+ * @param {Place[]} places
+ * @returns {Place[][]}
+ */
+export function rowsOf(places) {
+  /** @param {Place} place */
+  const isShared = (place) =>
+    isClosedPad(place) ||
+    (place.status === "unknown" &&
+      !["same_pad", "same_port"].includes(place.kind));
+
+  /** @param {Place} place */
+  function rowOf(place) {
+    const shared = places.filter(
+      (one) => one.port === place.port && isShared(one),
+    );
+    const closed = shared.filter(isClosedPad);
+    return isShared(place) && closed.length > 0
+      ? [...new Set([...closed, ...shared])]
+      : [place];
+  }
+
+  return places.map(rowOf).filter((row, i) => row[0] === places[i]);
+}
 
 /**
  * Return the fields of a go-around, or null if the chosen place is not free. The

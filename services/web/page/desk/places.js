@@ -7,16 +7,18 @@ import {get} from "../common/api.js";
 import {classes, el} from "../common/dom.js";
 import {isolated, portName} from "../common/names.js";
 import {N_, number, say, sayWord, settings} from "../common/words.js";
-import {amount, clockOf, loadClock} from "./local.js";
+import {amount, clockOf, DAY, loadClock, MINUTE} from "./local.js";
 import {
   aroundFields,
   atPresent,
   emergencyFields,
+  isClosedPad,
   isSamePad,
   keepOrder,
   mayBeClosed,
   mayRepeat,
   outdated,
+  rowsOf,
 } from "./place_choice.js";
 import {isUnready} from "./readiness.js";
 import {addSentences, createSigner, outcomeText} from "./signing.js";
@@ -55,6 +57,7 @@ import {
  * @property {Place[]} places
  * @property {number} dueAt the time of the next request
  * @property {number} [askedAt] the time of the request for `places`
+ * @property {number} [movedAt] the last time at which an answer has moved a row
  * @property {boolean} [hasFailed] the last request got no list
  * @property {Place} [chosen] as it was at the tap
  * @property {{port: string, pad: string}} [insisted] the closed pad that was ticked
@@ -63,6 +66,7 @@ import {
 const DRAW_MS = 1000;
 const REFRESH_MS = 4000;
 const FRESH_MS = 15000; // an older list says nothing about a pad
+const MOVED_MS = 700; // an earlier tap was meant for the row that was there before
 const EACH = 1; // the mode of a transaction whose operations are independent
 
 // ---- words ----
@@ -194,44 +198,85 @@ const positionText = ({latitude, longitude}) =>
   latitude !== undefined && `${latitude.toFixed(6)},${longitude.toFixed(6)}`;
 
 /** @param {Place} place */
+function closureText({port, until, reason}) {
+  const clock = clockOf(port),
+    end = Math.ceil(until / MINUTE) * MINUTE;
+  const when = () =>
+    end - Date.now() < DAY / 2
+      ? clock.withZone(clock.time(end), end)
+      : clock.moment(end);
+  const text = until
+    ? say("Closed until {0}", when())
+    : say("Closed until further notice");
+  return reason ? `${text}: ${isolated(reason)}` : text;
+}
+
+/**
+ * A row shows two lines, so what speaks against a place comes first.
+ * @param {Place} place
+ */
 function factsText(place) {
   const {kind, distance_m: metres, status, port, start, text} = place;
   const clock = clockOf(port);
+  const isClosed = status !== "unknown" && isClosedPad(place);
   return [
+    isClosed && closureText(place),
+    (!isClosed || place.is_blocked) && text && isolated(text),
+    isUnready(place.readiness) && readyText(place),
     sayWord(KINDS, kind),
     metres > 0 && distanceText(metres),
     positionText(place),
     start > 0 && say("from {0}", clock.withZone(clock.time(start), start)),
-    (status === "free" || isUnready(place.readiness)) && readyText(place),
-    text && isolated(text),
+    status === "free" && !isUnready(place.readiness) && readyText(place),
   ]
     .filter(Boolean)
     .join(" · ");
 }
 
 /**
- * The list has the prices of a go-around, so an emergency's row shows none.
- * @param {Place} place
- * @param {{isChosen: boolean, hasPrice: boolean, onclick: () => void}} options
+ * Describe a row of rowsOf(). It shows its chosen pad, or else the landing's. An
+ * emergency may insist on any closed pad, so it gets a button for each. The list has
+ * the prices of a go-around, so an emergency's row shows none.
+ * @param {Place[]} row
+ * @param {{landing: Landing, chosen?: Place, isEmergency?: boolean, isPort: boolean,
+ *   choose: ((place: Place) => void) | null}} options isPort: its port has no other row
  */
-function rowShape(place, {isChosen, hasPrice, onclick}) {
+function rowShape(row, {landing, chosen, isEmergency, isPort, choose}) {
+  const place =
+    row.find((one) => isSamePad(one, chosen)) ??
+    row.find((one) => row[0].status !== "free" && isSamePad(one, landing)) ??
+    row[0];
   const {port, pad, status} = place;
-  const offer = hasPrice ? priceText(place) : say("Available");
+  const offer = isEmergency ? say("Available") : priceText(place);
+  const closed = row
+    .filter(isClosedPad)
+    .sort((a, b) => a.pad.localeCompare(b.pad));
+  const namesPad =
+    isEmergency || status !== "closed" || (!isPort && closed.length === 1);
+  /** @param {Place} one */
+  const choosing = (one) => ({
+    type: "button",
+    "data-place": `${one.port}/${one.pad}`,
+    "data-status": one.status,
+    "aria-pressed": isSamePad(one, chosen),
+    "aria-disabled": !choose,
+    onclick: () => choose?.(one),
+  });
+
   return el(
     "li",
     {},
     el(
       "button",
-      {
-        type: "button",
-        class: classes("place", place.is_best && "best"),
-        "data-place": `${port}/${pad}`,
-        "data-status": status,
-        "aria-pressed": isChosen,
-        onclick,
-      },
+      {...choosing(place), class: classes("place", place.is_best && "best")},
       el("b", {}, portName(port)),
-      el("b", {}, say("pad {0}", pad)),
+      el(
+        "b",
+        {},
+        namesPad
+          ? say("pad {0}", pad)
+          : !isPort && say("{0} pads", closed.length),
+      ),
       el("span", {}, status === "free" ? offer : sayWord(STATUSES, status)),
       el(
         "small",
@@ -240,6 +285,19 @@ function rowShape(place, {isChosen, hasPrice, onclick}) {
         factsText(place),
       ),
     ),
+    isEmergency &&
+      closed.length > 1 &&
+      el(
+        "div",
+        {class: "closed-pads"},
+        closed.map((one) =>
+          el(
+            "button",
+            {...choosing(one), "aria-label": say("pad {0}", one.pad)},
+            one.is_blocked ? el("s", {}, one.pad) : one.pad,
+          ),
+        ),
+      ),
   );
 }
 
@@ -298,10 +356,14 @@ async function load(desk, showing, {reservation}, isEmergency) {
       lang: settings.language,
     });
     for (const place of places) checkPlace(place, reservation);
+    const before = rowsOf(showing.places);
     showing.places = keepOrder(
       showing.places,
       isEmergency ? places.map(atPresent) : places,
     );
+    const after = rowsOf(showing.places);
+    if (before.some(([place], i) => !isSamePad(place, after[i]?.[0])))
+      showing.movedAt = performance.now();
     Object.assign(showing, {askedAt, hasFailed: false});
     for (const {port} of showing.places) loadClock(port).catch(() => {});
   } catch {
@@ -421,21 +483,27 @@ export function createPlaces(desk, redraw) {
 
   /**
    * @param {Place[]} places
+   * @param {Landing} landing
    * @param {PlacesOptions} options
    */
-  function listShape(places, {isEmergency}) {
-    const rows = places.map((place) => {
-      const isChosen = isSamePad(place, showing.chosen);
-      const onclick = () => {
-        showing.chosen = place;
-        redraw();
-      };
-      return rowShape(place, {
-        isChosen,
-        hasPrice: !isEmergency,
-        onclick,
-      });
-    });
+  function listShape(places, landing, {isEmergency}) {
+    const {chosen, movedAt} = showing;
+    /** @param {Place} place */
+    const choose = (place) => {
+      showing.chosen = place;
+      redraw();
+    };
+    const rows = rowsOf(places).map((row) =>
+      rowShape(row, {
+        landing,
+        chosen,
+        isEmergency,
+        isPort: places.every(
+          (one) => one.port !== row[0].port || row.includes(one),
+        ),
+        choose: performance.now() - movedAt < MOVED_MS ? null : choose,
+      }),
+    );
     const note = showing.hasFailed
       ? say("The list of places does not load. The button works without it.")
       : rows.length === 0 && say("Looking for places to land…");
@@ -557,7 +625,7 @@ export function createPlaces(desk, redraw) {
     return el(
       "div",
       {key: "places", class: "places"},
-      listShape(places, options),
+      listShape(places, landing, options),
       !isWaiting && [troubleShape(choice, options), signShape(choice, options)],
     );
   }
