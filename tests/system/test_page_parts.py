@@ -319,3 +319,21 @@ def test_a_short_time_has_one_meaning(driver):
         [row[-1] for row in TIMES],
         TIMES,
     )
+
+
+def test_the_timetable_leaves_only_free_time_empty(driver):
+    """The axis has 4 minutes before now, and 60 after it."""
+    gives(
+        driver,
+        """
+        const {drawTimetable} = await import("/common/timetable.js");
+        const closures = [{from: 12 * 60000, until: 28 * 60000, reason: ""}];
+        drawTimetable(root, {
+            ports: [{name: "naru", pads: [{name: "A", open: true, closures}]}],
+            view: {horizon: 44 * 60000}, reservations: new Map(), forbidden: new Map(),
+        }, 0, {}, 60);
+        return [...root.querySelectorAll(".outage")].map(
+            ({textContent, style}) => [textContent, style.left, style.right]);
+        """,
+        [["not loaded", "75%", "0%"], ["closed", "25%", "50%"]],
+    )

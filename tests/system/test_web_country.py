@@ -337,6 +337,7 @@ def no_change_is_lost(cluster, view):
 
     cluster.wallet("authority", "close-pad --port town951 --pad A --reason works")
     view.sees("#pads .name", "town951 A closed")
+    view.sees("#pads .outage", "closed")
 
 
 # The server has lost the changes of a block. Only a new load shows them.

@@ -2,7 +2,13 @@
 import {classes, el, fill, sizeOf} from "./dom.js";
 import {percentOf, ticks} from "./geometry.js";
 import {groupBy, pairs} from "./lists.js";
-import {fullName, operatorName, portName, shortName} from "./names.js";
+import {
+  fullName,
+  isolated,
+  operatorName,
+  portName,
+  shortName,
+} from "./names.js";
 import {
   NC_,
   clock,
@@ -56,6 +62,16 @@ const ON_PAD = ["occupied", "overstay", "contingent"];
 const endOf = (r, now) =>
   ON_PAD.includes(r.state) && !isVacated(r) ? Math.max(now, r.end) : r.end;
 
+/**
+ * @param {number} from
+ * @param {number} until
+ * @param {Axis} axis
+ */
+const stretch = (from, until, {percent}) => ({
+  left: Math.max(0, percent(from)) + "%",
+  right: Math.max(0, 100 - percent(until)) + "%",
+});
+
 /** @param {Reservation} r */
 const who = (r) =>
   r.aircraft || operatorName(r.operator) || say("a confidential reservation");
@@ -104,6 +120,55 @@ export function padState(pad, now) {
 }
 
 /**
+ * Return the time at which the first of a port's pads opens: `now` if one is open.
+ * @param {Pad[]} pads
+ * @param {number} now
+ * @returns {number}
+ */
+export const closedUntil = (pads, now) =>
+  pads.length === 0
+    ? now
+    : Math.min(
+        ...pads.map(({open, closures}) =>
+          [...closures]
+            .sort((a, b) => a.from - b.from)
+            .reduce(
+              (end, {from, until}) =>
+                from <= end ? Math.max(end, until) : end,
+              open ? now : Infinity,
+            ),
+        ),
+      );
+
+/**
+ * Describe the times in which a pad is out of service. A stop or a fault has no end.
+ * @param {Pad} pad
+ * @param {Axis} axis
+ */
+function outageShapes(pad, axis) {
+  const {begin, now, end} = axis;
+  const closed = say(NC_("pad", "closed"));
+  const lasting = padState({...pad, closures: []}, now);
+  const outages = lasting
+    ? [{from: begin, until: end, text: lasting}]
+    : pad.closures.map(({from, until, reason}) => ({
+        from,
+        until,
+        text: reason ? `${closed}: ${isolated(reason)}` : closed,
+      }));
+
+  return outages
+    .filter(({from, until}) => from < end && until > begin)
+    .map(({from, until, text}) =>
+      el(
+        "div",
+        {class: "outage", title: text, style: stretch(from, until, axis)},
+        el("span", {}, text),
+      ),
+    );
+}
+
+/**
  * @param {Axis} axis
  * @param {number} width
  */
@@ -119,9 +184,13 @@ function axisShape({begin, now, end, percent}, width) {
     "div",
     {class: "axis", "aria-hidden": true},
     ticks(begin, end, step, settings.utc)
-      .filter((time) => percent(time) > 2 && percent(time) < 96)
+      .filter((time) => percent(time) > 2 && percent(time) < 90)
       .map((time) =>
-        el("span", {key: time, class: "tick", style: at(time)}, clock(time)),
+        el(
+          "span",
+          {key: time, class: "tick", style: at(time)},
+          el("b", {}, clock(time)),
+        ),
       ),
     el("span", {class: "now", style: at(now)}),
   );
@@ -204,7 +273,8 @@ function forbiddenParts(state, {port, name}) {
  * @param {Axis} axis
  * @param {(part: ForbiddenPart, when: string) => void} onChoose
  */
-function forbiddenShape(part, {begin, end, percent}, onChoose) {
+function forbiddenShape(part, axis, onChoose) {
+  const {begin, end} = axis;
   const {port, pad, from, until, rules} = part;
   const words = rules.map(ruleText).join("; ");
   // The page has only the times near the picture, so it names no others.
@@ -220,10 +290,7 @@ function forbiddenShape(part, {begin, end, percent}, onChoose) {
       class: "forbidden",
       "aria-label": text,
       title: text,
-      style: {
-        left: Math.max(0, percent(from)) + "%",
-        right: Math.max(0, 100 - percent(until)) + "%",
-      },
+      style: stretch(from, until, axis),
       onclick: () => onChoose(part, when),
     },
     el("span", {}, words),
@@ -262,6 +329,7 @@ export function drawTimetable(root, state, now, sheets, minutes) {
     (r) => r.port + " " + r.pad,
   );
 
+  const {horizon} = state.view; // it comes into view if the server stops answering
   const top = (scrolled.get(root) ?? 0) * pads.length;
 
   /**
@@ -288,11 +356,19 @@ export function drawTimetable(root, state, now, sheets, minutes) {
           onclick: () => sheets.showPort(pad.port),
         },
         el("span", {}, shortName(pad.named)),
-        ` ${pad.name} ${padState(pad, now)}`.trimEnd(),
+        ` ${pad.name}`,
+        el("i", {class: "unseen"}, ` ${padState(pad, now)}`.trimEnd()),
       ),
       el(
         "div",
         {class: "slots"},
+        horizon < end &&
+          el(
+            "div",
+            {class: "outage", style: stretch(horizon, end, axis)},
+            el("span", {}, say("not loaded")),
+          ),
+        isNear && outageShapes(pad, axis),
         forbidden.map((part) =>
           forbiddenShape(part, axis, sheets.showForbidden),
         ),
@@ -310,8 +386,7 @@ export function drawTimetable(root, state, now, sheets, minutes) {
     pads.length === 0 &&
       state.view.total === 0 &&
       el("p", {class: "empty"}, say("This network has no ports.")),
-    axisShape(axis, width),
-    pads.map(row),
+    el("div", {class: "rows"}, axisShape(axis, width), pads.map(row)),
   );
 }
 
