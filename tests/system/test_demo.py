@@ -298,6 +298,7 @@ def test_the_first_screen():
         page = Page(driver, demo.wait_for(r"(http://[^/]+/#\S+)\s", 120)[1])
         page.sees("#map .label", "Fukue 福江")
         page.sees("#other-totals", "side")
+        page.sees("#fleet", "PARCEL1")
         for word in "reserved", "予約":
             page.sees("#states", word)
             assert driver.execute_script(OUT_OF_VIEW) == []

@@ -37,7 +37,7 @@ FIJI = [(-16.69, -179.877), (-16.803, 179.341)]  # 84 km apart
 
 # Put a new map of some places before the page. `picked` gets the clicked ports.
 SHOW = """
-const [places, pads, done] = arguments;
+const [places, pads, fleet, done] = arguments;
 Promise.all([import("/common/dom.js"), import("/common/map.js")]).then(
     ([{el, fill}, {createMap}]) => {
     document.querySelector("#tested")?.remove();
@@ -47,7 +47,7 @@ Promise.all([import("/common/dom.js"), import("/common/map.js")]).then(
     fill(root, ["ground", "credit", "tools", "note"].map((name) => el("div", {class: name})));
     window.picked = [];
     createMap(root, {onPick: (name) => picked.push(name)}).draw({
-        view: {}, reservations: new Map([["A", 50000], ["B", 40000]].map(
+        fleet, view: {}, reservations: new Map([["A", 50000], ["B", 40000]].map(
             ([pad, until]) => [pad, {port: "port0", pad, state: "cleared", until}])),
         ports: places.map(([latitude, longitude], i) => ({name: "port" + i, latitude, longitude,
             pads: [..."AB"].map((name, k) => ({name, open: true, closures: [],
@@ -68,8 +68,8 @@ LOADED = "return performance.getEntriesByType('resource').map(({name}) => name)"
 
 
 class Map(Desk):
-    def show(self, *places, pads=()):
-        self.driver.execute_async_script(SHOW, places, pads)
+    def show(self, *places, pads=(), fleet=()):
+        self.driver.execute_async_script(SHOW, places, pads, fleet)
         self.has("#tested .dot")
 
     def has_ground(self, *wanted):
@@ -163,6 +163,31 @@ def the_ports_of_a_town_are_apart(page):
     dot = page.driver.find_element("css selector", "#tested .dot:last-child")
     ActionChains(page.driver).drag_and_drop_by_offset(dot, 6, 0).perform()
     assert page.run("return picked") == [f"port{i}" for i in range(6)], "a drag is no click"
+
+
+def the_fleet_is_shown(page):
+    def craft(name, text, **more):
+        return {
+            "name": name,
+            "text": text,
+            "r": {"reservation": name, "port": "port1", "pad": "B", "start": 60000},
+            **more,
+        }
+
+    origin = {"port": "port0", "time": -60000}
+    fleet = [
+        craft("JA1", "In flight", isInAir=True, origin=origin),
+        craft("JA2", "In flight", isInAir=True),
+        craft("JA3", "On the pad", isOnPad=True),
+    ]
+    page.show(LAND["Naru"], LAND["Saganoshima"], fleet=fleet)
+    assert page.read("#tested .aircraft text") == ["JA1", "In flight", "JA2", "In flight"]
+    assert page.read("#tested .standing") == ["B: JA3"]
+    assert len(page.read("#tested .ways line")) == 1, "nobody knows the way of JA2"
+
+    a, b = (box["x"] + box["width"] / 2 for box in page.run(BOXES, ".dot"))
+    mark = page.run(BOXES, ".aircraft path")[0]
+    assert mark["left"] < (a + b) / 2 < mark["right"]
 
 
 def close_pads_are_at_their_positions(page):
@@ -288,6 +313,7 @@ def test_map():
             ports_are_on_land(page)
             the_ports_of_a_town_are_apart(page)
             close_pads_are_at_their_positions(page)
+            the_fleet_is_shown(page)
             the_coast_follows_two_fingers(page)
             the_map_crosses_the_180th_meridian(cluster, web, page)
             a_lost_script_is_loaded_again(page)

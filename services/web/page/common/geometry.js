@@ -53,6 +53,7 @@ export function ticks(begin, end, step, isUtc) {
 const GAP = 2; // pixels between two areas
 const NEAREST = 9; // pixels between a point and its label
 const FURTHER = 14; // pixels from one try to the next
+const SHIFTS_MAX = 20; // times that a mark moves along its way by GAP
 const DIRECTIONS = [
   [1, 0],
   [-1, 0],
@@ -104,4 +105,30 @@ export function placeLabel(point, label, {picture, taken, reach}) {
     }
   }
   return null;
+}
+
+/**
+ * Return the point after a part of a way, or the nearest one on that way at which a
+ * mark covers nothing.
+ * @param {Point[]} way its two ends
+ * @param {number} part from 0 to 1
+ * @param {Size} mark
+ * @param {Room} room
+ * @returns {Point}
+ */
+export function placeOnWay([from, to], part, mark, {taken}) {
+  const step =
+    GAP / Math.max(GAP, Math.hypot(to[0] - from[0], to[1] - from[1]));
+  const first = Math.max(0, Math.min(1, part));
+  /** @param {number} done */
+  const pointAt = (done) => from.map((at, axis) => at + done * (to[axis] - at));
+
+  for (let i = 0; i <= SHIFTS_MAX; i++) {
+    const free = [first - i * step, first + i * step]
+      .filter((done) => done >= 0 && done <= 1)
+      .map(pointAt)
+      .find((middle) => !taken.some((one) => overlap({...mark, middle}, one)));
+    if (free) return free;
+  }
+  return pointAt(first);
 }

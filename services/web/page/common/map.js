@@ -1,4 +1,4 @@
-// The ports on a map, with their pads, clearances, and aircraft on their way.
+// The ports on a map, with their pads and clearances, and the aircraft.
 // Each port is a dot with a label beside it. Without coordinates or Leaflet, the
 // dots are on a circle. In a large network, only the state's ports have pads, and
 // the others are counted where they are dense. From close by, a pad is drawn at its
@@ -7,12 +7,12 @@ import {wait} from "./api.js";
 import {createBasemap, loadLibrary, placesOf} from "./basemap.js";
 import {createCells} from "./cells.js";
 import {classes, el, fill, set} from "./dom.js";
-import {placeLabel} from "./geometry.js";
+import {placeLabel, placeOnWay} from "./geometry.js";
 import {groupBy} from "./lists.js";
-import {padState} from "./timetable.js";
+import {closedUntil, padState} from "./timetable.js";
 import {isLarge} from "./view.js";
-import {cut, fullName, operatorName, shortName} from "./names.js";
-import {countdown, isVacated, metric, number, say} from "./words.js";
+import {cut, fullName, shortName} from "./names.js";
+import {clock, countdown, isVacated, metric, number, say} from "./words.js";
 /** @import {Named} from "./names.js" */
 /** @import {Pad, Port, Reservation} from "#openapi" */
 /** @import {Answer} from "./answers.d.ts" */
@@ -22,11 +22,18 @@ import {countdown, isVacated, metric, number, say} from "./words.js";
 /** @import {NetworkState} from "./model.js" */
 
 /**
+ * An aircraft, with the reservation and the words for its state. origin: the take-off
+ * of one in the air, if that is known.
+ * @typedef {{r: Reservation, name: string, text: string, colour: string, isInAir:
+ *   boolean, isOnPad: boolean, origin?: {port: string, time: number}}} MapAircraft
+ */
+
+/**
  * The part of a state that the map shows. A line joins the ports of `route`;
  * such a map is for choosing ports, and shows no pads.
  * @typedef {Pick<NetworkState, "ports" | "reservations"> &
- *   Partial<Pick<NetworkState, "network" | "flights">> & {view: {total?:
- *   number}, route?: string[]}} MapState
+ *   Partial<Pick<NetworkState, "network">> & {view: {total?: number}, route?:
+ *   string[], fleet?: MapAircraft[]}} MapState
  */
 
 /** @typedef {Answer<"map">["cells"][number]} Cell */
@@ -36,7 +43,9 @@ import {countdown, isVacated, metric, number, say} from "./words.js";
 /** @typedef {{size: Size, project: Projection | null, cells: Cell[],
  * isClose: boolean}} Scene */
 
-/** @typedef {Area & {pads: Pad[], note: string}} Label */
+/** @typedef {{text: string, kind: string}} Note a line below a label's pads */
+
+/** @typedef {Area & {pads: Pad[], notes: Note[]}} Label */
 
 const DOT = 4.5; // radius of a port
 const PAD = 7; // radius of a pad
@@ -48,6 +57,7 @@ const LABEL_PADDING = 4;
 const LABEL_REACH = 100; // pixels that a label may move away from its port
 const SCALE_WIDTH = 80; // the scale bar's pixels, at most
 const CLEARANCE_MS = 60 * 1000; // a full ring
+const DAY_MS = 24 * 3600 * 1000;
 const EDGE = 46;
 const CELLS_MARGIN = 0.1; // part of the map's size that is loaded around it
 const AGAIN_MS = 3000;
@@ -55,6 +65,9 @@ const COAST_CREDIT =
   "© OpenStreetMap contributors https://www.openstreetmap.org/copyright";
 const FLIGHTS_MAX = 100; // aircraft that are drawn
 const AIRCRAFT_COLUMNS = 20; // of a name beside an aircraft
+const AIRCRAFT_SIZE = 13; // pixels that no label or other aircraft may cover
+const AIRCRAFT_REACH = 42; // pixels that its name may move away from it
+const NAMED_MAX = 3; // aircraft in a port's label
 const REST_MS = 200; // a map that has not moved for so long is looked at
 const RING = PAD; // radius of the ring, which begins at the top
 const RING_PATH = `M0,${-RING}A${RING},${RING} 0 0,1 0,${RING}A${RING},${
@@ -101,44 +114,31 @@ function lay(ports, project, {width, height}) {
 }
 
 /**
- * Return the aircraft that may be in the air, with their estimated places. One
- * whose take-off is not reported yet is shown beside that port.
- * @param {MapState} state
+ * Estimate an aircraft's place from its timetable, and take that room. One that has
+ * asked to land, or whose origin is not known, is beside its destination.
+ * @param {MapAircraft} craft
  * @param {Map<string, Point>} places
+ * @param {Room} room
  * @param {number} now
  */
-function aircraft(state, places, now) {
-  return [...state.reservations.values()]
-    .filter((r) => r.airborne)
-    .map((r) => {
-      const departure = state.reservations.get(r.pair);
-      const flight = departure?.unreported
-        ? {port: departure.port, time: now}
-        : state.flights.get(r.reservation);
-      const to = places.get(r.port);
-      // Nobody knows here where an aircraft comes from that took off long
-      // before the page was opened.
-      const turn = parseInt(r.reservation.slice(0, 2), 16) / 41;
-      const from = places.get(flight?.port) ?? [
-        to[0] + 80 * Math.cos(turn),
-        to[1] + 80 * Math.sin(turn),
-      ];
-      const part =
-        flight && r.start > flight.time
-          ? (now - flight.time) / (r.start - flight.time)
-          : departure?.unreported
-            ? 0
-            : 0.5;
-      const done = Math.max(0.1, Math.min(0.85, part));
-      return {
-        ...r,
-        from,
-        to,
-        known: places.has(flight?.port),
-        x: from[0] + done * (to[0] - from[0]),
-        y: from[1] + done * (to[1] - from[1]),
-      };
-    });
+function locate(craft, places, room, now) {
+  const {r, origin} = craft;
+  const to = places.get(r.port);
+  const from = origin?.port === r.port ? undefined : places.get(origin?.port);
+  const hasArrived =
+    r.start <= now || r.state === "cleared" || (r.asked > 0 && !r.emergency);
+  const size = {width: AIRCRAFT_SIZE, height: AIRCRAFT_SIZE};
+  const middle = from
+    ? placeOnWay(
+        [from, to],
+        hasArrived ? 1 : (now - origin.time) / (r.start - origin.time),
+        size,
+        room,
+      )
+    : (placeLabel(to, size, room)?.middle ?? to);
+
+  room.taken.push({...size, middle});
+  return {...craft, from, to, middle};
 }
 
 /**
@@ -150,14 +150,13 @@ function aircraft(state, places, now) {
  */
 function padShape(pad, place, use, now) {
   const left = use?.state === "cleared" ? use.until - now : 0;
-  const look = padState(pad, now) ? "closed" : (use?.state ?? "unused");
   const letters = pad.name.length > 2 ? pad.name[0] + "…" : pad.name;
 
   return el(
     "g",
     {
       key: pad.name,
-      class: classes("pad", look),
+      class: classes("pad", use?.state, padState(pad, now) && "closed"),
       transform: `translate(${place})`,
     },
     el("circle", {r: PAD}),
@@ -215,6 +214,35 @@ function countdownOf(current, now) {
   return first ? `${first.pad} ${countdown(first.until - now)}` : "";
 }
 
+/**
+ * Return the lines of a port's label, the most important one first.
+ * @param {{name: string, pads: Pad[]}} port
+ * @param {Reservation[]} current
+ * @param {MapAircraft[]} fleet
+ * @param {number} now
+ * @returns {Note[]}
+ */
+function notesOf({name, pads}, current, fleet, now) {
+  const until = closedUntil(pads, now);
+  const closed =
+    until - now < DAY_MS
+      ? say("Closed until {0}", clock(until))
+      : say("Closed");
+  const standing = fleet.filter(({r, isOnPad}) => isOnPad && r.port === name);
+  const more = standing.length - NAMED_MAX;
+
+  return [
+    {kind: "shut", text: until > now && closed},
+    {kind: "left", text: countdownOf(current, now)},
+    ...standing.slice(0, NAMED_MAX).map((craft, i) => ({
+      kind: classes("standing", craft.colour),
+      text:
+        `${craft.r.pad}: ${cut(craft.name, AIRCRAFT_COLUMNS)}` +
+        (more > 0 && i === NAMED_MAX - 1 ? ` +${more}` : ""),
+    })),
+  ].filter(({text}) => text);
+}
+
 /** @type {CanvasRenderingContext2D | null} */
 let ruler = null;
 
@@ -230,34 +258,41 @@ function nameWidth(name) {
 }
 
 /**
- * Find room for a port's label, if need be without its pads, and take that room.
+ * Find room for a port's label, if need be with fewer notes and without its pads, and
+ * take that room.
  * @param {Named} port
- * @param {Pad[]} wanted
- * @param {string} note a line below the pads, or ""
+ * @param {Pad[]} allPads
+ * @param {Note[]} allNotes
  * @param {Point} pixel
  * @param {Room} room
  * @returns {Label | null}
  */
-function takeLabel(port, wanted, note, pixel, room) {
-  const text = Math.max(nameWidth(shortName(port)), nameWidth(note));
-  for (const pads of wanted.length > 0 ? [wanted, []] : [wanted]) {
-    const rows = Math.ceil(pads.length / PADS_ACROSS) + (note ? 1 : 0);
+function takeLabel(port, allPads, allNotes, pixel, room) {
+  const first = allNotes.slice(0, 1);
+  for (const {pads, notes} of [
+    {pads: allPads, notes: allNotes},
+    {pads: allPads, notes: first},
+    {pads: [], notes: first},
+  ]) {
+    const texts = [shortName(port), ...notes.map(({text}) => text)];
+    const text = Math.max(...texts.map(nameWidth));
+    const rows = Math.ceil(pads.length / PADS_ACROSS) + notes.length;
     const row = Math.min(pads.length, PADS_ACROSS) * PAD_WIDTH;
     const width = Math.max(text + LABEL_PADDING, row) + 2 * LABEL_PADDING;
     const height = LABEL_HEIGHT + rows * PAD_WIDTH;
     const area = placeLabel(pixel, {width, height}, room);
     if (area) {
       room.taken.push(area);
-      return {...area, pads, note};
+      return {...area, pads, notes};
     }
   }
   return null;
 }
 
 /**
- * Return the line from a port to its label.
+ * Return the line from a port or an aircraft to its label.
  * @param {Point} pixel
- * @param {Label} label
+ * @param {Area} label
  */
 function leaderShape([x1, y1], {middle: [x, y2], width, height}) {
   const straight = Math.max(0, width - height) / 2;
@@ -272,7 +307,7 @@ function leaderShape([x1, y1], {middle: [x, y2], width, height}) {
  * @param {Reservation[]} current
  * @param {number} now
  */
-function labelShapes(port, {width, height, pads, note}, current, now) {
+function labelShapes(port, {width, height, pads, notes}, current, now) {
   const top = -height / 2;
   const across = Math.min(pads.length, PADS_ACROSS);
   /** @param {number} i */
@@ -285,7 +320,13 @@ function labelShapes(port, {width, height, pads, note}, current, now) {
     el("rect", {x: -width / 2, y: top, width, height, rx: 6}),
     el("text", {class: "name", y: top + 15}, shortName(port)),
     pads.map((pad, i) => padShape(pad, place(i), useOf(pad, current), now)),
-    note && el("text", {class: "left", y: -top - 4}, note),
+    notes.map(({text, kind}, i) =>
+      el(
+        "text",
+        {class: kind, y: -top - 6 - (notes.length - 1 - i) * PAD_WIDTH},
+        text,
+      ),
+    ),
   ];
 }
 
@@ -309,52 +350,59 @@ const crowdShape = ({count, pixel}, enlarge) =>
   );
 
 /**
- * The aircraft has its name if there is room beside it, and takes that room.
- * @param {ReturnType<typeof aircraft>[number]} flight
+ * The aircraft has its name and state as far as there is room beside it, and takes
+ * that room. Without an origin, it has no direction.
+ * @param {ReturnType<typeof locate>} flight
  * @param {Room} room
  */
-function aircraftShape(flight, room) {
-  const {
-    from: [x1, y1],
-    to: [x2, y2],
-    x,
-    y,
-  } = flight;
-  const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
-  const name = cut(
-    flight.aircraft ?? operatorName(flight.operator) ?? "",
-    AIRCRAFT_COLUMNS,
-  );
-  const size = {width: nameWidth(name), height: 12};
-  const area = placeLabel([x, y], size, {...room, reach: 0});
-  if (area) room.taken.push(area);
+function aircraftShape({r, name, text, colour, from, to, middle}, room) {
+  const lines = [cut(name, AIRCRAFT_COLUMNS), text];
+  let area = null;
+  while (lines.length > 0 && !area) {
+    const width = Math.max(...lines.map(nameWidth));
+    const reach = Math.min(room.reach, AIRCRAFT_REACH);
+    area = placeLabel(
+      middle,
+      {width, height: 13 * lines.length},
+      {...room, reach},
+    );
+    if (area) room.taken.push(area);
+    else lines.pop();
+  }
 
+  const turn = from ? Math.atan2(to[1] - from[1], to[0] - from[0]) : 0;
   return el(
     "g",
-    {key: flight.reservation},
-    el("line", {x1, y1, x2, y2, visibility: flight.known ? null : "hidden"}),
+    {key: r.reservation, class: colour},
+    area && leaderShape(middle, area),
     el("path", {
-      d: "M11,0L-7,-7L-3,0L-7,7Z",
-      transform: `translate(${x},${y})rotate(${degrees})`,
+      d: from ? "M10,0L-7,-7L-3,0L-7,7Z" : "M7,0L0,7L-7,0L0,-7Z",
+      transform: `translate(${middle})rotate(${(turn * 180) / Math.PI})`,
     }),
-    area &&
+    lines.map((line, i) =>
       el(
         "text",
-        {class: "name", x: area.middle[0], y: area.middle[1] + 4},
-        name,
+        {
+          class: i === 0 ? "name" : "doing",
+          x: area.middle[0],
+          y: area.middle[1] - area.height / 2 + 11 + 13 * i,
+        },
+        line,
       ),
+    ),
   );
 }
 
 /**
- * Return the single ports with their labels, the counts of several, and the room
- * that they leave.
+ * Return the single ports with their labels, the counts of several, the aircraft in
+ * the air, and the room that they leave. A label makes way for an aircraft if it can.
  * @param {MapState} state
  * @param {Map<string, Point>} places
  * @param {Scene} scene
- * @param {(port: Named) => string} noteOf
+ * @param {(port: Named & {pads: Pad[]}) => Note[]} noteOf
+ * @param {(room: Room) => ReturnType<typeof locate>[]} locateAll
  */
-function arrange(state, places, scene, noteOf) {
+function arrange(state, places, scene, noteOf, locateAll) {
   const {size, project, cells} = scene;
   const others = cells
     .filter((cell) => !places.has(cell.name))
@@ -386,6 +434,7 @@ function arrange(state, places, scene, noteOf) {
 
   return {
     room,
+    flights: locateAll(reach > 0 ? room : {...room, taken: [...taken]}),
     crowds: all.filter(({count}) => count > 1),
     ports: all
       .filter(({count}) => count === 1)
@@ -423,13 +472,22 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
   /** @param {Named} port */
   const currentAt = (port) => current.get(port.name) ?? [];
   const places = lay(state.ports, scene.project, scene.size);
-  const flying = aircraft(state, places, now);
-  const {ports, crowds, room} = arrange(state, places, scene, (port) =>
-    countdownOf(currentAt(port), now),
+  const {fleet = []} = state;
+  const flying = fleet.filter(({isInAir}) => isInAir);
+  const {ports, crowds, flights, room} = arrange(
+    state,
+    places,
+    scene,
+    (port) => notesOf(port, currentAt(port), fleet, now),
+    (free) =>
+      flying
+        .slice(0, FLIGHTS_MAX)
+        .map((craft) => locate(craft, places, free, now)),
   );
-  for (const {x, y} of flying.slice(0, FLIGHTS_MAX))
-    room.taken.push({middle: [x, y], width: 12, height: 12});
   const labelled = ports.filter(({label}) => label);
+  const shown = flights.filter(
+    ({r}) => !isLarge(state) || labelled.some(({name}) => name === r.port),
+  );
   /**
    * @param {Named} port
    * @param {string} kind
@@ -460,6 +518,15 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
         class: "route",
         points: state.route.map((name) => places.get(name)).join(" "),
       }),
+    el(
+      "g",
+      {class: "ways"},
+      shown
+        .filter(({from}) => from)
+        .map(({from: [x1, y1], to: [x2, y2], colour}) =>
+          el("line", {class: colour, x1, y1, x2, y2}),
+        ),
+    ),
     el(
       "g",
       {class: "leaders"},
@@ -514,16 +581,11 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
     el(
       "g",
       {class: "aircraft"},
-      flying
-        .filter(
-          (r) => !isLarge(state) || labelled.some(({name}) => name === r.port),
-        )
-        .slice(0, FLIGHTS_MAX)
-        .map((flight) => aircraftShape(flight, room)),
+      shown.map((flight) => aircraftShape(flight, room)),
     ),
   );
 
-  const coming = groupBy(flying, (r) => r.port);
+  const coming = groupBy(flying, ({r}) => r.port);
   set(svg, {
     "aria-label":
       state.ports
@@ -746,7 +808,10 @@ export function createMap(root, {onLook = () => {}, onPick = () => {}} = {}) {
             "several of the {0} ports; a filled dot is in the timetable.",
           number(state.view.total),
         ),
-      hasFlights && say("Aircraft are drawn where the timetable expects them."),
+      hasFlights &&
+        say(
+          "Positions are estimated from the timetable. The ledger tracks no aircraft.",
+        ),
       !basemap && whySchematic(),
     ];
     fill(root.querySelector(".note"), notes.filter(Boolean).join(" "));

@@ -5,6 +5,7 @@ import {createChain, describeChain, labelChain} from "./chain.js";
 import {drawTotals, meaning} from "./compare.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
 import {onResize} from "../common/dom.js";
+import {describeFleet, drawFleet} from "./fleet.js";
 import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
 import {createMap} from "../common/map.js";
@@ -242,7 +243,9 @@ function drawSlowly(state, time) {
   });
   explainPads();
   drawProposals(find("proposals"), state, time);
-  map.draw(state, time);
+  const fleet = describeFleet(state, time);
+  drawFleet(find("fleet").querySelector("ul"), state, fleet, showReservation);
+  map.draw({...state, fleet}, time);
   describeChain(
     picture("chain-picture"),
     find("chain-text").querySelector("ol"),
