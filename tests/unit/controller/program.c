@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 
 #include "clock/clock.h"
-#include "controller/drivers/program/child.h"
+#include "service/child.h"
 #include "controller/driver.h"
 #include "controller/drivers/program/pad_report.h"
 #include "unit/fixtures/directory.h"

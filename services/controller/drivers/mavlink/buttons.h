@@ -8,7 +8,7 @@
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_BUTTONS_H
 
 #include "controller/driver.h"
-#include "controller/drivers/program/child.h"
+#include "service/child.h"
 
 /* All zero at first. */
 struct buttons {

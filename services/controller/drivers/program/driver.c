@@ -19,7 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "child.h"
+#include "service/child.h"
 #include "controller/core/interlock.h"
 #include "pad_report.h"
 #include "po/po.h"

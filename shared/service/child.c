@@ -1,6 +1,6 @@
-/* controller/drivers/program/child.c -- see child.h.
+/* service/child.c -- see child.h.
  */
-#include "child.h"
+#include "service/child.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,10 +1,10 @@
-/* controller/drivers/program/child.h -- a program that runs beside this one,
+/* service/child.h -- a program that runs beside this one,
  * and communicates over its standard input and output.
  *
  * It does not outlive this process. Its standard error is that of this process.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_PROGRAM_CHILD_H
-#define PERCH_CONTROLLER_DRIVERS_PROGRAM_CHILD_H
+#ifndef PERCH_SERVICE_CHILD_H
+#define PERCH_SERVICE_CHILD_H
 
 #include <stdbool.h>
 #include <sys/types.h>
