@@ -101,7 +101,8 @@ static void close_pipes(struct child *child)
 /* Both processes have one end of `tie`, a pipe without data. When this process
  * ends, even by SIGKILL, the kernel closes our end. Then it sends the signal of
  * F_SETSIG to the program's process group (fcntl(2)). */
-int child_start(struct child *child, const char *command, const char *settings)
+int child_start_with(struct child *child, const char *command,
+	const char *settings, const char *word, const char *value)
 {
 	char *words[WORDS_MAX + 1];
 	int input[2] = {-1, -1}, output[2] = {-1, -1}, tie[2] = {-1, -1};
@@ -109,6 +110,13 @@ int child_start(struct child *child, const char *command, const char *settings)
 
 	if (!split(words, command, settings))
 		return E2BIG;
+	for (char **at = words; word != NULL && *at != NULL; at++) {
+		if (strcmp(*at, word) == 0) {
+			free(*at);
+			*at = path_in_file(NULL, value);
+		}
+	}
+
 	if (pipe2(input, O_CLOEXEC) != 0 || pipe2(output, O_CLOEXEC) != 0 ||
 		pipe2(tie, O_CLOEXEC) != 0)
 		error = errno;
@@ -130,6 +138,11 @@ int child_start(struct child *child, const char *command, const char *settings)
 	close(tie[0]);
 	free_words(words);
 	return error;
+}
+
+int child_start(struct child *child, const char *command, const char *settings)
+{
+	return child_start_with(child, command, settings, NULL, NULL);
 }
 
 const char *child_windows_fault(const char *command, const char *settings)

@@ -19,6 +19,10 @@ struct child {
  * at its spaces; no shell interprets it. `settings` is the file that has the
  * command, or NULL: see service/path.h. Return 0 or an errno. */
 int child_start(struct child *child, const char *command, const char *settings);
+/* The same, but each word of the command that equals `word` becomes `value`,
+ * which stays one argument. */
+int child_start_with(struct child *child, const char *command,
+	const char *settings, const char *word, const char *value);
 /* Return what is wrong if the command names a script whose first line has bytes
  * of Windows, or NULL. Linux finds no interpreter for such a script. */
 const char *child_windows_fault(const char *command, const char *settings);
