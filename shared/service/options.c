@@ -175,16 +175,18 @@ static const char file_settings[] =
 	"hash-rate health-file "
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
-	"keep-gb key lang listen log-level mavlink-aircraft mavlink-key "
+	"keep-gb key lang listen log-level lost-after "
+	"mavlink-aircraft mavlink-key "
 	"mavlink-listen mavlink-pads mavlink-radius mavlink-system "
 	"mavlink-vehicles max-hourly max-price "
 	"mine miners mqtt-broker mqtt-ca mqtt-cert "
 	"mqtt-devices mqtt-key mqtt-password mqtt-telemetry mqtt-user "
 	"no-outside-ports node other owner pad pads page passphrase-file peer "
-	"port port-id program proxy public publish request rescind sim-faults "
-	"sim-seed sim-speed sim-world skew stay tier tiles tiles-credit "
+	"port port-id program proxy public publish receiver request "
+	"rescind sim-faults "
+	"sim-seed sim-speed sim-world skew skip stay tier tiles tiles-credit "
 	"timeout to token "
-	"topology user wait weather-span ";
+	"topology user wait waits weather-span webhook ";
 
 /* True if the file may be that of another program, which has this setting. */
 static bool is_of_other(const struct options *options, const char *name)

@@ -7,7 +7,8 @@ An object file of a pure layer may use only the external functions in ALLOWED,
 and has no variables that can be written. So the result of an engine, the
 contract or the ledger depends on its arguments alone: they cannot do I/O, wait,
 draw random numbers or keep state. The same holds for the controller's view and
-decision, and for the planner and the pilot, which may also allocate memory.
+decision, and for the planner, the pilot and the decisions of `notify`, which may
+also allocate memory.
 Exit code 77 (skipped) in a build with a sanitizer.
 """
 
@@ -81,6 +82,8 @@ ALLOWED["plan"] = (
         "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id",
     }
 )
+NOTIFY = "CMakeFiles/perch_wallet.dir/services/wallet/notify"
+ALLOWED["notify"] = ALLOWED["plan"] | {"llabs|json_(of|view|line)|po_text"}
 LIBRARIES = [*repo.PURE, "plan", "pilot"]
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
 
@@ -113,6 +116,9 @@ def check(build):
     ]
     if Path(build, "libperch_controller.a").exists():  # a build can leave it out
         tables["controller"] = [symbol for each in objects for symbol in symbols(each)]
+    if Path(build, "libperch_wallet.a").exists():
+        objects = [Path(build, NOTIFY, f"{name}.c.o") for name in ("news", "message")]
+        tables["notify"] = [symbol for each in objects for symbol in symbols(each)]
     ours = {name for table in tables.values() for _, name, kind, _ in table if kind not in "Uw"}
     for layer, table in tables.items():
         for member, name, kind, section in table:
