@@ -84,6 +84,8 @@ tests       module:paho.mqtt            python3-paho-mqtt      python3-paho-mqtt
 tests       module:yaml                 python3-yaml           python3-pyyaml       python-yaml
 tests       module:icalendar            python3-icalendar      python3-icalendar    python-icalendar
 tests       module:jsonschema           python3-jsonschema     python3-jsonschema   python-jsonschema
+tests       module:aiosmtpd             python3-aiosmtpd       python3-aiosmtpd     python-aiosmtpd
+tests       program:apprise             apprise                apprise              -
 tests       program:lua5.3              lua5.3                 -                    lua53
 tests       program:curl                curl                   curl                 curl
 tests       program:jq                  jq                     jq                   jq
