@@ -40,7 +40,7 @@ dpkg --root="$root" --force-not-root --force-script-chrootless \
 	cat "$root/log" >&2
 	fail "dpkg does not install it"
 }
-for name in node evaluator controller web airway; do
+for name in node evaluator controller web airway notify; do
 	grep -q "^perch-$name:" "$root/etc/passwd" ||
 		fail "there is no user perch-$name"
 done
