@@ -5,6 +5,8 @@ The scenes of tests/unit/plan test the planner's decisions.
 
 # test: ci busy needs=web
 
+from datetime import date, timedelta
+
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk
@@ -131,6 +133,26 @@ def an_unused_hold_is_shown(cluster, desk):
     until(lambda: not desk.read("[data-risk=idle-hold]"), 20, "the warning has gone")
 
 
+def the_axis_passes_both_midnights(cluster, desk):
+    """Whichever of the two days is chosen, the board shows all that its axis covers."""
+    following = str(date.fromisoformat(DAY) + timedelta(days=1))
+    ids = []
+    for pad, day, hour, minute in ("A", DAY, "23", 40), ("B", following, "00", 2):
+        start, end = (at(f"{hour}:{minute + more:02}").replace(DAY, day) for more in (0, 10))
+        route = f"--port haneda --pad {pad} --to-port kansai --to-pad {pad} --aircraft JA9{pad}"
+        made = cluster.wallet(
+            "alice", f"pair {route} --from {start} --arrive {end} --max-price 900"
+        )
+        ids.append(made["receipts"][0]["reservation"])
+
+    for day, other in (following, ids[0]), (DAY, ids[1]):
+        desk.enter("[name=day]", day)
+        for width in 390, 1280:
+            desk.look(width)
+            desk.has(f'[data-bar="{other}"]')
+            assert len(desk.read(".time-line .date")) == 1
+
+
 def test_desk_legs():
     with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         set_kansai(cluster)
@@ -142,4 +164,5 @@ def test_desk_legs():
         a_taken_stop_gets_another_pad(cluster, desk)
         another_place_needs_the_word(desk)
         an_unused_hold_is_shown(cluster, desk)
+        the_axis_passes_both_midnights(cluster, desk)
         desk.check_console()

@@ -20,7 +20,7 @@ import {
 } from "./board/changes.js";
 import {addFleetSentences, openFleet} from "./board/fleet.js";
 import {openJobs} from "./board/job.js";
-import {bandsOf, barOf} from "./board/picture.js";
+import {axisOf, bandsOf, barOf, isWithin} from "./board/picture.js";
 import {restTask} from "./board/rest.js";
 import {openReview} from "./board/review.js";
 import {isDropped, needsAttention, risksOf} from "./board/risks.js";
@@ -131,11 +131,8 @@ export function createBoard(root, desk) {
   }
 
   /** @param {Period} period */
-  const flightsIn = ({from, until}) =>
-    flights().filter(
-      ({legs}) =>
-        legs[0].start < until && (legs[1]?.start ?? legs[0].end) > from,
-    );
+  const flightsIn = (period) =>
+    flights().filter(({legs}) => isWithin(legs, period));
 
   /** @param {Flight[]} among */
   const nextOf = (among) =>
@@ -153,6 +150,9 @@ export function createBoard(root, desk) {
     const start = flight?.legs[0].start ?? Date.now();
     return chosen.id || start > today.from ? dayOf(start) : today;
   }
+
+  const axis = () =>
+    axisOf(day(), [...flights().map(({legs}) => legs), ...drafts()]);
 
   // ---- the user's choices ----
 
@@ -225,7 +225,7 @@ export function createBoard(root, desk) {
   /** @param {string} id */
   function onPick(id) {
     if (isBusy()) return;
-    const isHere = flightsIn(day()).some((one) => one.id === id);
+    const isHere = flightsIn(axis()).some((one) => one.id === id);
     Object.assign(chosen, {
       id,
       date: isHere ? clock().date(day().from) : undefined,
@@ -447,15 +447,22 @@ export function createBoard(root, desk) {
   }
 
   /**
-   * @param {Period} period
-   * @param {Flight[]} shown
+   * @param {Period} range
    * @param {Map<Flight, Risk[]>} risks
    */
-  function tracksOf({from, until}, shown, risks) {
-    const own = groupBy(shown, ({legs}) => legs[0].aircraft ?? "");
+  function tracksOf(range, risks) {
+    // A flight before the axis can still hold its pad.
+    const own = groupBy(
+      flights().filter(
+        (one) =>
+          isWithin(one.legs, range) ||
+          (!isDropped(one) && isWithin(one.legs.slice(-1), range)),
+      ),
+      ({legs}) => legs[0].aircraft ?? "",
+    );
     const marked = markedFlights();
     const planned = groupBy(
-      drafts().filter(([{start}]) => from <= start && start < until),
+      drafts().filter((halves) => isWithin(halves, range)),
       ([{aircraft}]) => aircraft ?? "",
     );
     return [
@@ -465,11 +472,13 @@ export function createBoard(root, desk) {
       .map((aircraft) => ({
         name: aircraft || say("No aircraft"),
         head: aircraft ? headShape(aircraft) : undefined,
-        bars: (own.get(aircraft) ?? []).map((one) => ({
-          ...barOf(one, risks.get(one).filter(needsAttention), mayBook()),
-          ...(one.legs.some(urgent.has) && {mood: "bad"}),
-          isMarked: marked.has(one),
-        })),
+        bars: (own.get(aircraft) ?? [])
+          .filter(({legs}) => isWithin(legs, range))
+          .map((one) => ({
+            ...barOf(one, risks.get(one).filter(needsAttention), mayBook()),
+            ...(one.legs.some(urgent.has) && {mood: "bad"}),
+            isMarked: marked.has(one),
+          })),
         bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
       }));
   }
@@ -602,7 +611,8 @@ export function createBoard(root, desk) {
     soon = 0;
     if (!timer) return;
     const period = day(),
-      shown = flightsIn(period);
+      range = axis(),
+      shown = flightsIn(range);
     selected = list.flightOf(chosen.id) ?? nextOf(shown);
     const actions =
       selected && selected.id === chosen.id && mayBook()
@@ -618,7 +628,7 @@ export function createBoard(root, desk) {
         !flight.legs.some(urgent.has) || !URGENT.includes(risk.word),
     );
     const changed = alerts.filter(({risk}) => risk.word === "setback");
-    const tracks = tracksOf(period, shown, risks),
+    const tracks = tracksOf(range, risks),
       label = say(NC_("heading", "My flights"));
 
     fill(
@@ -662,6 +672,7 @@ export function createBoard(root, desk) {
             label,
             clock: clock(),
             day: period,
+            range,
             tracks,
             selected: selected?.id,
           }),

@@ -48,6 +48,7 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @property {string} label
  * @property {Clock} clock
  * @property {Period} day
+ * @property {Period} [range] of the axis; by default, it follows from the tracks
  * @property {Track[]} tracks
  * @property {string | null} [selected] the id of a bar
  */
@@ -55,11 +56,27 @@ import {HOUR, MINUTE, length} from "./local.js";
 const PHONE = matchMedia("(max-width: 699px)");
 const SPAN_MIN_MS = 2 * HOUR;
 const BAR_PIXELS = 26; // the least width of a usual bar
-const MARK_PIXELS = 64; // the least distance of the axis' marks
+const MARK_PIXELS = 80; // the least distance of the axis' marks
 const MARKS_MS = [5, 10, 15, 30, 60, 120, 180].map((n) => n * MINUTE);
 const DRAG_PIXELS = 5; // a shorter drag is a click
 const SHIFT_MS = 5 * MINUTE;
 const ZOOM_MAX = 16;
+
+/**
+ * Return an axis around some times, in half hours. It does not begin before the
+ * bounds, but can end after them.
+ * @param {number[]} times
+ * @param {Period} bounds
+ * @returns {Period}
+ */
+export function rangeAround(times, bounds) {
+  const step = HOUR / 2;
+  /** @param {number} ms */
+  const floor = (ms) => ms - ((ms - bounds.from) % step);
+  const from = floor(Math.max(bounds.from, Math.min(...times) - 5 * MINUTE));
+  const last = Math.min(bounds.until, Math.max(...times) + 10 * MINUTE);
+  return {from, until: Math.max(from + SPAN_MIN_MS, floor(last) + step)};
+}
 
 /**
  * Return the part of the day that has bars, drafts or a closure's start, in half hours.
@@ -77,13 +94,7 @@ function rangeOf({day, tracks}) {
   for (const {kind, start} of tracks.flatMap(({bands}) => bands))
     if (kind === "closed" && day.from < start && start < day.until)
       times.push(start);
-
-  const step = HOUR / 2;
-  /** @param {number} ms */
-  const floor = (ms) => day.from + Math.floor((ms - day.from) / step) * step;
-  const from = Math.max(day.from, floor(Math.min(...times) - 5 * MINUTE));
-  const last = Math.min(day.until + HOUR, Math.max(...times) + 10 * MINUTE);
-  return {from, until: Math.max(from + SPAN_MIN_MS, floor(last) + step)};
+  return rangeAround(times, {from: day.from, until: day.until + HOUR});
 }
 
 /**
@@ -332,15 +343,21 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
   /** @param {Picture} picture */
   function chartShape(picture) {
     const {clock, tracks, day} = picture,
-      range = rangeOf(picture),
+      range = picture.range ?? rangeOf(picture),
       span = range.until - range.from;
     const least = pixelsFor(tracks, range);
     const pixels = zoom * Math.max(least, innerWidth / 2);
     const step =
       MARKS_MS.find((ms) => (pixels * ms) / span >= MARK_PIXELS) ?? 6 * HOUR;
     const marks = [];
-    for (let at = day.from; at <= range.until - step / 2; at += step)
-      if (at >= range.from) marks.push(at);
+    const first = day.from + Math.ceil((range.from - day.from) / step) * step;
+    for (let at = first; at <= range.until - step / 2; at += step)
+      marks.push(at);
+    /** @param {number} ms */
+    const markShape = (ms) =>
+      ms > range.from && [day.from, day.until].includes(ms)
+        ? el("span", {class: "date", style: styleAt(ms)}, clock.day(ms))
+        : el("span", {style: styleAt(ms)}, clock.time(ms));
     /** @param {number} ms */
     const styleAt = (ms) => ({
       left: percentOf(range.from, range.until)(ms) + "%",
@@ -357,11 +374,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         "div",
         {class: "scale", "aria-hidden": true},
         el("div", {class: "head"}, clock.neededZone(range.from)),
-        el(
-          "div",
-          {class: "items"},
-          marks.map((at) => el("span", {style: styleAt(at)}, clock.time(at))),
-        ),
+        el("div", {class: "items"}, marks.map(markShape)),
       ),
       el(
         "div",
@@ -377,26 +390,30 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
 
   /** @param {Picture} picture */
   function agendaShape(picture) {
-    const {clock, tracks, day} = picture,
+    const {clock, tracks, day, range = day} = picture,
       now = Date.now();
-    const lines = inOrder(tracks);
     /** @param {number} ms */
     const timeShape = (ms) => el("time", {}, clock.time(ms).slice(0, 5));
-    const shapes = lines.map(({track, bar}) =>
-      el(
+    const lines = inOrder(tracks).map(({track, bar}) => ({
+      at: bar.start,
+      shape: el(
         "button",
         buttonOf(picture, bar),
         timeShape(bar.start),
         el("b", {}, bar.title),
         el("small", {}, `${track.name} · ${bar.state}`),
       ),
-    );
-    if (day.from <= now && now < day.until && lines.length > 0)
-      shapes.splice(
-        lines.findLastIndex(({bar}) => bar.start <= now) + 1,
-        0,
-        el("p", {class: "present"}, timeShape(now)),
-      );
+    }));
+    const dates = [day.from, day.until]
+      .filter((at) => lines.at(-1)?.at >= at)
+      .filter((at) => at === day.until || lines[0].at < at)
+      .map((at) => ({at, shape: el("p", {class: "date"}, clock.day(at))}));
+    if (range.from <= now && now < range.until && lines.length > 0)
+      lines.push({at: now, shape: el("p", {class: "present"}, timeShape(now))});
+    const shapes = [...dates, ...lines]
+      .sort((a, b) => a.at - b.at)
+      .map((line) => line.shape);
+
     return el(
       "div",
       {key: "agenda", class: "agenda"},

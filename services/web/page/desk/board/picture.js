@@ -5,7 +5,9 @@ import {isGivenUp} from "../airborne.js";
 import {flightStateText, listedState} from "../flight_card.js";
 import {isOnPad, isPlanned, isUnfinished} from "../legs.js";
 import {HOUR} from "../local.js";
+import {rangeAround} from "../timeline.js";
 import {isDropped, riskClass} from "./risks.js";
+/** @import {Period} from "../../common/api.js" */
 /** @import {Flight} from "../flight_list.js" */
 /** @import {Band, Bar} from "../timeline.js" */
 /** @import {Effect} from "./effect.js" */
@@ -22,6 +24,33 @@ const spanOf = ([first, second]) => ({
   start: first.start,
   end: Math.max(first.start, second?.start ?? first.end),
 });
+
+/**
+ * True if a part of a flight lies in a period.
+ * @param {{start?: number, end?: number}[]} legs
+ * @param {Period} period
+ * @returns {boolean}
+ */
+export const isWithin = (legs, {from, until}) =>
+  legs[0].start < until && (legs[0].start >= from || spanOf(legs).end > from);
+
+/**
+ * Return the axis for a day's flights, and for the next hour if the day is today. The
+ * axis can pass either midnight, so the board must draw the flights of other days, too.
+ * @param {Period} day
+ * @param {{start?: number, end?: number}[][]} flights of all days
+ * @returns {Period}
+ */
+export function axisOf(day, flights) {
+  const now = Date.now();
+  const times = flights
+    .filter((legs) => isWithin(legs, day))
+    .map(spanOf)
+    .flatMap(({start, end}) => [start, start + HOUR / 3, end]);
+  if (times.length === 0) return day;
+  if (day.from <= now && now < day.until) times.push(now, now + HOUR);
+  return rangeAround(times, {from: day.from - HOUR, until: day.until + HOUR});
+}
 
 /**
  * @param {Flight} flight
