@@ -5,13 +5,7 @@ import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
 import {NC_, N_, number, say} from "../common/words.js";
 import {isInAir} from "./airborne.js";
-import {
-  ALERTS_MAX,
-  alertsOf,
-  alertsShape,
-  flightButton,
-  riskShape,
-} from "./board/alerts.js";
+import {ALERTS_MAX, alertsOf, alertsShape, riskShape} from "./board/alerts.js";
 import {
   CARD_TASKS,
   confirmTask,
@@ -72,7 +66,7 @@ import {createUrgent} from "./urgent.js";
  */
 
 const TICK_MS = 10000; // the line for now moves
-const NAMED_MAX = 3; // lost flights that their banner names
+const NAMED_MAX = 3; // aircraft that the banner of lost flights names
 const URGENT = ["setback", "contingent", "late", "pad"]; // risks that urgent.js shows
 const DELAY_MS = 15 * MINUTE;
 const MORNING = "09:00"; // the first take-off that is proposed for another day
@@ -91,6 +85,18 @@ const bannerShape = (id, mood, text, ...buttons) =>
     el("p", {}, text),
     buttons,
   );
+
+/**
+ * @param {string} name
+ * @param {() => void} close
+ * @param {boolean} [disabled]
+ */
+const closeShape = (name, close, disabled) =>
+  button(name, "✕", close, {
+    class: "close",
+    "aria-label": say("Close"),
+    disabled,
+  });
 
 /**
  * @param {HTMLElement} root
@@ -113,7 +119,8 @@ export function createBoard(root, desk) {
   let selected;
   let timer = 0,
     soon = 0,
-    linked = "";
+    linked = "",
+    isRaised = false; // on a narrow screen, the side lies over the board
 
   const hiddenName = "lost " + desk.party.key.hex; // the last loss that the user has closed
   const mayBook = () => may(desk.party, "book");
@@ -168,9 +175,15 @@ export function createBoard(root, desk) {
   function setPanel(next, focus = "#side :is(h2, h3)") {
     closePanel();
     panel = next;
+    isRaised ||= Boolean(next);
     fill(root.querySelector("#side")); // no field keeps the text of another form
     draw();
     if (focus) root.querySelector(focus)?.focus();
+  }
+
+  function lower() {
+    isRaised = false;
+    setPanel(null, '[data-bar][tabindex="0"]');
   }
 
   /**
@@ -230,6 +243,7 @@ export function createBoard(root, desk) {
       id,
       date: isHere ? clock().date(day().from) : undefined,
     });
+    isRaised = true;
     setPanel(null);
   }
 
@@ -316,8 +330,11 @@ export function createBoard(root, desk) {
   }
 
   const againShape = () =>
-    button("again", say("Book again"), () =>
-      openTask((ask) => againTask(desk, ask)),
+    button(
+      "again",
+      say("Book again"),
+      () => openTask((ask) => againTask(desk, ask)),
+      {class: "primary"},
     );
 
   /** @param {Flight[]} lost */
@@ -359,11 +376,19 @@ export function createBoard(root, desk) {
           [
             el("strong", {}, say("Lost flights: {0}.", number(lost.length))),
             " ",
+            [...groupBy(lost, ({legs}) => legs[0].aircraft)]
+              .slice(0, NAMED_MAX)
+              .map(([aircraft, [{id}]]) => [
+                button("show", aircraft, () => onPick(id), {
+                  key: id,
+                  class: "link",
+                }),
+                " ",
+              ]),
             reasonsOf(lost).join(" "),
           ],
-          lost.slice(0, NAMED_MAX).map((one) => flightButton(one, onPick)),
           mayBook() && againShape(),
-          button("hide", say("Close"), () => {
+          closeShape("hide", () => {
             remember("localStorage", hiddenName, String(newestOf(lost)));
             draw();
           }),
@@ -387,7 +412,7 @@ export function createBoard(root, desk) {
   const toolsShape = () =>
     el(
       "div",
-      {key: "tools", class: "choice"},
+      {key: "tools", class: "choice fleet-tools"},
       button("register", say("Register aircraft"), () => {
         if (!isBusy())
           setPanel(
@@ -424,6 +449,7 @@ export function createBoard(root, desk) {
     mayBook() &&
       button("add", "+ " + say("Next leg"), () => openTrip(aircraft), {
         "data-aircraft": aircraft,
+        class: "link",
         "aria-label": `${say("Next leg")}: ${aircraft}`,
       }),
   ];
@@ -525,22 +551,24 @@ export function createBoard(root, desk) {
           "div",
           {key: "title", class: "bar title"},
           el("h2", {tabindex: -1}, panel.title()),
-          button("close", say("Close"), () => setPanel(null), {
-            disabled: panel.isBusy(),
-          }),
+          closeShape("close", lower, panel.isBusy()),
         ),
         panel.shape(),
       ];
     if (selected)
       return cardShape(desk, selected, {
         remarks: risks.get(selected).map((risk) => riskShape(risk, selected)),
-        divert: urgent.open,
+        divert(landing) {
+          isRaised = false;
+          urgent.open(landing);
+        },
+        corner: isRaised && closeShape("lower", lower, isBusy()),
         below: panel
           ? el(
               "div",
               {
                 key: "change",
-                class: "change stack",
+                class: "change",
                 role: "group",
                 "aria-label": panel.title(),
               },
@@ -629,7 +657,17 @@ export function createBoard(root, desk) {
     );
     const changed = alerts.filter(({risk}) => risk.word === "setback");
     const tracks = tracksOf(range, risks),
-      label = say(NC_("heading", "My flights"));
+      board = {clock: clock(), pick: onPick};
+    const picture =
+      tracks.length > 0 &&
+      timeline.shape({
+        label: say(NC_("heading", "My flights")),
+        clock: clock(),
+        day: period,
+        range,
+        tracks,
+        selected: selected?.id,
+      });
 
     fill(
       root,
@@ -645,14 +683,14 @@ export function createBoard(root, desk) {
               "changed",
               N_("Changed by others: {0}"),
               changed,
-              onPick,
+              board,
             ),
           ),
         bannersShape(lost),
       ),
       el(
         "section",
-        {key: "board", id: "board", class: "stack"},
+        {key: "board", id: "board"},
         el(
           "div",
           {key: "title", class: "bar"},
@@ -667,48 +705,37 @@ export function createBoard(root, desk) {
           timeline.zoomShape(),
           mayBook() && toolsShape(),
         ),
-        tracks.length > 0 &&
-          timeline.shape({
-            label,
-            clock: clock(),
-            day: period,
-            range,
-            tracks,
-            selected: selected?.id,
-          }),
-        shown.length === 0
-          ? el(
-              "p",
-              {class: "empty"},
-              list.flights
-                ? say("You have no flight on this day.")
-                : say("Loading…"),
-              " ",
-              mayBook() && el("a", {href: "#book"}, say("Book one.")),
-            )
-          : mayBook() &&
-              el(
-                "p",
-                {class: "note hint"},
-                say(
-                  "To delay the rest of a day, drag a flight, or press Shift and an arrow key.",
-                ),
-              ),
+        shown.length === 0 &&
+          el(
+            "p",
+            {class: "empty"},
+            list.flights
+              ? say("You have no flight on this day.")
+              : say("Loading…"),
+            " ",
+            mayBook() && el("a", {href: "#book"}, say("Book one.")),
+          ),
+        picture,
         alertsShape(
           "alerts",
           N_("Needs attention: {0}"),
           alerts.filter(({risk}) => risk.word !== "setback"),
-          onPick,
+          board,
         ),
       ),
       el(
         "section",
-        {key: "side", id: "side", class: "stack", onkeydown: leaveSide},
+        {
+          key: "side",
+          id: "side",
+          class: classes(isRaised && "raised"),
+          onkeydown: leaveSide,
+        },
         sideShape(risks),
       ),
     );
     timeline.drawn();
-    list.needClocks(lost.slice(0, NAMED_MAX).map(({legs}) => legs[0]));
+    list.needClocks(lost.map(({legs}) => legs[0]));
     setbacks.setShown([
       ...lost,
       ...changed.slice(0, ALERTS_MAX).map(({flight}) => flight),
@@ -723,8 +750,7 @@ export function createBoard(root, desk) {
 
   /** @param {KeyboardEvent} event */
   function leaveSide({key, isComposing}) {
-    if (key === "Escape" && !isComposing && !isBusy())
-      setPanel(null, '[data-bar][tabindex="0"]');
+    if (key === "Escape" && !isComposing && !isBusy()) lower();
   }
 
   // The flight whose card the user touches stays, whatever the ledger does.
@@ -748,6 +774,7 @@ export function createBoard(root, desk) {
     show({flight = ""}) {
       if (flight && flight !== linked && !isBusy()) {
         Object.assign(chosen, {id: flight, date: undefined});
+        isRaised = true;
         closePanel();
       }
       linked = flight;

@@ -9,7 +9,7 @@ import {actionName, movementText, actionsOf} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {fingerprint} from "./join.js";
 import {isUnfinished} from "./legs.js";
-import {amount, clockOf} from "./local.js";
+import {DAY, amount, clockOf} from "./local.js";
 import {may} from "./party.js";
 import {routeOf} from "./setbacks.js";
 /** @import {Child} from "../common/dom.js" */
@@ -93,21 +93,39 @@ function priceText(leg, proof) {
 }
 
 /**
+ * Return a leg's day, and its zone if the viewer's differs.
+ * @param {Row} leg
+ */
+const dayText = ({port, start}) =>
+  clockOf(port).withZone(clockOf(port).day(start), start);
+
+/**
+ * The card's head has the day and zone of the first leg, so a leg repeats neither.
  * @param {Row} leg
  * @param {Flight} flight
  * @param {FlightList} list
  */
 function legShape(leg, flight, list) {
-  const clock = clockOf(leg.port);
+  const {port, pad, start, end} = leg,
+    clock = clockOf(port),
+    [first] = flight.legs;
+  const isPlain =
+    clock.offset(start) === clock.offset(end) && end - start < DAY / 2;
   return el(
     "li",
     {key: leg.reservation, class: classes(!isUnfinished(leg) && "over")},
     el("span", {class: "movement"}, movementText(leg.movement)),
-    el("b", {}, say("{0}, pad {1}", portName(leg.port), leg.pad)),
+    el("b", {}, say("{0}, pad {1}", portName(port), pad)),
     el(
       "span",
       {class: "when"},
-      !isGivenUp(leg) && clock.span(leg.start, leg.end),
+      !isGivenUp(leg) &&
+        (isPlain
+          ? [
+              `${clock.time(start)}–${clock.time(end)}`,
+              dayText(leg) !== dayText(first) && ` · ${dayText(leg)}`,
+            ]
+          : clock.span(start, end)),
     ),
     el(
       "span",
@@ -219,16 +237,17 @@ export const flightStateText = (state) => sayWord(STATES, state);
 
 /**
  * remarks: they follow the legs. below: more buttons, or the form of the action `open`.
+ * corner: the button that closes the card.
  * @param {Desk} desk
  * @param {Flight} flight
- * @param {{remarks: Child, below: Child, open?: string, toggle: (action: string) =>
+ * @param {{remarks: Child, below: Child, corner: Child, open?: string, toggle: (action: string) =>
  *   void, divert: (landing: Row) => void}} options
  * @returns {Child}
  */
 export function cardShape(
   desk,
   flight,
-  {remarks, below, open, toggle, divert},
+  {remarks, below, corner, open, toggle, divert},
 ) {
   const {id, legs} = flight,
     list = flightList(desk),
@@ -237,22 +256,18 @@ export function cardShape(
   list.needClocks(legs);
   return el(
     "div",
-    {key: id, class: "flight stack", "data-flight": id, "data-state": state},
+    {key: id, class: "flight", "data-flight": id, "data-state": state},
+    el("div", {class: "bar"}, el("h3", {tabindex: -1}, routeOf(legs)), corner),
     el(
-      "div",
-      {class: "bar"},
-      el(
-        "h3",
-        {tabindex: -1},
-        routeOf(legs),
-        " ",
-        el("small", {}, legs[0].aircraft),
-      ),
+      "p",
+      {class: "about"},
       el(
         "span",
         {class: classes("badge", MOODS[state])},
         sayWord(STATES, state),
       ),
+      " ",
+      [legs[0].aircraft, dayText(legs[0])].filter(Boolean).join(" · "),
     ),
     el(
       "ul",

@@ -4,6 +4,7 @@
 // All bars together are one stop of the Tab key. The arrow keys move between them.
 import {classes, el} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
+import {columns} from "../common/names.js";
 import {say} from "../common/words.js";
 import {HOUR, MINUTE, length} from "./local.js";
 /** @import {Period} from "../common/api.js" */
@@ -19,6 +20,8 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @property {string} title for the agenda and the tooltip, like "fukue → naru"
  * @property {string} state in words
  * @property {string} [text] shown inside, if there is room
+ * @property {{state: string, until: number}} [card] it shows the title and this short
+ *   state. It lasts until that time, or longer if its text needs the room
  * @property {string} [mood] "active", "done", "warn", "bad" or "dropped"; each has a sign
  * @property {boolean} [canShift]
  * @property {boolean} [isMarked] it is part of a selection
@@ -27,7 +30,7 @@ import {HOUR, MINUTE, length} from "./local.js";
 /**
  * A band lies behind the bars. The agenda has none.
  * @typedef {object} Band
- * @property {"stay" | "gap" | "origin" | "closed" | "draft" | "draft shifted"} kind
+ * @property {"stay" | "closed" | "draft" | "draft shifted"} kind
  * @property {number} start
  * @property {number} end
  * @property {string} [text]
@@ -56,6 +59,10 @@ import {HOUR, MINUTE, length} from "./local.js";
 const PHONE = matchMedia("(max-width: 699px)");
 const SPAN_MIN_MS = 2 * HOUR;
 const BAR_PIXELS = 26; // the least width of a usual bar
+const COLUMN_PIXELS = 7.6; // of a card's text
+const CARD_PIXELS = 30; // around that text
+const ROOM_MIN_MS = 5 * MINUTE; // closer cards do not stretch the axis further
+const REM_PIXELS = 15; // the size of the font for which these pixels hold
 const MARK_PIXELS = 80; // the least distance of the axis' marks
 const MARKS_MS = [5, 10, 15, 30, 60, 120, 180].map((n) => n * MINUTE);
 const DRAG_PIXELS = 5; // a shorter drag is a click
@@ -97,8 +104,21 @@ function rangeOf({day, tracks}) {
   return rangeAround(times, {from: day.from, until: day.until + HOUR});
 }
 
+/** @param {Bar} bar */
+const isThin = ({mood}) => Boolean(mood?.includes("dropped"));
+
 /**
- * Return the width in which a bar of the median length can be hit.
+ * Return the time from a bar's start to that of the next bar in its lane.
+ * @param {Bar[]} bars
+ * @param {number} i
+ */
+const roomOf = (bars, i) =>
+  (bars.find((one, j) => j > i && isThin(one) === isThin(bars[i]))?.start ??
+    Infinity) - bars[i].start;
+
+/**
+ * Return the width in which a bar of the median length can be hit, and each card has
+ * room for its title.
  * @param {Track[]} tracks
  * @param {Period} range
  */
@@ -107,7 +127,14 @@ function pixelsFor(tracks, {from, until}) {
     .flatMap(({bars}) => bars.map(({start, end}) => end - start))
     .sort((a, b) => a - b);
   const median = Math.max(2 * MINUTE, lengths[lengths.length >> 1] ?? HOUR);
-  return (BAR_PIXELS * (until - from)) / median;
+  const cards = tracks.flatMap(({bars}) =>
+    bars.map(({card, title}, i) =>
+      card && roomOf(bars, i) >= ROOM_MIN_MS
+        ? (CARD_PIXELS + COLUMN_PIXELS * columns(title)) / roomOf(bars, i)
+        : 0,
+    ),
+  );
+  return Math.max(BAR_PIXELS / median, ...cards) * (until - from);
 }
 
 /** @param {Track} track */
@@ -208,7 +235,8 @@ export function daysShape(clock, {from, until}, pick) {
  *   string, ms: number, isStep: boolean) => void}} options
  */
 export function createTimeline(root, {redraw, onPick, onShift}) {
-  let zoom = 1;
+  let zoom = 1,
+    least = 0; // the width in pixels that the bars need
   /** @type {{id: string, ms: number} | null} */
   let drag = null;
   /** @type {string | null} */
@@ -298,27 +326,54 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
       const right = Math.min(100, percent(end + shift));
       return {left: left + "%", width: Math.max(0, right - left) + "%"};
     }
-    /** @param {Bar} bar */
-    function barShape(bar) {
+    /**
+     * @param {Bar} bar
+     * @param {number} room
+     * @param {string} time
+     */
+    function cardShape({start, end, title, card}, room, time) {
+      const from = Math.max(start, range.from),
+        width = Math.max(1, Math.min(end, range.until) - from);
+      /** @param {number} ms */
+      const share = (ms) =>
+        (100 * (Math.min(ms, range.until + HOUR) - from)) / width + "%";
+      return el(
+        "span",
+        {
+          class: "card",
+          style: {"--own": share(card.until), "--room": share(start + room)},
+        },
+        el("b", {}, title),
+        el("small", {}, el("time", {}, time), " ", card.state),
+      );
+    }
+    /**
+     * @param {Bar} bar
+     * @param {number} i
+     */
+    function barShape(bar, i) {
       const time = picture.clock.time(bar.start).slice(0, 5);
       const title = `${time} ${bar.title}: ${bar.state}`;
+      const caption =
+        bar === dragged
+          ? (drag.ms < 0 ? "−" : "+") + length(Math.abs(drag.ms))
+          : time;
       return el(
         "button",
         {
           ...buttonOf(picture, bar),
           title,
           "aria-label": title,
-          "data-time":
-            bar === dragged
-              ? (drag.ms < 0 ? "−" : "+") + length(Math.abs(drag.ms))
-              : time,
+          "data-time": caption,
           style: styleOf(bar),
           onpointerdown(event) {
             if (bar.canShift && event.button === 0)
               beginDrag(event, bar.id, range);
           },
         },
-        bar.text && el("span", {}, bar.text),
+        bar.card
+          ? cardShape(bar, roomOf(bars, i), caption)
+          : bar.text && el("span", {}, bar.text),
       );
     }
 
@@ -345,8 +400,11 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     const {clock, tracks, day} = picture,
       range = picture.range ?? rangeOf(picture),
       span = range.until - range.from;
-    const least = pixelsFor(tracks, range);
-    const pixels = zoom * Math.max(least, innerWidth / 2);
+    least = pixelsFor(tracks, range);
+    const pixels = Math.max(
+      innerWidth / 2,
+      zoom * Math.max(least, innerWidth / 2),
+    );
     const step =
       MARKS_MS.find((ms) => (pixels * ms) / span >= MARK_PIXELS) ?? 6 * HOUR;
     const marks = [];
@@ -368,12 +426,15 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
       {
         key: "chart",
         class: "chart",
-        style: {"--zoom": String(zoom), "--least": Math.round(least) + "px"},
+        style: {
+          "--zoom": String(zoom),
+          "--least": Math.round(least / REM_PIXELS) + "rem",
+        },
       },
       el(
         "div",
         {class: "scale", "aria-hidden": true},
-        el("div", {class: "head"}, clock.neededZone(range.from)),
+        el("div", {class: "head"}),
         el("div", {class: "items"}, marks.map(markShape)),
       ),
       el(
@@ -401,7 +462,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         buttonOf(picture, bar),
         timeShape(bar.start),
         el("b", {}, bar.title),
-        el("small", {}, `${track.name} · ${bar.state}`),
+        el("small", {}, `${track.name} · ${bar.card?.state ?? bar.state}`),
       ),
     }));
     const dates = [day.from, day.until]
@@ -467,7 +528,9 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     // scrollIntoView() would also scroll the page.
     const chosen = frame.querySelector("[aria-current]");
     const item = (
-      chosen ?? frame.querySelector(".present")
+      chosen?.querySelector(".card") ??
+      chosen ??
+      frame.querySelector(".present")
     )?.getBoundingClientRect();
     const {left, right, top, bottom, width, height} =
       frame.getBoundingClientRect();
@@ -505,7 +568,11 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     el(
       "div",
       {key: "zoom", class: "choice"},
-      zoomButton(say("Show more hours"), "−", Math.max(1, zoom / 2)),
+      zoomButton(
+        say("Show more hours"),
+        "−",
+        zoom > 1 || zoom * least > innerWidth / 2 ? zoom / 2 : zoom,
+      ),
       zoomButton(say("Show fewer hours"), "+", Math.min(ZOOM_MAX, zoom * 2)),
     );
 

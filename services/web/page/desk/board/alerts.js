@@ -8,9 +8,11 @@ import {button} from "../plan/forms.js";
 import {needsAttention, riskClass} from "./risks.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Flight} from "../flight_list.js" */
+/** @import {Clock} from "../local.js" */
 /** @import {Risk} from "./risks.js" */
 
 /** @typedef {{flight: Flight, risk: Risk}} Alert */
+/** @typedef {{clock: Clock, pick: (id: string) => void}} Board */
 
 export const ALERTS_MAX = 50;
 
@@ -32,31 +34,39 @@ export const alertsOf = (risks) =>
     .sort((a, b) => rank(a.risk) - rank(b.risk));
 
 /**
+ * The board's heading names its zone, so only another zone is written here.
  * @param {Flight} flight
- * @param {(id: string) => void} pick
- * @returns {Child}
+ * @param {Board} board
  */
-export const flightButton = ({id, legs: [{aircraft, port, start}]}, pick) =>
-  button(
+function flightButton({id, legs: [{aircraft, port, start}]}, {clock, pick}) {
+  return button(
     "show",
-    [aircraft, clockOf(port).moment(start)].filter(Boolean).join(" · "),
+    [
+      aircraft,
+      clockOf(port)
+        .moment(start)
+        .replace(` (${clock.zone(start)})`, ""),
+    ]
+      .filter(Boolean)
+      .join(" · "),
     () => pick(id),
-    {key: id},
+    {key: id, class: "link"},
   );
+}
 
 /**
  * @param {string} id
  * @param {string} title a marked text for the count
  * @param {Alert[]} alerts
- * @param {(id: string) => void} pick
+ * @param {Board} board
  * @returns {Child}
  */
-export const alertsShape = (id, title, alerts, pick) =>
+export const alertsShape = (id, title, alerts, board) =>
   alerts.length > 0 && [
     el("h2", {}, say(title, number(alerts.length))),
     el(
       "ul",
-      {id, class: "alerts long"},
+      {id, class: "alerts"},
       alerts.slice(0, ALERTS_MAX).map(({flight, risk}) =>
         el(
           "li",
@@ -65,7 +75,8 @@ export const alertsShape = (id, title, alerts, pick) =>
             class: riskClass(risk, flight),
             "data-risk": risk.word,
           },
-          flightButton(flight, pick),
+          flightButton(flight, board),
+          " ",
           risk.text,
         ),
       ),

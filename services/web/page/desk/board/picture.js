@@ -1,6 +1,5 @@
 // An aircraft's day as a row of the time line.
-import {pairs} from "../../common/lists.js";
-import {profileOf, shortName} from "../../common/names.js";
+import {portName} from "../../common/names.js";
 import {isGivenUp} from "../airborne.js";
 import {flightStateText, listedState} from "../flight_card.js";
 import {isOnPad, isPlanned, isUnfinished} from "../legs.js";
@@ -12,9 +11,6 @@ import {isDropped, riskClass} from "./risks.js";
 /** @import {Band, Bar} from "../timeline.js" */
 /** @import {Effect} from "./effect.js" */
 /** @import {Risk} from "./risks.js" */
-
-/** @param {{port: string}} leg */
-const nameOf = ({port}) => shortName(profileOf("port", port) ?? {name: port});
 
 /**
  * A flight lasts from the start of its take-off to that of its landing.
@@ -74,17 +70,21 @@ function moodOf(flight, risks) {
 export const barOf = (flight, risks, mayBook) => ({
   id: flight.id,
   ...spanOf(flight.legs),
-  title: flight.legs.map(nameOf).join(" → "),
+  title: flight.legs.map(({port}) => portName(port)).join(" → "),
   state: [flightStateText(listedState(flight)), risks[0]?.text]
     .filter(Boolean)
     .join(" · "),
+  card: {
+    state: flightStateText(listedState(flight)),
+    until: isDropped(flight) ? spanOf(flight.legs).end : flight.legs.at(-1).end,
+  },
   mood: moodOf(flight, risks),
   canShift:
     mayBook && Boolean(flight.legs[0].aircraft) && flight.legs.every(isPlanned),
 });
 
 /**
- * Return the booked time on each pad, the name of each place, and the drafts.
+ * Return the booked time on each pad, and the drafts.
  * @param {Flight[]} flights
  * @param {Effect[][]} drafts
  * @returns {Band[]}
@@ -92,30 +92,9 @@ export const barOf = (flight, risks, mayBook) => ({
 export const bandsOf = (flights, drafts) => [
   ...flights
     .filter((one) => !isDropped(one))
-    .slice(0, 1)
-    .map(
-      /** @returns {Band} */ ({legs: [first]}) => ({
-        kind: "origin",
-        start: 0,
-        end: first.start,
-        text: `${nameOf(first)} ${first.pad}`,
-      }),
-    ),
-  ...pairs([...flights.filter((one) => !isDropped(one)), null]).flatMap(
-    /** @returns {Band[]} */ ([{legs}, next]) => {
-      const {start, end, pad} = legs.at(-1),
-        text = `${nameOf(legs.at(-1))} ${pad}`;
-      const rest = {
-        start: spanOf(legs).end,
-        end: next?.legs[0].start ?? end + 3 * HOUR,
-      };
-      if (isGivenUp(legs.at(-1))) return [];
-      return [
-        {kind: "stay", start, end},
-        {kind: "gap", ...rest, text},
-      ];
-    },
-  ),
+    .map(({legs}) => legs.at(-1))
+    .filter((leg) => !isGivenUp(leg))
+    .map(/** @returns {Band} */ ({start, end}) => ({kind: "stay", start, end})),
   ...drafts
     .filter(
       ([{old, start, aircraft}]) =>

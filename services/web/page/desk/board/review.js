@@ -48,7 +48,6 @@ import {purposesOf} from "./rest.js";
 /** @typedef {Offer & {effects?: Effect[][]}} Shown */
 
 const TYPING_MS = 150;
-const LISTED_MAX = 3; // more texts get a box that scrolls
 const ROUTINE = ["held", "returned", "parked"]; // notes that only a single flight shows
 
 const tooManyText = () =>
@@ -240,17 +239,31 @@ const textsShape = (name, mood, texts) =>
   texts.length > 0 &&
   el(
     "ul",
-    {
-      key: name,
-      class: classes(
-        name,
-        "message",
-        mood,
-        texts.length > LISTED_MAX && "long",
-      ),
-      tabindex: texts.length > LISTED_MAX ? 0 : null,
-    },
+    {key: name, class: classes(name, "message", mood)},
     texts.map((text) => el("li", {}, text)),
+  );
+
+/**
+ * Describe the price, which stays in view with the button that signs. The warnings can
+ * scroll away, so their count stays, too.
+ * @param {Child} total
+ * @param {number} count
+ */
+const footShape = (total, count) =>
+  el(
+    "div",
+    {key: "sum", class: "sum", role: "status"},
+    total,
+    count > 0 &&
+      el(
+        "button",
+        {
+          class: "badge warn",
+          onclick: ({currentTarget}) =>
+            currentTarget.parentElement.previousElementSibling.scrollIntoView(),
+        },
+        say("Warnings: {0}", number(count)),
+      ),
   );
 
 /**
@@ -364,8 +377,16 @@ export function openReview(
     const isBooking =
       ["book", "import", "repeat", "rebook"].includes(request?.action) &&
       request.changes !== "apply";
-    return [
-      effects && request && costShape(offer.cost, isBooking),
+    const [total, fee] =
+      effects && request ? costShape(offer.cost, isBooking) : [];
+    const dangers = riskTexts("bad");
+    const warnings = [
+      ...noteTexts(offer, "skipped"),
+      ...riskTexts("warn"),
+      ...noteTexts(offer, "warning"),
+    ];
+    const remarks = [
+      fee,
       textsShape("obstacles", "bad", obstacles),
       obstacles.length > 0 &&
         el(
@@ -373,17 +394,29 @@ export function openReview(
           {},
           el("button", {name: "plan", onclick: ask}, say("Plan again")),
         ),
-      textsShape("risks", "bad", riskTexts("bad")),
-      textsShape("warnings", "warn", [
-        ...noteTexts(offer, "skipped"),
-        ...riskTexts("warn"),
-        ...noteTexts(offer, "warning"),
-      ]),
+      textsShape("risks", "bad", dangers),
+      textsShape("warnings", "warn", warnings),
       obstacles.length === 0 &&
         textsShape("notes", "", noteTexts(offer, "remark")),
       isAsking &&
         !effects &&
         el("p", {class: "note"}, say("Asking for the price…")),
+    ];
+    return [
+      el(
+        "div",
+        {
+          key: "remarks",
+          class: "stack remarks",
+          role: "status",
+          "aria-busy": isAsking,
+        },
+        remarks,
+      ),
+      footShape(
+        total,
+        effects ? dangers.length + warnings.length + (fee ? 1 : 0) : 0,
+      ),
     ];
   }
 
@@ -393,16 +426,7 @@ export function openReview(
       {key: "fields", class: "stack", inert: signer.isBusy()},
       task.fields(offer),
     ),
-    el(
-      "div",
-      {
-        key: "remarks",
-        class: "stack remarks",
-        role: "status",
-        "aria-busy": isAsking,
-      },
-      remarksShape(),
-    ),
+    remarksShape(),
     offer.effects && offerShape(),
   ];
 

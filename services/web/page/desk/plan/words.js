@@ -69,7 +69,7 @@ export const costText = (cost, isBooking) =>
 /**
  * @param {Plan["cost"]} cost
  * @param {boolean} isBooking
- * @returns {Child}
+ * @returns {Child[]} the total, and the fee
  */
 export function costShape(cost, isBooking) {
   const due = cost
