@@ -75,6 +75,15 @@ window.fetch = async (address, options) => {
     return new Response(JSON.stringify(await answer.json(), halve), answer);
 };
 """
+CUT = """
+return [...document.querySelectorAll("[data-bar] b")]
+    .filter((route) => route.scrollWidth > route.clientWidth).map((route) => route.textContent);
+"""
+IS_ON_TOP = """
+const element = document.querySelector(arguments[0]);
+const {left, bottom} = element.getBoundingClientRect();
+return element.contains(document.elementFromPoint(left + 9, bottom - 2));
+"""
 
 
 def iso(ms):
@@ -109,10 +118,18 @@ def bob_takes(cluster, port, pad, start):
 
 def delay(board, row, minutes, scope=None):
     board.choose(row["reservation"])
-    board.press("[name=delay]")
+    board.press(".flight [name=move]")
     board.enter("[name=minutes]", str(minutes))
     if scope:
         board.press(f"#side [name={scope}]")
+
+
+def check_price_in_view(board):
+    """Nobody has scrolled, and the plan is longer than the screen."""
+    for width, height in (390, 664), (1280, 900):
+        board.look(width, height=height)
+        board.offers()
+        assert board.run(IS_ON_TOP, "#side .total") and board.run(IS_ON_TOP, SIGN), width
 
 
 def interrupt(board, after, is_sent):
@@ -150,6 +167,7 @@ def forty_flights_take_few_actions(board, is_accessible):
             board.enter("[name=rounds]", "4")
     board.offers("New flights: 40.")
     board.check_looks(is_accessible, "board-plan")
+    check_price_in_view(board)
     [limits] = board.read(".effect .limits")
     rows = board.sign("transactions: 2")
 
@@ -158,6 +176,8 @@ def forty_flights_take_few_actions(board, is_accessible):
     assert (rows[0]["start"], rows[1]["start"]) == (NINE, NINE + 7 * MINUTE), "5.8 km at 60 km/h"
     assert f"at most {price_of(rows):,} JPY" in limits
     assert not board.read("#alerts")
+    assert board.read(bar(rows[0])) == ["kansai → haneda 09:00 planned"]
+    assert board.run(CUT) == []
     return rows
 
 
@@ -254,6 +274,7 @@ def a_route_is_repeated(cluster, board, rows):
     cluster.wallet("authority", f"set-party --party {cluster.public_key('alice')} --quota 100")
     board.rows()
     board.actions = 0
+    board.run("document.querySelector('.time-line').scrollLeft = 0")
     board.press(bar(rows[0]))
     board.press("[name=repeat]")
     board.press("#side [name=flight]")
@@ -331,8 +352,8 @@ def a_return_starts_where_the_aircraft_is(cluster, board, rows):
     board.press("[name=register]")
     board.enter("[name=speed-JA5]", "30")
     board.sees("#alerts [data-risk=speed]", "5.8 km in 7 min needs 50 km/h")
-    board.press(bar(rows[-2]))
-    board.press("[name=return]")
+    board.press("[data-aircraft=JA5]")
+    board.press("[data-stop=naha]")
     board.enter("#side [name=travel]", "7")
     board.offers("5.8 km in 7 min needs 50 km/h")
     board.enter("#side [name=travel]", "")

@@ -67,7 +67,7 @@ def book_and_delay(cluster, path):
         bobs = bob.sign("New flights: 8.")
 
         alice = Board(driver, cluster)
-        alice.press("[name=delay]")
+        alice.press(".flight [name=move]")
         alice.enter("[name=minutes]", str(DELAY_MINUTES))
         alice.press("[name=fleet]")
         rows = alice.sign("Moved flights: 40.")

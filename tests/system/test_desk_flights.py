@@ -48,7 +48,7 @@ def a_flight_is_moved(cluster, tab):
     tab.go("flights")
     tab.sees("#board", "You have no flight")
     _, (first, landing) = book(cluster, at("10:00"), at("10:30"), "JA01")
-    tab.sees(".flight[data-state=confirmed]", "10:30–10:50 (UTC+9)200 JPY")
+    tab.sees(".flight[data-state=confirmed]", "10:30–10:50200 JPY")
 
     tab.awaits(
         cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('12:00')} --for 1h")
@@ -73,7 +73,7 @@ def a_flight_is_moved(cluster, tab):
     tab.sees(".change .sentences", "1,200 JPY")
     tab.press(".change .sign")
     tab.sees("#notices", ": done.")
-    tab.sees(".flight[data-state=confirmed]", "14:30–14:50 (UTC+9)400 JPY")
+    tab.sees(".flight[data-state=confirmed]", "14:30–14:50400 JPY")
     limits = tab.driver.execute_async_script(LIMITS)
     assert limits == [[400, 1200, 0, "JPY"], [0, 0, 0, ""]]
 
@@ -88,17 +88,19 @@ def a_flight_is_moved(cluster, tab):
 
 
 def keys_alone_shorten_it(tab, landing):
+    tab.tab_to("[name=move]")
     tab.tab_to("[name=shorten]")
     tab.tab_to("[name=minutes1]", "10")
     tab.sees(".change .sentences", "at most 200 JPY")
     tab.tab_to(".change .sign")
-    tab.sees(".flight:has(h3:focus)", "14:30–14:40 (UTC+9)200 JPY")
+    tab.sees(".flight:has(h3:focus)", "14:30–14:40200 JPY")
     assert tab.row(landing)["terms"]["price"] == 200, tab.row(landing)
 
 
 def a_colleagues_change_stays(tab, landing):
     """The form is open while another device shortens the landing."""
     row = tab.row(landing)
+    tab.press("[name=move]")
     tab.press("[name=shorten]")
     tab.enter("[name=minutes0]", "15")
     tab.has(".change .sign[aria-disabled=false]")
@@ -158,9 +160,11 @@ def the_form_moves_nothing_by_itself(cluster, tab):
     assert code == "granted"
     tab.reload()
     slot = ".flight:has(.legs li:only-child)"
-    tab.sees(slot, "10:00–10:05 (UTC+9)")
+    tab.sees(slot + " .about", "(UTC+9)")
+    tab.sees(slot, "10:00–10:05")
     tab.press(slot + " [name=move]")
-    tab.sees(".change .note", "Choose")
+    tab.has(".change .remarks[aria-busy=false]")
+    assert not tab.read(".change .sign")
 
     # So is the next free one.
     start = DAY + "T10:20:00+10:00"

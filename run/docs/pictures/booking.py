@@ -21,8 +21,8 @@ def photograph(driver, address):
     desk.go("flights")
     desk.has("[aria-label=PARCEL1] .item.done", 600)
     desk.press("[aria-label=PARCEL3] .item.shifts")
-    desk.press("[title='Show fewer hours']")
-    desk.press("[name=delay]")
+    desk.press(".flight [name=move]")
+    desk.enter("[name=minutes]", "15")
     desk.has("#side .sign:not([aria-disabled=true])")
     board = screenshot(driver)
 

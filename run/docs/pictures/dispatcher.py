@@ -79,7 +79,8 @@ def meet_a_refusal(bob):
 def delay(alice):
     alice.go("flights")
     alice.press("[aria-label=PARCEL3] .item.shifts ~ .item.shifts")
-    press(alice, "[name=delay]", "Delay from here")
+    press(alice, ".flight [name=move]", "Move")
+    alice.enter("[name=minutes]", "15")
     alice.has("#side " + READY)
     alice.sees("#side .total", say("{0} more", "75 JPY"))
     save("dispatcher-delay" + PNG, screenshot(alice.driver))

@@ -6,12 +6,7 @@ import {watchNames} from "../common/names.js";
 import {NC_, N_, number, say} from "../common/words.js";
 import {isInAir} from "./airborne.js";
 import {ALERTS_MAX, alertsOf, alertsShape, riskShape} from "./board/alerts.js";
-import {
-  CARD_TASKS,
-  confirmTask,
-  delayTask,
-  reassignTask,
-} from "./board/changes.js";
+import {CARD_TASKS, confirmTask, reassignTask} from "./board/changes.js";
 import {addFleetSentences, openFleet} from "./board/fleet.js";
 import {openJobs} from "./board/job.js";
 import {axisOf, bandsOf, barOf, isWithin} from "./board/picture.js";
@@ -31,8 +26,14 @@ import {tripTask} from "./board/trip.js";
 import {cardShape} from "./flight_card.js";
 import {actionsOf, addChangeSentences} from "./flight_change.js";
 import {flightList} from "./flight_list.js";
-import {isLanding, isOnPad, isPlanned, isUnfinished} from "./legs.js";
-import {HOUR, MINUTE, clockOf, ownClock} from "./local.js";
+import {
+  hasLanded,
+  isLanding,
+  isOnPad,
+  isPlanned,
+  isUnfinished,
+} from "./legs.js";
+import {HOUR, clockOf, ownClock} from "./local.js";
 import {recall, remember} from "./memory.js";
 import {may} from "./party.js";
 import {knownOf} from "./plan/ask.js";
@@ -68,7 +69,6 @@ import {createUrgent} from "./urgent.js";
 const TICK_MS = 10000; // the line for now moves
 const NAMED_MAX = 3; // aircraft that the banner of lost flights names
 const URGENT = ["setback", "contingent", "late", "pad"]; // risks that urgent.js shows
-const DELAY_MS = 15 * MINUTE;
 const MORNING = "09:00"; // the first take-off that is proposed for another day
 const COLUMNS = "aircraft, date, from, departure, to, arrival";
 
@@ -214,14 +214,21 @@ export function createBoard(root, desk) {
   /**
    * @param {Flight} flight
    * @param {string} action
+   * @param {string | null} [focus]
+   */
+  const openCardTask = (flight, action, focus) =>
+    openTask(
+      (ask) => Object.assign(CARD_TASKS[action](desk, flight, ask), {action}),
+      focus,
+    );
+
+  /**
+   * @param {Flight} flight
+   * @param {string} action
    */
   function toggle(flight, action) {
     const focus = `.flight [name=${action}]`;
-    if (openAction() !== action)
-      openTask(
-        (ask) => ({...CARD_TASKS[action](desk, flight, ask), action}),
-        focus,
-      );
+    if (openAction() !== action) openCardTask(flight, action, focus);
     else if (!isBusy()) setPanel(null, focus);
   }
 
@@ -254,22 +261,19 @@ export function createBoard(root, desk) {
    */
   function onShift(id, ms, isStep) {
     if (isBusy()) return;
-    if (isStep && id === chosen.id && panel?.task?.add)
-      return panel.task.add(ms);
-    chosen.id = id;
-    openTask(
-      (ask) => delayTask(desk, list.flightOf(id), ms, ask),
-      isStep ? null : undefined,
-    );
+    if (!isStep || id !== chosen.id || openAction() !== "move") {
+      chosen.id = id;
+      openCardTask(list.flightOf(id), "move", isStep ? null : undefined);
+    }
+    panel?.task.add(ms);
   }
 
   /**
    * Plan legs after a flight: by default, after the aircraft's last one until this day.
    * @param {string} aircraft
    * @param {Flight} [after]
-   * @param {...string} goals
    */
-  function openTrip(aircraft, after, ...goals) {
+  function openTrip(aircraft, after) {
     const {from, until} = day();
     const leg = (
       after ??
@@ -280,7 +284,7 @@ export function createBoard(root, desk) {
     const landed = isLanding(leg) && leg.start >= from ? leg.start : 0;
     const trip = {
       aircraft,
-      route: isLanding(leg) ? [leg.port, ...goals] : [],
+      route: isLanding(leg) ? [leg.port] : [],
       date: landed ? clockOf(leg.port).date(landed) : clock().date(from),
       time: landed || from <= Date.now() ? "" : MORNING,
       landed,
@@ -509,10 +513,13 @@ export function createBoard(root, desk) {
       }));
   }
 
-  /** @param {Flight} flight */
-  function tasksShape(flight) {
+  /**
+   * @param {Flight} flight
+   * @param {boolean} isOpenEnded the aircraft waits for a next leg
+   */
+  function tasksShape(flight, isOpenEnded) {
     const {legs} = flight,
-      [{aircraft, port}] = legs;
+      [{aircraft}] = legs;
     if (!mayBook()) return null;
     if (isDropped(flight))
       return lostTrips(list).flat().includes(flight)
@@ -522,16 +529,10 @@ export function createBoard(root, desk) {
               openTask((ask) => rebookTask(desk, flight, ask)),
             );
     if (!aircraft) return null;
-    return el(
-      "div",
-      {key: "tasks", class: "choice tasks"},
-      isLanding(legs.at(-1)) &&
+    return [
+      isOpenEnded &&
+        isLanding(legs.at(-1)) &&
         button("next-leg", say("Next leg"), () => openTrip(aircraft, flight)),
-      legs.length === 2 &&
-        button("return", say("Return"), () => openTrip(aircraft, flight, port)),
-      button("delay", say("Delay from here"), () =>
-        onShift(flight.id, DELAY_MS, false),
-      ),
       legs.length === 2 &&
         button("repeat", say("Repeat"), () =>
           openTask((ask) => repeatTask(desk, flight, ask)),
@@ -540,7 +541,7 @@ export function createBoard(root, desk) {
         button("reassign", say("Give to another aircraft"), () =>
           openTask((ask) => reassignTask(desk, flight, fleet(), ask)),
         ),
-    );
+    ];
   }
 
   /** @param {Map<Flight, Risk[]>} risks */
@@ -555,26 +556,35 @@ export function createBoard(root, desk) {
         ),
         panel.shape(),
       ];
+    // Few flights need "Shorten" or "Next leg". The form of "Move" also leads to "Shorten".
+    const isOpenEnded =
+      selected?.legs.some(hasLanded) ||
+      risks.get(selected)?.some(({word}) => word === "idle-hold");
+    const shortens = isOpenEnded || ["move", "shorten"].includes(openAction());
     if (selected)
       return cardShape(desk, selected, {
+        actions: (mayBook() ? actionsOf(selected) : []).filter(
+          (action) => action !== "shorten" || shortens,
+        ),
+        tasks: !panel && tasksShape(selected, isOpenEnded),
         remarks: risks.get(selected).map((risk) => riskShape(risk, selected)),
         divert(landing) {
           isRaised = false;
           urgent.open(landing);
         },
         corner: isRaised && closeShape("lower", lower, isBusy()),
-        below: panel
-          ? el(
-              "div",
-              {
-                key: "change",
-                class: "change",
-                role: "group",
-                "aria-label": panel.title(),
-              },
-              panel.shape(),
-            )
-          : tasksShape(selected),
+        form:
+          panel &&
+          el(
+            "div",
+            {
+              key: "change",
+              class: "change",
+              role: "group",
+              "aria-label": panel.title(),
+            },
+            panel.shape(),
+          ),
         open: openAction(),
         toggle: (action) => toggle(selected, action),
       });

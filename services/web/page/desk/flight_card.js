@@ -5,12 +5,11 @@ import {classes, el} from "../common/dom.js";
 import {portName} from "../common/names.js";
 import {NC_, N_, isParked, isVacated, say, sayWord} from "../common/words.js";
 import {isGivenUp, isInAir} from "./airborne.js";
-import {actionName, movementText, actionsOf} from "./flight_change.js";
+import {actionName, movementText} from "./flight_change.js";
 import {flightList, isLive, pilotAddress} from "./flight_list.js";
 import {fingerprint} from "./join.js";
 import {isUnfinished} from "./legs.js";
 import {DAY, amount, clockOf} from "./local.js";
-import {may} from "./party.js";
 import {routeOf} from "./setbacks.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {Flight, FlightList, Proof, Row} from "./flight_list.js" */
@@ -236,23 +235,23 @@ const STATES = {
 export const flightStateText = (state) => sayWord(STATES, state);
 
 /**
- * remarks: they follow the legs. below: more buttons, or the form of the action `open`.
+ * remarks: they follow the legs. actions: those to offer. tasks: more buttons.
+ * form: that of the action `open`.
  * corner: the button that closes the card.
  * @param {Desk} desk
  * @param {Flight} flight
- * @param {{remarks: Child, below: Child, corner: Child, open?: string, toggle: (action: string) =>
- *   void, divert: (landing: Row) => void}} options
+ * @param {{remarks: Child, actions: string[], tasks: Child, form: Child, corner: Child,
+ *   open?: string, toggle: (action: string) => void, divert: (landing: Row) => void}} options
  * @returns {Child}
  */
 export function cardShape(
   desk,
   flight,
-  {remarks, below, corner, open, toggle, divert},
+  {remarks, actions, tasks, form, corner, open, toggle, divert},
 ) {
   const {id, legs} = flight,
     list = flightList(desk),
-    state = stateOf(flight, list),
-    actions = may(desk.party, "book") ? actionsOf(flight) : [];
+    state = stateOf(flight, list);
   list.needClocks(legs);
   return el(
     "div",
@@ -276,35 +275,36 @@ export function cardShape(
     ),
     alternateShape(legs.findLast((leg) => leg.alternate_port)),
     remarks,
-    legs.some(isLive) &&
-      el(
-        "div",
-        {key: "actions", class: "choice"},
+    el(
+      "div",
+      {key: "actions", class: "choice"},
+      legs.some(isLive) &&
         el("a", {class: "button fly", href: pilotAddress(flight)}, say("Fly")),
-        legs.some(isInAir) &&
-          el(
-            "button",
-            {
-              key: "divert",
-              name: "divert",
-              onclick: () => divert(legs.findLast(isInAir)),
-            },
-            say("Divert…"),
-          ),
-        actions.map((action) =>
-          el(
-            "button",
-            {
-              key: action,
-              name: action,
-              "aria-expanded": open === action,
-              onclick: () => toggle(action),
-            },
-            actionName(action),
-          ),
+      legs.some(isInAir) &&
+        el(
+          "button",
+          {
+            key: "divert",
+            name: "divert",
+            onclick: () => divert(legs.findLast(isInAir)),
+          },
+          say("Divert…"),
+        ),
+      actions.map((action) =>
+        el(
+          "button",
+          {
+            key: action,
+            name: action,
+            "aria-expanded": open === action,
+            onclick: () => toggle(action),
+          },
+          actionName(action),
         ),
       ),
-    below,
+      tasks,
+    ),
+    form,
     sourceShape(desk.party, flight, list),
   );
 }

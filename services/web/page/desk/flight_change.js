@@ -1,6 +1,7 @@
 // The actions on a booked flight, and the words for their operations.
 import {N_, say, sayWord} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
+import {isPlanned, isUnfinished} from "./legs.js";
 import {clockOf} from "./local.js";
 import {addSentences, limitSentences} from "./signing.js";
 import {hex} from "./wire.js";
@@ -144,8 +145,22 @@ export function addChangeSentences(desk) {
 }
 
 /**
+ * True if the ledger can give a flight another time or pad, as far as its rows tell.
+ * @param {Pick<Flight, "legs">} flight
+ * @returns {boolean}
+ */
+export function movesAlone({legs}) {
+  const live = legs.filter(isLive);
+  return (
+    live.length > 0 &&
+    live.every((leg) => ["held", "confirmed"].includes(leg.state)) &&
+    (live.length === 1 || live.every(isPlanned))
+  );
+}
+
+/**
  * Return the actions that the ledger can grant for a flight, as far as its rows
- * tell.
+ * tell. If the flight itself cannot move, "move" delays the aircraft's later flights.
  * @param {Flight} flight
  * @returns {string[]}
  */
@@ -157,7 +172,8 @@ export function actionsOf({legs}) {
   const isGrounded = live.every((leg) => !leg.airborne && !leg.unreported);
   return [
     all("held") && "confirm",
-    all("held", "confirmed") && (isGrounded || live.length === 1) && "move",
+    (movesAlone({legs}) || (legs[0].aircraft && legs.some(isUnfinished))) &&
+      "move",
     all("held", "confirmed", "occupied") && isGrounded && "shorten",
     all("held", "confirmed", "waitlisted") &&
       (isGrounded || live[0].disputed) &&

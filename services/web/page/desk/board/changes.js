@@ -1,10 +1,11 @@
-// The tasks that change booked flights: delay, move, shorten, cancel, give to another
+// The tasks that change booked flights: move or delay, shorten, cancel, give to another
 // aircraft, and confirm. review.js explains a task.
 import {loadPorts} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
 import {portName} from "../../common/names.js";
 import {say, settings} from "../../common/words.js";
+import {movesAlone} from "../flight_change.js";
 import {flightList, isLive} from "../flight_list.js";
 import {isPlanned} from "../legs.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
@@ -32,6 +33,7 @@ import {OPS_MAX, hex, openOperation, operation, unhex} from "../wire.js";
 /** @import {Task} from "./review.js" */
 
 const DELAY_MS_MAX = 12 * HOUR;
+const MINUTES_MAX = 30 * 24 * 60; // the ledger grants nothing later
 const SPARES_SHOWN = 12;
 const STAND_INS_TRIED = 3;
 
@@ -82,72 +84,6 @@ function createMover(desk) {
       clockOf(moved.port).time(moved.start),
     );
     return emptyOffer(about(opened.get(moved.reservation), text));
-  };
-}
-
-/**
- * @param {Desk} desk
- * @param {Flight} flight
- * @param {number} ms
- * @param {() => void} ask
- * @returns {Task & {add: (ms: number) => void}}
- */
-export function delayTask(desk, flight, ms, ask) {
-  const request = {...boardRequest("delay", flight, "day"), by_ms: ms},
-    edit = editorOf(request, ask),
-    move = createMover(desk);
-  const most = DELAY_MS_MAX / MINUTE;
-  /** @param {Offer} offer */
-  const meetsOwn = ({notes}) =>
-    notes.some(
-      ({word, other}) =>
-        word === "slot_taken" && flightList(desk).rowOf(other?.reservation),
-    );
-
-  return {
-    title: () => say("Delay from {0}", timeOf(flight)),
-    request,
-    plan: async () =>
-      request.by_ms && Math.abs(request.by_ms) <= DELAY_MS_MAX
-        ? move(request)
-        : emptyOffer(
-            say(
-              "Enter whole minutes, up to {0}. With a minus, the flights go earlier.",
-              most,
-            ),
-          ),
-    add: (more) => edit({by_ms: request.by_ms + more}),
-    fields: (offer) => [
-      scopeShape(request, edit),
-      seriesShape(request, edit),
-      inputField(
-        say("Minutes"),
-        {
-          name: "minutes",
-          type: "number",
-          min: -most,
-          max: most,
-          value: request.by_ms / MINUTE || "",
-        },
-        (minutes) => edit({by_ms: Number(minutes) * MINUTE}),
-      ),
-      stopsShape(request, edit, offer),
-      request.scope !== "fleet" &&
-        meetsOwn(offer) &&
-        hintShape(
-          say("If your own aircraft are in the way, delay the whole fleet."),
-        ),
-      Boolean(offer.better_ms) &&
-        button(
-          "better",
-          say(
-            "The pads are free with {0}: take that",
-            (offer.better_ms < 0 ? "−" : "+") +
-              length(Math.abs(offer.better_ms)),
-          ),
-          () => edit({by_ms: offer.better_ms}),
-        ),
-    ],
   };
 }
 
@@ -234,77 +170,176 @@ const padFields = (legs, ports, {pads}, edit) =>
     ),
   );
 
-/** @type {(desk: Desk, flight: Flight, ask: () => void) => Task} */
+/**
+ * Describe what could end the obstacle of a move.
+ * @param {Desk} desk
+ * @param {Offer} offer
+ * @param {Row | null} first the reservation, if one flight moves alone
+ * @param {(by_ms: number) => void} shift
+ */
+const remediesShape = (desk, {request, notes, better_ms: ms}, first, shift) => [
+  request?.scope === "day" &&
+    notes.some(
+      ({word, other}) =>
+        word === "slot_taken" && flightList(desk).rowOf(other?.reservation),
+    ) &&
+    hintShape(
+      say("If your own aircraft are in the way, delay the whole fleet."),
+    ),
+  Boolean(ms) &&
+    button(
+      "better",
+      first
+        ? say(
+            "Take the next free time: {0}",
+            clockOf(first.port).moment(first.start + ms),
+          )
+        : say(
+            "The pads are free with {0}: take that",
+            (ms < 0 ? "−" : "+") + length(Math.abs(ms)),
+          ),
+      () => shift(ms),
+    ),
+];
+
+/**
+ * Return the request that moves one flight, or delays all flights of a wider scope.
+ * @param {Flight} flight
+ * @param {Partial<Request>} form
+ * @returns {Request}
+ */
+function moveRequest(flight, {pads, is_carried, changes_pads, ...form}) {
+  if (form.scope !== "flight")
+    return {...boardRequest("delay", flight), ...form};
+  return {
+    action: flight.legs.every(isPlanned) ? "delay" : "amend",
+    selected: [{reservation: flight.legs.find(isLive).reservation}],
+    ...form,
+    pads: form.is_series ? [] : pads,
+    is_carried,
+    changes_pads,
+  };
+}
+
+/**
+ * Until the user chooses a scope, a delay in minutes takes the rest of the aircraft's
+ * day along, and a new start or pad concerns the flight alone.
+ * @param {Desk} desk
+ * @param {Flight} flight
+ * @param {() => void} ask
+ * @returns {Task & {add: (ms: number) => void}}
+ */
 function moveTask(desk, flight, ask) {
   const legs = flight.legs.filter(isLive),
     [first] = legs;
-  /** @type {Request} */
-  const request = {
-    action: flight.legs.every(isPlanned) ? "delay" : "amend",
-    selected: [{reservation: first.reservation}],
+  const canMove = movesAlone(flight);
+  /** @type {Partial<Request>} */
+  const form = {
+    scope: canMove ? "flight" : "day",
     by_ms: 0,
     pads: legs.map(() => ""),
   };
-  const edit = editorOf(request, ask),
-    start = createStart(first, edit),
-    move = createMover(desk);
+  let hasScope = !canMove || !first.aircraft;
   /** @type {Port[]} */
   let ports = [];
+  /** @type {Edit} */
+  function edit(changes) {
+    hasScope ||= Boolean(changes.scope || changes.pads);
+    Object.assign(form, changes);
+    ask();
+  }
+  const start = createStart(first, edit),
+    move = createMover(desk);
+  const isAlone = () => form.scope === "flight";
+  /** @param {number} ms */
+  function delay(ms) {
+    if (!hasScope) form.scope = "day";
+    start.shift(ms);
+  }
 
   // Without a change, a plan can still hold a stop that is not held.
   async function plan() {
     if (ports.length === 0) ports = await loadPorts(legs.map(({port}) => port));
-    if (Number.isNaN(request.by_ms)) return emptyOffer();
-    const offer = await move(
-      request.is_series ? {...request, pads: []} : request,
-    );
-    const isAsked = request.by_ms || request.pads.some(Boolean);
+    if (Number.isNaN(form.by_ms) || !(form.by_ms || isAlone()))
+      return emptyOffer();
+    if (!isAlone() && Math.abs(form.by_ms) > DELAY_MS_MAX)
+      return emptyOffer(
+        say(
+          "Enter whole minutes, up to {0}. With a minus, the flights go earlier.",
+          DELAY_MS_MAX / MINUTE,
+        ),
+      );
+    const offer = await move(moveRequest(flight, form));
+    const isAsked = form.by_ms || form.pads.some(Boolean);
     return isAsked || offer.ops.length > 0
       ? offer
       : {...emptyOffer(), has_night: offer.has_night};
   }
 
-  return {
-    title: () => say("Move {0}", routeOf(flight.legs)),
-    request,
-    plan,
-    fields: (offer) => [
+  /** @param {Offer} offer */
+  function fields(offer) {
+    const request = moveRequest(flight, form),
+      hasStops = first.aircraft && request.action === "delay";
+    return [
       el(
         "div",
-        {class: "row"},
-        start.shape(),
-        !request.is_series && padFields(legs, ports, request, edit),
+        {key: "times", class: "row shift"},
+        inputField(
+          say("Delay, min"),
+          {
+            name: "minutes",
+            type: "number",
+            min: -MINUTES_MAX,
+            max: MINUTES_MAX,
+            value: Math.round(form.by_ms / MINUTE) || "",
+          },
+          (minutes) => delay(Number(minutes) * MINUTE),
+        ),
+        (isAlone() || isPlanned(first)) && start.shape(),
       ),
-      first.aircraft &&
-        request.action === "delay" && [
-          seriesShape(request, edit),
-          carriedShape(Boolean(request.is_carried), (is_carried) =>
+      first.aircraft && scopeShape(request, edit),
+      isAlone() &&
+        !form.is_series &&
+        el(
+          "div",
+          {key: "pads", class: "row shift"},
+          padFields(legs, ports, request, edit),
+        ),
+      hasStops && [
+        seriesShape(request, edit),
+        isAlone() &&
+          carriedShape(Boolean(form.is_carried), (is_carried) =>
             edit({is_carried}),
           ),
-          stopsShape(request, edit, {...offer, has_jump: false}),
-        ],
-      !offer.request &&
-        hintShape(
-          say("Choose another time or pad. A landing moves with its take-off."),
-        ),
-      freePadShape(offer.notes, ({subject, free_pad}) =>
-        edit({
-          changes_pads: true,
-          pads: request.pads.map((pad, i) =>
-            legs[i].port === subject.port ? free_pad : pad,
-          ),
+        stopsShape(request, edit, {
+          ...offer,
+          has_jump: offer.has_jump && !isAlone(),
         }),
-      ),
-      Boolean(offer.better_ms) &&
-        button(
-          "better",
-          say(
-            "Take the next free time: {0}",
-            clockOf(first.port).moment(first.start + offer.better_ms),
-          ),
-          () => start.shift(offer.better_ms),
+      ],
+      isAlone() &&
+        freePadShape(offer.notes, ({subject, free_pad}) =>
+          edit({
+            changes_pads: true,
+            pads: form.pads.map((pad, i) =>
+              legs[i].port === subject.port ? free_pad : pad,
+            ),
+          }),
         ),
-    ],
+      remediesShape(desk, offer, isAlone() ? first : null, start.shift),
+    ];
+  }
+
+  return {
+    title: () =>
+      isAlone()
+        ? say("Move {0}", routeOf(flight.legs))
+        : say("Delay from {0}", timeOf(flight)),
+    get request() {
+      return moveRequest(flight, form);
+    },
+    plan,
+    fields,
+    add: (ms) => delay((form.by_ms || 0) + ms),
   };
 }
 
