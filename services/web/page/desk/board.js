@@ -159,7 +159,11 @@ export function createBoard(root, desk) {
   }
 
   const axis = () =>
-    axisOf(day(), [...flights().map(({legs}) => legs), ...drafts()]);
+    axisOf(
+      day(),
+      [...flights().map(({legs}) => legs), ...drafts()],
+      list.flightOf(chosen.id)?.legs[0].start,
+    );
 
   // ---- the user's choices ----
 
@@ -262,7 +266,7 @@ export function createBoard(root, desk) {
   function onShift(id, ms, isStep) {
     if (isBusy()) return;
     if (!isStep || id !== chosen.id || openAction() !== "move") {
-      chosen.id = id;
+      Object.assign(chosen, {id, date: clock().date(day().from)});
       openCardTask(list.flightOf(id), "move", isStep ? null : undefined);
     }
     panel?.task.add(ms);
@@ -726,22 +730,29 @@ export function createBoard(root, desk) {
             mayBook() && el("a", {href: "#book"}, say("Book one.")),
           ),
         picture,
-        alertsShape(
-          "alerts",
-          N_("Needs attention: {0}"),
-          alerts.filter(({risk}) => risk.word !== "setback"),
-          board,
-        ),
       ),
       el(
-        "section",
-        {
-          key: "side",
-          id: "side",
-          class: classes(isRaised && "raised"),
-          onkeydown: leaveSide,
-        },
-        sideShape(risks),
+        "div",
+        {key: "aside", class: "aside"},
+        el(
+          "section",
+          {
+            id: "side",
+            class: classes(isRaised && "raised"),
+            onkeydown: leaveSide,
+          },
+          sideShape(risks),
+        ),
+        el(
+          "section",
+          {id: "attention", class: "stack"},
+          alertsShape(
+            "alerts",
+            N_("Needs attention: {0}"),
+            alerts.filter(({risk}) => risk.word !== "setback"),
+            board,
+          ),
+        ),
       ),
     );
     timeline.drawn();

@@ -107,6 +107,9 @@ function rangeOf({day, tracks}) {
 /** @param {Bar} bar */
 const isThin = ({mood}) => Boolean(mood?.includes("dropped"));
 
+/** @param {Bar} bar */
+const titlePixels = ({title}) => CARD_PIXELS + COLUMN_PIXELS * columns(title);
+
 /**
  * Return the time from a bar's start to that of the next bar in its lane.
  * @param {Bar[]} bars
@@ -128,9 +131,9 @@ function pixelsFor(tracks, {from, until}) {
     .sort((a, b) => a - b);
   const median = Math.max(2 * MINUTE, lengths[lengths.length >> 1] ?? HOUR);
   const cards = tracks.flatMap(({bars}) =>
-    bars.map(({card, title}, i) =>
-      card && roomOf(bars, i) >= ROOM_MIN_MS
-        ? (CARD_PIXELS + COLUMN_PIXELS * columns(title)) / roomOf(bars, i)
+    bars.map((bar, i) =>
+      bar.card && roomOf(bars, i) >= ROOM_MIN_MS
+        ? titlePixels(bar) / roomOf(bars, i)
         : 0,
     ),
   );
@@ -313,9 +316,10 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
   /**
    * @param {Picture} picture
    * @param {Period} range
+   * @param {number} pixels the least width of the range
    * @param {Track} track
    */
-  function trackShape(picture, range, track) {
+  function trackShape(picture, range, pixels, track) {
     const {name, head, bars, bands} = track;
     const percent = percentOf(range.from, range.until);
     const dragged = bars.find(({id}) => id === drag?.id);
@@ -331,7 +335,10 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
      * @param {number} room
      * @param {string} time
      */
-    function cardShape({start, end, title, card}, room, time) {
+    function cardShape(bar, room, time) {
+      const {start, end, title, card} = bar;
+      // Where the axis ends, a card shows no half of a name.
+      const isCut = pixels * (1 - percent(start) / 100) < titlePixels(bar);
       const from = Math.max(start, range.from),
         width = Math.max(1, Math.min(end, range.until) - from);
       /** @param {number} ms */
@@ -343,8 +350,9 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
           class: "card",
           style: {"--own": share(card.until), "--room": share(start + room)},
         },
-        el("b", {}, title),
-        el("small", {}, el("time", {}, time), " ", card.state),
+        el("b", {}, isCut ? "…" : title),
+        " ",
+        el("small", {}, el("time", {}, time), " ", !isCut && card.state),
       );
     }
     /**
@@ -363,7 +371,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         {
           ...buttonOf(picture, bar),
           title,
-          "aria-label": title,
+          "aria-label": bar.card ? null : title,
           "data-time": caption,
           style: styleOf(bar),
           onpointerdown(event) {
@@ -445,7 +453,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
           Date.now() < range.until &&
           el("i", {key: "now", class: "present", style: styleAt(Date.now())}),
       ),
-      tracks.map((track) => trackShape(picture, range, track)),
+      tracks.map((track) => trackShape(picture, range, pixels, track)),
     );
   }
 

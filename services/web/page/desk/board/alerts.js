@@ -34,23 +34,31 @@ export const alertsOf = (risks) =>
     .sort((a, b) => rank(a.risk) - rank(b.risk));
 
 /**
- * The board's heading names its zone, so only another zone is written here.
- * @param {Flight} flight
+ * The board's heading names its zone, so an alert names only another zone.
+ * @param {Alert} alert
  * @param {Board} board
  */
-function flightButton({id, legs: [{aircraft, port, start}]}, {clock, pick}) {
-  return button(
-    "show",
-    [
-      aircraft,
-      clockOf(port)
-        .moment(start)
-        .replace(` (${clock.zone(start)})`, ""),
-    ]
-      .filter(Boolean)
-      .join(" · "),
-    () => pick(id),
-    {key: id, class: "link"},
+function alertShape({flight, risk}, {clock, pick}) {
+  const [{aircraft, port, start}] = flight.legs;
+  /** @param {string} text */
+  const plain = (text) => text.replaceAll(` (${clock.zone(start)})`, "");
+  return el(
+    "li",
+    {
+      key: flight.id + risk.word,
+      class: riskClass(risk, flight),
+      "data-risk": risk.word,
+    },
+    button(
+      "show",
+      [aircraft, plain(clockOf(port).moment(start))]
+        .filter(Boolean)
+        .join(" · "),
+      () => pick(flight.id),
+      {class: "link"},
+    ),
+    " ",
+    plain(risk.text),
   );
 }
 
@@ -67,19 +75,7 @@ export const alertsShape = (id, title, alerts, board) =>
     el(
       "ul",
       {id, class: "alerts"},
-      alerts.slice(0, ALERTS_MAX).map(({flight, risk}) =>
-        el(
-          "li",
-          {
-            key: flight.id + risk.word,
-            class: riskClass(risk, flight),
-            "data-risk": risk.word,
-          },
-          flightButton(flight, board),
-          " ",
-          risk.text,
-        ),
-      ),
+      alerts.slice(0, ALERTS_MAX).map((one) => alertShape(one, board)),
     ),
   ];
 

@@ -127,10 +127,7 @@ function createStart({port, start}, edit) {
   return {
     shape: () => [
       field("date", say("Day")),
-      field(
-        "time",
-        clockOf(port).withZone(say("Start at {0}", portName(port)), start),
-      ),
+      field("time", say("Start at {0}", portName(port))),
     ],
     /** @param {number} by_ms */
     shift(by_ms) {

@@ -3,7 +3,7 @@ import {portName} from "../../common/names.js";
 import {isGivenUp} from "../airborne.js";
 import {flightStateText, listedState} from "../flight_card.js";
 import {isOnPad, isPlanned, isUnfinished} from "../legs.js";
-import {HOUR} from "../local.js";
+import {DAY, HOUR} from "../local.js";
 import {rangeAround} from "../timeline.js";
 import {isDropped, riskClass} from "./risks.js";
 /** @import {Period} from "../../common/api.js" */
@@ -35,9 +35,10 @@ export const isWithin = (legs, {from, until}) =>
  * axis can pass either midnight, so the board must draw the flights of other days, too.
  * @param {Period} day
  * @param {{start?: number, end?: number}[][]} flights of all days
+ * @param {number} [chosen] the start of the chosen flight
  * @returns {Period}
  */
-export function axisOf(day, flights) {
+export function axisOf(day, flights, chosen) {
   const now = Date.now();
   const times = flights
     .filter((legs) => isWithin(legs, day))
@@ -45,7 +46,14 @@ export function axisOf(day, flights) {
     .flatMap(({start, end}) => [start, start + HOUR / 3, end]);
   if (times.length === 0) return day;
   if (day.from <= now && now < day.until) times.push(now, now + HOUR);
-  return rangeAround(times, {from: day.from - HOUR, until: day.until + HOUR});
+  const {from, until} = rangeAround(times, {
+    from: day.from - HOUR,
+    until: day.until + HOUR,
+  });
+  if (!(until - HOUR / 2 < chosen && chosen < day.until + DAY / 2))
+    return {from, until};
+  // A chosen flight near the end needs room for its card, and for a delay.
+  return {from, until: rangeAround([chosen], {from, until: Infinity}).until};
 }
 
 /**

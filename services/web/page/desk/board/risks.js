@@ -279,7 +279,7 @@ function stopRisk(earlier, takeOff, ports) {
         "The aircraft lands at {0}, pad {1}, before this flight: {2}.",
         portName(landing.port),
         landing.pad,
-        clockOf(landing.port).span(landing.start, landing.end),
+        clockOf(landing.port).moment(landing.start),
       ),
     );
   if (
