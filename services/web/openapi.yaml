@@ -583,6 +583,8 @@ paths:
       parameters:
         - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
         - {name: at, in: query, schema: {type: integer}, description: "any time of the day; default: now"}
+        - {name: before, in: query, schema: {type: integer, maximum: 43200000}, description: "also list the movements of so many ms before the day; default: 0"}
+        - {name: after, in: query, schema: {type: integer, maximum: 43200000}, description: "also list the movements of so many ms after the day; default: 0"}
         - {name: pad, in: query, schema: {type: string}, description: "name of a pad; default: all"}
         - {name: ended, in: query, schema: {type: integer}, description: "0: only live reservations"}
         - {name: start, in: query, schema: {type: integer}, description: "`next.start` of the previous response, to continue a long list"}

@@ -19,6 +19,7 @@
 /* An answer has so many movements at most. One more shows that some are left.
  */
 enum { MOVEMENTS_MAX = 200, KEPT_MAX = MOVEMENTS_MAX + 1 };
+enum { MARGIN_MAX_MS = 12 * 3600 * 1000 };
 
 /* Movements are in order of start, and then of id. */
 struct movement_place {
@@ -36,8 +37,8 @@ struct day_page {
 	const struct state *state;
 	size_t port;
 	struct record_port record;
-	size_t pad; /* SIZE_MAX: all */
-	struct period day;
+	size_t pad;        /* SIZE_MAX: all */
+	struct period day; /* with the margins `before` and `after` */
 	struct movement_place first;
 	size_t count;
 	struct listed_movement kept[KEPT_MAX + 1];
@@ -255,9 +256,11 @@ static void serve_day(struct http_request *request)
 	struct web *web = web_of(request);
 	struct day_page page = {.state = web->replay.state, .pad = SIZE_MAX};
 	time_ms now = clock_wall();
-	uint64_t at = (uint64_t)now, with_ended = 1;
+	uint64_t at = (uint64_t)now, with_ended = 1, before = 0, after = 0;
 
 	if (!web_number(request, "at", WEB_TIME_MAX, &at) ||
+		!web_number(request, "before", MARGIN_MAX_MS, &before) ||
+		!web_number(request, "after", MARGIN_MAX_MS, &after) ||
 		!web_number(request, "ended", 1, &with_ended))
 		return;
 
@@ -265,16 +268,18 @@ static void serve_day(struct http_request *request)
 	if (!put_as_of(request, json) || !read_page(request, &page))
 		return;
 
-	page.day =
+	struct period day =
 		local_day(state_local_time(page.state, page.port), (time_ms)at);
+	page.day.from = day.from - (time_ms)before;
+	page.day.until = day.until + (time_ms)after;
 	keep_live(&page, now);
 	if (with_ended)
 		keep_ended(&page, web, request->rest);
 
 	put_port_at(json, "port", web, page.port);
 	put_unfinished(json, &page, now);
-	json_number(json, "from", page.day.from);
-	json_number(json, "until", page.day.until);
+	json_number(json, "from", day.from);
+	json_number(json, "until", day.until);
 	json_number(json, "ended_since", changes_since(web));
 	put_movements(json, web, &page);
 	web_answer(request, json);
