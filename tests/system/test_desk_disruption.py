@@ -220,7 +220,7 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
     wait_closed(web, PADS)
     wind = get(web, "ports?prefix=kansai")["ports"][0]["pads"][0]["closures"][0]
     desk.sees("#port-whole [data-closure]", f"Closure {wind['number']}: from")
-    until(lambda: len(desk.read("[data-pad=P] [data-closure]")) == 2, 20, "repairs and wind")
+    assert len(desk.read("#port-pads [data-closure]")) == 2, "the rows have only their repairs"
     assert wind["reason"] == "wind" and len(desk.read("#port-whole [data-closure]")) == 1
 
     desk.press("[data-task=open-all]")

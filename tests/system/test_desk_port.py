@@ -148,6 +148,12 @@ def row_of(pad):
     return f'#port-board [aria-label="Pad {pad}"] '
 
 
+def act(desk, pad, task):
+    """Open a pad's actions, and choose one."""
+    desk.press(f"[data-pad={pad}] .pad[aria-expanded=false]")
+    desk.press(f"[data-pad={pad}] [data-task={task}]")
+
+
 def draft(desk, kind, action="new"):
     desk.press(f"[data-kind={kind}] [data-draft={action}]")
 
@@ -265,6 +271,12 @@ def test_a_day_names_each_offset(cluster, web, desk):
     zone = (f"UTC{hours:+d}").replace("+0", "").replace("-", "−")
     desk.press(row_of("B") + "[title^='01:10']")
     desk.sees("#port-movement", f"01:10–01:15 ({zone})")
+
+    # The board of the day before goes on after midnight, and so does its night.
+    desk.press("#port-board [name=day-before]")
+    for part in "[title^='19:10']", "[title^='01:10']", ".shut":
+        desk.has(row_of("B") + part)
+    desk.sees("#port-cover", "Outside the hours")
     desk.press("[data-choice=policy]")
 
 
@@ -384,9 +396,8 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
     reserve(cluster, "bob", "kansai", starts[600:], alternate_port="kansai", alternate_pad="B")
     desk.become("kansai")
 
-    desk.has("[data-task=close]")
-    desk.run("document.querySelector('[data-task=close]').focus()")
-    type_keys(desk, Keys.ENTER)
+    desk.tab_to("[data-pad=A] .pad")
+    desk.tab_to("[data-task=close]")
     desk.sees(".affected", "No reservation")  # by default, it ends before tomorrow
     desk.tab_to("[data-hours='0']")
     desk.tab_to("[name=reason]", Keys.END)
@@ -409,24 +420,27 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
 
     desk.enter("#port-board [name=day]", date_of(2))
     until(lambda: len(desk.read("#port-board .dropped")) == 200, 20, "a page")
+    assert desk.read(row_of("B") + ".unknown"), "the time of the next page does not look empty"
     desk.press("[data-page=later]")
     until(
-        lambda: len(desk.read("#port-board .dropped")) == 1 + 288 - 200,
+        lambda: len(desk.read("#port-board .dropped")) == 1 + 288 + 24 - 200,
         20,
-        "the rest of the day, with the slot that began the day before",
+        "the rest of the day and the night, with the slot that began the day before",
     )
     desk.press("#port-board [name=today]")
     (gone,) = reserve(cluster, "bob", "kansai", [TODAY + 19 * HOUR], pad="C")
     cluster.wallet("bob", "cancel", gone["reservation"].hex())
     reserve(cluster, "bob", "kansai", [TODAY + 18 * HOUR], pad="C", aircraft="JU123456890")
-    desk.tab_to(row_of("C") + "[title^='18:00']")
+    desk.has(row_of("C") + "[title^='18:00']")
+    desk.tab_to(row_of("A") + "[data-bar]", Keys.ARROW_DOWN, Keys.ENTER)
     desk.sees("#port-movement", "18:00–18:05")
-    assert len(desk.read("#port-board [data-bar]")) == 1, "a cancelled one is no movement"
+    assert len(desk.read(row_of("C") + "[data-bar]")) == 1, "a cancelled one is no movement"
+    desk.sees(row_of("C") + ".pad", "Next: landing at 18:00 · JU123456890")
 
 
 def test_a_closure_has_an_end(desk, is_accessible):
     desk.sees("[data-pad=A] [data-closure]", "until further notice. Reason: “\u2068" + MARKUP)
-    desk.press("[data-pad=C] [data-task=close]")
+    act(desk, "C", "close")
     desk.press("[data-hours='24']")
     desk.sees("[data-effect=revoked]", "bob, JU123456890")
     desk.press("[data-hours='1']")
@@ -467,6 +481,7 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     assert not desk.read("[data-task=release]"), "a colleague's stop has a release"
 
     # No reason keeps a pad from stopping: this one is cleaned and cut.
+    desk.press("[data-pad=B] .pad")
     desk.enter("[name=stop_reason]", "\u200b" + 22 * "人")
     desk.press("[data-pad=B] [data-task=stop]")
     desk.sees("[data-pad=B] .stopped", "Stopped by you since")
@@ -476,10 +491,11 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     desk.sees("#port-pads [data-pad=B] .badge", "stopped")
     assert stops() == ["a light"]
 
-    desk.enter("[name=stop_reason]", "")
+    desk.press("[data-pad=B] .pad")  # a hidden reason is not used
     desk.press("[data-task=stop-all]")
     desk.sees("#port-whole .stopped", "Pads A, B, C are stopped by you")
     assert (stops(0), stops()) == (["keep clear"], ["a light", "keep clear"])
+    assert len(desk.read(".stopped")) == 2, "the stop of all pads is one row"
     desk.press("[data-task=release-all]")
     until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
 
@@ -519,7 +535,7 @@ def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
         "kansai", "set-price --port kansai --name base --currency JPY --price '500 + 20 * length'"
     )
     desk.run(LIES)
-    desk.press("[data-pad=C] [data-task=close]")
+    act(desk, "C", "close")
     desk.enter("[name=reason]", "ice")
     sign(desk, "Close pad C")
     desk.has("#outbox [data-state=waiting]")
@@ -667,7 +683,7 @@ def test_answers_are_described(cluster, web):
     _, dry_run = web.ask("POST", "/api/v1/simulate", body, RAW)
     assert [quote and quote["port"] for quote in dry_run["quotes"]] == ["naha", None], dry_run
     for path in (
-        "days/haneda?at=0",
+        f"days/haneda?at=0&before={HOUR}",
         f"days/haneda?at={BACK}",
         "previews/haneda?from=0&length=0",
         "previews/haneda?from=4133980800000",
@@ -677,6 +693,7 @@ def test_answers_are_described(cluster, web):
         (404, "days/none"),
         (404, "days/haneda?pad=Z"),
         (400, "days/haneda?id=1"),
+        (400, f"days/haneda?after={DAY}"),
         (400, "previews/haneda?movement=3"),
     ):
         web.refuses(status, "GET", "/api/v1/" + path)
@@ -818,7 +835,7 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     desk.reload()
     desk.become("haneda")
     desk.go("port")
-    shows("alive", "in service")
+    shows("alive", "free")
     until(lambda: get(web, "controllers/haneda")["state"] == "alive", 30, "the controller is alive")
     assert get(web, "controllers/naha")["state"] == "unknown", "the nodes have no heartbeat"
     web.refuses(404, "GET", "/api/v1/controllers/none")

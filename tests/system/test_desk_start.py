@@ -223,6 +223,8 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     tab.choose(slot)
     tab.has(".flight[data-state=parked]")
     port.front().press("#port-board [data-bar][title*=parked]")
+    port.sees("[data-pad=A] .pad", "occupied")
+    port.press("[data-pad=A] .pad")
     port.press("[data-pad=A] [data-task=vacate]")
     shot(port, "vacate")
     port.press("#port-task .sign")

@@ -59,6 +59,7 @@ def close_pad(desk):
     desk.has("#port-board [title^='11:00']")
     photograph(desk, "day", "#port-board")
 
+    desk.press("[data-pad=B] .pad")
     desk.press("[data-pad=B] [data-task=close]")
     desk.enter("[name=reason]", "repairs")
     desk.press("[data-choice=planned]")

@@ -14,15 +14,26 @@ import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
+import {knownPart} from "./port/traffic.js";
 import {createUrgent} from "./urgent.js";
 /** @import {Reservation} from "#openapi" */
+/** @import {Period} from "../common/api.js" */
 /** @import {Answer, Query} from "../common/answers.d.ts" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Loader} from "./port/loader.js" */
 
 /**
- * `coming` has the overdue and the next reservations, whichever day is shown.
- * @typedef {Answer<"days/PORT"> & {coming: Reservation[]}} PortDay
+ * @typedef {object} DayExtras
+ * @property {Period} period the day with its margins
+ * @property {Period} known the part of it in which `movements` is complete
+ * @property {string} [onlyPad] `movements` lacks the other pads
+ * @property {Reservation[]} coming the overdue and the next reservations, whichever
+ *   day is shown
+ * @property {number} comingUntil `coming` lacks reservations that start then or later
+ */
+
+/**
+ * @typedef {Answer<"days/PORT"> & DayExtras} PortDay
  */
 
 /**
@@ -64,25 +75,46 @@ export function createPort(root, desk) {
     },
   };
   const controller = createController(port, redraw);
-  const pads = createPads(view, controller.state),
+  const pads = createPads(view, () => (isOld ? "unknown" : controller.state())),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
   const locks = createLocks(view);
   const urgent = createUrgent(root, desk, redraw);
-  const parts = [loader, controller, pads, policy];
+  const parts = [loader, controller, board, pads, policy];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
   /** @type {PortDay | null} */
   let day = null; // the last answer
+  let isOld = false; // a later request has failed
 
-  /** @param {Query<"days/PORT">} query */
+  /**
+   * @param {Query<"days/PORT"> & {pad?: string}} query
+   * @returns {Promise<PortDay>}
+   */
   async function loadDay(query) {
-    const [answer, {reservations}] = await Promise.all([
+    const {start, pad, before, after} = query;
+    const [answer, {reservations, more}, running] = await Promise.all([
       get(`days/${encodeURIComponent(port)}`, query),
       get("reservations", {port, from: Date.now() - DAY, limit: COMING_MAX}),
+      // A stay that began on an earlier page still takes its pad on this page.
+      start ? get("reservations", {port, from: start, to: start}) : null,
       loadClock(port),
     ]);
-    return {...answer, coming: reservations};
+    const period = {from: answer.from - before, until: answer.until + after};
+    return {
+      ...answer,
+      movements: [
+        ...(running?.reservations ?? []).filter(
+          (one) => !pad || one.pad === pad,
+        ),
+        ...answer.movements,
+      ],
+      period,
+      known: knownPart(period, query, answer, Date.now()),
+      onlyPad: pad,
+      coming: reservations,
+      comingUntil: more ? (reservations.at(-1)?.start ?? 0) : Infinity,
+    };
   }
 
   /** @param {boolean} isCurrent */
@@ -99,6 +131,7 @@ export function createPort(root, desk) {
       loadDay(query),
     );
     day = data ?? day;
+    isOld = Boolean(error);
     if (day) urgent.update(day.coming, new Map([[port, day.port]]));
 
     return el(
@@ -107,8 +140,9 @@ export function createPort(root, desk) {
       urgent.shape(),
       el(
         "div",
-        {class: "bar"},
+        {class: "bar title"},
         el("h2", {}, fullName({...day?.port, name: port})),
+        controller.shape(),
         choice(N_("Parts of the port's view"), TABS, tab, (next) =>
           desk.go("port", {tab: next}),
         ),
@@ -123,7 +157,6 @@ export function createPort(root, desk) {
             day && " " + say("What you see may be old."),
           ),
       ),
-      controller.shape(),
       day && (tab === "policy" ? policy.shape(day.port) : dayShape(isCurrent)),
     );
   }

@@ -30,7 +30,7 @@ import {HOUR, MINUTE, length} from "./local.js";
 /**
  * A band lies behind the bars. The agenda has none.
  * @typedef {object} Band
- * @property {"stay" | "closed" | "draft" | "draft shifted"} kind
+ * @property {"stay" | "closed" | "shut" | "unknown" | "draft" | "draft shifted"} kind
  * @property {number} start
  * @property {number} end
  * @property {string} [text]

@@ -1,19 +1,92 @@
 // A port's day as a time line, with a row for each pad. The row also has the pad's
 // state, buttons and forms, which pads.js describes.
+import {get} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {NC_, N_, say, sayWord} from "../../common/words.js";
-import {clockOf} from "../local.js";
-import {createTimeline, daysShape} from "../timeline.js";
+import {DAY, HOUR, clockOf} from "../local.js";
+import {createTimeline, daysShape, rangeAround} from "../timeline.js";
+import {createLoader} from "./loader.js";
 import {barOf, movementShape} from "./movements.js";
 import {field} from "./parts.js";
+import {FOR_EVER, listText} from "./sentences.js";
 /** @import {Pad} from "#openapi" */
+/** @import {Answer} from "../../common/answers.d.ts" */
+/** @import {Period} from "../../common/api.js" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {PortDay, PortView} from "../port.js" */
-/** @import {Track} from "../timeline.js" */
+/** @import {Band, Track} from "../timeline.js" */
+/** @import {Loader} from "./loader.js" */
 /** @import {createPads} from "./pads.js" */
 
+/** @typedef {Answer<"forbidden">["rules"]} Rules */
+
+const MARGIN_MS = 3 * HOUR; // a night's work does not end at midnight
+const HOURS_PAUSE_MS = 5000;
 const ALL = {pad: "", ended: 1};
 const TURNS = {earlier: N_("Earlier"), later: NC_("next page", "Later")};
+
+/**
+ * Return the times that a port's hours and rules forbid. A request covers 24 hours.
+ * @param {string} port
+ * @param {Period} period
+ */
+async function loadHours(port, {from, until}) {
+  const answers = await Promise.all(
+    [from, from + DAY].map((start) =>
+      get("forbidden", {port, from: start, to: Math.min(start + DAY, until)}),
+    ),
+  );
+  return answers.flatMap(({rules}) => rules);
+}
+
+/**
+ * Return the forbidden times of a pad, in order and joined. "": those of all pads.
+ * @param {Rules} rules
+ * @param {string} pad
+ */
+function shutTimes(rules, pad) {
+  /** @type {Period[]} */
+  const joined = [];
+  const all = rules
+    .filter((rule) => !rule.pad || rule.pad === pad)
+    .flatMap(({times}) => times);
+  for (const {from, until} of all.sort((a, b) => a.from - b.from)) {
+    const last = joined.at(-1);
+    if (from <= last?.until) last.until = Math.max(last.until, until);
+    else joined.push({from, until});
+  }
+  return joined;
+}
+
+/**
+ * @param {Band["kind"]} kind
+ * @param {string} text
+ * @param {Period[]} periods
+ * @returns {Band[]}
+ */
+const bandsOf = (kind, text, periods) =>
+  periods.map(({from, until}) => ({kind, start: from, end: until, text}));
+
+/**
+ * Return the part of a period that has movements, the present, or a closure's start.
+ * @param {Track[]} tracks
+ * @param {Period} period
+ */
+function rangeOf(tracks, period) {
+  const bars = tracks.flatMap((track) => track.bars);
+  if (bars.length === 0) return period;
+
+  const closures = tracks
+    .flatMap(({bands}) => bands)
+    .filter(({kind}) => kind === "closed");
+  const moments = [Date.now(), ...closures.map(({start}) => start)].filter(
+    (time) => period.from <= time && time < period.until,
+  );
+  return rangeAround(
+    [...moments, ...bars.flatMap(({start, end}) => [start, end])],
+    period,
+  );
+}
 
 /**
  * @param {HTMLElement} root
@@ -26,6 +99,9 @@ export function createBoard(root, {port, redraw}, pads) {
   let filter = ALL;
   /** @type {PortDay["next"][]} */
   let pages = []; // where each page after the first begins
+  let isTurned = false; // the user has chosen a page
+  /** @type {Loader<Rules>} */
+  const hours = createLoader(redraw, HOURS_PAUSE_MS);
   /** @type {string | null} */
   let selected = null;
   const timeline = createTimeline(root, {
@@ -38,7 +114,7 @@ export function createBoard(root, {port, redraw}, pads) {
 
   /** @param {() => void} change */
   function select(change) {
-    pages = [];
+    [pages, isTurned] = [[], false];
     change();
     redraw();
   }
@@ -50,46 +126,40 @@ export function createBoard(root, {port, redraw}, pads) {
   }
 
   /**
-   * Bars can lie beyond the edge of the screen. The filter hides no row, because
-   * each pad needs its button to stop.
-   * @param {Pad} pad
-   * @param {number} count
-   * @param {PortDay} day
-   */
-  const countText = (pad, count, day) =>
-    filter.pad && filter.pad !== pad.name
-      ? say("Movements are hidden")
-      : !day.next && pages.length === 0 && say("Movements: {0}", count);
-
-  /**
+   * The filter hides no row, because each pad needs its button to stop.
    * @param {Pad} pad
    * @param {PortDay} day
+   * @param {Rules} rules
    * @returns {Track}
    */
-  function trackOf(pad, day) {
-    const name = say("Pad {0}", pad.name);
-    const bars = day.movements.filter((one) => one.pad === pad.name).map(barOf);
+  function trackOf(pad, day, rules) {
+    const always = {from: 0, until: FOR_EVER};
+    const unknown =
+      day.onlyPad && day.onlyPad !== pad.name
+        ? [always]
+        : [
+            {...always, until: day.known.from},
+            {...always, from: day.known.until},
+          ];
     return {
-      name,
+      name: say("Pad {0}", pad.name),
       attributes: {"data-pad": pad.name},
-      head: [
-        el(
-          "p",
-          {},
-          el("b", {}, name),
-          pads.badge(pad, day),
-          el("small", {}, countText(pad, bars.length, day)),
-        ),
-        pads.buttonsShape(pad),
-      ],
+      head: pads.headShape(pad, day),
       foot: pads.footShape(pad, day),
-      bars,
-      bands: (pad.open ? pads.closures(pad) : [day]).map(({from, until}) => ({
-        kind: "closed",
-        start: from,
-        end: until,
-        text: say(NC_("pad", "closed")),
-      })),
+      bars: day.movements.filter((one) => one.pad === pad.name).map(barOf),
+      bands: [
+        ...bandsOf(
+          "shut",
+          say("outside the hours"),
+          shutTimes(rules, pad.name),
+        ),
+        ...bandsOf(
+          "closed",
+          say(NC_("pad", "closed")),
+          pad.open ? pads.closures(pad) : [always],
+        ),
+        ...bandsOf("unknown", say("not shown"), unknown),
+      ],
     };
   }
 
@@ -142,7 +212,7 @@ export function createBoard(root, {port, redraw}, pads) {
           "data-page": name,
           "aria-disabled": !next,
           onclick() {
-            pages = next && isCurrent ? next : pages;
+            if (next && isCurrent) [pages, isTurned] = [next, true];
             redraw();
           },
         },
@@ -172,6 +242,40 @@ export function createBoard(root, {port, redraw}, pads) {
   }
 
   /**
+   * Say what the board covers. A phone's list has no axis and no bands that show it.
+   * @param {PortDay} day
+   * @param {Period[]} shut
+   */
+  function coverShape({known, period, ended_since: since}, shut) {
+    const clock = clockOf(port);
+    return el(
+      "p",
+      {key: "cover", id: "port-cover", class: "note"},
+      known.from <= period.from
+        ? say("Shown until {0}.", clock.moment(known.until))
+        : say("Shown: {0}.", clock.span(known.from, known.until)),
+      shut.length > 0 && [
+        " ",
+        say(
+          "Outside the hours: {0}.",
+          listText(
+            shut.map(
+              ({from, until}) => `${clock.time(from)}–${clock.time(until)}`,
+            ),
+          ),
+        ),
+      ],
+      since > period.from && [
+        " ",
+        say(
+          "Reservations that ended before {0} may be missing here. The flight log lists them all.",
+          clock.moment(since),
+        ),
+      ],
+    );
+  }
+
+  /**
    * @param {PortDay} day
    * @param {boolean} isCurrent
    * @returns {Child}
@@ -182,8 +286,24 @@ export function createBoard(root, {port, redraw}, pads) {
       say("Movements on {0}", clock.day(day.from)),
       day.from,
     );
+    // A busy today opens at the page that has the present.
+    if (
+      isCurrent &&
+      at === null &&
+      !isTurned &&
+      day.next?.start <= Date.now()
+    ) {
+      pages = [...pages, day.next];
+      queueMicrotask(redraw);
+    }
+
+    const {period} = day;
+    const loaded = hours.get(JSON.stringify(period), () =>
+      loadHours(port, period),
+    );
+    const rules = (loaded.isCurrent && loaded.data) || [];
     pads.follow(day.port.pads);
-    const tracks = day.port.pads.map((pad) => trackOf(pad, day));
+    const tracks = day.port.pads.map((pad) => trackOf(pad, day, rules));
     const chosen = day.movements.find((one) => one.reservation === selected);
 
     return el(
@@ -192,49 +312,51 @@ export function createBoard(root, {port, redraw}, pads) {
       el(
         "div",
         {class: "bar"},
+        pads.toolsShape(day),
         el("h3", {}, label),
         daysShape(clock, clock.dayOf(at ?? Date.now()), pickDay),
         timeline.zoomShape(),
       ),
-      pads.toolsShape(day),
       pads.wholeShape(day),
       pager(day, isCurrent),
       el(
         "div",
         {key: "picture", id: "port-pads", "aria-busy": !isCurrent},
-        timeline.shape({label, clock, day, tracks, selected}),
+        timeline.shape({
+          label,
+          clock,
+          day,
+          range: rangeOf(tracks, period),
+          tracks,
+          selected,
+        }),
       ),
       el(
         "div",
         {key: "chosen", id: "port-movement", role: "status"},
         chosen
           ? movementShape(chosen)
-          : el(
-              "p",
-              {class: "note"},
-              day.movements.length === 0
-                ? say("No movements.")
-                : say("Choose a movement to see its details."),
-            ),
+          : day.movements.length === 0 && el("p", {}, say("No movements.")),
       ),
-      filter.ended === 1 &&
-        day.ended_since > day.from &&
-        el(
-          "p",
-          {class: "note gap"},
-          say(
-            "Reservations that ended before {0} may be missing here. The flight log lists them all.",
-            clock.moment(day.ended_since),
-          ),
-        ),
+      coverShape(
+        day,
+        shutTimes(rules, "").filter(({until}) => until > Date.now()),
+      ),
     );
   }
+
+  const isEarly = () =>
+    Date.now() < clockOf(port).dayOf(Date.now()).from + MARGIN_MS;
 
   return {
     shape,
     drawn: timeline.drawn,
+    renew: hours.renew,
+    stop: hours.stop,
     // Return the parameters for /api/v1/days.
     query: () => ({
+      before: at === null && isEarly() ? MARGIN_MS : 0,
+      after: MARGIN_MS,
       ...(at !== null && {at}),
       ...(filter.pad && {pad: filter.pad}),
       ended: filter.ended,

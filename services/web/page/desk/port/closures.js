@@ -90,3 +90,18 @@ export function sharedRecords(pads, recordsOf) {
       record: group[0].record,
     }));
 }
+
+/**
+ * Return the stops or closures of a pad that are not among sharedRecords().
+ * @template {{number: number}} Kept
+ * @param {Pad} pad
+ * @param {Pad[]} pads
+ * @param {(pad: Pad) => Kept[]} recordsOf
+ * @returns {Kept[]}
+ */
+export function ownRecords(pad, pads, recordsOf) {
+  const shared = sharedRecords(pads, recordsOf).map(
+    ({record}) => record.number,
+  );
+  return recordsOf(pad).filter(({number}) => !shared.includes(number));
+}

@@ -74,12 +74,15 @@ export function createController(port, redraw) {
           "A second controller is running, and clears nothing. Stop it, or make it the standby.",
         ),
     ];
+    const isQuiet = !second && ["alive", "asking"].includes(state());
     return el(
       "p",
       {
         key: "controller",
         id: "port-controller",
-        class: "message " + (second && mood === "active" ? "warn" : mood),
+        class: isQuiet
+          ? "note " + mood
+          : "message " + (mood === "active" ? "warn" : mood),
         role: "status",
         "data-controller": state(),
       },

@@ -9,9 +9,10 @@ import {
   sayWord,
 } from "../../common/words.js";
 import {isGivenUp} from "../airborne.js";
-import {clockOf} from "../local.js";
+import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {unansweredText} from "../readiness.js";
 import {operatorText} from "./parts.js";
+import {isOnPad} from "./traffic.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Bar} from "../timeline.js" */
@@ -106,6 +107,38 @@ function barMood(one) {
 }
 
 /**
+ * True if the ledger still has this reservation, but no aircraft will use it.
+ * @param {Reservation} one
+ * @returns {boolean}
+ */
+export const isOver = (one) =>
+  !one.emergency && (isGivenUp(one) || isVacated(one));
+
+/**
+ * Describe a pad's next movement.
+ * @param {Reservation} one
+ * @param {number} now
+ * @returns {string}
+ */
+export function nextText(one, now) {
+  const clock = clockOf(one.port),
+    wait = one.start - now;
+  const what = sayWord(MOVEMENTS, one.movement),
+    time = clock.time(one.start).slice(0, 5);
+  const when =
+    wait < MINUTE
+      ? say("Due: {0} at {1}", what, time)
+      : wait < HOUR
+        ? say("Next: {0} in {1}", what, length(wait - (wait % MINUTE)))
+        : say(
+            "Next: {0} at {1}",
+            what,
+            wait < 12 * HOUR ? time : `${clock.day(one.start)}, ${time}`,
+          );
+  return `${when} · ${one.aircraft || operatorText(one)}`;
+}
+
+/**
  * @param {Reservation} one
  * @returns {Bar}
  */
@@ -113,10 +146,7 @@ export const barOf = (one) => ({
   id: one.reservation,
   start: one.start,
   // An aircraft that overstays still takes its pad.
-  end:
-    one.state === "overstay" || one.on_pad
-      ? Math.max(one.end, Date.now())
-      : one.end,
+  end: isOnPad(one) ? Math.max(one.end, Date.now()) : one.end,
   title: `${sayWord(MOVEMENTS, one.movement)} · ${whoText(one)}`,
   text: ARROWS[one.movement] + (one.aircraft || operatorText(one)),
   state: [stateText(one), requestText(one), airText(one)]

@@ -6,7 +6,13 @@ import {NC_, N_, isStopped, number, say, sayWord} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {operation} from "../wire.js";
-import {closedText, finishClosure, sharedRecords} from "./closures.js";
+import {
+  closedText,
+  finishClosure,
+  ownRecords,
+  sharedRecords,
+} from "./closures.js";
+import {isOver, nextText} from "./movements.js";
 import {
   bind,
   byteCount,
@@ -25,6 +31,7 @@ import {
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
 import {createStops, holderText, RELEASE_VALID_MS} from "./stops.js";
+import {trafficOf} from "./traffic.js";
 /** @import {Closure, Pad, Stop} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
@@ -162,6 +169,17 @@ function isGone({pad, closure, stop}, pads) {
   );
 }
 
+const TRAFFIC = {
+  arrival: {mood: "active", text: NC_("pad", "landing")},
+  departure: {mood: "active", text: NC_("pad", "take-off")},
+  overstay: {mood: "bad", text: N_("overstays")},
+  occupied: {mood: "active", text: NC_("pad", "occupied")},
+  inbound: {mood: "active", text: NC_("pad", "inbound")},
+  due: {mood: "active", text: NC_("pad", "movement due")},
+  free: {mood: "", text: NC_("pad", "free")},
+  unknown: {mood: "warn", text: N_("state unknown")},
+};
+
 const TASKS = {
   close: N_("Close {0}…"),
   open: N_("End this closure of {0}…"),
@@ -221,11 +239,19 @@ export function createPads(view, controllerState) {
   /** @type {TaskReport | null} */
   let report = null; // the outcome of the last task
   let isFinishing = false;
+  /** @type {string | null} */
+  let opened = null; // the pad whose actions are shown
   const stops = createStops(view, (pad, stop) =>
     button("override", {kind: "override", pad, stop}),
   );
 
   const isBusy = () => isFinishing || signer.isBusy();
+
+  /** @param {string | null} pad */
+  function open(pad) {
+    opened = pad;
+    stops.forgetReason();
+  }
 
   /** @param {NewTask} next */
   function begin(next) {
@@ -244,16 +270,20 @@ export function createPads(view, controllerState) {
     view.focus(
       task.kind === "close" ? "#port-task [name=reason]" : "#port-task h4",
     );
+    document.querySelector("#port-task")?.scrollIntoView({block: "nearest"});
   }
 
   /** @param {TaskReport | null} outcome */
   function end(outcome) {
-    const place = task.pad ? `[data-pad="${task.pad}"]` : "#port-board";
+    const origin = task.pad
+      ? `[data-pad="${task.pad}"] .pad`
+      : "[data-task=close-all]";
     task = null;
+    if (outcome) open(null);
     report = outcome;
     preview.stop();
     view.renew();
-    view.focus(outcome ? "#port-report" : `${place} [data-task^=close]`);
+    view.focus(outcome ? "#port-report" : origin);
   }
 
   /** @param {EncodedOp} op */
@@ -398,12 +428,12 @@ export function createPads(view, controllerState) {
       );
 
   /**
-   * Return [mood, text].
+   * Return [mood, text] of what keeps a pad out of service, or null.
    * @param {Pad} pad
    * @param {Pad["closures"]} closures
    * @param {PortDay} day
    */
-  function padState(pad, closures, day) {
+  function troubleOf(pad, closures, day) {
     if (isUnsettled(pad.name)) return ["warn", say("change not verified yet")];
     if (isStopped(pad)) return ["bad", say(NC_("pad", "stopped"))];
     if (day.unfinished.some((one) => one.pad === pad.name))
@@ -421,7 +451,7 @@ export function createPads(view, controllerState) {
       return ["warn", say("unusable")];
     if (controllerState() === "unready") return ["bad", say("not ready")];
     return controllerState() === "alive"
-      ? ["active", say("in service")]
+      ? null
       : ["warn", say("state unknown")];
   }
 
@@ -432,44 +462,93 @@ export function createPads(view, controllerState) {
       : pad.closures.filter(({until}) => until > Date.now());
 
   /**
+   * Describe a pad's state and next movement, as the button that shows its actions.
    * @param {Pad} pad
    * @param {PortDay} day
    */
-  function badge(pad, day) {
-    const [mood, text] = padState(pad, shownClosures(pad), day);
-    return el("span", {class: "badge " + mood}, text);
+  function headShape(pad, day) {
+    const now = desk.now(),
+      {comingUntil: until} = day;
+    const coming = day.coming.filter((one) => !isOver(one));
+    const {kind, aircraft, next} = trafficOf(pad, coming, until, now);
+    const trouble = troubleOf(pad, shownClosures(pad), day);
+    const traffic = say(TRAFFIC[kind].text);
+    const [mood, text] = trouble ?? [TRAFFIC[kind].mood, traffic];
+    const lines = [
+      trouble &&
+        aircraft !== undefined &&
+        [traffic, aircraft].filter(Boolean).join(": "),
+      next
+        ? nextText(next, now)
+        : until === Infinity
+          ? say("Nothing booked")
+          : until > now &&
+            say("Nothing booked before {0}", clockOf(port).moment(until)),
+    ];
+
+    return [
+      el(
+        "button",
+        {
+          type: "button",
+          class: "pad",
+          "aria-expanded": opened === pad.name,
+          onclick() {
+            open(opened === pad.name ? null : pad.name);
+            redraw();
+          },
+        },
+        el(
+          "span",
+          {},
+          el("b", {}, say("Pad {0}", pad.name)),
+          el("span", {class: "badge " + mood}, text),
+          !trouble && aircraft && el("span", {class: "cut"}, aircraft),
+        ),
+        lines.map((line) => line && el("small", {}, line)),
+      ),
+      stops.buttonShape(pad.name),
+    ];
   }
 
-  /** @param {Pad} pad */
-  const buttonsShape = (pad) =>
-    el(
-      "div",
-      {class: "choice"},
-      stops.buttonShape(pad.name),
-      !pad.open && button("serve", {kind: "open", pad: pad.name}),
-      button("close", {kind: "close", pad: pad.name}),
-      button("vacate", {kind: "vacate", pad: pad.name}),
-    );
-
   /**
-   * Describe a pad's stops, its closures, and its open form.
+   * Describe a pad's stops, closures, actions and form. What several pads share
+   * stands once above the board, and here only if the pad is opened.
    * @param {Pad} pad
    * @param {PortDay} day
    */
-  const footShape = (pad, day) => [
-    stops.padShape(pad),
-    shownClosures(pad).map((closure) => closureShape([pad.name], closure, day)),
-    task?.pad === pad.name && formShape(day),
-  ];
+  function footShape(pad, day) {
+    const {name} = pad,
+      isOpened = opened === name,
+      others = isOpened ? [] : day.port.pads;
+    const actions = [
+      (isOpened || day.port.pads.length === 1) &&
+        button("close", {kind: "close", pad: name}),
+      !pad.open && button("serve", {kind: "open", pad: name}),
+      (isOpened || pad.blocked) &&
+        button("vacate", {kind: "vacate", pad: name}),
+      isOpened && stops.reasonShape(),
+    ];
+    return [
+      stops.padShape(pad, others),
+      ownRecords(pad, others, shownClosures).map((closure) =>
+        closureShape([name], closure, day),
+      ),
+      task?.pad === name
+        ? formShape(day)
+        : actions.some(Boolean) &&
+          el("div", {key: "actions", class: "row actions"}, actions),
+    ];
+  }
 
   /** @param {PortDay} day */
   const toolsShape = ({port: {pads}}) =>
+    pads.length > 1 &&
     el(
       "div",
-      {key: "tools", id: "port-tools", class: "row"},
-      pads.length > 1 && stops.buttonShape(""),
-      stops.reasonShape(),
-      pads.length > 1 && button("close", {kind: "close", pad: ""}),
+      {key: "tools", id: "port-tools", class: "choice"},
+      stops.buttonShape(""),
+      button("close", {kind: "close", pad: ""}),
     );
 
   /**
@@ -698,11 +777,12 @@ export function createPads(view, controllerState) {
   return {
     renew: () => isBusy() || preview.renew(),
     stop: preview.stop,
-    badge,
-    closures: shownClosures,
-    buttonsShape,
+    /** @param {Pad} pad */
+    closures: (pad) => (isUnsettled(pad.name) ? [] : pad.closures),
+    headShape,
     footShape,
-    follow: stops.follow,
+    /** @param {Pad[]} pads */
+    follow: (pads) => stops.follow(pads, opened),
     toolsShape,
     wholeShape,
   };

@@ -10,7 +10,7 @@ import {clockOf} from "../local.js";
 import {may} from "../party.js";
 import {outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
-import {sharedRecords} from "./closures.js";
+import {ownRecords, sharedRecords} from "./closures.js";
 import {
   bind,
   byteCount,
@@ -136,11 +136,13 @@ export function createStops(view, overrideButton) {
   /**
    * Call this at each drawing, before the rows.
    * @param {Pad[]} pads
+   * @param {string | null} opened the pad whose actions are shown
    */
-  function follow(pads) {
+  function follow(pads, opened) {
     const present = JSON.stringify([
+      opened,
       [...progress.keys()],
-      pads.map(({stops, closures}) => [stops, closures]),
+      pads.map(({stops, closures, blocked}) => [stops, closures, blocked]),
     ]);
     if (present === layout) return;
     [layout, movedAt] = [present, performance.now()];
@@ -225,8 +227,19 @@ export function createStops(view, overrideButton) {
       progress.get(pad).text(),
     );
 
+  const watchShape = () =>
+    el(
+      "p",
+      {key: "watch", class: "note"},
+      say(
+        "Watch the pad: a controller that is cut off does not obey. After the last release, an aircraft that waits can land at once.",
+      ),
+    );
+
   return {
     follow,
+    // A reason is public, so a stop takes it only while its field is shown.
+    forgetReason: () => (draft.stop_reason = ""),
     /** @param {string} pad */
     buttonShape: (pad) =>
       el(
@@ -244,25 +257,26 @@ export function createStops(view, overrideButton) {
         N_("Reason for your next stop (optional; anybody can read it)"),
         bind(draft, redraw).text("stop_reason"),
       ),
-    /** @param {Pad} pad */
-    padShape: ({name, stops}) => [
-      progressShape(name),
-      stops.map((record) => recordShape([name], record)),
-      stops.length > 0 &&
-        el(
-          "p",
-          {key: "watch", class: "note"},
-          say(
-            "Watch the pad: a controller that is cut off does not obey. After the last release, an aircraft that waits can land at once.",
-          ),
-        ),
-    ],
+    /**
+     * @param {Pad} pad
+     * @param {Pad[]} pads leave out the stops that several of these have
+     */
+    padShape(pad, pads) {
+      const records = ownRecords(pad, pads, ({stops}) => stops);
+      return [
+        progressShape(pad.name),
+        records.map((record) => recordShape([pad.name], record)),
+        records.length > 0 && watchShape(),
+      ];
+    },
     /** @param {Pad[]} pads */
-    wholeShape: (pads) => [
-      progressShape(""),
-      sharedRecords(pads, ({stops}) => stops).map((one) =>
-        recordShape(one.pads, one.record),
-      ),
-    ],
+    wholeShape(pads) {
+      const shared = sharedRecords(pads, ({stops}) => stops);
+      return [
+        progressShape(""),
+        shared.map((one) => recordShape(one.pads, one.record)),
+        shared.length > 0 && watchShape(),
+      ];
+    },
   };
 }
