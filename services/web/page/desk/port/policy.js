@@ -201,36 +201,41 @@ export function createPolicy(view) {
         key: [clause.name, clause.pad, clause.from, clause.by_authority].join(),
       },
       el(
-        "p",
-        {},
-        el("b", {}, clause.name),
-        " ",
+        "div",
+        {class: "bar"},
         el(
-          "span",
-          {class: "note"},
-          listText([
-            whereText({...clause, port}),
-            periodText({...clause, port, from}),
-          ]),
+          "p",
+          {},
+          el("b", {}, clause.name),
+          " ",
+          el(
+            "span",
+            {class: "note"},
+            listText(
+              [
+                clause.pad && whereText({...clause, port}),
+                (from || clause.until) && periodText({...clause, port, from}),
+              ].filter(Boolean),
+            ),
+          ),
         ),
+        !clause.by_authority &&
+          kind !== "rule" &&
+          el(
+            "div",
+            {class: "choice"},
+            button("edit", say("Edit…"), () => draftOf(kind, clause)),
+            button("remove", say("Remove…"), () => draftOf(kind, clause, true)),
+          ),
       ),
       words.length > 0 && el("p", {}, words.join(" ")),
       el("code", {}, text, clause.currency && ` (${clause.currency})`),
-      clause.by_authority
-        ? el(
-            "p",
-            {class: "note"},
-            say("The authority has set this, and only it can change it."),
-          )
-        : kind !== "rule" &&
-            el(
-              "div",
-              {class: "row"},
-              button("edit", say("Edit…"), () => draftOf(kind, clause)),
-              button("remove", say("Remove…"), () =>
-                draftOf(kind, clause, true),
-              ),
-            ),
+      clause.by_authority &&
+        el(
+          "p",
+          {class: "note"},
+          say("The authority has set this, and only it can change it."),
+        ),
     );
   }
 
@@ -427,9 +432,16 @@ export function createPolicy(view) {
     if (changed) return changedShape();
     if (error)
       return message("bad", say("There is no preview. {0}", errorText(error)));
-    if (data?.code !== "granted")
-      return !isCurrent && el("p", {class: "note"}, say("Trying the change…"));
+    return data?.code === "granted"
+      ? sign
+      : !isCurrent && el("p", {class: "note"}, say("Trying the change…"));
+  }
 
+  /**
+   * Describe what a granted draft does to other settings and to reservations.
+   * @param {Loaded<Preview>} answer
+   */
+  function effectsShape({data, isCurrent}) {
     // An operation changes nothing before its start, so no receipt names that part.
     const isPutOff =
       !draft.removes && draft.plannedFrom > 0 && draft.from > draft.plannedFrom;
@@ -444,30 +456,27 @@ export function createPolicy(view) {
         : []),
       ...namesakeSentences(port, data.details),
     ];
-    return [
-      el(
-        "div",
-        {class: "stack", "aria-busy": !isCurrent},
-        slipText(draft) &&
-          el("p", {class: "slip message warn", role: "alert"}, slipText(draft)),
-        namesakes.length > 0 &&
-          el(
-            "div",
-            {class: "namesakes message stack warn"},
-            paragraphs(namesakes),
-          ),
-        draft.kind === "price"
-          ? el(
-              "p",
-              {class: "affected"},
-              say(
-                "Reservations that exist keep their price, unless their operator moves them.",
-              ),
-            )
-          : affectedShape(data, say("No reservation lies outside the hours.")),
-      ),
-      sign,
-    ];
+    return el(
+      "div",
+      {key: "effects", class: "stack", "aria-busy": !isCurrent},
+      slipText(draft) &&
+        el("p", {class: "slip message warn", role: "alert"}, slipText(draft)),
+      namesakes.length > 0 &&
+        el(
+          "div",
+          {class: "namesakes message stack warn"},
+          paragraphs(namesakes),
+        ),
+      draft.kind === "price"
+        ? el(
+            "p",
+            {class: "affected"},
+            say(
+              "Reservations that exist keep their price, unless their operator moves them.",
+            ),
+          )
+        : affectedShape(data, say("No reservation lies outside the hours.")),
+    );
   }
 
   /**
@@ -561,6 +570,7 @@ export function createPolicy(view) {
           isRefused && refusalShape(desk, data, spellingShape(data)),
         ),
         problemShape(found),
+        ops && !changed && data?.code === "granted" && effectsShape(answer),
       ),
       el(
         "section",
@@ -576,13 +586,9 @@ export function createPolicy(view) {
           {class: "stack", "aria-busy": !isCurrent},
           weekShape(present, data?.after ?? present),
         ),
-        el(
-          "div",
-          {class: "stack"},
-          ops
-            ? signShape(ops, answer)
-            : error && message("bad", errorText(error)),
-        ),
+        ops
+          ? signShape(ops, answer)
+          : error && message("bad", errorText(error)),
       ),
     );
   }
