@@ -1,7 +1,7 @@
 // A month's statement, for an operator and for a port's owner alike. The page reads
 // the same CSV that it offers as a file, so the two cannot differ.
 import {el} from "../common/dom.js";
-import {N_, say} from "../common/words.js";
+import {NC_, N_, say} from "../common/words.js";
 import {MINUTE, clockOf, ownClock} from "./local.js";
 import {createLoader} from "./port/loader.js";
 import {errorText, field, message} from "./port/parts.js";
@@ -147,7 +147,7 @@ export function createStatement(desk, whose, redraw) {
         el(
           "button",
           {id: "statement-show", onclick: () => show(chosen)},
-          say("Update the statement"),
+          say(NC_("statement", "Update")),
         ),
         downloads.buttons(month),
       ),

@@ -100,8 +100,7 @@ function lineShape(charge, side) {
           el("b", {}, amount(Number(charge.price), charge.currency)),
       ),
     ),
-    el("p", {class: "note"}, slotText(charge)),
-    el("p", {}, chargeText(charge)),
+    el("p", {class: "note"}, slotText(charge), " · ", chargeText(charge)),
     isDisputed && factsShape(evidenceOf(charge), "evidence"),
     termsShape(charge),
   );
@@ -222,14 +221,18 @@ export function createLines(side, redraw) {
     return el(
       "div",
       {key: "lines", id: "statement-lines", class: "stack"},
-      el("div", {class: "choice"}, Object.keys(PAYMENTS).map(filterButton)),
-      field(
-        N_("Find a name, an aircraft or a day, like 01-31"),
-        el("input", {
-          type: "search",
-          value: search,
-          oninput: ({target}) => choose({search: target.value}),
-        }),
+      el(
+        "div",
+        {class: "row"},
+        el("div", {class: "choice"}, Object.keys(PAYMENTS).map(filterButton)),
+        field(
+          N_("Find a name, an aircraft or a day, like 01-31"),
+          el("input", {
+            type: "search",
+            value: search,
+            oninput: ({target}) => choose({search: target.value}),
+          }),
+        ),
       ),
       pagerShape(first, lines.length, (to) => choose({first: to})),
       el(
