@@ -296,7 +296,7 @@ def test_the_first_screen():
         size = {"width": 1440, "height": 900, "deviceScaleFactor": 1, "mobile": False}
         driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
         page = Page(driver, demo.wait_for(r"(http://[^/]+/#\S+)\s", 120)[1])
-        page.sees("#map .label", "Fukue 福江")
+        page.sees("#map .label", "Fukue")
         page.sees("#other-totals", "side")
         page.sees("#fleet", "PARCEL1")
         for word in "reserved", "予約":

@@ -286,6 +286,35 @@ def test_no_port_passes_for_another(driver):
     )
 
 
+# In the order of drawing: unique name, display name, and the name in English and in Japanese.
+PARTS = [
+    ("uku", "Uku 宇久", "Uku", "宇久"),
+    ("ojika", "小値賀 2 / Ojika Pier 2", "Ojika Pier 2", "小値賀 2"),
+    ("ana", "ANA 羽田", "ANA 羽田", "ANA 羽田"),
+    ("mixed", "Sky 長崎 Base", "Sky 長崎 Base", "Sky 長崎 Base"),
+    ("latin", "Tsushima 対馬", "Tsushima (latin)", "対馬"),
+    ("other", "Other Deck 宇久", "Other Deck", "宇久 (other)"),
+    ("uku", "Uku 宇久", "Uku", "宇久 (uku)"),
+    ("joined", "Uku宇久", "Uku宇久 (joined)", "Uku宇久 (joined)"),
+]
+
+
+def test_a_port_has_one_name_in_each_language(driver):
+    gives(
+        driver,
+        r"""
+        const {fullName} = await import("/common/names.js");
+        const {settings} = await import("/common/words.js");
+        return values.map(([name, display_name]) => ["ja", "en"].map((language) => {
+            settings.language = language;
+            return fullName({name, display_name}).replace(/[\u2068\u2069]/g, "");
+        }).reverse());
+        """,
+        [list(row[2:]) for row in PARTS],
+        PARTS,
+    )
+
+
 # At noon in Berlin, on the day on which summer time ends: the port's offset (None: Berlin's),
 # the function, its times in hours after 00:00 UTC, and the text.
 TIMES = [

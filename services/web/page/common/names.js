@@ -3,12 +3,14 @@
 // Blocks and reservations have only unique names. This module asks the server for
 // the display names and telephone numbers of those that a page shows.
 //
-// A page shows a port by its display name alone. That name may imitate another
-// port, so the unique name follows it where the page sees such a risk. The page
+// A page shows a port by its display name alone: of "Fukue 福江", the part in the
+// page's language. That name may imitate another port, so the unique name follows
+// it where the page sees such a risk. The page
 // does not see all ports, and the server may lie. Therefore the words above a
 // signing button and those of a clearance have the unique name, and never use this
 // module. Nobody signs an operator's name, so an operator always has both names.
 import {get, wait} from "./api.js";
+import {settings} from "./words.js";
 /** @import {Profile} from "#openapi" */
 
 /** @typedef {"port" | "operator"} Kind */
@@ -59,6 +61,41 @@ export function cut(text, width) {
   return start === text ? text : start.trimEnd() + "…";
 }
 
+// ---- names in two languages ----
+
+const JAPANESE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}]/u;
+const SMALL_LATIN = /[a-z]/;
+
+/**
+ * Return a display name in each language. A name has two parts if a space
+ * separates its Latin words from its Japanese ones. Capitals and digits are
+ * usual in Japanese names, so "ANA 羽田" has one part.
+ * @param {string} text
+ * @returns {Record<typeof settings.language, string>}
+ */
+function partsOf(text) {
+  const words = text.split(/\s+/).filter((word) => word !== "/");
+  const isJapaneseFirst = JAPANESE.test(words[0]);
+  const at = words.findIndex((word) =>
+    (isJapaneseFirst ? /^\p{sc=Latin}{2}/u : JAPANESE).test(word),
+  );
+  const parts = [words.slice(0, at).join(" "), words.slice(at).join(" ")];
+  const [en, ja] = isJapaneseFirst ? parts.reverse() : parts;
+  return at > 0 &&
+    SMALL_LATIN.test(en) &&
+    !JAPANESE.test(en) &&
+    !SMALL_LATIN.test(ja)
+    ? {en, ja}
+    : {en: text, ja: text};
+}
+
+/**
+ * Return the display name in the page's language, or "".
+ * @param {Named} named
+ */
+const shownName = ({display_name: text}) =>
+  partsOf(text ?? "")[settings.language];
+
 // ---- names that look alike ----
 
 // In each group, the letters look like the first one: Latin, then katakana.
@@ -102,21 +139,31 @@ function claim(name, text) {
 }
 
 /**
- * Record a port's names. Return true if its display name can stand alone.
+ * Record a port's names in both languages. Return true if its display name can
+ * stand alone in the page's language.
  * @param {Named} port
  */
-function claimNames({name, display_name: shown}) {
+function claimNames({name, display_name: text}) {
   claim(name, name);
-  if (!shown || !claim(name, shown)) return false;
+  if (!text) return false;
+
+  const parts = partsOf(text),
+    shown = parts[settings.language];
+  const isAlone = {en: claim(name, parts.en), ja: claim(name, parts.ja)};
   return (
-    skeleton(shown) === skeleton(name) ||
-    !IMITATION.test(shown.normalize("NFKC"))
+    claim(name, text) &&
+    isAlone[settings.language] &&
+    (skeleton(shown) === skeleton(name) ||
+      !IMITATION.test(shown.normalize("NFKC")))
   );
 }
 
 /** @param {Named} named */
-const bothNames = ({name, display_name: shown}) =>
-  shown && shown !== name ? `${isolated(shown)} (${name})` : name;
+function bothNames(named) {
+  const {name} = named,
+    shown = shownName(named);
+  return shown && shown !== name ? `${isolated(shown)} (${name})` : name;
+}
 
 /**
  * Return a port's one name, or both if it could pass for another port.
@@ -124,7 +171,7 @@ const bothNames = ({name, display_name: shown}) =>
  * @returns {string}
  */
 export const fullName = (port) =>
-  claimNames(port) ? isolated(port.display_name) : bothNames(port);
+  claimNames(port) ? isolated(shownName(port)) : bothNames(port);
 
 /**
  * Return the beginning of a port's display name, or the unique name if that
@@ -133,7 +180,7 @@ export const fullName = (port) =>
  * @returns {string}
  */
 export function shortName(port) {
-  const text = claimNames(port) && cut(port.display_name, SHORT_COLUMNS);
+  const text = claimNames(port) && cut(shownName(port), SHORT_COLUMNS);
   return text && claim(port.name, text) ? isolated(text) : port.name;
 }
 
