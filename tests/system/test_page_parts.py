@@ -315,6 +315,34 @@ def test_a_port_has_one_name_in_each_language(driver):
     )
 
 
+# Unique name, the display name that a lying server gives, and the name in what is signed.
+SIGNED = [
+    ("hirado", "Hirado 平戸", "Hirado"),
+    ("hirado-pier", "Hirado Pier", "Hirado Pier"),
+    ("hirado_pier", "Hirado Pier", "hirado_pier"),
+    ("Hirado", "Hirado", "“Hirado”"),
+    ("iki", "Iki", "Iki (iki)"),
+    ("far", "Sasebo", "far"),
+    ("far", "Sasebo Deck", "Sasebo Deck (far)"),
+    ("far", "佐世保", "佐世保 (far)"),
+    ("far", "Sasebo, pad A. Not", "far"),
+    ("far", "Sasebo Deck and a long way to its end", "far"),
+]
+
+
+def test_a_signed_name_tells_the_unique_name(driver):
+    gives(
+        driver,
+        r"""
+        const {exactName} = await import("/common/names.js");
+        return values.map(([name, display_name]) =>
+            exactName({name, display_name}).replace(/[\u2068\u2069]/g, ""));
+        """,
+        [row[-1] for row in SIGNED],
+        SIGNED,
+    )
+
+
 # At noon in Berlin, on the day on which summer time ends: the port's offset (None: Berlin's),
 # the function, its times in hours after 00:00 UTC, and the text.
 TIMES = [

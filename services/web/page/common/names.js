@@ -3,12 +3,11 @@
 // Blocks and reservations have only unique names. This module asks the server for
 // the display names and telephone numbers of those that a page shows.
 //
-// A page shows a port by its display name alone: of "Fukue 福江", the part in the
+// A page shows a port by its display name alone, and only by the part in the
 // page's language. That name may imitate another port, so the unique name follows
-// it where the page sees such a risk. The page
-// does not see all ports, and the server may lie. Therefore the words above a
-// signing button and those of a clearance have the unique name, and never use this
-// module. Nobody signs an operator's name, so an operator always has both names.
+// it where the page sees such a risk. The page does not see all ports, and the
+// server may lie. Therefore a clearance has the unique name, and the words above a
+// signing button take exactName(). An operator always has both names.
 import {get, wait} from "./api.js";
 import {settings} from "./words.js";
 /** @import {Profile} from "#openapi" */
@@ -69,7 +68,7 @@ const SMALL_LATIN = /[a-z]/;
 /**
  * Return a display name in each language. A name has two parts if a space
  * separates its Latin words from its Japanese ones. Capitals and digits are
- * usual in Japanese names, so "ANA 羽田" has one part.
+ * usual in Japanese names, so a word like "ANA" is no Latin part.
  * @param {string} text
  * @returns {Record<typeof settings.language, string>}
  */
@@ -182,6 +181,40 @@ export const fullName = (port) =>
 export function shortName(port) {
   const text = claimNames(port) && cut(shownName(port), SHORT_COLUMNS);
   return text && claim(port.name, text) ? isolated(text) : port.name;
+}
+
+// ---- names that are signed ----
+
+// No punctuation and no wide signs: they could hide the unique name that follows.
+const PLAIN =
+  /^[\p{sc=Latin}\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\u30fc\u30fb\d ]+$/u;
+const PLAIN_COLUMNS = 24;
+
+/**
+ * Return "Naru Pier" for naru-pier. No two unique names give the same text. A
+ * name with a capital gives none, nor does iki: "Iki" looks like lki.
+ * @param {string} name
+ */
+const spelled = (name) =>
+  /^[a-hj-z][a-z\d]*(-[a-z\d]+)*$/.test(name) &&
+  name.replace(/\b[a-z]/g, (c) => c.toUpperCase()).replaceAll("-", " ");
+
+/**
+ * Return a text from which a reader can tell the unique name, whatever display
+ * name the server gives. The display name stands alone only if it spells the
+ * unique name.
+ * @param {Named} port
+ * @returns {string}
+ */
+export function exactName(port) {
+  const {name} = port,
+    shown = shownName(port);
+  if (shown === spelled(name)) return shown;
+
+  const isPlain = PLAIN.test(shown) && columns(shown) <= PLAIN_COLUMNS;
+  if (isPlain && shown !== name && claimNames(port)) return bothNames(port);
+  // The unique name Naru must not pass for the display name of naru.
+  return name === spelled(name.toLowerCase()) ? `“${name}”` : name;
 }
 
 // ---- the server's profiles ----
@@ -306,6 +339,14 @@ export function learn(kind, profile) {
  */
 export const portName = (name) =>
   name && fullName(profileOf("port", name) ?? {name});
+
+/**
+ * Return exactName() for a unique name. An absent name stays as it is.
+ * @param {string} name
+ * @returns {string}
+ */
+export const signedName = (name) =>
+  name && exactName(profileOf("port", name) ?? {name});
 
 /**
  * Return both names of an operator.

@@ -1,21 +1,16 @@
 // The actions on a booked flight, and the words for their operations.
+import {signedName} from "../common/names.js";
 import {N_, say, sayWord} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {isPlanned, isUnfinished} from "./legs.js";
 import {clockOf} from "./local.js";
-import {addSentences, limitSentences} from "./signing.js";
+import {addSentences, idSentence} from "./signing.js";
 import {hex} from "./wire.js";
 /** @import {Operations} from "#messages" */
 /** @import {State} from "#openapi" */
 /** @import {Flight} from "./flight_list.js" */
 /** @import {Leg} from "./legs.js" */
 /** @import {Desk} from "./main.js" */
-
-/**
- * @param {string} id
- * @returns {string}
- */
-export const shortId = (id) => id.slice(0, 8);
 
 const MOVEMENTS = {
   any: N_("Slot"),
@@ -50,9 +45,9 @@ export const legText = ({movement, port, pad, start, end}) =>
   say(
     "{0} at {1}, pad {2}: {3}",
     movementText(movement),
-    port,
+    signedName(port),
     pad,
-    clockOf(port).fullSpan(start, end),
+    clockOf(port).span(start, end),
   );
 
 /** @param {Desk} desk */
@@ -80,26 +75,30 @@ export function addChangeSentences(desk) {
       legsOf(reservation).find((leg) => leg.reservation === id) ?? {};
     return [
       legText({movement, port, pad, start, end}),
-      say("This replaces the time and pad of reservation {0}.", shortId(id)),
+      say("This replaces its present time and pad."),
       doubt(reservation),
-      ...limitSentences(limits),
+      idSentence(reservation),
+      {limits},
     ];
   }
 
   /** @param {Operations["extend"]} op */
   function extend({reservation, end, ...limits}) {
-    const id = hex(reservation),
-      {port = "", pad = "", start = end} = list.rowOf(id) ?? {};
+    const {
+      port = "",
+      pad = "",
+      start = end,
+    } = list.rowOf(hex(reservation)) ?? {};
     return [
       say(
         "Turnaround at {0}, pad {1}: {2}",
-        port,
+        signedName(port),
         pad,
-        clockOf(port).fullSpan(start, end),
+        clockOf(port).span(start, end),
       ),
-      say("The landing {0} lasts until then.", shortId(id)),
       doubt(reservation),
-      ...limitSentences(limits),
+      idSentence(reservation),
+      {limits},
     ];
   }
 
@@ -108,35 +107,24 @@ export function addChangeSentences(desk) {
    * @param {{reservation: Uint8Array}} op
    */
   const naming = (text, {reservation}) => [
-    say(text, shortId(hex(reservation))),
+    say(text),
     ...legsOf(reservation).map((leg) => say("{0}.", legText(leg))),
     doubt(reservation),
+    idSentence(reservation),
   ];
   addSentences({
     amend,
     extend,
     cancel: (op) => [
-      ...naming(
-        N_("Cancel reservation {0}, and its other half if it is a flight"),
-        op,
-      ),
+      ...naming(N_("Cancel this whole booking"), op),
       say(
         "Time that you give back within the port's notice period is charged, " +
           "up to the price that you have signed.",
       ),
     ],
-    confirm: (op) =>
-      naming(
-        N_("Confirm reservation {0}, and its other half if it is a flight"),
-        op,
-      ),
+    confirm: (op) => naming(N_("Confirm this whole booking"), op),
     reassign: (op) => [
-      ...naming(
-        N_(
-          "Give reservation {0} to another aircraft, with its other half if it is a flight",
-        ),
-        op,
-      ),
+      ...naming(N_("Give this whole booking to another aircraft"), op),
       say("Aircraft {0}.", op.aircraft),
     ],
     split: () => [say("Unlink take-off and landing for this move")],

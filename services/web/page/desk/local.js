@@ -4,8 +4,8 @@
 // browser's zone is never used for them: a dispatcher may be far from the port.
 //
 // A time without a zone is the same on the port's clock and on the viewer's. A time
-// without a date is today on both. A text that is signed, or that is not drawn
-// again after midnight, takes the full form.
+// without a date is today on both. A text that is not drawn again after midnight
+// takes the full form.
 import {get} from "../common/api.js";
 import {N_, dayAt, number, say} from "../common/words.js";
 /** @import {Policy} from "#openapi" */

@@ -1,9 +1,10 @@
 // The transactions whose outcome no view shows: those that take long, those
 // that a reload has interrupted, and those whose view the user has left.
 import {classes, el, fill} from "../common/dom.js";
+import {watchNames} from "../common/names.js";
 import {say} from "../common/words.js";
 import {loadClock} from "./local.js";
-import {outcomeText, proofShape, sentencesShape} from "./signing.js";
+import {outcomeText, proofLines, sentencesShape} from "./signing.js";
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
 
@@ -67,8 +68,7 @@ export function createPending(root, desk) {
             say("Close"),
           ),
       ),
-      sentencesShape(entry.ops),
-      !isOpen(entry) && proofShape(entry),
+      sentencesShape(entry.ops, !isOpen(entry) && proofLines(entry)),
     );
 
   function draw() {
@@ -99,6 +99,8 @@ export function createPending(root, desk) {
     (entry) => entry.wallet === desk.party.key.hex && take(entry),
   );
   entries().forEach(take);
+  watchNames(draw);
+  desk.on("minute", draw);
   return {
     draw,
     /**

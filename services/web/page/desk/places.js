@@ -5,7 +5,7 @@
 // receipt. place_choice.js makes the decisions.
 import {get} from "../common/api.js";
 import {classes, el} from "../common/dom.js";
-import {isolated, portName} from "../common/names.js";
+import {isolated, portName, signedName} from "../common/names.js";
 import {N_, number, say, sayWord, settings} from "../common/words.js";
 import {amount, clockOf, DAY, loadClock, MINUTE} from "./local.js";
 import {
@@ -21,15 +21,13 @@ import {
   rowsOf,
 } from "./place_choice.js";
 import {isUnready} from "./readiness.js";
-import {addSentences, createSigner, outcomeText} from "./signing.js";
 import {
-  hex,
-  openOperation,
-  operation,
-  states,
-  unhex,
-  VALID_MS,
-} from "./wire.js";
+  addSentences,
+  createSigner,
+  idSentence,
+  outcomeText,
+} from "./signing.js";
+import {openOperation, operation, states, unhex, VALID_MS} from "./wire.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
@@ -96,9 +94,9 @@ addSentences({
     op.port !== "" &&
       say(
         "New slot: {0}, pad {1}, {2}.",
-        op.port,
+        signedName(op.port),
         op.pad,
-        clockOf(op.port).fullSpan(op.start, op.end),
+        clockOf(op.port).span(op.start, op.end),
       ),
     op.port === ""
       ? say("You get your alternate. If it is not free, you keep your slot.")
@@ -114,7 +112,7 @@ addSentences({
         "If you stay longer, an hour costs at most {0}.",
         amount(op.hourly_max, op.currency),
       ),
-    say("Reservation {0}. {1}", hex(op.reservation).slice(0, 8), ""),
+    idSentence(op.reservation),
   ],
 });
 

@@ -6,7 +6,7 @@
 // changes a field that the user edits, the user must take that value first.
 import {get} from "../common/api.js";
 import {el} from "../common/dom.js";
-import {isolated, learn} from "../common/names.js";
+import {isolated, learn, signedName} from "../common/names.js";
 import {N_, number, say} from "../common/words.js";
 import {createLoader} from "./port/loader.js";
 import {
@@ -111,7 +111,7 @@ export function createProfile(desk, redraw) {
 
   addSentences({
     describe_port: (op) => [
-      say("Set the name and the number of {0}", op.port),
+      say("Set the name and the number of {0}", signedName(op.port)),
       ...valueSentences(op),
     ],
     describe_party: (op) => [

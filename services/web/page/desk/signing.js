@@ -2,12 +2,14 @@
 //
 // The words are made from the decoded bytes of the operations, not from the form
 // that has produced them. An operation without words cannot be signed.
+// They speak of flights, pads, times and money; ids go behind "Details".
 import {detailsShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
+import {signedName} from "../common/names.js";
 import {N_, number, say, sayWord} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
-import {openOperation, states} from "./wire.js";
+import {hex, openOperation, states} from "./wire.js";
 /** @import {OperationFields, Operations} from "#messages" */
 /** @import {State} from "#openapi" */
 /** @import {Failure} from "../common/api.js" */
@@ -18,8 +20,13 @@ import {openOperation, states} from "./wire.js";
 /** @import {EncodedOp, OpReceipt, Receipt} from "./wire.js" */
 
 /**
+ * A `detail` goes behind "Details". The `limits` of all operations are added up.
+ * @typedef {string | {detail: string} | {limits: OperationFields}} Sentence
+ */
+
+/**
  * @typedef {{[Name in keyof Operations]?: (fields: Operations[Name], ops: Op[])
- *   => string[]}} Describers
+ *   => Sentence[]}} Describers
  */
 
 /**
@@ -49,7 +56,7 @@ import {openOperation, states} from "./wire.js";
 
 // ---- words for operations ----
 
-/** @type {Map<string, (fields: OperationFields, ops: Op[]) => string[]>} */
+/** @type {Map<string, (fields: OperationFields, ops: Op[]) => Sentence[]>} */
 const describers = new Map();
 
 /**
@@ -62,7 +69,7 @@ export const addSentences = (added) =>
   Object.entries(added).forEach(([name, describe]) =>
     describers.set(
       name,
-      /** @type {(fields: OperationFields) => string[]} */ (describe),
+      /** @type {(fields: OperationFields) => Sentence[]} */ (describe),
     ),
   );
 
@@ -119,6 +126,14 @@ export function limitSentences(...all) {
   ].filter(Boolean);
 }
 
+/**
+ * @param {Uint8Array} reservation
+ * @returns {Sentence}
+ */
+export const idSentence = (reservation) => ({
+  detail: say("Reservation {0}.", hex(reservation).slice(0, 8)),
+});
+
 const RESERVATIONS = {
   0: N_("Use {0}, pad {1}: {2}"),
   1: N_("Take off at {0}, pad {1}: {2}"),
@@ -130,9 +145,9 @@ addSentences({
     sayWord(
       RESERVATIONS,
       op.movement,
-      op.port,
+      signedName(op.port),
       op.pad,
-      clockOf(op.port).fullSpan(op.start, op.end),
+      clockOf(op.port).span(op.start, op.end),
     ),
     op.aircraft !== "" && say("Aircraft {0}.", op.aircraft),
     op.wait > 0 && say("If the pad is taken, you join the waiting list."),
@@ -142,41 +157,87 @@ addSentences({
         op.tier,
       ),
     op.alternate_port !== "" &&
-      say("Alternate: {0}, pad {1}.", op.alternate_port, op.alternate_pad),
+      say(
+        "Alternate: {0}, pad {1}.",
+        signedName(op.alternate_port),
+        op.alternate_pad,
+      ),
     op.commitment.length > 0 && say("It has confidential details."),
-    ...limitSentences(op),
+    {limits: op},
     op.pair > 0 &&
-      op.movement === 2 &&
-      say("You get take-off and landing, or neither."),
+      op.movement === 2 && {
+        detail: say("You get take-off and landing, or neither."),
+      },
   ],
 });
 
 /**
- * Describe decoded operations: a list of {name, fields}.
+ * Return the sentences of an operation by their kind.
+ * @param {Op} op
+ * @param {Op[]} ops its transaction
+ */
+function wordsOf({name, fields}, ops) {
+  const all = describers.get(name)?.(fields, ops).filter(Boolean) ?? [
+    say(
+      "The desk cannot display this operation, so it does not sign it. Use " +
+        "perch-wallet.",
+    ),
+  ];
+  const [title, ...texts] = all.filter((one) => typeof one === "string");
+  const others = all.filter((one) => typeof one === "object");
+  return {
+    title,
+    texts,
+    details: others.flatMap((one) => ("detail" in one ? [one.detail] : [])),
+    limits: others.flatMap((one) => ("limits" in one ? [one.limits] : [])),
+  };
+}
+
+/** @param {string[]} texts */
+const paragraph = (texts) => texts.length > 0 && el("p", {}, texts.join(" "));
+
+/**
+ * Describe decoded operations: a title for each, and once what they all share.
  * @param {Op[]} ops
+ * @param {Child} [more] further details
  * @returns {Child}
  */
-export const sentencesShape = (ops) =>
-  el(
+export function sentencesShape(ops, more) {
+  const all = ops.map((op) => wordsOf(op, ops));
+  const limits = all.flatMap((one) => one.limits);
+  const shared = (all[0]?.texts ?? []).filter((text) =>
+    all.every(({texts}) => texts.includes(text)),
+  );
+  const details = all.flatMap((one) => [
+    ...(limits.length > 1 ? one.limits : []).map((own) =>
+      [one.title + ".", ...limitSentences(own)].join(" "),
+    ),
+    ...one.details,
+  ]);
+
+  return el(
     "div",
     {class: "sentences"},
-    ops.map(({name, fields}) => {
-      const [title, ...rest] = describers
-        .get(name)?.(fields, ops)
-        .filter(Boolean) ?? [
-        say(
-          "The desk cannot display this operation, so it does not sign it. Use " +
-            "perch-wallet.",
-        ),
-      ];
-      return el(
+    all.map(({title, texts}) =>
+      el(
         "div",
         {},
         el("p", {}, title),
-        rest.length > 0 && el("p", {}, rest.join(" ")),
-      );
-    }),
+        paragraph(texts.filter((text) => !shared.includes(text))),
+      ),
+    ),
+    paragraph([
+      ...shared,
+      ...(limits.length > 0 ? limitSentences(...limits) : []),
+    ]),
+    (details.length > 0 || more) &&
+      detailsShape(
+        "words " + all[0].title,
+        [...new Set(details)].map((text) => el("p", {}, text)),
+        more,
+      ),
   );
+}
 
 // ---- words for outcomes ----
 
@@ -296,13 +357,13 @@ export function outcomeText({state, problem, ops, receipt}, desk) {
     );
   if (state === "refused" && receipt.ops.some(({code}) => code === "granted")) {
     return ops
-      .map(({name, fields}, i) =>
+      .map((op, i) =>
         receipt.ops[i].code === "granted"
-          ? say("{0}: granted.", describers.get(name)?.(fields, ops)[0] ?? name)
+          ? say("{0}: granted.", wordsOf(op, ops).title)
           : say(
               "{0}: refused ({1}).",
-              describers.get(name)?.(fields, ops)[0] ?? name,
-              desk.refusal(receipt.ops[i].code, ops[i], receipt.ops[i].details),
+              wordsOf(op, ops).title,
+              desk.refusal(receipt.ops[i].code, op, receipt.ops[i].details),
             ),
       )
       .join(" ");
@@ -331,13 +392,18 @@ export function outcomeText({state, problem, ops, receipt}, desk) {
  * @param {Entry} entry
  * @returns {Child}
  */
-export const proofShape = ({id, state, height}) =>
-  detailsShape(
-    "transaction " + id,
-    (state === "granted" || state === "refused") &&
-      el("p", {}, say("This browser has verified block {0}.", number(height))),
-    el("p", {}, say("Transaction"), " ", id),
-  );
+export const proofLines = ({id, state, height}) => [
+  (state === "granted" || state === "refused") &&
+    el("p", {}, say("This browser has verified block {0}.", number(height))),
+  el("p", {}, say("Transaction"), " ", id),
+];
+
+/**
+ * @param {Entry} entry
+ * @returns {Child}
+ */
+export const proofShape = (entry) =>
+  detailsShape("transaction " + entry.id, proofLines(entry));
 
 // ---- the button ----
 

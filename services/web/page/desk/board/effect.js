@@ -2,6 +2,7 @@
 // Like those of signing.js, they are made from the bytes that are signed.
 import {el} from "../../common/dom.js";
 import {groupBy} from "../../common/lists.js";
+import {signedName} from "../../common/names.js";
 import {N_, number, say} from "../../common/words.js";
 import {isLive} from "../flight_list.js";
 import {amount, clockOf} from "../local.js";
@@ -119,7 +120,7 @@ function windowShape({port, pad, start, end, old, names}) {
   return el(
     "span",
     {},
-    el("b", {}, `${port} ${pad} `),
+    el("b", {}, `${signedName(port)} ${pad} `),
     el(names.includes("cancel") ? "del" : "span", {}, `${time(start)}–${last}`),
     old &&
       (old.start !== start || old.end !== end || old.pad !== pad) &&
@@ -139,6 +140,9 @@ function flightShape(halves) {
   const zones = new Set(
     halves.map((half) => clockOf(half.port).zone(half.start)),
   );
+  const hasZone = halves.some((half) =>
+    clockOf(half.port).neededZone(half.start),
+  );
   return el(
     "li",
     {},
@@ -149,7 +153,8 @@ function flightShape(halves) {
         old?.aircraft && old.aircraft !== aircraft
           ? `${old.aircraft} → ${aircraft}`
           : aircraft,
-        `${clockOf(port).day(start)} (${[...zones].join(" → ")})`,
+        clockOf(port).day(start) +
+          (hasZone ? ` (${[...zones].join(" → ")})` : ""),
         names.includes("cancel") && say("Cancel"),
         !old && limitText(halves),
       ]
@@ -163,7 +168,7 @@ function flightShape(halves) {
         {},
         say(
           "Alternate: {0}, pad {1}.",
-          alternate.alternate_port,
+          signedName(alternate.alternate_port),
           alternate.alternate_pad,
         ),
       ),

@@ -1,12 +1,12 @@
 // The transactions of the pilot's view: their operations, words and outcomes.
-import {portName} from "../../common/names.js";
+import {portName, signedName} from "../../common/names.js";
 import {N_, say, sayWord} from "../../common/words.js";
-import {legText, shortId} from "../flight_change.js";
+import {legText} from "../flight_change.js";
 import {isLive, outcomesOf} from "../flight_list.js";
 import {clockOf} from "../local.js";
 import {isSamePad} from "../place_choice.js";
 import {placeOutcome} from "../places.js";
-import {addSentences, outcomeText} from "../signing.js";
+import {addSentences, idSentence, outcomeText} from "../signing.js";
 import {canTakeOff} from "../start.js";
 import {hex, operation, unhex} from "../wire.js";
 /** @import {FlightList, OpOutcome, Row} from "../flight_list.js" */
@@ -79,19 +79,14 @@ export function addPilotSentences(list) {
     list.flightOf(id)?.legs.find((leg) => leg.reservation === id);
   /** @param {Uint8Array} bytes */
   const place = (bytes) => {
-    const id = hex(bytes),
-      leg = legOf(id);
-    return say(
-      "Reservation {0}. {1}",
-      shortId(id),
-      leg ? say("{0}.", legText(leg)) : "",
-    );
+    const leg = legOf(hex(bytes));
+    return leg && say("{0}.", legText(leg));
   };
 
   addSentences({
     request_clearance: ({reservation, movement, port, pad, aircraft}, ops) => [
-      sayWord(REQUESTS, movement, port, pad),
-      say("Reservation {0}. {1}", shortId(hex(reservation)), ""),
+      sayWord(REQUESTS, movement, signedName(port), pad),
+      idSentence(reservation),
       aircraft !== "" && say("Aircraft {0}.", aircraft),
       ops.length === 1 &&
         say("The port answers when the slot has begun and its pad is ready."),
@@ -106,6 +101,7 @@ export function addPilotSentences(list) {
     abort_take_off: ({reservation}) => [
       say("Abort the take-off"),
       place(reservation),
+      idSentence(reservation),
     ],
     end_flight: ({reservation}) => [
       say("End the flight: the aircraft is on the ground"),
@@ -114,6 +110,7 @@ export function addPilotSentences(list) {
           "flies. You pay as for a cancellation.",
       ),
       place(reservation),
+      idSentence(reservation),
     ],
     declare_emergency: ({reservation, port, pad, insists}) => [
       say("Declare an emergency"),
@@ -123,13 +120,12 @@ export function addPilotSentences(list) {
           )
         : say(
             "The aircraft gets {0}, pad {1}, for 15 minutes, and the port clears it first.",
-            port,
+            signedName(port),
             pad,
           ),
       insists > 0 && say("You insist on this pad, even if it is closed."),
-      port === ""
-        ? place(reservation)
-        : say("Reservation {0}. {1}", shortId(hex(reservation)), ""),
+      port === "" && place(reservation),
+      idSentence(reservation),
     ],
   });
 }

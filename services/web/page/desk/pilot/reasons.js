@@ -201,7 +201,7 @@ function reasonText(desk, verdict, row) {
     refused: () => [desk.refusal(code, {name: verdict.operation})],
     port_refused: () => [
       refusal.details?.type === "port_rule"
-        ? `${refusal.details.port}: ${ownerWords(refusal.details)}`
+        ? `${portName(refusal.details.port)}: ${ownerWords(refusal.details)}`
         : desk.refusal(refusal.code, refusal),
     ],
   };

@@ -1,9 +1,9 @@
 // The words for what a port's owner signs. They are made from the decoded bytes,
-// and leave no field out.
+// and leave no field out. The ledger's numbers and notations are details.
+import {portName, signedName} from "../../common/names.js";
 import {N_, say, sayWord} from "../../common/words.js";
 import {DAY, amount, clockOf, length} from "../local.js";
-import {addSentences} from "../signing.js";
-import {hex} from "../wire.js";
+import {addSentences, idSentence} from "../signing.js";
 import {
   HOLIDAY,
   dateText,
@@ -45,10 +45,16 @@ const DAY_NAMES = {
 export const dayName = (day) => sayWord(DAY_NAMES, day);
 /**
  * @param {{port?: string, pad?: string}} place
+ * @param {(port: string) => string} [nameOf]
  * @returns {string}
  */
-export const whereText = ({port, pad}) =>
-  pad ? say("pad {1} of {0}", port, pad) : say("all pads of {0}", port);
+export const whereText = ({port, pad}, nameOf = portName) =>
+  pad
+    ? say("pad {1} of {0}", nameOf(port), pad)
+    : say("all pads of {0}", nameOf(port));
+
+/** @param {{port?: string, pad?: string}} place */
+const signedWhere = (place) => whereText(place, signedName);
 
 /**
  * Return the start of a setting, or 0 if it has begun.
@@ -163,42 +169,58 @@ export function priceSentences(formula, currency) {
  * @param {number[]} dates
  */
 const datesSentence = (text, port, dates) =>
-  dates.length > 0 ? [say(text, port, listText(dates.map(dateText)))] : [];
+  dates.length > 0
+    ? [say(text, signedName(port), listText(dates.map(dateText)))]
+    : [];
 
 const LATE_MOVEMENT = N_(
   "If the clearance had ended by then, this counts as an incursion, and blocks the pad until it is reported empty.",
 );
 
 /** @param {{port?: string, lock?: number, time?: number}} op */
-const lockSentence = ({port, lock, time}) =>
-  say(
-    "Seen at {0}. The report names lock {1}.",
-    clockOf(port).fullMoment(time),
-    lock,
-  );
+const lockSentences = ({port, lock, time}) => [
+  say("Seen at {0}.", clockOf(port).moment(time)),
+  {detail: say("The report names lock {0}.", lock)},
+];
+
+/** @param {{number?: number}} op */
+const closureSentence = ({number}) =>
+  number > 0 && {detail: say("Closure {0}.", number)};
+
+/**
+ * Return the words for a setting. Its notation is a detail if they say it all.
+ * @param {string[]} sentences
+ * @param {string} notation
+ */
+const settingSentences = (sentences, notation) =>
+  sentences.length > 0 ? [...sentences, {detail: notation}] : [notation];
 
 addSentences({
   close_pad: (op) => [
     op.number > 0
-      ? say("Finish closure {0} of {1}.", op.number, whereText(op))
-      : say("Close {0} {1}.", whereText(op), periodText(op)),
+      ? say("Finish closing {0}.", signedWhere(op))
+      : say("Close {0} {1}.", signedWhere(op), periodText(op)),
     ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
-    say(
-      "Reservations in that time move to their alternates, or end for " +
-        "good. If some are left, the desk signs this again until all are done.",
-    ),
+    say("Flights in that time move to their alternates, or lose their slots."),
+    closureSentence(op),
+    {
+      detail: say(
+        "If some flights are left, the desk signs this again until all are done.",
+      ),
+    },
     say(
       "An aircraft in the air keeps its landing, and its pilot chooses a place.",
     ),
   ],
   stop_pad: (op) => [
-    say("Stop {0}.", whereText(op)),
+    say("Stop {0}.", signedWhere(op)),
     say("Reason: “{0}”.", op.reason),
   ],
   release_stop: (op) => [
     op.override
-      ? say("Override stop {0} of {1}.", op.number, whereText(op))
-      : say("Release your stop {0} of {1}.", op.number, whereText(op)),
+      ? say("Override the stop of {0}.", signedWhere(op))
+      : say("Release your stop of {0}.", signedWhere(op)),
+    {detail: say("Stop number {0}.", op.number)},
     op.override > 0 &&
       say("The history shows that you have ended another person's stop."),
     say(
@@ -206,7 +228,7 @@ addSentences({
     ),
   ],
   vacated: (op) => [
-    say("The pad is empty: {0}", whereText(op)),
+    say("The pad is empty: {0}", signedWhere(op)),
     say(
       "This ends the stay of every aircraft on it, and unblocks it. Look " +
         "at the pad first. No landing is cleared while its sensor sees " +
@@ -214,43 +236,42 @@ addSentences({
     ),
   ],
   departed: (op) => [
-    say("{0} has taken off from {1}.", op.aircraft, whereText(op)),
-    lockSentence(op),
+    say("{0} has taken off from {1}.", op.aircraft, signedWhere(op)),
+    ...lockSentences(op),
     say(LATE_MOVEMENT),
   ],
   landed: (op) => [
     op.identified
-      ? say("{0} has landed on {1}.", op.aircraft, whereText(op))
-      : say("Something has landed on {0}.", whereText(op)),
+      ? say("{0} has landed on {1}.", op.aircraft, signedWhere(op))
+      : say("Something has landed on {0}.", signedWhere(op)),
     op.identified > 0 &&
       say(
         "You vouch that it is this aircraft. Its pilot can then no longer ask to land.",
       ),
-    lockSentence(op),
+    ...lockSentences(op),
     say(LATE_MOVEMENT),
   ],
   unused: (op) => [
-    say("The clearance for {0} was not used.", whereText(op)),
+    say("The clearance for {0} was not used.", signedWhere(op)),
     op.aircraft !== "" && say("{0} is still on the pad.", op.aircraft),
     say(
       "You vouch that the cleared aircraft is not moving there, and no longer can. Another aircraft may be cleared at once.",
     ),
-    lockSentence(op),
+    ...lockSentences(op),
   ],
   end_emergency: (op) => [
-    say(
-      "End the emergency of reservation {0}.",
-      hex(op.reservation).slice(0, 8),
-    ),
+    say("End the emergency"),
+    idSentence(op.reservation),
     say(
       "The aircraft loses its clearance and its priority. Sign only if you know that it is on the ground, or does not come.",
     ),
-    say("This ends declaration {0}, and no later one.", op.nonce),
+    {detail: say("This ends declaration {0}, and no later one.", op.nonce)},
   ],
   open_pad: (op) => [
     op.number > 0
-      ? say("End closure {0} of {1}.", op.number, whereText(op))
-      : say("Put {0} into service.", whereText(op)),
+      ? say("End this closure of {0}.", signedWhere(op))
+      : say("Put {0} into service.", signedWhere(op)),
+    closureSentence(op),
     say("Other closures and stops stay."),
   ],
   set_hours: (op) =>
@@ -259,7 +280,7 @@ addSentences({
           say(
             "Remove the hours “{0}” for {1}, {2}.",
             op.name,
-            whereText(op),
+            signedWhere(op),
             periodText(op),
           ),
         ]
@@ -267,11 +288,13 @@ addSentences({
           say(
             "Set the hours “{0}” for {1}, {2}.",
             op.name,
-            whereText(op),
+            signedWhere(op),
             periodText(op),
           ),
-          ...hoursSentences(op.hours),
-          say("In OpenStreetMap's notation: “{0}”.", op.hours),
+          ...settingSentences(
+            hoursSentences(op.hours),
+            say("In OpenStreetMap's notation: “{0}”.", op.hours),
+          ),
           say(
             "A refused operator reads: {0}",
             listText(
@@ -287,7 +310,7 @@ addSentences({
           say(
             "Remove the price “{0}” for {1}, {2}.",
             op.name,
-            whereText(op),
+            signedWhere(op),
             periodText(op),
           ),
         ]
@@ -295,13 +318,15 @@ addSentences({
           say(
             "Set the price “{0}” for {1}, {2}.",
             op.name,
-            whereText(op),
+            signedWhere(op),
             periodText(op),
           ),
-          ...priceSentences(op.formula, op.currency),
-          op.currency
-            ? say("As a formula, in {1}: {0}", op.formula, op.currency)
-            : say("As a formula: {0}", op.formula, op.currency),
+          ...settingSentences(
+            priceSentences(op.formula, op.currency),
+            op.currency
+              ? say("As a formula, in {1}: {0}", op.formula, op.currency)
+              : say("As a formula: {0}", op.formula, op.currency),
+          ),
         ],
   set_holidays: ({port, added, removed}) => [
     ...datesSentence(N_("Add holidays of {0}: {1}."), port, added),
