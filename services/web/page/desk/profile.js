@@ -241,6 +241,10 @@ export function createProfile(desk, redraw) {
           "The whole network can read both. The unique name stays {0}.",
           port ?? desk.party.name,
         ),
+        " ",
+        say(
+          "For two languages, write the Latin name, a space, and the Japanese name.",
+        ),
       ),
       error ? message("bad", errorText(error)) : isCurrent && formShape(data),
     );
