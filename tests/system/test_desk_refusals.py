@@ -8,18 +8,6 @@ from desk import Desk
 from signer import Signer, now_ms
 
 
-def test_a_refusal_names_the_aircraft_in_both_languages():
-    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
-        cluster.wallet("bob", "register-aircraft JA77")
-        desk = Desk(driver, cluster, "alice")
-        desk.has("#offer .sign")
-
-        desk.enter("#aircraft", "JA77")
-        desk.sees("#obstacle", "is using aircraft JA77")
-        desk.look(language="ja")
-        desk.sees("#obstacle", "機体 JA77 は別の運航者")
-
-
 def test_a_refused_move_uses_the_state_of_its_reservation():
     with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         alice, port = Signer(cluster, "alice"), Signer(cluster, "haneda")

@@ -319,7 +319,7 @@ def test_a_port_has_one_name_in_each_language(driver):
 SIGNED = [
     ("hirado", "Hirado 平戸", "Hirado"),
     ("hirado-pier", "Hirado Pier", "Hirado Pier"),
-    ("hirado_pier", "Hirado Pier", "hirado_pier"),
+    ("hirado_pier", "Hirado Pier", "Hirado Pier (hirado_pier)"),
     ("Hirado", "Hirado", "“Hirado”"),
     ("iki", "Iki", "Iki (iki)"),
     ("far", "Sasebo", "far"),

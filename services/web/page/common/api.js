@@ -8,6 +8,7 @@
  * @property {string} message
  * @property {string} [name]
  * @property {string} [code] a word that never changes, like "busy"
+ * @property {boolean} [isTranslated] its message follows the reader's language
  * @property {boolean} [isUnanswered] the server has not answered
  * @property {boolean} [isRefusal] the nodes have refused a transaction
  */
@@ -35,10 +36,17 @@ export const wait = (ms) => new Promise((done) => setTimeout(done, ms));
 /**
  * Return an error.
  * @param {string} code a word that never changes, like "busy"
- * @param {string} text
+ * @param {string | (() => string)} text a function says it in the reader's language
  * @returns {Error & Failure}
  */
-export const failure = (code, text) => Object.assign(new Error(text), {code});
+export const failure = (code, text) =>
+  typeof text === "function"
+    ? Object.defineProperty(
+        Object.assign(new Error(), {code, isTranslated: true}),
+        "message",
+        {get: text},
+      )
+    : Object.assign(new Error(text), {code});
 
 /** @param {() => Promise<void>} action signs in to a closed network */
 export const setSignIn = (action) => (getCookie = action);

@@ -105,6 +105,41 @@ export function sayWord(table, word, ...values) {
     : String(word);
 }
 
+/**
+ * A text that outlasts a drawing is kept as the function that says it, because
+ * the reader can change the language.
+ * @typedef {() => string} Text
+ */
+
+/** @typedef {Record<typeof settings.language, string> | string} StoredText */
+
+/**
+ * Return a text in each language, for the browser's storage.
+ * @param {Text} text
+ * @returns {StoredText}
+ */
+export function storedText(text) {
+  const {language} = settings;
+  /** @param {typeof language} wanted */
+  function sayIn(wanted) {
+    settings.language = wanted;
+    try {
+      return text();
+    } finally {
+      settings.language = language;
+    }
+  }
+  return {en: sayIn("en"), ja: sayIn("ja")};
+}
+
+/**
+ * Return a stored text in the reader's language. Release 1 stored one language.
+ * @param {StoredText} [text]
+ * @returns {string | undefined}
+ */
+export const sayStored = (text) =>
+  typeof text === "object" ? text[settings.language] : text;
+
 // Translate the page's HTML: data-say is an element's text, and data-label is its
 // name for screen readers. The button #language offers the other language.
 export function translatePage() {

@@ -3,7 +3,7 @@
 import {classes, el, fill} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
-import {NC_, N_, number, say} from "../common/words.js";
+import {NC_, N_, number, say, sayStored} from "../common/words.js";
 import {isInAir} from "./airborne.js";
 import {ALERTS_MAX, alertsOf, alertsShape, riskShape} from "./board/alerts.js";
 import {CARD_TASKS, confirmTask, reassignTask} from "./board/changes.js";
@@ -306,7 +306,8 @@ export function createBoard(root, desk) {
 
   /** @param {Job} job */
   function jobShape(job) {
-    const {title, done, batches, problem} = job;
+    const {done, batches} = job,
+      [title, problem] = [job.title, job.problem].map(sayStored);
     const text = [
       el("strong", {}, title),
       " ",

@@ -44,6 +44,7 @@ import {hex, operation, unhex} from "./wire.js";
  */
 
 const PAUSE_MS = 1000;
+const INVITATION_PIXELS = 180; // its link is short, so its code is coarse
 const ROLE_NUMBERS = ["removed", "manage", "book", "fly", "control"];
 // The first role of each kind of party is the default: it may do the least.
 /** @type {Record<string, string[]>} */
@@ -258,7 +259,8 @@ export function createDevices(root, desk) {
       task.failed = entry;
       return;
     }
-    desk.notify(sayWord(DONE, task.kind, nameOf(task)));
+    const done = task;
+    desk.notify(() => sayWord(DONE, done.kind, nameOf(done)));
     const leavesTraces = task.kind === "remove" && party.role === "operator";
     open(null);
     if (leavesTraces) {
@@ -463,7 +465,11 @@ export function createDevices(root, desk) {
           party.name,
         ),
       ),
-      linkShape(invitationLink(party.name), say("The invitation")),
+      linkShape(
+        invitationLink(party.name),
+        say("The invitation"),
+        INVITATION_PIXELS,
+      ),
       field(
         N_("Then scan the code that the device shows, or paste its link here"),
         el("input", {

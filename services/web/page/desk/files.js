@@ -20,13 +20,14 @@ export function saveFile(name, bytes) {
  */
 export const copyText = (desk, text) =>
   navigator.clipboard.writeText(text).then(
-    () => desk.notify(say("Copied.")),
+    () => desk.notify(() => say("Copied.")),
     () =>
       desk.notify(
-        say(
-          "The browser has blocked the clipboard. Select the text, and copy it " +
-            "by hand.",
-        ),
+        () =>
+          say(
+            "The browser has blocked the clipboard. Select the text, and copy it " +
+              "by hand.",
+          ),
         "warn",
       ),
   );

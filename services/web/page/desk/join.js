@@ -119,7 +119,7 @@ export const labelShape = (input) => [
  * Return a function that describes a link as a QR code, and as a text to copy.
  * @param {Desk} desk
  * @param {() => void} redraw
- * @returns {(link: string, label: string) => Child}
+ * @returns {(link: string, label: string, pixels?: number) => Child}
  */
 export function createLinkShape(desk, redraw) {
   /** @type {Map<string, QrPath | null>} */
@@ -140,8 +140,8 @@ export function createLinkShape(desk, redraw) {
     return paths.get(link);
   }
 
-  return (link, label) => [
-    pathOf(link) && qrShape(pathOf(link), QR_PIXELS, label),
+  return (link, label, pixels = QR_PIXELS) => [
+    pathOf(link) && qrShape(pathOf(link), pixels, label),
     el(
       "div",
       {key: "link", class: "row link"},
@@ -175,7 +175,7 @@ export function createLinkShape(desk, redraw) {
 export function createJoining(desk, redraw, withKey) {
   const values = {company: "", label: ""};
   const linkShape = createLinkShape(desk, redraw);
-  /** @type {string | null} */
+  /** @type {(() => string | null) | null} */
   let problem = null;
 
   /** @param {Event} event */
@@ -183,14 +183,15 @@ export function createJoining(desk, redraw, withKey) {
     const company = values.company.normalize("NFKC").trim(),
       label = oneLine(values.label);
     event.preventDefault();
-    problem = NAME.test(company)
-      ? labelProblem(label)
-      : say(
-          "Enter the company's unique name: up to 32 letters, digits, _ " +
-            "and -. Its manager sees it under Devices.",
-        );
+    problem = () =>
+      NAME.test(company)
+        ? labelProblem(label)
+        : say(
+            "Enter the company's unique name: up to 32 letters, digits, _ " +
+              "and -. Its manager sees it under Devices.",
+          );
     redraw();
-    if (!problem) withKey((key) => makeRequest(key, company, label));
+    if (!problem()) withKey((key) => makeRequest(key, company, label));
   }
 
   function formShape() {
@@ -204,8 +205,12 @@ export function createJoining(desk, redraw, withKey) {
         {class: "stack", onsubmit: submit},
         field(N_("The company's unique name"), inputs.text("company")),
         labelShape(inputs.text("label")),
-        problem &&
-          el("p", {key: "bad", class: "message warn", role: "alert"}, problem),
+        problem?.() &&
+          el(
+            "p",
+            {key: "bad", class: "message warn", role: "alert"},
+            problem(),
+          ),
         el(
           "p",
           {key: "ask"},

@@ -266,7 +266,7 @@ export function createKeyring(root, desk, {token, hasViews, choose}) {
   const copy = (hex) =>
     act(async () => {
       await navigator.clipboard.writeText(hex);
-      desk.notify(say("The public key is copied."));
+      desk.notify(() => say("The public key is copied."));
     });
 
   /** @param {Party} party */

@@ -128,6 +128,7 @@ function takeToken() {
 
 const token = takeToken();
 const ledger = openLedger();
+const notices = createNotices(find("notices"));
 /** @type {Desk} */
 const desk = {
   party: null,
@@ -138,7 +139,7 @@ const desk = {
   isDemo: Boolean(token),
   isOnline: true,
   now: () => Date.now() - clockError,
-  notify: createNotices(find("notices")),
+  notify: notices.notify,
   on: (type, take) => events.addEventListener(type, () => take()),
   go(name, parameters = {}) {
     const query = String(new URLSearchParams(parameters));
@@ -317,6 +318,7 @@ function route() {
 
 function translate() {
   translatePage();
+  notices.draw();
   desk.pending?.draw();
 }
 

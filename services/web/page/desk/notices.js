@@ -3,13 +3,14 @@ import {classes, el, fill} from "../common/dom.js";
 import {watchNames} from "../common/names.js";
 import {say} from "../common/words.js";
 import {callShape} from "./call.js";
+/** @import {Text} from "../common/words.js" */
 
 /**
- * @typedef {(text: string, mood?: "good" | "warn" | "bad" | "bad can-wait",
+ * @typedef {(text: Text, mood?: "good" | "warn" | "bad" | "bad can-wait",
  *   ports?: string[]) => () => void} Notify
  */
 
-/** @typedef {{key: number, text: string, mood: string, ports: string[]}} Notice */
+/** @typedef {{key: number, text: Text, mood: string, ports: string[]}} Notice */
 
 const NOTICE_MS = 8000;
 const NOTICES_MAX = 4;
@@ -18,11 +19,12 @@ const NOTICES_MAX = 4;
 const isBrief = ({mood}) => !mood.startsWith("bad");
 
 /**
- * Return notify(text, mood, ports). mood: "good" and "warn" go by themselves, and
+ * Return draw() and notify(text, mood, ports).
+ * mood: "good" and "warn" go by themselves, and
  * "bad" stays until the user closes it; with "can-wait" it is amber. ports: those
  * that the text says to call. notify() returns a function that closes its notice.
  * @param {HTMLElement} root
- * @returns {Notify}
+ * @returns {{notify: Notify, draw: () => void}}
  */
 export function createNotices(root) {
   /** @type {Notice[]} */
@@ -36,7 +38,7 @@ export function createNotices(root) {
         el(
           "div",
           {key: notice.key, class: classes("message", notice.mood)},
-          el("p", {}, notice.text, callShape(notice.ports)),
+          el("p", {}, notice.text(), callShape(notice.ports)),
           el(
             "button",
             {"aria-label": say("Close"), onclick: () => close(notice)},
@@ -53,13 +55,15 @@ export function createNotices(root) {
   }
 
   watchNames(draw);
-  return (text, mood = "good", ports = []) => {
+  /** @type {Notify} */
+  const notify = (text, mood = "good", ports = []) => {
     const notice = {key: count++, text, mood, ports};
-    notices = [...notices.filter((other) => other.text !== text), notice];
+    notices = [...notices.filter((other) => other.text() !== text()), notice];
     if (notices.length > NOTICES_MAX)
       close(notices.find(isBrief) ?? notices[0]);
     if (isBrief(notice)) setTimeout(() => close(notice), NOTICE_MS);
     draw();
     return () => close(notice);
   };
+  return {notify, draw};
 }

@@ -5,7 +5,7 @@
 // were live. So it also notices a flight that the server no longer lists.
 import {loadPort} from "../common/api.js";
 import {isolated, portName} from "../common/names.js";
-import {N_, say, sayWord} from "../common/words.js";
+import {N_, say, sayStored, sayWord, storedText} from "../common/words.js";
 import {isGivenUp} from "./airborne.js";
 import {closedText} from "./closed.js";
 import {isLive} from "./flight_list.js";
@@ -15,11 +15,12 @@ import {followPorts} from "./port_list.js";
 import {unansweredText} from "./readiness.js";
 import {signal} from "./signals.js";
 /** @import {FlightChange, Port} from "#openapi" */
+/** @import {StoredText, Text} from "../common/words.js" */
 /** @import {Flight, FlightList, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 
 /**
- * @typedef {{id: string, route: string, port: string, start: number, end:
+ * @typedef {{id: string, route: StoredText, port: string, start: number, end:
  *   number}} Brief
  */
 
@@ -174,7 +175,7 @@ const isUrgent = ({brief: {start, end}, leg}, now) =>
 
 /** @param {News} news */
 const newsText = ({brief: {route, port, start}, leg}) =>
-  [leg?.aircraft, route, clockOf(port).fullMoment(start)]
+  [leg?.aircraft, sayStored(route), clockOf(port).fullMoment(start)]
     .filter(Boolean)
     .join(", ") +
   ": " +
@@ -213,7 +214,7 @@ export function watchSetbacks(desk, list, drawBoard) {
   /** @param {Flight} flight */
   const briefOf = ({id, legs}) => ({
     id,
-    route: routeOf(legs),
+    route: storedText(() => routeOf(legs)),
     port: legs[0].port,
     start: legs[0].start,
     end: legs.at(-1).end,
@@ -221,7 +222,7 @@ export function watchSetbacks(desk, list, drawBoard) {
 
   /**
    * @param {News[]} news
-   * @param {string} text
+   * @param {Text} text
    * @param {string[]} [ports]
    */
   function notify(news, text, ports) {
@@ -259,10 +260,9 @@ export function watchSetbacks(desk, list, drawBoard) {
 
     signal("setback");
     for (const one of first)
-      notify([one], newsText(one), one.leg && portsToCall(one.leg));
+      notify([one], () => newsText(one), one.leg && portsToCall(one.leg));
     if (rest.length > 0)
-      notify(
-        rest,
+      notify(rest, () =>
         say(
           "More flights are lost or changed ({0}). See My flights.",
           rest.length,

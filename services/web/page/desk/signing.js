@@ -7,7 +7,7 @@ import {detailsShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {signedName} from "../common/names.js";
-import {N_, number, say, sayWord} from "../common/words.js";
+import {N_, number, say, sayWord, settings} from "../common/words.js";
 import {amount, clockOf, length} from "./local.js";
 import {hex, openOperation, states} from "./wire.js";
 /** @import {OperationFields, Operations} from "#messages" */
@@ -194,7 +194,9 @@ function wordsOf({name, fields}, ops) {
 }
 
 /** @param {string[]} texts */
-const paragraph = (texts) => texts.length > 0 && el("p", {}, texts.join(" "));
+const paragraph = (texts) =>
+  texts.length > 0 &&
+  el("p", {}, texts.join(settings.language === "ja" ? "" : " "));
 
 /**
  * Describe decoded operations: a title for each, and once what they all share.
@@ -285,14 +287,30 @@ const ERRORS = {
   not_final: N_("The answer is not final yet."),
 };
 
+// The server and the modules explain these in English only, with their values.
+/** @type {Record<string, string>} */
+const ENGLISH_ERRORS = {
+  busy: N_("The server is busy. Try again in a moment."),
+  full: N_("The server is busy. Try again in a moment."),
+  behind: N_("The server is behind the network. Try again in a moment."),
+  not_found: N_("The server does not have this."),
+  too_large: N_("This is too large for the server."),
+  role: N_("This key may not do this."),
+  network: N_("The server has another network now. Reload the page."),
+};
+
 /**
  * Return the sentence for an error of api.js, keys.js or outbox.js.
  * @param {Failure} failure
  * @returns {string}
  */
-export function errorText({code, message}) {
+export function errorText({code, message, isTranslated}) {
+  if (isTranslated) return message;
   const word = message?.includes("run/verifier.sh") ? "no_verifier" : code;
-  return Object.hasOwn(ERRORS, word) ? say(ERRORS[word]) : message;
+  if (Object.hasOwn(ERRORS, word)) return say(ERRORS[word]);
+  return settings.language !== "en" && Object.hasOwn(ENGLISH_ERRORS, word)
+    ? say(ENGLISH_ERRORS[word])
+    : message;
 }
 
 /**
@@ -492,7 +510,7 @@ export function createSigner(desk, redraw) {
         entry = await deliver(repeated);
       }
     } catch (error) {
-      desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
+      desk.notify(() => say("Nothing was sent. {0}", errorText(error)), "bad");
     }
 
     signed = null;

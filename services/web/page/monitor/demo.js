@@ -3,11 +3,12 @@
 import {control} from "../common/api.js";
 import {say} from "../common/words.js";
 /** @import {Status} from "../common/feed.js" */
+/** @import {Text} from "../common/words.js" */
 /** @import {Commands} from "./nodes.js" */
 
 const token = decodeURIComponent(location.hash.slice(1));
 const NOTICE_MS = 6000;
-/** @type {(text: string, failed: boolean) => void} */
+/** @type {(text: Text | null, failed: boolean) => void} */
 let tell = () => {};
 /** @type {number | null} */
 let timer = null;
@@ -48,19 +49,20 @@ export function run(command, a = "", b = "") {
   queue = queue
     .then(async () => {
       clearTimeout(timer);
-      tell(say("Working: {0}", [command, a, b].join(" ").trim()), false);
+      tell(() => say("Working: {0}", [command, a, b].join(" ").trim()), false);
       await control(token, command, {a, b});
       // The nodes notice a cut link only when nothing comes over it any more.
       tell(
-        say(
-          "Done: {0}. The nodes notice it within some seconds.",
-          [command, a, b].join(" ").trim(),
-        ),
+        () =>
+          say(
+            "Done: {0}. The nodes notice it within some seconds.",
+            [command, a, b].join(" ").trim(),
+          ),
         false,
       );
-      timer = setTimeout(() => tell("", false), NOTICE_MS);
+      timer = setTimeout(() => tell(null, false), NOTICE_MS);
     })
-    .catch((error) => tell(error.message, true));
+    .catch((error) => tell(() => error.message, true));
 }
 
 // The commands for nodes.js. A demo cluster heals only all links at once.

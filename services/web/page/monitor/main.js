@@ -37,6 +37,7 @@ import {drawTimetable, explainTimetable} from "../common/timetable.js";
 import {isLarge} from "../common/view.js";
 import {learn, profileOf, watchNames} from "../common/names.js";
 import {
+  N_,
   change,
   duration,
   number,
@@ -106,7 +107,7 @@ function take(...[type, data]) {
  */
 function takeLink(why, code) {
   const isClosed = code === "sign_in";
-  link = isClosed ? say("This network is closed") : why;
+  link = isClosed ? N_("This network is closed") : why;
   find("closed").hidden = !isClosed;
   for (const part of ["main", "#timeline", ".skip"])
     document.querySelector(part).hidden = isClosed;
@@ -258,7 +259,7 @@ function drawSlowly(state, time) {
 function drawNow() {
   const past = timeline.now();
   const state = (shown = past === null ? live : history.at(past));
-  const {mood, text} = summary(state, past === null ? link : null);
+  const {mood, text} = summary(state, past === null ? link && say(link) : null);
   find("state").textContent =
     past === null ? text : say("You see the past: {0}", text);
   document.title = mood === "good" ? "Perch" : `${text} – Perch`;
@@ -297,8 +298,18 @@ watchNames(() => draw(true));
 
 // ---- texts and buttons ----
 
+/** @type {import("../common/words.js").Text | null} */
+let notice = null; // the outcome of a demo's command
+
+function drawNotice() {
+  find("notice").hidden = !notice;
+  find("notice").textContent = notice?.() ?? "";
+}
+
 function translate() {
   translatePage();
+  drawNotice();
+  find("announce").textContent = ""; // a screen reader has said it
   find("utc").setAttribute("aria-pressed", String(settings.utc));
   draw(true);
 }
@@ -323,9 +334,9 @@ find("pads").addEventListener("scroll", () => draw(true));
 find("heal").onclick = () => run("heal");
 find("split").onclick = () => split(live, commands);
 onDemo((text, failed) => {
-  find("notice").hidden = text === "";
-  find("notice").textContent = text;
+  notice = text;
   find("notice").classList.toggle("bad", failed);
+  drawNotice();
 });
 onResize(() => draw(true));
 setInterval(() => draw(), 1000); // time passes without events, too

@@ -54,10 +54,12 @@ export function openFleet(desk, {fleet, redraw, onSigned}) {
   /** @type {string[]} */
   let ids = [];
   let kmh = 0,
+    typed = "",
     problem = "";
 
   /** @param {string} text */
   async function read(text) {
+    typed = text;
     const words = text
       .normalize("NFKC")
       .split(/[\s,;\u3001]+/)
@@ -92,7 +94,7 @@ export function openFleet(desk, {fleet, redraw, onSigned}) {
       return;
     }
     if (kmh) signed.forEach((aircraft) => setSpeed(aircraft, kmh));
-    desk.notify(outcomeText(entry, desk));
+    desk.notify(() => outcomeText(entry, desk));
     onSigned();
   }
 
@@ -150,5 +152,10 @@ export function openFleet(desk, {fleet, redraw, onSigned}) {
     ),
   ];
 
-  return {shape, title: () => say("Register aircraft"), isBusy: signer.isBusy};
+  return {
+    shape,
+    title: () => say("Register aircraft"),
+    isBusy: signer.isBusy,
+    resume: () => problem && read(typed), // the language may be new
+  };
 }

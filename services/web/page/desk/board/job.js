@@ -10,7 +10,8 @@ import {recall, remember} from "../memory.js";
 import {PART_NOTE} from "../pending.js";
 import {causeOf, causeText, errorText, outcomeText} from "../signing.js";
 import {hex, openOperation, unhex} from "../wire.js";
-import {say} from "../../common/words.js";
+import {say, sayStored, storedText} from "../../common/words.js";
+/** @import {StoredText, Text} from "../../common/words.js" */
 /** @import {Price} from "../dry_run.js" */
 /** @import {Desk} from "../main.js" */
 /** @import {Request} from "../plan/check.js" */
@@ -20,13 +21,13 @@ import {say} from "../../common/words.js";
 /**
  * @typedef {object} Job
  * @property {string} id
- * @property {string} title
+ * @property {StoredText} title
  * @property {Request} [request] none: the job only confirms flights
  * @property {number} at the time of the confirmation
  * @property {{ops: [number, string][], purpose: Purpose, fees: Price[]}[]} batches
  * @property {Price[]} fees as confirmed; a batch has those of its last dry run
  * @property {number} done so many batches are granted
- * @property {string} [problem] why it has stopped
+ * @property {StoredText} [problem] why it has stopped
  */
 
 /** @typedef {ReturnType<typeof openJobs>} Jobs */
@@ -71,7 +72,9 @@ export function openJobs(desk, redraw, isShown) {
         redraw();
       }
     }
-    throw failure("old", say("You confirmed it more than 10 minutes ago."));
+    throw failure("old", () =>
+      say("You confirmed it more than 10 minutes ago."),
+    );
   }
 
   /**
@@ -84,8 +87,7 @@ export function openJobs(desk, redraw, isShown) {
     const results = await tryOut(job, ops).finally(() => (unanswered = null));
     const code = causeOf(results[0].receipt);
     if (code)
-      throw failure(
-        code,
+      throw failure(code, () =>
         say(
           "Refused: {0}",
           causeText(desk, ops.map(openOperation), results[0].receipt),
@@ -99,8 +101,7 @@ export function openJobs(desk, redraw, isShown) {
         job.batches.flatMap(({fees}) => fees),
       )
     )
-      throw failure(
-        "fee",
+      throw failure("fee", () =>
         say("The fee has risen. Read it, and confirm again."),
       );
   }
@@ -129,16 +130,19 @@ export function openJobs(desk, redraw, isShown) {
       while (job.done < job.batches.length) {
         const entry = await sendNext(job);
         if (entry.state !== "granted")
-          throw failure("", outcomeText(entry, desk));
+          throw failure("", () => outcomeText(entry, desk));
         job.done++;
         store(job.done < job.batches.length ? job : null);
         desk.outbox.dismiss(entry.id).catch(() => {});
-        if (!shown) desk.notify(say("{0}: done.", job.title));
+        if (!shown) desk.notify(() => say("{0}: done.", sayStored(job.title)));
       }
     } catch (error) {
-      store({...job, problem: errorText(error)});
+      store({...job, problem: storedText(() => errorText(error))});
       if (!isShown())
-        desk.notify(say("{0}: stopped. See My flights.", job.title), "bad");
+        desk.notify(
+          () => say("{0}: stopped. See My flights.", sayStored(job.title)),
+          "bad",
+        );
     }
   }
 
@@ -173,7 +177,7 @@ export function openJobs(desk, redraw, isShown) {
             .map((entry) => outcomeText(entry, desk))[0],
     forget: () => store(null),
     /**
-     * @param {string} title
+     * @param {Text} title
      * @param {Request | undefined} request
      * @param {{ops: EncodedOp[], purpose: Purpose, fees: Price[]}[]} batches
      * @param {Price[]} confirmed the fees that the user has seen
@@ -181,7 +185,7 @@ export function openJobs(desk, redraw, isShown) {
     start(title, request, batches, confirmed) {
       store({
         id: crypto.randomUUID(),
-        title,
+        title: storedText(title),
         request,
         at: Date.now(),
         fees: confirmed,

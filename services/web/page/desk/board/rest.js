@@ -1,6 +1,6 @@
 // Plan the rest of a job that has stopped. A step whose outcome is unknown may have
 // taken effect, so the new request must do nothing twice.
-import {say} from "../../common/words.js";
+import {say, sayStored} from "../../common/words.js";
 import {flightList, isLive} from "../flight_list.js";
 import {askPlanner, emptyOffer} from "../plan/ask.js";
 import {newFlightsOf} from "../plan/check.js";
@@ -164,7 +164,7 @@ export function restTask(desk, job, ask) {
   }
 
   return {
-    title: () => job.title,
+    title: () => sayStored(job.title),
     isRest: true,
     plan,
     fields: (offer) => stopsShape(request, editorOf(request, ask), offer),

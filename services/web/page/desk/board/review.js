@@ -1,7 +1,7 @@
 // A task's form, the cost and whole effect of its plan, and the one button that
 // confirms it. A dry run of all transactions follows the click. So nothing is sent
 // unless the ledger would grant everything.
-import {wait} from "../../common/api.js";
+import {failure, wait} from "../../common/api.js";
 import {classes, el} from "../../common/dom.js";
 import {number, say, settings} from "../../common/words.js";
 import {callShape} from "../call.js";
@@ -316,7 +316,9 @@ export function openReview(
     const confirmed = cost.map(({currency, fees}) => ({currency, price: fees}));
     if (hasRisen(confirmed, feesOf(results))) {
       offer = {...offer, cost: withFees(cost, feesOf(results))};
-      throw new Error(say("The fee has risen. Read it, and confirm again."));
+      throw failure("fee", () =>
+        say("The fee has risen. Read it, and confirm again."),
+      );
     }
 
     if (jobs.current() && !(task.isRest && jobs.current().problem)) return;
@@ -325,7 +327,7 @@ export function openReview(
       ops: ops[i],
       fees: feesOf([results[i]]),
     }));
-    jobs.start(task.title(), request, batches, confirmed);
+    jobs.start(task.title, request, batches, confirmed);
     onSigned();
   }
 

@@ -54,7 +54,7 @@ export function codeShape({root, desk, verifier, phase}, code) {
     try {
       drawn.path = qrPath(verifier, verifier.clearanceText(unhex(code.file)));
     } catch (error) {
-      desk.notify(error.message, "warn");
+      desk.notify(() => error.message, "warn");
     }
   }
   const name = `${code.aircraft}-${code.port}-${code.height}.clearance`;

@@ -91,7 +91,7 @@ async function abort(scene) {
     visit.done = await sent;
     desk.pending.settle(visit.done, visit.isShown);
   } catch (error) {
-    desk.notify(say("Nothing was sent. {0}", errorText(error)), "bad");
+    desk.notify(() => say("Nothing was sent. {0}", errorText(error)), "bad");
   }
   visit.aborts = visit.aborts.filter((time) => time !== at);
 }

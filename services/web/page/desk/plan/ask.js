@@ -196,8 +196,7 @@ export async function askPlanner(desk, form) {
       txs.length > 0 && excessOf(request, txs, offer.cost, knownOf(offer.seen));
     if (!excess) return offer;
     if (isLast)
-      throw failure(
-        "excess",
+      throw failure("excess", () =>
         say(
           "This plan does more than you asked for, so the desk does not sign " +
             "it. {0} If this happens again, tell your administrator.",

@@ -194,7 +194,7 @@ export async function portNamed(text) {
   if (!text) return "";
   const ports = await searchPorts(text);
   if (ports.length === 0)
-    throw failure("not_found", say("No port has the name {0}.", text));
+    throw failure("not_found", () => say("No port has the name {0}.", text));
   return (ports.find(({name}) => name === text) ?? ports[0]).name;
 }
 

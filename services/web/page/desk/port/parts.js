@@ -3,7 +3,7 @@ import {el} from "../../common/dom.js";
 import {operatorName} from "../../common/names.js";
 import {say} from "../../common/words.js";
 /** @import {Reservation} from "#openapi" */
-/** @import {Failure, Period} from "../../common/api.js" */
+/** @import {Period} from "../../common/api.js" */
 /** @import {Attributes, Child} from "../../common/dom.js" */
 /** @import {Clock} from "../local.js" */
 /** @import {EncodedOp} from "../wire.js" */
@@ -67,12 +67,7 @@ export const problem = (field, text) => ({problem: {field, text}});
 export const message = (mood, ...content) =>
   el("div", {class: `message stack ${mood}`}, content);
 
-/**
- * @param {Failure} error
- * @returns {string}
- */
-export const errorText = (error) =>
-  error.isUnanswered ? say("The server does not answer.") : error.message;
+export {errorText} from "../signing.js";
 
 /**
  * label: a marked text. It is also the key, so a field outlasts a change of

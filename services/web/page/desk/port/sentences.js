@@ -201,7 +201,7 @@ addSentences({
       ? say("Finish closing {0}.", signedWhere(op))
       : say("Close {0} {1}.", signedWhere(op), periodText(op)),
     ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
-    say("Flights in that time move to their alternates, or lose their slots."),
+    say("Flights in that time move to their alternates, or end for good."),
     closureSentence(op),
     {
       detail: say(
