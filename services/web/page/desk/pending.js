@@ -4,7 +4,7 @@ import {classes, el, fill} from "../common/dom.js";
 import {watchNames} from "../common/names.js";
 import {say} from "../common/words.js";
 import {loadClock} from "./local.js";
-import {outcomeText, proofLines, sentencesShape} from "./signing.js";
+import {outcomeText, proofShape, sentencesShape} from "./signing.js";
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
 
@@ -68,7 +68,8 @@ export function createPending(root, desk) {
             say("Close"),
           ),
       ),
-      sentencesShape(entry.ops, !isOpen(entry) && proofLines(entry)),
+      sentencesShape(entry.ops, isOpen(entry)),
+      !isOpen(entry) && proofShape(entry),
     );
 
   function draw() {

@@ -201,10 +201,10 @@ const paragraph = (texts) =>
 /**
  * Describe decoded operations: a title for each, and once what they all share.
  * @param {Op[]} ops
- * @param {Child} [more] further details
+ * @param {boolean} [hasDetails]
  * @returns {Child}
  */
-export function sentencesShape(ops, more) {
+export function sentencesShape(ops, hasDetails = true) {
   const all = ops.map((op) => wordsOf(op, ops));
   const limits = all.flatMap((one) => one.limits);
   const shared = (all[0]?.texts ?? []).filter((text) =>
@@ -232,11 +232,11 @@ export function sentencesShape(ops, more) {
       ...shared,
       ...(limits.length > 0 ? limitSentences(...limits) : []),
     ]),
-    (details.length > 0 || more) &&
+    hasDetails &&
+      details.length > 0 &&
       detailsShape(
         "words " + all[0].title,
         [...new Set(details)].map((text) => el("p", {}, text)),
-        more,
       ),
   );
 }
@@ -410,18 +410,13 @@ export function outcomeText({state, problem, ops, receipt}, desk) {
  * @param {Entry} entry
  * @returns {Child}
  */
-export const proofLines = ({id, state, height}) => [
-  (state === "granted" || state === "refused") &&
-    el("p", {}, say("This browser has verified block {0}.", number(height))),
-  el("p", {}, say("Transaction"), " ", id),
-];
-
-/**
- * @param {Entry} entry
- * @returns {Child}
- */
-export const proofShape = (entry) =>
-  detailsShape("transaction " + entry.id, proofLines(entry));
+export const proofShape = ({id, state, height}) =>
+  detailsShape(
+    "transaction " + id,
+    (state === "granted" || state === "refused") &&
+      el("p", {}, say("This browser has verified block {0}.", number(height))),
+    el("p", {}, say("Transaction"), " ", id),
+  );
 
 // ---- the button ----
 
