@@ -16,7 +16,6 @@ from browser import address
 from cluster import Cluster, until
 from desk import Desk
 from desk_tab import Tab
-from pyclient import now_ms
 from signer import Signer
 
 from selenium import webdriver
@@ -113,8 +112,7 @@ def the_pilot_flies(phone):
         phone.shows("cleared", verdict)
         phone.has("#view-pilot .qr")
         photograph(phone, report)
-        place = {name: row[name] for name in ("port", "pad", "aircraft")}
-        phone.do(row["port"], report, half, time=now_ms(), **place)
+        phone.report(report, row)
         if report == "op_departed":
             two_taps_divert(phone, second.hex())
     phone.shows("state", "has landed")
