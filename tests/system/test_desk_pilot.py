@@ -289,6 +289,15 @@ def test_a_closed_port_is_one_row_after_the_usable_places(phone):
     assert rows(naha + haneda, pads("A", "closed", "naha") + haneda) == ["haneda/A", "naha/AB"]
     assert rows(pads("A", "stopped") + pads("B", "taken") + naha)[0] == "naha/B"
 
+    # An old list hides no pad that was free, and does not split a row.
+    reopened = naha + pads("A", "closed", "naha") + pads("AB", "free", now="closed")
+    old = call(phone, "place_choice", "outdated", ([one] for one in reopened))
+    assert rows(old) == ["naha/B", "naha/A", "kansai/AB"]
+
+    row = pads("A", "taken", now="closed") + pads("B", "free", now="closed")
+    choices = ([row, {"landing": A, "chosen": row[0], "isEmergency": is_}] for is_ in (False, True))
+    assert [one["pad"] for one in call(phone, "place_choice", "shownOf", choices)] == ["B", "A"]
+
 
 def test_choices(phone):
     def signs(name, **choice):

@@ -68,6 +68,7 @@ const unconfirmed = ({
  */
 export const outdated = (place) => ({
   ...unconfirmed(place),
+  wasClosed: isClosedPad(place),
   isRefused: place.status !== "free",
 });
 
@@ -138,6 +139,7 @@ export function keepOrder(shown, answer) {
 /**
  * Return the places of each row. All closed pads of a port share a row. The list has
  * only one pad of another port, so that row also takes the pads that it had before.
+ * A pad that was free when the list became too old keeps its own row.
  * @param {Place[]} places
  * @returns {Place[][]}
  */
@@ -146,6 +148,7 @@ export function rowsOf(places) {
   const isShared = (place) =>
     isClosedPad(place) ||
     (place.status === "unknown" &&
+      place.isRefused &&
       !["same_pad", "same_port"].includes(place.kind));
 
   /** @param {Place} place */
@@ -160,6 +163,26 @@ export function rowsOf(places) {
   }
 
   return places.map(rowOf).filter((row, i) => row[0] === places[i]);
+}
+
+/**
+ * Return the place that a row shows. A go-around has no button for the row's other
+ * pads, so a pad with a slot after the closure comes before the pilot's earlier choice.
+ * @param {Place[]} row
+ * @param {{landing: Landing, chosen?: Place, isEmergency?: boolean}} options
+ * @returns {Place}
+ */
+export function shownOf(row, {landing, chosen, isEmergency}) {
+  const free = row.filter(({status, isRefused}) =>
+    status === "unknown" ? !isRefused : status === "free",
+  );
+  const places = isEmergency || free.length === 0 ? row : free;
+  return (
+    places.find((one) => isSamePad(one, chosen)) ??
+    places.find((one) => one.is_best) ??
+    places.find((one) => isSamePad(one, landing)) ??
+    places[0]
+  );
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   mayRepeat,
   outdated,
   rowsOf,
+  shownOf,
 } from "./place_choice.js";
 import {isUnready} from "./readiness.js";
 import {
@@ -55,6 +56,7 @@ import {openOperation, operation, states, unhex, VALID_MS} from "./wire.js";
  * @property {Place[]} places
  * @property {number} dueAt the time of the next request
  * @property {number} [askedAt] the time of the request for `places`
+ * @property {Place[]} [drawn] the place of each row in the last drawing
  * @property {number} [movedAt] the last time at which an answer has moved a row
  * @property {boolean} [hasFailed] the last request got no list
  * @property {Place} [chosen] as it was at the tap
@@ -232,7 +234,7 @@ function factsText(place) {
 }
 
 /**
- * Describe a row of rowsOf(). It shows its chosen pad, or else the landing's. An
+ * Describe a row of rowsOf(), with the place of shownOf(). An
  * emergency may insist on any closed pad, so it gets a button for each. The list has
  * the prices of a go-around, so an emergency's row shows none.
  * @param {Place[]} row
@@ -240,10 +242,7 @@ function factsText(place) {
  *   choose: ((place: Place) => void) | null}} options isPort: its port has no other row
  */
 function rowShape(row, {landing, chosen, isEmergency, isPort, choose}) {
-  const place =
-    row.find((one) => isSamePad(one, chosen)) ??
-    row.find((one) => row[0].status !== "free" && isSamePad(one, landing)) ??
-    row[0];
+  const place = shownOf(row, {landing, chosen, isEmergency});
   const {port, pad, status} = place;
   const offer = isEmergency ? say("Available") : priceText(place);
   const closed = row
@@ -354,14 +353,10 @@ async function load(desk, showing, {reservation}, isEmergency) {
       lang: settings.language,
     });
     for (const place of places) checkPlace(place, reservation);
-    const before = rowsOf(showing.places);
     showing.places = keepOrder(
       showing.places,
       isEmergency ? places.map(atPresent) : places,
     );
-    const after = rowsOf(showing.places);
-    if (before.some(([place], i) => !isSamePad(place, after[i]?.[0])))
-      showing.movedAt = performance.now();
     Object.assign(showing, {askedAt, hasFailed: false});
     for (const {port} of showing.places) loadClock(port).catch(() => {});
   } catch {
@@ -485,6 +480,13 @@ export function createPlaces(desk, redraw) {
    * @param {PlacesOptions} options
    */
   function listShape(places, landing, {isEmergency}) {
+    const drawn = rowsOf(places).map((row) =>
+      shownOf(row, {landing, isEmergency}),
+    );
+    if (showing.drawn?.some((place, i) => !isSamePad(place, drawn[i])))
+      showing.movedAt = performance.now();
+    showing.drawn = drawn;
+
     const {chosen, movedAt} = showing;
     /** @param {Place} place */
     const choose = (place) => {
