@@ -549,6 +549,22 @@ export function createBoard(root, desk) {
     ];
   }
 
+  /**
+   * True if the aircraft's next flight starts at another port, as after a lost leg.
+   * @param {Flight} flight
+   * @param {Flight[]} flights
+   */
+  function precedesGap({legs}, flights) {
+    const [next] = flights
+      .filter((one) => !isDropped(one))
+      .map((one) => one.legs[0])
+      .filter(
+        (leg) => leg.aircraft === legs[0].aircraft && leg.start > legs[0].start,
+      )
+      .sort((a, b) => a.start - b.start);
+    return Boolean(next) && next.port !== legs.at(-1).port;
+  }
+
   /** @param {Map<Flight, Risk[]>} risks */
   function sideShape(risks) {
     if (panel && !openAction())
@@ -564,7 +580,8 @@ export function createBoard(root, desk) {
     // Few flights need "Shorten" or "Next leg". The form of "Move" also leads to "Shorten".
     const isOpenEnded =
       selected?.legs.some(hasLanded) ||
-      risks.get(selected)?.some(({word}) => word === "idle-hold");
+      risks.get(selected)?.some(({word}) => word === "idle-hold") ||
+      (selected && precedesGap(selected, [...risks.keys()]));
     const shortens = isOpenEnded || ["move", "shorten"].includes(openAction());
     if (selected)
       return cardShape(desk, selected, {
