@@ -4,7 +4,7 @@ import {N_, say, sayWord} from "../common/words.js";
 import {flightList, isLive} from "./flight_list.js";
 import {isPlanned, isUnfinished} from "./legs.js";
 import {clockOf} from "./local.js";
-import {addSentences, idSentence} from "./signing.js";
+import {addSentences, idSentence, idText} from "./signing.js";
 import {hex} from "./wire.js";
 /** @import {Operations} from "#messages" */
 /** @import {State} from "#openapi" */
@@ -64,7 +64,9 @@ export function addChangeSentences(desk) {
     const legs = legsOf(bytes);
     return (
       legs.some((leg) => isLive(leg) && !list.proofOf(leg, {legs})) &&
-      say("This reservation is unverified. Compare its id before you sign.")
+      say("This reservation is unverified. Compare its id before you sign.") +
+        " " +
+        idText(bytes)
     );
   }
 

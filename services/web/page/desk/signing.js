@@ -127,12 +127,18 @@ export function limitSentences(...all) {
 }
 
 /**
+ * Name a reservation in view. That is for an operation which has nothing but the id,
+ * while the words about its flight are only the server's.
+ * @param {Uint8Array} reservation
+ */
+export const idText = (reservation) =>
+  say("Reservation {0}.", hex(reservation).slice(0, 8));
+
+/**
  * @param {Uint8Array} reservation
  * @returns {Sentence}
  */
-export const idSentence = (reservation) => ({
-  detail: say("Reservation {0}.", hex(reservation).slice(0, 8)),
-});
+export const idSentence = (reservation) => ({detail: idText(reservation)});
 
 const RESERVATIONS = {
   0: N_("Use {0}, pad {1}: {2}"),

@@ -6,7 +6,7 @@ import {isLive, outcomesOf} from "../flight_list.js";
 import {clockOf} from "../local.js";
 import {isSamePad} from "../place_choice.js";
 import {placeOutcome} from "../places.js";
-import {addSentences, idSentence, outcomeText} from "../signing.js";
+import {addSentences, idSentence, idText, outcomeText} from "../signing.js";
 import {canTakeOff} from "../start.js";
 import {hex, operation, unhex} from "../wire.js";
 /** @import {FlightList, OpOutcome, Row} from "../flight_list.js" */
@@ -101,7 +101,7 @@ export function addPilotSentences(list) {
     abort_take_off: ({reservation}) => [
       say("Abort the take-off"),
       place(reservation),
-      idSentence(reservation),
+      idText(reservation),
     ],
     end_flight: ({reservation}) => [
       say("End the flight: the aircraft is on the ground"),
@@ -110,7 +110,7 @@ export function addPilotSentences(list) {
           "flies. You pay as for a cancellation.",
       ),
       place(reservation),
-      idSentence(reservation),
+      idText(reservation),
     ],
     declare_emergency: ({reservation, port, pad, insists}) => [
       say("Declare an emergency"),
@@ -125,7 +125,7 @@ export function addPilotSentences(list) {
           ),
       insists > 0 && say("You insist on this pad, even if it is closed."),
       port === "" && place(reservation),
-      idSentence(reservation),
+      (port === "" ? idText : idSentence)(reservation),
     ],
   });
 }
