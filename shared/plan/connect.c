@@ -244,13 +244,26 @@ static bool should_give_back(const struct ground_time *stop)
 	       half_is_take_off(stop->after);
 }
 
+/* The desk and the packages cannot prove that a landing was ever shorter than
+ * this. So they refuse a plan that gives more back. */
+static time_ms least_length(const struct half *landing)
+{
+	const struct half *take_off = half_live_pair(landing);
+	time_ms usual_ms = landing->port->record.duration;
+
+	if (take_off == NULL)
+		return usual_ms;
+	return earlier_of(usual_ms, take_off->old.end - take_off->old.start);
+}
+
 /* A closure or a rule can refuse the shorter window. That prevents nothing
  * else. */
 static void give_back(struct plan_draft *draft, const struct ground_time *stop)
 {
 	struct half *landing = stop->before;
 	time_ms own_ms = past_own_length(draft, landing),
-		end = landing->want.start + own_ms;
+		end = landing->want.start +
+		      latest_of(own_ms, least_length(landing));
 	struct pad_question question = {
 		landing, landing->want.start, end, 1u << landing->want.pad};
 
