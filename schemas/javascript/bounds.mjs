@@ -10,6 +10,7 @@ import {AIRBORNE, ARRIVAL, DEPARTURE, isOnPad} from "./records.mjs";
 
 /** @typedef {[string, Fields][]} Operations */
 /** @typedef {Map<string, Messages["record_reservation"]>} Records by id */
+/** @typedef {Map<string, Messages["record_port"]>} Ports by name */
 /** @typedef {{port: string, pad: string, start: number, length_ms: number}} Half */
 /** @typedef {{aircraft: string, halves: Half[]}} Wish */
 
@@ -31,8 +32,9 @@ export const OPERATION_OF = {
   cancel: "cancel",
   reassign: "reassign",
 };
-const RESIZES = ["amend", "extend"];
+export const RESIZES = ["amend", "extend"];
 const EXTRAS = ["alternate_port", "alternate_pad", "commitment", "sealed"];
+const CONFIRMED = 2; // in each later state, the flight has begun
 const HOUR_MS = 3600000;
 const ANY_PRICE = 1e12; // to the ledger: any price in any currency
 
@@ -123,12 +125,32 @@ function waitsForTakeOff(landing, after) {
 }
 
 /**
+ * A landing gives way to its aircraft's next take-off. Until its flight begins, it can
+ * also give its turnaround back.
+ * @param {Fields} landing
+ * @param {Messages["record_port"]} port
+ * @param {Records} records
+ * @param {Map<string, Fields>} after
+ */
+function earliestEnd(landing, port, records, after) {
+  const next = nextTakeOff(landing, [...after.values()])?.start ?? Infinity;
+  const end = next - port.before - port.after;
+  if (landing.state > CONFIRMED || landing.flags & AIRBORNE) return end;
+  const pair = records.get(hex(landing.pair));
+  const length = Math.min(
+    port.duration,
+    pair ? pair.end - pair.start : Infinity,
+  );
+  return Math.min(end, landing.start + length);
+}
+
+/**
  * Return the first way in which operations differ from a request, or else "".
  * @param {Request} request
  * @param {Operations} operations
- * @param {Records} records
+ * @param {{records: Records, ports: Ports}} proved
  */
-export function faultOf(request, operations, records) {
+export function faultOf(request, operations, {records, ports}) {
   const {action} = request,
     main = OPERATION_OF[action];
   if (operations.some(([name]) => name !== main && !RESIZES.includes(name)))
@@ -174,6 +196,11 @@ export function faultOf(request, operations, records) {
       action !== "cancel" && waitsForTakeOff({...last, ...fields}, after);
     if (added !== 0 && !(isLanding && (added < 0 || mayGrow)))
       return "changes the length of a slot";
+    if (
+      added < 0 &&
+      fields.end < earliestEnd(last, ports.get(old.port), records, after)
+    )
+      return "cuts a landing short";
   }
 
   for (const wish of request.flights) {
@@ -187,6 +214,12 @@ export function faultOf(request, operations, records) {
   }
 
   const done = changes.filter(({name}) => name === main).map(({old}) => old);
+  if (action === "reassign")
+    done.push(
+      ...[...records.values()].filter(
+        ({aircraft}) => aircraft === request.aircraft,
+      ),
+    );
   const ids = done.map(({id}) => hex(id)),
     pairs = done.map(({pair}) => hex(pair));
   if (!selected.every((id) => ids.includes(id) || pairs.includes(id)))

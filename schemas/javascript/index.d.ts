@@ -410,7 +410,8 @@ export class Client {
   ): Promise<void>;
 
   /** Book or change flights with their turnarounds: all, or none. Ask the planner, check its plan, and sign it. Return the new flights in the order of `book`. This needs a planner and an evaluator.
-   * Throws Refused with the planner's obstacle, or with "price" and a `quote`. Throws Unproved if the plan does anything else than you ask. */
+   * Throws Refused with the planner's obstacle, or with "price" and a `quote`. Throws Unproved if the plan does anything else than you ask.
+   * An existing `file` is sent again if it has the same action, flights and aircraft; `byMs` is not compared. */
   plan(planning: Planning): Promise<Flight[]>;
 
   /**

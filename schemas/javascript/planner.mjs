@@ -5,6 +5,7 @@ import {existsSync, readFileSync} from "node:fs";
 import {setTimeout as sleep} from "node:timers/promises";
 import {
   OPERATION_OF,
+  RESIZES,
   booksOnly,
   faultOf,
   overLimit,
@@ -25,11 +26,13 @@ import {idOf} from "./sightings.mjs";
 import {openSigned, operationOf, refusalOf} from "./transactions.mjs";
 import {msOf, optionsOf} from "./values.mjs";
 /** @import {Plan} from "#openapi" */
-/** @import {Operations, Records, Request} from "./bounds.mjs" */
+/** @import {Operations, Ports, Records, Request} from "./bounds.mjs" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Evaluators} from "./evaluator.mjs" */
 /** @import {Leg, Planning, Price} from "./index.d.ts" */
 /** @import {Identity} from "./keys.mjs" */
+
+/** @typedef {{port: string, start: number, end: number}} Window */
 
 const ADDRESS = /^https?:\/\/([\w.:[\]-]+)(\/[\w./~-]*)?$/;
 const ANSWER_BYTES_MAX = 4 << 20;
@@ -171,8 +174,17 @@ export class Planner {
     const {operations, windows, claims, warnings} = fromAnswer(() =>
       readPlan(answer, this.identity.key),
     );
-    const records = await this.#prove(request, windows, deadline);
-    const fault = faultOf(request, operations, records);
+    let proved = await this.#prove(request, windows, deadline);
+    if (faultOf(request, operations, proved)) {
+      const more = await this.#widen(
+        request,
+        {operations, windows},
+        proved,
+        deadline,
+      );
+      proved = await this.#prove(request, more, deadline);
+    }
+    const fault = faultOf(request, operations, proved);
     // A block can come between an honest plan and the proofs.
     if (fault && !isLastTry) return this.plan(request, limits, deadline, true);
     if (fault)
@@ -181,7 +193,11 @@ export class Planner {
           "if this happens again, tell the planner's owner",
       );
 
-    const quote = overLimit(pricesOf(operations, records), claims, limits);
+    const quote = overLimit(
+      pricesOf(operations, proved.records),
+      claims,
+      limits,
+    );
     if (quote) {
       const {amount, currency, hourly, noticeMs} = quote;
       throw new Refused(
@@ -198,28 +214,38 @@ export class Planner {
 
   /**
    * Return the operations of a stored transaction, if that is about the request's
-   * flights. A new plan would differ once that transaction has taken effect.
+   * flights and aircraft. A new plan would differ once that transaction has taken effect.
+   * A delay's length is not compared, because the transaction has only the new times.
    * @param {Request} request
    * @param {string} file
    * @param {number} deadline
    */
-  async recall({action, flights, selected}, file, deadline) {
+  async recall({action, flights, selected, aircraft}, file, deadline) {
     const {tx} = openSigned(this.identity.network, readFileSync(file), file);
     /** @type {Operations} */
     const operations = tx.ops
       .map(openOperation)
       .map(({name, fields}) => [name, fields]);
+    const main = OPERATION_OF[action];
     const named = operations
-      .filter(([name]) => name === OPERATION_OF[action] && name !== "reserve")
+      .filter(([name]) => name === main && name !== "reserve")
       .map(([, fields]) => hex(fields.reservation));
 
-    let isSame = booksOnly(flights, operations);
-    for (const {reservation: id} of selected)
-      isSame &&=
-        named.includes(id) ||
-        (await this.evaluators.history(idOf(id), deadline)).some(
-          ({reservation}) => named.includes(hex(reservation.pair)),
-        );
+    let isSame =
+      operations.some(([name]) => name === main) &&
+      operations.every(([name]) => [main, ...RESIZES].includes(name)) &&
+      operations.every(
+        ([name, fields]) => name !== "reassign" || fields.aircraft === aircraft,
+      ) &&
+      booksOnly(flights, operations);
+    for (const {reservation: id} of selected) {
+      if (!isSame || named.includes(id)) continue;
+      const past = await this.evaluators.history(idOf(id), deadline);
+      isSame =
+        (main === "reassign" &&
+          past.at(-1).reservation.aircraft === aircraft) ||
+        past.some(({reservation}) => named.includes(hex(reservation.pair)));
+    }
     must(
       isSame,
       `${file} has another transaction; resume() returns its outcome, and a ` +
@@ -229,10 +255,10 @@ export class Planner {
   }
 
   /**
-   * Return the reservations at a plan's ports. All ports are read for one period, which
-   * includes the asked times. So a planner cannot hide a flight between two others.
+   * Return the reservations at the windows' ports, and those ports. All are read for one
+   * period, which includes the asked times. So a planner cannot hide a flight between two.
    * @param {Request} request
-   * @param {{port: string, start: number, end: number}[]} windows
+   * @param {Window[]} windows
    * @param {number} deadline
    */
   async #prove({flights, by_ms}, windows, deadline) {
@@ -245,12 +271,46 @@ export class Planner {
 
     /** @type {Records} */
     const records = new Map();
-    if (this.network.height === 0) return records; // the genesis has no proof
+    /** @type {Ports} */
+    const ports = new Map();
+    if (this.network.height === 0) return {records, ports}; // the genesis has no proof
     for (const port of new Set(windows.map((each) => each.port))) {
       const table = await this.evaluators.window(port, {start, end}, deadline);
       for (const each of table.records) records.set(hex(each.id), each);
+      ports.set(port, table.port);
     }
-    return records;
+    return {records, ports};
+  }
+
+  /**
+   * Return a plan's windows, and those that it can rely on without changing them: the
+   * named flights, and the take-offs before and after an amended landing.
+   * @param {Request} request
+   * @param {{operations: Operations, windows: Window[]}} plan
+   * @param {{records: Records, ports: Ports}} proved
+   * @param {number} deadline
+   */
+  async #widen({selected}, {operations, windows}, {records, ports}, deadline) {
+    const gap = Math.max(
+      0,
+      ...[...ports.values()].map(({before, after}) => before + after),
+    );
+    const more = windows.map((each) => ({...each, end: each.end + gap}));
+    const ids = operations
+      .filter(([name]) => name === "amend")
+      .map(([, fields]) => records.get(hex(fields.reservation)))
+      .filter(Boolean)
+      .map(({pair}) => hex(pair))
+      .concat(selected.map(({reservation}) => reservation))
+      .filter((id) => id && !records.has(id));
+    for (const id of new Set(ids))
+      try {
+        const past = await this.evaluators.history(idOf(id), deadline);
+        more.push(past.at(-1).reservation);
+      } catch (error) {
+        if (!(error instanceof Refused)) throw error;
+      }
+    return more;
   }
 
   // ---- HTTP ----

@@ -85,6 +85,7 @@ def python_plans(cluster):
         more = dict(planning)
         more["book"] = [leg_of(**each) for each in more.get("book", [])]
         more["by"] = timedelta(milliseconds=more.pop("byMs", 0))
+        more["slot"] = timedelta(milliseconds=more.pop("slotMs", 300_000))
         more["holds_nights"] = more.pop("holdsNights", False)
         if limit := more.pop("priceMax"):
             notice = timedelta(milliseconds=limit.get("noticeMs", 0))

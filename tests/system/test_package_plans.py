@@ -162,11 +162,29 @@ def test_a_day(cluster, day, tmp_path):
     assert day.plan(**delay) == day.plan(**delay) == {"ids": []}
     assert "another transaction" in day.plan(**delay | {"delay": [first[0]]})["error"]
     assert day.windows() == [(615, 679), (680, 685)]
-    assert day.plan(reassign=[first[0], second[0]], aircraft=day.aircraft + "-b") == {"ids": []}
+
+    spare = {"aircraft": day.aircraft + "-b", "reassign": [first[0], second[0]]}
+    assert day.plan(**spare | {"reassign": [second[1]]}) == {"ids": []}
+    stored = spare | {"file": str(tmp_path / "spare.tx")}
+    assert day.plan(**stored) == day.plan(**stored) == {"ids": []}
+    assert "another transaction" in day.plan(**stored | {"aircraft": "JA99"})["error"]
 
     cancel = {"cancel": [second[1]], "priceMax": None, "file": str(tmp_path / "cancel.tx")}
     assert day.plan(**cancel) == day.plan(**cancel) == {"ids": []}
     assert day.windows() == [(615, 620)]
+    # The cancellation has an `amend` of the first landing, as a delay would.
+    assert (
+        "another transaction"
+        in day.plan(**delay | {"delay": [first[1]], "file": cancel["file"]})["error"]
+    )
+
+
+def test_a_short_landing_gets_its_length_back(day):
+    """Only its take-off, at a port where the plan does nothing, shows that length."""
+    day.plan(book=[day.leg("naha", 600, "kansai")], slotMs=2 * MINUTE)
+    [back] = day.plan(book=[day.leg("kansai", 660, "haneda")])["ids"]
+    assert day.plan(cancel=[back[0]]) == {"ids": []}
+    assert day.windows() == [(615, 617)]
 
 
 def test_a_leg_after_a_held_landing(cluster, day):
@@ -191,10 +209,10 @@ def test_a_lying_planner(day, liar):
         error = day.plan({"planner": liar.url}, **planning).get("error", "it has signed")
         assert words in error, (words, error)
 
-    def shortens(reservation, minute):
+    def shortens(reservation, minute, port="kansai"):
         """The window of the lie lets the client prove the reservation."""
         start = day.leg("kansai", minute, "")["departure"]["start"]
-        window = {"port": "kansai", "start": start, "end": start + MINUTE}
+        window = {"port": port, "start": start, "end": start + MINUTE}
         fields = {"pad": "A", "start": start, "end": start + MINUTE, "version": 1}
 
         def lie(plan):
@@ -221,6 +239,7 @@ def test_a_lying_planner(day, liar):
         ("books other flights", lambda plan: steps_of(plan).extend(steps_of(plan)[:2])),
         ("changes the length", change(1, end=later)),
         ("changes the length", change(2, end=later)),
+        ("cuts a landing short", shortens(last[1], 615)),
         ("no proof shows", change(2, reservation=bytes(16))),
         ("changes another flight", shortens(other[1], 575)),
         ("changes another flight", shortens(early[1], 495)),
@@ -246,6 +265,9 @@ def test_a_lying_planner(day, liar):
     refuses("only one half", swap={"action": "amend"}, **delay)
     refuses("another flight", swap=both, cancel=[last[0]])
     refuses("leaves out", swap={"selected": both["selected"][:1]}, cancel=[last[0], middle[0]])
+    refuses("cuts a landing short", shortens(middle[1], 535, "haneda"), cancel=[last[0]])
+    spare = {"reassign": [last[0], middle[0]], "aircraft": "JA98"}
+    refuses("leaves out", swap={"selected": both["selected"][:1]}, **spare)
     refuses("another aircraft", swap={"aircraft": "JA99"}, reassign=[last[0]], aircraft="JA98")
 
     liar.suffix = ".other.example"
@@ -301,8 +323,22 @@ def test_a_next_leg_in_the_air(cluster, liar):
                 await alice.fly(
                     "JA77", *places, turnaround_price_max=perch.Price(239, "JPY"), **more
                 )
-        await alice.fly("JA77", *places, turnaround_price_max=perch.Price(240, "JPY"), **more)
+        back = await alice.fly(
+            "JA77", *places, turnaround_price_max=perch.Price(240, "JPY"), **more
+        )
         assert (await alice.reservation(first.arrival)).end - first.arrival.end == 24 * minute
+
+        def gives_back(plan):
+            """That would be right if the flight had not begun."""
+            start = round(first.arrival.start.timestamp() * 1000)
+            window = {"start": start, "end": start + 5 * MINUTE}
+            landing = bytes.fromhex(first.arrival.id)
+            add("amend", reservation=landing, pad="B", version=1, **window)(plan)
+            steps_of(plan)[-1]["before"] = {"port": "kansai", **window}
+
+        liar.lie = gives_back
+        with pytest.raises(perch.Unproved, match="cuts a landing short"):
+            await alice.plan(cancel=[back.departure])
 
     evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
     key = cluster.dir / "keys/alice.key"

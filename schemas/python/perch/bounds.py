@@ -2,13 +2,14 @@
 
 The planner may lie. So this check reads only the decoded operations and proved
 records. It sets bounds, and chooses no pad and no time. `request` is the body for
-/api/v1/plan, and `records` has reservations by id.
+/api/v1/plan, and `records` has reservations by id, and `ports` their ports by name.
 """
 
+import math
 from datetime import timedelta
 
 from .messages import Fields
-from .records import AIRBORNE, ARRIVAL, DEPARTURE, is_on_pad
+from .records import AIRBORNE, ARRIVAL, CONFIRMED, DEPARTURE, is_on_pad
 from .values import MILLISECOND, Price
 
 Operations = list[tuple[str, Fields]]
@@ -85,7 +86,19 @@ def waits_for_take_off(landing: Fields, after: Records) -> bool:
     return bool(is_there and landing["end"] <= take_off["start"])
 
 
-def fault_of(request: Fields, operations: Operations, records: Records) -> str:
+def earliest_end(landing: Fields, port: Fields, records: Records, after: Records) -> float:
+    """A landing gives way to its aircraft's next take-off. Until its flight begins, it can
+    also give its turnaround back."""
+    take_off = next_take_off(landing, list(after.values()))
+    end = take_off["start"] - port["before"] - port["after"] if take_off else math.inf
+    if landing["state"] > CONFIRMED or landing["flags"] & AIRBORNE:
+        return end
+    pair = records.get(landing["pair"])
+    length = min(port["duration"], pair["end"] - pair["start"] if pair else math.inf)
+    return float(min(end, landing["start"] + length))
+
+
+def fault_of(request: Fields, operations: Operations, records: Records, ports: Fields) -> str:
     """Return the first way in which operations differ from a request, or else ""."""
     action, main = request["action"], OPERATION_OF[request["action"]]
     if any(name not in (main, *RESIZES) for name, _ in operations):
@@ -120,6 +133,8 @@ def fault_of(request: Fields, operations: Operations, records: Records) -> str:
             may_grow = action != "cancel" and waits_for_take_off({**last, **fields}, after)
             if added and not (is_landing and (added < 0 or may_grow)):
                 return "changes the length of a slot"
+            if added < 0 and fields["end"] < earliest_end(last, ports[old["port"]], records, after):
+                return "cuts a landing short"
 
     for wish in request["flights"]:
         asked = wish["halves"][1]
@@ -130,6 +145,8 @@ def fault_of(request: Fields, operations: Operations, records: Records) -> str:
                 return "changes the length of a slot"
 
     done = [records[fields["reservation"]] for name, fields in changes if name == main]
+    if action == "reassign":
+        done += [each for each in records.values() if each["aircraft"] == request["aircraft"]]
     ids = {each["id"] for each in done}
     if not selected <= ids | {each["pair"] for each in done}:
         return "leaves out a flight, which may have begun or ended"

@@ -247,7 +247,8 @@ class Client:
         With `holds_nights`, a pad is also held overnight. `price_max` limits all added prices
         together; give a list for several currencies. Raises Refused with the planner's
         obstacle, or with "price" and a `quote`. Raises Unproved if the plan does anything
-        else than you ask."""
+        else than you ask. An existing `file` is sent again if it has the same action, flights
+        and aircraft; `by` is not compared."""
         lists = {"book": book, "delay": delay, "cancel": cancel, "reassign": reassign}
         actions = [name for name, flights in lists.items() if flights]
         must(len(actions) == 1, "give flights as one of book, delay, cancel, reassign")

@@ -14,7 +14,16 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from .bounds import OPERATION_OF, Operations, Records, books_only, fault_of, over_limit, prices_of
+from .bounds import (
+    OPERATION_OF,
+    RESIZES,
+    Operations,
+    Records,
+    books_only,
+    fault_of,
+    over_limit,
+    prices_of,
+)
 from .calls import current, pause
 from .errors import NoAnswer, Refused, Unproved
 from .evaluator import Evaluators
@@ -31,13 +40,14 @@ ADDRESS = re.compile(r"(https?)://([\w.:\[\]-]+)(/[\w./~-]*)?", re.ASCII)
 ANSWER_BYTES_MAX = 4 << 20
 BUSY = 429, 502, 503, 504  # statuses after which the question is repeated
 DELAY_MAX = timedelta(hours=12)  # a longer delay can need a split of the flight
+Window = tuple[str, int, int]  # port, start and end
 
 
 class Plan(NamedTuple):
     """A planner's answer, which nothing has checked yet."""
 
     operations: Operations
-    windows: list[tuple[str, int, int]]  # port, start and end: where proofs are needed
+    windows: list[Window]  # where proofs are needed
     claims: dict[str, int]  # the change of the bill, by currency
     warnings: list[str]
 
@@ -106,8 +116,11 @@ class Planner:
             answer = self.ask({**request, "wallet": self.identity.key.hex()}, deadline)
             with reading_answer():
                 plan = read_plan(answer, self.identity.key)
-            records = self.prove(request, plan, deadline)
-            if not (fault := fault_of(request, plan.operations, records)):
+            records, ports = self.prove(request, plan.windows, deadline)
+            if fault_of(request, plan.operations, records, ports):
+                windows = self.widen(request, plan, records, ports, deadline)
+                records, ports = self.prove(request, windows, deadline)
+            if not (fault := fault_of(request, plan.operations, records, ports)):
                 break
         else:
             raise Unproved(
@@ -134,7 +147,8 @@ class Planner:
 
     def recall(self, request: Fields, file: pathlib.Path, deadline: float) -> Operations:
         """Return the operations of a stored transaction, if that is about the request's
-        flights. A new plan would differ once that transaction has taken effect."""
+        flights and aircraft. A new plan would differ once that transaction has taken effect.
+        A delay's length is not compared, because the transaction has only the new times."""
         ops = Signed(self.identity.network, file.read_bytes(), file).tx["ops"]
         rules = [OPERATIONS[op["kind"]] for op in ops]
         operations = [(rule[3:], decode(rule, op["body"])) for rule, op in zip(rules, ops)]
@@ -142,30 +156,56 @@ class Planner:
         named = {fields.get("reservation") for name, fields in operations if name == main}
 
         def is_named(key: bytes) -> bool:
-            return key in named or any(
-                each["reservation"]["pair"] in named
-                for each in self.evaluators.history(key, deadline)
-            )
+            if key in named:
+                return True
+            past = [each["reservation"] for each in self.evaluators.history(key, deadline)]
+            has_aircraft = main == "reassign" and past[-1]["aircraft"] == request["aircraft"]
+            return has_aircraft or any(each["pair"] in named for each in past)
 
+        given = {fields["aircraft"] for name, fields in operations if name == "reassign"}
         must(
-            books_only(request["flights"], operations)
+            main in {name for name, _ in operations}
+            and all(name in (main, *RESIZES) for name, _ in operations)
+            and given <= {request["aircraft"]}
+            and books_only(request["flights"], operations)
             and all(is_named(bytes.fromhex(each["reservation"])) for each in request["selected"]),
             f"{file} has another transaction; resume() returns its outcome, and a "
             "new one needs another file",
         )
         return operations
 
-    def prove(self, request: Fields, plan: Plan, deadline: float) -> Records:
-        """Return the reservations at a plan's ports. All ports are read for one period, which
-        includes the asked times. So a planner cannot hide a flight between two others."""
-        times = [time for _, *window in plan.windows for time in window]
+    def prove(
+        self, request: Fields, windows: list[Window], deadline: float
+    ) -> tuple[Records, Fields]:
+        """Return the reservations at the windows' ports, and those ports. All are read for one
+        period, which includes the asked times. So a planner cannot hide a flight between two."""
+        times = [time for _, *window in windows for time in window]
         times += [half["start"] for wish in request["flights"] for half in wish["halves"]]
         records: Records = {}
+        ports: Fields = {}
         if self.evaluators.network.height > 0:  # the genesis has no reservations, and no proof
-            for port in {port for port, *_ in plan.windows}:
+            for port in {port for port, *_ in windows}:
                 end = max(times) + abs(request["by_ms"]) + 1
-                records |= self.evaluators.window(port, min(times), end, deadline).records
-        return records
+                table = self.evaluators.window(port, min(times), end, deadline)
+                records |= table.records
+                ports[port] = table.port
+        return records, ports
+
+    def widen(
+        self, request: Fields, plan: Plan, records: Records, ports: Fields, deadline: float
+    ) -> list[Window]:
+        """Return a plan's windows, and those that it can rely on without changing them: the
+        named flights, and the take-offs before and after an amended landing."""
+        gap = max((port["before"] + port["after"] for port in ports.values()), default=0)
+        windows = [(port, start, end + gap) for port, start, end in plan.windows]
+        amended = {fields["reservation"] for name, fields in plan.operations if name == "amend"}
+        keys = {records[key]["pair"] for key in amended & records.keys()}
+        keys |= {bytes.fromhex(each["reservation"]) for each in request["selected"]}
+        for key in keys - {b"", *records}:
+            with contextlib.suppress(Refused):
+                last = self.evaluators.history(key, deadline)[-1]["reservation"]
+                windows.append((last["port"], last["start"], last["end"]))
+        return windows
 
     # ---- HTTP ----
 
