@@ -1494,7 +1494,7 @@ components:
         length_ms: {type: integer, description: "`amend`: the new length; 0: the same"}
         aircraft: {type: string, description: "`reassign`: the aircraft that takes over"}
         swaps: {type: boolean, description: "`reassign`: the aircraft of the one selected flight gets the flights that `aircraft` has in the same time"}
-        stand_in: {type: string, description: "`swaps`: a free aircraft through which overlapping flights pass. Empty: `SWAP` and 8 hexadecimal digits, which has no class or mass"}
+        stand_in: {type: string, description: "`swaps`: a free aircraft through which overlapping flights pass. Give a random id, unless a port needs a class or a mass. Empty: an id that others can foresee, and block by registering it"}
         weekdays: {type: integer, description: "`repeat`: a bit for each day; bit 0 is Monday"}
         last_date: {type: integer, format: int64, description: "`repeat`: the last local date, as its midnight in UTC"}
         skips_days: {type: boolean, description: "`repeat`: leave out an aircraft's day that has an obstacle"}

@@ -165,7 +165,7 @@ static void add_for_flight(
 }
 
 /* The default id has a part of a reservation's id, so that no other company
- * happens to use it. plan/check.js of the desk knows this form. */
+ * happens to use it. A rival can foresee it, so clients send a random id. */
 static const char *name_stand_in(struct plan_draft *draft)
 {
 	const struct plan_request *request = draft->request;

@@ -132,6 +132,8 @@ def test_an_interrupted_swap_is_finished_and_swaps_nothing_back(cluster):
     run(cluster, command, "--swap")
     assert pads() == {"JB2": "A", "JB1": "B"} and not left.exists()
 
+    # A rival takes the stand-in's id that it can foresee.
+    cluster.wallet("bob", f"register-aircraft SWAP{first[:8].upper()} --class 2 --mass 4kg")
     run(cluster, f"reassign {first} --aircraft JB1 --swap")
     assert pads() == {"JB1": "A", "JB2": "B"}
 

@@ -1,5 +1,6 @@
 /* wallet/commands/reassign.c -- `reassign`: give flights to another aircraft.
  */
+#include "clock/clock.h"
 #include "wallet/ledger/selection.h"
 
 static const struct setting own[] = {
@@ -26,6 +27,9 @@ static int run_command(struct wallet *wallet)
 	if (stand_in != NULL)
 		snprintf(request.stand_in, sizeof(request.stand_in), "%s",
 			wallet_aircraft(wallet, stand_in));
+	else /* a rival could register an id that it can foresee */
+		snprintf(request.stand_in, sizeof(request.stand_in), "SWAP%08X",
+			(unsigned)(clock_random() & UINT32_MAX));
 	return selection_run(wallet, request);
 }
 

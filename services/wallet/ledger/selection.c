@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "contract/contract.h"
 #include "wallet/values.h"
 
 static enum plan_scope read_scope(const struct wallet *wallet)
@@ -35,6 +36,18 @@ static int print_obstacle(struct planning *self)
 		planning_note_text(self, text, note));
 }
 
+/* True if a swap's step is refused because of the aircraft that stands in. */
+static bool blames_stand_in(const struct planning *self, size_t step)
+{
+	const struct plan_step *refused = &self->plan.steps[step];
+	unsigned code = self->tried[step].outcome.code;
+
+	return refused->kind == PERCH_OP_REASSIGN &&
+	       strcmp(refused->after.aircraft, self->request.stand_in) == 0 &&
+	       (code == REFUSAL_PORT_RULE || code == REFUSAL_PRICE ||
+		       code == REFUSAL_AIRCRAFT_BUSY);
+}
+
 static int print_refusal(struct planning *self, size_t tx, size_t step)
 {
 	const struct plan_step *refused = &self->plan.steps[step];
@@ -51,9 +64,7 @@ static int print_refusal(struct planning *self, size_t tx, size_t step)
 			refused->after.port[0] != '\0' ? &refused->after
 						       : &refused->before,
 			self->fetch.facts, self->wallet->japanese));
-	if (refused->kind == PERCH_OP_REASSIGN &&
-		strcmp(refused->after.aircraft,
-			self->plan.flights[refused->flight].wish.aircraft) != 0)
+	if (blames_stand_in(self, step))
 		fprintf(stderr,
 			wallet_localize(self->wallet,
 				"the swap cannot pass through %s; give "
