@@ -336,7 +336,7 @@ def two_aircraft_swap_their_days(cluster, board, rows):
     board.actions = 1
     board.press("[name=reassign]")
     board.press("[name=spare-JA4]")
-    after = {row["reservation"]: row for row in board.sign("JA3 → JA4", "JA4 → JA3")}
+    after = {row["reservation"]: row for row in board.sign("JA3 → JA4", "JA4 → JA3", "through JA9")}
     assert board.actions <= 5
     for row in before:
         new = after[row["reservation"]]

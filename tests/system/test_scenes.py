@@ -73,6 +73,8 @@ class Route:
         self.plan, self.bill, self.cost, self.is_refused = None, 0, 0, False
 
         register(network, self.suffix)
+        port = {"before": 0, "after": 0, "duration": 5 * MINUTE}
+        self.ports = [{"name": name + self.suffix, **port} for name in PADS]
         self.client = stack.enter_context(client_of(network.cluster, self.suffix))
 
     def play(self, line):
@@ -113,9 +115,11 @@ class Route:
         assert self.plan is None or self.cost == sum(each["more"] for each in self.plan["cost"])
 
     def send(self, request, _):
+        if request.get("swaps"):
+            request = request | {"stand_in": "SWAP" + self.suffix}
         self.plan = ask_plan(self.network.web, self.client, **request)
         if self.plan["is_ready"]:
-            case = {"request": request, "plan": self.plan, "rows": self.rows}
+            case = {"request": request, "plan": self.plan, "rows": self.rows, "ports": self.ports}
             print(json.dumps(case), file=self.network.desk.stdin, flush=True)
             assert self.network.desk.stdout.readline() == "null\n"
             self.sign(request)

@@ -1,6 +1,6 @@
 // Runs the desk's check of a plan without a browser. Each line of the input has a
-// request, its plan, the operator's rows, and the policies of ports that are not in
-// UTC. It gets one line of output: the word of the refusal, or "null".
+// request, its plan, the operator's rows, the ports, and the policies of those that are
+// not in UTC. It gets one line of output: the word of the refusal, or "null".
 import {readFileSync} from "node:fs";
 import {createInterface} from "node:readline";
 import {createCodec} from "../../../schemas/javascript/codec.mjs";
@@ -28,7 +28,7 @@ const {isLive, joinHalves} = await load("flight_list", {states});
 const {excessOf} = await load("plan/check");
 
 for await (const line of createInterface({input: process.stdin})) {
-  const {request, plan, rows, ...more} = JSON.parse(line);
+  const {request, plan, rows, ports, ...more} = JSON.parse(line);
   policies = more.policies ?? {};
   const flights = joinHalves(
     new Map(rows.map((row) => [row.reservation, row])),
@@ -38,6 +38,7 @@ for await (const line of createInterface({input: process.stdin})) {
       openOperation({kind, body: Buffer.from(body, "hex")}),
     ),
   );
-  const known = {flights, isLive, clockOf, isNight};
+  const portOf = (port) => ports.find(({name}) => name === port);
+  const known = {flights, isLive, clockOf, isNight, portOf};
   console.log(String(excessOf(request, txs, plan.cost, known)));
 }

@@ -10,7 +10,7 @@ const source = readFileSync(
   new URL("../../../services/web/page/desk/plan/check.js", import.meta.url),
   "base64",
 );
-const {excessOf, selectionOf} = await import(
+const {excessOf, restsWithStandIn, selectionOf} = await import(
   "data:text/javascript;base64," + source
 );
 
@@ -49,6 +49,7 @@ const known = {
   ],
   isLive: ({state}) => state === "confirmed",
   isNight: (landing, takeOff) => date(landing.start) !== date(takeOff.start),
+  portOf: () => ({before: MINUTE, after: 0, duration: 10 * MINUTE}),
   clockOf: () => ({
     date,
     time: (ms) => new Date(ms).toISOString().slice(11, 16),
@@ -128,6 +129,7 @@ test("a booking has the wished flight and its turnaround", () => {
     {aircraft: "JA2"},
     {start: at(216)},
     {end: at(2 * DAY)},
+    {end: at(216)},
     {pair: 0},
     {tier: 1},
     {wait: 1},
@@ -192,6 +194,34 @@ test("a cancellation ends only the selection", () => {
   expect("time", request, [amend("b0", 70, 75)]);
 });
 
+test("a landing keeps the time that its aircraft needs", () => {
+  const flight = ["JA1", "kansai naha", 40];
+  const book = {action: "book", flights: [wish(...flight)]};
+  const cancel = select("cancel", "b0");
+  const cut = (request, end, landing) => {
+    const flights = structuredClone(known.flights);
+    Object.assign(flights[0].legs[1], landing);
+    const tx = request === book ? reserve(...flight) : [op("cancel", "b0")];
+    return excessOf(request, [[amend("a1", 15, end), ...tx]], [], {
+      ...known,
+      flights,
+      isLive: ({state}) => state !== "cancelled",
+    });
+  };
+  assert.equal(cut(book, 16), "length");
+  assert.equal(cut(cancel, 19), "length");
+  assert.equal(cut(cancel, 20), null);
+  for (const landing of [{airborne: true}, {state: "occupied"}]) {
+    assert.equal(cut(book, 39, landing), null);
+    assert.equal(cut(book, 38, landing), "length");
+    assert.equal(cut(cancel, 20, landing), "length");
+  }
+
+  const shorten = select("amend", "a1", {length_ms: MINUTE});
+  expect(null, shorten, [amend("a1", 15, 16)]);
+  expect("length", shorten, [amend("a1", 15, 15.5)]);
+});
+
 test("a series can have a delayed copy, but only one on a day", () => {
   const request = select("cancel", "b0", {is_series: true});
   const other = booked("9", "JA1", "kansai naha", DAY + 200, DAY + 220);
@@ -218,7 +248,7 @@ test("a spare aircraft gets each flight once", () => {
 
 test("a swap exchanges the flights of two aircraft, and nothing else", () => {
   const give = (id, aircraft) => op("reassign", id, {aircraft});
-  const swap = {aircraft: "JA2", scope: "day", swaps: true};
+  const swap = {aircraft: "JA2", scope: "day", swaps: true, stand_in: "SWAPB0"};
   const request = select("reassign", "b0", swap);
   const honest = [give("b0", "SWAPB0"), give("c0", "JA1"), give("b0", "JA2")];
   expect(null, request, honest);
@@ -229,6 +259,13 @@ test("a swap exchanges the flights of two aircraft, and nothing else", () => {
   expect("aircraft", request, honest.slice(0, 2));
   expect("aircraft", request, [give("c0", "JA3")]);
 
+  expect("aircraft", request, [
+    give("c0", "SWAPB0"),
+    give("b0", "JA2"),
+    give("c0", "JA1"),
+  ]);
+  expect("aircraft", request, honest.slice(0, 2), honest.slice(2));
+
   const viaSpare = [give("b0", "JA3"), ...honest.slice(1)];
   expect("aircraft", request, viaSpare);
   expect(null, {...request, stand_in: "JA3"}, viaSpare);
@@ -238,6 +275,31 @@ test("a swap exchanges the flights of two aircraft, and nothing else", () => {
   expect(null, rest, [give("c0", "JA1")]);
   expect("aircraft", rest, [give("c0", "JA3")]);
   expect("flight", rest, honest);
+});
+
+test("only a long swap leaves a flight with its stand-in", () => {
+  const give = (id, aircraft) => op("reassign", id, {aircraft});
+  const request = select("reassign", "100", {
+    aircraft: "JA2",
+    scope: "day",
+    swaps: true,
+    stand_in: "JA9",
+  });
+  const flights = Array.from({length: 33}, (_, i) =>
+    booked(String(10 + i), "JA1", "haneda haneda", 20 * i, 20 * i + 20),
+  );
+  // An id has whole bytes.
+  for (const leg of flights.flatMap(({legs}) => legs)) leg.reservation += "0";
+  request.selected[0].reservation += "0";
+
+  const all = flights.map(({legs}) => give(legs[0].reservation, "JA2"));
+  const excess = (tx) =>
+    excessOf(request, [[give("1000", "JA9")], tx], [], {...known, flights});
+  assert.equal(excess(all), null);
+  assert.equal(excess(all.slice(0, 32)), "aircraft");
+  assert.equal(excess(Array(70).fill(all[0])), "aircraft");
+  assert.ok(restsWithStandIn(request, [[give("1000", "JA9")], all]));
+  assert.ok(!restsWithStandIn(request, [[give("1000", "JA9"), ...all]]));
 });
 
 test("copies have their days, and only an ended flight is booked again", () => {
@@ -259,6 +321,8 @@ test("an import changes a flight only on request, and only to its row", () => {
   const moved = [amend("c1", 110, 115), amend("c0", 95, 100)];
   expect("time", keep, moved);
   expect(null, apply, moved);
+  expect("length", apply, [amend("c1", 110, 111), moved[1]]);
+  expect("length", apply, [moved[0], amend("c0", 95, 96)]);
   expect("booking", apply, [amend("c1", 111, 116), amend("c0", 96, 101)]);
   expect("booking", apply, moved, reserve("JA2", "haneda kansai", 95));
   expect("loss", apply, [op("cancel", "c0")]);

@@ -425,20 +425,26 @@ function cancelTask(desk, flight, ask) {
 }
 
 /**
- * Return the offer for a swap. A port that asks for a class or a mass refuses the
- * planner's own stand-in, so then try the company's other aircraft.
+ * Return the offer for a swap. Its stand-in has a random id, which no rival can
+ * register first. A port that asks for a class or a mass refuses that id, so then try
+ * the company's other aircraft.
  * @param {Desk} desk
  * @param {Request} request
- * @param {string[]} pair the two aircraft
- * @param {string[]} spares the least busy first
+ * @param {string[]} others the least busy first
  */
-async function planSwap(desk, request, pair, spares) {
-  const others = spares.filter((one) => !pair.includes(one));
-  for (const stand_in of ["", ...others.slice(0, STAND_INS_TRIED)]) {
+async function planSwap(desk, request, others) {
+  const random = hex(crypto.getRandomValues(new Uint8Array(4))).toUpperCase();
+  for (const stand_in of [
+    "SWAP" + random,
+    ...others.slice(0, STAND_INS_TRIED),
+  ]) {
     const offer = await askPlanner(desk, {...request, stand_in}),
-      op = offer.refused?.op;
-    if (op?.name !== "reassign" || pair.includes(op.fields.aircraft))
-      return offer;
+      {code, op} = offer.refused ?? {};
+    const isUnfit =
+      op?.name === "reassign" &&
+      op.fields.aircraft === stand_in &&
+      ["port_rule", "price", "aircraft_busy"].includes(code);
+    if (!isUnfit) return offer;
   }
   return emptyOffer(
     say(
@@ -488,7 +494,8 @@ export function reassignTask(desk, flight, fleet, ask) {
         return offer;
       request.swaps = true;
     }
-    return planSwap(desk, {...request, aircraft}, [old, aircraft], spares);
+    const others = spares.filter((one) => one !== aircraft);
+    return planSwap(desk, {...request, aircraft}, others);
   }
 
   return {
@@ -538,6 +545,13 @@ export function reassignTask(desk, flight, fleet, ask) {
             hasDecided = true;
             edit({swaps});
           },
+        ),
+      fleet.includes(offer.request?.stand_in) &&
+        hintShape(
+          say(
+            "The flights pass through {0}, which does not fly.",
+            offer.request.stand_in,
+          ),
         ),
       stopsShape(request, edit, offer),
     ],

@@ -9,8 +9,8 @@ import {isNight} from "../legs.js";
 import {clockOf, loadClock} from "../local.js";
 import {causeOf} from "../signing.js";
 import {hex, openOperation, openReceipt, unhex} from "../wire.js";
-import {excessOf} from "./check.js";
-/** @import {Plan} from "#openapi" */
+import {excessOf, restsWithStandIn} from "./check.js";
+/** @import {Plan, PlanNote} from "#openapi" */
 /** @import {Op} from "../../javascript/codec.mjs" */
 /** @import {Risk} from "../board/risks.js" */
 /** @import {Flight} from "../flight_list.js" */
@@ -182,6 +182,50 @@ async function loadOffer(desk, request) {
 }
 
 /**
+ * Return what the check needs to know. It reads a port only for a changed window.
+ * @param {Offer} offer
+ * @param {Op[]} ops
+ * @returns {Promise<Known>}
+ */
+async function loadKnown({seen}, ops) {
+  const ids = new Set(
+    ops
+      .filter(({name}) => ["amend", "extend"].includes(name))
+      .map(({fields}) => hex(fields.reservation)),
+  );
+  const ports = await loadPorts(
+    seen
+      .flatMap(({legs}) => legs)
+      .filter(({reservation}) => ids.has(reservation))
+      .map(({port}) => port),
+  );
+  return {
+    ...knownOf(seen),
+    portOf: (port) => ports.find(({name}) => name === port),
+  };
+}
+
+/**
+ * Return an offer's notes. Those about a swap's stand-in come from the operations,
+ * because the server could leave them out.
+ * @param {Offer} offer
+ * @param {Op[][]} txs
+ */
+function notesOf({request, notes}, txs) {
+  const all = notes.filter(({word}) => word !== "stand_in");
+  if (!restsWithStandIn(request, txs)) return all;
+  const text = say(
+    "This swap takes several steps. If it stops between two, every slot is kept, " +
+      "but some flights are listed under {0} until you finish it.",
+    request.stand_in,
+  );
+  return [
+    ...all,
+    /** @type {PlanNote} */ ({level: "warning", word: "stand_in", text}),
+  ];
+}
+
+/**
  * Return the offer for a request. Throw if its plan does more than that.
  * @param {Desk} desk
  * @param {Request} form it can change while the answer is on its way
@@ -192,9 +236,10 @@ export async function askPlanner(desk, form) {
   for (let isLast = false; ; isLast = true) {
     const offer = await loadOffer(desk, request);
     const txs = offer.ops.map((ops) => ops.map(openOperation));
-    const excess =
-      txs.length > 0 && excessOf(request, txs, offer.cost, knownOf(offer.seen));
-    if (!excess) return offer;
+    if (txs.length === 0) return offer;
+    const known = await loadKnown(offer, txs.flat());
+    const excess = excessOf(request, txs, offer.cost, known);
+    if (!excess) return {...offer, notes: notesOf(offer, txs)};
     if (isLast)
       throw failure("excess", () =>
         say(

@@ -4,7 +4,7 @@
 //
 // This file has no DOM, requests or imports: tests/unit/web/plan_check.mjs runs it.
 /** @import {OperationFields} from "#messages" */
-/** @import {Plan, PlanRequest, PlanWish} from "#openapi" */
+/** @import {Plan, PlanRequest, PlanWish, Port} from "#openapi" */
 /** @import {Op} from "../../javascript/codec.mjs" */
 /** @import {Flight, Row} from "../flight_list.js" */
 /** @import {Clock} from "../local.js" */
@@ -17,6 +17,8 @@
  * @property {Flight[]} flights
  * @property {(row: Row) => boolean} isLive
  * @property {(port: string) => Pick<Clock, "date" | "time" | "at">} clockOf
+ * @property {(port: string) => Pick<Port, "before" | "after" | "duration">} [portOf]
+ *   excessOf() needs it for the port of each amended reservation
  * @property {(landing: {start: number}, takeOff: Row) => boolean} isNight
  */
 
@@ -47,6 +49,7 @@
 const MINUTE = 60000;
 const DAY = 1440 * MINUTE;
 const REPEATS_MAX = 400; // days from a flight to its last copy
+const OPS_MAX = 64; // of a transaction
 const ENDED_LISTED = 512; // ENDED_OWN_MAX of model/flight_index.h
 const UNUSED = [
   "held",
@@ -430,8 +433,10 @@ function fulfils({request, after}, wish, halves) {
       (!pad || wish.prefers_pads || half.pad === pad) &&
       (!length_ms ||
         !half.end ||
-        lengthOf(half) <= length_ms ||
-        (i > 0 && half.end <= nextStart(after.values(), half))) &&
+        lengthOf(half) === length_ms ||
+        (i > 0 &&
+          lengthOf(half) > length_ms &&
+          half.end <= nextStart(after.values(), half))) &&
       (!half.tier || half.tier <= wish.tier) &&
       (!half.alternate_port ||
         (i > 0 && wish.isDiverted && !wish.alternate_port) ||
@@ -548,8 +553,8 @@ function leavesWholeFlights({request: {action}}, tx) {
 }
 
 /**
- * Each flight ends with the requested aircraft. In a swap, it can first pass through
- * the stand-in.
+ * Each flight ends with the requested aircraft. In a swap, the flights that go to
+ * the named aircraft can first pass through the stand-in.
  * @param {Case} plan
  * @param {Step} step
  * @param {Known} known
@@ -566,9 +571,41 @@ function hasAskedAircraft({request, after}, {fields, row, flight}, known) {
     : row.aircraft === aircraft
       ? flightWith(selected[0], known)?.legs[0].aircraft
       : aircraft;
-  const standIn =
-    stand_in || "SWAP" + selected[0].reservation.slice(0, 8).toUpperCase();
-  return last === taker && [taker, standIn].includes(fields.aircraft);
+  const passes = taker === aircraft && fields.aircraft === stand_in;
+  return last === taker && (fields.aircraft === taker || passes);
+}
+
+/**
+ * True if a transaction ends while the stand-in has a flight. The flight stays there
+ * if the server drops the next transaction.
+ * @param {Request} request
+ * @param {Op[][]} txs
+ */
+export const restsWithStandIn = ({stand_in}, txs) =>
+  txs.some((tx) => {
+    const last = new Map(
+      named(tx, "reassign").map(({fields}) => [
+        idOf(fields.reservation),
+        fields.aircraft,
+      ]),
+    );
+    return [...last.values()].includes(stand_in);
+  });
+
+/**
+ * True if a swap fits into one transaction. Like the planner, count each flight that
+ * may pass through the stand-in twice.
+ * @param {Case} plan
+ */
+function isShortSwap({request, steps, after}) {
+  const given = [
+    ...new Set(named(steps, "reassign").map(({flight}) => flight)),
+  ];
+  const passing = given.filter(
+    ({legs}) => after.get(legs[0])?.aircraft === request.aircraft,
+  );
+  const resized = new Set(named(steps, "amend", "extend").map(({row}) => row));
+  return given.length + passing.length + resized.size <= OPS_MAX;
 }
 
 /**
@@ -653,27 +690,67 @@ function stopsOf({changeable, steps, wishes, before, after}) {
 }
 
 /**
+ * A landing gives way to its aircraft's next take-off. Until its flight begins, it can
+ * also give its turnaround back.
+ * @param {Case} plan
+ * @param {Step} step
+ * @param {Known} known
+ */
+function earliestEnd({after}, {row, flight}, {portOf}) {
+  const port = portOf(row.port),
+    last = after.get(row) ?? row;
+  const end =
+    (nextStart(after.values(), last) || Infinity) - port.before - port.after;
+  if (row.airborne || !UNUSED.includes(row.state)) return end;
+  return Math.min(
+    end,
+    last.start + Math.min(port.duration, lengthOf(flight.legs[0])),
+  );
+}
+
+/**
+ * Return the least length that an import's rows give to a window.
+ * @param {Wish[]} wishes
+ * @param {Window} window
+ * @param {Known} known
+ */
+const importedLength = (wishes, {aircraft, port, start}, {portOf}) =>
+  Math.min(
+    ...wishes
+      .filter((wish) => wish.aircraft === aircraft)
+      .flatMap(({halves}) => halves)
+      .filter((half) => half.port === port && half.start === start)
+      .map(({length_ms}) => length_ms || portOf(port).duration),
+  );
+
+/**
  * A window keeps its length, unless it is a turnaround, or the request has a length.
  * @param {Case} plan
+ * @param {Known} known
  */
-function hasAskedLengths(plan) {
-  const {request, steps, changeable, before, after} = plan,
+function hasAskedLengths(plan, known) {
+  const {request, steps, changeable, wishes, before, after} = plan,
     stops = stopsOf(plan),
     slots = before.filter(hasSlot);
-  return named(steps, "amend", "extend").every(({fields, row, flight}) => {
-    const last = after.get(row) ?? row;
+  return named(steps, "amend", "extend").every((step) => {
+    const {fields, row, flight} = step,
+      last = after.get(row) ?? row;
     const length = fields.end - (fields.start ?? last.start);
     if (length === lengthOf(row)) return true;
-    if (
-      changeable.has(flight) &&
-      (request.action === "import" || length === request.length_ms)
-    )
-      return true;
+    const isAsked =
+      request.action === "import"
+        ? length > lengthOf(row) ||
+          length >= importedLength(wishes, last, known)
+        : length === request.length_ms;
+    if (changeable.has(flight) && isAsked) return true;
+    if (!stops.has(row)) return false;
+    if (length < lengthOf(row))
+      return fields.end >= earliestEnd(plan, step, known);
     const next = Math.max(
       nextStart(slots, row),
       nextStart(after.values(), last),
     );
-    return stops.has(row) && (length < lengthOf(row) || fields.end <= next);
+    return fields.end <= next;
   });
 }
 
@@ -775,14 +852,15 @@ export function excessOf(request, ops, cost, known) {
       named(steps, "cancel", "reassign", "split", "join").every(({flight}) =>
         changeable.has(flight),
       ),
-    aircraft: named(steps, "reassign").every((step) =>
-      hasAskedAircraft(plan, step, known),
-    ),
+    aircraft:
+      named(steps, "reassign").every((step) =>
+        hasAskedAircraft(plan, step, known),
+      ) && !(restsWithStandIn(request, txs) && isShortSwap(plan)),
     time: named(steps, "amend").every((step) => hasAskedStart(plan, step)),
     pad: named(steps, "amend").every((step) => hasAskedPad(plan, step)),
     booking: booksOnlyWishes(plan),
     loss: txs.every((tx) => leavesWholeFlights(plan, tx)),
-    length: hasAskedLengths(plan),
+    length: hasAskedLengths(plan, known),
     price: keepsCost(plan, cost),
   };
   return Object.entries(rules).find(([, holds]) => !holds)?.[0] ?? null;
