@@ -213,6 +213,23 @@ def test_wrong_settings_end_it(cluster):
         assert code == 2 and text in err, err
 
 
+def test_a_folder_that_may_recover_lets_systemd_restart_it(cluster):
+    """Exit code 2 would stop the unit for good."""
+    folder = cluster.base / "busy"
+    words = cluster.wallet_words("reader", "notify --company alice --data", folder)
+    code, _, err = run("sh", "-c", 'trap "" XFSZ; ulimit -f 0; exec "$@"', "sh", *words)
+    assert code == 1 and "File too large" in err, err  # as on a full disk
+
+    start(cluster, "busy", "--company alice")
+    until(lambda: "delivered" in cluster.log("busy"), 20, "the first message")
+    code, _, err = run(*words)
+    cluster.stop("busy")
+    assert code == 1 and "in use" in err, err
+
+    code, _, err = run(*cluster.wallet_words("reader", "notify --port naha --data", folder))
+    assert code == 2 and "a folder of its own" in err, err
+
+
 def test_it_says_when_the_ledger_is_lost_and_restored(cluster, hook):
     node, backup = cluster.json["nodes"][0]["name"], cluster.base / "backup"
     cluster.run_node(node, "backup", backup)

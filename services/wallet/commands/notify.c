@@ -114,8 +114,16 @@ static void open_outbox(struct notifier *notifier, const struct wallet *wallet)
 		notifier->options.reader,
 		hex_encode(network, view_of(&notifier->genesis->network, 8)),
 		wallet->network->chain);
-	if (outbox_open(&notifier->outbox, wallet_text(wallet, "data"), owner,
-		    &notifier->news.memory, why) != ERR_OK)
+
+	enum err err =
+		outbox_open(&notifier->outbox, wallet_text(wallet, "data"),
+			owner, &notifier->news.memory, why);
+	/* These can pass, and systemd restarts no unit after EXIT_USAGE. */
+	if (err == ERR_IO || err == ERR_IN_USE) {
+		fprintf(stderr, "%s: --data: %s\n", wallet->program, why);
+		exit(EXIT_FAILURE);
+	}
+	if (err != ERR_OK)
 		wallet_refuse(wallet, "--data", why);
 	if (why[0] != '\0')
 		log_warn("notify", "%s", why);
