@@ -31,14 +31,14 @@ mkdir -p "$root/bin"
 cp /bin/sh "$root/bin/sh" # the units use it
 systemd-analyze --root="$root" --man=no verify perch-node.service \
 	perch-evaluator.service perch-controller.service perch-web.service \
-	perch-airway.service perch-notify.service perch-backup.timer \
+	perch-airway.service perch-notify@mail.service perch-backup.timer \
 	perch-backup.service \
 	>"$root/errors" 2>&1 &&
 	[ ! -s "$root/errors" ] || {
 	cat "$root/errors" >&2
 	fail "systemd does not accept the units"
 }
-for name in node evaluator controller web airway notify backup; do
+for name in node evaluator controller web airway notify@mail backup; do
 	systemd-analyze --root="$root" --offline=true --threshold=25 \
 		security "perch-$name.service" >"$root/errors" || {
 		cat "$root/errors" >&2

@@ -89,7 +89,7 @@ def close(cluster, port, reason):
 
 
 def test_a_closure_is_one_mail(cluster):
-    """The program and the receivers' file are those of the guide."""
+    """The program and the receivers' file are those of the guide. The phone is down."""
     needs("apprise", "run/setup.sh installs it")
     smtp = pytest.importorskip("aiosmtpd.controller", reason="run/setup.sh installs it")
     mails = []
@@ -103,9 +103,9 @@ def test_a_closure_is_one_mail(cluster):
     home = cluster.base / "home"
     home.mkdir()
     guide = (ROOT / "run/docs/integrating/notify.md").read_text()
-    address = re.search(r"mailtos://\S+", guide)[0].replace("mail.example.com", "127.0.0.1")
+    address = re.search(r"mail=mailtos://\S+", guide)[0].replace("mail.example.com", "127.0.0.1")
     address = address.replace("mailtos://USER:PASSWORD@example.com", f"mailto://example.com:{port}")
-    (home / "apprise.conf").write_text(address + "\n")
+    (home / "apprise.conf").write_text(f"{address}\nphone=json://127.0.0.1:1\n")
     settings = (ROOT / "run/conf/notify.conf").read_text()
     (home / "notify.conf").write_text(settings.replace("/var/lib/perch-notify", str(home)))
     for line in "company = alice", "lang = ja", 'desk = "https://perch.example.com/desk/"':
@@ -117,9 +117,8 @@ def test_a_closure_is_one_mail(cluster):
     first = book(cluster, "naha", "A", 1)
     book(cluster, "naha", "A", 2)
     wallet = cluster.programs / "perch-wallet"
-    cluster.start(
-        "mail", "env", "-i", "PATH=/usr/bin", wallet, "notify", "--config", home / "notify.conf"
-    )
+    options = "--config", home / "notify.conf", "--data", home / "data-mail"
+    cluster.start("mail", "env", "-i", "PATH=/usr/bin", wallet, "notify", *options)
     until(lambda: "cannot deliver" in cluster.log("mail"), 20, "the server is down")
 
     server = smtp.Controller(Inbox(), hostname="127.0.0.1", port=port)
