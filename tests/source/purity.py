@@ -117,7 +117,7 @@ def check(build):
     if Path(build, "libperch_controller.a").exists():  # a build can leave it out
         tables["controller"] = [symbol for each in objects for symbol in symbols(each)]
     if Path(build, "libperch_wallet.a").exists():
-        objects = [Path(build, NOTIFY, f"{name}.c.o") for name in ("news", "message")]
+        objects = [Path(build, NOTIFY, f"{name}.c.o") for name in ("news", "setback", "message")]
         tables["notify"] = [symbol for each in objects for symbol in symbols(each)]
     ours = {name for table in tables.values() for _, name, kind, _ in table if kind not in "Uw"}
     for layer, table in tables.items():

@@ -7,10 +7,9 @@
 #include "base/check.h"
 #include "contract/keys.h"
 #include "gen/table.h"
+#include "setback.h"
 
 enum { ALL_PADS = 0xffff };
-/* The two halves of a flight end so near each other in a block's changes. */
-enum { HALF_DISTANCE_MAX = 4 };
 
 static void copy(char *out, size_t size, struct view text)
 {
@@ -653,47 +652,6 @@ static void survey(struct news *news)
 
 /* ---- the changes of a block ---- */
 
-/* True if a landing is contingent although it has lost nothing: it has an
- * emergency, or has landed without being identified. */
-static bool is_regular(const struct transition *change)
-{
-	return (change->record.flags & RECORD_EMERGENCY) != 0 ||
-	       change->cause == OP_VACATED ||
-	       (change->cause == OP_LANDED &&
-		       change->from == RESERVATION_CLEARED);
-}
-
-/* `is_own`: the reservation's operator has signed the cause. Its reservation
- * can displace another one of its own, and its pilot can divert. */
-static bool is_setback(const struct transition *change, bool is_own)
-{
-	bool is_wanted = is_own && change->cause != OP_RESERVE;
-
-	if (change->from == RESERVATION_NONE ||
-		change->from == RESERVATION_WAITLISTED)
-		return false;
-	if (change->left_port[0] != '\0')
-		return !is_wanted || !view_equal(change->record.port,
-					     view_text(change->left_port));
-	if (is_wanted)
-		return false;
-	if (change->to == RESERVATION_CONTINGENT)
-		return change->from != change->to && !is_regular(change);
-	return change->to > RESERVATION_RELEASED ||
-	       (change->to == RESERVATION_RELEASED &&
-		       (change->cause == OP_TERMINATE ||
-			       change->cause == OP_REVOKE));
-}
-
-/* True if `second` ends the other half of the flight that `first` ends. */
-static bool ends_with(
-	const struct transition *first, const struct transition *second)
-{
-	return first->to > RESERVATION_RELEASED && second->to == first->to &&
-	       view_equal(first->record.pair,
-		       view_of(&second->record.id, sizeof(struct id)));
-}
-
 static void take_setback(
 	struct news *news, const struct transitions *transitions, size_t index)
 {
@@ -701,17 +659,8 @@ static void take_setback(
 	struct view other = port_of_half(news, &change->record);
 	struct news_memory *memory = &news->memory;
 
-	for (size_t i = 1; i <= HALF_DISTANCE_MAX; i++) {
-		if (i <= index &&
-			ends_with(
-				transitions_at(transitions, index - i), change))
-			return;
-		if (index + i < transitions_stored(transitions) &&
-			ends_with(
-				change, transitions_at(transitions, index + i)))
-			other = transitions_at(transitions, index + i)
-					->record.port;
-	}
+	if (!setback_is_first_half(transitions, index, &other))
+		return;
 
 	struct news_flight flight =
 		flight_of(&change->record, change->party, other);
@@ -767,7 +716,7 @@ static void take_change(struct news *news,
 		      state_key(news->state, &signers[change->tx_index],
 			      &signer, NULL) &&
 		      signer == change->party;
-	if (is_setback(change, is_own))
+	if (setback_is_unwanted(change, is_own))
 		take_setback(news, transitions, index);
 }
 
