@@ -212,8 +212,11 @@ static const char *loss_text(const struct news_flight *flight)
 {
 	if (flight->state == RESERVATION_PREEMPTED)
 		return N_("a flight of higher priority has displaced it");
-	if (flight->state == RESERVATION_EXPIRED)
+	if (flight->is_expired_hold)
 		return N_("it was not confirmed in time");
+	if (flight->state == RESERVATION_EXPIRED)
+		return N_(
+			"its slot has expired, and no use of it was reported");
 	if (flight->state == RESERVATION_NO_SHOW)
 		return N_("it was not used in time");
 	if (flight->cause == OP_CLOSE_PAD)

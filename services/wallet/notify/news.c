@@ -665,11 +665,13 @@ static void take_setback(
 	struct news_flight flight =
 		flight_of(&change->record, change->party, other);
 	flight.cause = change->cause;
+	flight.is_expired_hold = change->from == RESERVATION_HELD &&
+				 change->to == RESERVATION_EXPIRED;
 	copy(flight.left_port, NEWS_NAME_SIZE, view_text(change->left_port));
 
 	/* A hold that runs out is no news for a port. */
 	if (!is_company(news) &&
-		(change->to == RESERVATION_EXPIRED ||
+		(flight.is_expired_hold ||
 			!(is_own_port(news, flight.port) ||
 				is_own_port(news, flight.left_port) ||
 				is_own_port(news, flight.from) ||

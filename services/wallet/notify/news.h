@@ -70,6 +70,7 @@ struct news_flight {
 	uint32_t party;
 	uint8_t state; /* enum reservation_state */
 	uint8_t cause; /* as in struct transition */
+	bool is_expired_hold;
 };
 
 struct news_item {

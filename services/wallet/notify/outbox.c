@@ -26,7 +26,7 @@ enum { KEY_BYTES = 9, MEMORY_PARTS = 5 };
 /* Change `format` with any struct that is stored as it is. */
 static const struct database_kind kind = {
 	.name = "notify",
-	.format = "notify 1",
+	.format = "notify 2",
 	.if_found = START_AGAIN,
 	.if_refused = START_AGAIN,
 	.if_dropped = "the nodes",
