@@ -18,6 +18,7 @@
 #define NO_END INT64_C(4102444800000) /* as the ledger stores it: 2100 */
 
 enum { PART_SIZE = 768, FLIGHT_JSON_BYTES = 512 };
+enum { NAMED_AIRCRAFT_MAX = 8 }; /* the JSON has all of them */
 
 static const struct {
 	const char *event, *title;
@@ -287,6 +288,26 @@ static struct phrase reason_phrase(const struct wording *wording)
 	return out;
 }
 
+/* Return the aircraft that fly towards a closure, or nothing. */
+static struct phrase airborne_phrase(const struct wording *wording)
+{
+	const struct news_item *item = wording->item;
+	char names[(NAMED_AIRCRAFT_MAX + 1) * (NEWS_NAME_SIZE + 2)];
+	struct phrase out = {{0}};
+	size_t used = 0;
+
+	for (size_t i = 0; i < item->airborne_count && i <= NAMED_AIRCRAFT_MAX;
+		i++)
+		used += (size_t)snprintf(names + used, sizeof(names) - used,
+			"%s%s", i > 0 ? ", " : "",
+			i < NAMED_AIRCRAFT_MAX ? item->flights[i].aircraft
+					       : "…");
+	if (item->airborne_count > 0)
+		FORMAT(out.text, wording,
+			N_("; in the air, and due to land there: %s"), names);
+	return out;
+}
+
 static void closure_sentence(
 	char (*out)[MESSAGE_TEXT_SIZE], const struct wording *wording)
 {
@@ -294,6 +315,7 @@ static void closure_sentence(
 	struct phrase from = time_phrase(wording, item->name, item->from);
 	struct phrase period, effect = {{0}};
 	size_t diverted = count_diverted(item);
+	size_t hit = item->flight_count - item->airborne_count;
 
 	if (item->until >= NO_END)
 		FORMAT(period.text, wording, N_("from %s until further notice"),
@@ -302,13 +324,14 @@ static void closure_sentence(
 		FORMAT(period.text, wording, NC_("message", "from %s until %s"),
 			from.text,
 			time_phrase(wording, item->name, item->until).text);
-	if (item->flight_count > 0)
+	if (hit > 0)
 		FORMAT(effect.text, wording,
 			N_("; flights lost: %zu, diverted: %zu"),
-			item->flight_count - diverted, diverted);
-	FORMAT(*out, wording, N_("%s is closed %s%s%s."),
+			hit - diverted, diverted);
+	FORMAT(*out, wording, N_("%s is closed %s%s%s%s."),
 		place_phrase(wording).text, period.text,
-		reason_phrase(wording).text, effect.text);
+		reason_phrase(wording).text, airborne_phrase(wording).text,
+		effect.text);
 }
 
 /* Write a sentence about the messages themselves. */
@@ -454,6 +477,8 @@ static void put_flights(struct json *json, const struct news_item *item)
 		put_text(json, "destination", flight->to);
 		put_text(json, "diverted_from", flight->left_port);
 		json_bool(json, "lost", flight->state >= RESERVATION_RELEASED);
+		if (i < item->airborne_count)
+			json_bool(json, "airborne", true);
 		json_end(json);
 	}
 	json_end(json);

@@ -270,6 +270,18 @@ static bool is_used(const struct news *news, struct view name)
 	return false;
 }
 
+static unsigned pad_bit(const struct news *news, size_t port, struct view name)
+{
+	struct record_port record;
+
+	state_port_at(news->state, port, &record);
+	for (size_t i = 0; i < record.pads_count; i++) {
+		if (view_equal(record.pads[i].name, name))
+			return 1u << i;
+	}
+	return 0;
+}
+
 static void note_closing(struct news_port *port, uint64_t number, time_ms now)
 {
 	if (number != 0 && (port->unreported == 0 || number < port->unreported))
@@ -295,6 +307,53 @@ static void report_setback(struct news *news, const struct news_flight *flight)
 		report_flight(news, kind, flight);
 }
 
+/* True if an aircraft is flying towards a landing in a closure. An overdue one
+ * may come at any moment. */
+static bool is_inbound(const struct news *news, const struct news_item *closure,
+	const struct record_reservation *r)
+{
+	return (r->flags & (RECORD_AIRBORNE | RECORD_ON_PAD |
+				   RECORD_PRESUMED)) == RECORD_AIRBORNE &&
+	       (time_ms)r->start < closure->until &&
+	       (closure->from <= news->now || closure->from < (time_ms)r->end);
+}
+
+/* Attach the reader's flights that are in the air towards a closure's pads. The
+ * ledger leaves their landings in place, so no change of a block shows them. */
+static void attach_inbound(
+	const struct news *news, const char *port, struct news_item *item)
+{
+	struct record_reservation r;
+	uint64_t cursor = 0;
+	size_t index;
+
+	if (!state_port_find(news->state, view_text(port), &index))
+		return;
+	while (state_timetable_next(
+		news->state, index, news->now, &cursor, &r)) {
+		if (!is_inbound(news, item, &r) ||
+			(item->pads & pad_bit(news, index, r.pad)) == 0)
+			continue;
+
+		struct news_flight flight =
+			flight_of(&r, 0, port_of_half(news, &r));
+		if (is_company(news) ? is_of_company(news, &r)
+				     : is_own_port(news, port) ||
+					       is_own_port(news, flight.from))
+			attach(item, &flight);
+	}
+	item->airborne_count = item->flight_count;
+}
+
+static bool is_airborne(const struct news_item *item, const struct id *id)
+{
+	for (size_t i = 0; i < item->airborne_count; i++) {
+		if (id_equal(&item->flights[i].reservation, id))
+			return true;
+	}
+	return false;
+}
+
 /* Move the flights that a closure has hit to its item. Without an item, their
  * closure has ended already, and each flight is reported alone. */
 static void take_hits(
@@ -310,10 +369,10 @@ static void take_hits(
 			(item != NULL && (hit.end <= item->from ||
 						 hit.start >= item->until)))
 			memory->hits[kept++] = hit;
-		else if (item != NULL)
-			attach(item, &hit);
-		else
+		else if (item == NULL)
 			report_setback(news, &hit);
+		else if (!is_airborne(item, &hit.reservation))
+			attach(item, &hit);
 	}
 	memory->head.hit_count = kept;
 }
@@ -383,13 +442,15 @@ static bool report_closure(struct news *news, struct news_port *port,
 		.from = (time_ms)closure->from,
 		.until = (time_ms)closure->until};
 	bool is_near = is_company(news) || is_own_port(news, port->name);
+	size_t hit_count = news->memory.head.hit_count;
 
+	attach_inbound(news, port->name, &item);
 	take_hits(news, port->name, &item);
 	if (item.flight_count == 0 && !is_used(news, view_text(port->name)))
 		return true;
 
 	/* A flight is lost only once, so such items cannot flood its reader. */
-	bool is_free = item.flight_count > 0 && is_near;
+	bool is_free = news->memory.head.hit_count < hit_count && is_near;
 	if (!is_free && !may_report(news, &port->limit, port->name)) {
 		free(item.flights);
 		return !is_near;
@@ -550,18 +611,6 @@ static void look_at_ports(struct news *news, bool is_current)
 }
 
 /* ---- the survey: what no change of a reservation shows ---- */
-
-static unsigned pad_bit(const struct news *news, size_t port, struct view name)
-{
-	struct record_port record;
-
-	state_port_at(news->state, port, &record);
-	for (size_t i = 0; i < record.pads_count; i++) {
-		if (view_equal(record.pads[i].name, name))
-			return 1u << i;
-	}
-	return 0;
-}
 
 static void survey_port(struct news *news, size_t index)
 {

@@ -83,6 +83,8 @@ struct news_item {
 	enum readiness_state readiness;
 	struct news_flight *flights; /* owned */
 	size_t flight_count;
+	/* A closure's first flights are in the air, and keep their landings. */
+	size_t airborne_count;
 };
 
 /* ---- the memory: it has no pointers, so it is stored as it is ---- */

@@ -3,6 +3,7 @@
 /* test: short */
 #include "unit/fixtures/ledger_ops.h"
 
+#include "base/hex.h"
 #include "wallet/notify/attempts.h"
 #include "wallet/notify/message.h"
 
@@ -115,9 +116,8 @@ TEST(a_closure_is_one_item_for_all_pads_flights_and_transactions)
 		"east is closed from 2023-11-14 22:13 UTC until 2023-11-15 "
 		"03:13 UTC (reason: wind); flights lost: 2, diverted: 0.\n"
 		"http://d/#flights?flight=");
-	for (size_t i = 0; i < ID_SIZE; i++)
-		snprintf(hex + 2 * i, 3, "%02x", first.departure.bytes[i]);
-	assert_has(draft.full.body, hex);
+	assert_has(draft.full.body,
+		hex_encode(hex, view_of(&first.departure, ID_SIZE)));
 
 	pass(until - f->now - 1);
 	assert_int_equal(news.count, 0);
@@ -125,6 +125,109 @@ TEST(a_closure_is_one_item_for_all_pads_flights_and_transactions)
 	assert_int_equal(news.count, 0);
 	news_tick(&news, f->memory.state, until, true);
 	assert_has(only(NEWS_OPENED), "east is open again");
+}
+
+TEST(a_closure_names_the_aircraft_in_the_air_first)
+{
+	struct flight_plan flight = take_off();
+	char hex[33];
+
+	shut("west", "b", f->now + 9 * HOUR, f->now + 10 * HOUR, "");
+	pass(NEWS_SETTLE_MS);
+	assert_null(strstr(only(NEWS_CLOSED), "X1"));
+	shut("west", "a", 0, 0, "another pad");
+	pass(NEWS_SETTLE_MS);
+	assert_null(strstr(only(NEWS_CLOSED), "X1"));
+
+	assert_int_equal(
+		reserve(ALICE, "west", "b", f->now + HOUR, f->now + 2 * HOUR),
+		0);
+	shut("west", "b", 0, 0, "wind");
+	pass(NEWS_SETTLE_MS);
+	assert_has(only(NEWS_CLOSED),
+		"(reason: wind); in the air, and due to land there: X1; "
+		"flights lost: 1, diverted: 0.");
+	assert_has(draft.full.body,
+		hex_encode(hex, view_of(&flight.arrival, ID_SIZE)));
+	assert_has(draft.full.json, "\"airborne\":true");
+}
+
+TEST(a_landing_that_loses_its_clearance_is_in_the_air_and_not_lost)
+{
+	memcpy(news.port, "west", 5);
+	struct flight_plan flight = take_off();
+
+	pass(flight.lands - f->now);
+	assert_int_equal(request_clearance(ALICE, &flight.arrival, 1), 0);
+	assert_int_equal(
+		clear(WEST_TOWER, &flight.arrival, MOVEMENT_ARRIVAL), 0);
+	shut("west", "", 0, 0, "wind");
+	pass(NEWS_SETTLE_MS);
+	assert_has(only(NEWS_CLOSED), "due to land there: X1.");
+}
+
+TEST(an_aircraft_in_the_air_lifts_no_rate_limit)
+{
+	take_off();
+	for (int i = 0; i < NEWS_BURST; i++) {
+		uint64_t number = shut("west", "b", 0, 0, "again");
+
+		pass(NEWS_SETTLE_MS);
+		assert_int_equal(
+			open_number(AUTHORITY, "west", "b", number), 0);
+		pass(1);
+	}
+	assert_int_equal(news.count, NEWS_BURST + 1);
+}
+
+TEST(a_closure_names_no_aircraft_of_another_company)
+{
+	assert_true(state_party_number(
+		f->memory.state, &keys_of(BOB)->key, &news.company));
+	take_off();
+	assert_int_equal(
+		reserve(BOB, "west", "b", f->now + HOUR, f->now + 2 * HOUR), 0);
+	shut("west", "", 0, 0, "wind");
+	pass(NEWS_SETTLE_MS);
+	assert_null(strstr(only(NEWS_CLOSED), "X1"));
+}
+
+/* A stop hinders a confirmed flight, so that it expires. */
+static void let_flight_expire(void)
+{
+	plan_flight(HOUR);
+	assert_int_equal(
+		stop_pad_in(new_tx(TOWER, TX_MODE_ALL), "east", "a", ""), 0);
+	pass(50 * MINUTE);
+	news_clear(&news);
+	pass(HOUR);
+}
+
+static void let_hold_expire(void)
+{
+	ledger_restart_hold(0, MINUTE);
+	memset(&news.memory, 0, sizeof(news.memory));
+	assert_int_equal(reserve(ALICE, "west", "b", f->now + 5 * HOUR,
+				 f->now + 6 * HOUR),
+		0);
+	pass(HOUR);
+}
+
+TEST(only_a_hold_is_reported_as_unconfirmed)
+{
+	let_flight_expire();
+	assert_has(only(NEWS_FLIGHT_LOST), "no use of it was reported");
+	let_hold_expire();
+	assert_has(only(NEWS_FLIGHT_LOST), "not confirmed in time");
+}
+
+TEST(an_owner_gets_an_expired_flight_but_no_hold)
+{
+	memcpy(news.port, "west", 5);
+	let_flight_expire();
+	only(NEWS_FLIGHT_LOST);
+	let_hold_expire();
+	assert_int_equal(news.count, 0);
 }
 
 TEST(further_closures_delay_none_for_long)
