@@ -71,6 +71,8 @@ window.fetch = async (url, options) => {
   window.lied = Boolean(window.holds);
   return Response.json(lie);
 }"""
+ONLINE = """Object.defineProperty(navigator, "onLine", {value: %s, configurable: true});
+dispatchEvent(new Event("online"))"""
 # The day and the previews of operations are never renewed.
 OLD_VIEW = """const load = fetch;
 window.fetch = (url, options) =>
@@ -839,6 +841,11 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     until(lambda: get(web, "controllers/haneda")["state"] == "alive", 30, "the controller is alive")
     assert get(web, "controllers/naha")["state"] == "unknown", "the nodes have no heartbeat"
     web.refuses(404, "GET", "/api/v1/controllers/none")
+
+    # The controller's state still arrives, but changes of the ledger may not.
+    for is_online, badge in ("false", "state unknown"), ("true", "free"):
+        desk.run(ONLINE % is_online)
+        shows("alive", badge)
 
     desk.run("window.honest = fetch; window.fetch = () => Promise.reject(new TypeError())")
     shows("unknown", "state unknown")

@@ -10,13 +10,14 @@ const source = readFileSync(
   new URL("../../../services/web/page/desk/port/traffic.js", import.meta.url),
   "base64",
 );
-const {knownPart, trafficOf} = await import(
+const {aged, knownPart, trafficOf} = await import(
   "data:text/javascript;base64," + source
 );
 
 const NOW = 100;
 const SOON = NOW + 10 * 60000;
-const PAD = {name: "A", lock: null};
+const SIGHT = NOW + 60 * 60000;
+const PAD = {name: "A", group: "north", lock: null};
 const LATER = {
   pad: "A",
   aircraft: "JA02",
@@ -26,35 +27,88 @@ const LATER = {
 };
 const BEGUN = {...LATER, aircraft: "JA01", start: 90};
 
+const LOCK = {movement: "arrival", aircraft: "JA01"};
+
+const traffic = (rows, until = Infinity, pads = [PAD]) =>
+  trafficOf(pads[0], pads, rows, until, NOW);
+
 test("a pad with an aircraft on it or above it is not free", () => {
-  for (const [fields, kind] of [
-    [{state: "occupied"}, "occupied"],
-    [{state: "contingent", on_pad: true}, "occupied"],
-    [{state: "overstay"}, "overstay"],
-    [{state: "cleared"}, "arrival"],
-    [{state: "cleared", movement: "departure"}, "departure"],
-    [{unreported: true, movement: "departure"}, "departure"],
+  for (const [fields, kind, takenUntil] of [
+    [{state: "occupied"}, "occupied", LATER.start],
+    [{state: "contingent", on_pad: true}, "occupied", LATER.start],
+    [{state: "overstay"}, "overstay", LATER.start],
+    [{state: "cleared"}, "arrival", SOON],
+    [{state: "cleared", movement: "departure"}, "departure", SOON],
+    [{unreported: true, movement: "departure"}, "departure", SOON],
+    [{state: "cleared", emergency: true}, "emergency", SOON],
   ])
-    assert.deepEqual(
-      trafficOf(PAD, [{...BEGUN, ...fields}, LATER], Infinity, NOW),
-      {kind, aircraft: "JA01", next: LATER},
-    );
+    assert.deepEqual(traffic([{...BEGUN, ...fields}, LATER]), {
+      kind,
+      aircraft: "JA01",
+      next: LATER,
+      takenUntil,
+    });
+  assert.equal(traffic([{...BEGUN, state: "occupied"}]).takenUntil, Infinity);
 });
 
 test("a lock counts although its reservation has moved", () => {
-  const lock = {movement: "arrival", aircraft: "JA01"};
-  assert.equal(trafficOf({...PAD, lock}, [], Infinity, NOW).kind, "arrival");
+  assert.equal(traffic([], Infinity, [{...PAD, lock: LOCK}]).kind, "arrival");
 });
 
-test("a pad is free only if the list shows that nothing is due for 10 minutes", () => {
-  const kindOf = (rows, until = Infinity) =>
-    trafficOf(PAD, rows, until, NOW).kind;
-  assert.equal(kindOf([BEGUN]), "due");
-  assert.equal(kindOf([{...LATER, start: SOON}]), "due");
-  assert.equal(kindOf([LATER, {...LATER, airborne: true}]), "inbound");
-  assert.equal(kindOf([{...BEGUN, pad: "B"}, LATER]), "free");
-  assert.equal(kindOf([], SOON + 1), "free");
-  assert.equal(kindOf([], SOON), "unknown");
+test("a pad is free only if nothing stands, waits or is due there", () => {
+  for (const [fields, ...expected] of [
+    [{}, "free", undefined, undefined],
+    [{start: SOON}, "due", undefined, undefined],
+    [{start: 90}, "due", undefined, SOON],
+    [{start: 90, airborne: true}, "due", "JA02", SOON],
+    [{asked: 90}, "due", undefined, SOON],
+    [{airborne: true}, "inbound", "JA02", undefined],
+    [{state: "contingent", emergency: true}, "emergency", "JA02", SOON],
+    [{movement: "departure"}, "waiting", undefined, LATER.start],
+    [{movement: "any"}, "waiting", undefined, LATER.start],
+  ]) {
+    const {kind, aircraft, takenUntil} = traffic([{...LATER, ...fields}]);
+    assert.deepEqual([kind, aircraft, takenUntil], expected);
+  }
+  assert.equal(traffic([LATER, {...LATER, airborne: true}]).kind, "inbound");
+});
+
+test("a blocked pad may be occupied", () => {
+  const {kind, takenUntil} = traffic([], Infinity, [{...PAD, blocked: true}]);
+  assert.deepEqual([kind, takenUntil], ["waiting", Infinity]);
+});
+
+test("a pad shares the approach of its group", () => {
+  for (const [neighbour, fields, kind] of [
+    [{lock: LOCK}, {}, "nearby"],
+    [{}, {emergency: true}, "nearby"],
+    [{}, {start: SOON}, "nearby"],
+    [{}, {state: "occupied"}, "free"],
+    [{}, {}, "free"],
+    [{lock: LOCK, group: "south"}, {start: 90}, "free"],
+  ]) {
+    const pads = [PAD, {...PAD, name: "B", ...neighbour}];
+    const rows = [{...LATER, pad: "B", ...fields}];
+    assert.equal(traffic(rows, Infinity, pads).kind, kind);
+  }
+});
+
+test("a list that ends within an hour proves no pad free", () => {
+  assert.equal(traffic([], SIGHT + 1).kind, "free");
+  assert.equal(traffic([], SIGHT).kind, "unknown");
+});
+
+test("an old answer proves no pad free, and no lane empty", () => {
+  const day = {
+    askedAt: 50,
+    known: {from: 10, until: 1e6},
+    comingUntil: Infinity,
+  };
+  const old = {...day, known: {from: 10, until: 50}, comingUntil: 0};
+  assert.deepEqual(aged(day, true, NOW), day);
+  assert.deepEqual(aged(day, false, NOW), old);
+  assert.deepEqual(aged(day, true, 50 + 90000), old);
+  assert.equal(traffic([LATER], old.comingUntil).kind, "unknown");
 });
 
 test("pages, a filter and lost history narrow what is known", () => {

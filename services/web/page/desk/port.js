@@ -14,7 +14,7 @@ import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
 import {choice, errorText, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
-import {knownPart} from "./port/traffic.js";
+import {aged, knownPart} from "./port/traffic.js";
 import {createUrgent} from "./urgent.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Period} from "../common/api.js" */
@@ -30,6 +30,8 @@ import {createUrgent} from "./urgent.js";
  * @property {Reservation[]} coming the overdue and the next reservations, whichever
  *   day is shown
  * @property {number} comingUntil `coming` lacks reservations that start then or later
+ * @property {number} askedAt
+ * @property {number} gaps the view's count of gaps at that time
  */
 
 /**
@@ -75,7 +77,7 @@ export function createPort(root, desk) {
     },
   };
   const controller = createController(port, redraw);
-  const pads = createPads(view, () => (isOld ? "unknown" : controller.state())),
+  const pads = createPads(view, controller.state),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
   const locks = createLocks(view);
@@ -85,7 +87,7 @@ export function createPort(root, desk) {
   let tab = null; // null: the view is hidden. A closure still goes on.
   /** @type {PortDay | null} */
   let day = null; // the last answer
-  let isOld = false; // a later request has failed
+  let gaps = 0; // how often the view may have missed a change
 
   /**
    * @param {Query<"days/PORT"> & {pad?: string}} query
@@ -93,6 +95,7 @@ export function createPort(root, desk) {
    */
   async function loadDay(query) {
     const {start, pad, before, after} = query;
+    const asked = {askedAt: Date.now(), gaps};
     const [answer, {reservations, more}, running] = await Promise.all([
       get(`days/${encodeURIComponent(port)}`, query),
       get("reservations", {port, from: Date.now() - DAY, limit: COMING_MAX}),
@@ -103,6 +106,7 @@ export function createPort(root, desk) {
     const period = {from: answer.from - before, until: answer.until + after};
     return {
       ...answer,
+      ...asked,
       movements: [
         ...(running?.reservations ?? []).filter(
           (one) => !pad || one.pad === pad,
@@ -117,9 +121,12 @@ export function createPort(root, desk) {
     };
   }
 
-  /** @param {boolean} isCurrent */
-  const dayShape = (isCurrent) => [
-    board.shape(day, isCurrent),
+  /**
+   * @param {boolean} isCurrent
+   * @param {boolean} isFollowed
+   */
+  const dayShape = (isCurrent, isFollowed) => [
+    board.shape(aged(day, isFollowed, Date.now()), isCurrent),
     // Locks and requests come and go, so no button that signs may stand below them.
     locks.shape(day),
     requestsShape(day.coming),
@@ -131,7 +138,7 @@ export function createPort(root, desk) {
       loadDay(query),
     );
     day = data ?? day;
-    isOld = Boolean(error);
+    const isFollowed = !error && desk.isOnline && day?.gaps === gaps;
     if (day) urgent.update(day.coming, new Map([[port, day.port]]));
 
     return el(
@@ -157,7 +164,10 @@ export function createPort(root, desk) {
             day && " " + say("What you see may be old."),
           ),
       ),
-      day && (tab === "policy" ? policy.shape(day.port) : dayShape(isCurrent)),
+      day &&
+        (tab === "policy"
+          ? policy.shape(day.port)
+          : dayShape(isCurrent, isFollowed)),
     );
   }
 
@@ -181,7 +191,10 @@ export function createPort(root, desk) {
   const renew = () => parts.forEach((part) => part.renew());
   if (port) watchTopics()(["port/" + port, "timetable/" + port]);
   desk.on("change", renew);
-  desk.on("link", redraw);
+  desk.on("link", () => {
+    gaps++;
+    redraw();
+  });
   watchNames(redraw);
   desk.on("party", redraw);
   desk.outbox.watch(redraw);
@@ -199,6 +212,7 @@ export function createPort(root, desk) {
     },
     hide() {
       tab = null;
+      gaps++;
       parts.forEach((part) => part.stop());
     },
   };

@@ -141,6 +141,8 @@ export function createBoard(root, {port, redraw}, pads) {
             {...always, until: day.known.from},
             {...always, from: day.known.until},
           ];
+    const {takenUntil} = pads.trafficAt(pad, day);
+    const taken = takenUntil ? [{from: Date.now(), until: takenUntil}] : [];
     return {
       name: say("Pad {0}", pad.name),
       attributes: {"data-pad": pad.name},
@@ -159,6 +161,7 @@ export function createBoard(root, {port, redraw}, pads) {
           pad.open ? pads.closures(pad) : [always],
         ),
         ...bandsOf("unknown", say("not shown"), unknown),
+        ...bandsOf("stay", "", taken),
       ],
     };
   }
@@ -336,7 +339,9 @@ export function createBoard(root, {port, redraw}, pads) {
         {key: "chosen", id: "port-movement", role: "status"},
         chosen
           ? movementShape(chosen)
-          : day.movements.length === 0 && el("p", {}, say("No movements.")),
+          : day.movements.length === 0 &&
+              day.comingUntil > 0 &&
+              el("p", {}, say("No movements.")),
       ),
       coverShape(
         day,

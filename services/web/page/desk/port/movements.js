@@ -112,7 +112,7 @@ function barMood(one) {
  * @returns {boolean}
  */
 export const isOver = (one) =>
-  !one.emergency && (isGivenUp(one) || isVacated(one));
+  !one.emergency && !isOnPad(one) && (isGivenUp(one) || isVacated(one));
 
 /**
  * Describe a pad's next movement.

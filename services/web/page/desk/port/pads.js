@@ -170,12 +170,15 @@ function isGone({pad, closure, stop}, pads) {
 }
 
 const TRAFFIC = {
+  emergency: {mood: "bad", text: N_("emergency")},
   arrival: {mood: "active", text: NC_("pad", "landing")},
   departure: {mood: "active", text: NC_("pad", "take-off")},
   overstay: {mood: "bad", text: N_("overstays")},
   occupied: {mood: "active", text: NC_("pad", "occupied")},
   inbound: {mood: "active", text: NC_("pad", "inbound")},
   due: {mood: "active", text: NC_("pad", "movement due")},
+  nearby: {mood: "warn", text: NC_("pad", "traffic nearby")},
+  waiting: {mood: "warn", text: NC_("pad", "may be occupied")},
   free: {mood: "", text: NC_("pad", "free")},
   unknown: {mood: "warn", text: N_("state unknown")},
 };
@@ -462,6 +465,19 @@ export function createPads(view, controllerState) {
       : pad.closures.filter(({until}) => until > Date.now());
 
   /**
+   * @param {Pad} pad
+   * @param {PortDay} day
+   */
+  const trafficAt = (pad, {port: {pads}, coming, comingUntil}) =>
+    trafficOf(
+      pad,
+      pads,
+      coming.filter((one) => !isOver(one)),
+      comingUntil,
+      desk.now(),
+    );
+
+  /**
    * Describe a pad's state and next movement, as the button that shows its actions.
    * @param {Pad} pad
    * @param {PortDay} day
@@ -469,21 +485,21 @@ export function createPads(view, controllerState) {
   function headShape(pad, day) {
     const now = desk.now(),
       {comingUntil: until} = day;
-    const coming = day.coming.filter((one) => !isOver(one));
-    const {kind, aircraft, next} = trafficOf(pad, coming, until, now);
+    const {kind, aircraft, next} = trafficAt(pad, day);
     const trouble = troubleOf(pad, shownClosures(pad), day);
     const traffic = say(TRAFFIC[kind].text);
     const [mood, text] = trouble ?? [TRAFFIC[kind].mood, traffic];
+    const isComing = kind === "inbound" || kind === "due";
     const lines = [
       trouble &&
-        aircraft !== undefined &&
+        (aircraft || !["free", "unknown", "due"].includes(kind)) &&
         [traffic, aircraft].filter(Boolean).join(": "),
-      next
-        ? nextText(next, now)
-        : until === Infinity
+      next && nextText(next, now),
+      !next &&
+        kind === "free" &&
+        (until === Infinity
           ? say("Nothing booked")
-          : until > now &&
-            say("Nothing booked before {0}", clockOf(port).moment(until)),
+          : say("Nothing booked before {0}", clockOf(port).moment(until))),
     ];
 
     return [
@@ -503,7 +519,10 @@ export function createPads(view, controllerState) {
           {},
           el("b", {}, say("Pad {0}", pad.name)),
           el("span", {class: "badge " + mood}, text),
-          !trouble && aircraft && el("span", {class: "cut"}, aircraft),
+          !trouble &&
+            aircraft &&
+            (!isComing || aircraft !== next.aircraft) &&
+            el("span", {class: "cut"}, aircraft),
         ),
         lines.map((line) => line && el("small", {}, line)),
       ),
@@ -779,6 +798,7 @@ export function createPads(view, controllerState) {
     stop: preview.stop,
     /** @param {Pad} pad */
     closures: (pad) => (isUnsettled(pad.name) ? [] : pad.closures),
+    trafficAt,
     headShape,
     footShape,
     /** @param {Pad[]} pads */

@@ -5,14 +5,21 @@
 
 /**
  * @typedef {object} Traffic
- * @property {"arrival" | "departure" | "overstay" | "occupied" | "due" | "inbound" |
- *   "free" | "unknown"} kind "arrival" and "departure": an aircraft may be moving there
- * @property {string | null} [aircraft] the aircraft that moves or stands there
+ * @property {"emergency" | "arrival" | "departure" | "overstay" | "occupied" |
+ *   "inbound" | "due" | "nearby" | "waiting" | "free" | "unknown"} kind
+ *   "arrival" and "departure": an aircraft may be moving there. "nearby": one uses the
+ *   approach, for another pad of the group. "waiting": one may stand there until its
+ *   take-off, which the ledger does not show, or after an incursion
+ * @property {string | null} [aircraft] the aircraft that moves, stands or comes there
  * @property {Reservation} [next] the first movement that has not begun; it can be late
+ * @property {number} [takenUntil] the lane must not look empty from now until then
  */
 
-// An aircraft stands on its pad before its take-off, although the ledger may not show it.
 const SOON_MS = 10 * 60000;
+// A list that ends earlier can lack the landing of an aircraft that is near already.
+const SIGHT_MS = 60 * 60000;
+const FRESH_MS = 90000; // the view asks each minute, also if nothing changes
+const IN_APPROACH = ["emergency", "arrival", "departure", "due"];
 
 /**
  * @param {Reservation} row
@@ -25,30 +32,91 @@ export const isOnPad = ({state, on_pad}) =>
 const isMoving = ({state, unreported}) => state === "cleared" || unreported;
 
 /**
+ * Return the traffic of a pad without that of its neighbours.
  * @param {Pad} pad
+ * @param {Reservation[]} coming
+ * @param {number} now
+ * @returns {Traffic}
+ */
+function ownTraffic({name, lock, blocked}, coming, now) {
+  const rows = coming.filter(({pad}) => pad === name);
+  const booked = rows.filter((row) => !isOnPad(row) && !isMoving(row));
+  const emergency = rows.find((row) => row.emergency && !isOnPad(row)),
+    moving = lock ?? rows.find(isMoving),
+    standing = rows.find(isOnPad),
+    inbound = booked.find(({airborne}) => airborne),
+    [next] = booked;
+  const soon = now + SOON_MS,
+    stay = Math.max(next?.start ?? Infinity, soon);
+
+  if (emergency)
+    return {
+      kind: "emergency",
+      aircraft: emergency.aircraft,
+      next,
+      takenUntil: soon,
+    };
+  if (moving) {
+    const kind = moving.movement === "arrival" ? "arrival" : "departure";
+    return {kind, aircraft: moving.aircraft, next, takenUntil: soon};
+  }
+  if (standing) {
+    const kind = standing.state === "overstay" ? "overstay" : "occupied";
+    return {kind, aircraft: standing.aircraft, next, takenUntil: stay};
+  }
+
+  // The bar of a late movement lies in the past, and that of an early one far ahead.
+  const isNow = next?.start <= now || booked.some(({asked}) => asked > 0);
+  const mayStand = blocked || (next && next.movement !== "arrival");
+  const takenUntil = isNow
+    ? soon
+    : mayStand
+      ? (next?.start ?? Infinity)
+      : undefined;
+  if (isNow || next?.start <= soon)
+    return {kind: "due", aircraft: inbound?.aircraft, next, takenUntil};
+  if (inbound)
+    return {kind: "inbound", aircraft: inbound.aircraft, next, takenUntil};
+  return {kind: mayStand ? "waiting" : "free", next, takenUntil};
+}
+
+/**
+ * @param {Pad} pad
+ * @param {Pad[]} pads those of its port
  * @param {Reservation[]} coming the port's live reservations, in order of start
  * @param {number} until `coming` lacks reservations that start then or later
  * @param {number} now
  * @returns {Traffic}
  */
-export function trafficOf({name, lock}, coming, until, now) {
-  const rows = coming.filter(({pad}) => pad === name);
-  const waiting = rows.filter((row) => !isOnPad(row) && !isMoving(row));
-  const moving = lock ?? rows.find(isMoving),
-    standing = rows.find(isOnPad),
-    [next] = waiting;
+export function trafficOf(pad, pads, coming, until, now) {
+  const own = ownTraffic(pad, coming, now);
+  if (own.kind !== "free" && own.kind !== "waiting") return own;
 
-  if (moving) {
-    const kind = moving.movement === "arrival" ? "arrival" : "departure";
-    return {kind, aircraft: moving.aircraft, next};
-  }
-  if (standing) {
-    const kind = standing.state === "overstay" ? "overstay" : "occupied";
-    return {kind, aircraft: standing.aircraft, next};
-  }
-  if (waiting.some(({airborne}) => airborne)) return {kind: "inbound", next};
-  if (next?.start <= now + SOON_MS) return {kind: "due", next};
-  return {kind: until > now + SOON_MS ? "free" : "unknown", next};
+  const isNearby = pads.some(
+    (other) =>
+      pad.group &&
+      other.group === pad.group &&
+      IN_APPROACH.includes(ownTraffic(other, coming, now).kind),
+  );
+  if (isNearby) return {...own, kind: "nearby"};
+  return until > now + SIGHT_MS ? own : {...own, kind: "unknown"};
+}
+
+/**
+ * Return a day that claims no more than is known now. An old answer still shows its
+ * movements, but proves no pad free.
+ * @template {{askedAt: number, known: Period, comingUntil: number}} Day
+ * @param {Day} day
+ * @param {boolean} isFollowed since the request, the page has missed no change
+ * @param {number} now
+ * @returns {Day}
+ */
+export function aged(day, isFollowed, now) {
+  const {askedAt, known} = day;
+  if (isFollowed && Math.abs(now - askedAt) < FRESH_MS) return day;
+
+  const until = Math.max(known.from, Math.min(known.until, askedAt, now));
+  return {...day, known: {from: known.from, until}, comingUntil: 0};
 }
 
 /**
