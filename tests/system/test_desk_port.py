@@ -150,12 +150,6 @@ def row_of(pad):
     return f'#port-board [aria-label="Pad {pad}"] '
 
 
-def act(desk, pad, task):
-    """Open a pad's actions, and choose one."""
-    desk.press(f"[data-pad={pad}] .pad[aria-expanded=false]")
-    desk.press(f"[data-pad={pad}] [data-task={task}]")
-
-
 def draft(desk, kind, action="new"):
     desk.press(f"[data-kind={kind}] [data-draft={action}]")
 
@@ -399,7 +393,6 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
     desk.become("kansai")
 
     desk.tab_to("[data-pad=A] .pad")
-    desk.tab_to("[data-task=close]")
     desk.sees(".affected", "No reservation")  # by default, it ends before tomorrow
     desk.tab_to("[data-hours='0']")
     desk.tab_to("[name=reason]", Keys.END)
@@ -442,7 +435,7 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
 
 def test_a_closure_has_an_end(desk, is_accessible):
     desk.sees("[data-pad=A] [data-closure]", "until further notice. Reason: “\u2068" + MARKUP)
-    act(desk, "C", "close")
+    desk.press("[data-pad=C] .pad")
     desk.press("[data-hours='24']")
     desk.sees("[data-effect=revoked]", "bob, JU123456890")
     desk.press("[data-hours='1']")
@@ -484,7 +477,7 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
 
     # No reason keeps a pad from stopping: this one is cleaned and cut.
     desk.press("[data-pad=B] .pad")
-    desk.enter("[name=stop_reason]", "\u200b" + 22 * "人")
+    desk.enter("[name=reason]", "\u200b" + 22 * "人")
     desk.press("[data-pad=B] [data-task=stop]")
     desk.sees("[data-pad=B] .stopped", "Stopped by you since")
     assert stops() == ["a light", 21 * "人"]
@@ -537,8 +530,9 @@ def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
         "kansai", "set-price --port kansai --name base --currency JPY --price '500 + 20 * length'"
     )
     desk.run(LIES)
-    act(desk, "C", "close")
-    desk.enter("[name=reason]", "ice")
+    # A closure takes three actions: the pad's name, the reason, and the signature.
+    desk.press("[data-pad=C] .pad")
+    type_keys(desk, "ice")
     sign(desk, "Close pad C")
     desk.has("#outbox [data-state=waiting]")
     desk.run("window.lied = false")

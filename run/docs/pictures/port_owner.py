@@ -60,7 +60,6 @@ def close_pad(desk):
     photograph(desk, "day", "#port-board")
 
     desk.press("[data-pad=B] .pad")
-    desk.press("[data-pad=B] [data-task=close]")
     desk.enter("[name=reason]", "repairs")
     desk.press("[data-choice=planned]")
     desk.enter("[name=from]", DAY + "T10:00")

@@ -244,21 +244,30 @@ export function createPads(view, controllerState) {
   let isFinishing = false;
   /** @type {string | null} */
   let opened = null; // the pad whose actions are shown
-  const stops = createStops(view, (pad, stop) =>
-    button("override", {kind: "override", pad, stop}),
+  const stops = createStops(
+    view,
+    (pad, stop) => button("override", {kind: "override", pad, stop}),
+    // A reason is public, so a stop takes it only while its field is shown.
+    () => task?.reason ?? "",
   );
 
   const isBusy = () => isFinishing || signer.isBusy();
 
-  /** @param {string | null} pad */
-  function open(pad) {
+  /**
+   * A pad's name opens its closure form at once, because ice and wind do not wait.
+   * @param {string} pad
+   */
+  function toggle(pad) {
+    if (isBusy()) return;
+    if (opened === pad) return end(null);
     opened = pad;
-    stops.forgetReason();
+    begin({kind: "close", pad});
   }
 
   /** @param {NewTask} next */
   function begin(next) {
     if (isBusy()) return;
+    if (next.pad !== opened) opened = null;
     task = {
       when: "now",
       from: roundUp(Date.now() + QUARTER, QUARTER),
@@ -281,8 +290,7 @@ export function createPads(view, controllerState) {
     const origin = task.pad
       ? `[data-pad="${task.pad}"] .pad`
       : "[data-task=close-all]";
-    task = null;
-    if (outcome) open(null);
+    task = opened = null;
     report = outcome;
     preview.stop();
     view.renew();
@@ -509,10 +517,7 @@ export function createPads(view, controllerState) {
           type: "button",
           class: "pad",
           "aria-expanded": opened === pad.name,
-          onclick() {
-            open(opened === pad.name ? null : pad.name);
-            redraw();
-          },
+          onclick: () => toggle(pad.name),
         },
         el(
           "span",
@@ -540,23 +545,24 @@ export function createPads(view, controllerState) {
     const {name} = pad,
       isOpened = opened === name,
       others = isOpened ? [] : day.port.pads;
+    const isClosing = task?.pad === name && task.kind === "close";
     const actions = [
-      (isOpened || day.port.pads.length === 1) &&
+      !isClosing &&
+        day.port.pads.length === 1 &&
         button("close", {kind: "close", pad: name}),
       !pad.open && button("serve", {kind: "open", pad: name}),
       (isOpened || pad.blocked) &&
         button("vacate", {kind: "vacate", pad: name}),
-      isOpened && stops.reasonShape(),
     ];
     return [
       stops.padShape(pad, others),
       ownRecords(pad, others, shownClosures).map((closure) =>
         closureShape([name], closure, day),
       ),
-      task?.pad === name
-        ? formShape(day)
-        : actions.some(Boolean) &&
-          el("div", {key: "actions", class: "row actions"}, actions),
+      (isClosing || task?.pad !== name) &&
+        actions.some(Boolean) &&
+        el("div", {key: "actions", class: "row"}, actions),
+      task?.pad === name && formShape(day),
     ];
   }
 

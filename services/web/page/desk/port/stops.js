@@ -12,10 +12,8 @@ import {outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
 import {ownRecords, sharedRecords} from "./closures.js";
 import {
-  bind,
   byteCount,
   errorText,
-  field,
   hasHidden,
   oneLine,
   REASON_BYTES,
@@ -60,10 +58,10 @@ function usableReason(typed) {
  * In all functions, the pad "" means all pads.
  * @param {PortView} view
  * @param {(pad: string, stop: Stop) => Child} overrideButton
+ * @param {() => string} typedReason
  */
-export function createStops(view, overrideButton) {
+export function createStops(view, overrideButton, typedReason) {
   const {desk, port, redraw} = view;
-  const draft = {stop_reason: ""};
   /** @type {Map<string, TaskReport>} */
   const progress = new Map(); // of this page's last stop or release, by pad
   let layout = "",
@@ -113,7 +111,7 @@ export function createStops(view, overrideButton) {
 
   /** @param {string} pad */
   function stop(pad) {
-    const reason = usableReason(draft.stop_reason);
+    const reason = usableReason(typedReason());
     return send(pad, operation("stop_pad", {port, pad, reason}), {
       waiting: N_(
         "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
@@ -238,8 +236,6 @@ export function createStops(view, overrideButton) {
 
   return {
     follow,
-    // A reason is public, so a stop takes it only while its field is shown.
-    forgetReason: () => (draft.stop_reason = ""),
     /** @param {string} pad */
     buttonShape: (pad) =>
       el(
@@ -251,11 +247,6 @@ export function createStops(view, overrideButton) {
           onclick: () => stop(pad),
         },
         pad ? say("Stop {0}", pad) : say("Stop all pads"),
-      ),
-    reasonShape: () =>
-      field(
-        N_("Reason for your next stop (optional; anybody can read it)"),
-        bind(draft, redraw).text("stop_reason"),
       ),
     /**
      * @param {Pad} pad
