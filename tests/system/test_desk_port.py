@@ -50,6 +50,8 @@ for (let text; text = texts.nextNode();) {
     });
 }
 return [...lines.values()]"""
+SIGN_IN_VIEW = """scrollTo(0, 0);
+return document.querySelector("button.sign").getBoundingClientRect().bottom <= innerHeight"""
 NOTATION = """const [texts, done] = arguments;
 import("./port/notation.js").then(({readHours, writeHours}) => done(texts
     .map(readHours).map((form) => form && {...form, text: writeHours(form)})))"""
@@ -573,6 +575,7 @@ def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
     desk.sees(".sentences", "costs 123,456.DetailsAs a formula: 123456")
     desk.sees(".hours ins", "123,456")
     desk.look(390)
+    assert desk.run(SIGN_IN_VIEW), "the button is below the edge"
     lines = desk.run(LINES)
     assert lines in (["123,456"], ["123,", "456"]), lines
     desk.look()
