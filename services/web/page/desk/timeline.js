@@ -140,6 +140,27 @@ function pixelsFor(tracks, {from, until}) {
   return Math.max(BAR_PIXELS / median, ...cards) * (until - from);
 }
 
+/**
+ * Return a range that goes on until the titles of its last cards end, and its width.
+ * @param {Track[]} tracks
+ * @param {Period} range
+ * @param {number} usual the pixels that the range has at least
+ * @returns {Period & {pixels: number}}
+ */
+function withTail(tracks, {from, until}, usual) {
+  const needed = pixelsFor(tracks, {from, until});
+  const scale = Math.max(needed, usual) / (until - from);
+  const ends = tracks
+    .flatMap(({bars}) => bars.filter(({card}) => card))
+    .map((bar) => bar.start + titlePixels(bar) / scale);
+  const end = Math.max(until, ...ends);
+  return {
+    from,
+    until: end,
+    pixels: end > until ? scale * (end - from) : needed,
+  };
+}
+
 /** @param {Track} track */
 const rowOf = ({name, attributes}) => ({
   key: name,
@@ -316,10 +337,9 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
   /**
    * @param {Picture} picture
    * @param {Period} range
-   * @param {number} pixels the least width of the range
    * @param {Track} track
    */
-  function trackShape(picture, range, pixels, track) {
+  function trackShape(picture, range, track) {
     const {name, head, bars, bands} = track;
     const percent = percentOf(range.from, range.until);
     const dragged = bars.find(({id}) => id === drag?.id);
@@ -337,8 +357,6 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
      */
     function cardShape(bar, room, time) {
       const {start, end, title, card} = bar;
-      // Where the axis ends, a card shows no half of a name.
-      const isCut = pixels * (1 - percent(start) / 100) < titlePixels(bar);
       const from = Math.max(start, range.from),
         width = Math.max(1, Math.min(end, range.until) - from);
       /** @param {number} ms */
@@ -350,9 +368,9 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
           class: "card",
           style: {"--own": share(card.until), "--room": share(start + room)},
         },
-        el("b", {}, isCut ? "…" : title),
+        el("b", {}, title),
         " ",
-        el("small", {}, el("time", {}, time), " ", !isCut && card.state),
+        el("small", {}, el("time", {}, time), " ", card.state),
       );
     }
     /**
@@ -406,9 +424,10 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
   /** @param {Picture} picture */
   function chartShape(picture) {
     const {clock, tracks, day} = picture,
-      range = picture.range ?? rangeOf(picture),
+      axis = picture.range ?? rangeOf(picture),
+      range = withTail(tracks, axis, innerWidth / 2),
       span = range.until - range.from;
-    least = pixelsFor(tracks, range);
+    least = range.pixels;
     const pixels = Math.max(
       innerWidth / 2,
       zoom * Math.max(least, innerWidth / 2),
@@ -417,7 +436,7 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
       MARKS_MS.find((ms) => (pixels * ms) / span >= MARK_PIXELS) ?? 6 * HOUR;
     const marks = [];
     const first = day.from + Math.ceil((range.from - day.from) / step) * step;
-    for (let at = first; at <= range.until - step / 2; at += step)
+    for (let at = first; at <= axis.until - step / 2; at += step)
       marks.push(at);
     /** @param {number} ms */
     const markShape = (ms) =>
@@ -449,11 +468,13 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         "div",
         {class: "rules"},
         marks.map((at) => el("i", {style: styleAt(at)})),
+        axis.until < range.until &&
+          el("i", {key: "tail", class: "tail", style: styleAt(axis.until)}),
         range.from <= Date.now() &&
           Date.now() < range.until &&
           el("i", {key: "now", class: "present", style: styleAt(Date.now())}),
       ),
-      tracks.map((track) => trackShape(picture, range, pixels, track)),
+      tracks.map((track) => trackShape(picture, range, track)),
     );
   }
 
