@@ -92,29 +92,46 @@ export const barOf = (flight, risks, mayBook) => ({
 });
 
 /**
- * Return the booked time on each pad, and the drafts.
+ * True if a draft would lie on the card of a flight.
+ * @param {Effect[]} halves
+ * @param {Flight} flight
+ */
+const covers = (halves, flight) =>
+  !isDropped(flight) &&
+  isWithin(halves, {from: flight.legs[0].start, until: flight.legs.at(-1).end});
+
+/**
+ * Return the booked time on each pad, and the drafts. These go above the cards if one
+ * would hide a card, as in a swap.
  * @param {Flight[]} flights
  * @param {Effect[][]} drafts
  * @returns {Band[]}
  */
-export const bandsOf = (flights, drafts) => [
-  ...flights
-    .filter((one) => !isDropped(one))
-    .map(({legs}) => legs.at(-1))
-    .filter((leg) => !isGivenUp(leg))
-    .map(/** @returns {Band} */ ({start, end}) => ({kind: "stay", start, end})),
-  ...drafts
-    .filter(
-      ([{old, start, aircraft}]) =>
-        old?.start !== start || old.aircraft !== aircraft,
-    )
-    .map(
-      /** @returns {Band} */ (halves) => ({
-        kind:
-          halves[0].old?.aircraft === halves[0].aircraft
-            ? "draft shifted"
-            : "draft",
-        ...spanOf(halves),
-      }),
-    ),
-];
+export function bandsOf(flights, drafts) {
+  const isCrowded = drafts.some((halves) =>
+    flights.some((one) => covers(halves, one)),
+  );
+  return [
+    ...flights
+      .filter((one) => !isDropped(one))
+      .map(({legs}) => legs.at(-1))
+      .filter((leg) => !isGivenUp(leg))
+      .map(
+        /** @returns {Band} */ ({start, end}) => ({kind: "stay", start, end}),
+      ),
+    ...drafts
+      .filter(
+        ([{old, start, aircraft}]) =>
+          old?.start !== start || old.aircraft !== aircraft,
+      )
+      .map(
+        /** @returns {Band} */ (halves) => ({
+          kind:
+            halves[0].old?.aircraft === halves[0].aircraft || isCrowded
+              ? "draft shifted"
+              : "draft",
+          ...spanOf(halves),
+        }),
+      ),
+  ];
+}
