@@ -30,10 +30,10 @@ import {clock, countdown, isVacated, metric, number, say} from "./words.js";
 
 /**
  * The part of a state that the map shows. A line joins the ports of `route`;
- * such a map is for choosing ports, and shows no pads.
+ * such a map is for choosing ports, and shows no pads. timeAt() writes a port's time.
  * @typedef {Pick<NetworkState, "ports" | "reservations"> &
  *   Partial<Pick<NetworkState, "network">> & {view: {total?: number}, route?:
- *   string[], fleet?: MapAircraft[]}} MapState
+ *   string[], fleet?: MapAircraft[], timeAt?: (ms: number, port: string) => string}} MapState
  */
 
 /** @typedef {Answer<"map">["cells"][number]} Cell */
@@ -218,16 +218,15 @@ function countdownOf(current, now) {
  * Return the lines of a port's label, the most important one first.
  * @param {{name: string, pads: Pad[]}} port
  * @param {Reservation[]} current
- * @param {MapAircraft[]} fleet
+ * @param {MapState} state
  * @param {number} now
  * @returns {Note[]}
  */
-function notesOf({name, pads}, current, fleet, now) {
+function notesOf({name, pads}, current, {fleet = [], timeAt}, now) {
   const until = closedUntil(pads, now);
-  const closed =
-    until - now < DAY_MS
-      ? say("Closed until {0}", clock(until))
-      : say("Closed");
+  const end = Math.ceil(until / 60000) * 60000;
+  const time = end - now < DAY_MS && (timeAt ? timeAt(end, name) : clock(end));
+  const closed = time ? say("Closed until {0}", time) : say("Closed");
   const standing = fleet.filter(({r, isOnPad}) => isOnPad && r.port === name);
   const more = standing.length - NAMED_MAX;
 
@@ -478,7 +477,7 @@ function drawPicture(svg, state, scene, now, {pick, enlarge}) {
     state,
     places,
     scene,
-    (port) => notesOf(port, currentAt(port), fleet, now),
+    (port) => notesOf(port, currentAt(port), state, now),
     (free) =>
       flying
         .slice(0, FLIGHTS_MAX)

@@ -4,11 +4,14 @@ import {get, wait} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {createMap} from "../common/map.js";
 import {createSearch} from "../common/search.js";
+import {closedUntil} from "../common/timetable.js";
 import {PORTS_SHOWN, isLarge} from "../common/view.js";
 import {fullName, learn} from "../common/names.js";
 import {say} from "../common/words.js";
+import {loadClock} from "./local.js";
 /** @import {Port} from "#openapi" */
 /** @import {LoadedPorts, Search} from "../common/view.js" */
+/** @import {Clock} from "./local.js" */
 
 const AGAIN_MS = 1000;
 
@@ -59,6 +62,8 @@ export function createPorts(root, onPick) {
   let sought = null;
   /** @type {Port[]} */
   let route = [];
+  /** @type {Map<string, Clock | null>} */
+  const clocks = new Map(); // of closed ports; null until it is loaded
 
   const search = createSearch(find(".search"), look);
   const map = createMap(find(".map"), {
@@ -89,6 +94,20 @@ export function createPorts(root, onPick) {
     return found?.ports ?? [];
   }
 
+  /** @param {Port} port */
+  function needClock({name, pads}) {
+    const now = Date.now();
+    if (clocks.has(name) || closedUntil(pads, now) <= now) return;
+    clocks.set(name, null);
+    loadClock(name).then(
+      (clock) => {
+        clocks.set(name, clock);
+        draw(route);
+      },
+      () => clocks.delete(name),
+    );
+  }
+
   /** @param {Port[]} chosen */
   function draw(chosen) {
     route = chosen;
@@ -114,11 +133,13 @@ export function createPorts(root, onPick) {
         ),
       ),
     );
+    ports.forEach(needClock);
     map.draw(
       {
         view: found.view,
         ports: [...ports.values()],
         route: names,
+        timeAt: (ms, port) => clocks.get(port)?.time(ms),
         reservations: new Map(),
       },
       Date.now(),

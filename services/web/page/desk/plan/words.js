@@ -3,7 +3,7 @@ import {el} from "../../common/dom.js";
 import {operatorName, portName} from "../../common/names.js";
 import {N_, number, ownerWords, say} from "../../common/words.js";
 import {callShape} from "../call.js";
-import {amount, clockOf} from "../local.js";
+import {MINUTE, amount, clockOf} from "../local.js";
 /** @import {Plan, PlanNote} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Leg} from "../legs.js" */
@@ -40,7 +40,7 @@ export function noteText({text, pattern, other, detail, closed_until}) {
     place,
     detail,
     "",
-    clock.moment(closed_until),
+    clock.moment(Math.ceil(closed_until / MINUTE) * MINUTE),
   ];
   return pattern.replace(/\{([0124])\}/g, (_, i) => values[i]).trimEnd();
 }
