@@ -76,7 +76,6 @@ const KINDS = {
   same_port: N_("Same port"),
   alternate: N_("Alternate"),
   back: N_("Port of departure"),
-  nearby: N_("Other port"),
 };
 
 const STATUSES = {
@@ -197,14 +196,41 @@ const distanceText = (metres) =>
 const positionText = ({latitude, longitude}) =>
   latitude !== undefined && `${latitude.toFixed(6)},${longitude.toFixed(6)}`;
 
-/** @param {Place} place */
-function closureText({port, until, reason}) {
-  const clock = clockOf(port),
-    end = Math.ceil(until / MINUTE) * MINUTE;
+/**
+ * Return the zone that the list must name, if all of its places have the same one.
+ * @param {Place[]} places
+ */
+function sharedZone(places) {
+  const zones = new Set(
+    places.map(({port, start}) =>
+      clockOf(port).neededZone(start || Date.now()),
+    ),
+  );
+  return zones.size === 1 ? [...zones][0] : "";
+}
+
+/**
+ * @param {string} port
+ * @param {number} ms
+ * @param {string} zone the list names it, so a row does not
+ */
+function timeText(port, ms, zone) {
+  const clock = clockOf(port);
+  return clock.zone(ms) === zone
+    ? clock.time(ms)
+    : clock.withZone(clock.time(ms), ms);
+}
+
+/**
+ * @param {Place} place
+ * @param {string} zone
+ */
+function closureText({port, until, reason}, zone) {
+  const end = Math.ceil(until / MINUTE) * MINUTE;
   const when = () =>
     end - Date.now() < DAY / 2
-      ? clock.withZone(clock.time(end), end)
-      : clock.moment(end);
+      ? timeText(port, end, zone)
+      : clockOf(port).moment(end);
   const text = until
     ? say("Closed until {0}", when())
     : say("Closed until further notice");
@@ -212,22 +238,25 @@ function closureText({port, until, reason}) {
 }
 
 /**
- * A row shows two lines, so what speaks against a place comes first.
+ * A row shows two lines, so what speaks against a place comes first. Only an
+ * emergency may land on a closed pad, so only it needs the way there.
  * @param {Place} place
+ * @param {string} zone
+ * @param {boolean} isEmergency
  */
-function factsText(place) {
+function factsText(place, zone, isEmergency) {
   const {kind, distance_m: metres, status, port, start, text} = place;
-  const clock = clockOf(port);
   const isClosed = status !== "unknown" && isClosedPad(place);
+  const hasWay = !isClosed || isEmergency;
   return [
-    isClosed && closureText(place),
+    isClosed && closureText(place, zone),
     (!isClosed || place.is_blocked) && text && isolated(text),
     isUnready(place.readiness) && readyText(place),
-    sayWord(KINDS, kind),
-    metres > 0 && distanceText(metres),
-    positionText(place),
-    start > 0 && say("from {0}", clock.withZone(clock.time(start), start)),
+    kind !== "nearby" && sayWord(KINDS, kind),
+    hasWay && metres > 0 && distanceText(metres),
+    start > 0 && say("from {0}", timeText(port, start, zone)),
     status === "free" && !isUnready(place.readiness) && readyText(place),
+    hasWay && positionText(place),
   ]
     .filter(Boolean)
     .join(" · ");
@@ -239,9 +268,10 @@ function factsText(place) {
  * the prices of a go-around, so an emergency's row shows none.
  * @param {Place[]} row
  * @param {{landing: Landing, chosen?: Place, isEmergency?: boolean, isPort: boolean,
- *   choose: ((place: Place) => void) | null}} options isPort: its port has no other row
+ *   zone: string, choose: ((place: Place) => void) | null}} options isPort: its port
+ *   has no other row
  */
-function rowShape(row, {landing, chosen, isEmergency, isPort, choose}) {
+function rowShape(row, {landing, chosen, isEmergency, isPort, zone, choose}) {
   const place = shownOf(row, {landing, chosen, isEmergency});
   const {port, pad, status} = place;
   const offer = isEmergency ? say("Available") : priceText(place);
@@ -279,7 +309,7 @@ function rowShape(row, {landing, chosen, isEmergency, isPort, choose}) {
         "small",
         {},
         place.is_best && [el("strong", {}, say("Suggested")), " · "],
-        factsText(place),
+        factsText(place, zone, isEmergency),
       ),
     ),
     isEmergency &&
@@ -334,7 +364,7 @@ function checkPlace(place, id) {
       currency,
     }),
   );
-  factsText(place);
+  factsText(place, "", true);
 }
 
 /**
@@ -493,11 +523,13 @@ export function createPlaces(desk, redraw) {
       showing.chosen = place;
       redraw();
     };
+    const zone = sharedZone(places);
     const rows = rowsOf(places).map((row) =>
       rowShape(row, {
         landing,
         chosen,
         isEmergency,
+        zone,
         isPort: places.every(
           (one) => one.port !== row[0].port || row.includes(one),
         ),
@@ -511,6 +543,8 @@ export function createPlaces(desk, redraw) {
       "ul",
       {"aria-label": say("Places to land")},
       rows,
+      zone &&
+        el("li", {key: "zone", class: "note"}, say("Times are in {0}.", zone)),
       note && el("li", {key: "note", class: "note"}, note),
     );
   }

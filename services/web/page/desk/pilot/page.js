@@ -37,14 +37,21 @@ export const nextLeg = ({legs}) =>
   ) ?? legs.at(-1);
 
 /**
- * A tab has room for the end or for the zone.
- * @param {{port: string, start: number, end: number}} leg
+ * A tab has room for the end or for the zone. The last tab names a zone that both have.
+ * @param {Row} leg
+ * @param {Row} last
  */
-function slotText({port, start, end}) {
+function slotText(leg, last) {
+  const {port, start, end} = leg;
   const clock = clockOf(port);
   const [from, until] = [start, end].map((ms) => clock.time(ms).slice(0, 5));
   const zone = clock.neededZone(start);
-  return zone ? `${from} ${zone}` : `${from}–${until}`;
+  if (!zone) return `${from}–${until}`;
+  const isNamed =
+    leg !== last &&
+    !isGivenUp(last) &&
+    zone === clockOf(last.port).neededZone(last.start);
+  return isNamed ? from : `${from} ${zone}`;
 }
 
 /**
@@ -68,7 +75,7 @@ const legShape = ({visit, draw, situation}, leg) =>
       {class: "cut"},
       movementText(leg.movement),
       " ",
-      !isGivenUp(leg) && slotText(leg),
+      !isGivenUp(leg) && slotText(leg, situation.legs.at(-1)),
     ),
     el("b", {}, el("span", {class: "cut"}, portName(leg.port)), "/", leg.pad),
   );
