@@ -90,7 +90,7 @@ def voters_need_no_leader(page):
     well, until large packets vanish."""
     assert page.driver.execute_async_script(NEW_ENGINE) == [
         "No leader: the nodes elect one",
-        "All 1 nodes have the same chain",
+        "The only node works",
         "bft makes the blocks from 6 on",
         "Packets of 1,280 bytes vanish on the way from a to another node: "
         "run perch-node doctor there",

@@ -100,9 +100,13 @@ export function summary(state, link) {
     };
   if (state.network.stale)
     return {mood: "warn", text: say("New blocks do not arrive")};
+  const whole =
+    nodes.length === 1
+      ? say("The only node works")
+      : say("All {0} nodes have the same chain", number(nodes.length));
   const text =
     well.length === nodes.length
-      ? say("All {0} nodes have the same chain", number(nodes.length))
+      ? whole
       : say(
           "Works with {0} of {1} nodes",
           number(well.length),
