@@ -127,6 +127,14 @@ void outbox_close(struct outbox *outbox)
 	database_close(&outbox->database);
 }
 
+static bool are_same_marks(
+	const struct outbox_marks *a, const struct outbox_marks *b)
+{
+	return a->written == b->written && a->delivered == b->delivered &&
+	       a->quiet_until == b->quiet_until &&
+	       a->has_begun == b->has_begun && a->has_started == b->has_started;
+}
+
 void outbox_write(struct outbox *outbox, const struct news_memory *memory)
 {
 	struct outbox_marks *marks = &outbox->marks;
@@ -143,7 +151,7 @@ void outbox_write(struct outbox *outbox, const struct news_memory *memory)
 		memcpy(saved, now, part.used);
 		put(outbox, view_text(part.key), view_of(now, part.used));
 	}
-	if (memcmp(marks, &outbox->saved_marks, sizeof(*marks)) != 0) {
+	if (!are_same_marks(marks, &outbox->saved_marks)) {
 		memcpy(&outbox->saved_marks, marks, sizeof(*marks));
 		put(outbox, view_text("k"), view_of(marks, sizeof(*marks)));
 		/* Until then, a mistyped name can still be corrected. */
