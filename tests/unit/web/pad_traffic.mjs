@@ -93,6 +93,15 @@ test("a pad shares the approach of its group", () => {
   }
 });
 
+test("a neighbour's take-off after a turnaround is traffic nearby", () => {
+  const pads = [PAD, {...PAD, name: "B"}];
+  const rows = [
+    {...BEGUN, pad: "B", state: "occupied"},
+    {...LATER, pad: "B", movement: "departure", start: SOON},
+  ];
+  assert.equal(traffic(rows, Infinity, pads).kind, "nearby");
+});
+
 test("a list that ends within an hour proves no pad free", () => {
   assert.equal(traffic([], SIGHT + 1).kind, "free");
   assert.equal(traffic([], SIGHT).kind, "unknown");

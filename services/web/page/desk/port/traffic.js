@@ -92,11 +92,13 @@ export function trafficOf(pad, pads, coming, until, now) {
   const own = ownTraffic(pad, coming, now);
   if (own.kind !== "free" && own.kind !== "waiting") return own;
 
+  // An aircraft that stands on a neighbour must not hide its own take-off.
+  const movements = coming.filter((row) => !isOnPad(row) || isMoving(row));
   const isNearby = pads.some(
     (other) =>
       pad.group &&
       other.group === pad.group &&
-      IN_APPROACH.includes(ownTraffic(other, coming, now).kind),
+      IN_APPROACH.includes(ownTraffic(other, movements, now).kind),
   );
   if (isNearby) return {...own, kind: "nearby"};
   return until > now + SIGHT_MS ? own : {...own, kind: "unknown"};
