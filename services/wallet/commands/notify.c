@@ -170,9 +170,10 @@ const struct command command_notify = {
 	       "message is delivered at least once and in order, also after a "
 	       "restart. Without --receiver and --webhook, print the messages. "
 	       "An observer's key is enough.",
-	.examples = "  perch-wallet notify --company alice --data news "
-		    "--config alice.conf\n"
-		    "  perch-wallet notify --config /etc/perch/notify.conf",
+	.examples =
+		"  perch-wallet notify --company alice --data news "
+		"--config alice.conf\n"
+		"  perch-wallet notify --data mail --config notify-mail.conf",
 	.settings = own,
 	.run = run_command,
 };
