@@ -241,8 +241,10 @@ bool pilot_give_rest_back(struct pilot *pilot, bool goes_on)
 	for (size_t i = 0; i < pilot->survey.unused_count; i++) {
 		const struct pilot_entry *entry = pilot->survey.unused[i];
 		const struct perch_reservation *r = &entry->reservation;
-		bool is_second = is_second_landing(pilot, entry) &&
-				 !may_be_needed(pilot, r, goes_on);
+		bool is_second = is_second_landing(pilot, entry);
+
+		if (is_second && may_be_needed(pilot, r, goes_on))
+			continue;
 
 		/* A landing that the ledger has only guessed to be in the air
 		 * must be cancelled, so that is tried first. */

@@ -123,6 +123,22 @@ static void update(struct pilot *pilot, struct pilot_entry *entry,
 	}
 }
 
+/* A request for a clearance is not in the history, only in the timetable. It
+ * matters for a flight that may be followed next, and for a landing that is
+ * about to be ended although its aircraft may have started again unheard. */
+static bool needs_request(
+	const struct pilot *pilot, const struct pilot_entry *entry)
+{
+	const struct perch_reservation *r = &entry->reservation;
+
+	if (r->state != PERCH_CONFIRMED)
+		return false;
+	if (!pilot->flight.is_followed)
+		return entry->is_next;
+	return (r->flags & PERCH_AIRBORNE) != 0 && pilot->flight.is_down &&
+	       !pilot->aircraft.is_connected;
+}
+
 /* Return false if the evaluator does not have the reservation as it is. */
 static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 	const struct pilot_answer *answer)
@@ -149,10 +165,7 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 		return false;
 
 	entry->needs =
-		entry->is_next && !pilot->flight.is_followed &&
-				entry->reservation.state == PERCH_CONFIRMED
-			? ENTRY_TIMETABLE
-			: ENTRY_READ;
+		needs_request(pilot, entry) ? ENTRY_TIMETABLE : ENTRY_READ;
 	return entry->cursor.height > 0;
 }
 

@@ -348,6 +348,21 @@ TEST(a_cleared_landing_stays_while_the_aircraft_may_fly_unheard)
 	assert_int_equal(second->state, PERCH_CLEARED);
 }
 
+TEST(a_requested_landing_stays_while_the_aircraft_may_fly_unheard)
+{
+	struct perch_reservation *second = get_second_landing();
+	size_t cancels = SENT(CANCEL).count;
+
+	touch_down(a_field);
+	run_for(SECOND);
+	aircraft.is_connected = false;
+	second->nonce++;
+	second->asked = began + now;
+	run_for(30 * SECOND);
+	assert_int_equal(second->state, PERCH_CONFIRMED);
+	assert_int_equal(SENT(CANCEL).count, cancels);
+}
+
 TEST(a_second_landing_ends_before_the_next_leg)
 {
 	struct perch_reservation *second = get_second_landing();
