@@ -92,7 +92,7 @@ def earliest_end(landing: Fields, port: Fields, records: Records, after: Records
     take_off = next_take_off(landing, list(after.values()))
     end = take_off["start"] - port["before"] - port["after"] if take_off else math.inf
     if landing["state"] > CONFIRMED or landing["flags"] & AIRBORNE:
-        return end
+        return float(end)
     pair = records.get(landing["pair"])
     length = min(port["duration"], pair["end"] - pair["start"] if pair else math.inf)
     return float(min(end, landing["start"] + length))
