@@ -116,7 +116,11 @@ class Board(Desk):
             return "".join(self.read("#side:has(.remarks[aria-busy=false])"))
 
         try:
-            until(lambda: all(text in shown() for text in texts), 30, f"an offer with {texts}")
+            until(
+                lambda: (whole := shown()) and all(text in whole for text in texts),
+                30,
+                f"an offer with {texts}",
+            )
         except AssertionError as error:
             raise AssertionError(self.read("#side")[0][:2000]) from error
 
