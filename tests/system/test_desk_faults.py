@@ -31,6 +31,10 @@ new MutationObserver(() => {
     claims += document.querySelectorAll("#booked, [data-state=granted]").length;
 }).observe(document, {subtree: true, childList: true, attributes: true});
 """
+# A read waits for the earlier writes. A reload before those shows the last booking again.
+FLUSH = """
+import("/desk/store.js").then(({readAll}) => readAll("outbox")).then(() => arguments[0]());
+"""
 WISH = """
 const [day, time] = arguments;
 document.querySelector("#date").value = day;
@@ -42,6 +46,7 @@ document.querySelector("#time").dispatchEvent(new Event("change"));
 def wish(desk, hour=None):
     """Fill in the form for a slot on haneda's pad A. Return its hour."""
     hour = hour or f"{next(HOURS):02d}"
+    desk.driver.execute_async_script(FLUSH)
     desk.reload()
     desk.run(SPY)
     desk.has("#offer .sentences")
