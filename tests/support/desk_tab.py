@@ -21,6 +21,7 @@ GREEN, AMBER, CALM, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # 
 #   fault.hold, held   pushed confirmations wait; [time, deliver()] for each
 #   database           the page's connection to its IndexedDB
 #   sent               the last transaction
+#   pushed             the last row that the server has pushed
 #   reasons            all that the pilot's view has shown
 #   wasStill           the pilot's view has excluded a start
 #   greens             [time, whether the view is green] for each change of that
@@ -64,6 +65,7 @@ EventSource.prototype.addEventListener = function (type, take) {
     listen.call(this, type, (event) => {
         const honest = this.honest = {...this.honest, ...JSON.parse(event.data)};
         const wasFaulty = this.isFaulty;
+        window.pushed = honest.flight;
         this.isFaulty = fault.hold || fault.row;
         if (fault.hold)
             held.push([Date.now(), () => take(event)]);
@@ -157,6 +159,11 @@ class Tab(Desk):
             return row.items() >= fields.items() and row
 
         return until(find, 20, f"a row with {fields}")
+
+    def has_row(self, row):
+        """Wait until the page has this row. A request names the version that it shows."""
+        version = row["version"]
+        until(lambda: self.run("return window.pushed?.version") == version, 20, "the row is pushed")
 
     def download(self, selector):
         """Press a button, and return the path of its file."""

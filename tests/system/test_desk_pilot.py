@@ -418,7 +418,9 @@ def a_passer_by_does_not_end_the_flight(phone, landing):
     phone.report("op_landed", {**phone.row(landing), "aircraft": ""}, identified=0)
     phone.sees("[data-phase=landed]", "Not cleared to land")
     vacate(phone)
-    assert phone.row(landing, state="contingent", unidentified=True)["setback"] is None
+    row = phone.row(landing, state="contingent", unidentified=True)
+    assert row["setback"] is None
+    phone.has_row(row)
     shot(phone, "passer-by")
     tap(phone, "#in-air")
     phone.clear(phone.ask(landing))
