@@ -169,8 +169,9 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 	return entry->cursor.height > 0;
 }
 
-static void on_timetable(
-	struct pilot_entry *entry, const struct pilot_answer *answer)
+/* Return false if a landing would be ended without knowing of its request. */
+static bool on_timetable(const struct pilot *pilot, struct pilot_entry *entry,
+	const struct pilot_answer *answer)
 {
 	const struct perch_reservation *live =
 		answer->outcome == PILOT_GRANTED
@@ -181,6 +182,7 @@ static void on_timetable(
 	if (live != NULL)
 		entry->reservation = *live;
 	entry->needs = ENTRY_READ;
+	return answer->outcome == PILOT_GRANTED || !pilot->flight.is_followed;
 }
 
 /* ---- the flight log ---- */
@@ -329,9 +331,10 @@ void pilot_on_survey(struct pilot *pilot, const struct pilot_answer *answer)
 
 		if (!pilot_is_answer(&entry->call, answer))
 			continue;
-		if (entry->needs == ENTRY_TIMETABLE) {
-			on_timetable(entry, answer);
-		} else if (!on_history(pilot, entry, answer)) {
+		bool is_read = entry->needs == ENTRY_TIMETABLE
+				       ? on_timetable(pilot, entry, answer)
+				       : on_history(pilot, entry, answer);
+		if (!is_read) {
 			finish(pilot, false);
 			return;
 		}

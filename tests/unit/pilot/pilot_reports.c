@@ -350,17 +350,21 @@ TEST(a_cleared_landing_stays_while_the_aircraft_may_fly_unheard)
 
 TEST(a_requested_landing_stays_while_the_aircraft_may_fly_unheard)
 {
-	struct perch_reservation *second = get_second_landing();
-	size_t cancels = SENT(CANCEL).count;
+	for (int is_unread = 0; is_unread < 2; is_unread++) {
+		set_up();
+		struct perch_reservation *second = get_second_landing();
+		size_t cancels = SENT(CANCEL).count;
 
-	touch_down(a_field);
-	run_for(SECOND);
-	aircraft.is_connected = false;
-	second->nonce++;
-	second->asked = began + now;
-	run_for(30 * SECOND);
-	assert_int_equal(second->state, PERCH_CONFIRMED);
-	assert_int_equal(SENT(CANCEL).count, cancels);
+		touch_down(a_field);
+		run_for(SECOND);
+		aircraft.is_connected = false;
+		second->nonce++;
+		second->asked = began + now;
+		CALLS(READ_TIMETABLE).back_ms = is_unread ? NEVER : 0;
+		run_for(MINUTE);
+		assert_int_equal(second->state, PERCH_CONFIRMED);
+		assert_int_equal(SENT(CANCEL).count, cancels);
+	}
 }
 
 TEST(a_second_landing_ends_before_the_next_leg)
