@@ -177,6 +177,12 @@ void pilot_serve_arrival(struct pilot *pilot)
 	bool awaits_fix = !position_is_valid(aircraft->position) &&
 			  !leg->was_on_pad && !is_overdue(pilot);
 
+	/* The wallet has aborted the take-off itself, to book a changed
+	 * mission, and the aircraft has flown all the same. No person has said
+	 * stop, so the next leg may ask. */
+	if (pilot->flight.has_sent_abort)
+		pilot->is_aborted = false;
+
 	if (is_plan_missing(pilot) || awaits_fix)
 		return;
 

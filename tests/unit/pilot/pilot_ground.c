@@ -240,6 +240,35 @@ TEST(a_changed_mission_aborts_gives_back_and_books_anew)
 	assert_int_not_equal(ledger.all[2].asked, 0);
 }
 
+TEST(only_a_persons_abort_outlasts_the_flight_that_ignored_it)
+{
+	for (int is_by_person = 0; is_by_person < 2; is_by_person++) {
+		set_up();
+		run_for(SECOND);
+		SENT(CANCEL).refusal = "airborne";
+		if (is_by_person)
+			change(take_off, PERCH_OP_ABORT_TAKE_OFF,
+				PERCH_CONFIRMED);
+		run_for(5 * SECOND);
+		add_leg(KANSAI, HANEDA);
+		aircraft.mission.generation++;
+		run_for(5 * SECOND);
+		assert_int_equal(SENT(ABORT_TAKE_OFF).count, !is_by_person);
+
+		lift_off();
+		report_take_off();
+		run_for(MINUTE);
+		size_t requests = SENT(REQUEST_CLEARANCE).count;
+		SENT(CANCEL).refusal = NULL;
+		touch_down(pads[KANSAI].position);
+		aircraft.leg = 1;
+		report_landing();
+		run_for(MINUTE);
+		assert_int_equal(SENT(REQUEST_CLEARANCE).count == requests,
+			is_by_person);
+	}
+}
+
 TEST(the_screen_and_the_permit_both_lose_a_clearance_to_take_off)
 {
 	for (int cause = 0; cause < 6; cause++) {
