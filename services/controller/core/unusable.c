@@ -123,3 +123,8 @@ void core_on_report(struct core *core, const struct core_tx *tx)
 		outage->ended_at = 0;
 	}
 }
+
+void core_on_vouched(struct core *core, size_t pad)
+{
+	core->pads[pad].outage.relapses = 0;
+}

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "controller/core/query.h"
+#include "controller/core/unusable.h"
 #include "port_clock.h"
 
 /* True if the controller may have sent this report. A person may use its key,
@@ -70,4 +71,5 @@ void vacating_on_pad(const struct step *step, struct vacating *self, size_t pad)
 	action->pad = pad;
 	action->time = self->staff_at;
 	self->staff_at = 0;
+	core_on_vouched(step->core, pad);
 }

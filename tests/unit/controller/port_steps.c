@@ -179,6 +179,18 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	assert_int_equal(world.last[PORT_PASS_VACATED].pad, 1);
 }
 
+TEST(a_report_of_the_staff_ends_the_longer_recovery_of_its_pad)
+{
+	world.config.takes_vacated = true;
+	start_with_feed();
+	pass_time(SECOND);
+	port.core.pads[0].outage.relapses = 4;
+	report_vacated(true_time());
+	pass_time(DRIVER_VACATED_MS + SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+	assert_int_equal(port.core.pads[0].outage.relapses, 0);
+}
+
 TEST(a_proved_report_of_the_staff_needs_no_further_answer_of_the_nodes)
 {
 	world.config.takes_vacated = true;
