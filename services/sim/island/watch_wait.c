@@ -145,6 +145,11 @@ static const char *why_not_landed(
 			       ? "has waited in the air beside its free pad"
 			       : NULL;
 
+	/* No port starts an aircraft beneath one that hovers above it. */
+	if (island_pad_taken(island, &aircraft->craft,
+		    craft_estimate(&aircraft->craft)) == pad)
+		return NULL;
+
 	const struct island_aircraft *other =
 		&island->aircraft[pad->aircraft->index];
 	return is_ready(island, other, aircraft->twin) &&
