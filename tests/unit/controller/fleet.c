@@ -526,3 +526,20 @@ TEST(an_approach_after_a_restart_is_no_take_off)
 			fleet.pads[PAD].departed, may_land ? "" : "JA01");
 	}
 }
+
+/* JA01 left while the controller was down, and is first heard just after the
+ * next aircraft has lifted off. */
+TEST(an_old_take_off_does_not_replace_a_later_one)
+{
+	fleet = (struct fleet){.now = SECOND, .radius = 5, .pad_count = 1};
+	struct vehicle *vehicle = add(1, "JA01", PAD);
+
+	vehicle->unreported = vehicle->claims = 1u << PAD;
+	vehicle->take_off_until[PAD] = 10 * SECOND;
+	fleet.now = 100 * SECOND;
+	fleet.pads[PAD] = (struct fleet_pad){
+		.by_air = true, .lifted_at = fleet.now, .departed = "JA02"};
+	report(IN_AIR, 3 * SECOND);
+	assert_string_equal(fleet.pads[PAD].departed, "JA02");
+	assert_int_equal(fleet.pads[PAD].lifted_at, 100 * SECOND);
+}

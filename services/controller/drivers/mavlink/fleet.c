@@ -425,7 +425,12 @@ static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 		if ((!is_ordered && vehicle->ground_at == 0) ||
 			stood_elsewhere(fleet, vehicle, i))
 			vehicle->ground_at = FLEET_LONG_AGO;
-		set_departed(fleet, vehicle, i);
+
+		/* The next aircraft may have lifted off meanwhile. A pad shows
+		 * one take-off, and that one would look late without it. */
+		if (lift_off_time(fleet, vehicle, i) >=
+			fleet->pads[i].lifted_at)
+			set_departed(fleet, vehicle, i);
 	}
 }
 
