@@ -6,7 +6,7 @@
 #include "sim/apron/story.h"
 #include "watch.h"
 
-enum { LOW_M = 9 };
+enum { LOW_M = 10 }; /* a mission must stay this high above a pad */
 
 static bool has(const char *text, const char *words)
 {
