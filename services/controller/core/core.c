@@ -274,10 +274,11 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	struct core_pad *p = &core->pads[pad];
 	struct journal_pad *kept = core_journal(core, pad);
 	int64_t *times[] = {&p->unknown_since, &p->refused_since,
-		&p->unheard_at, &p->stands_since, &p->left_at, &p->idle_since,
-		&p->unordered_since, &p->outage.seen_at, &p->outage.sent_at,
-		&p->outage.ended_at, &p->destination.answered_at,
-		&p->by_staff.seen_at, &p->explained_at};
+		&p->unheard_at, &p->stands_since, &p->seen_since, &p->left_at,
+		&p->idle_since, &p->unordered_since, &p->outage.seen_at,
+		&p->outage.sent_at, &p->outage.ended_at,
+		&p->destination.answered_at, &p->by_staff.seen_at,
+		&p->explained_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);

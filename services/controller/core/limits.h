@@ -17,6 +17,7 @@ enum {
 	CORE_RECOVER_MS = 3000, /* least time in order before a pad is usable */
 	CORE_REFUSED_MS = 30000,     /* a refused landing keeps its clearance */
 	CORE_REQUEST_MS = 2 * 60000, /* age limit of a request to take off */
+	CORE_HOP_MS = 10000,         /* shortest flight back to the same pad */
 	CORE_SKEW_MS = 5000,         /* error of a clock; delay of a sensor */
 	CORE_ABORT_MS = 6000,    /* after an abort, a take-off may still show */
 	CORE_IDLE_MS = 10000,    /* a device shows a start within this time */

@@ -360,6 +360,9 @@ void core_on_measured(
 	}
 	if (p->was_measured && p->was_empty != (state->is == PAD_EMPTY))
 		p->unlocked.time = 0;
+	if (p->was_measured &&
+		state->measured - p->state.measured > CORE_HOP_MS)
+		p->seen_since = state->measured;
 	if (state->is == PAD_OCCUPIED)
 		note_arrival(core, pad, state);
 	if (state->measured > p->by_staff.seen_at + CORE_SKEW_MS)

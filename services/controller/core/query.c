@@ -292,10 +292,14 @@ bool core_is_waiting(
 bool core_is_old_request(
 	const struct core *core, const struct core_reservation *reservation)
 {
+	const struct core_pad *p = &core->pads[reservation->pad];
 	int64_t asked = reservation->ledger.asked;
 
+	/* While the pad was unknown, the aircraft may have flown, and come back
+	 * in a failsafe. Its crew then expects no start. */
 	return core->now - asked > CORE_REQUEST_MS ||
-	       asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;
+	       asked + CORE_SKEW_MS < p->stands_since ||
+	       asked + CORE_SKEW_MS < p->seen_since;
 }
 
 bool core_could_be(

@@ -123,6 +123,7 @@ struct core_pad {
 	bool was_empty;       /* the last known state */
 	bool came_by_air;     /* its object, by any measurement */
 	int64_t stands_since; /* when the present aircraft was first seen */
+	int64_t seen_since;   /* since when the pad is known without a gap */
 	int64_t left_at;      /* the last lift-off that was measured */
 	/* The ledger may still have the stay of the aircraft that has left. */
 	bool owes_vacated;

@@ -449,6 +449,23 @@ TEST(an_aircraft_does_not_inherit_the_time_of_a_crate)
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
+TEST(a_request_does_not_outlast_a_silence_of_its_aircraft)
+{
+	struct perch_reservation *r = begin_on_pad(PERCH_DEPARTURE);
+
+	fixture.pads[PAD_A].is = PAD_UNKNOWN;
+	pass_time(1000);
+	request_clearance(r);
+	pass_time(CORE_HOP_MS);
+	fixture.actions.count = 0;
+	set_pad(PAD_A, "JA01", false);
+	assert_true(core_is_old_request(
+		&fixture.core, &fixture.core.reservations[0]));
+	request_clearance(r);
+	assert_false(core_is_old_request(
+		&fixture.core, &fixture.core.reservations[0]));
+}
+
 TEST(a_corrected_clock_does_not_date_a_landing_before_its_request)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
