@@ -361,11 +361,13 @@ static bool is_for_suspended(
 	if (!rule_active(state, RULE_SUSPENDED_LANDING))
 		return found->when_suspended;
 
-	/* A port that can clear a landing must be able to stop it. */
+	/* A port that can clear a landing must be able to stop it. And it may
+	 * have to report the weather first, in the transaction of `clear`. */
 	return found->when_suspended || kind == OP_DECLARE_EMERGENCY ||
 	       (role == ROLE_CONTROLLER &&
 		       (kind == OP_CLEAR || kind == OP_REVOKE ||
 			       kind == OP_REPORT_UNUSABLE ||
+			       kind == OP_REPORT_WEATHER ||
 			       kind == OP_CLOSE_PAD || kind == OP_OPEN_PAD));
 }
 

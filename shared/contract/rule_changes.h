@@ -92,7 +92,8 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"delays")                                                      \
 	X(SUSPENDED_LANDING, 3,                                                \
 		"a suspended operator can declare an emergency, and a "        \
-		"suspended port can clear a landing, revoke, close and open")  \
+		"suspended port can clear a landing, report the weather, "     \
+		"revoke, close and open")                                      \
 	X(LOCKS, 3,                                                            \
 		"a clearance locks its pad group until a report ends the "     \
 		"lock")                                                        \

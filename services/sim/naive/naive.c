@@ -191,6 +191,7 @@ static enum refusal check_signer(
 						kind == OP_REVOKE ||
 						kind == OP_CLOSE_PAD ||
 						kind == OP_OPEN_PAD ||
+						kind == OP_REPORT_WEATHER ||
 						kind == OP_REPORT_UNUSABLE)));
 
 		if (!context->signer->up && !is_for_landing &&

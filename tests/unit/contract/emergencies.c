@@ -280,6 +280,18 @@ TEST(a_suspended_port_clears_a_landing_from_version_3)
 	assert_int_equal(revoke_clearance(WEST_TOWER, &flight.arrival), 0);
 }
 
+/* At a port with a rule about the weather, each `clear` follows a report in one
+ * transaction. */
+TEST(a_suspended_port_reports_the_weather_from_version_3)
+{
+	assert_int_equal(set_party(AUTHORITY, &keys_of(TOWER)->key, 0, 0), 0);
+
+	struct op_report_weather op = {view_text("east"), (uint64_t)f->now};
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_report_weather, &op);
+	assert_int_equal(submit(),
+		test_protocol() < 3 ? REFUSAL_SUSPENDED : REFUSAL_GRANTED);
+}
+
 /* If no more reservations fit into the wanted group, the aircraft has its own
  * pad. */
 TEST(a_full_group)
