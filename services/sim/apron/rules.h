@@ -93,9 +93,12 @@ time_ms rules_two_faulty_until(const struct apron_port *port);
 /* Return since when a port's controller runs and gets final blocks in time. The
  * result is in the future while it does not. */
 time_ms rules_connected_since(const struct apron_port *port);
-/* The same, and it can also clear an aircraft: its evaluator and its clock are
- * right, blocks become final, and the port is not suspended. One lying node is
- * no excuse. */
+/* The same, and it can also clear an airborne aircraft to land: its evaluator
+ * and its clock are right, and blocks become final. One lying node is no
+ * excuse. */
+time_ms rules_working_since(
+	const struct apron *apron, const struct apron_port *port);
+/* The same, and it can clear any movement: the port is not suspended. */
 time_ms rules_healthy_since(
 	const struct apron *apron, const struct apron_port *port);
 /* Return how much longer a round trip takes during STATION_SLOW, and until its

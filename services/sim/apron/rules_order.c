@@ -187,7 +187,7 @@ static time_ms known_since(const struct apron_port *port, time_ms final_at)
 		       : latest(since, unread + LATE_MESSAGE_MS);
 }
 
-time_ms rules_healthy_since(
+time_ms rules_working_since(
 	const struct apron *apron, const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
@@ -199,7 +199,6 @@ time_ms rules_healthy_since(
 
 	/* The controller needs a moment to turn to the honest evaluator. */
 	since = latest(since, port->cheated_at + BOOT_MS);
-	since = latest(since, port->suspended_until);
 	/* Its heartbeats adapt to a slow link only after a slow answer. */
 	since = latest(since, port->slowed_at);
 	return latest(latest(since, apron->stalled_until),
@@ -207,12 +206,19 @@ time_ms rules_healthy_since(
 	       BOOT_MS;
 }
 
+time_ms rules_healthy_since(
+	const struct apron *apron, const struct apron_port *port)
+{
+	return latest(rules_working_since(apron, port),
+		port->suspended_until + BOOT_MS);
+}
+
 /* A controller that has just started takes any weather for a lull. */
 bool rules_may_be_stormy(
 	const struct apron *apron, const struct apron_port *port)
 {
 	time_ms since = latest(port->station.storm_seen,
-		latest(port->ruled_at, rules_healthy_since(apron, port)));
+		latest(port->ruled_at, rules_working_since(apron, port)));
 
 	return port->ruled_at != 0 &&
 	       apron->now < since + STATION_WEATHER_MS + MINUTE_MS;

@@ -18,17 +18,21 @@ enum {
 	HELD_MS = 150 * SECOND_MS,
 };
 
-/* True if nothing in the world keeps an aircraft off the pad itself. */
-static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
+/* True if nothing in the world keeps an aircraft off the pad itself. A
+ * suspended port still lands an aircraft that the ledger has in the air. */
+static bool is_in_order(const struct apron *apron, const struct apron_pad *pad,
+	bool is_airborne)
 {
 	const struct station_pad *device = pad->device;
+	time_ms since = is_airborne ? rules_working_since(apron, pad->port)
+				    : rules_healthy_since(apron, pad->port);
 
 	return pad->stopped_at == 0 && !rules_may_be_stormy(apron, pad->port) &&
 	       !rules_is_closed(apron, pad, apron->now + WINDOW_MS) &&
 	       apron->now > pad->known_at &&
 	       apron->now >
 		       latest(device->blind_until, device->refuses_until) &&
-	       apron->now > rules_healthy_since(apron, pad->port);
+	       apron->now > since;
 }
 
 bool rules_is_group_quiet(const struct apron *apron,
@@ -144,7 +148,9 @@ static bool is_usable(
 	const struct apron_pad *pad = landing->pad;
 	time_ms now = apron->now;
 
-	if (pad->device->is_occupied || !is_in_order(apron, pad) ||
+	if (pad->device->is_occupied ||
+		!is_in_order(
+			apron, pad, (landing->flags & RECORD_AIRBORNE) != 0) ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_locked_against(landing))
 		return false;
@@ -386,7 +392,7 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		take_off->asked < now - 40 * SECOND_MS ||
 		now < take_off->start || now + 20 * SECOND_MS > take_off->end ||
 		now < aircraft->record.excused_at + WAIT_MS ||
-		now < pad->unusable_until || !is_in_order(apron, pad) ||
+		now < pad->unusable_until || !is_in_order(apron, pad, false) ||
 		now < pad->held_until[aircraft->index] ||
 		pad->lock.aircraft != NULL ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
@@ -486,7 +492,7 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 	if (pad->aircraft != NULL)
 		pad->free_at = latest(
 			pad->free_at, pad->aircraft->record.answered_time);
-	if (why == NULL || !is_in_order(apron, pad))
+	if (why == NULL || !is_in_order(apron, pad, false))
 		pad->free_at = apron->now;
 	else if (apron->now >
 		 latest(pad->free_at, pad->device->changed_at) + HELD_MS)
