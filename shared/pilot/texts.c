@@ -203,6 +203,15 @@ static bool show_decision(
 	return true;
 }
 
+/* False for a refusal that only says that the request has crossed a change. The
+ * next request knows that change. */
+static bool is_lasting(unsigned refusal)
+{
+	return refusal != REFUSAL_GRANTED && refusal != REFUSAL_VERSION &&
+	       refusal != REFUSAL_MOVED && refusal != REFUSAL_STATE &&
+	       refusal != REFUSAL_PAD_STOPPED;
+}
+
 void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
@@ -243,6 +252,14 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	else if (r->state > PERCH_CLEARED || pilot->now >= r->end)
 		pilot_status(
 			pilot, code, N_("NOT cleared: no slot at %s"), pad);
+	else if (leg->request_refusal == REFUSAL_LANDING_LOST)
+		pilot_status(pilot, code,
+			N_("NOT cleared: landing was taken away; book "
+			   "another"));
+	else if (is_lasting(leg->request_refusal))
+		pilot_status(pilot, code,
+			N_("NOT cleared: request refused, %s"),
+			perch_refusal_name(leg->request_refusal));
 	else if (leg->is_unconfirmed && !is_sending)
 		pilot_status(pilot, code,
 			N_("NOT cleared: request not on the ledger"));

@@ -95,6 +95,9 @@ static const struct {
 	[EXCUSE_LOW_HOLD] = {"warnings of a way that is low above a pad, which "
 			     "excuse a hold",
 		0, 6.8},
+	[EXCUSE_LOST_LANDING] = {"waits of a take-off to a field, after a "
+				 "landing was taken away",
+		0, 0.2},
 	[EXCUSE_GIVEN_UP] =
 		{"missions given up on the ground, each wait with a cause", 0,
 			135},

@@ -98,6 +98,7 @@ struct island_hold {
 
 /* For the checks. */
 struct island_watch {
+	time_ms stranded_until; /* its take-off waits for a new landing */
 	/* The ground station shows CLEARED for this pad. */
 	struct apron_pad *green_pad;
 	bool is_green_to_land;

@@ -116,6 +116,14 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 			*until <= island->apron.now;
 		*until = island->apron.now + MINUTE_MS;
 	}
+	/* The ledger cannot know that this take-off needs no landing. */
+	if (has(text, "landing was taken away")) {
+		time_ms *until = &aircraft->watch.stranded_until;
+
+		island->apron.tally.excused[EXCUSE_LOST_LANDING] +=
+			*until <= island->apron.now;
+		*until = island->apron.now + MINUTE_MS;
+	}
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));

@@ -85,6 +85,7 @@ static bool is_ready(struct island *island,
 
 	if ((aircraft->crew.task != CREW_WAITING && !craft->is_armed) ||
 		!is_served(island, aircraft) ||
+		island->apron.now < aircraft->watch.stranded_until ||
 		has_old_stay(&island->apron, twin) ||
 		craft_battery_percent(craft) <= CRAFT_LOW_PERCENT)
 		return false;

@@ -151,6 +151,15 @@ TEST(a_refused_booking_is_tried_again_only_for_an_armed_aircraft)
 	}
 }
 
+TEST(the_crew_reads_why_the_ledger_refuses_its_request)
+{
+	set_up_at(0);
+	take_off->flags |= PERCH_STRANDED;
+	run_to_call(&REQUESTS);
+	run_for(10 * SECOND);
+	assert_screen("NOT cleared: landing was taken away; book another");
+}
+
 static void lose_slot(void)
 {
 	run_to(LIFT_OFF);

@@ -254,6 +254,8 @@ static inline enum refusal check_seen(unsigned kind, struct view body)
 			return REFUSAL_STATE;
 		if (r->movement == PERCH_DEPARTURE && ledger.stop != NULL)
 			return REFUSAL_PAD_STOPPED;
+		if ((r->flags & PERCH_STRANDED) != 0)
+			return REFUSAL_LANDING_LOST;
 		if (r->state == PERCH_CONTINGENT && ledger.is_blocked)
 			return REFUSAL_SLOT_TAKEN;
 	}
