@@ -127,6 +127,21 @@ static bool awaits_crew(
 	       aircraft->watch.hold.since < aircraft->wallet.began_at;
 }
 
+/* No port clears an aircraft beneath another one that hovers above the pad. */
+static bool has_other_above(struct island *island, const struct apron_pad *pad,
+	const struct apron_aircraft *user)
+{
+	for (size_t i = 0; i < ISLAND_AIRCRAFT; i++) {
+		const struct island_aircraft *other = &island->aircraft[i];
+
+		if (other->twin != user && apron_is_in_air(other->twin) &&
+			island_pad_taken(island, &other->craft,
+				craft_estimate(&other->craft)) == pad)
+			return true;
+	}
+	return false;
+}
+
 static const char *why_not_landed(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -141,15 +156,15 @@ static const char *why_not_landed(
 		(from != NULL &&
 			apron->now < rules_healthy_since(apron, from->port)))
 		return NULL;
+
+	const struct apron_aircraft *user =
+		pad->aircraft != NULL ? pad->aircraft : aircraft->twin;
+	if (has_other_above(island, pad, user))
+		return NULL;
 	if (pad->aircraft == NULL)
 		return is_left_to(apron, pad, aircraft->twin, NULL)
 			       ? "has waited in the air beside its free pad"
 			       : NULL;
-
-	/* No port starts an aircraft beneath one that hovers above it. */
-	if (island_pad_taken(island, &aircraft->craft,
-		    craft_estimate(&aircraft->craft)) == pad)
-		return NULL;
 
 	const struct island_aircraft *other =
 		&island->aircraft[pad->aircraft->index];
