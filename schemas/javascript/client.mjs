@@ -415,11 +415,15 @@ export class Client {
     );
     const {port, pad} = optionsOf("to", to, "port", "pad");
     const id = idOf(reservation);
+    const fields = {
+      reservation: id,
+      port,
+      pad,
+      insists: insists ? Date.now() : 0,
+    };
+    const from = port ? await this.#sightings.movesFrom(id) : {};
     /** @type {[string, Fields]} */
-    const emergency = [
-      "declare_emergency",
-      {reservation: id, port, pad, insists: insists ? 1 : 0},
-    ];
+    const emergency = ["declare_emergency", {...fields, ...from}];
     const [done] = await this.submit([emergency]).catch((error) => {
       if (error.code !== "grounded") throw error;
       return this.#declareUnreported(hex(id), emergency, error);

@@ -486,6 +486,7 @@ export class Client {
   /**
    * Declare an emergency, at the reserved pad or at `to`. Return the landing, which has a window of 15 minutes and a request that goes first: call waitForClearance() with it.
    * With `insists`, the port also clears a pad that is closed already. A stop holds in any case.
+   * A landing that moves or ends while the call is on its way stays there: check the result.
    * If no port has reported the take-off of a flight that is due, give its landing.
    */
   declareEmergency(

@@ -97,6 +97,20 @@ export class Sightings {
     return {...updated(blank, refused.details), movement: undefined};
   }
 
+  /**
+   * Return the fields that keep a late emergency from undoing a later move. The
+   * caller's copy may be older than its own last move, so this reads the landing.
+   * @param {Uint8Array} id
+   * @returns {Promise<Fields>}
+   */
+  async movesFrom(id) {
+    this.#source.needKey();
+    const seen = await this.#readQuickly(id);
+    if (!seen) return {};
+    const {version, port, pad, start} = seen;
+    return {version, from_port: port, from_pad: pad, from_start: +start};
+  }
+
   /** @param {Uint8Array} id */
   async #readQuickly(id) {
     try {

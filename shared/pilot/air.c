@@ -367,14 +367,20 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 		ended != NULL ? ended : landing_of(pilot);
 	struct perch_tx *tx = &pilot->emergency_tx;
 
+	/* An outdated version could keep the landing on a pad that the aircraft
+	 * has left, for as long as the evaluator is silent. */
+	bool is_current = !pilot_is_stale(pilot) && pilot_has_caught_up(pilot);
+	const struct perch_declare_emergency op = {&r->id,
+		site != NULL ? site->port : NULL,
+		site != NULL ? site->pad : NULL,
+		insists(pilot) ? flight->traffic.closed_from : 0,
+		is_current ? r->version : 0, r->port, r->pad, r->start};
+
 	if (flight->emergency_call != 0 || pilot->now < flight->declare_at ||
-		perch_tx_declare_emergency(pilot_empty(tx), &r->id,
-			site != NULL ? site->port : NULL,
-			site != NULL ? site->pad : NULL,
-			insists(pilot)) != PERCH_OK)
+		perch_tx_declare_emergency(pilot_empty(tx), &op) != PERCH_OK)
 		return;
 
-	/* A late emergency that names a pad would undo a later move. Only the
+	/* Without a version, a late emergency would undo a later move. Only the
 	 * first one expires so soon, because the link may be slower than that.
 	 */
 	if (flight->declare_at == 0 && site != NULL)

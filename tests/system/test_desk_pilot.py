@@ -300,8 +300,8 @@ def test_a_closed_port_is_one_row_after_the_usable_places(phone):
 
 
 def test_choices(phone):
-    def signs(name, **choice):
-        return call(phone, "place_choice", name + "Fields", [[{"landing": A, **choice}, 0]])[0]
+    def signs(name, now=0, **choice):
+        return call(phone, "place_choice", name + "Fields", [[{"landing": A, **choice}, now]])[0]
 
     window, blind = {"start": 40000, "end": 90000}, {"start": 30000, "end": 330000}
     free = {**B, **window, "status": "free", "price": 5, "hourly": 7, "currency": "JPY"}
@@ -317,7 +317,7 @@ def test_choices(phone):
     assert signs("emergency", chosen=A) == {}
     assert signs("emergency", chosen=B) == B
     assert signs("emergency", chosen=B, isClosed=True) == {}
-    assert signs("emergency", isClosed=True, insists=True) == {**A, "insists": 1}
+    assert signs("emergency", 7, isClosed=True, insists=True) == {**A, "insists": 7}
     assert signs("emergency", chosen=B, insists=True) == B
 
     shown, answer = [{**free, **A}, free], [{**free, "pad": "C"}, free]
@@ -330,7 +330,7 @@ def test_choices(phone):
     assert signs("around", chosen=free, listed=taken) is None
     assert signs("around", chosen=free, listed=dropped) is None
     assert signs("emergency", chosen=free, listed=dropped) == {}
-    assert signs("emergency", chosen=free, listed=dropped, insists=True) == {**B, "insists": 1}
+    assert signs("emergency", 7, chosen=free, listed=dropped, insists=True) == {**B, "insists": 7}
 
     # An emergency can be cleared, too, but it has a slot of its own.
     cleared = {**A, **window, "state": "cleared"}

@@ -421,10 +421,16 @@ class Client:
         """Declare an emergency, at the reserved pad or at (port, pad). Return the landing, which
         has a window of 15 minutes and a request that goes first: call wait_for_clearance() with
         it. With `insists`, the port also clears a pad that is closed already. A stop holds.
+        A landing that moves or ends while the call is on its way stays there: check the result.
         If no port has reported the take-off of a flight that is due, give its landing."""
         port, pad = to or ("", "")
         fields: Fields = {"reservation": id_of(reservation), "port": port, "pad": pad}
-        emergency = "declare_emergency", {**fields, "insists": int(insists)}
+        fields["insists"] = int(1000 * time.time()) if insists else 0
+        # The caller's copy may be older than its own last move, so this reads the landing.
+        if to and (seen := self._read_quickly(reservation)):
+            fields |= {"version": seen.version, "from_port": seen.port, "from_pad": seen.pad}
+            fields["from_start"] = ms_of("start", seen.start)
+        emergency = "declare_emergency", fields
         try:
             (done,) = self.submit(emergency)
         except Refused as refused:

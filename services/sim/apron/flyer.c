@@ -181,7 +181,7 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	if (pad != NULL) {
 		op.port = view_text(pad->port->name);
 		op.pad = view_text(apron_pad_name(pad));
-		op.insists = apron_chance(apron, 70);
+		op.insists = apron_chance(apron, 70) ? (uint64_t)apron->now : 0;
 	}
 	aircraft->fixed_until = 0;
 	aircraft->is_in_emergency = true;

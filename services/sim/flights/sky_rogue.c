@@ -126,8 +126,8 @@ static void pretend(struct sky *sky, const struct key *rogue,
 		record->movement != MOVEMENT_ANY ? record->movement
 						 : 1 + sky_random(sky, 2),
 		record->port, record->pad, record->version};
-	struct op_declare_emergency emergency = {
-		record->id, to.port, to.pad, sky_random(sky, 2)};
+	struct op_declare_emergency emergency = {record->id, to.port, to.pad,
+		sky_random(sky, 2) * (uint64_t)sky->apron.now};
 	struct op_confirm confirm = {record->id, record->version};
 	struct apron_aircraft *phantom = phantom_of(sky, rogue);
 

@@ -316,8 +316,11 @@ static void end_others(struct naive *naive, const struct naive_entry *self)
 
 /* Make a reservation an emergency that asks to land. */
 static void begin_request(struct naive *naive, struct naive_entry *self,
-	const struct naive_window *wanted, bool insists)
+	const struct naive_window *wanted, time_ms known)
 {
+	const struct record_pad *pad =
+		wanted != NULL ? &naive->pads[wanted->port][wanted->pad]
+			       : &naive->pads[self->port][self->pad];
 	bool is_elsewhere = wanted != NULL && (wanted->port != self->port ||
 						      wanted->pad != self->pad);
 
@@ -326,10 +329,41 @@ static void begin_request(struct naive *naive, struct naive_entry *self,
 		naive_recall(naive, self);
 
 	self->emergency = true;
-	self->insists = insists;
+	if (wanted != NULL)
+		self->insists = known != 0;
+	else
+		known = self->asked - 1;
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++) {
+		time_ms from = (time_ms)pad->closures[i].from;
+
+		if (from > known && from < naive->now &&
+			(time_ms)pad->closures[i].until > naive->now)
+			self->insists = false;
+	}
 	self->went_around = false;
 	self->nonce = self->nonce == 9007199254740991 ? 1 : self->nonce + 1;
 	self->asked = naive->now;
+}
+
+static bool is_at(struct naive *naive, const struct naive_entry *self,
+	struct view port, struct view pad)
+{
+	struct naive_window at;
+
+	return naive_pad(naive, port, pad, &at) && at.port == self->port &&
+	       at.pad == self->pad;
+}
+
+/* True if the emergency comes too late to choose a pad. */
+static bool is_late(struct naive *naive, const struct naive_entry *self,
+	const struct op_declare_emergency *op)
+{
+	if (op->version == 0 || op->version == self->version ||
+		(op->insists != 0 && is_at(naive, self, op->port, op->pad)))
+		return false;
+	return !is_at(naive, self, op->from_port, op->from_pad) ||
+	       (self->emergency && (time_ms)op->from_start != self->start) ||
+	       (naive_is_on_pad(self) && !self->unidentified);
 }
 
 static enum refusal declare(struct naive *naive,
@@ -344,6 +378,8 @@ static enum refusal declare(struct naive *naive,
 		return REFUSAL_NOT_OWNER;
 	if (op.port.size > 0 && !naive_pad(naive, op.port, op.pad, &wanted))
 		return REFUSAL_UNKNOWN_PAD;
+	if (is_late(naive, self, &op))
+		op.port.size = 0;
 	struct naive_entry *half = naive_pair(naive, self);
 	if (!can_move(naive, self) &&
 		(half == NULL || !can_move(naive, half)) &&
@@ -358,7 +394,7 @@ static enum refusal declare(struct naive *naive,
 	end_others(naive, self);
 	if (naive->protocol.version >= 3)
 		begin_request(naive, self, op.port.size > 0 ? &wanted : NULL,
-			op.insists != 0);
+			(time_ms)op.insists);
 	self->terms.backed |= self->terms.was_priced;
 	if (naive_is_on_pad(self)) {
 		naive_set(self, RESERVATION_CONTINGENT);

@@ -12,7 +12,7 @@
 #include "gen/table.h"
 #include "random_policy.h"
 
-enum { MINUTE_MS = 60 * 1000, NUMBERS = 40, TEXTS = 12 };
+enum { MINUTE_MS = 60 * 1000, NUMBERS = 40, TEXTS = 14 };
 
 struct sample {
 	const struct op_source *source;
@@ -159,6 +159,22 @@ static void choose_record(struct sample *s, uint64_t kind)
 	add_number(s, "override", draw(s, 2));
 }
 
+/* Choose what the sender of an emergency has seen. A third of them are late. */
+static void choose_emergency(struct sample *s)
+{
+	uint64_t now = (uint64_t)s->source->now;
+
+	s->has_no_port = s->has_no_pad = draw(s, 4) == 0;
+	add_number(
+		s, "insists", draw(s, 2) * (now - draw(s, 3) * 5 * MINUTE_MS));
+	add_number(s, "from_start", s->about.start + draw(s, 2));
+	for (size_t i = 0; s->numbers[i].name != NULL; i++) {
+		if (strcmp(s->numbers[i].name, "version") == 0 &&
+			draw(s, 3) == 0)
+			s->numbers[i].value /= 2;
+	}
+}
+
 /* Choose the lock and the sequence of a report: mostly the pad's, or else their
  * neighbours. `unused` may be about any locked pad of the port, because its
  * reservation may have ended. */
@@ -239,6 +255,8 @@ static void choose_texts(struct sample *s)
 		{"pad", draw(s, 10) && s->about.pad.size > 0
 				? s->about.pad
 				: pads[draw(s, s->port.pads_count)].name},
+		{"from_port", s->port.name},
+		{"from_pad", has_alternate ? pads[0].name : s->about.pad},
 		{"alternate_port", has_alternate ? other.name : view_text("")},
 		{"alternate_pad",
 			has_alternate ? other.pads[0].name : view_text("")},
@@ -486,10 +504,8 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		s.has_no_port = s.has_no_pad = draw(&s, 4) == 0;
 	if (kind == OP_DEPARTED || kind == OP_LANDED || kind == OP_UNUSED)
 		choose_report(&s, kind);
-	if (kind == OP_DECLARE_EMERGENCY) {
-		s.has_no_port = s.has_no_pad = draw(&s, 4) == 0;
-		add_number(&s, "insists", draw(&s, 2));
-	}
+	if (kind == OP_DECLARE_EMERGENCY)
+		choose_emergency(&s);
 	if (kind == OP_SET_PAD_POSITION)
 		choose_position(&s, port);
 	if (kind == OP_END_EMERGENCY)

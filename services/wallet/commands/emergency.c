@@ -2,6 +2,7 @@
  * reservation.
  */
 #include "wallet/wallet.h"
+#include "wallet/lookup.h"
 #include "wallet/values.h"
 
 #include <stdio.h>
@@ -9,6 +10,8 @@
 
 #include "base/check.h"
 #include "contract/cause.h"
+
+enum { LOOKUP_MS = 2000 }; /* a silent evaluator delays a named pad so long */
 
 static const struct setting own[] = {
 	{"port", "NAME", "port to land at (default: as reserved)"},
@@ -18,18 +21,40 @@ static const struct setting own[] = {
 	{0},
 };
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+static void write_as_seen(struct wallet *wallet, struct perch_tx *tx,
+	const struct perch_reservation *seen)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	const struct perch_declare_emergency op = {&id,
+		wallet_text(wallet, "port"), wallet_text(wallet, "pad"),
+		options_flag(&wallet->options, "insist") ? perch_now() : 0,
+		seen->version, seen->port, seen->pad, seen->start};
 
-	if (perch_tx_declare_emergency(tx, &id, wallet_text(wallet, "port"),
-		    wallet_text(wallet, "pad"),
-		    options_flag(&wallet->options, "insist")) != PERCH_OK) {
+	if (perch_tx_declare_emergency(tx, &op) != PERCH_OK) {
 		wallet_check_values(wallet);
 		wallet_refuse(wallet, "--port --pad",
 			"give both a port and a pad, or neither");
 	}
+}
+
+static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+{
+	write_as_seen(wallet, tx, &(struct perch_reservation){0});
 	return EXIT_GRANTED;
+}
+
+/* Write the emergency again with the present landing, so that it undoes no
+ * later move if it is late. One that names no pad moves nothing. */
+static void add_landing(struct wallet *wallet, struct perch_tx *tx)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_reservation seen;
+
+	if (wallet_text(wallet, "port") == NULL ||
+		!lookup_quickly(wallet, &id, &seen, LOOKUP_MS))
+		return;
+	perch_tx_start(tx, PERCH_ALL);
+	write_as_seen(wallet, tx, &seen);
 }
 
 /* An emergency is granted even if the aircraft gets another pad. */
@@ -46,8 +71,9 @@ static void warn_of_other_pad(
 		wallet_localize(wallet,
 			"The emergency is for %s/%s, NOT for %s/%s. The "
 			"aircraft is on its pad, or the other pad is full, or "
-			"the landing has moved twice in 2 minutes: then it can "
-			"move again within 2 minutes.\n"),
+			"the landing has just changed, or it has moved twice "
+			"in 2 minutes: then it can move again within 2 "
+			"minutes.\n"),
 		granted->port, granted->pad, port, pad);
 }
 
@@ -128,6 +154,12 @@ static struct result declare_unreported(struct wallet *wallet,
 static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t request;
+
+	add_landing(wallet, tx);
+	int code = wallet_check_signal(wallet);
+	if (code != EXIT_GRANTED)
+		return wallet_close(wallet, code);
+
 	struct result result = wallet_send(wallet, tx, &request);
 	const struct perch_outcome *outcome = first_outcome(&result);
 

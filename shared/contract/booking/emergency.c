@@ -9,14 +9,44 @@
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 
-void emergency_begin(struct state *state, uint32_t index, bool insists)
+/* True if a closure that began after `known` has shut the pad. For example, a
+ * pilot insists despite the wind, and the staff close for a fire while that
+ * transaction is on its way. */
+static bool has_closed_since(
+	const struct state *state, const struct window *where, time_ms known)
+{
+	const struct pad *pad = &state->ports[where->port].pads[where->pad];
+
+	for (size_t i = 0; i < CLOSURES_MAX; i++) {
+		const struct pad_closure *closure = &pad->closures[i];
+
+		if (known < closure->from && closure->from < state->time &&
+			state->time < closure->until)
+			return true;
+	}
+	return false;
+}
+
+static bool insists(const struct state *state, const struct reservation *self,
+	const struct window *wanted, time_ms insisted)
+{
+	const struct window own = window_of(self);
+
+	if (wanted == NULL)
+		return self->insists &&
+		       !has_closed_since(state, &own, self->asked - 1);
+	return insisted != 0 && !has_closed_since(state, wanted, insisted);
+}
+
+void emergency_begin(struct state *state, uint32_t index,
+	const struct window *wanted, time_ms insisted)
 {
 	if (!rule_active(state, RULE_EMERGENCY_REQUEST))
 		return;
 
 	struct reservation *self = reservation_begin_edit(state, index);
 	self->emergency = true;
-	self->insists = insists;
+	self->insists = insists(state, self, wanted, insisted);
 	self->went_around = false;
 	self->nonce = flight_next_nonce(self);
 	self->asked = state->time;

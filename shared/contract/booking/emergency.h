@@ -21,8 +21,11 @@ static inline enum reservation_state state_after_clearance(
 }
 
 /* Mark a reservation as an emergency, before it gets its window. One in the air
- * gets a new request. */
-void emergency_begin(struct state *state, uint32_t index, bool insists);
+ * gets a new request. It insists on `wanted` if no closure there has begun
+ * after the time `insisted`; 0: it does not insist. `wanted` NULL: it insists
+ * only on what the present emergency has insisted on. */
+void emergency_begin(struct state *state, uint32_t index,
+	const struct window *wanted, time_ms insisted);
 /* End an emergency with its request, its clearance and its window. An aircraft
  * in the air keeps the reservation. `cause` may be NULL unless it is cleared.
  */

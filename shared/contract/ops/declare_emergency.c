@@ -108,6 +108,11 @@ static void block_pad(struct op_context *context, uint32_t index)
 	reservation_end_edit(context->state, index, from, &context->cause);
 }
 
+static bool is_on(const struct reservation *self, const struct window *pad)
+{
+	return self->port == pad->port && self->pad == pad->pad;
+}
+
 /* An aircraft that is descending to its pad must not get a `stop` because it
  * declares an emergency. But a pilot who no longer insists on a closed pad
  * loses the clearance for it. */
@@ -115,8 +120,7 @@ static bool keeps_clearance(const struct state *state,
 	const struct reservation *self, const struct window *to)
 {
 	return self->emergency && self->state == RESERVATION_CLEARED &&
-	       self->movement == MOVEMENT_ARRIVAL && to->port == self->port &&
-	       to->pad == self->pad &&
+	       self->movement == MOVEMENT_ARRIVAL && is_on(self, to) &&
 	       pad_is_open_for(state, self, state->time, self->until);
 }
 
@@ -163,14 +167,14 @@ static bool contradicts_landing(const struct state *state,
 		return false;
 	return recall_is_possible(state, self) ||
 	       (reservation_on_pad(self) && wanted != NULL &&
-		       (wanted->port != self->port ||
-			       wanted->pad != self->pad));
+		       !is_on(self, wanted));
 }
 
-/* `wanted`: NULL, or the pad to land on. Returns the reservation's index, or
- * TABLE_NONE if the aircraft does not move. */
+/* `wanted`: NULL, or the pad to land on. `insisted`: see emergency_begin.
+ * Returns the reservation's index, or TABLE_NONE if the aircraft does not move.
+ */
 static uint32_t declare_flying(struct op_context *context, uint32_t index,
-	const struct window *wanted, bool insists)
+	const struct window *wanted, time_ms insisted)
 {
 	struct state *state = context->state;
 	uint32_t half = reservation_half(state, reservation_at(state, index));
@@ -191,14 +195,34 @@ static uint32_t declare_flying(struct op_context *context, uint32_t index,
 		recall_landing(state, index, &context->cause);
 
 	end_others(context, index);
-	emergency_begin(state, index, insists);
-	terms_note_backing(state, index);
 	struct window own = window_of(reservation_at(state, index));
+	emergency_begin(state, index, wanted, insisted);
+	terms_note_backing(state, index);
 	if (reservation_on_pad(reservation_at(state, index)))
 		block_pad(context, index);
 	else
 		take_pad(context, index, wanted != NULL ? wanted : &own);
 	return index;
+}
+
+/* True if the landing has moved, has another emergency, or was identified on
+ * its pad since the sender read it. A late emergency must not take an aircraft
+ * away from the pad to which it descends, or on which it stands. But a
+ * clearance or a passer-by raises the version, too, and must not keep an
+ * emergency from the pad that it needs. */
+static bool is_overtaken(const struct state *state,
+	const struct reservation *self, const struct op_declare_emergency *op)
+{
+	struct window from;
+
+	if (op->version == 0 || op->version == self->version)
+		return false;
+	if (window_find_pad(state, op->from_port, op->from_pad, &from) !=
+			REFUSAL_GRANTED ||
+		!is_on(self, &from))
+		return true;
+	return (self->emergency && self->start != (time_ms)op->from_start) ||
+	       (reservation_on_pad(self) && !self->unidentified);
 }
 
 enum refusal op_declare_emergency_apply(
@@ -217,8 +241,15 @@ enum refusal op_declare_emergency_apply(
 					 &wanted) != REFUSAL_GRANTED)
 		return REFUSAL_UNKNOWN_PAD;
 
-	index = declare_flying(context, index,
-		op->port.size > 0 ? &wanted : NULL, op->insists != 0);
+	/* An overtaken emergency counts as one that names no pad. It may still
+	 * insist on the pad that the aircraft has. */
+	const struct reservation *self = reservation_at(state, index);
+	bool names_pad = op->port.size > 0 &&
+			 (!is_overtaken(state, self, op) ||
+				 (op->insists != 0 && is_on(self, &wanted)));
+
+	index = declare_flying(context, index, names_pad ? &wanted : NULL,
+		(time_ms)op->insists);
 	if (index == TABLE_NONE)
 		return REFUSAL_GROUNDED;
 	party_count_emergency(state, context->party);
@@ -232,7 +263,7 @@ enum refusal op_declare_emergency_v2_apply(
 	struct op_context *context, const struct op_declare_emergency_v2 *op)
 {
 	const struct op_declare_emergency same = {
-		op->reservation, op->port, op->pad, 0};
+		op->reservation, op->port, op->pad};
 
 	return op_declare_emergency_apply(context, &same);
 }

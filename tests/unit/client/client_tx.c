@@ -236,14 +236,16 @@ TEST(half_a_place)
 
 	perch_tx_start(&tx, PERCH_ALL);
 	assert_int_equal(
-		perch_tx_declare_emergency(&tx, &tx.id, "haneda", NULL, false),
+		perch_tx_declare_emergency(&tx,
+			&(struct perch_declare_emergency){&tx.id, "haneda"}),
 		PERCH_ERR_LENGTH);
 	assert_int_equal(
-		perch_tx_declare_emergency(&tx, &tx.id, NULL, "a", false),
+		perch_tx_declare_emergency(&tx,
+			&(struct perch_declare_emergency){&tx.id, NULL, "a"}),
 		PERCH_ERR_LENGTH);
 	assert_int_equal(tx.op_count, 0);
-	assert_int_equal(
-		perch_tx_declare_emergency(&tx, &tx.id, NULL, NULL, false),
+	assert_int_equal(perch_tx_declare_emergency(&tx,
+				 &(struct perch_declare_emergency){&tx.id}),
 		PERCH_OK);
 }
 

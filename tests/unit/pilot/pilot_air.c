@@ -696,8 +696,9 @@ TEST(a_colleagues_emergency_interrupts_no_cleared_landing)
 	clear(landing, 3 * MINUTE);
 	run_for(SECOND);
 
-	assert_int_equal(perch_tx_declare_emergency(
-				 &tx, &landing->id, NULL, NULL, false),
+	assert_int_equal(
+		perch_tx_declare_emergency(
+			&tx, &(struct perch_declare_emergency){&landing->id}),
 		PERCH_OK);
 	execute(&tx);
 	run_for(SECOND);

@@ -236,12 +236,13 @@ export const mayBeClosed = ({landing, chosen, listed, isClosed}) =>
  * Return the fields of an emergency. A pad that may be closed is named only if the
  * pilot insists. Without a name, the emergency is for the landing's pad.
  * @param {Choice} choice
+ * @param {number} [now] the pilot has seen the closures up to this time
  * @returns {{port?: string, pad?: string, insists?: number}}
  */
-export function emergencyFields(choice) {
+export function emergencyFields(choice, now) {
   const {landing, chosen, insists} = choice;
   const {port, pad} = chosen ?? landing;
-  if (mayBeClosed(choice)) return insists ? {port, pad, insists: 1} : {};
+  if (mayBeClosed(choice)) return insists ? {port, pad, insists: now} : {};
   return isSamePad({port, pad}, landing) ? {} : {port, pad};
 }
 

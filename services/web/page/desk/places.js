@@ -491,6 +491,18 @@ export function createPlaces(desk, redraw) {
     Math.max(version, versions.get(reservation) ?? 0);
 
   /**
+   * Return the fields that keep a late emergency from undoing a later move. A row that
+   * is behind a receipt gives none, so that the pilot can correct the pad at once.
+   * @param {Landing} landing
+   */
+  function movesFrom(landing) {
+    const {version, port, pad, start} = landing;
+    return port && version === seenVersion(landing)
+      ? {version, from_port: port, from_pad: pad, from_start: start}
+      : {};
+  }
+
+  /**
    * @param {Landing} landing
    * @param {PlacesOptions} options
    */
@@ -588,12 +600,16 @@ export function createPlaces(desk, redraw) {
     const reservation = unhex(choice.landing.reservation);
     const time = Math.round(now());
     const slot = isEmergency ? null : aroundFields(choice, time);
-    const fields = isEmergency ? emergencyFields(choice) : slot;
+    const fields = isEmergency ? emergencyFields(choice, time) : slot;
     /** @param {number} version */
     const aroundOp = (version) =>
       operation("go_around", {reservation, version, ...slot});
     const op = isEmergency
-      ? operation("declare_emergency", {reservation, ...fields})
+      ? operation("declare_emergency", {
+          reservation,
+          ...fields,
+          ...movesFrom(choice.landing),
+        })
       : aroundOp(seenVersion(choice.landing));
 
     /** @param {Entry} entry */

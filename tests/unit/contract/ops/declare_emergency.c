@@ -148,3 +148,116 @@ TEST(two_emergencies_block_neither_aircraft_on_their_pads)
 	}
 	GRANT(clear(TOWER, &one, MOVEMENT_ARRIVAL));
 }
+
+/* Return the emergency of a pilot who reads the landing now. */
+static struct op_declare_emergency sign_for(
+	const struct id *id, const char *from, const char *pad, time_ms insists)
+{
+	struct record_reservation seen = record_at(id);
+
+	return (struct op_declare_emergency){*id,
+		view_text(*pad != '\0' ? "east" : ""), view_text(pad),
+		(uint64_t)insists, seen.version, view_text("east"),
+		view_text(from), seen.start};
+}
+
+static void deliver(struct op_declare_emergency op)
+{
+	add_emergency_op(new_tx(ALICE, TX_MODE_ALL), &op);
+	GRANT(submit_op());
+}
+
+TEST(a_pilot_insists_only_on_a_named_pad)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
+	next_block(1);
+	deliver(sign_for(&id, "a", "", f->now));
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_PAD_CLOSED);
+}
+
+TEST(a_late_emergency_opens_no_closure_that_has_overtaken_it)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "wind"));
+	struct op_declare_emergency late = sign_for(&id, "a", "a", f->now);
+	next_block(1000);
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "fire"));
+	next_block(1000);
+
+	deliver(late);
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_PAD_CLOSED);
+	deliver(sign_for(&id, "a", "a", f->now));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
+
+TEST(a_late_emergency_undoes_no_go_around)
+{
+	needs_version_3();
+	struct id id = fly_east();
+	struct op_declare_emergency late = sign_for(&id, "a", "a", 0);
+
+	GRANT(go_around(ALICE, &id, "east", "c", f->now, f->now + 5 * MINUTE));
+	GRANT(request_clearance(ALICE, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+
+	deliver(late);
+	assert_true(is_on(&id, "c") && has_flag(&id, RECORD_EMERGENCY));
+	assert_int_equal(state_of(&id), RESERVATION_CLEARED);
+}
+
+TEST(a_late_emergency_undoes_no_later_one)
+{
+	needs_version_3();
+	struct id id = fly_east();
+	struct op_declare_emergency late[] = {sign_for(&id, "a", "c", 0),
+		sign_for(&id, "a", "a", 0), sign_for(&id, "a", "", 0)};
+
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
+	next_block(1);
+	GRANT(emergency(ALICE, &id, "east", "a"));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+
+	for (size_t i = 0; i < 3; i++) {
+		next_block(1000);
+		deliver(late[i]);
+		assert_true(is_on(&id, "a"));
+		assert_int_equal(state_of(&id), RESERVATION_CLEARED);
+	}
+}
+
+TEST(a_late_emergency_recalls_no_identified_landing)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_declare_emergency late = sign_for(&id, "a", "c", 0);
+
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	deliver(late);
+	assert_true(is_on(&id, "a") && has_flag(&id, RECORD_ON_PAD));
+
+	deliver(sign_for(&id, "a", "c", 0));
+	assert_true(is_on(&id, "c") && flies(&id));
+}
+
+TEST(no_clearance_or_passer_by_keeps_an_emergency_from_moving)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_declare_emergency op = sign_for(&id, "a", "c", 0);
+
+	GRANT(landed_unidentified(TOWER, "east", "a"));
+	deliver(op);
+	assert_true(is_on(&id, "c") && flies(&id));
+
+	op = sign_for(&id, "c", "b", 0);
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	deliver(op);
+	assert_true(is_on(&id, "b"));
+}
