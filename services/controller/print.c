@@ -227,9 +227,9 @@ static void print_unmeasured(
 			print_localize(controller,
 				"a rule reads `%s`, which no device here "
 				"measures, so it can refuse clearances, also "
-				"take-offs to here; connect a sensor, or "
-				"change the rule. A port without any sensor "
-				"uses perch-wallet report-weather"),
+				"take-offs to here; connect a sensor, change "
+				"the rule, or report the value each hour with "
+				"perch-wallet report-weather"),
 			name);
 
 		struct json json = begin("warning");

@@ -69,6 +69,7 @@ static const char *const actions[] = {
 	[PERCH_OP_SET_LOCAL_TIME] = "set the local time of",
 	[PERCH_OP_SET_NOTICE] = "set the notice of a port",
 	[PERCH_OP_REPORT_WEATHER] = "reported the weather at",
+	[PERCH_OP_REPORT_WEATHER_BY_HAND] = "reported the weather by hand at",
 	[PERCH_OP_DESCRIBE_AIRCRAFT] = "described an aircraft",
 	[PERCH_OP_ADD_DEVICE] = "added or changed a device",
 	[PERCH_OP_REMOVE_DEVICE] = "removed a device",

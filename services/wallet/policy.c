@@ -246,13 +246,20 @@ static void warn(const struct wallet *wallet, const struct perch_policy *policy,
 			change->port, change->port);
 }
 
+static unsigned valid_values(const struct perch_weather *report)
+{
+	return perch_now() - report->measured <= WEATHER_MS_MAX ? report->has
+								: 0;
+}
+
 /* Name the values of the weather that a rule reads, and the port lacks. */
 static void warn_of_weather(const struct wallet *wallet,
-	const struct perch_weather *last, const struct clause_change *change)
+	const struct perch_policy *policy, const struct clause_change *change)
 {
-	unsigned has =
-		perch_now() - last->measured <= WEATHER_MS_MAX ? last->has : 0;
+	unsigned has = valid_values(&policy->weather);
 
+	if (policy->weather_by_hand_count > 0)
+		has |= valid_values(policy->weather_by_hand);
 	for (unsigned i = FIELD_WIND; i < FIELD_WEATHER_AGE; i++) {
 		if ((change->fields >> i & 1) == 0 ||
 			(has >> (i - FIELD_WIND) & 1) != 0)
@@ -308,7 +315,7 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 		change->clock = policy_local_time(policy);
 	if (policy != NULL) {
 		warn(wallet, policy, change);
-		warn_of_weather(wallet, &policy->weather, change);
+		warn_of_weather(wallet, policy, change);
 	}
 	return EXIT_GRANTED;
 }

@@ -1365,16 +1365,18 @@ components:
           description: the prices
           items: {allOf: [{$ref: "#/components/schemas/Clause"}, {required: [formula, currency]}]}
         notice: {type: integer, description: "notice period in ms: time that is given back at least this far ahead is free"}
-        weather:
-          type: object
-          description: the last report, with the values that were measured. Rules use it for an hour
-          required: [measured]
-          properties:
-            measured: {type: integer, description: "time of the measurement, in ms since 1970"}
-            wind: {type: integer, description: wind speed in m/s}
-            gust: {type: integer, description: speed of gusts in m/s}
-            rain: {type: integer, description: rainfall in mm/h}
-            visibility: {type: integer, description: visibility in m}
+        weather: {$ref: "#/components/schemas/Weather", description: "the last report of the port's devices"}
+        weather_by_hand: {$ref: "#/components/schemas/Weather", description: "the last report of a person"}
+    Weather:
+      type: object
+      description: a report, with the values that were measured. Rules use it for an hour, and read the worse value of two reports
+      required: [measured]
+      properties:
+        measured: {type: integer, description: "time of the measurement, in ms since 1970"}
+        wind: {type: integer, description: wind speed in m/s}
+        gust: {type: integer, description: speed of gusts in m/s}
+        rain: {type: integer, description: rainfall in mm/h}
+        visibility: {type: integer, description: visibility in m}
     Clause:
       type: object
       description: opening hours, a rule or a price of a port

@@ -151,7 +151,8 @@ static void put_policy_op(struct json *json, const struct perch_op *op)
 	if (is_clause || op->kind == PERCH_OP_SET_LOCAL_TIME ||
 		op->kind == PERCH_OP_SET_HOLIDAYS ||
 		op->kind == PERCH_OP_SET_LOCATION ||
-		op->kind == PERCH_OP_REPORT_WEATHER)
+		op->kind == PERCH_OP_REPORT_WEATHER ||
+		op->kind == PERCH_OP_REPORT_WEATHER_BY_HAND)
 		json_text(json, "port", op->port);
 	if (is_clause) {
 		json_text(json, "name", op->name);

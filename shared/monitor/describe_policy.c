@@ -146,13 +146,14 @@ static void put_clauses(struct json *json, enum expression_use use,
 	json_end(json);
 }
 
-static void put_weather(struct json *json, const struct perch_weather *weather)
+static void put_weather(struct json *json, const char *name,
+	const struct perch_weather *weather)
 {
 	unsigned values[] = {weather->wind, weather->gust, weather->rain,
 		weather->visibility};
 	if (weather->measured == 0)
 		return;
-	json_object(json, "weather");
+	json_object(json, name);
 	json_number(json, "measured", weather->measured);
 	for (unsigned i = 0; i < 4; i++) {
 		if ((weather->has >> i & 1) != 0)
@@ -198,7 +199,9 @@ void describe_policy(struct json *json, const struct perch_policy *policy)
 	put_dates(json, "authority_holidays", policy->authority_holidays,
 		policy->authority_holidays_count);
 	json_number(json, "notice", policy->notice);
-	put_weather(json, &policy->weather);
+	put_weather(json, "weather", &policy->weather);
+	if (policy->weather_by_hand_count > 0)
+		put_weather(json, "weather_by_hand", policy->weather_by_hand);
 }
 
 static void put_pad_week(struct json *json, const struct perch_pad_week *pad)

@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "contract/policy/expression.h"
-#include "contract/policy/policy.h"
+#include "contract/policy/weather.h"
 #include "mavlink/position.h"
 #include "plan/facts_state.h"
 #include "plan/places.h"
@@ -238,27 +238,31 @@ void places_begin(struct place_list *list,
 
 /* ---- the weather ---- */
 
+static struct weather report_of(const struct perch_weather *report, time_ms now)
+{
+	/* A clock that is behind must not hide a new report. */
+	time_ms measured = report->measured < now ? report->measured : now;
+
+	return (struct weather){(uint64_t)measured, report->has, report->wind,
+		report->gust, report->rain, report->visibility};
+}
+
 /* A rule that needs any other field has no value, and so gives a warning. */
 static void read_fields(int64_t out[FIELD_COUNT],
 	const struct place_question *question,
-	const struct perch_weather *weather)
+	const struct perch_policy *policy)
 {
-	const unsigned measures[] = {weather->wind, weather->gust,
-		weather->rain, weather->visibility};
-	time_ms age_ms = latest_of(question->now - weather->measured, 0);
+	struct weather measured = report_of(&policy->weather, question->now);
+	struct weather by_hand = {0};
+
+	if (policy->weather_by_hand_count > 0)
+		by_hand = report_of(policy->weather_by_hand, question->now);
 
 	for (size_t i = 0; i < FIELD_COUNT; i++)
 		out[i] = NO_VALUE;
 	out[FIELD_MOVEMENT] = PERCH_ARRIVAL;
 	out[FIELD_TIER] = question->landing.tier;
-	if (age_ms > WEATHER_MS_MAX)
-		return;
-
-	out[FIELD_WEATHER_AGE] = (age_ms + 999) / 1000;
-	for (size_t i = 0; i < sizeof(measures) / sizeof(*measures); i++) {
-		if ((weather->has >> i & 1) != 0)
-			out[FIELD_WIND + i] = measures[i];
-	}
+	weather_fill_fields(out, &measured, &by_hand, question->now);
 }
 
 static bool may_forbid(const struct perch_clause *rule,
@@ -280,7 +284,7 @@ void places_add_weather(const struct place_list *list, struct place_port *port,
 {
 	int64_t fields[FIELD_COUNT];
 
-	read_fields(fields, &list->question, &policy->weather);
+	read_fields(fields, &list->question, policy);
 	for (size_t i = 0; i < policy->rules_count; i++) {
 		const struct perch_clause *rule = &policy->rules[i];
 

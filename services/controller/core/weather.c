@@ -60,7 +60,7 @@ static void add_reading(struct core_weather *weather, size_t kind,
 
 /* Return the worst values that the pads have now. If the sensors have failed,
  * there are no values, and the time is that of the last reading. So the report
- * replaces our own earlier ones, but not a later one that a person has made. */
+ * replaces our own earlier ones. */
 static struct core_weather present_weather(
 	const struct core *core, const struct pad_state *states)
 {
@@ -225,7 +225,7 @@ static int64_t report_delay(const struct core *core)
 	const struct weather_watch *watch = &core->weather;
 	unsigned kinds = ruled_kinds(watch);
 
-	/* Old news must not replace a report that a person has made. */
+	/* The ledger ignores a report that is older than the last one. */
 	if (watch->worst.measured == 0 ||
 		watch->worst.measured < watch->sent.measured)
 		return INT64_MAX;

@@ -166,21 +166,38 @@ static int64_t gap(const struct naive *naive, const struct naive_entry *entry)
 	return least / MINUTE;
 }
 
-static void weather_fields(const struct naive *naive,
-	const struct weather *weather, int64_t values[FIELD_COUNT])
+/* Add one report. `has`: the values of a newer report that was added before. */
+static uint64_t add_report(const struct naive *naive,
+	const struct weather *report, uint64_t has, int64_t values[FIELD_COUNT])
 {
-	time_ms age = naive->now - (time_ms)weather->measured;
-	if (weather->measured == 0 || age > HOUR || age < -5 * SECOND)
-		return;
-	values[FIELD_WEATHER_AGE] = (age + SECOND - 1) / SECOND;
-	if (weather->has & 1)
-		values[FIELD_WIND] = (int64_t)weather->wind;
-	if (weather->has & 2)
-		values[FIELD_GUST] = (int64_t)weather->gust;
-	if (weather->has & 4)
-		values[FIELD_RAIN] = (int64_t)weather->rain;
-	if (weather->has & 8)
-		values[FIELD_VISIBILITY] = (int64_t)weather->visibility;
+	const uint64_t own[] = {
+		report->wind, report->gust, report->rain, report->visibility};
+	time_ms age = naive->now - (time_ms)report->measured;
+
+	if (report->measured == 0 || age > HOUR || age < -5 * SECOND)
+		return 0;
+	if (values[FIELD_WEATHER_AGE] == NO_VALUE || (report->has & ~has) != 0)
+		values[FIELD_WEATHER_AGE] = (age + SECOND - 1) / SECOND;
+	for (unsigned i = 0; i < 4; i++) {
+		int64_t *value = &values[FIELD_WIND + i],
+			next = (int64_t)own[i];
+		bool is_worse = i == 3 ? next < *value : next > *value;
+
+		if ((report->has >> i & 1) != 0 &&
+			(*value == NO_VALUE || is_worse))
+			*value = next;
+	}
+	return report->has;
+}
+
+static void weather_fields(const struct naive *naive,
+	const struct naive_site *site, int64_t values[FIELD_COUNT])
+{
+	const struct weather *reports[] = {&site->weather, &site->by_hand};
+	bool newer = site->by_hand.measured > site->weather.measured;
+	uint64_t has = add_report(naive, reports[newer], 0, values);
+
+	add_report(naive, reports[!newer], has, values);
 }
 
 void naive_fields(struct naive *naive, const struct naive_entry *entry,
@@ -215,7 +232,7 @@ void naive_fields(struct naive *naive, const struct naive_entry *entry,
 	values[FIELD_OWN_PER_DAY] = count_own(naive, entry, NAIVE_DAY);
 	values[FIELD_GAP] = gap(naive, entry);
 	values[FIELD_WEEK_HOURS] = week_hours(naive, entry);
-	weather_fields(naive, &site->weather, values);
+	weather_fields(naive, site, values);
 
 	for (size_t i = 0; i < FIELD_COUNT; i++) {
 		if (values[i] != NO_VALUE && values[i] < field_kinds[i].min)

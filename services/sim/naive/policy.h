@@ -31,7 +31,7 @@ struct naive_site {
 	uint64_t offset;
 	size_t change_count;
 	struct offset_change changes[16];
-	struct weather weather;
+	struct weather weather, by_hand;
 	uint64_t notice;
 	uint64_t down_for; /* bit i: voter i of the genesis reports an outage */
 	bool own_time, own_location; /* the controller has set them last */

@@ -101,7 +101,10 @@ static bool site_differs(struct naive *naive, const struct naive_site *own,
 	       naive_differs(naive, "notice", own->notice, got->notice) ||
 	       naive_differs(naive, "the same weather", 1,
 		       memcmp(&own->weather, &got->weather,
-			       sizeof(own->weather)) == 0);
+			       sizeof(own->weather)) == 0) ||
+	       naive_differs(naive, "the same weather by hand", 1,
+		       memcmp(&own->by_hand, got->weather_by_hand,
+			       sizeof(own->by_hand)) == 0);
 }
 
 bool naive_policies_differ(struct naive *naive, const struct state *state)

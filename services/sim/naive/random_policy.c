@@ -375,6 +375,7 @@ static size_t write_location(
 	return op_set_location_encode(out, OP_BODY_BYTES_MAX, &op);
 }
 
+/* Both reports of the weather have the same fields. */
 static size_t write_weather(
 	const struct op_source *source, struct view name, uint8_t *out)
 {
@@ -398,7 +399,7 @@ size_t random_policy_op(const struct op_source *source, uint64_t kind,
 	struct record_port record;
 	if ((kind < OP_SET_PORT_RULE || kind > OP_REPORT_WEATHER) &&
 		kind != OP_SET_HOURS && kind != OP_SET_HOLIDAYS &&
-		kind != OP_SET_LOCATION)
+		kind != OP_SET_LOCATION && kind != OP_REPORT_WEATHER_BY_HAND)
 		return 0;
 	state_port_at(source->state, port, &record);
 	struct view name = draw(source, 50) ? record.name : view_text("none");

@@ -239,8 +239,9 @@ const struct naive_op naive_op_set_local_time = {
 	.devices = FROM_MANAGE,
 };
 
-static enum refusal apply_report_weather(
-	struct naive *naive, const struct naive_context *context)
+/* Both reports of the weather have the same fields. */
+static enum refusal report_weather(
+	struct naive *naive, const struct naive_context *context, bool by_hand)
 {
 	struct op_report_weather op;
 	size_t port;
@@ -252,19 +253,57 @@ static enum refusal apply_report_weather(
 	time_ms age = naive->now - (time_ms)op.measured;
 	if (age < -AHEAD || age > HOUR)
 		return REFUSAL_MEASURED;
+
 	struct naive_site *site = &naive->sites[port];
+	struct weather *last = by_hand ? &site->by_hand : &site->weather;
 	site->has_policy = true;
-	if (op.measured >= site->weather.measured ||
-		(time_ms)site->weather.measured > naive->now + AHEAD)
-		site->weather = (struct weather){op.measured, op.has, op.wind,
-			op.gust, op.rain, op.visibility};
+	if (op.measured < last->measured &&
+		(time_ms)last->measured <= naive->now + AHEAD)
+		return REFUSAL_GRANTED;
+
+	/* A failed sensor takes a person's earlier, better value with it. */
+	if (!by_hand && site->by_hand.measured <= last->measured) {
+		uint64_t failed = last->has & ~op.has;
+
+		if (last->wind <= site->by_hand.wind)
+			failed &= ~UINT64_C(1);
+		if (last->gust <= site->by_hand.gust)
+			failed &= ~UINT64_C(2);
+		if (last->rain <= site->by_hand.rain)
+			failed &= ~UINT64_C(4);
+		if (last->visibility >= site->by_hand.visibility)
+			failed &= ~UINT64_C(8);
+		site->by_hand.has &= ~failed;
+	}
+	*last = (struct weather){
+		op.measured, op.has, op.wind, op.gust, op.rain, op.visibility};
 	return REFUSAL_GRANTED;
+}
+
+static enum refusal apply_report_weather(
+	struct naive *naive, const struct naive_context *context)
+{
+	return report_weather(naive, context, false);
 }
 
 const struct naive_op naive_op_report_weather = {
 	.apply = apply_report_weather,
 	.roles = BY_CONTROLLER,
 	.devices = FROM_CONTROL,
+};
+
+static enum refusal apply_report_weather_by_hand(
+	struct naive *naive, const struct naive_context *context)
+{
+	return report_weather(naive, context, true);
+}
+
+const struct naive_op naive_op_report_weather_by_hand = {
+	.apply = apply_report_weather_by_hand,
+	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.when_suspended = true,
+	.since = 3,
 };
 
 static enum refusal apply_set_notice(

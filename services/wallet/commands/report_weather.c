@@ -1,5 +1,5 @@
-/* wallet/commands/report_weather.c -- `report-weather`: put a port's weather on
- * the ledger, for ports whose devices do not measure it.
+/* wallet/commands/report_weather.c -- `report-weather`: put the weather that a
+ * person observes on the ledger, beside that of the port's devices.
  */
 #include "wallet/policy.h"
 #include "wallet/values.h"
@@ -43,7 +43,7 @@ static unsigned read_measure(
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
-	struct perch_report_weather report = {
+	struct perch_report_weather_by_hand report = {
 		.port = wallet_text(wallet, "port"),
 		.measured = wallet_time(wallet, "measured"),
 	};
@@ -56,7 +56,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		wallet_refuse(wallet, "--wind --gust --rain --visibility",
 			"give at least one of them");
 
-	if (perch_tx_report_weather(tx, &report) != PERCH_OK)
+	if (perch_tx_report_weather_by_hand(tx, &report) != PERCH_OK)
 		wallet_refuse_values(
 			wallet, "--wind --gust --rain --visibility --measured");
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
@@ -67,11 +67,12 @@ const struct command command_report_weather = {
 	.name = "report-weather",
 	.group = GROUP_CONTROL,
 	.summary = "report the weather at a port",
-	.doc = "Report the weather at a port. Its rules about the weather use "
-	       "this for an hour, or until the next report. A value that is "
-	       "left out is unknown, and a rule that needs it refuses "
-	       "clearances. The port's controller must sign this. "
-	       "perch-controller does it if its device measures the weather.",
+	.doc = "Report the weather that you observe at a port. Its rules about "
+	       "the weather use this for an hour, or until a person's next "
+	       "report, which replaces all values. Where perch-controller "
+	       "reports a worse value, that value counts. A rule refuses "
+	       "clearances if it needs a value that neither report has. The "
+	       "port's key or one of its devices must sign this.",
 	.examples = "  perch-wallet report-weather --port haneda --wind 4.5 "
 		    "--gust 7 --rain 0 \\\n"
 		    "      --config haneda.conf",

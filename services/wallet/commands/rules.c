@@ -66,18 +66,18 @@ static void print_clause(const struct wallet *wallet,
 		puts(wallet_localize(wallet, "  set by the authority"));
 }
 
-/* Write the weather as JSON, or print it if `json` is NULL. */
-static void print_weather(
-	const struct wallet *wallet, const struct perch_policy *policy)
+/* `heading` is a format for the time of the report. */
+static void print_weather(const struct wallet *wallet,
+	const struct perch_policy *policy, const struct perch_weather *weather,
+	const char *heading)
 {
 	static const char *const units[] = {"m/s", "m/s", "mm/h", "m"};
-	const struct perch_weather *weather = &policy->weather;
 	unsigned values[] = {weather->wind, weather->gust, weather->rain,
 		weather->visibility};
 	char when[64];
 	if (weather->measured == 0)
 		return;
-	printf(wallet_localize(wallet, "weather of %s\n"),
+	printf(wallet_localize(wallet, heading),
 		policy_format_time(when, policy, weather->measured));
 	for (unsigned i = 0; i < 4; i++) {
 		if ((weather->has >> i & 1) != 0)
@@ -129,7 +129,10 @@ static void print_policy(
 			"overstay is charged like an extension"));
 		quote_print_notice(wallet, stdout, policy->notice);
 	}
-	print_weather(wallet, policy);
+	print_weather(wallet, policy, &policy->weather, N_("weather of %s\n"));
+	if (policy->weather_by_hand_count > 0)
+		print_weather(wallet, policy, policy->weather_by_hand,
+			N_("weather of %s, reported by hand\n"));
 }
 
 static void print_json(

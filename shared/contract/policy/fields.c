@@ -10,6 +10,7 @@
 #include "contract/policy/calendar.h"
 #include "contract/policy/policy.h"
 #include "contract/policy/usage.h"
+#include "contract/policy/weather.h"
 #include "contract/state/timetable.h"
 
 enum { SEARCH_WORK = 12 }; /* steps of a binary search in a pad group */
@@ -111,19 +112,12 @@ static void fill_daylight(struct policy_check *check, time_ms at)
 
 static void fill_weather(struct policy_check *check)
 {
-	const struct weather *weather = &check->policy->weather;
-	const uint64_t measures[] = {weather->wind, weather->gust,
-		weather->rain, weather->visibility};
-	time_ms age = check->state->time - (time_ms)weather->measured;
-	bool counts = weather->measured != 0 && age >= -MEASURED_MS_MAX &&
-		      age <= WEATHER_MS_MAX;
-	for (unsigned i = 0; i < 4; i++)
-		put(check, FIELD_WIND + i,
-			counts && (weather->has >> i & 1) != 0
-				? (int64_t)measures[i]
-				: NO_VALUE);
-	put(check, FIELD_WEATHER_AGE,
-		counts ? rounded_up(age, 1000) : NO_VALUE);
+	int64_t values[FIELD_COUNT];
+
+	weather_fill_fields(values, &check->policy->weather,
+		&check->policy->weather_by_hand, check->state->time);
+	for (unsigned field = FIELD_WIND; field <= FIELD_WEATHER_AGE; field++)
+		put(check, field, values[field]);
 }
 
 /* ---- other reservations ---- */

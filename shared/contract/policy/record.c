@@ -67,6 +67,8 @@ bool record_of_policy(
 	out->prices_count = record_of_list(self, EXPRESSION_PRICE, out->prices);
 	out->hours_count = record_of_list(self, EXPRESSION_HOURS, out->hours);
 	out->weather = policy->weather;
+	out->weather_by_hand[0] = policy->weather_by_hand;
+	out->weather_by_hand_count = policy->weather_by_hand.measured != 0;
 	out->notice = (uint64_t)policy->notice;
 
 	out->holidays_count =
@@ -230,6 +232,8 @@ enum err state_add_policy(struct state *state,
 			: record->offset == OFFSET_UTC &&
 				  record->changes_count == 0;
 	policy->weather = record->weather;
+	if (record->weather_by_hand_count > 0)
+		policy->weather_by_hand = record->weather_by_hand[0];
 	policy->notice = (time_ms)record->notice;
 	policy->own_time = record->own_time != 0;
 	policy->own_location = record->own_location != 0;

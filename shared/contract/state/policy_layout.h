@@ -72,7 +72,7 @@ struct policy {
 	uint32_t fields; /* all fields that its clauses read */
 	struct clause_list lists[CLAUSE_LISTS]; /* by enum expression_use */
 	struct local_time local;
-	struct weather weather;
+	struct weather weather, weather_by_hand;
 	time_ms notice;
 	bool own_time, own_location; /* the controller has set them last */
 	struct holidays holidays[2]; /* by `by_authority` */

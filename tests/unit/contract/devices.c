@@ -82,6 +82,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_END_EMERGENCY] = "....omc",
 	[OP_PARKED] = "....omc",
 	[OP_REPORT_WEATHER] = "....o.c",
+	[OP_REPORT_WEATHER_BY_HAND] = "....omc",
 	[OP_REGISTER_PARTY] = ".......",
 	[OP_REGISTER_PORT] = ".......",
 	[OP_REPLACE_KEY] = ".......",

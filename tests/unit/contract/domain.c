@@ -290,8 +290,8 @@ static void put_policy(struct test_run *t)
 	static const uint8_t kinds[] = {OP_SET_PORT_RULE, OP_SET_PORT_RULE,
 		OP_SET_PORT_RULE, OP_SET_PORT_RULE, OP_SET_PRICE, OP_SET_PRICE,
 		OP_SET_NOTICE, OP_SET_LOCAL_TIME, OP_REPORT_WEATHER,
-		OP_REPORT_WEATHER, OP_SET_HOURS, OP_SET_HOURS, OP_SET_HOLIDAYS,
-		OP_SET_LOCATION};
+		OP_REPORT_WEATHER, OP_REPORT_WEATHER_BY_HAND, OP_SET_HOURS,
+		OP_SET_HOURS, OP_SET_HOLIDAYS, OP_SET_LOCATION};
 	struct naive_entry at = some_entry(t);
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	enum who who = add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);

@@ -37,6 +37,7 @@ const OPERATIONS = {
   set_holidays: N_("changes the holidays of"),
   set_local_time: N_("sets the local time of"),
   report_weather: N_("reports the weather at"),
+  report_weather_by_hand: N_("reports the weather at"),
   set_approvals: N_("sets how many keys must agree"),
   set_limits: N_("raises the limits of the network"),
   withdraw: N_("withdraws an approval"),
@@ -90,6 +91,7 @@ const WITHOUT_PORT = {
   set_holidays: N_("changes a port's holidays"),
   set_local_time: N_("sets a port's local time"),
   report_weather: N_("reports the weather"),
+  report_weather_by_hand: N_("reports the weather"),
   describe_port: N_("sets a port's display name and telephone"),
 };
 

@@ -342,8 +342,12 @@ const WEATHER = {
   visibility: N_("visibility {0} m"),
 };
 
-/** @param {Policy} policy */
-const weatherText = ({weather, ...policy}) =>
+/**
+ * @param {Policy} policy
+ * @param {Policy["weather"]} weather one of its reports, if it has that
+ */
+const weatherText = (policy, weather) =>
+  weather &&
   /** @type {(keyof typeof WEATHER)[]} */ (Object.keys(WEATHER))
     .filter((name) => name in weather)
     .map((name) => sayWord(WEATHER, name, number(weather[name])))
@@ -485,7 +489,11 @@ export function showPort(port) {
           [say("Unique name"), port],
           [say("Local time"), localTime(policy)],
           [say("Next holidays"), nextHolidays(policy)],
-          [say("Weather"), policy.weather && weatherText(policy)],
+          [say("Weather"), weatherText(policy, policy.weather)],
+          [
+            say("Weather, by the staff"),
+            weatherText(policy, policy.weather_by_hand),
+          ],
         ]),
       ),
     (error) =>
