@@ -99,8 +99,9 @@ struct pad_state {
 	 * for gets a clearance. */
 	bool must_be_ready;
 	/* The pad receives only the aircraft in `ready`, which can land on no
-	 * other pad. */
+	 * other pad. It lands there by itself, unless the driver holds it. */
 	bool is_bound;
+	bool has_rival;        /* another controller commands the device, too */
 	struct movement ready; /* aircraft "": none */
 	/* Somebody presses the stop button beside the pad, whatever `is` says.
 	 * A short press shows for DRIVER_PRESS_MS after the poll that read it,

@@ -326,6 +326,8 @@ static void store_unknown(struct pad_state *stored, const struct pad_state *now)
 	stored->is_precaution = now->is_precaution;
 	stored->is_position_off = now->is_position_off;
 	stored->has_touched_down = now->has_touched_down;
+	stored->is_bound = now->is_bound;
+	stored->has_rival = now->has_rival;
 	memcpy(stored->settled_overhead, now->settled_overhead,
 		sizeof(now->settled_overhead));
 	if (is_settling)

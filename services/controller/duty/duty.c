@@ -112,6 +112,23 @@ static bool has_landing(const struct core *core)
 	return false;
 }
 
+/* The standby may be cut off, too, or dead. An aircraft that is bound to a dock
+ * would then land without a clearance, even on a stopped pad, because only an
+ * open driver holds it. So such a driver stays open until a successor shows. */
+static bool must_leave(const struct core *core, const struct duty *self)
+{
+	bool is_bound = false, has_rival = false;
+
+	for (size_t i = 0; i < core->port.pads_count; i++) {
+		is_bound |= core->pads[i].state.is_bound;
+		has_rival |= core->pads[i].state.has_rival;
+	}
+
+	if (self->tenure.is_second || has_rival)
+		return true;
+	return !has_landing(core) && (!is_bound || self->is_replaced);
+}
+
 /* The standby may have the same fault, so the two swap only now and then. A
  * controller that is no standby itself could never come back. */
 static void resign_if_unready(const struct step *step, struct duty *self)
@@ -206,6 +223,5 @@ void duty_finish(const struct step *step, struct duty *self)
 	if (!self->is_fenced)
 		return;
 	fence(step);
-	step->out->must_leave =
-		self->tenure.is_second || !has_landing(step->core);
+	step->out->must_leave = must_leave(step->core, self);
 }

@@ -463,9 +463,11 @@ TEST(two_controllers)
 			HANEDA, "two controllers command this pad; stop one");
 		wait_refusal(
 			RIVAL, "two controllers command this pad; stop one");
+		assert_true(pad_of(HANEDA).has_rival);
 		assert_stays();
 		kill_side(RIVAL);
 		WAIT_UNTIL(pad_of(HANEDA).is == PAD_OCCUPIED);
+		assert_false(pad_of(HANEDA).has_rival);
 		take_off();
 	}
 }

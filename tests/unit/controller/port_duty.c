@@ -542,6 +542,71 @@ TEST(a_fenced_controller_stays_for_a_landing_and_stops_a_take_off)
 	}
 }
 
+static void fence_at_dock(void)
+{
+	set_up();
+	world.config.is_standby = world.are_pads_bound = true;
+	book(0);
+	start_with_feed();
+	lose_lease(ALL);
+	pass_time(MINUTE);
+	assert_true(port.duty.is_fenced);
+	assert_false(actions.must_leave);
+}
+
+/* The standby may be cut off, too, and only an open driver holds an aircraft.
+ */
+TEST(a_fenced_controller_stays_at_a_dock_until_it_sees_a_successor)
+{
+	fence_at_dock();
+	world.has_rival = true;
+	pass_time(STEP_MS);
+	assert_true(actions.must_leave);
+
+	fence_at_dock();
+	world.silent_voters = 0;
+	beside(serving, ALL, 10 * SECOND);
+	assert_true(actions.must_leave);
+
+	/* This successor has come and gone. */
+	fence_at_dock();
+	send_other(serving, ALL);
+	pass_time(LEASE_MS + SECOND);
+	world.silent_voters = 0;
+	pass_time(3 * SECOND);
+	assert_true(actions.must_leave);
+}
+
+TEST(a_controller_that_has_stayed_at_a_dock_resumes_with_the_link)
+{
+	fence_at_dock();
+	assert_int_equal(world.core_counts[ACTION_PREPARE], 0);
+	assert_int_equal(world.core_counts[ACTION_SUBMIT], 0);
+
+	world.silent_voters = 0;
+	pass_time(3 * SECOND);
+	assert_false(actions.must_leave);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
+/* While both claim the device, neither can command it. */
+TEST(only_a_fenced_controller_leaves_its_landing_to_a_rival)
+{
+	world.config.is_standby = true;
+	lock_pad(book(0));
+	start_with_feed();
+	for (int is_fenced = 0; is_fenced <= 1; is_fenced++) {
+		if (is_fenced)
+			lose_lease(ALL);
+		assert_false(actions.must_leave);
+
+		world.has_rival = true;
+		pass_time(STEP_MS);
+		assert_int_equal(actions.must_leave, is_fenced);
+		world.has_rival = false;
+	}
+}
+
 TEST(a_lone_controller_resumes_unless_another_has_had_the_lease)
 {
 	for (int is_replaced = 0; is_replaced <= 1; is_replaced++) {

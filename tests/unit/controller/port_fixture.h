@@ -54,7 +54,7 @@ static struct port_world {
 	const char *aircraft;    /* on each pad; NULL: they are empty */
 	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
 	bool is_position_off;    /* another cause */
-	bool do_pads_refuse;
+	bool do_pads_refuse, are_pads_bound, has_rival;
 	double wind; /* that the pads measure; 0: they have no sensor */
 	unsigned weather_fields;     /* that the port's rules read */
 	struct core_weather weather; /* its last report */
@@ -189,13 +189,15 @@ static inline struct pad_state measure(void)
 	struct pad_state state = {.is = PAD_EMPTY,
 		.is_silent = world.is_aircraft_silent,
 		.is_position_off = world.is_position_off,
+		.is_bound = world.are_pads_bound,
+		.has_rival = world.has_rival,
 		.measured = port_time(&port, clocks())};
 
 	state.refusal[0] = world.do_pads_refuse ? 'x' : '\0';
 	if (world.wind != 0)
 		state.weather[WEATHER_WIND] =
 			(struct weather_reading){world.wind, state.measured};
-	if (world.are_pads_silent) {
+	if (world.are_pads_silent || world.has_rival) {
 		state.is = PAD_UNKNOWN;
 	} else if (world.aircraft != NULL) {
 		state.is = PAD_OCCUPIED;

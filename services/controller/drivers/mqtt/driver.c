@@ -221,6 +221,7 @@ static void measure(struct mqtt *m, size_t pad)
 	if (state.measured > m->now)
 		state.measured = m->now;
 	state.is_stop_pressed |= driver_shows_press(p->pressed_at, m->now);
+	state.has_rival = claim_has_rival(m, pad);
 
 	p->state = state;
 }
