@@ -11,7 +11,7 @@ enum { DELAY_MS = 2000 };
 /* The recent answers. */
 struct tenure_tally {
 	size_t all, granted, renewed, free; /* weights */
-	unsigned refused, opposed, serving, overdue, standby, second;
+	unsigned grants, refused, opposed, serving, overdue, standby, second;
 	time_ms other_at;
 };
 
@@ -136,6 +136,7 @@ static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
 		const struct port_lease_answer *answer = &vote->answer;
 
 		tally.granted += is_grant(self, vote) ? answer->weight : 0;
+		tally.grants += is_grant(self, vote);
 		tally.free += answer->lease.holder < HOLDER_OTHER
 				      ? answer->weight
 				      : 0;
@@ -158,12 +159,13 @@ static struct tenure_tally count_votes(const struct tenure *self, time_ms now)
 }
 
 /* Without any sign of another controller, a port need not reach more nodes than
- * it needs to read the ledger. */
+ * it needs to read the ledger. But an honest one must grant the lease, or a
+ * spare with any key would serve whenever the port is silent. */
 static bool is_alone(const struct tenure *self,
 	const struct tenure_tally *tally, time_ms now)
 {
-	if (self->is_standby || self->had_standby || self->claims_since == 0 ||
-		tally->opposed > 0)
+	if (self->is_standby || self->had_standby ||
+		tally->grants < self->quorum.honest || tally->opposed > 0)
 		return false;
 	return self->is_held || tally->free >= self->quorum.weight ||
 	       now - self->answered_since >= TENURE_ALONE_MS;

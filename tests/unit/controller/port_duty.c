@@ -227,6 +227,33 @@ TEST(a_second_controller_does_nothing_even_if_the_first_dies)
 	assert_int_equal(state_at_voter(), READINESS_SILENT);
 }
 
+/* Its sensor in the workshop would report the port's pads as empty. */
+TEST(a_spare_whose_key_gets_no_lease_does_not_serve_a_silent_port)
+{
+	for (unsigned silent = 0; silent <= 12; silent += 12) {
+		set_up();
+		world.is_unwired = true;
+		world.silent_voters = silent;
+		send_other(serving, ALL);
+		start_with_feed();
+		pass_time(MINUTE);
+		assert_int_equal(world.counts[PORT_ADD_PADS], 0);
+
+		world.is_unwired = false;
+		pass_time(3 * SECOND);
+		assert_int_equal(state_at_voter(), READINESS_READY);
+	}
+}
+
+TEST(a_lone_controller_whose_key_loses_the_lease_clears_nothing)
+{
+	start_with_feed();
+	world.is_unwired = true;
+	pass_time(LEASE_HEARTBEAT_MS + SECOND);
+	assert_true(port.core.lacks_lease);
+	assert_false(actions.must_leave);
+}
+
 TEST(a_replacement_waits_only_for_the_dead_controllers_lease)
 {
 	send_other(serving, ALL);

@@ -54,6 +54,7 @@ static struct port_world {
 	const char *aircraft;    /* on each pad; NULL: they are empty */
 	bool is_aircraft_silent; /* as the cause of `are_pads_silent` */
 	bool is_position_off;    /* another cause */
+	bool is_unwired;         /* the voters record no heartbeat of its key */
 	bool do_pads_refuse, are_pads_bound, has_rival;
 	double wind; /* that the pads measure; 0: they have no sensor */
 	unsigned weather_fields;     /* that the port's rules read */
@@ -160,7 +161,8 @@ static inline struct port_lease_answer answer_of(
 	uint8_t voter, struct heartbeat beat)
 {
 	struct lease_book *book = &world.books[voter];
-	bool is_granted = lease_book_record(book, &beat, true_time());
+	bool is_granted = !world.is_unwired &&
+			  lease_book_record(book, &beat, true_time());
 	struct lease lease =
 		lease_book_answer(book, &beat, is_granted, true_time());
 	struct port_lease_answer answer = {{{voter}}, 1, world.quorum,

@@ -111,8 +111,8 @@ TEST(a_lone_controller_begins_at_once_if_a_quorum_names_no_holder)
 	start_unanswered(false);
 	struct heartbeat beat = next_heartbeat();
 
-	send_answer(0, beat, vacant);
-	send_answer(1, beat, vacant);
+	send_answer(0, beat, granted);
+	send_answer(1, beat, granted);
 	assert_false(port.duty.tenure.is_held);
 	send_answer(2, beat, vacant);
 	assert_true(port.duty.tenure.is_held);
