@@ -6,7 +6,15 @@ import {check, hex, must} from "./messages.mjs";
 /** @import {Identity} from "./keys.mjs" */
 
 /** @type {Device["role"][]} */
-const ROLES = ["removed", "manage", "book", "fly", "control", "replaced"];
+const ROLES = [
+  "removed",
+  "manage",
+  "book",
+  "fly",
+  "control",
+  "replaced",
+  "wired",
+];
 const REQUEST = /^(?:.*#join=)?([0-9a-f]{64})\.([0-9a-f]{128})\.(.*)$/;
 
 /**
@@ -24,8 +32,8 @@ export const deviceOf = ({key, role, label, since, until}) => ({
 /** @param {Device["role"]} role */
 export function roleNumber(role) {
   must(
-    ROLES.slice(1, 5).includes(role),
-    `role: ${String(role).slice(0, 60)}, not manage, book, fly or control`,
+    ROLES.includes(role) && role !== "removed" && role !== "replaced",
+    `role: ${String(role).slice(0, 60)}, not manage, book, fly, control or wired`,
   );
   return ROLES.indexOf(role);
 }

@@ -297,8 +297,9 @@ export interface Block {
 export interface Device {
   /** The device's public key: 64 hex digits. */
   key: string;
-  /** "manage", "book", "fly", "control" or "removed". An earlier key of the company itself is "replaced". */
-  role: "manage" | "book" | "fly" | "control" | "removed" | "replaced";
+  /** "manage", "book", "fly", "control", "wired" or "removed". An earlier key of the company itself is "replaced". */
+  role:
+    "manage" | "book" | "fly" | "control" | "wired" | "removed" | "replaced";
   /** The name of the device. The whole network can read it. */
   label: string;
   /** When the device was added or last changed. */
@@ -581,7 +582,7 @@ export class Client {
   addDevice(
     request: string,
     options: {
-      role: "manage" | "book" | "fly" | "control";
+      role: "manage" | "book" | "fly" | "control" | "wired";
       until?: Date;
       label?: string;
     },

@@ -389,6 +389,9 @@ static void watch_key(struct loop *loop)
 	if (fault == KEY_IN_ORDER && loop->is_unadmitted &&
 		!core_is_synced(&port->core))
 		fault = KEY_UNADMITTED;
+	if (fault == KEY_IN_ORDER && watch->is_unwired &&
+		!port->duty.tenure.is_held)
+		fault = KEY_UNWIRED;
 	if (fault != loop->key_fault)
 		print_event(loop->controller, "key",
 			print_localize(
@@ -410,7 +413,9 @@ static void find_fault(struct loop *loop)
 	}
 
 	loop->port.duty.fault = loop->has_disk_fault ? READINESS_DISK : 0;
-	if (loop->key_fault != KEY_IN_ORDER)
+	/* An evaluator's false hint must not keep a standby from taking over.
+	 */
+	if (loop->key_fault != KEY_IN_ORDER && loop->key_fault != KEY_UNWIRED)
 		loop->port.duty.fault = READINESS_KEY;
 }
 

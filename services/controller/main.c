@@ -29,7 +29,7 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"genesis", "FILE", "genesis file, which defines the network"},
 	{"key", "FILE",
-		"key file of a device of the port with the role control, or "
+		"key file of a device of the port with the role wired, or "
 		"the port's own key; \"-\": the standard input"},
 	{"evaluator", "KEY@TCP",
 		"public key and address of the evaluator, like "

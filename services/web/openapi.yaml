@@ -1242,7 +1242,7 @@ components:
       required: [key, role, since, until, label]
       properties:
         key: {$ref: "#/components/schemas/Hash", description: the public key}
-        role: {type: string, enum: [manage, book, fly, control, removed, replaced], description: what the device may sign; `removed` and `replaced` keys sign nothing}
+        role: {type: string, enum: [manage, book, fly, control, wired, removed, replaced], description: what the device may sign; `removed` and `replaced` keys sign nothing}
         since: {type: integer, description: "when it was added, or last changed"}
         until: {type: integer, description: "when it ends, or was removed or replaced; 0: it has no end"}
         label: {type: string, description: "name of the device, for people"}

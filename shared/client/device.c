@@ -13,15 +13,15 @@
 #define LINK_MARK "#join="
 
 _Static_assert((int)PERCH_DEVICE_MANAGE == (int)DEVICE_MANAGE &&
-		       (int)PERCH_DEVICE_REPLACED == (int)DEVICE_REPLACED,
+		       (int)PERCH_DEVICE_WIRED == (int)DEVICE_WIRED,
 	"perch/device.h and contract/state.h list the same roles");
 
 const char *perch_device_role_name(unsigned role)
 {
-	static const char *const names[] = {
-		"removed", "manage", "book", "fly", "control", "replaced"};
+	static const char *const names[] = {"removed", "manage", "book", "fly",
+		"control", "replaced", "wired"};
 
-	return role <= PERCH_DEVICE_REPLACED ? names[role] : "unknown";
+	return role <= PERCH_DEVICE_WIRED ? names[role] : "unknown";
 }
 
 enum perch_err perch_join_request_make(struct perch_join_request *out,

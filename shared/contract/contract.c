@@ -129,8 +129,12 @@ static bool device_may_sign(
 	const struct party_key *device =
 		account_find_key(context->state, &context->tx->body.wallet);
 
-	return device == NULL || device->role == DEVICE_REPLACED ||
-	       (kind->devices >> device->role & 1) != 0;
+	if (device == NULL || device->role == DEVICE_REPLACED)
+		return true;
+
+	unsigned role =
+		device->role == DEVICE_WIRED ? DEVICE_CONTROL : device->role;
+	return (kind->devices >> role & 1) != 0;
 }
 
 static bool waits_for_join_v1(const struct op_context *context)

@@ -61,6 +61,8 @@ enum device_role {
 	DEVICE_FLY,
 	DEVICE_CONTROL,
 	DEVICE_REPLACED, /* no device, but an earlier key of the party itself */
+	/* Signs as DEVICE_CONTROL. Only this role gets the port's lease. */
+	DEVICE_WIRED,
 };
 
 /* How many aircraft one party can register. The state has room for as many of

@@ -67,7 +67,7 @@ def test_a_flight_while_keys_change(cluster):
         for name, role in (("clerk", "book"), ("pilot", "fly"), ("second", "fly"))
     )
     for name in "tower1", "tower2":
-        cluster.add_device("kansai", name, "control")
+        cluster.add_device("kansai", name, "wired")
     fault(cluster, "kansai", "A", "overstay", "10m")
     # No order can be saved, so the aircraft stays in the air with its clearance.
     obstacle = cluster.dir / "keys/kansai.pads/orders.new"
@@ -129,7 +129,7 @@ def test_the_controller_names_a_wrong_device(cluster):
 
     end = now_ms() + 3600000
     key = bytes.fromhex(cluster.public_key("office"))
-    sign(cluster, "naha", "op_add_device", device=key, role=4, until=end, label="", consent=b"")
+    sign(cluster, "naha", "op_add_device", device=key, role=6, until=end, label="", consent=b"")
     changed = time.time()
     says("again")
     until(lambda: health.stat().st_mtime > changed, 30, "a healthy controller")
@@ -249,7 +249,7 @@ def test_a_closed_network_dismisses_a_controller():
         change_genesis(cluster, "observers = anyone", "observers = enrolled")
         for name in "evaluator", "naha":
             cluster.script("restart", name)
-        cluster.add_device("naha", "tower", "control")
+        cluster.add_device("naha", "tower", "wired")
         rows = restart_with(cluster, "naha", "tower")
         until(lambda: rows(event="synced", synced=True), 30, "the controller")
         remove_device(cluster, "naha", "tower")

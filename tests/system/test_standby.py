@@ -17,10 +17,10 @@ BFT = 2  # the number of the chain
 PADS = ROOT / "services/controller/drivers/program/pads.py"
 
 
-def start_computer(cluster, name, *options):
+def start_computer(cluster, name, *options, role="wired"):
     """Start a controller of kansai with a key and a disk of its own. All computers have
     the same pads."""
-    cluster.add_device("kansai", name, "control")
+    cluster.add_device("kansai", name, role)
     cluster.start(
         name,
         BIN / "perch-controller",
@@ -60,6 +60,10 @@ def test_a_computer_dies():
         for port in "naha", "kansai":
             cluster.script("stop", port)
 
+        # The port is silent, and this spare has the same settings as the others.
+        start_computer(cluster, "workshop", "--standby", role="control")
+        assert "gets no lease" in cluster.wait_rows("workshop", event="key")[0]["text"]
+
         first = start_computer(cluster, "first", "--standby")
         cluster.wait_rows("first", 60, event="readiness", code="ready")
         second = start_computer(cluster, "second", "--standby")
@@ -84,4 +88,5 @@ def test_a_computer_dies():
 
         second.kill()
         land(cluster, alice, "first", "B", signer.now_ms())
-        assert not cluster.log_rows("spare", event="pad")
+        for name in "spare", "workshop":
+            assert not cluster.log_rows(name, event="pad")

@@ -669,7 +669,7 @@ class Client:
         self, request: str, role: str, *, until: datetime | None = None, label: str | None = None
     ) -> str:
         """Admit the device of a join request or its link, and return its key. `role`
-        is "manage", "book" or "fly"; at a port, "manage" or "control". A present
+        is "manage", "book" or "fly"; at a port, "manage", "control" or "wired". A present
         device is Refused ("exists"); to change it, submit "add_device" without consent."""
         fields = read_request(request)
         fields["role"] = role_number(role)

@@ -54,7 +54,7 @@ POSTPONE = timedelta(seconds=20)
 CAUSES = {
     "ledger": "it cannot read the ledger",
     "clock": "this machine's clock differs from the nodes' clocks; set it",
-    "key": "its key gets no lease; give the port's key, or a device's with the role control",
+    "key": "its key gets no lease; give the port's key, or a device's with the role wired",
     "pads": "no pad is usable, or a landing waits and no task is answered",
     "waiting": "the former controller keeps its lease for up to 15 s",
 }
@@ -81,7 +81,7 @@ class Controller:
     pads, answers the tasks, and lets an aircraft move only while it has a Clearance.
 
     `genesis`, `key` and `evaluator` are as for Client. The key is the port's own, or
-    that of a device with the role "control".
+    that of a device with the role "wired".
 
     **Call tasks() or next_task() at least once a second**, also while you wait for a
     person. After 10 s without a call, the port is silent, and no aircraft starts towards it.

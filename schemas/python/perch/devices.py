@@ -10,7 +10,7 @@ from .keys import Identity, signed_bytes
 from .messages import Fields, check, must
 from .values import EPOCH, MILLISECOND
 
-ROLES = ("removed", "manage", "book", "fly", "control", "replaced")
+ROLES = ("removed", "manage", "book", "fly", "control", "replaced", "wired")
 REQUEST = re.compile(r"(?:.*#join=)?([0-9a-f]{64})\.([0-9a-f]{128})\.((?:[^%]|%[0-9a-fA-F]{2})*)")
 
 
@@ -21,7 +21,7 @@ class Device:
     key: str
     """The device's public key: 64 hex digits."""
     role: str
-    """The value is "manage", "book", "fly", "control" or "removed". An earlier key of the
+    """The value is "manage", "book", "fly", "control", "wired" or "removed". An earlier key of the
     company itself is "replaced"."""
     label: str
     """The name of the device. The whole network can read it."""
@@ -39,7 +39,10 @@ def device_of(record: Fields) -> Device:
 
 
 def role_number(role: str) -> int:
-    must(role in ROLES[1:5], f"role: {role!r:.60}, not manage, book, fly or control")
+    must(
+        role in ROLES and role not in ("removed", "replaced"),
+        f"role: {role!r:.60}, not manage, book, fly, control or wired",
+    )
     return ROLES.index(role)
 
 

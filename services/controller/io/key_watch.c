@@ -34,6 +34,7 @@ void key_watch_on_port(struct key_watch *watch, const struct perch_port *port)
 	if (!watch->is_needed) {
 		watch->verdict = KEY_IN_ORDER;
 		watch->until = 0;
+		watch->is_unwired = false;
 	}
 }
 
@@ -58,7 +59,7 @@ static enum key_fault fault_of(const struct perch_party_key *key, int64_t now)
 		return KEY_REMOVED;
 	if (key->until != 0 && key->until <= now)
 		return KEY_ENDED;
-	return key->role == DEVICE_CONTROL ? KEY_IN_ORDER : KEY_MANAGES;
+	return key->role == DEVICE_MANAGE ? KEY_MANAGES : KEY_IN_ORDER;
 }
 
 static void take_hint(struct key_watch *watch,
@@ -67,6 +68,7 @@ static void take_hint(struct key_watch *watch,
 	watch->has_hint = true;
 	watch->hint = KEY_FOREIGN;
 	watch->until = 0;
+	watch->is_unwired = false;
 	if (!info->has_party || !is_same(&info->party, &watch->controller))
 		return;
 
@@ -75,6 +77,7 @@ static void take_hint(struct key_watch *watch,
 			continue;
 		watch->hint = fault_of(&info->keys[i], now);
 		watch->until = info->keys[i].until;
+		watch->is_unwired = info->keys[i].role == DEVICE_CONTROL;
 	}
 }
 
@@ -198,13 +201,18 @@ const char *key_fault_text(enum key_fault fault)
 			"not that of this port's controller or of one of its "
 			"devices, so nothing that it signs is granted; correct "
 			"--key or --port, or add it as a device with the role "
-			"control"),
+			"wired"),
 		[KEY_MANAGES] = N_(
 			"this device has the role manage, so it cannot clear "
-			"aircraft; give --key a device with the role control"),
+			"aircraft; give --key a device with the role wired"),
+		[KEY_UNWIRED] = N_(
+			"this device has the role control, so it gets no "
+			"lease; "
+			"if this computer is wired to the pads, ask a manager "
+			"of the port to give it the role wired"),
 		[KEY_REMOVED] = N_(
 			"this device was removed, so nothing that it signs is "
-			"granted; add a new device with the role control, and "
+			"granted; add a new device with the role wired, and "
 			"give it to --key"),
 		[KEY_ENDED] = N_(
 			"this device has ended, so nothing that it signs is "
@@ -214,12 +222,12 @@ const char *key_fault_text(enum key_fault fault)
 			"the authority has replaced it, so nothing that it "
 			"signs "
 			"is granted; give --key the new one, or a device with "
-			"the role control"),
+			"the role wired"),
 		[KEY_UNADMITTED] = N_(
 			"the nodes do not admit it: it was removed or "
 			"replaced, "
 			"has ended, or was never enrolled; give --key a valid "
-			"device of this port with the role control"),
+			"device of this port with the role wired"),
 	};
 
 	return texts[fault];

@@ -16,6 +16,7 @@ enum key_fault {
 	KEY_IN_ORDER,
 	KEY_FOREIGN, /* another party's key, or nobody's */
 	KEY_MANAGES, /* a device with the role manage */
+	KEY_UNWIRED, /* with the role control; no verdict can show this */
 	KEY_REMOVED,
 	KEY_ENDED,
 	KEY_REPLACED,
@@ -29,6 +30,7 @@ struct key_watch {
 	bool is_needed;              /* these two differ */
 	enum key_fault verdict, hint;
 	bool has_hint;
+	bool is_unwired;       /* as hinted */
 	bool is_contradicted;  /* a receipt has contradicted the verdict */
 	int64_t until;         /* the device's end, as hinted; 0: none */
 	uint64_t query, probe; /* the open requests, or 0 */

@@ -117,8 +117,9 @@ static void store(
 }
 
 /* Only the key that the connection has authenticated counts, so nobody can pass
- * on another one's heartbeat. A manager may end the heartbeats, because the
- * controller may be gone. */
+ * on another one's heartbeat. The role `control` is not enough: a spare in a
+ * workshop would serve a silent port, and report its pads as empty. A manager
+ * may end the heartbeats, because the controller may be gone. */
 static bool is_entitled(const struct state *state, const struct query *query)
 {
 	const struct key *key = &query->sender;
@@ -127,7 +128,7 @@ static bool is_entitled(const struct state *state, const struct query *query)
 
 	if (!state_port_find(state, query->beat.port, &port))
 		return false;
-	return port_has_key(state, port, key, DEVICE_CONTROL, now) ||
+	return port_has_key(state, port, key, DEVICE_WIRED, now) ||
 	       (query->beat.state == READINESS_UNKNOWN &&
 		       port_has_key(state, port, key, DEVICE_MANAGE, now));
 }

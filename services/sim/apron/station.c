@@ -18,7 +18,6 @@ enum {
 	STEP_SOON_MS = 150,
 	STEP_MS = 1000,
 	REST_MS_MAX = 3000,
-	MEET_MS = 20000, /* a spare sees the other controller within this */
 };
 
 /* The monotonic clock must not look like the time of day. */
@@ -433,8 +432,6 @@ static void disturb_computer(
 		kill_process(process);
 }
 
-/* A spare that has never seen the first controller is the same as a
- * replacement. So people switch it off at a trouble in its first moments. */
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until)
 {
@@ -446,9 +443,6 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 	if (trouble == STATION_SPARE) {
 		kill_process(spare);
 		spare->is_second = false;
-		spare->unpacked_at = now;
-	} else if (now < spare->unpacked_at + MEET_MS) {
-		station->until[STATION_SPARE] = now;
 	}
 
 	for (size_t i = 0; i < STATION_COMPUTERS; i++)

@@ -71,7 +71,6 @@ struct station_process {
 	bool must_leave; /* as in struct port_actions */
 	bool is_struck;  /* by the last STATION_DEAD or STATION_PARTED */
 	uint8_t boots;
-	time_ms unpacked_at; /* the last STATION_SPARE has begun */
 	time_ms poll_at, settles_at;
 	time_ms beat_at; /* the next heartbeat is due */
 	struct controller controller;

@@ -83,7 +83,11 @@ struct port_lease_answer station_voter_answer(
 {
 	struct lease_book *book =
 		&station->config.archive->leases[station->config.number][node];
-	bool is_granted = lease_book_record(book, beat, station->now);
+	/* The key of a spare does not have the role `wired`. */
+	bool is_wired =
+		station->has_standby || station->process == station->processes;
+	bool is_granted =
+		is_wired && lease_book_record(book, beat, station->now);
 	struct lease lease =
 		lease_book_answer(book, beat, is_granted, station->now);
 	struct port_lease_answer out = {

@@ -78,7 +78,8 @@ static enum refusal apply_add_device(
 	struct op_add_device op;
 
 	if (op_add_device_decode(&op, context->body) != ERR_OK ||
-		(roles >> op.role & 1) == 0)
+		(roles >> op.role & 1) == 0 ||
+		(op.role == DEVICE_WIRED && naive->protocol.version < 3))
 		return REFUSAL_MALFORMED;
 	if (op.until != 0 && (time_ms)op.until <= naive->now)
 		return REFUSAL_PAST;

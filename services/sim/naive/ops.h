@@ -23,7 +23,7 @@ enum {
 	FROM_MANAGE = 1 << DEVICE_MANAGE,
 	FROM_BOOK = 1 << DEVICE_BOOK,
 	FROM_FLY = 1 << DEVICE_FLY,
-	FROM_CONTROL = 1 << DEVICE_CONTROL,
+	FROM_CONTROL = 1 << DEVICE_CONTROL | 1 << DEVICE_WIRED,
 };
 
 /* An operation repeats the annotations of its schema by hand, so that the

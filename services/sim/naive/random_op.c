@@ -128,7 +128,9 @@ static void choose_device(struct sample *s)
 	if (s->source->network != NULL)
 		consent_sign(&s->consent, s->device, s->source->network,
 			s->source->party_name);
-	add_number(s, "role", 1 + draw(s, 4));
+
+	uint64_t role = 1 + draw(s, 5);
+	add_number(s, "role", role == DEVICE_REPLACED ? DEVICE_WIRED : role);
 	add_number(s, "since", now - draw(s, 30) * MINUTE_MS);
 	add_number(s, "until", draw(s, 2) * (now + draw(s, 90) * MINUTE_MS));
 }

@@ -11,7 +11,8 @@
 static const struct setting own[] = {
 	{"role", "ROLE",
 		"role of the device: manage, book or fly for an operator; "
-		"manage or control for a port; required for a new device"},
+		"manage, control or wired for a port; required for a new "
+		"device"},
 	{"until", "TIME",
 		"when the device expires: +720h, 2027-03-31T18:00 or never "
 		"(default for a new device: never)"},
@@ -28,13 +29,14 @@ static unsigned read_role(const struct wallet *wallet)
 
 	if (word == NULL)
 		return PERCH_DEVICE_REMOVED;
-	for (unsigned role = PERCH_DEVICE_MANAGE; role <= PERCH_DEVICE_CONTROL;
+	for (unsigned role = PERCH_DEVICE_MANAGE; role <= PERCH_DEVICE_WIRED;
 		role++) {
-		if (strcmp(word, perch_device_role_name(role)) == 0)
+		if (role != PERCH_DEVICE_REPLACED &&
+			strcmp(word, perch_device_role_name(role)) == 0)
 			return role;
 	}
-	wallet_refuse(
-		wallet, "--role", "expected manage, book, fly or control");
+	wallet_refuse(wallet, "--role",
+		"expected manage, book, fly, control or wired");
 }
 
 /* Return --until: 0 for never, or -1 if it is not given. */
@@ -79,7 +81,7 @@ static void apply_options(
 	if (device->role == PERCH_DEVICE_REMOVED)
 		wallet_refuse(wallet, "--role",
 			"a new device needs a role: manage, book or fly; at a "
-			"port, manage or control");
+			"port, manage, control or wired");
 	if (device->until != 0 && device->until <= perch_now())
 		wallet_refuse(wallet, "--until",
 			"this expiry time is in the past; give a later time, "

@@ -59,6 +59,7 @@ static void put_key(
 		[DEVICE_FLY] = "fly",
 		[DEVICE_CONTROL] = "control",
 		[DEVICE_REPLACED] = "replaced",
+		[DEVICE_WIRED] = "wired",
 	};
 
 	json_object(json, name);

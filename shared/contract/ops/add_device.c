@@ -6,16 +6,25 @@
  * add. An operation with a consent never changes a device: anybody can repeat a
  * join request, or write one with a present key.
  */
+#include "contract/rule_changes.h"
 #include "contract/state/account.h"
 #include "contract/state/former.h"
 #include "contract/state/party.h"
 #include "contract/state/read.h"
 #include "gen/operations.h"
 
-static bool is_role_of(const struct party *party, uint64_t role)
+static bool is_port_role(const struct state *state, uint64_t role)
 {
-	if (party->role == ROLE_CONTROLLER)
+	if (!rule_active(state, RULE_WIRED_DEVICES))
 		return role == DEVICE_MANAGE || role == DEVICE_CONTROL;
+	return role == DEVICE_MANAGE || role == DEVICE_CONTROL ||
+	       role == DEVICE_WIRED;
+}
+
+static bool is_role_of(const struct state *state, uint32_t party, uint64_t role)
+{
+	if (state_party_at(state, party)->role == ROLE_CONTROLLER)
+		return is_port_role(state, role);
 	return role == DEVICE_MANAGE || role == DEVICE_BOOK ||
 	       role == DEVICE_FLY;
 }
@@ -66,7 +75,7 @@ enum refusal op_add_device_apply(
 	struct state *state = context->state;
 	const struct party_key *old = account_find_key(state, &op->device);
 
-	if (!is_role_of(state_party_at(state, context->party), op->role))
+	if (!is_role_of(state, context->party, op->role))
 		return REFUSAL_MALFORMED;
 	if (op->until != 0 && (time_ms)op->until <= context->now)
 		return REFUSAL_PAST;

@@ -13,7 +13,8 @@ static bool may_override(const struct op_context *context)
 	const struct party_key *device =
 		account_find_key(context->state, &context->tx->body.wallet);
 
-	return device == NULL || device->role != DEVICE_CONTROL;
+	return device == NULL ||
+	       (device->role != DEVICE_CONTROL && device->role != DEVICE_WIRED);
 }
 
 static enum refusal release(struct op_context *context, uint32_t port,

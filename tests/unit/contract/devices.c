@@ -154,6 +154,22 @@ TEST(every_operation_with_every_role)
 	}
 }
 
+TEST(a_wired_device_signs_what_a_control_device_signs)
+{
+	enum { CONTROL = SIGNERS - 1, WIRED = 1 };
+
+	if (test_protocol() < 3)
+		skip();
+
+	assert_int_equal(add_device(TOWER, CONTROL, DEVICE_CONTROL), 0);
+	assert_int_equal(add_device(TOWER, WIRED, DEVICE_WIRED), 0);
+	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
+		if (op_is_in_version(op_find(kind), test_protocol()))
+			assert_int_equal(
+				try_kind(WIRED, kind), try_kind(CONTROL, kind));
+	}
+}
+
 TEST(reservations_and_quota_belong_to_the_party)
 {
 	struct record_reservation record;

@@ -45,12 +45,20 @@ import {hex, operation, unhex} from "./wire.js";
 
 const PAUSE_MS = 1000;
 const INVITATION_PIXELS = 180; // its link is short, so its code is coarse
-const ROLE_NUMBERS = ["removed", "manage", "book", "fly", "control"];
+const ROLE_NUMBERS = [
+  "removed",
+  "manage",
+  "book",
+  "fly",
+  "control",
+  "replaced",
+  "wired",
+];
 // The first role of each kind of party is the default: it may do the least.
 /** @type {Record<string, string[]>} */
 const CHOICES = {
   operator: ["fly", "book", "manage"],
-  controller: ["control", "manage"],
+  controller: ["control", "wired", "manage"],
 };
 
 // ---- words ----
@@ -60,6 +68,7 @@ const ROLES = {
   book: NC_("role", "book"),
   fly: NC_("role", "fly"),
   control: NC_("role", "control"),
+  wired: NC_("role", "wired"),
 };
 
 const RIGHTS = {
@@ -67,6 +76,10 @@ const RIGHTS = {
   book: N_("It may book, change and cancel flights, and fly them."),
   manage: N_("It may book and fly, and add and remove devices."),
   control: N_("It may clear aircraft, and close and open pads."),
+  wired: N_(
+    "It may run the port's controller. Choose this only for a computer " +
+      "that is wired to the pads.",
+  ),
   manage_port: N_(
     "It may set hours and prices, close and open pads, and add and remove " +
       "devices. It cannot clear aircraft.",

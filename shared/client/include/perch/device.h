@@ -23,7 +23,8 @@ extern "C" {
 #endif
 
 /* The roles in perch_party_key. An operator's device is MANAGE, BOOK or FLY,
- * and each of these includes the next. A port's device is MANAGE or CONTROL. */
+ * and each of these includes the next. A port's device is MANAGE, CONTROL or
+ * WIRED. */
 enum perch_device_role {
 	PERCH_DEVICE_REMOVED,  /* can no longer sign */
 	PERCH_DEVICE_MANAGE,   /* may add and remove devices */
@@ -31,6 +32,7 @@ enum perch_device_role {
 	PERCH_DEVICE_FLY,      /* may request clearances */
 	PERCH_DEVICE_CONTROL,  /* may clear aircraft, and close pads */
 	PERCH_DEVICE_REPLACED, /* an earlier key of the party itself */
+	PERCH_DEVICE_WIRED,    /* as CONTROL, and gets the port's lease */
 };
 
 /* Return the word of a role, such as "book", or "unknown". */

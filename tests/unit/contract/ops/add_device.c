@@ -5,6 +5,16 @@
 
 #include "support/signatures.h"
 
+TEST(only_a_port_has_wired_devices_from_version_3_on)
+{
+	if (test_protocol() < 2)
+		skip();
+
+	assert_int_equal(add_device(ALICE, 1, DEVICE_WIRED), REFUSAL_MALFORMED);
+	assert_int_equal(add_device(TOWER, 1, DEVICE_WIRED),
+		test_protocol() < 3 ? REFUSAL_MALFORMED : 0);
+}
+
 TEST(add_device_needs_a_role_and_an_end_to_come)
 {
 	if (test_protocol() < 2)
