@@ -44,13 +44,13 @@ void controller_close(struct controller *controller)
 	controller->timetable = NULL;
 }
 
-static const struct pad_mark second_mark = {"second", "", ""};
+static const struct pad_mark replaced_mark = {"replaced", "", ""};
 
-bool controller_was_second(struct controller *controller)
+bool controller_was_replaced(struct controller *controller)
 {
-	controller->is_second =
-		marks_has(&controller->orders.directory, second_mark);
-	return controller->is_second;
+	controller->was_replaced =
+		marks_has(&controller->orders.directory, replaced_mark);
+	return controller->was_replaced;
 }
 
 void controller_leave(struct controller *controller, struct port_logic *port)
@@ -132,10 +132,10 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 			controller->orders.has_failed[i];
 	port_step(port, &event, out);
 
-	if (controller->is_second != port->duty.tenure.is_second) {
-		controller->is_second = port->duty.tenure.is_second;
-		(void)marks_put(&controller->orders.directory, second_mark,
-			controller->is_second);
+	if (controller->was_replaced != port->duty.was_replaced) {
+		controller->was_replaced = port->duty.was_replaced;
+		(void)marks_put(&controller->orders.directory, replaced_mark,
+			controller->was_replaced);
 	}
 
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {

@@ -350,14 +350,14 @@ static int run(struct controller *controller)
 		.takes_timetable = controller->driver->timetable != NULL,
 		.id = heartbeats_identity(&controller->orders.directory),
 		.is_standby = options_flag(&options, "standby"),
-		.is_second = controller_was_second(controller)};
+		.was_replaced = controller_was_replaced(controller)};
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.port.core.config.port;
 	loop.client = open_client(&port.evaluator_count);
 	port.core.key = loop.key_watch.self = perch_self(loop.client);
 
-	if (port.is_standby && !port.is_second)
+	if (port.is_standby && !port.was_replaced)
 		port.pause_ms = crashes_count_start(
 			&controller->orders.directory, clock_wall());
 	if (port.pause_ms > 0)

@@ -18,9 +18,11 @@ void port_start(struct port_logic *port, const struct port_config *config,
 	port->pad_count = 0;
 	port->is_synced = port->clock_differs = false;
 	port->duty = (struct duty){
-		.tenure = {config->id, config->is_standby, config->is_second,
+		.tenure = {config->id, config->is_standby,
+			config->is_standby && config->was_replaced,
 			.paused_until = clocks.monotonic + config->pause_ms,
-			.other_at = INT64_MIN}};
+			.other_at = INT64_MIN},
+		.was_replaced = config->was_replaced};
 	core_start(&port->core, &config->core);
 	view_start(&port->view, &view, clocks.monotonic);
 
@@ -39,6 +41,7 @@ void port_restart(struct port_logic *port)
 	const struct port_config config = port->config;
 	const struct port_clock clock = port->clock;
 	const struct duty duty = {port->duty.tenure, .fault = port->duty.fault,
+		.was_replaced = port->duty.was_replaced,
 		.company = port->duty.company};
 	bool can_switch = port->view.reading.can_switch;
 

@@ -546,9 +546,8 @@ static const struct {
 		   "nothing; a lease ends after 15 s of silence")},
 	[DUTY_IS_SECOND] = {"second",
 		N_("this is a second controller for the port, so it does "
-		   "nothing, even if the first one fails. If it is wired to "
-		   "the port's pads, and shall take over, start it with "
-		   "--standby")},
+		   "nothing, even if the first one fails. If it shall replace "
+		   "that one, stop that one, and restart this one")},
 };
 
 void print_note(const struct controller *controller, const struct perch *client,

@@ -6,16 +6,17 @@
 
 /* ---- entering service ---- */
 
-static bool inherits(const struct tenure *tenure, time_ms now)
+static bool inherits(const struct duty *self, time_ms now)
 {
-	return tenure->is_second || tenure->other_at > now - DUTY_INHERIT_MS;
+	return self->was_replaced ||
+	       self->tenure.other_at > now - DUTY_INHERIT_MS;
 }
 
 /* A successor first needs a timetable with each lock on which its predecessor
  * can have acted. */
 static void update_waiting(const struct step *step, struct duty *self)
 {
-	bool is_successor = inherits(&self->tenure, step->now);
+	bool is_successor = inherits(self, step->now);
 	bool was_waiting = step->core->is_waiting;
 
 	if (!self->tenure.is_held)
@@ -36,11 +37,12 @@ void duty_enter(
 {
 	struct tenure *tenure = &self->tenure;
 
-	if (inherits(tenure, step->now)) {
+	if (inherits(self, step->now)) {
 		step_add(step, PORT_TAKE_OVER);
 		rules_on_takeover(step);
 	}
-	core_enter_service(step->core, interlock, tenure->is_second);
+	core_enter_service(step->core, interlock, self->was_replaced);
+	self->was_replaced = false;
 	tenure->is_second = tenure->has_left = false;
 }
 
@@ -65,6 +67,7 @@ void duty_update(const struct step *step, struct duty *self,
 	const struct port_event *event)
 {
 	tenure_update(step, &self->tenure, event);
+	self->was_replaced |= self->tenure.is_second;
 	if (step->core->is_in_service)
 		update_serving(step, self);
 	else

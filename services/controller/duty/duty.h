@@ -37,6 +37,9 @@ struct duty {
 	struct tenure tenure;
 	bool is_fenced;
 	bool is_replaced; /* another controller has had the lease meanwhile */
+	/* Another controller has served since this one did, so its orders and
+	 * reports are out of date. The caller keeps this across a restart. */
+	bool was_replaced;
 	time_ms held_since, held_at; /* monotonic; 0: not now, and never */
 	/* Set by the caller: READINESS_KEY or READINESS_DISK; 0: neither. */
 	enum readiness_state fault;

@@ -34,7 +34,8 @@ struct tenure {
 	struct id self;
 	bool is_standby;
 	/* This controller has seen another one in service since it last served.
-	 * The caller keeps this across a restart. */
+	 * Only a standby keeps this across a restart: a port's only controller
+	 * must be able to come back after another one has served by mistake. */
 	bool is_second;
 	bool has_left; /* this process has left the pads, and is not back */
 

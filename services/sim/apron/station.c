@@ -210,7 +210,7 @@ static void start(struct station *station)
 		.id = {{(uint8_t)(process == station->processes ? 40 : 200),
 			process->boots}},
 		.is_standby = station->has_standby,
-		.is_second = process->is_second,
+		.was_replaced = process->was_replaced,
 	};
 	char why[ORDERS_WHY];
 
@@ -242,7 +242,7 @@ static void kill_process(struct station_process *process)
 		return;
 	process->is_running = false;
 	process->disk = process->controller.orders.saved;
-	process->is_second = process->port.duty.tenure.is_second;
+	process->was_replaced = process->port.duty.was_replaced;
 	port_end(&process->port);
 	controller_close(&process->controller);
 }
@@ -379,7 +379,7 @@ void station_wipe(struct station *station)
 		struct station_process *process = &station->processes[i];
 
 		memset(&process->disk, 0, sizeof(process->disk));
-		process->is_second = false;
+		process->was_replaced = false;
 		process->boots++;
 	}
 }
@@ -442,7 +442,7 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 		station->skewed_at = now;
 	if (trouble == STATION_SPARE) {
 		kill_process(spare);
-		spare->is_second = false;
+		spare->was_replaced = false;
 	}
 
 	for (size_t i = 0; i < STATION_COMPUTERS; i++)

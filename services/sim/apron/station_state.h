@@ -76,7 +76,7 @@ struct station_process {
 	struct controller controller;
 	struct port_logic port;
 	struct orders_saved disk;
-	bool is_second; /* on disk, too */
+	bool was_replaced; /* on disk, too */
 	struct station_link link;
 	struct station_timetable evaluator;
 };

@@ -126,17 +126,17 @@ TEST(the_driver_gets_each_change_of_a_position)
 
 TEST(the_driver_gets_what_a_predecessor_has_left)
 {
-	for (unsigned is_second = 0; is_second <= 1; is_second++) {
+	for (unsigned was_replaced = 0; was_replaced <= 1; was_replaced++) {
 		set_up();
 		world.config.is_standby = true;
-		world.config.is_second = is_second;
-		world.record.pads[0].unusable[0] = is_second ? 'x' : '\0';
+		world.config.was_replaced = was_replaced;
+		world.record.pads[0].unusable[0] = was_replaced ? 'x' : '\0';
 		start_controller();
 
 		const struct fleet *fleet =
 			&((struct mav *)controller.device)->lookout.fleet;
-		assert_int_equal(fleet->was_replaced, is_second);
-		assert_int_equal(fleet->unusable, is_second);
+		assert_int_equal(fleet->was_replaced, was_replaced);
+		assert_int_equal(fleet->unusable, was_replaced);
 		controller_close(&controller);
 	}
 }

@@ -254,6 +254,17 @@ TEST(a_lone_controller_whose_key_loses_the_lease_clears_nothing)
 	assert_false(actions.must_leave);
 }
 
+/* The other controller may have been a mistake, and be gone for good. */
+TEST(a_controller_that_was_replaced_serves_again_after_a_restart)
+{
+	world.config.was_replaced = true;
+	world.journal.pads[0] = (struct journal_pad){"A", .count = 1};
+	start_with_feed();
+	pass_time(3 * SECOND);
+	assert_int_equal(state_at_voter(), READINESS_READY);
+	assert_int_equal(world.journal.pads[0].count, 0);
+}
+
 TEST(a_replacement_waits_only_for_the_dead_controllers_lease)
 {
 	send_other(serving, ALL);
