@@ -69,8 +69,8 @@ void controller_poll(struct controller *controller, time_ms now)
 		struct pad_state *state = &controller->states[i];
 
 		controller->driver->pad_state(controller->device, i, state);
-		driver_settle(controller->driver, &controller->settling[i],
-			state, now);
+		driver_settle(
+			controller->driver, &controller->settling[i], state);
 		/* An abort ends the preparation that the state still shows. */
 		if (orders_measured(&controller->orders, i, state))
 			state->ready.aircraft[0] = '\0';

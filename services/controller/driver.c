@@ -8,6 +8,9 @@
 #include "service/log.h"
 #include "wire/wire.h"
 
+/* After a longer gap, the pad's clearance is withdrawn anyway. */
+enum { FLICKER_MS = 10000 };
+
 const struct driver *driver_find(const char *name)
 {
 	for (size_t i = 0; drivers[i] != NULL; i++) {
@@ -36,19 +39,31 @@ static bool is_same(const struct pad_state *a, const struct pad_state *b)
 	return a->is == b->is && strcmp(a->aircraft, b->aircraft) == 0;
 }
 
+/* True if the state has only flickered. An aircraft can land in a longer gap,
+ * while the device restarts. */
+static bool goes_on(const struct pad_state *state, const struct pad_state *last)
+{
+	return is_same(state, last) &&
+	       (state->is != PAD_EMPTY ||
+		       state->measured - last->measured <= FLICKER_MS);
+}
+
+/* Only a later measurement confirms a state, and the clock does not. A device
+ * that restarts may report its default "empty" once, and then be silent. */
 void driver_settle(const struct driver *driver, struct settling *settling,
-	struct pad_state *state, time_ms now)
+	struct pad_state *state)
 {
 	if (state->is == PAD_UNKNOWN) {
 		settling->next = *state;
 		return;
 	}
-	if (!is_same(state, &settling->next) || now < settling->since) {
+	if (!is_same(state, &settling->next) ||
+		state->measured < settling->since) {
 		settling->next = *state;
-		settling->since = now;
+		settling->since = state->measured;
 	}
-	if (is_same(state, &settling->last) ||
-		now - settling->since >= driver->settle_ms)
+	if (goes_on(state, &settling->last) ||
+		state->measured - settling->since >= driver->settle_ms)
 		settling->last = *state;
 	else
 		state->is = PAD_UNKNOWN;

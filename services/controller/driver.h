@@ -51,8 +51,8 @@ struct driver {
 	const char *absent; /* not NULL: why this build lacks the driver */
 	size_t size; /* bytes of the driver's state, all zero before `open` */
 	const struct setting *settings; /* list, ended by an empty entry */
-	/* A new state of a pad counts when it has lasted this long, because
-	 * sensors flicker and aircraft bounce (driver_settle). */
+	/* A new state of a pad counts when it was measured for this long,
+	 * because sensors flicker and aircraft bounce (driver_settle). */
 	time_ms settle_ms;
 	/* Default length of a clearance to land; 0: that of a take-off. */
 	time_ms landing_ms;
@@ -164,7 +164,7 @@ struct settling {
 
 /* Replace the state by PAD_UNKNOWN while it is too new to count. */
 void driver_settle(const struct driver *driver, struct settling *settling,
-	struct pad_state *state, time_ms now);
+	struct pad_state *state);
 /* Set `lifted_at` or `landed_at`: the device first showed the state then. */
 void driver_set_moved(struct pad_state *state, time_ms at);
 /* True if a press of the stop button still shows. `pressed_at` is the time of

@@ -628,10 +628,36 @@ TEST(a_flickering_sensor)
 	};
 
 	for (size_t i = 0; i < sizeof(seconds) / sizeof(seconds[0]); i++) {
-		struct pad_state state = {.is = seconds[i][0]};
+		struct pad_state state = {.is = seconds[i][0],
+			.measured = LONG_MS + (time_ms)i * SECOND};
 
-		driver_settle(&real, &settling, &state,
-			LONG_MS + (time_ms)i * SECOND);
+		driver_settle(&real, &settling, &state);
 		assert_int_equal(state.is, seconds[i][1]);
+	}
+}
+
+/* A device restarts, prints its default state once, and goes on booting. An
+ * aircraft was on the pad before, or has come during the silence. */
+TEST(one_measurement_frees_no_pad)
+{
+	static const struct driver real = {.settle_ms = 2 * SECOND};
+
+	for (enum pad_is was = PAD_EMPTY; was <= PAD_OCCUPIED; was++) {
+		struct settling settling = {0};
+
+		for (time_ms now = 0; now < 25 * SECOND; now += SECOND) {
+			struct pad_state state = {.is = was, .measured = now};
+
+			if (now >= 5 * SECOND)
+				state.is = PAD_UNKNOWN;
+			if (now >= 20 * SECOND)
+				state = (struct pad_state){.is = PAD_EMPTY,
+					.measured = 20 * SECOND};
+			driver_settle(&real, &settling, &state);
+			assert_int_equal(
+				state.is, now >= 2 * SECOND && now < 5 * SECOND
+						  ? was
+						  : PAD_UNKNOWN);
+		}
 	}
 }
