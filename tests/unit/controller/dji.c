@@ -310,6 +310,35 @@ TEST(a_landing_takes_no_other_reservations_time)
 	assert_int_equal(count_sent("kansai-A/services", ""), 0);
 }
 
+/* The staff stop the destination after the take-off's clearance. */
+TEST(a_stopped_dock_takes_no_task)
+{
+	begin(true);
+	driver->bar(sides[KANSAI].device, 0, true);
+	clear(HANEDA);
+	advance(1000);
+	assert_int_equal(count_sent("kansai-A/services", ""), 0);
+	wait_refusal(HANEDA, "the landing dock does not take the task");
+
+	/* An aborted landing alone does not keep the next flight away. */
+	driver->bar(sides[KANSAI].device, 0, false);
+	prepare(KANSAI);
+	assert_int_equal(driver->abort(sides[KANSAI].device, 0), ERR_OK);
+	advance(10000);
+	take_off();
+	land();
+}
+
+TEST(a_stopped_dock_does_not_start_its_prepared_task)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(count_sent("kansai-A/services", "flighttask_prepare") > 0);
+	driver->bar(sides[KANSAI].device, 0, true);
+	assert_stays();
+	assert_int_equal(count_sent("kansai-A/services", "execute"), 0);
+}
+
 TEST(the_landing_dock_refuses)
 {
 	begin(true);

@@ -35,8 +35,8 @@ struct mqtt_pad {
 	/* `order` was aborted, and a dialect may have to stop what has begun.
 	 */
 	bool must_stop;
-	/* The pad was barred or a landing aborted, and nothing has followed. */
-	bool is_barred;
+	bool is_barred;    /* the pad is stopped or closed */
+	bool is_waved_off; /* a landing was aborted, and nothing has followed */
 	bool has_destination;
 	struct perch_reservation destination;
 	struct perch_reservation origin;  /* a landing's take-off; id 0: none */

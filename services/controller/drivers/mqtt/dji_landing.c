@@ -164,11 +164,13 @@ static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 	const char *flight = message_text(data, "flight_id");
 	const cJSON *cancelled = message_at(data, "flight_ids");
 	const struct perch_reservation *r = find_landing(m, pad, flight, true);
-	bool is_empty =
-		m->pads[pad].state.is == PAD_EMPTY && dock->step == DJI_IDLE;
+	/* The pad may be stopped after the take-off's clearance. A task would
+	 * move the cover beside a person, and start the aircraft towards it. */
+	bool is_free = m->pads[pad].state.is == PAD_EMPTY &&
+		       dock->step == DJI_IDLE && !m->pads[pad].is_barred;
 
 	if (strcmp(method, "flighttask_prepare") == 0) {
-		if (r == NULL || !is_empty || !can_wait_for(m, pad, r) ||
+		if (r == NULL || !is_free || !can_wait_for(m, pad, r) ||
 			dock->fields[DJI_MODE].value == DJI_AT_WORK ||
 			!dji_share_rtk(dock, from) ||
 			!starts_at(m, pad, r, from))
@@ -192,7 +194,7 @@ static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 	if (strcmp(method, "flighttask_execute") == 0) {
 		const cJSON *task = message_at(data, "multi_dock_task");
 
-		if (r == NULL || !is_empty ||
+		if (r == NULL || !is_free ||
 			strcmp(flight, dock->landing) != 0 ||
 			!only_lands(m, dock, task) ||
 			!starts_at(m, pad, r, from))
@@ -542,7 +544,7 @@ static void steer(struct mqtt *m, size_t pad)
 		end_steering(dock);
 		if (phase == DJI_ON_ROUTE)
 			dock->steering = DJI_SENT_NOTHING;
-	} else if (dock->urged_at != 0 && p->is_barred) {
+	} else if (dock->urged_at != 0 && (p->is_barred || p->is_waved_off)) {
 		end_steering(
 			dock); /* neither held, nor called to a stopped pad */
 	} else if (is_cleared || dock->urged_at != 0) {

@@ -296,7 +296,7 @@ static enum err mqtt_abort(void *self, size_t pad)
 	withdraw(p);
 	p->must_stop =
 		!p->is_spent && m->now < p->order.until + INTERLOCK_SETTLE_MS;
-	p->is_barred |=
+	p->is_waved_off |=
 		p->next.is_arrival || (p->must_stop && p->order.is_arrival);
 	p->next = (struct movement){0};
 	return claim_holds(m, (size_t)m->served[pad]) &&
@@ -309,8 +309,10 @@ static void mqtt_bar(void *self, size_t pad, bool is_barred)
 {
 	struct mqtt_pad *p = find_pad(self, pad);
 
-	if (p != NULL)
-		p->is_barred = is_barred;
+	if (p == NULL)
+		return;
+	p->is_barred = is_barred;
+	p->is_waved_off = false;
 }
 
 static void mqtt_poll(void *self, time_ms now)
@@ -438,7 +440,7 @@ static enum err mqtt_prepare(
 		return ERR_UNREACHABLE;
 	if (!p->is_permitted)
 		p->next = *movement;
-	p->is_barred = false;
+	p->is_waved_off = false;
 	return ERR_OK;
 }
 
@@ -461,7 +463,7 @@ static enum err mqtt_clear(
 
 	p->order = p->next = *movement;
 	p->is_permitted = true;
-	p->is_spent = p->must_stop = p->is_barred = false;
+	p->is_spent = p->must_stop = p->is_waved_off = false;
 	p->claim_at = 0;
 	return ERR_OK;
 }
