@@ -674,3 +674,45 @@ TEST(the_brokers_newer_landing_counts)
 	assert_false(is_called_in("{\"time\":1800000060000,\"is_held\":false,"
 				  "\"flight_id\":\"" TAKE_OFF "\"}"));
 }
+
+static void restart_and_expect(const char *refusal)
+{
+	kill_side(KANSAI);
+	start(KANSAI);
+	WAIT_UNTIL(pad_of(KANSAI).is != PAD_UNKNOWN);
+	advance(1000);
+	assert_string_equal(pad_of(KANSAI).refusal, refusal);
+}
+
+TEST(a_landing_outside_outlasts_restarts)
+{
+	static const char outside[] =
+		"the aircraft has landed outside the dock (DJI 316051)";
+	static struct scratch_data data;
+
+	scratch_data_open(&data);
+	sides[KANSAI].data = &data.directory;
+	begin(true);
+	take_off();
+	clear(KANSAI);
+	fault(KANSAI, PORT_OUTSIDE);
+	wait_refusal(KANSAI, outside);
+	advance(MINUTE);
+	restart_and_expect(outside);
+
+	/* The power fails for a night. Later, a standby takes over. */
+	now += 600 * MINUTE;
+	memory_broker_forget();
+	restart_and_expect(outside);
+	sides[KANSAI].data = NULL;
+	restart_and_expect(outside);
+
+	/* People put the aircraft in, and take it out again. */
+	ports_put(&ports, &ports.list[KANSAI], "JA01");
+	WAIT_UNTIL(pad_of(KANSAI).refusal[0] == '\0');
+	ports_put(&ports, &ports.list[KANSAI], "");
+	sides[KANSAI].data = &data.directory;
+	restart_and_expect("");
+	sides[KANSAI].data = NULL;
+	scratch_data_remove(&data);
+}

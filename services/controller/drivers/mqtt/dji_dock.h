@@ -139,6 +139,7 @@ struct dji_dock {
 	cJSON *kept_landing;   /* as last published; NULL: nothing yet */
 	unsigned kept_session; /* a broker may lose it when it restarts */
 	bool is_resumed;       /* the stored landing has been read */
+	bool has_resumed_loss; /* the end of `lost` must be stored, too */
 	time_ms no_task_since; /* an aircraft comes that the dock cannot take */
 	/* A task has come for this flight, whose take-off is not known. */
 	char no_origin[DIALECT_UUID_SIZE];

@@ -585,7 +585,8 @@ static void store_landing(
 }
 
 /* A dock reports no progress while its aircraft hovers, and the aircraft's mode
- * does not say who has stopped it. So the landing is stored. */
+ * does not say who has stopped it. So the landing is stored. So is its failure:
+ * a closed dock looks free while its aircraft lies beside it. */
 static void keep_landing(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -603,7 +604,10 @@ static void keep_landing(struct mqtt *m, size_t pad)
 		cJSON_AddBoolToObject(json, "is_urgent", dock->urged_at != 0);
 	}
 
-	if (dock->landing[0] != '\0' &&
+	if (dock->lost != 0)
+		cJSON_AddNumberToObject(json, "lost", (double)dock->lost);
+
+	if ((dock->landing[0] != '\0' || dock->has_resumed_loss) &&
 		(dock->kept_session != m->session ||
 			!cJSON_Compare(json, dock->kept_landing, true)))
 		store_landing(m, dock, json);
@@ -648,10 +652,17 @@ void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
 	marks_text(m->setup.data, landing_mark(dock), text);
 	cJSON *saved = message_parse(view_text(text));
 	time_ms saved_at = message_integer(saved, "time");
-	bool is_newer = saved_at > message_integer(kept, "time") &&
-			mqtt_is_recent(m, saved_at, DJI_FLIGHT_MS_MAX);
+	bool is_newer = saved_at > message_integer(kept, "time");
+	bool may_fly = mqtt_is_recent(m, saved_at, DJI_FLIGHT_MS_MAX);
 
-	resume(m, pad, is_newer ? saved : kept);
+	resume(m, pad, is_newer && may_fly ? saved : kept);
+
+	/* A broker that has restarted may send an old copy later. */
+	int64_t lost = message_integer(is_newer ? saved : kept, "lost");
+	if (lost > 0 && !dock->is_resumed) {
+		dock->lost = lost;
+		dock->has_resumed_loss = true;
+	}
 	dock->is_resumed = true;
 	cJSON_Delete(saved);
 }
