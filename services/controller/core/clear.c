@@ -501,13 +501,19 @@ static bool is_due(const struct core *core, const struct core_reservation *self)
 	       stands_ready(core, self);
 }
 
-/* True if an aircraft may still land on this pad. A lock can outlast its
- * window. */
-static bool is_locked_for_landing(const struct core *core, size_t pad)
+/* True if this preparation could disturb an aircraft that may still land on the
+ * pad: the device would bring another one there, or turn its guides to it. A
+ * lock can outlast its window. */
+static bool disturbs_landing(
+	const struct core *core, const struct core_reservation *self)
 {
-	const struct perch_lock *lock = core_lock(core, pad);
+	const struct perch_lock *lock = core_lock(core, self->pad);
 
-	return lock != NULL && lock->movement == PERCH_ARRIVAL;
+	if (lock == NULL || lock->movement != PERCH_ARRIVAL)
+		return false;
+	if (self->ledger.movement == PERCH_ARRIVAL)
+		return strcmp(lock->aircraft, self->ledger.aircraft) != 0;
+	return !stands_ready(core, self);
 }
 
 static bool needs_preparation(
@@ -519,8 +525,7 @@ static bool needs_preparation(
 	if (r->movement == PERCH_ANY || (r->flags & PERCH_ON_PAD) != 0 ||
 		(is_arrival && r->has_pair && !core_may_fly(core, reservation)))
 		return false;
-	if (!is_arrival && is_locked_for_landing(core, reservation->pad) &&
-		!stands_ready(core, reservation))
+	if (disturbs_landing(core, reservation))
 		return false;
 	if (core->pads[reservation->pad].state.must_be_ready)
 		return is_due(core, reservation);

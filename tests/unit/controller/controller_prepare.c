@@ -143,6 +143,28 @@ TEST(no_aircraft_is_brought_to_a_pad_that_is_locked_for_a_landing)
 	}
 }
 
+/* The device would turn its beacon or its guides to the next aircraft. */
+TEST(no_landing_is_prepared_under_the_lock_of_another_aircraft)
+{
+	for (int i = 0; i < 4; i++) {
+		const char *aircraft = i < 2 ? "JA01" : "JA02";
+		struct perch_reservation *landing = begin_cleared();
+
+		fixture.pads[PAD_A].must_be_ready = i % 2 != 0;
+		send_pads();
+		landing->end = fixture.now;
+		add_reservation(PAD_A, aircraft, PERCH_ARRIVAL);
+		fixture.actions.count = 0;
+		send_ledger();
+		assert_int_equal(is_prepared_for(aircraft), i < 2);
+
+		remove_reservation(landing);
+		fixture.port.pads[PAD_A].lock_count = 0;
+		send_ledger();
+		assert_true(is_prepared_for(aircraft));
+	}
+}
+
 /* An unidentified landing keeps its lock for a while. */
 TEST(a_dock_prepares_the_take_off_of_the_aircraft_that_has_just_landed)
 {
