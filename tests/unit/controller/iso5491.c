@@ -566,3 +566,68 @@ TEST(no_cancellation_under_a_descending_aircraft)
 	advance(STEP_MS);
 	assert_int_equal(count_sent("kansai-A/cmd", CANCEL_LANDING), 1);
 }
+
+/* ---- passers-by ---- */
+
+#define LANDING_DONE "\"request_kind\":3"
+
+/* Somebody crosses the pad while JA01 descends. Return JA01's order. */
+static struct movement pass_by(void)
+{
+	begin(false);
+	fault(KANSAI, PORT_OUTSIDE);
+	prepare(KANSAI);
+	WAIT_UNTIL(pad_of(KANSAI).ready.aircraft[0] != '\0');
+	struct movement landing = clear(KANSAI);
+	advance(1000);
+	forget_sent();
+
+	ports_put(&ports, &ports.list[KANSAI], "a person");
+	WAIT_UNTIL(pad_of(KANSAI).is == PAD_OCCUPIED);
+	ports_put(&ports, &ports.list[KANSAI], "");
+	WAIT_UNTIL(pad_of(KANSAI).is == PAD_EMPTY);
+	return landing;
+}
+
+TEST(a_landing_is_done_when_its_aircraft_cannot_come_any_more)
+{
+	struct movement landing = pass_by();
+
+	driver->timetable(sides[KANSAI].device, NULL, 0);
+	advance(landing.until + INTERLOCK_SETTLE_MS - STEP_MS - now);
+	assert_int_equal(count_sent("kansai-A/cmd", ""), 0);
+	advance(MINUTE);
+	assert_int_equal(count_sent("kansai-A/cmd", ""), 1);
+	assert_int_equal(count_sent("kansai-A/cmd", LANDING_DONE), 1);
+}
+
+TEST(a_recalled_landing_finds_the_port_ready)
+{
+	struct movement landing = pass_by();
+
+	landing.until += 5 * MINUTE;
+	assert_int_equal(
+		driver->prepare(sides[KANSAI].device, 0, &landing), ERR_OK);
+	advance(3 * MINUTE);
+	assert_string_equal(pad_of(KANSAI).ready.aircraft, "JA01");
+
+	ports.list[KANSAI].faults[PORT_OUTSIDE] = 0;
+	land();
+	assert_int_equal(count_sent("kansai-A/cmd", ""), 0);
+	advance(2 * MINUTE);
+	assert_int_equal(count_sent("kansai-A/cmd", LANDING_DONE), 1);
+}
+
+/* The core prepares another movement only when that endangers no landing. */
+TEST(the_next_preparation_ends_a_landing)
+{
+	struct movement next = {"JA02", true, pass_by().until};
+
+	memcpy(flight[1].aircraft, "JA02", 5);
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	assert_int_equal(
+		driver->prepare(sides[KANSAI].device, 0, &next), ERR_OK);
+	WAIT_UNTIL(strcmp(pad_of(KANSAI).ready.aircraft, "JA02") == 0);
+	assert_int_equal(count_sent("kansai-A/cmd", LANDING_DONE), 1);
+	assert_int_equal(count_sent("kansai-A/cmd", CANCEL_LANDING), 0);
+}

@@ -4,6 +4,8 @@
 /* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
+#include "controller/core/interlock.h"
+
 AROUND_EACH(nothing, finish);
 
 /* ---- ports ---- */
@@ -16,7 +18,7 @@ TEST(from_port_to_port)
 	assert_string_equal(pad_of(KANSAI).ready.aircraft, "");
 	WAIT_UNTIL(pad_of(KANSAI).ready.is_arrival);
 	land();
-	advance(5000);
+	advance(MINUTE + INTERLOCK_SETTLE_MS);
 	assert_int_equal(count_sent("/cmd", ""), 4);
 	assert_int_equal(
 		count_sent("haneda-A/cmd", TAKE_OFF "\",\"request_kind\":0"),

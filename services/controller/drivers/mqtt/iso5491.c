@@ -40,6 +40,7 @@ struct preparation {
 	time_ms since, sent_at;
 	unsigned session;
 	bool is_presumed; /* ready only by a resumed order */
+	bool has_landed; /* or a passer-by has come; the port is not told yet */
 };
 
 struct iso_port {
@@ -144,16 +145,17 @@ static void forget_name(struct mqtt *m, size_t pad)
 }
 
 /* True if an aircraft that was ordered to land may still come down. An abort
- * does not show that it has turned away. */
+ * does not show that it has turned away, nor an object that it is down. */
 static bool may_descend(const struct mqtt *m, size_t pad)
 {
 	const struct mqtt_pad *p = &m->pads[pad];
-	const struct movement *prepared =
-		&port_of(m, pad)->preparation.movement;
+	const struct preparation *prepared = &port_of(m, pad)->preparation;
+	bool is_open = prepared->has_landed ||
+		       (p->state.is != PAD_OCCUPIED && !p->is_spent);
 
-	return p->state.is != PAD_OCCUPIED && p->order.is_arrival &&
-	       !p->is_spent && prepared->is_arrival &&
-	       strcmp(prepared->aircraft, p->order.aircraft) == 0 &&
+	return is_open && p->order.is_arrival &&
+	       prepared->movement.is_arrival &&
+	       strcmp(prepared->movement.aircraft, p->order.aircraft) == 0 &&
 	       m->now < p->order.until + INTERLOCK_SETTLE_MS;
 }
 
@@ -220,7 +222,7 @@ static void choose_preparation(struct mqtt *m, size_t pad)
 	mqtt_uuid(p->reservation, r == NULL ? NULL : &r->id);
 }
 
-/* Tell the port of a flight when the pad's new state counts. */
+/* End the order when the pad's new state counts, and report a take-off. */
 static void report_flight(struct mqtt *m, size_t pad)
 {
 	struct iso_port *port = port_of(m, pad);
@@ -228,8 +230,30 @@ static void report_flight(struct mqtt *m, size_t pad)
 		return;
 	port->has_moved = false;
 	port->is_over = true;
-	finish(m, pad, KIND_DONE);
+	if (port->seen.is == PAD_OCCUPIED && port->preparation.step != ISO_NONE)
+		port->preparation.has_landed = true;
+	else
+		finish(m, pad, KIND_DONE);
 	mqtt_spend(m, pad);
+}
+
+/* The landing may have been a passer-by, and "done" may close the cover under
+ * the aircraft. So it waits until that cannot come any more, or until the core
+ * prepares another movement. A landing that is recalled keeps the port ready.
+ */
+static void report_landing(struct mqtt *m, size_t pad)
+{
+	struct preparation *p = &port_of(m, pad)->preparation;
+	const struct movement *next = &m->pads[pad].next;
+	bool is_recalled = next->is_arrival &&
+			   strcmp(next->aircraft, p->movement.aircraft) == 0;
+
+	if (!p->has_landed)
+		return;
+	if (mqtt_has_next(m, pad) ? !is_recalled : !may_descend(m, pad))
+		finish(m, pad, KIND_DONE);
+	else if (m->pads[pad].is_permitted)
+		p->has_landed = false;
 }
 
 static void iso_step(struct mqtt *m, size_t pad)
@@ -243,6 +267,7 @@ static void iso_step(struct mqtt *m, size_t pad)
 	if (is_unreported(m, pad, m->pads[pad].order.aircraft))
 		port_of(m, pad)->listed = m->pads[pad].order;
 	report_flight(m, pad);
+	report_landing(m, pad);
 	if (p->step == ISO_NONE)
 		forget_name(m, pad);
 
