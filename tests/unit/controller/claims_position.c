@@ -94,7 +94,7 @@ TEST(a_clock_that_was_set_back_delays_no_report)
 	fleet.now += 3600 * SECOND;
 	settle();
 	be(one, ON_GROUND, ERROR);
-	fleet.now -= 3600 * SECOND;
+	fleet_set_back(&fleet, 3600 * SECOND);
 	settle();
 	fleet_vacated(&fleet, A, fleet.now);
 	assert_pads("empty", "empty");

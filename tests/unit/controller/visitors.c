@@ -735,3 +735,40 @@ TEST(a_stop_in_a_field_outlasts_a_restart)
 	}
 	finish();
 }
+
+/* ---- the port's clock ---- */
+
+enum { SET_BACK_MS = 600000 };
+
+static void set_clock_back(void)
+{
+	now -= SET_BACK_MS;
+	first->skew = second->skew = SET_BACK_MS;
+}
+
+TEST(a_clock_that_was_set_back_hides_no_silence)
+{
+	begin("haneda", FIRST SECOND);
+	second->port = 0;
+	advance(SOON_MS);
+	set_clock_back();
+	advance(STEP_MS);
+	assert_string_equal(on_pad(0), "JA01");
+	assert_string_equal(on_pad(1), "unknown");
+
+	first->port = 0;
+	advance(FLEET_SILENT_MS + STEP_MS);
+	assert_string_equal(on_pad(0), "unknown");
+	finish();
+}
+
+TEST(a_clock_that_was_set_back_awaits_no_absent_aircraft)
+{
+	begin("haneda", FIRST "JA03\n    key = three\n");
+	assert_string_equal(on_pad(1), "empty");
+	set_clock_back();
+	first_is_undisturbed();
+	assert_string_equal(on_pad(1), "empty");
+	assert_in_range(mav.beat_at, now, now + 1000);
+	finish();
+}

@@ -809,11 +809,9 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	vehicle->close = close;
 	vehicle->claims |= close;
 
-	/* A clock that was set back must not delay the staff's report. */
 	vehicle->off = ~fitting_pads(fleet, vehicle);
 	for (size_t i = 0; i < fleet->pad_count; i++) {
-		if (!has(vehicle->off, (int)i) ||
-			vehicle->shown_at[i] > fleet->now)
+		if (!has(vehicle->off, (int)i))
 			vehicle->shown_at[i] = fleet->now;
 	}
 	if (vehicle->reported == ON_GROUND && !fleet_is_silent(fleet, vehicle))

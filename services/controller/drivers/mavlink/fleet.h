@@ -154,6 +154,12 @@ struct fleet {
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
 };
 
+/* Follow a clock that was set back by `step` ms. A new field with a time of
+ * that clock needs an entry in fleet_clock.c. */
+void fleet_set_back(struct fleet *fleet, time_ms step);
+/* Do the same for one time. 0 stays 0. */
+void fleet_move_back(time_ms *time, time_ms step);
+
 /* Take more pads into use. The caller has set their positions. */
 void fleet_grow(struct fleet *fleet, size_t pad_count);
 /* Set a pad's position, or remove it with one that is not valid. No claim ends

@@ -45,8 +45,26 @@ void lookout_restore(struct lookout *lookout, const char *aircraft,
 			.id = memory->left, .has_left = true};
 }
 
+static void set_contact_back(struct lookout_contact *contact, time_ms step)
+{
+	time_ms *const times[] = {&contact->at, &contact->position_at,
+		&contact->request_at, &contact->text_at, &contact->uncleared_at,
+		&contact->missed_at, &contact->flight.until,
+		&contact->flight.answer_at};
+
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+		fleet_move_back(times[i], step);
+}
+
 void lookout_set_time(struct lookout *lookout, time_ms now)
 {
+	time_ms step = lookout->fleet.now - now;
+
+	if (step > 0) {
+		fleet_set_back(&lookout->fleet, step);
+		for (size_t i = 0; i < lookout->fleet.vehicle_count; i++)
+			set_contact_back(&lookout->contacts[i], step);
+	}
 	lookout->fleet.now = now;
 }
 

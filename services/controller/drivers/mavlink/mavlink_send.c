@@ -62,7 +62,10 @@ void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,
 
 void mav_send_heartbeats(struct mav *mav)
 {
-	if (mav->lookout.fleet.now < mav->beat_at)
+	time_ms wait = mav->beat_at - mav->lookout.fleet.now;
+
+	/* A longer wait comes from a clock that was set back. */
+	if (wait > 0 && wait <= HEARTBEAT_MS)
 		return;
 	mav->beat_at = mav->lookout.fleet.now + HEARTBEAT_MS;
 	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
