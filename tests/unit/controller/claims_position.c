@@ -100,6 +100,21 @@ TEST(a_clock_that_was_set_back_delays_no_report)
 	assert_pads("empty", "empty");
 }
 
+/* The nearest pad changes faster than a place can count. */
+TEST(a_position_that_wavers_between_two_pads_is_on_one_of_them)
+{
+	start(BESIDE);
+	be(one, LANDING, 0);
+	one->landed = ON_GROUND;
+	for (int i = 0; i < 12; i++) {
+		one->north = i % 2 == 0 ? BESIDE - 1 : 1;
+		step();
+	}
+	be(one, ON_GROUND, FAR);
+	assert_int_equal(state_of(A)->is, PAD_UNKNOWN);
+	assert_int_equal(state_of(B)->is, PAD_UNKNOWN);
+}
+
 /* The pads are too near for a flight to show by its distance. */
 TEST(a_hop_in_a_gap_may_end_on_either_pad)
 {

@@ -803,7 +803,12 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	vehicle->position = position;
 	vehicle->position_at = fleet->now;
 
+	/* Between close pads, the nearest one may change with each position. An
+	 * aircraft that is down would never get a place, and so a jump of its
+	 * position would free them all. */
 	unsigned close = pads_within(fleet, position, fleet->radius);
+	bool wavers = vehicle->reported == ON_GROUND && vehicle->stood == 0 &&
+		      (close & vehicle->close) != 0;
 	if (is_new || close != vehicle->close)
 		vehicle->close_since = fleet->now;
 	vehicle->close = close;
@@ -818,7 +823,7 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 		vehicle->ground_position = position;
 
 	int near = pad_at(fleet, vehicle);
-	if (is_new || near != vehicle->near)
+	if (is_new || (near != vehicle->near && !wavers))
 		vehicle->near_since = fleet->now;
 	vehicle->near = near;
 }
