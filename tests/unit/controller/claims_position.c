@@ -115,6 +115,21 @@ TEST(a_position_that_wavers_between_two_pads_is_on_one_of_them)
 	assert_int_equal(state_of(B)->is, PAD_UNKNOWN);
 }
 
+/* JA01 has stood on A, and is carried to B. Its position passes C first. */
+TEST(a_position_that_returns_to_a_guessed_pad_frees_nothing)
+{
+	enum { C = 2 };
+
+	stand_on_a();
+	fleet.pads[C].position = position_at(2 * APART);
+	fleet.pads[C].has_position = true;
+	fleet_grow(&fleet, 3);
+	be(one, ON_GROUND, 2 * APART);
+	be(one, ON_GROUND, APART);
+	be(one, ON_GROUND, 2 * APART);
+	assert_int_equal(state_of(B)->is, PAD_UNKNOWN);
+}
+
 /* The pads are too near for a flight to show by its distance. */
 TEST(a_hop_in_a_gap_may_end_on_either_pad)
 {

@@ -339,7 +339,8 @@ static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
 		claim_standing(fleet, vehicle,
 			set_of(vehicle->near) | doubtful_pads(fleet, vehicle) |
 				asked_pads(fleet, vehicle));
-	else if ((vehicle->stood & ~vehicle->off) == 0)
+	else if ((vehicle->stood & ~vehicle->off) == 0 ||
+		 is_off(vehicle, standing_pad(vehicle)))
 		claim_standing(fleet, vehicle,
 			later_pads(fleet, vehicle) |
 				asked_pads(fleet, vehicle));
