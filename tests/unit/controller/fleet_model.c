@@ -154,11 +154,11 @@ static bool is_protected(const struct craft *craft)
 {
 	struct pad_state state;
 
-	/* A silence takes this long to show, and a state to count. */
+	/* The positions may end at the start of a descent, and the link just
+	 * before that shows. Then the silence takes as long again to show. */
 	if (craft->place == FIELD || craft->landed == TAKEOFF ||
 		(craft->landed == LANDING &&
-			craft->steps * STEP_MS <=
-				FLEET_SILENT_MS + FLEET_SETTLE_MS))
+			craft->steps * STEP_MS < 2 * FLEET_SILENT_MS))
 		return true;
 
 	fleet_pad_state(&fleet, (size_t)craft->place, &state);
