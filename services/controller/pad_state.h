@@ -70,6 +70,9 @@ struct pad_state {
 	 * without a flight. Only the staff can tell whether that has gone. */
 	bool is_position_off;
 	bool is_weather; /* this refusal does not keep off an emergency */
+	/* The device would not hear an aircraft that comes. That makes the port
+	 * not ready, but takes nothing from an aircraft that is on its way. */
+	bool is_deaf;
 	/* The aircraft on the pad can leave without another order: its motors
 	 * run, or its dock has begun a start. */
 	bool may_leave;

@@ -176,7 +176,7 @@ static const char file_settings[] =
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
 	"keep-gb key lang listen log-level lost-after "
-	"mavlink-aircraft mavlink-key "
+	"mavlink-aircraft mavlink-beacon mavlink-buttons mavlink-key "
 	"mavlink-listen mavlink-pads mavlink-radius mavlink-system "
 	"mavlink-vehicles max-hourly max-price "
 	"mine miners mqtt-broker mqtt-ca mqtt-cert "

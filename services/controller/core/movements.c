@@ -325,6 +325,7 @@ static void store_unknown(struct pad_state *stored, const struct pad_state *now)
 	memcpy(stored->departed, now->departed, sizeof(now->departed));
 	stored->is_precaution = now->is_precaution;
 	stored->is_position_off = now->is_position_off;
+	stored->is_deaf = now->is_deaf;
 	stored->has_touched_down = now->has_touched_down;
 	stored->is_bound = now->is_bound;
 	stored->has_rival = now->has_rival;

@@ -160,6 +160,9 @@ static bool has_working_pad(const struct core *core)
 		const struct core_pad *pad = &core->pads[i];
 		int64_t since = pad->unknown_since;
 
+		if (pad->state.is_deaf)
+			continue;
+
 		/* After a radio gap, the new reports must settle first. */
 		if (since != 0 && since < pad->unheard_at)
 			since = pad->unheard_at;

@@ -93,6 +93,18 @@ TEST(a_port_whose_devices_refuse_is_not_ready)
 	assert_int_equal(state_at_voter(), READINESS_PADS);
 }
 
+TEST(a_port_whose_radio_is_dead_is_not_ready)
+{
+	start_with_feed();
+	for (int i = 0; i < 4; i++) {
+		world.is_deaf = i % 2 == 0;
+		world.are_pads_silent = world.is_aircraft_silent = i >= 2;
+		pass_time(DUTY_PADS_MS + SECOND);
+		assert_int_equal(state_at_voter(),
+			world.is_deaf ? READINESS_PADS : READINESS_READY);
+	}
+}
+
 TEST(a_pad_whose_aircraft_is_switched_off_still_works)
 {
 	start_with_feed();

@@ -56,7 +56,8 @@ static struct port_world {
 	bool is_position_off;    /* another cause */
 	bool is_unwired;         /* the voters record no heartbeat of its key */
 	bool do_pads_refuse, are_pads_bound, has_rival;
-	double wind; /* that the pads measure; 0: they have no sensor */
+	bool is_deaf; /* the port's radio is dead */
+	double wind;  /* that the pads measure; 0: they have no sensor */
 	unsigned weather_fields;     /* that the port's rules read */
 	struct core_weather weather; /* its last report */
 	struct port_block
@@ -193,6 +194,7 @@ static inline struct pad_state measure(void)
 		.is_position_off = world.is_position_off,
 		.is_bound = world.are_pads_bound,
 		.has_rival = world.has_rival,
+		.is_deaf = world.is_deaf,
 		.measured = port_time(&port, clocks())};
 
 	state.refusal[0] = world.do_pads_refuse ? 'x' : '\0';

@@ -29,6 +29,7 @@ static struct visitor {
 	int fd;
 	uint16_t port; /* the target port; 0: switched off */
 	const char *secret;
+	uint8_t system;
 	time_ms skew;    /* by so much, its clock is ahead */
 	uint64_t stamp;  /* time in its last frame */
 	bool takes_time; /* from the frames that it gets, as autopilots do */
@@ -62,7 +63,8 @@ static void send_frame(struct visitor *craft, struct mavlink_frame frame)
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 
 	frame.version = 2;
-	frame.system = frame.component = 1;
+	frame.system = craft->system;
+	frame.component = 1;
 	frame.stamp = craft->stamp =
 		stamp > craft->stamp ? stamp : craft->stamp + 1;
 	size_t size = mavlink_write(
@@ -166,6 +168,7 @@ static void begin(const char *port, const char *list)
 		crafts[i] = (struct visitor){
 			.fd = ip_bind(ip_loopback_v4, 0, SOCK_DGRAM),
 			.port = port_of(mav.listener.fds[0]),
+			.system = 1,
 			.secret = i == 0 ? "one" : "two",
 			.latitude = i == 0 ? ON_A : ON_B,
 			.landed = ON_GROUND};
@@ -770,5 +773,43 @@ TEST(a_clock_that_was_set_back_awaits_no_absent_aircraft)
 	first_is_undisturbed();
 	assert_string_equal(on_pad(1), "empty");
 	assert_in_range(mav.beat_at, now, now + 1000);
+	finish();
+}
+
+/* ---- the port's radio ---- */
+
+static bool is_deaf(void)
+{
+	struct pad_state state;
+
+	driver->pad_state(&mav, 1, &state);
+	return state.is_deaf;
+}
+
+TEST(a_port_with_a_beacon_notices_a_dead_radio)
+{
+	begin("haneda", FIRST);
+	first->port = second->port = 0;
+	advance(BEACON_SILENT_MS);
+	assert_false(is_deaf());
+
+	for (struct setting *s = mav.setup.options->settings; s->name != NULL;
+		s++) {
+		if (strcmp(s->name, "mavlink-beacon") == 0)
+			s->value = "200";
+	}
+	restart();
+	assert_true(is_deaf());
+	advance(2 * BEACON_SILENT_MS); /* a listed aircraft is heard */
+	assert_false(is_deaf());
+
+	first->port = 0; /* only a stranger is left */
+	advance(BEACON_SILENT_MS);
+	assert_true(is_deaf());
+	assert_string_equal(on_pad(1), "empty");
+
+	second->system = 200;
+	advance(STEP_MS);
+	assert_false(is_deaf());
 	finish();
 }

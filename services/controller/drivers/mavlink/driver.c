@@ -44,6 +44,9 @@ static const struct setting settings[] = {
 		"mavlink: distance up to which an aircraft counts as on the "
 		"pad, in metres (default: 5)",
 		"5"},
+	{"mavlink-beacon", "ID",
+		"mavlink: system id of a sender that is always on. While "
+		"neither it nor an aircraft is heard, the port is not ready"},
 	{"mavlink-buttons", "COMMAND",
 		"mavlink: command that starts a program which prints \"A "
 		"stop\" "
@@ -59,6 +62,7 @@ static void mav_poll(void *self, time_ms now)
 	buttons_poll(&mav->buttons, now);
 	visitors_poll(mav);
 	mav_receive(mav);
+	beacon_poll(&mav->beacon, now);
 	lookout_poll(&mav->lookout);
 
 	memory_sync_flights(mav);
@@ -74,6 +78,7 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 
 	lookout_pad_state(&mav->lookout, pad, out);
 	buttons_pad_state(&mav->buttons, pad, out);
+	out->is_deaf = beacon_is_silent(&mav->beacon, mav->lookout.fleet.now);
 }
 
 static void mav_vacated(void *self, size_t pad, time_ms at)
@@ -161,6 +166,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	pad_settings_warn_of_list(setup);
 	memory_load_claims(&mav->lookout.fleet, setup);
 	memory_load_vacated(mav);
+	beacon_open(&mav->beacon, setup, system, now);
 	visitors_open(mav);
 	buttons_open(&mav->buttons, &mav->setup);
 }

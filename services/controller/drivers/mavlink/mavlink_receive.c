@@ -168,12 +168,20 @@ static void log_unknown(struct mav *mav, const struct reception *in)
 		in->frame.system, address_text(address, &in->from.remote));
 }
 
+static bool is_beacon(const struct mav *mav, const struct reception *in)
+{
+	return mav->beacon.system != 0 &&
+	       in->frame.system == mav->beacon.system;
+}
+
 /* Return the aircraft that sent a message, or NULL if it does not count. */
 static struct vehicle *find_sender(struct mav *mav, struct reception *in)
 {
 	struct vehicle *vehicle = identify(mav, in);
 	const struct udp_route *from = &in->from;
 
+	if (vehicle == NULL && is_beacon(mav, in))
+		return NULL;
 	if (vehicle == NULL) {
 		log_unknown(mav, in);
 		advise_unknown(mav, in);
@@ -187,6 +195,7 @@ static struct vehicle *find_sender(struct mav *mav, struct reception *in)
 		fleet_received(&mav->lookout.fleet, vehicle);
 	if (claim == CLAIM_VALID) {
 		link->route = *from;
+		mav->beacon.received_at = mav->lookout.fleet.now;
 		return vehicle;
 	}
 	if (claim == CLAIM_DISPUTED)
@@ -217,6 +226,9 @@ static void receive(struct mav *mav, int fd, uint16_t port)
 		total += got;
 		while (mavlink_read(&in.frame, &at, view_of(bytes, (size_t)got),
 			       NULL) == ERR_OK) {
+			if (is_beacon(mav, &in))
+				mav->beacon.received_at =
+					mav->lookout.fleet.now;
 			if (in.frame.component != COMPONENT_AUTOPILOT)
 				continue;
 

@@ -6,6 +6,7 @@
 
 #include "service/listener.h"
 #include "aircraft_list.h"
+#include "beacon.h"
 #include "buttons.h"
 #include "mavlink/mavlink.h"
 #include "senders.h"
@@ -41,6 +42,7 @@ struct mav {
 	time_ms advised_at[UINT8_MAX + 1];
 	time_ms beat_at;
 	struct buttons buttons;
+	struct beacon beacon;
 	struct lookout lookout;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
 };
