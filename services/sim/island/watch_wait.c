@@ -131,7 +131,7 @@ static bool awaits_crew(
 static bool has_other_above(struct island *island, const struct apron_pad *pad,
 	const struct apron_aircraft *user)
 {
-	for (size_t i = 0; i < ISLAND_AIRCRAFT; i++) {
+	for (size_t i = 0; i < island->aircraft_count; i++) {
 		const struct island_aircraft *other = &island->aircraft[i];
 
 		if (other->twin != user && apron_is_in_air(other->twin) &&
