@@ -328,8 +328,11 @@ int apron_run_all(const struct apron_options *options)
 	munmap(shared, sizeof(*shared));
 
 	print_tally(&tally, options->go_on);
-	if (has_crashed)
+	if (has_crashed) {
+		printf("CRASH: the run is incomplete; see above for the "
+		       "seed\n");
 		return RESULT_CRASH;
+	}
 	if (tally.failed_seeds != 0 || (!options->rough && is_poor(&tally)) ||
 		is_overexcused(
 			&tally, options->rough ? EXCUSES_ROUGH_FACTOR : 1))
