@@ -16,7 +16,8 @@ static const struct {
 		   "state is current, so nothing is cleared; check the nodes "
 		   "and the network")},
 	[OBSTACLE_UNMEASURED] = {"unmeasured",
-		N_("the pad has no recent measurement; check its device")},
+		N_("the pad's state is unknown; see its fault, or check its "
+		   "device")},
 	[OBSTACLE_NOT_THERE] = {"not_there",
 		N_("the aircraft is not on the pad")},
 	[OBSTACLE_OCCUPIED] = {"occupied",
