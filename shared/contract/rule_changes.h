@@ -100,6 +100,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(EMERGENCY_REQUEST, 3,                                                \
 		"an emergency is a request that goes first, and is answered "  \
 		"by a clearance")                                              \
+	X(APPROACH_STAYS, 3,                                                   \
+		"no tier or closure displaces a landing that was cleared, "    \
+		"or has asked in its window")                                  \
 	X(ABSENCE_AHEAD, 3,                                                    \
 		"an empty pad also answers a request to take off in the next " \
 		"minute")                                                      \

@@ -175,8 +175,11 @@ void plan_add_taken(struct plan_facts *facts,
 		.is_asked = reservation->asked != 0};
 	SET_TEXT(block.aircraft, reservation->aircraft);
 	SET_TEXT(block.detail, operator_name);
-	/* No tier displaces a movement that has begun. */
+	/* No tier displaces a movement that has begun, or is about to. */
 	if (reservation->state > PERCH_CONFIRMED ||
+		(reservation->state == PERCH_CONFIRMED &&
+			reservation->movement == PERCH_ARRIVAL &&
+			(reservation->until != 0 || block.is_asked)) ||
 		(reservation->flags & (PERCH_AIRBORNE | PERCH_UNREPORTED)) != 0)
 		block.tier = UINT8_MAX;
 

@@ -210,8 +210,13 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 	       !naive_busy(naive, entry, to, naive_may_overlap(naive, entry));
 }
 
-static bool is_on_ground(const struct naive_entry *entry)
+static bool is_on_ground(
+	const struct naive *naive, const struct naive_entry *entry)
 {
+	if (naive->protocol.version >= 3 && entry->movement == 2 &&
+		((entry->state == RESERVATION_CONFIRMED && entry->until != 0) ||
+			(entry->asked != 0 && entry->start <= naive->now)))
+		return false;
 	return (entry->state == RESERVATION_HELD ||
 		       entry->state == RESERVATION_CONFIRMED) &&
 	       !entry->airborne && !entry->unreported;
@@ -222,8 +227,8 @@ bool naive_can_displace(
 {
 	const struct naive_entry *half = naive_pair(naive, entry);
 
-	return entry->tier < tier && is_on_ground(entry) &&
-	       (half == NULL || is_on_ground(half));
+	return entry->tier < tier && is_on_ground(naive, entry) &&
+	       (half == NULL || is_on_ground(naive, half));
 }
 
 bool naive_can_displace_all(

@@ -13,6 +13,7 @@
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
 #include "contract/prices/quote.h"
+#include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
@@ -106,11 +107,26 @@ bool divert(struct state *state, uint32_t index, const struct window *taken,
 	       divert_to(state, index, &to, taken, cause);
 }
 
-static bool may_end(const struct reservation *self)
+/* An aircraft from a field has no flag `airborne`, while it waits for its pad
+ * or between two clearances. Without its landing, it could not even declare an
+ * emergency. A request protects no window that is still ahead, because it is
+ * only the operator's word. */
+static bool is_on_approach(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_APPROACH_STAYS))
+		return false;
+	return flight_may_be_in_air(self) ||
+	       (self->movement == MOVEMENT_ARRIVAL && self->asked != 0 &&
+		       self->start <= state->time);
+}
+
+static bool may_end(const struct state *state, const struct reservation *self)
 {
 	return (self->state == RESERVATION_HELD ||
 		       self->state == RESERVATION_CONFIRMED) &&
-	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) == 0;
+	       (self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) == 0 &&
+	       !is_on_approach(state, self);
 }
 
 bool can_displace(const struct state *state, uint32_t index, uint8_t tier)
@@ -118,8 +134,9 @@ bool can_displace(const struct state *state, uint32_t index, uint8_t tier)
 	const struct reservation *self = reservation_at(state, index);
 	uint32_t half = reservation_half(state, self);
 
-	return self->tier < tier && may_end(self) &&
-	       (half == TABLE_NONE || may_end(reservation_at(state, half)));
+	return self->tier < tier && may_end(state, self) &&
+	       (half == TABLE_NONE ||
+		       may_end(state, reservation_at(state, half)));
 }
 
 void flight_end(struct state *state, uint32_t index, enum reservation_state to,

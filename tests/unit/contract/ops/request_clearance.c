@@ -294,3 +294,42 @@ TEST(a_stop_ends_a_request_of_version_2_for_either_movement)
 	GRANT(release_by(ANN, "a", stop_by(ANN, "a")));
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_NONCE);
 }
+
+static uint64_t rescue_on(const char *pad)
+{
+	struct op_reserve op =
+		reserve_op("east", pad, f->now + MINUTE, f->now + 2 * MINUTE);
+
+	op.tier = 1;
+	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
+	return reserve_as(BOB, &op);
+}
+
+TEST(nobody_displaces_a_landing_from_a_field_on_its_approach)
+{
+	needs_version_3();
+	struct id waits = call_in(ALICE, "X1", "a");
+	struct id lapsed = call_in(ALICE, "X2", "c");
+
+	GRANT(clear(TOWER, &lapsed, MOVEMENT_ARRIVAL));
+	next_block(2 * MINUTE);
+	assert_int_equal(state_of(&lapsed), RESERVATION_CONFIRMED);
+
+	assert_int_equal(rescue_on("c"), REFUSAL_PRIORITY);
+	assert_int_equal(rescue_on("a"), REFUSAL_PRIORITY);
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
+	GRANT(close_pad(TOWER, "east", "c", 0, 0, "ice"));
+	GRANT(emergency(ALICE, &waits, "north", "a"));
+	GRANT(emergency(ALICE, &lapsed, "west", "b"));
+}
+
+TEST(a_request_protects_no_window_that_is_ahead)
+{
+	needs_version_3();
+	GRANT(reserve_for(ALICE, "X1", "a", f->now + MINUTE, f->now + HOUR,
+		MOVEMENT_ARRIVAL));
+	struct id id = granted_id();
+
+	GRANT(request_clearance(ALICE, &id, 1));
+	GRANT(rescue_on("a"));
+}
