@@ -172,7 +172,11 @@ void plan_add_taken(struct plan_facts *facts,
 			stop_is_on_pad(reservation) && reservation->until != 0,
 		.is_in_air = reservation->state == PERCH_CONFIRMED &&
 			     (reservation->flags & PERCH_AIRBORNE) != 0,
-		.is_asked = reservation->asked != 0};
+		.is_asked = reservation->asked != 0,
+		.is_unseen_emergency =
+			(reservation->flags & (PERCH_EMERGENCY | PERCH_SEEN |
+						      PERCH_ON_PAD)) ==
+			PERCH_EMERGENCY};
 	SET_TEXT(block.aircraft, reservation->aircraft);
 	SET_TEXT(block.detail, operator_name);
 	/* No tier displaces a movement that has begun, or is about to. */

@@ -28,6 +28,7 @@ struct known_block {
 	bool is_parked;
 	bool is_in_air; /* a landing that is not cleared */
 	bool is_asked;
+	bool is_unseen_emergency; /* an aircraft in the air may overlap it */
 
 	/* A refused window stands for each one of its aircraft that is at least
 	 * as long, and starts before this time, but not earlier. */

@@ -126,6 +126,8 @@ static bool is_occupied(const struct pad_search *search, time_ms at)
 	return search->port->record.pads[search->pad].blocked;
 }
 
+/* An emergency that no port has seen takes no slot. It takes the pad now, so
+ * that other pads come first. */
 static bool is_taken(const struct pad_search *search, struct period time)
 {
 	const struct known_port *port = search->port;
@@ -139,6 +141,8 @@ static bool is_taken(const struct pad_search *search, struct period time)
 
 		if ((block->pads >> search->pad & 1) != 0 &&
 			time.from < block->end + gap &&
+			(!block->is_unseen_emergency ||
+				time.from <= search->question->now) &&
 			!is_of_flight(search, &block->id))
 			return true;
 	}

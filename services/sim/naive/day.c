@@ -202,12 +202,15 @@ void naive_arrive_early(struct naive *naive, struct naive_entry *self)
 			at->pad == self->pad)
 			return;
 	}
+
+	struct naive_window to = {self->port, self->pad, naive->now, self->end};
+	naive_skip_starts(naive, self, &to);
 	if (naive->protocol.version >= 2 && self->airborne && !self->disputed &&
 		naive_pair(naive, self) == NULL && controller != NULL &&
 		controller->up && !naive_is_unusable(naive, self) &&
 		!naive_is_stopped(naive, self) &&
 		!naive->pads[self->port][self->pad].blocked &&
-		begin_earlier(naive, self, self->start - naive->now, self->end))
+		begin_earlier(naive, self, self->start - to.start, self->end))
 		self->movement = 2;
 }
 

@@ -67,6 +67,8 @@ static bool go_to_alternate(
 		to.start = naive->now;
 		to.end = naive->now + EMERGENCY;
 	}
+	if (self->alternate.named)
+		naive_skip_starts(naive, self, &to);
 	struct naive_entry there = naive_moved(self, &to);
 	if (!self->alternate.named || (if_calm && !is_welcome(naive, &there)) ||
 		!naive_can_move(naive, self, &to, NULL) ||
@@ -92,6 +94,7 @@ static bool go_to_window(struct naive *naive,
 	to.end = (time_ms)op->end;
 	if (naive->protocol.version >= 3 && to.start < naive->now)
 		to.start = naive->now;
+	naive_skip_starts(naive, self, &to);
 
 	/* The window is given in spite of the aircraft's other plans. Before
 	 * protocol version 3, only a port can do that, with its own pad. */

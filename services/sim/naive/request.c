@@ -124,7 +124,7 @@ static bool is_free(struct naive *naive, const struct naive_entry *self,
 	const struct naive_window *window)
 {
 	return naive_is_open(naive, window) &&
-	       naive_conflict(naive, window, self) == NULL;
+	       naive_is_free_for(naive, self, window);
 }
 
 static enum refusal land_late(struct naive *naive, struct naive_entry *self)
@@ -132,6 +132,8 @@ static enum refusal land_late(struct naive *naive, struct naive_entry *self)
 	struct naive_window to = {
 		self->port, self->pad, naive->now, naive->now + 3 * MINUTE};
 	time_ms cleared_until = self->until;
+
+	naive_skip_starts(naive, self, &to);
 
 	/* A recalled landing may have more than that left, or only less. */
 	struct naive_window rest = {to.port, to.pad, to.start, self->end};

@@ -62,6 +62,43 @@ struct naive_entry *naive_conflict(struct naive *naive,
 	return first;
 }
 
+static bool gives_way(
+	const struct naive_entry *at, const struct naive_entry *entry)
+{
+	return entry->airborne && at->emergency && !at->seen && !at->on_pad;
+}
+
+bool naive_is_free_for(const struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *window)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at != entry && naive_collides(naive, window, at) &&
+			(!gives_way(at, entry) || at->start == window->start))
+			return false;
+	}
+	return true;
+}
+
+void naive_skip_starts(const struct naive *naive,
+	const struct naive_entry *entry, struct naive_window *window)
+{
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at != entry && gives_way(at, entry) &&
+			at->start == window->start &&
+			at->port == window->port &&
+			naive_same_group(
+				naive, at->port, at->pad, window->pad)) {
+			window->start++;
+			naive_skip_starts(naive, entry, window);
+			return;
+		}
+	}
+}
+
 bool naive_leaves_first(const struct naive *naive,
 	const struct naive_entry *entry, const struct naive_window *window)
 {
@@ -206,7 +243,7 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 	return to->end > naive->now && naive_is_open(naive, to) &&
 	       (taken == NULL || !windows_collide(naive, to, taken)) &&
 	       naive_has_room(naive, entry, to) &&
-	       naive_conflict(naive, to, entry) == NULL &&
+	       naive_is_free_for(naive, entry, to) &&
 	       !naive_busy(naive, entry, to, naive_may_overlap(naive, entry));
 }
 

@@ -20,6 +20,13 @@ struct naive_entry *naive_conflict(struct naive *naive,
  * that wait for its pad, and with one at least. */
 bool naive_leaves_first(const struct naive *naive,
 	const struct naive_entry *entry, const struct naive_window *window);
+/* True if nothing is in the way of a move, but unseen emergencies in the way of
+ * an aircraft in the air. */
+bool naive_is_free_for(const struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *window);
+/* Let the window start behind the starts of such emergencies. */
+void naive_skip_starts(const struct naive *naive,
+	const struct naive_entry *entry, struct naive_window *window);
 /* True if the operator that shares the aircraft needs it in this window, or
  * between that and `half`, which may be NULL. */
 bool naive_partner_is_busy(struct naive *naive, const char *aircraft,

@@ -35,18 +35,70 @@ static bool collides(const struct state *state, const struct window *a,
 	       a->start < b->end + gap && b->start < a->end + gap;
 }
 
+/* An emergency that no port has seen is only its operator's word. A company
+ * could make up one for each pad group, and so leave an aircraft in the air
+ * without any window. The pad's lock keeps the two aircraft apart. */
+static bool yields_to(
+	const struct reservation *other, const struct reservation *self)
+{
+	return other != self && other->emergency && !other->seen &&
+	       !reservation_on_pad(other) && (self->flags & FLAG_AIRBORNE) != 0;
+}
+
+time_ms landing_free_start(
+	const struct state *state, uint32_t index, const struct window *to)
+{
+	struct group_reader reader = {
+		.group = group_of(state, to->port, to->pad)};
+	const struct group_entry *entry;
+	time_ms start = to->start;
+
+	reader.place = group_place(state, reader.group, start);
+	for (; (entry = group_peek(state, &reader)) != NULL &&
+		entry->start == start &&
+		yields_to(
+			scanned_at(state, entry), reservation_at(state, index));
+		group_skip(&reader))
+		start++;
+	return start;
+}
+
+/* True if a reservation that does not yield is in the window, or any other one
+ * has its start. */
+static bool is_taken_for(
+	const struct state *state, uint32_t index, const struct window *to)
+{
+	const struct port *port = &state->ports[to->port];
+	time_ms gap = port->before + port->after;
+	struct group_reader reader = {
+		.group = group_of(state, to->port, to->pad)};
+	const struct group_entry *entry;
+
+	reader.place = group_search_start(state, reader.group, to->start, gap);
+	for (; (entry = group_peek(state, &reader)) != NULL &&
+		entry->start < to->end + gap;
+		group_skip(&reader)) {
+		const struct reservation *other = scanned_at(state, entry);
+
+		if (entry->index != index && other->end + gap > to->start &&
+			(other->start == to->start ||
+				!yields_to(
+					other, reservation_at(state, index))))
+			return true;
+	}
+	return false;
+}
+
 bool pad_is_free_for(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken)
 {
 	const struct reservation *self = reservation_at(state, index);
 	const struct pad *pad = &state->ports[to->port].pads[to->pad];
 	struct window from = window_of(self);
-	uint32_t other;
 
 	return to->end > state->time && pad_is_open(pad, to->start, to->end) &&
 	       (taken == NULL || !collides(state, to, taken)) &&
-	       room_at_pad(state, to, &from) &&
-	       window_conflicts(state, to, index, &other, 1) == 0;
+	       room_at_pad(state, to, &from) && !is_taken_for(state, index, to);
 }
 
 bool aircraft_is_free_for(

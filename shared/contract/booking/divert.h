@@ -10,12 +10,17 @@
 
 /* True if a reservation can move to the window `to` while another one takes the
  * window `taken` (or NULL). The start can be in the past: an aircraft in the
- * air needs no lead time. */
+ * air needs no lead time, and may overlap an emergency that no port has seen.
+ */
 bool can_divert_to(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken);
 /* The same, without regard to the other plans of its aircraft. */
 bool pad_is_free_for(const struct state *state, uint32_t index,
 	const struct window *to, const struct window *taken);
+/* Return the start of `to`, or some milliseconds more if emergencies that the
+ * landing may overlap begin then. The starts of a pad group must be unique. */
+time_ms landing_free_start(
+	const struct state *state, uint32_t index, const struct window *to);
 /* True if the reservation's aircraft has no other leg in that window. */
 bool aircraft_is_free_for(
 	const struct state *state, uint32_t index, const struct window *to);

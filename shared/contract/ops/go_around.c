@@ -116,8 +116,10 @@ static bool take_window(struct op_context *context, uint32_t index,
 	/* A person needs some seconds to choose a place that is free now. */
 	if (to.start < context->now)
 		to.start = context->now;
-	if (window_find_pad(state, op->port, op->pad, &to) != REFUSAL_GRANTED ||
-		!is_short_and_free(context, index, &to) ||
+	if (window_find_pad(state, op->port, op->pad, &to) != REFUSAL_GRANTED)
+		return false;
+	to.start = landing_free_start(state, index, &to);
+	if (!is_short_and_free(context, index, &to) ||
 		!landing_may_move(state, self, &to, GO_AROUND_MOVES))
 		return false;
 
@@ -153,6 +155,7 @@ static bool take_alternate(
 		to.start = context->now;
 		to.end = context->now + EMERGENCY_MS;
 	}
+	to.start = landing_free_start(state, index, &to);
 
 	if (must_be_ready && !(pad_is_in_service(state, to.port, to.pad) &&
 				     weather_permits(state, index, &to)))

@@ -109,13 +109,26 @@ static bool arrives_early(
 	       pad_is_in_service(state, self->port, self->pad);
 }
 
+/* Return a window on the landing's own pad, from now until `end`. */
+static struct window from_now(
+	const struct state *state, uint32_t index, time_ms end)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct window window = {self->port, self->pad, state->time, end};
+
+	window.start = landing_free_start(state, index, &window);
+	return window;
+}
+
 /* The window then serves only to land: no take-off may come earlier than its
  * pilot expects. */
 static void land_early(struct op_context *context, uint32_t index)
 {
 	struct reservation *self = reservation_at(context->state, index);
+	time_ms start = from_now(context->state, index, self->end).start;
 
-	if (early_begin(context, index, context->now, self->end))
+	if (start < self->start &&
+		early_begin(context, index, start, self->end))
 		self->movement = MOVEMENT_ARRIVAL;
 }
 
@@ -246,9 +259,9 @@ static bool is_late(const struct state *state, const struct reservation *self)
 static bool can_keep_rest(const struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);
-	struct window rest = {self->port, self->pad, state->time, self->end};
-	struct window next = {self->port, self->pad, state->time,
-		state->time + LATE_LANDING_MS};
+	struct window rest = from_now(state, index, self->end);
+	struct window next =
+		from_now(state, index, state->time + LATE_LANDING_MS);
 
 	if (self->start > state->time ||
 		self->end < state->time + LANDING_MS_MIN)
@@ -265,7 +278,7 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
 	struct reservation *self = reservation_at(state, index);
-	struct window to = {self->port, self->pad, context->now, self->end};
+	struct window to = from_now(state, index, self->end);
 	time_ms cleared_until = self->until;
 
 	if (!can_keep_rest(state, index))

@@ -442,6 +442,24 @@ TEST(an_unseen_emergency_is_shown_the_share_of_its_operator)
 	expect_remark(0, "No port has seen");
 }
 
+TEST(an_unseen_emergency_takes_no_slot_but_other_pads_come_first)
+{
+	const struct perch_reservation *other[2];
+
+	open_flight(0, false);
+	assert_true(book_wish(
+		(struct plan_wish){"JA5", {slot_at("kansai", "B", 0)}}));
+	list_day(other, "JA5");
+	struct id made_up = write_id(&other[0]->id);
+
+	fly_until(3);
+	assert_true(dispatcher_ask(other[0], PERCH_ARRIVAL));
+	assert_int_equal(emergency(ALICE, &made_up, "kansai", "B"), 0);
+	assert_int_equal(close_pad(TOWER, "kansai", "A", 0, 0, "lid"), 0);
+	expect_list(ALICE, "kansai/A closed, kansai/B 10-15, *kansai/C 10-15, "
+			   "haneda/A 6-11, naha/A 13.5-18.5");
+}
+
 TEST(a_postponed_slot_hides_no_earlier_one)
 {
 	open_flight(0, false);

@@ -261,3 +261,54 @@ TEST(no_clearance_or_passer_by_keeps_an_emergency_from_moving)
 	deliver(op);
 	assert_true(is_on(&id, "b"));
 }
+
+/* Let an aircraft that does not exist take a pad of east from west. */
+static struct id make_up_from_west(const char *aircraft, const char *pad)
+{
+	add_reserve(new_tx(BOB, TX_MODE_ALL), "west", "b", f->now,
+		f->now + MINUTE, aircraft, 0, MOVEMENT_ARRIVAL);
+	GRANT(submit_op());
+	struct id id = granted_id();
+
+	GRANT(request_clearance(BOB, &id, 1));
+	GRANT(emergency(BOB, &id, "east", pad));
+	return id;
+}
+
+/* Their windows begin in the very millisecond that the aircraft asks for. */
+TEST(made_up_emergencies_take_no_window_from_an_aircraft_in_the_air)
+{
+	for (int way = 0; way < 3; way++) {
+		needs_version_3();
+		ledger_restart(&state_limits_small);
+		struct id real = fly_east();
+
+		next_block((way == 0 ? 16 : 1) * MINUTE);
+		make_up_from_west("B1", "a");
+		make_up_from_west("B2", "c");
+		if (way == 2)
+			GRANT(go_around(ALICE, &real, "east", "c", f->now,
+				f->now + MINUTE));
+		GRANT(request_clearance(ALICE, &real, 1));
+
+		next_block(1000);
+		GRANT(clear(TOWER, &real, MOVEMENT_ARRIVAL));
+		assert_true(is_on(&real, way == 2 ? "c" : "a"));
+		assert_sound();
+	}
+}
+
+TEST(an_unseen_emergency_that_is_cleared_keeps_its_approach)
+{
+	needs_version_3();
+	struct id real = fly_east();
+	struct id unseen = make_up_from_west("B1", "a");
+
+	GRANT(clear(TOWER, &unseen, MOVEMENT_ARRIVAL));
+	next_block(1000);
+	GRANT(request_clearance(ALICE, &real, 1));
+	assert_int_not_equal(
+		clear(TOWER, &real, MOVEMENT_ARRIVAL), REFUSAL_GRANTED);
+	GRANT(landed(TOWER, "east", "a", &unseen, "B1"));
+	assert_sound();
+}
