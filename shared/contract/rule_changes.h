@@ -103,6 +103,7 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(APPROACH_STAYS, 3,                                                   \
 		"no tier or closure displaces a landing that was cleared, "    \
 		"or has asked in its window")                                  \
+	X(DISPUTED_IS_EARLY, 3, "a disputed landing can begin early, too")     \
 	X(ABSENCE_AHEAD, 3,                                                    \
 		"an empty pad also answers a request to take off in the next " \
 		"minute")                                                      \

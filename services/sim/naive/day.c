@@ -205,7 +205,8 @@ void naive_arrive_early(struct naive *naive, struct naive_entry *self)
 
 	struct naive_window to = {self->port, self->pad, naive->now, self->end};
 	naive_skip_starts(naive, self, &to);
-	if (naive->protocol.version >= 2 && self->airborne && !self->disputed &&
+	if (naive->protocol.version >= 2 && self->airborne &&
+		(!self->disputed || naive->protocol.version >= 3) &&
 		naive_pair(naive, self) == NULL && controller != NULL &&
 		controller->up && !naive_is_unusable(naive, self) &&
 		!naive_is_stopped(naive, self) &&

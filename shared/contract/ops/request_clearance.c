@@ -94,6 +94,16 @@ static bool has_lost_landing(
 	       (self->flags & FLAG_STRANDED) != 0;
 }
 
+/* The request says that the aircraft flies. Another port's report of a landing
+ * must not keep it above an empty pad. */
+static bool is_flying(const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_DISPUTED_IS_EARLY))
+		return (self->flags & (FLAG_AIRBORNE | FLAG_DISPUTED)) ==
+		       FLAG_AIRBORNE;
+	return (self->flags & FLAG_AIRBORNE) != 0;
+}
+
 /* True if an aircraft has departed, and asks to land on an empty pad before its
  * window. */
 static bool arrives_early(
@@ -101,9 +111,7 @@ static bool arrives_early(
 {
 	if (!rule_active(state, RULE_EARLY_ARRIVAL))
 		return false;
-	return state->time < self->start &&
-	       (self->flags & (FLAG_AIRBORNE | FLAG_DISPUTED)) ==
-		       FLAG_AIRBORNE &&
+	return state->time < self->start && is_flying(state, self) &&
 	       reservation_half(state, self) == TABLE_NONE &&
 	       state->ports[self->port].pads[self->pad].occupants == 0 &&
 	       pad_is_in_service(state, self->port, self->pad);

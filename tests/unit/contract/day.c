@@ -687,7 +687,8 @@ TEST(early_arrival_needs_a_certain_flight_and_pad)
 	assert_int_equal(
 		departed(TOWER, "east", "a", &flight.departure, "X1"), 0);
 	assert_int_equal(landed(TOWER, "east", "c", NULL, "X1"), 0);
-	assert_false(begins_now(&flight.arrival));
+	if (ledger_is_v2())
+		assert_false(begins_now(&flight.arrival));
 
 	assert_int_equal(departed(TOWER, "east", "c", NULL, "X1"), 0);
 	assert_int_equal(landed(WEST_TOWER, "west", "b", NULL, "X2"), 0);

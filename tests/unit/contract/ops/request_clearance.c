@@ -333,3 +333,15 @@ TEST(a_request_protects_no_window_that_is_ahead)
 	GRANT(request_clearance(ALICE, &id, 1));
 	GRANT(rescue_on("a"));
 }
+
+TEST(a_third_port_keeps_no_aircraft_from_landing_early)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	next_block(MINUTE);
+	GRANT(landed(WEST_TOWER, "west", "b", NULL, "X1"));
+	assert_true(has_flag(&id, RECORD_DISPUTED));
+	GRANT(request_clearance(ALICE, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
