@@ -160,6 +160,7 @@ static void keep_slot(struct naive *naive, struct naive_entry *self)
 static enum refusal apply_go_around(
 	struct naive *naive, const struct naive_context *context)
 {
+	static struct naive before;
 	struct op_go_around op;
 
 	if (op_go_around_decode(&op, context->body) != ERR_OK)
@@ -178,6 +179,10 @@ static enum refusal apply_go_around(
 		return REFUSAL_VERSION;
 	}
 
+	bool is_unconfirmed =
+		!is_in_air(self) && !naive_can_recall(naive, self);
+	if (is_unconfirmed)
+		naive_copy(&before, naive);
 	if (naive_can_recall(naive, self))
 		naive_recall(naive, self);
 	self = naive_fly_on(naive, self);
@@ -189,6 +194,10 @@ static enum refusal apply_go_around(
 	if (op.port.size > 0 ? !go_to_window(naive, context, self, &op)
 			     : !go_to_alternate(naive, self, false))
 		keep_slot(naive, self);
+	if (is_unconfirmed && self->start - naive->now > 2 * EMERGENCY) {
+		naive->undo = &before;
+		return REFUSAL_STATE;
+	}
 	return REFUSAL_GRANTED;
 }
 

@@ -197,7 +197,8 @@ enum refusal op_go_around_apply(
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
 	bool is_recall = recall_is_possible(state, self);
-	if (!is_in_air(self) && !flight_is_announced(state, self) && !is_recall)
+	bool is_known_to_fly = is_in_air(self) || is_recall;
+	if (!is_known_to_fly && !flight_is_announced(state, self))
 		return REFUSAL_STATE;
 	/* A late go-around must not end an emergency, or undo a later move. */
 	if (self->version != op->version) {
@@ -219,6 +220,13 @@ enum refusal op_go_around_apply(
 				 ? take_window(context, index, op)
 				 : take_alternate(context, index, false);
 	context->cause.bid = NULL;
+
+	/* Nothing displaces the landing of an aircraft in the air. So an
+	 * operator must not get that for tomorrow's slot by its word alone,
+	 * with a take-off that never happens. A refusal undoes the changes. */
+	if (!is_known_to_fly && self->start > context->now + GO_AROUND_MS_MAX)
+		return REFUSAL_STATE;
+
 	if (has_moved)
 		deal_report(context, index, bid.added);
 	else

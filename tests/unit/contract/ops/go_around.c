@@ -124,3 +124,24 @@ TEST(an_aircraft_from_outside_goes_around_at_a_stopped_pad)
 	GRANT(go_around(ALICE, &id, "east", "c", f->now, f->now + 5 * MINUTE));
 	assert_true(is_on(&id, "c") && !has_flag(&id, RECORD_SEEN));
 }
+
+TEST(the_operators_word_protects_no_distant_slot)
+{
+	needs_version_3();
+	time_ms start = f->now + 23 * HOUR;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now,
+		f->now + MINUTE, "X1", 1, MOVEMENT_DEPARTURE);
+	add_reserve(&f->builder, "east", "a", start, start + HOUR, "X1", 1,
+		MOVEMENT_ARRIVAL);
+	GRANT(submit_op());
+	struct id id = receipt_id(&f->result.receipt, 1);
+
+	GRANT(request_clearance(ALICE, &id, 1));
+	assert_int_equal(
+		go_around(ALICE, &id, NULL, NULL, 0, 0), REFUSAL_STATE);
+	assert_false(flies(&id));
+
+	GRANT(go_around(ALICE, &id, "east", "a", f->now, f->now + MINUTE));
+	assert_true(flies(&id));
+}
