@@ -104,6 +104,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"no tier or closure displaces a landing that was cleared, "    \
 		"or has asked in its window")                                  \
 	X(DISPUTED_IS_EARLY, 3, "a disputed landing can begin early, too")     \
+	X(STAY_IS_PAID, 3,                                                     \
+		"a stay is paid until its aircraft leaves, even if its "       \
+		"window has ended earlier")                                    \
 	X(ABSENCE_AHEAD, 3,                                                    \
 		"an empty pad also answers a request to take off in the next " \
 		"minute")                                                      \

@@ -52,10 +52,14 @@ static uint64_t cost_of_more(
 
 /* ---- windows ---- */
 
-static time_ms free_from(const struct naive_entry *entry, time_ms now)
+static time_ms free_from(
+	const struct naive *naive, const struct naive_entry *entry, time_ms now)
 {
-	return first(entry->terms.parts[1].until,
-		first(now, entry->end) + entry->terms.rate.notice);
+	if (naive->protocol.version < 3 ||
+		(!naive_is_on_pad(entry) && !entry->unidentified))
+		now = first(now, entry->end);
+	return first(
+		entry->terms.parts[1].until, now + entry->terms.rate.notice);
 }
 
 static bool is_shut(struct naive *naive, const struct naive_entry *entry)
@@ -78,7 +82,7 @@ static bool rests_on_report(
 {
 	uint64_t amount = amount_of(&entry);
 
-	naive_cut(naive, &entry, free_from(&entry, reported));
+	naive_cut(naive, &entry, free_from(naive, &entry, reported));
 	return reported != 0 && !entry.terms.backed &&
 	       amount_of(&entry) != amount;
 }
@@ -151,7 +155,7 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 bool naive_fees_give_back(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *next)
 {
-	time_ms until = free_from(entry, naive->now);
+	time_ms until = free_from(naive, entry, naive->now);
 
 	if (next != NULL && next->port == entry->port && next->start < until &&
 		next->end > entry->start && until > entry->start)
@@ -216,8 +220,8 @@ void naive_fees_delay(struct naive *naive, const struct naive_entry *left,
 time_ms naive_fees_covered(const struct naive *naive,
 	const struct naive_entry *entry, bool is_paid)
 {
-	return last(
-		entry->terms.gone, is_paid ? free_from(entry, naive->now) : 0);
+	return last(entry->terms.gone,
+		is_paid ? free_from(naive, entry, naive->now) : 0);
 }
 
 /* ---- overstays ---- */
@@ -318,7 +322,8 @@ static void bill_used(struct naive *naive, struct naive_entry *entry)
 	bool was_vacated = entry->unidentified && !naive_is_on_pad(entry);
 	time_ms left = was_vacated ? entry->until : naive->now;
 
-	naive_cut(naive, entry, last(entry->start + 1, free_from(entry, left)));
+	naive_cut(naive, entry,
+		last(entry->start + 1, free_from(naive, entry, left)));
 	add(naive, amount_of(entry),
 		rests_on_report(naive, *entry,
 			terms->claimed != 0 ? terms->claimed : left));
@@ -359,7 +364,7 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 
 	time_ms until = entry->last == RESERVATION_NO_SHOW
 				? INT64_MAX
-				: free_from(entry, at);
+				: free_from(naive, entry, at);
 	if (is_used)
 		bill_used(naive, entry);
 	else if (bill_unused(naive, entry, until, at, is_expired && !is_held) &&

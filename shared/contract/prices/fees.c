@@ -43,21 +43,38 @@ static bool is_airborne(const struct reservation *self)
 	return (self->flags & FLAG_AIRBORNE) != 0;
 }
 
+/* An unidentified landing remains for a while after its pad was vacated. */
+static bool has_landed(const struct reservation *self)
+{
+	return reservation_on_pad(self) || self->unidentified;
+}
+
 /* ---- rule 1: booked time is paid ---- */
 
+/* An emergency or `leave_early` can end a stay's window while its aircraft
+ * stays. The rest of the booked time is no overstay, and must not be free. */
+static time_ms used_until(
+	const struct state *state, const struct reservation *self, time_ms now)
+{
+	if (!rule_active(state, RULE_STAY_IS_PAID))
+		return earlier_of(now, self->end);
+	return has_landed(self) ? now : earlier_of(now, self->end);
+}
+
 /* Return the end of the time that is paid if the window is left at `now`. */
-static time_ms paid_until(const struct reservation *self,
-	const struct record_terms *terms, time_ms now)
+static time_ms paid_until(const struct state *state,
+	const struct reservation *self, const struct record_terms *terms,
+	time_ms now)
 {
 	return earlier_of((time_ms)terms->until,
-		earlier_of(now, self->end) + (time_ms)terms->rate[0].notice);
+		used_until(state, self, now) + (time_ms)terms->rate[0].notice);
 }
 
 time_ms fees_paid_until(const struct state *state, uint32_t index, time_ms now)
 {
 	struct record_terms terms = terms_of(state, index);
 
-	return paid_until(reservation_at(state, index), &terms, now);
+	return paid_until(state, reservation_at(state, index), &terms, now);
 }
 
 /* Return how much of the window before `until` the next window keeps. */
@@ -91,12 +108,6 @@ static bool is_ended_by_others(const struct state *state,
 static bool is_take_off_report(const struct cause *cause)
 {
 	return cause->kind == OP_DEPARTED || cause->kind == OP_DEPARTED_V2;
-}
-
-/* An unidentified landing remains for a while after its pad was vacated. */
-static bool has_landed(const struct reservation *self)
-{
-	return reservation_on_pad(self) || self->unidentified;
 }
 
 static bool is_closed(const struct state *state, const struct reservation *self)
@@ -352,7 +363,8 @@ static struct dispute dispute_of_report(const struct state *state,
 		return (struct dispute){DUE_OPEN};
 
 	terms_cut(state, index, &cancelled,
-		paid_until(reservation_at(state, index), terms, reported));
+		paid_until(
+			state, reservation_at(state, index), terms, reported));
 	bool is_cheaper =
 		cancelled.due + cancelled.added < terms->due + terms->added;
 	return (struct dispute){
@@ -433,7 +445,7 @@ enum due_reason fees_give_back(const struct state *state, uint32_t index,
 	struct record_terms *terms, const struct window *next, time_ms now)
 {
 	const struct reservation *self = reservation_at(state, index);
-	time_ms until = paid_until(self, terms, now);
+	time_ms until = paid_until(state, self, terms, now);
 
 	return settle_unused(state, index, terms,
 		until - kept_time(self, until, next), now, DUE_GIVEN_BACK);
@@ -450,7 +462,8 @@ static enum due_reason settle_used(
 	time_ms reported = terms->claimed != 0 ? (time_ms)terms->claimed : left;
 
 	terms_cut(state, index, terms,
-		later_of(paid_until(self, terms, left), self->start + 1));
+		later_of(
+			paid_until(state, self, terms, left), self->start + 1));
 	return unless_disputed(terms,
 		dispute_of_report(state, index, terms, reported), DUE_USED);
 }

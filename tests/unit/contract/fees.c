@@ -799,3 +799,17 @@ TEST(an_empty_pad_answers_a_request_before_its_window)
 			is_empty ? DUE_NO_SHOW : DUE_UNANSWERED);
 	}
 }
+
+TEST(an_emergency_on_the_pad_makes_no_stay_cheaper)
+{
+	if (test_protocol() < 3)
+		skip();
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	struct booked made = book_landing(600);
+
+	land(&made);
+	GRANT(emergency(ALICE, &made.id, NULL, NULL));
+	wait_until(made.start + 500 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(bill(&made.id), 5000 + 100 * 500);
+}
