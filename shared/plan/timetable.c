@@ -216,11 +216,13 @@ static bool is_of_aircraft(
  * aircraft cannot land before this one has left, so the ledger lets both
  * windows overlap. The planner never chooses such a pad by itself. */
 static bool leaves_first(const struct plan_draft *draft,
-	const struct half *half, const struct known_block *landing)
+	const struct half *half, time_ms end, const struct known_block *landing)
 {
 	const struct known_port *port = half->port;
-	bool is_there = (half->row != NULL && half->old.pad == landing->pad) ||
-			(half->has_fixed_pad && half->want.pad == landing->pad);
+	bool is_there = end <= draft->now + GO_AROUND_MS_MAX &&
+			((half->row != NULL && half->old.pad == landing->pad) ||
+				(half->has_fixed_pad &&
+					half->want.pad == landing->pad));
 
 	if (!half_is_take_off(half) || !landing->is_in_air ||
 		(draft->now < landing->start && !landing->is_asked) ||
@@ -252,9 +254,10 @@ unsigned pads_free(struct plan_draft *draft, struct pad_question *question)
 		if (block != &walk.placed && !meets(question, block, gap))
 			continue;
 
-		unsigned shared = leaves_first(draft, half, block)
-					  ? pads & 1u << block->pad
-					  : 0;
+		unsigned shared =
+			leaves_first(draft, half, question->end, block)
+				? pads & 1u << block->pad
+				: 0;
 		take_block(question, &pads, block);
 		pads |= shared;
 	}

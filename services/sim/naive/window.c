@@ -102,11 +102,16 @@ void naive_skip_starts(const struct naive *naive,
 bool naive_leaves_first(const struct naive *naive,
 	const struct naive_entry *entry, const struct naive_window *window)
 {
+	bool is_credible = window->end - naive->now <= 30 * 60 * 1000;
 	size_t count = 0;
 
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
+		is_credible |= naive_is_on_pad(at) &&
+			       at->port == window->port &&
+			       at->pad == window->pad &&
+			       key_equal(&at->owner, &entry->owner);
 		if (at == entry || !naive_collides(naive, window, at))
 			continue;
 		if (!(at->airborne || (!at->paired && at->movement == 2 &&
@@ -119,7 +124,7 @@ bool naive_leaves_first(const struct naive *naive,
 		count++;
 	}
 	return naive->protocol.version >= 3 && entry->movement == 1 &&
-	       count >= 1 && count <= 8;
+	       is_credible && count >= 1 && count <= 8;
 }
 
 bool naive_partner_is_busy(struct naive *naive, const char *aircraft,

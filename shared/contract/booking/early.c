@@ -15,7 +15,8 @@ static bool is_available(
 {
 	const struct reservation *self = reservation_at(state, index);
 
-	if (!overlap_is_permitted(state, self->movement, to, index))
+	if (!overlap_is_permitted(
+		    state, self->party, self->movement, to, index))
 		return can_divert_to(state, index, to, NULL);
 	return pad_is_open(&state->ports[to->port].pads[to->pad], to->start,
 		       to->end) &&

@@ -22,14 +22,35 @@ static bool waits_for_pad(const struct state *state,
 	       (landing->start <= state->time || landing->asked != 0);
 }
 
-bool overlap_is_permitted(const struct state *state, uint8_t movement,
-	const struct window *window, uint32_t self)
+static bool has_stay(
+	const struct state *state, uint32_t party, const struct window *window)
+{
+	struct occupant_walk walk =
+		occupants_of(state, window->port, window->pad);
+	uint32_t at;
+
+	while ((at = occupant_next(state, &walk)) != TABLE_NONE) {
+		if (reservation_at(state, at)->party == party)
+			return true;
+	}
+	return false;
+}
+
+bool overlap_is_permitted(const struct state *state, uint32_t party,
+	uint8_t movement, const struct window *window, uint32_t self)
 {
 	uint32_t others[OVERLAPPED_MAX + 1];
 
 	if (!rule_active(state, RULE_TAKE_OFF_FIRST))
 		return false;
 	if (movement != MOVEMENT_DEPARTURE)
+		return false;
+
+	/* An aircraft that was carried onto the pad has no stay. But a stranger
+	 * must not book the later hours of a landing by claiming to have one.
+	 */
+	if (window->end > state->time + GO_AROUND_MS_MAX &&
+		!has_stay(state, party, window))
 		return false;
 
 	size_t count = window_conflicts(

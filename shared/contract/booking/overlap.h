@@ -14,9 +14,10 @@
 #include "contract/state/layout.h"
 
 /* True if the window is for a take-off, and is taken, but only by landings that
- * wait for its pad. `self` is the reservation that would move there, or
+ * wait for its pad. It must end within GO_AROUND_MS_MAX, unless `party` has a
+ * stay on that pad. `self` is the reservation that would move there, or
  * TABLE_NONE. */
-bool overlap_is_permitted(const struct state *state, uint8_t movement,
-	const struct window *window, uint32_t self);
+bool overlap_is_permitted(const struct state *state, uint32_t party,
+	uint8_t movement, const struct window *window, uint32_t self);
 
 #endif

@@ -169,8 +169,8 @@ void reservation_set_window(struct state *state, uint32_t index,
 		self->until = self->end;
 	self->state = (uint8_t)to;
 	self->version++;
-	self->overlaps =
-		overlap_is_permitted(state, self->movement, window, TABLE_NONE);
+	self->overlaps = overlap_is_permitted(
+		state, self->party, self->movement, window, TABLE_NONE);
 	attach(state, index);
 
 	struct transition *added = transitions_add(state, self, from, cause);

@@ -211,7 +211,8 @@ enum refusal op_amend_apply(
 	struct booking_request request =
 		booking_request_of(state, index, &window);
 	request.pair_time = planned_half(context, self);
-	if (!overlap_is_permitted(state, self->movement, &window, index))
+	if (!overlap_is_permitted(
+		    state, self->party, self->movement, &window, index))
 		RETURN_IF_REFUSED(window_check_free(context, &request));
 	RETURN_IF_REFUSED(quota_check(context, self, &window));
 

@@ -148,8 +148,8 @@ static enum refusal find_conflicts(struct op_context *context,
 
 	if (draft->tier > state_party_at(state, context->party)->tier)
 		return REFUSAL_TIER_NOT_GRANTED;
-	draft->overlaps = overlap_is_permitted(
-		state, draft->movement, &draft->window, TABLE_NONE);
+	draft->overlaps = overlap_is_permitted(state, context->party,
+		draft->movement, &draft->window, TABLE_NONE);
 	if (draft->overlaps)
 		return REFUSAL_GRANTED;
 

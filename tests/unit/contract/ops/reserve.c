@@ -200,3 +200,20 @@ TEST(the_aircraft_on_the_pad_leaves_before_an_emergency)
 	GRANT(clear(TOWER, &take_off, MOVEMENT_DEPARTURE));
 	assert_sound();
 }
+
+TEST(no_take_off_overlaps_the_later_hours_of_a_stay)
+{
+	needs_version_3();
+	time_ms now = f->now;
+
+	GRANT(reserve_for(
+		ALICE, "X1", "a", now, now + 5 * HOUR, MOVEMENT_ARRIVAL));
+	struct id landing = granted_id();
+	GRANT(request_clearance(ALICE, &landing, 1));
+
+	assert_int_equal(bob_leaves(now + HOUR, now + HOUR + MINUTE),
+		REFUSAL_SLOT_TAKEN);
+	assert_int_equal(
+		bob_leaves(now + MINUTE, now + 4 * HOUR), REFUSAL_SLOT_TAKEN);
+	GRANT(bob_leaves(now + MINUTE, now + 16 * MINUTE));
+}
