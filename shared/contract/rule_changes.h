@@ -107,6 +107,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(STAY_IS_PAID, 3,                                                     \
 		"a stay is paid until its aircraft leaves, even if its "       \
 		"window has ended earlier")                                    \
+	X(FORMER_HIRER, 3,                                                     \
+		"a former hirer's unseen landing hides no take-off of the "    \
+		"owner")                                                       \
 	X(ABSENCE_AHEAD, 3,                                                    \
 		"an empty pad also answers a request to take off in the next " \
 		"minute")                                                      \

@@ -103,6 +103,10 @@ struct naive_entry *naive_first_plan(struct naive *naive, struct view aircraft)
 
 		if (!is_for(at, aircraft))
 			continue;
+		if (naive->protocol.version >= 3 && at->movement == 2 &&
+			!at->seen &&
+			!naive_has_aircraft(naive, at->aircraft, &at->owner))
+			continue;
 		if (at->airborne)
 			return NULL;
 		if (at->state <= RESERVATION_CLEARED &&

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "contract/rule_changes.h"
+#include "contract/state/aircraft.h"
 #include "contract/state/timetable.h"
 
 bool flight_times_fit(const struct window *departure, time_ms lands)
@@ -42,6 +44,19 @@ uint32_t itinerary_neighbour(
 	return best;
 }
 
+/* A landing outlasts a loan if its operator says that the aircraft flies, and
+ * the owner cannot end it. That word must not hide the owner's take-off without
+ * a clearance, whose pilot could then declare no emergency. */
+static bool is_left_by_hirer(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_FORMER_HIRER))
+		return false;
+	return self->movement == MOVEMENT_ARRIVAL && !self->seen &&
+	       !aircraft_is_usable(
+		       state, reservation_aircraft(state, self), self->party);
+}
+
 uint32_t itinerary_next_leg(const struct state *state, struct view aircraft)
 {
 	const struct reservation *one;
@@ -50,6 +65,8 @@ uint32_t itinerary_next_leg(const struct state *state, struct view aircraft)
 	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
 		at = one->aircraft_next) {
 		one = reservation_at(state, at);
+		if (is_left_by_hirer(state, one))
+			continue;
 		if ((one->flags & FLAG_AIRBORNE) != 0)
 			return TABLE_NONE;
 		if (one->state <= RESERVATION_CLEARED &&
