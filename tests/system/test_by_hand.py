@@ -14,7 +14,7 @@ from flight_logs import flight_log
 from signer import ARRIVAL, DEPARTURE, Signer, now_ms
 
 ALONE = "--evaluator="
-PADS = "ABCDEFGHIJKLMN"
+PADS = "ABCDEFGHIJKLMNOP"
 
 
 class Port:
@@ -108,9 +108,18 @@ def test_stayed_and_landed_end_their_locks(cluster, port):
     cluster.wallet("field", "stayed", take_off["reservation"])
     assert not port.locks(take_off) and not port.row(take_off["reservation"])["unreported"]
 
-    cluster.wallet("field", "landed", landing["reservation"])
+    cluster.wallet("field", "landed field/" + landing["pad"], landing["reservation"])
     row = port.row(landing["reservation"])
     assert not port.locks(landing) and row["landed"] and not row["unidentified"], row
+
+
+def test_landed_names_the_pad_that_the_staff_see(cluster, port):
+    row, other = port.cleared(ARRIVAL), next(port.pads)
+    cluster.wallet("alice", f"emergency {row['reservation']} --port field --pad {other}")
+    (receipt,) = cluster.wallet("field", f"landed field/{row['pad']} {row['reservation']}")[
+        "receipts"
+    ]
+    assert receipt["pad"] == row["pad"] and receipt["blocked"] and not port.locks(row), receipt
 
 
 def test_stayed_follows_the_end_of_the_lock(cluster, port):

@@ -160,7 +160,7 @@ def stay(cluster):
     cluster.wallet("alice", "request-clearance", landing)
     until(lambda: now_ms() > row["start"], 5, "the window")
     clear(cluster, row, 1, movement=2, pad_state=1, on_pad="")
-    cluster.wallet("kansai", f"landed {landing}")
+    cluster.wallet("kansai", f"landed kansai/A {landing}")
     cluster.wallet("kansai", f"parked {landing}")
     assert row_of(cluster, "kansai", landing)["parked"], "parked"
     client_of(cluster, "kansai").parked("kansai", "A", "JA4")

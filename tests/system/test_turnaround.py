@@ -113,7 +113,7 @@ def the_aircraft_is_on_its_pad(cluster):
     landing = alice.reserve("kansai", "C", 2, 300, "JA5", 2)
     alice.request(landing)
     clear_by_hand(port, landing)
-    cluster.wallet("kansai", "landed", landing.hex())
+    cluster.wallet("kansai", "landed kansai/C", landing.hex())
 
     def trial(start):
         return cluster.wallet(
