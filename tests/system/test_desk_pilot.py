@@ -569,7 +569,7 @@ def test_two_taps_divert(phone):
     phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
     phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
     phone.is_accessible(phone)
-    assert not phone.read("#notices .bad"), "a notice repeats the head"
+    assert not phone.read("#notices .bad, #request"), "a notice or an early request is in vain"
     tap(phone, ".places .best")
     tap(phone, ".places .sign")
 

@@ -373,6 +373,9 @@ export function stepsShape(scene) {
     !visit.asking &&
     placesShape(scene, "around");
   const down = seemsDown(scene.situation) && downShape(scene);
+  // A closed pad gives no early landing.
+  const isInVain =
+    trouble?.reason === "closed" && row?.airborne && now < row.start;
   return el(
     "div",
     {key: "steps", class: "stack steps"},
@@ -387,6 +390,7 @@ export function stepsShape(scene) {
     row && mayRecall(row, now)
       ? recallShape(scene)
       : (followed.mayAsk() || verdict.reason === "not_free") &&
+          !isInVain &&
           requestShape(scene),
     !trouble && places,
     !row?.disputed && down,
