@@ -311,9 +311,6 @@ struct schema_rule {
 	 * newest ones of an open rule out, and a later one adds some. */
 	size_t fields_min, fields_max;
 	const struct schema_field *fields;
-	/* Decode bytes and encode the result to out. ERR_FULL: no room. */
-	enum err (*check)(struct view bytes, uint8_t *out, size_t size_max,
-		size_t *size);
 };
 
 enum { SCHEMA_RULES = %d };
@@ -323,6 +320,12 @@ extern const struct schema_rule schema_rules[SCHEMA_RULES];
 const struct schema_rule *schema_find(const char *name);
 const struct schema_rule *schema_of_message(uint8_t type);
 const struct schema_rule *schema_of_op(uint8_t number);
+
+/* Decode bytes by a rule, and encode the result to out. ERR_FULL: no room.
+ * This is no member of the rule, so that the linker can leave the unused codecs
+ * out of a page that only reads the rules. */
+enum err schema_check(const struct schema_rule *rule, struct view bytes,
+	uint8_t *out, size_t size_max, size_t *size);
 
 #endif
 """
@@ -345,6 +348,12 @@ const struct schema_rule *schema_of_message(uint8_t type)
 const struct schema_rule *schema_of_op(uint8_t number)
 {
 	return by_op[number];
+}
+
+enum err schema_check(const struct schema_rule *rule, struct view bytes,
+	uint8_t *out, size_t size_max, size_t *size)
+{
+	return checks[rule - schema_rules](bytes, out, size_max, size);
 }
 
 const char *message_name(uint8_t type)
@@ -422,9 +431,11 @@ def c_table(rules, schemas):
             f'{" ".join(rule.refusals)} ", {"true" if rule.signed else "false"}, '
             f"{'true' if rule.has_open else 'false'}, {'true' if rule.short else 'false'}, "
             f"{rule.bytes_max}, {len(rule.fields)}, {rule.required - rule.short}, "
-            f"{'SIZE_MAX' if rule.open else len(rule.fields)}, {rule.name}_fields, "
-            f"{rule.name}_check}},"
+            f"{'SIZE_MAX' if rule.open else len(rule.fields)}, {rule.name}_fields}},"
         )
+    body += ["};", "", "static enum err (*const checks[SCHEMA_RULES])("]
+    body.append("\tstruct view, uint8_t *, size_t, size_t *) = {")
+    body += [f"\t{rule.name}_check," for rule in rules]
     for kind in ("message", "op"):
         body += ["};", "", f"static const struct schema_rule *const by_{kind}[256] = {{"]
         body += [

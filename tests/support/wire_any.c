@@ -183,7 +183,8 @@ enum err wire_check(const struct schema_rule *rule, struct view bytes,
 	CHECK(copy != NULL);
 	if (bytes.size > 0)
 		memcpy(copy, bytes.data, bytes.size);
-	err = rule->check(view_of(copy, bytes.size), scratch, size_max, &size);
+	err = schema_check(
+		rule, view_of(copy, bytes.size), scratch, size_max, &size);
 	if (err != ERR_OK)
 		CHECK(err == ERR_ENCODING || err == ERR_LENGTH);
 	else if (!view_equal(view_of(scratch, size), bytes))
