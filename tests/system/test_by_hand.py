@@ -122,6 +122,15 @@ def test_landed_names_the_pad_that_the_staff_see(cluster, port):
     assert receipt["pad"] == row["pad"] and receipt["blocked"] and not port.locks(row), receipt
 
 
+def test_a_late_report_says_when_the_aircraft_came_down(cluster, port):
+    row = port.cleared(ARRIVAL)
+    landed = "field", f"landed field/{row['pad']} {row['reservation']}"
+    port.signer.do("op_revoke", reservation=bytes.fromhex(row["reservation"]))
+    assert "ended at" in text_of(cluster, *landed) and port.locks(row)
+    (receipt,) = cluster.wallet(*landed, "--touchdown", "within")["receipts"]
+    assert not receipt["incursion"] and port.row(row["reservation"])["landed"], receipt
+
+
 def test_stayed_follows_the_end_of_the_lock(cluster, port):
     take_off = port.cleared(DEPARTURE)
     cluster.wallet("alice", "abort", take_off["reservation"])

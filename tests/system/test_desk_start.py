@@ -232,6 +232,26 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     tab.front().row(slot, state="released")
 
 
+def a_late_report_of_the_staff_is_no_incursion(tab, port):
+    slot = tab.signers["alice"].reserve("haneda", "A", 2, 600, "JA09", 2).hex()
+    assert tab.request("alice", slot) == "granted"
+    tab.clear(tab.asked(slot))
+    port.front().press("[data-lock=A] [data-task=landed]")
+    assert not port.read("#lock-task [data-choice]"), "the clearance is in force"
+
+    tab.do("haneda", "op_revoke", slot)
+    port.sees("[data-lock=A]", "to land ended")
+    port.press("#lock-task [name=sure]")
+    port.has("#lock-task .sign[aria-disabled=true]")
+    port.press("#lock-task [data-choice=within]")
+    shot(port, "port-late")
+    port.press("#lock-task .sign")
+    port.has("#lock-report.good")
+    tab.front().row(slot, on_pad=True)
+    assert not tab.get("ports?prefix=haneda")["ports"][0]["pads"][0]["blocked"]
+    tab.cluster.wallet("haneda", "vacated --port haneda --pad A")
+
+
 def an_unreported_flight_has_an_emergency(tab):
     """The aircraft has left without a clearance, and no port has seen that."""
     later = tab.signers["alice"].reserve("kansai", "A", 7200, 7500, "JA08", 2).hex()
@@ -320,6 +340,7 @@ def test_desk_start():
         an_aborted_clearance_is_amber_until_stayed(tab, port, first, landing)
         a_delivery_is_early_twice(tab, first, landing)
         staff_report_a_parked_aircraft_gone(tab, port)
+        a_late_report_of_the_staff_is_no_incursion(tab, port)
         a_terminated_take_off_stays_amber(tab)
         all_views_name_a_port_that_is_not_ready(tab, port)
         an_unreported_flight_has_an_emergency(tab)

@@ -6,6 +6,7 @@
  */
 #include "wallet/locks.h"
 #include "wallet/lookup.h"
+#include "wallet/print/text.h"
 #include "wallet/request_status.h"
 #include "wallet/values.h"
 
@@ -14,12 +15,59 @@
 
 #include "base/check.h"
 
+static const struct setting own[] = {
+	{"touchdown", "WHEN",
+		"when the aircraft came down: `within` its clearance, or "
+		"`after` "
+		"its end; required once the clearance has ended"},
+	{0},
+};
+
+/* Return the time for the report of a lock's landing. People report minutes
+ * late, so the present time would make a cleared landing an incursion. Like the
+ * controller, take the clearance's last moment if the true time is unknown. */
+static int64_t read_touchdown(
+	const struct wallet *wallet, const struct perch_lock *lock)
+{
+	int64_t now = perch_now();
+	int64_t ended = lock->withdrawn != 0 ? lock->withdrawn : lock->until;
+	char when[64], text[600];
+
+	if (lock->withdrawn == 0 && now < ended)
+		return now;
+
+	/* An answer from a config file is about no landing that somebody saw.
+	 */
+	const char *word = options_was_given(&wallet->options, "touchdown")
+				   ? wallet_text(wallet, "touchdown")
+				   : "";
+	if (strcmp(word, "within") == 0)
+		return ended - 1;
+	if (strcmp(word, "after") == 0)
+		return now > ended ? now : ended;
+
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"the clearance ended at %s. Give `after` if you know "
+			"that "
+			"the aircraft came down later, which is an incursion. "
+			"Otherwise give `within`"),
+		wallet_format_time(when, ended));
+	wallet_refuse(wallet, "--touchdown", text);
+}
+
+static bool is_booked_at(const struct perch_reservation *landing,
+	const struct wallet_place *place)
+{
+	return strcmp(landing->port, place->port) == 0 &&
+	       strcmp(landing->pad, place->pad) == 0;
+}
+
 static void warn_of_open_flight(const struct wallet *wallet,
 	const struct perch_reservation *landing,
 	const struct wallet_place *place, bool has_lock)
 {
-	if (strcmp(landing->port, place->port) != 0 ||
-		strcmp(landing->pad, place->pad) != 0)
+	if (!is_booked_at(landing, place))
 		fprintf(stderr,
 			wallet_localize(wallet, "This landing is booked for "
 						"%s/%s, so the report "
@@ -78,6 +126,8 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		.aircraft = landing.aircraft,
 		.identified = true,
 		.time = perch_now()};
+	if (has_lock && is_booked_at(&landing, &place))
+		report.time = read_touchdown(wallet, &lock);
 	warn_of_open_flight(wallet, &landing, &place, has_lock);
 	CHECK(perch_tx_landed(tx, &report) == PERCH_OK);
 	return EXIT_GRANTED;
@@ -91,8 +141,8 @@ const struct command command_landed = {
 	       "perch-controller does this by itself. Use this command if the "
 	       "pad's device has not seen the landing, and only while you see "
 	       "the aircraft there: the report ends the landing's lock, and "
-	       "the flight can no longer ask to land. After the clearance, the "
-	       "ledger records an incursion, and blocks the pad until it is "
+	       "the flight can no longer ask to land. A touchdown after the "
+	       "clearance is an incursion, which blocks the pad until it is "
 	       "empty. If the landing has no lock, or is booked for another "
 	       "pad, its flight stays open until its operator runs "
 	       "`end-flight`. PORT/PAD is where you see the aircraft, and ID "
@@ -101,6 +151,7 @@ const struct command command_landed = {
 	.words = "PORT/PAD ID",
 	.examples =
 		"  perch-wallet landed haneda/A 5f0c... --config haneda.conf",
+	.settings = own,
 	.granted = N_("reported"),
 	.write_tx = write_tx,
 };

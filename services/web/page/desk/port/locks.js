@@ -11,7 +11,7 @@ import {createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {operation, unhex} from "../wire.js";
 import {movementShape} from "./movements.js";
 import {REPORT_VALID_MS} from "./pads.js";
-import {form} from "./parts.js";
+import {choice, form} from "./parts.js";
 /** @import {Lock, Pad, Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Entry} from "../outbox.js" */
@@ -27,6 +27,7 @@ import {form} from "./parts.js";
  * @property {Reservation} [emergency]
  * @property {boolean} [isSure] the user has ticked what the report vouches for
  * @property {number} [seenAt] the time of that tick, so the signed words stand still
+ * @property {string} [moved] "within" or "after" the clearance, if the form has to ask
  */
 
 const TASKS = {
@@ -58,19 +59,33 @@ const WITHDRAWN = {
   arrival: N_("Pad {0}: the clearance of {1} to land ended at {2}."),
 };
 
+/** @param {Lock} lock */
+const endOf = ({withdrawn, until}) => withdrawn || until;
+
+/**
+ * True if a task reports a movement whose clearance is over. People report minutes
+ * late, so the present time would make a cleared movement an incursion.
+ * @param {LockTask} task
+ */
+const isLate = ({kind, lock, seenAt}) =>
+  ["departed", "landed"].includes(kind) && seenAt >= endOf(lock);
+
 /**
  * @param {string} port
  * @param {LockTask} task
  */
-function taskOp(port, {kind, pad, aircraft, lock, emergency, seenAt}) {
+function taskOp(port, task) {
+  const {kind, pad, aircraft, lock, emergency, seenAt, moved} = task;
   if (emergency)
     return operation("end_emergency", {
       reservation: unhex(emergency.reservation),
       nonce: emergency.nonce,
     });
 
+  // Like the controller, take the clearance's last moment if the true time is unknown.
+  const time = isLate(task) && moved !== "after" ? endOf(lock) - 1 : seenAt;
   // A person's report has the sequence 0: the ledger numbers it.
-  const report = {port, pad, lock: lock.number, aircraft, time: seenAt};
+  const report = {port, pad, lock: lock.number, aircraft, time};
   if (kind === "departed") return operation("departed", report);
   if (kind === "landed") return operation("landed", {...report, identified: 1});
   return operation("unused", {
@@ -152,8 +167,8 @@ export function createLocks(view) {
    * @param {Pad[]} pads
    */
   function lockShape({name, group, lock}, pads) {
-    const {aircraft, movement, until, withdrawn} = lock;
-    const time = clockOf(port).time(withdrawn || until);
+    const {aircraft, movement, withdrawn} = lock;
+    const time = clockOf(port).time(endOf(lock));
     const names = pads
       .filter((one) => one.group === group)
       .map((one) => one.name);
@@ -213,8 +228,31 @@ export function createLocks(view) {
     );
   }
 
+  const movedShape = () => [
+    el(
+      "p",
+      {},
+      say(
+        "The clearance ended at {0}. When did the aircraft move? If you do not know, choose the first answer.",
+        clockOf(port).time(endOf(task.lock)),
+      ),
+    ),
+    choice(
+      N_("Time of the movement"),
+      [
+        ["within", N_("Within its clearance")],
+        ["after", N_("Later: an incursion")],
+      ],
+      task.moved,
+      (chosen) => {
+        if (!signer.isBusy()) task.moved = chosen;
+        redraw();
+      },
+    ),
+  ];
+
   function taskShape() {
-    const {kind, pad, aircraft, isSure} = task;
+    const {kind, pad, aircraft, isSure, moved} = task;
     return el(
       "div",
       {id: "lock-task", key: ["task", kind, pad, aircraft].join(" ")},
@@ -254,12 +292,13 @@ export function createLocks(view) {
           }),
           sayWord(OATHS, kind, aircraft, pad),
         ),
+        isLate(task) && movedShape(),
         signer.shape([taskOp(port, task)], {
           label: task.emergency
             ? say("Sign and end the emergency")
             : say("Sign and end the lock"),
           danger: true,
-          isStale: !isSure,
+          isStale: !isSure || (isLate(task) && !moved),
           now: desk.now,
           validMs: REPORT_VALID_MS,
           onSettled,
@@ -275,6 +314,10 @@ export function createLocks(view) {
    */
   function shape(day) {
     const {pads} = day.port;
+    // A stop can end the clearance while the form is open.
+    if (task?.lock && !signer.isBusy() && !isGone(task, day))
+      task.lock = pads.find(({name}) => name === task.pad).lock;
+
     const rows = [
       ...day.coming.filter((one) => one.emergency).map(emergencyShape),
       ...pads.filter(({lock}) => lock).map((pad) => lockShape(pad, pads)),
