@@ -30,7 +30,7 @@ function(wasm_object out source)
 	list(TRANSFORM ARGN REPLACE ".+" "${WASM}/\\0/library.o"
 		OUTPUT_VARIABLE libraries)
 	add_custom_command(OUTPUT ${WASM}/${name}.o
-		COMMAND ${wasm_cc} -std=gnu11 -Os -D_GNU_SOURCE
+		COMMAND ${wasm_cc} -std=gnu11 -Oz -D_GNU_SOURCE
 			-I${CMAKE_SOURCE_DIR}/shared -I${CMAKE_SOURCE_DIR}/services
 			-I${CMAKE_SOURCE_DIR}/shared/client/include -I${GEN}
 			${includes}
