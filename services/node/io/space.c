@@ -259,7 +259,12 @@ static struct space_use *find_use(
  * report that ends a lock. */
 static bool is_urgent(const struct tx_view *tx)
 {
-	uint64_t kind = tx->body.ops_count == 1 ? tx->body.ops[0].kind : 0;
+	/* A port with a weather rule reports the weather before each `clear`.
+	 */
+	size_t first = tx->body.ops_count == 2 &&
+		       tx->body.ops[0].kind == OP_REPORT_WEATHER;
+	uint64_t kind =
+		tx->body.ops_count == first + 1 ? tx->body.ops[first].kind : 0;
 
 	return tx_is_emergency(tx) || kind == OP_RELEASE_STOP ||
 	       kind == OP_GO_AROUND || kind == OP_GO_AROUND_V2 ||

@@ -287,6 +287,19 @@ TEST(a_limited_port_can_still_end_its_locks)
 		assert_int_equal(send_kind(&space, 1, kinds[i], 1), 1);
 }
 
+TEST(a_limited_port_can_still_clear_with_the_weather)
+{
+	static struct space space = {.is_tight = true};
+	static struct tx_view tx = {.body.ops_count = 2,
+		.body.ops = {{.kind = OP_REPORT_WEATHER}, {.kind = OP_CLEAR}}};
+	struct share share = {.party = {{1}}, .key = {{1}}};
+
+	(void)send_kind(&space, 1, OP_SET_PRICE, SIZE_MAX);
+	assert_false(space_limits(&space, &share, &tx, HOUR));
+	tx.body.ops[0].kind = OP_SET_PRICE;
+	assert_true(space_limits(&space, &share, &tx, HOUR));
+}
+
 TEST(the_keys_of_a_party_share_its_disk_space)
 {
 	enum { BURST = SPACE_BURST_MS / 1000 };
