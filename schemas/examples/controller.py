@@ -49,6 +49,9 @@ def serve(controller, task):
     def moved(task):  # the attendant has seen the aircraft, which a mere sensor cannot
         controller.moved(task, identified=True)
 
+    def vacated(task):
+        controller.vacated(task, by_person=True)
+
     match task:
         case perch.Request(is_landing=True):
             wish = "has an EMERGENCY" if task.is_emergency else "asks to land"
@@ -71,7 +74,7 @@ def serve(controller, task):
             ask(controller, task, question, moved, controller.stayed, controller.postpone)
         case perch.Occupant():
             question = f"{task.aircraft or 'an intruder'} was here. Is the pad empty again?"
-            ask(controller, task, question, controller.vacated, controller.postpone)
+            ask(controller, task, question, vacated, controller.postpone)
 
 
 def main(*settings):

@@ -476,7 +476,8 @@ export class Client {
   /** @param {Argument<"vacated", 0>} place */
   async vacated(place) {
     const {port, pad} = optionsOf("the pad", place, "port", "pad");
-    await this.submit([["vacated", {port, pad, time: Date.now()}]]);
+    const report = {port, pad, time: Date.now(), by_person: 1};
+    await this.submit([["vacated", report]]);
   }
 
   /** @param {Argument<"unused", 0>} report */

@@ -247,7 +247,7 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_END_EMERGENCY:
 		return perch_tx_end_emergency(tx, reservation, core_tx->nonce);
 	case CORE_TX_VACATED:
-		return perch_tx_vacated(tx, port, pad, core_tx->time);
+		return perch_tx_vacated(tx, port, pad, core_tx->time, false, 0);
 	case CORE_TX_PARKED:
 		return perch_tx_parked(tx, port, pad, core_tx->aircraft);
 	case CORE_TX_WEATHER:

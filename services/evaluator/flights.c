@@ -68,6 +68,7 @@ static bool read_report(const struct state *state, const struct op *op,
 	struct op_vacated vacated;
 	struct op_departed_v2 departed_v2;
 	struct op_landed_v2 landed_v2;
+	struct op_vacated_v2 vacated_v2;
 
 	if (detail_fact_decode(&out->fact, receipt->details) != ERR_OK)
 		return false;
@@ -85,6 +86,9 @@ static bool read_report(const struct state *state, const struct op *op,
 	} else if (op->kind == OP_VACATED &&
 		   op_vacated_decode(&vacated, op->body) == ERR_OK) {
 		out->time = vacated.time;
+	} else if (op->kind == OP_VACATED_V2 &&
+		   op_vacated_v2_decode(&vacated_v2, op->body) == ERR_OK) {
+		out->time = vacated_v2.time;
 	} else if (op->kind == OP_DEPARTED_V2 &&
 		   op_departed_v2_decode(&departed_v2, op->body) == ERR_OK) {
 		out->time = departed_v2.time;
@@ -194,7 +198,7 @@ static void find_report(struct flight_step *step, const struct state *state,
 			report.fact.state != transition->to)
 			continue;
 
-		if (transition->cause == OP_VACATED
+		if (cause == OP_VACATED
 				? view_equal(report.fact.port,
 					  transition->record.port) &&
 					  view_equal(report.fact.pad,

@@ -319,7 +319,8 @@ static bool violation_in_reports(
 		if (transition->tx_index == check->tx_index &&
 			(transition->cause == OP_LANDED ||
 				transition->cause == OP_LANDED_V2 ||
-				transition->cause == OP_VACATED) &&
+				transition->cause == OP_VACATED ||
+				transition->cause == OP_VACATED_V2) &&
 			!check->drops_keys &&
 			(transition->from != transition->to ||
 				(transition->record.flags & RECORD_DISPUTED) ==
@@ -559,6 +560,7 @@ static bool violation_in_transition(
 	if (transition->from == RESERVATION_OVERSTAY &&
 		transition->to == RESERVATION_RELEASED &&
 		transition->cause != OP_VACATED &&
+		transition->cause != OP_VACATED_V2 &&
 		transition->cause != OP_DEPARTED_V2 &&
 		transition->cause != OP_TERMINATE)
 		return violation_report(check->found, 11, id);

@@ -507,6 +507,7 @@ static bool ends_emergency_unseen(
 	case OP_END_FLIGHT:
 	case OP_LANDED:
 	case OP_VACATED:
+	case OP_VACATED_V2:
 		return false;
 	default:
 		return true;

@@ -353,6 +353,8 @@ def proof_example(out, network, node):
                     "last_lock": 0,
                     "reports": 0,
                     "position": [],
+                    "standing": [],
+                    "seen_empty": 0,
                 }
                 for pad in ("a", "b2")
             ],

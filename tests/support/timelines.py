@@ -137,6 +137,7 @@ class Ledger:
         known = messages.RULES[rule]["fields"]
         implied, given = UNCHANGED | {"up": 2, "time": self.now, "measured": self.now}, {}
         implied["identified"] = 1
+        implied["occupied"] = self.now
         for word in text.split():
             if re.fullmatch(LABEL, word):
                 implied |= self.implied(rule, word)

@@ -261,7 +261,9 @@ def test_bad_clearances():
         assert word == "granted" and details["incursion"] == 1 and details["blocked"] == 1, (
             f"used twice: {details}"
         )
-        word, _, details = naha.do("op_vacated", port="naha", pad="A", time=signer.now_ms())
+        word, _, details = naha.do(
+            "op_vacated", port="naha", pad="A", time=signer.now_ms(), by_person=1
+        )
         assert word == "granted" and details["blocked"] == 0, details
         for who in (alice, naha, haneda):
             who.close()

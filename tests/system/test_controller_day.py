@@ -132,12 +132,12 @@ def test_carried_away():
             cluster.wait_rows("haneda", event="final", op="parked")
         wait_pad("unknown")
 
-        # A report that is older than the controller's start is not used.
+        # A report covers no aircraft that was heard after it.
         ask = {"event": "warning", "code": "silent_aircraft", "pad": "A"}
         count = len(cluster.log_rows("haneda", **ask))
-        staff.do("op_vacated", port="haneda", pad="A", time=before_start)
+        staff.do("op_vacated", port="haneda", pad="A", time=before_start, by_person=1)
         cluster.wait_rows("haneda", count=count + 1, **ask)
-        staff.do("op_vacated", port="haneda", pad="A", time=signer.now_ms())
+        staff.do("op_vacated", port="haneda", pad="A", time=signer.now_ms(), by_person=1)
         wait_pad("empty")
 
         empty = {"event": "pad", "pad": "A", "is": "empty"}

@@ -387,7 +387,10 @@ def shot(phone, name):
 
 
 def vacate(phone, port="naha"):
-    assert phone.signers[port].do("op_vacated", port=port, pad="A", time=now_ms())[0] == "granted"
+    assert (
+        phone.signers[port].do("op_vacated", port=port, pad="A", time=now_ms(), by_person=1)[0]
+        == "granted"
+    )
 
 
 def overtake_a_go_around(phone):

@@ -313,7 +313,7 @@ def a_terminated_take_off_stays_amber(tab):
     def has_snapshot():
         """The node offers its last snapshot but one, which must follow the clearance."""
         for _ in range(3 * 20):
-            tab.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms())
+            tab.signers["naha"].do("op_vacated", port="naha", pad="A", time=now_ms(), by_person=1)
         return glob.glob(f"{cluster.dir}/**/*.snapshot", recursive=True)
 
     # The new server starts from a state that has no trace of the take-off.

@@ -121,7 +121,7 @@ def diverted_flight_of_a_lent_aircraft(cluster, alice):
         start=ms(line["start"]),
         end=ms(line["end"]) - 1,
     )
-    do(naha, "op_vacated", port="naha", pad="A", time=landed + 1)
+    do(naha, "op_vacated", port="naha", pad="A", time=landed + 1, by_person=1)
 
     first, second = flight_log(cluster, "alice")
     assert (
@@ -175,7 +175,7 @@ def what_went_wrong(cluster):
         report(kansai, rule, "kansai", "A", aircraft, **fields)
 
     def vacate():
-        do(kansai, "op_vacated", port="kansai", pad="A", time=now_ms())
+        do(kansai, "op_vacated", port="kansai", pad="A", time=now_ms(), by_person=1)
 
     revoked = bob.reserve("kansai", "A", 1, 60, "SN1", 1)
     clear(bob, kansai, revoked, 1, "SN1")

@@ -85,6 +85,7 @@ def passer_by(aircraft):
 def table_of(*records, **pad_a):
     """Pads A and B are in one group."""
     pad = dict(open=1, blocked=0, closures=[], stops=[], unusable_until=0, incursions=0, reports=0)
+    pad["standing"] = []
     pads = [
         pad | dict(name="A", group="AB") | pad_a,
         pad | dict(name="B", group="AB"),
@@ -154,6 +155,8 @@ def test_no_landing_on_an_occupied_pad():
     assert tasks_of(stay, take_off, record("Y")) == [(Occupant, "X")]
     assert tasks_of(stay, take_off | {"asked": NOW}) == [(Request, "X")]
     assert tasks_of(record("Y"), blocked=1) == [(Occupant, "")]
+    placed = [{"aircraft": "Z", "by_person": 1}]
+    assert tasks_of(record("Y"), standing=placed) == [(Occupant, "Z")]
 
 
 @pytest.mark.parametrize(

@@ -565,7 +565,7 @@ class Client:
 
     def vacated(self, port: str, pad: str) -> None:
         """Report, with the port's key, that you see this pad empty now."""
-        self.submit(("vacated", {"port": port, "pad": pad, "time": now_ms()}))
+        self.submit(("vacated", {"port": port, "pad": pad, "time": now_ms(), "by_person": 1}))
 
     def unused(self, port: str, pad: str, lock: int, aircraft: str = "") -> None:
         """Report, with the port's key, that no aircraft can still move under the withdrawn

@@ -22,7 +22,7 @@ from .genesis import parse_zpl
 from .messages import Fields, check, must
 from .network import log
 from .readiness import Heartbeats
-from .records import DEPARTURE, has_landed
+from .records import DEPARTURE, has_landed, seen_by_staff
 from .tasks import (
     Clearance,
     Occupant,
@@ -325,12 +325,18 @@ class Controller:
             inherited = self._inherited_until(task) if task.is_landing and is_taken else 0
             self._end_lock(task, lock, max(lock["withdrawn"], inherited))
 
-    def vacated(self, occupant: Occupant) -> None:
-        """Report that the pad is empty."""
+    def vacated(self, occupant: Occupant, *, by_person: bool = False) -> None:
+        """Report that the pad is empty. Set `by_person` if a person has looked. A sensor may
+        miss an aircraft that the staff have reported, so its answer only postpones that task."""
         with self._changed:
-            if occupant in self._present_tasks():
-                self._answered_at = time.monotonic()
-                self._send(occupant.pad, "vacated", port=self.port, pad=occupant.pad, time=now_ms())
+            if occupant not in self._present_tasks():
+                return
+            if seen_by_staff(self._table.pad(occupant.pad)) and not by_person:
+                self.postpone(occupant)
+                return
+            self._answered_at = time.monotonic()
+            where = {"port": self.port, "pad": occupant.pad}
+            self._send(occupant.pad, "vacated", time=now_ms(), by_person=int(by_person), **where)
 
     def _lock_of(self, task: Clearance | Unreported) -> Fields | None:
         """Return the lock that a task is about, unless it has its report. A Clearance can be

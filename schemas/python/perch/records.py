@@ -17,6 +17,11 @@ def is_on_pad(record: Fields) -> bool:
     return record["state"] in (OCCUPIED, OVERSTAY) or bool(record.get("flags", 0) & ON_PAD)
 
 
+def seen_by_staff(pad: Fields) -> bool:
+    """True if a person has reported an aircraft on the pad, which its sensor may miss."""
+    return any(each["by_person"] for each in pad["standing"])
+
+
 def has_landed(record: Fields) -> bool:
     """An unidentified landing stays on the ledger after its pad was vacated, so that its
     pilot can recall it. Until then, it counts as a landing."""

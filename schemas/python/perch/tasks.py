@@ -27,6 +27,7 @@ from .records import (
     is_closed,
     is_on_pad,
     locked_in_way,
+    seen_by_staff,
 )
 from .values import time_of
 
@@ -264,7 +265,7 @@ class PortState:
         if hindrance_of(pad, self.now, record):
             return False
         if record["movement"] == ARRIVAL:
-            return not on_pad and not pad["blocked"]
+            return not (on_pad or pad["blocked"] or seen_by_staff(pad))
 
         # The aircraft that stands on a blocked pad may leave: its measurement shows that it
         # is the one there. But it must not climb into the approach of an emergency.
@@ -322,6 +323,12 @@ class PortState:
             for each in self.records.values()
         )
 
+    def is_asked_to_land(self, pad: str) -> bool:
+        return any(
+            each["pad"] == pad and each["asked"] and each["movement"] == ARRIVAL
+            for each in self.records.values()
+        )
+
     def occupants(self) -> Iterator[Occupant]:
         """An aircraft may stay if it is parked or has a take-off on its pad, until another
         aircraft asks for that pad, or an incursion blocks it."""
@@ -330,6 +337,8 @@ class PortState:
             if not on_pad:
                 if pad["blocked"]:
                     yield Occupant(name, "")
+                elif seen_by_staff(pad) and self.is_asked_to_land(name):
+                    yield Occupant(name, pad["standing"][0]["aircraft"])
                 continue
 
             aircraft = on_pad[0]["aircraft"]

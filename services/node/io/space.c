@@ -272,7 +272,8 @@ static bool is_urgent(const struct tx_view *tx)
 	       kind == OP_REQUEST_CLEARANCE_V2 || kind == OP_CLEAR ||
 	       kind == OP_DEPARTED || kind == OP_LANDED ||
 	       kind == OP_LANDED_V2 || kind == OP_UNUSED ||
-	       kind == OP_VACATED || kind == OP_END_EMERGENCY ||
+	       kind == OP_VACATED || kind == OP_VACATED_V2 ||
+	       kind == OP_PLACED || kind == OP_END_EMERGENCY ||
 	       kind == OP_REMOVE_DEVICE;
 }
 

@@ -108,6 +108,7 @@ struct apron_pad {
 	/* The final ledger. A `step` counts the executed operations. */
 	char group;
 	bool is_blocked;
+	time_ms misreported_at; /* the staff's false `landed`; 0: it is over */
 	time_ms unusable_until;
 	bool is_shown_stopped, is_shown_closed;
 	struct apron_lock lock;
@@ -125,6 +126,7 @@ struct apron_pad {
 	time_ms done_at[APRON_DUTIES_MAX]; /* the last time without this duty */
 	time_ms stayed_at, denied_at; /* the last `stayed`; false `vacated` */
 	time_ms unlock_at;    /* the staff send no `unused` before this */
+	time_ms correct_at;   /* nor a `vacated` after a false `landed` */
 	time_ms unlocked_at;  /* the staff have last ended a lock */
 	time_ms reported_at;  /* the last report about its lock or its device */
 	time_ms overflown_at; /* its sensor has last seen an aircraft above */

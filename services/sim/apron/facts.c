@@ -463,6 +463,9 @@ static void read_pad(struct apron *apron, struct apron_pad *pad,
 	pad->group = group;
 	read_lock(apron, pad, record);
 	pad->is_blocked = record->blocked != 0;
+	pad->misreported_at = record->standing->by_person
+				      ? (time_ms)record->standing->time
+				      : 0;
 	pad->unusable_until = (time_ms)record->unusable_until;
 	pad->is_shown_stopped = record->stops_count > 0;
 

@@ -77,6 +77,7 @@ static bool hides_movement(
 static bool stays_taken(const struct apron *apron, const struct apron_pad *pad)
 {
 	return !pad->device->is_occupied && !is_blind(apron, pad) &&
+	       pad->misreported_at == 0 &&
 	       (pad->is_blocked || rules_has_occupant(apron, pad));
 }
 

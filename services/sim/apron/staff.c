@@ -531,6 +531,25 @@ static void unlock(struct apron *apron, struct apron_pad *pad)
 		op_unused, &op);
 }
 
+/* No sensor can end the staff's report of an aircraft that it has never seen.
+ * So they look again, and take a false report back. */
+static void correct_report(struct apron *apron, struct apron_pad *pad)
+{
+	if (pad->misreported_at == 0)
+		return;
+	pad->troubled_at = pad->overruled_at = apron->now;
+	if (pad->device->is_occupied ||
+		apron->now < latest(pad->misreported_at + REPEAT_MS,
+				     pad->correct_at))
+		return;
+
+	struct op_vacated op = {
+		APRON_NAMES(pad), (uint64_t)apron->now, .by_person = 1};
+	pad->correct_at = apron->now + REPEAT_MS;
+	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_VACATED,
+		op_vacated, &op);
+}
+
 void staff_tend(struct apron *apron, struct apron_pad *pad)
 {
 	for (size_t i = 0; i < APRON_STOPS; i++) {
@@ -555,6 +574,7 @@ void staff_tend(struct apron *apron, struct apron_pad *pad)
 			send_opening(apron, pad, closure);
 	}
 	unlock(apron, pad);
+	correct_report(apron, pad);
 }
 
 void staff_on_op(struct apron *apron, const struct apron_fact *fact)

@@ -87,8 +87,8 @@ static bool pass_by(struct apron *apron, struct apron_pad *pad)
 /* The staff report the wrong pad as empty. */
 static bool deny_aircraft(struct apron *apron, struct apron_pad *pad)
 {
-	struct op_vacated op = {
-		port_name(pad), pad_name(pad), (uint64_t)apron->now};
+	struct op_vacated op = {port_name(pad), pad_name(pad),
+		(uint64_t)apron->now, .by_person = 1};
 
 	if (pad->aircraft == NULL || pad->aircraft->phase != PHASE_IDLE)
 		return false;

@@ -217,7 +217,7 @@ static void get_clearance(struct sky *sky, const struct apron_aircraft *self,
 static void report_empty(struct sky *sky, struct apron_pad *at)
 {
 	MUST(sky, &at->port->key, OP_VACATED, op_vacated, APRON_NAMES(at),
-		(uint64_t)sky->apron.now);
+		(uint64_t)sky->apron.now, .by_person = 1);
 }
 
 static void take_off(struct sky *sky, struct apron_aircraft *self,

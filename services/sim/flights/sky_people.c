@@ -175,7 +175,8 @@ static void look(struct sky *sky, const struct apron_booking *booking)
 {
 	const struct apron_pad *pad = booking->pad;
 	time_ms now = sky->apron.now;
-	struct op_vacated vacated = {APRON_NAMES(pad), (uint64_t)now};
+	struct op_vacated vacated = {
+		APRON_NAMES(pad), (uint64_t)now, .by_person = 1};
 
 	if (!pad->device->is_occupied)
 		SKY_SEND(

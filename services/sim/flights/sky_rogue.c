@@ -279,7 +279,7 @@ static void report_falsely(struct sky *sky, size_t port, struct view pad,
 		sky_random(sky, 2), time};
 	struct op_unused unused = {name, pad, lock, record->aircraft, time};
 	struct op_stayed stayed = {name, pad, id, record->aircraft, time};
-	struct op_vacated vacated = {name, pad, time};
+	struct op_vacated vacated = {name, pad, time, sky_random(sky, 2)};
 	size_t pick = sky_random(sky, 12);
 
 	if (pick < 3)

@@ -521,7 +521,8 @@ static void inspect(struct island *island, struct apron_pad *pad)
 		return;
 
 	struct op_vacated op = {view_text(pad->port->name),
-		view_text(apron_pad_name(pad)), (uint64_t)apron->now};
+		view_text(apron_pad_name(pad)), (uint64_t)apron->now,
+		.by_person = 1};
 	*at = apron_later(apron, 30, 40);
 	LEDGER_SEND(apron, ledger_by_staff(apron, pad->port), OP_VACATED,
 		op_vacated, &op);

@@ -350,6 +350,24 @@ static bool positions_differ(struct naive *naive, const struct record_pad *a,
 			       real->elevation));
 }
 
+static bool standing_differs(struct naive *naive, size_t port, size_t pad,
+	const struct record_pad *real)
+{
+	const struct naive_standing *own = &naive->standing[port][pad];
+	const struct record_standing *other = real->standing;
+
+	return naive_differs(
+		       naive, "standing", own->is_set, real->standing_count) ||
+	       naive_differs(naive, "standing by a person", own->by_person,
+		       other->by_person) ||
+	       naive_differs(naive, "standing since", (uint64_t)own->time,
+		       other->time) ||
+	       naive_differs(naive, "the standing aircraft", 1,
+		       view_equal(view_text(own->aircraft), other->aircraft)) ||
+	       naive_differs(naive, "seen empty",
+		       naive->pads[port][pad].seen_empty, real->seen_empty);
+}
+
 static bool ports_differ(struct naive *naive, const struct state *state)
 {
 	for (size_t i = 0; i < naive->genesis->port_count; i++) {
@@ -375,6 +393,7 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 				outages_differ(naive, a, b) ||
 				positions_differ(naive, a, b) ||
 				naive_locks_differ(naive, i, k, b) ||
+				standing_differs(naive, i, k, b) ||
 				naive_differs(naive, "incursions",
 					a->incursions, b->incursions))
 				return true;

@@ -24,7 +24,9 @@ static bool is_busy(const struct naive *naive, const struct naive_entry *self,
 	time_ms before = (time_ms)naive->genesis->ports[self->port].before;
 	bool is_own = naive->protocol.version >= 2 && movement == 1;
 
-	if (naive->pads[self->port][self->pad].blocked && !is_own)
+	if (!is_own &&
+		(naive->pads[self->port][self->pad].blocked ||
+			naive->standing[self->port][self->pad].by_person))
 		return true;
 	for (size_t i = 0; i < naive->genesis->ports[self->port].pads_count;
 		i++) {

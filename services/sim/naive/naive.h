@@ -60,6 +60,13 @@ struct naive_lock {
 	bool by_operator, unseen;
 };
 
+/* The last report of something on a pad. */
+struct naive_standing {
+	bool is_set, by_person;
+	time_ms time;
+	char aircraft[33];
+};
+
 struct naive_profile {
 	char display_name[129], telephone[25];
 };
@@ -74,6 +81,7 @@ struct naive {
 	/* A text has only its size here. A closure with `until` 0 is none. */
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_lock locks[NAIVE_PORTS][NAIVE_PADS];
+	struct naive_standing standing[NAIVE_PORTS][NAIVE_PADS];
 	uint64_t numbers[NAIVE_PORTS]; /* the next record's number, or 0 */
 	struct record_location locations[NAIVE_PORTS];
 	uint64_t weights[NAIVE_NODES]; /* one for each node of the genesis */

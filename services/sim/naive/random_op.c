@@ -398,6 +398,7 @@ uint8_t op_in_force(const struct state *state, uint8_t kind)
 		{OP_ABORT_TAKE_OFF_V2, OP_ABORT_TAKE_OFF},
 		{OP_DEPARTED_V2, OP_DEPARTED},
 		{OP_LANDED_V2, OP_LANDED},
+		{OP_VACATED_V2, OP_VACATED},
 		{OP_GO_AROUND_V2, OP_GO_AROUND},
 		{OP_END_FLIGHT_V2, OP_END_FLIGHT},
 		{OP_DECLARE_EMERGENCY_V2, OP_DECLARE_EMERGENCY},
@@ -452,7 +453,7 @@ uint8_t next_op(const struct state *state, const struct id *reservation)
 	for (size_t i = 0; i < port.pads_count; i++) {
 		if (!view_equal(port.pads[i].name, about.pad))
 			continue;
-		if (port.pads[i].blocked)
+		if (port.pads[i].blocked || port.pads[i].standing->by_person)
 			return OP_VACATED;
 		if (port.pads[i].stops_count > 0)
 			return OP_RELEASE_STOP;
@@ -508,6 +509,12 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		choose_report(&s, kind);
 	if (kind == OP_DECLARE_EMERGENCY)
 		choose_emergency(&s);
+	if (kind == OP_VACATED || kind == OP_PLACED) {
+		uint64_t now = (uint64_t)state_time(source->state);
+
+		add_number(&s, "by_person", draw(&s, 2));
+		add_number(&s, "occupied", draw(&s, 2) * now);
+	}
 	if (kind == OP_SET_PAD_POSITION)
 		choose_position(&s, port);
 	if (kind == OP_END_EMERGENCY)

@@ -405,15 +405,54 @@ static void vacate(struct naive *naive, struct naive_entry *stay)
 	stay->until = naive->now;
 }
 
-/* True if a stay has begun while a report from `time` was on its way. */
-static bool is_newer(
-	const struct naive *naive, const struct naive_entry *stay, time_ms time)
+static void empty_pad(
+	struct naive *naive, const struct naive_window *where, time_ms time)
 {
-	time_ms age = naive->now - stay->start;
+	bool was_empty = !naive->pads[where->port][where->pad].blocked;
 
-	return naive->protocol.version >= 3 && time != 0 &&
-	       stay->start - time > 5 * SECOND && age >= 0 && age < 5 * MINUTE;
+	for (size_t i = naive->count; i > 0; i--) {
+		struct naive_entry *at = &naive->list[i - 1];
+
+		if (at->port != where->port || at->pad != where->pad ||
+			!naive_is_on_pad(at))
+			continue;
+		was_empty = false;
+		naive_note_gone(naive, at, time);
+		vacate(naive, at);
+	}
+
+	time_ms ahead = naive->protocol.version >= 3 ? MINUTE : 0;
+	for (size_t i = 0; was_empty && i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (at->port == where->port && at->pad == where->pad &&
+			at->movement == 1 && at->start - ahead <= naive->now &&
+			at->start - ahead <= time)
+			naive_note_void(naive, at);
+	}
+	naive->pads[where->port][where->pad].blocked = 0;
 }
+
+static enum refusal apply_vacated_v2(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_vacated_v2 op;
+	struct naive_window where;
+
+	if (op_vacated_v2_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	RETURN_IF_REFUSED(find_pad(naive, context, op.port, op.pad, &where));
+	empty_pad(naive, &where, (time_ms)op.time);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_vacated_v2 = {
+	.apply = apply_vacated_v2,
+	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.when_suspended = true,
+	.until = 2,
+};
 
 static enum refusal apply_vacated(
 	struct naive *naive, const struct naive_context *context)
@@ -423,38 +462,24 @@ static enum refusal apply_vacated(
 
 	if (op_vacated_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
-	enum refusal code = find_pad(naive, context, op.port, op.pad, &where);
-	if (code != REFUSAL_GRANTED)
-		return code;
+	RETURN_IF_REFUSED(find_pad(naive, context, op.port, op.pad, &where));
 
-	bool was_empty = !naive->pads[where.port][where.pad].blocked;
-	bool is_late = false;
-	for (size_t i = naive->count; i > 0; i--) {
-		struct naive_entry *at = &naive->list[i - 1];
+	struct naive_standing *standing =
+		&naive->standing[where.port][where.pad];
+	time_ms time = (time_ms)op.time;
+	if (standing->by_person && !op.by_person &&
+		(time_ms)op.occupied < standing->time)
+		return REFUSAL_PAD_BUSY;
+	if (time != 0 && standing->time - time > 5 * SECOND &&
+		standing->time <= naive->now &&
+		naive->now - standing->time < 5 * MINUTE)
+		return REFUSAL_GRANTED;
 
-		if (at->port != where.port || at->pad != where.pad ||
-			!naive_is_on_pad(at))
-			continue;
-		was_empty = false;
-		if (is_newer(naive, at, (time_ms)op.time)) {
-			is_late = true;
-			continue;
-		}
-		naive_note_gone(naive, at, (time_ms)op.time);
-		vacate(naive, at);
-	}
-
-	time_ms ahead = naive->protocol.version >= 3 ? MINUTE : 0;
-	for (size_t i = 0; was_empty && i < naive->count; i++) {
-		struct naive_entry *at = &naive->list[i];
-
-		if (at->port == where.port && at->pad == where.pad &&
-			at->movement == 1 && at->start - ahead <= naive->now &&
-			at->start - ahead <= (time_ms)op.time)
-			naive_note_void(naive, at);
-	}
-	if (!is_late)
-		naive->pads[where.port][where.pad].blocked = 0;
+	uint64_t *seen = &naive->pads[where.port][where.pad].seen_empty;
+	if (op.by_person && (op.time > *seen || *seen > (uint64_t)naive->now))
+		*seen = time < naive->now ? op.time : (uint64_t)naive->now;
+	*standing = (struct naive_standing){0};
+	empty_pad(naive, &where, time);
 	return REFUSAL_GRANTED;
 }
 
@@ -463,6 +488,42 @@ const struct naive_op naive_op_vacated = {
 	.roles = BY_CONTROLLER,
 	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
+	.since = 3,
+};
+
+static void note_standing(struct naive *naive, struct naive_standing *standing,
+	struct view aircraft, time_ms time, bool by_person)
+{
+	if (standing->by_person && !by_person)
+		return;
+	*standing = (struct naive_standing){true, by_person,
+		time < naive->now && !by_person ? time : naive->now};
+	if (aircraft.size > 0)
+		memcpy(standing->aircraft, aircraft.data, aircraft.size);
+}
+
+static enum refusal apply_placed(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct aircraft_id spelling;
+	struct naive_window where;
+	struct op_placed op;
+
+	if (op_placed_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	RETURN_IF_REFUSED(find_pad(naive, context, op.port, op.pad, &where));
+	note_standing(naive, &naive->standing[where.port][where.pad],
+		aircraft_id_or_text(&spelling, op.aircraft), naive->now,
+		op.by_person != 0);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_placed = {
+	.apply = apply_placed,
+	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.when_suspended = true,
+	.since = 3,
 };
 
 /* ---- reports that name a lock ---- */
@@ -567,7 +628,18 @@ static enum refusal apply_departed(
 	if (op_departed_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	RETURN_IF_REFUSED(begin_report(naive, context, &op, 1, &report));
+	if (op.sequence == 0 && op.lock != 0 && report.lock.number == 0)
+		return REFUSAL_UNKNOWN_LOCK;
 	RETURN_IF_REFUSED(count_report(naive, &report, op.sequence));
+
+	struct naive_standing *standing =
+		&naive->standing[fact->port][fact->pad];
+	bool is_other =
+		fact->aircraft.size > 0 && standing->aircraft[0] != '\0' &&
+		!view_equal(fact->aircraft, view_text(standing->aircraft));
+	if (!is_other && !(standing->by_person &&
+				 standing->time - fact->time > 5 * SECOND))
+		*standing = (struct naive_standing){0};
 
 	if (!fact->was_cleared)
 		note_incursion(naive, fact);
@@ -633,6 +705,28 @@ static bool touch_down(
 	return true;
 }
 
+/* True if a person's report under this lock number may be a repetition. */
+static bool is_second_report(
+	const struct naive *naive, const struct naive_fact *fact, uint64_t lock)
+{
+	const struct naive_standing *standing =
+		&naive->standing[fact->port][fact->pad];
+	bool is_there =
+		standing->is_set &&
+		view_equal(fact->aircraft, view_text(standing->aircraft));
+
+	if (lock != 0)
+		return is_there || !is_fresh(naive, fact);
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->port == fact->port && at->pad == fact->pad &&
+			naive_is_on_pad(at))
+			return is_there;
+	}
+	return false;
+}
+
 static enum refusal apply_landed(
 	struct naive *naive, const struct naive_context *context)
 {
@@ -645,7 +739,13 @@ static enum refusal apply_landed(
 	const struct op_departed same = {
 		op.port, op.pad, op.lock, op.sequence, op.aircraft, op.time};
 	RETURN_IF_REFUSED(begin_report(naive, context, &same, 2, &report));
+	if (op.sequence == 0 && report.lock.number == 0 &&
+		is_second_report(naive, fact, op.lock))
+		return REFUSAL_UNKNOWN_LOCK;
 	RETURN_IF_REFUSED(count_report(naive, &report, op.sequence));
+	note_standing(naive, &naive->standing[fact->port][fact->pad],
+		op.identified ? fact->aircraft : view_text(""), fact->time,
+		op.sequence == 0);
 
 	if (!fact->was_cleared)
 		note_incursion(naive, fact);

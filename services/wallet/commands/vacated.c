@@ -30,7 +30,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		pad = stay.pad;
 	}
 
-	if (perch_tx_vacated(tx, port, pad, perch_now()) != PERCH_OK)
+	if (perch_tx_vacated(tx, port, pad, perch_now(), true, 0) != PERCH_OK)
 		wallet_refuse_values(wallet, "--port --pad");
 	return EXIT_GRANTED;
 }

@@ -388,6 +388,8 @@ static void before_op(struct catch_up *self, const struct op *op)
 		ON(REPORT_UNUSABLE, report_unusable,
 			apply_pad(self, body.port, body.pad));
 		ON(VACATED, vacated, apply_pad(self, body.port, body.pad));
+		ON(VACATED_V2, vacated_v2,
+			apply_pad(self, body.port, body.pad));
 		ON(JOIN, join,
 			(apply_named(self, &body.first),
 				apply_named(self, &body.second)));

@@ -181,7 +181,8 @@ static enum refusal check_pad(const struct state *state,
 	uint32_t index;
 
 	uint32_t cleared = port->groups[pad->group].cleared;
-	if ((pad->blocked && !leaves_own_pad(state, movement)) ||
+	bool is_taken = pad->blocked || pad->standing.by_person;
+	if ((is_taken && !leaves_own_pad(state, movement)) ||
 		(cleared != TABLE_NONE &&
 			cleared != reservation_index(state, self)) ||
 		must_wait(state, self, movement))

@@ -17,6 +17,7 @@
 #include "contract/state/lock.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 #include "gen/operations.h"
@@ -125,6 +126,20 @@ static void note_departure(
 	}
 }
 
+/* A report that comes after an outage may be about an earlier take-off of the
+ * aircraft that the staff have seen since. */
+static void leave_pad(
+	struct state *state, const struct fact *fact, time_ms time)
+{
+	const struct pad *pad =
+		&state->ports[fact->where.port].pads[fact->where.pad];
+
+	if (standing_could_be(pad, fact->aircraft) &&
+		(!pad->standing.by_person ||
+			time >= pad->standing.time - MEASURED_MS_MAX))
+		standing_end(state, &fact->where);
+}
+
 enum refusal op_departed_apply(
 	struct op_context *context, const struct op_departed *op)
 {
@@ -135,7 +150,13 @@ enum refusal op_departed_apply(
 	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
 	fact_find_lock(context, op->lock, op->aircraft, MOVEMENT_DEPARTURE,
 		op->time, &fact);
+	/* The controller or a colleague has just reported this take-off. A
+	 * second report would be an incursion, and would block the empty pad.
+	 */
+	if (op->sequence == 0 && op->lock != 0 && fact.lock.number == 0)
+		return REFUSAL_UNKNOWN_LOCK;
 	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
+	leave_pad(state, &fact, time);
 
 	bool is_used = is_departure(context, fact.index);
 	fact_check_incursion(context, &fact, is_used);

@@ -15,6 +15,7 @@
 #include "contract/prices/terms.h"
 #include "contract/state/lock.h"
 #include "contract/state/pad.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 #include "gen/operations.h"
@@ -122,21 +123,45 @@ static void forget_departure(
 	}
 }
 
+/* True if a person's report finds no lock because the controller or a colleague
+ * has reported the same landing. After an older one, the aircraft may even have
+ * left again. But if `unused` has just ended the lock, the pad is free on the
+ * ledger, and the report must count. */
+static bool is_repeated(const struct state *state, const struct op_landed *op,
+	const struct fact *fact)
+{
+	const struct pad *pad =
+		&state->ports[fact->where.port].pads[fact->where.pad];
+	bool is_there =
+		pad->standing.is_set &&
+		view_equal(name_view(&pad->standing.aircraft), fact->aircraft);
+
+	if (op->lock == 0)
+		return is_there && pad->occupants > 0;
+	return fact->lock.number == 0 && (is_there || !fact->is_fresh);
+}
+
 enum refusal op_landed_apply(
 	struct op_context *context, const struct op_landed *op)
 {
 	struct state *state = context->state;
+	bool by_person = op->sequence == 0;
 	struct fact fact;
 
 	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
 	fact_find_lock(context, op->lock, op->aircraft, MOVEMENT_ARRIVAL,
 		op->time, &fact);
+	if (by_person && is_repeated(state, op, &fact))
+		return REFUSAL_UNKNOWN_LOCK;
 	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
 
 	enum reservation_state became = land(context, &fact, op->identified);
 	fact_check_incursion(context, &fact, became != RESERVATION_NONE);
 	if (became == RESERVATION_NONE)
 		pad_block(state, fact.where.port, fact.where.pad);
+	standing_set(state, &fact.where,
+		op->identified ? fact.aircraft : view_text(""),
+		(time_ms)op->time, by_person);
 
 	if (op->identified) {
 		if (fact.lock.number != 0)

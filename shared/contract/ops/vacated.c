@@ -8,8 +8,8 @@
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
-#include "contract/rule_changes.h"
 #include "contract/state/mark.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 #include "contract/state/undo.h"
 #include "gen/operations.h"
@@ -25,50 +25,27 @@ static void unblock(struct state *state, const struct window *where)
 	mark_port(state, where->port);
 }
 
-/* True if the pad was measured before this stay began, and the report may have
- * been on its way since. Later, only its sender's clock can be wrong, and that
- * must not keep the pad occupied. The time 0 says nothing. */
-static bool is_overtaken(
-	const struct state *state, const struct reservation *stay, time_ms time)
-{
-	if (!rule_active(state, RULE_LOCKS))
-		return false;
-	return time != 0 && time + MEASURED_MS_MAX < stay->start &&
-	       stay->start <= state->time &&
-	       state->time < stay->start + TX_VALID_MS_MAX;
-}
-
-enum refusal op_vacated_apply(
-	struct op_context *context, const struct op_vacated *op)
+/* Release the pad's stays, and unblock it. */
+static void vacate(struct op_context *context, struct fact *fact, time_ms time)
 {
 	struct state *state = context->state;
+	const struct window *where = &fact->where;
+	const struct pad *pad = &state->ports[where->port].pads[where->pad];
 	enum reservation_state became = RESERVATION_NONE;
-	struct fact fact;
-
-	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
-
-	const struct pad *pad =
-		&state->ports[fact.where.port].pads[fact.where.pad];
 
 	/* A report that frees nothing answers the requests to take off. */
 	if (pad->occupants == 0 && !pad->blocked)
-		terms_note_empty(state, &fact.where, (time_ms)op->time);
+		terms_note_empty(state, where, time);
 
 	struct occupant_walk walk =
-		occupants_of(state, fact.where.port, fact.where.pad);
-	bool is_late = false;
+		occupants_of(state, where->port, where->pad);
 	uint32_t index;
 	while (undo_has_room(state) &&
 		(index = occupant_next(state, &walk)) != TABLE_NONE) {
 		const struct reservation *self = reservation_at(state, index);
 
-		if (is_overtaken(state, self, (time_ms)op->time)) {
-			is_late = true;
-			continue;
-		}
-
-		fact.id = self->id;
-		terms_note_gone(state, index, (time_ms)op->time);
+		fact->id = self->id;
+		terms_note_gone(state, index, time);
 		if (recall_is_possible(state, self)) {
 			became = RESERVATION_CONTINGENT;
 			recall_keep(state, index, &context->cause);
@@ -77,8 +54,49 @@ enum refusal op_vacated_apply(
 			reservation_end(state, index, became, &context->cause);
 		}
 	}
-	if (!is_late)
-		unblock(state, &fact.where);
-	fact_write_details(context, &fact, became);
+	unblock(state, where);
+	fact_write_details(context, fact, became);
+}
+
+enum refusal op_vacated_apply(
+	struct op_context *context, const struct op_vacated *op)
+{
+	struct state *state = context->state;
+	time_ms time = (time_ms)op->time;
+	struct fact fact;
+
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+
+	/* A sensor that is frozen at "empty" has missed the landing that the
+	 * staff report. Its word would send the next aircraft onto the first.
+	 */
+	const struct pad *pad =
+		&state->ports[fact.where.port].pads[fact.where.pad];
+	if (pad->standing.by_person && !op->by_person &&
+		(time_ms)op->occupied < pad->standing.time)
+		return REFUSAL_PAD_BUSY;
+
+	/* The aircraft has come while this report was on its way. */
+	if (standing_is_newer(state, pad, time)) {
+		fact_write_details(context, &fact, RESERVATION_NONE);
+		return REFUSAL_GRANTED;
+	}
+
+	standing_end(state, &fact.where);
+	if (op->by_person)
+		standing_note_empty(state, &fact.where, time);
+	vacate(context, &fact, time);
+	return REFUSAL_GRANTED;
+}
+
+/* ---- protocol versions 1 and 2 ---- */
+
+enum refusal op_vacated_v2_apply(
+	struct op_context *context, const struct op_vacated_v2 *op)
+{
+	struct fact fact;
+
+	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
+	vacate(context, &fact, (time_ms)op->time);
 	return REFUSAL_GRANTED;
 }

@@ -32,46 +32,6 @@ struct party_key {
 	uint8_t label[RECORD_KEY_LABEL_BYTES_MAX];
 };
 
-/* A record_closure, without the text of its reason. */
-struct pad_closure {
-	time_ms from, until; /* both 0: none */
-	uint32_t number;
-	bool by_authority, is_planned;
-	uint8_t reason_size;
-};
-
-/* A record_stop. */
-struct pad_stop {
-	struct key key; /* zeros: the common stop */
-	time_ms since;
-	uint32_t number;
-	uint8_t reason_size;
-	uint8_t reason[RECORD_STOP_REASON_BYTES_MAX];
-};
-
-/* A record_lock. */
-struct pad_lock {
-	uint32_t number, first; /* both 0: the pad has no lock */
-	struct id reservation;
-	struct key operator_key;
-	time_ms from, until, withdrawn;
-	struct name aircraft;
-	uint8_t movement;
-	bool by_operator, is_unseen;
-};
-
-enum {
-	CLOSURES_MAX = RECORD_PAD_CLOSURES_MAX,
-	STOPS_MAX = RECORD_PAD_STOPS_MAX,
-};
-
-/* The large parts of a pad's stops and closures. Most pads have none, so these
- * lie outside the port, in memory that is not touched until it is needed. */
-struct pad_restrictions {
-	struct pad_stop stops[STOPS_MAX]; /* pad.stop_count, by number */
-	uint8_t reasons[CLOSURES_MAX][RECORD_CLOSURE_REASON_BYTES_MAX];
-};
-
 /* Bits of reservation.flags. */
 enum {
 	/* The aircraft may be in the air, and lands with this reservation. */

@@ -20,6 +20,7 @@
 #include "contract/state/port.h"
 #include "contract/state/restriction.h"
 #include "contract/state/room.h"
+#include "contract/state/standing.h"
 
 const struct state_limits state_limits_default = {
 	.ports_max = LIMIT_PORTS_MAX,
@@ -272,6 +273,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 			(uint32_t)record->position->latitude,
 			(uint32_t)record->position->longitude,
 			(uint32_t)record->position->elevation};
+	standing_fill(pad, record);
 	if (!lock_fill(pad, record))
 		return ERR_ENCODING;
 	return restrictions_fill(port, port->pad_count++, record);

@@ -15,6 +15,7 @@
 #include "contract/contract.h"
 #include "contract/keys.h"
 #include "contract/state/entries.h"
+#include "contract/state/pad_entries.h"
 #include "contract/state/tree.h"
 #include "contract/work.h"
 #include "gen/snapshot.h"
@@ -30,12 +31,6 @@ enum {
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
 };
 
-/* The numbers are those of record_position. */
-struct pad_position {
-	bool is_known;
-	uint32_t latitude, longitude, elevation;
-};
-
 struct pad {
 	struct name name;
 	uint8_t group;
@@ -48,6 +43,8 @@ struct pad {
 	struct pad_lock lock;                      /* lock.h */
 	uint32_t last_lock, reports;
 	struct pad_position position;
+	struct pad_standing standing; /* standing.h */
+	time_ms seen_empty;           /* by a person; 0: never */
 	/* Before locks: the end of a take-off's clearance whose reservation an
 	 * emergency has moved; 0: none, or the take-off was reported. */
 	time_ms departing_until;

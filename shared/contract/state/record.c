@@ -8,6 +8,7 @@
 #include "contract/state/lock.h"
 #include "contract/state/party.h"
 #include "contract/state/restriction.h"
+#include "contract/state/standing.h"
 #include "contract/state/stored_terms.h"
 #include "contract/state/timetable.h"
 
@@ -96,6 +97,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 		};
 		restrictions_record(port, (uint8_t)i, &out->pads[i]);
 		lock_record(pad, &out->pads[i]);
+		standing_record(pad, &out->pads[i]);
 	}
 }
 

@@ -162,7 +162,8 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 			 kind != OP_DESCRIBE_AIRCRAFT && draw(t, 8)) ||
 		 ((kind == OP_DEPARTED || kind == OP_LANDED ||
 			  kind == OP_DEPARTED_V2 || kind == OP_LANDED_V2 ||
-			  kind == OP_REMOVE_DEVICE || kind == OP_STOP_PAD) &&
+			  kind == OP_PLACED || kind == OP_REMOVE_DEVICE ||
+			  kind == OP_STOP_PAD) &&
 			 draw(t, 8)));
 	return kind;
 }

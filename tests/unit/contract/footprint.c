@@ -127,7 +127,7 @@ TEST(ports)
 {
 	begin();
 	add_ports();
-	assert_true(growth("an empty port", PORTS) <= 10200);
+	assert_true(growth("an empty port", PORTS) <= 11100);
 
 	for (uint32_t i = 0; i < PORTS; i++) {
 		next_block(1);

@@ -259,13 +259,13 @@ TEST(an_overstay_costs_what_an_extension_would)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct booked made = book_landing(10);
 		struct op_vacated op = {view_text("west"), view_text("b"),
-			(uint64_t)(made.start + cases[i].leaves)};
+			(uint64_t)(made.start + cases[i].leaves),
+			.by_person = 1};
 
 		land(&made);
 		measure_until(&made.id, made.start + cases[i].leaves);
 		wait_until(made.start + cases[i].reported);
-		ADD_OP(new_tx(WEST_TOWER, TX_MODE_ALL), op_vacated, &op);
-		assert_int_equal(submit_op(), 0);
+		assert_int_equal(vacated_with(WEST_TOWER, &op), 0);
 		assert_int_equal(bill(&made.id), cases[i].due);
 	}
 	assert_int_equal(last_line()->kind, DUE_OVERSTAY);

@@ -18,6 +18,7 @@ const OPERATIONS = {
   leave_early: N_("leaves early:"),
   end_flight: N_("ends the flight elsewhere:"),
   parked: N_("reports a parked aircraft:"),
+  placed: N_("reports an aircraft on its pad:"),
   landed: N_("reports a landing:"),
   vacated: N_("reports the pad empty:"),
   go_around: N_("reports a go-around:"),

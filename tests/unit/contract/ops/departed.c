@@ -22,8 +22,13 @@ TEST(a_take_off_ends_its_lock_and_is_counted_once)
 	assert_int_equal(departed_with(TOWER, &op), REFUSAL_SEQUENCE);
 	assert_int_equal(pad_named("east", "a").incursions, 0);
 
-	/* A person's report without a lock is not counted. */
+	/* The staff have read the lock a moment before its end. */
 	op.sequence = 0;
+	assert_int_equal(departed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
+	assert_int_equal(pad_named("east", "a").incursions, 0);
+
+	/* A person's report without a lock is not counted. */
+	op.lock = 0;
 	GRANT(departed_with(TOWER, &op));
 	assert_int_equal(pad_named("east", "a").reports, 1);
 }

@@ -202,23 +202,95 @@ TEST(only_an_emergency_for_another_pad_contradicts_a_device)
 	assert_true(pad_named("east", "a").blocked);
 }
 
+/* Somebody looks at the pad early in the window, before the touchdown. */
 TEST(a_late_vacated_releases_no_newer_stay)
 {
 	needs_version_3();
-	struct id id = fly_east();
+	struct id id = approach_east();
+	struct op_vacated op = {view_text("east"), view_text("a"),
+		(uint64_t)f->now, .by_person = 1};
 
-	next_block(9 * MINUTE);
-	struct op_vacated op = {
-		view_text("east"), view_text("a"), (uint64_t)f->now};
-	next_block(MINUTE);
-	land_cleared(TOWER, "east", "a", &id);
-	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_vacated, &op);
-	GRANT(submit_op());
+	next_block(20 * 1000);
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	GRANT(vacated_with(TOWER, &op));
 	assert_int_equal(state_of(&id), RESERVATION_OCCUPIED);
+	assert_int_equal(pad_named("east", "a").seen_empty, 0);
 
 	/* No transaction is on its way for so long. */
 	next_block(5 * MINUTE);
-	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_vacated, &op);
-	GRANT(submit_op());
+	GRANT(vacated_with(TOWER, &op));
 	assert_int_equal(state_of(&id), RESERVATION_NONE);
+	reload();
+	assert_int_equal(pad_named("east", "a").seen_empty, op.time);
+}
+
+static struct op_landed landed_by_hand(void)
+{
+	struct op_landed op = landed_op("east", "a", "X1");
+
+	op.sequence = 0;
+	return op;
+}
+
+TEST(only_a_device_that_has_seen_the_aircraft_ends_a_persons_report)
+{
+	needs_version_3();
+	for (int has_lock = 0; has_lock <= 1; has_lock++) {
+		ledger_restart(&state_limits_small);
+		if (has_lock)
+			approach_east();
+		struct op_landed report = landed_by_hand();
+		GRANT(landed_with(TOWER, &report));
+
+		next_block(MINUTE);
+		reload();
+		struct op_vacated op = {view_text("east"), view_text("a"),
+			(uint64_t)f->now, .occupied = report.time - 1};
+		assert_int_equal(vacated_with(TOWER, &op), REFUSAL_PAD_BUSY);
+
+		op.occupied = op.time - 1;
+		GRANT(vacated_with(TOWER, &op));
+		assert_false(pad_named("east", "a").blocked);
+		assert_int_equal(pad_named("east", "a").standing_count, 0);
+		assert_int_equal(pad_named("east", "a").seen_empty, 0);
+	}
+}
+
+/* The staff have read the lock a moment before the controller ended it. */
+TEST(a_persons_second_report_of_a_landing_is_no_incursion)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_landed op = landed_by_hand();
+
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
+	op.lock = 0;
+	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
+	assert_int_equal(pad_named("east", "a").incursions, 0);
+}
+
+/* A frozen sensor has let the controller end the lock as unused. */
+TEST(a_persons_report_of_a_landing_counts_after_its_lock_was_unused)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_landed op = landed_by_hand();
+
+	GRANT(revoke_clearance(TOWER, &id));
+	GRANT(unused(TOWER, "east", "a", ""));
+	GRANT(landed_with(TOWER, &op));
+	assert_true(pad_named("east", "a").blocked);
+}
+
+TEST(a_persons_report_of_a_landing_is_refused_after_the_aircraft_has_left)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_landed op = landed_by_hand();
+
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	next_block(2 * MINUTE);
+	GRANT(vacated(TOWER, "east", "a"));
+	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
 }

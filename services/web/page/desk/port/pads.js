@@ -98,14 +98,15 @@ function reasonProblem(reason, isPlanned) {
  * The reason changes no effect, so the preview need not wait for it.
  * @param {string} port
  * @param {Task} task
+ * @param {number} now
  * @returns {Reading & {tried?: EncodedOp[]}}
  */
-function readTask(port, task) {
+function readTask(port, task, now) {
   const {kind, pad, closure, stop} = task,
     reason = oneLine(task.reason),
     isPlanned = task.when === "planned";
   if (kind === "vacate")
-    return {ops: [operation("vacated", {port, pad, time: Date.now()})]};
+    return {ops: [operation("vacated", {port, pad, time: now, by_person: 1})]};
   if (kind === "override")
     return {
       ops: [
@@ -755,7 +756,8 @@ export function createPads(view, controllerState) {
       : outdatedShape(say("Start again"), () => end(null));
 
   function taskShape() {
-    const {tried, ops, problem: found} = readTask(port, task);
+    const now = Math.round(desk.now());
+    const {tried, ops, problem: found} = readTask(port, task, now);
     return el(
       "div",
       {id: "port-task", key: ["task", task.kind, task.stop?.number].join(" ")},

@@ -1,0 +1,64 @@
+/* contract/state/pad_entries.h -- layout of the parts of a pad: its closures,
+ * stops, lock, standing aircraft and position.
+ *
+ * For shared/contract only.
+ */
+#ifndef PERCH_CONTRACT_STATE_PAD_ENTRIES_H
+#define PERCH_CONTRACT_STATE_PAD_ENTRIES_H
+
+#include "contract/state/entries.h"
+
+/* A record_closure, without the text of its reason. */
+struct pad_closure {
+	time_ms from, until; /* both 0: none */
+	uint32_t number;
+	bool by_authority, is_planned;
+	uint8_t reason_size;
+};
+
+/* A record_stop. */
+struct pad_stop {
+	struct key key; /* zeros: the common stop */
+	time_ms since;
+	uint32_t number;
+	uint8_t reason_size;
+	uint8_t reason[RECORD_STOP_REASON_BYTES_MAX];
+};
+
+/* A record_lock. */
+struct pad_lock {
+	uint32_t number, first; /* both 0: the pad has no lock */
+	struct id reservation;
+	struct key operator_key;
+	time_ms from, until, withdrawn;
+	struct name aircraft;
+	uint8_t movement;
+	bool by_operator, is_unseen;
+};
+
+/* The last report of something on a pad (standing.h). */
+struct pad_standing {
+	bool is_set, by_person;
+	struct name aircraft;
+	time_ms time;
+};
+
+/* The numbers are those of record_position. */
+struct pad_position {
+	bool is_known;
+	uint32_t latitude, longitude, elevation;
+};
+
+enum {
+	CLOSURES_MAX = RECORD_PAD_CLOSURES_MAX,
+	STOPS_MAX = RECORD_PAD_STOPS_MAX,
+};
+
+/* The large parts of a pad's stops and closures. Most pads have none, so these
+ * lie outside the port, in memory that is not touched until it is needed. */
+struct pad_restrictions {
+	struct pad_stop stops[STOPS_MAX]; /* pad.stop_count, by number */
+	uint8_t reasons[CLOSURES_MAX][RECORD_CLOSURE_REASON_BYTES_MAX];
+};
+
+#endif

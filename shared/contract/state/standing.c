@@ -1,0 +1,93 @@
+/* contract/state/standing.c -- see standing.h. */
+#include "contract/state/standing.h"
+
+#include "contract/contract.h"
+#include "contract/state/mark.h"
+#include "contract/state/name.h"
+
+static struct pad *pad_at(struct state *state, const struct window *where)
+{
+	return &state->ports[where->port].pads[where->pad];
+}
+
+static void store(struct state *state, const struct window *where,
+	const struct pad_standing *standing)
+{
+	struct pad *pad = pad_at(state, where);
+
+	arena_touch(state->arena, &pad->standing, sizeof(pad->standing));
+	pad->standing = *standing;
+	mark_port(state, where->port);
+}
+
+void standing_set(struct state *state, const struct window *where,
+	struct view aircraft, time_ms time, bool by_person)
+{
+	struct pad_standing standing = {true, by_person,
+		.time = by_person || time > state->time ? state->time : time};
+
+	if (pad_at(state, where)->standing.by_person && !by_person)
+		return;
+	name_set(&standing.aircraft, aircraft);
+	store(state, where, &standing);
+}
+
+void standing_end(struct state *state, const struct window *where)
+{
+	if (pad_at(state, where)->standing.is_set)
+		store(state, where, &(struct pad_standing){0});
+}
+
+bool standing_could_be(const struct pad *pad, struct view aircraft)
+{
+	struct view own = name_view(&pad->standing.aircraft);
+
+	return pad->standing.is_set && (own.size == 0 || aircraft.size == 0 ||
+					       view_equal(own, aircraft));
+}
+
+bool standing_is_newer(
+	const struct state *state, const struct pad *pad, time_ms time)
+{
+	return time != 0 && time < pad->standing.time - MEASURED_MS_MAX &&
+	       pad->standing.time <= state->time &&
+	       state->time < pad->standing.time + TX_VALID_MS_MAX;
+}
+
+void standing_note_empty(
+	struct state *state, const struct window *where, time_ms time)
+{
+	time_ms *seen = &pad_at(state, where)->seen_empty;
+
+	/* After `set_time`, the last report may lie in the future. */
+	if (time <= *seen && *seen <= state->time)
+		return;
+	arena_touch(state->arena, seen, sizeof(*seen));
+	*seen = time < state->time ? time : state->time;
+	mark_port(state, where->port);
+}
+
+/* ---- records ---- */
+
+void standing_record(const struct pad *pad, struct record_pad *out)
+{
+	out->standing_count = pad->standing.is_set;
+	out->standing[0] = (struct record_standing){
+		.aircraft = name_view(&pad->standing.aircraft),
+		.time = (uint64_t)pad->standing.time,
+		.by_person = pad->standing.by_person,
+	};
+	out->seen_empty = (uint64_t)pad->seen_empty;
+}
+
+void standing_fill(struct pad *pad, const struct record_pad *record)
+{
+	const struct record_standing *in = record->standing;
+
+	pad->seen_empty = (time_ms)record->seen_empty;
+	if (record->standing_count == 0)
+		return;
+	pad->standing = (struct pad_standing){
+		true, in->by_person != 0, .time = (time_ms)in->time};
+	name_set(&pad->standing.aircraft, in->aircraft);
+}

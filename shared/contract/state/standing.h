@@ -1,0 +1,37 @@
+/* contract/state/standing.h -- the aircraft that a port has reported on a pad,
+ * and who has seen it.
+ *
+ * A stay is a reservation, so it cannot record an aircraft that was carried to
+ * its pad, or has come without a lock. Nor does it say who has seen the
+ * aircraft. The pad's record keeps both. So a sensor that misses an aircraft
+ * cannot undo a person's report, and a new controller knows of an aircraft that
+ * is switched off.
+ */
+#ifndef PERCH_CONTRACT_STATE_STANDING_H
+#define PERCH_CONTRACT_STATE_STANDING_H
+
+#include "contract/state/layout.h"
+
+/* Record that an aircraft has stood on the pad since `time`. Its id may be
+ * empty. A person's report counts from its block, and no device replaces it. */
+void standing_set(struct state *state, const struct window *where,
+	struct view aircraft, time_ms time, bool by_person);
+/* Remove the pad's record, if it has one. */
+void standing_end(struct state *state, const struct window *where);
+/* True if the pad's record can be about this aircraft, whose id may be empty.
+ */
+bool standing_could_be(const struct pad *pad, struct view aircraft);
+/* True if an observation at `time` was made before the pad's record, and its
+ * report may have been on its way since. Later, only its sender's clock can be
+ * wrong, and that must not keep the pad occupied. The time 0 says nothing. */
+bool standing_is_newer(
+	const struct state *state, const struct pad *pad, time_ms time);
+/* Record that a person has seen the pad empty at `time`. */
+void standing_note_empty(
+	struct state *state, const struct window *where, time_ms time);
+
+/* Copy these facts to a pad's record, or from it. */
+void standing_record(const struct pad *pad, struct record_pad *out);
+void standing_fill(struct pad *pad, const struct record_pad *record);
+
+#endif
