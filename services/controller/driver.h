@@ -93,6 +93,10 @@ struct driver {
 	 * device needs none. */
 	void (*timetable)(
 		void *self, const struct perch_reservation *list, size_t count);
+	/* Receive what the ledger has standing on a pad, or NULL, before each
+	 * new timetable. NULL: the device has a sensor of its own. */
+	void (*standing)(
+		void *self, size_t pad, const struct perch_standing *standing);
 	/* Receive the proved landing of the flight that is cleared to take off
 	 * from this pad; before that, NULL. NULL: the device needs no route. */
 	void (*destination)(void *self, size_t pad,
@@ -102,9 +106,11 @@ struct driver {
 	void (*origin)(void *self, size_t pad,
 		const struct perch_reservation *departure);
 	/* Receive the staff's report that the pad was empty at the time `at`,
-	 * DRIVER_VACATED_MS or more later. NULL: the device has a sensor of its
+	 * DRIVER_VACATED_MS or more later. `is_old`: that was before the driver
+	 * got the pad, so an aircraft may have come since, and an earlier
+	 * process may have had the report. NULL: the device has a sensor of its
 	 * own, which no report replaces. */
-	void (*vacated)(void *self, size_t pad, time_ms at);
+	void (*vacated)(void *self, size_t pad, time_ms at, bool is_old);
 	/* The commands below return ERR_UNREACHABLE if the device does not
 	 * answer, and ERR_NOT_FOUND if it does not know the aircraft. Repeating
 	 * a command has no further effect. */

@@ -120,19 +120,10 @@ static void update(const struct step *step, const struct port_event *event)
 					   .verdict = event->verdict});
 }
 
-static void update_vacating(struct port_logic *port, const struct step *step,
-	const struct port_event *event)
+static void update_vacating(struct port_logic *port, const struct step *step)
 {
-	if (event->type == PORT_OP)
-		vacating_on_op(step, port->vacating, event);
-
-	for (size_t i = 0; i < port->core.port.pads_count; i++) {
-		/* After a restore, the heights of reports are void. */
-		if (port->view.feed.state == FEED_OFF)
-			port->vacating[i].height = 0;
-		if (event->type == PORT_PADS)
-			vacating_on_pad(step, &port->vacating[i], i);
-	}
+	for (size_t i = 0; i < port->core.port.pads_count; i++)
+		vacating_on_pad(step, &port->vacating[i], i);
 }
 
 static bool adds_pads(const struct port_actions *actions)
@@ -165,8 +156,9 @@ void port_step(struct port_logic *port, const struct port_event *event,
 		update_pads(port);
 	if (enters)
 		duty_enter(&step, &port->duty, port->config.interlock);
-	if (has_driver && port->config.takes_vacated)
-		update_vacating(port, &step, event);
+	if (has_driver && port->config.takes_vacated &&
+		event->type == PORT_PADS)
+		update_vacating(port, &step);
 	if (event->type == PORT_OP)
 		return; /* a later one of its block may undo it */
 
@@ -247,7 +239,10 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_END_EMERGENCY:
 		return perch_tx_end_emergency(tx, reservation, core_tx->nonce);
 	case CORE_TX_VACATED:
-		return perch_tx_vacated(tx, port, pad, core_tx->time, false, 0);
+		return perch_tx_vacated(
+			tx, port, pad, core_tx->time, false, core_tx->occupied);
+	case CORE_TX_PLACED:
+		return perch_tx_placed(tx, port, pad, core_tx->aircraft, false);
 	case CORE_TX_PARKED:
 		return perch_tx_parked(tx, port, pad, core_tx->aircraft);
 	case CORE_TX_WEATHER:

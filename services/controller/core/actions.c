@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "contract/contract.h"
 #include "ledger/block.h"
 #include "query.h"
 
@@ -115,17 +116,32 @@ void core_report_obstacle(struct core_reservation *reservation, size_t pad,
 		core_add_obstacle(reservation, pad, obstacle, out);
 }
 
-void core_report_empty(
+/* True if the ledger has an aircraft that has come after this time. */
+static bool is_overtaken(
+	const struct core *core, const struct core_pad *pad, int64_t time)
+{
+	int64_t came = pad->ledger.standing->time;
+
+	return pad->ledger.standing_count > 0 &&
+	       time + MEASURED_MS_MAX < came &&
+	       came <= core->now + MEASURED_MS_MAX;
+}
+
+bool core_report_empty(
 	struct core *core, size_t pad, int64_t time, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
 
+	if (core_misses_aircraft(core, pad) || is_overtaken(core, p, time))
+		return false;
+
 	tx.time = time;
+	tx.occupied = p->occupied_at;
 	if (occupant != NULL)
 		memcpy(tx.aircraft, occupant->ledger.aircraft,
 			sizeof(tx.aircraft));
-	if (core_submit(core, &p->pending, &tx, out) && time > p->vacated_time)
-		p->vacated_time = time;
+	core_submit(core, &p->pending, &tx, out);
+	return true;
 }

@@ -22,8 +22,8 @@ bool core_submit(struct core *core, struct pending_submit *pending,
 	const struct core_tx *tx, struct core_actions *out);
 
 /* Report that the pad was empty at this time, or just before the next aircraft
- * came. */
-void core_report_empty(
+ * came. Return false if the ledger has a report that outweighs this one. */
+bool core_report_empty(
 	struct core *core, size_t pad, int64_t time, struct core_actions *out);
 /* Append an ACTION_OBSTACLE. Return false if the list is full. */
 bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,

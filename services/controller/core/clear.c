@@ -333,17 +333,16 @@ static void report_absence(struct core *core,
 		pad->state.measured < r->start - ABSENCE_AHEAD_MS)
 		return;
 	if (r->terms_count == 0 || reservation->absent_asked == r->asked ||
-		pad->has_order || core_occupant(core, reservation->pad) != NULL)
+		pad->has_order || pad->ledger.standing_count > 0 ||
+		core_occupant(core, reservation->pad) != NULL)
 		return;
 	/* core_submit delays only the same report, so two would take turns. */
 	if (pad->pending.refusals > 0 && core->now < pad->pending.retry_at)
 		return;
 
 	tx.time = pad->state.measured;
-	if (!core_submit(core, &pad->pending, &tx, out))
-		return;
-	reservation->absent_asked = r->asked;
-	pad->vacated_time = tx.time;
+	if (core_submit(core, &pad->pending, &tx, out))
+		reservation->absent_asked = r->asked;
 }
 
 static void answer_request(struct core *core,

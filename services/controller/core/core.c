@@ -278,7 +278,7 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 		&p->idle_since, &p->unordered_since, &p->outage.seen_at,
 		&p->outage.sent_at, &p->outage.ended_at,
 		&p->destination.answered_at, &p->by_staff.seen_at,
-		&p->explained_at};
+		&p->explained_at, &p->occupied_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		shift(times[i], step);
@@ -441,7 +441,7 @@ const char *core_tx_name(enum core_tx_kind kind)
 	static const char *const names[] = {"none", "clear", "revoke",
 		"stop_pad", "departed", "stayed", "landed", "vacated",
 		"report_weather", "unusable", "usable", "parked", "unused",
-		"end_emergency"};
+		"end_emergency", "placed"};
 
 	return names[kind];
 }

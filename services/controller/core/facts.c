@@ -1,6 +1,7 @@
 /* controller/core/facts.c -- see facts.h. */
 #include "facts.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "actions.h"
@@ -222,6 +223,44 @@ static void find_overstay(
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
 }
 
+/* Report an aircraft that people have put on the pad. Once it is switched off,
+ * only the ledger can tell a standby or a new disk that it is there. After the
+ * staff's `vacated`, the driver takes seconds to notice that it is off. */
+static void find_placed(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	const struct perch_pad *record = &p->ledger;
+	bool is_recorded = record->standing_count > 0 &&
+			   (record->standing->by_person ||
+				   strcmp(record->standing->aircraft,
+					   p->state.aircraft) == 0);
+
+	if (!p->state.needs_telemetry || is_recorded ||
+		llabs(p->state.measured - record->seen_empty) <
+			DRIVER_VACATED_MS ||
+		core_occupant(core, pad) != NULL ||
+		core_lock(core, pad) != NULL || !core_is_synced(core))
+		return;
+
+	struct core_tx tx = core_tx_of(CORE_TX_PLACED, pad, NULL);
+	memcpy(tx.aircraft, p->state.aircraft, sizeof(tx.aircraft));
+	core_submit(core, &p->pending, &tx, out);
+}
+
+/* A sensor that misses an aircraft may still see the people who unload it. When
+ * they walk away, the aircraft has not gone. So a device that has contradicted
+ * the staff regains its say only by identifying an aircraft. */
+static void note_missed(struct core *core, size_t pad)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	if (p->state.is == PAD_OCCUPIED && core_is_identified(&p->state))
+		p->missed_report = 0;
+	else if (p->state.is == PAD_EMPTY && core_misses_aircraft(core, pad) &&
+		 p->state.measured > p->ledger.standing->time + CORE_UNKNOWN_MS)
+		p->missed_report = p->ledger.standing->time;
+}
+
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -235,6 +274,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	}
 	if (!core_pad_is_fresh(core, pad))
 		return;
+	note_missed(core, pad);
 
 	/* A crate that comes right after a take-off must not keep the stay of
 	 * that aircraft, and make it an overstay. */
@@ -242,7 +282,9 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	p->owes_vacated &=
 		occupant != NULL && occupant->ledger.start <= p->left_at &&
 		!core_stands_on(core, pad, occupant->ledger.aircraft);
-	if (p->state.is == PAD_EMPTY && (occupant != NULL || p->ledger.blocked))
+	if (p->state.is == PAD_EMPTY &&
+		(occupant != NULL || p->ledger.blocked ||
+			p->ledger.standing_count > 0))
 		core_report_empty(core, pad, p->state.measured, out);
 	else if (occupant != NULL &&
 		 (p->owes_vacated ||
@@ -253,6 +295,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 		return;
 
 	find_stay(core, pad, out);
+	find_placed(core, pad, out);
 	find_parking(core, pad, out);
 	find_overstay(core, pad, out);
 }

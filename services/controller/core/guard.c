@@ -249,7 +249,8 @@ bool core_is_safe(const struct core *core,
 {
 	const struct core_pad *p = &core->pads[reservation->pad];
 
-	if (!is_arrival && reservation->refusal[0] != '\0')
+	if (is_arrival ? core_staff_saw(core, reservation->pad) != NULL
+		       : reservation->refusal[0] != '\0')
 		return false;
 	if (!is_known(core, p))
 		return !is_long_unknown(
@@ -463,6 +464,9 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		   !is_asleep(core, pad)) {
 		trouble = guard_unknown(core, pad, out);
 	}
+	/* The staff see an aircraft that has come without a lock. */
+	if (is_arrival && core_staff_saw(core, pad) != NULL)
+		withdraw(core, pad);
 	guard_unordered(core, pad, cleared);
 	guard_broken_off(core, pad, cleared);
 	if (cleared != NULL)
@@ -472,6 +476,10 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = po_text(core->config.japanese,
 			"reported as empty, but its "
 			"device sees something on it");
+	if (trouble == NULL && is_measured && p->state.is == PAD_EMPTY &&
+		core_misses_aircraft(core, pad))
+		trouble = po_text(core->config.japanese,
+			"reported as occupied, but its device sees nothing");
 	if (trouble == NULL && is_measured && hides_obstacle(core, pad))
 		trouble = po_text(core->config.japanese,
 			"an unknown object is on the pad");

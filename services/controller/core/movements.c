@@ -366,8 +366,10 @@ void core_on_measured(
 	if (p->was_measured &&
 		state->measured - p->state.measured > CORE_HOP_MS)
 		p->seen_since = state->measured;
-	if (state->is == PAD_OCCUPIED)
+	if (state->is == PAD_OCCUPIED) {
 		note_arrival(core, pad, state);
+		p->occupied_at = state->measured;
+	}
 	if (state->measured > p->by_staff.seen_at + CORE_SKEW_MS)
 		p->by_staff.seen_at = 0;
 
@@ -461,6 +463,22 @@ static bool is_lock_known(const struct core *core, size_t pad,
 	return core_is_synced(core) && !core_is_clearing(core, pad);
 }
 
+/* True if the pad's only movement is a landing that the staff have reported
+ * before the device showed it. A second report would be an incursion. */
+static bool is_seen_by_staff(struct core *core, size_t pad)
+{
+	const struct perch_standing *seen = core_staff_saw(core, pad);
+	const struct journal_pad *kept = core_journal(core, pad);
+	const struct measured_movement *movement = kept->movements;
+
+	return seen != NULL && kept->count == 1 && movement->is_arrival &&
+	       find_lock(core, pad, movement) == NULL &&
+	       (core_occupant(core, pad) != NULL ||
+		       core->pads[pad].ledger.blocked) &&
+	       (movement->aircraft[0] == '\0' ||
+		       strcmp(movement->aircraft, seen->aircraft) == 0);
+}
+
 /* Give the pad's oldest movement its sequence number. Return false if its
  * report must wait, or is not needed. */
 static bool number_movement(
@@ -472,6 +490,11 @@ static bool number_movement(
 	if (!is_lock_known(core, pad, movement))
 		return false;
 
+	if (is_seen_by_staff(core, pad)) {
+		drop_movement(core, pad);
+		return false;
+	}
+
 	if (occupant != NULL && movement->is_arrival) {
 		bool is_recorded =
 			movement->lock != 0 &&
@@ -479,11 +502,13 @@ static bool number_movement(
 			(occupant->ledger.flags & PERCH_UNIDENTIFIED) == 0 &&
 			core_could_be(occupant, movement->aircraft);
 
-		if (is_recorded)
+		if (is_recorded) {
 			drop_movement(core, pad);
-		else /* the ledger still has the pad's previous aircraft */
-			core_report_empty(core, pad, movement->time, out);
-		return false;
+			return false;
+		}
+		/* The ledger still has the pad's previous aircraft. */
+		if (core_report_empty(core, pad, movement->time, out))
+			return false;
 	}
 
 	name_lock(core, pad, movement);

@@ -68,6 +68,24 @@ bool core_is_reported(const struct core_pad *pad)
 	return pad->ledger.unusable[0] != '\0';
 }
 
+const struct perch_standing *core_staff_saw(const struct core *core, size_t pad)
+{
+	const struct perch_pad *record = &core->pads[pad].ledger;
+
+	return record->standing_count > 0 && record->standing->by_person
+		       ? record->standing
+		       : NULL;
+}
+
+bool core_misses_aircraft(const struct core *core, size_t pad)
+{
+	const struct perch_standing *seen = core_staff_saw(core, pad);
+	const struct core_pad *p = &core->pads[pad];
+
+	return seen != NULL &&
+	       (p->occupied_at < seen->time || p->missed_report == seen->time);
+}
+
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft)
 {
 	const struct pad_state *state = &core->pads[pad].state;
@@ -343,8 +361,11 @@ enum core_obstacle core_measured_obstacle(
 		reservation->refusal[0] != '\0')
 		return OBSTACLE_REFUSED;
 	if (reservation->ledger.movement == PERCH_ARRIVAL)
-		return state->is == PAD_EMPTY ? OBSTACLE_NONE
-					      : OBSTACLE_OCCUPIED;
+		return state->is == PAD_EMPTY &&
+				       core_staff_saw(core, reservation->pad) ==
+					       NULL
+			       ? OBSTACLE_NONE
+			       : OBSTACLE_OCCUPIED;
 	if (state->is == PAD_EMPTY)
 		return OBSTACLE_NOT_THERE;
 	return strcmp(state->aircraft, reservation->ledger.aircraft) == 0

@@ -27,6 +27,12 @@ bool core_was_occupied(const struct core_pad *pad);
 bool core_is_unusable(const struct core_pad *pad);
 /* True if the ledger has a report that the pad is unusable. */
 bool core_is_reported(const struct core_pad *pad);
+/* Return a person's report of an aircraft on the pad, or NULL. */
+const struct perch_standing *core_staff_saw(
+	const struct core *core, size_t pad);
+/* True if the pad has such a report, and its device has not seen that aircraft.
+ * Then the device cannot tell that the aircraft has gone. */
+bool core_misses_aircraft(const struct core *core, size_t pad);
 /* True if this aircraft is measured on the pad now. */
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
 /* True if the device has seen which aircraft is on the pad. */

@@ -110,7 +110,6 @@ struct core_pad {
 	struct outage outage;
 	uint64_t closed_height, stopped_height; /* see halt.h */
 	struct stop_button button;
-	int64_t vacated_time; /* the latest time in a `vacated` of its own */
 	size_t inherited; /* movements of an earlier process in the journal */
 	/* The oldest movement was inferred, or the clock has changed its time.
 	 */
@@ -125,6 +124,9 @@ struct core_pad {
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t seen_since;   /* since when the pad is known without a gap */
 	int64_t left_at;      /* the last lift-off that was measured */
+	int64_t occupied_at;  /* the last measurement of an object */
+	/* The time of a person's report that the device has contradicted. */
+	int64_t missed_report;
 	/* The ledger may still have the stay of the aircraft that has left. */
 	bool owes_vacated;
 	/* The ledger has had something on the pad, and the device has not

@@ -23,6 +23,7 @@ enum core_tx_kind {
 	CORE_TX_PARKED,
 	CORE_TX_UNUSED,
 	CORE_TX_END_EMERGENCY,
+	CORE_TX_PLACED,
 };
 
 /* A transaction about one event. Its id means nothing. */
@@ -43,6 +44,7 @@ struct core_tx {
 	 */
 	struct pad_state state;
 	int64_t time;                /* when a reported event was measured */
+	int64_t occupied;            /* as in op_vacated */
 	struct core_weather weather; /* alone, or before a `clear` */
 };
 

@@ -7,17 +7,12 @@
 #include "step.h"
 
 struct vacating {
-	/* When the pad was added, by the monotonic clock. The driver does not
-	 * know what came after an older report. */
+	/* When the pad was added, by the monotonic clock. */
 	time_ms since;
-	time_ms staff_at; /* a report that the driver still lacks; 0: none */
-	uint64_t height;  /* the block with the last report */
-	bool has_asked;   /* the log has asked the staff for a report */
+	time_ms passed; /* the time of the last report that the driver got */
+	bool has_asked; /* the log has asked the staff for a report */
 };
 
-/* Process a PORT_OP. `pads` has an entry for each pad of the core. */
-void vacating_on_op(const struct step *step, struct vacating *pads,
-	const struct port_event *event);
 /* Call this after each measurement of the pad. */
 void vacating_on_pad(
 	const struct step *step, struct vacating *self, size_t pad);

@@ -253,12 +253,13 @@ static enum err device_abort(void *self, size_t pad)
 }
 
 /* The device has a sensor, so it only notes the report. */
-static void device_vacated(void *self, size_t pad, time_ms at)
+static void device_vacated(void *self, size_t pad, time_ms at, bool is_old)
 {
 	struct station *station = ((struct station_device *)self)->station;
 
 	(void)at;
-	station->pads[pad].vouched_at = station->now;
+	if (!is_old)
+		station->pads[pad].vouched_at = station->now;
 }
 
 const struct driver station_driver = {

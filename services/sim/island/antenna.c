@@ -116,9 +116,15 @@ static void antenna_timetable(
 	lookout_timetable(&((struct antenna *)self)->lookout, list, count);
 }
 
-static void antenna_vacated(void *self, size_t pad, time_ms at)
+static void antenna_standing(
+	void *self, size_t pad, const struct perch_standing *standing)
 {
-	lookout_vacated(&((struct antenna *)self)->lookout, pad, at);
+	fleet_standing(&((struct antenna *)self)->lookout.fleet, pad, standing);
+}
+
+static void antenna_vacated(void *self, size_t pad, time_ms at, bool is_old)
+{
+	lookout_vacated(&((struct antenna *)self)->lookout, pad, at, is_old);
 }
 
 static enum err antenna_prepare(
@@ -192,6 +198,7 @@ const struct driver antenna_driver = {
 	.pad_state = antenna_pad_state,
 	.check_aircraft = antenna_check,
 	.timetable = antenna_timetable,
+	.standing = antenna_standing,
 	.vacated = antenna_vacated,
 	.prepare = antenna_prepare,
 	.clear_departure = antenna_clear,

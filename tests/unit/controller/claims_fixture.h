@@ -123,7 +123,7 @@ static void switch_off(struct test_craft *craft)
 
 static void vacate(size_t pad)
 {
-	fleet_vacated(&fleet, pad, fleet.now);
+	fleet_vacated(&fleet, pad, fleet.now, false);
 	settle();
 }
 

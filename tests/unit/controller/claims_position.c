@@ -78,7 +78,7 @@ TEST(the_staff_free_a_pad_that_the_position_has_left_before)
 	vacate(A);
 	assert_pads("JA01", "empty");
 	be(one, ON_GROUND, ERROR);
-	fleet_vacated(&fleet, A, before);
+	fleet_vacated(&fleet, A, before, false);
 	assert_pads(off, "empty");
 
 	vacate(A);
@@ -96,7 +96,7 @@ TEST(a_clock_that_was_set_back_delays_no_report)
 	be(one, ON_GROUND, ERROR);
 	fleet_set_back(&fleet, 3600 * SECOND);
 	settle();
-	fleet_vacated(&fleet, A, fleet.now);
+	fleet_vacated(&fleet, A, fleet.now, false);
 	assert_pads("empty", "empty");
 }
 
@@ -274,7 +274,7 @@ TEST(a_touchdown_beside_a_pad_may_be_on_it)
 
 		time_ms before = fleet.now - FLEET_SILENT_MS;
 		be(one, ON_GROUND, north);
-		fleet_vacated(&fleet, A, before);
+		fleet_vacated(&fleet, A, before, false);
 		assert_pads(is != TOO_FAR ? off : "empty", "empty");
 		vacate(A);
 		assert_pads("empty", "empty");
@@ -401,6 +401,51 @@ TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
 
 	fleet.now += FLEET_AWAY_MS;
 	be(two, ON_GROUND, ERROR);
+	assert_pads("empty", "empty");
+}
+
+static void report_on_a(const char *aircraft)
+{
+	struct perch_standing standing = {.time = fleet.now};
+
+	snprintf(standing.aircraft, sizeof(standing.aircraft), "%s", aircraft);
+	fleet_standing(&fleet, A, &standing);
+	fleet_timetable(&fleet, &setup, NULL, 0);
+	fleet_standing(&fleet, A, NULL);
+	settle();
+}
+
+/* The disk is new, or the aircraft was put there while its GNSS erred. */
+TEST(an_aircraft_without_a_stay_claims_the_pad_on_which_the_ledger_has_it)
+{
+	enum { SILENT, UNLISTED, BESIDE_PAD, CASES };
+
+	for (int is = 0; is < CASES; is++) {
+		one->is_unlisted = is == UNLISTED;
+		start(APART);
+		if (is == BESIDE_PAD)
+			be(one, ON_GROUND, ERROR);
+		report_on_a("JA01");
+		assert_pads(is == BESIDE_PAD ? off : unheard, "empty");
+
+		fleet_timetable(&fleet, &setup, NULL, 0);
+		vacate(A);
+		assert_pads("empty", "empty");
+	}
+}
+
+TEST(a_report_from_before_a_restart_ends_only_older_claims)
+{
+	start(APART);
+	time_ms before = fleet.now;
+	be(one, ON_GROUND, 0);
+	switch_off(one);
+	time_ms after = fleet.now;
+
+	start(APART);
+	fleet_vacated(&fleet, A, before, true);
+	assert_pads(unheard, "empty");
+	fleet_vacated(&fleet, A, after, true);
 	assert_pads("empty", "empty");
 }
 

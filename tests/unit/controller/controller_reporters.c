@@ -228,6 +228,79 @@ TEST(a_take_off_is_reported_although_the_staff_have_called_its_lock_unused)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_DEPARTED));
 }
 
+/* ---- aircraft that the device does not see ---- */
+
+static void set_standing(const char *aircraft, bool by_person)
+{
+	record->standing_count = 1;
+	*record->standing = (struct perch_standing){
+		.time = fixture.now, .by_person = by_person};
+	snprintf(record->standing->aircraft, DRIVER_NAME_SIZE, "%s", aircraft);
+	fixture.actions.count = 0;
+	send_ledger();
+}
+
+/* The sensor is frozen at "empty", or sees only the people who unload. */
+TEST(a_device_that_has_missed_an_aircraft_does_not_free_its_pad)
+{
+	begin();
+	fixture.now += 1000;
+	record->blocked = true;
+	set_standing("JA01", true);
+	assert_string_equal(grant_next(CORE_TX_UNUSABLE).state.refusal,
+		"reported as occupied, but its device sees nothing");
+	assert_false(comes_within(CORE_TX_VACATED, 10000));
+
+	set_pad(PAD_A, "", false);
+	set_pad(PAD_A, NULL, false);
+	assert_false(comes_within(CORE_TX_VACATED, 10000));
+}
+
+TEST(a_device_that_has_seen_the_staffs_aircraft_reports_that_it_is_gone)
+{
+	begin();
+	set_pad(PAD_A, "", false);
+	set_standing("JA01", true);
+	pass_time(10000);
+
+	int64_t seen = measured->measured;
+	fixture.now += 1000;
+	set_pad(PAD_A, NULL, false);
+	assert_int_equal(submitted_tx(CORE_TX_VACATED).occupied, seen);
+}
+
+TEST(the_staffs_report_of_an_aircraft_stops_another_landing)
+{
+	begin_cleared();
+	set_standing("JA02", true);
+	assert_true(has_action(ACTION_ABORT, CORE_TX_NONE));
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_REVOKE));
+}
+
+TEST(a_landing_that_the_staff_have_reported_without_a_lock_counts_once)
+{
+	begin();
+	fixture.now += 1000;
+	record->blocked = true;
+	set_standing("JA01", true);
+	set_pad(PAD_A, "JA01", true);
+	assert_false(comes_within(CORE_TX_LANDED, 5000));
+}
+
+TEST(an_aircraft_that_only_a_radio_shows_is_recorded_until_it_is_gone)
+{
+	begin();
+	*measured = (struct pad_state){
+		PAD_OCCUPIED, "JA01", .needs_telemetry = true};
+	send_pads();
+	assert_string_equal(grant_next(CORE_TX_PLACED).aircraft, "JA01");
+	set_standing("JA01", false);
+	assert_false(comes_within(CORE_TX_NONE, 5000));
+
+	set_pad(PAD_A, NULL, false);
+	assert_true(comes_within(CORE_TX_VACATED, 2000));
+}
+
 /* ---- a predecessor ---- */
 
 /* Let a predecessor's report of a take-off at `time` take the pad's next

@@ -46,7 +46,6 @@ TEST(a_pad_is_vacated_at_the_time_of_a_fresh_measurement)
 
 	send_pads();
 	assert_int_equal(submitted_tx(CORE_TX_VACATED).time, fixture.now);
-	assert_int_equal(fixture.core.pads[PAD_A].vacated_time, fixture.now);
 }
 
 TEST(a_second_landing_names_no_lock_of_the_first)

@@ -473,6 +473,7 @@ static inline void apply_movement(const struct core_tx *tx)
 static inline void apply_vacated(struct perch_pad *pad)
 {
 	pad->blocked = false;
+	pad->standing_count = 0;
 	for (size_t i = 0; i < fixture.count; i++) {
 		struct perch_reservation *r = &fixture.reservations[i];
 

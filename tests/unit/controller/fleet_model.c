@@ -177,7 +177,7 @@ static void carry_all_away(void)
 	for (int i = 0; i < PHASE_STEPS; i++)
 		report();
 	for (size_t i = 0; i < PADS; i++)
-		fleet_vacated(&fleet, i, fleet.now);
+		fleet_vacated(&fleet, i, fleet.now, false);
 	report();
 
 	for (size_t i = 0; i < PADS; i++) {

@@ -72,6 +72,8 @@ static void run(time_ms span)
 			report(k);
 		lookout_poll(&lookout);
 		lookout_pad_state(&lookout, PAD_A, &fixture.pads[PAD_A]);
+		/* No ledger here would answer a `placed`. */
+		fixture.pads[PAD_A].needs_telemetry = false;
 
 		send_sync();
 		send_pads();
@@ -211,7 +213,7 @@ TEST(a_gap_excuses_only_a_possible_landing_also_after_a_restart)
 		r->state = PERCH_CONFIRMED;
 		send_ledger();
 		if (is == SEEN_EMPTY)
-			lookout_vacated(&lookout, PAD_A, fixture.now);
+			lookout_vacated(&lookout, PAD_A, fixture.now, false);
 		if (i >= CASES)
 			restart();
 		run(20 * SECOND);
@@ -497,7 +499,7 @@ TEST(the_staffs_report_does_not_hide_an_unheard_take_off)
 	lapse(r);
 	send_ledger();
 	run(SECOND);
-	lookout_vacated(&lookout, PAD_A, fixture.now);
+	lookout_vacated(&lookout, PAD_A, fixture.now, false);
 	run(5 * SECOND);
 	one->is_silent = false;
 	run(5 * SECOND);

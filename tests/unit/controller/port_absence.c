@@ -56,19 +56,6 @@ TEST(a_request_that_is_repeated_before_its_answer_is_final_gets_another)
 	assert_int_equal(world.core_counts[ACTION_SUBMIT], 2);
 }
 
-/* The driver would take its own measurement for a person's look at the pad. */
-TEST(the_driver_does_not_get_an_absence_as_a_report_of_the_staff)
-{
-	struct perch_reservation *r = book_take_off(0);
-
-	world.config.takes_vacated = true;
-	start_with_feed();
-	request_clearance(r);
-	grant_vacated();
-	pass_time(DRIVER_VACATED_MS + SECOND);
-	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
-}
-
 /* The aircraft may touch down while the report is on its way. */
 TEST(no_absence_is_reported_while_a_landing_is_ordered_to_the_pad)
 {

@@ -141,8 +141,10 @@ TEST(a_granted_first_operation_does_not_hide_the_refusal_of_the_last)
 
 /* ---- reports of the staff ---- */
 
+/* Record the report on the ledger, and return it. */
 static struct perch_op vacated_now(void)
 {
+	world.record.pads[0].seen_empty = true_time();
 	return (struct perch_op){PERCH_OP_VACATED, .port = "haneda", .pad = "A",
 		.time = true_time()};
 }

@@ -152,6 +152,7 @@ TEST(no_pad_takes_over_the_device_of_another)
 
 static void report_vacated(time_ms time)
 {
+	world.record.pads[world.record.pads_count - 1].seen_empty = time;
 	publish((struct perch_op){PERCH_OP_VACATED, .port = "haneda",
 			.pad = "A", .time = time},
 		(struct perch_outcome){0});
@@ -163,12 +164,11 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	world.record.pads[0].name[0] = 'B';
 	world.record.pads[world.record.pads_count++].name[0] = 'A';
 	start_with_feed();
-	report_vacated(BEGIN - 1);
-	pass_time(DRIVER_VACATED_MS);
+	pass_time(SECOND);
 
 	time_ms reported = true_time();
 	world.is_evaluator_silent = true;
-	report_vacated(reported + HOUR);
+	report_vacated(reported);
 	pass_time(DRIVER_VACATED_MS + SECOND);
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
 
@@ -177,6 +177,17 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
 	assert_int_equal(world.last[PORT_PASS_VACATED].time, reported);
 	assert_int_equal(world.last[PORT_PASS_VACATED].pad, 1);
+	assert_false(world.last[PORT_PASS_VACATED].is_old);
+}
+
+TEST(the_driver_gets_a_report_that_the_staff_have_made_before_its_start)
+{
+	world.config.takes_vacated = true;
+	world.record.pads[0].seen_empty = BEGIN - MINUTE;
+	start_with_feed();
+	pass_time(SECOND);
+	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
+	assert_true(world.last[PORT_PASS_VACATED].is_old);
 }
 
 TEST(a_report_of_the_staff_ends_the_longer_recovery_of_its_pad)
@@ -227,43 +238,6 @@ TEST(after_a_restore_a_report_of_the_staff_counts_in_a_lower_block)
 	report_vacated(true_time());
 	pass_time(DRIVER_VACATED_MS + SECOND);
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 2);
-}
-
-TEST(only_the_time_tells_a_report_of_the_staff_from_one_with_the_same_key)
-{
-	world.config.takes_vacated = true;
-	start_with_feed();
-	world.record.pads[0].blocked = true;
-	change_port();
-	const struct core_tx own = port.core.pads[0].pending.tx;
-	assert_int_equal(own.kind, CORE_TX_VACATED);
-
-	report_vacated(own.time);
-	pass_time(DRIVER_VACATED_MS + SECOND);
-	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
-
-	report_vacated(true_time());
-	pass_time(DRIVER_VACATED_MS + SECOND);
-	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
-}
-
-TEST(the_driver_gets_no_other_operation_as_a_report_of_the_staff)
-{
-	world.config.takes_vacated = true;
-	start_with_feed();
-	struct perch_op op = {PERCH_OP_VACATED, .port = "haneda", .pad = "A",
-		.time = true_time()};
-
-	publish(op, (struct perch_outcome){.code = REFUSAL_STATE});
-	deliver((struct port_event){.block = world.head, .is_alone = true}, op,
-		(struct perch_outcome){0});
-	op.kind = PERCH_OP_STAYED;
-	publish(op, (struct perch_outcome){0});
-	op.kind = PERCH_OP_VACATED;
-	op.port[0] = 'x';
-	publish(op, (struct perch_outcome){0});
-	pass_time(DRIVER_VACATED_MS + SECOND);
-	assert_int_equal(world.counts[PORT_PASS_VACATED], 0);
 }
 
 TEST(the_staff_are_asked_once_about_a_silent_aircraft_on_a_free_pad)

@@ -286,7 +286,7 @@ TEST(a_removed_aircraft_leaves_its_pad_unknown)
 	move(second, IN_AIR, IN_FIELD);
 	assert_string_equal(on_pad(1), "unknown");
 
-	driver->vacated(&mav, 1, now);
+	driver->vacated(&mav, 1, now, false);
 	assert_string_equal(on_pad(1), "empty");
 	finish();
 }
@@ -488,7 +488,7 @@ TEST(a_visitor_waits_for_the_room_of_a_removed_aircraft_that_may_be_on_a_pad)
 	assert_int_equal(driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
 	assert_string_equal(on_pad(1), "unknown");
 
-	driver->vacated(&mav, 1, now);
+	driver->vacated(&mav, 1, now, false);
 	first_is_undisturbed();
 	assert_int_not_equal(
 		driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
@@ -600,7 +600,7 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	assert_string_equal(on_b_with(&landing), "empty");
 
 	landing.flags = PERCH_AIRBORNE;
-	driver->vacated(&mav, 1, now);
+	driver->vacated(&mav, 1, now, false);
 	assert_string_equal(on_b_with(&landing), "unknown");
 	assert_string_equal(on_b_with(NULL), "empty");
 
@@ -608,7 +608,7 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	assert_string_equal(on_b_with(&landing), "unknown");
 	first_is_undisturbed();
 	assert_string_equal(on_b_with(&landing), "unknown");
-	driver->vacated(&mav, 1, now);
+	driver->vacated(&mav, 1, now, false);
 	assert_string_equal(on_b_with(&landing), "empty");
 
 	restart();

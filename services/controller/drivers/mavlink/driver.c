@@ -81,12 +81,20 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 	out->is_deaf = beacon_is_silent(&mav->beacon, mav->lookout.fleet.now);
 }
 
-static void mav_vacated(void *self, size_t pad, time_ms at)
+static void mav_vacated(void *self, size_t pad, time_ms at, bool is_old)
 {
 	struct mav *mav = self;
 
-	lookout_vacated(&mav->lookout, pad, at);
+	lookout_vacated(&mav->lookout, pad, at, is_old);
 	memory_save_vacated(mav, pad);
+}
+
+static void mav_standing(
+	void *self, size_t pad, const struct perch_standing *standing)
+{
+	struct mav *mav = self;
+
+	fleet_standing(&mav->lookout.fleet, pad, standing);
 }
 
 static void mav_timetable(
@@ -213,6 +221,7 @@ const struct driver driver_mavlink = {
 	.check_aircraft = mav_check_aircraft,
 	.list_aircraft = mav_list_aircraft,
 	.timetable = mav_timetable,
+	.standing = mav_standing,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,
 	.clear_departure = mav_clear,

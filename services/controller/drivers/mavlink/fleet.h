@@ -104,6 +104,8 @@ struct vehicle {
 	/* When it has last touched down on each pad, or had its position there.
 	 */
 	time_ms shown_at[PERCH_PADS_MAX];
+	/* When an earlier process stored its claim on each pad, or 0. */
+	time_ms stored_at[PERCH_PADS_MAX];
 	struct position ground_position; /* the last one before its lift-off */
 	time_ms received_at; /* time of its last message of any kind; 0: none */
 	/* The end of its last clearance on each pad, by the ledger; 0: none. */
@@ -140,6 +142,7 @@ struct fleet_pad {
 	time_ms resumed_until; /* end of a take-off of an earlier process */
 	char departed[DRIVER_NAME_SIZE]; /* as in struct pad_state */
 	struct position position;
+	struct perch_standing standing; /* as on the ledger, or all zero */
 };
 
 struct fleet {
@@ -187,6 +190,10 @@ void fleet_expect(struct fleet *fleet);
  * so that MARK_IN_TIME has one meaning. */
 void fleet_cleared(
 	struct vehicle *vehicle, int pad, bool is_arrival, time_ms until);
+/* Take what the ledger has standing on a pad, or NULL. From the next timetable
+ * on, that counts like a stay. */
+void fleet_standing(
+	struct fleet *fleet, size_t pad, const struct perch_standing *standing);
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);
@@ -202,8 +209,10 @@ void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate);
 /* Process any message of an aircraft. */
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
 /* Process the staff's report that a pad was empty at the time `at`. The report
- * covers each aircraft that has been silent, or off that pad, since then. */
-void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at);
+ * covers each aircraft that has been silent, or off that pad, since then. If
+ * it is older than this process, it covers only claims that were stored before
+ * it. */
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old);
 
 /* True if the position of at least one pad is set. */
 bool fleet_has_positions(const struct fleet *fleet);

@@ -142,6 +142,7 @@ static void set_occupied(const struct fleet *fleet, struct pad_state *out,
 	}
 
 	out->is = PAD_OCCUPIED;
+	out->needs_telemetry = true;
 	out->by_air = vehicle->landed_at != 0;
 	out->landed_at = vehicle->landed_at;
 	out->is_home = vehicle->home == vehicle->pad;

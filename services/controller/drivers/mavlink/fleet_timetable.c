@@ -6,17 +6,48 @@
 
 #include "fleet_common.h"
 
-/* True if the ledger has the aircraft on this pad. Its stay outlasts its
- * take-off while a neighbour keeps the pad unknown. */
-static bool is_stay(
-	const struct fleet *fleet, const struct perch_reservation *r, int pad)
+static bool is_stay(const struct perch_reservation *r)
 {
-	if (pad < 0 ||
-		(r->start < fleet->pads[pad].lifted_at &&
-			strcmp(fleet->pads[pad].departed, r->aircraft) == 0))
-		return false;
 	return r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
 	       (r->flags & PERCH_ON_PAD) != 0;
+}
+
+/* Claim a pad on which the ledger has had an aircraft since this time. That is
+ * all that a new computer has of an aircraft that is switched off, or whose
+ * position is off. */
+static void note_stay(
+	struct fleet *fleet, const char *aircraft, int pad, time_ms since)
+{
+	/* A stay outlasts its take-off while a neighbour keeps the pad unknown.
+	 */
+	if (pad < 0 || aircraft[0] == '\0' ||
+		(since < fleet->pads[pad].lifted_at &&
+			strcmp(fleet->pads[pad].departed, aircraft) == 0))
+		return;
+
+	/* Only this port can report a stay, so no stranger fills the table. */
+	if (fleet_find(fleet, aircraft) == NULL)
+		fleet_claim(fleet, aircraft, (size_t)pad);
+
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		struct vehicle *vehicle = &fleet->vehicles[i];
+		bool is_over = since < vehicle->lifted_at;
+
+		if (strcmp(vehicle->aircraft, aircraft) != 0)
+			continue;
+		if (!is_over || !has(vehicle->left & ~vehicle->stood, pad))
+			vehicle->standing |= set_of(pad);
+		if (!is_over && (vehicle->place != PLACE_AIR ||
+					fleet_is_silent(fleet, vehicle)))
+			claim_standing(fleet, vehicle, set_of(pad));
+	}
+}
+
+void fleet_standing(
+	struct fleet *fleet, size_t pad, const struct perch_standing *standing)
+{
+	fleet->pads[pad].standing =
+		standing != NULL ? *standing : (struct perch_standing){0};
 }
 
 void fleet_cleared(
@@ -61,17 +92,7 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		return;
 	}
 
-	/* The stay is all that a new computer has of an aircraft whose position
-	 * is off. A stay from before the aircraft's last flight is over. */
-	if (is_stay(fleet, r, index)) {
-		bool is_over = r->start < vehicle->lifted_at;
-
-		if (!is_over || !has(vehicle->left & ~vehicle->stood, index))
-			vehicle->standing |= pad;
-		if (!is_over && (vehicle->place != PLACE_AIR ||
-					fleet_is_silent(fleet, vehicle)))
-			claim_standing(fleet, vehicle, pad);
-	} else if (is_asking || (r->flags & PERCH_AIRBORNE) != 0) {
+	if (!is_stay(r) && (is_asking || (r->flags & PERCH_AIRBORNE) != 0)) {
 		vehicle->booked |= pad;
 		if (has_begun && (r->flags & PERCH_DISPUTED) == 0 &&
 			(r->state == PERCH_CLEARED ||
@@ -106,14 +127,15 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 		}
 	}
 
-	/* Only this port can report a stay, so no stranger fills the table. */
 	for (size_t i = 0; i < count; i++) {
-		int pad = driver_pad(setup, list[i].pad);
+		if (is_stay(&list[i]))
+			note_stay(fleet, list[i].aircraft,
+				driver_pad(setup, list[i].pad), list[i].start);
+	}
+	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {
+		const struct perch_standing *one = &fleet->pads[pad].standing;
 
-		if (is_stay(fleet, &list[i], pad) &&
-			list[i].aircraft[0] != '\0' &&
-			fleet_find(fleet, list[i].aircraft) == NULL)
-			fleet_claim(fleet, list[i].aircraft, (size_t)pad);
+		note_stay(fleet, one->aircraft, pad, one->time);
 	}
 	fleet_expect(fleet);
 }
@@ -149,13 +171,24 @@ static bool is_off_since(const struct vehicle *vehicle, int pad, time_ms at)
 	       vehicle->shown_at[pad] <= at + FLEET_SILENT_MS;
 }
 
-void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
+/* True if the aircraft may have come after the staff have looked. A process
+ * that has just started has not heard it come, and it may be off by now. */
+static bool may_be_newer(const struct fleet *fleet,
+	const struct vehicle *vehicle, size_t pad, time_ms at)
+{
+	return vehicle->stored_at[pad] == 0 || vehicle->stored_at[pad] > at ||
+	       strcmp(vehicle->aircraft, fleet->pads[pad].standing.aircraft) ==
+		       0;
+}
+
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 {
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
 		bool is_silent = is_silent_since(fleet, vehicle, at);
 
 		if (!has(vehicle->claims, (int)pad) ||
+			(is_old && may_be_newer(fleet, vehicle, pad, at)) ||
 			(!is_silent && !is_off_since(vehicle, (int)pad, at)))
 			continue;
 

@@ -164,9 +164,13 @@ void lookout_pad_state(
 		&lookout->unlisted.pads[pad], out, lookout->setup->japanese);
 }
 
-void lookout_vacated(struct lookout *lookout, size_t pad, time_ms at)
+void lookout_vacated(
+	struct lookout *lookout, size_t pad, time_ms at, bool is_old)
 {
-	fleet_vacated(&lookout->fleet, pad, at);
+	/* An earlier process has kept the claims that outlasted this report. */
+	if (is_old && at <= lookout->unlisted.pads[pad].vacated_at)
+		return;
+	fleet_vacated(&lookout->fleet, pad, at, is_old);
 	lookout->unlisted.pads[pad].vacated_at = at;
 }
 

@@ -104,7 +104,8 @@ void lookout_list_aircraft(
 	const struct lookout *lookout, struct aircraft_tags *out);
 void lookout_timetable(struct lookout *lookout,
 	const struct perch_reservation *list, size_t count);
-void lookout_vacated(struct lookout *lookout, size_t pad, time_ms at);
+void lookout_vacated(
+	struct lookout *lookout, size_t pad, time_ms at, bool is_old);
 enum err lookout_prepare(
 	struct lookout *lookout, size_t pad, const struct movement *movement);
 enum err lookout_clear(

@@ -33,7 +33,12 @@ static void load(struct fleet *fleet, const struct driver_setup *setup,
 					marks_number(setup->data, mark);
 		}
 	}
-	(void)fleet_restore(fleet, aircraft, marks);
+
+	struct vehicle *vehicle = fleet_restore(fleet, aircraft, marks);
+	for (size_t pad = 0; vehicle != NULL && pad < setup->pad_count; pad++)
+		vehicle->stored_at[pad] = marks_number(
+			setup->data, (struct pad_mark){kinds[MARK_CLAIM],
+					     setup->pads[pad], aircraft});
 }
 
 struct vehicle *memory_add(struct fleet *fleet,
@@ -80,9 +85,11 @@ static bool save_mark(struct fleet *fleet, const struct driver_setup *setup,
 		int pad = __builtin_ctz(changed);
 		struct pad_mark mark = {
 			kinds[kind], setup->pads[pad], vehicle->aircraft};
-		if (kind == MARK_LIFTED && is_new
-				? marks_put_number(
-					  setup->data, mark, marks.lifted_at)
+		time_ms time = kind == MARK_LIFTED  ? marks.lifted_at
+			       : kind == MARK_CLAIM ? fleet->now
+						    : 0;
+		if (time != 0 && is_new
+				? marks_put_number(setup->data, mark, time)
 				: marks_put(setup->data, mark, is_new))
 			*marked ^= 1u << pad;
 		else
