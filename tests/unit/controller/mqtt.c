@@ -487,6 +487,34 @@ TEST(it_listens_before_it_commands)
 	WAIT_UNTIL(pad_of(HANEDA).is == PAD_EMPTY);
 }
 
+/* A standby may have taken over, and a claim would end its landing. */
+TEST(after_an_outage_it_listens_before_it_claims)
+{
+	begin(true);
+	memory_broker.session = 0;
+	advance(20000);
+	forget_sent();
+	memory_broker.session = 2;
+	advance(2000);
+	assert_int_equal(count_sent("perch/device/haneda-A", ""), 0);
+
+	/* A lone controller need not listen twice. */
+	advance(2 * STEP_MS);
+	assert_true(claim_holds(sides[HANEDA].device, 0));
+}
+
+TEST(a_short_outage_does_not_end_the_claim)
+{
+	begin(true);
+	memory_broker.session = 0;
+	advance(1000);
+	memory_broker.session = 2;
+	for (int i = 0; i < 50; i++) {
+		advance(STEP_MS);
+		assert_true(claim_holds(sides[HANEDA].device, 0));
+	}
+}
+
 /* Then nobody would notice a second controller. */
 TEST(the_broker_drops_the_claims)
 {

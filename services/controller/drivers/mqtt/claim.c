@@ -38,6 +38,14 @@ void claim_connect(struct mqtt *m)
 	});
 }
 
+/* Return since when a rival's claim would have come, at the first echo. */
+static time_ms listens_since(const struct mqtt *m)
+{
+	return mqtt_is_recent(m, m->connected_at, LISTEN_MS + CLAIM_MS)
+		       ? m->connected_at
+		       : m->now;
+}
+
 static void on_claim(struct mqtt *m, struct mqtt_pad *pad, const cJSON *json)
 {
 	const char *id = message_text(json, "controller");
@@ -47,7 +55,7 @@ static void on_claim(struct mqtt *m, struct mqtt_pad *pad, const cJSON *json)
 		if (sent < 0)
 			return; /* the will of our last connection */
 		if (!mqtt_is_recent(m, pad->echo_at, CLAIM_LASTS_MS))
-			pad->echo_since = m->now;
+			pad->echo_since = listens_since(m);
 		pad->echo_at = sent;
 	} else if (!cJSON_IsFalse(message_at(json, "online"))) {
 		snprintf(pad->rival, sizeof(pad->rival), "%s", id);
@@ -93,12 +101,24 @@ static void add_movement(
 	cJSON_AddNumberToObject(json, "until", (double)movement->until);
 }
 
+/* A controller loses its cable, and its standby takes over. The cable comes
+ * back during a descent. A claim would make the standby withdraw that landing,
+ * so the controller first listens, and leaves if it hears a rival (duty.c). A
+ * driver that has just been opened has the lease, and need not wait. */
+static bool must_listen(const struct mqtt *m, const struct mqtt_pad *p)
+{
+	return mqtt_is_recent(m, m->connected_at, LISTEN_MS) &&
+	       !mqtt_is_recent(m, p->echo_at, CLAIM_LASTS_MS) &&
+	       !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS);
+}
+
 void claim_step(struct mqtt *m, size_t pad)
 {
 	struct mqtt_pad *p = &m->pads[pad];
 	cJSON *claim;
 
-	if (m->session == 0 || mqtt_is_recent(m, p->claim_at, CLAIM_MS))
+	if (m->session == 0 || must_listen(m, p) ||
+		mqtt_is_recent(m, p->claim_at, CLAIM_MS))
 		return;
 
 	p->claim_at = m->now;

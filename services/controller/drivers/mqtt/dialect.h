@@ -52,7 +52,7 @@ struct mqtt_pad {
 	time_ms moved_at;  /* time of the first message that showed it */
 	/* claim.c */
 	time_ms claim_at;            /* time of the last claim; 0: one is due */
-	time_ms echo_since, echo_at; /* first and last of ours that came back */
+	time_ms echo_since, echo_at; /* the link works since; our last echo */
 	char rival[DIALECT_UUID_SIZE];
 	time_ms rival_at;
 };
@@ -67,6 +67,7 @@ struct mqtt {
 	struct broker *broker;
 	unsigned session; /* broker_session at this poll */
 	time_ms now, opened_at;
+	time_ms connected_at;       /* when `session` has last changed */
 	char id[DIALECT_UUID_SIZE]; /* names this process in claims */
 	struct mqtt_pad pads[PERCH_PADS_MAX];
 	bool has_timetable; /* false: there is no ledger (--try) */

@@ -210,7 +210,7 @@ static void measure(struct mqtt *m, size_t pad)
 		memcpy(state.refusal, p->refusal, sizeof(state.refusal));
 		state.is_weather = false;
 	} else if (p->echo_since == 0 &&
-		   !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS) &&
+		   !mqtt_is_recent(m, m->connected_at, DIALECT_FRESH_MS) &&
 		   is_confirmed(p, &state)) {
 		set_reason(m, &state, no_echo);
 	}
@@ -320,9 +320,12 @@ static void mqtt_poll(void *self, time_ms now)
 	struct mqtt *m = self;
 	struct broker_message message;
 	bool is_set_back = now < m->now; /* a permission would last too long */
+	unsigned session = broker_session(m->broker);
 
 	m->now = now;
-	m->session = broker_session(m->broker);
+	if (session != m->session)
+		m->connected_at = now;
+	m->session = session;
 	for (size_t i = 0;
 		i < BROKER_QUEUE_MAX && broker_next(m->broker, &message); i++)
 		receive(m, &message);
