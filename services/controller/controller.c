@@ -44,7 +44,16 @@ void controller_close(struct controller *controller)
 	controller->timetable = NULL;
 }
 
+/* A person may delete the first of these. The second must then stay. */
+static const struct pad_mark second_mark = {"second", "", ""};
 static const struct pad_mark replaced_mark = {"replaced", "", ""};
+
+bool controller_was_second(struct controller *controller)
+{
+	controller->is_second =
+		marks_has(&controller->orders.directory, second_mark);
+	return controller->is_second;
+}
 
 bool controller_was_replaced(struct controller *controller)
 {
@@ -136,6 +145,11 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 		controller->was_replaced = port->duty.was_replaced;
 		(void)marks_put(&controller->orders.directory, replaced_mark,
 			controller->was_replaced);
+	}
+	if (controller->is_second != port->duty.tenure.is_second) {
+		controller->is_second = port->duty.tenure.is_second;
+		(void)marks_put(&controller->orders.directory, second_mark,
+			controller->is_second);
 	}
 
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {

@@ -23,6 +23,7 @@ struct controller {
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */
+	bool is_second;                 /* tenure.is_second, on disk */
 	bool was_replaced;              /* duty.was_replaced, on disk */
 	struct orders orders;
 	/* The timetable that the driver has last got, and when (monotonic). */
@@ -36,7 +37,8 @@ struct controller {
 void controller_open(struct controller *controller, time_ms now);
 /* Close the driver, if it is open. */
 void controller_close(struct controller *controller);
-/* Return duty.was_replaced, as an earlier process has left it. */
+/* Return tenure.is_second and duty.was_replaced of an earlier process. */
+bool controller_was_second(struct controller *controller);
 bool controller_was_replaced(struct controller *controller);
 /* Close the driver, and let the port wait for the lease again. The caller must
  * drop the port's open queries and its feed. */

@@ -350,6 +350,7 @@ static int run(struct controller *controller)
 		.takes_timetable = controller->driver->timetable != NULL,
 		.id = heartbeats_identity(&controller->orders.directory),
 		.is_standby = options_flag(&options, "standby"),
+		.is_second = controller_was_second(controller),
 		.was_replaced = controller_was_replaced(controller)};
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
@@ -357,7 +358,7 @@ static int run(struct controller *controller)
 	loop.client = open_client(&port.evaluator_count);
 	port.core.key = loop.key_watch.self = perch_self(loop.client);
 
-	if (port.is_standby && !port.was_replaced)
+	if (port.is_standby && !port.is_second)
 		port.pause_ms = crashes_count_start(
 			&controller->orders.directory, clock_wall());
 	if (port.pause_ms > 0)

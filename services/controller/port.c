@@ -18,8 +18,7 @@ void port_start(struct port_logic *port, const struct port_config *config,
 	port->pad_count = 0;
 	port->is_synced = port->clock_differs = false;
 	port->duty = (struct duty){
-		.tenure = {config->id, config->is_standby,
-			config->is_standby && config->was_replaced,
+		.tenure = {config->id, config->is_standby, config->is_second,
 			.paused_until = clocks.monotonic + config->pause_ms,
 			.other_at = INT64_MIN},
 		.was_replaced = config->was_replaced};

@@ -27,10 +27,10 @@ struct port_config {
 	size_t evaluator_count;
 	/* The driver has the function `vacated`, and `timetable`. */
 	bool takes_vacated, takes_timetable;
-	struct id id;      /* as in the message `heartbeat` */
-	bool is_standby;   /* as in struct tenure */
-	bool was_replaced; /* as in struct duty */
-	time_ms pause_ms;  /* before the first heartbeat */
+	struct id id;               /* as in the message `heartbeat` */
+	bool is_standby, is_second; /* as in struct tenure */
+	bool was_replaced;          /* as in struct duty */
+	time_ms pause_ms;           /* before the first heartbeat */
 };
 
 struct port_logic {

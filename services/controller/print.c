@@ -546,8 +546,9 @@ static const struct {
 		   "nothing; a lease ends after 15 s of silence")},
 	[DUTY_IS_SECOND] = {"second",
 		N_("this is a second controller for the port, so it does "
-		   "nothing, even if the first one fails. If it shall replace "
-		   "that one, stop that one, and restart this one")},
+		   "nothing, even if the first one fails. If this one is wired "
+		   "to the pads, and shall serve, stop the other one, delete "
+		   "the file second-* in the data folder, and restart")},
 };
 
 void print_note(const struct controller *controller, const struct perch *client,

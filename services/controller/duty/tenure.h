@@ -34,8 +34,9 @@ struct tenure {
 	struct id self;
 	bool is_standby;
 	/* This controller has seen another one in service since it last served.
-	 * Only a standby keeps this across a restart: a port's only controller
-	 * must be able to come back after another one has served by mistake. */
+	 * The caller keeps this across a restart: a spare with a copied key or
+	 * disk may boot first after a power cut. Only a person can tell it from
+	 * the port's real controller. */
 	bool is_second;
 	bool has_left; /* this process has left the pads, and is not back */
 

@@ -18,6 +18,7 @@ enum {
 	STEP_SOON_MS = 150,
 	STEP_MS = 1000,
 	REST_MS_MAX = 3000,
+	MEET_MS = 20000, /* a spare sees the other controller within this */
 };
 
 /* The monotonic clock must not look like the time of day. */
@@ -210,6 +211,7 @@ static void start(struct station *station)
 		.id = {{(uint8_t)(process == station->processes ? 40 : 200),
 			process->boots}},
 		.is_standby = station->has_standby,
+		.is_second = process->is_second,
 		.was_replaced = process->was_replaced,
 	};
 	char why[ORDERS_WHY];
@@ -242,6 +244,7 @@ static void kill_process(struct station_process *process)
 		return;
 	process->is_running = false;
 	process->disk = process->controller.orders.saved;
+	process->is_second = process->port.duty.tenure.is_second;
 	process->was_replaced = process->port.duty.was_replaced;
 	port_end(&process->port);
 	controller_close(&process->controller);
@@ -379,7 +382,7 @@ void station_wipe(struct station *station)
 		struct station_process *process = &station->processes[i];
 
 		memset(&process->disk, 0, sizeof(process->disk));
-		process->was_replaced = false;
+		process->is_second = process->was_replaced = false;
 		process->boots++;
 	}
 }
@@ -432,6 +435,9 @@ static void disturb_computer(
 		kill_process(process);
 }
 
+/* A spare with a copied key that has never seen the first controller is the
+ * same as a replacement. So people switch it off at a trouble in its first
+ * moments. */
 void station_disturb(struct station *station, enum station_trouble trouble,
 	time_ms now, time_ms until)
 {
@@ -442,7 +448,12 @@ void station_disturb(struct station *station, enum station_trouble trouble,
 		station->skewed_at = now;
 	if (trouble == STATION_SPARE) {
 		kill_process(spare);
-		spare->was_replaced = false;
+		spare->is_second = spare->was_replaced = false;
+		spare->has_copied_key = until % 4 != 0;
+		spare->unpacked_at = now;
+	} else if (spare->has_copied_key &&
+		   now < spare->unpacked_at + MEET_MS) {
+		station->until[STATION_SPARE] = now;
 	}
 
 	for (size_t i = 0; i < STATION_COMPUTERS; i++)

@@ -71,12 +71,14 @@ struct station_process {
 	bool must_leave; /* as in struct port_actions */
 	bool is_struck;  /* by the last STATION_DEAD or STATION_PARTED */
 	uint8_t boots;
+	bool has_copied_key; /* a spare with the key of the first controller */
+	time_ms unpacked_at; /* the last STATION_SPARE has begun */
 	time_ms poll_at, settles_at;
 	time_ms beat_at; /* the next heartbeat is due */
 	struct controller controller;
 	struct port_logic port;
 	struct orders_saved disk;
-	bool was_replaced; /* on disk, too */
+	bool is_second, was_replaced; /* on disk, too */
 	struct station_link link;
 	struct station_timetable evaluator;
 };

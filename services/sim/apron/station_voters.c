@@ -83,9 +83,10 @@ struct port_lease_answer station_voter_answer(
 {
 	struct lease_book *book =
 		&station->config.archive->leases[station->config.number][node];
-	/* The key of a spare does not have the role `wired`. */
-	bool is_wired =
-		station->has_standby || station->process == station->processes;
+	/* A spare's own key does not have the role `wired`. */
+	bool is_wired = station->has_standby ||
+			station->process == station->processes ||
+			station->process->has_copied_key;
 	bool is_granted =
 		is_wired && lease_book_record(book, beat, station->now);
 	struct lease lease =

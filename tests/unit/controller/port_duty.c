@@ -266,8 +266,18 @@ TEST(a_lone_controller_whose_key_loses_the_lease_clears_nothing)
 	assert_false(actions.must_leave);
 }
 
-/* The other controller may have been a mistake, and be gone for good. */
-TEST(a_controller_that_was_replaced_serves_again_after_a_restart)
+/* A spare with a copied key boots first after a power cut. */
+TEST(a_second_controller_does_not_serve_after_a_restart)
+{
+	world.config.is_second = world.config.was_replaced = true;
+	start_with_feed();
+	pass_time(MINUTE);
+	assert_int_equal(world.counts[PORT_ADD_PADS], 0);
+	assert_int_equal(port.duty.company, DUTY_IS_SECOND);
+}
+
+/* The other controller was a mistake, and a person has deleted the mark. */
+TEST(a_controller_that_was_replaced_can_serve_again)
 {
 	world.config.was_replaced = true;
 	world.journal.pads[0] = (struct journal_pad){"A", .count = 1};
