@@ -32,6 +32,7 @@ struct naive_site {
 	size_t change_count;
 	struct offset_change changes[16];
 	struct weather weather, by_hand;
+	uint64_t suspended; /* values of by_hand whose sensors have failed */
 	uint64_t notice;
 	uint64_t down_for; /* bit i: voter i of the genesis reports an outage */
 	bool own_time, own_location; /* the controller has set them last */

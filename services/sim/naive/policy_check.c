@@ -102,6 +102,8 @@ static bool site_differs(struct naive *naive, const struct naive_site *own,
 	       naive_differs(naive, "the same weather", 1,
 		       memcmp(&own->weather, &got->weather,
 			       sizeof(own->weather)) == 0) ||
+	       naive_differs(naive, "suspended weather", own->suspended,
+		       got->suspended_weather) ||
 	       naive_differs(naive, "the same weather by hand", 1,
 		       memcmp(&own->by_hand, got->weather_by_hand,
 			       sizeof(own->by_hand)) == 0);

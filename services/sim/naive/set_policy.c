@@ -261,19 +261,19 @@ static enum refusal report_weather(
 		(time_ms)last->measured <= naive->now + AHEAD)
 		return REFUSAL_GRANTED;
 
-	/* A failed sensor takes a person's earlier, better value with it. */
-	if (!by_hand && site->by_hand.measured <= last->measured) {
-		uint64_t failed = last->has & ~op.has;
+	/* A failed sensor takes a person's earlier value with it, and brings it
+	 * back. */
+	if (by_hand) {
+		site->suspended = 0;
+	} else {
+		uint64_t lost = site->by_hand.has & last->has & ~op.has;
 
-		if (last->wind <= site->by_hand.wind)
-			failed &= ~UINT64_C(1);
-		if (last->gust <= site->by_hand.gust)
-			failed &= ~UINT64_C(2);
-		if (last->rain <= site->by_hand.rain)
-			failed &= ~UINT64_C(4);
-		if (last->visibility >= site->by_hand.visibility)
-			failed &= ~UINT64_C(8);
-		site->by_hand.has &= ~failed;
+		site->by_hand.has |= site->suspended & op.has;
+		site->suspended &= ~op.has;
+		if (site->by_hand.measured <= op.measured) {
+			site->by_hand.has &= ~lost;
+			site->suspended |= lost;
+		}
 	}
 	*last = (struct weather){
 		op.measured, op.has, op.wind, op.gust, op.rain, op.visibility};

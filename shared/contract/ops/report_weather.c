@@ -6,7 +6,6 @@
  */
 #include "contract/policy/clauses.h"
 #include "contract/policy/policy.h"
-#include "contract/policy/weather.h"
 #include "contract/state/port.h"
 #include "gen/operations.h"
 
@@ -29,32 +28,46 @@ static enum refusal begin_report(struct op_context *context,
 	return REFUSAL_GRANTED;
 }
 
-static void keep_newer(struct op_context *context, struct weather *last,
+static void set_suspended(
+	struct state *state, struct policy *policy, uint64_t values)
+{
+	arena_touch(state->arena, &policy->suspended_weather, sizeof(values));
+	policy->suspended_weather = values;
+}
+
+/* Return false if the report is ignored. */
+static bool keep_newer(struct op_context *context, struct weather *last,
 	const struct weather *report)
 {
 	/* After `set_time`, the last report can be from the future. */
 	if (report->measured < last->measured &&
 		(time_ms)last->measured <= context->now + MEASURED_MS_MAX)
-		return;
+		return false;
 
 	arena_touch(context->state->arena, last, sizeof(*last));
 	*last = *report;
+	return true;
 }
 
-/* A person reports a calm, a storm comes, and its sensor fails. Then the calm
- * must not count again: the value is unknown until somebody reports it. */
-static void drop_disproved(struct state *state, struct policy *policy,
+/* A person reports a calm, a storm comes, and the sensor fails before it has
+ * reported that. Then the calm must not count: the value is unknown. But it is
+ * kept, or an iced sensor that comes and goes would erase a person's storm. */
+static void suspend_failed(struct state *state, struct policy *policy,
 	const struct weather *before)
 {
 	struct weather *by_hand = &policy->weather_by_hand;
-	uint64_t disproved =
-		weather_worse_values(before, by_hand) & ~policy->weather.has;
+	uint64_t reported = by_hand->has | policy->suspended_weather;
+	uint64_t failed = policy->suspended_weather;
 
-	if (disproved == 0 || before->measured < by_hand->measured)
+	if (policy->weather.measured >= by_hand->measured)
+		failed |= before->has;
+	failed &= reported & ~policy->weather.has;
+	if (failed == policy->suspended_weather)
 		return;
 
 	arena_touch(state->arena, by_hand, sizeof(*by_hand));
-	by_hand->has &= ~disproved;
+	by_hand->has = reported & ~failed;
+	set_suspended(state, policy, failed);
 }
 
 enum refusal op_report_weather_apply(
@@ -68,8 +81,8 @@ enum refusal op_report_weather_apply(
 		begin_report(context, &policy, op->port, op->measured));
 
 	const struct weather before = policy->weather;
-	keep_newer(context, &policy->weather, &report);
-	drop_disproved(context->state, policy, &before);
+	if (keep_newer(context, &policy->weather, &report))
+		suspend_failed(context->state, policy, &before);
 	return REFUSAL_GRANTED;
 }
 
@@ -83,6 +96,7 @@ enum refusal op_report_weather_by_hand_apply(
 	RETURN_IF_REFUSED(
 		begin_report(context, &policy, op->port, op->measured));
 
-	keep_newer(context, &policy->weather_by_hand, &report);
+	if (keep_newer(context, &policy->weather_by_hand, &report))
+		set_suspended(context->state, policy, 0);
 	return REFUSAL_GRANTED;
 }

@@ -69,6 +69,7 @@ bool record_of_policy(
 	out->weather = policy->weather;
 	out->weather_by_hand[0] = policy->weather_by_hand;
 	out->weather_by_hand_count = policy->weather_by_hand.measured != 0;
+	out->suspended_weather = policy->suspended_weather;
 	out->notice = (uint64_t)policy->notice;
 
 	out->holidays_count =
@@ -234,6 +235,7 @@ enum err state_add_policy(struct state *state,
 	policy->weather = record->weather;
 	if (record->weather_by_hand_count > 0)
 		policy->weather_by_hand = record->weather_by_hand[0];
+	policy->suspended_weather = record->suspended_weather;
 	policy->notice = (time_ms)record->notice;
 	policy->own_time = record->own_time != 0;
 	policy->own_location = record->own_location != 0;

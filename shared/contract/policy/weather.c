@@ -15,7 +15,9 @@ static int64_t value_at(const struct weather *report, unsigned index)
 					       : NO_VALUE;
 }
 
-uint64_t weather_worse_values(const struct weather *a, const struct weather *b)
+/* Return the bits of `has` for which both reports have a value, and that of `a`
+ * is worse. */
+static uint64_t worse_values(const struct weather *a, const struct weather *b)
 {
 	uint64_t worse = (a->wind > b->wind ? 1u : 0) |
 			 (a->gust > b->gust ? 2u : 0) |
@@ -46,7 +48,7 @@ void weather_fill_fields(int64_t out[FIELD_COUNT],
 	const struct weather *newer = a->measured >= b->measured ? a : b;
 	const struct weather *older = newer == a ? b : a;
 	uint64_t only_older = older->has & ~newer->has;
-	uint64_t of_older = only_older | weather_worse_values(older, newer);
+	uint64_t of_older = only_older | worse_values(older, newer);
 
 	for (unsigned i = 0; i < VALUES; i++)
 		out[FIELD_WIND + i] =

@@ -17,8 +17,4 @@ void weather_fill_fields(int64_t out[FIELD_COUNT],
 	const struct weather *measured, const struct weather *by_hand,
 	time_ms now);
 
-/* Return the bits of `has` for which both reports have a value, and that of `a`
- * is worse. */
-uint64_t weather_worse_values(const struct weather *a, const struct weather *b);
-
 #endif

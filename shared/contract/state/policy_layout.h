@@ -73,6 +73,7 @@ struct policy {
 	struct clause_list lists[CLAUSE_LISTS]; /* by enum expression_use */
 	struct local_time local;
 	struct weather weather, weather_by_hand;
+	uint64_t suspended_weather; /* as in struct policy_record */
 	time_ms notice;
 	bool own_time, own_location; /* the controller has set them last */
 	struct holidays holidays[2]; /* by `by_authority` */

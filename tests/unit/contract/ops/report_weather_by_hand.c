@@ -109,6 +109,31 @@ TEST(a_sensor_that_fails_in_a_storm_uncovers_no_earlier_calm)
 	assert_int_equal(try_take_off(&id), 0);
 }
 
+/* The controller reports no storm while it expects no flight. */
+TEST(a_sensor_that_fails_unseen_uncovers_no_earlier_calm)
+{
+	struct id id = wait_under_rule("wind > 8");
+
+	assert_int_equal(report_wind(TOWER, "east", 2, f->now - HOUR), 0);
+	assert_int_equal(
+		report_by_hand("east", HAS_WIND, 3, f->now - MINUTE), 0);
+	report_failed_sensor();
+	assert_int_equal(try_take_off(&id), REFUSAL_PORT_RULE);
+}
+
+TEST(a_persons_storm_outlasts_a_failure_of_the_sensor)
+{
+	struct id id = wait_under_rule("wind > 8");
+
+	assert_int_equal(
+		report_by_hand("east", HAS_WIND, 20, f->now - MINUTE), 0);
+	assert_int_equal(report_wind(TOWER, "east", 3, f->now), 0);
+	report_failed_sensor();
+	reload();
+	assert_int_equal(report_wind(TOWER, "east", 3, f->now), 0);
+	assert_int_equal(try_take_off(&id), REFUSAL_PORT_RULE);
+}
+
 TEST(a_new_report_does_not_renew_the_other_reports_values)
 {
 	struct id id = wait_under_rule("weather_age > 60");
