@@ -247,6 +247,22 @@ static struct weather report_of(const struct perch_weather *report, time_ms now)
 		report->gust, report->rain, report->visibility};
 }
 
+static uint32_t fields_read(const struct perch_policy *policy)
+{
+	uint32_t fields = 0;
+
+	for (size_t i = 0; i < policy->rules_count; i++) {
+		struct expression expression;
+		struct expression_error error;
+
+		if (expression_parse(&expression, &error,
+			    view_text(policy->rules[i].expression),
+			    EXPRESSION_RULE))
+			fields |= expression.fields;
+	}
+	return fields;
+}
+
 /* A rule that needs any other field has no value, and so gives a warning. */
 static void read_fields(int64_t out[FIELD_COUNT],
 	const struct place_question *question,
@@ -262,7 +278,8 @@ static void read_fields(int64_t out[FIELD_COUNT],
 		out[i] = NO_VALUE;
 	out[FIELD_MOVEMENT] = PERCH_ARRIVAL;
 	out[FIELD_TIER] = question->landing.tier;
-	weather_fill_fields(out, &measured, &by_hand, question->now);
+	weather_fill_fields(
+		out, &measured, &by_hand, fields_read(policy), question->now);
 }
 
 static bool may_forbid(const struct perch_clause *rule,

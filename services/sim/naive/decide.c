@@ -166,7 +166,7 @@ static int64_t gap(const struct naive *naive, const struct naive_entry *entry)
 	return least / MINUTE;
 }
 
-/* Add one report. `has`: the values of a newer report that was added before. */
+/* Add one report. `has`: the values that do not make it count for the age. */
 static uint64_t add_report(const struct naive *naive,
 	const struct weather *report, uint64_t has, int64_t values[FIELD_COUNT])
 {
@@ -190,13 +190,18 @@ static uint64_t add_report(const struct naive *naive,
 	return report->has;
 }
 
-static void weather_fields(const struct naive *naive,
-	const struct naive_site *site, int64_t values[FIELD_COUNT])
+static void weather_fields(
+	const struct naive *naive, size_t port, int64_t values[FIELD_COUNT])
 {
+	const struct naive_site *site = &naive->sites[port];
 	const struct weather *reports[] = {&site->weather, &site->by_hand};
 	bool newer = site->by_hand.measured > site->weather.measured;
 	uint64_t has = add_report(naive, reports[newer], 0, values);
 
+	for (unsigned i = 0; i < 4; i++) {
+		if (!naive_port_reads(naive, port, FIELD_BIT(WIND) << i))
+			has |= 1u << i;
+	}
 	add_report(naive, reports[!newer], has, values);
 }
 
@@ -232,7 +237,7 @@ void naive_fields(struct naive *naive, const struct naive_entry *entry,
 	values[FIELD_OWN_PER_DAY] = count_own(naive, entry, NAIVE_DAY);
 	values[FIELD_GAP] = gap(naive, entry);
 	values[FIELD_WEEK_HOURS] = week_hours(naive, entry);
-	weather_fields(naive, site, values);
+	weather_fields(naive, entry->port, values);
 
 	for (size_t i = 0; i < FIELD_COUNT; i++) {
 		if (values[i] != NO_VALUE && values[i] < field_kinds[i].min)

@@ -115,7 +115,8 @@ static void fill_weather(struct policy_check *check)
 	int64_t values[FIELD_COUNT];
 
 	weather_fill_fields(values, &check->policy->weather,
-		&check->policy->weather_by_hand, check->state->time);
+		&check->policy->weather_by_hand, check->policy->fields,
+		check->state->time);
 	for (unsigned field = FIELD_WIND; field <= FIELD_WEATHER_AGE; field++)
 		put(check, field, values[field]);
 }

@@ -41,7 +41,7 @@ static const struct weather *if_valid(const struct weather *report, time_ms now)
 
 void weather_fill_fields(int64_t out[FIELD_COUNT],
 	const struct weather *measured, const struct weather *by_hand,
-	time_ms now)
+	uint32_t read, time_ms now)
 {
 	const struct weather *a = if_valid(measured, now);
 	const struct weather *b = if_valid(by_hand, now);
@@ -54,6 +54,9 @@ void weather_fill_fields(int64_t out[FIELD_COUNT],
 		out[FIELD_WIND + i] =
 			value_at((of_older >> i & 1) != 0 ? older : newer, i);
 
-	time_ms at = (time_ms)(only_older != 0 ? older : newer)->measured;
+	/* A worker also reports the rain, which no rule reads. That must not
+	 * make the weather old while the sensor of the wind is current. */
+	bool needs_older = (only_older & read >> FIELD_WIND) != 0;
+	time_ms at = (time_ms)(needs_older ? older : newer)->measured;
 	out[FIELD_WEATHER_AGE] = at == 0 ? NO_VALUE : (now - at + 999) / 1000;
 }

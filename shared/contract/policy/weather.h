@@ -12,9 +12,10 @@
 
 /* Write the fields FIELD_WIND to FIELD_WEATHER_AGE of `out`. Each is the worse
  * value of the reports that count now, or NO_VALUE. The age is that of the
- * newer report, unless only the older report has one of the values. */
+ * newer report, unless only the older report has a value that is in the set of
+ * fields `read`: those that the port's clauses read. */
 void weather_fill_fields(int64_t out[FIELD_COUNT],
 	const struct weather *measured, const struct weather *by_hand,
-	time_ms now);
+	uint32_t read, time_ms now);
 
 #endif

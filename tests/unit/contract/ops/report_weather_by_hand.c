@@ -134,9 +134,20 @@ TEST(a_persons_storm_outlasts_a_failure_of_the_sensor)
 	assert_int_equal(try_take_off(&id), REFUSAL_PORT_RULE);
 }
 
+TEST(a_value_that_no_rule_reads_does_not_age_the_weather)
+{
+	struct id id = wait_under_rule("wind > 8 or weather_age > 60");
+
+	assert_int_equal(report_by_hand("east", HAS_WIND | HAS_VISIBILITY, 3,
+				 f->now - 2 * MINUTE),
+		0);
+	assert_int_equal(report_wind(TOWER, "east", 3, f->now), 0);
+	assert_int_equal(try_take_off(&id), 0);
+}
+
 TEST(a_new_report_does_not_renew_the_other_reports_values)
 {
-	struct id id = wait_under_rule("weather_age > 60");
+	struct id id = wait_under_rule("wind > 8 or weather_age > 60");
 
 	assert_int_equal(report_wind(TOWER, "east", 3, f->now - 2 * MINUTE), 0);
 	assert_int_equal(
