@@ -134,8 +134,8 @@ time_ms state_time_floor(const struct state *state);
 /* Return the latest protocol version that this release supports. */
 uint8_t protocol_supported(void);
 struct protocol state_protocol(const struct state *state);
-/* Return the protocol version for a block of this height, if the planned
- * version and the voters stay as they are. */
+/* Return the protocol version that a release needs for a block of this height,
+ * if the planned version and the voters stay as they are. */
 uint8_t state_protocol_at(const struct state *state, uint64_t height);
 /* Return the protocol version that a node supports; 0: not reported. */
 uint8_t state_node_protocol(const struct state *state, const struct key *key);

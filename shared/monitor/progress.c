@@ -403,7 +403,9 @@ bool progress_explain_protocol(
 	else if (offer.planned != 0)
 		snprintf(text, PROGRESS_TEXT_SIZE,
 			"Planned: protocol version %" PRIu64
-			" from block %" PRIu64 " on.",
+			" from block %" PRIu64
+			" on, once no aircraft may be in the air. "
+			"Each node logs the flights that it waits for.",
 			offer.planned, offer.planned_from);
 	return offer.available != 0 || offer.planned != 0;
 }

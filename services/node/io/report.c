@@ -13,6 +13,7 @@
 #include "base/hex.h"
 #include "clock/clock.h"
 #include "contract/readiness/outage.h"
+#include "contract/upgrade.h"
 #include "gen/table.h"
 #include "monitor/replay_cache.h"
 #include "service/limit_use.h"
@@ -28,6 +29,8 @@ enum {
 	WARN_MS = 60 * 60 * 1000,
 	REPLAY_CACHE_WARN_MS = 5 * 60 * 1000,
 	ETCD_WARN_MS = 60000,
+	FLIGHTS_WARN_MS = 30000,
+	FLIGHTS_LOGGED_MAX = 16,
 	SLASH_AGAIN_MS = 5000,
 };
 
@@ -92,6 +95,37 @@ static void warn(struct io *io, time_ms now)
 		"block. Install a newer release before then",
 		(unsigned long long)protocol.height, protocol.next,
 		protocol_supported());
+}
+
+static void log_flight(const struct upgrade_flight *flight)
+{
+	char id[2 * ID_SIZE + 1];
+
+	hex_encode(id, view_of(&flight->reservation, ID_SIZE));
+	log_warn("upgrade",
+		"the planned protocol version waits for the aircraft \"%.*s\" "
+		"of %.*s, which may be in the air %s%s",
+		(int)flight->aircraft.size, (const char *)flight->aircraft.data,
+		(int)flight->operator_name.size,
+		(const char *)flight->operator_name.data,
+		flight->has_reservation ? "with the reservation "
+					: "without a landing",
+		flight->has_reservation ? id : "");
+}
+
+static void warn_of_flights(struct io *io, time_ms now)
+{
+	struct upgrade_flight flights[FLIGHTS_LOGGED_MAX];
+
+	if (now < io->reports.flights_warn_at)
+		return;
+
+	size_t count = upgrade_list_flights(
+		io_ledger(io), flights, FLIGHTS_LOGGED_MAX);
+	for (size_t i = 0; i < count; i++)
+		log_flight(&flights[i]);
+	if (count > 0)
+		io->reports.flights_warn_at = now + FLIGHTS_WARN_MS;
 }
 
 /* Return the engines that this node can run, as the ledger stores them: the sum
@@ -195,6 +229,7 @@ void io_protocol_work(struct io *io, time_ms now)
 		return;
 	io->reports.protocol_at = now + CHECK_MS;
 	warn(io, now);
+	warn_of_flights(io, now);
 	if (must_announce(io) && io_is_member(io) && !io->recovers)
 		announce(io, now);
 }

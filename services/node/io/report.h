@@ -23,6 +23,7 @@ struct slash {
 struct reports {
 	time_ms protocol_at;      /* next check of the version */
 	time_ms protocol_warn_at; /* next warning about an upgrade */
+	time_ms flights_warn_at;  /* next list of flights that it waits for */
 	time_ms far_since;        /* when the other voters were last near */
 	time_ms far_warn_at;      /* next warning that they are far away */
 	time_ms election_needed;  /* then: the setting that helps; else 0 */
@@ -44,8 +45,8 @@ struct reports {
 
 /* If requested, announce on the ledger which protocol version this release
  * supports. Warn before the ledger changes to a version that it does not
- * support. If a change of the engine is planned, report which engines this node
- * can run. */
+ * support, and log the flights that a planned version waits for. If a change of
+ * the engine is planned, report which engines this node can run. */
 void io_protocol_work(struct io *io, time_ms now);
 /* Report whether a port is down, if the ledger needs that. `port`: its position
  * in order of name. True if a report was signed, even if a full queue has lost

@@ -6,6 +6,7 @@
 #include "gen/table.h"
 #include "ledger/vote.h"
 #include "list.h"
+#include "units.h"
 
 /* The naive contract has no threshold: one key of the authority is enough. */
 static bool has_other_seat(
@@ -385,12 +386,42 @@ const struct naive_op naive_op_upgrade = {
 	.roles = BY_AUTHORITY,
 };
 
-void naive_switch_protocol(struct naive *naive)
+static bool may_anybody_fly(const struct naive *naive, time_ms now)
 {
-	if (naive->height != naive->protocol.height)
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+		bool is_landing = at->movement != 1 && !naive_is_on_pad(at) &&
+				  at->state != RESERVATION_HELD &&
+				  at->state != RESERVATION_WAITLISTED;
+
+		if (at->airborne || at->unreported ||
+			at->state == RESERVATION_CLEARED ||
+			(is_landing && (at->start <= now || at->nonce != 0)))
+			return true;
+	}
+
+	for (size_t i = 0; i < NAIVE_PARTIES; i++) {
+		for (size_t k = 0; k < naive->left[i].count; k++) {
+			if (naive->parties[i].up &&
+				now - naive->left[i].list[k].time <= 3 * HOUR)
+				return true;
+		}
+	}
+	return false;
+}
+
+void naive_switch_protocol(struct naive *naive, time_ms now)
+{
+	const struct protocol plan = naive->protocol;
+
+	if (plan.next == 0 || naive->height < plan.height)
 		return;
-	if (voters_support(naive, naive->protocol.next))
-		naive->protocol.version = naive->protocol.next;
+	if (voters_support(naive, plan.next)) {
+		if (plan.version < 3 && plan.next >= 3 &&
+			may_anybody_fly(naive, now))
+			return;
+		naive->protocol.version = plan.next;
+	}
 	naive->protocol.next = 0;
 	naive->protocol.height = 0;
 }

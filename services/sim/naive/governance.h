@@ -8,7 +8,7 @@
 
 /* Return the epoch of the next block. */
 struct epoch naive_next_epoch(const struct naive *naive);
-/* Carry out or drop the upgrade that is planned for this block, if any. */
-void naive_switch_protocol(struct naive *naive);
+/* Carry out, put off or drop the upgrade that is due in this block, if any. */
+void naive_switch_protocol(struct naive *naive, time_ms now);
 
 #endif

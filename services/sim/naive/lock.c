@@ -40,14 +40,6 @@ void naive_lock(struct naive *naive, const struct naive_entry *entry)
 
 void naive_update_locks(struct naive *naive)
 {
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct naive_entry *at = &naive->list[i];
-
-		if (at->state == RESERVATION_CLEARED &&
-			naive_lock_of(naive, at) == NULL)
-			naive_lock(naive, at);
-	}
-
 	for (size_t i = 0; i < NAIVE_PORTS * NAIVE_PADS; i++) {
 		struct naive_lock *lock =
 			&naive->locks[i / NAIVE_PADS][i % NAIVE_PADS];

@@ -11,8 +11,8 @@ struct naive_lock *naive_lock_of(
 	struct naive *naive, const struct naive_entry *entry);
 /* Set or renew the lock of a cleared reservation. */
 void naive_lock(struct naive *naive, const struct naive_entry *entry);
-/* Call this after each change. It withdraws the locks whose clearance is over,
- * and locks the pads that an earlier protocol version has cleared. */
+/* Call this after each change. It withdraws the locks whose clearance is over.
+ */
 void naive_update_locks(struct naive *naive);
 /* The operator gives up a take-off that was cleared. */
 void naive_give_up_take_off(

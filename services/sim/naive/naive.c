@@ -125,7 +125,7 @@ void naive_begin(struct naive *naive, time_ms now)
 	if (naive->height == naive->plan.height)
 		naive->plan = (struct engine_plan){0, 0};
 	naive->height++;
-	naive_switch_protocol(naive);
+	naive_switch_protocol(naive, now);
 	naive_begin_numbers(naive);
 	naive_outage(naive, now);
 	naive->now = now;
@@ -134,7 +134,6 @@ void naive_begin(struct naive *naive, time_ms now)
 	naive->waivable = naive->waivers = 0;
 	naive->actor = (struct key){{0}};
 	naive->freed_count = 0;
-	naive_update_locks(naive);
 	while ((due = next_due(naive)) != NULL)
 		expire(naive, due);
 	naive_update_locks(naive);

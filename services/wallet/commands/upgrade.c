@@ -22,7 +22,7 @@ static const struct setting own[] = {
 	{"protocol-version", "VERSION",
 		"new protocol version; 0: cancel a planned one", NULL, true},
 	{"height", "N",
-		"first block with the new version (default: 10 blocks from "
+		"earliest block with the new version (default: 10 blocks from "
 		"now)"},
 	{0},
 };
@@ -215,7 +215,8 @@ const struct command command_upgrade = {
 	       "change is refused while a node or an evaluator "
 	       "is down or too old. Other programs are not "
 	       "checked. "
-	       "Choose a moment without flights. "
+	       "Choose a moment without flights: version 3 waits until no "
+	       "aircraft may be in the air. "
 	       "No program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "

@@ -5,15 +5,19 @@
  * execute old blocks. Each voter reports on the ledger which version its
  * release supports. The authority plans a later version for a height. The
  * ledger switches to it there if every voter supports it; otherwise the plan is
- * dropped.
+ * dropped. The plan of version 3 stays while an aircraft may be in the air
+ * (upgrade.h).
+ *
+ * From the planned height on, only a release that has the planned version
+ * executes blocks. So that wait changes no block that an older release accepts.
  */
 #include "contract/governance/protocol.h"
 
 #include "contract/governance/node_change.h"
 #include "contract/rule_changes.h"
-#include "contract/state/lock.h"
 #include "contract/state/node.h"
 #include "contract/state/restriction.h"
+#include "contract/upgrade.h"
 
 uint8_t protocol_supported(void)
 {
@@ -54,12 +58,15 @@ void protocol_begin(struct state *state)
 	struct protocol protocol = {
 		.version = state_protocol_at(state, state->height),
 	};
+	struct upgrade_flight flight;
 
 	if (state->protocol.next == 0 || state->height < state->protocol.height)
 		return;
+	if (upgrade_list_flights(state, &flight, 1) > 0)
+		return;
+
 	protocol_set(state, protocol);
 	restrictions_begin_all(state);
-	locks_begin_all(state);
 }
 
 struct protocol state_protocol(const struct state *state)

@@ -113,28 +113,6 @@ void lock_set(struct state *state, const struct reservation *self)
 	name_set(&pad->lock.aircraft, reservation_aircraft(state, self));
 }
 
-/* The bound keeps the block within the undo journal. It takes tens of thousands
- * of clearances at one moment to reach it. */
-void locks_begin_all(struct state *state)
-{
-	for (uint32_t i = 0; i < state->port_count; i++) {
-		const struct port *port = &state->ports[i];
-
-		for (size_t k = 0; k < port->group_count; k++) {
-			uint32_t index = port->groups[k].cleared;
-
-			if (index == TABLE_NONE ||
-				state->undo > UNDO_EFFECTS_MAX)
-				continue;
-
-			const struct reservation *self =
-				reservation_at(state, index);
-			if (!pad_is_locked(&port->pads[self->pad]))
-				lock_set(state, self);
-		}
-	}
-}
-
 void lock_withdraw(
 	struct state *state, const struct reservation *self, bool by_operator)
 {

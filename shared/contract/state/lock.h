@@ -31,8 +31,6 @@ bool locks_clash(const struct state *state, const struct port *port);
 /* Lock the pad of a reservation that has just been cleared, or renew its lock.
  */
 void lock_set(struct state *state, const struct reservation *self);
-/* Give a lock to each clearance of an earlier protocol version. */
-void locks_begin_all(struct state *state);
 /* Note that the reservation's clearance is over, if its pad has its lock. */
 void lock_withdraw(
 	struct state *state, const struct reservation *self, bool by_operator);

@@ -9,6 +9,7 @@
  * is replaced by its snapshot. PERCH_OPS: number of operations.
  */
 /* test: short sanitized optimised version_2 */
+#include "contract/upgrade.h"
 #include "domain_fixture.h"
 #include "domain_scenarios.h"
 
@@ -283,6 +284,50 @@ static void put_upgrade(struct test_run *t)
 		ERR_OK);
 }
 
+static void put_operators(struct test_run *t, bool is_up)
+{
+	start_tx(&t->builder, AUTHORITY, ++t->number, t->now + MINUTE,
+		TX_MODE_EACH);
+	for (enum who who = ALICE; who <= CAROL; who++) {
+		const struct key *key = &keys_of(who)->key;
+		struct op_set_party op = {
+			*key, naive_party(&t->naive, key)->quota, is_up};
+
+		ADD_OP(&t->builder, op_set_party, &op);
+	}
+}
+
+static void submit_as_authority(struct test_run *t)
+{
+	assert_int_equal(
+		pool_put(&t->fixture, &t->builder, AUTHORITY, t->genesis),
+		ERR_OK);
+}
+
+/* Random operators never stop flying. So if the upgrade waits, the authority
+ * soon suspends them for a block, and terminates the flights. True: this is
+ * such a block. */
+static bool put_grounding(struct test_run *t)
+{
+	struct upgrade_flight flights[4];
+	size_t count =
+		upgrade_list_flights(chain_state(t->fixture.chain), flights, 4);
+
+	if (count == 0 || draw(t, 4) == 0)
+		return false;
+
+	put_operators(t, false);
+	for (size_t i = 0; i < count; i++) {
+		struct op_terminate op = {
+			flights[i].reservation, view_text("upgrade")};
+
+		ADD_OP(&t->builder, op_terminate, &op);
+	}
+	submit_as_authority(t);
+	t->grounded_height = t->naive.height + 1;
+	return true;
+}
+
 /* Change the policy of a port. Now and then, a second operation follows, whose
  * refusal can revert the first one. */
 static void put_policy(struct test_run *t)
@@ -351,7 +396,13 @@ static void fill_block(struct test_run *t)
 	static const enum who with_devices[] = {ALICE, BOB, TOWER, WEST_TOWER};
 	size_t later = (t->naive.protocol.version - 1u) * t->upgrade_step;
 
-	if (t->ops >= t->upgrade_from + later &&
+	if (put_grounding(t))
+		return;
+	if (t->grounded_height != 0 && t->grounded_height == t->naive.height) {
+		put_operators(t, true);
+		submit_as_authority(t);
+	}
+	if (t->ops >= t->upgrade_from + later && t->naive.protocol.next < 3 &&
 		t->naive.protocol.version < test_protocol())
 		put_upgrade(t);
 	if (draw(t, t->write_tx == write_locked_pad_tx ? 40 : 4) == 0)

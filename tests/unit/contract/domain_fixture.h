@@ -30,9 +30,10 @@ struct test_run {
 	uint64_t number;
 	/* Write a transaction, and return the party that signs it. */
 	enum who (*write_tx)(struct test_run *t);
-	bool breaks_flights; /* see the test broken_flights */
-	size_t upgrade_from; /* count of operations before an upgrade */
-	size_t upgrade_step; /* the same from one upgrade to the next */
+	bool breaks_flights;      /* see the test broken_flights */
+	size_t upgrade_from;      /* count of operations before an upgrade */
+	size_t upgrade_step;      /* the same from one upgrade to the next */
+	uint64_t grounded_height; /* the last block of put_grounding */
 	size_t ops, own_ops, reverted, epochs, disputed, overlaps, shared_stops,
 		cleared_emergencies, recallable, codes[REFUSAL_LAST + 1],
 		kinds[OP_LAST + 1];

@@ -101,19 +101,6 @@ TEST(a_lock_stays_its_operators_after_a_new_key)
 	assert_int_equal(lock_at("east", "a").number, 2);
 }
 
-TEST(an_upgrade_gives_a_clearance_its_lock)
-{
-	restart_in_version_2();
-	struct id id = approach_east();
-
-	assert_int_equal(lock_at("east", "a").number, 0);
-	raise_to_version_3();
-	assert_sound();
-	GRANT(landed(TOWER, "east", "a", &id, "X1"));
-	assert_false(fact_detail().incursion);
-	assert_int_equal(state_of(&id), RESERVATION_OCCUPIED);
-}
-
 TEST(a_dead_port_of_departure_keeps_no_aircraft_in_the_air)
 {
 	needs_version_3();

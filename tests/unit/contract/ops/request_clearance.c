@@ -253,21 +253,6 @@ TEST(a_nonce_of_version_2_counts_on)
 	GRANT(clear(TOWER, &id, MOVEMENT_DEPARTURE));
 }
 
-TEST(a_contingent_landing_of_version_2_gets_a_window)
-{
-	restart_in_version_2();
-	struct id id = fly_east();
-
-	GRANT(close_pad(TOWER, "east", "c", 0, 0, "ice"));
-	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
-	GRANT(open_pad(TOWER, "east", "a"));
-	raise_to_version_3();
-
-	assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
-	GRANT(request_clearance(ALICE, &id, 1));
-	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
-}
-
 TEST(the_last_nonce_of_version_1_leaves_room)
 {
 	needs_version_3();
@@ -280,19 +265,6 @@ TEST(the_last_nonce_of_version_1_leaves_room)
 	GRANT(request_clearance(ALICE, &id, 0));
 	assert_sound();
 	GRANT(clear(TOWER, &id, MOVEMENT_DEPARTURE));
-}
-
-/* Version 2 did not fix its movement, so it may be a request to take off. */
-TEST(a_stop_ends_a_request_of_version_2_for_either_movement)
-{
-	restart_in_version_2();
-	struct id id = book_half("east", "a", f->now, MOVEMENT_ANY);
-
-	GRANT(request_clearance(ALICE, &id, 1));
-	raise_to_version_3();
-	hire_workers();
-	GRANT(release_by(ANN, "a", stop_by(ANN, "a")));
-	assert_int_equal(clear(TOWER, &id, MOVEMENT_DEPARTURE), REFUSAL_NONCE);
 }
 
 static uint64_t rescue_on(const char *pad)

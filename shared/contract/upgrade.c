@@ -1,0 +1,95 @@
+/* contract/upgrade.c -- see upgrade.h.
+ *
+ * No party can keep the upgrade waiting. The authority can suspend an operator,
+ * which then books nothing new, and can `terminate` each of its reservations.
+ */
+#include "contract/upgrade.h"
+
+#include "contract/booking/flight.h"
+#include "contract/booking/unpaired_leg.h"
+#include "contract/state/party.h"
+#include "contract/state/timetable.h"
+
+enum { PROTOCOL_NEW_CLIENTS = 3 };
+
+static bool may_be_flying(
+	const struct state *state, const struct reservation *self)
+{
+	if (self->state == RESERVATION_CLEARED ||
+		(self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0)
+		return true;
+	if (self->state == RESERVATION_HELD ||
+		self->state == RESERVATION_WAITLISTED ||
+		self->movement == MOVEMENT_DEPARTURE ||
+		reservation_on_pad(self))
+		return false;
+
+	/* No port sees an aircraft leave a field. Its landing is due, or its
+	 * pilot has asked for it. */
+	return self->start <= state->time || self->nonce != 0;
+}
+
+static size_t list_reservations(
+	const struct state *state, struct upgrade_flight *out, size_t max)
+{
+	uint32_t at = table_next(&state->reservations, 0);
+	size_t count = 0;
+
+	for (; at != TABLE_NONE && count < max;
+		at = table_next(&state->reservations, at + 1)) {
+		const struct reservation *one = reservation_at(state, at);
+
+		if (may_be_flying(state, one))
+			out[count++] = (struct upgrade_flight){
+				.operator_name = name_view(
+					&state_party_at(state, one->party)
+						 ->name),
+				.aircraft = reservation_aircraft(state, one),
+				.has_reservation = true,
+				.reservation = one->id,
+			};
+	}
+	return count;
+}
+
+/* List the aircraft that have left without a landing. Before version 3, a
+ * suspended operator can neither book one nor declare an emergency, so the
+ * change takes nothing from its aircraft. */
+static size_t list_departures(
+	const struct state *state, struct upgrade_flight *out, size_t max)
+{
+	struct record_loose_ends ends;
+	size_t count = 0;
+
+	for (uint32_t i = 0; i < state->parties.count; i++) {
+		const struct party *party = state_party_at(state, i);
+
+		if (!party->up)
+			continue;
+		record_of_loose_ends(state, i, &ends);
+		for (size_t k = 0; k < ends.departures_count && count < max;
+			k++) {
+			const struct record_loose_end *one =
+				&ends.departures[k];
+
+			if ((time_ms)one->time + ENDURANCE_MS >= state->time)
+				out[count++] = (struct upgrade_flight){
+					.operator_name =
+						name_view(&party->name),
+					.aircraft = one->aircraft,
+				};
+		}
+	}
+	return count;
+}
+
+size_t upgrade_list_flights(
+	const struct state *state, struct upgrade_flight *out, size_t max)
+{
+	if (state->protocol.version >= PROTOCOL_NEW_CLIENTS ||
+		state_protocol_at(state, state->height) < PROTOCOL_NEW_CLIENTS)
+		return 0;
+
+	size_t count = list_departures(state, out, max);
+	return count + list_reservations(state, out + count, max - count);
+}

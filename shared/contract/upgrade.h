@@ -1,0 +1,25 @@
+/* contract/upgrade.h -- the flights that protocol version 3 waits for.
+ *
+ * Pilots and controllers of release 1.x cannot act in version 3, and those of
+ * 2.0 cannot act before it. An aircraft that flew across the change would get
+ * no clearance, and could declare no emergency.
+ */
+#ifndef PERCH_CONTRACT_UPGRADE_H
+#define PERCH_CONTRACT_UPGRADE_H
+
+#include "contract/state.h"
+
+/* The views point into the state. */
+struct upgrade_flight {
+	struct view operator_name, aircraft;
+	bool has_reservation; /* false: it has left without a landing */
+	struct id reservation;
+};
+
+/* Write up to `max` flights that the planned version waits for, in no order,
+ * and return their count. Before the planned height, it waits for none. This
+ * can visit every reservation. */
+size_t upgrade_list_flights(
+	const struct state *state, struct upgrade_flight *out, size_t max);
+
+#endif
