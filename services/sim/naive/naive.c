@@ -47,7 +47,7 @@ void naive_start(struct naive *naive, const struct genesis *genesis,
 	memcpy(naive->locations, genesis->locations, sizeof(naive->locations));
 	for (size_t i = 0; i < NAIVE_NODES; i++)
 		naive->weights[i] = 1;
-	naive_begin_numbers(naive);
+	naive_begin_numbers(naive, 0);
 }
 
 /* ---- changes of reservations at their deadlines ---- */
@@ -126,7 +126,7 @@ void naive_begin(struct naive *naive, time_ms now)
 		naive->plan = (struct engine_plan){0, 0};
 	naive->height++;
 	naive_switch_protocol(naive, now);
-	naive_begin_numbers(naive);
+	naive_begin_numbers(naive, now);
 	naive_outage(naive, now);
 	naive->now = now;
 	naive->weight_changed = false;

@@ -82,6 +82,7 @@ struct naive {
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_lock locks[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_standing standing[NAIVE_PORTS][NAIVE_PADS];
+	bool says_stop[NAIVE_PORTS][NAIVE_PADS]; /* the last report's text */
 	uint64_t numbers[NAIVE_PORTS]; /* the next record's number, or 0 */
 	struct record_location locations[NAIVE_PORTS];
 	uint64_t weights[NAIVE_NODES]; /* one for each node of the genesis */

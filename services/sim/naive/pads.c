@@ -3,6 +3,8 @@
  */
 #include "pads.h"
 
+#include <string.h>
+
 #include "account.h"
 #include "bill.h"
 #include "change.h"
@@ -16,7 +18,7 @@
 
 #define YEAR_2100 UINT64_C(4102444800000)
 
-void naive_begin_numbers(struct naive *naive)
+void naive_begin_numbers(struct naive *naive, time_ms now)
 {
 	for (size_t i = 0; i < naive->genesis->port_count; i++) {
 		if (naive->protocol.version < 3 || naive->numbers[i] != 0)
@@ -28,6 +30,21 @@ void naive_begin_numbers(struct naive *naive)
 					.closures[k % NAIVE_CLOSURES]
 					.until != 0)
 				naive->numbers[i] = 5;
+		}
+
+		for (size_t k = 0; k < NAIVE_PADS; k++) {
+			struct record_pad *pad = &naive->pads[i][k];
+
+			if (pad->unusable.size > 0 &&
+				((time_ms)pad->unusable_until > now ||
+					naive->says_stop[i][k]))
+				pad->stops[pad->stops_count++] =
+					(struct record_stop){
+						.number = naive->numbers[i]++,
+						.reason = pad->unusable,
+						.since = pad->unusable_until -
+							 600000,
+					};
 		}
 	}
 }
@@ -548,6 +565,8 @@ static enum refusal apply_report_unusable(
 
 	struct record_pad *pad = &naive->pads[window.port][window.pad];
 	pad->unusable.size = op.reason.size; /* the text is not kept */
+	naive->says_stop[window.port][window.pad] =
+		op.reason.size >= 6 && memcmp(op.reason.data, "stop: ", 6) == 0;
 	if (op.reason.size > 0)
 		pad->unusable_until = (uint64_t)naive->now + 600000;
 	else if (pad->unusable_until > (uint64_t)naive->now)

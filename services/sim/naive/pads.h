@@ -7,8 +7,9 @@
 #include "contract/state/earth.h"
 #include "ops.h"
 
-/* Give each port its first number, once protocol version 3 has begun. */
-void naive_begin_numbers(struct naive *naive);
+/* Give each port its first number, once protocol version 3 has begun. Its
+ * reports of unusable pads become stops. */
+void naive_begin_numbers(struct naive *naive, time_ms now);
 /* Make a stop of the signer's key on a pad; NAIVE_PADS: on all pads of the
  * port. Return its number. */
 uint64_t naive_stop(struct naive *naive, const struct naive_context *context,

@@ -5,6 +5,7 @@
 
 #include "contract/rule_changes.h"
 #include "contract/state/mark.h"
+#include "contract/state/pad.h"
 #include "contract/state/port.h"
 #include "contract/state/undo.h"
 
@@ -60,6 +61,8 @@ static bool has_closure(const struct port *port)
 	return false;
 }
 
+static void take_over_stops(struct state *state, struct port *port);
+
 /* From here on, the port's record has a field that a controller of release 1.x
  * cannot decode. Such a controller would not see a stop. Without a proved
  * timetable, it gives no order. */
@@ -74,6 +77,7 @@ void restrictions_begin(struct state *state, uint32_t port)
 
 	set_u32(state, &self->next_number,
 		has_closure(self) ? CLOSURES_MAX_V2 + 1 : 1);
+	take_over_stops(state, self);
 	mark_port(state, port);
 }
 
@@ -267,6 +271,46 @@ void stop_remove(struct state *state, uint32_t port, uint8_t pad,
 {
 	restrictions_edit(state, port, pad);
 	stop_drop(&state->ports[port], pad, stop);
+}
+
+/* Release 1.2.0-rc.1 marks a stop with this prefix. That stop lasts until its
+ * release, even if the controller is down and the report has lapsed. */
+static bool may_be_stop_v2(const struct pad *pad, time_ms now)
+{
+	static const char prefix[] = "stop: ";
+	size_t size = sizeof(prefix) - 1;
+
+	return pad_is_unusable(pad, now) ||
+	       (pad->unusable_size >= size &&
+		       memcmp(pad->unusable, prefix, size) == 0);
+}
+
+/* Before version 3, the staff stop a pad with `report_unusable`. A restarted
+ * controller withdraws that report, and would order a landing on a person. The
+ * ledger has no signer for a report, so each becomes the common stop.
+ *
+ * The journal could not hold a stop for each pad of the largest network. No pad
+ * has had a stop yet, so a rollback needs only the count. The caller has saved
+ * `next_number`. */
+static void take_over_stops(struct state *state, struct port *port)
+{
+	for (uint8_t i = 0; i < port->pad_count; i++) {
+		struct pad *pad = &port->pads[i];
+
+		if (!may_be_stop_v2(pad, state->time))
+			continue;
+
+		const struct record_stop stop = {
+			.number = port->next_number++,
+			.key = common_key,
+			.reason = view_of(pad->unusable, pad->unusable_size),
+			.since = (uint64_t)(pad->unusable_until - UNUSABLE_MS),
+		};
+		undo_charge(state, UNDO_NUMBER);
+		arena_touch(state->arena, &pad->stop_count,
+			sizeof(pad->stop_count));
+		stop_append(port, i, &stop);
+	}
 }
 
 /* ---- records ---- */

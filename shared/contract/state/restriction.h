@@ -21,7 +21,8 @@ enum refusal pad_range_find(const struct op_context *context, struct view port,
 	struct view pad, struct pad_range *out);
 
 /* Let a port, or every port, begin to number its records, if the protocol
- * version has numbers and it has not begun yet. */
+ * version has numbers and it has not begun yet. Its reports of unusable pads
+ * then become stops. */
 void restrictions_begin(struct state *state, uint32_t port);
 void restrictions_begin_all(struct state *state);
 /* Return the number for a new record of this port. */

@@ -160,3 +160,41 @@ TEST(a_waiting_upgrade_can_be_cancelled)
 	next_block(1);
 	assert_true(ledger_is_v2());
 }
+
+TEST(a_report_in_force_becomes_a_stop)
+{
+	restart_in_version_2();
+	GRANT(report_unusable(TOWER, "east", "a", "sweeping"));
+	GRANT(report_unusable(TOWER, "east", "b", "stop: over"));
+	GRANT(report_unusable(TOWER, "east", "b", ""));
+	raise_to_version_3();
+	assert_sound();
+	assert_int_equal(stops_on("b"), 0);
+
+	/* A restarted controller withdraws the report. */
+	GRANT(report_unusable(TOWER, "east", "a", ""));
+	next_block(HOUR);
+	reload();
+	assert_int_equal(stops_on("a"), 1);
+	struct record_stop stop = pad_named("east", "a").stops[0];
+	expect_text(stop.reason, "sweeping");
+
+	struct id id = call_in(ALICE, "X1", "a");
+	assert_int_equal(
+		clear(TOWER, &id, MOVEMENT_ARRIVAL), REFUSAL_PAD_STOPPED);
+	hire_workers();
+	assert_int_equal(release_by(ANN, "a", stop.number), REFUSAL_OTHER_STOP);
+	GRANT(override_by(ANN, "a", stop.number));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
+
+TEST(of_lapsed_reports_only_a_stop_is_taken_over)
+{
+	restart_in_version_2();
+	GRANT(report_unusable(TOWER, "east", "a", "stop: sweeping"));
+	GRANT(report_unusable(TOWER, "east", "b", "shower"));
+	next_block(HOUR);
+	raise_to_version_3();
+	assert_int_equal(stops_on("a"), 1);
+	assert_int_equal(stops_on("b"), 0);
+}
