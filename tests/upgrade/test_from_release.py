@@ -5,9 +5,10 @@ run/docs/operating/upgrade.md says.
     run/test.sh upgrade OLD_BIN
 
 Two companies reserve all the time. While the servers are upgraded, an aircraft
-takes off every few seconds. The flights pause for the protocol version. The
-controller of naha is upgraded too late. At the end, each
-acknowledged transaction must be in the ledger, and each aircraft must have
+takes off every few seconds. The protocol version is planned too early, and must
+wait for these aircraft and for a made-up one. The staff of kobe leave a stop
+and a closure in place. The controller of naha is upgraded too late. At the end,
+each acknowledged transaction must be in the ledger, and each aircraft must have
 landed with a clearance, in its first window.
 """
 
@@ -34,7 +35,8 @@ NODES = {"raft": ("blue", "white", "sky"), "bft": ("blue", "white", "sky", "red"
 EVALUATORS = "chart", "atlas"
 FORGOTTEN = "late"  # an evaluator that is upgraded only after the protocol version
 PORTS = "haneda", "kansai", "naha"
-WALLETS = "alice", "bob", "authority", "second"
+BY_HAND = "kobe"  # a port that runs no controller before the protocol version
+WALLETS = "alice", "bob", "carol", "authority", "second"
 RATE = 10  # transactions a second
 TAKE_OFF_EVERY_S = 5
 SPEED = 12  # a flight takes 50 s, a landing 2.5 s, a stay 5 s
@@ -54,6 +56,7 @@ class Network(Cluster):
             **dict.fromkeys((*EVALUATORS, FORGOTTEN), "evaluator"),
             **dict.fromkeys(PORTS, "controller"),
             "page": "web",
+            BY_HAND: "controller",
         }
 
     def try_script(self, *words):
@@ -80,7 +83,8 @@ class Network(Cluster):
             *(f"node {name} {self.address(name)}" for name in self.nodes),
             *(f"evaluator {name} {self.address(name)}" for name in (*EVALUATORS, FORGOTTEN)),
             *(f"port {name} pads={','.join('ABCDEFGHIJKLMNOP')} driver=sim" for name in PORTS),
-            *(f"operator {name} quota=9999" for name in ("alice", "bob")),
+            f"port {BY_HAND} pads=A,B driver=sim",
+            *(f"operator {name} quota=9999" for name in ("alice", "bob", "carol")),
             f"page page {self.address('page')}",
             "observer observer\nauthority\nauthority second\n",
         ]
@@ -91,7 +95,7 @@ class Network(Cluster):
         (self.dir / "logs").mkdir()
         for name in WALLETS:
             set_line(self.conf(name), f"timeout = {WALLET_S}s")
-        for name in PORTS:
+        for name in *PORTS, BY_HAND:
             self.set_conf(name, "sim-world = ../world")
             self.set_conf(name, f"sim-speed = {SPEED}")
         if not IS_FROM_1_0:
@@ -102,7 +106,8 @@ class Network(Cluster):
         for name in self.nodes:
             self.run_node(name, "init")
         for name in self.kinds:
-            self.launch(name, OLD)
+            if name != BY_HAND:
+                self.launch(name, OLD)
 
         for port in PORTS:
             price = "--name", "base", "--price", "300 + 20 * length", "--currency", "JPY"
@@ -115,7 +120,7 @@ class Network(Cluster):
         path.write_text(re.sub(f"^{setting} = .*\n", "", path.read_text(), flags=re.M))
 
     def launch(self, name, release):
-        options = ["--json"] * (name in PORTS)
+        options = ["--json"] * (self.kinds[name] == "controller")
         if name in self.nodes and release == NEW:
             keys = map(self.public_key, (*EVALUATORS, FORGOTTEN))
             options += [f"--evaluator-key={key}" for key in keys]
@@ -130,6 +135,21 @@ class Network(Cluster):
     def install(self, name, release):
         self.stop_cleanly(name)
         self.launch(name, release)
+
+    def staff(self, release, command):
+        """Run a command of the wallet with the key of the port BY_HAND."""
+        code, out, err = run(
+            *(release / "perch-wallet", *command.split(), "--port", BY_HAND),
+            *("--key", self.conf(BY_HAND).with_suffix(".key"), "--config", self.conf("alice")),
+        )
+        assert code == 0, out + err
+
+    def decide(self, *command):
+        assert self.wallet("second", *command, code=1)["code"] == "approvals"
+        self.wallet("authority", *command)
+
+    def versions(self):
+        return {self.chains(name)[0]["numbers"]["protocol_version"] for name in self.nodes}
 
     def observe(self, *words):
         return run(NEW / "perch-observer", *words, "--config", self.conf("observer"))
@@ -291,24 +311,54 @@ def was_flown(row):
     return row["aircraft"].startswith("JA")
 
 
-def raise_version(network):
-    def versions():
-        return {network.chains(name)[0]["numbers"]["protocol_version"] for name in network.nodes}
-
+def plan_version(network):
     assert "--protocol-version 3" in network.observe("--status")[1]
     command = "upgrade", "--protocol-version", VERSION, "--evaluator"
     row = network.wallet("second", *command, network.evaluator(*EVALUATORS, FORGOTTEN), code=1)
     assert f"{network.address(FORGOTTEN)} has the old release {OLD_RELEASE}" in row["text"], row
 
     height = network.chains("blue")[0]["height"] + 15 * RATE
-    command += network.evaluator(*EVALUATORS), "--height", height
-    assert network.wallet("second", *command, code=1)["code"] == "approvals"
-    network.wallet("authority", *command)
-    until(lambda: versions() == {VERSION}, 60, "the version is in force")
+    network.decide(*command, network.evaluator(*EVALUATORS), "--height", height)
+
+
+def raise_version(network, service):
+    network.staff(OLD, "report-unusable --pad A --reason sweeping")
+    network.staff(OLD, "close-pad --pad B --reason crack --until +15m")
+    slot = "--port naha --pad O --from +5s --for 15m --aircraft PHANTOM --max-price 5000"
+    phantom = network.wallet("carol", "reserve " + slot)["receipts"][0]["reservation"]
+
+    plan_version(network)
+    until(lambda: "with the reservation " + phantom in network.log("blue"), 90, "it is logged")
+    network.decide("set-party", "--party", network.public_key("carol"), "--set", "suspended")
+    network.decide("terminate", phantom, "--reason", "phantom")
+    with service.step("the version waits"):
+        pass
+    assert VERSION not in network.versions()
+
+    service.stop_take_offs()
+    until(lambda: network.versions() == {VERSION}, 120, "the version is in force")
 
     until(lambda: "All queries are refused" in network.log(FORGOTTEN), 30, "it has stopped")
     network.stop(FORGOTTEN)
     network.launch(FORGOTTEN, NEW)
+
+
+def check_stop(network):
+    """The new controller withdraws the old report, but obeys the stop."""
+    port = network.wallet("alice", "inquire", BY_HAND)
+    assert [one["pads"] for one in port["closures"]] == [["B"]], port
+    (stop,) = port["stops"]
+    assert (stop["pads"], stop["reason"]) == (["A"], "sweeping")
+
+    network.launch(BY_HAND, NEW)
+    slot = f"--port {BY_HAND} --pad A --from +5s --for 3m --aircraft HELD --max-price 5000"
+    landing = network.wallet("alice", "reserve " + slot)["receipts"][0]["reservation"]
+    network.wallet("alice", "request-clearance --movement arrival", landing)
+    time.sleep(WATCHED_S)
+    assert network.log_rows(BY_HAND, event="order", order="land") == []
+
+    network.staff(NEW, f"release-pad --pad A --override --number {stop['number']}")
+    network.wait_rows(BY_HAND, event="order", order="land", aircraft="HELD")
 
 
 def fly_again(network, service):
@@ -379,11 +429,11 @@ def test_upgrade(engine):
         network.programs = NEW
         upgrade_nodes(network, service)
         upgrade_evaluators(network, service)
-        service.stop_take_offs()
-        check_flights(network, service.flights)
 
-        raise_version(network)
+        raise_version(network, service)
         upgrade_clients(network, service)
+        check_flights(network, service.flights)
+        check_stop(network)
         fly_again(network, service)
         check_flights(network, service.flights)
         service.traffic.stop()
