@@ -340,10 +340,15 @@ def running():
             process.wait(TIMEOUT_FACTOR * 20)
 
 
-def reaches_the_newest_version(height):
+def reaches_the_newest_version(height, answers):
     def is_granted(who, words):
         options = "--key", f"keys/{who}.key", "--config", "wallets/alice.conf"
         return try_program("wallet", *words.split(), *options)[0] == 0
+
+    # The version would wait for an aircraft that the archive has in the air.
+    for words, lines in answers:
+        if words[0] == "status" and lines[0].get("reservation", {}).get("airborne"):
+            assert is_granted("authority", f"terminate {words[1]} --reason upgrade")
 
     # Each refusal makes a block.
     upgrade = f"upgrade --protocol-version 3 --height {height + 10}"
@@ -363,7 +368,7 @@ def goes_on(then):
             *split("reserve --port haneda --pad A --from +20d --max-price 1000JPY --json")
         )
         assert booked["height"] > then["height"], booked
-        reaches_the_newest_version(booked["height"])
+        reaches_the_newest_version(booked["height"], then["answers"])
 
 
 def archives():
