@@ -445,6 +445,8 @@ def begins_with(new, old):
 LIMITS_OF_2_0 = {
     ("record_reservation", "flags"): [0, 16383],
     ("record_pad", "closures"): [0, 8],
+    ("op_add_device", "role"): [0, 6],
+    ("record_key", "role"): [0, 6],
     ("proof", "port"): [1, 36000],
     ("ports", "ports"): [0, 32],
     ("ports", "locations"): [0, 32],
