@@ -108,7 +108,7 @@ static size_t weigh_idle(const struct http_connection *connection)
 static size_t weigh_stream(const struct http_connection *connection)
 {
 	return connection->is_stream &&
-	       !ip_equal(ip_network(connection->address, IP_SUBNET),
+	       !ip_equal(ip_network(connection->owner, IP_SUBNET),
 		       ip_loopback_v4);
 }
 
@@ -182,8 +182,8 @@ static bool make_room(
 	return count > 0;
 }
 
-/* Evict a connection of the client that holds the most of a resource, if that
- * is more than the request's client wants to hold. */
+/* Evict a connection of the owner that holds the most of a resource, if that is
+ * more than the request's owner wants to hold. */
 static bool evict_for(const struct http_request *request, size_t wanted,
 	size_t (*weigh)(const struct http_connection *connection))
 {
@@ -193,9 +193,13 @@ static bool evict_for(const struct http_request *request, size_t wanted,
 	if (count == 0)
 		return false;
 
+	struct eviction_candidate *all = server->candidates;
+	for (size_t i = 0; i < count; i++)
+		all[i].address = server->connections[all[i].id]->owner;
+
 	struct http_connection *victim = choose(server, count);
-	if (!eviction_is_fair(server->candidates, count, victim->address,
-		    request->address, wanted))
+	if (!eviction_is_fair(all, count, victim->owner,
+		    request->connection->owner, wanted))
 		return false;
 
 	evict(victim);
@@ -223,6 +227,19 @@ bool connection_find_stream(const struct http_request *request)
 			 server->connections[i]->pool != NULL;
 	return count < server->service.streams_max ||
 	       evict_for(request, 1, weigh_stream);
+}
+
+/* The group is a /48 and the member a /64 of the multicast range, in which no
+ * client has its address. Idle connections still count by address: a crowd of
+ * strangers would else evict those of the largest group first. */
+void http_set_owner(
+	struct http_request *request, uint32_t group, uint16_t member)
+{
+	struct ip owner = {{0xff}};
+
+	memcpy(owner.bytes + 2, &group, sizeof(group));
+	memcpy(owner.bytes + 6, &member, sizeof(member));
+	request->connection->owner = owner;
 }
 
 /* ---- pools ---- */

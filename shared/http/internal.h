@@ -12,6 +12,7 @@ struct http_connection {
 	size_t index;           /* position in server->connections */
 	struct http_pool *pool; /* NULL: it is evicted, and closes soon */
 	struct ip address;      /* the client of its last request */
+	struct ip owner;        /* `address`, or that of http_set_owner */
 	uint64_t used_at;       /* beginning of its last request, in us */
 	size_t unread_bytes;    /* memory of the response that is being sent */
 	bool is_stream;

@@ -127,6 +127,11 @@ void http_charge(struct http_request *request, uint64_t cost_us);
 
 /* ---- identified clients ---- */
 
+/* Count the request's stream or unread response under a member of a group, in
+ * place of its address. Otherwise one client with many addresses could hold all
+ * streams. The group with the most is evicted first, and in it the member. */
+void http_set_owner(
+	struct http_request *request, uint32_t group, uint16_t member);
 /* Move the connection to a client's own pool, where others cannot evict it, and
  * keep it until the request ends. A pool with `max` connections evicts an idle
  * one. False: none is idle. */

@@ -97,7 +97,7 @@ static void set_address(struct http_request *request)
 		request->address =
 			proxies_client(proxies, request->peer, forwarded);
 	}
-	connection->address = request->address;
+	connection->address = connection->owner = request->address;
 }
 
 static bool is_too_long(const struct http_request *request)

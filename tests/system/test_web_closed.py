@@ -22,6 +22,7 @@ from web_client import API, RAW, check, schema_of, submit
 from web_session import ask_url, bearer, close_network, sign_in
 
 BOOK = 2  # a role of a device
+STREAMS_MAX = 500
 MINUTE, START = 60000, now_ms() + 2 * 86400000
 PUBLIC = {
     "/api/v1/challenge",
@@ -81,8 +82,9 @@ class Site:
         with urllib.request.urlopen(request, timeout=60) as answer:
             return json.load(answer)
 
-    def send(self, path, token):
-        link = http.client.HTTPConnection(self.url.split("//")[1], timeout=60)
+    def send(self, path, token, source="127.0.0.1"):
+        host = self.url.split("//")[1]
+        link = http.client.HTTPConnection(host, timeout=60, source_address=(source, 0))
         link.request("GET", "/api/v1/" + path, headers=bearer(token))
         return link
 
@@ -215,6 +217,19 @@ def a_removal_cuts_at_once(site, phone):
     made = submit(site.alice, [("op_reserve", slot())])[0].hex()
     assert made in read_until_cut(others, made)
     others.close()
+
+
+def no_company_keeps_all_streams(site):
+    def status(token, source):
+        link = stack.enter_context(contextlib.closing(site.send("events/topics", token, source)))
+        return stack.enter_context(link.getresponse()).status
+
+    alice, bob = site.token("alice"), site.token("bob")
+    with contextlib.ExitStack() as stack:
+        for i in range(STREAMS_MAX):
+            status(alice, f"127.1.{i // 250}.{i % 250 + 1}")
+        assert status(alice, "127.2.0.1") == 503
+        assert [status(bob, "127.2.0.2") for _ in range(10)] == 10 * [200]
 
 
 def a_suspension_cuts_at_once(site):
@@ -376,6 +391,7 @@ def test_web_closed():
         each_path_is_closed(site)
         the_handbook_signs_in(site)
         only_a_members_proof_for_this_server_counts(site)
+        no_company_keeps_all_streams(site)
         a_removal_cuts_at_once(site, a_device_acts_for_its_company(site))
         a_suspension_cuts_at_once(site)
         an_end_needs_no_block(site)

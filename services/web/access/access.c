@@ -112,6 +112,18 @@ static bool read_token(const struct http_request *request, struct key *out)
 	       token_open(&access->issuer, out, token, clock_wall());
 }
 
+/* The nodes' keys have no party, and share a group. Two keys with the same
+ * first bytes share a member's part, but only within their own party. */
+static void set_owner(struct http_request *request, const struct key *key)
+{
+	uint32_t party;
+
+	if (!state_party_number(web_of(request)->replay.state, key, &party))
+		party = UINT32_MAX;
+	http_set_owner(
+		request, party, (uint16_t)(key->bytes[0] << 8 | key->bytes[1]));
+}
+
 bool access_may_read(struct http_request *request)
 {
 	struct web *web = web_of(request);
@@ -121,6 +133,8 @@ bool access_may_read(struct http_request *request)
 		return true;
 	own->has_reader = read_token(request, &own->reader) && has_state(web) &&
 			  access_admits(web, &own->reader);
+	if (own->has_reader)
+		set_owner(request, &own->reader);
 	return own->has_reader;
 }
 

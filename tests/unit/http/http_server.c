@@ -163,8 +163,11 @@ static const void *const routes[] = {some_routes, more_routes, NULL};
 static void identify(struct http_request *request)
 {
 	size_t client = request->address.bytes[15];
+	const char *owner = http_header(request, "Owner"); /* two characters */
 
 	identified++;
+	if (owner != NULL)
+		http_set_owner(request, (uint8_t)owner[0], (uint8_t)owner[1]);
 	request->ticket.client = (struct http_client){{&usages[client]}, 1};
 	request->ticket.has_no_timeout =
 		http_header(request, "Patient") != NULL;
@@ -706,6 +709,43 @@ TEST(no_client_keeps_all_streams)
 
 	http_server_close(&server);
 	assert_int_equal(freed_streams, STREAMS + 1);
+}
+
+static int stream_of(uint8_t client, const char *owner)
+{
+	char header[20];
+
+	snprintf(header, sizeof(header), "Owner: %s\r\n", owner);
+	return send_with(client, "GET /stream", header);
+}
+
+TEST(no_group_keeps_all_streams_by_addresses_or_members)
+{
+	int oldest = stream_of(ALICE, "a1");
+
+	assert_int_equal(status_of(oldest), 200);
+	assert_int_equal(status_of(stream_of(BOB, "a2")), 200);
+	assert_int_equal(status_of(stream_of(CAROL, "a3")), 200);
+	expect(stream_of(ALICE, "a4"), 503, "full");
+	assert_int_equal(status_of(stream_of(BOB, "b1")), 200);
+	assert_int_equal(next_byte(oldest), -1);
+}
+
+TEST(no_member_keeps_the_streams_of_its_group)
+{
+	for (uint8_t client = ALICE; client <= CAROL; client++)
+		assert_int_equal(status_of(stream_of(client, "a1")), 200);
+	assert_int_equal(status_of(stream_of(ALICE, "a2")), 200);
+	expect(stream_of(ALICE, "a1"), 503, "full");
+}
+
+TEST(no_group_keeps_the_memory_for_responses)
+{
+	const char *first = "Owner: a1\r\n", *second = "Owner: b1\r\n";
+
+	assert_int_equal(status_of(send_with(ALICE, "GET /large", first)), 200);
+	assert_int_equal(status_of(send_with(BOB, "GET /large", first)), 200);
+	assert_int_equal(status_of(send_with(BOB, "GET /large", second)), 200);
 }
 
 TEST(an_optional_stream_is_evicted_first)
