@@ -67,6 +67,48 @@ test("requests replace a stream that a proxy holds back", async () => {
   assert.equal(last.link, "");
 });
 
+test("requests replace a stream that the server refuses", async () => {
+  const final = {voters_up: 3, signatures_needed: 2};
+  const messages = [];
+  const count = (wanted) => messages.filter((type) => type === wanted).length;
+  let source,
+    isFull = true,
+    answer = async () => ({network: {id: "n"}, now: 1, final});
+  const {join, pass} = load("common/topics.js", {
+    self: {},
+    URL,
+    API: "http://perch.example/",
+    get: () => answer(),
+    queryText: String,
+    reason: () => "",
+    EventSource: class extends EventTarget {
+      constructor() {
+        super();
+        source = this;
+        setImmediate(() => (isFull ? this.onerror() : this.onopen()));
+      }
+      close() {
+        this.isClosed = true;
+      }
+    },
+  });
+  join({postMessage: ([type]) => messages.push(type)});
+
+  await pass(500);
+  assert.equal(count("heartbeat"), 1);
+  await pass(9500);
+  assert.deepEqual([count("link"), count("heartbeat")], [0, 3]);
+  assert(source.isClosed);
+
+  isFull = false;
+  await pass(4500);
+  assert(!source.isClosed);
+
+  answer = () => Promise.reject(new Error());
+  await pass(5000);
+  assert(count("link") > 0);
+});
+
 test("a failed load keeps a pad's warning, and is repeated", async () => {
   const port = {readiness: "ready", pads: [{blocked: true}]};
   let report, isLost;

@@ -77,7 +77,7 @@ function takeHeartbeat(heartbeat, covered) {
   });
 }
 
-/** @param {() => void} onRefusal the stream has not begun */
+/** @param {() => void} [onRefusal] the stream has not begun */
 function listen(onRefusal) {
   stop();
   timer = setTimeout(poll, SILENT_MS);
@@ -86,18 +86,23 @@ function listen(onRefusal) {
     takeHeartbeat(JSON.parse(data), TOPICS_MAX),
   );
   source.addEventListener("changed", ({data}) => takeChanged(JSON.parse(data)));
-  source.onerror = () => onRefusal();
+  source.onerror = () => {
+    source.close();
+    onRefusal?.();
+  };
   source.onopen = () => (source.onerror = () => restart());
 }
 
-// A proxy can hold a stream back while requests work. Then these replace it.
+// A proxy can hold a stream back, and a full server refuses it, while requests
+// work. Then these replace it, or no clearance would be green. Each poll tries
+// the stream again.
 async function poll() {
   const own = turn;
   try {
     const {network, now, stale, final} = await get("status");
     if (own !== turn) return;
     const working = !stale && final.voters_up >= final.signatures_needed;
-    listen(start);
+    listen();
     takeHeartbeat({network: network.id, now, working}, 0);
   } catch (error) {
     if (own === turn) restart(error);
@@ -109,7 +114,7 @@ function start() {
   stop();
   const own = turn;
   get("status").then(
-    () => own === turn && listen(restart),
+    () => own === turn && listen(poll),
     (error) => own === turn && restart(error),
   );
 }
@@ -128,7 +133,7 @@ export function join(tab) {
 
     if (tabs.size === 0) stop();
     else if (source && source.url !== address())
-      listen(start); // its cookie may have expired
+      listen(poll); // its cookie may have expired
     else send(["versions", versions]);
   };
   if (tabs.size === 1) start();
