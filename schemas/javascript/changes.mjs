@@ -381,16 +381,13 @@ export class Changes {
         deadline,
       );
       ports = entries.map(portOf).filter((port) => !tables.has(port));
-      verify(!this.port || ports.length === 0, "the history of another port");
-    } while (ports.length > 0);
-    if (this.port)
-      await this.#addDiversions(
-        evaluator,
-        tables.get(this.port),
-        entries,
-        deadline,
-      );
+    } while (!this.port && ports.length > 0);
 
+    // A port's history has the diversions from it, but no booking of another port.
+    verify(
+      entries.every((each) => each.from !== 0 || tables.has(portOf(each))),
+      "the history of another port",
+    );
     checkOrder(entries, this.#done + 1);
     for (const [port, table] of tables) {
       verify(
@@ -406,37 +403,6 @@ export class Changes {
       entries.filter((each) => hasSeen(this.#view, each)).map(stayOf),
     );
     return {source: evaluator, height, tables, entries, wereLive};
-  }
-
-  /**
-   * Add the moves to other ports, which a port's history lacks.
-   * @param {Evaluator} evaluator
-   * @param {Table} table
-   * @param {Entry[]} entries
-   * @param {number} deadline
-   */
-  async #addDiversions(evaluator, table, entries, deadline) {
-    /** @param {Entry} entry */
-    const isAway = (entry) => portOf(entry) !== this.port;
-    const moved = this.#view.entries.filter(isAway).map(idOf);
-    for (const id of new Set([
-      ...moved,
-      ...this.#unexplained(table, entries),
-    ])) {
-      try {
-        const history = await evaluator.readHistory(
-          Buffer.from(id, "hex"),
-          table.height,
-          deadline,
-        );
-        for (const [i, entry] of history.slice(1).entries())
-          if (entry.height > this.#done && isAway(entry) && !isAway(history[i]))
-            entries.push(entry);
-      } catch (error) {
-        if (!(error instanceof Refused)) throw error; // else it stays unexplained
-      }
-    }
-    entries.sort((a, b) => a.sequence - b.sequence);
   }
 
   /**

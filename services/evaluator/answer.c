@@ -108,6 +108,22 @@ static size_t find_of_operator(const struct evaluator *evaluator,
 		asked->after, out, LIST_MAX, more);
 }
 
+/* Find the history of a port, with the diversions to other ports. Clients of
+ * 1.x take such an entry for a lie, and work until protocol version 3. */
+static size_t find_of_port(const struct evaluator *evaluator,
+	const struct history_query *asked, struct history_entry out[LIST_MAX],
+	bool *more)
+{
+	uint8_t own[ARCHIVE_PREFIX_MAX], left[ARCHIVE_PREFIX_MAX];
+	const struct view lists[] = {archive_prefix(own, 'p', asked->port),
+		archive_prefix(left, 'l', asked->port)};
+	bool has_diversions =
+		state_protocol(evaluator->newest->state).version >= 3;
+
+	return archive_find_merged(evaluator->archive, lists,
+		has_diversions ? 2 : 1, asked->after, out, LIST_MAX, more);
+}
+
 static enum err on_history(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
@@ -115,7 +131,7 @@ static enum err on_history(struct evaluator *evaluator,
 	const struct history_query *asked = &query->history;
 	struct history found = {.as_of = as_of_newest(evaluator)};
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
-	bool more, is_of_operator = false;
+	bool more, is_of_operator = false, is_of_port = false;
 	struct view name = {0};
 	size_t index;
 
@@ -131,7 +147,7 @@ static enum err on_history(struct evaluator *evaluator,
 			 evaluator->newest->state, asked->port, &index))
 		return ERR_NOT_FOUND;
 	else
-		name = archive_prefix(prefix, 'p', asked->port);
+		is_of_port = true;
 
 	/* The archive lacks blocks. But wallets ask for the history of the key
 	 * 0, which nobody has, to learn the evaluator's height. */
@@ -141,6 +157,9 @@ static enum err on_history(struct evaluator *evaluator,
 
 	if (is_of_operator)
 		found.transitions_count = find_of_operator(
+			evaluator, asked, found.transitions, &more);
+	else if (is_of_port)
+		found.transitions_count = find_of_port(
 			evaluator, asked, found.transitions, &more);
 	else
 		found.transitions_count = archive_find(evaluator->archive, name,

@@ -1,10 +1,10 @@
 /* evaluator/archive.c -- keeps every reservation's history for ever.
  *
  * An entry is one change of a reservation's state. It is stored once under its
- * number, and listed under its reservation, its operator and its port. Queries
- * read a draft of the database, because it has the newest entries. The draft is
- * committed with the height of the last block, so a crash never leaves half a
- * block.
+ * number, and listed under its reservation, its operator and its port. A
+ * diversion is also listed under the port that it leaves. Queries read a draft
+ * of the database, because it has the newest entries. The draft is committed
+ * with the height of the last block, so a crash never leaves half a block.
  */
 #include "archive.h"
 
@@ -302,6 +302,14 @@ void archive_put_transition(struct archive *archive, uint64_t sequence,
 	for (size_t i = 0; i < LISTS; i++)
 		archive_put(archive, view_of(keys[i], KEY_BYTES_MAX),
 			view_text("1"));
+
+	struct view left = view_text(transition->left_port);
+	if (left.size > 0 && !view_equal(left, entry.reservation.port)) {
+		archive_prefix(keys[0], 'l', left);
+		big_put64(keys[0] + ARCHIVE_PREFIX_MAX, sequence);
+		archive_put(archive, view_of(keys[0], KEY_BYTES_MAX),
+			view_text("1"));
+	}
 }
 
 bool archive_remove_transition(struct archive *archive, uint64_t sequence)

@@ -35,7 +35,8 @@ void archive_put_transition(struct archive *archive, uint64_t sequence,
 	const struct header *header, const struct transition *transition);
 /* True if the history has no entry with a higher number. */
 bool archive_is_newest(const struct archive *archive, uint64_t sequence);
-/* Remove an entry of the history. Return false if there is none. */
+/* Remove an entry of the history that has no `left_port`, such as a gap's mark.
+ * Return false if there is none. */
 bool archive_remove_transition(struct archive *archive, uint64_t sequence);
 /* True if so many changes wait that a commit should not wait for more. They
  * take memory. */
@@ -61,7 +62,7 @@ size_t archive_find_merged(const struct archive *archive,
 	const struct view *prefixes, size_t prefix_count, uint64_t after,
 	struct history_entry *out, size_t out_max, bool *more);
 /* Make a prefix for archive_find. kind is 'r' for a reservation, 'w' for a
- * wallet, or 'p' for a port. */
+ * wallet, 'p' for a port, or 'l' for the diversions that have left a port. */
 enum { ARCHIVE_PREFIX_MAX = 33 };
 #define ARCHIVE_ALL view_text("e") /* the prefix of all entries */
 struct view archive_prefix(

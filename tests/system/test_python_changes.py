@@ -103,7 +103,9 @@ def test_a_diversion_and_a_closure_are_reported(cluster, client):
     (made,) = alice.submit(reserve("naha", "A", start, alternate_port="haneda", alternate_pad="B"))
     port, phone = alice.changes(port="naha"), client("phone").changes()
     displace(client("bob"), made.reservation)
-    for change in next(port), next(phone):
+    live = next(port)
+    resumed = alice.changes(port="naha", height=live.height)
+    for change in live, next(phone), next(resumed):
         assert (change.reservation, change.port) == (made.reservation_id, "haneda")
 
     window = window_of(start, MINUTE)

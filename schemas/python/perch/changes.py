@@ -6,7 +6,6 @@ proved timetable to the next, and each must fit its certified block.
 """
 
 import collections
-import contextlib
 import itertools
 import math
 import time
@@ -290,17 +289,16 @@ class Changes:
             heights = [table.height for table in tables.values()] or [least]
             entries = self.read_entries(evaluator, max(heights), deadline)
             ports = {each["reservation"]["port"] for each in entries}
-            if ports <= tables.keys():
+            if self.port or ports <= tables.keys():
                 break
-            verify(not self.port, "the history of another port")
 
         if self.port and self.company:
             records = tables[self.port].records.values()
             self.owned.update(each["id"] for each in records if self.is_wanted(each))
-        if self.port:
-            entries += self.read_diversions(evaluator, tables[self.port], entries, deadline)
-            entries.sort(key=lambda each: int(each["sequence"]))
 
+        # A port's history has the diversions from it, but no booking of another port.
+        booked = {each["reservation"]["port"] for each in entries if each["from"] == 0}
+        verify(booked <= tables.keys(), "the history of another port")
         self.check_order(entries)
         for port, table in tables.items():
             verify(
@@ -313,24 +311,6 @@ class Changes:
         named = ((each["reservation"]["port"], each["reservation"]["id"]) for each in entries)
         were_live = {each for each in named if self.view.has_seen(*each)}
         return View(evaluator, min(heights), tables, collections.deque(entries), were_live)
-
-    def read_diversions(
-        self, evaluator: Evaluator, table: Timetable, entries: list[Fields], deadline: float
-    ) -> list[Fields]:
-        """Return the moves to other ports, which a port's history lacks."""
-        port, found = table.port["name"], list[Fields]()
-        pending = [each["reservation"] for each in self.view.entries]
-        moved = {each["id"] for each in pending if each["port"] != port}
-        for key in moved | self.unexplained(port, table, entries):
-            with contextlib.suppress(Refused):  # the reservation stays unexplained
-                history = evaluator.read_history(key, table.height, deadline)
-                found += [
-                    entry
-                    for before, entry in zip(history, history[1:])
-                    if entry["height"] > self.done
-                    and before["reservation"]["port"] == port != entry["reservation"]["port"]
-                ]
-        return found
 
     def check_order(self, entries: list[Fields]) -> None:
         height, states = self.done + 1, dict[bytes, int]()

@@ -91,10 +91,14 @@ test("a diversion and a closure are reported", async (t) => {
   });
   const streams = [await alice.changes(), await alice.changes({port: "naha"})];
   await displace(t, made);
-  for (const stream of streams) {
-    const [{reservation, port}] = await take(stream, 1);
+  const [live] = await take(streams[1], 1);
+  const resumed = await alice.changes({port: "naha", height: live.height});
+  for (const [{reservation, port}] of [
+    [live],
+    await take(streams[0], 1),
+    await take(resumed, 1),
+  ])
     assert.deepEqual([reservation, port], [made.id, "haneda"]);
-  }
 
   await clientOf(t, "haneda").submit([
     [

@@ -336,3 +336,35 @@ TEST(flights_with_long_histories)
 	} while (log.next.size > 0);
 	assert_int_equal(count, USES);
 }
+
+/* A reservation moves within a port, leaves it, changes elsewhere, and returns.
+ * Before protocol version 3, clients may refuse the entry of another port. */
+TEST(a_ports_history_has_the_diversions_from_it)
+{
+	static const size_t ports[] = {0, 0, 1, 1, 0};
+	struct archive *archive = scene.evaluator.archive;
+	uint64_t request, digits = 0;
+
+	for (size_t i = 0; i < sizeof(ports) / sizeof(ports[0]); i++) {
+		struct transition transition = {
+			.record = {.port = view_text(scene.names[ports[i]]),
+				.pad = view_text("a")},
+		};
+
+		if (i > 0)
+			memcpy(transition.left_port, scene.names[ports[i - 1]],
+				sizeof(transition.left_port));
+		archive_put_transition(archive,
+			archive_advance(archive, i + 1, 1),
+			&(struct header){.height = i + 1}, &transition);
+	}
+
+	enum perch_err err = perch_history(
+		net.client, NULL, NULL, scene.names[0], 0, &request);
+	assert_int_equal(err, PERCH_OK);
+	await_answer(request);
+	for (size_t i = 0; i < net.event.history->transitions_count; i++)
+		digits = 10 * digits +
+			 (uint64_t)net.event.history->transitions[i].sequence;
+	assert_int_equal(digits, test_protocol() >= 3 ? 1235 : 125);
+}
