@@ -813,7 +813,7 @@ paths:
 
         | event | data | |
         |---|---|---|
-        | `block` | `Block` | The next final block, without gaps and doubles. Its `id` is the height. After a lost connection, send it as `Last-Event-ID`; browsers do so. |
+        | `block` | `Block` | The next final block, without gaps and doubles. Its `id` is the height and 16 digits of the hash, like `52-9f86d081884c7d65`. After a lost connection, send it as `Last-Event-ID`; browsers do so. If the nodes were restored, and have another block at that height, the answer is 410 with the error `restored`. |
         | `status` | `Node` | A node's report: once a second, and at changes. |
         | `recent` | `Recent` | A node's newest blocks, also those that are not final. |
         | `node`, `role`, `fork`, `reorganisation`, `engine`, `alarm` | `Happening` | A new connection first repeats the last 64. |
@@ -833,7 +833,7 @@ paths:
       parameters:
         - {name: brief, in: query, schema: {type: integer, enum: [0, 1]}, description: "1: limit whole blocks to 50 kB a second, and summarise the others; default: 0"}
         - {name: from, in: query, schema: {type: integer}, description: "height of the first block; default: the next one"}
-        - {name: Last-Event-ID, in: header, schema: {type: integer}, description: height of the last block that you have}
+        - {name: Last-Event-ID, in: header, schema: {type: string}, description: "`id` of the last block that you have"}
       responses:
         "200": {description: the events, content: {text/event-stream: {}}}
         "400": {$ref: "#/components/responses/Error"}

@@ -49,7 +49,7 @@ class Events:
         self.answer.close()
 
     def next(self, wanted="block"):
-        """Return the id and the data of the next event of
+        """Return the id's height and the data of the next event of
         this kind. Check all others, too."""
         schemas = {"block": "Block", "status": "Node", "recent": "Recent"}
         while True:
@@ -65,7 +65,8 @@ class Events:
             data = json.loads(fields["data"])
             check(data, API["components"]["schemas"][schemas.get(fields["event"], "Happening")])
             if fields["event"] == wanted:
-                return int(fields.get("id", 0)), data
+                self.id = fields.get("id", "0")
+                return int(self.id.split("-")[0]), data
 
 
 def everything_is_described(cluster, web):
@@ -181,7 +182,7 @@ def no_gaps(cluster, web):
         with Events(web) as events:
             first, last = [events.next()[0] for _ in range(20)][::19]
         for _ in range(3):
-            headers = {"Last-Event-ID": str(last)}
+            headers = {"Last-Event-ID": events.id}
             with until(
                 lambda: Events.of(web, headers), 20, "perch-web has the last block again"
             ) as events:
@@ -191,6 +192,13 @@ def no_gaps(cluster, web):
                     last = height
             cluster.stop("web")
             web.__init__(cluster)
+        with Events(web) as events:
+            height, block = events.next()
+        assert events.id == f"{height}-{block['hash'][:16]}"
+        lost = f"{height}-{block['parent'][:16]}"  # as from before a restore
+        for query, last_id, status in ("", lost, 410), ("?brief=1", lost, 410), ("", height, 200):
+            with Events(web, query, {"Last-Event-ID": str(last_id)}) as events:
+                assert events.status == status, (query, last_id)
         got = get(web, f"blocks?from={first}&limit=50", after={"height": last})
         assert [b["height"] for b in got["blocks"]] == list(range(first, first + 50)), got["blocks"]
     with Events(web, f"?from={10**9}") as events:

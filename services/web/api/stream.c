@@ -2,7 +2,7 @@
  *
  * A reader first gets the present state of all nodes. Then it gets every final
  * block without gaps and doubles, and the news of the nodes. A browser that has
- * lost the connection sends the height of its last block (`Last-Event-ID`).
+ * lost the connection sends the id of its last block (`Last-Event-ID`).
  * A brief stream has gaps while the network is busy: see brief.h.
  */
 #include <stdlib.h>
@@ -90,6 +90,20 @@ static void on_free(void *context)
 	free(reader);
 }
 
+/* True if the reader's last block is not the one that this server has at that
+ * height. After a restore of the nodes, the heights repeat, and the reader
+ * would add new blocks to a history that is lost. An id may be a bare height.
+ */
+static bool has_other_history(
+	const struct event_feed *blocks, const char *last, uint64_t from)
+{
+	const char *dash = last != NULL ? strchr(last, '-') : NULL;
+	uint64_t number;
+
+	return dash != NULL && feed_find(blocks, from, &number) &&
+	       feed_parent(blocks, number) != strtoull(dash + 1, NULL, 16);
+}
+
 /* Find the first block that the reader wants. Answer with an error if it is not
  * here. */
 static bool find_start(
@@ -103,6 +117,16 @@ static bool find_start(
 		from = strtoull(last, NULL, 10) + 1;
 	else if (!web_number(request, "from", INT64_MAX, &from))
 		return false;
+
+	if (has_other_history(blocks, last, from)) {
+		web_refuse(request, HTTP_GONE, "restored",
+			"block %llu is not the one that Last-Event-ID names, "
+			"so "
+			"the nodes were restored from a backup; read "
+			"/api/v1/reservations again, and continue from there",
+			(unsigned long long)(from - 1));
+		return false;
+	}
 
 	if (is_brief && from <= blocks->height + 1) {
 		*number = brief_find(

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/integers.h"
 #include "clock/clock.h"
 #include "web/request.h"
 
@@ -56,7 +57,8 @@ void brief_take(struct brief *brief, const struct monitor *monitor,
 	const struct perch_block *block, const char *line)
 {
 	if (brief->skipped == 0 && spend(brief, strlen(line))) {
-		feed_add(&brief->feed, block->height, "block", line);
+		feed_add_block(&brief->feed, block->height,
+			big_get64(block->hash.bytes), line);
 		return;
 	}
 
@@ -110,14 +112,18 @@ void brief_flush(struct brief *brief, const struct monitor *monitor)
 	if (brief->skipped == 0)
 		return;
 
-	feed_add(&brief->feed, 0, "skipped", skipped_line(brief, monitor));
-	feed_add(&brief->feed, brief->height, "block", brief->newest);
+	const struct brief_link *last =
+		&brief->links[brief->height % BRIEF_LINKS_MAX];
+
+	feed_add(&brief->feed, "skipped", skipped_line(brief, monitor));
+	feed_add_block(&brief->feed, brief->height, big_get64(last->hash.bytes),
+		brief->newest);
 	brief->skipped = brief->skipped_txs = 0;
 }
 
-void brief_restart(struct brief *brief, uint64_t height)
+void brief_restart(struct brief *brief, uint64_t height, uint64_t hash)
 {
-	feed_restart(&brief->feed, height);
+	feed_restart(&brief->feed, height, hash);
 	brief->skipped = brief->skipped_txs = 0;
 }
 

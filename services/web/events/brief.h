@@ -30,7 +30,7 @@ void brief_take(struct brief *brief, const struct monitor *monitor,
 	const struct perch_block *block, const char *line);
 void brief_flush(struct brief *brief, const struct monitor *monitor);
 /* See feed_restart. */
-void brief_restart(struct brief *brief, uint64_t height);
+void brief_restart(struct brief *brief, uint64_t height, uint64_t hash);
 /* Return the number of the first message about this height or a later one. */
 uint64_t brief_find(const struct brief *brief, uint64_t height);
 

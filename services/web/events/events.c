@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/integers.h"
 #include "client/host.h"
 #include "clock/clock.h"
 #include "monitor/fork.h"
@@ -73,7 +74,9 @@ const char *events_block(struct web *web, const struct perch_block *block,
 static void take_state(struct web *web, const struct perch_event *event)
 {
 	struct event_feed *blocks = &web->blocks;
-	uint64_t height = chain_tip(web->replay.chain).height;
+	struct chain_tip tip = chain_tip(web->replay.chain);
+	uint64_t height = tip.height, hash = big_get64(tip.hash.bytes);
+
 	if (height == blocks->height)
 		return;
 	if (event->type == PERCH_EVENT_BLOCK && height == blocks->height + 1) {
@@ -82,11 +85,11 @@ static void take_state(struct web *web, const struct perch_event *event)
 
 		const char *line = events_block(
 			web, event->block, &web->replay.transitions);
-		feed_add(blocks, height, "block", line);
+		feed_add_block(blocks, height, hash, line);
 		brief_take(&web->brief, &web->monitor, event->block, line);
 	} else {
-		feed_restart(blocks, height);
-		brief_restart(&web->brief, height);
+		feed_restart(blocks, height, hash);
+		brief_restart(&web->brief, height, hash);
 		changes_restart(web, height);
 	}
 	web->is_dirty = true;
@@ -197,12 +200,11 @@ static void add_happenings(struct web *web)
 	if (count - web->sent_happenings > MODEL_HAPPENINGS_MAX)
 		web->sent_happenings = count - MODEL_HAPPENINGS_MAX;
 	for (; web->sent_happenings < count; web->sent_happenings++)
-		feed_add(&web->live, 0,
-			happening_event(web, web->sent_happenings),
+		feed_add(&web->live, happening_event(web, web->sent_happenings),
 			happening_line(web, web->sent_happenings));
 	if (web->sent_alarms != model->alarms) {
 		web->alarm_time = clock_wall();
-		feed_add(&web->live, 0, "alarm", alarm_line(web));
+		feed_add(&web->live, "alarm", alarm_line(web));
 	}
 	web->sent_alarms = model->alarms;
 }
@@ -211,10 +213,10 @@ static void add_news(struct web *web, size_t index)
 {
 	const struct observed_node *node = &web->monitor.model.nodes[index];
 	if (web->has_status[index])
-		feed_add(&web->live, 0, "status", status_line(web, node));
+		feed_add(&web->live, "status", status_line(web, node));
 	for (unsigned chain = 0; chain < CHAINS; chain++) {
 		if (web->has_news[index] && node->chains[chain].is_reported)
-			feed_add(&web->live, 0, "recent",
+			feed_add(&web->live, "recent",
 				recent_line(web, node, chain));
 	}
 	web->has_status[index] = web->has_news[index] = false;

@@ -19,6 +19,7 @@ static void drop_first(struct event_feed *feed)
 {
 	struct feed_message **message = slot(feed, feed->first++);
 	feed->bytes -= (*message)->size;
+	feed->hash_before = (*message)->hash;
 	free(*message);
 	*message = NULL;
 }
@@ -29,21 +30,22 @@ void feed_clear(struct event_feed *feed)
 		drop_first(feed);
 }
 
-void feed_restart(struct event_feed *feed, uint64_t height)
+void feed_restart(struct event_feed *feed, uint64_t height, uint64_t hash)
 {
 	feed_clear(feed);
 	feed->first = ++feed->next; /* no reader has this number */
 	feed->height = height;
+	feed->hash_before = hash;
 }
 
-void feed_add(struct event_feed *feed, uint64_t height, const char *event,
-	const char *data)
+static void add(struct event_feed *feed, uint64_t height, uint64_t hash,
+	const char *event, const char *data)
 {
-	char id[32] = "", head[100];
+	char id[48] = "", head[100];
 
 	if (height > 0)
-		snprintf(id, sizeof(id), "id: %llu\n",
-			(unsigned long long)height);
+		snprintf(id, sizeof(id), "id: %llu-%016llx\n",
+			(unsigned long long)height, (unsigned long long)hash);
 	int before =
 		snprintf(head, sizeof(head), "%sevent: %s\ndata: ", id, event);
 
@@ -51,6 +53,7 @@ void feed_add(struct event_feed *feed, uint64_t height, const char *event,
 	struct feed_message *message = malloc(sizeof(*message) + size + 1);
 	CHECK(message != NULL);
 	message->height = height;
+	message->hash = hash;
 	if (height > 0)
 		feed->height = height;
 	message->size = size;
@@ -63,6 +66,17 @@ void feed_add(struct event_feed *feed, uint64_t height, const char *event,
 
 	*slot(feed, feed->next++) = message;
 	feed->bytes += size;
+}
+
+void feed_add(struct event_feed *feed, const char *event, const char *data)
+{
+	add(feed, 0, 0, event, data);
+}
+
+void feed_add_block(struct event_feed *feed, uint64_t height, uint64_t hash,
+	const char *data)
+{
+	add(feed, height, hash, "block", data);
 }
 
 struct view feed_data(const struct event_feed *feed, uint64_t number)
@@ -81,6 +95,12 @@ bool feed_find(const struct event_feed *feed, uint64_t height, uint64_t *number)
 		return false;
 	*number = feed->next - (feed->height + 1 - height);
 	return true;
+}
+
+uint64_t feed_parent(const struct event_feed *feed, uint64_t number)
+{
+	return number == feed->first ? feed->hash_before
+				     : (*slot(feed, number - 1))->hash;
 }
 
 int64_t feed_copy(const struct event_feed *feed, struct feed_position *position,

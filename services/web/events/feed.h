@@ -16,6 +16,7 @@ enum { FEED_MESSAGES_MAX = 65536 };
 
 struct feed_message {
 	uint64_t height; /* height of the block; 0: no block */
+	uint64_t hash;   /* its first 8 bytes, as a big-endian number */
 	size_t size;     /* bytes of text */
 	char text[];
 };
@@ -24,6 +25,7 @@ struct feed_message {
 struct event_feed {
 	size_t bytes_max, bytes;
 	uint64_t height; /* height of the newest block, also without message */
+	uint64_t hash_before; /* hash of the block before the oldest message */
 	uint64_t first, next; /* numbers of the oldest and the next message */
 	struct feed_message
 		*messages[FEED_MESSAGES_MAX]; /* index: number % size */
@@ -37,11 +39,13 @@ struct feed_position {
 
 void feed_clear(struct event_feed *feed);
 /* Drop all messages, because the next block is not the one after the newest: it
- * follows the block of this height. Every reader loses its place. */
-void feed_restart(struct event_feed *feed, uint64_t height);
-/* Add `event`, a name, and `data`, one line of JSON, as a server-sent event. A
- * reader that comes back names the last `height` that it has. */
-void feed_add(struct event_feed *feed, uint64_t height, const char *event,
+ * follows this block. Every reader loses its place. */
+void feed_restart(struct event_feed *feed, uint64_t height, uint64_t hash);
+/* Add `event`, a name, and `data`, one line of JSON, as a server-sent event. */
+void feed_add(struct event_feed *feed, const char *event, const char *data);
+/* Add the event `block`. Its id is HEIGHT-HASH, and a reader that comes back
+ * names the last id that it has. */
+void feed_add_block(struct event_feed *feed, uint64_t height, uint64_t hash,
 	const char *data);
 /* Return the data of the message with this number. */
 struct view feed_data(const struct event_feed *feed, uint64_t number);
@@ -50,6 +54,8 @@ struct view feed_data(const struct event_feed *feed, uint64_t number);
  * have the block, or if the height is too high. */
 bool feed_find(
 	const struct event_feed *feed, uint64_t height, uint64_t *number);
+/* Return the hash of the block before a number that feed_find has returned. */
+uint64_t feed_parent(const struct event_feed *feed, uint64_t number);
 /* Copy the next bytes for a reader to `out`, at most `size`. Return how many, 0
  * if there are none now, or -1 if they were dropped. */
 int64_t feed_copy(const struct event_feed *feed, struct feed_position *position,

@@ -28,19 +28,20 @@ AROUND_EACH(setup, teardown);
 static void add_blocks(uint64_t first, uint64_t last)
 {
 	for (uint64_t height = first; height <= last; height++)
-		feed_add(&feed, height, "block", "{}");
+		feed_add_block(&feed, height, 0xa00 + height, "{}");
 }
 
 TEST(readers_get_every_byte_once)
 {
-	static const char both[] = "id: 7\nevent: block\ndata: {}\n\n"
+	static const char both[] = "id: 7-0000000000000a07\n"
+				   "event: block\ndata: {}\n\n"
 				   "event: node\ndata: {\"up\":true}\n\n";
 	char got[200] = "";
 	size_t size = 0;
 	struct feed_position position = {0};
 
 	add_blocks(7, 7);
-	feed_add(&feed, 0, "node", "{\"up\":true}");
+	feed_add(&feed, "node", "{\"up\":true}");
 	/* Each read has room for a part of a message only. */
 	for (int64_t part; (part = feed_copy(&feed, &position, got + size, 5));)
 		size += (size_t)part;
@@ -57,7 +58,7 @@ TEST(readers_start_at_a_height)
 
 	assert_true(feed_find(&feed, 1, &number)); /* a new ledger */
 	assert_false(feed_find(&feed, 2, &number));
-	feed_restart(&feed, 49);
+	feed_restart(&feed, 49, 0);
 	assert_true(feed_find(&feed, 50, &number)); /* the next block */
 	add_blocks(50, 59);
 	assert_false(feed_find(&feed, 49, &number));
@@ -66,6 +67,21 @@ TEST(readers_start_at_a_height)
 	assert_true(feed_find(&feed, 60, &number)); /* the next block */
 	assert_int_equal(number, feed.next);
 	assert_false(feed_find(&feed, 61, &number));
+}
+
+TEST(each_start_has_the_hash_of_the_block_before)
+{
+	feed_restart(&feed, 4, 0xa04);
+	for (uint64_t newest = 5; newest < 100; newest++) {
+		uint64_t number;
+
+		add_blocks(newest, newest);
+		for (uint64_t from = newest + 1;
+			feed_find(&feed, from, &number); from--)
+			assert_int_equal(
+				feed_parent(&feed, number), 0xa00 + from - 1);
+	}
+	assert_true(feed.first > 1); /* old messages were dropped */
 }
 
 /* Old messages make room for new ones. A reader who still needs one is told,
@@ -97,7 +113,7 @@ TEST(nobody_continues_after_blocks_that_are_left_out)
 	add_blocks(1, 2);
 	position.number = feed.next;
 	assert_int_equal(feed_copy(&feed, &position, &byte, 1), 0);
-	feed_restart(&feed, 8);
+	feed_restart(&feed, 8, 0);
 	assert_int_equal(feed_copy(&feed, &position, &byte, 1), -1);
 	add_blocks(9, 9);
 	assert_int_equal(feed_copy(&feed, &position, &byte, 1), -1);
