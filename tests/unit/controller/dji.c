@@ -339,6 +339,31 @@ TEST(a_stopped_dock_does_not_start_its_prepared_task)
 	assert_int_equal(count_sent("kansai-A/services", "execute"), 0);
 }
 
+/* A dock may start its aircraft in spite of the undo. */
+TEST(a_released_dock_takes_the_task_of_a_flight_that_has_left)
+{
+	begin(true);
+	clear(HANEDA);
+	WAIT_UNTIL(count_sent("kansai-A/services", "flighttask_prepare") > 0);
+	driver->bar(sides[KANSAI].device, 0, true);
+	advance(3 * MINUTE);
+	assert_true(count_sent("kansai-A/services", "flighttask_undo") > 0);
+
+	driver->bar(sides[KANSAI].device, 0, false);
+	advance(10000);
+	driver->bar(sides[KANSAI].device, 0, true);
+	flight[1].flags |= PERCH_AIRBORNE | PERCH_SEEN;
+	driver->timetable(sides[KANSAI].device, &flight[1], 1);
+	advance(10000);
+	assert_int_equal(count_sent("kansai-A/services", "execute"), 0);
+
+	driver->bar(sides[KANSAI].device, 0, false);
+	WAIT_UNTIL(ports.list[KANSAI].task.step != 0);
+	assert_true(ports.list[KANSAI].task.is_landing);
+	advance(10000);
+	assert_int_equal(count_sent("kansai-A/services", "execute"), 1);
+}
+
 TEST(the_landing_dock_refuses)
 {
 	begin(true);

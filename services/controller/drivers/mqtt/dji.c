@@ -428,6 +428,8 @@ static void dji_end(struct mqtt *m)
 		cJSON_Delete(dji->docks[i].properties);
 		cJSON_Delete(dji->docks[i].prepare);
 		cJSON_Delete(dji->docks[i].landing_file);
+		cJSON_Delete(dji->docks[i].landing_prepare);
+		cJSON_Delete(dji->docks[i].withheld);
 		cJSON_Delete(dji->docks[i].kept_landing);
 	}
 	cJSON_Delete(dji->settings);

@@ -145,6 +145,10 @@ struct dji_dock {
 	char no_origin[DIALECT_UUID_SIZE];
 	time_ms no_origin_since; /* 0: none has */
 	cJSON *landing_file;
+	/* The task's commands: the one that was copied, and the one that a
+	 * barred pad has not got. */
+	cJSON *landing_prepare, *withheld;
+	time_ms landing_prepared_at;
 	time_ms landing_executed_at; /* 0: only prepared */
 	enum dji_steering steering;
 	struct dji_progress

@@ -23,6 +23,7 @@
 enum { SILENCE_MS = 30000 }; /* between two warnings of one kind */
 /* A sender repeats its task within this time. */
 enum { KEPT_MS = DIALECT_REPEAT_MS + 1000 };
+enum { RESUMED_MS = 60000 }; /* a task that is prepared again lasts so long */
 
 static const char no_task[] =
 	N_("the dock takes only an aircraft that has started in a dock");
@@ -157,20 +158,33 @@ static bool starts_at(struct mqtt *m, size_t pad,
 	return false;
 }
 
-static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
-	const char *method, const cJSON *data)
+/* Replace a kept command by a copy of this one, which may be NULL. */
+static void keep(cJSON **kept, const cJSON *command)
 {
+	cJSON *old = *kept;
+
+	*kept = cJSON_Duplicate(command, true);
+	cJSON_Delete(old);
+}
+
+static bool accepts(
+	struct mqtt *m, size_t pad, struct dji_dock *from, const cJSON *command)
+{
+	const char *method = message_text(command, "method");
+	const cJSON *data = message_at(command, "data");
 	struct dji_dock *dock = dji_dock(m, pad);
 	const char *flight = message_text(data, "flight_id");
 	const cJSON *cancelled = message_at(data, "flight_ids");
 	const struct perch_reservation *r = find_landing(m, pad, flight, true);
 	/* The pad may be stopped after the take-off's clearance. A task would
 	 * move the cover beside a person, and start the aircraft towards it. */
-	bool is_free = m->pads[pad].state.is == PAD_EMPTY &&
-		       dock->step == DJI_IDLE && !m->pads[pad].is_barred;
+	bool is_barred = m->pads[pad].is_barred;
+	bool is_empty =
+		m->pads[pad].state.is == PAD_EMPTY && dock->step == DJI_IDLE;
 
 	if (strcmp(method, "flighttask_prepare") == 0) {
-		if (r == NULL || !is_free || !can_wait_for(m, pad, r) ||
+		if (r == NULL || !is_empty || is_barred ||
+			!can_wait_for(m, pad, r) ||
 			dock->fields[DJI_MODE].value == DJI_AT_WORK ||
 			!dji_share_rtk(dock, from) ||
 			!starts_at(m, pad, r, from))
@@ -182,9 +196,9 @@ static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 			return false;
 
 		expect(dock, r, flight, from);
-		cJSON_Delete(dock->landing_file);
-		dock->landing_file =
-			cJSON_Duplicate(message_at(data, "file"), true);
+		keep(&dock->landing_file, message_at(data, "file"));
+		keep(&dock->landing_prepare, command);
+		dock->landing_prepared_at = m->now;
 		dock->landing_executed_at = 0;
 		return true;
 	}
@@ -194,11 +208,15 @@ static bool accepts(struct mqtt *m, size_t pad, struct dji_dock *from,
 	if (strcmp(method, "flighttask_execute") == 0) {
 		const cJSON *task = message_at(data, "multi_dock_task");
 
-		if (r == NULL || !is_free ||
+		if (r == NULL || !is_empty ||
 			strcmp(flight, dock->landing) != 0 ||
 			!only_lands(m, dock, task) ||
 			!starts_at(m, pad, r, from))
 			return false;
+		if (is_barred) {
+			keep(&dock->withheld, command);
+			return false;
+		}
 		snprintf(
 			dock->guest, sizeof(dock->guest), "%s", guest_of(task));
 		dock->landing_executed_at = m->now;
@@ -220,8 +238,7 @@ static bool copy(
 {
 	if (from == dji_dock(m, pad) || !claim_holds(m, pad) ||
 		message_is_ambiguous(command) ||
-		!accepts(m, pad, from, message_text(command, "method"),
-			message_at(command, "data")))
+		!accepts(m, pad, from, command))
 		return false;
 
 	mqtt_publish(m, cJSON_Duplicate(command, true), DELIVER_NOW, DJI_TOPIC,
@@ -264,6 +281,53 @@ static void copy_kept(struct mqtt *m, size_t pad)
 				copy(m, pad, from, from->prepare)))
 			forget_prepare(from);
 	}
+}
+
+/* Copy a kept command as a new one, which no dock takes for a repetition. */
+static void copy_anew(struct mqtt *m, size_t pad, const cJSON *kept)
+{
+	struct dji *dji = m->own;
+	cJSON *command = cJSON_Duplicate(kept, true);
+	cJSON *end =
+		(cJSON *)message_at(command, "data.ready_conditions.end_time");
+	char tid[DIALECT_UUID_SIZE];
+
+	cJSON_DeleteItemFromObjectCaseSensitive(command, "tid");
+	cJSON_AddStringToObject(command, "tid", mqtt_uuid(tid, NULL));
+	if (cJSON_IsNumber(end))
+		cJSON_SetNumberHelper(end, (double)(m->now + RESUMED_MS));
+	(void)copy(m, pad, &dji->docks[dji_dock(m, pad)->origin - dji->docks],
+		command);
+	cJSON_Delete(command);
+}
+
+/* The other dock has got the flighttask_execute that a barred pad has not, and
+ * may have started its aircraft in spite of the undo. That aircraft can land
+ * only in a dock with its task. By the release, the prepared task is undone or
+ * has run out, so it is prepared again. */
+static void copy_withheld(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+
+	if (dock->withheld == NULL)
+		return;
+
+	const char *flight = message_text(dock->withheld, "data.flight_id");
+	const struct perch_reservation *r = find_landing(m, pad, flight, true);
+	if (r == NULL || dock->origin == NULL ||
+		dock->landing_executed_at != 0 ||
+		strcmp(flight, dock->landing) != 0) {
+		keep(&dock->withheld, NULL);
+		return;
+	}
+	if (m->pads[pad].is_barred || (r->flags & PERCH_SEEN) == 0)
+		return;
+
+	if (!mqtt_is_recent(m, dock->landing_prepared_at, DIALECT_ANSWER_MS))
+		copy_anew(m, pad, dock->landing_prepare);
+	else if (!mqtt_is_recent(
+			 m, dock->landing_prepared_at, DIALECT_REPEAT_MS))
+		copy_anew(m, pad, dock->withheld);
 }
 
 /* Name the reason when a task has waited for the ledger as long as its sender
@@ -710,6 +774,7 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 	note_loss(m, pad, lands_here);
 	check_task(m, pad);
 	copy_kept(m, pad);
+	copy_withheld(m, pad);
 	check_origin(m, pad);
 	if (m->pads[pad].state.is == PAD_OCCUPIED && !m->pads[pad].is_spent &&
 		m->pads[pad].order.is_arrival)
