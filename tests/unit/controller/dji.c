@@ -99,7 +99,8 @@ TEST(a_dock_takes_only_the_ledgers_flights)
 	begin(true);
 	driver->timetable(sides[KANSAI].device, NULL, 0);
 	clear(HANEDA);
-	wait_refusal(HANEDA, "the landing dock does not take the task");
+	wait_refusal(HANEDA, "the landing dock takes no task; its pad may be "
+			     "stopped or closed");
 	assert_int_equal(count_sent("kansai-A/services", ""), 0);
 	assert_int_equal(count_sent("/services", "flighttask_execute"), 0);
 }
@@ -267,7 +268,8 @@ TEST(a_missing_origin_is_named)
 	begin_without_origin();
 	wait_refusal(KANSAI,
 		"the flight's take-off cannot be read; check the evaluator");
-	wait_refusal(HANEDA, "the landing dock does not take the task");
+	wait_refusal(HANEDA, "the landing dock takes no task; its pad may be "
+			     "stopped or closed");
 
 	/* The sender has withdrawn the task. */
 	driver->origin(sides[KANSAI].device, 0, &flight[0]);
@@ -318,7 +320,8 @@ TEST(a_stopped_dock_takes_no_task)
 	clear(HANEDA);
 	advance(1000);
 	assert_int_equal(count_sent("kansai-A/services", ""), 0);
-	wait_refusal(HANEDA, "the landing dock does not take the task");
+	wait_refusal(HANEDA, "the landing dock takes no task; its pad may be "
+			     "stopped or closed");
 
 	/* An aborted landing alone does not keep the next flight away. */
 	driver->bar(sides[KANSAI].device, 0, false);

@@ -27,7 +27,8 @@ static const char no_route[] = N_("the dock has no route to %s");
 static const char no_destination[] = N_("the flight's landing cannot be read");
 static const char busy[] = N_("the dock is busy with another task");
 static const char no_answer[] = N_("the dock does not answer the task");
-static const char no_peer[] = N_("the landing dock does not take the task");
+static const char no_peer[] =
+	N_("the landing dock takes no task; its pad may be stopped or closed");
 static const char no_pairing[] =
 	N_("a dock has not sent its position or pairing; restart it");
 static const char other_rtk[] =
