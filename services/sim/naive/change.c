@@ -8,6 +8,7 @@
 #include "fees.h"
 #include "flight.h"
 #include "list.h"
+#include "rate.h"
 #include "terms.h"
 #include "units.h"
 #include "waiting.h"
@@ -160,6 +161,13 @@ bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
 		return false;
 	entry->end = end;
 	return true;
+}
+
+void naive_shorten(struct naive *naive, struct naive_entry *entry, time_ms end)
+{
+	naive_cut(naive, entry, end);
+	entry->end = end;
+	entry->version++;
 }
 
 void naive_end_emergency(struct naive *naive, struct naive_entry *entry)

@@ -31,6 +31,7 @@ bool naive_divert(struct naive *naive, struct naive_entry *entry,
  * reservation of its flight. */
 void naive_displace(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *taken);
+void naive_shorten(struct naive *naive, struct naive_entry *entry, time_ms end);
 /* End an emergency with its request, its clearance and its window. */
 void naive_end_emergency(struct naive *naive, struct naive_entry *entry);
 /* True if the operator can still say that a reported landing was none. */

@@ -257,6 +257,8 @@ static void close_one(struct naive *naive, struct naive_entry *at,
 		naive_withdraw(naive, at);
 	else if (naive_can_displace(naive, at, 255))
 		naive_displace(naive, at, NULL);
+	else if (naive_can_shorten(naive, at, 255, window->start))
+		naive_shorten(naive, at, window->start);
 }
 
 static void close_one_v2(struct naive *naive, struct naive_entry *at,

@@ -104,8 +104,14 @@ static enum refusal decide_and_make(struct naive *naive,
 
 	if (displaces)
 		naive_copy(&before, naive);
-	while (displaces && (at = naive_conflict(naive, &window, NULL)) != NULL)
-		naive_displace(naive, at, &window);
+	while (displaces &&
+		(at = naive_conflict(naive, &window, NULL)) != NULL) {
+		if (naive_can_displace(naive, at, 255))
+			naive_displace(naive, at, &window);
+		else
+			naive_shorten(
+				naive, at, naive_end_before(naive, &window));
+	}
 
 	naive->wanted = window;
 	enum refusal code = naive_decide(

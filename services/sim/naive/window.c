@@ -273,6 +273,26 @@ bool naive_can_displace(
 	       (half == NULL || is_on_ground(naive, half));
 }
 
+bool naive_can_shorten(struct naive *naive, const struct naive_entry *entry,
+	uint64_t tier, time_ms end)
+{
+	const struct naive_entry *half = naive_pair(naive, entry);
+
+	return naive->protocol.version >= 3 && entry->tier < tier &&
+	       entry->state == RESERVATION_CONFIRMED && entry->movement == 2 &&
+	       !entry->seen && (half == NULL || is_on_ground(naive, half)) &&
+	       end - naive->now >= 3600 * 1000 &&
+	       end - entry->start >= 15 * 60 * 1000;
+}
+
+time_ms naive_end_before(
+	const struct naive *naive, const struct naive_window *window)
+{
+	const struct record_port *port = &naive->genesis->ports[window->port];
+
+	return window->start - (time_ms)(port->before + port->after);
+}
+
 bool naive_can_displace_all(
 	struct naive *naive, const struct naive_window *window, uint64_t tier)
 {
@@ -283,7 +303,10 @@ bool naive_can_displace_all(
 
 		if (!naive_collides(naive, window, at))
 			continue;
-		if (++count > 8 || !naive_can_displace(naive, at, tier))
+		if (++count > 8 ||
+			!(naive_can_displace(naive, at, tier) ||
+				naive_can_shorten(naive, at, tier,
+					naive_end_before(naive, window))))
 			return false;
 	}
 	return true;

@@ -46,6 +46,12 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 /* True if a new reservation of this priority tier may displace an old one. */
 bool naive_can_displace(
 	struct naive *naive, const struct naive_entry *entry, uint64_t tier);
+/* True if this tier may take the time after `end` from an unseen landing. */
+bool naive_can_shorten(struct naive *naive, const struct naive_entry *entry,
+	uint64_t tier, time_ms end);
+/* Return when an earlier window must end. */
+time_ms naive_end_before(
+	const struct naive *naive, const struct naive_window *window);
 /* True if a new reservation of this tier may displace all reservations that
  * collide with its window, and these are eight at most. */
 bool naive_can_displace_all(

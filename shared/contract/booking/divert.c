@@ -12,7 +12,9 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
+#include "contract/prices/lines.h"
 #include "contract/prices/quote.h"
+#include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
@@ -189,6 +191,40 @@ bool can_displace(const struct state *state, uint32_t index, uint8_t tier)
 	return self->tier < tier && may_end(state, self) &&
 	       (half == TABLE_NONE ||
 		       may_end(state, reservation_at(state, half)));
+}
+
+/* An operator can make a landing safe by its word: with a request, or a
+ * go-around after a take-off that never happens. That must not hold a whole day
+ * against a rescue. The aircraft may be real, so it keeps the time to land. */
+bool can_shorten(
+	const struct state *state, uint32_t index, uint8_t tier, time_ms end)
+{
+	const struct reservation *self = reservation_at(state, index);
+	uint32_t half = reservation_half(state, self);
+
+	if (!rule_active(state, RULE_APPROACH_STAYS))
+		return false;
+	return self->tier < tier && self->state == RESERVATION_CONFIRMED &&
+	       self->movement == MOVEMENT_ARRIVAL && !self->seen &&
+	       (half == TABLE_NONE ||
+		       may_end(state, reservation_at(state, half))) &&
+	       end >= state->time + OVERDUE_MS &&
+	       end >= self->start + EMERGENCY_MS;
+}
+
+void shorten(struct state *state, uint32_t index, time_ms end,
+	const struct cause *cause)
+{
+	if (reservation_at(state, index)->has_terms) {
+		struct record_terms terms = terms_of(state, index);
+
+		terms_cut(state, index, &terms, end);
+		terms_store(state, index, &terms);
+	}
+
+	struct reservation *self = reservation_begin_edit(state, index);
+	reservation_set_end(state, self, end);
+	reservation_end_edit(state, index, self->state, cause);
 }
 
 void flight_end(struct state *state, uint32_t index, enum reservation_state to,

@@ -39,6 +39,13 @@ bool divert(struct state *state, uint32_t index, const struct window *taken,
 /* True if a reservation of this tier (priority) may displace the one at
  * `index`. */
 bool can_displace(const struct state *state, uint32_t index, uint8_t tier);
+/* True if this tier may end the window of a landing at `end`, although it
+ * cannot displace it. */
+bool can_shorten(
+	const struct state *state, uint32_t index, uint8_t tier, time_ms end);
+/* End a window earlier. The lost time is free of charge. */
+void shorten(struct state *state, uint32_t index, time_ms end,
+	const struct cause *cause);
 /* End a reservation and its flight's other half in the final state `to`. */
 void flight_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause);

@@ -82,7 +82,9 @@ static size_t find_inside(const struct op_context *context,
 			continue;
 		if (count < max &&
 			(!only_displaceable ||
-				can_displace(state, entry->index, UINT8_MAX)) &&
+				can_displace(state, entry->index, UINT8_MAX) ||
+				can_shorten(state, entry->index, UINT8_MAX,
+					window->start)) &&
 			(is_urgent(context, one) || effort_spend(state)))
 			out[count++] = one->id;
 		else
@@ -121,8 +123,15 @@ static void close_window(
 		uint32_t index = reservation_find(state, &inside[i]);
 
 		/* The half of a flight may have ended with the other. */
-		if (index != TABLE_NONE)
+		if (index == TABLE_NONE)
+			continue;
+		if (can_displace(state, index, UINT8_MAX)) {
 			displace_counted(context, closure, index);
+		} else {
+			shorten(state, index, closure->window.start,
+				&context->cause);
+			closure->detail.diverted++;
+		}
 	}
 }
 

@@ -137,6 +137,15 @@ struct conflicts {
 	uint32_t indexes[DISPLACED_MAX + 1];
 };
 
+/* Return the latest end of a window that comes before this one. */
+static time_ms end_before(
+	const struct state *state, const struct window *window)
+{
+	const struct port *port = &state->ports[window->port];
+
+	return window->start - port->before - port->after;
+}
+
 /* Check that the window is free, or that all reservations in its way can be
  * displaced. Otherwise a draft that may wait joins the waiting list. It gets no
  * free slots, whose search would use up the limit of work. Refusals:
@@ -157,7 +166,9 @@ static enum refusal find_conflicts(struct op_context *context,
 		conflicts->indexes, DISPLACED_MAX + 1);
 	bool all = conflicts->count <= DISPLACED_MAX;
 	for (size_t i = 0; all && i < conflicts->count; i++)
-		all = can_displace(state, conflicts->indexes[i], draft->tier);
+		all = can_displace(state, conflicts->indexes[i], draft->tier) ||
+		      can_shorten(state, conflicts->indexes[i], draft->tier,
+			      end_before(state, &draft->window));
 	if (all)
 		return REFUSAL_GRANTED;
 	if (may_wait) {
@@ -178,8 +189,14 @@ static void displace_conflicts(struct op_context *context,
 	struct state *state = context->state;
 
 	while (conflicts->count > 0) {
-		displace(state, conflicts->indexes[0], &draft->window,
-			RESERVATION_PREEMPTED, &context->cause);
+		uint32_t index = conflicts->indexes[0];
+
+		if (can_displace(state, index, draft->tier))
+			displace(state, index, &draft->window,
+				RESERVATION_PREEMPTED, &context->cause);
+		else
+			shorten(state, index, end_before(state, &draft->window),
+				&context->cause);
 		context->displaced++;
 		conflicts->count = window_conflicts(state, &draft->window,
 			TABLE_NONE, conflicts->indexes, 1);

@@ -145,3 +145,60 @@ TEST(the_operators_word_protects_no_distant_slot)
 	GRANT(go_around(ALICE, &id, "east", "a", f->now, f->now + MINUTE));
 	assert_true(flies(&id));
 }
+
+static uint64_t rescue_at(time_ms start)
+{
+	struct op_reserve op = reserve_op("east", "a", start, start + MINUTE);
+
+	op.tier = 1;
+	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
+	return reserve_as(BOB, &op);
+}
+
+/* The landing keeps its hours until a higher tier or a closure needs them. */
+static void assert_only_next_hour_is_safe(const struct id *id)
+{
+	time_ms end = (time_ms)record_at(id).end;
+
+	assert_int_equal(rescue_at(f->now + 59 * MINUTE), REFUSAL_PRIORITY);
+	assert_int_equal(
+		reserve_for(BOB, "X2", "a", end - HOUR, end, MOVEMENT_ARRIVAL),
+		REFUSAL_SLOT_TAKEN);
+	assert_int_equal(record_at(id).end, end);
+
+	GRANT(close_pad(TOWER, "east", "a", f->now + 5 * HOUR, end, "work"));
+	assert_int_equal(record_at(id).end, f->now + 5 * HOUR);
+	GRANT(rescue_at(f->now + 2 * HOUR));
+	assert_in_range(record_at(id).end, f->now + HOUR, f->now + 2 * HOUR);
+	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
+	assert_sound();
+}
+
+TEST(a_go_around_of_an_unseen_flight_protects_only_the_next_hour)
+{
+	needs_version_3();
+	time_ms start = f->now + 29 * MINUTE;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now,
+		f->now + MINUTE, "X1", 1, MOVEMENT_DEPARTURE);
+	add_reserve(&f->builder, "east", "a", start, start + 9 * HOUR, "X1", 1,
+		MOVEMENT_ARRIVAL);
+	GRANT(submit_op());
+	struct id id = receipt_id(&f->result.receipt, 1);
+
+	GRANT(request_clearance(ALICE, &id, 1));
+	GRANT(go_around(ALICE, &id, NULL, NULL, 0, 0));
+	assert_only_next_hour_is_safe(&id);
+}
+
+TEST(a_request_protects_only_the_next_hour)
+{
+	needs_version_3();
+	GRANT(reserve_for(
+		ALICE, "X1", "a", f->now, f->now + 9 * HOUR, MOVEMENT_ARRIVAL));
+	struct id id = granted_id();
+
+	GRANT(request_clearance(ALICE, &id, 1));
+	assert_only_next_hour_is_safe(&id);
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
