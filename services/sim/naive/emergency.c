@@ -341,6 +341,8 @@ static void begin_request(struct naive *naive, struct naive_entry *self,
 		naive_recall(naive, self);
 
 	self->emergency = true;
+	if (self->insists && !is_elsewhere && known != 0 && known < self->asked)
+		known = self->asked - 1;
 	if (wanted != NULL)
 		self->insists = known != 0;
 	else

@@ -31,11 +31,18 @@ static bool insists(const struct state *state, const struct reservation *self,
 	const struct window *wanted, time_ms insisted)
 {
 	const struct window own = window_of(self);
+	bool holds = self->insists &&
+		     !has_closed_since(state, &own, self->asked - 1);
 
 	if (wanted == NULL)
-		return self->insists &&
-		       !has_closed_since(state, &own, self->asked - 1);
-	return insisted != 0 && !has_closed_since(state, wanted, insisted);
+		return holds;
+	if (insisted == 0)
+		return false;
+
+	/* A late emergency knows fewer closures than the one that has overtaken
+	 * it. It must not stop the descent that this one has got. */
+	return (holds && wanted->port == own.port && wanted->pad == own.pad) ||
+	       !has_closed_since(state, wanted, insisted);
 }
 
 void emergency_begin(struct state *state, uint32_t index,

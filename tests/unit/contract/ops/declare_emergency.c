@@ -312,3 +312,23 @@ TEST(an_unseen_emergency_that_is_cleared_keeps_its_approach)
 	GRANT(landed(TOWER, "east", "a", &unseen, "B1"));
 	assert_sound();
 }
+
+TEST(a_late_emergency_takes_back_no_later_insisting)
+{
+	needs_version_3();
+	struct id id = fly_east();
+
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "wind"));
+	struct op_declare_emergency late = sign_for(&id, "a", "a", f->now);
+	next_block(1000);
+	GRANT(close_pad(TOWER, "east", "a", 0, 0, "ice"));
+	next_block(1000);
+	deliver(sign_for(&id, "a", "a", f->now));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+
+	for (int i = 0; i < 2; i++, late.version = 0) {
+		next_block(1000);
+		deliver(late);
+		assert_int_equal(state_of(&id), RESERVATION_CLEARED);
+	}
+}
