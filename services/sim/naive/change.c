@@ -178,7 +178,8 @@ void naive_end_emergency(struct naive *naive, struct naive_entry *entry)
 	entry->emergency = entry->insists = false;
 	entry->asked = 0;
 	entry->version++;
-	naive_stop_blocking(naive, entry);
+	if (!naive_is_on_pad(entry))
+		naive_stop_blocking(naive, entry);
 }
 
 bool naive_can_recall(

@@ -414,8 +414,13 @@ static enum refusal declare(struct naive *naive,
 		naive_set(self, RESERVATION_CONTINGENT);
 		self->on_pad = true;
 		self->asked = 0;
-		self->end = self->start > naive->now ? self->start : naive->now;
-		self->end += EMERGENCY;
+		time_ms end =
+			EMERGENCY +
+			(self->start > naive->now ? self->start : naive->now);
+		if (naive->protocol.version >= 3 && self->end > end)
+			self->until = end;
+		else
+			self->end = end;
 	} else {
 		take_pad(naive, self, op.port.size > 0 ? &wanted : NULL);
 	}

@@ -27,6 +27,9 @@ static time_ms usual_deadline(
 		return INT64_MAX;
 	if (naive_is_ended(entry))
 		return entry->end + 3 * HOUR;
+	if (entry->emergency && entry->on_pad && entry->until > 0 &&
+		entry->until < entry->end)
+		return entry->until;
 	if (entry->emergency)
 		return entry->end;
 	if (entry->unidentified && !naive_is_on_pad(entry))

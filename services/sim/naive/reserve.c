@@ -298,7 +298,7 @@ static bool breaks_flight(
 
 /* Give back the rest of a window that nobody could book any more. */
 static enum refusal end_earlier(struct naive *naive, struct naive_entry *self,
-	const struct naive_window *to)
+	const struct naive_window *to, const struct naive_bid bids[2])
 {
 	struct naive_entry amended = naive_moved(self, to);
 
@@ -309,7 +309,9 @@ static enum refusal end_earlier(struct naive *naive, struct naive_entry *self,
 	if (breaks_flight(&amended, naive_pair(naive, self)))
 		return REFUSAL_PAIR_TIME;
 
-	naive_agree_again(naive, self, to, (struct naive_bid[2]){{0}});
+	enum refusal code = naive_agree_again(naive, self, to, bids);
+	if (code != REFUSAL_GRANTED)
+		return code;
 	self->end = to->end;
 	if (self->state == RESERVATION_HELD && self->until > to->end)
 		self->until = to->end;
@@ -408,8 +410,11 @@ static enum refusal apply_amend(
 	bool is_rest = has_pad && to.pad == self->pad &&
 		       to.start == self->start && to.end < self->end &&
 		       to.start < naive->now + (time_ms)port->lead;
-	if (is_rest && self->state == RESERVATION_OCCUPIED)
-		return end_earlier(naive, self, &to);
+	if (is_rest && (self->state == RESERVATION_OCCUPIED ||
+			       (naive->protocol.version >= 3 &&
+				       self->state == RESERVATION_CONTINGENT &&
+				       self->on_pad)))
+		return end_earlier(naive, self, &to, BIDS(op));
 
 	struct naive_entry *half = naive_pair(naive, self);
 	if ((self->state != RESERVATION_HELD &&
@@ -427,7 +432,7 @@ static enum refusal apply_amend(
 	if (!has_pad)
 		return REFUSAL_UNKNOWN_PAD;
 	look_ahead(naive, context, self);
-	return is_rest ? end_earlier(naive, self, &to)
+	return is_rest ? end_earlier(naive, self, &to, BIDS(op))
 		       : amend_to(naive, self, to, BIDS(op));
 }
 

@@ -62,6 +62,9 @@ time_ms reservation_own_deadline(
 	case RESERVATION_CONTINGENT:
 		if (landing_is_ended(self))
 			return self->end + ENDURANCE_MS;
+		if (self->emergency && (self->flags & FLAG_ON_PAD) != 0 &&
+			self->until != 0)
+			return earlier_of(self->until, self->end);
 		if (self->emergency)
 			return self->end;
 		if (self->unidentified && (self->flags & FLAG_ON_PAD) == 0)

@@ -71,8 +71,10 @@ void emergency_end(
 	self->asked = 0;
 	if (from == RESERVATION_CLEARED)
 		self->until = earlier_of(self->until, state->time);
-	reservation_set_end(state, self,
-		earlier_of(self->end, landing_present_end(state, self)));
+	if (!reservation_on_pad(self))
+		reservation_set_end(state, self,
+			earlier_of(
+				self->end, landing_present_end(state, self)));
 	reservation_end_edit(state, index, from, cause);
 }
 

@@ -27,8 +27,8 @@ static inline enum reservation_state state_after_clearance(
 void emergency_begin(struct state *state, uint32_t index,
 	const struct window *wanted, time_ms insisted);
 /* End an emergency with its request, its clearance and its window. An aircraft
- * in the air keeps the reservation. `cause` may be NULL unless it is cleared.
- */
+ * in the air keeps the reservation, and one on its pad the window, too. `cause`
+ * may be NULL unless it is cleared. */
 void emergency_end(
 	struct state *state, uint32_t index, const struct cause *cause);
 

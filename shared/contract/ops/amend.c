@@ -13,6 +13,7 @@
 #include "contract/policy/enforce.h"
 #include "contract/prices/fees.h"
 #include "contract/prices/quote.h"
+#include "contract/rule_changes.h"
 #include "contract/state/freed.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/port.h"
@@ -75,6 +76,17 @@ static bool seeks_fee_waiver(const struct state *state,
 	       !outage_may_waive_fee(state, self, self->end);
 }
 
+/* After an emergency, a stay is contingent. Its window must not keep its own
+ * aircraft from booking a take-off. */
+static bool is_stay(const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_EMERGENCY_REQUEST))
+		return self->state == RESERVATION_OCCUPIED;
+	return self->state == RESERVATION_OCCUPIED ||
+	       (self->state == RESERVATION_CONTINGENT &&
+		       (self->flags & FLAG_ON_PAD) != 0);
+}
+
 static enum refusal may_amend(const struct op_context *context,
 	const struct reservation *self, const struct op_amend *op)
 {
@@ -83,7 +95,7 @@ static enum refusal may_amend(const struct op_context *context,
 	if (self->version != op->version)
 		return REFUSAL_VERSION;
 	if (!is_amendable(context->state, self) &&
-		!(self->state == RESERVATION_OCCUPIED &&
+		!(is_stay(context->state, self) &&
 			gives_rest_back(context->state, self, op)))
 		return REFUSAL_STATE;
 	if (seeks_fee_waiver(context->state, self, op))
@@ -139,7 +151,8 @@ static enum refusal end_earlier(
 		return REFUSAL_BAD_WINDOW;
 	if (!keeps_flight_gap(state, self, &window))
 		return REFUSAL_PAIR_TIME;
-	CHECK(agree(context, index, &window, op, true) == REFUSAL_GRANTED);
+	/* Only the minutes that an emergency has added can cost more. */
+	RETURN_IF_REFUSED(agree(context, index, &window, op, true));
 
 	reservation_begin_edit(state, index);
 	reservation_set_end(state, self, window.end);

@@ -91,20 +91,26 @@ static void end_others(const struct op_context *context, uint32_t index)
 	}
 }
 
-/* The aircraft is on the pad, and stays there. */
+/* The aircraft is on the pad, and stays there. A longer stay keeps its window,
+ * or others could book the occupied pad. The emergency then ends at `until`,
+ * because the whole pad group waits for it. */
 static void block_pad(struct op_context *context, uint32_t index)
 {
 	struct reservation *self =
 		reservation_begin_edit(context->state, index);
 	enum reservation_state from = self->state;
+	time_ms end =
+		(context->now > self->start ? context->now : self->start) +
+		EMERGENCY_MS;
 
 	self->flags |= FLAG_ON_PAD;
 	self->state = RESERVATION_CONTINGENT;
 	self->asked = 0;
 	self->until = 0;
-	reservation_set_end(context->state, self,
-		(context->now > self->start ? context->now : self->start) +
-			EMERGENCY_MS);
+	if (self->emergency && end < self->end)
+		self->until = end;
+	else
+		reservation_set_end(context->state, self, end);
 	reservation_end_edit(context->state, index, from, &context->cause);
 }
 

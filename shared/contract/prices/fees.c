@@ -51,8 +51,8 @@ static bool has_landed(const struct reservation *self)
 
 /* ---- rule 1: booked time is paid ---- */
 
-/* An emergency or `leave_early` can end a stay's window while its aircraft
- * stays. The rest of the booked time is no overstay, and must not be free. */
+/* `leave_early` can end a stay's window while its aircraft stays. The rest of
+ * the booked time is no overstay, and must not be free. */
 static time_ms used_until(
 	const struct state *state, const struct reservation *self, time_ms now)
 {

@@ -145,10 +145,11 @@ TEST(after_a_clearance_to_take_off)
 }
 
 /* An emergency on the pad keeps others away from it, but not for its whole
- * window. */
+ * window. Before version 3, the window ends with it. */
 TEST(on_the_pad)
 {
 	struct id id = reserve_a_day();
+	time_ms end = (time_ms)record_at(&id).end;
 
 	assert_int_equal(request_clearance(BOB, &id, 1), 0);
 	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL), 0);
@@ -160,8 +161,10 @@ TEST(on_the_pad)
 	assert_true(view_equal(record_at(&id).port, view_text("east")));
 	assert_int_equal(record_at(&id).flags,
 		RECORD_ON_PAD | from_version_3(RECORD_EMERGENCY));
-	assert_int_equal(record_at(&id).end, f->now + EMERGENCY);
+	assert_int_equal(
+		record_at(&id).end, ledger_is_v2() ? f->now + EMERGENCY : end);
 	next_block(HOUR);
+	assert_int_equal(record_at(&id).flags, RECORD_ON_PAD);
 	assert_int_equal(state_of(&id), RESERVATION_CONTINGENT);
 	assert_int_equal(vacated(TOWER, "east", "c"), 0);
 	assert_int_equal(state_of(&id), RESERVATION_NONE);
@@ -184,13 +187,15 @@ TEST(one_pad_per_aircraft)
 		f->now + HOUR, "X1", 0, MOVEMENT_ARRIVAL);
 	assert_int_equal(submit_op(), 0);
 	struct id second = granted_id();
+	time_ms end = f->now + HOUR;
 	land_cleared(TOWER, "east", "c", &second);
 	assert_int_equal(emergency(ALICE, id, "west", "b"), 0);
 	assert_int_equal(record_at(id).end, f->now + EMERGENCY);
 	next_block(MINUTE);
 	assert_int_equal(emergency(ALICE, &second, NULL, NULL), 0);
 	assert_int_equal(record_at(id).end, f->now);
-	assert_int_equal(record_at(&second).end, f->now + EMERGENCY);
+	assert_int_equal(record_at(&second).end,
+		ledger_is_v2() ? f->now + EMERGENCY : end);
 }
 
 /* The port or the authority can end the emergency's right to the pad. The

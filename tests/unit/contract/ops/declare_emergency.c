@@ -332,3 +332,33 @@ TEST(a_late_emergency_takes_back_no_later_insisting)
 		assert_int_equal(state_of(&id), RESERVATION_CLEARED);
 	}
 }
+
+TEST(an_emergency_on_the_pad_shortens_no_stay)
+{
+	needs_version_3();
+	time_ms end = f->now + 3 * HOUR;
+
+	GRANT(reserve_for(ALICE, "X1", "a", f->now, end, MOVEMENT_ARRIVAL));
+	struct id id = granted_id();
+	GRANT(request_clearance(ALICE, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+
+	GRANT(emergency(ALICE, &id, NULL, NULL));
+	assert_int_equal(record_at(&id).end, end);
+
+	/* The emergency itself still holds the pad group for minutes only. */
+	next_block(15 * MINUTE);
+	assert_false(has_flag(&id, RECORD_EMERGENCY));
+	assert_int_equal(
+		reserve_for(BOB, "X2", "a", end - HOUR, end, MOVEMENT_ARRIVAL),
+		REFUSAL_SLOT_TAKEN);
+
+	/* Its operator can still give the rest back, and leave. */
+	struct record_reservation stay = record_at(&id);
+	GRANT(amend(ALICE, &id, stay.version, "a", (time_ms)stay.start,
+		f->now + MINUTE));
+	GRANT(reserve_for(ALICE, "X1", "a", f->now + 5 * MINUTE,
+		f->now + 6 * MINUTE, MOVEMENT_DEPARTURE));
+	assert_sound();
+}
