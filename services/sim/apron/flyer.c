@@ -177,7 +177,14 @@ void flyer_declare(struct apron *apron, struct apron_aircraft *aircraft,
 	const struct apron_pad *pad)
 {
 	struct op_declare_emergency op = {aircraft->flight.landing};
+	const struct apron_booking *seen = ledger_find(apron, &op.reservation);
 
+	if (seen != NULL && seen->pad != NULL) {
+		op.version = seen->version;
+		op.from_port = view_text(seen->pad->port->name);
+		op.from_pad = view_text(apron_pad_name(seen->pad));
+		op.from_start = (uint64_t)seen->start;
+	}
 	if (pad != NULL) {
 		op.port = view_text(pad->port->name);
 		op.pad = view_text(apron_pad_name(pad));
