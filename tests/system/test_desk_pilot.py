@@ -319,6 +319,9 @@ def test_choices(phone):
     assert signs("emergency", chosen=B, isClosed=True) == {}
     assert signs("emergency", 7, isClosed=True, insists=True) == {**A, "insists": 7}
     assert signs("emergency", chosen=B, insists=True) == B
+    read = {"version": 3, "from_port": A["port"], "from_pad": A["pad"], "from_start": 40000}
+    assert signs("seen", 3, landing={**A, **window, "version": 3}) == read
+    assert signs("seen", 4, landing={**A, **window, "version": 3}) == {}
 
     shown, answer = [{**free, **A}, free], [{**free, "pad": "C"}, free]
     [rows] = call(phone, "place_choice", "keepOrder", [[shown, answer]])

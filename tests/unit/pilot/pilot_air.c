@@ -522,7 +522,7 @@ TEST(an_emergency_insists_on_a_closure_that_the_crew_has_read)
 	ledger.closed_from = began;
 	assert_declares_in_time();
 	assert_int_equal(times_shown("oshima/A is CLOSED"), 1);
-	assert_true(ledger.insists);
+	assert_true(ledger.insists && ledger.has_read);
 }
 
 TEST(a_new_closure_holds_until_the_crew_could_turn_away)

@@ -33,6 +33,7 @@ static struct fake_ledger {
 	time_ms closed_from;            /* each pad; 0: it is open */
 	time_ms closed_until;           /* 0: it has no end */
 	bool insists;                   /* the last emergency */
+	bool has_read;                  /* and its landing was current */
 	struct perch_lock lock;         /* each pad's, unless its number is 0 */
 } ledger;
 
@@ -137,6 +138,10 @@ static inline void declare(struct view body)
 		(op.port.size == 0 || view_equal(op.port, view_text(r->port)));
 
 	ledger.insists = op.insists != 0;
+	ledger.has_read = op.version == r->version &&
+			  view_equal(op.from_port, view_text(r->port)) &&
+			  view_equal(op.from_pad, view_text(r->pad)) &&
+			  (time_ms)op.from_start == r->start;
 	r->flags = PERCH_AIRBORNE | PERCH_EMERGENCY |
 		   (ledger.insists ? PERCH_INSISTS : 0);
 	r->nonce++;

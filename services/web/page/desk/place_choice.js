@@ -247,6 +247,19 @@ export function emergencyFields(choice, now) {
 }
 
 /**
+ * Return the fields that keep a late emergency from undoing a later move. A row that
+ * is behind a receipt gives none, so that the pilot can correct the pad at once.
+ * @param {Choice} choice
+ * @param {number} newest the landing's version in a row or a receipt
+ */
+export function seenFields({landing}, newest) {
+  const {version, port, pad, start} = landing;
+  return port && version === newest
+    ? {version, from_port: port, from_pad: pad, from_start: start}
+    : {};
+}
+
+/**
  * True if a go-around that was refused for its version may be sent again. A clearance
  * raises the version, too, and must not defeat it. But it undoes no move and no
  * emergency that its pilot has not seen: both give the landing another slot. Nor does

@@ -19,6 +19,7 @@ import {
   mayRepeat,
   outdated,
   rowsOf,
+  seenFields,
   shownOf,
 } from "./place_choice.js";
 import {isUnready} from "./readiness.js";
@@ -491,18 +492,6 @@ export function createPlaces(desk, redraw) {
     Math.max(version, versions.get(reservation) ?? 0);
 
   /**
-   * Return the fields that keep a late emergency from undoing a later move. A row that
-   * is behind a receipt gives none, so that the pilot can correct the pad at once.
-   * @param {Landing} landing
-   */
-  function movesFrom(landing) {
-    const {version, port, pad, start} = landing;
-    return port && version === seenVersion(landing)
-      ? {version, from_port: port, from_pad: pad, from_start: start}
-      : {};
-  }
-
-  /**
    * @param {Landing} landing
    * @param {PlacesOptions} options
    */
@@ -608,7 +597,7 @@ export function createPlaces(desk, redraw) {
       ? operation("declare_emergency", {
           reservation,
           ...fields,
-          ...movesFrom(choice.landing),
+          ...seenFields(choice, seenVersion(choice.landing)),
         })
       : aroundOp(seenVersion(choice.landing));
 
