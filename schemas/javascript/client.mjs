@@ -109,6 +109,8 @@ export class Client {
     this.#sightings = new Sightings({
       submit: (operations) => this.submit(operations),
       read: (id, latest) => this.#read(id, Math.min(this.#deadline(), latest)),
+      time: (latest) =>
+        this.#network.newestTime(Math.min(this.#deadline(), latest)),
       needKey: () => this.#needKey(),
     });
   }
@@ -419,7 +421,7 @@ export class Client {
       reservation: id,
       port,
       pad,
-      insists: insists ? Date.now() : 0,
+      insists: insists && port ? await this.#sightings.ledgerTime() : 0,
     };
     const from = port ? await this.#sightings.movesFrom(id) : {};
     /** @type {[string, Fields]} */
@@ -428,11 +430,13 @@ export class Client {
       if (error.code !== "grounded") throw error;
       return this.#declareUnreported(hex(id), emergency, error);
     });
-    return {
+    const landing = {
       ...updated(unseen(reservation), done.details, {emergency: true}),
       id: done.reservationId,
       movement: MOVEMENTS[ARRIVAL],
     };
+    if (port) await this.#sightings.checkEmergency(landing, fields);
+    return landing;
   }
 
   /**

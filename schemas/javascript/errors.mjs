@@ -68,6 +68,17 @@ export class NotSent extends OutcomeUnknown {}
 
 export class Unproved extends PerchError {}
 
+export class NotAsDeclared extends PerchError {
+  /**
+   * @param {string} text
+   * @param {import("./index.d.ts").Reservation} landing
+   */
+  constructor(text, landing) {
+    super(text);
+    this.landing = landing;
+  }
+}
+
 export class OtherHistory extends PerchError {}
 
 /**

@@ -3,6 +3,7 @@
 export {Client} from "./client.mjs";
 export {
   NoAnswer,
+  NotAsDeclared,
   NotSent,
   OtherHistory,
   OutcomeUnknown,

@@ -65,6 +65,8 @@ export interface Reservation extends Slot {
   unidentified?: boolean;
   /** True after a go-around, until the next request to land. That needs the present version. */
   wentAround?: boolean;
+  /** True if a proof shows that its emergency opens a closed pad. */
+  insists?: boolean;
 }
 
 /** A person or a button has stopped a pad. Nothing moves there until the stop is released. */
@@ -487,7 +489,7 @@ export class Client {
   /**
    * Declare an emergency, at the reserved pad or at `to`. Return the landing, which has a window of 15 minutes and a request that goes first: call waitForClearance() with it.
    * With `insists`, the port also clears a pad that is closed already. A stop holds in any case.
-   * A landing that moves or ends while the call is on its way stays there: check the result.
+   * Throws NotAsDeclared if the emergency gets another pad, or a new closure holds.
    * If no port has reported the take-off of a flight that is due, give its landing.
    */
   declareEmergency(
@@ -688,6 +690,11 @@ export class NotSent extends OutcomeUnknown {}
 
 /** A server's answer is malformed, or contradicts its proof. */
 export class Unproved extends PerchError {}
+
+/** An emergency stands, but on another pad than you have named, or its pad stays closed although you insist. Declare it again, or wait for the clearance of `landing`. */
+export class NotAsDeclared extends PerchError {
+  landing: Reservation;
+}
 
 /** The nodes have certified a block in place of one that was read: they were restored from a backup, or reset. */
 export class OtherHistory extends PerchError {}

@@ -495,11 +495,21 @@ export class Network {
    * @param {number} deadline
    */
   async finalHeight(deadline) {
+    await this.newestTime(deadline);
+    return this.height;
+  }
+
+  /**
+   * Return the time of the newest block. A lying node can only make it earlier.
+   * @param {number} deadline
+   */
+  async newestTime(deadline) {
     /** @param {Server} node */
     const ask = async (node) => {
       const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
       if (head.final_height > this.height)
         await this.certifiedStatement(node, head.final_height);
+      return Number(head.time);
     };
     for await (const [answers, isOver] of this.#survey(
       ask,
@@ -507,7 +517,7 @@ export class Network {
       () => this.follow(deadline),
       this.witnesses,
     ))
-      if (this.#areEnough(answers.length, isOver)) return this.height;
+      if (this.#areEnough(answers.length, isOver)) return Math.min(...answers);
   }
 
   // ---- blocks ----

@@ -3,7 +3,7 @@
 // A request, a go-around and the end of a flight name a place or a version, so
 // that a late one undoes no newer change. An aircraft must land without an
 // evaluator, too: the ledger's refusals then show the reservation.
-import {PerchError, Refused, Unproved} from "./errors.mjs";
+import {NotAsDeclared, PerchError, Refused, Unproved} from "./errors.mjs";
 import {hex, must, parseHex} from "./messages.mjs";
 import {mayEnd, mayRepeat} from "./places.mjs";
 import {MOVEMENTS, updated} from "./values.mjs";
@@ -16,6 +16,7 @@ import {MOVEMENTS, updated} from "./values.mjs";
  * @typedef {object} Source
  * @property {(operations: [string, Fields][]) => ReturnType<Client["submit"]>} submit
  * @property {(id: Uint8Array, deadline: number) => Promise<Reservation>} read
+ * @property {(deadline: number) => Promise<number>} time of the newest block
  * @property {() => void} needKey throws if the client cannot sign
  */
 
@@ -109,6 +110,35 @@ export class Sightings {
     if (!seen) return {};
     const {version, port, pad, start} = seen;
     return {version, from_port: port, from_pad: pad, from_start: +start};
+  }
+
+  /** A slow clock would insist on no recent closure, and a fast one on unseen ones. */
+  async ledgerTime() {
+    try {
+      return await this.#source.time(performance.now() + READ_MS);
+    } catch (error) {
+      if (!(error instanceof PerchError)) throw error;
+      return Date.now();
+    }
+  }
+
+  /**
+   * Throw if a granted emergency has not got the pad that it names.
+   * @param {Reservation} landing
+   * @param {{port: string, pad: string, insists: number}} wanted
+   */
+  async checkEmergency(landing, {port, pad, insists}) {
+    if (landing.port !== port || landing.pad !== pad)
+      throw new NotAsDeclared(
+        `the emergency is for ${landing.port}/${landing.pad}`,
+        landing,
+      );
+    const present = insists ? await this.#readQuickly(idOf(landing)) : null;
+    if (present?.emergency && !present.insists)
+      throw new NotAsDeclared(
+        "the pad stays closed: a closure has just begun",
+        landing,
+      );
   }
 
   /** @param {Uint8Array} id */

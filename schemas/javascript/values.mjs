@@ -1,6 +1,12 @@
 // Convert the values of index.d.ts to their forms on the wire, and back.
 import {hex, must, refuseUnknown, states} from "./messages.mjs";
-import {EMERGENCY, UNIDENTIFIED, WENT_AROUND, hasLanded} from "./records.mjs";
+import {
+  EMERGENCY,
+  INSISTS,
+  UNIDENTIFIED,
+  WENT_AROUND,
+  hasLanded,
+} from "./records.mjs";
 /** @import {DetailFields, Details, Messages, Operations} from "#messages" */
 /** @import {Conflict, Lock, Pad, Price, Reservation, Slot, Stop} from "./index.d.ts" */
 
@@ -136,6 +142,7 @@ export function reservationOf(record) {
     landed: hasLanded(record),
     unidentified: (record.flags & UNIDENTIFIED) !== 0,
     wentAround: (record.flags & WENT_AROUND) !== 0,
+    insists: (record.flags & INSISTS) !== 0,
   };
 }
 
@@ -159,6 +166,7 @@ export const updated = (seen, details, flags = {}) => ({
   landed: hasLanded(details),
   unidentified: false,
   wentAround: false,
+  insists: false,
   ...flags,
 });
 

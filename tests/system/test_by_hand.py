@@ -196,6 +196,13 @@ def test_only_end_emergency_ends_an_emergency(cluster, port):
     assert not port.row(landing)["emergency"]
     assert "no emergency" in cluster.wallet("field", "end-emergency", landing, code=1)["text"]
 
+    # From the stopped pad, two more moves are granted. The next one fails loudly.
+    first, second = next(port.pads), next(port.pads)
+    declare = f"emergency {landing} --port field --insist --pad"
+    for pad, code in (first, 0), (second, 0), (first, 0), (second, 1):
+        cluster.wallet("alice", declare, pad, code=code)
+    assert port.row(landing)["pad"] == first
+
 
 def test_an_emergency_needs_no_report_of_the_take_off(cluster):
     alice = Signer(cluster, "alice")

@@ -403,6 +403,27 @@ def test_an_emergency_needs_no_report_of_the_take_off(alice, port):
     assert alice.reservation(landing).emergency
 
 
+def test_an_overtaken_emergency_fails_loudly(alice, port):
+    landing, _ = port.approach()
+    submit, sent = alice.submit, []
+
+    def overtake(emergency):
+        sent.append(emergency[1])
+        submit(("declare_emergency", {"reservation": id_of(landing)}))
+        return submit(emergency)
+
+    seen = alice.reservation(landing)
+    with mock.patch.object(alice, "submit", overtake), pytest.raises(perch.NotAsDeclared) as error:
+        alice.declare_emergency(landing, (port.name, "B"))
+    assert error.value.landing.pad == "A" and error.value.landing.emergency
+    assert (sent[0]["version"], sent[0]["from_pad"]) == (seen.version, "A")
+
+    port.staff.close_pad(port.name, "B", "ice")
+    with mock.patch("time.time", lambda real=time.time: real() - 5):
+        assert alice.declare_emergency(landing, (port.name, "B"), insists=True).pad == "B"
+    assert alice.reservation(landing).insists
+
+
 def test_a_wait_goes_on_in_an_emergency_without_a_diversion(alice, port):
     landing, number = port.approach()
     emergency = alice.declare_emergency(landing)

@@ -13,6 +13,7 @@ from .controller import Controller
 from .devices import Device
 from .errors import (
     NoAnswer,
+    NotAsDeclared,
     NotSent,
     OtherHistory,
     OutcomeUnknown,
@@ -63,6 +64,7 @@ __all__ = [
     "Lock",
     "Movement",
     "NoAnswer",
+    "NotAsDeclared",
     "NotSent",
     "Occupant",
     "Operation",

@@ -17,7 +17,7 @@ from .changes import Changes, read_reservation
 from .clearances import request_status, status_of
 from .devices import Device, device_of, read_request, role_number, write_request
 from .directory import NoEvaluator
-from .errors import NoAnswer, Refused, Unproved
+from .errors import NoAnswer, NotAsDeclared, Refused, Unproved
 from .evaluator import Evaluators
 from .genesis import parse_evaluators, read_genesis
 from .keys import Identity, parse_key, read_seed
@@ -421,11 +421,11 @@ class Client:
         """Declare an emergency, at the reserved pad or at (port, pad). Return the landing, which
         has a window of 15 minutes and a request that goes first: call wait_for_clearance() with
         it. With `insists`, the port also clears a pad that is closed already. A stop holds.
-        A landing that moves or ends while the call is on its way stays there: check the result.
+        Raises NotAsDeclared if the emergency gets another pad, or a new closure holds.
         If no port has reported the take-off of a flight that is due, give its landing."""
         port, pad = to or ("", "")
         fields: Fields = {"reservation": id_of(reservation), "port": port, "pad": pad}
-        fields["insists"] = int(1000 * time.time()) if insists else 0
+        fields["insists"] = self._ledger_time() if insists and to else 0
         # The caller's copy may be older than its own last move, so this reads the landing.
         if to and (seen := self._read_quickly(reservation)):
             fields |= {"version": seen.version, "from_port": seen.port, "from_pad": seen.pad}
@@ -438,7 +438,20 @@ class Client:
                 raise
             done = self._declare_unreported(reservation, emergency, refused)
         landing = updated(unseen(reservation), done.details, emergency=True)
-        return replace(landing, id=done.reservation_id, movement="arrival")
+        landing = replace(landing, id=done.reservation_id, movement="arrival")
+
+        if to and (landing.port, landing.pad) != (port, pad):
+            raise NotAsDeclared(f"the emergency is for {landing.port}/{landing.pad}", landing)
+        present = self._read_quickly(landing) if fields["insists"] else None
+        if present and present.emergency and not present.insists:
+            raise NotAsDeclared("the pad stays closed: a closure has just begun", landing)
+        return landing
+
+    def _ledger_time(self) -> int:
+        """A slow clock would insist on no recent closure, and a fast one on unseen ones."""
+        with contextlib.suppress(NoAnswer, Refused, Unproved):
+            return self._network.newest_time(min(self._deadline(), time.monotonic() + READ_S))
+        return now_ms()
 
     def _declare_unreported(
         self, landing: Reservation | str, emergency: tuple[str, Fields], grounded: Refused

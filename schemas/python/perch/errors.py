@@ -3,7 +3,7 @@ a ValueError."""
 
 from .messages import Fields
 from .refusals import JAPANESE
-from .values import Conflict, Price, Slot, conflict_of, quote_of, slot_of
+from .values import Conflict, Price, Reservation, Slot, conflict_of, quote_of, slot_of
 
 
 class PerchError(Exception):
@@ -73,6 +73,18 @@ class NotSent(OutcomeUnknown):
 
 class Unproved(PerchError):
     """A server's answer is malformed, or contradicts its proof."""
+
+
+class NotAsDeclared(PerchError):
+    """An emergency stands, but on another pad than you have named, or its pad stays closed
+    although you insist. Declare it again, or wait for the clearance of `landing`."""
+
+    def __init__(self, text: str, landing: Reservation) -> None:
+        super().__init__(text, landing)
+        self.landing = landing
+
+    def __str__(self) -> str:
+        return str(self.args[0])
 
 
 class OtherHistory(PerchError):

@@ -363,16 +363,22 @@ class Network:
 
     def final_height(self, deadline: float) -> int:
         """Return a height that includes all that was final before this call."""
+        self.newest_time(deadline)
+        return self.height
 
-        def ask(node: Server) -> None:
+    def newest_time(self, deadline: float) -> int:
+        """Return the time of the newest block. A lying node can only make it earlier."""
+
+        def ask(node: Server) -> int:
             head = self.links.ask(node, "head_query", "head", fresh=1)
             if head["final_height"] > self.height:
                 self.certified_statement(node, head["final_height"])
+            return int(head["time"])
 
         needed = self.in_order()[: max(2, self.genesis.max_faulty + 1)]
         with self.links.ahead(needed, "head_query", fresh=1):
             return next(
-                self.height
+                min(answers)
                 for answers, is_over in self.survey(ask, deadline, lambda: self.follow(deadline))
                 if self.are_enough(len(answers), is_over)
             )

@@ -11,7 +11,7 @@ from datetime import datetime, timedelta, timezone
 from typing import NamedTuple
 
 from .messages import STATES, Fields, must
-from .records import EMERGENCY, UNIDENTIFIED, WENT_AROUND, has_landed
+from .records import EMERGENCY, INSISTS, UNIDENTIFIED, WENT_AROUND, has_landed
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 MILLISECOND = timedelta(milliseconds=1)
@@ -94,6 +94,8 @@ class Reservation(Slot):
     is still in the air, call recall_landing()."""
     went_around: bool = False
     """True after a go-around, until the next request to land. That needs the present version."""
+    insists: bool = False
+    """True if a proof shows that its emergency opens a closed pad."""
 
 
 @dataclass(frozen=True)
@@ -411,13 +413,14 @@ def reservation_of(record: Fields) -> Reservation:
         landed=has_landed(record),
         unidentified=bool(flags & UNIDENTIFIED),
         went_around=bool(flags & WENT_AROUND),
+        insists=bool(flags & INSISTS),
     )
 
 
 def updated(seen: Reservation, details: Fields, **flags: bool) -> Reservation:
     """Return a reservation with the place, the state and the version of a receipt. A receipt
     has no flags, so the caller gives those that its operation has set."""
-    unflagged = dict(emergency=False, unidentified=False, went_around=False)
+    unflagged = dict(emergency=False, unidentified=False, went_around=False, insists=False)
     return replace(
         seen,
         **vars(slot_of(details)),

@@ -21,13 +21,17 @@ static const struct setting own[] = {
 	{0},
 };
 
+/* The pilot can have seen the closures up to this time. 0: it is not read. */
+static int64_t ledger_time;
+
 static void write_as_seen(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_reservation *seen)
 {
+	int64_t known = ledger_time != 0 ? ledger_time : perch_now();
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	const struct perch_declare_emergency op = {&id,
 		wallet_text(wallet, "port"), wallet_text(wallet, "pad"),
-		options_flag(&wallet->options, "insist") ? perch_now() : 0,
+		options_flag(&wallet->options, "insist") ? known : 0,
 		seen->version, seen->port, seen->pad, seen->start};
 
 	if (perch_tx_declare_emergency(tx, &op) != PERCH_OK) {
@@ -43,6 +47,21 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return EXIT_GRANTED;
 }
 
+/* A slow clock would insist on no recent closure, and a fast one on those that
+ * begin while the emergency is on its way. */
+static void read_time(struct wallet *wallet)
+{
+	struct perch_event event;
+	uint64_t request;
+
+	perch_set_timeout(wallet->client, LOOKUP_MS);
+	if (perch_ask_head(wallet->client, false, &request) == PERCH_OK &&
+		wallet_wait(wallet, request, &event) &&
+		event.type == PERCH_EVENT_HEAD)
+		ledger_time = event.head->time;
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+}
+
 /* Write the emergency again with the present landing, so that it undoes no
  * later move if it is late. One that names no pad moves nothing. */
 static void add_landing(struct wallet *wallet, struct perch_tx *tx)
@@ -50,15 +69,59 @@ static void add_landing(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct perch_reservation seen;
 
-	if (wallet_text(wallet, "port") == NULL ||
-		!lookup_quickly(wallet, &id, &seen, LOOKUP_MS))
+	if (wallet_text(wallet, "port") == NULL)
 		return;
+	if (options_flag(&wallet->options, "insist"))
+		read_time(wallet);
+	if (!lookup_quickly(wallet, &id, &seen, LOOKUP_MS))
+		seen = (struct perch_reservation){0};
 	perch_tx_start(tx, PERCH_ALL);
 	write_as_seen(wallet, tx, &seen);
 }
 
-/* An emergency is granted even if the aircraft gets another pad. */
-static void warn_of_other_pad(
+/* Return a result that outlasts the next request. */
+static struct result keep_result(const struct result *result)
+{
+	static struct perch_tx_status status;
+	static char text[CAUSE_TEXT_SIZE];
+	struct result kept = *result;
+
+	status = *result->tx_status;
+	kept.tx_status = &status;
+	if (result->text != NULL && result->text != text) {
+		snprintf(text, sizeof(text), "%s", result->text);
+		kept.text = text;
+	}
+	return kept;
+}
+
+/* An emergency is granted even if it opens no pad. No receipt shows that.
+ * Return true after a warning. */
+static bool warn_of_new_closure(struct wallet *wallet, struct result *result)
+{
+	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
+	struct perch_reservation now;
+
+	if (wallet_text(wallet, "port") == NULL ||
+		!options_flag(&wallet->options, "insist") ||
+		result->status != PERCH_FINAL)
+		return false;
+
+	*result = keep_result(result);
+	if (!lookup_quickly(wallet, &id, &now, LOOKUP_MS) ||
+		(now.flags & (PERCH_EMERGENCY | PERCH_INSISTS)) !=
+			PERCH_EMERGENCY)
+		return false;
+	fputs(wallet_localize(wallet,
+		      "The pad stays CLOSED, because a closure has just begun. "
+		      "To land there all the same, repeat the command.\n"),
+		stderr);
+	return true;
+}
+
+/* An emergency is granted even if the aircraft gets another pad. Return true
+ * after a warning. */
+static bool warn_of_other_pad(
 	const struct wallet *wallet, const struct perch_outcome *granted)
 {
 	const char *port = wallet_text(wallet, "port");
@@ -66,7 +129,7 @@ static void warn_of_other_pad(
 
 	if (port == NULL || (strcmp(granted->port, port) == 0 &&
 				    strcmp(granted->pad, pad) == 0))
-		return;
+		return false;
 	fprintf(stderr,
 		wallet_localize(wallet,
 			"The emergency is for %s/%s, NOT for %s/%s. The "
@@ -75,6 +138,7 @@ static void warn_of_other_pad(
 			"in 2 minutes: then it can move again within 2 "
 			"minutes.\n"),
 		granted->port, granted->pad, port, pad);
+	return true;
 }
 
 /* The wallet may have no evaluator, so it does not query the pad's state. */
@@ -125,17 +189,9 @@ static struct result declare_unreported(struct wallet *wallet,
 	struct perch_tx *tx, const struct result *refused, uint64_t *request)
 {
 	static const struct perch_outcome nowhere = {.port = "-", .pad = "-"};
-	static struct perch_tx_status kept;
 	static struct perch_tx both;
-	static char text[CAUSE_TEXT_SIZE];
-	struct result first = *refused;
+	struct result first = keep_result(refused);
 	uint64_t second;
-
-	/* The next request reuses this memory. */
-	kept = *refused->tx_status;
-	snprintf(text, sizeof(text), "%s", refused->text);
-	first.tx_status = &kept;
-	first.text = text;
 
 	struct result result =
 		send_with_request(wallet, &both, &nowhere, &second);
@@ -166,15 +222,18 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 	if (outcome != NULL && outcome->code == REFUSAL_GROUNDED)
 		result = declare_unreported(wallet, tx, &result, &request);
 
+	bool differs = false;
 	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL) {
-		warn_of_other_pad(
-			wallet, &result.tx_status->ops[tx->op_count - 1]);
+		differs = warn_of_other_pad(wallet,
+				  &result.tx_status->ops[tx->op_count - 1]) ||
+			  warn_of_new_closure(wallet, &result);
 		explain_closed_pad(wallet);
 	}
 	wallet->granted = wallet_localize(wallet,
 		"the emergency is on the ledger; an aircraft in the air needs "
 		"no request, but waits for the port's clearance");
-	return wallet_finish(wallet, tx, request, &result);
+	code = wallet_finish(wallet, tx, request, &result);
+	return code == EXIT_GRANTED && differs ? EXIT_REFUSED : code;
 }
 
 const struct command command_emergency = {
@@ -198,7 +257,9 @@ const struct command command_emergency = {
 	       "again. An emergency also works for "
 	       "about 3 hours after a wrong `end-flight`, and moves from a "
 	       "usable pad at most twice in 2 minutes. If the aircraft gets "
-	       "another pad than you name, a warning says so. `places` lists "
+	       "another pad than you name, or the pad stays closed in spite of "
+	       "--insist, a warning says so, and the exit code is 1 although "
+	       "the emergency stands. `places` lists "
 	       "the pads nearby.",
 	.words = "ID",
 	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "

@@ -5,7 +5,7 @@ import {randomBytes} from "node:crypto";
 import {writeFileSync} from "node:fs";
 import test from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
-import {Refused} from "perch-client";
+import {NotAsDeclared, Refused} from "perch-client";
 import {Places} from "./node_modules/perch-client/places.mjs";
 import {pace} from "./node_modules/perch-client/waiting.mjs";
 import {MINUTE, clientOf, directory, tamper} from "./world.mjs";
@@ -228,6 +228,25 @@ test("an emergency needs no report of the take-off", async (t) => {
   });
   assert.deepEqual([id, pad], [landing.id, "B"]);
   assert((await alice.reservation(landing)).emergency);
+});
+
+test("an overtaken emergency fails loudly", async (t) => {
+  const {alice, book, clear} = await newPort(t);
+  const landing = await alice.requestClearance(await book(ARRIVAL));
+  await clear(landing);
+  const to = {port: landing.port, pad: "B"};
+  const submit = alice.submit.bind(alice);
+  alice.submit = async (operations) => {
+    delete alice.submit;
+    await submit([["declare_emergency", {reservation: bytes(landing.id)}]]);
+    return submit(operations);
+  };
+  await assert.rejects(
+    alice.declareEmergency(landing, {to}),
+    (error) => error instanceof NotAsDeclared && error.landing.pad === "A",
+  );
+  await alice.declareEmergency(landing, {to, insists: true});
+  assert((await alice.reservation(landing)).insists);
 });
 
 test("a go-around is repeated after a clearance, but ends no emergency", async (t) => {
