@@ -83,6 +83,10 @@ static bool let_go(struct etcd *e, struct effects *out)
 		return false;
 	etcd_cut(e, out, kept);
 	e->floor = min(e->floor, kept);
+	/* The backup can have this node as the leader, in the same term.
+	 * Without new votes, it would replace blocks that others have signed.
+	 */
+	etcd_begin_ballot(e);
 	return true;
 }
 
@@ -132,7 +136,7 @@ static void on_answer(
 	/* A block may have been refused since this request. */
 	e->floor = min(e->floor, etcd_locked_height(e));
 	if (answer->ok && answer->term != e->term)
-		etcd_begin_term(e);
+		etcd_begin_ballot(e);
 	e->term = answer->ok ? answer->term : 0;
 	e->leader = answer->leader;
 
@@ -243,7 +247,7 @@ static void on_receive(
 		etcd_step_log(e, out, event);
 	else if (message.kind == RAFT_PRE_VOTE ||
 		 message.kind == RAFT_PRE_VOTE_REPLY)
-		etcd_on_vote(e, out, &event->receive.from, &message);
+		etcd_on_vote(e, &event->receive.from, &message);
 	else
 		etcd_on_peer(e, out, event, &message);
 }
@@ -312,6 +316,10 @@ static void step(void *state, struct effects *out, const struct event *event)
 		e->is_alone = true;
 		break;
 	case EVENT_START:
+		/* Replies from before a restart must not count. */
+		e->ballot = event->random >> 16;
+		idle = *event;
+		break;
 	case EVENT_TIMER:
 	case EVENT_FLUSH:
 	case EVENT_SAVED:
@@ -327,6 +335,7 @@ static void step(void *state, struct effects *out, const struct event *event)
 	}
 
 	etcd_step_log(e, out, &idle);
+	etcd_give_votes(e, out);
 	etcd_count_voters(e);
 	raft_sign(&e->log, out);
 	etcd_request_block(e, out);

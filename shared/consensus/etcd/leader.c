@@ -11,8 +11,10 @@ bool etcd_leads(const struct etcd *e)
 	return e->term != 0 && key_equal(&e->leader, &e->log.self);
 }
 
-void etcd_begin_term(struct etcd *e)
+void etcd_begin_ballot(struct etcd *e)
 {
+	e->ballot++;
+	e->is_confirmed = false;
 	e->beat_at = e->log.now;
 	for (size_t i = 0; i < e->log.peer_count; i++)
 		e->log.peers[i].voted = false;
@@ -42,11 +44,10 @@ static bool is_alone(const struct etcd *e)
 void etcd_ask_voters(struct etcd *e, struct effects *out)
 {
 	struct raft_message message = raft_new_message(&e->log, RAFT_PRE_VOTE);
-	bool needs_votes =
-		etcd_leads(e) ? e->confirmed != e->term : etcd_rejects(e);
+	bool needs_votes = etcd_leads(e) ? !e->is_confirmed : etcd_rejects(e);
 	if (!e->is_current || !needs_votes)
 		return;
-	message.round = e->term;
+	message.round = e->ballot;
 	message.height = e->log.commit;
 	raft_send_voters(&e->log, out, &message);
 }
@@ -63,7 +64,7 @@ static bool has_voters(const struct etcd *e)
 void etcd_count_voters(struct etcd *e)
 {
 	if (etcd_leads(e) && has_voters(e))
-		e->confirmed = e->term;
+		e->is_confirmed = true;
 }
 
 bool etcd_rejects(const struct etcd *e)
@@ -77,27 +78,59 @@ bool etcd_may_replace(const struct etcd *e)
 	return etcd_rejects(e) && (has_voters(e) || is_alone(e));
 }
 
-void etcd_on_vote(struct etcd *e, struct effects *out, const struct key *from,
+static void keep_question(struct etcd *e, const struct etcd_question *question)
+{
+	size_t at = 0;
+	while (at < e->question_count &&
+		!key_equal(&e->questions[at].from, &question->from))
+		at++;
+	if (at == ENGINE_MEMBERS_MAX)
+		return; /* the node asks again with its next heartbeat */
+	e->questions[at] = *question;
+	e->question_count += at == e->question_count;
+}
+
+void etcd_on_vote(struct etcd *e, const struct key *from,
 	const struct raft_message *message)
 {
 	struct raft_peer *peer = raft_find_peer(&e->log, from);
-	struct raft_message reply =
-		raft_new_message(&e->log, RAFT_PRE_VOTE_REPLY);
-	reply.round = message->round;
 
-	/* This node will also sign the blocks that still wait for its disk. */
-	if (message->kind == RAFT_PRE_VOTE && !e->log.must_recover &&
-		!e->is_contradicted && etcd_locked_height(e) <= message->height)
-		raft_send(out, from, &reply, 0, 0);
-	if (message->kind == RAFT_PRE_VOTE_REPLY && peer != NULL &&
-		message->round == e->term)
+	if (message->kind == RAFT_PRE_VOTE)
+		keep_question(e, &(struct etcd_question){.from = *from,
+					 .ballot = message->round,
+					 .height = message->height});
+	else if (peer != NULL && message->round == e->ballot)
 		peer->voted = true;
+}
+
+/* The answer to an open request can be from before a restore, with a block that
+ * the new leader lacks. If this node agreed first and then signed that block,
+ * the signatures could split so that neither block becomes final. Each later
+ * request is sent after the question, and so after the restore. */
+void etcd_give_votes(struct etcd *e, struct effects *out)
+{
+	if (e->waiting)
+		return;
+
+	for (size_t i = 0; i < e->question_count; i++) {
+		const struct etcd_question *question = &e->questions[i];
+		struct raft_message reply =
+			raft_new_message(&e->log, RAFT_PRE_VOTE_REPLY);
+
+		reply.round = question->ballot;
+		/* This node will also sign the blocks that still wait for its
+		 * disk. */
+		if (!e->log.must_recover && !e->is_contradicted &&
+			etcd_locked_height(e) <= question->height)
+			raft_send(out, &question->from, &reply, 0, 0);
+	}
+	e->question_count = 0;
 }
 
 bool etcd_may_add(const struct etcd *e)
 {
 	return etcd_leads(e) && e->is_current &&
-	       (e->confirmed == e->term || is_alone(e));
+	       (e->is_confirmed || is_alone(e));
 }
 
 void etcd_request_block(struct etcd *e, struct effects *out)

@@ -8,6 +8,13 @@
  * time. */
 enum { ETCD_STATE_ASKS_MAX = 20 };
 
+/* A node's request for this node's vote. */
+struct etcd_question {
+	struct key from;
+	uint64_t ballot; /* the reply repeats this number */
+	uint64_t height; /* etcd's head, according to that node */
+};
+
 struct etcd {
 	struct raft log; /* blocks on this node, and its promises */
 	uint64_t since;  /* see struct engine_config */
@@ -22,12 +29,19 @@ struct etcd {
 	bool is_current; /* the last answer had no new block */
 	uint64_t term;   /* the leader's term; 0: no node leads */
 	struct key leader;
-	uint64_t confirmed; /* term in which the voters agreed */
-	uint64_t rejected;  /* term of a leader that must be replaced */
+	/* The number of this node's request for votes. A term cannot serve,
+	 * because a restored etcd uses its terms again. */
+	uint64_t ballot;
+	bool is_confirmed; /* the voters agreed with this node as the leader */
+	uint64_t rejected; /* term of a leader that must be replaced */
 	time_ms rejected_until;
 	bool abstains;        /* wrong clock: this node must not lead */
 	bool is_alone;        /* the authority makes this node the only voter */
 	time_ms yields_until; /* another node shall lead */
+
+	/* Each node's last question that waits for the open request. */
+	size_t question_count;
+	struct etcd_question questions[ENGINE_MEMBERS_MAX];
 
 	/* etcd contradicts this log: this node neither leads nor follows. */
 	bool is_contradicted;

@@ -283,6 +283,7 @@ TEST(without_an_answer_the_same_block_is_sent_again)
 	assert_int_equal(signed_height, 0);
 	assert_false(asked.put); /* first ask who leads */
 	answer(SELF, 0, 0, 0);
+	agree(B);
 	assert_true(asked.put);
 	assert_true(hash_equal(&asked.next, &blocks[0][1].ref.hash));
 }
@@ -464,9 +465,11 @@ TEST(a_voter_agrees_if_the_leader_has_what_it_signed)
 	answer(B, 0, 3, 0);
 	message.height = 2; /* etcd was restored, and B did not have block 3 */
 	receive(B, &message);
+	answer(B, 0, 3, 0);
 	assert_int_equal(votes, 0);
 	message.height = 3;
 	receive(B, &message);
+	answer(B, 0, 3, 0);
 	assert_int_equal(votes, 1);
 }
 
@@ -478,9 +481,72 @@ TEST(a_voter_refuses_a_leader_that_lacks_what_it_is_about_to_sign)
 	send_answer(B, 0, 3, 0); /* the blocks still wait for the disk */
 	assert_int_equal(signed_height, 0);
 	receive(B, &message);
+	time_out();
 	assert_int_equal(votes, 0);
 	save_all();
 	assert_int_equal(signed_height, 3);
+}
+
+/* Let C ask for a vote with block 2, while a request waits for etcd. */
+static void ask_for_vote(void)
+{
+	struct raft_message message = {
+		.kind = RAFT_PRE_VOTE, .term = 1, .height = 2};
+
+	answer(B, 0, 2, 0);
+	receive(C, &message);
+}
+
+TEST(a_voter_refuses_a_leader_that_lacks_the_block_of_a_late_answer)
+{
+	ask_for_vote();
+	answer(B, 0, 3, 0); /* from before etcd was restored */
+	assert_int_equal(signed_height, 3);
+	assert_int_equal(votes, 0);
+}
+
+TEST(a_voter_agrees_once_when_its_request_has_ended)
+{
+	ask_for_vote();
+	answer(C, 0, 2, 0);
+	answer(C, 0, 2, 0);
+	assert_int_equal(votes, 1);
+}
+
+TEST(a_voter_agrees_without_etcd)
+{
+	ask_for_vote();
+	time_out();
+	assert_int_equal(votes, 1);
+}
+
+/* The backup has this node as the leader, in the same term. Other voters may
+ * have signed the block that etcd has lost. */
+TEST(a_leader_that_drops_a_lost_block_needs_new_votes)
+{
+	lead();
+	uint64_t old = vote_term;
+	send_answer(SELF, 0, 1, 0); /* the block still waits for the disk */
+	answer(SELF, 0, 0, 0);
+	assert_int_equal(reverts, 1);
+	assert_int_equal(wanted_task, 0);
+
+	uint64_t new = vote_term;
+	vote_term = old;
+	agree(C); /* a late reply to the first question */
+	assert_int_equal(wanted_task, 0);
+	vote_term = new;
+	agree(C);
+	assert_int_not_equal(wanted_task, 0);
+}
+
+TEST(a_leader_whose_term_returns_with_a_backup_needs_new_votes)
+{
+	answer(SELF, 0, 0, 0);
+	agree(B);
+	answer(B, 0, 0, 0);
+	answer(SELF, 0, 0, 0);
+	assert_int_equal(wanted_task, 0);
 }
 
 TEST(an_etcd_with_another_block_is_reported)
