@@ -52,13 +52,14 @@ static void plan_call(struct sim_world *world, struct etcd_call *call,
 
 /* Send a request or an answer over its node's link. The plan's value is the
  * number of blocks in it. */
-static void send_call(
-	struct sim_world *world, struct etcd_call *call, enum plan_kind kind)
+static void send_call(struct sim_world *world, struct etcd_call *call,
+	int64_t late_us, enum plan_kind kind)
 {
 	const struct link *link = &world->etcd.links[call->node];
 	queue_put(&world->plans,
 		(struct sim_plan){
-			.at_us = world->now_us + net_latency(world, link),
+			.at_us = world->now_us + late_us +
+				 net_latency(world, link),
 			.sent_us = world->now_us,
 			.kind = kind,
 			.who = call->node,
@@ -86,15 +87,22 @@ static void fail_call(struct sim_world *world, const struct etcd_call *call)
 		PLAN_ANSWER);
 }
 
-/* Replace etcd's data by an old copy. */
-static void restore_backup(struct sim_world *world)
+bool etcd_is_contested(const struct sim_world *world)
+{
+	return world->checker.final_tip < world->etcd.contested;
+}
+
+/* Replace etcd's data by an old copy, which lacks the last `lost` blocks. The
+ * copy may have the present leader's key, with the same term. */
+static void restore_backup(struct sim_world *world, uint64_t lost)
 {
 	struct sim_etcd *etcd = &world->etcd;
-	uint64_t lost = 1 + world_random(world, 10);
-	if (etcd->advised || lost > etcd->head - etcd->since)
+	if (etcd->advised || etcd_is_contested(world) ||
+		lost > etcd->head - etcd->since)
 		return;
 	etcd->head -= lost;
-	etcd->term = 0;
+	if (world_chance(world, 500))
+		etcd->term = 0;
 	world_note(world, NULL, NOTE_ETCD_RESTORED, etcd->head, lost, 0);
 }
 
@@ -119,11 +127,16 @@ void etcd_on_advice(
 static void follow_advice(struct sim_world *world)
 {
 	struct sim_etcd *etcd = &world->etcd;
-	if (etcd->head != etcd->advised_at) {
+	uint64_t height = etcd->advised->ref.header.height;
+	bool is_replaced = height == etcd->contested && height <= etcd->head &&
+			   etcd->blocks[height] != etcd->advised &&
+			   world->lies.count == 0;
+
+	if (etcd->head != etcd->advised_at || is_replaced) {
 		etcd->advised = NULL;
 		return;
 	}
-	etcd->head = etcd->deleted = etcd->advised->ref.header.height;
+	etcd->head = etcd->deleted = height;
 	etcd->blocks[etcd->head] = etcd->advised;
 	etcd->advised = NULL;
 	world_note(world, NULL, NOTE_ETCD_RESTORED, etcd->head, 0, 0);
@@ -138,7 +151,9 @@ static bool has_head(const struct sim_world *world)
 		const struct sim_node *node = &world->nodes[i];
 		const struct checker_member *member =
 			&world->checker.members[i];
+		/* A reverted block stays on the disk until the next write. */
 		if (node->healthy && (member->voter || member->learner) &&
+			(!node->up || node->status.tip >= etcd->head) &&
 			(node->disk.durable.base >= etcd->head ||
 				disk_durable(&node->disk, etcd->head) ==
 					etcd->blocks[etcd->head]))
@@ -172,7 +187,7 @@ static void draw_fault(struct sim_world *world, uint32_t node)
 	if (world_chance(world, 4))
 		etcd->cut_us[node] = until;
 	if (etcd->can_lose && world_chance(world, 1))
-		restore_backup(world);
+		restore_backup(world, 1 + world_random(world, 10));
 }
 
 static bool is_lost(struct sim_world *world, uint32_t node)
@@ -210,7 +225,7 @@ void etcd_on_request(struct sim_world *world, struct sim_node *node,
 
 	call->has_failed = is_lost(world, node->number);
 	if (!call->has_failed) {
-		send_call(world, call, PLAN_ETCD);
+		send_call(world, call, 0, PLAN_ETCD);
 		return;
 	}
 
@@ -262,10 +277,15 @@ static void answer(struct sim_world *world, struct etcd_call *call, bool added)
 	if (etcd->term != 0)
 		call->answer.leader = world->nodes[etcd->leader].self->key;
 
-	if (is_lost(world, call->node))
+	if (is_lost(world, call->node) ||
+		(etcd->is_failing && world_chance(world, 400)))
 		fail_call(world, call);
+	else if (etcd->is_failing && world_chance(world, 400))
+		send_call(world, call,
+			world_between(world, 0, 3 * election_us(world)),
+			PLAN_ANSWER);
 	else
-		send_call(world, call, PLAN_ANSWER);
+		send_call(world, call, 0, PLAN_ANSWER);
 }
 
 /* Something has changed: answer the requests that wait for this. */
@@ -277,6 +297,19 @@ static void wake_all(struct sim_world *world)
 		if (call)
 			answer(world, call, false);
 	}
+}
+
+/* Restore a backup while the answers with this request's block are on their
+ * way. Some of them are lost, and some arrive after the next election. */
+static void lose_newest(struct sim_world *world, struct etcd_call *call)
+{
+	world->etcd.is_failing = true;
+	wake_all(world);
+	if (!call->has_failed)
+		answer(world, call, true);
+	world->etcd.is_failing = false;
+	restore_backup(world, 1);
+	world->etcd.contested = call->request.from + 1;
 }
 
 /* Add the block of a request. Return false if it is not next, or if its node
@@ -355,6 +388,14 @@ void etcd_on_plan(struct sim_world *world, const struct sim_plan *plan)
 	/* After a crash, a later request of this node may already wait. */
 	if (!call->has_failed && is_same)
 		etcd->waiting[call->node] = NULL;
+	/* With a Byzantine voter, no quorum is left without the voter that
+	 * signs the lost block. */
+	if (added && etcd->can_lose && !world->healed &&
+		world->lies.count == 0 && !etcd->advised &&
+		!etcd_is_contested(world) && world_chance(world, 30)) {
+		lose_newest(world, call);
+		return;
+	}
 	if (added || changed)
 		wake_all(world);
 

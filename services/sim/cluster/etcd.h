@@ -27,12 +27,14 @@ struct sim_etcd {
 	uint64_t deleted;    /* no block up to here is left */
 	uint64_t advised_at; /* the head at the first advice */
 	const struct sim_block *advised; /* the head that nodes want back */
+	uint64_t contested;              /* see etcd_is_contested */
 	uint64_t terms;
 	uint64_t term;                 /* the leader's term; 0: no node leads */
 	uint32_t leader;               /* number of a node */
 	uint64_t incarnation;          /* incarnation of the leader */
 	int64_t lease_us;              /* end of the leadership */
 	bool can_lose;                 /* etcd may be restored from a backup */
+	bool is_failing;               /* many answers are lost or late */
 	unsigned loss;                 /* lost requests and answers, permille */
 	int64_t down_us;               /* until then, no request is answered */
 	int64_t cut_us[SIM_NODES_MAX]; /* the same for one node */
@@ -45,6 +47,10 @@ void etcd_begin(struct sim_world *world);
 /* Follow the next advice if the head is a block that no healthy member has: the
  * node that named it has lost its disk since. */
 void etcd_heal(struct sim_world *world);
+/* True if etcd has lost a block while its answers were on their way, and no
+ * block of that height is final yet. Until then, a voter that has signed the
+ * lost block cannot sign another one, so the network may need all others. */
+bool etcd_is_contested(const struct sim_world *world);
 /* Carry out a REPLICA_EFFECT_ETCD. */
 void etcd_on_request(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect);

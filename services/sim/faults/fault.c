@@ -564,7 +564,7 @@ static size_t choose_healthy(
 		     world->options->engine->mines ||
 		     fault_members_may_change(world) ||
 		     fault_incomplete_voters(world) > 0 ||
-		     world_chance(world, 500);
+		     etcd_is_contested(world) || world_chance(world, 500);
 
 	for (size_t i = 0; i < world->node_count; i++) {
 		uint32_t weight = world->checker.members[i].weight;

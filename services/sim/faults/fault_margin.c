@@ -121,6 +121,7 @@ size_t fault_spare_votes(const struct sim_world *world)
 bool fault_may_lose(const struct sim_world *world, const struct sim_node *node)
 {
 	return !lacks_blocks(world, node) && !fault_members_may_change(world) &&
+	       !etcd_is_contested(world) &&
 	       incomplete_votes(world) + fault_votes_of(world, node->number) <=
 		       fault_spare_votes(world);
 }
