@@ -164,6 +164,7 @@ static enum err read_double_signing(const struct perch *client,
 	convert_key(&out->signer, &in->signer);
 	out->chain = (unsigned)first.chain;
 	out->height = first.height;
+	out->round = first.round;
 	convert_hash(&out->first, &first.hash);
 	convert_hash(&out->second, &second.hash);
 	return ERR_OK;

@@ -5,10 +5,16 @@
  * If the number has grown, the monitor requests the new cases, and the client
  * library verifies their signatures. Each case raises one alarm, however many
  * nodes report it.
+ *
+ * In round 0, two signatures alone prove no fault, because an honest voter may
+ * have forgotten the first one. An honest node reports no such case
+ * (replica/recovery.c), so the alarm needs the reports of enough voters.
  */
 #include "monitor/monitor.h"
 
 #include <string.h>
+
+#include "ledger/vote.h"
 
 void evidence_status(struct monitor *monitor, size_t node)
 {
@@ -40,6 +46,42 @@ static bool is_new(
 	return true;
 }
 
+static bool accuses(
+	const struct observed_node *node, const struct perch_key *key)
+{
+	for (size_t i = 0; i < node->accused_count && i < PERCH_NODES_MAX;
+		i++) {
+		if (memcmp(&node->accused[i], key, sizeof(*key)) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* True if an honest voter that would know of this signer's new disk accuses it.
+ * A quorum of other voters has signed its return. So besides the liars, only
+ * the voters outside that quorum can accuse an honest signer. */
+static bool is_convicted(
+	const struct monitor *monitor, const struct perch_key *signer)
+{
+	const struct perch_network *network = perch_network_of(monitor->client);
+	size_t quorum = quorum_of(network->signer_count, network->max_faulty);
+	size_t others = 0, accusers = 0;
+
+	for (size_t i = 0; i < network->signer_count; i++) {
+		const struct perch_key *key = &network->signers[i];
+		const struct observed_node *node =
+			model_node(&monitor->model, key);
+
+		if (memcmp(key, signer, sizeof(*key)) == 0)
+			continue;
+		others++;
+		accusers += node != NULL && accuses(node, signer);
+	}
+
+	size_t outside = others > quorum ? others - quorum : 0;
+	return accusers > network->max_faulty + outside;
+}
+
 void evidence_event(struct monitor *monitor, const struct perch_event *event)
 {
 	struct observed_node *node = &monitor->model.nodes[event->node];
@@ -53,7 +95,12 @@ void evidence_event(struct monitor *monitor, const struct perch_event *event)
 
 	for (size_t i = 0; i < evidence->count; i++) {
 		const struct perch_double_signing *item = &evidence->items[i];
-		if (!is_new(monitor, item))
+		if (item->round == 0 && !accuses(node, &item->signer))
+			node->accused[node->accused_count++ % PERCH_NODES_MAX] =
+				item->signer;
+		if ((item->round == 0 &&
+			    !is_convicted(monitor, &item->signer)) ||
+			!is_new(monitor, item))
 			continue;
 		model_alarm(&monitor->model,
 			"%s signed two blocks at %llu of chain %u: %s and %s; "

@@ -80,6 +80,9 @@ struct observed_node {
 	uint64_t invented; /* height of a false report; 0: none */
 	uint64_t evidence; /* number of reported double signings */
 	uint64_t evidence_request; /* id of the last request for evidence */
+	/* The last nodes of which it has reported two signatures in round 0. */
+	size_t accused_count;
+	struct perch_key accused[PERCH_NODES_MAX];
 	struct observed_chain chains[CHAINS];
 };
 

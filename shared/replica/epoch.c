@@ -14,7 +14,6 @@
 enum { RECORD_MARK = 0x80, RECORD_HEAD = 9 };
 /* With this bit in the first byte, eight more have `signed_lost`. */
 enum { RECORD_LOST = 0x40 };
-enum { UNFINAL_MAX = 16 }; /* maximum of signed blocks that are not final */
 
 const struct engine_ops *epoch_engine(uint8_t number)
 {

@@ -10,6 +10,8 @@
 
 #include "replica/replica.h"
 
+enum { UNFINAL_MAX = 16 }; /* maximum of signed blocks that are not final */
+
 struct replica_epoch {
 	struct epoch current;
 	uint64_t log_base;    /* the engine's log begins after this block */

@@ -357,7 +357,10 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &before, out);
 		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, from, precommit,
 			out);
-		tally_report_double_signing(&before, precommit, out);
+		if (before.statement.round > 0 ||
+			!recovery_may_have_forgotten(replica, &before.signer,
+				before.statement.height))
+			tally_report_double_signing(&before, precommit, out);
 		return true;
 	case CERTIFY_REPLACED:
 		return true;

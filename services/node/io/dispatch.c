@@ -124,8 +124,8 @@ static void keep_evidence(struct io *io, const struct replica_effect *effect)
 	io_slash(io, effect);
 	log_error("finality",
 		"%s signed two blocks at height %llu; the evidence is kept. "
-		"Ask the authority to remove that node: perch-wallet set-node "
-		"--role none",
+		"If perch-observer --status names that node, too, ask the "
+		"authority to remove it: perch-wallet set-node --role none",
 		peer == NULL ? "a node" : peer->name,
 		(unsigned long long)effect->height);
 }

@@ -20,6 +20,7 @@ static struct {
 	/* events that perch_next will return, the last one first */
 	struct perch_event events[EVENTS_MAX];
 	uint64_t requests;
+	uint64_t round; /* the round of each double signing */
 	/* nodes, one bit each */
 	uint64_t unreached; /* do not answer this machine */
 	uint64_t resolving; /* answer when their names are found, after 5 s */
@@ -110,7 +111,9 @@ enum perch_err perch_ask_evidence(
 	(void)client;
 	*evidence = (struct perch_evidence){.total = total};
 	for (size_t i = skip; i < total; i++)
-		evidence->items[evidence->count++].height = 1 + i;
+		evidence->items[evidence->count++] =
+			(struct perch_double_signing){
+				.height = 1 + i, .round = scene.round};
 	event->evidence = evidence;
 	event->request = *request = ++scene.requests;
 	return PERCH_OK;
@@ -225,6 +228,7 @@ static void set_cases(size_t node, uint64_t count)
 static void setup(void)
 {
 	memset(&scene, 0, sizeof(scene));
+	scene.round = 1;
 	scene.network.settled = true;
 	scene.network.node_count = NODES;
 	for (size_t i = 0; i < NODES; i++) {
@@ -331,6 +335,37 @@ TEST(each_case)
 	assert_int_equal(scene.observer.monitor.model.alarms, 2);
 	assert_true(monitor_distrusts_ledger(&scene.observer.monitor, 0));
 	assert_false(monitor_distrusts_ledger(&scene.observer.monitor, 1));
+}
+
+/* Let a node report signatures of round 0, by one of four voters.
+ * Return the number of alarms so far. */
+static unsigned accuse(size_t node, uint64_t count, unsigned max_faulty)
+{
+	struct perch_network *network = &scene.network;
+
+	scene.round = 0;
+	network->max_faulty = max_faulty;
+	network->signer_count = 4; /* the last one is accused */
+	network->signers[2].bytes[0] = 3;
+	for (size_t i = 0; i < NODES; i++)
+		network->signers[i] = network->nodes[i].key;
+	set_cases(node, count);
+	publish_status(node);
+	take_answers();
+	return scene.observer.monitor.model.alarms;
+}
+
+/* The liar has kept signatures from before that voter's new disk. */
+TEST(a_liar_alone_convicts_nobody)
+{
+	assert_int_equal(accuse(0, 1, 1), 0);
+	assert_int_equal(accuse(0, 2, 1), 0);
+	assert_int_equal(accuse(1, 1, 1), 1);
+}
+
+TEST(one_voter_convicts_if_none_may_lie)
+{
+	assert_int_equal(accuse(0, 1, 0), 1);
 }
 
 static void set_final_height(size_t node, uint64_t height)

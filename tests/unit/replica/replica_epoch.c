@@ -19,6 +19,7 @@ static struct {
 	uint64_t fetched, snapshot;
 	uint64_t read;      /* the last answered read */
 	unsigned announced; /* messages that only say which epoch it is */
+	unsigned evidence;  /* cases of double signing */
 	bool recovered;     /* no block is missing any more */
 	struct disk {
 		size_t record_size, sizes[DISK_BLOCKS_MAX + 1];
@@ -66,6 +67,8 @@ static void record_effect(const struct replica_effect *effect)
 		bench.recovered = true;
 	} else if (effect->type == REPLICA_EFFECT_SNAPSHOT) {
 		bench.snapshot = effect->height;
+	} else if (effect->type == REPLICA_EFFECT_EVIDENCE) {
+		bench.evidence++;
 	}
 }
 
@@ -458,6 +461,73 @@ TEST(a_deceived_node_signs_no_second_block)
 	self.genesis->max_faulty = 1;
 	assert_true(epoch_signed_another(self.replica, 3));
 	assert_false(epoch_signed_another(self.replica, 4));
+}
+
+/* Let the blocks up to `last` become final. Node 2 announces its return in the
+ * block at `returns`, and sends another transaction in each other one. */
+static void append_until(uint64_t last, uint64_t returns)
+{
+	for (uint64_t height = tip_height() + 1; height <= last; height++) {
+		struct tx_builder *builder = report_engines(2);
+
+		builder->tx.id.bytes[ID_SIZE - 1] = (uint8_t)height;
+		builder->tx.id.bytes[0] = (uint8_t)height;
+		if (height == returns)
+			memset(builder->tx.ops, 0, sizeof(builder->tx.ops));
+		assert_int_equal(pool_put_signed(&self.maker, builder,
+					 node_keys(2), self.genesis),
+			ERR_OK);
+		append_signed(height);
+	}
+}
+
+/* True if two signatures of a node at this height become evidence. */
+static bool convicts(int node, uint64_t height)
+{
+	struct vote_statement statement = {.height = height};
+	unsigned before = bench.evidence;
+
+	tally_want_certificate(self.replica, height);
+	for (uint8_t i = 1; i <= 2; i++) {
+		statement.hash.bytes[0] = (uint8_t)(2 * node + i);
+		sign_as(node, &statement);
+	}
+	return bench.evidence > before;
+}
+
+TEST(a_voter_with_a_new_disk_is_not_convicted)
+{
+	begin("raft");
+	append_until(3, 3);
+	assert_false(convicts(2, 1));
+	assert_true(convicts(1, 1));
+	/* Its old disk may have had blocks above its return. */
+	append_until(18, 0);
+	assert_false(convicts(2, 19));
+	assert_true(convicts(2, 20));
+}
+
+TEST(a_signature_for_an_old_certificate_convicts_nobody)
+{
+	begin("raft");
+	append_until(18, 0);
+	assert_false(convicts(2, 2));
+	assert_true(convicts(2, 3));
+}
+
+TEST(a_node_that_lacks_the_last_blocks_convicts_nobody)
+{
+	begin("raft");
+	append_until(3, 0);
+	cache_drop(&self.replica->ledger.cache, 1);
+	assert_false(convicts(2, 3));
+}
+
+TEST(a_restored_node_convicts_nobody)
+{
+	self.disk.restored.round = rounds_first_at(T0);
+	begin("raft");
+	assert_false(convicts(2, 1));
 }
 
 /* The log of node 0 has lost blocks that the earlier engine did not make final.

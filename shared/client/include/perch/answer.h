@@ -117,11 +117,13 @@ struct perch_certificate {
 };
 
 /* Evidence that one key has signed two blocks of one height. The signatures
- * were verified. */
+ * were verified. In round 0, they alone prove no fault: an honest voter forgets
+ * its signatures with its disk, or when a backup is restored. */
 struct perch_double_signing {
 	struct perch_key signer;         /* the node that signed twice */
 	unsigned chain;                  /* number of the chain */
 	uint64_t height;                 /* height of both blocks */
+	uint64_t round;                  /* voting round of `bft`, or 0 */
 	struct perch_hash first, second; /* hashes of the two blocks */
 };
 
