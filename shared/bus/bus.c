@@ -28,6 +28,7 @@ static bool context_open(struct bus_context *context)
 	context->zmq = zmq_ctx_new();
 	CHECK(context->zmq != NULL);
 	CHECK(zmq_ctx_set(context->zmq, ZMQ_IO_THREADS, IO_THREADS) == 0);
+	CHECK(zmq_ctx_set(context->zmq, ZERO_COPY_RECV, 0) == 0);
 	context->zap = zmq_socket(context->zmq, ZMQ_ROUTER);
 	if (context->zap == NULL)
 		return false; /* no file descriptors left */
@@ -92,7 +93,9 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	bus->policy.limiter = &bus->limiter;
 	bus->contexts[CONTEXT_PUBLISH].zap_fd = -1;
 	bus->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-	if (!context_open(&bus->contexts[CONTEXT_MAIN]) || bus->wake_fd < 0) {
+	bus->watchdog = watchdog_open();
+	if (!context_open(&bus->contexts[CONTEXT_MAIN]) || bus->wake_fd < 0 ||
+		bus->watchdog == NULL) {
 		bus_close(&bus);
 		return ERR_IO; /* no file descriptors left */
 	}
@@ -123,6 +126,7 @@ void bus_close(struct bus **bus)
 		return;
 	for (size_t i = 0; i < closed->socket_count; i++)
 		socket_free(closed->sockets[i]);
+	watchdog_close(&closed->watchdog);
 	for (size_t i = 0; i < CONTEXTS; i++)
 		context_close(&closed->contexts[i]);
 	close(closed->wake_fd);
@@ -362,6 +366,9 @@ enum err bus_connect(struct bus *bus, struct bus_socket **out,
 		return ERR_FULL;
 
 	struct bus_socket *socket = socket_new(bus, kind);
+	socket->watched.tcp_fd = -1;
+	socket->watched.limit =
+		kind == BUS_PEER_CLIENT ? UNREAD_MAX : BUS_UNREAD_DEFAULT;
 	socket->server = *server;
 	socket->endpoint = parsed;
 	enum err err = curve_from_key(socket->server_curve, server);

@@ -2,7 +2,7 @@
  * clients: ZeroMQ sockets with CURVE.
  *
  * Every setting is set before bind or connect, and read back (settings.c). One
- * thread owns all sockets of a process. The sender of a message is the key that
+ * thread uses all sockets of a process. The sender of a message is the key that
  * CURVE has authenticated (the User-Id of its frames), never a field in the
  * message.
  *
@@ -91,6 +91,12 @@ MUST_CHECK enum err bus_connect(struct bus *bus, struct bus_socket **out,
 /* Let the BUS_REQUEST_CLIENT sockets that are opened from now on send no pings.
  * The caller then has to notice a dead connection by a missing answer. */
 void bus_omit_pings(struct bus *bus);
+/* A server may be only so many bytes ahead of bus_receive, also while the
+ * program is busy elsewhere. Beyond that, a client socket loses its connection
+ * and all waiting messages, and connects again in bus_wait. A BUS_PEER_CLIENT
+ * expects no messages, and begins with a smaller limit. */
+enum { BUS_UNREAD_DEFAULT = 16 << 20 };
+void bus_limit_unread(struct bus_socket *socket, size_t bytes);
 void bus_drop(struct bus *bus, struct bus_socket **socket);
 
 /* State of the connection of a client socket. The bus reconnects after every
@@ -118,6 +124,9 @@ bool bus_link_is_unresolved(const struct bus_socket *socket);
  * change also reveals an interruption that was too short to be seen with
  * bus_link_state. */
 uint32_t bus_link_count(const struct bus_socket *socket);
+/* Return how many bytes the server has sent on all connections of this client
+ * socket: messages, unfinished ones, handshakes and pings. */
+uint64_t bus_link_bytes(struct bus_socket *socket);
 
 /* Size of the largest IP packets between a client and a server, in bytes. Every
  * link that can carry IPv6 takes packets of this size (RFC 8200), and so do the
@@ -155,6 +164,7 @@ struct bus_message {
 	 * exist at the same time differ in client % BUS_CLIENTS_MAX. */
 	uint32_t client;
 	size_t frame_count; /* number of frames, without the route */
+	size_t wire_bytes;  /* on client sockets: its part of bus_link_bytes */
 	/* The frames are valid until the next receive on this socket. */
 	struct view frames[BUS_FRAMES_MAX];
 };

@@ -13,6 +13,7 @@
 #include "bus/handshake_limiter.h"
 #include "bus/proxy.h"
 #include "bus/unread.h"
+#include "bus/watchdog.h"
 #include "bus/zap.h"
 
 enum {
@@ -22,6 +23,11 @@ enum {
 	 * than its pause before an attempt and the attempt together. */
 	LINK_RETRY_MS = 12000,
 };
+
+/* With ZMQ_ZERO_COPY_RECV, a waiting message keeps the whole buffer into which
+ * it was read. Then a limit on bytes would not limit memory. The header
+ * declares this option only with draft features. */
+enum { ZERO_COPY_RECV = 10 };
 
 /* A ZeroMQ context: an I/O thread, and a ZAP handler for its connections. */
 struct bus_context {
@@ -41,6 +47,7 @@ struct bus {
 	struct key_table keys;
 	struct zap_policy policy;
 	struct proxy *proxy; /* proxy in front of the public sockets, or NULL */
+	struct watchdog *watchdog;
 	struct bus_socket *sockets[BUS_SOCKETS_MAX];
 	size_t socket_count;
 	uint32_t name_next; /* number for the next inproc endpoint */
@@ -53,7 +60,7 @@ struct bus {
 struct bus_socket {
 	struct bus *bus;
 	enum bus_kind kind;
-	void *socket;
+	void *socket;  /* clients: see watchdog_lock */
 	int fd;        /* descriptor on which libzmq signals events */
 	bool idle;     /* no message waits, and `fd` will signal the next */
 	bool is_empty; /* the last bus_wait on this socket found no message */
@@ -83,7 +90,7 @@ struct bus_socket {
 	/* Only for client sockets. */
 	enum bus_link link;
 	int tcp_fd; /* libzmq's TCP socket; valid while the link is up */
-	struct unread unread;
+	struct watched watched;
 	/* When TCP has connected; 0 if that connection has ended. */
 	time_ms connected_at;
 	uint32_t link_count;         /* successful connections */
@@ -105,6 +112,11 @@ struct bus_socket {
 	size_t untried;      /* addresses that are left in this round */
 	bool is_turned_away; /* the kernel reports that nobody is there */
 };
+
+static inline bool socket_is_client(const struct bus_socket *socket)
+{
+	return socket->endpoint.port != 0;
+}
 
 /* Create a ZeroMQ socket of this kind. Apply every setting and read it back,
  * and enable CURVE. server_curve: the server's key; NULL: this is a server.
@@ -145,9 +157,6 @@ time_ms link_due_at(const struct bus_socket *socket, time_ms now);
 /* Connect to a server whose name has been resolved. If the connection is not
  * up, try the next address at turn_at, and begin anew at retry_at. */
 void link_retry(struct bus_socket *socket, time_ms now);
-
-/* Connect again if the server sends a message without an end. */
-void link_limit(struct bus_socket *socket);
 
 /* Free the last received message. */
 void message_free(struct bus_socket *socket);

@@ -35,6 +35,7 @@ enum {
 		      ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CLOSED,
 	/* A packet that was repeated so often is not lost by chance. */
 	LOST_ATTEMPTS = 3,
+	REOPEN_MS = 200,  /* pause after the watchdog has closed a socket */
 	RESOLVER_MS = 20, /* pause between two looks at an unresolved name */
 	TIME_STAMP = 12,  /* bytes of this option of TCP */
 	/* TCP and the handshake together get so many times a name's connect
@@ -45,6 +46,10 @@ enum {
 
 void link_close(struct bus_socket *socket)
 {
+	if (socket_is_client(socket)) {
+		watchdog_replace(socket, NULL, NULL);
+		return;
+	}
 	if (socket->socket == NULL)
 		return;
 	socket_monitor_close(socket->monitor, socket->socket);
@@ -132,7 +137,6 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 	case ZMQ_EVENT_CONNECTED:
 		socket->tcp_fd = value;
 		socket->is_turned_away = false;
-		socket->unread = (struct unread){0};
 		socket->connected_at = clock_monotonic();
 		socket->retry_at = socket->connected_at + LINK_RETRY_MS;
 		extend_turn(socket);
@@ -174,6 +178,12 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 		socket->is_turned_away = true;
 		end_turn(socket);
 		return;
+	case WATCHDOG_CLOSED:
+		socket->link = BUS_LINK_DOWN;
+		socket->fd = -1;
+		socket->turn_at = INT64_MAX;
+		pause = REOPEN_MS;
+		break;
 	default: /* LINK_EVENTS excludes all other events */
 		return;
 	}
@@ -192,11 +202,10 @@ static void on_event(struct bus_socket *socket, uint16_t event, int32_t value)
 
 void link_update(struct bus_socket *socket)
 {
-	uint16_t event;
-	int32_t value;
+	struct link_event event;
 
-	while (socket_monitor_next(socket->monitor, &event, &value))
-		on_event(socket, event, value);
+	while (watchdog_next_event(socket, &event))
+		on_event(socket, event.type, event.value);
 }
 
 /* Replace the ZeroMQ socket by one that is not connected yet. Return false if
@@ -219,12 +228,9 @@ static bool renew(struct bus_socket *socket)
 			      fresh, ZMQ_SUBSCRIBE, topic, strlen(topic)) == 0);
 	}
 
-	link_close(socket);
-	socket->socket = fresh;
 	socket->fd = settings_fd(fresh);
+	watchdog_replace(socket, fresh, monitor);
 	socket->idle = false;
-	socket->monitor = monitor;
-	socket->monitor_fd = settings_fd(monitor);
 	socket->connected_at = 0;
 	socket->turn_at = INT64_MAX;
 	return true;
@@ -237,9 +243,12 @@ static void connect_to(
 	const struct endpoint to = endpoint_of(address, socket->endpoint.port);
 	char text[ENDPOINT_SIZE];
 
+	if (!watchdog_lock(socket))
+		return;
 	if (!ip_is_v4(address))
 		settings_allow_ipv6(socket->socket);
 	zmq_connect(socket->socket, endpoint_print(text, &to));
+	watchdog_unlock(socket);
 	socket->address = address;
 	begin_turn(socket, begins_round);
 }
@@ -295,13 +304,6 @@ bool link_reconnect(struct bus_socket *socket)
 		return true;
 	socket->link = before;
 	return false;
-}
-
-void link_limit(struct bus_socket *socket)
-{
-	if (socket->link == BUS_LINK_UP &&
-		unread_look(&socket->unread, socket->tcp_fd))
-		(void)link_reconnect(socket); /* without a file: try later */
 }
 
 time_ms link_due_at(const struct bus_socket *socket, time_ms now)

@@ -25,18 +25,6 @@ void message_free(struct bus_socket *socket)
 	socket->part_count = 0;
 }
 
-bool part_receive(struct bus_socket *socket, zmq_msg_t *part)
-{
-	int rc;
-
-	do {
-		rc = zmq_msg_recv(part, socket->socket, ZMQ_DONTWAIT);
-	} while (rc < 0 && errno == EINTR);
-	CHECK(rc >= 0 || errno == EAGAIN);
-	socket->idle = rc < 0;
-	return rc >= 0;
-}
-
 /* Return the size of a frame on the wire, with the headers of CURVE and
  * ZMTP. */
 static size_t wire_size(size_t size)
@@ -45,11 +33,31 @@ static size_t wire_size(size_t size)
 	return size + (size > UINT8_MAX ? 9 : 2);
 }
 
+bool part_receive(struct bus_socket *socket, zmq_msg_t *part)
+{
+	int rc;
+
+	socket->idle = true;
+	if (!watchdog_lock(socket))
+		return false;
+	do {
+		rc = zmq_msg_recv(part, socket->socket, ZMQ_DONTWAIT);
+	} while (rc < 0 && errno == EINTR);
+	CHECK(rc >= 0 || errno == EAGAIN);
+
+	socket->idle = rc < 0;
+	if (rc < 0)
+		watchdog_note_empty(socket);
+	else
+		watchdog_note_frame(socket, wire_size(zmq_msg_size(part)));
+	watchdog_unlock(socket);
+	return rc >= 0;
+}
+
 /* Note which connection has sent a whole message. count: its frames, with the
  * route. */
 static void note_end(struct bus_socket *socket, zmq_msg_t *last, size_t count)
 {
-	socket->unread.is_read = true;
 	if (socket->kind == BUS_PEER_SERVER)
 		accepted_received(
 			socket, zmq_msg_get(last, ZMQ_SRCFD), count > 2);
@@ -72,8 +80,11 @@ static size_t parts_receive(struct bus_socket *socket)
 		zmq_msg_t part;
 		zmq_msg_init(&part);
 		if (!part_receive(socket, &part)) {
-			CHECK(count == 0); /* messages arrive whole */
-			break;
+			/* Messages arrive whole, but the watchdog may close a
+			 * client's socket between two frames. */
+			CHECK(count == 0 || socket_is_client(socket));
+			message_free(socket);
+			return 0;
 		}
 		more = zmq_msg_more(&part) != 0;
 		if (more && socket->kind == BUS_PEER_CLIENT &&
@@ -141,6 +152,7 @@ static enum err fill_message(
 	memcpy(message.route, zmq_msg_data(&socket->parts[0]),
 		message.route_size);
 	message.frame_count = count;
+	message.wire_bytes = socket->wire_bytes;
 	for (size_t i = 0; i < count; i++)
 		message.frames[i] = view_of(
 			zmq_msg_data(&frames[i]), zmq_msg_size(&frames[i]));
@@ -311,7 +323,7 @@ static enum err not_sent(struct bus_socket *socket, int error)
 {
 	bool up = true;
 
-	if (socket->monitor != NULL && !has_route(socket->kind)) {
+	if (socket_is_client(socket)) {
 		link_update(socket);
 		up = socket->link == BUS_LINK_UP;
 	}
@@ -327,12 +339,15 @@ static enum err send_parts(struct bus_socket *socket, struct view route,
 	CHECK(count >= 1 && count <= BUS_FRAMES_MAX);
 	for (size_t i = 0; i < count; i++)
 		CHECK(frames[i].size <= BUS_FRAME_MAX);
+	if (!watchdog_lock(socket))
+		return not_sent(socket, EHOSTUNREACH);
 	socket->idle = false; /* zmq_send may clear the fd's event */
 	if (routed)
 		error = part_send(socket, route, true, false);
 	for (size_t i = 0; error == 0 && i < count; i++)
 		error = part_send(
 			socket, frames[i], !routed && i == 0, i + 1 == count);
+	watchdog_unlock(socket);
 	return error == 0 ? ERR_OK : not_sent(socket, error);
 }
 

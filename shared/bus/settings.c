@@ -47,10 +47,8 @@ struct socket_option {
  *
  * ZMQ_RCVHWM 0 means "no limit". It protects this process from a fault of
  * libzmq 4.3.4, so do not set one. The proxy limits what clients send to the
- * public sockets. Members, and the servers that we connect to, can use up
- * memory while this process reads more slowly than they send. Only a subscriber
- * keeps a limit: `perch-observer --json | less` stops reading for hours, while
- * nodes publish up to megabytes a second.
+ * public sockets, and the watchdog what servers send to clients. Members can use
+ * up memory while this process reads more slowly than they send.
  *
  * ZMQ_HANDSHAKE_IVL: a handshake takes five round trips, so a satellite link
  * needs some seconds. The proxy limits the connections that begin a handshake
@@ -74,7 +72,7 @@ static const struct socket_option settings[] = {
 	{ZMQ_MAXMSGSIZE, INT64, {WIRE_MAX, WIRE_MAX, WIRE_MAX, WIRE_MAX,
 		512, WIRE_MAX}},
 	{ZMQ_SNDHWM, INT32, ALL(1000)},
-	{ZMQ_RCVHWM, INT32, {0, 0, 0, 0, 0, 1000}},
+	{ZMQ_RCVHWM, INT32, ALL(0)},
 	{ZMQ_SNDTIMEO, INT32, ALL(0)},
 	{ZMQ_RCVTIMEO, INT32, ALL(0)},
 	{ZMQ_LINGER, INT32, {1000, 0, 1000, 0, 1000, 0}},

@@ -32,11 +32,20 @@ static size_t find_topic(const struct bus_socket *socket, const char *topic)
 
 /* ---- subscribe to topics ---- */
 
+/* A socket that the watchdog has closed gets its topics when it is renewed. */
+static void set_topic(struct bus_socket *socket, int option, const char *topic)
+{
+	if (!watchdog_lock(socket))
+		return;
+	CHECK(zmq_setsockopt(socket->socket, option, topic, strlen(topic)) ==
+		0);
+	watchdog_unlock(socket);
+}
+
 void bus_subscribe(struct bus_socket *socket, const char *topic)
 {
 	add_topic(socket, BUS_SUBSCRIBE, topic);
-	CHECK(zmq_setsockopt(socket->socket, ZMQ_SUBSCRIBE, topic,
-		      strlen(topic)) == 0);
+	set_topic(socket, ZMQ_SUBSCRIBE, topic);
 	socket->idle = false;
 }
 
@@ -44,8 +53,7 @@ void bus_unsubscribe(struct bus_socket *socket, const char *topic)
 {
 	size_t at = find_topic(socket, topic);
 
-	CHECK(zmq_setsockopt(socket->socket, ZMQ_UNSUBSCRIBE, topic,
-		      strlen(topic)) == 0);
+	set_topic(socket, ZMQ_UNSUBSCRIBE, topic);
 	socket->topic_count--;
 	memmove(socket->topics[at], socket->topics[socket->topic_count],
 		sizeof(socket->topics[0]));

@@ -26,7 +26,7 @@ bool unread_is_long(const struct unread *unread)
 	return unread->last > unread->begin + UNREAD_LONG;
 }
 
-bool unread_look(struct unread *unread, int fd)
+bool unread_count(uint64_t *out, int fd)
 {
 	struct tcp_info info = {0};
 	socklen_t size = sizeof(info);
@@ -43,6 +43,14 @@ bool unread_look(struct unread *unread, int fd)
 	/* On a busy machine, much can wait until libzmq reads it. That is no
 	 * unfinished message. */
 	uint64_t arrived = info.tcpi_bytes_received;
-	return unread_is_endless(
-		unread, arrived - (uint64_t)waiting, clock_monotonic());
+	*out = arrived - (uint64_t)waiting;
+	return true;
+}
+
+bool unread_look(struct unread *unread, int fd)
+{
+	uint64_t arrived;
+
+	return unread_count(&arrived, fd) &&
+	       unread_is_endless(unread, arrived, clock_monotonic());
 }

@@ -4,7 +4,8 @@
  * a frame, but not their number, so they could fill the memory. A connection
  * sends one message after the other. So if this process has read all messages
  * that libzmq delivers, the bytes since the last one belong to an unfinished
- * message, or are libzmq's heartbeats.
+ * message, or are libzmq's heartbeats. This serves the socket for other nodes;
+ * client sockets have watchdog.h.
  */
 #ifndef PERCH_BUS_UNREAD_H
 #define PERCH_BUS_UNREAD_H
@@ -35,6 +36,9 @@ bool unread_is_endless(struct unread *unread, uint64_t arrived, time_ms now);
 /* True if the message was long at the last look, so look again soon: a fast
  * network brings a hundred megabytes in UNREAD_MS. */
 bool unread_is_long(const struct unread *unread);
+/* Get the number of bytes that libzmq has read from a TCP connection. Return
+ * false if the kernel does not tell. */
+bool unread_count(uint64_t *out, int fd);
 /* Call unread_is_endless for a TCP connection. */
 bool unread_look(struct unread *unread, int fd);
 

@@ -19,7 +19,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 
-enum { POLL_MAX = 2 * BUS_SOCKETS_MAX + 2 + CONTEXTS };
+enum { POLL_MAX = 2 * BUS_SOCKETS_MAX + 3 + CONTEXTS };
 
 /* Return when a waiting request can be received, in ms; INT64_MAX: none
  * waits. */
@@ -37,22 +37,28 @@ static time_ms request_due_at(const struct bus_socket *socket)
 /* Ask libzmq whether a message can be read, and update socket->idle. */
 static bool can_read(struct bus_socket *socket)
 {
+	socket->idle = true;
+	if (!watchdog_lock(socket))
+		return false;
 	socket->idle = !settings_can_read(socket->socket);
+	if (socket->idle)
+		watchdog_note_empty(socket);
+	watchdog_unlock(socket);
 	return !socket->idle;
 }
 
 /* Return the descriptor that signals subscriptions or connection events of a
- * socket; -1: none. */
+ * server; -1: none. */
 static int watched_fd(const struct bus_socket *socket)
 {
 	if (socket->kind == BUS_PUBLISH)
 		return socket->fd;
-	return socket->monitor != NULL ? socket->monitor_fd : -1;
+	return socket->accepted != NULL ? socket->monitor_fd : -1;
 }
 
 /* Fill `items` with the descriptors to poll: the caller's sockets and file,
- * those of bus_wake and the ZAP handler, and those that the bus watches. Return
- * their number. */
+ * those of bus_wake, the watchdog and the ZAP handler, and those that the bus
+ * watches. Return their number. */
 static nfds_t poll_set(struct pollfd *items, const struct bus *bus,
 	struct bus_socket *const *sockets, size_t count, int fd)
 {
@@ -62,6 +68,7 @@ static nfds_t poll_set(struct pollfd *items, const struct bus *bus,
 		items[used++] = (struct pollfd){sockets[i]->fd, POLLIN, 0};
 	items[used++] = (struct pollfd){fd, POLLIN, 0}; /* poll ignores -1 */
 	items[used++] = (struct pollfd){bus->wake_fd, POLLIN, 0};
+	items[used++] = (struct pollfd){watchdog_fd(bus->watchdog), POLLIN, 0};
 	for (size_t i = 0; i < CONTEXTS; i++)
 		items[used++] =
 			(struct pollfd){bus->contexts[i].zap_fd, POLLIN, 0};
@@ -92,21 +99,17 @@ static int pause_of(const struct bus *bus, time_ms now, time_ms deadline)
 	return deadline - now < INT_MAX ? (int)(deadline - now) : INT_MAX;
 }
 
-/* Look for messages without an end. The proxy limits those to public sockets. A
- * node only sends to other nodes' servers, and reads no answer: so there, all
- * that comes counts. */
+/* Look for other nodes' messages without an end. The proxy limits those to
+ * public sockets, and the watchdog those to clients. */
 static void limit_messages(struct bus_socket *socket, time_ms now)
 {
 	time_ms pause = socket->has_long ? UNREAD_SOON_MS : UNREAD_MS;
-	if (now < socket->looked_at + pause ||
-		(socket->kind != BUS_PEER_CLIENT && can_read(socket)))
+
+	if (socket->accepted == NULL || now < socket->looked_at + pause ||
+		can_read(socket))
 		return;
 	socket->looked_at = now;
-	socket->has_long = false;
-	if (socket->kind == BUS_PEER_SERVER && socket->accepted != NULL)
-		socket->has_long = accepted_limit(socket);
-	else if (socket->endpoint.port != 0)
-		link_limit(socket);
+	socket->has_long = accepted_limit(socket);
 }
 
 /* Answer handshakes, read subscriptions and connection events, and reconnect.
@@ -120,6 +123,10 @@ static bool serve(struct bus *bus, const struct pollfd *signalled, time_ms now)
 		uint64_t count;
 		CHECK(read(bus->wake_fd, &count, sizeof(count)) > 0);
 	}
+	signalled++;
+	bool has_events = signalled->revents != 0;
+	if (has_events)
+		watchdog_clear(bus->watchdog);
 	for (size_t i = 0; i < CONTEXTS; i++) {
 		struct bus_context *context = &bus->contexts[i];
 		signalled++;
@@ -134,7 +141,7 @@ static bool serve(struct bus *bus, const struct pollfd *signalled, time_ms now)
 			subscriptions_update(socket);
 		else if (signalled->revents != 0 && socket->accepted != NULL)
 			accepted_update(socket);
-		else if (signalled->revents != 0)
+		else if (has_events && socket_is_client(socket))
 			link_update(socket);
 		limit_messages(socket, now);
 		link_retry(socket, now);

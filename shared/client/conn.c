@@ -30,6 +30,10 @@ enum { CONNECTION_BYTES = 6000 };
 /* A connection may carry this many more answers than requests. */
 enum { SURPLUS_ANSWERS_MAX = 64 };
 
+/* A node may be that many bytes ahead of the program, and a full answer more
+ * for each open request. */
+enum { SURPLUS_BYTES_MAX = 2 << 20 };
+
 void conn_init(
 	struct perch *client, size_t index, const struct perch_node *node)
 {
@@ -188,6 +192,8 @@ void conn_open(struct perch *client, struct conn *conn)
 		bus_drop(client->bus, &conn->publish_socket);
 		conn->has_moved = topics_update(client, conn) != ERR_OK;
 	}
+	bus_limit_unread(conn->request_socket, SURPLUS_BYTES_MAX);
+	conn->in_flight_most = 0;
 	conn->hello_at = 0;
 	conn->answers_left = SURPLUS_ANSWERS_MAX;
 	conn->since = clock_monotonic();
@@ -721,6 +727,12 @@ void conn_note_sent(struct perch *client, struct conn *conn,
 	request->attempt_deadline =
 		now + attempt_timeout(client, request, conn);
 	conn->in_flight++;
+	if (conn->in_flight > conn->in_flight_most) {
+		conn->in_flight_most = conn->in_flight;
+		bus_limit_unread(conn->request_socket,
+			SURPLUS_BYTES_MAX +
+				(size_t)conn->in_flight * BUS_FRAME_MAX);
+	}
 	/* Bundles leave some of this unused, which must not add up for days. */
 	if (conn->answers_left < 2 * client->table_size + SURPLUS_ANSWERS_MAX)
 		conn->answers_left++;

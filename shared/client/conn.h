@@ -56,7 +56,8 @@ struct conn {
 	uint8_t holder;       /* lease.holder, but at most HOLDER_OTHER */
 	time_ms wasted_until; /* see conn_waste */
 	unsigned in_flight;
-	unsigned answers_left; /* messages that the node may still send */
+	unsigned in_flight_most; /* on this connection */
+	unsigned answers_left;   /* messages that the node may still send */
 	struct conn_feed feed;
 	struct directory_list list;
 	/* messages that the node publishes */

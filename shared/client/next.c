@@ -260,8 +260,8 @@ static size_t wasted_by(struct perch *client, const struct conn *conn,
 						     : size - LEASE_FRAME_BYTES;
 }
 
-/* Read a node's answers until one gives an event. Their queue has no limit
- * (bus/settings.c), so disconnect a node that sends them without a request. */
+/* Read a node's answers until one gives an event. Disconnect a node that sends
+ * them without a request. */
 static bool receive_answer(struct perch *client, struct conn *conn,
 	struct perch_event *event, time_ms now)
 {

@@ -321,32 +321,18 @@ TEST(queues_are_safe)
 	static const enum bus_kind servers[] = {
 		BUS_REQUEST_SERVER, BUS_PEER_SERVER, BUS_PUBLISH};
 	static const enum bus_kind clients[] = {
-		BUS_REQUEST_CLIENT, BUS_PEER_CLIENT};
+		BUS_REQUEST_CLIENT, BUS_PEER_CLIENT, BUS_SUBSCRIBE};
 
 	for (size_t i = 0; i < 3; i++)
 		assert_int_equal(
 			read_setting(bind_server(servers[i]), ZMQ_RCVHWM), 0);
 	bind_server(BUS_REQUEST_SERVER);
-	for (size_t i = 0; i < 2; i++) {
+	for (size_t i = 0; i < 3; i++) {
 		struct bus_socket *client = connect_client(ALICE, clients[i]);
 		assert_int_equal(read_setting(client, ZMQ_RCVHWM), 0);
 		assert_int_equal(read_setting(client, ZMQ_IMMEDIATE),
 			clients[i] == BUS_PEER_CLIENT);
 	}
-}
-
-/* Open a ZeroMQ socket as a server, with the key that clients expect. Its
- * address is then in fixture.bound. */
-static struct hostile hostile_serve(void)
-{
-	struct hostile hostile = hostile_open(ZMQ_DEALER, SERVER);
-	size_t size = sizeof(fixture.bound);
-	int yes = 1;
-
-	zmq_setsockopt(hostile.socket, ZMQ_CURVE_SERVER, &yes, sizeof(yes));
-	zmq_bind(hostile.socket, "tcp://127.0.0.1:*");
-	zmq_getsockopt(hostile.socket, ZMQ_LAST_ENDPOINT, fixture.bound, &size);
-	return hostile;
 }
 
 /* A server's connection breaks after an answer. The client has the answer, and
@@ -358,7 +344,7 @@ TEST(server_leaves)
 	struct bus_message message;
 
 	for (size_t i = 0; i < 2; i++) {
-		struct hostile hostile = hostile_serve();
+		struct hostile hostile = hostile_serve(ZMQ_DEALER);
 		struct bus_socket *client = connect_client(ALICE, kinds[i]);
 		UNTIL(is_up(client));
 		assert_int_equal(zmq_send(hostile.socket, "answer", 6, 0), 6);
@@ -372,7 +358,7 @@ TEST(server_leaves)
  * client opens a new connection. */
 TEST(member_sends_two_frames)
 {
-	struct hostile hostile = hostile_serve();
+	struct hostile hostile = hostile_serve(ZMQ_DEALER);
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
 	struct bus_message message;
 	enum err err = ERR_TIMEOUT;
@@ -436,14 +422,14 @@ TEST(endless_message)
 	assert_non_null(strstr(text, "many frames"));
 	hostile_close(&hostile);
 
-	hostile = hostile_serve();
+	hostile = hostile_serve(ZMQ_DEALER);
 	struct bus_socket *client = connect_client(ALICE, BUS_PEER_CLIENT);
 	UNTIL(is_up(client));
 	send_endless(&hostile, client);
 	hostile_close(&hostile);
 
 	/* A node reads no answers of other nodes. */
-	hostile = hostile_serve();
+	hostile = hostile_serve(ZMQ_DEALER);
 	client = connect_client(ALICE, BUS_PEER_CLIENT);
 	UNTIL(is_up(client));
 	for (size_t i = 0; i < 100; i++)

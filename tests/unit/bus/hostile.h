@@ -44,6 +44,20 @@ static inline struct hostile hostile_open(int type, size_t who)
 	return out;
 }
 
+/* Open a ZeroMQ socket as a server, with the key that clients expect. Its
+ * address is then in fixture.bound. */
+static inline struct hostile hostile_serve(int type)
+{
+	struct hostile hostile = hostile_open(type, SERVER);
+	size_t size = sizeof(fixture.bound);
+	int yes = 1;
+
+	zmq_setsockopt(hostile.socket, ZMQ_CURVE_SERVER, &yes, sizeof(yes));
+	zmq_bind(hostile.socket, "tcp://127.0.0.1:*");
+	zmq_getsockopt(hostile.socket, ZMQ_LAST_ENDPOINT, fixture.bound, &size);
+	return hostile;
+}
+
 static inline void hostile_close(struct hostile *hostile)
 {
 	zmq_socket_monitor(hostile->socket, NULL, 0);

@@ -72,8 +72,7 @@ TEST(settings)
 
 		assert_int_equal(setting_of(socket, ZMQ_HANDSHAKE_IVL),
 			kind == BUS_PEER_SERVER ? 3000 : 10000);
-		assert_int_equal(setting_of(socket, ZMQ_RCVHWM),
-			kind == BUS_SUBSCRIBE ? 1000 : 0);
+		assert_int_equal(setting_of(socket, ZMQ_RCVHWM), 0);
 		assert_int_equal(setting_of(socket, ZMQ_MAXMSGSIZE),
 			kind == BUS_PUBLISH ? 512 : 65536 + 33);
 		assert_int_equal(

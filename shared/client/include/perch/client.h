@@ -5,7 +5,7 @@
  * A client acts for one key. It connects to some nodes and, if you name one, to
  * an evaluator, which answers queries about ports and reservations. It sends
  * requests, many at a time, and returns the answers as events of perch_next. It
- * has no callbacks and no threads: use a client from one thread at a time. Its
+ * has no callbacks and no locking: use a client from one thread at a time. Its
  * tables have fixed sizes; if one is full, you get PERCH_ERR_FULL. Functions
  * return PERCH_OK or an error, and write outputs on success only.
  *
@@ -262,9 +262,9 @@ enum {
 enum perch_err perch_subscribe(
 	struct perch *client, size_t node, unsigned topics);
 /* Drop published messages that perch_next has not returned yet. Call this about
- * every 100 ms while a blocked pipe keeps you from perch_next: libzmq needs its
- * queue emptied, or your program may end. The last event stays valid.
- * event.lost counts the dropped messages later. */
+ * every 100 ms while a blocked pipe keeps you from perch_next, to save memory
+ * and keep the subscriptions connected. The last event stays valid. event.lost
+ * counts the dropped messages later. */
 void perch_skip(struct perch *client);
 
 #ifdef __cplusplus

@@ -1,0 +1,376 @@
+/* bus/watchdog.c -- close a client socket that holds too many unread bytes. */
+#include "bus/watchdog.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "bus/internal.h"
+
+enum {
+	/* Time between looks while bytes keep coming: 2.5 MB at 1 Gbit/s. */
+	BUSY_MS = 20,
+	/* The same without a signal. The kernel gives none if libzmq has read
+	 * the bytes already, and the server reads nothing. */
+	REST_MS = 5000,
+};
+
+struct watchdog {
+	pthread_t thread;
+	pthread_mutex_t lock;
+	int monitors; /* epoll: the monitors, and stop_fd */
+	int traffic;  /* epoll: the TCP sockets */
+	int stop_fd;  /* eventfd, for the thread */
+	int news_fd;  /* eventfd, for the program */
+	LIST_HEAD(, bus_socket) sockets;
+};
+
+static void lock(struct watchdog *watchdog)
+{
+	CHECK(pthread_mutex_lock(&watchdog->lock) == 0);
+}
+
+static void unlock(struct watchdog *watchdog)
+{
+	CHECK(pthread_mutex_unlock(&watchdog->lock) == 0);
+}
+
+static void epoll_add(int epoll, int fd, uint32_t events, void *owner)
+{
+	struct epoll_event event = {.events = events, .data.ptr = owner};
+
+	CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event) == 0);
+}
+
+/* ---- one socket; all with the lock ---- */
+
+static void count_arrived(struct watched *self)
+{
+	uint64_t bytes;
+
+	if (self->tcp_fd >= 0 && unread_count(&bytes, self->tcp_fd) &&
+		self->earlier + bytes > self->arrived)
+		self->arrived = self->earlier + bytes;
+}
+
+/* Return false if no file descriptor is left. */
+static bool connection_begin(struct bus_socket *socket, int fd)
+{
+	struct watched *self = &socket->watched;
+	/* libzmq has often read the bytes before this thread runs, and then
+	 * epoll would report nothing. But it does report room to write. */
+	struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLET};
+
+	self->tcp_fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	return self->tcp_fd >= 0 &&
+	       epoll_ctl(socket->bus->watchdog->traffic, EPOLL_CTL_ADD,
+		       self->tcp_fd, &event) == 0;
+}
+
+static void connection_end(struct bus_socket *socket)
+{
+	struct watched *self = &socket->watched;
+
+	if (self->tcp_fd < 0)
+		return;
+	count_arrived(self);
+	self->earlier = self->arrived;
+	(void)epoll_ctl(socket->bus->watchdog->traffic, EPOLL_CTL_DEL,
+		self->tcp_fd, NULL);
+	close(self->tcp_fd);
+	self->tcp_fd = -1;
+}
+
+static void socket_close(struct bus_socket *socket)
+{
+	socket->watched.event_count = 0;
+	if (socket->socket == NULL)
+		return;
+	connection_end(socket);
+	socket->watched.freed = socket->watched.arrived;
+	LIST_REMOVE(socket, watched.link);
+	CHECK(epoll_ctl(socket->bus->watchdog->monitors, EPOLL_CTL_DEL,
+		      socket->monitor_fd, NULL) == 0);
+	socket_monitor_close(socket->monitor, socket->socket);
+	zmq_close(socket->socket);
+	socket->monitor = NULL;
+	socket->socket = NULL;
+}
+
+static void report(struct bus_socket *socket, struct link_event event)
+{
+	socket->watched.events[socket->watched.event_count++] = event;
+	CHECK(eventfd_write(socket->bus->watchdog->news_fd, 1) == 0);
+}
+
+/* To end only the connection would be too little: libzmq would keep the queue,
+ * and connect again. */
+static void cut(struct bus_socket *socket)
+{
+	socket_close(socket);
+	report(socket, (struct link_event){.type = WATCHDOG_CLOSED});
+}
+
+/* Return false if the socket cannot be watched any longer. libzmq reports the
+ * end of a connection before it closes the descriptor. So a duplicate is the
+ * right one if no end has been reported after it was made. */
+static bool read_events(struct bus_socket *socket)
+{
+	struct link_event event;
+	int fd = -1; /* a connection that has begun in this call */
+	bool was_up = false, is_tried = false, is_watched = false;
+
+	for (;;) {
+		if (!socket_monitor_next(
+			    socket->monitor, &event.type, &event.value)) {
+			if (fd < 0 || is_tried)
+				return fd < 0 || is_watched;
+			is_watched = connection_begin(socket, fd);
+			is_tried = true;
+			continue;
+		}
+		if (socket->watched.event_count == WATCHDOG_EVENTS_MAX)
+			return false;
+		report(socket, event);
+		was_up |= event.type == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
+		if (event.type != ZMQ_EVENT_CONNECTED &&
+			event.type != ZMQ_EVENT_DISCONNECTED)
+			continue;
+
+		/* A connection has come and gone, with uncounted messages. */
+		if (fd >= 0 && was_up)
+			return false;
+		connection_end(socket);
+		fd = event.type == ZMQ_EVENT_CONNECTED ? event.value : -1;
+		was_up = is_tried = false;
+	}
+}
+
+static bool is_over_limit(struct watched *self, time_ms now)
+{
+	uint64_t pings = (uint64_t)(now - self->looked_at) * UNREAD_IDLE / 1000;
+
+	self->looked_at = now;
+	count_arrived(self);
+	if (self->arrived <= self->freed)
+		return false;
+
+	/* A connection may carry only libzmq's heartbeats, for years. */
+	uint64_t unread = self->arrived - self->freed;
+	self->freed += pings < unread ? pings : unread;
+	return self->arrived - self->freed > self->limit;
+}
+
+/* ---- the thread ---- */
+
+/* Return false if the thread has to end. */
+static bool look(struct watchdog *watchdog)
+{
+	struct epoll_event ready[BUS_SOCKETS_MAX + 1];
+	time_ms now = clock_monotonic();
+
+	int count =
+		epoll_wait(watchdog->monitors, ready, BUS_SOCKETS_MAX + 1, 0);
+	for (int i = 0; i < count; i++) {
+		struct bus_socket *socket = ready[i].data.ptr;
+
+		if (socket == NULL)
+			return false;
+		if (!read_events(socket))
+			cut(socket);
+	}
+
+	(void)epoll_wait(watchdog->traffic, ready, BUS_SOCKETS_MAX, 0);
+	struct bus_socket *next = LIST_FIRST(&watchdog->sockets);
+	while (next != NULL) {
+		struct bus_socket *socket = next;
+
+		next = LIST_NEXT(socket, watched.link);
+		if (is_over_limit(&socket->watched, now))
+			cut(socket);
+	}
+	return true;
+}
+
+static void *run(void *context)
+{
+	struct watchdog *watchdog = context;
+	struct pollfd items[] = {
+		{watchdog->monitors, POLLIN, 0},
+		{watchdog->traffic, POLLIN, 0},
+	};
+	time_ms woken_at = 0;
+	bool is_busy = false, goes_on = true;
+
+	while (goes_on) {
+		(void)poll(items, is_busy ? 1 : 2, is_busy ? BUSY_MS : REST_MS);
+		time_ms now = clock_monotonic();
+		is_busy = now - woken_at < BUSY_MS;
+		woken_at = now;
+
+		lock(watchdog);
+		goes_on = look(watchdog);
+		unlock(watchdog);
+	}
+	return NULL;
+}
+
+static void watchdog_free(struct watchdog *watchdog)
+{
+	close(watchdog->monitors);
+	close(watchdog->traffic);
+	close(watchdog->stop_fd);
+	close(watchdog->news_fd);
+	pthread_mutex_destroy(&watchdog->lock);
+	free(watchdog);
+}
+
+struct watchdog *watchdog_open(void)
+{
+	struct watchdog *watchdog = calloc(1, sizeof(*watchdog));
+	sigset_t all, before;
+
+	CHECK(watchdog != NULL);
+	CHECK(pthread_mutex_init(&watchdog->lock, NULL) == 0);
+	watchdog->monitors = epoll_create1(EPOLL_CLOEXEC);
+	watchdog->traffic = epoll_create1(EPOLL_CLOEXEC);
+	watchdog->stop_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+	watchdog->news_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+	if (watchdog->monitors < 0 || watchdog->traffic < 0 ||
+		watchdog->stop_fd < 0 || watchdog->news_fd < 0) {
+		watchdog_free(watchdog);
+		return NULL;
+	}
+	epoll_add(watchdog->monitors, watchdog->stop_fd, EPOLLIN, NULL);
+
+	/* The program's thread receives the signals of the process. */
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	int failed = pthread_create(&watchdog->thread, NULL, run, watchdog);
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	if (failed != 0) {
+		watchdog_free(watchdog);
+		return NULL;
+	}
+	return watchdog;
+}
+
+void watchdog_close(struct watchdog **watchdog)
+{
+	struct watchdog *closed = *watchdog;
+
+	if (closed == NULL)
+		return;
+	CHECK(eventfd_write(closed->stop_fd, 1) == 0);
+	CHECK(pthread_join(closed->thread, NULL) == 0);
+	CHECK(LIST_EMPTY(&closed->sockets));
+	watchdog_free(closed);
+	*watchdog = NULL;
+}
+
+/* ---- for the program's thread ---- */
+
+int watchdog_fd(const struct watchdog *watchdog)
+{
+	return watchdog->news_fd;
+}
+
+void watchdog_clear(struct watchdog *watchdog)
+{
+	eventfd_t count;
+
+	CHECK(eventfd_read(watchdog->news_fd, &count) == 0);
+}
+
+void watchdog_replace(struct bus_socket *socket, void *fresh, void *monitor)
+{
+	struct watchdog *watchdog = socket->bus->watchdog;
+
+	lock(watchdog);
+	socket_close(socket);
+	if (fresh != NULL) {
+		socket->socket = fresh;
+		socket->monitor = monitor;
+		socket->monitor_fd = settings_fd(monitor);
+		socket->watched.looked_at = clock_monotonic();
+		LIST_INSERT_HEAD(&watchdog->sockets, socket, watched.link);
+		epoll_add(watchdog->monitors, socket->monitor_fd, EPOLLIN,
+			socket);
+	}
+	unlock(watchdog);
+}
+
+bool watchdog_next_event(struct bus_socket *socket, struct link_event *out)
+{
+	struct watched *self = &socket->watched;
+
+	lock(socket->bus->watchdog);
+	bool found = self->event_count > 0;
+	if (found) {
+		*out = self->events[0];
+		memmove(self->events, self->events + 1,
+			--self->event_count * sizeof(self->events[0]));
+	}
+	unlock(socket->bus->watchdog);
+	return found;
+}
+
+bool watchdog_lock(struct bus_socket *socket)
+{
+	if (!socket_is_client(socket))
+		return true;
+	lock(socket->bus->watchdog);
+	if (socket->socket != NULL)
+		return true;
+	unlock(socket->bus->watchdog);
+	return false;
+}
+
+void watchdog_unlock(struct bus_socket *socket)
+{
+	if (socket_is_client(socket))
+		unlock(socket->bus->watchdog);
+}
+
+void watchdog_note_frame(struct bus_socket *socket, size_t wire_bytes)
+{
+	socket->watched.freed += wire_bytes;
+	socket->watched.has_received = true;
+}
+
+/* Handshakes, and messages of a topic that has ended, are never received. They
+ * must not add up. This also forgets the begin of the next message, but only
+ * once. So a socket holds twice its limit at most. */
+void watchdog_note_empty(struct bus_socket *socket)
+{
+	struct watched *self = &socket->watched;
+
+	if (self->has_received && self->freed < self->arrived)
+		self->freed = self->arrived;
+	self->has_received = false;
+}
+
+void bus_limit_unread(struct bus_socket *socket, size_t bytes)
+{
+	CHECK(socket_is_client(socket));
+	lock(socket->bus->watchdog);
+	socket->watched.limit = bytes;
+	unlock(socket->bus->watchdog);
+}
+
+uint64_t bus_link_bytes(struct bus_socket *socket)
+{
+	CHECK(socket_is_client(socket));
+	lock(socket->bus->watchdog);
+	count_arrived(&socket->watched);
+	uint64_t bytes = socket->watched.arrived;
+	unlock(socket->bus->watchdog);
+	return bytes;
+}
