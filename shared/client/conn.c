@@ -86,7 +86,8 @@ static time_ms spared_until(const struct perch *client, const struct conn *conn)
 }
 
 /* A leaky bucket: it is empty at the time `wasted_until`. A node that was
- * needed for long owes no more than twice the burst. */
+ * needed for long owes no more than twice the burst. Another one owes all, or
+ * it could send megabytes each time it comes back. */
 bool conn_waste(struct perch *client, struct conn *conn, size_t bytes)
 {
 	time_ms now = clock_monotonic();
@@ -95,10 +96,22 @@ bool conn_waste(struct perch *client, struct conn *conn, size_t bytes)
 		return false;
 	if (conn->wasted_until < now)
 		conn->wasted_until = now;
-	conn->wasted_until = earliest(
-		conn->wasted_until + (time_ms)bytes * WASTE_MS_PER_BYTE,
-		now + 2 * WASTE_BURST_MS);
+	conn->wasted_until += (time_ms)bytes * WASTE_MS_PER_BYTE;
+	if (!others_are_quorum(client, conn))
+		conn->wasted_until =
+			earliest(conn->wasted_until, now + 2 * WASTE_BURST_MS);
 	return now < spared_until(client, conn);
+}
+
+/* The link's owner pays for pings and unfinished messages, too. */
+bool conn_settle(struct perch *client, struct conn *conn, uint64_t arrived)
+{
+	if (arrived <= conn->settled_bytes)
+		return false;
+
+	size_t bytes = (size_t)(arrived - conn->settled_bytes);
+	conn->settled_bytes = arrived;
+	return conn_waste(client, conn, bytes);
 }
 
 void conn_fail(
@@ -110,6 +123,9 @@ void conn_fail(
 		conn->event_due = true;
 	if (conn_is_open(conn) || err != ERR_UNREACHABLE)
 		(void)conn_waste(client, conn, CONNECTION_BYTES);
+	if (conn->request_socket != NULL)
+		(void)conn_settle(
+			client, conn, bus_link_bytes(conn->request_socket));
 	conn->current_until = 0;
 	bus_drop(client->bus, &conn->request_socket);
 	conn->state = PERCH_DOWN;
@@ -194,6 +210,7 @@ void conn_open(struct perch *client, struct conn *conn)
 	}
 	bus_limit_unread(conn->request_socket, SURPLUS_BYTES_MAX);
 	conn->in_flight_most = 0;
+	conn->settled_bytes = 0;
 	conn->hello_at = 0;
 	conn->answers_left = SURPLUS_ANSWERS_MAX;
 	conn->since = clock_monotonic();

@@ -55,6 +55,8 @@ struct conn {
 	time_ms current_until;
 	uint8_t holder;       /* lease.holder, but at most HOLDER_OTHER */
 	time_ms wasted_until; /* see conn_waste */
+	/* The part of bus_link_bytes that was of use, or is charged. */
+	uint64_t settled_bytes;
 	unsigned in_flight;
 	unsigned in_flight_most; /* on this connection */
 	unsigned answers_left;   /* messages that the node may still send */
@@ -87,6 +89,9 @@ void conn_distrust(
  * and agrees on the lease. Such a node is not connected again while both hold.
  */
 bool conn_waste(struct perch *client, struct conn *conn, size_t bytes);
+/* Call conn_waste for the bytes of the connection that are not settled.
+ * `arrived`: a result of bus_link_bytes. */
+bool conn_settle(struct perch *client, struct conn *conn, uint64_t arrived);
 /* Prefer other nodes until this time, at least. The connection stays. */
 void conn_avoid(struct conn *conn, time_ms until);
 /* True if these nodes, one bit each, are a quorum of the voters. */

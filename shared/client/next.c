@@ -260,6 +260,28 @@ static size_t wasted_by(struct perch *client, const struct conn *conn,
 						     : size - LEASE_FRAME_BYTES;
 }
 
+static void drop_wasteful(struct perch *client, struct conn *conn)
+{
+	conn_distrust(client, conn, ERR_FULL,
+		"the node sends more data than it was asked for; doing without "
+		"it for a while");
+}
+
+/* Receive a node's next message. If there is none, the bytes that had arrived
+ * before were no message, but for an answer that is still on its way. */
+static enum err receive_counted(
+	struct perch *client, struct conn *conn, struct bus_message *out)
+{
+	uint64_t arrived =
+		client->saves_data ? bus_link_bytes(conn->request_socket) : 0;
+	enum err err = bus_receive(conn->request_socket, out);
+
+	if (err == ERR_TIMEOUT && arrived > BUS_FRAME_MAX &&
+		conn_settle(client, conn, arrived - BUS_FRAME_MAX))
+		drop_wasteful(client, conn);
+	return err;
+}
+
 /* Read a node's answers until one gives an event. Disconnect a node that sends
  * them without a request. */
 static bool receive_answer(struct perch *client, struct conn *conn,
@@ -268,7 +290,7 @@ static bool receive_answer(struct perch *client, struct conn *conn,
 	struct bus_message message;
 
 	while (may_have_message(client, conn->request_socket, now)) {
-		enum err err = bus_receive(conn->request_socket, &message);
+		enum err err = receive_counted(client, conn, &message);
 
 		if (err == ERR_LENGTH)
 			conn_distrust(client, conn, err,
@@ -286,12 +308,15 @@ static bool receive_answer(struct perch *client, struct conn *conn,
 		if (client->saves_data &&
 			conn_waste(client, conn,
 				wasted_by(client, conn, &message))) {
-			conn_distrust(client, conn, ERR_FULL,
-				"the node sends more data than it was asked "
-				"for; doing without it for a while");
+			conn->settled_bytes += message.wire_bytes;
+			drop_wasteful(client, conn);
 			return false;
 		}
-		if (reply_read(client, conn, &message, event, now))
+
+		bool has_event = reply_read(client, conn, &message, event, now);
+		/* Only now: conn_fail charges for an answer that is false. */
+		conn->settled_bytes += message.wire_bytes;
+		if (has_event)
 			return true;
 	}
 	return false;

@@ -29,6 +29,18 @@ time_ms __wrap_clock_monotonic(void)
 	return __real_clock_monotonic() + skipped_ms;
 }
 
+/* Bytes that node 0 seems to have sent besides its messages. */
+static uint64_t stray_bytes;
+
+__typeof__(bus_link_bytes) __real_bus_link_bytes, __wrap_bus_link_bytes;
+
+uint64_t __wrap_bus_link_bytes(struct bus_socket *socket)
+{
+	bool is_first = socket == net.client->conns[0].request_socket;
+
+	return __real_bus_link_bytes(socket) + (is_first ? stray_bytes : 0);
+}
+
 /* Add a block, and let each node confirm it in its leases. */
 static uint64_t add_block(bool concerns_port)
 {
@@ -44,6 +56,7 @@ static uint64_t add_block(bool concerns_port)
 static void setup(void)
 {
 	net_setup();
+	stray_bytes = 0;
 	memset(leases, 0, sizeof(leases));
 	net.network.max_faulty = 1;
 	for (size_t i = 0; i < FAKE_NODES; i++)
@@ -374,6 +387,40 @@ TEST(a_long_answer_to_no_open_request_ends_the_connection)
 	fake_send_feed(&net.nodes[0], add_block(true));
 	await(PERCH_EVENT_NODE);
 	assert_int_equal(net.event.err, PERCH_ERR_FULL);
+}
+
+TEST(a_message_that_the_bus_drops_is_charged)
+{
+	static const uint8_t frame[BUS_FRAME_MAX];
+	const struct bus_message *to = &net.nodes[0].feed.to;
+
+	start_feed(true);
+	void *router = net.nodes[0].request->socket;
+	zmq_send(router, to->route, to->route_size, ZMQ_SNDMORE);
+	for (size_t i = 0; i < BUS_FRAMES_MAX; i++)
+		zmq_send(router, frame, sizeof(frame), ZMQ_SNDMORE);
+	zmq_send(router, "", 0, 0);
+	net.nodes[0].request->idle = false;
+	await(PERCH_EVENT_NODE);
+	assert_int_equal(net.event.err, PERCH_ERR_LENGTH);
+
+	net.client->conns[0].retry_at = 0;
+	assert_false(reconnects());
+}
+
+/* 2 MB are the allowance of 20 hours. */
+TEST(bytes_between_correct_answers_are_charged_in_full)
+{
+	start_feed(true);
+	stray_bytes = 2000000;
+	fake_send_feed(&net.nodes[0], add_block(true));
+	await(PERCH_EVENT_NODE);
+	assert_int_equal(net.event.err, PERCH_ERR_FULL);
+
+	pass_confirmed(16 * 60 * MINUTE_MS);
+	assert_false(reconnects());
+	pass_confirmed(2 * 60 * MINUTE_MS);
+	assert_true(reconnects());
 }
 
 TEST(leases_waste_nothing)
