@@ -242,6 +242,25 @@ static void check_resumed(
 			aircraft->twin->name);
 }
 
+/* Return the length of the mission's way to its next landing. */
+static double route_m(const struct craft *craft)
+{
+	struct spot at = craft_estimate(craft);
+	double metres = 0;
+
+	for (size_t i = craft->item; i < craft->item_count; i++) {
+		const struct craft_item *item = &craft->items[i];
+
+		if (item->kind != CRAFT_WAYPOINT && item->kind != CRAFT_LANDING)
+			continue;
+		metres += spot_distance(at, item->place);
+		at = item->place;
+		if (item->kind == CRAFT_LANDING)
+			break;
+	}
+	return metres;
+}
+
 /* True if the hold began before the wallet had read an upload, whose landing is
  * so far away that another hold has room. A circling plane has come nearer
  * while the command was on its way. */
@@ -250,7 +269,7 @@ static bool was_needless(const struct island_aircraft *aircraft)
 	const struct island_hold *hold = &aircraft->watch.hold;
 
 	return hold->since <= hold->unread_until &&
-	       distance_m(aircraft) >
+	       route_m(&aircraft->craft) >
 		       needed_m(&aircraft->craft) - aircraft->craft.cruise_m_s;
 }
 
