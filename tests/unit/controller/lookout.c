@@ -460,6 +460,27 @@ TEST(the_order_dates_an_unheard_take_off_if_the_timetable_is_older)
 	assert_true(submitted_tx(CORE_TX_DEPARTED).time < until);
 }
 
+/* The first process has heard the aircraft in the air, but had no current view
+ * with which to report its take-off. */
+TEST(a_second_restart_keeps_the_clearance_of_an_unreported_take_off)
+{
+	struct perch_reservation *r = start(PERCH_DEPARTURE);
+
+	clear(r);
+	run(5 * SECOND);
+	fixture.now += MINUTE;
+	lapse(r);
+	restart();
+	struct interlock_record orders = fixture.interlock.record;
+	*one = (struct craft){IN_AIR, FAR, 30};
+	run(6 * SECOND);
+	fixture.interlock.record = orders;
+	memset(&fixture.saved, 0, sizeof(fixture.saved));
+	restart();
+	run(5 * SECOND);
+	assert_true(submitted_tx(CORE_TX_DEPARTED).time < r->until);
+}
+
 TEST(a_restart_keeps_the_clearance_of_an_unheard_take_off)
 {
 	enum { IN_GAP, NO_TIMETABLE, NO_ORDER, SEEN_LATE, CASES };

@@ -116,6 +116,15 @@ void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position)
 	}
 }
 
+/* True if the ledger still lacks a take-off that may have been in time. Without
+ * a current view, the core cannot even store its report, so the next process
+ * must find that take-off again. */
+static bool has_left_in_time(const struct vehicle *vehicle, int pad)
+{
+	return has(vehicle->unreported, pad) && vehicle->ground_at != 0 &&
+	       vehicle->ground_at < vehicle->take_off_until[pad];
+}
+
 struct claim_marks fleet_marks(const struct vehicle *vehicle)
 {
 	struct claim_marks marks = {{[MARK_CLAIM] = vehicle->claims,
@@ -123,7 +132,8 @@ struct claim_marks fleet_marks(const struct vehicle *vehicle)
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
 		if (may_land_in_time(vehicle, pad) ||
-			may_leave_in_time(vehicle, pad))
+			may_leave_in_time(vehicle, pad) ||
+			has_left_in_time(vehicle, pad))
 			marks.pads[MARK_IN_TIME] |= set_of(pad);
 	}
 	if (vehicle->is_listed) {
