@@ -247,20 +247,6 @@ static void find_placed(struct core *core, size_t pad, struct core_actions *out)
 	core_submit(core, &p->pending, &tx, out);
 }
 
-/* A sensor that misses an aircraft may still see the people who unload it. When
- * they walk away, the aircraft has not gone. So a device that has contradicted
- * the staff regains its say only by identifying an aircraft. */
-static void note_missed(struct core *core, size_t pad)
-{
-	struct core_pad *p = &core->pads[pad];
-
-	if (p->state.is == PAD_OCCUPIED && core_is_identified(&p->state))
-		p->missed_report = 0;
-	else if (p->state.is == PAD_EMPTY && core_misses_aircraft(core, pad) &&
-		 p->state.measured > p->ledger.standing->time + CORE_UNKNOWN_MS)
-		p->missed_report = p->ledger.standing->time;
-}
-
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -274,7 +260,6 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	}
 	if (!core_pad_is_fresh(core, pad))
 		return;
-	note_missed(core, pad);
 
 	/* A crate that comes right after a take-off must not keep the stay of
 	 * that aircraft, and make it an overstay. */

@@ -7,6 +7,7 @@
  */
 #include "guard.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "actions.h"
@@ -476,8 +477,10 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = po_text(core->config.japanese,
 			"reported as empty, but its "
 			"device sees something on it");
+	/* The report of a take-off needs a moment to end the staff's. */
 	if (trouble == NULL && is_measured && p->state.is == PAD_EMPTY &&
-		core_misses_aircraft(core, pad))
+		core_misses_aircraft(core, pad) &&
+		llabs(core->now - p->left_at) > CORE_UNKNOWN_MS)
 		trouble = po_text(core->config.japanese,
 			"reported as occupied, but its device sees nothing");
 	if (trouble == NULL && is_measured && hides_obstacle(core, pad))

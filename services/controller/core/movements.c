@@ -303,6 +303,20 @@ static void note_arrival(
 	p->stands_since = time_of(core, now->landed_at, now);
 }
 
+/* Note when the device has last identified the pad's aircraft. A sensor that
+ * misses an aircraft may still see the worker who reports it. When the worker
+ * walks away, the aircraft has not gone. */
+static void note_identified(
+	struct core *core, size_t pad, const struct pad_state *now)
+{
+	const struct perch_standing *seen = core_staff_saw(core, pad);
+
+	if (core_is_identified(now) &&
+		(seen == NULL || seen->aircraft[0] == '\0' ||
+			strcmp(seen->aircraft, now->aircraft) == 0))
+		core->pads[pad].occupied_at = now->measured;
+}
+
 static void note_idle(struct core_pad *pad, const struct pad_state *state)
 {
 	if (state->is != PAD_OCCUPIED || !state->is_idle || state->may_leave ||
@@ -368,7 +382,7 @@ void core_on_measured(
 		p->seen_since = state->measured;
 	if (state->is == PAD_OCCUPIED) {
 		note_arrival(core, pad, state);
-		p->occupied_at = state->measured;
+		note_identified(core, pad, state);
 	}
 	if (state->measured > p->by_staff.seen_at + CORE_SKEW_MS)
 		p->by_staff.seen_at = 0;

@@ -80,10 +80,8 @@ const struct perch_standing *core_staff_saw(const struct core *core, size_t pad)
 bool core_misses_aircraft(const struct core *core, size_t pad)
 {
 	const struct perch_standing *seen = core_staff_saw(core, pad);
-	const struct core_pad *p = &core->pads[pad];
 
-	return seen != NULL &&
-	       (p->occupied_at < seen->time || p->missed_report == seen->time);
+	return seen != NULL && core->pads[pad].occupied_at < seen->time;
 }
 
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft)

@@ -124,9 +124,7 @@ struct core_pad {
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t seen_since;   /* since when the pad is known without a gap */
 	int64_t left_at;      /* the last lift-off that was measured */
-	int64_t occupied_at;  /* the last measurement of an object */
-	/* The time of a person's report that the device has contradicted. */
-	int64_t missed_report;
+	int64_t occupied_at;  /* see note_identified */
 	/* The ledger may still have the stay of the aircraft that has left. */
 	bool owes_vacated;
 	/* The ledger has had something on the pad, and the device has not

@@ -256,10 +256,28 @@ TEST(a_device_that_has_missed_an_aircraft_does_not_free_its_pad)
 	assert_false(comes_within(CORE_TX_VACATED, 10000));
 }
 
+/* A worker reports from the pad, and walks away. */
+TEST(a_device_that_has_seen_something_else_asks_the_staff_to_free_the_pad)
+{
+	for (int is_named = 0; is_named <= 1; is_named++) {
+		begin();
+		set_pad(PAD_A, is_named ? "JA02" : "", false);
+		fixture.now += 1000;
+		set_standing("JA01", true);
+		pass_time(1000);
+		fixture.actions.count = 0;
+		set_pad(PAD_A, NULL, false);
+		assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+		assert_string_equal(grant_next(CORE_TX_UNUSABLE).state.refusal,
+			"reported as occupied, but its device sees nothing");
+		assert_false(comes_within(CORE_TX_VACATED, 10000));
+	}
+}
+
 TEST(a_device_that_has_seen_the_staffs_aircraft_reports_that_it_is_gone)
 {
 	begin();
-	set_pad(PAD_A, "", false);
+	set_pad(PAD_A, "JA01", false);
 	set_standing("JA01", true);
 	pass_time(10000);
 
