@@ -270,6 +270,7 @@ struct lock_report {
 	uint64_t lock;
 	uint64_t movement; /* MOVEMENT_ANY: `unused` */
 	bool ends_lock;
+	bool is_persons_landing;
 };
 
 static bool read_report(const struct op *op, struct lock_report *out)
@@ -285,7 +286,8 @@ static bool read_report(const struct op *op, struct lock_report *out)
 	else if (op->kind == OP_LANDED &&
 		 op_landed_decode(&landed, op->body) == ERR_OK)
 		*out = (struct lock_report){landed.port, landed.pad,
-			landed.lock, MOVEMENT_ARRIVAL, landed.identified != 0};
+			landed.lock, MOVEMENT_ARRIVAL, landed.identified != 0,
+			landed.sequence == 0};
 	else if (op->kind == OP_UNUSED &&
 		 op_unused_decode(&unused, op->body) == ERR_OK)
 		*out = (struct lock_report){unused.port, unused.pad,
@@ -329,8 +331,14 @@ static bool violation_in_report(struct pads_check *check, const struct op *op,
 
 	if (report.movement == MOVEMENT_ANY)
 		return false;
-	bool is_covered = detail.incursion != 0 ? detail.blocked != 0
-						: is_named || is_unknown;
+
+	/* A person's `landed` may come after the end of the lock that it names.
+	 * It then changes no reservation. */
+	bool is_late = report.is_persons_landing && report.lock != 0 &&
+		       detail.state == RESERVATION_NONE;
+	bool is_covered = detail.incursion != 0
+				  ? detail.blocked != 0
+				  : is_named || is_unknown || is_late;
 	return !is_covered && violation_report(check->found, 4, NULL);
 }
 

@@ -714,9 +714,11 @@ static bool is_second_report(
 	bool is_there =
 		standing->is_set &&
 		view_equal(fact->aircraft, view_text(standing->aircraft));
+	time_ms empty = (time_ms)naive->pads[fact->port][fact->pad].seen_empty;
 
 	if (lock != 0)
-		return is_there || !is_fresh(naive, fact);
+		return is_there ||
+		       (!is_fresh(naive, fact) && fact->time < empty);
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
@@ -746,6 +748,12 @@ static enum refusal apply_landed(
 	note_standing(naive, &naive->standing[fact->port][fact->pad],
 		op.identified ? fact->aircraft : view_text(""), fact->time,
 		op.sequence == 0);
+	if (op.sequence == 0 && op.lock != 0 && report.lock.number == 0 &&
+		!is_fresh(naive, fact)) {
+		if (op.identified != 0)
+			clear_requests(naive, fact->aircraft, fact->port);
+		return REFUSAL_GRANTED;
+	}
 
 	if (!fact->was_cleared)
 		note_incursion(naive, fact);

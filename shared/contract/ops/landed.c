@@ -124,9 +124,9 @@ static void forget_departure(
 }
 
 /* True if a person's report finds no lock because the controller or a colleague
- * has reported the same landing. After an older one, the aircraft may even have
- * left again. But if `unused` has just ended the lock, the pad is free on the
- * ledger, and the report must count. */
+ * has reported the same landing. After an older one, a colleague may even have
+ * seen the pad empty. But if `unused` has ended the lock, the pad is free on
+ * the ledger, and the report must count. */
 static bool is_repeated(const struct state *state, const struct op_landed *op,
 	const struct fact *fact)
 {
@@ -138,7 +138,9 @@ static bool is_repeated(const struct state *state, const struct op_landed *op,
 
 	if (op->lock == 0)
 		return is_there && pad->occupants > 0;
-	return fact->lock.number == 0 && (is_there || !fact->is_fresh);
+
+	bool has_gone = !fact->is_fresh && pad->seen_empty > (time_ms)op->time;
+	return fact->lock.number == 0 && (is_there || has_gone);
 }
 
 enum refusal op_landed_apply(
@@ -153,6 +155,20 @@ enum refusal op_landed_apply(
 		op->time, &fact);
 	if (by_person && is_repeated(state, op, &fact))
 		return REFUSAL_UNKNOWN_LOCK;
+
+	/* The lock that would show a clearance for this old touchdown is gone.
+	 * So blame nobody, but keep the next aircraft off this one. */
+	if (by_person && op->lock != 0 && fact.lock.number == 0 &&
+		!fact.is_fresh) {
+		standing_set(state, &fact.where,
+			op->identified ? fact.aircraft : view_text(""),
+			state->time, true);
+		if (op->identified)
+			aircraft_void_requests(
+				state, fact.aircraft, fact.where.port);
+		fact_write_details(context, &fact, RESERVATION_NONE);
+		return REFUSAL_GRANTED;
+	}
 	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
 
 	enum reservation_state became = land(context, &fact, op->identified);

@@ -291,6 +291,25 @@ TEST(a_persons_report_of_a_landing_is_refused_after_the_aircraft_has_left)
 
 	GRANT(landed(TOWER, "east", "a", &id, "X1"));
 	next_block(2 * MINUTE);
-	GRANT(vacated(TOWER, "east", "a"));
+	GRANT(vacated_with(
+		TOWER, &(struct op_vacated){view_text("east"), view_text("a"),
+			       (uint64_t)f->now, .by_person = 1}));
+	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
+}
+
+/* The staff date the touchdown at the end of its clearance, minutes ago. */
+TEST(a_persons_late_report_keeps_the_pad_after_its_lock_was_unused)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_landed op = landed_by_hand();
+
+	GRANT(revoke_clearance(TOWER, &id));
+	next_block(2 * MINUTE);
+	GRANT(unused(TOWER, "east", "a", ""));
+	GRANT(landed_with(TOWER, &op));
+	expect_text(pad_named("east", "a").standing[0].aircraft, "X1");
+	assert_true(pad_named("east", "a").standing[0].by_person);
+	assert_int_equal(pad_named("east", "a").incursions, 0);
 	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
 }
