@@ -635,7 +635,8 @@ static enum refusal apply_departed(
 	struct naive_standing *standing =
 		&naive->standing[fact->port][fact->pad];
 	bool is_other =
-		fact->aircraft.size > 0 && standing->aircraft[0] != '\0' &&
+		(fact->aircraft.size > 0 || standing->by_person) &&
+		standing->aircraft[0] != '\0' &&
 		!view_equal(fact->aircraft, view_text(standing->aircraft));
 	if (!is_other && !(standing->by_person &&
 				 standing->time - fact->time > 5 * SECOND))

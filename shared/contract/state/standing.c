@@ -42,8 +42,10 @@ bool standing_could_be(const struct pad *pad, struct view aircraft)
 {
 	struct view own = name_view(&pad->standing.aircraft);
 
-	return pad->standing.is_set && (own.size == 0 || aircraft.size == 0 ||
-					       view_equal(own, aircraft));
+	if (aircraft.size == 0 && !pad->standing.by_person)
+		return pad->standing.is_set;
+	return pad->standing.is_set &&
+	       (own.size == 0 || view_equal(own, aircraft));
 }
 
 bool standing_is_newer(

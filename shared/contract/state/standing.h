@@ -19,7 +19,8 @@ void standing_set(struct state *state, const struct window *where,
 /* Remove the pad's record, if it has one. */
 void standing_end(struct state *state, const struct window *where);
 /* True if the pad's record can be about this aircraft, whose id may be empty.
- */
+ * A nameless object is not the aircraft that a person has named: a sensor may
+ * take a bird or a worker for a take-off. */
 bool standing_could_be(const struct pad *pad, struct view aircraft);
 /* True if an observation at `time` was made before the pad's record, and its
  * report may have been on its way since. Later, only its sender's clock can be

@@ -37,6 +37,7 @@ TEST(an_earlier_or_another_take_off_does_not_end_a_persons_report)
 	GRANT(placed("east", "a", "X1", true));
 	GRANT(departed_at(left, TOWER, "east", "a", NULL, "X1"));
 	GRANT(departed(TOWER, "east", "a", NULL, "X2"));
+	GRANT(departed(TOWER, "east", "a", NULL, ""));
 	assert_int_equal(pad_named("east", "a").standing_count, 1);
 }
 
