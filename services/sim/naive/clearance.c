@@ -70,6 +70,33 @@ static bool leaves_by(
 	       (stay->end > naive->now || stay->until <= time);
 }
 
+/* True if an aircraft that only a person has reported will be in the way. */
+static bool meets_placed(const struct naive *naive,
+	const struct naive_entry *up, const struct naive_entry *landing)
+{
+	const struct naive_standing *seen =
+		&naive->standing[landing->port][landing->pad];
+	bool is_round = up->port == landing->port && up->pad == landing->pad;
+
+	if (seen->aircraft[0] == '\0')
+		return seen->by_person && !is_round;
+	if (is_round && strcmp(seen->aircraft, up->aircraft) == 0)
+		return false;
+	for (size_t i = 0; i < naive->count; i++) {
+		const struct naive_entry *at = &naive->list[i];
+
+		if (at->port != landing->port || at->pad != landing->pad ||
+			strcmp(at->aircraft, seen->aircraft) != 0)
+			continue;
+		if (naive_is_on_pad(at) ||
+			(at->movement != 2 && at->start < landing->start &&
+				(at->state == RESERVATION_CONFIRMED ||
+					at->state == RESERVATION_CLEARED)))
+			return false;
+	}
+	return seen->by_person;
+}
+
 /* True if the port of a landing has no reason to refuse it, but the weather. */
 static bool is_ready(struct naive *naive, const struct naive_entry *up,
 	const struct naive_entry *landing, time_ms until)
@@ -92,6 +119,7 @@ static bool is_ready(struct naive *naive, const struct naive_entry *up,
 	       naive_is_open(naive, &window) &&
 	       !naive_is_unusable(naive, landing) &&
 	       !naive_is_stopped(naive, landing) &&
+	       !meets_placed(naive, up, landing) &&
 	       (!naive->pads[landing->port][landing->pad].blocked ||
 		       (naive->protocol.version >= 2 &&
 			       up->port == landing->port &&

@@ -215,6 +215,7 @@ void naive_arrive_early(struct naive *naive, struct naive_entry *self)
 		controller->up && !naive_is_unusable(naive, self) &&
 		!naive_is_stopped(naive, self) &&
 		!naive->pads[self->port][self->pad].blocked &&
+		!naive->standing[self->port][self->pad].by_person &&
 		begin_earlier(naive, self, self->start - to.start, self->end))
 		self->movement = 2;
 }

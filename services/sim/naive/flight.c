@@ -413,6 +413,7 @@ static bool has_good_pad(struct naive *naive, const struct naive_entry *entry)
 	}
 	return controller != NULL && controller->up &&
 	       !naive->pads[now.port][now.pad].blocked &&
+	       !naive->standing[now.port][now.pad].by_person &&
 	       !naive_is_stopped(naive, entry) &&
 	       !naive_is_unusable(naive, entry) && naive_is_open(naive, &now);
 }

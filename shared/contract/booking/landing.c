@@ -131,7 +131,7 @@ static bool move_counts(const struct state *state,
 		       group_of(state, self->port, self->pad) &&
 	       pad_is_open(pad, state->time, state->time + 1) &&
 	       pad_is_in_service(state, self->port, self->pad) &&
-	       pad->occupants == 0;
+	       pad->occupants == 0 && !pad->standing.by_person;
 }
 
 bool landing_may_move(const struct state *state, const struct reservation *self,

@@ -21,6 +21,7 @@
 #include "contract/state/lock.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -255,7 +256,13 @@ static bool can_land(const struct state *state,
 	time_ms until)
 {
 	const struct pad *pad = &state->ports[landing->port].pads[landing->pad];
+	bool is_own =
+		frees_own_pad(state, departure, landing) &&
+		standing_could_be(pad, reservation_aircraft(state, departure));
 
+	if (!is_own && standing_outlasts(state, landing->port, landing->pad,
+			       landing->start))
+		return false;
 	return landing->state == RESERVATION_CONFIRMED &&
 	       reservation_deadline(state, landing) > until &&
 	       pad_is_open(pad, landing->start, landing->end) &&

@@ -114,6 +114,7 @@ static bool arrives_early(
 	return state->time < self->start && is_flying(state, self) &&
 	       reservation_half(state, self) == TABLE_NONE &&
 	       state->ports[self->port].pads[self->pad].occupants == 0 &&
+	       !state->ports[self->port].pads[self->pad].standing.by_person &&
 	       pad_is_in_service(state, self->port, self->pad);
 }
 

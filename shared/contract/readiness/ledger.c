@@ -6,6 +6,7 @@
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/record.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 
 bool port_has_key(const struct state *state, size_t port, const struct key *key,
@@ -32,6 +33,8 @@ static bool has_usable_alternate(
 	uint32_t port = landing->alternate_port;
 
 	return pad_is_in_service(state, port, landing->alternate_pad) &&
+	       !standing_outlasts(
+		       state, port, landing->alternate_pad, landing->start) &&
 	       pad_is_open(&state->ports[port].pads[landing->alternate_pad],
 		       landing->start, landing->end);
 }

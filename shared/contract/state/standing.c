@@ -4,6 +4,7 @@
 #include "contract/contract.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
+#include "contract/state/timetable.h"
 
 static struct pad *pad_at(struct state *state, const struct window *where)
 {
@@ -54,6 +55,32 @@ bool standing_is_newer(
 	return time != 0 && time < pad->standing.time - MEASURED_MS_MAX &&
 	       pad->standing.time <= state->time &&
 	       state->time < pad->standing.time + TX_VALID_MS_MAX;
+}
+
+bool standing_outlasts(
+	const struct state *state, uint32_t port, uint8_t pad, time_ms time)
+{
+	const struct pad_standing *seen =
+		&state->ports[port].pads[pad].standing;
+	struct view aircraft = name_view(&seen->aircraft);
+	const struct reservation *one;
+
+	if (!seen->by_person || aircraft.size == 0)
+		return seen->by_person;
+
+	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
+		at = one->aircraft_next) {
+		one = reservation_at(state, at);
+
+		bool leaves = (one->state == RESERVATION_CONFIRMED ||
+				      one->state == RESERVATION_CLEARED) &&
+			      one->movement != MOVEMENT_ARRIVAL &&
+			      one->start < time;
+		if (one->port == port && one->pad == pad &&
+			(leaves || reservation_on_pad(one)))
+			return false;
+	}
+	return true;
 }
 
 void standing_note_empty(

@@ -27,6 +27,11 @@ bool standing_could_be(const struct pad *pad, struct view aircraft);
  * wrong, and that must not keep the pad occupied. The time 0 says nothing. */
 bool standing_is_newer(
 	const struct state *state, const struct pad *pad, time_ms time);
+/* True if a person has reported an aircraft on the pad that has booked no
+ * take-off there before `time`. If it has a stay there, that decides instead.
+ */
+bool standing_outlasts(
+	const struct state *state, uint32_t port, uint8_t pad, time_ms time);
 /* Record that a person has seen the pad empty at `time`. */
 void standing_note_empty(
 	struct state *state, const struct window *where, time_ms time);

@@ -2,6 +2,8 @@
  * have put on a pad. */
 #include "unit/contract/pads_fixture.h"
 
+#include "contract/readiness/lease_book.h"
+
 static uint64_t placed(
 	const char *port, const char *pad, const char *aircraft, bool by_person)
 {
@@ -55,4 +57,40 @@ TEST(no_landing_is_cleared_onto_an_aircraft_that_a_person_has_reported)
 		TOWER, &(struct op_vacated){view_text("east"), view_text("a"),
 			       (uint64_t)f->now, .by_person = 1}));
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
+
+TEST(no_flight_starts_towards_a_placed_aircraft_that_will_not_have_left)
+{
+	needs_version_3();
+	struct flight_plan flight = plan_flight(HOUR);
+	struct op_placed op = {
+		view_text("west"), view_text("b"), view_text("X2"), 1};
+
+	ADD_OP(new_tx(WEST_TOWER, TX_MODE_ALL), op_placed, &op);
+	GRANT(submit_op());
+	next_block(HOUR);
+	GRANT(request_clearance(ALICE, &flight.departure, 1));
+	assert_int_equal(clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+		REFUSAL_DESTINATION);
+
+	struct op_reserve up =
+		reserve_op("west", "b", f->now + MINUTE, f->now + 2 * MINUTE);
+	up.aircraft = op.aircraft;
+	up.movement = MOVEMENT_DEPARTURE;
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_reserve, &up);
+	GRANT(submit_op());
+	GRANT(clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE));
+}
+
+TEST(an_alternate_under_a_placed_aircraft_is_no_place_to_land)
+{
+	needs_version_3();
+	struct id id = fly_east();
+	struct readiness ports;
+
+	assert_true(flight_landing_ports(f->memory.state, &id, &ports));
+	assert_int_equal(ports.ports_count, 2);
+	GRANT(placed("east", "c", "X2", true));
+	assert_true(flight_landing_ports(f->memory.state, &id, &ports));
+	assert_int_equal(ports.ports_count, 1);
 }
