@@ -88,9 +88,8 @@ export function obstacleOf(table, name, now, record) {
   const isTaken = table.records.some(
     (each) => each.pad === name && isOnPad(each),
   );
-  return (
-    hindranceOf(pad, now, record) || (isTaken || pad.blocked ? "pad_busy" : "")
-  );
+  const isBusy = isTaken || pad.blocked || pad.standing[0]?.by_person;
+  return hindranceOf(pad, now, record) || (isBusy ? "pad_busy" : "");
 }
 
 /**

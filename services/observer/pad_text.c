@@ -75,6 +75,7 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 	bool is_usable = !pad->blocked && closure == NULL &&
 			 pad->stops_count == 0 &&
 			 perch_pad_unusable(pad, now) == NULL;
+	bool is_reported = pad->standing_count > 0 && pad->standing->by_person;
 	bool awaits_report = pad->lock_count > 0 && pad->lock->withdrawn != 0;
 	enum style style = PLAIN;
 	int best = 0;
@@ -88,7 +89,7 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 
 		if (model->bookings[i].row != row || priority(r->state) <= best)
 			continue;
-		if ((!is_usable || awaits_report) &&
+		if ((!is_usable || awaits_report || is_reported) &&
 			r->state == PERCH_CONFIRMED &&
 			(r->flags & PERCH_DISPUTED) == 0)
 			continue;
@@ -106,6 +107,14 @@ enum style pad_text(const struct model *model, size_t row, int64_t now,
 	if (pad->blocked) {
 		snprintf(out, PAD_TEXT_COLUMNS, "blocked");
 		return BAD;
+	}
+
+	if (is_usable && is_reported) {
+		const char *name = pad->standing->aircraft;
+
+		snprintf(out, PAD_TEXT_COLUMNS, "%.*s on it", SERIAL_MAX,
+			name[0] != '\0' ? name : "aircraft");
+		return PLAIN;
 	}
 
 	if (is_usable && awaits_report) {

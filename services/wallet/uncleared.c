@@ -217,8 +217,20 @@ static unsigned explain_traffic(const struct wallet *wallet,
 	}
 
 	for (size_t i = 0; i < port->pads_count; i++) {
-		if (!port->pads[i].blocked || r->movement != PERCH_ARRIVAL ||
-			strcmp(port->pads[i].name, r->pad) != 0)
+		const struct perch_pad *pad = &port->pads[i];
+
+		if (r->movement != PERCH_ARRIVAL ||
+			strcmp(pad->name, r->pad) != 0)
+			continue;
+		if (pad->standing_count > 0 && pad->standing->by_person) {
+			snprintf(out, size,
+				wallet_localize(wallet,
+					"the port's staff have reported an "
+					"aircraft on %s/%s"),
+				r->port, r->pad);
+			return REFUSAL_PAD_BUSY;
+		}
+		if (!pad->blocked)
 			continue;
 		snprintf(out, size,
 			wallet_localize(wallet, "%s/%s is blocked until the "

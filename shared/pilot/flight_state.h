@@ -108,6 +108,7 @@ struct pilot_traffic {
 	struct perch_closure closure;     /* the present one that ends last */
 	char fault[PILOT_TEXT_SIZE / 2];  /* the device's report, or empty */
 	bool had_fault;                   /* at any time of this wait */
+	bool is_reported;                 /* the staff see another aircraft */
 	char leaving[PERCH_NAME_MAX + 1]; /* stands there, or takes off next */
 	char waiting[PERCH_NAME_MAX + 1]; /* is in the air, and needs the pad */
 };

@@ -212,6 +212,18 @@ static bool is_lasting(unsigned refusal)
 	       refusal != REFUSAL_PAD_STOPPED;
 }
 
+static void show_occupant(
+	struct pilot *pilot, const char *code, const char *pad)
+{
+	const char *aircraft = pilot->flight.traffic.leaving;
+
+	if (aircraft[0] != '\0')
+		pilot_status(pilot, code,
+			N_("NOT cleared: %s must leave first"), aircraft);
+	else
+		pilot_status(pilot, code, N_("NOT cleared: %s occupied"), pad);
+}
+
 void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
@@ -230,10 +242,9 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 	if (pilot_is_stale(pilot))
 		pilot_status(pilot, code,
 			N_("NOT cleared: no answer from the ledger"));
-	else if (end == LEG_LANDING && traffic->leaving[0] != '\0')
-		pilot_status(pilot, code,
-			N_("NOT cleared: %s must leave first"),
-			traffic->leaving);
+	else if (end == LEG_LANDING &&
+		 (traffic->leaving[0] != '\0' || traffic->is_reported))
+		show_occupant(pilot, code, pad);
 	else if (traffic->is_lock_overdue)
 		pilot_status(pilot, code,
 			N_("NOT cleared: %s locked; the port must check it"),

@@ -21,6 +21,11 @@ static const struct perch_pad *pad_of(
 	return NULL;
 }
 
+static bool is_seen_by_staff(const struct perch_pad *pad)
+{
+	return pad->standing_count > 0 && pad->standing->by_person;
+}
+
 bool traffic_is_pad_ready(const struct perch_timetable *timetable,
 	const struct site *site, time_ms now)
 {
@@ -31,8 +36,8 @@ bool traffic_is_pad_ready(const struct perch_timetable *timetable,
 			landing_is_on_pad(&timetable->reservations[i]))
 			return false;
 	}
-	return pad != NULL && !pad->blocked && pad->stops_count == 0 &&
-	       perch_pad_unusable(pad, now) == NULL;
+	return pad != NULL && !pad->blocked && !is_seen_by_staff(pad) &&
+	       pad->stops_count == 0 && perch_pad_unusable(pad, now) == NULL;
 }
 
 void pilot_watch(struct pilot *pilot, const struct site *site)
@@ -79,6 +84,22 @@ static void copy_text(char *out, size_t size, const char *text)
 {
 	snprintf(out, size, "%s", text);
 	text_make_plain(out);
+}
+
+/* The staff's report of an aircraft that has a stay is no second hazard. */
+static void take_standing(struct pilot *pilot, const struct perch_pad *pad)
+{
+	struct pilot_traffic *traffic = &pilot->flight.traffic;
+	const char *aircraft = pad->standing->aircraft;
+
+	traffic->is_reported = is_seen_by_staff(pad) &&
+			       strcmp(aircraft, pilot->settings.aircraft) != 0;
+	if (!traffic->is_reported)
+		return;
+	if (traffic->occupants == 0)
+		traffic->occupants = 1;
+	if (aircraft[0] != '\0')
+		copy_text(traffic->leaving, sizeof(traffic->leaving), aircraft);
 }
 
 static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
@@ -212,6 +233,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 			strcmp(r->aircraft, pilot->settings.aircraft) != 0)
 			take_other(pilot, traffic, r);
 	}
+	take_standing(pilot, pad);
 
 	traffic->hazards += traffic->occupants > occupants_before;
 	if (!was_awaited && traffic->waiting[0] != '\0' && !is_in_air)

@@ -113,6 +113,27 @@ static bool is_unseen_departure(
 	       (landing->flags & (PERCH_AIRBORNE | PERCH_EMERGENCY)) != 0;
 }
 
+/* An aircraft that only the staff have reported is like a parked one. */
+static bool has_placed(const struct pad_search *search, time_ms at)
+{
+	const struct perch_pad *pad = &search->port->record.pads[search->pad];
+	struct known_block placed = {.is_parked = true};
+
+	if (pad->standing_count == 0 || !pad->standing->by_person)
+		return false;
+	memcpy(placed.aircraft, pad->standing->aircraft,
+		sizeof(pad->standing->aircraft));
+
+	for (size_t i = 0; i < search->port->present_count; i++) {
+		const struct known_block *stay = &search->port->present[i];
+
+		if (is_other_aircraft(search, stay) &&
+			strcmp(stay->aircraft, placed.aircraft) == 0)
+			return false;
+	}
+	return at < leaves_at(search, &placed);
+}
+
 static bool is_occupied(const struct pad_search *search, time_ms at)
 {
 	for (size_t i = 0; i < search->port->present_count; i++) {
@@ -123,7 +144,8 @@ static bool is_occupied(const struct pad_search *search, time_ms at)
 				at < leaves_at(search, stay)))
 			return true;
 	}
-	return search->port->record.pads[search->pad].blocked;
+	return search->port->record.pads[search->pad].blocked ||
+	       has_placed(search, at);
 }
 
 /* An emergency that no port has seen takes no slot. It takes the pad now, so

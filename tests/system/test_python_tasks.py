@@ -19,6 +19,7 @@ import perch
 from cluster import ROOT
 from perch import Clearance, Occupant, Request, Unreported, tasks
 from perch.evaluator import Timetable
+from perch.places import obstacle_of
 from perch.records import (
     AIRBORNE,
     ARRIVAL,
@@ -323,6 +324,15 @@ def sent(controller, *fields):
         controller._deliver(answer)
     operations = [call.args[0] for call in submit.call_args_list]
     return [(name, *map(its.get, fields)) if fields else name for name, its in operations]
+
+
+def test_a_sensor_cannot_free_a_pad_that_the_staff_call_occupied(offline, caplog):
+    placed = [{"aircraft": "Z", "time": NOW, "by_person": 1}]
+    assert obstacle_of(table_of(standing=placed), "A", NOW) == "pad_busy"
+    (occupant,) = read(offline, record("Y"), standing=placed)
+    offline.vacated(occupant)
+    offline.vacated(occupant)
+    assert sent(offline) == [] and caplog.text.count("by_person=True") == 1
 
 
 def lose_ledger(controller):

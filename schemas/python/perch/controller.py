@@ -115,6 +115,7 @@ class Controller:
         self._moved: dict[str, int] = {}  # by pad: the last lock that a movement has ended
         self._inherited: set[tuple[str, int]] = set()  # the locks when the lease was granted
         self._has_served = False
+        self._doubted: dict[str, list[Fields]] = {}  # by pad: the last logged `standing`
         self._postponed: dict[Task, float] = {}
         self._failure: Exception | None = None
         self._called_at = self._answered_at = time.monotonic()
@@ -332,11 +333,20 @@ class Controller:
             if occupant not in self._present_tasks():
                 return
             if seen_by_staff(self._table.pad(occupant.pad)) and not by_person:
+                self._log_doubt(occupant.pad)
                 self.postpone(occupant)
                 return
             self._answered_at = time.monotonic()
             where = {"port": self.port, "pad": occupant.pad}
             self._send(occupant.pad, "vacated", time=now_ms(), by_person=int(by_person), **where)
+
+    def _log_doubt(self, pad: str) -> None:
+        """Ask once for each report of the staff that somebody looks at the pad."""
+        standing = self._table.pad(pad)["standing"]
+        if self._doubted.get(pad) != standing:
+            self._doubted[pad] = standing
+            advice = "look at it, and call vacated() with by_person=True if it is empty"
+            log.warning("pad %s: the staff have reported an aircraft; %s", pad, advice)
 
     def _lock_of(self, task: Clearance | Unreported) -> Fields | None:
         """Return the lock that a task is about, unless it has its report. A Clearance can be

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from .errors import NoAnswer, Refused
 from .evaluator import Timetable, is_free
 from .messages import Fields
-from .records import CONFIRMED, hindrance_of, is_on_pad, locked_in_way
+from .records import CONFIRMED, hindrance_of, is_on_pad, locked_in_way, seen_by_staff
 from .transactions import dry_run, encode_operations
 from .values import Price, Reservation, limits_of, ms_of, now_ms
 
@@ -49,7 +49,8 @@ def obstacle_of(table: Timetable, name: str, now: int, record: Fields | None = N
     the record of the landing that waits there, because less hinders an emergency."""
     pad = table.pad(name)
     is_taken = any(each["pad"] == name and is_on_pad(each) for each in table.records.values())
-    return hindrance_of(pad, now, record) or ("pad_busy" if is_taken or pad["blocked"] else "")
+    is_busy = is_taken or pad["blocked"] or seen_by_staff(pad)
+    return hindrance_of(pad, now, record) or ("pad_busy" if is_busy else "")
 
 
 def is_held_up(table: Timetable, name: str, landing: Fields, now: int) -> bool:

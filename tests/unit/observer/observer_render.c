@@ -370,8 +370,12 @@ TEST(pads_show_who_is_on_them)
 
 	model_clear_timetable(&model);
 	port.pads[2].stops_count = 1;
+	port.pads[0].standing_count = 1;
+	port.pads[0].standing[0] =
+		(struct perch_standing){"JA09", .by_person = true};
 	add_ports(&port);
 	draw(NOW);
+	assert_line("haneda/A", "JA09 on it");
 	assert_line("haneda/C", "stopped");
 }
 

@@ -736,6 +736,18 @@ TEST(the_crew_in_the_air_reads_which_aircraft_must_leave)
 	assert_screen("NOT cleared: JA02 must leave first");
 }
 
+TEST(the_crew_in_the_air_reads_what_the_staff_have_put_on_the_pad)
+{
+	wait_behind(PERCH_CONFIRMED);
+	ledger.standing = (struct perch_standing){"JA03", .by_person = true};
+	run_for(SECOND);
+	assert_screen("NOT cleared: JA03 must leave first");
+
+	ledger.standing.aircraft[0] = '\0';
+	run_for(5 * SECOND);
+	assert_screen("NOT cleared: kansai/A occupied");
+}
+
 TEST(the_crew_in_the_air_reads_which_lock_is_in_the_way)
 {
 	wait_behind(PERCH_CONFIRMED);

@@ -166,6 +166,27 @@ TEST(a_closed_pad_leads_to_the_next_one)
 	assert_int_equal(list.places[4]->price.price, 400);
 }
 
+TEST(a_placed_aircraft_occupies_its_pad_until_its_take_off)
+{
+	struct op_placed op = {
+		view_text("kansai"), view_text("A"), view_text("JA9"), 1};
+
+	open_flight(0, false);
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_placed, &op);
+	assert_int_equal(submit_op(), 0);
+	assert_true(book_wish((struct plan_wish){
+		"JA9", {slot_at("kansai", "A", 4), slot_at("naha", "A", 40)}}));
+	op.pad = view_text("B");
+	op.aircraft = view_text("JA8");
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_placed, &op);
+	assert_int_equal(submit_op(), 0);
+	fly_until(3);
+	make_list(ALICE);
+	assert_int_equal(list.places[0]->now, PLACE_OCCUPIED);
+	assert_int_equal(list.places[0]->status, PLACE_FREE);
+	assert_int_equal(list.places[1]->status, PLACE_OCCUPIED);
+}
+
 TEST(a_pad_that_opens_soon_is_still_closed_for_an_emergency)
 {
 	open_flight(0, false);
