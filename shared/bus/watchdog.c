@@ -159,8 +159,13 @@ static bool is_over_limit(struct watched *self, time_ms now)
 
 	self->looked_at = now;
 	count_arrived(self);
-	if (self->arrived <= self->freed)
+
+	/* The begin of a message can be freed twice (watchdog_note_empty). As a
+	 * credit, that would let a server raise its limit without end. */
+	if (self->arrived <= self->freed) {
+		self->freed = self->arrived;
 		return false;
+	}
 
 	/* A connection may carry only libzmq's heartbeats, for years. */
 	uint64_t unread = self->arrived - self->freed;

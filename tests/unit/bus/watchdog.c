@@ -177,3 +177,26 @@ TEST(a_waiting_message_keeps_no_buffer_of_libzmq)
 
 	assert_int_equal(zmq_ctx_get(context, ZERO_COPY_RECV), 0);
 }
+
+/* The begin of a long message is forgiven when the queue is empty, and counts
+ * again when the program receives that message. */
+TEST(bytes_that_were_counted_twice_are_no_credit)
+{
+	struct hostile server;
+	struct bus_socket *client = connect_to(&server, BUS_SUBSCRIBE);
+	uint64_t credit = 100 * LIMIT;
+
+	assert_true(watchdog_lock(client));
+	watchdog_note_frame(client, credit);
+	watchdog_unlock(client);
+	for (time_ms end = clock_monotonic() + DEADLINE_MS;
+		watchdog_lock(client); poll(NULL, 0, 1)) {
+		bool has_credit = client->watched.freed >= credit;
+
+		watchdog_unlock(client);
+		assert_true(clock_monotonic() < end);
+		if (!has_credit)
+			send_messages(&server, 10);
+	}
+	hostile_close(&server);
+}
