@@ -285,6 +285,11 @@ enum certify_result certify_classify(
 	return not_needed ? CERTIFY_NOT_NEEDED : result;
 }
 
+void certify_excuse(struct certify *certify, const struct key *signer)
+{
+	find_double_signer(certify, signer)->count--;
+}
+
 enum certify_result certify_add(struct certify *certify,
 	const struct signed_vote *vote, struct signed_vote *before)
 {

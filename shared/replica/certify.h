@@ -66,6 +66,10 @@ bool certify_may_be_echo(const struct certify *certify, const struct key *from,
 enum certify_result certify_add(struct certify *certify,
 	const struct signed_vote *vote, struct signed_vote *before);
 
+/* Take back the case that certify_add has just returned for this signer. It is
+ * no evidence, and must not use up the signer's CERTIFY_CASES_MAX. */
+void certify_excuse(struct certify *certify, const struct key *signer);
+
 /* Build a certificate of this statement once enough of `signers` have signed
  * it. Return its size, or 0. Signatures of other nodes are left out. `also` (or
  * NULL): a second group of which enough must have signed, such as the genesis'

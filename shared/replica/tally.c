@@ -361,6 +361,9 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 			!recovery_may_have_forgotten(replica, &before.signer,
 				before.statement.height))
 			tally_report_double_signing(&before, precommit, out);
+		else
+			certify_excuse(
+				replica->tally.precommits, &before.signer);
 		return true;
 	case CERTIFY_REPLACED:
 		return true;

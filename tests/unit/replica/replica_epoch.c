@@ -507,6 +507,17 @@ TEST(a_voter_with_a_new_disk_is_not_convicted)
 	assert_true(convicts(2, 20));
 }
 
+TEST(excused_signatures_hide_no_later_evidence)
+{
+	begin("raft");
+	append_until(3, 3);
+	for (uint64_t height = 3; height <= 19; height++) {
+		assert_false(convicts(2, height));
+		append_until(height, 0);
+	}
+	assert_true(convicts(2, 20));
+}
+
 TEST(a_signature_for_an_old_certificate_convicts_nobody)
 {
 	begin("raft");
