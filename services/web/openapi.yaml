@@ -1286,7 +1286,7 @@ components:
         pads: {type: array, items: {$ref: "#/components/schemas/Pad"}, description: the pads of the port}
     Pad:
       type: object
-      required: [name, group, open, blocked, stops, closures, lock, reports, unusable, unusable_until, incursions]
+      required: [name, group, open, blocked, stops, closures, lock, reports, standing, unusable, unusable_until, incursions]
       properties:
         name: {type: string, description: name of the pad}
         group: {type: string, nullable: true, description: pads of one group share an approach}
@@ -1299,9 +1299,19 @@ components:
         closures: {type: array, maxItems: 8, items: {$ref: "#/components/schemas/Closure"}, description: "the closures of the port and of the authority; each can be over"}
         lock: {$ref: "#/components/schemas/Lock", description: "the lock of the pad's last clearance, until the port reports what has happened"}
         reports: {type: integer, description: "`sequence` of the pad's last counted report of a movement"}
+        standing: {$ref: "#/components/schemas/Standing", description: "what stands on the pad, until `departed` or `vacated`"}
         unusable: {type: string, nullable: true, description: "the fault that the pad's device has reported, until unusable_until"}
         unusable_until: {type: integer, description: "end of the port's last report that the pad is unusable, or of its last stop, in ms since 1970"}
         incursions: {type: integer, description: number of incursions on this pad so far}
+    Standing:
+      description: the last report that something stands on a pad, by `landed` or `placed`. It needs no reservation
+      type: object
+      nullable: true
+      required: [aircraft, time, by_person]
+      properties:
+        aircraft: {type: string, description: "id of the aircraft; empty: not identified"}
+        time: {type: integer, description: "when a device saw it land, or else the time of the report, in ms since 1970"}
+        by_person: {type: boolean, description: "a person has reported it, so no landing is cleared on the pad"}
     Lock:
       description: while a pad has a lock, no other aircraft is cleared in its group. Only `departed`, `landed` or `unused` with its number ends it
       type: object

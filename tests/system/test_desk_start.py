@@ -252,6 +252,45 @@ def a_late_report_of_the_staff_is_no_incursion(tab, port):
     tab.cluster.wallet("haneda", "vacated --port haneda --pad A")
 
 
+def staff_report_what_a_frozen_sensor_has_missed(tab, port):
+    slot = tab.signers["alice"].reserve("haneda", "A", 2, 600, "JA10", 2).hex()
+    assert tab.request("alice", slot) == "granted"
+    tab.clear(tab.asked(slot))
+    port.front().press("[data-lock=A] [data-task=landed]")
+    tab.do("haneda", "op_revoke", slot)
+    port.sees("[data-lock=A]", "to land ended")
+    tab.cluster.wallet("haneda", "unused haneda/A")
+    port.sees("#lock-missed", "If you see JA10 there")
+    shot(port, "port-missed")
+    port.press("#lock-missed [data-task=place]")
+    port.sees("#port-task .sentences", "JA10 stands on")
+    port.enter("#port-task [name=aircraft]", "ja11")
+    port.sees("#port-task .sentences", "JA11 stands on")
+    shot(port, "port-place")
+    port.press("#port-task .sign")
+    port.sees("[data-pad=A] .standing", "The staff reported JA11")
+    port.sees("[data-pad=A] .pad", "occupied")
+    assert not port.read("[data-task=place]"), "a closed card has no such button"
+    shot(port, "port-standing")
+
+    tab.cluster.wallet("authority", "terminate", slot, "--reason", "a test")
+    tab.front()
+    slot = tab.signers["alice"].reserve("haneda", "A", 2, 600, "JA12", 2).hex()
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request", slot[:8])
+    tab.ask(slot)
+    tab.sees("#verdict", "report JA11 on pad A")
+    shot(tab, "standing")
+    port.front().press("[data-pad=A] [data-task=vacate]")
+    port.press("#port-task .sign")
+    until(lambda: not port.read(".standing"), 20, "the report has ended")
+    port.press("[data-pad=A] .pad")
+    port.has("[data-pad=A] [data-task=place]")
+    shot(port, "port-opened")
+    port.press("#port-task .dismiss")
+    tab.front().cluster.wallet("alice", "cancel", slot)
+
+
 def an_unreported_flight_has_an_emergency(tab):
     """The aircraft has left without a clearance, and no port has seen that."""
     later = tab.signers["alice"].reserve("kansai", "A", 7200, 7500, "JA08", 2).hex()
@@ -341,6 +380,7 @@ def test_desk_start():
         a_delivery_is_early_twice(tab, first, landing)
         staff_report_a_parked_aircraft_gone(tab, port)
         a_late_report_of_the_staff_is_no_incursion(tab, port)
+        staff_report_what_a_frozen_sensor_has_missed(tab, port)
         a_terminated_take_off_stays_amber(tab)
         all_views_name_a_port_that_is_not_ready(tab, port)
         an_unreported_flight_has_an_emergency(tab)

@@ -256,6 +256,16 @@ static void put_lock(struct json *json, const struct perch_lock *lock)
 	json_end(json);
 }
 
+static void put_standing(
+	struct json *json, const struct perch_standing *standing)
+{
+	json_object(json, "standing");
+	json_text(json, "aircraft", standing->aircraft);
+	json_number(json, "time", standing->time);
+	json_bool(json, "by_person", standing->by_person);
+	json_end(json);
+}
+
 static void put_pad(struct json *json, const struct perch_pad *pad)
 {
 	json_object(json, NULL);
@@ -284,6 +294,10 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 	else
 		json_null(json, "lock");
 	json_number(json, "reports", pad->reports);
+	if (pad->standing_count > 0)
+		put_standing(json, &pad->standing[0]);
+	else
+		json_null(json, "standing");
 
 	describe_text(json, "unusable", pad->unusable);
 	json_number(json, "unusable_until", pad->unusable_until);

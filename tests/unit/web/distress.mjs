@@ -52,6 +52,8 @@ const CASES = {
   "unknown cause": [{state: "contingent"}, CLOSED, "no_pad"],
   unusable: [{}, {unusable: "ice", unusable_until: at(9)}, "no_pad"],
   blocked: [{}, {blocked: true}, "no_pad"],
+  reported: [{start: at(0)}, {standing: {by_person: true}}, "no_pad"],
+  "reported, can leave": [{}, {standing: {by_person: true}}, null],
   "no slot": [after("go_around"), {}, "no_slot"],
   overdue: [PAST, {}, "overdue"],
   "cleared late": [{...PAST, state: "cleared", until: at(1)}, {}, null],

@@ -78,11 +78,27 @@ test("a blocked pad may be occupied", () => {
   assert.deepEqual([kind, takenUntil], ["waiting", Infinity]);
 });
 
+test("an aircraft without a stay occupies its pad until a take-off", () => {
+  const pads = [{...PAD, standing: {aircraft: "JA01"}}];
+  for (const [movement, until] of [
+    ["arrival", Infinity],
+    ["departure", LATER.start],
+  ]) {
+    const {kind, aircraft, takenUntil} = traffic(
+      [{...LATER, movement}],
+      Infinity,
+      pads,
+    );
+    assert.deepEqual([kind, aircraft, takenUntil], ["occupied", "JA01", until]);
+  }
+});
+
 test("a pad shares the approach of its group", () => {
   for (const [neighbour, fields, kind] of [
     [{lock: LOCK}, {}, "nearby"],
     [{}, {emergency: true}, "nearby"],
     [{}, {start: SOON}, "nearby"],
+    [{standing: {aircraft: "JA02"}}, {start: SOON}, "nearby"],
     [{}, {state: "occupied"}, "free"],
     [{}, {}, "free"],
     [{lock: LOCK, group: "south"}, {start: 90}, "free"],

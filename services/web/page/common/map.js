@@ -9,7 +9,7 @@ import {createCells} from "./cells.js";
 import {classes, el, fill, set} from "./dom.js";
 import {placeLabel, placeOnWay} from "./geometry.js";
 import {groupBy} from "./lists.js";
-import {closedUntil, padState} from "./timetable.js";
+import {closedUntil, padOutage} from "./timetable.js";
 import {isLarge} from "./view.js";
 import {cut, fullName, shortName} from "./names.js";
 import {clock, countdown, isVacated, metric, number, say} from "./words.js";
@@ -150,13 +150,17 @@ function locate(craft, places, room, now) {
  */
 function padShape(pad, place, use, now) {
   const left = use?.state === "cleared" ? use.until - now : 0;
+  const state =
+    pad.standing && RANK.indexOf(use?.state) < RANK.indexOf("cleared")
+      ? "occupied"
+      : use?.state;
   const letters = pad.name.length > 2 ? pad.name[0] + "…" : pad.name;
 
   return el(
     "g",
     {
       key: pad.name,
-      class: classes("pad", use?.state, padState(pad, now) && "closed"),
+      class: classes("pad", state, padOutage(pad, now) && "closed"),
       transform: `translate(${place})`,
     },
     el("circle", {r: PAD}),

@@ -108,7 +108,7 @@ const describe = (r, now) =>
  * @param {number} now
  * @returns {string}
  */
-export function padState(pad, now) {
+export function padOutage(pad, now) {
   if (isStopped(pad))
     return `${say(NC_("pad", "stopped"))}: ${stopReason(pad)}`;
   if (pad.blocked) return say("blocked");
@@ -118,6 +118,21 @@ export function padState(pad, now) {
     ? `${say("unusable")}: ${pad.unusable}`
     : "";
 }
+
+/** @param {Pad} pad */
+const standingText = ({standing}) =>
+  standing
+    ? [say(NC_("pad", "occupied")), standing.aircraft]
+        .filter(Boolean)
+        .join(": ")
+    : "";
+
+/**
+ * Return why the pad is not free now, apart from its reservations, or "".
+ * @param {Pad} pad
+ * @param {number} now
+ */
+const padState = (pad, now) => padOutage(pad, now) || standingText(pad);
 
 /**
  * Return the time at which the first of a port's pads opens: `now` if one is open.
@@ -141,14 +156,15 @@ export const closedUntil = (pads, now) =>
       );
 
 /**
- * Describe the times in which a pad is out of service. A stop or a fault has no end.
+ * Describe the times in which a pad is out of service. A stop, a fault, or the
+ * staff's report of an aircraft has no end.
  * @param {Pad} pad
  * @param {Axis} axis
  */
 function outageShapes(pad, axis) {
   const {begin, now, end} = axis;
   const closed = say(NC_("pad", "closed"));
-  const lasting = padState({...pad, closures: []}, now);
+  const lasting = padOutage({...pad, closures: []}, now);
   const outages = lasting
     ? [{from: begin, until: end, text: lasting}]
     : pad.closures.map(({from, until, reason}) => ({
@@ -156,6 +172,12 @@ function outageShapes(pad, axis) {
         until,
         text: reason ? `${closed}: ${isolated(reason)}` : closed,
       }));
+  if (!lasting && pad.standing?.by_person)
+    outages.push({
+      from: pad.standing.time,
+      until: end,
+      text: standingText(pad),
+    });
 
   return outages
     .filter(({from, until}) => from < end && until > begin)

@@ -75,7 +75,10 @@ export function padTrouble(row, pad, now) {
   if (!pad) return null;
   if (pad.isStopped) return "stopped";
   if (isClosed(pad, Math.max(now, row.start))) return "closed";
-  return pad.blocked || (pad.unusable && pad.unusable_until > now)
+
+  // An aircraft that the staff have reported can leave before the slot begins.
+  const isTaken = pad.blocked || (pad.standing?.by_person && now >= row.start);
+  return isTaken || (pad.unusable && pad.unusable_until > now)
     ? "unusable"
     : null;
 }

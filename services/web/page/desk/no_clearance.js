@@ -1,5 +1,6 @@
 // Explain why an aircraft has no clearance. These verdicts permit nothing.
 import {isStopped} from "../common/words.js";
+import {isOnPad} from "./legs.js";
 import {lockedPad, reportDue, sharedPad} from "./locks.js";
 import {isUnready} from "./readiness.js";
 import {stoppedText} from "./stops.js";
@@ -16,9 +17,11 @@ const SILENT_MS = 6000; // a controller answers sooner
  * @param {Row} row
  * @param {Port[]} ports
  * @param {number} now
+ * @param {boolean} [hasLeft] false: the flight still waits for its take-off, which an
+ *   aircraft on the landing's pad does not prevent; it may even be this one
  * @returns {Verdict | null}
  */
-export function padTrouble(row, ports, now) {
+export function padTrouble(row, ports, now, hasLeft = true) {
   const {port, pad: name, emergency, insists, asked} = row;
   const pad = ports
     .find((one) => one.name === port)
@@ -38,7 +41,19 @@ export function padTrouble(row, ports, now) {
       text: closure?.reason,
       until: closure?.until ?? Infinity,
     };
-  if (!emergency && pad.unusable && now < pad.unusable_until)
+
+  // A sensor that has missed the aircraft makes the pad unusable. The report says more.
+  const isUnusable = !emergency && pad.unusable && now < pad.unusable_until;
+  const isLanding = hasLeft && row.movement === "arrival" && !isOnPad(row);
+  if (isLanding && pad.standing?.by_person)
+    return {
+      reason: "standing",
+      port,
+      pad: name,
+      text: pad.standing.aircraft,
+      until: isUnusable ? Infinity : undefined,
+    };
+  if (isUnusable)
     return {reason: "unusable", port, pad: name, text: pad.unusable};
   return pad.blocked ? {reason: "blocked", port, pad: name} : null;
 }
@@ -79,7 +94,9 @@ export function whyWaiting({
   destination,
 }) {
   const pads = row.movement === "departure" && other ? [row, other] : [row];
-  const trouble = pads.map((leg) => padTrouble(leg, ports, now)).find(Boolean);
+  const trouble = pads
+    .map((leg) => padTrouble(leg, ports, now, leg === row))
+    .find(Boolean);
   if (row.stranded) return {reason: "stranded"};
   if (row.movement === "arrival" && other && !row.airborne)
     return {reason: "not_left"};

@@ -80,7 +80,7 @@ export function createPort(root, desk) {
   const pads = createPads(view, controller.state),
     policy = createPolicy(view);
   const board = createBoard(root, view, pads);
-  const locks = createLocks(view);
+  const locks = createLocks(view, pads);
   const urgent = createUrgent(root, desk, redraw);
   const parts = [loader, controller, board, pads, policy];
   /** @type {string | null} */

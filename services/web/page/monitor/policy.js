@@ -55,6 +55,7 @@ const OF_OTHERS = [
   "departed",
   "landed",
   "unused",
+  "placed",
   "vacated",
   "report_weather",
 ];

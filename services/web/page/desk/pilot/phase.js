@@ -139,10 +139,16 @@ const isAnnounced = ({verdict, legs, now}) =>
  */
 export function seemsDown(situation) {
   const {row, trouble} = situation;
+  const isReported =
+    trouble &&
+    trouble.reason === "standing" &&
+    ["", row?.aircraft].includes(trouble.text);
   return (
     row === landingOf(situation) &&
     isFlying(row) &&
-    Boolean(row.disputed || (trouble && trouble.reason === "blocked"))
+    Boolean(
+      row.disputed || isReported || (trouble && trouble.reason === "blocked"),
+    )
   );
 }
 

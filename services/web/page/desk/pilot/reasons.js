@@ -88,6 +88,9 @@ const REASONS = {
   ),
   unusable: N_("{0}, pad {1} cannot be used now: {2}"),
   blocked: N_("{0}, pad {1} is blocked until it is measured empty."),
+  standing: N_(
+    "The staff of {0} report {2} on pad {1}. No landing is cleared until it has left. Call the port.",
+  ),
   closed: N_("{0}, pad {1} is closed."),
   port_refused: N_("The port's clearance was refused. {0}"),
   unready: N_("{0} Your request stays open; call the port."),
@@ -142,6 +145,13 @@ const IN_USE = {
  */
 export function troubleText({reason, port, pad, text}) {
   if (reason === "stopped") return text;
+  if (reason === "standing")
+    return say(
+      REASONS.standing,
+      portName(port),
+      pad,
+      text || say("an aircraft"),
+    );
   return reason === "closed" && text
     ? say("{0}, pad {1} is closed: {2}", portName(port), pad, isolated(text))
     : sayWord(REASONS, reason, portName(port), pad, text);

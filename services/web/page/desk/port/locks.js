@@ -7,16 +7,17 @@ import {N_, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {reportDue} from "../locks.js";
 import {may} from "../party.js";
-import {createSigner, outcomeText, outdatedShape} from "../signing.js";
+import {causeOf, createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {operation, unhex} from "../wire.js";
 import {movementShape} from "./movements.js";
 import {REPORT_VALID_MS} from "./pads.js";
 import {choice, form} from "./parts.js";
+import {PLACE} from "./standing.js";
 /** @import {Lock, Pad, Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
-/** @import {TaskReport} from "./pads.js" */
+/** @import {createPads, TaskReport} from "./pads.js" */
 
 /**
  * @typedef {object} LockTask
@@ -29,6 +30,8 @@ import {choice, form} from "./parts.js";
  * @property {number} [seenAt] the time of that tick, so the signed words stand still
  * @property {string} [moved] "within" or "after" the clearance, if the form has to ask
  */
+
+/** @typedef {TaskReport & {lost?: LockTask}} LockReport lost: it found no lock */
 
 const TASKS = {
   departed: N_("It has taken off…"),
@@ -119,16 +122,32 @@ function kindsOf({movement, withdrawn}) {
   return withdrawn > 0 ? ["departed", "stayed", "unused"] : ["departed"];
 }
 
-/** @param {PortView} view */
-export function createLocks(view) {
+/**
+ * True if a person's report of a landing has lost its lock, and the pad shows no
+ * aircraft. A sensor that is frozen at "empty" makes the controller send `unused`, and
+ * the next aircraft would be cleared onto the first.
+ * @param {LockTask | undefined} task
+ * @param {Pad[]} pads
+ */
+function isMissed(task, pads) {
+  const pad =
+    task?.kind === "landed" && pads.find(({name}) => name === task.pad);
+  return Boolean(pad) && !pad.standing && pad.lock?.aircraft !== task.aircraft;
+}
+
+/**
+ * @param {PortView} view
+ * @param {ReturnType<typeof createPads>} padForms
+ */
+export function createLocks(view, padForms) {
   const {desk, port, redraw} = view;
   const signer = createSigner(desk, redraw);
   /** @type {LockTask | null} */
   let task = null;
-  /** @type {TaskReport | null} */
+  /** @type {LockReport | null} */
   let report = null; // the outcome of the last task
 
-  /** @param {TaskReport | null} outcome */
+  /** @param {LockReport | null} outcome */
   function end(outcome) {
     [task, report] = [null, outcome];
     view.renew();
@@ -140,7 +159,15 @@ export function createLocks(view) {
     end(
       entry.state === "granted"
         ? {mood: "good", text: () => say("Your report is recorded.")}
-        : {mood: "bad", text: () => outcomeText(entry, desk)},
+        : {
+            mood: "bad",
+            text: () => outcomeText(entry, desk),
+            lost:
+              entry.state === "refused" &&
+              causeOf(entry.receipt) === "unknown_lock"
+                ? task
+                : undefined,
+          },
     );
 
   /** @param {LockTask} next */
@@ -251,6 +278,50 @@ export function createLocks(view) {
     ),
   ];
 
+  /** @param {LockTask} missed */
+  const missedShape = ({pad, aircraft}) =>
+    el(
+      "div",
+      {
+        key: "missed",
+        id: "lock-missed",
+        class: "message warn stack",
+        role: "alert",
+      },
+      el(
+        "p",
+        {},
+        say(
+          "The lock has ended, and pad {1} shows no aircraft. If you see {0} there, report that now. Otherwise another aircraft may be cleared to land there.",
+          aircraft,
+          pad,
+        ),
+      ),
+      el(
+        "div",
+        {class: "choice"},
+        el(
+          "button",
+          {
+            type: "button",
+            "data-task": "place",
+            "aria-disabled": padForms.isBusy(),
+            onclick() {
+              if (padForms.isBusy()) return;
+              task = report = null;
+              padForms.begin({kind: "place", pad, aircraft});
+            },
+          },
+          say(PLACE),
+        ),
+        el(
+          "button",
+          {type: "button", onclick: () => end(null)},
+          say("Discard"),
+        ),
+      ),
+    );
+
   function taskShape() {
     const {kind, pad, aircraft, isSure, moved} = task;
     return el(
@@ -331,7 +402,9 @@ export function createLocks(view) {
         task &&
           (signer.isBusy() || !isGone(task, day)
             ? taskShape()
-            : outdatedShape(say("Start again"), () => end(null))),
+            : isMissed(task, pads)
+              ? missedShape(task)
+              : outdatedShape(say("Start again"), () => end(null))),
         report &&
           el(
             "p",
@@ -344,6 +417,7 @@ export function createLocks(view) {
             },
             report.text(),
           ),
+        isMissed(report?.lost, pads) && missedShape(report.lost),
         rows.length > 0 && el("ul", {key: "rows", class: "rows"}, rows),
       )
     );

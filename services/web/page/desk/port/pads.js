@@ -1,5 +1,6 @@
 // The pads of a port: their state and closures, and the forms that close a pad, open
-// it, override a colleague's stop, and report it empty. stops.js has the stops.
+// it, override a colleague's stop, and report it empty or occupied. stops.js has the
+// stops, and standing.js the parts of the last report.
 import {el} from "../../common/dom.js";
 import {isolated} from "../../common/names.js";
 import {NC_, N_, isStopped, number, say, sayWord} from "../../common/words.js";
@@ -30,9 +31,11 @@ import {
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
+import {PLACE, placedFields, readPlaced, standingShape} from "./standing.js";
 import {createStops, holderText, RELEASE_VALID_MS} from "./stops.js";
 import {trafficOf} from "./traffic.js";
 /** @import {Closure, Pad, Stop} from "#openapi" */
+/** @import {Verifier} from "../../common/verifier.js" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
 /** @import {EncodedOp} from "../wire.js" */
@@ -41,11 +44,12 @@ import {trafficOf} from "./traffic.js";
 /**
  * The content of the form for a pad.
  * @typedef {object} Task
- * @property {string} kind "close", "finish", "open", "override" or "vacate"
+ * @property {string} kind "close", "finish", "open", "override", "place" or "vacate"
  * @property {string} pad "": all pads
  * @property {Closure} [closure] the one to finish or end; none: that of the genesis
  * @property {Stop} [stop] the one to override
  * @property {boolean} [isSure] the user has confirmed that override
+ * @property {string} aircraft the one that stands on the pad, as typed
  * @property {string} when "now" or "planned"
  * @property {number} from
  * @property {number} until
@@ -99,12 +103,14 @@ function reasonProblem(reason, isPlanned) {
  * @param {string} port
  * @param {Task} task
  * @param {number} now
+ * @param {Verifier | null} verifier
  * @returns {Reading & {tried?: EncodedOp[]}}
  */
-function readTask(port, task, now) {
+function readTask(port, task, now, verifier) {
   const {kind, pad, closure, stop} = task,
     reason = oneLine(task.reason),
     isPlanned = task.when === "planned";
+  if (kind === "place") return readPlaced(port, task, verifier);
   if (kind === "vacate")
     return {ops: [operation("vacated", {port, pad, time: now, by_person: 1})]};
   if (kind === "override")
@@ -191,6 +197,7 @@ const TASKS = {
   unplan: N_("Call off the closure of {0}…"),
   finish: N_("Finish closing {0}…"),
   override: N_("Override…"),
+  place: PLACE,
   vacate: N_("Report {0} empty…"),
 };
 
@@ -214,6 +221,7 @@ const TASK_TITLES = {
   finish: N_("Finish a closure of pad {0}"),
   open: N_("End a closure of pad {0}"),
   override: N_("Override a stop of pad {0}"),
+  place: N_("Report an aircraft on pad {0}"),
   vacate: N_("Report pad {0} empty"),
 };
 
@@ -245,6 +253,12 @@ export function createPads(view, controllerState) {
   let isFinishing = false;
   /** @type {string | null} */
   let opened = null; // the pad whose actions are shown
+  /** @type {Verifier | null} */
+  let verifier = null;
+  desk.ledger.verifier().then(
+    (loaded) => (verifier = loaded),
+    () => {}, // the frame says that the module is missing
+  );
   const stops = createStops(
     view,
     (pad, stop) => button("override", {kind: "override", pad, stop}),
@@ -274,6 +288,7 @@ export function createPads(view, controllerState) {
       from: roundUp(Date.now() + QUARTER, QUARTER),
       until: 0,
       reason: "",
+      aircraft: "",
       edition: 0,
       ...next,
     };
@@ -317,6 +332,11 @@ export function createPads(view, controllerState) {
       return end({
         mood: "good",
         text: () => say("Reported empty: {0}.", where()),
+      });
+    if (name === "placed")
+      return end({
+        mood: "good",
+        text: () => say("Reported as occupied: {0}.", where()),
       });
     if (name === "release_stop")
       return end({
@@ -552,14 +572,16 @@ export function createPads(view, controllerState) {
         day.port.pads.length === 1 &&
         button("close", {kind: "close", pad: name}),
       !pad.open && button("serve", {kind: "open", pad: name}),
-      (isOpened || pad.blocked) &&
+      (isOpened || pad.blocked || pad.standing?.by_person) &&
         button("vacate", {kind: "vacate", pad: name}),
+      isOpened && button("place", {kind: "place", pad: name}),
     ];
     return [
       stops.padShape(pad, others),
       ownRecords(pad, others, shownClosures).map((closure) =>
         closureShape([name], closure, day),
       ),
+      standingShape(port, pad),
       (isClosing || task?.pad !== name) &&
         actions.some(Boolean) &&
         el("div", {key: "actions", class: "row"}, actions),
@@ -752,12 +774,13 @@ export function createPads(view, controllerState) {
   /** @param {PortDay} day */
   const formShape = ({port: {pads}}) =>
     isBusy() || !isGone(task, pads)
-      ? taskShape()
+      ? taskShape(pads)
       : outdatedShape(say("Start again"), () => end(null));
 
-  function taskShape() {
+  /** @param {Pad[]} pads */
+  function taskShape(pads) {
     const now = Math.round(desk.now());
-    const {tried, ops, problem: found} = readTask(port, task, now);
+    const {tried, ops, problem: found} = readTask(port, task, now, verifier);
     return el(
       "div",
       {id: "port-task", key: ["task", task.kind, task.stop?.number].join(" ")},
@@ -795,6 +818,19 @@ export function createPads(view, controllerState) {
             validMs: REPORT_VALID_MS,
             onSettled,
           }),
+        task.kind === "place" && [
+          placedFields(
+            task,
+            pads.find(({name}) => name === task.pad),
+            redraw,
+            found?.field,
+          ),
+          ops &&
+            signer.shape(ops, {
+              label: say("I see an aircraft on pad {0}", task.pad),
+              onSettled,
+            }),
+        ],
         task.kind === "override" && overrideShape(ops),
         problemShape(found),
       ),
@@ -804,6 +840,8 @@ export function createPads(view, controllerState) {
   return {
     renew: () => isBusy() || preview.renew(),
     stop: preview.stop,
+    isBusy,
+    begin,
     /** @param {Pad} pad */
     closures: (pad) => (isUnsettled(pad.name) ? [] : pad.closures),
     trafficAt,

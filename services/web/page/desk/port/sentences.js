@@ -235,6 +235,18 @@ addSentences({
         "something.",
     ),
   ],
+  placed: (op) => [
+    op.aircraft
+      ? say("{0} stands on {1}.", op.aircraft, signedWhere(op))
+      : say("An aircraft stands on {0}.", signedWhere(op)),
+    op.by_person > 0 &&
+      say(
+        "No landing is cleared there until it takes off, or the pad is reported empty.",
+      ),
+    say(
+      "This ends no flight. If the aircraft has just landed, tell its operator.",
+    ),
+  ],
   departed: (op) => [
     say("{0} has taken off from {1}.", op.aircraft, signedWhere(op)),
     ...lockSentences(op),

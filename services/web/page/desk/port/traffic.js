@@ -38,12 +38,12 @@ const isMoving = ({state, unreported}) => state === "cleared" || unreported;
  * @param {number} now
  * @returns {Traffic}
  */
-function ownTraffic({name, lock, blocked}, coming, now) {
+function ownTraffic({name, lock, blocked, standing}, coming, now) {
   const rows = coming.filter(({pad}) => pad === name);
   const booked = rows.filter((row) => !isOnPad(row) && !isMoving(row));
   const emergency = rows.find((row) => row.emergency && !isOnPad(row)),
     moving = lock ?? rows.find(isMoving),
-    standing = rows.find(isOnPad),
+    staying = rows.find(isOnPad),
     inbound = booked.find(({airborne}) => airborne),
     [next] = booked;
   const soon = now + SOON_MS,
@@ -60,9 +60,15 @@ function ownTraffic({name, lock, blocked}, coming, now) {
     const kind = moving.movement === "arrival" ? "arrival" : "departure";
     return {kind, aircraft: moving.aircraft, next, takenUntil: soon};
   }
+  if (staying) {
+    const kind = staying.state === "overstay" ? "overstay" : "occupied";
+    return {kind, aircraft: staying.aircraft, next, takenUntil: stay};
+  }
   if (standing) {
-    const kind = standing.state === "overstay" ? "overstay" : "occupied";
-    return {kind, aircraft: standing.aircraft, next, takenUntil: stay};
+    // A booked landing does not take this aircraft away.
+    const takeOff = booked.find(({movement}) => movement !== "arrival");
+    const takenUntil = Math.max(takeOff?.start ?? Infinity, soon);
+    return {kind: "occupied", aircraft: standing.aircraft, next, takenUntil};
   }
 
   // The bar of a late movement lies in the past, and that of an early one far ahead.
@@ -98,7 +104,9 @@ export function trafficOf(pad, pads, coming, until, now) {
     (other) =>
       pad.group &&
       other.group === pad.group &&
-      IN_APPROACH.includes(ownTraffic(other, movements, now).kind),
+      IN_APPROACH.includes(
+        ownTraffic({...other, standing: null}, movements, now).kind,
+      ),
   );
   if (isNearby) return {...own, kind: "nearby"};
   return until > now + SIGHT_MS ? own : {...own, kind: "unknown"};
