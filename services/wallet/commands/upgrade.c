@@ -195,6 +195,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
 	if (code == EXIT_GRANTED && version != 0)
 		code = check_evaluators(wallet, version);
+	if (version == 0)
+		wallet->granted =
+			wallet_localize(wallet, "the upgrade is cancelled");
 	if (version == 0 && height == 0)
 		height = 1; /* ignored, but the same for all keys */
 	if (code == EXIT_GRANTED && height == 0)
@@ -204,6 +207,29 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return perch_tx_upgrade(tx, (unsigned)version, height) == PERCH_OK
 		       ? EXIT_GRANTED
 		       : EXIT_USAGE;
+}
+
+/* The ledger grants a cancellation also if nothing is planned. That happens
+ * when the cancellation's own block begins a version that has waited. The
+ * authority must not believe then that the old clients still work. */
+static int submit(struct wallet *wallet, struct perch_tx *tx)
+{
+	bool cancels = options_number(&wallet->options, "protocol-version", 0,
+			       255) == 0;
+	uint64_t request;
+	struct result result = proposal_send(wallet, tx, &request);
+
+	if (!cancels || result.exit_code != EXIT_GRANTED ||
+		result.tx_status == NULL || result.tx_status->ops[0].has_former)
+		return wallet_finish(wallet, tx, request, &result);
+
+	int code = wallet_print_error(wallet, EXIT_REFUSED, "not_planned",
+		wallet_localize(wallet,
+			"nothing was cancelled: no version is planned, so it "
+			"may be in force already. Check protocol_version in "
+			"`perch-observer --status --json`. If it has risen, "
+			"upgrade controllers, pages and wallets now"));
+	return wallet_close(wallet, code);
 }
 
 const struct command command_upgrade = {
@@ -229,5 +255,5 @@ const struct command command_upgrade = {
 	.settings = own,
 	.granted = N_("the upgrade is planned"),
 	.write_tx = write_tx,
-	.submit = proposal_submit,
+	.submit = submit,
 };
