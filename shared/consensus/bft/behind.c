@@ -11,10 +11,13 @@
 
 uint32_t bft_members_above(const struct bft *b, uint64_t height)
 {
-	uint32_t mask = 0;
+	uint32_t mask = 0, present = bft_members_present(b);
 	for (size_t i = 0; i < b->member_count; i++)
 		mask |= (uint32_t)(b->peers[i].height > height) << i;
-	return mask;
+
+	/* One member decides a height, says so, and dies. The others must not
+	 * wait for its block, because they can decide that height again. */
+	return bft_is_quorum(b, present & ~mask) ? mask & present : mask;
 }
 
 static bool has_other_voter(const struct bft *b)

@@ -4,7 +4,8 @@
 
 #include "consensus/bft/bft.h"
 
-/* Return the members that have decided this height. */
+/* Return the members that have decided this height. Silent ones count only
+ * while the others are no quorum. */
 uint32_t bft_members_above(const struct bft *b, uint64_t height);
 /* True if an honest member has decided the present height. */
 bool bft_is_behind(const struct bft *b);

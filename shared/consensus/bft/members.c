@@ -151,7 +151,7 @@ uint64_t bft_reached_round(const struct bft *b, uint64_t height)
 /* Members that have lost their disks send messages, too, but no votes. Then
  * this node has voted, and waits for the others. If it must not vote itself, it
  * does not count: perhaps its ledger is from a time when it was alone. */
-bool bft_has_quorum(const struct bft *b)
+uint32_t bft_members_present(const struct bft *b)
 {
 	uint32_t mask = 0;
 	time_ms since = b->now - BFT_SILENT_TIMEOUTS * b->election_ms;
@@ -160,5 +160,10 @@ bool bft_has_quorum(const struct bft *b)
 					   ? bft_may_vote(b)
 					   : b->peers[i].received_at > since)
 			<< i;
-	return bft_is_quorum(b, mask);
+	return mask;
+}
+
+bool bft_has_quorum(const struct bft *b)
+{
+	return bft_is_quorum(b, bft_members_present(b));
 }

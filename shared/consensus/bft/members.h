@@ -28,5 +28,7 @@ void bft_note(struct bft *b, size_t member, uint64_t height, uint64_t round,
 uint64_t bft_reached_round(const struct bft *b, uint64_t height);
 /* True if a quorum was heard from lately, so that blocks can be decided. */
 bool bft_has_quorum(const struct bft *b);
+/* Return the members that count for that, one bit each. */
+uint32_t bft_members_present(const struct bft *b);
 
 #endif

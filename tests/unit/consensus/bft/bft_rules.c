@@ -381,6 +381,25 @@ TEST(members_that_go_back)
 	assert_false(bft_is_behind(&m->bft));
 }
 
+/* Only member 1 has decided height 1. It says so, and dies. */
+TEST(the_others_do_not_wait_for_a_dead_member_that_was_ahead)
+{
+	m->bft.max_faulty = 0;
+	report(1, 2, 1, BFT_PROPOSE);
+	assert_true(bft_is_behind(&m->bft));
+
+	m->now += BFT_SILENT_TIMEOUTS * ELECTION_MS;
+	report(2, 1, 1, BFT_PROPOSE);
+	assert_true(bft_is_behind(&m->bft)); /* no quorum is left */
+	report(3, 1, 1, BFT_PROPOSE);
+	assert_false(bft_is_behind(&m->bft));
+
+	report(2, 1, 2, BFT_PROPOSE);
+	propose(3, 2, a);
+	finish_writes(m);
+	assert_int_equal(signed_in(2, PREVOTE), a);
+}
+
 /* A member with a slow disk gets the certificate of a block, and then the votes
  * for a lower one. It hears of the certificate only once. */
 TEST(a_lower_decision_after_a_certificate)
