@@ -48,12 +48,16 @@ static time_ms latest_time(const struct replica *replica)
 }
 
 /* True if a block can have the announcement now. If a clock was hours ahead
- * when it was signed, it would be valid only hours later. */
+ * when it was signed, it would be valid only hours later. And the mempool drops
+ * it while this node executes old blocks in which it was no member. */
 static bool is_announced(const struct replica *replica)
 {
 	time_ms left = replica->recovery.until - latest_time(replica);
+	struct hash unused;
 
-	return left >= 0 && left <= TX_VALID_MS_MAX;
+	return left >= 0 && left <= TX_VALID_MS_MAX &&
+	       mempool_find(replica->pool.txs, &replica->config.self->key,
+		       &replica->recovery.id, &unused);
 }
 
 static void announce(struct replica *replica, struct replica_effects *out)

@@ -237,3 +237,18 @@ TEST(a_return_is_announced_again_after_the_clock_was_ahead)
 	assert_in_range(self.replica->recovery.until, self.tick.wall,
 		self.tick.wall + TX_VALID_MS_MAX);
 }
+
+/* The mempool drops the announcement at an old block that removes this node. A
+ * later block adds the node again. */
+TEST(a_return_is_announced_again_after_the_mempool_has_dropped_it)
+{
+	self.disk.must_recover = true;
+	open_replica("raft", MINE_NEVER);
+	start_replica();
+	struct mempool *pool = self.replica->pool.txs;
+	assert_int_equal(mempool_count(pool), 1);
+
+	mempool_remove(pool, &node_keys(0)->key, &self.replica->recovery.id);
+	append(TERM, next_block(), 0);
+	assert_int_equal(mempool_count(pool), 1);
+}
