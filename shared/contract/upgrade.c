@@ -10,7 +10,7 @@
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
-enum { PROTOCOL_NEW_CLIENTS = 3 };
+enum { PROTOCOL_NEW_CLIENTS = 3, FIELD_FLIGHT_MS = 30 * 60 * 1000 };
 
 static bool may_be_flying(
 	const struct state *state, const struct reservation *self)
@@ -24,9 +24,11 @@ static bool may_be_flying(
 		reservation_on_pad(self))
 		return false;
 
-	/* No port sees an aircraft leave a field. Its landing is due, or its
-	 * pilot has asked for it. */
-	return self->start <= state->time || self->nonce != 0;
+	/* No port sees an aircraft leave a field. To wait for its pilot's
+	 * request is too late: the block of that request, or of an emergency,
+	 * would begin the new version first, and refuse it as malformed. */
+	time_ms flight_ms = self->paired ? 0 : FIELD_FLIGHT_MS;
+	return self->start <= state->time + flight_ms || self->nonce != 0;
 }
 
 static size_t list_reservations(

@@ -393,10 +393,11 @@ static bool may_anybody_fly(const struct naive *naive, time_ms now)
 		bool is_landing = at->movement != 1 && !naive_is_on_pad(at) &&
 				  at->state != RESERVATION_HELD &&
 				  at->state != RESERVATION_WAITLISTED;
+		time_ms leaves = at->start - (at->paired ? 0 : 30 * MINUTE);
 
 		if (at->airborne || at->unreported ||
 			at->state == RESERVATION_CLEARED ||
-			(is_landing && (at->start <= now || at->nonce != 0)))
+			(is_landing && (leaves <= now || at->nonce != 0)))
 			return true;
 	}
 

@@ -93,9 +93,10 @@ TEST(the_upgrade_waits_for_a_landing_from_a_field)
 	time_ms at = f->now + HOUR;
 
 	GRANT(reserve_for(ALICE, "X1", "a", at, at + MINUTE, MOVEMENT_ARRIVAL));
-	next_block(HOUR);
+	next_block(31 * MINUTE);
 	plan_version_3();
 	expect_waiting(1);
+	expect_waiting(29 * MINUTE);
 	next_block(MINUTE);
 	expect_version_3(1);
 }
@@ -125,8 +126,10 @@ TEST(the_upgrade_waits_3_hours_for_a_flight_without_a_landing)
 TEST(later_flights_do_not_delay_the_upgrade)
 {
 	restart_in_version_2();
-	struct flight_plan flight = plan_flight(HOUR);
+	struct flight_plan flight = plan_flight(MINUTE);
+	time_ms at = f->now + 31 * MINUTE;
 
+	GRANT(reserve_for(ALICE, "X2", "c", at, at + MINUTE, MOVEMENT_ARRIVAL));
 	plan_version_3();
 	expect_version_3(1);
 	assert_int_equal(state_of(&flight.arrival), RESERVATION_CONFIRMED);
