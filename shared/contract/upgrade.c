@@ -12,8 +12,7 @@
 
 enum { PROTOCOL_NEW_CLIENTS = 3, FIELD_FLIGHT_MS = 30 * 60 * 1000 };
 
-static bool may_be_flying(
-	const struct state *state, const struct reservation *self)
+static bool may_be_flying(const struct reservation *self, time_ms now)
 {
 	if (self->state == RESERVATION_CLEARED ||
 		(self->flags & (FLAG_AIRBORNE | FLAG_UNREPORTED)) != 0)
@@ -28,11 +27,11 @@ static bool may_be_flying(
 	 * request is too late: the block of that request, or of an emergency,
 	 * would begin the new version first, and refuse it as malformed. */
 	time_ms flight_ms = self->paired ? 0 : FIELD_FLIGHT_MS;
-	return self->start <= state->time + flight_ms || self->nonce != 0;
+	return self->start <= now + flight_ms || self->nonce != 0;
 }
 
-static size_t list_reservations(
-	const struct state *state, struct upgrade_flight *out, size_t max)
+static size_t list_reservations(const struct state *state, time_ms now,
+	struct upgrade_flight *out, size_t max)
 {
 	uint32_t at = table_next(&state->reservations, 0);
 	size_t count = 0;
@@ -41,7 +40,7 @@ static size_t list_reservations(
 		at = table_next(&state->reservations, at + 1)) {
 		const struct reservation *one = reservation_at(state, at);
 
-		if (may_be_flying(state, one))
+		if (may_be_flying(one, now))
 			out[count++] = (struct upgrade_flight){
 				.operator_name = name_view(
 					&state_party_at(state, one->party)
@@ -57,8 +56,8 @@ static size_t list_reservations(
 /* List the aircraft that have left without a landing. Before version 3, a
  * suspended operator can neither book one nor declare an emergency, so the
  * change takes nothing from its aircraft. */
-static size_t list_departures(
-	const struct state *state, struct upgrade_flight *out, size_t max)
+static size_t list_departures(const struct state *state, time_ms now,
+	struct upgrade_flight *out, size_t max)
 {
 	struct record_loose_ends ends;
 	size_t count = 0;
@@ -74,7 +73,7 @@ static size_t list_departures(
 			const struct record_loose_end *one =
 				&ends.departures[k];
 
-			if ((time_ms)one->time + ENDURANCE_MS >= state->time)
+			if ((time_ms)one->time + ENDURANCE_MS >= now)
 				out[count++] = (struct upgrade_flight){
 					.operator_name =
 						name_view(&party->name),
@@ -92,6 +91,16 @@ size_t upgrade_list_flights(
 		state_protocol_at(state, state->height) < PROTOCOL_NEW_CLIENTS)
 		return 0;
 
-	size_t count = list_departures(state, out, max);
-	return count + list_reservations(state, out + count, max - count);
+	size_t count = list_departures(state, state->time, out, max);
+	return count +
+	       list_reservations(state, state->time, out + count, max - count);
+}
+
+bool upgrade_would_wait(const struct state *state, time_ms now)
+{
+	struct upgrade_flight flight;
+
+	return state->protocol.version < PROTOCOL_NEW_CLIENTS &&
+	       (list_departures(state, now, &flight, 1) > 0 ||
+		       list_reservations(state, now, &flight, 1) > 0);
 }

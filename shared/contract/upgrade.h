@@ -21,5 +21,8 @@ struct upgrade_flight {
  * can visit every reservation. */
 size_t upgrade_list_flights(
 	const struct state *state, struct upgrade_flight *out, size_t max);
+/* True if version 3 would have to wait at this time, planned or not. This can
+ * visit every reservation, too. */
+bool upgrade_would_wait(const struct state *state, time_ms now);
 
 #endif

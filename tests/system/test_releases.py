@@ -351,7 +351,7 @@ def reaches_the_newest_version(height, answers):
             assert is_granted("authority", f"terminate {words[1]} --reason upgrade")
 
     # Each refusal makes a block.
-    upgrade = f"upgrade --protocol-version 3 --height {height + 10}"
+    upgrade = f"upgrade --protocol-version 3 --height {height + 10} --force"
     assert is_granted("authority", upgrade)
     until(lambda: is_granted("haneda", "stop-pad --port haneda --pad A"), 30, "a stop", 0.05)
     assert is_granted("haneda", "release-pad --port haneda --pad A")

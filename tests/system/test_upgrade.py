@@ -198,8 +198,13 @@ def test_the_wallet_on_an_older_network():
             assert (out + err).count("upgrade --protocol-version 3") == 1, out + err
         assert len(cluster.wallet("alice", "inquire kansai")["closures"]) == 2
 
-        height = cluster.chains(cluster.json["nodes"][0]["name"])[0]["height"]
-        cluster.wallet("authority", "upgrade --protocol-version 3 --height", height + 3)
+        node = cluster.json["nodes"][0]["name"]
+        plan = partial(cluster.wallet, "authority", "upgrade --protocol-version")
+        landing = Signer(cluster, "bob").reserve("naha", "A", 600, 700, "JA2", 2).hex()
+        until(lambda: "protocol_flights" in numbers(cluster, node), 20, "the node sees it")
+        assert "--force" in plan(3, code=1)["text"]
+        plan(3, "--force", "--height", cluster.chains(node)[0]["height"] + 3)
+        cluster.wallet("bob", "cancel", landing)
         request = "alice", "request-clearance", take_off
         until(lambda: cluster.try_wallet(*request)[0] == 0, 20, "the version is in force")
         (left,) = cluster.wallet("kansai", "open-pad --port kansai --all-pads")["closures"]

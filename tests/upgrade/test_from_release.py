@@ -318,7 +318,7 @@ def plan_version(network):
     assert f"{network.address(FORGOTTEN)} has the old release {OLD_RELEASE}" in row["text"], row
 
     height = network.chains("blue")[0]["height"] + 15 * RATE
-    network.decide(*command, network.evaluator(*EVALUATORS), "--height", height)
+    network.decide(*command, network.evaluator(*EVALUATORS), "--height", height, "--force")
 
 
 def raise_version(network, service):

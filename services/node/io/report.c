@@ -230,6 +230,8 @@ void io_protocol_work(struct io *io, time_ms now)
 	io->reports.protocol_at = now + CHECK_MS;
 	warn(io, now);
 	warn_of_flights(io, now);
+	io->reports.has_flights =
+		upgrade_would_wait(io_ledger(io), clock_wall());
 	if (must_announce(io) && io_is_member(io) && !io->recovers)
 		announce(io, now);
 }

@@ -24,6 +24,7 @@ struct reports {
 	time_ms protocol_at;      /* next check of the version */
 	time_ms protocol_warn_at; /* next warning about an upgrade */
 	time_ms flights_warn_at;  /* next list of flights that it waits for */
+	bool has_flights;         /* version 3 would have to wait now */
 	time_ms far_since;        /* when the other voters were last near */
 	time_ms far_warn_at;      /* next warning that they are far away */
 	time_ms election_needed;  /* then: the setting that helps; else 0 */

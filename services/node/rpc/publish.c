@@ -309,6 +309,7 @@ static void put_protocol(struct node_chain *chain, struct chain_status *status)
 		state_node_protocol(state, &chain->node->self->key));
 	put_number(status, "protocol_next", protocol.next);
 	put_number(status, "protocol_from", protocol.height);
+	put_number(status, "protocol_flights", chain->io->reports.has_flights);
 }
 
 /* Add the engine of the next block to the status, the planned one, and those

@@ -24,6 +24,7 @@ static const struct setting own[] = {
 	{"height", "N",
 		"earliest block with the new version (default: 10 blocks from "
 		"now)"},
+	{"force", NULL, "plan version 3 even if an aircraft may be in the air"},
 	{0},
 };
 
@@ -174,6 +175,29 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
 
+/* Pages of 1.x stop at the planned block, also while the version waits, and the
+ * new desk signs nothing until then. So a pilot who flies with the desk would
+ * see no clearance. Return 0, or the exit code. */
+static int check_flights(struct wallet *wallet)
+{
+	for (size_t i = 0; i < wallet->network->node_count; i++) {
+		const struct perch_chain_status *chain =
+			lookup_status(wallet, i);
+
+		if (chain != NULL &&
+			perch_status_number(chain, "protocol_flights") != 0)
+			return wallet_print_error(wallet, EXIT_REFUSED,
+				"not_ready",
+				wallet_localize(wallet,
+					"an aircraft may be in the air, and "
+					"the desk stops at the planned block. "
+					"Wait until it has landed, or give "
+					"--force if no pilot flies with the "
+					"desk"));
+	}
+	return wallet_check_signal(wallet);
+}
+
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	uint64_t version, height = 0;
@@ -195,6 +219,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
 	if (code == EXIT_GRANTED && version != 0)
 		code = check_evaluators(wallet, version);
+	if (code == EXIT_GRANTED && version >= 3 &&
+		!options_flag(&wallet->options, "force"))
+		code = check_flights(wallet);
 	if (version == 0)
 		wallet->granted =
 			wallet_localize(wallet, "the upgrade is cancelled");
@@ -241,8 +268,8 @@ const struct command command_upgrade = {
 	       "change is refused while a node or an evaluator "
 	       "is down or too old. Other programs are not "
 	       "checked. "
-	       "Choose a moment without flights: version 3 waits until no "
-	       "aircraft may be in the air. "
+	       "Version 3 is also refused while an aircraft may be in the air. "
+	       "With --force, it is planned, and waits for the aircraft. "
 	       "No program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "

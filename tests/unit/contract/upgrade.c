@@ -93,6 +93,8 @@ TEST(the_upgrade_waits_for_a_landing_from_a_field)
 	time_ms at = f->now + HOUR;
 
 	GRANT(reserve_for(ALICE, "X1", "a", at, at + MINUTE, MOVEMENT_ARRIVAL));
+	assert_false(upgrade_would_wait(f->memory.state, f->now));
+	assert_true(upgrade_would_wait(f->memory.state, at - 30 * MINUTE));
 	next_block(31 * MINUTE);
 	plan_version_3();
 	expect_waiting(1);
