@@ -350,6 +350,13 @@ def reaches_the_newest_version(height, answers):
         if words[0] == "status" and lines[0].get("reservation", {}).get("airborne"):
             assert is_granted("authority", f"terminate {words[1]} --reason upgrade")
 
+    # It would also wait for the traffic's near slots: each may be a landing from a field.
+    for port in "haneda", "kansai", "naha":
+        (listed,) = ask("inquire", port, "--json")
+        for one in listed["reservations"]:
+            if not one["aircraft"] and one["start"] < listed["as_of"]["time"] + 40 * 60_000:
+                height += is_granted("authority", f"terminate {one['reservation']} --reason near")
+
     # Each refusal makes a block.
     upgrade = f"upgrade --protocol-version 3 --height {height + 10} --force"
     assert is_granted("authority", upgrade)
