@@ -204,7 +204,10 @@ def test_the_wallet_on_an_older_network():
         until(lambda: "protocol_flights" in numbers(cluster, node), 20, "the node sees it")
         assert "--force" in plan(3, code=1)["text"]
         plan(3, "--force", "--height", cluster.chains(node)[0]["height"] + 3)
+        for _ in range(2):
+            cluster.wallet("bob", "describe-party --display-name Bob")  # makes a block
         cluster.wallet("bob", "cancel", landing)
+        assert plan(0, code=1)["code"] == "not_planned"
         request = "alice", "request-clearance", take_off
         until(lambda: cluster.try_wallet(*request)[0] == 0, 20, "the version is in force")
         (left,) = cluster.wallet("kansai", "open-pad --port kansai --all-pads")["closures"]
