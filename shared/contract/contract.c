@@ -21,6 +21,7 @@
 #include "contract/state/account.h"
 #include "contract/state/party.h"
 #include "contract/state/undo.h"
+#include "contract/upgrade.h"
 #include "gen/table.h"
 
 _Static_assert((size_t)UNDO_BLOCK_MAX <= CHAIN_JOURNAL_BYTES_MIN,
@@ -67,7 +68,10 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	set_u32(state, &state->rehash_cost, 0);
 	arena_touch(state->arena, &state->undo, sizeof(state->undo));
 	state->undo = 0;
-	protocol_begin(state);
+
+	struct upgrade_flight awaited;
+	if (upgrade_list_flights(state, &awaited, 1) == 0)
+		protocol_begin(state);
 	outage_begin(state, before);
 	replay_cache_sweep(state);
 	rehash_step(state);

@@ -17,7 +17,6 @@
 #include "contract/rule_changes.h"
 #include "contract/state/node.h"
 #include "contract/state/restriction.h"
-#include "contract/upgrade.h"
 
 uint8_t protocol_supported(void)
 {
@@ -58,11 +57,8 @@ void protocol_begin(struct state *state)
 	struct protocol protocol = {
 		.version = state_protocol_at(state, state->height),
 	};
-	struct upgrade_flight flight;
 
 	if (state->protocol.next == 0 || state->height < state->protocol.height)
-		return;
-	if (upgrade_list_flights(state, &flight, 1) > 0)
 		return;
 
 	protocol_set(state, protocol);

@@ -8,8 +8,8 @@
 
 #include "contract/state/layout.h"
 
-/* From the planned height on, switch to the planned version unless it waits for
- * a flight. Drop the plan if a voter does not support it. */
+/* From the planned height on, switch to the planned version. Drop the plan if a
+ * voter does not support it. */
 void protocol_begin(struct state *state);
 void protocol_set(struct state *state, struct protocol protocol);
 /* Return a voter that does not support this protocol version, or NULL. */
