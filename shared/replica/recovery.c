@@ -112,51 +112,6 @@ bool recovery_work(struct replica *replica, struct replica_effects *out)
 	return true;
 }
 
-/* True if the block has an announcement of this node's return. */
-static bool announces(const struct block *body, const struct key *node)
-{
-	for (size_t i = 0; i < body->txs_count; i++) {
-		struct key wallet;
-		struct id id;
-		struct tx_view tx;
-
-		tx_read_id(&wallet, &id, body->txs[i]);
-		if (key_equal(&wallet, node) &&
-			tx_open(&tx, body->txs[i]) == ERR_OK &&
-			tx.body.ops[0].kind == 0)
-			return true;
-	}
-	return false;
-}
-
-/* A voter signs a block that etcd loses, or that a lying leader replaces. Then
- * it gets a new disk, and signs the final block of that height. A liar that has
- * kept the first signature must not get this voter removed.
- *
- * Its old disk had no signature more than UNFINAL_MAX blocks above its return.
- * A voter signs old blocks on request, and records only its last loss. And
- * after a restore of all nodes, nobody knows how far the lost blocks reached.
- */
-bool recovery_may_have_forgotten(
-	struct replica *replica, const struct key *voter, uint64_t height)
-{
-	uint64_t tip = chain_tip(replica->ledger.chain).height;
-	uint64_t first = height > UNFINAL_MAX ? height - UNFINAL_MAX : 1;
-
-	if (replica->config.disk.restored.round != 0 ||
-		height + UNFINAL_MAX <= replica->ledger.final)
-		return true;
-
-	for (uint64_t at = first; at <= tip; at++) {
-		struct view bytes;
-		if (!replica_block(replica, at, &bytes) ||
-			block_decode(&replica->body, bytes) != ERR_OK ||
-			announces(&replica->body, voter))
-			return true;
-	}
-	return false;
-}
-
 void recovery_revert(struct replica *replica, uint64_t height)
 {
 	if (replica->recovery.height > height)

@@ -16,10 +16,6 @@ struct recovery {
 /* Announce that this node returns after it lost its disk. True: the
  * announcement has just become final, so the engine may take part again. */
 bool recovery_work(struct replica *replica, struct replica_effects *out);
-/* True if an honest voter may have signed two blocks at this height in round 0,
- * because it has forgotten its first signature. */
-bool recovery_may_have_forgotten(
-	struct replica *replica, const struct key *voter, uint64_t height);
 /* Note that the chain has lost the blocks above `height`. */
 void recovery_revert(struct replica *replica, uint64_t height);
 /* The blocks that a repair has removed were those of the earlier engine. The

@@ -332,6 +332,53 @@ static bool must_pass_on(const struct replica *replica, const struct key *from,
 		       has_other_block(replica, &precommit->statement));
 }
 
+/* True if the block has an announcement of this node's return. */
+static bool announces_return(const struct block *body, const struct key *node)
+{
+	for (size_t i = 0; i < body->txs_count; i++) {
+		struct key wallet;
+		struct id id;
+		struct tx_view tx;
+
+		tx_read_id(&wallet, &id, body->txs[i]);
+		if (key_equal(&wallet, node) &&
+			tx_open(&tx, body->txs[i]) == ERR_OK &&
+			tx.body.ops[0].kind == 0)
+			return true;
+	}
+	return false;
+}
+
+/* True if an honest voter may have signed two blocks at this height in round 0.
+ *
+ * A voter signs a block that etcd loses, or that a lying leader replaces. Then
+ * it gets a new disk, and signs the final block of that height. A liar that has
+ * kept the first signature must not get this voter removed.
+ *
+ * Its old disk had no signature more than UNFINAL_MAX blocks above its return.
+ * A voter signs old blocks on request, and records only its last loss. And
+ * after a restore of all nodes, nobody knows how far the lost blocks reached.
+ */
+static bool may_have_forgotten(
+	struct replica *replica, const struct key *voter, uint64_t height)
+{
+	uint64_t tip = chain_tip(replica->ledger.chain).height;
+	uint64_t first = height > UNFINAL_MAX ? height - UNFINAL_MAX : 1;
+
+	if (replica->config.disk.restored.round != 0 ||
+		height + UNFINAL_MAX <= replica->ledger.final)
+		return true;
+
+	for (uint64_t at = first; at <= tip; at++) {
+		struct view bytes;
+		if (!replica_block(replica, at, &bytes) ||
+			block_decode(&replica->body, bytes) != ERR_OK ||
+			announces_return(&replica->body, voter))
+			return true;
+	}
+	return false;
+}
+
 bool tally_add_precommit(struct replica *replica, const struct key *from,
 	const struct signed_vote *precommit, struct replica_effects *out)
 {
@@ -358,7 +405,7 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, from, precommit,
 			out);
 		if (before.statement.round > 0 ||
-			!recovery_may_have_forgotten(replica, &before.signer,
+			!may_have_forgotten(replica, &before.signer,
 				before.statement.height))
 			tally_report_double_signing(&before, precommit, out);
 		else
