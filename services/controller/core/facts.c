@@ -170,6 +170,7 @@ static void find_parking(
 
 	if (!state->is_home || state->may_leave || stay == NULL ||
 		stay->ledger.until == CLOSED_FOR_EVER ||
+		(stay->ledger.flags & PERCH_EMERGENCY) != 0 ||
 		strcmp(stay->ledger.aircraft, state->aircraft) != 0 ||
 		core->now < core->park_at || !core_is_synced(core))
 		return;

@@ -500,7 +500,7 @@ static enum refusal apply_parked(
 
 	struct naive_entry *stay =
 		naive_find_stay(naive, op.aircraft, where.port, where.pad);
-	if (stay == NULL)
+	if (stay == NULL || stay->emergency)
 		return REFUSAL_STATE;
 	if (stay->state == RESERVATION_OVERSTAY)
 		stay->state = RESERVATION_OCCUPIED;

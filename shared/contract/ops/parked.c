@@ -20,6 +20,11 @@ enum refusal op_parked_apply(
 	if (stay == TABLE_NONE)
 		return REFUSAL_STATE;
 
+	/* `until` has the end of an emergency. Without that end, the emergency
+	 * would hold the whole pad group for as long as the stay lasts. */
+	if (reservation_at(state, stay)->emergency)
+		return REFUSAL_STATE;
+
 	if (reservation_at(state, stay)->until != CLOSED_FOR_EVER)
 		stay_park(state, stay, CLOSED_FOR_EVER, &context->cause);
 	context->reservation = reservation_at(state, stay)->id;

@@ -346,6 +346,7 @@ TEST(an_emergency_on_the_pad_shortens_no_stay)
 
 	GRANT(emergency(ALICE, &id, NULL, NULL));
 	assert_int_equal(record_at(&id).end, end);
+	assert_int_equal(parked(TOWER, "east", "a", "X1"), REFUSAL_STATE);
 
 	/* The emergency itself still holds the pad group for minutes only. */
 	next_block(15 * MINUTE);
