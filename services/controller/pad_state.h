@@ -53,6 +53,8 @@ struct pad_state {
 	 * empty, or only names the aircraft that was ordered to land. That may
 	 * still be in the air, while a passer-by stands on the pad. */
 	bool is_unidentified;
+	/* `aircraft` is only that of a prepared take-off. */
+	bool is_assumed;
 	/* The device sees the aircraft only while that is switched on. */
 	bool needs_telemetry;
 	bool by_air;       /* the last aircraft to come or leave flew */

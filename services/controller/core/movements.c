@@ -311,7 +311,7 @@ static void note_identified(
 {
 	const struct perch_standing *seen = core_staff_saw(core, pad);
 
-	if (core_is_identified(now) &&
+	if (core_is_identified(now) && !now->is_assumed &&
 		(seen == NULL || seen->aircraft[0] == '\0' ||
 			strcmp(seen->aircraft, now->aircraft) == 0))
 		core->pads[pad].occupied_at = now->measured;

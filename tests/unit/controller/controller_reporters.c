@@ -259,9 +259,13 @@ TEST(a_device_that_has_missed_an_aircraft_does_not_free_its_pad)
 /* A worker reports from the pad, and walks away. */
 TEST(a_device_that_has_seen_something_else_asks_the_staff_to_free_the_pad)
 {
-	for (int is_named = 0; is_named <= 1; is_named++) {
+	static const char *const names[] = {"", "JA02", "JA01"};
+
+	for (size_t i = 0; i < 3; i++) {
 		begin();
-		set_pad(PAD_A, is_named ? "JA02" : "", false);
+		/* The last name is only that of a prepared take-off. */
+		fixture.pads[PAD_A].is_assumed = i == 2;
+		set_pad(PAD_A, names[i], false);
 		fixture.now += 1000;
 		set_standing("JA01", true);
 		pass_time(1000);

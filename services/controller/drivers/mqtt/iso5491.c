@@ -458,6 +458,7 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 
 	if (is != seen->is) {
 		seen->is = is;
+		seen->is_assumed = false;
 		seen->by_air = port->has_moved = fits;
 		seen->is_unidentified = fits && order->is_arrival;
 		snprintf(seen->aircraft, sizeof(seen->aircraft), "%s",
@@ -476,9 +477,11 @@ static void on_seen(struct mqtt *m, size_t pad, enum pad_is is)
 	if (is == PAD_OCCUPIED && seen->aircraft[0] == '\0' &&
 		p->step == ISO_READY && !p->movement.is_arrival &&
 		!is_outcome_due(m, pad, p->movement.aircraft) &&
-		!is_expected(m, p->movement.aircraft))
+		!is_expected(m, p->movement.aircraft)) {
 		memcpy(seen->aircraft, p->movement.aircraft,
 			sizeof(seen->aircraft));
+		seen->is_assumed = true;
+	}
 }
 
 static void on_telemetry(struct mqtt *m, size_t pad,
