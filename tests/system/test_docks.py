@@ -202,7 +202,9 @@ def unseen_landing(cluster):
     sign = (
         BIN / "perch-wallet",
         "landed",
+        "kansai/C",
         landing,
+        "--touchdown=within",
         "--config",
         cluster.conf("kansai"),
         "--lang",
@@ -211,7 +213,10 @@ def unseen_landing(cluster):
     assert run(*sign)[0] == 0, "the report"
     for name in "silence", "outside":
         fault(cluster, "kansai-C", name, "0")
-    cluster.wait_rows("kansai", event="final", op="vacated", pad="C")
+    # This sensor names no aircraft, so it may only have seen the worker leave.
+    missed = "reported as occupied, but its device sees nothing"
+    cluster.wait_rows("kansai", event="final", op="unusable", pad="C", reason=missed)
+    cluster.wallet("kansai", "vacated --port kansai --pad C")
     until(lambda: transitions()[-1]["to"] == "released", 20, "the landing's end")
     assert run(*sign)[0] != 0, "a second report"
 
