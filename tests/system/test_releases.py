@@ -355,7 +355,9 @@ def reaches_the_newest_version(height, answers):
         (listed,) = ask("inquire", port, "--json")
         for one in listed["reservations"]:
             if not one["aircraft"] and one["start"] < listed["as_of"]["time"] + 40 * 60_000:
-                height += is_granted("authority", f"terminate {one['reservation']} --reason near")
+                cancel = f"cancel {one['reservation']}"
+                assert is_granted("alice", cancel) or is_granted("bob", cancel), one
+                height += 2
 
     # Each refusal makes a block.
     upgrade = f"upgrade --protocol-version 3 --height {height + 10} --force"
