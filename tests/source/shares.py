@@ -76,6 +76,7 @@ OWN = {
     # Each member has its own places.
     "ANSWERED_MAX",
     "DROPPED_MAX",
+    "WATCHDOG_EVENTS_MAX",
     # The newest entry replaces the oldest one.
     "MUTED_MAX",
     "NEWEST_CERTIFICATES",
