@@ -25,9 +25,12 @@ static bool is_served(
 		latest(island->apron.stalled_until,
 			aircraft->wallet.mislaid_until));
 
+	/* Another aircraft may not have had its step of this second yet. */
+	time_ms stepped_at = island->apron.now - SECOND_MS;
+
 	return aircraft->wallet.pilot != NULL && aircraft->crew.asks_at == 0 &&
-	       island->apron.now > latest(radio, ledger) &&
-	       island->apron.now > aircraft->gnss.misled_at;
+	       island->apron.now > ledger &&
+	       stepped_at > latest(radio, aircraft->gnss.misled_at);
 }
 
 static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
