@@ -47,8 +47,8 @@ NAMED = [
     (
         "A request from before its arrival starts the aircraft",
         "core/query.c",
-        "asked + CORE_SKEW_MS < core->pads[reservation->pad].stands_since;",
-        "false;",
+        "asked + CORE_SKEW_MS < p->stands_since ||",
+        "false ||",
     ),
     (
         "A passer-by counts as identified",
