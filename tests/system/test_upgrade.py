@@ -201,7 +201,8 @@ def test_the_wallet_on_an_older_network():
         node = cluster.json["nodes"][0]["name"]
         plan = partial(cluster.wallet, "authority", "upgrade --protocol-version")
         landing = Signer(cluster, "bob").reserve("naha", "A", 600, 700, "JA2", 2).hex()
-        until(lambda: "protocol_flights" in numbers(cluster, node), 20, "the node sees it")
+        # The node has just announced its version, and waits a minute before it repeats that.
+        until(lambda: "protocol_flights" in numbers(cluster, node), 10, "the node sees it")
         assert "--force" in plan(3, code=1)["text"]
         plan(3, "--force", "--height", cluster.chains(node)[0]["height"] + 3)
         for _ in range(2):

@@ -79,7 +79,7 @@ static void announce(struct io *io, time_ms now)
 	size_t size = op_signal_version_encode(bytes, sizeof(bytes), &op);
 	/* Without success, this is repeated after CHECK_MS. */
 	if (submit(io, OP_SIGNAL_VERSION, view_of(bytes, size)))
-		io->reports.protocol_at = now + VALID_MS;
+		io->reports.announce_at = now + VALID_MS;
 }
 
 static void warn(struct io *io, time_ms now)
@@ -232,7 +232,8 @@ void io_protocol_work(struct io *io, time_ms now)
 	warn_of_flights(io, now);
 	io->reports.has_flights =
 		upgrade_would_wait(io_ledger(io), clock_wall());
-	if (must_announce(io) && io_is_member(io) && !io->recovers)
+	if (now >= io->reports.announce_at && must_announce(io) &&
+		io_is_member(io) && !io->recovers)
 		announce(io, now);
 }
 

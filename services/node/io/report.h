@@ -22,6 +22,7 @@ struct slash {
 /* When this node reports, and what it has logged. */
 struct reports {
 	time_ms protocol_at;      /* next check of the version */
+	time_ms announce_at;      /* earliest next announcement of it */
 	time_ms protocol_warn_at; /* next warning about an upgrade */
 	time_ms flights_warn_at;  /* next list of flights that it waits for */
 	bool has_flights;         /* version 3 would have to wait now */
