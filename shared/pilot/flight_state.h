@@ -101,6 +101,8 @@ struct pilot_traffic {
 	bool is_stopped;        /* by the staff: a person may be on it */
 	struct perch_stop stop; /* the oldest one */
 	unsigned newest_stop;   /* the highest number of a stop so far */
+	uint64_t incursions;    /* the pad's count of them */
+	time_ms reported_at;    /* of the staff's last report of an aircraft */
 	unsigned hazards;       /* as in struct next_pad */
 	/* The start of the pad's latest closure, or 0; and when the crew was
 	 * warned. */

@@ -86,7 +86,9 @@ static void copy_text(char *out, size_t size, const char *text)
 	text_make_plain(out);
 }
 
-/* The staff's report of an aircraft that has a stay is no second hazard. */
+/* The staff's report counts as an occupant of its own. A pilot may override the
+ * hold for a report that is out of date. The next aircraft on the pad must then
+ * raise the count, and so cause a new hold. */
 static void take_standing(struct pilot *pilot, const struct perch_pad *pad)
 {
 	struct pilot_traffic *traffic = &pilot->flight.traffic;
@@ -96,10 +98,25 @@ static void take_standing(struct pilot *pilot, const struct perch_pad *pad)
 			       strcmp(aircraft, pilot->settings.aircraft) != 0;
 	if (!traffic->is_reported)
 		return;
-	if (traffic->occupants == 0)
-		traffic->occupants = 1;
+	traffic->occupants++;
 	if (aircraft[0] != '\0')
 		copy_text(traffic->leaving, sizeof(traffic->leaving), aircraft);
+}
+
+/* True if another aircraft may have taken an occupant's place, which leaves
+ * their count as it was. A pilot who has overridden the hold for the first one
+ * knows nothing of the second. */
+static bool take_newcomer(
+	struct pilot_traffic *traffic, const struct perch_pad *pad)
+{
+	bool has_come = pad->blocked && pad->incursions != traffic->incursions;
+
+	traffic->incursions = pad->incursions;
+	if (traffic->is_reported) {
+		has_come |= pad->standing->time != traffic->reported_at;
+		traffic->reported_at = pad->standing->time;
+	}
+	return has_come;
 }
 
 static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
@@ -235,7 +252,8 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	}
 	take_standing(pilot, pad);
 
-	traffic->hazards += traffic->occupants > occupants_before;
+	bool has_newcomer = take_newcomer(traffic, pad);
+	traffic->hazards += has_newcomer || traffic->occupants > occupants_before;
 	if (!was_awaited && traffic->waiting[0] != '\0' && !is_in_air)
 		pilot_report(pilot, "awaited",
 			N_("%s waits to land: you leave first"),

@@ -838,6 +838,35 @@ TEST(a_pad_is_occupied_by_a_landing_a_clearance_or_a_take_off_that_is_due)
 	assert_int_equal(hazards(), 5);
 }
 
+TEST(a_report_of_the_staff_hides_no_further_aircraft_on_the_pad)
+{
+	wait_behind(PERCH_CONFIRMED);
+	ledger.standing = (struct perch_standing){"JA03", .by_person = true};
+	assert_int_equal(hazards(), 1);
+	ledger.other.state = PERCH_OCCUPIED;
+	assert_int_equal(hazards(), 2);
+	ledger.is_blocked = true;
+	assert_int_equal(hazards(), 3);
+}
+
+TEST(an_aircraft_in_the_place_of_another_is_a_new_hazard)
+{
+	wait_behind(PERCH_CONFIRMED);
+	ledger.incursions = 7; /* long ago */
+	assert_int_equal(hazards(), 0);
+	ledger.standing = (struct perch_standing){"JA03", began, true};
+	assert_int_equal(hazards(), 1);
+	ledger.standing = (struct perch_standing){"JA04", began + now, true};
+	assert_int_equal(hazards(), 2);
+
+	ledger.is_blocked = true;
+	ledger.incursions++;
+	assert_int_equal(hazards(), 3);
+	ledger.incursions++;
+	assert_int_equal(hazards(), 4);
+	assert_int_equal(hazards(), 4);
+}
+
 /* ---- windows that are too short, and pads that are stopped ---- */
 
 TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)

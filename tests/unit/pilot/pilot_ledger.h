@@ -28,6 +28,7 @@ static struct fake_ledger {
 	uint8_t booking_count;
 	struct perch_reservation other; /* another aircraft's, or all zero */
 	bool is_blocked;                /* each pad */
+	unsigned incursions;            /* on each pad */
 	struct perch_standing standing; /* on each pad, if `by_person` */
 	const char *fault, *stop;       /* the reason for each pad, or NULL */
 	unsigned stops_before;          /* the number of earlier stops */
@@ -322,6 +323,7 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 	out->port.pads_count = 1;
 	*pad = (struct perch_pad){.name = "A",
 		.blocked = ledger.is_blocked,
+		.incursions = ledger.incursions,
 		.standing_count = ledger.standing.by_person,
 		.standing = {ledger.standing},
 		.closures_count = ledger.closed_from != 0,
