@@ -355,6 +355,7 @@ def proof_example(out, network, node):
                     "position": [],
                     "standing": [],
                     "seen_empty": 0,
+                    "used_lock": 0,
                 }
                 for pad in ("a", "b2")
             ],

@@ -163,6 +163,8 @@ bool naive_locks_differ(struct naive *naive, size_t port, size_t pad,
 	if (naive_differs(naive, "reports", counts->reports, real->reports) ||
 		naive_differs(naive, "the last lock", counts->last_lock,
 			real->last_lock) ||
+		naive_differs(naive, "the used lock", counts->used_lock,
+			real->used_lock) ||
 		naive_differs(
 			naive, "a lock", a->number != 0, real->lock_count))
 		return true;

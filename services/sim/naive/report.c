@@ -598,6 +598,16 @@ static void end_lock(struct naive *naive, const struct naive_fact *fact)
 	naive->locks[fact->port][fact->pad] = (struct naive_lock){0};
 }
 
+static void use_lock(struct naive *naive, const struct naive_report *report)
+{
+	const struct naive_fact *fact = &report->fact;
+
+	if (report->lock.number == 0)
+		return;
+	naive->pads[fact->port][fact->pad].used_lock = report->lock.number;
+	end_lock(naive, fact);
+}
+
 /* Note that an aircraft has left without a take-off, or that it is back. That
  * concerns the operators of its next plan here, and of its stay. */
 static void note_hover(
@@ -651,8 +661,7 @@ static enum refusal apply_departed(
 	else
 		note_hover(naive, fact, false);
 
-	if (report.lock.number != 0)
-		end_lock(naive, fact);
+	use_lock(naive, &report);
 	for (size_t i = 0; i < naive->count && report.lock.number != 0; i++) {
 		struct naive_entry *at = &naive->list[i];
 
@@ -719,6 +728,7 @@ static bool is_second_report(
 
 	if (lock != 0)
 		return is_there ||
+		       lock <= naive->pads[fact->port][fact->pad].used_lock ||
 		       (!is_fresh(naive, fact) && fact->time < empty);
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
@@ -763,8 +773,7 @@ static enum refusal apply_landed(
 	if (op.identified == 0)
 		return REFUSAL_GRANTED;
 
-	if (report.lock.number != 0)
-		end_lock(naive, fact);
+	use_lock(naive, &report);
 
 	note_hover(naive, fact, true);
 	naive_note_seen(

@@ -167,7 +167,7 @@ enum refusal op_departed_apply(
 		note_departure(state, &fact, time);
 
 	if (fact.lock.number != 0) {
-		lock_end(state, &fact.where);
+		lock_end_used(state, &fact.where);
 		note_seen(state, fact.aircraft, lock_party(state, &fact.lock));
 	}
 	fact_dispute(context, &fact, false);

@@ -124,9 +124,11 @@ static void forget_departure(
 }
 
 /* True if a person's report finds no lock because the controller or a colleague
- * has reported the same landing. After an older one, a colleague may even have
- * seen the pad empty. But if `unused` has ended the lock, the pad is free on
- * the ledger, and the report must count. */
+ * has reported the same landing, or a later movement. A phone can be offline
+ * for minutes, and its report would block a pad that the aircraft has left.
+ * After an older landing, a colleague may also have seen the pad empty. But if
+ * only `unused` has ended the lock, the pad is free on the ledger, and the
+ * report must count. */
 static bool is_repeated(const struct state *state, const struct op_landed *op,
 	const struct fact *fact)
 {
@@ -140,7 +142,8 @@ static bool is_repeated(const struct state *state, const struct op_landed *op,
 		return is_there && pad->occupants > 0;
 
 	bool has_gone = !fact->is_fresh && pad->seen_empty > (time_ms)op->time;
-	return fact->lock.number == 0 && (is_there || has_gone);
+	return fact->lock.number == 0 &&
+	       (op->lock <= pad->used_lock || is_there || has_gone);
 }
 
 enum refusal op_landed_apply(
@@ -181,7 +184,7 @@ enum refusal op_landed_apply(
 
 	if (op->identified) {
 		if (fact.lock.number != 0)
-			lock_end(state, &fact.where);
+			lock_end_used(state, &fact.where);
 		if (fact.is_fresh)
 			forget_departure(state, &fact, (time_ms)op->time);
 		terms_note_seen(state, fact.aircraft, &fact.where, 0,

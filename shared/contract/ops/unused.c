@@ -41,7 +41,7 @@ enum refusal op_unused_apply(
 	if (op->aircraft.size > 0)
 		fact_find_lock(context, op->lock, op->aircraft,
 			MOVEMENT_DEPARTURE, op->time, &fact);
-	lock_end(state, &fact.where);
+	lock_end_unused(state, &fact.where);
 
 	/* If its operator has said that the aircraft flies, people decide. */
 	if (fact.index != TABLE_NONE &&

@@ -37,11 +37,10 @@ struct pad {
 	bool open;
 	bool blocked;       /* blocked after an incursion, until found empty */
 	uint32_t occupants; /* count of reservations with aircraft on the pad */
-	uint32_t incursions;
-	uint8_t stop_count;
+	uint32_t incursions, reports;
 	struct pad_closure closures[CLOSURES_MAX]; /* by number, with gaps */
 	struct pad_lock lock;                      /* lock.h */
-	uint32_t last_lock, reports;
+	uint32_t last_lock, used_lock;
 	struct pad_position position;
 	struct pad_standing standing; /* standing.h */
 	time_ms seen_empty;           /* by a person; 0: never */
@@ -49,7 +48,8 @@ struct pad {
 	 * emergency has moved; 0: none, or the take-off was reported. */
 	time_ms departing_until;
 	time_ms unusable_until; /* the end of the last report or stop, or 0 */
-	uint8_t unusable_size;  /* 0: the report was withdrawn */
+	uint8_t stop_count;
+	uint8_t unusable_size; /* 0: the report was withdrawn */
 	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
 };
 

@@ -125,9 +125,17 @@ void lock_withdraw(
 	lock->by_operator |= by_operator;
 }
 
-void lock_end(struct state *state, const struct window *where)
+void lock_end_unused(struct state *state, const struct window *where)
 {
 	edit(state, where->port, where->pad)->lock = (struct pad_lock){0};
+}
+
+void lock_end_used(struct state *state, const struct window *where)
+{
+	struct pad *pad = edit(state, where->port, where->pad);
+
+	set_u32(state, &pad->used_lock, pad->lock.number);
+	pad->lock = (struct pad_lock){0};
 }
 
 /* ---- records ---- */
@@ -137,6 +145,7 @@ void lock_record(const struct pad *pad, struct record_pad *out)
 	const struct pad_lock *lock = &pad->lock;
 
 	out->last_lock = pad->last_lock;
+	out->used_lock = pad->used_lock;
 	out->reports = pad->reports;
 	out->lock_count = pad_is_locked(pad);
 	out->lock[0] = (struct record_lock){
@@ -159,6 +168,7 @@ bool lock_fill(struct pad *pad, const struct record_pad *record)
 	const struct record_lock *in = record->lock;
 
 	pad->last_lock = (uint32_t)record->last_lock;
+	pad->used_lock = (uint32_t)record->used_lock;
 	pad->reports = (uint32_t)record->reports;
 	if (record->lock_count == 0)
 		return true;

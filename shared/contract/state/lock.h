@@ -34,7 +34,10 @@ void lock_set(struct state *state, const struct reservation *self);
 /* Note that the reservation's clearance is over, if its pad has its lock. */
 void lock_withdraw(
 	struct state *state, const struct reservation *self, bool by_operator);
-void lock_end(struct state *state, const struct window *where);
+/* End the pad's lock, whose movement has not taken place. */
+void lock_end_unused(struct state *state, const struct window *where);
+/* End the pad's lock by the report of its movement. */
+void lock_end_used(struct state *state, const struct window *where);
 
 /* Write a pad's lock and counts to its record. */
 void lock_record(const struct pad *pad, struct record_pad *out);

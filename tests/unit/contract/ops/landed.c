@@ -297,6 +297,37 @@ TEST(a_persons_report_of_a_landing_is_refused_after_the_aircraft_has_left)
 	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
 }
 
+/* A worker's phone was offline, while the aircraft landed and was removed. */
+TEST(a_persons_late_report_is_refused_if_the_landing_was_reported)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_landed op = landed_by_hand();
+
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	next_block(2 * MINUTE);
+	GRANT(vacated(TOWER, "east", "a"));
+	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
+}
+
+TEST(a_persons_late_report_is_refused_after_a_later_take_off)
+{
+	needs_version_3();
+	struct id id = approach_east();
+	struct op_landed op = landed_by_hand();
+
+	GRANT(revoke_clearance(TOWER, &id));
+	GRANT(unused(TOWER, "east", "a", ""));
+	next_block(10 * MINUTE);
+	GRANT(reserve_for(BOB, "X2", "a", f->now, f->now + 5 * MINUTE,
+		MOVEMENT_DEPARTURE));
+	id = granted_id();
+	GRANT(request_clearance(BOB, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_DEPARTURE));
+	GRANT(departed(TOWER, "east", "a", &id, "X2"));
+	assert_int_equal(landed_with(TOWER, &op), REFUSAL_UNKNOWN_LOCK);
+}
+
 /* The staff date the touchdown at the end of its clearance, minutes ago. */
 TEST(a_persons_late_report_keeps_the_pad_after_its_lock_was_unused)
 {
