@@ -309,12 +309,13 @@ static void note_arrival(
 static void note_identified(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
-	const struct perch_standing *seen = core_staff_saw(core, pad);
+	struct core_pad *p = &core->pads[pad];
 
-	if (core_is_identified(now) && !now->is_assumed &&
-		(seen == NULL || seen->aircraft[0] == '\0' ||
-			strcmp(seen->aircraft, now->aircraft) == 0))
-		core->pads[pad].occupied_at = now->measured;
+	if (!core_is_identified(now) || now->is_assumed ||
+		core_staff_saw_another(core, pad, now->aircraft))
+		return;
+	p->occupied_at = now->measured;
+	memcpy(p->identified, now->aircraft, sizeof(p->identified));
 }
 
 static void note_idle(struct core_pad *pad, const struct pad_state *state)

@@ -77,11 +77,26 @@ const struct perch_standing *core_staff_saw(const struct core *core, size_t pad)
 		       : NULL;
 }
 
-bool core_misses_aircraft(const struct core *core, size_t pad)
+bool core_staff_saw_another(
+	const struct core *core, size_t pad, const char *aircraft)
 {
 	const struct perch_standing *seen = core_staff_saw(core, pad);
 
-	return seen != NULL && core->pads[pad].occupied_at < seen->time;
+	return seen != NULL && seen->aircraft[0] != '\0' &&
+	       strcmp(seen->aircraft, aircraft) != 0;
+}
+
+/* The time alone does not decide. The controller reads the staff's report a
+ * moment after its block, and may have identified another aircraft meanwhile.
+ * When that one leaves, the staff's aircraft is still on the pad. */
+bool core_misses_aircraft(const struct core *core, size_t pad)
+{
+	const struct perch_standing *seen = core_staff_saw(core, pad);
+	const struct core_pad *p = &core->pads[pad];
+
+	return seen != NULL &&
+	       (p->occupied_at < seen->time ||
+		       core_staff_saw_another(core, pad, p->identified));
 }
 
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft)

@@ -30,6 +30,9 @@ bool core_is_reported(const struct core_pad *pad);
 /* Return a person's report of an aircraft on the pad, or NULL. */
 const struct perch_standing *core_staff_saw(
 	const struct core *core, size_t pad);
+/* True if the pad has such a report, which names another aircraft than this. */
+bool core_staff_saw_another(
+	const struct core *core, size_t pad, const char *aircraft);
 /* True if the pad has such a report, and its device has not seen that aircraft.
  * Then the device cannot tell that the aircraft has gone. */
 bool core_misses_aircraft(const struct core *core, size_t pad);

@@ -278,6 +278,19 @@ TEST(a_device_that_has_seen_something_else_asks_the_staff_to_free_the_pad)
 	}
 }
 
+/* The controller reads a block a moment after that block's time. */
+TEST(another_aircraft_does_not_outweigh_a_report_that_is_still_on_its_way)
+{
+	begin();
+	set_pad(PAD_A, "JA02", false);
+	set_standing("JA01", true);
+	pass_time(1000);
+	fixture.actions.count = 0;
+	set_pad(PAD_A, NULL, false);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_VACATED));
+	assert_false(comes_within(CORE_TX_VACATED, 10000));
+}
+
 TEST(a_device_that_has_seen_the_staffs_aircraft_reports_that_it_is_gone)
 {
 	begin();
