@@ -379,11 +379,29 @@ static bool may_have_forgotten(
 	return false;
 }
 
+/* Send both statements of a voter that has signed twice, because a peer may
+ * lack them. Send this node's own signature first: a peer that has another
+ * final block may need it to detect the contradiction and stop. */
+static void pass_on_both(struct replica *replica, const struct key *from,
+	const struct signed_vote *before, const struct signed_vote *precommit,
+	struct replica_effects *out)
+{
+	struct signed_vote own;
+
+	if (certify_find(replica->tally.precommits, before->statement.height,
+		    &replica->config.self->key, &own))
+		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &own, out);
+	pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, before, out);
+	pass_on(replica, REPLICA_EFFECT_PRECOMMIT, from, precommit, out);
+}
+
 bool tally_add_precommit(struct replica *replica, const struct key *from,
 	const struct signed_vote *precommit, struct replica_effects *out)
 {
-	struct signed_vote before, own;
+	struct signed_vote before;
 	bool passes_on = must_pass_on(replica, from, precommit);
+	bool may_be_echo =
+		certify_may_be_echo(replica->tally.precommits, from, precommit);
 
 	switch (certify_add(replica->tally.precommits, precommit, &before)) {
 	case CERTIFY_NEW:
@@ -392,25 +410,19 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 				precommit, out);
 		return true;
 	case CERTIFY_DOUBLE_SIGNED:
-		/* The signer made two different statements. Send both, because
-		 * a peer may lack them. Send this node's own signature first: a
-		 * peer that has another final block may need it to detect the
-		 * contradiction and stop. */
-		if (certify_find(replica->tally.precommits,
-			    before.statement.height, &replica->config.self->key,
-			    &own))
-			pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &own,
-				out);
-		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &before, out);
-		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, from, precommit,
-			out);
 		if (before.statement.round > 0 ||
 			!may_have_forgotten(replica, &before.signer,
-				before.statement.height))
+				before.statement.height)) {
+			pass_on_both(replica, from, &before, precommit, out);
 			tally_report_double_signing(&before, precommit, out);
-		else
-			certify_excuse(
-				replica->tally.precommits, &before.signer);
+			return true;
+		}
+
+		/* An excused pair uses up no quota. If the table has dropped
+		 * it before, it would go round the nodes for ever. */
+		certify_excuse(replica->tally.precommits, &before.signer);
+		if (!may_be_echo)
+			pass_on_both(replica, from, &before, precommit, out);
 		return true;
 	case CERTIFY_REPLACED:
 		return true;

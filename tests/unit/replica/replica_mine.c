@@ -384,3 +384,32 @@ TEST(a_dropped_signature_is_not_passed_on_again)
 	 */
 	assert_int_equal(deliver_signatures(1, 1, 2), 4 * others);
 }
+
+/* The same for two precommits of node 1 at each height, through node 2. */
+static unsigned deliver_double_signatures(uint64_t last)
+{
+	struct vote_statement statement = {.chain = engine_find("pow")->chain};
+
+	bench.passed_on = 0;
+	while (++statement.height <= last) {
+		for (uint8_t block = 1; block <= 2; block++) {
+			statement.hash.bytes[0] = block;
+			struct signed_vote vote =
+				vote_sign(MESSAGE_PRECOMMIT, &statement,
+					node_keys(1), &self.genesis->network);
+			assert_int_equal(deliver_signed(2, &vote), ERR_OK);
+		}
+	}
+	return bench.passed_on;
+}
+
+/* After a restore, double signatures are excused, and so have no quota. */
+TEST(a_dropped_double_signature_is_not_passed_on_again)
+{
+	uint64_t heights = 2 * replica_limits_small.certify_heights;
+
+	self.disk.restored.round = rounds_first_at(T0);
+	open_with(MINE_NEVER);
+	assert_int_not_equal(deliver_double_signatures(heights), 0);
+	assert_int_equal(deliver_double_signatures(heights), 0);
+}
