@@ -23,6 +23,10 @@ const [module, name, cases, done] = arguments;
 import(`/desk/${module}.js`).then((all) => cases.map((values) => all[name](...values)))
     .then(done, (error) => done(error.stack));
 """
+SEEMS_DOWN = """
+const [row, trouble, done] = arguments;
+import("/desk/pilot/phase.js").then(({seemsDown}) => done(seemsDown({row, legs: [row], trouble})));
+"""
 # True if a finger reaches the element without scrolling.
 IN_REACH = """
 scrollTo(0, 0);
@@ -229,6 +233,17 @@ def test_phases(phone):
             words = [found[name] or "-" for name in ("colour", "head", "where", "step", "start")]
             assert " ".join(words + found["buttons"]) == wanted
             assert {"around", "emergency"} <= {*found["buttons"], *found["more"]}
+
+
+def test_a_report_of_another_aircraft_hides_no_blocked_pad(phone):
+    row = {**AIR, "port": "naha", "pad": "A", "aircraft": "JA01"}
+    standing = {"aircraft": "JA09", "by_person": True}
+    for is_blocked in False, True:
+        pad = {"name": "A", "open": True, "closures": [], "stops": [], "standing": standing}
+        ports = [{"name": "naha", "pads": [{**pad, "blocked": is_blocked}]}]
+        (trouble,) = call(phone, "no_clearance", "padTrouble", [[row, ports, 0]])
+        assert trouble["reason"] == "standing"
+        assert phone.driver.execute_async_script(SEEMS_DOWN, row, trouble) == is_blocked
 
 
 def test_no_phase_hides_a_start(phone):

@@ -51,6 +51,7 @@ import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
  * @property {string} [pad]
  * @property {string} [text] why that pad is closed or unusable, or the sentence for its stop
  * @property {number} [until] the end of that pad's closure
+ * @property {boolean} [isBlocked] that pad is blocked, too
  * @property {Lock} [lock] that pad's lock, which is in the way
  * @property {string} [code] why the request was refused
  * @property {string} [operation] the name of its refused operation

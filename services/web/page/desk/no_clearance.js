@@ -52,6 +52,7 @@ export function padTrouble(row, ports, now, hasLeft = true) {
       pad: name,
       text: pad.standing.aircraft,
       until: isUnusable ? Infinity : undefined,
+      isBlocked: Boolean(pad.blocked),
     };
   if (isUnusable)
     return {reason: "unusable", port, pad: name, text: pad.unusable};

@@ -142,7 +142,7 @@ export function seemsDown(situation) {
   const isReported =
     trouble &&
     trouble.reason === "standing" &&
-    ["", row?.aircraft].includes(trouble.text);
+    (trouble.isBlocked || ["", row?.aircraft].includes(trouble.text));
   return (
     row === landingOf(situation) &&
     isFlying(row) &&
