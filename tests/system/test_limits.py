@@ -59,6 +59,7 @@ def test_reaches_and_raises():
         for hours in range(1, 6):
             reserve(cluster, hours)
         assert reserve(cluster, 6, code=1)["code"] == "full", "five are the limit"
+        until(lambda: "set-limits --reservations" in cluster.log(node), 20, "it warns of both")
 
         for wallet, number, code in (("alice", 9, "role"), ("authority", 4, "bad_limit")):
             row = cluster.wallet(wallet, "set-limits --reservations", number, code=1)

@@ -374,15 +374,13 @@ void io_limits_work(struct io *io, time_ms now)
 	reports->limits_at = now + CHECK_MS;
 	check_machine(io);
 
-	if (now < reports->limits_warn_at)
-		return;
 	for (size_t i = 0; i < LIMIT_KINDS; i++) {
 		struct limit_use use = limit_use_of(io_ledger(io), i);
 
-		if (!limit_is_near(use))
+		if (!limit_is_near(use) || now < reports->limits_warn_at[i])
 			continue;
 		log_warn("limits", "%s", limit_text(text, use));
-		reports->limits_warn_at = now + WARN_MS;
+		reports->limits_warn_at[i] = now + WARN_MS;
 	}
 }
 

@@ -7,6 +7,7 @@
 
 #include "replica/effect.h"
 #include "gen/vote.h"
+#include "service/limit_use.h"
 
 struct io;
 
@@ -33,11 +34,11 @@ struct reports {
 	time_ms replay_cache_warn_at;  /* next warning that the cache fills */
 	uint64_t replay_cache_percent; /* used part of that cache */
 	time_ms limits_at;             /* next look at the limits */
-	time_ms limits_warn_at;        /* next warning that one is near */
-	uint64_t memory_needed;        /* for the limits when last checked */
-	uint64_t memory_short;         /* bytes of it that the machine lacks */
-	time_ms signers_at;            /* next check of who signs */
-	uint64_t signers_height;       /* final height at the last one */
+	time_ms limits_warn_at[LIMIT_KINDS]; /* next warning that it is near */
+	uint64_t memory_needed;  /* for the limits when last checked */
+	uint64_t memory_short;   /* bytes of it that the machine lacks */
+	time_ms signers_at;      /* next check of who signs */
+	uint64_t signers_height; /* final height at the last one */
 	uint64_t mute_voters;    /* bit i: node i of the ledger does not */
 	time_ms engines_at;      /* when to report the engines again */
 	time_ms etcd_warn_at;    /* next error that there is no etcd */
