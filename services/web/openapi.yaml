@@ -813,7 +813,7 @@ paths:
 
         | event | data | |
         |---|---|---|
-        | `block` | `Block` | The next final block, without gaps and doubles. Its `id` is the height and 16 digits of the hash, like `52-9f86d081884c7d65`. After a lost connection, send it as `Last-Event-ID`; browsers do so. If the nodes were restored, and have another block at that height, the answer is 410 with the error `restored`. |
+        | `block` | `Block` | The next final block, without gaps and doubles. Its `id` is the height and 16 digits of the hash, like `52-9f86d081884c7d65`. After a lost connection, send it as `Last-Event-ID`; browsers do so. If the nodes were restored, and have another block at that height, the answer is 410 with the error `restored`. For a block that has left the stream, the error is `not_found`; then compare your hash with the next block's `parent` yourself. |
         | `status` | `Node` | A node's report: once a second, and at changes. |
         | `recent` | `Recent` | A node's newest blocks, also those that are not final. |
         | `node`, `role`, `fork`, `reorganisation`, `engine`, `alarm` | `Happening` | A new connection first repeats the last 64. |

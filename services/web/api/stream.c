@@ -147,7 +147,9 @@ static bool find_start(
 	else
 		web_refuse(request, HTTP_GONE, "not_found",
 			"the stream has no block %llu; read older ones with "
-			"/api/v1/blocks?from=%llu, and then continue here",
+			"/api/v1/blocks?from=%llu, and then continue here. If "
+			"the first one's parent is not your last block, the "
+			"nodes were restored: read /api/v1/reservations again",
 			(unsigned long long)from, (unsigned long long)from);
 	return false;
 }
