@@ -10,6 +10,8 @@
 
 /* A pad that never clears must not make a flight pay again and again. */
 enum { PILOT_DIVERSIONS_MAX = 6 };
+/* The windows of a pad rarely overlap, so it has one or two occupants. */
+enum { PILOT_OCCUPANTS_MAX = 8 };
 
 struct pilot_pad {
 	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
@@ -85,6 +87,16 @@ struct pilot_leg {
 	unsigned old_version;
 };
 
+/* The signs of other aircraft on a pad, in one timetable. */
+struct pilot_occupants {
+	unsigned count; /* aircraft or objects that bar a landing */
+	struct perch_id ids[PILOT_OCCUPANTS_MAX]; /* their reservations */
+	size_t ids_count;
+	bool has_report; /* a person or a device has reported one of them */
+	struct perch_standing report;
+	uint64_t incursions; /* the count of a blocked pad; else 0 */
+};
+
 /* The state of the next movement's pad, and the other aircraft at it. */
 struct pilot_traffic {
 	const struct site *site; /* NULL: nothing is known */
@@ -92,8 +104,8 @@ struct pilot_traffic {
 	time_ms read_at;
 	uint64_t height;     /* the last timetable that was answered */
 	time_ms answered_at; /* that timetable */
-	unsigned occupants;  /* other aircraft or objects that use the pad */
-	bool has_own_lock;   /* the port has yet to report on this movement */
+	struct pilot_occupants occupants;
+	bool has_own_lock; /* the port has yet to report on this movement */
 	/* The aircraft of a lock that is in the way, or empty. */
 	char locked_by[PERCH_NAME_MAX + 1];
 	bool is_lock_overdue;
@@ -101,8 +113,6 @@ struct pilot_traffic {
 	bool is_stopped;        /* by the staff: a person may be on it */
 	struct perch_stop stop; /* the oldest one */
 	unsigned newest_stop;   /* the highest number of a stop so far */
-	uint64_t incursions;    /* the pad's count of them */
-	time_ms reported_at;    /* of the staff's last report of an aircraft */
 	unsigned hazards;       /* as in struct next_pad */
 	/* The start of the pad's latest closure, or 0; and when the crew was
 	 * warned. */

@@ -41,6 +41,6 @@ bool pilot_serve_inbound(struct pilot *pilot)
 
 	if (r->has_pair || (r->flags & PERCH_AIRBORNE) != 0)
 		return false;
-	return pilot->flight.traffic.occupants == 0 &&
+	return pilot->flight.traffic.occupants.count == 0 &&
 	       pilot_advance_inbound(pilot, site, 0);
 }

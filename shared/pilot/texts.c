@@ -122,7 +122,7 @@ static void show_emergency(struct pilot *pilot, const char *pad)
 	if (traffic->is_stopped)
 		pilot_status(
 			pilot, code, N_("EMERGENCY: %s stopped: divert"), pad);
-	else if (traffic->occupants > 0)
+	else if (traffic->occupants.count > 0)
 		pilot_status(
 			pilot, code, N_("EMERGENCY: %s occupied: divert"), pad);
 	else if (traffic->is_lock_overdue)
@@ -350,7 +350,7 @@ static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 	enum flight_mode mode = pilot->aircraft.mode;
 
 	return site != NULL && site == flight->traffic.site &&
-	       flight->traffic.occupants > 0 &&
+	       flight->traffic.occupants.count > 0 &&
 	       !flight->legs[LEG_LANDING].is_emergency &&
 	       (mode == FLIGHT_RETURNING || mode == FLIGHT_LANDING ||
 		       sites_pad(&pilot->settings.sites,

@@ -71,8 +71,13 @@ static void take_other(const struct pilot *pilot, struct pilot_traffic *traffic,
 	bool is_there =
 		landing_is_on_pad(r) ||
 		(r->movement == PERCH_DEPARTURE && r->start <= pilot->now);
+	struct pilot_occupants *occupants = &traffic->occupants;
 
-	traffic->occupants += is_there || r->state == PERCH_CLEARED;
+	if (is_there || r->state == PERCH_CLEARED) {
+		occupants->count++;
+		if (occupants->ids_count < PILOT_OCCUPANTS_MAX)
+			occupants->ids[occupants->ids_count++] = r->id;
+	}
 	if (is_there)
 		memcpy(traffic->leaving, r->aircraft, sizeof(r->aircraft));
 	else if (waits_to_land(r) && traffic->waiting[0] == '\0')
@@ -86,37 +91,60 @@ static void copy_text(char *out, size_t size, const char *text)
 	text_make_plain(out);
 }
 
-/* The staff's report counts as an occupant of its own. A pilot may override the
- * hold for a report that is out of date. The next aircraft on the pad must then
- * raise the count, and so cause a new hold. */
+/* Only the staff's report bars a landing. A device's report is the controller's
+ * own knowledge, so the port clears nobody while it is true. */
 static void take_standing(struct pilot *pilot, const struct perch_pad *pad)
 {
 	struct pilot_traffic *traffic = &pilot->flight.traffic;
+	struct pilot_occupants *occupants = &traffic->occupants;
 	const char *aircraft = pad->standing->aircraft;
 
-	traffic->is_reported = is_seen_by_staff(pad) &&
-			       strcmp(aircraft, pilot->settings.aircraft) != 0;
+	occupants->report = *pad->standing;
+	occupants->has_report = pad->standing_count > 0 &&
+				strcmp(aircraft, pilot->settings.aircraft) != 0;
+	traffic->is_reported = occupants->has_report && is_seen_by_staff(pad);
 	if (!traffic->is_reported)
 		return;
-	traffic->occupants++;
+	occupants->count++;
 	if (aircraft[0] != '\0')
 		copy_text(traffic->leaving, sizeof(traffic->leaving), aircraft);
 }
 
-/* True if another aircraft may have taken an occupant's place, which leaves
- * their count as it was. A pilot who has overridden the hold for the first one
- * knows nothing of the second. */
-static bool take_newcomer(
-	struct pilot_traffic *traffic, const struct perch_pad *pad)
+static bool has_id(
+	const struct pilot_occupants *occupants, const struct perch_id *id)
 {
-	bool has_come = pad->blocked && pad->incursions != traffic->incursions;
-
-	traffic->incursions = pad->incursions;
-	if (traffic->is_reported) {
-		has_come |= pad->standing->time != traffic->reported_at;
-		traffic->reported_at = pad->standing->time;
+	for (size_t i = 0; i < occupants->ids_count; i++) {
+		if (history_same_id(&occupants->ids[i], id))
+			return true;
 	}
-	return has_come;
+	return false;
+}
+
+/* A second report may have the same name: the staff have put the aircraft back
+ * on a pad that the pilot had seen empty. */
+static bool is_same_report(
+	const struct perch_standing *a, const struct perch_standing *b)
+{
+	return a->time == b->time && strcmp(a->aircraft, b->aircraft) == 0;
+}
+
+/* True if the pad has a reservation, a report or an incursion that it did not
+ * have before. The count alone does not show that: one aircraft can leave, and
+ * another land, between two reads. A pilot who has overridden the hold for the
+ * first aircraft knows nothing of the second. */
+static bool has_newcomer(
+	const struct pilot_occupants *before, const struct pilot_occupants *now)
+{
+	for (size_t i = 0; i < now->ids_count; i++) {
+		if (!has_id(before, &now->ids[i]))
+			return true;
+	}
+	if (now->has_report &&
+		!(before->has_report &&
+			is_same_report(&before->report, &now->report)))
+		return true;
+	return now->incursions > before->incursions ||
+	       now->count > before->count;
 }
 
 static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
@@ -125,7 +153,8 @@ static void take_pad(struct pilot *pilot, const struct perch_pad *pad)
 	const char *fault = perch_pad_unusable(pad, pilot->now);
 	const struct perch_stop *oldest = pad->stops;
 
-	traffic->occupants = pad->blocked;
+	traffic->occupants = (struct pilot_occupants){.count = pad->blocked,
+		.incursions = pad->blocked ? pad->incursions : 0};
 	traffic->fault[0] = '\0';
 	if (fault != NULL)
 		copy_text(traffic->fault, sizeof(traffic->fault), fault);
@@ -209,7 +238,7 @@ static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 
 bool traffic_bars_landing(const struct pilot_traffic *traffic)
 {
-	return traffic->occupants > 0 || traffic->is_stopped;
+	return traffic->occupants.count > 0 || traffic->is_stopped;
 }
 
 void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
@@ -226,7 +255,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 	static const struct perch_pad none;
 	const struct perch_pad *pad = pad_of(timetable, traffic->site);
 	bool was_awaited = traffic->waiting[0] != '\0';
-	unsigned occupants_before = traffic->occupants;
+	struct pilot_occupants before = traffic->occupants;
 	bool is_in_air = pilot->settings.has_autopilot
 				 ? pilot->flight.was_in_air
 				 : pilot_has_left(pilot);
@@ -251,9 +280,7 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 			take_other(pilot, traffic, r);
 	}
 	take_standing(pilot, pad);
-
-	bool has_newcomer = take_newcomer(traffic, pad);
-	traffic->hazards += has_newcomer || traffic->occupants > occupants_before;
+	traffic->hazards += has_newcomer(&before, &traffic->occupants);
 	if (!was_awaited && traffic->waiting[0] != '\0' && !is_in_air)
 		pilot_report(pilot, "awaited",
 			N_("%s waits to land: you leave first"),

@@ -867,6 +867,36 @@ TEST(an_aircraft_in_the_place_of_another_is_a_new_hazard)
 	assert_int_equal(hazards(), 4);
 }
 
+/* Both movements lie between two reads, because the evaluator was slow. */
+TEST(a_landing_after_another_aircrafts_take_off_is_a_new_hazard)
+{
+	wait_behind(PERCH_OCCUPIED);
+	assert_int_equal(hazards(), 1);
+	ledger.other.id.bytes[0]++;
+	memcpy(ledger.other.aircraft, "JA03", sizeof("JA03"));
+	assert_int_equal(hazards(), 2);
+	assert_int_equal(hazards(), 2);
+}
+
+TEST(an_aircraft_that_a_device_reports_as_placed_is_a_new_hazard)
+{
+	wait_behind(PERCH_CONFIRMED);
+	ledger.standing = (struct perch_standing){"JA01", began, false};
+	assert_int_equal(hazards(), 0); /* the pilot's own */
+	ledger.standing = (struct perch_standing){"JA03", began + now, false};
+	assert_int_equal(hazards(), 1);
+	assert_int_equal(hazards(), 1);
+}
+
+TEST(an_aircraft_that_the_staff_have_put_back_is_a_new_hazard)
+{
+	wait_behind(PERCH_CONFIRMED);
+	ledger.standing = (struct perch_standing){"JA03", began, true};
+	assert_int_equal(hazards(), 1);
+	ledger.standing.time = began + now;
+	assert_int_equal(hazards(), 2);
+}
+
 /* ---- windows that are too short, and pads that are stopped ---- */
 
 TEST(a_move_takes_no_short_clearance_from_an_aircraft_that_must_land)

@@ -29,7 +29,7 @@ static struct fake_ledger {
 	struct perch_reservation other; /* another aircraft's, or all zero */
 	bool is_blocked;                /* each pad */
 	unsigned incursions;            /* on each pad */
-	struct perch_standing standing; /* on each pad, if `by_person` */
+	struct perch_standing standing; /* on each pad, or all zero */
 	const char *fault, *stop;       /* the reason for each pad, or NULL */
 	unsigned stops_before;          /* the number of earlier stops */
 	time_ms closed_from;            /* each pad; 0: it is open */
@@ -324,7 +324,8 @@ static inline void read_timetable(struct perch_timetable *out, const char *port)
 	*pad = (struct perch_pad){.name = "A",
 		.blocked = ledger.is_blocked,
 		.incursions = ledger.incursions,
-		.standing_count = ledger.standing.by_person,
+		.standing_count = ledger.standing.by_person ||
+				  ledger.standing.aircraft[0] != '\0',
 		.standing = {ledger.standing},
 		.closures_count = ledger.closed_from != 0,
 		.closures = {{.from = ledger.closed_from,
