@@ -137,8 +137,11 @@ bool core_report_empty(
 	if (core_misses_aircraft(core, pad) || is_overtaken(core, p, time))
 		return false;
 
+	/* The device refutes only the report that the controller has read. The
+	 * staff may have reported another aircraft in a later block. */
+	const struct perch_standing *refuted = core_staff_saw(core, pad);
+	tx.occupied = refuted != NULL ? refuted->time : 0;
 	tx.time = time;
-	tx.occupied = p->occupied_at;
 	if (occupant != NULL)
 		memcpy(tx.aircraft, occupant->ledger.aircraft,
 			sizeof(tx.aircraft));

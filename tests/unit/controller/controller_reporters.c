@@ -297,11 +297,23 @@ TEST(a_device_that_has_seen_the_staffs_aircraft_reports_that_it_is_gone)
 	set_pad(PAD_A, "JA01", false);
 	set_standing("JA01", true);
 	pass_time(10000);
-
-	int64_t seen = measured->measured;
 	fixture.now += 1000;
 	set_pad(PAD_A, NULL, false);
-	assert_int_equal(submitted_tx(CORE_TX_VACATED).occupied, seen);
+	assert_int_equal(
+		submitted_tx(CORE_TX_VACATED).occupied, record->standing->time);
+}
+
+/* The staff may have reported another aircraft in a block that the controller
+ * has not read. The ledger must then refuse to free the pad. */
+TEST(a_device_refutes_no_report_that_it_has_not_read)
+{
+	begin();
+	set_pad(PAD_A, "JA02", false);
+	set_standing("JA02", false);
+	pass_time(10000);
+	fixture.now += 1000;
+	set_pad(PAD_A, NULL, false);
+	assert_int_equal(submitted_tx(CORE_TX_VACATED).occupied, 0);
 }
 
 TEST(the_staffs_report_of_an_aircraft_stops_another_landing)
