@@ -326,9 +326,9 @@ TEST(a_failsafe_takes_the_pad_from_a_cleared_aircraft)
 
 TEST(a_pad_that_was_only_crossed_is_free_again)
 {
-	start(APART);
+	start(2 * APART); /* farther than a GNSS error */
 	be(one, LANDING, 0);
-	be(one, LANDING, APART);
+	be(one, LANDING, 2 * APART);
 	assert_pads("empty", "landing without a clearance: JA01");
 
 	one->vehicle->is_in_failsafe = true;

@@ -286,6 +286,70 @@ TEST(a_touchdown_beside_a_pad_may_be_on_it)
 	}
 }
 
+static bool is_free(size_t pad)
+{
+	return state_of(pad)->is == PAD_EMPTY &&
+	       state_of(pad)->overhead[0] == '\0';
+}
+
+/* A pilot lands by sight, and the position jumps on the way down. */
+TEST(a_pad_is_never_free_between_a_descent_and_its_touchdown)
+{
+	start(APART);
+	be(one, IN_AIR, FAR);
+	be(one, LANDING, 0);
+	be(one, LANDING, ERROR);
+	one->landed = ON_GROUND;
+	for (time_ms i = 0; i < 6 * SECOND; i += STEP_MS) {
+		step();
+		assert_false(is_free(A));
+	}
+	assert_pads(off, "empty");
+}
+
+TEST(a_descent_that_jumps_onto_another_pad_keeps_the_first)
+{
+	start(APART);
+	be(one, LANDING, 0);
+	be(one, LANDING, APART);
+	assert_pads(too_close, "landing without a clearance: JA01");
+}
+
+TEST(a_descent_that_jumps_and_is_lost_may_have_ended_on_its_pad)
+{
+	start(APART);
+	be(one, LANDING, 0);
+	be(one, LANDING, ERROR);
+	be(one, IN_AIR, ERROR); /* a go-around */
+	assert_true(is_free(A));
+
+	be(one, LANDING, 0);
+	be(one, LANDING, ERROR);
+	switch_off(one);
+	assert_pads(unheard, "empty");
+}
+
+TEST(a_descent_beside_a_pad_claims_it_with_the_first_report_from_the_ground)
+{
+	start(APART);
+	be(one, LANDING, ERROR);
+	assert_true(is_free(A));
+	one->landed = ON_GROUND;
+	step();
+	assert_false(is_free(A));
+}
+
+TEST(a_touchdown_that_is_lost_beside_a_pad_keeps_nobody_on_it)
+{
+	start(APART);
+	be(two, ON_GROUND, APART);
+	be(one, LANDING, APART / 2);
+	one->landed = ON_GROUND;
+	step();
+	switch_off(one);
+	assert_pads(unheard, "JA02");
+}
+
 /* No booking is left, as after the operator has ended the flight. */
 TEST(an_aircraft_that_was_lost_above_a_pad_may_be_on_it)
 {

@@ -732,6 +732,23 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 }
 
+/* Claim the pads on which a touchdown at this position may be. The aircraft is
+ * placed only seconds after its touchdown, and never if its radio fails near
+ * the ground. Until then, another one could be cleared to land on it. In the
+ * air, only pads below this descent count: a landing that is on course must
+ * not take the clearances of its neighbours. */
+static void claim_touchdown(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	if (vehicle->place != PLACE_AIR || !is_tracked(fleet, vehicle) ||
+		!is_settled(vehicle))
+		return;
+
+	unsigned pads = doubtful_pads(fleet, vehicle);
+	if (vehicle->reported != ON_GROUND)
+		pads &= vehicle->descended;
+	vehicle->claims |= pads;
+}
+
 /* An armed QuadPlane can report IN_AIR for minutes after its touchdown. PX4
  * reports LANDING for seconds of a stop if its estimate of the height drifts.
  * A position that jumps or is lost meanwhile shows no flight either. */
@@ -789,6 +806,7 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 
 	if (is_certain(fleet, vehicle))
 		renew_claims(fleet, vehicle);
+	claim_touchdown(fleet, vehicle);
 }
 
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,

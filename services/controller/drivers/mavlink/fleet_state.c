@@ -157,7 +157,11 @@ static void set_occupied(const struct fleet *fleet, struct pad_state *out,
  * taken, it does: neighbours must not keep each other on the ground. */
 static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 {
+	bool is_just_down =
+		vehicle->place == PLACE_AIR && vehicle->reported == ON_GROUND;
+
 	return is_off(vehicle, pad) ||
+	       (is_just_down && !has(vehicle->close, pad)) ||
 	       (vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
 		       vehicle->claims != set_of(pad));
 }
