@@ -83,7 +83,7 @@ class Network(Cluster):
             *(f"node {name} {self.address(name)}" for name in self.nodes),
             *(f"evaluator {name} {self.address(name)}" for name in (*EVALUATORS, FORGOTTEN)),
             *(f"port {name} pads={','.join('ABCDEFGHIJKLMNOP')} driver=sim" for name in PORTS),
-            f"port {BY_HAND} pads=A,B driver=sim",
+            f"port {BY_HAND} pads=A,B,C driver=sim",
             *(f"operator {name} quota=9999" for name in ("alice", "bob", "carol")),
             f"page page {self.address('page')}",
             "observer observer\nauthority\nauthority second\n",
@@ -324,7 +324,7 @@ def plan_version(network):
 def raise_version(network, service):
     network.staff(OLD, "report-unusable --pad A --reason sweeping")
     network.staff(OLD, "close-pad --pad B --reason crack --until +15m")
-    slot = "--port naha --pad O --from +5s --for 15m --aircraft PHANTOM --max-price 5000"
+    slot = f"--port {BY_HAND} --pad C --from +5s --for 15m --aircraft PHANTOM --max-price 5000"
     phantom = network.wallet("carol", "reserve " + slot)["receipts"][0]["reservation"]
 
     plan_version(network)
