@@ -227,6 +227,20 @@ static bool has_left_again(const struct pilot *pilot)
 	       !pilot_awaits_telemetry(pilot, LEG_LANDING);
 }
 
+/* True if even late telemetry cannot be that of the touchdown. */
+static bool is_away_from_pad(const struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+	const struct perch_reservation *r =
+		&pilot->flight.legs[LEG_LANDING].reservation;
+	const struct site *site =
+		sites_find(&pilot->settings.sites, r->port, r->pad);
+
+	return is->landed != LANDING && site != NULL &&
+	       position_is_valid(is->position) &&
+	       position_distance(is->position, site->position) > GNSS_ERROR_M;
+}
+
 /* An aircraft that rests above its pad may stand on it: an autopilot needs a
  * moment to notice the ground. */
 static bool must_warn_of_passer_by(const struct pilot *pilot)
@@ -267,6 +281,10 @@ static void serve_mission(struct pilot *pilot)
 	} else if (!flight->goal.is_near && flight->goal.site != NULL) {
 		pilot_status(pilot, "en_route", N_("will ask to land near %s"),
 			flight->goal.site->name);
+	} else if (has_left_again(pilot) || is_away_from_pad(pilot)) {
+		/* The screen may still show that landing's clearance. */
+		pilot_status(pilot, "not_cleared",
+			N_("NOT cleared: the port reports a landing"));
 	}
 }
 

@@ -139,6 +139,39 @@ TEST(an_aircraft_that_flies_on_after_its_reported_landing_books_another)
 	assert_int_equal(SENT(RESERVE).count, 1);
 }
 
+/* The nodes were stalled, so the report comes after the next take-off. */
+TEST(the_report_of_its_landing_ends_the_green_of_an_aircraft_that_flies_on)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	run_for(SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+	assert_screen("CLEARED to land");
+
+	report_landing();
+	run_for(2 * SECOND);
+	assert_screen("NOT cleared: the port reports a landing");
+}
+
+/* A pilot lands by hand, and the wallet's telemetry lags. */
+TEST(a_small_gnss_error_at_the_touchdown_gives_no_warning)
+{
+	leave();
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	aircraft.position = pads[KANSAI].position;
+	aircraft.position.latitude += 720; /* 8 m */
+	run_for(SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+
+	report_landing();
+	run_for(2 * SECOND);
+	assert_screen("CLEARED to land");
+}
+
 TEST(a_report_that_overtakes_the_telemetry_ends_no_flight_early)
 {
 	run_to(LIFT_OFF);
