@@ -81,6 +81,7 @@ struct island_crew {
 /* For the checks of watch_hold.c. */
 struct island_hold {
 	time_ms since;         /* the wallet's present hold; 0: there is none */
+	time_ms resumed_at;    /* the wallet has last ended a hold */
 	int away_s;            /* heartbeats with other modes since then */
 	time_ms overridden_at; /* 0: no override is in force */
 	time_ms unread_until;  /* the wallet may lack the newest mission */

@@ -294,6 +294,12 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 	has_crossed |= before == CRAFT_AUTO && !stops &&
 		       apron->now <= aircraft->radios[RADIO_WALLET].flawed_at +
 					     RESTORE_MS;
+	/* The answer to a resume is lost, and the crew pauses at once. That
+	 * looks like a lost command, so the wallet repeats it. */
+	has_crossed |=
+		before == CRAFT_HOLD && !stops && hold->since == 0 &&
+		apron->now <= hold->resumed_at + RESTORE_MS &&
+		aircraft->radios[RADIO_WALLET].flawed_at >= hold->resumed_at;
 	if (has_crossed && apron->now > hold->crossed_at + RESTORE_MS) {
 		apron->tally.excused[EXCUSE_CROSSED_FAILSAFE]++;
 		hold->crossed_at = apron->now;
@@ -323,6 +329,7 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 				: "");
 
 	hold->since = stops ? apron->now : 0;
+	hold->resumed_at = stops ? 0 : apron->now;
 	hold->away_s = 0;
 }
 
