@@ -471,7 +471,8 @@ static void on_resuming(const struct hold_turn *t)
 
 /* True while the aircraft flies on to the movement that the pilot has chosen to
  * make without a clearance, and the pilot knows all that is in its way. After a
- * clearance, its revocation is a new hold. */
+ * clearance, its revocation is a new hold. A pilot who ends the hold of an
+ * upload far from its landing has decided nothing about that pad. */
 static bool is_override_valid(const struct hold_turn *t)
 {
 	const struct mission_hold *hold = t->hold;
@@ -487,7 +488,7 @@ static bool is_override_valid(const struct hold_turn *t)
 		(facts->hazards == 0 || facts->hazards == hold->hazards);
 
 	return status->mode == FLIGHT_MISSION && !status->is_failsafe &&
-	       is_same_way && has_same_cause;
+	       is_same_way && has_same_cause && !is_needless(t);
 }
 
 static void on_overridden(const struct hold_turn *t)

@@ -231,6 +231,24 @@ TEST(a_hold_ends_when_the_upload_turns_out_to_land_far_away)
 	assert_false(status->is_near);
 }
 
+/* The pilot starts the mission before the wallet has resumed it. */
+TEST(a_switch_far_from_the_landing_of_an_upload_is_no_override)
+{
+	for (int seconds = 0; seconds < 8; seconds++) {
+		set_up();
+		copter.lose_each = 1;
+		upload(500);
+		hold();
+		copter.lose_each = 0;
+		(void)run(seconds);
+		copter.mode = AUTO;
+		(void)run(10);
+
+		copter.north_m = 520;
+		assert_int_equal(run(2), BRAKE);
+	}
+}
+
 TEST(a_hold_lasts_if_the_upload_turns_out_to_have_no_usable_landing)
 {
 	copter.items[3].command = NAV_WAYPOINT;
