@@ -130,6 +130,8 @@ struct apron_pad {
 	time_ms unlocked_at;  /* the staff have last ended a lock */
 	time_ms reported_at;  /* the last report about its lock or its device */
 	time_ms overflown_at; /* its sensor has last seen an aircraft above */
+	time_ms crowded_at;   /* missions: two aircraft were last above it */
+	time_ms unordered_at; /* the clearance that such a crowd has excused */
 	time_ms excused_since; /* the start of the last order that ended late */
 	time_ms faulty_at;     /* the last time with a reason to report it */
 	time_ms broken_off_at; /* the device saw a cleared landing go around */

@@ -758,8 +758,9 @@ void rules_on_refused_emergency(struct apron *apron,
 
 /* Rule 10. The last 10 s of a clearance have no order. A take-off on a blind
  * pad keeps its clearance, because the aircraft may have used it. So does the
- * landing of an aircraft that is not heard. */
-static void check_clearance(struct apron *apron, const struct apron_pad *pad,
+ * landing of an aircraft that is not heard, and a descent that has begun when
+ * another aircraft comes above the pad. */
+static void check_clearance(struct apron *apron, struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, bool is_arrival)
 {
 	const struct apron_basis *basis =
@@ -771,13 +772,20 @@ static void check_clearance(struct apron *apron, const struct apron_pad *pad,
 	since = latest(since, aircraft->stands_since);
 	if (!is_arrival || apron->options->has_missions)
 		since = latest(since, device->blind_until);
-	if (apron->now > since + UNORDERED_MS &&
-		apron->now < basis->cleared_until - UNORDERED_MS &&
-		aircraft->stands_since < basis->cleared_at)
-		story_fail(apron, 10, pad, aircraft,
-			"%s has a clearance, but the pad has had no order for "
-			"%d s",
-			aircraft->name, UNORDERED_MS / SECOND_MS);
+	if (apron->now <= since + UNORDERED_MS ||
+		apron->now >= basis->cleared_until - UNORDERED_MS ||
+		aircraft->stands_since >= basis->cleared_at)
+		return;
+
+	if (is_arrival && apron->now <= pad->crowded_at + UNORDERED_MS) {
+		apron->tally.excused[EXCUSE_CROWDED] +=
+			pad->unordered_at != basis->cleared_at;
+		pad->unordered_at = basis->cleared_at;
+		return;
+	}
+	story_fail(apron, 10, pad, aircraft,
+		"%s has a clearance, but the pad has had no order for %d s",
+		aircraft->name, UNORDERED_MS / SECOND_MS);
 }
 
 /* ---- entry points ---- */

@@ -95,6 +95,9 @@ static const struct {
 	[EXCUSE_LOW_HOLD] = {"warnings of a way that is low above a pad, which "
 			     "excuse a hold",
 		0, 6.8},
+	[EXCUSE_CROWDED] = {"landing clearances without an order: another "
+			    "aircraft was above the pad",
+		0, 0.1},
 	[EXCUSE_LOST_LANDING] = {"waits of a take-off to a field, after a "
 				 "landing was taken away",
 		0, 0.2},

@@ -145,6 +145,17 @@ static bool has_other_above(struct island *island, const struct apron_pad *pad,
 	return false;
 }
 
+static void note_crowd(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	struct apron_pad *pad = island_pad_taken(
+		island, &aircraft->craft, craft_estimate(&aircraft->craft));
+
+	if (pad != NULL && apron_is_in_air(aircraft->twin) &&
+		has_other_above(island, pad, aircraft->twin))
+		pad->crowded_at = island->apron.now;
+}
+
 static const char *why_not_landed(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -213,6 +224,7 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 	time_ms limit = is_in_air && !is_diverted ? AIR_MS : GROUND_MS;
 	const char *why = NULL;
 
+	note_crowd(island, aircraft);
 	if (is_served(island, aircraft))
 		why = is_in_air ? why_not_landed(island, aircraft)
 				: why_stuck(island, aircraft);
