@@ -50,6 +50,7 @@ struct pilot_survey {
 	uint8_t next[32];
 	bool has_other_keys, has_read_party;
 	size_t unused_count;
+	size_t next_count; /* those of them that are held or confirmed */
 	struct pilot_entry *unused[PILOT_HALVES_MAX]; /* ordered by time */
 	struct pilot_entry *stay; /* the landing that is on a pad, or NULL */
 };

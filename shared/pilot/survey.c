@@ -208,7 +208,7 @@ static void read_log(struct pilot *pilot)
 	for (size_t i = 0; i < pilot->entry_count; i++)
 		pilot->entries[i].is_listed = pilot->entries[i].is_next = false;
 	survey->stage = SURVEY_LOG;
-	survey->unused_count = 0;
+	survey->unused_count = survey->next_count = 0;
 	survey->stay = NULL;
 	ask_for_page(pilot, 0);
 }
@@ -231,7 +231,9 @@ static void take_line(
 	if (line->landed != 0) {
 		survey->stay = entry;
 	} else if (entry != NULL) {
-		entry->is_next = survey->unused_count < NEXT_COUNT;
+		/* Ended landings stay in the log, and come first there. */
+		entry->is_next = line->state <= PERCH_CONFIRMED &&
+				 survey->next_count++ < NEXT_COUNT;
 		survey->unused[survey->unused_count++] = entry;
 	}
 }

@@ -299,6 +299,31 @@ TEST(an_emergency_on_an_ended_landing_leaves_no_second_request)
 	assert_int_equal(SENT(CANCEL).count, 2);
 }
 
+TEST(earlier_ended_landings_hide_no_second_request)
+{
+	leave();
+	end_by_mistake();
+	for (uint8_t i = 1; i <= 6; i++) {
+		struct perch_reservation *old = &ledger.all[ledger.count++];
+
+		*old = *landing;
+		old->id.bytes[0] ^= i;
+		change(old, PERCH_OP_END_FLIGHT, PERCH_CONTINGENT);
+	}
+
+	const struct perch_reservation *second = &ledger.all[ledger.count];
+	host.free_at = 20 * MINUTE;
+	SENT(AMEND).refusal = "slot_taken";
+	run_for(10 * SECOND);
+	aircraft.is_near = true;
+	run_for(MINUTE);
+	assert_int_not_equal(second->asked, 0);
+
+	aircraft.is_battery_low = true;
+	run_for(MINUTE);
+	assert_int_equal(second->state, PERCH_CANCELLED);
+}
+
 /* An emergency revives the ended landing, beside the one that has replaced it.
  * Return that one. */
 static struct perch_reservation *get_second_landing(void)
