@@ -302,7 +302,7 @@ def the_map_chooses_ports(view):
     until(lambda: view.read("#map .dot.shown") == ["town750"], 30, "the map has followed")
     ground.send_keys("++")
     until(lambda: found() and first() == 750, 30, "the map has the same middle")
-    assert view.read("#state")[0].startswith("All"), "the page stays live"
+    assert view.read("#state")[0].startswith("The only node works"), "the page stays live"
 
     ground.send_keys(Keys.ARROW_UP)
     until(lambda: first() > 750, 30, "a key moves north")
