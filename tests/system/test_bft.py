@@ -46,27 +46,33 @@ def test_one_node_votes_twice():
         cluster.script("kill", byzantine)
         member = Member(cluster, byzantine)
         member.connect(honest)
-        for block in (b"a", b"b"):
-            vote = pack(
-                "vote_statement",
-                chain=BFT,
-                round=1,
-                hash=32 * block,
-                state_root=bytes(32),
-                height=cluster.chains(honest)[0]["final_height"] + 1,
-            )
-            signature = member.identity.secret.sign(
-                signed_bytes("prevote", member.identity.network, vote)
-            ).signature
-            member.sockets[honest].send(
-                member.identity.envelope(
-                    "prevote",
-                    pack("prevote", body=vote, signature=signature, signer=member.identity.key),
+
+        def vote_twice(height):
+            for block in (b"a", b"b"):
+                vote = pack(
+                    "vote_statement",
+                    chain=BFT,
+                    round=1,
+                    hash=32 * block,
+                    state_root=bytes(32),
+                    height=height,
                 )
-            )
+                signature = member.identity.secret.sign(
+                    signed_bytes("prevote", member.identity.network, vote)
+                ).signature
+                member.sockets[honest].send(
+                    member.identity.envelope(
+                        "prevote",
+                        pack("prevote", body=vote, signature=signature, signer=member.identity.key),
+                    )
+                )
 
-        def votes():  # status ends with an alarm, because of the evidence
-            _, out, _ = cluster.try_script("status", "--json")
-            return json.loads(out)["final"]["voters"]
+        def is_convicted():  # status ends with an alarm, because of the evidence
+            status = json.loads(cluster.try_script("status", "--json")[1])
+            # A new network makes a few blocks, and a vote for a decided height is dropped.
+            for node in status["nodes"]:
+                if node["name"] == honest and node["chains"]:
+                    vote_twice(node["chains"][0]["final_height"] + 1)
+            return status["final"]["voters"] == 3
 
-        until(lambda: votes() == 3, 20, "three votes are left")
+        until(is_convicted, 20, "three votes are left")
