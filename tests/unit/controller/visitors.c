@@ -495,6 +495,25 @@ TEST(a_visitor_waits_for_the_room_of_a_removed_aircraft_that_may_be_on_a_pad)
 	finish();
 }
 
+TEST(the_staffs_report_outlasts_a_restart_before_the_next_poll)
+{
+	begin("haneda", FIRST SECOND);
+	second->port = 0;
+	advance(SOON_MS);
+	assert_string_equal(on_pad(1), "unknown");
+
+	time_ms reported = now;
+	driver->vacated(&mav, 1, reported, false);
+	assert_string_equal(on_pad(1), "empty");
+
+	restart();
+	second->port = 0;
+	driver->vacated(&mav, 1, reported, true);
+	advance(SOON_MS);
+	assert_string_equal(on_pad(1), "empty");
+	finish();
+}
+
 TEST(an_own_port_identifies_and_shields_an_aircraft)
 {
 	uint16_t port = reserved_port_take().number;

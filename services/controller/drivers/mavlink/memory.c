@@ -99,17 +99,23 @@ static bool save_mark(struct fleet *fleet, const struct driver_setup *setup,
 	return false;
 }
 
-void memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
+static bool has_failed_lately(const struct fleet *fleet)
 {
-	if (llabs(fleet->now - fleet->failed_at) < RETRY_MS)
-		return;
+	return llabs(fleet->now - fleet->failed_at) < RETRY_MS;
+}
+
+bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
+{
+	if (has_failed_lately(fleet))
+		return false;
 
 	/* New claims go first, so a crash leaves rather too many. */
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		if (save_mark(fleet, setup, &fleet->vehicles[i], true) ||
 			save_mark(fleet, setup, &fleet->vehicles[i], false))
-			return;
+			return true;
 	}
+	return false;
 }
 
 /* ---- flights ---- */
@@ -164,8 +170,16 @@ void memory_load_vacated(struct mav *mav)
 			marks_number(mav->setup.data, checked_mark(mav, i));
 }
 
-void memory_save_vacated(const struct mav *mav, size_t pad)
+void memory_save_vacated(struct mav *mav, size_t pad)
 {
+	/* The next process skips a report that has this mark. If the claims
+	 * that the report has ended were still on disk, they would come back,
+	 * and the staff would have to report again. */
+	while (memory_save_claims(&mav->lookout.fleet, &mav->setup))
+		continue;
+	if (has_failed_lately(&mav->lookout.fleet))
+		return;
+
 	marks_put_number(mav->setup.data, checked_mark(mav, pad),
 		mav->lookout.unlisted.pads[pad].vacated_at);
 }

@@ -11,12 +11,13 @@ void memory_load_claims(struct fleet *fleet, const struct driver_setup *setup);
 /* Like fleet_add, with the marks that the aircraft has from before. */
 struct vehicle *memory_add(struct fleet *fleet,
 	const struct driver_setup *setup, const char *aircraft, int home);
-/* Write one change at most, so that a poll stays short. */
-void memory_save_claims(struct fleet *fleet, const struct driver_setup *setup);
+/* Write one change at most, so that a poll stays short. Returns false if there
+ * is none, or if the disk has failed within the last 10 s. */
+bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup);
 /* Read `has_left` of each new flight, and write its changes. */
 void memory_sync_flights(struct mav *mav);
 /* Read and write the times of the staff's reports that a pad is empty. */
 void memory_load_vacated(struct mav *mav);
-void memory_save_vacated(const struct mav *mav, size_t pad);
+void memory_save_vacated(struct mav *mav, size_t pad);
 
 #endif
