@@ -7,35 +7,80 @@
 #include "base/check.h"
 #include "controller/io/marks.h"
 
-static void resume_movements(struct controller *controller)
+static void resume_movements(const struct controller *controller, void *device,
+	const struct driver_setup *setup)
 {
 	const struct interlock_record *record =
 		&controller->orders.interlock.record;
 
 	for (size_t i = 0; i < record->count; i++) {
 		const struct interlock_order *order = &record->orders[i];
-		int pad = driver_pad(&controller->setup, order->pad);
+		int pad = driver_pad(setup, order->pad);
 
 		if (pad >= 0 && controller->driver->resume != NULL)
-			controller->driver->resume(controller->device,
-				(size_t)pad, &order->movement);
+			controller->driver->resume(
+				device, (size_t)pad, &order->movement);
 	}
+}
+
+static void close_holder(struct controller *controller)
+{
+	if (controller->holder != NULL)
+		controller->driver->end(controller->holder);
+	free(controller->holder);
+	controller->holder = NULL;
+}
+
+void controller_open_to_hold(
+	struct controller *controller, const struct port_logic *port)
+{
+	const struct driver *driver = controller->driver;
+	const struct interlock_record *record =
+		&controller->orders.interlock.record;
+	struct driver_setup setup = controller->setup;
+
+	if (driver->open_to_hold == NULL || port->duty.was_replaced ||
+		port->duty.tenure.is_second)
+		return;
+
+	setup.data = &controller->orders.directory;
+	for (size_t i = 0; i < record->count; i++) {
+		const struct interlock_order *order = &record->orders[i];
+
+		if (driver_pad(&setup, order->pad) < 0 &&
+			setup.pad_count < PERCH_PADS_MAX)
+			memcpy(setup.pads[setup.pad_count++], order->pad,
+				sizeof(setup.pads[0]));
+	}
+
+	void *holder = calloc(1, driver->size);
+	CHECK(holder != NULL);
+	if (!driver->open_to_hold(holder, &setup, port->clock.now)) {
+		free(holder);
+		return;
+	}
+
+	/* A landing that is under way may finish. */
+	resume_movements(controller, holder, &setup);
+	controller->holder = holder;
 }
 
 void controller_open(struct controller *controller, time_ms now)
 {
+	close_holder(controller);
 	controller->device = calloc(1, controller->driver->size);
 	CHECK(controller->device != NULL);
 	controller->orders.driver = controller->driver;
 	controller->orders.device = controller->device;
 	controller->setup.data = &controller->orders.directory;
 	controller->driver->open(controller->device, &controller->setup, now);
-	resume_movements(controller);
+	resume_movements(controller, controller->device, &controller->setup);
 	controller->driver->poll(controller->device, now);
 }
 
 void controller_close(struct controller *controller)
 {
+	close_holder(controller);
 	if (controller->device != NULL && controller->driver->end != NULL)
 		controller->driver->end(controller->device);
 	free(controller->device);
@@ -127,6 +172,12 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 	struct clocks clocks, struct port_actions *out)
 {
 	struct port_event event = {.type = PORT_TIME, .clocks = clocks};
+
+	if (port->duty.tenure.is_second)
+		close_holder(controller);
+	if (controller->holder != NULL)
+		controller->driver->poll(
+			controller->holder, port_time(port, clocks));
 
 	if (controller->device != NULL) {
 		time_ms now = port_time(port, clocks);

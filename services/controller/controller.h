@@ -20,6 +20,7 @@ struct controller {
 	const struct driver *driver;
 	struct driver_setup setup;
 	void *device; /* state of the pad driver; NULL: it is not open */
+	void *holder; /* the same, while the driver is only open to hold */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */
@@ -35,6 +36,11 @@ struct controller {
 /* Open the pad driver for the pads of `setup`. A wrong setting ends the
  * program. PORT_ADD_PADS does this for a port. */
 void controller_open(struct controller *controller, time_ms now);
+/* Call this once, when the port has started. If the nodes are down, the lease
+ * does not come, and an aircraft that is bound to a dock would land by itself,
+ * even on a stopped pad. The driver holds it until controller_open. */
+void controller_open_to_hold(
+	struct controller *controller, const struct port_logic *port);
 /* Close the driver, if it is open. */
 void controller_close(struct controller *controller);
 /* Return tenure.is_second and duty.was_replaced of an earlier process. */

@@ -60,6 +60,14 @@ struct driver {
 	 * program: call driver_refuse or options_refuse. A device that does not
 	 * answer yet is no error. */
 	void (*open)(void *self, const struct driver_setup *setup, time_ms now);
+	/* Open the device without the lease, only to hold an aircraft that an
+	 * earlier process has expected, and that would land by itself. Return
+	 * false, and open nothing, if `setup->data` names no such aircraft.
+	 * The setup has only the pads that have an open order. The driver
+	 * then gets only `resume`, `poll` and `end`, and must give way to any
+	 * other controller. NULL: no aircraft lands by itself. */
+	bool (*open_to_hold)(
+		void *self, const struct driver_setup *setup, time_ms now);
 	void (*end)(void *self); /* NULL: there is nothing to release */
 	/* Take the pads that were appended to the setup. The others go on
 	 * undisturbed. Here and in `open`, a pad that the settings do not cover

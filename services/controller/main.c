@@ -364,6 +364,7 @@ static int run(struct controller *controller)
 	if (port.pause_ms > 0)
 		print_crash_loop(controller);
 	port_start(&loop.port, &port, loop_clocks());
+	controller_open_to_hold(controller, &loop.port);
 
 	systemd_ready();
 	int code = loop_run(&loop);

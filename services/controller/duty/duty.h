@@ -2,11 +2,12 @@
  * land an aircraft.
  *
  * Until it has the port's lease, a controller only reads the ledger, and its
- * pad driver is closed. If it loses the lease, it clears nothing. If another
- * controller may then take over, it is also fenced: it can only stop its own
- * orders, and report a stop button. It closes its driver, and waits again. But
- * until it sees a successor, it stays for a landing that it has ordered, and at
- * a dock whose aircraft land by themselves.
+ * pad driver is closed, or only holds an aircraft (controller_open_to_hold).
+ * If it loses the lease, it clears nothing. If another controller may then take
+ * over, it is also fenced: it can only stop its own orders, and report a stop
+ * button. It closes its driver, and waits again. But until it sees a successor,
+ * it stays for a landing that it has ordered, and at a dock whose aircraft land
+ * by themselves.
  */
 #ifndef PERCH_CONTROLLER_DUTY_DUTY_H
 #define PERCH_CONTROLLER_DUTY_DUTY_H

@@ -93,6 +93,9 @@ void broker_close(struct broker **broker)
 {
 	struct broker **link = &clients;
 	struct broker_message unread;
+
+	if (*broker == NULL)
+		return;
 	while (broker_next(*broker, &unread))
 		;
 	while (*link != *broker)

@@ -76,7 +76,7 @@ static size_t count_sent(const char *topic, const char *text)
 	return find_sent(topic, text, NULL);
 }
 
-static void start(size_t index)
+static void configure(size_t index)
 {
 	static const struct setting all[] = {{"dialect"}, PORTS_SETTINGS, {0}};
 	struct port_side *side = &sides[index];
@@ -91,6 +91,14 @@ static void start(size_t index)
 		.data = side->data,
 		.options = &side->options};
 	side->device = calloc(1, driver->size);
+}
+
+static void start(size_t index)
+{
+	struct port_side *side = &sides[index];
+	bool is_kansai = index == KANSAI;
+
+	configure(index);
 	driver->open(side->device, &side->setup, now);
 	driver->timetable(side->device, &flight[is_kansai], 1);
 	driver->destination(side->device, 0, is_kansai ? NULL : &flight[1]);
@@ -171,7 +179,7 @@ static struct movement clear(size_t side)
 	return movement;
 }
 
-static void fault(size_t side, enum port_fault which)
+__attribute__((unused)) static void fault(size_t side, enum port_fault which)
 {
 	ports.list[side].faults[which] = INT64_MAX;
 }
@@ -243,7 +251,7 @@ __attribute__((unused)) static void take_off(void)
 	assert_true(pad_of(HANEDA).by_air);
 }
 
-static void land(void)
+__attribute__((unused)) static void land(void)
 {
 	clear(KANSAI);
 	WAIT_UNTIL(pad_of(KANSAI).is == PAD_OCCUPIED);

@@ -36,7 +36,7 @@ static void run(time_ms how_long)
 }
 
 /* The driver lists the aircraft JA01, which sends nothing. */
-static void start_controller(void)
+static void start_process(void)
 {
 	static struct setting settings[16];
 	static struct options options = {
@@ -60,6 +60,11 @@ static void start_controller(void)
 	world.config.takes_timetable = true;
 	port_end(&port);
 	port_start(&port, &world.config, clocks());
+}
+
+static void start_controller(void)
+{
+	start_process();
 	run(2 * STEP_MS);
 	set_feed(PERCH_OK);
 	run(20 * SECOND);
@@ -182,4 +187,62 @@ TEST(a_slot_that_begins_after_the_last_read_makes_its_pad_unknown)
 		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
 		controller_close(&controller);
 	}
+}
+
+/* ---- a driver that only holds an aircraft; see also dji_restart.c ---- */
+
+static size_t holder_polls;
+
+static bool open_to_hold(
+	void *device, const struct driver_setup *setup, time_ms now)
+{
+	(void)device, (void)setup, (void)now;
+	return true;
+}
+
+static void poll_any(void *device, time_ms now)
+{
+	if (device == controller.holder)
+		holder_polls++;
+	else
+		driver_find("mavlink")->poll(device, now);
+}
+
+static void end_any(void *device)
+{
+	if (device != controller.holder)
+		driver_find("mavlink")->end(device);
+}
+
+static void start_holding(bool was_replaced)
+{
+	world.config.was_replaced = was_replaced;
+	world.silent_voters = ALL;
+	start_process();
+	driver.open_to_hold = open_to_hold;
+	driver.poll = poll_any;
+	driver.end = end_any;
+	holder_polls = 0;
+	controller_open_to_hold(&controller, &port);
+}
+
+TEST(the_driver_holds_from_the_start_until_the_lease_comes)
+{
+	start_holding(false);
+	run(MINUTE);
+	assert_null(controller.device);
+	assert_int_equal(holder_polls, MINUTE / STEP_MS);
+
+	world.silent_voters = 0;
+	set_feed(PERCH_OK);
+	run(20 * SECOND);
+	assert_non_null(controller.device);
+	assert_null(controller.holder);
+	controller_close(&controller);
+}
+
+TEST(a_controller_that_was_replaced_holds_nothing)
+{
+	start_holding(true);
+	assert_null(controller.holder);
 }

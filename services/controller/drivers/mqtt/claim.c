@@ -104,12 +104,13 @@ static void add_movement(
 /* A controller loses its cable, and its standby takes over. The cable comes
  * back during a descent. A claim would make the standby withdraw that landing,
  * so the controller first listens, and leaves if it hears a rival (duty.c). A
- * driver that has just been opened has the lease, and need not wait. */
+ * driver that has just been opened with the lease need not wait. */
 static bool must_listen(const struct mqtt *m, const struct mqtt_pad *p)
 {
 	return mqtt_is_recent(m, m->connected_at, LISTEN_MS) &&
 	       !mqtt_is_recent(m, p->echo_at, CLAIM_LASTS_MS) &&
-	       !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS);
+	       (m->only_holds ||
+		       !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS));
 }
 
 void claim_step(struct mqtt *m, size_t pad)

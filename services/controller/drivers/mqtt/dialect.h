@@ -70,6 +70,8 @@ struct mqtt {
 	time_ms connected_at;       /* when `session` has last changed */
 	char id[DIALECT_UUID_SIZE]; /* names this process in claims */
 	struct mqtt_pad pads[PERCH_PADS_MAX];
+	bool only_holds;    /* see open_to_hold in driver.h */
+	bool is_relieved;   /* it only held, and another controller has come */
 	bool has_timetable; /* false: there is no ledger (--try) */
 	struct perch_reservation *timetable;
 	size_t reservation_count;
@@ -83,6 +85,9 @@ struct dialect {
 	/* Read the settings, and call mqtt_subscribe. */
 	void (*open)(struct mqtt *m);
 	void (*end)(struct mqtt *m); /* NULL: nothing to release */
+	/* True if the data folder names an aircraft that is on its way to the
+	 * pad, and lands by itself. Called before `open`. NULL: none does. */
+	bool (*expects_aircraft)(const struct mqtt *m, size_t pad);
 	void (*receive)(struct mqtt *m, const struct broker_message *message,
 		const cJSON *json);
 	/* `receive` also gets messages that are no JSON object, as NULL. */

@@ -386,7 +386,8 @@ static void dji_step(struct mqtt *m, size_t pad)
 		dji_landing_resume(m, pad, NULL);
 
 	dji_aircraft_follow(m, pad);
-	dji_task_step(m, pad);
+	if (!m->only_holds)
+		dji_task_step(m, pad);
 	if (dji_dock(m, pad)->step == DJI_IDLE)
 		dji_landing_step(m, pad);
 }
@@ -440,6 +441,7 @@ const struct dialect dialect_dji = {
 	.size = sizeof(struct dji),
 	.open = dji_open,
 	.end = dji_end,
+	.expects_aircraft = dji_landing_is_stored,
 	.receive = dji_receive,
 	.reads_garbage = true,
 	.measure = dji_measure,

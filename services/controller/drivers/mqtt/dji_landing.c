@@ -399,6 +399,8 @@ static bool is_needed(const struct mqtt *m, size_t pad, bool lands_here,
 	const struct perch_reservation *r =
 		find_landing(m, pad, dock->progress.flight, false);
 
+	if (m->only_holds)
+		return true; /* it has no timetable */
 	if (dji_aircraft_flies(m, pad) || dock->fields[DJI_INSIDE].at == 0 ||
 		mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS))
 		return true;
@@ -627,9 +629,30 @@ static void steer(struct mqtt *m, size_t pad)
 
 /* ---- restarts ---- */
 
-static struct pad_mark landing_mark(const struct dji_dock *dock)
+static struct pad_mark landing_mark(const char *dock)
 {
-	return (struct pad_mark){"dji-landing", dock->serial, ""};
+	return (struct pad_mark){"dji-landing", dock, ""};
+}
+
+/* Return the disk's copy of the pad's landing, or NULL. The caller deletes it.
+ */
+static cJSON *load_landing(const struct mqtt *m, size_t pad)
+{
+	char text[MARK_TEXT_SIZE];
+
+	marks_text(m->setup.data, landing_mark(m->pads[pad].device), text);
+	return message_parse(view_text(text));
+}
+
+bool dji_landing_is_stored(const struct mqtt *m, size_t pad)
+{
+	cJSON *saved = load_landing(m, pad);
+	bool is_stored = mqtt_is_id(message_text(saved, "flight_id")) &&
+			 mqtt_is_recent(m, message_integer(saved, "time"),
+				 DJI_FLIGHT_MS_MAX);
+
+	cJSON_Delete(saved);
+	return is_stored;
 }
 
 /* A standby reads the broker's copy. The disk's copy outlasts a power cut,
@@ -645,7 +668,7 @@ static void store_landing(
 		text[0] = '\0';
 	mqtt_publish(
 		m, dated, DELIVER_RETAINED, DJI_KEPT, dock->serial, "landing");
-	marks_put_text(m->setup.data, landing_mark(dock), text);
+	marks_put_text(m->setup.data, landing_mark(dock->serial), text);
 }
 
 /* A dock reports no progress while its aircraft hovers, and the aircraft's mode
@@ -666,6 +689,8 @@ static void keep_landing(struct mqtt *m, size_t pad)
 		cJSON_AddBoolToObject(json, "is_answered",
 			dock->steering == DJI_SENT_HOLD && !is_steering(dock));
 		cJSON_AddBoolToObject(json, "is_urgent", dock->urged_at != 0);
+		cJSON_AddBoolToObject(json, "is_barred",
+			m->pads[pad].is_barred || m->pads[pad].is_waved_off);
 	}
 
 	if (dock->lost != 0)
@@ -696,6 +721,9 @@ static void resume(struct mqtt *m, size_t pad, const cJSON *kept)
 	dock->landing_executed_at = m->now;
 	if (cJSON_IsTrue(message_at(kept, "is_urgent")))
 		dock->urged_at = m->now;
+	/* A controller in service reads the pad's stops from the ledger. */
+	if (m->only_holds && cJSON_IsTrue(message_at(kept, "is_barred")))
+		m->pads[pad].is_barred = true;
 	if (cJSON_IsTrue(message_at(kept, "is_held")))
 		dock->steering = cJSON_IsTrue(message_at(kept, "is_answered"))
 					 ? DJI_SENT_HOLD
@@ -711,10 +739,7 @@ static void resume(struct mqtt *m, size_t pad, const cJSON *kept)
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
-	char text[MARK_TEXT_SIZE];
-
-	marks_text(m->setup.data, landing_mark(dock), text);
-	cJSON *saved = message_parse(view_text(text));
+	cJSON *saved = load_landing(m, pad);
 	time_ms saved_at = message_integer(saved, "time");
 	bool is_newer = saved_at > message_integer(kept, "time");
 	bool may_fly = mqtt_is_recent(m, saved_at, DJI_FLIGHT_MS_MAX);
@@ -764,6 +789,9 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 	if (r != NULL)
 		memcpy(dock->landing_aircraft, r->aircraft,
 			sizeof(r->aircraft));
+	else if (m->only_holds)
+		snprintf(dock->landing_aircraft, sizeof(dock->landing_aircraft),
+			"%s", dji_name(m, dock->followed.serial).text);
 	if (dji_is_final(progress) &&
 		(is_inside ||
 			find_landing(m, pad, dock->landing, true) == NULL))

@@ -11,6 +11,8 @@ void dji_landing_copy(
 /* Continue the landing that an earlier process has stored: the broker's copy
  * `kept`, which may be NULL, or a newer one on the disk. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
+/* True if the disk has a landing whose aircraft may still be in the air. */
+bool dji_landing_is_stored(const struct mqtt *m, size_t pad);
 /* Return the progress of `other` for the pad's dock to read, or NULL. */
 const struct dji_progress *dji_landing_progress(
 	const struct mqtt *m, size_t pad, const struct dji_dock *other);

@@ -84,7 +84,6 @@ static void mqtt_add_pads(
 static void read_devices(struct mqtt *m, const struct driver_setup *setup)
 {
 	const char *at = options_text(setup->options, "mqtt-devices");
-	bool has_device = false;
 
 	m->setup.pad_count = 0;
 	while (at != NULL && *at != '\0') {
@@ -94,6 +93,11 @@ static void read_devices(struct mqtt *m, const struct driver_setup *setup)
 		read_device(m, item);
 		at += size + (at[size] == ',');
 	}
+}
+
+static void check_devices(struct mqtt *m, const struct driver_setup *setup)
+{
+	bool has_device = false;
 
 	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		if (driver_pad(setup, m->setup.pads[i]) >= 0)
@@ -104,13 +108,13 @@ static void read_devices(struct mqtt *m, const struct driver_setup *setup)
 	if (!has_device)
 		driver_refuse(setup, "mqtt-devices", setup->pads[0],
 			"this pad has no device; use the form A:DOCK1,B:DOCK2");
-	mqtt_add_pads(m, setup, m->now);
 }
 
-static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
+static void read_settings(
+	struct mqtt *m, const struct driver_setup *setup, time_ms now)
 {
-	struct mqtt *m = self;
 	const char *name = options_text(setup->options, "dialect");
+
 	m->setup = *setup;
 	m->now = m->opened_at = now;
 	if (name != NULL && strcmp(name, dialect_iso5491.name) == 0)
@@ -121,11 +125,41 @@ static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
 		options_refuse(
 			setup->options, "dialect", "expected iso5491 or dji");
 	read_devices(m, setup);
+}
+
+static void connect_devices(struct mqtt *m, const struct driver_setup *setup)
+{
+	mqtt_add_pads(m, setup, m->now);
 	CHECK((m->own = calloc(1, m->dialect->size)) != NULL);
 	m->dialect->open(m);
 	for (size_t i = 0; i < m->setup.pad_count; i++)
 		mqtt_subscribe(m, STOP_TOPIC, m->pads[i].device);
 	claim_connect(m);
+}
+
+static void mqtt_open(void *self, const struct driver_setup *setup, time_ms now)
+{
+	read_settings(self, setup, now);
+	check_devices(self, setup);
+	connect_devices(self, setup);
+}
+
+static bool mqtt_open_to_hold(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct mqtt *m = self;
+
+	read_settings(m, setup, now);
+	for (size_t i = 0; i < m->setup.pad_count; i++)
+		m->only_holds |= m->dialect->expects_aircraft != NULL &&
+				 m->dialect->expects_aircraft(m, i);
+	if (!m->only_holds)
+		return false;
+
+	log_info("mqtt", "an aircraft is on its way, and will hover until this "
+			 "controller is in service and has cleared it");
+	connect_devices(m, setup);
+	return true;
 }
 
 /* ---- the state of a pad ---- */
@@ -285,6 +319,16 @@ static struct mqtt_pad *find_pad(struct mqtt *m, size_t pad)
 	return m->served[pad] < 0 ? NULL : &m->pads[m->served[pad]];
 }
 
+static void abort_order(const struct mqtt *m, struct mqtt_pad *p)
+{
+	withdraw(p);
+	p->must_stop =
+		!p->is_spent && m->now < p->order.until + INTERLOCK_SETTLE_MS;
+	p->is_waved_off |=
+		p->next.is_arrival || (p->must_stop && p->order.is_arrival);
+	p->next = (struct movement){0};
+}
+
 static enum err mqtt_abort(void *self, size_t pad)
 {
 	struct mqtt *m = self;
@@ -293,12 +337,7 @@ static enum err mqtt_abort(void *self, size_t pad)
 	if (p == NULL)
 		return ERR_UNREACHABLE;
 
-	withdraw(p);
-	p->must_stop =
-		!p->is_spent && m->now < p->order.until + INTERLOCK_SETTLE_MS;
-	p->is_waved_off |=
-		p->next.is_arrival || (p->must_stop && p->order.is_arrival);
-	p->next = (struct movement){0};
+	abort_order(m, p);
 	return claim_holds(m, (size_t)m->served[pad]) &&
 			       p->state.is != PAD_UNKNOWN
 		       ? ERR_OK
@@ -315,13 +354,29 @@ static void mqtt_bar(void *self, size_t pad, bool is_barred)
 	p->is_waved_off = false;
 }
 
+/* A driver that only holds has no controller that reads its pads. So it acts on
+ * the stop button itself, and leaves the devices to any other controller. */
+static void decide_alone(struct mqtt *m, size_t pad)
+{
+	struct mqtt_pad *p = &m->pads[pad];
+
+	if ((p->state.is_stop_pressed || p->is_barred) && !p->is_waved_off) {
+		abort_order(m, p);
+		p->is_barred = p->is_waved_off = true;
+	}
+	m->is_relieved |= p->state.has_rival;
+}
+
 static void mqtt_poll(void *self, time_ms now)
 {
 	struct mqtt *m = self;
 	struct broker_message message;
 	bool is_set_back = now < m->now; /* a permission would last too long */
-	unsigned session = broker_session(m->broker);
 
+	if (m->is_relieved)
+		return;
+
+	unsigned session = broker_session(m->broker);
 	m->now = now;
 	if (session != m->session)
 		m->connected_at = now;
@@ -344,6 +399,14 @@ static void mqtt_poll(void *self, time_ms now)
 			withdraw(&m->pads[i]);
 
 		measure(m, i);
+		if (m->only_holds)
+			decide_alone(m, i);
+		if (m->is_relieved) {
+			log_info("mqtt", "another controller has the devices");
+			broker_close(&m->broker);
+			return;
+		}
+
 		m->dialect->step(m, i);
 		claim_step(m, i);
 	}
@@ -377,7 +440,8 @@ static time_ms mqtt_rest(const void *self, int *fd)
 static void mqtt_end(void *self)
 {
 	struct mqtt *m = self;
-	for (size_t i = 0; i < m->setup.pad_count; i++) {
+
+	for (size_t i = 0; i < m->setup.pad_count && !m->is_relieved; i++) {
 		withdraw(&m->pads[i]);
 		m->dialect->step(m, i);
 	}
@@ -495,6 +559,7 @@ const struct driver driver_mqtt = {
 	.size = sizeof(struct mqtt),
 	.settings = settings,
 	.open = mqtt_open,
+	.open_to_hold = mqtt_open_to_hold,
 	.end = mqtt_end,
 	.add_pads = mqtt_add_pads,
 	.poll = mqtt_poll,
