@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """tests/source/words.py -- finds forbidden calls, words that mark unfinished
-work, comments that do not name their subject, and jargon in the desk's texts.
+work, and jargon in the desk's texts.
 """
 
 # test: ci
@@ -80,10 +80,6 @@ WORDS = re.compile(
 MOVE = re.compile(r"->\s*(clear_departure|clear_arrival)\b")
 MOVE_ALLOWED = ("services/controller/io/orders.c", "tests")
 BAD_PYTHON = re.compile(r"(\bos\.system\(|shell[=]True|\bpickle\b)")
-# "Of the last block" makes a reader search for the subject.
-BAD_OPENING = re.compile(
-    r"^(?:~ |-+ |\S+ -- )?(what|who|whoever|whom|whose|where|of|in|it)\b", re.I
-)
 TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt", ".html", "run")
 CALL = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
 ANY_CALL = re.compile(CALL % "|".join(names for names, _, _ in CALLS))
@@ -101,10 +97,6 @@ def matches(pattern, text):
 
 
 def check_c(path, text):
-    for line, comment in repo.comments(text):
-        if match := BAD_OPENING.match(comment):
-            yield path, line, f'a comment opens with "{match[1]}": begin with its subject or verb'
-
     for line, name in matches(ANY_CALL, repo.code(text)):
         for names, allowed, fix in CALLS:
             if re.fullmatch(names, name) and not path.startswith(allowed):

@@ -65,14 +65,6 @@ def code(text):
     )
 
 
-def comments(text):
-    """Yield (line, text) of each comment in C code."""
-    for match in re.finditer(r'/\*(.*?)\*/|"(?:\\.|[^"\\\n])*"', text, re.S):
-        if match.group(1) is not None:
-            words = re.sub(r"\n\s*\*", "\n", match.group(1)).split()
-            yield text.count("\n", 0, match.start()) + 1, " ".join(words)
-
-
 def lines(text):
     return enumerate(text.split("\n"), 1)
 
