@@ -116,7 +116,8 @@ void core_report_obstacle(struct core_reservation *reservation, size_t pad,
 		core_add_obstacle(reservation, pad, obstacle, out);
 }
 
-/* True if the ledger has an aircraft that has come after this time. */
+/* True if the ledger has an aircraft on the pad that came after `time`. A
+ * report that the pad was empty at `time` says nothing about that aircraft. */
 static bool is_overtaken(
 	const struct core *core, const struct core_pad *pad, int64_t time)
 {

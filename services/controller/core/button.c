@@ -32,8 +32,9 @@ void core_on_button(struct core *core, size_t pad, bool is_pressed)
 	button->is_pressed = is_pressed;
 }
 
-/* A stop from before the last press may have been released before that press.
- * And a receipt without a certificate is the claim of a single node. */
+/* Only the certified receipt for the last press lets the journal drop it. A
+ * stop for an earlier press may have been released before the person pressed
+ * again. And a receipt without a certificate is the claim of a single node. */
 void core_on_stop_granted(struct core *core, const struct core_tx *tx,
 	const struct core_event *event)
 {

@@ -21,9 +21,11 @@ enum {
 	ABSENCE_AHEAD_MS = 60000,
 };
 
-/* Keep the planned window when an early request to land moves its start, also
- * while a passer-by counts as that landing. Its recall can bring a new window,
- * which begins at once and is no plan. */
+/* Record the window that the operator has planned. An early request to land
+ * moves the window's start, but clearance_end still needs the planned one. So
+ * keep the old values while the aircraft is in the air, and also while a
+ * passer-by counts as its landing. The recall of that landing can bring a
+ * window that begins at once, which is no plan either. */
 static void note_window(
 	const struct core *core, struct core_reservation *reservation)
 {
@@ -55,10 +57,11 @@ static int64_t closes_at(
 	return first;
 }
 
-/* An aircraft that asks early is cleared at once, but may still come as
- * planned. If the planned start falls within its clearance, that must not end
- * during the descent. An even earlier clearance is not extended, because an
- * emergency has to wait for its end. */
+/* Return the end of a clearance that is granted now. An aircraft that asks
+ * early is cleared at once, but may still arrive as planned. If the planned
+ * start falls within the clearance, count the length from that start, or the
+ * clearance would end during the descent. An even earlier clearance is not
+ * extended, because an emergency would have to wait for its end. */
 static int64_t clearance_end(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -73,7 +76,8 @@ static int64_t clearance_end(
 		until = planned + length;
 	if (until > last)
 		until = last;
-	/* An emergency's window can reach into a planned closure. */
+	/* An emergency's window can reach into a planned closure. End the
+	 * clearance before that, or the closure would prevent it altogether. */
 	if (core_is_emergency(core, reservation) &&
 		until > closes_at(core, reservation))
 		until = closes_at(core, reservation);
@@ -88,8 +92,9 @@ static bool is_unready(
 	const struct perch_lock *lock = core_lock(core, reservation->pad);
 	bool is_arrival = reservation->ledger.movement == PERCH_ARRIVAL;
 
-	/* A dock cannot begin a start while it winds down the last one. The
-	 * landing dock keeps that task until `unused`. */
+	/* After its operator's abort, a dock cannot begin a new start until it
+	 * has wound down the last one. The landing dock keeps that task until
+	 * the core reports the lock as `unused`. */
 	if (state->is_bound && !is_arrival && lock != NULL && lock->by_operator)
 		return true;
 	return (state->must_be_ready || (state->is_bound && is_arrival)) &&
@@ -98,7 +103,9 @@ static bool is_unready(
 		       state->ready.is_arrival != is_arrival);
 }
 
-/* An aircraft does not block its own take-off. */
+/* True if an incursion blocks the pad for this reservation. The aircraft that
+ * is measured on the pad may still take off: otherwise it could never leave
+ * after a landing without a clearance. */
 static bool is_blocked(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -244,9 +251,9 @@ void core_report_dispute(
 	reservation->dispute_reported = is_disputed;
 }
 
-/* An emergency's clearance is renewed when half of its order's time is over. So
- * the aircraft gets no `stop` in its descent, and a dead port's lock still runs
- * out soon. */
+/* True if an emergency's clearance is due for renewal: half of its order's time
+ * is over. Without renewals, the aircraft would get a `stop` in its descent.
+ * With one long clearance, the lock of a dead port would last too long. */
 static bool needs_renewal(
 	const struct core *core, const struct core_reservation *emergency)
 {
@@ -258,9 +265,9 @@ static bool needs_renewal(
 	       clearance_end(core, emergency) > lock->until;
 }
 
-/* True if the timetable may lack a change of the pad on which a `clear`
- * depends. A `clear` could overtake it, or a late `revoke` could hit the new
- * clearance. */
+/* True if the timetable may still lack a report or a `revoke` for this pad. No
+ * `clear` is sent meanwhile: it could reach the ledger before that report, or
+ * the late `revoke` could withdraw the new clearance. */
 static bool is_changing(const struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
@@ -315,10 +322,11 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	core_weather_sent(core, &tx.weather);
 }
 
-/* Tell the ledger that the aircraft which asks to take off is not on its pad. A
- * request without an answer would put its price in doubt, and so would its
- * repetition. That includes a request just before the window: if the aircraft
- * is put on the pad after it, it is never granted. */
+/* Report that the aircraft which asks to take off is not on its pad. If the
+ * port leaves a request unanswered, the price of the slot is in doubt, so each
+ * repeated request gets a report, too. So does a request just before the
+ * window: if the aircraft is put on the pad after that request, it is too old
+ * to be granted. */
 static void report_absence(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {
@@ -336,7 +344,9 @@ static void report_absence(struct core *core,
 		pad->has_order || pad->ledger.standing_count > 0 ||
 		core_occupant(core, reservation->pad) != NULL)
 		return;
-	/* core_submit delays only the same report, so two would take turns. */
+	/* Pause after a refusal. core_submit delays only a repetition of the
+	 * same report, so the reports of two absent aircraft would alternate
+	 * without a pause, and a landing would wait behind them. */
 	if (pad->pending.refusals > 0 && core->now < pad->pending.retry_at)
 		return;
 
@@ -364,7 +374,8 @@ static void answer_request(struct core *core,
 		core_waits_for_weather(core, reservation))
 		return;
 
-	/* The ledger has the last aircraft on an empty pad until `vacated`. */
+	/* The ledger refuses a landing until `vacated` has ended the stay of
+	 * the last aircraft, even if the pad is measured empty. */
 	if (reservation->ledger.movement == PERCH_ARRIVAL
 			? core_occupant(core, reservation->pad) == NULL
 			: core_may_start(core, reservation, out))
@@ -394,8 +405,8 @@ static void answer_requests(struct core *core, struct core_actions *out)
 	}
 }
 
-/* Rule 6: an aircraft in the air whose window is over has no open request, for
- * which an obstacle would be reported. */
+/* Report why an aircraft in the air waits after its window is over (safety.md,
+ * rule 6). It has no open request, so answer_request would report nothing. */
 static void explain_wait(const struct core *core,
 	struct core_reservation *landing, struct core_actions *out)
 {

@@ -71,8 +71,9 @@ static void drop_old_orders(const struct core *core,
 	}
 }
 
-/* The other controller has reported the pads as it found them. So the old
- * movements are void, and so is each order whose time is over. */
+/* Another controller has served the port, and has reported the pads as it found
+ * them. Drop this controller's old movements, whose reports would now be wrong,
+ * and each of its orders whose time is over. */
 static void drop_own_past(struct core *core, struct interlock_record *record)
 {
 	drop_old_orders(core, record, NULL);
@@ -131,8 +132,10 @@ void core_enter_service(
 		inherit_lock(core, interlock, i);
 }
 
-/* The first timetable may have come from an evaluator that lags. A lock that
- * had already ended then must not keep its group, and a newer one counts. */
+/* core_enter_service may have had its timetable from an evaluator that lags. If
+ * a lock in it had already ended, the assumed order would block its group
+ * although the ledger has no lock there. So drop that order. A lock that the
+ * first timetable lacked gets its assumed order now. */
 void core_confirm_locks(struct core *core, struct interlock *interlock)
 {
 	if (core->has_confirmed_locks || !core_is_synced(core) ||
@@ -230,8 +233,10 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	free(old);
 }
 
-/* The nodes have lost blocks. Measured movements stay true. A lost block may
- * have had a pad's stop, and its owner may still be on the pad. */
+/* The nodes have lost blocks, so void all heights and lock numbers. The
+ * journal's movements stay true. A lost block may have had a pad's stop, and
+ * the person who made it may still be on the pad. So stop each such pad again.
+ */
 static void on_restored(struct core *core)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
@@ -295,7 +300,8 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 	}
 }
 
-/* Nothing becomes older or younger by the step. */
+/* Shift each stored time by the step, so that all ages and delays stay the
+ * same. */
 void core_correct_clock(struct core *core, int64_t step)
 {
 	core->stepped_from = core->now;
@@ -391,8 +397,9 @@ static void save_journal(struct core *core, struct core_actions *out)
 	core_add_save(out);
 }
 
-/* A press outlasts its controller's service: the successor does not know of it.
- */
+/* A controller that is out of service still sends the stops of its journal. Its
+ * successor has no record of those presses, and would clear an aircraft onto a
+ * pad with a person on it. */
 void core_wait(struct core *core, int64_t now, struct core_actions *out)
 {
 	core->now = now;
@@ -402,8 +409,9 @@ void core_wait(struct core *core, int64_t now, struct core_actions *out)
 	save_journal(core, out);
 }
 
-/* A stop comes before anything that takes time, such as a write to disk. The
- * steps in between can find further reasons to stop. */
+/* Orders are withdrawn first, so that a `stop` waits for nothing slow, such as
+ * a write to disk. core_stop_orders runs again at the end, because the steps in
+ * between can find further reasons to stop. */
 void core_decide(struct core *core, int64_t now, struct core_actions *out)
 {
 	core->now = now;

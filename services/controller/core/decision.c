@@ -39,7 +39,9 @@ static struct core_reservation *find_permitted(
 		has_landed_beside(core, pad, lock) ||
 		!core_is_safe(core, cleared, lock->movement == PERCH_ARRIVAL))
 		return NULL;
-	/* If the landed object is a passer-by, the aircraft must stay away. */
+	/* The journal has a landing under this aircraft's name. Either the
+	 * aircraft is down and needs no order, or the object is a passer-by,
+	 * and the aircraft must stay away from that person. */
 	if (lock->movement == PERCH_ARRIVAL &&
 		core_has_unreported_landing(core, lock->aircraft))
 		return NULL;
@@ -76,7 +78,9 @@ static bool gives_way(const struct core *core, size_t pad)
 	return false;
 }
 
-/* A controller that has just started has not lost the ledger yet. */
+/* True if the view is no longer current. A controller that has just started
+ * gets CORE_SYNCED_MS for its first confirmation, before it aborts a take-off
+ * that it has inherited. */
 static bool has_lost_ledger(const struct core *core)
 {
 	return !core_is_synced(core) &&
@@ -100,12 +104,15 @@ static bool may_go_on(const struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
 
-	/* A restore has voided the timetable. The landing may still finish. */
+	/* A restore has voided the timetable, so no lock justifies the order. A
+	 * take-off stops. A landing may finish while its pad is free and not
+	 * stopped, because the aircraft has to come down. */
 	if (core->read_height == 0)
 		return p->order.is_arrival && !core_is_stopped(core, pad) &&
 		       core->now < p->order.until + CORE_MARGIN_MS &&
 		       is_clear_to_land(core, pad);
-	/* Rule 4: a take-off ends with the ledger, and a landing finishes. */
+	/* Rule 4: a controller that is cut off cannot read an abort or a stop.
+	 * So it ends a take-off, but lets a landing finish. */
 	if (!p->order.is_arrival && has_lost_ledger(core))
 		return false;
 	if (find_permitted(core, pad) == NULL || gives_way(core, pad))
@@ -115,7 +122,8 @@ static bool may_go_on(const struct core *core, size_t pad)
 	return is_same_movement(&p->order, &permitted);
 }
 
-/* A device gets an abort from io/orders.c when the interlock ends its order. */
+/* Abort the pad's order if it is no longer justified. If the interlock has
+ * already ended the order, io/orders.c has sent the abort. */
 static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -175,8 +183,9 @@ void core_stop_orders(struct core *core, struct core_actions *out)
 
 /* ---- ordering ---- */
 
-/* The interlock learns of an order only after this step. So a group that has an
- * order gets no second one. */
+/* True if another pad of the group has an order. The interlock records an order
+ * only after this step, so it would not keep the core from ordering two
+ * movements in one step. */
 static bool group_has_other_order(const struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
@@ -187,9 +196,10 @@ static bool group_has_other_order(const struct core *core, size_t pad)
 	return false;
 }
 
-/* Rule 4: a lock has one `depart`. Once people have seen that end, the aircraft
- * must not start. Nobody knows whether an earlier process has ended its order.
- * guard.c withdraws the clearance if the aircraft has stayed. */
+/* True if the lock has had its one `depart` (rule 4). People who have seen that
+ * order end may walk up to the aircraft, so it must not get a second one. That
+ * includes the order of an earlier process, which may have ended it. guard.c
+ * withdraws the clearance if the aircraft has stayed. */
 static bool is_spent(const struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
@@ -204,12 +214,15 @@ static bool may_begin(const struct core *core,
 {
 	size_t pad = cleared->pad;
 
-	/* A clock that is behind would give the device too much time. */
+	/* Give no order while a block proves that the port's clock is far
+	 * behind. The device could begin the movement after the clearance has
+	 * ended on the ledger. */
 	if (core->now >= order->until || core->config.interlock->proved_time >
 						 core->now + CORE_MARGIN_MS)
 		return false;
-	/* A driver may end its order when it sees that the time has gone back.
-	 */
+	/* After the clock was set back, wait for the driver's next poll. A
+	 * driver may end its order when it sees that step. The core's
+	 * repetition would then be a second `depart` under the same lock. */
 	if (!order->is_arrival && (is_spent(core, pad) || core->is_set_back))
 		return false;
 	return core_journal(core, pad)->count == 0 &&

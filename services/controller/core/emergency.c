@@ -101,8 +101,10 @@ enum core_obstacle core_emergency_obstacle(
 	return OBSTACLE_NONE;
 }
 
-/* A device is slower than a pilot, so it may still show an aircraft that has
- * just left. And the report of a landing may end the emergency by itself. */
+/* A device is slower than a pilot, and may still show an aircraft that has just
+ * left. So only a measurement from well after the declaration ends the
+ * emergency. Also wait for the reports in the journal: that of a landing may
+ * end the emergency by itself. */
 void core_end_grounded_emergency(struct core *core,
 	struct core_reservation *reservation, struct core_actions *out)
 {

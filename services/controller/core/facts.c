@@ -23,8 +23,10 @@ static bool has_run_out(
 	       core_surely_reached(core) >= settled;
 }
 
-/* An idle device shortens the wait, but only after the operator's own abort.
- * After a `revoke`, a pilot may still rely on the clearance. */
+/* True if the aircraft can no longer start under this withdrawn lock. After the
+ * operator's own abort, it is enough that the device has been idle for
+ * CORE_IDLE_MS. After a `revoke`, the pilot may still rely on the clearance, so
+ * the whole order has to run out. */
 static bool take_off_is_over(
 	const struct core *core, size_t pad, const struct perch_lock *lock)
 {
@@ -38,8 +40,9 @@ static bool take_off_is_over(
 	       !interlock_has_order(core->config.interlock, pad, false);
 }
 
-/* True if the lock's operator wants to take off with the aircraft that is on
- * the pad. So that object is no passer-by, and nothing else is on its way. */
+/* True if the lock's operator has asked to take off with the aircraft that is
+ * on the pad. That shows that the object is the aircraft and no passer-by, so
+ * the aircraft is not still on its way. */
 static bool is_claimed(
 	const struct core *core, size_t pad, const struct perch_lock *lock)
 {
@@ -67,8 +70,10 @@ static bool awaits_predecessor(const struct core *core, size_t pad)
 	       core->now < core->started_at + CORE_VALID_MS + CORE_SKEW_MS;
 }
 
-/* The interlock ends an order early if its approach was broken off, or if the
- * device has identified the aircraft after an unidentified landing. */
+/* True if the aircraft can no longer land under this withdrawn lock. That is
+ * usually when the order has run out. The interlock ends an order earlier if
+ * its approach was broken off, or if the device has identified the aircraft
+ * after an unidentified landing. */
 static bool landing_is_over(
 	const struct core *core, size_t pad, const struct perch_lock *lock)
 {
@@ -104,7 +109,9 @@ static void find_unused(struct core *core, size_t pad, struct core_actions *out)
 		.reservation = lock->reservation,
 		.lock = lock->number,
 		.time = p->state.measured};
-	/* An aircraft may have flown and come back while no process ran. */
+	/* A name in the report says that the aircraft has stayed. Leave it out
+	 * if the aircraft may have flown and come back while no controller ran.
+	 */
 	bool has_returned = lock->movement == PERCH_DEPARTURE &&
 			    p->state.landed_at != 0 &&
 			    core_has_come_since(core, pad, lock->withdrawn);
@@ -160,8 +167,9 @@ static const struct core_reservation *find_next_take_off(
 	return NULL;
 }
 
-/* Report that an aircraft rests at home. The ledger parks it by itself until a
- * take-off that follows at once, and then knows when the pad will be free. */
+/* Report that an aircraft is parked on its home pad. No report is needed if its
+ * next take-off follows its stay at once: the ledger then parks it by itself,
+ * and has the time at which the pad will be free. */
 static void find_parking(
 	struct core *core, size_t pad, struct core_actions *out)
 {
@@ -209,7 +217,8 @@ static void find_overstay(
 		p->state.measured < stay->overstay_at + CORE_OVERSTAY_MS)
 		return;
 
-	/* The take-off pays for this time, and must not wait for a report. */
+	/* The window of the aircraft's take-off has begun, and pays for this
+	 * time. That take-off must not wait for a report of an overstay. */
 	const struct core_reservation *next =
 		find_next_take_off(core, pad, r->aircraft);
 	if (next != NULL && next->ledger.start <= core->now)
@@ -224,9 +233,11 @@ static void find_overstay(
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
 }
 
-/* Report an aircraft that people have put on the pad. Once it is switched off,
- * only the ledger can tell a standby or a new disk that it is there. After the
- * staff's `vacated`, the driver takes seconds to notice that it is off. */
+/* Report an aircraft that people have put on the pad. Once the aircraft is
+ * switched off, a standby or a controller with a new disk can find it only on
+ * the ledger. Send no report just after the staff's `vacated`: the driver needs
+ * seconds to notice that the aircraft is off, and the report would put it back
+ * on the empty pad. */
 static void find_placed(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -262,8 +273,9 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	if (!core_pad_is_fresh(core, pad))
 		return;
 
-	/* A crate that comes right after a take-off must not keep the stay of
-	 * that aircraft, and make it an overstay. */
+	/* If a crate is put on the pad right after a take-off, the pad is never
+	 * measured empty. Send `vacated` all the same. Otherwise the stay of
+	 * the aircraft that has left would become an overstay. */
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	p->owes_vacated &=
 		occupant != NULL && occupant->ledger.start <= p->left_at &&

@@ -59,7 +59,9 @@ static void withdraw(struct core *core, size_t pad)
 	core->pads[pad].revoked_lock = core_lock(core, pad)->number;
 }
 
-/* A movement that is measured keeps its clearance, which its report needs. */
+/* Send the `revoke` that withdraw has decided on, unless the movement was
+ * measured meanwhile. The `revoke` could overtake that movement's report, which
+ * needs the clearance. */
 static void send_revoke(struct core *core,
 	const struct core_reservation *cleared, struct core_actions *out)
 {
@@ -98,8 +100,9 @@ static const char *guard_unknown(
 	struct core_reservation *cleared = core_find_cleared(core, pad);
 	const char *reason = explain_unknown(core, p);
 
-	/* The aircraft may have used its clearance, which the report of the
-	 * take-off then needs. */
+	/* Keep the clearance of a take-off. The aircraft may have left while
+	 * the pad is unknown, and the later report of that take-off needs the
+	 * clearance. */
 	if (cleared != NULL ? is_taking_off(core, cleared)
 			    : core_find_unreported(core, pad, "") != NULL)
 		return reason;
@@ -216,8 +219,9 @@ static bool is_long_unknown(const struct core *core, size_t pad,
 	const struct core_pad *p = &core->pads[pad];
 	int64_t limit = CORE_UNKNOWN_MS;
 
-	/* A withdrawal would stop nothing now, and would turn the landing into
-	 * an incursion. The touchdown itself keeps the pad unknown. */
+	/* The aircraft has reported its touchdown, and the pad is unknown until
+	 * that report counts. Wait longer: a withdrawal would stop nothing now,
+	 * and would turn the landing into an incursion. */
 	if (reservation != NULL && is_arrival && p->state.has_touched_down)
 		limit = CORE_TOUCHDOWN_MS;
 	else if (p->state.is_precaution &&
@@ -259,8 +263,9 @@ bool core_is_safe(const struct core *core,
 	return fits_state(core, reservation, is_arrival);
 }
 
-/* Withdraw a clearance whose order cannot be given, if the movement has not
- * taken place. Its pilot would rely on it (rule 10). */
+/* Withdraw a clearance that has had no order for CORE_PRECAUTION_MS, if the
+ * movement has not taken place. Otherwise the pilot would rely on a clearance
+ * while the pad shows `stop` (rule 10). */
 static void guard_unordered(
 	struct core *core, size_t pad, const struct core_reservation *cleared)
 {
@@ -281,8 +286,9 @@ static void guard_unordered(
 		withdraw(core, pad);
 }
 
-/* A landing goes on while its device refuses for a moment. After that, the
- * pilot must not rely on the clearance, and may want another place. */
+/* True if the device has refused for CORE_REFUSED_MS. A shorter refusal does
+ * not end a landing's clearance. After a longer one, the pilot must not rely on
+ * the clearance, and may want to land elsewhere. */
 static bool is_long_refused(const struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
@@ -367,7 +373,10 @@ static bool contradicts_staff(struct core *core, size_t pad)
 		return false;
 
 	if (occupant != NULL || p->ledger.blocked) {
-		/* The timetable may still show an aircraft that has gone. */
+		/* Record that the ledger has something on the pad, unless the
+		 * timetable may only lag behind an aircraft that has gone. If
+		 * the ledger later frees the pad although the device has not
+		 * measured it empty, the staff have done that. */
 		p->is_unvacated |=
 			core_is_synced(core) &&
 			(!p->was_empty ||
@@ -412,9 +421,10 @@ static bool hides_obstacle(struct core *core, size_t pad)
 		core_occupant(core, pad) != NULL)
 		return false;
 
-	/* The pilot's aircraft may be elsewhere. So that word alone does not
-	 * hide a nameless object from an emergency, whose window may overlap
-	 * the take-off. */
+	/* A request to take off suggests that the object is that pilot's
+	 * aircraft, but the aircraft may be elsewhere. So a nameless object is
+	 * still reported for an emergency, whose window may overlap the
+	 * take-off. */
 	bool is_claimed = asks_to_leave(core, pad);
 	if (is_claimed && p->state.aircraft[0] != '\0')
 		return false;
@@ -477,7 +487,9 @@ void core_guard(struct core *core, size_t pad, struct core_actions *out)
 		trouble = po_text(core->config.japanese,
 			"reported as empty, but its "
 			"device sees something on it");
-	/* The report of a take-off needs a moment to end the staff's. */
+	/* The staff have reported an aircraft that the device does not see.
+	 * Just after a lift-off that is no trouble: `departed` is about to end
+	 * the staff's report. */
 	if (trouble == NULL && is_measured && p->state.is == PAD_EMPTY &&
 		core_misses_aircraft(core, pad) &&
 		llabs(core->now - p->left_at) > CORE_UNKNOWN_MS)

@@ -19,8 +19,9 @@ static bool is_same_movement(
 		       strcmp(movement->aircraft, lock->aircraft) == 0);
 }
 
-/* Return the pad's lock if it was set for this movement, or NULL. A `clear` can
- * be on its way when the aircraft moves. */
+/* Return the pad's lock if it was set for this movement, or NULL. A lock that
+ * is newer than the movement does not count: its `clear` was still on its way
+ * when the aircraft moved. */
 static const struct perch_lock *find_lock(const struct core *core, size_t pad,
 	const struct measured_movement *movement)
 {
@@ -51,8 +52,10 @@ static bool could_be_reported(const struct staff_report *report,
 		       strcmp(movement->aircraft, report->aircraft) == 0);
 }
 
-/* The staff can be faster than a sensor, above all a silent one. Their report
- * has then ended the lock of the movement that the sensor shows next. */
+/* The staff can report a movement before the sensor shows it, above all if the
+ * sensor was silent. Their report has then ended the lock. Give the movement
+ * that lock's number, so that core_report_movement drops it. A second report
+ * would be an incursion. */
 static void name_reported_lock(
 	struct staff_report *report, struct measured_movement *movement)
 {
@@ -96,9 +99,11 @@ static void drop_movement(struct core *core, size_t pad)
 	core->is_unsaved = true;
 }
 
-/* After a lost disk or a takeover, a predecessor's report can still be on its
- * way, and take the number of this process's first one. If both are about one
- * movement, that is as it should be. Otherwise this one needs a new number. */
+/* True if the ledger has counted another movement under this movement's
+ * sequence number. After a lost disk or a takeover, a predecessor's report can
+ * still be on its way, and take the number of this process's first report. That
+ * does no harm if both describe the same movement. Otherwise this movement
+ * would be lost, so it needs a new number. */
 static bool is_sequence_taken(
 	const struct core_pad *pad, const struct measured_movement *own)
 {
@@ -127,10 +132,12 @@ void core_drop_final_movement(struct core *core, size_t pad)
 
 /* ---- reports of others ---- */
 
-/* A person's report takes the number of a movement that is in the journal. One
- * that is measured later would count again, as an incursion. Only the feed
- * tells that report from the staff's `unused`, after which the movement still
- * needs one. */
+/* Record a person's report of a lock's movement. If the journal has numbered
+ * that movement, the person's report takes its sequence number. But if the
+ * device shows the movement later, the core would report it again, as an
+ * incursion. A timetable does not distinguish the person's report from the
+ * staff's `unused`, after which the movement still needs a report. So this
+ * comes from the feed. */
 static void note_staff_report(
 	struct core *core, size_t pad, const struct core_event *event)
 {
@@ -171,13 +178,15 @@ void core_on_reported_movement(
 
 /* ---- measurements ---- */
 
-/* The port's clock may have been corrected while the new state was settling. */
+/* Return the time of a movement by the port's present clock. `moved_at` is the
+ * driver's time for it, or 0. If the clock was set ahead while the new state
+ * was settling, `moved_at` is still by the old clock. */
 static int64_t time_of(const struct core *core, int64_t moved_at,
 	const struct pad_state *state)
 {
 	int64_t before = core->stepped_from - moved_at;
-	/* A silent aircraft makes an unknown state as old as its last report.
-	 */
+	/* The `measured` of an unknown pad is no limit: it can be the time of
+	 * the last report of another aircraft, which is silent. */
 	int64_t latest = state->is == PAD_UNKNOWN ? core->now : state->measured;
 
 	if (moved_at == 0)
@@ -226,8 +235,9 @@ static const struct perch_lock *find_open_take_off(
 		       : NULL;
 }
 
-/* An aircraft that comes by air has left before. If the device has not seen
- * that, nothing shows that the aircraft has missed its clearance. */
+/* The aircraft of an open take-off has landed on its pad, so it has left
+ * unseen. Add that take-off to the journal. Date it within its clearance,
+ * because nothing shows that the aircraft was late. */
 static void add_unseen_take_off(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
@@ -243,9 +253,11 @@ static void add_unseen_take_off(
 	core->pads[pad].is_time_unsure = true;
 }
 
-/* An object that gets its name later is the same object, unless the pad was
- * unknown meanwhile. If it had not come by air, a landing is another one,
- * unless the ledger has that landing already. */
+/* Process a new measurement of a pad that had an object without a name. If that
+ * object had not come by air and the present one has, an aircraft has landed in
+ * its place, as after a crate was removed during a silence. Add that landing,
+ * unless the ledger has it already. An object that merely gets a name is the
+ * same object, unless the pad was unknown meanwhile. */
 static void note_replacement(
 	struct core *core, size_t pad, const struct pad_state *now)
 {
@@ -289,7 +301,9 @@ static void note_arrival(
 		return;
 	}
 
-	/* A process can start during a descent, which makes the pad unknown. */
+	/* A process that starts during a descent never sees the pad empty,
+	 * because the descent makes it unknown. The aircraft that it has seen
+	 * overhead shows that there was a landing. */
 	bool has_descended = now->aircraft[0] != '\0' &&
 			     (strcmp(now->aircraft, p->last_overhead) == 0 ||
 				     had_several_overhead(p));
@@ -331,7 +345,8 @@ static void note_idle(struct core_pad *pad, const struct pad_state *state)
 /* Keep the last aircraft's name: perhaps it is still on the pad. */
 static void store_unknown(struct pad_state *stored, const struct pad_state *now)
 {
-	/* The first reports after a silence settle without a reason. */
+	/* After a silence, the first reports have no reason while they settle.
+	 * Keep the reason of the silence until they count. */
 	bool is_settling = stored->is == PAD_UNKNOWN && stored->is_silent &&
 			   now->refusal[0] == '\0';
 
@@ -396,9 +411,11 @@ void core_on_measured(
 
 /* ---- movements that no process has measured ---- */
 
-/* True if the pad shows the landing of its lock, and the ledger lacks it. An
- * identified landing ends its lock. Any other one withdraws it, so a withdrawn
- * lock cannot show whether an unidentified object has had its report. */
+/* True if the pad shows the landing of its lock, and the ledger lacks that
+ * landing. The report of an identified landing would have ended the lock. The
+ * report of an unidentified one only withdraws the lock or blocks the pad. In
+ * those states, an unidentified object may have had its report, and gets no
+ * second one. */
 static bool shows_landing(struct core *core, size_t pad)
 {
 	const struct perch_lock *lock = core_lock(core, pad);
@@ -415,8 +432,9 @@ static bool shows_landing(struct core *core, size_t pad)
 		       : strcmp(p->state.aircraft, lock->aircraft) == 0;
 }
 
-/* True if the lock's movement has had its report as an incursion. A `clear`
- * that was on its way can set a lock after the movement. */
+/* True if the lock's movement was already reported as an incursion. A `clear`
+ * that was on its way can set the lock after the movement, which must not be
+ * reported a second time for that lock. */
 static bool is_lock_late(const struct core *core, size_t pad)
 {
 	const struct perch_lock *lock = core_lock(core, pad);
@@ -467,9 +485,11 @@ static const struct perch_lock *find_named_lock(const struct core *core,
 		       : NULL;
 }
 
-/* True if the timetable shows the movement's lock, or that it has none. A pilot
- * can learn of a clearance before the controller does. An older timetable will
- * do for a lock: whoever else takes the number reports the same movement. */
+/* True if the timetable shows whether the movement had a lock. A pilot can
+ * learn of a clearance before the controller does, and a report without that
+ * lock would be an incursion. So "no lock" needs a current timetable, and no
+ * `clear` on its way. If there is a lock, an older timetable will do: anybody
+ * who has taken the sequence number since has reported the same movement. */
 static bool is_lock_known(const struct core *core, size_t pad,
 	const struct measured_movement *movement)
 {
@@ -527,7 +547,9 @@ static bool number_movement(
 	}
 
 	name_lock(core, pad, movement);
-	/* An older timetable offers the number that the staff have taken. */
+	/* Wait for a timetable with the staff's report. An older one would
+	 * offer a sequence number that this report has taken, and the movement
+	 * would be dropped as counted. */
 	if (core->read_height < core->pads[pad].by_staff.height)
 		return false;
 	movement->sequence = core->pads[pad].ledger.reports + 1;

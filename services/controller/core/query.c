@@ -15,6 +15,8 @@ bool core_same_key(const struct perch_key *a, const struct perch_key *b)
 
 /* ---- the port and its pads ---- */
 
+/* The number of a port's next stop or closure is 0 only before protocol version
+ * 3. */
 bool core_is_old_network(const struct core *core)
 {
 	return core->has_ledger && core->port.next_number == 0;
@@ -41,6 +43,9 @@ bool core_same_group(const struct core *core, size_t a, size_t b)
 	return strcmp(core->port.pads[a].group, core->port.pads[b].group) == 0;
 }
 
+/* A measurement from the future is not fresh either. After the port's clock was
+ * set back, the last measurement of a silent device would otherwise count until
+ * the clock had caught up. */
 bool core_pad_is_fresh(const struct core *core, size_t pad)
 {
 	const struct pad_state *state = &core->pads[pad].state;
@@ -50,6 +55,8 @@ bool core_pad_is_fresh(const struct core *core, size_t pad)
 	       state->measured - core->now <= CORE_MEASURED_MS;
 }
 
+/* A pad that becomes unknown keeps the name of its last aircraft (store_unknown
+ * in movements.c). */
 bool core_was_occupied(const struct core_pad *pad)
 {
 	return pad->was_measured &&
@@ -86,9 +93,10 @@ bool core_staff_saw_another(
 	       strcmp(seen->aircraft, aircraft) != 0;
 }
 
-/* The time alone does not decide. The controller reads the staff's report a
- * moment after its block, and may have identified another aircraft meanwhile.
- * When that one leaves, the staff's aircraft is still on the pad. */
+/* Compare the aircraft's name as well as the time. The controller reads the
+ * staff's report a moment after its block, and the device may have identified
+ * another aircraft meanwhile. When that aircraft leaves, the one that the staff
+ * have reported is still on the pad. */
 bool core_misses_aircraft(const struct core *core, size_t pad)
 {
 	const struct perch_standing *seen = core_staff_saw(core, pad);
@@ -171,6 +179,9 @@ struct movement core_order_of(const struct perch_lock *lock)
 	return order;
 }
 
+/* The feed can show an abort or a go-around before any timetable does.
+ * `withdrawn_height` ends the clearance at once. Otherwise the device would
+ * keep its order for as long as the evaluator lags. */
 bool core_is_cleared(
 	const struct core *core, const struct core_reservation *reservation)
 {
@@ -197,6 +208,8 @@ struct core_reservation *core_find_cleared(const struct core *core, size_t pad)
 
 /* ---- transactions ---- */
 
+/* A receipt arrives before the timetable that has its block. In between, the
+ * core would decide from the old state, and send the transaction again. */
 bool core_is_pending(
 	const struct core *core, const struct pending_submit *pending)
 {
@@ -244,6 +257,9 @@ bool core_has_flown(const struct core *core, size_t pad)
 	return false;
 }
 
+/* A renewal gives a lock a new number, so each number from `first` on names it.
+ * An unidentified landing ends no lock: the object may be a passer-by, with the
+ * aircraft still on its way. */
 bool core_is_lock_used(const struct core *core, size_t pad)
 {
 	const struct journal_pad *kept = core_journal(core, pad);
@@ -326,8 +342,11 @@ bool core_is_old_request(
 	const struct core_pad *p = &core->pads[reservation->pad];
 	int64_t asked = reservation->ledger.asked;
 
-	/* While the pad was unknown, the aircraft may have flown, and come back
-	 * in a failsafe. Its crew then expects no start. */
+	/* A request is too old after CORE_REQUEST_MS. It is also too old if it
+	 * came before the aircraft was first seen on the pad, or before a gap
+	 * in the measurements ended. In that gap, the aircraft may have taken
+	 * off and come back in a failsafe. The request from before that flight
+	 * would then start it again, by surprise. */
 	return core->now - asked > CORE_REQUEST_MS ||
 	       asked + CORE_SKEW_MS < p->stands_since ||
 	       asked + CORE_SKEW_MS < p->seen_since;
@@ -368,11 +387,15 @@ enum core_obstacle core_measured_obstacle(
 	if (!core_pad_is_fresh(core, reservation->pad))
 		return OBSTACLE_UNMEASURED;
 
+	/* An aircraft in an emergency must come down in any weather. Every
+	 * other refusal of the device also applies to an emergency. */
 	bool is_waived =
 		state->is_weather && core_is_emergency(core, reservation);
 	if ((state->refusal[0] != '\0' && !is_waived) ||
 		reservation->refusal[0] != '\0')
 		return OBSTACLE_REFUSED;
+	/* A sensor can miss an aircraft that the staff have seen. Its "empty"
+	 * must not let a second aircraft land on the first. */
 	if (reservation->ledger.movement == PERCH_ARRIVAL)
 		return state->is == PAD_EMPTY &&
 				       core_staff_saw(core, reservation->pad) ==
@@ -447,8 +470,9 @@ bool core_is_barred(const struct core *core, size_t pad,
 
 	for (size_t i = 0; i < p->ledger.closures_count; i++) {
 		const struct perch_closure *closure = &p->ledger.closures[i];
-		/* An immediate closure has begun, whatever the port's clock
-		 * says. */
+		/* An immediate closure begins at its block's time. A port whose
+		 * clock is behind must not take that for the future, and go on
+		 * ordering movements. */
 		bool has_begun =
 			!closure->planned || closure->from <= core->now;
 

@@ -11,9 +11,13 @@ bool core_same_key(const struct perch_key *a, const struct perch_key *b);
 /* ---- the port and its pads ---- */
 /* True if the ledger's protocol version has no stops in a port's record. */
 bool core_is_old_network(const struct core *core);
-/* True if the core has the newest ledger and may issue clearances. */
+/* True if the core may clear aircraft: it has a timetable, its lease has not
+ * ended, and voters have confirmed within CORE_SYNCED_MS that this timetable is
+ * current. An older timetable could lack a stop. */
 bool core_is_synced(const struct core *core);
-/* Return a time that has passed, even if the port's clock is ahead. */
+/* Return the port's time, or the proved time (view/port_clock.h) if that is
+ * earlier. Use it to decide that something is over: a clock that is ahead must
+ * not end a closure or an order early. */
 int64_t core_surely_reached(const struct core *core);
 
 /* Return the index of a pad of this port, or -1. */
@@ -30,11 +34,13 @@ bool core_is_reported(const struct core_pad *pad);
 /* Return a person's report of an aircraft on the pad, or NULL. */
 const struct perch_standing *core_staff_saw(
 	const struct core *core, size_t pad);
-/* True if the pad has such a report, which names another aircraft than this. */
+/* True if a person has reported an aircraft on the pad by name, and that name
+ * is not `aircraft`. */
 bool core_staff_saw_another(
 	const struct core *core, size_t pad, const char *aircraft);
-/* True if the pad has such a report, and its device has not seen that aircraft.
- * Then the device cannot tell that the aircraft has gone. */
+/* True if a person has reported an aircraft on the pad, and the device has not
+ * identified that aircraft since. If the core then reported the pad as empty on
+ * the device's word, the next aircraft could be cleared onto the first. */
 bool core_misses_aircraft(const struct core *core, size_t pad);
 /* True if this aircraft is measured on the pad now. */
 bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
@@ -42,11 +48,13 @@ bool core_stands_on(const struct core *core, size_t pad, const char *aircraft);
 bool core_is_identified(const struct pad_state *state);
 /* Return the pad on which a device identifies this aircraft now, or -1. */
 int core_find_identified(const struct core *core, const char *aircraft);
-/* True if the aircraft on the pad has come by air, and is not known to have
- * stood there at this time of the ledger. */
+/* True if the aircraft on the pad has come by air, and was first seen there
+ * after `time`, a time of the ledger. It may have flown and come back, so the
+ * core must not report that it has stayed. */
 bool core_has_come_since(const struct core *core, size_t pad, int64_t time);
-/* Return when this aircraft's silence was last the only doubt about the pad. 0:
- * never, or the pad is stopped. */
+/* Return the last time at which the pad was unknown only because of this
+ * aircraft's silence or position (pad_state.unheard). 0: that never happened,
+ * or the pad is stopped. */
 int64_t core_unheard_at(
 	const struct core *core, size_t pad, const char *aircraft);
 /* Return how long a clearance for a landing or a take-off lasts. */
@@ -61,7 +69,7 @@ const struct perch_lock *core_lock(const struct core *core, size_t pad);
 struct movement core_order_of(const struct perch_lock *lock);
 /* Return the reservation whose clearance is in force on this pad, or NULL. */
 struct core_reservation *core_find_cleared(const struct core *core, size_t pad);
-/* The same question about a reservation. */
+/* True if this reservation's clearance is in force on its pad. */
 bool core_is_cleared(
 	const struct core *core, const struct core_reservation *reservation);
 
@@ -74,16 +82,18 @@ bool core_is_clearing(const struct core *core, size_t pad);
 
 /* ---- the journal ---- */
 struct journal_pad *core_journal(const struct core *core, size_t pad);
-/* True if the timetable has a stop of the pad, or lacks one that an operation
- * or the pad's button has made. */
+/* True if the pad is stopped. That includes a stop that the timetable lacks so
+ * far: one that the feed has shown (halt.h), or a press of the pad's button
+ * (button.h). */
 bool core_is_stopped(const struct core *core, size_t pad);
-/* True if a report in the journal ends the pad's lock. While the evaluator
- * lags, the timetable can still have that lock at the aircraft's next flight.
- */
+/* True if the journal has a movement whose report ends the pad's lock. An
+ * evaluator that lags still shows that lock. The core must neither assume an
+ * order for it, nor count the aircraft's next movement under it. */
 bool core_is_lock_used(const struct core *core, size_t pad);
 /* True if a take-off from the pad is measured, and not final yet. */
 bool core_has_flown(const struct core *core, size_t pad);
-/* The same for a landing of this aircraft on any pad. */
+/* True if a landing of this aircraft is measured on any pad of the port, and
+ * its report is not final yet. */
 bool core_has_unreported_landing(const struct core *core, const char *aircraft);
 
 /* ---- reservations ---- */
@@ -91,14 +101,17 @@ struct core_reservation *core_find(
 	const struct core *core, const struct perch_id *id);
 /* Return the reservation that occupies the pad on the ledger, or NULL. */
 struct core_reservation *core_occupant(struct core *core, size_t pad);
-/* True if a clearance ends just after this time. An unheard movement gets such
- * a time from the ledger, so no correction of the port's clock applies. */
+/* True if `time` is the last millisecond of a clearance. A driver gives that
+ * time to a movement in a radio gap that has outlasted the clearance. It comes
+ * from the ledger, so a correction of the port's clock must not shift it: the
+ * movement would then lie after its clearance. */
 bool core_is_last_moment(const struct core *core, int64_t time);
 /* True if the reservation is cleared, or its operator waits for that now. */
 bool core_is_waiting(
 	const struct core *core, const struct core_reservation *reservation);
-/* True if the request must not start the aircraft, because nobody may expect
- * that any more. The ledger itself ends a request after an abort or a stop. */
+/* True if a request to take off must not start the aircraft, because its crew
+ * may no longer expect a start. An abort or a stop needs no check here: the
+ * ledger itself ends the request then. */
 bool core_is_old_request(
 	const struct core *core, const struct core_reservation *reservation);
 /* True if the reservation can be for the aircraft with this name. An empty name
@@ -119,19 +132,22 @@ enum core_obstacle core_measured_obstacle(
 /* True if the take-off's aircraft is measured on its pad, and has not flown. */
 bool core_is_still_there(
 	const struct core *core, const struct core_reservation *departure);
-/* True if the aircraft of this landing may be in the air. The ledger says so
- * from the take-off's clearance on, but the port of a round trip knows more. */
+/* True if the aircraft of this landing may be in the air. The ledger assumes
+ * that as soon as the take-off is cleared. But if the take-off is at this port,
+ * too, the device can show that the aircraft still stands on its pad. */
 bool core_may_fly(
 	const struct core *core, const struct core_reservation *landing);
 /* True if the reservation is an emergency whose window is not over. */
 bool core_is_emergency(
 	const struct core *core, const struct core_reservation *reservation);
-/* True if a closure counts for this reservation, or for all if that is NULL. It
- * yields only to a later emergency that insists on the pad. */
+/* True if a closure keeps this reservation off its pad. NULL stands for any
+ * ordinary reservation. The one exception is an emergency that insists on the
+ * pad, and was declared after the closure began. Its pilot cannot have accepted
+ * the danger behind a later closure. */
 bool core_closure_counts(const struct perch_closure *closure,
 	const struct core_reservation *reservation);
-/* True if the pad is stopped or closed for this reservation, or for all if it
- * is NULL. */
+/* True if the pad is stopped, or is closed for this reservation. NULL stands
+ * for any ordinary reservation. A stop also bars an emergency. */
 bool core_is_barred(const struct core *core, size_t pad,
 	const struct core_reservation *reservation);
 

@@ -85,8 +85,8 @@ static void on_granted(struct core *core, struct pending_submit *pending,
 		core_on_stop_granted(core, tx, event);
 	if (tx->kind == CORE_TX_UNUSABLE || tx->kind == CORE_TX_USABLE)
 		core_on_report(core, tx);
-	/* If the ledger has ignored the report, the clock is wrong, and each
-	 * repetition takes a block. */
+	/* If the ledger has ignored a `stayed`, the port's clock is wrong. Wait
+	 * long before the next one, because each repetition takes a block. */
 	if (tx->kind == CORE_TX_STAYED &&
 		(event->outcome == NULL || event->outcome->state == PERCH_NONE))
 		pending->retry_at = core->now + CORE_IGNORED_MS;

@@ -35,7 +35,7 @@ struct core_reservation {
 	/* The last transaction about the reservation. */
 	struct pending_submit pending;
 	int64_t prepared_at; /* when the pad was last prepared; 0: never */
-	/* Its window before an early request to land has moved the start. */
+	/* The window before an early request to land moved its start. */
 	int64_t planned_start, planned_end;
 	char refusal[DRIVER_REASON_SIZE]; /* why the device has refused it */
 	int64_t refused_at;
@@ -119,8 +119,9 @@ struct core_pad {
 	struct measured_movement unlocked;
 	struct counted_report counted;
 	struct staff_report by_staff;
-	bool was_empty;       /* the last known state */
-	bool came_by_air;     /* its object, by any measurement */
+	bool was_empty; /* the last known state */
+	/* Some measurement has shown that the present object came by air. */
+	bool came_by_air;
 	int64_t stands_since; /* when the present aircraft was first seen */
 	int64_t seen_since;   /* since when the pad is known without a gap */
 	int64_t left_at;      /* the last lift-off that was measured */
@@ -138,10 +139,12 @@ struct core_pad {
 	struct movement order;
 	int64_t ordered_at;    /* 0: the device may lack it */
 	unsigned ordered_lock; /* the number of the last order's lock */
-	/* Only a timetable that may be old says that it had this order. */
+	/* The order is only assumed, from a lock in a timetable that may be
+	 * old. core_confirm_locks drops the order if that lock was over. */
 	bool is_assumed;
-	bool owes_abort;         /* the interlock has dropped such an order */
-	int64_t unordered_since; /* its lock lacks an order; 0: it does not */
+	bool owes_abort; /* an assumed order was dropped */
+	/* Since when the pad's clearance lacks its order; 0: it does not. */
+	int64_t unordered_since;
 	/* The numbers of the last lock that the core has decided to revoke, and
 	 * of the last one whose approach was broken off. */
 	unsigned revoked_lock, broken_off_lock;
@@ -157,12 +160,14 @@ struct core {
 				    block */
 	int64_t now, started_at, synced_at, saved_at;
 	int64_t step, stepped_from; /* the last correction of the clock */
-	bool is_set_back; /* and the driver has not been polled since */
-	/* The caller has let the view expire (pace.h). That clears nothing, but
-	 * is not reported as an obstacle. */
+	/* The clock was set back, and the driver has not been polled since. */
+	bool is_set_back;
+	/* The port is idle, and has let its view expire (pace.h). The core
+	 * clears no aircraft then, but does not report that as an obstacle. */
 	bool is_excused;
 	bool is_in_service;
-	bool was_replaced; /* another controller has served before that */
+	/* Another controller has served the port since this one last did. */
+	bool was_replaced;
 	bool has_confirmed_locks; /* see core_confirm_locks */
 	/* Set by duty/duty.h: the controller may not enter service yet; it is
 	 * in service, but its lease has ended. */

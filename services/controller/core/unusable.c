@@ -55,9 +55,10 @@ static bool is_outdated(
 		       p->ledger.unusable_until - core->now < UNUSABLE_MS / 2);
 }
 
-/* True if an aircraft waits for a clearance to land on this pad. If it comes
- * from a field, the ledger does not have it in the air. A take-off counts
- * after its own silence, which is no fault of the pad. */
+/* True if an aircraft waits for this pad, which must then recover without extra
+ * delay. A waiting landing counts also if the ledger does not have it in the
+ * air, as when it comes from a field. A take-off counts only if its own
+ * aircraft's silence has made the pad unknown, which is no fault of the pad. */
 static bool is_awaited(const struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
@@ -74,8 +75,9 @@ static bool is_awaited(const struct core *core, size_t pad)
 }
 
 /* True if the device sees an aircraft on a pad that the staff have reported as
- * empty. Only its take-off ends that trouble, and each slot that expires is a
- * relapse. So a growing delay would keep it there for ever. */
+ * empty. Only a take-off ends that trouble, and the trouble returns each time a
+ * slot expires unused. If each return doubled the delay, the aircraft would
+ * stay on the pad for ever. */
 static bool is_denied(struct core *core, size_t pad)
 {
 	return core->pads[pad].is_unvacated && core_occupant(core, pad) == NULL;

@@ -9,9 +9,10 @@ void core_report_trouble(struct core *core, size_t pad, const char *reason,
 	struct core_actions *out);
 /* Process a granted CORE_TX_UNUSABLE or CORE_TX_USABLE. */
 void core_on_report(struct core *core, const struct core_tx *tx);
-/* The staff have reported the pad as empty: forget its relapses. Each aircraft
- * that is carried off a pad is one, although no device flickers, and the longer
- * recovery would keep aircraft from starting towards that pad. */
+/* Reset the pad's count of relapses, because the staff have reported it as
+ * empty. Each aircraft that is carried off a pad counts as a relapse, although
+ * no device flickers. The longer recovery would keep aircraft from starting
+ * towards that pad. */
 void core_on_vouched(struct core *core, size_t pad);
 
 #endif

@@ -306,8 +306,9 @@ void core_rule_refused(struct core *core, const struct pending_submit *pending,
 		reservation->ruled_at = core->now;
 }
 
-/* The last report of an earlier process counts as measured now. So a landing
- * just after a restart does not put a lull on the ledger. */
+/* Count the last report of an earlier process as measured now. Otherwise the
+ * first `clear` after a restart could replace the storm on the ledger by the
+ * values of a lull. */
 static void take_over_report(struct core *core, const struct core_weather *last)
 {
 	if (core->weather.sent.measured != 0)
