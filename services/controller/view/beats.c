@@ -51,7 +51,8 @@ static uint64_t needed_by(const struct beat *beat)
 		       : UINT64_MAX;
 }
 
-/* Return false if the voters disagree on whether they have the known block. */
+/* Work out what at least one honest voter has stated. Return false if the
+ * answers do not show yet whether the ledger has the block `beat->known`. */
 static bool sum_up(struct beat_result *out, const struct beat *beat)
 {
 	struct ranking heights = {0}, changes = rank_changes(beat);
@@ -71,8 +72,8 @@ static bool sum_up(struct beat_result *out, const struct beat *beat)
 
 /* ---- answers ---- */
 
-/* Return the node's place, or else that of the voter that was silent longest.
- */
+/* Return the node's entry. A new node replaces the voter that has been silent
+ * longest. */
 static struct beat_voter *place_of(
 	struct beats *self, const struct perch_key *node)
 {
@@ -91,6 +92,9 @@ static struct beat_voter *place_of(
 	return oldest;
 }
 
+/* Turn an answer into a claim. For a new connection, `changed` is raised as
+ * struct beat_voter explains: a timetable of blocks that a restore has lost
+ * must not pass as current. */
 static struct beat_claim claim_of(struct beats *self, const struct beat *beat,
 	const struct port_lease_answer *answer, time_ms now)
 {

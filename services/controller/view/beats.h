@@ -17,7 +17,8 @@
 
 enum {
 	BEATS_MAX = 8, /* older heartbeats are too old for a current view */
-	/* When enough voters have answered, the others get so long. */
+	/* When enough voters have answered a heartbeat, wait this long for the
+	 * others. */
 	BEATS_STRAGGLER_MS = 500,
 };
 
@@ -36,9 +37,11 @@ struct beat {
 	struct beat_claim claims[PERCH_SIGNERS_MAX];
 };
 
-/* A restore restarts every node, and its new blocks can reach the height of the
- * lost ones. So a new connection vouches only for a timetable of its newest
- * block, or of a block above all that were known when it first answered. */
+/* A voter's connection. A restore restarts every node, and the new blocks can
+ * reach the height of the lost ones, so a height alone could confirm a lost
+ * timetable. An answer on a new connection therefore confirms only a timetable
+ * of the voter's newest block, or of `least_height` or more. That is above all
+ * blocks that were known at the connection's first answer. */
 struct beat_voter {
 	struct perch_key node;
 	uint64_t connection, least_height;

@@ -30,8 +30,10 @@ void feed_on_timetable(const struct step *step)
 	}
 }
 
-/* After an outage, a new feed does not avoid the nodes that have failed
- * meanwhile. A feed that is behind goes on after the next timetable. */
+/* When the voters answer again after an outage, start a stalled feed anew: the
+ * old one would go on avoiding the nodes that failed during the outage. If the
+ * feed is behind, read a timetable, so that feed_on_timetable can skip to its
+ * block. */
 void feed_on_lease(const struct step *step)
 {
 	struct port_feed *self = &step->view->feed;
@@ -104,9 +106,10 @@ static void note_unlisted(
 
 /* ---- blocks ---- */
 
-/* A block that one node alone has sent may be one that a restore has lost. It
- * can still stop a movement, because that node may be the only honest one. But
- * a timetable must be able to reach its height. */
+/* True if the core may use this block. A block that only one node has sent may
+ * have been lost in a restore. It may still stop a movement, because that node
+ * may be the only honest one. But its height must be known to exist: the stop
+ * lasts until a timetable reaches that height. */
 static bool accepts(const struct step *step, const struct port_event *event)
 {
 	if (step->view->feed.state == FEED_OFF)
@@ -136,9 +139,10 @@ void feed_on_op(const struct step *step, const struct port_event *event)
 	note_unlisted(step, event);
 }
 
-/* A block of the feed concerns this port, but has the operations of others,
- * too. A take-off does not name its destination. So if nothing else in the
- * block explains it, a flight from beyond the timetable may have begun. */
+/* Each block of the feed concerns this port, but also has the operations of
+ * other ports. A take-off does not name its destination. So if no operation in
+ * the block names this port, a flight may have started whose landing here lies
+ * beyond the part of the timetable that was read. Then read further. */
 void feed_on_block(const struct step *step, const struct port_event *event)
 {
 	struct port_feed *self = &step->view->feed;

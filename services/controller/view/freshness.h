@@ -7,7 +7,7 @@
 
 /* End the idle pace, so that the heartbeats keep the view current. */
 void freshness_wake(const struct step *step);
-/* Note a certified block. */
+/* Take the height and the time of a certified block. */
 void freshness_on_certified(
 	const struct step *step, const struct port_block *block);
 /* True if the view is current, and nothing is near or in trouble. */

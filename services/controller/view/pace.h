@@ -21,11 +21,12 @@ enum {
 };
 
 struct pace {
-	int64_t stirred_at; /* when something last needed attention */
-	int64_t woke_at;    /* when that last ended an idle time; 0: never */
+	int64_t stirred_at; /* the last call of pace_stir */
+	/* When the port last left the idle pace; 0: never. */
+	int64_t woke_at;
 };
 
-/* Note that something needs attention. */
+/* End the idle pace, for at least PACE_SETTLE_MS. */
 void pace_stir(struct pace *pace, int64_t now);
 bool pace_is_idle(const struct pace *pace, int64_t now);
 /* Return the time between two heartbeats. `delay_ms`: how long the answers to

@@ -28,6 +28,9 @@ static bool is_closer(const struct port_clock *clock, time_ms a, time_ms b)
 	       llabs(b - clock->ledger_offset);
 }
 
+/* Choose the offset that is closest to the ledger's time: the present one, the
+ * one before the last step, or that of a wall clock which has stepped. Before
+ * the first block, follow the wall clock. */
 static time_ms choose_offset(const struct port_clock *clock, time_ms wall)
 {
 	time_ms best = clock->offset;
@@ -46,7 +49,10 @@ void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high)
 	clock->low = low;
 	clock->high = high;
 
-	/* A fast crystal would carry these offsets ever further ahead. */
+	/* The proved time counts on with the monotonic clock. If that clock
+	 * runs fast, the proved time gets ever further ahead, until the core
+	 * gives no more orders (may_begin). So pull it back to the nodes'
+	 * clocks. */
 	time_ms shown = clock->newest.time - clock->read.monotonic;
 	if (clock->ledger_offset > high + PORT_CLOCK_NEAR_MS)
 		clock->ledger_offset = shown > high ? shown : high;

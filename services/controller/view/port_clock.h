@@ -46,7 +46,8 @@ void port_clock_bound(struct port_clock *clock, time_ms low, time_ms high);
 /* Forget the blocks, because a restore has lost some. */
 void port_clock_forget(struct port_clock *clock);
 
-/* Return how late it is at least, whatever the wall clock says. */
+/* Return a lower bound of the real time, which does not depend on the wall
+ * clock. */
 time_ms port_clock_proved(const struct port_clock *clock);
 /* True if the wall clock has made a step that the port does not follow. */
 bool port_clock_differs(const struct port_clock *clock);

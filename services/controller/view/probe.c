@@ -30,7 +30,8 @@ void probe_on_answer(const struct step *step, const struct port_event *event)
 	self->asked_at = 0;
 }
 
-/* A timetable that is wanted tests the evaluator anyway. */
+/* No probe is sent while the timetable is outdated: reading it tests the
+ * evaluator anyway. */
 void probe_ask(const struct step *step)
 {
 	struct port_view *view = step->view;

@@ -130,8 +130,9 @@ static size_t count_near(const struct port_timetable *timetable, time_ms until)
 	return count;
 }
 
-/* Pads are only appended. After a restore, a new one can take the place of one
- * that was lost, whose device must not get its orders. */
+/* True if a pad has another name than the interlock has at its index. The
+ * ledger only appends pads. But after a restore, a new pad can take the index
+ * of a lost one, and the lost pad's device would get the new pad's orders. */
 static bool has_other_pads(
 	const struct core *core, const struct perch_port *port)
 {
@@ -283,8 +284,9 @@ static bool has_news(const struct reading *self)
 	       self->changed_height > self->lag.last.height;
 }
 
-/* After a change, the first page is requested with the proof. An evaluator that
- * has stayed behind would send the same page again and again. */
+/* True if the query should request the first page together with the proof. That
+ * saves a round trip after a change. It ends when the timetable is late: an
+ * evaluator that has stayed behind would send the same page again and again. */
 static bool expects_change(const struct step *step)
 {
 	const struct reading *self = &step->view->reading;
@@ -302,9 +304,11 @@ static bool expires_soon(const struct step *step)
 	return left >= 0 && left < view->beats.delay_ms + PACE_MARGIN_MS;
 }
 
-/* An aircraft would wait for an answer that lacks its request, and then for the
- * next. Restart only once, so that a busy port cannot cancel every read. On a
- * slow link, only the open read may be in time to keep the view current. */
+/* Replace the open query if a newer change has come. Otherwise an aircraft
+ * would wait for an answer that lacks its request, and then for a second
+ * answer. Restart only once, so that a busy port cannot cancel every read. Do
+ * not restart if the view expires soon: on a slow link, only the open query may
+ * be answered in time. */
 static void restart_if_overtaken(const struct step *step)
 {
 	struct reading *self = &step->view->reading;
@@ -317,8 +321,10 @@ static void restart_if_overtaken(const struct step *step)
 	self->is_open = false;
 }
 
-/* Landings of aircraft that never came stay in the timetable, so any number can
- * be near. Only the feed hints at a far flight, so without it read further. */
+/* Send a query for the timetable. Its count follows the last answer, because
+ * landings of aircraft that never came stay in the timetable, so any number of
+ * reservations can be near. Only the feed hints at an aircraft that flies long
+ * before its slot. So read far ahead while the feed is stalled. */
 static void begin(const struct step *step)
 {
 	struct port_view *view = step->view;

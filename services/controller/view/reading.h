@@ -22,10 +22,12 @@ enum {
 	READING_OUTDATED_MS = 3000, /* time limit for an outdated timetable */
 	READING_PAGES_MS = 3000,    /* time for one evaluator to send it */
 	READING_AHEAD_MS = 31 * 60000, /* includes any go-around's window */
-	/* Beyond these, 17 to 32 more are read. Another count needs all pages
-	 * again, so it changes in steps. */
+	/* A query reads 17 to 32 reservations beyond the near ones. With
+	 * another count, all pages must be read again, so the count changes in
+	 * steps of this size. */
 	READING_STEP = 16,
-	READING_FAR_COUNT = 512, /* the same, if it reads further */
+	/* The number of reservations beyond the near ones in a far read. */
+	READING_FAR_COUNT = 512,
 };
 
 enum evaluator_fault { FAULT_NONE, FAULT_OLD, FAULT_FALSE };
@@ -36,17 +38,19 @@ struct reading {
 	size_t near_count;  /* how many of them start by then, or have flown */
 	time_ms near_start; /* the start of the last of those */
 
-	bool has_other_pads; /* the last one was refused for that */
+	/* The last timetable was refused, because a pad had another name. */
+	bool has_other_pads;
 
 	bool is_outdated;
 	uint64_t changed_height; /* a timetable below it is outdated */
 	struct lag lag;
-	/* Read further, until such a timetable is of `far_height` or later. */
+	/* False: read far ahead, until a far read has the block `far_height` or
+	 * a later one. */
 	bool has_read_far;
 	uint64_t far_height;
 
 	bool is_open, is_far; /* a query is unanswered; it reads further */
-	bool has_restarted;   /* for a change, since the last answer */
+	bool has_restarted;   /* see restart_if_overtaken */
 	time_ms next_at;
 	time_ms pages_at; /* when its proof came; 0: not yet */
 	time_ms extra_ms; /* more time for its pages, on a slow link */

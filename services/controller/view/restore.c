@@ -32,8 +32,10 @@ bool restore_accepts_result(
 	return false;
 }
 
-/* A block is later than those before it in its history. The exception is a
- * time that was ahead of all clocks, and that the authority has corrected. */
+/* Within one history, a block's time is later than that of each block below it.
+ * So a block with a later time than the newest one, but no greater height,
+ * shows a restore. The exception is a block whose time is ahead of the port's
+ * clock: the authority may have corrected that time since. */
 bool restore_accepts_block(
 	const struct step *step, const struct port_block *block)
 {

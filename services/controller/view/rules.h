@@ -17,14 +17,17 @@ enum { RULES_AGAIN_MS = 15000, RULES_RETRY_MS = 2000 };
 
 struct rules {
 	uint64_t height; /* an answer needs this height; 0: none is wanted */
-	uint64_t set_height; /* a rule of this block or an older one is no news
-			      */
-	bool has_timetable;  /* one has come since `wanted_at` */
-	bool is_routine;   /* no change is known: the same answer is no news */
-	bool is_open;      /* a query is unanswered */
-	bool has_tried;    /* the first one has ended */
-	time_ms next_at;   /* the earliest time for a query */
-	time_ms wanted_at; /* when they were last wanted without a change */
+	/* A change of a rule up to this block needs no further query. */
+	uint64_t set_height;
+	bool has_timetable; /* a timetable has come since `wanted_at` */
+	/* The query has no known cause, so the core gets only an answer that
+	 * differs. */
+	bool is_routine;
+	bool is_open;    /* a query is unanswered */
+	bool has_tried;  /* the first query has ended */
+	time_ms next_at; /* the earliest time for a query */
+	/* The last time that the rules were wanted without a known change. */
+	time_ms wanted_at;
 };
 
 void rules_on_timetable(const struct step *step, uint64_t height);

@@ -5,8 +5,9 @@
 #include "controller/core/unusable.h"
 #include "port_clock.h"
 
-/* Say what to do if a pad is free on the ledger, but unknown here, or if the
- * position of its aircraft is off. Nobody is sent to a pad that has an order.
+/* Ask the staff in the log to look at a pad: it is free on the ledger but
+ * unknown here, or the position of its aircraft is off. Do not ask while the
+ * pad has an order, because that would send a person under a moving aircraft.
  */
 static void ask_staff(const struct step *step, struct vacating *self,
 	size_t pad, bool has_report)
@@ -29,7 +30,9 @@ static void ask_staff(const struct step *step, struct vacating *self,
 void vacating_on_pad(const struct step *step, struct vacating *self, size_t pad)
 {
 	time_ms at = step->core->pads[pad].ledger.seen_empty;
-	/* A restore brings an earlier report back, which says nothing new. */
+	/* A restore can bring an earlier report back, which the driver must not
+	 * get again. An earlier time is new only if the last report's time lies
+	 * in the future. */
 	bool is_new = at > self->passed ||
 		      (at != self->passed && self->passed > step->clock->now);
 

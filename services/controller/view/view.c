@@ -55,8 +55,10 @@ static void on_lease(const struct step *step, const struct port_event *event)
 	feed_on_lease(step);
 }
 
-/* The core has all that has happened here up to the timetable's block, once the
- * rules were asked for. */
+/* Pass on to the core when its timetable was last current, and read a newer one
+ * if the voters name a change. Wait until the first query for the port's rules
+ * has ended. Otherwise the core could send a `clear` without the weather that a
+ * rule needs. */
 static void confirm(const struct step *step)
 {
 	struct port_view *view = step->view;
