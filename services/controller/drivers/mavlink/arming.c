@@ -11,8 +11,9 @@ enum {
 	/* PX4 keeps an authorisation until it expires, and then asks again. So
 	   an abort takes effect after this time. */
 	AUTHORISED_MS = 3000,
-	/* The field may be another port's pad, whose denial must come first.
-	   PX4 waits for 1 s by default. */
+	/* The delay before a start from a field is accepted. That field may be
+	 * another port's pad, whose denial must arrive first. PX4 waits for 1 s
+	 * by default. */
 	YIELD_MS = 500,
 	TIMETABLE_MS = 30000, /* age limit of a timetable; usual: 1 s */
 };
@@ -70,8 +71,10 @@ time_ms arming_cleared_until(
 	return is_own ? pad->movement.until : 0;
 }
 
-/* A flight to this port has been cleared, perhaps by a port that knows better
- * where the aircraft stands. If no port accepts, silence refuses as well. */
+/* Warn the pilot, and deny the request. Send no denial while a flight to this
+ * port is cleared. Its port of departure may be right about where the aircraft
+ * stands, and PX4 obeys the first answer. If no port accepts, the aircraft does
+ * not arm anyway. */
 static void deny(struct lookout *lookout, const struct vehicle *vehicle,
 	enum mav_result result, enum reason reason, const char *text)
 {

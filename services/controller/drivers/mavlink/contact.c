@@ -124,7 +124,8 @@ void contact_read_answer(struct lookout *lookout, const struct vehicle *from,
 
 /* ---- landings without a clearance ---- */
 
-/* The pilot may have no control, or no battery for another approach. */
+/* An aircraft in a failsafe is not told to stay away. Its pilot may have no
+ * control, or no battery for another approach. */
 static void warn_of_failsafe(
 	struct lookout *lookout, const struct vehicle *vehicle)
 {
@@ -136,8 +137,9 @@ static void warn_of_failsafe(
 	contact->notes |= LOOKOUT_FAILSAFE;
 }
 
-/* After a restart, the aircraft's address is unknown until its first message.
- */
+/* A silent aircraft may miss the text, and after a restart its address is
+ * unknown until its first message. So repeat_missed_abort sends the text again
+ * when the aircraft is heard. */
 void contact_forbid_landing(
 	struct lookout *lookout, const struct vehicle *vehicle)
 {

@@ -47,9 +47,9 @@ static unsigned pads_of_others(
 	return set;
 }
 
-/* Return the pads that the aircraft's position fits, if it is meant to be
- * there.
- */
+/* Return the pads on which the aircraft can be by its position. If no pad is
+ * within the radius, those are the pads within twice the radius, and the pads
+ * without a position. */
 static unsigned fitting_pads(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -137,7 +137,10 @@ static time_ms take_off_until(
 	return vehicle->take_off_until[pad];
 }
 
-/* An aircraft that still climbs has not left long ago. */
+/* Return when the aircraft has lifted off from this pad. After a silence, that
+ * is usually taken to be within its clearance. But an aircraft that still
+ * climbs above the pad FLEET_CLIMB_MS after the clearance's end has really left
+ * late. */
 static time_ms lift_off_time(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
@@ -189,7 +192,9 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
 	time_ms until = may_land_in_time(vehicle, pad)
 				? vehicle->landing_until[pad]
 				: 0;
-	/* With a new battery, an aircraft is at an unknown place at first. */
+	/* An aircraft also comes by air if it fell silent during its flight,
+	 * and could still use its clearance. After a battery change, its place
+	 * is unknown at first, so PLACE_AIR would miss that landing. */
 	bool by_air =
 		(vehicle->place == PLACE_AIR && !was_carried(vehicle, pad)) ||
 		is_cleared_gap(
@@ -256,7 +261,8 @@ static unsigned doubtful_pads(
 	if (is_from_air || vehicle->place == PLACE_UNKNOWN)
 		set |= vehicle->claims & apart;
 
-	/* A predecessor may have given a pad up for this aircraft. */
+	/* An earlier controller may have reported a pad as unusable because
+	 * this aircraft may stand on it. */
 	if (vehicle->near < 0 && vehicle->place == PLACE_UNKNOWN &&
 		fleet->now - fleet->opened_at < FLEET_AWAY_MS)
 		set |= fleet->unusable & ~vehicle->vacated;
@@ -283,9 +289,9 @@ static bool has_flown_unheard(
 	return vehicle->stood != 0 && (vehicle->stood & ~far) == 0;
 }
 
-/* Return the free pad at an aircraft's position, if others stand on all pads
- * that it is off. The staff cannot report those as empty, so nothing else would
- * let it leave. */
+/* Return the free pad at an aircraft's position, if other aircraft stand on all
+ * pads in its `stood`. The staff cannot report those occupied pads as empty, so
+ * nothing else would ever let this aircraft take off. */
 static unsigned pad_of_displaced(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -301,10 +307,11 @@ static unsigned pad_of_displaced(
 					      : 0;
 }
 
-/* Return the pads to which an aircraft may have come that is off its own: its
- * booked pad, in a silence, or a pad that its position has just left. A pad at
- * its present position is claimed anyway, and needs more only if the aircraft
- * is displaced. */
+/* An aircraft's position is off the pad on which it stood. Return the other
+ * pads on which it may stand by now: its booked pad, if it may have flown there
+ * in a silence, and each pad that its position has just left. A pad at its
+ * present position is claimed anyway, and is returned only for
+ * pad_of_displaced. */
 static unsigned later_pads(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -326,8 +333,9 @@ static unsigned asked_pads(
 		       : 0;
 }
 
-/* Place an aircraft on the ground whose positions agree. They choose among the
- * pads on which it may stand, and take it off none. */
+/* Place an aircraft on the ground whose positions have settled. The positions
+ * only choose among the pads on which it may stand. They end no claim in
+ * `stood`, because a GNSS error would then free an occupied pad. */
 static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
 {
 	if (has_flown_unheard(fleet, vehicle))
@@ -403,9 +411,10 @@ static bool stood_elsewhere(
 		       FLEET_SPEED_M_S * seconds;
 }
 
-/* An aircraft is in the air whose place was unknown, after a restart or the
- * staff's report. If it was cleared to take off, it has done so. An earlier
- * process that has given no order has not heard it miss the clearance. */
+/* Record the take-off of an aircraft that is in the air, and whose place was
+ * unknown after a restart or the staff's report. If it was cleared to take off,
+ * it has done so. Without an earlier process's order, nothing shows that it has
+ * missed the clearance, so the take-off counts as in time. */
 static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 {
 	bool is_new = vehicle->landed == UNDEFINED && !vehicle->has_flown;
@@ -427,8 +436,9 @@ static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 			stood_elsewhere(fleet, vehicle, i))
 			vehicle->ground_at = FLEET_LONG_AGO;
 
-		/* The next aircraft may have lifted off meanwhile. A pad shows
-		 * one take-off, and that one would look late without it. */
+		/* A pad shows only one take-off. If the next aircraft has
+		 * lifted off meanwhile, keep that take-off: without its time,
+		 * it would look late. */
 		if (lift_off_time(fleet, vehicle, i) >=
 			fleet->pads[i].lifted_at)
 			set_departed(fleet, vehicle, i);
@@ -621,7 +631,9 @@ static bool descends_elsewhere(
 	       !has(pads_within_error(fleet, vehicle), vehicle->descent_pad);
 }
 
-/* After a silence, it may be another descent. */
+/* Record the pad to which a cleared descent leads, because the descent can
+ * outlast its clearance. Drop that pad after a silence: the aircraft may be in
+ * another descent by then. */
 static void note_descent(
 	const struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
 {
@@ -636,8 +648,9 @@ static void note_descent(
 	}
 }
 
-/* A broken-off approach ends an order. The end of any other descent says
- * nothing about that order. */
+/* Record whether the aircraft descends above the pad for which it is cleared. A
+ * broken-off approach ends the order, so the end of a descent elsewhere must
+ * not count as one. */
 static void note_approach(struct fleet *fleet, const struct vehicle *vehicle)
 {
 	int pad = cleared_to_land(fleet, vehicle);
@@ -749,9 +762,11 @@ static void claim_touchdown(const struct fleet *fleet, struct vehicle *vehicle)
 	vehicle->claims |= pads;
 }
 
-/* An armed QuadPlane can report IN_AIR for minutes after its touchdown. PX4
- * reports LANDING for seconds of a stop if its estimate of the height drifts.
- * A position that jumps or is lost meanwhile shows no flight either. */
+/* True if a report from the air is false, and the aircraft still stands on the
+ * ground. An armed QuadPlane can report IN_AIR for minutes after its touchdown.
+ * PX4 reports LANDING for seconds during a stop if its estimate of the height
+ * drifts. Such a report would free the occupied pad. A position that jumps or
+ * is lost meanwhile shows no flight either. */
 static bool is_still_down(const struct fleet *fleet,
 	const struct vehicle *vehicle, enum landed landed)
 {

@@ -105,9 +105,11 @@ static inline void claim_standing(
 	vehicle->claims |= pads;
 }
 
-/* Record for how long a silent aircraft may have flown on its clearance. A
- * process that has never heard it has only the ledger's word for that. A
- * position that was off before the silence cannot show a flight after it. */
+/* Record for how long a silent aircraft may have flown on its clearance
+ * (has_flown_unheard). If this process has never heard the aircraft, only the
+ * ledger's unreported take-off shows that clearance. Skip an aircraft whose
+ * position was off before the silence: a far position afterwards would show no
+ * flight. */
 static inline void note_silence(
 	const struct fleet *fleet, struct vehicle *vehicle)
 {
@@ -178,8 +180,10 @@ static inline bool is_overhead(
 	       sinks_above(fleet, vehicle, pad);
 }
 
-/* A mission lands on its booked pad even if the port cannot see that. It does
- * not follow a landing that the port then moves from pad to pad. */
+/* Claim the booked pads on which the aircraft may have landed unseen: a mission
+ * lands there even if the port does not hear it. Claim no further pad while
+ * such a claim lasts. The mission does not follow a landing that is moved from
+ * pad to pad, and each of those pads would become unknown. */
 static inline void claim_due(struct vehicle *vehicle)
 {
 	if (vehicle->has_stopped || (vehicle->claims & vehicle->presumed) != 0)

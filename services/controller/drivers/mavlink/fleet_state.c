@@ -32,7 +32,8 @@ static bool is_welcome(
 	return has(vehicle->booked, pad);
 }
 
-/* True also for a moment afterwards, because some aircraft bounce. */
+/* True if the aircraft reports that it is on the ground, or did so a moment
+ * ago: some aircraft bounce. */
 static bool reports_ground(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -153,8 +154,10 @@ static void set_occupied(const struct fleet *fleet, struct pad_state *out,
 	memcpy(out->aircraft, vehicle->aircraft, sizeof(out->aircraft));
 }
 
-/* True if an aircraft may just as well stand elsewhere. If this one is
- * taken, it does: neighbours must not keep each other on the ground. */
+/* True if an aircraft that claims this pad may just as well stand elsewhere. If
+ * another aircraft is measured on the pad, such a claim is ignored. Otherwise
+ * two neighbours would make each other's pads unknown, and neither could take
+ * off. */
 static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 {
 	bool is_just_down =
@@ -236,7 +239,9 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 		return;
 	add_name(out->overhead, vehicle->aircraft);
 
-	/* After a lost link, no report can take the last ones back. */
+	/* A movement counts as settled if the aircraft has fallen silent during
+	 * it. No report can then confirm or refute it, and the aircraft may
+	 * still be there. */
 	if (is_beside || has(vehicle->moving, (int)pad) ||
 		(vehicle->moving_since[pad] != 0 &&
 			fleet_is_silent(fleet, vehicle)))
@@ -254,7 +259,8 @@ static bool is_awaited(const struct fleet *fleet, const struct vehicle *vehicle)
 						  : FLEET_POSITION_MS);
 }
 
-/* Any other reason comes first, because this one ends by itself. */
+/* Make the pad unknown while the first reports of an aircraft are awaited. Keep
+ * any other reason, because this one ends by itself. */
 static void add_awaited(const struct fleet *fleet, struct pad_state *out,
 	const struct vehicle *vehicle)
 {

@@ -12,14 +12,15 @@ static bool is_stay(const struct perch_reservation *r)
 	       (r->flags & PERCH_ON_PAD) != 0;
 }
 
-/* Claim a pad on which the ledger has had an aircraft since this time. That is
- * all that a new computer has of an aircraft that is switched off, or whose
- * position is off. */
+/* Claim a pad on which the ledger has had an aircraft since this time. If the
+ * aircraft is switched off, or its position is off, a new computer has no other
+ * sign of it, and would show the occupied pad as empty. */
 static void note_stay(
 	struct fleet *fleet, const char *aircraft, int pad, time_ms since)
 {
-	/* A stay outlasts its take-off while a neighbour keeps the pad unknown.
-	 */
+	/* Ignore the stay of an aircraft that was seen to lift off since. The
+	 * ledger keeps that stay while a neighbour makes the pad unknown,
+	 * because no `vacated` is sent then. */
 	if (pad < 0 || aircraft[0] == '\0' ||
 		(since < fleet->pads[pad].lifted_at &&
 			strcmp(fleet->pads[pad].departed, aircraft) == 0))

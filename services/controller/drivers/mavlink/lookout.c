@@ -239,8 +239,8 @@ enum err lookout_clear(
 	if (driver_is_in_the_way(&state, movement))
 		return ERR_BUSY;
 
-	/* The pilot must get the next abort, even if its text is the last one.
-	 */
+	/* Clear the last text for a new order. Otherwise the next abort could
+	 * be dropped as a repetition of that text, and not reach the pilot. */
 	if (!p->is_cleared) {
 		contact_of(lookout, vehicle)->text[0] = '\0';
 		p->is_approached = false;

@@ -10,8 +10,10 @@
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
 
-/* The staff's report counts once the landing's window is over. A stay that the
- * ledger has is a claim in fleet_timetable.c. */
+/* True if an unlisted aircraft may have landed on the pad unseen. The staff's
+ * report of an empty pad ends that doubt only if it was made after the
+ * landing's window: before that, the aircraft could still come. A stay on the
+ * ledger becomes a claim in fleet_timetable.c. */
 static bool may_be_there(const struct unlisted_pad *pad,
 	const struct perch_reservation *r, time_ms now)
 {

@@ -61,8 +61,10 @@ static void save_leads(struct mav *mav)
 	}
 }
 
-/* A recording of its approach must not free the pad where an aircraft stands.
- * Our greeting sets a clock that is slower than this, as after a reboot. */
+/* Refuse signatures from before this start. Otherwise somebody could replay a
+ * recording of the aircraft's approach, and free the pad on which it stands. If
+ * the autopilot's clock is behind this limit, as after a reboot, the port's
+ * greeting sets it. */
 static void load_lead(const struct mav *mav, struct vehicle_link *link)
 {
 	struct signing *signing = &link->senders.signing;
@@ -93,7 +95,8 @@ static void close_link(struct vehicle_link *link)
 	*link = (struct vehicle_link){0};
 }
 
-/* A removed aircraft is an unheard one to fleet.h, so its pad stays unknown. */
+/* Remove the aircraft that are no longer listed, or whose link has changed. The
+ * fleet treats such an aircraft as silent, so its pad stays unknown. */
 static void remove_outdated(struct mav *mav)
 {
 	for (size_t i = 0; i < mav->lookout.fleet.vehicle_count; i++) {
