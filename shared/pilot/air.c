@@ -70,9 +70,10 @@ static void on_move(struct pilot *pilot, const struct pilot_answer *answer)
 	pilot_report(
 		pilot, "moved", N_("landing moved to %s"), change->site->name);
 
-	/* A new pad gets time to clear. Earlier and earlier windows on the
-	 * booked one must not put off the emergency, nor must a move that
-	 * has arrived behind it. */
+	/* Restart the wait before an emergency, so that the port has time to
+	 * clear the new pad. Do not restart it for an earlier window on the
+	 * booked pad: repeated moves would put off the emergency for ever.
+	 * Neither restart it if an emergency was sent since this move began. */
 	if (pilot->flight.emergency_call == 0 &&
 		change->had_declared == pilot->flight.has_declared &&
 		change->site == pilot->flight.goal.site &&
@@ -93,9 +94,10 @@ static void submit_move(struct pilot *pilot)
 	pilot_send_move(pilot, site->port, site->pad, on_move);
 }
 
-/* A go-around to a window that is not free is granted, too, and withdraws the
- * clearance and the request. So the dry run must show the new window, and leave
- * time for the transaction. */
+/* Submit the go-around only if its dry run has got the new window, and there is
+ * time left for the transaction. The ledger also grants a go-around whose
+ * window is not free. The landing then stays where it is, but loses its
+ * clearance and its request. */
 static void on_dry_move(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_change *change = &pilot->change;
@@ -105,14 +107,17 @@ static void on_dry_move(struct pilot *pilot, const struct pilot_answer *answer)
 		landing_of(pilot)->version != change->old.version)
 		return;
 
-	/* The aircraft uses its short clearance after all. */
+	/* The aircraft has a usable clearance by now, which the go-around would
+	 * withdraw. */
 	if (pilot_cleared_until(pilot, LEG_LANDING, change->site) != 0 &&
 		!pilot->flight.legs[LEG_LANDING].is_cut_short)
 		return;
 
 	pilot->latency_ms = 2 * (pilot->now - change->called_at);
 	if (change->called_at + pilot->latency_ms >= change->start) {
-		/* The first dry run has measured the link. */
+		/* The transaction would arrive after the window's start. Try
+		 * once more, with the latency that this dry run has measured.
+		 */
 		if (!change->was_slow)
 			try_window(pilot);
 		change->was_slow = true;
@@ -155,9 +160,11 @@ static time_ms window_end(const struct pilot *pilot)
 	       (pilot->change.tries % 2 == 0 ? EXTENSION_MS : 0);
 }
 
-/* Far from the other pad, the crew may yet resume the mission. The desk's
- * flights of other missions yield only to the tightest window of a waiting
- * aircraft. */
+/* Write the cancellations that make room for the new window. While the aircraft
+ * is far from another pad that it heads for, the desk's flights stay, because
+ * the crew may yet resume the mission. The desk's flights of other missions are
+ * cancelled only in the last try, which has the tightest window, and only for
+ * an aircraft that is near its pad. */
 static void write_cancels(struct pilot *pilot)
 {
 	const struct pilot_change *change = &pilot->change;
@@ -192,8 +199,9 @@ static void try_window(struct pilot *pilot)
 		pilot_try(pilot, on_window);
 }
 
-/* An aircraft must land, so unknown amounts prevent no move: it then bids
- * nothing, and the whole old window counts. */
+/* An aircraft must land, so the move goes ahead even without a quote. The whole
+ * price of the old window then counts as forfeited. If the survey has failed,
+ * too, the move bids nothing (budget_left). */
 static void on_quote(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_change *change = &pilot->change;
@@ -288,9 +296,9 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 	}
 }
 
-/* A go-around has put the landing behind the mission's next take-off. That
- * cannot be flown, and keeps the window from beginning early. Return true while
- * it is booked. */
+/* Cancel the mission's later flights if a go-around has put the landing behind
+ * the next take-off. That take-off cannot be flown, and keeps the landing's
+ * window from beginning early. Return true while it is still booked. */
 static bool drop_overtaken(struct pilot *pilot)
 {
 	const struct perch_reservation *next =
@@ -367,8 +375,10 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 		ended != NULL ? ended : landing_of(pilot);
 	struct perch_tx *tx = &pilot->emergency_tx;
 
-	/* An outdated version could keep the landing on a pad that the aircraft
-	 * has left, for as long as the evaluator is silent. */
+	/* Name the version only if it is current. The ledger ignores the pad of
+	 * an emergency whose version was overtaken. So the landing could stay
+	 * on a pad that the aircraft has left, for as long as the evaluator is
+	 * silent. */
 	bool is_current = !pilot_is_stale(pilot) && pilot_has_caught_up(pilot);
 	const struct perch_declare_emergency op = {&r->id,
 		site != NULL ? site->port : NULL,
@@ -380,9 +390,9 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 		perch_tx_declare_emergency(pilot_empty(tx), &op) != PERCH_OK)
 		return;
 
-	/* Without a version, a late emergency would undo a later move. Only the
-	 * first one expires so soon, because the link may be slower than that.
-	 */
+	/* An emergency without a version that arrives late would undo a later
+	 * move, so let it expire soon. Repetitions stay valid for longer,
+	 * because the link may be too slow for that limit. */
 	if (flight->declare_at == 0 && site != NULL)
 		tx->valid_until = pilot->now + pilot->settings.timeout_ms;
 	flight->declare_at = pilot->now + PILOT_AGAIN_MS;
@@ -409,7 +419,9 @@ void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
 		flight->change_at = 0;
 	}
 
-	/* A move or a request needs a pause between two tries. */
+	/* Leave a gap before the next try. No move and no request is sent while
+	 * an emergency is unanswered, so tries without a gap would block them.
+	 */
 	if (answer->outcome == PILOT_GRANTED)
 		leg->is_emergency |= leg->read_height < answer->status->height;
 	else if (answer->status != NULL)
@@ -428,7 +440,9 @@ static bool may_declare(const struct pilot *pilot)
 	if ((pilot->aircraft.is_held || pilot->aircraft.is_paused) &&
 		traffic_bars_landing(&flight->traffic) && flight->has_declared)
 		return false;
-	/* On the booked pad, it could end a clearance that was not seen. */
+	/* Without a current evaluator, declare an emergency only for another
+	 * pad. On the booked pad, it could end a clearance that the pilot has
+	 * not seen. */
 	if (pilot_is_stale(pilot))
 		return !leg->is_emergency &&
 		       !site_is_booked(flight->goal.site, &leg->reservation);
@@ -443,8 +457,9 @@ static void request_landing(struct pilot *pilot)
 		pilot_request(pilot, LEG_LANDING);
 }
 
-/* A colleague has moved the landing, and the aircraft is seen to go there. In a
- * manual mode, the goal is only the booked pad, so it must have arrived. */
+/* Allow requests again when a colleague has moved the landing, and the aircraft
+ * is seen to go to the new pad. In a manual mode, the goal is simply the booked
+ * pad and shows no turn. So the aircraft must then be above that pad. */
 static void check_turn(struct pilot *pilot)
 {
 	struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -462,7 +477,10 @@ static void check_turn(struct pilot *pilot)
 	}
 }
 
-/* True while a move must not replace what a request or the crew may yet do. */
+/* True if a move must wait. For a recalled or contingent landing, a request is
+ * tried first, because it gets a window by itself. And a crew that was just
+ * sent to another pad gets time to turn, before the pilot moves the landing
+ * back to the mission's pad. */
 static bool is_move_early(const struct pilot *pilot, struct landing_needs needs)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -477,8 +495,10 @@ static bool is_move_early(const struct pilot *pilot, struct landing_needs needs)
 				    (is->is_held ? HELD_TURN_MS : TURN_MS);
 }
 
-/* A clearance ends with its window, and a later touchdown is an incursion. That
- * is still better than to stop a descent, or an aircraft that must land. */
+/* Record whether the window ends before the touchdown. The clearance ends with
+ * the window, and a later touchdown is an incursion. That is still better than
+ * to stop a descent, or an aircraft that must land. So only an aircraft that
+ * can wait counts as short of time. */
 static void check_time_left(struct pilot *pilot)
 {
 	const struct aircraft_status *is = &pilot->aircraft;
@@ -505,8 +525,9 @@ static void watch_goal(struct pilot *pilot)
 	pilot_watch(pilot, is_waiting ? goal->site : NULL);
 }
 
-/* Only the timetable shows that the ledger has the aircraft in the air. Its
- * silence must neither cause a second landing, nor prevent an emergency. */
+/* Work out what the landing needs. Only the timetable shows PERCH_AIRBORNE, so
+ * assume that flag while no current timetable was read. Otherwise a silent
+ * evaluator would cause a second booking, or prevent an emergency. */
 static struct landing_needs find_needs(const struct pilot *pilot)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -553,11 +574,12 @@ void pilot_serve_landing(struct pilot *pilot)
 	if (!has_fault || !pilot_show_fault(pilot))
 		pilot_show_clearance(pilot, LEG_LANDING, goal->site);
 
-	/* Only these two work without an evaluator. */
+	/* Only an emergency and a request work without an evaluator. */
 	if ((needs.emergency || must_declare_again(pilot)) &&
 		may_declare(pilot))
 		pilot_declare(pilot, goal->site);
-	/* A cleared landing cannot be extended. */
+	/* A cleared landing cannot be extended. So if the window is too short,
+	 * the request waits up to EXTENDING_MS for the extension. */
 	if (needs.request && pilot->now >= leg->short_since + EXTENDING_MS)
 		request_landing(pilot);
 	pilot_serve_wait(pilot,
@@ -567,7 +589,9 @@ void pilot_serve_landing(struct pilot *pilot)
 		return;
 
 	needs.move &= !is_move_early(pilot, needs);
-	/* Otherwise the hold would last until this clearance has run out. */
+	/* The aircraft is held because its clearance ends before the touchdown.
+	 * Get a new window now, or the hold would last until that clearance has
+	 * run out. */
 	needs.move |= leg->is_cut_short && pilot->aircraft.is_held &&
 		      pilot_cleared_until(pilot, LEG_LANDING, goal->site) != 0;
 	pilot_find_later(pilot);
@@ -576,9 +600,10 @@ void pilot_serve_landing(struct pilot *pilot)
 		change_landing(pilot, needs);
 }
 
-/* The ports may still hear an aircraft that this link has lost. It flies on, so
- * its landing is requested by the last estimate. A request for another pad
- * would follow a colleague's move that the aircraft may not know. */
+/* Serve a flight without telemetry. The aircraft flies on, and the ports may
+ * still hear it. So request its landing by the last estimate, but only if its
+ * last goal is the booked pad. A request for another pad would confirm a
+ * colleague's move that the aircraft may not follow. */
 void pilot_serve_unheard(struct pilot *pilot)
 {
 	struct pilot_flight *flight = &pilot->flight;

@@ -118,16 +118,18 @@ static bool is_expected(struct pilot *pilot)
 		flight->has_ended_landing)
 		return false;
 
-	/* After a hop, the desk's flight is still ahead. */
+	/* A short test hop must not end a flight of the desk that has not
+	 * begun. */
 	return (leg->reservation.flags & PERCH_AIRBORNE) != 0 ||
 	       flight->legs[LEG_TAKE_OFF].reservation.start <= pilot->now ||
 	       pilot_has_left(pilot) ||
 	       pilot_is_own(pilot, &leg->reservation.id);
 }
 
-/* True if a port may still report the landing. Without a lock, its report ends
- * no flight. A lock's end can be the report that the history has yet to show.
- */
+/* True if the port may still report the landing. A report without a lock ends
+ * no flight, so wait only while the flight may have its lock. If the timetable
+ * no longer has that lock, also wait until the history has reached that block:
+ * the report may be what has ended the lock. */
 static bool awaits_port(struct pilot *pilot, const struct site *here)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];

@@ -159,7 +159,8 @@ static void try_booking(struct pilot *pilot);
 static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	/* A booking in the air does not wait for an unanswered one to expire.
-	 * So that one may have taken the pad. */
+	 * So this refusal may mean that the earlier booking was granted and has
+	 * the pad. Survey again before booking a later window. */
 	bool may_be_booked = answer->outcome == PILOT_REFUSED &&
 			     pilot->flight.was_in_air &&
 			     pilot->pending_until != 0;

@@ -26,7 +26,7 @@ static void take_key(struct pilot *pilot, const struct perch_party_key *key)
 	}
 }
 
-/* Without an answer, the last one counts. */
+/* If the call has failed, the keys of the last answer stay in use. */
 void pilot_on_party(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_company *company = &pilot->company;
@@ -64,8 +64,8 @@ static void lock_out(struct pilot *pilot)
 	pilot->company.is_locked_out = true;
 }
 
-/* Nodes, the evaluator and the ledger have one word for a key without rights.
- */
+/* The nodes, the evaluator and the ledger all refuse a key without rights with
+ * the reason "role". */
 void pilot_check_key(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	if (answer->outcome == PILOT_GRANTED)

@@ -36,8 +36,8 @@ static bool is_steerable(const struct pilot *pilot)
 			       is->mode == FLIGHT_PILOT));
 }
 
-/* A go-around ends an emergency, so the policy leaves one that may yet be
- * cleared. */
+/* True if the landing has an emergency that may yet be cleared. The policy does
+ * not divert then, because a go-around would end the emergency. */
 static bool keeps_emergency(const struct pilot *pilot)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -213,8 +213,8 @@ static time_ms next_list_at(const struct pilot *pilot)
 	       (wait->has_failed ? PILOT_AGAIN_MS : PILOT_REPEAT_MS);
 }
 
-/* After a colleague's go-around, and about an aircraft that is missing, a
- * person decides. */
+/* True if the landing waits, and the pilot may look for other places. After a
+ * colleague's go-around, or if the aircraft is missing, a person decides. */
 static bool is_left_waiting(struct pilot *pilot)
 {
 	const struct pilot_leg *leg = landing_of(pilot);

@@ -1,11 +1,19 @@
-/* pilot/find.c -- find a mission's flights in a survey. */
+/* pilot/find.c -- find a mission's flights in a survey.
+ *
+ * A survey lists the aircraft's unused reservations in order of time. This file
+ * joins them into flights (`booked`), and compares those with the mission's
+ * route. The pilot follows flights that fit, whoever has booked them, so a
+ * restart or a booking from the desk causes no second booking.
+ */
 #include "internal.h"
 
 #include "base/check.h"
 #include "monitor/describe.h"
 
-/* True if a take-off is that of the mission's first flight. A crew that is
- * hours early must not pay for a second flight, unless it asks for one. */
+/* True if `r` is the take-off of the mission's first flight, however late it is
+ * booked. If the pilot ignored it, a crew that is hours early would book and
+ * pay for a second flight. A crew that has chosen a time of departure does want
+ * that second flight. */
 static bool is_awaited(struct pilot *pilot, const struct perch_reservation *r)
 {
 	const struct hop *hop = &pilot->route.hops[0];
@@ -18,13 +26,17 @@ static bool is_awaited(struct pilot *pilot, const struct perch_reservation *r)
 					   &landing->reservation));
 }
 
+/* True if the reservation has had a request, is past CONFIRMED, or has its
+ * aircraft in the air. */
 static bool has_begun(const struct perch_reservation *r)
 {
 	return r->nonce != 0 || r->state > PERCH_CONFIRMED ||
 	       (r->flags & PERCH_AIRBORNE) != 0;
 }
 
-/* A go-around can have moved the present landing behind the next flights. */
+/* Move a landing whose aircraft is in the air before the flights that have not
+ * begun. A go-around can have put its window behind the next flights, and the
+ * pilot would then follow one of those in place of the present flight. */
 static void put_airborne_first(struct pilot_survey *survey)
 {
 	struct pilot_entry **unused = survey->unused;
@@ -41,8 +53,11 @@ static void put_airborne_first(struct pilot_survey *survey)
 	}
 }
 
-/* The pilot has started in the air, and the ledger has no flight there. Then a
- * sensor's word may have ended the flight, which can be recalled. */
+/* Return a reported landing that may have been a passer-by, or NULL. The
+ * aircraft is in the air, has not been seen on the ground since the pilot
+ * started, and has no flight that has begun. So a sensor may have ended its
+ * flight by mistake. The pilot follows that landing, which a request recalls,
+ * and books no second one. */
 static const struct pilot_entry *find_recalled(const struct pilot *pilot)
 {
 	const struct pilot_survey *survey = &pilot->survey;
@@ -59,7 +74,8 @@ static const struct pilot_entry *find_recalled(const struct pilot *pilot)
 	return survey->stay;
 }
 
-/* Put the survey's next flights into `booked`. */
+/* Put the survey's next flights into `booked`. A landing joins the take-off
+ * before it. A half without such a partner is a flight from or to a field. */
 static void list_flights(struct pilot *pilot)
 {
 	struct booked_flight *open = NULL; /* the flight that lacks a landing */
@@ -87,6 +103,8 @@ static void list_flights(struct pilot *pilot)
 			continue;
 
 		if (!is_landing || open == NULL) {
+			/* After a long gap, a flight of the desk belongs to
+			 * another mission, and ends the list. */
 			if (pilot->booked_count == MISSION_LEGS_MAX ||
 				(!is_airborne && !entry->is_own &&
 					!is_awaited(pilot, r) &&
@@ -127,7 +145,9 @@ bool pilot_fits_mission(const struct pilot *pilot)
 	       count_matches(pilot) == pilot->booked_count;
 }
 
-/* After a restart, the mission is read later than the ledger. */
+/* After a restart in the air, the pilot reads the ledger before it has the
+ * mission. So pilot_find has adopted only the present landing. Add the later
+ * flights when the mission is there, or when it has changed. */
 void pilot_find_later(struct pilot *pilot)
 {
 	const struct pilot_leg *landing = &pilot->flight.legs[LEG_LANDING];
@@ -143,8 +163,9 @@ void pilot_find_later(struct pilot *pilot)
 	budget_count_booked(pilot);
 }
 
-/* Confirm the first flights at ports that ask for it. One half confirms both.
- * Return true if none needs that. */
+/* Confirm those of the first `count` flights that are only held, and would
+ * expire. Confirming one half confirms both. Return true if no flight is held.
+ */
 static bool confirm_flights(struct pilot *pilot, size_t count)
 {
 	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
@@ -165,11 +186,15 @@ static bool confirm_flights(struct pilot *pilot, size_t count)
 	return tx->op_count == 0;
 }
 
+/* Take the first `count` flights of `booked` as the mission's, and follow the
+ * first. On the ground, cancel the pilot's own flights after them. */
 static void adopt(struct pilot *pilot, size_t count)
 {
 	bool is_in_air = pilot->flight.was_in_air;
 
-	/* A later flight must not keep an aircraft from its landing. */
+	/* Wait until all flights are confirmed. In the air, wait only for the
+	 * present one: a later flight that cannot be confirmed must not keep
+	 * the aircraft from its landing. */
 	if (!confirm_flights(pilot, count) &&
 		(!is_in_air || first_half(pilot->booked)->state == PERCH_HELD))
 		return;
@@ -195,14 +220,18 @@ static void show_obstacle(struct pilot *pilot, size_t index)
 				   : LEG_TAKE_OFF;
 	time_ms repeat_at = pilot->repeat_at;
 
-	/* With a wrong name, this would be the landing of another aircraft. So
-	 * only a run that has seen the flight ends it. */
+	/* The ledger has the aircraft in the air, although it stands here. Do
+	 * not end that flight: if the user has given a wrong name, it is the
+	 * landing of another aircraft that still flies. Only a pilot that has
+	 * seen the flight ends it. */
 	if ((first->flags & PERCH_AIRBORNE) != 0)
 		pilot_status(pilot, "airborne",
 			N_("NOT cleared: the last flight has not ended"));
 	else
 		pilot_show_mismatch(pilot, end, hop->sites[end], &halves[end]);
 
+	/* `repeat_at` has changed if the status was shown just now. Add the
+	 * details only then, and not in each step. */
 	if (pilot->repeat_at != repeat_at)
 		pilot_act(pilot, PILOT_SHOW_OBSTACLE)->reservation = *first;
 }
@@ -232,8 +261,10 @@ void pilot_find(struct pilot *pilot)
 			   "owner states where its pads are with set-pad"));
 	} else if (pilot->now >= pilot->pending_until &&
 		   !pilot_end_left_over(pilot)) {
-		/* Earlier, a second booking could find its pads taken by the
-		 * first, and move behind it. */
+		/* Any unanswered booking has expired by now. Before that, it
+		 * could still be granted. A second booking would find its pads
+		 * taken and move behind it, and the company would pay for both.
+		 */
 		pilot_book_rest(pilot);
 	}
 }

@@ -59,8 +59,8 @@ struct pilot_leg {
 	/* The clearance that `proof` renews. It counts until the port is proved
 	 * again. */
 	struct perch_clearance renewed;
-	bool is_cut_short; /* `proof` ends with the window, before the touchdown
-			    */
+	/* `proof` ends with the window, before the estimated touchdown. */
+	bool is_cut_short;
 	time_ms short_since; /* the window ends before the touchdown; or 0 */
 	/* The first request for a new window since the last telemetry or
 	 * go-around; or 0. */
@@ -69,9 +69,11 @@ struct pilot_leg {
 	bool has_flags;     /* the timetable was read since the last change */
 	time_ms changed_at; /* that change was read then */
 	bool is_used;       /* that change reported a cleared movement */
-	bool was_on_pad;    /* and its landing was not recalled */
-	bool is_doubted;    /* the crew was warned that it is something else */
-	bool is_emergency;  /* by its flag, or by a receipt that is newer */
+	/* The landing was reported, and has not been recalled since. */
+	bool was_on_pad;
+	/* The crew was warned that something else is on the pad. */
+	bool is_doubted;
+	bool is_emergency; /* by its flag, or by a receipt that is newer */
 	/* The port has withdrawn the take-off's clearance, or a colleague has
 	 * broken off or moved the landing. The next request must come from a
 	 * person. */
@@ -143,8 +145,8 @@ struct pilot_wait {
 struct pilot_flight {
 	bool is_followed; /* `legs` are those of booked[0] */
 	struct pilot_leg legs[2];
-	bool has_dropped_later; /* the pilot itself may have cancelled the next
-				 */
+	/* The pilot itself may have cancelled the mission's next flight. */
+	bool has_dropped_later;
 	struct position armed_on; /* its last place, if it was armed there */
 	bool was_unheard;         /* a radio gap has followed that place */
 	unsigned generation;      /* the mission for which `booked` was read */

@@ -39,8 +39,10 @@ void pilot_follow_first(struct pilot *pilot)
 
 void pilot_forget(struct pilot *pilot)
 {
-	/* A used clearance has a valid proof until it expires. Afterwards its
-	 * height says nothing: a restored ledger uses that a second time. */
+	/* Record the clearances that this flight has used. Their proofs stay
+	 * valid until they expire, and must not permit the next flight
+	 * (on_proof). Drop the height after that: a restored ledger could use
+	 * it again for a new clearance. */
 	if (pilot->now >= pilot->used_until)
 		pilot->used_height = 0;
 	for (size_t i = 0; i < 2 && pilot->flight.was_in_air; i++) {

@@ -57,8 +57,8 @@ static const struct site *booked_site(
 	return site != NULL && position_is_valid(site->position) ? site : NULL;
 }
 
-/* Return how far the aircraft is from heading for a place: up to 1 if it flies
- * there, or has arrived and does not climb away. */
+/* Return by how much the aircraft misses a place. The result is 1 or less if it
+ * flies towards the place, or hovers near it and does not climb away. */
 static double miss_of(
 	const struct aircraft_status *aircraft, struct position to)
 {
@@ -146,8 +146,9 @@ static const struct site *follow_return(struct goal *goal,
 	return seen_at >= goal->course_since + COURSE_MS ? site : goal->site;
 }
 
-/* A paused mission does not follow a colleague's move to another pad, unless
- * the crew has flown there. A plane's circle only passes it. */
+/* True if the mission is paused near its landing, and its own pad is still the
+ * goal. After a colleague's move, the booked pad becomes the goal only when the
+ * crew has flown there. A plane that circles fast may merely pass that pad. */
 static bool is_mission_paused(const struct aircraft_status *aircraft,
 	const struct site *planned, const struct site *booked)
 {

@@ -36,10 +36,10 @@ bool landing_is_on_pad(const struct perch_reservation *landing);
 bool landing_can_be_recalled(
 	const struct perch_reservation *landing, int64_t now);
 
-/* Rewrite a change as this aircraft sees it: a flight that goes to another
- * aircraft is cancelled, and an old kind of
- * operation is its newest one. False: skip the change, because it concerns only
- * another aircraft, or is such a hand-over before the version `since`. */
+/* Rewrite a change as this aircraft sees it. A flight that is reassigned to
+ * another aircraft appears as cancelled, and an old kind of operation as its
+ * newest kind. False: skip the change, because it concerns only another
+ * aircraft, or is a reassignment before the version `since`. */
 bool history_view_for(
 	struct perch_transition *change, const char *aircraft, uint64_t since);
 

@@ -86,8 +86,10 @@ bool pilot_has_caught_up(const struct pilot *pilot)
 	return true;
 }
 
-/* Without an evaluator, a revocation would not be seen. Waiting is safe on the
- * ground. In the air it is not, because no new clearance could end the hold. */
+/* Without a current evaluator, the pilot would miss a revocation. So a
+ * take-off's clearance does not count then: waiting is safe on the ground. A
+ * landing keeps its clearance, because the pilot could not read a new one, and
+ * the aircraft would stay in its hold. */
 time_ms pilot_cleared_until(
 	const struct pilot *pilot, enum leg_end end, const struct site *site)
 {
@@ -131,9 +133,10 @@ bool pilot_must_recall(const struct pilot *pilot)
 
 /* ---- requests ---- */
 
-/* Each new window keeps the pad from others, and the port from ending the
- * landing. So an aircraft that may be in a field or a van gets them only for
- * some minutes. A dispute does not shorten those: any port can raise one. */
+/* Each new window keeps the pad from others, and keeps the port from ending the
+ * landing. An aircraft without telemetry may long be in a field or a van, so
+ * the pilot asks for new windows only for LATE_MS. A dispute does not shorten
+ * that time, because any port can raise one. */
 bool pilot_is_missing(const struct pilot *pilot)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -259,9 +262,10 @@ static bool needs_reason(const struct pilot *pilot, const struct pilot_leg *leg)
 	return leg->is_requested && pilot->now >= leg->explain_at;
 }
 
-/* Each request and each emergency takes a new nonce, and ends `went around`.
- * The ledger refuses a request of the pilot that was on its way. So a new nonce
- * is the person's decision. */
+/* End the wait for a person if somebody has asked again. Each request and each
+ * emergency takes a new nonce, and clears PERCH_WENT_AROUND. It cannot have
+ * been a request of the pilot that was still on its way, because the ledger
+ * refuses that for its old version. */
 static void check_person(
 	struct pilot_leg *leg, const struct perch_reservation *newer)
 {
@@ -331,7 +335,8 @@ static void on_proof(struct pilot *pilot, enum leg_end end,
 	struct pilot_leg *leg = &pilot->flight.legs[end];
 	const struct perch_clearance *proof = answer->clearance;
 
-	/* The end of a flight waits for the last try. */
+	/* Ask again after a failure, but not once the landing is over: the end
+	 * of the flight waits for this call. */
 	if (answer->outcome == PILOT_GRANTED ||
 		leg_is_over(&pilot->flight.legs[LEG_LANDING]))
 		leg->cleared_height = 0;
@@ -445,7 +450,8 @@ static bool stops_take_off(const struct perch_transition *change)
 			       change->from == PERCH_CLEARED));
 }
 
-/* The history shows the policy's go-around, which the leg is yet to get. */
+/* Process the pilot's own diversion, as the history shows it. The leg still has
+ * the reservation from before that go-around. */
 static void on_diverted(struct pilot *pilot, const struct perch_reservation *to)
 {
 	struct pilot_wait *wait = &pilot->flight.wait;
@@ -586,8 +592,10 @@ static void ask_for_history(struct pilot *pilot, struct pilot_leg *leg)
 		pilot, &leg->history_call, &leg->reservation.id, &leg->cursor);
 }
 
-/* An evaluator that has lost its nodes still answers, and would hide a
- * revocation. A slow answer need not have blocks that came after its call. */
+/* Advance `current_at` if the history of both legs has reached a newer height
+ * of the nodes. An evaluator that has lost its nodes still answers, and would
+ * hide a revocation. Each answer is compared with the height that was known at
+ * its call, so a slow answer does not count as behind. */
 static void compare_heights(struct pilot *pilot)
 {
 	uint64_t count = pilot->head_count;
@@ -657,7 +665,9 @@ static void on_head(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot->head_count++;
 		compare_heights(pilot);
 
-		/* More time must not make an old check count again. */
+		/* A slower call raises `head_ms`, and with it the limit of
+		 * pilot_is_stale. That must not make a stale view count as
+		 * current again. */
 		if (pilot_is_stale(pilot))
 			pilot->current_at = 0;
 		pilot->head_ms = pilot->now - pilot->head_at;

@@ -45,8 +45,10 @@ static bool is_flying(const struct pilot *pilot)
 		       pilot->now >= pilot->on_ground_at + PILOT_NOISE_MS);
 }
 
-/* A whole flight can fall into a radio gap. Its end is no new mission. With a
- * new battery, the first fix comes long after the gap. */
+/* Detect a flight that lies wholly in a radio gap: the aircraft was armed
+ * before the gap, and is somewhere else after it. Otherwise the pilot would
+ * take the new place for the start of a new mission. Wait for a valid position,
+ * which comes long after the gap if the battery was changed. */
 static void note_unseen_flight(struct pilot *pilot)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -73,8 +75,8 @@ static void read_aircraft(struct pilot *pilot, const struct aircraft_status *is)
 	bool is_on_ground = is->landed == ON_GROUND;
 
 	pilot->aircraft = *is;
-	/* From an armed stop, it would leave all the same, without a clearance.
-	 */
+	/* Ignore the preflight checks at a stop where the aircraft stays armed.
+	 * It would leave all the same, and then without a clearance. */
 	if (is->is_armed && is->leg > 0 && is->leg < is->mission.leg_count) {
 		pilot->aircraft.is_checking = false;
 		pilot->aircraft.refusal[0] = '\0';
@@ -133,8 +135,9 @@ static struct next_pad next_pad_of(const struct pilot *pilot)
 	return pad;
 }
 
-/* Something has come onto the pad, and may be a person. So the landing goes on
- * only if it is too late for a hold. A pad can be higher than the home. */
+/* True if the unidentified object on the pad may be a person and not this
+ * aircraft. The landing goes on only if it is too late for a hold. The height
+ * counts from the pad, which can be higher than the home position. */
 static bool may_be_passer_by(const struct pilot *pilot)
 {
 	enum { TOUCHING_M = 5 };
@@ -334,7 +337,8 @@ static bool on_answer(struct pilot *pilot, const struct pilot_answer *answer)
 	return true;
 }
 
-/* Nobody would ask for the landing of an aircraft that starts after the end. */
+/* End the pilot, and have an open take-off aborted. Otherwise the aircraft
+ * could start afterwards, with no program left to ask for its landing. */
 static void on_signal(struct pilot *pilot)
 {
 	const struct pilot_leg *take_off = &pilot->flight.legs[LEG_TAKE_OFF];

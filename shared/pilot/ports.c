@@ -25,8 +25,9 @@ enum {
 
 /* ---- the route ---- */
 
-/* The pad may have moved while no wallet ran, so that nothing shows its former
- * place. Then only the booking shows that the mission meant a pad. */
+/* A landing in a field near the booked pad counts as one beside that pad. The
+ * pad may have been moved while no wallet ran, so that nothing shows its former
+ * place. The mission would then land there without a clearance. */
 struct site_match pilot_match_landing(
 	const struct pilot *pilot, struct position at)
 {
@@ -50,9 +51,10 @@ static const struct site *booked_pad(const struct pilot *pilot)
 		leg->reservation.pad);
 }
 
-/* No position takes a parked aircraft off its pad, as at the port (rule 11). A
- * start from a field would need no clearance. After a restart, the first
- * position is all that is known. */
+/* Set a fault if the position of a parked aircraft has left its pad. As at the
+ * port (rule 11), a position alone takes no aircraft off a pad. After a GNSS
+ * error, the start would count as one from a field, which needs no clearance.
+ * After the aircraft's restart, only its first position counts. */
 static void keep_on_pad(struct pilot *pilot)
 {
 	const struct aircraft_status *is = &pilot->aircraft;
@@ -178,7 +180,8 @@ static void add_site_if_new(
 	snprintf(site->name, sizeof(site->name), "%s/%s", port, pad);
 }
 
-/* After two moves, the place that matters is the one in the mission. */
+/* Move a pad, and keep its former place. After two moves, keep the place that
+ * the mission has used. */
 static void move_site(
 	struct pilot *pilot, struct site *site, struct position to)
 {
@@ -227,9 +230,10 @@ static const struct perch_pad *find_pad(
 	return NULL;
 }
 
-/* A page can be late, and a proof can be replayed. But a ledger that was
- * restored from a backup has only lower blocks, and must not ground the
- * aircraft. */
+/* True if a record is older than the site's last proof: a page of the list can
+ * be late, and a proof can be replayed. But after a restore from a backup, all
+ * blocks are lower. So on the ground, a lower block counts after RESTORED_MS.
+ * Otherwise the aircraft could never take off. */
 static bool is_outdated(
 	const struct pilot *pilot, const struct site *site, uint64_t height)
 {
@@ -265,7 +269,9 @@ static void take_port(struct pilot *pilot, const struct perch_port *port,
 
 /* ---- clearances ---- */
 
-/* A clearance locks its pad's position, but only from its own block on. */
+/* True if the pad's position is proved at this height or later. A clearance
+ * keeps its pad from being moved, but only from its own block on. An older
+ * proof could miss a move just before that block. */
 static bool is_proved_since(
 	const struct pilot *pilot, const struct site *site, uint64_t height)
 {

@@ -160,6 +160,8 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 	}
 	if (page->more)
 		return ++pilot->survey.pages < PAGES_MAX;
+	/* The flight log has lacked a reservation that was just booked. A
+	 * survey without it would cause a second booking. */
 	if (entry->is_new && entry->reservation.state <= PERCH_CONFIRMED &&
 		pilot->survey.unused_count < PILOT_HALVES_MAX)
 		return false;

@@ -134,7 +134,9 @@ static void on_leave_early(
 		amend_to_now(pilot);
 }
 
-/* After a restart, nothing shows whether a taken pad has put the flight off. */
+/* True if the flight was put off because a pad was taken, and is wanted by now.
+ * After a restart, `wanted_at` is lost. The flight then leaves early only for
+ * an aircraft that waits for its pad. */
 static bool is_wanted_now(const struct pilot *pilot)
 {
 	if (pilot->wanted_at == 0)
@@ -175,7 +177,8 @@ static void leave_early(struct pilot *pilot)
 		amend_to_now(pilot);
 }
 
-/* The landing was put off because its pad was taken. */
+/* Move the landing of a flight from a field forward, if it was put off because
+ * its pad was taken. */
 static void leave_field_early(struct pilot *pilot)
 {
 	const struct hop *hop = &pilot->route.hops[0];
@@ -223,8 +226,8 @@ static bool check_mission(struct pilot *pilot)
 		flight->generation = pilot->aircraft.mission.generation;
 	bool is_new = flight->generation != pilot->aircraft.mission.generation;
 
-	/* A position can drift off the pad, which is no wish for other flights.
-	 */
+	/* A position can drift off the pad. While the mission is the same, only
+	 * show that fault: it must not cancel the flights. */
 	bool has_fault =
 		!is_new && !pilot->is_aborted && pilot_show_fault(pilot);
 	if (has_fault || fits || pilot->is_aborted) {
@@ -267,8 +270,9 @@ static void get_clearance(struct pilot *pilot)
 		leave_early(pilot);
 }
 
-/* ArduCopter goes back to its first item when it is disarmed at a stop. That is
- * no wish for other flights. */
+/* True if the mission has only jumped back. ArduCopter returns to its first
+ * item when it is disarmed at a stop. The pilot must not take that for a new
+ * mission, and cancel the remaining flights. */
 static bool was_rewound(const struct pilot *pilot)
 {
 	return pilot->route.hops[0].legs[LEG_TAKE_OFF] < pilot->next_leg &&
@@ -321,7 +325,8 @@ void pilot_serve_take_off(struct pilot *pilot)
 	} else if (pilot->now >= first->reservation.end &&
 		   first->read_height != 0 && !may_have_flown(flight) &&
 		   pilot_is_own(pilot, &first->reservation.id)) {
-		/* The ledger keeps a window after an unused clearance. */
+		/* The window is over, but the ledger keeps the reservation
+		 * after an unused clearance. So the pilot gives it up. */
 		lose_flight(pilot, PERCH_EXPIRED);
 	} else {
 		get_clearance(pilot);

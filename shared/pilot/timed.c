@@ -34,8 +34,9 @@ static void end_flight(struct pilot *pilot)
 						 ->reservation.state));
 }
 
-/* The flight may end for its device only while nothing can start the aircraft.
- */
+/* True if the key may serve this flight. If it may not, end the pilot. Check
+ * that only before the first request: after it, the aircraft can start, and
+ * needs a pilot that asks for its landing. */
 static bool has_device(struct pilot *pilot)
 {
 	const struct pilot_leg *legs = pilot->flight.legs;

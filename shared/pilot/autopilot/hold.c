@@ -71,8 +71,10 @@ static bool can_hover(const struct autopilot_reports *reports)
 
 bool hold_would_circle(const struct autopilot_reports *reports)
 {
-	/* A circle from the braking would cross the pad. A change of mode in a
-	 * hover shows a transition for a moment. */
+	/* A VTOL that already brakes for its landing hovers if it can, because
+	 * a circle from there would cross the pad. A slow VTOL counts as
+	 * hovering even in a transition: a change of mode in a hover shows that
+	 * state for a moment. */
 	bool is_hovering = reports->vtol_state != VTOL_ON_WING &&
 			   reports->status.speed_m_s < HOVER_M_S;
 
@@ -163,8 +165,10 @@ static void set_mode(const struct hold_turn *t, uint32_t mode)
 	t->hold->sent_at = t->now;
 }
 
-/* Both autopilots would wait for the whole delay again. ArduPilot is phasing
- * out the message, and PX4 lacks the command. */
+/* Skip the delay in which the hold began. After a resume, both autopilots would
+ * wait for the whole delay again. PX4 gets the message MISSION_SET_CURRENT,
+ * because it lacks the command. ArduPilot gets the command, because it is
+ * phasing out the message. */
 static void skip_delay(const struct hold_turn *t)
 {
 	uint16_t item = (uint16_t)(t->hold->item + 1);
@@ -277,7 +281,8 @@ static void note_mission(const struct hold_turn *t)
 	t->hold->read_at = t->now;
 }
 
-/* The pilot starts another mission or leg, also one that needs no clearance. */
+/* True if the crew has started another mission or leg since the hold began. The
+ * wallet must not resume that one, even if it needs no clearance. */
 static bool was_replanned(const struct hold_turn *t)
 {
 	return t->hold->generation != 0 &&
@@ -348,7 +353,9 @@ static bool was_steered(const struct hold_turn *t)
 
 static void on_none(const struct hold_turn *t)
 {
-	/* The pilot's link may have been the failsafe's cause. */
+	/* Repeat the warning while the restored mode lasts. The failsafe may
+	 * have begun because the pilot's link was lost, so the first text may
+	 * not have arrived. */
 	if (t->hold->warning == interrupted &&
 		t->reports->mode == t->hold->their_mode &&
 		t->reports->mode != t->reports->modes->mission) {
@@ -423,11 +430,15 @@ static void on_held(const struct hold_turn *t)
 
 static void on_stopping(const struct hold_turn *t)
 {
-	/* The pilot cannot have overridden a hold that was never announced. */
+	/* The mode was accepted, and is the mission's again. That is no
+	 * override, because the hold was never announced. So send the command
+	 * again. */
 	if (t->reports->mode == t->hold->mission_mode && was_reverted(t))
 		t->hold->accepted_at = 0;
 
-	/* A pilot who was told to take over may choose the same mode. */
+	/* After TRIES_QUIET unanswered commands, the pilot was told to take
+	 * over, and may have chosen the same mode. The wallet must not take
+	 * that for its own hold, and resume it. */
 	bool is_ours = t->hold->accepted_at != 0 ||
 		       (is_pending(t) && t->hold->tries <= TRIES_QUIET);
 
@@ -524,8 +535,9 @@ static void on_left(const struct hold_turn *t)
 	}
 }
 
-/* PX4 takes a command for the pilot's takeover, and ends its failsafe. No
- * command starts that again, so only its mode can be restored. */
+/* True if a command would end a failsafe: PX4 treats a change of mode as a
+ * takeover by the pilot. No command starts the failsafe again, so the wallet
+ * can restore only its mode. */
 static bool is_px4_failsafe(const struct autopilot_reports *reports)
 {
 	return reports->autopilot == AUTOPILOT_PX4 &&
@@ -575,7 +587,8 @@ static void on_heartbeat(struct mission_hold *hold,
 	if (hold->stage == HOLD_HELD && mode != hold->hold_mode)
 		enter(hold, HOLD_LEFT);
 	else if (hold->stage == HOLD_HELD)
-		/* A command to resume that seemed lost may yet arrive. */
+		/* A command to resume that seemed lost may yet arrive. That
+		 * change of mode must not count as the pilot's override. */
 		hold->held_at = hold->sent_mode == mode ? now : 0;
 	if (!is_changing(hold) || hold->accepted_at != 0)
 		return;
@@ -643,7 +656,8 @@ void hold_note_gap(struct mission_hold *hold, struct autopilot_outbox *out)
 
 /* ---- each heartbeat ---- */
 
-/* The pilot overrides the cause that was shown during the hold. */
+/* Record the cause that the hold shows. An override covers only that cause, so
+ * a new hazard on the pad holds the aircraft again. */
 static void note_cause(const struct hold_turn *t)
 {
 	struct mission_hold *hold = t->hold;

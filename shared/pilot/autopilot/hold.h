@@ -55,12 +55,15 @@ struct mission_hold {
 	bool is_on_ground;
 	uint32_t mission_mode; /* the mode before the hold */
 	uint32_t hold_mode;
-	uint16_t item; /* these three at that time */
+	/* `item`, `leg` and `generation` are those at which the hold began. */
+	uint16_t item;
 	size_t leg;
 	unsigned generation;
 	bool is_precaution; /* an upload was unread when the hold began */
 	time_ms read_at;    /* since then, `generation` is known */
-	bool was_paused;    /* before the answer to our first command */
+	/* The aircraft was in the hold's mode before our first command was
+	 * answered. So somebody else has paused it, and we must not resume. */
+	bool was_paused;
 	uint32_t sent_mode, their_mode;
 	bool was_failsafe; /* our command ends a failsafe of PX4 */
 	unsigned tries;

@@ -152,7 +152,8 @@ static void on_position(struct autopilot_reports *reports,
 		reports->still_at = now;
 }
 
-/* On the pad, ArduPlane reports LANDING once more when it ends the landing, and
+/* True if a report from the air is false, and the aircraft still stands on its
+ * pad. There, ArduPlane reports LANDING once more when it ends the landing, and
  * IN_AIR for minutes in QRTL. PX4 reports LANDING for seconds if its estimate
  * of the height drifts. Meanwhile, a GNSS error can move the position. */
 static bool is_still_down(
@@ -324,8 +325,9 @@ static void request_rates(
 	}
 }
 
-/* A crew can also steer in PX4's Hold, and in the mode of a VTOL's hover. A
- * gust moves the aircraft for a shorter time. */
+/* True if the aircraft waits in a hold's mode. A crew can also steer in PX4's
+ * Hold, and in the mode of a VTOL's hover. So there the aircraft must have
+ * stood still a moment ago. A gust moves it too briefly to matter. */
 static bool is_paused(const struct autopilot_reports *reports)
 {
 	bool is_still = reports_is_fresh(

@@ -32,8 +32,8 @@ bool tracker_wants(
 	       (tracker->system == 0 || tracker->system == frame->system);
 }
 
-/* With two autopilots the listening never ends: a guess could hold the wrong
- * one. */
+/* Begin to listen to this system. If a second autopilot sends on the link, the
+ * tracker never begins: with a guess, it could hold the wrong aircraft. */
 static void listen_to(
 	struct flight_tracker *tracker, uint8_t system, time_ms now)
 {
@@ -341,7 +341,8 @@ static void check_landing(struct flight_tracker *tracker,
 	time_ms until = tracker->cleared_until[status->leg][LEG_LANDING];
 	double speed = approach_m_s(tracker);
 	double stop_m = stop_distance_m(tracker);
-	/* Between pads that are close together, it holds half way. */
+	/* No hold begins near the pad that the aircraft has just left. Between
+	 * two pads that are close together, the aircraft holds half way. */
 	bool has_left =
 		status->landed == IN_AIR &&
 		current_kind(tracker) != ITEM_TAKE_OFF &&
@@ -394,8 +395,10 @@ static void check_overflight(
 	facts->is_cleared = false;
 }
 
-/* Without a leg nothing is cleared, and the descent is the first sign of a
- * landing. An aircraft that sinks no more may be on a pad above its home. */
+/* Work out the facts for the hold. If the mission has no leg left, nothing is
+ * cleared, and a descent is the first sign of a landing. It is too late for a
+ * hold if the aircraft is low, or has stopped sinking: then it may stand on a
+ * pad that is higher than its home. */
 static struct hold_facts find_facts(struct flight_tracker *tracker, time_ms now)
 {
 	const struct autopilot_reports *reports = &tracker->reports;
@@ -499,8 +502,9 @@ void tracker_clear(struct flight_tracker *tracker, unsigned generation,
 	if (until != 0 || tracker->cleared_until[leg][end] > now + JITTER_MS)
 		tracker->cleared_until[leg][end] = until;
 
-	/* A hold waits for a heartbeat, and a sinking aircraft may lose its
-	 * radio before the next one. */
+	/* Ask for a heartbeat now. A hold is sent only after a heartbeat, and a
+	 * sinking aircraft may lose its radio link before the next regular one.
+	 */
 	if (!was_needed && needs_hold(tracker))
 		outbox_command(&tracker->out, tracker->reports.status.system,
 			CMD_REQUEST_MESSAGE, MAVLINK_HEARTBEAT, 0);
