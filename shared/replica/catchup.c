@@ -4,10 +4,12 @@
 #include "gen/peer.h"
 #include "replica/replica_state.h"
 
-/* Start with this many election timeouts to wait for a state, and double it
- * each time. */
+/* The first fetch gets FETCH_TIMEOUTS election timeouts. Each further one gets
+ * twice as long, up to FETCH_DOUBLINGS times, so that a large state can also
+ * arrive over a slow link. */
 enum { FETCH_TIMEOUTS = 10, FETCH_DOUBLINGS = 6 };
-/* The tasks of an engine have lower numbers. */
+/* This file numbers its fetches from here on. An engine's tasks have lower
+ * numbers, so an answer cannot be taken for the wrong fetch. */
 #define FETCH_TASKS ((uint64_t)1 << 62)
 
 void catchup_clear(struct replica *replica)
@@ -17,7 +19,9 @@ void catchup_clear(struct replica *replica)
 	replica->catchup.fetch_task = 0;
 }
 
-/* Note that a node has a state of a newer epoch. */
+/* Record a peer's claim that it has a state of a newer epoch. Each peer has one
+ * claim, so a single liar cannot count as several. A state from before that
+ * epoch would not help, and is ignored. */
 static void note_claim(struct replica *replica, const struct key *from,
 	const struct epoch_message *message)
 {
@@ -33,7 +37,9 @@ static void note_claim(struct replica *replica, const struct key *from,
 	if (at == ENGINE_MEMBERS_MAX)
 		return;
 
-	/* The peer may have deleted the state that is being fetched. */
+	/* The peer from which this node fetches now names another state, and
+	 * may have deleted the old one. Do not wait for that fetch to time out.
+	 */
 	if (at < newer->claim_count && newer->fetch_task != 0 &&
 		key_equal(from, &newer->fetch_from) &&
 		newer->claims[at].state != message->state)
@@ -42,6 +48,8 @@ static void note_claim(struct replica *replica, const struct key *from,
 
 	if (at < newer->claim_count)
 		return;
+	/* Wait one election timeout before the first fetch. This node may be
+	 * only a moment behind, and reach the new epoch by itself. */
 	if (newer->claim_count++ == 0) {
 		newer->final = replica->ledger.final;
 		newer->fetch_at =
@@ -62,8 +70,9 @@ bool catchup_unwrap(
 	       message->size > 0;
 }
 
-/* Tell all members which epoch this is. One that missed the change may send
- * nothing to which this node would answer. */
+/* Announce this node's epoch to all members, every two election timeouts. A
+ * member that has missed the change of the engine may send nothing that this
+ * node answers, and would never learn of the new epoch. */
 static void announce_epoch(struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->host.status;
@@ -87,9 +96,10 @@ static void announce_epoch(struct replica *replica, struct replica_effects *out)
 	}
 }
 
-/* Fetch a state of the newer epoch. Also ask for the signatures of the newest
- * block: perhaps it is the last one of this epoch, and only they are missing.
- */
+/* Fetch a state of the newer epoch. Each call asks the next peer that has made
+ * a claim, so a liar cannot block the fetch. Also ask for the signatures of
+ * this node's newest block, if that is not final. It may be the last block of
+ * the old epoch, and then the node needs only those signatures. */
 static void fetch_state(struct replica *replica, struct replica_effects *out)
 {
 	struct catchup *newer = &replica->catchup;
@@ -113,6 +123,8 @@ static void fetch_state(struct replica *replica, struct replica_effects *out)
 	effect->to = claim->from;
 }
 
+/* Give up the fetch of the newer epoch, and resume the engine's own fetch, if
+ * it wants one. */
 static void stop_fetching(struct replica *replica, struct replica_effects *out)
 {
 	if (replica->catchup.fetch_task == 0)
@@ -121,8 +133,9 @@ static void stop_fetching(struct replica *replica, struct replica_effects *out)
 	host_fetch_wanted(replica, out);
 }
 
-/* Fetch a state of the newer epoch, or the one that the engine wants. They take
- * turns, because a member could invent the newer epoch. */
+/* Alternate between two fetches: a state of the newer epoch, and the state that
+ * the engine wants. A lying member could announce an epoch that does not exist,
+ * and must not block the engine's own fetch. */
 static void take_turns(struct replica *replica, struct replica_effects *out)
 {
 	struct catchup *newer = &replica->catchup;
@@ -142,14 +155,16 @@ void catchup_work(struct replica *replica, struct replica_effects *out)
 	struct catchup *newer = &replica->catchup;
 
 	announce_epoch(replica, out);
-	/* Byzantine nodes alone must not keep this node from fetching another
-	 * state. */
+	/* Act only on more than max_faulty claims, of which one is honest.
+	 * Otherwise lying nodes could invent an epoch, and interrupt the fetch
+	 * that the engine needs. */
 	if (newer->claim_count <= replica->config.genesis->max_faulty ||
 		replica->halted)
 		return;
 
 	if (newer->final != replica->ledger.final) {
-		/* This engine still makes blocks final. */
+		/* The present engine still makes blocks final, so this node may
+		 * reach the change by itself. Put the fetch off. */
 		newer->final = replica->ledger.final;
 		newer->fetches = 0;
 		newer->fetch_at =
@@ -184,8 +199,9 @@ static bool is_lost(const struct replica *replica, const struct epoch *epoch,
 	       rounds_are_lost(&restored, header->height, field.round);
 }
 
-/* If this node has missed a change of the engine, it accepts only a state from
- * after the change. A member could invent a change, and send an old state. */
+/* A fetch for a newer epoch accepts only a state of a newer epoch. Otherwise a
+ * lying member could announce a change of the engine that never happened, and
+ * make this node load an old state. */
 bool replica_accepts(const struct replica *replica, const struct header *header,
 	struct epoch epoch)
 {

@@ -18,10 +18,11 @@ struct epoch_claim {
 struct catchup {
 	size_t claim_count;
 	struct epoch_claim claims[ENGINE_MEMBERS_MAX];
-	uint64_t final;      /* this node's final height when it last grew */
-	uint64_t fetch_task; /* the state that is being fetched; 0: none */
+	uint64_t final; /* this node's final height when it last grew */
+	/* The task of the open fetch for the newer epoch; 0: there is none. */
+	uint64_t fetch_task;
 	struct key fetch_from;
-	time_ms fetch_at; /* when to fetch a state */
+	time_ms fetch_at; /* when to begin the next fetch */
 	uint32_t fetches;
 	uint64_t task_count;
 	time_ms announce_at; /* when to name this epoch to the others again */

@@ -159,7 +159,10 @@ bool epoch_load_record(struct replica *replica, struct view *out)
 		return true;
 	}
 
-	/* A fetched state has skipped the end of that epoch. */
+	/* The record is of another epoch: a fetched state has skipped that
+	 * epoch's end. The last blocks that this node signed there may have
+	 * lost against others. Note their height, so that the next engine does
+	 * not sign a second block at it. */
 	bool may_be_deceived = writer->leads &&
 			       replica->config.genesis->max_faulty > 0 &&
 			       head.epoch.since < replica->epoch.current.since;

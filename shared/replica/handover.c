@@ -7,13 +7,15 @@ void handover_enter(
 	struct replica *replica, struct view field, struct replica_effects *out)
 {
 	struct block_ref last;
-	/* The proposer of the last block was up a moment ago. */
+	/* The proposer of the last block leads first, because it was running a
+	 * moment ago. */
 	bool leads_first =
 		field.size == 0 && !replica->recovery.needed &&
 		ledger_open_recent(replica, replica->ledger.final, &last) &&
 		key_equal(&last.header.proposer, &replica->config.self->key);
 
-	/* A block of the next engine is refused before the change. */
+	/* This node may have refused a block of the next engine that came
+	 * before the change. That block can be valid now. */
 	ledger_forget_refused(replica);
 	pool_resend_soon(replica); /* another node may lead now */
 	reset_clear(replica);

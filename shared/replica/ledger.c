@@ -350,10 +350,10 @@ static struct transitions *clear_transitions(
 	return transitions;
 }
 
-/* A node that catches up, or replays its log, has no certificates of old
- * blocks. Their undo history would fill the whole journal. So drop it for those
- * up to `settled`, but for the last few. If a leader has lied about them, the
- * node replays its log (host.c). */
+/* Drop the undo history of the blocks up to `settled`, except for the last
+ * UNDO_BLOCKS. A node that catches up, or replays its log, has no certificates
+ * of old blocks, and their history would fill the whole journal. If a leader
+ * has lied about those blocks, the node replays its log (host.c). */
 static void drop_old_undo(struct replica *replica, uint64_t settled)
 {
 	uint64_t tip = chain_tip(replica->ledger.chain).height;

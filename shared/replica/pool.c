@@ -390,8 +390,8 @@ static void report(struct replica *replica, const struct mempool_item *item,
 }
 
 /* Find the transaction that has waited longest, among those that the next block
- * must have. No elected leader takes a reset, so only an agreed reset may count
- * against the leader. */
+ * must have. Skip a `reset_nodes` that still lacks signatures of the
+ * authority's keys: the leader rightly leaves it out. */
 static bool find_oldest(
 	const struct replica *replica, struct mempool_item *oldest)
 {
@@ -440,8 +440,9 @@ bool pool_watch_leader(struct replica *replica, struct replica_effects *out)
 		return false;
 	}
 
-	/* Without a new block, the one before has expired, and the leader still
-	 * owes a block. */
+	/* If the oldest transaction has changed without a new block, the
+	 * previous one has expired. The leader still owes a block, so the wait
+	 * goes on. */
 	overdue->wallet = item.wallet;
 	overdue->id = item.id;
 

@@ -155,7 +155,9 @@ static bool build_block(struct replica *replica, struct engine_block *built,
 		.proposer = replica->config.self,
 		.engine = view_of(wanted->job.field, wanted->job.field_size),
 		.member_free = wanted->job.member_free,
-		/* A repeated order must be used up before new nodes join. */
+		/* A repeated `reset_nodes` must be used up while this node is
+		 * the only member. Later it would remove the nodes that have
+		 * joined. */
 		.may_reset_nodes =
 			replica->reset.term != 0 &&
 			(replica->reset.term == replica->host.status.term ||

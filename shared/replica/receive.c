@@ -49,7 +49,9 @@ static bool refuses_early(struct replica *replica)
 	time_ms now = replica->tick.now;
 	time_ms timeout_ms = EARLY_ELECTIONS * replica->config.election_ms;
 	bool accepts = early->last - early->since >= timeout_ms;
-	/* This node may have rejected the leader for a while. */
+	/* Begin the wait anew if blocks have become final meanwhile, or after a
+	 * long gap without early blocks. A short gap does not count: this node
+	 * may have rejected the leader for a while. */
 	if (now - early->last > 4 * timeout_ms ||
 		(early->final != replica->ledger.final && !accepts))
 		*early = (struct early_block){now, now, replica->ledger.final};

@@ -51,7 +51,9 @@ static size_t count_returned(struct replica *replica, const struct key *from)
 }
 
 /* True if this signature of this node was lost when all nodes restored a
- * backup. A lying voter may have kept it, but only as many as may lie. */
+ * backup, and so shows no rollback of this disk. A lying voter may have kept
+ * the signature, to halt this node. If more than max_faulty voters return such
+ * signatures, one of them is honest, and the rollback is real. */
 static bool was_lost(struct replica *replica, const struct key *from,
 	const struct vote_statement *statement)
 {

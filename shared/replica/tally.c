@@ -355,10 +355,12 @@ static bool announces_return(const struct block *body, const struct key *node)
  * it gets a new disk, and signs the final block of that height. A liar that has
  * kept the first signature must not get this voter removed.
  *
- * Its old disk had no signature more than UNFINAL_MAX blocks above its return.
- * A voter signs old blocks on request, and records only its last loss. And
- * after a restore of all nodes, nobody knows how far the lost blocks reached.
- */
+ * The old disk had no signature more than UNFINAL_MAX blocks above the voter's
+ * return, so search the blocks from there on for that return. Two cases are
+ * excused without a search. One is a height far below the final one: a voter
+ * signs old blocks on request, and records only its last loss. The other is a
+ * restore of all nodes, after which nothing shows how far the lost blocks
+ * reached. */
 static bool may_have_forgotten(
 	struct replica *replica, const struct key *voter, uint64_t height)
 {
@@ -418,8 +420,9 @@ bool tally_add_precommit(struct replica *replica, const struct key *from,
 			return true;
 		}
 
-		/* An excused pair uses up no quota. If the table has dropped
-		 * it before, it would go round the nodes for ever. */
+		/* An excused pair does not count towards CERTIFY_CASES_MAX. Do
+		 * not pass it on if this node may have had and dropped it
+		 * before: it would go round the nodes for ever. */
 		certify_excuse(replica->tally.precommits, &before.signer);
 		if (!may_be_echo)
 			pass_on_both(replica, from, &before, precommit, out);

@@ -15,8 +15,8 @@ static void certify(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out)
 {
-	/* Without the blocks below it, nobody knows whose precommits count. The
-	 * peer sends them again. */
+	/* The blocks below this height decide who the voters are. Without them,
+	 * this node cannot count the precommits. The peer sends them again. */
 	if (tally_engine_counts(replica, replica->ledger.final + 1) &&
 		statement->height > chain_tip(replica->ledger.chain).height)
 		return;
