@@ -216,7 +216,9 @@ enum refusal op_amend_apply(
 	RETURN_IF_REFUSED(window_find_pad(state, port, op->pad, &window));
 	RETURN_IF_REFUSED(window_check(state, &window));
 
-	/* The operator could cancel a guessed landing, and book it again. */
+	/* The landing of an aircraft in the air must not be put off beyond this
+	 * limit. A landing that is only a guess may be: its operator could
+	 * cancel it, and book it again anyway. */
 	bool is_postponed = !landing_may_end_at(state, self, window.end);
 	if (is_postponed && !flight_is_guessed(state, self))
 		return REFUSAL_AIRBORNE;

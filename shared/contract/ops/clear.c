@@ -35,8 +35,9 @@ static bool is_fresh(time_ms now, time_ms measured)
 	       measured <= now + MEASURED_MS_MAX;
 }
 
-/* True if the flight's take-off permits this movement. A landing waits until
- * that was cleared, and the clearance is over. */
+/* True if the state of the flight's take-off permits this movement. The landing
+ * of a flight is not cleared until its take-off was cleared, and that clearance
+ * is over. */
 static bool follows_departure(const struct state *state,
 	const struct reservation *self, uint64_t movement)
 {
@@ -380,8 +381,9 @@ enum refusal op_clear_apply(
 	if (op->movement == MOVEMENT_DEPARTURE)
 		RETURN_IF_REFUSED(check_destination(context, index, until));
 
-	/* On this pad, the aircraft has been paid for since this window began.
-	 */
+	/* For the fees, the aircraft's earlier stays are over. A stay on this
+	 * pad counts only up to the start of this window, which pays for the
+	 * time since then. */
 	struct window window = window_of(self);
 	terms_note_seen(state, reservation_aircraft(state, self), &window,
 		self->start, context->now);

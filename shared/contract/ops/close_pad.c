@@ -48,10 +48,11 @@ static void displace_counted(
 	closure->detail.diverted += before == state->reservations.count;
 }
 
-/* True if the closure handles this reservation even in a block that has done
- * much already. Nobody may land on a closed pad. And a transaction's first
- * operation does not depend on what others have sent: its charges end the
- * block in time (state/undo.h). */
+/* True if the closure handles this reservation even when the block has used up
+ * its effort. That holds for a clearance, because nobody may land on a closed
+ * pad. It also holds in a transaction's first operation, whose result must not
+ * depend on what others have sent. Its undo charges still end the block in time
+ * (state/undo.h). */
 static bool is_urgent(
 	const struct op_context *context, const struct reservation *self)
 {
@@ -108,8 +109,9 @@ static void withdraw_clearance(
 		flight_stop_movement(state, index, &context->cause);
 }
 
-/* A take-off that was cleared stays, too: the aircraft may have left. `stayed`
- * displaces it, if it has not. */
+/* Withdraw the pad's clearance, and displace or shorten the reservations in the
+ * closure. A take-off that was cleared is not displaced, because the aircraft
+ * may have left. If it has not, `stayed` displaces the take-off later. */
 static void close_window(
 	struct op_context *context, struct closure *closure, size_t max)
 {

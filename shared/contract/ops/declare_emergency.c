@@ -91,9 +91,10 @@ static void end_others(const struct op_context *context, uint32_t index)
 	}
 }
 
-/* The aircraft is on the pad, and stays there. A longer stay keeps its window,
- * or others could book the occupied pad. The emergency then ends at `until`,
- * because the whole pad group waits for it. */
+/* Begin the emergency of an aircraft that is on its pad. A stay that is longer
+ * than the emergency keeps its window, or others could book the occupied pad.
+ * The emergency then ends earlier, at `until`, because the whole pad group
+ * waits for it. */
 static void block_pad(struct op_context *context, uint32_t index)
 {
 	struct reservation *self =

@@ -126,8 +126,9 @@ static void note_departure(
 	}
 }
 
-/* A report that comes after an outage may be about an earlier take-off of the
- * aircraft that the staff have seen since. */
+/* Remove the pad's record of the aircraft that stands there. Keep a record that
+ * the staff have made after this take-off: the report is late, as after an
+ * outage, and the aircraft has come back since. */
 static void leave_pad(
 	struct state *state, const struct fact *fact, time_ms time)
 {

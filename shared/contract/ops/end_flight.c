@@ -54,8 +54,9 @@ static bool may_be_wrong(
 	return is_expected(self);
 }
 
-/* An unidentified landing remains for its time all the same (recall.h). The
- * sensor and the operator's office can both be wrong. */
+/* Free the window of an unidentified landing. The reservation itself remains,
+ * so that it can still be recalled (recall.h): the sensor and the operator's
+ * office can both be wrong. */
 static void give_window_back(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
@@ -115,7 +116,9 @@ enum refusal op_end_flight_apply(
 
 	RETURN_IF_REFUSED(find_landing(context, &op->reservation, &index));
 
-	/* An emergency or a go-around since then says that it still flies. */
+	/* A newer version can come from an emergency or a go-around, which
+	 * shows that the aircraft still flies. A late `end_flight` must not
+	 * take its landing away. */
 	if (reservation_at(context->state, index)->version != op->version) {
 		window_write_grant(context, index);
 		return REFUSAL_VERSION;

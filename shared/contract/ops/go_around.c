@@ -49,8 +49,9 @@ static bool weather_permits(
 	return policy_permits(state, &request);
 }
 
-/* True if an aircraft has lost its window here, and asks to land now. No rule
- * applies to that. */
+/* True if an aircraft has lost its window or has an emergency, and asks to land
+ * soon at the same port. The port's rules do not apply then, because they would
+ * keep it in the air. */
 static bool must_land(const struct op_context *context, uint32_t index,
 	const struct window *to)
 {
@@ -127,9 +128,11 @@ static bool take_window(struct op_context *context, uint32_t index,
 	if (!is_exempt && !rules_permit_diversion(state, index, &to, false))
 		return false;
 
-	/* The aircraft's next leg must not keep it in the air, but only a
-	 * landing may overlap another leg. And a take-off in an exempt window
-	 * would escape hours and daylight. */
+	/* The window serves only to land in two cases. It may overlap the
+	 * aircraft's next leg, which must not keep the aircraft in the air, and
+	 * only a landing may overlap another leg. Or it is exempt from the
+	 * port's rules, and a take-off in it would escape the opening hours and
+	 * the daylight rule. */
 	bool is_busy = !aircraft_is_free_for(state, index, &to);
 	landing_count_move(state, self, &to);
 	move_landing(context, index, to, RESERVATION_CONFIRMED,

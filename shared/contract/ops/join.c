@@ -70,8 +70,10 @@ static enum refusal check_flight(
 	return REFUSAL_GRANTED;
 }
 
-/* A closure can leave a reservation behind. It would make each reservation free
- * that is joined with it. */
+/* True if the reservation lies in a closure, which can leave reservations
+ * behind. Such a reservation must not be joined: a flight with a closed half is
+ * cancelled without a fee, so its operator could escape the fee of any other
+ * reservation. */
 static bool is_in_closure(const struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);

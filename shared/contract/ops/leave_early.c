@@ -15,7 +15,8 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
-/* The added time is paid, so naming the wrong flight must not add much. */
+/* The most that a take-off moves forward. The added time is paid, so an
+ * operator who names the wrong flight must not lose much. */
 enum { EARLY_MS = 60 * 60 * 1000 };
 
 /* End the window of a stay as early as a take-off needs. Returns when that can
@@ -82,8 +83,10 @@ static enum refusal move_forward(struct op_context *context, uint32_t index)
 	return REFUSAL_GRANTED;
 }
 
-/* The request that follows names the version that its sender has seen, plus 1.
- * Without this step, that version could be the one of an abort. */
+/* Raise the version even though nothing moves. The sender's request follows at
+ * once, and names the version that the sender has seen, plus 1. If this
+ * operation did not take that version, an abort could, and the request would
+ * then start the aircraft after the abort. */
 static void raise_version(struct op_context *context, uint32_t index)
 {
 	if (!rule_active(context->state, RULE_EARLY_RAISES_VERSION))

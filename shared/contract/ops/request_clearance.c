@@ -94,8 +94,9 @@ static bool has_lost_landing(
 	       (self->flags & FLAG_STRANDED) != 0;
 }
 
-/* The request says that the aircraft flies. Another port's report of a landing
- * must not keep it above an empty pad. */
+/* True if the ledger has the aircraft in the air. Another port's report of a
+ * landing does not count against the pilot's request: it would keep an aircraft
+ * that is early waiting above an empty pad. */
 static bool is_flying(const struct state *state, const struct reservation *self)
 {
 	if (!rule_active(state, RULE_DISPUTED_IS_EARLY))
@@ -129,8 +130,8 @@ static struct window from_now(
 	return window;
 }
 
-/* The window then serves only to land: no take-off may come earlier than its
- * pilot expects. */
+/* Let the window begin now. It then serves only to land. Otherwise a take-off
+ * in it could come earlier than its pilot expects. */
 static void land_early(struct op_context *context, uint32_t index)
 {
 	struct reservation *self = reservation_at(context->state, index);
@@ -301,8 +302,10 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 		reservation_set_window(state, index, &to, RESERVATION_CONFIRMED,
 			&context->cause);
 
-		/* A wallet without its radio asks after the touchdown, too. So
-		 * the last clearance still covers a late report. */
+		/* Keep the end of the last clearance. A wallet that has lost
+		 * its radio link goes on asking after the touchdown, and the
+		 * port's late report of that landing still needs the clearance.
+		 */
 		reservation_begin_edit(state, index)->until = cleared_until;
 		reservation_end_edit(state, index, RESERVATION_CONFIRMED, NULL);
 		return REFUSAL_GRANTED;
@@ -342,8 +345,8 @@ static enum refusal check_landing(
 				    : REFUSAL_GRANTED;
 }
 
-/* An open request keeps its number when it is repeated, or the port's `clear`
- * might never catch up with it. */
+/* A repeated request keeps the nonce of the open one. The port's `clear` names
+ * a nonce, and could be refused for ever if each repetition took a new one. */
 static uint64_t next_nonce(const struct reservation *self)
 {
 	return self->asked != 0 ? self->nonce : flight_next_nonce(self);

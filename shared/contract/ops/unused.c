@@ -10,9 +10,10 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
-/* A measurement from before the withdrawal proves nothing. If `set_time` has
- * taken the ledger back, the withdrawal is ahead, and any measurement is later.
- */
+/* True if the measurement is from after the lock's withdrawal. An earlier one
+ * does not show that the movement is over. If `set_time` has set the ledger's
+ * time back, the withdrawal lies in the future. Then any measurement counts, or
+ * the lock could not end until that time. */
 static bool is_timely(
 	time_ms now, const struct pad_lock *lock, time_ms measured)
 {

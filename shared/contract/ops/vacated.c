@@ -33,7 +33,8 @@ static void vacate(struct op_context *context, struct fact *fact, time_ms time)
 	const struct pad *pad = &state->ports[where->port].pads[where->pad];
 	enum reservation_state became = RESERVATION_NONE;
 
-	/* A report that frees nothing answers the requests to take off. */
+	/* If the ledger already had the pad as empty, the report answers the
+	 * open requests to take off: their aircraft is not there. */
 	if (pad->occupants == 0 && !pad->blocked)
 		terms_note_empty(state, where, time);
 

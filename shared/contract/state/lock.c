@@ -50,8 +50,10 @@ bool lock_is_in_way(const struct state *state, const struct reservation *self,
 			return true;
 	}
 
-	/* On its own pad, a clearance can only renew the same movement. An
-	 * earlier take-off needs its own report, but any landing will do. */
+	/* On its own pad, a clearance can only renew a lock for the same
+	 * direction. The lock of another take-off must first get its own
+	 * report. The lock of a landing may be renewed for any landing of that
+	 * aircraft. */
 	return pad_is_locked(own) && (own->lock.movement != movement ||
 					     (movement != MOVEMENT_ARRIVAL &&
 						     !lock_is_for(own, self)));

@@ -63,9 +63,9 @@ static bool has_closure(const struct port *port)
 
 static void take_over_stops(struct state *state, struct port *port);
 
-/* From here on, the port's record has a field that a controller of release 1.x
- * cannot decode. Such a controller would not see a stop. Without a proved
- * timetable, it gives no order. */
+/* Give the port's record `next_number`, a field that a controller of release
+ * 1.x cannot decode. That is intended. Such a controller would not see a stop,
+ * but without a proved timetable it gives no order either. */
 void restrictions_begin(struct state *state, uint32_t port)
 {
 	struct port *self = &state->ports[port];

@@ -22,9 +22,10 @@ void standing_end(struct state *state, const struct window *where);
  * A nameless object is not the aircraft that a person has named: a sensor may
  * take a bird or a worker for a take-off. */
 bool standing_could_be(const struct pad *pad, struct view aircraft);
-/* True if an observation at `time` was made before the pad's record, and its
- * report may have been on its way since. Later, only its sender's clock can be
- * wrong, and that must not keep the pad occupied. The time 0 says nothing. */
+/* True if the pad's record is newer than an observation at `time`, whose report
+ * was then on its way. This holds only for TX_VALID_MS_MAX after the record.
+ * Later, such a time can only come from a wrong clock, which must not keep the
+ * pad occupied. False for the time 0. */
 bool standing_is_newer(
 	const struct state *state, const struct pad *pad, time_ms time);
 /* True if a person has reported an aircraft on the pad that has booked no
