@@ -70,6 +70,7 @@ static void mav_poll(void *self, time_ms now)
 	mav_send_outbox(mav);
 	mav_log_notes(mav);
 	memory_save_claims(&mav->lookout.fleet, &mav->setup);
+	memory_save_vacated(mav);
 }
 
 static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
@@ -86,7 +87,8 @@ static void mav_vacated(void *self, size_t pad, time_ms at, bool is_old)
 	struct mav *mav = self;
 
 	lookout_vacated(&mav->lookout, pad, at, is_old);
-	memory_save_vacated(mav, pad);
+	mav->unsaved_reports |= 1u << pad;
+	memory_save_vacated(mav);
 }
 
 static void mav_standing(

@@ -45,6 +45,7 @@ struct mav {
 	struct beacon beacon;
 	struct lookout lookout;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
+	unsigned unsaved_reports; /* pads whose staff's report is not on disk */
 };
 
 struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle);

@@ -74,7 +74,9 @@ static bool save_mark(struct fleet *fleet, const struct driver_setup *setup,
 {
 	struct claim_marks marks = fleet_marks(vehicle);
 
-	for (size_t kind = 0; kind < MARK_KINDS; kind++) {
+	/* The claim is written first and removed last: only it has a time. */
+	for (size_t i = 0; i < MARK_KINDS; i++) {
+		size_t kind = is_new ? i : MARK_KINDS - 1 - i;
 		unsigned *marked = &vehicle->marked.pads[kind];
 		unsigned changed = is_new ? marks.pads[kind] & ~*marked
 					  : *marked & ~marks.pads[kind];
@@ -170,16 +172,26 @@ void memory_load_vacated(struct mav *mav)
 			marks_number(mav->setup.data, checked_mark(mav, i));
 }
 
-void memory_save_vacated(struct mav *mav, size_t pad)
+void memory_save_vacated(struct mav *mav)
 {
-	/* The next process skips a report that has this mark. If the claims
-	 * that the report has ended were still on disk, they would come back,
-	 * and the staff would have to report again. */
-	while (memory_save_claims(&mav->lookout.fleet, &mav->setup))
-		continue;
-	if (has_failed_lately(&mav->lookout.fleet))
-		return;
+	struct fleet *fleet = &mav->lookout.fleet;
 
-	marks_put_number(mav->setup.data, checked_mark(mav, pad),
-		mav->lookout.unlisted.pads[pad].vacated_at);
+	for (size_t pad = 0; pad < mav->setup.pad_count; pad++) {
+		if ((mav->unsaved_reports >> pad & 1) == 0)
+			continue;
+
+		/* The next process skips a report that has this mark. If the
+		 * claims that the report has ended were still on disk, they
+		 * would come back, and the staff would have to report again. */
+		while (memory_save_claims(fleet, &mav->setup))
+			continue;
+		if (has_failed_lately(fleet))
+			return;
+
+		if (marks_put_number(mav->setup.data, checked_mark(mav, pad),
+			    mav->lookout.unlisted.pads[pad].vacated_at))
+			mav->unsaved_reports &= ~(1u << pad);
+		else
+			fleet->failed_at = fleet->now;
+	}
 }

@@ -18,6 +18,6 @@ bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup);
 void memory_sync_flights(struct mav *mav);
 /* Read and write the times of the staff's reports that a pad is empty. */
 void memory_load_vacated(struct mav *mav);
-void memory_save_vacated(struct mav *mav, size_t pad);
+void memory_save_vacated(struct mav *mav);
 
 #endif
