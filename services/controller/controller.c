@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "controller/core/button.h"
 #include "controller/io/marks.h"
 
 static void resume_movements(const struct controller *controller, void *device,
@@ -35,23 +36,18 @@ void controller_open_to_hold(
 	struct controller *controller, const struct port_logic *port)
 {
 	const struct driver *driver = controller->driver;
-	const struct interlock_record *record =
-		&controller->orders.interlock.record;
+	const struct journal_pad *pads = controller->orders.journal.pads;
 	struct driver_setup setup = controller->setup;
 
 	if (driver->open_to_hold == NULL || port->duty.was_replaced ||
 		port->duty.tenure.is_second)
 		return;
 
+	/* The journal has the port's pads, in the ledger's order. */
 	setup.data = &controller->orders.directory;
-	for (size_t i = 0; i < record->count; i++) {
-		const struct interlock_order *order = &record->orders[i];
-
-		if (driver_pad(&setup, order->pad) < 0 &&
-			setup.pad_count < PERCH_PADS_MAX)
-			memcpy(setup.pads[setup.pad_count++], order->pad,
-				sizeof(setup.pads[0]));
-	}
+	for (size_t i = 0; i < PERCH_PADS_MAX && pads[i].name[0] != '\0'; i++)
+		memcpy(setup.pads[setup.pad_count++], pads[i].name,
+			sizeof(setup.pads[i]));
 
 	void *holder = calloc(1, driver->size);
 	CHECK(holder != NULL);
@@ -63,6 +59,28 @@ void controller_open_to_hold(
 	/* A landing that is under way may finish. */
 	resume_movements(controller, holder, &setup);
 	controller->holder = holder;
+	controller->held_pads = setup.pad_count;
+}
+
+/* The core stores a press of a stop button, and sends it when the nodes are
+ * back. Otherwise it would then clear the held aircraft onto a person. */
+static void poll_holder(
+	struct controller *controller, struct port_logic *port, time_ms now)
+{
+	const struct driver *driver = controller->driver;
+	bool must_end = port->duty.tenure.is_second;
+
+	driver->poll(controller->holder, now);
+	for (size_t i = 0; i < controller->held_pads; i++) {
+		struct pad_state state;
+
+		driver->pad_state(controller->holder, i, &state);
+		core_on_button(&port->core, i, state.is_stop_pressed);
+		if (must_end)
+			core_on_button(&port->core, i, false);
+	}
+	if (must_end)
+		close_holder(controller);
 }
 
 void controller_open(struct controller *controller, time_ms now)
@@ -173,11 +191,8 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 {
 	struct port_event event = {.type = PORT_TIME, .clocks = clocks};
 
-	if (port->duty.tenure.is_second)
-		close_holder(controller);
 	if (controller->holder != NULL)
-		controller->driver->poll(
-			controller->holder, port_time(port, clocks));
+		poll_holder(controller, port, port_time(port, clocks));
 
 	if (controller->device != NULL) {
 		time_ms now = port_time(port, clocks);

@@ -19,8 +19,9 @@ struct controller {
 	int signals;
 	const struct driver *driver;
 	struct driver_setup setup;
-	void *device; /* state of the pad driver; NULL: it is not open */
-	void *holder; /* the same, while the driver is only open to hold */
+	void *device;     /* state of the pad driver; NULL: it is not open */
+	void *holder;     /* the same, while the driver is only open to hold */
+	size_t held_pads; /* the pads of the holder's setup */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */

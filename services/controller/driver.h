@@ -63,9 +63,9 @@ struct driver {
 	/* Open the device without the lease, only to hold an aircraft that an
 	 * earlier process has expected, and that would land by itself. Return
 	 * false, and open nothing, if `setup->data` names no such aircraft.
-	 * The setup has only the pads that have an open order. The driver
-	 * then gets only `resume`, `poll` and `end`, and must give way to any
-	 * other controller. NULL: no aircraft lands by itself. */
+	 * The driver then gets only `resume`, `poll`, `pad_state` and `end`. It
+	 * must give way to any other controller, and cannot trust `now` to be
+	 * UTC. NULL: no aircraft lands by itself. */
 	bool (*open_to_hold)(
 		void *self, const struct driver_setup *setup, time_ms now);
 	void (*end)(void *self); /* NULL: there is nothing to release */

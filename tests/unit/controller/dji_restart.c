@@ -12,6 +12,7 @@ static struct simulated_port *const dock = &ports.list[HANEDA];
 static void clean_up(void)
 {
 	finish();
+	sides[HANEDA].data = sides[KANSAI].data = NULL;
 	scratch_data_remove(&data);
 }
 
@@ -33,7 +34,7 @@ static void start_in_service(size_t side)
 }
 
 /* The aircraft leaves haneda, and will come back to the same dock. */
-static void begin_flight(void)
+static void begin_round_trip(void)
 {
 	scratch_data_open(&data);
 	sides[HANEDA].data = &data.directory;
@@ -43,25 +44,41 @@ static void begin_flight(void)
 	driver->timetable(sides[HANEDA].device, flight, 2);
 	driver->destination(sides[HANEDA].device, 0, &flight[1]);
 	stop(KANSAI);
+}
 
+static void begin_flight(void)
+{
+	begin_round_trip();
 	take_off();
 	wait_step(DOCK_FLIES);
 	advance(3000);
 }
 
 /* Return false if the new process has no reason to open its driver. */
-static bool restart_without_nodes(void)
+static bool restart_with_clock(size_t index, time_ms clock)
 {
-	struct port_side *side = &sides[HANEDA];
+	struct port_side *side = &sides[index];
 
-	kill_side(HANEDA);
+	kill_side(index);
 	forget_sent();
-	configure(HANEDA);
-	if (driver->open_to_hold(side->device, &side->setup, now))
+	configure(index);
+	if (driver->open_to_hold(side->device, &side->setup, clock))
 		return true;
 	free(side->device);
 	side->device = NULL;
 	return false;
+}
+
+static bool restart_without_nodes(void)
+{
+	return restart_with_clock(HANEDA, now);
+}
+
+static void assert_hovers(size_t side)
+{
+	advance(4 * MINUTE);
+	assert_true(ports.list[side].task.is_held);
+	assert_string_equal(ports.list[side].aircraft, "");
 }
 
 static struct movement clear_landing(size_t side)
@@ -83,9 +100,7 @@ TEST(the_aircraft_hovers_until_the_controller_is_in_service)
 {
 	begin_flight();
 	assert_true(restart_without_nodes());
-	advance(4 * MINUTE);
-	assert_true(dock->task.is_held);
-	assert_string_equal(dock->aircraft, "");
+	assert_hovers(HANEDA);
 	assert_int_equal(count_sent("/services", ""),
 		count_sent("/services", "return_home_cancel"));
 
@@ -98,6 +113,84 @@ TEST(the_aircraft_hovers_until_the_controller_is_in_service)
 
 	advance(5000);
 	assert_false(restart_without_nodes());
+}
+
+TEST(a_restart_right_after_the_command_to_start)
+{
+	for (size_t side = HANEDA; side <= KANSAI; side++) {
+		if (side == HANEDA) {
+			begin_round_trip();
+		} else {
+			clean_up();
+			scratch_data_open(&data);
+			sides[KANSAI].data = &data.directory;
+			begin(true);
+		}
+
+		clear(HANEDA);
+		WAIT_UNTIL(count_sent(side == HANEDA ? "haneda-A/services"
+						     : "kansai-A/services",
+				   "flighttask_execute") > 0);
+		/* A dock that gets no route starts no aircraft. */
+		WAIT_UNTIL(
+			count_sent("haneda-A/requests_reply", "\"file\"") > 0);
+		advance(STEP_MS);
+		assert_true(restart_with_clock(side, now));
+		assert_hovers(side);
+	}
+}
+
+TEST(a_wrong_clock_holds_the_aircraft_too)
+{
+	static const time_ms errors[] = {-5000, -120 * MINUTE, 120 * MINUTE};
+
+	for (size_t i = 0; i < 3; i++) {
+		if (i > 0)
+			clean_up();
+		begin_flight();
+		assert_true(restart_with_clock(HANEDA, now + errors[i]));
+		for (time_ms end = now + 4 * MINUTE; now < end;) {
+			ports_step(&ports, now += STEP_MS);
+			driver->poll(sides[HANEDA].device, now + errors[i]);
+		}
+		assert_true(dock->task.is_held);
+	}
+}
+
+/* Somebody runs --try, or a standby starts and dies. */
+TEST(a_passing_claim_does_not_end_the_hold)
+{
+	begin_flight();
+	assert_true(restart_without_nodes());
+	advance(4000);
+	start(RIVAL);
+	advance(1500);
+	kill_side(RIVAL);
+	assert_hovers(HANEDA);
+}
+
+TEST(a_return_for_a_low_battery_that_began_before_the_restart_goes_on)
+{
+	begin_flight();
+	kill_side(HANEDA);
+	wait_step(DOCK_RETURNS);
+	assert_true(restart_without_nodes());
+
+	for (time_ms end = now + 2 * MINUTE; dock->task.step == DOCK_RETURNS;) {
+		char osd[200];
+
+		assert_true(now < end);
+		snprintf(osd, sizeof(osd),
+			"{\"timestamp\":%lld,\"data\":{\"mode_code\":9,"
+			"\"battery\":{\"capacity_percent\":19,"
+			"\"return_home_power\":20}}}",
+			(long long)now);
+		memory_broker_deliver(
+			"thing/product/" CRAFT "/osd", osd, false);
+		advance(STEP_MS);
+	}
+	wait_step(DOCK_IDLE);
+	assert_int_equal(count_sent("/services", "return_home_cancel"), 0);
 }
 
 TEST(a_computer_that_expects_no_aircraft_opens_no_driver)

@@ -4,6 +4,7 @@
 #include "port_fixture.h"
 
 #include "controller/controller.h"
+#include "controller/core/query.h"
 #include "controller/drivers/mavlink/mavlink_send.h"
 
 static struct controller controller;
@@ -192,6 +193,7 @@ TEST(a_slot_that_begins_after_the_last_read_makes_its_pad_unknown)
 /* ---- a driver that only holds an aircraft; see also dji_restart.c ---- */
 
 static size_t holder_polls;
+static bool is_pressed;
 
 static bool open_to_hold(
 	void *device, const struct driver_setup *setup, time_ms now)
@@ -208,6 +210,14 @@ static void poll_any(void *device, time_ms now)
 		driver_find("mavlink")->poll(device, now);
 }
 
+static void pad_state_any(const void *device, size_t pad, struct pad_state *out)
+{
+	if (device == controller.holder)
+		*out = (struct pad_state){.is_stop_pressed = is_pressed};
+	else
+		driver_find("mavlink")->pad_state(device, pad, out);
+}
+
 static void end_any(void *device)
 {
 	if (device != controller.holder)
@@ -221,7 +231,9 @@ static void start_holding(bool was_replaced)
 	start_process();
 	driver.open_to_hold = open_to_hold;
 	driver.poll = poll_any;
+	driver.pad_state = pad_state_any;
 	driver.end = end_any;
+	controller.orders.journal.pads[0] = (struct journal_pad){"A"};
 	holder_polls = 0;
 	controller_open_to_hold(&controller, &port);
 }
@@ -238,6 +250,22 @@ TEST(the_driver_holds_from_the_start_until_the_lease_comes)
 	run(20 * SECOND);
 	assert_non_null(controller.device);
 	assert_null(controller.holder);
+	controller_close(&controller);
+}
+
+TEST(a_press_while_the_driver_holds_stops_the_pad_later)
+{
+	start_holding(false);
+	is_pressed = true;
+	run(SECOND);
+	is_pressed = false;
+	run(MINUTE);
+
+	world.silent_voters = 0;
+	set_feed(PERCH_OK);
+	run(20 * SECOND);
+	assert_non_null(controller.device);
+	assert_true(core_is_stopped(&port.core, 0));
 	controller_close(&controller);
 }
 

@@ -109,8 +109,16 @@ static bool must_listen(const struct mqtt *m, const struct mqtt_pad *p)
 {
 	return mqtt_is_recent(m, m->connected_at, LISTEN_MS) &&
 	       !mqtt_is_recent(m, p->echo_at, CLAIM_LASTS_MS) &&
-	       (m->only_holds ||
-		       !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS));
+	       !mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS);
+}
+
+bool claim_must_be_silent(const struct mqtt *m)
+{
+	bool may_have_rival = mqtt_is_recent(m, m->connected_at, LISTEN_MS);
+
+	for (size_t i = 0; i < m->setup.pad_count; i++)
+		may_have_rival |= claim_has_rival(m, i);
+	return m->only_holds && may_have_rival;
 }
 
 void claim_step(struct mqtt *m, size_t pad)
@@ -118,7 +126,7 @@ void claim_step(struct mqtt *m, size_t pad)
 	struct mqtt_pad *p = &m->pads[pad];
 	cJSON *claim;
 
-	if (m->session == 0 || must_listen(m, p) ||
+	if (m->session == 0 || must_listen(m, p) || claim_must_be_silent(m) ||
 		mqtt_is_recent(m, p->claim_at, CLAIM_MS))
 		return;
 

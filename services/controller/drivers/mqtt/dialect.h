@@ -71,7 +71,6 @@ struct mqtt {
 	char id[DIALECT_UUID_SIZE]; /* names this process in claims */
 	struct mqtt_pad pads[PERCH_PADS_MAX];
 	bool only_holds;    /* see open_to_hold in driver.h */
-	bool is_relieved;   /* it only held, and another controller has come */
 	bool has_timetable; /* false: there is no ledger (--try) */
 	struct perch_reservation *timetable;
 	size_t reservation_count;
@@ -149,6 +148,9 @@ void claim_connect(struct mqtt *m);
 void claim_receive(struct mqtt *m, const struct broker_message *message,
 	const cJSON *json);
 void claim_step(struct mqtt *m, size_t pad);
+/* True if a driver that only holds must send nothing, because another
+ * controller may have the devices. */
+bool claim_must_be_silent(const struct mqtt *m);
 bool claim_has_rival(const struct mqtt *m, size_t pad);
 /* True if a command reaches the broker now, and no other controller has claimed
  * the device. Only then may a command let anything move. */

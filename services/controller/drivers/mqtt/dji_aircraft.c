@@ -85,12 +85,22 @@ static void note_unclear(const struct mqtt *m, struct dji_dock *dock,
 		dji_note_unclear(m, dock, reader);
 }
 
+/* True if the battery has no more charge than the return needs. On the ground,
+ * an aircraft reports that it needs 0. */
+static bool has_low_battery(const cJSON *osd)
+{
+	int64_t charge = message_integer(osd, "data.battery.capacity_percent");
+
+	return charge > 0 &&
+	       charge <= message_integer(osd, "data.battery.return_home_power");
+}
+
 void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	struct dji_aircraft *aircraft = &dock->followed;
 	struct message_reader reader = {.object = json};
-	time_ms stamp = dji_read_time(&reader);
+	time_ms stamp = dji_read_time(m, &reader);
 	enum dji_phase phase =
 		phase_of(dji_read_code(&reader, "data.mode_code", MODE_LAST));
 
@@ -111,6 +121,11 @@ void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	if ((phase == DJI_ON_GROUND || phase == DJI_ON_ROUTE) &&
 		stamp > dock->urged_at + DIALECT_FRESH_MS)
 		dock->urged_at = 0;
+	/* An aircraft sends the reason for its return only once, and the
+	 * controller may have been down then. */
+	if (phase == DJI_RETURNS && dock->urged_at == 0 &&
+		has_low_battery(json))
+		dock->urged_at = m->now;
 }
 
 static bool is_urgent(int64_t reason)

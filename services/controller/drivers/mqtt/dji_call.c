@@ -55,6 +55,11 @@ bool dji_repeat_call(struct mqtt *m, size_t pad)
 
 void dji_reply(struct mqtt *m, const char *topic, const cJSON *to, cJSON *data)
 {
+	if (claim_must_be_silent(m)) {
+		cJSON_Delete(data);
+		return;
+	}
+
 	mqtt_publish(m,
 		envelope(m, message_text(to, "tid"), message_text(to, "bid"),
 			message_text(to, "method"), data),

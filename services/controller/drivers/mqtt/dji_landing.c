@@ -79,6 +79,38 @@ static void expect(struct dji_dock *dock, const struct perch_reservation *r,
 	dock->steering = DJI_SENT_NOTHING;
 }
 
+static struct pad_mark landing_mark(const char *dock)
+{
+	return (struct pad_mark){"dji-landing", dock, ""};
+}
+
+/* Store a landing before its flight starts. keep_landing needs the dock's first
+ * report, and a process that restarts before it would hold no aircraft. */
+static void store_start(const struct mqtt *m, const struct dji_dock *dock,
+	const char *flight, const char *guest, const struct dji_dock *origin)
+{
+	cJSON *json = cJSON_CreateObject();
+	char text[MARK_TEXT_SIZE];
+
+	cJSON_AddStringToObject(json, "flight_id", flight);
+	cJSON_AddStringToObject(json, "guest", guest);
+	cJSON_AddStringToObject(
+		json, "origin", origin != NULL ? origin->serial : "");
+	cJSON_AddBoolToObject(json, "is_starting", true);
+	cJSON_AddNumberToObject(json, "time", (double)m->now);
+	if (cJSON_PrintPreallocated(json, text, sizeof(text), false))
+		marks_put_text(m->setup.data, landing_mark(dock->serial), text);
+	cJSON_Delete(json);
+}
+
+void dji_landing_announce(struct mqtt *m, size_t pad)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+
+	if (find_landing(m, pad, dock->flight, false) != NULL)
+		store_start(m, dock, dock->flight, "", NULL);
+}
+
 /* ---- the commands of the take-off's controller ---- */
 
 /* The task keeps the dock from the take-off on. That must take no other
@@ -220,6 +252,8 @@ static bool accepts(
 		snprintf(
 			dock->guest, sizeof(dock->guest), "%s", guest_of(task));
 		dock->landing_executed_at = m->now;
+		if (!dji_aircraft_is_coming(dock))
+			store_start(m, dock, flight, dock->guest, from);
 		return true;
 	}
 
@@ -629,11 +663,6 @@ static void steer(struct mqtt *m, size_t pad)
 
 /* ---- restarts ---- */
 
-static struct pad_mark landing_mark(const char *dock)
-{
-	return (struct pad_mark){"dji-landing", dock, ""};
-}
-
 /* Return the disk's copy of the pad's landing, or NULL. The caller deletes it.
  */
 static cJSON *load_landing(const struct mqtt *m, size_t pad)
@@ -647,9 +676,7 @@ static cJSON *load_landing(const struct mqtt *m, size_t pad)
 bool dji_landing_is_stored(const struct mqtt *m, size_t pad)
 {
 	cJSON *saved = load_landing(m, pad);
-	bool is_stored = mqtt_is_id(message_text(saved, "flight_id")) &&
-			 mqtt_is_recent(m, message_integer(saved, "time"),
-				 DJI_FLIGHT_MS_MAX);
+	bool is_stored = mqtt_is_id(message_text(saved, "flight_id"));
 
 	cJSON_Delete(saved);
 	return is_stored;
@@ -742,7 +769,10 @@ void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept)
 	cJSON *saved = load_landing(m, pad);
 	time_ms saved_at = message_integer(saved, "time");
 	bool is_newer = saved_at > message_integer(kept, "time");
-	bool may_fly = mqtt_is_recent(m, saved_at, DJI_FLIGHT_MS_MAX);
+	/* A driver that only holds has neither a sure clock nor a timetable. */
+	bool may_fly = m->only_holds ||
+		       (mqtt_is_recent(m, saved_at, DJI_FLIGHT_MS_MAX) &&
+			       !cJSON_IsTrue(message_at(saved, "is_starting")));
 
 	resume(m, pad, is_newer && may_fly ? saved : kept);
 
@@ -808,6 +838,12 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 		m->pads[pad].order.is_arrival)
 		mqtt_spend(m, pad);
 
+	/* The other controller may hold or release the aircraft, and then fail.
+	 */
+	if (m->only_holds && claim_has_rival(m, pad)) {
+		dji_end_call(dock);
+		dock->steering = DJI_SENT_UNANSWERED;
+	}
 	if (!claim_holds(m, pad))
 		return;
 	if (dji_aircraft_is_coming(dock) && !is_inside)
@@ -821,5 +857,8 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 		dji_end_call(dock);
 	if (dock->call.message != NULL)
 		(void)dji_repeat_call(m, pad);
-	keep_landing(m, pad);
+	/* A driver that only holds knows no later flight, and must not replace
+	 * the landing that another controller has stored for one. */
+	if (!m->only_holds || dji_aircraft_is_coming(dock))
+		keep_landing(m, pad);
 }

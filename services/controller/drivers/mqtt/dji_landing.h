@@ -11,7 +11,10 @@ void dji_landing_copy(
 /* Continue the landing that an earlier process has stored: the broker's copy
  * `kept`, which may be NULL, or a newer one on the disk. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
-/* True if the disk has a landing whose aircraft may still be in the air. */
+/* Call this before the dock executes its own take-off. If that flight returns
+ * to this dock, its landing is stored. */
+void dji_landing_announce(struct mqtt *m, size_t pad);
+/* True if the disk has a landing that was not seen to end. */
 bool dji_landing_is_stored(const struct mqtt *m, size_t pad);
 /* Return the progress of `other` for the pad's dock to read, or NULL. */
 const struct dji_progress *dji_landing_progress(

@@ -94,12 +94,15 @@ int64_t dji_read_code(
 	return code;
 }
 
-time_ms dji_read_time(struct message_reader *reader)
+time_ms dji_read_time(const struct mqtt *m, struct message_reader *reader)
 {
 	time_ms stamp = dji_read_code(reader, "timestamp", INT64_MAX);
 
+	/* After a power cut, neither NTP nor the ledger may have corrected this
+	 * computer's clock. A driver that only holds permits nothing, so it can
+	 * take each message as new. */
 	if (stamp > 0)
-		return stamp;
+		return m->only_holds ? m->now : stamp;
 	(void)message_reject(reader, "timestamp");
 	return 0;
 }
@@ -287,7 +290,7 @@ void dji_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 	struct dji_dock *dock = dji_dock(m, pad);
 	const struct dji_reading *mode = &dock->fields[DJI_MODE];
 	struct message_reader reader = {.object = json};
-	time_ms stamp = dji_read_time(&reader);
+	time_ms stamp = dji_read_time(m, &reader);
 
 	/* A press counts whatever its time is, and whatever follows it. */
 	if (dji_read_code(&(struct message_reader){.object = json},
@@ -358,7 +361,7 @@ void dji_read_progress(
 	static const char status[] = "data.output.status",
 			  flight[] = "data.output.ext.flight_id";
 	struct message_reader reader = {.object = json};
-	struct dji_progress event = {.at = dji_read_time(&reader)};
+	struct dji_progress event = {.at = dji_read_time(m, &reader)};
 
 	read_text(&reader, event.status, sizeof(event.status), status);
 	read_text(&reader, event.flight, sizeof(event.flight), flight);

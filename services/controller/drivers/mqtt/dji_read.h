@@ -9,7 +9,7 @@
 void dji_note_unclear(const struct mqtt *m, struct dji_dock *dock,
 	const struct message_reader *reader);
 /* Return the message's time, or 0. */
-time_ms dji_read_time(struct message_reader *reader);
+time_ms dji_read_time(const struct mqtt *m, struct message_reader *reader);
 /* Read a code from 0 to `last`. Return -1 if it is missing or unclear. */
 int64_t dji_read_code(
 	struct message_reader *reader, const char *path, int64_t last);

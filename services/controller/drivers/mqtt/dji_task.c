@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "dji_call.h"
+#include "dji_landing.h"
 #include "dji_read.h"
 #include "dji_settings.h"
 #include "po/po.h"
@@ -245,6 +246,7 @@ static void execute(struct mqtt *m, size_t pad)
 	cJSON_AddStringToObject(data, "flight_id", dock->flight);
 	if (dock->peer != NULL)
 		set(data, "multi_dock_task", two_docks(dock));
+	dji_landing_announce(m, pad);
 	dji_call(m, pad, "flighttask_execute", data);
 	dock->step = DJI_EXECUTE;
 	dock->executed_at = m->now;

@@ -156,8 +156,8 @@ static bool mqtt_open_to_hold(
 	if (!m->only_holds)
 		return false;
 
-	log_info("mqtt", "an aircraft is on its way, and will hover until this "
-			 "controller is in service and has cleared it");
+	log_info("mqtt", "an aircraft may be on its way; it is told to hover "
+			 "until this controller is in service and clears it");
 	connect_devices(m, setup);
 	return true;
 }
@@ -354,17 +354,14 @@ static void mqtt_bar(void *self, size_t pad, bool is_barred)
 	p->is_waved_off = false;
 }
 
-/* A driver that only holds has no controller that reads its pads. So it acts on
- * the stop button itself, and leaves the devices to any other controller. */
-static void decide_alone(struct mqtt *m, size_t pad)
+/* A driver that only holds gets no abort from the core. So it ends a resumed
+ * landing itself if the pad is stopped. */
+static void obey_stop(const struct mqtt *m, struct mqtt_pad *p)
 {
-	struct mqtt_pad *p = &m->pads[pad];
-
 	if ((p->state.is_stop_pressed || p->is_barred) && !p->is_waved_off) {
 		abort_order(m, p);
 		p->is_barred = p->is_waved_off = true;
 	}
-	m->is_relieved |= p->state.has_rival;
 }
 
 static void mqtt_poll(void *self, time_ms now)
@@ -372,11 +369,8 @@ static void mqtt_poll(void *self, time_ms now)
 	struct mqtt *m = self;
 	struct broker_message message;
 	bool is_set_back = now < m->now; /* a permission would last too long */
-
-	if (m->is_relieved)
-		return;
-
 	unsigned session = broker_session(m->broker);
+
 	m->now = now;
 	if (session != m->session)
 		m->connected_at = now;
@@ -400,13 +394,7 @@ static void mqtt_poll(void *self, time_ms now)
 
 		measure(m, i);
 		if (m->only_holds)
-			decide_alone(m, i);
-		if (m->is_relieved) {
-			log_info("mqtt", "another controller has the devices");
-			broker_close(&m->broker);
-			return;
-		}
-
+			obey_stop(m, &m->pads[i]);
 		m->dialect->step(m, i);
 		claim_step(m, i);
 	}
@@ -441,7 +429,7 @@ static void mqtt_end(void *self)
 {
 	struct mqtt *m = self;
 
-	for (size_t i = 0; i < m->setup.pad_count && !m->is_relieved; i++) {
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
 		withdraw(&m->pads[i]);
 		m->dialect->step(m, i);
 	}
