@@ -2,7 +2,7 @@
 share, and no more.
 
 No test here depends on the machine's speed: a slow one serves a flood even
-less. unit_scheduler has the order of the turns, and tests/bench/airway_fairness.py
+less. unit_scheduler has the order of the turns, and `run/bench.sh release`
 measures what is left for another company.
 """
 

@@ -3,7 +3,7 @@ enrolled parties flood all nodes.
 
 An operator and the controller of a port send cheap operations, and then those
 that cost the most work. No node may admit more than the rate limit, and each of
-bob's reservations must be final. `run/bench.sh attacks` measures how long he waits.
+bob's reservations must be final.
 """
 
 # test: ci

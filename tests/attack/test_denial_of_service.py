@@ -3,8 +3,7 @@ some of them with an enrolled key.
 
 They fill a server's memory, do not read its answers, and send expensive requests.
 The server must disconnect the first two kinds, stay small, and serve an honest
-wallet. unit_proxy shows that a client with expensive requests must wait, and
-`run/bench.sh attacks` measures how long the wallet waits.
+wallet. unit_proxy shows that a client with expensive requests must wait.
 """
 
 # test: ci

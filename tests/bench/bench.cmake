@@ -27,7 +27,8 @@ add_dependencies(bench perch-via)
 # A node's old blocks, for the benchmark of its start.
 bench_program(history perch_node history.c writer.c)
 
-# The contract without a network: what a block costs, and a city's day.
+# The contract without a network: what a block costs.
 bench_program(bench-contract perch_contract contract.c)
-bench_program(bench-policy perch_contract policy.c)
+
+# A city's day as a node's log, for the benchmark `catch-up`.
 bench_program(bench-day "perch_support;perch_node" day.c city.c city_write.c writer.c)

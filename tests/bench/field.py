@@ -1,5 +1,4 @@
-"""tests/bench/field.py -- a default network with ports behind slow links, for ports.py
-and clearance.py.
+"""tests/bench/field.py -- a default network with ports behind slow links, for ports.py.
 
 Only the controllers are behind a slow link. Nodes, evaluator and operators are not.
 """

@@ -23,28 +23,6 @@ BENCHMARKS = {
     "fill": Benchmark(
         "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]
     ),
-    "clearance": Benchmark(
-        "[SAMPLES [SECONDS]]", "time until a clearance is final", ["clearance.py"]
-    ),
-    "orders": Benchmark(
-        "[SAMPLES [TAKEOVERS]]", "time until a pad gets land or stop", ["clearance.py", "orders"]
-    ),
-    "airway": Benchmark(
-        "[TURNS [NODES]]", "time that perch-airway adds to a reservation", ["airway.py"]
-    ),
-    "airway-flood": Benchmark(
-        "[NODES [FLOOD...]]", "a booking while another company floods it", ["airway_fairness.py"]
-    ),
-    "attacks": Benchmark("[SAMPLES]", "a request beside attacks on the nodes", ["attacks.py"]),
-    "delays": Benchmark("", "waits after a failure, and over a slow link", ["delays.py"]),
-    "hash-power": Benchmark("", "block interval after the hash power changes", ["hash_power.py"]),
-    "idle": Benchmark(
-        "[SECONDS [OPTION...]]", "wake-ups and processor time without traffic", ["light.py", "idle"]
-    ),
-    "web": Benchmark(
-        "[SECONDS]", "processor time of perch-web with 100 readers", ["light.py", "web"]
-    ),
-    "lab": Benchmark("[SLOWDOWN]", "frames a second of the laboratory in Chromium", ["lab.py"]),
     "desk": Benchmark("", "time to open the booking desk, and to book", ["desk_times.py"]),
     "board": Benchmark(
         "", "time to open the dispatcher's board with 1,000 flights", ["open_board.py"]
@@ -55,9 +33,7 @@ BENCHMARKS = {
     "contract": Benchmark(
         "[LIVE [BLOCKS]]", "the contract's time for a block", ["perch-bench-contract"]
     ),
-    "policy": Benchmark("", "instructions and memory that ports' rules cost", ["policy.sh"]),
-    "day": Benchmark("[--hours N]", "the contract executes a city's day", ["perch-bench-day"]),
-    "catch-up": Benchmark("[HOURS [DIR]]", "real programs catch up with that day", ["day.py"]),
+    "catch-up": Benchmark("[HOURS [DIR]]", "real programs catch up with a city's day", ["day.py"]),
 }
 # These benchmarks explain their options and keep their results themselves.
 WITH_HELP = {"country", "fill", "release"}
@@ -74,8 +50,6 @@ def help_text():
 def builds(name):
     """Return the commands that build what a benchmark needs beside the usual
     programs."""
-    if name == "lab":
-        return [["run/setup.sh", "browser"], ["run/lab.sh"]]
     if name in ("board", "desk", "phone"):
         return [["run/setup.sh", "browser"], ["run/verifier.sh"]]
     return []

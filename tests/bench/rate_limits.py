@@ -11,13 +11,13 @@ import socket
 import statistics
 import time
 
-import airway_fairness
 import airway_floods as floods
 import airways
 import machine
 import network
 
 AIRWAY_SECONDS = 7  # of each flood; the other company calls once a second
+QUIET_BOOKINGS, QUIET_PAUSE_S = 25, 0.02
 NODE_SECONDS, NODE_RATE = 2, 20
 
 
@@ -50,9 +50,21 @@ class Service:
         return socket.create_connection(("127.0.0.1", self.port), 120)
 
 
+def book(link, request):
+    """The client is a bare socket, so that Python's HTTP is not measured."""
+    link.sendall(request)
+    data = b""
+    while not floods.split_answer(data):
+        part = link.recv(4096)
+        assert part, "the service has closed the connection"
+        data += part
+    assert floods.split_answer(data)[0] == 200, data
+
+
 def airway(side, _):
     with network.running(side.build, wallets=2) as cluster:
         service, minutes = Service(cluster), itertools.count(0, 5)
+        bob = airways.token("bob")
 
         def bookings(_):
             while True:
@@ -64,15 +76,15 @@ def airway(side, _):
             took = []
             with service.connect() as link:
                 for minute in itertools.islice(minutes, count):
-                    request = floods.post(airways.element("p0", minute), bearer=airway_fairness.BOB)
+                    request = floods.post(airways.element("p0", minute), bearer=bob)
                     time.sleep(pause_s)
                     begun = time.monotonic()
-                    airway_fairness.ask(link, request)
+                    book(link, request)
                     took.append(1000 * (time.monotonic() - begun))
             return statistics.median(took)
 
         while True:
-            quiet_ms = median_ms(airway_fairness.BOOKINGS // 2, airway_fairness.PAUSE)
+            quiet_ms = median_ms(QUIET_BOOKINGS, QUIET_PAUSE_S)
             with floods.flooded(service, bookings) as statuses:
                 begun = time.monotonic()
                 beside_ms = median_ms(AIRWAY_SECONDS, 1)

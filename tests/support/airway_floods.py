@@ -99,17 +99,6 @@ def small_questions(_):
         yield request("GET", "/info/detail/naha")
 
 
-def big_bodies(number):
-    """The owner may send 3 MB."""
-    one = (
-        request("PUT", "/info", {"x": 900000 * [0]})
-        if number % 2
-        else request("POST", "/reserve", {"x": 20000 * [0]})
-    )
-    while True:
-        yield one
-
-
 def too_big_bodies(_):
     while True:
         yield request("POST", "/reserve", size=1 << 30)
@@ -119,19 +108,6 @@ def bad_tokens(_):
     forged = token("alice", ec.generate_private_key(ec.SECP256R1()))
     while True:
         yield request("GET", "/info/list", bearer=forged)
-
-
-FLOODS = (
-    deletes,
-    bookings,
-    refused_bookings,
-    long_bookings,
-    lists,
-    small_questions,
-    big_bodies,
-    too_big_bodies,
-    bad_tokens,
-)
 
 
 # ---- sending ----

@@ -13,7 +13,7 @@ ADDRESSES, PER_SECOND, HELD, DELAY_MS = 200, 690, 900, 300
 GREETING = b"\xff%b\x7f\x03\x00%b" % (bytes(8), b"CURVE".ljust(52, b"\0"))
 
 
-def open_connections(host, port, opened, per_second=PER_SECOND):
+def open_connections(host, port, opened):
     """Begin handshakes, and do not go on."""
     held, begun = [], time.monotonic()
     for count in itertools.count():
@@ -29,7 +29,7 @@ def open_connections(host, port, opened, per_second=PER_SECOND):
         opened.value = count
         if len(held) > HELD:
             held.pop(0).close()
-        time.sleep(max(0, begun + count / per_second - time.monotonic()))
+        time.sleep(max(0, begun + count / PER_SECOND - time.monotonic()))
 
 
 def targets(cluster, host="127.0.0.1"):
@@ -42,13 +42,12 @@ def targets(cluster, host="127.0.0.1"):
 
 
 @contextlib.contextmanager
-def flooded(ports, per_second=PER_SECOND):
+def flooded(ports):
     """Open so many connections a second to each (host, port)."""
     fork = multiprocessing.get_context("fork")
     counts = {port: fork.RawValue("i") for port in ports}
     attackers = [
-        fork.Process(target=open_connections, args=(*port, count, per_second))
-        for port, count in counts.items()
+        fork.Process(target=open_connections, args=(*port, count)) for port, count in counts.items()
     ]
     for process in attackers:
         process.start()
