@@ -384,38 +384,6 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
-  /api/v1/free-slots/{port}:
-    get:
-      summary: The next three free slots of a port
-      description: >-
-        The slots respect buffers, closures, the lead time, and the hours and rules that
-        refuse every request of tier 0. The search is bounded, so it may find fewer.
-      parameters:
-        - {name: port, in: path, required: true, schema: {type: string}, description: name of the port}
-        - {name: pad, in: query, schema: {type: string}, description: "name of a pad; default: any. A pad that does not exist has no slots"}
-        - {name: from, in: query, schema: {type: integer}, description: "earliest start; default: now"}
-        - {name: length, in: query, schema: {type: integer}, description: "length of the slot in ms; default: the port's `duration`"}
-        - {name: aircraft, in: query, schema: {type: string}, description: "skip the times of this aircraft's other legs. Give its id in the ledger's form, and `operator`"}
-        - {name: operator, in: query, schema: {type: string}, description: "with `aircraft`: the key of its operator"}
-        - {name: flight, in: query, schema: {type: integer}, description: "with `aircraft`: the slot is a take-off, and a landing of the same length starts so many ms later"}
-      responses:
-        "200":
-          description: the slots in order of start
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [as_of, slots]
-                properties:
-                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
-                  slots:
-                    type: array
-                    description: the free slots, in order of start
-                    items: {type: object, required: [pad, start, end], properties: {pad: {type: string, description: name of the pad}, start: {type: integer, description: "start of the slot, in ms since 1970"}, end: {type: integer, description: "end of the slot, in ms since 1970"}}}
-        "400": {$ref: "#/components/responses/Error"}
-        "401": {$ref: "#/components/responses/Error"}
-        "404": {$ref: "#/components/responses/Error"}
-        "503": {$ref: "#/components/responses/Error"}
   /api/v1/simulate:
     post:
       summary: The receipt that a transaction would get now, and its prices

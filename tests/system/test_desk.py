@@ -66,12 +66,7 @@ def wrong_questions_are_refused(cluster):
     assert ask(cluster, "parties/" + cluster.public_key("naha"))[1]["ports"] == ["naha"], (
         "a controller has its port"
     )
-    for path, status in (
-        ("parties/12", 400),
-        ("free-slots/nowhere", 404),
-        ("free-slots/naha?from=" + 18 * "9", 400),
-    ):
-        assert ask(cluster, path)[0] == status, path
+    assert ask(cluster, "parties/12")[0] == 400
     assert ask(cluster, "simulate", "")[0] == 415, "a form of another site"
 
 

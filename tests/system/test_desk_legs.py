@@ -10,12 +10,7 @@ from datetime import date, timedelta
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk
-from legs import DAY, at, book, clock_of, expect_stop, set_kansai
-
-GET = """
-const [path, done] = arguments;
-fetch("/api/v1/" + path).then((answer) => answer.json()).then(done);
-"""
+from legs import DAY, at, book, expect_stop, set_kansai
 
 
 def shows(desk, selector, *texts):
@@ -64,18 +59,10 @@ def sign_change(desk, *texts):
     until(lambda: not desk.read(".change, #job"), 20, "the change is granted")
 
 
-def no_offer_has_two_flights_at_once(cluster, desk):
+def no_offer_has_two_flights_at_once(desk):
     wish(desk, "JA1", "naha", "haneda", "10:07")
     shows(desk, "#obstacle", "has another leg at that time")
     assert not desk.read("#offer .sign"), desk.read("#offer")
-
-    slots = desk.driver.execute_async_script(
-        GET,
-        "free-slots/naha?aircraft=JA1&flight=900000&"
-        f"operator={cluster.public_key('alice')}&"
-        f"from={desk.run('return Date.parse(arguments[0])', at('09:50'))}",
-    )["slots"]
-    assert clock_of(slots[0]["start"]) == "10:20", slots
 
 
 def the_hold_follows_its_leg(cluster, desk):
@@ -159,7 +146,7 @@ def test_desk_legs():
         book(cluster, "JA1", "haneda/A 10:00 kansai/B 10:15")
         desk = Desk(driver, cluster, "alice")
         desk.has("#offer .sign")
-        no_offer_has_two_flights_at_once(cluster, desk)
+        no_offer_has_two_flights_at_once(desk)
         the_hold_follows_its_leg(cluster, desk)
         a_taken_stop_gets_another_pad(cluster, desk)
         another_place_needs_the_word(desk)

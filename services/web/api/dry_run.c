@@ -1,23 +1,20 @@
-/* web/api/dry_run.c -- try a transaction before it is signed, and find free
- * slots.
+/* web/api/dry_run.c -- try a transaction before it is signed.
  *
- * Both use the contract's own code on the verified state, as the evaluator
- * does. So both have the contract's limits of work. An answer is no promise.
+ * A dry run uses the contract's own code on the verified state, as the
+ * evaluator does. So it has the contract's limits of work. An answer is no
+ * promise.
  */
 #include "dry_run.h"
 
 #include "base/check.h"
 #include "clock/clock.h"
-#include "contract/busy.h"
 #include "contract/prices/due.h"
 #include "contract/work.h"
-#include "flights.h"
 #include "gen/table.h"
 #include "gen/export.h"
 #include "web/request.h"
-#include "ports.h"
 
-enum { DRY_RUN_OPS_MAX = 16, ANSWER_SLOTS_MAX = 3, LEGS_PASSED_MAX = 16 };
+enum { DRY_RUN_OPS_MAX = 16 };
 
 /* Limits of a series. No further transaction begins after 50 ms of work. */
 enum {
@@ -245,90 +242,7 @@ static void serve_series(struct http_request *request)
 	web_answer(request, json);
 }
 
-/* ---- free slots ---- */
-
-static bool read_leg(
-	struct http_request *request, struct wanted_leg *out, uint64_t length)
-{
-	const char *aircraft = http_parameter(request, "aircraft");
-	uint64_t flight = 0;
-
-	*out = (struct wanted_leg){0};
-	if (aircraft == NULL)
-		return true;
-	if (!flights_operator(request, &out->operator_key) ||
-		!web_number(request, "flight", WEB_TIME_MAX, &flight))
-		return false;
-
-	out->aircraft = view_text(aircraft);
-	out->is_flight = flight > 0;
-	out->length_ms = (time_ms)(flight + length);
-	return true;
-}
-
-/* Remove the first slot in which the aircraft is busy, and all later ones.
- * Return until when it is busy then, or 0. */
-static time_ms drop_busy(const struct state *state,
-	const struct free_slot *slots, size_t *count,
-	const struct wanted_leg *wanted)
-{
-	for (size_t i = 0; i < *count; i++) {
-		time_ms until =
-			contract_busy_until(state, wanted, slots[i].start);
-
-		if (until != 0) {
-			*count = i;
-			return until;
-		}
-	}
-	return 0;
-}
-
-static void serve_free_slots(struct http_request *request)
-{
-	const struct state *state = web_of(request)->replay.state;
-	const char *pad = http_parameter(request, "pad");
-	struct free_slot slots[ANSWER_SLOTS_MAX];
-	struct record_port port;
-	struct wanted_leg leg;
-	size_t index, count = 0;
-
-	struct json *json = json_start();
-	if (!put_as_of(request, json) ||
-		!find_port(request, request->rest, &index))
-		return;
-
-	state_port_at(state, index, &port);
-	uint64_t from = 0, length = port.duration;
-	if (!web_number(request, "from", WEB_TIME_MAX, &from) ||
-		!web_number(request, "length", WEB_TIME_MAX, &length) ||
-		!read_leg(request, &leg, length))
-		return;
-
-	/* A ledger at rest has an old time. */
-	uint64_t soonest = (uint64_t)clock_wall() + port.lead;
-	time_ms start = (time_ms)(from > soonest ? from : soonest);
-	for (int i = 0; i < LEGS_PASSED_MAX && count == 0 && start != 0; i++) {
-		count = contract_free_slots(state, index,
-			view_text(pad == NULL ? "" : pad), start,
-			(time_ms)length, slots, ANSWER_SLOTS_MAX);
-		start = drop_busy(state, slots, &count, &leg);
-	}
-
-	json_array(json, "slots");
-	for (size_t i = 0; i < count; i++) {
-		json_object(json, NULL);
-		json_text(json, "pad", slots[i].pad);
-		json_number(json, "start", slots[i].start);
-		json_number(json, "end", slots[i].end);
-		json_end(json);
-	}
-	json_end(json);
-	web_answer(request, json);
-}
-
 const struct web_route routes_dry_run[] = {
-	{{"GET", "/api/v1/free-slots/"}, serve_free_slots},
 	{{"POST", "/api/v1/simulate"}, serve_simulate},
 	{{"POST", "/api/v1/simulate-series"}, serve_series,
 		.body_max = SERIES_BYTES_MAX},

@@ -1,5 +1,4 @@
-/* web/api/dry_run.h -- try a transaction before it is signed, and find free
- * slots. */
+/* web/api/dry_run.h -- try a transaction before it is signed. */
 #ifndef PERCH_WEB_DRY_RUN_H
 #define PERCH_WEB_DRY_RUN_H
 

@@ -125,7 +125,10 @@ static bool read_key(
 	return false;
 }
 
-bool flights_operator(struct http_request *request, struct key *out)
+/* Read the parameter `operator`, which may be a device's key, and return the
+ * operator's own key. Answer with an error and return false if that parameter
+ * signs for no operator. */
+static bool read_operator(struct http_request *request, struct key *out)
 {
 	struct record_party party;
 
@@ -176,7 +179,7 @@ static void serve_flights(struct http_request *request)
 	struct key key;
 
 	struct json *json = json_start();
-	if (!put_as_of(request, json) || !flights_operator(request, &key) ||
+	if (!put_as_of(request, json) || !read_operator(request, &key) ||
 		!web_number(request, "limit", ANSWER_ROWS_MAX, &limit) ||
 		!read_cursor(request, &cursor))
 		return;

@@ -9,12 +9,9 @@ void flights_begin(struct web *web);
 /* Follow the state, after monitor_event. If that has loaded a snapshot, the
  * index begins again. */
 void flights_take(struct web *web, const struct perch_event *event);
-/* Read the parameter `operator`, which may be a device's key, and return the
- * operator's own key. Answer with an error and return false if that parameter
- * signs for no operator. */
-bool flights_operator(struct http_request *request, struct key *out);
-/* The same for the text of any key that the operator has or had, which may be
- * NULL: an address outlives a key. `out` gets the party's number. */
+/* Find the operator that has or had the key in `text`, which may be NULL: an
+ * address outlives a key. `out` gets the party's number. Answer with an error
+ * and return false if there is no such operator. */
 bool flights_party(
 	struct http_request *request, const char *text, uint32_t *out);
 /* Find the reservation that the rest of the path names, or else answer with an
