@@ -384,40 +384,16 @@ paths:
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
-  /api/v1/simulate:
-    post:
-      summary: The receipt that a transaction would get now, and its prices
-      description: >-
-        The body is an encoded `tx` (section 6 of schemas/protocol.md) without an envelope or a
-        signature. It has up to 16 operations, and its wallet is an operator or a controller.
-        Nothing changes, and the answer is no promise.
-      requestBody:
-        required: true
-        content: {application/octet-stream: {}}
-      responses:
-        "200":
-          description: the result
-          content:
-            application/json:
-              schema:
-                allOf:
-                  - $ref: "#/components/schemas/DryRun"
-                  - {type: object, required: [as_of], properties: {as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}}}
-        "400": {$ref: "#/components/responses/Error"}
-        "401": {$ref: "#/components/responses/Error"}
-        "403": {$ref: "#/components/responses/Error"}
-        "409": {$ref: "#/components/responses/Error"}
-        "413": {$ref: "#/components/responses/Error"}
-        "415": {$ref: "#/components/responses/Error"}
-        "503": {$ref: "#/components/responses/Error"}
   /api/v1/simulate-series:
     post:
-      summary: Dry run of several transactions, each on the result of the previous one
+      summary: Dry run of one or more transactions, each on the result of the previous one
       description: >-
-        The body is up to 64 byte strings of msgpack in a row, 128 KiB at most. Each is
-        an encoded `tx` of mode 0, with up to 64 operations `reserve`, `amend`, `extend`,
-        `confirm`, `cancel`, `reassign`, `split` or `join`. The results end after the first refusal. If the series is too large, they end
-        early, or with a whole transaction that is refused with `full`.
+        The body is up to 64 byte strings of msgpack in a row, 128 KiB at most. Each is an encoded `tx`
+        (section 6 of schemas/protocol.md) without an envelope or a signature, whose wallet is an operator or a controller.
+        A single transaction of up to 16 operations may have any mode and any operations. Otherwise, each has mode 0, and up to 64
+        operations `reserve`, `amend`, `extend`, `confirm`, `cancel`, `reassign`, `split` or `join`.
+        The results end after the first refusal. If the series is too large, they end
+        early, or with a whole transaction that is refused with `full`. Nothing changes, and the answer is no promise.
       requestBody:
         required: true
         content: {application/octet-stream: {}}
@@ -621,7 +597,7 @@ paths:
     post:
       summary: A pad's week before and after a transaction, and the reservations that it concerns
       description: >-
-        The body is that of /api/v1/simulate, with one `close_pad`, `open_pad`, `set_hours`, `set_price` or `set_holidays`.
+        The body is an encoded `tx` of an operator or a controller, without an envelope or a signature. It has one `close_pad`, `open_pad`, `set_hours`, `set_price` or `set_holidays`.
         Nothing changes. A `close_pad` of this pad, or of all pads, is repeated with its number, as its owner will do.
         With `set_hours` or `set_holidays`, the port's reservations outside its hours are listed; they stay.
       requestBody:

@@ -67,7 +67,7 @@ def wrong_questions_are_refused(cluster):
         "a controller has its port"
     )
     assert ask(cluster, "parties/12")[0] == 400
-    assert ask(cluster, "simulate", "")[0] == 415, "a form of another site"
+    assert ask(cluster, "simulate-series", "")[0] == 415, "a form of another site"
 
 
 TRIALS = """
@@ -88,10 +88,9 @@ Promise.all([import("/desk/dry_run.js"), import("/desk/wire.js")])
 def a_dry_run_changes_nothing(cluster, desk):
     alice = cluster.public_key("alice")
     got = desk.driver.execute_async_script(
-        TRIALS,
-        [[alice, 1], [alice, 1], [alice, 2], [alice, 17], [cluster.public_key("authority"), 1]],
+        TRIALS, [[alice, 1], [alice, 1], [alice, 2], [cluster.public_key("authority"), 1]]
     )
-    assert got == ["granted", "granted", "slot_taken", "length", "role"]
+    assert got == ["granted", "granted", "slot_taken", "role"]
 
 
 CLOCK = """

@@ -667,6 +667,15 @@ def test_a_series_changes_nothing():
         assert codes(second + second) == ["granted", "replay"]
         cancel = msgpack.packb(alice.tx([("op_cancel", {"reservation": bytes(16)})])[1])
         assert codes(first + cancel) == ["granted", "unknown_reservation"]
-        other = msgpack.packb(alice.tx([("op_set_notice", {"port": "naha"})])[1])
-        for body in b"", first[:-1], first * 65, first + other:
+        notice = "op_set_notice", {"port": "naha"}
+        other, many = (msgpack.packb(alice.tx([notice] * count)[1]) for count in (16, 17))
+        assert len(codes(other)) == 1, "a single small transaction has any operations"
+        for body in b"", first[:-1], first * 65, first + other, many:
             assert ask(body)[0] == 400
+
+        # After this dry run, the signing key belongs to no party.
+        cluster.add_device("alice", "laptop", "manage")
+        laptop = identity_of(cluster, "laptop")
+        removal = msgpack.packb(laptop.tx([("op_remove_device", {"device": laptop.key})])[1])
+        until(lambda: ask(removal)[0] == 200, 20, "perch-web has the device")
+        assert codes(removal) == ["granted"]

@@ -10,6 +10,7 @@ import random
 import time
 from urllib.parse import quote
 
+import msgpack
 import pytest
 
 from browser import axe, browser
@@ -679,7 +680,7 @@ def test_answers_are_described(cluster, web):
     start = int(time.time() * 1000) + 48 * HOUR
     slot = {"port": "naha", "pad": "A", "start": start, "end": start + 5 * MINUTE, "aircraft": ""}
     body = body_of(cluster, "alice", ("op_reserve", slot), close)
-    _, dry_run = web.ask("POST", "/api/v1/simulate", body, RAW)
+    (dry_run,) = web.ask("POST", "/api/v1/simulate-series", msgpack.packb(body), RAW)[1]["results"]
     assert [quote and quote["port"] for quote in dry_run["quotes"]] == ["naha", None], dry_run
     for path in (
         f"days/haneda?at=0&before={HOUR}",

@@ -38,7 +38,7 @@ def cluster():
 def server(request, cluster):
     settings = (cluster.dir / "conf" / f"{request.param}.conf").read_text()
     host, port = re.search(r'^listen = "(.*):(\d+)"', settings, re.M).groups()
-    own = {"web": ("/api/v1/simulate", 1000), "airway": ("/asset/api/droneport/reserve", 256)}
+    own = {"web": ("/api/v1/plan", 1000), "airway": ("/asset/api/droneport/reserve", 256)}
     found = Server(f"perch_{request.param}", host, int(port), *own[request.param])
     until(lambda: ask(found.connect(), "GET", "/healthz")[0].status == 200, 20, "it is healthy")
     return found

@@ -13,6 +13,8 @@ import re
 import signal
 import urllib.request
 
+import msgpack
+
 from browser import Page, address, browser
 from cluster import BIN, ROOT, Cluster, run, until
 from desk import Desk
@@ -195,7 +197,8 @@ def a_device_acts_for_its_company(site):
     made = book(port="naha", price_max=1000, hourly_max=1000, currency="JPY", notice_max=10**9)
     until(lambda: made in rows(), 30, "perch-web has the reservation")
     body = device.tx([("op_cancel", {"reservation": bytes.fromhex(made)})])[1]
-    assert [fee["port"] for fee in site.post("simulate", body, token)["fees"]] == ["naha"]
+    (result,) = site.post("simulate-series", msgpack.packb(body), token)["results"]
+    assert [fee["port"] for fee in result["fees"]] == ["naha"]
     return phone
 
 

@@ -11,6 +11,7 @@ import json
 import time
 import urllib.request
 
+import msgpack
 import pytest
 
 from cluster import Cluster, until
@@ -104,7 +105,7 @@ def bookings(site, changes):
         (closure,) = site.get("ports?prefix=naha")["ports"][0]["pads"][0]["closures"]
         site.do("naha", "op_open_pad", port="naha", pad="A", number=closure["number"])
         body = site.signers["alice"].identity.tx([("op_reserve", site.slot("haneda", "JA1"))])[1]
-        assert site.web.ask("POST", "/api/v1/simulate", body, RAW)[0] == 200
+        assert site.web.ask("POST", "/api/v1/simulate-series", msgpack.packb(body), RAW)[0] == 200
     with changes("timetable"):
         site.book("bob", "haneda", "JB1")
     with changes("flights"):

@@ -106,40 +106,9 @@ static void put_fees(struct json *json, const struct transitions *transitions,
 	json_end(json);
 }
 
-static void serve_simulate(struct http_request *request)
-{
-	struct replay *replay = &web_of(request)->replay;
-	time_ms now = replay_next_time(replay, clock_wall());
-	struct record_party party;
-	struct tx_view tx;
-
-	struct json *json = json_start();
-	if (!web_has_bytes(request) || !put_as_of(request, json) ||
-		!dry_run_read(request, &tx))
-		return;
-
-	transitions_rollback(&changes, (struct transitions_mark){0});
-	arena_mark mark = replay_try_begin(replay, now);
-	size_t size = replay_try_execute(replay, &tx, receipt_bytes, &changes);
-	replay_try_end(replay, mark);
-	if (size == 0) {
-		web_refuse(request, HTTP_CONFLICT, "exists",
-			"the ledger has executed this transaction already; ask "
-			"for it at /api/v1/transactions/WALLET/ID");
-		return;
-	}
-
-	CHECK(state_party(replay->state, &tx.body.wallet, &party));
-	json_hex(json, "receipt", view_of(receipt_bytes, size));
-	put_quotes(json, replay->state, &tx.body, now);
-	put_fees(json, &changes, &party.key);
-	web_answer(request, json);
-}
-
 /* ---- a series of transactions ---- */
 
-/* A series has many more operations than a dry run, so it takes only those
- * whose work is small. */
+/* True if each operation takes little work, so that a series may have many. */
 static bool only_books(const struct tx *tx)
 {
 	for (size_t i = 0; i < tx->ops_count; i++) {
@@ -176,12 +145,16 @@ static size_t read_series(
 	for (size_t i = 0; i < count; i++) {
 		if (!read_tx(request, &out[i], bodies[i], TX_OPS_MAX))
 			return 0;
-		if (!only_books(&out[i].body)) {
+
+		bool is_small =
+			count == 1 && out[i].body.ops_count <= DRY_RUN_OPS_MAX;
+		if (!is_small && !only_books(&out[i].body)) {
 			web_refuse(request, HTTP_BAD_REQUEST, "parameter",
 				"a series takes only mode 0, with reserve, "
 				"amend, extend, confirm, cancel, reassign, "
-				"split and join; for others, use "
-				"/api/v1/simulate");
+				"split and join; send others in a single "
+				"transaction of %d operations at most",
+				DRY_RUN_OPS_MAX);
 			return 0;
 		}
 	}
@@ -191,10 +164,9 @@ static size_t read_series(
 /* Execute a transaction of a series, and add its result. True: it is granted.
  */
 static bool put_result(struct json *json, struct replay *replay,
-	const struct tx_view *tx, time_ms now)
+	const struct tx_view *tx, const struct key *party_key, time_ms now)
 {
 	struct receipt receipt = {.code = REFUSAL_REPLAY};
-	struct record_party party;
 
 	json_object(json, NULL);
 	put_quotes(json, replay->state, &tx->body, now);
@@ -205,10 +177,9 @@ static bool put_result(struct json *json, struct replay *replay,
 		size = receipt_encode(receipt_bytes, RECEIPT_SCRATCH, &receipt);
 	struct view bytes = view_of(receipt_bytes, size);
 	CHECK(receipt_decode(&receipt, bytes) == ERR_OK);
-	CHECK(state_party(replay->state, &tx->body.wallet, &party));
 
 	json_hex(json, "receipt", bytes);
-	put_fees(json, &changes, &party.key);
+	put_fees(json, &changes, party_key);
 	json_end(json);
 	return receipt.code == REFUSAL_GRANTED &&
 	       receipt.ops[0].code == REFUSAL_GRANTED;
@@ -219,6 +190,7 @@ static bool put_result(struct json *json, struct replay *replay,
 static void serve_series(struct http_request *request)
 {
 	static struct tx_view txs[SERIES_TXS_MAX];
+	static struct record_party parties[SERIES_TXS_MAX];
 	struct replay *replay = &web_of(request)->replay;
 	time_ms now = replay_next_time(replay, clock_wall());
 
@@ -229,10 +201,16 @@ static void serve_series(struct http_request *request)
 	if (count == 0)
 		return;
 
+	/* Find the parties before the dry run. In its block, a device's key may
+	 * have expired, or a transaction may remove its own key. */
+	for (size_t i = 0; i < count; i++)
+		CHECK(state_party(
+			replay->state, &txs[i].body.wallet, &parties[i]));
+
 	json_array(json, "results");
 	arena_mark mark = replay_try_begin(replay, now);
 	for (size_t i = 0; i < count && steps < SERIES_STEPS_MAX; i++) {
-		if (!put_result(json, replay, &txs[i], now))
+		if (!put_result(json, replay, &txs[i], &parties[i].key, now))
 			break;
 		/* The quotes have evaluated the same prices before. */
 		steps += 2 * work_of_operations(replay->state);
@@ -243,7 +221,6 @@ static void serve_series(struct http_request *request)
 }
 
 const struct web_route routes_dry_run[] = {
-	{{"POST", "/api/v1/simulate"}, serve_simulate},
 	{{"POST", "/api/v1/simulate-series"}, serve_series,
 		.body_max = SERIES_BYTES_MAX},
 	{{0}},

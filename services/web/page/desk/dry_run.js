@@ -10,7 +10,8 @@ import {openReceipt, unhex, unsignedTx} from "./wire.js";
 /** @typedef {{price: number, currency: string}} Price */
 
 /**
- * @typedef {{receipt: Receipt} & Pick<Answer<"simulate", "post">, "quotes" |
+ * @typedef {Answer<"simulate-series", "post">} Series
+ * @typedef {{receipt: Receipt} & Pick<Series["results"][number], "quotes" |
  *   "fees">} Result
  */
 
@@ -34,7 +35,7 @@ const LAGGING_MS = 200; // between two questions to a server that lacks a block
 export async function postCurrent(desk, path, body, timeout) {
   for (; ; await wait(LAGGING_MS)) {
     const answer = await post(path, body, timeout);
-    const {as_of} = /** @type {Answer<"simulate", "post">} */ (answer);
+    const {as_of} = /** @type {Series} */ (answer);
     if (!desk.outbox.isAhead(as_of.height)) return answer;
   }
 }
@@ -44,16 +45,11 @@ export async function postCurrent(desk, path, body, timeout) {
  * limits are. The fees are for windows that the operations give up.
  * @param {Desk} desk
  * @param {EncodedOp[]} ops
- * @param {number} [mode]
  * @returns {Promise<Result>}
  */
-export async function simulate(desk, ops, mode = 0) {
-  const {receipt, quotes, fees} = await postCurrent(
-    desk,
-    "simulate",
-    unsignedTx(desk.party.key.hex, ops, mode),
-  );
-  return {receipt: openReceipt(unhex(receipt)), quotes, fees};
+export async function simulate(desk, ops) {
+  const [result] = await simulateSeries(desk, [ops]);
+  return result;
 }
 
 /**
