@@ -11,9 +11,72 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "sim/flights/sky.h"
 #include "world_run.h"
 
 enum { TWICE_EVERY = 50, HANG_S = 120 /* CPU time */ };
+
+enum { DAY_KINDS_MIN = 4 }; /* a day with fewer kinds of events is void */
+
+static bool is_void(const struct sim_world *world, bool has_cluster)
+{
+	const struct totals *totals = &world->totals;
+	size_t kinds = 0;
+
+	for (size_t i = 0; i < SKY_EVENTS; i++)
+		kinds += totals->day_events[i] > 0;
+	if (totals->evenings > 0 && kinds < DAY_KINDS_MIN)
+		return true;
+	if (!has_cluster)
+		return totals->landings[1] == 0;
+	return totals->acknowledged < 10 || totals->blocks < 10 ||
+	       world->fault.count < 5;
+}
+
+static void run_cluster(struct sim_world *world)
+{
+	struct sim_plan plan;
+	world_begin_cluster(world);
+	while (world->result == RESULT_PASSED &&
+		world->now_us < world->end_us &&
+		queue_take(&world->plans, &plan)) {
+		sim_world_step(world, &plan);
+		if (!world->options->no_sky)
+			sky_step(world);
+	}
+
+	world->totals.upgrades = world->checker.naive.protocol.version >
+				 world->setup->genesis->protocol_version;
+	if (!world->options->no_sky)
+		sky_follow(world);
+	if (world->result == RESULT_PASSED)
+		check_end(world);
+}
+
+/* Run one seed: its day of flights, and then its cluster. */
+static enum sim_result run_world(struct sim_world *world,
+	const struct sim_options *options, uint64_t seed)
+{
+	/* A planted bug has to be found in the part of a run that it is for. */
+	bool is_for_day = bug_is_of_flights(options->bug);
+	bool has_day = !options->no_sky && options->hours > 0 &&
+		       (options->bug == BUG_NONE || is_for_day);
+	bool has_cluster = options->seconds > 0 && !is_for_day;
+
+	world_reset(world, options, seed);
+	world_draw_settings(world, options);
+	if (has_day)
+		sky_run_day(world);
+	if (has_cluster && world->result == RESULT_PASSED)
+		run_cluster(world);
+	sky_end(world);
+
+	world->totals.runs = 1;
+	world->totals.virtual_us = (uint64_t)world->now_us;
+	if (world->result == RESULT_PASSED && is_void(world, has_cluster))
+		return RESULT_VOID;
+	return world->result;
+}
 
 /* The report of this process, for the signal handler. */
 static struct report *running;
@@ -72,7 +135,7 @@ static bool is_same_again(struct sim_world *world,
 	uint64_t hash = world->trace.hash;
 	uint64_t count = world->trace.count;
 	quiet.trace = false;
-	world_run(world, &quiet, seed);
+	run_world(world, &quiet, seed);
 	bool same = world->trace.hash == hash && world->trace.count == count;
 	world->totals = totals;
 	world->trace.hash = hash;
@@ -82,7 +145,7 @@ static bool is_same_again(struct sim_world *world,
 static void run_one(struct sim_world *world, const struct sim_options *options,
 	struct report *report, bool again)
 {
-	report->result = world_run(world, options, report->seed);
+	report->result = run_world(world, options, report->seed);
 	if (report->result <= RESULT_VOID && again &&
 		!is_same_again(world, options, report->seed)) {
 		report->result = RESULT_WRONG;

@@ -1,4 +1,4 @@
-/* sim/world_run.c -- one run, from its seed to its result. */
+/* sim/world_run.c -- the settings of a run, and its events. */
 #include "world_run.h"
 
 #include <string.h>
@@ -6,7 +6,6 @@
 #include "sim/faults/lie_chosen.h"
 #include "contract/rule_changes.h"
 #include "sim/cluster/node_events.h"
-#include "sim/flights/sky.h"
 #include "world.h"
 
 enum {
@@ -18,7 +17,6 @@ enum {
 	/* Maximum of events at one time: with more, the run is in an endless
 	 * loop. */
 	SAME_TIME_MAX = 200000,
-	DAY_KINDS_MIN = 4, /* a day with fewer kinds of events is void */
 };
 
 /* ---- the beginning of a run ---- */
@@ -87,7 +85,7 @@ static double draw_rate(struct sim_world *world)
 	return 256 * share * (double)world_between(world, 25, 300) / 100;
 }
 
-static void draw_settings(
+void world_draw_settings(
 	struct sim_world *world, const struct sim_options *options)
 {
 	world->harsh = options->mode == MODE_HARSH ||
@@ -188,7 +186,7 @@ void world_reset(struct sim_world *world, const struct sim_options *options,
 	lie_clear(&world->lies);
 }
 
-static void begin_cluster(struct sim_world *world)
+void world_begin_cluster(struct sim_world *world)
 {
 	fault_begin(world);
 	etcd_begin(world);
@@ -379,63 +377,4 @@ void sim_world_step(struct sim_world *world, const struct sim_plan *plan)
 	if (!postpone(world, plan))
 		run_plan(world, plan);
 	world->byzantine_acts = false;
-}
-
-static bool is_void(const struct sim_world *world, bool has_cluster)
-{
-	const struct totals *totals = &world->totals;
-	size_t kinds = 0;
-
-	for (size_t i = 0; i < SKY_EVENTS; i++)
-		kinds += totals->day_events[i] > 0;
-	if (totals->evenings > 0 && kinds < DAY_KINDS_MIN)
-		return true;
-	if (!has_cluster)
-		return totals->landings[1] == 0;
-	return totals->acknowledged < 10 || totals->blocks < 10 ||
-	       world->fault.count < 5;
-}
-
-static void run_cluster(struct sim_world *world)
-{
-	struct sim_plan plan;
-	begin_cluster(world);
-	while (world->result == RESULT_PASSED &&
-		world->now_us < world->end_us &&
-		queue_take(&world->plans, &plan)) {
-		sim_world_step(world, &plan);
-		if (!world->options->no_sky)
-			sky_step(world);
-	}
-
-	world->totals.upgrades = world->checker.naive.protocol.version >
-				 world->setup->genesis->protocol_version;
-	if (!world->options->no_sky)
-		sky_follow(world);
-	if (world->result == RESULT_PASSED)
-		check_end(world);
-}
-
-enum sim_result world_run(struct sim_world *world,
-	const struct sim_options *options, uint64_t seed)
-{
-	/* A planted bug has to be found in the part of a run that it is for. */
-	bool is_for_day = bug_is_of_flights(options->bug);
-	bool has_day = !options->no_sky && options->hours > 0 &&
-		       (options->bug == BUG_NONE || is_for_day);
-	bool has_cluster = options->seconds > 0 && !is_for_day;
-
-	world_reset(world, options, seed);
-	draw_settings(world, options);
-	if (has_day)
-		sky_run_day(world);
-	if (has_cluster && world->result == RESULT_PASSED)
-		run_cluster(world);
-	sky_end(world);
-
-	world->totals.runs = 1;
-	world->totals.virtual_us = (uint64_t)world->now_us;
-	if (world->result == RESULT_PASSED && is_void(world, has_cluster))
-		return RESULT_VOID;
-	return world->result;
 }

@@ -7,11 +7,14 @@
 /* Open the world once, and use it for all seeds. */
 void sim_world_open(struct sim_world *world, struct setup *setup);
 void sim_world_close(struct sim_world *world);
-enum sim_result world_run(struct sim_world *world,
-	const struct sim_options *options, uint64_t seed);
 /* Drop the previous run. The caller then sets up the next one. */
 void world_reset(struct sim_world *world, const struct sim_options *options,
 	uint64_t seed);
+/* Let the seed choose the nodes, their timers and their links. */
+void world_draw_settings(
+	struct sim_world *world, const struct sim_options *options);
+/* Start the nodes, the clients and the faults. */
+void world_begin_cluster(struct sim_world *world);
 /* Use these rules of proof of work. Blocks are easy enough to be really mined.
  */
 void world_set_mining(
