@@ -290,7 +290,7 @@ if(HAS_WEB)
 endif()
 
 include(services/demo/demo.cmake)
-include(services/sim/sim.cmake)
+include(tests/sim/sim.cmake OPTIONAL) # the container is built without tests/
 include(run/cmake/wasm/wasm.cmake)
 include(services/lab/lab.cmake)
 include(services/check/check.cmake)

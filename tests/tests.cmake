@@ -2,7 +2,7 @@
 # level and its needs in its own file: see markers.cmake.
 set(TESTS ${CMAKE_CURRENT_LIST_DIR})
 include(tests/markers.cmake)
-include(services/sim/tests.cmake)
+include(tests/sim/tests.cmake)
 include(tests/bench/bench.cmake)
 
 # Most tests take longer to compile than to run, so their own code is not
@@ -55,7 +55,8 @@ function(unit_program name file)
 	file(RELATIVE_PATH path ${TESTS}/unit ${file})
 	string(REGEX REPLACE "/.*" "" folder ${path})
 	if(NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/shared/${folder} AND
-		NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/services/${folder})
+		NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/services/${folder} AND
+		NOT folder STREQUAL "sim")
 		message(FATAL_ERROR "Move tests/unit/${path} to tests/unit/FOLDER/, "
 			"where FOLDER is the folder of shared/ or services/ that it tests.")
 	endif()

@@ -15,7 +15,7 @@ set(lists "")
 get_directory_property(targets BUILDSYSTEM_TARGETS)
 foreach(target ${targets})
 	get_target_property(sources ${target} SOURCES)
-	list(FILTER sources INCLUDE REGEX "/(shared|services)/.*[.]c$")
+	list(FILTER sources INCLUDE REGEX "/(shared|services|tests/sim)/.*[.]c$")
 	list(FILTER sources EXCLUDE REGEX "/gen/(gen/)?[^/]*$")
 	if(sources)
 		set_target_properties(${target} PROPERTIES UNITY_BUILD ON

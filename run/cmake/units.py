@@ -23,7 +23,7 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-INCLUDE_PATH = [ROOT / "shared", ROOT / "services", ROOT / "shared/client/include"]
+INCLUDE_PATH = [ROOT / name for name in ("shared", "services", "tests", "shared/client/include")]
 FILES_MAX = 24  # a larger unit saves little more, and leaves other cores idle
 C_LIBRARY = ctypes.CDLL(None)
 
@@ -40,7 +40,7 @@ ENUM = re.compile(r"enum (?:\w+ )?\{([^}]*)")
 CONSTANT = re.compile(r"(?:^|,)\s*(\w+)\s*(?=[=,]|$)")
 PUBLIC_FUNCTION = re.compile(r"\n(?!static)[a-z][\w *]*[\n *](\w+)\([^;{]*\n\{")
 PUBLIC_TABLE = re.compile(r"\nconst [\w *]*[ *](\w+)(?:\[\w*\])? =")
-# The forms of services/sim/sim.cmake and tests/markers.cmake.
+# The forms of tests/sim/sim.cmake and tests/markers.cmake.
 WRAPPED = re.compile(r"__wrap_(\w+)|\nWRAPPED\((\w+)|\nWRAP\w*\([^,;]*,\s*(\w+)")
 
 

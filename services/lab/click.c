@@ -1,7 +1,7 @@
 /* lab/click.c -- causes the fault that a person has chosen. */
 #include "lab.h"
-#include "sim/faults/fault_crash.h"
-#include "sim/faults/lie_chosen.h"
+#include "lab/faults/fault_crash.h"
+#include "lab/faults/lie_chosen.h"
 
 enum { LATENCY_US = 150000, JITTER_US = 100000, ALL = 0xff };
 

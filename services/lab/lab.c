@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "sim/world_run.h"
+#include "lab/world/world_run.h"
 
 enum {
 	ELECTION_MS = 2000,

@@ -3,18 +3,14 @@
 set(LAB ${CMAKE_BINARY_DIR}/lab)
 set(LAB_HTML ${CMAKE_BINARY_DIR}/share/perch/lab.html)
 
-# The pure layers, and the simulator without its processes, its real files, its
-# aircraft and the controller.
+# The pure layers, and this folder without its example engine.
 set(lab_sources ${CMAKE_SOURCE_DIR}/shared/service/json.c)
 foreach(layer po base wire crypto ledger contract consensus replica)
 	get_target_property(sources perch_${layer} SOURCES)
 	list(APPEND lab_sources ${sources})
 endforeach()
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
-file(GLOB_RECURSE simulator CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/sim/*.c)
-list(APPEND sources ${simulator})
-list(FILTER sources EXCLUDE REGEX "/(main|run|summary|study|files|replay).c$")
-list(FILTER sources EXCLUDE REGEX "/services/sim/(apron|flights|island)/")
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
+list(FILTER sources EXCLUDE REGEX "/services/lab/example/")
 list(APPEND lab_sources ${sources})
 
 wasm_module(${LAB}/lab.wasm SOURCES ${lab_sources} LIBRARIES libsodium

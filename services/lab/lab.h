@@ -8,7 +8,7 @@
 #define PERCH_LAB_LAB_H
 
 #include "link.h"
-#include "sim/world.h"
+#include "lab/world/world.h"
 
 enum {
 	LAB_REQUESTS_MAX = 1024, /* one a second, and two for each click */

@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "gen/table.h"
 #include "lab.h"
-#include "sim/registry.h"
+#include "lab/world/registry.h"
 
 enum {
 	MINUTE_MS = 60000,
@@ -96,7 +96,7 @@ static uint32_t draw_slot(struct lab *lab, bool is_booked)
 }
 
 /* Draw the pad and the length of a reservation. The first two pads of the first
- * port are one group (sim/setup.c). */
+ * port are one group (world/setup.c). */
 static struct lab_request draw_window(struct lab *lab, uint32_t slot)
 {
 	uint32_t group = slot / LAB_TIMES;

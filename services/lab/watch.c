@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "lab.h"
-#include "sim/grow.h"
-#include "sim/faults/lie_chosen.h"
+#include "lab/world/grow.h"
+#include "lab/faults/lie_chosen.h"
 
 enum { REPEATED_US = 10000000 };
 

@@ -12,7 +12,7 @@
 #include "fuzz/script.h"
 #include "fuzz/targets.h"
 #include "gen/table.h"
-#include "sim/naive/random_op.h"
+#include "lab/naive/random_op.h"
 #include "web/api/preview.h"
 
 static uint64_t draw(void *random, uint64_t bound)

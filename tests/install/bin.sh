@@ -9,8 +9,9 @@ set -eu
 bin=$1/bin
 source=$(cd "$(dirname "$0")/../.." && pwd)
 
-# Beside the services: the programs that run/cluster.sh starts around a demo.
-demo="fleet ports relay traffic"
+# Beside the services: the programs that run/cluster.sh starts around a demo,
+# and the simulator of run/sim.sh.
+others="fleet ports relay traffic sim"
 
 [ -x "$bin/perch-node" ] || {
 	echo "install: $bin has no perch-node" >&2
@@ -19,7 +20,7 @@ demo="fleet ports relay traffic"
 code=0
 for file in "$bin"/*; do
 	# shellcheck disable=SC2086
-	for name in $(ls "$source/services") $demo; do
+	for name in $(ls "$source/services") $others; do
 		[ "$file" != "$bin/perch-$name" ] || continue 2
 	done
 	echo "install: $file is no program for users; define a test's" \

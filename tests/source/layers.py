@@ -49,7 +49,7 @@ OUTSIDE = {
     "mosquitto.h": ("shared/mqtt",),
     "openssl/": ("shared/crypto", "shared/consensus", "services/airway"),
     "leveldb/": ("shared/store",),
-    "zmq.h": ("shared/bus", "schemas/observers", "tests"),
+    "zmq.h": ("shared/bus", "schemas/observers"),
     "czmq.h": ("shared/service", "tests/unit/config/zpl.c"),
     "msgpack.h": ("shared/wire",),
     "qrencode.h": ("services/wallet",),
@@ -57,8 +57,15 @@ OUTSIDE = {
     "utf8proc.h": ("services/web",),
     "zlib.h": ("services/web",),
     "microhttpd.h": ("shared/http",),
-    "time.h": ("shared/clock", "shared/text", "shared/config", "shared/service", "services"),
-    "sys/time.h": ("shared/clock", "services/sim/run.c"),
+    "time.h": (
+        "shared/clock",
+        "shared/text",
+        "shared/config",
+        "shared/service",
+        "services",
+        "tests/sim",
+    ),
+    "sys/time.h": ("shared/clock", "tests/sim/run.c"),
     "sys/random.h": ("shared/clock",),
     "pthread.h": (
         "shared/store",
@@ -81,14 +88,17 @@ PURE_SYSTEM = {
     "limits.h",
     "stdarg.h",
 }
-# A service includes no other one, but for these: the folders that may use it.
+# The folders that may include a service. No service includes tests/.
 BORROWS = {
-    "sim": ("services/lab/",),
-    "controller": ("services/sim/apron/station", "services/sim/island/"),
-    "lab": ("services/sim/main.c",),
-    "node": ("services/sim/cluster/files.c",),
+    "controller": ("tests/sim/apron/station", "tests/sim/island/"),
+    "lab": ("tests/sim/",),
+    "node": ("tests/sim/files.c",),
     "wallet": ("services/check/verifier.c",),
 }
+SIMULATOR = (
+    "tests/sim",
+    *(f"services/lab/{name}" for name in ("world", "cluster", "faults", "naive")),
+)
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")
 
 
@@ -176,7 +186,7 @@ def own(root, graph, path, name):
             Path(root, top, name).exists() for top in ("tests", "services")
         ):
             return None
-        own_service = path.startswith(f"services/{first}/")
+        own_service = path.startswith((f"services/{first}/", f"tests/{first}/"))
         if own_service or path.startswith(BORROWS.get(first, ())):
             return None
 
@@ -189,12 +199,10 @@ def own(root, graph, path, name):
     # for the wallet around the pure pilot and its list of places. The pilots of
     # choice.c read that list, too.
     if (
-        folder.startswith("services/sim")
+        folder.startswith(SIMULATOR)
         and first not in repo.PURE
-        and not (
-            folder == "services/sim/island" and first in ("client", "mavlink", "pilot", "plan")
-        )
-        and not (path.startswith("services/sim/apron/choice.") and first == "plan")
+        and not (folder == "tests/sim/island" and first in ("client", "mavlink", "pilot", "plan"))
+        and not (path.startswith("tests/sim/apron/choice.") and first == "plan")
         and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c", "station_link.c")
     ):
         return "the simulator stands on the pure layers only, not on " + first

@@ -2,7 +2,7 @@
 """tests/source/sizes.py -- limits the length of files and functions.
 
 A file has 1,500 lines at most, so that a module need not be cut into files that
-call each other (calls.py). A header has 250, except in tests/ and the simulator,
+call each other (calls.py). A header has 250, except in tests/ and the laboratory,
 where it may hold code. A function in C has 70; ruff limits those in Python. Blank
 lines do not count, so no limit costs a paragraph. clang-format puts the braces of a
 C function alone into the first column, so no parser is needed to find them.
@@ -23,7 +23,7 @@ def check(root):
         text = repo.read(root, path)
         rows = text.split("\n")
         count = filled(rows)
-        header = path.endswith(".h") and not path.startswith(("tests/", "services/sim/"))
+        header = path.endswith(".h") and not path.startswith(("tests/", "services/lab/"))
         most = HEADER_MAX if header else FILE_MAX
         if count > most:
             yield (path, most, f"{count} lines, {most} at most; it is two things: find the seam")

@@ -31,10 +31,15 @@ FINDING = re.compile(r"^(\S.*?):(\d+):\d+: (?:error|warning): (.*)", re.M)
 
 
 def compiled_files(root, build):
-    """Return the C files that the build compiles, without those of the tests."""
+    """Return the C files that the build compiles, without those of the tests, but with
+    those of the simulator."""
     entries = json.loads((build / "compile_commands.json").read_text())
     files = {Path(entry["file"]) for entry in entries}
-    return sorted(file for file in files if root / "tests" not in file.parents)
+    return sorted(
+        file
+        for file in files
+        if root / "tests" not in file.parents or root / "tests/sim" in file.parents
+    )
 
 
 def only_changed(root, files):

@@ -34,7 +34,7 @@ CALLS = [
     ),
     (
         "system|popen|fork|vfork",
-        (*repo.TESTS, "services/sim/run.c", "services/sim/apron/tally.c"),
+        (*repo.TESTS, "tests/sim/run.c", "tests/sim/apron/tally.c"),
         "no shell and no fork beside sockets",
     ),
     (
@@ -44,7 +44,7 @@ CALLS = [
     ),
     (
         "time|clock_gettime|gettimeofday|clock",
-        ("shared/clock", *repo.TESTS, "services/sim/summary.c", "services/demo/relay.c"),
+        ("shared/clock", *repo.TESTS, "tests/sim/summary.c", "services/demo/relay.c"),
         "clock/clock.h is the only caller of the clock",
     ),
     (
@@ -78,7 +78,7 @@ WORDS = re.compile(
 # Two functions of a pad driver let an aircraft move. Only one file may call
 # them.
 MOVE = re.compile(r"->\s*(clear_departure|clear_arrival)\b")
-MOVE_ALLOWED = ("services/controller/io/orders.c", "tests")
+MOVE_ALLOWED = ("services/controller/io/orders.c", *repo.TESTS)
 BAD_PYTHON = re.compile(r"(\bos\.system\(|shell[=]True|\bpickle\b)")
 TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt", ".html", "run")
 CALL = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"

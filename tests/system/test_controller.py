@@ -4,7 +4,7 @@ The tests are a whole flight; a controller that is killed after a clearance; a
 passer-by and a lost disk; clearances that no controller would sign; a cluster without
 a majority; a port whose timetable changes all the time; stops by people and by a
 button; and a port with rules of its own. The simulator's closed loop covers the
-controller's decisions (services/sim/apron).
+controller's decisions (tests/sim/apron).
 """
 
 # test: ci seconds=300

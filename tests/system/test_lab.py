@@ -3,7 +3,7 @@ keyboard, the stories, steps, links, and the accessibility rules of axe-core.
 PERCH_LAB names the file. Skipped without it, or Selenium.
 """
 
-# test: all busy seconds=80 needs=web guards=services/lab,services/sim,shared/consensus
+# test: all busy seconds=80 needs=web guards=services/lab,tests/sim,shared/consensus
 
 import gzip
 from pathlib import Path

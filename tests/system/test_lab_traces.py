@@ -3,7 +3,7 @@ the same trace hashes and views as perch-sim, for many seeds of each engine with
 random clicks. Skipped without Selenium, or before run/lab.sh.
 """
 
-# test: ci busy guards=services/lab,services/sim
+# test: ci busy guards=services/lab,tests/sim
 
 import base64
 

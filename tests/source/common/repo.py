@@ -13,8 +13,13 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 PURE = ["po", "base", "wire", "crypto", "ledger", "contract", "consensus", "replica"]
-# Folders whose C files test or measure Perch, and are no part of it.
-TESTS = ("tests/", "run/compare/")
+# Folders whose C files test or measure Perch, and are no part of it. The
+# simulator is not among them: a run must depend on its seed alone, so its code
+# follows the rules of the programs.
+TESTS = (
+    *(f"tests/{name}/" for name in os.listdir(ROOT / "tests") if name != "sim"),
+    "run/compare/",
+)
 
 
 @functools.lru_cache(None)

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "sim/grow.h"
+#include "lab/world/grow.h"
 
 /* All blocks of a cluster and of its copies. */
 struct net_blocks {

@@ -6,12 +6,12 @@
 #include "naive_fixture.h"
 
 #include "base/random.h"
-#include "sim/naive/random_policy.h"
-#include "sim/naive/account.h"
-#include "sim/naive/bill.h"
-#include "sim/naive/flight.h"
-#include "sim/naive/list.h"
-#include "sim/naive/policy_check.h"
+#include "lab/naive/random_policy.h"
+#include "lab/naive/account.h"
+#include "lab/naive/bill.h"
+#include "lab/naive/flight.h"
+#include "lab/naive/list.h"
+#include "lab/naive/policy_check.h"
 
 enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
 

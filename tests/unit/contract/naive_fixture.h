@@ -5,7 +5,7 @@
 
 #include "unit/fixtures/chain_fixture.h"
 #include "contract/invariants.h"
-#include "sim/naive/naive.h"
+#include "lab/naive/naive.h"
 
 /* Return the operator that owns a reservation. */
 static inline enum who owner_of(const struct naive_entry *entry)

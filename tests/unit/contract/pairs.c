@@ -15,8 +15,8 @@
 #include "naive_fixture.h"
 
 #include "base/random.h"
-#include "sim/naive/list.h"
-#include "sim/naive/window.h"
+#include "lab/naive/list.h"
+#include "lab/naive/window.h"
 
 enum {
 	PAIRS = 10000,

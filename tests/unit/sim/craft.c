@@ -1,8 +1,8 @@
 /* tests/unit/sim/craft.c -- the simulator's aircraft report the same modes and
  * landed states as the recorded autopilots, for about as long, and the same
  * jumps of the position. */
-/* test: short links=perch_mavlink sources=../services/sim/island/craft.c */
-/* test: sources=../services/sim/island/craft_link.c */
+/* test: short links=perch_mavlink sources=sim/island/craft.c */
+/* test: sources=sim/island/craft_link.c */
 #include "unit/unit.h"
 
 #include <math.h>

@@ -4,10 +4,10 @@
 #include "unit/unit.h"
 
 #include "gen/table.h"
-#include "sim/faults/fault_margin.h"
-#include "sim/registry.h"
-#include "sim/world.h"
-#include "sim/world_run.h"
+#include "lab/faults/fault_margin.h"
+#include "lab/world/registry.h"
+#include "lab/world/world.h"
+#include "lab/world/world_run.h"
 
 static struct setup setup;
 static struct sim_world world;

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "unit/fixtures/directory.h"
-#include "sim/cluster/fake_disk.h"
+#include "sim/fake_disk.h"
 #include "store/snapshot_file.h"
 
 enum { SIZE = 2 * SNAPSHOT_PIECE + 1000 };

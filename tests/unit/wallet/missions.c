@@ -5,8 +5,8 @@
  * and flights that are given back, also across a restart of the wallet. The
  * tests in ../pilot choose the ledger's answers and delays.
  */
-/* test: short sanitized sources=../services/sim/island/craft.c */
-/* test: sources=../services/sim/island/craft_link.c */
+/* test: short sanitized sources=sim/island/craft.c */
+/* test: sources=sim/island/craft_link.c */
 #include "missions_fixture.h"
 
 #include <sys/stat.h>

@@ -22,7 +22,7 @@
  *
  * Not covered: several heights, changes of members, a lost disk, blocks that
  * the ledger refuses, a restart while other writes are slow, and whether every
- * run ends with a decision. The simulator has all of these (services/sim).
+ * run ends with a decision. The simulator has all of these (tests/sim).
  */
 /* test: all optimised busy seconds=100 */
 /* test: guards=shared/consensus,tests/unit/consensus/bft */
