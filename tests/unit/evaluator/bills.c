@@ -4,8 +4,8 @@
  * An example is a block of text: events, an empty line, and the statement. The
  * page's first block has the events with which every example begins. `events`
  * lists the phrases. An event is about the take-off if it names that, and
- * otherwise about the landing. An example that begins with "In version N:"
- * holds only in that protocol version.
+ * otherwise about the landing. An example after the comment "only in protocol
+ * version N" holds in no other version.
  */
 /* test: short version_1 version_2 */
 #include "unit/fixtures/directory.h"
@@ -483,23 +483,38 @@ static bool is_true(const char *prices, const char *example)
 	return false;
 }
 
+/* Check the page's examples for this protocol version, and return their number.
+ * `is_meant`: the examples that name no version are among them. */
+static int check_page(const char *page, bool is_meant)
+{
+	char *rest = manual_page(page);
+	const char *prices = manual_between(&rest, "```text\n", "```");
+	int count = 0, wrong = 0;
+
+	for (;;) {
+		const char *marker = strstr(rest, "<!-- only in protocol");
+		const char *example = manual_between(&rest, "```text\n", "```");
+		bool applies = is_meant;
+		unsigned version;
+
+		if (example == NULL)
+			break;
+		if (marker != NULL && marker < example &&
+			sscanf(marker, "<!-- only in protocol version %u",
+				&version) == 1)
+			applies = version == test_protocol();
+		count += applies;
+		wrong += applies && !is_true(prices, example);
+	}
+	assert_int_equal(wrong, 0);
+	return count;
+}
+
 TEST(the_examples_of_the_manual_are_true)
 {
 	bool is_old = test_protocol() == 1;
-	char *rest = manual_page(
-		is_old ? "reference/prices-v1.md" : "reference/prices.md");
-	const char *prices = manual_between(&rest, "```text\n", "```"),
-		   *example;
-	int count = 0, wrong = 0;
+	int count = check_page("reference/prices.md", !is_old) +
+		    check_page("reference/prices-v1.md", is_old);
 
-	for (; (example = manual_between(&rest, "```text\n", "```")); count++) {
-		unsigned version = (unsigned)test_protocol();
-
-		if (sscanf(example, "In version %u:", &version) == 1)
-			example = strchr(example, '\n') + 1;
-		if (version == test_protocol())
-			wrong += !is_true(prices, example);
-	}
-	assert_int_equal(wrong, 0);
 	assert_true(count >= (is_old ? 6 : 40));
 }
