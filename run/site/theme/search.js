@@ -8,6 +8,8 @@
   const [SETUP, READY, QUERY, RESULT] = [0, 1, 2, 3];
   // By the kind that make_site.py gives each page.
   const WEIGHTS = {guide: 1, background: 0.55, generated: 0.1};
+  // A Japanese query finds English pages too, but a Japanese page comes first.
+  const JAPANESE_PAGE_WEIGHT = 2;
   const STOP_WORDS = new Set(
     "a an and are as at be by can do does for how i if in is it my no not of on or the to what with".split(
       " ",
@@ -15,24 +17,95 @@
   );
   // Words that people type, and patterns for the manual's own terms.
   const SYNONYMS = new Map([
+    ["authentication", "sign.in\\b"],
+    ["blacklist", "ban\\b"],
+    ["classroom", "class\\b|lesson"],
     ["diversion", "divert"],
     ["excel", "spreadsheet"],
+    ["halted", "stalled|stopped"],
+    ["license", "licence"],
     ["login", "sign.in\\b"],
+    ["maintenance", "repair"],
     ["refund", "cancellation fee"],
     ["reschedule", "delay|move\\b"],
     ["takeoff", "take.off"],
     ["timezone", "time zone"],
     ["waitlist", "waiting list"],
-    ["遅延", "遅らせ"],
-    // Most guides exist only in English.
+    // Most guides exist only in English. A key is one match of WORD, so it has
+    // at most two kanji. These are the words of dispatchers and pilots.
+    ["予約", "book|reserv"],
+    ["変更", "change|move\\b"],
+    ["遅延", "遅らせ|delay|late\\b"],
+    ["遅刻", "late\\b"],
     ["キャンセル", "cancel"],
     ["取消", "cancel"],
     ["欠航", "cancel"],
+    ["返金", "cancellation fee"],
+    ["離陸", "take.off"],
+    ["着陸", "land"],
+    ["許可", "clearance"],
     ["ダイバート", "divert"],
-    ["バックアップ", "backup"],
     ["緊急", "emergency"],
-    ["料金", "price"],
-    ["閉鎖", "closure"],
+    ["バッテリー", "battery"],
+    ["機体", "aircraft"],
+    ["ドローン", "drone|aircraft"],
+    ["紛失", "lost"],
+    // The words of a port's owner.
+    ["ポート", "port\\b"],
+    ["パッド", "pad"],
+    ["料金", "price|fees?\\b"],
+    ["売上", "revenue"],
+    ["明細", "statement"],
+    ["請求", "invoice|statement"],
+    ["営業", "opening"],
+    ["時間", "hours|time"],
+    ["夜間", "night"],
+    ["風速", "wind\\b"],
+    ["強風", "wind\\b"],
+    ["重量", "weight"],
+    ["制限", "limit"],
+    ["拒否", "refus"],
+    ["閉鎖", "closure|close\\b"],
+    ["点検", "repair"],
+    ["メンテナンス", "repair"],
+    // The words of a node's operator.
+    ["ノード", "node"],
+    ["ブロック", "block"],
+    ["ディスク", "disk"],
+    ["容量", "space|full\\b"],
+    ["障害", "troubleshoot|down\\b"],
+    ["故障", "fault|broken|lost"],
+    ["停止", "stop"],
+    ["バックアップ", "backup"],
+    ["復旧", "recover|restore"],
+    ["復元", "restore"],
+    ["リストア", "restore"],
+    ["監視", "monitor"],
+    ["アラート", "alert"],
+    ["ログ", "logs?\\b"],
+    ["時刻", "clock"],
+    ["鍵", "key"],
+    ["インストール", "install"],
+    ["アップグレード", "upgrade"],
+    ["更新", "upgrade"],
+    ["ロールバック", "rollback|roll back"],
+    // The words of an integrator.
+    ["認証", "sign.in\\b|authenticat"],
+    ["ログイン", "sign.in\\b"],
+    ["通知", "notif|get a message"],
+    ["接続", "connect"],
+    ["トピック", "topic"],
+    // The words of a teacher.
+    ["授業", "lesson|teach"],
+    ["演習", "exercise"],
+    ["デモ", "demo"],
+    ["合意", "consensus|engine"],
+    ["コンセンサス", "consensus"],
+    ["アルゴリズム", "engine"],
+    ["比較", "compar"],
+    ["分断", "partition"],
+    ["ビザンチン", "byzantine"],
+    ["ライセンス", "licence"],
   ]);
   const JAPANESE = /[\u3040-\u9fff]/;
   // Japanese has no spaces, but its nouns are runs of kanji or of katakana.
@@ -78,6 +151,7 @@
     const patterns = words.map(patternOf);
     const byWord = patterns.map((pattern) => rate(sections, pattern));
     const byPhrase = rate(sections, patterns.join(".{0,6}"));
+    const isJapanese = words.some((word) => JAPANESE.test(word));
 
     const found = sections.map((section, i) => {
       const ratings = byWord.map((each) => each[i]).filter(Boolean);
@@ -85,9 +159,13 @@
       // A code like slot_taken leads to its own entry, although that is generated.
       const isEntry = words[0].includes("_") && section.title === words[0];
       const weight = isEntry ? 1 : WEIGHTS[section.kind];
+      const language =
+        isJapanese && section.location.includes(".ja.")
+          ? JAPANESE_PAGE_WEIGHT
+          : 1;
       return {
         ...section,
-        score: sum * weight * (ratings.length / words.length) ** 3,
+        score: sum * weight * language * (ratings.length / words.length) ** 3,
         terms: Object.fromEntries(
           words.map((word, k) => [word, byWord[k][i] > 0]),
         ),
