@@ -16,8 +16,8 @@
 #include "gen/contract.h"
 #include "ledger/block.h"
 
-/* States of a reservation. run/docs/internals/contract.md explains them and
- * their changes. */
+/* States of a reservation. run/docs/explanation/reservations.md explains them
+ * and their changes. */
 enum reservation_state {
 	RESERVATION_NONE,
 	RESERVATION_HELD,

@@ -2,8 +2,7 @@
  * holds.
  *
  * The state has the capacities of a real node. The kernel says which of its
- * pages were ever used, so a write anywhere is counted. The bounds are those in
- * run/docs/internals/contract.md.
+ * pages were ever used, so a write anywhere is counted.
  */
 /* test: short */
 #include "unit/fixtures/policy_ops.h"
