@@ -90,13 +90,35 @@ static bool has_used_share(
 	return false;
 }
 
+/* Count the other groups to which this aircraft may still come. The interlock
+ * has only the aircraft's name, which a former hirer can use, too. The pad's
+ * lock shows whose order it is. */
+static size_t count_groups(
+	const struct core *core, const struct core_reservation *self)
+{
+	const struct interlock *interlock = core->config.interlock;
+	const struct perch_reservation *r = &self->ledger;
+	size_t count =
+		interlock_count_landings(interlock, self->pad, r->aircraft);
+
+	for (size_t i = 0; i < core->port.pads_count && count > 0; i++) {
+		const struct perch_lock *lock = core_lock(core, i);
+
+		if (lock != NULL && strcmp(lock->aircraft, r->aircraft) == 0 &&
+			!core_same_key(&lock->operator_key, &r->operator_key) &&
+			!core_same_group(core, i, self->pad) &&
+			interlock_has_order(interlock, i, true))
+			count--;
+	}
+	return count;
+}
+
 enum core_obstacle core_emergency_obstacle(
 	const struct core *core, const struct core_reservation *emergency)
 {
 	if (!is_seen(emergency) && has_used_share(core, emergency))
 		return OBSTACLE_UNSEEN;
-	if (interlock_count_landings(core->config.interlock, emergency->pad,
-		    emergency->ledger.aircraft) >= GROUPS_PER_AIRCRAFT_MAX)
+	if (count_groups(core, emergency) >= GROUPS_PER_AIRCRAFT_MAX)
 		return OBSTACLE_TOO_MANY;
 	return OBSTACLE_NONE;
 }

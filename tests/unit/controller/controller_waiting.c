@@ -85,6 +85,24 @@ TEST(an_emergency_gets_no_clearance_in_a_third_group)
 	assert_only_explains(OBSTACLE_TOO_MANY);
 }
 
+TEST(another_operators_orders_take_no_group_from_an_emergency)
+{
+	struct perch_reservation *r = begin_in_the_air();
+
+	memcpy(fixture.port.pads[PAD_B].group, "third", sizeof("third"));
+	interlock_regroup(&fixture.interlock, PAD_B, "third");
+	restart_core();
+	for (size_t pad = PAD_B; pad <= PAD_C; pad++) {
+		struct perch_reservation *made_up =
+			add_reservation(pad, "JA01", PERCH_ARRIVAL);
+
+		made_up->operator_key.bytes[0] = 1;
+		clear(made_up);
+	}
+	declare_emergency(r, false);
+	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
+}
+
 TEST(the_pad_that_a_landing_has_left_is_free_for_the_next_one)
 {
 	struct perch_reservation *r = begin_in_the_air();
