@@ -165,7 +165,8 @@ bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
 
 void naive_shorten(struct naive *naive, struct naive_entry *entry, time_ms end)
 {
-	naive_cut(naive, entry, end);
+	if (!key_equal(&naive->actor, &entry->owner))
+		naive_cut(naive, entry, end);
 	entry->end = end;
 	entry->version++;
 }

@@ -215,7 +215,8 @@ bool can_shorten(
 void shorten(struct state *state, uint32_t index, time_ms end,
 	const struct cause *cause)
 {
-	if (reservation_at(state, index)->has_terms) {
+	if (reservation_at(state, index)->has_terms &&
+		!cause_is_by(cause, reservation_at(state, index)->party)) {
 		struct record_terms terms = terms_of(state, index);
 
 		terms_cut(state, index, &terms, end);

@@ -43,7 +43,8 @@ bool can_displace(const struct state *state, uint32_t index, uint8_t tier);
  * cannot displace it. */
 bool can_shorten(
 	const struct state *state, uint32_t index, uint8_t tier, time_ms end);
-/* End a window earlier. The lost time is free of charge. */
+/* End a window earlier. The lost time is free of charge, unless the operator's
+ * own higher tier takes it. */
 void shorten(struct state *state, uint32_t index, time_ms end,
 	const struct cause *cause);
 /* End a reservation and its flight's other half in the final state `to`. */

@@ -382,6 +382,29 @@ TEST(only_the_tier_of_another_operator_frees_a_flight)
 	}
 }
 
+TEST(only_the_tier_of_another_operator_shortens_a_window_for_free)
+{
+	if (test_protocol() < 3)
+		skip();
+	GRANT(grant_tier(AUTHORITY, &keys_of(ALICE)->key, 1));
+	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
+
+	for (int is_own = 0; is_own < 2; is_own++) {
+		struct booked made = book_landing(600);
+		time_ms at = made.start + 2 * HOUR;
+
+		wait_until(made.start);
+		GRANT(request_clearance(ALICE, &made.id, 1));
+		GRANT(reserve_tier(
+			is_own ? ALICE : BOB, "west", "b", at, at + 1000, 1));
+		GRANT(clear(WEST_TOWER, &made.id, MOVEMENT_ARRIVAL));
+		GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+		GRANT(vacated(WEST_TOWER, "west", "b"));
+		assert_int_equal(bill(&made.id) == 5000 + 100 * 600, is_own);
+		wait_until(f->now + DAY);
+	}
+}
+
 /* A take-off that was cleared outlasts a short closure. */
 TEST(a_closure_frees_no_landing_that_is_joined_later)
 {
