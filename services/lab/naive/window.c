@@ -279,8 +279,10 @@ bool naive_can_shorten(struct naive *naive, const struct naive_entry *entry,
 	const struct naive_entry *half = naive_pair(naive, entry);
 
 	return naive->protocol.version >= 3 && entry->tier < tier &&
-	       entry->state == RESERVATION_CONFIRMED && entry->movement == 2 &&
-	       !entry->seen && (half == NULL || is_on_ground(naive, half)) &&
+	       (entry->state == RESERVATION_CONFIRMED ||
+		       entry->state == RESERVATION_CLEARED) &&
+	       !entry->seen && !entry->unreported &&
+	       (half == NULL || !half->unreported) &&
 	       end - naive->now >= 3600 * 1000 &&
 	       end - entry->start >= 15 * 60 * 1000;
 }

@@ -46,7 +46,7 @@ bool naive_can_move(struct naive *naive, const struct naive_entry *entry,
 /* True if a new reservation of this priority tier may displace an old one. */
 bool naive_can_displace(
 	struct naive *naive, const struct naive_entry *entry, uint64_t tier);
-/* True if this tier may take the time after `end` from an unseen landing. */
+/* True if this tier may take the time after `end` from an unseen flight. */
 bool naive_can_shorten(struct naive *naive, const struct naive_entry *entry,
 	uint64_t tier, time_ms end);
 /* Return when an earlier window must end. */

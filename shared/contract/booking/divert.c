@@ -193,9 +193,11 @@ bool can_displace(const struct state *state, uint32_t index, uint8_t tier)
 		       may_end(state, reservation_at(state, half)));
 }
 
-/* An operator can make a landing safe by its word: with a request, or a
- * go-around after a take-off that never happens. That must not hold a whole day
- * against a rescue. The aircraft may be real, so it keeps the time to land. */
+/* An operator can make both halves of a flight safe by its word: with a request
+ * to land, or a go-around after a take-off that never happens. A port clears
+ * such a landing, too. That must not hold a whole day against a rescue. The
+ * aircraft may be real, so it keeps the time to land. A flight keeps all its
+ * time while its cleared take-off is unreported. */
 bool can_shorten(
 	const struct state *state, uint32_t index, uint8_t tier, time_ms end)
 {
@@ -204,10 +206,14 @@ bool can_shorten(
 
 	if (!rule_active(state, RULE_APPROACH_STAYS))
 		return false;
-	return self->tier < tier && self->state == RESERVATION_CONFIRMED &&
-	       self->movement == MOVEMENT_ARRIVAL && !self->seen &&
-	       (half == TABLE_NONE ||
-		       may_end(state, reservation_at(state, half))) &&
+
+	uint8_t flags = self->flags;
+	if (half != TABLE_NONE)
+		flags |= reservation_at(state, half)->flags;
+	return self->tier < tier &&
+	       (self->state == RESERVATION_CONFIRMED ||
+		       self->state == RESERVATION_CLEARED) &&
+	       !self->seen && (flags & FLAG_UNREPORTED) == 0 &&
 	       end >= state->time + OVERDUE_MS &&
 	       end >= self->start + EMERGENCY_MS;
 }

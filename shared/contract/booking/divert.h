@@ -39,7 +39,7 @@ bool divert(struct state *state, uint32_t index, const struct window *taken,
 /* True if a reservation of this tier (priority) may displace the one at
  * `index`. */
 bool can_displace(const struct state *state, uint32_t index, uint8_t tier);
-/* True if this tier may end the window of a landing at `end`, although it
+/* True if this tier may end a reservation's window at `end`, although it
  * cannot displace it. */
 bool can_shorten(
 	const struct state *state, uint32_t index, uint8_t tier, time_ms end);

@@ -155,10 +155,11 @@ static uint64_t rescue_at(time_ms start)
 	return reserve_as(BOB, &op);
 }
 
-/* The landing keeps its hours until a higher tier or a closure needs them. */
+/* The window keeps its hours until a higher tier or a closure needs them. */
 static void assert_only_next_hour_is_safe(const struct id *id)
 {
 	time_ms end = (time_ms)record_at(id).end;
+	uint64_t before = state_of(id);
 
 	assert_int_equal(rescue_at(f->now + 59 * MINUTE), REFUSAL_PRIORITY);
 	assert_int_equal(
@@ -170,7 +171,7 @@ static void assert_only_next_hour_is_safe(const struct id *id)
 	assert_int_equal(record_at(id).end, f->now + 5 * HOUR);
 	GRANT(rescue_at(f->now + 2 * HOUR));
 	assert_in_range(record_at(id).end, f->now + HOUR, f->now + 2 * HOUR);
-	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
+	assert_int_equal(state_of(id), before);
 	assert_sound();
 }
 
@@ -201,4 +202,38 @@ TEST(a_request_protects_only_the_next_hour)
 	GRANT(request_clearance(ALICE, &id, 1));
 	assert_only_next_hour_is_safe(&id);
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+}
+
+TEST(a_request_to_land_protects_only_the_next_hour_of_its_take_off)
+{
+	needs_version_3();
+	time_ms start = f->now + MINUTE;
+
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+		f->now + 9 * HOUR, "X1", 1, MOVEMENT_DEPARTURE);
+	add_reserve(&f->builder, "west", "b", start, start + 9 * HOUR, "X1", 1,
+		MOVEMENT_ARRIVAL);
+	GRANT(submit_op());
+	struct id up = receipt_id(&f->result.receipt, 0);
+	struct id down = receipt_id(&f->result.receipt, 1);
+
+	next_block(MINUTE);
+	GRANT(request_clearance(ALICE, &down, 1));
+	assert_only_next_hour_is_safe(&up);
+	GRANT(emergency(ALICE, &down, NULL, NULL));
+}
+
+TEST(a_clearance_protects_only_the_next_hour_of_an_unseen_landing)
+{
+	needs_version_3();
+	GRANT(reserve_for(
+		ALICE, "X1", "a", f->now, f->now + 9 * HOUR, MOVEMENT_ARRIVAL));
+	struct id id = granted_id();
+
+	GRANT(request_clearance(ALICE, &id, 1));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
+	assert_only_next_hour_is_safe(&id);
+	assert_int_equal(lock_at("east", "a").withdrawn, 0);
+	GRANT(landed(TOWER, "east", "a", &id, "X1"));
+	assert_false(fact_detail().incursion);
 }
