@@ -103,6 +103,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(APPROACH_STAYS, 3,                                                   \
 		"no tier or closure displaces a landing that was cleared, "    \
 		"or has asked in its window")                                  \
+	X(TIER_OVERLAPS, 3,                                                    \
+		"a higher tier may overlap an emergency that no port has "     \
+		"seen")                                                        \
 	X(DISPUTED_IS_EARLY, 3, "a disputed landing can begin early, too")     \
 	X(STAY_IS_PAID, 3,                                                     \
 		"a stay is paid until its aircraft leaves, even if its "       \

@@ -88,6 +88,21 @@ static void make(struct naive *naive, const struct naive_context *context,
 	naive_adopt(naive, &naive->list[naive->count - 1]);
 }
 
+static struct naive_entry *first_in_way(
+	struct naive *naive, const struct naive_window *window, uint64_t tier)
+{
+	struct naive_entry *first = NULL;
+
+	for (size_t i = 0; i < naive->count; i++) {
+		struct naive_entry *at = &naive->list[i];
+
+		if (naive_is_in_way(naive, window, tier, at) &&
+			(first == NULL || at->start < first->start))
+			first = at;
+	}
+	return first;
+}
+
 /* Displace the reservations in the way, and make the new one. If the port's
  * rules or prices refuse it, the displaced ones come back. */
 static enum refusal decide_and_make(struct naive *naive,
@@ -99,13 +114,13 @@ static enum refusal decide_and_make(struct naive *naive,
 		entry->port, entry->pad, entry->start, entry->end};
 	bool waits = entry->state == RESERVATION_WAITLISTED;
 	bool displaces = !waits && !entry->overlaps &&
-			 naive_conflict(naive, &window, NULL) != NULL;
+			 first_in_way(naive, &window, entry->tier) != NULL;
 	struct naive_entry *at;
 
 	if (displaces)
 		naive_copy(&before, naive);
 	while (displaces &&
-		(at = naive_conflict(naive, &window, NULL)) != NULL) {
+		(at = first_in_way(naive, &window, entry->tier)) != NULL) {
 		if (naive_can_displace(naive, at, 255))
 			naive_displace(naive, at, &window);
 		else

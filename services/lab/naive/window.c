@@ -295,6 +295,15 @@ time_ms naive_end_before(
 	return window->start - (time_ms)(port->before + port->after);
 }
 
+bool naive_is_in_way(const struct naive *naive,
+	const struct naive_window *window, uint64_t tier,
+	const struct naive_entry *at)
+{
+	return naive_collides(naive, window, at) &&
+	       !(at->emergency && !at->seen && !at->on_pad && at->tier < tier &&
+		       at->start != window->start);
+}
+
 bool naive_can_displace_all(
 	struct naive *naive, const struct naive_window *window, uint64_t tier)
 {
@@ -303,7 +312,7 @@ bool naive_can_displace_all(
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
-		if (!naive_collides(naive, window, at))
+		if (!naive_is_in_way(naive, window, tier, at))
 			continue;
 		if (++count > 8 ||
 			!(naive_can_displace(naive, at, tier) ||

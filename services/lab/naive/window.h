@@ -52,6 +52,10 @@ bool naive_can_shorten(struct naive *naive, const struct naive_entry *entry,
 /* Return when an earlier window must end. */
 time_ms naive_end_before(
 	const struct naive *naive, const struct naive_window *window);
+/* True if `at` collides with a new window, and this tier may not overlap it. */
+bool naive_is_in_way(const struct naive *naive,
+	const struct naive_window *window, uint64_t tier,
+	const struct naive_entry *at);
 /* True if a new reservation of this tier may displace all reservations that
  * collide with its window, and these are eight at most. */
 bool naive_can_displace_all(

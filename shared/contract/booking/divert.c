@@ -39,12 +39,20 @@ static bool collides(const struct state *state, const struct window *a,
 
 /* An emergency that no port has seen is only its operator's word. A company
  * could make up one for each pad group, and so leave an aircraft in the air
- * without any window. The pad's lock keeps the two aircraft apart. */
-static bool yields_to(
-	const struct reservation *other, const struct reservation *self)
+ * or a rescue without any window. The pad's lock keeps the two aircraft apart.
+ */
+static bool yields_to(const struct reservation *other, uint8_t tier)
 {
-	return other != self && other->emergency && !other->seen &&
-	       !reservation_on_pad(other) && (self->flags & FLAG_AIRBORNE) != 0;
+	return other->emergency && !other->seen && !reservation_on_pad(other) &&
+	       other->tier < tier;
+}
+
+/* Return the tier with which a reservation moves: in the air, above all. */
+static uint8_t tier_to_move(const struct state *state, uint32_t index)
+{
+	return (reservation_at(state, index)->flags & FLAG_AIRBORNE) != 0
+		       ? UINT8_MAX
+		       : 0;
 }
 
 time_ms landing_free_start(
@@ -59,22 +67,24 @@ time_ms landing_free_start(
 	for (; (entry = group_peek(state, &reader)) != NULL &&
 		entry->start == start &&
 		yields_to(
-			scanned_at(state, entry), reservation_at(state, index));
+			scanned_at(state, entry), tier_to_move(state, index)) &&
+		entry->index != index;
 		group_skip(&reader))
 		start++;
 	return start;
 }
 
-/* True if a reservation that does not yield is in the window, or any other one
- * has its start. */
-static bool is_taken_for(
-	const struct state *state, uint32_t index, const struct window *to)
+/* Like window_conflicts, but skip a reservation that yields to this tier,
+ * unless it has the window's start. */
+static size_t find_in_way(const struct state *state, const struct window *to,
+	uint32_t without, uint8_t tier, uint32_t *out, size_t max)
 {
 	const struct port *port = &state->ports[to->port];
 	time_ms gap = port->before + port->after;
 	struct group_reader reader = {
 		.group = group_of(state, to->port, to->pad)};
 	const struct group_entry *entry;
+	size_t count = 0;
 
 	reader.place = group_search_start(state, reader.group, to->start, gap);
 	for (; (entry = group_peek(state, &reader)) != NULL &&
@@ -82,13 +92,22 @@ static bool is_taken_for(
 		group_skip(&reader)) {
 		const struct reservation *other = scanned_at(state, entry);
 
-		if (entry->index != index && other->end + gap > to->start &&
-			(other->start == to->start ||
-				!yields_to(
-					other, reservation_at(state, index))))
-			return true;
+		if (entry->index == without || other->end + gap <= to->start ||
+			(other->start != to->start && yields_to(other, tier)))
+			continue;
+		out[count++] = entry->index;
+		if (count == max)
+			break;
 	}
-	return false;
+	return count;
+}
+
+size_t tier_conflicts(const struct state *state, const struct window *window,
+	uint8_t tier, uint32_t *out, size_t max)
+{
+	if (!rule_active(state, RULE_TIER_OVERLAPS))
+		return window_conflicts(state, window, TABLE_NONE, out, max);
+	return find_in_way(state, window, TABLE_NONE, tier, out, max);
 }
 
 bool pad_is_free_for(const struct state *state, uint32_t index,
@@ -97,10 +116,13 @@ bool pad_is_free_for(const struct state *state, uint32_t index,
 	const struct reservation *self = reservation_at(state, index);
 	const struct pad *pad = &state->ports[to->port].pads[to->pad];
 	struct window from = window_of(self);
+	uint32_t other;
 
 	return to->end > state->time && pad_is_open(pad, to->start, to->end) &&
 	       (taken == NULL || !collides(state, to, taken)) &&
-	       room_at_pad(state, to, &from) && !is_taken_for(state, index, to);
+	       room_at_pad(state, to, &from) &&
+	       find_in_way(state, to, index, tier_to_move(state, index), &other,
+		       1) == 0;
 }
 
 bool aircraft_is_free_for(

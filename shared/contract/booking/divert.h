@@ -36,6 +36,10 @@ bool divert_to(struct state *state, uint32_t index, const struct window *to,
  * alternate pad, that pad is not free, or a rule of its port refuses. */
 bool divert(struct state *state, uint32_t index, const struct window *taken,
 	const struct cause *cause);
+/* Find up to `max` reservations in the way of a new one of this tier, and
+ * return how many. It may overlap an unseen emergency of a lower tier. */
+size_t tier_conflicts(const struct state *state, const struct window *window,
+	uint8_t tier, uint32_t *out, size_t max);
 /* True if a reservation of this tier (priority) may displace the one at
  * `index`. */
 bool can_displace(const struct state *state, uint32_t index, uint8_t tier);

@@ -162,7 +162,7 @@ static enum refusal find_conflicts(struct op_context *context,
 	if (draft->overlaps)
 		return REFUSAL_GRANTED;
 
-	conflicts->count = window_conflicts(state, &draft->window, TABLE_NONE,
+	conflicts->count = tier_conflicts(state, &draft->window, draft->tier,
 		conflicts->indexes, DISPLACED_MAX + 1);
 	bool all = conflicts->count <= DISPLACED_MAX;
 	for (size_t i = 0; all && i < conflicts->count; i++)
@@ -198,8 +198,8 @@ static void displace_conflicts(struct op_context *context,
 			shorten(state, index, end_before(state, &draft->window),
 				&context->cause);
 		context->displaced++;
-		conflicts->count = window_conflicts(state, &draft->window,
-			TABLE_NONE, conflicts->indexes, 1);
+		conflicts->count = tier_conflicts(state, &draft->window,
+			draft->tier, conflicts->indexes, 1);
 	}
 }
 

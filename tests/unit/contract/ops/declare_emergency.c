@@ -298,6 +298,28 @@ TEST(made_up_emergencies_take_no_window_from_an_aircraft_in_the_air)
 	}
 }
 
+TEST(a_higher_tier_overlaps_only_an_emergency_that_no_port_has_seen)
+{
+	needs_version_3();
+	struct id real = fly_east();
+	struct id unseen = make_up_from_west("B1", "c");
+	time_ms end = (time_ms)record_at(&unseen).end, at = f->now + MINUTE;
+
+	GRANT(emergency(ALICE, &real, "east", "a"));
+	GRANT(clear(TOWER, &unseen, MOVEMENT_ARRIVAL));
+	GRANT(grant_tier(AUTHORITY, &keys_of(CAROL)->key, 1));
+	assert_int_equal(
+		reserve_tier(CAROL, "east", "a", at, end, 1), REFUSAL_PRIORITY);
+	assert_int_equal(reserve_tier(CAROL, "east", "c", at, end, 0),
+		REFUSAL_SLOT_TAKEN);
+	GRANT(reserve_tier(CAROL, "east", "c", at, end, 1));
+
+	assert_int_equal(record_at(&unseen).end, end);
+	GRANT(clear(TOWER, &unseen, MOVEMENT_ARRIVAL));
+	GRANT(landed(TOWER, "east", "c", &unseen, "B1"));
+	assert_sound();
+}
+
 TEST(an_unseen_emergency_that_is_cleared_keeps_its_approach)
 {
 	needs_version_3();
