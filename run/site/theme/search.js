@@ -30,6 +30,7 @@
     ["reschedule", "delay|move\\b"],
     ["takeoff", "take.off"],
     ["timezone", "time zone"],
+    ["validator", "voter|node"],
     ["waitlist", "waiting list"],
     // Most guides exist only in English. A key is one match of WORD, so it has
     // at most two kanji. These are the words of dispatchers and pilots.
@@ -88,6 +89,8 @@
     ["インストール", "install"],
     ["アップグレード", "upgrade"],
     ["更新", "upgrade"],
+    ["アップデート", "upgrade"],
+    ["バージョンアップ", "upgrade"],
     ["ロールバック", "rollback|roll back"],
     // The words of an integrator.
     ["認証", "sign.in\\b|authenticat"],
@@ -95,6 +98,8 @@
     ["通知", "notif|get a message"],
     ["接続", "connect"],
     ["トピック", "topic"],
+    ["シミュレータ", "simulator"],
+    ["シミュレーター", "simulator"],
     // The words of a teacher.
     ["授業", "lesson|teach"],
     ["演習", "exercise"],
