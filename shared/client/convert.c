@@ -19,6 +19,11 @@ void convert_text(char *out, size_t size, struct view text)
 
 void convert_printable(char *out, size_t size, struct view text)
 {
+	if (text.size >= size) {
+		text.size = size - 1;
+		while (text.size > 0 && (text.data[text.size] & 0xc0) == 0x80)
+			text.size--; /* inside a character */
+	}
 	convert_text(out, size, text);
 	text_make_plain(out);
 }

@@ -7,9 +7,10 @@
 #include "gen/export.h"
 #include <perch/client.h>
 
-/* Copy a text, and append a NUL. */
+/* Copy a text, and append a NUL. CHECKs that both fit. */
 void convert_text(char *out, size_t size, struct view text);
-/* Copy a text for people to read: hidden characters become '?'. */
+/* Copy a text for people to read: hidden characters become '?'. A text that
+ * does not fit is cut between two characters. */
 void convert_printable(char *out, size_t size, struct view text);
 void convert_hash(struct perch_hash *out, const struct hash *in);
 void convert_key(struct perch_key *out, const struct key *in);

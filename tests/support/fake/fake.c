@@ -19,6 +19,11 @@ static bool admits(
 	return !fake->refuses_all;
 }
 
+static const char *refusal_text_of(const struct fake *fake)
+{
+	return fake->text != NULL ? fake->text : "says the fake";
+}
+
 void fake_start_as(
 	struct fake *fake, struct fake_chain *chain, const struct keypair *pair)
 {
@@ -79,7 +84,7 @@ static void answer_hello(struct fake *fake, const struct bus_message *to)
 		hello.key = fake->chain->other_pair.key;
 		break;
 	case FAKE_HELLO_REFUSED:
-		fake_refuse(fake, to, "network", "this is another one");
+		fake_refuse(fake, to, "network", refusal_text_of(fake));
 		return;
 	case FAKE_HELLO_NONE:
 		return;
@@ -123,7 +128,8 @@ static void step_one(struct fake *fake, const struct bus_message *message)
 	if (fake->busy_first)
 		fake_refuse(fake, message, "busy", "says the fake");
 	if (fake->refusal != NULL)
-		fake_refuse(fake, message, fake->refusal, "says the fake");
+		fake_refuse(
+			fake, message, fake->refusal, refusal_text_of(fake));
 	else
 		fake_answer_request(fake, message, &envelope);
 }

@@ -105,6 +105,7 @@ struct fake {
 	uint64_t last_change;
 	uint64_t hidden_change; /* the node hides the change at this height */
 	const char *refusal;    /* code to refuse all but `hello`, or NULL */
+	const char *text;       /* of its refusals; NULL: a short text */
 	uint64_t retry_ms;      /* retry delay in its refusals; 0: none */
 	bool busy_first;        /* sends a refusal `busy` before each answer */
 	uint64_t last_id;       /* id of the last request */

@@ -95,6 +95,20 @@ TEST(a_quorum_refuses)
 	assert_int_equal(net.event.err, PERCH_ERR_ROLE);
 }
 
+TEST(a_quorum_refuses_with_the_longest_text)
+{
+	static char text[301];
+
+	memset(text, 'x', 300);
+	for (int i = 0; i < FAKE_NODES; i++) {
+		net.nodes[i].refusal = "role";
+		net.nodes[i].text = text;
+	}
+	open_connected();
+	assert_true(submit(PERCH_FINAL)->refused);
+	assert_int_equal(net.event.err, PERCH_ERR_ROLE);
+}
+
 TEST(final_is_always_proved)
 {
 	net.config.prove = false;

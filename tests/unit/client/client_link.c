@@ -68,6 +68,22 @@ TEST(errors)
 	}
 }
 
+/* The text has the schema's 300 bytes, so its last character does not fit. */
+TEST(the_longest_refusal)
+{
+	static char text[301];
+	struct perch_node_info info;
+
+	for (size_t at = 0; at < 300; at += 3)
+		memcpy(text + at, "空", 3);
+	net.nodes[0].hello = FAKE_HELLO_REFUSED;
+	net.nodes[0].text = text;
+	fake_network_open(&net);
+	assert_true(fake_network_until_link(&net, 0, PERCH_DOWN, &info));
+	assert_int_equal(strlen(info.why), 297);
+	assert_memory_equal(info.why, text, 297);
+}
+
 TEST(not_admitted)
 {
 	net.nodes[0].refuses_all = true;
