@@ -243,8 +243,11 @@ static struct bft_block *make_room(struct bft *b, struct effects *out)
 bool bft_keep(
 	struct bft *b, struct effects *out, const struct engine_block *block)
 {
-	if (bft_find_block(b, &block->ref.hash) != NULL)
+	struct bft_block *kept = bft_find_block(b, &block->ref.hash);
+	if (kept != NULL) {
+		kept->is_early = block->is_early;
 		return true;
+	}
 
 	/* The hash is only that of the header. */
 	struct bft_block *room = block->whole ? make_room(b, out) : NULL;
@@ -327,13 +330,20 @@ void bft_clear_top(struct bft *b, struct effects *out)
 		return;
 	}
 
+	/* A liar may have sent this block, and the log does not have its time.
+	 * So it counts as early until a proposal brings its header. */
+	struct bft_block top = {.height = height, .is_early = true};
+	(void)entries_hash(&b->entries, height, &top.block.ref.hash);
+	const struct bft_block *kept = bft_find_block(b, &top.block.ref.hash);
+	if (kept != NULL)
+		top.is_early = kept->is_early;
+
 	struct bft_block *block = make_room(b, out);
 	if (block == NULL)
 		return;
-	*block = (struct bft_block){.height = height};
+	*block = top;
 	(void)entries_term(&b->entries, height, &block->made_in);
 	(void)entries_hash(&b->entries, b->final, &block->parent);
-	(void)entries_hash(&b->entries, height, &block->block.ref.hash);
 	(void)entries_size(&b->entries, height, &block->size);
 
 	b->stored_height = height;

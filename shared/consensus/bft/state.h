@@ -78,7 +78,7 @@ struct bft_block {
 	uint64_t height; /* 0: unused */
 	struct hash parent;
 	bool invalid;
-	bool is_early;             /* as in struct engine_block */
+	bool is_early;             /* when the block last arrived */
 	uint64_t made_in;          /* the round of its first proposal */
 	struct engine_block block; /* hash and height, for an EFFECT_SAVE */
 	uint32_t size;

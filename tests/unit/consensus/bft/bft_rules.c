@@ -69,6 +69,41 @@ TEST(a_block_from_a_wrong_clock)
 	assert_int_equal(signed_in(2, PREVOTE), a);
 }
 
+/* A liar attaches its own block to the final ones, and then proposes it. */
+TEST(an_early_block_from_the_log)
+{
+	m->early = a;
+	m->disk.blocks[++m->disk.tip] = a;
+	member_start(m);
+	go_to_round(2);
+	propose(3, 2, a);
+	vote(3, PREVOTE, 2, a);
+	finish_writes(m);
+	assert_int_equal(m->bft.step, BFT_PREVOTED);
+	assert_int_equal(signed_in(2, PREVOTE), 0);
+}
+
+TEST(a_block_from_the_log_gets_a_prevote)
+{
+	m->disk.blocks[++m->disk.tip] = a;
+	member_start(m);
+	go_to_round(2);
+	propose(3, 2, a);
+	finish_writes(m);
+	assert_int_equal(signed_in(2, PREVOTE), a);
+}
+
+TEST(the_time_of_an_early_block_comes)
+{
+	m->early = a;
+	propose(2, 1, a);
+	go_to_round(2);
+	m->early = 0;
+	propose(3, 2, a);
+	finish_writes(m);
+	assert_int_equal(signed_in(2, PREVOTE), a);
+}
+
 /* The others have lost their prevotes, but the proposer is still locked. */
 TEST(a_repeated_block_from_a_wrong_clock)
 {
