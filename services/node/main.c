@@ -324,7 +324,7 @@ static bool open_chain(struct node *node, const struct engine_ops *engine,
 		.heartbeat_ms = (time_ms)options_number(
 			&options, "heartbeat", 1, 10000),
 		.skew_ms =
-			(time_ms)options_number(&options, "skew", 1, 3600000),
+			(time_ms)options_number(&options, "skew", 1, 86400000),
 		.keep_blocks = read_keep_blocks(),
 		.keep_bytes = read_keep_bytes(),
 		.disk_percent =
@@ -401,7 +401,7 @@ static struct doctor_config read_doctor_config(const struct genesis *genesis)
 		.disk_percent =
 			(int)options_number(&options, "disk-limit", 1, 100),
 		.skew_ms =
-			(int64_t)options_number(&options, "skew", 1, 3600000),
+			(int64_t)options_number(&options, "skew", 1, 86400000),
 	};
 
 	for (size_t i = 0; i < config.count; i++) {

@@ -37,18 +37,29 @@ static bool is_early(const struct replica *replica, size_t at)
 		       (time_ms)header->time > floor + 1);
 }
 
-/* True if this node refuses an early block. One wrong clock does not stop the
- * network, because another leader makes the next block. But if all clocks were
- * ahead for a moment, and are right now, the others may depend on blocks from
- * that moment. So if the node is offered nothing else for EARLY_ELECTIONS
- * election timeouts, it accepts these blocks, and the authority can correct the
- * ledger's time (`set_time`). */
-static bool refuses_early(struct replica *replica)
+/* True if this node refuses an early block at this height. One wrong clock does
+ * not stop the network, because another leader makes the next block. But if all
+ * clocks were ahead for a moment, and are right now, the others may depend on
+ * blocks from that moment. The node must accept these blocks, so that the
+ * authority can correct the ledger's time (`set_time`).
+ *
+ * If a node may lie, a quorum must have signed this height or a later one. Then
+ * no other block can become final here. If none may, it is also enough that the
+ * node is offered nothing else for EARLY_ELECTIONS election timeouts. */
+static bool refuses_early(struct replica *replica, uint64_t height)
 {
 	struct early_block *early = &replica->receive.early_block;
 	time_ms now = replica->tick.now;
 	time_ms timeout_ms = EARLY_ELECTIONS * replica->config.election_ms;
 	bool accepts = early->last - early->since >= timeout_ms;
+
+	if (height <= replica->tally.certified)
+		return false;
+	if (replica->config.genesis->max_faulty > 0) {
+		replica->tally.seeks_until = now + timeout_ms;
+		return true;
+	}
+
 	/* Begin the wait anew if blocks have become final meanwhile, or after a
 	 * long gap without early blocks. A short gap does not count: this node
 	 * may have rejected the leader for a while. */
@@ -94,7 +105,7 @@ static enum err open_blocks(struct replica *replica, const struct view *blocks,
 		block->is_early =
 			!replica->host.ops->mines && is_early(replica, i);
 		if (block->is_early && replica->host.ops->leads &&
-			refuses_early(replica))
+			refuses_early(replica, block->ref.header.height))
 			return ERR_TIME;
 		++*opened;
 	}

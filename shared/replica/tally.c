@@ -21,6 +21,11 @@ void tally_note_final(struct replica *replica)
 	certify_set_final(replica->tally.prevotes, replica->ledger.final);
 }
 
+static bool seeks_certificate(const struct replica *replica)
+{
+	return replica->tick.now < replica->tally.seeks_until;
+}
+
 /* Collect signatures of requested heights, and from a little below the final
  * height (as evidence) to a little above the tip. If blocks are mined, there is
  * no upper limit: a node that has fallen behind learns from them which branch
@@ -34,7 +39,8 @@ bool tally_collects(const struct replica *replica,
 		return false; /* height 0 is the genesis file, not a block */
 	return certify_has_height(certify, height) ||
 	       (height + near > replica->ledger.final &&
-		       (replica->host.ops->mines || height < tip + near));
+		       (replica->host.ops->mines || height < tip + near ||
+			       seeks_certificate(replica)));
 }
 
 bool tally_engine_counts(const struct replica *replica, uint64_t height)
@@ -522,8 +528,9 @@ void tally_ask_signatures(struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->host.status;
 	time_ms now = replica->tick.now;
-	bool waits = status->commit > status->final &&
-		     status->final == replica->tally.ask_above;
+	bool lacks =
+		status->commit > status->final || seeks_certificate(replica);
+	bool waits = lacks && status->final == replica->tally.ask_above;
 
 	if (waits && now < replica->tally.ask_at)
 		return;

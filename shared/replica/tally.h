@@ -33,13 +33,17 @@ struct vote_tally {
 	struct answered answered[ANSWERED_MAX];
 	uint64_t ask_above; /* final height when ask_at was set */
 	time_ms ask_at;     /* when to ask for missing signatures */
+	/* Until then, this node asks for the newest certificate, and collects
+	 * it at any height. It has refused a block for its time. */
+	time_ms seeks_until;
 };
 
 /* Let the tables reuse the slots of the blocks that are final now. */
 void tally_note_final(struct replica *replica);
 /* True if this node collects signatures for this height. Heights far below the
  * final height are ignored. So are heights far above the tip, unless blocks are
- * mined. Signatures for a requested certificate are always collected. */
+ * mined, or until `seeks_until`. Signatures for a requested certificate are
+ * always collected. */
 bool tally_collects(const struct replica *replica,
 	const struct certify *certify, uint64_t height);
 /* True if the engine counts the votes on the block at this height itself. */
@@ -80,8 +84,8 @@ void tally_answer_repeated(struct replica *replica, const struct key *from,
  * signatures of the newest certified block. */
 void tally_answer_query(struct replica *replica, const struct key *from,
 	uint64_t height, struct replica_effects *out);
-/* Ask the other voters for signatures if blocks are committed, but none has
- * become final for an election timeout. */
+/* Ask the other voters for signatures if blocks are committed or refused for
+ * their time, but none has become final for an election timeout. */
 void tally_ask_signatures(struct replica *replica, struct replica_effects *out);
 /* Add a verified prevote; `from` is NULL for this node's own. With a quorum,
  * request that their certificate is stored. */

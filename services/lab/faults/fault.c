@@ -252,7 +252,13 @@ static bool do_clock(struct sim_world *world, struct sim_node *node)
 static bool do_hours(struct sim_world *world)
 {
 	enum { MINUTES = 60 * 1000000 };
-	if (world->fault.ahead_us != 0)
+	bool may_have_leader = world->options->engine->leads ||
+			       (world->fault.allowed >> FAULT_ENGINE & 1) != 0;
+
+	/* If nodes may lie, they refuse a leader's block from that moment until
+	 * people raise --skew. Those people are not simulated. */
+	if (world->fault.ahead_us != 0 ||
+		(may_have_leader && world->options->byzantine > 0))
 		return false;
 	world->fault.late_us += INT64_C(6) * MINUTES;
 	world->fault.ahead_us = INT64_C(9) * 60 * MINUTES;

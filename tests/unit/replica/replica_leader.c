@@ -143,6 +143,43 @@ TEST(a_leader_with_a_wrong_clock)
 	assert_false(follows());
 }
 
+/* Let the leader offer a block of node 2 that is an hour ahead, once in each
+ * election timeout. True: this node has accepted the block. */
+static bool accepts_early_within(int timeouts)
+{
+	for (int i = 0; i < timeouts; i++) {
+		self.tick.now += ELECTION_MS;
+		assert_int_equal(append(1, 0), ERR_OK);
+		if (append_of(1, 2, HOUR) == ERR_OK)
+			return true;
+	}
+	return false;
+}
+
+/* All clocks were ahead for a moment, and the others depend on the block. */
+TEST(an_early_block_is_accepted_at_last_if_nobody_lies)
+{
+	begin();
+	self.tick.now += HOUR;
+	assert_false(accepts_early_within(14));
+	assert_true(accepts_early_within(3));
+}
+
+TEST(an_early_block_needs_a_certificate_if_a_node_may_lie)
+{
+	const struct vote_statement later = {.height = 5000, .hash = {{1}}};
+
+	self.genesis->max_faulty = 1;
+	begin();
+	assert_false(accepts_early_within(40));
+	assert_true(bench.questions > 0);
+	sign_as(1, &later);
+	assert_false(accepts_early_within(1));
+	sign_as(2, &later);
+	sign_as(0, &later);
+	assert_true(accepts_early_within(1));
+}
+
 /* Let time pass, while the leader sends heartbeats but no blocks. */
 static void let_pass(time_ms ms)
 {
