@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "contract/governance/approvals.h"
 #include "contract/governance/weight.h"
+#include "contract/rule_changes.h"
 #include "contract/snapshot.h"
 #include "gen/table.h"
 #include "ledger/envelope.h"
@@ -21,6 +22,11 @@ enum {
 	FRAME_BYTES = 1 + 3 + BLOCK_HEADER_BYTES_MAX + 2 + SIGNATURE_SIZE + 6,
 	ITEM_BYTES = 3, /* encoding overhead of each transaction and receipt */
 };
+
+/* The schemas' times end at TIME_END, 2100-01-01. After JUMP_END, 2090-01-01, a
+ * block adds only 1 ms. So after any jump, `set_time` can still be encoded. */
+#define TIME_END INT64_C(4102444800000)
+#define JUMP_END INT64_C(3786912000000)
 
 /* The point to return to when a block is reverted. */
 struct undo_point {
@@ -82,6 +88,11 @@ bool chain_supports_next(const struct chain *chain)
 {
 	return state_protocol_at(chain->state, chain->tip.height + 1) <=
 	       protocol_supported();
+}
+
+bool chain_has_time_left(const struct chain *chain)
+{
+	return state_time_floor(chain->state) < TIME_END;
 }
 
 void chain_share_work(struct chain *chain, struct work_shares *shares)
@@ -471,6 +482,8 @@ static time_ms next_time(const struct chain *chain, time_ms now)
 {
 	time_ms floor = state_time_floor(chain->state);
 
+	if (now > JUMP_END)
+		now = JUMP_END;
 	return now > floor ? now : floor + 1;
 }
 
@@ -483,7 +496,7 @@ void chain_build(struct chain *chain, struct mempool *pool,
 	struct block *body = &chain->body;
 	time_ms time = next_time(chain, template->now);
 
-	CHECK(chain_supports_next(chain));
+	CHECK(chain_supports_next(chain) && chain_has_time_left(chain));
 	begin(chain, time, transitions);
 	add_txs(chain, pool, template, transitions);
 	transitions_list_ports(transitions, chain->state);
@@ -512,7 +525,7 @@ bool chain_has_reset_nodes(struct chain *chain, const struct mempool *pool,
 	uint16_t tx_index = 0;
 	bool member_free = true;
 
-	if (!chain_supports_next(chain))
+	if (!chain_supports_next(chain) || !chain_has_time_left(chain))
 		return false;
 	begin(chain, next_time(chain, now), NULL);
 	while (member_free && tx_index < BLOCK_TXS_MAX &&
@@ -549,6 +562,13 @@ bool chain_reset_lacks_keys(
 
 /* ---- connecting a block ---- */
 
+static bool jumps_too_far(const struct chain *chain, time_ms time)
+{
+	if (!rule_active(chain->state, RULE_LAST_JUMP))
+		return false;
+	return time > next_time(chain, time);
+}
+
 /* Decode a block, and do all checks that are possible without executing it. */
 static enum err check_block(struct chain *chain, const struct block_ref *block)
 {
@@ -559,7 +579,8 @@ static enum err check_block(struct chain *chain, const struct block_ref *block)
 		header->height != chain->tip.height + 1 ||
 		!hash_equal(&header->parent, &chain->tip.hash))
 		return ERR_PARENT;
-	if ((time_ms)header->time <= state_time_floor(chain->state))
+	if ((time_ms)header->time <= state_time_floor(chain->state) ||
+		jumps_too_far(chain, (time_ms)header->time))
 		return ERR_TIME;
 	enum err err = block_decode(body, block->bytes);
 	if (err != ERR_OK)

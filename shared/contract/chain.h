@@ -35,6 +35,9 @@ struct chain *chain_init(void *memory, struct state *state,
 /* False if the next block has a protocol version that this release does not
  * support. Only a newer release can continue then. */
 bool chain_supports_next(const struct chain *chain);
+/* False if the tip has the last time that a block can have. Protocol versions 1
+ * and 2 allow that. */
+bool chain_has_time_left(const struct chain *chain);
 
 /* Charge these accounts for each transaction that is executed from now on. */
 void chain_share_work(struct chain *chain, struct work_shares *shares);
@@ -61,7 +64,8 @@ struct chain_template {
 /*
  * Build, execute and sign the next block from the pool's transactions, whose
  * wallets take turns, and move the tip to it. A block without transactions is
- * valid. This release must support the block's protocol version (CHECK).
+ * valid. This release must support the block's protocol version, and the chain
+ * must have time left (CHECK).
  *
  * Transactions that can have no effect (executed before, or not valid at this
  * time) are removed from the pool; those in the block stay in the pool, and so
@@ -89,8 +93,9 @@ bool chain_reset_lacks_keys(
  * Execute a block on the tip. The caller has verified all signatures. On an
  * error nothing has changed. ERR_VERSION: this release does not support the
  * block's protocol version. ERR_PARENT: the block is not the tip's child, or is
- * of another chain. ERR_TIME: it is not later than its parent. ERR_ROOT: a
- * receipt, or the root of transactions, receipts or state, differs.
+ * of another chain. ERR_TIME: it is not later than its parent, or jumps beyond
+ * 2090-01-01. ERR_ROOT: a receipt, or the root of transactions, receipts or
+ * state, differs.
  * ERR_ENCODING, ERR_KEY: the block or the key of a wallet is malformed.
  * ERR_REPLAY, ERR_EXPIRED, ERR_FULL: one of the transactions is not allowed in
  * this block.

@@ -120,7 +120,8 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")     \
 	X(PORTS_APART, 3,                                                      \
 		"only the authority can put a port within 900 m of another "   \
-		"one")
+		"one")                                                         \
+	X(LAST_JUMP, 3, "after 2090-01-01, a block adds only 1 ms to the time")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

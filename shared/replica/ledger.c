@@ -484,6 +484,8 @@ bool ledger_build(struct replica *replica,
 	struct block_ref block;
 	struct signers before;
 
+	if (!chain_has_time_left(ledger->chain))
+		return false;
 	replica_signers(replica, &before);
 	struct transitions *transitions =
 		clear_transitions(replica, height, out);

@@ -20,6 +20,7 @@ static bool should_mine(const struct replica *replica)
 	if (replica->host.job.type != EFFECT_PROPOSE || replica->halted ||
 		replica->tick.clock_unconfirmed ||
 		!chain_supports_next(replica->ledger.chain) ||
+		!chain_has_time_left(replica->ledger.chain) ||
 		!ledger_is_voter(replica, &replica->config.self->key))
 		return false;
 

@@ -99,6 +99,28 @@ static struct view signed_tx(struct forgery *f)
 	return view_of(bytes[next], size);
 }
 
+/* After a jump, `set_time` needs room for its transaction and its block. */
+TEST(no_block_jumps_to_the_end_of_time)
+{
+	const time_ms year_2090 = 3786912000000, year_2100 = 4102444800000;
+	struct forgery *f = forgery_new();
+
+	/* Earlier versions refuse only this block's expired transactions. */
+	f->header.time = (uint64_t)year_2090 + 1;
+	assert_int_equal(connect_forged(f, false),
+		test_protocol() >= 3 ? ERR_TIME : ERR_EXPIRED);
+
+	/* A proposer whose clock is beyond the limit builds valid blocks. */
+	chain_disconnect(f->maker.chain, 0);
+	for (time_ms i = 0; i < 2; i++) {
+		struct block_ref block = build(&f->maker, year_2100 + 1, true);
+		assert_int_equal(block.header.time, year_2090 + i);
+		assert_int_equal(
+			chain_connect(f->checker.chain, &block, NULL), ERR_OK);
+	}
+	forgery_free(f);
+}
+
 TEST(forged_header)
 {
 	struct forgery *f = forgery_new();

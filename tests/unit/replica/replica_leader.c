@@ -190,6 +190,19 @@ static void let_pass(time_ms ms)
 	}
 }
 
+/* Protocol versions 1 and 2 let a block have the last time of the schema. */
+TEST(no_block_is_built_after_the_end_of_time)
+{
+	struct engine_block built;
+
+	self.genesis->time = 4102444800000;
+	begin();
+	const struct chain_template template = {
+		.now = self.tick.wall, .proposer = node_keys(0)};
+	assert_false(ledger_build(
+		self.replica, &template, true, &built, direct_step()));
+}
+
 /* Submit a transaction that reserves one window `count` times. */
 static void submit_many(uint64_t number, size_t count)
 {
