@@ -150,13 +150,13 @@ int64_t marks_number(const struct directory *directory, struct pad_mark mark)
 		       : 0;
 }
 
-void marks_put_text(const struct directory *directory, struct pad_mark mark,
+bool marks_put_text(const struct directory *directory, struct pad_mark mark,
 	const char *text)
 {
 	char padded[MARK_TEXT_SIZE] = "";
 
 	snprintf(padded, sizeof(padded), "%s", text);
-	(void)put_durably(
+	return put_durably(
 		directory, mark, true, view_of(padded, sizeof(padded)));
 }
 

@@ -36,7 +36,7 @@ bool marks_put_number(const struct directory *directory, struct pad_mark mark,
 /* The same for a text. One that is missing or unreadable is "". */
 void marks_text(const struct directory *directory, struct pad_mark mark,
 	char out[MARK_TEXT_SIZE]);
-void marks_put_text(const struct directory *directory, struct pad_mark mark,
+bool marks_put_text(const struct directory *directory, struct pad_mark mark,
 	const char *text);
 
 #endif

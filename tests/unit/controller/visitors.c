@@ -621,7 +621,6 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	landing.flags = PERCH_AIRBORNE;
 	driver->vacated(&mav, 1, now, false);
 	assert_string_equal(on_b_with(&landing), "unknown");
-	assert_string_equal(on_b_with(NULL), "empty");
 
 	landing.state = PERCH_CONTINGENT; /* an emergency, or overdue */
 	assert_string_equal(on_b_with(&landing), "unknown");
@@ -636,6 +635,101 @@ TEST(an_unlisted_aircraft_may_land_unseen)
 	landing.end = now + SOON_MS; /* a new emergency */
 	assert_string_equal(on_b_with(&landing), "unknown");
 	finish();
+}
+
+static struct perch_reservation due_on(const char *pad, const char *aircraft)
+{
+	struct perch_reservation landing = {.state = PERCH_CONFIRMED,
+		.flags = PERCH_AIRBORNE,
+		.start = now,
+		.end = now + 600000};
+
+	snprintf(landing.pad, sizeof(landing.pad), "%s", pad);
+	snprintf(landing.aircraft, sizeof(landing.aircraft), "%s", aircraft);
+	return landing;
+}
+
+/* Show a landing, and then end its flight. */
+static void end_flight(struct perch_reservation landing)
+{
+	driver->timetable(&mav, &landing, 1);
+	advance(SOON_MS);
+	driver->timetable(&mav, &landing, 1);
+	driver->timetable(&mav, NULL, 0);
+}
+
+static const char *on_b_after_restart(void)
+{
+	advance(SOON_MS);
+	restart();
+	advance(SOON_MS);
+	return on_pad(1);
+}
+
+TEST(the_end_of_an_unlisted_flight_frees_no_pad)
+{
+	begin("haneda", FIRST);
+	struct perch_reservation early = due_on("B", "JA02");
+	early.start += 2 * SOON_MS;
+	end_flight(early);
+	assert_string_equal(on_pad(1), "empty");
+
+	time_ms before = now;
+	end_flight(due_on("B", "JA02"));
+	assert_string_equal(on_pad(1), "unknown");
+	driver->vacated(&mav, 1, before, false);
+	assert_string_equal(on_b_with(NULL), "unknown");
+	assert_string_equal(on_b_after_restart(), "unknown");
+	assert_string_equal(on_b_with(NULL), "unknown");
+
+	driver->vacated(&mav, 1, now, false);
+	assert_string_equal(on_b_with(NULL), "empty");
+	assert_string_equal(on_b_after_restart(), "empty");
+	finish();
+}
+
+TEST(an_aircraft_that_is_listed_later_shows_where_it_is)
+{
+	begin("haneda", FIRST);
+	second->port = 0;
+	end_flight(due_on("B", "JA02"));
+	write_list(FIRST SECOND);
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(NULL), "unknown");
+	second->port = first->port;
+	move(second, ON_GROUND, IN_FIELD);
+	assert_string_equal(on_b_with(NULL), "empty");
+	finish();
+}
+
+TEST(invented_aircraft_keep_one_pad_for_each_company)
+{
+	begin("haneda", FIRST);
+	end_flight(due_on("B", "JA03"));
+	assert_string_equal(on_b_after_restart(), "unknown");
+	end_flight(due_on("A", "JA04"));
+	assert_string_equal(on_pad(1), "empty");
+	assert_string_equal(on_b_after_restart(), "empty");
+	finish();
+}
+
+TEST(an_unlisted_flight_ends_no_claim_of_another_one)
+{
+	for (int is_seen = 0; is_seen <= 1; is_seen++) {
+		begin("haneda", FIRST);
+		struct perch_reservation real = due_on("B", "JA03");
+		if (is_seen)
+			real.flags |= PERCH_SEEN;
+		else
+			memset(&real.operator_key, 1,
+				sizeof(real.operator_key));
+
+		end_flight(real);
+		end_flight(due_on("B", "JA03"));
+		end_flight(due_on("A", "JA03"));
+		assert_string_equal(on_b_after_restart(), "unknown");
+		finish();
+	}
 }
 
 /* JA02 may have landed beside it, or before it. */

@@ -175,7 +175,7 @@ void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position);
 struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home);
 /* Take an aircraft off the list. Its claims stay. */
 void fleet_remove(struct vehicle *vehicle);
-/* Let an unlisted aircraft claim a pad, if the table has room. */
+/* Let an aircraft claim a pad, also an unlisted one if the table has room. */
 void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad);
 /* Return the marks that must outlast a restart. */
 struct claim_marks fleet_marks(const struct vehicle *vehicle);

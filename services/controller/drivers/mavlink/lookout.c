@@ -171,7 +171,7 @@ void lookout_vacated(
 	if (is_old && at <= lookout->unlisted.pads[pad].vacated_at)
 		return;
 	fleet_vacated(&lookout->fleet, pad, at, is_old);
-	lookout->unlisted.pads[pad].vacated_at = at;
+	unlisted_vacated(&lookout->unlisted, pad, at);
 }
 
 void lookout_timetable(struct lookout *lookout,

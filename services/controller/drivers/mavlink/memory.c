@@ -2,6 +2,7 @@
  */
 #include "memory.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -120,6 +121,93 @@ bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
 	return false;
 }
 
+/* ---- claims of aircraft that were never listed ---- */
+
+static const char unlisted_kind[] = "unlisted";
+
+/* The mark has the owner in place of an aircraft, and the aircraft as its text.
+ */
+static struct pad_mark unlisted_mark(
+	const struct mav *mav, const struct unlisted_claim *claim)
+{
+	return (struct pad_mark){
+		unlisted_kind, mav->setup.pads[claim->pad], claim->owner};
+}
+
+static void on_unlisted(void *context, const char *owner)
+{
+	struct mav *mav = context;
+	struct unlisted_claim claim = {.due_until = mav->lookout.fleet.now};
+	char text[MARK_TEXT_SIZE];
+
+	snprintf(claim.owner, sizeof(claim.owner), "%s", owner);
+	for (; claim.pad < mav->setup.pad_count; claim.pad++) {
+		marks_text(mav->setup.data, unlisted_mark(mav, &claim), text);
+		snprintf(claim.aircraft, sizeof(claim.aircraft), "%.*s",
+			PERCH_NAME_MAX, text);
+		if (text[0] != '\0')
+			unlisted_claim(&mav->lookout.unlisted, &claim);
+	}
+}
+
+void memory_load_unlisted(struct mav *mav)
+{
+	marks_list(mav->setup.data, unlisted_kind, on_unlisted, mav);
+	memcpy(mav->stored_claims, mav->lookout.unlisted.claims,
+		sizeof(mav->stored_claims));
+}
+
+/* Remove the marks of an owner, except that of its present claim. */
+static bool remove_unlisted(const struct mav *mav, struct unlisted_claim old)
+{
+	const struct unlisted_claim *claims = mav->lookout.unlisted.claims;
+	size_t kept = PERCH_PADS_MAX;
+
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		if (strcmp(claims[i].owner, old.owner) == 0)
+			kept = claims[i].pad;
+	}
+	for (old.pad = 0; old.pad < mav->setup.pad_count; old.pad++) {
+		struct pad_mark mark = unlisted_mark(mav, &old);
+
+		if (old.pad != kept && marks_has(mav->setup.data, mark) &&
+			!marks_put(mav->setup.data, mark, false))
+			return false;
+	}
+	return true;
+}
+
+bool memory_save_unlisted(struct mav *mav)
+{
+	struct fleet *fleet = &mav->lookout.fleet;
+
+	if (has_failed_lately(fleet))
+		return false;
+
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		const struct unlisted_claim *claim =
+			&mav->lookout.unlisted.claims[i];
+		struct unlisted_claim *stored = &mav->stored_claims[i];
+
+		if (claim->pad == stored->pad &&
+			strcmp(claim->owner, stored->owner) == 0 &&
+			strcmp(claim->aircraft, stored->aircraft) == 0)
+			continue;
+
+		if ((claim->owner[0] == '\0' ||
+			    marks_put_text(mav->setup.data,
+				    unlisted_mark(mav, claim),
+				    claim->aircraft)) &&
+			(stored->owner[0] == '\0' ||
+				remove_unlisted(mav, *stored)))
+			*stored = *claim;
+		else
+			fleet->failed_at = fleet->now;
+		return true;
+	}
+	return false;
+}
+
 /* ---- flights ---- */
 
 /* The mark has the landing's id in place of a pad, so it counts for no other
@@ -183,7 +271,8 @@ void memory_save_vacated(struct mav *mav)
 		/* The next process skips a report that has this mark. If the
 		 * claims that the report has ended were still on disk, they
 		 * would come back, and the staff would have to report again. */
-		while (memory_save_claims(fleet, &mav->setup))
+		while (memory_save_claims(fleet, &mav->setup) ||
+			memory_save_unlisted(mav))
 			continue;
 		if (has_failed_lately(fleet))
 			return;

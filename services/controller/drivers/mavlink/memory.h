@@ -14,6 +14,9 @@ struct vehicle *memory_add(struct fleet *fleet,
 /* Write one change at most, so that a poll stays short. Returns false if there
  * is none, or if the disk has failed within the last 10 s. */
 bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup);
+/* The same for the claims of unlisted.h. */
+void memory_load_unlisted(struct mav *mav);
+bool memory_save_unlisted(struct mav *mav);
 /* Read `has_left` of each new flight, and write its changes. */
 void memory_sync_flights(struct mav *mav);
 /* Read and write the times of the staff's reports that a pad is empty. */

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/hex.h"
+#include "crypto/crypto.h"
 #include "po/po.h"
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
@@ -23,13 +25,81 @@ static bool may_be_there(const struct unlisted_pad *pad,
 	       pad->vacated_at < r->end;
 }
 
-void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
+static struct unlisted_claim claim_of(
+	const struct perch_reservation *r, size_t pad, time_ms now)
+{
+	struct unlisted_claim claim = {
+		.pad = pad, .due_until = r->end < now ? r->end : now};
+	struct view parts[] = {
+		view_of(&r->operator_key, sizeof(r->operator_key)),
+		view_text((r->flags & PERCH_SEEN) != 0 ? r->aircraft : "")};
+	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
+
+	hex_encode(claim.owner, view_of(&hash, UNLISTED_OWNER_SIZE / 2));
+	memcpy(claim.aircraft, r->aircraft, sizeof(claim.aircraft));
+	return claim;
+}
+
+static void show_claim(
+	struct unlisted *unlisted, const struct unlisted_claim *claim)
+{
+	struct unlisted_pad *pad = &unlisted->pads[claim->pad];
+
+	if (pad->aircraft[0] == '\0')
+		memcpy(pad->aircraft, claim->aircraft, sizeof(pad->aircraft));
+}
+
+static struct unlisted_claim *find_claim(
+	struct unlisted *unlisted, const char *owner)
+{
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		if (strcmp(unlisted->claims[i].owner, owner) == 0)
+			return &unlisted->claims[i];
+	}
+	return NULL;
+}
+
+void unlisted_claim(
+	struct unlisted *unlisted, const struct unlisted_claim *claim)
+{
+	struct unlisted_claim *entry = find_claim(unlisted, claim->owner);
+
+	if (entry == NULL)
+		entry = find_claim(unlisted, "");
+	if (entry != NULL)
+		*entry = *claim;
+	show_claim(unlisted, claim);
+}
+
+/* Let the claims make their pads unknown. The fleet takes over the claim of an
+ * aircraft that is listed by now, because its reports can end that claim. */
+static void apply_claims(struct unlisted *unlisted, struct fleet *fleet)
+{
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		struct unlisted_claim *claim = &unlisted->claims[i];
+
+		if (claim->owner[0] == '\0')
+			continue;
+		if (claim->due_until > fleet->now) /* the clock was set back */
+			claim->due_until = fleet->now;
+		if (fleet_find(fleet, claim->aircraft) == NULL) {
+			show_claim(unlisted, claim);
+		} else {
+			fleet_claim(fleet, claim->aircraft, claim->pad);
+			*claim = (struct unlisted_claim){0};
+		}
+	}
+}
+
+void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 	const struct driver_setup *setup, const struct perch_reservation *list,
 	size_t count)
 {
 	unlisted->is_expected = false;
-	for (size_t i = 0; i < setup->pad_count; i++)
+	for (size_t i = 0; i < setup->pad_count; i++) {
 		unlisted->pads[i].aircraft[0] = '\0';
+		unlisted->pads[i].is_over = true;
+	}
 
 	for (size_t i = 0; i < count; i++) {
 		const struct perch_reservation *r = &list[i];
@@ -42,12 +112,28 @@ void unlisted_timetable(struct unlisted *unlisted, const struct fleet *fleet,
 		if (r->start < fleet->now + SOON_MS &&
 			(vehicle == NULL || fleet_is_silent(fleet, vehicle)))
 			unlisted->is_expected = true;
-		if (vehicle != NULL)
+		if (vehicle != NULL ||
+			!may_be_there(&unlisted->pads[pad], r, fleet->now))
 			continue;
 
-		if (may_be_there(&unlisted->pads[pad], r, fleet->now))
-			memcpy(unlisted->pads[pad].aircraft, r->aircraft,
-				sizeof(r->aircraft));
+		struct unlisted_claim claim =
+			claim_of(r, (size_t)pad, fleet->now);
+		unlisted_claim(unlisted, &claim);
+		unlisted->pads[pad].is_over = false;
+	}
+	apply_claims(unlisted, fleet);
+}
+
+void unlisted_vacated(struct unlisted *unlisted, size_t pad, time_ms at)
+{
+	unlisted->pads[pad].vacated_at = at;
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		struct unlisted_claim *claim = &unlisted->claims[i];
+
+		/* The end of a flight takes a moment to reach the driver. */
+		if (claim->pad == pad &&
+			claim->due_until <= at + FLEET_SILENT_MS)
+			*claim = (struct unlisted_claim){0};
 	}
 }
 
@@ -63,6 +149,7 @@ void unlisted_pad_state(
 		return;
 
 	state->is = PAD_UNKNOWN;
+	state->is_silent = pad->is_over; /* the log then asks the staff */
 	snprintf(text, sizeof(text),
 		po_text(japanese, "not listed, may be here: %s"),
 		pad->aircraft);
