@@ -452,19 +452,31 @@ TEST(a_restart_does_not_bring_back_the_stay_before_a_flight)
 	assert_pads(off, "empty");
 }
 
-/* An aircraft that people have put on its pad has no stay. */
+static const char inherited[] =
+	"unusable before this start; if empty, report vacated";
+
+/* An aircraft that is switched off, or whose position is off, may be there. */
 TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
 {
-	*one = (struct test_craft){
-		"JA01", GUEST, ERROR, true, .landed = ON_GROUND};
+	time_ms before = fleet.now;
+
 	unusable = 1u << A | 1u << B;
 	start(APART);
-	assert_pads(off, "empty");
+	be(one, ON_GROUND, ERROR);
+	fleet_vacated(&fleet, A, before, true);
+	assert_pads(inherited, inherited);
+	assert_true(state_of(A)->is_silent);
 	vacate(A);
-	assert_pads("empty", "empty");
+	assert_pads("empty", inherited);
+}
 
-	fleet.now += FLEET_AWAY_MS;
-	be(two, ON_GROUND, ERROR);
+TEST(an_aircraft_on_the_pad_explains_why_it_was_unusable)
+{
+	unusable = 1u << A;
+	start(APART);
+	be(one, ON_GROUND, 0);
+	assert_pads("JA01", "empty");
+	be(one, IN_AIR, FAR);
 	assert_pads("empty", "empty");
 }
 
@@ -510,17 +522,6 @@ TEST(a_report_from_before_a_restart_ends_only_older_claims)
 	fleet_vacated(&fleet, A, before, true);
 	assert_pads(unheard, "empty");
 	fleet_vacated(&fleet, A, after, true);
-	assert_pads("empty", "empty");
-}
-
-TEST(a_stored_claim_explains_an_unusable_pad)
-{
-	stand_on_a();
-	switch_off(one);
-	be(two, ON_GROUND, ERROR);
-	unusable = 1u << A;
-	start(APART);
-	be(one, IN_AIR, FAR);
 	assert_pads("empty", "empty");
 }
 

@@ -6,10 +6,12 @@
 #include "controller/controller.h"
 #include "controller/core/query.h"
 #include "controller/drivers/mavlink/mavlink_send.h"
+#include "unit/fixtures/directory.h"
 
 static struct controller controller;
 static struct driver driver; /* `mavlink`, with counted timetables */
 static size_t timetables, last_count;
+static const char *data; /* the data folder; NULL: there is none */
 
 static void count_timetable(
 	void *device, const struct perch_reservation *list, size_t count)
@@ -57,7 +59,7 @@ static void start_process(void)
 	controller = (struct controller){.driver = &driver,
 		.setup = {.port = "haneda", .options = &options}};
 	assert_int_equal(
-		orders_open(&controller.orders, NULL, "haneda", why), ERR_OK);
+		orders_open(&controller.orders, data, "haneda", why), ERR_OK);
 	world.config.takes_timetable = true;
 	port_end(&port);
 	port_start(&port, &world.config, clocks());
@@ -145,6 +147,47 @@ TEST(the_driver_gets_what_a_predecessor_has_left)
 		assert_int_equal(fleet->unusable, was_replaced);
 		controller_close(&controller);
 	}
+}
+
+static void stop_controller(void)
+{
+	controller_close(&controller);
+	orders_close(&controller.orders);
+}
+
+/* Return what is on pad A after a start at which the ledger has it as unusable.
+ */
+static enum pad_is restart_unusable(bool was_replaced)
+{
+	stop_controller();
+	set_up();
+	world.config.is_standby = true;
+	world.config.was_replaced = was_replaced;
+	world.record.pads[0].unusable[0] = 'x';
+	start_controller();
+	return controller.states[0].is;
+}
+
+TEST(only_its_own_report_of_an_unusable_pad_hides_no_aircraft)
+{
+	static char folder[PATH_SIZE];
+
+	directory_make(folder);
+	data = folder;
+	start_controller();
+	assert_int_equal(restart_unusable(false), PAD_UNKNOWN);
+	assert_int_equal(restart_unusable(false), PAD_UNKNOWN);
+
+	/* From now on, the report is this controller's own. */
+	driver.vacated(controller.device, 0, true_time(), false);
+	run(SECOND);
+	assert_int_equal(restart_unusable(false), PAD_EMPTY);
+	assert_int_equal(restart_unusable(true), PAD_UNKNOWN);
+	assert_int_equal(restart_unusable(false), PAD_UNKNOWN);
+
+	stop_controller();
+	data = NULL;
+	directory_remove(folder);
 }
 
 TEST(no_timetable_comes_while_the_view_is_not_current)

@@ -260,12 +260,6 @@ static unsigned doubtful_pads(
 	 */
 	if (is_from_air || vehicle->place == PLACE_UNKNOWN)
 		set |= vehicle->claims & apart;
-
-	/* An earlier controller may have reported a pad as unusable because
-	 * this aircraft may stand on it. */
-	if (vehicle->near < 0 && vehicle->place == PLACE_UNKNOWN &&
-		fleet->now - fleet->opened_at < FLEET_AWAY_MS)
-		set |= fleet->unusable & ~vehicle->vacated;
 	return set & pads_within_error(fleet, vehicle);
 }
 
@@ -822,6 +816,9 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	if (is_certain(fleet, vehicle))
 		renew_claims(fleet, vehicle);
 	claim_touchdown(fleet, vehicle);
+
+	/* From now on, this aircraft's claim protects its pad. */
+	fleet->unusable &= ~(set_of(standing_pad(vehicle)) & ~vehicle->off);
 }
 
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,

@@ -151,7 +151,10 @@ struct fleet {
 	bool japanese;     /* the language of reasons */
 	double radius;     /* metres by which a position may miss its pad */
 	bool was_replaced; /* as in struct driver_setup */
-	unsigned unusable; /* the same, but without pads with a stored claim */
+	/* The pads of driver_setup.was_unusable. Each is unknown until the
+	 * staff report it empty, or until an aircraft shows that it stands
+	 * there. */
+	unsigned unusable;
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];

@@ -54,10 +54,8 @@ struct vehicle *fleet_restore(
 
 	/* Another controller may have seen the aircraft fly since. Then the
 	 * ledger shows where it stands, and a position ends an old claim. */
-	if (!fleet->was_replaced) {
+	if (!fleet->was_replaced)
 		vehicle->stood |= marks.pads[MARK_STOOD];
-		fleet->unusable &= ~marks.pads[MARK_CLAIM];
-	}
 	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
 	vehicle->vacated |= marks.pads[MARK_VACATED];
 	if (!fleet->was_replaced && marks.pads[MARK_LIFTED] != 0) {

@@ -302,9 +302,28 @@ static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
 	return found;
 }
 
+/* Make the pad unknown because of an aircraft that only an earlier controller
+ * may have known. Keep the reason of a claim, which names an aircraft. */
+static void add_inherited(
+	const struct fleet *fleet, struct pad_state *out, bool is_claimed)
+{
+	out->is = PAD_UNKNOWN;
+	out->is_precaution = false;
+	out->unheard[0] = '\0';
+	if (is_claimed && out->refusal[0] != '\0')
+		return;
+
+	out->is_silent = true;
+	driver_copy_reason(out->refusal, view_text(po_text(fleet->japanese,
+						 "unusable before this start; "
+						 "if empty, report vacated")));
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
+	bool is_claimed = false;
+
 	*out = (struct pad_state){
 		.is = PAD_EMPTY,
 		.measured = fleet->now,
@@ -331,6 +350,7 @@ void fleet_pad_state(
 			add_claim(fleet, out, vehicle, (int)pad);
 		else if (is_awaited(fleet, vehicle))
 			add_awaited(fleet, out, vehicle);
+		is_claimed |= has(vehicle->claims, (int)pad);
 		out->is_vouched |= has(vehicle->vacated, (int)pad);
 		out->has_touched_down |=
 			has_touched_down(fleet, vehicle, (int)pad);
@@ -339,6 +359,8 @@ void fleet_pad_state(
 	const struct vehicle *unheard = find_unheard(fleet, (int)pad);
 	if (unheard != NULL)
 		memcpy(out->unheard, unheard->aircraft, sizeof(out->unheard));
+	if (has(fleet->unusable, (int)pad) && out->is != PAD_OCCUPIED)
+		add_inherited(fleet, out, is_claimed);
 
 	/* A doubt must not hide another aircraft that stands there. */
 	if (out->aircraft[0] != '\0' && fleet->pads[pad].is_cleared &&

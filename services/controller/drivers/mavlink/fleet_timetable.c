@@ -184,6 +184,9 @@ static bool may_be_newer(const struct fleet *fleet,
 
 void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 {
+	if (!is_old)
+		fleet->unusable &= ~(1u << pad);
+
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
 		bool is_silent = is_silent_since(fleet, vehicle, at);
