@@ -506,7 +506,10 @@ export class Evaluator {
    */
   async #confirm({height, hash}, deadline) {
     const statement = await this.network
-      .first((node) => this.network.certifiedStatement(node, height), deadline)
+      .quickest(
+        (node) => this.network.certifiedStatement(node, height),
+        deadline,
+      )
       .catch((error) => {
         // the caller would read a refusal as "no such port"
         throw error instanceof Refused

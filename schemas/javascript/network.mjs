@@ -35,7 +35,8 @@ import {openBlock, openReceiptProof} from "./proofs.mjs";
  */
 
 export const PAUSE_MS = 100; // after all nodes were asked in vain
-const AVOID_MS = 30000; // a node that has failed is asked last for so long
+const AVOID_MS = 30000; // a node that has failed, or was slow, is asked last for so long
+const HEDGE_MS = 250; // plus the link's time for an answer
 export const SEARCH_MS = 60000; // between searches for changes of the members
 export const WAIT_MS = 1000; // a node waits so long for the next block
 const WARN_MS = 5000; // a call without a time limit then says why it waits
@@ -103,6 +104,7 @@ export function outageReporter(deadline) {
 export class Network {
   height = 0; // of the newest block that was proved
   #searchAt = -Infinity;
+  #hedgeMs = HEDGE_MS; // see #race
   #hasSeenChange = false; // then the search asks every node
   /** @type {Map<string, number>} */
   #avoided = new Map(); // until when, by key
@@ -146,7 +148,7 @@ export class Network {
 
   /**
    * @param {Server} server
-   * @param {Error} error
+   * @param {Error} [error]
    */
   #avoid({name, key}, error) {
     const now = performance.now();
@@ -162,14 +164,15 @@ export class Network {
   /**
    * Ask all nodes in turn, in rounds, until the caller has enough. After each
    * node, yield the round's answers, and whether the round is over. `prepare`
-   * runs before each round. The first `width` nodes are asked at once.
+   * runs before each round. With `width`, the nodes race, which is for short reads
+   * only.
    * @template Answer
    * @param {Question<Answer>} question
    * @param {number} deadline
    * @param {() => void | Promise<void>} prepare
    * @returns {AsyncGenerator<[Answer[], boolean]>}
    */
-  async *#survey(question, deadline, prepare, width = 1, turn = 0) {
+  async *#survey(question, deadline, prepare, width = 0, turn = 0) {
     const problems = new Map();
     const summary = () =>
       [...problems].map(([name, why]) => `${name}: ${why}`).join("; ");
@@ -179,22 +182,16 @@ export class Network {
       const answers = [],
         refusals = new Map(),
         nodes = this.inOrder(turn);
-      const left = [...nodes],
-        running = new Map();
-      while (left.length + running.size > 0) {
-        const wanted = Math.max(1, width - answers.length);
-        for (const node of left.splice(0, wanted - running.size))
-          running.set(node, this.#attempt(question, node));
-        const {node, answer, error} = await Promise.race(running.values());
-        running.delete(node);
-
+      let count = 0;
+      for await (const attempt of this.#race(question, nodes, width)) {
+        const {node, answer, error} = attempt;
         problems.set(
           node.name,
           error?.message ?? "it answers, but too few others agree",
         );
         if (!error) answers.push(answer);
         if (error instanceof Refused) refusals.set(hex(node.key), error);
-        const isLast = left.length + running.size === 0;
+        const isLast = ++count === nodes.length;
         yield [answers, isLast];
         if (isLast) this.throwAgreed(refusals);
         if (this.isOver(deadline)) throw new NoAnswer(summary());
@@ -203,6 +200,54 @@ export class Network {
       report(summary());
       this.links.allowSlowLinks(nodes);
       await sleep(PAUSE_MS);
+    }
+  }
+
+  /**
+   * Ask the first `width` nodes at once, and yield the attempts as they end. If the
+   * answers are late, ask one more node (a hedged request). A slow answer still
+   * counts, because all nodes are slow behind a satellite link. With the width 0,
+   * ask one node after another.
+   * @template Answer
+   * @param {Question<Answer>} question
+   * @param {Server[]} nodes
+   * @param {number} width
+   */
+  async *#race(question, nodes, width) {
+    const left = [...nodes],
+      running = new Map(),
+      began = new Map();
+    /** @param {Server} node */
+    const age = (node) => performance.now() - began.get(node);
+    let answers = 0,
+      isLate = false,
+      askedAt = 0;
+    try {
+      while (left.length + running.size > 0) {
+        const lacking = Math.max(1, width - answers) - running.size;
+        for (const node of left.splice(0, isLate ? 1 : lacking)) {
+          began.set(node, (askedAt = performance.now()));
+          running.set(node, this.#attempt(question, node));
+        }
+        let timer;
+        const hedge = new Promise((end) => {
+          const ms = askedAt + this.#hedgeMs - performance.now();
+          if (width && left.length) timer = setTimeout(end, Math.max(0, ms));
+        });
+        const done = await Promise.race([...running.values(), hedge]);
+        clearTimeout(timer);
+        isLate = !done;
+        if (isLate) continue;
+
+        running.delete(done.node);
+        // Only the quickest of several counts, so no node can lengthen the wait.
+        if (!done.error && ++answers === 1 && width > 1)
+          this.#hedgeMs = HEDGE_MS + age(done.node);
+        yield done;
+      }
+    } finally {
+      for (const node of running.keys())
+        if (age(node) >= this.#hedgeMs) this.#avoid(node);
     }
   }
 
@@ -265,9 +310,9 @@ export class Network {
    * @param {number} deadline
    * @param {number} turn
    */
-  inTurn(question, deadline, turn) {
+  inTurn(question, deadline, turn, width = 0) {
     const follow = () => this.follow(deadline);
-    return this.#survey(question, deadline, follow, 1, turn);
+    return this.#survey(question, deadline, follow, width, turn);
   }
 
   /**
@@ -277,9 +322,19 @@ export class Network {
    * @param {number} deadline
    * @returns {Promise<Answer>}
    */
-  async first(question, deadline, turn = 0) {
-    for await (const [answers] of this.inTurn(question, deadline, turn))
+  async first(question, deadline, turn = 0, width = 0) {
+    for await (const [answers] of this.inTurn(question, deadline, turn, width))
       if (answers.length > 0) return answers[0];
+  }
+
+  /**
+   * Like first(), for a short read that a slow node must not delay.
+   * @template Answer
+   * @param {Question<Answer>} question
+   * @param {number} deadline
+   */
+  quickest(question, deadline) {
+    return this.first(question, deadline, 0, 1);
   }
 
   /**

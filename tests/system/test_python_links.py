@@ -13,6 +13,7 @@ import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
+from unittest import mock
 
 import pytest
 
@@ -156,6 +157,34 @@ def test_a_node_that_is_down_costs_no_timeout(world, patient):
             assert book(client, world.free_slot()).state == "confirmed"
         with socket.create_server(("127.0.0.1", port)), client_of(world) as client:  # it is silent
             assert book(client, world.free_slot()).state == "confirmed"
+
+
+@pytest.mark.parametrize("late", ["change_query", "head_query", "certificate_query"])
+def test_a_slow_node_delays_no_read(world, patient, late):
+    world.cluster.wait_final(world.add(1))
+    with world.conduct(slow := Records(late), world.honest), client_of(world) as client:
+        network, call = client._network, perch.calls.Call()
+        with mock.patch.object(
+            network, "in_order", lambda *_: list(network.members.nodes.values())
+        ):
+            (watchdog := threading.Timer(WAIT_S / 3, call.cancel)).start()
+            call.run(lambda: client.pads("haneda"))
+            watchdog.cancel()
+        if late != "change_query":  # which all nodes get at once
+            assert slow.all(late) and world.keys[0].key in network.avoided
+
+
+def test_slow_answers_count_if_all_are_slow(monkeypatch):
+    monkeypatch.setattr("perch.race.HEDGE_S", 0)
+    all_asked = threading.Barrier(3)
+
+    def question(node):
+        all_asked.wait(WAIT_S)
+        return node
+
+    races = perch.race.Races()
+    assert {answer() for _, answer in races.run(question, list("abc"), 2, print)} == set("abc")
+    assert races.hedge_s > 0
 
 
 def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch):

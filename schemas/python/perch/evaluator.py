@@ -316,7 +316,7 @@ class Evaluator:
         """Check that the voters have signed a header."""
         network, height = self.network, header["height"]
         try:
-            statement = network.first(
+            statement = network.quickest(
                 lambda node: network.certified_statement(node, height), deadline
             )
         except Refused as refused:  # the caller would read "no such port"

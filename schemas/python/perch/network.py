@@ -7,6 +7,7 @@ if a quorum of the voters gives the same one.
 """
 
 import contextlib
+import functools
 import logging
 import math
 import time
@@ -30,10 +31,11 @@ from .members import (
 )
 from .messages import Fields, Malformed, decode
 from .proofs import open_block, open_receipt_proof
+from .race import Races
 
 T = TypeVar("T")
 PAUSE_S = 0.1  # after all nodes were asked in vain
-AVOID_S = 30  # a node that has failed is asked last for so long
+AVOID_S = 30  # a node that has failed, or was slow, is asked last for so long
 SEARCH_S = 60  # between searches for changes of the members
 WAIT_MS = 1000  # a node waits so long for the next block
 LATE_MS = 10000  # a node may have held back a block of this age
@@ -111,7 +113,7 @@ class Network:
         self.recent: dict[int, tuple[Members, Fields, Fields]] = {}  # see certified_block
         self.certified: tuple[Members, bytes] | None = None  # see check_receipt
         self.avoided: dict[bytes, float] = {}  # until when, by key
-        self.lock = ProcessLock()
+        self.lock, self.races = ProcessLock(), Races()
 
     # ---- one node after another ----
 
@@ -123,7 +125,7 @@ class Network:
             key=lambda node: max(now, self.avoided.get(node.key, now)),
         )
 
-    def avoid(self, node: Server, error: Exception) -> None:
+    def avoid(self, node: Server, error: Exception | None = None) -> None:
         now = time.monotonic()
         if (
             isinstance(error, (Unproved, Malformed))
@@ -139,21 +141,32 @@ class Network:
         deadline: float,
         prepare: Callable[[], None],
         turn: int = 0,
+        width: int = 0,
     ) -> Iterator[tuple[list[T], bool]]:
         """Ask all nodes in turn, in rounds, until the caller has enough. After
         each node, yield the round's answers, and whether the round is over.
-        `prepare` runs before each round. `turn` is the position of the first node."""
+        `prepare` runs before each round. `turn` is the position of the first node.
+        With `width`, the nodes race: see race.py. That is for short reads only."""
         outage = Outage(deadline)
         problems: dict[str, object] = {}
+
+        def ask(node: Server) -> T:
+            self.links.reach(node, nodes)
+            return question(node)
+
         while True:
             prepare()
             answers: list[T] = []
             refusals: dict[bytes, Refused] = {}
             nodes = self.in_order(turn)
-            for node in nodes:
+            attempts = (
+                self.races.run(ask, nodes, width, self.avoid)
+                if width
+                else ((node, functools.partial(ask, node)) for node in nodes)
+            )
+            for count, (node, answer) in enumerate(attempts, 1):
                 try:
-                    self.links.reach(node, nodes)
-                    answers.append(question(node))
+                    answers.append(answer())
                     problems[node.name] = "it answers, but too few others agree"
                 except (NoAnswer, Refused, Unproved, Malformed) as error:
                     # A traceback would keep the client's connections alive.
@@ -161,10 +174,10 @@ class Network:
                     self.avoid(node, error)
                     if isinstance(error, Refused):
                         refusals[node.key] = error
-                yield answers, node is nodes[-1]
+                yield answers, count == len(nodes)
                 is_late = time.monotonic() > deadline
                 # A distant node may have a block that all others have pruned.
-                if node is nodes[-1] and (
+                if count == len(nodes) and (
                     is_late
                     or not any(isinstance(problems[each.name], Connecting) for each in nodes)
                 ):
@@ -182,13 +195,16 @@ class Network:
             ):
                 raise refusal
 
-    def first(self, question: Callable[[Server], T], deadline: float, turn: int = 0) -> T:
+    def first(
+        self, question: Callable[[Server], T], deadline: float, turn: int = 0, width: int = 0
+    ) -> T:
         """Return the first answer that passes the question's checks."""
-        return next(
-            answers[0]
-            for answers, _ in self.survey(question, deadline, lambda: self.follow(deadline), turn)
-            if answers
-        )
+        rounds = self.survey(question, deadline, lambda: self.follow(deadline), turn, width)
+        return next(answers[0] for answers, _ in rounds if answers)
+
+    def quickest(self, question: Callable[[Server], T], deadline: float) -> T:
+        """Like first(), for a short read that a slow node must not delay."""
+        return self.first(question, deadline, width=1)
 
     def are_enough(self, count: int, is_over: bool) -> bool:
         """True if so many nodes can vouch that there is nothing newer. Even
@@ -229,28 +245,20 @@ class Network:
     def is_search_due(self) -> bool:
         return time.monotonic() >= self.search_at or self.has_seen_change
 
-    def search_ahead(self) -> contextlib.AbstractContextManager[None]:
-        return self.links.ahead(self.in_order(), "change_query", after=self.members.height)
-
-    @contextlib.contextmanager
-    def beside_search(self, rule: str, delivery: Delivery, /, **fields: Any) -> Iterator[None]:
+    def beside_search(
+        self, rule: str, delivery: Delivery, /, **fields: Any
+    ) -> contextlib.AbstractContextManager[None]:
         """If a search is due, send a request in the same round trip. Its answer
         is still read only after the search."""
-        with contextlib.ExitStack() as stack:
-            if self.is_search_due():
-                stack.enter_context(self.search_ahead())
-                stack.enter_context(self.links.ahead(self.in_order()[:1], rule, delivery, **fields))
-            yield
+        if not self.is_search_due():
+            return contextlib.nullcontext()
+        return self.links.ahead(self.in_order()[:1], rule, delivery, **fields)
 
     def follow(self, deadline: float) -> None:
         """Apply all changes of the members, if a search is due."""
         if not self.is_search_due():
             return
-        while True:
-            with self.search_ahead():
-                changed = self.next_change(deadline)
-            if not changed:
-                break
+        while changed := self.next_change(deadline):
             self.adopt(load_changes(changed))
             try:
                 store_changes(self.members)
@@ -286,7 +294,7 @@ class Network:
 
         # The user may copy the file with a reset at any time.
         for answers, is_over in self.survey(
-            ask, deadline, lambda: self.adopt(load_changes(self.members))
+            ask, deadline, lambda: self.adopt(load_changes(self.members)), width=len(known.nodes)
         ):
             shown = [each for each in answers if each]
             if self.members is not known:
@@ -375,13 +383,11 @@ class Network:
                 self.certified_statement(node, head["final_height"])
             return int(head["time"])
 
-        needed = self.in_order()[: max(2, self.genesis.max_faulty + 1)]
-        with self.links.ahead(needed, "head_query", fresh=1):
-            return next(
-                min(answers)
-                for answers, is_over in self.survey(ask, deadline, lambda: self.follow(deadline))
-                if self.are_enough(len(answers), is_over)
-            )
+        width = max(2, self.genesis.max_faulty + 1)
+        rounds = self.survey(ask, deadline, lambda: self.follow(deadline), width=width)
+        return next(
+            min(answers) for answers, is_over in rounds if self.are_enough(len(answers), is_over)
+        )
 
     # ---- blocks ----
 

@@ -49,6 +49,19 @@ test("a first node that is silent costs no timeout", async (t) => {
   assert.notEqual(reach.mock.calls[1].arguments[0].name, nodes[0].name);
 });
 
+for (const late of ["head_query", "certificate_query"])
+  test(`a slow node delays no read: ${late}`, {timeout: 20000}, async (t) => {
+    const client = clientOf(t, "alice");
+    await client.reserve(...slots(1));
+    let slow;
+    tamper(t, (rule, _, {name}) => {
+      if (rule === late && name === (slow ??= name))
+        return new Promise(() => {});
+    });
+    await client.pads("haneda");
+    assert(slow);
+  });
+
 test("an answer can come before the event of the handshake", async (t) => {
   const {prototype} = Observer,
     original = prototype[Symbol.asyncIterator];
