@@ -110,7 +110,7 @@ export class Client {
       submit: (operations) => this.submit(operations),
       read: (id, latest) => this.#read(id, Math.min(this.#deadline(), latest)),
       time: (latest) =>
-        this.#network.newestTime(Math.min(this.#deadline(), latest)),
+        this.#network.finalTime(Math.min(this.#deadline(), latest)),
       needKey: () => this.#needKey(),
     });
   }

@@ -550,21 +550,11 @@ export class Network {
    * @param {number} deadline
    */
   async finalHeight(deadline) {
-    await this.newestTime(deadline);
-    return this.height;
-  }
-
-  /**
-   * Return the time of the newest block. A lying node can only make it earlier.
-   * @param {number} deadline
-   */
-  async newestTime(deadline) {
     /** @param {Server} node */
     const ask = async (node) => {
       const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
       if (head.final_height > this.height)
         await this.certifiedStatement(node, head.final_height);
-      return Number(head.time);
     };
     for await (const [answers, isOver] of this.#survey(
       ask,
@@ -572,7 +562,20 @@ export class Network {
       () => this.follow(deadline),
       this.witnesses,
     ))
-      if (this.#areEnough(answers.length, isOver)) return Math.min(...answers);
+      if (this.#areEnough(answers.length, isOver)) return this.height;
+  }
+
+  /**
+   * Return the time of the block at finalHeight(). A head's time has no proof.
+   * @param {number} deadline
+   */
+  async finalTime(deadline) {
+    const height = await this.finalHeight(deadline);
+    return this.quickest(async (node) => {
+      const block = await this.certifiedBlock(node, height);
+      verify(block.height === height, "another block");
+      return Number(block.time);
+    }, deadline);
   }
 
   // ---- blocks ----

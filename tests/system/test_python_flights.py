@@ -424,6 +424,19 @@ def test_an_overtaken_emergency_fails_loudly(alice, port):
     assert alice.reservation(landing).insists
 
 
+def test_an_emergency_insists_although_a_head_has_a_false_time(alice, port, monkeypatch):
+    landing, _ = port.approach()
+    port.staff.close_pad(port.name, "B", "ice")
+    ask = alice._links.ask
+
+    def lie(node, rule, *more, **fields):
+        return ask(node, rule, *more, **fields) | ({"time": 0} if rule == "head_query" else {})
+
+    monkeypatch.setattr(alice._links, "ask", lie)
+    alice.declare_emergency(landing, (port.name, "B"), insists=True)
+    assert alice.reservation(landing).insists
+
+
 def test_a_wait_goes_on_in_an_emergency_without_a_diversion(alice, port):
     landing, number = port.approach()
     emergency = alice.declare_emergency(landing)

@@ -450,7 +450,7 @@ class Client:
     def _ledger_time(self) -> int:
         """A slow clock would insist on no recent closure, and a fast one on unseen ones."""
         with contextlib.suppress(NoAnswer, Refused, Unproved):
-            return self._network.newest_time(min(self._deadline(), time.monotonic() + READ_S))
+            return self._network.final_time(min(self._deadline(), time.monotonic() + READ_S))
         return now_ms()
 
     def _declare_unreported(

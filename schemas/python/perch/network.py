@@ -371,23 +371,28 @@ class Network:
 
     def final_height(self, deadline: float) -> int:
         """Return a height that includes all that was final before this call."""
-        self.newest_time(deadline)
-        return self.height
 
-    def newest_time(self, deadline: float) -> int:
-        """Return the time of the newest block. A lying node can only make it earlier."""
-
-        def ask(node: Server) -> int:
+        def ask(node: Server) -> None:
             head = self.links.ask(node, "head_query", "head", fresh=1)
             if head["final_height"] > self.height:
                 self.certified_statement(node, head["final_height"])
-            return int(head["time"])
 
         width = max(2, self.genesis.max_faulty + 1)
         rounds = self.survey(ask, deadline, lambda: self.follow(deadline), width=width)
         return next(
-            min(answers) for answers, is_over in rounds if self.are_enough(len(answers), is_over)
+            self.height for answers, is_over in rounds if self.are_enough(len(answers), is_over)
         )
+
+    def final_time(self, deadline: float) -> int:
+        """Return the time of the block at final_height(). A head's time has no proof."""
+        height = self.final_height(deadline)
+
+        def ask(node: Server) -> int:
+            block = self.certified_block(node, height)
+            verify(block["height"] == height, "another block")
+            return int(block["time"])
+
+        return self.quickest(ask, deadline)
 
     # ---- blocks ----
 

@@ -249,6 +249,14 @@ test("an overtaken emergency fails loudly", async (t) => {
   assert((await alice.reservation(landing)).insists);
 });
 
+test("an emergency insists although a head has a false time", async (t) => {
+  const {port, alice, approach} = await newPort(t);
+  const [landing] = await approach();
+  tamper(t, (rule, answer) => rule === "head_query" && (answer.time = 0));
+  await alice.declareEmergency(landing, {to: {port, pad: "B"}, insists: true});
+  assert((await alice.reservation(landing)).insists);
+});
+
 test("a go-around is repeated after a clearance, but ends no emergency", async (t) => {
   const {alice, book, clear} = await newPort(t);
   const landing = await alice.requestClearance(await book(ARRIVAL));
