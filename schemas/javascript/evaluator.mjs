@@ -26,7 +26,13 @@ import {padOf, reservationOf} from "./values.mjs";
  *   records: Messages["record_reservation"][], live: Uint8Array}} Timetable
  */
 
+/**
+ * One evaluator. `name` is that of the answer.
+ * @typedef {{ask: (name: "quote_answer" | "simulate", fields: Fields) => Promise<Fields>}} Source
+ */
+
 const RELEARN_MS = 1000; // between queries to the nodes while no evaluator answers
+const LAG_MS = 1000; // an evaluator that is behind gets so long to contradict a "no"
 const EMPTY = new Uint8Array(32); // the hash of no reservations
 // Other refusals are about the evaluator, such as its alarm.
 const WRONG_QUERY = [
@@ -149,15 +155,16 @@ export class Evaluators {
   /**
    * Return the first good answer. An evaluator that lies or refuses is not
    * asked again in this call. A refusal of the query itself stands when each
-   * evaluator has had its turn.
+   * evaluator has had its turn, and `lagMs` is over.
    * @template Answer
    * @param {(evaluator: Evaluator) => Promise<Answer>} question
    * @param {number} deadline
    * @returns {Promise<Answer>}
    */
-  async retry(question, deadline) {
+  async retry(question, deadline, lagMs = 0) {
     let left = await this.#inOrder(SEARCH_MS, deadline);
-    const dropped = new Set();
+    const dropped = new Set(),
+      standsAt = performance.now() + lagMs;
     const report = outageReporter(deadline);
     for (let failure, refusal; ;) {
       for (const evaluator of left) {
@@ -174,7 +181,9 @@ export class Evaluators {
       }
 
       left = left.filter((each) => !dropped.has(each));
-      const isRefused = refusal && deadline < Infinity; // a stream waits for all
+      // A stream waits for all.
+      const isRefused =
+        refusal && deadline < Infinity && performance.now() >= standsAt;
       if (isRefused || left.length === 0 || this.network.isOver(deadline))
         throw refusal ?? failure;
       report(failure.message);
@@ -211,6 +220,33 @@ export class Evaluators {
         throw new NoAnswer(`it lacks block ${height}`);
       return answer;
     }, deadline);
+  }
+
+  /**
+   * Return the first result that is not null. A "no" has no proof, so it stands
+   * only when each evaluator has had its turn.
+   * @template Found
+   * @param {(source: Source) => Promise<Found | null>} question
+   * @param {number} deadline
+   * @returns {Promise<Found | null>}
+   */
+  async find(question, deadline) {
+    const {height} = this.network;
+    /** @param {Evaluator} evaluator */
+    const put = async (evaluator) => {
+      const found = await question({
+        ask: (name, fields) => evaluator.page(name, fields, height, Infinity),
+      });
+      if (found === null) throw new Refused("not_found", "it says no");
+      return found;
+    };
+    try {
+      return await this.retry(put, deadline, LAG_MS);
+    } catch (error) {
+      if (error instanceof Refused && WRONG_QUERY.includes(error.code))
+        return null;
+      throw error;
+    }
   }
 
   /**
@@ -332,7 +368,7 @@ export class Evaluator {
 
   /**
    * Return an answer without a proof, of a block that is not below `least`.
-   * @template {"history" | "flight_log" | "party_info"} Name
+   * @template {"history" | "flight_log" | "party_info" | "quote_answer" | "simulate"} Name
    * @param {Name} name
    * @param {Fields} query
    * @param {number} least
@@ -341,7 +377,7 @@ export class Evaluator {
   async page(name, query, least, deadline) {
     if (this.network.isOver(deadline))
       throw new NoAnswer(`its ${name} does not end`);
-    const rule = name.replace("_info", "") + "_query";
+    const rule = name.replace(/_(info|answer)$/, "") + "_query";
     const page = await this.#ask(rule, name, query);
     if (page.as_of.height < least)
       throw new NoAnswer(`it lacks block ${least}`);

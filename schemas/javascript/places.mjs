@@ -10,7 +10,7 @@ import {hindranceOf, isOnPad, lockedInWay} from "./records.mjs";
 import {dryRun, encodeOperations} from "./transactions.mjs";
 import {limitsOf} from "./values.mjs";
 /** @import {Fields} from "./codec.mjs" */
-/** @import {Evaluators, Timetable} from "./evaluator.mjs" */
+/** @import {Evaluators, Source, Timetable} from "./evaluator.mjs" */
 /** @import {Price, Reservation} from "./index.d.ts" */
 /** @import {Booking} from "./records.mjs" */
 
@@ -218,18 +218,31 @@ export class Places {
   }
 
   /**
-   * The booking has signed the price of the alternate.
+   * One evaluator's word is enough for a place, but not against it.
    * @param {Place} place
    */
-  async #confirm(place) {
-    const {client, identity} = this.#parts;
+  #confirm(place) {
+    const {evaluators, deadline} = this.#parts;
+    return evaluators.find(
+      (source) => this.#confirmWith(source, place),
+      deadline(),
+    );
+  }
+
+  /**
+   * The booking has signed the price of the alternate.
+   * @param {Source} source
+   * @param {Place} place
+   */
+  async #confirmWith(source, place) {
+    const {identity} = this.#parts;
     const fields = goAroundFields(
       this.#landing,
       place.start ? place : {},
       this.#priceMax,
     );
-    if (place.start && !(await this.#isAffordable(fields))) return null;
-    const granted = await dryRun(client, identity, [["go_around", fields]]);
+    if (place.start && !(await this.#isAffordable(source, fields))) return null;
+    const granted = await dryRun(source, identity, [["go_around", fields]]);
     if (!granted) return null;
 
     const {port, pad, state, end} = granted[0].details;
@@ -239,12 +252,16 @@ export class Places {
       : null;
   }
 
-  /** @param {Fields} fields */
-  async #isAffordable(fields) {
-    const {client, identity} = this.#parts;
+  /**
+   * @param {Source} source
+   * @param {Fields} fields
+   */
+  async #isAffordable(source, fields) {
+    const {identity} = this.#parts;
     const [op] = encodeOperations([["go_around", fields]]);
-    const [quote] = (await client.ask("quote", {wallet: identity.key, op}))
-      .quote;
+    const [quote] = (
+      await source.ask("quote_answer", {wallet: identity.key, op})
+    ).quote;
     if (!quote) return false;
 
     const {amount = 0, hourly = 0} =

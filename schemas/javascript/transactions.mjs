@@ -180,11 +180,11 @@ export async function sign(batcher, voters, ops, file, validMs = VALID_MS) {
 /**
  * Return the operations as an evaluator would grant them now, or null if it
  * would refuse them. No node accepts the signature.
- * @param {{ask: (name: string, fields: Fields) => Promise<Fields>}} client
+ * @param {import("./evaluator.mjs").Source} source
  * @param {Identity} identity
  * @param {[string, Fields][]} operations
  */
-export async function dryRun(client, identity, operations) {
+export async function dryRun(source, identity, operations) {
   const body = pack("tx", {
     id: newId(),
     wallet: identity.key,
@@ -192,7 +192,7 @@ export async function dryRun(client, identity, operations) {
     valid_until: Date.now() + VALID_MS,
   });
   const tx = identity.envelope("tx", body, h(identity.network));
-  const {receipt} = await client.ask("simulate", {tx});
+  const {receipt} = await source.ask("simulate", {tx});
   const results = transactionOf(tx, receipt).operations;
   return results.every(({code}) => code === "granted") ? results : null;
 }

@@ -14,6 +14,7 @@ import pytest
 
 import perch
 from cluster import Cluster, until
+from lying_evaluator import LyingEvaluator
 from perch.client import id_of
 from perch.values import ms_of, now_ms, window_of
 
@@ -488,6 +489,27 @@ def test_a_diversion_takes_the_earliest_window(alice, port):
     taken = port.book(ARRIVAL, "B")
     moved = alice.divert(landing)
     assert (moved.pad, moved.start) == ("B", taken.end)
+
+
+@pytest.mark.parametrize("lie", ["quote_answer", "simulate"])
+def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
+    def deny(name, fields):
+        if name == lie == "quote_answer":
+            fields["quote"] = []
+        elif name == lie:
+            receipt = perch.messages.decode("receipt", fields["receipt"])
+            fields["receipt"] = perch.messages.pack("receipt", **receipt | {"ops": []})
+
+    landing, _ = port.approach()
+    with LyingEvaluator(cluster, deny) as liar:
+        both = [liar.option[1], "{key}@{request}".format(**cluster.json["evaluator"])]
+        with client_of(cluster, "alice", evaluator=both) as client:
+            # A read that the liar answers too early would make the other one current.
+            in_order = mock.patch.object(
+                client._evaluator, "in_order", lambda *_: client._evaluator.all
+            )
+            with in_order:
+                assert client.divert(landing).pad == "B"
 
 
 def test_a_diversion_stays_within_the_price_limit(alice, port, new_port):

@@ -25,9 +25,11 @@ T = TypeVar("T")
 WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 # An evaluator keeps one timetable for each connection, and these replace it.
 PAGED = ("first_query", "proof_query", "timetable_query", "window_query")
+UNPROVED = {"quote": "quote_answer", "simulate": "simulate"}  # the answers that find() reads
 LANES_MAX = 8  # connections to an evaluator
 RELEARN_S = 1  # between queries to the nodes while no evaluator answers
 LANE_WAIT_S = 0.02
+LAG_S = 1  # an evaluator that is behind gets so long to contradict a "no"
 
 
 class Timetable(NamedTuple):
@@ -95,14 +97,15 @@ class Evaluators:
         first = every.index(current) if current in every else 0
         return every[first:] + every[:first]
 
-    def retry(self, question: Callable[["Evaluator"], T], deadline: float) -> T:
+    def retry(self, question: Callable[["Evaluator"], T], deadline: float, lag_s: float = 0) -> T:
         """Return the first good answer. An evaluator that lies or refuses is
         not asked again in this call. A refusal of the query itself stands when
-        each evaluator has had its turn. A stream waits for all their answers."""
+        each evaluator has had its turn, and `lag_s` is over. A stream waits for all
+        their answers."""
         left, dropped = self.in_order(SEARCH_S, deadline), set()
         refusal: Refused | None = None
         failure: Exception
-        outage = Outage(deadline)
+        outage, stands_at = Outage(deadline), time.monotonic() + lag_s
         while True:
             for evaluator in left:
                 try:
@@ -122,7 +125,7 @@ class Evaluators:
                     failure = NoAnswer(f"the evaluator: {error}")
 
             if (
-                (refusal and deadline < math.inf)
+                (refusal and deadline < math.inf and time.monotonic() >= stands_at)
                 or dropped.issuperset(left)
                 or time.monotonic() > deadline
             ):
@@ -140,18 +143,31 @@ class Evaluators:
     def ask(self, rule: str, fields: Fields, deadline: float) -> Fields:
         """Return an answer without a proof."""
         height = self.network.height
+        return self.retry(
+            lambda each: each.ask(rule, fields, height, self.share(deadline)), deadline
+        )
 
-        def question(evaluator: Evaluator) -> Fields:
-            if rule in PAGED:
-                with evaluator.lane(self.share(deadline)) as lane:
-                    answer = self.links.ask(lane, rule, **fields)
-            else:
-                answer = self.links.ask(evaluator.server, rule, **fields)
-            if "as_of" in answer and answer["as_of"]["height"] < height:
-                raise NoAnswer(f"it lacks block {height}")
-            return answer
+    def find(
+        self, question: Callable[[Callable[..., Fields]], T | None], deadline: float
+    ) -> T | None:
+        """Return the first result that is not None. A "no" has no proof, so it stands only
+        when each evaluator has had its turn. `question` gets a function like Client.ask."""
+        height = self.network.height
 
-        return self.retry(question, deadline)
+        def put(evaluator: Evaluator) -> T:
+            def ask(name: str, /, **fields: Any) -> Fields:
+                return evaluator.ask(name + "_query", fields, height, deadline, UNPROVED[name])
+
+            if (found := question(ask)) is None:
+                raise Refused("not_found", "it says no")
+            return found
+
+        try:
+            return self.retry(put, deadline, LAG_S)
+        except Refused as refused:
+            if refused.code not in WRONG_QUERY:
+                raise
+            return None
 
     def port(self, name: str, least: int, deadline: float) -> Timetable:
         return self.retry(lambda each: each.read_port(name, least, self.share(deadline)), deadline)
@@ -227,6 +243,16 @@ class Evaluator:
                 raise NoAnswer("other calls of this client are still reading timetables")
             pause(LANE_WAIT_S)
 
+    def ask(
+        self, rule: str, fields: Fields, least: int, deadline: float, expected: str | None = None
+    ) -> Fields:
+        """Return an answer without a proof, of a block that is not below `least`."""
+        with self.lane(deadline) if rule in PAGED else contextlib.nullcontext(self.server) as lane:
+            answer = self.links.ask(lane, rule, expected, **fields)
+        if "as_of" in answer and answer["as_of"]["height"] < least:
+            raise NoAnswer(f"it lacks block {least}")
+        return answer
+
     def read_window(
         self, name: str, start: int, end: int, least: int, deadline: float
     ) -> Timetable:
@@ -296,10 +322,7 @@ class Evaluator:
         """Return an answer without a proof, of a block that is not below `least`."""
         if time.monotonic() > deadline:
             raise NoAnswer(f"its {name} does not end")
-        page = self.links.ask(self.server, name + "_query", expected or name, **fields)
-        if page["as_of"]["height"] < least:
-            raise NoAnswer(f"it lacks block {least}")
-        return page
+        return self.ask(name + "_query", fields, least, deadline, expected or name)
 
     def read_history(self, reservation: bytes, least: int, deadline: float) -> list[Fields]:
         entries: list[Fields] = []

@@ -4,7 +4,7 @@ A proved timetable suggests the windows. The ledger grants every go-around, even
 gets no window, so a quote and a dry run must confirm a place before it is signed.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from typing import TYPE_CHECKING
 
 from .errors import NoAnswer, Refused
@@ -127,21 +127,27 @@ class Places:
         return not is_held_up(self.read(port), pad, record, self.now) and self.is_ready(port)
 
     def confirm(self, place: Fields) -> Fields | None:
+        """One evaluator's word is enough for a place, but not against it."""
+        return self.client._evaluator.find(
+            lambda ask: self.confirm_with(ask, place), self.client._deadline()
+        )
+
+    def confirm_with(self, ask: Callable[..., Fields], place: Fields) -> Fields | None:
         """A place without a window is the alternate, whose price the booking has signed."""
         fields = go_around_fields(self.landing, place if "start" in place else {}, self.price_max)
-        if "start" in place and not self.is_affordable(fields):
+        if "start" in place and not self.is_affordable(ask, fields):
             return None
-        granted = dry_run(self.client.ask, self.client._identity, [("go_around", fields)])
+        granted = dry_run(ask, self.client._identity, [("go_around", fields)])
         if not granted:
             return None
 
         got = granted[0].details
-        is_there = (got["port"], got["pad"]) == (place["port"], place["pad"])
+        is_there = (got.get("port"), got.get("pad")) == (place["port"], place["pad"])
         return fields if is_there and got["state"] == CONFIRMED and got["end"] > self.now else None
 
-    def is_affordable(self, fields: Fields) -> bool:
+    def is_affordable(self, ask: Callable[..., Fields], fields: Fields) -> bool:
         (op,) = encode_operations([("go_around", fields)])
-        answer = self.client.ask("quote", wallet=self.client._identity.key, op=op)
+        answer = ask("quote", wallet=self.client._identity.key, op=op)
         if not answer["quote"]:
             return False
 

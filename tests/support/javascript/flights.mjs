@@ -8,7 +8,7 @@ import {setTimeout as sleep} from "node:timers/promises";
 import {NotAsDeclared, Refused} from "perch-client";
 import {Places} from "./node_modules/perch-client/places.mjs";
 import {pace} from "./node_modules/perch-client/waiting.mjs";
-import {MINUTE, clientOf, directory, tamper} from "./world.mjs";
+import {MINUTE, clientOf, directory, honest, tamper} from "./world.mjs";
 
 const DEPARTURE = 1,
   ARRIVAL = 2;
@@ -399,6 +399,18 @@ test("a diversion takes the earliest window", async (t) => {
   const taken = await book(ARRIVAL, {pad: "B"});
   const moved = await alice.divert(landing);
   assert.deepEqual([moved.pad, moved.start], ["B", taken.end]);
+});
+
+test("one evaluator forbids no diversion", async (t) => {
+  const [landing] = await (await newPort(t)).approach();
+  const evaluator = [honest, honest.replace("127.0.0.1", "localhost")];
+  let liar;
+  tamper(t, (rule, answer, {request}) => {
+    if (rule === "quote_query" && request === (liar ??= request))
+      answer.quote = [];
+  });
+  const moved = await clientOf(t, "alice", {evaluator}).divert(landing);
+  assert(liar && moved.pad === "B");
 });
 
 test("a diversion stays within the price limit", async (t) => {
