@@ -16,6 +16,7 @@ const ANSWER_MS = 3000; // a server that has not answered by then is down
 const HELLO_MAX_MS = 12000; // over a slow link, the first answer takes longer
 const SILENT = "does not answer";
 const BUNDLE_MAX = 16;
+const SURPLUS_MAX = 64; // unrequested answers on a link; libzmq would keep any number
 // The events of a socket that end a link: the cause, and the milliseconds until
 // the next attempt. A server limits the rate of each address's handshakes.
 /** @type {Record<string, [string, number]>} */
@@ -93,6 +94,7 @@ class Link {
   problem = SILENT;
   retryAt = 0; // until then, a failed link is not replaced
   #requests = 0;
+  #surplus = 0;
   /** @type {Frames[]} */
   #bundle = []; // not sent yet
   /** @type {Map<string, (answer?: Answer) => void>} */
@@ -150,8 +152,16 @@ class Link {
       this.#endHandshake(); // an answer can overtake that event
       // A socket that was just closed can still deliver its answer.
       if (this.sockets.has(socket)) this.#closeSockets(socket);
-      for (const answer of unbundle({request: id, envelope: data}))
+      let isRequested = false;
+      for (const answer of unbundle({request: id, envelope: data})) {
         this.#waiting.get(hex(answer.request))?.(answer);
+        if (this.#waiting.delete(hex(answer.request))) isRequested = true;
+      }
+      if (!isRequested && ++this.#surplus > SURPLUS_MAX) {
+        this.problem = "sends answers that were not requested";
+        this.retryAt = performance.now() + ANSWER_MS;
+        this.close();
+      }
     }
   }
 

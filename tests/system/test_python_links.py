@@ -249,6 +249,22 @@ def test_the_oldest_block_is_named(world, patient):
         assert next(client.blocks(raised.value.first_height)).height == 3
 
 
+def test_undelivered_bytes_close_a_connection(world, patient, monkeypatch):
+    """Here the bytes are those of an honest answer that the client does not read."""
+    monkeypatch.setattr("perch.connection.UNREAD_MAX", 2000)
+    monkeypatch.setattr("perch.connection.FRAME_MAX", 0)
+    world.cluster.wait_final(world.add(10))
+    with client_of(world) as client:
+        links, node = client._links, client._network.in_order()[0]
+        for _ in range(30):  # delivered bytes do not count
+            links.ask(node, "head_query")
+        connection = links.io.connections[node]
+        monkeypatch.setattr(connection, "read", lambda ready: None)
+        with pytest.raises(perch.messages.Malformed, match="more data"):
+            links.ask(node, "blocks_query", from_=1, blocks_max=256)
+        assert not connection.sockets
+
+
 def test_batches_of_each_size_are_valid():
     identity = pyclient.Identity(bytes(32), bytes(32))
     for count in range(2, 17):

@@ -9,7 +9,7 @@ import contextlib
 import math
 import os
 import re
-import sys
+import struct
 import threading
 import time
 from typing import NamedTuple
@@ -22,6 +22,7 @@ from .errors import NoAnswer, Unproved
 from .genesis import Server
 from .keys import Identity
 from .messages import NAMES, RULES, Fields, Malformed, decode, pack
+from .unread import Unread
 
 WIRE_VERSION = 6
 WAIT_FINAL = 2  # of submit
@@ -30,6 +31,9 @@ HANDSHAKE_S = 12.0  # over a slow link, a handshake outlasts the first requests
 RECONNECT_S = 0.25
 REFUSED_S = 3.0  # after a failed handshake, because servers limit their rate
 READS_MAX = 64  # in one turn, so that a flood does not starve other connections
+FRAME_MAX = 65536
+UNREAD_MAX = 16 << 20  # bytes, besides a frame for each request that waits
+MEASURE_S = 0.1  # a server can exceed that limit for so long
 # Equal requests of these kinds share one answer, which need not be fresh.
 SHARED = ("certificate_query", "certified_query", "next_query")
 
@@ -108,6 +112,8 @@ class Connection:
         self.identity, self.chain, self.server, self.poller = identity, chain, server, poller
         # Each socket has a monitor. The first that completes its handshake stays.
         self.sockets: dict[zmq.Socket[bytes], zmq.Socket[bytes]] = {}
+        self.unread: dict[zmq.Socket[bytes], Unread] = {}
+        self.measure_at = -math.inf
         self.opened_at = self.heard_at = time.monotonic()
         self.handshake_s = math.inf  # finite while the connection is up
         self.failure: Fields | Exception | None = None
@@ -131,7 +137,8 @@ class Connection:
             for ipv6 in ipv6_options(self.server.request):
                 socket = context.socket(zmq.DEALER)
                 self.sockets[socket] = socket.get_monitor_socket(
-                    sum(FAILURES) | zmq.EVENT_HANDSHAKE_SUCCEEDED, "inproc://" + os.urandom(8).hex()
+                    sum(FAILURES) | zmq.EVENT_CONNECTED | zmq.EVENT_HANDSHAKE_SUCCEEDED,
+                    "inproc://" + os.urandom(8).hex(),
                 )
                 self.poller.register(socket, zmq.POLLIN)
                 self.poller.register(self.sockets[socket], zmq.POLLIN)
@@ -144,6 +151,8 @@ class Connection:
         for each in socket, self.sockets.pop(socket):
             self.poller.unregister(each)
             each.close(0)
+        if unread := self.unread.pop(socket, None):
+            unread.close()
 
     def fail(self, failure: Fields | Exception, pause_s: float = 0) -> None:
         """Close the connection. For `pause_s`, new requests get the same result."""
@@ -156,7 +165,10 @@ class Connection:
             self.drop(socket)
 
     def on_event(self, socket: "zmq.Socket[bytes]") -> None:
-        event = int.from_bytes(self.sockets[socket].recv_multipart()[0][:2], sys.byteorder)
+        event, value = struct.unpack("=Hi", self.sockets[socket].recv_multipart()[0])
+        if event == zmq.EVENT_CONNECTED:
+            self.unread[socket] = Unread(value)
+            return
         if event == zmq.EVENT_HANDSHAKE_SUCCEEDED:
             for other in self.sockets.keys() - {socket}:
                 self.drop(other)
@@ -184,12 +196,17 @@ class Connection:
 
     def read(self, ready: dict[object, int]) -> None:
         for socket, monitor in list(self.sockets.items()):
+            unread, frames = self.unread.get(socket), None
             try:
                 for _ in range(READS_MAX if socket in ready else 0):
                     if socket in self.sockets:
-                        self.on_frames(socket.recv_multipart(zmq.DONTWAIT))
+                        frames = socket.recv_multipart(zmq.DONTWAIT)
+                        if unread:
+                            unread.note(frames)
+                        self.on_frames(frames)
             except zmq.Again:
-                pass
+                if unread and frames:
+                    unread.was_emptied = True
             except Malformed as error:
                 self.fail(error, RECONNECT_S)
             if monitor in ready and socket in self.sockets:
@@ -221,6 +238,14 @@ class Connection:
             self.shared.pop(sent.requests[0].envelope, None)
             for request in sent.requests:
                 request.finish(result)
+
+    def limit_unread(self, now: float) -> float:
+        """Close the connection if its server fills the memory. Return when to look again."""
+        if now >= self.measure_at:
+            self.measure_at, limit = now + MEASURE_S, UNREAD_MAX + FRAME_MAX * len(self.sent)
+            if any(each.count() > limit for each in self.unread.values()):
+                self.fail(Malformed("more data than was requested"), REFUSED_S)
+        return self.measure_at if any(each.tcp for each in self.unread.values()) else math.inf
 
     def expire(self, now: float) -> float:
         """Time requests out, each by itself. Return when the next one is due."""

@@ -91,7 +91,9 @@ class IoThread:
         now = time.monotonic()
         due = now + CHECK_S if self.is_stopping else math.inf
         for connection in self.connections.values():
-            due = min(due, connection.flush(now), connection.expire(now))
+            due = min(
+                due, connection.flush(now), connection.expire(now), connection.limit_unread(now)
+            )
 
         timeout_ms = None if due == math.inf else max(0, math.ceil(1000 * (due - now)))
         ready = dict(self.poller.poll(timeout_ms))

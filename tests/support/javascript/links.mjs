@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import {on, once} from "node:events";
 import {createServer} from "node:net";
 import test from "node:test";
+import {setTimeout as sleep} from "node:timers/promises";
 import {NoAnswer, OutcomeUnknown, Refused} from "perch-client";
-import {Observer} from "zeromq";
+import {Dealer, Observer} from "zeromq";
 import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
@@ -76,6 +77,16 @@ test("an answer can come before the event of the handshake", async (t) => {
   await clientOf(t, "alice").ask("head");
   const call = ask.mock.calls.at(-1);
   assert(!call.this.isConnecting(call.arguments[0]));
+});
+
+test("unrequested answers close a link", {timeout: 20000}, async (t) => {
+  const send = t.mock.method(Dealer.prototype, "send");
+  await clientOf(t, "alice").ask("head");
+
+  // The node answers each copy of the last request.
+  const {this: socket, arguments: request} = send.mock.calls.at(-1);
+  for (let i = 0; i < 100 && !socket.closed; i++) await socket.send(...request);
+  while (!socket.closed) await sleep(20);
 });
 
 test("a transaction that was not sent has no unknown outcome", async (t) => {
