@@ -7,8 +7,10 @@ from shlex import split
 
 import pytest
 
+import pyclient
 from cluster import Cluster, run, until
 from legs import set_kansai
+from lying_evaluator import LyingEvaluator
 from pyclient import now_ms
 from signer import Signer
 from web_client import Web, get
@@ -58,6 +60,22 @@ def list_for(cluster, signer, reservation, after):
         return places == cluster.wallet(signer, "places", reservation)["places"] and places
 
     return {f"{one['port']}/{one['pad']}": one for one in until(agreed, 30, "equal lists")}
+
+
+def test_one_evaluator_forbids_no_diversion(cluster, flight):
+    def deny(name, fields):
+        if name == "simulate":
+            receipt = pyclient.unpack("receipt", fields["receipt"])
+            fields["receipt"] = pyclient.pack("receipt", **receipt | {"ops": []})
+
+    def free(evaluators):
+        places = cluster.wallet("alice", "places", flight[0], "--evaluator", evaluators)["places"]
+        return [one for one in places if one["status"] == "free"]
+
+    honest = "{key}@{request}".format(**cluster.json["evaluator"])
+    with LyingEvaluator(cluster, deny) as liar:
+        assert not free(liar.option[1])
+        assert free(f"{liar.option[1]},{honest}")
 
 
 def test_a_closed_pad(cluster, flight):

@@ -136,12 +136,11 @@ static bool try_places(struct wallet *wallet, struct place_list *list)
 	return true;
 }
 
-static bool make_list(struct wallet *wallet, struct place_list *out,
+static bool make_list_once(struct wallet *wallet, struct place_list *out,
 	struct place_question *question)
 {
 	struct fetcher from;
 
-	read_past(wallet, question);
 	fetch_open(&from, wallet);
 	question->now = perch_now();
 	choose_ports(&from, out, question);
@@ -152,6 +151,33 @@ static bool make_list(struct wallet *wallet, struct place_list *out,
 	bool is_whole = !from.has_failed && try_places(wallet, out);
 	fetch_close(&from);
 	return is_whole;
+}
+
+static bool has_priced_place(const struct place_list *list)
+{
+	for (size_t i = 0; i < list->count; i++) {
+		if (list->places[i]->status == PLACE_FREE &&
+			list->places[i]->has_price)
+			return true;
+	}
+	return false;
+}
+
+/* The list has no proof, so "no place" stands only when each evaluator has had
+ * its turn. */
+static bool make_list(struct wallet *wallet, struct place_list *out,
+	struct place_question *question)
+{
+	struct perch_node_info info;
+
+	read_past(wallet, question);
+	for (unsigned next = 1; make_list_once(wallet, out, question); next++) {
+		if (has_priced_place(out) ||
+			!perch_evaluator_at(wallet->client, next, &info) ||
+			!perch_switch_evaluator(wallet->client))
+			return true;
+	}
+	return false;
 }
 
 bool diversion_read(struct wallet *wallet, struct place_list *out,
