@@ -1251,11 +1251,12 @@ components:
       description: the last report that something stands on a pad, by `landed` or `placed`. It needs no reservation
       type: object
       nullable: true
-      required: [aircraft, time, by_person]
+      required: [aircraft, time, by_person, until]
       properties:
         aircraft: {type: string, description: "id of the aircraft; empty: not identified"}
         time: {type: integer, description: "when a device saw it land, or else the time of the report, in ms since 1970"}
         by_person: {type: boolean, description: "a person has reported it, so no landing is cleared on the pad"}
+        until: {type: integer, nullable: true, description: "no take-off is cleared for a landing here that starts by this time, in ms since 1970. It is the start of the standing aircraft's own take-off. null: it has booked none; 0: the report hinders no take-off"}
     Lock:
       description: while a pad has a lock, no other aircraft is cleared in its group. Only `departed`, `landed` or `unused` with its number ends it
       type: object

@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/integers.h"
 #include "contract/state/layout.h"
+#include "contract/state/standing.h"
 
 /* A dry run leaves marks, but a mark keeps the second half of the hash. */
 static uint64_t leaf_version(const struct tree *tree, uint32_t leaf)
@@ -20,8 +21,13 @@ uint64_t state_party_version(const struct state *state, uint32_t party)
 
 uint64_t state_port_version(const struct state *state, uint32_t port)
 {
-	return leaf_version(&state->ports_tree, port) ^
-	       leaf_version(&state->locations_tree, port);
+	uint64_t version = leaf_version(&state->ports_tree, port) ^
+			   leaf_version(&state->locations_tree, port);
+
+	for (uint8_t pad = 0; pad < state->ports[port].pad_count; pad++)
+		version = version * 31 +
+			  (uint64_t)standing_until(state, port, pad);
+	return version;
 }
 
 uint64_t state_timetable_version(const struct state *state, uint32_t port)

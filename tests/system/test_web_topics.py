@@ -128,6 +128,19 @@ def ports(site, changes):
         site.do("haneda", "op_set_local_time", port="haneda", offset=60)
 
 
+def standing(site, changes):
+    def until_of_a():
+        return site.get("ports?prefix=haneda")["ports"][0]["pads"][0]["standing"]["until"]
+
+    with changes("port"):
+        site.do("haneda", "op_placed", port="haneda", pad="A", aircraft="JB7", by_person=1)
+    assert until_of_a() is None
+    with changes("port", "timetable"):
+        slot = site.slot("haneda", "JB7")
+        site.do("bob", "op_reserve", **slot, movement=1)
+    assert until_of_a() == slot["start"]
+
+
 def devices(site, changes):
     phone, key = identity_of(site.cluster, "phone"), bytes.fromhex(site.cluster.public_key("phone"))
     consent = phone.secret.sign(signed_bytes("consent", phone.network, b"alice")).signature
@@ -149,7 +162,7 @@ def test_only_its_own_changes_reach_a_topic(site):
         timetable="timetable/haneda",
         nothing="port/nowhere",
     )
-    for step in bookings, ports, devices:
+    for step in bookings, ports, standing, devices:
         step(site, watcher.changes)
 
 

@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "contract/state/standing.h"
 #include "service/nearest.h"
 #include "web/request.h"
 #include "profiles.h"
@@ -257,16 +258,21 @@ static void put_lock(struct json *json, const struct perch_lock *lock)
 }
 
 static void put_standing(
-	struct json *json, const struct perch_standing *standing)
+	struct json *json, const struct perch_standing *standing, time_ms end)
 {
 	json_object(json, "standing");
 	json_text(json, "aircraft", standing->aircraft);
 	json_number(json, "time", standing->time);
 	json_bool(json, "by_person", standing->by_person);
+	if (end == STANDING_FOR_EVER)
+		json_null(json, "until");
+	else
+		json_number(json, "until", end == STANDING_NONE ? 0 : end);
 	json_end(json);
 }
 
-static void put_pad(struct json *json, const struct perch_pad *pad)
+static void put_pad(
+	struct json *json, const struct perch_pad *pad, time_ms until)
 {
 	json_object(json, NULL);
 	json_text(json, "name", pad->name);
@@ -295,7 +301,7 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 		json_null(json, "lock");
 	json_number(json, "reports", pad->reports);
 	if (pad->standing_count > 0)
-		put_standing(json, &pad->standing[0]);
+		put_standing(json, &pad->standing[0], until);
 	else
 		json_null(json, "standing");
 
@@ -306,9 +312,13 @@ static void put_pad(struct json *json, const struct perch_pad *pad)
 }
 
 static void put_port(struct json *json, const char *name,
-	const struct perch_port *port, struct record_profile profile,
-	const struct perch_location *place, enum readiness_state readiness)
+	const struct state *state, const struct perch_port *port,
+	struct record_profile profile, const struct perch_location *place,
+	enum readiness_state readiness)
 {
+	uint32_t number;
+
+	CHECK(state_port_number(state, view_text(port->name), &number));
 	json_object(json, name);
 	json_text(json, "name", port->name);
 	put_profile(json, profile);
@@ -329,7 +339,8 @@ static void put_port(struct json *json, const char *name,
 
 	json_array(json, "pads");
 	for (size_t i = 0; i < port->pads_count; i++)
-		put_pad(json, &port->pads[i]);
+		put_pad(json, &port->pads[i],
+			standing_until(state, number, (uint8_t)i));
 	json_end(json);
 	json_end(json);
 }
@@ -455,7 +466,7 @@ void put_port_at(
 
 	state_port_at(state, index, &record);
 	record_port_export(&port, &record);
-	put_port(json, name, &port, state_port_profile(state, index),
+	put_port(json, name, state, &port, state_port_profile(state, index),
 		locate(state, index, -180, &place) ? &place : NULL,
 		readings_watch(&web->readings, state, record.name).state);
 }

@@ -57,30 +57,36 @@ bool standing_is_newer(
 	       state->time < pad->standing.time + TX_VALID_MS_MAX;
 }
 
-bool standing_outlasts(
-	const struct state *state, uint32_t port, uint8_t pad, time_ms time)
+time_ms standing_until(const struct state *state, uint32_t port, uint8_t pad)
 {
 	const struct pad_standing *seen =
 		&state->ports[port].pads[pad].standing;
 	struct view aircraft = name_view(&seen->aircraft);
 	const struct reservation *one;
+	time_ms end = STANDING_FOR_EVER;
 
 	if (!seen->by_person || aircraft.size == 0)
-		return seen->by_person;
+		return seen->by_person ? end : STANDING_NONE;
 
 	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
 		at = one->aircraft_next) {
 		one = reservation_at(state, at);
-
-		bool leaves = (one->state == RESERVATION_CONFIRMED ||
-				      one->state == RESERVATION_CLEARED) &&
-			      one->movement != MOVEMENT_ARRIVAL &&
-			      one->start < time;
-		if (one->port == port && one->pad == pad &&
-			(leaves || reservation_on_pad(one)))
-			return false;
+		if (one->port != port || one->pad != pad)
+			continue;
+		if (reservation_on_pad(one))
+			return STANDING_NONE;
+		if ((one->state == RESERVATION_CONFIRMED ||
+			    one->state == RESERVATION_CLEARED) &&
+			one->movement != MOVEMENT_ARRIVAL && one->start < end)
+			end = one->start;
 	}
-	return true;
+	return end;
+}
+
+bool standing_outlasts(
+	const struct state *state, uint32_t port, uint8_t pad, time_ms time)
+{
+	return time <= standing_until(state, port, pad);
 }
 
 void standing_note_empty(

@@ -33,6 +33,10 @@ bool standing_is_newer(
  */
 bool standing_outlasts(
 	const struct state *state, uint32_t port, uint8_t pad, time_ms time);
+/* Return the last `time` for which standing_outlasts is true. */
+#define STANDING_NONE ((time_ms)-1)
+#define STANDING_FOR_EVER INT64_MAX
+time_ms standing_until(const struct state *state, uint32_t port, uint8_t pad);
 /* Record that a person has seen the pad empty at `time`. */
 void standing_note_empty(
 	struct state *state, const struct window *where, time_ms time);

@@ -109,14 +109,42 @@ function requestRisk(leg) {
 }
 
 /**
+ * True if the ledger refuses a flight's take-off, or its landing, because the staff have
+ * reported something on the landing's pad. See can_land in the contract's clear.c.
+ * @param {Port["pads"][number]} pad
+ * @param {Leg} landing
+ * @param {Leg} first the first leg of its flight
+ */
+function isStoodOn({standing}, landing, first) {
+  if (!standing?.by_person || landing.movement !== "arrival") return false;
+  const isOwn =
+    first !== landing &&
+    !landing.airborne &&
+    isSamePad(first, landing) &&
+    ["", first.aircraft].includes(standing.aircraft);
+  return !isOwn && landing.start <= (standing.until ?? Infinity);
+}
+
+/**
  * @param {Leg} leg
+ * @param {Leg} first the first leg of its flight
  * @param {Map<string, Port>} ports
  */
-function padRisk(leg, ports) {
+function padRisk(leg, first, ports) {
   const pad = ports.get(leg.port)?.pads.find(({name}) => name === leg.pad);
   if (!pad || isOnPad(leg)) return null;
   if (isStopped(pad) && leg.start < Date.now() + HOUR)
     return warn("pad", stoppedText(leg.port, pad));
+  if (isStoodOn(pad, leg, first) && first.start < Date.now() + HOUR)
+    return warn(
+      "pad",
+      say(
+        "The staff of {0} report {2} on pad {1}. No landing is cleared until it has left. Call the port.",
+        portName(leg.port),
+        leg.pad,
+        pad.standing.aircraft || say("an aircraft"),
+      ),
+    );
   if (pad.unusable && pad.unusable_until > Math.max(leg.start, Date.now()))
     return warn(
       "pad",
@@ -212,9 +240,10 @@ const isLate = (landing) =>
 
 /**
  * @param {Row} leg a live one
+ * @param {Row} first the first leg of its flight
  * @param {Map<string, Port>} ports
  */
-const legRisks = (leg, ports) => [
+const legRisks = (leg, first, ports) => [
   leg.stranded &&
     bad(
       "stranded",
@@ -243,7 +272,7 @@ const legRisks = (leg, ports) => [
   isLate(leg) &&
     warn("late", say("The aircraft is late: it has not landed yet.")),
   requestRisk(leg),
-  padRisk(leg, ports),
+  padRisk(leg, first, ports),
 ];
 
 /**
@@ -343,7 +372,7 @@ function timeRisks([first, last = first], ports, party) {
 export const risksAhead = (legs, ports, party) =>
   [
     readinessRisk(legs, ports),
-    ...legs.map((leg) => padRisk(leg, ports)),
+    ...legs.map((leg) => padRisk(leg, legs[0], ports)),
     ...timeRisks(legs, ports, party),
   ].filter((risk) => risk && needsAttention(risk));
 
@@ -370,7 +399,7 @@ export function risksOf(flight, {flights, ports, party}) {
         ...bad("setback", setbackText(hit)),
         ports: portsToCall(hit),
       },
-    ...legs.filter(isUnfinished).flatMap((leg) => legRisks(leg, ports)),
+    ...legs.filter(isUnfinished).flatMap((leg) => legRisks(leg, first, ports)),
     isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
     withNoShowAdvice(readinessRisk(legs, ports), first),
     ...(isAhead ? timeRisks(legs, ports, party) : []),
