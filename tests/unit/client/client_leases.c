@@ -428,11 +428,13 @@ TEST(leases_waste_nothing)
 	open_client(true);
 	settle();
 	time_ms before = net.client->conns[0].wasted_until;
-	time_ms begun = clock_monotonic();
 	for (size_t i = 0; i < 5; i++)
 		beat();
+
+	/* A bucket that has run empty meanwhile has the present time. */
+	time_ms now = clock_monotonic();
 	assert_true(net.client->conns[0].wasted_until <=
-		    (before > begun ? before : clock_monotonic()));
+		    (before > now ? before : now));
 }
 
 /* ---- pings and routine queries ---- */
