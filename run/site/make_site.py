@@ -23,7 +23,8 @@ import libraries
 import sources
 from page import ROOT, anchor, read
 
-GUIDES = sources.TABS["Tutorials"] + sources.TABS["How-to guides"]
+GUIDES = sources.TABS["How-to guides"]
+PROJECT = "CHANGELOG.md", "CONTRIBUTING.md"  # they mention every topic, and explain none
 GENERATED = "libperch.md", "python.md", "javascript.md", "messages.md"  # without the usual note
 SECTION = re.compile(
     r'(?s)<h([1-6])[^>]*? id="([^"]*)"[^>]*>(.*?)</h\1>(.*?)(?=<h[1-6] |</article>)'
@@ -59,6 +60,10 @@ def kind_of(page):
     """Return the key of a page's weight in theme/search.js."""
     if page.name in GENERATED or "<!-- Generated from " in page.read_text(encoding="utf-8"):
         return "generated"
+    if page.name in PROJECT:
+        return "project"
+    if page.parent.name in sources.TABS["Tutorials"]:
+        return "tutorial"
     return "guide" if page.parent.name in GUIDES else "background"
 
 

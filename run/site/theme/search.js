@@ -7,160 +7,129 @@
   // The messages of the theme's releases 8 and 9.
   const [SETUP, READY, QUERY, RESULT] = [0, 1, 2, 3];
   // By the kind that make_site.py gives each page.
-  const WEIGHTS = {guide: 1, background: 0.55, generated: 0.1};
+  const WEIGHTS = {
+    guide: 1,
+    tutorial: 0.75,
+    background: 0.55,
+    project: 0.15,
+    generated: 0.1,
+  };
   // A Japanese query finds English pages too, but a Japanese page comes first.
   const JAPANESE_PAGE_WEIGHT = 2;
+  // A word in the title of a page counts for each of the page's sections.
+  const PAGE_TITLE_RATING = 0.4;
+  // A section with the typed word comes before a section with its synonym.
+  const SYNONYM_WEIGHT = 0.8;
   const STOP_WORDS = new Set(
-    "a an and are as at be by can do does for how i if in is it my no not of on or the to what with".split(
-      " ",
-    ),
+    `a an and are as at be by can could did do does for from get has have how i if in
+    is it me my no of on or our perch should that the there this to vs was we
+    what when where which why will with you
+    一覧 可能 場合 対応 手順 方法`.split(/\s+/),
   );
-  // Words that people type, and patterns for the manual's own terms.
-  const SYNONYMS = new Map([
-    ["authentication", "sign.in\\b"],
-    ["blacklist", "ban\\b"],
-    ["classroom", "class\\b|lesson"],
-    ["diversion", "divert"],
-    ["excel", "spreadsheet"],
-    ["halted", "stalled|stopped"],
-    ["license", "licence"],
-    ["login", "sign.in\\b"],
-    ["maintenance", "repair"],
-    ["refund", "cancellation fee"],
-    ["reschedule", "delay|move\\b"],
-    ["takeoff", "take.off"],
-    ["timezone", "time zone"],
-    ["validator", "voter|node"],
-    ["waitlist", "waiting list"],
-    // Most guides exist only in English. A key is one match of WORD, so it has
-    // at most two kanji. These are the words of dispatchers and pilots.
-    ["予約", "book|reserv"],
-    ["変更", "change|move\\b"],
-    ["遅延", "遅らせ|delay|late\\b"],
-    ["遅刻", "late\\b"],
-    ["キャンセル", "cancel"],
-    ["取消", "cancel"],
-    ["欠航", "cancel"],
-    ["返金", "cancellation fee"],
-    ["離陸", "take.off"],
-    ["着陸", "land"],
-    ["許可", "clearance"],
-    ["ダイバート", "divert"],
-    ["緊急", "emergency"],
-    ["バッテリー", "battery"],
-    ["機体", "aircraft"],
-    ["ドローン", "drone|aircraft"],
-    ["紛失", "lost"],
-    // The words of a port's owner.
-    ["ポート", "port\\b"],
-    ["パッド", "pad"],
-    ["料金", "price|fees?\\b"],
-    ["売上", "revenue"],
-    ["明細", "statement"],
-    ["請求", "invoice|statement"],
-    ["営業", "opening"],
-    ["時間", "hours|time"],
-    ["夜間", "night"],
-    ["風速", "wind\\b"],
-    ["強風", "wind\\b"],
-    ["重量", "weight"],
-    ["制限", "limit"],
-    ["拒否", "refus"],
-    ["閉鎖", "closure|close\\b"],
-    ["点検", "repair"],
-    ["メンテナンス", "repair"],
-    // The words of a node's operator.
-    ["ノード", "node"],
-    ["ブロック", "block"],
-    ["ディスク", "disk"],
-    ["容量", "space|full\\b"],
-    ["障害", "troubleshoot|down\\b"],
-    ["故障", "fault|broken|lost"],
-    ["停止", "stop"],
-    ["バックアップ", "backup"],
-    ["復旧", "recover|restore"],
-    ["復元", "restore"],
-    ["リストア", "restore"],
-    ["監視", "monitor"],
-    ["アラート", "alert"],
-    ["ログ", "logs?\\b"],
-    ["時刻", "clock"],
-    ["鍵", "key"],
-    ["インストール", "install"],
-    ["アップグレード", "upgrade"],
-    ["更新", "upgrade"],
-    ["アップデート", "upgrade"],
-    ["バージョンアップ", "upgrade"],
-    ["ロールバック", "rollback|roll back"],
-    // The words of an integrator.
-    ["認証", "sign.in\\b|authenticat"],
-    ["ログイン", "sign.in\\b"],
-    ["通知", "notif|get a message"],
-    ["接続", "connect"],
-    ["トピック", "topic"],
-    ["シミュレータ", "simulator"],
-    ["シミュレーター", "simulator"],
-    // The words of a teacher.
-    ["授業", "lesson|teach"],
-    ["演習", "exercise"],
-    ["デモ", "demo"],
-    ["合意", "consensus|engine"],
-    ["コンセンサス", "consensus"],
-    ["アルゴリズム", "engine"],
-    ["比較", "compar"],
-    ["分断", "partition"],
-    ["ビザンチン", "byzantine"],
-    ["ライセンス", "licence"],
-  ]);
   const JAPANESE = /[\u3040-\u9fff]/;
-  // Japanese has no spaces, but its nouns are runs of kanji or of katakana.
-  const WORD = /\w+|[\u4e00-\u9fff]{1,2}|[\u30a1-\u30fa\u30fc]+/g;
   const TEASER_SIZE = 240;
   const USUAL_SIZE = 1000; // of a section, in characters
 
-  /** Return a pattern for a word and its other forms: "landed" finds "landing". */
+  /** Return a word without its ending: "landed" and "landing" become "land". */
+  const stemOf = (word) =>
+    word
+      .replace(/(?<=\w{4})(ing|ed|es|e)$|(?<=\w\w[^s])s$/, "")
+      .replace(/(?<=\w{3})([lp])\1$/, "$1");
+
+  const SYNONYMS = new Map(
+    Object.entries(window.SYNONYMS).flatMap(([words, terms]) =>
+      words.split(" ").map((word) => [stemOf(word), terms]),
+    ),
+  );
+  // Japanese has no spaces. A word is the longest one that has a synonym, or else
+  // two kanji, or a run of katakana.
+  const WORD = new RegExp(
+    [...SYNONYMS.keys()]
+      .filter((word) => JAPANESE.test(word))
+      .sort((a, b) => b.length - a.length)
+      .concat("\\w+", "[\u4e00-\u9fff]{1,2}", "[\u30a1-\u30fa\u30fc]+")
+      .join("|"),
+    "g",
+  );
+
+  /** Return a pattern for a word's forms. "app" finds "apps", but not "apply". */
   const formsOf = (word) => {
     if (JAPANESE.test(word)) return word;
-    const stem = word.replace(/(?<=\w{4})(ing|ed|es|e)$|(?<=\w\w[^s])s$/, "");
-    return `(?<![a-z0-9])${stem.replace(/(?<=\w{3})([lp])\1$/, "$1")}[a-z]*`;
+    const stem = stemOf(word);
+    const ending = stem.length > 3 ? "[a-z]*" : "(?:s|.?ed|.?ing)?(?![a-z])";
+    // The manual writes "synchronise", but many people type "synchronize".
+    return `(?<![a-z0-9])${stem.replace(/(?<=\w{3})iz/, "i[sz]")}${ending}`;
   };
 
-  const patternOf = (word) =>
-    SYNONYMS.has(word)
-      ? `(?:${formsOf(word)}|(?<![a-z])(?:${SYNONYMS.get(word)}))`
+  /** Return a pattern for a word's forms and its synonyms. */
+  const patternOf = (word) => {
+    const terms = SYNONYMS.get(stemOf(word));
+    return terms
+      ? `(?:${formsOf(word)}|(?<![a-z])(?:${terms}))`
       : formsOf(word);
+  };
+
+  const isMeaningful = (word) =>
+    !STOP_WORDS.has(word) && (word.length > 1 || SYNONYMS.has(word));
 
   const wordsOf = (query) => {
-    const all = query.normalize("NFKC").toLowerCase().match(WORD) ?? [];
-    const rare = all.filter((word) => !STOP_WORDS.has(word));
-    return rare.length > 0 ? rare : all;
+    const text = query.normalize("NFKC").toLowerCase();
+    const all = text.replace(/\w+n['’]t\b|cannot/g, "not").match(WORD) ?? [];
+    return all.some(isMeaningful) ? all.filter(isMeaningful) : all;
   };
+
+  const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
   /** Rate each section for a pattern. This is BM25, with a bonus for headings. */
   const rate = (sections, pattern) => {
     const expression = new RegExp(pattern, "gi");
-    const ratings = sections.map(({title, text}) => {
+    return sections.map(({title, text}) => {
       const count = text.match(expression)?.length ?? 0;
       const inTitle = title.match(expression)?.join("").length ?? 0;
       const bonus = inTitle > 0 ? 1 + inTitle / title.length : 0;
       return bonus + count / (count + 1 + text.length / USUAL_SIZE);
     });
-    const rarity = Math.log(
-      1 + sections.length / (1 + ratings.filter(Boolean).length),
+  };
+
+  /** Return the weight of a word, which is high if few sections have the word. */
+  const rarityOf = (ratings) =>
+    Math.log(1 + ratings.length / (1 + ratings.filter(Boolean).length));
+
+  const pageOf = ({location}) => location.split("#")[0];
+
+  /** Rate each section for a word and its synonyms, and for its page's title. */
+  const rateWord = (sections, word) => {
+    const expression = new RegExp(patternOf(word), "i");
+    const titled = new Set(
+      sections
+        .filter(({title}) => expression.test(title))
+        .map(({location}) => location),
     );
-    return ratings.map((rating) => rating * rarity);
+    const typed = rate(sections, formsOf(word));
+    const all = rate(sections, patternOf(word));
+    const ratings = sections.map((section, i) =>
+      Math.max(
+        typed[i],
+        all[i] * SYNONYM_WEIGHT,
+        titled.has(pageOf(section)) ? PAGE_TITLE_RATING : 0,
+      ),
+    );
+    return {ratings, rarity: rarityOf(all)};
   };
 
   /** Return the sections that have one of the words, the best one first. */
   const rank = (sections, words) => {
-    const patterns = words.map(patternOf);
-    const byWord = patterns.map((pattern) => rate(sections, pattern));
-    const byPhrase = rate(sections, patterns.join(".{0,6}"));
+    const byWord = words.map((word) => rateWord(sections, word));
+    const byPhrase = rate(sections, words.map(patternOf).join(".{0,6}"));
+    const phraseRarity = words.length > 1 ? rarityOf(byPhrase) : 0;
     const isJapanese = words.some((word) => JAPANESE.test(word));
 
     const found = sections.map((section, i) => {
-      const ratings = byWord.map((each) => each[i]).filter(Boolean);
-      const sum = ratings.reduce((a, b) => a + b, byPhrase[i]);
+      const present = byWord.filter(({ratings}) => ratings[i] > 0);
+      const rating =
+        sum(present.map(({ratings, rarity}) => ratings[i] * rarity)) +
+        byPhrase[i] * phraseRarity;
+      const coverage = present.length / words.length;
       // A code like slot_taken leads to its own entry, although that is generated.
       const isEntry = words[0].includes("_") && section.title === words[0];
       const weight = isEntry ? 1 : WEIGHTS[section.kind];
@@ -170,9 +139,9 @@
           : 1;
       return {
         ...section,
-        score: sum * weight * language * (ratings.length / words.length) ** 3,
+        score: rating * weight * language * coverage,
         terms: Object.fromEntries(
-          words.map((word, k) => [word, byWord[k][i] > 0]),
+          words.map((word, k) => [word, byWord[k].ratings[i] > 0]),
         ),
       };
     });
@@ -206,7 +175,7 @@
     });
     const pages = new Map();
     for (const section of rank(sections, words)) {
-      const page = section.location.split("#")[0];
+      const page = pageOf(section);
       pages.set(page, [...(pages.get(page) ?? []), section]);
     }
 
