@@ -430,11 +430,25 @@ void pilot_on_emergency(struct pilot *pilot, const struct pilot_answer *answer)
 		flight->declare_at = pilot->now + 1;
 }
 
+/* True if a hold or the crew keeps the aircraft from coming down. */
+static bool is_kept_up(const struct pilot *pilot)
+{
+	const struct aircraft_status *is = &pilot->aircraft;
+
+	return is->is_protected || is->is_held || is->is_paused ||
+	       (is->mode == FLIGHT_PILOT &&
+		       !goal_is_chosen(&pilot->flight.goal, pilot->now));
+}
+
 static bool may_declare(const struct pilot *pilot)
 {
 	const struct pilot_flight *flight = &pilot->flight;
 	const struct pilot_leg *leg = &flight->legs[LEG_LANDING];
 
+	/* An emergency would lift a colleague's go-around, which may protect a
+	 * person on the pad. */
+	if (leg->awaits_person && is_kept_up(pilot))
+		return false;
 	/* A diversion has ended the emergency for an occupied pad. A second
 	 * emergency would give the new pad up. */
 	if ((pilot->aircraft.is_held || pilot->aircraft.is_paused) &&

@@ -24,8 +24,18 @@ void pilot_follow_first(struct pilot *pilot)
 				.exists = r->state != 0,
 				.reservation = *r,
 				.has_requested = r->nonce != 0,
+				.awaits_person =
+					(r->flags & PERCH_WENT_AROUND) != 0,
 				.old_version = r->version,
 			};
+	}
+
+	const struct pilot_leg *landing = &flight->legs[LEG_LANDING];
+	if (landing->awaits_person) {
+		struct pilot_action *shown = pilot_act(pilot, PILOT_SHOW_STOP);
+
+		shown->end = LEG_LANDING;
+		shown->reservation = landing->reservation;
 	}
 
 	flight->is_followed = true;

@@ -515,6 +515,23 @@ static bool take_move(
 	return true;
 }
 
+/* The history does not say who has signed a go-around of an earlier run, so it
+ * counts as a colleague's. A move then waits only until the aircraft comes to
+ * the new pad (check_turn). A further move lifts no go-around before it. */
+static void take_old_move(
+	struct pilot_leg *leg, const struct perch_reservation *r)
+{
+	const struct perch_reservation *before = &leg->reservation;
+
+	if (history_same_pad(r, before)) {
+		leg->sent_to = (struct pilot_pad){0};
+	} else if ((before->flags & PERCH_WENT_AROUND) == 0 ||
+		   before->nonce != r->nonce) {
+		memcpy(leg->sent_to.port, r->port, sizeof(r->port));
+		memcpy(leg->sent_to.pad, r->pad, sizeof(r->pad));
+	}
+}
+
 static void apply(struct pilot *pilot, enum leg_end end,
 	const struct perch_transition *change)
 {
@@ -529,7 +546,10 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	if (leg->request_call != 0 && change->cause == PERCH_OP_CLEAR &&
 		r->nonce > leg->reservation.nonce)
 		open_request(pilot, end, change->height);
-	check_person(leg, r);
+	if (is_news(pilot, leg, change))
+		check_person(leg, r);
+	else if (leg->awaits_person && change->cause == PERCH_OP_GO_AROUND)
+		take_old_move(leg, r);
 	bool is_stopped = is_news(pilot, leg, change) &&
 			  (end == LEG_LANDING ? take_move(pilot, change)
 					      : stops_take_off(change));

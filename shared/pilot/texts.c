@@ -190,6 +190,11 @@ static bool show_decision(
 		show_object(pilot, pad);
 	else if (end == LEG_TAKE_OFF && pilot->is_aborted)
 		pilot_status(pilot, code, N_("NOT cleared: take-off aborted"));
+	else if (leg->awaits_person && end == LEG_LANDING &&
+		 pilot->aircraft.is_battery_low)
+		pilot_status(pilot, code,
+			N_("NOT cleared: went around, battery low; ask again "
+			   "or land elsewhere NOW"));
 	else if (leg->awaits_person && end == LEG_LANDING)
 		pilot_status(
 			pilot, code, N_("NOT cleared: went around; ask again"));
