@@ -120,8 +120,14 @@ static struct next_pad next_pad_of(const struct pilot *pilot)
 		is->landed == ON_GROUND ? LEG_TAKE_OFF : LEG_LANDING;
 	struct next_pad pad = {0};
 
-	if (traffic->site == route->hops[0].sites[next])
+	if (traffic->site == route->hops[0].sites[next]) {
+		unsigned flags = pilot->flight.legs[next].reservation.flags;
+
 		pad.hazards = traffic->hazards;
+		pad.is_barred = traffic_bars_landing(traffic) ||
+				(traffic->closure.until > pilot->now &&
+					(flags & PERCH_INSISTS) == 0);
+	}
 	if (site != NULL) {
 		pad.has_elevation = true;
 		pad.elevation_m = site->elevation_m;

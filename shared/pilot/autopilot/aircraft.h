@@ -112,6 +112,7 @@ struct next_pad {
 	 * appears there during a wait. On the ground, it is about the pad of
 	 * the take-off. */
 	unsigned hazards;
+	bool is_barred; /* it has a stop, a closure or another aircraft now */
 	bool has_elevation; /* false: the mission lands in a field */
 	double elevation_m; /* above the sea */
 	/* On its way there, the mission would use the pad at this position

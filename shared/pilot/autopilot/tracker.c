@@ -497,9 +497,10 @@ void tracker_clear(struct flight_tracker *tracker, unsigned generation,
 
 	if (generation != plan->generation || leg >= plan->leg_count)
 		return;
-	/* A clearance that has run out still covers the descent that it began.
-	 */
-	if (until != 0 || tracker->cleared_until[leg][end] > now + JITTER_MS)
+	/* A clearance that has run out still covers the descent that it began,
+	 * until something bars the pad. */
+	if (until != 0 || tracker->pad.is_barred ||
+		tracker->cleared_until[leg][end] > now + JITTER_MS)
 		tracker->cleared_until[leg][end] = until;
 
 	/* Ask for a heartbeat now. A hold is sent only after a heartbeat, and a

@@ -155,6 +155,25 @@ TEST(a_clearance_that_its_window_cuts_short_ends_no_hold)
 	assert_int_equal(host.permits.until[0][LEG_LANDING], landing->until);
 }
 
+TEST(a_stop_a_closure_or_an_occupant_bars_a_pad_after_the_clearances_end)
+{
+	for (int i = 0; i < 5; i++) {
+		set_up();
+		leave();
+		come_near();
+		if (i == 4)
+			landing->flags |= PERCH_EMERGENCY | PERCH_INSISTS;
+		clear(landing, 10 * SECOND);
+		run_for(15 * SECOND);
+
+		ledger.stop = i == 1 ? "a child" : NULL;
+		ledger.is_blocked = i == 2;
+		ledger.closed_from = i >= 3 ? began : 0;
+		run_for(4 * SECOND);
+		assert_int_equal(host.permits.pad.is_barred, i > 0 && i < 4);
+	}
+}
+
 /* ---- answers that overtake each other ---- */
 
 TEST(a_clearance_counts_before_the_answer_to_its_request)

@@ -262,6 +262,19 @@ TEST(a_descent_outlasts_its_clearance)
 	assert_no_order(5);
 }
 
+TEST(a_descent_that_has_outlasted_its_clearance_stops_above_a_barred_pad)
+{
+	clear(0, LEG_LANDING, 3);
+	copter.landed = LANDING;
+	assert_no_order(5);
+	tracker.pad.is_barred = true;
+	clear(0, LEG_LANDING, 0);
+	obey(BRAKE);
+
+	tracker.pad.is_barred = false;
+	assert_no_order(5);
+}
+
 TEST(a_descent_is_not_stopped_near_the_ground)
 {
 	copter.landed = LANDING;
