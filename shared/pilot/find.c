@@ -259,6 +259,13 @@ void pilot_find(struct pilot *pilot)
 		pilot_status(pilot, "bad_mission",
 			N_("NOT cleared: the mission uses no pad; a port's "
 			   "owner states where its pads are with set-pad"));
+	} else if (pilot->survey.unused_count == PILOT_HALVES_MAX ||
+		   pilot->entry_count == PILOT_ENTRIES_MAX) {
+		/* The survey may lack the mission's flights, and would lack
+		 * each new booking of them. */
+		pilot_status(pilot, "not_reserved",
+			N_("NOT cleared: the aircraft has too many "
+			   "reservations; cancel some"));
 	} else if (pilot->now >= pilot->pending_until &&
 		   !pilot_end_left_over(pilot)) {
 		/* Any unanswered booking has expired by now. Before that, it

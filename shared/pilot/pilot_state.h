@@ -49,6 +49,8 @@ struct pilot_survey {
 	unsigned pages;
 	uint8_t next[32];
 	bool has_other_keys, has_read_party;
+	bool has_ended;
+	struct perch_id ended; /* the newest ended landing */
 	size_t unused_count;
 	size_t next_count; /* those of them that are held or confirmed */
 	struct pilot_entry *unused[PILOT_HALVES_MAX]; /* ordered by time */

@@ -212,7 +212,16 @@ static void read_log(struct pilot *pilot)
 	survey->stage = SURVEY_LOG;
 	survey->unused_count = survey->next_count = 0;
 	survey->stay = NULL;
+	survey->has_ended = false;
 	ask_for_page(pilot, 0);
+}
+
+/* The log has no flags. But the ledger leaves an ended landing a window of 1 ms
+ * (contract/booking/landing.c). */
+static bool is_ended(const struct perch_logged_flight *line)
+{
+	return line->state == PERCH_CONTINGENT && line->landed == 0 &&
+	       line->end == line->start + 1;
 }
 
 static void take_line(
@@ -229,11 +238,18 @@ static void take_line(
 		return;
 	}
 
+	/* Ended landings stay in the log for hours, and come first there. They
+	 * must not fill the list, and an emergency needs only the newest. */
+	if (is_ended(line)) {
+		survey->has_ended = true;
+		survey->ended = line->reservation;
+		return;
+	}
+
 	struct pilot_entry *entry = list(pilot, &line->reservation);
 	if (line->landed != 0) {
 		survey->stay = entry;
 	} else if (entry != NULL) {
-		/* Ended landings stay in the log, and come first there. */
 		entry->is_next = line->state <= PERCH_CONFIRMED &&
 				 survey->next_count++ < NEXT_COUNT;
 		survey->unused[survey->unused_count++] = entry;
@@ -254,6 +270,11 @@ static void end_log(struct pilot *pilot)
 		pilot_call(pilot, PILOT_READ_PARTY, &survey->call);
 		return;
 	}
+
+	struct pilot_entry *ended =
+		survey->has_ended ? list(pilot, &survey->ended) : NULL;
+	if (ended != NULL && survey->unused_count < PILOT_HALVES_MAX)
+		survey->unused[survey->unused_count++] = ended;
 
 	for (size_t i = 0; i < pilot->entry_count; i++) {
 		struct pilot_entry *entry = &pilot->entries[i];

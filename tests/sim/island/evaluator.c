@@ -185,6 +185,7 @@ static const struct perch_flight_log *read_log(
 		line->operator_key = r->operator_key;
 		line->state = r->state;
 		line->start = r->start;
+		line->end = r->end;
 		if (r->state == PERCH_OCCUPIED ||
 			(r->flags & PERCH_ON_PAD) != 0)
 			line->landed = history->all[i].time;

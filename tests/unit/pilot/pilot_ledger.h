@@ -309,6 +309,8 @@ static inline void read_log(struct perch_flight_log *out, struct perch_key key)
 			.reservation = ledger.all[i].id,
 			.operator_key = key,
 			.state = ledger.all[i].state,
+			.start = ledger.all[i].start,
+			.end = ledger.all[i].end,
 			.landed =
 				landing_is_on_pad(&ledger.all[i]) ||
 				(ledger.all[i].flags & PERCH_UNIDENTIFIED) != 0,
