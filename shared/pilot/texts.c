@@ -229,6 +229,18 @@ static void show_occupant(
 		pilot_status(pilot, code, N_("NOT cleared: %s occupied"), pad);
 }
 
+/* True if the landing has just changed, and the screen has a warning already. A
+ * clearance often follows at once, and a further warning would be read aloud
+ * after it. */
+static bool may_keep_warning(const struct pilot *pilot, enum leg_end end)
+{
+	static const char warning[] = "NOT cleared";
+
+	return end == LEG_LANDING &&
+	       pilot->now < pilot->flight.legs[end].changed_at + ROUTINE_MS &&
+	       strncmp(pilot->status, warning, strlen(warning)) == 0;
+}
+
 void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[end];
@@ -297,7 +309,7 @@ void pilot_show_wait(struct pilot *pilot, enum leg_end end, const char *pad)
 			N_("NOT cleared: no answer from %s: pad in use, or the "
 			   "port does not hear you"),
 			pad);
-	else
+	else if (!may_keep_warning(pilot, end))
 		pilot_status(
 			pilot, code, N_("NOT cleared: waiting for %s"), pad);
 }

@@ -188,6 +188,25 @@ TEST(a_clearance_counts_before_the_answer_to_its_request)
 	assert_int_equal(REQUESTS.count, 1);
 }
 
+TEST(no_new_warning_comes_just_before_a_clearance)
+{
+	leave();
+	landing->start = began + 5 * MINUTE;
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
+	aircraft.is_held = true;
+	come_near();
+	run_for(10 * SECOND);
+	assert_screen("kansai/A slot at");
+
+	landing->start = began + now;
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
+	run_for(SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+	assert_screen("CLEARED to land");
+	assert_int_equal(times_shown("waiting for kansai/A"), 0);
+}
+
 TEST(a_proof_that_comes_after_the_revocation_permits_nothing)
 {
 	CALLS(READ_PROOF).back_ms = 3 * SECOND;
