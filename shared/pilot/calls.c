@@ -44,7 +44,8 @@ void pilot_call_history(struct pilot *pilot, uint64_t *call,
 		pilot_call(pilot, PILOT_READ_HISTORY, call);
 
 	action->id = *id;
-	action->number = cursor->after;
+	/* Ask for the last change again, for history_is_lost. */
+	action->number = cursor->after > 0 ? cursor->after - 1 : 0;
 }
 
 struct pilot_action *pilot_change(struct pilot *pilot,

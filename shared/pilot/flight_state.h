@@ -35,6 +35,8 @@ struct pilot_leg {
 	struct perch_reservation reservation; /* newest state that was read */
 	struct history_cursor cursor;
 	uint64_t read_height; /* the history is complete up to this block */
+	time_ms read_time;    /* that block's */
+	bool may_be_lost;     /* it was not read since a restore */
 	uint64_t history_call, proof_call;
 	uint64_t request_call, timetable_call, reason_call;
 	/* The pilot's `head_height` and `head_count` at the last history call,

@@ -14,14 +14,39 @@ bool history_begin_page(struct history_cursor *cursor, unsigned evaluator)
 	return true;
 }
 
+bool history_is_lost(
+	const struct history_cursor *cursor, const struct perch_history *page)
+{
+	if (cursor->height == 0 || page->as_of.time <= cursor->time)
+		return false;
+	/* Another evaluator may lack that block. */
+	for (size_t i = 0; i < page->gaps_count; i++) {
+		if (page->gaps[i].first <= cursor->height &&
+			cursor->height <= page->gaps[i].last)
+			return false;
+	}
+
+	for (size_t i = 0; i < page->transitions_count; i++) {
+		const struct perch_transition *one = &page->transitions[i];
+
+		if (one->height >= cursor->height)
+			return one->height != cursor->height ||
+			       one->time != cursor->time;
+	}
+	return !page->more;
+}
+
 bool history_advance(
 	struct history_cursor *cursor, const struct perch_transition *to)
 {
+	if (cursor->after != 0 && to->sequence == cursor->after)
+		return false;
 	cursor->after = to->sequence;
 	if (to->height < cursor->height)
 		return false;
 	if (to->height > cursor->height) {
 		cursor->height = to->height;
+		cursor->time = to->time;
 		cursor->count = cursor->repeated = 0;
 	}
 

@@ -8,6 +8,7 @@
 
 #include "monitor/describe.h"
 #include "ports.h"
+#include "restore.h"
 
 enum {
 	HEAD_MS = 2000, /* between two checks of the evaluator's height */
@@ -655,7 +656,7 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 		return;
 	}
 	if ((end == LEG_LANDING && overtakes_take_off(pilot, page)) ||
-		!history_begin_page(&leg->cursor, answer->evaluator))
+		!pilot_begin_page(pilot, &leg->cursor, answer))
 		return;
 
 	for (size_t i = 0; i < page->transitions_count; i++) {
@@ -667,7 +668,15 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 	if (page->more)
 		return;
 
+	if (leg->may_be_lost && leg->cursor.height == 0) {
+		struct perch_transition loss =
+			restore_loss_of(&leg->reservation);
+
+		apply(pilot, end, &loss);
+	}
+	leg->may_be_lost = false;
 	leg->read_height = page->as_of.height;
+	leg->read_time = page->as_of.time;
 	if (leg->read_height >= leg->asked_height)
 		leg->shown_count = leg->asked_count;
 	compare_heights(pilot);

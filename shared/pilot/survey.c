@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#include "restore.h"
+
 enum {
 	LOG_MS = 24 * PILOT_GAP_MS,
 	PAGES_MAX = 64,
@@ -148,8 +150,9 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 	if (answer->outcome != PILOT_GRANTED ||
 		page->as_of.height < pilot->survey.height)
 		return false;
-	if (!history_begin_page(&entry->cursor, answer->evaluator))
-		return ++pilot->survey.pages < PAGES_MAX;
+	if (!pilot_begin_page(pilot, &entry->cursor, answer))
+		return pilot->survey.stage == SURVEY_ENTRIES &&
+		       ++pilot->survey.pages < PAGES_MAX;
 
 	for (size_t i = 0; i < page->transitions_count; i++) {
 		struct perch_transition change = page->transitions[i];
@@ -166,9 +169,18 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 		pilot->survey.unused_count < PILOT_HALVES_MAX)
 		return false;
 
+	bool is_lost = pilot->restored_at != 0 && entry->cursor.height == 0 &&
+		       !entry->is_listed && !entry->is_new;
+	if (is_lost) {
+		struct perch_transition loss =
+			restore_loss_of(&entry->reservation);
+
+		update(pilot, entry, &loss);
+	}
+
 	entry->needs =
 		needs_request(pilot, entry) ? ENTRY_TIMETABLE : ENTRY_READ;
-	return entry->cursor.height > 0;
+	return entry->cursor.height > 0 || is_lost;
 }
 
 /* Return false if a landing would be ended without knowing of its request. */

@@ -21,6 +21,7 @@ static time_ms now; /* since `began` */
 
 static struct fake_ledger {
 	uint64_t height;
+	time_ms time; /* that of the last change */
 	size_t count, change_count;
 	struct perch_reservation all[FAKE_MAX];
 	struct perch_transition changes[FAKE_MAX];
@@ -57,6 +58,7 @@ static inline void change(
 	if ((r->flags & PERCH_EMERGENCY) == 0)
 		r->asked = 0;
 	r->version++;
+	ledger.time = began + now;
 	ledger.changes[i] = (struct perch_transition){
 		i + 1, ++ledger.height, began + now, from, state, cause, *r};
 }
@@ -291,6 +293,7 @@ static inline void read_history(
 	struct perch_history *out, const struct pilot_action *query)
 {
 	out->as_of.height = ledger.height;
+	out->as_of.time = ledger.time;
 	out->transitions_count = 0;
 	for (size_t i = query->number; i < ledger.change_count; i++) {
 		if (history_same_id(

@@ -1,0 +1,83 @@
+/* pilot/restore.c -- see restore.h. */
+#include "restore.h"
+
+#include "contract/policy/local_time.h"
+#include "internal.h"
+
+/* A leg keeps its last state until its history is read again. A person's stop
+ * stays, even if the ledger has lost it. */
+static void read_legs_anew(struct pilot *pilot)
+{
+	time_ms read_time = INT64_MAX;
+
+	for (size_t i = 0; i < 2; i++) {
+		struct pilot_leg *leg = &pilot->flight.legs[i];
+
+		if (!leg->exists)
+			continue;
+		read_time = earlier_of(read_time, leg->read_time);
+		*leg = (struct pilot_leg){
+			.exists = true,
+			.may_be_lost = true,
+			.reservation = leg->reservation,
+			.has_requested = leg->has_requested,
+			.awaits_person = leg->awaits_person,
+			.old_version = leg->reservation.version,
+		};
+	}
+
+	/* The changes that both legs have read are no news a second time. */
+	if (read_time != INT64_MAX && read_time >= pilot->began)
+		pilot->began = read_time + 1;
+}
+
+static void read_anew(struct pilot *pilot, const struct perch_as_of *as_of)
+{
+	pilot->newest = *as_of;
+	/* A time in the future would make the pilot ignore every evaluator. */
+	pilot->restored_at = earlier_of(as_of->time, pilot->now);
+	pilot->own_height = pilot->closure_height = 0;
+
+	pilot_drop_survey(pilot);
+	for (size_t i = 0; i < pilot->entry_count; i++) {
+		pilot->entries[i].cursor = (struct history_cursor){0};
+		pilot->entries[i].is_new = false;
+	}
+	read_legs_anew(pilot);
+	pilot_report(pilot, "restored",
+		N_("ledger restored from a backup: reading it again"));
+	pilot->status[0] = '\0'; /* show the state again, after that text */
+}
+
+bool pilot_begin_page(struct pilot *pilot, struct history_cursor *cursor,
+	const struct pilot_answer *answer)
+{
+	const struct perch_as_of *as_of = &answer->history->as_of;
+	bool is_newest = as_of->time > pilot->newest.time;
+
+	if (as_of->time < pilot->restored_at ||
+		!history_begin_page(cursor, answer->evaluator))
+		return false;
+
+	/* A busy ledger may have passed its old height by now. Then only the
+	 * missing change shows the restore. */
+	if ((is_newest && as_of->height < pilot->newest.height) ||
+		history_is_lost(cursor, answer->history)) {
+		read_anew(pilot, as_of);
+		return false;
+	}
+	if (is_newest || as_of->height > pilot->newest.height)
+		pilot->newest = *as_of;
+	return true;
+}
+
+struct perch_transition restore_loss_of(const struct perch_reservation *r)
+{
+	struct perch_transition loss = {
+		.from = r->state, .to = PERCH_CANCELLED, .reservation = *r};
+
+	loss.reservation.state = PERCH_CANCELLED;
+	loss.reservation.flags = 0;
+	loss.reservation.terms_count = 0;
+	return loss;
+}

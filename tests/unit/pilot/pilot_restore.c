@@ -1,0 +1,140 @@
+/* tests/unit/pilot/pilot_restore.c -- the ledger is restored from a backup
+ * during a flight. */
+/* test: short sanitized */
+#include "pilot_fixture.h"
+
+AROUND_EACH(set_up, stop_pilot);
+
+#define LANDING_PERMIT host.permits.until[0][LEG_LANDING]
+
+static struct fake_ledger backup;
+
+/* The restored ledger has so many new blocks when its evaluator is back. */
+static void restore(uint64_t new_blocks)
+{
+	ledger = backup;
+	ledger.height += new_blocks;
+	ledger.time = began + now;
+	run_for(5 * SECOND);
+}
+
+static void back_up_in_air(void)
+{
+	leave();
+	run_to(MINUTE);
+	backup = ledger;
+	ledger.height += 20;
+	aircraft.is_near = true;
+	run_for(SECOND);
+}
+
+static void get_clearance(void)
+{
+	assert_int_not_equal(landing->asked, 0);
+	clear(landing, 3 * MINUTE);
+	run_for(SECOND);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
+/* A busy ledger has passed its old height before the pilot reads it again. */
+TEST(a_lost_clearance_permits_nothing_until_the_port_gives_another)
+{
+	for (uint64_t new_blocks = 1; new_blocks <= 100; new_blocks += 99) {
+		set_up();
+		back_up_in_air();
+		get_clearance();
+		restore(new_blocks);
+		assert_int_equal(LANDING_PERMIT, 0);
+		assert_null(strstr(host.screen, "CLEARED"));
+		assert_int_equal(times_shown("restored"), 1);
+		get_clearance();
+	}
+}
+
+TEST(a_lost_request_is_made_again)
+{
+	back_up_in_air();
+	restore(1);
+	get_clearance();
+}
+
+TEST(a_clearance_in_the_backup_still_counts)
+{
+	back_up_in_air();
+	get_clearance();
+	backup = ledger;
+	ledger.height += 20;
+	run_for(SECOND);
+	restore(1);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
+TEST(a_pilot_without_an_autopilot_asks_again)
+{
+	settings.has_autopilot = false;
+	back_up_in_air();
+	clear(landing, MINUTE);
+	run_for(SECOND);
+	restore(1);
+	assert_int_not_equal(landing->asked, 0);
+}
+
+TEST(a_lost_go_around_of_a_colleague_is_not_lifted)
+{
+	back_up_in_air();
+	send_to(KANSAI);
+	run_for(SECOND);
+	restore(1);
+	assert_int_equal(landing->asked, 0);
+	assert_screen("went around");
+}
+
+TEST(an_aircraft_whose_flight_is_lost_books_a_landing)
+{
+	set_up_unbooked();
+	backup = ledger;
+	leave();
+	run_to(MINUTE);
+	backup.booking_count = ledger.booking_count;
+	backup.bookings = ledger.bookings;
+	restore(1);
+	aircraft.is_near = true;
+	run_for(20 * SECOND);
+	assert_int_equal(ledger.count, 1);
+	assert_int_not_equal(ledger.all[0].asked, 0);
+}
+
+TEST(an_evaluator_that_is_behind_shows_no_restore)
+{
+	back_up_in_air();
+	get_clearance();
+	time_ms until = landing->until;
+
+	ledger = backup;
+	run_for(20 * SECOND);
+	assert_int_equal(times_shown("restored"), 0);
+	assert_int_equal(LANDING_PERMIT, until);
+}
+
+TEST(an_evaluator_that_still_has_the_lost_blocks_is_ignored)
+{
+	static struct fake_ledger lost;
+
+	back_up_in_air();
+	get_clearance();
+	lost = ledger;
+	restore(1);
+	ledger = lost;
+	run_for(5 * SECOND);
+	assert_int_equal(LANDING_PERMIT, 0);
+}
+
+TEST(a_change_in_an_evaluators_gap_is_not_lost)
+{
+	static struct perch_history page = {.as_of.time = 200};
+	const struct history_cursor cursor = {.height = 7, .time = 100};
+
+	assert_true(history_is_lost(&cursor, &page));
+	page.gaps[page.gaps_count++] = (struct perch_gap){5, 9};
+	assert_false(history_is_lost(&cursor, &page));
+}
