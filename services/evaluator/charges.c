@@ -9,6 +9,7 @@
  *   'D' reservation height transaction    the device that has agreed to a price
  *   'd' name number                       `agreed` of a line that is waivable
  *   'v' name agreed                       the window below which they are void
+ *   'i' name agreed                       the same for disputed ones
  *
  * An id can be used again after its reservation has ended. So the name of a
  * reservation is its id and the height that made it. The number has the line's
@@ -126,6 +127,9 @@ static void note_waiver(struct archive *archive,
 	if (due->waiver == DUE_WAIVING)
 		raise_note(
 			archive, note_key(key, 'v', line, agreed), due->window);
+	if (due->waiver == DUE_DISPUTING)
+		raise_note(
+			archive, note_key(key, 'i', line, agreed), due->window);
 }
 
 /* A waiver is applied when its lines are read, because a backup can bring their
@@ -139,15 +143,23 @@ static void apply_waiver(const struct archive *archive,
 	if (charge->reason == DUE_OPEN || charge->state >= RESERVATION_RELEASED)
 		return;
 	uint64_t agreed = read_note(archive, note_key(key, 'd', line, number));
-	if (agreed == 0 ||
-		number >> 8 >=
-			read_note(archive, note_key(key, 'v', line, agreed)))
+	if (agreed == 0)
 		return;
 
-	if (due_is_disputed((enum due_reason)charge->reason))
-		charge->from = charge->until = charge->start;
-	charge->reason = DUE_TAKEN_AWAY;
-	charge->price = 0;
+	uint64_t window = number >> 8;
+	if (window < read_note(archive, note_key(key, 'i', line, agreed))) {
+		if (charge->price == 0) /* free, or disputed already */
+			return;
+		charge->reason = DUE_INTERRUPTED;
+		charge->limit = charge->price;
+		charge->price = 0;
+	} else if (window <
+		   read_note(archive, note_key(key, 'v', line, agreed))) {
+		if (due_is_disputed((enum due_reason)charge->reason))
+			charge->from = charge->until = charge->start;
+		charge->reason = DUE_TAKEN_AWAY;
+		charge->price = 0;
+	}
 }
 
 /* ---- reading blocks ---- */

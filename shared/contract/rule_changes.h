@@ -90,6 +90,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(DELAYS_WAIVED, 3,                                                    \
 		"a flight that others end pays nothing for its earlier "       \
 		"delays")                                                      \
+	X(OWN_FEES_ONLY, 3,                                                    \
+		"a port that ends a flight only disputes the fees of the "     \
+		"flight's other port")                                         \
 	X(SUSPENDED_LANDING, 3,                                                \
 		"a suspended operator can declare an emergency, and a "        \
 		"suspended port can clear a landing, report the weather, "     \

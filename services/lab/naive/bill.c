@@ -313,7 +313,7 @@ bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 bool naive_dues_differ(
 	struct naive *naive, const struct transitions *transitions)
 {
-	uint64_t sum = 0, disputed = 0, waivable = 0, waivers = 0;
+	uint64_t sum = 0, disputed = 0, waivable = 0, waivers = 0, disputes = 0;
 
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		const struct due *line = &transitions->dues[i];
@@ -326,6 +326,8 @@ bool naive_dues_differ(
 			waivable += line->amount;
 		waivers += line->waiver == DUE_WAIVING &&
 			   line->kind != DUE_EXTENSION;
+		disputes += line->waiver == DUE_DISPUTING &&
+			    line->kind != DUE_EXTENSION;
 	}
 	return naive_differs(
 		       naive, "what a block has settled", naive->billed, sum) ||
@@ -334,5 +336,7 @@ bool naive_dues_differ(
 	       naive_differs(
 		       naive, "fees of delays", naive->waivable, waivable) ||
 	       naive_differs(
-		       naive, "waivers of delays", naive->waivers, waivers);
+		       naive, "waivers of delays", naive->waivers, waivers) ||
+	       naive_differs(
+		       naive, "disputed delays", naive->disputes, disputes);
 }

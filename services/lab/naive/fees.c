@@ -87,16 +87,47 @@ static bool rests_on_report(
 	       amount_of(&entry) != amount;
 }
 
+/* True if what happens to `half` is up to another port than that of `entry`. */
+static bool is_abroad(struct naive *naive, const struct naive_entry *half,
+	const struct naive_entry *entry)
+{
+	const struct record_closure *all =
+		naive->pads[half->port][half->pad].closures;
+	bool is_ordered = false;
+
+	for (size_t i = 0; i < NAIVE_CLOSURES; i++)
+		is_ordered |= all[i].by_authority &&
+			      (time_ms)all[i].until > half->start &&
+			      (time_ms)all[i].from < half->end;
+	return naive->protocol.version >= 3 && !is_ordered &&
+	       half->port != entry->port;
+}
+
+static bool fails_abroad(struct naive *naive, const struct naive_entry *entry)
+{
+	const struct naive_entry *half = naive_pair(naive, entry);
+
+	if (half == NULL || entry->airborne)
+		return entry->terms.overdue == 1; /* see naive_fees_end */
+	return is_abroad(naive, half, entry) &&
+	       (is_shut(naive, half) ||
+		       (half->state == RESERVATION_CONTINGENT &&
+			       naive->now < half->end));
+}
+
 static bool cannot_fly(struct naive *naive, const struct naive_entry *entry)
 {
 	if (is_shut(naive, entry) && !entry->terms.has_moved)
 		return true;
 	return !entry->airborne &&
-	       (is_shut(naive, naive_pair(naive, entry)) ||
+	       ((is_shut(naive, naive_pair(naive, entry)) &&
+			!fails_abroad(naive, entry)) ||
 		       !naive_party(naive, &entry->owner)->up);
 }
 
-static void waive_delays(struct naive *naive, struct naive_entry *entry)
+/* Count a reservation in `sum` if its delays are no longer due. */
+static void drop_delays(
+	struct naive *naive, struct naive_entry *entry, uint64_t *sum)
 {
 	bool has_flown =
 		entry->airborne || entry->state > RESERVATION_CONFIRMED;
@@ -104,7 +135,7 @@ static void waive_delays(struct naive *naive, struct naive_entry *entry)
 	if (naive->protocol.version < 3 || entry->terms.carried == 0 ||
 		(entry->terms.has_moved && has_flown))
 		return;
-	naive->waivers++;
+	++*sum;
 	entry->terms.carried = 0;
 }
 
@@ -113,8 +144,12 @@ void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry)
 	bool is_given = key_equal(&naive->actor, &entry.owner) ||
 			(entry.airborne && entry.end <= naive->now);
 
-	if (!naive_is_ended(&entry) && (!is_given || cannot_fly(naive, &entry)))
-		waive_delays(naive, &entry);
+	if (naive_is_ended(&entry))
+		return;
+	if (!is_given || cannot_fly(naive, &entry))
+		drop_delays(naive, &entry, &naive->waivers);
+	else if (fails_abroad(naive, &entry))
+		drop_delays(naive, &entry, &naive->disputes);
 }
 
 static bool is_down(const struct naive *naive, size_t port)
@@ -140,6 +175,7 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	naive_cut(naive, entry, until);
 
 	is_disputed |= is_uncleared(entry, now) || is_shut(naive, entry);
+	is_disputed |= fails_abroad(naive, entry);
 	is_disputed |= entry->movement == 2 && is_uncleared(half, now);
 	is_disputed |= naive_is_unusable(naive, entry) &&
 		       (time_ms)pad->unusable_until > entry->start;
@@ -303,6 +339,9 @@ static bool is_taken(struct naive *naive, const struct naive_entry *entry)
 		return false;
 	if (naive_party(naive, &naive->actor)->role == ROLE_OPERATOR)
 		return naive->kind == OP_RESERVE;
+	if (naive_party(naive, &naive->actor)->role != ROLE_AUTHORITY &&
+		fails_abroad(naive, entry) && !is_shut(naive, entry))
+		return false;
 	return entry->last == RESERVATION_NONE || naive->kind == OP_CANCEL ||
 	       naive->kind == OP_REVOKE || naive->kind == OP_TERMINATE;
 }
@@ -344,13 +383,18 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 
 	if (half != NULL && half->terms.was_priced && !half->airborne &&
 		!is_released) {
-		if (is_shut(naive, entry)) {
+		bool is_shut_abroad =
+			is_shut(naive, entry) && is_abroad(naive, entry, half);
+
+		if (is_shut(naive, entry) && !is_shut_abroad) {
 			half->terms.parts[0].amount =
 				half->terms.parts[1].amount = 0;
-			waive_delays(naive, half);
+			drop_delays(naive, half, &naive->waivers);
 		}
 		if (half->movement == 2 && is_uncleared(entry, naive->now))
 			half->terms.overdue = entry->terms.overdue;
+		if (is_shut_abroad)
+			half->terms.overdue = 1;
 	}
 
 	bool is_used =
@@ -358,7 +402,9 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 				       naive->kind == OP_DEPARTED ||
 				       naive->kind == OP_DEPARTED_V2);
 	if (is_taken(naive, entry) || (!is_used && cannot_fly(naive, entry)))
-		waive_delays(naive, entry);
+		drop_delays(naive, entry, &naive->waivers);
+	else if (!is_used && fails_abroad(naive, entry))
+		drop_delays(naive, entry, &naive->disputes);
 	if (entry->state == RESERVATION_WAITLISTED || is_taken(naive, entry))
 		return;
 

@@ -131,7 +131,7 @@ void naive_begin(struct naive *naive, time_ms now)
 	naive->now = now;
 	naive->weight_changed = false;
 	naive->kind = naive->billed = naive->contested = 0;
-	naive->waivable = naive->waivers = 0;
+	naive->waivable = naive->waivers = naive->disputes = 0;
 	naive->actor = (struct key){{0}};
 	naive->freed_count = 0;
 	while ((due = next_due(naive)) != NULL)

@@ -150,6 +150,7 @@ struct naive {
 	uint64_t waivable;  /* the part that delays have cost, from version 3 on
 			     */
 	uint64_t waivers;   /* reservations whose delays have become free */
+	uint64_t disputes;  /* or disputed */
 	struct naive_site sites[NAIVE_PORTS];
 	char why[200]; /* the first difference from the ledger */
 	size_t count, clause_count, ended_count;

@@ -48,7 +48,9 @@ enum due_reason {
 	DUE_WITHDRAWN,   /* the port has withdrawn a clearance */
 	DUE_NO_TAKE_OFF, /* one of these two, at this landing's take-off */
 	DUE_UNCONFIRMED, /* only a port reports the movement */
-	DUE_INTERRUPTED, /* an outage, an unusable pad, or a missing report */
+	/* An outage, an unusable pad, a missing report, or a closure at the
+	 * flight's other port. */
+	DUE_INTERRUPTED,
 };
 
 static inline bool due_is_disputed(enum due_reason reason)
@@ -69,6 +71,7 @@ enum due_waiver {
 	/* The reservation's waivable lines with the same `agreed` and a lower
 	 * `window` become DUE_TAKEN_AWAY. */
 	DUE_WAIVING,
+	DUE_DISPUTING, /* the same lines become DUE_INTERRUPTED */
 };
 
 /* One line of a statement. A line replaces an earlier one with the same

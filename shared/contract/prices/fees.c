@@ -2,7 +2,8 @@
  *
  * 1. Booked time is paid, unless it was given back before the port's notice.
  * 2. A flight that a port, the authority or a higher tier ended is free. From
- *    version 3 on, so are its earlier delays.
+ *    version 3 on, so are its earlier delays, but a port frees only its own
+ *    lines: it may belong to the operator. Those of the other port are a doubt.
  * 3. Time that the port did not measure is no overstay.
  * 4. Any other doubt marks the line as disputed.
  *
@@ -26,6 +27,8 @@
 enum { MEASURED_GAP_MS = 60 * 1000 };
 /* A port's outage concerns the windows that begin within this time. */
 enum { OUTAGE_AHEAD_MS = 60 * 60 * 1000 };
+/* As `overdue`: the other half has just ended in a closure of its own port. */
+enum { ENDED_ELSEWHERE = 1 };
 
 static time_ms later_of(time_ms a, time_ms b)
 {
@@ -89,17 +92,62 @@ static time_ms kept_time(const struct reservation *self, time_ms until,
 
 /* ---- rule 2: a flight that others ended is free ---- */
 
+static bool is_closed(const struct state *state, const struct reservation *self)
+{
+	return !pad_is_open(pad_of(state, self), self->start, self->end);
+}
+
+/* True if `half` is at another port than `self`, and the authority has not
+ * closed its pad. */
+static bool is_foreign(const struct state *state,
+	const struct reservation *half, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_OWN_FEES_ONLY))
+		return false;
+
+	for (size_t i = 0; i < CLOSURES_MAX; i++) {
+		const struct pad_closure *one =
+			&pad_of(state, half)->closures[i];
+
+		if (one->by_authority && one->from < half->end &&
+			half->start < one->until)
+			return false;
+	}
+	return half->port != self->port;
+}
+
+/* True if the flight cannot take off because of its other port. */
+static bool is_barred_elsewhere(const struct state *state,
+	const struct reservation *self, const struct record_terms *terms)
+{
+	uint32_t index = reservation_half(state, self);
+
+	if (index == TABLE_NONE || is_airborne(self))
+		return terms->overdue == ENDED_ELSEWHERE;
+
+	const struct reservation *half = reservation_at(state, index);
+	bool is_lost = half->state == RESERVATION_CONTINGENT &&
+		       half->end > state->time;
+	return (is_lost || is_closed(state, half)) &&
+	       is_foreign(state, half, self);
+}
+
 /* True if a port, the authority or another operator's higher tier ends the
  * reservation. A port's report only records what the aircraft has done. */
 static bool is_ended_by_others(const struct state *state,
-	const struct reservation *self, enum reservation_state to,
-	const struct cause *cause)
+	const struct reservation *self, const struct record_terms *terms,
+	enum reservation_state to, const struct cause *cause)
 {
 	if (cause->kind == 0 || cause->signer == self->party ||
 		landing_was_missed(self, state->time))
 		return false;
-	if (state_party_at(state, cause->signer)->role == ROLE_OPERATOR)
+
+	const struct party *signer = state_party_at(state, cause->signer);
+	if (signer->role == ROLE_OPERATOR)
 		return to == RESERVATION_PREEMPTED;
+	if (signer->role != ROLE_AUTHORITY && !is_closed(state, self) &&
+		is_barred_elsewhere(state, self, terms))
+		return false;
 	return to == RESERVATION_CANCELLED || to == RESERVATION_REVOKED ||
 	       cause->kind == OP_CANCEL || cause->kind == OP_REVOKE ||
 	       cause->kind == OP_TERMINATE;
@@ -108,11 +156,6 @@ static bool is_ended_by_others(const struct state *state,
 static bool is_take_off_report(const struct cause *cause)
 {
 	return cause->kind == OP_DEPARTED || cause->kind == OP_DEPARTED_V2;
-}
-
-static bool is_closed(const struct state *state, const struct reservation *self)
-{
-	return !pad_is_open(pad_of(state, self), self->start, self->end);
 }
 
 /* True if a closure or a suspension has ended the flight, but has left its
@@ -128,7 +171,8 @@ static bool is_barred(const struct state *state, const struct reservation *self,
 	return !is_airborne(self) &&
 	       (!state_party_at(state, self->party)->up ||
 		       (half != TABLE_NONE &&
-			       is_closed(state, reservation_at(state, half))));
+			       is_closed(state, reservation_at(state, half)) &&
+			       !is_barred_elsewhere(state, self, terms)));
 }
 
 /* True if earlier windows were paid at this rate, and rule 2 can free them. It
@@ -152,10 +196,14 @@ static enum due_waiver waiver_of_end(const struct state *state,
 	if (!has_waivable_delays(state, self, terms))
 		return DUE_FINAL;
 
-	bool is_taken =
-		reason == DUE_TAKEN_AWAY ||
-		(reason == DUE_IN_TIME && is_barred(state, self, terms));
-	return is_taken ? DUE_WAIVING : DUE_FINAL;
+	if (reason == DUE_TAKEN_AWAY ||
+		(reason == DUE_IN_TIME && is_barred(state, self, terms)))
+		return DUE_WAIVING;
+
+	bool is_used = reason == DUE_USED || reason == DUE_UNCONFIRMED;
+	return !is_used && is_barred_elsewhere(state, self, terms)
+		       ? DUE_DISPUTING
+		       : DUE_FINAL;
 }
 
 enum due_waiver fees_waiver_of_move(const struct state *state, uint32_t index,
@@ -386,6 +434,8 @@ static struct dispute dispute_of_unused(const struct state *state,
 	uint32_t half = reservation_half(state, self);
 	struct dispute found = dispute_of_clearance(terms, now);
 
+	if (is_barred_elsewhere(state, self, terms))
+		return (struct dispute){DUE_INTERRUPTED, self->start};
 	if (found.reason == DUE_OPEN && awaits_take_off(self) &&
 		half != TABLE_NONE) {
 		struct record_terms take_off = terms_of(state, half);
@@ -478,7 +528,7 @@ static enum due_reason settle(const struct state *state, uint32_t index,
 	if (self->state == RESERVATION_WAITLISTED)
 		return terms_waive(
 			state, index, terms, self->start, DUE_IN_TIME);
-	if (is_ended_by_others(state, self, to, cause))
+	if (is_ended_by_others(state, self, terms, to, cause))
 		return terms_waive(state, index, terms, now, DUE_TAKEN_AWAY);
 	if (to == RESERVATION_RELEASED &&
 		(has_landed(self) || is_take_off_report(cause)))
@@ -512,6 +562,11 @@ static void pass_to_half(struct state *state, const struct reservation *self,
 		return;
 
 	struct record_terms terms = terms_of(state, index);
+	if (is_closed(state, self) && is_foreign(state, self, half)) {
+		terms.overdue = ENDED_ELSEWHERE;
+		terms_store(state, index, &terms);
+		return;
+	}
 	if (is_closed(state, self) &&
 		has_waivable_delays(state, half, &terms)) {
 		struct window window = window_of(half);

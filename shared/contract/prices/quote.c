@@ -6,12 +6,21 @@
 #include "contract/prices/rate.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/account.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"
 #include "gen/table.h"
+
+static bool leaves_amount_due(
+	const struct state *state, const struct deal *deal)
+{
+	if (!rule_active(state, RULE_OWN_FEES_ONLY))
+		return deal->leaves;
+	return deal->leaves && deal->reason != DUE_INTERRUPTED;
+}
 
 static struct detail_quote quote_of(const struct state *state,
 	const struct deal *deal, const struct window *window)
@@ -27,7 +36,7 @@ static struct detail_quote quote_of(const struct state *state,
 		.overstay = OVERSTAY_MS_MAX,
 	};
 
-	if (deal->leaves)
+	if (leaves_amount_due(state, deal))
 		quote.forfeit = amount_min(
 			deal->left.due + deal->left.added, PRICE_ANY);
 	if (terms->rate_count > 0) {

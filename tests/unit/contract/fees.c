@@ -425,6 +425,68 @@ TEST(a_closure_frees_no_landing_that_is_joined_later)
 	assert_int_equal(code, REFUSAL_PAD_CLOSED);
 }
 
+/* East may belong to the operator. */
+TEST(a_closure_only_disputes_the_fee_of_another_port)
+{
+	for (int by_port = 0; by_port < 2; by_port++) {
+		struct booked made = book_landing(10);
+		struct id up = ask_to_leave(&made, MINUTE);
+
+		GRANT(close_pad(by_port ? TOWER : AUTHORITY, "east", "a", 0,
+			f->now + MINUTE, "birds"));
+		assert_int_equal(bill(&up) + disputed(&up) + bill(&made.id), 0);
+		assert_int_equal(disputed(&made.id),
+			by_port && test_protocol() >= 3 ? 6000 : 0);
+		wait_until(f->now + HOUR);
+	}
+}
+
+/* Return a landing whose take-off, *up, is left in a closure of east. */
+static struct booked leave_in_closure(struct id *up)
+{
+	struct booked made = book_landing(10);
+
+	*up = ask_to_leave(&made, 10 * MINUTE);
+	GRANT(clear(TOWER, up, MOVEMENT_DEPARTURE));
+	GRANT(close_pad(TOWER, "east", "a", 0, f->now + MINUTE, "birds"));
+	wait_until(f->now + 2 * MINUTE);
+	GRANT(stayed_at(f->now, TOWER, "east", "a", up, "X1"));
+	return made;
+}
+
+TEST(a_flight_that_is_left_in_a_closure_has_nothing_due)
+{
+	for (int way = 0; way < 3; way++) {
+		struct id up;
+		struct booked made = leave_in_closure(&up);
+
+		if (way < 2)
+			GRANT(cancel(ALICE, way == 0 ? &up : &made.id));
+		wait_until(f->now + DAY);
+		assert_int_equal(bill(&made.id), 0);
+		assert_int_equal(
+			disputed(&made.id), test_protocol() >= 3 ? 6000 : 0);
+	}
+}
+
+TEST(a_move_after_a_closure_elsewhere_is_quoted_no_forfeit)
+{
+	struct id up;
+	struct booked made = leave_in_closure(&up);
+	struct record_reservation record;
+
+	assert_true(state_reservation(f->memory.state, &made.id, &record));
+	struct op_amend op = {.reservation = made.id,
+		.version = record.version,
+		.pad = view_text("b"),
+		.start = (uint64_t)(made.start + HOUR),
+		.end = (uint64_t)(made.start + 2 * HOUR)};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_amend, &op);
+	assert_int_equal(submit_op(), REFUSAL_PRICE);
+	assert_int_equal(quote().forfeit, 0);
+}
+
 /* ---- rule 3 ---- */
 
 static void upgrade_ledger(void)
