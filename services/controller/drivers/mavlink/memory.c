@@ -146,7 +146,7 @@ static void on_unlisted(void *context, const char *owner)
 		snprintf(claim.aircraft, sizeof(claim.aircraft), "%.*s",
 			PERCH_NAME_MAX, text);
 		if (text[0] != '\0')
-			unlisted_claim(&mav->lookout.unlisted, &claim);
+			unlisted_restore(&mav->lookout.unlisted, &claim);
 	}
 }
 
@@ -157,55 +157,63 @@ void memory_load_unlisted(struct mav *mav)
 		sizeof(mav->stored_claims));
 }
 
-/* Remove the marks of an owner, except that of its present claim. */
-static bool remove_unlisted(const struct mav *mav, struct unlisted_claim old)
+/* Write one new or changed claim. Return false if there is none, or if an old
+ * mark must first make room. */
+static bool write_unlisted(struct mav *mav)
 {
-	const struct unlisted_claim *claims = mav->lookout.unlisted.claims;
-	size_t kept = PERCH_PADS_MAX;
-
 	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		if (strcmp(claims[i].owner, old.owner) == 0)
-			kept = claims[i].pad;
-	}
-	for (old.pad = 0; old.pad < mav->setup.pad_count; old.pad++) {
-		struct pad_mark mark = unlisted_mark(mav, &old);
+		const struct unlisted_claim *claim =
+			&mav->lookout.unlisted.claims[i];
 
-		if (old.pad != kept && marks_has(mav->setup.data, mark) &&
-			!marks_put(mav->setup.data, mark, false))
-			return false;
+		if (claim->owner[0] == '\0')
+			continue;
+
+		struct unlisted_claim *stored =
+			unlisted_entry(mav->stored_claims, claim);
+		if (stored == NULL ||
+			strcmp(stored->aircraft, claim->aircraft) == 0)
+			continue;
+
+		if (marks_put_text(mav->setup.data, unlisted_mark(mav, claim),
+			    claim->aircraft))
+			*stored = *claim;
+		else
+			mav->lookout.fleet.failed_at = mav->lookout.fleet.now;
+		return true;
 	}
-	return true;
+	return false;
+}
+
+/* Remove the mark of one claim that has ended. Return false if there is none.
+ */
+static bool remove_unlisted(struct mav *mav)
+{
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		struct unlisted_claim *stored = &mav->stored_claims[i];
+
+		if (stored->owner[0] == '\0')
+			continue;
+
+		const struct unlisted_claim *claim =
+			unlisted_entry(mav->lookout.unlisted.claims, stored);
+		if (claim != NULL && claim->owner[0] != '\0')
+			continue;
+
+		if (marks_put(
+			    mav->setup.data, unlisted_mark(mav, stored), false))
+			*stored = (struct unlisted_claim){0};
+		else
+			mav->lookout.fleet.failed_at = mav->lookout.fleet.now;
+		return true;
+	}
+	return false;
 }
 
 bool memory_save_unlisted(struct mav *mav)
 {
-	struct fleet *fleet = &mav->lookout.fleet;
-
-	if (has_failed_lately(fleet))
-		return false;
-
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		const struct unlisted_claim *claim =
-			&mav->lookout.unlisted.claims[i];
-		struct unlisted_claim *stored = &mav->stored_claims[i];
-
-		if (claim->pad == stored->pad &&
-			strcmp(claim->owner, stored->owner) == 0 &&
-			strcmp(claim->aircraft, stored->aircraft) == 0)
-			continue;
-
-		if ((claim->owner[0] == '\0' ||
-			    marks_put_text(mav->setup.data,
-				    unlisted_mark(mav, claim),
-				    claim->aircraft)) &&
-			(stored->owner[0] == '\0' ||
-				remove_unlisted(mav, *stored)))
-			*stored = *claim;
-		else
-			fleet->failed_at = fleet->now;
-		return true;
-	}
-	return false;
+	/* New claims go first, so a crash leaves rather too many. */
+	return !has_failed_lately(&mav->lookout.fleet) &&
+	       (write_unlisted(mav) || remove_unlisted(mav));
 }
 
 /* ---- flights ---- */

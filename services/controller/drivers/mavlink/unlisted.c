@@ -30,10 +30,9 @@ static struct unlisted_claim claim_of(
 {
 	struct unlisted_claim claim = {
 		.pad = pad, .due_until = r->end < now ? r->end : now};
-	struct view parts[] = {
-		view_of(&r->operator_key, sizeof(r->operator_key)),
-		view_text((r->flags & PERCH_SEEN) != 0 ? r->aircraft : "")};
-	struct hash hash = hash_parts(parts, sizeof(parts) / sizeof(parts[0]));
+	struct view company =
+		view_of(&r->operator_key, sizeof(r->operator_key));
+	struct hash hash = hash_parts(&company, 1);
 
 	hex_encode(claim.owner, view_of(&hash, UNLISTED_OWNER_SIZE / 2));
 	memcpy(claim.aircraft, r->aircraft, sizeof(claim.aircraft));
@@ -49,26 +48,80 @@ static void show_claim(
 		memcpy(pad->aircraft, claim->aircraft, sizeof(pad->aircraft));
 }
 
-static struct unlisted_claim *find_claim(
-	struct unlisted *unlisted, const char *owner)
+struct unlisted_claim *unlisted_entry(
+	struct unlisted_claim claims[UNLISTED_CLAIMS_MAX],
+	const struct unlisted_claim *claim)
 {
+	struct unlisted_claim *unused = NULL;
+
 	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		if (strcmp(unlisted->claims[i].owner, owner) == 0)
-			return &unlisted->claims[i];
+		if (claims[i].pad == claim->pad &&
+			strcmp(claims[i].owner, claim->owner) == 0)
+			return &claims[i];
+		if (unused == NULL && claims[i].owner[0] == '\0')
+			unused = &claims[i];
 	}
-	return NULL;
+	return unused;
 }
 
-void unlisted_claim(
+void unlisted_restore(
 	struct unlisted *unlisted, const struct unlisted_claim *claim)
 {
-	struct unlisted_claim *entry = find_claim(unlisted, claim->owner);
+	struct unlisted_claim *entry = unlisted_entry(unlisted->claims, claim);
 
-	if (entry == NULL)
-		entry = find_claim(unlisted, "");
 	if (entry != NULL)
 		*entry = *claim;
 	show_claim(unlisted, claim);
+}
+
+/* Keep the claim of a landing that is due, in place of the same aircraft's
+ * earlier claim. Return false if the company or the table has no room. */
+static bool keep_claim(
+	struct unlisted *unlisted, const struct unlisted_claim *claim)
+{
+	size_t others = 0;
+
+	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
+		struct unlisted_claim *old = &unlisted->claims[i];
+
+		if (strcmp(old->owner, claim->owner) != 0 ||
+			old->pad == claim->pad)
+			continue;
+		if (strcmp(old->aircraft, claim->aircraft) == 0)
+			*old = (struct unlisted_claim){0};
+		else
+			others++;
+	}
+
+	struct unlisted_claim *entry = unlisted_entry(unlisted->claims, claim);
+	if (entry == NULL ||
+		(entry->owner[0] == '\0' && others >= UNLISTED_COMPANY_CLAIMS))
+		return false;
+
+	if (entry->owner[0] == '\0')
+		*entry = *claim;
+	if (strcmp(entry->aircraft, claim->aircraft) != 0)
+		memcpy(entry->aircraft, DRIVER_SEVERAL, sizeof(DRIVER_SEVERAL));
+	if (entry->due_until < claim->due_until)
+		entry->due_until = claim->due_until;
+	return true;
+}
+
+/* True if the staff's report of the time `at` covers a landing. The end of a
+ * flight takes a moment to reach the driver. */
+static bool is_covered(time_ms due_until, time_ms at)
+{
+	return due_until <= at + FLEET_SILENT_MS;
+}
+
+/* Ask the staff to look at a pad after a flight that got no claim. Wait until
+ * no landing is due, so that nobody is sent under a descending aircraft. */
+static void ask_for_look(struct unlisted_pad *pad)
+{
+	if (!pad->is_over || pad->unclaimed_until == 0)
+		return;
+	pad->needs_look = !is_covered(pad->unclaimed_until, pad->vacated_at);
+	pad->unclaimed_until = 0;
 }
 
 /* Let the claims make their pads unknown. The fleet takes over the claim of an
@@ -118,10 +171,15 @@ void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 
 		struct unlisted_claim claim =
 			claim_of(r, (size_t)pad, fleet->now);
-		unlisted_claim(unlisted, &claim);
+		if (!keep_claim(unlisted, &claim) &&
+			unlisted->pads[pad].unclaimed_until < claim.due_until)
+			unlisted->pads[pad].unclaimed_until = claim.due_until;
+		show_claim(unlisted, &claim);
 		unlisted->pads[pad].is_over = false;
 	}
 	apply_claims(unlisted, fleet);
+	for (size_t i = 0; i < setup->pad_count; i++)
+		ask_for_look(&unlisted->pads[i]);
 }
 
 void unlisted_vacated(struct unlisted *unlisted, size_t pad, time_ms at)
@@ -130,9 +188,7 @@ void unlisted_vacated(struct unlisted *unlisted, size_t pad, time_ms at)
 	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
 		struct unlisted_claim *claim = &unlisted->claims[i];
 
-		/* The end of a flight takes a moment to reach the driver. */
-		if (claim->pad == pad &&
-			claim->due_until <= at + FLEET_SILENT_MS)
+		if (claim->pad == pad && is_covered(claim->due_until, at))
 			*claim = (struct unlisted_claim){0};
 	}
 }

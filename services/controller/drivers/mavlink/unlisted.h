@@ -7,24 +7,27 @@
  * A booking alone closes nothing, because anybody can book. An emergency does:
  * the port cannot tell a false one from an aircraft that stands on its pad.
  *
- * The end of the flight does not show that the pad is empty, so the aircraft
- * keeps a claim until the staff's report (rule 11). A flight whose take-off no
- * port has seen may be invented. All such flights of a company share one claim,
- * so they cannot leave one pad after the other closed (rule 8).
+ * The end of the flight does not show that the pad is empty, so its company
+ * keeps a claim on the pad (rule 11). Only the same aircraft's landing moves
+ * that claim, and only the staff's report ends a claim of several aircraft.
+ * A flight may be invented, even if a port has seen it leave. So a company has
+ * two claims at most, and cannot leave one pad after the other closed (rule 8).
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_UNLISTED_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_UNLISTED_H
 
 #include "fleet.h"
 
-enum { UNLISTED_CLAIMS_MAX = 64, UNLISTED_OWNER_SIZE = 17 };
+enum {
+	UNLISTED_CLAIMS_MAX = 64,
+	UNLISTED_COMPANY_CLAIMS = 2,
+	UNLISTED_OWNER_SIZE = 17
+};
 
-/* The last pad on which an owner's landing was due. */
+/* A pad on which aircraft of one company may stand. All zero: a free entry. */
 struct unlisted_claim {
-	/* A hash of the company and, if a port has seen the take-off, of the
-	 * aircraft, in hex. "": the entry is free. */
-	char owner[UNLISTED_OWNER_SIZE];
-	char aircraft[DRIVER_NAME_SIZE];
+	char owner[UNLISTED_OWNER_SIZE]; /* a hash of the company, in hex */
+	char aircraft[DRIVER_NAME_SIZE]; /* or DRIVER_SEVERAL */
 	size_t pad;
 	time_ms due_until; /* the aircraft could still come until then */
 };
@@ -36,6 +39,9 @@ struct unlisted {
 		char aircraft[DRIVER_NAME_SIZE]; /* may be there; "": none */
 		time_ms vacated_at;              /* the staff's last report */
 		bool is_over; /* the ledger no longer expects that aircraft */
+		/* A flight that got no claim was due until then; 0: none. */
+		time_ms unclaimed_until;
+		bool needs_look; /* that flight is over; the log must say so */
 	} pads[PERCH_PADS_MAX];
 	struct unlisted_claim claims[UNLISTED_CLAIMS_MAX];
 };
@@ -44,9 +50,13 @@ struct unlisted {
 void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 	const struct driver_setup *setup, const struct perch_reservation *list,
 	size_t count);
-/* Add a claim, in place of its owner's earlier one. If there is no room, the
- * pad is unknown only while the ledger expects the aircraft. */
-void unlisted_claim(
+/* Return the entry with the owner and the pad of `claim`, or else a free entry.
+ * Return NULL if there is neither. */
+struct unlisted_claim *unlisted_entry(
+	struct unlisted_claim claims[UNLISTED_CLAIMS_MAX],
+	const struct unlisted_claim *claim);
+/* Add a claim that an earlier process has stored. */
+void unlisted_restore(
 	struct unlisted *unlisted, const struct unlisted_claim *claim);
 /* Process the staff's report that a pad was empty at the time `at`. */
 void unlisted_vacated(struct unlisted *unlisted, size_t pad, time_ms at);

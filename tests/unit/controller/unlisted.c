@@ -1,0 +1,232 @@
+/* tests/unit/controller/unlisted.c -- the claims of aircraft that a `mavlink`
+ * port does not list.
+ */
+/* test: short arm64 */
+#include "unit/unit.h"
+
+#include "visitors_fixture.h"
+
+static const char *on_b_with(const struct perch_reservation *landing)
+{
+	driver->timetable(&mav, landing, landing != NULL);
+	return on_pad(1);
+}
+
+TEST(an_unlisted_aircraft_may_land_unseen)
+{
+	begin("haneda", FIRST);
+	struct perch_reservation landing = {.pad = "B",
+		.aircraft = "JA02",
+		.state = PERCH_CONFIRMED,
+		.asked = now,
+		.start = now,
+		.end = now + SOON_MS};
+	assert_string_equal(on_b_with(&landing), "empty");
+
+	landing.flags = PERCH_AIRBORNE;
+	driver->vacated(&mav, 1, now, false);
+	assert_string_equal(on_b_with(&landing), "unknown");
+
+	landing.state = PERCH_CONTINGENT; /* an emergency, or overdue */
+	assert_string_equal(on_b_with(&landing), "unknown");
+	first_is_undisturbed();
+	assert_string_equal(on_b_with(&landing), "unknown");
+	driver->vacated(&mav, 1, now, false);
+	assert_string_equal(on_b_with(&landing), "empty");
+
+	restart();
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(&landing), "empty");
+	landing.end = now + SOON_MS; /* a new emergency */
+	assert_string_equal(on_b_with(&landing), "unknown");
+	finish();
+}
+
+static struct perch_reservation due_on(const char *pad, const char *aircraft)
+{
+	struct perch_reservation landing = {.state = PERCH_CONFIRMED,
+		.flags = PERCH_AIRBORNE,
+		.start = now,
+		.end = now + 600000};
+
+	snprintf(landing.pad, sizeof(landing.pad), "%s", pad);
+	snprintf(landing.aircraft, sizeof(landing.aircraft), "%s", aircraft);
+	return landing;
+}
+
+/* Show a landing, and then end its flight. */
+static void end_flight(struct perch_reservation landing)
+{
+	driver->timetable(&mav, &landing, 1);
+	advance(SOON_MS);
+	driver->timetable(&mav, &landing, 1);
+	driver->timetable(&mav, NULL, 0);
+}
+
+static const char *on_b_after_restart(void)
+{
+	advance(SOON_MS);
+	restart();
+	advance(SOON_MS);
+	return on_pad(1);
+}
+
+TEST(the_end_of_an_unlisted_flight_frees_no_pad)
+{
+	begin("haneda", FIRST);
+	struct perch_reservation early = due_on("B", "JA02");
+	early.start += 2 * SOON_MS;
+	end_flight(early);
+	assert_string_equal(on_pad(1), "empty");
+
+	time_ms before = now;
+	end_flight(due_on("B", "JA02"));
+	assert_string_equal(on_pad(1), "unknown");
+	driver->vacated(&mav, 1, before, false);
+	assert_string_equal(on_b_with(NULL), "unknown");
+	assert_string_equal(on_b_after_restart(), "unknown");
+	assert_string_equal(on_b_with(NULL), "unknown");
+
+	driver->vacated(&mav, 1, now, false);
+	assert_string_equal(on_b_with(NULL), "empty");
+	assert_string_equal(on_b_after_restart(), "empty");
+	finish();
+}
+
+TEST(an_aircraft_that_is_listed_later_shows_where_it_is)
+{
+	begin("haneda", FIRST);
+	second->port = 0;
+	end_flight(due_on("B", "JA02"));
+	write_list(FIRST SECOND);
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(NULL), "unknown");
+	second->port = first->port;
+	move(second, ON_GROUND, IN_FIELD);
+	assert_string_equal(on_b_with(NULL), "empty");
+	finish();
+}
+
+/* JA03 may stand on B. Its company's JA02 is listed later, and heard away. */
+TEST(a_second_aircraft_does_not_replace_a_claim)
+{
+	for (int restarts = 0; restarts <= 1; restarts++) {
+		begin("haneda", FIRST);
+		second->port = 0;
+		end_flight(due_on("B", "JA03"));
+		end_flight(due_on("B", "JA02"));
+		if (restarts)
+			assert_string_equal(on_b_after_restart(), "unknown");
+
+		write_list(FIRST SECOND);
+		second->port = 0;
+		advance(SOON_MS);
+		assert_string_equal(on_b_with(NULL), "unknown");
+		second->port = first->port;
+		move(second, IN_AIR, IN_FIELD);
+		assert_string_equal(on_b_with(NULL), "unknown");
+
+		driver->vacated(&mav, 1, now, false);
+		assert_string_equal(on_b_with(NULL), "empty");
+		assert_string_equal(on_b_after_restart(), "empty");
+		finish();
+	}
+}
+
+TEST(only_the_same_aircraft_moves_a_claim)
+{
+	begin("haneda", FIRST);
+	end_flight(due_on("B", "JA03"));
+	end_flight(due_on("C", "JA04"));
+	assert_string_equal(on_b_after_restart(), "unknown");
+	assert_string_equal(on_pad(2), "unknown");
+
+	end_flight(due_on("D", "JA03"));
+	assert_string_equal(on_b_after_restart(), "empty");
+	assert_string_equal(on_pad(3), "unknown");
+
+	end_flight(due_on("C", "JA03")); /* joins JA04, so it moves no more */
+	end_flight(due_on("B", "JA03"));
+	assert_string_equal(on_b_after_restart(), "unknown");
+	assert_string_equal(on_pad(2), "unknown");
+	assert_string_equal(on_pad(3), "empty");
+	finish();
+}
+
+TEST(another_company_has_claims_of_its_own)
+{
+	begin("haneda", FIRST);
+	end_flight(due_on("C", "JA04"));
+	end_flight(due_on("D", "JA05"));
+
+	struct perch_reservation other = due_on("B", "JA03");
+	memset(&other.operator_key, 1, sizeof(other.operator_key));
+	end_flight(other);
+	driver->vacated(&mav, 2, now, false);
+	end_flight(due_on("C", "JA03"));
+	assert_string_equal(on_b_after_restart(), "unknown");
+	finish();
+}
+
+static struct perch_reservation seen_due_on(
+	const char *pad, const char *aircraft)
+{
+	struct perch_reservation landing = due_on(pad, aircraft);
+
+	landing.flags |= PERCH_SEEN; /* a company with a port can set it */
+	return landing;
+}
+
+TEST(invented_aircraft_keep_two_pads_for_each_company)
+{
+	begin("haneda", FIRST);
+	end_flight(seen_due_on("C", "JA03"));
+	end_flight(seen_due_on("D", "JA04"));
+	assert_string_equal(on_b_after_restart(), "empty");
+
+	struct perch_reservation third = seen_due_on("B", "JA05");
+	assert_string_equal(on_b_with(&third), "unknown");
+	assert_false(mav.lookout.unlisted.pads[1].needs_look);
+	assert_string_equal(on_b_with(NULL), "empty");
+	assert_true(mav.lookout.unlisted.pads[1].needs_look);
+	advance(STEP_MS);
+	assert_false(mav.lookout.unlisted.pads[1].needs_look); /* logged */
+	assert_string_equal(on_pad(2), "unknown");
+	assert_string_equal(on_pad(3), "unknown");
+
+	driver->vacated(&mav, 2, now, false);
+	end_flight(third);
+	assert_string_equal(on_b_after_restart(), "unknown");
+	finish();
+}
+
+TEST(an_earlier_landing_does_not_make_an_old_report_count)
+{
+	begin("haneda", FIRST);
+	struct perch_reservation both[] = {
+		due_on("B", "JA03"), due_on("B", "JA04")};
+	both[1].end = now + STEP_MS;
+	advance(4 * SOON_MS);
+	driver->timetable(&mav, both, 2);
+	driver->vacated(&mav, 1, both[1].end, false);
+	assert_string_equal(on_b_with(NULL), "unknown");
+	finish();
+}
+
+/* JA02 may have landed beside it, or before it. */
+TEST(a_listed_aircraft_does_not_show_that_an_unlisted_one_is_absent)
+{
+	begin("haneda", SECOND);
+	struct perch_reservation emergency = {.pad = "B",
+		.aircraft = "JA03",
+		.state = PERCH_CONTINGENT,
+		.flags = PERCH_AIRBORNE,
+		.start = now,
+		.end = now + SOON_MS};
+
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(&emergency), "JA02");
+	move(second, IN_AIR, IN_FIELD);
+	assert_string_equal(on_b_with(&emergency), "unknown");
+	finish();
+}
