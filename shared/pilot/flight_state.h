@@ -80,6 +80,10 @@ struct pilot_leg {
 	 * broken off or moved the landing. The next request must come from a
 	 * person. */
 	bool awaits_person;
+	/* That stop's block time, and the nonce of the last request before it.
+	 * A restore can lose the stop, and bring that request back. */
+	time_ms stopped_at;
+	uint64_t stopped_nonce;
 	/* From the receipt of the pilot's last go-around. The next request
 	 * needs that version, and must not wait for the history. */
 	unsigned own_version;

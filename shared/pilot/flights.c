@@ -26,6 +26,7 @@ void pilot_follow_first(struct pilot *pilot)
 				.has_requested = r->nonce != 0,
 				.awaits_person =
 					(r->flags & PERCH_WENT_AROUND) != 0,
+				.stopped_nonce = r->nonce,
 				.old_version = r->version,
 			};
 	}

@@ -99,7 +99,7 @@ time_ms pilot_cleared_until(
 		pilot_placed_clearance(pilot, end);
 
 	if ((end == LEG_TAKE_OFF && pilot_is_stale(pilot)) ||
-		proof->height < leg->cleared_since)
+		leg->awaits_person || proof->height < leg->cleared_since)
 		return 0;
 	return goal_cleared_until(site, &leg->reservation, proof, pilot->now);
 }
@@ -266,11 +266,13 @@ static bool needs_reason(const struct pilot *pilot, const struct pilot_leg *leg)
 /* End the wait for a person if somebody has asked again. Each request and each
  * emergency takes a new nonce, and clears PERCH_WENT_AROUND. It cannot have
  * been a request of the pilot that was still on its way, because the ledger
- * refuses that for its old version. */
+ * refuses that for its old version. A restored ledger uses nonces a second
+ * time, so the time of an open request counts too. */
 static void check_person(
 	struct pilot_leg *leg, const struct perch_reservation *newer)
 {
-	if (newer->nonce > leg->reservation.nonce &&
+	if ((newer->nonce > leg->stopped_nonce ||
+		    newer->asked > leg->stopped_at) &&
 		(newer->flags & PERCH_WENT_AROUND) == 0)
 		leg->awaits_person = false;
 }
@@ -294,6 +296,8 @@ static void on_timetable(struct pilot *pilot, enum leg_end end,
 		leg->reservation.flags |= live->flags & PERCH_AIRBORNE;
 		check_person(leg, live);
 		leg->reservation.nonce = live->nonce;
+		if (answer->timetable->as_of.time > leg->stopped_at)
+			leg->stopped_nonce = live->nonce;
 	}
 	if (leg->awaits_person)
 		leg->explain_at = pilot->now + PILOT_AGAIN_MS;
@@ -520,10 +524,16 @@ static bool take_move(
  * counts as a colleague's. A move then waits only until the aircraft comes to
  * the new pad (check_turn). A further move lifts no go-around before it. */
 static void take_old_move(
-	struct pilot_leg *leg, const struct perch_reservation *r)
+	struct pilot_leg *leg, const struct perch_transition *change)
 {
+	const struct perch_reservation *r = &change->reservation;
 	const struct perch_reservation *before = &leg->reservation;
 
+	/* After a restore, the moves before the stop are read again. */
+	if (change->time < leg->stopped_at)
+		return;
+
+	leg->stopped_at = change->time;
 	if (history_same_pad(r, before)) {
 		leg->sent_to = (struct pilot_pad){0};
 	} else if ((before->flags & PERCH_WENT_AROUND) == 0 ||
@@ -550,7 +560,7 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	if (is_news(pilot, leg, change))
 		check_person(leg, r);
 	else if (leg->awaits_person && change->cause == PERCH_OP_GO_AROUND)
-		take_old_move(leg, r);
+		take_old_move(leg, change);
 	bool is_stopped = is_news(pilot, leg, change) &&
 			  (end == LEG_LANDING ? take_move(pilot, change)
 					      : stops_take_off(change));
@@ -588,8 +598,12 @@ static void apply(struct pilot *pilot, enum leg_end end,
 			->number = pilot->closure_height = change->height;
 	if (is_stopped) {
 		leg->awaits_person = true;
-		about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
+		leg->stopped_at = change->time;
+		leg->stopped_nonce = r->nonce;
 	}
+	if (is_stopped || (leg->awaits_person && pilot->restored_at != 0 &&
+				  change->to == PERCH_CLEARED))
+		about(pilot, end, pilot_act(pilot, PILOT_SHOW_STOP));
 }
 
 /* A spare aircraft skips what happened before it got the flight. */

@@ -22,6 +22,8 @@ static void read_legs_anew(struct pilot *pilot)
 			.reservation = leg->reservation,
 			.has_requested = leg->has_requested,
 			.awaits_person = leg->awaits_person,
+			.stopped_at = leg->stopped_at,
+			.stopped_nonce = leg->stopped_nonce,
 			.old_version = leg->reservation.version,
 		};
 	}

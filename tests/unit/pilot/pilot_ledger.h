@@ -323,6 +323,7 @@ static inline void read_log(struct perch_flight_log *out, struct perch_key key)
 static inline void read_timetable(struct perch_timetable *out, const char *port)
 {
 	out->as_of.height = ledger.height;
+	out->as_of.time = ledger.time;
 	struct perch_pad *pad = out->port.pads;
 
 	out->port.pads_count = 1;

@@ -89,6 +89,78 @@ TEST(a_lost_go_around_of_a_colleague_is_not_lifted)
 	assert_screen("went around");
 }
 
+static void lose_go_around(void)
+{
+	backup = ledger;
+	ledger.height += 20;
+	send_to(KANSAI);
+	run_for(SECOND);
+	restore(1);
+}
+
+/* As on the ledger, a repeated request keeps the open one's nonce. */
+static void ask_as_person(void)
+{
+	landing->flags &= ~(unsigned)PERCH_WENT_AROUND;
+	landing->nonce += landing->asked == 0;
+	landing->asked = ledger.time = began + now;
+}
+
+TEST(a_clearance_from_before_a_lost_go_around_permits_nothing)
+{
+	back_up_in_air();
+	get_clearance();
+	lose_go_around();
+	assert_int_equal(LANDING_PERMIT, 0);
+	assert_screen("went around");
+
+	send_to(KANSAI);
+	ask_as_person();
+	get_clearance();
+}
+
+TEST(a_request_from_before_a_lost_go_around_lifts_nothing)
+{
+	for (int is_repeated = 0; is_repeated < 2; is_repeated++) {
+		set_up();
+		back_up_in_air();
+		lose_go_around();
+		assert_screen("went around");
+		if (is_repeated)
+			ask_as_person();
+		run_for(5 * SECOND);
+		clear(landing, MINUTE);
+		run_for(SECOND);
+		assert_int_equal(LANDING_PERMIT != 0, is_repeated);
+	}
+}
+
+/* The port clears so fast that no timetable shows the request. */
+TEST(a_request_with_the_nonce_of_a_lost_one_lifts_a_go_around)
+{
+	back_up_in_air();
+	send_to(KANSAI);
+	run_for(SECOND);
+	restore(1);
+	ask_as_person();
+	get_clearance();
+}
+
+TEST(an_earlier_move_lifts_no_lost_go_around)
+{
+	leave();
+	aircraft.mission.legs[0].to = pads[OSHIMA].position;
+	run_to(MINUTE);
+	aircraft.is_near = true;
+	run_for(SECOND);
+	get_clearance();
+	backup = ledger;
+	send_to(OSHIMA);
+	run_for(SECOND);
+	restore(1);
+	assert_int_equal(LANDING_PERMIT, 0);
+}
+
 TEST(an_aircraft_whose_flight_is_lost_books_a_landing)
 {
 	set_up_unbooked();
