@@ -670,7 +670,8 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 		return;
 	}
 	if ((end == LEG_LANDING && overtakes_take_off(pilot, page)) ||
-		!pilot_begin_page(pilot, &leg->cursor, answer))
+		!pilot_begin_page(
+			pilot, &leg->cursor, answer, pilot->head_height))
 		return;
 
 	for (size_t i = 0; i < page->transitions_count; i++) {

@@ -39,6 +39,8 @@ static void read_anew(struct pilot *pilot, const struct perch_as_of *as_of)
 	/* A time in the future would make the pilot ignore every evaluator. */
 	pilot->restored_at = earlier_of(as_of->time, pilot->now);
 	pilot->own_height = pilot->closure_height = 0;
+	pilot->head_height = pilot->head_call = 0;
+	pilot->head_at = 0;
 
 	pilot_drop_survey(pilot);
 	for (size_t i = 0; i < pilot->entry_count; i++) {
@@ -52,13 +54,14 @@ static void read_anew(struct pilot *pilot, const struct perch_as_of *as_of)
 }
 
 bool pilot_begin_page(struct pilot *pilot, struct history_cursor *cursor,
-	const struct pilot_answer *answer)
+	const struct pilot_answer *answer, uint64_t head)
 {
 	const struct perch_as_of *as_of = &answer->history->as_of;
 	bool is_newest = as_of->time > pilot->newest.time;
+	/* After a faked restore, an idle ledger has no later block. */
+	bool is_old = as_of->time < pilot->restored_at && as_of->height != head;
 
-	if (as_of->time < pilot->restored_at ||
-		!history_begin_page(cursor, answer->evaluator))
+	if (is_old || !history_begin_page(cursor, answer->evaluator))
 		return false;
 
 	/* A busy ledger may have passed its old height by now. Then only the

@@ -150,7 +150,8 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 	if (answer->outcome != PILOT_GRANTED ||
 		page->as_of.height < pilot->survey.height)
 		return false;
-	if (!pilot_begin_page(pilot, &entry->cursor, answer))
+	if (!pilot_begin_page(
+		    pilot, &entry->cursor, answer, pilot->survey.height))
 		return pilot->survey.stage == SURVEY_ENTRIES &&
 		       ++pilot->survey.pages < PAGES_MAX;
 

@@ -41,6 +41,7 @@ static struct fake_host {
 	struct perch_party_info company;
 	bool is_busy; /* each tick has a block */
 	uint64_t lag; /* the evaluator is so many blocks behind */
+	size_t lies;  /* so many pages of the history claim a restore */
 	bool hides_log;
 	const struct perch_proof *replayed; /* for each proof of its port */
 	time_ms free_at; /* not 0: the next booking must leave then */
@@ -247,6 +248,11 @@ static inline void serve_call(struct fake_call *call)
 		break;
 	case PILOT_READ_HISTORY:
 		read_history(&call->history, action);
+		if (host.lies > 0) {
+			host.lies--;
+			call->history.as_of.height = 1;
+			call->history.as_of.time = began + now + HOUR;
+		}
 		answer->history = &call->history;
 		break;
 	case PILOT_READ_TIMETABLE:

@@ -196,9 +196,26 @@ TEST(an_evaluator_that_still_has_the_lost_blocks_is_ignored)
 	get_clearance();
 	lost = ledger;
 	restore(1);
+	host.lag = ledger.height - lost.height; /* the nodes are restored */
 	ledger = lost;
 	run_for(5 * SECOND);
 	assert_int_equal(LANDING_PERMIT, 0);
+}
+
+/* One page has a later time and a lower height. */
+static void fake_restore(void)
+{
+	host.lies = 1;
+	run_for(5 * SECOND);
+	assert_int_equal(times_shown("restored"), 1);
+}
+
+TEST(a_faked_restore_of_an_idle_ledger_takes_no_clearance_away)
+{
+	back_up_in_air();
+	get_clearance();
+	fake_restore();
+	assert_int_equal(LANDING_PERMIT, landing->until);
 }
 
 TEST(a_change_in_an_evaluators_gap_is_not_lost)
