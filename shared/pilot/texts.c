@@ -31,6 +31,21 @@ static const char *clock_text(
 	return out;
 }
 
+/* No emergency is declared while such an aircraft waits (may_declare). */
+static bool must_hurry(const struct pilot *pilot, enum leg_end end)
+{
+	return end != LEG_TAKE_OFF &&
+	       pilot->flight.legs[LEG_LANDING].awaits_person &&
+	       pilot->aircraft.is_battery_low;
+}
+
+static void show_hurry(struct pilot *pilot)
+{
+	pilot_status(pilot, "not_cleared",
+		N_("NOT cleared: went around, battery low; ask again or land "
+		   "elsewhere NOW"));
+}
+
 void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 	const struct site *site, const struct perch_reservation *booked)
 {
@@ -46,6 +61,13 @@ void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 		pilot_status(pilot, code,
 			N_("NOT cleared: take-off is booked at %s/%s"),
 			booked->port, booked->pad);
+	else if (site != NULL && is_sent && must_hurry(pilot, end))
+		pilot_status(pilot, code,
+			N_("NOT cleared: battery low; fly to %s/%s or land "
+			   "elsewhere NOW"),
+			booked->port, booked->pad);
+	else if (site != NULL && must_hurry(pilot, end))
+		show_hurry(pilot);
 	else if (site != NULL && is_sent &&
 		 (pilot->aircraft.is_held || pilot->aircraft.is_paused))
 		pilot_status(pilot, code,
@@ -190,11 +212,8 @@ static bool show_decision(
 		show_object(pilot, pad);
 	else if (end == LEG_TAKE_OFF && pilot->is_aborted)
 		pilot_status(pilot, code, N_("NOT cleared: take-off aborted"));
-	else if (leg->awaits_person && end == LEG_LANDING &&
-		 pilot->aircraft.is_battery_low)
-		pilot_status(pilot, code,
-			N_("NOT cleared: went around, battery low; ask again "
-			   "or land elsewhere NOW"));
+	else if (must_hurry(pilot, end))
+		show_hurry(pilot);
 	else if (leg->awaits_person && end == LEG_LANDING)
 		pilot_status(
 			pilot, code, N_("NOT cleared: went around; ask again"));
@@ -422,7 +441,8 @@ void pilot_show_clearance(
 	else if (until != 0)
 		show_cleared_landing(pilot, site->name, when);
 	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
-		 pilot->flight.goal.is_diverted && !leg->is_emergency)
+		 pilot->flight.goal.is_diverted && !leg->is_emergency &&
+		 !must_hurry(pilot, end))
 		pilot_status(pilot, "not_cleared",
 			N_("NOT cleared: diverted; steer to %s"), site->name);
 	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&

@@ -53,6 +53,20 @@ TEST(a_low_battery_lifts_no_go_around_of_an_aircraft_that_can_wait)
 	}
 }
 
+TEST(a_colleagues_move_hides_no_low_battery)
+{
+	send_around();
+	aircraft.is_held = true;
+	SENT(GO_AROUND).refusal = "slot_taken"; /* the pilot cannot move back */
+	send_to(OSHIMA);
+	run_for(SECOND);
+	assert_screen("fly to oshima/A, or wait");
+
+	aircraft.is_battery_low = true;
+	run_for(SECOND);
+	assert_screen("battery low; fly to oshima/A");
+}
+
 TEST(an_aircraft_that_comes_despite_a_go_around_gets_its_emergency)
 {
 	static const enum flight_mode modes[] = {
