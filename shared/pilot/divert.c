@@ -48,12 +48,14 @@ static bool keeps_emergency(const struct pilot *pilot)
 	       !traffic->exceeds_share;
 }
 
-/* True if the policy chooses now. After too many diversions, a person does. */
+/* True if the policy chooses now. After a colleague's go-around, or too many
+ * diversions, a person does. */
 static bool is_due(const struct pilot *pilot)
 {
 	const struct pilot_wait *wait = &pilot->flight.wait;
 
 	return pilot->settings.divert_ms != 0 &&
+	       !pilot->flight.legs[LEG_LANDING].awaits_person &&
 	       pilot->now >= wait->since + pilot->settings.divert_ms &&
 	       wait->left_count < PILOT_DIVERSIONS_MAX && is_steerable(pilot) &&
 	       !keeps_emergency(pilot);
@@ -90,13 +92,24 @@ static bool was_left(
 	return false;
 }
 
+/* True for the pad at which a colleague has broken off the landing. */
+static bool is_broken_off(
+	const struct pilot *pilot, const struct landing_place *place)
+{
+	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
+
+	return leg->awaits_person && place->kind == PLACE_SAME_PAD &&
+	       !is_at(place, leg->sent_to.port, leg->sent_to.pad);
+}
+
 static struct place_wishes wishes_of(
 	const struct pilot *pilot, const struct place_list *list)
 {
 	struct place_wishes wishes = {0};
 
 	for (size_t i = 0; i < list->count; i++) {
-		if (!has_position(pilot, list->places[i]))
+		if (!has_position(pilot, list->places[i]) ||
+			is_broken_off(pilot, list->places[i]))
 			wishes.barred |= 1u << i;
 		if (was_left(pilot, list->places[i]))
 			wishes.last |= 1u << i;
@@ -213,28 +226,31 @@ static time_ms next_list_at(const struct pilot *pilot)
 	       (wait->has_failed ? PILOT_AGAIN_MS : PILOT_REPEAT_MS);
 }
 
-/* True if the landing waits, and the pilot may look for other places. After a
- * colleague's go-around, or if the aircraft is missing, a person decides. */
+/* True if the landing waits, and the pilot may look for other places. A
+ * restored ledger can have a clearance that a colleague has broken off. */
 static bool is_left_waiting(struct pilot *pilot)
 {
 	const struct pilot_leg *leg = landing_of(pilot);
 	unsigned state = leg->reservation.state;
 
-	return (state == PERCH_CONFIRMED || state == PERCH_CONTINGENT) &&
-	       !leg->was_on_pad && !leg->awaits_person &&
-	       !pilot_is_missing(pilot);
+	return (state == PERCH_CONFIRMED || state == PERCH_CONTINGENT ||
+		       (state == PERCH_CLEARED && leg->awaits_person)) &&
+	       !leg->was_on_pad && !pilot_is_missing(pilot);
 }
 
 void pilot_serve_wait(struct pilot *pilot, bool wants_to_land)
 {
 	struct pilot_wait *wait = &pilot->flight.wait;
+	bool awaits_person = landing_of(pilot)->awaits_person;
 
 	if (!wants_to_land || !is_left_waiting(pilot)) {
 		wait->since = 0;
 		wait->call = 0;
 		return;
 	}
-	if (wait->since == 0) {
+	/* The policy's time begins anew with a person's request. */
+	if (wait->since == 0 || wait->awaits_person != awaits_person) {
+		wait->awaits_person = awaits_person;
 		wait->since = pilot->now;
 		wait->read_at = 0;
 		wait->has_listed = wait->is_too_dear = false;

@@ -140,6 +140,7 @@ struct pilot_wait {
 	time_ms read_at; /* the list of places, in this wait; or 0 */
 	bool has_failed; /* that reading */
 	bool has_listed, is_too_dear;
+	bool awaits_person;      /* as the landing did when this wait began */
 	struct pilot_pad advice; /* the last list has named this pad */
 
 	time_ms arrives_at; /* at the place of the last diversion, or 0 */

@@ -67,6 +67,26 @@ TEST(a_colleagues_move_hides_no_low_battery)
 	assert_screen("battery low; fly to oshima/A");
 }
 
+/* The pad of the go-around has the earliest slot, but is no advice. */
+TEST(after_a_go_around_the_crew_gets_the_places_and_nothing_moves)
+{
+	settings.divert_ms = 30 * SECOND;
+	host.free_pads = 1 << KANSAI | 1 << OSHIMA;
+	send_around();
+	aircraft.is_held = true;
+	run_for(9 * SECOND);
+	assert_int_equal(host.lists_shown, 1);
+	assert_int_equal(times_shown("is free: oshima/A"), 1);
+
+	host.free_pads = 1 << OSHIMA;
+	run_for(MINUTE);
+	ask_as_person();
+	run_for(20 * SECOND);
+	assert_int_equal(SENT(GO_AROUND).count, 0);
+	run_for(20 * SECOND);
+	assert_int_equal(SENT(GO_AROUND).count, 1);
+}
+
 TEST(an_aircraft_that_comes_despite_a_go_around_gets_its_emergency)
 {
 	static const enum flight_mode modes[] = {
