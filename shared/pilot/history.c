@@ -14,17 +14,23 @@ bool history_begin_page(struct history_cursor *cursor, unsigned evaluator)
 	return true;
 }
 
+/* True if the evaluator lacks that block, or any block if `height` is 0. */
+static bool is_in_gap(const struct perch_history *page, uint64_t height)
+{
+	for (size_t i = 0; i < page->gaps_count; i++) {
+		if (height == 0 || (page->gaps[i].first <= height &&
+					   height <= page->gaps[i].last))
+			return true;
+	}
+	return false;
+}
+
 bool history_is_lost(
 	const struct history_cursor *cursor, const struct perch_history *page)
 {
-	if (cursor->height == 0 || page->as_of.time <= cursor->time)
+	if (cursor->height == 0 || page->as_of.time <= cursor->time ||
+		is_in_gap(page, cursor->height))
 		return false;
-	/* Another evaluator may lack that block. */
-	for (size_t i = 0; i < page->gaps_count; i++) {
-		if (page->gaps[i].first <= cursor->height &&
-			cursor->height <= page->gaps[i].last)
-			return false;
-	}
 
 	for (size_t i = 0; i < page->transitions_count; i++) {
 		const struct perch_transition *one = &page->transitions[i];
@@ -34,6 +40,18 @@ bool history_is_lost(
 			       one->time != cursor->time;
 	}
 	return !page->more;
+}
+
+void history_rewind(struct history_cursor *cursor)
+{
+	if (cursor->height != 0)
+		*cursor = (struct history_cursor){.old_height = cursor->height};
+}
+
+bool history_is_gone(
+	const struct history_cursor *cursor, const struct perch_history *page)
+{
+	return cursor->height == 0 && !is_in_gap(page, cursor->old_height);
 }
 
 bool history_advance(

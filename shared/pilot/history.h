@@ -10,11 +10,12 @@
  * so after a failover the reader finds its place by the height. */
 struct history_cursor {
 	unsigned evaluator;
-	uint64_t after;  /* that evaluator's sequence number */
-	uint64_t height; /* the change's block; 0: nothing was read */
-	int64_t time;    /* that block's */
-	size_t count;    /* changes of that block that were read */
-	size_t repeated; /* those that this evaluator has yet to repeat */
+	uint64_t after;      /* that evaluator's sequence number */
+	uint64_t height;     /* the change's block; 0: nothing was read */
+	int64_t time;        /* that block's */
+	size_t count;        /* changes of that block that were read */
+	size_t repeated;     /* those that this evaluator has yet to repeat */
+	uint64_t old_height; /* `height` before a restore, or 0 */
 };
 
 /* Begin a page. False: it is from another evaluator, so ask again. */
@@ -22,6 +23,11 @@ bool history_begin_page(struct history_cursor *cursor, unsigned evaluator);
 /* True if a page is newer than the last change that was read, and lacks it: the
  * ledger was restored. The query must have asked for that change again. */
 bool history_is_lost(
+	const struct history_cursor *cursor, const struct perch_history *page);
+/* Begin again with the first change, after a restore. */
+void history_rewind(struct history_cursor *cursor);
+/* True if a whole history is empty, and no gap of the evaluator explains it. */
+bool history_is_gone(
 	const struct history_cursor *cursor, const struct perch_history *page);
 /* Move the cursor to a change. Return false if it was read before. */
 bool history_advance(

@@ -683,13 +683,14 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 	if (page->more)
 		return;
 
-	if (leg->may_be_lost && leg->cursor.height == 0) {
+	if (leg->may_be_lost && history_is_gone(&leg->cursor, page)) {
 		struct perch_transition loss =
 			restore_loss_of(&leg->reservation);
 
 		apply(pilot, end, &loss);
+		leg->may_be_lost = false;
 	}
-	leg->may_be_lost = false;
+	leg->may_be_lost &= leg->cursor.height == 0;
 	leg->read_height = page->as_of.height;
 	leg->read_time = page->as_of.time;
 	if (leg->read_height >= leg->asked_height)

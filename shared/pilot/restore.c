@@ -16,10 +16,12 @@ static void read_legs_anew(struct pilot *pilot)
 		if (!leg->exists)
 			continue;
 		read_time = earlier_of(read_time, leg->read_time);
+		history_rewind(&leg->cursor);
 		*leg = (struct pilot_leg){
 			.exists = true,
 			.may_be_lost = true,
 			.reservation = leg->reservation,
+			.cursor = leg->cursor,
 			.has_requested = leg->has_requested,
 			.awaits_person = leg->awaits_person,
 			.stopped_at = leg->stopped_at,
@@ -44,7 +46,7 @@ static void read_anew(struct pilot *pilot, const struct perch_as_of *as_of)
 
 	pilot_drop_survey(pilot);
 	for (size_t i = 0; i < pilot->entry_count; i++) {
-		pilot->entries[i].cursor = (struct history_cursor){0};
+		history_rewind(&pilot->entries[i].cursor);
 		pilot->entries[i].is_new = false;
 	}
 	read_legs_anew(pilot);

@@ -170,7 +170,8 @@ static bool on_history(struct pilot *pilot, struct pilot_entry *entry,
 		pilot->survey.unused_count < PILOT_HALVES_MAX)
 		return false;
 
-	bool is_lost = pilot->restored_at != 0 && entry->cursor.height == 0 &&
+	bool is_lost = pilot->restored_at != 0 &&
+		       history_is_gone(&entry->cursor, page) &&
 		       !entry->is_listed && !entry->is_new;
 	if (is_lost) {
 		struct perch_transition loss =

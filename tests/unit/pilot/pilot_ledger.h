@@ -25,6 +25,7 @@ static struct fake_ledger {
 	size_t count, change_count;
 	struct perch_reservation all[FAKE_MAX];
 	struct perch_transition changes[FAKE_MAX];
+	struct perch_gap gap; /* the evaluator lacks these blocks */
 	struct pilot_bookings bookings;
 	uint8_t booking_count;
 	struct perch_reservation other; /* another aircraft's, or all zero */
@@ -295,7 +296,11 @@ static inline void read_history(
 	out->as_of.height = ledger.height;
 	out->as_of.time = ledger.time;
 	out->transitions_count = 0;
+	out->gaps_count = ledger.gap.last != 0;
+	out->gaps[0] = ledger.gap;
 	for (size_t i = query->number; i < ledger.change_count; i++) {
+		if (ledger.changes[i].height <= ledger.gap.last)
+			continue;
 		if (history_same_id(
 			    &ledger.changes[i].reservation.id, &query->id))
 			out->transitions[out->transitions_count++] =

@@ -169,6 +169,7 @@ TEST(an_aircraft_whose_flight_is_lost_books_a_landing)
 	run_to(MINUTE);
 	backup.booking_count = ledger.booking_count;
 	backup.bookings = ledger.bookings;
+	backup.gap = (struct perch_gap){1, 1}; /* too old to hide the flight */
 	restore(1);
 	aircraft.is_near = true;
 	run_for(20 * SECOND);
@@ -226,4 +227,29 @@ TEST(a_change_in_an_evaluators_gap_is_not_lost)
 	assert_true(history_is_lost(&cursor, &page));
 	page.gaps[page.gaps_count++] = (struct perch_gap){5, 9};
 	assert_false(history_is_lost(&cursor, &page));
+}
+
+TEST(a_flight_in_an_evaluators_gap_is_not_lost)
+{
+	back_up_in_air();
+	backup.gap = (struct perch_gap){1, backup.height};
+	restore(1);
+	run_for(20 * SECOND);
+	assert_int_equal(ledger.count, 2);
+	get_clearance();
+}
+
+TEST(a_booking_in_an_evaluators_gap_is_not_made_again)
+{
+	set_up_unbooked();
+	host.hides_log = true;
+	run_to(LIFT_OFF);
+	backup = ledger;
+	backup.gap = (struct perch_gap){1, backup.height};
+	ledger.height += 20;
+	run_for(10 * SECOND);
+	restore(1);
+	run_for(20 * SECOND);
+	assert_int_equal(times_shown("restored"), 1);
+	assert_int_equal(SENT(RESERVE).count, 1);
 }
