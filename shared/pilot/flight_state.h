@@ -35,7 +35,6 @@ struct pilot_leg {
 	struct perch_reservation reservation; /* newest state that was read */
 	struct history_cursor cursor;
 	uint64_t read_height; /* the history is complete up to this block */
-	time_ms read_time;    /* that block's */
 	bool may_be_lost;     /* it was not read since a restore */
 	uint64_t history_call, proof_call;
 	uint64_t request_call, timetable_call, reason_call;
@@ -93,6 +92,7 @@ struct pilot_leg {
 	/* A change up to this version, from before `began`, was meant for an
 	 * earlier run. */
 	unsigned old_version;
+	time_ms old_time; /* the last change that was read before a restore */
 };
 
 /* The signs of other aircraft on a pad, in one timetable. */

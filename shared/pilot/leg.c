@@ -398,15 +398,17 @@ void pilot_end_move(struct pilot *pilot, const struct pilot_answer *answer)
 }
 
 /* The history does not name a signer. Without its receipt, the pilot knows its
- * own go-around by the new window. */
+ * own go-around by the new window. A restored ledger can give the receipt's
+ * height to a later block. */
 static bool is_own_move(
 	const struct pilot_leg *leg, const struct perch_transition *change)
 {
 	const struct perch_reservation *r = &change->reservation;
 
+	if (change->time > leg->move.valid_until)
+		return false;
 	return change->height == leg->move.height ||
-	       (change->time <= leg->move.valid_until &&
-		       strcmp(r->port, leg->move.to.port) == 0 &&
+	       (strcmp(r->port, leg->move.to.port) == 0 &&
 		       strcmp(r->pad, leg->move.to.pad) == 0 &&
 		       (r->start != leg->reservation.start ||
 			       !history_same_pad(r, &leg->reservation)));
@@ -442,7 +444,7 @@ static bool is_news(const struct pilot *pilot, const struct pilot_leg *leg,
 	const struct perch_transition *change)
 {
 	return change->reservation.version > leg->old_version ||
-	       change->time >= pilot->began;
+	       (change->time >= pilot->began && change->time > leg->old_time);
 }
 
 /* A stop before the clearance only delays a take-off. After it, the crew has
@@ -692,7 +694,6 @@ static void on_history(struct pilot *pilot, enum leg_end end,
 	}
 	leg->may_be_lost &= leg->cursor.height == 0;
 	leg->read_height = page->as_of.height;
-	leg->read_time = page->as_of.time;
 	if (leg->read_height >= leg->asked_height)
 		leg->shown_count = leg->asked_count;
 	compare_heights(pilot);

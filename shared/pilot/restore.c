@@ -8,14 +8,13 @@
  * stays, even if the ledger has lost it. */
 static void read_legs_anew(struct pilot *pilot)
 {
-	time_ms read_time = INT64_MAX;
-
 	for (size_t i = 0; i < 2; i++) {
 		struct pilot_leg *leg = &pilot->flight.legs[i];
 
 		if (!leg->exists)
 			continue;
-		read_time = earlier_of(read_time, leg->read_time);
+		if (leg->cursor.time > leg->old_time)
+			leg->old_time = leg->cursor.time;
 		history_rewind(&leg->cursor);
 		*leg = (struct pilot_leg){
 			.exists = true,
@@ -26,13 +25,11 @@ static void read_legs_anew(struct pilot *pilot)
 			.awaits_person = leg->awaits_person,
 			.stopped_at = leg->stopped_at,
 			.stopped_nonce = leg->stopped_nonce,
+			.move = leg->move,
 			.old_version = leg->reservation.version,
+			.old_time = leg->old_time,
 		};
 	}
-
-	/* The changes that both legs have read are no news a second time. */
-	if (read_time != INT64_MAX && read_time >= pilot->began)
-		pilot->began = read_time + 1;
 }
 
 static void read_anew(struct pilot *pilot, const struct perch_as_of *as_of)

@@ -43,14 +43,15 @@ static struct fake_host {
 	uint64_t lag; /* the evaluator is so many blocks behind */
 	size_t lies;  /* so many pages of the history claim a restore */
 	bool hides_log;
-	const struct perch_proof *replayed; /* for each proof of its port */
+	const struct perch_reservation *silent; /* its history is refused */
+	const struct perch_proof *replayed;     /* for each proof of its port */
 	time_ms free_at; /* not 0: the next booking must leave then */
 	size_t taken; /* so many dry runs of a move find their window taken */
 
 	unsigned free_pads;   /* the list of places has these, by their bits */
 	uint64_t place_price; /* each place costs so much */
 
-	size_t lists_shown;
+	size_t lists_shown, stops_shown;
 	uint64_t bid; /* the last move's */
 	struct pilot_booking booking;
 	struct pilot_permits permits;
@@ -253,6 +254,9 @@ static inline void serve_call(struct fake_call *call)
 			call->history.as_of.height = 1;
 			call->history.as_of.time = began + now + HOUR;
 		}
+		if (host.silent != NULL &&
+			history_same_id(&host.silent->id, &action->id))
+			answer->reason = "busy";
 		answer->history = &call->history;
 		break;
 	case PILOT_READ_TIMETABLE:
@@ -317,6 +321,8 @@ static inline void step(struct pilot_event event)
 			host.states_shown[action->end]++;
 		} else if (action->kind == PILOT_SHOW_PLACES) {
 			host.lists_shown++;
+		} else if (action->kind == PILOT_SHOW_STOP) {
+			host.stops_shown++;
 		} else if (action->kind == PILOT_END) {
 			host.ending = action->ending;
 			host.ended_at = now;

@@ -253,3 +253,23 @@ TEST(a_booking_in_an_evaluators_gap_is_not_made_again)
 	assert_int_equal(times_shown("restored"), 1);
 	assert_int_equal(SENT(RESERVE).count, 1);
 }
+
+/* The pilot reads its move only after the restore, or once more. */
+TEST(the_pilots_own_move_is_no_colleagues_after_a_restore)
+{
+	for (int was_read = 0; was_read < 2; was_read++) {
+		set_up();
+		leave();
+		run_to(MINUTE);
+		aircraft.mission.legs[0].to = pads[OSHIMA].position;
+		SENT(GO_AROUND).there_ms = SECOND;
+		run_to_call(&SENT(GO_AROUND));
+		host.silent = take_off;
+		CALLS(READ_HISTORY).refusal = was_read ? NULL : "busy";
+		run_for(2 * SECOND);
+		host.silent = NULL;
+		CALLS(READ_HISTORY).refusal = NULL;
+		fake_restore();
+		assert_int_equal(host.stops_shown, 0);
+	}
+}
