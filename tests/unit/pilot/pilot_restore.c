@@ -273,3 +273,19 @@ TEST(the_pilots_own_move_is_no_colleagues_after_a_restore)
 		assert_int_equal(host.stops_shown, 0);
 	}
 }
+
+TEST(a_lost_abort_permits_no_take_off)
+{
+	run_for(5 * SECOND);
+	clear(take_off, 3 * MINUTE);
+	run_for(SECOND);
+	assert_int_not_equal(host.permits.until[0][LEG_TAKE_OFF], 0);
+
+	backup = ledger;
+	ledger.height += 20;
+	change(take_off, PERCH_OP_ABORT_TAKE_OFF, PERCH_CONFIRMED);
+	run_for(SECOND);
+	restore(1);
+	assert_int_equal(host.permits.until[0][LEG_TAKE_OFF], 0);
+	assert_null(strstr(host.screen, "CLEARED"));
+}
