@@ -57,6 +57,7 @@ struct pilot_action *pilot_change(struct pilot *pilot,
 	action->tx = &pilot->change_tx;
 	pilot->change.on_answer = on_answer;
 	pilot->change.called_at = pilot->now;
+	pilot->change.is_sent = kind == PILOT_SUBMIT || kind == PILOT_BOOK;
 	return action;
 }
 

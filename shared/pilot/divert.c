@@ -197,8 +197,10 @@ void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer)
 	const struct landing_place *choice = places_choose(list, &wishes);
 
 	if (is_due(pilot) && choice != NULL) {
-		/* The go-around would end an emergency that is on its way. */
-		if (pilot->change.call == 0 &&
+		/* The go-around would end an emergency that is on its way. It
+		 * replaces a change that has sent nothing: slow dry runs can
+		 * follow each other without a gap. */
+		if ((pilot->change.call == 0 || !pilot->change.is_sent) &&
 			pilot->flight.emergency_call == 0)
 			divert(pilot, list, choice);
 		return;

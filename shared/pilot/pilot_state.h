@@ -65,6 +65,7 @@ struct pilot_change {
 	pilot_handler *on_answer, *on_end;
 	time_ms called_at, began;
 	unsigned tries;
+	bool is_sent; /* the call sends a transaction; others only read */
 	bool may_pay; /* pilot_try agrees to a price, within the limits */
 	bool was_on_ground, had_declared; /* these three at its beginning */
 	const struct site *site;

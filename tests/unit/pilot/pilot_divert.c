@@ -128,6 +128,22 @@ TEST(the_policy_diverts_in_time_and_asks_at_the_new_pad)
 	}
 }
 
+TEST(a_slow_dry_run_does_not_delay_the_diversion)
+{
+	arrive_at_stop(true, DIVERT_MS);
+	run_for(DIVERT_MS - 5 * SECOND);
+	CALLS(DRY_RUN).back_ms = 9 * SECOND;
+	landing->end = began + now + 20 * SECOND;
+	change(landing, PERCH_OP_AMEND, PERCH_CONFIRMED);
+	run_to_call(&MOVES);
+	assert_int_equal(MOVES.first, MINUTE + DIVERT_MS);
+
+	run_for(20 * SECOND);
+	assert_int_equal(CALLS(DRY_RUN).count, 1);
+	assert_int_equal(SENT(EXTEND).count, 0);
+	assert_string_equal(landing->port, "haneda");
+}
+
 TEST(a_clearance_that_overtakes_the_diversion_stays)
 {
 	arrive(false, DIVERT_MS);
