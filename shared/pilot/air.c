@@ -188,6 +188,9 @@ static void try_window(struct pilot *pilot)
 		if (tx->op_count > 0)
 			break;
 	}
+	/* A dry run has no proof, so the next evaluator gets the next round. */
+	if (change->tries == 4)
+		pilot_act(pilot, PILOT_SWITCH_EVALUATOR);
 	if (change->tries == 4 || pilot_is_outdated(pilot))
 		return;
 

@@ -98,6 +98,7 @@ enum pilot_action_kind {
 	PILOT_BOOK,
 
 	/* These get no answer. */
+	PILOT_SWITCH_EVALUATOR,
 	PILOT_PERMIT,        /* permits; at least after each tick */
 	PILOT_SHOW_TEXT,     /* text */
 	PILOT_SHOW_STATE,    /* reservation, end */

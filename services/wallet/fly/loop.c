@@ -83,6 +83,8 @@ static void carry_out(struct fly *fly, const struct pilot_action *action)
 {
 	if (action->ticket != 0 || action->kind == PILOT_SHOW_CLOSURE) {
 		add_call(fly, action);
+	} else if (action->kind == PILOT_SWITCH_EVALUATOR) {
+		(void)perch_switch_evaluator(fly->wallet->client);
 	} else if (action->kind == PILOT_PERMIT) {
 		const struct pilot_permits *permits = &action->permits;
 

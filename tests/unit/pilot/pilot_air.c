@@ -360,6 +360,16 @@ TEST(later_flights_are_given_back_only_if_both_windows_are_taken)
 	}
 }
 
+TEST(the_next_evaluator_is_asked_if_all_windows_are_taken)
+{
+	for (size_t taken = 3; taken <= 4; taken++) {
+		divert();
+		host.taken = taken;
+		run_to_call(&MOVES);
+		assert_int_equal(host.switches, taken == 4);
+	}
+}
+
 TEST(a_flight_that_the_mission_lacks_is_given_back_for_a_landing)
 {
 	for (size_t taken = 1; taken <= 2; taken++) {

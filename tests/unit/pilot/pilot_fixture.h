@@ -51,7 +51,7 @@ static struct fake_host {
 	unsigned free_pads;   /* the list of places has these, by their bits */
 	uint64_t place_price; /* each place costs so much */
 
-	size_t lists_shown, stops_shown;
+	size_t lists_shown, stops_shown, switches;
 	uint64_t bid; /* the last move's */
 	struct pilot_booking booking;
 	struct pilot_permits permits;
@@ -313,6 +313,8 @@ static inline void step(struct pilot_event event)
 
 		if (action->ticket != 0) {
 			begin_call(action);
+		} else if (action->kind == PILOT_SWITCH_EVALUATOR) {
+			host.switches++;
 		} else if (action->kind == PILOT_PERMIT) {
 			host.permits = action->permits;
 		} else if (action->kind == PILOT_SHOW_TEXT) {
