@@ -1,4 +1,5 @@
-// Tests the desk's topics and ports on a link that holds or loses answers.
+// Tests the desk on a link that holds or loses answers, and on a ledger that
+// loses blocks.
 //
 // test: short
 import assert from "node:assert/strict";
@@ -15,6 +16,7 @@ function load(path, fakes) {
   let now = 0;
   const module = {
     ...fakes,
+    Date: {now: () => now},
     performance: {now: () => now},
     clearTimeout: (timer) => timers.delete(timer),
     setTimeout: (run, ms) => [...timers.add({run, at: now + ms})].at(-1),
@@ -28,7 +30,8 @@ function load(path, fakes) {
     },
   };
   const source = readFileSync(new URL(path, PAGE), "utf8");
-  runInNewContext(source.replace(/^import .*|^export /gm, ""), module);
+  const outside = /^import [^;]*;|^export |, import\.meta\.url/gm;
+  runInNewContext(source.replace(outside, ""), module);
   return module;
 }
 
@@ -131,4 +134,141 @@ test("a failed load keeps a pad's warning, and is repeated", async () => {
   isLost = false;
   await pass(5000);
   assert.equal(ports.get("a"), port);
+});
+
+// A landing's page. Its request is granted in block 10, and cleared in block 11.
+function openLanding() {
+  const stored = {};
+  const place = {port: "a", pad: "A", aircraft: "JA1", reservation: "r"};
+  const fields = {...place, movement: 2};
+  let note, follower;
+  const now = () => page.Date.now();
+  const since = ({wall}) => now() - wall;
+  const page = load("desk/clearance.js", {
+    AbortController,
+    navigator: {onLine: true},
+    DAY: 86400000,
+    VALID_MS: 120000,
+    CLOCK_MS: 5000,
+    HOUR: 0,
+    RENEWAL_NOTE: "renewal",
+    hex: String,
+    unhex: String,
+    moment: () => ({wall: now()}),
+    since,
+    steadySince: since,
+    recall: (_, name) => stored[name] ?? null,
+    remember: (_, name, text) => (stored[name] = text),
+    followAnswers: (_, id, given) => (follower = given),
+    followPorts: () => ({need() {}, ports: new Map()}),
+    padTrouble: () => null,
+    owns: () => true,
+    causeOf: () => "granted",
+    canTakeOff: () => false,
+    signedTakeOffs: () => [],
+    possibleStarts: () => [],
+    whyFailed: () => null,
+  });
+  const verifier = {
+    makeClearance: (time) => time,
+    checkClearance: (time) => ({
+      verdict: "valid",
+      clearance: {
+        ...fields,
+        is_clearance: true,
+        nonce: "1",
+        height: 11,
+        version: 3,
+        until: time + 60000,
+      },
+    }),
+  };
+  const desk = {
+    isOnline: true,
+    party: {key: {hex: "k"}},
+    outbox: {
+      ready: Promise.resolve(),
+      entries: () => [],
+      watch: (watcher) => (note = watcher),
+    },
+    ledger: {
+      verifier: () => verifier,
+      block: async () => ({time: now(), certified: now()}),
+    },
+  };
+  page.watchRequests(desk, {watch() {}});
+  const followed = page.followClearance(desk, "r", () => {});
+  const row = {...place, movement: "arrival", reassigned_in: 0, start: 0};
+  const rows = {
+    9: {state: "confirmed", nonce: 0, asked: 0, asked_in: 0},
+    11: {state: "cleared", nonce: 1, asked: 0, asked_in: 10, cleared_in: 11},
+    12: {state: "confirmed", nonce: 1, asked: 1, asked_in: 8},
+  };
+  return {
+    ...followed,
+    pass: page.pass,
+    ask: () =>
+      note({
+        id: now(),
+        at: now(),
+        wallet: "k",
+        state: "granted",
+        height: 10,
+        ops: [{name: "request_clearance", fields}],
+        receipt: {ops: [{code: "granted", details: {version: 2}}]},
+      }),
+    // Return the verdict for a state that the nodes have confirmed `age` ms ago.
+    async hear(height, age = 0) {
+      const made = {wall: now()};
+      const flight = {...row, ...rows[height]};
+      follower.take({
+        flight,
+        as_of: {height},
+        age,
+        now: now(),
+        made,
+        came: made,
+      });
+      followed.verdict();
+      await settle();
+      return followed.verdict();
+    },
+  };
+}
+
+test("a server that is behind ends no request", async () => {
+  const {ask, hear, pass, mayAsk} = openLanding();
+  await pass(100);
+  await ask();
+  await pass(4000);
+  assert.equal((await hear(9)).reason, "sending");
+  await pass(20000);
+  await hear(9, 24000);
+  await hear(9, null);
+  assert(!mayAsk());
+  assert.equal((await hear(11)).reason, "cleared");
+});
+
+test("a pilot can repeat a request that a restore has lost", async () => {
+  const {ask, hear, pass, mayAsk, code} = openLanding();
+  await pass(100);
+  await ask();
+  assert.equal((await hear(11)).left, 60000);
+
+  await pass(20000);
+  assert.equal((await hear(9)).reason, "unasked");
+  assert(mayAsk());
+  assert.equal(code({reason: "unheard"}), undefined);
+
+  // The heights repeat, but the lost clearance does not count.
+  await ask();
+  assert.equal((await hear(11)).left, 60000);
+});
+
+test("an older request in a later state shows the loss, too", async () => {
+  const {ask, hear, pass, mayAsk} = openLanding();
+  await pass(100);
+  await ask();
+  assert.equal((await hear(12)).reason, "other_asked");
+  assert(mayAsk());
 });

@@ -64,6 +64,7 @@ const CLEARED_MS = 4800; // so old may the confirmation of a clearance be
 const NO_START_MS = 2800; // the same for a state that excludes a start
 const FIRST_MS = 2000; // by then, a healthy network has confirmed the server
 const AGAIN_MS = 2000; // after a failure
+const SPREAD_MS = 5000; // by then, a majority of the nodes has a final block
 export const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 const REQUEST_MS = 120000; // a port answers no older request to take off
 const RENEW_MS = 20000;
@@ -88,6 +89,7 @@ export const MOVEMENTS = {departure: 1, arrival: 2};
  * @property {string} [operation] the name of the operation that has this code
  * @property {number} [height]
  * @property {number} [time]
+ * @property {Moment} [proved] when this browser had verified that block
  * @property {Partial<Operations["request_clearance"]>} [granted] its
  *   fields, with the version in its receipt
  * @property {boolean} [isEmergency]
@@ -239,7 +241,7 @@ const isLost = ({state, sent}) => state !== "granted" && since(sent) > VALID_MS;
 
 /**
  * True if a row says that a request is neither open nor has a clearance in
- * force. A later request or a change of the aircraft has ended it, too.
+ * force. A later request, a restore or a change of the aircraft has ended it, too.
  * @param {Row} row
  * @param {ClearanceRequest} request
  * @param {number} [height] the row has all blocks up to this one
@@ -249,7 +251,20 @@ const isPast = (row, request, height = row.asked_in) =>
   request.height <= height &&
   (isReplaced(row, request) ||
     row.reassigned_in > request.height ||
-    (row.state !== "cleared" && row.asked === 0));
+    (row.state !== "cleared" &&
+      (row.asked === 0 || !isOwnRequest(row, request))));
+
+/**
+ * True if the nodes have confirmed a state below a request's block, well after that
+ * block was final. They were restored from a backup that lacks the request.
+ * @param {ClearanceRequest} request
+ * @param {Heard} answer
+ */
+const isUndone = ({height, proved}, {as_of, age, made}) =>
+  Boolean(proved) &&
+  as_of.height < height &&
+  Number.isFinite(age) &&
+  since(proved) > Math.max(age, 0) + since(made) + SPREAD_MS;
 
 /**
  * @param {string} id
@@ -348,7 +363,13 @@ export function watchRequests(desk, list) {
     const time =
       outcome.state === "granted" && (await desk.ledger.block(height)).time;
     if (isLatest())
-      storeRequest(id, {...requestOf(id), ...outcome, height, time});
+      storeRequest(id, {
+        ...(time && {proved: moment()}),
+        ...requestOf(id),
+        ...outcome,
+        height,
+        time,
+      });
   }
 
   /**
@@ -558,7 +579,11 @@ export function followClearance(desk, id, changed) {
     const request = requestOf(id);
     if (!isHeard()) firstAt = performance.now();
     [heard, isVoid, missing] = [answer, false, false];
-    if (request && isPast(answer.flight, request, answer.as_of.height))
+    if (
+      request &&
+      (isPast(answer.flight, request, answer.as_of.height) ||
+        isUndone(request, answer))
+    )
       endRequest(id);
     else if (
       request?.proof?.height <= answer.as_of.height &&
@@ -638,6 +663,7 @@ export function followClearance(desk, id, changed) {
     if (request.isOver) return {reason: "over"};
     const key = [
       request.height,
+      request.time, // heights repeat after a restore
       row.cleared_in,
       row.nonce,
       row.port,
