@@ -272,3 +272,27 @@ test("an older request in a later state shows the loss, too", async () => {
   assert.equal((await hear(12)).reason, "other_asked");
   assert(mayAsk());
 });
+
+test("a block that a restore has lost leaves the cache", async () => {
+  let time = 1;
+  const {openLedger, pass} = load("desk/ledger.js", {
+    URL: class {},
+    hex: String,
+    loadBytes: async () => [],
+    readAll: async () => [],
+    put: async () => {},
+    unpack: () => ({txs: []}),
+    unpackEach: () => [],
+    loadVerifier: () => ({
+      hash: String,
+      setGenesis: () => ({}),
+      openCertified: () => ({height: 10, time}),
+    }),
+  });
+  const {block} = openLedger();
+  await block(10);
+  time = 2;
+  assert.equal((await block(10)).time, 1);
+  await pass(10000);
+  assert.equal((await block(10)).time, 2);
+});

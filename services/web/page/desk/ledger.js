@@ -22,6 +22,7 @@ const VERIFIER = new URL("../verifier.wasm", import.meta.url);
 // The row of the stored genesis, in the table "members".
 const GENESIS = "genesis";
 const BLOCKS_KEPT = 64;
+const BLOCK_MS = 10000; // in the cache; after a restore, a height has another block
 const MEMBERS_MS = 60000; // a removed voter's signature counts no longer than this
 
 /**
@@ -215,7 +216,8 @@ export function openLedger() {
     if (!loaded) {
       loaded = loadBlock(height, pushed);
       blocks.set(height, loaded);
-      loaded.catch(() => blocks.delete(height));
+      const drop = () => blocks.delete(height);
+      loaded.then(() => setTimeout(drop, BLOCK_MS), drop);
     }
     const [oldest] = blocks.keys();
     if (blocks.size > BLOCKS_KEPT) blocks.delete(oldest);
