@@ -566,6 +566,8 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	bool is_stopped = is_news(pilot, leg, change) &&
 			  (end == LEG_LANDING ? take_move(pilot, change)
 					      : stops_take_off(change));
+	bool is_abort = is_news(pilot, leg, change) &&
+			change->cause == PERCH_OP_ABORT_TAKE_OFF;
 
 	leg->reservation = pilot->booked[0].halves[end] = *r;
 	pilot->flight.legs[LEG_LANDING].has_flags = false;
@@ -590,15 +592,15 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	}
 	if (change->cause == PERCH_OP_GO_AROUND)
 		leg->late_since = 0;
-	if (change->cause == PERCH_OP_ABORT_TAKE_OFF)
-		pilot->is_aborted |= is_news(pilot, leg, change);
+	pilot->is_aborted |= is_abort;
 
 	about(pilot, end, pilot_act(pilot, PILOT_SHOW_STATE));
 	if (change->cause == PERCH_OP_CLOSE_PAD &&
 		change->height > pilot->closure_height)
 		about(pilot, end, pilot_act(pilot, PILOT_SHOW_CLOSURE))
 			->number = pilot->closure_height = change->height;
-	if (is_stopped) {
+	/* A restore can lose an abort, too, and bring its clearance back. */
+	if (is_stopped || (is_abort && end == LEG_TAKE_OFF)) {
 		leg->awaits_person = true;
 		leg->stopped_at = change->time;
 		leg->stopped_nonce = r->nonce;

@@ -283,6 +283,7 @@ TEST(a_lost_abort_permits_no_take_off)
 
 	backup = ledger;
 	ledger.height += 20;
+	take_off->flags |= PERCH_UNREPORTED; /* the port has not confirmed it */
 	change(take_off, PERCH_OP_ABORT_TAKE_OFF, PERCH_CONFIRMED);
 	run_for(SECOND);
 	restore(1);
