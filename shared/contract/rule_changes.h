@@ -115,7 +115,7 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"window has ended earlier")                                    \
 	X(FORMER_HIRER, 3,                                                     \
 		"a former hirer's unseen landing hides no take-off of the "    \
-		"owner, and no proof of an abort")                             \
+		"owner")                                                       \
 	X(ABSENCE_AHEAD, 3,                                                    \
 		"an empty pad also answers a request to take off in the next " \
 		"minute")                                                      \

@@ -94,12 +94,6 @@ bool naive_has_landed_for(
 	return false;
 }
 
-static bool is_left_over(struct naive *naive, const struct naive_entry *at)
-{
-	return naive->protocol.version >= 3 && at->movement == 2 && !at->seen &&
-	       !naive_has_aircraft(naive, at->aircraft, &at->owner);
-}
-
 struct naive_entry *naive_first_plan(struct naive *naive, struct view aircraft)
 {
 	struct naive_entry *first = NULL;
@@ -107,7 +101,11 @@ struct naive_entry *naive_first_plan(struct naive *naive, struct view aircraft)
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
-		if (!is_for(at, aircraft) || is_left_over(naive, at))
+		if (!is_for(at, aircraft))
+			continue;
+		if (naive->protocol.version >= 3 && at->movement == 2 &&
+			!at->seen &&
+			!naive_has_aircraft(naive, at->aircraft, &at->owner))
 			continue;
 		if (at->airborne)
 			return NULL;
@@ -293,14 +291,12 @@ const struct naive_op naive_op_leave_early = {
 	.since = 2,
 };
 
-static bool may_start(struct naive *naive, const struct naive_entry *self)
+static bool may_start(const struct naive *naive, const struct naive_entry *self)
 {
 	for (size_t i = 0; i < naive->count; i++) {
 		const struct naive_entry *at = &naive->list[i];
 
 		if (is_for(at, view_text(self->aircraft)) &&
-			(key_equal(&at->owner, &self->owner) ||
-				!is_left_over(naive, at)) &&
 			(at->unreported ||
 				(at->asked != 0 && at->movement != 2) ||
 				(at->airborne &&

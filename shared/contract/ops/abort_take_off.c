@@ -8,7 +8,6 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/prices/terms.h"
-#include "contract/state/itinerary.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -50,11 +49,7 @@ static bool stays(const struct state *state, const struct reservation *self)
 
 	for (; at != TABLE_NONE;
 		at = reservation_at(state, at)->aircraft_next) {
-		const struct reservation *leg = reservation_at(state, at);
-
-		if (can_start(leg) &&
-			(leg->party == self->party ||
-				!itinerary_is_left_by_hirer(state, leg)))
+		if (can_start(reservation_at(state, at)))
 			return false;
 	}
 	return self->state != RESERVATION_CONTINGENT &&

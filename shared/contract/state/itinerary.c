@@ -44,7 +44,10 @@ uint32_t itinerary_neighbour(
 	return best;
 }
 
-bool itinerary_is_left_by_hirer(
+/* A landing outlasts a loan if its operator says that the aircraft flies, and
+ * the owner cannot end it. That word must not hide the owner's take-off without
+ * a clearance, whose pilot could then declare no emergency. */
+static bool is_left_by_hirer(
 	const struct state *state, const struct reservation *self)
 {
 	if (!rule_active(state, RULE_FORMER_HIRER))
@@ -62,7 +65,7 @@ uint32_t itinerary_next_leg(const struct state *state, struct view aircraft)
 	for (uint32_t at = aircraft_first(state, aircraft); at != TABLE_NONE;
 		at = one->aircraft_next) {
 		one = reservation_at(state, at);
-		if (itinerary_is_left_by_hirer(state, one))
+		if (is_left_by_hirer(state, one))
 			continue;
 		if ((one->flags & FLAG_AIRBORNE) != 0)
 			return TABLE_NONE;

@@ -25,11 +25,6 @@ const struct id *flight_may_overlap(
  * count. */
 uint32_t itinerary_neighbour(
 	const struct state *state, const struct reservation *self, bool after);
-/* True if this is an unseen landing of an operator that has lost the aircraft.
- * It outlasts a loan by that operator's word, and the owner cannot end it. So
- * it must hide neither the owner's take-off, nor the proof of an abort. */
-bool itinerary_is_left_by_hirer(
-	const struct state *state, const struct reservation *self);
 /* Return the first unused reservation of an aircraft on the ground. TABLE_NONE:
  * it has none, or the ledger has it on a leg already. */
 uint32_t itinerary_next_leg(const struct state *state, struct view aircraft);

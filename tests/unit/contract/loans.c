@@ -312,25 +312,22 @@ TEST(a_former_hirers_word_hides_no_take_off_of_the_owner)
 	assert_int_equal(emergency(BOB, &up, NULL, NULL), 0);
 }
 
-TEST(a_former_hirers_word_hides_no_proof_of_an_abort)
+/* The emergency leaves only an unseen landing, but the pad may still obey the
+ * order to start. */
+TEST(a_former_hirers_clearance_forbids_the_proof_of_an_abort)
 {
 	if (test_protocol() < 3)
 		skip();
 	lend();
-	assert_int_equal(book_x1(ALICE, "west", f->now, MINUTE, 2), 0);
-	struct id made_up = granted_id();
-	assert_int_equal(request_clearance(ALICE, &made_up, 1), 0);
-	assert_int_equal(go_around(ALICE, &made_up, NULL, NULL, 0, 0), 0);
-	next_block(HOUR);
+	assert_int_equal(book_x1(ALICE, "east", f->now, MINUTE, 1), 0);
+	struct id cleared = granted_id();
+	assert_int_equal(request_clearance(ALICE, &cleared, 1), 0);
+	assert_int_equal(clear(TOWER, &cleared, MOVEMENT_DEPARTURE), 0);
 	assert_int_equal(lend_aircraft(BOB, "X1", NOBODY), 0);
 	assert_int_equal(book_x1(BOB, "east", f->now + HOUR, MINUTE, 1), 0);
 	struct id up = granted_id();
+	assert_int_equal(emergency(ALICE, &cleared, NULL, NULL), 0);
 
 	assert_int_equal(abort_take_off(BOB, &up, 1), 0);
-	assert_int_not_equal(f->result.receipt.ops[0].details.size, 0);
-
-	/* The hirer of the moment can start the aircraft. */
-	assert_int_equal(lend_aircraft(BOB, "X1", ALICE), 0);
-	assert_int_equal(abort_take_off(BOB, &up, 2), 0);
 	assert_int_equal(f->result.receipt.ops[0].details.size, 0);
 }
