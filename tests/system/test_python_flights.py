@@ -491,7 +491,7 @@ def test_a_diversion_takes_the_earliest_window(alice, port):
     assert (moved.pad, moved.start) == ("B", taken.end)
 
 
-@pytest.mark.parametrize("lie", ["quote_answer", "simulate"])
+@pytest.mark.parametrize("lie", ["quote_answer", "simulate", "detail_fact", "detail_clearance"])
 def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
     def deny(name, fields):
         if name == lie == "quote_answer":
@@ -499,6 +499,12 @@ def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
         elif name == lie:
             receipt = perch.messages.decode("receipt", fields["receipt"])
             fields["receipt"] = perch.messages.pack("receipt", **receipt | {"ops": []})
+        elif name == "simulate" and lie.startswith("detail_"):
+            receipt = perch.messages.decode("receipt", fields["receipt"])
+            detail = dict(port=port.name, pad="B", aircraft="JA1")
+            detail |= {"state": 2} if lie == "detail_fact" else {"operator_key": bytes(32)}
+            receipt["ops"][0]["details"] = perch.messages.pack(lie, **detail)
+            fields["receipt"] = perch.messages.pack("receipt", **receipt)
 
     landing, _ = port.approach()
     with LyingEvaluator(cluster, deny) as liar:
@@ -510,6 +516,11 @@ def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
             )
             with in_order:
                 assert client.divert(landing).pad == "B"
+
+
+def test_a_missing_field_counts_against_the_evaluator(alice):
+    with pytest.raises(perch.Unproved, match="another shape"):
+        alice._evaluator.retry(lambda _: {}["state"], alice._deadline())
 
 
 def test_a_diversion_stays_within_the_price_limit(alice, port, new_port):

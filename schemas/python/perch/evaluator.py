@@ -112,9 +112,10 @@ class Evaluators:
                     answer = question(evaluator)
                     self.current = evaluator
                     return answer
-                except (Unproved, Malformed) as error:
+                except (Unproved, Malformed, LookupError) as error:
+                    sent = "an answer of another shape" if isinstance(error, LookupError) else error
                     failure = Unproved(
-                        f"the evaluator sent {error}; tell its owner, and use another one"
+                        f"the evaluator sent {sent}; tell its owner, and use another one"
                     )
                     dropped.add(evaluator)
                 except Refused as error:

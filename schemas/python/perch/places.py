@@ -142,8 +142,8 @@ class Places:
             return None
 
         got = granted[0].details
-        is_there = (got.get("port"), got.get("pad")) == (place["port"], place["pad"])
-        return fields if is_there and got["state"] == CONFIRMED and got["end"] > self.now else None
+        wanted = {"port": place["port"], "pad": place["pad"], "state": CONFIRMED}
+        return fields if wanted.items() <= got.items() and got.get("end", 0) > self.now else None
 
     def is_affordable(self, ask: Callable[..., Fields], fields: Fields) -> bool:
         (op,) = encode_operations([("go_around", fields)])
