@@ -223,22 +223,28 @@ export class Evaluators {
   }
 
   /**
-   * Return the first result that is not null. A "no" has no proof, so it stands
-   * only when each evaluator has had its turn.
-   * @template Found
-   * @param {(source: Source) => Promise<Found | null>} question
+   * Return the first result that is not null. One evaluator gets all choices
+   * before the next one, which may be dead. A "no" to all has no proof, so it
+   * stands only when each evaluator has had its turn.
+   * @template Choice, Found
+   * @param {Choice[]} choices
+   * @param {(source: Source, choice: Choice) => Promise<Found | null>} question
    * @param {number} deadline
    * @returns {Promise<Found | null>}
    */
-  async find(question, deadline) {
+  async find(choices, question, deadline) {
     const {height} = this.network;
     /** @param {Evaluator} evaluator */
     const put = async (evaluator) => {
-      const found = await question({
+      /** @type {Source} */
+      const source = {
         ask: (name, fields) => evaluator.page(name, fields, height, Infinity),
-      });
-      if (found === null) throw new Refused("not_found", "it says no");
-      return found;
+      };
+      for (const choice of choices) {
+        const found = await question(source, choice);
+        if (found !== null) return found;
+      }
+      throw new Refused("not_found", "it says no");
     };
     try {
       return await this.retry(put, deadline, LAG_MS);

@@ -155,7 +155,7 @@ export class Places {
     const table = port === this.#landing.port ? home : await this.#read(port);
     const record = home.records.find(({id}) => hex(id) === this.#landing.id);
     const place = record ? firstWindow(table, pad, record, this.#now) : null;
-    return place && this.#confirm(place);
+    return place && this.#confirm([place]);
   }
 
   /**
@@ -166,11 +166,7 @@ export class Places {
   async best(left = new Set(), mayStay = true) {
     const places = await this.#inOrder(mayStay);
     places.sort((a, b) => +left.has(placeName(a)) - +left.has(placeName(b)));
-    for (const place of places) {
-      const fields = await this.#confirm(place);
-      if (fields) return fields;
-    }
-    return null;
+    return this.#confirm(places);
   }
 
   /**
@@ -218,13 +214,14 @@ export class Places {
   }
 
   /**
-   * One evaluator's word is enough for a place, but not against it.
-   * @param {Place} place
+   * One evaluator's word is enough for a place, but not against all.
+   * @param {Place[]} places
    */
-  #confirm(place) {
+  #confirm(places) {
     const {evaluators, deadline} = this.#parts;
     return evaluators.find(
-      (source) => this.#confirmWith(source, place),
+      places,
+      (source, place) => this.#confirmWith(source, place),
       deadline(),
     );
   }

@@ -518,6 +518,20 @@ def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
                 assert client.divert(landing).pad == "B"
 
 
+def test_a_spare_evaluator_waits_until_each_place_is_refused(alice, new_port, monkeypatch):
+    def only_d(places, ask, fields, real=perch.places.Places.is_affordable):
+        return real(places, ask, fields) and fields["pad"] == "D"
+
+    landing, _ = new_port(names="ABCD").approach()
+    dead = mock.Mock(**{"ask.side_effect": perch.NoAnswer("it is dead")})
+    both = [*alice._evaluator.all, dead]
+    for name in "read_history", "read_window":
+        getattr(dead, name).side_effect = dead.ask.side_effect
+    monkeypatch.setattr(alice._evaluator, "in_order", lambda *_: both)
+    monkeypatch.setattr("perch.places.Places.is_affordable", only_d)
+    assert alice.divert(landing).pad == "D" and not dead.ask.called
+
+
 def test_a_missing_field_counts_against_the_evaluator(alice):
     with pytest.raises(perch.Unproved, match="another shape"):
         alice._evaluator.retry(lambda _: {}["state"], alice._deadline())

@@ -149,19 +149,24 @@ class Evaluators:
         )
 
     def find(
-        self, question: Callable[[Callable[..., Fields]], T | None], deadline: float
+        self,
+        choices: list[Fields],
+        question: Callable[[Callable[..., Fields], Fields], T | None],
+        deadline: float,
     ) -> T | None:
-        """Return the first result that is not None. A "no" has no proof, so it stands only
-        when each evaluator has had its turn. `question` gets a function like Client.ask."""
+        """Return the first result that is not None. One evaluator gets all choices before
+        the next one, which may be dead. A "no" to all has no proof, so it stands only when
+        each evaluator has had its turn. `question` gets a function like Client.ask."""
         height = self.network.height
 
         def put(evaluator: Evaluator) -> T:
             def ask(name: str, /, **fields: Any) -> Fields:
                 return evaluator.ask(name + "_query", fields, height, deadline, UNPROVED[name])
 
-            if (found := question(ask)) is None:
-                raise Refused("not_found", "it says no")
-            return found
+            for choice in choices:
+                if (found := question(ask, choice)) is not None:
+                    return found
+            raise Refused("not_found", "it says no")
 
         try:
             return self.retry(put, deadline, LAG_S)

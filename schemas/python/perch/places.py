@@ -89,13 +89,13 @@ class Places:
         table = home if port == self.landing.port else self.read(port)
         record = home.records.get(self.id)
         place = first_window(table, pad, record, self.now) if record else None
-        return self.confirm(place) if place else None
+        return self.confirm([place]) if place else None
 
     def best(self, left: Collection[tuple[str, str]] = (), may_stay: bool = True) -> Fields | None:
         """The pads in `left` come last, so that an aircraft does not shuttle between two.
         Without `may_stay`, the landing's port is left out."""
         places = sorted(self.in_order(may_stay), key=lambda at: (at["port"], at["pad"]) in left)
-        return next(filter(None, map(self.confirm, places)), None)
+        return self.confirm(places)
 
     def in_order(self, may_stay: bool) -> Iterator[Fields]:
         """Yield the pads of the port that are free now, the alternate, and later windows."""
@@ -126,11 +126,9 @@ class Places:
             return False
         return not is_held_up(self.read(port), pad, record, self.now) and self.is_ready(port)
 
-    def confirm(self, place: Fields) -> Fields | None:
-        """One evaluator's word is enough for a place, but not against it."""
-        return self.client._evaluator.find(
-            lambda ask: self.confirm_with(ask, place), self.client._deadline()
-        )
+    def confirm(self, places: list[Fields]) -> Fields | None:
+        """One evaluator's word is enough for a place, but not against all."""
+        return self.client._evaluator.find(places, self.confirm_with, self.client._deadline())
 
     def confirm_with(self, ask: Callable[..., Fields], place: Fields) -> Fields | None:
         """A place without a window is the alternate, whose price the booking has signed."""

@@ -413,6 +413,18 @@ test("one evaluator forbids no diversion", async (t) => {
   assert(liar && moved.pad === "B");
 });
 
+test("a spare evaluator waits until each place is refused", async (t) => {
+  const {approach} = await newPort(t, {names: ["A", "B", "C", "D"]});
+  const [landing] = await approach();
+  const evaluator = [honest, honest.replace("127.0.0.1", "localhost")];
+  const asked = [];
+  tamper(t, (rule, answer, {request}) => {
+    if (rule === "quote_query" && asked.push(request) < 3) answer.quote = [];
+  });
+  const moved = await clientOf(t, "alice", {evaluator}).divert(landing);
+  assert.deepEqual([moved.pad, new Set(asked).size], ["D", 1]);
+});
+
 test("a diversion stays within the price limit", async (t) => {
   const {alice, approach} = await newPort(t);
   const [landing] = await approach();
