@@ -22,7 +22,7 @@ import {
   storeChanges,
 } from "./members.mjs";
 import {Malformed, decode, hex, pack, same} from "./messages.mjs";
-import {openBlock, openReceiptProof} from "./proofs.mjs";
+import {openBlock, openHeader, openReceiptProof} from "./proofs.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields} from "./codec.mjs" */
 /** @import {Feed} from "./feed.mjs" */
@@ -566,15 +566,25 @@ export class Network {
   }
 
   /**
-   * Return the time of the block at finalHeight(). A head's time has no proof.
+   * Return the time of the block at finalHeight(). A head's time has no proof,
+   * and a whole block is slow on a narrow link.
    * @param {number} deadline
    */
   async finalTime(deadline) {
     const height = await this.finalHeight(deadline);
+    const query = {from: height, headers_max: 1};
     return this.quickest(async (node) => {
-      const block = await this.certifiedBlock(node, height);
-      verify(block.height === height, "another block");
-      return Number(block.time);
+      const [{hash}, {headers}] = await Promise.all([
+        this.certifiedStatement(node, height),
+        this.links.ask(node, "headers_query", "headers", query),
+      ]);
+      if (headers.length === 0) throw new NoAnswer(`it lacks block ${height}`);
+      const header = openHeader(this.genesis, headers[0].header);
+      verify(
+        same(header.hash, hash),
+        "a block that the voters have not signed",
+      );
+      return Number(header.time);
     }, deadline);
   }
 

@@ -428,14 +428,19 @@ def test_an_overtaken_emergency_fails_loudly(alice, port):
 def test_an_emergency_insists_although_a_head_has_a_false_time(alice, port, monkeypatch):
     landing, _ = port.approach()
     port.staff.close_pad(port.name, "B", "ice")
-    ask = alice._links.ask
+    ask, forged = alice._links.ask, [{"time": 0}]
 
     def lie(node, rule, *more, **fields):
-        return ask(node, rule, *more, **fields) | ({"time": 0} if rule == "head_query" else {})
+        assert rule != "certified_query", "a whole block would delay the emergency"
+        answer = ask(node, rule, *more, **fields)
+        if rule == "headers_query" and forged:
+            header = perch.messages.decode("header", answer["headers"][0]["header"])
+            answer["headers"][0]["header"] = perch.messages.pack("header", **header | forged.pop())
+        return answer | ({"time": 0} if rule == "head_query" else {})
 
     monkeypatch.setattr(alice._links, "ask", lie)
     alice.declare_emergency(landing, (port.name, "B"), insists=True)
-    assert alice.reservation(landing).insists
+    assert alice.reservation(landing).insists and not forged
 
 
 def test_a_wait_goes_on_in_an_emergency_without_a_diversion(alice, port):

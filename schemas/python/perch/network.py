@@ -30,7 +30,7 @@ from .members import (
     store_changes,
 )
 from .messages import Fields, Malformed, decode
-from .proofs import open_block, open_receipt_proof
+from .proofs import open_block, open_header, open_receipt_proof
 from .race import Races
 
 T = TypeVar("T")
@@ -384,13 +384,20 @@ class Network:
         )
 
     def final_time(self, deadline: float) -> int:
-        """Return the time of the block at final_height(). A head's time has no proof."""
+        """Return the time of the block at final_height(). A head's time has no proof, and
+        a whole block is slow on a narrow link."""
         height = self.final_height(deadline)
+        query: Fields = {"from_": height, "headers_max": 1}
 
         def ask(node: Server) -> int:
-            block = self.certified_block(node, height)
-            verify(block["height"] == height, "another block")
-            return int(block["time"])
+            with self.links.ahead([node], "headers_query", **query):
+                statement = self.certified_statement(node, height)
+                headers = self.links.ask(node, "headers_query", "headers", **query)["headers"]
+            if not headers:
+                raise NoAnswer(f"it lacks block {height}")
+            header = open_header(self.genesis, headers[0]["header"])
+            verify(header["hash"] == statement["hash"], "a block that the voters have not signed")
+            return int(header["time"])
 
         return self.quickest(ask, deadline)
 

@@ -6,6 +6,7 @@ import {writeFileSync} from "node:fs";
 import test from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
 import {NotAsDeclared, Refused} from "perch-client";
+import {decode, pack} from "./node_modules/perch-client/messages.mjs";
 import {Places} from "./node_modules/perch-client/places.mjs";
 import {pace} from "./node_modules/perch-client/waiting.mjs";
 import {MINUTE, clientOf, directory, honest, tamper} from "./world.mjs";
@@ -252,7 +253,15 @@ test("an overtaken emergency fails loudly", async (t) => {
 test("an emergency insists although a head has a false time", async (t) => {
   const {port, alice, approach} = await newPort(t);
   const [landing] = await approach();
-  tamper(t, (rule, answer) => rule === "head_query" && (answer.time = 0));
+  let forged;
+  tamper(t, (rule, answer) => {
+    assert.notEqual(rule, "certified_query", "a whole block would delay it");
+    if (rule === "head_query") answer.time = 0;
+    if (rule === "headers_query" && !forged) {
+      forged = {...decode("header", answer.headers[0].header), time: 0};
+      answer.headers[0].header = pack("header", forged);
+    }
+  });
   await alice.declareEmergency(landing, {to: {port, pad: "B"}, insists: true});
   assert((await alice.reservation(landing)).insists);
 });
