@@ -48,6 +48,14 @@ void pilot_call_history(struct pilot *pilot, uint64_t *call,
 	action->number = cursor->after > 0 ? cursor->after - 1 : 0;
 }
 
+void pilot_drop_survey(struct pilot *pilot)
+{
+	pilot->survey.stage = SURVEY_IDLE;
+	pilot->survey.call = 0;
+	for (size_t i = 0; i < pilot->entry_count; i++)
+		pilot->entries[i].call = 0;
+}
+
 struct pilot_action *pilot_change(struct pilot *pilot,
 	enum pilot_action_kind kind, pilot_handler *on_answer)
 {

@@ -36,6 +36,8 @@ void pilot_call_timetable(
 	struct pilot *pilot, uint64_t *call, const char *port, time_ms from);
 void pilot_call_history(struct pilot *pilot, uint64_t *call,
 	const struct perch_id *id, const struct history_cursor *cursor);
+/* End the survey, and ignore the answers to its open calls. */
+void pilot_drop_survey(struct pilot *pilot);
 /* Make the change's next call, with `change_tx`. */
 struct pilot_action *pilot_change(struct pilot *pilot,
 	enum pilot_action_kind kind, pilot_handler *on_answer);
@@ -124,7 +126,6 @@ bool pilot_must_recall(const struct pilot *pilot);
 /* ---- survey.c: all reservations of the aircraft ---- */
 
 void pilot_start_survey(struct pilot *pilot);
-void pilot_drop_survey(struct pilot *pilot);
 void pilot_poll_survey(struct pilot *pilot);
 void pilot_on_survey(struct pilot *pilot, const struct pilot_answer *answer);
 /* Count a new booking. No survey is complete that lacks it. */

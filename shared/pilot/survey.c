@@ -71,14 +71,6 @@ void pilot_expect(struct pilot *pilot, const struct perch_id *id)
 
 /* ---- the end ---- */
 
-void pilot_drop_survey(struct pilot *pilot)
-{
-	pilot->survey.stage = SURVEY_IDLE;
-	pilot->survey.call = 0;
-	for (size_t i = 0; i < pilot->entry_count; i++)
-		pilot->entries[i].call = 0;
-}
-
 static void finish(struct pilot *pilot, bool is_complete)
 {
 	pilot_drop_survey(pilot);
