@@ -1,4 +1,4 @@
-/* pilot/calls.c -- add actions: calls, and texts for the crew. */
+/* pilot/calls.c -- see calls.h. */
 #include "internal.h"
 
 #include <stdarg.h>
