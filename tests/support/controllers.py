@@ -6,7 +6,7 @@ from cluster import BIN, Cluster, run, until
 from pyclient import now_ms
 
 SPEED = 30  # a flight takes 20 s, a landing 1 s, a stay 2 s
-CONFIRMED, CLEARED, OCCUPIED = "confirmed", "cleared", "occupied"
+CLEARED, OCCUPIED = "cleared", "occupied"
 
 
 def start_cluster(nodes=3, **options):

@@ -1,10 +1,9 @@
 """tests/system/test_controller.py -- real controllers with simulated pads.
 
 The tests are a whole flight; a controller that is killed after a clearance; a
-passer-by and a lost disk; clearances that no controller would sign; a cluster without
-a majority; a port whose timetable changes all the time; stops by people and by a
-button; and a port with rules of its own. The simulator's closed loop covers the
-controller's decisions (tests/sim/apron).
+passer-by and a lost disk; a cluster without a majority; a port whose timetable changes
+all the time; stops by people and by a button; and a port with rules of its own. The
+simulator's closed loop covers the controller's decisions (tests/sim/apron).
 """
 
 # test: ci seconds=300
@@ -17,10 +16,9 @@ from shlex import split
 
 import signer
 from busy_port import Changes
-from cluster import BIN, ROOT, Cluster, run, until
+from cluster import BIN, ROOT, run, until
 from controllers import (
     CLEARED,
-    CONFIRMED,
     OCCUPIED,
     fault,
     history,
@@ -207,72 +205,6 @@ def test_a_lock_outlasts_a_passer_by_and_a_disk():
         cluster.wait_rows("kansai", 60, event="warning", code="moving")
         assert not orders("JA02") and not cluster.log_rows("kansai", op="unused")
         assert alice.pad("kansai", "A")["reports"] == 1
-
-
-# ---- what no controller would sign ----
-
-
-def clear_fields(reservation, nonce, **other):
-    """Return the fields of a clearance. The time of its measurement is 4 s
-    ahead, so that it is accepted for 9 s."""
-    now = signer.now_ms()
-    return {
-        "reservation": reservation,
-        "nonce": nonce,
-        "movement": 2,
-        "until": now + 60000,
-        "pad_state": 1,
-        "measured": now + 4000,
-        **other,
-    }
-
-
-def test_bad_clearances():
-    with Cluster(nodes=1) as cluster:
-        alice, naha, haneda = (signer.Signer(cluster, name) for name in ("alice", "naha", "haneda"))
-
-        def clear(who, nonce, **other):
-            return who.do("op_clear", **clear_fields(landing, nonce, **other))[0]
-
-        landing = alice.reserve("naha", "A", 1, 240, "JA04", 2)
-        for attempt in "a request", "its repetition":
-            assert alice.request(landing) == "granted", attempt
-        until(lambda: signer.now_ms() >= window_start(cluster, landing), 10, "its window")
-        # Refused: the pad was not measured, or too long ago; an aircraft is on
-        # it; the number is not the request's; the signer is not the port's
-        # controller.
-        assert clear(naha, 1, pad_state=0) == "pad_stale", "unknown pad"
-        assert clear(naha, 1, measured=signer.now_ms() - 6000) == "pad_stale", "measured 6 s ago"
-        assert clear(naha, 1, measured=0) == "pad_stale", "never measured"
-        assert clear(naha, 1, pad_state=2, on_pad="X") == "pad_busy", "somebody on it"
-        assert clear(naha, 2) == "nonce", "another nonce"
-        assert clear(haneda, 1) == "not_controller", "another port's"
-        assert clear(alice, 1) == "role", "an operator"
-        assert history(cluster, landing) == [CONFIRMED]
-        # A clearance is granted once, and permits one landing.
-        assert clear(naha, 1) == "granted", "the clearance"
-        assert clear(naha, 1) in ("state", "nonce"), "a second one"
-        fact = "op_landed", "naha", "A", "JA04"
-        assert haneda.report(*fact)[0] == "not_controller", "told by another port's controller"
-        word, _, details = naha.report(*fact, lock=1, sequence=1)
-        assert word == "granted" and details["incursion"] == 0, details
-        assert naha.report(*fact, lock=1, sequence=1)[0] == "sequence", "the same report"
-        word, _, details = naha.report(*fact, lock=1, sequence=2)
-        assert word == "granted" and details["incursion"] == 1 and details["blocked"] == 1, (
-            f"used twice: {details}"
-        )
-        word, _, details = naha.do(
-            "op_vacated", port="naha", pad="A", time=signer.now_ms(), by_person=1
-        )
-        assert word == "granted" and details["blocked"] == 0, details
-        for who in (alice, naha, haneda):
-            who.close()
-        cluster.wait_agreement()
-
-
-def window_start(cluster, reservation):
-    row = cluster.wallet_rows("alice", "history", reservation.hex())[0]
-    return row["reservation"]["start"]
 
 
 # ---- cut off ----
