@@ -232,10 +232,6 @@ def test_version_1():
     whole(1)
 
 
-def test_version_2():
-    whole(2)
-
-
 def test_signed():
     whole(2, "correct horse")
 
