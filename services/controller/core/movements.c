@@ -253,9 +253,10 @@ static void add_unseen_take_off(
 	core->pads[pad].is_time_unsure = true;
 }
 
-/* Process a new measurement of a pad that had an object without a name. If that
- * object had not come by air and the present one has, an aircraft has landed in
- * its place, as after a crate was removed during a silence. Add that landing,
+/* Process a new measurement of a pad that had an object without a name. If the
+ * present object has come by air, it may have landed in that one's place: the
+ * first had not come by air, as a crate, or the ledger has it as another
+ * aircraft than the one that is identified after a silence. Add that landing,
  * unless the ledger has it already. An object that merely gets a name is the
  * same object, unless the pad was unknown meanwhile. */
 static void note_replacement(
@@ -265,8 +266,15 @@ static void note_replacement(
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	bool is_recorded = occupant != NULL && !p->owes_vacated &&
 			   core_could_be(occupant, now->aircraft);
+	bool has_gap =
+		llabs(now->measured - p->state.measured) > CORE_UNKNOWN_MS;
+	/* The journal's landing would be newer than the ledger's occupant. */
+	bool is_other = has_gap && core_is_identified(now) &&
+			occupant != NULL &&
+			!core_could_be(occupant, now->aircraft) &&
+			core_journal(core, pad)->count == 0;
 
-	if (now->by_air && !p->came_by_air && !is_recorded) {
+	if (now->by_air && (is_other || (!p->came_by_air && !is_recorded))) {
 		struct pad_state landed = *now;
 
 		/* The device may still have the first object's time. */
@@ -274,8 +282,7 @@ static void note_replacement(
 			landed.landed_at = 0;
 		add_landing(core, pad, &landed);
 		p->stands_since = time_of(core, landed.landed_at, now);
-	} else if (now->aircraft[0] != '\0' &&
-		   llabs(now->measured - p->state.measured) > CORE_UNKNOWN_MS) {
+	} else if (now->aircraft[0] != '\0' && has_gap) {
 		p->stands_since = now->measured;
 	}
 }

@@ -213,6 +213,28 @@ TEST(an_aircraft_that_lands_in_a_nameless_objects_place_is_reported)
 	assert_int_equal(count_kept(), 0);
 }
 
+/* The ledger has JA01 on the pad, although no sensor has identified it. */
+TEST(an_aircraft_that_lands_in_an_unidentified_ones_place_is_reported)
+{
+	for (int is_other = 0; is_other <= 1; is_other++) {
+		begin_cleared();
+		set_pad(PAD_A, "", true);
+		grant_next(CORE_TX_LANDED);
+		measured->is = PAD_UNKNOWN;
+		pass_time(2 * MINUTE);
+		fixture.actions.count = 0;
+
+		set_pad(PAD_A, is_other ? "JA02" : "JA01", true);
+		assert_int_equal(count_kept(), is_other);
+		if (!is_other)
+			continue;
+		grant_next(CORE_TX_VACATED);
+		assert_true(comes_within(CORE_TX_LANDED, 2000));
+		assert_string_equal(
+			grant_next(CORE_TX_LANDED).aircraft, "JA02");
+	}
+}
+
 TEST(an_aircraft_that_a_camera_loses_and_finds_again_lands_once)
 {
 	begin();
