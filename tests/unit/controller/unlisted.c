@@ -168,34 +168,60 @@ TEST(another_company_has_claims_of_its_own)
 	finish();
 }
 
-static struct perch_reservation seen_due_on(
-	const char *pad, const char *aircraft)
-{
-	struct perch_reservation landing = due_on(pad, aircraft);
-
-	landing.flags |= PERCH_SEEN; /* a company with a port can set it */
-	return landing;
-}
-
-TEST(invented_aircraft_keep_two_pads_for_each_company)
+TEST(each_unlisted_aircraft_of_a_company_keeps_its_pad)
 {
 	begin("haneda", FIRST);
-	end_flight(seen_due_on("C", "JA03"));
-	end_flight(seen_due_on("D", "JA04"));
-	assert_string_equal(on_b_after_restart(), "empty");
+	end_flight(due_on("C", "JA03"));
+	end_flight(due_on("D", "JA04"));
+	end_flight(due_on("B", "JA05"));
+	assert_string_equal(on_pad(1), "unknown");
+	assert_string_equal(on_b_after_restart(), "unknown");
 
-	struct perch_reservation third = seen_due_on("B", "JA05");
-	assert_string_equal(on_b_with(&third), "unknown");
-	assert_false(mav.lookout.unlisted.pads[1].needs_look);
+	driver->vacated(&mav, 1, now, false);
 	assert_string_equal(on_b_with(NULL), "empty");
-	assert_true(mav.lookout.unlisted.pads[1].needs_look);
-	advance(STEP_MS);
-	assert_false(mav.lookout.unlisted.pads[1].needs_look); /* logged */
 	assert_string_equal(on_pad(2), "unknown");
 	assert_string_equal(on_pad(3), "unknown");
+	finish();
+}
 
-	driver->vacated(&mav, 2, now, false);
-	end_flight(third);
+TEST(many_companies_do_not_take_the_room_of_a_claim)
+{
+	begin("haneda", FIRST);
+	for (int i = 1; i <= 200; i++) {
+		struct perch_reservation other = due_on("C", "JA03");
+
+		memset(&other.operator_key, i, sizeof(other.operator_key));
+		driver->timetable(&mav, &other, 1);
+	}
+	end_flight(due_on("B", "JA05"));
+	assert_string_equal(on_b_after_restart(), "unknown");
+	finish();
+}
+
+TEST(a_stay_keeps_its_pad_although_the_fleet_has_no_room)
+{
+	begin("haneda", FIRST);
+	for (int i = 1; i < FLEET_VEHICLES_MAX; i++) {
+		char aircraft[DRIVER_NAME_SIZE];
+
+		snprintf(aircraft, sizeof(aircraft), "JB%d", i);
+		fleet_claim(&mav.lookout.fleet, aircraft, 2);
+	}
+	struct perch_reservation stay = {
+		.pad = "B", .aircraft = "JA03", .state = PERCH_OCCUPIED};
+	assert_string_equal(on_b_with(&stay), "unknown");
+
+	driver->vacated(&mav, 1, now, false);
+	assert_string_equal(on_b_with(NULL), "empty");
+	finish();
+}
+
+TEST(no_serial_moves_the_claim_of_several_aircraft)
+{
+	begin("haneda", FIRST);
+	end_flight(due_on("B", "JA03"));
+	end_flight(due_on("B", "JA04"));
+	end_flight(due_on("C", DRIVER_SEVERAL));
 	assert_string_equal(on_b_after_restart(), "unknown");
 	finish();
 }

@@ -151,9 +151,9 @@ struct fleet {
 	bool japanese;     /* the language of reasons */
 	double radius;     /* metres by which a position may miss its pad */
 	bool was_replaced; /* as in struct driver_setup */
-	/* The pads of driver_setup.was_unusable. Each is unknown until the
-	 * staff report it empty, or until an aircraft shows that it stands
-	 * there. */
+	/* The pads of driver_setup.was_unusable and of fleet_claim. Each is
+	 * unknown until the staff report it empty, or until an aircraft shows
+	 * that it stands there. */
 	unsigned unusable;
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
@@ -178,7 +178,8 @@ void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position);
 struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home);
 /* Take an aircraft off the list. Its claims stay. */
 void fleet_remove(struct vehicle *vehicle);
-/* Let an aircraft claim a pad, also an unlisted one if the table has room. */
+/* Let an aircraft claim a pad, also an unlisted one. If the table has no room,
+ * the pad becomes `unusable`. */
 void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad);
 /* Return the marks that must outlast a restart. */
 struct claim_marks fleet_marks(const struct vehicle *vehicle);

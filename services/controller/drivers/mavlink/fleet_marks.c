@@ -97,6 +97,8 @@ void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad)
 
 	if (vehicle != NULL)
 		vehicle->claims |= 1u << pad;
+	else
+		fleet->unusable |= 1u << pad;
 }
 
 void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position)

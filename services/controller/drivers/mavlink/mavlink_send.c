@@ -156,22 +156,4 @@ void mav_log_notes(struct mav *mav)
 			mav->lookout.fleet.vehicles[i].aircraft);
 		mav->lookout.contacts[i].notes = 0;
 	}
-
-	for (size_t i = 0; i < mav->setup.pad_count; i++) {
-		struct unlisted_pad *pad = &mav->lookout.unlisted.pads[i];
-
-		if (pad->needs_look)
-			log_warn("mavlink",
-				"an unlisted aircraft may have landed on pad "
-				"%s, "
-				"but the pad does not stay unusable for it, "
-				"because "
-				"its company or the port has too many such "
-				"claims. "
-				"Look at the pad now, and close it if an "
-				"aircraft "
-				"is there",
-				mav->setup.pads[i]);
-		pad->needs_look = false;
-	}
 }

@@ -45,7 +45,7 @@ struct mav {
 	struct beacon beacon;
 	struct lookout lookout;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
-	struct unlisted_claim stored_claims[UNLISTED_CLAIMS_MAX]; /* on disk */
+	struct unlisted_claim stored_claims[PERCH_PADS_MAX]; /* on disk */
 	unsigned unsaved_reports; /* pads whose staff's report is not on disk */
 };
 

@@ -123,85 +123,51 @@ bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
 
 /* ---- claims of aircraft that were never listed ---- */
 
-static const char unlisted_kind[] = "unlisted";
-
-/* The mark has the owner in place of an aircraft, and the aircraft as its text.
- */
-static struct pad_mark unlisted_mark(
-	const struct mav *mav, const struct unlisted_claim *claim)
+/* The mark's text is the claim's owner, a space, and its aircraft. */
+static struct pad_mark unlisted_mark(const struct mav *mav, size_t pad)
 {
-	return (struct pad_mark){
-		unlisted_kind, mav->setup.pads[claim->pad], claim->owner};
-}
-
-static void on_unlisted(void *context, const char *owner)
-{
-	struct mav *mav = context;
-	struct unlisted_claim claim = {.due_until = mav->lookout.fleet.now};
-	char text[MARK_TEXT_SIZE];
-
-	snprintf(claim.owner, sizeof(claim.owner), "%s", owner);
-	for (; claim.pad < mav->setup.pad_count; claim.pad++) {
-		marks_text(mav->setup.data, unlisted_mark(mav, &claim), text);
-		snprintf(claim.aircraft, sizeof(claim.aircraft), "%.*s",
-			PERCH_NAME_MAX, text);
-		if (text[0] != '\0')
-			unlisted_restore(&mav->lookout.unlisted, &claim);
-	}
+	return (struct pad_mark){"unlisted", mav->setup.pads[pad], ""};
 }
 
 void memory_load_unlisted(struct mav *mav)
 {
-	marks_list(mav->setup.data, unlisted_kind, on_unlisted, mav);
-	memcpy(mav->stored_claims, mav->lookout.unlisted.claims,
-		sizeof(mav->stored_claims));
-}
+	for (size_t pad = 0; pad < mav->setup.pad_count; pad++) {
+		struct unlisted_claim *claim = &mav->stored_claims[pad];
+		char text[MARK_TEXT_SIZE];
 
-/* Write one new or changed claim. Return false if there is none, or if an old
- * mark must first make room. */
-static bool write_unlisted(struct mav *mav)
-{
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		const struct unlisted_claim *claim =
-			&mav->lookout.unlisted.claims[i];
-
-		if (claim->owner[0] == '\0')
+		marks_text(mav->setup.data, unlisted_mark(mav, pad), text);
+		const char *space = strchr(text, ' ');
+		if (space == NULL)
 			continue;
 
-		struct unlisted_claim *stored =
-			unlisted_entry(mav->stored_claims, claim);
-		if (stored == NULL ||
-			strcmp(stored->aircraft, claim->aircraft) == 0)
-			continue;
-
-		if (marks_put_text(mav->setup.data, unlisted_mark(mav, claim),
-			    claim->aircraft))
-			*stored = *claim;
-		else
-			mav->lookout.fleet.failed_at = mav->lookout.fleet.now;
-		return true;
+		snprintf(claim->owner, sizeof(claim->owner), "%.*s",
+			(int)(space - text), text);
+		snprintf(claim->aircraft, sizeof(claim->aircraft), "%.*s",
+			PERCH_NAME_MAX, space + 1);
+		claim->due_until = mav->lookout.fleet.now;
+		unlisted_restore(&mav->lookout.unlisted.pads[pad], claim);
 	}
-	return false;
 }
 
-/* Remove the mark of one claim that has ended. Return false if there is none.
- */
-static bool remove_unlisted(struct mav *mav)
+/* Write one new or changed claim, or remove the mark of one that has ended.
+ * Return false if there is none. */
+static bool save_unlisted(struct mav *mav, bool is_new)
 {
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		struct unlisted_claim *stored = &mav->stored_claims[i];
-
-		if (stored->owner[0] == '\0')
-			continue;
-
+	for (size_t pad = 0; pad < mav->setup.pad_count; pad++) {
 		const struct unlisted_claim *claim =
-			unlisted_entry(mav->lookout.unlisted.claims, stored);
-		if (claim != NULL && claim->owner[0] != '\0')
+			&mav->lookout.unlisted.pads[pad].claim;
+		struct pad_mark mark = unlisted_mark(mav, pad);
+		char text[MARK_TEXT_SIZE];
+
+		if ((claim->aircraft[0] != '\0') != is_new ||
+			unlisted_is_same(claim, &mav->stored_claims[pad]))
 			continue;
 
-		if (marks_put(
-			    mav->setup.data, unlisted_mark(mav, stored), false))
-			*stored = (struct unlisted_claim){0};
+		snprintf(text, sizeof(text), "%s %s", claim->owner,
+			claim->aircraft);
+		if (is_new ? marks_put_text(mav->setup.data, mark, text)
+			   : marks_put(mav->setup.data, mark, false))
+			mav->stored_claims[pad] = *claim;
 		else
 			mav->lookout.fleet.failed_at = mav->lookout.fleet.now;
 		return true;
@@ -213,7 +179,7 @@ bool memory_save_unlisted(struct mav *mav)
 {
 	/* New claims go first, so a crash leaves rather too many. */
 	return !has_failed_lately(&mav->lookout.fleet) &&
-	       (write_unlisted(mav) || remove_unlisted(mav));
+	       (save_unlisted(mav, true) || save_unlisted(mav, false));
 }
 
 /* ---- flights ---- */

@@ -26,10 +26,10 @@ static bool may_be_there(const struct unlisted_pad *pad,
 }
 
 static struct unlisted_claim claim_of(
-	const struct perch_reservation *r, size_t pad, time_ms now)
+	const struct perch_reservation *r, time_ms now)
 {
 	struct unlisted_claim claim = {
-		.pad = pad, .due_until = r->end < now ? r->end : now};
+		.due_until = r->end < now ? r->end : now};
 	struct view company =
 		view_of(&r->operator_key, sizeof(r->operator_key));
 	struct hash hash = hash_parts(&company, 1);
@@ -40,71 +40,46 @@ static struct unlisted_claim claim_of(
 }
 
 static void show_claim(
-	struct unlisted *unlisted, const struct unlisted_claim *claim)
+	struct unlisted_pad *pad, const struct unlisted_claim *claim)
 {
-	struct unlisted_pad *pad = &unlisted->pads[claim->pad];
-
 	if (pad->aircraft[0] == '\0')
 		memcpy(pad->aircraft, claim->aircraft, sizeof(pad->aircraft));
 }
 
-struct unlisted_claim *unlisted_entry(
-	struct unlisted_claim claims[UNLISTED_CLAIMS_MAX],
-	const struct unlisted_claim *claim)
+void unlisted_restore(
+	struct unlisted_pad *pad, const struct unlisted_claim *claim)
 {
-	struct unlisted_claim *unused = NULL;
-
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		if (claims[i].pad == claim->pad &&
-			strcmp(claims[i].owner, claim->owner) == 0)
-			return &claims[i];
-		if (unused == NULL && claims[i].owner[0] == '\0')
-			unused = &claims[i];
-	}
-	return unused;
+	pad->claim = *claim;
+	show_claim(pad, claim);
 }
 
-void unlisted_restore(
-	struct unlisted *unlisted, const struct unlisted_claim *claim)
+bool unlisted_is_same(
+	const struct unlisted_claim *a, const struct unlisted_claim *b)
 {
-	struct unlisted_claim *entry = unlisted_entry(unlisted->claims, claim);
-
-	if (entry != NULL)
-		*entry = *claim;
-	show_claim(unlisted, claim);
+	return strcmp(a->owner, b->owner) == 0 &&
+	       strcmp(a->aircraft, b->aircraft) == 0;
 }
 
 /* Keep the claim of a landing that is due, in place of the same aircraft's
- * earlier claim. Return false if the company or the table has no room. */
-static bool keep_claim(
-	struct unlisted *unlisted, const struct unlisted_claim *claim)
+ * claim on another pad. */
+static void keep_claim(struct unlisted *unlisted, size_t pad,
+	const struct unlisted_claim *claim)
 {
-	size_t others = 0;
+	struct unlisted_claim *kept = &unlisted->pads[pad].claim;
 
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		struct unlisted_claim *old = &unlisted->claims[i];
-
-		if (strcmp(old->owner, claim->owner) != 0 ||
-			old->pad == claim->pad)
-			continue;
-		if (strcmp(old->aircraft, claim->aircraft) == 0)
-			*old = (struct unlisted_claim){0};
-		else
-			others++;
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
+		if (i != pad &&
+			unlisted_is_same(&unlisted->pads[i].claim, claim))
+			unlisted->pads[i].claim = (struct unlisted_claim){0};
 	}
 
-	struct unlisted_claim *entry = unlisted_entry(unlisted->claims, claim);
-	if (entry == NULL ||
-		(entry->owner[0] == '\0' && others >= UNLISTED_COMPANY_CLAIMS))
-		return false;
-
-	if (entry->owner[0] == '\0')
-		*entry = *claim;
-	if (strcmp(entry->aircraft, claim->aircraft) != 0)
-		memcpy(entry->aircraft, DRIVER_SEVERAL, sizeof(DRIVER_SEVERAL));
-	if (entry->due_until < claim->due_until)
-		entry->due_until = claim->due_until;
-	return true;
+	if (kept->aircraft[0] == '\0')
+		*kept = *claim;
+	if (!unlisted_is_same(kept, claim))
+		*kept = (struct unlisted_claim){.aircraft = DRIVER_SEVERAL,
+			.due_until = kept->due_until};
+	if (kept->due_until < claim->due_until)
+		kept->due_until = claim->due_until;
 }
 
 /* True if the staff's report of the time `at` covers a landing. The end of a
@@ -114,33 +89,21 @@ static bool is_covered(time_ms due_until, time_ms at)
 	return due_until <= at + FLEET_SILENT_MS;
 }
 
-/* Ask the staff to look at a pad after a flight that got no claim. Wait until
- * no landing is due, so that nobody is sent under a descending aircraft. */
-static void ask_for_look(struct unlisted_pad *pad)
-{
-	if (!pad->is_over || pad->unclaimed_until == 0)
-		return;
-	pad->needs_look = !is_covered(pad->unclaimed_until, pad->vacated_at);
-	pad->unclaimed_until = 0;
-}
-
-/* Let the claims make their pads unknown. The fleet takes over the claim of an
+/* Let a pad's claim make it unknown. The fleet takes over the claim of an
  * aircraft that is listed by now, because its reports can end that claim. */
-static void apply_claims(struct unlisted *unlisted, struct fleet *fleet)
+static void apply_claim(
+	struct unlisted *unlisted, struct fleet *fleet, size_t pad)
 {
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		struct unlisted_claim *claim = &unlisted->claims[i];
+	struct unlisted_claim *claim = &unlisted->pads[pad].claim;
 
-		if (claim->owner[0] == '\0')
-			continue;
-		if (claim->due_until > fleet->now) /* the clock was set back */
-			claim->due_until = fleet->now;
-		if (fleet_find(fleet, claim->aircraft) == NULL) {
-			show_claim(unlisted, claim);
-		} else {
-			fleet_claim(fleet, claim->aircraft, claim->pad);
-			*claim = (struct unlisted_claim){0};
-		}
+	if (claim->due_until > fleet->now) /* the clock was set back */
+		claim->due_until = fleet->now;
+	if (claim->owner[0] == '\0' ||
+		fleet_find(fleet, claim->aircraft) == NULL) {
+		show_claim(&unlisted->pads[pad], claim);
+	} else {
+		fleet_claim(fleet, claim->aircraft, pad);
+		*claim = (struct unlisted_claim){0};
 	}
 }
 
@@ -169,28 +132,22 @@ void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 			!may_be_there(&unlisted->pads[pad], r, fleet->now))
 			continue;
 
-		struct unlisted_claim claim =
-			claim_of(r, (size_t)pad, fleet->now);
-		if (!keep_claim(unlisted, &claim) &&
-			unlisted->pads[pad].unclaimed_until < claim.due_until)
-			unlisted->pads[pad].unclaimed_until = claim.due_until;
-		show_claim(unlisted, &claim);
+		struct unlisted_claim claim = claim_of(r, fleet->now);
+		keep_claim(unlisted, (size_t)pad, &claim);
+		show_claim(&unlisted->pads[pad], &claim);
 		unlisted->pads[pad].is_over = false;
 	}
-	apply_claims(unlisted, fleet);
 	for (size_t i = 0; i < setup->pad_count; i++)
-		ask_for_look(&unlisted->pads[i]);
+		apply_claim(unlisted, fleet, i);
 }
 
 void unlisted_vacated(struct unlisted *unlisted, size_t pad, time_ms at)
 {
-	unlisted->pads[pad].vacated_at = at;
-	for (size_t i = 0; i < UNLISTED_CLAIMS_MAX; i++) {
-		struct unlisted_claim *claim = &unlisted->claims[i];
+	struct unlisted_pad *p = &unlisted->pads[pad];
 
-		if (claim->pad == pad && is_covered(claim->due_until, at))
-			*claim = (struct unlisted_claim){0};
-	}
+	p->vacated_at = at;
+	if (is_covered(p->claim.due_until, at))
+		p->claim = (struct unlisted_claim){0};
 }
 
 void unlisted_pad_state(
