@@ -30,6 +30,7 @@ static void antenna_open(
 	antenna->read_at = island->ticked_at;
 	lookout_start(&antenna->lookout, setup, PORT_SYSTEM, now);
 	fleet->radius = RADIUS_M;
+	fleet->last_ended = island->last_ended[port->index];
 	for (size_t i = 0; i < port->pad_count; i++) {
 		fleet->pads[i].has_position = true;
 		fleet->pads[i].position =
@@ -55,6 +56,8 @@ static void antenna_end(void *self)
 	for (size_t i = 0; i < antenna->island->aircraft_count; i++)
 		antenna->island->disks[antenna->station->config.number][i] =
 			lookout_save(&antenna->lookout, i);
+	antenna->island->last_ended[antenna->station->config.number] =
+		antenna->lookout.fleet.last_ended;
 }
 
 static void send_texts(struct antenna *antenna)

@@ -172,6 +172,7 @@ struct island {
 	struct island_aircraft aircraft[ISLAND_AIRCRAFT];
 	struct site sites[ISLAND_PADS];
 	struct lookout_memory disks[APRON_PORTS][ISLAND_AIRCRAFT];
+	time_ms last_ended[APRON_PORTS]; /* of struct fleet, on those disks */
 	/* The staff will report a pad as empty. */
 	time_ms inspect_at[ISLAND_PADS];
 	/* Only that report can show that the pad's last aircraft has left. */

@@ -226,6 +226,84 @@ TEST(no_serial_moves_the_claim_of_several_aircraft)
 	finish();
 }
 
+/* ---- flights that end while the driver has no timetable ---- */
+
+/* The ledger keeps this of a landing on B after `end_flight`. */
+static struct perch_reservation ended_now(void)
+{
+	return (struct perch_reservation){.pad = "B",
+		.aircraft = "JA02",
+		.state = PERCH_CONTINGENT,
+		.movement = PERCH_ARRIVAL,
+		.flags = PERCH_PRESUMED,
+		.start = now - 120001, /* before the port's buffers */
+		.end = now - 120000};
+}
+
+static void begin_with_unheard_flight(bool is_listed)
+{
+	begin("haneda", is_listed ? FIRST SECOND : FIRST);
+	move(second, IN_AIR, IN_FIELD);
+	second->port = 0;
+	advance(SOON_MS);
+	assert_string_equal(on_b_with(NULL), "empty");
+}
+
+static const char *on_b_after_outage(
+	const struct perch_reservation *landing, bool restarts)
+{
+	advance(SOON_MS);
+	if (restarts)
+		restart();
+	second->port = 0;
+	advance(2 * SOON_MS);
+	return on_b_with(landing);
+}
+
+TEST(a_flight_that_ends_during_an_outage_keeps_its_pad)
+{
+	for (int i = 0; i < 4; i++) {
+		bool is_listed = i % 2 == 1, restarts = i >= 2;
+
+		begin_with_unheard_flight(is_listed);
+		driver->vacated(&mav, 1, now, false);
+		advance(SOON_MS);
+		struct perch_reservation ended = ended_now();
+		assert_string_equal(
+			on_b_after_outage(&ended, restarts), "unknown");
+		assert_string_equal(on_b_after_outage(NULL, true), "unknown");
+
+		driver->vacated(&mav, 1, now, false);
+		assert_string_equal(on_b_with(&ended), "empty");
+		assert_string_equal(on_b_after_outage(&ended, true), "empty");
+		finish();
+	}
+}
+
+TEST(a_flight_that_is_seen_to_end_before_its_window_keeps_no_pad)
+{
+	for (int is_listed = 0; is_listed <= 1; is_listed++) {
+		begin_with_unheard_flight(is_listed);
+		struct perch_reservation ended = ended_now();
+
+		assert_string_equal(on_b_with(&ended), "empty");
+		assert_string_equal(on_b_after_outage(&ended, true), "empty");
+		finish();
+	}
+}
+
+TEST(reports_after_the_outage_end_the_claim_of_an_ended_flight)
+{
+	begin_with_unheard_flight(true);
+	struct perch_reservation ended = ended_now();
+	assert_string_equal(on_b_after_outage(&ended, true), "unknown");
+
+	second->port = first->port;
+	move(second, ON_GROUND, IN_FIELD);
+	assert_string_equal(on_b_after_outage(&ended, true), "empty");
+	finish();
+}
+
 TEST(an_earlier_landing_does_not_make_an_old_report_count)
 {
 	begin("haneda", FIRST);

@@ -71,8 +71,9 @@ static void mav_poll(void *self, time_ms now)
 	mav_log_notes(mav);
 	/* A claim that the fleet has taken over is written before its old mark
 	 * is removed. */
-	if (!memory_save_claims(&mav->lookout.fleet, &mav->setup))
-		memory_save_unlisted(mav);
+	if (!memory_save_claims(&mav->lookout.fleet, &mav->setup) &&
+		!memory_save_unlisted(mav))
+		memory_save_ended(mav);
 	memory_save_vacated(mav);
 }
 
@@ -179,6 +180,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	pad_settings_warn_of_list(setup);
 	memory_load_claims(&mav->lookout.fleet, setup);
 	memory_load_unlisted(mav);
+	memory_load_ended(mav);
 	memory_load_vacated(mav);
 	beacon_open(&mav->beacon, setup, system, now);
 	visitors_open(mav);

@@ -37,6 +37,7 @@ enum {
 	FLEET_SINK_CM_S = 30,    /* least sink rate of a descent by hand */
 	FLEET_SPEED_M_S = 60,    /* no approach is faster */
 	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
+	FLEET_OUTAGE_MS = 10000, /* a longer pause between timetables */
 	FLEET_LONG_AGO = 1, /* the time of a report to an earlier process */
 };
 
@@ -155,6 +156,11 @@ struct fleet {
 	 * unknown until the staff report it empty, or until an aircraft shows
 	 * that it stands there. */
 	unsigned unusable;
+	time_ms timetable_at; /* when the last timetable came; 0: none has */
+	/* The latest start of an ended landing in any timetable. The ledger
+	 * sets that start by the time of the end. */
+	time_ms last_ended;
+	time_ms missed_after; /* see fleet_has_missed */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
@@ -201,6 +207,11 @@ void fleet_standing(
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);
+
+/* True if this landing of the last timetable was ended during an outage. The
+ * ledger no longer has its window, so its aircraft may have been due. */
+bool fleet_has_missed(
+	const struct fleet *fleet, const struct perch_reservation *r);
 
 /* Process a report of an aircraft. A value outside of enum landed counts as
  * UNDEFINED. A coordinate of 0 or out of range means that it has no position.

@@ -75,6 +75,33 @@ static void note_clearance(
 			vehicle, pad, r->movement != PERCH_DEPARTURE, r->until);
 }
 
+/* The ledger keeps a landing for about 3 hours after `end_flight`. */
+static bool is_ended(const struct perch_reservation *r)
+{
+	return r->movement == PERCH_ARRIVAL && (r->flags & PERCH_PRESUMED) != 0;
+}
+
+bool fleet_has_missed(
+	const struct fleet *fleet, const struct perch_reservation *r)
+{
+	return is_ended(r) && r->start > fleet->missed_after;
+}
+
+/* Only the first timetable after an outage has missed landings. */
+static void note_ended(
+	struct fleet *fleet, const struct perch_reservation *list, size_t count)
+{
+	bool follows_outage =
+		fleet->now - fleet->timetable_at > FLEET_OUTAGE_MS;
+
+	fleet->timetable_at = fleet->now;
+	fleet->missed_after = follows_outage ? fleet->last_ended : INT64_MAX;
+	for (size_t i = 0; i < count; i++) {
+		if (is_ended(&list[i]) && list[i].start > fleet->last_ended)
+			fleet->last_ended = list[i].start;
+	}
+}
+
 static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	const struct perch_reservation *r, int index)
 {
@@ -93,7 +120,11 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		return;
 	}
 
-	if (!is_stay(r) && (is_asking || (r->flags & PERCH_AIRBORNE) != 0)) {
+	if (fleet_has_missed(fleet, r)) {
+		vehicle->booked |= pad;
+		vehicle->due |= pad;
+	} else if (!is_stay(r) &&
+		   (is_asking || (r->flags & PERCH_AIRBORNE) != 0)) {
 		vehicle->booked |= pad;
 		if (has_begun && (r->flags & PERCH_DISPUTED) == 0 &&
 			(r->state == PERCH_CLEARED ||
@@ -105,6 +136,7 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count)
 {
+	note_ended(fleet, list, count);
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
 		unsigned was_leaving = vehicle->leaving;

@@ -184,6 +184,26 @@ bool memory_save_unlisted(struct mav *mav)
 
 /* ---- flights ---- */
 
+static const struct pad_mark ended_mark = {"ended", "", ""};
+
+void memory_load_ended(struct mav *mav)
+{
+	mav->stored_ended = marks_number(mav->setup.data, ended_mark);
+	mav->lookout.fleet.last_ended = mav->stored_ended;
+}
+
+void memory_save_ended(struct mav *mav)
+{
+	struct fleet *fleet = &mav->lookout.fleet;
+
+	if (fleet->last_ended == mav->stored_ended || has_failed_lately(fleet))
+		return;
+	if (marks_put_number(mav->setup.data, ended_mark, fleet->last_ended))
+		mav->stored_ended = fleet->last_ended;
+	else
+		fleet->failed_at = fleet->now;
+}
+
 /* The mark has the landing's id in place of a pad, so it counts for no other
  * flight. */
 static struct pad_mark left_mark(char id[ID_TEXT_SIZE],

@@ -17,6 +17,10 @@ bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup);
 /* The same for the claims of unlisted.h. */
 void memory_load_unlisted(struct mav *mav);
 bool memory_save_unlisted(struct mav *mav);
+/* Read and write fleet.last_ended. Write it after the claims that it has made.
+ */
+void memory_load_ended(struct mav *mav);
+void memory_save_ended(struct mav *mav);
 /* Read `has_left` of each new flight, and write its changes. */
 void memory_sync_flights(struct mav *mav);
 /* Read and write the times of the staff's reports that a pad is empty. */

@@ -128,11 +128,16 @@ void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 		if (r->start < fleet->now + SOON_MS &&
 			(vehicle == NULL || fleet_is_silent(fleet, vehicle)))
 			unlisted->is_expected = true;
+
+		bool is_missed = fleet_has_missed(fleet, r);
 		if (vehicle != NULL ||
-			!may_be_there(&unlisted->pads[pad], r, fleet->now))
+			(!is_missed && !may_be_there(&unlisted->pads[pad], r,
+					       fleet->now)))
 			continue;
 
 		struct unlisted_claim claim = claim_of(r, fleet->now);
+		if (is_missed)
+			claim.due_until = fleet->now;
 		keep_claim(unlisted, (size_t)pad, &claim);
 		show_claim(&unlisted->pads[pad], &claim);
 		unlisted->pads[pad].is_over = false;
