@@ -33,38 +33,82 @@ static void close_holder(struct controller *controller)
 	controller->holder = NULL;
 }
 
+/* Open the driver without the lease, by one of its two functions for that. */
+static void open_holder(struct controller *controller,
+	struct driver_setup *setup, time_ms now,
+	bool (*open)(void *, const struct driver_setup *, time_ms))
+{
+	const struct journal_pad *pads = controller->orders.journal.pads;
+
+	/* The journal has the port's pads, in the ledger's order. */
+	for (size_t i = 0; i < PERCH_PADS_MAX && pads[i].name[0] != '\0'; i++)
+		memcpy(setup->pads[setup->pad_count++], pads[i].name,
+			sizeof(setup->pads[i]));
+
+	void *holder = calloc(1, controller->driver->size);
+	CHECK(holder != NULL);
+	if (!open(holder, setup, now)) {
+		free(holder);
+		return;
+	}
+	controller->holder = holder;
+	controller->held_pads = setup->pad_count;
+}
+
 void controller_open_to_hold(
 	struct controller *controller, const struct port_logic *port)
 {
 	const struct driver *driver = controller->driver;
-	const struct journal_pad *pads = controller->orders.journal.pads;
 	struct driver_setup setup = controller->setup;
 
 	if (driver->open_to_hold == NULL || port->duty.was_replaced ||
 		port->duty.tenure.is_second)
 		return;
 
-	/* The journal has the port's pads, in the ledger's order. */
 	setup.data = &controller->orders.directory;
-	for (size_t i = 0; i < PERCH_PADS_MAX && pads[i].name[0] != '\0'; i++)
-		memcpy(setup.pads[setup.pad_count++], pads[i].name,
-			sizeof(setup.pads[i]));
-
-	void *holder = calloc(1, driver->size);
-	CHECK(holder != NULL);
-	if (!driver->open_to_hold(holder, &setup, port->clock.now)) {
-		free(holder);
-		return;
-	}
+	open_holder(controller, &setup, port->clock.now, driver->open_to_hold);
 
 	/* A landing that is under way may finish. */
-	resume_movements(controller, holder, &setup);
-	controller->holder = holder;
-	controller->held_pads = setup.pad_count;
+	if (controller->holder != NULL)
+		resume_movements(controller, controller->holder, &setup);
+}
+
+static const struct pad_mark standby_mark = {"standby", "", ""};
+
+/* Read the stop buttons while the nodes give no lease. Otherwise a press would
+ * be lost, and an aircraft would later be cleared onto the person. A second
+ * controller leaves the buttons to the one in service. */
+static void watch_buttons(
+	struct controller *controller, const struct port_logic *port)
+{
+	const struct tenure *tenure = &port->duty.tenure;
+	time_ms now = port->clock.read.monotonic;
+
+	if (controller->device != NULL || controller->holder != NULL ||
+		controller->driver->open_to_watch == NULL ||
+		tenure->is_second ||
+		controller->orders.journal.pads[0].name[0] == '\0') {
+		controller->watch_at = 0;
+		return;
+	}
+	if (controller->watch_at == 0)
+		controller->watch_at = now + CONTROLLER_WATCH_MS;
+	if (now < controller->watch_at)
+		return;
+
+	struct driver_setup setup = controller->setup;
+	setup.data = NULL;
+	setup.may_be_shared =
+		tenure->is_standby || tenure->is_opposed ||
+		port->duty.was_replaced ||
+		marks_has(&controller->orders.directory, standby_mark);
+	open_holder(controller, &setup, port->clock.now,
+		controller->driver->open_to_watch);
+	controller->watch_at = 0;
 }
 
 /* The core stores a press of a stop button, and sends it when the nodes are
- * back. Otherwise it would then clear the held aircraft onto a person. */
+ * back. Otherwise it would then clear an aircraft onto a person. */
 static void poll_holder(
 	struct controller *controller, struct port_logic *port, time_ms now)
 {
@@ -247,6 +291,12 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 		(void)marks_put(&controller->orders.directory, second_mark,
 			controller->is_second);
 	}
+	if (!controller->had_standby && port->duty.tenure.had_standby) {
+		controller->had_standby = true;
+		(void)marks_put(
+			&controller->orders.directory, standby_mark, true);
+	}
+	watch_buttons(controller, port);
 
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
 		save_reported(controller, &port->core, i);

@@ -13,15 +13,21 @@
 enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3, POLL_MS = 50 };
 /* A driver gets an unchanged timetable again after this time. */
 enum { CONTROLLER_TIMETABLE_MS = 1000 };
+/* After so long out of service, the driver is opened to read the stop buttons.
+ * A usual start is faster, and opens it only once. */
+enum { CONTROLLER_WATCH_MS = 3000 };
 
 struct controller {
 	bool json, japanese;
 	int signals;
 	const struct driver *driver;
 	struct driver_setup setup;
-	void *device;     /* state of the pad driver; NULL: it is not open */
-	void *holder;     /* the same, while the driver is only open to hold */
+	void *device; /* state of the pad driver; NULL: it is not open */
+	void *holder; /* the same, while it is only open to hold or to watch */
 	size_t held_pads; /* the pads of the holder's setup */
+	time_ms watch_at; /* the next try to open it to watch (monotonic), or 0
+			   */
+	bool had_standby; /* this process has marked that on disk */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */

@@ -42,6 +42,8 @@ struct driver_setup {
 	bool lacks_ledger; /* the pads are those of the setting `pads` */
 	/* Another controller has served the port since `data` was written. */
 	bool was_replaced;
+	/* For open_to_watch: another computer may be wired to the pads. */
+	bool may_be_shared;
 	/* The ledger had the pad as unusable when the driver got it, and `data`
 	 * lacks the cause. That may be an aircraft which stands there. */
 	bool was_unusable[PERCH_PADS_MAX];
@@ -68,6 +70,13 @@ struct driver {
 	 * must give way to any other controller, and cannot trust `now` to be
 	 * UTC. NULL: no aircraft lands by itself. */
 	bool (*open_to_hold)(
+		void *self, const struct driver_setup *setup, time_ms now);
+	/* Open the device without the lease, only to read its stop buttons.
+	 * Return false, and open nothing, if there are none. The driver then
+	 * gets only `poll`, `pad_state` and `end`, and has no `data`. It must
+	 * command nothing, and must not disturb a controller that is in
+	 * service. NULL: a press in that time is lost. */
+	bool (*open_to_watch)(
 		void *self, const struct driver_setup *setup, time_ms now);
 	void (*end)(void *self); /* NULL: there is nothing to release */
 	/* Take the pads that were appended to the setup. The others go on

@@ -2,7 +2,7 @@
  * land an aircraft.
  *
  * Until it has the port's lease, a controller only reads the ledger, and its
- * pad driver is closed, or only holds an aircraft (controller_open_to_hold).
+ * pad driver only holds an aircraft, or reads the stop buttons (driver.h).
  * If it loses the lease, it clears nothing. If another controller may then take
  * over, it is also fenced: it can only stop its own orders, and report a stop
  * button. It closes its driver, and waits again. But until it sees a successor,

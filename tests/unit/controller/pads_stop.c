@@ -203,6 +203,19 @@ static void a_press_is_reported(const struct rig_ops *ops)
 	finish();
 }
 
+static void a_press_is_reported_without_the_lease(const struct rig_ops *ops)
+{
+	begin(ops);
+	close_driver();
+	if (ops->driver == driver_find("program"))
+		assert_false(open_driver_to_watch(true));
+	rig.is_silent = ops == &rig_mavlink; /* no socket is open */
+	assert_true(open_driver_to_watch(false));
+	advance(5 * SECOND);
+	shows_a_press(1);
+	finish();
+}
+
 static void run_suite(const struct rig_ops *ops)
 {
 	for (int is_arrival = 0; is_arrival < 2; is_arrival++) {
@@ -237,6 +250,8 @@ static void run_suite(const struct rig_ops *ops)
 
 	print_message("  a press is reported\n");
 	a_press_is_reported(ops);
+	if (ops != &rig_sim && ops != &rig_file)
+		a_press_is_reported_without_the_lease(ops);
 }
 
 TEST(sim)

@@ -317,3 +317,72 @@ TEST(a_controller_that_was_replaced_holds_nothing)
 	start_holding(true);
 	assert_null(controller.holder);
 }
+
+/* ---- a driver that only reads the stop buttons; see also pads_stop.c ---- */
+
+static bool may_be_shared;
+
+static bool open_to_watch(
+	void *device, const struct driver_setup *setup, time_ms now)
+{
+	(void)device, (void)now;
+	assert_null(setup->data);
+	may_be_shared = setup->may_be_shared;
+	return true;
+}
+
+static void start_watching(void)
+{
+	world.silent_voters = ALL;
+	start_process();
+	driver.open_to_watch = open_to_watch;
+	driver.poll = poll_any;
+	driver.pad_state = pad_state_any;
+	driver.end = end_any;
+	controller.orders.journal.pads[0] = (struct journal_pad){"A"};
+	run(CONTROLLER_WATCH_MS + SECOND);
+}
+
+TEST(a_press_before_the_nodes_are_reached_stops_the_pad_later)
+{
+	start_watching();
+	is_pressed = true;
+	run(SECOND);
+	is_pressed = false;
+	run(MINUTE);
+
+	world.silent_voters = 0;
+	set_feed(PERCH_OK);
+	run(20 * SECOND);
+	assert_non_null(controller.device);
+	assert_null(controller.holder);
+	assert_true(core_is_stopped(&port.core, 0));
+	assert_false(may_be_shared);
+	controller_close(&controller);
+}
+
+TEST(a_standby_that_was_seen_once_may_share_the_pads)
+{
+	static char folder[PATH_SIZE];
+
+	directory_make(folder);
+	data = folder;
+	start_controller();
+	port.duty.tenure.had_standby = true;
+	run(SECOND);
+	stop_controller();
+
+	set_up();
+	start_watching();
+	assert_true(may_be_shared);
+	stop_controller();
+	data = NULL;
+	directory_remove(folder);
+}
+
+TEST(a_second_controller_reads_no_button)
+{
+	world.config.is_second = true;
+	start_watching();
+	assert_null(controller.holder);
+}

@@ -58,8 +58,11 @@ static void mav_poll(void *self, time_ms now)
 {
 	struct mav *mav = self;
 
-	lookout_set_time(&mav->lookout, now);
 	buttons_poll(&mav->buttons, now);
+	if (mav->only_watches)
+		return;
+
+	lookout_set_time(&mav->lookout, now);
 	visitors_poll(mav);
 	mav_receive(mav);
 	beacon_poll(&mav->beacon, now);
@@ -81,7 +84,10 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 {
 	const struct mav *mav = self;
 
-	lookout_pad_state(&mav->lookout, pad, out);
+	if (mav->only_watches)
+		*out = (struct pad_state){.is = PAD_UNKNOWN};
+	else
+		lookout_pad_state(&mav->lookout, pad, out);
 	buttons_pad_state(&mav->buttons, pad, out);
 	out->is_deaf = beacon_is_silent(&mav->beacon, mav->lookout.fleet.now);
 }
@@ -187,6 +193,18 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	buttons_open(&mav->buttons, &mav->setup);
 }
 
+static bool mav_open_to_watch(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct mav *mav = self;
+
+	(void)now;
+	mav->only_watches = true;
+	mav->setup = *setup;
+	buttons_open(&mav->buttons, &mav->setup);
+	return mav->buttons.setup != NULL;
+}
+
 static void mav_add_pads(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
@@ -212,7 +230,8 @@ static void mav_end(void *self)
 	struct mav *mav = self;
 
 	buttons_close(&mav->buttons);
-	visitors_close(mav);
+	if (!mav->only_watches)
+		visitors_close(mav);
 }
 
 const struct driver driver_mavlink = {
@@ -221,6 +240,7 @@ const struct driver driver_mavlink = {
 	.settings = settings,
 	.landing_ms = LOOKOUT_LANDING_MS,
 	.open = mav_open,
+	.open_to_watch = mav_open_to_watch,
 	.end = mav_end,
 	.add_pads = mav_add_pads,
 	.move_pads = mav_move_pads,

@@ -42,6 +42,7 @@ struct mav {
 	time_ms advised_at[UINT8_MAX + 1];
 	time_ms beat_at;
 	struct buttons buttons;
+	bool only_watches; /* nothing but `setup` and `buttons` is in use */
 	struct beacon beacon;
 	struct lookout lookout;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];

@@ -45,7 +45,8 @@ void mqtt_publish(struct mqtt *m, cJSON *message, enum delivery delivery,
 	char name[BROKER_TOPIC_SIZE], *text = cJSON_PrintUnformatted(message);
 	FORMAT_TOPIC(name, topic);
 	CHECK(text != NULL);
-	broker_publish(m->broker, name, text, delivery);
+	if (!m->only_watches)
+		broker_publish(m->broker, name, text, delivery);
 	cJSON_free(text);
 	cJSON_Delete(message);
 }

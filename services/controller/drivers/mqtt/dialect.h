@@ -71,6 +71,7 @@ struct mqtt {
 	char id[DIALECT_UUID_SIZE]; /* names this process in claims */
 	struct mqtt_pad pads[PERCH_PADS_MAX];
 	bool only_holds;    /* see open_to_hold in driver.h */
+	bool only_watches;  /* see open_to_watch; `only_holds` is set, too */
 	bool has_timetable; /* false: there is no ledger (--try) */
 	struct perch_reservation *timetable;
 	size_t reservation_count;

@@ -162,6 +162,17 @@ static bool mqtt_open_to_hold(
 	return true;
 }
 
+static bool mqtt_open_to_watch(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct mqtt *m = self;
+
+	read_settings(m, setup, now);
+	m->only_watches = m->only_holds = true;
+	connect_devices(m, setup);
+	return true;
+}
+
 /* ---- the state of a pad ---- */
 
 static void write_skew(const struct mqtt *m, time_ms skew, char *out)
@@ -393,6 +404,8 @@ static void mqtt_poll(void *self, time_ms now)
 			withdraw(&m->pads[i]);
 
 		measure(m, i);
+		if (m->only_watches)
+			continue;
 		if (m->only_holds)
 			obey_stop(m, &m->pads[i]);
 		m->dialect->step(m, i);
@@ -429,7 +442,7 @@ static void mqtt_end(void *self)
 {
 	struct mqtt *m = self;
 
-	for (size_t i = 0; i < m->setup.pad_count; i++) {
+	for (size_t i = 0; i < m->setup.pad_count && !m->only_watches; i++) {
 		withdraw(&m->pads[i]);
 		m->dialect->step(m, i);
 	}
@@ -548,6 +561,7 @@ const struct driver driver_mqtt = {
 	.settings = settings,
 	.open = mqtt_open,
 	.open_to_hold = mqtt_open_to_hold,
+	.open_to_watch = mqtt_open_to_watch,
 	.end = mqtt_end,
 	.add_pads = mqtt_add_pads,
 	.poll = mqtt_poll,
