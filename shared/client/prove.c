@@ -483,6 +483,7 @@ static void add_terms(struct record_terms *out, const struct perch_terms *in)
 		.asked = (uint64_t)in->asked,
 		.overdue = (uint64_t)in->overdue,
 		.gone = (uint64_t)in->gone,
+		.interrupted = in->interrupted,
 	};
 
 	if (in->rate_count > 0)

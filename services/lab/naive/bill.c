@@ -293,6 +293,8 @@ bool naive_terms_differ(struct naive *naive, const struct naive_entry *entry,
 		    got->rate_count) ||
 		naive_differs(naive, "a rate at the alternate",
 			own->alternate.agreed.applies, got->alternate_count) ||
+		naive_differs(naive, "interrupted", own->interrupted,
+			got->interrupted) ||
 		naive_differs(
 			naive, "overdue", (uint64_t)own->overdue, got->overdue))
 		return true;

@@ -50,7 +50,7 @@ void naive_keep_ended(struct naive *naive, struct naive_entry *entry)
 
 	naive_bill_end(naive, entry);
 	terms->parts[0] = terms->parts[1] = (struct naive_part){to.start, 0};
-	terms->carried = terms->asked = terms->overdue = 0;
+	terms->carried = terms->asked = terms->overdue = terms->interrupted = 0;
 	terms->gone = terms->unbilled_until = 0;
 
 	entry->airborne = entry->delayed = entry->stranded = false;

@@ -263,7 +263,8 @@ static enum refusal apply_clear(
 	naive_note_seen(naive, view_text(self->aircraft), self->port, self->pad,
 		self->start, now);
 	if (until >= now + 5000 || until == self->end)
-		self->terms.asked = self->terms.overdue = 0;
+		self->terms.asked = self->terms.overdue =
+			self->terms.interrupted = 0;
 	naive_set(self, RESERVATION_CLEARED);
 	self->until = until;
 	self->movement = op.movement;

@@ -107,12 +107,16 @@ static bool fails_abroad(struct naive *naive, const struct naive_entry *entry)
 {
 	const struct naive_entry *half = naive_pair(naive, entry);
 
-	if (half == NULL || entry->airborne)
-		return entry->terms.overdue == 1; /* see naive_fees_end */
-	return is_abroad(naive, half, entry) &&
+	return half != NULL && !entry->airborne &&
+	       is_abroad(naive, half, entry) &&
 	       (is_shut(naive, half) ||
 		       (half->state == RESERVATION_CONTINGENT &&
 			       naive->now < half->end));
+}
+
+static bool is_interrupted(struct naive *naive, const struct naive_entry *entry)
+{
+	return entry->terms.interrupted || fails_abroad(naive, entry);
 }
 
 static bool cannot_fly(struct naive *naive, const struct naive_entry *entry)
@@ -148,7 +152,7 @@ void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry)
 		return;
 	if (!is_given || cannot_fly(naive, &entry))
 		drop_delays(naive, &entry, &naive->waivers);
-	else if (fails_abroad(naive, &entry))
+	else if (is_interrupted(naive, &entry))
 		drop_delays(naive, &entry, &naive->disputes);
 }
 
@@ -175,7 +179,7 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	naive_cut(naive, entry, until);
 
 	is_disputed |= is_uncleared(entry, now) || is_shut(naive, entry);
-	is_disputed |= fails_abroad(naive, entry);
+	is_disputed |= is_interrupted(naive, entry);
 	is_disputed |= entry->movement == 2 && is_uncleared(half, now);
 	is_disputed |= naive_is_unusable(naive, entry) &&
 		       (time_ms)pad->unusable_until > entry->start;
@@ -224,7 +228,7 @@ void naive_fees_advance(struct naive *naive, struct naive_entry *entry,
 		terms->parts[1].amount + cost_of_more(naive, entry, more));
 	terms->parts[0].until -= ahead;
 	terms->parts[1].until += more - ahead;
-	terms->asked = terms->overdue = 0;
+	terms->asked = terms->overdue = terms->interrupted = 0;
 }
 
 void naive_fees_delay(struct naive *naive, const struct naive_entry *left,
@@ -340,7 +344,7 @@ static bool is_taken(struct naive *naive, const struct naive_entry *entry)
 	if (naive_party(naive, &naive->actor)->role == ROLE_OPERATOR)
 		return naive->kind == OP_RESERVE;
 	if (naive_party(naive, &naive->actor)->role != ROLE_AUTHORITY &&
-		fails_abroad(naive, entry) && !is_shut(naive, entry))
+		is_interrupted(naive, entry) && !is_shut(naive, entry))
 		return false;
 	return entry->last == RESERVATION_NONE || naive->kind == OP_CANCEL ||
 	       naive->kind == OP_REVOKE || naive->kind == OP_TERMINATE;
@@ -391,10 +395,10 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 				half->terms.parts[1].amount = 0;
 			drop_delays(naive, half, &naive->waivers);
 		}
-		if (half->movement == 2 && is_uncleared(entry, naive->now))
-			half->terms.overdue = entry->terms.overdue;
 		if (is_shut_abroad)
-			half->terms.overdue = 1;
+			half->terms.interrupted = true;
+		else if (half->movement == 2 && is_uncleared(entry, naive->now))
+			half->terms.overdue = entry->terms.overdue;
 	}
 
 	bool is_used =
@@ -403,7 +407,7 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 				       naive->kind == OP_DEPARTED_V2);
 	if (is_taken(naive, entry) || (!is_used && cannot_fly(naive, entry)))
 		drop_delays(naive, entry, &naive->waivers);
-	else if (!is_used && fails_abroad(naive, entry))
+	else if (!is_used && is_interrupted(naive, entry))
 		drop_delays(naive, entry, &naive->disputes);
 	if (entry->state == RESERVATION_WAITLISTED || is_taken(naive, entry))
 		return;

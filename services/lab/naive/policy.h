@@ -118,7 +118,7 @@ struct naive_terms {
 		uint64_t amount;
 	} parts[2];
 	bool was_priced; /* the ledger keeps terms for it */
-	bool backed;
+	bool backed, interrupted;
 	time_ms claimed, asked, overdue, gone;
 	time_ms unbilled_until; /* `gone`, less the measured overstay */
 };

@@ -372,7 +372,7 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 	if (code != REFUSAL_GRANTED)
 		return code;
 
-	self->terms.asked = self->terms.overdue = 0;
+	self->terms.asked = self->terms.overdue = self->terms.interrupted = 0;
 	if (is_postponed && (to.start != self->start || to.pad != self->pad))
 		self->terms.backed = false;
 	if (is_postponed)
@@ -507,7 +507,8 @@ static enum refusal apply_extend(
 		return REFUSAL_PRICE;
 
 	if (self->asked == 0 && !naive_is_measured(naive, self))
-		self->terms.asked = self->terms.overdue = 0;
+		self->terms.asked = self->terms.overdue =
+			self->terms.interrupted = 0;
 	self->end = more.end;
 	self->version++;
 	return REFUSAL_GRANTED;

@@ -112,6 +112,7 @@ static void begin_window(struct naive_terms *terms, time_ms end, uint64_t price)
 	terms->parts[0] = (struct naive_part){end, price};
 	terms->parts[1] = (struct naive_part){end, 0};
 	terms->asked = terms->overdue = terms->gone = terms->unbilled_until = 0;
+	terms->interrupted = false;
 	terms->was_priced |=
 		terms->rate.agreed.applies || terms->alternate.agreed.applies;
 }

@@ -13,6 +13,7 @@
 #include "contract/policy/enforce.h"
 #include "contract/prices/fees.h"
 #include "contract/prices/quote.h"
+#include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/freed.h"
 #include "contract/state/itinerary.h"
@@ -127,7 +128,7 @@ static enum refusal agree(struct op_context *context, uint32_t index,
 		return deal_refuse(context, &deal, window);
 
 	if (!keeps_request)
-		deal.terms.asked = deal.terms.overdue = 0;
+		terms_clear_disputes(&deal.terms);
 	if (deal.leaves)
 		fees_note_delay(state, index, &deal.left, window);
 	deal_close(state, index, &deal, window, self->state, &context->cause);

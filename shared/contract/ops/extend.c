@@ -78,7 +78,7 @@ static enum refusal agree(
 
 	/* A fee waiver covers the added time only while a request is open. */
 	if (self->asked == 0 && !terms_count_overstay(state, index))
-		deal.terms.asked = deal.terms.overdue = 0;
+		terms_clear_disputes(&deal.terms);
 
 	uint64_t before = terms_of(state, index).added;
 	deal_close(state, index, &deal, &whole, self->state, &context->cause);

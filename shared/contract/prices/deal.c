@@ -87,7 +87,8 @@ static void open_window(struct record_terms *terms, enum due_kind kind,
 	terms->due = amount_min(price, limit);
 	terms->limit = limit;
 	terms->extended = terms->added = terms->added_limit = 0;
-	terms->asked = terms->overdue = terms->gone = 0;
+	terms->gone = 0;
+	terms_clear_disputes(terms);
 }
 
 bool deal_book(const struct state *state, const struct booking_request *request,
@@ -348,7 +349,7 @@ void deal_begin_early(const struct state *state, uint32_t index,
 	out->reason =
 		terms_waive(state, index, &out->left, self->start, DUE_IN_TIME);
 	terms->window++;
-	terms->asked = terms->overdue = 0;
+	terms_clear_disputes(terms);
 	if (terms->rate_count == 0)
 		return;
 	terms->booked -= ahead;

@@ -27,8 +27,6 @@
 enum { MEASURED_GAP_MS = 60 * 1000 };
 /* A port's outage concerns the windows that begin within this time. */
 enum { OUTAGE_AHEAD_MS = 60 * 60 * 1000 };
-/* As `overdue`: the other half has just ended in a closure of its own port. */
-enum { ENDED_ELSEWHERE = 1 };
 
 static time_ms later_of(time_ms a, time_ms b)
 {
@@ -117,19 +115,26 @@ static bool is_foreign(const struct state *state,
 }
 
 /* True if the flight cannot take off because of its other port. */
-static bool is_barred_elsewhere(const struct state *state,
-	const struct reservation *self, const struct record_terms *terms)
+static bool is_barred_elsewhere(
+	const struct state *state, const struct reservation *self)
 {
 	uint32_t index = reservation_half(state, self);
 
 	if (index == TABLE_NONE || is_airborne(self))
-		return terms->overdue == ENDED_ELSEWHERE;
+		return false;
 
 	const struct reservation *half = reservation_at(state, index);
 	bool is_lost = half->state == RESERVATION_CONTINGENT &&
 		       half->end > state->time;
 	return (is_lost || is_closed(state, half)) &&
 	       is_foreign(state, half, self);
+}
+
+/* True if the flight was stopped by a party that may belong to its operator. */
+static bool is_interrupted(const struct state *state,
+	const struct reservation *self, const struct record_terms *terms)
+{
+	return terms->interrupted || is_barred_elsewhere(state, self);
 }
 
 /* True if a port, the authority or another operator's higher tier ends the
@@ -146,7 +151,7 @@ static bool is_ended_by_others(const struct state *state,
 	if (signer->role == ROLE_OPERATOR)
 		return to == RESERVATION_PREEMPTED;
 	if (signer->role != ROLE_AUTHORITY && !is_closed(state, self) &&
-		is_barred_elsewhere(state, self, terms))
+		is_interrupted(state, self, terms))
 		return false;
 	return to == RESERVATION_CANCELLED || to == RESERVATION_REVOKED ||
 	       cause->kind == OP_CANCEL || cause->kind == OP_REVOKE ||
@@ -172,7 +177,7 @@ static bool is_barred(const struct state *state, const struct reservation *self,
 	       (!state_party_at(state, self->party)->up ||
 		       (half != TABLE_NONE &&
 			       is_closed(state, reservation_at(state, half)) &&
-			       !is_barred_elsewhere(state, self, terms)));
+			       !is_barred_elsewhere(state, self)));
 }
 
 /* True if earlier windows were paid at this rate, and rule 2 can free them. It
@@ -201,9 +206,8 @@ static enum due_waiver waiver_of_end(const struct state *state,
 		return DUE_WAIVING;
 
 	bool is_used = reason == DUE_USED || reason == DUE_UNCONFIRMED;
-	return !is_used && is_barred_elsewhere(state, self, terms)
-		       ? DUE_DISPUTING
-		       : DUE_FINAL;
+	return !is_used && is_interrupted(state, self, terms) ? DUE_DISPUTING
+							      : DUE_FINAL;
 }
 
 enum due_waiver fees_waiver_of_move(const struct state *state, uint32_t index,
@@ -434,7 +438,7 @@ static struct dispute dispute_of_unused(const struct state *state,
 	uint32_t half = reservation_half(state, self);
 	struct dispute found = dispute_of_clearance(terms, now);
 
-	if (is_barred_elsewhere(state, self, terms))
+	if (is_interrupted(state, self, terms))
 		return (struct dispute){DUE_INTERRUPTED, self->start};
 	if (found.reason == DUE_OPEN && awaits_take_off(self) &&
 		half != TABLE_NONE) {
@@ -563,7 +567,7 @@ static void pass_to_half(struct state *state, const struct reservation *self,
 
 	struct record_terms terms = terms_of(state, index);
 	if (is_closed(state, self) && is_foreign(state, self, half)) {
-		terms.overdue = ENDED_ELSEWHERE;
+		terms.interrupted = 1;
 		terms_store(state, index, &terms);
 		return;
 	}

@@ -42,6 +42,7 @@ void terms_end_window(struct state *state, uint32_t index, time_ms start,
 	terms.booked = terms.until = (uint64_t)start;
 	terms.due = terms.limit = terms.carried = 0;
 	terms.extended = terms.added = terms.added_limit = 0;
-	terms.asked = terms.overdue = terms.gone = 0;
+	terms.gone = 0;
+	terms_clear_disputes(&terms);
 	terms_store(state, index, &terms);
 }

@@ -52,6 +52,11 @@ bool terms_count_overstay(const struct state *state, uint32_t index)
 
 /* ---- events that decide who pays ---- */
 
+void terms_clear_disputes(struct record_terms *terms)
+{
+	terms->asked = terms->overdue = terms->interrupted = 0;
+}
+
 static bool has_terms(const struct state *state, uint32_t index)
 {
 	return index != TABLE_NONE && reservation_at(state, index)->has_terms;
@@ -222,7 +227,7 @@ void terms_note_clearance(struct state *state, uint32_t index, time_ms until)
 		return;
 
 	struct record_terms terms = terms_of(state, index);
-	terms.asked = terms.overdue = 0;
+	terms_clear_disputes(&terms);
 	terms_store(state, index, &terms);
 }
 

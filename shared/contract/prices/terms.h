@@ -18,6 +18,9 @@ void terms_store(
  * from protocol version 2 on, while the aircraft is on the pad. */
 bool terms_count_overstay(const struct state *state, uint32_t index);
 
+/* Forget the reasons to dispute a window, because it was cleared or replaced.
+ */
+void terms_clear_disputes(struct record_terms *terms);
 /* The operator asks for a clearance. */
 void terms_note_request(struct state *state, uint32_t index);
 /* The port gives one until this time. */

@@ -46,7 +46,7 @@ _Static_assert(sizeof(struct record_rate) ==
 	"each number of a rate is stored");
 _Static_assert(TERMS_FIRST == offsetof(struct record_terms, booking) +
 				       sizeof(struct record_rate) &&
-		       TERMS_NUMBERS == 15,
+		       TERMS_NUMBERS == 16,
 	"each number of the terms is stored, and has a bit");
 _Static_assert(
 	TERMS_RATES *(sizeof(uint32_t) + RATE_NUMBERS * NUMBER_BYTES_MAX) +

@@ -441,6 +441,21 @@ TEST(a_closure_only_disputes_the_fee_of_another_port)
 	}
 }
 
+/* A reader of the history takes `overdue` for a time. */
+TEST(a_closure_at_the_other_port_has_a_field_of_its_own)
+{
+	struct booked made = book_landing(10);
+
+	ask_to_leave(&made, MINUTE);
+	GRANT(close_pad(TOWER, "east", "a", 0, f->now + MINUTE, "birds"));
+
+	const struct record_reservation *last =
+		&f->transitions->items[f->transitions->count - 1].record;
+	assert_true(id_equal(&last->id, &made.id));
+	assert_int_equal(last->terms[0].overdue, 0);
+	assert_int_equal(last->terms[0].interrupted, test_protocol() >= 3);
+}
+
 /* Return a landing whose take-off, *up, is left in a closure of east. */
 static struct booked leave_in_closure(struct id *up)
 {
