@@ -93,6 +93,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(OWN_FEES_ONLY, 3,                                                    \
 		"a port that ends a flight only disputes the fees of the "     \
 		"flight's other port")                                         \
+	X(TIER_DISPUTES, 3,                                                    \
+		"another operator's higher tier only disputes the fees of "    \
+		"what it displaces")                                           \
 	X(SUSPENDED_LANDING, 3,                                                \
 		"a suspended operator can declare an emergency, and a "        \
 		"suspended port can clear a landing, report the weather, "     \

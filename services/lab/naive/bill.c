@@ -77,6 +77,8 @@ bool naive_bill_window(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *next)
 {
 	bool is_given = key_equal(&naive->actor, &entry->owner) ||
+			entry->terms.interrupted ||
+			naive_is_outranked(naive, entry) ||
 			(entry->airborne && entry->end <= naive->now);
 
 	if (is_given && naive->protocol.version >= 2)

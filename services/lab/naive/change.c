@@ -165,8 +165,7 @@ bool naive_stop_blocking(struct naive *naive, struct naive_entry *entry)
 
 void naive_shorten(struct naive *naive, struct naive_entry *entry, time_ms end)
 {
-	if (!key_equal(&naive->actor, &entry->owner))
-		naive_cut(naive, entry, end);
+	naive_fees_shorten(naive, entry, end);
 	entry->end = end;
 	entry->version++;
 }

@@ -114,9 +114,17 @@ static bool fails_abroad(struct naive *naive, const struct naive_entry *entry)
 			       naive->now < half->end));
 }
 
+bool naive_is_outranked(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	return naive->protocol.version >= 3 && naive->kind == OP_RESERVE &&
+	       !key_equal(&naive->actor, &entry->owner);
+}
+
 static bool is_interrupted(struct naive *naive, const struct naive_entry *entry)
 {
-	return entry->terms.interrupted || fails_abroad(naive, entry);
+	return entry->terms.interrupted || naive_is_outranked(naive, entry) ||
+	       fails_abroad(naive, entry);
 }
 
 static bool cannot_fly(struct naive *naive, const struct naive_entry *entry)
@@ -146,6 +154,8 @@ static void drop_delays(
 void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry)
 {
 	bool is_given = key_equal(&naive->actor, &entry.owner) ||
+			entry.terms.interrupted ||
+			naive_is_outranked(naive, &entry) ||
 			(entry.airborne && entry.end <= naive->now);
 
 	if (naive_is_ended(&entry))
@@ -202,6 +212,19 @@ bool naive_fees_give_back(struct naive *naive, struct naive_entry *entry,
 		until = last(entry->start, next->start) +
 			last(0, until - next->end);
 	return bill_unused(naive, entry, until, naive->now, false);
+}
+
+void naive_fees_shorten(
+	struct naive *naive, struct naive_entry *entry, time_ms end)
+{
+	struct naive_entry late = *entry;
+
+	if (key_equal(&naive->actor, &entry->owner))
+		return;
+	naive_cut(naive, &late, last(end, free_from(naive, entry, naive->now)));
+	naive_cut(naive, entry, end);
+	if (naive_is_outranked(naive, entry))
+		add(naive, amount_of(&late) - amount_of(entry), true);
 }
 
 void naive_fees_advance(struct naive *naive, struct naive_entry *entry,
@@ -342,7 +365,7 @@ static bool is_taken(struct naive *naive, const struct naive_entry *entry)
 		(entry->airborne && entry->end <= naive->now))
 		return false;
 	if (naive_party(naive, &naive->actor)->role == ROLE_OPERATOR)
-		return naive->kind == OP_RESERVE;
+		return naive->kind == OP_RESERVE && naive->protocol.version < 3;
 	if (naive_party(naive, &naive->actor)->role != ROLE_AUTHORITY &&
 		is_interrupted(naive, entry) && !is_shut(naive, entry))
 		return false;
@@ -405,10 +428,12 @@ void naive_fees_end(struct naive *naive, struct naive_entry *entry)
 		is_released && (naive_is_on_pad(entry) || entry->unidentified ||
 				       naive->kind == OP_DEPARTED ||
 				       naive->kind == OP_DEPARTED_V2);
+	/* A disputed delay still has the landing fee, so `carried` stays. */
+	struct naive_entry copy = *entry;
 	if (is_taken(naive, entry) || (!is_used && cannot_fly(naive, entry)))
 		drop_delays(naive, entry, &naive->waivers);
 	else if (!is_used && is_interrupted(naive, entry))
-		drop_delays(naive, entry, &naive->disputes);
+		drop_delays(naive, &copy, &naive->disputes);
 	if (entry->state == RESERVATION_WAITLISTED || is_taken(naive, entry))
 		return;
 

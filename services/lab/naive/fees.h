@@ -10,6 +10,13 @@
  */
 bool naive_fees_give_back(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *next);
+/* Change the terms for an end that a closure or a higher tier has set. */
+void naive_fees_shorten(
+	struct naive *naive, struct naive_entry *entry, time_ms end);
+/* True if the present operation is another operator's booking, and so disputes
+ * the fees of what it displaces. */
+bool naive_is_outranked(
+	const struct naive *naive, const struct naive_entry *entry);
 /* Free the delays of a reservation that leaves its rate for another one, if it
  * has to. */
 void naive_fees_leave_rate(struct naive *naive, struct naive_entry entry);

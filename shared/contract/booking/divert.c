@@ -12,9 +12,8 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/window.h"
 #include "contract/policy/check.h"
-#include "contract/prices/lines.h"
+#include "contract/prices/fees.h"
 #include "contract/prices/quote.h"
-#include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/itinerary.h"
@@ -243,13 +242,7 @@ bool can_shorten(
 void shorten(struct state *state, uint32_t index, time_ms end,
 	const struct cause *cause)
 {
-	if (reservation_at(state, index)->has_terms &&
-		!cause_is_by(cause, reservation_at(state, index)->party)) {
-		struct record_terms terms = terms_of(state, index);
-
-		terms_cut(state, index, &terms, end);
-		terms_store(state, index, &terms);
-	}
+	fees_shorten(state, index, end, cause);
 
 	struct reservation *self = reservation_begin_edit(state, index);
 	reservation_set_end(state, self, end);

@@ -38,8 +38,9 @@ enum due_reason {
 	 * time before the request is paid. */
 	DUE_ASKED_LATE,
 	/* With the following reasons, the line is free. */
-	DUE_IN_TIME,     /* given back with the port's notice, or never held */
-	DUE_TAKEN_AWAY,  /* by a port, the authority or a higher tier */
+	DUE_IN_TIME,    /* given back with the port's notice, or never held */
+	DUE_TAKEN_AWAY, /* by a port, the authority or, before version 3, a tier
+			 */
 	DUE_NOT_CLEARED, /* a clearance came late, or was withdrawn */
 	DUE_EXPIRED,     /* an outage, an unusable pad, or a missing report */
 	/* With the following reasons, the line is disputed. Its `from` is the
@@ -48,8 +49,8 @@ enum due_reason {
 	DUE_WITHDRAWN,   /* the port has withdrawn a clearance */
 	DUE_NO_TAKE_OFF, /* one of these two, at this landing's take-off */
 	DUE_UNCONFIRMED, /* only a port reports the movement */
-	/* An outage, an unusable pad, a missing report, or a closure at the
-	 * flight's other port. */
+	/* An outage, an unusable pad, a missing report, a closure at the
+	 * flight's other port, or another operator's higher tier. */
 	DUE_INTERRUPTED,
 };
 

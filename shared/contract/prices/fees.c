@@ -2,8 +2,9 @@
  *
  * 1. Booked time is paid, unless it was given back before the port's notice.
  * 2. A flight that a port, the authority or a higher tier ended is free. From
- *    version 3 on, so are its earlier delays, but a port frees only its own
- *    lines: it may belong to the operator. Those of the other port are a doubt.
+ *    version 3 on, so are its earlier delays, but only the line's own port or
+ *    the authority frees a line. The flight's other port, or the operator with
+ *    the higher tier, may be the same company, so their acts are a doubt.
  * 3. Time that the port did not measure is no overstay.
  * 4. Any other doubt marks the line as disputed.
  *
@@ -137,8 +138,32 @@ static bool is_interrupted(const struct state *state,
 	return terms->interrupted || is_barred_elsewhere(state, self);
 }
 
-/* True if a port, the authority or another operator's higher tier ends the
- * reservation. A port's report only records what the aircraft has done. */
+/* The ledger does not record which company has an operator's key. If a tier
+ * freed a fee, a company could displace its own paid day with a second key, and
+ * pay for one minute. */
+static bool is_outranked(const struct state *state,
+	const struct reservation *self, const struct cause *cause)
+{
+	if (!rule_active(state, RULE_TIER_DISPUTES))
+		return false;
+	return cause->kind == OP_RESERVE && cause->signer != self->party;
+}
+
+void fees_note_displaced(
+	struct state *state, uint32_t index, const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+
+	if (!self->has_terms || !is_outranked(state, self, cause))
+		return;
+
+	struct record_terms terms = terms_of(state, index);
+	terms.interrupted = 1;
+	terms_store(state, index, &terms);
+}
+
+/* True if another party ends the reservation, and that makes it free. A port's
+ * report only records what the aircraft has done. */
 static bool is_ended_by_others(const struct state *state,
 	const struct reservation *self, const struct record_terms *terms,
 	enum reservation_state to, const struct cause *cause)
@@ -149,7 +174,8 @@ static bool is_ended_by_others(const struct state *state,
 
 	const struct party *signer = state_party_at(state, cause->signer);
 	if (signer->role == ROLE_OPERATOR)
-		return to == RESERVATION_PREEMPTED;
+		return to == RESERVATION_PREEMPTED &&
+		       !is_outranked(state, self, cause);
 	if (signer->role != ROLE_AUTHORITY && !is_closed(state, self) &&
 		is_interrupted(state, self, terms))
 		return false;
@@ -505,6 +531,34 @@ enum due_reason fees_give_back(const struct state *state, uint32_t index,
 		until - kept_time(self, until, next), now, DUE_GIVEN_BACK);
 }
 
+void fees_shorten(struct state *state, uint32_t index, time_ms end,
+	const struct cause *cause)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct record_terms kept = terms_of(state, index), lost = kept;
+	struct window window = window_of(self);
+
+	if (!self->has_terms || cause_is_by(cause, self->party))
+		return;
+
+	/* `lost` is what a cancellation of the rest would cost. */
+	terms_cut(state, index, &lost,
+		later_of(end, paid_until(state, self, &lost, state->time)));
+	terms_cut(state, index, &kept, end);
+	lost.due -= kept.due;
+	lost.added -= kept.added;
+	if (is_outranked(state, self, cause) && lost.due + lost.added > 0) {
+		lost.asked = (uint64_t)self->start;
+		terms_list(state, index, &lost, &window, DUE_INTERRUPTED,
+			self->state, cause);
+		kept.window++;
+		window.end = end;
+		terms_list(state, index, &kept, &window, DUE_OPEN, self->state,
+			cause);
+	}
+	terms_store(state, index, &kept);
+}
+
 /* An aircraft that leaves the pad gives the rest of its window back. It pays
  * for one minute at least. */
 static enum due_reason settle_used(
@@ -598,6 +652,7 @@ void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 	struct period overstay = overstay_of(&terms);
 	struct window window = window_of(self);
 
+	terms.interrupted |= is_outranked(state, self, cause);
 	if (to != RESERVATION_RELEASED)
 		pass_to_half(state, self, &terms, cause);
 	else if (is_take_off_report(cause))

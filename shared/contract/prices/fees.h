@@ -16,6 +16,15 @@ enum due_reason fees_give_back(const struct state *state, uint32_t index,
  */
 void fees_end(struct state *state, uint32_t index, enum reservation_state to,
 	const struct cause *cause);
+/* Call this before a reservation moves to another window. If another operator's
+ * higher tier causes the move, the fee of the present window is disputed. */
+void fees_note_displaced(
+	struct state *state, uint32_t index, const struct cause *cause);
+/* A closure or a higher tier is about to end the window at `end`. The rest is
+ * free after a closure, disputed after another operator's tier, and due after
+ * the operator's own tier. */
+void fees_shorten(struct state *state, uint32_t index, time_ms end,
+	const struct cause *cause);
 /* The port has measured the aircraft of this stay on its pad at `time`. */
 void fees_note_presence(struct state *state, uint32_t stay, time_ms time);
 /* The operator says that the aircraft of a stay flies, and takes another

@@ -182,6 +182,7 @@ void deal_relocate(struct state *state, uint32_t index,
 	if (!self->has_terms && cause->bid == NULL)
 		return;
 
+	fees_note_displaced(state, index, cause);
 	deal_move(state, index, window, cause->bid, state->time,
 		cause_is_by(cause, self->party), &deal);
 	deal_close(state, index, &deal, window, to, cause);

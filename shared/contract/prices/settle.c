@@ -13,7 +13,8 @@ enum due_reason terms_leave(const struct state *state, uint32_t index,
 	struct record_terms *terms, const struct window *next, time_ms now,
 	bool is_own)
 {
-	if (!is_own && !landing_was_missed(reservation_at(state, index), now))
+	if (!is_own && !terms->interrupted &&
+		!landing_was_missed(reservation_at(state, index), now))
 		return terms_waive(state, index, terms, now, DUE_TAKEN_AWAY);
 	if (!rule_active(state, RULE_FOUR_FEE_RULES))
 		return fees_v1_give_back(state, index, terms, next, now);

@@ -365,42 +365,79 @@ TEST(a_late_move_to_a_lower_rate_pays_for_both_windows)
 
 /* ---- rule 2 ---- */
 
-TEST(only_the_tier_of_another_operator_frees_a_flight)
+static void take_a_second(
+	enum who who, const char *port, const char *pad, time_ms start)
 {
-	GRANT(grant_tier(AUTHORITY, &keys_of(ALICE)->key, 1));
-	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
+	GRANT(grant_tier(AUTHORITY, &keys_of(who)->key, 1));
+	GRANT(reserve_tier(who, port, pad, start, start + 1000, 1));
+}
 
-	for (int is_own = 0; is_own < 2; is_own++) {
+/* Bob may be a second key of alice's company. Return what is disputed if he
+ * displaces a window with this fee. */
+static uint64_t disputed_by_tier(uint64_t fee)
+{
+	return test_protocol() >= 3 ? fee : 0;
+}
+
+TEST(the_tier_of_another_operator_only_disputes_a_fee)
+{
+	for (int way = 0; way < 3; way++) {
+		bool is_own = way == 0;
 		struct booked made = book_landing(10);
 
 		ask_to_leave(&made, MINUTE);
-		GRANT(reserve_tier(is_own ? ALICE : BOB, "east", "a", f->now,
-			f->now + 1000, 1));
+		if (way < 2)
+			take_a_second(
+				is_own ? ALICE : BOB, "east", "a", f->now);
+		else
+			take_a_second(BOB, "west", "b", made.start);
 		assert_int_equal(bill(&made.id), is_own ? 6000 : 0);
-		assert_int_equal(disputed(&made.id), 0);
-		wait_until(f->now + HOUR);
+		assert_int_equal(disputed(&made.id),
+			is_own ? 0 : disputed_by_tier(6000));
+		wait_until(f->now + 2 * HOUR);
 	}
 }
 
-TEST(only_the_tier_of_another_operator_shortens_a_window_for_free)
+/* North is free. Another pad of west pays for the same time. */
+TEST(a_tier_that_diverts_a_landing_disputes_the_fee_of_the_port_that_loses_it)
+{
+	GRANT(open_pad(WEST_TOWER, "west", "a"));
+
+	for (int stays = 0; stays < 2; stays++) {
+		struct op_reserve op = landing_op(10);
+
+		op.alternate_port = view_text(stays ? "west" : "north");
+		op.alternate_pad = view_text("a");
+		struct booked made = book_as(&op);
+
+		take_a_second(BOB, "west", "b", made.start);
+		GRANT(cancel(ALICE, &made.id));
+		assert_int_equal(bill(&made.id), stays ? 6000 : 0);
+		assert_int_equal(
+			disputed(&made.id), stays ? 0 : disputed_by_tier(6000));
+		wait_until(f->now + 2 * HOUR);
+	}
+}
+
+TEST(the_tier_of_another_operator_disputes_the_time_that_it_cuts_off)
 {
 	if (test_protocol() < 3)
 		skip();
-	GRANT(grant_tier(AUTHORITY, &keys_of(ALICE)->key, 1));
-	GRANT(grant_tier(AUTHORITY, &keys_of(BOB)->key, 1));
 
 	for (int is_own = 0; is_own < 2; is_own++) {
 		struct booked made = book_landing(600);
-		time_ms at = made.start + 2 * HOUR;
 
 		wait_until(made.start);
 		GRANT(request_clearance(ALICE, &made.id, 1));
-		GRANT(reserve_tier(
-			is_own ? ALICE : BOB, "west", "b", at, at + 1000, 1));
+		take_a_second(is_own ? ALICE : BOB, "west", "b",
+			made.start + 2 * HOUR);
 		GRANT(clear(WEST_TOWER, &made.id, MOVEMENT_ARRIVAL));
 		GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
 		GRANT(vacated(WEST_TOWER, "west", "b"));
-		assert_int_equal(bill(&made.id) == 5000 + 100 * 600, is_own);
+		assert_int_equal(
+			bill(&made.id) + disputed(&made.id), 5000 + 100 * 600);
+		assert_int_equal(disputed(&made.id) == 0, is_own);
+		assert_true(bill(&made.id) > 5000);
 		wait_until(f->now + DAY);
 	}
 }

@@ -120,7 +120,7 @@ const REASONS = {
   no_take_off: N_("The flight had no clearance from its port of departure."),
   unconfirmed: N_("Only the port reports that the aircraft used the pad."),
   interrupted: N_(
-    "The network was down, a pad was unusable or closed, or a port's report is missing.",
+    "The network was down, a pad was unusable or closed, a priority flight took the slot, or a port's report is missing.",
   ),
   unknown: N_("The records do not show how this slot ended."),
 };
