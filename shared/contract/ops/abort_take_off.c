@@ -11,7 +11,9 @@
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
-/* The edit raises the version, so no request that was signed earlier counts. */
+/* Withdraw the take-off's request and clearance. The edit raises the version,
+ * so a request that was signed before the abort and arrives after it is
+ * refused. */
 static void stop(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
@@ -32,8 +34,11 @@ static void stop(struct op_context *context, uint32_t index)
 	context->has_reservation = true;
 }
 
-/* An emergency turns a single take-off into a contingent landing, and its pad
- * may still obey the order to start. */
+/* True if this leg can still start its aircraft: it has an open request to take
+ * off, or a cleared take-off that is unreported. An airborne landing counts,
+ * too, if it is contingent or has an emergency. An emergency turns a single
+ * take-off into such a landing, and its pad may still obey the order to start.
+ */
 static bool can_start(const struct reservation *leg)
 {
 	return (leg->asked != 0 && leg->movement != MOVEMENT_ARRIVAL) ||
@@ -103,9 +108,10 @@ enum refusal op_abort_take_off_apply(
 
 /* ---- protocol version 2 ---- */
 
-/* True if a reservation's nonce is a time that the block, or the clock of the
- * abort's signer, has not passed. Requests on their way may then count on from
- * it, and that signer need not know. */
+/* Clients take their nonces from their clocks. True if the reservation's nonce
+ * is ahead of the block's time, or is recent and at least `wanted` - 1.
+ * Requests that are on their way may then have counted on from that nonce, and
+ * an abort with `wanted` would not refuse them. */
 static bool is_ahead_v2(const struct state *state,
 	const struct reservation *self, uint64_t wanted)
 {

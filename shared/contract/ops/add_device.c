@@ -3,8 +3,9 @@
  *
  * A key can belong to one party only. So the device must consent: otherwise a
  * company could take the key that another one, or the authority, is about to
- * add. An operation with a consent never changes a device: anybody can repeat a
- * join request, or write one with a present key.
+ * add. An operation with a consent only adds a device. Otherwise a stranger
+ * could send a join request with the key of a present device, and the manager
+ * who accepts the request would change that device.
  */
 #include "contract/rule_changes.h"
 #include "contract/state/account.h"

@@ -65,8 +65,9 @@ static bool gives_rest_back(const struct state *state,
 	       self->start < state->time + port->lead;
 }
 
-/* True if the operation shortens a window with a price so that an outage would
- * waive its fee. Its operator can cancel it instead, or use it. */
+/* True if the last outage could waive the fee of the shortened window, but not
+ * that of the present window. An operator could otherwise shorten its window,
+ * let it expire, and escape the fee. It can still cancel or use the window. */
 static bool seeks_fee_waiver(const struct state *state,
 	const struct reservation *self, const struct op_amend *op)
 {
@@ -77,8 +78,10 @@ static bool seeks_fee_waiver(const struct state *state,
 	       !outage_may_waive_fee(state, self, self->end);
 }
 
-/* After an emergency, a stay is contingent. Its window must not keep its own
- * aircraft from booking a take-off. */
+/* True if the reservation's aircraft is on the pad, and the rest of its window
+ * may be given back. That includes a stay that an emergency has made
+ * contingent. Its window would otherwise keep the aircraft from booking a
+ * take-off. */
 static bool is_stay(const struct state *state, const struct reservation *self)
 {
 	if (!rule_active(state, RULE_EMERGENCY_REQUEST))
@@ -152,7 +155,8 @@ static enum refusal end_earlier(
 		return REFUSAL_BAD_WINDOW;
 	if (!keeps_flight_gap(state, self, &window))
 		return REFUSAL_PAIR_TIME;
-	/* Only the minutes that an emergency has added can cost more. */
+	/* Even a shorter window can cost more: an emergency may have moved the
+	 * end beyond the time that is paid. */
 	RETURN_IF_REFUSED(agree(context, index, &window, op, true));
 
 	reservation_begin_edit(state, index);
@@ -166,7 +170,9 @@ static enum refusal end_earlier(
 }
 
 /* Return the window that a later `amend` of this transaction gives the other
- * half, or {0, 0}. So a whole flight can move past another one. */
+ * half, or {0, 0}. The aircraft is then checked for the flight's final times,
+ * so two `amend`s can move a whole flight past another flight of that aircraft.
+ */
 static struct period planned_half(
 	const struct op_context *context, const struct reservation *self)
 {

@@ -22,8 +22,9 @@ static enum refusal may_cancel(const struct op_context *context,
 	if (self->party != context->party && party->role != ROLE_AUTHORITY)
 		return REFUSAL_NOT_OWNER;
 
-	/* Protocol version 1 can take even the landing of a cleared take-off
-	 * for a guess. */
+	/* An operator may cancel a landing that is protected only by a guess
+	 * (flight_is_guessed). In protocol version 1, even the landing of a
+	 * cleared take-off can count as a guess, and that landing must stay. */
 	bool is_leaving =
 		half != TABLE_NONE &&
 		reservation_at(state, half)->state == RESERVATION_CLEARED;
@@ -49,7 +50,8 @@ static enum refusal may_cancel(const struct op_context *context,
 }
 
 /* A closure can leave a flight on its pad (close_pad.c). That flight cannot
- * take off, so it pays for neither half, as if the closure had ended it. */
+ * take off, so note that the port has hindered the closed half. The fees are
+ * then as if the closure had ended the flight. */
 static void waive_fee_if_closed(
 	struct state *state, uint32_t index, uint32_t half)
 {

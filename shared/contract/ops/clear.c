@@ -70,7 +70,8 @@ static enum refusal check_request(const struct op_context *context,
 	if (self->asked == 0 || self->nonce != op->nonce)
 		return REFUSAL_NONCE;
 
-	/* No suspension keeps an aircraft in the air. */
+	/* An aircraft in the air must come down, even if its operator or the
+	 * port is suspended. */
 	bool must_land = (self->flags & FLAG_AIRBORNE) != 0 &&
 			 op->movement == MOVEMENT_ARRIVAL;
 	if (!must_land &&
@@ -297,7 +298,9 @@ static enum refusal check_destination(
 	if (landing == TABLE_NONE)
 		return REFUSAL_GRANTED;
 
-	/* The landing of another take-off could end with that one. */
+	/* Refuse a landing that is paired with another take-off. If that
+	 * take-off ended, the landing would end with it, while this aircraft
+	 * flies. */
 	uint32_t owner =
 		reservation_half(state, reservation_at(state, landing));
 	if ((owner != TABLE_NONE && owner != index) ||
@@ -313,7 +316,9 @@ static void let_take_off(struct op_context *context, uint32_t index)
 	struct reservation *self = reservation_at(state, index);
 
 	table_touch(&state->reservations, index);
-	/* The aircraft was expected by air, but is measured on the pad. */
+	/* The ledger expected the aircraft to land with this reservation, but
+	 * the port has measured it on the pad. So the reservation no longer
+	 * belongs to the earlier flight. */
 	if ((self->flags & FLAG_AIRBORNE) != 0)
 		self->paired = false;
 	self->flags &= (uint8_t)~FLAGS_IN_AIR;

@@ -25,7 +25,7 @@
 enum {
 	CLOSED_MAX = 256, /* reservations that one operation handles */
 	OWN_CLOSURES_MAX = CLOSURES_MAX / 2,
-	/* Plans leave an entry for a closure that cannot wait. */
+	/* Planned closures leave one entry for an immediate closure. */
 	OWN_PLANS_MAX = OWN_CLOSURES_MAX - 1,
 };
 
@@ -124,7 +124,8 @@ static void close_window(
 	for (size_t i = 0; i < count && !undo_is_exceeded(state); i++) {
 		uint32_t index = reservation_find(state, &inside[i]);
 
-		/* The half of a flight may have ended with the other. */
+		/* This loop may have ended the reservation already, as the
+		 * other half of a flight. */
 		if (index == TABLE_NONE)
 			continue;
 		if (can_displace(state, index, UINT8_MAX)) {

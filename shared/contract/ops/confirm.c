@@ -19,7 +19,8 @@ static enum refusal may_confirm(const struct op_context *context,
 		return REFUSAL_VERSION;
 	if (self->state != RESERVATION_HELD)
 		return REFUSAL_STATE;
-	/* Time has removed an expired hold by now (overdue.h). */
+	/* This is only a safeguard. The contract ends an expired hold before it
+	 * runs a transaction that names it (booking/overdue.h). */
 	if (context->now >= reservation_deadline(context->state, self))
 		return REFUSAL_EXPIRED;
 	return REFUSAL_GRANTED;

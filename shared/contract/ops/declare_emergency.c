@@ -1,9 +1,9 @@
 /* contract/ops/declare_emergency.c -- `declare_emergency`: report an emergency.
  *
  * An emergency is granted at once: it needs no proof, no quota and no free
- * window. So it has one pad for minutes, and only an aircraft that can be
- * moving has one. The port still has to clear it (booking/emergency.h), and can
- * end it earlier (`end_emergency`).
+ * window. To limit abuse, it takes one pad for EMERGENCY_MS only, and is
+ * refused for an aircraft that cannot be moving. The port still has to clear it
+ * (booking/emergency.h), and can end it earlier (`end_emergency`).
  */
 #include "contract/booking/emergency.h"
 #include "contract/booking/flight.h"
@@ -58,8 +58,9 @@ static bool can_move(
 		       context->now < self->until + EMERGENCY_MS);
 }
 
-/* Before version 3, any contingent window counts as an emergency. A take-off
- * keeps its approach, because the aircraft may still use its clearance. */
+/* End a reservation's emergency, if it has one. Before version 3, any
+ * contingent window counts as an emergency. But the window of an unreported
+ * take-off stays, because the aircraft may still use its clearance. */
 static void end_other(const struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
@@ -191,7 +192,8 @@ static uint32_t declare_flying(struct op_context *context, uint32_t index,
 			!can_move(context, reservation_at(state, half))))
 		return TABLE_NONE;
 
-	/* The operator says that the aircraft flies. */
+	/* With the emergency, the operator says that the aircraft flies. So an
+	 * emergency that names a flight's take-off applies to its landing. */
 	if (half != TABLE_NONE &&
 		reservation_at(state, index)->movement == MOVEMENT_DEPARTURE)
 		index = half;

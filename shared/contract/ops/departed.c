@@ -61,9 +61,10 @@ static bool shows_flight(const struct state *state, const struct fact *fact)
 	return fact->is_fresh;
 }
 
-/* Return the time to note for a take-off that was measured at `time`. Only
- * fresh landings are compared with it, so it need not be older than those. A
- * wrong clock thus hardly changes how long the aircraft may be in the air. */
+/* Return the time to note for a take-off that was measured at `time`: not after
+ * the block, and at most PAIR_FLIGHT_MS_MIN before it. Otherwise a controller's
+ * wrong clock would change how long the aircraft counts as flying. No older
+ * time is needed, because only fresh landings are compared with it. */
 static time_ms time_to_note(const struct state *state, time_ms time)
 {
 	time_ms oldest = state->time - PAIR_FLIGHT_MS_MIN;
@@ -75,8 +76,10 @@ static time_ms time_to_note(const struct state *state, time_ms time)
 	return time > oldest ? time : oldest;
 }
 
-/* End the take-off, and protect its landing. If the flight has gone on without
- * its take-off, the next landing is another one's. */
+/* End the take-off, and protect its landing. A take-off is contingent if its
+ * flight has gone on before this report, as after a go-around. The aircraft's
+ * next landing may then belong to a later flight, so only a landing that is
+ * still paired with the take-off is protected. */
 static void depart(
 	struct op_context *context, const struct fact *fact, time_ms time)
 {

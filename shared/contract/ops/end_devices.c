@@ -1,8 +1,9 @@
 /* contract/ops/end_devices.c -- `end_devices`: remove the devices that a thief
  * may have added or changed.
  *
- * The rule goes by time, and not by signer: the thief's devices can add others.
- * Older devices stay, so their pilots fly on.
+ * It removes each device that was added or changed since a given time, whoever
+ * has signed for that: a thief's device can add further devices. Older devices
+ * stay, so their pilots fly on.
  */
 #include "contract/state/account.h"
 #include "gen/operations.h"

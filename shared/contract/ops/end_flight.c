@@ -44,8 +44,9 @@ static bool may_start(
 	       state->time < take_off->until;
 }
 
-/* True if the aircraft may still fly. A dispute proves nothing: any port can
- * raise one. */
+/* True if the landing must remain for an emergency, because the aircraft may
+ * still fly. That holds even if a port has reported the aircraft on the ground
+ * (FLAG_DISPUTED), because any port can send such a report. */
 static bool may_be_wrong(
 	const struct state *state, const struct reservation *self)
 {

@@ -59,8 +59,9 @@ static enum refusal admit_extension(
 	return policy_enforce(context, &request);
 }
 
-/* The terms price the added time. An aircraft in the air gets it in any case,
- * and pays what its operator has signed at most, now or by the hour. */
+/* Price the added time by the reservation's terms. An aircraft in the air gets
+ * that time even if the price is above the operation's limit. It then pays at
+ * most that limit, or the hourly limit of its booking if that gives more. */
 static enum refusal agree(
 	struct op_context *context, uint32_t index, const struct op_extend *op)
 {
@@ -76,7 +77,9 @@ static enum refusal agree(
 	if (deal.is_too_dear && !is_in_air)
 		return deal_refuse(context, &deal, &whole);
 
-	/* A fee waiver covers the added time only while a request is open. */
+	/* Without an open request, forget the reasons to waive or dispute the
+	 * fee. Otherwise an operator could extend a window in which the port
+	 * has failed once, and escape the fee of the added time, too. */
 	if (self->asked == 0 && !terms_count_overstay(state, index))
 		terms_clear_disputes(&deal.terms);
 

@@ -4,8 +4,8 @@
  * alternate pad. If that is not free, it stays where it is. So the aircraft
  * always keeps a place to land, and gets none that its operator has not chosen.
  *
- * No quota applies, so the new window is short and soon. It counts one
- * pad-hour, which is the least that the old one counted. Only a turnaround
+ * No quota applies, so the new window is short and soon. It takes one pad-hour
+ * of the quota, and the old window took at least that much. Only a turnaround
  * keeps the rest of its window.
  */
 #include "contract/booking/divert.h"
@@ -166,8 +166,9 @@ static bool take_alternate(
 	return divert_to(state, index, &to, NULL, &context->cause);
 }
 
-/* End the clearance, the request or the emergency, and leave the slot. After an
- * emergency, a request gets the next minutes there if they are free. */
+/* End the clearance, the request or the emergency, but keep the reservation on
+ * its pad. After an emergency, the next request to land gets the next minutes
+ * there, if they are free. */
 static void keep_slot(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;

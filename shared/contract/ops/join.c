@@ -29,8 +29,10 @@ static enum refusal may_join(
 	return REFUSAL_GRANTED;
 }
 
-/* Overlapping windows can be booked only if one of them names no aircraft. It
- * then gets that of the other, which must be free for it. */
+/* Check that the reservation `index` can fly with the aircraft of `half`. It
+ * may name no aircraft yet, because only so can an operator book two single
+ * windows that overlap. It then gets the aircraft of `half`, which must be free
+ * in its window. */
 static enum refusal check_aircraft(
 	const struct state *state, uint32_t index, uint32_t half)
 {

@@ -84,7 +84,9 @@ static enum reservation_state land(
 {
 	struct state *state = context->state;
 
-	/* A sensor's word alone ends no flight that was told to stay away. */
+	/* An unidentified object counts as the landing only if the clearance
+	 * was in force at that time. Otherwise a passer-by would end the flight
+	 * of an aircraft that has gone around. */
 	if (!is_arrival(context, fact->index) ||
 		landing_is_ended(reservation_at(state, fact->index)) ||
 		(!is_identified && !fact->was_cleared))
@@ -102,8 +104,10 @@ static enum reservation_state land(
 	return self->state;
 }
 
-/* The aircraft of a test hover is down again. Only the port that its flights
- * concern can say so. A late report does not undo a later take-off. */
+/* Forget that the aircraft has left without a landing: it is down again, as
+ * after a test hover. This counts only from the port of its next reservation or
+ * of its stay (fact_find_owners). A late report does not undo a later take-off.
+ */
 static void forget_departure(
 	struct state *state, const struct fact *fact, time_ms time)
 {
@@ -159,8 +163,10 @@ enum refusal op_landed_apply(
 	if (by_person && is_repeated(state, op, &fact))
 		return REFUSAL_UNKNOWN_LOCK;
 
-	/* The lock that would show a clearance for this old touchdown is gone.
-	 * So blame nobody, but keep the next aircraft off this one. */
+	/* A person reports an old touchdown whose lock is gone, so the ledger
+	 * cannot tell whether it was cleared. Count no incursion, but record
+	 * the aircraft, so that no other aircraft is cleared to land on this
+	 * pad. */
 	if (by_person && op->lock != 0 && fact.lock.number == 0 &&
 		!fact.is_fresh) {
 		standing_set(state, &fact.where,

@@ -51,7 +51,8 @@ static time_ms free_start(
 	return start;
 }
 
-/* A refusal undoes the changes. */
+/* Move the take-off and its landing forward. This shortens the stay before the
+ * last checks; a refusal undoes that. */
 static enum refusal move_forward(struct op_context *context, uint32_t index)
 {
 	struct state *state = context->state;
@@ -75,7 +76,8 @@ static enum refusal move_forward(struct op_context *context, uint32_t index)
 	if (landing == TABLE_NONE)
 		return REFUSAL_GRANTED;
 
-	/* The end stays, because it holds the pad for the next turnaround. */
+	/* The landing begins earlier, too. It keeps its end, because it holds
+	 * the pad until the aircraft's next take-off. */
 	const struct reservation *arrival = reservation_at(state, landing);
 	if (!early_begin(
 		    context, landing, arrival->start - ahead, arrival->end))

@@ -1,7 +1,7 @@
 /* contract/ops/parked.c -- `parked`: an aircraft rests in its home dock.
  *
- * The port says this, because only the port loses the price of an overstay. The
- * pad remains occupied for everybody else.
+ * Only the port signs this, because a parked aircraft pays for no overstay,
+ * which is the port's loss. The pad remains occupied for everybody else.
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/stay.h"
@@ -20,8 +20,9 @@ enum refusal op_parked_apply(
 	if (stay == TABLE_NONE)
 		return REFUSAL_STATE;
 
-	/* `until` has the end of an emergency. Without that end, the emergency
-	 * would hold the whole pad group for as long as the stay lasts. */
+	/* During an emergency, `until` can hold the emergency's end, which
+	 * parking would overwrite. The emergency would then hold the whole pad
+	 * group for as long as the stay lasts. */
 	if (reservation_at(state, stay)->emergency)
 		return REFUSAL_STATE;
 

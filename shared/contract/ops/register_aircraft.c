@@ -26,11 +26,14 @@ enum refusal op_register_aircraft_apply(
 			return REFUSAL_ROLE;
 		if (!aircraft_is_free(state, op->aircraft, context->party))
 			return REFUSAL_AIRCRAFT_TAKEN;
-		/* The two would no longer keep out of each other's times. */
+		/* A lent aircraft stays registered. Otherwise its owner and its
+		 * hirer could book it for the same time. */
 		if (party == TABLE_NONE &&
 			aircraft_hirer(state, op->aircraft) != TABLE_NONE)
 			return REFUSAL_AIRCRAFT_TAKEN;
-		/* A new registration would let it sign another mass. */
+		/* An aircraft that the authority has described stays
+		 * registered. Otherwise its operator could register it again,
+		 * and sign another mass. */
 		if (party == TABLE_NONE &&
 			state_aircraft_description(
 				state, op->aircraft, &kind) &&

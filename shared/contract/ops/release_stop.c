@@ -7,7 +7,9 @@
 #include "contract/state/restriction.h"
 #include "gen/operations.h"
 
-/* A controller's device is a program, which cannot look at the pad. */
+/* True if the signer may end the stop of another key. A `control` or `wired`
+ * device may not: it is a program, which cannot see whether a person is still
+ * on the pad. */
 static bool may_override(const struct op_context *context)
 {
 	const struct party_key *device =

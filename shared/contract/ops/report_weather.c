@@ -9,7 +9,8 @@
 #include "contract/state/port.h"
 #include "gen/operations.h"
 
-/* Check a report, and write the policy of its port for a change. */
+/* Check a report's port, signer and age. Set *out to the port's policy, ready
+ * for an edit. */
 static enum refusal begin_report(struct op_context *context,
 	struct policy **out, struct view port, uint64_t measured)
 {
@@ -39,7 +40,8 @@ static void set_suspended(
 static bool keep_newer(struct op_context *context, struct weather *last,
 	const struct weather *report)
 {
-	/* After `set_time`, the last report can be from the future. */
+	/* Ignore a report that is older than the last report, unless that lies
+	 * in the future, as it can after `set_time`. */
 	if (report->measured < last->measured &&
 		(time_ms)last->measured <= context->now + MEASURED_MS_MAX)
 		return false;
@@ -49,9 +51,11 @@ static bool keep_newer(struct op_context *context, struct weather *last,
 	return true;
 }
 
-/* A person reports a calm, a storm comes, and the sensor fails before it has
- * reported that. Then the calm must not count: the value is unknown. But it is
- * kept, or an iced sensor that comes and goes would erase a person's storm. */
+/* Suspend each value of a person's report that the sensor has stopped reporting
+ * since. Otherwise a reported calm would still count after a storm has come and
+ * the sensor has failed. The value counts again when the sensor returns. If it
+ * were erased, an iced sensor that comes and goes would erase a person's report
+ * of a storm. */
 static void suspend_failed(struct state *state, struct policy *policy,
 	const struct weather *before)
 {

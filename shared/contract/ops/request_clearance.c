@@ -143,9 +143,8 @@ static void land_early(struct op_context *context, uint32_t index)
 }
 
 /* True if a port has seen the aircraft leave without a clearance, and this can
- * be its landing. Such a report changes no flight, but its pilot's request
- * does.
- */
+ * be its landing. The port's report alone makes no reservation airborne, but
+ * the pilot's request to land does. */
 static bool has_left_uncleared(
 	const struct state *state, const struct reservation *self)
 {
@@ -311,7 +310,8 @@ static enum refusal land_late(struct op_context *context, uint32_t index)
 		return REFUSAL_GRANTED;
 	}
 
-	/* The rest of its window may still do. */
+	/* The next minutes are not free, but the aircraft may still land in the
+	 * rest of its own window. */
 	if (self->state == RESERVATION_CONFIRMED && context->now < self->end)
 		return REFUSAL_GRANTED;
 	if (!pad_is_open(&state->ports[to.port].pads[to.pad], to.start, to.end))

@@ -147,9 +147,10 @@ static time_ms end_before(
 }
 
 /* Check that the window is free, or that all reservations in its way can be
- * displaced. Otherwise a draft that may wait joins the waiting list. It gets no
- * free slots, whose search would use up the limit of work. Refusals:
- * SLOT_TAKEN, PRIORITY, TIER_NOT_GRANTED. */
+ * displaced. Otherwise a draft that may wait joins the waiting list. Its
+ * receipt lists no free slots, because the search for them would use up the
+ * transaction's limit of work. Refusals: SLOT_TAKEN, PRIORITY,
+ * TIER_NOT_GRANTED. */
 static enum refusal find_conflicts(struct op_context *context,
 	struct window_draft *draft, bool may_wait, struct conflicts *conflicts)
 {
@@ -231,7 +232,9 @@ enum refusal op_reserve_apply(
 	RETURN_IF_REFUSED(window_may_reserve(context, &draft));
 	if (op->pair != 0 && !is_pair)
 		return REFUSAL_PAIR_TIME;
-	/* The rules at the alternates of displaced reservations cost work. */
+	/* A displaced reservation may move to its alternate, whose rules must
+	 * then be evaluated. Refuse if the transaction has no work left for
+	 * that. */
 	if (!draft.waits && conflicts.count > 0 &&
 		context->state->rules_work >= TX_WORK_MAX)
 		return REFUSAL_FULL;

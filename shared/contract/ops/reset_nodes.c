@@ -17,7 +17,7 @@ static void keep_one(struct state *state, uint32_t place)
 	arena_touch(
 		state->arena, nodes, state->limits.nodes_max * sizeof(*nodes));
 	memmove(&nodes[0], &nodes[place], sizeof(*nodes));
-	nodes[0].weight = 1; /* a slashed node could not go on */
+	nodes[0].weight = 1; /* with weight 0, it could commit no block */
 	set_u32(state, &state->node_count, 1);
 	arena_touch(state->arena, &state->nodes_hash, HASH_SIZE);
 	state->nodes_hash = nodes_hash(state);

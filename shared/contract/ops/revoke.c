@@ -17,8 +17,8 @@
 #include "gen/operations.h"
 
 /* A person who withdraws a clearance has seen a danger, so the operator's next
- * request must not bring the clearance back. A `manage` device cannot clear,
- * so it is no controller. */
+ * request must not bring the clearance back. So stop the pad. A `manage` device
+ * belongs to a person: it cannot sign `clear`, so no controller uses it. */
 static void stop_if_by_staff(
 	struct op_context *context, const struct reservation *self)
 {

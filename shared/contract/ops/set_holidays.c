@@ -20,7 +20,8 @@ static bool change(
 			return false;
 	}
 
-	/* Hours that pass midnight still read the last day of last year. */
+	/* Keep last year's dates. On 1 January, opening hours that pass
+	 * midnight still ask whether 31 December was a holiday. */
 	holidays_drop_before(list, year - 1);
 	for (size_t i = 0; i < op->added_count; i++) {
 		int64_t its_year = (int64_t)op->added[i] / 10000;

@@ -99,7 +99,8 @@ static void set_node(struct state *state, const struct op_set_node *op,
 	state->nodes_hash = nodes_hash(state);
 }
 
-/* A voter that becomes a learner has the weight 1 when it votes again. */
+/* Write a voter's weight to the receipt before the voter becomes a learner.
+ * That weight is lost: a learner that votes again has the weight 1. */
 static void write_lost_weight(
 	struct op_context *context, const struct contract_node *node)
 {

@@ -39,8 +39,9 @@ static enum refusal check_point(struct op_context *context,
 		context, port, point, PAD_TO_FOREIGN_PORT_CM);
 }
 
-/* Only the port ends a lock. If a withdrawn one bound the authority, a port
- * could keep a false position for ever by not reporting. */
+/* True if the pad's lock keeps the signer from changing the position. A
+ * withdrawn lock does not bind the authority. Only the port ends a lock, so it
+ * could otherwise keep a false position for ever by not reporting. */
 static bool lock_forbids(
 	const struct op_context *context, const struct pad *pad)
 {
@@ -69,8 +70,10 @@ enum refusal op_set_pad_position_apply(
 	if (!moves && next.elevation == old->elevation)
 		return REFUSAL_GRANTED;
 
-	/* The owner can correct the elevation of a pad that the authority has
-	 * put beside another port. Small moves could add up to any. */
+	/* Check the distances only if the pad moves, so that the owner can
+	 * correct the elevation of a pad that the authority has put beside
+	 * another port. Check even a small move, because many small moves could
+	 * take the pad anywhere. */
 	if (moves && next.is_known)
 		RETURN_IF_REFUSED(
 			check_point(context, port, pad, EARTH_POINT(op)));

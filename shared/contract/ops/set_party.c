@@ -15,7 +15,8 @@
 
 enum { QUOTA_UNCHANGED = 1000001, UP_UNCHANGED = 2 };
 
-/* With fewer keys than must agree, nobody could change anything again. */
+/* Check that a key of the authority may be suspended. If fewer keys remained
+ * than must approve an operation, the authority could never act again. */
 static enum refusal check_seat_can_end(const struct state *state)
 {
 	if (!rule_active(state, RULE_SEATS))

@@ -121,7 +121,7 @@ static bool keeps_groups(const struct port *port, const struct port *former)
 }
 
 /* Check that the reservations fit into the changed port. A busy port has many,
- * so only new groups or longer buffers make this pass them. */
+ * so they are searched only for changed groups or longer buffers. */
 static enum refusal fit_reservations(
 	struct op_context *context, uint32_t index, const struct port *former)
 {

@@ -6,14 +6,14 @@
  *
  * After all nodes have restored a backup, honest voters sign other blocks at
  * the same heights, and whoever has the old certificates can "prove" that each
- * has signed twice. So enough voters keep their
- * weight in any case.
+ * has signed twice. So enough voters keep their weight in any case.
  *
  * To verify signatures takes time. So the ledger verifies one proof in a block
  * at most: the block has no other transaction, and the transaction no other
  * operation. A false proof shares a block with others, and is refused there
- * without being verified. The code is the same, because other nodes verify it
- * if the block has no other transaction by chance.
+ * without being verified. Its refusal is EVIDENCE with or without that check,
+ * because a false proof can be alone in a block by chance, and other nodes then
+ * verify it.
  */
 #include "contract/governance/weight.h"
 
