@@ -9,7 +9,8 @@
 #include "contract/keys.h"
 #include "contract/state/layout.h"
 
-/* Return a key that is no party's own one, or NULL. */
+/* Find a device's key or a replaced key. NULL: the key is unknown, or is a
+ * party's own key. */
 struct party_key *account_find_key(
 	const struct state *state, const struct key *key);
 /* Return the party's key after `key`, its first one for NULL, or NULL. */

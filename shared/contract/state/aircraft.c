@@ -304,7 +304,8 @@ size_t registered_bytes(const struct state *state)
 enum err state_add_registered(struct state *state, uint32_t party,
 	const struct record_registered *record)
 {
-	/* From the last one on, so that each becomes the party's first. */
+	/* Register the aircraft in reverse order. Each then goes to the head of
+	 * the party's sorted list, which needs no search. */
 	for (size_t i = record->aircraft_count; i-- > 0;) {
 		struct view serial = record->aircraft[i];
 

@@ -11,7 +11,8 @@
 #include "contract/state/layout.h"
 
 /* Each unit is one item of a snapshot, which begins with this number. But a
- * slot gives an item for each transaction. snapshot.cddl has their records. */
+ * slot of the replay cache gives an item for each of its transactions.
+ * snapshot.cddl has their records. */
 enum unit_kind {
 	UNIT_PARTY,
 	UNIT_PORT,

@@ -60,8 +60,8 @@ bool earth_is_within(struct earth_point a, struct earth_point b, uint32_t cm)
 {
 	uint64_t beyond = (uint64_t)cm + 1;
 
-	/* A unit of latitude is 1.1 cm, and its share of a chord 0.7 cm or
-	 * more. */
+	/* Rule out distant points by their latitudes alone. A unit of latitude
+	 * is 1.1 cm of arc, and the chord has at least 0.7 cm for each unit. */
 	return difference(a.latitude, b.latitude) <= 2 * beyond &&
 	       squared_distance(a, b) / beyond < beyond;
 }

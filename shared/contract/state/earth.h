@@ -1,8 +1,9 @@
 /* contract/state/earth.h -- distances between positions, the same on every
  * machine.
  *
- * The earth is a sphere here, which errs by 0.6 % at most. The integers add up
- * to 6 cm. The formula needs no special case at 180 degrees or at the poles.
+ * The earth is a sphere here, which errs by 0.6 % at most. Rounding to integers
+ * adds an error of up to 6 cm. The formula needs no special case at 180 degrees
+ * or at the poles.
  */
 #ifndef PERCH_CONTRACT_STATE_EARTH_H
 #define PERCH_CONTRACT_STATE_EARTH_H
@@ -12,8 +13,9 @@
 
 /* The limits of op_set_location and op_set_pad_position. */
 enum {
-	/* The radius of a port's area, in which its pads lie. The old Tokyo
-	 * datum is 400 to 500 m away from WGS 84. */
+	/* The radius of a port's area, in which its pads lie. Coordinates in
+	 * the old Tokyo datum are 400 to 500 m away from WGS 84, so this limit
+	 * catches that mistake. */
 	PAD_TO_PORT_CM_MAX = 40000,
 	PAD_TO_PAD_CM_MIN = 100,
 	/* A wallet takes a landing near a pad for a landing on that pad, and

@@ -39,8 +39,9 @@ enum {
 	FLAG_ON_PAD = RECORD_ON_PAD, /* CONTINGENT, aircraft is on the pad */
 	/* Another port reports that this aircraft has landed there. */
 	FLAG_DISPUTED = RECORD_DISPUTED,
-	/* This take-off is paired with its landing only while unreported. Or
-	 * the operator has ended the flight of this landing (landing.h). */
+	/* On a take-off: its clearance has paired it with a landing, and the
+	 * pair ends if the aircraft stays. On a landing: its operator has ended
+	 * the flight (landing_is_ended). */
 	FLAG_PRESUMED = RECORD_PRESUMED,
 	/* The weather has cost this flight a window: it lands in the next. */
 	FLAG_DELAYED = RECORD_DELAYED,
@@ -60,9 +61,11 @@ enum {
 struct reservation {
 	struct id id;
 	time_ms start, end;
-	uint32_t bucket_next;   /* next reservation in the bucket, by id */
-	uint32_t aircraft_next; /* if waitlisted: its party's next such one */
-	uint32_t port, party;   /* indexes of the port and the operator */
+	uint32_t bucket_next; /* next reservation in the bucket, by id */
+	/* The aircraft's next live reservation. In a waitlisted reservation:
+	 * the next waitlisted reservation of its party. */
+	uint32_t aircraft_next;
+	uint32_t port, party; /* indexes of the port and the operator */
 	uint32_t version;
 	uint32_t heap_parent; /* a root: itself; TABLE_NONE: no deadline */
 	uint32_t aircraft;    /* index in state->aircraft, or TABLE_NONE */

@@ -50,7 +50,8 @@ static size_t aligned(size_t size)
 	return (size + 63) / 64 * 64;
 }
 
-/* While terms are replaced, the old and the new ones have theirs. */
+/* Leave room for one more reservation: while terms are replaced, the old and
+ * the new terms both hold their tariffs. */
 static uint32_t tariffs_max(const struct state_limits *limits)
 {
 	return (limits->reservations_max + 1) * TERMS_RATES;
@@ -315,7 +316,8 @@ enum err state_add_port(struct state *state, const struct record_port *record)
 		return ERR_FULL;
 	if (port_find(state, record->name, &existing))
 		return ERR_CONFIG;
-	/* A rollback needs none of the port's bytes: it had no number. */
+	/* The port's old bytes need not be saved. A rollback lowers port_count,
+	 * and then nothing reads them. */
 	enum err err = fill_port(state, record);
 	if (err != ERR_OK)
 		return err;

@@ -330,7 +330,8 @@ void group_insert(
 void group_insert_new(
 	struct state *state, struct group *group, struct group_entry entry)
 {
-	/* Its part of the new nodes, and of freeing the former ones. */
+	/* Charge this entry's share of saving the new nodes, and of freeing the
+	 * nodes of the former groups. */
 	enum { NODE_BYTES = sizeof(struct group_node) + 4 * UNDO_NUMBER };
 
 	undo_charge(state, group->count == 0
@@ -341,7 +342,8 @@ void group_insert_new(
 
 /* ---- removing ---- */
 
-/* Give a child more entries than it must have. Its parent can lose one. */
+/* Give a child more than ENTRIES_MIN entries, by sharing or merging with a
+ * neighbour. The caller has made sure that the parent can lose an entry. */
 static void refill(
 	const struct tree_edit *edit, struct group_node *parent, uint32_t at)
 {

@@ -44,9 +44,11 @@ uint32_t itinerary_neighbour(
 	return best;
 }
 
-/* A landing outlasts a loan if its operator says that the aircraft flies, and
- * the owner cannot end it. That word must not hide the owner's take-off without
- * a clearance, whose pilot could then declare no emergency. */
+/* True for a landing whose operator may no longer use the aircraft, if no port
+ * has seen its take-off. Such a landing outlasts a loan if the hirer says that
+ * the aircraft flies, and the owner cannot end it. If the landing counted, the
+ * ledger would not note the owner's take-off without a clearance, and that
+ * pilot could declare no emergency. */
 static bool is_left_by_hirer(
 	const struct state *state, const struct reservation *self)
 {
@@ -116,8 +118,9 @@ const struct id *flight_may_overlap(
 								   : NULL;
 }
 
-/* Return from when a reservation keeps its aircraft from a leg. A landing
- * stands for its whole flight. INT64_MAX: it does not. */
+/* Return the time from which the reservation `one` needs the aircraft, so that
+ * `leg` cannot have it. For the landing of a flight, that is the start of its
+ * take-off. INT64_MAX: `one` is never in the way. */
 static time_ms busy_from(const struct state *state,
 	const struct reservation *one, const struct itinerary_leg *leg)
 {
@@ -137,7 +140,8 @@ static time_ms busy_from(const struct state *state,
 		(one->flags & FLAG_AIRBORNE) != 0)
 		return one->start;
 
-	/* The take-off of so late a landing is after the leg, too. */
+	/* Skip the search for the take-off if the landing is so late that its
+	 * take-off must be after the leg, too. */
 	if (!one->paired ||
 		one->start >= leg->until + WINDOW_MS_MAX + PAIR_FLIGHT_MS_MAX)
 		return one->start;

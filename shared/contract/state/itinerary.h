@@ -16,8 +16,8 @@ bool flight_times_fit(const struct window *departure, time_ms lands);
 uint32_t flight_destination(
 	const struct state *state, const struct reservation *departure);
 /* Return the id of the reservation whose window this one may overlap, though it
- * has the same aircraft, or NULL. A presumed pair can become two again, so its
- * halves must not overlap. */
+ * has the same aircraft, or NULL. A presumed pair (FLAG_PRESUMED) can become
+ * two single reservations again, so its halves must not overlap. */
 const struct id *flight_may_overlap(
 	const struct state *state, const struct reservation *self);
 /* Return the operator's reservation for the same aircraft that is next after

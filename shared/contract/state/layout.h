@@ -44,8 +44,9 @@ struct pad {
 	struct pad_position position;
 	struct pad_standing standing; /* standing.h */
 	time_ms seen_empty;           /* by a person; 0: never */
-	/* Before locks: the end of a take-off's clearance whose reservation an
-	 * emergency has moved; 0: none, or the take-off was reported. */
+	/* Before protocol version 3: the end of a take-off's clearance whose
+	 * reservation an emergency has moved; 0: none, or the take-off was
+	 * reported. */
 	time_ms departing_until;
 	time_ms unusable_until; /* the end of the last report or stop, or 0 */
 	uint8_t stop_count;
@@ -162,7 +163,8 @@ struct state {
 	struct tree fleets_tree;     /* each party's aircraft and account */
 	struct record_rekeys rekeys; /* rekey.h */
 	uint32_t keys_version; /* grows when a key changes; never rolled back */
-	uint32_t group_versions[KEY_GROUPS]; /* values that it has had */
+	/* For each group of parties: keys_version at its last change. */
+	uint32_t group_versions[KEY_GROUPS];
 	struct unpaired_legs
 		*unpaired_legs; /* UNPAIRED_KINDS lists for a party */
 	uint32_t unpaired_legs_used;

@@ -156,8 +156,9 @@ static void merge(struct state *state, uint32_t *link)
 	for (size_t i = 0; i < TREE_WIDTH; i++) {
 		set_u32(state, link, branch->sets[i]);
 		if (set_is_branch(*link)) {
-			/* A rollback brings this branch back, above the marks
-			 * that its set has got meanwhile. */
+			/* Marks survive a rollback (tree.h). A rollback would
+			 * put this branch back above a set that has been marked
+			 * meanwhile, so mark the hash of that set now. */
 			hash_mark(&branch->hashes[i]);
 			break;
 		}
@@ -177,7 +178,8 @@ static bool is_needed(const struct live_branch *branch)
 	return branch->count > BUCKET_MAX && parts > 1;
 }
 
-/* Only the lowest branch can become needless: each higher one has more. */
+/* Only the lowest branch on the path may have to be merged. Each higher branch
+ * keeps all its sets, and has more reservations. */
 void live_remove(struct state *state, uint32_t index)
 {
 	const struct reservation *self = reservation_at(state, index);

@@ -27,7 +27,8 @@ uint32_t lock_party(const struct state *state, const struct pad_lock *lock)
 								   : TABLE_NONE;
 }
 
-/* An aircraft's id is only its operator's word, so the operator counts, too. */
+/* Compare the operators, too. Otherwise an operator could name another
+ * operator's aircraft, and be cleared in spite of that aircraft's lock. */
 static bool has_same_aircraft(const struct state *state,
 	const struct pad_lock *lock, const struct reservation *self)
 {

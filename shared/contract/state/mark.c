@@ -96,7 +96,8 @@ void mark_reservation(
 	live_mark(state, reservation);
 }
 
-/* A snapshot names the operator by its number, so its item stays the same. */
+/* Note no change for a snapshot. Its item of a reservation has the operator's
+ * number, and not its key. */
 void mark_operator_key(
 	struct state *state, const struct reservation *reservation)
 {

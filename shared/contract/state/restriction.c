@@ -91,7 +91,8 @@ uint32_t restriction_take_number(struct state *state, uint32_t port)
 {
 	uint32_t *next = &state->ports[port].next_number, number = *next;
 
-	/* No stop is refused, so the last number is given again and again. */
+	/* A stop must never be refused. So when the numbers run out, each new
+	 * record gets the last number. */
 	if (number < UINT32_MAX)
 		set_u32(state, next, number + 1);
 	mark_port(state, port);

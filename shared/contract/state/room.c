@@ -31,8 +31,8 @@ bool room_for_port(const struct state *state)
 	return state->port_count < state->network_limits.ports;
 }
 
-/* Other parties never take the places to which the operators' limit can grow.
- */
+/* Parties that are no operators have places of their own. Otherwise they could
+ * fill the table, and a higher limit of operators would find no room. */
 bool room_for_party(const struct state *state, uint64_t role)
 {
 	if (role == ROLE_OPERATOR)
@@ -44,7 +44,8 @@ bool room_for_party(const struct state *state, uint64_t role)
 /* Quotas do not protect the table, because their sum can be far above its
  * limit. So its last places are divided equally among the operators. One that
  * has less than its part finds room, whatever all others do together. A
- * reservation counts at least one pad-hour, so these measure the part. */
+ * reservation counts at least one pad-hour, so an operator's pad-hours stand in
+ * for the number of its reservations. */
 bool room_for_reservation(const struct state *state, uint32_t party)
 {
 	uint64_t limit = state->network_limits.reservations;
@@ -80,8 +81,9 @@ static uint32_t count_own(
 }
 
 /* No booking gets the last places: they are for emergencies, go-arounds and
- * diversions. Before these, when few are left, an operator may have as many
- * places as are free. It has no more than its pad-hours in the whole ledger. */
+ * diversions. When few other places are left, an operator may book only while
+ * it has fewer places than are still free. Its pad-hours in the whole ledger
+ * are an upper bound for its places here, and often save the count. */
 static bool has_share(
 	const struct state *state, struct stock places, uint32_t party)
 {

@@ -165,7 +165,9 @@ uint32_t aircraft_first(const struct state *state, struct view aircraft)
 	if (index == TABLE_NONE)
 		return TABLE_NONE;
 	const struct aircraft *found = table_at(&state->aircraft, index);
-	/* The first walk along its list waits for memory at each step. */
+	/* The first walk along an aircraft's list misses the cache at each
+	 * step. Count that work only when the aircraft differs from the last
+	 * one. */
 	if (state->walked != index) {
 		((struct state *)state)->walked = index;
 		work_add(state, WORK_LOAD * (size_t)found->count);

@@ -42,7 +42,8 @@ uint32_t reservation_half(
 	const struct state *state, const struct reservation *reservation);
 
 /* Return the serial number of a reservation's aircraft; empty if it names none.
- * That of an ended reservation can be read until another one is named. */
+ * For a reservation that has ended, the result is valid only until another
+ * reservation names a new aircraft, which may reuse the entry. */
 static inline struct view reservation_aircraft(
 	const struct state *state, const struct reservation *self)
 {
