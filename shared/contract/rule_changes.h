@@ -122,6 +122,10 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(ABSENCE_AHEAD, 3,                                                    \
 		"an empty pad also answers a request to take off in the next " \
 		"minute")                                                      \
+	X(LONGER_ALTERNATE, 3,                                                 \
+		"a diversion by others pays for time that was added since "    \
+		"the "                                                         \
+		"booking")                                                     \
 	X(WIRED_DEVICES, 3, "a port's device can have the role `wired`")       \
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")     \
 	X(PORTS_APART, 3,                                                      \

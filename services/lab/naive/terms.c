@@ -501,8 +501,9 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	if (is_own && agreed == &entry->terms.rate)
 		limit += higher(
 			offer, by_the_hour(terms->rate.hourly_max, length));
-	else if (is_own)
-		limit = higher(offer,
+	else if (is_own ||
+		 (naive->protocol.version >= 3 && agreed != &entry->terms.rate))
+		limit = higher(is_own ? offer : 0,
 			limit + by_the_hour(terms->rate.hourly_max,
 					length - terms->rate.minutes * MINUTE));
 	terms->backed |= entry->airborne && is_own;

@@ -524,6 +524,16 @@ static void keep_paid_time(
 	terms->gone = until;
 }
 
+/* Return the most that a diversion by others costs at another rate. The
+ * operator may have made the window longer since it signed that rate. */
+static uint64_t diversion_limit(const struct state *state,
+	const struct record_rate *rate, uint64_t length)
+{
+	if (!rule_active(state, RULE_LONGER_ALTERNATE))
+		return rate->price_max;
+	return stretch(rate, rate->price_max, rate->hourly_max, length);
+}
+
 void deal_move(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid *bid, time_ms now,
 	bool is_own, struct deal *out)
@@ -565,7 +575,8 @@ void deal_move(const struct state *state, uint32_t index,
 			price = amount_min(
 				price, move_price_max(state, index, to, out));
 		if (!is_own)
-			limit = is_other ? rate->price_max : refund;
+			limit = is_other ? diversion_limit(state, rate, length)
+					 : refund;
 		else if (is_other)
 			limit = amount_max(
 				offer, stretch(rate, rate->price_max,

@@ -170,6 +170,39 @@ TEST(a_dear_pad_is_not_had_for_the_cheap_one)
 	}
 }
 
+/* Book 10 minutes with the alternate east/a, and sign exactly what east asks.
+ */
+static struct booked book_with_alternate(uint64_t price, uint64_t hourly)
+{
+	struct op_reserve op = landing_op(10);
+
+	op.alternate_port = view_text("east");
+	op.alternate_pad = view_text("a");
+	op.alternate_price_max = price;
+	op.alternate_hourly_max = hourly;
+	op.alternate_currency = view_text("JPY");
+	return book_as(&op);
+}
+
+static void divert_by_closure(const struct id *id)
+{
+	assert_int_equal(
+		close_pad(AUTHORITY, "west", "b", 0, f->now + DAY, "works"), 0);
+	assert_int_equal(state_of(id), RESERVATION_CONFIRMED);
+}
+
+TEST(an_extension_is_paid_at_the_alternate_up_to_the_signed_rate)
+{
+	assert_int_equal(
+		set_price(TOWER, "east", "long", "9999 * (length > 90)"), 0);
+	struct booked made = book_with_alternate(500, 1200);
+
+	assert_int_equal(extend(ALICE, &made.id, made.start + 2 * HOUR), 0);
+	divert_by_closure(&made.id);
+	assert_int_equal(
+		due_of(&made.id), ledger_is_v2() ? 500 : 500 + 20 * 110);
+}
+
 TEST(a_missed_window_is_not_taken_away)
 {
 	for (int revokes = 0; revokes < 2; revokes++) {

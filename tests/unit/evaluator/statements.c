@@ -150,6 +150,16 @@ static void take_alternate(struct life *life)
 	life->until = life->end;
 }
 
+/* The alternate's signed hourly rate covers a longer window. */
+static void cover_by_the_hour(struct life *life)
+{
+	uint64_t price = cost(&life->alternate.tariff,
+		(uint64_t)((life->end - life->start) / SECOND));
+
+	if (price > life->alternate.signed_price)
+		life->alternate.signed_price = price;
+}
+
 static void lands_at_alternate(struct life *life)
 {
 	get_clearance(life);
@@ -163,12 +173,7 @@ static void lands_at_alternate(struct life *life)
 		begin_window(
 			life, (struct period){f->now, f->now + 15 * MINUTE});
 
-	/* The signed hourly rate covers a longer window that the operator
-	 * takes. */
-	uint64_t price = cost(&life->alternate.tariff,
-		(uint64_t)((life->end - life->start) / SECOND));
-	if (price > life->alternate.signed_price)
-		life->alternate.signed_price = price;
+	cover_by_the_hour(life);
 	take_alternate(life);
 	get_clearance(life);
 	land(life, false);
@@ -189,6 +194,8 @@ static void after_displacement(struct life *life)
 {
 	if (!life->has_alternate)
 		return;
+	if (test_protocol() >= 3)
+		cover_by_the_hour(life);
 	take_alternate(life);
 	if (chance(50))
 		is_cancelled(life);
