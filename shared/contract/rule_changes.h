@@ -126,6 +126,10 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"a diversion by others pays for time that was added since "    \
 		"the "                                                         \
 		"booking")                                                     \
+	X(ALTERNATE_RENEWED, 3,                                                \
+		"an `amend` to a window that is dearer at the alternate "      \
+		"signs "                                                       \
+		"that price")                                                  \
 	X(WIRED_DEVICES, 3, "a port's device can have the role `wired`")       \
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")     \
 	X(PORTS_APART, 3,                                                      \

@@ -321,17 +321,52 @@ static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 	return REFUSAL_GRANTED;
 }
 
+/* Find the alternate's rate after an `amend` that keeps the other terms.
+ * False: the bid is too low. */
+static bool alternate_after(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *to,
+	struct naive_bid bid, struct naive_rate *out)
+{
+	struct naive_entry there = naive_moved(entry, to);
+	struct naive_rate taken, agreed;
+
+	*out = entry->terms.alternate;
+	if (naive->protocol.version < 3 || !out->agreed.applies ||
+		!entry->alternate.named || entry->terms.has_moved ||
+		(to->start == entry->start && to->end <= entry->end))
+		return true;
+
+	there.port = entry->alternate.port;
+	there.pad = entry->alternate.pad;
+	enum refusal code = make_rate(naive, &there, bid, &taken);
+	there.start = out->start;
+	there.end = out->start + out->minutes * MINUTE;
+	make_rate(naive, &there, bid, &agreed);
+	if (!costs_more(&taken, &agreed))
+		return true;
+	*out = taken;
+	return code == REFUSAL_GRANTED;
+}
+
 enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, const struct naive_bid bids[2])
 {
 	struct naive_entry moved = naive_moved(entry, to);
 	struct naive_bid rest = bids[0];
+	struct naive_rate alternate;
+	bool is_signed = alternate_after(naive, entry, to, bids[1], &alternate);
 
 	if (to->pad != entry->pad || to->start != entry->start) {
 		enum refusal code = naive_agree(naive, &moved, bids, false);
 
-		if (code != REFUSAL_PORT_RULE && is_delayed(naive, entry, to))
-			return pay_delay(naive, entry, to, bids[0]);
+		if (code != REFUSAL_PORT_RULE && is_delayed(naive, entry, to)) {
+			naive->verdict.has_price &= is_signed;
+			code = is_signed ? pay_delay(naive, entry, to, bids[0])
+					 : REFUSAL_PRICE;
+			if (code == REFUSAL_GRANTED)
+				entry->terms.alternate = alternate;
+			return code;
+		}
 		if (code == REFUSAL_GRANTED) {
 			bool shares = pays_shared_time(
 				naive, &entry->terms.rate, &moved.terms.rate);
@@ -348,8 +383,9 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 
 	if (rest.price != PRICE_ANY)
 		rest.price -= naive_lower(rest.price, total(entry));
-	if (!naive_pay_longer(naive, entry, to->end, rest, false))
+	if (!is_signed || !naive_pay_longer(naive, entry, to->end, rest, false))
 		return REFUSAL_PRICE;
+	entry->terms.alternate = alternate;
 
 	time_ms free_from = naive->now + entry->terms.rate.notice;
 	if (to->end < entry->end)

@@ -309,6 +309,38 @@ static void delay(const struct state *state, uint32_t index,
 	open_window(terms, (enum due_kind)terms->kind, to, out->price, limit);
 }
 
+/* Agree again on the alternate's rate, if an `amend` that keeps the terms asks
+ * for a window that is dearer there. A friendly port could otherwise close its
+ * pad, and so give the operator that window for the old price. */
+static void renew_alternate(const struct state *state, uint32_t index,
+	const struct window *to, const struct bid *bid, time_ms now,
+	struct deal *out)
+{
+	const struct reservation *self = reservation_at(state, index);
+	struct record_rate *rate = out->terms.alternate, wanted, agreed;
+	struct window there = {
+		self->alternate_port, self->alternate_pad, to->start, to->end};
+
+	if (!rule_active(state, RULE_ALTERNATE_RENEWED))
+		return;
+	/* Only the quote of a booked window shows the alternate's price. */
+	if (out->terms.alternate_count == 0 || out->terms.kind != DUE_BOOKED ||
+		there.port == TABLE_NONE ||
+		(to->start == self->start && to->end <= self->end))
+		return;
+
+	present_rate(state, index, &there, now, &wanted);
+	there.start = (time_ms)rate->start;
+	there.end = there.start + (time_ms)rate->minutes * LOCAL_MINUTE_MS;
+	present_rate(state, index, &there, now, &agreed);
+	if (!rate_is_dearer(&wanted, &agreed))
+		return;
+
+	*rate = wanted;
+	out->notice = rate->notice;
+	out->is_too_dear |= !sign(rate, bid);
+}
+
 bool deal_amend(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid bids[2], time_ms now,
 	struct deal *out)
@@ -319,17 +351,20 @@ bool deal_amend(const struct state *state, uint32_t index,
 
 	if (to->pad == self->pad && to->start == self->start) {
 		change_end(state, index, to->end, &bids[0], now, out);
+		renew_alternate(state, index, to, &bids[1], now, out);
 		return true;
 	}
 
 	if (!deal_book(state, &request, &alternate, bids, now, out))
 		return false;
-	if (is_delay(state, index, to, now))
+	if (is_delay(state, index, to, now)) {
 		delay(state, index, to, &bids[0], now, out);
-	else
+		renew_alternate(state, index, to, &bids[1], now, out);
+	} else {
 		leave(state, index,
 			may_take_over(state, index, &out->terms) ? to : NULL,
 			now, true, out);
+	}
 	out->terms.backed = (self->flags & FLAG_AIRBORNE) != 0;
 	return true;
 }

@@ -203,6 +203,67 @@ TEST(an_extension_is_paid_at_the_alternate_up_to_the_signed_rate)
 		due_of(&made.id), ledger_is_v2() ? 500 : 500 + 20 * 110);
 }
 
+/* Amend a landing, and sign this price for its alternate. */
+static uint64_t amend_for(const struct id *id, time_ms start, time_ms minutes,
+	uint64_t alternate_price)
+{
+	struct op_amend op = {.reservation = *id,
+		.version = seen_now(id).version,
+		.pad = view_text("b"),
+		.start = (uint64_t)start,
+		.end = (uint64_t)(start + minutes * MINUTE),
+		.price_max = PRICE_ANY,
+		.hourly_max = PRICE_ANY,
+		.alternate_price_max = alternate_price,
+		.alternate_hourly_max = 1200,
+		.alternate_currency = view_text("JPY")};
+
+	ADD_OP(new_tx(ALICE, TX_MODE_ALL), op_amend, &op);
+	return submit_op();
+}
+
+TEST(a_longer_window_needs_a_signature_for_its_alternate)
+{
+	if (ledger_is_v2())
+		skip();
+
+	struct booked made = book_with_alternate(500, 1200);
+	assert_int_equal(
+		amend_for(&made.id, made.start, 60, 500), REFUSAL_PRICE);
+	assert_int_equal(quote().alternate_price, 1500);
+	assert_int_equal(amend_for(&made.id, made.start, 60, 1500), 0);
+
+	/* No price refuses to take time back. */
+	assert_int_equal(extend(ALICE, &made.id, made.start + 3 * HOUR), 0);
+	assert_int_equal(amend_for(&made.id, made.start, 120, 0), 0);
+	divert_by_closure(&made.id);
+	assert_int_equal(due_of(&made.id), 300 + 20 * 120);
+}
+
+TEST(a_delay_gets_no_dear_time_at_its_alternate)
+{
+	if (test_protocol() == 1)
+		skip(); /* each move is a new booking */
+
+	assert_int_equal(set_notice(WEST_TOWER, "west", DAY), 0);
+	assert_int_equal(
+		set_price(TOWER, "east", "day", "5000 * (start >= 03:00)"), 0);
+	wait_until(WEDNESDAY);
+	struct booked made = book_with_alternate(500, 1200);
+
+	/* A delay to an equal time keeps the price, even after a rise. */
+	assert_int_equal(set_price(TOWER, "east", "rise", "7"), 0);
+	assert_int_equal(amend_for(&made.id, made.start + HOUR, 10, 0), 0);
+
+	time_ms dear = made.start + 3 * HOUR;
+	if (!ledger_is_v2())
+		assert_int_equal(
+			amend_for(&made.id, dear, 10, 500), REFUSAL_PRICE);
+	assert_int_equal(amend_for(&made.id, dear, 10, 5507), 0);
+	divert_by_closure(&made.id);
+	assert_int_equal(due_of(&made.id), ledger_is_v2() ? 500 : 5507);
+}
+
 TEST(a_missed_window_is_not_taken_away)
 {
 	for (int revokes = 0; revokes < 2; revokes++) {

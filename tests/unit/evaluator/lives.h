@@ -45,6 +45,7 @@ struct life {
 	time_ms covered;            /* the same, before a go-around */
 	bool has_alternate;
 	struct bill alternate;
+	uint64_t alternate_seconds; /* the length that it was priced for */
 	size_t bill_count;
 	struct bill bills[BILLS_MAX];
 	const char *ending;
@@ -220,6 +221,14 @@ static struct detail_quote refused_quote(uint64_t code)
 		(op).alternate_hourly_max = (quote).alternate_hourly,          \
 		(op).currency = (op).alternate_currency = view_text("JPY"))
 
+static void agree_on_alternate(
+	struct life *life, uint64_t seconds, const struct detail_quote *quote)
+{
+	life->alternate = (struct bill){
+		NORTH, world.tariffs[NORTH], quote->alternate_price};
+	life->alternate_seconds = seconds;
+}
+
 static void open_bill(struct life *life, size_t place, struct period window,
 	const struct detail_quote *quote)
 {
@@ -228,8 +237,7 @@ static void open_bill(struct life *life, size_t place, struct period window,
 	assert_int_equal(quote->price, cost(&world.tariffs[place], seconds));
 	life->bills[life->bill_count++] =
 		(struct bill){place, world.tariffs[place], quote->price};
-	life->alternate = (struct bill){
-		NORTH, world.tariffs[NORTH], quote->alternate_price};
+	agree_on_alternate(life, seconds, quote);
 	life->booked = window.from;
 	begin_window(life, window);
 }
@@ -311,6 +319,14 @@ static void move_life(struct life *life)
 	/* A delay goes on with the same bill. */
 	give_back(life, &window);
 	if (test_protocol() > 1 && is_late) {
+		const struct test_tariff *north = &world.tariffs[NORTH];
+		uint64_t seconds =
+			(uint64_t)((window.until - window.from) / SECOND);
+
+		if (test_protocol() >= 3 &&
+			cost(north, seconds) >
+				cost(north, life->alternate_seconds))
+			agree_on_alternate(life, seconds, &quote);
 		bill->signed_price += quote.price;
 		begin_window(life, window);
 		return;
