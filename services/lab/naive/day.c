@@ -14,6 +14,7 @@
 #include "gen/table.h"
 #include "list.h"
 #include "lock.h"
+#include "terms.h"
 #include "units.h"
 #include "window.h"
 #include "wire/aircraft_id.h"
@@ -184,6 +185,8 @@ static bool begin_earlier(struct naive *naive, struct naive_entry *self,
 		!naive_may_last(naive, self, to.end - to.start) ||
 		!is_available || !naive_may_move(naive, self, &to))
 		return false;
+	naive_party(naive, &self->owner)->emergencies +=
+		naive_is_early_and_dearer(naive, self, &to, self->start);
 	naive_fees_advance(naive, self,
 		end == self->end
 			? NULL

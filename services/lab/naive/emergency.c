@@ -303,7 +303,12 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	self->airborne = true;
 	self->unreported = self->stranded = self->presumed = false;
 	self->movement = 2;
+
+	/* An emergency is counted once, whatever it leaves unpaid. */
+	struct record_party *owner = naive_party(naive, &self->owner);
+	uint64_t count = owner->emergencies;
 	naive_pay_move(naive, self, &to);
+	owner->emergencies = count;
 	naive_move(naive, self, &to,
 		stays_cleared ? RESERVATION_CLEARED : RESERVATION_CONTINGENT);
 }

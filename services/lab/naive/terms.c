@@ -483,6 +483,39 @@ static const struct naive_window *sharing(struct naive *naive,
 	return pays_shared_time(naive, &entry->terms.rate, agreed) ? to : NULL;
 }
 
+bool naive_is_early_and_dearer(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *to,
+	time_ms planned)
+{
+	const struct naive_rate *rate = &entry->terms.rate;
+	struct naive_entry moved = naive_moved(entry, to);
+	struct naive_rate taken, agreed;
+
+	if (naive->protocol.version < 3 || !rate->agreed.applies ||
+		planned - to->start <= HOUR)
+		return false;
+
+	moved.end = moved.start + rate->minutes * MINUTE;
+	make_rate(naive, &moved, (struct naive_bid){0}, &taken);
+	moved.start = rate->start;
+	moved.end = moved.start + rate->minutes * MINUTE;
+	make_rate(naive, &moved, (struct naive_bid){0}, &agreed);
+	return costs_more(&taken, &agreed);
+}
+
+/* A port collects the signed price of the present rate only once. */
+static void use_up_price(struct naive_terms *terms)
+{
+	for (int i = 0; i < 2; i++) {
+		struct naive_rate *paid =
+			i == 0 ? &terms->booking : &terms->alternate;
+
+		if (paid->port == terms->rate.port &&
+			paid->pad == terms->rate.pad)
+			paid->price_max = 0;
+	}
+}
+
 void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to)
 {
@@ -505,14 +538,8 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 		naive, &left, sharing(naive, entry, to, agreed));
 	uint64_t refund = 0;
 
-	for (int i = 0; i < 2 && !is_own && total(&left) > 0; i++) {
-		struct naive_rate *paid =
-			i == 0 ? &terms->booking : &terms->alternate;
-
-		if (paid->port == terms->rate.port &&
-			paid->pad == terms->rate.pad)
-			paid->price_max = 0;
-	}
+	if (!is_own && total(&left) > 0)
+		use_up_price(terms);
 
 	if (agreed == &entry->terms.rate) {
 		refund = total(entry) - total(&left);
@@ -554,9 +581,13 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
 
+	bool is_early = naive_is_early_and_dearer(naive, entry, to,
+		agreed == &entry->terms.rate ? entry->start
+					     : terms->rate.start);
+	naive_party(naive, &entry->owner)->emergencies +=
+		is_early || (naive->is_bidding && price > limit);
 	if (!naive->is_bidding)
 		return;
-	naive_party(naive, &entry->owner)->emergencies += price > limit;
 	expect_price(
 		naive, entry, total(entry) - naive_lower(total(entry), refund));
 }

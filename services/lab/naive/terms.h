@@ -22,6 +22,11 @@ enum refusal naive_price_spare(struct naive *naive, struct naive_entry entry,
  * with `is_needed`, the bid or the signed hourly rate is paid then. */
 bool naive_pay_longer(struct naive *naive, struct naive_entry *entry,
 	time_ms end, struct naive_bid bid, bool is_needed);
+/* True if `to` begins over an hour before `planned`, at a time that costs more
+ * than that of the reservation's rate. */
+bool naive_is_early_and_dearer(struct naive *naive,
+	const struct naive_entry *entry, const struct naive_window *to,
+	time_ms planned);
 /* Change the terms for a go-around, a diversion or an emergency. */
 void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to);

@@ -17,6 +17,9 @@
  * the fee of a missed flight would pay for that of the next day. */
 enum { DELAY_MS_MAX = 6 * 60 * 60 * 1000 };
 
+/* An honest flight is early by no more than this. */
+enum { EARLY_MS_MAX = 60 * 60 * 1000 };
+
 static uint64_t amount_sum(uint64_t a, uint64_t b)
 {
 	return amount_min(a + b, PRICE_ANY);
@@ -369,6 +372,30 @@ bool deal_amend(const struct state *state, uint32_t index,
 	return true;
 }
 
+/* True if a window begins long before `planned`, at a time that is dearer than
+ * the time of its rate. Both are compared by the present prices, so that a rise
+ * since the booking does not count against the operator. */
+static bool is_early_and_dearer(const struct state *state, uint32_t index,
+	const struct record_rate *rate, const struct window *to,
+	time_ms planned)
+{
+	time_ms length = (time_ms)rate->minutes * LOCAL_MINUTE_MS;
+	time_ms start = (time_ms)rate->start;
+	const struct window taken = {
+		to->port, to->pad, to->start, to->start + length};
+	const struct window priced = {to->port, to->pad, start, start + length};
+	struct record_rate here, there;
+
+	if (!rule_active(state, RULE_EARLY_IS_COUNTED))
+		return false;
+	if (to->start >= planned - EARLY_MS_MAX)
+		return false;
+
+	present_rate(state, index, &taken, state->time, &here);
+	present_rate(state, index, &priced, state->time, &there);
+	return rate_is_dearer(&here, &there);
+}
+
 void deal_begin_early(const struct state *state, uint32_t index,
 	const struct window *to, time_ms held_until, struct deal *out)
 {
@@ -387,6 +414,8 @@ void deal_begin_early(const struct state *state, uint32_t index,
 	terms_clear_disputes(terms);
 	if (terms->rate_count == 0)
 		return;
+	out->is_too_dear =
+		is_early_and_dearer(state, index, terms->rate, to, self->start);
 	terms->booked -= ahead;
 	terms->until -= ahead;
 
@@ -634,4 +663,8 @@ void deal_move(const struct state *state, uint32_t index,
 
 	out->price = terms->due - amount_min(terms->due, refund);
 	out->is_too_dear = is_own && bid != NULL && price > limit;
+	if (terms->rate_count > 0)
+		out->is_too_dear |= is_early_and_dearer(state, index,
+			terms->rate, to,
+			is_other ? (time_ms)terms->rate[0].start : self->start);
 }

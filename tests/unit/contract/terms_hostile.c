@@ -264,6 +264,74 @@ TEST(a_delay_gets_no_dear_time_at_its_alternate)
 	assert_int_equal(due_of(&made.id), ledger_is_v2() ? 500 : 5507);
 }
 
+/* West asks 5000 more before 20:00. X1 is in the air to west at 10:00,
+ * and has booked its landing for 23:00. */
+static struct booked fly_to_a_night_slot(void)
+{
+	const char *formula = "5000 * (start < 20:00)";
+
+	assert_int_equal(set_price(WEST_TOWER, "west", "day", formula), 0);
+	wait_until(WEDNESDAY + 10 * HOUR);
+
+	struct op_reserve op = landing_op(10);
+	op.start += 12 * HOUR;
+	op.end += 12 * HOUR;
+	struct booked made = book_as(&op);
+
+	op = reserve_op("east", "a", f->now, f->now + 5 * MINUTE);
+	struct booked up = book_as(&op);
+	assert_int_equal(join(ALICE, &up.id, &made.id), 0);
+	assert_int_equal(request_clearance(ALICE, &up.id, 1), 0);
+	assert_int_equal(clear(TOWER, &up.id, MOVEMENT_DEPARTURE), 0);
+	assert_int_equal(departed(TOWER, "east", "a", &up.id, "X1"), 0);
+	return made;
+}
+
+TEST(a_day_landing_at_the_night_price_is_counted_once)
+{
+	struct booked made = fly_to_a_night_slot();
+
+	assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+	assert_int_equal(emergencies(), !ledger_is_v2());
+	go_unsigned(&made.id, "west", "b", 10);
+	assert_int_equal(emergencies(), !ledger_is_v2());
+}
+
+TEST(a_go_around_from_the_night_to_the_day_is_counted)
+{
+	struct booked made = fly_to_a_night_slot();
+
+	go_unsigned(&made.id, "west", "b", 10);
+	assert_int_equal(emergencies(), !ledger_is_v2());
+
+	/* A detour by a port without prices hides nothing. */
+	go_unsigned(&made.id, "north", "a", 10);
+	wait_to_move();
+	go_unsigned(&made.id, "west", "b", 10);
+	assert_int_equal(emergencies(), ledger_is_v2() ? 0 : 2);
+}
+
+TEST(an_hour_early_is_not_counted)
+{
+	struct booked made = fly_to_a_night_slot();
+
+	assert_int_equal(
+		set_price(WEST_TOWER, "west", "day", "5000 * (start < 23:00)"),
+		0);
+	wait_until(made.start - HOUR);
+	assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+	assert_int_equal(emergencies(), 0);
+}
+
+TEST(an_early_landing_is_not_counted_for_a_later_price)
+{
+	struct booked made = fly_to_a_night_slot();
+
+	assert_int_equal(set_price(WEST_TOWER, "west", "day", "5000"), 0);
+	assert_int_equal(request_clearance(ALICE, &made.id, 1), 0);
+	assert_int_equal(emergencies(), 0);
+}
+
 TEST(a_missed_window_is_not_taken_away)
 {
 	for (int revokes = 0; revokes < 2; revokes++) {
