@@ -119,8 +119,29 @@ static struct place_wishes wishes_of(
 
 /* ---- the go-around ---- */
 
+/* True if an answer shows that the last diversion cannot get its place. The
+ * ledger also grants a go-around whose window is not free. */
+static bool is_in_vain(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	const struct pilot_diversion *diversion = &landing_of(pilot)->diversion;
+
+	if (answer->outcome != PILOT_GRANTED)
+		return answer->outcome == PILOT_REFUSED &&
+		       !pilot_is_refused_for_version(answer);
+
+	const struct perch_outcome *got = answer->status->ops;
+	return strcmp(got->port, diversion->to.port) != 0 ||
+	       strcmp(got->pad, diversion->to.pad) != 0 ||
+	       got->end < diversion->end;
+}
+
 static void on_diversion(struct pilot *pilot, const struct pilot_answer *answer)
 {
+	/* An evaluator that offers false places must not use up all
+	 * diversions. */
+	if (is_in_vain(pilot, answer))
+		pilot_act(pilot, PILOT_SWITCH_EVALUATOR);
+
 	pilot_note_block(pilot, answer);
 	pilot_check_key(pilot, answer);
 	pilot_end_move(pilot, answer);
@@ -133,8 +154,10 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 {
 	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
 
-	if (places_write(tx, list, place) != PERCH_OK)
+	if (places_write(tx, list, place) != PERCH_OK) {
+		pilot_act(pilot, PILOT_SWITCH_EVALUATOR);
 		return;
+	}
 
 	/* A survey that is under way would begin another change. */
 	pilot_drop_survey(pilot);
@@ -146,6 +169,8 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 	pilot_send_move(pilot, place->port->name, place->pad, on_diversion);
 	landing_of(pilot)->move.arrives_at = place->port->arrival;
 	landing_of(pilot)->move.position = place->position;
+	landing_of(pilot)->diversion = (struct pilot_diversion){
+		landing_of(pilot)->move.to, place->end};
 }
 
 /* ---- the list ---- */
@@ -177,6 +202,23 @@ static void show_places(struct pilot *pilot, const struct place_list *list,
 	pilot_show_way(pilot, advice.port, advice.pad, choice->position);
 }
 
+/* A list has no proof, so "no usable place" stands only when each evaluator has
+ * had its turn. Return true if the next one is asked. That happens at once,
+ * because the switches of air.c could otherwise give each list to the same
+ * evaluator. */
+static bool ask_next_evaluator(
+	struct pilot *pilot, const struct pilot_answer *answer, bool has_place)
+{
+	struct pilot_wait *wait = &pilot->flight.wait;
+
+	if (has_place || ++wait->tries >= answer->number) {
+		wait->tries = 0;
+		return false;
+	}
+	pilot_act(pilot, PILOT_SWITCH_EVALUATOR);
+	return true;
+}
+
 void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	struct pilot_wait *wait = &pilot->flight.wait;
@@ -188,14 +230,20 @@ void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer)
 	wait->has_failed = answer->outcome != PILOT_GRANTED ||
 			   list->question.landing.version !=
 				   landing_of(pilot)->reservation.version;
-	if (wait->has_failed)
+	if (wait->has_failed) {
+		(void)ask_next_evaluator(
+			pilot, answer, answer->outcome == PILOT_GRANTED);
 		return;
+	}
 
 	struct place_wishes wishes = wishes_of(pilot, list);
 	const struct landing_place *any = places_choose(list, &wishes);
 	budget_limit_places(pilot, &wishes);
 	const struct landing_place *choice = places_choose(list, &wishes);
 
+	if (ask_next_evaluator(
+		    pilot, answer, (is_due(pilot) ? choice : any) != NULL))
+		return;
 	if (is_due(pilot) && choice != NULL) {
 		/* The go-around would end an emergency that is on its way. It
 		 * replaces a change that has sent nothing: slow dry runs can
@@ -218,6 +266,8 @@ static time_ms next_list_at(const struct pilot *pilot)
 {
 	const struct pilot_wait *wait = &pilot->flight.wait;
 
+	if (wait->tries > 0)
+		return pilot->now;
 	if (is_due(pilot))
 		return wait->read_at < wait->since + pilot->settings.divert_ms
 			       ? pilot->now
@@ -255,6 +305,7 @@ void pilot_serve_wait(struct pilot *pilot, bool wants_to_land)
 		wait->awaits_person = awaits_person;
 		wait->since = pilot->now;
 		wait->read_at = 0;
+		wait->tries = 0;
 		wait->has_listed = wait->is_too_dear = false;
 	}
 

@@ -28,6 +28,12 @@ struct pilot_move {
 	struct position position; /* that of a diversion's pad, by the list */
 };
 
+/* A go-around that the policy has chosen. */
+struct pilot_diversion {
+	struct pilot_pad to;
+	time_ms end;
+};
+
 /* Half of the followed flight. Its source is the evaluator's history, which
  * permits no movement: only `proof` does. */
 struct pilot_leg {
@@ -88,7 +94,8 @@ struct pilot_leg {
 	unsigned own_version;
 	struct pilot_pad sent_to; /* by that colleague, or empty */
 	struct pilot_move move;
-	time_ms sent_away_at; /* by a colleague, or by the policy */
+	struct pilot_diversion diversion; /* the last one that was sent */
+	time_ms sent_away_at;             /* by a colleague, or by the policy */
 	/* A change up to this version, from before `began`, was meant for an
 	 * earlier run. */
 	unsigned old_version;
@@ -139,6 +146,7 @@ struct pilot_wait {
 	uint64_t call;
 	time_ms read_at; /* the list of places, in this wait; or 0 */
 	bool has_failed; /* that reading */
+	unsigned tries;  /* evaluators that have just offered no usable place */
 	bool has_listed, is_too_dear;
 	bool awaits_person;      /* as the landing did when this wait began */
 	struct pilot_pad advice; /* the last list has named this pad */

@@ -89,7 +89,8 @@ enum pilot_action_kind {
 	/* reservation, end, number: the height of its request -> number: the
 	 * refusal that keeps it waiting, or 0. The host shows the details. */
 	PILOT_READ_REASON,
-	/* reservation: the landing -> places, after their dry runs */
+	/* reservation: the landing -> places, after the current evaluator's dry
+	 * runs; number: the count of evaluators */
 	PILOT_READ_PLACES,
 	PILOT_DRY_RUN, /* tx -> status */
 	PILOT_SUBMIT,  /* tx -> status, when it is final */

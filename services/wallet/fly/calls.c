@@ -218,6 +218,7 @@ struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 		if (!diversion_read(wallet, &places, &action->reservation))
 			answer.outcome = PILOT_UNKNOWN;
 		answer.places = &places;
+		answer.number = perch_evaluator_count(wallet->client);
 		break;
 	case PILOT_READ_REASON:
 		answer.number = explain_wait(fly, action);

@@ -185,8 +185,10 @@ bool diversion_read(struct wallet *wallet, struct place_list *out,
 {
 	struct place_question question = {.is_japanese = wallet->japanese};
 
-	return read_flight(wallet, &question, landing) &&
-	       make_list(wallet, out, &question);
+	if (!read_flight(wallet, &question, landing))
+		return false;
+	read_past(wallet, &question);
+	return make_list_once(wallet, out, &question);
 }
 
 int diversion_list(struct wallet *wallet, struct place_list *out,

@@ -10,8 +10,9 @@
  * list. Return EXIT_GRANTED, or the exit code after printing the error. */
 int diversion_list(struct wallet *wallet, struct place_list *out,
 	const struct perch_id *id, const struct wallet_place *only);
-/* The same for a landing that was just read. This prints nothing. False: the
- * evaluator does not answer, or the flight has ended. */
+/* The same for a landing that was just read. This asks only the current
+ * evaluator, and prints nothing. False: the evaluator does not answer, or the
+ * flight has ended. */
 bool diversion_read(struct wallet *wallet, struct place_list *out,
 	const struct perch_reservation *landing);
 

@@ -180,6 +180,58 @@ TEST(the_policy_keeps_the_price_limit)
 	}
 }
 
+static void hide_places(struct place_list *list)
+{
+	list->count = 0;
+}
+
+static void raise_prices(struct place_list *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		list->places[i]->price.price = 2 * MAX_PRICE;
+}
+
+static void name_unknown_pads(struct place_list *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		list->places[i]->pad[0] = 'Z';
+}
+
+TEST(one_evaluator_forbids_no_diversion)
+{
+	void (*const lies[])(struct place_list *) = {
+		hide_places, raise_prices, name_unknown_pads};
+
+	for (size_t i = 0; i < 3; i++) {
+		arrive_at_stop(true, DIVERT_MS);
+		run_for(DIVERT_MS - SECOND);
+		host.falsify = lies[i];
+		run_for(2 * SECOND);
+		assert_string_equal(landing->port, "haneda");
+		assert_int_equal(times_shown("above --max-price"), 0);
+	}
+}
+
+TEST(each_evaluator_is_asked_once_if_none_has_a_place)
+{
+	arrive_at_stop(true, 0);
+	host.free_pads = 0;
+	host.falsify = hide_places;
+	run_for(9 * SECOND);
+	assert_int_equal(CALLS(READ_PLACES).count, 2);
+	assert_int_equal(host.lists_shown, 1);
+}
+
+TEST(the_next_evaluator_is_asked_after_a_place_that_was_not_free)
+{
+	for (size_t taken = 0; taken < 2; taken++) {
+		arrive_at_stop(true, DIVERT_MS);
+		host.taken = taken;
+		run_to_call(&MOVES);
+		assert_int_equal(host.switches, taken);
+	}
+}
+
 TEST(the_policy_takes_a_place_that_becomes_free_later)
 {
 	arrive_at_stop(false, DIVERT_MS);

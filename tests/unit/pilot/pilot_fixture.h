@@ -46,10 +46,12 @@ static struct fake_host {
 	const struct perch_reservation *silent; /* its history is refused */
 	const struct perch_proof *replayed;     /* for each proof of its port */
 	time_ms free_at; /* not 0: the next booking must leave then */
-	size_t taken; /* so many dry runs of a move find their window taken */
+	size_t taken; /* so many moves, or dry runs, find their window taken */
 
 	unsigned free_pads;   /* the list of places has these, by their bits */
 	uint64_t place_price; /* each place costs so much */
+	/* NULL, or what the first of two evaluators does to its list. */
+	void (*falsify)(struct place_list *list);
 
 	size_t lists_shown, stops_shown, switches;
 	uint64_t bid; /* the last move's */
@@ -124,6 +126,7 @@ static inline void serve_tx(struct fake_call *call)
 {
 	const struct perch_tx *tx = &call->tx;
 	struct perch_outcome *last = &call->status.ops[tx->op_count - 1];
+	bool is_taken = false;
 
 	for (size_t i = 0; i < tx->op_count; i++)
 		call->status.ops[i] = (struct perch_outcome){
@@ -131,7 +134,8 @@ static inline void serve_tx(struct fake_call *call)
 	if (tx->ops[tx->op_count - 1].kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, move, body_of(tx, tx->op_count - 1));
 		host.bid = move.price_max;
-		if (host.taken > 0)
+		is_taken = host.taken > 0;
+		if (is_taken)
 			host.taken--;
 		else if (began + now < (time_ms)move.start)
 			last->start = (time_ms)move.start;
@@ -156,11 +160,17 @@ static inline void serve_tx(struct fake_call *call)
 		call->answer.reason = "expired";
 	else
 		call->answer.status = &call->status;
+	ledger.has_no_window = is_taken;
 	if (call->answer.reason == NULL && call->action.kind != PILOT_DRY_RUN)
 		execute(tx);
 	if (tx->ops[tx->op_count - 1].kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, op, body_of(tx, tx->op_count - 1));
-		last->version = find(&op.reservation)->version;
+		const struct perch_reservation *r = find(&op.reservation);
+
+		last->version = r->version;
+		last->end = r->end;
+		memcpy(last->port, r->port, sizeof(last->port));
+		memcpy(last->pad, r->pad, sizeof(last->pad));
 	}
 	if (tx->ops[0].kind == PERCH_OP_END_FLIGHT) {
 		DECODE(op_end_flight, op, body_of(tx, 0));
@@ -196,6 +206,8 @@ static inline const struct place_list *read_places(void)
 			.price = {host.place_price, .currency = "JPY"}};
 		list.places[list.count++] = place;
 	}
+	if (host.falsify != NULL && host.switches % 2 == 0)
+		host.falsify(&list);
 	return &list;
 }
 
@@ -278,6 +290,7 @@ static inline void serve_call(struct fake_call *call)
 		break;
 	case PILOT_READ_PLACES:
 		answer->places = read_places();
+		answer->number = host.falsify != NULL ? 2 : 1;
 		break;
 	case PILOT_READ_REASON:
 		break;

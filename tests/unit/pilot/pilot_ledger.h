@@ -36,6 +36,7 @@ static struct fake_ledger {
 	unsigned stops_before;          /* the number of earlier stops */
 	time_ms closed_from;            /* each pad; 0: it is open */
 	time_ms closed_until;           /* 0: it has no end */
+	bool has_no_window;             /* a go-around keeps its slot */
 	bool insists;                   /* the last emergency */
 	bool has_read;                  /* and its landing was current */
 	struct perch_lock lock;         /* each pad's, unless its number is 0 */
@@ -201,7 +202,7 @@ static inline void execute_op(unsigned kind, struct view body)
 	} else if (kind == PERCH_OP_GO_AROUND) {
 		DECODE(op_go_around, op, body);
 		recall(find(&op.reservation));
-		if (op.end != 0)
+		if (op.end >= op.start + MINUTE && !ledger.has_no_window)
 			set_window(find(&op.reservation), op.port, op.start,
 				op.end);
 		change(find(&op.reservation), kind, PERCH_CONFIRMED);
