@@ -149,6 +149,28 @@ static void on_diversion(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot->change.forfeit);
 }
 
+/* Submit `change_tx`, in place of a change that has sent nothing. */
+static void send_go_around(struct pilot *pilot, const char *port,
+	const char *pad, pilot_handler *on_answer)
+{
+	/* A survey that is under way would begin another change. */
+	pilot_drop_survey(pilot);
+	pilot->change = (struct pilot_change){0};
+	pilot->change_tx.valid_until =
+		pilot->now +
+		earlier_of(pilot->settings.timeout_ms, PLACES_LEAD_MS);
+	pilot_send_move(pilot, port, pad, on_answer);
+}
+
+/* A go-around would end an emergency that is on its way. It need not wait for a
+ * change that has sent nothing: slow dry runs can follow each other without a
+ * gap. */
+static bool may_send(const struct pilot *pilot)
+{
+	return (pilot->change.call == 0 || !pilot->change.is_sent) &&
+	       pilot->flight.emergency_call == 0;
+}
+
 static void divert(struct pilot *pilot, const struct place_list *list,
 	const struct landing_place *place)
 {
@@ -159,18 +181,111 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 		return;
 	}
 
-	/* A survey that is under way would begin another change. */
-	pilot_drop_survey(pilot);
-	pilot->change = (struct pilot_change){
-		.old = list->question.landing, .forfeit = place->price.forfeit};
-	tx->valid_until = pilot->now + earlier_of(pilot->settings.timeout_ms,
-					       PLACES_LEAD_MS);
+	struct pilot_leg *leg = landing_of(pilot);
+	send_go_around(pilot, place->port->name, place->pad, on_diversion);
+	pilot->change.old = list->question.landing;
+	pilot->change.forfeit = place->price.forfeit;
+	leg->move.arrives_at = place->port->arrival;
+	leg->move.position = place->position;
 
-	pilot_send_move(pilot, place->port->name, place->pad, on_diversion);
-	landing_of(pilot)->move.arrives_at = place->port->arrival;
-	landing_of(pilot)->move.position = place->position;
-	landing_of(pilot)->diversion = (struct pilot_diversion){
-		landing_of(pilot)->move.to, place->end};
+	leg->diversion = (struct pilot_diversion){leg->move.to, place->start,
+		place->end, place->port->arrival, place->position,
+		place->price.price, place->price.hourly};
+	memcpy(leg->diversion.currency, place->price.currency,
+		sizeof(leg->diversion.currency));
+}
+
+/* ---- after a restore ---- */
+
+bool pilot_has_diversions_pad(const struct pilot_leg *leg)
+{
+	const struct pilot_pad *to = &leg->diversion.to;
+
+	return to->port[0] != '\0' &&
+	       strcmp(to->port, leg->reservation.port) == 0 &&
+	       strcmp(to->pad, leg->reservation.pad) == 0;
+}
+
+/* The budget has counted the forfeit of the lost go-around already. */
+static void on_repeated(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot_note_block(pilot, answer);
+	pilot_check_key(pilot, answer);
+	pilot_end_move(pilot, answer);
+	if (is_in_vain(pilot, answer))
+		landing_of(pilot)->repeat_until = 0;
+}
+
+static bool repeat(struct pilot *pilot, struct perch_go_around op)
+{
+	struct pilot_leg *leg = landing_of(pilot);
+
+	op.reservation = &leg->reservation.id;
+	op.version = leg->reservation.version;
+	leg->repeat_at = pilot->now + PILOT_SOON_MS;
+	if (perch_tx_go_around(pilot_empty(&pilot->change_tx), &op) != PERCH_OK)
+		return false;
+	send_go_around(pilot, op.port, op.pad, on_repeated);
+	return true;
+}
+
+/* The crew was told to fly there. The window keeps its length and its price
+ * limit. */
+static void repeat_diversion(struct pilot *pilot)
+{
+	struct pilot_leg *leg = landing_of(pilot);
+	struct pilot_diversion *lost = &leg->diversion;
+
+	if (lost->start < pilot->now) {
+		lost->end += pilot->now - lost->start;
+		lost->start = pilot->now;
+	}
+	if (!repeat(pilot, (struct perch_go_around){.port = lost->to.port,
+				   .pad = lost->to.pad,
+				   .start = lost->start,
+				   .end = lost->end,
+				   .price_max = lost->price,
+				   .hourly_max = lost->hourly,
+				   .currency = lost->currency}))
+		return;
+	leg->move.arrives_at = lost->arrives_at;
+	leg->move.position = lost->position;
+}
+
+/* Withdraw a clearance that a colleague has broken off. The colleague's place
+ * has no proof, so the pilot does not sign it. A go-around without a port would
+ * take the alternate, but one whose window is too short keeps the slot. */
+static void repeat_stop(struct pilot *pilot)
+{
+	const struct perch_reservation *r = &landing_of(pilot)->reservation;
+
+	(void)repeat(pilot, (struct perch_go_around){.port = r->port,
+				    .pad = r->pad,
+				    .start = pilot->now,
+				    .end = pilot->now + 1});
+}
+
+void pilot_repeat_go_around(struct pilot *pilot)
+{
+	struct pilot_leg *leg = landing_of(pilot);
+
+	if (pilot->restored_at == 0 || leg->read_height == 0 ||
+		!pilot_has_caught_up(pilot))
+		return;
+
+	/* A later decision of the crew or of a colleague stands. */
+	bool is_settled =
+		leg->is_emergency || leg->was_on_pad || leg_is_over(leg);
+	if (is_settled || leg->awaits_person || !is_steerable(pilot) ||
+		pilot_has_diversions_pad(leg))
+		leg->repeat_until = 0;
+	if (is_settled || pilot->now < leg->repeat_at || !may_send(pilot))
+		return;
+
+	if (pilot->now < leg->repeat_until)
+		repeat_diversion(pilot);
+	else if (leg->awaits_person && leg->reservation.state == PERCH_CLEARED)
+		repeat_stop(pilot);
 }
 
 /* ---- the list ---- */
@@ -245,11 +360,7 @@ void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer)
 		    pilot, answer, (is_due(pilot) ? choice : any) != NULL))
 		return;
 	if (is_due(pilot) && choice != NULL) {
-		/* The go-around would end an emergency that is on its way. It
-		 * replaces a change that has sent nothing: slow dry runs can
-		 * follow each other without a gap. */
-		if ((pilot->change.call == 0 || !pilot->change.is_sent) &&
-			pilot->flight.emergency_call == 0)
+		if (may_send(pilot))
 			divert(pilot, list, choice);
 		return;
 	}

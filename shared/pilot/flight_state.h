@@ -31,7 +31,10 @@ struct pilot_move {
 /* A go-around that the policy has chosen. */
 struct pilot_diversion {
 	struct pilot_pad to;
-	time_ms end;
+	time_ms start, end, arrives_at;
+	struct position position;
+	uint64_t price, hourly;
+	char currency[PILOT_CURRENCY_SIZE];
 };
 
 /* Half of the followed flight. Its source is the evaluator's history, which
@@ -95,7 +98,11 @@ struct pilot_leg {
 	struct pilot_pad sent_to; /* by that colleague, or empty */
 	struct pilot_move move;
 	struct pilot_diversion diversion; /* the last one that was sent */
-	time_ms sent_away_at;             /* by a colleague, or by the policy */
+	/* A restore may have lost that diversion. Until this time, the pilot
+	 * sends it again, and uses no other pad. */
+	time_ms repeat_until;
+	time_ms repeat_at;    /* no go-around is sent again before then */
+	time_ms sent_away_at; /* by a colleague, or by the policy */
 	/* A change up to this version, from before `began`, was meant for an
 	 * earlier run. */
 	unsigned old_version;

@@ -99,7 +99,8 @@ time_ms pilot_cleared_until(
 		pilot_placed_clearance(pilot, end);
 
 	if ((end == LEG_TAKE_OFF && pilot_is_stale(pilot)) ||
-		leg->awaits_person || proof->height < leg->cleared_since)
+		leg->awaits_person || pilot->now < leg->repeat_until ||
+		proof->height < leg->cleared_since)
 		return 0;
 	return goal_cleared_until(site, &leg->reservation, proof, pilot->now);
 }
@@ -193,7 +194,7 @@ void pilot_request(struct pilot *pilot, enum leg_end end)
 	bool is_landing = end == LEG_LANDING;
 
 	if (leg->awaits_person || leg->request_call != 0 ||
-		pilot->now < leg->ask_at ||
+		pilot->now < leg->ask_at || pilot->now < leg->repeat_until ||
 		!(is_landing ? is_landing_due(pilot) : is_take_off_due(pilot)))
 		return;
 

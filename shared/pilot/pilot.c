@@ -382,6 +382,7 @@ void pilot_step(struct pilot *pilot, struct pilot_actions *out,
 	if (pilot->has_ended)
 		return;
 
+	pilot_repeat_go_around(pilot);
 	if (!pilot->settings.has_autopilot) {
 		pilot_serve_timed(pilot);
 		return;

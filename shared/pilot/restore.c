@@ -4,6 +4,16 @@
 #include "contract/policy/local_time.h"
 #include "internal.h"
 
+enum { REPEAT_MS = 30000 };
+
+/* True if the policy's last diversion has given the landing its pad. The
+ * history may not have shown that yet. */
+static bool is_diverted(const struct pilot *pilot, const struct pilot_leg *leg)
+{
+	return pilot->now < leg->repeat_until || leg->move.arrives_at != 0 ||
+	       pilot_has_diversions_pad(leg);
+}
+
 /* A leg keeps its last state until its history is read again. A person's stop
  * stays, even if the ledger has lost it. */
 static void read_legs_anew(struct pilot *pilot)
@@ -16,6 +26,9 @@ static void read_legs_anew(struct pilot *pilot)
 		if (leg->cursor.time > leg->old_time)
 			leg->old_time = leg->cursor.time;
 		history_rewind(&leg->cursor);
+
+		time_ms repeat_until =
+			is_diverted(pilot, leg) ? pilot->now + REPEAT_MS : 0;
 		*leg = (struct pilot_leg){
 			.exists = true,
 			.may_be_lost = true,
@@ -26,6 +39,8 @@ static void read_legs_anew(struct pilot *pilot)
 			.stopped_at = leg->stopped_at,
 			.stopped_nonce = leg->stopped_nonce,
 			.move = leg->move,
+			.diversion = leg->diversion,
+			.repeat_until = repeat_until,
 			.old_version = leg->reservation.version,
 			.old_time = leg->old_time,
 		};

@@ -114,9 +114,75 @@ TEST(a_clearance_from_before_a_lost_go_around_permits_nothing)
 	assert_int_equal(LANDING_PERMIT, 0);
 	assert_screen("went around");
 
-	send_to(KANSAI);
+	/* The pilot withdraws it, and keeps the slot. */
+	assert_int_equal(SENT(GO_AROUND).count, 1);
+	assert_int_equal(landing->state, PERCH_CONFIRMED);
+	assert_int_equal(landing->end, backup.all[1].end);
+	assert_int_equal(landing->asked, 0);
+
 	ask_as_person();
 	get_clearance();
+}
+
+/* The backup has a request for kansai, and the policy diverts to haneda. */
+static void divert_after_backup(bool has_autopilot)
+{
+	set_up();
+	settings.has_autopilot = has_autopilot;
+	settings.divert_ms = 30 * SECOND;
+	host.free_pads = 1 << HANEDA;
+	host.place_price = PRICE;
+	back_up_in_air();
+	aircraft.is_held = true;
+	backup = ledger;
+	ledger.height += 20;
+	run_to_call(&SENT(GO_AROUND));
+	run_for(SECOND);
+	assert_string_equal(landing->port, "haneda");
+	host.free_pads = 0;
+	host.bid = 0;
+}
+
+TEST(a_lost_diversion_is_sent_again)
+{
+	for (int i = 0; i < 4; i++) {
+		divert_after_backup(i % 2);
+		if (i >= 2)
+			backup = ledger;
+		restore(1);
+		assert_string_equal(landing->port, "haneda");
+		assert_int_equal(SENT(GO_AROUND).count, i >= 2 ? 1 : 2);
+		assert_int_equal(host.bid, i >= 2 ? 0 : PRICE);
+		assert_int_equal(host.stops_shown, 0);
+	}
+}
+
+TEST(the_old_pads_clearance_does_not_end_a_lost_diversion)
+{
+	divert_after_backup(true);
+	SENT(GO_AROUND).there_ms = 7 * SECOND;
+	restore(1);
+	clear(landing, MINUTE);
+	run_for(SECOND);
+	assert_int_equal(LANDING_PERMIT, 0);
+
+	SENT(GO_AROUND).there_ms = 0;
+	run_for(5 * SECOND);
+	assert_string_equal(landing->port, "haneda");
+}
+
+TEST(a_lost_diversion_undoes_no_later_decision)
+{
+	for (int is_colleague = 0; is_colleague < 2; is_colleague++) {
+		divert_after_backup(true);
+		aircraft.is_held = is_colleague; /* else the mission flies on */
+		ledger = backup;
+		if (is_colleague)
+			send_to(KANSAI);
+		backup = ledger;
+		restore(1);
+		assert_string_equal(landing->port, "kansai");
+	}
 }
 
 TEST(a_request_from_before_a_lost_go_around_lifts_nothing)
