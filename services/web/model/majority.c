@@ -2,6 +2,7 @@
  */
 #include "majority.h"
 
+#include "client/host.h"
 #include "clock/clock.h"
 
 enum { ASK_MS = 200, TIMEOUT_MS = 1500 };
@@ -34,14 +35,25 @@ void majority_take(struct majority *majority, const struct monitor *monitor,
 {
 	if (majority->request != 0 && event->request == majority->request) {
 		majority->request = 0;
-		majority->has_answer = event->type == PERCH_EVENT_HEAD;
+		majority->has_answer =
+			event->type == PERCH_EVENT_HEAD &&
+			event->head->final_height >= majority->confirmed_height;
 		if (majority->has_answer)
 			majority->height = event->head->final_height;
+	}
+
+	if (event->type == PERCH_EVENT_STALLED &&
+		event->err == PERCH_ERR_RESTORED)
+		*majority = (struct majority){0};
+	if (perch_is_rolled_back(monitor->client)) {
+		majority->has_answer = false;
+		majority->confirmed_at = 0;
 	}
 
 	if (majority->has_answer &&
 		chain_tip(monitor->replay->chain).height >= majority->height) {
 		majority->has_answer = false;
 		majority->confirmed_at = majority->asked_at;
+		majority->confirmed_height = majority->height;
 	}
 }

@@ -4,6 +4,9 @@
  * miss the revocation of a clearance. So while somebody needs to know, it lets
  * a majority of the nodes confirm their final height. All clients share these
  * questions.
+ *
+ * Nodes that were restored from a backup confirm nothing until the server has
+ * their ledger. It notices that only with their first new block.
  */
 #ifndef PERCH_WEB_MAJORITY_H
 #define PERCH_WEB_MAJORITY_H
@@ -16,6 +19,7 @@ struct majority {
 	time_ms asked_at;
 	bool has_answer; /* the state has yet to reach `height` */
 	uint64_t height;
+	uint64_t confirmed_height; /* the last answer that the state reached */
 	/* The state has all blocks that were final at this time; 0: never. */
 	time_ms confirmed_at;
 };
