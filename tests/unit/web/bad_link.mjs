@@ -168,6 +168,7 @@ function openLanding() {
     signedTakeOffs: () => [],
     possibleStarts: () => [],
     whyFailed: () => null,
+    whyWaiting: () => ({reason: "waiting"}),
   });
   const verifier = {
     makeClearance: (time) => time,
@@ -201,6 +202,7 @@ function openLanding() {
   const row = {...place, movement: "arrival", reassigned_in: 0, start: 0};
   const rows = {
     9: {state: "confirmed", nonce: 0, asked: 0, asked_in: 0},
+    10: {state: "confirmed", nonce: 1, asked: 1, asked_in: 10},
     11: {state: "cleared", nonce: 1, asked: 0, asked_in: 10, cleared_in: 11},
     12: {state: "confirmed", nonce: 1, asked: 1, asked_in: 8},
   };
@@ -218,9 +220,9 @@ function openLanding() {
         receipt: {ops: [{code: "granted", details: {version: 2}}]},
       }),
     // Return the verdict for a state that the nodes have confirmed `age` ms ago.
-    async hear(height, age = 0) {
+    async hear(height, age = 0, more = {}) {
       const made = {wall: now()};
-      const flight = {...row, ...rows[height]};
+      const flight = {...row, ...rows[height], ...more};
       follower.take({
         flight,
         as_of: {height},
@@ -295,4 +297,27 @@ test("a block that a restore has lost leaves the cache", async () => {
   assert.equal((await block(10)).time, 1);
   await pass(10000);
   assert.equal((await block(10)).time, 2);
+});
+
+test("a lost clearance has no QR code, also if its request remains", async () => {
+  const {ask, hear, pass, code} = openLanding();
+  await pass(100);
+  await ask();
+  await hear(11);
+  await hear(10); // a server that is behind
+  assert(code({reason: "unheard"}));
+
+  await pass(20000);
+  assert.equal((await hear(10)).reason, "waiting");
+  assert.equal(code({reason: "unheard"}), undefined);
+});
+
+test("a new clearance at the height of a lost one has its own proof", async () => {
+  const {ask, hear, pass, code} = openLanding();
+  await pass(100);
+  await ask();
+  await hear(11);
+  await pass(20000);
+  const verdict = await hear(11, 0, {until: 80100});
+  assert.deepEqual([verdict.left, code(verdict).until], [60000, 80100]);
 });

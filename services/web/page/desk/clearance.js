@@ -102,7 +102,7 @@ export const MOVEMENTS = {departure: 1, arrival: 2};
 /**
  * A verified clearance, for its QR code.
  * @typedef {Pick<Clearance, "aircraft" | "port" | "height" | "until"> & {file:
- *   string, landing: string | null}} Code the file is hexadecimal; a
+ *   string, landing: string | null, proved?: Moment}} Code the file is hexadecimal; a
  *   take-off names its landing
  */
 
@@ -255,9 +255,9 @@ const isPast = (row, request, height = row.asked_in) =>
       (row.asked === 0 || !isOwnRequest(row, request))));
 
 /**
- * True if the nodes have confirmed a state below a request's block, well after that
- * block was final. They were restored from a backup that lacks the request.
- * @param {ClearanceRequest} request
+ * True if the nodes have confirmed a state below the block of a request or a clearance,
+ * well after that block was final. They were restored from a backup that lacks it.
+ * @param {ClearanceRequest | Code} granted
  * @param {Heard} answer
  */
 const isUndone = ({height, proved}, {as_of, age, made}) =>
@@ -590,6 +590,8 @@ export function followClearance(desk, id, changed) {
       answer.flight.state !== "cleared"
     )
       endClearance(id, request.proof.height);
+    else if (request?.proof && isUndone(request.proof, answer))
+      storeRequest(id, {...request, proof: undefined});
     changed();
   }
 
@@ -665,6 +667,7 @@ export function followClearance(desk, id, changed) {
       request.height,
       request.time, // heights repeat after a restore
       row.cleared_in,
+      row.until,
       row.nonce,
       row.port,
       row.pad,
@@ -689,7 +692,7 @@ export function followClearance(desk, id, changed) {
       return {reason: "over"};
     }
     shown = proof;
-    if (request.proof?.height !== height)
+    if (request.proof?.height !== height || request.proof.until !== until)
       storeRequest(id, {
         ...request,
         proof: {
@@ -699,6 +702,7 @@ export function followClearance(desk, id, changed) {
           height,
           until,
           landing: canTakeOff(row) ? row.pair : null,
+          proved: moment(),
         },
       });
     return {reason: "cleared", clearance, left};
