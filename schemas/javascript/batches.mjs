@@ -21,6 +21,9 @@ const MAY_WAIT = [
 // The most bytes of a clearance file, as in shared/contract/clearance_file.c.
 const FILE_BYTES = {fixed: 884, operation: 146, voter: 101, qrCode: 2864};
 
+/** @param {Messages["op"][]} ops */
+export const isUrgent = (ops) => ops.some(({kind}) => !MAY_WAIT.includes(kind));
+
 /**
  * @param {Uint8Array} left
  * @param {Uint8Array} right
@@ -107,7 +110,7 @@ function signTogether(identity, bodies) {
 export function mayBatch({ops, valid_until}, bytes, voters) {
   const {fixed, operation, voter, qrCode} = FILE_BYTES;
   return (
-    ops.every(({kind}) => MAY_WAIT.includes(kind)) &&
+    !isUrgent(ops) &&
     valid_until >= Date.now() + TIME_LEFT_MS &&
     fixed + bytes + operation * ops.length + voter * voters <= qrCode
   );

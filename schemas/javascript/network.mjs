@@ -164,8 +164,8 @@ export class Network {
   /**
    * Ask all nodes in turn, in rounds, until the caller has enough. After each
    * node, yield the round's answers, and whether the round is over. `prepare`
-   * runs before each round. With `width`, the nodes race, which is for short reads
-   * only.
+   * runs before each round. With `width`, the nodes race, which is for short
+   * messages only.
    * @template Answer
    * @param {Question<Answer>} question
    * @param {number} deadline
@@ -328,7 +328,7 @@ export class Network {
   }
 
   /**
-   * Like first(), for a short read that a slow node must not delay.
+   * Like first(), for a short exchange that a slow node must not delay.
    * @template Answer
    * @param {Question<Answer>} question
    * @param {number} deadline

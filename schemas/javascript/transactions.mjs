@@ -4,7 +4,7 @@
 // or the word of a quorum that the transaction is in no block and cannot get
 // into one. In all other cases the outcome is unknown.
 import {existsSync, readFileSync} from "node:fs";
-import {isSignedBy, mayBatch} from "./batches.mjs";
+import {isSignedBy, isUrgent, mayBatch} from "./batches.mjs";
 import {
   NoAnswer,
   NotSent,
@@ -46,6 +46,7 @@ import {explain} from "./refusals.mjs";
  * @property {string} hash
  * @property {boolean} [isUnsent] this call has signed it, and not sent it yet
  * @property {boolean} [isBatched]
+ * @property {boolean} [isOver] its call has ended, so a late handshake sends nothing
  * @property {{node: Server, answer: ReturnType<typeof submit>}} [ahead]
  */
 
@@ -234,7 +235,8 @@ async function checkProtocol(network, ops, deadline) {
  * @param {Signed} signed
  * @returns {Promise<Status | Refused>}
  */
-function submit(links, node, signed) {
+async function submit(links, node, signed) {
+  if (signed.isOver) throw new NoAnswer("the call has ended");
   // Retries go alone: a node refuses most of a bundle if it lacks the key.
   const mayBundle = signed.isBatched && signed.isUnsent;
   signed.isUnsent = false;
@@ -356,14 +358,15 @@ async function askOutcome(network, node, signed) {
  */
 export async function settle(network, signed, deadline) {
   if (network.isSearchDue) submitAhead(network, signed).catch(() => {});
+  // Bookings do not race, because their copies would add to the load of slow nodes.
+  const width = isUrgent(signed.tx.ops) ? 1 : 0;
   const final = await network
-    .first((node) => askOutcome(network, node, signed), deadline)
+    .first((node) => askOutcome(network, node, signed), deadline, 0, width)
+    .finally(() => (signed.isOver = true))
     .catch((error) => {
-      const {isUnsent} = signed;
-      signed.isUnsent = false; // so a late handshake sends nothing
       if (error instanceof Denied) throw new Refused(error.code, error.text);
       if (!(error instanceof PerchError)) throw error;
-      if (isUnsent)
+      if (signed.isUnsent)
         throw new NotSent(
           "the transaction was not sent by this call, so " +
             (hasOperation(signed.tx.ops, "abort_take_off")

@@ -7,13 +7,37 @@ nodes that give rare answers. The nodes are a function of this test.
 import itertools
 import os
 import tempfile
+import threading
 import unittest.mock
+
+import pytest
 
 import perch
 import pyclient
 
 NAMES = "abc"
 LATE = {"as_of_time": 1 << 41}
+
+
+def client_with(ask, **more):
+    """Return a client of three nodes. `ask` answers for all its servers."""
+    with tempfile.NamedTemporaryFile("w") as genesis, tempfile.NamedTemporaryFile("w") as key:
+        print(
+            "perch\n    name = x\nnodes",
+            *(
+                f"    {name}\n        key = "
+                f"{pyclient.Identity(b'', os.urandom(32)).key.hex()}\n        request "
+                "= x"
+                for name in NAMES
+            ),
+            sep="\n",
+            file=genesis,
+            flush=True,
+        )
+        print("seed", 64 * "0", file=key, flush=True)
+        client = perch.Client(genesis.name, key.name, **more)
+    client._network.links = unittest.mock.MagicMock(ask=ask)
+    return client
 
 
 def outcome(*nodes):
@@ -29,22 +53,7 @@ def outcome(*nodes):
             raise perch.Refused(reply, "")
         return {"status": 0, "height": 1, "block": b"", "as_of_time": 0, "since": 1, **reply}
 
-    with tempfile.NamedTemporaryFile("w") as genesis, tempfile.NamedTemporaryFile("w") as key:
-        print(
-            "perch\n    name = x\nnodes",
-            *(
-                f"    {name}\n        key = "
-                f"{pyclient.Identity(b'', os.urandom(32)).key.hex()}\n        request "
-                "= x"
-                for name in NAMES
-            ),
-            sep="\n",
-            file=genesis,
-            flush=True,
-        )
-        print("seed", 64 * "0", file=key, flush=True)
-        client = perch.Client(genesis.name, key.name)
-    client._network.links = unittest.mock.MagicMock(ask=ask)
+    client = client_with(ask)
     try:
         # Each look at the clock takes a second of the client's minute.
         with unittest.mock.patch("time.monotonic", itertools.count().__next__):
@@ -76,6 +85,45 @@ def test_outcomes():
     ):
         found = outcome(node, waits, node), outcome(node, waits, waits)
         assert found == (expected, "unknown"), f"{node}: {found}"
+
+
+@pytest.mark.parametrize("name", ["stop_pad", "go_around", "cancel"])
+def test_only_a_booking_waits_for_a_slow_node(name, monkeypatch):
+    asked, is_done = [], threading.Event()
+
+    def ask_outcome(network, node, signed):
+        asked.append(node.name)
+        if node.name == "a" and name != "cancel":
+            assert is_done.wait(5), "no other node was asked"
+        return unittest.mock.Mock(code="granted", operations=[])
+
+    monkeypatch.setattr("perch.race.HEDGE_S", 0.01)
+    monkeypatch.setattr("perch.transactions.ask_outcome", ask_outcome)
+    client = client_with(None)
+    client._network.search_at = float("inf")
+    fields = {"port": "x", "pad": "A"} if name == "stop_pad" else {"reservation": bytes(16)}
+    client.submit((name, fields))
+    is_done.set()
+    assert ("b" in asked) == (name != "cancel")
+
+
+def test_nothing_is_sent_after_not_sent(monkeypatch):
+    """An attempt of a race can outlive its call."""
+    requests = []
+
+    def first(question, deadline, width):
+        question(None)
+        raise perch.NoAnswer("no node is connected")
+
+    def post(network, node, signed):
+        requests.append(perch.connection.Request(node, "submit", b"x", signed.delivery))
+
+    monkeypatch.setattr("perch.transactions.ask_outcome", post)
+    client = client_with(None)
+    client._network.first = first
+    with pytest.raises(perch.NotSent):
+        client.submit(("stop_pad", {"port": "x", "pad": "A"}))
+    assert not requests[0].claim()
 
 
 def test_later_release():

@@ -28,9 +28,13 @@ BOOKINGS = {
 QR_BYTES, FIXED_BYTES, OP_BYTES, VOTER_BYTES = 2864, 884, 146, 101
 
 
+def is_urgent(tx: Fields) -> bool:
+    return not all(OPERATIONS.get(op["kind"]) in BOOKINGS for op in tx["ops"])
+
+
 def may_be_batched(tx: Fields, size: int, voters: int, deadline: float) -> bool:
     return (
-        all(OPERATIONS.get(op["kind"]) in BOOKINGS for op in tx["ops"])
+        not is_urgent(tx)
         and min(deadline - time.monotonic(), tx["valid_until"] / 1000 - time.time()) >= TIME_LEFT_S
         and FIXED_BYTES + size + len(tx["ops"]) * OP_BYTES + voters * VOTER_BYTES <= QR_BYTES
     )

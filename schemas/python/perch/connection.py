@@ -12,7 +12,7 @@ import re
 import struct
 import threading
 import time
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import zmq
 
@@ -69,6 +69,13 @@ class Delivery:
 
     def __init__(self, body: bytes | None = None) -> None:
         self.body, self.was_sent = body, False
+        self.is_closed, self.lock = False, threading.Lock()
+        self.early: dict[tuple[Server, bytes], Any] = {}  # see Links.ahead
+
+    def close(self) -> None:
+        """Send no more submissions, so that `was_sent` is final."""
+        with self.lock:
+            self.is_closed = True
 
 
 class Request:
@@ -82,7 +89,7 @@ class Request:
         self.delivery = delivery or Delivery()
         self.call, self.made_at = current.call, time.monotonic()
         self.result: Fields | Exception | None = None
-        self.is_withdrawn, self.lock = False, threading.Lock()
+        self.is_withdrawn = False
 
     def finish(self, result: Fields | Exception) -> None:
         self.result = result
@@ -90,13 +97,13 @@ class Request:
 
     def withdraw(self) -> None:
         """Never send this request from now on."""
-        with self.lock:
+        with self.delivery.lock:
             self.is_withdrawn = True
 
     def claim(self) -> bool:
         """Count the request as sent, unless it is withdrawn."""
-        with self.lock:
-            if self.is_withdrawn or self.call.is_cancelled:
+        with self.delivery.lock:
+            if self.is_withdrawn or self.delivery.is_closed or self.call.is_cancelled:
                 return False
             self.delivery.was_sent = True
             return True

@@ -203,16 +203,18 @@ class Links:
         **fields: Any,
     ) -> Iterator[None]:
         """Send a request to several servers at once. Within the block, this
-        thread's first equal ask() takes each answer."""
-        envelope, early = self.encode(rule, fields), self.early.requests
+        thread's first equal ask() takes each answer. With `delivery`, any thread's does."""
+        envelope = self.encode(rule, fields)
+        early = delivery.early if delivery else self.early.requests
         keys = [(server, envelope) for server in servers if (server, envelope) not in early]
         try:
             for key in keys:
                 early[key] = self.post(key[0], rule, envelope, delivery)
             yield
         finally:
-            for key in early.keys() & keys:
-                early.pop(key)[1].withdraw()
+            for key in keys:
+                if left := early.pop(key, None):
+                    left[1].withdraw()
 
     def answered(self) -> list[Server]:
         """Return the servers of ahead() for which ask() would not wait."""
@@ -232,8 +234,9 @@ class Links:
         there is none, or the server cannot answer at present. The answer to a
         `submit` may have a `proof`: the fields of tx_proofs, and of its item."""
         envelope = self.encode(rule, fields)
-        early = self.early.requests.pop((server, envelope), None)
+        early = (delivery.early if delivery else self.early.requests).pop((server, envelope), None)
         io, request = early or self.post(server, rule, envelope, delivery)
+        request.call = current.call  # another thread may have sent it ahead
         try:
             request.call.wait(lambda: request.result or io.has_ended)
         finally:

@@ -146,7 +146,7 @@ class Network:
         """Ask all nodes in turn, in rounds, until the caller has enough. After
         each node, yield the round's answers, and whether the round is over.
         `prepare` runs before each round. `turn` is the position of the first node.
-        With `width`, the nodes race: see race.py. That is for short reads only."""
+        With `width`, the nodes race: see race.py. That is for short messages only."""
         outage = Outage(deadline)
         problems: dict[str, object] = {}
 
@@ -203,7 +203,7 @@ class Network:
         return next(answers[0] for answers, _ in rounds if answers)
 
     def quickest(self, question: Callable[[Server], T], deadline: float) -> T:
-        """Like first(), for a short read that a slow node must not delay."""
+        """Like first(), for a short exchange that a slow node must not delay."""
         return self.first(question, deadline, width=1)
 
     def are_enough(self, count: int, is_over: bool) -> bool:

@@ -1,4 +1,5 @@
-"""perch/race.py -- asks several nodes at once, so that a slow node delays no read.
+"""perch/race.py -- asks several nodes at once, so that a slow node delays no read,
+and no urgent transaction.
 
 A question blocks, so each one runs in a thread. If the answers are late, one more
 node is asked (a hedged request). A slow answer still counts, because all nodes are

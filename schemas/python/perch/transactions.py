@@ -6,12 +6,13 @@ the word of a quorum that the transaction is in no block and cannot get into
 one. In all other cases the outcome is unknown.
 """
 
+import contextlib
 import os
 import pathlib
 import time
 from collections.abc import Callable, Sequence
 
-from .batches import may_be_batched
+from .batches import is_urgent, may_be_batched
 from .calls import Cancelled
 from .connection import WAIT_FINAL, Delivery
 from .errors import NoAnswer, NotSent, OutcomeUnknown, Refused, Unproved, verify
@@ -264,9 +265,14 @@ def settle(network: Network, signed: Signed, deadline: float) -> list[Operation]
     voters = len(network.members.weights)
     if signed.is_new and may_be_batched(signed.tx, len(signed.body), voters, deadline):
         signed.delivery.body = signed.body
+    # Bookings do not race, because their copies would add to the load of slow nodes.
+    width = 1 if is_urgent(signed.tx) else 0
+    ahead = network.beside_search("submit", signed.delivery, tx=signed.data, wait=WAIT_FINAL)
     try:
-        with network.beside_search("submit", signed.delivery, tx=signed.data, wait=WAIT_FINAL):
-            final = network.first(lambda node: ask_outcome(network, node, signed), deadline)
+        with contextlib.closing(signed.delivery), ahead:
+            final = network.first(
+                lambda node: ask_outcome(network, node, signed), deadline, width=width
+            )
     except Denied as denied:
         raise Refused(denied.code, denied.text) from None
     except (NoAnswer, Refused) as error:

@@ -63,6 +63,18 @@ for (const late of ["head_query", "certificate_query"])
     assert(slow);
   });
 
+test("a slow node delays no stop", {timeout: 20000}, async (t) => {
+  let slow;
+  tamper(t, (rule, _, {name}) => {
+    if (rule === "submit" && name === (slow ??= name))
+      return new Promise(() => {});
+  });
+  await assert.rejects(
+    clientOf(t, "alice").submit([["stop_pad", {port: "haneda", pad: "A"}]]),
+    Refused,
+  );
+});
+
 test("an answer can come before the event of the handshake", async (t) => {
   const {prototype} = Observer,
     original = prototype[Symbol.asyncIterator];
