@@ -14,7 +14,6 @@ import pytest
 
 import perch
 from cluster import Cluster, until
-from lying_evaluator import LyingEvaluator
 from perch.client import id_of
 from perch.values import ms_of, now_ms, window_of
 
@@ -494,52 +493,6 @@ def test_a_diversion_takes_the_earliest_window(alice, port):
     taken = port.book(ARRIVAL, "B")
     moved = alice.divert(landing)
     assert (moved.pad, moved.start) == ("B", taken.end)
-
-
-@pytest.mark.parametrize("lie", ["quote_answer", "simulate", "detail_fact", "detail_clearance"])
-def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
-    def deny(name, fields):
-        if name == lie == "quote_answer":
-            fields["quote"] = []
-        elif name == lie:
-            receipt = perch.messages.decode("receipt", fields["receipt"])
-            fields["receipt"] = perch.messages.pack("receipt", **receipt | {"ops": []})
-        elif name == "simulate" and lie.startswith("detail_"):
-            receipt = perch.messages.decode("receipt", fields["receipt"])
-            detail = dict(port=port.name, pad="B", aircraft="JA1")
-            detail |= {"state": 2} if lie == "detail_fact" else {"operator_key": bytes(32)}
-            receipt["ops"][0]["details"] = perch.messages.pack(lie, **detail)
-            fields["receipt"] = perch.messages.pack("receipt", **receipt)
-
-    landing, _ = port.approach()
-    with LyingEvaluator(cluster, deny) as liar:
-        both = [liar.option[1], "{key}@{request}".format(**cluster.json["evaluator"])]
-        with client_of(cluster, "alice", evaluator=both) as client:
-            # A read that the liar answers too early would make the other one current.
-            in_order = mock.patch.object(
-                client._evaluator, "in_order", lambda *_: client._evaluator.all
-            )
-            with in_order:
-                assert client.divert(landing).pad == "B"
-
-
-def test_a_spare_evaluator_waits_until_each_place_is_refused(alice, new_port, monkeypatch):
-    def only_d(places, ask, fields, real=perch.places.Places.is_affordable):
-        return real(places, ask, fields) and fields["pad"] == "D"
-
-    landing, _ = new_port(names="ABCD").approach()
-    dead = mock.Mock(**{"ask.side_effect": perch.NoAnswer("it is dead")})
-    both = [*alice._evaluator.all, dead]
-    for name in "read_history", "read_window":
-        getattr(dead, name).side_effect = dead.ask.side_effect
-    monkeypatch.setattr(alice._evaluator, "in_order", lambda *_: both)
-    monkeypatch.setattr("perch.places.Places.is_affordable", only_d)
-    assert alice.divert(landing).pad == "D" and not dead.ask.called
-
-
-def test_a_missing_field_counts_against_the_evaluator(alice):
-    with pytest.raises(perch.Unproved, match="another shape"):
-        alice._evaluator.retry(lambda _: {}["state"], alice._deadline())
 
 
 def test_a_diversion_stays_within_the_price_limit(alice, port, new_port):

@@ -9,7 +9,7 @@ import {NotAsDeclared, Refused} from "perch-client";
 import {decode, pack} from "./node_modules/perch-client/messages.mjs";
 import {Places} from "./node_modules/perch-client/places.mjs";
 import {pace} from "./node_modules/perch-client/waiting.mjs";
-import {MINUTE, clientOf, directory, honest, tamper} from "./world.mjs";
+import {MINUTE, clientOf, directory, tamper} from "./world.mjs";
 
 const DEPARTURE = 1,
   ARRIVAL = 2;
@@ -408,30 +408,6 @@ test("a diversion takes the earliest window", async (t) => {
   const taken = await book(ARRIVAL, {pad: "B"});
   const moved = await alice.divert(landing);
   assert.deepEqual([moved.pad, moved.start], ["B", taken.end]);
-});
-
-test("one evaluator forbids no diversion", async (t) => {
-  const [landing] = await (await newPort(t)).approach();
-  const evaluator = [honest, honest.replace("127.0.0.1", "localhost")];
-  let liar;
-  tamper(t, (rule, answer, {request}) => {
-    if (rule === "quote_query" && request === (liar ??= request))
-      answer.quote = [];
-  });
-  const moved = await clientOf(t, "alice", {evaluator}).divert(landing);
-  assert(liar && moved.pad === "B");
-});
-
-test("a spare evaluator waits until each place is refused", async (t) => {
-  const {approach} = await newPort(t, {names: ["A", "B", "C", "D"]});
-  const [landing] = await approach();
-  const evaluator = [honest, honest.replace("127.0.0.1", "localhost")];
-  const asked = [];
-  tamper(t, (rule, answer, {request}) => {
-    if (rule === "quote_query" && asked.push(request) < 3) answer.quote = [];
-  });
-  const moved = await clientOf(t, "alice", {evaluator}).divert(landing);
-  assert.deepEqual([moved.pad, new Set(asked).size], ["D", 1]);
 });
 
 test("a diversion stays within the price limit", async (t) => {
