@@ -260,6 +260,9 @@ def test_undelivered_bytes_close_a_connection(world, patient, monkeypatch):
             links.ask(node, "head_query")
         connection = links.io.connections[node]
         monkeypatch.setattr(connection, "read", lambda ready: None)
+        # The first measurement after a read counts all bytes as delivered.
+        unread = connection.unread.values()
+        until(lambda: not any(each.was_emptied for each in unread), WAIT_S, "a measurement")
         with pytest.raises(perch.messages.Malformed, match="more data"):
             links.ask(node, "blocks_query", from_=1, blocks_max=256)
         assert not connection.sockets
