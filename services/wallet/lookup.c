@@ -8,6 +8,7 @@
 
 #include "client/host.h"
 #include "gaps.h"
+#include "proved.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
 
@@ -188,7 +189,7 @@ int lookup_stay(struct wallet *wallet, const char *argument,
 	struct perch_id id = wallet_id(wallet, argument);
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = lookup_reservation(wallet, &id, out, NULL);
+	int code = proved_reservation(wallet, &id, out);
 	if (code != EXIT_GRANTED)
 		return code;
 

@@ -53,7 +53,7 @@ bool lookup_await_height(
 	struct wallet *wallet, uint64_t height, int64_t limit_ms);
 
 /* Connect, and read the reservation that an argument names. Exit unless its
- * aircraft is on the pad. Returns as lookup_reservation does. */
+ * aircraft is on the pad. Returns as proved_reservation does. */
 int lookup_stay(struct wallet *wallet, const char *argument,
 	struct perch_reservation *out);
 

@@ -279,6 +279,7 @@ bool wallet_check_evaluator(struct wallet *wallet)
 
 	wallet->live_node = (size_t)event.node;
 	uint64_t height = event.head->final_height;
+	wallet->final_height = height;
 	int64_t until = perch_now() + catch_up_ms(wallet);
 	while (height > 0 && perch_now() < until) {
 		if (perch_history(wallet->client, NULL, &nobody, NULL, 0,

@@ -42,6 +42,7 @@ struct wallet {
 	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
 	size_t live_node; /* the node that answered wallet_check_evaluator */
+	uint64_t final_height; /* the height that this node has reported */
 	int signals;
 	/* Unless NULL, this serves other requests during wallet_next. */
 	bool (*next)(
@@ -149,8 +150,7 @@ bool wallet_wait(
 /* Wait until the evaluator has reached the nodes' final height, for at most a
  * tenth of --timeout or 1 s, whichever is longer. */
 void wallet_await_evaluator(struct wallet *wallet);
-/* True if the settings or the nodes name an evaluator. The first call may wait
- * for the nodes. */
+/* True if the settings or nodes name an evaluator. The first call may wait. */
 bool wallet_has_evaluator(const struct wallet *wallet);
 /* The same, with the client's current timeout for each query. True only if the
  * answers show that the evaluator has that height. */

@@ -364,6 +364,7 @@ bool need_record(struct plan_draft *draft, const struct half *half)
 		return true;
 
 	const struct perch_reservation *record = &half->row->record;
+	draft->halves[half->row - draft->facts->rows].is_relied = true;
 	if (!half->port->exists && need_port(draft, record->port) == NULL)
 		return false;
 	if (half->old.pad == NO_PAD) {

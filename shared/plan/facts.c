@@ -307,6 +307,8 @@ void plan_add_own(struct plan_facts *facts,
 {
 	struct known_row *row = put_row(facts, &reservation->id);
 
+	if (row->is_proved)
+		return;
 	row->record = *reservation;
 	row->port = put_port(facts, reservation->port);
 	if (own_ms > 0)

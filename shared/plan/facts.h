@@ -2,8 +2,8 @@
  *
  * The facts begin empty. plan_make lists the facts that it needs, and its
  * caller fetches them: from an evaluator, or from a state (ledger.h). Adding a
- * fact twice, or one that is not needed, does no harm. Facts choose what to
- * sign, and prove nothing.
+ * fact twice, or one that is not needed, does no harm. A program that signs
+ * must prove the reservations on which its plan relies: see proof.h.
  */
 #ifndef PERCH_PLAN_FACTS_H
 #define PERCH_PLAN_FACTS_H

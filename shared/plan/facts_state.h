@@ -63,6 +63,7 @@ struct known_row {
 	struct perch_reservation record; /* version 0: from a line of the log */
 	const struct known_port *port;
 	time_ms own_ms;
+	bool is_proved; /* nothing replaces the record */
 
 	/* The log has the window before any go-around or diversion. */
 	const struct known_port *planned_port; /* NULL: no line was added */

@@ -37,6 +37,7 @@ struct half {
 	bool is_edited; /* the request books, moves or reassigns it */
 	bool is_gone;   /* the plan cancels it */
 	bool is_marked; /* selected, or matched with a wish */
+	bool is_relied; /* a stage has asked for its record */
 	bool has_fixed_pad, has_fixed_end;
 	const char *taker; /* the aircraft that a resumed swap names */
 	int usual_pad;     /* people expect the aircraft there */
@@ -240,6 +241,9 @@ void connect_booked(struct plan_draft *draft, const char *aircraft);
 void connect_flights(struct plan_draft *draft);
 void choose_pads(struct plan_draft *draft);
 void order_steps(struct plan_draft *draft);
+
+/* proof.c: write plan.unproved. */
+void proof_list_unproved(struct plan_draft *draft);
 
 /* causes.c: mark the notes of a finished plan that repeat a cause. */
 void causes_merge(struct plan *plan, const struct plan_request *request);

@@ -20,6 +20,7 @@ void plan_clear(struct plan *plan)
 	free(plan->notes);
 	free(plan->steps);
 	free(plan->txs);
+	free(plan->unproved);
 	memset(plan, 0, sizeof(*plan));
 }
 
@@ -250,7 +251,8 @@ static enum err run_stages(struct plan_draft draft)
 {
 	void (*const stages[])(struct plan_draft *) = {check_request,
 		edit_flights, search_times, check_times, connect_flights,
-		choose_pads, describe_flights, update_notes, finish};
+		choose_pads, describe_flights, update_notes, finish,
+		proof_list_unproved};
 	size_t work = draft.plan->work;
 
 	plan_clear(draft.plan);
@@ -379,7 +381,8 @@ enum err plan_make(struct plan *out, const struct plan_facts *facts,
 
 	if (err != ERR_OK)
 		out->flight_count = out->note_count = out->step_count =
-			out->tx_count = out->obstacle_count = 0;
+			out->tx_count = out->unproved_count =
+				out->obstacle_count = 0;
 	causes_merge(out, request);
 	return err;
 }

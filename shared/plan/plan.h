@@ -78,6 +78,11 @@ struct plan {
 	struct plan_tx *txs;
 	size_t need_count, flight_count, note_count, step_count, tx_count;
 
+	/* The live reservations that decide the steps, and have no proof yet.
+	 */
+	struct plan_window *unproved;
+	size_t unproved_count;
+
 	/* A plan with an obstacle must not be signed. But if `is_refusable`,
 	 * the ledger checks all these obstacles itself: a single transaction
 	 * can be tried or sent, to get the receipt of its refusal. */

@@ -9,6 +9,7 @@
 #include "contract/contract.h"
 #include "contract/suspension.h"
 #include "wallet/policy.h"
+#include "wallet/proved.h"
 
 static const struct setting own[] = {
 	{"party", "KEY", "public key of the operator", NULL, true},
@@ -18,15 +19,16 @@ static const struct setting own[] = {
 /* Add a cancellation, unless the aircraft may be flying. A flight's landing
  * ends with its take-off. Return an exit code. */
 static int add_line(struct wallet *wallet, struct perch_tx *tx,
-	const struct perch_logged_flight *line)
+	const struct perch_logged_flight *line, const struct perch_key *party)
 {
 	struct perch_reservation found;
 
 	if (line->state != PERCH_HELD && line->state != PERCH_CONFIRMED)
 		return EXIT_GRANTED;
 
-	int code = lookup_reservation(wallet, &line->reservation, &found, NULL);
-	if (code != EXIT_GRANTED ||
+	int code = proved_reservation(wallet, &line->reservation, &found);
+	if (code != EXIT_GRANTED || found.state >= PERCH_WAITLISTED ||
+		memcmp(&found.operator_key, party, sizeof(*party)) != 0 ||
 		reservation_may_be_flying(found.state, found.flags) ||
 		(found.has_pair && found.movement == PERCH_ARRIVAL))
 		return code;
@@ -60,7 +62,7 @@ static int add_log(struct wallet *wallet, struct perch_tx *tx,
 			memcpy(cursor, page.next.data, next.size);
 
 		for (size_t i = 0; i < page.flights_count; i++) {
-			code = add_line(wallet, tx, &page.flights[i]);
+			code = add_line(wallet, tx, &page.flights[i], party);
 			if (code != EXIT_GRANTED ||
 				tx->op_count == PERCH_OPS_MAX)
 				return code;

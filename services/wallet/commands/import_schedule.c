@@ -94,23 +94,6 @@ static void read_rows(struct flight_import *self)
 	self->planning.request.flight_count = schedule.count;
 }
 
-/* Only an aircraft's own log finds a dock in which it has rested for months. */
-static void fetch_aircraft(struct planning *planning)
-{
-	const struct plan_wish *rows = planning->request.flights;
-	struct plan_need need = {PLAN_NEED_FLIGHTS, .period = {perch_now()}};
-
-	for (size_t i = 0; i < planning->request.flight_count; i++) {
-		size_t first = 0;
-
-		while (strcmp(rows[first].aircraft, rows[i].aircraft) != 0)
-			first++;
-		memcpy(need.name, rows[i].aircraft, sizeof(need.name));
-		if (first == i)
-			fetch_need(&planning->fetch, &need);
-	}
-}
-
 /* ---- booking ---- */
 
 /* True if no later step serves the same row. */
@@ -151,7 +134,6 @@ static int import_rows(struct flight_import *self)
 	if (self->import.sheet.mistakes > 0)
 		return EXIT_REFUSED;
 
-	fetch_aircraft(planning);
 	if (!planning_make(planning) || !planning_try(planning) ||
 		(planning->plan.obstacle_count == 0 &&
 			!planning_quote(planning)))

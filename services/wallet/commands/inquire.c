@@ -17,6 +17,7 @@
 #include "service/output.h"
 #include "wallet/locks.h"
 #include "wallet/profile.h"
+#include "wallet/proved.h"
 #include "wallet/restrictions.h"
 #include "wallet/values.h"
 
@@ -504,22 +505,13 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 
 /* ---- a port's timetable ---- */
 
-enum { TRIES_MAX = 8, LISTED_MAX = 1000 };
+enum { LISTED_MAX = 1000 };
 
 /* Print why no answer was proved, and return the exit code. */
 static int print_unproved(struct wallet *wallet, enum port_read_result result)
 {
-	const char *code = "busy";
-	const char *text = wallet_localize(wallet,
-		"the timetable changed while it was being verified; try again");
-
-	if (result == PORT_READ_FALSE) {
-		code = perch_err_name(PERCH_ERR_ROOT);
-		text = wallet_localize(wallet,
-			"the evaluator's answer is not what the ledger "
-			"proves; do not use it");
-	}
-	fprintf(stderr, "%s: %s: %s\n", wallet->program, code, text);
+	fprintf(stderr, "%s: %s: %s\n", wallet->program, proved_word(result),
+		proved_text(wallet, result));
 	return EXIT_UNKNOWN;
 }
 
@@ -531,7 +523,7 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 {
 	enum port_read_result result = PORT_READ_OUTDATED;
 
-	for (int i = 0; i < TRIES_MAX; i++) {
+	for (int i = 0; i < PROVED_TRIES_MAX; i++) {
 		port_reader_request(reader, wallet->client);
 		do {
 			enum perch_err err = reader->request == 0
@@ -647,88 +639,23 @@ static int print_timetable(struct wallet *wallet, struct port_reader *reader)
 
 /* ---- a proved window ---- */
 
-/* Add a page's reservations that are not in the list yet, up to `count_max`.
- * Return true if there were any. */
-static bool add_page(struct port_reader *reader,
-	const struct perch_timetable *page, size_t count_max)
-{
-	size_t before = reader->count;
-
-	for (size_t i = 0;
-		i < page->reservations_count && reader->count < count_max;
-		i++) {
-		if (!port_reader_has(reader, &page->reservations[i]))
-			reader->list[reader->count++] = page->reservations[i];
-	}
-	return reader->count > before;
-}
-
-/* Put the reservations that a window's proof shows into the reader's list. */
-static int read_shown(struct wallet *wallet, struct port_reader *reader,
-	const struct perch_window *window)
-{
-	size_t wanted = window->shown < PERCH_PROOF_MAX ? window->shown
-							: PERCH_PROOF_MAX;
-
-	reader->is_mixed = false;
-	reader->count = window->count;
-	memcpy(reader->list, window->reservations,
-		window->count * sizeof(reader->list[0]));
-
-	for (bool more = reader->count > 0; more && reader->count < wanted;) {
-		struct perch_event event;
-		uint64_t request = 0;
-		enum perch_err err = perch_timetable(wallet->client,
-			reader->port, reader->list[reader->count - 1].start,
-			&request);
-		int code = await_answer(wallet, err, request, &event);
-
-		if (code != EXIT_GRANTED)
-			return code;
-		reader->is_mixed =
-			event.timetable->as_of.height != window->proof.height;
-		more = !reader->is_mixed &&
-		       add_page(reader, event.timetable, wanted);
-	}
-	return EXIT_GRANTED;
-}
-
 /* Prove a window. The reader's list then has at least its reservations. */
 static int read_window(struct wallet *wallet, struct port_reader *reader,
 	int64_t start, int64_t end)
 {
-	static struct perch_window window; /* outlasts the next request */
-	enum port_read_result result = PORT_READ_OUTDATED;
+	struct perch_event event;
+	enum port_read_result result = proved_window(
+		wallet, reader, (struct period){start, end}, 0, &event);
 
-	for (int i = 0; i < TRIES_MAX; i++) {
-		struct perch_event event;
-		uint64_t request = 0;
-
-		if (perch_prove_window(wallet->client, reader->port, start, end,
-			    &request) != PERCH_OK)
-			refuse_names(wallet);
-		if (!wallet_wait(wallet, request, &event))
-			return EXIT_UNKNOWN;
-		if (event.type == PERCH_EVENT_FAILED)
-			return wallet_print_failure(wallet, &event);
-
-		window = *event.window;
-		int code = read_shown(wallet, reader, &window);
-		if (code != EXIT_GRANTED)
-			return code;
-		if (perch_window_check(&window, reader->port, start, end,
-			    reader->list, reader->count) == PERCH_OK) {
-			reader->proof = window.proof;
-			return EXIT_GRANTED;
-		}
-
-		result =
-			reader->is_mixed ? PORT_READ_OUTDATED : PORT_READ_FALSE;
-		if (!perch_switch_evaluator(wallet->client) &&
-			result == PORT_READ_FALSE)
-			break;
-	}
-	return print_unproved(wallet, result);
+	if (result == PORT_READ_PROVED)
+		return EXIT_GRANTED;
+	if (result != PORT_READ_UNPROVED)
+		return print_unproved(wallet, result);
+	if (event.type == PERCH_EVENT_FAILED)
+		return wallet_print_failure(wallet, &event);
+	if (event.err != PERCH_OK)
+		refuse_names(wallet);
+	return EXIT_UNKNOWN;
 }
 
 /* True if a pad is open, and no reservation of its group is in the way. */

@@ -5,9 +5,8 @@
  * aircraft on a fixed mission still comes to its old pad after a diversion.
  */
 #include "wallet/locks.h"
-#include "wallet/lookup.h"
+#include "wallet/proved.h"
 #include "wallet/print/text.h"
-#include "wallet/request_status.h"
 #include "wallet/values.h"
 
 #include <stdio.h>
@@ -97,12 +96,9 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_lock lock;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = lookup_reservation(wallet, &id, &landing, NULL);
+	int code = proved_reservation(wallet, &id, &landing);
 	if (code != EXIT_GRANTED)
 		return code;
-
-	/* The history has no entry when a landing becomes airborne. */
-	(void)request_status_refresh(wallet, &landing);
 
 	bool is_awaited =
 		(landing.flags & PERCH_AIRBORNE) != 0 ||

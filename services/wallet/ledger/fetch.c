@@ -48,20 +48,39 @@ static bool is_own(
 	return company_has_key(self->wallet, &r->operator_key);
 }
 
-static void add_own(struct fetcher *self, const struct perch_reservation *r)
+/* Return NULL if the port was not fetched. */
+static struct fetched_port *find_port(
+	const struct fetcher *self, const char *name)
+{
+	struct fetched_port *at = self->ports;
+
+	while (at != NULL && strcmp(at->port.record.name, name) != 0)
+		at = at->next;
+	return at;
+}
+
+static uint64_t hourly_of(const struct perch_reservation *r, bool is_alternate)
 {
 	const struct perch_terms *terms = r->terms;
 
+	if (r->terms_count == 0)
+		return 0;
+	if (is_alternate)
+		return terms->alternate_count > 0 ? terms->alternate->hourly
+						  : 0;
+	return terms->rate_count > 0 ? terms->rate->hourly : 0;
+}
+
+static void add_own(struct fetcher *self, const struct perch_reservation *r)
+{
+	struct fetched_port *at = find_port(self, r->port);
+
 	plan_add_own(self->facts, r, 0);
-	for (struct fetched_port *at = self->ports;
-		at != NULL && r->terms_count > 0; at = at->next) {
-		if (strcmp(at->port.record.name, r->port) != 0)
-			continue;
-		if (terms->rate_count > 0 && terms->rate->hourly > at->hourly)
-			at->hourly = terms->rate->hourly;
-		if (terms->alternate_count > 0 &&
-			terms->alternate->hourly > at->alternate_hourly)
-			at->alternate_hourly = terms->alternate->hourly;
+	for (size_t i = 0; i < 2 && at != NULL && r->state < PERCH_WAITLISTED;
+		i++) {
+		if (hourly_of(r, i == 1) > at->claimed[i].hourly)
+			at->claimed[i] = (struct claimed_rate){
+				hourly_of(r, i == 1), r->start};
 	}
 }
 
@@ -95,25 +114,22 @@ static bool depends_on_pad(const struct perch_clause *clauses, size_t count)
 	return false;
 }
 
-struct fetched_port *fetch_port(struct fetcher *self, const char *name)
+/* Write all but `next`. False: there is no such port, or has_failed. */
+static bool read_port(
+	struct fetcher *self, struct fetched_port *out, const char *name)
 {
 	struct perch_event event;
 	uint64_t request;
 
-	for (struct fetched_port *at = self->ports; at != NULL; at = at->next) {
-		if (strcmp(at->port.record.name, name) == 0)
-			return at;
-	}
-
 	const struct perch_timetable *empty =
 		ask_timetable(self, name, perch_now() + HORIZON_MS);
 	if (empty == NULL)
-		return NULL;
-	struct fetched_port found = {{empty->port}, .next = self->ports};
+		return false;
+	struct fetched_port found = {{empty->port}, .next = out->next};
 	if (!fetch_await(self,
 		    perch_ask_policy(self->wallet->client, name, &request),
 		    &request, &event))
-		return NULL;
+		return false;
 
 	const struct perch_policy *policy = &event.policy->policy;
 	found.port.clock = policy_local_time(policy);
@@ -124,11 +140,30 @@ struct fetched_port *fetch_port(struct fetcher *self, const char *name)
 		depends_on_pad(policy->rules, policy->rules_count);
 	self->has_rules |= found.lacks_week;
 	plan_add_port(self->facts, &found.port.record, &found.port.clock, NULL);
+	*out = found;
+	return true;
+}
 
+struct fetched_port *fetch_port(struct fetcher *self, const char *name)
+{
+	struct fetched_port *known = find_port(self, name);
+	struct fetched_port found = {.next = self->ports};
+
+	if (known != NULL || !read_port(self, &found, name))
+		return known;
 	self->ports = malloc(sizeof(found));
 	CHECK(self->ports != NULL);
 	*self->ports = found;
 	return self->ports;
+}
+
+void fetch_restart(struct fetcher *self)
+{
+	plan_facts_free(&self->facts);
+	self->facts = plan_facts_new();
+	self->has_gaps = self->has_aircraft = false;
+	for (struct fetched_port *at = self->ports; at != NULL; at = at->next)
+		(void)read_port(self, at, at->port.record.name);
 }
 
 /* Add the times between a pad's open periods. */
@@ -412,4 +447,86 @@ void fetch_need(struct fetcher *self, const struct plan_need *need)
 		break;
 	}
 	plan_need_done(self->facts, need);
+}
+
+/* ---- proofs ---- */
+
+/* These times decide where a landing ends. */
+static bool has_same_times(
+	const struct perch_port *a, const struct perch_port *b)
+{
+	return a->lead == b->lead && a->before == b->before &&
+	       a->after == b->after && a->duration == b->duration;
+}
+
+static enum port_read_result prove_window(
+	struct fetcher *self, const char *port, struct period time)
+{
+	struct fetched_port *at = fetch_port(self, port);
+	const struct port_reader *reader;
+
+	if (at == NULL)
+		return self->has_failed ? PORT_READ_UNPROVED : PORT_READ_FALSE;
+	enum port_read_result result =
+		proved_read(self->wallet, &reader, port, time);
+	if (result != PORT_READ_PROVED)
+		return result;
+	if (!has_same_times(&at->port.record, &reader->proof.port))
+		return PORT_READ_FALSE;
+
+	for (size_t i = 0; i < reader->count; i++) {
+		const struct perch_reservation *r = &reader->list[i];
+
+		if (!is_own(self, r))
+			continue;
+		plan_add_proved(self->facts, r);
+		if (hourly_of(r, false) > at->hourly)
+			at->hourly = hourly_of(r, false);
+		if (hourly_of(r, true) > at->alternate_hourly)
+			at->alternate_hourly = hourly_of(r, true);
+	}
+	return PORT_READ_PROVED;
+}
+
+/* A proof shows the day before its window anyway. So one proof serves all legs
+ * of a day at a port. */
+enum port_read_result fetch_proofs(
+	struct fetcher *self, const struct plan *plan)
+{
+	for (size_t i = 0; i < plan->unproved_count; i++) {
+		const struct plan_window *first = &plan->unproved[i];
+		struct period time = {first->start, first->start + 1};
+
+		if (plan_has_proved(self->facts, &first->id))
+			continue;
+		for (size_t k = i; k < plan->unproved_count; k++) {
+			const struct plan_window *other = &plan->unproved[k];
+
+			if (strcmp(other->port, first->port) == 0 &&
+				other->start >= time.until &&
+				other->start < time.from + LOCAL_DAY_MS)
+				time.until = other->start + 1;
+		}
+
+		enum port_read_result result =
+			prove_window(self, first->port, time);
+		if (result != PORT_READ_PROVED)
+			return result;
+		if (!plan_has_proved(self->facts, &first->id))
+			return PORT_READ_FALSE;
+	}
+	return PORT_READ_PROVED;
+}
+
+void fetch_rates(struct fetcher *self, struct fetched_port *port)
+{
+	for (size_t i = 0; i < 2; i++) {
+		struct claimed_rate claim = port->claimed[i];
+
+		port->claimed[i].hourly = 0;
+		if (claim.hourly >
+			(i == 0 ? port->hourly : port->alternate_hourly))
+			(void)prove_window(self, port->port.record.name,
+				(struct period){claim.start, claim.start + 1});
+	}
 }

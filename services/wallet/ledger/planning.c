@@ -55,13 +55,34 @@ void planning_close(struct planning *self)
 
 /* ---- the plan ---- */
 
-bool planning_make(struct planning *self)
+/* Only an aircraft's own log finds a dock in which it has rested for months. */
+static void fetch_aircraft(struct planning *self)
+{
+	const struct plan_wish *rows = self->request.flights;
+	struct plan_need need = {PLAN_NEED_FLIGHTS, .period = {perch_now()}};
+
+	for (size_t i = 0; i < self->request.flight_count; i++) {
+		size_t first = 0;
+
+		while (strcmp(rows[first].aircraft, rows[i].aircraft) != 0)
+			first++;
+		memcpy(need.name, rows[i].aircraft, sizeof(need.name));
+		if (first == i)
+			fetch_need(&self->fetch, &need);
+	}
+}
+
+/* Plan with the facts that the planner asks for. */
+static enum err make_unproved(struct planning *self)
 {
 	struct plan *plan = &self->plan;
 	struct fetcher *fetch = &self->fetch;
 	enum err err = ERR_NOT_FOUND;
 
-	self->now = perch_now();
+	if (self->request.action == PLAN_IMPORT && !fetch->has_aircraft)
+		fetch_aircraft(self);
+	fetch->has_aircraft = true;
+
 	while (err == ERR_NOT_FOUND && !fetch->has_failed) {
 		err = plan_make(plan, fetch->facts, &self->request, self->now,
 			WORK_MAX);
@@ -69,12 +90,49 @@ bool planning_make(struct planning *self)
 			i++)
 			fetch_need(fetch, &plan->needs[i]);
 	}
-	self->is_too_large = err == ERR_FULL;
+	return err;
+}
+
+/* A proved record replaces the listed one, so plan again after each proof. */
+static enum port_read_result make_proved(struct planning *self)
+{
+	for (;;) {
+		enum err err = make_unproved(self);
+
+		self->is_too_large = err == ERR_FULL;
+		if (err != ERR_OK)
+			return PORT_READ_UNPROVED;
+		if (self->plan.unproved_count == 0)
+			break;
+
+		enum port_read_result result =
+			fetch_proofs(&self->fetch, &self->plan);
+		if (result != PORT_READ_PROVED)
+			return result;
+	}
+
+	enum plan_verdict verdict = plan_check_proved(
+		&self->plan, self->fetch.facts, &self->request);
+	self->is_not_live = verdict == PLAN_NOT_LIVE;
+	return verdict == PLAN_PROVED ? PORT_READ_PROVED : PORT_READ_FALSE;
+}
+
+bool planning_make(struct planning *self)
+{
+	self->now = perch_now();
+	for (int tries = 1;; tries++) {
+		self->is_not_live = false;
+		self->proof = make_proved(self);
+		if (self->proof != PORT_READ_FALSE ||
+			!proved_may_retry(self->wallet, tries))
+			break;
+		fetch_restart(&self->fetch);
+	}
 
 	free(self->tried);
-	self->tried = calloc(plan->step_count + 1, sizeof(*self->tried));
+	self->tried = calloc(self->plan.step_count + 1, sizeof(*self->tried));
 	CHECK(self->tried != NULL);
-	return err == ERR_OK;
+	return self->proof == PORT_READ_PROVED;
 }
 
 int planning_fail(const struct planning *self)
@@ -86,10 +144,14 @@ int planning_fail(const struct planning *self)
 			wallet_localize(wallet,
 				"the plan is too large, so nothing has "
 				"changed; ask for fewer flights at a time"));
-	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
-		wallet_localize(wallet,
-			"the command was interrupted, or the evaluator gave no "
-			"current answer; nothing was sent, so run it again"));
+	if (self->is_not_live)
+		return wallet_print_error(wallet, EXIT_REFUSED, "state",
+			wallet_localize(wallet,
+				"this flight has ended or is on a waiting "
+				"list, so nothing has changed; name the first "
+				"flight that is still booked"));
+	return wallet_print_error(wallet, EXIT_UNKNOWN,
+		proved_word(self->proof), proved_text(wallet, self->proof));
 }
 
 const struct plan_note *planning_obstacle(

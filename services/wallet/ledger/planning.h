@@ -50,8 +50,10 @@ struct planning {
 
 	struct fetcher fetch;
 	struct plan plan;
-	time_ms now;              /* when the plan was made */
-	bool is_too_large;        /* why there is no plan */
+	time_ms now; /* when the plan was made */
+	/* Why there is no plan. */
+	bool is_too_large, is_not_live;
+	enum port_read_result proof;
 	struct tried_step *tried; /* for each step */
 	struct plan_cost cost;
 
@@ -72,7 +74,8 @@ void planning_close(struct planning *self);
 
 /* The next three return false if they cannot finish; see planning_fail. */
 
-/* Make the plan, which may have obstacles. */
+/* Make the plan, which may have obstacles. Its steps rely on proved records.
+ * After a false answer, begin again with the next evaluator. */
 bool planning_make(struct planning *self);
 /* Make dry runs, and plan again while that avoids a refusal. */
 bool planning_try(struct planning *self);

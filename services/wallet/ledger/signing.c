@@ -107,10 +107,12 @@ static const char *check_terms(struct planning *self, size_t index)
 	limits.has_max_price |=
 		!self->wallet->is_dry_run && !quotes_would_ask(self->wallet);
 
-	const struct fetched_port *port =
+	struct fetched_port *port =
 		limits.has_max_hourly
 			? NULL
 			: fetch_port(&self->fetch, step->after.port);
+	if (port != NULL && signs_rates(step))
+		fetch_rates(&self->fetch, port);
 	if (!signs_rates(step) ||
 		(port != NULL && quote.hourly <= port->hourly))
 		quote.hourly = 0;

@@ -20,8 +20,13 @@ static bool make_plan(struct planning *planning)
 	if (!lookup_can_ask(planning->wallet))
 		return false;
 	planning_open(planning);
-	if (!planning_make(planning))
+	if (!planning_make(planning)) {
+		if (planning->proof == PORT_READ_FALSE &&
+			!planning->is_not_live)
+			warn(planning->wallet,
+				proved_text(planning->wallet, planning->proof));
 		return false;
+	}
 
 	if (planning->request.action == PLAN_BOOK && !planning->fetch.has_rules)
 		return true;

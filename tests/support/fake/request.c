@@ -758,6 +758,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_PORTS_QUERY, .answer = on_ports},
 		{MESSAGE_PROFILES_QUERY, .answer = on_unknown},
 		{MESSAGE_AIRCRAFT_QUERY, .answer = on_aircraft},
+		{MESSAGE_WINDOW_QUERY, .answer = on_unknown},
 		{MESSAGE_POLICY_QUERY, .answer = on_unknown},
 		{MESSAGE_PARTY_QUERY, .answer = on_unknown},
 		{MESSAGE_HEARTBEAT, .answer = fake->lease == NULL

@@ -13,6 +13,7 @@
 
 #include "client/convert.h"
 #include "plan/ledger.h"
+#include "plan/proof.h"
 #include "plan/stop.h"
 
 #define DAY_MS (24 * HOUR)
@@ -235,7 +236,30 @@ static void fetch(
 	plan_need_done(facts, need);
 }
 
+/* Prove plan.unproved. False: one of them is not live. */
+static bool prove(struct plan_facts *facts, const struct plan *made)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < made->unproved_count; i++) {
+		for (size_t k = 0; k < archive.count; k++) {
+			const struct perch_reservation *now =
+				&archive.bookings[k].now;
+
+			if (now->state < PERCH_WAITLISTED &&
+				is_id(&now->id, &made->unproved[i].id)) {
+				plan_add_proved(facts, now);
+				count++;
+			}
+		}
+	}
+	return count == made->unproved_count;
+}
+
 /* ---- planning ---- */
+
+/* Unless NULL, this changes the facts of a wallet after each answer. */
+static void (*lie)(struct plan_facts *facts);
 
 /* Go round the loop of plan.h. Return the facts, which the caller frees. */
 static struct plan_facts *make_plan(
@@ -250,7 +274,11 @@ static struct plan_facts *make_plan(
 		assert_true(round < ROUNDS_MAX && err != ERR_FULL);
 		for (size_t i = 0; i < out->need_count; i++)
 			fetch(facts, &out->needs[i], is_wallet);
-		if (err != ERR_OK)
+		if (is_wallet && lie != NULL)
+			lie(facts);
+		if (is_wallet)
+			assert_true(prove(facts, out));
+		if (err != ERR_OK || (is_wallet && out->unproved_count > 0))
 			continue;
 
 		arena_mark mark = arena_now(state_arena(state));
@@ -333,6 +361,8 @@ static bool dispatcher_plan(const struct plan_request *request)
 	char *lines = plan_lines(&plan, facts);
 	EXPECT(strcmp(lines, last_lines) == 0, "a wallet plans:\n%s", lines);
 	free(lines);
+	EXPECT(plan_check_proved(&plan, facts, request) != PLAN_CONTRADICTED,
+		"true facts contradict each other");
 
 	bool is_ready = plan.obstacle_count == 0 && trial.refusal.code == 0;
 	cost = trial.cost.sums[0].more;

@@ -541,6 +541,92 @@ TEST(a_long_swap_keeps_each_slot_wherever_it_stops)
 		swap_circles(50, 3, done);
 }
 
+/* ---- a lying evaluator ---- */
+
+/* Take-off and landing of JA1's flight, and then of JA2's. */
+static struct perch_reservation claims[4];
+
+static void add_claims(struct plan_facts *facts)
+{
+	for (size_t i = 0; i < 4; i++)
+		plan_add_own(facts, &claims[i], 0);
+}
+
+static void book_two_flights(void)
+{
+	dispatcher_open(0);
+	for (size_t i = 0; i < 2; i++) {
+		time_ms start = f->now + (time_ms)(2 + i) * HOUR;
+		struct plan_wish wish = {
+			.halves = {{"kansai", "", start},
+				{"haneda", "", start + HOUR / 2}}};
+
+		SET_NAME(wish.aircraft, fleet[i]);
+		assert_true(dispatcher_plan(
+			&(struct plan_request){PLAN_BOOK, &wish, 1}));
+		dispatcher_sign(NULL);
+		assert_int_equal(list_day(day, fleet[i]), 2);
+		claims[2 * i] = *day[0];
+		claims[2 * i + 1] = *day[1];
+	}
+}
+
+/* Plan a change of JA1's flight from the claims, and set `cost`. */
+static enum plan_verdict plan_with_claims(
+	enum plan_action action, enum plan_scope scope)
+{
+	struct plan_selected named = {claims[1].id};
+	struct plan_request request = {action, .selected = &named,
+		.selected_count = 1, .scope = scope, .by_ms = 10 * MINUTE};
+
+	lie = add_claims;
+	struct plan_facts *facts = make_plan(&plan, &request, true);
+	enum plan_verdict verdict = plan_check_proved(&plan, facts, &request);
+	lie = NULL;
+	cost = wallet_cost(facts);
+	plan_facts_free(&facts);
+	return verdict;
+}
+
+TEST(a_false_pair_cancels_no_other_flight)
+{
+	book_two_flights();
+	claims[1].pair = claims[2].id;
+	claims[2].pair = claims[1].id;
+
+	assert_int_equal(
+		plan_with_claims(PLAN_CANCEL, PLAN_FLIGHT), PLAN_PROVED);
+	assert_int_equal(plan.step_count, 1);
+	assert_true(is_id(&plan.steps->before.id, &claims[0].id));
+}
+
+TEST(a_false_window_or_price_changes_no_delay)
+{
+	book_two_flights();
+	time_ms start = claims[0].start;
+	claims[0].start -= HOUR;
+	claims[0].terms->due += 1000;
+
+	assert_int_equal(
+		plan_with_claims(PLAN_DELAY, PLAN_FLIGHT), PLAN_PROVED);
+	assert_int_equal(plan.flights->after[0].start, start + 10 * MINUTE);
+	assert_int_equal(cost, 0);
+}
+
+TEST(a_false_end_selects_no_other_flight)
+{
+	book_two_flights();
+	claims[0].state = PERCH_RELEASED;
+	assert_int_equal(
+		plan_with_claims(PLAN_DELAY, PLAN_FLIGHT), PLAN_CONTRADICTED);
+
+	claims[1].state = PERCH_RELEASED;
+	SET_NAME(claims[0].aircraft, "JA2");
+	SET_NAME(claims[1].aircraft, "JA2");
+	assert_int_equal(
+		plan_with_claims(PLAN_CANCEL, PLAN_DAY), PLAN_NOT_LIVE);
+}
+
 TEST(a_plan_has_a_limit_of_work)
 {
 	struct plan_wish wishes[TRIP_MAX];

@@ -678,13 +678,14 @@ TEST(by_id)
 	assert_out("history 11220000000000000000000000000000 "
 		   "--json --config %C",
 		0, "\"to\":\"confirmed\"");
-	assert_out("amend 11220000000000000000000000000000 "
+	/* The evaluator cannot prove the window that `amend` would keep. */
+	assert_err("amend 11220000000000000000000000000000 "
 		   "--pad b --config %C",
-		0, "amended");
+		3, "nothing was sent");
 	assert_out("cancel 11220000000000000000000000000000 "
 		   "--config %C",
 		0, "cancelled");
-	assert_int_equal(fixture.net.chain.count, 3);
+	assert_int_equal(fixture.net.chain.count, 2);
 	/* "not_found" gives exit code 1. "behind" gives 3: no answer yet. */
 	fixture.net.evaluator.refusal = "not_found";
 	assert_int_equal(run("status 99990000000000000000000000000000 "

@@ -1,0 +1,192 @@
+/* wallet/proved.c -- see proved.h. */
+#include "proved.h"
+
+#include <string.h>
+
+#include "lookup.h"
+
+static bool await_event(struct wallet *wallet, enum perch_err err,
+	const uint64_t *request, struct perch_event *event)
+{
+	*event = (struct perch_event){.type = PERCH_EVENT_WAKE, .err = err};
+	return err == PERCH_OK && wallet_wait(wallet, *request, event) &&
+	       event->type != PERCH_EVENT_FAILED;
+}
+
+/* Add a page's reservations that are not in the list yet, up to `count_max`.
+ * Return true if there were any. */
+static bool add_page(struct port_reader *reader,
+	const struct perch_timetable *page, size_t count_max)
+{
+	size_t before = reader->count;
+
+	for (size_t i = 0;
+		i < page->reservations_count && reader->count < count_max;
+		i++) {
+		if (!port_reader_has(reader, &page->reservations[i]))
+			reader->list[reader->count++] = page->reservations[i];
+	}
+	return reader->count > before;
+}
+
+/* Put the reservations that a window's proof shows into the reader's list.
+ * False: `event` has no answer. */
+static bool read_shown(struct wallet *wallet, struct port_reader *reader,
+	const struct perch_window *window, struct perch_event *event)
+{
+	size_t wanted = window->shown < PERCH_PROOF_MAX ? window->shown
+							: PERCH_PROOF_MAX;
+
+	reader->is_mixed = false;
+	reader->count = window->count;
+	memcpy(reader->list, window->reservations,
+		window->count * sizeof(reader->list[0]));
+
+	for (bool more = reader->count > 0; more && reader->count < wanted;) {
+		uint64_t request;
+		enum perch_err err = perch_timetable(wallet->client,
+			reader->port, reader->list[reader->count - 1].start,
+			&request);
+
+		if (!await_event(wallet, err, &request, event))
+			return false;
+		reader->is_mixed =
+			event->timetable->as_of.height != window->proof.height;
+		more = !reader->is_mixed &&
+		       add_page(reader, event->timetable, wanted);
+	}
+	return true;
+}
+
+enum port_read_result proved_window(struct wallet *wallet,
+	struct port_reader *reader, struct period time, uint64_t least_height,
+	struct perch_event *event)
+{
+	static struct perch_window window; /* outlasts the next request */
+	enum port_read_result result = PORT_READ_OUTDATED;
+
+	for (int i = 0; i < PROVED_TRIES_MAX; i++) {
+		uint64_t request;
+		enum perch_err err = perch_prove_window(wallet->client,
+			reader->port, time.from, time.until, &request);
+
+		if (!await_event(wallet, err, &request, event))
+			return PORT_READ_UNPROVED;
+		window = *event->window;
+		if (!read_shown(wallet, reader, &window, event))
+			return PORT_READ_UNPROVED;
+
+		bool is_old = window.proof.height < least_height;
+		if (!is_old && perch_window_check(&window, reader->port,
+				       time.from, time.until, reader->list,
+				       reader->count) == PERCH_OK) {
+			reader->proof = window.proof;
+			return PORT_READ_PROVED;
+		}
+
+		result = is_old || reader->is_mixed ? PORT_READ_OUTDATED
+						    : PORT_READ_FALSE;
+		if (!perch_switch_evaluator(wallet->client) &&
+			result == PORT_READ_FALSE)
+			break;
+	}
+	return result;
+}
+
+enum port_read_result proved_read(struct wallet *wallet,
+	const struct port_reader **out, const char *port, struct period time)
+{
+	static struct port_reader reader;
+	struct perch_event event;
+
+	reader.port = port;
+	*out = &reader;
+	enum port_read_result result = proved_window(
+		wallet, &reader, time, wallet->final_height, &event);
+
+	/* The evaluator has listed a reservation at this port and time. */
+	bool is_invented = result == PORT_READ_UNPROVED &&
+			   (event.type == PERCH_EVENT_FAILED
+					   ? event.err == PERCH_ERR_NOT_FOUND
+					   : event.err != PERCH_OK);
+	return is_invented ? PORT_READ_FALSE : result;
+}
+
+/* A block can come between an honest list and the proof, so even the only
+ * evaluator gets a second try. */
+bool proved_may_retry(struct wallet *wallet, int tries)
+{
+	if (tries >= PROVED_TRIES_MAX ||
+		(!perch_switch_evaluator(wallet->client) && tries > 1))
+		return false;
+	wallet_await_evaluator(wallet);
+	return true;
+}
+
+/* Replace a record by the proved one with this id. */
+static enum port_read_result prove_record(struct wallet *wallet,
+	const struct perch_id *id, struct perch_reservation *record)
+{
+	const struct port_reader *reader;
+	enum port_read_result result =
+		proved_read(wallet, &reader, record->port,
+			(struct period){record->start, record->start + 1});
+
+	if (result != PORT_READ_PROVED)
+		return result;
+	for (size_t i = 0; i < reader->count; i++) {
+		if (memcmp(&reader->list[i].id, id, sizeof(*id)) == 0) {
+			*record = reader->list[i];
+			return PORT_READ_PROVED;
+		}
+	}
+	return PORT_READ_FALSE;
+}
+
+int proved_reservation(struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out)
+{
+	enum port_read_result result;
+	int tries = 0;
+
+	do {
+		int code = lookup_reservation(wallet, id, out, NULL);
+		if (code != EXIT_GRANTED)
+			return code;
+		if (out->state >= PERCH_WAITLISTED) {
+			out->version = out->flags = 0;
+			return EXIT_GRANTED;
+		}
+		result = prove_record(wallet, id, out);
+	} while (
+		result == PORT_READ_FALSE && proved_may_retry(wallet, ++tries));
+
+	return result == PORT_READ_PROVED
+		       ? EXIT_GRANTED
+		       : wallet_print_error(wallet, EXIT_UNKNOWN,
+				 proved_word(result),
+				 proved_text(wallet, result));
+}
+
+const char *proved_word(enum port_read_result result)
+{
+	return result == PORT_READ_FALSE      ? perch_err_name(PERCH_ERR_ROOT)
+	       : result == PORT_READ_OUTDATED ? "busy"
+					      : "interrupted";
+}
+
+const char *proved_text(
+	const struct wallet *wallet, enum port_read_result result)
+{
+	if (result == PORT_READ_FALSE)
+		return wallet_localize(wallet,
+			"the evaluator's answer is not what the ledger "
+			"proves; do not use it");
+	if (result == PORT_READ_OUTDATED)
+		return wallet_localize(wallet,
+			"the timetable changed while it was being verified; "
+			"try again");
+	return wallet_localize(wallet,
+		"the command was interrupted, or the evaluator gave no "
+		"current answer; nothing was sent, so run it again");
+}
