@@ -154,11 +154,13 @@ static uint64_t price_of_time(const struct perch_rate *rate, uint64_t length_ms)
 	return rate_interpolate(&record, length_ms);
 }
 
-static uint64_t cancellation_fee(
-	const struct perch_reservation *record, time_ms now)
+/* Return the fee for giving back the time before `end`. */
+static uint64_t late_fee(
+	const struct perch_reservation *record, time_ms end, time_ms now)
 {
 	const struct perch_terms *terms = record->terms;
-	time_ms until = earlier_of(now, record->end) + terms->rate->notice;
+	time_ms until = earlier_of(
+		earlier_of(now, record->end) + terms->rate->notice, end);
 	uint64_t whole = terms->due + terms->added;
 
 	if (until <= record->start || record->state == PERCH_WAITLISTED)
@@ -184,6 +186,21 @@ static bool has_rate(const struct perch_reservation *record)
 	return record->terms_count > 0 && record->terms->rate_count > 0;
 }
 
+/* A quote has no proof. But a move pays like a cancellation for the old time
+ * before the new window, or for all of it if the new window ends before it. */
+static uint64_t forfeit_of(const struct plan_step *step,
+	const struct perch_reservation *record, time_ms now)
+{
+	const struct plan_window *old = &step->before, *next = &step->after;
+	uint64_t least = 0;
+
+	if (has_rate(record) && old->start == record->start &&
+		old->end == record->end)
+		least = late_fee(record,
+			next->end <= old->start ? INT64_MAX : next->start, now);
+	return least > step->price.forfeit ? least : step->price.forfeit;
+}
+
 static bool count_step(struct plan_cost *cost, struct running_price *prices,
 	const struct plan_step *step, const struct plan_facts *facts,
 	time_ms now)
@@ -202,13 +219,13 @@ static bool count_step(struct plan_cost *cost, struct running_price *prices,
 			old->amount += (int64_t)price->price;
 		} else if (step->kind == PERCH_OP_AMEND) {
 			fits &= cost_add(cost, old->currency, -old->amount,
-				price->forfeit);
+				forfeit_of(step, &row->record, now));
 			old->amount = (int64_t)price->price;
 			SET_TEXT(old->currency, price->currency);
 		} else if (step->kind == PERCH_OP_CANCEL &&
 			   has_rate(&row->record)) {
 			fits &= cost_add(cost, old->currency, -old->amount,
-				cancellation_fee(&row->record, now));
+				late_fee(&row->record, INT64_MAX, now));
 		}
 	}
 	return fits;

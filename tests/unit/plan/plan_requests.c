@@ -613,6 +613,23 @@ TEST(a_false_window_or_price_changes_no_delay)
 	assert_int_equal(cost, 0);
 }
 
+TEST(a_false_quote_hides_no_fee)
+{
+	book_two_flights();
+	go_to(claims[0].start + MINUTE);
+	struct plan_request request = {PLAN_DELAY,
+		.selected = &(struct plan_selected){claims[0].id},
+		.selected_count = 1, .by_ms = 10 * MINUTE};
+	struct plan_facts *facts = make_plan(&plan, &request, true);
+	int64_t true_cost = wallet_cost(facts);
+
+	for (size_t i = 0; i < plan.step_count; i++)
+		plan.steps[i].price.forfeit = 0;
+	assert_true(true_cost > 0);
+	assert_int_equal(wallet_cost(facts), true_cost);
+	plan_facts_free(&facts);
+}
+
 TEST(a_false_end_selects_no_other_flight)
 {
 	book_two_flights();
