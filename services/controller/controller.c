@@ -73,20 +73,17 @@ void controller_open_to_hold(
 		resume_movements(controller, controller->holder, &setup);
 }
 
-static const struct pad_mark standby_mark = {"standby", "", ""};
-
 /* Read the stop buttons while the nodes give no lease. Otherwise a press would
  * be lost, and an aircraft would later be cleared onto the person. A second
  * controller leaves the buttons to the one in service. */
 static void watch_buttons(
 	struct controller *controller, const struct port_logic *port)
 {
-	const struct tenure *tenure = &port->duty.tenure;
 	time_ms now = port->clock.read.monotonic;
 
 	if (controller->device != NULL || controller->holder != NULL ||
 		controller->driver->open_to_watch == NULL ||
-		tenure->is_second ||
+		port->duty.tenure.is_second ||
 		controller->orders.journal.pads[0].name[0] == '\0') {
 		controller->watch_at = 0;
 		return;
@@ -98,10 +95,6 @@ static void watch_buttons(
 
 	struct driver_setup setup = controller->setup;
 	setup.data = NULL;
-	setup.may_be_shared =
-		tenure->is_standby || tenure->is_opposed ||
-		port->duty.was_replaced ||
-		marks_has(&controller->orders.directory, standby_mark);
 	open_holder(controller, &setup, port->clock.now,
 		controller->driver->open_to_watch);
 	controller->watch_at = 0;
@@ -290,11 +283,6 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 		controller->is_second = port->duty.tenure.is_second;
 		(void)marks_put(&controller->orders.directory, second_mark,
 			controller->is_second);
-	}
-	if (!controller->had_standby && port->duty.tenure.had_standby) {
-		controller->had_standby = true;
-		(void)marks_put(
-			&controller->orders.directory, standby_mark, true);
 	}
 	watch_buttons(controller, port);
 

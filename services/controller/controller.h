@@ -27,7 +27,6 @@ struct controller {
 	size_t held_pads; /* the pads of the holder's setup */
 	time_ms watch_at; /* the next try to open it to watch (monotonic), or 0
 			   */
-	bool had_standby; /* this process has marked that on disk */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */

@@ -42,8 +42,6 @@ struct driver_setup {
 	bool lacks_ledger; /* the pads are those of the setting `pads` */
 	/* Another controller has served the port since `data` was written. */
 	bool was_replaced;
-	/* For open_to_watch: another computer may be wired to the pads. */
-	bool may_be_shared;
 	/* The ledger had the pad as unusable when the driver got it, and `data`
 	 * lacks the cause. That may be an aircraft which stands there. */
 	bool was_unusable[PERCH_PADS_MAX];

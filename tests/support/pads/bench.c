@@ -139,9 +139,8 @@ void open_driver(void)
 	driver()->open(rig.device, &setup, rig.now);
 }
 
-bool open_driver_to_watch(bool may_be_shared)
+bool open_driver_to_watch(void)
 {
-	setup.may_be_shared = may_be_shared;
 	rig.device = calloc(1, driver()->size);
 	if (driver()->open_to_watch(rig.device, &setup, rig.now))
 		return true;

@@ -22,7 +22,7 @@ void finish(void);
 /* Start or end the driver alone, as a restart does. */
 void open_driver(void);
 void close_driver(void);
-bool open_driver_to_watch(bool may_be_shared);
+bool open_driver_to_watch(void);
 /* The port's pads are A, B and C. The rig has no device for C. */
 void restart_with_pads(size_t count);
 void add_pad(void);

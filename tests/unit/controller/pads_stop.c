@@ -207,10 +207,8 @@ static void a_press_is_reported_without_the_lease(const struct rig_ops *ops)
 {
 	begin(ops);
 	close_driver();
-	if (ops->driver == driver_find("program"))
-		assert_false(open_driver_to_watch(true));
 	rig.is_silent = ops == &rig_mavlink; /* no socket is open */
-	assert_true(open_driver_to_watch(false));
+	assert_true(open_driver_to_watch());
 	advance(5 * SECOND);
 	shows_a_press(1);
 	finish();
@@ -250,7 +248,7 @@ static void run_suite(const struct rig_ops *ops)
 
 	print_message("  a press is reported\n");
 	a_press_is_reported(ops);
-	if (ops != &rig_sim && ops != &rig_file)
+	if (ops->driver->open_to_watch != NULL)
 		a_press_is_reported_without_the_lease(ops);
 }
 

@@ -320,14 +320,11 @@ TEST(a_controller_that_was_replaced_holds_nothing)
 
 /* ---- a driver that only reads the stop buttons; see also pads_stop.c ---- */
 
-static bool may_be_shared;
-
 static bool open_to_watch(
 	void *device, const struct driver_setup *setup, time_ms now)
 {
 	(void)device, (void)now;
 	assert_null(setup->data);
-	may_be_shared = setup->may_be_shared;
 	return true;
 }
 
@@ -357,27 +354,14 @@ TEST(a_press_before_the_nodes_are_reached_stops_the_pad_later)
 	assert_non_null(controller.device);
 	assert_null(controller.holder);
 	assert_true(core_is_stopped(&port.core, 0));
-	assert_false(may_be_shared);
 	controller_close(&controller);
 }
 
-TEST(a_standby_that_was_seen_once_may_share_the_pads)
+/* Its device would then ignore the computer that has replaced this one. */
+TEST(no_pad_program_is_started_without_the_lease)
 {
-	static char folder[PATH_SIZE];
-
-	directory_make(folder);
-	data = folder;
-	start_controller();
-	port.duty.tenure.had_standby = true;
-	run(SECOND);
-	stop_controller();
-
-	set_up();
-	start_watching();
-	assert_true(may_be_shared);
-	stop_controller();
-	data = NULL;
-	directory_remove(folder);
+	assert_null(driver_find("program")->open_to_watch);
+	assert_null(driver_find("program")->open_to_hold);
 }
 
 TEST(a_second_controller_reads_no_button)

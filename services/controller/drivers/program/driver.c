@@ -495,17 +495,6 @@ static void program_open(
 	driver_refuse(setup, "program", command_of(p), why);
 }
 
-/* Without an order, the program gets only `measure`. But a device obeys the
- * computer that has connected last, so a standby in service would lose it. */
-static bool program_open_to_watch(
-	void *self, const struct driver_setup *setup, time_ms now)
-{
-	if (setup->may_be_shared)
-		return false;
-	program_open(self, setup, now);
-	return true;
-}
-
 static void program_add_pads(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
@@ -671,13 +660,14 @@ static enum err program_abort(void *self, size_t index)
 	return state.is == PAD_UNKNOWN ? ERR_UNREACHABLE : ERR_OK;
 }
 
+/* There is no open_to_watch. A device obeys the computer that has connected
+ * last, so a start without the lease could take it from the one in service. */
 const struct driver driver_program = {
 	.name = "program",
 	.size = sizeof(struct program),
 	.settings = settings,
 	.settle_ms = SETTLE_MS,
 	.open = program_open,
-	.open_to_watch = program_open_to_watch,
 	.end = program_end,
 	.add_pads = program_add_pads,
 	.poll = program_poll,
