@@ -7,10 +7,15 @@
 enum { REPEAT_MS = 30000 };
 
 /* True if the policy's last diversion has given the landing its pad. The
- * history may not have shown that yet. */
+ * history may not have shown that yet. A diversion that has expired without a
+ * receipt does not count: the crew was never sent there. */
 static bool is_diverted(const struct pilot *pilot, const struct pilot_leg *leg)
 {
-	return pilot->now < leg->repeat_until || leg->move.arrives_at != 0 ||
+	const struct pilot_move *move = &leg->move;
+	bool may_count = move->height != 0 || pilot->now <= move->valid_until;
+
+	return pilot->now < leg->repeat_until ||
+	       (move->arrives_at != 0 && may_count) ||
 	       pilot_has_diversions_pad(leg);
 }
 

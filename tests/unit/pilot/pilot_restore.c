@@ -171,6 +171,28 @@ TEST(the_old_pads_clearance_does_not_end_a_lost_diversion)
 	assert_string_equal(landing->port, "haneda");
 }
 
+TEST(a_diversion_that_has_expired_is_not_sent_after_a_restore)
+{
+	settings.divert_ms = 30 * SECOND;
+	host.free_pads = 1 << HANEDA;
+	SENT(GO_AROUND).there_ms = NEVER;
+	back_up_in_air();
+	aircraft.is_held = true;
+	run_to_call(&SENT(GO_AROUND));
+	host.free_pads = 0;
+	run_for(30 * SECOND);
+	get_clearance();
+
+	SENT(GO_AROUND) = (struct fake_link){0};
+	backup = ledger;
+	ledger.height += 20;
+	run_for(5 * SECOND);
+	restore(1);
+	assert_int_equal(times_shown("restored"), 1);
+	assert_int_equal(SENT(GO_AROUND).count, 0);
+	assert_int_equal(LANDING_PERMIT, landing->until);
+}
+
 TEST(a_lost_diversion_undoes_no_later_decision)
 {
 	for (int is_colleague = 0; is_colleague < 2; is_colleague++) {
