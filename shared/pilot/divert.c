@@ -209,11 +209,13 @@ bool pilot_has_diversions_pad(const struct pilot_leg *leg)
 /* The budget has counted the forfeit of the lost go-around already. */
 static void on_repeated(struct pilot *pilot, const struct pilot_answer *answer)
 {
+	struct pilot_leg *leg = landing_of(pilot);
+
 	pilot_note_block(pilot, answer);
 	pilot_check_key(pilot, answer);
 	pilot_end_move(pilot, answer);
 	if (is_in_vain(pilot, answer))
-		landing_of(pilot)->repeat_until = 0;
+		leg->repeat_until = earlier_of(leg->repeat_until, pilot->now);
 }
 
 static bool repeat(struct pilot *pilot, struct perch_go_around op)
@@ -252,6 +254,18 @@ static void repeat_diversion(struct pilot *pilot)
 	leg->move.position = lost->position;
 }
 
+static void give_up_diversion(struct pilot *pilot)
+{
+	struct pilot_leg *leg = landing_of(pilot);
+	const struct perch_reservation *r = &leg->reservation;
+
+	leg->repeat_until = 0;
+	pilot_report(pilot, "diversion_lost",
+		N_("LOST %s/%s: your pad is %s/%s"), leg->diversion.to.port,
+		leg->diversion.to.pad, r->port, r->pad);
+	pilot_show_way(pilot, r->port, r->pad, (struct position){0});
+}
+
 /* Withdraw a clearance that a colleague has broken off. The colleague's place
  * has no proof, so the pilot does not sign it. A go-around without a port would
  * take the alternate, but one whose window is too short keeps the slot. */
@@ -284,6 +298,8 @@ void pilot_repeat_go_around(struct pilot *pilot)
 
 	if (pilot->now < leg->repeat_until)
 		repeat_diversion(pilot);
+	else if (leg->repeat_until != 0)
+		give_up_diversion(pilot);
 	else if (leg->awaits_person && leg->reservation.state == PERCH_CLEARED)
 		repeat_stop(pilot);
 }

@@ -99,7 +99,8 @@ struct pilot_leg {
 	struct pilot_move move;
 	struct pilot_diversion diversion; /* the last one that was sent */
 	/* A restore may have lost that diversion. Until this time, the pilot
-	 * sends it again, and uses no other pad. */
+	 * sends it again, and uses no other pad. Then it reports the loss, and
+	 * sets 0. */
 	time_ms repeat_until;
 	time_ms repeat_at;    /* no go-around is sent again before then */
 	time_ms sent_away_at; /* by a colleague, or by the policy */

@@ -193,6 +193,23 @@ TEST(a_diversion_that_has_expired_is_not_sent_after_a_restore)
 	assert_int_equal(LANDING_PERMIT, landing->until);
 }
 
+TEST(a_diversion_that_stays_lost_is_reported)
+{
+	for (int i = 0; i < 3; i++) {
+		divert_after_backup(false);
+		if (i == 1)
+			SENT(GO_AROUND).refusal = "no_funds";
+		if (i == 2)
+			SENT(GO_AROUND).there_ms = NEVER;
+		restore(1);
+		assert_int_equal(times_shown("LOST"), i == 1);
+		run_for(45 * SECOND);
+		assert_int_equal(
+			times_shown("LOST haneda/A: your pad is kansai/A"),
+			i > 0);
+	}
+}
+
 TEST(a_lost_diversion_undoes_no_later_decision)
 {
 	for (int is_colleague = 0; is_colleague < 2; is_colleague++) {
