@@ -14,6 +14,11 @@ bool state_party_is_suspended(const struct state *state, uint32_t party)
 	return !state_party_at(state, party)->up;
 }
 
+bool state_party_is_port(const struct state *state, uint32_t party)
+{
+	return state_party_at(state, party)->role == ROLE_CONTROLLER;
+}
+
 bool state_port_is_suspended(const struct state *state, struct view name)
 {
 	uint32_t port, party;
@@ -29,8 +34,7 @@ bool reservation_may_be_flying(uint64_t state, uint64_t flags)
 	       (flags & (RECORD_AIRBORNE | RECORD_UNREPORTED)) != 0;
 }
 
-/* `party`: an operator, or TABLE_NONE for any. This loads no reservation of
- * another operator. */
+/* This loads no reservation of another operator. */
 static bool group_has_flight(
 	const struct state *state, const struct group *group, uint32_t party)
 {
@@ -40,7 +44,7 @@ static bool group_has_flight(
 	for (; (entry = group_peek(state, &reader)) != NULL &&
 		entry->start <= state->time + AHEAD_MS;
 		group_skip(&reader)) {
-		if (party != TABLE_NONE && entry->party != party)
+		if (entry->party != party)
 			continue;
 
 		const struct reservation *one =
@@ -54,20 +58,14 @@ static bool group_has_flight(
 
 bool state_party_has_flight(const struct state *state, uint32_t party)
 {
-	const struct party *self = state_party_at(state, party);
-	bool is_port = self->role == ROLE_CONTROLLER;
-
-	if (!is_port && self->live == 0)
+	if (state_party_at(state, party)->live == 0)
 		return false;
 
 	for (uint32_t i = 0; i < state->port_count; i++) {
 		const struct port *port = &state->ports[i];
 
-		if (is_port && !key_equal(&port->controller, &self->key))
-			continue;
 		for (size_t k = 0; k < port->group_count; k++) {
-			if (group_has_flight(state, &port->groups[k],
-				    is_port ? TABLE_NONE : party))
+			if (group_has_flight(state, &port->groups[k], party))
 				return true;
 		}
 	}

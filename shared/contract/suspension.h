@@ -8,13 +8,14 @@
 
 /* `party` is a number below state_party_count. */
 bool state_party_is_suspended(const struct state *state, uint32_t party);
+bool state_party_is_port(const struct state *state, uint32_t party);
 /* True if this port exists, and its controller is suspended. */
 bool state_port_is_suspended(const struct state *state, struct view name);
 
 /* True if the aircraft of a live reservation may be in the air. */
 bool reservation_may_be_flying(uint64_t state, uint64_t flags);
-/* True if such a reservation is this party's, or at a port of this party. It
- * reads only the next day of the timetables. */
+/* True if such a reservation is this party's. It reads only the next day of the
+ * timetables. */
 bool state_party_has_flight(const struct state *state, uint32_t party);
 
 #endif

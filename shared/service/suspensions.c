@@ -48,7 +48,7 @@ bool suspensions_lock_out(struct suspensions *suspensions,
 			key_map_remove(searches, id.bytes);
 		return false;
 	}
-	if (state_node(state, key, &node))
+	if (state_node(state, key, &node) || state_party_is_port(state, party))
 		return false;
 
 	struct flight_search *search =

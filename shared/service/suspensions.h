@@ -1,8 +1,11 @@
 /* service/suspensions.h -- decides whether a suspended party may still read.
  *
- * A closed network locks out all keys of a suspended party. But a pilot and a
- * controller need the ledger to bring an aircraft down. So the party reads on
- * while it has a flight, and then long enough to see the landing.
+ * A closed network locks out all keys of a suspended party. But a pilot needs
+ * the ledger to bring an aircraft down. So an operator reads on while it has a
+ * flight, and then long enough to see the landing.
+ *
+ * A port is never locked out. An emergency can name its pads at any time, so
+ * the stops and reports of its staff must already be on the ledger.
  */
 #ifndef PERCH_SERVICE_SUSPENSIONS_H
 #define PERCH_SERVICE_SUSPENSIONS_H

@@ -67,9 +67,9 @@ const struct command command_set_party = {
 	.summary = "set a party's quota, or suspend it",
 	.doc = "Set the quota of a party, and suspend or readmit it. While it "
 	       "is suspended, it can only report movements and land aircraft. "
-	       "In a "
-	       "closed network, it reads nothing once its aircraft are down. A "
-	       "suspended port gets a rule that refuses all bookings, which "
+	       "In a closed network, an operator reads nothing once its "
+	       "aircraft are down. A suspended port keeps reading, and gets a "
+	       "rule that refuses all bookings, which "
 	       "needs an evaluator. From protocol version 3 on, a key of the "
 	       "authority can be suspended, and loses its seat. The authority "
 	       "must sign this.",

@@ -255,23 +255,31 @@ TEST(a_suspension_locks_out_each_key)
 	assert_true(is_valid(&keys_of(ALICE)->key));
 }
 
-TEST(pilot_and_port_read_until_the_landing)
+/* An emergency can come at any time, and must find the staff's stop. */
+TEST(a_suspended_port_can_still_stop_its_pads)
+{
+	const struct key *worker = &phone(1)->key;
+
+	assert_int_equal(add_device(TOWER, 1, DEVICE_MANAGE), 0);
+	set_up(TOWER, false);
+	assert_true(is_valid(&keys_of(TOWER)->key) && is_valid(worker));
+	assert_null(parties_refusal(&parties, f->memory.state, worker, f->now)
+			    .text);
+}
+
+TEST(a_pilot_reads_until_the_landing)
 {
 	const struct key *pilot = &keys_of(ALICE)->key;
-	const struct key *port = &keys_of(WEST_TOWER)->key;
 	struct flight_plan flight = take_off();
 
 	assert_int_equal(reserve_soon(BOB, "east"), 0);
 	set_up(ALICE, false);
 	set_up(BOB, false);
-	set_up(TOWER, false);
-	set_up(WEST_TOWER, false);
 	assert_refused(&keys_of(BOB)->key, "suspended");
-	assert_refused(&keys_of(TOWER)->key, "suspended");
 
 	next_block(10 * MINUTE);
 	add_all_keys();
-	assert_true(is_valid(pilot) && is_valid(port));
+	assert_true(is_valid(pilot));
 
 	/* From version 3 on, only a landing with a lock ends the flight. */
 	if (!ledger_is_v2()) {
@@ -285,12 +293,11 @@ TEST(pilot_and_port_read_until_the_landing)
 		landed(WEST_TOWER, "west", "b", &flight.arrival, "X1"), 0);
 	f->now += SUSPENSION_SEARCH_MS;
 	add_all_keys();
-	assert_true(is_valid(pilot) && is_valid(port));
+	assert_true(is_valid(pilot));
 
 	f->now += SUSPENSION_GRACE_MS;
 	add_all_keys();
 	assert_refused(pilot, "suspended");
-	assert_refused(port, "suspended");
 }
 
 TEST(go_arounds_do_not_keep_a_reader_for_ever)
