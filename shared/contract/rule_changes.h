@@ -97,9 +97,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"another operator's higher tier only disputes the fees of "    \
 		"what it displaces")                                           \
 	X(SUSPENDED_LANDING, 3,                                                \
-		"a suspended operator can declare an emergency, and a "        \
-		"suspended port can clear a landing, report the weather, "     \
-		"revoke, close and open")                                      \
+		"a suspended operator can declare an emergency or land from "  \
+		"a field, and a suspended port can clear a landing, report "   \
+		"the weather, revoke, close and open")                         \
 	X(LOCKS, 3,                                                            \
 		"a clearance locks its pad group until a report ends the "     \
 		"lock")                                                        \

@@ -50,7 +50,7 @@ static bool group_has_flight(
 		const struct reservation *one =
 			reservation_at(state, entry->index);
 		if (reservation_may_be_flying(one->state, one->flags) ||
-			flight_lacks_landing(state, one))
+			flight_may_need_to_land(state, one))
 			return true;
 	}
 	return false;

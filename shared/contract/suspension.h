@@ -14,8 +14,8 @@ bool state_port_is_suspended(const struct state *state, struct view name);
 
 /* True if the aircraft of a live reservation may be in the air. */
 bool reservation_may_be_flying(uint64_t state, uint64_t flags);
-/* True if such a reservation is this party's. It reads only the next day of the
- * timetables. */
+/* True if this party has such a reservation, or one with which the ledger would
+ * let it land. It reads only the next day of the timetables. */
 bool state_party_has_flight(const struct state *state, uint32_t party);
 
 #endif

@@ -7,10 +7,11 @@
 
 #include "contract/booking/flight.h"
 #include "contract/booking/unpaired_leg.h"
+#include "contract/field_flight.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
-enum { PROTOCOL_NEW_CLIENTS = 3, FIELD_FLIGHT_MS = 30 * 60 * 1000 };
+enum { PROTOCOL_NEW_CLIENTS = 3 };
 
 static bool may_be_flying(const struct reservation *self, time_ms now)
 {

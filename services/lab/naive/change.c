@@ -191,6 +191,19 @@ bool naive_can_recall(
 	return entry->unidentified && !is_old;
 }
 
+bool naive_must_come_down(struct naive *naive, const struct naive_entry *entry)
+{
+	if (naive->protocol.version < 3)
+		return entry->airborne;
+	if (entry->state != RESERVATION_HELD && entry->movement == 2 &&
+		entry->until > 0 && !naive_is_on_pad(entry))
+		return true;
+	return entry->airborne || naive_is_from_field(naive, entry) ||
+	       naive_is_announced(naive, entry) || naive_is_ended(entry) ||
+	       naive_can_recall(naive, entry) ||
+	       naive_lacks_landing(naive, entry);
+}
+
 void naive_recall(struct naive *naive, struct naive_entry *entry)
 {
 	naive_fees_overstay(naive, entry, true);

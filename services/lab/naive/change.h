@@ -37,6 +37,8 @@ void naive_end_emergency(struct naive *naive, struct naive_entry *entry);
 /* True if the operator can still say that a reported landing was none. */
 bool naive_can_recall(
 	const struct naive *naive, const struct naive_entry *entry);
+/* True if the aircraft may be in the air, so it lands despite a suspension. */
+bool naive_must_come_down(struct naive *naive, const struct naive_entry *entry);
 /* Put the aircraft of a reported landing into the air again. */
 void naive_recall(struct naive *naive, struct naive_entry *entry);
 

@@ -204,7 +204,7 @@ static enum refusal check_request(struct naive *naive,
 	if (self->asked == 0 || self->nonce != op->nonce)
 		return REFUSAL_NONCE;
 	if (!(naive_party(naive, &self->owner)->up && context->signer->up) &&
-		!(self->airborne && op->movement == 2))
+		!(naive_must_come_down(naive, self) && op->movement == 2))
 		return REFUSAL_SUSPENDED;
 	return REFUSAL_GRANTED;
 }

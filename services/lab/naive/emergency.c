@@ -274,6 +274,7 @@ static bool can_move(struct naive *naive, const struct naive_entry *entry)
 
 	return naive_is_announced(naive, entry) || entry->airborne ||
 	       naive_is_on_pad(entry) || naive_is_ended(entry) ||
+	       naive_can_recall(naive, entry) ||
 	       (was_cleared && naive->now < entry->until + EMERGENCY);
 }
 

@@ -237,6 +237,13 @@ void naive_ground(struct naive_entry *entry)
 	entry->seen = false;
 }
 
+bool naive_is_from_field(
+	const struct naive *naive, const struct naive_entry *entry)
+{
+	return entry->state == RESERVATION_CONFIRMED && !entry->paired &&
+	       entry->movement != 1 && entry->start - naive->now <= 30 * MINUTE;
+}
+
 bool naive_is_announced(struct naive *naive, const struct naive_entry *entry)
 {
 	const struct naive_entry *take_off = naive_pair(naive, entry);
@@ -244,7 +251,9 @@ bool naive_is_announced(struct naive *naive, const struct naive_entry *entry)
 	return naive->protocol.version >= 3 &&
 	       entry->state == RESERVATION_CONFIRMED && entry->movement == 2 &&
 	       entry->nonce > 0 &&
-	       naive->now >= (take_off != NULL ? take_off : entry)->start;
+	       (naive_is_from_field(naive, entry) ||
+		       naive->now >=
+			       (take_off != NULL ? take_off : entry)->start);
 }
 
 void naive_end_guesses(struct naive *naive, const struct naive_entry *self)

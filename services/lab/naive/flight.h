@@ -41,6 +41,9 @@ void naive_forget_left(struct naive *naive, const struct naive_entry *entry);
 void naive_ground(struct naive_entry *entry);
 /* True if a flight is due, and its pilot has asked to land. */
 bool naive_is_announced(struct naive *naive, const struct naive_entry *entry);
+/* True if this can be the landing of an aircraft that has left a field. */
+bool naive_is_from_field(
+	const struct naive *naive, const struct naive_entry *entry);
 /* Remove the note that an aircraft has left, and the protection that only it
  * has given. */
 void naive_end_guesses(struct naive *naive, const struct naive_entry *self);

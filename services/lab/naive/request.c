@@ -105,9 +105,7 @@ static enum refusal check_owner(struct naive *naive,
 		return REFUSAL_UNKNOWN_RESERVATION;
 	if (!key_equal(&self->owner, &context->signer->key))
 		return REFUSAL_NOT_OWNER;
-	if (!context->signer->up && !self->airborne &&
-		!naive_can_recall(naive, self) &&
-		!has_slipped_away(naive, self))
+	if (!context->signer->up && !naive_must_come_down(naive, self))
 		return REFUSAL_SUSPENDED;
 	return REFUSAL_GRANTED;
 }

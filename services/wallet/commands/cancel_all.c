@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "contract/field_flight.h"
 #include "contract/suspension.h"
 #include "wallet/policy.h"
 #include "wallet/proved.h"
@@ -30,6 +31,8 @@ static int add_line(struct wallet *wallet, struct perch_tx *tx,
 	if (code != EXIT_GRANTED || found.state >= PERCH_WAITLISTED ||
 		memcmp(&found.operator_key, party, sizeof(*party)) != 0 ||
 		reservation_may_be_flying(found.state, found.flags) ||
+		field_flight_is_due(found.state, found.movement, found.has_pair,
+			found.start - perch_now()) ||
 		(found.has_pair && found.movement == PERCH_ARRIVAL))
 		return code;
 	return perch_tx_cancel(tx, &found.id) == PERCH_OK ? EXIT_GRANTED
@@ -97,7 +100,8 @@ const struct command command_cancel_all = {
 	.summary = "free the slots of an operator that has left",
 	.doc = "Cancel an operator's held and confirmed reservations, up to 64 "
 	       "flights at a time. An aircraft that is in the air or on a pad "
-	       "keeps its reservation. Suspend the operator first, so that "
+	       "keeps its reservation, and so does one that may come from a "
+	       "field within 30 minutes. Suspend the operator first, so that "
 	       "each key of the authority signs the same list. This needs an "
 	       "evaluator.",
 	.examples = "  perch-wallet cancel-all --party b1c4... --config "

@@ -2,8 +2,11 @@
 #include "contract/booking/flight.h"
 
 #include "contract/booking/emergency.h"
+#include "contract/booking/landing.h"
+#include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/unpaired_leg.h"
+#include "contract/field_flight.h"
 #include "contract/policy/check.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
@@ -197,6 +200,13 @@ bool flight_may_be_in_air(const struct reservation *self)
 		       self->movement == MOVEMENT_ARRIVAL);
 }
 
+static bool may_come_from_field(
+	const struct state *state, const struct reservation *self)
+{
+	return field_flight_is_due(self->state, self->movement, self->paired,
+		self->start - state->time);
+}
+
 bool flight_is_announced(
 	const struct state *state, const struct reservation *self)
 {
@@ -208,7 +218,36 @@ bool flight_is_announced(
 		half != TABLE_NONE ? reservation_at(state, half) : self;
 	return self->state == RESERVATION_CONFIRMED &&
 	       self->movement == MOVEMENT_ARRIVAL && self->nonce != 0 &&
-	       first->start <= state->time;
+	       (first->start <= state->time ||
+		       may_come_from_field(state, self));
+}
+
+/* True if the aircraft was seen to leave, and has no landing yet. */
+static bool flies_without_landing(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
+		return false;
+	return flight_lacks_landing(state, self);
+}
+
+bool flight_is_under_way(
+	const struct state *state, const struct reservation *self)
+{
+	return (self->flags & FLAG_AIRBORNE) != 0 ||
+	       flight_is_announced(state, self) || landing_is_ended(self) ||
+	       recall_is_possible(state, self) ||
+	       flies_without_landing(state, self);
+}
+
+bool flight_may_need_to_land(
+	const struct state *state, const struct reservation *self)
+{
+	if (!rule_active(state, RULE_SUSPENDED_LANDING))
+		return (self->flags & FLAG_AIRBORNE) != 0;
+	return flight_is_under_way(state, self) ||
+	       (flight_may_be_in_air(self) && !reservation_on_pad(self)) ||
+	       may_come_from_field(state, self);
 }
 
 static bool follows_unpaired_departure(

@@ -54,6 +54,14 @@ bool flight_may_be_in_air(const struct reservation *self);
  * seen it leave: it comes from outside the network, or its port is down. */
 bool flight_is_announced(
 	const struct state *state, const struct reservation *self);
+/* True if a port or the pilot has said that the aircraft flies, and nothing has
+ * proved that it is down. Such a flight can declare an emergency. */
+bool flight_is_under_way(
+	const struct state *state, const struct reservation *self);
+/* True if the flight is under way, was cleared to land, or may come from a
+ * field. No suspension may keep such an aircraft from its landing. */
+bool flight_may_need_to_land(
+	const struct state *state, const struct reservation *self);
 /* Note that a port has seen the aircraft of this landing leave. */
 void flight_note_seen(struct state *state, uint32_t landing);
 /* True if a landing is protected only because it was booked after its aircraft

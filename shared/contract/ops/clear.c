@@ -72,8 +72,8 @@ static enum refusal check_request(const struct op_context *context,
 
 	/* An aircraft in the air must come down, even if its operator or the
 	 * port is suspended. */
-	bool must_land = (self->flags & FLAG_AIRBORNE) != 0 &&
-			 op->movement == MOVEMENT_ARRIVAL;
+	bool must_land = op->movement == MOVEMENT_ARRIVAL &&
+			 flight_may_need_to_land(context->state, self);
 	if (!must_land &&
 		!(signer->up &&
 			state_party_at(context->state, self->party)->up))

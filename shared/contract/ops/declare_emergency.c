@@ -34,26 +34,13 @@ static time_ms free_start(
 	return start;
 }
 
-/* True if the aircraft was seen to leave, and has no landing yet. */
-static bool flies_without_landing(
-	const struct state *state, const struct reservation *self)
-{
-	if (!rule_active(state, RULE_SEEN_TO_LEAVE))
-		return false;
-	return flight_lacks_landing(state, self);
-}
-
 /* True if the aircraft can be moving: it is in the air or on the pad, or it has
- * a clearance. That may have ended minutes ago, and the report may be late.
- * Or its operator has ended its flight, perhaps by mistake. */
+ * a clearance. That may have ended minutes ago, and the report may be late. */
 static bool can_move(
 	const struct op_context *context, const struct reservation *self)
 {
-	if (flies_without_landing(context->state, self) ||
-		flight_is_announced(context->state, self) ||
-		landing_is_ended(self))
-		return true;
-	return reservation_on_pad(self) || (self->flags & FLAG_AIRBORNE) != 0 ||
+	return flight_is_under_way(context->state, self) ||
+	       reservation_on_pad(self) ||
 	       (self->state != RESERVATION_HELD &&
 		       context->now < self->until + EMERGENCY_MS);
 }

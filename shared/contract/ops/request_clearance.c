@@ -171,9 +171,7 @@ static enum refusal find_own(
 	if (self->party != context->party)
 		return REFUSAL_NOT_OWNER;
 	if (!state_party_at(state, self->party)->up &&
-		(self->flags & FLAG_AIRBORNE) == 0 &&
-		!recall_is_possible(state, self) &&
-		!has_left_uncleared(state, self))
+		!flight_may_need_to_land(state, self))
 		return REFUSAL_SUSPENDED;
 	return REFUSAL_GRANTED;
 }

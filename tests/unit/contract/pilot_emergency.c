@@ -50,9 +50,9 @@ TEST(a_revoked_clearance_leaves_the_emergency)
 	assert_int_equal(is_grounded(&id), !is_version_3());
 }
 
-TEST(an_unanswered_request_counts_in_its_window)
+TEST(an_unanswered_request_counts_half_an_hour_before_its_window)
 {
-	struct id id = reserve_single(f->now + MINUTE, MOVEMENT_ARRIVAL);
+	struct id id = reserve_single(f->now + 31 * MINUTE, MOVEMENT_ARRIVAL);
 
 	GRANT(request_clearance(BOB, &id, 1));
 	assert_true(is_grounded(&id));
@@ -73,6 +73,43 @@ TEST(a_request_to_take_off_is_no_flight)
 
 	GRANT(request_clearance(BOB, &id, 1));
 	assert_true(is_grounded(&id));
+}
+
+static void suspend(enum who who)
+{
+	GRANT(set_party(AUTHORITY, &keys_of(who)->key, 9, 0));
+}
+
+TEST(a_suspension_strands_no_aircraft_that_has_asked)
+{
+	struct id id = reserve_single(f->now, MOVEMENT_ARRIVAL);
+
+	GRANT(request_clearance(BOB, &id, 1));
+	suspend(BOB);
+	assert_int_equal(clear(TOWER, &id, MOVEMENT_ARRIVAL),
+		is_version_3() ? REFUSAL_GRANTED : REFUSAL_SUSPENDED);
+
+	/* A repeated request gets the same answer as without a suspension. */
+	assert_int_equal(request_clearance(BOB, &id, 2),
+		is_version_3() ? REFUSAL_STATE : REFUSAL_SUSPENDED);
+}
+
+TEST(a_suspended_operator_asks_to_land_from_a_field)
+{
+	struct id id = reserve_single(f->now + 31 * MINUTE, MOVEMENT_ANY);
+
+	suspend(BOB);
+	assert_int_equal(request_movement(BOB, &id, MOVEMENT_ARRIVAL),
+		REFUSAL_SUSPENDED);
+	next_block(MINUTE);
+	assert_int_equal(request_movement(BOB, &id, MOVEMENT_DEPARTURE),
+		REFUSAL_SUSPENDED);
+	if (!is_version_3())
+		return;
+
+	GRANT(request_movement(BOB, &id, MOVEMENT_ARRIVAL));
+	GRANT(emergency(BOB, &id, NULL, NULL));
+	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 }
 
 /* ---- a window that overlaps the next leg ---- */

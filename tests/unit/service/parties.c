@@ -237,10 +237,17 @@ static void set_up(enum who who, bool up)
 	add_all_keys();
 }
 
+static void book_in_an_hour(enum who who)
+{
+	add_reserve(new_tx(who, TX_MODE_ALL), "east", "a", f->now + HOUR,
+		f->now + HOUR + MINUTE, "X7", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+}
+
 TEST(a_suspension_locks_out_each_key)
 {
 	assert_int_equal(add_device(ALICE, 1, DEVICE_FLY), 0);
-	assert_int_equal(reserve_soon(ALICE, "east"), 0);
+	book_in_an_hour(ALICE);
 	add_all_keys();
 
 	set_up(ALICE, false);
@@ -272,7 +279,7 @@ TEST(a_pilot_reads_until_the_landing)
 	const struct key *pilot = &keys_of(ALICE)->key;
 	struct flight_plan flight = take_off();
 
-	assert_int_equal(reserve_soon(BOB, "east"), 0);
+	book_in_an_hour(BOB);
 	set_up(ALICE, false);
 	set_up(BOB, false);
 	assert_refused(&keys_of(BOB)->key, "suspended");
@@ -298,6 +305,35 @@ TEST(a_pilot_reads_until_the_landing)
 	f->now += SUSPENSION_GRACE_MS;
 	add_all_keys();
 	assert_refused(pilot, "suspended");
+}
+
+TEST(a_pilot_from_a_field_reads_before_asking_to_land)
+{
+	const struct key *pilot = &keys_of(ALICE)->key;
+
+	if (ledger_is_v2())
+		return;
+	book_in_an_hour(ALICE);
+	set_up(ALICE, false);
+	assert_refused(pilot, "suspended");
+
+	next_block(30 * MINUTE);
+	add_all_keys();
+	assert_true(is_valid(pilot));
+
+	next_block(HOUR);
+	add_all_keys();
+	assert_refused(pilot, "suspended");
+}
+
+/* The operator's office can be wrong, and its pilot has an emergency then. */
+TEST(a_pilot_reads_on_after_an_ended_flight)
+{
+	struct flight_plan flight = take_off();
+
+	assert_int_equal(end_flight(ALICE, &flight.arrival), 0);
+	set_up(ALICE, false);
+	assert_int_equal(is_valid(&keys_of(ALICE)->key), !ledger_is_v2());
 }
 
 TEST(go_arounds_do_not_keep_a_reader_for_ever)
