@@ -8,6 +8,7 @@
 #include "contract/rule_changes.h"
 #include "contract/state/account.h"
 #include "contract/state/fill.h"
+#include "contract/state/lock.h"
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
 #include "contract/state/read.h"
@@ -88,6 +89,7 @@ enum refusal op_replace_key_apply(
 	state_replace_key(state, party, &op->by);
 	retire(state, party, &op->party);
 	replace_controller(state, op);
+	locks_replace_key(state, &op->party, &op->by);
 	rehash_step(state);
 	return REFUSAL_GRANTED;
 }

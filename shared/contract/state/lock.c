@@ -21,10 +21,7 @@ bool lock_is_for(const struct pad *pad, const struct reservation *self)
 
 uint32_t lock_party(const struct state *state, const struct pad_lock *lock)
 {
-	uint32_t party;
-
-	return state_key(state, &lock->operator_key, &party, NULL) ? party
-								   : TABLE_NONE;
+	return table_find(&state->parties, &lock->operator_key);
 }
 
 /* Compare the operators, too. Otherwise an operator could name another
@@ -139,6 +136,39 @@ void lock_end_used(struct state *state, const struct window *where)
 
 	set_u32(state, &pad->used_lock, pad->lock.number);
 	pad->lock = (struct pad_lock){0};
+}
+
+static void replace_key_at(struct state *state, uint32_t number,
+	const struct key *former, const struct key *key)
+{
+	struct port *port = &state->ports[number];
+	bool is_changed = false;
+
+	work_add(state, WORK_SCAN * (size_t)port->pad_count);
+	for (size_t i = 0; i < port->pad_count; i++) {
+		struct key *stored = &port->pads[i].lock.operator_key;
+
+		if (!pad_is_locked(&port->pads[i]) ||
+			!key_equal(stored, former))
+			continue;
+		undo_charge(state, KEY_SIZE + UNDO_TRAILER);
+		arena_touch(state->arena, stored, KEY_SIZE);
+		*stored = *key;
+		is_changed = true;
+	}
+	if (is_changed)
+		mark_port(state, number);
+}
+
+void locks_replace_key(
+	struct state *state, const struct key *former, const struct key *key)
+{
+	if (!rule_active(state, RULE_LOCKS))
+		return;
+
+	for (uint32_t i = 0; i < state->port_count && !undo_is_exceeded(state);
+		i++)
+		replace_key_at(state, i, former, key);
 }
 
 /* ---- records ---- */

@@ -20,7 +20,7 @@ static inline bool pad_is_locked(const struct pad *pad)
 
 /* True if the pad's lock was set for this reservation. */
 bool lock_is_for(const struct pad *pad, const struct reservation *self);
-/* Return the lock's operator, whose key may have been replaced since. */
+/* Return the lock's operator. */
 uint32_t lock_party(const struct state *state, const struct pad_lock *lock);
 /* True if a lock keeps this reservation's movement from being cleared. */
 bool lock_is_in_way(const struct state *state, const struct reservation *self,
@@ -38,6 +38,10 @@ void lock_withdraw(
 void lock_end_unused(struct state *state, const struct window *where);
 /* End the pad's lock by the report of its movement. */
 void lock_end_used(struct state *state, const struct window *where);
+/* Give an operator's locks its new key. Controllers and pilots know their own
+ * lock only because it has the same key as the reservation. */
+void locks_replace_key(
+	struct state *state, const struct key *former, const struct key *key);
 
 /* Write a pad's lock and counts to its record. */
 void lock_record(const struct pad *pad, struct record_pad *out);

@@ -97,6 +97,12 @@ TEST(a_lock_stays_its_operators_after_a_new_key)
 
 	GRANT(emergency(ALICE, &id, NULL, NULL));
 	GRANT(replace_key(&keys_of(ALICE)->key, &keys_of(UNKNOWN_KEY)->key));
+
+	/* The controller compares this key with that of the reservation. */
+	reload();
+	struct record_lock lock = lock_at("east", "a");
+	assert_true(key_equal(&lock.operator_key, &keys_of(UNKNOWN_KEY)->key));
+
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 	assert_int_equal(lock_at("east", "a").number, 2);
 }
