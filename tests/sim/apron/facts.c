@@ -182,6 +182,29 @@ static void on_status(struct apron *apron, const struct apron_fact *fact)
 	}
 }
 
+/* The company's pilots sign with devices, which stay valid. The simulator has
+ * one key for each company, so their letters on the way get the new one. */
+static void on_new_key(struct apron *apron, const struct apron_fact *fact)
+{
+	struct op_replace_key op;
+
+	FACT_DECODE(op_replace_key, &op, fact);
+	for (size_t i = 0; i < apron->letter_count; i++) {
+		if (key_equal(&apron->letters[i].tx.wallet, &op.party))
+			apron->letters[i].tx.wallet = op.by;
+	}
+	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
+		struct apron_aircraft *aircraft = &apron->aircraft[i];
+
+		if (!key_equal(&aircraft->company, &op.party))
+			continue;
+		aircraft->company = op.by;
+		story_add(apron, NULL, aircraft,
+			"ledger: the company of %s has a new key",
+			aircraft->name);
+	}
+}
+
 static void on_vacated(struct apron *apron, const struct apron_fact *fact)
 {
 	struct op_vacated op;
@@ -390,6 +413,7 @@ void facts_on_op(struct apron *apron, const struct apron_fact *fact)
 		{OP_END_FLIGHT, on_ended},
 		{OP_TERMINATE, on_ended},
 		{OP_SET_PARTY, on_status},
+		{OP_REPLACE_KEY, on_new_key},
 		{OP_REPORT_UNUSABLE, on_unusable},
 		{OP_REVOKE, on_revoked},
 		{OP_VACATED, on_vacated},

@@ -302,6 +302,32 @@ static bool fly_by_program(struct apron *apron, struct apron_aircraft *aircraft)
 	return true;
 }
 
+/* The authority gives the company of an aircraft in the air a new key. A copy
+ * of a letter would count as a new transaction under that key, so this needs
+ * reliable mail. */
+static bool replace_key(struct apron *apron, struct apron_pad *pad)
+{
+	const struct apron_aircraft *aircraft = find_flying(apron, pad);
+	uint8_t seed[32] = {0};
+	struct keypair pair;
+
+	if (aircraft == NULL || apron->has_late_mail)
+		return false;
+	memcpy(seed, &apron->now, sizeof(apron->now));
+	keypair_from_seed(&pair, seed);
+
+	struct op_replace_key op = {aircraft->company, pair.key};
+	LEDGER_SEND(apron, ledger_by_authority(apron), OP_REPLACE_KEY,
+		op_replace_key, &op);
+	return true;
+}
+
+static bool regroup_or_replace_key(struct apron *apron, struct apron_pad *pad)
+{
+	return apron_chance(apron, 50) ? regroup(apron, pad)
+				       : replace_key(apron, pad);
+}
+
 static bool fly_fixed_route(struct apron *apron, struct apron_pad *pad)
 {
 	struct apron_aircraft *aircraft = find_flying(apron, pad);
@@ -748,7 +774,7 @@ static const struct {
 	{suspend, 25, true},
 	{leave_crate, 50},
 	{add_pad, 15},
-	{regroup, 30},
+	{regroup_or_replace_key, 60},
 	{abort_take_off, 100},
 	{race_abort, 100},
 	{ask_and_leave, 60},
