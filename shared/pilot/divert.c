@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "plan/places.h"
+#include "restore.h"
 
 enum {
 	/* Most landings are cleared sooner. The crew must see the places within
@@ -196,15 +197,6 @@ static void divert(struct pilot *pilot, const struct place_list *list,
 }
 
 /* ---- after a restore ---- */
-
-bool pilot_has_diversions_pad(const struct pilot_leg *leg)
-{
-	const struct pilot_pad *to = &leg->diversion.to;
-
-	return to->port[0] != '\0' &&
-	       strcmp(to->port, leg->reservation.port) == 0 &&
-	       strcmp(to->pad, leg->reservation.pad) == 0;
-}
 
 /* The budget has counted the forfeit of the lost go-around already. */
 static void on_repeated(struct pilot *pilot, const struct pilot_answer *answer)

@@ -128,7 +128,6 @@ bool traffic_is_pad_ready(const struct perch_timetable *timetable,
 /* Call this in each step of a flight in the air. `wants_to_land`: the aircraft
  * is at its booked pad. */
 void pilot_serve_wait(struct pilot *pilot, bool wants_to_land);
-bool pilot_has_diversions_pad(const struct pilot_leg *leg);
 /* Send a go-around again that a restore of the ledger has lost. */
 void pilot_repeat_go_around(struct pilot *pilot);
 void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer);

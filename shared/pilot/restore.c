@@ -1,10 +1,21 @@
 /* pilot/restore.c -- see restore.h. */
 #include "restore.h"
 
+#include <string.h>
+
 #include "contract/policy/local_time.h"
 #include "internal.h"
 
 enum { REPEAT_MS = 30000 };
+
+bool pilot_has_diversions_pad(const struct pilot_leg *leg)
+{
+	const struct pilot_pad *to = &leg->diversion.to;
+
+	return to->port[0] != '\0' &&
+	       strcmp(to->port, leg->reservation.port) == 0 &&
+	       strcmp(to->pad, leg->reservation.pad) == 0;
+}
 
 /* True if the policy's last diversion has given the landing its pad. The
  * history may not have shown that yet. A diversion that has expired without a

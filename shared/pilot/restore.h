@@ -20,4 +20,7 @@ bool pilot_begin_page(struct pilot *pilot, struct history_cursor *cursor,
 /* Return the change that ends a reservation which a restore has lost. */
 struct perch_transition restore_loss_of(const struct perch_reservation *r);
 
+/* True if the landing has the pad that the policy's last diversion named. */
+bool pilot_has_diversions_pad(const struct pilot_leg *leg);
+
 #endif
