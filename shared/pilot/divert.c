@@ -288,9 +288,11 @@ void pilot_repeat_go_around(struct pilot *pilot)
 	if (is_settled || pilot->now < leg->repeat_at || !may_send(pilot))
 		return;
 
+	/* An old history may lack a repetition that the nodes have granted, so
+	 * only a current one shows that the diversion is lost. */
 	if (pilot->now < leg->repeat_until)
 		repeat_diversion(pilot);
-	else if (leg->repeat_until != 0)
+	else if (leg->repeat_until != 0 && !pilot_is_stale(pilot))
 		give_up_diversion(pilot);
 	else if (leg->awaits_person && leg->reservation.state == PERCH_CLEARED)
 		repeat_stop(pilot);

@@ -210,6 +210,18 @@ TEST(a_diversion_that_stays_lost_is_reported)
 	}
 }
 
+TEST(a_silent_evaluator_makes_no_repeated_diversion_look_lost)
+{
+	divert_after_backup(false);
+	SENT(GO_AROUND).there_ms = 7 * SECOND;
+	restore(1);
+	host.calls[PILOT_READ_HISTORY].there_ms = NEVER;
+	SENT(GO_AROUND).there_ms = 0;
+	run_for(MINUTE);
+	assert_string_equal(landing->port, "haneda");
+	assert_int_equal(times_shown("LOST"), 0);
+}
+
 TEST(a_lost_diversion_undoes_no_later_decision)
 {
 	for (int is_colleague = 0; is_colleague < 2; is_colleague++) {
