@@ -188,8 +188,9 @@ static void take_locks(struct pilot *pilot,
 		&pilot->flight.legs[end].reservation;
 	const struct perch_reservation *live =
 		history_find_live(timetable, &r->id);
-	const struct perch_pad *locked =
-		locked_in_way(&timetable->port, own->name, r);
+	/* The history has no entry when the company's key is replaced. */
+	const struct perch_pad *locked = locked_in_way(
+		&timetable->port, own->name, live != NULL ? live : r);
 
 	traffic->has_own_lock =
 		own->lock_count > 0 &&

@@ -804,6 +804,15 @@ TEST(the_crew_in_the_air_reads_which_lock_is_in_the_way)
 	assert_screen("EMERGENCY: kansai/A locked: divert");
 }
 
+TEST(the_own_lock_is_not_in_the_way_after_a_new_key)
+{
+	wait_behind(PERCH_CONFIRMED);
+	lock_for(landing);
+	landing->operator_key.bytes[0] = ledger.lock.operator_key.bytes[0] = 9;
+	run_for(5 * SECOND);
+	assert_null(strstr(host.screen, "locked"));
+}
+
 TEST(a_return_onto_another_aircraft_gets_a_warning)
 {
 	wait_behind(PERCH_OCCUPIED);
