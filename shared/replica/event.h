@@ -101,6 +101,9 @@ enum replica_event_type {
 	/* After a restart: the newest certificate of a
 	 * REPLICA_EFFECT_CERTIFIED. An error: the certificate is invalid. */
 	REPLICA_EVENT_CERTIFICATE,
+	/* While replica_has_unproved: the first change of the members above the
+	 * final block, as a message `certified`. An error: it is invalid. */
+	REPLICA_EVENT_CHANGE,
 };
 
 /* Each type uses the field of its name, if there is one. */
@@ -174,6 +177,7 @@ struct replica_event {
 			size_t block_count;
 		} etcd;
 		struct view certificate; /* also for REPLICA_EVENT_JUSTIFIED */
+		struct view change;
 	};
 };
 

@@ -79,13 +79,28 @@ void replica_signers(const struct replica *replica, struct signers *out)
 	signers_set_needed(out, replica->config.genesis->max_faulty);
 }
 
+bool replica_has_unproved(const struct replica *replica)
+{
+	return replica->ledger.unproved.newest != 0;
+}
+
+void replica_proved_signers(const struct replica *replica, struct signers *out)
+{
+	if (replica_has_unproved(replica))
+		*out = replica->ledger.unproved.voters;
+	else
+		replica_signers(replica, out);
+}
+
 bool ledger_may_sign(const struct replica *replica, uint64_t height,
 	const struct key *member)
 {
 	const struct member_change *change = &replica->ledger.change;
 	return ledger_is_voter(replica, member) ||
 	       (height != 0 && height == change->height &&
-		       signers_have(&change->before, member));
+		       signers_have(&change->before, member)) ||
+	       (replica_has_unproved(replica) &&
+		       signers_have(&replica->ledger.unproved.voters, member));
 }
 
 /* Store the change of members that this block makes, if any. `before`: the
@@ -95,6 +110,10 @@ static void note_change(struct replica *replica,
 {
 	if (!block->has_change)
 		return;
+	if (replica->config.genesis->max_faulty > 0)
+		unproved_add(&replica->ledger.unproved,
+			block->ref.header.height, &block->change, before);
+
 	replica->ledger.change.height = block->ref.header.height;
 	replica->ledger.change.hash = block->ref.hash;
 	replica->ledger.change.before = *before;
@@ -531,6 +550,9 @@ enum err ledger_replay(
 	CHECK(err == ERR_OK);
 
 	note_change(replica, block, &before);
+	unproved_finalise(&replica->ledger.unproved,
+		replica->config.disk.final_height,
+		replica->config.genesis->max_faulty);
 	snapshots_after_block(replica, &block->ref);
 	if (!replica->config.engine->mines)
 		drop_old_undo(replica, replica->config.disk.final_height);
@@ -588,6 +610,7 @@ enum err ledger_load_step(struct replica *replica, struct view bytes)
 	replica->ledger.final_head.state_root = block->header.state_root;
 
 	replica->ledger.change.height = 0;
+	unproved_finalise(&replica->ledger.unproved, UINT64_MAX, 0);
 	recovery_revert(replica, 0);
 	return ERR_OK;
 }
@@ -649,6 +672,7 @@ void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	snapshots_after_revert(replica, height, bytes);
 	if (replica->ledger.change.height > height)
 		replica->ledger.change.height = 0;
+	unproved_revert(&replica->ledger.unproved, height);
 	recovery_revert(replica, height);
 	pool_resend_soon(replica);
 
@@ -690,4 +714,6 @@ void ledger_finalise(
 			finalise_one(replica, out);
 	}
 	chain_set_final(replica->ledger.chain, height);
+	unproved_finalise(&replica->ledger.unproved, height,
+		replica->config.genesis->max_faulty);
 }

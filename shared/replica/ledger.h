@@ -8,6 +8,7 @@
 #include "replica/cache.h"
 #include "replica/replica.h"
 #include "replica/snapshots.h"
+#include "replica/unproved.h"
 
 /* The changed reservations are kept for at most so many blocks. */
 enum { REPLICA_TRANSITIONS_MAX = 32 };
@@ -50,6 +51,7 @@ struct replica_ledger {
 	struct replica_head final_head;
 	uint64_t nonempty_height; /* newest stored block with transactions */
 	struct member_change change;
+	struct unproved unproved; /* empty if no node may lie */
 	struct refused_block refused;
 	struct state_loading loading;
 
@@ -79,7 +81,8 @@ void ledger_members(const struct replica *replica,
  * propose the next block. */
 bool ledger_is_voter(const struct replica *replica, const struct key *key);
 /* True if this member's signature counts at `height`: it is a voter, or it was
- * one before the block at `height` changed the members. */
+ * one before the block at `height` changed the members, or before a change that
+ * is not final. */
 bool ledger_may_sign(const struct replica *replica, uint64_t height,
 	const struct key *member);
 /* Open a recent block of the chain. False: it has left the cache. */

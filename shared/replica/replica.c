@@ -167,6 +167,8 @@ static enum err handle(struct replica *replica,
 		return votes_on_justified(replica, event->certificate, out);
 	case REPLICA_EVENT_CERTIFICATE:
 		return votes_on_certificate(replica, event->certificate, out);
+	case REPLICA_EVENT_CHANGE:
+		return votes_on_change(replica, event->change, out);
 	}
 	return ERR_OK;
 }

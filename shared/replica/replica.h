@@ -198,6 +198,10 @@ bool replica_block(
 
 /* Return the current voters, and how many of them must sign. */
 void replica_signers(const struct replica *replica, struct signers *out);
+/* True if a block that is not final changes the members, and a node may lie. */
+bool replica_has_unproved(const struct replica *replica);
+/* Return the voters before such changes. */
+void replica_proved_signers(const struct replica *replica, struct signers *out);
 /* True if this certificate has enough signatures of the current voters, and
  * enough of the genesis' voters, if that many still vote. Then a client that
  * has only the genesis can verify it, too. */

@@ -201,6 +201,33 @@ static bool contradicts(
 	       has_other_block(replica, statement);
 }
 
+static bool have_signed(const struct certify *certify,
+	const struct vote_statement *statement, const struct signers *signers)
+{
+	struct signed_vote vote;
+	size_t cursor = 0, weight = 0;
+
+	while (certify_next(certify, statement->height, &cursor, &vote)) {
+		if (statement_equal(&vote.statement, statement))
+			weight += signers_weight(signers, &vote.signer);
+	}
+	return signers_suffice(signers, weight);
+}
+
+/* True if the votes for this statement may rest on an invented change of the
+ * members: see unproved.h. */
+static bool lacks_proved_voters(const struct replica *replica,
+	const struct certify *certify, const struct vote_statement *statement)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+	struct signers survivor;
+
+	return replica_has_unproved(replica) &&
+	       !have_signed(certify, statement, &unproved->voters) &&
+	       !(unproved_survivor(unproved, &survivor) &&
+		       have_signed(certify, statement, &survivor));
+}
+
 bool tally_build_certificate(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out)
@@ -209,6 +236,9 @@ bool tally_build_certificate(struct replica *replica,
 	const struct signers *also = NULL;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	bool is_change = statement->height == replica->ledger.change.height;
+
+	if (lacks_proved_voters(replica, replica->tally.precommits, statement))
+		return false;
 
 	replica_signers(replica, &now);
 	/* This block changes the members. Clients that know only the earlier
@@ -563,6 +593,9 @@ static size_t build_justification(struct replica *replica,
 {
 	struct signers now;
 	bool is_change = statement->height == replica->ledger.change.height;
+
+	if (lacks_proved_voters(replica, replica->tally.prevotes, statement))
+		return 0;
 	replica_signers(replica, &now);
 	return certify_build(replica->tally.prevotes, statement, &now,
 		is_change ? &replica->ledger.change.before : NULL, out);

@@ -8,6 +8,7 @@
 #include "replica/votes.h"
 
 #include "base/check.h"
+#include "contract/governance/node_change.h"
 #include "replica/replica_state.h"
 #include "replica/upkeep.h"
 
@@ -173,6 +174,61 @@ enum err votes_on_certificate(
 			collect(replica, &precommit.signer, &precommit, out);
 	}
 	return err;
+}
+
+static enum err verify_change(const struct replica *replica,
+	const struct node_change *change, const struct signers *signers)
+{
+	return statement_verify(&change->statement, change->signatures,
+		change->signatures_count, &replica->config.genesis->network,
+		signers);
+}
+
+/* Count the signatures of the newest block again. */
+static void certify_tip(struct replica *replica, struct replica_effects *out)
+{
+	uint64_t tip = chain_tip(replica->ledger.chain).height;
+	struct signed_vote vote;
+	size_t cursor = 0;
+
+	while (!replica->halted && tip > replica->ledger.final &&
+		certify_next(replica->tally.precommits, tip, &cursor, &vote))
+		certify(replica, &vote.statement, false, out);
+}
+
+/* If this node has another block at the change's height, the engine drops it.
+ */
+enum err votes_on_change(
+	struct replica *replica, struct view bytes, struct replica_effects *out)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+	struct node_change change;
+	struct signers survivor;
+
+	enum err err = node_change_open(
+		&change, bytes, &replica->config.genesis->network);
+	if (err != ERR_OK)
+		return err;
+	if (change.statement.chain != replica->config.engine->chain)
+		return ERR_NETWORK;
+	if (!replica_has_unproved(replica) ||
+		change.statement.height <= replica->ledger.final ||
+		tally_is_about_lost_block(replica, &change.statement))
+		return ERR_PARENT;
+
+	err = verify_change(replica, &change, &unproved->voters);
+	if (err != ERR_OK && unproved_survivor(unproved, &survivor))
+		err = verify_change(replica, &change, &survivor);
+	if (err != ERR_OK)
+		return err;
+
+	struct event event = {.type = EVENT_CERTIFIED};
+	event.certified.height = change.statement.height;
+	event.certified.hash = change.statement.hash;
+	host_step(replica, &event, out);
+	certify_tip(replica, out);
+	upkeep(replica, out);
+	return ERR_OK;
 }
 
 /* Give the engine `bft` the prevotes of a certificate. */

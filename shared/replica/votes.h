@@ -22,6 +22,9 @@ enum err votes_on_precommit(struct replica *replica, const struct key *from,
 /* Handle a REPLICA_EVENT_PREVOTE. */
 enum err votes_on_prevote(struct replica *replica, const struct key *from,
 	struct view message, struct replica_effects *out);
+/* Handle a REPLICA_EVENT_CHANGE. */
+enum err votes_on_change(struct replica *replica, struct view bytes,
+	struct replica_effects *out);
 /* Handle a REPLICA_EVENT_CERTIFICATE. */
 enum err votes_on_certificate(struct replica *replica, struct view bytes,
 	struct replica_effects *out);

@@ -6,6 +6,10 @@
  * each step it asks a peer, looks into its own index, and applies the earlier
  * change of the two. When the result matches the members in the ledger's state,
  * no change was left out.
+ *
+ * The replica needs proofs, too, for changes in blocks that are not final
+ * (replica/unproved.h). The search waits for that: such members may be
+ * invented.
  */
 #include "io_state.h"
 
@@ -39,10 +43,15 @@ const struct members *io_newest_members(const struct io *io)
 void io_signers(const struct io *io, struct signers *out)
 {
 	const struct members *members = io_newest_members(io);
-	if (members->height > chain_tip(replica_chain(io->replica)).height)
+	uint64_t proved =
+		replica_has_unproved(io->replica)
+			? replica_final(io->replica)
+			: chain_tip(replica_chain(io->replica)).height;
+
+	if (members->height > proved)
 		*out = members->signers;
 	else
-		replica_signers(io->replica, out);
+		replica_proved_signers(io->replica, out);
 }
 
 /* ---- proofs on this machine, read at the start ---- */
@@ -162,12 +171,12 @@ void io_keep_change(struct io *io, uint64_t height, struct view certified)
 
 /* ---- search for missing changes ---- */
 
-static void ask(struct io *io, time_ms now)
+static void ask(struct io *io, uint64_t after, time_ms now)
 {
 	struct proved_members *proved = &io->proved;
 	struct change_query query = {
 		.chain = io->config.engine->chain,
-		.after = proved->rebuilt.height,
+		.after = after,
 	};
 	uint8_t body[CHANGE_QUERY_BYTES_MAX];
 
@@ -194,9 +203,52 @@ static void restart_rebuild(struct io *io)
 	io->proved.peer_index++;
 }
 
+static void give_to_replica(struct io *io, struct view certified)
+{
+	struct replica_event event = {
+		.type = REPLICA_EVENT_CHANGE, .change = certified};
+	struct node_change change;
+
+	if (node_change_open(&change, certified,
+		    &io->config.genesis->network) == ERR_OK &&
+		io_step(io, &event) == ERR_OK)
+		io->proved.given = change.statement.height;
+}
+
+/* Get the proof of the first change above the final block. Most changes become
+ * final within the first step, and need no query. */
+static void prove_next_change(struct io *io, time_ms now)
+{
+	struct proved_members *proved = &io->proved;
+	uint64_t final = replica_final(io->replica);
+	uint8_t bytes[CERTIFIED_BYTES_MAX];
+	size_t size;
+
+	proved->missing_at = 0;
+	if (proved->prove_at == 0)
+		proved->prove_at = now + SEARCH_STEP_MS;
+	if (proved->given != 0 && proved->given <= final)
+		proved->given = 0;
+	else if (now >= proved->prove_at)
+		proved->peer_index++;
+	else
+		return;
+
+	proved->prove_at = now + SEARCH_STEP_MS;
+	ask(io, final, now);
+	if (index_find_change(io->index, final, bytes, &size, sizeof(bytes)))
+		give_to_replica(io, view_of(bytes, size));
+}
+
 void io_members_work(struct io *io, time_ms now)
 {
 	struct proved_members *proved = &io->proved;
+
+	if (replica_has_unproved(io->replica)) {
+		prove_next_change(io, now);
+		return;
+	}
+	proved->prove_at = 0;
 	if (now < proved->step_at)
 		return;
 
@@ -236,7 +288,7 @@ void io_members_work(struct io *io, time_ms now)
 	apply_from_index(io, &proved->rebuilt);
 	if (proved->rebuilt.height == height)
 		restart_rebuild(io);
-	ask(io, now);
+	ask(io, proved->rebuilt.height, now);
 }
 
 /* Check a reset, which removes all members but one voter, against this node's
@@ -298,7 +350,7 @@ static void take_change(
 	}
 
 	if (!members_match(&proved->rebuilt, io_ledger(io))) {
-		ask(io, clock_monotonic());
+		ask(io, proved->rebuilt.height, clock_monotonic());
 		return;
 	}
 
@@ -326,6 +378,8 @@ void io_members_receive(struct io *io, const struct peer *peer,
 {
 	if (type == MESSAGE_CHANGE_QUERY)
 		answer_change(io, peer, body);
+	else if (replica_has_unproved(io->replica))
+		give_to_replica(io, body);
 	else
 		take_change(io, peer, body);
 }

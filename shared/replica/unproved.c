@@ -1,0 +1,79 @@
+/* replica/unproved.c -- see unproved.h. */
+#include "replica/unproved.h"
+
+#include <string.h>
+
+#include "contract/governance/node_change.h"
+
+void unproved_add(struct unproved *unproved, uint64_t height,
+	const struct engine_member *member, const struct signers *before)
+{
+	if (unproved->newest == 0)
+		unproved->voters = *before;
+	unproved->newest = height;
+
+	if (unproved->count == UNPROVED_MAX)
+		unproved->has_gap = true;
+	if (unproved->has_gap)
+		return;
+	unproved->changes[unproved->count].height = height;
+	unproved->changes[unproved->count++].member = *member;
+}
+
+void unproved_revert(struct unproved *unproved, uint64_t height)
+{
+	size_t *count = &unproved->count;
+
+	if (height >= unproved->newest)
+		return;
+	while (*count > 0 && unproved->changes[*count - 1].height > height) {
+		--*count;
+		unproved->has_gap = false;
+	}
+
+	if (unproved->has_gap)
+		unproved->newest = height;
+	else if (*count > 0)
+		unproved->newest = unproved->changes[*count - 1].height;
+	else
+		unproved->newest = 0;
+}
+
+void unproved_finalise(
+	struct unproved *unproved, uint64_t height, size_t max_faulty)
+{
+	size_t done = 0;
+
+	while (done < unproved->count &&
+		unproved->changes[done].height <= height) {
+		const struct engine_member *member =
+			&unproved->changes[done++].member;
+		struct node_change change = {
+			.node = {.node = member->key, .role = member->role},
+			.weight = member->weight,
+		};
+		node_change_apply(&unproved->voters, &change, max_faulty);
+	}
+	unproved->count -= done;
+	memmove(unproved->changes, unproved->changes + done,
+		unproved->count * sizeof(unproved->changes[0]));
+
+	if (unproved->newest <= height) {
+		unproved->newest = 0;
+		unproved->has_gap = false;
+	}
+}
+
+bool unproved_survivor(const struct unproved *unproved, struct signers *out)
+{
+	for (size_t i = 0; i < unproved->count; i++) {
+		const struct engine_member *member =
+			&unproved->changes[i].member;
+		if (member->role != MEMBER_ALONE)
+			continue;
+		*out = (struct signers){.needed = 1};
+		signers_set(out, &member->key, 1);
+		return true;
+	}
+	return false;
+}

@@ -1,0 +1,186 @@
+/* tests/unit/replica/replica_unproved.c -- a node catches up over changes of
+ * the members. Nodes 1 to 4 are the voters of the genesis, and one may lie. */
+/* test: short sanitized */
+#include "replica_fixture.h"
+
+#include "consensus/bft/bft.h"
+#include "gen/vote.h"
+
+enum { LIAR = 4, BLOCKS_MAX = 8 };
+
+static struct {
+	uint8_t bytes[BLOCKS_MAX][2048];
+	struct block_ref blocks[BLOCKS_MAX + 1]; /* by height */
+	uint64_t count;
+	bool has_asked; /* for blocks */
+	uint64_t cut;   /* the height of the last REPLICA_EFFECT_REPLAY */
+} bench;
+
+static void record_effect(const struct replica_effect *effect)
+{
+	struct bft_message message;
+
+	if (effect->type == REPLICA_EFFECT_SEND &&
+		bft_message_decode(&message, effect->message) == ERR_OK &&
+		message.kind == BFT_GET)
+		bench.has_asked = true;
+	if (effect->type == REPLICA_EFFECT_REPLAY)
+		bench.cut = effect->height;
+}
+
+static void begin(void)
+{
+	static const char *const names[] = {"a", "b", "c", "d", "e"};
+
+	memset(&bench, 0, sizeof(bench));
+	set_up();
+	chain_fixture_close(&self.maker);
+	self.genesis->max_faulty = 1;
+	self.genesis->node_count = LIAR + 1;
+	for (int i = LIAR; i >= 0; i--) {
+		struct record_node *node = &self.genesis->nodes[i];
+		*node = self.genesis->nodes[0];
+		node->key = node_keys(i)->key;
+		node->name = view_text(names[i]);
+		node->role = i == 0 ? MEMBER_LEARNER : MEMBER_VOTER;
+	}
+	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
+	self.maker.chain = chain_init(self.maker.chain, self.maker.memory.state,
+		self.genesis, CHAIN_BFT);
+	open_replica("bft", MINE_NEVER);
+	start_replica();
+}
+
+AROUND_EACH(begin, tear_down);
+
+static void add_block(void)
+{
+	uint8_t *bytes = bench.bytes[bench.count++];
+	struct block_ref block =
+		build_as(&self.maker, LIAR, self.tick.wall++, true);
+
+	memcpy(bytes, block.bytes.data, block.bytes.size);
+	assert_int_equal(block_open(&bench.blocks[bench.count],
+				 view_of(bytes, block.bytes.size),
+				 &self.genesis->network),
+		ERR_OK);
+}
+
+/* Add blocks that remove the nodes 1 to 3, and an empty one. */
+static void leave_one_voter(void)
+{
+	struct tx_builder builder;
+
+	for (int node = 1; node < LIAR; node++) {
+		start_tx(&builder, AUTHORITY, (uint64_t)node,
+			self.tick.wall + MINUTE, 0);
+		add_set_node(&builder, node, "gone", MEMBER_LEAVES);
+		assert_int_equal(pool_put(&self.maker, &builder, AUTHORITY,
+					 self.genesis),
+			ERR_OK);
+		add_block();
+	}
+	add_block();
+}
+
+static void receive(
+	struct bft_message message, const struct view *blocks, size_t count)
+{
+	uint8_t bytes[BFT_MESSAGE_BYTES_MAX];
+	size_t size = bft_message_encode(bytes, sizeof(bytes), &message);
+
+	assert_int_equal(step_receive(&node_keys(LIAR)->key,
+				 view_of(bytes, size), blocks, count),
+		ERR_OK);
+	dispatch();
+}
+
+/* Node 4 sends all blocks, and its signature of the last one. */
+static void catch_up(void)
+{
+	struct vote_statement last = statement_of(&bench.blocks[bench.count]);
+	struct view blocks[BLOCKS_MAX];
+	struct signers voters;
+
+	for (int i = 0; i < 100 && !bench.has_asked; i++) {
+		self.tick.now += HEARTBEAT_MS;
+		receive((struct bft_message){.kind = BFT_STATE,
+				.height = bench.count + 1},
+			NULL, 0);
+	}
+	for (size_t i = 0; i < bench.count; i++)
+		blocks[i] = bench.blocks[i + 1].bytes;
+	receive((struct bft_message){.kind = BFT_BLOCKS, .height = 1}, blocks,
+		bench.count);
+	replica_signers(self.replica, &voters);
+	assert_int_equal(voters.count, 1);
+	sign_as(LIAR, &last);
+}
+
+/* Give the replica a block that the nodes from `first` to 4 have signed. */
+static enum err prove(const struct block_ref *block, int first)
+{
+	static uint8_t bytes[CERTIFIED_BYTES_MAX];
+	struct vote_statement statement = statement_of(block);
+	struct certified certified = {.block = block->bytes};
+
+	for (int node = first; node <= LIAR; node++) {
+		struct signed_vote vote = vote_sign(MESSAGE_PRECOMMIT,
+			&statement, node_keys(node), &self.genesis->network);
+		struct commit_signature *list = certified.signatures;
+		size_t at = certified.signatures_count++;
+
+		for (; at > 0 && memcmp(&list[at - 1].signer, &vote.signer,
+					 KEY_SIZE) > 0;
+			at--)
+			list[at] = list[at - 1];
+		list[at] =
+			(struct commit_signature){vote.signer, vote.signature};
+	}
+
+	size_t size = certified_encode(bytes, sizeof(bytes), &certified);
+	enum err err = step((struct replica_event){
+		.type = REPLICA_EVENT_CHANGE, .change = view_of(bytes, size)});
+	dispatch();
+	return err;
+}
+
+TEST(a_voter_cannot_certify_its_private_chain)
+{
+	struct signers voters;
+
+	leave_one_voter();
+	catch_up();
+	assert_int_equal(replica_final(self.replica), 0);
+	assert_int_equal(prove(&bench.blocks[3], LIAR), ERR_SIGNERS);
+
+	/* These must sign a snapshot. */
+	replica_proved_signers(self.replica, &voters);
+	assert_int_equal(voters.count, 4);
+}
+
+TEST(real_changes_are_followed_one_by_one)
+{
+	leave_one_voter();
+	catch_up();
+	for (int height = 1; height <= 3; height++) {
+		assert_int_equal(replica_final(self.replica), height - 1);
+		assert_int_equal(prove(&bench.blocks[height], height), ERR_OK);
+	}
+	assert_false(replica_has_unproved(self.replica));
+	assert_int_equal(replica_final(self.replica), 4);
+}
+
+TEST(a_real_change_removes_the_private_chain)
+{
+	leave_one_voter();
+	catch_up();
+
+	chain_disconnect(self.maker.chain, 0);
+	bench.count = 0;
+	add_block();
+	leave_one_voter();
+	assert_int_equal(prove(&bench.blocks[2], 1), ERR_OK);
+	assert_int_equal(bench.cut, 1);
+	assert_int_equal(replica_final(self.replica), 0);
+}
