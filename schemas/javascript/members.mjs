@@ -80,11 +80,20 @@ export class Members {
   }
 
   /**
-   * True if so many nodes include an honest one, or are all nodes.
-   * @param {number} count
+   * True if these nodes include an honest one, or all voters. Any number of
+   * learners may lie, so a node counts only if it votes now, or `later`.
+   * @param {Set<string>} keys
+   * @param {Members} later
    */
-  includeHonest(count) {
-    return count > this.genesis.maxFaulty || count >= this.nodes.size;
+  includeHonest(keys, later = this) {
+    if (this.genesis.maxFaulty === 0) return keys.size > 0;
+    const voters = [...keys].filter(
+      (key) => this.weights.has(key) || later.weights.has(key),
+    );
+    return (
+      voters.length > this.genesis.maxFaulty ||
+      [...this.weights.keys()].every((key) => keys.has(key))
+    );
   }
 
   /**

@@ -338,13 +338,15 @@ export class Network {
   }
 
   /**
-   * True if so many nodes can vouch that there is nothing newer. Even where no
+   * True if these nodes can vouch that there is nothing newer. Even where no
    * node may lie, a second one is asked if it is up.
-   * @param {number} count
+   * @param {{key: string}[]} answers
    * @param {boolean} isOver
+   * @param {Members} [later]
    */
-  #areEnough(count, isOver) {
-    return this.members.includeHonest(count) && (count > 1 || isOver);
+  #areEnough(answers, isOver, later) {
+    const keys = new Set(answers.map(({key}) => key));
+    return this.members.includeHonest(keys, later) && (keys.size > 1 || isOver);
   }
 
   /** The number of answers that are always enough. */
@@ -426,7 +428,7 @@ export class Network {
 
   /**
    * No node can invent a change, but one can hide it, or send the one after it.
-   * So take the earliest that several nodes send.
+   * So take the earliest that several voters send.
    * @param {number} deadline
    */
   async #nextChange(deadline) {
@@ -447,18 +449,20 @@ export class Network {
 
     // The user may copy the file with a reset at any time.
     for await (const [answers, isOver] of this.#survey(
-      ask,
+      async (node) => ({key: hex(node.key), changed: await ask(node)}),
       deadline,
       () => this.#adopt(loadChanges(this.members)),
       this.witnesses + 1, // one may be silent
     )) {
-      const shown = answers.filter(Boolean).sort((a, b) => a.height - b.height);
+      const shown = answers
+        .filter(({changed}) => changed)
+        .sort((a, b) => a.changed.height - b.changed.height);
       if (this.members !== known) return this.members;
-      if (shown.length > 0 && this.#areEnough(shown.length, isOver))
-        return shown[0];
+      if (shown.length > 0 && this.#areEnough(shown, isOver, shown[0].changed))
+        return shown[0].changed;
       if (
         shown.length === 0 &&
-        this.#areEnough(answers.length, isOver) &&
+        this.#areEnough(answers, isOver) &&
         (isOver || !this.#hasSeenChange)
       )
         return null;
@@ -555,6 +559,7 @@ export class Network {
       const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
       if (head.final_height > this.height)
         await this.certifiedStatement(node, head.final_height);
+      return {key: hex(node.key)};
     };
     for await (const [answers, isOver] of this.#survey(
       ask,
@@ -562,7 +567,7 @@ export class Network {
       () => this.follow(deadline),
       this.witnesses,
     ))
-      if (this.#areEnough(answers.length, isOver)) return this.height;
+      if (this.#areEnough(answers, isOver)) return this.height;
   }
 
   /**
@@ -606,10 +611,9 @@ export class Network {
   ) {
     // A node that is cut off from the others refuses this.
     const head = await this.links.ask(node, "head_query", "head", {fresh: 1});
-    if (head.height + 1 < height && !this.members.includeHonest(lacking.size)) {
+    if (head.height + 1 < height && !this.members.includeHonest(lacking)) {
       lacking.add(hex(node.key));
-      if (this.members.includeHonest(lacking.size))
-        warnIfAhead(height, head.height);
+      if (this.members.includeHonest(lacking)) warnIfAhead(height, head.height);
     }
 
     if (
@@ -627,7 +631,7 @@ export class Network {
     if (
       last.height === height - 1
         ? !same(last.hash, parent)
-        : this.members.includeHonest(restored.size)
+        : this.members.includeHonest(restored)
     )
       throw otherHistory(last.height);
   }

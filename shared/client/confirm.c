@@ -56,11 +56,16 @@ static uint64_t voters_of(const struct perch *client, uint64_t nodes)
 	return nodes;
 }
 
+unsigned confirm_voters(const struct perch *client, uint64_t nodes)
+{
+	return count_of(voters_of(client, nodes));
+}
+
 bool confirm_has_honest(const struct perch *client, uint64_t nodes)
 {
 	if (client->net.max_faulty == 0)
 		return nodes != 0;
-	return count_of(voters_of(client, nodes)) >= confirm_count(client);
+	return confirm_voters(client, nodes) >= confirm_count(client);
 }
 
 bool perch_has_honest(const struct perch *client, uint64_t nodes)

@@ -15,6 +15,8 @@ unsigned confirm_count(const struct perch *client);
 /* True if these nodes, one bit each, include an honest one. If nodes may lie,
  * only voters count. */
 bool confirm_has_honest(const struct perch *client, uint64_t nodes);
+/* Return the number of voters among these nodes. */
+unsigned confirm_voters(const struct perch *client, uint64_t nodes);
 /* True if one node's word does not answer this request. False with max_faulty
  * 0, and for requests to the evaluator or to one particular node. */
 bool confirm_is_needed(

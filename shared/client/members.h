@@ -17,9 +17,10 @@ struct request;
 struct member_search {
 	uint64_t request_id; /* id of the open query, or 0 */
 	uint64_t asked;      /* nodes that have answered, one bit each */
-	unsigned shown;      /* number of nodes that sent a change */
-	unsigned unchanged;  /* number of nodes that reported no change */
-	uint64_t height;     /* height of the earliest change that was sent */
+	uint64_t shown;      /* nodes that sent a change */
+	uint64_t unchanged;  /* nodes that reported no change */
+	uint64_t promoted; /* the node that the earliest change makes a voter */
+	uint64_t height;   /* height of the earliest change that was sent */
 	uint8_t *bytes;
 	size_t size;
 	uint64_t seen_height; /* height of the last change seen in a block */

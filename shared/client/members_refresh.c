@@ -2,7 +2,7 @@
  *
  * A quorum of the voters before a change has signed it, so no node can invent a
  * change. But a lying node could hide a change and send the next one. So the
- * client asks enough nodes to include an honest one, and applies the earliest
+ * client asks enough voters to include an honest one, and applies the earliest
  * change that they send. The exception is members_trust_survivor.
  */
 #include <errno.h>
@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/confirm.h"
 #include "client/convert.h"
 #include "client/host.h"
 #include "client/internal.h"
@@ -111,23 +112,41 @@ bool members_refresh_retry(struct perch *client, struct request *request,
 	return true;
 }
 
-/* True if so many nodes include an honest one. A reset can leave fewer nodes
- * than the number of tolerated Byzantine nodes: then all nodes are enough. */
-static bool is_enough(const struct perch *client, unsigned nodes)
+/* True if an honest node has sent a change. The node that the earliest change
+ * makes a voter counts as one: it may have replaced the voters that are known.
+ */
+static bool is_confirmed(const struct perch *client)
 {
-	return nodes > client->net.max_faulty ||
-	       nodes == client->net.node_count;
+	const struct member_search *search = &client->member_search;
+
+	return confirm_has_honest(client, search->shown) ||
+	       confirm_voters(client, search->shown) +
+			       ((search->shown & search->promoted) != 0) >
+		       client->net.max_faulty;
+}
+
+/* Return the bit of the known node that this change makes a voter, or 0. */
+static uint64_t promoted_by(
+	const struct perch *client, const struct op_set_node *change)
+{
+	int index = node_index_of(client, &change->node);
+
+	if (index < 0 || change->role != NODE_VOTER ||
+		signers_have(&client->signers, &change->node))
+		return 0;
+	return UINT64_C(1) << index;
 }
 
 static void search_end(struct perch *client, time_ms now)
 {
 	struct member_search *search = &client->member_search;
 	bool soon = search->seen_height > client->net.changed;
-	bool is_unconfirmed = search->shown > 0;
+	bool is_unconfirmed = search->shown != 0;
 	time_ms routine = client->saves_data ? CLIENT_SAVING_MS : SEARCH_MS;
 	time_ms pause = is_unconfirmed ? RESET_MS : routine;
 
-	client->net.settled = !soon && is_enough(client, search->unchanged);
+	client->net.settled =
+		!soon && confirm_has_honest(client, search->unchanged);
 	search_clear(client);
 	search->is_unconfirmed = is_unconfirmed;
 	search->next_at = now + (soon ? SEARCH_SOON_MS : pause);
@@ -262,16 +281,6 @@ static void apply_earliest(struct perch *client)
 	on_new_members(client);
 }
 
-/* Return false if this node has answered before. It gets the query again while
- * the others are busy, and must not confirm its own answer. */
-static bool note_answer(struct member_search *search, int node)
-{
-	bool is_first = (search->asked >> node & 1) == 0;
-
-	search->asked |= UINT64_C(1) << node;
-	return is_first;
-}
-
 /* A reset to another node is a part of the survivor's history. It is stored
  * only once the user has confirmed a later reset to the survivor itself. */
 static bool may_accept_reset(const struct perch *client,
@@ -291,7 +300,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 		members_check(&client->net, client->chain, body, &change);
 
 	search->request_id = 0;
-	bool is_first = note_answer(search, conn->index);
+	search->asked |= UINT64_C(1) << conn->index;
 	if (err == ERR_OK && change.node.role == NODE_ALONE &&
 		!may_accept_reset(client, &key, &change.node.node)) {
 		search->reset_at = now;
@@ -299,7 +308,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	}
 
 	if (err == ERR_OK) {
-		search->shown += is_first;
+		search->shown |= UINT64_C(1) << conn->index;
 		if (search->bytes == NULL ||
 			change.statement.height < search->height) {
 			free(search->bytes);
@@ -308,13 +317,14 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 			memcpy(search->bytes, body.data, body.size);
 			search->size = body.size;
 			search->height = change.statement.height;
+			search->promoted = promoted_by(client, &change.node);
 		}
 	}
 
 	/* For a reset, one answer is enough: no other node is left. */
 	if (err != ERR_OK ||
 		(change.node.role != NODE_ALONE && !is_survivor(client, &key) &&
-			!is_enough(client, search->shown))) {
+			!is_confirmed(client))) {
 		if (!has_unasked_node(client) || ask(client, -1, now) != ERR_OK)
 			search_end(client, now);
 		/* Keep the link: the user may still confirm this reset. */
@@ -334,12 +344,15 @@ void members_on_failure(
 	struct perch *client, int node, bool unchanged, time_ms now)
 {
 	struct member_search *search = &client->member_search;
+	uint64_t bit = node >= 0 ? UINT64_C(1) << node : 0;
 	bool is_over;
 
 	search->request_id = 0;
-	if (node >= 0 && note_answer(search, node))
-		search->unchanged += unchanged;
-	is_over = search->shown == 0 && is_enough(client, search->unchanged);
+	search->asked |= bit;
+	if (unchanged)
+		search->unchanged |= bit;
+	is_over = search->shown == 0 &&
+		  confirm_has_honest(client, search->unchanged);
 	if (is_over || !has_unasked_node(client) ||
 		ask(client, -1, now) != ERR_OK)
 		search_end(client, now);

@@ -605,7 +605,7 @@ FAULTS = [
     # One node can hide a change of the members.
     (
         CLIENT + "members_refresh.c",
-        "!is_enough(client, search->shown)",
+        "!is_confirmed(client)",
         "false",
         "unit_client_members no_change_is_left_out",
     ),

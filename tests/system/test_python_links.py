@@ -23,6 +23,7 @@ import pyclient
 from cluster import Cluster, until
 from conformance_world import World
 from gate import SILENCE, Conduct, opened, refused
+from perch.members import Members
 
 WAIT_S = 60
 
@@ -266,6 +267,15 @@ def test_undelivered_bytes_close_a_connection(world, patient, monkeypatch):
         with pytest.raises(perch.messages.Malformed, match="more data"):
             links.ask(node, "blocks_query", from_=1, blocks_max=256)
         assert not connection.sockets
+
+
+def test_a_learner_vouches_only_for_its_promotion():
+    genesis = mock.Mock(max_faulty=1)
+    members = Members(genesis, {}, {b"a": 1, b"b": 1, b"c": 1})
+    promoted = Members(genesis, {}, members.weights | {b"learner": 1})
+    assert members.include_honest([b"a", b"b"])
+    assert not members.include_honest([b"a", b"learner"])
+    assert members.include_honest([b"a", b"learner"], promoted)
 
 
 def test_batches_of_each_size_are_valid():

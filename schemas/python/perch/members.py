@@ -64,9 +64,14 @@ class Members:
         needed = max(1, min(total, (total + faulty + 2) // 2))
         return sum(self.weights.get(key, 0) for key in set(keys)) >= needed
 
-    def include_honest(self, count: int) -> bool:
-        """True if so many nodes include an honest one, or are all nodes."""
-        return count > self.genesis.max_faulty or count >= len(self.nodes)
+    def include_honest(self, keys: Iterable[bytes], later: "Members | None" = None) -> bool:
+        """True if these nodes include an honest one, or all voters. Any number
+        of learners may lie, so a node counts only if it votes now, or `later`."""
+        nodes, faulty = set(keys), self.genesis.max_faulty
+        if faulty == 0:
+            return bool(nodes)
+        voters = self.weights.keys() | (later or self).weights.keys()
+        return len(nodes & voters) > faulty or nodes >= self.weights.keys()
 
     def verify(self, statement: bytes, signatures: list[Fields]) -> None:
         """Check that a quorum of the voters has signed a statement."""

@@ -206,10 +206,10 @@ class Network:
         """Like first(), for a short exchange that a slow node must not delay."""
         return self.first(question, deadline, width=1)
 
-    def are_enough(self, count: int, is_over: bool) -> bool:
-        """True if so many nodes can vouch that there is nothing newer. Even
+    def are_enough(self, keys: set[bytes], is_over: bool, later: Members | None = None) -> bool:
+        """True if these nodes can vouch that there is nothing newer. Even
         where no node may lie, a second one is asked if it is up."""
-        return self.members.include_honest(count) and (count > 1 or is_over)
+        return self.members.include_honest(keys, later) and (len(keys) > 1 or is_over)
 
     def confirmed_status(self, query: Fields, deadline: float) -> Fields:
         """Return the answer to a tx_query on which more than max-faulty voters
@@ -279,31 +279,32 @@ class Network:
 
     def next_change(self, deadline: float) -> Members | None:
         """No node can invent a change, but one can hide it, or send the one
-        after it. So take the earliest that several nodes send."""
+        after it. So take the earliest that several voters send."""
         known = self.members
 
-        def ask(node: Server) -> Members | None:
+        def ask(node: Server) -> tuple[bytes, Members | None]:
             try:
-                return known.after(
+                return node.key, known.after(
                     self.links.ask(node, "change_query", "certified", after=known.height)
                 )
             except Refused as refused:
                 if refused.code != "not_found":
                     raise
-                return None
+                return node.key, None
 
         # The user may copy the file with a reset at any time.
         for answers, is_over in self.survey(
             ask, deadline, lambda: self.adopt(load_changes(self.members)), width=len(known.nodes)
         ):
-            shown = [each for each in answers if each]
+            shown = {key: each for key, each in answers if each}
+            earliest = min(shown.values(), key=lambda each: each.height, default=None)
             if self.members is not known:
                 return self.members
-            if shown and self.are_enough(len(shown), is_over):
-                return min(shown, key=lambda each: each.height)
+            if shown and self.are_enough(set(shown), is_over, earliest):
+                return earliest
             if (
                 not shown
-                and self.are_enough(len(answers), is_over)
+                and self.are_enough({key for key, _ in answers}, is_over)
                 and (is_over or not self.has_seen_change)
             ):
                 break
@@ -372,15 +373,16 @@ class Network:
     def final_height(self, deadline: float) -> int:
         """Return a height that includes all that was final before this call."""
 
-        def ask(node: Server) -> None:
+        def ask(node: Server) -> bytes:
             head = self.links.ask(node, "head_query", "head", fresh=1)
             if head["final_height"] > self.height:
                 self.certified_statement(node, head["final_height"])
+            return node.key
 
         width = max(2, self.genesis.max_faulty + 1)
         rounds = self.survey(ask, deadline, lambda: self.follow(deadline), width=width)
         return next(
-            self.height for answers, is_over in rounds if self.are_enough(len(answers), is_over)
+            self.height for answers, is_over in rounds if self.are_enough(set(answers), is_over)
         )
 
     def final_time(self, deadline: float) -> int:
@@ -412,11 +414,9 @@ class Network:
         Warn once if an honest node's chain ends below the place."""
         # A node that is cut off from the others refuses this.
         head = self.links.ask(node, "head_query", "head", fresh=1)
-        if head["height"] + 1 < place.height and not self.members.include_honest(
-            len(place.lacking)
-        ):
+        if head["height"] + 1 < place.height and not self.members.include_honest(place.lacking):
             place.lacking.add(node.key)
-            if self.members.include_honest(len(place.lacking)):
+            if self.members.include_honest(place.lacking):
                 warn_if_ahead(place.height, head["height"])
 
         if (
@@ -432,7 +432,7 @@ class Network:
         if (
             last["hash"] != place.parent
             if last["height"] == place.height - 1
-            else self.members.include_honest(len(place.restored))
+            else self.members.include_honest(place.restored)
         ):
             raise other_history(last["height"])
 

@@ -8,6 +8,7 @@ import {NoAnswer, OutcomeUnknown, Refused} from "perch-client";
 import {Dealer, Observer} from "zeromq";
 import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
+import {Members} from "./node_modules/perch-client/members.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
 import {
   clientOf,
@@ -261,4 +262,17 @@ test("a stream says that its key is not admitted, and goes on", async (t) => {
     if (message.includes("does not admit this key")) break;
   t.mock.restoreAll();
   assert.equal((await next).value.height, 1);
+});
+
+test("a learner vouches only for its promotion", () => {
+  const membersOf = (keys) =>
+    new Members(
+      {maxFaulty: 1},
+      [],
+      [...keys].map((key) => [key, 1]),
+    );
+  const members = membersOf("abc");
+  assert.ok(members.includeHonest(new Set("ab")));
+  assert.ok(!members.includeHonest(new Set("ax")));
+  assert.ok(members.includeHonest(new Set("ax"), membersOf("abcx")));
 });

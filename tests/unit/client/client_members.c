@@ -137,6 +137,55 @@ TEST(no_change_is_left_out)
 	assert_int_equal(until_settled()->node_count, 5);
 }
 
+/* Make node 1 a learner. Only it and node 0 are up. */
+static void begin_with_learner(void)
+{
+	net.network.max_faulty = 1;
+	net.learners = 1 << 1;
+	net.nodes[2].hello = FAKE_HELLO_NONE;
+}
+
+/* Wait until both nodes have answered in one search. */
+static const struct perch_network *until_both_answered(void)
+{
+	time_ms until = clock_monotonic() + 20000;
+	struct perch_node_info info;
+
+	fake_network_open(&net);
+	assert_true(fake_network_until_link(&net, 0, PERCH_UP, &info));
+	assert_true(fake_network_until_link(&net, 1, PERCH_UP, &info));
+	while (members_is_searching(net.client) ||
+		net.nodes[1].request_counts[MESSAGE_CHANGE_QUERY] == 0) {
+		assert_true(clock_monotonic() < until);
+		fake_network_step(&net);
+	}
+	return perch_network_of(net.client);
+}
+
+/* Any number of learners may lie, beside one voter. */
+TEST(a_learner_confirms_no_change)
+{
+	begin_with_learner();
+	let_two_join();
+	net.nodes[0].hidden_change = net.nodes[1].hidden_change = 1;
+	assert_int_equal(until_both_answered()->changed, 0);
+}
+
+TEST(a_learner_does_not_confirm_that_nothing_has_changed)
+{
+	begin_with_learner();
+	assert_false(until_both_answered()->settled);
+}
+
+/* The learner may have replaced node 2. */
+TEST(a_learner_confirms_its_own_promotion)
+{
+	begin_with_learner();
+	fake_chain_change(&net.chain, 2, NODE_VOTER);
+	set_changes(1);
+	assert_int_equal(until_settled()->changed, 1);
+}
+
 /* The same voters sign both chains of a network. */
 TEST(a_change_on_another_chain)
 {
