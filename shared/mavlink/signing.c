@@ -8,7 +8,7 @@
 #include "base/windows.h"
 #include "config/secret.h"
 
-enum { LATE_MS = 60000 };
+enum { LATE_MS = 60000, LINK_LAG_MS = 2000 };
 
 static uint64_t newest_stamp(const struct signing *signing, time_ms now)
 {
@@ -27,6 +27,8 @@ enum signing_result signing_check(
 		return SIGNING_LATE;
 	if (frame->stamp <= signing->stamps[frame->link])
 		return SIGNING_REPEATED;
+	if (frame->stamp + 100 * LINK_LAG_MS < signing->newest)
+		return SIGNING_LATE;
 
 	signing->stamps[frame->link] = frame->stamp;
 	if (signing->newest < frame->stamp)

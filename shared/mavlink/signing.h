@@ -1,7 +1,10 @@
 /* mavlink/signing.h -- the key and the times of signatures.
  *
  * A signature counts once, and only for a minute, so that a recording is of no
- * use (MAVLink guide, "Message Signing"). `now` is the wall clock's time.
+ * use (MAVLink guide, "Message Signing"). An autopilot signs the same report
+ * for each of its links, so a link that lags by over 2 s is ignored: its
+ * reports would undo newer ones. Components have their own clocks, so check
+ * only one component with a struct signing. `now` is the wall clock's time.
  */
 #ifndef PERCH_MAVLINK_SIGNING_H
 #define PERCH_MAVLINK_SIGNING_H
@@ -21,7 +24,7 @@ struct signing {
 enum signing_result {
 	SIGNING_VALID,
 	SIGNING_MISSING,  /* there is no valid signature */
-	SIGNING_LATE,     /* more than a minute old, or before `oldest` */
+	SIGNING_LATE,     /* too old for `now`, `newest` or `oldest` */
 	SIGNING_REPEATED, /* this signature or a later one has come before */
 };
 

@@ -143,8 +143,26 @@ TEST(late_signatures)
 	assert_int_equal(send_signed(0, now - MINUTE - 1), CLAIM_LATE);
 	assert_int_equal(send_signed(0, now - MINUTE), CLAIM_VALID);
 	assert_int_equal(send_signed(1, now + 10 * MINUTE), CLAIM_VALID);
-	assert_int_equal(send_signed(2, now + 9 * MINUTE - 1), CLAIM_LATE);
-	assert_int_equal(send_signed(2, now + 9 * MINUTE), CLAIM_VALID);
+	assert_int_equal(send_signed(1, now + 9 * MINUTE - 1), CLAIM_LATE);
+}
+
+TEST(another_link_may_lag_by_two_seconds)
+{
+	assert_int_equal(send_signed(1, now), CLAIM_VALID);
+	assert_int_equal(send_signed(0, now - 2 * SECOND - 1), CLAIM_LATE);
+	assert_int_equal(send_signed(0, now - 2 * SECOND), CLAIM_VALID);
+}
+
+/* The slow link has a delay of 5 s. The fast one fails after 10 s. */
+TEST(a_slow_link_takes_over_when_it_has_news)
+{
+	for (int i = 0; i < 20; i++) {
+		now += SECOND;
+		if (i <= 10)
+			assert_int_equal(send_signed(0, now), CLAIM_VALID);
+		assert_int_equal(send_signed(1, now - 5 * SECOND),
+			i < 13 ? CLAIM_LATE : CLAIM_VALID);
+	}
 }
 
 /* Messages that do not count dispute nothing. */

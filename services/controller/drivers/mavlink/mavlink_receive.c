@@ -53,8 +53,9 @@ static void log_fault(const struct vehicle *vehicle,
 	else if (fault == CLAIM_LATE)
 		log_warn("mavlink",
 			"messages of %s from %s were signed more than a minute "
-			"ago, or before this controller had its key, so they "
-			"are ignored. Let the sender receive this controller's "
+			"ago, over 2 s before those of its other link, or "
+			"before this controller had its key, so they are "
+			"ignored. Let the sender receive this controller's "
 			"heartbeat, from which it takes the time, or read its "
 			"clock for each signature. If it does, a clock is "
 			"wrong, or this is a replay attack",
