@@ -213,7 +213,6 @@ TEST(lost_on_its_way)
 		.start = fleet.now + 60 * SECOND});
 	assert_pads("empty", "empty");
 	book((struct perch_reservation){.pad = "A", .flags = PERCH_AIRBORNE});
-	book((struct perch_reservation){.pad = "B", .flags = PERCH_AIRBORNE});
 	assert_pads(unheard, "empty");
 
 	be(one, ON_GROUND, FAR); /* JA01 is down in a field */

@@ -14,17 +14,6 @@ static unsigned prefer(unsigned set, unsigned preferred)
 	return (set & preferred) != 0 ? set & preferred : set;
 }
 
-static unsigned pads_without_position(const struct fleet *fleet)
-{
-	unsigned set = 0;
-
-	for (size_t i = 0; i < fleet->pad_count; i++) {
-		if (!fleet->pads[i].has_position)
-			set |= 1u << i;
-	}
-	return set;
-}
-
 /* A descent can outlast its clearance. */
 static int landing_pad(const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -301,10 +290,9 @@ static unsigned pad_of_displaced(
 					      : 0;
 }
 
-/* An aircraft's position is off the pad on which it stood. Return the other
- * pads on which it may stand by now: its booked pad, if it may have flown there
- * in a silence, and each pad that its position has just left. A pad at its
- * present position is claimed anyway, and is returned only for
+/* An aircraft's position is off the pad on which it stood. Return each pad that
+ * the position has just left, because the aircraft may stand there by now. A
+ * pad at its present position is claimed anyway, and is returned only for
  * pad_of_displaced. */
 static unsigned later_pads(
 	const struct fleet *fleet, const struct vehicle *vehicle)
@@ -313,8 +301,7 @@ static unsigned later_pads(
 			  ~vehicle->presumed &
 			  ~pads_beside(fleet, vehicle->stood);
 
-	return passed | pad_of_displaced(fleet, vehicle) |
-	       (vehicle->presumed & pads_within_error(fleet, vehicle));
+	return passed | pad_of_displaced(fleet, vehicle);
 }
 
 /* People may have put an aircraft on a pad while its position was off. Only its
@@ -346,6 +333,7 @@ static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
 		claim_standing(fleet, vehicle,
 			later_pads(fleet, vehicle) |
 				asked_pads(fleet, vehicle));
+	presumed_locate(fleet, vehicle);
 
 	unsigned set = vehicle->stood;
 	if (set == 0 || (set & ~vehicle->off) != 0) {
@@ -691,7 +679,7 @@ static void claim_blindly(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 
 	if (vehicle->reported != TAKEOFF)
-		claim_due(vehicle);
+		presumed_add_due(fleet, vehicle);
 	vehicle->claims |=
 		vehicle->standing |
 		prefer(pads_without_position(fleet), set_of(vehicle->home));
@@ -716,13 +704,10 @@ static bool is_certain(const struct fleet *fleet, const struct vehicle *vehicle)
 	       (vehicle->place == PLACE_ELSEWHERE && is_tracking);
 }
 
-/* Keep only the claims of the present place. */
+/* Keep only the claims of the present place, and those that it leaves open. */
 static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 {
-	int pad = standing_pad(vehicle);
-
-	/* Only a position shows that it has not flown during a silence. */
-	if (pad < 0 || vehicle->has_stopped || is_tracked(fleet, vehicle))
+	if (vehicle->place == PLACE_AIR)
 		vehicle->presumed = 0;
 
 	vehicle->vacated = 0;

@@ -38,6 +38,7 @@ enum {
 	FLEET_SPEED_M_S = 60,    /* no approach is faster */
 	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
 	FLEET_OUTAGE_MS = 10000, /* a longer pause between timetables */
+	FLEET_UNHEARD_PADS = 2,  /* pads that invented flights can keep */
 	FLEET_LONG_AGO = 1, /* the time of a report to an earlier process */
 };
 
@@ -46,8 +47,8 @@ enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 /* Marks have a set of pads for each kind. An aircraft claims its own pad once,
  * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
  * when it was last heard, it could still use its last clearance there.
- * MARK_STOOD has the set `stood` of struct vehicle. MARK_LIFTED: its last
- * flight began there, at `lifted_at`, and has ended its stay. */
+ * MARK_STOOD and MARK_PRESUMED have those sets of struct vehicle. MARK_LIFTED:
+ * its last flight began there, at `lifted_at`, and has ended its stay. */
 enum claim_mark {
 	MARK_CLAIM,
 	MARK_VACATED,
@@ -55,6 +56,7 @@ enum claim_mark {
 	MARK_IN_TIME,
 	MARK_STOOD,
 	MARK_LIFTED,
+	MARK_PRESUMED,
 	MARK_KINDS
 };
 
@@ -124,12 +126,17 @@ struct vehicle {
 	unsigned vacated;    /* staff have ended its claim */
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the aircraft may land there by now */
-	unsigned presumed;   /* claimed because the aircraft was due there */
+	unsigned presumed;   /* claimed while it did not show where it was */
+	unsigned extra;      /* presumed beyond FLEET_UNHEARD_PADS */
 	unsigned standing;   /* the ledger has it there */
 	unsigned leaving;    /* a request to take off there is open and due */
 	unsigned asked;      /* the same, and no staff report has followed */
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
+	time_ms presumed_at; /* when it could last reach a presumed pad */
+	/* Its last landing that was due, and fleet_may_be_seen of that. */
+	struct perch_id due_id;
+	bool is_seen;
 	struct claim_marks marked; /* the marks on disk (memory.h) */
 };
 
@@ -156,6 +163,9 @@ struct fleet {
 	 * unknown until the staff report it empty, or until an aircraft shows
 	 * that it stands there. */
 	unsigned unusable;
+	/* Pads that FLEET_UNHEARD_PADS has left without a claim. The log must
+	 * still ask the staff to look at them. */
+	unsigned needs_look;
 	time_ms timetable_at; /* when the last timetable came; 0: none has */
 	/* The latest start of an ended landing in any timetable. The ledger
 	 * sets that start by the time of the end. */
@@ -211,6 +221,10 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 /* True if this landing of the last timetable was ended during an outage. The
  * ledger no longer has its window, so its aircraft may have been due. */
 bool fleet_has_missed(
+	const struct fleet *fleet, const struct perch_reservation *r);
+/* True if a port has seen this landing's flight leave, or if the ledger no
+ * longer shows that, because the landing was missed. */
+bool fleet_may_be_seen(
 	const struct fleet *fleet, const struct perch_reservation *r);
 
 /* Process a report of an aircraft. A value outside of enum landed counts as

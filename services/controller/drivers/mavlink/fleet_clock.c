@@ -21,7 +21,8 @@ static void set_vehicle_back(struct vehicle *vehicle, time_ms step)
 		&vehicle->reported_at, &vehicle->ground_at, &vehicle->flying_at,
 		&vehicle->away_until, &vehicle->position_at,
 		&vehicle->near_since, &vehicle->close_since, &vehicle->level_at,
-		&vehicle->sinks_until, &vehicle->received_at};
+		&vehicle->sinks_until, &vehicle->received_at,
+		&vehicle->presumed_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		fleet_move_back(times[i], step);

@@ -33,6 +33,17 @@ static inline unsigned pads_within(
 	return set;
 }
 
+static inline unsigned pads_without_position(const struct fleet *fleet)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (!fleet->pads[i].has_position)
+			set |= 1u << i;
+	}
+	return set;
+}
+
 /* Return the pads that an aircraft on one of these pads always claims. */
 static inline unsigned pads_beside(const struct fleet *fleet, unsigned pads)
 {
@@ -101,6 +112,7 @@ static inline void claim_standing(
 {
 	for (unsigned set = pads & ~vehicle->stood; set != 0; set &= set - 1)
 		vehicle->shown_at[__builtin_ctz(set)] = fleet->now;
+	vehicle->presumed &= ~pads;
 	vehicle->stood |= pads;
 	vehicle->claims |= pads;
 }
@@ -180,16 +192,20 @@ static inline bool is_overhead(
 	       sinks_above(fleet, vehicle, pad);
 }
 
-/* Claim the booked pads on which the aircraft may have landed unseen: a mission
- * lands there even if the port does not hear it. Claim no further pad while
- * such a claim lasts. The mission does not follow a landing that is moved from
- * pad to pad, and each of those pads would become unknown. */
-static inline void claim_due(struct vehicle *vehicle)
-{
-	if (vehicle->has_stopped || (vehicle->claims & vehicle->presumed) != 0)
-		return;
-	vehicle->presumed = vehicle->due;
-	vehicle->claims |= vehicle->due;
-}
+/* ---- fleet_presumed.c ---- */
+
+/* Claim pads on which the aircraft may have come to stand unheard. */
+void presumed_add(
+	const struct fleet *fleet, struct vehicle *vehicle, unsigned pads);
+/* Do so for the pads on which it is due, unless it was seen to land. */
+void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle);
+/* Record the flight of a landing that is due. */
+void presumed_note_due(const struct fleet *fleet, struct vehicle *vehicle,
+	const struct perch_reservation *r);
+/* End the extra claims that the last timetable no longer supports. */
+void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
+/* Apply a settled position on the ground. The aircraft may stand on the pads
+ * within the error of that position, and on pads without a position. */
+void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle);
 
 #endif

@@ -57,6 +57,7 @@ struct vehicle *fleet_restore(
 	if (!fleet->was_replaced)
 		vehicle->stood |= marks.pads[MARK_STOOD];
 	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
+	vehicle->presumed |= marks.pads[MARK_PRESUMED] & vehicle->claims;
 	vehicle->vacated |= marks.pads[MARK_VACATED];
 	if (!fleet->was_replaced && marks.pads[MARK_LIFTED] != 0) {
 		vehicle->left = marks.pads[MARK_LIFTED];
@@ -96,7 +97,7 @@ void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad)
 	struct vehicle *vehicle = entry_of(fleet, aircraft);
 
 	if (vehicle != NULL)
-		vehicle->claims |= 1u << pad;
+		presumed_add(fleet, vehicle, 1u << pad);
 	else
 		fleet->unusable |= 1u << pad;
 }
@@ -128,7 +129,8 @@ static bool has_left_in_time(const struct vehicle *vehicle, int pad)
 struct claim_marks fleet_marks(const struct vehicle *vehicle)
 {
 	struct claim_marks marks = {{[MARK_CLAIM] = vehicle->claims,
-		[MARK_STOOD] = vehicle->stood}};
+		[MARK_STOOD] = vehicle->stood,
+		[MARK_PRESUMED] = vehicle->presumed}};
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
 		if (may_land_in_time(vehicle, pad) ||

@@ -97,6 +97,8 @@ static const char *find_reason(
 		return "";
 	if (standing_pad(vehicle) == pad)
 		return NULL;
+	if (has(vehicle->presumed, pad) && !is_tracked_at(fleet, vehicle, pad))
+		return N_("no usable position of %s");
 	if (vehicle->place == PLACE_PAD)
 		return N_("too close to this pad: %s");
 	return has_position ? "" : N_("no usable position of %s");

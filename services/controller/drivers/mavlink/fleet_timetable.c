@@ -87,6 +87,12 @@ bool fleet_has_missed(
 	return is_ended(r) && r->start > fleet->missed_after;
 }
 
+bool fleet_may_be_seen(
+	const struct fleet *fleet, const struct perch_reservation *r)
+{
+	return (r->flags & PERCH_SEEN) != 0 || fleet_has_missed(fleet, r);
+}
+
 /* Only the first timetable after an outage has missed landings. */
 static void note_ended(
 	struct fleet *fleet, const struct perch_reservation *list, size_t count)
@@ -120,16 +126,18 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		return;
 	}
 
-	if (fleet_has_missed(fleet, r)) {
-		vehicle->booked |= pad;
+	bool is_missed = fleet_has_missed(fleet, r);
+	bool is_airborne = (r->flags & PERCH_AIRBORNE) != 0;
+	if (!is_missed && (is_stay(r) || (!is_asking && !is_airborne)))
+		return;
+	vehicle->booked |= pad;
+
+	/* The pilot reads a clearance from the ledger, also if the port could
+	 * give no order for it. */
+	bool may_land = r->state == PERCH_CLEARED || (is_airborne && has_begun);
+	if (is_missed || (may_land && (r->flags & PERCH_DISPUTED) == 0)) {
 		vehicle->due |= pad;
-	} else if (!is_stay(r) &&
-		   (is_asking || (r->flags & PERCH_AIRBORNE) != 0)) {
-		vehicle->booked |= pad;
-		if (has_begun && (r->flags & PERCH_DISPUTED) == 0 &&
-			(r->state == PERCH_CLEARED ||
-				(r->flags & PERCH_AIRBORNE) != 0))
-			vehicle->due |= pad;
+		presumed_note_due(fleet, vehicle, r);
 	}
 }
 
@@ -154,10 +162,9 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 		}
 		vehicle->asked =
 			vehicle->leaving & (vehicle->asked | ~was_leaving);
-		if (vehicle->booked == 0) {
+		if (vehicle->booked == 0)
 			vehicle->has_stopped = false;
-			vehicle->presumed = 0;
-		}
+		presumed_end_extra(fleet, vehicle);
 	}
 
 	for (size_t i = 0; i < count; i++) {
@@ -183,9 +190,11 @@ void fleet_expect(struct fleet *fleet)
 				vehicle->place != PLACE_UNKNOWN))
 			continue;
 		note_silence(fleet, vehicle);
-		vehicle->claims |= vehicle->standing | vehicle->leaving |
-				   set_of(cleared_to_land(fleet, vehicle));
-		claim_due(vehicle);
+		vehicle->claims |= vehicle->standing;
+		presumed_add(fleet, vehicle,
+			vehicle->leaving |
+				set_of(cleared_to_land(fleet, vehicle)));
+		presumed_add_due(fleet, vehicle);
 	}
 }
 
@@ -202,6 +211,16 @@ static bool is_off_since(const struct vehicle *vehicle, int pad, time_ms at)
 {
 	return is_off(vehicle, pad) &&
 	       vehicle->shown_at[pad] <= at + FLEET_SILENT_MS;
+}
+
+/* True if a presumed claim is older than the staff's look, and the aircraft
+ * stands where no position can end that claim. */
+static bool is_presumed_before(
+	const struct vehicle *vehicle, int pad, time_ms at)
+{
+	return has(vehicle->presumed & ~vehicle->close, pad) &&
+	       vehicle->reported == ON_GROUND &&
+	       vehicle->presumed_at <= at + FLEET_SILENT_MS;
 }
 
 /* True if the aircraft may have come after the staff have looked. A process
@@ -225,7 +244,8 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 
 		if (!has(vehicle->claims, (int)pad) ||
 			(is_old && may_be_newer(fleet, vehicle, pad, at)) ||
-			(!is_silent && !is_off_since(vehicle, (int)pad, at)))
+			(!is_silent && !is_off_since(vehicle, (int)pad, at) &&
+				!is_presumed_before(vehicle, (int)pad, at)))
 			continue;
 
 		/* People may have carried it to the pad that its position
@@ -239,6 +259,7 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 		vehicle->asked &= ~(1u << pad);
 		vehicle->claims &= ~(1u << pad);
 		vehicle->stood &= ~(1u << pad);
+		vehicle->presumed &= ~(1u << pad);
 		vehicle->close &= ~(1u << pad);
 		vehicle->vacated |= 1u << pad;
 		if (may_land_in_time(vehicle, (int)pad) &&

@@ -14,7 +14,7 @@ enum { RETRY_MS = 10000, ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1 };
 /* ---- claims ---- */
 
 static const char *const kinds[MARK_KINDS] = {
-	"claim", "vacated", "home", "in-time", "stood", "lifted"};
+	"claim", "vacated", "home", "in-time", "stood", "lifted", "presumed"};
 
 static void load(struct fleet *fleet, const struct driver_setup *setup,
 	const char *aircraft)

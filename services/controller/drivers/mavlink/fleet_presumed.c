@@ -1,0 +1,73 @@
+/* controller/drivers/mavlink/fleet_presumed.c -- the claims that an aircraft
+ * gains while it does not show where it is.
+ *
+ * A mission also lands if the port does not hear it, and nothing on the ledger
+ * shows where it has come down. So these claims outlast a diversion, the end of
+ * the flight and a restart. Only a settled position, a heard flight or the
+ * staff's report ends them (rule 11).
+ *
+ * A company could close each pad by invented diversions (rule 8). So claims
+ * beyond FLEET_UNHEARD_PADS are `extra`: they last while the landing is due.
+ * A flight that a port has seen leave keeps its last one.
+ */
+#include <perch/client.h>
+
+#include "fleet_common.h"
+
+void presumed_add(
+	const struct fleet *fleet, struct vehicle *vehicle, unsigned pads)
+{
+	pads &= ~vehicle->stood;
+	vehicle->extra &= vehicle->presumed;
+	vehicle->presumed |= pads;
+	vehicle->claims |= pads;
+	if (pads != 0)
+		vehicle->presumed_at = fleet->now;
+}
+
+void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	unsigned new_pads = vehicle->due & ~vehicle->claims;
+	bool is_full =
+		__builtin_popcount(vehicle->presumed) >= FLEET_UNHEARD_PADS;
+
+	if (vehicle->has_stopped)
+		return;
+	presumed_add(fleet, vehicle, vehicle->due);
+	if (is_full)
+		vehicle->extra |= new_pads;
+}
+
+void presumed_note_due(const struct fleet *fleet, struct vehicle *vehicle,
+	const struct perch_reservation *r)
+{
+	bool is_seen = fleet_may_be_seen(fleet, r);
+	bool is_same = memcmp(&r->id, &vehicle->due_id, sizeof(r->id)) == 0;
+
+	/* No other flight moves the claim of a seen one. */
+	if (vehicle->is_seen && !(is_seen && is_same))
+		vehicle->extra = 0;
+	vehicle->due_id = r->id;
+	vehicle->is_seen = is_seen;
+}
+
+void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle)
+{
+	unsigned pads = vehicle->extra & vehicle->presumed & ~vehicle->due &
+			~vehicle->stood & ~vehicle->close;
+
+	if (vehicle->is_seen && vehicle->due == 0)
+		return;
+	vehicle->presumed &= ~pads;
+	vehicle->claims &= ~pads;
+	fleet->needs_look |= pads;
+}
+
+void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	if (!is_tracked(fleet, vehicle))
+		return;
+	claim_standing(fleet, vehicle,
+		vehicle->presumed & pads_within_error(fleet, vehicle));
+	vehicle->presumed &= pads_without_position(fleet) & ~vehicle->off;
+}
