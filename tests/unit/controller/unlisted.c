@@ -168,12 +168,53 @@ TEST(another_company_has_claims_of_its_own)
 	finish();
 }
 
-TEST(each_unlisted_aircraft_of_a_company_keeps_its_pad)
+static struct perch_reservation seen_due_on(
+	const char *pad, const char *aircraft)
+{
+	struct perch_reservation landing = due_on(pad, aircraft);
+
+	landing.flags |= PERCH_SEEN;
+	return landing;
+}
+
+TEST(invented_flights_keep_two_pads_for_each_company)
 {
 	begin("haneda", FIRST);
 	end_flight(due_on("C", "JA03"));
 	end_flight(due_on("D", "JA04"));
-	end_flight(due_on("B", "JA05"));
+	end_flight(due_on("D", "JA06")); /* a claim of several still counts */
+	assert_string_equal(on_b_after_restart(), "empty");
+
+	struct perch_reservation third = due_on("B", "JA05");
+	assert_string_equal(on_b_with(&third), "unknown");
+	assert_int_equal(mav.lookout.fleet.needs_look, 0);
+	assert_string_equal(on_b_with(NULL), "empty");
+	assert_int_equal(mav.lookout.fleet.needs_look, 1 << 1);
+	advance(STEP_MS);
+	assert_int_equal(mav.lookout.fleet.needs_look, 0); /* logged */
+
+	end_flight(seen_due_on("C", "JA03")); /* no longer counts */
+	end_flight(third);
+	assert_string_equal(on_b_after_restart(), "unknown");
+	finish();
+}
+
+TEST(an_invented_flight_does_not_move_the_claim_of_a_seen_one)
+{
+	begin("haneda", FIRST);
+	end_flight(seen_due_on("B", "JA03"));
+	assert_string_equal(on_b_after_restart(), "unknown");
+	end_flight(due_on("C", "JA03"));
+	assert_string_equal(on_pad(1), "unknown");
+	finish();
+}
+
+TEST(each_seen_flight_of_a_company_keeps_its_pad)
+{
+	begin("haneda", FIRST);
+	end_flight(due_on("C", "JA03"));
+	end_flight(due_on("D", "JA04"));
+	end_flight(seen_due_on("B", "JA05"));
 	assert_string_equal(on_pad(1), "unknown");
 	assert_string_equal(on_b_after_restart(), "unknown");
 

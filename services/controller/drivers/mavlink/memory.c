@@ -123,7 +123,7 @@ bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
 
 /* ---- claims of aircraft that were never listed ---- */
 
-/* The mark's text is the claim's owner, a space, and its aircraft. */
+/* The mark's text is `unseen_of`, a slash, the owner, a space, the aircraft. */
 static struct pad_mark unlisted_mark(const struct mav *mav, size_t pad)
 {
 	return (struct pad_mark){"unlisted", mav->setup.pads[pad], ""};
@@ -136,12 +136,15 @@ void memory_load_unlisted(struct mav *mav)
 		char text[MARK_TEXT_SIZE];
 
 		marks_text(mav->setup.data, unlisted_mark(mav, pad), text);
-		const char *space = strchr(text, ' ');
+		const char *slash = strchr(text, '/');
+		const char *space = slash != NULL ? strchr(slash, ' ') : NULL;
 		if (space == NULL)
 			continue;
 
+		snprintf(claim->unseen_of, sizeof(claim->unseen_of), "%.*s",
+			(int)(slash - text), text);
 		snprintf(claim->owner, sizeof(claim->owner), "%.*s",
-			(int)(space - text), text);
+			(int)(space - slash - 1), slash + 1);
 		snprintf(claim->aircraft, sizeof(claim->aircraft), "%.*s",
 			PERCH_NAME_MAX, space + 1);
 		claim->due_until = mav->lookout.fleet.now;
@@ -156,15 +159,18 @@ static bool save_unlisted(struct mav *mav, bool is_new)
 	for (size_t pad = 0; pad < mav->setup.pad_count; pad++) {
 		const struct unlisted_claim *claim =
 			&mav->lookout.unlisted.pads[pad].claim;
+		const struct unlisted_claim *stored = &mav->stored_claims[pad];
 		struct pad_mark mark = unlisted_mark(mav, pad);
 		char text[MARK_TEXT_SIZE];
 
 		if ((claim->aircraft[0] != '\0') != is_new ||
-			unlisted_is_same(claim, &mav->stored_claims[pad]))
+			(unlisted_is_same(claim, stored) &&
+				strcmp(claim->unseen_of, stored->unseen_of) ==
+					0))
 			continue;
 
-		snprintf(text, sizeof(text), "%s %s", claim->owner,
-			claim->aircraft);
+		snprintf(text, sizeof(text), "%s/%s %s", claim->unseen_of,
+			claim->owner, claim->aircraft);
 		if (is_new ? marks_put_text(mav->setup.data, mark, text)
 			   : marks_put(mav->setup.data, mark, false))
 			mav->stored_claims[pad] = *claim;

@@ -26,16 +26,19 @@ static bool may_be_there(const struct unlisted_pad *pad,
 }
 
 static struct unlisted_claim claim_of(
-	const struct perch_reservation *r, time_ms now)
+	const struct fleet *fleet, const struct perch_reservation *r)
 {
+	bool is_over = r->end < fleet->now && !fleet_has_missed(fleet, r);
 	struct unlisted_claim claim = {
-		.due_until = r->end < now ? r->end : now};
+		.due_until = is_over ? r->end : fleet->now};
 	struct view company =
 		view_of(&r->operator_key, sizeof(r->operator_key));
 	struct hash hash = hash_parts(&company, 1);
 
 	hex_encode(claim.owner, view_of(&hash, UNLISTED_OWNER_SIZE / 2));
 	memcpy(claim.aircraft, r->aircraft, sizeof(claim.aircraft));
+	if (!fleet_may_be_seen(fleet, r))
+		memcpy(claim.unseen_of, claim.owner, sizeof(claim.owner));
 	return claim;
 }
 
@@ -60,26 +63,43 @@ bool unlisted_is_same(
 	       strcmp(a->aircraft, b->aircraft) == 0;
 }
 
+static bool is_seen(const struct unlisted_claim *claim)
+{
+	return claim->unseen_of[0] == '\0';
+}
+
 /* Keep the claim of a landing that is due, in place of the same aircraft's
- * claim on another pad. */
-static void keep_claim(struct unlisted *unlisted, size_t pad,
+ * claim on another pad. An unseen flight does not move the claim of a seen one.
+ * Return false if the company's unseen flights may close no further pad. */
+static bool keep_claim(struct unlisted *unlisted, size_t pad,
 	const struct unlisted_claim *claim)
 {
 	struct unlisted_claim *kept = &unlisted->pads[pad].claim;
+	size_t others = 0;
 
 	for (size_t i = 0; i < PERCH_PADS_MAX; i++) {
-		if (i != pad &&
-			unlisted_is_same(&unlisted->pads[i].claim, claim))
-			unlisted->pads[i].claim = (struct unlisted_claim){0};
+		struct unlisted_claim *old = &unlisted->pads[i].claim;
+
+		if (i != pad && unlisted_is_same(old, claim) &&
+			(is_seen(claim) || !is_seen(old)))
+			*old = (struct unlisted_claim){0};
+		others += strcmp(old->unseen_of, claim->owner) == 0;
 	}
 
-	if (kept->aircraft[0] == '\0')
+	if (kept->aircraft[0] == '\0') {
+		if (!is_seen(claim) && others >= FLEET_UNHEARD_PADS)
+			return false;
 		*kept = *claim;
-	if (!unlisted_is_same(kept, claim))
-		*kept = (struct unlisted_claim){.aircraft = DRIVER_SEVERAL,
-			.due_until = kept->due_until};
+	}
+	if (!unlisted_is_same(kept, claim)) {
+		memcpy(kept->aircraft, DRIVER_SEVERAL, sizeof(DRIVER_SEVERAL));
+		kept->owner[0] = '\0';
+	}
+	if (is_seen(claim))
+		kept->unseen_of[0] = '\0';
 	if (kept->due_until < claim->due_until)
 		kept->due_until = claim->due_until;
+	return true;
 }
 
 /* True if the staff's report of the time `at` covers a landing. The end of a
@@ -87,6 +107,20 @@ static void keep_claim(struct unlisted *unlisted, size_t pad,
 static bool is_covered(time_ms due_until, time_ms at)
 {
 	return due_until <= at + FLEET_SILENT_MS;
+}
+
+/* Ask the staff to look at a pad after a flight that got no claim. Wait until
+ * no landing is due, so that nobody is sent under a descending aircraft. */
+static void ask_for_look(
+	struct unlisted *unlisted, struct fleet *fleet, size_t pad)
+{
+	struct unlisted_pad *p = &unlisted->pads[pad];
+
+	if (!p->is_over || p->unclaimed_until == 0)
+		return;
+	if (!is_covered(p->unclaimed_until, p->vacated_at))
+		fleet->needs_look |= 1u << pad;
+	p->unclaimed_until = 0;
 }
 
 /* Let a pad's claim make it unknown. The fleet takes over the claim of an
@@ -135,15 +169,17 @@ void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 					       fleet->now)))
 			continue;
 
-		struct unlisted_claim claim = claim_of(r, fleet->now);
-		if (is_missed)
-			claim.due_until = fleet->now;
-		keep_claim(unlisted, (size_t)pad, &claim);
+		struct unlisted_claim claim = claim_of(fleet, r);
+		if (!keep_claim(unlisted, (size_t)pad, &claim) &&
+			unlisted->pads[pad].unclaimed_until < claim.due_until)
+			unlisted->pads[pad].unclaimed_until = claim.due_until;
 		show_claim(&unlisted->pads[pad], &claim);
 		unlisted->pads[pad].is_over = false;
 	}
-	for (size_t i = 0; i < setup->pad_count; i++)
+	for (size_t i = 0; i < setup->pad_count; i++) {
 		apply_claim(unlisted, fleet, i);
+		ask_for_look(unlisted, fleet, i);
+	}
 }
 
 void unlisted_vacated(struct unlisted *unlisted, size_t pad, time_ms at)

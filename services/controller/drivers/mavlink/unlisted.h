@@ -10,8 +10,10 @@
  * The end of the flight does not show that the pad is empty, so the pad keeps a
  * claim (rule 11). Only the same aircraft's landing moves that claim, and only
  * the staff's report ends a claim of several aircraft. Each pad has room for
- * its claim, so no company can take that room away. A flight may be invented,
- * but the port cannot tell: the staff must look, even if that closes each pad.
+ * its claim, so no company can take that room away. A flight that no port has
+ * seen leave may be invented. Such flights keep FLEET_UNHEARD_PADS pads for
+ * each company, so that it cannot leave one pad after the other closed (rule
+ * 8).
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_UNLISTED_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_UNLISTED_H
@@ -23,8 +25,11 @@ enum { UNLISTED_OWNER_SIZE = 17 };
 /* The aircraft that may stand on a pad. All zero: there is none. */
 struct unlisted_claim {
 	char aircraft[DRIVER_NAME_SIZE]; /* or DRIVER_SEVERAL */
-	char owner[UNLISTED_OWNER_SIZE]; /* a hash of its company; "": several
-					  */
+	/* A hash of its company; "": several aircraft. */
+	char owner[UNLISTED_OWNER_SIZE];
+	/* The company whose unseen flight has closed the pad; "": a seen flight
+	 * was due there. */
+	char unseen_of[UNLISTED_OWNER_SIZE];
 	time_ms due_until; /* the aircraft could still come until then */
 };
 
@@ -35,6 +40,8 @@ struct unlisted {
 		char aircraft[DRIVER_NAME_SIZE]; /* may be there; "": none */
 		time_ms vacated_at;              /* the staff's last report */
 		bool is_over; /* the ledger no longer expects that aircraft */
+		/* A flight that got no claim was due until then; 0: none. */
+		time_ms unclaimed_until;
 		struct unlisted_claim claim;
 	} pads[PERCH_PADS_MAX];
 };
