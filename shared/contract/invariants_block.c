@@ -675,8 +675,9 @@ bool violation_in_block(struct recent_events *recent, const struct state *state,
 	for (size_t i = 0; i < transitions->due_count; i++) {
 		const struct due *line = &transitions->dues[i];
 
-		if (line->amount >
-			(due_is_free(line->reason) ? 0 : line->limit))
+		if (line->limit > PRICE_ANY ||
+			line->amount >
+				(due_is_free(line->reason) ? 0 : line->limit))
 			return violation_report(found, 21, &line->reservation);
 	}
 	return violation_in_changed(&check);

@@ -223,8 +223,12 @@ void naive_fees_shorten(
 		return;
 	naive_cut(naive, &late, last(end, free_from(naive, entry, naive->now)));
 	naive_cut(naive, entry, end);
-	if (naive_is_outranked(naive, entry))
-		add(naive, amount_of(&late) - amount_of(entry), true);
+	for (size_t i = 0; i < 2 && naive_is_outranked(naive, entry); i++) {
+		uint64_t kept = entry->terms.parts[i].amount;
+
+		if (late.terms.parts[i].amount > kept)
+			add(naive, late.terms.parts[i].amount - kept, true);
+	}
 }
 
 void naive_fees_advance(struct naive *naive, struct naive_entry *entry,

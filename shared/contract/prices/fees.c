@@ -14,6 +14,7 @@
 #include "contract/prices/fees.h"
 
 #include "contract/prices/lines.h"
+#include "contract/prices/rate.h"
 #include "contract/prices/terms.h"
 #include "contract/readiness/outage.h"
 #include "contract/rule_changes.h"
@@ -541,12 +542,13 @@ void fees_shorten(struct state *state, uint32_t index, time_ms end,
 	if (!self->has_terms || cause_is_by(cause, self->party))
 		return;
 
-	/* `lost` is what a cancellation of the rest would cost. */
+	/* `lost` is what a cancellation of the rest would cost. A formula can
+	 * ask less for more minutes. */
 	terms_cut(state, index, &lost,
 		later_of(end, paid_until(state, self, &lost, state->time)));
 	terms_cut(state, index, &kept, end);
-	lost.due -= kept.due;
-	lost.added -= kept.added;
+	lost.due -= amount_min(lost.due, kept.due);
+	lost.added -= amount_min(lost.added, kept.added);
 	if (is_outranked(state, self, cause) && lost.due + lost.added > 0) {
 		lost.asked = (uint64_t)self->start;
 		terms_list(state, index, &lost, &window, DUE_INTERRUPTED,

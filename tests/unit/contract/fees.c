@@ -442,6 +442,25 @@ TEST(the_tier_of_another_operator_disputes_the_time_that_it_cuts_off)
 	}
 }
 
+TEST(a_price_that_falls_with_the_length_disputes_nothing)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	GRANT(set_price(WEST_TOWER, "west", "p",
+		"100 * length + 9000 * (length < 70)"));
+	GRANT(set_notice(WEST_TOWER, "west", 90 * MINUTE));
+	struct booked made = book_landing(600);
+
+	wait_until(made.start);
+	GRANT(request_clearance(ALICE, &made.id, 1));
+	take_a_second(BOB, "west", "b", made.start + HOUR);
+	GRANT(clear(WEST_TOWER, &made.id, MOVEMENT_ARRIVAL));
+	GRANT(landed(WEST_TOWER, "west", "b", &made.id, "X1"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(disputed(&made.id), 0);
+}
+
 /* A take-off that was cleared outlasts a short closure. */
 TEST(a_closure_frees_no_landing_that_is_joined_later)
 {

@@ -735,6 +735,7 @@ TEST(blocks_of_tiers)
 		(struct due){.reason = DUE_USED, .amount = 5, .limit = 5};
 	transitions->due_count = 1;
 	EXPECT_RULE(s, transitions->dues[0].amount, 6, 21);
+	EXPECT_RULE(s, transitions->dues[0].limit, PRICE_ANY + 1, 21);
 	EXPECT_RULE(s, transitions->dues[0].reason, DUE_IN_TIME, 21);
 	struct transition was = transitions->items[0];
 	transitions->items[0].from = RESERVATION_OVERSTAY;
