@@ -328,20 +328,23 @@ static bool alternate_after(struct naive *naive,
 	struct naive_bid bid, struct naive_rate *out)
 {
 	struct naive_entry there = naive_moved(entry, to);
-	struct naive_rate taken, agreed;
+	struct naive_rate taken, agreed = {.least = 0};
 
 	*out = entry->terms.alternate;
-	if (naive->protocol.version < 3 || !out->agreed.applies ||
-		!entry->alternate.named || entry->terms.has_moved ||
+	if (naive->protocol.version < 3 || !entry->alternate.named ||
+		entry->terms.has_moved ||
 		(to->start == entry->start && to->end <= entry->end))
 		return true;
 
+	if (entry->alternate.port == entry->port)
+		make_rate(naive, &there, bid, &agreed);
 	there.port = entry->alternate.port;
 	there.pad = entry->alternate.pad;
 	enum refusal code = make_rate(naive, &there, bid, &taken);
 	there.start = out->start;
 	there.end = out->start + out->minutes * MINUTE;
-	make_rate(naive, &there, bid, &agreed);
+	if (out->agreed.applies)
+		make_rate(naive, &there, bid, &agreed);
 	if (!costs_more(&taken, &agreed))
 		return true;
 	*out = taken;
@@ -386,6 +389,7 @@ enum refusal naive_agree_again(struct naive *naive, struct naive_entry *entry,
 	if (!is_signed || !naive_pay_longer(naive, entry, to->end, rest, false))
 		return REFUSAL_PRICE;
 	entry->terms.alternate = alternate;
+	entry->terms.was_priced |= alternate.agreed.applies;
 
 	time_ms free_from = naive->now + entry->terms.rate.notice;
 	if (to->end < entry->end)
@@ -577,7 +581,7 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 		to->end >= entry->start)
 		terms->gone =
 			naive_fees_covered(naive, entry, total(&left) > 0);
-	terms->has_moved = true;
+	terms->has_moved = terms->was_priced;
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
 

@@ -320,26 +320,32 @@ static void renew_alternate(const struct state *state, uint32_t index,
 	struct deal *out)
 {
 	const struct reservation *self = reservation_at(state, index);
-	struct record_rate *rate = out->terms.alternate, wanted, agreed;
+	struct record_rate *rate = out->terms.alternate, wanted,
+			   agreed = {.price = 0};
 	struct window there = {
 		self->alternate_port, self->alternate_pad, to->start, to->end};
 
 	if (!rule_active(state, RULE_ALTERNATE_RENEWED))
 		return;
 	/* Only the quote of a booked window shows the alternate's price. */
-	if (out->terms.alternate_count == 0 || out->terms.kind != DUE_BOOKED ||
-		there.port == TABLE_NONE ||
+	if (out->terms.kind != DUE_BOOKED || there.port == TABLE_NONE ||
 		(to->start == self->start && to->end <= self->end))
 		return;
 
 	present_rate(state, index, &there, now, &wanted);
-	there.start = (time_ms)rate->start;
-	there.end = there.start + (time_ms)rate->minutes * LOCAL_MINUTE_MS;
-	present_rate(state, index, &there, now, &agreed);
+	if (out->terms.alternate_count > 0) {
+		there.start = (time_ms)rate->start;
+		there.end =
+			there.start + (time_ms)rate->minutes * LOCAL_MINUTE_MS;
+		present_rate(state, index, &there, now, &agreed);
+	} else if (there.port == to->port) { /* as in deal_book */
+		present_rate(state, index, to, now, &agreed);
+	}
 	if (!rate_is_dearer(&wanted, &agreed))
 		return;
 
 	*rate = wanted;
+	out->terms.alternate_count = 1;
 	out->notice = rate->notice;
 	out->is_too_dear |= !sign(rate, bid);
 }

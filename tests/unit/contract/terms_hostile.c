@@ -214,6 +214,7 @@ static uint64_t amend_for(const struct id *id, time_ms start, time_ms minutes,
 		.end = (uint64_t)(start + minutes * MINUTE),
 		.price_max = PRICE_ANY,
 		.hourly_max = PRICE_ANY,
+		.notice_max = DAY,
 		.alternate_price_max = alternate_price,
 		.alternate_hourly_max = 1200,
 		.alternate_currency = view_text("JPY")};
@@ -262,6 +263,34 @@ TEST(a_delay_gets_no_dear_time_at_its_alternate)
 	assert_int_equal(amend_for(&made.id, dear, 10, 5507), 0);
 	divert_by_closure(&made.id);
 	assert_int_equal(due_of(&made.id), ledger_is_v2() ? 500 : 5507);
+}
+
+/* At night, the alternate east/a costs what the booked pad does. */
+TEST(a_delay_signs_for_an_alternate_that_had_no_rate)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	struct op_set_price day =
+		price_op("east", "day", "5000 * (start >= 03:00)");
+
+	day.pad = view_text("a");
+	assert_int_equal(set_price_as(TOWER, &day), 0);
+	assert_int_equal(set_notice(TOWER, "east", DAY), 0);
+	wait_until(WEDNESDAY);
+
+	struct op_reserve op = landing_op(10);
+	op.port = op.alternate_port = view_text("east");
+	op.alternate_pad = day.pad;
+	struct booked made = book_as(&op);
+	assert_int_equal(amend_for(&made.id, made.start + HOUR, 10, 0), 0);
+
+	time_ms dear = made.start + 3 * HOUR;
+	assert_int_equal(amend_for(&made.id, dear, 10, 500), REFUSAL_PRICE);
+	assert_int_equal(amend_for(&made.id, dear, 10, 5500), 0);
+	assert_int_equal(
+		close_pad(AUTHORITY, "east", "b", 0, f->now + DAY, "works"), 0);
+	assert_int_equal(due_of(&made.id), 5500);
 }
 
 /* West asks 5000 more before 20:00. X1 is in the air to west at 10:00,
