@@ -585,9 +585,10 @@ void naive_pay_move(struct naive *naive, struct naive_entry *entry,
 	terms->backed &= terms->was_priced;
 	entry->terms = *terms;
 
-	bool is_early = naive_is_early_and_dearer(naive, entry, to,
-		agreed == &entry->terms.rate ? entry->start
-					     : terms->rate.start);
+	bool is_early = is_own && naive_is_early_and_dearer(naive, entry, to,
+					  agreed == &entry->terms.rate
+						  ? entry->start
+						  : terms->rate.start);
 	naive_party(naive, &entry->owner)->emergencies +=
 		is_early || (naive->is_bidding && price > limit);
 	if (!naive->is_bidding)

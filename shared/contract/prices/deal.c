@@ -669,7 +669,7 @@ void deal_move(const struct state *state, uint32_t index,
 
 	out->price = terms->due - amount_min(terms->due, refund);
 	out->is_too_dear = is_own && bid != NULL && price > limit;
-	if (terms->rate_count > 0)
+	if (is_own && terms->rate_count > 0)
 		out->is_too_dear |= is_early_and_dearer(state, index,
 			terms->rate, to,
 			is_other ? (time_ms)terms->rate[0].start : self->start);

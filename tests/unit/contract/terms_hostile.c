@@ -361,6 +361,29 @@ TEST(an_early_landing_is_not_counted_for_a_later_price)
 	assert_int_equal(emergencies(), 0);
 }
 
+TEST(a_diversion_by_others_is_not_counted)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	assert_int_equal(set_notice(WEST_TOWER, "west", DAY), 0);
+	wait_until(WEDNESDAY);
+
+	struct op_reserve op = landing_op(10);
+	op.start += 3 * HOUR;
+	op.end += 3 * HOUR;
+	op.alternate_port = view_text("east");
+	op.alternate_pad = view_text("a");
+	struct booked made = book_as(&op);
+
+	/* The alternate's rate is for 04:00, and the window begins at 02:00. */
+	assert_int_equal(amend_for(&made.id, made.start - 2 * HOUR, 10, 0), 0);
+	assert_int_equal(
+		set_price(TOWER, "east", "day", "5000 * (start < 03:00)"), 0);
+	divert_by_closure(&made.id);
+	assert_int_equal(emergencies(), 0);
+}
+
 TEST(a_missed_window_is_not_taken_away)
 {
 	for (int revokes = 0; revokes < 2; revokes++) {
