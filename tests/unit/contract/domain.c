@@ -395,6 +395,8 @@ static void fill_block(struct test_run *t)
 {
 	static const enum who with_devices[] = {ALICE, BOB, TOWER, WEST_TOWER};
 	size_t later = (t->naive.protocol.version - 1u) * t->upgrade_step;
+	bool has_few_rules = t->write_tx == write_locked_pad_tx ||
+			     t->write_tx == write_uneven_price_tx;
 
 	if (put_grounding(t))
 		return;
@@ -405,7 +407,7 @@ static void fill_block(struct test_run *t)
 	if (t->ops >= t->upgrade_from + later && t->naive.protocol.next < 3 &&
 		t->naive.protocol.version < test_protocol())
 		put_upgrade(t);
-	if (draw(t, t->write_tx == write_locked_pad_tx ? 40 : 4) == 0)
+	if (draw(t, has_few_rules ? 40 : 4) == 0)
 		put_policy(t);
 	if (draw(t, 50) == 0)
 		put_slash(t);
@@ -598,6 +600,27 @@ TEST(bad_days)
 	printf("%zu operations, %zu reassigned, %zu waived\n", ops, reassigned,
 		waived);
 	assert_true(reassigned > 0 && waived > 0);
+}
+
+TEST(uneven_prices)
+{
+	uint64_t seed = test_seed("uneven_prices");
+	size_t ops = 0, amended = 0, refused = 0;
+
+	while (ops < ops_wanted(OPS / 8)) {
+		struct test_run *t = test_run_new(
+			seed++, test_protocol(), write_uneven_price_tx);
+
+		while (t->ops < 300)
+			one_block(t);
+		ops += t->ops;
+		amended += t->kinds[OP_AMEND];
+		refused += t->codes[REFUSAL_PRICE];
+		test_run_free(t);
+	}
+	printf("%zu operations, %zu amended, %zu refused for a price\n", ops,
+		amended, refused);
+	assert_true(amended > 0 && refused > 0);
 }
 
 /* Every other ledger begins with protocol version 2, which leaves closures,

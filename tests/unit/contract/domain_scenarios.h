@@ -184,6 +184,111 @@ static enum who write_bad_day_tx(struct test_run *t)
 	return owner_of(&at);
 }
 
+/* Set a price that changes with the hour, or that can fall with the length. */
+static enum who write_uneven_tariff(struct test_run *t)
+{
+	static const char *const formulas[] = {
+		"100 * length + 9000 * (length % 80 > 40)",
+		"20 * length + 500 * (minute % 60 < 30)",
+	};
+	struct op_reserve place = likely_reserve(t, ALICE, 0);
+	bool is_for_pad = draw(t, 3) == 0;
+	struct op_set_price price = {.port = place.port,
+		.name = view_text(is_for_pad ? "pad" : "fee"),
+		.pad = is_for_pad ? place.pad : view_text(""),
+		.formula = view_text(formulas[draw(t, 2)]),
+		.currency = view_text("JPY")};
+	struct op_set_notice notice = {
+		place.port, draw(t, 3) ? 90 * MINUTE : 6 * HOUR};
+
+	ADD_OP(&t->builder, op_set_price, &price);
+	ADD_OP(&t->builder, op_set_notice, &notice);
+	return AUTHORITY;
+}
+
+/* Book a landing with an alternate: from outside and soon, or hours after a
+ * take-off. */
+static enum who write_long_landing(struct test_run *t)
+{
+	bool is_flight = draw(t, 2) == 0;
+	time_ms ahead = is_flight ? 70 + (time_ms)draw(t, 300) : 1;
+	struct op_reserve up = likely_reserve(t, ALICE, t->now + MINUTE);
+	struct op_reserve down =
+		likely_reserve(t, ALICE, t->now + ahead * MINUTE);
+	struct op_reserve alternate = likely_reserve(t, ALICE, 0);
+
+	up.pair = down.pair = is_flight;
+	up.wait = down.wait = 0;
+	up.movement = MOVEMENT_DEPARTURE;
+	down.movement = MOVEMENT_ARRIVAL;
+	down.aircraft = up.aircraft;
+	down.end += is_flight ? 0 : 100 * MINUTE;
+	down.alternate_port = alternate.port;
+	down.alternate_pad = alternate.pad;
+	down.alternate_price_max = is_flight ? 600 : 10000;
+	down.notice_max = 6 * HOUR;
+	if (is_flight)
+		ADD_OP(&t->builder, op_reserve, &up);
+	ADD_OP(&t->builder, op_reserve, &down);
+	return ALICE;
+}
+
+/* Write a transaction of a day with uneven prices, on which windows move, grow,
+ * begin early, or are displaced. Return the party that signs it. */
+static enum who write_uneven_price_tx(struct test_run *t)
+{
+	uint64_t choice = draw(t, t->naive.height < 6 ? 1 : 24);
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (choice == 0)
+		return write_uneven_tariff(t);
+	if (choice < 4 || t->naive.count == 0)
+		return write_long_landing(t);
+
+	struct naive_entry at = t->naive.list[draw(t, t->naive.count)];
+	const struct record_port *port = &t->genesis->ports[at.port];
+	struct view pad = port->pads[at.pad].name;
+	uint64_t start = (uint64_t)at.start, end = (uint64_t)at.end;
+	if (choice < 7 && at.alternate.named) {
+		uint64_t by = draw(t, 3) * 20 * MINUTE;
+		struct op_amend op = {at.id, at.version, pad, start + by,
+			end + by + draw(t, 3) * MINUTE, PRICE_ANY, PRICE_ANY,
+			.alternate_price_max = draw(t, 4) ? PRICE_ANY : 0,
+			.alternate_hourly_max = PRICE_ANY};
+
+		ADD_OP(&t->builder, op_amend, &op);
+		return owner_of(&at);
+	}
+	if (choice < 9 && at.alternate.named) {
+		struct op_extend op = {at.id, end + 10 * MINUTE, PRICE_ANY};
+
+		ADD_OP(&t->builder, op_extend, &op);
+		return owner_of(&at);
+	}
+	if (choice < 11 && at.alternate.named) {
+		struct op_close_pad op = {
+			port->name, pad, start, start + 1, view_text("wind")};
+
+		ADD_OP(&t->builder, op_close_pad, &op);
+		return AUTHORITY;
+	}
+	if (choice < 14 && at.asked != 0) {
+		struct op_reserve op = likely_reserve(
+			t, BOB, t->now + (time_ms)(62 + draw(t, 20)) * MINUTE);
+
+		op.port = port->name;
+		op.pad = pad;
+		op.tier = 2;
+		ADD_OP(&t->builder, op_reserve, &op);
+		return BOB;
+	}
+	if (choice < 18 && at.airborne)
+		return add_op_on(t, &at,
+			draw(t, 2) ? OP_GO_AROUND : OP_REQUEST_CLEARANCE);
+	at = some_entry(t);
+	return add_op_on(t, &at, next_op(t->fixture.memory.state, &at.id));
+}
+
 /* Book or move a take-off into the window of a landing. */
 static enum who write_take_off_into(
 	struct test_run *t, const struct naive_entry *landing)
