@@ -124,16 +124,13 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 		"minute")                                                      \
 	X(LONGER_ALTERNATE, 3,                                                 \
 		"a diversion by others pays for time that was added since "    \
-		"the "                                                         \
-		"booking")                                                     \
+		"the booking")                                                 \
 	X(ALTERNATE_RENEWED, 3,                                                \
 		"an `amend` to a window that is dearer at the alternate "      \
-		"signs "                                                       \
-		"that price")                                                  \
+		"signs that price")                                            \
 	X(EARLY_IS_COUNTED, 3,                                                 \
 		"a landing over an hour early, at a dearer time, counts as "   \
-		"an "                                                          \
-		"emergency")                                                   \
+		"an emergency")                                                \
 	X(WIRED_DEVICES, 3, "a port's device can have the role `wired`")       \
 	X(SEATS, 3, "the authority can enrol and suspend keys of its own")     \
 	X(PORTS_APART, 3,                                                      \
