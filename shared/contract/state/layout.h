@@ -44,9 +44,9 @@ struct pad {
 	struct pad_position position;
 	struct pad_standing standing; /* standing.h */
 	time_ms seen_empty;           /* by a person; 0: never */
-	/* Before protocol version 3: the end of a take-off's clearance whose
-	 * reservation an emergency has moved; 0: none, or the take-off was
-	 * reported. */
+	/* Before protocol version 3: the end of a take-off's clearance after
+	 * an abort, or after an emergency has moved its reservation; 0: none,
+	 * or the take-off was reported. */
 	time_ms departing_until;
 	time_ms unusable_until; /* the end of the last report or stop, or 0 */
 	uint8_t stop_count;
