@@ -196,6 +196,7 @@ static enum refusal apply_go_around(
 		keep_slot(naive, self);
 	if (is_unconfirmed && self->start - naive->now > 2 * EMERGENCY) {
 		naive->undo = &before;
+		naive->verdict.has_price = false;
 		return REFUSAL_STATE;
 	}
 	return REFUSAL_GRANTED;
