@@ -132,4 +132,15 @@ struct plan_cost {
 MUST_CHECK enum err plan_cost(struct plan_cost *out, const struct plan *plan,
 	const struct plan_facts *facts, time_ms now);
 
+/* What a step newly signs for its alternate. */
+struct plan_alternate {
+	/* A diversion can raise the bill by this much more than plan_cost says.
+	 */
+	uint64_t excess;
+	bool raises_hourly;
+};
+
+struct plan_alternate plan_alternate_of(
+	const struct plan_step *step, const struct plan_facts *facts);
+
 #endif

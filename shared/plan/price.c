@@ -258,3 +258,39 @@ enum err plan_cost(struct plan_cost *out, const struct plan *plan,
 	*out = cost;
 	return ERR_OK;
 }
+
+static uint64_t surplus(uint64_t a, uint64_t b)
+{
+	return a > b ? a - b : 0;
+}
+
+struct plan_alternate plan_alternate_of(
+	const struct plan_step *step, const struct plan_facts *facts)
+{
+	const struct plan_price *price = &step->price;
+	const struct known_row *row = NULL;
+	struct perch_rate old = {.price = 0};
+	uint64_t paid = 0;
+
+	if (step->kind == PERCH_OP_AMEND)
+		row = known_find_row(facts, &step->before.id);
+	else if (step->kind != PERCH_OP_RESERVE)
+		return (struct plan_alternate){0};
+
+	if (row != NULL && row->record.terms_count > 0) {
+		const struct perch_terms *terms = row->record.terms;
+
+		paid = terms->due + terms->added;
+		if (terms->alternate_count > 0 &&
+			strcmp(terms->alternate->currency,
+				price->alternate_currency) == 0)
+			old = terms->alternate[0];
+	}
+
+	/* Only one of the two pads is paid, so a rise at both counts once. */
+	uint64_t counted = old.price + surplus(price->price, paid);
+	if (counted < price->price)
+		counted = price->price;
+	return (struct plan_alternate){surplus(price->alternate_price, counted),
+		price->alternate_hourly > old.hourly};
+}

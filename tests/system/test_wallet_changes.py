@@ -171,3 +171,8 @@ def test_pair_chooses_pads_times_and_the_alternate(cluster):
 
     made = cluster.wallet(*leg("JA9", "haneda 22:00 haneda 22:15"), "--alternate=kansai", *CAP)
     assert made["signed"][0]["alternate_price"] == 50, made
+
+    cluster.wallet("kansai", "set-price --port kansai --name late --price '100 * (start > 23:00)'")
+    delay = f"delay {slots(cluster, 'haneda', 'JA9')[0]['reservation']} --by 1h"
+    assert run(cluster, delay, "--max-price=99", code=1)[1]["code"] == "price"
+    run(cluster, delay, "--max-price=100")

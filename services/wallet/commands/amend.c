@@ -76,8 +76,9 @@ const struct command command_amend = {
 	.group = GROUP_RESERVE,
 	.summary = "move a reservation to another time or pad",
 	.doc = "Move a reservation to another time or pad, at the present "
-	       "prices. With --for alone, the reservation keeps its prices, "
-	       "and can end earlier also after it has begun. Time that you "
+	       "prices. With --for alone, the reservation keeps its own "
+	       "pad's prices, and can end earlier also after it has begun. "
+	       "A later end can raise the alternate's price. Time that you "
 	       "give back within the port's notice period is still charged. "
 	       "The pad stays booked between two legs, and a landing takes the "
 	       "next take-off to its new pad. If the ledger refuses, the "

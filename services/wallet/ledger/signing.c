@@ -65,7 +65,7 @@ struct plan_cost planning_charge(
 	return cost;
 }
 
-/* Return how much more the new landings would cost at their alternates. */
+/* Return how much more the landings would cost at their alternates. */
 static int64_t alternates_excess(
 	const struct planning *self, struct plan_tx steps)
 {
@@ -74,17 +74,18 @@ static int64_t alternates_excess(
 	for (size_t i = steps.first; i < steps.first + steps.count; i++) {
 		const struct plan_step *step = &self->plan.steps[i];
 
-		if (step->kind == PERCH_OP_RESERVE &&
-			self->request.action != PLAN_REASSIGN &&
-			step->price.alternate_price > step->price.price)
-			sum += step->price.alternate_price - step->price.price;
+		if (step->kind != PERCH_OP_RESERVE ||
+			self->request.action != PLAN_REASSIGN)
+			sum += plan_alternate_of(step, self->fetch.facts)
+				       .excess;
 	}
 	return (int64_t)sum;
 }
 
 /* ---- limits ---- */
 
-/* An extension or an earlier end keeps the rates of its booking. */
+/* Another end keeps the rate of the booked pad. An `amend` to a later end can
+ * renew the alternate's rate. */
 static bool signs_rates(const struct plan_step *step)
 {
 	return step->kind == PERCH_OP_RESERVE ||
@@ -100,6 +101,9 @@ static const char *check_terms(struct planning *self, size_t index)
 	static struct quotes limits;
 	const struct plan_step *step = &self->plan.steps[index];
 	struct perch_outcome quote = self->tried[index].quote;
+	bool signs_alternate =
+		signs_rates(step) ||
+		plan_alternate_of(step, self->fetch.facts).raises_hourly;
 
 	if (!quote.has_quote)
 		return NULL;
@@ -111,12 +115,12 @@ static const char *check_terms(struct planning *self, size_t index)
 		limits.has_max_hourly
 			? NULL
 			: fetch_port(&self->fetch, step->after.port);
-	if (port != NULL && signs_rates(step))
+	if (port != NULL && signs_alternate)
 		fetch_rates(&self->fetch, port);
 	if (!signs_rates(step) ||
 		(port != NULL && quote.hourly <= port->hourly))
 		quote.hourly = 0;
-	if (!signs_rates(step) ||
+	if (!signs_alternate ||
 		(port != NULL &&
 			quote.alternate_hourly <= port->alternate_hourly))
 		quote.alternate_hourly = 0;

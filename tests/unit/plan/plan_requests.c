@@ -630,6 +630,44 @@ TEST(a_false_quote_hides_no_fee)
 	plan_facts_free(&facts);
 }
 
+/* Return what a landing of 5 minutes, with the alternate kansai, newly signs
+ * there if it grows to `minutes`. */
+static struct plan_alternate lengthen(time_ms minutes)
+{
+	struct plan_request request = {PLAN_AMEND,
+		.selected = &(struct plan_selected){archive.bookings[0].now.id},
+		.selected_count = 1, .length_ms = minutes * MINUTE};
+	struct plan_facts *facts = make_plan(&plan, &request, true);
+
+	assert_int_equal(plan.step_count, 1);
+	assert_int_equal(plan.steps->kind, PERCH_OP_AMEND);
+	struct plan_alternate found = plan_alternate_of(plan.steps, facts);
+	plan_facts_free(&facts);
+	return found;
+}
+
+TEST(a_longer_landing_counts_the_rise_at_its_alternate)
+{
+	dispatcher_open(0);
+
+	struct op_reserve op = reserve_op(
+		"haneda", "A", f->now + HOUR, f->now + HOUR + 5 * MINUTE);
+
+	op.movement = MOVEMENT_ARRIVAL;
+	op.alternate_port = view_text("kansai");
+	op.alternate_pad = view_text("A");
+	assert_int_equal(set_price(TOWER, "haneda", "base", "4 * length"), 0);
+	assert_int_equal(reserve_as(ALICE, &op), 0);
+	go_to(f->now);
+
+	assert_int_equal(lengthen(2).excess, 0);
+	assert_int_equal(lengthen(15).excess, (10 - 4) * 10);
+	assert_false(lengthen(15).raises_hourly);
+
+	assert_int_equal(set_price(TOWER, "kansai", "base", "11 * length"), 0);
+	assert_true(lengthen(15).raises_hourly);
+}
+
 TEST(a_false_end_selects_no_other_flight)
 {
 	book_two_flights();
