@@ -298,6 +298,20 @@ void sky_read_lines(struct sky *sky, const struct sky_changes *changes)
 	}
 }
 
+/* An operator with a new key still signs for its earlier reservations. */
+static void note_new_key(struct sky *sky, const struct op *op)
+{
+	struct op_replace_key change;
+
+	if (op->kind != OP_REPLACE_KEY ||
+		op_replace_key_decode(&change, op->body) != ERR_OK)
+		return;
+	for (size_t i = 0; i < sky->prices.count; i++) {
+		if (key_equal(&sky->prices.accounts[i].owner, &change.party))
+			sky->prices.accounts[i].owner = change.by;
+	}
+}
+
 void sky_read_prices(struct sky *sky, const struct tx *tx,
 	const struct receipt *receipt, const struct sky_changes *changes)
 {
@@ -308,8 +322,10 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 		if (receipt->ops[i].code == REFUSAL_PRICE)
 			world_fail(sky->world, RESULT_WRONG,
 				"day: the ledger refuses its own quote");
-		if (receipt->ops[i].code != REFUSAL_GRANTED ||
-			tx->ops[i].kind != OP_RESERVE ||
+		if (receipt->ops[i].code != REFUSAL_GRANTED)
+			continue;
+		note_new_key(sky, &tx->ops[i]);
+		if (tx->ops[i].kind != OP_RESERVE ||
 			op_reserve_decode(&reserve, tx->ops[i].body) != ERR_OK)
 			continue;
 		memcpy(&id, receipt->ops[i].reservation.data, ID_SIZE);
