@@ -303,12 +303,24 @@ static void give_back(struct sky *sky, const struct apron_aircraft *self)
 	}
 }
 
-/* The port may have missed that one aircraft left before the next one came. Its
- * staff report that afterwards, which needs no visit. */
+/* True if a person has reported another aircraft than the one on the pad. The
+ * ledger then clears no landing there, and so no round trip. */
+static bool is_misreported(const struct sky *sky, struct apron_pad *at)
+{
+	struct record_pad pad = sky_read_pad(sky, APRON_NAMES(at));
+
+	return pad.standing_count > 0 && pad.standing[0].by_person &&
+	       !view_equal(
+		       pad.standing[0].aircraft, view_text(at->aircraft->name));
+}
+
+/* The port may have missed that one aircraft left before the next one came, or
+ * reported one that never came. Its staff correct that afterwards, which needs
+ * no visit. */
 static void report_gone(struct sky *sky, struct apron_pad *at)
 {
 	const struct apron_aircraft *on_pad = at->aircraft;
-	bool is_needed = !on_pad;
+	bool is_needed = !on_pad || is_misreported(sky, at);
 
 	for (size_t i = 0; !is_needed && i < sky->record_count; i++) {
 		const struct record_reservation *stay = &sky->records[i];
