@@ -56,6 +56,7 @@ static void review(struct sky *sky, const struct key *key, unsigned percent)
 void sky_govern(struct sky *sky)
 {
 	const struct setup *setup = sky->setup;
+	const struct key *honest = sky_present_key(sky, &setup->pilots[0].key);
 	struct apron *apron = &sky->apron;
 	if (apron->now < sky->authority_at)
 		return;
@@ -64,7 +65,7 @@ void sky_govern(struct sky *sky)
 	review(sky, &setup->rogue.key, 4);
 	review(sky, &setup->operators[0].key, 4);
 	review(sky, &setup->controllers[0].key, 4);
-	review(sky, &setup->pilots[0].key, 1);
+	review(sky, honest, 1);
 
 	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++) {
 		if (ledger_find(apron, &sky->flights[i].lost))
@@ -73,7 +74,7 @@ void sky_govern(struct sky *sky)
 	for (size_t i = 0; i < sky->record_count; i++) {
 		const struct record_reservation *at = &sky->records[i];
 		struct record_party party;
-		if (!key_equal(&at->operator_key, &setup->pilots[0].key) &&
+		if (!key_equal(&at->operator_key, honest) &&
 			state_party(apron->state, &at->operator_key, &party) &&
 			!party.up && apron_chance(apron, 40))
 			terminate(sky, &at->id);
@@ -162,7 +163,7 @@ static void readmit(struct sky *sky, const struct key *key)
 
 void sky_end_suspensions(struct sky *sky)
 {
-	readmit(sky, &sky->setup->pilots[0].key);
+	readmit(sky, sky_present_key(sky, &sky->setup->pilots[0].key));
 	for (size_t i = 0; i < APRON_PORTS; i++)
 		readmit(sky, &sky->apron.ports[i].key);
 }

@@ -322,12 +322,13 @@ static void try_cancel(struct sky *sky, const struct record_reservation *record)
  * more reservations either, so its exceptions fit into these hours. */
 static void check_quota(const struct sky *sky, const struct record_party *party)
 {
+	const struct key *key = sky_present_key(sky, &party->key);
 	uint64_t now = (uint64_t)state_time(sky->apron.state), held = 0,
 		 count = 0;
 
 	for (size_t i = 0; i < sky->record_count; i++) {
 		const struct record_reservation *at = &sky->records[i];
-		if (!key_equal(&at->operator_key, &party->key))
+		if (!key_equal(&at->operator_key, key))
 			continue;
 		count++;
 		if (at->end > now)

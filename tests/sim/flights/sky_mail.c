@@ -70,6 +70,17 @@ enum refusal sky_code_of(const struct receipt *receipt)
 
 /* ---- ports, pads and reservations ---- */
 
+/* Only the honest companies get new keys. Company i owns aircraft i. */
+const struct key *sky_present_key(
+	const struct sky *sky, const struct key *first)
+{
+	for (size_t i = 0; i < PILOTS; i++) {
+		if (key_equal(first, &sky->setup->pilots[i].key))
+			return &sky->apron.aircraft[i].company;
+	}
+	return first;
+}
+
 size_t sky_random(struct sky *sky, size_t bound)
 {
 	return (size_t)random_below(&sky->apron.random, bound);

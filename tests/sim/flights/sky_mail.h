@@ -22,6 +22,10 @@ enum refusal sky_try(struct sky *sky, const struct apron_letter *letter);
 /* Return the code of a receipt, or of its first operation. */
 enum refusal sky_code_of(const struct receipt *receipt);
 
+/* Return a party's present key, given its key in the genesis. */
+const struct key *sky_present_key(
+	const struct sky *sky, const struct key *first);
+
 size_t sky_random(struct sky *sky, size_t bound);
 /* These take the ledger's numbers of all ports, and know the pads of the
  * genesis. */

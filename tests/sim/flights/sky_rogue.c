@@ -67,8 +67,10 @@ static struct op_reserve any_slot(
 /* Take the window of another reservation with a tier. */
 static void displace(struct sky *sky, const struct key *rogue)
 {
+	const struct key *company =
+		&sky->setup->pilots[sky_random(sky, PILOTS)].key;
 	const struct record_reservation *victim =
-		any_of(sky, &sky->setup->pilots[sky_random(sky, PILOTS)].key);
+		any_of(sky, sky_present_key(sky, company));
 	if (!victim)
 		return;
 
