@@ -70,6 +70,7 @@ struct sky_account {
 	struct key owner;
 	struct sky_tariff tariff; /* at the booking */
 	time_ms start, end;       /* as booked */
+	time_ms shortest;         /* window that a price was signed for */
 	uint64_t left;            /* signed, and not charged yet */
 	uint64_t price, hourly;   /* the higher ones of booking and alternate */
 	uint64_t alternate; /* the highest price signed for the alternate */

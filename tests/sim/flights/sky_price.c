@@ -136,6 +136,7 @@ static void open_account(struct sky *sky, const struct id *id,
 		.tariff = sky->prices.tariffs[port],
 		.start = (time_ms)op->start,
 		.end = (time_ms)op->end,
+		.shortest = (time_ms)(op->end - op->start),
 		.alternate = op->alternate_price_max,
 		.left = op->price_max + op->alternate_price_max,
 		.price = larger(op->price_max, op->alternate_price_max),
@@ -153,6 +154,8 @@ static void note_change(
 
 	if (op->kind == OP_AMEND &&
 		op_amend_decode(&amend, op->body) == ERR_OK) {
+		account->shortest = earlier_of(
+			account->shortest, (time_ms)(amend.end - amend.start));
 		/* A delay keeps the rates that the booking has signed. */
 		account->alternate =
 			larger(account->alternate, amend.alternate_price_max);
@@ -194,16 +197,16 @@ static uint64_t blocked_cost(
 }
 
 /* Return what the signed hourly rate permits for this time. */
-static uint64_t hourly_limit(
-	const struct sky_account *account, const struct due *line)
+static uint64_t hourly_limit(const struct sky_account *account, time_ms length)
 {
-	uint64_t minutes = (uint64_t)(line->until - line->from) / MINUTE_MS + 1;
+	uint64_t minutes = (uint64_t)length / MINUTE_MS + 1;
 
 	return (account->hourly * minutes + 59) / 60;
 }
 
 /* The booking signs for a window that its operator takes in the air: the price
- * for one at another port, and the hourly rate for the time. */
+ * for one at another port, and the hourly rate for the time. If others divert
+ * a window, that rate covers only the time that the operator has added. */
 static void note_transition(struct sky_account *account, const struct due *line)
 {
 	bool is_own = line->cause == OP_GO_AROUND ||
@@ -212,14 +215,20 @@ static void note_transition(struct sky_account *account, const struct due *line)
 			      line->kind != DUE_EXTENSION);
 	bool is_early = line->cause == OP_LEAVE_EARLY ||
 			line->cause == OP_REQUEST_CLEARANCE;
+	bool is_elsewhere = strcmp(line->port, account->port) != 0;
+	time_ms length = line->until - line->from;
 
 	if (line->reason == DUE_OPEN && is_early && line->kind == DUE_EXTENSION)
-		account->left += hourly_limit(account, line);
+		account->left += hourly_limit(account, length);
 	if (line->reason == DUE_OPEN && is_own) {
-		account->left += hourly_limit(account, line);
-		if (strcmp(line->port, account->port) != 0)
+		account->left += hourly_limit(account, length);
+		if (is_elsewhere)
 			account->left += account->price;
 	}
+	if (line->reason == DUE_OPEN && !is_own && is_elsewhere &&
+		line->kind != DUE_BOOKED && length > account->shortest)
+		account->left +=
+			hourly_limit(account, length - account->shortest);
 	memcpy(account->port, line->port, sizeof(account->port));
 }
 
@@ -239,9 +248,10 @@ static void check_line(
 		(line->reason == DUE_GIVEN_BACK && line->cause == OP_CANCEL);
 	uint64_t cost =
 		blocked_cost(account, line, state_time(sky->apron.state));
-	uint64_t signed_price = line->kind == DUE_OVERSTAY
-					? hourly_limit(account, line)
-					: account->left;
+	uint64_t signed_price =
+		line->kind == DUE_OVERSTAY
+			? hourly_limit(account, line->until - line->from)
+			: account->left;
 
 	if (line->amount > signed_price ||
 		(is_first && (is_exact ? line->amount != cost
