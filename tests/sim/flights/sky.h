@@ -36,6 +36,7 @@ struct sim_world;
 struct sky_flight {
 	struct id cleared;  /* the take-off was cleared */
 	struct id replaced; /* a slot was booked after the landing was gone */
+	struct id claimed;  /* becomes `reported` if the ledger grants that */
 	struct id reported; /* the port has reported an uncleared take-off */
 	struct id asked;    /* the pilot has asked to land after that report */
 	struct id lost; /* the aircraft is down, and its operator is silent */

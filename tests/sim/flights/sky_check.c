@@ -145,7 +145,7 @@ static void expect_from_report(struct sky *sky, const struct tx *tx)
 			view_equal(op.aircraft, view_text(one->name)) &&
 			key_equal(&tx->wallet, &one->flight.from->port->key) &&
 			is_next_flight(sky, one))
-			sky->flights[i].reported = one->flight.landing;
+			sky->flights[i].claimed = one->flight.landing;
 	}
 }
 
@@ -177,9 +177,15 @@ static void expect_from_request(struct sky *sky, const struct tx *tx)
 
 void sky_expect(struct sky *sky, const struct tx *tx)
 {
-	if (sky->is_day && tx->ops[0].kind == OP_DEPARTED)
+	for (size_t i = 0; i < APRON_REAL_AIRCRAFT; i++)
+		sky->flights[i].claimed = sky->flights[i].reported;
+	if (!sky->is_day ||
+		(time_ms)tx->valid_until <= state_time(sky->apron.state))
+		return;
+
+	if (tx->ops[0].kind == OP_DEPARTED)
 		expect_from_report(sky, tx);
-	if (sky->is_day && tx->ops[0].kind == OP_REQUEST_CLEARANCE)
+	if (tx->ops[0].kind == OP_REQUEST_CLEARANCE)
 		expect_from_request(sky, tx);
 }
 
@@ -254,6 +260,8 @@ static void follow_flight(struct sky *sky,
 		view_equal(reserve.aircraft, view_text(aircraft->name)) &&
 		!ledger_read(&sky->apron, &aircraft->flight.landing).pad)
 		flight->replaced = aircraft->flight.landing;
+	if (op->kind == OP_DEPARTED)
+		flight->reported = flight->claimed;
 	if (!op_read_reservation(op, &id))
 		return;
 	if (op->kind == OP_CLEAR && id_equal(&id, &aircraft->flight.take_off))
