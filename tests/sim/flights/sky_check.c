@@ -274,6 +274,9 @@ static void follow_flight(struct sky *sky,
 		id_equal(&id, &aircraft->flight.landing))
 		flight->cleared = flight->reported = flight->asked =
 			(struct id){{0}};
+	/* A late `end_flight` leaves the authority nothing to end. */
+	if (op->kind == OP_END_FLIGHT && id_equal(&id, &flight->lost))
+		flight->lost = (struct id){{0}};
 }
 
 /* An aircraft cannot take off elsewhere in the middle of a booked flight. */
