@@ -76,7 +76,7 @@ struct sky_account {
 	uint64_t price, hourly;   /* the higher ones of booking and alternate */
 	uint64_t alternate; /* the highest price signed for the alternate */
 	char port[33];      /* named in its last line */
-	bool is_changed, is_open;
+	bool is_changed, is_open, has_landed;
 };
 
 struct sky_prices {

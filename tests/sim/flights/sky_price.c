@@ -182,8 +182,11 @@ static void note_change(
 static uint64_t blocked_cost(
 	const struct sky_account *account, const struct due *line, time_ms now)
 {
-	/* The ledger ends the window of a take-off whose aircraft flies. */
-	now = now < line->end ? now : line->end;
+	/* The ledger ends the window of a take-off whose aircraft flies. A stay
+	 * pays until its aircraft leaves, also if the port revokes its window.
+	 */
+	if (!account->has_landed)
+		now = earlier_of(now, line->end);
 
 	time_ms until = line->state == RESERVATION_NO_SHOW
 				? account->end
@@ -346,10 +349,13 @@ void sky_read_prices(struct sky *sky, const struct tx *tx,
 	/* Leaving early also shortens the window of the aircraft's stay. */
 	for (size_t i = 0; sky->prices.is_on && i < changes->count; i++) {
 		const struct transition *change = &changes->items[i];
-		if (change->cause == OP_LEAVE_EARLY &&
-			sky_is_stay(&change->record))
-			find_account(sky, &change->record.id)->is_changed =
-				true;
+		if (!sky_is_stay(&change->record))
+			continue;
+
+		struct sky_account *stay =
+			find_account(sky, &change->record.id);
+		stay->is_changed |= change->cause == OP_LEAVE_EARLY;
+		stay->has_landed |= change->record.movement == MOVEMENT_ARRIVAL;
 	}
 
 	/* A change is the first operation of its transaction. */
