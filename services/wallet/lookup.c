@@ -8,7 +8,6 @@
 
 #include "client/host.h"
 #include "gaps.h"
-#include "proved.h"
 #include "wire/wire.h"
 #include "wallet/values.h"
 
@@ -181,25 +180,6 @@ bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
 
 	return history.event.type == PERCH_EVENT_HISTORY &&
 	       out->state != PERCH_NONE;
-}
-
-int lookup_stay(struct wallet *wallet, const char *argument,
-	struct perch_reservation *out)
-{
-	struct perch_id id = wallet_id(wallet, argument);
-
-	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = proved_reservation(wallet, &id, out);
-	if (code != EXIT_GRANTED)
-		return code;
-
-	if (out->state != PERCH_OCCUPIED && out->state != PERCH_OVERSTAY &&
-		(out->state != PERCH_CONTINGENT ||
-			(out->flags & PERCH_ON_PAD) == 0))
-		wallet_refuse(wallet, argument,
-			"expected a landing whose aircraft is on the pad; see "
-			"`perch-wallet inquire PORT`");
-	return EXIT_GRANTED;
 }
 
 static void print_closure(const struct wallet *wallet, struct perch_op *op)

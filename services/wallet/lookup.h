@@ -52,11 +52,6 @@ bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
 bool lookup_await_height(
 	struct wallet *wallet, uint64_t height, int64_t limit_ms);
 
-/* Connect, and read the reservation that an argument names. Exit unless its
- * aircraft is on the pad. Returns as proved_reservation does. */
-int lookup_stay(struct wallet *wallet, const char *argument,
-	struct perch_reservation *out);
-
 /* Return a block, which is valid until the next request, or NULL. The caller
  * calls perch_unfollow in both cases. */
 const struct perch_block *lookup_block(struct wallet *wallet, uint64_t height);

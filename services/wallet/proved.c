@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lookup.h"
+#include "values.h"
 
 static bool await_event(struct wallet *wallet, enum perch_err err,
 	const uint64_t *request, struct perch_event *event)
@@ -166,6 +167,25 @@ int proved_reservation(struct wallet *wallet, const struct perch_id *id,
 		       : wallet_print_error(wallet, EXIT_UNKNOWN,
 				 proved_word(result),
 				 proved_text(wallet, result));
+}
+
+int proved_stay(struct wallet *wallet, const char *argument,
+	struct perch_reservation *out)
+{
+	struct perch_id id = wallet_id(wallet, argument);
+
+	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	int code = proved_reservation(wallet, &id, out);
+	if (code != EXIT_GRANTED)
+		return code;
+
+	if (out->state != PERCH_OCCUPIED && out->state != PERCH_OVERSTAY &&
+		(out->state != PERCH_CONTINGENT ||
+			(out->flags & PERCH_ON_PAD) == 0))
+		wallet_refuse(wallet, argument,
+			"expected a landing whose aircraft is on the pad; see "
+			"`perch-wallet inquire PORT`");
+	return EXIT_GRANTED;
 }
 
 const char *proved_word(enum port_read_result result)

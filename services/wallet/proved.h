@@ -30,6 +30,10 @@ bool proved_may_retry(struct wallet *wallet, int tries);
  * none, so its version and flags are 0: the ledger refuses to change it. */
 int proved_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out);
+/* Connect, and read the reservation that an argument names. Exit unless its
+ * aircraft is on the pad. Returns as proved_reservation does. */
+int proved_stay(struct wallet *wallet, const char *argument,
+	struct perch_reservation *out);
 
 /* An error's code and text. Other results than PORT_READ_FALSE and
  * PORT_READ_OUTDATED stand for a missing answer. */
