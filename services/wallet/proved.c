@@ -85,25 +85,30 @@ enum port_read_result proved_window(struct wallet *wallet,
 			return PORT_READ_PROVED;
 		}
 
-		result = is_old || reader->is_mixed ? PORT_READ_OUTDATED
-						    : PORT_READ_FALSE;
+		result = is_old             ? PORT_READ_UNPROVED
+			 : reader->is_mixed ? PORT_READ_OUTDATED
+					    : PORT_READ_FALSE;
 		if (!perch_switch_evaluator(wallet->client) &&
 			result == PORT_READ_FALSE)
 			break;
+		if (is_old)
+			(void)lookup_await_height(wallet, least_height,
+				wallet->timeout_ms / PROVED_TRIES_MAX);
 	}
 	return result;
 }
 
 enum port_read_result proved_read(struct wallet *wallet,
-	const struct port_reader **out, const char *port, struct period time)
+	const struct port_reader **out, const char *port, struct period time,
+	enum proved_age age)
 {
 	static struct port_reader reader;
 	struct perch_event event;
 
 	reader.port = port;
 	*out = &reader;
-	enum port_read_result result = proved_window(
-		wallet, &reader, time, wallet->final_height, &event);
+	enum port_read_result result = proved_window(wallet, &reader, time,
+		age == PROVED_CURRENT ? wallet->final_height : 0, &event);
 
 	/* The evaluator has listed a reservation at this port and time. */
 	bool is_invented = result == PORT_READ_UNPROVED &&
@@ -126,12 +131,13 @@ bool proved_may_retry(struct wallet *wallet, int tries)
 
 /* Replace a record by the proved one with this id. */
 static enum port_read_result prove_record(struct wallet *wallet,
-	const struct perch_id *id, struct perch_reservation *record)
+	const struct perch_id *id, struct perch_reservation *record,
+	enum proved_age age)
 {
 	const struct port_reader *reader;
 	enum port_read_result result =
 		proved_read(wallet, &reader, record->port,
-			(struct period){record->start, record->start + 1});
+			(struct period){record->start, record->start + 1}, age);
 
 	if (result != PORT_READ_PROVED)
 		return result;
@@ -145,7 +151,7 @@ static enum port_read_result prove_record(struct wallet *wallet,
 }
 
 int proved_reservation(struct wallet *wallet, const struct perch_id *id,
-	struct perch_reservation *out)
+	struct perch_reservation *out, enum proved_age age)
 {
 	enum port_read_result result;
 	int tries = 0;
@@ -158,7 +164,7 @@ int proved_reservation(struct wallet *wallet, const struct perch_id *id,
 			out->version = out->flags = 0;
 			return EXIT_GRANTED;
 		}
-		result = prove_record(wallet, id, out);
+		result = prove_record(wallet, id, out, age);
 	} while (
 		result == PORT_READ_FALSE && proved_may_retry(wallet, ++tries));
 
@@ -175,7 +181,7 @@ int proved_stay(struct wallet *wallet, const char *argument,
 	struct perch_id id = wallet_id(wallet, argument);
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = proved_reservation(wallet, &id, out);
+	int code = proved_reservation(wallet, &id, out, PROVED_ANY_AGE);
 	if (code != EXIT_GRANTED)
 		return code;
 

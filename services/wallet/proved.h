@@ -9,17 +9,28 @@
 
 enum { PROVED_TRIES_MAX = 8 };
 
-/* Prove a window of the reader's port, in a block of at least this height. The
- * reader's list then has at least the window's reservations. After a false
- * answer, ask the next evaluator. PORT_READ_UNPROVED: `event` has no answer,
- * and its `err` is set if the query is invalid. */
+enum proved_age {
+	/* From the block that wallet_check_evaluator has seen, or a later one.
+	 */
+	PROVED_CURRENT,
+	/* For the staff's reports, which must not wait for a slow evaluator.
+	 * They only take the pad and the aircraft of a movement that has begun.
+	 */
+	PROVED_ANY_AGE,
+};
+
+/* Prove a window of the reader's port. Wait up to --timeout for a block of at
+ * least this height. The reader's list then has at least the window's
+ * reservations. After a false answer, ask the next evaluator.
+ * PORT_READ_UNPROVED: `event` has no answer of that height, and its `err` is
+ * set if the query is invalid. */
 enum port_read_result proved_window(struct wallet *wallet,
 	struct port_reader *reader, struct period time, uint64_t least_height,
 	struct perch_event *event);
-/* The same, in a block that wallet_check_evaluator has seen or a later one.
- * `out` is valid until the next call. */
+/* The same, with a reader that is valid until the next call. */
 enum port_read_result proved_read(struct wallet *wallet,
-	const struct port_reader **out, const char *port, struct period time);
+	const struct port_reader **out, const char *port, struct period time,
+	enum proved_age age);
 
 /* Call this if a proof lacks a reservation that the evaluator has listed. It
  * switches to the next evaluator. True: read everything again. `tries`: the
@@ -29,7 +40,7 @@ bool proved_may_retry(struct wallet *wallet, int tries);
 /* Like lookup_reservation, but a live reservation has a proof. Any other has
  * none, so its version and flags are 0: the ledger refuses to change it. */
 int proved_reservation(struct wallet *wallet, const struct perch_id *id,
-	struct perch_reservation *out);
+	struct perch_reservation *out, enum proved_age age);
 /* Connect, and read the reservation that an argument names. Exit unless its
  * aircraft is on the pad. Returns as proved_reservation does. */
 int proved_stay(struct wallet *wallet, const char *argument,

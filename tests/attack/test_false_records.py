@@ -3,6 +3,7 @@ word about the company's own reservations."""
 
 # test: ci
 
+import time
 from datetime import date, timedelta
 
 import pytest
@@ -43,6 +44,11 @@ def lie_about(take_off, hours, spares=()):
     return lambda name, fields: name in spares or move(fields)
 
 
+def wallet(cluster, evaluator, *words):
+    config = cluster.wallet_conf("alice")
+    return run(BIN / "perch-wallet", *words, *evaluator.option, "--config", config)
+
+
 def start_of(cluster, take_off):
     found = cluster.wallet("alice", "inquire haneda")["reservations"]
     return next(r["start"] for r in found if r["reservation"] == take_off["reservation"])
@@ -54,11 +60,7 @@ def start_of(cluster, take_off):
 def test_a_false_window_is_not_signed(cluster, hour, words):
     take_off = book(cluster, hour)
     with LyingEvaluator(cluster, lie_about(take_off, -2)) as liar:
-        code, _, err = run(
-            BIN / "perch-wallet",
-            *[words[0], take_off["reservation"], *words[1:], *liar.option],
-            *["--config", cluster.wallet_conf("alice")],
-        )
+        code, _, err = wallet(cluster, liar, words[0], take_off["reservation"], *words[1:])
     assert code == 3 and "not what the ledger proves" in err
     assert start_of(cluster, take_off) == take_off["start"]
 
@@ -73,3 +75,22 @@ def test_a_proof_or_the_next_evaluator_corrects_a_false_list(cluster, hour, hour
         both = f"{liar.option[1]},{honest.option[1]}"
         cluster.wallet_rows("alice", f"delay {take_off['reservation']} --by 10m --evaluator", both)
     assert start_of(cluster, take_off) == take_off["start"] + HOUR // 6
+
+
+def test_only_a_change_waits_for_an_evaluator_that_is_behind(cluster):
+    take_off = book(cluster, 14)["reservation"]
+    old, until = {}, None
+
+    def lag(name, fields):
+        if name == "window_proof" and (until is None or time.monotonic() < until):
+            fields.update(old.setdefault(name, dict(fields)))
+        if name == "history" and until is not None and time.monotonic() < until:
+            fields["as_of"]["height"] = 1
+
+    with LyingEvaluator(cluster, lag) as slow:
+        for hour in (15, 16):
+            book(cluster, hour)
+            assert "is on the pad" in wallet(cluster, slow, "parked", take_off)[2]
+        until = time.monotonic() + 1.5
+        code, _, err = wallet(cluster, slow, "amend", take_off, "--for", "4m", "--timeout", "10s")
+    assert code == 0, err

@@ -40,7 +40,7 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	/* The signed change names the reservation's version, so that
 	 * simultaneous changes cannot overwrite each other. */
-	code = proved_reservation(wallet, &id, &old);
+	code = proved_reservation(wallet, &id, &old, PROVED_CURRENT);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	if (pad == NULL)

@@ -27,7 +27,8 @@ static int add_line(struct wallet *wallet, struct perch_tx *tx,
 	if (line->state != PERCH_HELD && line->state != PERCH_CONFIRMED)
 		return EXIT_GRANTED;
 
-	int code = proved_reservation(wallet, &line->reservation, &found);
+	int code = proved_reservation(
+		wallet, &line->reservation, &found, PROVED_CURRENT);
 	if (code != EXIT_GRANTED || found.state >= PERCH_WAITLISTED ||
 		memcmp(&found.operator_key, party, sizeof(*party)) != 0 ||
 		reservation_may_be_flying(found.state, found.flags) ||

@@ -13,7 +13,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_lock lock;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = proved_reservation(wallet, &id, &departure);
+	int code = proved_reservation(wallet, &id, &departure, PROVED_ANY_AGE);
 	if (code != EXIT_GRANTED)
 		return code;
 

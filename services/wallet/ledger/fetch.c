@@ -468,7 +468,7 @@ static enum port_read_result prove_window(
 	if (at == NULL)
 		return self->has_failed ? PORT_READ_UNPROVED : PORT_READ_FALSE;
 	enum port_read_result result =
-		proved_read(self->wallet, &reader, port, time);
+		proved_read(self->wallet, &reader, port, time, PROVED_CURRENT);
 	if (result != PORT_READ_PROVED)
 		return result;
 	if (!has_same_times(&at->port.record, &reader->proof.port))
