@@ -116,28 +116,36 @@ bool lookup_can_ask(struct wallet *wallet)
 	return true;
 }
 
-int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
+int lookup_newest(struct wallet *wallet, struct history_reader *history,
 	struct perch_reservation *out, bool *found)
 {
-	struct history_reader history = {.reservation = id};
 	const struct perch_transition *transition;
 	int code;
 
 	wallet_await_evaluator(wallet);
-	while ((transition = history_next(wallet, &history)) != NULL)
+	while ((transition = history_next(wallet, history)) != NULL)
 		*out = transition->reservation;
-	code = history_check(wallet, &history);
-	if (code == EXIT_GRANTED && history.cursor.after == 0 &&
-		(found == NULL || history.since != 1))
-		return lookup_print_not_found(wallet, &history);
-	if (code == EXIT_GRANTED && history.cursor.after > 0 && out->state == 0)
-		return lookup_print_unknown(wallet, &history,
+	code = history_check(wallet, history);
+	if (code == EXIT_GRANTED && history->cursor.after == 0 &&
+		(found == NULL || history->since != 1))
+		return lookup_print_not_found(wallet, history);
+	if (code == EXIT_GRANTED && history->cursor.after > 0 &&
+		out->state == 0)
+		return lookup_print_unknown(wallet, history,
 			wallet_localize(wallet,
 				"this reservation has ended, but its "
 				"final state is unknown"));
 	if (found != NULL)
-		*found = history.cursor.after > 0;
+		*found = history->cursor.after > 0;
 	return code;
+}
+
+int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out, bool *found)
+{
+	struct history_reader history = {.reservation = id};
+
+	return lookup_newest(wallet, &history, out, found);
 }
 
 bool lookup_await_height(

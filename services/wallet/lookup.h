@@ -42,6 +42,9 @@ bool lookup_can_ask(struct wallet *wallet);
  * end. Return EXIT_GRANTED, or the exit code after printing the error. */
 int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, bool *found);
+/* The same for the reservation of a new reader, which keeps the last answer. */
+int lookup_newest(struct wallet *wallet, struct history_reader *history,
+	struct perch_reservation *out, bool *found);
 
 /* Read a reservation for a command that must not wait: the evaluator gets about
  * `limit_ms` to show the newest final block. Print nothing. False: it has not,

@@ -74,6 +74,7 @@ enum port_read_result proved_window(struct wallet *wallet,
 		if (!await_event(wallet, err, &request, event))
 			return PORT_READ_UNPROVED;
 		window = *event->window;
+		reader->evaluator = event->evaluator;
 		if (!read_shown(wallet, reader, &window, event))
 			return PORT_READ_UNPROVED;
 
@@ -99,8 +100,8 @@ enum port_read_result proved_window(struct wallet *wallet,
 }
 
 enum port_read_result proved_read(struct wallet *wallet,
-	const struct port_reader **out, const char *port, struct period time,
-	enum proved_age age)
+	struct proved_tries *tries, const struct port_reader **out,
+	const char *port, struct period time, enum proved_age age)
 {
 	static struct port_reader reader;
 	struct perch_event event;
@@ -109,6 +110,8 @@ enum port_read_result proved_read(struct wallet *wallet,
 	*out = &reader;
 	enum port_read_result result = proved_window(wallet, &reader, time,
 		age == PROVED_CURRENT ? wallet->final_height : 0, &event);
+	tries->proof = (struct proved_source){result == PORT_READ_PROVED,
+		reader.proof.height, reader.evaluator};
 
 	/* The evaluator has listed a reservation at this port and time. */
 	bool is_invented = result == PORT_READ_UNPROVED &&
@@ -118,25 +121,45 @@ enum port_read_result proved_read(struct wallet *wallet,
 	return is_invented ? PORT_READ_FALSE : result;
 }
 
-/* A block can come between an honest list and the proof, so even the only
- * evaluator gets a second try. */
-bool proved_may_retry(struct wallet *wallet, int tries)
+void proved_note_list(struct proved_tries *tries,
+	const struct perch_event *event, const struct perch_as_of *as_of)
 {
-	if (tries >= PROVED_TRIES_MAX ||
-		(!perch_switch_evaluator(wallet->client) && tries > 1))
+	if (!tries->list.is_known)
+		tries->list = (struct proved_source){
+			true, as_of->height, event->evaluator};
+}
+
+bool proved_may_retry(struct wallet *wallet, struct proved_tries *tries,
+	enum port_read_result *result)
+{
+	const struct proved_source list = tries->list, proof = tries->proof;
+	struct perch_node_info other;
+
+	if (*result != PORT_READ_FALSE)
 		return false;
+	if (proof.is_known && proof.height > list.height)
+		*result = PORT_READ_OUTDATED;
+	else if (!perch_evaluator_at(wallet->client, ++tries->failures, &other))
+		return false;
+	if (++tries->count == PROVED_TRIES_MAX)
+		return false;
+
+	/* proved_window may have left the list's evaluator already. */
+	if (!proof.is_known || proof.evaluator == list.evaluator)
+		(void)perch_switch_evaluator(wallet->client);
+	tries->list = tries->proof = (struct proved_source){0};
 	wallet_await_evaluator(wallet);
 	return true;
 }
 
 /* Replace a record by the proved one with this id. */
 static enum port_read_result prove_record(struct wallet *wallet,
-	const struct perch_id *id, struct perch_reservation *record,
-	enum proved_age age)
+	struct proved_tries *tries, const struct perch_id *id,
+	struct perch_reservation *record, enum proved_age age)
 {
 	const struct port_reader *reader;
 	enum port_read_result result =
-		proved_read(wallet, &reader, record->port,
+		proved_read(wallet, tries, &reader, record->port,
 			(struct period){record->start, record->start + 1}, age);
 
 	if (result != PORT_READ_PROVED)
@@ -154,19 +177,22 @@ int proved_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, enum proved_age age)
 {
 	enum port_read_result result;
-	int tries = 0;
+	struct proved_tries tries = {0};
 
 	do {
-		int code = lookup_reservation(wallet, id, out, NULL);
+		struct history_reader history = {.reservation = id};
+		int code = lookup_newest(wallet, &history, out, NULL);
+
 		if (code != EXIT_GRANTED)
 			return code;
 		if (out->state >= PERCH_WAITLISTED) {
 			out->version = out->flags = 0;
 			return EXIT_GRANTED;
 		}
-		result = prove_record(wallet, id, out, age);
-	} while (
-		result == PORT_READ_FALSE && proved_may_retry(wallet, ++tries));
+		proved_note_list(
+			&tries, &history.event, &history.event.history->as_of);
+		result = prove_record(wallet, &tries, id, out, age);
+	} while (proved_may_retry(wallet, &tries, &result));
 
 	return result == PORT_READ_PROVED
 		       ? EXIT_GRANTED

@@ -19,6 +19,16 @@ enum proved_age {
 	PROVED_ANY_AGE,
 };
 
+/* The tries to read an evaluator's lists, and to prove them. Zero it first. */
+struct proved_tries {
+	unsigned count, failures; /* a failure: not just outdated */
+	struct proved_source {
+		bool is_known;
+		uint64_t height;
+		unsigned evaluator;
+	} list, proof; /* this try's first list, and its last proof */
+};
+
 /* Prove a window of the reader's port. Wait up to --timeout for a block of at
  * least this height. The reader's list then has at least the window's
  * reservations. After a false answer, ask the next evaluator.
@@ -29,13 +39,17 @@ enum port_read_result proved_window(struct wallet *wallet,
 	struct perch_event *event);
 /* The same, with a reader that is valid until the next call. */
 enum port_read_result proved_read(struct wallet *wallet,
-	const struct port_reader **out, const char *port, struct period time,
-	enum proved_age age);
+	struct proved_tries *tries, const struct port_reader **out,
+	const char *port, struct period time, enum proved_age age);
 
-/* Call this if a proof lacks a reservation that the evaluator has listed. It
- * switches to the next evaluator. True: read everything again. `tries`: the
- * readings so far. */
-bool proved_may_retry(struct wallet *wallet, int tries);
+/* Call this for each answer that lists records without a proof. */
+void proved_note_list(struct proved_tries *tries,
+	const struct perch_event *event, const struct perch_as_of *as_of);
+/* Call this after each try. PORT_READ_FALSE becomes PORT_READ_OUTDATED if a
+ * block has come between list and proof. True: read everything again, from the
+ * next evaluator. Each evaluator may fail once. */
+bool proved_may_retry(struct wallet *wallet, struct proved_tries *tries,
+	enum port_read_result *result);
 
 /* Like lookup_reservation, but a live reservation has a proof. Any other has
  * none, so its version and flags are 0: the ledger refuses to change it. */

@@ -94,3 +94,19 @@ def test_only_a_change_waits_for_an_evaluator_that_is_behind(cluster):
         until = time.monotonic() + 1.5
         code, _, err = wallet(cluster, slow, "amend", take_off, "--for", "4m", "--timeout", "10s")
     assert code == 0, err
+
+
+@pytest.mark.parametrize("hour, words", [(17, "delay --by 10m"), (20, "amend --for 4m")])
+def test_a_list_that_is_older_than_its_proof_is_no_lie(cluster, hour, words):
+    take_off = book(cluster, hour)
+    command, *options = words.split()
+    hours, outdate = [hour + 1, hour + 2], lie_about(take_off, -48, ["window_proof"])
+
+    def add_block(name, _):
+        if name == "window_query" and hours:
+            book(cluster, hours.pop())
+            cluster.wallet("alice", "inquire haneda")
+
+    with LyingEvaluator(cluster, lambda *answer: hours and outdate(*answer), add_block) as honest:
+        code, _, err = wallet(cluster, honest, command, take_off["reservation"], *options)
+    assert code == 0 and not hours, err

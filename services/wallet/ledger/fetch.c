@@ -99,9 +99,10 @@ static const struct perch_timetable *ask_timetable(
 	/* libperch rejects a name that no port can have. */
 	enum perch_err err =
 		perch_timetable(self->wallet->client, port, from, &request);
-	return err == PERCH_OK && fetch_await(self, err, &request, &event)
-		       ? event.timetable
-		       : NULL;
+	if (err != PERCH_OK || !fetch_await(self, err, &request, &event))
+		return NULL;
+	proved_note_list(&self->tries, &event, &event.timetable->as_of);
+	return event.timetable;
 }
 
 static bool depends_on_pad(const struct perch_clause *clauses, size_t count)
@@ -251,8 +252,11 @@ bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
 	while ((change = history_next(self->wallet, &history)) != NULL)
 		*out = change->reservation;
 	self->has_failed = history.event.type != PERCH_EVENT_HISTORY;
-	return !self->has_failed && history.cursor.after > 0 &&
-	       out->state != 0 && is_own(self, out);
+	if (self->has_failed)
+		return false;
+	proved_note_list(
+		&self->tries, &history.event, &history.event.history->as_of);
+	return history.cursor.after > 0 && out->state != 0 && is_own(self, out);
 }
 
 static void read_reservation(struct fetcher *self, const struct perch_id *id)
@@ -325,6 +329,8 @@ static void read_log(struct fetcher *self, struct live_lines *live,
 		if (!fetch_await(self, err, &request, &event))
 			return;
 
+		proved_note_list(
+			&self->tries, &event, &event.flight_log->as_of);
 		take_page(self, live, event.flight_log, is_of_company);
 		next.size = event.flight_log->next.size;
 		if (next.size == 0)
@@ -467,8 +473,8 @@ static enum port_read_result prove_window(
 
 	if (at == NULL)
 		return self->has_failed ? PORT_READ_UNPROVED : PORT_READ_FALSE;
-	enum port_read_result result =
-		proved_read(self->wallet, &reader, port, time, PROVED_CURRENT);
+	enum port_read_result result = proved_read(self->wallet, &self->tries,
+		&reader, port, time, PROVED_CURRENT);
 	if (result != PORT_READ_PROVED)
 		return result;
 	if (!has_same_times(&at->port.record, &reader->proof.port))

@@ -31,6 +31,7 @@ struct fetcher {
 	struct wallet *wallet;
 	struct plan_facts *facts;
 	struct fetched_port *ports;
+	struct proved_tries tries;
 	bool has_failed;   /* a query has had no answer */
 	bool has_rules;    /* a port has hours or rules */
 	bool has_aircraft; /* an import has read its aircraft's logs */

@@ -114,17 +114,20 @@ static enum port_read_result make_proved(struct planning *self)
 	enum plan_verdict verdict = plan_check_proved(
 		&self->plan, self->fetch.facts, &self->request);
 	self->is_not_live = verdict == PLAN_NOT_LIVE;
+	/* No later block revives a flight, so only another evaluator helps. */
+	if (self->is_not_live)
+		self->fetch.tries.proof.is_known = false;
 	return verdict == PLAN_PROVED ? PORT_READ_PROVED : PORT_READ_FALSE;
 }
 
 bool planning_make(struct planning *self)
 {
 	self->now = perch_now();
-	for (int tries = 1;; tries++) {
+	for (;;) {
 		self->is_not_live = false;
 		self->proof = make_proved(self);
-		if (self->proof != PORT_READ_FALSE ||
-			!proved_may_retry(self->wallet, tries))
+		if (!proved_may_retry(
+			    self->wallet, &self->fetch.tries, &self->proof))
 			break;
 		fetch_restart(&self->fetch);
 	}
