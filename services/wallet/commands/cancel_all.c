@@ -17,6 +17,19 @@ static const struct setting own[] = {
 	{0},
 };
 
+/* The other half of each cancellation in the transaction, or its own id. */
+static struct perch_id halves[PERCH_OPS_MAX];
+
+/* A line's own `pair` stays after a `split`. */
+static bool ends_with_half(const struct perch_tx *tx, const struct perch_id *id)
+{
+	for (size_t i = 0; i < tx->op_count; i++) {
+		if (memcmp(&halves[i], id, sizeof(*id)) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Add a cancellation, unless the aircraft may be flying. A flight's landing
  * ends with its take-off. Return an exit code. */
 static int add_line(struct wallet *wallet, struct perch_tx *tx,
@@ -24,7 +37,8 @@ static int add_line(struct wallet *wallet, struct perch_tx *tx,
 {
 	struct perch_reservation found;
 
-	if (line->state != PERCH_HELD && line->state != PERCH_CONFIRMED)
+	if ((line->state != PERCH_HELD && line->state != PERCH_CONFIRMED) ||
+		ends_with_half(tx, &line->reservation))
 		return EXIT_GRANTED;
 
 	int code = proved_reservation(
@@ -36,6 +50,8 @@ static int add_line(struct wallet *wallet, struct perch_tx *tx,
 			found.start - perch_now()) ||
 		(found.has_pair && found.movement == PERCH_ARRIVAL))
 		return code;
+
+	halves[tx->op_count] = found.has_pair ? found.pair : found.id;
 	return perch_tx_cancel(tx, &found.id) == PERCH_OK ? EXIT_GRANTED
 							  : EXIT_USAGE;
 }
