@@ -64,6 +64,7 @@ struct known_row {
 	const struct known_port *port;
 	time_ms own_ms;
 	bool is_proved; /* nothing replaces the record */
+	bool is_closed; /* by the same proof, its pad is closed in its window */
 
 	/* The log has the window before any go-around or diversion. */
 	const struct known_port *planned_port; /* NULL: no line was added */

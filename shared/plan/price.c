@@ -1,4 +1,5 @@
 /* plan/price.c -- a plan's operations, with their prices, and its cost. */
+#include "contract/prices/due.h"
 #include "plan/internal.h"
 
 /* ---- operations ---- */
@@ -96,12 +97,16 @@ void cost_take_receipt(
 	SET_TEXT(price->currency, granted->currency);
 }
 
+static bool moves_window(const struct plan_step *step)
+{
+	return step->before.start != step->after.start ||
+	       strcmp(step->before.pad, step->after.pad) != 0;
+}
+
 void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
 	const struct perch_outcome *granted)
 {
 	struct plan_price *price = &step->price;
-	bool moves = step->before.start != step->after.start ||
-		     strcmp(step->before.pad, step->after.pad) != 0;
 
 	*price = (struct plan_price){0};
 	if (step->kind != PERCH_OP_RESERVE && step->kind != PERCH_OP_AMEND &&
@@ -112,7 +117,7 @@ void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
 			quote->notice,
 			.alternate_price = quote->alternate_price,
 			.alternate_hourly = quote->alternate_hourly,
-			.forfeit = moves ? quote->forfeit : 0};
+			.forfeit = moves_window(step) ? quote->forfeit : 0};
 		SET_TEXT(price->currency, quote->currency);
 		SET_TEXT(price->alternate_currency, quote->alternate_currency);
 	}
@@ -154,25 +159,46 @@ static uint64_t price_of_time(const struct perch_rate *rate, uint64_t length_ms)
 	return rate_interpolate(&record, length_ms);
 }
 
-/* Return the fee for giving back the time before `end`. */
-static uint64_t late_fee(
-	const struct perch_reservation *record, time_ms end, time_ms now)
+/* Return the price of a window that is paid until this time, as terms_cut does.
+ */
+static uint64_t price_until(
+	const struct perch_reservation *record, time_ms until)
 {
 	const struct perch_terms *terms = record->terms;
-	time_ms until = earlier_of(
-		earlier_of(now, record->end) + terms->rate->notice, end);
-	uint64_t whole = terms->due + terms->added;
+	bool is_added = until >= terms->booked;
+	time_ms from = is_added ? terms->booked : record->start;
+	uint64_t most = is_added ? terms->added : terms->due;
 
-	if (until <= record->start || record->state == PERCH_WAITLISTED)
+	if (until <= record->start)
 		return 0;
 	if (until >= terms->until)
-		return whole;
+		return terms->due + terms->added;
 
-	uint64_t fee =
+	uint64_t part =
 		price_of_time(terms->rate,
 			terms->carried + (uint64_t)(until - record->start)) -
-		price_of_time(terms->rate, terms->carried);
-	return fee < whole ? fee : whole;
+		price_of_time(terms->rate,
+			terms->carried + (uint64_t)(from - record->start));
+	return (is_added ? terms->due : 0) + (part < most ? part : most);
+}
+
+/* Return the fee for leaving a window, as fees_give_back does. `next`: the new
+ * window, or NULL. */
+static uint64_t late_fee(const struct known_row *row,
+	const struct plan_window *next, time_ms now)
+{
+	const struct perch_reservation *record = &row->record;
+	time_ms until = earlier_of(record->terms->until,
+		earlier_of(now, record->end) + record->terms->rate->notice);
+
+	if (record->state == PERCH_WAITLISTED ||
+		(row->is_closed && record->terms->kind == DUE_BOOKED))
+		return 0;
+	if (next != NULL)
+		until -= latest_of(
+			0, earlier_of(until, next->end) -
+				   latest_of(record->start, next->start));
+	return price_until(record, until);
 }
 
 /* The price of a reservation after the steps so far. */
@@ -186,19 +212,64 @@ static bool has_rate(const struct perch_reservation *record)
 	return record->terms_count > 0 && record->terms->rate_count > 0;
 }
 
-/* A quote has no proof. But a move pays like a cancellation for the old time
- * before the new window, or for all of it if the new window ends before it. */
+/* A quote has no proof, so the terms give a lower bound for a move's fee. If
+ * the other half's pad is closed, the ledger waives or disputes that fee. */
 static uint64_t forfeit_of(const struct plan_step *step,
-	const struct perch_reservation *record, time_ms now)
+	const struct known_row *row, const struct plan_facts *facts,
+	time_ms now)
 {
-	const struct plan_window *old = &step->before, *next = &step->after;
+	const struct perch_reservation *record = &row->record;
+	const struct known_row *half =
+		record->has_pair ? known_find_row(facts, &record->pair) : NULL;
 	uint64_t least = 0;
 
-	if (has_rate(record) && old->start == record->start &&
-		old->end == record->end)
-		least = late_fee(record,
-			next->end <= old->start ? INT64_MAX : next->start, now);
+	if (has_rate(record) && step->before.start == record->start &&
+		(half == NULL || !half->is_closed))
+		least = late_fee(row, &step->after, now);
 	return least > step->price.forfeit ? least : step->price.forfeit;
+}
+
+/* Return the least price of a window that only gets another end. The ledger
+ * checks no limit for time that is kept, so a quote could claim any refund. */
+static int64_t kept_price(const struct plan_step *step,
+	const struct perch_reservation *record, int64_t old_price, time_ms now)
+{
+	const struct plan_window *old = &step->before;
+	time_ms end = step->after.end;
+
+	if (has_rate(record) && old->start == record->start &&
+		strcmp(old->pad, record->pad) == 0)
+		return (int64_t)price_until(record,
+			latest_of(end, now + record->terms->rate->notice));
+
+	/* An earlier step has moved the window, so its terms are unknown. */
+	int64_t minutes = (old->end - old->start) / LOCAL_MINUTE_MS + 1;
+	return old_price / minutes *
+	       ((earlier_of(end, old->end) - old->start) / LOCAL_MINUTE_MS);
+}
+
+static bool count_amend(struct plan_cost *cost, struct running_price *old,
+	const struct plan_step *step, const struct known_row *row,
+	const struct plan_facts *facts, time_ms now)
+{
+	struct running_price next = {(int64_t)step->price.price};
+	uint64_t fee = 0;
+
+	SET_TEXT(next.currency, step->price.currency);
+	if (moves_window(step)) {
+		fee = forfeit_of(step, row, facts, now);
+	} else if (old->amount > 0) {
+		int64_t least =
+			kept_price(step, &row->record, old->amount, now);
+
+		next.amount = least > next.amount ? least : next.amount;
+		SET_TEXT(next.currency, old->currency);
+	}
+
+	bool fits = cost_add(cost, next.currency, next.amount, 0) &&
+		    cost_add(cost, old->currency, -old->amount, fee);
+	*old = next;
+	return fits;
 }
 
 static bool count_step(struct plan_cost *cost, struct running_price *prices,
@@ -206,26 +277,26 @@ static bool count_step(struct plan_cost *cost, struct running_price *prices,
 	time_ms now)
 {
 	const struct plan_price *price = &step->price;
-	bool fits = cost_add(cost, price->currency, (int64_t)price->price, 0);
+	const struct known_row *own = known_find_row(facts, &step->before.id);
 
+	if (step->kind == PERCH_OP_AMEND && own != NULL)
+		return count_amend(cost, &prices[own - facts->rows], step, own,
+			facts, now);
+
+	bool fits = cost_add(cost, price->currency, (int64_t)price->price, 0);
 	for (size_t i = 0; i < (step->kind == PERCH_OP_CANCEL ? 2u : 1u); i++) {
-		const struct known_row *row = known_find_row(
-			facts, i == 0 ? &step->before.id : &step->other);
+		const struct known_row *row =
+			i == 0 ? own : known_find_row(facts, &step->other);
 		if (row == NULL)
 			continue;
 
 		struct running_price *old = &prices[row - facts->rows];
 		if (step->kind == PERCH_OP_EXTEND) {
 			old->amount += (int64_t)price->price;
-		} else if (step->kind == PERCH_OP_AMEND) {
-			fits &= cost_add(cost, old->currency, -old->amount,
-				forfeit_of(step, &row->record, now));
-			old->amount = (int64_t)price->price;
-			SET_TEXT(old->currency, price->currency);
 		} else if (step->kind == PERCH_OP_CANCEL &&
 			   has_rate(&row->record)) {
 			fits &= cost_add(cost, old->currency, -old->amount,
-				late_fee(&row->record, INT64_MAX, now));
+				late_fee(row, NULL, now));
 		}
 	}
 	return fits;

@@ -3,11 +3,23 @@
 
 #include "plan/internal.h"
 
-void plan_add_proved(
-	struct plan_facts *facts, const struct perch_reservation *reservation)
+void plan_add_proved(struct plan_facts *facts,
+	const struct perch_reservation *reservation,
+	const struct perch_port *port)
 {
 	plan_add_own(facts, reservation, 0);
-	known_find_row(facts, &reservation->id)->is_proved = true;
+
+	struct known_row *row = known_find_row(facts, &reservation->id);
+	for (size_t i = 0; !row->is_proved && i < port->pads_count; i++) {
+		const struct perch_pad *pad = &port->pads[i];
+
+		if (strcmp(pad->name, reservation->pad) == 0)
+			row->is_closed =
+				!pad->open ||
+				perch_pad_closure(pad, reservation->start,
+					reservation->end) != NULL;
+	}
+	row->is_proved = true;
 }
 
 bool plan_has_proved(const struct plan_facts *facts, const struct perch_id *id)

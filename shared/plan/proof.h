@@ -11,9 +11,11 @@
 
 #include "plan/plan.h"
 
-/* Like plan_add_own, but no later fact replaces this record. */
-void plan_add_proved(
-	struct plan_facts *facts, const struct perch_reservation *reservation);
+/* Like plan_add_own, but no later fact replaces this record. `port` is from the
+ * same proof. */
+void plan_add_proved(struct plan_facts *facts,
+	const struct perch_reservation *reservation,
+	const struct perch_port *port);
 bool plan_has_proved(const struct plan_facts *facts, const struct perch_id *id);
 
 enum plan_verdict {

@@ -485,7 +485,7 @@ static enum port_read_result prove_window(
 
 		if (!is_own(self, r))
 			continue;
-		plan_add_proved(self->facts, r);
+		plan_add_proved(self->facts, r, &reader->proof.port);
 		if (hourly_of(r, false) > at->hourly)
 			at->hourly = hourly_of(r, false);
 		if (hourly_of(r, true) > at->alternate_hourly)

@@ -12,6 +12,7 @@
 #include "unit/fixtures/policy_ops.h"
 
 #include "client/convert.h"
+#include "plan/facts_state.h"
 #include "plan/ledger.h"
 #include "plan/proof.h"
 #include "plan/stop.h"
@@ -248,7 +249,9 @@ static bool prove(struct plan_facts *facts, const struct plan *made)
 
 			if (now->state < PERCH_WAITLISTED &&
 				is_id(&now->id, &made->unproved[i].id)) {
-				plan_add_proved(facts, now);
+				plan_add_proved(facts, now,
+					&known_find_port(facts, now->port)
+						 ->record);
 				count++;
 			}
 		}

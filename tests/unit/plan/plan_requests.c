@@ -552,9 +552,10 @@ static void add_claims(struct plan_facts *facts)
 		plan_add_own(facts, &claims[i], 0);
 }
 
-static void book_two_flights(void)
+static void book_two_flights_with_notice(time_ms notice)
 {
 	dispatcher_open(0);
+	assert_int_equal(set_notice(TOWER, "kansai", notice), 0);
 	for (size_t i = 0; i < 2; i++) {
 		time_ms start = f->now + (time_ms)(2 + i) * HOUR;
 		struct plan_wish wish = {
@@ -569,6 +570,11 @@ static void book_two_flights(void)
 		claims[2 * i] = *day[0];
 		claims[2 * i + 1] = *day[1];
 	}
+}
+
+static void book_two_flights(void)
+{
+	book_two_flights_with_notice(0);
 }
 
 /* Plan a change of JA1's flight from the claims, and set `cost`. */
@@ -613,20 +619,74 @@ TEST(a_false_window_or_price_changes_no_delay)
 	assert_int_equal(cost, 0);
 }
 
+/* Plan a delay of JA1's flight. Return its cost if the quotes hide all fees. */
+static int64_t cost_without_quoted_fees(time_ms by_ms)
+{
+	struct plan_request request = {PLAN_DELAY,
+		.selected = &(struct plan_selected){claims[0].id},
+		.selected_count = 1, .by_ms = by_ms};
+
+	assert_true(dispatcher_plan(&request));
+	struct plan_facts *facts = make_plan(&plan, &request, true);
+	for (size_t i = 0; i < plan.step_count; i++)
+		plan.steps[i].price.forfeit = 0;
+
+	int64_t counted = wallet_cost(facts);
+	plan_facts_free(&facts);
+	return counted;
+}
+
 TEST(a_false_quote_hides_no_fee)
 {
 	book_two_flights();
 	go_to(claims[0].start + MINUTE);
-	struct plan_request request = {PLAN_DELAY,
-		.selected = &(struct plan_selected){claims[0].id},
-		.selected_count = 1, .by_ms = 10 * MINUTE};
-	struct plan_facts *facts = make_plan(&plan, &request, true);
-	int64_t true_cost = wallet_cost(facts);
+	assert_int_equal(cost_without_quoted_fees(10 * MINUTE), 20);
+}
 
-	for (size_t i = 0; i < plan.step_count; i++)
-		plan.steps[i].price.forfeit = 0;
-	assert_true(true_cost > 0);
-	assert_int_equal(wallet_cost(facts), true_cost);
+TEST(a_false_quote_hides_no_fee_of_an_earlier_window)
+{
+	book_two_flights_with_notice(4 * HOUR);
+	assert_int_equal(cost_without_quoted_fees(-4 * MINUTE), 40);
+}
+
+static size_t closed_half;
+
+/* A closure displaces only a bounded number of reservations. */
+static void prove_closure(struct plan_facts *facts)
+{
+	const struct perch_reservation *half = &claims[closed_half];
+	struct perch_port port = {.pads_count = 1};
+
+	SET_NAME(port.pads->name, half->pad);
+	port.pads->open = true;
+	port.pads->closures[port.pads->closures_count++] =
+		(struct perch_closure){.from = half->start, .until = half->end};
+	plan_add_proved(facts, half, &port);
+}
+
+TEST(a_closure_frees_a_delay_from_its_fee)
+{
+	book_two_flights_with_notice(4 * HOUR);
+	assert_int_equal(cost_without_quoted_fees(10 * MINUTE), 50);
+	for (closed_half = 0; closed_half < 2; closed_half++) {
+		lie = prove_closure;
+		int64_t counted = cost_without_quoted_fees(10 * MINUTE);
+		lie = NULL;
+		assert_int_equal(counted, 0);
+	}
+}
+
+TEST(a_false_quote_gives_no_refund)
+{
+	book_two_flights();
+	struct plan_request request = {PLAN_AMEND,
+		.selected = &(struct plan_selected){claims[0].id},
+		.selected_count = 1, .length_ms = 4 * MINUTE};
+	struct plan_facts *facts = make_plan(&plan, &request, true);
+
+	assert_int_equal(wallet_cost(facts), -10);
+	plan.steps->price = (struct plan_price){0};
+	assert_int_equal(wallet_cost(facts), -10);
 	plan_facts_free(&facts);
 }
 
