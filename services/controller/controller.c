@@ -222,11 +222,16 @@ static void save_reported(
 		reported_mark(controller, pad), is_own);
 }
 
-static void pass_timetable(struct controller *controller, time_ms now)
+static void pass_timetable(
+	struct controller *controller, const struct port_logic *port)
 {
-	controller->timetable_at = now;
-	controller->driver->timetable(controller->device, controller->timetable,
+	const struct driver *driver = controller->driver;
+
+	controller->timetable_at = port->clock.read.monotonic;
+	driver->timetable(controller->device, controller->timetable,
 		controller->timetable_count);
+	if (port->is_synced && driver->confirm != NULL)
+		driver->confirm(controller->device);
 }
 
 static void keep_timetable(
@@ -250,7 +255,7 @@ static void repeat_timetable(
 
 	if (controller->timetable != NULL && port->is_synced &&
 		now - controller->timetable_at >= CONTROLLER_TIMETABLE_MS)
-		pass_timetable(controller, now);
+		pass_timetable(controller, port);
 }
 
 void controller_measure(struct controller *controller, struct port_logic *port,
@@ -384,7 +389,7 @@ void controller_carry_out(struct controller *controller,
 			return;
 		pass_standing(controller, action->timetable.port);
 		keep_timetable(controller, &action->timetable);
-		pass_timetable(controller, port->clock.read.monotonic);
+		pass_timetable(controller, port);
 	} else if (action->type == PORT_PASS_VACATED) {
 		driver->vacated(controller->device, action->pad, action->time,
 			action->is_old);

@@ -109,6 +109,9 @@ struct driver {
 	 * device needs none. */
 	void (*timetable)(
 		void *self, const struct perch_reservation *list, size_t count);
+	/* Called after a timetable that is known to be current. Any other one
+	 * may come from an evaluator that lags. May be NULL. */
+	void (*confirm)(void *self);
 	/* Receive what the ledger has standing on a pad, or NULL, before each
 	 * new timetable. NULL: the device has a sensor of its own. */
 	void (*standing)(

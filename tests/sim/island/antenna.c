@@ -119,6 +119,11 @@ static void antenna_timetable(
 	lookout_timetable(&((struct antenna *)self)->lookout, list, count);
 }
 
+static void antenna_confirm(void *self)
+{
+	fleet_confirm(&((struct antenna *)self)->lookout.fleet);
+}
+
 static void antenna_standing(
 	void *self, size_t pad, const struct perch_standing *standing)
 {
@@ -201,6 +206,7 @@ const struct driver antenna_driver = {
 	.pad_state = antenna_pad_state,
 	.check_aircraft = antenna_check,
 	.timetable = antenna_timetable,
+	.confirm = antenna_confirm,
 	.standing = antenna_standing,
 	.vacated = antenna_vacated,
 	.prepare = antenna_prepare,

@@ -233,6 +233,44 @@ TEST(a_slot_that_begins_after_the_last_read_makes_its_pad_unknown)
 	}
 }
 
+static void end_flight_of_ja01(void)
+{
+	struct perch_reservation *landing = book(0);
+
+	memcpy(landing->aircraft, "JA01", sizeof("JA01"));
+	landing->state = PERCH_CONTINGENT;
+	landing->movement = PERCH_ARRIVAL;
+	landing->flags = PERCH_PRESUMED;
+	landing->start = true_time() - 1;
+	landing->end = true_time();
+	add_blocks(1);
+}
+
+/* After a power cut, the evaluator may still be catching up. */
+TEST(only_a_current_timetable_ends_an_outage)
+{
+	for (int lags = 0; lags <= 1; lags++) {
+		set_up();
+		if (lags) {
+			world.frozen = world.head;
+			add_blocks(1);
+		}
+		start_process();
+		run(2 * STEP_MS);
+		set_feed(PERCH_OK);
+		assert_true(timetables_in(20 * SECOND) > 0);
+		assert_int_equal(port.is_synced, !lags);
+
+		end_flight_of_ja01();
+		world.frozen.height = 0;
+		run(20 * SECOND);
+		assert_int_equal(last_count, 1);
+		assert_int_equal(controller.states[0].is,
+			lags ? PAD_UNKNOWN : PAD_EMPTY);
+		controller_close(&controller);
+	}
+}
+
 /* ---- a driver that only holds an aircraft; see also dji_restart.c ---- */
 
 static size_t holder_polls;

@@ -9,6 +9,7 @@
 static const char *on_b_with(const struct perch_reservation *landing)
 {
 	driver->timetable(&mav, landing, landing != NULL);
+	driver->confirm(&mav);
 	return on_pad(1);
 }
 

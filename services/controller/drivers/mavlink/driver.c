@@ -119,6 +119,13 @@ static void mav_timetable(
 	visitors_log_unlisted(mav, list, count);
 }
 
+static void mav_confirm(void *self)
+{
+	struct mav *mav = self;
+
+	fleet_confirm(&mav->lookout.fleet);
+}
+
 static enum err mav_check_aircraft(const void *self, const char *aircraft)
 {
 	const struct mav *mav = self;
@@ -249,6 +256,7 @@ const struct driver driver_mavlink = {
 	.check_aircraft = mav_check_aircraft,
 	.list_aircraft = mav_list_aircraft,
 	.timetable = mav_timetable,
+	.confirm = mav_confirm,
 	.standing = mav_standing,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,

@@ -37,7 +37,7 @@ enum {
 	FLEET_SINK_CM_S = 30,    /* least sink rate of a descent by hand */
 	FLEET_SPEED_M_S = 60,    /* no approach is faster */
 	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
-	FLEET_OUTAGE_MS = 10000, /* a longer pause between timetables */
+	FLEET_OUTAGE_MS = 10000, /* so long without a current timetable */
 	FLEET_UNHEARD_PADS = 2,  /* pads that invented flights can keep */
 	FLEET_LONG_AGO = 1, /* the time of a report to an earlier process */
 };
@@ -166,7 +166,7 @@ struct fleet {
 	/* Pads that FLEET_UNHEARD_PADS has left without a claim. The log must
 	 * still ask the staff to look at them. */
 	unsigned needs_look;
-	time_ms timetable_at; /* when the last timetable came; 0: none has */
+	time_ms confirmed_at; /* the last current timetable; 0: none came */
 	/* The latest start of an ended landing in any timetable. The ledger
 	 * sets that start by the time of the end. */
 	time_ms last_ended;
@@ -217,6 +217,8 @@ void fleet_standing(
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);
+/* Record that the last timetable is current. Only that ends an outage. */
+void fleet_confirm(struct fleet *fleet);
 
 /* True if this landing of the last timetable was ended during an outage. The
  * ledger no longer has its window, so its aircraft may have been due. */

@@ -37,7 +37,7 @@ void fleet_set_back(struct fleet *fleet, time_ms step)
 {
 	fleet->now -= step;
 	fleet_move_back(&fleet->opened_at, step);
-	fleet_move_back(&fleet->timetable_at, step);
+	fleet_move_back(&fleet->confirmed_at, step);
 	for (size_t i = 0; i < fleet->vehicle_count; i++)
 		set_vehicle_back(&fleet->vehicles[i], step);
 }

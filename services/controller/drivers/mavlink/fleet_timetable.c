@@ -93,15 +93,18 @@ bool fleet_may_be_seen(
 	return (r->flags & PERCH_SEEN) != 0 || fleet_has_missed(fleet, r);
 }
 
-/* Only the first timetable after an outage has missed landings. */
+void fleet_confirm(struct fleet *fleet)
+{
+	fleet->confirmed_at = fleet->now;
+}
+
+/* A landing is missed if its end is new in a timetable during an outage. */
 static void note_ended(
 	struct fleet *fleet, const struct perch_reservation *list, size_t count)
 {
-	bool follows_outage =
-		fleet->now - fleet->timetable_at > FLEET_OUTAGE_MS;
+	bool is_outage = fleet->now - fleet->confirmed_at > FLEET_OUTAGE_MS;
 
-	fleet->timetable_at = fleet->now;
-	fleet->missed_after = follows_outage ? fleet->last_ended : INT64_MAX;
+	fleet->missed_after = is_outage ? fleet->last_ended : INT64_MAX;
 	for (size_t i = 0; i < count; i++) {
 		if (is_ended(&list[i]) && list[i].start > fleet->last_ended)
 			fleet->last_ended = list[i].start;
