@@ -327,22 +327,6 @@ static void move_pads(
 		controller->driver->move_pads(controller->device, setup);
 }
 
-static void pass_standing(
-	struct controller *controller, const struct perch_port *record)
-{
-	if (controller->driver->standing == NULL)
-		return;
-
-	for (size_t i = 0;
-		i < controller->setup.pad_count && i < record->pads_count;
-		i++) {
-		const struct perch_pad *pad = &record->pads[i];
-
-		controller->driver->standing(controller->device, i,
-			pad->standing_count > 0 ? pad->standing : NULL);
-	}
-}
-
 static void add_pads(struct controller *controller, struct port_logic *port,
 	const struct perch_port *record)
 {
@@ -387,7 +371,9 @@ void controller_carry_out(struct controller *controller,
 		move_pads(controller, action->timetable.port);
 		if (driver->timetable == NULL)
 			return;
-		pass_standing(controller, action->timetable.port);
+		if (driver->record != NULL)
+			driver->record(
+				controller->device, action->timetable.port);
 		keep_timetable(controller, &action->timetable);
 		pass_timetable(controller, port);
 	} else if (action->type == PORT_PASS_VACATED) {

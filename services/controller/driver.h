@@ -112,10 +112,9 @@ struct driver {
 	/* Called after a timetable that is known to be current. Any other one
 	 * may come from an evaluator that lags. May be NULL. */
 	void (*confirm)(void *self);
-	/* Receive what the ledger has standing on a pad, or NULL, before each
-	 * new timetable. NULL: the device has a sensor of its own. */
-	void (*standing)(
-		void *self, size_t pad, const struct perch_standing *standing);
+	/* Receive the port's record before each new timetable. It shows what
+	 * stands on each pad. NULL: the device has a sensor of its own. */
+	void (*record)(void *self, const struct perch_port *record);
 	/* Receive the proved landing of the flight that is cleared to take off
 	 * from this pad; before that, NULL. NULL: the device needs no route. */
 	void (*destination)(void *self, size_t pad,

@@ -124,10 +124,9 @@ static void antenna_confirm(void *self)
 	fleet_confirm(&((struct antenna *)self)->lookout.fleet);
 }
 
-static void antenna_standing(
-	void *self, size_t pad, const struct perch_standing *standing)
+static void antenna_record(void *self, const struct perch_port *record)
 {
-	fleet_standing(&((struct antenna *)self)->lookout.fleet, pad, standing);
+	fleet_record(&((struct antenna *)self)->lookout.fleet, record);
 }
 
 static void antenna_vacated(void *self, size_t pad, time_ms at, bool is_old)
@@ -207,7 +206,7 @@ const struct driver antenna_driver = {
 	.check_aircraft = antenna_check,
 	.timetable = antenna_timetable,
 	.confirm = antenna_confirm,
-	.standing = antenna_standing,
+	.record = antenna_record,
 	.vacated = antenna_vacated,
 	.prepare = antenna_prepare,
 	.clear_departure = antenna_clear,

@@ -485,9 +485,9 @@ static void report_on_a(const char *aircraft)
 	struct perch_standing standing = {.time = fleet.now};
 
 	snprintf(standing.aircraft, sizeof(standing.aircraft), "%s", aircraft);
-	fleet_standing(&fleet, A, &standing);
+	fleet.pads[A].standing = standing;
 	fleet_timetable(&fleet, &setup, NULL, 0);
-	fleet_standing(&fleet, A, NULL);
+	fleet.pads[A].standing = (struct perch_standing){0};
 	settle();
 }
 

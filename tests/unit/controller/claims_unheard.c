@@ -119,6 +119,50 @@ TEST(no_position_shows_that_a_pad_without_one_is_empty)
 	assert_pads("empty", "empty");
 }
 
+enum { BUFFERS_MS = 120 * SECOND };
+
+/* Start with a flight of JA01 to A that has ended at this time. */
+static const char *on_a_after_end(
+	time_ms at, struct perch_reservation other, time_ms seen_empty)
+{
+	static struct perch_port record = {
+		.pads_count = 2, .before = BUFFERS_MS};
+	struct perch_reservation list[] = {{.pad = "A",
+						   .aircraft = "JA01",
+						   .state = PERCH_CONTINGENT,
+						   .movement = PERCH_ARRIVAL,
+						   .flags = PERCH_PRESUMED,
+						   .start = at - BUFFERS_MS - 1,
+						   .end = at - BUFFERS_MS},
+		other};
+
+	start(APART);
+	record.pads[A].seen_empty = seen_empty;
+	fleet_record(&fleet, &record);
+	fleet_timetable(&fleet, &setup, list, 2);
+	return (one->vehicle->claims & 1u << A) != 0 ? "claimed" : "free";
+}
+
+TEST(a_new_disk_skips_an_ended_flight_if_the_ledger_has_newer_facts)
+{
+	time_ms at = fleet.now = 3600 * SECOND;
+	struct perch_reservation none = {0};
+	struct perch_reservation stays[] = {{.pad = "A", .aircraft = "JA02"},
+		{.pad = "B", .aircraft = "JA01"},
+		{.pad = "B", .aircraft = "JA02"}};
+
+	assert_string_equal(on_a_after_end(at, none, at + 1), "free");
+	assert_string_equal(on_a_after_end(at, none, at - 1), "claimed");
+	for (size_t i = 0; i < 3; i++) {
+		stays[i].state = PERCH_OCCUPIED;
+		stays[i].start = at - 1;
+		assert_string_equal(on_a_after_end(at, stays[i], 0), "claimed");
+		stays[i].start = at + 1;
+		assert_string_equal(on_a_after_end(at, stays[i], 0),
+			i < 2 ? "free" : "claimed");
+	}
+}
+
 /* ---- rule 8 ---- */
 
 static const struct driver_setup large = {

@@ -101,12 +101,11 @@ static void mav_vacated(void *self, size_t pad, time_ms at, bool is_old)
 	memory_save_vacated(mav);
 }
 
-static void mav_standing(
-	void *self, size_t pad, const struct perch_standing *standing)
+static void mav_record(void *self, const struct perch_port *record)
 {
 	struct mav *mav = self;
 
-	fleet_standing(&mav->lookout.fleet, pad, standing);
+	fleet_record(&mav->lookout.fleet, record);
 }
 
 static void mav_timetable(
@@ -257,7 +256,7 @@ const struct driver driver_mavlink = {
 	.list_aircraft = mav_list_aircraft,
 	.timetable = mav_timetable,
 	.confirm = mav_confirm,
-	.standing = mav_standing,
+	.record = mav_record,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,
 	.clear_departure = mav_clear,

@@ -151,6 +151,8 @@ struct fleet_pad {
 	char departed[DRIVER_NAME_SIZE]; /* as in struct pad_state */
 	struct position position;
 	struct perch_standing standing; /* as on the ledger, or all zero */
+	struct perch_standing stay;     /* that, or a later stay on this pad */
+	time_ms seen_empty;             /* as on the ledger */
 };
 
 struct fleet {
@@ -168,8 +170,8 @@ struct fleet {
 	unsigned needs_look;
 	time_ms confirmed_at; /* the last current timetable; 0: none came */
 	/* The latest start of an ended landing in any timetable. The ledger
-	 * sets that start by the time of the end. */
-	time_ms last_ended;
+	 * sets that start `buffers_ms` before the time of the end. */
+	time_ms last_ended, buffers_ms;
 	time_ms missed_after; /* see fleet_has_missed */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
@@ -210,24 +212,23 @@ void fleet_expect(struct fleet *fleet);
  * so that MARK_IN_TIME has one meaning. */
 void fleet_cleared(
 	struct vehicle *vehicle, int pad, bool is_arrival, time_ms until);
-/* Take what the ledger has standing on a pad, or NULL. From the next timetable
- * on, that counts like a stay. */
-void fleet_standing(
-	struct fleet *fleet, size_t pad, const struct perch_standing *standing);
+/* Take the port's record. From the next timetable on, what it has standing on a
+ * pad counts like a stay. */
+void fleet_record(struct fleet *fleet, const struct perch_port *record);
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);
 /* Record that the last timetable is current. Only that ends an outage. */
 void fleet_confirm(struct fleet *fleet);
 
-/* True if this landing of the last timetable was ended during an outage. The
- * ledger no longer has its window, so its aircraft may have been due. */
+/* True if this landing of the last timetable was ended during an outage, and
+ * the ledger has nothing newer about its pad or its aircraft. The ledger no
+ * longer has its window, so its aircraft may have been due. */
 bool fleet_has_missed(
-	const struct fleet *fleet, const struct perch_reservation *r);
+	const struct fleet *fleet, const struct perch_reservation *r, int pad);
 /* True if a port has seen this landing's flight leave, or if the ledger no
- * longer shows that, because the landing was missed. */
-bool fleet_may_be_seen(
-	const struct fleet *fleet, const struct perch_reservation *r);
+ * longer shows that, because the landing has ended. */
+bool fleet_may_be_seen(const struct perch_reservation *r);
 
 /* Process a report of an aircraft. A value outside of enum landed counts as
  * UNDEFINED. A coordinate of 0 or out of range means that it has no position.

@@ -200,8 +200,8 @@ void presumed_add(
 /* Do so for the pads on which it is due, unless it was seen to land. */
 void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle);
 /* Record the flight of a landing that is due. */
-void presumed_note_due(const struct fleet *fleet, struct vehicle *vehicle,
-	const struct perch_reservation *r);
+void presumed_note_due(
+	struct vehicle *vehicle, const struct perch_reservation *r);
 /* End the extra claims that the last timetable no longer supports. */
 void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
 /* Apply a settled position on the ground. The aircraft may stand on the pads

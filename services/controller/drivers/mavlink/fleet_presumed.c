@@ -38,10 +38,10 @@ void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle)
 		vehicle->extra |= new_pads;
 }
 
-void presumed_note_due(const struct fleet *fleet, struct vehicle *vehicle,
-	const struct perch_reservation *r)
+void presumed_note_due(
+	struct vehicle *vehicle, const struct perch_reservation *r)
 {
-	bool is_seen = fleet_may_be_seen(fleet, r);
+	bool is_seen = fleet_may_be_seen(r);
 	bool is_same = memcmp(&r->id, &vehicle->due_id, sizeof(r->id)) == 0;
 
 	/* No other flight moves the claim of a seen one. */

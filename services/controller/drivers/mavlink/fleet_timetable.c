@@ -44,11 +44,17 @@ static void note_stay(
 	}
 }
 
-void fleet_standing(
-	struct fleet *fleet, size_t pad, const struct perch_standing *standing)
+void fleet_record(struct fleet *fleet, const struct perch_port *record)
 {
-	fleet->pads[pad].standing =
-		standing != NULL ? *standing : (struct perch_standing){0};
+	fleet->buffers_ms = record->before + record->after;
+	for (size_t i = 0; i < record->pads_count; i++) {
+		const struct perch_pad *pad = &record->pads[i];
+
+		fleet->pads[i].seen_empty = pad->seen_empty;
+		fleet->pads[i].standing = pad->standing_count > 0
+						  ? *pad->standing
+						  : (struct perch_standing){0};
+	}
 }
 
 void fleet_cleared(
@@ -82,15 +88,25 @@ static bool is_ended(const struct perch_reservation *r)
 }
 
 bool fleet_has_missed(
-	const struct fleet *fleet, const struct perch_reservation *r)
+	const struct fleet *fleet, const struct perch_reservation *r, int pad)
 {
-	return is_ended(r) && r->start > fleet->missed_after;
+	if (pad < 0 || !is_ended(r) || r->start <= fleet->missed_after)
+		return false;
+
+	time_ms ended_at = r->end + fleet->buffers_ms;
+	for (int i = 0; i < (int)fleet->pad_count; i++) {
+		const struct perch_standing *stay = &fleet->pads[i].stay;
+
+		if (stay->aircraft[0] != '\0' && stay->time > ended_at &&
+			(i == pad || strcmp(stay->aircraft, r->aircraft) == 0))
+			return false;
+	}
+	return fleet->pads[pad].seen_empty <= ended_at;
 }
 
-bool fleet_may_be_seen(
-	const struct fleet *fleet, const struct perch_reservation *r)
+bool fleet_may_be_seen(const struct perch_reservation *r)
 {
-	return (r->flags & PERCH_SEEN) != 0 || fleet_has_missed(fleet, r);
+	return (r->flags & PERCH_SEEN) != 0 || is_ended(r);
 }
 
 void fleet_confirm(struct fleet *fleet)
@@ -108,6 +124,27 @@ static void note_ended(
 	for (size_t i = 0; i < count; i++) {
 		if (is_ended(&list[i]) && list[i].start > fleet->last_ended)
 			fleet->last_ended = list[i].start;
+	}
+}
+
+static void find_last_stays(struct fleet *fleet,
+	const struct driver_setup *setup, const struct perch_reservation *list,
+	size_t count)
+{
+	for (size_t i = 0; i < fleet->pad_count; i++)
+		fleet->pads[i].stay = fleet->pads[i].standing;
+
+	for (size_t i = 0; i < count; i++) {
+		int pad = driver_pad(setup, list[i].pad);
+
+		if (pad < 0 || !is_stay(&list[i]) ||
+			list[i].start <= fleet->pads[pad].stay.time)
+			continue;
+
+		struct perch_standing *stay = &fleet->pads[pad].stay;
+		memcpy(stay->aircraft, list[i].aircraft,
+			sizeof(stay->aircraft));
+		stay->time = list[i].start;
 	}
 }
 
@@ -129,7 +166,7 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 		return;
 	}
 
-	bool is_missed = fleet_has_missed(fleet, r);
+	bool is_missed = fleet_has_missed(fleet, r, index);
 	bool is_airborne = (r->flags & PERCH_AIRBORNE) != 0;
 	if (!is_missed && (is_stay(r) || (!is_asking && !is_airborne)))
 		return;
@@ -140,7 +177,7 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	bool may_land = r->state == PERCH_CLEARED || (is_airborne && has_begun);
 	if (is_missed || (may_land && (r->flags & PERCH_DISPUTED) == 0)) {
 		vehicle->due |= pad;
-		presumed_note_due(fleet, vehicle, r);
+		presumed_note_due(vehicle, r);
 	}
 }
 
@@ -148,6 +185,7 @@ void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count)
 {
 	note_ended(fleet, list, count);
+	find_last_stays(fleet, setup, list, count);
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		struct vehicle *vehicle = &fleet->vehicles[i];
 		unsigned was_leaving = vehicle->leaving;

@@ -26,18 +26,16 @@ static bool may_be_there(const struct unlisted_pad *pad,
 }
 
 static struct unlisted_claim claim_of(
-	const struct fleet *fleet, const struct perch_reservation *r)
+	const struct perch_reservation *r, time_ms due_until)
 {
-	bool is_over = r->end < fleet->now && !fleet_has_missed(fleet, r);
-	struct unlisted_claim claim = {
-		.due_until = is_over ? r->end : fleet->now};
+	struct unlisted_claim claim = {.due_until = due_until};
 	struct view company =
 		view_of(&r->operator_key, sizeof(r->operator_key));
 	struct hash hash = hash_parts(&company, 1);
 
 	hex_encode(claim.owner, view_of(&hash, UNLISTED_OWNER_SIZE / 2));
 	memcpy(claim.aircraft, r->aircraft, sizeof(claim.aircraft));
-	if (!fleet_may_be_seen(fleet, r))
+	if (!fleet_may_be_seen(r))
 		memcpy(claim.unseen_of, claim.owner, sizeof(claim.owner));
 	return claim;
 }
@@ -163,13 +161,15 @@ void unlisted_timetable(struct unlisted *unlisted, struct fleet *fleet,
 			(vehicle == NULL || fleet_is_silent(fleet, vehicle)))
 			unlisted->is_expected = true;
 
-		bool is_missed = fleet_has_missed(fleet, r);
+		bool is_missed = fleet_has_missed(fleet, r, pad);
 		if (vehicle != NULL ||
 			(!is_missed && !may_be_there(&unlisted->pads[pad], r,
 					       fleet->now)))
 			continue;
 
-		struct unlisted_claim claim = claim_of(fleet, r);
+		bool is_over = r->end < fleet->now && !is_missed;
+		struct unlisted_claim claim =
+			claim_of(r, is_over ? r->end : fleet->now);
 		if (!keep_claim(unlisted, (size_t)pad, &claim) &&
 			unlisted->pads[pad].unclaimed_until < claim.due_until)
 			unlisted->pads[pad].unclaimed_until = claim.due_until;
