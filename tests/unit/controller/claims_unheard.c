@@ -119,6 +119,19 @@ TEST(no_position_shows_that_a_pad_without_one_is_empty)
 	assert_pads("empty", "empty");
 }
 
+TEST(another_controller_may_have_seen_the_landing_elsewhere)
+{
+	start(APART);
+	be_due("A");
+
+	was_replaced = true;
+	start(APART);
+	book((struct perch_reservation){.pad = "B", .state = PERCH_OCCUPIED});
+	assert_pads(unheard, unheard);
+	be(one, ON_GROUND, APART);
+	assert_pads("empty", "JA01");
+}
+
 enum { BUFFERS_MS = 120 * SECOND };
 
 /* Start with a flight of JA01 to A that has ended at this time. */
