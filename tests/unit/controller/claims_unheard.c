@@ -132,6 +132,28 @@ TEST(another_controller_may_have_seen_the_landing_elsewhere)
 	assert_pads("empty", "JA01");
 }
 
+TEST(a_quadplane_that_reports_in_air_on_its_pad_keeps_the_claim)
+{
+	for (int climbs = 0; climbs <= 1; climbs++) {
+		start(APART);
+		one->vehicle->is_vtol = true;
+		lose_at(IN_AIR, FAR);
+		be_due("A");
+
+		/* It may also hover there, and wait for its clearance. */
+		be(one, IN_AIR, 0);
+		assert_pads("empty", "empty");
+		assert_string_equal(state_of(A)->overhead, "JA01");
+		end_flight();
+		assert_pads("landing without a clearance: JA01", "empty");
+
+		one->vehicle->altitude += climbs * FLEET_LIFT_MM;
+		be(one, IN_AIR, climbs ? 0 : FAR);
+		assert_pads("empty", "empty");
+		assert_string_equal(state_of(A)->overhead, "");
+	}
+}
+
 enum { BUFFERS_MS = 120 * SECOND };
 
 /* Start with a flight of JA01 to A that has ended at this time. */

@@ -708,7 +708,7 @@ static bool is_certain(const struct fleet *fleet, const struct vehicle *vehicle)
 static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	if (vehicle->place == PLACE_AIR)
-		vehicle->presumed = 0;
+		presumed_end_in_air(fleet, vehicle);
 
 	vehicle->vacated = 0;
 	vehicle->claims &= vehicle->presumed;
@@ -825,8 +825,12 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	unsigned close = pads_within(fleet, position, fleet->radius);
 	bool wavers = vehicle->reported == ON_GROUND && vehicle->stood == 0 &&
 		      (close & vehicle->close) != 0;
-	if (is_new || close != vehicle->close)
+	if (is_new || close != vehicle->close) {
 		vehicle->close_since = fleet->now;
+		vehicle->low_altitude = vehicle->altitude;
+	} else if (vehicle->altitude < vehicle->low_altitude) {
+		vehicle->low_altitude = vehicle->altitude;
+	}
 	vehicle->close = close;
 	vehicle->claims |= close;
 

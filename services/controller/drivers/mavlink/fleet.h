@@ -115,6 +115,7 @@ struct vehicle {
 	time_ms landing_until[PERCH_PADS_MAX], take_off_until[PERCH_PADS_MAX];
 	int64_t altitude,
 		ground_altitude; /* mm; the last one, and on the ground */
+	int64_t low_altitude;    /* mm; the lowest since `close_since` */
 	/* Sets of pads, with one bit for each. */
 	unsigned close; /* within the radius of `position` */
 	unsigned off;   /* `position` does not fit them */

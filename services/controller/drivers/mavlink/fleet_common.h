@@ -204,6 +204,12 @@ void presumed_note_due(
 	struct vehicle *vehicle, const struct perch_reservation *r);
 /* End the extra claims that the last timetable no longer supports. */
 void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
+/* Return the presumed pads on which a QuadPlane may stand, although it reports
+ * IN_AIR. It can do so for minutes after a touchdown in a radio gap. */
+unsigned presumed_below(const struct vehicle *vehicle);
+/* End the claims of an aircraft that is heard in the air. A QuadPlane keeps
+ * presumed_below until it moves away or climbs. */
+void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle);
 /* Apply a settled position on the ground. The aircraft may stand on the pads
  * within the error of that position, and on pads without a position. */
 void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle);

@@ -63,6 +63,26 @@ void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle)
 	fleet->needs_look |= pads;
 }
 
+unsigned presumed_below(const struct vehicle *vehicle)
+{
+	return vehicle->is_vtol && vehicle->reported == IN_AIR
+		       ? vehicle->presumed
+		       : 0;
+}
+
+void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	vehicle->presumed = presumed_below(vehicle);
+
+	/* After a gap, the first report can come before the first position. */
+	if (vehicle->position_at != 0 && !is_tracked(fleet, vehicle))
+		vehicle->presumed &= ~pads_without_position(fleet);
+	else if (vehicle->altitude - vehicle->low_altitude < FLEET_LIFT_MM)
+		vehicle->presumed &= vehicle->close;
+	else
+		vehicle->presumed = 0;
+}
+
 void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	if (!is_tracked(fleet, vehicle))

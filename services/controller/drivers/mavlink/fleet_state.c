@@ -57,8 +57,11 @@ static const char *reason_in_air(
 {
 	if (reports_ground(fleet, vehicle))
 		return "";
-	if ((vehicle->landed != LANDING && !fleet_must_land(vehicle)) ||
-		is_welcome(fleet, vehicle, pad))
+
+	bool may_be_down = vehicle->landed == LANDING ||
+			   fleet_must_land(vehicle) ||
+			   has(presumed_below(vehicle), pad);
+	if (!may_be_down || is_welcome(fleet, vehicle, pad))
 		return NULL;
 
 	if (fleet_must_land(vehicle))
@@ -237,7 +240,8 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 {
 	bool is_beside = lands_beside(fleet, vehicle, pad);
 
-	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad))
+	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad) &&
+		!has(presumed_below(vehicle) & vehicle->close, (int)pad))
 		return;
 	add_name(out->overhead, vehicle->aircraft);
 
