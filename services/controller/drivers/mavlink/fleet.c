@@ -88,15 +88,6 @@ static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 	return nearest;
 }
 
-bool fleet_has_positions(const struct fleet *fleet)
-{
-	for (size_t i = 0; i < fleet->pad_count; i++) {
-		if (fleet->pads[i].has_position)
-			return true;
-	}
-	return false;
-}
-
 /* True if a silence between two reports began before a clearance ended. */
 static bool is_cleared_gap(time_ms before, time_ms after, time_ms until)
 {

@@ -248,7 +248,14 @@ void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
 void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old);
 
 /* True if the position of at least one pad is set. */
-bool fleet_has_positions(const struct fleet *fleet);
+static inline bool fleet_has_positions(const struct fleet *fleet)
+{
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (fleet->pads[i].has_position)
+			return true;
+	}
+	return false;
+}
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle);
 /* True if an aircraft flies in a failsafe. Nobody may send it away. */
 bool fleet_must_land(const struct vehicle *vehicle);

@@ -201,7 +201,7 @@ void presumed_add(
 void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle);
 /* Record the flight of a landing that is due. */
 void presumed_note_due(
-	struct vehicle *vehicle, const struct perch_reservation *r);
+	struct vehicle *vehicle, const struct perch_id *id, bool is_seen);
 /* End the extra claims that the last timetable no longer supports. */
 void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
 /* Return the presumed pads on which a QuadPlane may stand, although it reports

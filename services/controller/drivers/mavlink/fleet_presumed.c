@@ -39,15 +39,14 @@ void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle)
 }
 
 void presumed_note_due(
-	struct vehicle *vehicle, const struct perch_reservation *r)
+	struct vehicle *vehicle, const struct perch_id *id, bool is_seen)
 {
-	bool is_seen = fleet_may_be_seen(r);
-	bool is_same = memcmp(&r->id, &vehicle->due_id, sizeof(r->id)) == 0;
+	bool is_same = memcmp(id, &vehicle->due_id, sizeof(*id)) == 0;
 
 	/* No other flight moves the claim of a seen one. */
 	if (vehicle->is_seen && !(is_seen && is_same))
 		vehicle->extra = 0;
-	vehicle->due_id = r->id;
+	vehicle->due_id = *id;
 	vehicle->is_seen = is_seen;
 }
 

@@ -177,7 +177,7 @@ static void note_reservation(const struct fleet *fleet, struct vehicle *vehicle,
 	bool may_land = r->state == PERCH_CLEARED || (is_airborne && has_begun);
 	if (is_missed || (may_land && (r->flags & PERCH_DISPUTED) == 0)) {
 		vehicle->due |= pad;
-		presumed_note_due(vehicle, r);
+		presumed_note_due(vehicle, &r->id, fleet_may_be_seen(r));
 	}
 }
 
