@@ -8,24 +8,22 @@ void lacked_note(
 	struct lacked_block *lacked, size_t node, uint64_t first_height)
 {
 	lacked->answers++;
-	lacked->pruned[node] = first_height > lacked->height;
-	lacked->is_claimed |= !lacked->pruned[node];
+	if (first_height > lacked->height)
+		lacked->pruned |= UINT64_C(1) << node;
+	else
+		lacked->is_claimed = true;
 }
 
 /* An honest node must have deleted the block. One that claims to have it is
  * waited for, but not for ever: it may lie, or its disk may be damaged. */
-bool lacked_is_lost(
-	struct lacked_block *lacked, const struct perch_network *network)
+bool lacked_is_lost(struct lacked_block *lacked, const struct perch *client)
 {
 	bool waits = lacked->is_claimed && lacked->answers < CLAIM_MS / HEAD_MS;
-	size_t pruned = 0;
+	uint64_t pruned = lacked->pruned;
 
-	if (lacked->answers % network->node_count != 0)
+	if (lacked->answers % perch_network_of(client)->node_count != 0)
 		return false;
-	for (size_t i = 0; i < network->node_count; i++)
-		pruned += lacked->pruned[i];
 
 	*lacked = (struct lacked_block){lacked->height, lacked->answers};
-	return !waits &&
-	       (pruned > network->max_faulty || pruned == network->node_count);
+	return !waits && perch_has_honest(client, pruned);
 }

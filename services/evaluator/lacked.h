@@ -16,15 +16,14 @@ struct lacked_block {
 	uint64_t height;
 	size_t answers;
 	/* These two are of the last round, in which each node is asked once. */
-	bool pruned[PERCH_NODES_MAX]; /* nodes that have deleted it */
-	bool is_claimed;              /* a node says that it has it */
+	uint64_t pruned; /* nodes that have deleted it, one bit each */
+	bool is_claimed; /* a node says that it has it */
 };
 
 /* Note a node's oldest block. */
 void lacked_note(
 	struct lacked_block *lacked, size_t node, uint64_t first_height);
 /* True if the archive must go on without the block. Call it after each note. */
-bool lacked_is_lost(
-	struct lacked_block *lacked, const struct perch_network *network);
+bool lacked_is_lost(struct lacked_block *lacked, const struct perch *client);
 
 #endif

@@ -234,8 +234,7 @@ static void await_next_block(struct evaluator *evaluator)
 	if (present->client == NULL || clock_monotonic() < present->ask_at)
 		return;
 
-	if (!lacked_is_lost(
-		    &present->lacked, perch_network_of(present->client)))
+	if (!lacked_is_lost(&present->lacked, present->client))
 		ask_head(present);
 	else if (present->since <= archive_height(evaluator->archive))
 		download_again(evaluator);

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/confirm.h"
 #include "client/tx_status.h"
 #include "clock/clock.h"
 
@@ -27,7 +28,7 @@ static bool ask_next(
 	struct perch *client, struct request *request, const struct conn *conn)
 {
 	const struct request_tx *tx = &request->tx;
-	bool is_certain = tx->certain > client->net.max_faulty;
+	bool is_certain = confirm_has_honest(client, tx->certain);
 	time_ms after;
 
 	if (request->node != conn->index)
@@ -80,8 +81,8 @@ enum err missing_on_tx_status(struct perch *client, struct request *request,
 		tx->tx_status.receipt = view_of(NULL, 0);
 		tx->denier = conn->index;
 	}
-	if ((tx->denied >> conn->index & 1) == 0 && since == SEARCHED_ALL)
-		tx->certain++;
+	if (since == SEARCHED_ALL)
+		tx->certain |= UINT64_C(1) << conn->index;
 	tx->denied |= UINT64_C(1) << conn->index;
 	if (!ask_next(client, request, conn))
 		(void)missing_report(client, request, event);

@@ -38,7 +38,7 @@ struct request_tx {
 	struct tx_status tx_status;
 	int denier;       /* index of the node that gave this answer */
 	uint64_t denied;  /* nodes (bits) that do not have it, or its block */
-	unsigned certain; /* number of nodes that say that no block has it */
+	uint64_t certain; /* nodes (bits) that say that no block has it */
 	bool is_deleted;  /* a node has it, but no longer its block */
 };
 

@@ -95,17 +95,17 @@ static bool are_linked(const struct model *model, size_t a, size_t b)
 	       (sees_b && (model->nodes[b].links >> a & 1) != 0);
 }
 
-/* True if this machine does not reach a node, but more than `max_faulty`
- * running nodes do. */
-static bool is_hidden(
-	const struct model *model, size_t index, size_t max_faulty)
+/* True if this machine does not reach a node, but an honest node does. */
+static bool is_hidden(const struct monitor *monitor, size_t index)
 {
-	size_t count = 0;
+	const struct model *model = &monitor->model;
+	uint64_t linked = 0;
+
 	if (model->nodes[index].liveness == LIVENESS_UP)
 		return false;
 	for (size_t i = 0; i < model->node_count; i++)
-		count += are_linked(model, i, index);
-	return count > max_faulty;
+		linked |= (uint64_t)are_linked(model, i, index) << i;
+	return perch_has_honest(monitor->client, linked);
 }
 
 /* Return the nodes that a node reaches, also through others, one bit each. */
@@ -132,8 +132,7 @@ static void update_alone(struct monitor *monitor)
 	const struct perch_network *network = perch_network_of(monitor->client);
 	for (size_t i = 0; i < model->node_count; i++) {
 		uint64_t group = find_group(model, i);
-		model->nodes[i].is_hidden =
-			is_hidden(model, i, network->max_faulty);
+		model->nodes[i].is_hidden = is_hidden(monitor, i);
 
 		size_t votes = 0;
 		bool is_voter = false;

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "client/host.h"
 #include "clock/clock.h"
 #include "service/download_pace.h"
 
@@ -237,6 +238,7 @@ void state_download_start(
 	state_download_stop(download);
 	download->options = *options;
 	download->old_states = 0;
+	download->old_senders = 0;
 	enter(download, DOWNLOAD_PAUSED, options->delay_ms);
 	if (options->delay_ms == 0)
 		begin_attempt(download);
@@ -272,11 +274,15 @@ static enum download_result end_without_state(struct state_download *download)
 }
 
 /* A node that offers an old state may be at fault. So ask others, until one of
- * all these nodes must be honest. */
-static enum download_result on_old_state(struct state_download *download)
+ * all these nodes must be honest, or each node has had its turn. */
+static enum download_result on_old_state(
+	struct state_download *download, int node)
 {
-	if (++download->old_states >
-		perch_network_of(download->options.client)->max_faulty)
+	const struct perch *client = download->options.client;
+
+	download->old_senders |= UINT64_C(1) << node;
+	if (perch_has_honest(client, download->old_senders) ||
+		++download->old_states >= perch_network_of(client)->node_count)
 		return end_without_state(download);
 	download->options.node++;
 	return begin_attempt(download);
@@ -301,7 +307,7 @@ static enum download_result on_chunk(
 	if (!has_begun(attempt) && options->newer_than != NULL &&
 		event->state->height <=
 			chain_tip(options->newer_than->chain).height)
-		return on_old_state(download);
+		return on_old_state(download, event->node);
 
 	enum err err =
 		store_chunk(attempt, event, &options->replay->genesis->network);

@@ -74,6 +74,7 @@ struct state_download {
 	enum download_phase phase;
 	time_ms deadline; /* monotonic; the end of the pause or the timeout */
 	unsigned old_states;   /* answers with a state that is of no use */
+	uint64_t old_senders;  /* the nodes that sent those, one bit each */
 	unsigned late_senders; /* outlasts a stop */
 	enum err err; /* ERR_TIMEOUT: the node was silent or too slow */
 	struct download_attempt attempt;

@@ -3,16 +3,17 @@
 
 #include <math.h>
 
+#include "client/host.h"
 #include "clock/clock.h"
 
 /* Return false if too few nodes are up for one of them to be honest. */
 static bool is_informed(const struct monitor *monitor)
 {
 	const struct model *model = &monitor->model;
-	size_t up = 0;
+	uint64_t up = 0;
 	for (size_t i = 0; i < model->node_count; i++)
-		up += model->nodes[i].liveness == LIVENESS_UP;
-	return up > perch_network_of(monitor->client)->max_faulty;
+		up |= (uint64_t)(model->nodes[i].liveness == LIVENESS_UP) << i;
+	return perch_has_honest(monitor->client, up);
 }
 
 /* Blocks come a moment after the nodes' reports about them. So note a height

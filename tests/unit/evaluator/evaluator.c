@@ -17,6 +17,7 @@
 
 #include "evaluator/evaluator.h"
 #include "store/block_log.h"
+#include "support/fake/network.h"
 
 enum { BLOCKS = 200, MANY = 7, LARGE_BLOCKS = 100 };
 
@@ -535,28 +536,38 @@ TEST(a_backup_that_changes_leaves_no_false_history)
 
 /* Return after how many answers block 5 is given up, or 0 for never. `nodes`
  * has a letter for each: p if it has deleted the block, h if it says that it
- * has it. */
-static size_t answers_until_lost(const char *nodes, unsigned max_faulty)
+ * has it. One voter may lie. `learners` has a bit for each. */
+static size_t answers_until_lost(const char *nodes, unsigned learners)
 {
-	struct perch_network network = {
-		.node_count = strlen(nodes), .max_faulty = max_faulty};
+	static struct fake_network net;
 	struct lacked_block lacked = {.height = 5};
+	size_t answers = 0;
 
-	for (size_t i = 0; i < 10000; i++) {
-		size_t node = i % network.node_count;
+	fake_network_start(&net);
+	net.network.max_faulty = 1;
+	net.learners = learners;
+	fake_network_open(&net);
+	for (size_t i = 0; i < 10000 && answers == 0; i++) {
+		size_t node = i % FAKE_NODES;
 
 		lacked_note(&lacked, node, nodes[node] == 'p' ? 6 : 5);
-		if (lacked_is_lost(&lacked, &network))
-			return i + 1;
+		if (lacked_is_lost(&lacked, net.client))
+			answers = i + 1;
 	}
-	return 0;
+	fake_network_stop(&net);
+	return answers;
 }
 
 TEST(one_node_neither_makes_a_gap_nor_stops_the_history)
 {
-	assert_int_equal(answers_until_lost("pppp", 1), 4);
-	assert_int_equal(answers_until_lost("phhh", 1), 0);
-	assert_int_equal(answers_until_lost("hppp", 1), 600);
+	assert_int_equal(answers_until_lost("ppp", 0), 3);
+	assert_int_equal(answers_until_lost("phh", 0), 0);
+	assert_int_equal(answers_until_lost("hpp", 0), 600);
+}
+
+TEST(a_learner_does_not_confirm_a_gap)
+{
+	assert_int_equal(answers_until_lost("hpp", 1 << 2), 0);
 }
 
 /* Let the evaluator execute the transactions in the pool, as one block. */

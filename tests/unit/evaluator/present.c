@@ -338,6 +338,24 @@ TEST(only_old_states)
 			i < 2);
 }
 
+TEST(a_learner_does_not_confirm_that_all_states_are_old)
+{
+	struct evaluator *evaluator = &scene.evaluator;
+
+	present_close(evaluator);
+	perch_close(&net.client);
+	net.learners = 1 << 1;
+	fake_network_open(&net);
+	evaluator->client = net.client;
+	present_open(evaluator);
+
+	offer_part(0, 0, 100);
+	net.nodes[1].chunk = net.nodes[2].chunk = net.nodes[0].chunk;
+	while (evaluator->present.is_needed)
+		step();
+	assert_int_equal(net.nodes[2].request_counts[MESSAGE_STATE_QUERY], 1);
+}
+
 /* No attempt succeeds, but meanwhile the archive reaches the nodes' state. */
 TEST(the_archive_overtakes_the_download)
 {

@@ -51,6 +51,12 @@ bool perch_is_reached(const struct perch *client)
 	return false;
 }
 
+bool perch_has_honest(const struct perch *client, uint64_t nodes)
+{
+	(void)client;
+	return nodes != 0;
+}
+
 bool perch_is_resolving(const struct perch *client, size_t node)
 {
 	(void)client;
