@@ -81,6 +81,7 @@ struct proved_members {
 	/* Result so far of the search for missing proofs (members.c). */
 	struct members rebuilt;
 	size_t peer_index; /* index of the peer to ask for proofs */
+	struct key asked;  /* the peer that got the last query */
 	/* When the search continues; since when a proof is missing, or 0. */
 	time_ms step_at, missing_at;
 	bool warned;

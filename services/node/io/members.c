@@ -5,7 +5,7 @@
  * change. It then searches from the genesis on, one change after another. At
  * each step it asks a peer, looks into its own index, and applies the earlier
  * change of the two. When the result matches the members in the ledger's state,
- * no change was left out.
+ * the search is over. Otherwise it begins again with the next peer.
  *
  * The replica needs proofs, too, for changes in blocks that are not final
  * (replica/unproved.h). The search waits for that: such members may be
@@ -189,6 +189,7 @@ static void ask(struct io *io, uint64_t after, time_ms now)
 		const struct peer *peer =
 			links->items[proved->peer_index % links->count];
 		if (peer->reached) {
+			proved->asked = peer->key;
 			links_send(links, &peer->key, MESSAGE_CHANGE_QUERY,
 				view_of(body, size));
 			return;
@@ -291,19 +292,26 @@ void io_members_work(struct io *io, time_ms now)
 	ask(io, proved->rebuilt.height, now);
 }
 
-/* Check a reset, which removes all members but one voter, against this node's
- * ledger. Only that voter signs the reset, so it could invent one. ERR_RESET:
- * the ledger has another block at that height. Other errors are those of
- * io_statement. */
-static enum err check_reset(struct io *io, const struct members *received)
+/* Check a change against this node's ledger, because the index keeps it for
+ * good. A lying peer could invent a reset, which only one voter signs. It could
+ * also send only the removals, until it seems to be the only voter.
+ *
+ * ERR_RESET: the ledger has another block at that height. Other errors are
+ * those of io_statement. */
+static enum err check_change(struct io *io, struct view certified)
 {
+	struct node_change change;
 	struct vote_statement own;
-	if (received->reset.height != received->height)
-		return ERR_OK; /* not a reset: nothing to check */
-	enum err err = io_statement(io, received->height, &own);
-	return err == ERR_OK && !statement_same_block(&own, &received->reset)
-		       ? ERR_RESET
-		       : err;
+
+	CHECK(node_change_open(&change, certified,
+		      &io->config.genesis->network) == ERR_OK);
+	enum err err = io_statement(io, change.statement.height, &own);
+	if (err == ERR_OK && !statement_same_block(&own, &change.statement))
+		return ERR_RESET;
+	if (change.node.role != NODE_ALONE &&
+		members_are_trusted(&io->proved.rebuilt))
+		return ERR_OK; /* also if this node lacks the block */
+	return err;
 }
 
 /* Apply the next member change: the peer's or the one in this node's index,
@@ -319,7 +327,7 @@ static enum err apply_next_change(struct io *io, struct view certified)
 	enum err err = members_apply_change(
 		&received, certified, io->config.engine->chain, network);
 	if (err == ERR_OK)
-		err = check_reset(io, &received);
+		err = check_change(io, certified);
 
 	if (err == ERR_OK &&
 		(!index_find_change(
@@ -337,7 +345,9 @@ static void take_change(
 	struct io *io, const struct peer *peer, struct view certified)
 {
 	struct proved_members *proved = &io->proved;
-	if (proved->missing_at == 0)
+
+	/* Another peer could always be faster, and skip a change. */
+	if (proved->missing_at == 0 || !key_equal(&peer->key, &proved->asked))
 		return;
 
 	enum err err = apply_next_change(io, certified);

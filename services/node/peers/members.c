@@ -58,6 +58,7 @@ static void apply(struct members *members, const struct node_change *change)
 		members->items[0] = members->items[at];
 		members->count = 1;
 		members->reset = change->statement;
+		members->survivor = record.key;
 	}
 	node_change_apply(&members->signers, change, members->max_faulty);
 	members->height = change->statement.height;
@@ -119,6 +120,19 @@ bool members_has_record(
 	struct hash hash = hash_of(&record);
 	return at < members->count &&
 	       hash_equal(&members->items[at].record, &hash);
+}
+
+bool members_are_trusted(const struct members *members)
+{
+	const struct signers *signers = &members->signers;
+	size_t voters = 0;
+
+	for (size_t i = 0; i < signers->count; i++)
+		voters += signers->weights[i] > 0;
+	/* A quorum of at most max_faulty voters consists of all of them. */
+	return voters > members->max_faulty ||
+	       (members->reset.height != 0 &&
+		       signers_weight(signers, &members->survivor) > 0);
 }
 
 bool members_match(const struct members *members, const struct state *state)

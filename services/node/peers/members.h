@@ -18,6 +18,7 @@ struct members {
 	uint64_t height; /* height of the last applied change; 0: none */
 	/* The last change that left a single voter; height 0: none. */
 	struct vote_statement reset;
+	struct key survivor; /* that voter */
 	size_t max_faulty;
 	struct signers signers;
 	size_t count;
@@ -46,6 +47,9 @@ bool members_has_key(const struct members *members, const struct key *key);
 /* True if the node's record is still the one that this change made. */
 bool members_has_record(
 	const struct members *members, const struct op_set_node *node);
+/* True if every quorum includes an honest voter, or the survivor of the last
+ * reset, which the authority has trusted with the whole ledger. */
+bool members_are_trusted(const struct members *members);
 /* True if these members are exactly the nodes in the state. */
 bool members_match(const struct members *members, const struct state *state);
 

@@ -522,6 +522,53 @@ TEST(an_invented_reset_is_refused)
 	free(bytes);
 }
 
+/* Let a peer send a change in block 1, which only node 0 has signed. True if
+ * the search for missing proofs takes it. */
+static bool takes_change(const struct peer *peer, size_t max_faulty)
+{
+	static uint8_t bytes[CERTIFIED_BYTES_MAX];
+	struct proved_members *proved = &bench.io->proved;
+	struct chain_fixture fixture;
+
+	chain_fixture_open(&fixture, bench.genesis, &state_limits_small);
+	start_tx(&bench.builder, AUTHORITY, 1, T0 + MINUTE, TX_MODE_ALL);
+	add_set_node(&bench.builder, 5, "private", NODE_LEARNER);
+	size_t size = forge_change(bytes, &fixture);
+	chain_fixture_close(&fixture);
+
+	proved->missing_at = 1;
+	members_from_genesis(&proved->rebuilt, bench.genesis);
+	proved->rebuilt.max_faulty = max_faulty;
+	io_members_receive(
+		bench.io, peer, MESSAGE_CERTIFIED, view_of(bytes, size));
+	return proved->rebuilt.height != 0;
+}
+
+TEST(a_change_of_another_chain_is_refused)
+{
+	start_io();
+	until_final(1);
+	assert_false(takes_change(&(struct peer){.name = "asked"}, 0));
+}
+
+/* A liar can leave out changes until it seems to be the only voter. */
+TEST(a_change_without_its_block_needs_an_honest_voter)
+{
+	assert_int_equal(open_io(), ERR_OK);
+	assert_false(takes_change(&(struct peer){.name = "asked"}, 1));
+	assert_true(takes_change(&(struct peer){.name = "asked"}, 0));
+}
+
+TEST(only_the_asked_peer_continues_the_search)
+{
+	struct peer peer = {.name = "peer", .key = node_keys(1)->key};
+
+	assert_int_equal(open_io(), ERR_OK);
+	assert_false(takes_change(&peer, 0));
+	bench.io->proved.asked = peer.key;
+	assert_true(takes_change(&peer, 0));
+}
+
 /* Give the node a file GENESIS.members, in which block 1 adds a learner. */
 static void give_lost_change(void)
 {
