@@ -124,6 +124,11 @@ int lookup_planned_height(struct wallet *wallet, uint64_t *height);
  * code after printing the reason. */
 int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 	const unsigned *weight, const struct perch_peers **peers);
+/* Return true if enough voters stay up. Otherwise write the reason. */
+enum { READY_REASON_SIZE = 300 };
+bool ready_has_votes(const struct wallet *wallet,
+	const struct perch_peers *peers, const struct perch_peer *update,
+	const unsigned *weight, char reason[READY_REASON_SIZE]);
 
 /* Compare the nodes' final blocks (split.c). Return EXIT_GRANTED if they agree,
  * or the exit code after printing which two nodes differ. */

@@ -7,13 +7,13 @@
 #include "client/convert.h"
 #include "client/host.h"
 #include "client/members.h"
+#include "ledger/block.h"
 
-enum { RETRY_MS = 300, STATUS_MS = 2000, REASON_SIZE = 300 };
+enum { RETRY_MS = 300, STATUS_MS = 2000 };
 
-/* Return true if enough voters stay up. Otherwise write the reason. */
-static bool has_enough_votes(const struct wallet *wallet,
+bool ready_has_votes(const struct wallet *wallet,
 	const struct perch_peers *peers, const struct perch_peer *update,
-	const unsigned *weight, char reason[REASON_SIZE])
+	const unsigned *weight, char reason[READY_REASON_SIZE])
 {
 	struct signers now, later = {.count = 0};
 	size_t all = 0, up = 0;
@@ -36,9 +36,18 @@ static bool has_enough_votes(const struct wallet *wallet,
 		up += peer->up ? votes : 0;
 	}
 	signers_set_needed(&later, wallet->network->max_faulty);
+
+	/* A miner stops voting with the block that removes it. Where a node may
+	 * lie, the others must make that block final as a quorum of the old
+	 * voters. */
+	if (wallet->network->chain == CHAIN_POW &&
+		wallet->network->max_faulty > 0 && later.count < now.count) {
+		all = now.count;
+		later.needed = now.needed;
+	}
 	if (up >= later.needed)
 		return true;
-	snprintf(reason, REASON_SIZE,
+	snprintf(reason, READY_REASON_SIZE,
 		wallet_localize(wallet,
 			"this change would stop the network: voters with %zu "
 			"of %zu votes would be up, and %zu are needed; start "
@@ -52,7 +61,7 @@ static bool has_enough_votes(const struct wallet *wallet,
  * too few voters would be up, or the new voter has not copied the ledger. */
 static bool find_reason(const struct wallet *wallet,
 	const struct perch_peers *peers, const struct perch_peer *update,
-	const unsigned *weight, char reason[REASON_SIZE])
+	const unsigned *weight, char reason[READY_REASON_SIZE])
 {
 	bool exists = false, is_copying = false;
 
@@ -65,16 +74,16 @@ static bool find_reason(const struct wallet *wallet,
 			      peers->peers[i].role != PERCH_NODE_VOTER;
 	}
 	if (update->role == PERCH_NODE_VOTER && !exists)
-		snprintf(reason, REASON_SIZE, "%s",
+		snprintf(reason, READY_REASON_SIZE, "%s",
 			wallet_localize(wallet,
 				"no node has this key yet; add it with "
 				"--role learner and start it"));
 	else if (update->role == PERCH_NODE_VOTER && is_copying)
-		snprintf(reason, REASON_SIZE, "%s",
+		snprintf(reason, READY_REASON_SIZE, "%s",
 			wallet_localize(wallet,
 				"the node is not up, or has not copied "
 				"the ledger yet; start it and wait"));
-	else if (has_enough_votes(wallet, peers, update, weight, reason))
+	else if (ready_has_votes(wallet, peers, update, weight, reason))
 		return false;
 	return true;
 }
@@ -144,7 +153,7 @@ int ready_wait(struct wallet *wallet, const struct perch_peer *update,
 {
 	static struct node_survey survey; /* the caller reads its peers */
 	int64_t until = perch_now() + wallet->timeout_ms;
-	char reason[REASON_SIZE];
+	char reason[READY_REASON_SIZE];
 	struct perch_event event;
 	uint64_t request, agreeing = 0, changed = wallet->network->changed;
 
