@@ -101,8 +101,9 @@ enum replica_event_type {
 	/* After a restart: the newest certificate of a
 	 * REPLICA_EFFECT_CERTIFIED. An error: the certificate is invalid. */
 	REPLICA_EVENT_CERTIFICATE,
-	/* While replica_has_unproved: the first change of the members above the
-	 * final block, as a message `certified`. An error: it is invalid. */
+	/* While replica_has_unproved: the first change of the members above
+	 * replica_proved_height, as a message `certified`. An error: it is
+	 * invalid. */
 	REPLICA_EVENT_CHANGE,
 };
 

@@ -84,6 +84,16 @@ bool replica_has_unproved(const struct replica *replica)
 	return replica->ledger.unproved.newest != 0;
 }
 
+uint64_t replica_proved_height(const struct replica *replica)
+{
+	const struct replica_ledger *ledger = &replica->ledger;
+
+	if (!replica_has_unproved(replica))
+		return chain_tip(ledger->chain).height;
+	return ledger->unproved.proved > ledger->final ? ledger->unproved.proved
+						       : ledger->final;
+}
+
 void replica_proved_signers(const struct replica *replica, struct signers *out)
 {
 	if (replica_has_unproved(replica))
@@ -111,8 +121,8 @@ static void note_change(struct replica *replica,
 	if (!block->has_change)
 		return;
 	if (replica->config.genesis->max_faulty > 0)
-		unproved_add(&replica->ledger.unproved,
-			block->ref.header.height, &block->change, before);
+		unproved_add(&replica->ledger.unproved, &block->ref,
+			&block->change, before);
 
 	replica->ledger.change.height = block->ref.header.height;
 	replica->ledger.change.hash = block->ref.hash;
@@ -610,7 +620,7 @@ enum err ledger_load_step(struct replica *replica, struct view bytes)
 	replica->ledger.final_head.state_root = block->header.state_root;
 
 	replica->ledger.change.height = 0;
-	unproved_finalise(&replica->ledger.unproved, UINT64_MAX, 0);
+	unproved_clear(&replica->ledger.unproved);
 	recovery_revert(replica, 0);
 	return ERR_OK;
 }

@@ -198,9 +198,12 @@ bool replica_block(
 
 /* Return the current voters, and how many of them must sign. */
 void replica_signers(const struct replica *replica, struct signers *out);
-/* True if a block that is not final changes the members, and a node may lie. */
+/* True if a node may lie, and a change of the members is neither final nor
+ * proved. */
 bool replica_has_unproved(const struct replica *replica);
-/* Return the voters before such changes. */
+/* Return the height up to which all changes are proved, and the voters there.
+ */
+uint64_t replica_proved_height(const struct replica *replica);
 void replica_proved_signers(const struct replica *replica, struct signers *out);
 /* True if this certificate has enough signatures of the current voters, and
  * enough of the genesis' voters, if that many still vote. Then a client that

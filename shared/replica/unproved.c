@@ -5,9 +5,11 @@
 
 #include "contract/governance/node_change.h"
 
-void unproved_add(struct unproved *unproved, uint64_t height,
+void unproved_add(struct unproved *unproved, const struct block_ref *block,
 	const struct engine_member *member, const struct signers *before)
 {
+	uint64_t height = block->header.height;
+
 	if (unproved->newest == 0)
 		unproved->voters = *before;
 	unproved->newest = height;
@@ -17,12 +19,27 @@ void unproved_add(struct unproved *unproved, uint64_t height,
 	if (unproved->has_gap)
 		return;
 	unproved->changes[unproved->count].height = height;
+	unproved->changes[unproved->count].hash = block->hash;
 	unproved->changes[unproved->count++].member = *member;
+}
+
+void unproved_clear(struct unproved *unproved)
+{
+	unproved->newest = unproved->proved = 0;
+	unproved->count = 0;
+	unproved->has_gap = false;
 }
 
 void unproved_revert(struct unproved *unproved, uint64_t height)
 {
 	size_t *count = &unproved->count;
+
+	/* The proof still covers all blocks that remain, but none that replace
+	 * the others. */
+	if (height < unproved->proved) {
+		unproved_clear(unproved);
+		unproved->proved = height;
+	}
 
 	if (height >= unproved->newest)
 		return;
@@ -62,6 +79,19 @@ void unproved_finalise(
 		unproved->newest = 0;
 		unproved->has_gap = false;
 	}
+}
+
+bool unproved_prove(struct unproved *unproved,
+	const struct vote_statement *statement, size_t max_faulty)
+{
+	for (size_t i = 0; i < unproved->count; i++) {
+		if (!hash_equal(&unproved->changes[i].hash, &statement->hash))
+			continue;
+		unproved->proved = unproved->changes[i].height;
+		unproved_finalise(unproved, unproved->proved, max_faulty);
+		return true;
+	}
+	return false;
 }
 
 bool unproved_survivor(const struct unproved *unproved, struct signers *out)

@@ -8,6 +8,7 @@
 #include "replica/votes.h"
 
 #include "base/check.h"
+#include "consensus/entries.h"
 #include "contract/governance/node_change.h"
 #include "replica/replica_state.h"
 #include "replica/upkeep.h"
@@ -196,12 +197,19 @@ static void certify_tip(struct replica *replica, struct replica_effects *out)
 		certify(replica, &vote.statement, false, out);
 }
 
-/* If this node has another block at the change's height, the engine drops it.
- */
+/* True if the engine is sure to have the hash of this block. Without it, `pow`
+ * would stop prevoting, and `bft` might cut its log. */
+static bool engine_finds(const struct replica *replica, uint64_t height)
+{
+	uint64_t tip = chain_tip(replica->ledger.chain).height;
+
+	return !replica->host.ops->mines && height + ENTRIES_RING_MAX / 2 > tip;
+}
+
 enum err votes_on_change(
 	struct replica *replica, struct view bytes, struct replica_effects *out)
 {
-	const struct unproved *unproved = &replica->ledger.unproved;
+	struct unproved *unproved = &replica->ledger.unproved;
 	struct node_change change;
 	struct signers survivor;
 
@@ -212,7 +220,7 @@ enum err votes_on_change(
 	if (change.statement.chain != replica->config.engine->chain)
 		return ERR_NETWORK;
 	if (!replica_has_unproved(replica) ||
-		change.statement.height <= replica->ledger.final ||
+		change.statement.height <= replica_proved_height(replica) ||
 		tally_is_about_lost_block(replica, &change.statement))
 		return ERR_PARENT;
 
@@ -222,10 +230,15 @@ enum err votes_on_change(
 	if (err != ERR_OK)
 		return err;
 
-	struct event event = {.type = EVENT_CERTIFIED};
-	event.certified.height = change.statement.height;
-	event.certified.hash = change.statement.hash;
-	host_step(replica, &event, out);
+	/* The engine finalises the block, or drops another at its height. */
+	if (!unproved_prove(unproved, &change.statement,
+		    replica->config.genesis->max_faulty) ||
+		engine_finds(replica, change.statement.height)) {
+		struct event event = {.type = EVENT_CERTIFIED};
+		event.certified.height = change.statement.height;
+		event.certified.hash = change.statement.hash;
+		host_step(replica, &event, out);
+	}
 	certify_tip(replica, out);
 	upkeep(replica, out);
 	return ERR_OK;

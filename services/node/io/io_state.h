@@ -85,8 +85,8 @@ struct proved_members {
 	/* When the search continues; since when a proof is missing, or 0. */
 	time_ms step_at, missing_at;
 	bool warned;
-	/* The replica's next proof is requested when the block of the last one,
-	 * `given`, is final, or else at `prove_at`. 0: none. */
+	/* The replica's next proof is requested when it has proved the block
+	 * of the last one, `given`, or else at `prove_at`. 0: none. */
 	uint64_t given;
 	time_ms prove_at;
 };
@@ -192,7 +192,7 @@ void io_keep_change(struct io *io, uint64_t height, struct view certified);
 void io_members_receive(struct io *io, const struct peer *peer,
 	enum message_type type, struct view body);
 /* Fill in the newest list of signers that this node can prove: the one in its
- * ledger, or the one after a proved member change that is not final there yet.
+ * ledger, or the one after a proved member change that is unproved there.
  */
 void io_signers(const struct io *io, struct signers *out);
 

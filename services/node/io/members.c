@@ -43,12 +43,8 @@ const struct members *io_newest_members(const struct io *io)
 void io_signers(const struct io *io, struct signers *out)
 {
 	const struct members *members = io_newest_members(io);
-	uint64_t proved =
-		replica_has_unproved(io->replica)
-			? replica_final(io->replica)
-			: chain_tip(replica_chain(io->replica)).height;
 
-	if (members->height > proved)
+	if (members->height > replica_proved_height(io->replica))
 		*out = members->signers;
 	else
 		replica_proved_signers(io->replica, out);
@@ -216,19 +212,19 @@ static void give_to_replica(struct io *io, struct view certified)
 		io->proved.given = change.statement.height;
 }
 
-/* Get the proof of the first change above the final block. Most changes become
+/* Get the proof of the replica's first unproved change. Most changes become
  * final within the first step, and need no query. */
 static void prove_next_change(struct io *io, time_ms now)
 {
 	struct proved_members *proved = &io->proved;
-	uint64_t final = replica_final(io->replica);
+	uint64_t after = replica_proved_height(io->replica);
 	uint8_t bytes[CERTIFIED_BYTES_MAX];
 	size_t size;
 
 	proved->missing_at = 0;
 	if (proved->prove_at == 0)
 		proved->prove_at = now + SEARCH_STEP_MS;
-	if (proved->given != 0 && proved->given <= final)
+	if (proved->given != 0 && proved->given <= after)
 		proved->given = 0;
 	else if (now >= proved->prove_at)
 		proved->peer_index++;
@@ -236,8 +232,8 @@ static void prove_next_change(struct io *io, time_ms now)
 		return;
 
 	proved->prove_at = now + SEARCH_STEP_MS;
-	ask(io, final, now);
-	if (index_find_change(io->index, final, bytes, &size, sizeof(bytes)))
+	ask(io, after, now);
+	if (index_find_change(io->index, after, bytes, &size, sizeof(bytes)))
 		give_to_replica(io, view_of(bytes, size));
 }
 

@@ -4,6 +4,8 @@
 #include "replica_fixture.h"
 
 #include "consensus/bft/bft.h"
+#include "consensus/entries.h"
+#include "consensus/pow/state.h"
 #include "gen/vote.h"
 
 enum { LIAR = 4, BLOCKS_MAX = 8 };
@@ -28,6 +30,12 @@ static void record_effect(const struct replica_effect *effect)
 		bench.cut = effect->height;
 }
 
+static void make_chain(uint8_t chain)
+{
+	self.maker.chain = chain_init(
+		self.maker.chain, self.maker.memory.state, self.genesis, chain);
+}
+
 static void begin(void)
 {
 	static const char *const names[] = {"a", "b", "c", "d", "e"};
@@ -45,10 +53,8 @@ static void begin(void)
 		node->role = i == 0 ? MEMBER_LEARNER : MEMBER_VOTER;
 	}
 	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
-	self.maker.chain = chain_init(self.maker.chain, self.maker.memory.state,
-		self.genesis, CHAIN_BFT);
-	open_replica("bft", MINE_NEVER);
-	start_replica();
+	make_chain(CHAIN_BFT);
+	self.tick.wall = T0 + 1000;
 }
 
 AROUND_EACH(begin, tear_down);
@@ -102,6 +108,8 @@ static void catch_up(void)
 	struct view blocks[BLOCKS_MAX];
 	struct signers voters;
 
+	open_replica("bft", MINE_NEVER);
+	start_replica();
 	for (int i = 0; i < 100 && !bench.has_asked; i++) {
 		self.tick.now += HEARTBEAT_MS;
 		receive((struct bft_message){.kind = BFT_STATE,
@@ -183,4 +191,91 @@ TEST(a_real_change_removes_the_private_chain)
 	assert_int_equal(prove(&bench.blocks[2], 1), ERR_OK);
 	assert_int_equal(bench.cut, 1);
 	assert_int_equal(replica_final(self.replica), 0);
+}
+
+/* Start with a log that has `more` blocks after those of leave_one_voter.
+ * Return the statement about the last one. */
+static struct vote_statement restore(const char *engine, uint64_t more)
+{
+	make_chain(engine_find(engine)->chain);
+	leave_one_voter();
+	self.disk.tip = bench.count + more;
+	open_replica(engine, MINE_NEVER);
+
+	struct block_ref block;
+	for (uint64_t height = 1; height <= self.disk.tip; height++) {
+		block = height <= bench.count
+				? bench.blocks[height]
+				: build_as(&self.maker, LIAR, T0, true);
+		assert_int_equal(
+			replica_restore_block(self.replica, ERR_OK, block.bytes)
+				.err,
+			ERR_OK);
+	}
+	start_replica();
+	return statement_of(&block);
+}
+
+/* The engine no longer has the hashes of the changes' blocks. */
+static void follow_old_changes(const char *engine, uint64_t depth)
+{
+	struct vote_statement last = restore(engine, depth + 10);
+
+	sign_as(LIAR, &last);
+	for (int height = 1; height <= 3; height++) {
+		assert_int_equal(replica_final(self.replica), 0);
+		assert_int_equal(
+			replica_proved_height(self.replica), height - 1);
+		assert_int_equal(prove(&bench.blocks[height], height), ERR_OK);
+	}
+	assert_int_equal(replica_final(self.replica), last.height);
+}
+
+TEST(old_changes_with_bft)
+{
+	follow_old_changes("bft", ENTRIES_RING_MAX);
+}
+
+TEST(old_changes_with_raft)
+{
+	follow_old_changes("raft", ENTRIES_RING_MAX);
+}
+
+TEST(old_changes_with_etcd)
+{
+	follow_old_changes("etcd", ENTRIES_RING_MAX);
+}
+
+TEST(old_changes_with_pow)
+{
+	follow_old_changes("pow", POW_REORG_MAX);
+}
+
+/* The engine does not prevote while it lacks a final block. */
+TEST(pow_does_not_wait_for_an_old_change)
+{
+	restore("pow", POW_REORG_MAX + 10);
+	const struct pow *pow = self.replica->host.engine;
+
+	assert_int_equal(prove(&bench.blocks[1], 1), ERR_OK);
+	assert_int_equal(pow->missing_certified.height, 0);
+}
+
+/* The engine does not know that a proved block is final, and may revert it. */
+TEST(a_proof_does_not_cover_another_branch)
+{
+	struct signers voters;
+
+	restore("pow", 0);
+	assert_int_equal(prove(&bench.blocks[1], 1), ERR_OK);
+	assert_int_equal(prove(&bench.blocks[2], 2), ERR_OK);
+
+	struct unproved *unproved = &self.replica->ledger.unproved;
+	struct engine_member second = {.key = node_keys(2)->key};
+	ledger_revert(self.replica, 1, 0, direct_step());
+	replica_proved_signers(self.replica, &voters);
+	assert_int_equal(voters.count, 3);
+
+	unproved_add(unproved, &bench.blocks[2], &second, &voters);
+	assert_int_equal(replica_proved_height(self.replica), 1);
 }
