@@ -89,6 +89,9 @@ struct proved_members {
 	 * of the last one, `given`, or else at `prove_at`. 0: none. */
 	uint64_t given;
 	time_ms prove_at;
+	/* The last replica_proved_height, and since when it has not moved. */
+	uint64_t unproved_above;
+	time_ms unproved_at;
 };
 
 struct io {

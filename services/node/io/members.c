@@ -200,6 +200,23 @@ static void restart_rebuild(struct io *io)
 	io->proved.peer_index++;
 }
 
+/* Warn once if the proof of the first change above `after` has been missing for
+ * long. */
+static void warn_if_late(struct io *io, time_ms missing_ms, uint64_t after,
+	const char *consequence)
+{
+	if (io->proved.warned || missing_ms < SEARCH_WARN_MS)
+		return;
+
+	io->proved.warned = true;
+	log_warn("members",
+		"no node has the proof of how the members changed after block "
+		"%llu, so %s. Copy %s.members from a machine with a client, "
+		"and start this node again",
+		(unsigned long long)after, consequence,
+		io->config.genesis_file);
+}
+
 static void give_to_replica(struct io *io, struct view certified)
 {
 	struct replica_event event = {
@@ -221,7 +238,15 @@ static void prove_next_change(struct io *io, time_ms now)
 	uint8_t bytes[CERTIFIED_BYTES_MAX];
 	size_t size;
 
-	proved->missing_at = 0;
+	proved->missing_at = 0; /* the search begins again afterwards */
+	if (proved->prove_at == 0 || after != proved->unproved_above) {
+		proved->unproved_above = after;
+		proved->unproved_at = now;
+		proved->warned = false;
+	}
+	warn_if_late(io, now - proved->unproved_at, after,
+		"later blocks may not become final here");
+
 	if (proved->prove_at == 0)
 		proved->prove_at = now + SEARCH_STEP_MS;
 	if (proved->given != 0 && proved->given <= after)
@@ -267,16 +292,8 @@ void io_members_work(struct io *io, time_ms now)
 	if (now < proved->missing_at + SEARCH_LATE_MS)
 		return;
 
-	if (!proved->warned && now >= proved->missing_at + SEARCH_WARN_MS) {
-		proved->warned = true;
-		log_warn("members",
-			"no node has the proof of how the members changed "
-			"after block %llu, so new clients cannot follow. Copy "
-			"%s.members from a machine with a client, and start "
-			"this node again",
-			(unsigned long long)proved->rebuilt.height,
-			io->config.genesis_file);
-	}
+	warn_if_late(io, now - proved->missing_at, proved->rebuilt.height,
+		"new clients cannot follow");
 
 	/* The peer has not answered. Continue the search in this node's own
 	 * index. If that has no further member change, restart the search at

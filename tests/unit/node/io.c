@@ -5,6 +5,7 @@
 
 #include "config/member_changes.h"
 #include "replica/cache.h"
+#include "replica/replica_state.h"
 #include "unit/fixtures/certificate_builder.h"
 #include "unit/fixtures/snapshot_fixture.h"
 
@@ -567,6 +568,17 @@ TEST(only_the_asked_peer_continues_the_search)
 	assert_false(takes_change(&peer, 0));
 	bench.io->proved.asked = peer.key;
 	assert_true(takes_change(&peer, 0));
+}
+
+TEST(a_change_that_stays_unproved_is_reported)
+{
+	assert_int_equal(open_io(), ERR_OK);
+	bench.io->replica->ledger.unproved.newest = 1;
+	io_members_work(bench.io, 1000);
+	io_members_work(bench.io, 1000 + MINUTE - 1);
+	assert_false(bench.io->proved.warned);
+	io_members_work(bench.io, 1000 + MINUTE);
+	assert_true(bench.io->proved.warned);
 }
 
 /* Give the node a file GENESIS.members, in which block 1 adds a learner. */
