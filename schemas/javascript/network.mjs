@@ -38,6 +38,7 @@ export const PAUSE_MS = 100; // after all nodes were asked in vain
 const AVOID_MS = 30000; // a node that has failed, or was slow, is asked last for so long
 const HEDGE_MS = 250; // plus the link's time for an answer
 export const SEARCH_MS = 60000; // between searches for changes of the members
+const SEARCH_SOON_MS = 10000; // the same, if too few voters have answered
 export const WAIT_MS = 1000; // a node waits so long for the next block
 const WARN_MS = 5000; // a call without a time limit then says why it waits
 const REMIND_MS = 60000;
@@ -417,7 +418,6 @@ export class Network {
         );
       }
     }
-    this.#searchAt = performance.now() + SEARCH_MS;
     this.#hasSeenChange = false;
   }
 
@@ -460,12 +460,15 @@ export class Network {
       if (this.members !== known) return this.members;
       if (shown.length > 0 && this.#areEnough(shown, isOver, shown[0].changed))
         return shown[0].changed;
-      if (
-        shown.length === 0 &&
-        this.#areEnough(answers, isOver) &&
-        (isOver || !this.#hasSeenChange)
-      )
+      if (shown.length > 0 || answers.length === 0) continue;
+
+      // Without a sign of a change, too few voters must not block a stop.
+      const isSettled = this.#areEnough(answers, isOver);
+      if (this.#hasSeenChange ? isSettled && isOver : isSettled || isOver) {
+        this.#searchAt =
+          performance.now() + (isSettled ? SEARCH_MS : SEARCH_SOON_MS);
         return null;
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import multiprocessing
 import os
 import socket
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from unittest import mock
@@ -24,6 +25,7 @@ from cluster import Cluster, until
 from conformance_world import World
 from gate import SILENCE, Conduct, opened, refused
 from perch.members import Members
+from perch.network import SEARCH_SOON_S, Network
 
 WAIT_S = 60
 
@@ -276,6 +278,25 @@ def test_a_learner_vouches_only_for_its_promotion():
     assert members.include_honest([b"a", b"b"])
     assert not members.include_honest([b"a", b"learner"])
     assert members.include_honest([b"a", b"learner"], promoted)
+
+
+def test_one_voter_is_enough_to_go_on(tmp_path):
+    def ask(node, *_, **__):
+        if node.key in (b"b", b"c"):
+            raise perch.NoAnswer("down")
+        raise perch.Refused("not_found", "no change")
+
+    nodes = [mock.Mock(key=key) for key in (b"a", b"b", b"c", b"learner")]
+    genesis = mock.Mock(max_faulty=1, nodes=nodes, voters=[b"a", b"b", b"c"], chain=0)
+    genesis.path = tmp_path / "genesis"
+    network = Network(genesis, mock.Mock(ask=ask))
+    network.follow(time.monotonic() + 5)
+    assert not network.is_search_due()
+    assert network.search_at <= time.monotonic() + SEARCH_SOON_S
+
+    network.has_seen_change = True
+    with pytest.raises(perch.NoAnswer):
+        network.follow(time.monotonic() + 0.05)
 
 
 def test_batches_of_each_size_are_valid():

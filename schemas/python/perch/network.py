@@ -37,6 +37,7 @@ T = TypeVar("T")
 PAUSE_S = 0.1  # after all nodes were asked in vain
 AVOID_S = 30  # a node that has failed, or was slow, is asked last for so long
 SEARCH_S = 60  # between searches for changes of the members
+SEARCH_SOON_S = 10  # the same, if too few voters have answered
 WAIT_MS = 1000  # a node waits so long for the next block
 LATE_MS = 10000  # a node may have held back a block of this age
 QUIET_S, REMIND_S = 10, 60  # until a stream's first warning, and between later ones
@@ -269,7 +270,6 @@ class Network:
                     members_path(self.genesis),
                     error.strerror,
                 )
-        self.search_at = time.monotonic() + SEARCH_S
         self.has_seen_change = False
 
     def adopt(self, members: Members) -> None:
@@ -302,11 +302,13 @@ class Network:
                 return self.members
             if shown and self.are_enough(set(shown), is_over, earliest):
                 return earliest
-            if (
-                not shown
-                and self.are_enough({key for key, _ in answers}, is_over)
-                and (is_over or not self.has_seen_change)
-            ):
+            if shown or not answers:
+                continue
+
+            # Without a sign of a change, too few voters must not block a stop.
+            is_settled = self.are_enough({key for key, _ in answers}, is_over)
+            if (is_settled and is_over) if self.has_seen_change else (is_settled or is_over):
+                self.search_at = time.monotonic() + (SEARCH_S if is_settled else SEARCH_SOON_S)
                 break
         return None
 

@@ -10,6 +10,7 @@ import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
 import {Members} from "./node_modules/perch-client/members.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
+import {Network} from "./node_modules/perch-client/network.mjs";
 import {
   clientOf,
   directory,
@@ -275,4 +276,28 @@ test("a learner vouches only for its promotion", () => {
   assert.ok(members.includeHonest(new Set("ab")));
   assert.ok(!members.includeHonest(new Set("ax")));
   assert.ok(members.includeHonest(new Set("ax"), membersOf("abcx")));
+});
+
+test("one voter is enough to go on", async (t) => {
+  const all = [1, 2, 3, 4].map((id) => ({name: id, key: Uint8Array.of(id)}));
+  const genesis = {maxFaulty: 1, nodes: [], voters: [], path: directory};
+  const network = new Network(genesis, {
+    isConnected: () => false,
+    allowSlowLinks() {},
+    async ask({name}) {
+      if (name === 2 || name === 3) throw new NoAnswer("down");
+      throw new Refused("not_found", "no change");
+    },
+  });
+  network.members = new Members(
+    genesis,
+    all.map((node) => [`0${node.name}`, node]),
+    ["01", "02", "03"].map((key) => [key, 1]),
+  );
+  await network.follow(performance.now() + 5000);
+  assert.ok(!network.isSearchDue);
+
+  const later = performance.now() + 10000;
+  t.mock.method(performance, "now", () => later);
+  assert.ok(network.isSearchDue);
 });
