@@ -78,7 +78,7 @@ struct proved_members {
 	 * reached. A reset can give those up, so they are not stored or sent.
 	 */
 	struct members ahead;
-	/* Result so far of the search for missing proofs (members.c). */
+	/* Result so far of the search for missing proofs. */
 	struct members rebuilt;
 	size_t peer_index; /* index of the peer to ask for proofs */
 	struct key asked;  /* the peer that got the last query */
@@ -185,19 +185,30 @@ void io_finalise(struct io *io, const struct replica_effect *effect);
 /* ---- members.c ---- */
 
 void io_members_start(struct io *io);
+/* Apply the index's changes above members->height. */
+void io_members_from_index(struct io *io, struct members *members);
+/* Apply the member changes in the file GENESIS.members. It may have some that
+ * this node has not received: clients on this machine add changes, and the file
+ * may come from another machine. */
+void io_members_from_file(struct io *io);
 /* Return the newest proved members, which may be ahead of the ledger. */
 const struct members *io_newest_members(const struct io *io);
-void io_members_work(struct io *io, time_ms now);
 /* Store the proof of a new member change. */
 void io_keep_change(struct io *io, uint64_t height, struct view certified);
-/* Process a `change_query` (a peer needs the proof of a member change) or a
- * `certified` message (a peer sends such a proof). */
-void io_members_receive(struct io *io, const struct peer *peer,
-	enum message_type type, struct view body);
+/* Only write a proof to the index. */
+void io_index_change(struct io *io, uint64_t height, struct view certified);
 /* Fill in the newest list of signers that this node can prove: the one in its
  * ledger, or the one after a proved member change that is unproved there.
  */
 void io_signers(const struct io *io, struct signers *out);
+
+/* ---- members_search.c ---- */
+
+void io_members_work(struct io *io, time_ms now);
+/* Process a `change_query` (a peer needs the proof of a member change) or a
+ * `certified` message (a peer sends such a proof). */
+void io_members_receive(struct io *io, const struct peer *peer,
+	enum message_type type, struct view body);
 
 /* ---- peers.c ---- */
 
