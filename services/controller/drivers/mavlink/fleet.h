@@ -21,9 +21,7 @@
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
 
-#include "controller/driver.h"
-#include "mavlink/common.h"
-#include "mavlink/position.h"
+#include "vehicle.h"
 
 enum {
 	FLEET_VEHICLES_MAX = 64,
@@ -40,105 +38,6 @@ enum {
 	FLEET_OUTAGE_MS = 10000, /* so long without a current timetable */
 	FLEET_UNHEARD_PADS = 2,  /* pads that invented flights can keep */
 	FLEET_LONG_AGO = 1, /* the time of a report to an earlier process */
-};
-
-enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
-
-/* Marks have a set of pads for each kind. An aircraft claims its own pad once,
- * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
- * when it was last heard, it could still use its last clearance there.
- * MARK_STOOD and MARK_PRESUMED have those sets of struct vehicle. MARK_LIFTED:
- * its last flight began there, at `lifted_at`, and has ended its stay. */
-enum claim_mark {
-	MARK_CLAIM,
-	MARK_VACATED,
-	MARK_HOME,
-	MARK_IN_TIME,
-	MARK_STOOD,
-	MARK_LIFTED,
-	MARK_PRESUMED,
-	MARK_KINDS
-};
-
-struct claim_marks {
-	unsigned pads[MARK_KINDS];
-	time_ms lifted_at;
-};
-
-struct vehicle {
-	uint8_t system;
-	char aircraft[DRIVER_NAME_SIZE];
-	int home; /* index of the aircraft's own pad; -1: it may use any */
-	bool is_listed; /* false: only its claims are left */
-	bool has_flown, is_vtol;
-	bool has_taken_off;  /* TAKEOFF has come since ON_GROUND */
-	bool has_stopped;    /* the aircraft was seen to land on its way here */
-	bool is_in_failsafe; /* by its last heartbeat */
-	bool lands_elsewhere; /* by its last report from the air */
-	bool misses_pads;     /* by the last position of its descent */
-	enum place place;
-	int pad;              /* index of the pad, if place is PLACE_PAD */
-	time_ms landed_at;    /* its touchdown there; 0: it did not fly there */
-	time_ms disarmed_at;  /* its last heartbeat, if disarmed; or 0 */
-	enum landed landed;   /* the last state that counts */
-	enum landed reported; /* the newest state, and since when it lasts */
-	time_ms reported_since;
-	uint8_t reported_value; /* the same as it came, also if it is unknown */
-	time_ms air_since;   /* the first of the present reports from the air */
-	time_ms reported_at; /* time of the last landed-state report; 0: none */
-	time_ms ground_at;   /* time of the last one from the ground */
-	time_ms flying_at;   /* and from its flight; 0: that is over */
-	time_ms away_until;  /* that flight was on no pad here before then */
-	time_ms lifted_at; /* the begin of its last flight; 0: none is known */
-	/* Its silence on a pad, during which it could use a clearance to take
-	 * off. 0: its positions have decided since. */
-	time_ms unheard_ms;
-	time_ms position_at;      /* time of the last position; 0: none */
-	struct position position; /* the last valid one */
-	int near;                 /* index of the pad at this position, or -1 */
-	time_ms near_since;       /* time of the first position there */
-	/* The aircraft has begun a cleared landing on `descent_pad`. */
-	bool is_descending;
-	int descent_pad;
-	time_ms level_at, sinks_until; /* begin and end of a descent by hand */
-	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
-	/* Since when each report has shown a movement above it; 0: none. */
-	time_ms moving_since[PERCH_PADS_MAX];
-	/* When it has last touched down on each pad, or had its position there.
-	 */
-	time_ms shown_at[PERCH_PADS_MAX];
-	/* When an earlier process stored its claim on each pad, or 0. */
-	time_ms stored_at[PERCH_PADS_MAX];
-	struct position ground_position; /* the last one before its lift-off */
-	time_ms received_at; /* time of its last message of any kind; 0: none */
-	/* The end of its last clearance on each pad, by the ledger; 0: none. */
-	time_ms landing_until[PERCH_PADS_MAX], take_off_until[PERCH_PADS_MAX];
-	int64_t altitude,
-		ground_altitude; /* mm; the last one, and on the ground */
-	int64_t low_altitude;    /* mm; the lowest since `close_since` */
-	/* Sets of pads, with one bit for each. */
-	unsigned close; /* within the radius of `position` */
-	unsigned off;   /* `position` does not fit them */
-	unsigned claims;
-	unsigned stood;      /* claims that only a flight or the staff end */
-	unsigned descended;  /* its present descent was seen above them */
-	unsigned left;       /* `stood` at its last lift-off */
-	unsigned moving;     /* its present movement above them has lasted */
-	unsigned vacated;    /* staff have ended its claim */
-	unsigned booked;     /* the ledger has it on its way there */
-	unsigned due;        /* the aircraft may land there by now */
-	unsigned presumed;   /* claimed while it did not show where it was */
-	unsigned extra;      /* presumed beyond FLEET_UNHEARD_PADS */
-	unsigned standing;   /* the ledger has it there */
-	unsigned leaving;    /* a request to take off there is open and due */
-	unsigned asked;      /* the same, and no staff report has followed */
-	unsigned unreported; /* its cleared take-off there has no report */
-	time_ms close_since; /* when `close` last changed */
-	time_ms presumed_at; /* when it could last reach a presumed pad */
-	/* Its last landing that was due, and fleet_may_be_seen of that. */
-	struct perch_id due_id;
-	bool is_seen;
-	struct claim_marks marked; /* the marks on disk (memory.h) */
 };
 
 struct fleet_pad {
@@ -256,6 +155,7 @@ static inline bool fleet_has_positions(const struct fleet *fleet)
 	}
 	return false;
 }
+
 bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle);
 /* True if an aircraft flies in a failsafe. Nobody may send it away. */
 bool fleet_must_land(const struct vehicle *vehicle);
