@@ -3,6 +3,17 @@
 
 #include "plan/internal.h"
 
+static bool is_closed(const struct perch_pad *pad,
+	const struct perch_reservation *reservation)
+{
+	for (size_t i = 0; i < pad->closures_count; i++) {
+		if (pad->closures[i].from < reservation->end &&
+			reservation->start < pad->closures[i].until)
+			return true;
+	}
+	return !pad->open;
+}
+
 void plan_add_proved(struct plan_facts *facts,
 	const struct perch_reservation *reservation,
 	const struct perch_port *port)
@@ -14,10 +25,7 @@ void plan_add_proved(struct plan_facts *facts,
 		const struct perch_pad *pad = &port->pads[i];
 
 		if (strcmp(pad->name, reservation->pad) == 0)
-			row->is_closed =
-				!pad->open ||
-				perch_pad_closure(pad, reservation->start,
-					reservation->end) != NULL;
+			row->is_closed = is_closed(pad, reservation);
 	}
 	row->is_proved = true;
 }
