@@ -57,7 +57,8 @@ enum replica_effect_type {
 	/* Store the certificate of `block.hash`; `ok`: that block changes the
 	 * members. Empty `bytes` answers a REPLICA_EVENT_CERTIFY in vain: too
 	 * few voters have signed or, if `err` is ERR_BUSY, too many clients
-	 * wait. */
+	 * wait. With an `err`, any `bytes` are only for the waiting clients:
+	 * they must not replace a stored certificate. */
 	REPLICA_EFFECT_CERTIFIED,
 	/* Store a certificate of prevotes in place of the last one, and answer
 	 * with REPLICA_EVENT_JUSTIFIED. */

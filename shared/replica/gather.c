@@ -134,10 +134,10 @@ static void go_on(struct replica *replica, struct wanted_certificate *waiting,
 		return;
 	}
 
+	tally_note_silent(replica, &waiting->statement);
 	votes_certify(replica, &waiting->statement, false, out);
-	if (!is_certified(out, height)) /* too few voters have signed in time */
-		replica_effects_add(out, REPLICA_EFFECT_CERTIFIED)->height =
-			height;
+	if (!is_certified(out, height))
+		tally_answer_without_former(replica, &waiting->statement, out);
 }
 
 /* Ask the voters for their signatures at the highest height that this node has

@@ -94,6 +94,7 @@ static enum err on_precommit(struct replica *replica,
 {
 	if (rollback_detect(replica, event, out))
 		return ERR_OK;
+	tally_note_signer(replica, &event->receive.from);
 	return votes_on_precommit(
 		replica, &event->receive.from, event->receive.message, out);
 }

@@ -206,7 +206,7 @@ bool replica_has_unproved(const struct replica *replica);
 uint64_t replica_proved_height(const struct replica *replica);
 void replica_proved_signers(const struct replica *replica, struct signers *out);
 /* True if this certificate has enough signatures of the current voters, and
- * enough of the genesis' voters, if that many still vote. Then a client that
+ * enough of the genesis' voters, if that many still sign. Then a client that
  * has only the genesis can verify it, too. */
 bool replica_certificate_suffices(
 	const struct replica *replica, struct view certificate);

@@ -165,25 +165,51 @@ void tally_report_double_signing(const struct signed_vote *first,
 
 /* ---- certificates ---- */
 
-/* List the genesis' voters that still vote. A client that has only the genesis
- * can verify their signatures, each of which has the weight 1 there. False: too
- * few of them are left for a certificate. */
+/* List the genesis' voters. A client that has only the genesis can verify their
+ * signatures, each of which has the weight 1 there. False: too few of them
+ * still sign for a certificate. */
 static bool genesis_voters(const struct replica *replica, struct signers *out)
 {
 	const struct genesis *genesis = replica->config.genesis;
-	size_t voters = 0;
+	size_t signing = 0;
+
+	_Static_assert(sizeof(genesis->nodes) <= 64 * sizeof(genesis->nodes[0]),
+		"`silent` has a bit for each node");
 	out->count = 0;
 	for (size_t i = 0; i < genesis->node_count; i++) {
-		struct record_node node;
 		const struct key *key = &genesis->nodes[i].key;
-		voters += genesis->nodes[i].role == MEMBER_VOTER;
-		if (genesis->nodes[i].role == MEMBER_VOTER &&
-			state_node(replica->ledger.state, key, &node) &&
-			node.role == MEMBER_VOTER)
-			signers_set(out, key, 1);
+		if (genesis->nodes[i].role != MEMBER_VOTER)
+			continue;
+		signers_set(out, key, 1);
+		signing += ledger_is_voter(replica, key) &&
+			   (replica->tally.silent & UINT64_C(1) << i) == 0;
 	}
-	out->needed = quorum_of(voters, genesis->max_faulty);
-	return out->count >= out->needed;
+	out->needed = quorum_of(out->count, genesis->max_faulty);
+	return signing >= out->needed;
+}
+
+void tally_note_signer(struct replica *replica, const struct key *from)
+{
+	const struct genesis *genesis = replica->config.genesis;
+	for (size_t i = 0; i < genesis->node_count; i++) {
+		if (key_equal(&genesis->nodes[i].key, from))
+			replica->tally.silent &= ~(UINT64_C(1) << i);
+	}
+}
+
+void tally_note_silent(
+	struct replica *replica, const struct vote_statement *statement)
+{
+	const struct genesis *genesis = replica->config.genesis;
+	for (size_t i = 0; i < genesis->node_count; i++) {
+		const struct key *key = &genesis->nodes[i].key;
+		struct signed_vote vote;
+		if (!key_equal(key, &replica->config.self->key) &&
+			!(certify_find(replica->tally.precommits,
+				  statement->height, key, &vote) &&
+				statement_equal(&vote.statement, statement)))
+			replica->tally.silent |= UINT64_C(1) << i;
+	}
 }
 
 /* Compare this node's chain with a statement that a quorum has signed. True if
@@ -279,6 +305,29 @@ bool tally_build_certificate(struct replica *replica,
 	effect->ok = is_change;
 	replica->halted = replica->halted || !is_good;
 	return true;
+}
+
+void tally_answer_without_former(struct replica *replica,
+	const struct vote_statement *statement, struct replica_effects *out)
+{
+	struct signers now;
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_CERTIFIED);
+
+	effect->height = statement->height;
+	effect->err = ERR_SIGNERS;
+	if (replica->halted || statement->height > replica->ledger.final ||
+		statement->height != replica->ledger.change.height)
+		return;
+
+	replica_signers(replica, &now);
+	size_t size = certify_build(
+		replica->tally.precommits, statement, &now, NULL, bytes);
+	if (size > 0)
+		effect->bytes = replica_effects_copy(out, view_of(bytes, size));
+	/* A late signature may still complete the proof of the change. */
+	certify_allow_again(replica->tally.precommits, statement->height);
 }
 
 void tally_want_certificate(struct replica *replica, uint64_t height)

@@ -36,6 +36,9 @@ struct vote_tally {
 	/* Until then, this node asks for the newest certificate, and collects
 	 * it at any height. It has refused a block for its time. */
 	time_ms seeks_until;
+	/* A bit for each node of the genesis: a client has waited for its
+	 * signature in vain, and it has sent no precommit since. */
+	uint64_t silent;
 };
 
 /* Let the tables reuse the slots of the blocks that are final now. */
@@ -65,6 +68,16 @@ void tally_report_double_signing(const struct signed_vote *first,
 bool tally_build_certificate(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out);
+/* Answer the clients of a final block that has got no certificate in time. If
+ * the block changed the members, too few former voters may be left. The current
+ * voters prove it like any old block, but that is no proof of the change. */
+void tally_answer_without_former(struct replica *replica,
+	const struct vote_statement *statement, struct replica_effects *out);
+/* Stop waiting for the genesis' voters that have not signed this statement. */
+void tally_note_silent(
+	struct replica *replica, const struct vote_statement *statement);
+/* A peer has sent a precommit, so its signature is worth a wait again. */
+void tally_note_signer(struct replica *replica, const struct key *from);
 /* Collect signatures at this height, also if its certificate was built before.
  */
 void tally_want_certificate(struct replica *replica, uint64_t height);

@@ -93,7 +93,7 @@ static void keep_certificate(struct io *io, const struct replica_effect *effect)
 	uint8_t proof[CERTIFIED_BYTES_MAX];
 	size_t size;
 
-	if (effect->bytes.size == 0)
+	if (effect->bytes.size == 0 || effect->err != ERR_OK)
 		return; /* too few voters have signed */
 
 	/* Store the certificate of a member change together with its block.
