@@ -126,7 +126,8 @@ TEST(another_controller_may_have_seen_the_landing_elsewhere)
 
 	was_replaced = true;
 	start(APART);
-	book((struct perch_reservation){.pad = "B", .state = PERCH_OCCUPIED});
+	book((struct perch_reservation){
+		.pad = "B", .start = fleet.now, .state = PERCH_OCCUPIED});
 	assert_pads(unheard, unheard);
 	be(one, ON_GROUND, APART);
 	assert_pads("empty", "JA01");

@@ -205,11 +205,16 @@ void presumed_note_due(
 /* End the extra claims that the last timetable no longer supports. */
 void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
 /* Return the presumed pads on which a QuadPlane may stand, although it reports
- * IN_AIR. It can do so for minutes after a touchdown in a radio gap. */
+ * IN_AIR. In the mode QRTL, it can do so for minutes after a touchdown in a
+ * radio gap. In another mode, it may be waiting, and must block nobody. */
 unsigned presumed_below(const struct vehicle *vehicle);
 /* End the claims of an aircraft that is heard in the air. A QuadPlane keeps
  * presumed_below until it moves away or climbs. */
 void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle);
+/* Apply a stay that began at `since`. If another controller has reported it
+ * after this one stored its claims, a position can end those claims. */
+void presumed_note_stay(
+	const struct fleet *fleet, struct vehicle *vehicle, time_ms since);
 /* Apply a settled position on the ground. The aircraft may stand on the pads
  * within the error of that position, and on pads without a position. */
 void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle);

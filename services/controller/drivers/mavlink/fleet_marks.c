@@ -54,9 +54,8 @@ struct vehicle *fleet_restore(
 
 	/* Another controller may have seen the aircraft fly since. Then the
 	 * ledger shows where it stands, and a position ends an old claim. */
-	if (fleet->was_replaced)
-		marks.pads[MARK_STOOD] = marks.pads[MARK_PRESUMED] = 0;
-	vehicle->stood |= marks.pads[MARK_STOOD];
+	if (!fleet->was_replaced)
+		vehicle->stood |= marks.pads[MARK_STOOD];
 	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
 	vehicle->presumed |= marks.pads[MARK_PRESUMED] & vehicle->claims;
 	vehicle->vacated |= marks.pads[MARK_VACATED];

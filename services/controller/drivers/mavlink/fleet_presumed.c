@@ -74,12 +74,24 @@ void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle)
 	vehicle->presumed = presumed_below(vehicle);
 
 	/* After a gap, the first report can come before the first position. */
-	if (vehicle->position_at != 0 && !is_tracked(fleet, vehicle))
+	if (!is_tracked(fleet, vehicle))
 		vehicle->presumed &= ~pads_without_position(fleet);
 	else if (vehicle->altitude - vehicle->low_altitude < FLEET_LIFT_MM)
-		vehicle->presumed &= vehicle->close;
+		vehicle->presumed &= pads_within_error(fleet, vehicle);
 	else
 		vehicle->presumed = 0;
+}
+
+void presumed_note_stay(
+	const struct fleet *fleet, struct vehicle *vehicle, time_ms since)
+{
+	if (!fleet->was_replaced || vehicle->presumed_at != 0)
+		return;
+
+	for (size_t i = 0; i < fleet->pad_count; i++) {
+		if (vehicle->stored_at[i] < since)
+			vehicle->presumed &= ~set_of((int)i);
+	}
 }
 
 void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle)

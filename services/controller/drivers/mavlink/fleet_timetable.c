@@ -36,6 +36,7 @@ static void note_stay(
 
 		if (strcmp(vehicle->aircraft, aircraft) != 0)
 			continue;
+		presumed_note_stay(fleet, vehicle, since);
 		if (!is_over || !has(vehicle->left & ~vehicle->stood, pad))
 			vehicle->standing |= set_of(pad);
 		if (!is_over && (vehicle->place != PLACE_AIR ||
