@@ -155,6 +155,44 @@ TEST(a_quadplane_that_reports_in_air_on_its_pad_keeps_the_claim)
 	}
 }
 
+TEST(a_quadplane_keeps_the_claim_despite_a_wrong_or_missing_position)
+{
+	static const int fixes[] = {-7, NO_FIX};
+
+	for (size_t i = 0; i < 2; i++) {
+		start(APART);
+		one->vehicle->is_vtol = true;
+		lose_at(IN_AIR, FAR);
+		be_due("A");
+		be(one, IN_AIR, fixes[i]);
+		assert_string_equal(state_of(A)->overhead, "JA01");
+	}
+}
+
+TEST(a_quadplane_that_waits_in_another_mode_blocks_nothing)
+{
+	start(APART);
+	one->vehicle->is_vtol = true;
+	lose_at(IN_AIR, FAR);
+	be_due("A");
+	be(one, IN_AIR, 0);
+	one->vehicle->has_other_mode = true;
+	settle();
+	assert_string_equal(state_of(A)->overhead, "");
+}
+
+TEST(a_replacement_alone_ends_no_presumed_claim)
+{
+	start(APART);
+	be_due("A");
+
+	was_replaced = true;
+	start(APART);
+	one->vehicle->is_vtol = true;
+	be(one, IN_AIR, 0);
+	assert_pads("landing without a clearance: JA01", "empty");
+}
+
 enum { BUFFERS_MS = 120 * SECOND };
 
 /* Start with a flight of JA01 to A that has ended at this time. */

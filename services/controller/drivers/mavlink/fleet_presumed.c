@@ -21,8 +21,10 @@ void presumed_add(
 	vehicle->extra &= vehicle->presumed;
 	vehicle->presumed |= pads;
 	vehicle->claims |= pads;
-	if (pads != 0)
-		vehicle->presumed_at = fleet->now;
+	if (pads == 0)
+		return;
+	vehicle->presumed_at = fleet->now;
+	vehicle->has_other_mode = false;
 }
 
 void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle)
@@ -64,7 +66,8 @@ void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle)
 
 unsigned presumed_below(const struct vehicle *vehicle)
 {
-	return vehicle->is_vtol && vehicle->reported == IN_AIR
+	return vehicle->is_vtol && vehicle->reported == IN_AIR &&
+			       !vehicle->has_other_mode
 		       ? vehicle->presumed
 		       : 0;
 }

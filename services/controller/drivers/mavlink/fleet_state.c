@@ -241,7 +241,7 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 	bool is_beside = lands_beside(fleet, vehicle, pad);
 
 	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad) &&
-		!has(presumed_below(vehicle) & vehicle->close, (int)pad))
+		!has(presumed_below(vehicle), (int)pad))
 		return;
 	add_name(out->overhead, vehicle->aircraft);
 

@@ -70,6 +70,8 @@ void lookout_set_time(struct lookout *lookout, time_ms now)
 
 /* ---- receiving messages ---- */
 
+enum { ARDUPLANE_QRTL = 21 }; /* ArduPlane/mode.h */
+
 /* Version 2 leaves out zeros at the end, so a heartbeat that is cut short would
  * read as "disarmed". A whole one has a status or a version after its mode. */
 static void on_heartbeat(struct lookout *lookout, struct vehicle *vehicle,
@@ -85,6 +87,8 @@ static void on_heartbeat(struct lookout *lookout, struct vehicle *vehicle,
 		beat.system_status == MAV_STATE_CRITICAL ||
 		beat.system_status == MAV_STATE_EMERGENCY ||
 		beat.system_status == MAV_STATE_FLIGHT_TERMINATION;
+	vehicle->has_other_mode = beat.autopilot != AUTOPILOT_ARDUPILOT ||
+				  beat.custom_mode != ARDUPLANE_QRTL;
 	if (!is_armed && !is_whole && !contact->was_cut_short) {
 		contact->was_cut_short = true;
 		contact->notes |= LOOKOUT_CUT_SHORT;

@@ -37,6 +37,8 @@ struct vehicle {
 	int home; /* index of the aircraft's own pad; -1: it may use any */
 	bool is_listed; /* false: only its claims are left */
 	bool has_flown, is_vtol;
+	/* A heartbeat since its last presumed claim shows no QRTL. */
+	bool has_other_mode;
 	bool has_taken_off;  /* TAKEOFF has come since ON_GROUND */
 	bool has_stopped;    /* the aircraft was seen to land on its way here */
 	bool is_in_failsafe; /* by its last heartbeat */
