@@ -162,6 +162,28 @@ TEST(a_gap_does_not_stop_an_emergency)
 	descend_unheard();
 }
 
+/* The QuadPlane reports IN_AIR above the pad, and may stand on it. */
+TEST(after_a_gap_only_qrtl_keeps_others_away)
+{
+	enum { QLOITER = 19, QRTL = 21 };
+
+	for (uint32_t mode = QLOITER; mode <= QRTL; mode += QRTL - QLOITER) {
+		struct mavlink_heartbeat beat = {.custom_mode = mode,
+			.autopilot = AUTOPILOT_ARDUPILOT,
+			.base_mode = MODE_ARMED};
+
+		start(PERCH_ARRIVAL);
+		one->is_silent = true;
+		run(MINUTE);
+		*one = (struct craft){IN_AIR};
+		run(2 * SECOND);
+		send_frame(0, mavlink_pack_heartbeat(beat));
+		run(10 * SECOND);
+		assert_string_equal(fixture.pads[PAD_A].overhead,
+			mode == QRTL ? "JA01" : "");
+	}
+}
+
 TEST(a_gap_outlasts_the_window)
 {
 	for (time_ms boot = 0; boot <= 5 * SECOND; boot += 5 * SECOND) {
