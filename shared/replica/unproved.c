@@ -56,8 +56,9 @@ void unproved_revert(struct unproved *unproved, uint64_t height)
 		unproved->newest = 0;
 }
 
-void unproved_finalise(
-	struct unproved *unproved, uint64_t height, size_t max_faulty)
+/* Apply the changes up to `height` to `voters`. Return their number. */
+static size_t apply_changes(const struct unproved *unproved, uint64_t height,
+	size_t max_faulty, struct signers *voters)
 {
 	size_t done = 0;
 
@@ -69,8 +70,30 @@ void unproved_finalise(
 			.node = {.node = member->key, .role = member->role},
 			.weight = member->weight,
 		};
-		node_change_apply(&unproved->voters, &change, max_faulty);
+		node_change_apply(voters, &change, max_faulty);
 	}
+	return done;
+}
+
+bool unproved_voters_before(const struct unproved *unproved, uint64_t height,
+	size_t max_faulty, struct signers *out)
+{
+	*out = unproved->voters;
+	size_t done = apply_changes(unproved, height - 1, max_faulty, out);
+
+	if (unproved->has_gap && done == unproved->count) {
+		*out = (struct signers){.needed = 1};
+		return true;
+	}
+	return done > 0;
+}
+
+void unproved_finalise(
+	struct unproved *unproved, uint64_t height, size_t max_faulty)
+{
+	size_t done =
+		apply_changes(unproved, height, max_faulty, &unproved->voters);
+
 	unproved->count -= done;
 	memmove(unproved->changes, unproved->changes + done,
 		unproved->count * sizeof(unproved->changes[0]));

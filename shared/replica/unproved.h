@@ -37,6 +37,10 @@ void unproved_add(struct unproved *unproved, const struct block_ref *block,
 void unproved_clear(struct unproved *unproved);
 /* Drop the changes above `height`. */
 void unproved_revert(struct unproved *unproved, uint64_t height);
+/* Find the voters directly before `height`: none if the list has a gap there.
+ * False: no change is below that height. */
+bool unproved_voters_before(const struct unproved *unproved, uint64_t height,
+	size_t max_faulty, struct signers *out);
 /* Apply the changes up to `height` to the voters, and drop them. */
 void unproved_finalise(
 	struct unproved *unproved, uint64_t height, size_t max_faulty);

@@ -185,6 +185,28 @@ static enum err verify_change(const struct replica *replica,
 		signers);
 }
 
+/* Verify a change with the proved voters, and with the voters directly before
+ * it. A quorum of earlier voters may have signed in a round that was lost. */
+static enum err verify_proof(
+	const struct replica *replica, const struct node_change *change)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+	struct signers signers;
+	enum err err = ERR_OK;
+
+	if (!unproved_survivor(unproved, &signers) ||
+		verify_change(replica, change, &signers) != ERR_OK)
+		err = verify_change(replica, change, &unproved->voters);
+	else if (change->node.role == NODE_ALONE)
+		return ERR_OK; /* only the survivor signs a reset */
+
+	if (err == ERR_OK &&
+		unproved_voters_before(unproved, change->statement.height,
+			replica->config.genesis->max_faulty, &signers))
+		err = verify_change(replica, change, &signers);
+	return err;
+}
+
 /* Count the signatures of the newest block again. */
 static void certify_tip(struct replica *replica, struct replica_effects *out)
 {
@@ -211,7 +233,6 @@ enum err votes_on_change(
 {
 	struct unproved *unproved = &replica->ledger.unproved;
 	struct node_change change;
-	struct signers survivor;
 
 	enum err err = node_change_open(
 		&change, bytes, &replica->config.genesis->network);
@@ -224,9 +245,7 @@ enum err votes_on_change(
 		tally_is_about_lost_block(replica, &change.statement))
 		return ERR_PARENT;
 
-	err = verify_change(replica, &change, &unproved->voters);
-	if (err != ERR_OK && unproved_survivor(unproved, &survivor))
-		err = verify_change(replica, &change, &survivor);
+	err = verify_proof(replica, &change);
 	if (err != ERR_OK)
 		return err;
 

@@ -193,12 +193,10 @@ TEST(a_real_change_removes_the_private_chain)
 	assert_int_equal(replica_final(self.replica), 0);
 }
 
-/* Start with a log that has `more` blocks after those of leave_one_voter.
- * Return the statement about the last one. */
-static struct vote_statement restore(const char *engine, uint64_t more)
+/* Start with a log that has `more` blocks after those of the bench. Return the
+ * statement about the last one. */
+static struct vote_statement start_with_log(const char *engine, uint64_t more)
 {
-	make_chain(engine_find(engine)->chain);
-	leave_one_voter();
 	self.disk.tip = bench.count + more;
 	open_replica(engine, MINE_NEVER);
 
@@ -214,6 +212,41 @@ static struct vote_statement restore(const char *engine, uint64_t more)
 	}
 	start_replica();
 	return statement_of(&block);
+}
+
+static struct vote_statement restore(const char *engine, uint64_t more)
+{
+	make_chain(engine_find(engine)->chain);
+	leave_one_voter();
+	return start_with_log(engine, more);
+}
+
+/* Three voters of the genesis are no quorum once node 0 votes, too. They may
+ * have signed a block in a round that was lost. */
+TEST(a_later_change_needs_the_voters_before_it)
+{
+	struct tx_builder builder;
+
+	start_tx(&builder, AUTHORITY, 9, self.tick.wall + MINUTE, 0);
+	add_set_node(&builder, 0, "a", MEMBER_VOTER);
+	assert_int_equal(
+		pool_put(&self.maker, &builder, AUTHORITY, self.genesis),
+		ERR_OK);
+	add_block();
+	leave_one_voter();
+	start_with_log("bft", 0);
+	assert_int_equal(prove(&bench.blocks[2], 2), ERR_SIGNERS);
+
+	/* The same for a block that this node does not have. */
+	chain_disconnect(self.maker.chain, 1);
+	bench.count = 2;
+	leave_one_voter();
+	assert_int_equal(bench.blocks[3].header.height, 2);
+	assert_int_equal(prove(&bench.blocks[3], 2), ERR_SIGNERS);
+
+	assert_int_equal(replica_proved_height(self.replica), 0);
+	assert_int_equal(prove(&bench.blocks[2], 1), ERR_OK);
+	assert_int_equal(replica_proved_height(self.replica), 2);
 }
 
 /* The engine no longer has the hashes of the changes' blocks. */
