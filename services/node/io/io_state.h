@@ -84,6 +84,7 @@ struct proved_members {
 	struct key asked;  /* the peer that got the last query */
 	/* When the search continues; since when a proof is missing, or 0. */
 	time_ms step_at, missing_at;
+	time_ms step_ms; /* the search's wait for an answer; 0: the shortest */
 	bool warned;
 	/* The replica's next proof is requested when it has proved the block
 	 * of the last one, `given`, or else at `prove_at`. 0: none. */

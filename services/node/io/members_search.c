@@ -20,6 +20,7 @@
 enum {
 	SEARCH_LATE_MS = 2000, /* delay before the search for a missing proof */
 	SEARCH_STEP_MS = 1000, /* time until another peer is asked */
+	SEARCH_STEP_MAX_MS = 8000,
 	SEARCH_WARN_MS = 60000,
 };
 
@@ -35,7 +36,9 @@ static void ask(struct io *io, uint64_t after, time_ms now)
 	size_t size = change_query_encode(body, sizeof(body), &query);
 	CHECK(size > 0);
 
-	proved->step_at = now + SEARCH_STEP_MS;
+	if (proved->step_ms == 0)
+		proved->step_ms = SEARCH_STEP_MS;
+	proved->step_at = now + proved->step_ms;
 	struct links *links = io->links;
 	for (size_t i = 0; i < links->count; i++) {
 		const struct peer *peer =
@@ -95,6 +98,7 @@ static void prove_next_change(struct io *io, time_ms now)
 	size_t size;
 
 	proved->missing_at = 0; /* the search begins again afterwards */
+	proved->step_ms = 0;
 	if (proved->prove_at == 0 || after != proved->unproved_above) {
 		proved->unproved_above = after;
 		proved->unproved_at = now;
@@ -142,6 +146,7 @@ void io_members_work(struct io *io, time_ms now)
 
 	if (proved->missing_at == 0) {
 		proved->missing_at = now;
+		proved->step_ms = 0;
 		proved->warned = false;
 		restart_rebuild(io);
 	}
@@ -153,11 +158,15 @@ void io_members_work(struct io *io, time_ms now)
 
 	/* The peer has not answered. Continue the search in this node's own
 	 * index. If that has no further member change, restart the search at
-	 * the genesis with another peer. */
+	 * the genesis with another peer, and wait longer: the links may be
+	 * slow. */
 	uint64_t height = proved->rebuilt.height;
 	io_members_from_index(io, &proved->rebuilt);
-	if (proved->rebuilt.height == height)
+	if (proved->rebuilt.height == height) {
 		restart_rebuild(io);
+		if (proved->step_ms < SEARCH_STEP_MAX_MS)
+			proved->step_ms *= 2;
+	}
 	ask(io, proved->rebuilt.height, now);
 }
 

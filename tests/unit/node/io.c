@@ -570,6 +570,24 @@ TEST(only_the_asked_peer_continues_the_search)
 	assert_true(takes_change(&peer, 0));
 }
 
+/* On a slow link, the answer must arrive before another peer is asked. */
+TEST(the_search_waits_longer_after_each_restart)
+{
+	static const time_ms steps[] = {
+		1000, 1000, 1000, 2000, 4000, 8000, 8000};
+	time_ms now = 1000;
+
+	assert_int_equal(open_io(), ERR_OK);
+	struct proved_members *proved = &bench.io->proved;
+	bench.io->links->joining = false;
+	proved->current.count = 0; /* a proof is missing */
+	for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+		io_members_work(bench.io, now);
+		assert_int_equal(proved->step_at - now, steps[i]);
+		now = proved->step_at;
+	}
+}
+
 TEST(a_change_that_stays_unproved_is_reported)
 {
 	assert_int_equal(open_io(), ERR_OK);
