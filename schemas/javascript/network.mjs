@@ -460,11 +460,11 @@ export class Network {
       if (this.members !== known) return this.members;
       if (shown.length > 0 && this.#areEnough(shown, isOver, shown[0].changed))
         return shown[0].changed;
-      if (shown.length > 0 || answers.length === 0) continue;
+      if (answers.length === 0) continue;
 
-      // Without a sign of a change, too few voters must not block a stop.
-      const isSettled = this.#areEnough(answers, isOver);
-      if (this.#hasSeenChange ? isSettled && isOver : isSettled || isOver) {
+      // Too few voters must not block a stop: go on with the known members.
+      const isSettled = shown.length === 0 && this.#areEnough(answers, isOver);
+      if (isOver || (isSettled && !this.#hasSeenChange)) {
         this.#searchAt =
           performance.now() + (isSettled ? SEARCH_MS : SEARCH_SOON_MS);
         return null;

@@ -280,23 +280,27 @@ def test_a_learner_vouches_only_for_its_promotion():
     assert members.include_honest([b"a", b"learner"], promoted)
 
 
-def test_one_voter_is_enough_to_go_on(tmp_path):
+@pytest.mark.parametrize("sign", ["none", "certificate", "change"])
+def test_one_voter_is_enough_to_go_on(tmp_path, monkeypatch, sign):
     def ask(node, *_, **__):
         if node.key in (b"b", b"c"):
             raise perch.NoAnswer("down")
-        raise perch.Refused("not_found", "no change")
+        if sign != "change":
+            raise perch.Refused("not_found", "no change")
 
     nodes = [mock.Mock(key=key) for key in (b"a", b"b", b"c", b"learner")]
     genesis = mock.Mock(max_faulty=1, nodes=nodes, voters=[b"a", b"b", b"c"], chain=0)
     genesis.path = tmp_path / "genesis"
     network = Network(genesis, mock.Mock(ask=ask))
+    known = network.members
+    monkeypatch.setattr(Members, "after", lambda *_: Members(genesis, {}, known.weights, 1))
+    network.has_seen_change = sign == "certificate"
+
     network.follow(time.monotonic() + 5)
     assert not network.is_search_due()
     assert network.search_at <= time.monotonic() + SEARCH_SOON_S
-
-    network.has_seen_change = True
-    with pytest.raises(perch.NoAnswer):
-        network.follow(time.monotonic() + 0.05)
+    assert network.members is known
+    assert not list(tmp_path.iterdir())
 
 
 def test_batches_of_each_size_are_valid():

@@ -302,12 +302,12 @@ class Network:
                 return self.members
             if shown and self.are_enough(set(shown), is_over, earliest):
                 return earliest
-            if shown or not answers:
+            if not answers:
                 continue
 
-            # Without a sign of a change, too few voters must not block a stop.
-            is_settled = self.are_enough({key for key, _ in answers}, is_over)
-            if (is_settled and is_over) if self.has_seen_change else (is_settled or is_over):
+            # Too few voters must not block a stop: go on with the known members.
+            is_settled = not shown and self.are_enough({key for key, _ in answers}, is_over)
+            if is_over or (is_settled and not self.has_seen_change):
                 self.search_at = time.monotonic() + (SEARCH_S if is_settled else SEARCH_SOON_S)
                 break
         return None

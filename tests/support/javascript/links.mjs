@@ -279,6 +279,7 @@ test("a learner vouches only for its promotion", () => {
 });
 
 test("one voter is enough to go on", async (t) => {
+  let hasChange = false;
   const all = [1, 2, 3, 4].map((id) => ({name: id, key: Uint8Array.of(id)}));
   const genesis = {maxFaulty: 1, nodes: [], voters: [], path: directory};
   const network = new Network(genesis, {
@@ -286,7 +287,7 @@ test("one voter is enough to go on", async (t) => {
     allowSlowLinks() {},
     async ask({name}) {
       if (name === 2 || name === 3) throw new NoAnswer("down");
-      throw new Refused("not_found", "no change");
+      if (!hasChange) throw new Refused("not_found", "no change");
     },
   });
   network.members = new Members(
@@ -297,7 +298,15 @@ test("one voter is enough to go on", async (t) => {
   await network.follow(performance.now() + 5000);
   assert.ok(!network.isSearchDue);
 
-  const later = performance.now() + 10000;
-  t.mock.method(performance, "now", () => later);
+  const now = performance.now.bind(performance);
+  t.mock.method(performance, "now", () => now() + 10000);
   assert.ok(network.isSearchDue);
+
+  // The same with a change that too few voters confirm.
+  const known = network.members;
+  t.mock.method(known, "after", () => ({height: 1, weights: known.weights}));
+  hasChange = true;
+  await network.follow(performance.now() + 5000);
+  assert.ok(!network.isSearchDue);
+  assert.equal(network.members, known);
 });
