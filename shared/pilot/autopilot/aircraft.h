@@ -25,7 +25,9 @@ struct mission_leg {
 };
 
 enum mission_status {
-	MISSION_UNREAD, /* later, a plan stays until the next is read */
+	/* No mission has been read yet. After an upload, the old plan stays
+	 * until the new one is read. */
+	MISSION_UNREAD,
 	MISSION_READY,
 	MISSION_EMPTY,
 	MISSION_NO_LANDING, /* the mission ends in the air */
@@ -35,15 +37,17 @@ enum mission_status {
 
 struct mission_plan {
 	enum mission_status status;
-	/* This grows when other items were read. 0: none were read yet. While
-	 * the aircraft is disarmed, `from` and the estimates follow its place
-	 * without a new generation. */
+	/* This grows each time a different mission is read. 0: none was read
+	 * yet. While the aircraft is disarmed, `from` and the estimates follow
+	 * its place without a new generation. */
 	unsigned generation;
 	size_t leg_count; /* 0 unless the status is MISSION_READY */
 	struct mission_leg legs[MISSION_LEGS_MAX];
 	/* The items of these legs, or NULL. They last until the next status. */
 	const struct mission *items;
-	bool is_replaced; /* by other items, which are not read yet */
+	/* True if the autopilot may have other items, which are not read
+	 * yet. */
+	bool is_replaced;
 };
 
 /* The airframe and the parameters decide how a mission's items are flown. */
@@ -89,8 +93,9 @@ struct aircraft_status {
 	/* The aircraft waits in a hold's mode, whoever has chosen that. */
 	bool is_paused;
 
-	/* Nothing is booked or requested on the ground while the preflight
-	 * check waits for answers, or has a refusal: ASCII, with the cure. */
+	/* is_checking: the preflight check waits for answers. refusal: why the
+	 * check refuses the flight, and the cure, in ASCII. While either is
+	 * set, nothing is booked or requested on the ground. */
 	bool is_checking;
 	char refusal[REFUSAL_TEXT_SIZE];
 
@@ -108,9 +113,9 @@ struct aircraft_status {
 
 /* The ledger's facts about the pad of the mission's next landing. */
 struct next_pad {
-	/* This grows with each stop, closure, fault or other aircraft that
-	 * appears there during a wait. On the ground, it is about the pad of
-	 * the take-off. */
+	/* The number of stops, closures, faults and other aircraft that have
+	 * appeared on the pad during a wait. On the ground, this counts for the
+	 * pad of the take-off. */
 	unsigned hazards;
 	bool is_barred; /* it has a stop, a closure or another aircraft now */
 	bool has_elevation; /* false: the mission lands in a field */

@@ -13,7 +13,8 @@ enum {
 	 * and rally points after the mission. */
 	YIELD_MS = 2000,
 	REFRESH_MS = 15000,
-	REFRESH_ITEM_MS = 1000, /* so that it takes 50 bytes/s of a radio */
+	/* Added for each item, so that refreshes use 50 bytes/s of a radio. */
+	REFRESH_ITEM_MS = 1000,
 	FAILURES_NOTED = 3,
 };
 enum { TYPE_MISSION, TYPE_FENCE, TYPE_RALLY };         /* MAV_MISSION_TYPE */
@@ -56,7 +57,8 @@ static time_ms refresh_at(size_t count, time_ms now)
 	return now + REFRESH_MS + (time_ms)count * REFRESH_ITEM_MS;
 }
 
-/* Without a checksum, the list whose timer ends first is the next. */
+/* An autopilot without checksums does not report changes. Schedule the mission
+ * or the fence, whichever is due to be read again first. */
 static void schedule_refresh(struct mission_download *download)
 {
 	if (download->fence_due_at < download->mission_due_at)

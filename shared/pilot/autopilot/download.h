@@ -28,20 +28,21 @@ struct rally_points {
 struct mission_download {
 	struct mission mission; /* the last whole copy */
 	unsigned generation;    /* number of different copies so far */
-	bool is_current;        /* nothing has hinted at a change since */
-	unsigned failures;      /* transfers that failed since */
+	bool is_current;        /* no sign of a change since that copy */
+	unsigned failures;      /* failed transfers since that copy */
 	struct rally_points rally;
 	unsigned rally_generation;
 	struct fence_list fence;
 	enum fence_reading fence_reading;
-	unsigned fence_generation; /* grows when one of these two changes */
+	/* Grows when `fence` or `fence_reading` changes. */
+	unsigned fence_generation;
 
 	enum download_stage stage;
 	uint8_t list; /* MAV_MISSION_TYPE of this transfer */
 	struct mission draft;
 	struct rally_points rally_draft;
 	struct fence_list fence_draft;
-	bool has_missed_rally; /* the last request for them failed */
+	bool has_missed_rally; /* the last read of the rally points failed */
 	uint16_t next;         /* the item that is requested */
 	unsigned tries;
 	time_ms due_at; /* when to send the next request */

@@ -108,15 +108,16 @@ static bool is_to_the_east(struct flat_line edge, struct flat_point point)
 	return flat_along(edge, part).east_m > point.east_m;
 }
 
-/* True if two ranges of numbers, each in any order, are more than a gap apart.
- */
+/* True if the ranges a..b and c..d are more than `gap` apart. The ends of each
+ * range may come in either order. */
 static bool are_apart(double a, double b, double c, double d, double gap)
 {
 	return (a > b ? a : b) + gap < (c < d ? c : d) ||
 	       (c > d ? c : d) + gap < (a < b ? a : b);
 }
 
-/* The first two tests spare most edges the exact one. */
+/* True if an edge touches the corridor. The two tests of ranges are cheap, and
+ * spare most edges the exact distance. */
 static bool touches(const struct fence_corridor *way, struct flat_line edge)
 {
 	const struct flat_line *line = &way->line;
@@ -148,7 +149,8 @@ static bool keeps_to_polygon(
 }
 
 struct fence_tally {
-	size_t inclusions, left; /* all of them, and those that are left */
+	/* Inclusion zones: all of them, and those that the corridor leaves. */
+	size_t inclusions, left;
 	bool enters_exclusion;
 };
 

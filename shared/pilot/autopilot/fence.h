@@ -20,7 +20,7 @@ struct fence_list {
 		uint16_t corners; /* the size of its polygon, or 0 */
 		bool is_circle;
 		bool is_exclusion;
-		float radius_m; /* No padding follows: memcmp compares. */
+		float radius_m; /* last, without padding, for memcmp */
 	} points[FENCE_POINTS_MAX];
 };
 
@@ -30,7 +30,9 @@ struct fence_rules {
 	double radius_m, height_m; /* from home; 0: no limit */
 	enum parameter switched_by, radius_by, height_by;
 	bool uses_list;
-	bool is_union; /* one inclusion suffices, and not only all of them */
+	/* True if the aircraft may be in any one of the inclusion zones. False:
+	 * it must be inside all of them. */
+	bool is_union;
 	bool plans_around; /* the autopilot finds a way between two items */
 };
 

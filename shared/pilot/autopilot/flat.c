@@ -4,8 +4,8 @@
 
 #include <math.h>
 
-/* A position's unit is 1e-7 degrees. The earth is position_distance's sphere.
- */
+/* A position's unit is 1e-7 degrees. The earth is a sphere, of the same size as
+ * in position_distance. */
 static const double full_circle = 360e7, north_scale = 0.0111195;
 
 struct flat_map flat_map_at(struct position origin)

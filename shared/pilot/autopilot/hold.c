@@ -122,8 +122,8 @@ static uint32_t mode_for_hold(const struct autopilot_reports *reports)
 
 /* ---- texts and commands ---- */
 
-/* The ground station gets a lasting warning again, because texts can be lost.
- */
+/* Show a text. Texts can be lost, so the ground station gets a lasting warning
+ * again every WARN_MS. */
 static void announce(
 	const struct hold_turn *t, enum mav_severity severity, const char *text)
 {
@@ -262,8 +262,8 @@ static bool was_reverted(const struct hold_turn *t)
 	       t->now - t->hold->accepted_at >= SHOWN_MS;
 }
 
-/* True if our last command may still take effect, or has. Time alone does not
- * decide that, because it also passes in a radio gap. */
+/* True if our last command may still take effect, or has. Steps count as well
+ * as time, so that a radio gap alone does not make a command seem lost. */
 static bool is_pending(const struct hold_turn *t)
 {
 	return t->hold->accepted_at != 0 || t->hold->steps <= PENDING_STEPS ||
@@ -600,8 +600,8 @@ static void on_heartbeat(struct mission_hold *hold,
 		hold->was_paused = mode == hold->hold_mode;
 }
 
-/* Both autopilots answer before a heartbeat shows the new mode. So the last one
- * has the mode that our command replaced. */
+/* Both autopilots answer before a heartbeat shows the new mode. So the last
+ * heartbeat has the mode that our command replaced. */
 static void on_accepted(struct mission_hold *hold,
 	const struct autopilot_reports *reports, time_ms now)
 {

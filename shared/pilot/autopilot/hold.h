@@ -60,7 +60,7 @@ struct mission_hold {
 	size_t leg;
 	unsigned generation;
 	bool is_precaution; /* an upload was unread when the hold began */
-	time_ms read_at;    /* since then, `generation` is known */
+	time_ms read_at;    /* when `generation` became known */
 	/* The aircraft was in the hold's mode before our first command was
 	 * answered. So somebody else has paused it, and we must not resume. */
 	bool was_paused;
@@ -69,22 +69,25 @@ struct mission_hold {
 	unsigned tries;
 	unsigned steps; /* since the last command */
 	time_ms step_at;
-	/* The last heartbeat of our hold; 0: its end can be no override. */
+	/* When the last heartbeat showed our hold. 0: a switch to the mission
+	 * must not count as the pilot's override. */
 	time_ms held_at;
-	/* These facts of a hold are those that its pilot can override. */
+	/* The cause of the hold. The pilot's override covers only this
+	 * cause. */
 	unsigned hazards;
 	bool is_overflight;
 	bool is_unread;   /* an upload has not been read yet */
 	time_ms shown_at; /* when the hold began, or these facts last changed */
 	bool has_noted_gap;
-	unsigned speed_tries;         /* left, to restore the speed */
+	/* Tries left to restore the mission's speed after a resume. */
+	unsigned speed_tries;
 	time_ms sent_at, accepted_at; /* the last command; 0: never */
 	struct position place;        /* the aircraft should stay near this */
 	double height_m, radius_m;
 	/* The way from that place by the reported speeds: north, east, down. */
 	double flown_m[3];
 	unsigned rests;      /* heartbeats at which it stood still */
-	const char *warning; /* the last one, and when to repeat it */
+	const char *warning; /* the last text; repeated at `warn_at` */
 	time_ms warn_at;
 };
 

@@ -146,8 +146,9 @@ static void read_place(struct mission_item *item,
 		item->radius_m = fminf(fabsf(radius_m), UINT16_MAX);
 }
 
-/* Without seconds, ArduPilot waits for the hour, minute and second that are not
- * -1. So a Delay that is all 0 lasts until midnight. */
+/* If a Delay has no duration, ArduPilot waits until a time of day: the hour,
+ * minute and second, of which -1 is ignored. So a Delay whose parameters are
+ * all 0 lasts until midnight. */
 static bool has_time_of_day(const struct mavlink_mission_item_int *delay)
 {
 	return !(delay->param1 > 0) &&

@@ -54,7 +54,7 @@ struct mission_item {
 	enum item_shape shape;
 	int16_t repeats;     /* number of jumps; -1: for ever */
 	bool is_halting;     /* the mission does not go on by itself after it */
-	bool may_use_runway; /* No padding follows: memcmp compares. */
+	bool may_use_runway; /* last, without padding, for memcmp */
 };
 
 struct mission {
@@ -119,8 +119,8 @@ void mission_find_legs(const struct mission *mission, struct mission_plan *out,
  * often it has jumped back, so each round of a loop counts as the last. */
 struct mission_rest mission_rest_from(const struct mission *mission,
 	size_t item, const struct mission_start *start);
-/* Return the length of an item if it is the last delay before a take-off, or 0.
- */
+/* Return the duration of an item if it is the last delay before a take-off.
+ * Otherwise return 0. */
 time_ms mission_last_delay(const struct mission *mission, size_t item);
 
 #endif

@@ -6,7 +6,9 @@
 #include <string.h>
 
 enum {
-	FAST_ROUNDS = 10, /* after these, only each SLOW_ROUNDS has requests */
+	/* After so many rounds, only one round in SLOW_ROUNDS sends
+	 * requests. */
+	FAST_ROUNDS = 10,
 	SLOW_ROUNDS = 3,
 	OPTIONAL_ROUNDS = 20,
 };
@@ -21,8 +23,8 @@ _Static_assert(PARAMETER_COUNT < 64, "each parameter has a bit");
 
 static const struct parameter_row {
 	const char *name;
-	unsigned airframes; /* these are asked */
-	unsigned required;  /* these are not held without an answer */
+	unsigned airframes; /* the airframes that are asked for the parameter */
+	unsigned required;  /* the airframes that need it for a hold */
 } rows[PARAMETER_COUNT] = {
 	BATTERY("BATT"),
 	BATTERY("BATT2"),

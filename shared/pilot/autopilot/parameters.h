@@ -75,15 +75,18 @@ struct autopilot_parameters {
 	unsigned rounds;               /* requests since the last refresh */
 };
 
-/* True if the value is new. */
+/* Store a reported parameter. True if its value is new. */
 bool parameters_read(struct autopilot_parameters *parameters,
 	const struct mavlink_param_value *report);
-/* Request those that are missing or watched. Call this once a second. */
+/* Request the parameters that are missing or watched. Call this once a
+ * second. */
 void parameters_request(struct autopilot_parameters *parameters,
 	struct autopilot_outbox *out, uint8_t system);
-/* Have all requested again. Their old values count until then. */
+/* Mark all parameters to be requested again. Their old values count until the
+ * answers arrive. */
 void parameters_refresh(struct autopilot_parameters *parameters);
-/* True if none is missing. Some releases lack the optional parameters. */
+/* True if no parameter is missing. Some releases lack the optional
+ * parameters. */
 bool parameters_are_known(
 	const struct autopilot_parameters *parameters, bool with_optional);
 /* Return a value as a whole number of 0 or more, or -1 while it is unknown. */

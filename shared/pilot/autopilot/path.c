@@ -37,8 +37,8 @@ static void move(struct mission_path *path, struct path_point to, double wait_s)
 {
 	struct path_stretch stretch = {path->at, to, .own.wait_s = wait_s};
 
-	/* Without a take-off item, PX4 first climbs to the waypoint's height.
-	 */
+	/* If the mission has no take-off item, PX4 first climbs to the
+	 * waypoint's height. */
 	if (!path->is_flying) {
 		stretch.from = to;
 		stretch.from.place = path->at.place;
@@ -230,8 +230,9 @@ static uint32_t state_of(const struct mission_path *path)
 	return digest;
 }
 
-/* The number of a round does not show whether it is new: another jump may have
- * run out, and changed the way. */
+/* Follow the current item. From its third round on, it yields no stretches if
+ * it begins in the same state as the last time. The number of rounds alone
+ * would not suffice: another jump may have run out, and changed the way. */
 static void follow_round(struct mission_path *path)
 {
 	size_t index = path->order.index;
@@ -272,8 +273,9 @@ void path_start_after(struct path_start *start, const struct mission_leg *leg,
 	}
 }
 
-/* Return the point of a stretch that is as far from its end as a place is. Two
- * kinds of height have none between them, so the greater one counts. */
+/* Return the point of a stretch that is as far from its end as a place is. A
+ * height above the terrain and one above home cannot be interpolated, so then
+ * the end with the greater height counts. */
 static struct path_point point_beside(
 	const struct path_stretch *stretch, struct position place)
 {

@@ -76,8 +76,8 @@ struct path_start path_start_of(const struct aircraft_status *status);
 void path_start_after(struct path_start *start, const struct mission_leg *leg,
 	double ground_m);
 /* Give a start in the air the height that the mission plans for its place,
- * unless it is over `margin_m` lower. A height above the terrain always counts.
- */
+ * unless the aircraft is over `margin_m` lower. A planned height above the
+ * terrain is always used. */
 void path_start_as_planned(struct path_start *start,
 	const struct mission *mission, const struct mission_leg *leg,
 	double margin_m);

@@ -162,7 +162,8 @@ static bool add(const struct preflight_turn *t, enum finding_level level,
 	return finding.is_refusal;
 }
 
-/* The report of the pilot's correction can be lost. */
+/* Request a parameter again and again. Otherwise a refusal would stay if the
+ * pilot corrects the parameter, and the autopilot's report of that is lost. */
 static void watch(const struct preflight_turn *t, enum parameter which)
 {
 	t->reports->parameters.watched |= UINT64_C(1) << which;
@@ -703,8 +704,9 @@ static bool was_shown(
 	return false;
 }
 
-/* One finding in a step leaves room in the outbox. Before the arming, the
- * caller shows status.refusal. */
+/* Show the next new finding. Only one is shown in a step, so that the outbox
+ * keeps room for commands. Before the arming, the caller shows
+ * status.refusal. */
 static void show_next(struct preflight_findings *findings,
 	struct autopilot_outbox *out, const struct aircraft_status *status)
 {
@@ -728,7 +730,8 @@ void preflight_step(struct preflight *preflight, struct autopilot_outbox *out,
 	const struct mission_download *download, bool may_hold)
 {
 	struct aircraft_status *status = &reports->status;
-	/* No term ever falls, so the sum changes with each. */
+	/* No term of this sum ever falls, so the sum changes whenever a term
+	 * does. */
 	unsigned revision = reports->revision + download->generation +
 			    download->rally_generation +
 			    download->fence_generation +

@@ -25,8 +25,8 @@ static const struct report_rate {
  * hold: it descends if the throttle stick is down. */
 static const struct flight_modes arducopter = {
 	3, 17, {9, 9}, {6, 21, ARDUCOPTER_AUTO_RTL}};
-/* ArduPlane/mode.h: AUTO, LOITER; QLAND, LOITER_ALT_QLAND; RTL, QRTL, AUTOLAND.
- */
+/* ArduPlane/mode.h. Mission: AUTO. Hold: LOITER. Landings: QLAND,
+ * LOITER_ALT_QLAND. Returns: RTL, QRTL, AUTOLAND. */
 static const struct flight_modes arduplane = {10, 12, {20, 25}, {11, 21, 26}};
 /* px4_custom_mode.h: AUTO with MISSION, LOITER, LAND; RTL. */
 static const struct flight_modes px4 = {0x04040000, 0x03040000,

@@ -31,8 +31,10 @@ enum { VTOL_NONE = 0, VTOL_BRAKING = 2, VTOL_ON_ROTORS, VTOL_ON_WING };
 /* The autopilot's time since its boot. */
 struct boot_clock {
 	uint32_t ms;
-	time_ms at;        /* when `ms` arrived */
-	time_ms odd_since; /* no report since then has fitted it */
+	time_ms at; /* when `ms` arrived */
+	/* Since when each report has disagreed with `ms`; 0: the last
+	 * agreed. */
+	time_ms odd_since;
 };
 
 /* All zero at first. A time of 0 means never. */
@@ -49,8 +51,8 @@ struct autopilot_reports {
 	unsigned
 		revision; /* grows when a fact of the preflight check changes */
 	unsigned link_s;  /* seconds with a link so far */
-	/* Heartbeats until the battery's level counts as unknown. A time would
-	 * also run out while the link is lost. */
+	/* Heartbeats until the battery's level counts as unknown. A timeout
+	 * would also expire while the link is lost. */
 	unsigned level_heartbeats;
 	unsigned pauses;    /* reports in a row of a pause within AUTO */
 	time_ms item_since; /* first report of the current item */

@@ -374,7 +374,8 @@ static void check_landing(struct flight_tracker *tracker,
 		if (hold_would_circle(reports))
 			way_ms += TRANSITION_MS;
 		facts->is_cleared = until > now + way_ms;
-		/* A waiting pattern is a hold of its own. */
+		/* No hold is due before a loiter or an endless loop: the
+		 * aircraft waits there until the pilot ends it. */
 		facts->is_due = has_left && !is_placing && !rest->has_wait &&
 				rest->distance_m <= stop_m;
 	}
@@ -503,9 +504,9 @@ void tracker_clear(struct flight_tracker *tracker, unsigned generation,
 		tracker->cleared_until[leg][end] > now + JITTER_MS)
 		tracker->cleared_until[leg][end] = until;
 
-	/* Ask for a heartbeat now. A hold is sent only after a heartbeat, and a
-	 * sinking aircraft may lose its radio link before the next regular one.
-	 */
+	/* Request a heartbeat now. A hold is sent only after a heartbeat, and a
+	 * sinking aircraft may lose its radio link before the next regular
+	 * heartbeat. */
 	if (!was_needed && needs_hold(tracker))
 		outbox_command(&tracker->out, tracker->reports.status.system,
 			CMD_REQUEST_MESSAGE, MAVLINK_HEARTBEAT, 0);

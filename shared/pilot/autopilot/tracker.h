@@ -24,7 +24,8 @@ struct flight_tracker {
 	struct mission_download download;
 	struct mission_hold hold;
 	struct preflight preflight;
-	/* The plan and the rest are computed again only if these change. */
+	/* The mission's plan and `rest` are computed again only if these inputs
+	 * change. */
 	struct mission_start plan_start, rest_start;
 	unsigned rally_generation, rest_generation;
 	uint16_t rest_item;
