@@ -11,8 +11,9 @@
 enum {
 	LOW_M = 9,        /* a route that is planned at 10 m passes */
 	BELOW_PLAN_M = 3, /* an autopilot keeps a height better than this */
-	/* A height above the ellipsoid, stated by mistake, is about this much
-	 * too great. */
+	/* The depth below a pad that still counts as low above it. If a pad's
+	 * elevation is given above the ellipsoid by mistake, it is about this
+	 * much too great. */
 	BELOW_M = 40,
 	/* A take-off and a landing may differ this much from the direct way. A
 	 * hold begins 30 m or more before a pad, and a clearance lasts 60 s. */
@@ -29,7 +30,9 @@ struct site_pass {
 	const struct site *site;
 	struct flat_map map;
 	struct flat_line line;
-	double parts[2]; /* the first and the last that use the site */
+	/* Where the use of the site begins and ends, as parts of `line`: 0 is
+	 * its start, and 1 its end. */
+	double parts[2];
 };
 
 /* A pad without a position may be anywhere around its port's location. */
@@ -54,8 +57,9 @@ static double height_above(
 	return home_m + point->height_m - site->elevation_m;
 }
 
-/* Narrow the parts to those at a level, from which the stretch's ends have
- * these heights. Return false, and change nothing, if none is left. */
+/* Narrow `parts` to where the stretch is between BELOW_M below a level and
+ * LOW_M above it. `from_m` and `to_m` are the heights of the stretch's ends
+ * above that level. Return false, and change nothing, if no part is left. */
 static bool keep_level(double parts[2], double from_m, double to_m)
 {
 	if (from_m == to_m)
@@ -101,9 +105,9 @@ static bool waits_aside(const struct site_pass *pass, const struct sites *sites,
 	       sites_match(sites, end).site == pass->site;
 }
 
-/* True if a movement at a place may make this pass. A pad that is so near that
- * the two areas overlap cannot be avoided, but a wait above it can, and so
- * can a loop. */
+/* True if a take-off or landing at `at` cannot avoid this pass: the pass is
+ * above its own pad, or above a pad so near that the two areas overlap. A wait
+ * above that other pad can be avoided, and so can a loop. */
 static bool is_unavoidable(const struct site_pass *pass,
 	const struct sites *sites, struct position at)
 {
@@ -157,8 +161,8 @@ static bool is_arriving(const struct site_pass *pass)
 	       total->wait_s - before->wait_s <= WAIT_S;
 }
 
-/* True if the aircraft is low there now, and its mission leads away. A pilot or
- * a failsafe has brought it there. */
+/* True if the aircraft is already low above the site, and its mission leads
+ * away from it. A pilot or a failsafe has brought the aircraft there. */
 static bool is_behind(const struct site_pass *pass)
 {
 	const struct path_start *start = &pass->path->start;
@@ -179,8 +183,9 @@ static bool find_near(struct site_pass *pass)
 	return flat_find_within(pass->parts, pass->line, reach_of(site));
 }
 
-/* True if a site is far to the north or south of all latitudes between two.
- * This spares most sites of a large network the exact test. */
+/* True if a site has no place, or lies far north or south of the latitudes
+ * between `from` and `to`. This spares most sites of a large network the exact
+ * test. */
 static bool is_far(const struct site *site, int64_t from, int64_t to)
 {
 	int64_t margin =
@@ -195,7 +200,7 @@ static bool is_far(const struct site *site, int64_t from, int64_t to)
 /* The sites that a leg may use. */
 struct site_choice {
 	const struct site *few[256];
-	size_t count; /* if `few` has no room, that of all sites */
+	size_t count; /* with `is_all`, the number of all sites */
 	bool is_all;
 };
 
@@ -297,8 +302,11 @@ struct pad_use overflight_find(const struct sites *sites,
 		double home_m = start.at.home_m - error_m;
 		struct mission_path path;
 
-		/* A hold would not cure an error of the height, and so would
-		 * never end. A take-off still climbs to its plan. */
+		/* Assume the planned height unless the aircraft is well below
+		 * it. Otherwise a small error of the height would cause a hold,
+		 * which cannot cure that error and would never end. During a
+		 * take-off, the aircraft is still climbing, so the planned
+		 * height always counts. */
 		if (start.is_flying)
 			path_start_as_planned(&start, plan->items, one,
 				aircraft->landed == TAKEOFF ? INFINITY

@@ -44,7 +44,8 @@ struct site_match sites_match(const struct sites *sites, struct position at)
 	if (!position_is_valid(at))
 		return (struct site_match){SITE_NO_POSITION};
 
-	/* A field needs no clearance, so a place that may be a pad is none. */
+	/* A place that may be a pad must not count as a field, or the aircraft
+	 * would land there without a clearance. */
 	struct site_match match = match_pad(sites, at, SITE_NEAR_M);
 	for (size_t i = 0; i < sites->count && match.fit == SITE_FIELD; i++) {
 		const struct site *site = &sites->all[i];

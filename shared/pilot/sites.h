@@ -1,5 +1,4 @@
-/* pilot/sites.h -- the pads that a pilot knows, and which one is at a position.
- */
+/* pilot/sites.h -- the known pads, and which pad is at a position. */
 #ifndef PERCH_PILOT_SITES_H
 #define PERCH_PILOT_SITES_H
 
@@ -20,8 +19,8 @@ struct site {
 	time_ms lead_ms, buffers_ms; /* its port's settings */
 	struct position location;    /* its port's, which may be rough */
 
-	/* ports.c keeps the rest. */
-	struct position former; /* a mission may still lead there */
+	/* ports.c maintains the fields below. */
+	struct position former; /* before a move; a mission may lead there */
 	bool is_unproved;       /* only the evaluator says that it is there */
 	uint64_t proved_height; /* the last proof of its port; or 0 */
 	time_ms proved_at;
@@ -59,8 +58,9 @@ struct site_match {
 };
 
 struct site_match sites_match(const struct sites *sites, struct position at);
-/* The same for an aircraft on the ground, whose position may be off its pad by
- * a GNSS error. A take-off from there must not count as one from a field. */
+/* Like sites_match, for an aircraft on the ground, whose position may be off
+ * its pad by a GNSS error. A take-off from there must not count as one from a
+ * field. */
 struct site_match sites_match_start(
 	const struct sites *sites, struct position at);
 /* Return the pad at a position, or NULL. */

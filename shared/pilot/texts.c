@@ -31,7 +31,10 @@ static const char *clock_text(
 	return out;
 }
 
-/* No emergency is declared while such an aircraft waits (may_declare). */
+/* True if the aircraft has a low battery, and its landing waits for a person
+ * after a go-around. While such an aircraft stays in the air, the wallet
+ * declares no emergency (may_declare), so the text must urge the crew to
+ * act. */
 static bool must_hurry(const struct pilot *pilot, enum leg_end end)
 {
 	return end != LEG_TAKE_OFF &&
@@ -50,7 +53,8 @@ void pilot_show_mismatch(struct pilot *pilot, enum leg_end end,
 	const struct site *site, const struct perch_reservation *booked)
 {
 	const char *code = "wrong_pad";
-	/* Otherwise the crew has chosen to leave the booked pad. */
+	/* True if the aircraft was sent to the booked pad. If false, the crew
+	 * has chosen to leave that pad. */
 	bool is_sent = pilot->flight.goal.is_diverted ||
 		       pilot->flight.legs[LEG_LANDING].sent_to.port[0] != '\0';
 
@@ -91,7 +95,8 @@ static const char *because(char out[PILOT_TEXT_SIZE / 2], const char *reason)
 	return out;
 }
 
-/* The clock alone would hide that a stop is from another day. */
+/* Show that a pad is stopped. A stop that is over a day old gets no time of
+ * day, which the crew would take for today's. */
 static void show_stop(struct pilot *pilot, const char *pad)
 {
 	const struct perch_stop *stop = &pilot->flight.traffic.stop;
@@ -174,8 +179,9 @@ static void show_object(struct pilot *pilot, const char *pad)
 		N_("NOT cleared: something is on %s"), pad);
 }
 
-/* Such a report follows each touchdown on some pads, so it is no warning by
- * itself. But a warning stays while the aircraft goes on descending. */
+/* Some pads report an unidentified object after each touchdown, so that report
+ * alone causes no warning. But an earlier warning about an object stays while
+ * the aircraft goes on descending. */
 void pilot_show_unidentified(struct pilot *pilot, bool is_other)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -227,8 +233,9 @@ static bool show_decision(
 	return true;
 }
 
-/* False for a refusal that only says that the request has crossed a change. The
- * next request knows that change. */
+/* False for a grant, and for a refusal that only means that the ledger changed
+ * while the request was on its way. The next request takes that change into
+ * account. */
 static bool is_lasting(unsigned refusal)
 {
 	return refusal != REFUSAL_GRANTED && refusal != REFUSAL_VERSION &&
@@ -378,8 +385,9 @@ static void show_field(struct pilot *pilot, enum leg_end end)
 			N_("no pad, so no clearance is needed"));
 }
 
-/* True if a mode that no hold stops brings the aircraft down on another one.
- * One that waits right above it keeps it from leaving. */
+/* True if another aircraft occupies the pad, and this aircraft returns or lands
+ * there in a mode that no hold stops. Also true if this aircraft is right above
+ * that pad, where it keeps the other from leaving. */
 static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 {
 	const struct pilot_flight *flight = &pilot->flight;
