@@ -50,11 +50,11 @@ void certify_set_final(struct certify *certify, uint64_t height);
 enum certify_result certify_classify(
 	const struct certify *certify, const struct signed_vote *vote);
 
-/* True if this vote may be going round: `from` is not its signer, and the
- * table has dropped a vote of that signer at this height or above. Do not
- * pass it on, or nodes with full tables send it to each other for ever. A copy
- * from the signer is always passed on, so that it cannot hide double signing.
- * `from` is NULL for this node's own vote. */
+/* True if this vote may be circulating among the nodes: `from` is not its
+ * signer, and the table has dropped a vote of that signer at this height or
+ * above. Do not pass it on, or nodes with full tables send it to each other for
+ * ever. A copy from the signer is always passed on, so that it cannot hide
+ * double signing. `from` is NULL for this node's own vote. */
 bool certify_may_be_echo(const struct certify *certify, const struct key *from,
 	const struct signed_vote *vote);
 
@@ -66,8 +66,9 @@ bool certify_may_be_echo(const struct certify *certify, const struct key *from,
 enum certify_result certify_add(struct certify *certify,
 	const struct signed_vote *vote, struct signed_vote *before);
 
-/* Take back the case that certify_add has just returned for this signer. It is
- * no evidence, and must not use up the signer's CERTIFY_CASES_MAX. */
+/* Withdraw the CERTIFY_DOUBLE_SIGNED that certify_add has just returned for
+ * this signer. The two votes are no evidence, and must not count towards the
+ * signer's CERTIFY_CASES_MAX. */
 void certify_excuse(struct certify *certify, const struct key *signer);
 
 /* Build a certificate of this statement once enough of `signers` have signed
@@ -80,8 +81,8 @@ size_t certify_build(struct certify *certify,
 	const struct vote_statement *statement, const struct signers *signers,
 	const struct signers *also, uint8_t out[CERTIFICATE_BYTES_MAX]);
 void certify_allow_again(struct certify *certify, uint64_t height);
-/* Drop the votes of a height, because a certificate of chosen ones
- * follows. */
+/* Drop the votes of a height, because the caller is about to add the votes that
+ * it has chosen for the certificate. */
 void certify_clear(struct certify *certify, uint64_t height);
 
 /* Return the kept votes of a height one by one. False: no more. */

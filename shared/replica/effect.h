@@ -18,15 +18,14 @@ enum replica_effect_type {
 	REPLICA_EFFECT_SEND,
 	/* Send the transaction `bytes`. */
 	REPLICA_EFFECT_FORWARD,
-	/* Send the signed vote `bytes`, which is about the block at `height`.
-	 */
+	/* Send the signed vote `bytes` for the block at `height`. */
 	REPLICA_EFFECT_PREVOTE,
 	REPLICA_EFFECT_PRECOMMIT,
 	/* Ask for signatures of the block at `height`. */
 	REPLICA_EFFECT_PRECOMMIT_QUERY,
 	/* Download the snapshot at `height`, and answer `task` with
-	 * REPLICA_EVENT_FETCHED. Retry while replica_fetching returns `task`.
-	 */
+	 * REPLICA_EVENT_FETCHED. Retry for as long as replica_fetching returns
+	 * `task`. */
 	REPLICA_EFFECT_FETCH,
 	/* Send the request `etcd`, with the block `bytes`, and answer with
 	 * REPLICA_EVENT_ETCD. This replaces the last request, unless that one
@@ -55,8 +54,8 @@ enum replica_effect_type {
 	/* The parts are complete, and `block` is final: keep the snapshot. */
 	REPLICA_EFFECT_SNAPSHOT,
 	/* Store the certificate of `block.hash`; `ok`: that block changes the
-	 * members. Empty `bytes` answers a REPLICA_EVENT_CERTIFY in vain: too
-	 * few voters have signed or, if `err` is ERR_BUSY, too many clients
+	 * members. Empty `bytes` means that a REPLICA_EVENT_CERTIFY has failed:
+	 * too few voters have signed or, if `err` is ERR_BUSY, too many clients
 	 * wait. With an `err`, any `bytes` are only for the waiting clients:
 	 * they must not replace a stored certificate. */
 	REPLICA_EFFECT_CERTIFIED,
@@ -163,7 +162,7 @@ void replica_effects_clear(struct replica_effects *out);
 /* Append an effect whose other fields are zero. CHECKs that it has room. */
 struct replica_effect *replica_effects_add(
 	struct replica_effects *out, enum replica_effect_type type);
-/* The same, before all others. */
+/* Like replica_effects_add, but put the effect at the front of the list. */
 struct replica_effect *replica_effects_add_first(
 	struct replica_effects *out, enum replica_effect_type type);
 void replica_effects_add_fault(struct replica_effects *out,

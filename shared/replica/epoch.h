@@ -22,8 +22,7 @@ struct replica_epoch {
 
 /* Return the engine with this number. */
 const struct engine_ops *epoch_engine(uint8_t number);
-/* Enter the epoch of the ledger's state, with a log that begins after the tip.
- */
+/* Enter the epoch of the ledger's state. Its log begins after the tip. */
 void epoch_follow_state(struct replica *replica);
 /* True if another engine makes the next block. */
 bool epoch_ends(const struct replica *replica);
@@ -47,8 +46,8 @@ bool epoch_signed_another(const struct replica *replica, uint64_t height);
 /* Return the highest block that this node may have signed, according to its
  * record. The ledger's first engine must be one that does not mine. */
 uint64_t epoch_signed_height(const struct replica *replica);
-/* True if this block of the log may have replaced one that the node has signed.
- */
+/* True if this block of the log may have replaced another block that this node
+ * has signed. */
 bool epoch_may_replace_signed(const struct replica *replica, struct view bytes);
 /* Return the last block of the epoch before the one of the record on disk. */
 uint64_t epoch_of_record(const struct replica *replica);

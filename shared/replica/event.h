@@ -61,8 +61,8 @@ enum replica_event_type {
 	 * (malformed, or too far in the future) and its sender leads, this node
 	 * stops following it. */
 	REPLICA_EVENT_RECEIVE,
-	/* A signed vote. ERR_ENCODING, ERR_LENGTH, ERR_NETWORK, ERR_SIGNATURE.
-	 */
+	/* A signed vote. Errors: ERR_ENCODING, ERR_LENGTH, ERR_NETWORK,
+	 * ERR_SIGNATURE. */
 	REPLICA_EVENT_PREVOTE,
 	REPLICA_EVENT_PRECOMMIT,
 	/* A peer lacks signatures of a block. */
@@ -101,9 +101,9 @@ enum replica_event_type {
 	/* After a restart: the newest certificate of a
 	 * REPLICA_EFFECT_CERTIFIED. An error: the certificate is invalid. */
 	REPLICA_EVENT_CERTIFICATE,
-	/* While replica_has_unproved: the first change of the members above
-	 * replica_proved_height, as a message `certified`. An error: it is
-	 * invalid. */
+	/* The proof of the first change of the members above
+	 * replica_proved_height, as a message `certified`. Send this while
+	 * replica_has_unproved. An error: the proof is invalid. */
 	REPLICA_EVENT_CHANGE,
 };
 
@@ -140,8 +140,8 @@ struct replica_event {
 		struct {
 			struct key from;
 			uint64_t height;
-			/* The statement about the log's block there, or NULL.
-			 */
+			/* The statement about the log's block at `height`, or
+			 * NULL. */
 			const struct vote_statement *statement;
 			struct view signed_before; /* as above */
 		} query;

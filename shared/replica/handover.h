@@ -12,8 +12,7 @@
 /* Start the engine of a new epoch after the newest block, which is final. */
 void handover_enter(struct replica *replica, struct view field,
 	struct replica_effects *out);
-/* If this epoch has ended, and its last block is final, start the next engine.
- */
+/* Start the next engine if this epoch's last block is final. */
 void handover_if_due(struct replica *replica, struct replica_effects *out);
 
 #endif

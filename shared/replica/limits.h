@@ -30,8 +30,8 @@ struct replica_limits {
 	/* A snapshot begins only at a multiple of this height, or at a change
 	 * of the engine. 0: only there. */
 	uint64_t snapshot_every;
-	/* After a snapshot of so many bytes or more, the next one waits for
-	 * blocks with half as many bytes as it has, or up to as many. */
+	/* After a snapshot of at least this size, the next one waits until new
+	 * blocks add up to between half and all of that snapshot's size. */
 	size_t snapshot_cheap_bytes;
 	/* About so many bytes are written in one step. 0: no snapshots. */
 	size_t snapshot_slice_bytes;

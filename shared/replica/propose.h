@@ -8,7 +8,7 @@ enum {
 	CONVOY_WAIT_MS = 5, /* from the last block's commit on */
 	CONVOY_PAUSE_MS_MAX = 1000,
 	PIPELINE_GAP_MS = 4,      /* between two blocks that are not large */
-	PIPELINE_BLOCKS_MAX = 12, /* uncommitted ones */
+	PIPELINE_BLOCKS_MAX = 12, /* maximum of uncommitted blocks */
 };
 
 /* The batch-signed transactions that a leader expects for its next block. */
@@ -17,10 +17,12 @@ struct convoy {
 	 * how many batch-signed transactions had come for it. */
 	uint64_t height, txs_added, batched_added, size;
 	time_ms built_at;
-	bool is_committed; /* that block is; the rest is set then */
+	/* True once that block is committed. `expected` and `until` are set at
+	 * that moment. */
+	bool is_committed;
 	uint64_t expected; /* batch-signed transactions since that block */
 	time_ms until;     /* the end of the wait; 0: there is none */
-	/* After a wait in vain, none begins before pause_until. */
+	/* After a wait has timed out, no new wait begins before pause_until. */
 	time_ms pause_ms, pause_until;
 };
 

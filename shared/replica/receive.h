@@ -4,8 +4,9 @@
 
 #include "replica/replica.h"
 
-/* Blocks that this node refuses because their time is too far ahead: since
- * when, when it refused the last one, and its final height. */
+/* A series of blocks that this node refuses because their time is too far
+ * ahead. The fields are the times of the first and the last refusal, and this
+ * node's final height at the first. */
 struct early_block {
 	time_ms since, last;
 	uint64_t final;
@@ -43,9 +44,9 @@ void receive_invalid_signature(struct replica *replica, uint64_t height,
 /* Begin to load a fetched state, if it is still wanted. */
 void receive_snapshot(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out);
-/* Load its next bytes. If they are not the state of that block (ERR_ROOT,
- * ERR_ENCODING, ERR_FULL in a REPLICA_EFFECT_HALT), this node must stop and
- * restart from its log. */
+/* Load the next bytes of the fetched state. If they are not the state of that
+ * block (ERR_ROOT, ERR_ENCODING, ERR_FULL in a REPLICA_EFFECT_HALT), this node
+ * must stop and restart from its log. */
 void receive_state(struct replica *replica, struct view bytes,
 	struct replica_effects *out);
 

@@ -34,7 +34,7 @@
  *
  * The caller needs no rule of consensus. A message that depends on saved data
  * is listed only after the REPLICA_EVENT_SAVED for that data, so disk and
- *network can work at the same time. To stop a replica, free its memory.
+ * network can work at the same time. To stop a replica, free its memory.
  */
 #ifndef PERCH_REPLICA_REPLICA_H
 #define PERCH_REPLICA_REPLICA_H
@@ -60,8 +60,8 @@ enum replica_mine {
 struct replica_disk {
 	uint64_t base, tip; /* the log has the blocks at heights (base, tip] */
 	struct key owner; /* the node that has cast the votes; zeros: unknown */
-	/* The newest record of a REPLICA_EFFECT_SAVE, or empty. It is copied.
-	 */
+	/* The newest record of a REPLICA_EFFECT_SAVE, or empty. The replica
+	 * copies it. */
 	struct view record;
 	uint64_t lost_height; /* highest acknowledged block that was lost */
 	/* The blocks of this very log are final at least up to here, which is
@@ -143,10 +143,9 @@ size_t replica_header_only(uint8_t *out, struct view block);
 
 /* Return the task of the REPLICA_EFFECT_FETCH that is still wanted, or 0. */
 uint64_t replica_fetching(const struct replica *replica);
-/* True if this node can use a fetched state that was validated
- * (validation.h). False: the peer has missed a change of the engine, or a
- * restore.
- */
+/* True if this node can use a fetched state that was validated (validation.h).
+ * False: the peer that sent the state has missed a change of the engine, or a
+ * restore. */
 bool replica_accepts(const struct replica *replica, const struct header *header,
 	struct epoch epoch);
 
@@ -159,8 +158,8 @@ struct epoch replica_epoch(const struct replica *replica);
 uint64_t replica_log_base(const struct replica *replica);
 /* True if this node takes no further part. */
 bool replica_is_halted(const struct replica *replica);
-/* True if it has halted because its disk was rolled back. The caller must set
- * must_recover on the disk, and start again. */
+/* True if this node has halted because its disk was rolled back. The caller
+ * must set must_recover on the disk, and start again. */
 bool replica_is_rolled_back(const struct replica *replica);
 /* True if the engine's invariants hold, and chain and engine agree on the
  * heights. False means a bug. */
@@ -201,8 +200,8 @@ void replica_signers(const struct replica *replica, struct signers *out);
 /* True if a node may lie, and a change of the members is neither final nor
  * proved. */
 bool replica_has_unproved(const struct replica *replica);
-/* Return the height up to which all changes are proved, and the voters there.
- */
+/* Return the height up to which all changes of the members are proved. The
+ * second function returns the voters at that height. */
 uint64_t replica_proved_height(const struct replica *replica);
 void replica_proved_signers(const struct replica *replica, struct signers *out);
 /* True if this certificate has enough signatures of the current voters, and

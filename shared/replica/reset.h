@@ -5,10 +5,10 @@
 #include "replica/replica.h"
 
 struct voter_reset {
-	time_ms check_at; /* when to look for the decision; 0: a leader exists
-			   */
-	uint64_t term;    /* term in which this node leads alone, or 0 */
-	uint64_t final;   /* final height when that began */
+	/* When to look for the authority's decision; 0: a leader exists. */
+	time_ms check_at;
+	uint64_t term;  /* term in which this node leads alone, or 0 */
+	uint64_t final; /* final height when that began */
 };
 
 /* Lead alone if the authority has decided that this node is the only voter. */

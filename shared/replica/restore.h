@@ -3,18 +3,18 @@
  * The caller reads and changes the disk, and the replica decides. Each call
  * returns a verdict, which says what the caller does next:
  *
- *	verdict = replica_restore_snapshot(replica, newest_snapshot);
+ *	verdict = replica_restore_snapshot(replica, newest);
  *	while (verdict.action == RESTORE_LOAD)
- *		verdict = replica_restore_state(replica, newest_snapshot,
- *bytes); while (verdict.action == RESTORE_READ) verdict =
- *replica_restore_block(replica, err, block);
+ *		verdict = replica_restore_state(replica, newest, bytes);
+ *	while (verdict.action == RESTORE_READ)
+ *		verdict = replica_restore_block(replica, err, block);
  *
  * All blocks after the snapshot are executed again. Damaged data is removed if
  * the rest still shows how far this node has acknowledged blocks. The peers
  * then send the removed blocks again.
  *
  * A snapshot can become due among these blocks. So send a
- *REPLICA_EVENT_SNAPSHOT after each, and dispatch its effects.
+ * REPLICA_EVENT_SNAPSHOT after each block, and dispatch its effects.
  */
 #ifndef PERCH_REPLICA_RESTORE_H
 #define PERCH_REPLICA_RESTORE_H
@@ -67,8 +67,8 @@ struct stored_snapshot {
 	struct view header;         /* the header of a block */
 	struct signature signature; /* the signature of that header */
 	uint64_t size;              /* bytes of the state after that block */
-	/* The hash of the log's block at that height; NULL: none is readable.
-	 */
+	/* The hash of the log's block at the header's height. NULL: the log has
+	 * no readable block there. */
 	const struct hash *logged;
 };
 

@@ -25,7 +25,7 @@ struct saves {
 	uint64_t last;     /* number of the last REPLICA_EFFECT_SAVE */
 	uint64_t done;     /* the writes up to this one are reported as done */
 	uint64_t durable;  /* the writes up to this one are durable */
-	size_t unverified; /* the sum of all pending writes */
+	size_t unverified; /* unverified blocks of all pending writes */
 	struct pending_save pending[SAVES_PENDING_MAX];
 
 	/* The blocks that this step saves, until they are executed. */
@@ -55,16 +55,18 @@ bool saves_verified(struct saves *saves, uint64_t task);
 void saves_durable(struct saves *saves, uint64_t task);
 /* True if the oldest pending write is durable and verified. */
 bool saves_have_done(const struct saves *saves);
-/* Remove all such writes, and return the number of the last one, or 0. */
+/* Remove the oldest pending writes, as far as they are durable and verified.
+ * Return the number of the last removed write, or 0. */
 uint64_t saves_take_done(struct saves *saves);
 /* Note that the blocks above `height` need not be executed any more. */
 void saves_revert(struct saves *saves, uint64_t height);
 /* True if a later effect of the same step replaces or reverts this block. */
 bool saves_is_replaced(const struct saves *saves, size_t at);
-/* Return the index of the first block to execute on this tip, or block_count.
- */
+/* Return the index of the first block to execute on this tip, or block_count if
+ * there is none. */
 size_t saves_first_above(const struct saves *saves, uint64_t tip);
-/* Free the room of these blocks. They stay readable until saves_room. */
+/* Free the room of this step's blocks. They stay readable until saves_room is
+ * called. */
 void saves_forget_blocks(struct saves *saves);
 
 #endif

@@ -12,9 +12,9 @@ struct signer {
 	struct vote_statement queue[SIGNER_QUEUE_MAX];
 };
 
-/* Queue the block of each REPLICA_EFFECT_SIGN in this list. Call this at the
- * end of a step, because a later block of the step may have removed this voter.
- */
+/* Queue the block of each REPLICA_EFFECT_SIGN in this list. Call this only at
+ * the end of a step, because a later block of the same step may have removed
+ * this voter. */
 void signer_queue_requested(
 	struct replica *replica, const struct replica_effects *effects);
 /* Handle a REPLICA_EVENT_SIGN. */

@@ -23,7 +23,7 @@ struct snapshots {
 	bool is_open;
 	bool begins_epoch; /* the next engine's log begins after its block */
 	struct kept_header block;
-	uint64_t size; /* its bytes that the caller has got */
+	uint64_t size; /* bytes of the snapshot that the caller has got */
 
 	/* Bytes of all executed blocks since the start: now, at the last
 	 * snapshot's block, and when the next snapshot is due. */

@@ -33,8 +33,9 @@ struct vote_tally {
 	struct answered answered[ANSWERED_MAX];
 	uint64_t ask_above; /* final height when ask_at was set */
 	time_ms ask_at;     /* when to ask for missing signatures */
-	/* Until then, this node asks for the newest certificate, and collects
-	 * it at any height. It has refused a block for its time. */
+	/* After this node has refused a block for its time, it asks for the
+	 * newest certificate, and collects votes at any height, until this
+	 * time. */
 	time_ms seeks_until;
 	/* A bit for each node of the genesis: a client has waited for its
 	 * signature in vain, and it has sent no precommit since. */
@@ -78,8 +79,8 @@ void tally_note_silent(
 	struct replica *replica, const struct vote_statement *statement);
 /* A peer has sent a precommit, so its signature is worth a wait again. */
 void tally_note_signer(struct replica *replica, const struct key *from);
-/* Collect signatures at this height, also if its certificate was built before.
- */
+/* Collect signatures at this height, even if a certificate has already been
+ * built for it. */
 void tally_want_certificate(struct replica *replica, uint64_t height);
 /* EFFECT_SIGN: request this node's precommit, or send it again if it exists. */
 void tally_request_signature(struct replica *replica,

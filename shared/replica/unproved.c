@@ -34,8 +34,8 @@ void unproved_revert(struct unproved *unproved, uint64_t height)
 {
 	size_t *count = &unproved->count;
 
-	/* The proof still covers all blocks that remain, but none that replace
-	 * the others. */
+	/* The proof still covers the blocks up to `height`. It must not cover
+	 * the new blocks that will replace the reverted ones. */
 	if (height < unproved->proved) {
 		unproved_clear(unproved);
 		unproved->proved = height;

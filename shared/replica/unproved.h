@@ -14,8 +14,9 @@
 #include "ledger/block.h"
 #include "ledger/vote.h"
 
-/* A node that gets more changes at once follows the others after a restart, if
- * its engine could finalise these. */
+/* The list records no changes beyond this number (has_gap). If the engine can
+ * finalise the recorded changes, the node follows the later ones after a
+ * restart. */
 enum { UNPROVED_MAX = 1024 };
 
 struct unproved {
@@ -44,12 +45,13 @@ bool unproved_voters_before(const struct unproved *unproved, uint64_t height,
 /* Apply the changes up to `height` to the voters, and drop them. */
 void unproved_finalise(
 	struct unproved *unproved, uint64_t height, size_t max_faulty);
-/* The same, up to a block that `voters` have signed. False: the list has no
- * change in that block. */
+/* Like unproved_finalise, up to a block that `voters` have signed. False: the
+ * list has no change in that block. */
 bool unproved_prove(struct unproved *unproved,
 	const struct vote_statement *statement, size_t max_faulty);
-/* Find the node that the first `reset_nodes` leaves. The authority has given it
- * the whole ledger, so its signature replaces a quorum. False: no reset. */
+/* Find the only voter that remains after the list's first `reset_nodes`. The
+ * authority has given it the whole ledger, so its signature replaces a quorum.
+ * False: no reset. */
 bool unproved_survivor(const struct unproved *unproved, struct signers *out);
 
 #endif

@@ -1,5 +1,4 @@
-/* replica/validation.h -- validate a fetched snapshot, before it replaces
- *anything.
+/* replica/validation.h -- validate a fetched snapshot before it is used.
  *
  * The peer may lie, and only a loaded state shows its root. So the snapshot is
  * first loaded into memory of its own. That takes seconds for a large state, so
