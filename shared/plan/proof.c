@@ -83,7 +83,9 @@ static bool fits_live_half(const struct perch_reservation *ended,
 		       ended->start < live->end + LOCAL_HOUR_MS);
 }
 
-/* Both halves are live until a flight begins, or a flag says why not. */
+/* True if a proved half of a flight should have a live other half, but no proof
+ * shows one. Both halves are live until the flight begins, unless a flag says
+ * why not. */
 static bool lacks_half(
 	const struct plan_facts *facts, const struct perch_reservation *proved)
 {
@@ -91,7 +93,9 @@ static bool lacks_half(
 	       proved->flags == 0 && !plan_has_proved(facts, &proved->pair);
 }
 
-/* A selection takes its aircraft and its day from the named flight. */
+/* Check a flight that the request names. A selection takes its aircraft and its
+ * day from that flight, so a false record would make the plan change other
+ * flights. */
 static enum plan_verdict check_named(
 	const struct plan_facts *facts, const struct perch_id *id)
 {
@@ -119,7 +123,8 @@ static enum plan_verdict check_named(
 enum plan_verdict plan_check_proved(const struct plan *plan,
 	const struct plan_facts *facts, const struct plan_request *request)
 {
-	/* A copy changes nothing of its model, which may have ended. */
+	/* A plan that only copies the named flight does not change it, so that
+	 * flight may have ended. */
 	bool changes_named = request->action > PLAN_REBOOK;
 
 	CHECK(plan->unproved_count == 0);
