@@ -45,7 +45,9 @@ void presumed_note_due(
 {
 	bool is_same = memcmp(id, &vehicle->due_id, sizeof(*id)) == 0;
 
-	/* No other flight moves the claim of a seen one. */
+	/* If a port saw the last due flight leave, its extra claims become
+	 * lasting when another flight is due. Otherwise a new booking would end
+	 * the claim on a pad where the aircraft may stand. */
 	if (vehicle->is_seen && !(is_seen && is_same))
 		vehicle->extra = 0;
 	vehicle->due_id = *id;

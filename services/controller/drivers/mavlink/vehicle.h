@@ -51,11 +51,11 @@ struct vehicle {
 	enum landed landed;   /* the last state that counts */
 	enum landed reported; /* the newest state, and since when it lasts */
 	time_ms reported_since;
-	uint8_t reported_value; /* the same as it came, also if it is unknown */
+	uint8_t reported_value; /* `reported` as received, even if unknown */
 	time_ms air_since;   /* the first of the present reports from the air */
 	time_ms reported_at; /* time of the last landed-state report; 0: none */
 	time_ms ground_at;   /* time of the last one from the ground */
-	time_ms flying_at;   /* and from its flight; 0: that is over */
+	time_ms flying_at;   /* last report from its flight; 0: it is over */
 	time_ms away_until;  /* that flight was on no pad here before then */
 	time_ms lifted_at; /* the begin of its last flight; 0: none is known */
 	/* Its silence on a pad, during which it could use a clearance to take
@@ -72,8 +72,8 @@ struct vehicle {
 	time_ms overhead_until[PERCH_PADS_MAX]; /* for each pad */
 	/* Since when each report has shown a movement above it; 0: none. */
 	time_ms moving_since[PERCH_PADS_MAX];
-	/* When it has last touched down on each pad, or had its position there.
-	 */
+	/* When the aircraft last touched down on each pad, or reported a
+	 * position there. */
 	time_ms shown_at[PERCH_PADS_MAX];
 	/* When an earlier process stored its claim on each pad, or 0. */
 	time_ms stored_at[PERCH_PADS_MAX];
@@ -103,7 +103,8 @@ struct vehicle {
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
 	time_ms presumed_at; /* when it could last reach a presumed pad */
-	/* Its last landing that was due, and fleet_may_be_seen of that. */
+	/* The id of the aircraft's last landing that was due, and the result of
+	 * fleet_may_be_seen for that landing. */
 	struct perch_id due_id;
 	bool is_seen;
 	struct claim_marks marked; /* the marks on disk (memory.h) */
