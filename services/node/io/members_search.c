@@ -188,7 +188,7 @@ static enum err check_change(struct io *io, struct view certified)
 		return ERR_RESET;
 	if (change.node.role != NODE_ALONE &&
 		members_are_trusted(&io->proved.rebuilt))
-		return ERR_OK; /* also if this node lacks the block */
+		return ERR_OK; /* even if this node lacks the block */
 	return err;
 }
 
@@ -224,7 +224,9 @@ static void take_change(
 {
 	struct proved_members *proved = &io->proved;
 
-	/* Another peer could always be faster, and skip a change. */
+	/* Accept a change only from the peer that was asked. Otherwise a lying
+	 * peer could always answer first with a later change, and the search
+	 * would never get the change in between. */
 	if (proved->missing_at == 0 || !key_equal(&peer->key, &proved->asked))
 		return;
 
