@@ -113,7 +113,9 @@ enum port_read_result proved_read(struct wallet *wallet,
 	tries->proof = (struct proved_source){result == PORT_READ_PROVED,
 		reader.proof.height, reader.evaluator};
 
-	/* The evaluator has listed a reservation at this port and time. */
+	/* The evaluator has listed a reservation at this port and time. So if
+	 * the port is unknown, or the query is invalid, the evaluator has
+	 * invented that reservation. */
 	bool is_invented = result == PORT_READ_UNPROVED &&
 			   (event.type == PERCH_EVENT_FAILED
 					   ? event.err == PERCH_ERR_NOT_FOUND
@@ -144,7 +146,8 @@ bool proved_may_retry(struct wallet *wallet, struct proved_tries *tries,
 	if (++tries->count == PROVED_TRIES_MAX)
 		return false;
 
-	/* proved_window may have left the list's evaluator already. */
+	/* Switch away from the evaluator that gave the list, unless
+	 * proved_window has done so already. */
 	if (!proof.is_known || proof.evaluator == list.evaluator)
 		(void)perch_switch_evaluator(wallet->client);
 	tries->list = tries->proof = (struct proved_source){0};

@@ -10,18 +10,20 @@
 enum { PROVED_TRIES_MAX = 8 };
 
 enum proved_age {
-	/* From the block that wallet_check_evaluator has seen, or a later one.
-	 */
+	/* The proof must be from the block that wallet_check_evaluator has
+	 * seen, or from a later block. */
 	PROVED_CURRENT,
-	/* For the staff's reports, which must not wait for a slow evaluator.
-	 * They only take the pad and the aircraft of a movement that has begun.
-	 */
+	/* A proof from any block suffices. This is for the staff's reports,
+	 * which must not wait for a slow evaluator. They use only the pad and
+	 * the aircraft of a movement that has begun. */
 	PROVED_ANY_AGE,
 };
 
 /* The tries to read an evaluator's lists, and to prove them. Zero it first. */
 struct proved_tries {
-	unsigned count, failures; /* a failure: not just outdated */
+	/* `failures` counts the tries whose answer was false, not just
+	 * outdated. */
+	unsigned count, failures;
 	struct proved_source {
 		bool is_known;
 		uint64_t height;
@@ -37,7 +39,7 @@ struct proved_tries {
 enum port_read_result proved_window(struct wallet *wallet,
 	struct port_reader *reader, struct period time, uint64_t least_height,
 	struct perch_event *event);
-/* The same, with a reader that is valid until the next call. */
+/* Like proved_window, with a reader that is valid until the next call. */
 enum port_read_result proved_read(struct wallet *wallet,
 	struct proved_tries *tries, const struct port_reader **out,
 	const char *port, struct period time, enum proved_age age);
@@ -60,8 +62,8 @@ int proved_reservation(struct wallet *wallet, const struct perch_id *id,
 int proved_stay(struct wallet *wallet, const char *argument,
 	struct perch_reservation *out);
 
-/* An error's code and text. Other results than PORT_READ_FALSE and
- * PORT_READ_OUTDATED stand for a missing answer. */
+/* Return the code and the text of the error for a result. Any result but
+ * PORT_READ_FALSE and PORT_READ_OUTDATED means that no answer came. */
 const char *proved_word(enum port_read_result result);
 const char *proved_text(
 	const struct wallet *wallet, enum port_read_result result);
