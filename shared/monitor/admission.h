@@ -1,6 +1,6 @@
 /* monitor/admission.h -- notice that the nodes refuse a service's own key. */
-#ifndef PERCH_SERVICE_ADMISSION_H
-#define PERCH_SERVICE_ADMISSION_H
+#ifndef PERCH_MONITOR_ADMISSION_H
+#define PERCH_MONITOR_ADMISSION_H
 
 #include <perch/client.h>
 

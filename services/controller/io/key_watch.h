@@ -7,8 +7,8 @@
  * the verdict from the reason. A verdict never holds back a transaction: it
  * serves only the log and the health check.
  */
-#ifndef PERCH_CONTROLLER_CORE_KEY_WATCH_H
-#define PERCH_CONTROLLER_CORE_KEY_WATCH_H
+#ifndef PERCH_CONTROLLER_IO_KEY_WATCH_H
+#define PERCH_CONTROLLER_IO_KEY_WATCH_H
 
 #include <perch/client.h>
 

@@ -4,8 +4,8 @@
  * name has a kind, a hash for the pad, and an aircraft, which may be "". With a
  * `directory` that is NULL or not open, nothing is kept.
  */
-#ifndef PERCH_CONTROLLER_CORE_MARKS_H
-#define PERCH_CONTROLLER_CORE_MARKS_H
+#ifndef PERCH_CONTROLLER_IO_MARKS_H
+#define PERCH_CONTROLLER_IO_MARKS_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -4,8 +4,8 @@
  * Only orders.c calls a driver's clear_departure and clear_arrival. Before
  * that, interlock.h must permit the order, and the order must be on disk.
  */
-#ifndef PERCH_CONTROLLER_CORE_ORDERS_H
-#define PERCH_CONTROLLER_CORE_ORDERS_H
+#ifndef PERCH_CONTROLLER_IO_ORDERS_H
+#define PERCH_CONTROLLER_IO_ORDERS_H
 
 #include "controller/core/core.h"
 #include "store/directory.h"

@@ -6,8 +6,8 @@
  * names its port, and the proof of that port's timetable shows that this is
  * true.
  */
-#ifndef PERCH_CONTROLLER_CORE_OTHER_HALF_H
-#define PERCH_CONTROLLER_CORE_OTHER_HALF_H
+#ifndef PERCH_CONTROLLER_IO_OTHER_HALF_H
+#define PERCH_CONTROLLER_IO_OTHER_HALF_H
 
 #include "client/port_reader.h"
 #include "controller/controller.h"

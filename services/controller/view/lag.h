@@ -4,8 +4,8 @@
  * evaluator may always be a few blocks behind. So a timetable is as old as a
  * request whose newest known block it includes.
  */
-#ifndef PERCH_CONTROLLER_CORE_LAG_H
-#define PERCH_CONTROLLER_CORE_LAG_H
+#ifndef PERCH_CONTROLLER_VIEW_LAG_H
+#define PERCH_CONTROLLER_VIEW_LAG_H
 
 #include <stdint.h>
 

@@ -1,8 +1,8 @@
 /* pilot/autopilot/aircraft.h -- an aircraft and its mission, as its autopilot
  * reports them.
  */
-#ifndef PERCH_WALLET_MAVLINK_AIRCRAFT_H
-#define PERCH_WALLET_MAVLINK_AIRCRAFT_H
+#ifndef PERCH_PILOT_AUTOPILOT_AIRCRAFT_H
+#define PERCH_PILOT_AUTOPILOT_AIRCRAFT_H
 
 #include "mavlink/common.h"
 #include "mavlink/position.h"

@@ -3,8 +3,8 @@
  * The map is linear in latitude and longitude, like the autopilots' own fences.
  * Its distances are right near its origin, so each check chooses its own.
  */
-#ifndef PERCH_WALLET_MAVLINK_FLAT_H
-#define PERCH_WALLET_MAVLINK_FLAT_H
+#ifndef PERCH_PILOT_AUTOPILOT_FLAT_H
+#define PERCH_PILOT_AUTOPILOT_FLAT_H
 
 #include "mavlink/position.h"
 

@@ -1,8 +1,8 @@
 /* pilot/autopilot/parameters.h -- keeps a copy of the autopilot's parameters
  * that matter for estimates, holds and the preflight check.
  */
-#ifndef PERCH_WALLET_MAVLINK_PARAMETERS_H
-#define PERCH_WALLET_MAVLINK_PARAMETERS_H
+#ifndef PERCH_PILOT_AUTOPILOT_PARAMETERS_H
+#define PERCH_PILOT_AUTOPILOT_PARAMETERS_H
 
 #include "outbox.h"
 
