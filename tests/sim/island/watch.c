@@ -302,6 +302,10 @@ static void check_move(struct island *island, struct island_aircraft *aircraft,
 	const struct apron_pad *old = fact->before.pad;
 	const struct apron_pad *pad = ledger_read(apron, &fact->before.id).pad;
 
+	/* A landing whose flight was ended holds no pad that it could give
+	 * away. */
+	if ((fact->before.flags & RECORD_PRESUMED) != 0)
+		return;
 	/* Its user's policy may move an aircraft that waits for its crew. */
 	if (fact->op->kind == OP_GO_AROUND && aircraft->wallet.divert_ms != 0 &&
 		aircraft->watch.paused_at > fact->letter->made_at - STALE_MS)
