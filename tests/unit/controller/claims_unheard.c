@@ -181,6 +181,16 @@ TEST(a_quadplane_that_waits_in_another_mode_blocks_nothing)
 	assert_string_equal(state_of(A)->overhead, "");
 }
 
+TEST(a_silent_quadplane_far_away_blocks_no_other_pad)
+{
+	start(APART);
+	one->vehicle->is_vtol = true;
+	lose_at(IN_AIR, FAR);
+	be_due("A");
+	assert_pads(unheard, "empty");
+	assert_string_equal(state_of(A)->overhead, "");
+}
+
 TEST(a_replacement_alone_ends_no_presumed_claim)
 {
 	start(APART);

@@ -239,9 +239,12 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 	const struct vehicle *vehicle, size_t pad)
 {
 	bool is_beside = lands_beside(fleet, vehicle, pad);
+	/* A silent aircraft's claim makes its pad unknown. As `overhead`, it
+	 * would block the whole group, even from far away. */
+	bool may_stand = has(presumed_below(vehicle), (int)pad) &&
+			 !fleet_is_silent(fleet, vehicle);
 
-	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad) &&
-		!has(presumed_below(vehicle), (int)pad))
+	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad) && !may_stand)
 		return;
 	add_name(out->overhead, vehicle->aircraft);
 
