@@ -5,7 +5,7 @@
 # and folders, so a new one needs no line here.
 cmake_minimum_required(VERSION 3.22)
 project(perch VERSION 2.0.0 LANGUAGES C)
-set(PERCH_CANDIDATE "-dev") # then -rc.1, and empty in a final release
+set(PERCH_CANDIDATE "-rc.1") # -dev between releases; empty in a final release
 
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(PERCH_BIN ${CMAKE_BINARY_DIR}/bin)
