@@ -2,8 +2,7 @@
 share, and no more.
 
 No test here depends on the machine's speed: a slow one serves a flood even
-less. unit_scheduler has the order of the turns, and `run/bench.sh release`
-measures what is left for another company.
+less. unit_scheduler has the order of the turns.
 """
 
 # test: ci busy needs=airway

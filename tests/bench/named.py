@@ -18,7 +18,7 @@ BENCHMARKS = {
         "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
     ),
     "release": Benchmark(
-        "DIR [OPTION...]", "compare with a built checkout of another release", ["release.py"]
+        "DIR [OPTION...]", "compare the ports with those of another release", ["release.py"]
     ),
     "fill": Benchmark(
         "DIR [OPTION...]", "write a country's ledger, for other experiments", ["fill.py"]

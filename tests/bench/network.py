@@ -114,16 +114,6 @@ def delay_peers(cluster, delay_ms):
     start_relay(cluster, "peers", delay_ms, links)
 
 
-def delay_clients(cluster, delay_ms):
-    """The relay takes the addresses of the genesis, and the nodes move to 127.0.0.2."""
-    links = {}
-    for name in cluster.json["nodes"]:
-        for kind in "request", "publish":
-            links[address(cluster, name, kind)] = own = address(cluster, name, kind, "127.0.0.2")
-            cluster.set_conf(name, f'{kind} = "tcp://{own}"')
-    start_relay(cluster, "clients", delay_ms, links)
-
-
 @contextlib.contextmanager
 def running(
     programs=BIN,
@@ -133,14 +123,13 @@ def running(
     limits="",
     settings=(),
     peers_ms=0,
-    clients_ms=0,
     log_mb=0,
     directory=None,
 ):
     """Yield a cluster whose nodes are up. new-network chooses the engine: bft from
     four nodes on, and else raft. `settings` are lines for each node.
-    `peers_ms` and `clients_ms` delay the messages between nodes, and those of
-    clients. With `log_mb`, a single node begins with so long a log."""
+    `peers_ms` delays the messages between nodes. With `log_mb`, a single node
+    begins with so long a log."""
     with BareCluster(programs, directory) as cluster:
         cluster.json = {
             "genesis": cluster.dir / "keys/genesis.zpl",  # perch-fill takes one folder
@@ -160,8 +149,6 @@ def running(
                 cluster.run_node(name, "init")
         if peers_ms:
             delay_peers(cluster, peers_ms)
-        if clients_ms:
-            delay_clients(cluster, clients_ms)
         for name in cluster.json["nodes"]:
             start_node(cluster, name)
         leader(cluster)
@@ -258,15 +245,15 @@ def fill(cluster, *options, ports=None):
     output(program("perch-fill", cluster.programs), "--network", keys, *sizes, *options)
 
 
-def load(cluster, seconds, *options, node=None, meanwhile=None):
+def load(cluster, seconds, *options, meanwhile=None):
     """Run perch-load. Return its result, with the fields of Meter.costs. `per_second`
     counts all answers, also refusals.
 
-    Each load reserves other windows than those before it, and asks the leader unless
-    `node` is given. If there is a function `meanwhile`, the load ends when it returns."""
+    Each load reserves other windows than those before it, and asks the leader.
+    If there is a function `meanwhile`, the load ends when it returns."""
     facts, leading = cluster.json, leader(cluster)
     words = command(cluster, "perch-load", "--key", key_file(cluster, "load"), *options)
-    words += f"--seconds={seconds}", f"--node={node or leading}"
+    words += f"--seconds={seconds}", f"--node={leading}"
     words += f"--ports={facts['ports']}", f"--seed={facts['next_window']}"
     nodes = {name: [cluster.processes[name].pid] for name in facts["nodes"]}
     with subprocess.Popen(

@@ -282,30 +282,6 @@ class PostgreSQL(Peer):
         }
 
 
-class DistantPostgreSQL(PostgreSQL):
-    """Its clients are behind a relay that delays each direction."""
-
-    def __init__(self, delay_ms):
-        super().__init__()
-        self.delay_ms = delay_ms
-
-    def up(self):
-        super().up()
-        front = self.first_port + 2
-        links = {f"127.0.0.1:{front}": f"127.0.0.1:{self.port}"}
-        network.start_relay(self, "relay", self.delay_ms, links)
-        self.port = front
-        until(self.is_ready, "the relay listens")
-
-    def booking_ms(self, seconds):
-        """Return the median time of one client's granted requests."""
-        self.sql("TRUNCATE reservation")
-        for path in [*self.dir.glob("1.sql"), *self.dir.glob("log1.*")]:
-            path.unlink()  # or this run would append to the script of the last one
-        self.pgbench(seconds, "1")
-        return statistics.median(us for granted, us, _ in self.statements("1") if granted) / 1000
-
-
 class Etcd(Peer):
     JOBS = {"1": 1, "64": 64}  # requests under way
     MEMBERS = 3

@@ -17,7 +17,6 @@ from pathlib import Path
 from results import ROOT, lines
 
 DISTURBED = 0.05  # share of the CPUs that other programs may use
-BASELINE = "1.2.0-rc.1"  # the targets for a port's data are shares of this release's
 
 
 class Results:
@@ -82,17 +81,6 @@ def port_row(text, part, field, unit, target=""):
     return text, unit, target, value
 
 
-def against_baseline(field, unit, target):
-    """Return a whole row, which has a result only if the other release is BASELINE."""
-
-    def value(results):
-        if results.all("old_flights", "release") != [BASELINE]:
-            raise KeyError(BASELINE)
-        return ratio("new_flights", "old_flights", field, unit)(results)
-
-    return f"The same against release {BASELINE}", "times", target, value
-
-
 def ratio(one, other, field, unit, more=lambda results: ""):
     """Compare the medians. The ratios of the single rounds show the noise."""
 
@@ -105,33 +93,6 @@ def ratio(one, other, field, unit, more=lambda results: ""):
         return (
             dividend / divisor,
             f"{number(dividend)} and {number(divisor)} {unit}{noise}{more(results)}",
-        )
-
-    return value
-
-
-def against_release(text, part, field, unit):
-    """Return a whole row. It has no target, because the other release can be any."""
-    return text, "times", "", ratio("new_" + part, "old_" + part, field, unit)
-
-
-def link_against_postgresql(results):
-    own, other = (results.get("new_link", field) for field in ("p50_ms", "postgresql_ms"))
-    return own / other, f"{number(own)} and {number(other)} ms"
-
-
-def beside_flood(part):
-    """Compare a company's time beside a flood with its quiet time."""
-
-    def value(results):
-        def times(side):
-            return [results.get(f"{side}_{part}", field) for field in ("beside_ms", "quiet_ms")]
-
-        (beside, quiet), (old_beside, old_quiet) = times("new"), times("old")
-        return (
-            beside / quiet,
-            f"{beside:.2f} and {quiet:.2f} ms; "
-            f"the other release: {old_beside:.2f} and {old_quiet:.2f} ms",
         )
 
     return value
@@ -251,15 +212,12 @@ TABLES = {
         port_row("A take-off at an empty port", "flights", "empty_take_off_ms", "ms", "<= 550"),
         port_row("Completed flights", "flights", "completed_percent", "%", ">= 100"),
         port_row("Data of an idle booked port behind 100 ms", "flights", "idle_mb", "MB a day"),
-        against_baseline("idle_mb", "MB a day", "<= 0.3"),
         port_row("While it waits for a reservation", "flights", "waiting_mb", "MB a day"),
-        against_baseline("waiting_mb", "MB a day", "<= 0.12"),
         port_row(
             "While aircraft take off or land there all the time", "flights", "flying_mb", "MB a day"
         ),
         port_row("More data for each take-off or landing", "flights", "movement_kb", "kB"),
         port_row("An island's month", "flights", "month_gb", "GB"),
-        against_baseline("month_gb", "GB", "<= 0.22"),
         port_row(
             "Behind 600 ms: time in which a waiting port can clear nothing",
             "far",
@@ -370,64 +328,6 @@ TABLES = {
             busiest("perch_companies"),
         ),
         ("PostgreSQL", "µs", "", busiest("postgresql_64")),
-    ],
-    "Against another release": [
-        against_release("Time of a wallet's command with 1,000 parties", "wallet", "ms", "ms"),
-        against_release("The archive's bytes for a reservation", "archive", "bytes", "bytes"),
-        against_release("Time of the first booking in Python", "first", "python", "round trips"),
-        against_release("The same in JavaScript", "first", "javascript", "round trips"),
-        against_release(
-            "Throughput of JavaScript with 64 bookings under way",
-            "javascript",
-            "per_second",
-            "bookings/s",
-        ),
-        against_release(
-            "Bytes of Python's `inquire` at a port with 8,000 reservations",
-            "inquire",
-            "bytes",
-            "bytes",
-        ),
-        against_release(
-            "Time of a booking on an open connection with a round trip of 100 ms",
-            "link",
-            "p50_ms",
-            "ms",
-        ),
-        ("The same against PostgreSQL", "times", "<= 1.1", link_against_postgresql),
-        against_release(
-            "Throughput of 8 companies with 64 requests under way",
-            "companies",
-            "per_second",
-            "requests/s",
-        ),
-        against_release("Time of one client's reservation", "client", *MS),
-        against_release("Memory of an empty node", "memory", "mb", "MB"),
-        against_release(
-            "Time of one client's booking with `bft`, and 16 ms each way between the nodes",
-            "distant",
-            "p50_ms",
-            "ms",
-        ),
-        against_release(
-            "Throughput of the port service beside a company that calls once a second",
-            "airway",
-            "per_second",
-            "bookings/s",
-        ),
-        ("Time of that company, against its quiet time", "times", "<= 3", beside_flood("airway")),
-        against_release(
-            "Throughput of a lone company with libperch and 64 under way",
-            "company",
-            "per_second",
-            "bookings/s",
-        ),
-        (
-            "Time of another company beside it, against its quiet time",
-            "times",
-            "<= 3",
-            beside_flood("company"),
-        ),
     ],
     "A country": [
         (

@@ -22,7 +22,7 @@ def positive(text):
     return int(text)
 
 
-def add_options(parser, rounds=5):
+def add_options(parser):
     """Add the options that all tables have."""
     parser.add_argument(
         "--seconds", type=positive, default=3, metavar="N", help="duration of each measurement (3)"
@@ -30,10 +30,14 @@ def add_options(parser, rounds=5):
     parser.add_argument(
         "--rounds",
         type=positive,
-        default=rounds,
+        default=5,
         metavar="N",
-        help=f"turns of the things that are compared ({rounds})",
+        help="turns of the things that are compared (5)",
     )
+    add_out_option(parser)
+
+
+def add_out_option(parser):
     parser.add_argument(
         "--out",
         metavar="DIR",

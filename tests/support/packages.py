@@ -33,9 +33,9 @@ class Installed:
         return [self.program, shutil.copy(ROOT / path, self.folder)]
 
 
-def copy_package(language, where, root=ROOT):
+def copy_package(language, where):
     return shutil.copytree(
-        root / "schemas" / language,
+        ROOT / "schemas" / language,
         Path(where, language),
         ignore=shutil.ignore_patterns("node_modules", "build", "*.egg-info"),
     )
@@ -58,26 +58,26 @@ def project(install, *choices):
 
 
 @contextlib.contextmanager
-def python(root=ROOT):
+def python():
     def install(where):
-        source, venv = copy_package("python", where, root), where / "venv"
+        source, venv = copy_package("python", where), where / "venv"
         succeed(sys.executable, *split("-m venv --system-site-packages --without-pip"), venv)
         succeed(venv / "bin/python", "-m", "pip", "install", source, env=os.environ | PIP_OFFLINE)
         shutil.rmtree(source)
 
-    with project(install, "python", root) as (folder, installation):
+    with project(install, "python") as (folder, installation):
         yield Installed(folder, installation / "venv/bin/python")
 
 
 @contextlib.contextmanager
-def javascript(*more, root=ROOT):
+def javascript(*more):
     """more: other packages, and options of npm. With --install-links, it
     installs what `npm pack` makes. Without, it links to the folder."""
 
     def install(where):
         (where / "project").mkdir()
-        npm(where / "project", [*more, copy_package("javascript", where, root)])
+        npm(where / "project", [*more, copy_package("javascript", where)])
 
-    with project(install, "javascript", root, more) as (folder, installation):
+    with project(install, "javascript", more) as (folder, installation):
         (folder / "node_modules").symlink_to(installation / "project/node_modules")
         yield Installed(folder, "node")

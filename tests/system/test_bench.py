@@ -22,13 +22,12 @@ def rows_of(directory, heading):
     return list(report.measured_rows(report.Results(directory), report.TABLES[heading]))
 
 
-def measure(headings, *arguments):
-    """Run the benchmark. Return the texts of the rows that it has left out."""
+def bench(*arguments):
+    """Run the benchmark, and return its tables."""
     with tempfile.TemporaryDirectory() as directory:
         code, out, err = run(
             ROOT / "run/bench.sh",
             *arguments,
-            *split("--seconds 1 --rounds 1"),
             "--out",
             directory,
             seconds=300,
@@ -36,6 +35,12 @@ def measure(headings, *arguments):
         )
         assert code == 0 and "VOID" not in out, out + err[-3000:]
         assert "{" not in out + err and os.path.realpath(directory) in err, out + err
+    return out
+
+
+def measure(headings, *arguments):
+    """Run the benchmark. Return the texts of the rows that it has left out."""
+    out = bench(*arguments)
     return [row[0] for heading in headings for row in report.TABLES[heading] if row[0] not in out]
 
 
@@ -91,21 +96,13 @@ def test_only_the_measured_part_of_an_outage_counts():
     assert field.cut_off_percent(rows, 100, 200) == 10 + 5 + 20
 
 
-def test_only_the_baseline_has_targets_for_data(tmp_path):
-    for release, wanted in (report.BASELINE, ["", "MISSED"]), ("1.1.0", [""]):
-        common = {"release": release, "lost": 0, "is_late": False}
-        rows = [{"name": f"{side}_flights", "idle_mb": 100, **common} for side in ("new", "old")]
-        (tmp_path / "ports-flights.jsonl").write_text("\n".join(map(json.dumps, rows)))
-        assert [row[3] for row in rows_of(tmp_path, "Ports and flights")] == wanted
-
-
 def test_ports_are_measured():
     """The parts `far` and `frozen` fly in the same way, and would take as long again.
     Some machines cannot run `lossy`, and a flight may fail there."""
     parts = "--only flights --only lossy --only crowd"
     sizes = "--flights 1 --controllers 2 --duration 1"
     missing = measure(["Ports and flights"], *split(parts), *split(sizes))
-    assert all(text.startswith(("Behind", "With", "The same against")) for text in missing), missing
+    assert all(text.startswith(("Behind", "With")) for text in missing), missing
     assert not lossy_link.is_possible() or "With that loss: data of an idle port" not in missing
 
 
@@ -121,7 +118,7 @@ def test_the_systems_are_compared():
     has_peers = peers.are_installed() and not why_no_etcd() and has_account()
     missing = measure(
         ["Against other systems", "A booking"],
-        *split("--only compare --only booking --no-real-time"),
+        *split("--only compare --only booking --no-real-time --seconds 1 --rounds 1"),
         *["--peers"] * has_peers,
     )
     assert all(not has_peers and ("PostgreSQL" in text or "etcd" in text) for text in missing), (
@@ -132,16 +129,16 @@ def test_the_systems_are_compared():
 def test_a_release_is_compared(tmp_path):
     (tmp_path / "build").mkdir()
     (tmp_path / "build/release").symlink_to(BUILD)
-    heading = "Against another release"
-    missing = measure([heading], "release", tmp_path, *split("--only client --only memory"))
-    assert len(missing) == len(report.TABLES[heading]) - 2, f"not measured: {missing}"
+    crowd = split("--only crowd --controllers 2 --duration 1")
+    out = bench("release", tmp_path, *crowd)
+    assert "now 1.00 of that" in out, out
 
 
 def test_a_small_country_is_measured():
     missing = measure(
         ["A country"],
         "country",
-        *split("--ports 50 --reservations 2000"),
+        *split("--ports 50 --reservations 2000 --seconds 1 --rounds 1"),
         "--log-gb",
         0.01,
         *split("--keep-blocks 100 --waits 1 --empty-seconds 1 --prices"),
