@@ -341,11 +341,19 @@ static bool alternate_after(struct naive *naive,
 	there.port = entry->alternate.port;
 	there.pad = entry->alternate.pad;
 	enum refusal code = make_rate(naive, &there, bid, &taken);
+	if (code == REFUSAL_PORT_RULE)
+		return true;
+
+	there.terms.rate = *out;
+	there.terms.carried = 0;
+	bool asks_more = naive_cost(naive, &there, to->start, to->end) >
+			 out->agreed.amount;
+
 	there.start = out->start;
 	there.end = out->start + out->minutes * MINUTE;
 	if (out->agreed.applies)
 		make_rate(naive, &there, bid, &agreed);
-	if (!costs_more(&taken, &agreed))
+	if (!asks_more && !costs_more(&taken, &agreed))
 		return true;
 	*out = taken;
 	return code == REFUSAL_GRANTED;

@@ -314,14 +314,17 @@ static void delay(const struct state *state, uint32_t index,
 
 /* Agree again on the alternate's rate, if an `amend` that keeps the terms asks
  * for a window that is dearer there. A friendly port could otherwise close its
- * pad, and so give the operator that window for the old price. */
+ * pad, and so give the operator that window for the old price.
+ *
+ * Also agree again if the old rate asks more for the new length. The quote
+ * would otherwise show less than a diversion costs (diversion_limit). */
 static void renew_alternate(const struct state *state, uint32_t index,
 	const struct window *to, const struct bid *bid, time_ms now,
 	struct deal *out)
 {
 	const struct reservation *self = reservation_at(state, index);
-	struct record_rate *rate = out->terms.alternate, wanted,
-			   agreed = {.price = 0};
+	struct record_rate *rate = out->terms.alternate;
+	struct record_rate wanted = {.price = 0}, agreed = {.price = 0};
 	struct window there = {
 		self->alternate_port, self->alternate_pad, to->start, to->end};
 
@@ -332,8 +335,17 @@ static void renew_alternate(const struct state *state, uint32_t index,
 		(to->start == self->start && to->end <= self->end))
 		return;
 
-	present_rate(state, index, &there, now, &wanted);
+	struct booking_request request =
+		booking_request_of(state, index, &there);
+	size_t count;
+	if (!rate_make(state, &request, now, &wanted, &count))
+		return;
+
+	bool is_outgrown = false;
 	if (out->terms.alternate_count > 0) {
+		is_outgrown =
+			rate_cost(state, index, there.port, rate, 0,
+				(uint64_t)(to->end - to->start)) > rate->price;
 		there.start = (time_ms)rate->start;
 		there.end =
 			there.start + (time_ms)rate->minutes * LOCAL_MINUTE_MS;
@@ -341,11 +353,11 @@ static void renew_alternate(const struct state *state, uint32_t index,
 	} else if (there.port == to->port) { /* as in deal_book */
 		present_rate(state, index, to, now, &agreed);
 	}
-	if (!rate_is_dearer(&wanted, &agreed))
+	if (!is_outgrown && !rate_is_dearer(&wanted, &agreed))
 		return;
 
 	*rate = wanted;
-	out->terms.alternate_count = 1;
+	out->terms.alternate_count = count;
 	out->notice = rate->notice;
 	out->is_too_dear |= !sign(rate, bid);
 }

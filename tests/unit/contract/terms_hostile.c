@@ -265,6 +265,38 @@ TEST(a_delay_gets_no_dear_time_at_its_alternate)
 	assert_int_equal(due_of(&made.id), ledger_is_v2() ? 500 : 5507);
 }
 
+/* The alternate's agreed rate would ask 1500 for the longer window. */
+TEST(a_longer_window_costs_no_more_than_its_amend_has_signed)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	assert_int_equal(set_notice(WEST_TOWER, "west", DAY), 0);
+	assert_int_equal(set_price(TOWER, "east", "p",
+				 "300 + 20 * length * (start < 03:00)"),
+		0);
+	wait_until(WEDNESDAY);
+	struct booked made = book_with_alternate(500, 1200);
+
+	assert_int_equal(
+		amend_for(&made.id, made.start + 3 * HOUR, 60, 500), 0);
+	divert_by_closure(&made.id);
+	assert_int_equal(due_of(&made.id), 300);
+}
+
+TEST(a_longer_window_is_free_at_an_alternate_that_has_become_free)
+{
+	if (test_protocol() < 3)
+		skip();
+
+	struct booked made = book_with_alternate(500, 1200);
+	assert_int_equal(set_price(TOWER, "east", "p", ""), 0);
+	assert_int_equal(amend_for(&made.id, made.start, 60, 0), 0);
+	reload();
+	divert_by_closure(&made.id);
+	assert_int_equal(due_of(&made.id), 0);
+}
+
 /* At night, the alternate east/a costs what the booked pad does. */
 TEST(a_delay_signs_for_an_alternate_that_had_no_rate)
 {
