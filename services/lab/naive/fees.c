@@ -137,7 +137,8 @@ static bool cannot_fly(struct naive *naive, const struct naive_entry *entry)
 		       !naive_party(naive, &entry->owner)->up);
 }
 
-/* Count a reservation in `sum` if its delays are no longer due. */
+/* Count a reservation in `sum` if its delays are no longer due. A window
+ * without a price has no line, so it does not count. */
 static void drop_delays(
 	struct naive *naive, struct naive_entry *entry, uint64_t *sum)
 {
@@ -147,7 +148,7 @@ static void drop_delays(
 	if (naive->protocol.version < 3 || entry->terms.carried == 0 ||
 		(entry->terms.has_moved && has_flown))
 		return;
-	++*sum;
+	*sum += entry->terms.rate.agreed.applies;
 	entry->terms.carried = 0;
 }
 
