@@ -91,7 +91,8 @@ def cut_off_percent(rows, begin, end):
 
 class Traffic:
     """Counts the bytes of each process, in both directions. Call sample() every second,
-    because the kernel drops the counts of a closed connection."""
+    because the kernel drops the counts of a closed connection. The benchmark must have
+    been started with machine.as_root()."""
 
     def __init__(self, pattern='"perch-controlle"'):
         """`pattern` matches a line of ss up to the program's name."""

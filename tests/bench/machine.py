@@ -29,6 +29,14 @@ def refuse_quick_build(programs):
         sys.exit(f"run/bench.sh: {build} is a quick build; run `run/build.sh bench` for it")
 
 
+def as_root():
+    """Return the words that let a command see the sockets of its own children.
+
+    Perch's programs forbid core dumps, so `ss` names them only for root. An ordinary
+    user becomes root of a new user namespace."""
+    return ["unshare", "--map-root-user"] * (os.geteuid() != 0)
+
+
 def output(*command, check=True):
     """Run a command, and return what it prints. If it fails and `check` is set,
     the benchmark ends with its error message."""

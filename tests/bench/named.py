@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import machine
 import results
 from cluster import DOUBLES, ROOT
 
@@ -62,7 +63,7 @@ def run(name, arguments):
     program = Path(folder, first)
     if not os.access(program, os.X_OK):
         sys.exit(f"run/bench.sh: there is no {program}; build it, or unset PERCH_BIN")
-    command = [program, *words, *arguments]
+    command = [*machine.as_root() * (name == "phone"), program, *words, *arguments]
     if name in WITH_HELP:
         os.execv(program, command)
 

@@ -307,7 +307,7 @@ def started(parts, root, programs, options):
     job = {name: getattr(options, name) for name in ("flights", "controllers", "duration")}
     job |= {"parts": parts, "root": str(root), "programs": str(programs)}
     command = [
-        *lossy_link.NAMESPACE * ("lossy" in parts),
+        *(lossy_link.NAMESPACE if "lossy" in parts else machine.as_root()),
         sys.executable,
         __file__,
         json.dumps(job),
