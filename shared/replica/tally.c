@@ -302,7 +302,9 @@ bool tally_build_certificate(struct replica *replica,
 	effect->height = statement->height;
 	effect->bytes = replica_effects_copy(out, view_of(bytes, size));
 	effect->block.hash = statement->hash;
-	effect->ok = is_change;
+	/* A quorum may have signed another block than this node's change. */
+	effect->ok = is_change &&
+		     hash_equal(&statement->hash, &replica->ledger.change.hash);
 	replica->halted = replica->halted || !is_good;
 	return true;
 }

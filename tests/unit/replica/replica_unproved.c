@@ -16,6 +16,7 @@ static struct {
 	uint64_t count;
 	bool has_asked; /* for blocks */
 	uint64_t cut;   /* the height of the last REPLICA_EFFECT_REPLAY */
+	unsigned certificates, change_proofs;
 } bench;
 
 static void record_effect(const struct replica_effect *effect)
@@ -28,6 +29,10 @@ static void record_effect(const struct replica_effect *effect)
 		bench.has_asked = true;
 	if (effect->type == REPLICA_EFFECT_REPLAY)
 		bench.cut = effect->height;
+	if (effect->type == REPLICA_EFFECT_CERTIFIED) {
+		bench.certificates++;
+		bench.change_proofs += effect->ok;
+	}
 }
 
 static void make_chain(uint8_t chain)
@@ -247,6 +252,28 @@ TEST(a_later_change_needs_the_voters_before_it)
 	assert_int_equal(replica_proved_height(self.replica), 0);
 	assert_int_equal(prove(&bench.blocks[2], 1), ERR_OK);
 	assert_int_equal(replica_proved_height(self.replica), 2);
+}
+
+/* A node stores the proof of a change with its own block of that height, and
+ * does not verify it again. */
+TEST(the_certificate_of_another_block_proves_no_change)
+{
+	struct tx_builder builder;
+
+	make_chain(CHAIN_RAFT);
+	start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, 0);
+	add_set_node(&builder, 1, "gone", MEMBER_LEAVES);
+	assert_int_equal(
+		pool_put(&self.maker, &builder, AUTHORITY, self.genesis),
+		ERR_OK);
+	add_block();
+	struct vote_statement other = start_with_log("raft", 0);
+
+	other.hash.bytes[0] ^= 1;
+	for (int node = 2; node <= LIAR; node++)
+		sign_as(node, &other);
+	assert_int_equal(bench.certificates, 1);
+	assert_int_equal(bench.change_proofs, 0);
 }
 
 /* The engine no longer has the hashes of the changes' blocks. */
