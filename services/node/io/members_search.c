@@ -172,7 +172,8 @@ void io_members_work(struct io *io, time_ms now)
 
 /* Check a change against this node's ledger, because the index keeps it for
  * good. A lying peer could invent a reset, which only one voter signs. It could
- * also send only the removals, until it seems to be the only voter.
+ * also send only the removals, until it seems to be the only voter. Above the
+ * final block, no state shows that gap, and io_signers would use such voters.
  *
  * ERR_RESET: the ledger has another block at that height. Other errors are
  * those of io_statement. */
@@ -186,7 +187,7 @@ static enum err check_change(struct io *io, struct view certified)
 	enum err err = io_statement(io, change.statement.height, &own);
 	if (err == ERR_OK && !statement_same_block(&own, &change.statement))
 		return ERR_RESET;
-	if (change.node.role != NODE_ALONE &&
+	if (err != ERR_BEHIND && change.node.role != NODE_ALONE &&
 		members_are_trusted(&io->proved.rebuilt))
 		return ERR_OK; /* even if this node lacks the block */
 	return err;

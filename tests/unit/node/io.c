@@ -552,19 +552,34 @@ TEST(a_change_of_another_chain_is_refused)
 	assert_false(takes_change(&(struct peer){.name = "asked"}, 0));
 }
 
+/* Open a node that lacks its final block 1, as after it has fetched a state. */
+static void open_without_block(void)
+{
+	assert_int_equal(open_io(), ERR_OK);
+	bench.io->replica->ledger.final = 1;
+}
+
 /* A liar can leave out changes until it seems to be the only voter. */
 TEST(a_change_without_its_block_needs_an_honest_voter)
 {
-	assert_int_equal(open_io(), ERR_OK);
+	open_without_block();
 	assert_false(takes_change(&(struct peer){.name = "asked"}, 1));
 	assert_true(takes_change(&(struct peer){.name = "asked"}, 0));
+}
+
+/* After a restart, the voters after such a change would vouch for snapshots,
+ * although the liar has left out the changes that added others. */
+TEST(a_change_above_the_final_block_is_refused)
+{
+	assert_int_equal(open_io(), ERR_OK);
+	assert_false(takes_change(&(struct peer){.name = "asked"}, 0));
 }
 
 TEST(only_the_asked_peer_continues_the_search)
 {
 	struct peer peer = {.name = "peer", .key = node_keys(1)->key};
 
-	assert_int_equal(open_io(), ERR_OK);
+	open_without_block();
 	assert_false(takes_change(&peer, 0));
 	bench.io->proved.asked = peer.key;
 	assert_true(takes_change(&peer, 0));
