@@ -515,6 +515,37 @@ TEST(a_short_outage_does_not_end_the_claim)
 	}
 }
 
+/* The measurements still count, so the pads look usable. */
+TEST(a_slow_link_carries_commands)
+{
+	FOR_BOTH {
+		claim_delay = 2400;
+		advance(10000);
+		take_off();
+		prepare(KANSAI);
+		advance(15000);
+		assert_string_equal(pad_of(KANSAI).ready.aircraft, "JA01");
+		assert_string_equal(ports.list[KANSAI].aircraft, "");
+		land();
+	}
+}
+
+TEST(a_link_that_carries_no_command_is_named)
+{
+	FOR_BOTH {
+		claim_delay = 6000;
+		wait_refusal(HANEDA, "no link to the MQTT broker");
+		advance(10000);
+		assert_false(claim_holds(sides[HANEDA].device, 0));
+		assert_string_not_equal(pad_of(HANEDA).refusal, "");
+
+		claim_delay = 0;
+		WAIT_UNTIL(pad_of(HANEDA).refusal[0] == '\0');
+		lost = "perch/device/haneda-A";
+		wait_refusal(HANEDA, "no link to the MQTT broker");
+	}
+}
+
 /* Then nobody would notice a second controller. */
 TEST(the_broker_drops_the_claims)
 {

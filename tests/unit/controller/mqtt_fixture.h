@@ -31,9 +31,11 @@ static struct perch_reservation flight[2]; /* from haneda to kansai */
 static time_ms now;
 static struct {
 	char topic[100], *text;
+	time_ms due; /* not 0: it is delivered then */
 } sent[SENT_MAX];
 static size_t sent_count;
-static const char *lost; /* messages whose topic ends so are lost */
+static const char *lost;    /* messages whose topic ends so are lost */
+static time_ms claim_delay; /* a claim needs so long to come back */
 
 static bool ends_with(const char *text, const char *end)
 {
@@ -45,8 +47,19 @@ static bool passes(const char *topic, const char *text)
 {
 	assert_true(sent_count < SENT_MAX);
 	snprintf(sent[sent_count].topic, sizeof(sent[0].topic), "%s", topic);
+	bool is_late = claim_delay != 0 && strstr(text, "\"online\"") != NULL;
+	sent[sent_count].due = is_late ? now + claim_delay : 0;
 	sent[sent_count++].text = strdup(text);
-	return lost == NULL || !ends_with(topic, lost);
+	return !is_late && (lost == NULL || !ends_with(topic, lost));
+}
+
+static void deliver_late(void)
+{
+	for (size_t i = 0; claim_delay != 0 && i < sent_count; i++) {
+		if (sent[i].due == now)
+			memory_broker_deliver(
+				sent[i].topic, sent[i].text, false);
+	}
 }
 
 static void forget_sent(void)
@@ -133,6 +146,7 @@ static void advance(time_ms how_long)
 {
 	for (time_ms end = now + how_long; now < end;) {
 		ports_step(&ports, now += STEP_MS);
+		deliver_late();
 		for (size_t i = 0; i < SIDES; i++) {
 			if (sides[i].device != NULL)
 				driver->poll(sides[i].device, now);
@@ -191,6 +205,7 @@ static void begin(bool are_docks)
 	now = 1800000000000;
 	memory_broker = (struct memory_broker){.session = 1, .passes = passes};
 	lost = NULL;
+	claim_delay = 0;
 
 	ports = (struct simulated_ports){.now = now, .checks_bookings = true};
 	assert_true(ports_add(&ports, "haneda-A,kansai-A", are_docks));

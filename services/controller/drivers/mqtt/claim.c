@@ -56,7 +56,9 @@ static void on_claim(struct mqtt *m, struct mqtt_pad *pad, const cJSON *json)
 			return; /* the will of our last connection */
 		if (!mqtt_is_recent(m, pad->echo_at, CLAIM_LASTS_MS))
 			pad->echo_since = listens_since(m);
-		pad->echo_at = sent;
+		pad->echo_at = m->now;
+		if (mqtt_is_recent(m, sent, DIALECT_FRESH_MS))
+			pad->prompt_at = m->now;
 	} else if (!cJSON_IsFalse(message_at(json, "online"))) {
 		snprintf(pad->rival, sizeof(pad->rival), "%s", id);
 		pad->rival_at = m->now;
@@ -87,7 +89,7 @@ bool claim_holds(const struct mqtt *m, size_t pad)
 {
 	const struct mqtt_pad *p = &m->pads[pad];
 	return m->session != 0 && !claim_has_rival(m, pad) &&
-	       mqtt_is_recent(m, p->echo_at, CLAIM_LASTS_MS) &&
+	       mqtt_is_recent(m, p->prompt_at, CLAIM_LASTS_MS) &&
 	       !mqtt_is_recent(m, p->echo_since, LISTEN_MS);
 }
 

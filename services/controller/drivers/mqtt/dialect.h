@@ -53,6 +53,7 @@ struct mqtt_pad {
 	/* claim.c */
 	time_ms claim_at;            /* time of the last claim; 0: one is due */
 	time_ms echo_since, echo_at; /* the link works since; our last echo */
+	time_ms prompt_at; /* arrival of the last echo that was not too late */
 	char rival[DIALECT_UUID_SIZE];
 	time_ms rival_at;
 };

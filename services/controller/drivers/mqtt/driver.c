@@ -254,10 +254,10 @@ static void measure(struct mqtt *m, size_t pad)
 	} else if (mqtt_is_recent(m, p->refused_at, DRIVER_REFUSAL_MS)) {
 		memcpy(state.refusal, p->refusal, sizeof(state.refusal));
 		state.is_weather = false;
-	} else if (p->echo_since == 0 &&
+	} else if (!mqtt_is_recent(m, p->prompt_at, DIALECT_FRESH_MS) &&
 		   !mqtt_is_recent(m, m->connected_at, DIALECT_FRESH_MS) &&
 		   is_confirmed(p, &state)) {
-		set_reason(m, &state, no_echo);
+		set_reason(m, &state, p->echo_at == 0 ? no_echo : no_broker);
 	}
 
 	if (mqtt_is_recent(m, state.measured, DIALECT_FRESH_MS) &&
