@@ -406,6 +406,42 @@ TEST(a_low_battery_is_not_called_to_a_stopped_pad)
 	assert_lands();
 }
 
+/* Somebody runs --try, or the link to the broker is congested. */
+TEST(a_stopped_pad_holds_its_aircraft_without_the_claim)
+{
+	for (int is_slow = 0; is_slow <= 1; is_slow++) {
+		if (is_slow)
+			finish();
+		begin_round_trip(3);
+		if (is_slow)
+			claim_delay = 8000;
+		else
+			start(RIVAL);
+		driver->bar(sides[HANEDA].device, 0, true);
+		advance(3 * MINUTE);
+		assert_true(ports.list[HANEDA].task.is_held);
+
+		claim_delay = 0;
+		kill_side(RIVAL);
+		driver->bar(sides[HANEDA].device, 0, false);
+		advance(10000);
+		clear_landing(HANEDA);
+		assert_lands();
+	}
+}
+
+/* It was cut off from the nodes, and the stop may have been released. */
+TEST(a_controller_that_leaves_to_its_successor_holds_nothing)
+{
+	begin_round_trip(3);
+	driver->bar(sides[HANEDA].device, 0, true);
+	start(RIVAL);
+	WAIT_UNTIL(pad_of(HANEDA).has_rival);
+	deliver(CRAFT, "osd", "'data':{'mode_code':9}");
+	stop(HANEDA);
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
 /* ---- two docks ---- */
 
 /* The aircraft is on its way to kansai. */

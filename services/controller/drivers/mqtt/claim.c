@@ -60,6 +60,9 @@ static void on_claim(struct mqtt *m, struct mqtt_pad *pad, const cJSON *json)
 		if (mqtt_is_recent(m, sent, DIALECT_FRESH_MS))
 			pad->prompt_at = m->now;
 	} else if (!cJSON_IsFalse(message_at(json, "online"))) {
+		/* Listen anew: a controller without the lease leaves now. */
+		if (!mqtt_is_recent(m, pad->rival_at, CLAIM_LASTS_MS))
+			pad->echo_since = m->now;
 		snprintf(pad->rival, sizeof(pad->rival), "%s", id);
 		pad->rival_at = m->now;
 	} else {
@@ -90,6 +93,14 @@ bool claim_holds(const struct mqtt *m, size_t pad)
 	const struct mqtt_pad *p = &m->pads[pad];
 	return m->session != 0 && !claim_has_rival(m, pad) &&
 	       mqtt_is_recent(m, p->prompt_at, CLAIM_LASTS_MS) &&
+	       !mqtt_is_recent(m, p->echo_since, LISTEN_MS);
+}
+
+bool claim_may_stop(const struct mqtt *m, size_t pad)
+{
+	const struct mqtt_pad *p = &m->pads[pad];
+	return m->session != 0 && !m->only_holds &&
+	       mqtt_is_recent(m, p->echo_at, CLAIM_LASTS_MS) &&
 	       !mqtt_is_recent(m, p->echo_since, LISTEN_MS);
 }
 

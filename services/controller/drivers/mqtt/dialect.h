@@ -157,5 +157,8 @@ bool claim_has_rival(const struct mqtt *m, size_t pad);
 /* True if a command reaches the broker now, and no other controller has claimed
  * the device. Only then may a command let anything move. */
 bool claim_holds(const struct mqtt *m, size_t pad);
+/* True if a command reaches the broker, however late, and this controller has
+ * not given way to a rival. That is enough to keep an aircraft from a pad. */
+bool claim_may_stop(const struct mqtt *m, size_t pad);
 
 #endif

@@ -844,7 +844,9 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 		dji_end_call(dock);
 		dock->steering = DJI_SENT_UNANSWERED;
 	}
-	if (!claim_holds(m, pad))
+	/* Without a command, the aircraft would land on a stopped pad. */
+	if (!claim_holds(m, pad) &&
+		!(m->pads[pad].is_barred && claim_may_stop(m, pad)))
 		return;
 	if (dji_aircraft_is_coming(dock) && !is_inside)
 		steer(m, pad);

@@ -203,7 +203,7 @@ static void explain_silence(
 	if (mqtt_is_recent(m, m->opened_at, DIALECT_FRESH_MS))
 		state->refusal[0] = '\0';
 	else if (m->session == 0 ||
-		 (p->echo_since != 0 &&
+		 (p->echo_at != 0 &&
 			 !mqtt_is_recent(m, p->echo_at, DIALECT_FRESH_MS / 2)))
 		set_reason(m, state, no_broker);
 	else if (mqtt_is_recent(m, p->skew_at, DIALECT_FRESH_MS))
