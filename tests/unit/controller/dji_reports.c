@@ -406,6 +406,25 @@ TEST(a_low_battery_is_not_called_to_a_stopped_pad)
 	assert_lands();
 }
 
+TEST(a_pilot_overrides_one_hold_but_no_later_stop)
+{
+	struct dock_task *task = &ports.list[HANEDA].task;
+
+	begin_hovering();
+	task->is_held = false;
+	advance(10000);
+	assert_false(task->is_held);
+
+	driver->bar(sides[HANEDA].device, 0, true);
+	advance(2000);
+	assert_true(task->is_held);
+
+	advance(10000);
+	task->is_held = false;
+	assert_lands();
+	assert_int_equal(count_sent("/services", ""), 2);
+}
+
 /* Somebody runs --try, or the link to the broker is congested. */
 TEST(a_stopped_pad_holds_its_aircraft_without_the_claim)
 {

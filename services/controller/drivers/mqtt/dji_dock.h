@@ -151,6 +151,7 @@ struct dji_dock {
 	time_ms landing_prepared_at;
 	time_ms landing_executed_at; /* 0: only prepared */
 	enum dji_steering steering;
+	bool was_barred; /* the pad, when the aircraft was last heard */
 	struct dji_progress
 		origin_progress;       /* the last one without a failure */
 	int64_t lost;                  /* error code: it is outside; 0: not */

@@ -4,8 +4,8 @@
  * itself at the end of its route. If it has no clearance by then, the dock is
  * told to let it hover. That is said once for a flight: an aircraft that
  * returns again has a pilot's command, or a low battery. An aircraft that
- * reports a reason why it cannot wait is never held. An abort stops any other
- * one again, also in its final descent.
+ * reports a reason why it cannot wait is never held. An abort, a stop or a
+ * closure holds any other one again, also in its final descent.
  */
 #include "dji_landing.h"
 
@@ -637,6 +637,14 @@ static void steer(struct mqtt *m, size_t pad)
 
 	warn_of_silence(m, pad);
 
+	/* A pilot who has overridden a hold has not overridden a later stop. A
+	 * silent aircraft only seems to return, and may hover. */
+	bool is_new_stop = false;
+	if (mqtt_is_recent(m, dock->followed.at, DIALECT_FRESH_MS)) {
+		is_new_stop = p->is_barred && !dock->was_barred;
+		dock->was_barred = p->is_barred;
+	}
+
 	/* A dock sees a landed aircraft only when its cover has closed. Neither
 	 * that aircraft gets a command, nor one that is back on its route. */
 	if ((dock->followed.phase == DJI_ON_GROUND && !returns) ||
@@ -652,7 +660,8 @@ static void steer(struct mqtt *m, size_t pad)
 			release(m, pad, phase);
 		else if (returns || lands)
 			dock->steering = DJI_SENT_LAND;
-	} else if (must_hold(m, pad, phase)) {
+	} else if (must_hold(m, pad, phase) ||
+		   (is_new_stop && (returns || lands))) {
 		p->must_stop = false;
 		log_info("dji", "%s hovers at %s until it is cleared to land",
 			dock->landing_aircraft, dock->serial);
