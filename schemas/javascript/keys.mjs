@@ -14,6 +14,12 @@ context.maxSockets = Math.max(
   Math.min(16384, context.maxSocketsLimit),
 );
 
+// With this option, a small message keeps the whole buffer into which it was read.
+// Then the limit on bytes in relay.mjs would not limit memory.
+const ZERO_COPY_RECV = 10;
+// @ts-expect-error zeromq.js has no public name for it.
+context.setBoolOption(ZERO_COPY_RECV, false);
+
 /**
  * @param {...Uint8Array} parts
  * @returns {Uint8Array}
@@ -151,20 +157,14 @@ export class Identity {
   }
 
   /**
-   * Return a connected socket. Only the server with this key can answer. ipv6:
-   * use the IPv6 address of a host that has one. `watch` gets the socket before
-   * it connects, and so misses no event.
-   * @param {string} endpoint
+   * Return a socket for one connection. Only the server with this key can answer.
    * @param {Uint8Array} server
-   * @param {boolean} ipv6
-   * @param {(socket: Dealer) => void} watch
    */
-  connect(endpoint, server, ipv6, watch) {
-    const socket = new Dealer({
-      ipv6,
+  socketFor(server) {
+    return new Dealer({
       linger: 0,
       maxMessageSize: 65569,
-      handshakeInterval: 10000,
+      reconnectInterval: 2 ** 30, // never: another program may have the relay's port
       heartbeatInterval: 2000,
       heartbeatTimeout: 6000,
       receiveHighWaterMark: 0,
@@ -172,8 +172,5 @@ export class Identity {
       curveSecretKey: z85(this.#curveSecret),
       curveServerKey: z85(curveKey(server)),
     });
-    watch(socket);
-    socket.connect(endpoint);
-    return socket;
   }
 }

@@ -1,6 +1,7 @@
 // Send one request to one server (schemas/protocol.md, sections 3 and 5).
 import {NoAnswer, Refused, verify} from "./errors.mjs";
 import {decode, hex, names, pack, rules} from "./messages.mjs";
+import {Relay} from "./relay.mjs";
 /** @import {Messages} from "#messages" */
 /** @import {Fields, FieldsOf} from "./codec.mjs" */
 /** @import {Server} from "./genesis.mjs" */
@@ -16,13 +17,13 @@ const ANSWER_MS = 3000; // a server that has not answered by then is down
 const HELLO_MAX_MS = 12000; // over a slow link, the first answer takes longer
 const SILENT = "does not answer";
 const BUNDLE_MAX = 16;
-const SURPLUS_MAX = 64; // unrequested answers on a link; libzmq would keep any number
-// The events of a socket that end a link: the cause, and the milliseconds until
-// the next attempt. A server limits the rate of each address's handshakes.
+// The events of a socket or relay that end a link: the cause, and the milliseconds
+// until the next attempt. A server limits the rate of each address's handshakes.
 /** @type {Record<string, [string, number]>} */
 const FAILURES = {
   "connect:retry": ["accepts no connection", 250],
   disconnect: ["has closed the connection", 500],
+  excess: ["has sent more data than was requested", 500],
   "handshake:error:auth": [
     "does not admit this key; give Client an enrolled key " +
       "(perch-wallet register observer)",
@@ -46,12 +47,12 @@ const TEMPORARY = [
 export class Waits extends NoAnswer {}
 
 /**
- * Return the option ipv6 of each socket that tries to reach an endpoint. A
+ * Return the address family of each socket that tries to reach an endpoint. A
  * socket tries one address only, so a name needs a socket for each kind.
  * @param {string} endpoint
  */
-const ipv6Options = (endpoint) =>
-  /^tcp:\/\/(\[|[0-9.]+:)/.test(endpoint) ? [true] : [true, false];
+const familiesOf = (endpoint) =>
+  /^tcp:\/\/(\[|[0-9.]+:)/.test(endpoint) ? [0] : [6, 4];
 
 /** @param {string} text */
 const printable = (text) => text.replace(/\p{C}/gu, "?");
@@ -81,8 +82,8 @@ function unbundle(frames) {
 // The connection to one server. Many requests can wait at the same time. Of its
 // sockets, only the first that gets an answer stays.
 class Link {
-  /** @type {Set<Socket>} */
-  sockets = new Set();
+  /** @type {Map<Socket, Relay>} */
+  sockets = new Map();
   /** @type {Promise<void>} */
   greeted;
   isConnecting = true;
@@ -94,7 +95,6 @@ class Link {
   problem = SILENT;
   retryAt = 0; // until then, a failed link is not replaced
   #requests = 0;
-  #surplus = 0;
   /** @type {Frames[]} */
   #bundle = []; // not sent yet
   /** @type {Map<string, (answer?: Answer) => void>} */
@@ -112,20 +112,29 @@ class Link {
   }
 
   connect() {
-    const {request, key} = this.server;
-    try {
-      for (const ipv6 of ipv6Options(request)) {
-        const socket = this.identity.connect(request, key, ipv6, (made) => {
-          this.sockets.add(made);
-          this.#watch(made, made.events).catch(() => {});
-        });
-        this.#read(socket).catch(() => {}); // it ends with the socket
-      }
-    } catch (error) {
-      // the ledger takes any endpoint
-      this.problem = `cannot be used: ${error.message}`;
-      this.close();
-    }
+    const opened = familiesOf(this.server.request).map((family) =>
+      this.#open(family).catch((error) => {
+        // The ledger takes any endpoint, and a process can run out of sockets.
+        this.problem = `cannot be used: ${error.message}`;
+        this.close();
+      }),
+    );
+    this.#sending = Promise.all(opened);
+  }
+
+  /** @param {number} family */
+  async #open(family) {
+    const socket = this.identity.socketFor(this.server.key);
+    const relay = new Relay(
+      () => this.#waiting.size,
+      (event) => this.#onEvent(socket, event),
+    );
+    this.sockets.set(socket, relay);
+    this.#watch(socket, socket.events).catch(() => {});
+    this.#read(socket, relay).catch(() => {}); // it ends with the socket
+    await relay.open(socket, this.server.request, family).catch((error) => {
+      if (!socket.closed) throw error;
+    });
   }
 
   /**
@@ -133,42 +142,52 @@ class Link {
    * @param {Socket["events"]} events The caller opens them, because that can fail.
    */
   async #watch(socket, events) {
-    for await (const {type} of events) {
-      if (type === "handshake") this.#endHandshake();
-      if (!FAILURES[type] || !this.sockets.delete(socket)) continue;
-      socket.close();
-
-      // Of two sockets, the one that has reached a server has the better cause.
-      const [problem, pauseMs] = FAILURES[type];
-      if (performance.now() + pauseMs > this.retryAt)
-        [this.problem, this.retryAt] = [problem, performance.now() + pauseMs];
-      if (this.sockets.size === 0) this.close();
-    }
+    for await (const {type} of events) this.#onEvent(socket, type);
   }
 
-  /** @param {Socket} socket */
-  async #read(socket) {
+  /**
+   * @param {Socket} socket
+   * @param {string} type
+   */
+  #onEvent(socket, type) {
+    if (type === "handshake") this.#endHandshake();
+    if (!FAILURES[type] || !this.sockets.has(socket)) return;
+    this.#closeSocket(socket);
+
+    // Of two sockets, the one that has reached a server has the better cause.
+    const [problem, pauseMs] = FAILURES[type];
+    if (performance.now() + pauseMs > this.retryAt)
+      [this.problem, this.retryAt] = [problem, performance.now() + pauseMs];
+    if (this.sockets.size === 0) this.close();
+  }
+
+  /**
+   * @param {Socket} socket
+   * @param {Relay} relay
+   */
+  async #read(socket, relay) {
     for await (const [id, data] of socket) {
       this.#endHandshake(); // an answer can overtake that event
       // A socket that was just closed can still deliver its answer.
       if (this.sockets.has(socket)) this.#closeSockets(socket);
-      let isRequested = false;
       for (const answer of unbundle({request: id, envelope: data})) {
         this.#waiting.get(hex(answer.request))?.(answer);
-        if (this.#waiting.delete(hex(answer.request))) isRequested = true;
-      }
-      if (!isRequested && ++this.#surplus > SURPLUS_MAX) {
-        this.problem = "sends answers that were not requested";
-        this.retryAt = performance.now() + ANSWER_MS;
-        this.close();
+        if (this.#waiting.delete(hex(answer.request))) relay.noteAnswer();
       }
     }
   }
 
+  /** @param {Socket} socket */
+  #closeSocket(socket) {
+    this.sockets.get(socket).close();
+    this.sockets.delete(socket);
+    socket.close();
+  }
+
   /** @param {Socket} [but] */
   #closeSockets(but) {
-    for (const socket of this.sockets)
-      if (socket !== but && this.sockets.delete(socket)) socket.close();
+    for (const socket of this.sockets.keys())
+      if (socket !== but) this.#closeSocket(socket);
   }
 
   close() {
@@ -182,7 +201,7 @@ class Link {
     // A socket can send one message at a time.
     this.#sending = this.#sending.then(() =>
       Promise.allSettled(
-        [...this.sockets].map(async (socket) =>
+        [...this.sockets.keys()].map(async (socket) =>
           socket.send([request, envelope]),
         ),
       ),

@@ -537,16 +537,15 @@ def test_python_passes_a_stranger():
 
 # The same in JavaScript. It prints the number of sockets that stay.
 ASK = """
-const [folder, path, speed] = process.argv.slice(1);
+const [folder, path] = process.argv.slice(1);
 const { Identity } = await import(`${folder}/keys.mjs`);
 const { Links } = await import(`${folder}/links.mjs`);
 const { network, nodes: [{ key, request }] } = JSON.parse(
     (await import("node:fs")).readFileSync(path));
 const sockets = [];
 const links = new Links(new (class extends Identity {
-    connect(...words) {
-        const socket = super.connect(...words);
-        while (speed === "slow" && socket.ipv6 && socket.writable);
+    socketFor(key) {
+        const socket = super.socketFor(key);
         sockets.push(socket);
         return socket;
     }
@@ -564,13 +563,13 @@ links.close();"""
 
 @pytest.mark.separate
 def test_javascript():
-    def asks(path, speed):
+    def asks(path):
         code, out, err = run(
-            "node", "--input-type=module", "-e", ASK, file("schemas/javascript"), path, speed
+            "node", "--input-type=module", "-e", ASK, file("schemas/javascript"), path
         )
         assert code == 0 and out == "1\n", out + err
 
     for path in descriptions():
-        asks(path, "quick")
+        asks(path)
     with beside_a_stranger() as path:
-        asks(path, "slow")
+        asks(path)

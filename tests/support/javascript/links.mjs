@@ -5,12 +5,13 @@ import {createServer} from "node:net";
 import test from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
 import {NoAnswer, OutcomeUnknown, Refused} from "perch-client";
-import {Dealer, Observer} from "zeromq";
+import {Dealer, Observer, context} from "zeromq";
 import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
 import {Members} from "./node_modules/perch-client/members.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
 import {Network} from "./node_modules/perch-client/network.mjs";
+import {Relay} from "./node_modules/perch-client/relay.mjs";
 import {
   clientOf,
   directory,
@@ -41,10 +42,16 @@ async function serverOf(t, greeting, answer) {
   return `tcp://127.0.0.1:${server.address().port}`;
 }
 
+function limitUnread(t, limits) {
+  const before = {...Relay};
+  Object.assign(Relay, limits);
+  t.after(() => Object.assign(Relay, before));
+}
+
 test("a first node that is silent costs no timeout", async (t) => {
   const silent = await serverOf(t, "", "");
   disableTimeouts(t);
-  redirect(t, (to, key) => (to === nodes[0].request ? [silent, key] : null));
+  redirect(t, (to) => (to === nodes[0].request ? silent : null));
   const reach = t.mock.method(Links.prototype, "reach");
   await clientOf(t, "alice").reserve(...slots(1));
 
@@ -94,8 +101,11 @@ test("an answer can come before the event of the handshake", async (t) => {
 });
 
 test("unrequested answers close a link", {timeout: 20000}, async (t) => {
+  limitUnread(t, {unreadMax: 2000, answerMax: 1000});
   const send = t.mock.method(Dealer.prototype, "send");
-  await clientOf(t, "alice").ask("head");
+  const client = clientOf(t, "alice");
+  for (let i = 0; i < 100; i++) await client.ask("head");
+  assert(send.mock.calls.every((call) => !call.this.closed));
 
   // The node answers each copy of the last request.
   const {this: socket, arguments: request} = send.mock.calls.at(-1);
@@ -103,9 +113,30 @@ test("unrequested answers close a link", {timeout: 20000}, async (t) => {
   while (!socket.closed) await sleep(20);
 });
 
+test("undelivered bytes close a link", {timeout: 20000}, async (t) => {
+  const ask = t.mock.method(Links.prototype, "ask");
+  await clientOf(t, "alice").ask("head");
+  const {this: links, arguments: query} = ask.mock.calls.at(-1);
+  assert(
+    !context.getBoolOption(10),
+    "frames are copied out of the read buffer",
+  );
+
+  // The bytes are those of honest answers, which a new client never receives.
+  disableTimeouts(t);
+  limitUnread(t, {unreadMax: 2000, answerMax: 0});
+  t.mock.method(Dealer.prototype, "receive", () => new Promise(() => {}));
+  const deaf = new Links(links.identity, links.chain);
+  t.after(() => deaf.close());
+  await assert.rejects(
+    Promise.all(Array.from({length: 50}, () => deaf.ask(...query))),
+    /more data than was requested/,
+  );
+});
+
 test("a transaction that was not sent has no unknown outcome", async (t) => {
   disableTimeouts(t);
-  redirect(t, (_, key) => [CLOSED, key]);
+  redirect(t, () => CLOSED);
   const client = clientOf(t, "alice", {timeoutMs: 50});
   const [slot] = slots(1),
     file = `${directory}/unsent.tx`;
@@ -257,7 +288,7 @@ test("a stream says that its key is not admitted, and goes on", async (t) => {
   const greeting = "\xff\0\0\0\0\0\0\0\0\x7f\x03\x01CURVE".padEnd(64, "\0");
   const refusing = await serverOf(t, greeting, "\x04\x0a\x05ERROR\x03400");
   disableTimeouts(t);
-  redirect(t, (_, key) => [refusing, key]);
+  redirect(t, () => refusing);
   const next = clientOf(t, "alice").blocks().next();
   for await (const [{message}] of on(process, "warning"))
     if (message.includes("does not admit this key")) break;

@@ -2,8 +2,8 @@
 // servers that lie to them.
 import {readFileSync} from "node:fs";
 import {Client} from "perch-client";
-import {Identity} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
+import {Relay} from "./node_modules/perch-client/relay.mjs";
 
 export const directory = process.argv[2];
 export const {genesis, nodes, evaluator} = JSON.parse(
@@ -43,20 +43,12 @@ export function tamper(t, change) {
   });
 }
 
-/** route(endpoint, key) may return another endpoint and key. */
+/** route(endpoint) may return another endpoint. */
 export function redirect(t, route) {
-  const {connect} = Identity.prototype;
-  t.mock.method(
-    Identity.prototype,
-    "connect",
-    function (endpoint, key, ...rest) {
-      return connect.call(
-        this,
-        ...(route(endpoint, key) ?? [endpoint, key]),
-        ...rest,
-      );
-    },
-  );
+  const {open} = Relay.prototype;
+  t.mock.method(Relay.prototype, "open", function (socket, endpoint, family) {
+    return open.call(this, socket, route(endpoint) ?? endpoint, family);
+  });
 }
 
 /** No request times out, so a client that waits for that fails its test. */
