@@ -261,6 +261,7 @@ def test_undelivered_bytes_close_a_connection(world, patient, monkeypatch):
         links, node = client._links, client._network.in_order()[0]
         for _ in range(30):  # delivered bytes do not count
             links.ask(node, "head_query")
+        assert links.io.context.get(10) == 0, "frames are copied out of the read buffer"
         connection = links.io.connections[node]
         monkeypatch.setattr(connection, "read", lambda ready: None)
         # The first measurement after a read counts all bytes as delivered.

@@ -27,6 +27,9 @@ from .messages import NAMES, RULES, Fields, decode, pack
 
 HEAD_START_S = 0.25  # of the preferred server's handshake, as in RFC 8305
 CHECK_S = 0.05
+# With this option, a small frame keeps the whole buffer into which it was read. Then
+# the limit on unread bytes would not limit memory.
+ZERO_COPY_RECV = 10
 TEMPORARY = ("behind", "busy", "disk_full", "full", "signers", "timeout", "unreachable", "waits")
 
 
@@ -45,6 +48,7 @@ class IoThread:
         self.inbox: collections.deque[Request] = collections.deque()
         self.is_stopping = self.is_woken = self.has_ended = False
         self.context: zmq.Context[zmq.Socket[bytes]] = zmq.Context()
+        self.context.set(ZERO_COPY_RECV, 0)
         self.reader, self.writer = socket.socketpair()
         self.writer.setblocking(False)
         self.writer_lock = threading.RLock()
