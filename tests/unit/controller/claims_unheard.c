@@ -181,6 +181,41 @@ TEST(a_quadplane_that_waits_in_another_mode_blocks_nothing)
 	assert_string_equal(state_of(A)->overhead, "");
 }
 
+/* The new process has not heard ON_GROUND. A standby has only the ledger. */
+TEST(a_restart_frees_no_pad_under_a_quadplane_that_reports_in_air)
+{
+	for (int is_standby = 0; is_standby <= 1; is_standby++) {
+		was_replaced = is_standby;
+		start(APART);
+		lose_at(ON_GROUND, 0);
+		struct perch_reservation stay = {.pad = "A",
+			.start = fleet.now,
+			.state = PERCH_OCCUPIED};
+
+		start(APART);
+		book(stay);
+		one->vehicle->is_vtol = true;
+		be(one, IN_AIR, 0);
+		book(stay);
+		assert_pads("landing without a clearance: JA01", "empty");
+
+		be(one, IN_AIR, FAR);
+		assert_pads("empty", "empty");
+	}
+}
+
+TEST(a_quadplane_without_a_position_does_not_leave_by_in_air)
+{
+	start(APART);
+	one->vehicle->is_vtol = true;
+	be(one, ON_GROUND, 0);
+	be(one, ON_GROUND, NO_FIX);
+	be(one, IN_AIR, NO_FIX);
+	fleet.now += FLEET_AWAY_MS;
+	settle();
+	assert_pads(no_position, "empty");
+}
+
 TEST(a_silent_quadplane_far_away_blocks_no_other_pad)
 {
 	start(APART);

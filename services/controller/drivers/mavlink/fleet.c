@@ -446,8 +446,10 @@ static void in_air(
 	} else if (vehicle->place == PLACE_UNKNOWN) {
 		find_take_off(fleet, vehicle);
 	}
-	if (vehicle->place != PLACE_AIR || vehicle->stood != 0)
+	if (vehicle->place != PLACE_AIR || vehicle->stood != 0) {
 		begin_flight(vehicle, vehicle->air_since);
+		presumed_note_lift_off(fleet, vehicle);
+	}
 	vehicle->place = PLACE_AIR;
 	vehicle->has_flown = true;
 }

@@ -208,6 +208,9 @@ void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
  * IN_AIR. In the mode QRTL, it can do so for minutes after a touchdown in a
  * radio gap. In another mode, it may be waiting, and must block nobody. */
 unsigned presumed_below(const struct vehicle *vehicle);
+/* Let such a QuadPlane keep the pads that it seems to have left. After a
+ * restart, or without a position, nothing shows that its IN_AIR is false. */
+void presumed_note_lift_off(const struct fleet *fleet, struct vehicle *vehicle);
 /* End the claims of an aircraft that is heard in the air. A QuadPlane keeps
  * presumed_below until it moves away or climbs. */
 void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle);

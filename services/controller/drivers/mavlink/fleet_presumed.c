@@ -66,12 +66,21 @@ void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle)
 	fleet->needs_look |= pads;
 }
 
-unsigned presumed_below(const struct vehicle *vehicle)
+static bool may_be_down(const struct vehicle *vehicle)
 {
 	return vehicle->is_vtol && vehicle->reported == IN_AIR &&
-			       !vehicle->has_other_mode
-		       ? vehicle->presumed
-		       : 0;
+	       !vehicle->has_other_mode;
+}
+
+unsigned presumed_below(const struct vehicle *vehicle)
+{
+	return may_be_down(vehicle) ? vehicle->presumed : 0;
+}
+
+void presumed_note_lift_off(const struct fleet *fleet, struct vehicle *vehicle)
+{
+	if (may_be_down(vehicle))
+		presumed_add(fleet, vehicle, vehicle->left);
 }
 
 void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle)
