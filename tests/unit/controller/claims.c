@@ -216,7 +216,6 @@ TEST(lost_on_its_way)
 	assert_pads(unheard, "empty");
 
 	be(one, ON_GROUND, FAR); /* JA01 is down in a field */
-	switch_off(one);
 	assert_pads("empty", "empty");
 }
 

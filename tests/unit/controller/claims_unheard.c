@@ -37,6 +37,25 @@ TEST(a_diversion_claims_its_pad)
 	assert_pads("empty", "empty");
 }
 
+TEST(a_silent_aircraft_in_a_field_may_fly_on)
+{
+	start(APART);
+	be(one, IN_AIR, FAR);
+	be_due("A");
+	be(one, ON_GROUND, FAR);
+	assert_pads("empty", "empty");
+
+	switch_off(one);
+	assert_pads(unheard, "empty");
+	be(one, ON_GROUND, FAR);
+	assert_pads("empty", "empty");
+
+	switch_off(one);
+	end_flight();
+	be(one, ON_GROUND, 2 * ERROR);
+	assert_pads(off, "empty");
+}
+
 TEST(an_early_clearance_claims_its_pad_without_an_order)
 {
 	start(APART);

@@ -849,12 +849,6 @@ void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate)
 		vehicle->sinks_until = fleet->now + FLEET_POSITION_MS;
 }
 
-bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	return vehicle->reported_at == 0 ||
-	       fleet->now - vehicle->reported_at > FLEET_SILENT_MS;
-}
-
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle)
 {
 	vehicle->received_at = fleet->now;

@@ -156,7 +156,13 @@ static inline bool fleet_has_positions(const struct fleet *fleet)
 	return false;
 }
 
-bool fleet_is_silent(const struct fleet *fleet, const struct vehicle *vehicle);
+static inline bool fleet_is_silent(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->reported_at == 0 ||
+	       fleet->now - vehicle->reported_at > FLEET_SILENT_MS;
+}
+
 /* True if an aircraft flies in a failsafe. Nobody may send it away. */
 bool fleet_must_land(const struct vehicle *vehicle);
 /* True if positions show that an aircraft comes down on a pad of this port for

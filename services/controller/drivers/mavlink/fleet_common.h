@@ -197,7 +197,7 @@ static inline bool is_overhead(
 /* Claim pads on which the aircraft may have come to stand unheard. */
 void presumed_add(
 	const struct fleet *fleet, struct vehicle *vehicle, unsigned pads);
-/* Do so for the pads on which it is due, unless it was seen to land. */
+/* Do so for the pads on which it is due, unless it is known to be down. */
 void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle);
 /* Record the flight of a landing that is due. */
 void presumed_note_due(

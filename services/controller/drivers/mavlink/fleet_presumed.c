@@ -27,13 +27,22 @@ void presumed_add(
 	vehicle->has_other_mode = false;
 }
 
+/* True if an aircraft that was seen to land may have left again unheard. One
+ * that has come down on a pad here has arrived, also if the staff have carried
+ * it away since (fleet_vacated resets `has_flown`). */
+static bool may_fly_on(const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return fleet_is_silent(fleet, vehicle) && vehicle->has_flown &&
+	       vehicle->place != PLACE_PAD;
+}
+
 void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	unsigned new_pads = vehicle->due & ~vehicle->claims;
 	bool is_full =
 		__builtin_popcount(vehicle->presumed) >= FLEET_UNHEARD_PADS;
 
-	if (vehicle->has_stopped)
+	if (vehicle->has_stopped && !may_fly_on(fleet, vehicle))
 		return;
 	presumed_add(fleet, vehicle, vehicle->due);
 	if (is_full)
