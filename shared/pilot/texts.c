@@ -405,6 +405,10 @@ static void show_cleared_landing(
 	struct pilot *pilot, const char *pad, const char *until)
 {
 	const struct pilot_flight *flight = &pilot->flight;
+	/* The wallet insists for a crew that has not turned away. That crew may
+	 * only be slow, and must not think that the port has opened the pad. */
+	bool is_closed = (flight->legs[LEG_LANDING].reservation.flags &
+				 PERCH_INSISTS) != 0;
 
 	if (flight->goal.is_doubtful)
 		pilot_status(pilot, "unconfirmed",
@@ -419,6 +423,9 @@ static void show_cleared_landing(
 	else if (flight->goal.needs_steering)
 		pilot_status(pilot, "cleared",
 			N_("CLEARED to land %s by hand until %s"), pad, until);
+	else if (is_closed)
+		pilot_status(pilot, "cleared",
+			N_("still CLOSED, but CLEARED to land %s"), pad);
 	else
 		pilot_status(pilot, "cleared",
 			N_("CLEARED to land %s until %s"), pad, until);

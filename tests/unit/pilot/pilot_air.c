@@ -568,6 +568,18 @@ TEST(an_emergency_insists_on_a_closure_that_the_crew_has_read)
 	assert_true(ledger.insists && ledger.has_read);
 }
 
+/* A crew that is slow to turn away must not think that the pad has opened. */
+TEST(a_clearance_for_a_closed_pad_still_shows_the_closure)
+{
+	divert();
+	ledger.is_blocked = true;
+	ledger.closed_from = began;
+	assert_declares_in_time();
+	clear(landing, 3 * MINUTE);
+	run_for(5 * SECOND);
+	assert_screen("still CLOSED, but CLEARED to land oshima/A");
+}
+
 TEST(a_new_closure_holds_until_the_crew_could_turn_away)
 {
 	divert();
