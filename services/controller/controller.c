@@ -59,6 +59,8 @@ void controller_open_to_hold(
 	struct controller *controller, const struct port_logic *port)
 {
 	const struct driver *driver = controller->driver;
+	const struct interlock_record *record =
+		&controller->orders.interlock.record;
 	struct driver_setup setup = controller->setup;
 
 	if (driver->open_to_hold == NULL || port->duty.was_replaced ||
@@ -66,6 +68,8 @@ void controller_open_to_hold(
 		return;
 
 	setup.data = &controller->orders.directory;
+	for (size_t i = 0; i < record->count; i++)
+		setup.has_take_off |= !record->orders[i].movement.is_arrival;
 	open_holder(controller, &setup, port->clock.now, driver->open_to_hold);
 
 	/* A landing that is under way may finish. */

@@ -45,6 +45,8 @@ struct driver_setup {
 	/* The ledger had the pad as unusable when the driver got it, and `data`
 	 * lacks the cause. That may be an aircraft which stands there. */
 	bool was_unusable[PERCH_PADS_MAX];
+	/* For open_to_hold: an earlier process's order to depart is open. */
+	bool has_take_off;
 };
 
 struct driver {
@@ -62,8 +64,9 @@ struct driver {
 	 * answer yet is no error. */
 	void (*open)(void *self, const struct driver_setup *setup, time_ms now);
 	/* Open the device without the lease, only to hold an aircraft that an
-	 * earlier process has expected, and that would land by itself. Return
-	 * false, and open nothing, if `setup->data` names no such aircraft.
+	 * earlier process has expected, and that would land by itself, or to
+	 * end its start when the stop button is pressed. Return false, and open
+	 * nothing, if `setup` and its `data` show no such aircraft.
 	 * The driver then gets only `resume`, `poll`, `pad_state` and `end`. It
 	 * must give way to any other controller, and cannot trust `now` to be
 	 * UTC. NULL: no aircraft lands by itself. */

@@ -7,11 +7,13 @@
 #define CRAFT "1581f6q8d245pOOeks87"
 
 static struct scratch_data data;
+static bool has_take_off;
 static struct simulated_port *const dock = &ports.list[HANEDA];
 
 static void clean_up(void)
 {
 	finish();
+	has_take_off = false;
 	sides[HANEDA].data = sides[KANSAI].data = NULL;
 	scratch_data_remove(&data);
 }
@@ -62,6 +64,7 @@ static bool restart_with_clock(size_t index, time_ms clock)
 	kill_side(index);
 	forget_sent();
 	configure(index);
+	side->setup.has_take_off = has_take_off;
 	if (driver->open_to_hold(side->device, &side->setup, clock))
 		return true;
 	free(side->device);
@@ -233,6 +236,59 @@ TEST(a_cleared_descent_goes_on_until_the_stop_button_is_pressed)
 	memory_broker_deliver("perch/device/haneda-A/stop", "1", false);
 	advance(STEP_MS);
 	assert_int_equal(count_sent("/services", "return_home_cancel"), 1);
+}
+
+/* Restart while the dock opens its cover for a flight to kansai. */
+static void restart_in_a_start(void)
+{
+	scratch_data_open(&data);
+	sides[HANEDA].data = &data.directory;
+	begin(true);
+	ports.is_real_time = true;
+	struct movement start = movement_of(HANEDA, MINUTE);
+
+	clear(HANEDA);
+	WAIT_UNTIL(dock->task.has_file);
+	dock->task.since = now + 10000;
+	has_take_off = true;
+	assert_true(restart_without_nodes());
+	driver->resume(sides[HANEDA].device, 0, &start);
+}
+
+TEST(a_start_goes_on_unless_the_stop_button_is_pressed)
+{
+	for (int presses = 0; presses <= 1; presses++) {
+		if (presses)
+			clean_up();
+		restart_in_a_start();
+		advance(4000);
+		assert_int_equal(count_sent("haneda-A/services", ""), 0);
+
+		if (presses)
+			memory_broker_deliver(
+				"perch/device/haneda-A/stop", "1", false);
+		advance(2000);
+		assert_int_equal(
+			count_sent("haneda-A/services", "flighttask_stop"),
+			presses);
+		advance(MINUTE);
+		assert_int_equal(
+			pad_of(HANEDA).is, presses ? PAD_OCCUPIED : PAD_EMPTY);
+	}
+}
+
+/* The order to depart is still open, although the aircraft has left. */
+TEST(a_press_after_the_start_holds_the_returning_aircraft)
+{
+	begin_flight();
+	struct movement start = movement_of(HANEDA, 0);
+
+	assert_true(restart_without_nodes());
+	driver->resume(sides[HANEDA].device, 0, &start);
+	memory_broker_deliver("perch/device/haneda-A/stop", "1", false);
+	assert_hovers(HANEDA);
+	assert_int_equal(count_sent("/services", ""),
+		count_sent("/services", "return_home_cancel"));
 }
 
 /* A claim of the restarted process would withdraw the standby's landing. */

@@ -274,12 +274,13 @@ TEST(only_a_current_timetable_ends_an_outage)
 /* ---- a driver that only holds an aircraft; see also dji_restart.c ---- */
 
 static size_t holder_polls;
-static bool is_pressed;
+static bool is_pressed, has_take_off;
 
 static bool open_to_hold(
 	void *device, const struct driver_setup *setup, time_ms now)
 {
-	(void)device, (void)setup, (void)now;
+	(void)device, (void)now;
+	has_take_off = setup->has_take_off;
 	return true;
 }
 
@@ -347,6 +348,22 @@ TEST(a_press_while_the_driver_holds_stops_the_pad_later)
 	run(20 * SECOND);
 	assert_non_null(controller.device);
 	assert_true(core_is_stopped(&port.core, 0));
+	controller_close(&controller);
+}
+
+TEST(the_driver_learns_of_an_open_order_to_depart)
+{
+	struct interlock_record *record = &controller.orders.interlock.record;
+
+	start_holding(false);
+	assert_false(has_take_off);
+	controller_close(&controller);
+
+	record->orders[record->count++] = (struct interlock_order){
+		.pad = "A", .movement = {.aircraft = "JA01"}};
+	driver.resume = NULL;
+	controller_open_to_hold(&controller, &port);
+	assert_true(has_take_off);
 	controller_close(&controller);
 }
 

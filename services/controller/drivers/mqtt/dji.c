@@ -379,6 +379,17 @@ static void dji_list_aircraft(const struct mqtt *m, struct aircraft_tags *out)
 	}
 }
 
+/* A driver that only holds has no order, so its steps of a task can only end an
+ * earlier process's start. They do so after a press of the stop button, and
+ * leave the commands for an aircraft in the air alone. */
+static bool must_end_start(const struct mqtt *m, size_t pad)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+
+	return m->pads[pad].is_barred && claim_holds(m, pad) &&
+	       (dock->fields[DJI_INSIDE].value == 1 || dock->step != DJI_IDLE);
+}
+
 static void dji_step(struct mqtt *m, size_t pad)
 {
 	/* A retained landing would have come before the claim's echo. */
@@ -386,7 +397,7 @@ static void dji_step(struct mqtt *m, size_t pad)
 		dji_landing_resume(m, pad, NULL);
 
 	dji_aircraft_follow(m, pad);
-	if (!m->only_holds)
+	if (!m->only_holds || must_end_start(m, pad))
 		dji_task_step(m, pad);
 	if (dji_dock(m, pad)->step == DJI_IDLE)
 		dji_landing_step(m, pad);

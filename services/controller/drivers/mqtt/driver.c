@@ -152,7 +152,8 @@ static bool mqtt_open_to_hold(
 	read_settings(m, setup, now);
 	for (size_t i = 0; i < m->setup.pad_count; i++)
 		m->only_holds |= m->dialect->expects_aircraft != NULL &&
-				 m->dialect->expects_aircraft(m, i);
+				 (setup->has_take_off ||
+					 m->dialect->expects_aircraft(m, i));
 	if (!m->only_holds)
 		return false;
 
@@ -366,7 +367,7 @@ static void mqtt_bar(void *self, size_t pad, bool is_barred)
 }
 
 /* A driver that only holds gets no abort from the core. So it ends a resumed
- * landing itself if the pad is stopped. */
+ * order itself if the pad is stopped. */
 static void obey_stop(const struct mqtt *m, struct mqtt_pad *p)
 {
 	if ((p->state.is_stop_pressed || p->is_barred) && !p->is_waved_off) {
