@@ -175,6 +175,8 @@ struct pilot_flight {
 	unsigned generation;      /* the mission for which `booked` was read */
 	struct hop planned; /* the mission's hop, as last seen in the air */
 	struct pilot_traffic traffic;
+	/* The landing pad if its last timetable had no closure, or NULL. */
+	const struct site *open_site;
 	struct site booked_site; /* stands in for an autopilot's site */
 	time_ms change_at;       /* no change is tried before then */
 	unsigned paid_changes;

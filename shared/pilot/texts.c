@@ -402,12 +402,15 @@ static bool nears_aircraft(const struct pilot *pilot, const struct site *site)
 }
 
 static void show_cleared_landing(
-	struct pilot *pilot, const char *pad, const char *until)
+	struct pilot *pilot, const struct site *site, const char *until)
 {
 	const struct pilot_flight *flight = &pilot->flight;
+	const char *pad = site->name;
 	/* The wallet insists for a crew that has not turned away. That crew may
-	 * only be slow, and must not think that the port has opened the pad. */
-	bool is_closed = (flight->legs[LEG_LANDING].reservation.flags &
+	 * only be slow, and must not think that the port has opened the pad.
+	 * But an emergency can also insist on a pad that is open. */
+	bool is_closed = flight->open_site != site &&
+			 (flight->legs[LEG_LANDING].reservation.flags &
 				 PERCH_INSISTS) != 0;
 
 	if (flight->goal.is_doubtful)
@@ -454,7 +457,7 @@ void pilot_show_clearance(
 		pilot_status(pilot, "cleared",
 			N_("CLEARED take-off %s until %s"), site->name, when);
 	else if (until != 0)
-		show_cleared_landing(pilot, site->name, when);
+		show_cleared_landing(pilot, site, when);
 	else if (end == LEG_LANDING && !pilot->flight.goal.is_near &&
 		 pilot->flight.goal.is_diverted && !leg->is_emergency &&
 		 !must_hurry(pilot, end))

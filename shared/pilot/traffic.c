@@ -235,6 +235,7 @@ static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 			traffic->site->name);
 	}
 	traffic->closed_from = from;
+	pilot->flight.open_site = from == 0 ? traffic->site : NULL;
 }
 
 bool traffic_bars_landing(const struct pilot_traffic *traffic)

@@ -580,6 +580,20 @@ TEST(a_clearance_for_a_closed_pad_still_shows_the_closure)
 	assert_screen("still CLOSED, but CLEARED to land oshima/A");
 }
 
+TEST(a_clearance_shows_no_closure_that_has_ended_before_it)
+{
+	divert();
+	ledger.is_blocked = true;
+	ledger.closed_from = began;
+	assert_declares_in_time();
+	ledger.closed_from = 0;
+	run_for(10 * SECOND);
+	clear(landing, 3 * MINUTE);
+	run_for(5 * SECOND);
+	assert_true((landing->flags & PERCH_INSISTS) != 0);
+	assert_screen("CLEARED to land oshima/A until");
+}
+
 TEST(a_new_closure_holds_until_the_crew_could_turn_away)
 {
 	divert();
