@@ -71,12 +71,13 @@ struct sky_account {
 	struct key owner;
 	struct sky_tariff tariff; /* at the booking */
 	time_ms start, end;       /* as booked */
-	time_ms shortest;         /* window that a price was signed for */
+	time_ms signed_length;    /* that the alternate's price covers */
 	uint64_t left;            /* signed, and not charged yet */
 	uint64_t price, hourly;   /* the higher ones of booking and alternate */
 	uint64_t alternate; /* the highest price signed for the alternate */
 	char port[33];      /* named in its last line */
 	bool is_changed, is_open, has_landed;
+	bool is_altered; /* by anything but an amend */
 };
 
 struct sky_prices {

@@ -136,7 +136,7 @@ static void open_account(struct sky *sky, const struct id *id,
 		.tariff = sky->prices.tariffs[port],
 		.start = (time_ms)op->start,
 		.end = (time_ms)op->end,
-		.shortest = (time_ms)(op->end - op->start),
+		.signed_length = (time_ms)(op->end - op->start),
 		.alternate = op->alternate_price_max,
 		.left = op->price_max + op->alternate_price_max,
 		.price = larger(op->price_max, op->alternate_price_max),
@@ -154,8 +154,12 @@ static void note_change(
 
 	if (op->kind == OP_AMEND &&
 		op_amend_decode(&amend, op->body) == ERR_OK) {
-		account->shortest = earlier_of(
-			account->shortest, (time_ms)(amend.end - amend.start));
+		time_ms length = (time_ms)(amend.end - amend.start);
+
+		/* An amend signs the alternate's price for its whole window. It
+		 * may not if that window was extended or moved before. */
+		if (!account->is_altered || length < account->signed_length)
+			account->signed_length = length;
 		/* A delay keeps the rates that the booking has signed. */
 		account->alternate =
 			larger(account->alternate, amend.alternate_price_max);
@@ -229,9 +233,9 @@ static void note_transition(struct sky_account *account, const struct due *line)
 			account->left += account->price;
 	}
 	if (line->reason == DUE_OPEN && !is_own && is_elsewhere &&
-		line->kind != DUE_BOOKED && length > account->shortest)
+		line->kind != DUE_BOOKED && length > account->signed_length)
 		account->left +=
-			hourly_limit(account, length - account->shortest);
+			hourly_limit(account, length - account->signed_length);
 	memcpy(account->port, line->port, sizeof(account->port));
 }
 
@@ -285,6 +289,16 @@ static bool has_met_closure(const struct sky *sky, const struct due *line)
 
 void sky_read_lines(struct sky *sky, const struct sky_changes *changes)
 {
+	for (size_t i = 0; sky->prices.is_on && i < changes->count; i++) {
+		const struct transition *change = &changes->items[i];
+		struct sky_account *account =
+			find_account(sky, &change->record.id);
+
+		if (account && change->cause != OP_RESERVE &&
+			change->cause != OP_AMEND)
+			account->is_altered = true;
+	}
+
 	for (size_t i = 0; sky->prices.is_on && i < changes->due_count; i++) {
 		const struct due *line = &changes->dues[i];
 		struct sky_account *account =
