@@ -406,8 +406,7 @@ static void sentence(
 			place.text, when.text);
 		break;
 	case NEWS_CONTROLLER_DOWN:
-		FORMAT(*out, wording,
-			N_("%s can clear no aircraft since %s: %s."),
+		FORMAT(*out, wording, N_("%s has not been ready since %s: %s."),
 			place.text, when.text,
 			po_text(wording->options->is_japanese,
 				readiness_text(item->readiness)));

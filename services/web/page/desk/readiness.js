@@ -9,7 +9,10 @@ const CAUSES = {
   silent: N_("its controller is silent"),
   ledger: N_("its controller cannot read the current bookings"),
   clock: N_("its controller's clock is wrong"),
-  key: N_("its controller's key may not clear aircraft"),
+  key: N_(
+    "it is suspended and clears only landings, or its controller's key " +
+      "may not clear aircraft",
+  ),
   disk: N_("its controller cannot write to its disk"),
   pads: N_("the devices of all its pads are silent or refuse"),
   waiting: N_("its controller is not in service"),
