@@ -269,7 +269,7 @@ def test_undelivered_bytes_close_a_connection(world, patient, monkeypatch):
         until(lambda: not any(each.was_emptied for each in unread), WAIT_S, "a measurement")
         with pytest.raises(perch.messages.Malformed, match="more data"):
             links.ask(node, "blocks_query", from_=1, blocks_max=256)
-        assert not connection.sockets
+        until(lambda: not connection.sockets, WAIT_S, "the connection is closed")
 
 
 def test_a_learner_vouches_only_for_its_promotion():
