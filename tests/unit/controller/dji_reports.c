@@ -3,6 +3,8 @@
 /* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
+#include "controller/drivers/mqtt/dji_dock.h"
+
 AROUND_EACH(nothing, finish);
 
 #define CRAFT "1581f6q8d245pOOeks87"
@@ -471,6 +473,128 @@ static void begin_crossing(void)
 	take_off();
 	wait_step(KANSAI, DOCK_FLIES);
 	advance(15000);
+}
+
+/* Let the aircraft report only this mode, `north` degrees from haneda's dock.
+ */
+static void report_from(int mode, double north)
+{
+	char fields[100];
+
+	lost = CRAFT "/osd";
+	snprintf(fields, sizeof(fields),
+		"'data':{'mode_code':%d,'latitude':%.5f,'longitude':139.7798}",
+		mode, 35.5494 + north);
+	deliver(CRAFT, "osd", fields);
+}
+
+static size_t count_at_haneda(const char *method)
+{
+	return count_sent("haneda-A/services", method);
+}
+
+/* Stop haneda's pad during a flight to a dock `north` degrees from it. */
+static void stop_origin(double north)
+{
+	begin_crossing();
+	driver->bar(sides[HANEDA].device, 0, true);
+
+	struct dji *dji = ((struct mqtt *)sides[HANEDA].device)->own;
+	ports.list[KANSAI].report_at = INT64_MAX;
+	cJSON_SetNumberHelper(
+		cJSON_GetObjectItem(dji->docks[1].properties, "latitude"),
+		35.5494 + north);
+	forget_sent();
+}
+
+TEST(a_stopped_origin_holds_no_return_to_the_landing_dock)
+{
+	stop_origin(0.1);
+	report_from(9, 0.09);
+	report_from(10, 0.1);
+	assert_int_equal(count_at_haneda(""), 0);
+
+	finish();
+	stop_origin(0.00005);
+	report_from(9, 0);
+	report_from(10, 0.00005);
+	assert_int_equal(count_at_haneda(""), 0);
+}
+
+TEST(a_stopped_origin_holds_an_aircraft_that_is_back_above_it)
+{
+	stop_origin(0.1);
+	report_from(9, 0.0001);
+	assert_int_equal(count_at_haneda("return_home_cancel"), 1);
+
+	report_from(3, 0);
+	driver->bar(sides[HANEDA].device, 0, false);
+	report_from(3, 0);
+	assert_int_equal(count_at_haneda("\"home_dock_sn\":\"haneda-A\""), 1);
+}
+
+TEST(a_stopped_origin_holds_a_descent_beside_the_landing_dock)
+{
+	stop_origin(0.00005);
+	report_from(10, 0);
+	assert_int_equal(count_at_haneda("return_home_cancel"), 1);
+}
+
+/* The landing dock's controller has called the aircraft in meanwhile. */
+TEST(a_released_origin_calls_back_no_aircraft_that_has_flown_on)
+{
+	stop_origin(0.1);
+	report_from(9, 0);
+	report_from(9, 0.01);
+	forget_sent();
+	driver->bar(sides[HANEDA].device, 0, false);
+	advance(10000);
+	assert_int_equal(count_at_haneda(""), 0);
+}
+
+TEST(a_stopped_origin_holds_a_return_from_a_failed_landing_dock)
+{
+	stop_origin(0.1);
+	ports.list[KANSAI].task.was_held = true;
+	deliver("kansai-A", "events", PROGRESS("314000", "'failed'"));
+	report_from(9, 0.09);
+	assert_int_equal(count_at_haneda("return_home_cancel"), 1);
+}
+
+TEST(a_stopped_origin_holds_no_landing_at_another_kind_of_port)
+{
+	begin(true);
+	ports.is_real_time = true;
+	flight[1].pad[0] = 'B';
+	driver->destination(sides[HANEDA].device, 0, &flight[1]);
+	take_off();
+	advance(10000);
+	driver->bar(sides[HANEDA].device, 0, true);
+	report_from(10, 0.1);
+	assert_int_equal(count_at_haneda("return_"), 0);
+
+	report_from(9, 0.1);
+	assert_int_equal(count_at_haneda("return_home_cancel"), 1);
+
+	/* Its pilot resumes the route. */
+	report_from(5, 0.1);
+	forget_sent();
+	report_from(10, 0.1);
+	advance(5000);
+	assert_int_equal(count_at_haneda(""), 0);
+}
+
+TEST(a_stopped_origin_holds_no_unbooked_landing_in_a_field)
+{
+	begin(true);
+	ports.is_real_time = true;
+	flight[0].has_pair = false;
+	driver->timetable(sides[HANEDA].device, flight, 1);
+	driver->destination(sides[HANEDA].device, 0, NULL);
+	take_off();
+	driver->bar(sides[HANEDA].device, 0, true);
+	report_from(10, 0.1);
+	assert_int_equal(count_at_haneda("return_"), 0);
 }
 
 /* End a dock's task with this event, and let it report nothing more. */

@@ -323,3 +323,115 @@ TEST(a_standby_that_comes_later_gets_the_dock)
 	wait_step(DOCK_IDLE);
 	WAIT_UNTIL(pad_of(RIVAL).is == PAD_OCCUPIED);
 }
+
+/* ---- flights without a landing on the ledger ---- */
+
+static void book_no_landing(void)
+{
+	flight[0].has_pair = false;
+	driver->timetable(sides[HANEDA].device, flight, 1);
+	driver->destination(sides[HANEDA].device, 0, NULL);
+}
+
+static void begin_unbooked(bool is_stopped)
+{
+	begin_round_trip();
+	book_no_landing();
+	take_off();
+	driver->bar(sides[HANEDA].device, 0, is_stopped);
+	advance(3000);
+	forget_sent();
+}
+
+static void assert_comes_in(void)
+{
+	wait_step(DOCK_IDLE);
+	WAIT_UNTIL(pad_of(HANEDA).is == PAD_OCCUPIED);
+	assert_string_equal(pad_of(HANEDA).refusal, "");
+}
+
+TEST(an_unbooked_return_to_an_open_pad_gets_no_command)
+{
+	begin_unbooked(false);
+	assert_comes_in();
+	assert_int_equal(count_sent("/services", ""), 0);
+
+	advance(5000);
+	assert_false(restart_without_nodes());
+
+	clean_up();
+	begin_unbooked(false);
+	assert_true(restart_without_nodes());
+	assert_comes_in();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+TEST(an_unbooked_return_hovers_until_the_stop_is_released)
+{
+	for (int is_silent = 0; is_silent <= 1; is_silent++) {
+		if (is_silent)
+			clean_up();
+		begin_unbooked(true);
+		lost = is_silent ? CRAFT "/osd" : NULL;
+		assert_hovers(HANEDA);
+
+		driver->bar(sides[HANEDA].device, 0, false);
+		assert_comes_in();
+		assert_int_equal(count_sent("/services", ""), 2);
+	}
+}
+
+TEST(an_unbooked_return_with_a_low_battery_is_not_held)
+{
+	begin_unbooked(true);
+	dock->task.since = now - MINUTE;
+	report_low_battery();
+	assert_comes_in();
+	assert_int_equal(count_sent("/services", ""), 0);
+}
+
+TEST(the_hold_of_an_unbooked_return_outlasts_restarts)
+{
+	begin_unbooked(true);
+	assert_true(restart_without_nodes());
+	assert_hovers(HANEDA);
+
+	for (int is_stopped = 1; is_stopped >= 0; is_stopped--) {
+		kill_side(HANEDA);
+		forget_sent();
+		start(HANEDA);
+		book_no_landing();
+		driver->bar(sides[HANEDA].device, 0, is_stopped);
+		advance(15000);
+		assert_int_equal(dock->task.is_held, is_stopped);
+	}
+	assert_comes_in();
+}
+
+TEST(an_unbooked_return_is_not_called_in_without_the_claim)
+{
+	begin_unbooked(true);
+	assert_hovers(HANEDA);
+	start(RIVAL);
+	advance(3000);
+	driver->bar(sides[HANEDA].device, 0, false);
+	advance(10000);
+	assert_true(dock->task.is_held);
+
+	kill_side(RIVAL);
+	assert_comes_in();
+}
+
+TEST(a_landing_that_is_booked_during_the_hold_needs_its_clearance)
+{
+	begin_unbooked(true);
+	assert_hovers(HANEDA);
+	flight[1].has_pair = false;
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	driver->bar(sides[HANEDA].device, 0, false);
+	advance(10000);
+	assert_true(dock->task.is_held);
+
+	clear_landing(HANEDA);
+	assert_comes_in();
+}

@@ -7,6 +7,7 @@
 #include "dji_aircraft.h"
 
 #include <assert.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -22,10 +23,38 @@ enum {
 
 static_assert(KINDS * PERCH_PADS_MAX <= BROKER_PLACES, "topics of aircraft");
 
-bool dji_aircraft_is_coming(const struct dji_dock *dock)
+bool dji_aircraft_may_come(const struct dji_dock *dock)
 {
 	return !dji_is_final(&dock->progress) && dock->landing[0] != '\0' &&
 	       strcmp(dock->progress.flight, dock->landing) == 0;
+}
+
+bool dji_aircraft_is_coming(const struct dji_dock *dock)
+{
+	return dji_aircraft_may_come(dock) && !dock->is_unbooked;
+}
+
+static struct position read_position(const cJSON *object)
+{
+	struct message_reader reader = {.object = object};
+	double north, east;
+
+	if (message_read_number(&reader, &north, "latitude") != VALUE_READ ||
+		message_read_number(&reader, &east, "longitude") !=
+			VALUE_READ ||
+		fabs(north) > 90 || fabs(east) > 180)
+		return (struct position){0};
+	return position_of_degrees(north, east);
+}
+
+double dji_aircraft_distance(
+	const struct dji_aircraft *aircraft, const struct dji_dock *dock)
+{
+	struct position place = read_position(dock->properties);
+
+	return position_is_valid(aircraft->position) && position_is_valid(place)
+		       ? position_distance(aircraft->position, place)
+		       : INFINITY;
 }
 
 void dji_aircraft_follow(struct mqtt *m, size_t pad)
@@ -117,6 +146,7 @@ void dji_aircraft_read_osd(struct mqtt *m, size_t pad, const cJSON *json)
 		return;
 
 	aircraft->phase = phase;
+	aircraft->position = read_position(message_at(json, "data"));
 	aircraft->at = stamp;
 	if ((phase == DJI_ON_GROUND || phase == DJI_ON_ROUTE) &&
 		stamp > dock->urged_at + DIALECT_FRESH_MS)

@@ -14,7 +14,13 @@ void dji_aircraft_read_state(struct mqtt *m, size_t pad, const cJSON *json);
 enum dji_phase dji_aircraft_phase(const struct mqtt *m, size_t pad);
 /* True if the aircraft last said that it flies, and may still do so. */
 bool dji_aircraft_flies(const struct mqtt *m, size_t pad);
-/* True if the dock's task brings `landing_aircraft` here now. */
+/* True if the dock's task brings an aircraft here, perhaps an unbooked one. */
+bool dji_aircraft_may_come(const struct dji_dock *dock);
+/* True if the dock's task brings `landing_aircraft` to a booked landing. */
 bool dji_aircraft_is_coming(const struct dji_dock *dock);
+/* Return the metres between the aircraft's last report and a dock, or INFINITY
+ * if a position is not known. */
+double dji_aircraft_distance(
+	const struct dji_aircraft *aircraft, const struct dji_dock *dock);
 
 #endif

@@ -17,6 +17,7 @@
 
 #include "dialect.h"
 
+#include "mavlink/position.h"
 #include "wire/aircraft_id.h"
 
 #define DJI_TOPIC "thing/product/%s/%s"
@@ -94,7 +95,8 @@ enum dji_steering {
 /* The aircraft whose topics the controller has subscribed to for a dock. */
 struct dji_aircraft {
 	char serial[DIALECT_ID_SIZE];
-	enum dji_phase phase; /* the last one that it has reported */
+	enum dji_phase phase;     /* the last one that it has reported */
+	struct position position; /* of that report; all zero: it had none */
 	time_ms at;
 	time_ms missed_at; /* its silence was last logged */
 };
@@ -132,6 +134,7 @@ struct dji_dock {
 					   */
 	/* the landing */
 	char landing[DIALECT_ID_SIZE]; /* flight_id of the last one */
+	bool is_unbooked; /* the ledger has no landing here for that flight */
 	char landing_aircraft[DRIVER_NAME_SIZE];
 	const struct dji_dock *origin; /* its take-off dock; NULL: not known */
 	char guest[DIALECT_ID_SIZE];   /* serial number that flies in from there

@@ -6,9 +6,13 @@
  * returns again has a pilot's command, or a low battery. An aircraft that
  * reports a reason why it cannot wait is never held. An abort, a stop or a
  * closure holds any other one again, also in its final descent.
+ *
+ * The dock's own aircraft can also come back without a booked landing. Nobody
+ * would clear it, so it hovers only while the pad is stopped or closed.
  */
 #include "dji_landing.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -24,6 +28,7 @@ enum { SILENCE_MS = 30000 }; /* between two warnings of one kind */
 /* A sender repeats its task within this time. */
 enum { KEPT_MS = DIALECT_REPEAT_MS + 1000 };
 enum { RESUMED_MS = 60000 }; /* a task that is prepared again lasts so long */
+enum { ABOVE_M = 30 }; /* an aircraft this near to a dock may descend onto it */
 
 static const char no_task[] =
 	N_("the dock takes only an aircraft that has started in a dock");
@@ -69,14 +74,22 @@ static const struct perch_reservation *find_landing(
 	return single;
 }
 
+/* `r` is NULL for an unbooked return. An aircraft that hovers when its landing
+ * is booked must still be called in. */
 static void expect(struct dji_dock *dock, const struct perch_reservation *r,
 	const char *flight, const struct dji_dock *origin)
 {
+	if (!dock->is_unbooked || strcmp(dock->landing, flight) != 0)
+		dock->steering = DJI_SENT_NOTHING;
 	snprintf(dock->landing, sizeof(dock->landing), "%s", flight);
-	memcpy(dock->landing_aircraft, r->aircraft, sizeof(r->aircraft));
+	dock->is_unbooked = r == NULL;
+	if (r != NULL)
+		memcpy(dock->landing_aircraft, r->aircraft,
+			sizeof(r->aircraft));
 	dock->origin = origin;
 	dock->guest[0] = '\0';
-	dock->steering = DJI_SENT_NOTHING;
+	cJSON_Delete(dock->landing_file);
+	dock->landing_file = NULL;
 }
 
 static struct pad_mark landing_mark(const char *dock)
@@ -97,6 +110,8 @@ static void store_start(const struct mqtt *m, const struct dji_dock *dock,
 	cJSON_AddStringToObject(
 		json, "origin", origin != NULL ? origin->serial : "");
 	cJSON_AddBoolToObject(json, "is_starting", true);
+	cJSON_AddBoolToObject(json, "is_unbooked",
+		dock->is_unbooked && strcmp(flight, dock->landing) == 0);
 	cJSON_AddNumberToObject(json, "time", (double)m->now);
 	if (cJSON_PrintPreallocated(json, text, sizeof(text), false))
 		marks_put_text(m->setup.data, landing_mark(dock->serial), text);
@@ -105,10 +120,14 @@ static void store_start(const struct mqtt *m, const struct dji_dock *dock,
 
 void dji_landing_announce(struct mqtt *m, size_t pad)
 {
-	const struct dji_dock *dock = dji_dock(m, pad);
+	struct dji_dock *dock = dji_dock(m, pad);
 
-	if (find_landing(m, pad, dock->flight, false) != NULL)
-		store_start(m, dock, dock->flight, "", NULL);
+	if (find_landing(m, pad, dock->flight, false) == NULL) {
+		if (m->pads[pad].has_destination)
+			return;
+		expect(dock, NULL, dock->flight, NULL);
+	}
+	store_start(m, dock, dock->flight, "", NULL);
 }
 
 /* ---- the commands of the take-off's controller ---- */
@@ -557,15 +576,90 @@ static void end_steering(struct dji_dock *dock)
 		dji_end_call(dock);
 }
 
+/* Return the other dock that reports this dock's task, or NULL. */
+static const struct dji_dock *find_partner(const struct mqtt *m, size_t pad)
+{
+	const struct dji *dji = m->own;
+
+	for (size_t i = 0; i < dji->count; i++) {
+		if (i != pad && strcmp(dji->docks[i].progress.flight,
+					dji->docks[pad].progress.flight) == 0)
+			return &dji->docks[i];
+	}
+	return NULL;
+}
+
+/* True if the aircraft's last report shows that it comes back to this dock. It
+ * reports a return also on its way into a landing dock. While that dock has its
+ * task, only the position shows which dock is meant. A landing without a return
+ * may be at another kind of port. */
+static bool turns_back(const struct mqtt *m, size_t pad)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_dock *partner = find_partner(m, pad);
+	const struct dji_aircraft *aircraft = &dock->followed;
+	double here = dji_aircraft_distance(aircraft, dock);
+	double there = partner == NULL
+			       ? INFINITY
+			       : dji_aircraft_distance(aircraft, partner);
+
+	if (aircraft->phase == DJI_LANDS)
+		return here < ABOVE_M && here < there;
+	if (aircraft->phase != DJI_RETURNS)
+		return false;
+	if (partner != NULL &&
+		is_sound(&partner->progress, dock->progress.flight))
+		return here < ABOVE_M && there >= ABOVE_M;
+	/* A new process may not have heard the landing dock yet. */
+	return !mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS);
+}
+
+/* True if the aircraft of an unbooked return goes elsewhere after all. */
+static bool flies_on(const struct mqtt *m, size_t pad)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct dji_dock *partner = find_partner(m, pad);
+	enum dji_phase phase = dock->followed.phase;
+	double here = dji_aircraft_distance(&dock->followed, dock);
+
+	if (phase == DJI_LANDS && isfinite(here))
+		return !turns_back(m, pad);
+	if (phase == DJI_ON_ROUTE)
+		return strcmp(dock->flight, dock->landing) == 0 &&
+		       dock->route != dji_place(m, "routes", NULL);
+	return partner != NULL && is_sound(&partner->progress, dock->landing) &&
+	       (phase == DJI_RETURNS || phase == DJI_LANDS) &&
+	       !turns_back(m, pad);
+}
+
+/* Expect the dock's own aircraft while it comes back without a booking. */
+static void follow_unbooked(struct mqtt *m, size_t pad)
+{
+	struct dji_dock *dock = dji_dock(m, pad);
+
+	if (dji_is_final(&dock->progress) || dji_aircraft_is_coming(dock) ||
+		!mqtt_is_recent(m, dock->followed.at, DIALECT_FRESH_MS))
+		return;
+
+	if (!dji_aircraft_may_come(dock)) {
+		if (turns_back(m, pad))
+			expect(dock, NULL, dock->progress.flight, NULL);
+	} else if (flies_on(m, pad)) {
+		dock->landing[0] = '\0';
+		end_steering(dock);
+	}
+}
+
 static void call_home(struct mqtt *m, size_t pad)
 {
 	const struct dji_dock *dock = dji_dock(m, pad);
 	cJSON *data = cJSON_CreateObject();
-	if (dock->origin != NULL)
+	bool has_two = dock->origin != NULL || find_partner(m, pad) != NULL;
+
+	if (has_two)
 		cJSON_AddStringToObject(data, "home_dock_sn", dock->serial);
-	dji_call(m, pad,
-		dock->origin != NULL ? "return_specific_home" : "return_home",
-		data);
+	dji_call(
+		m, pad, has_two ? "return_specific_home" : "return_home", data);
 }
 
 /* Let an aircraft land that was told to hover. */
@@ -625,15 +719,27 @@ static bool must_hold(const struct mqtt *m, size_t pad, enum dji_phase phase)
 	       (is_steering(dock) || (phase == DJI_SILENT && p->must_stop));
 }
 
+/* True if the aircraft may be called in. Only a controller that has read the
+ * ledger's stops can say so of an unbooked return. */
+static bool may_land(const struct mqtt *m, size_t pad)
+{
+	const struct dji_dock *dock = dji_dock(m, pad);
+	const struct mqtt_pad *p = &m->pads[pad];
+
+	if (dock->is_unbooked)
+		return m->has_timetable && !p->is_barred &&
+		       !p->state.is_stop_pressed &&
+		       !mqtt_is_recent(m, m->opened_at, DIALECT_ANSWER_MS);
+	return p->is_permitted && p->order.is_arrival &&
+	       strcmp(p->order.aircraft, dock->landing_aircraft) == 0;
+}
+
 static void steer(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	struct mqtt_pad *p = &m->pads[pad];
 	enum dji_phase phase = dji_aircraft_phase(m, pad);
 	bool returns = phase == DJI_RETURNS, lands = phase == DJI_LANDS;
-	bool is_cleared =
-		p->is_permitted && p->order.is_arrival &&
-		strcmp(p->order.aircraft, dock->landing_aircraft) == 0;
 
 	warn_of_silence(m, pad);
 
@@ -655,16 +761,19 @@ static void steer(struct mqtt *m, size_t pad)
 	} else if (dock->urged_at != 0 && (p->is_barred || p->is_waved_off)) {
 		end_steering(
 			dock); /* neither held, nor called to a stopped pad */
-	} else if (is_cleared || dock->urged_at != 0) {
+	} else if (may_land(m, pad) || dock->urged_at != 0) {
 		if (may_hover(dock))
 			release(m, pad, phase);
 		else if (returns || lands)
 			dock->steering = DJI_SENT_LAND;
-	} else if (must_hold(m, pad, phase) ||
-		   (is_new_stop && (returns || lands))) {
+	} else if ((p->is_barred || !dock->is_unbooked) &&
+		   (must_hold(m, pad, phase) ||
+			   (is_new_stop && (returns || lands)))) {
 		p->must_stop = false;
-		log_info("dji", "%s hovers at %s until it is cleared to land",
-			dock->landing_aircraft, dock->serial);
+		log_info("dji", "%s hovers at %s until %s",
+			dock->landing_aircraft, dock->serial,
+			dock->is_unbooked ? "the pad is open again"
+					  : "it is cleared to land");
 		dock->steering = DJI_SENT_HOLD;
 		dji_call(m, pad, "return_home_cancel", cJSON_CreateObject());
 	}
@@ -715,8 +824,9 @@ static void keep_landing(struct mqtt *m, size_t pad)
 	struct dji_dock *dock = dji_dock(m, pad);
 	cJSON *json = cJSON_CreateObject();
 
-	if (dji_aircraft_is_coming(dock)) {
+	if (dji_aircraft_may_come(dock)) {
 		cJSON_AddStringToObject(json, "flight_id", dock->landing);
+		cJSON_AddBoolToObject(json, "is_unbooked", dock->is_unbooked);
 		cJSON_AddStringToObject(json, "guest", dock->guest);
 		cJSON_AddStringToObject(json, "origin",
 			dock->origin != NULL ? dock->origin->serial : "");
@@ -732,7 +842,8 @@ static void keep_landing(struct mqtt *m, size_t pad)
 	if (dock->lost != 0)
 		cJSON_AddNumberToObject(json, "lost", (double)dock->lost);
 
-	if ((dock->landing[0] != '\0' || dock->has_resumed_loss) &&
+	if ((dock->landing[0] != '\0' || dock->is_unbooked ||
+		    dock->has_resumed_loss) &&
 		(dock->kept_session != m->session ||
 			!cJSON_Compare(json, dock->kept_landing, true)))
 		store_landing(m, dock, json);
@@ -754,6 +865,7 @@ static void resume(struct mqtt *m, size_t pad, const cJSON *kept)
 	snprintf(dock->guest, sizeof(dock->guest), "%s",
 		mqtt_is_id(guest) ? guest : "");
 	dock->origin = dji_find(m, message_text(kept, "origin"));
+	dock->is_unbooked = cJSON_IsTrue(message_at(kept, "is_unbooked"));
 	dock->landing_executed_at = m->now;
 	if (cJSON_IsTrue(message_at(kept, "is_urgent")))
 		dock->urged_at = m->now;
@@ -824,11 +936,12 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 
 	if (r != NULL && !dji_aircraft_is_coming(dock))
 		expect(dock, r, progress->flight, NULL);
+	follow_unbooked(m, pad);
 	/* A request for a clearance may name the aircraft only now. */
 	if (r != NULL)
 		memcpy(dock->landing_aircraft, r->aircraft,
 			sizeof(r->aircraft));
-	else if (m->only_holds)
+	else if (m->only_holds || dock->is_unbooked)
 		snprintf(dock->landing_aircraft, sizeof(dock->landing_aircraft),
 			"%s", dji_name(m, dock->followed.serial).text);
 	if (dji_is_final(progress) &&
@@ -836,7 +949,7 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 			find_landing(m, pad, dock->landing, true) == NULL))
 		dock->guest[0] = '\0';
 
-	bool lands_here = dock->landing[0] != '\0' &&
+	bool lands_here = dock->landing[0] != '\0' && !dock->is_unbooked &&
 			  strcmp(progress->flight, dock->landing) == 0;
 	note_loss(m, pad, lands_here);
 	check_task(m, pad);
@@ -857,7 +970,7 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 	if (!claim_holds(m, pad) &&
 		!(m->pads[pad].is_barred && claim_may_stop(m, pad)))
 		return;
-	if (dji_aircraft_is_coming(dock) && !is_inside)
+	if (dji_aircraft_may_come(dock) && !is_inside)
 		steer(m, pad);
 	stop_with_peer(m, pad, lands_here);
 
@@ -870,6 +983,6 @@ void dji_landing_step(struct mqtt *m, size_t pad)
 		(void)dji_repeat_call(m, pad);
 	/* A driver that only holds knows no later flight, and must not replace
 	 * the landing that another controller has stored for one. */
-	if (!m->only_holds || dji_aircraft_is_coming(dock))
+	if (!m->only_holds || dji_aircraft_may_come(dock))
 		keep_landing(m, pad);
 }

@@ -11,8 +11,8 @@ void dji_landing_copy(
 /* Continue the landing that an earlier process has stored: the broker's copy
  * `kept`, which may be NULL, or a newer one on the disk. */
 void dji_landing_resume(struct mqtt *m, size_t pad, const cJSON *kept);
-/* Call this before the dock executes its own take-off. If that flight returns
- * to this dock, its landing is stored. */
+/* Call this before the dock executes its own take-off. Unless that flight has a
+ * landing elsewhere, its return is stored. */
 void dji_landing_announce(struct mqtt *m, size_t pad);
 /* True if the disk has a landing that was not seen to end. */
 bool dji_landing_is_stored(const struct mqtt *m, size_t pad);
