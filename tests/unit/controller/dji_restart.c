@@ -324,6 +324,35 @@ TEST(a_standby_that_comes_later_gets_the_dock)
 	WAIT_UNTIL(pad_of(RIVAL).is == PAD_OCCUPIED);
 }
 
+/* Somebody runs --try, which makes the pad unknown. */
+TEST(a_stop_ends_a_start_in_spite_of_a_rival)
+{
+	begin_round_trip();
+	clear(HANEDA);
+	WAIT_UNTIL(dock->task.has_file);
+	dock->task.since = now + 10000;
+	start(RIVAL);
+	advance(4000);
+
+	(void)driver->abort(sides[HANEDA].device, 0);
+	driver->bar(sides[HANEDA].device, 0, true);
+	advance(2000);
+	assert_int_equal(count_sent("/services", "flighttask_stop"), 1);
+	assert_stays();
+}
+
+TEST(a_rival_at_the_lift_off_prevents_no_hold)
+{
+	begin_round_trip();
+	clear(HANEDA);
+	wait_step(DOCK_FLIES);
+	start(RIVAL);
+	advance(10000);
+
+	driver->bar(sides[HANEDA].device, 0, true);
+	assert_hovers(HANEDA);
+}
+
 /* ---- flights without a landing on the ledger ---- */
 
 static void book_no_landing(void)

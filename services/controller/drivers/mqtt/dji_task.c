@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "dji_aircraft.h"
 #include "dji_call.h"
 #include "dji_landing.h"
 #include "dji_read.h"
@@ -379,8 +380,13 @@ static void follow_aircraft(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
 	const struct pad_state *state = &m->pads[pad].state;
+	/* A rival makes the pad unknown. The start must end all the same,
+	 * because the aircraft cannot be ordered to hover before that. */
+	bool has_left = state->is == PAD_EMPTY ||
+			(state->has_rival && m->pads[pad].known == PAD_EMPTY &&
+				dji_aircraft_flies(m, pad));
 
-	if (dock->executed_at != 0 && state->is == PAD_EMPTY) {
+	if (dock->executed_at != 0 && has_left) {
 		mqtt_spend(m, pad);
 		dji_end_call(dock);
 		dock->step = DJI_IDLE;
@@ -466,6 +472,17 @@ static bool ignores_undo(const struct dji_dock *dock)
 							  dock->flight) == 0));
 }
 
+/* True if the aircraft is measured in the dock. A rival makes the pad unknown,
+ * but must not let the aircraft start from a stopped pad. */
+static bool may_stop(const struct mqtt *m, size_t pad)
+{
+	const struct mqtt_pad *p = &m->pads[pad];
+
+	return p->state.is == PAD_OCCUPIED ||
+	       (p->state.has_rival && p->known == PAD_OCCUPIED &&
+		       p->is_barred && claim_may_stop(m, pad));
+}
+
 static void await_answers(struct mqtt *m, size_t pad)
 {
 	struct dji_dock *dock = dji_dock(m, pad);
@@ -518,7 +535,7 @@ void dji_task_step(struct mqtt *m, size_t pad)
 
 	if (p->state.is == PAD_EMPTY)
 		dock->must_stop = false;
-	if (p->state.is == PAD_OCCUPIED && ignores_undo(dock) &&
+	if (may_stop(m, pad) && ignores_undo(dock) &&
 		(dock->step == DJI_IDLE || dock->call.own_done))
 		stop(m, pad);
 
