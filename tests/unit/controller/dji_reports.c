@@ -557,8 +557,37 @@ TEST(a_stopped_origin_holds_a_return_from_a_failed_landing_dock)
 	stop_origin(0.1);
 	ports.list[KANSAI].task.was_held = true;
 	deliver("kansai-A", "events", PROGRESS("314000", "'failed'"));
-	report_from(9, 0.09);
+	report_from(9, 0.0001);
 	assert_int_equal(count_at_haneda("return_home_cancel"), 1);
+}
+
+TEST(a_stopped_origin_holds_no_flight_to_an_alternate_site)
+{
+	stop_origin(0.1);
+	ports.list[KANSAI].task.was_held = true;
+	deliver("kansai-A", "events", PROGRESS("316052", "'failed'"));
+	report_from(9, 0.1);
+	report_from(3, 0.1);
+	driver->bar(sides[HANEDA].device, 0, false);
+	report_from(3, 0.1);
+	assert_int_equal(count_at_haneda("return_"), 0);
+}
+
+/* A dock reports no progress while the aircraft hovers. */
+TEST(a_restarted_origin_holds_no_aircraft_that_is_called_in_elsewhere)
+{
+	begin_crossing();
+	wait_step(KANSAI, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[KANSAI].task.is_held);
+	kill_side(HANEDA);
+	start(HANEDA);
+	driver->bar(sides[HANEDA].device, 0, true);
+	advance(15000);
+
+	forget_sent();
+	deliver("haneda-A", "events", PROGRESS("0", "'in_progress'"));
+	report_from(9, 0.1);
+	assert_int_equal(count_at_haneda("return_"), 0);
 }
 
 TEST(a_stopped_origin_holds_no_landing_at_another_kind_of_port)
@@ -573,7 +602,7 @@ TEST(a_stopped_origin_holds_no_landing_at_another_kind_of_port)
 	report_from(10, 0.1);
 	assert_int_equal(count_at_haneda("return_"), 0);
 
-	report_from(9, 0.1);
+	report_from(9, 0.0001);
 	assert_int_equal(count_at_haneda("return_home_cancel"), 1);
 
 	/* Its pilot resumes the route. */

@@ -590,9 +590,9 @@ static const struct dji_dock *find_partner(const struct mqtt *m, size_t pad)
 }
 
 /* True if the aircraft's last report shows that it comes back to this dock. It
- * reports a return also on its way into a landing dock. While that dock has its
- * task, only the position shows which dock is meant. A landing without a return
- * may be at another kind of port. */
+ * reports a return also on its way into a landing dock, which may be unheard,
+ * or to that dock's alternate site. So a known position decides. A landing
+ * without a return may be at another kind of port. */
 static bool turns_back(const struct mqtt *m, size_t pad)
 {
 	const struct dji_dock *dock = dji_dock(m, pad);
@@ -605,7 +605,8 @@ static bool turns_back(const struct mqtt *m, size_t pad)
 
 	if (aircraft->phase == DJI_LANDS)
 		return here < ABOVE_M && here < there;
-	if (aircraft->phase != DJI_RETURNS)
+	if (aircraft->phase != DJI_RETURNS ||
+		(isfinite(here) && here >= ABOVE_M))
 		return false;
 	if (partner != NULL &&
 		is_sound(&partner->progress, dock->progress.flight))
