@@ -590,6 +590,26 @@ TEST(a_restarted_origin_holds_no_aircraft_that_is_called_in_elsewhere)
 	assert_int_equal(count_at_haneda("return_"), 0);
 }
 
+/* The same take-off has failed before, with a landing at kansai. */
+TEST(an_earlier_attempt_gives_a_round_trip_no_second_dock)
+{
+	begin(true);
+	ports.is_real_time = true;
+	deliver("kansai-A", "events", PROGRESS("314000", "'failed'"));
+	snprintf(flight[1].port, sizeof(flight[1].port), "haneda");
+	driver->timetable(sides[HANEDA].device, flight, 2);
+	driver->destination(sides[HANEDA].device, 0, &flight[1]);
+	stop(KANSAI);
+	advance(5000);
+	take_off();
+	wait_step(HANEDA, DOCK_RETURNS);
+	WAIT_UNTIL(ports.list[HANEDA].task.is_held);
+	clear_landing(HANEDA);
+	advance(3000);
+	assert_int_equal(count_at_haneda("return_specific_home"), 0);
+	assert_false(ports.list[HANEDA].task.is_held);
+}
+
 TEST(a_stopped_origin_holds_no_landing_at_another_kind_of_port)
 {
 	begin(true);

@@ -412,6 +412,14 @@ static bool is_calling(const struct dji_dock *dock, const char *method)
 		       strlen(method)) == 0;
 }
 
+/* True if another dock reports this task, and not an earlier attempt at it. */
+static bool is_same_task(
+	const struct dji_progress *other, const struct dji_progress *own)
+{
+	return strcmp(other->flight, own->flight) == 0 &&
+	       (!dji_is_final(other) || other->at >= own->began_at);
+}
+
 /* Return the progress of the other dock of this one's task, or NULL. After a
  * restart, that is any dock which reports this task. */
 static const struct dji_progress *peer_progress(
@@ -429,8 +437,7 @@ static const struct dji_progress *peer_progress(
 	for (size_t i = 0; i < dji->count; i++) {
 		const struct dji_progress *other = &dji->docks[i].progress;
 		if (i != pad && (peer == NULL || peer == &dji->docks[i]) &&
-			strcmp(other->flight, own->flight) == 0 &&
-			(!dji_is_final(other) || other->at >= own->began_at))
+			is_same_task(other, own))
 			return other;
 	}
 	return NULL;
@@ -582,8 +589,8 @@ static const struct dji_dock *find_partner(const struct mqtt *m, size_t pad)
 	const struct dji *dji = m->own;
 
 	for (size_t i = 0; i < dji->count; i++) {
-		if (i != pad && strcmp(dji->docks[i].progress.flight,
-					dji->docks[pad].progress.flight) == 0)
+		if (i != pad && is_same_task(&dji->docks[i].progress,
+					&dji->docks[pad].progress))
 			return &dji->docks[i];
 	}
 	return NULL;
