@@ -25,7 +25,9 @@ enum event_type {
 	/* A quorum of voters has prevoted this block, and their signatures are
 	 * on this node's disk. */
 	EVENT_JUSTIFIED,
-	EVENT_CERTIFIED, /* a quorum of voters has signed this block */
+	/* A quorum of voters has signed this block. Above the tip, the missing
+	 * blocks may add voters: see votes_count_again. */
+	EVENT_CERTIFIED,
 	/* A quorum of the other voters has signed a block that was made after
 	 * this node lost its disk, and that block is final here: see
 	 * replica/recovery.c. */

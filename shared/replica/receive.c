@@ -7,6 +7,7 @@
 #include "replica/handover.h"
 #include "replica/replica_state.h"
 #include "replica/upkeep.h"
+#include "replica/votes.h"
 
 enum { EARLY_ELECTIONS = 15 };
 
@@ -216,9 +217,9 @@ void receive_execute(struct replica *replica, struct replica_effects *out)
 {
 	struct saves *saves = &replica->saves;
 	const struct engine_block *invalid = NULL;
+	uint64_t old_tip = chain_tip(replica->ledger.chain).height;
 
-	for (size_t i = saves_first_above(
-		     saves, chain_tip(replica->ledger.chain).height);
+	for (size_t i = saves_first_above(saves, old_tip);
 		i < saves->block_count && invalid == NULL; i++) {
 		if (!saves_is_replaced(saves, i) &&
 			ledger_connect(replica, &saves->blocks[i], out) !=
@@ -235,6 +236,7 @@ void receive_execute(struct replica *replica, struct replica_effects *out)
 	} else {
 		host_answer(replica, out);
 	}
+	votes_count_again(replica, old_tip, out);
 	upkeep(replica, out);
 }
 

@@ -24,10 +24,45 @@ static void certify(struct replica *replica,
 		return;
 	if (!tally_build_certificate(replica, statement, strict, out))
 		return;
+	/* votes_count_again may need more signatures than these. */
+	if (!replica->host.ops->mines &&
+		statement->height > chain_tip(replica->ledger.chain).height)
+		certify_add_height(
+			replica->tally.precommits, statement->height);
+
 	struct event event = {.type = EVENT_CERTIFIED};
 	event.certified.height = statement->height;
 	event.certified.hash = statement->hash;
 	host_step(replica, &event, out);
+}
+
+/* Count the signatures that the tally has for this height. */
+static void certify_at(
+	struct replica *replica, uint64_t height, struct replica_effects *out)
+{
+	struct signed_vote vote;
+	size_t cursor = 0;
+
+	while (!replica->halted && height > replica->ledger.final &&
+		certify_next(replica->tally.precommits, height, &cursor, &vote))
+		certify(replica, &vote.statement, false, out);
+}
+
+void votes_count_again(
+	struct replica *replica, uint64_t above, struct replica_effects *out)
+{
+	uint64_t tip = chain_tip(replica->ledger.chain).height;
+	uint64_t height =
+		tip < replica->tally.certified ? tip : replica->tally.certified;
+	size_t count = out->count;
+
+	if (replica->host.ops->needs_vote != NULL)
+		return; /* `bft` gets no certificate before its block */
+	/* The highest certificate is enough. */
+	for (; height > above && out->count == count; height--) {
+		certify_allow_again(replica->tally.precommits, height);
+		certify_at(replica, height, out);
+	}
 }
 
 void votes_certify(struct replica *replica,
@@ -207,18 +242,6 @@ static enum err verify_proof(
 	return err;
 }
 
-/* Count the signatures of the newest block again. */
-static void certify_tip(struct replica *replica, struct replica_effects *out)
-{
-	uint64_t tip = chain_tip(replica->ledger.chain).height;
-	struct signed_vote vote;
-	size_t cursor = 0;
-
-	while (!replica->halted && tip > replica->ledger.final &&
-		certify_next(replica->tally.precommits, tip, &cursor, &vote))
-		certify(replica, &vote.statement, false, out);
-}
-
 /* True if the engine is sure to have the hash of this block. Without it, `pow`
  * would stop prevoting, and `bft` might cut its log. */
 static bool engine_finds(const struct replica *replica, uint64_t height)
@@ -258,7 +281,7 @@ enum err votes_on_change(
 		event.certified.hash = change.statement.hash;
 		host_step(replica, &event, out);
 	}
-	certify_tip(replica, out);
+	certify_at(replica, chain_tip(replica->ledger.chain).height, out);
 	upkeep(replica, out);
 	return ERR_OK;
 }

@@ -12,6 +12,11 @@
 void votes_certify(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out);
+/* The blocks above `above` were just executed. A certificate that came before
+ * them makes none of them final, because they may have added voters. Count its
+ * signatures again. */
+void votes_count_again(
+	struct replica *replica, uint64_t above, struct replica_effects *out);
 /* Collect a precommit that this node signed. It will sign no other block at
  * that height. */
 void votes_add_own(struct replica *replica, const struct signed_vote *own,

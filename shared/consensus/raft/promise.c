@@ -134,11 +134,10 @@ static void certified(struct raft *r, struct effects *out, uint64_t height,
 
 	if (height <= r->certified)
 		return;
+	/* The missing blocks may add voters. So the replica counts the
+	 * signatures again when it has executed them. */
 	if (height > r->entries.tip) {
-		if (height > r->missing_certified) {
-			r->missing_certified = height;
-			r->missing_hash = *hash;
-		}
+		r->missing_certified = max(r->missing_certified, height);
 		return;
 	}
 
@@ -166,12 +165,8 @@ void raft_certified(struct raft *r, struct effects *out, uint64_t height,
 
 void raft_finalise(struct raft *r, struct effects *out)
 {
-	if (r->missing_certified != 0 &&
-		r->missing_certified <= r->entries.tip) {
-		uint64_t height = r->missing_certified;
+	if (r->missing_certified <= r->entries.tip)
 		r->missing_certified = 0;
-		certified(r, out, height, &r->missing_hash);
-	}
 	uint64_t final = min(r->certified, r->durable);
 	if (final > r->final) {
 		r->final = final;

@@ -145,7 +145,6 @@ struct raft {
 	uint64_t certified;     /* highest block that a quorum signed */
 	uint64_t final; /* highest certified block on this node's disk */
 	uint64_t missing_certified; /* certified but missing block; 0: none */
-	struct hash missing_hash;
 	uint64_t signed_height; /* last block whose signature was requested */
 	time_ms signed_at;
 

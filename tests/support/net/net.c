@@ -301,11 +301,19 @@ static bool certify_committed(struct net *net, size_t at)
 
 static bool certify_signed(struct net *net, size_t at)
 {
+	struct net_node *node = &net->nodes[at];
+	uint64_t tip = net_log_tip(&node->chain);
+
+	/* As a replica does, count again when the block has arrived. */
+	if (node->lacks_certified && node->certified_height <= tip)
+		node->certified_height = 0;
+
 	uint32_t number = net_newly_signed(net, at);
 	if (number == 0)
 		return false;
 	const struct net_block *block = net_block(net, number);
-	net->nodes[at].certified_height = block->height;
+	node->certified_height = block->height;
+	node->lacks_certified = block->height > tip;
 	certified(net, at, block->height, &block->hash);
 	return true;
 }

@@ -110,6 +110,7 @@ struct net_node {
 	 * nodes keep the signature. */
 	uint32_t signed_block;
 	uint64_t certified_height; /* height of the node's newest certificate */
+	bool lacks_certified;      /* it came before its block */
 	/* True if the node must restart with its log up to restart_height. */
 	bool must_restart;
 	uint64_t restart_height;

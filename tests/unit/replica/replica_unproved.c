@@ -6,6 +6,7 @@
 #include "consensus/bft/bft.h"
 #include "consensus/entries.h"
 #include "consensus/pow/state.h"
+#include "consensus/raft/raft.h"
 #include "gen/vote.h"
 
 enum { LIAR = 4, BLOCKS_MAX = 8 };
@@ -77,20 +78,24 @@ static void add_block(void)
 		ERR_OK);
 }
 
-/* Add blocks that remove the nodes 1 to 3, and an empty one. */
-static void leave_one_voter(void)
+static void add_change(int node, const char *name, uint8_t role)
 {
 	struct tx_builder builder;
 
-	for (int node = 1; node < LIAR; node++) {
-		start_tx(&builder, AUTHORITY, (uint64_t)node,
-			self.tick.wall + MINUTE, 0);
-		add_set_node(&builder, node, "gone", MEMBER_LEAVES);
-		assert_int_equal(pool_put(&self.maker, &builder, AUTHORITY,
-					 self.genesis),
-			ERR_OK);
-		add_block();
-	}
+	start_tx(&builder, AUTHORITY, bench.count + 1, self.tick.wall + MINUTE,
+		0);
+	add_set_node(&builder, node, name, role);
+	assert_int_equal(
+		pool_put(&self.maker, &builder, AUTHORITY, self.genesis),
+		ERR_OK);
+	add_block();
+}
+
+/* Add blocks that remove the nodes 1 to 3, and an empty one. */
+static void leave_one_voter(void)
+{
+	for (int node = 1; node < LIAR; node++)
+		add_change(node, "gone", MEMBER_LEAVES);
 	add_block();
 }
 
@@ -338,4 +343,67 @@ TEST(a_proof_does_not_cover_another_branch)
 
 	unproved_add(unproved, &bench.blocks[2], &second, &voters);
 	assert_int_equal(replica_proved_height(self.replica), 1);
+}
+
+/* ---- a quorum of other voters than those at the block's height ---- */
+
+/* Add two voters, and block 3. It needs four signatures. With those of the
+ * nodes 2 to 4 alone, another block can still replace it. */
+static struct vote_statement add_two_voters(void)
+{
+	add_change(0, "a", MEMBER_VOTER);
+	add_change(5, "f", MEMBER_VOTER);
+	add_block();
+	return statement_of(&bench.blocks[3]);
+}
+
+static void sign_as_three(const struct vote_statement *statement)
+{
+	for (int node = 2; node <= LIAR; node++)
+		sign_as(node, statement);
+}
+
+/* Three signatures of the last block arrive, and then all blocks. */
+static void receive_signatures_first(void)
+{
+	struct vote_statement last = statement_of(&bench.blocks[bench.count]);
+	struct raft_message append = {
+		.kind = RAFT_APPEND,
+		.term = 7,
+		.hash = bench.blocks[1].header.parent,
+	};
+	uint8_t bytes[RAFT_MESSAGE_BYTES_MAX];
+	size_t size = raft_message_encode(bytes, sizeof(bytes), &append);
+	struct view blocks[BLOCKS_MAX];
+
+	open_replica("raft", MINE_NEVER);
+	start_replica();
+	sign_as_three(&last);
+	for (size_t i = 0; i < bench.count; i++)
+		blocks[i] = bench.blocks[i + 1].bytes;
+	assert_int_equal(step_receive(&node_keys(LIAR)->key,
+				 view_of(bytes, size), blocks, bench.count),
+		ERR_OK);
+	dispatch();
+	assert_int_equal(tip_height(), bench.count);
+}
+
+TEST(early_signatures_count_when_their_block_arrives)
+{
+	make_chain(CHAIN_RAFT);
+	add_block();
+	add_block();
+	receive_signatures_first();
+	assert_int_equal(replica_final(self.replica), 2);
+}
+
+TEST(early_signatures_need_the_voters_that_have_joined)
+{
+	make_chain(CHAIN_RAFT);
+	struct vote_statement last = add_two_voters();
+
+	receive_signatures_first();
+	assert_int_equal(replica_final(self.replica), 0);
+	sign_as(5, &last);
+	assert_int_equal(replica_final(self.replica), 3);
 }

@@ -295,6 +295,7 @@ TEST(a_second_loss_keeps_the_first_limit)
 	}
 }
 
+/* The missing blocks may add voters, so the replica must count again. */
 TEST(a_certificate_before_the_block)
 {
 	net.certificates = NET_NONE;
@@ -304,5 +305,7 @@ TEST(a_certificate_before_the_block)
 	net_append(&net, A, B, 1, 0, 2, 0);
 	assert_int_equal(net.nodes[B].final, 0);
 	net_append(&net, A, B, 1, 2, 1, 0);
+	assert_int_equal(net.nodes[B].final, 0);
+	net_certify(&net, B, net_log_at(&net.nodes[A].disk, 3));
 	assert_int_equal(net.nodes[B].final, 3);
 }
