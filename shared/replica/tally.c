@@ -254,6 +254,21 @@ static bool lacks_proved_voters(const struct replica *replica,
 		       have_signed(certify, statement, &survivor));
 }
 
+/* True if this statement lies between two changes that are not final, and too
+ * few of the voters there have signed it. A liar can continue a lost block with
+ * removals, until the newest voters need no more signatures than it has. */
+static bool lacks_voters_between(
+	const struct replica *replica, const struct vote_statement *statement)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+	struct signers voters;
+
+	return statement->height < unproved->newest &&
+	       unproved_voters_before(unproved, statement->height,
+		       replica->config.genesis->max_faulty, &voters) &&
+	       !have_signed(replica->tally.precommits, statement, &voters);
+}
+
 bool tally_build_certificate(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out)
@@ -263,7 +278,9 @@ bool tally_build_certificate(struct replica *replica,
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	bool is_change = statement->height == replica->ledger.change.height;
 
-	if (lacks_proved_voters(replica, replica->tally.precommits, statement))
+	if (lacks_proved_voters(
+		    replica, replica->tally.precommits, statement) ||
+		lacks_voters_between(replica, statement))
 		return false;
 
 	replica_signers(replica, &now);

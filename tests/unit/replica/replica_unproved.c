@@ -407,3 +407,19 @@ TEST(early_signatures_need_the_voters_that_have_joined)
 	sign_as(5, &last);
 	assert_int_equal(replica_final(self.replica), 3);
 }
+
+/* The liar continues the lost block with removals that the authority has signed
+ * for the real chain. */
+TEST(later_removals_do_not_lower_the_quorum)
+{
+	make_chain(CHAIN_RAFT);
+	struct vote_statement lost = add_two_voters();
+
+	add_change(0, "a", MEMBER_LEAVES);
+	add_change(5, "f", MEMBER_LEAVES);
+	start_with_log("raft", 0);
+	sign_as_three(&lost);
+	assert_int_equal(replica_final(self.replica), 0);
+	sign_as(1, &lost);
+	assert_int_equal(replica_final(self.replica), 3);
+}
