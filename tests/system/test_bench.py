@@ -129,6 +129,8 @@ def test_the_systems_are_compared():
 def test_a_release_is_compared(tmp_path):
     (tmp_path / "build").mkdir()
     (tmp_path / "build/release").symlink_to(BUILD)
+    for folder in "schemas", "tests":  # each side has its own client
+        (tmp_path / folder).symlink_to(ROOT / folder)
     crowd = split("--only crowd --controllers 2 --duration 1")
     out = bench("release", tmp_path, *crowd)
     assert "now 1.00 of that" in out, out
