@@ -294,6 +294,18 @@ static void book_life(struct life *life, size_t place)
 	open_bill(life, place, window, &quote);
 }
 
+/* True if a window of this length costs more at the alternate than the one that
+ * was priced, by the present prices or by the agreed ones. */
+static bool is_dearer_at_alternate(const struct life *life, uint64_t seconds)
+{
+	const struct test_tariff *present = &world.tariffs[NORTH];
+	const struct test_tariff *agreed = &life->alternate.tariff;
+	uint64_t priced = life->alternate_seconds;
+
+	return cost(present, seconds) > cost(present, priced) ||
+	       cost(agreed, seconds) > cost(agreed, priced);
+}
+
 static void move_life(struct life *life)
 {
 	struct period window = draw_window();
@@ -319,13 +331,11 @@ static void move_life(struct life *life)
 	/* A delay goes on with the same bill. */
 	give_back(life, &window);
 	if (test_protocol() > 1 && is_late) {
-		const struct test_tariff *north = &world.tariffs[NORTH];
 		uint64_t seconds =
 			(uint64_t)((window.until - window.from) / SECOND);
 
 		if (test_protocol() >= 3 &&
-			cost(north, seconds) >
-				cost(north, life->alternate_seconds))
+			is_dearer_at_alternate(life, seconds))
 			agree_on_alternate(life, seconds, &quote);
 		bill->signed_price += quote.price;
 		begin_window(life, window);
