@@ -1,5 +1,5 @@
 /* tests/unit/client/client_failover.c -- a client with two evaluators. */
-/* test: short sanitized arm64 */
+/* test: short sanitized arm64 seconds=10 */
 #include "unit/fixtures/client_fixture.h"
 
 #include "client/host.h"

@@ -5,7 +5,7 @@
  * client. When a node leaves, the other nodes' indexes change, and pending
  * requests stay with their nodes.
  */
-/* test: short sanitized arm64 */
+/* test: short sanitized arm64 seconds=10 */
 #include "unit/fixtures/client_fixture.h"
 
 #include "client/internal.h"

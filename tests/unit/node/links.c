@@ -3,7 +3,7 @@
  *
  * Other members can report only a limited number of members and addresses.
  */
-/* test: short sanitized threads */
+/* test: short sanitized threads seconds=10 */
 #include "unit/fixtures/bus_fixture.h"
 
 #include <dirent.h>

@@ -2,7 +2,7 @@
  * simulated disk that loses power or fails at any call, fills up, or writes
  * only a part of the data.
  */
-/* test: short sanitized */
+/* test: short sanitized seconds=5 */
 #include "unit/unit.h"
 
 #include <string.h>

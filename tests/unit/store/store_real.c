@@ -1,6 +1,6 @@
 /* tests/unit/store/store_real.c -- the log on real files: a single owner, kill
  * -9, and readers beside the writer. */
-/* test: short sanitized threads */
+/* test: short sanitized threads seconds=5 */
 #include "unit/unit.h"
 
 #include <pthread.h>

@@ -1,6 +1,6 @@
 /* tests/unit/wallet/tracker_udp.c -- the wallet's UDP connection to an
  * autopilot: who may send as the aircraft, and who gets the texts. */
-/* test: short sanitized threads */
+/* test: short sanitized threads seconds=15 */
 #include "unit/unit.h"
 
 #include <arpa/inet.h>

@@ -2,6 +2,7 @@
  * with long random scripts. Those of fuzz_replay are too short to fill a pad.
  */
 /* test: short sanitized needs=web sources=fuzz/script.c,fuzz/preview.c */
+/* test: seconds=5 */
 #include "unit/fixtures/contract_fixture.h"
 
 #include "base/random.h"
