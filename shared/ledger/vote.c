@@ -245,6 +245,26 @@ enum err statement_verify(const struct vote_statement *statement,
 		view_of(bytes, size), signatures, count, network, signers);
 }
 
+size_t certified_build(uint8_t out[CERTIFIED_BYTES_MAX], struct view block,
+	struct view certificate)
+{
+	struct certificate decoded;
+	struct vote_statement statement;
+
+	if (certificate_decode(&decoded, certificate) != ERR_OK ||
+		vote_statement_decode(&statement, decoded.statement) != ERR_OK)
+		return 0;
+
+	struct certified certified = {
+		.block = block,
+		.signatures_count = decoded.signatures_count,
+		.round = statement.round,
+	};
+	memcpy(certified.signatures, decoded.signatures,
+		sizeof(certified.signatures));
+	return certified_encode(out, CERTIFIED_BYTES_MAX, &certified);
+}
+
 enum err certificate_verify(struct vote_statement *out,
 	const struct certificate *certificate, const struct hash *network,
 	const struct signers *signers)

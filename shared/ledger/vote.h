@@ -100,6 +100,10 @@ MUST_CHECK enum err statement_verify(const struct vote_statement *statement,
 	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers);
 
+/* Encode a block and its certificate as the message `certified`. Return the
+ * size, or 0 if the certificate is malformed. */
+size_t certified_build(uint8_t out[CERTIFIED_BYTES_MAX], struct view block,
+	struct view certificate);
 /* Verify a certificate, and set `out` to the statement that it certifies.
  * Errors: see commit_signatures_verify. */
 MUST_CHECK enum err certificate_verify(struct vote_statement *out,

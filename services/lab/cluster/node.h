@@ -46,6 +46,13 @@ struct mining {
 	uint8_t header[BLOCK_HEADER_BYTES_MAX];
 };
 
+enum { SIM_CHANGES_MAX = 16 };
+
+struct sim_change {
+	uint64_t height; /* 0: unused */
+	struct view certified;
+};
+
 struct sim_node {
 	uint32_t number;
 	const struct keypair *self;
@@ -84,6 +91,10 @@ struct sim_node {
 	/* Newest certificates on disk: of a final block, and of the first
 	 * voting round. */
 	struct view certificate, justified;
+	/* The newest proofs of changes of the members, on disk. */
+	struct sim_change changes[SIM_CHANGES_MAX];
+	size_t change_count; /* also those that were overwritten */
+	int64_t prove_at_us; /* when to ask for such a proof; 0: needs none */
 	/* The parts of the snapshot that is being written. */
 	uint8_t *parts;
 	size_t parts_size;

@@ -468,6 +468,22 @@ static void on_vote(struct sim_world *world, struct sim_node *node,
 	node_send(world, packet);
 }
 
+/* Store the certificate of a change of the members together with its block. */
+static void keep_change(struct sim_world *world, struct sim_node *node,
+	const struct replica_effect *effect)
+{
+	static uint8_t bytes[CERTIFIED_BYTES_MAX];
+	const struct sim_block *block =
+		block_store_find(&world->store, &effect->block.hash);
+
+	CHECK(block != NULL);
+	size_t size = certified_build(bytes, block->ref.bytes, effect->bytes);
+	CHECK(size > 0);
+	node->changes[node->change_count++ % SIM_CHANGES_MAX] =
+		(struct sim_change){effect->height,
+			block_store_copy(&world->store, view_of(bytes, size))};
+}
+
 /* Store a certificate. It is durable at once, so after a crash the node can
  * have the certificate without its block. */
 static void on_certified(struct sim_world *world, struct sim_node *node,
@@ -475,6 +491,8 @@ static void on_certified(struct sim_world *world, struct sim_node *node,
 {
 	world_note(world, node, NOTE_CERTIFIED, effect->height, 0, 0);
 	node->certificate = block_store_copy(&world->store, effect->bytes);
+	if (effect->ok)
+		keep_change(world, node, effect);
 }
 
 static void on_justified(struct sim_world *world, struct sim_node *node,

@@ -9,7 +9,51 @@
 #include "nonce.h"
 #include "lab/world/world.h"
 
-enum { FETCH_AGAIN_US = 200 * 1000 };
+enum { FETCH_AGAIN_US = 200 * 1000, PROVE_AFTER_US = 1000 * 1000 };
+
+/* Return the earliest proof of a change above `height` among the nodes that
+ * this one reaches, or NULL. */
+static const struct sim_change *find_change(const struct sim_world *world,
+	const struct sim_node *node, uint64_t height)
+{
+	const struct sim_change *first = NULL;
+
+	for (size_t i = 0; i < world->node_count; i++) {
+		const struct sim_node *peer = &world->nodes[i];
+		if (!peer->up || world->net.links[node->number][i].cut ||
+			world->net.links[i][node->number].cut)
+			continue;
+		for (size_t k = 0; k < SIM_CHANGES_MAX; k++) {
+			const struct sim_change *change = &peer->changes[k];
+			if (change->height > height &&
+				(!first || change->height < first->height))
+				first = change;
+		}
+	}
+	return first;
+}
+
+/* Prove a change of the members that does not become final by itself, as
+ * node/io/members_search.c does. The query takes no time here. */
+static void prove_next_change(struct sim_world *world, struct sim_node *node)
+{
+	if (!node->up || !replica_has_unproved(node->replica)) {
+		node->prove_at_us = 0;
+		return;
+	}
+	if (node->prove_at_us == 0)
+		node->prove_at_us = world->now_us + PROVE_AFTER_US;
+	if (world->now_us < node->prove_at_us)
+		return;
+
+	const struct sim_change *change =
+		find_change(world, node, replica_proved_height(node->replica));
+	struct replica_event event = {.type = REPLICA_EVENT_CHANGE};
+	if (change != NULL)
+		event.change = change->certified;
+	if (change == NULL || node_step(world, node, &event) != ERR_OK)
+		node->prove_at_us = world->now_us + PROVE_AFTER_US;
+}
 
 static void on_timer(
 	struct sim_world *world, struct sim_node *node, uint64_t stamp)
@@ -27,6 +71,7 @@ static void on_timer(
 		&(struct replica_event){.type = REPLICA_EVENT_TIMER});
 	node_dispatch(world, node);
 	node_report_support(world, node);
+	prove_next_change(world, node);
 }
 
 static void on_disk(struct sim_world *world, struct sim_node *node)

@@ -110,29 +110,14 @@ bool io_certificate(struct io *io, uint64_t height,
 enum err io_add_block(struct io *io, uint64_t height, struct view certificate,
 	uint8_t out[CERTIFIED_BYTES_MAX], size_t *size)
 {
-	struct certificate decoded;
-	struct vote_statement statement;
-	struct certified certified = {.signatures_count = 0};
 	uint8_t block[BLOCK_BYTES_MAX];
 	size_t block_size;
 
-	enum err err = certificate_decode(&decoded, certificate);
-	if (err == ERR_OK)
-		err = vote_statement_decode(&statement, decoded.statement);
-	if (err == ERR_OK)
-		err = io_block(io, height, block, &block_size);
+	enum err err = io_block(io, height, block, &block_size);
 	if (err != ERR_OK)
 		return err;
-
-	certified.block = view_of(block, block_size);
-	certified.signatures_count = decoded.signatures_count;
-	memcpy(certified.signatures, decoded.signatures,
-		sizeof(certified.signatures));
-	certified.round = statement.round;
-
-	*size = certified_encode(out, CERTIFIED_BYTES_MAX, &certified);
-	CHECK(*size > 0);
-	return ERR_OK;
+	*size = certified_build(out, view_of(block, block_size), certificate);
+	return *size > 0 ? ERR_OK : ERR_ENCODING;
 }
 
 struct view io_signed_before(
