@@ -19,7 +19,7 @@ const MAY_WAIT = [
   "describe_aircraft",
 ].map((name) => rules[`op_${name}`].op);
 // The most bytes of a clearance file, as in shared/contract/clearance_file.c.
-const FILE_BYTES = {fixed: 884, operation: 146, voter: 101, qrCode: 2864};
+const FILE_BYTES = {fixed: 900, operation: 146, voter: 101, qrCode: 2864};
 
 /** @param {Messages["op"][]} ops */
 export const isUrgent = (ops) => ops.some(({kind}) => !MAY_WAIT.includes(kind));

@@ -156,6 +156,7 @@ export class Feed {
       this.links.ask(node, "feed_query", "feed", {
         from,
         wait,
+        voter_set: this.network.members.inQuery,
         ...this.subject(),
       });
     try {

@@ -7,7 +7,7 @@ import {readFileSync} from "node:fs";
 import {packEach, unpackEach} from "./codec.mjs";
 import {Unproved, verify} from "./errors.mjs";
 import {writeDurably} from "./files.mjs";
-import {hasSigned, signedBytes} from "./keys.mjs";
+import {h, hasSigned, signedBytes} from "./keys.mjs";
 import {decode, hex, pack} from "./messages.mjs";
 import {openBlock, transactionOf} from "./proofs.mjs";
 /** @import {Messages, OperationFields} from "#messages" */
@@ -26,13 +26,16 @@ export class TooFewSigners extends Unproved {}
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
 /**
- * Return the bytes that voters sign for a block in this round.
+ * Return the bytes that the signers of a proof have signed for a block.
  * @param {Pick<OpenBlock, "chain" | "height" | "hash" | "state_root">} block
- * @param {number} round
+ * @param {Pick<Messages["certified"], "round" | "voter_set">} proof
  * @returns {Uint8Array<ArrayBuffer>}
  */
-export const statementOf = ({chain, height, hash, state_root}, round) =>
-  pack("vote_statement", {chain, height, hash, state_root, round});
+export const statementOf = (
+  {chain, height, hash, state_root},
+  {round, voter_set},
+) =>
+  pack("vote_statement", {chain, height, hash, state_root, round, voter_set});
 
 /**
  * @param {OpenBlock} block
@@ -67,6 +70,25 @@ export class Members {
     this.weights = new Map(weights); // of the voters
   }
 
+  /** The id by which a vote names these voters. */
+  get voterSet() {
+    const voters = [...this.weights]
+      .filter(([, weight]) => weight > 0)
+      .map(([key, weight]) => key + weight.toString(16).padStart(8, "0"))
+      .sort();
+    return h(
+      Buffer.from("perch/voters"),
+      Buffer.from(voters.join(""), "hex"),
+    ).subarray(0, 16);
+  }
+
+  /** The `voter_set` of a query. Nodes assume that of the genesis. */
+  get inQuery() {
+    return this.genesis.maxFaulty > 0 && this.changes.length > 0
+      ? [this.voterSet]
+      : [];
+  }
+
   /** @param {string[]} keys */
   isQuorum(keys) {
     const weights = [...this.weights.values()].sort((a, b) => b - a);
@@ -97,11 +119,24 @@ export class Members {
   }
 
   /**
-   * Check that a quorum of the voters has signed a statement.
+   * Check that a statement proves a final block. Votes for a lost block can be
+   * a quorum of other voters than those that they name.
    * @param {Uint8Array} statement
    * @param {Messages["certified"]["signatures"]} signatures
    */
   verify(statement, signatures) {
+    this.#verifySignatures(statement, signatures);
+    const [named] = decode("vote_statement", statement).voter_set;
+    if (named && hex(named) !== hex(this.voterSet))
+      throw new TooFewSigners("a certificate for other voters");
+  }
+
+  /**
+   * Check that a quorum of the voters has signed a statement.
+   * @param {Uint8Array} statement
+   * @param {Messages["certified"]["signatures"]} signatures
+   */
+  #verifySignatures(statement, signatures) {
     const signers = signatures.map(({signer}) => hex(signer));
     verify(
       signers.every((key, i) => i === 0 || signers[i - 1] < key),
@@ -139,10 +174,10 @@ export class Members {
     changed.changes = [...this.changes, certified];
 
     const isReset = change.name === "reset_nodes";
-    (isReset ? changed : this).verify(
-      statementOf(block, certified.round),
-      certified.signatures,
-    );
+    const statement = statementOf(block, certified);
+    // The voter that stays can lack the last change of the others.
+    if (isReset) changed.#verifySignatures(statement, certified.signatures);
+    else this.verify(statement, certified.signatures);
     verify(
       mayReset || !isReset,
       "a reset of the network; if the authority " +

@@ -499,7 +499,7 @@ export class Network {
       node,
       "certificate_query",
       "certificate",
-      {height},
+      {height, voter_set: this.members.inQuery},
     );
     const statement = decode("vote_statement", certificate.statement);
     verify(
@@ -520,16 +520,20 @@ export class Network {
         node,
         "certified_query",
         "certified",
-        {height},
+        {height, voter_set: this.members.inQuery},
       );
       return this.openCertified(certified);
     });
   }
 
   /** @param {Messages["certified"]} certified */
-  openCertified({block: data, round, signatures}) {
-    const block = openBlock(this.genesis, data);
-    this.#verify(block.height, statementOf(block, round), signatures);
+  openCertified(certified) {
+    const block = openBlock(this.genesis, certified.block);
+    this.#verify(
+      block.height,
+      statementOf(block, certified),
+      certified.signatures,
+    );
     return block;
   }
 
@@ -546,7 +550,7 @@ export class Network {
     // The callers of a batch get the same signatures.
     const {members, hash} = this.#certified;
     if (members !== this.members || !same(hash, last.hash)) {
-      this.#verify(height, statementOf(last, proof.round), proof.signatures);
+      this.#verify(height, statementOf(last, proof), proof.signatures);
       this.#certified = {members: this.members, hash: last.hash};
     }
     this.height = Math.max(this.height, height);

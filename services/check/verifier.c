@@ -179,8 +179,8 @@ static enum err open_block(struct certified *certified, struct block_ref *block,
 		err = block_open_whole(block, &body, certified->block, &id);
 	if (err != ERR_OK)
 		return err;
-	*statement = statement_of(block);
-	statement->round = certified->round;
+	*statement = statement_in_round(block, certified->round,
+		certified->voter_set, certified->voter_set_count);
 	return block->header.chain == network.chain ? ERR_OK : ERR_NETWORK;
 }
 

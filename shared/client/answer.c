@@ -119,10 +119,7 @@ static enum err answer_certificate(struct perch *client, struct view body)
 {
 	struct certificate *in = &client->decoded->certificate;
 	struct vote_statement statement;
-	enum err err = certificate_decode(in, body);
-
-	if (err == ERR_OK)
-		err = vote_statement_decode(&statement, in->statement);
+	enum err err = certificate_open(in, &statement, body);
 	if (err == ERR_OK && confirm_count(client) > 1)
 		err = certificate_verify(
 			&statement, in, &client->network, &client->signers);

@@ -544,6 +544,7 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 		return;
 	}
 	convert_printable(conn->release, sizeof(conn->release), hello.release);
+	conn->takes_voter_set = hello_has_feature(&hello, "voter_set");
 	conn->state = PERCH_UP;
 	conn->round_trip = now - conn->hello_at;
 	conn->err = ERR_OK;
@@ -795,8 +796,8 @@ static enum err send_requests(struct perch *client, struct conn *conn,
 		memcpy(first->query.frame, &first->id, sizeof(first->id));
 		return bus_send(conn->request_socket, &frames[1], 1);
 	}
-	if (count > 1)
-		frames[1] = bundle_of(client, requests, count);
+	frames[1] = count > 1 ? bundle_of(client, requests, count)
+			      : request_frame(client, first, conn);
 	return bus_send(conn->request_socket, frames, 2);
 }
 

@@ -54,19 +54,25 @@ void block_export(const struct perch *client, const struct block_ref *ref,
  * few have. Verify a block's signatures only once, because many transactions of
  * one block may be checked one after the other. */
 static enum err check_signatures(struct perch *client,
-	const struct block_ref *ref, const struct commit_signature *signatures,
-	size_t count, uint64_t round)
+	struct vote_statement statement,
+	const struct commit_signature *signatures, size_t count)
 {
-	struct vote_statement statement = statement_of(ref);
-
-	if (hash_equal(&client->certified, &ref->hash))
+	if (hash_equal(&client->certified, &statement.hash))
 		return ERR_OK;
-	statement.round = round;
 	enum err err = statement_verify(&statement, signatures, count,
 		&client->network, &client->signers);
 	if (err == ERR_OK)
-		client->certified = ref->hash;
+		client->certified = statement.hash;
 	return err;
+}
+
+static enum err check_certified(struct perch *client,
+	const struct block_ref *ref, const struct certified *certified)
+{
+	return check_signatures(client,
+		statement_in_round(ref, certified->round, certified->voter_set,
+			certified->voter_set_count),
+		certified->signatures, certified->signatures_count);
 }
 
 /* ---- a proof that comes with the answer ---- */
@@ -97,8 +103,10 @@ static enum err check_headers(struct perch *client, struct block_ref *first,
 		if (!hash_equal(&last.header.parent, &parent))
 			return ERR_PARENT;
 	}
-	return check_signatures(client, &last, proofs->signatures,
-		proofs->signatures_count, proofs->round);
+	return check_signatures(client,
+		statement_in_round(&last, proofs->round, proofs->voter_set,
+			proofs->voter_set_count),
+		proofs->signatures, proofs->signatures_count);
 }
 
 /* True if the receipt with this valid path has this index. A header does not
@@ -249,8 +257,7 @@ enum err prove_finish(struct perch *client, const struct request *request,
 	enum err err = check_shared_block(client, &ref, certified->block);
 
 	if (err == ERR_OK)
-		err = check_signatures(client, &ref, certified->signatures,
-			certified->signatures_count, certified->round);
+		err = check_certified(client, &ref, certified);
 	if (err != ERR_OK)
 		return err;
 	if (ref.header.height != tx_status->height ||
@@ -284,8 +291,7 @@ enum err prove_block(struct perch *client, uint64_t height,
 	/* Others will read these very signatures, so verify them also if the
 	 * block is known to be final. */
 	client->certified = (struct hash){{0}};
-	return check_signatures(client, &ref, certified->signatures,
-		certified->signatures_count, certified->round);
+	return check_certified(client, &ref, certified);
 }
 
 /* ---- the proof of a port ---- */
@@ -392,8 +398,10 @@ static enum err take_certificate(struct perch *client,
 		!prove_is_recent((time_ms)ref->header.time))
 		return ERR_OK;
 
-	enum err err = check_signatures(client, ref, proof->signatures,
-		proof->signatures_count, proof->round);
+	enum err err = check_signatures(client,
+		statement_in_round(ref, proof->round, proof->voter_set,
+			proof->voter_set_count),
+		proof->signatures, proof->signatures_count);
 	return err == ERR_SIGNERS ? ERR_OK : err;
 }
 

@@ -63,6 +63,58 @@ static enum err query_encode(const struct perch *client,
 	return ERR_OK;
 }
 
+/* Encode a query again, with the client's voter set. Return the size, or 0 if
+ * it is no query for a certificate or a feed. */
+static size_t name_voters(const struct perch *client,
+	uint8_t out[FEED_QUERY_BYTES_MAX], const struct envelope *query)
+{
+	struct certificate_query certificate; /* also as certified_query */
+	struct feed_query feed;
+
+	if (query->type == MESSAGE_FEED_QUERY &&
+		feed_query_decode(&feed, query->body) == ERR_OK) {
+		feed.voter_set_count = 1;
+		feed.voter_set[0] = signers_id(&client->signers);
+		return feed_query_encode(out, FEED_QUERY_BYTES_MAX, &feed);
+	}
+	if ((query->type != MESSAGE_CERTIFICATE_QUERY &&
+		    query->type != MESSAGE_CERTIFIED_QUERY) ||
+		certificate_query_decode(&certificate, query->body) != ERR_OK)
+		return 0;
+	certificate.voter_set_count = 1;
+	certificate.voter_set[0] = signers_id(&client->signers);
+	return certificate_query_encode(
+		out, FEED_QUERY_BYTES_MAX, &certificate);
+}
+
+/* After a change of the voters, name them in a query for a certificate. The
+ * node would otherwise have to gather signatures that count for any voters. A
+ * node of release 1.x refuses that field. If the user asks for a certificate,
+ * somebody with other voters may verify it. */
+struct view request_frame(struct perch *client, const struct request *request,
+	const struct conn *conn)
+{
+	struct view frame =
+		view_of(request->query.frame, request->query.frame_size);
+	uint8_t body[FEED_QUERY_BYTES_MAX];
+	struct envelope query;
+
+	if (client->net.max_faulty == 0 || client->net.changed == 0 ||
+		!conn->takes_voter_set ||
+		(request->purpose == REQUEST_USER && !request->checking) ||
+		envelope_open_unverified(&query, frame) != ERR_OK)
+		return frame;
+
+	size_t size = name_voters(client, body, &query);
+	if (size == 0)
+		return frame;
+	size = envelope_build(client->scratch, BUS_FRAME_MAX,
+		(enum message_type)query.type, view_of(body, size),
+		&client->pair, &client->network);
+	CHECK(size > 0);
+	return view_of(client->scratch, size);
+}
+
 void requests_check_by(struct perch *client, time_ms at)
 {
 	client->check_at = earliest(client->check_at, at);

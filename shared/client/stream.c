@@ -390,6 +390,8 @@ void stream_certify(const struct perch *client, const struct block_ref *block,
 		!prove_is_recent((time_ms)block->header.time))
 		return;
 	proof->round = kept->statement.round;
+	proof->voter_set_count = kept->statement.voter_set_count;
+	proof->voter_set[0] = kept->statement.voter_set[0];
 	proof->signatures_count = kept->count;
 	memcpy(proof->signatures, kept->signatures, sizeof(kept->signatures));
 }

@@ -181,6 +181,8 @@ enum err clearance_file_make(uint8_t out[CLEARANCE_FILE_BYTES_MAX],
 		.receipt = block.receipts[index],
 		.signatures_count = certificate->signatures_count,
 		.round = statement.round,
+		.voter_set_count = statement.voter_set_count,
+		.voter_set = {statement.voter_set[0]},
 	};
 	merkle_tree_build(&tree, block.receipts, block.receipts_count);
 	file.receipt_path_count =
@@ -205,7 +207,7 @@ size_t clearance_file_batched_bytes(size_t body_size, size_t ops, size_t voters)
 		OP_FRAME_BYTES = 8,
 		HASHES = CLEARANCE_FILE_RECEIPT_PATH_MAX +
 			 SIGNED_BATCH_PATH_MAX + 1,
-		FIXED_BYTES = FRAME_BYTES + ID_SIZE + HEADER_BYTES_MAX +
+		FIXED_BYTES = FRAME_BYTES + 2 * ID_SIZE + HEADER_BYTES_MAX +
 			      SIGNATURE_SIZE + HASHES * HASH_SIZE,
 		OP_BYTES = OP_FRAME_BYTES + ID_SIZE + DETAIL_PRICED_BYTES_MAX,
 	};
@@ -226,8 +228,8 @@ static enum err check_header(struct clearance_contents *out,
 
 	if (err != ERR_OK)
 		return err;
-	struct vote_statement statement = statement_of(&out->block);
-	statement.round = file->round;
+	struct vote_statement statement = statement_in_round(&out->block,
+		file->round, file->voter_set, file->voter_set_count);
 	return statement_verify(&statement, file->signatures,
 		file->signatures_count, network, signers);
 }

@@ -307,4 +307,5 @@ void state_proof(struct state *state, size_t port, struct proof *out,
 	out->rekeys = state->rekeys;
 	out->signatures_count = 0;
 	out->round = 0;
+	out->voter_set_count = 0;
 }

@@ -136,6 +136,9 @@ enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
 	X(PORTS_APART, 3,                                                      \
 		"only the authority can put a port within 900 m of another "   \
 		"one")                                                         \
+	X(VOTER_SETS, 3,                                                       \
+		"where nodes may lie, a vote names its voter set, and "        \
+		"`slash` accepts such votes")                                  \
 	X(LAST_JUMP, 3, "after 2090-01-01, a block adds only 1 ms to the time")
 
 enum rule_change {

@@ -98,3 +98,12 @@ enum err compact_open(
 			frame.size - COMPACT_HEAD_SIZE)};
 	return ERR_OK;
 }
+
+bool hello_has_feature(const struct hello *hello, const char *name)
+{
+	for (size_t i = 0; i < hello->features_count; i++) {
+		if (view_equal(hello->features[i], view_text(name)))
+			return true;
+	}
+	return false;
+}

@@ -8,6 +8,7 @@
 
 #include "crypto/crypto.h"
 #include "gen/common.h"
+#include "gen/request.h"
 #include "gen/table.h"
 
 enum {
@@ -35,6 +36,8 @@ MUST_CHECK enum err envelope_open(
  * authenticated the sender and its network in another way. */
 MUST_CHECK enum err envelope_open_unverified(
 	struct envelope *out, struct view bytes);
+
+bool hello_has_feature(const struct hello *hello, const char *name);
 
 /* A compact frame replaces both frames of a heartbeat, or of its answer: the
  * request's id, one byte for the type, and the body. A port on a metered link

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/integers.h"
 
 size_t quorum_of(size_t voters, size_t max_faulty)
 {
@@ -113,6 +114,39 @@ bool signers_suffice(const struct signers *signers, size_t weight)
 	return weight > 0 && weight >= signers->needed;
 }
 
+/* Return how many voters with a weight have a lower key than this one. */
+static size_t rank_of(const struct signers *signers, const struct key *key)
+{
+	size_t lower = 0;
+
+	for (size_t i = 0; i < signers->count; i++)
+		lower += signers->weights[i] > 0 &&
+			 memcmp(&signers->keys[i], key, KEY_SIZE) < 0;
+	return lower;
+}
+
+struct id signers_id(const struct signers *signers)
+{
+	uint8_t voters[SIGNERS_MAX][KEY_SIZE + sizeof(uint32_t)];
+	size_t count = 0;
+	struct id id;
+
+	for (size_t i = 0; i < signers->count; i++) {
+		if (signers->weights[i] == 0)
+			continue;
+		uint8_t *voter = voters[rank_of(signers, &signers->keys[i])];
+		memcpy(voter, &signers->keys[i], KEY_SIZE);
+		big_put32(voter + KEY_SIZE, signers->weights[i]);
+		count++;
+	}
+
+	const struct view parts[] = {view_text("perch/voters"),
+		view_of(voters, count * sizeof(voters[0]))};
+	struct hash hash = hash_parts(parts, 2);
+	memcpy(id.bytes, hash.bytes, ID_SIZE);
+	return id;
+}
+
 struct vote_statement statement_of(const struct block_ref *block)
 {
 	return (struct vote_statement){
@@ -121,6 +155,33 @@ struct vote_statement statement_of(const struct block_ref *block)
 		.hash = block->hash,
 		.state_root = block->header.state_root,
 	};
+}
+
+struct vote_statement statement_in_round(const struct block_ref *block,
+	uint64_t round, const struct id *voter_set, size_t voter_set_count)
+{
+	struct vote_statement statement = statement_of(block);
+
+	statement.round = round;
+	statement.voter_set_count = voter_set_count;
+	if (voter_set_count > 0)
+		statement.voter_set[0] = *voter_set;
+	return statement;
+}
+
+bool statement_counts_for(
+	const struct vote_statement *statement, const struct id *voter_set)
+{
+	return statement->voter_set_count == 0 ||
+	       id_equal(statement->voter_set, voter_set);
+}
+
+bool statement_is_unsettled(const struct vote_statement *statement)
+{
+	static const struct id zero = {{0}};
+
+	return statement->voter_set_count > 0 &&
+	       id_equal(statement->voter_set, &zero);
 }
 
 bool statement_same_block(
@@ -134,7 +195,9 @@ bool statement_same_block(
 bool statement_equal(
 	const struct vote_statement *a, const struct vote_statement *b)
 {
-	return a->round == b->round && statement_same_block(a, b);
+	return a->round == b->round && statement_same_block(a, b) &&
+	       a->voter_set_count == b->voter_set_count &&
+	       statement_counts_for(a, b->voter_set);
 }
 
 static struct view encode(uint8_t out[VOTE_STATEMENT_BYTES_MAX],
@@ -233,7 +296,7 @@ enum err commit_signatures_verify(struct view statement,
 	return signers_suffice(signers, weight) ? ERR_OK : ERR_SIGNERS;
 }
 
-enum err statement_verify(const struct vote_statement *statement,
+enum err statement_signed_by(const struct vote_statement *statement,
 	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers)
 {
@@ -245,20 +308,43 @@ enum err statement_verify(const struct vote_statement *statement,
 		view_of(bytes, size), signatures, count, network, signers);
 }
 
+enum err statement_verify(const struct vote_statement *statement,
+	const struct commit_signature *signatures, size_t count,
+	const struct hash *network, const struct signers *signers)
+{
+	struct id voter_set = signers_id(signers);
+	enum err err = statement_signed_by(
+		statement, signatures, count, network, signers);
+
+	if (err == ERR_OK && !statement_counts_for(statement, &voter_set))
+		return ERR_SIGNERS;
+	return err;
+}
+
+enum err certificate_open(struct certificate *out,
+	struct vote_statement *statement, struct view bytes)
+{
+	enum err err = certificate_decode(out, bytes);
+
+	return err == ERR_OK ? vote_statement_decode(statement, out->statement)
+			     : err;
+}
+
 size_t certified_build(uint8_t out[CERTIFIED_BYTES_MAX], struct view block,
 	struct view certificate)
 {
 	struct certificate decoded;
-	struct vote_statement statement;
+	struct vote_statement statement = {.round = 0};
 
-	if (certificate_decode(&decoded, certificate) != ERR_OK ||
-		vote_statement_decode(&statement, decoded.statement) != ERR_OK)
+	if (certificate_open(&decoded, &statement, certificate) != ERR_OK)
 		return 0;
 
 	struct certified certified = {
 		.block = block,
 		.signatures_count = decoded.signatures_count,
 		.round = statement.round,
+		.voter_set_count = statement.voter_set_count,
+		.voter_set = {statement.voter_set[0]},
 	};
 	memcpy(certified.signatures, decoded.signatures,
 		sizeof(certified.signatures));
@@ -274,9 +360,8 @@ enum err certificate_verify(struct vote_statement *out,
 		vote_statement_decode(&statement, certificate->statement);
 
 	if (err == ERR_OK)
-		err = commit_signatures_verify(certificate->statement,
-			certificate->signatures, certificate->signatures_count,
-			network, signers);
+		err = statement_verify(&statement, certificate->signatures,
+			certificate->signatures_count, network, signers);
 	if (err != ERR_OK)
 		return err;
 	*out = statement;
@@ -305,7 +390,7 @@ enum err double_signing_verify(
 	if (err == ERR_OK &&
 		(first.chain != second.chain || first.height != second.height ||
 			first.round != second.round ||
-			statement_equal(&first, &second)))
+			statement_same_block(&first, &second)))
 		err = ERR_ENCODING;
 	if (err != ERR_OK)
 		return err;

@@ -5,9 +5,15 @@
  * for the block in one round of the engine `bft`. Signatures of M of N nodes
  * under the same statement are a certificate, which can be verified without a
  * network. Statements of different rounds differ, so their signatures never
- * count together. Two different statements that one key signed for one height
+ * count together. Two different blocks that one key signed for one height
  * and round are evidence against that key. The type name `precommit` is part
  * of the signed bytes, so the signature is invalid for any other message.
+ *
+ * Honest voters can sign a block that is lost later. These signatures are too
+ * few among the block's voters, but may be a quorum of other ones: 3 of 6 are
+ * not enough, and 3 of 4 are. So where nodes may lie, a vote names its voter
+ * set, and counts for no other one. A signature under a block that is already
+ * final needs no such limit.
  */
 #ifndef PERCH_LEDGER_VOTE_H
 #define PERCH_LEDGER_VOTE_H
@@ -54,6 +60,9 @@ void signers_remove(struct signers *signers, const struct key *key);
 void signers_set_needed(struct signers *signers, size_t max_faulty);
 /* True if signatures of this weight are enough for a certificate. */
 bool signers_suffice(const struct signers *signers, size_t weight);
+/* Return the id of this voter set (protocol.md, section 8). It depends on the
+ * keys that have a weight and on their weights, but not on their order. */
+struct id signers_id(const struct signers *signers);
 
 struct signed_vote {
 	struct vote_statement statement;
@@ -63,7 +72,20 @@ struct signed_vote {
 
 /* Return the statement that a block is final (round 0). */
 struct vote_statement statement_of(const struct block_ref *block);
-/* True if both statements are about the same block, in any rounds. */
+/* Return the statement that a message has in its fields `round`, `voter_set`
+ * and `voter_set_count`, and in the header of this block. */
+struct vote_statement statement_in_round(const struct block_ref *block,
+	uint64_t round, const struct id *voter_set, size_t voter_set_count);
+/* True if the statement names this voter set, or none. */
+bool statement_counts_for(
+	const struct vote_statement *statement, const struct id *voter_set);
+/* True if the voter set's id is all zero, because the signer does not know yet
+ * which changes of the voters are final. No client has this set. The statement
+ * counts only for a node that has executed the block, and so can count with
+ * each set on the way there. */
+bool statement_is_unsettled(const struct vote_statement *statement);
+/* True if both statements are about the same block, in any rounds and with any
+ * voter sets. */
 bool statement_same_block(
 	const struct vote_statement *a, const struct vote_statement *b);
 bool statement_equal(
@@ -95,24 +117,34 @@ MUST_CHECK enum err vote_open(struct signed_vote *out, struct view bytes);
 MUST_CHECK enum err commit_signatures_verify(struct view statement,
 	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers);
-/* The same for a statement that is not encoded. */
+/* The same for a statement that is not encoded. Both functions ignore its voter
+ * set, so they alone do not prove that the block is final. */
+MUST_CHECK enum err statement_signed_by(const struct vote_statement *statement,
+	const struct commit_signature *signatures, size_t count,
+	const struct hash *network, const struct signers *signers);
+/* Verify that a block is final. Errors: those of commit_signatures_verify, and
+ * ERR_SIGNERS if the statement names another voter set. */
 MUST_CHECK enum err statement_verify(const struct vote_statement *statement,
 	const struct commit_signature *signatures, size_t count,
 	const struct hash *network, const struct signers *signers);
 
+/* Decode a certificate and its statement, without verifying the signatures.
+ * ERR_ENCODING, ERR_LENGTH. */
+MUST_CHECK enum err certificate_open(struct certificate *out,
+	struct vote_statement *statement, struct view bytes);
 /* Encode a block and its certificate as the message `certified`. Return the
  * size, or 0 if the certificate is malformed. */
 size_t certified_build(uint8_t out[CERTIFIED_BYTES_MAX], struct view block,
 	struct view certificate);
 /* Verify a certificate, and set `out` to the statement that it certifies.
- * Errors: see commit_signatures_verify. */
+ * Errors: see statement_verify. */
 MUST_CHECK enum err certificate_verify(struct vote_statement *out,
 	const struct certificate *certificate, const struct hash *network,
 	const struct signers *signers);
 
-/* Verify that one key signed two different statements for the same chain,
- * height and round: two precommits or, if the round is not 0, two
- * prevotes. Otherwise return ERR_ENCODING or ERR_SIGNATURE. */
+/* Verify that one key signed two different blocks for the same chain, height
+ * and round: two precommits or, if the round is not 0, two prevotes. Otherwise
+ * return ERR_ENCODING or ERR_SIGNATURE. */
 MUST_CHECK enum err double_signing_verify(
 	const struct double_signing *evidence, const struct hash *network);
 

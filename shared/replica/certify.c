@@ -19,8 +19,8 @@ struct certify_slot {
 	bool requested;   /* the certificate was requested */
 	struct hash hash; /* block of the last certificate that was returned */
 	uint64_t round;   /* round of that certificate */
-	size_t count;
-	struct certify_entry entries[CERTIFY_SIGNERS_MAX];
+	size_t count, signer_count;
+	struct certify_entry entries[2 * CERTIFY_SIGNERS_MAX];
 };
 
 /* A node that signed two different statements at one height and round. */
@@ -71,15 +71,45 @@ static struct certify_slot *find_slot(
 	return NULL;
 }
 
-static struct certify_entry *find_entry(
-	const struct certify_slot *slot, const struct key *signer)
+/* Return a signer's entry with so many voter sets (0 or 1), or else its other
+ * one. */
+static struct certify_entry *find_entry(const struct certify_slot *slot,
+	const struct key *signer, size_t voter_set_count)
 {
+	const struct certify_entry *found = NULL;
+
 	for (size_t i = 0; slot != NULL && i < slot->count; i++) {
-		const struct certify_entry *entry = &slot->entries[i];
-		if (key_equal(&entry->stored.signer, signer))
-			return (struct certify_entry *)entry;
+		const struct signed_vote *stored = &slot->entries[i].stored;
+		if (key_equal(&stored->signer, signer) &&
+			(found == NULL || stored->statement.voter_set_count ==
+						  voter_set_count))
+			found = &slot->entries[i];
 	}
-	return NULL;
+	return (struct certify_entry *)found;
+}
+
+static bool conflict(
+	const struct vote_statement *a, const struct vote_statement *b)
+{
+	return a->round == b->round && !statement_same_block(a, b);
+}
+
+/* Return the entry that this vote repeats, replaces or contradicts. NULL: it
+ * needs one of its own. */
+static struct certify_entry *find_rival(
+	const struct certify_slot *slot, const struct signed_vote *vote)
+{
+	const struct vote_statement *new = &vote->statement;
+	struct certify_entry *entry =
+		find_entry(slot, &vote->signer, new->voter_set_count);
+
+	if (entry == NULL)
+		return NULL;
+	const struct vote_statement *old = &entry->stored.statement;
+	return old->voter_set_count == new->voter_set_count ||
+			       conflict(old, new)
+		       ? entry
+		       : NULL;
 }
 
 static bool is_final(
@@ -116,7 +146,7 @@ static int rank(const struct certify *certify, const struct certify_slot *slot,
 		return 0;
 	if (is_final(certify, slot))
 		return many_final ? 1 : 3;
-	return slot->requested || slot->count > 1 ? 3 : 2;
+	return slot->requested || slot->signer_count > 1 ? 3 : 2;
 }
 
 static struct certify_slot *victim(const struct certify *certify)
@@ -171,7 +201,7 @@ static void drop_entries(struct certify *certify, struct certify_slot *slot)
 			*find_dropped(certify, &old->signer) =
 				(struct dropped){old->signer, slot->height};
 	}
-	slot->count = 0;
+	slot->count = slot->signer_count = 0;
 }
 
 static struct certify_slot *add_slot(struct certify *certify, uint64_t height)
@@ -250,12 +280,15 @@ static bool is_certified(const struct certify *certify,
 static enum certify_result classify(const struct certify *certify,
 	const struct certify_slot *slot, const struct signed_vote *vote)
 {
-	const struct certify_entry *entry = find_entry(slot, &vote->signer);
+	if (slot == NULL)
+		return CERTIFY_NEW;
+	if (slot->signer_count == CERTIFY_SIGNERS_MAX &&
+		find_entry(slot, &vote->signer, 0) == NULL)
+		return CERTIFY_FULL;
 
+	const struct certify_entry *entry = find_rival(slot, vote);
 	if (entry == NULL)
-		return slot != NULL && slot->count == CERTIFY_SIGNERS_MAX
-			       ? CERTIFY_FULL
-			       : CERTIFY_NEW;
+		return CERTIFY_NEW;
 	if (statement_equal(&entry->stored.statement, &vote->statement))
 		return CERTIFY_REPEATED;
 
@@ -267,7 +300,16 @@ static enum certify_result classify(const struct certify *certify,
 			       ? CERTIFY_REPLACED
 			       : CERTIFY_REPEATED;
 
-	if (entry->double_signed || has_enough_evidence(certify, &vote->signer))
+	bool is_conflict = conflict(&entry->stored.statement, &vote->statement);
+	if (!is_conflict && is_certified(certify, slot, &vote->statement))
+		return CERTIFY_REPEATED; /* keep the quorum whole */
+	if (!is_conflict && statement_is_unsettled(&entry->stored.statement))
+		return CERTIFY_REPLACED;
+	/* Anybody can replay the earlier vote. */
+	if (!is_conflict && statement_is_unsettled(&vote->statement))
+		return CERTIFY_REPEATED;
+	if (!is_conflict || entry->double_signed ||
+		has_enough_evidence(certify, &vote->signer))
 		return others_signed(slot, vote) ? CERTIFY_REPLACED
 						 : CERTIFY_REPEATED;
 	return CERTIFY_DOUBLE_SIGNED;
@@ -298,11 +340,13 @@ enum certify_result certify_add(struct certify *certify,
 
 	switch (result) {
 	case CERTIFY_NEW:
+		slot->signer_count +=
+			find_entry(slot, &vote->signer, 0) == NULL;
 		slot->entries[slot->count++] =
 			(struct certify_entry){.stored = *vote};
 		break;
 	case CERTIFY_DOUBLE_SIGNED: {
-		struct certify_entry *entry = find_entry(slot, &vote->signer);
+		struct certify_entry *entry = find_rival(slot, vote);
 		struct double_signer *offender =
 			find_double_signer(certify, &vote->signer);
 
@@ -315,7 +359,7 @@ enum certify_result certify_add(struct certify *certify,
 		break;
 	}
 	case CERTIFY_REPLACED:
-		find_entry(slot, &vote->signer)->stored = *vote;
+		find_rival(slot, vote)->stored = *vote;
 		break;
 	case CERTIFY_REPEATED:
 	case CERTIFY_NOT_NEEDED: /* only certify_classify returns this */
@@ -388,7 +432,7 @@ void certify_clear(struct certify *certify, uint64_t height)
 {
 	struct certify_slot *slot = find_slot(certify, height);
 	if (slot != NULL) {
-		slot->count = 0;
+		slot->count = slot->signer_count = 0;
 		slot->returned = false;
 	}
 }
@@ -410,11 +454,21 @@ bool certify_next(const struct certify *certify, uint64_t height,
 	return true;
 }
 
+bool certify_has(const struct certify *certify,
+	const struct vote_statement *statement, const struct key *signer)
+{
+	const struct certify_entry *entry =
+		find_entry(find_slot(certify, statement->height), signer,
+			statement->voter_set_count);
+	return entry != NULL &&
+	       statement_equal(&entry->stored.statement, statement);
+}
+
 bool certify_find(const struct certify *certify, uint64_t height,
 	const struct key *signer, struct signed_vote *out)
 {
 	const struct certify_entry *entry =
-		find_entry(find_slot(certify, height), signer);
+		find_entry(find_slot(certify, height), signer, 1);
 	if (entry == NULL)
 		return false;
 	*out = entry->stored;

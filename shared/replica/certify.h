@@ -4,9 +4,10 @@
  * in one round of the engine `bft`. There is a slot for each of a few heights:
  * the newest ones, and those whose certificate was requested. A slot keeps one
  * vote for each signer: the one of the latest round. Round 0, "final", is
- * later than all others. The caller verifies signatures before it adds them.
- * This table also detects a node that signs two statements at one height and
- * round.
+ * later than all others. A vote with a voter set and one without cannot be in
+ * one certificate, so a signer may have one of each. The caller verifies
+ * signatures before it adds them. This table also detects a node that signs two
+ * blocks at one height and round.
  */
 #ifndef PERCH_REPLICA_CERTIFY_H
 #define PERCH_REPLICA_CERTIFY_H
@@ -27,11 +28,12 @@ enum certify_result {
 	CERTIFY_NEW,
 	/* Stored already, from a double signer, or of an earlier round. */
 	CERTIFY_REPEATED,
-	CERTIFY_DOUBLE_SIGNED, /* signer's second statement in this round */
+	CERTIFY_DOUBLE_SIGNED, /* signer's second block in this round */
 	CERTIFY_NOT_NEEDED,    /* this block already has its certificate */
-	/* The signer's statement of a later round replaced the earlier one. Or
-	 * a known double signer's other statement replaced the first one: other
-	 * nodes signed it, too, so it may complete their quorum. */
+	/* The signer's statement of a later round replaced the earlier one, or
+	 * its statement with a voter set replaced an unsettled one. Or another
+	 * statement of that round replaced the first one: other nodes signed
+	 * it, too, so it may complete their quorum. */
 	CERTIFY_REPLACED,
 	CERTIFY_FULL, /* too many signers at this height */
 };
@@ -88,7 +90,11 @@ void certify_clear(struct certify *certify, uint64_t height);
 /* Return the kept votes of a height one by one. False: no more. */
 bool certify_next(const struct certify *certify, uint64_t height,
 	size_t *cursor, struct signed_vote *out);
-/* Find the vote of this signer at this height. False: none is kept. */
+/* True if this signer's signature under exactly this statement is kept. */
+bool certify_has(const struct certify *certify,
+	const struct vote_statement *statement, const struct key *signer);
+/* Find the vote of this signer at this height: of two, the one with a voter
+ * set. False: none is kept. */
 bool certify_find(const struct certify *certify, uint64_t height,
 	const struct key *signer, struct signed_vote *out);
 

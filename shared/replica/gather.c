@@ -70,6 +70,7 @@ void gather_start(struct replica *replica, const struct replica_event *event,
 	replica->gather.count++;
 	*waiting = (struct wanted_certificate){
 		.statement = *event->certify.statement,
+		.began_at = replica->tick.now,
 		.until = replica->tick.now + GATHER_MS,
 		.again_at = replica->tick.now + AGAIN_MS,
 	};
@@ -128,6 +129,14 @@ static void go_on(struct replica *replica, struct wanted_certificate *waiting,
 		votes_add_own(replica, &waiting->own, out);
 		return;
 	}
+
+	/* A quorum has answered, and only genesis' voters are missing. One of
+	 * them may be a liar that never answers, so wait only as long again. */
+	time_ms soon = 2 * replica->tick.now - waiting->began_at;
+	if (soon < waiting->until &&
+		!tally_needs_former(replica, &waiting->statement) &&
+		tally_has_quorum(replica, &waiting->statement))
+		waiting->until = soon;
 	if (replica->tick.now < waiting->until) {
 		waiting->again_at = replica->tick.now + AGAIN_MS;
 		ask_voters(replica, height, out);

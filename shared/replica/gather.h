@@ -7,7 +7,7 @@
 /* A certificate that a client waits for. */
 struct wanted_certificate {
 	struct vote_statement statement; /* height 0: unused entry */
-	time_ms until, again_at;
+	time_ms began_at, until, again_at;
 	bool has_own; /* `own` was not counted yet */
 	struct signed_vote own;
 };
@@ -17,6 +17,17 @@ struct gather {
 	struct wanted_certificate wanted[REPLICA_CERTIFICATES_MAX];
 	time_ms compare_at; /* next comparison with other nodes' blocks */
 };
+
+/* True if a client waits for the certificate at this height. */
+static inline bool gather_awaits(const struct gather *gather, uint64_t height)
+{
+	for (size_t i = 0; gather->count > 0 && i < REPLICA_CERTIFICATES_MAX;
+		i++) {
+		if (gather->wanted[i].statement.height == height)
+			return true;
+	}
+	return false;
+}
 
 /* Handle a REPLICA_EVENT_CERTIFY. */
 void gather_start(struct replica *replica, const struct replica_event *event,

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "contract/governance/node_change.h"
+#include "contract/rule_changes.h"
 #include "ledger/signed_batch.h"
 #include "replica/replica_state.h"
 
@@ -113,20 +114,109 @@ bool ledger_may_sign(const struct replica *replica, uint64_t height,
 		       signers_have(&replica->ledger.unproved.voters, member));
 }
 
-/* Store the change of members that this block makes, if any. `before`: the
- * signers before this block. */
+struct id ledger_voter_set(const struct replica *replica, uint64_t height)
+{
+	const struct replica_ledger *ledger = &replica->ledger;
+	struct signers voters;
+
+	if (height != 0 && height == ledger->change.height)
+		return ledger->change.voter_set;
+	if (height <= ledger->unproved.newest)
+		unproved_voters_before(&ledger->unproved, height,
+			replica->config.genesis->max_faulty, &voters);
+	else
+		replica_signers(replica, &voters);
+	return signers_id(&voters);
+}
+
+/* True if the voters at this height may yet be reverted by more than one step.
+ * A quorum of them then need not share an honest voter with a quorum of the
+ * real ones (RAFT §6), and the real chain may get the same voters later. */
+static bool follows_two_changes(const struct replica *replica, uint64_t height)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+
+	return unproved->count >= 2 && unproved->changes[1].height < height;
+}
+
+bool replica_names_voters(const struct replica *replica)
+{
+	return replica->config.genesis->max_faulty > 0 &&
+	       rule_active(replica->ledger.state, RULE_VOTER_SETS);
+}
+
+bool ledger_name_voters(
+	const struct replica *replica, struct vote_statement *statement)
+{
+	uint64_t height = statement->height;
+
+	if (!replica_names_voters(replica) ||
+		height <= replica->ledger.old_rules_height)
+		return true;
+	if (height > chain_tip(replica->ledger.chain).height ||
+		ledger_has_other_block(replica, statement))
+		return false;
+
+	statement->voter_set_count = 1;
+	if (follows_two_changes(replica, height))
+		statement->voter_set[0] = (struct id){{0}};
+	else if (height == replica->ledger.earlier_change.height)
+		statement->voter_set[0] =
+			replica->ledger.earlier_change.voter_set;
+	else
+		statement->voter_set[0] = ledger_voter_set(replica, height);
+	return true;
+}
+
+/* The voters before the changes that are not final count, too: these changes
+ * may be on a branch that loses against the statement's block. */
+bool ledger_counts_vote(
+	const struct replica *replica, const struct vote_statement *statement)
+{
+	struct block_ref block;
+
+	if (statement->voter_set_count == 0)
+		return true;
+	if (statement_is_unsettled(statement))
+		return ledger_open_recent(replica, statement->height, &block) &&
+		       hash_equal(&block.hash, &statement->hash);
+
+	struct id voter_set = ledger_voter_set(replica, statement->height);
+	if (!id_equal(statement->voter_set, &voter_set) &&
+		replica_has_unproved(replica))
+		voter_set = signers_id(&replica->ledger.unproved.voters);
+	return id_equal(statement->voter_set, &voter_set);
+}
+
+/* All votes for a block must have the same form, also those that are signed
+ * after a later block has raised the protocol version. */
+static void note_rules(struct replica_ledger *ledger, uint64_t height)
+{
+	if (!rule_active(ledger->state, RULE_VOTER_SETS))
+		ledger->old_rules_height = height;
+	else if (ledger->old_rules_height >= height)
+		ledger->old_rules_height = height - 1; /* after a revert */
+}
+
+/* Store what a block that was just executed changes for the votes. `before`:
+ * the signers before this block. */
 static void note_change(struct replica *replica,
 	const struct engine_block *block, const struct signers *before)
 {
+	note_rules(&replica->ledger, block->ref.header.height);
 	if (!block->has_change)
 		return;
 	if (replica->config.genesis->max_faulty > 0)
 		unproved_add(&replica->ledger.unproved, &block->ref,
 			&block->change, before);
 
+	if (replica->ledger.change.height != 0)
+		replica->ledger.earlier_change = replica->ledger.change;
 	replica->ledger.change.height = block->ref.header.height;
 	replica->ledger.change.hash = block->ref.hash;
 	replica->ledger.change.before = *before;
+	replica->ledger.change.voter_set = signers_id(before);
+	replica->ledger.change.has_proof = false;
 	if (block->change.role == MEMBER_ALONE)
 		replica->ledger.change.before = (struct signers){
 			.needed = 1,
@@ -178,6 +268,14 @@ bool ledger_open_recent(
 		block_open(out, bytes, &replica->config.genesis->network);
 	CHECK(err == ERR_OK);
 	return true;
+}
+
+bool ledger_has_other_block(
+	const struct replica *replica, const struct vote_statement *statement)
+{
+	struct block_ref block;
+	return ledger_open_recent(replica, statement->height, &block) &&
+	       !hash_equal(&block.hash, &statement->hash);
 }
 
 static enum err find_change(struct replica *replica, struct engine_block *out)
@@ -620,6 +718,7 @@ enum err ledger_load_step(struct replica *replica, struct view bytes)
 	replica->ledger.final_head.state_root = block->header.state_root;
 
 	replica->ledger.change.height = 0;
+	replica->ledger.earlier_change.height = 0;
 	unproved_clear(&replica->ledger.unproved);
 	recovery_revert(replica, 0);
 	return ERR_OK;
@@ -682,6 +781,8 @@ void ledger_revert(struct replica *replica, uint64_t height, uint64_t keep_to,
 	snapshots_after_revert(replica, height, bytes);
 	if (replica->ledger.change.height > height)
 		replica->ledger.change.height = 0;
+	if (replica->ledger.earlier_change.height > height)
+		replica->ledger.earlier_change.height = 0;
 	unproved_revert(&replica->ledger.unproved, height);
 	recovery_revert(replica, height);
 	pool_resend_soon(replica);

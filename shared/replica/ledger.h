@@ -20,7 +20,9 @@ enum { VERIFIED_BLOCKS_MAX = 2 };
 struct member_change {
 	uint64_t height; /* newest change of members; 0: none since the start */
 	struct hash hash;
-	struct signers before;
+	struct signers before; /* for a reset: only the voter that stays */
+	struct id voter_set;   /* all voters before the change */
+	bool has_proof;        /* a certificate by those voters was reported */
 };
 
 /* A leader's block that is invalid here. */
@@ -51,6 +53,12 @@ struct replica_ledger {
 	struct replica_head final_head;
 	uint64_t nonempty_height; /* newest stored block with transactions */
 	struct member_change change;
+	/* The change before it. Its block may be final only here, so that peers
+	 * still need this node's vote for it. */
+	struct member_change earlier_change;
+	/* The newest block of protocol version 1 or 2; 0: none since the
+	 * start. */
+	uint64_t old_rules_height;
 	struct unproved unproved; /* empty if no node may lie */
 	struct refused_block refused;
 	struct state_loading loading;
@@ -85,6 +93,20 @@ bool ledger_is_voter(const struct replica *replica, const struct key *key);
  * is not final. */
 bool ledger_may_sign(const struct replica *replica, uint64_t height,
 	const struct key *member);
+/* Make a statement this node's vote: name the voter set, if the ledger's rules
+ * demand that. False: the block is not in the chain, so that set is unknown. */
+MUST_CHECK bool ledger_name_voters(
+	const struct replica *replica, struct vote_statement *statement);
+/* False if the statement names another voter set than this node counts with at
+ * that height. */
+bool ledger_counts_vote(
+	const struct replica *replica, const struct vote_statement *statement);
+/* Return the id of the voters that decide the block at `height`, or would do so
+ * on top of the tip. For a final block, it may be that of later voters. */
+struct id ledger_voter_set(const struct replica *replica, uint64_t height);
+/* True if this node has another block at the statement's height. */
+bool ledger_has_other_block(
+	const struct replica *replica, const struct vote_statement *statement);
 /* Open a recent block of the chain. False: it has left the cache. */
 bool ledger_open_recent(
 	const struct replica *replica, uint64_t height, struct block_ref *out);

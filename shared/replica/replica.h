@@ -204,11 +204,15 @@ bool replica_has_unproved(const struct replica *replica);
  * second function returns the voters at that height. */
 uint64_t replica_proved_height(const struct replica *replica);
 void replica_proved_signers(const struct replica *replica, struct signers *out);
+/* True if the votes for the newest block name their voter set. */
+bool replica_names_voters(const struct replica *replica);
 /* True if this certificate has enough signatures of the current voters, and
  * enough of the genesis' voters, if that many still sign. Then a client that
- * has only the genesis can verify it, too. */
-bool replica_certificate_suffices(
-	const struct replica *replica, struct view certificate);
+ * has only the genesis can verify it, too. A certificate that names a voter set
+ * suffices only for a client with that `voter_set`. NULL: the client may have
+ * the current voters, or those of the genesis. */
+bool replica_certificate_suffices(const struct replica *replica,
+	struct view certificate, const struct id *voter_set);
 
 /* How far a transaction has come, as in the message `tx_status`: unknown here,
  * waiting for a block, in a block, or in a final one. */

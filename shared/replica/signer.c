@@ -3,7 +3,9 @@
  * The engine requests a signature only when this node will sign no other block
  * at that height, also after a crash. Most blocks get their certificate
  * this way. A signature can be missing after a repair, or if the voters signed
- * only a later block. Then a peer or a client asks for it.
+ * only a later block. Then a peer or a client asks for it. That also happens if
+ * the votes name a voter set that the client does not know: a signature on
+ * request is under a final block, and names none.
  */
 #include "replica/signer.h"
 
@@ -43,18 +45,20 @@ static struct signed_vote make(
 /* The engine requests only one signature per height, also after a restart. */
 static void queue(struct replica *replica, const struct replica_effect *effect)
 {
+	struct vote_statement vote = {
+		.chain = replica->config.engine->chain,
+		.height = effect->height,
+		.hash = effect->hash,
+		.state_root = effect->state_root,
+	};
+
 	if (replica->signer.count == SIGNER_QUEUE_MAX ||
 		epoch_signed_another(replica, effect->height) ||
 		!ledger_may_sign(
-			replica, effect->height, &replica->config.self->key))
+			replica, effect->height, &replica->config.self->key) ||
+		!ledger_name_voters(replica, &vote))
 		return; /* the engine requests it again */
-	replica->signer.queue[replica->signer.count++] =
-		(struct vote_statement){
-			.chain = replica->config.engine->chain,
-			.height = effect->height,
-			.hash = effect->hash,
-			.state_root = effect->state_root,
-		};
+	replica->signer.queue[replica->signer.count++] = vote;
 }
 
 void signer_queue_requested(
@@ -105,9 +109,13 @@ bool signer_sign_final(struct replica *replica,
 {
 	if (!may_sign(replica, statement->height))
 		return false;
-	if (replica->config.engine->mines && before.size > 0)
-		return vote_open(own, before) == ERR_OK &&
-		       statement_equal(&own->statement, statement);
+	if (replica->config.engine->mines && before.size > 0) {
+		if (vote_open(own, before) != ERR_OK ||
+			!statement_same_block(&own->statement, statement))
+			return false;
+		if (statement_equal(&own->statement, statement))
+			return true;
+	}
 	*own = make(replica, statement);
 	report(replica, own, out);
 	return true;

@@ -52,23 +52,13 @@ bool tally_engine_counts(const struct replica *replica, uint64_t height)
 						.height));
 }
 
-/* A statement names the block that its signer accepts at a height.
- * True if this node has a different block at that height. */
-static bool has_other_block(
-	const struct replica *replica, const struct vote_statement *statement)
-{
-	struct block_ref block;
-	return ledger_open_recent(replica, statement->height, &block) &&
-	       !hash_equal(&block.hash, &statement->hash);
-}
-
 bool tally_is_about_lost_block(
 	const struct replica *replica, const struct vote_statement *statement)
 {
 	return replica->host.ops->needs_vote != NULL &&
 	       statement->round < epoch_restored(replica).round &&
 	       (statement->height > chain_tip(replica->ledger.chain).height ||
-		       has_other_block(replica, statement));
+		       ledger_has_other_block(replica, statement));
 }
 
 /* ---- sending votes ---- */
@@ -203,11 +193,8 @@ void tally_note_silent(
 	const struct genesis *genesis = replica->config.genesis;
 	for (size_t i = 0; i < genesis->node_count; i++) {
 		const struct key *key = &genesis->nodes[i].key;
-		struct signed_vote vote;
 		if (!key_equal(key, &replica->config.self->key) &&
-			!(certify_find(replica->tally.precommits,
-				  statement->height, key, &vote) &&
-				statement_equal(&vote.statement, statement)))
+			!certify_has(replica->tally.precommits, statement, key))
 			replica->tally.silent |= UINT64_C(1) << i;
 	}
 }
@@ -224,7 +211,7 @@ static bool contradicts(
 		replica->host.status.promised > height)
 		height = replica->host.status.promised;
 	return statement->height <= height &&
-	       has_other_block(replica, statement);
+	       ledger_has_other_block(replica, statement);
 }
 
 static bool have_signed(const struct certify *certify,
@@ -240,6 +227,36 @@ static bool have_signed(const struct certify *certify,
 	return signers_suffice(signers, weight);
 }
 
+bool tally_has_quorum(
+	const struct replica *replica, const struct vote_statement *statement)
+{
+	struct signers now;
+
+	replica_signers(replica, &now);
+	return have_signed(replica->tally.precommits, statement, &now);
+}
+
+/* True if a quorum of the proved voters has signed. If the signers did not know
+ * which of the later changes are final, a quorum after each is needed, too. */
+static bool proved_voters_have_signed(const struct replica *replica,
+	const struct certify *certify, const struct vote_statement *statement)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+	struct signers voters = unproved->voters;
+	bool is_signed = have_signed(certify, statement, &voters);
+
+	for (size_t i = 0; is_signed && statement_is_unsettled(statement) &&
+			   i < unproved->count &&
+			   unproved->changes[i].height < statement->height;
+		i++) {
+		unproved_voters_before(unproved,
+			unproved->changes[i].height + 1,
+			replica->config.genesis->max_faulty, &voters);
+		is_signed = have_signed(certify, statement, &voters);
+	}
+	return is_signed;
+}
+
 /* True if the votes for this statement may rest on an invented change of the
  * members: see unproved.h. */
 static bool lacks_proved_voters(const struct replica *replica,
@@ -249,7 +266,7 @@ static bool lacks_proved_voters(const struct replica *replica,
 	struct signers survivor;
 
 	return replica_has_unproved(replica) &&
-	       !have_signed(certify, statement, &unproved->voters) &&
+	       !proved_voters_have_signed(replica, certify, statement) &&
 	       !(unproved_survivor(unproved, &survivor) &&
 		       have_signed(certify, statement, &survivor));
 }
@@ -269,6 +286,38 @@ static bool lacks_voters_between(
 	       !have_signed(replica->tally.precommits, statement, &voters);
 }
 
+/* True if this statement's voter set keeps it from becoming a certificate. */
+static bool names_other_voters(
+	struct replica *replica, const struct vote_statement *statement)
+{
+	/* The waiting client may know other voters. */
+	if (statement->voter_set_count > 0 &&
+		gather_awaits(&replica->gather, statement->height))
+		return true;
+	if (ledger_counts_vote(replica, statement))
+		return false;
+
+	/* The block may be lost, or this node has missed a change. */
+	if (statement->height > replica->tally.doubted &&
+		tally_has_quorum(replica, statement) &&
+		!lacks_proved_voters(
+			replica, replica->tally.precommits, statement))
+		replica->tally.doubted = statement->height;
+	return true;
+}
+
+bool tally_needs_former(
+	const struct replica *replica, const struct vote_statement *statement)
+{
+	const struct member_change *change = &replica->ledger.change;
+	bool is_on_request = statement->height <= replica->ledger.final &&
+			     statement->round == 0 &&
+			     statement->voter_set_count == 0;
+
+	return statement->height == change->height &&
+	       !(is_on_request && change->has_proof);
+}
+
 bool tally_build_certificate(struct replica *replica,
 	const struct vote_statement *statement, bool strict,
 	struct replica_effects *out)
@@ -276,10 +325,11 @@ bool tally_build_certificate(struct replica *replica,
 	struct signers now, genesis;
 	const struct signers *also = NULL;
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
-	bool is_change = statement->height == replica->ledger.change.height;
+	bool is_change = tally_needs_former(replica, statement);
 
-	if (lacks_proved_voters(
-		    replica, replica->tally.precommits, statement) ||
+	if (names_other_voters(replica, statement) ||
+		lacks_proved_voters(
+			replica, replica->tally.precommits, statement) ||
 		lacks_voters_between(replica, statement))
 		return false;
 
@@ -320,8 +370,15 @@ bool tally_build_certificate(struct replica *replica,
 	effect->bytes = replica_effects_copy(out, view_of(bytes, size));
 	effect->block.hash = statement->hash;
 	/* A quorum may have signed another block than this node's change. */
-	effect->ok = is_change &&
-		     hash_equal(&statement->hash, &replica->ledger.change.hash);
+	effect->ok =
+		is_change &&
+		hash_equal(&statement->hash, &replica->ledger.change.hash) &&
+		statement_counts_for(
+			statement, &replica->ledger.change.voter_set);
+	replica->ledger.change.has_proof |= effect->ok;
+	/* Keep the stored certificate of a change: a restart needs it. */
+	if (!is_change && statement->height == replica->ledger.change.height)
+		effect->err = ERR_SIGNERS;
 	replica->halted = replica->halted || !is_good;
 	return true;
 }
@@ -365,16 +422,29 @@ static bool is_enough(
 	return signers_suffice(signers, weight);
 }
 
-bool replica_certificate_suffices(
-	const struct replica *replica, struct view bytes)
+bool replica_certificate_suffices(const struct replica *replica,
+	struct view bytes, const struct id *voter_set)
 {
 	struct certificate certificate;
+	struct vote_statement statement;
 	struct signers now, genesis;
+
+	if (certificate_open(&certificate, &statement, bytes) != ERR_OK)
+		return false;
+	if (statement.voter_set_count > 0 && voter_set != NULL)
+		return statement_counts_for(&statement, voter_set);
+
 	replica_signers(replica, &now);
-	return certificate_decode(&certificate, bytes) == ERR_OK &&
+	struct id present = signers_id(&now);
+	if (voter_set != NULL && id_equal(voter_set, &present))
+		return is_enough(&certificate, &now);
+
+	bool can_sign = genesis_voters(replica, &genesis);
+	struct id first = signers_id(&genesis);
+	return statement_counts_for(&statement, &present) &&
+	       statement_counts_for(&statement, &first) &&
 	       is_enough(&certificate, &now) &&
-	       (!genesis_voters(replica, &genesis) ||
-		       is_enough(&certificate, &genesis));
+	       (!can_sign || is_enough(&certificate, &genesis));
 }
 
 /* ---- precommits ---- */
@@ -395,15 +465,30 @@ static bool find_state_root(const struct replica *replica,
 	return true;
 }
 
+/* True if this node can send its earlier signature again, in place of `vote`.
+ * It cannot if that was a signature on request, or if the voter set has become
+ * certain since then. */
+static bool is_as_good(
+	const struct vote_statement *earlier, const struct vote_statement *vote)
+{
+	return hash_equal(&earlier->hash, &vote->hash) &&
+	       earlier->voter_set_count == vote->voter_set_count &&
+	       (!statement_is_unsettled(earlier) ||
+		       statement_is_unsettled(vote));
+}
+
 void tally_request_signature(struct replica *replica,
 	const struct effect *request, struct replica_effects *out)
 {
 	struct signed_vote precommit;
 	uint64_t height = request->sign.height;
+	struct vote_statement vote = {
+		.height = height, .hash = request->sign.hash};
 
-	if (certify_find(replica->tally.precommits, height,
-		    &replica->config.self->key, &precommit) &&
-		hash_equal(&precommit.statement.hash, &request->sign.hash)) {
+	if (ledger_name_voters(replica, &vote) &&
+		certify_find(replica->tally.precommits, height,
+			&replica->config.self->key, &precommit) &&
+		is_as_good(&precommit.statement, &vote)) {
 		pass_on(replica, REPLICA_EFFECT_PRECOMMIT, NULL, &precommit,
 			out);
 		return;
@@ -433,7 +518,7 @@ static bool must_pass_on(const struct replica *replica, const struct key *from,
 		return false;
 	return replica->host.ops->mines ||
 	       (height <= replica->ledger.final &&
-		       has_other_block(replica, &precommit->statement));
+		       ledger_has_other_block(replica, &precommit->statement));
 }
 
 /* True if the block has an announcement of this node's return. */
@@ -619,15 +704,26 @@ void tally_answer_query(struct replica *replica, const struct key *from,
 		sign_final(replica, out);
 }
 
+static void ask_signature(
+	const struct key *voter, uint64_t height, struct replica_effects *out)
+{
+	struct replica_effect *effect =
+		replica_effects_add(out, REPLICA_EFFECT_PRECOMMIT_QUERY);
+	effect->to = *voter;
+	effect->height = height;
+}
+
 /* Ask for signatures of a committed block that does not become final. Perhaps
  * this node has missed them. Or it signs no block above a change of members,
- * because it does not know yet that this change is final. */
+ * because it does not know yet that this change is final. If the votes name a
+ * voter set that it does not know, the answers name none. */
 void tally_ask_signatures(struct replica *replica, struct replica_effects *out)
 {
 	const struct engine_status *status = &replica->host.status;
 	time_ms now = replica->tick.now;
-	bool lacks =
-		status->commit > status->final || seeks_certificate(replica);
+	uint64_t doubted = replica->tally.doubted;
+	bool lacks = status->commit > status->final ||
+		     doubted > status->final || seeks_certificate(replica);
 	bool waits = lacks && status->final == replica->tally.ask_above;
 
 	if (waits && now < replica->tally.ask_at)
@@ -643,10 +739,9 @@ void tally_ask_signatures(struct replica *replica, struct replica_effects *out)
 		if (member->role != MEMBER_VOTER ||
 			key_equal(&member->key, &replica->config.self->key))
 			continue;
-		struct replica_effect *effect = replica_effects_add(
-			out, REPLICA_EFFECT_PRECOMMIT_QUERY);
-		effect->to = member->key;
-		effect->height = status->final + 1;
+		ask_signature(&member->key, status->final + 1, out);
+		if (doubted > status->final + 1)
+			ask_signature(&member->key, doubted, out);
 	}
 }
 
@@ -662,7 +757,9 @@ static size_t build_justification(struct replica *replica,
 	struct signers now;
 	bool is_change = statement->height == replica->ledger.change.height;
 
-	if (lacks_proved_voters(replica, replica->tally.prevotes, statement))
+	if (!ledger_counts_vote(replica, statement) ||
+		lacks_proved_voters(
+			replica, replica->tally.prevotes, statement))
 		return 0;
 	replica_signers(replica, &now);
 	return certify_build(replica->tally.prevotes, statement, &now,
@@ -702,7 +799,7 @@ void tally_sign_prevote(struct replica *replica, const struct effect *request,
 	struct replica_effects *out)
 {
 	const struct keypair *self = replica->config.self;
-	const struct vote_statement statement = {
+	struct vote_statement statement = {
 		.chain = replica->config.engine->chain,
 		.height = request->sign.height,
 		.hash = request->sign.hash,
@@ -716,6 +813,8 @@ void tally_sign_prevote(struct replica *replica, const struct effect *request,
 		return;
 	}
 
+	if (!ledger_name_voters(replica, &statement))
+		return; /* the chain has left this block meanwhile */
 	prevote = vote_sign(MESSAGE_PREVOTE, &statement, self,
 		&replica->config.genesis->network);
 	tally_add_prevote(replica, NULL, &prevote, out);
@@ -779,6 +878,8 @@ bool tally_sign_vote(struct replica *replica, const struct effect *request,
 	CHECK(hash_equal(&block.hash, &request->vote.hash));
 	struct vote_statement statement = statement_of(&block);
 	statement.round = request->vote.round;
+	bool is_in_chain = ledger_name_voters(replica, &statement);
+	CHECK(is_in_chain);
 	own->precommit = request->vote.precommit;
 	own->body = vote_sign(tally_message_type(own), &statement,
 		replica->config.self, &replica->config.genesis->network);

@@ -27,6 +27,9 @@ struct vote_tally {
 	struct certify *precommits;
 	uint64_t certified; /* highest block that a quorum signed */
 	struct hash certified_hash;
+	/* Highest block whose votes would be a quorum here, but name another
+	 * voter set. */
+	uint64_t doubted;
 	struct certify *prevotes;
 	uint64_t justified; /* highest block that a quorum prevoted */
 
@@ -64,6 +67,14 @@ void tally_prove(struct replica *replica, enum replica_effect_type type,
 /* EFFECT_DOUBLE_VOTE: keep two statements of one signer as evidence. */
 void tally_report_double_signing(const struct signed_vote *first,
 	const struct signed_vote *second, struct replica_effects *out);
+/* True if a quorum of the current voters has signed exactly this statement. */
+bool tally_has_quorum(
+	const struct replica *replica, const struct vote_statement *statement);
+/* True if a certificate of this statement needs the voters before a change of
+ * the members, too. Once the change has its proof, they are not asked to sign
+ * its final block again: some may have left. */
+bool tally_needs_former(
+	const struct replica *replica, const struct vote_statement *statement);
 /* Build the certificate of a block, and store it. False: too few voters have
  * signed the block. */
 bool tally_build_certificate(struct replica *replica,
@@ -98,8 +109,8 @@ void tally_answer_repeated(struct replica *replica, const struct key *from,
  * signatures of the newest certified block. */
 void tally_answer_query(struct replica *replica, const struct key *from,
 	uint64_t height, struct replica_effects *out);
-/* Ask the other voters for signatures if blocks are committed or refused for
- * their time, but none has become final for an election timeout. */
+/* Ask the other voters for signatures if blocks are committed, doubted or
+ * refused for their time, but none has become final for an election timeout. */
 void tally_ask_signatures(struct replica *replica, struct replica_effects *out);
 /* Add a verified prevote; `from` is NULL for this node's own. With a quorum,
  * request that their certificate is stored. */

@@ -18,6 +18,8 @@ void upkeep(struct replica *replica, struct replica_effects *out)
 	if (replica->host.ops->mines) {
 		mining_update(replica, out);
 		pool_sweep(replica, out);
+		if (replica->tally.doubted > replica->ledger.final)
+			tally_ask_signatures(replica, out);
 		return;
 	}
 

@@ -52,8 +52,11 @@ void votes_count_again(
 	struct replica *replica, uint64_t above, struct replica_effects *out)
 {
 	uint64_t tip = chain_tip(replica->ledger.chain).height;
-	uint64_t height =
-		tip < replica->tally.certified ? tip : replica->tally.certified;
+	const struct vote_tally *tally = &replica->tally;
+	uint64_t signed_to = tally->certified > tally->doubted
+				     ? tally->certified
+				     : tally->doubted;
+	uint64_t height = tip < signed_to ? tip : signed_to;
 	size_t count = out->count;
 
 	if (replica->host.ops->needs_vote != NULL)
@@ -76,8 +79,12 @@ void votes_certify(struct replica *replica,
 static void collect(struct replica *replica, const struct key *from,
 	const struct signed_vote *precommit, struct replica_effects *out)
 {
+	const struct vote_statement *statement = &precommit->statement;
+
 	if (tally_add_precommit(replica, from, precommit, out))
-		certify(replica, &precommit->statement, false, out);
+		certify(replica, statement,
+			gather_awaits(&replica->gather, statement->height),
+			out);
 }
 
 void votes_add_own(struct replica *replica, const struct signed_vote *own,
@@ -95,6 +102,13 @@ static enum err on_vote(struct replica *replica, bool precommit,
 	const struct engine_vote vote = {.precommit = precommit, .body = *body};
 	if (!engine->needs_vote(replica->host.engine, &vote))
 		return ERR_OK;
+
+	/* The engine counts with the voters of the next block, also for the one
+	 * after it. If they change, the peer sends its vote again. */
+	struct id voters = ledger_voter_set(replica, replica->ledger.final + 1);
+	if (!statement_counts_for(&body->statement, &voters))
+		return ERR_OK;
+
 	enum err err = vote_verify(body, tally_message_type(&vote),
 		&replica->config.genesis->network);
 	if (err != ERR_OK)
@@ -193,10 +207,8 @@ enum err votes_on_certificate(
 	struct certificate certificate;
 	struct signed_vote precommit;
 
-	enum err err = certificate_decode(&certificate, bytes);
-	if (err == ERR_OK)
-		err = vote_statement_decode(
-			&precommit.statement, certificate.statement);
+	enum err err =
+		certificate_open(&certificate, &precommit.statement, bytes);
 	if (err == ERR_OK &&
 		precommit.statement.chain != replica->config.engine->chain)
 		err = ERR_NETWORK;
@@ -215,7 +227,7 @@ enum err votes_on_certificate(
 static enum err verify_change(const struct replica *replica,
 	const struct node_change *change, const struct signers *signers)
 {
-	return statement_verify(&change->statement, change->signatures,
+	return statement_signed_by(&change->statement, change->signatures,
 		change->signatures_count, &replica->config.genesis->network,
 		signers);
 }
@@ -239,6 +251,8 @@ static enum err verify_proof(
 		unproved_voters_before(unproved, change->statement.height,
 			replica->config.genesis->max_faulty, &signers))
 		err = verify_change(replica, change, &signers);
+	if (err == ERR_OK && !ledger_counts_vote(replica, &change->statement))
+		return ERR_SIGNERS;
 	return err;
 }
 
@@ -324,9 +338,7 @@ enum err votes_on_justified(
 	struct certificate certificate;
 	struct vote_statement statement;
 
-	enum err err = certificate_decode(&certificate, bytes);
-	if (err == ERR_OK)
-		err = vote_statement_decode(&statement, certificate.statement);
+	enum err err = certificate_open(&certificate, &statement, bytes);
 	if (err != ERR_OK)
 		return err;
 	if (statement.round > 0)

@@ -188,22 +188,13 @@ static void refuse_frame(struct server *server, const struct origin *origin,
 		server_refuse(server, origin, err);
 }
 
-static bool has_feature(const struct hello *hello, const char *name)
-{
-	for (size_t i = 0; i < hello->features_count; i++) {
-		if (view_equal(hello->features[i], view_text(name)))
-			return true;
-	}
-	return false;
-}
-
 static void note_features(
 	struct server *server, uint32_t client, const struct hello *hello)
 {
 	server->features[client % BUS_CLIENTS_MAX] = (struct client_features){
 		.client = client,
-		.proofs = has_feature(hello, "proofs"),
-		.certificates = has_feature(hello, "certificates"),
+		.proofs = hello_has_feature(hello, "proofs"),
+		.certificates = hello_has_feature(hello, "certificates"),
 	};
 }
 
@@ -233,6 +224,8 @@ static enum err serve_hello(struct server *server, const struct query *query)
 	hello = (struct hello){
 		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
+		.features = {view_text("voter_set")},
+		.features_count = 1,
 		.network = *server->network,
 		.key = server->self->key,
 	};

@@ -110,6 +110,18 @@ bool origin_same_client(const struct origin *a, const struct origin *b);
 /* Decode the body of a query. ERR_TYPE: the message is not a query. */
 MUST_CHECK enum err query_decode(struct query *query);
 
+/* Return the voter set that a decoded query for a certificate or a feed names;
+ * NULL: none. */
+static inline const struct id *query_voter_set(const struct query *query)
+{
+	if (query->type == MESSAGE_FEED_QUERY)
+		return query->feed.voter_set_count > 0 ? query->feed.voter_set
+						       : NULL;
+	return query->certificate.voter_set_count > 0
+		       ? query->certificate.voter_set
+		       : NULL;
+}
+
 /* Receive at most requests_max requests, and call serve for each valid one. If
  * serve returns an error, the request is refused. Return true if more requests
  * may be waiting. serve also gets the `hello` of a key that is no longer valid:

@@ -61,6 +61,7 @@ def take_weight(cluster, place):
         hash=h(header),
         state_root=fields["state_root"],
         round=found["round"],
+        voter_set=found["voter_set"],
     )
     return fields["height"], [
         (by["signer"], statement, by["signature"]) for by in found["signatures"]

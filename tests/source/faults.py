@@ -152,6 +152,34 @@ FAULTS = [
         "vote_statement_decode(&statement, certificate.statement), (",
         "unit_io_follower a_state_without_a_quorum",
     ),
+    # Votes count for a verifier with other voters.
+    (
+        "shared/ledger/vote.c",
+        "if (err == ERR_OK && !statement_counts_for(statement, &voter_set))",
+        "if (err == ERR_OK && statement_counts_for(statement, &voter_set) > 1)",
+        "unit_certificate votes_count_only_for_their_voter_set",
+    ),
+    # A node counts votes that name other voters.
+    (
+        "shared/replica/tally.c",
+        "if (ledger_counts_vote(replica, statement))",
+        "if (true)",
+        "unit_replica_unproved early_votes_of_other_voters_only_cause_a_query",
+    ),
+    # The engine `bft` gets votes that name other voters.
+    (
+        "shared/replica/votes.c",
+        "if (!statement_counts_for(&body->statement, &voters))",
+        "if (statement_counts_for(&body->statement, &voters) > 1)",
+        "unit_replica_unproved bft_ignores_votes_of_other_voters",
+    ),
+    # A vote names voters that two unfinal changes have made.
+    (
+        "shared/replica/ledger.c",
+        "unproved->count >= 2 &&",
+        "unproved->count >= 3 &&",
+        "unit_replica_unproved a_vote_names_the_voters_before_its_block",
+    ),
     # A fetched state is not that of the certified block.
     (
         NODE + "peers/fetch.c",

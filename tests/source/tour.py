@@ -50,7 +50,7 @@ STOPS = [
     ),
     ("shared/base/arena.c", "if (size == 0)", "if (size <= 1)", "unit_arena"),
     ("shared/ledger/vote.c", "KEY_SIZE) <= 0", "KEY_SIZE) < 0", "unit_certificate"),
-    ("shared/client/prove.c", "\terr = check_signatures(", "(void)(", "unit_client_submit"),
+    ("shared/client/prove.c", "\terr = check_certified(", "(void)(", "unit_client_submit"),
     ("services/wallet/network.c", "as_of.height >= height", "as_of.height > 0", "unit_wallet"),
     (
         "shared/monitor/model_update.c",

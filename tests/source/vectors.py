@@ -446,6 +446,7 @@ def proof_example(out, network, node):
         "rekeys": rekeys,
         "signatures": [],
         "round": 0,
+        "voter_set": [],
     }
     out.vector("proof", "narita", proof)
 
@@ -480,7 +481,8 @@ def certificate_example(out, network):
     out.note(
         "A clearance to carry: the last of three transactions of a block "
         "4, which two\nof three nodes have signed. `cleared` is of chain 0. "
-        "`voted` is of chain 2, where\nthey voted for the block in round 3."
+        "`voted` is of chain 2, where\nthey voted for the block in round 3, "
+        "and named their voter set."
     )
     sign = nacl.signing.SigningKey
     controller = sign(bytes([7]) * 32)
@@ -553,18 +555,19 @@ def certificate_example(out, network):
                 {"tx": blake2b(body), "code": 0, "ops": [granted if number == 2 else refused]},
             )
         )
-    for label, chain, number, engine in (
-        ("cleared", 0, 0, out.pack("raft_field", {"term": 3})),
-        ("voted", 2, 3, b""),
+    voters = (node.verify_key.encode() + (1).to_bytes(4, "big") for node in nodes)
+    voter_set = out.value("voter_set", blake2b(b"perch/voters", *voters)[:16])
+    for label, chain, vote, engine in (
+        ("cleared", 0, (0, []), out.pack("raft_field", {"term": 3})),
+        ("voted", 2, (3, [voter_set]), b""),
     ):
         clearance_example(
-            out, network, nodes, txs, receipts, reservation, label, chain, number, engine
+            out, network, nodes, txs, receipts, reservation, label, chain, vote, engine
         )
 
 
-def clearance_example(
-    out, network, nodes, txs, receipts, reservation, label, chain, number, engine
-):
+def clearance_example(out, network, nodes, txs, receipts, reservation, label, chain, vote, engine):
+    number, voter_set = vote
     header = out.vector(
         "header",
         label,
@@ -591,6 +594,7 @@ def clearance_example(
             "hash": blake2b(header),
             "state_root": blake2b(b"the state after block 4"),
             "round": number,
+            "voter_set": voter_set,
         },
     )
     signatures = [
@@ -618,6 +622,7 @@ def clearance_example(
             "receipt_path": path(receipts),
             "signatures": signatures,
             "round": number,
+            "voter_set": voter_set,
         },
     )
     if label == "cleared":
@@ -651,6 +656,7 @@ def tx_proofs_example(out, network, nodes, header, txs, receipts):
             "hash": blake2b(headers[1]),
             "state_root": later["state_root"],
             "round": 0,
+            "voter_set": [],
         },
     )
     _, _, wallet, body, _ = msgpack.unpackb(txs[2])
@@ -690,6 +696,7 @@ def tx_proofs_example(out, network, nodes, header, txs, receipts):
                 for node in nodes[:2]
             ],
             "round": 0,
+            "voter_set": [],
             "answers": [{"request": bytes(range(8)), "status": status, **way(2)}],
             "earlier": [{"receipt": receipts[0], **way(0)}],
         },

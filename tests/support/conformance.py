@@ -161,6 +161,15 @@ def different_rounds(world):
     world.withstands(lies.Forges(world.forged(world.keys[:4], [1, 1, 2, 2])))
 
 
+def other_voters(world):
+    """Four voters have signed a lost block, in a time when eight were voting.
+    It prints only true blocks, from another node.
+    section 8: certificates, step 5."""
+    voters = [each.key for each in world.keys] + [bytes([n]) * 32 for n in range(3)]
+    lost = world.forged(world.keys[:4], voter_set=[pyclient.voter_set_of(voters)])
+    world.withstands(lies.Forges(lost))
+
+
 def signed_elsewhere(world):
     """All voters have signed a false block, but for another network.
     It prints only true blocks, from another node.
@@ -690,6 +699,7 @@ READING = (
     repeated_signer,
     foreign_signers,
     different_rounds,
+    other_voters,
     signed_elsewhere,
     block_left_out,
     old_block,

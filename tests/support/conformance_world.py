@@ -224,9 +224,11 @@ class World:
             )
         assert printed == [right], f"printed {printed}, not '{right}'"
 
-    def forged(self, signers, rounds=None):
+    def forged(self, signers, rounds=None, voter_set=()):
         """Return a false block 1, with these signatures."""
-        return lies.certified(lies.invented(self.keys[0], self.blocks()[0]), signers, rounds)
+        return lies.certified(
+            lies.invented(self.keys[0], self.blocks()[0]), signers, rounds, voter_set
+        )
 
 
 class PortWorld(World):

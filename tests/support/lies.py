@@ -48,7 +48,7 @@ def with_content(block, **content):
     return pack("block", **{**unpack("block", block), **content})
 
 
-def statement(block, number):
+def statement(block, number, voter_set):
     header = header_of(block)
     return pack(
         "vote_statement",
@@ -57,20 +57,24 @@ def statement(block, number):
         hash=h(unpack("block", block)["header"]),
         state_root=header["state_root"],
         round=number,
+        voter_set=voter_set,
     )
 
 
-def certified(block, signers, rounds=None):
+def certified(block, signers, rounds=None, voter_set=()):
     """Return the fields of `certified`. rounds: the round of each signature."""
     rounds = rounds or max(1, len(signers)) * [1]
     return {
         "block": block,
         "round": rounds[0],
+        "voter_set": list(voter_set),
         "signatures": sorted(
             (
                 {
                     "signer": signer.key,
-                    "signature": signature(signer, "precommit", statement(block, number)),
+                    "signature": signature(
+                        signer, "precommit", statement(block, number, voter_set)
+                    ),
                 }
                 for signer, number in zip(signers, rounds)
             ),
@@ -208,7 +212,7 @@ class Forges(Conduct):
             return "certified", self.proof
         if name == "certificate_query" and query["height"] == height:
             return "certificate", {
-                "statement": statement(self.signed, self.proof["round"]),
+                "statement": statement(self.signed, self.proof["round"], self.proof["voter_set"]),
                 "signatures": self.proof["signatures"],
             }
         if name == "change_query" and self.false_change:
@@ -397,6 +401,7 @@ class AttachesProof(Conduct):
             "headers": headers,
             "signatures": proof["signatures"],
             "round": proof["round"],
+            "voter_set": proof["voter_set"],
             "answers": [{"status": pack("tx_status", **status)}],
         }
 

@@ -305,6 +305,11 @@ def check_certificate(network, certificate):
     return set(signers), statement
 
 
+def voter_set_of(keys):
+    """Return the id of voters that have the weight 1."""
+    return h(b"perch/voters", *(key + (1).to_bytes(4, "big") for key in sorted(keys)))[:16]
+
+
 def climb_sides(root, path, sides):
     for i, sibling in enumerate(path):
         root = h(b"\1", sibling, root) if sides >> i & 1 else h(b"\1", root, sibling)
@@ -324,7 +329,9 @@ def check_clearance(network, signers, needed, data):
         hash=h(file["header"]),
         state_root=header["state_root"],
         round=file["round"],
+        voter_set=file["voter_set"],
     )
+    must(file["voter_set"] in ([], [voter_set_of(signers)]), "other voters")
     found, _ = check_certificate(
         network, {"statement": statement, "signatures": file["signatures"]}
     )

@@ -6,6 +6,7 @@ from schemas/protocol.md alone verifies them.
 # test: ci needs=qr
 
 import fcntl
+import itertools
 import os
 import pty
 import re
@@ -486,3 +487,53 @@ def test_signers_change():
         running.wait_agreement(names=stay)
         signers, _ = fetch_certificate(world, world.link(stay[0]), height)
         must(signers == {world.keys[name] for name in stay}, "who votes now")
+
+
+def test_votes_name_their_voters():
+    """A client gets the votes for a block only if it knows the same voters. For
+    others, the voters sign the final block again."""
+    with Cluster(nodes=5, max_faulty=1) as running:
+        world = World(running)
+        port = running.json["ports"][0]
+        alone = shutil.copy(running.json["genesis"], running.base / "alone.zpl")
+        leader = running.wait_leader()
+        leaves, *others = [name for name in world.names if name != leader]
+        first = [pyclient.voter_set_of(world.keys.values())]
+        present = [pyclient.voter_set_of(world.keys[name] for name in (leader, *others))]
+        link = world.link(leader)
+        starts = itertools.count(100, 10)
+
+        def reserve(minutes):
+            row = running.wallet(
+                "alice",
+                f"reserve --port {port['name']} --pad {port['pads'][0]} --from +{minutes}m "
+                "--for 5m",
+            )
+            running.wait_agreement(names=[leader, *others])
+            return row
+
+        def named(row, **query):
+            _, answer = link.ask("certificate_query", chain=0, height=row["height"], **query)
+            return pyclient.check_certificate(world.network, answer)[1]["voter_set"]
+
+        old = reserve(10)
+        assert named(old) == first
+        running.wallet(
+            "authority",
+            f"set-node --name {leaves} --role none --node-key",
+            world.keys[leaves].hex(),
+        )
+        assert named(old, voter_set=present) == []
+
+        # Until the evaluator has seen the change, its queries replace the votes.
+        until(lambda: named(reserve(next(starts)), voter_set=present) == present, 20, "votes")
+        assert named(reserve(30), voter_set=first) == []
+        file = running.base / "clearance"
+        running.wallet("alice", f"clearance {reserve(50)['id']} --reservation --out", file)
+        for genesis in alone, running.json["genesis"]:
+            verify(running, file, "--genesis", genesis, *split("--reservation --at +52m"))
+
+        # Without a quorum, the votes are better than no answer.
+        last = reserve(70)
+        running.script("kill", *others[:2])
+        assert named(last) == present

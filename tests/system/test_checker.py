@@ -494,7 +494,8 @@ def test_module(scene, driver):
 
     made = bytes.fromhex(call("makeClearance", scene.certified, scene.reservation))
     ours, wallets = (
-        {**unpack("clearance_file", data), "signatures": 0, "round": 0} for data in (made, file)
+        {**unpack("clearance_file", data), "signatures": 0, "round": 0, "voter_set": 0}
+        for data in (made, file)
     )
     assert ours == wallets
     assert call("makeClearance", scene.certified, bytes(16)) == "not_found"

@@ -460,6 +460,11 @@ LIMITS_OF_2_0 = {
     ("ports", "ports"): [0, 32],
     ("ports", "locations"): [0, 32],
     ("feed_query", "wait"): [0, 600000],
+    ("precommit", "body"): [71, 107],
+    ("prevote", "body"): [71, 107],
+    ("certificate", "statement"): [71, 107],
+    ("double_signing", "first"): [71, 107],
+    ("double_signing", "second"): [71, 107],
 }
 # Release 2.0 has removed these messages. No other message may get their numbers.
 RETIRED = {"heartbeat_query": 102, "last_heartbeat": 103}

@@ -49,6 +49,7 @@ def verified(cluster, data, voters):
                 hash=block,
                 state_root=header["state_root"],
                 round=message["round"],
+                voter_set=message["voter_set"],
             ),
         },
     )

@@ -25,7 +25,7 @@ BOOKINGS = {
     "op_describe_aircraft",
 }
 # Upper bounds for the parts of a reservation's file, which must fit a QR code.
-QR_BYTES, FIXED_BYTES, OP_BYTES, VOTER_BYTES = 2864, 884, 146, 101
+QR_BYTES, FIXED_BYTES, OP_BYTES, VOTER_BYTES = 2864, 900, 146, 101
 
 
 def is_urgent(tx: Fields) -> bool:

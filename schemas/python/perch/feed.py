@@ -115,7 +115,7 @@ class Feed:
         return [block]
 
     def ask_feed(self, node: Server, height: int) -> Fields:
-        query = {"from_": height, **self.subject()}
+        query = {"from_": height, "voter_set": self.network.members.in_query, **self.subject()}
         try:
             return self.links.ask(node, "feed_query", "feed", wait=WAIT_MS, **query)
         except Waits:  # another stream waits on this connection now, so poll

@@ -6,6 +6,7 @@ the key of a former voter proves nothing.
 """
 
 import contextlib
+import functools
 import pathlib
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
@@ -15,7 +16,7 @@ import msgpack
 from .errors import Unproved, verify
 from .files import write_durably
 from .genesis import Genesis, Server
-from .keys import has_signed, signed_bytes
+from .keys import h, has_signed, signed_bytes
 from .messages import Fields, decode, pack
 from .proofs import open_block, transaction_of
 from .values import Operation
@@ -28,15 +29,16 @@ class TooFewSigners(Unproved):
     """The signatures are valid. The signers may be voters after a change."""
 
 
-def statement_of(header: Fields, number: int) -> bytes:
-    """Return the bytes that voters sign for a block in this round."""
+def statement_of(header: Fields, proof: Fields) -> bytes:
+    """Return the bytes that the signers of a proof have signed for a block."""
     return pack(
         "vote_statement",
         chain=header["chain"],
         height=header["height"],
         hash=header["hash"],
         state_root=header["state_root"],
-        round=number,
+        round=proof["round"],
+        voter_set=proof["voter_set"],
     )
 
 
@@ -58,6 +60,18 @@ class Members:
     height: int = 0
     changes: tuple[Fields, ...] = ()  # `certified` messages, the oldest first
 
+    @functools.cached_property
+    def voter_set(self) -> bytes:
+        """The id by which a vote names these voters."""
+        voters = sorted(item for item in self.weights.items() if item[1] > 0)
+        parts = (key + weight.to_bytes(4, "big") for key, weight in voters)
+        return h(b"perch/voters", *parts)[:16]
+
+    @property
+    def in_query(self) -> list[bytes]:
+        """The `voter_set` of a query. Nodes assume that of the genesis."""
+        return [self.voter_set] if self.genesis.max_faulty > 0 and self.changes else []
+
     def is_quorum(self, keys: Iterable[bytes]) -> bool:
         weights = sorted(self.weights.values(), reverse=True)
         total, faulty = sum(weights), sum(weights[: self.genesis.max_faulty])
@@ -74,6 +88,13 @@ class Members:
         return len(nodes & voters) > faulty or nodes >= self.weights.keys()
 
     def verify(self, statement: bytes, signatures: list[Fields]) -> None:
+        """Check that a statement proves a final block. Votes for a lost block
+        can be a quorum of other voters than those that they name."""
+        self.verify_signatures(statement, signatures)
+        if decode("vote_statement", statement)["voter_set"] not in ([], [self.voter_set]):
+            raise TooFewSigners("a certificate for other voters")
+
+    def verify_signatures(self, statement: bytes, signatures: list[Fields]) -> None:
         """Check that a quorum of the voters has signed a statement."""
         signers = [each["signer"] for each in signatures]
         verify(
@@ -100,9 +121,9 @@ class Members:
             self.apply(change), height=block["height"], changes=(*self.changes, certified)
         )
         is_reset = change.name == "reset_nodes"
-        (changed if is_reset else self).verify(
-            statement_of(block, certified["round"]), certified["signatures"]
-        )
+        # The voter that stays can lack the last change of the others.
+        check = changed.verify_signatures if is_reset else self.verify
+        check(statement_of(block, certified), certified["signatures"])
         verify(
             may_reset or not is_reset,
             "a reset of the network; if the authority confirms it, copy its "

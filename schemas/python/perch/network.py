@@ -325,7 +325,9 @@ class Network:
 
     def certified_statement(self, node: Server, height: int) -> Fields:
         """Return the voters' statement about the block at a height."""
-        certificate = self.links.ask(node, "certificate_query", "certificate", height=height)
+        certificate = self.links.ask(
+            node, "certificate_query", "certificate", height=height, voter_set=self.members.in_query
+        )
         statement = decode("vote_statement", certificate["statement"])
         verify(
             (statement["chain"], statement["height"]) == (self.genesis.chain, height),
@@ -336,13 +338,13 @@ class Network:
 
     def open_certified(self, certified: Fields) -> Fields:
         block = open_block(self.genesis, certified["block"])
-        self.verify(
-            block["height"], statement_of(block, certified["round"]), certified["signatures"]
-        )
+        self.verify(block["height"], statement_of(block, certified), certified["signatures"])
         return block
 
     def certified_block(self, node: Server, height: int) -> Fields:
-        certified = self.links.ask(node, "certified_query", "certified", height=height)
+        certified = self.links.ask(
+            node, "certified_query", "certified", height=height, voter_set=self.members.in_query
+        )
         with self.lock():  # the callers of a batch get the same answer
             members, known = self.members, self.recent.get(height)
             if known and known[0] is members and known[1] == certified:
@@ -361,7 +363,7 @@ class Network:
         with self.lock():  # the callers of a batch get the same signatures
             known, members = self.certified, self.members
             if not known or known[0] is not members or known[1] != last["hash"]:
-                self.verify(height, statement_of(last, proof["round"]), proof["signatures"])
+                self.verify(height, statement_of(last, proof), proof["signatures"])
                 self.certified = members, last["hash"]
             self.height = max(self.height, height)
 

@@ -273,11 +273,11 @@ static void change_precommit(struct sim_world *world, struct packet *packet)
 		rival(world, statement->height, &statement->hash);
 
 	if (other)
-		*statement = statement_of(&other->ref);
+		*statement = statement_in_round(&other->ref, round,
+			statement->voter_set, statement->voter_set_count);
 	else
 		other_bytes(world, statement->hash.bytes, HASH_SIZE);
 
-	statement->round = round;
 	if (round > 0 && world_chance(world, 300))
 		statement->round = other_number(world, round) % 100;
 	forge_vote(world, packet, statement);

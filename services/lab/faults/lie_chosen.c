@@ -268,12 +268,12 @@ static void send_signature(struct sim_world *world, struct packet *packet)
 	const struct sim_block *forged =
 		forged_from(&world->lies, way, &statement.hash);
 	if (forged)
-		statement = statement_of(&forged->ref);
+		statement = statement_in_round(&forged->ref, statement.round,
+			own.statement.voter_set, own.statement.voter_set_count);
 	else if (way == LIE_TWO)
 		statement.hash.bytes[0] ^= 1;
 	else
 		statement.state_root.bytes[0] ^= 1;
-	statement.round = own.statement.round;
 	forge_vote(world, packet, &statement);
 	packet->is_false = true;
 }

@@ -198,6 +198,9 @@ static enum refusal apply_slash(
 		vote_statement_decode(&first, evidence.first) != ERR_OK ||
 		first.chain != 0 || first.round == 0)
 		return REFUSAL_EVIDENCE;
+	if (naive->protocol.version < 3 &&
+		(evidence.first.size > 88 || evidence.second.size > 88))
+		return REFUSAL_EVIDENCE;
 	size_t at = find_voter(naive, &evidence.signer);
 	if (at == NAIVE_NODES || naive->weights[at] == 0)
 		return REFUSAL_EVIDENCE;

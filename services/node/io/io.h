@@ -128,9 +128,17 @@ void io_transfer(struct io *io);
  * were requested in this round. */
 MUST_CHECK enum err io_certify(struct io *io, uint64_t height);
 /* Read a certificate: that of a new block from memory, others from the index.
- * False if there is none, or if it lacks signatures of today's voters and has
- * to be gathered again. */
-bool io_certificate(struct io *io, uint64_t height,
+ * False if there is none. */
+bool io_stored_certificate(struct io *io, uint64_t height,
+	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size);
+/* Likewise, but also false if a client with this `voter_set` (NULL: not known)
+ * could not verify the certificate, so that it has to be gathered again. */
+bool io_certificate(struct io *io, uint64_t height, const struct id *voter_set,
+	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size);
+/* Likewise, for a client that has followed all changes of the voters. Where
+ * votes name no voter set, a client with only the genesis must be served, too.
+ */
+bool io_present_certificate(struct io *io, uint64_t height,
 	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size);
 /* Encode a certificate together with its block, as struct certified. Errors:
  * those of io_block. */

@@ -98,13 +98,32 @@ static bool find_in_memory(const struct io *io, uint64_t height,
 	return true;
 }
 
-bool io_certificate(struct io *io, uint64_t height,
+bool io_stored_certificate(struct io *io, uint64_t height,
 	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
 {
-	return (find_in_memory(io, height, out, size) ||
-		       index_find_proof(io->index, INDEX_CERTIFICATE, height,
-			       out, size, CERTIFICATE_BYTES_MAX)) &&
-	       replica_certificate_suffices(io->replica, view_of(out, *size));
+	return find_in_memory(io, height, out, size) ||
+	       index_find_proof(io->index, INDEX_CERTIFICATE, height, out, size,
+		       CERTIFICATE_BYTES_MAX);
+}
+
+bool io_certificate(struct io *io, uint64_t height, const struct id *voter_set,
+	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
+{
+	return io_stored_certificate(io, height, out, size) &&
+	       replica_certificate_suffices(
+		       io->replica, view_of(out, *size), voter_set);
+}
+
+bool io_present_certificate(struct io *io, uint64_t height,
+	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
+{
+	struct signers voters;
+
+	replica_proved_signers(io->replica, &voters);
+	struct id voter_set = signers_id(&voters);
+	return io_certificate(io, height,
+		replica_names_voters(io->replica) ? &voter_set : NULL, out,
+		size);
 }
 
 enum err io_add_block(struct io *io, uint64_t height, struct view certificate,

@@ -125,12 +125,17 @@ static enum err find_statement(
 	size_t size;
 	enum err err = io_statement(io, height, out);
 	if (err == ERR_OK || err == ERR_BEHIND ||
-		!io_certificate(io, height, bytes, &size))
+		!io_stored_certificate(io, height, bytes, &size))
 		return err;
-	err = certificate_decode(&certificate, view_of(bytes, size));
-	if (err == ERR_OK)
-		err = vote_statement_decode(out, certificate.statement);
+	err = certificate_open(&certificate, out, view_of(bytes, size));
+	/* Without a voter set, a quorum of earlier voters may have signed a
+	 * block that was lost. */
+	if (err == ERR_OK && out->voter_set_count == 0 &&
+		!replica_certificate_suffices(
+			io->replica, view_of(bytes, size), NULL))
+		return ERR_SIGNERS;
 	out->round = 0;
+	out->voter_set_count = 0;
 	return err;
 }
 

@@ -90,6 +90,18 @@ enum err fetch_start(struct fetch *fetch, struct bus *bus, const char *endpoint,
 	return ERR_OK;
 }
 
+/* True if the peer could not gather a certificate, and has sent votes for
+ * another voter set in its place. That is like a refusal. */
+static bool names_other_voters(const struct fetch *fetch, struct view body)
+{
+	struct id voter_set = signers_id(&fetch->signers);
+	struct certificate certificate;
+	struct vote_statement statement;
+
+	return certificate_open(&certificate, &statement, body) == ERR_OK &&
+	       !statement_counts_for(&statement, &voter_set);
+}
+
 static enum err take_certificate(
 	struct fetch *fetch, struct view body, const struct hash *network)
 {
@@ -149,7 +161,8 @@ static enum err take_headers(struct fetch *fetch, struct view body)
 static enum err take_proof(struct fetch *fetch, const struct envelope *envelope,
 	const struct hash *network)
 {
-	if (envelope->type == MESSAGE_CERTIFICATE)
+	if (envelope->type == MESSAGE_CERTIFICATE &&
+		!names_other_voters(fetch, envelope->body))
 		return take_certificate(fetch, envelope->body, network);
 	if (envelope->type == MESSAGE_HEADERS)
 		return take_headers(fetch, envelope->body);

@@ -84,7 +84,8 @@ enum err serve_certificate(struct node_chain *chain, const struct query *query)
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
 
-	if (io_certificate(chain->io, height, bytes, &size)) {
+	if (io_certificate(
+		    chain->io, height, query_voter_set(query), bytes, &size)) {
 		send_certificate(chain, query, view_of(bytes, size));
 		return ERR_OK;
 	}
@@ -112,26 +113,50 @@ enum err serve_change(struct node_chain *chain, const struct query *query)
 	return ERR_OK;
 }
 
+/* True if the votes for a block have become a certificate just before this node
+ * began to gather the one that the query needs. */
+static bool is_for_other_voters(const struct node_chain *chain,
+	const struct query *query, struct view bytes)
+{
+	struct vote_statement statement;
+	struct certificate certificate;
+
+	return certificate_open(&certificate, &statement, bytes) == ERR_OK &&
+	       statement.voter_set_count > 0 &&
+	       !replica_certificate_suffices(
+		       chain->io->replica, bytes, query_voter_set(query));
+}
+
 void answer_certificates(
 	struct node_chain *chain, const struct replica_effect *effect)
 {
 	struct node *node = chain->node;
+	struct view certificate = effect->bytes;
+	uint8_t stored[CERTIFICATE_BYTES_MAX];
+	size_t size;
+
+	/* Too few voters answer. An aircraft may still need the proof of its
+	 * clearance, and most clients can verify the block's votes. */
+	if (certificate.size == 0 && io_present_certificate(chain->io,
+					     effect->height, stored, &size))
+		certificate = view_of(stored, size);
 
 	for (size_t i = 0; i < CERTIFICATES_MAX; i++) {
 		struct waiting_query *wait = &node->certificates[i];
 		const struct query *query = &wait->query;
-		if (wait->chain != chain || wait->height != effect->height)
+		if (wait->chain != chain || wait->height != effect->height ||
+			is_for_other_voters(chain, query, effect->bytes))
 			continue;
 
 		wait->chain = NULL;
-		if (effect->bytes.size == 0)
+		if (certificate.size == 0)
 			server_refuse(&node->server, &query->origin,
 				effect->err != ERR_OK ? effect->err
 						      : ERR_SIGNERS);
 		else if (query->type == MESSAGE_FEED_QUERY)
-			send_feed(chain, query, effect->height, effect->bytes);
+			send_feed(chain, query, effect->height, certificate);
 		else
-			send_certificate(chain, query, effect->bytes);
+			send_certificate(chain, query, certificate);
 	}
 }
 

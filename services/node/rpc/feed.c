@@ -35,7 +35,8 @@ static enum err answer(
 			feed.blocks_count == FEED_BLOCKS_MAX)
 			break;
 
-		if (!io_certificate(chain->io, feed.next, certificate, &size)) {
+		if (!io_certificate(chain->io, feed.next,
+			    query_voter_set(query), certificate, &size)) {
 			if (feed.blocks_count > 0)
 				break;
 			return wait_for_certificate(chain, query, feed.next);

@@ -46,7 +46,13 @@ static size_t count_provable(struct io *io, uint64_t from, size_t count)
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
 	for (size_t kept = count; kept > 0; kept--) {
-		if (io_certificate(io, from + kept - 1, bytes, &size))
+		if (io_present_certificate(io, from + kept - 1, bytes, &size))
+			return kept;
+	}
+	/* If the voters have changed since, they can still sign a block whose
+	 * votes they have kept. */
+	for (size_t kept = count; kept > 0; kept--) {
+		if (io_stored_certificate(io, from + kept - 1, bytes, &size))
 			return kept;
 	}
 	return count;

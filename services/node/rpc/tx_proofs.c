@@ -33,17 +33,17 @@ static uint64_t add_signatures(
 	for (uint64_t height = first; height < first + TX_PROOFS_HEADERS_MAX &&
 				      height <= replica_final(io->replica);
 		height++) {
-		if (!io_certificate(io, height, bytes, &size) ||
-			certificate_decode(
-				&certificate, view_of(bytes, size)) != ERR_OK ||
-			vote_statement_decode(
-				&statement, certificate.statement) != ERR_OK)
+		if (!io_present_certificate(io, height, bytes, &size) ||
+			certificate_open(&certificate, &statement,
+				view_of(bytes, size)) != ERR_OK)
 			continue;
 
 		out->signatures_count = certificate.signatures_count;
 		memcpy(out->signatures, certificate.signatures,
 			sizeof(out->signatures));
 		out->round = statement.round;
+		out->voter_set_count = statement.voter_set_count;
+		out->voter_set[0] = statement.voter_set[0];
 		return height;
 	}
 	return 0;

@@ -55,7 +55,7 @@ struct bft_peer {
 struct bft_vote {
 	bool here;
 	bool doubled; /* the member has signed two votes in this round */
-	struct hash hash, state_root;
+	struct vote_statement statement;
 	struct signature signature;
 };
 

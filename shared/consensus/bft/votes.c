@@ -82,11 +82,10 @@ static struct bft_round *add_round(
 	return oldest;
 }
 
-static bool is_same(const struct bft_vote *vote, const struct hash *hash,
-	const struct hash *state_root)
+static bool is_same(
+	const struct bft_vote *vote, const struct vote_statement *statement)
 {
-	return vote->here && hash_equal(&vote->hash, hash) &&
-	       hash_equal(&vote->state_root, state_root);
+	return vote->here && statement_equal(&vote->statement, statement);
 }
 
 /* Return the members that have voted like this one. */
@@ -95,10 +94,19 @@ static uint32_t voted_like(const struct bft_poll *poll, size_t member)
 	const struct bft_vote *vote = &poll->votes[member];
 	uint32_t mask = 0;
 	for (size_t i = 0; i < ENGINE_MEMBERS_MAX; i++)
-		mask |= (uint32_t)is_same(
-				&poll->votes[i], &vote->hash, &vote->state_root)
+		mask |= (uint32_t)is_same(&poll->votes[i], &vote->statement)
 			<< i;
 	return mask;
+}
+
+/* Return how many other members have voted like this. */
+static size_t support(const struct bft_poll *poll, size_t member,
+	const struct vote_statement *statement)
+{
+	size_t others = 0;
+	for (size_t i = 0; i < ENGINE_MEMBERS_MAX; i++)
+		others += i != member && is_same(&poll->votes[i], statement);
+	return others;
 }
 
 static void count(const struct bft *b, struct bft_poll *poll)
@@ -115,7 +123,8 @@ static void count(const struct bft *b, struct bft_poll *poll)
 
 const struct hash *bft_agreed(const struct bft_poll *poll)
 {
-	return poll->has_quorum ? &poll->votes[poll->agreed].hash : NULL;
+	return poll->has_quorum ? &poll->votes[poll->agreed].statement.hash
+				: NULL;
 }
 
 uint32_t bft_votes(const struct bft_poll *poll, const struct hash *hash)
@@ -124,7 +133,8 @@ uint32_t bft_votes(const struct bft_poll *poll, const struct hash *hash)
 	for (size_t i = 0; i < ENGINE_MEMBERS_MAX; i++) {
 		const struct bft_vote *vote = &poll->votes[i];
 		bool counts = vote->here &&
-			      (hash == NULL || hash_equal(&vote->hash, hash));
+			      (hash == NULL ||
+				      hash_equal(&vote->statement.hash, hash));
 		mask |= (uint32_t)counts << i;
 	}
 	return mask;
@@ -140,14 +150,7 @@ struct engine_vote bft_vote_at(const struct bft *b,
 		.precommit = precommit,
 		.body =
 			{
-				.statement =
-					{
-						.chain = b->chain,
-						.height = round->height,
-						.hash = vote->hash,
-						.state_root = vote->state_root,
-						.round = round->round,
-					},
+				.statement = vote->statement,
 				.signer = b->members[member].key,
 				.signature = vote->signature,
 			},
@@ -173,17 +176,6 @@ void bft_collect(const struct bft *b, struct effects *out,
 		effect->given.last = true;
 }
 
-/* Return how many other members have voted like this. */
-static size_t support(const struct bft_poll *poll, size_t member,
-	const struct hash *hash, const struct hash *state_root)
-{
-	size_t others = 0;
-	for (size_t i = 0; i < ENGINE_MEMBERS_MAX; i++)
-		others += i != member &&
-			  is_same(&poll->votes[i], hash, state_root);
-	return others;
-}
-
 bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 {
 	const struct bft *b = state;
@@ -202,9 +194,8 @@ bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 		vote->precommit ? &round->precommits : &round->prevotes;
 	const struct bft_vote *known = &poll->votes[member];
 	if (known->here)
-		return !is_same(known, &at->hash, &at->state_root) &&
-		       (!known->doubled || support(poll, member, &at->hash,
-						   &at->state_root) > 0);
+		return !is_same(known, at) &&
+		       (!known->doubled || support(poll, member, at) > 0);
 	return !poll->has_quorum || !hash_equal(bft_agreed(poll), &at->hash);
 }
 
@@ -234,25 +225,26 @@ static bool replaces(struct bft *b, struct effects *out,
 
 	if (!known->here)
 		return true;
-	if (is_same(known, &at->hash, &at->state_root))
+	if (is_same(known, at))
 		return false;
 
 	struct bft_peer *peer = &b->peers[member];
-	if (!known->doubled && peer->doubled < BFT_CASES_MAX) {
+	bool is_evidence = !statement_same_block(&known->statement, at);
+	if (is_evidence && !known->doubled && peer->doubled < BFT_CASES_MAX) {
 		peer->doubled++;
 		struct effect *effect = effects_add(out, EFFECT_DOUBLE_VOTE);
 		effect->double_vote[0] =
 			bft_vote_at(b, round, vote->precommit, member).body;
 		effect->double_vote[1] = vote->body;
 	}
-	known->doubled = true;
+	known->doubled = known->doubled || is_evidence;
 
 	bool claims_new = is_claimed(b, round, &at->hash);
 	if (!vote->precommit &&
-		claims_new != is_claimed(b, round, &known->hash))
+		claims_new != is_claimed(b, round, &known->statement.hash))
 		return claims_new;
-	return support(poll, member, &at->hash, &at->state_root) >
-	       support(poll, member, &known->hash, &known->state_root);
+	return support(poll, member, at) >
+	       support(poll, member, &known->statement);
 }
 
 void bft_on_vote(
@@ -274,8 +266,7 @@ void bft_on_vote(
 	poll->votes[member] = (struct bft_vote){
 		.here = true,
 		.doubled = doubled,
-		.hash = at->hash,
-		.state_root = at->state_root,
+		.statement = *at,
 		.signature = vote->body.signature,
 	};
 

@@ -84,8 +84,8 @@ enum err node_change_open(
 		return err;
 	if (!node_change_find(&block, &change))
 		return ERR_NOT_FOUND;
-	change.statement = statement_of(&ref);
-	change.statement.round = certified.round;
+	change.statement = statement_in_round(&ref, certified.round,
+		certified.voter_set, certified.voter_set_count);
 	change.time = (time_ms)ref.header.time;
 	change.signatures_count = certified.signatures_count;
 	for (size_t i = 0; i < certified.signatures_count; i++)
@@ -104,13 +104,15 @@ enum err node_change_verify(const struct node_change *change,
 		.weights = {1},
 	};
 
-	if (change->node.role == NODE_ALONE) {
-		if (!signers_have(before, &change->node.node))
-			return ERR_SIGNERS;
-		before = &alone;
-	}
-	return statement_verify(&change->statement, change->signatures,
-		change->signatures_count, network, before);
+	if (change->node.role != NODE_ALONE)
+		return statement_verify(&change->statement, change->signatures,
+			change->signatures_count, network, before);
+	if (!signers_have(before, &change->node.node))
+		return ERR_SIGNERS;
+	/* The voter set may differ from `before`: the survivor can lack the
+	 * last change of the others. */
+	return statement_signed_by(&change->statement, change->signatures,
+		change->signatures_count, network, &alone);
 }
 
 void node_change_apply(struct signers *signers,

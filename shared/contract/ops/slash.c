@@ -17,8 +17,22 @@
  */
 #include "contract/governance/weight.h"
 
+#include "contract/rule_changes.h"
 #include "gen/operations.h"
 #include "ledger/vote.h"
+
+/* Versions 1 and 2 could not decode a statement of more than 88 bytes. Any
+ * statement with a voter set is longer. */
+static bool can_decode(
+	const struct state *state, const struct double_signing *evidence)
+{
+	enum { STATEMENT_BYTES_MAX_V2 = 88 };
+
+	if (!rule_active(state, RULE_VOTER_SETS))
+		return evidence->first.size <= STATEMENT_BYTES_MAX_V2 &&
+		       evidence->second.size <= STATEMENT_BYTES_MAX_V2;
+	return true;
+}
 
 /* Read the evidence, and find the place of the voter that it is about. False:
  * it is about another chain, not about votes, or the signer has no weight. */
@@ -28,6 +42,7 @@ static bool find_culprit(const struct state *state, struct view bytes,
 	struct vote_statement statement;
 
 	return double_signing_decode(evidence, bytes) == ERR_OK &&
+	       can_decode(state, evidence) &&
 	       vote_statement_decode(&statement, evidence->first) == ERR_OK &&
 	       statement.chain == state->chain && statement.round > 0 &&
 	       voter_find(state, &evidence->signer, place) &&

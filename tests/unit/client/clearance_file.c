@@ -708,6 +708,13 @@ static void check_vector(const char *label)
 	assert_int_equal(
 		clearance_file_open(&contents, bytes, &network, &signers),
 		ERR_SIGNERS);
+
+	/* The signers are a quorum without the other voter, too. */
+	signers.needed = 2;
+	signers.weights[1] = 0;
+	assert_int_equal(
+		clearance_file_open(&contents, bytes, &network, &signers),
+		statement.voter_set_count > 0 ? ERR_SIGNERS : ERR_OK);
 }
 
 TEST(the_vectors)

@@ -11,6 +11,7 @@
 #include "client/internal.h"
 #include "client/members.h"
 #include "crypto/crypto.h"
+#include "ledger/envelope.h"
 #include "unit/fixtures/directory.h"
 
 static void setup(void)
@@ -70,6 +71,45 @@ TEST(two_joined)
 	assert_int_equal(network->signers_needed, 3);
 	assert_int_equal(network->changed, 2);
 	assert_memory_equal(&network->nodes[4].key, &last.key, KEY_SIZE);
+}
+
+/* Return how many voter sets a query for a certificate names to a node. */
+static size_t voter_sets_sent(enum request_purpose purpose, bool is_taken)
+{
+	struct perch *client = net.client;
+	const struct conn conn = {.takes_voter_set = is_taken};
+	struct id own = signers_id(&client->signers);
+	struct request *request;
+	struct envelope envelope;
+	struct certificate_query query;
+
+	assert_int_equal(
+		request_new(client, &request, purpose,
+			MESSAGE_CERTIFICATE_QUERY, MESSAGE_CERTIFICATE,
+			ENCODE(client, certificate_query, .height = 7)),
+		ERR_OK);
+	assert_int_equal(envelope_open_unverified(&envelope,
+				 request_frame(client, request, &conn)),
+		ERR_OK);
+	assert_int_equal(
+		certificate_query_decode(&query, envelope.body), ERR_OK);
+	assert_int_equal(query.height, 7);
+	assert_true(
+		query.voter_set_count == 0 || id_equal(query.voter_set, &own));
+	request_end(client, request);
+	return query.voter_set_count;
+}
+
+TEST(queries_name_the_voters_after_a_change)
+{
+	let_two_join();
+	until_settled();
+	assert_int_equal(voter_sets_sent(REQUEST_PROOF, true), 0);
+
+	net.client->net.max_faulty = 1;
+	assert_int_equal(voter_sets_sent(REQUEST_PROOF, true), 1);
+	assert_int_equal(voter_sets_sent(REQUEST_PROOF, false), 0); /* 1.x */
+	assert_int_equal(voter_sets_sent(REQUEST_USER, true), 0);
 }
 
 /* The ledger takes any text as an endpoint, also none. The evaluator and the

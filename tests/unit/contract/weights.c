@@ -116,6 +116,20 @@ TEST(slash)
 	assert_int_equal(slash(1, 1, &vote), 0);
 }
 
+/* The longest statements must fit into the operation. */
+TEST(votes_that_name_their_voters)
+{
+	const struct vote_statement named = {
+		.chain = 2,
+		.height = UINT64_C(1) << 40,
+		.round = UINT64_C(1) << 40,
+		.voter_set_count = 1,
+	};
+
+	assert_int_equal(slash(1, 2, &named),
+		test_protocol() < 3 ? REFUSAL_EVIDENCE : REFUSAL_GRANTED);
+}
+
 /* Five voters of which one may lie: four keep their weight, whatever somebody
  * proves. The refusal is the same in a block with other transactions, and does
  * not use the block's only change of nodes. */

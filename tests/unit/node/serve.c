@@ -94,7 +94,7 @@ static bool has_certificate(uint64_t height)
 {
 	uint8_t bytes[CERTIFICATE_BYTES_MAX];
 	size_t size;
-	return io_certificate(bench.io, height, bytes, &size);
+	return io_certificate(bench.io, height, NULL, bytes, &size);
 }
 
 /* A client needs the signatures under the last block of an answer. */
@@ -153,7 +153,8 @@ TEST(a_new_block_has_its_certificate_at_once)
 			ERR_OK);
 		until_final(height);
 
-		assert_true(io_certificate(bench.io, height, bytes, &size));
+		assert_true(
+			io_certificate(bench.io, height, NULL, bytes, &size));
 		assert_int_equal(
 			certificate_decode(&certificate, view_of(bytes, size)),
 			ERR_OK);

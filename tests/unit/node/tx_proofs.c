@@ -30,7 +30,7 @@ static struct {
 } scene;
 
 __typeof__(replica_final) __wrap_replica_final;
-__typeof__(io_certificate) __wrap_io_certificate;
+__typeof__(io_present_certificate) __wrap_io_present_certificate;
 __typeof__(io_open_block) __wrap_io_open_block;
 __typeof__(server_answer) __wrap_server_answer;
 
@@ -40,7 +40,7 @@ uint64_t __wrap_replica_final(const struct replica *replica)
 	return HEIGHTS;
 }
 
-bool __wrap_io_certificate(struct io *io, uint64_t height,
+bool __wrap_io_present_certificate(struct io *io, uint64_t height,
 	uint8_t out[CERTIFICATE_BYTES_MAX], size_t *size)
 {
 	struct vote_statement statement = statement_of(&scene.blocks[height]);
@@ -50,6 +50,8 @@ bool __wrap_io_certificate(struct io *io, uint64_t height,
 		return false;
 
 	statement.round = height % 2;
+	statement.voter_set_count = height % 3 > 0;
+	statement.voter_set[0] = signers_id(&scene.client->signers);
 	struct view bytes = signed_certificate(
 		&statement, &scene.voter, 1, &scene.client->network);
 	memcpy(out, bytes.data, bytes.size);

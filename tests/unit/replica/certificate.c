@@ -529,3 +529,111 @@ TEST(a_changed_certificate)
 		certificate_verify(&out, &certificate, &network, &signers),
 		ERR_ENCODING);
 }
+
+/* ---- voter sets ---- */
+
+static struct vote_statement named_at(
+	uint64_t height, uint8_t which, const struct signers *voters)
+{
+	struct vote_statement statement = statement_at(height, which);
+
+	statement.voter_set_count = 1;
+	statement.voter_set[0] = signers_id(voters);
+	return statement;
+}
+
+TEST(the_id_of_a_voter_set)
+{
+	struct id id = signers_id(&signers), other;
+
+	signers_remove(&signers, &pairs[0].key);
+	other = signers_id(&signers);
+	assert_false(id_equal(&id, &other));
+
+	/* Neither the order counts, nor a voter without a weight. */
+	signers_set(&signers, &pairs[NODES].key, 0);
+	signers_set(&signers, &pairs[0].key, 1);
+	other = signers_id(&signers);
+	assert_true(id_equal(&id, &other));
+
+	signers_set(&signers, &pairs[0].key, 2);
+	other = signers_id(&signers);
+	assert_false(id_equal(&id, &other));
+}
+
+/* Three signatures are a quorum of these five voters, but not of six. */
+TEST(votes_count_only_for_their_voter_set)
+{
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	struct signers six = signers;
+
+	signers_set(&six, &pairs[NODES].key, 1);
+	signers_set_needed(&six, 0);
+	struct vote_statement lost = named_at(5, 1, &six);
+	for (size_t node = 0; node < 3; node++)
+		add_statement(node, &lost);
+
+	size_t size = certify_build(certify, &lost, &signers, NULL, bytes);
+	assert_true(size > 0);
+	assert_int_equal(verify(view_of(bytes, size), &signers), ERR_SIGNERS);
+	assert_int_equal(verify(view_of(bytes, size), &six), ERR_SIGNERS);
+}
+
+/* For one node the block is final, while the others still collect its votes. */
+TEST(a_signature_on_request_keeps_the_vote)
+{
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	struct vote_statement named = named_at(5, 1, &signers);
+
+	for (size_t node = 0; node < 3; node++) {
+		assert_int_equal(
+			certify_build(certify, &named, &signers, NULL, bytes),
+			0);
+		assert_int_equal(add_statement(node, &named), CERTIFY_NEW);
+		assert_int_equal(add(node, 5, 1), CERTIFY_NEW);
+	}
+	size_t size = certify_build(certify, &named, &signers, NULL, bytes);
+	assert_int_equal(verify(view_of(bytes, size), &signers), ERR_OK);
+
+	certify_allow_again(certify, 5);
+	size = make_certificate(5, 1, NULL, bytes);
+	assert_int_equal(verify(view_of(bytes, size), &signers), ERR_OK);
+}
+
+TEST(a_settled_vote_replaces_an_unsettled_one)
+{
+	struct vote_statement named = named_at(5, 1, &signers);
+	struct vote_statement unsettled = named;
+
+	unsettled.voter_set[0] = (struct id){{0}};
+	assert_int_equal(add_statement(0, &unsettled), CERTIFY_NEW);
+	assert_int_equal(add_statement(0, &named), CERTIFY_REPLACED);
+	assert_int_equal(add_statement(1, &unsettled), CERTIFY_NEW);
+	assert_int_equal(add_statement(0, &unsettled), CERTIFY_REPEATED);
+}
+
+/* A node that is behind gets these votes as the proof. */
+TEST(a_quorum_of_unsettled_votes_stays_whole)
+{
+	uint8_t bytes[CERTIFICATE_BYTES_MAX];
+	struct vote_statement named = named_at(5, 1, &signers);
+	struct vote_statement unsettled = named;
+
+	unsettled.voter_set[0] = (struct id){{0}};
+	for (size_t node = 0; node < 3; node++)
+		add_statement(node, &unsettled);
+	assert_true(certify_build(certify, &unsettled, &signers, NULL, bytes));
+	assert_int_equal(add_statement(0, &named), CERTIFY_REPEATED);
+}
+
+TEST(only_another_block_is_double_signing)
+{
+	struct vote_statement named = named_at(5, 1, &signers);
+
+	assert_int_equal(add_statement(0, &named), CERTIFY_NEW);
+	named.voter_set[0].bytes[0] ^= 1;
+	assert_int_equal(add_statement(0, &named), CERTIFY_REPEATED);
+	assert_int_equal(add_statement(1, &named), CERTIFY_NEW);
+	assert_int_equal(add_statement(0, &named), CERTIFY_REPLACED);
+	assert_int_equal(add(0, 5, 2), CERTIFY_DOUBLE_SIGNED);
+}

@@ -117,7 +117,8 @@ AROUND_EACH(begin, tear_down);
 
 static bool suffices(void)
 {
-	return replica_certificate_suffices(self.replica, bench.certificate);
+	return replica_certificate_suffices(
+		self.replica, bench.certificate, NULL);
 }
 
 static void request(const struct vote_statement *statement)
@@ -166,6 +167,7 @@ TEST(the_current_voters_prove_the_block_of_a_change)
 	struct signers voters;
 
 	certify_clear(self.replica->tally.precommits, 1); /* as by a restart */
+	self.replica->ledger.change.has_proof = false;
 	request(&bench.change);
 	sign_up_to(LEFT, &bench.change);
 	wait_for_answer();
@@ -177,4 +179,87 @@ TEST(the_current_voters_prove_the_block_of_a_change)
 				 &self.genesis->network, &voters),
 		ERR_OK);
 	assert_false(bench.proves_change || bench.is_stored);
+}
+
+/* A client with the new voters cannot use the votes for that block. */
+TEST(a_proved_change_does_not_wait_for_the_removed_voter)
+{
+	time_ms began_at = self.tick.now;
+
+	certify_clear(self.replica->tally.precommits, 1);
+	request(&bench.change);
+	sign_up_to(LEFT, &bench.change);
+	wait_for_answer();
+	assert_true(bench.certificate.size > 0);
+	assert_false(bench.is_stored || bench.proves_change);
+	assert_true(self.tick.now - began_at <= 2 * HEARTBEAT_MS);
+}
+
+/* ---- votes that name their voter set ---- */
+
+static struct id present_voters(void)
+{
+	struct signers voters;
+
+	replica_signers(self.replica, &voters);
+	return signers_id(&voters);
+}
+
+static struct vote_statement vote_for_next(void)
+{
+	struct vote_statement vote = bench.next;
+
+	vote.voter_set_count = 1;
+	vote.voter_set[0] = present_voters();
+	return vote;
+}
+
+TEST(votes_suffice_only_for_a_client_with_their_voters)
+{
+	struct vote_statement vote = vote_for_next();
+	struct id other = {{1}};
+
+	sign_up_to(LEFT, &vote);
+	sign_as(ABSENT, &vote);
+	assert_int_equal(replica_final(self.replica), 2);
+	assert_true(replica_certificate_suffices(
+		self.replica, bench.certificate, vote.voter_set));
+	assert_false(replica_certificate_suffices(
+		self.replica, bench.certificate, &other));
+	assert_false(suffices());
+}
+
+/* A late vote must not end the wait. Nor must a quorum of the present voters,
+ * if the genesis' voters can have one, too. */
+TEST(other_clients_get_signatures_under_the_final_block)
+{
+	struct vote_statement vote = vote_for_next();
+
+	sign_up_to(LEFT, &vote);
+	request(&bench.next);
+	sign_as(ABSENT, &vote);
+	sign_up_to(LEFT, &bench.next);
+	assert_false(bench.is_answered);
+	sign_as(ABSENT, &bench.next);
+	assert_true(bench.is_answered && suffices());
+}
+
+/* A liar votes, and so is never silent for long, but ignores each query. */
+TEST(a_voter_that_does_not_answer_costs_little_time)
+{
+	struct vote_statement vote = vote_for_next();
+	time_ms began_at = self.tick.now;
+
+	sign_up_to(LEFT, &vote);
+	request(&bench.next);
+	sign_up_to(LEFT, &bench.next);
+	wait_for_answer();
+	assert_true(bench.is_stored);
+	assert_true(self.tick.now - began_at <= 2 * HEARTBEAT_MS);
+
+	/* This certificate has replaced the votes, so it must serve as well. */
+	sign_as(ABSENT, &vote);
+	assert_false(suffices());
+	assert_true(replica_certificate_suffices(
+		self.replica, bench.certificate, vote.voter_set));
 }

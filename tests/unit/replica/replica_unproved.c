@@ -18,6 +18,7 @@ static struct {
 	bool has_asked; /* for blocks */
 	uint64_t cut;   /* the height of the last REPLICA_EFFECT_REPLAY */
 	unsigned certificates, change_proofs;
+	uint64_t queried; /* highest block whose signatures were requested */
 } bench;
 
 static void record_effect(const struct replica_effect *effect)
@@ -30,6 +31,9 @@ static void record_effect(const struct replica_effect *effect)
 		bench.has_asked = true;
 	if (effect->type == REPLICA_EFFECT_REPLAY)
 		bench.cut = effect->height;
+	if (effect->type == REPLICA_EFFECT_PRECOMMIT_QUERY &&
+		effect->height > bench.queried)
+		bench.queried = effect->height;
 	if (effect->type == REPLICA_EFFECT_CERTIFIED) {
 		bench.certificates++;
 		bench.change_proofs += effect->ok;
@@ -422,4 +426,166 @@ TEST(later_removals_do_not_lower_the_quorum)
 	assert_int_equal(replica_final(self.replica), 0);
 	sign_as(1, &lost);
 	assert_int_equal(replica_final(self.replica), 3);
+}
+
+/* ---- votes that name their voter set ---- */
+
+static const struct id unsettled = {{0}};
+
+/* Return the id of the voters from `first` to `last`. */
+static struct id set_of(int first, int last)
+{
+	struct signers voters = {.count = 0};
+
+	for (int node = first; node <= last; node++)
+		signers_set(&voters, &node_keys(node)->key, 1);
+	return signers_id(&voters);
+}
+
+static struct vote_statement vote_at(uint64_t height, struct id voter_set)
+{
+	return statement_in_round(&bench.blocks[height], 0, &voter_set, 1);
+}
+
+static void assert_own_vote(uint64_t height, struct vote_statement expected)
+{
+	struct vote_statement own = statement_of(&bench.blocks[height]);
+
+	assert_true(ledger_name_voters(self.replica, &own));
+	assert_true(statement_equal(&own, &expected));
+}
+
+TEST(a_vote_names_the_voters_before_its_block)
+{
+	make_chain(CHAIN_POW);
+	struct vote_statement other = add_two_voters();
+
+	start_with_log("pow", 0);
+	assert_own_vote(1, vote_at(1, set_of(1, 4)));
+	assert_own_vote(2, vote_at(2, set_of(0, 4)));
+	assert_own_vote(3, vote_at(3, unsettled));
+	assert_int_equal(prove(&bench.blocks[1], 1), ERR_OK);
+	assert_own_vote(1, vote_at(1, set_of(1, 4)));
+	assert_own_vote(3, vote_at(3, set_of(0, 5)));
+
+	other.hash.bytes[0] ^= 1;
+	assert_false(ledger_name_voters(self.replica, &other));
+}
+
+/* Other voters may have signed it before they executed the next block. */
+TEST(a_block_of_version_2_gets_the_old_votes)
+{
+	struct tx_builder builder;
+	struct op_signal_version signal = {3};
+	struct op_upgrade upgrade = {3, 3};
+
+	chain_fixture_close(&self.maker);
+	self.genesis->protocol_version = 2;
+	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
+	make_chain(CHAIN_RAFT);
+	for (int node = 1; node <= LIAR; node++) {
+		start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, 0);
+		builder.tx.wallet = node_keys(node)->key;
+		ADD_OP(&builder, op_signal_version, &signal);
+		assert_int_equal(pool_put_signed(&self.maker, &builder,
+					 node_keys(node), self.genesis),
+			ERR_OK);
+	}
+	add_block();
+	start_tx(&builder, AUTHORITY, 1, self.tick.wall + MINUTE, 0);
+	ADD_OP(&builder, op_upgrade, &upgrade);
+	assert_int_equal(
+		pool_put(&self.maker, &builder, AUTHORITY, self.genesis),
+		ERR_OK);
+	add_block();
+	add_block();
+
+	start_with_log("raft", 0);
+	assert_own_vote(2, statement_of(&bench.blocks[2]));
+	assert_own_vote(3, vote_at(3, set_of(1, 4)));
+}
+
+/* Without the blocks, a mining node cannot see that two voters have joined. */
+TEST(early_votes_of_other_voters_only_cause_a_query)
+{
+	make_chain(CHAIN_POW);
+	struct vote_statement final = add_two_voters();
+	struct vote_statement vote = vote_at(3, set_of(0, 5));
+
+	open_replica("pow", MINE_NEVER);
+	start_replica();
+	sign_as_three(&vote);
+	assert_int_equal(bench.certificates, 0);
+
+	for (int i = 0; i < 100 && bench.queried < 3; i++) {
+		self.tick.now += HEARTBEAT_MS;
+		step_type(REPLICA_EVENT_TIMER);
+		dispatch();
+	}
+	assert_int_equal(bench.queried, 3);
+	sign_as_three(&final);
+	assert_int_equal(bench.certificates, 1);
+}
+
+/* This node's own changes may be on the branch that loses. */
+TEST(votes_of_the_proved_voters_count_on_another_branch)
+{
+	make_chain(CHAIN_RAFT);
+	add_change(1, "gone", MEMBER_LEAVES);
+	add_block();
+	start_with_log("raft", 0);
+
+	struct vote_statement other = vote_at(2, set_of(1, 4));
+	other.hash.bytes[0] ^= 1;
+	sign_as_three(&other);
+	assert_int_equal(bench.certificates, 1);
+}
+
+TEST(unsettled_votes_count_only_for_an_executed_block)
+{
+	make_chain(CHAIN_RAFT);
+	add_two_voters();
+	start_with_log("raft", 0);
+
+	struct vote_statement vote = vote_at(3, unsettled);
+	struct vote_statement later = vote;
+	later.height++;
+	for (int node = 1; node <= LIAR; node++)
+		sign_as(node, &later);
+	assert_int_equal(bench.certificates, 0);
+	for (int node = 1; node <= LIAR; node++)
+		sign_as(node, &vote);
+	assert_int_equal(replica_final(self.replica), 3);
+}
+
+/* The additions may be final elsewhere, and the removals may be lost. */
+TEST(unsettled_votes_need_a_quorum_of_each_voter_set)
+{
+	make_chain(CHAIN_RAFT);
+	add_two_voters();
+	add_change(0, "a", MEMBER_LEAVES);
+	add_change(5, "f", MEMBER_LEAVES);
+	add_block();
+	start_with_log("raft", 0);
+
+	struct vote_statement vote = vote_at(6, unsettled);
+	sign_as_three(&vote);
+	assert_int_equal(replica_final(self.replica), 0);
+	sign_as(1, &vote);
+	assert_int_equal(replica_final(self.replica), 6);
+}
+
+/* The engine `bft` counts the votes of a round itself. */
+TEST(bft_ignores_votes_of_other_voters)
+{
+	add_block();
+	start_with_log("bft", 0);
+
+	struct vote_statement vote = vote_at(1, set_of(0, 5));
+	vote.round = 1;
+	sign_as_three(&vote);
+	assert_int_equal(replica_final(self.replica), 0);
+	vote.voter_set[0] = set_of(1, 4);
+	sign_as_three(&vote);
+	assert_int_equal(replica_final(self.replica), 1);
 }

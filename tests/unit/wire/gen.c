@@ -176,7 +176,9 @@ TEST(short_rule)
 		ERR_OK);
 	assert_int_equal(statement.round, 0);
 	vectors_find(&vector, "vote_statement", "voted");
-	assert_int_equal(vector.bytes[0], 0x95);
+	assert_int_equal(vector.bytes[0], 0x96);
+	vector.bytes[0] = 0x95;
+	vector.size -= 3 + ID_SIZE; /* its voter set */
 	assert_int_equal(vote_statement_decode(&statement,
 				 view_of(vector.bytes, vector.size)),
 		ERR_OK);
@@ -186,7 +188,7 @@ TEST(short_rule)
 				 view_of(vector.bytes, vector.size)),
 		ERR_ENCODING);
 	vector.bytes[vector.size - 1] = 3;
-	vector.bytes[vector.size] = 3;
+	vector.bytes[vector.size] = 0x90; /* and so is an empty list */
 	vector.bytes[0] = 0x96;
 	assert_int_equal(vote_statement_decode(&statement,
 				 view_of(vector.bytes, vector.size + 1)),

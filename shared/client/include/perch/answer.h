@@ -99,7 +99,7 @@ enum perch_err perch_window_check(const struct perch_window *window,
 
 enum {
 	PERCH_SIGNERS_MAX = 16, /* maximum number of signers of a certificate */
-	PERCH_CERTIFICATE_BYTES_MAX = 1710, /* largest encoded certificate */
+	PERCH_CERTIFICATE_BYTES_MAX = 1729, /* largest encoded certificate */
 	/* maximum bytes of a clearance file */
 	PERCH_CLEARANCE_BYTES_MAX = 2953,
 };

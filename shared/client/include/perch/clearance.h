@@ -4,6 +4,8 @@
  * A check needs only the genesis and, once voters have changed, the file
  * GENESIS.members (perch_members_read). Only signatures of voters count: a
  * certificate with too few of them is rejected, even if other keys signed it.
+ * A saved certificate may name its voters, and is then rejected once they have
+ * changed: ask for it again. A clearance file stays valid for one more day.
  */
 #ifndef PERCH_CLEARANCE_H
 #define PERCH_CLEARANCE_H

@@ -39,6 +39,18 @@ TEST(an_older_quorum_does_not_release_a_lock)
 	assert_int_equal(signed_in(4, PREVOTE), 0);
 }
 
+TEST(another_voter_set_is_no_evidence_and_hides_none)
+{
+	struct engine_vote named = vote_of(3, PREVOTE, 1, a);
+
+	named.body.statement.voter_set_count = 1;
+	vote(3, PREVOTE, 1, a);
+	assert_true(member_vote(m, &named));
+	assert_int_equal(m->bft.peers[3].doubled, 0);
+	vote(3, PREVOTE, 1, b);
+	assert_int_equal(m->bft.peers[3].doubled, 1);
+}
+
 /* The only transaction is in the block of round 1, and the proposer of round 2
  * is down. */
 TEST(a_block_without_a_quorum_keeps_the_rounds_going)

@@ -297,7 +297,7 @@ static bool has_bug(enum bft_bug bug)
 static void weaken(struct bft_poll *poll, int needed)
 {
 	for (size_t i = 0; i < MEMBERS && !poll->has_quorum; i++) {
-		uint32_t mask = bft_votes(poll, &poll->votes[i].hash);
+		uint32_t mask = bft_votes(poll, &poll->votes[i].statement.hash);
 		if (!poll->votes[i].here || __builtin_popcount(mask) < needed)
 			continue;
 		poll->has_quorum = true;
