@@ -34,8 +34,10 @@ static void list_votes(const struct bft *b, struct bft_message *message)
 				!round->prevotes.has_quorum;
 		message->seen[message->seen_count++] = (struct bft_seen){
 			.round = round->round,
-			.prevotes = bft_votes(&round->prevotes,
-				releases ? &proposal->hash : NULL),
+			.prevotes = releases
+					    ? bft_equal_votes(&round->prevotes,
+						      &proposal->hash)
+					    : bft_votes(&round->prevotes, NULL),
 			.precommits = bft_votes(&round->precommits, NULL),
 		};
 	}

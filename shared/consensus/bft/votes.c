@@ -140,6 +140,22 @@ uint32_t bft_votes(const struct bft_poll *poll, const struct hash *hash)
 	return mask;
 }
 
+uint32_t bft_equal_votes(const struct bft_poll *poll, const struct hash *hash)
+{
+	uint32_t all = bft_votes(poll, hash), largest = 0;
+	size_t most = 0;
+	for (size_t i = 0; i < ENGINE_MEMBERS_MAX; i++) {
+		if ((all >> i & 1) == 0)
+			continue;
+		size_t size = 1 + support(poll, i, &poll->votes[i].statement);
+		if (size > most) {
+			most = size;
+			largest = voted_like(poll, i);
+		}
+	}
+	return largest;
+}
+
 struct engine_vote bft_vote_at(const struct bft *b,
 	const struct bft_round *round, bool precommit, size_t member)
 {

@@ -15,6 +15,9 @@ const struct hash *bft_agreed(const struct bft_poll *poll);
 /* Return the votes in this poll as a mask. hash: only votes for this block;
  * NULL: all. */
 uint32_t bft_votes(const struct bft_poll *poll, const struct hash *hash);
+/* Return the largest group of votes for this block whose statements are equal.
+ * A liar's vote with another state root or voter set completes no quorum. */
+uint32_t bft_equal_votes(const struct bft_poll *poll, const struct hash *hash);
 /* Return a vote in the form in which it was signed. */
 struct engine_vote bft_vote_at(const struct bft *b,
 	const struct bft_round *round, bool precommit, size_t member);

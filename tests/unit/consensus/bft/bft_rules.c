@@ -5,6 +5,7 @@
 #include "consensus/bft/behind.h"
 #include "consensus/bft/decide.h"
 #include "consensus/bft/members.h"
+#include "consensus/bft/send.h"
 #include "consensus/bft/votes.h"
 
 TEST(a_proposal_does_not_replace_a_block_to_precommit)
@@ -37,6 +38,33 @@ TEST(an_older_quorum_does_not_release_a_lock)
 	finish_writes(m);
 	assert_int_equal(m->bft.step, BFT_PREVOTED);
 	assert_int_equal(signed_in(4, PREVOTE), 0);
+}
+
+/* Member 3 has shown a quorum of prevotes to member 1 alone. This member must
+ * not report that it has the vote that completes it. */
+TEST(a_vote_with_another_statement_counts_as_missing)
+{
+	struct engine_vote other = vote_of(3, PREVOTE, 1, a);
+	struct bft_message again = {.kind = BFT_PROPOSAL,
+		.height = 1,
+		.round = 2,
+		.valid_round = 1};
+	struct bft_message state;
+	struct effects *out = calloc(1, sizeof(*out));
+
+	vote(1, PREVOTE, 1, a);
+	vote(2, PREVOTE, 1, a);
+	other.body.statement.state_root.bytes[0] ^= 1;
+	assert_true(member_vote(m, &other));
+	go_to_round(2);
+	member_receive(m, 3, &again, &a, 1);
+
+	bft_send_state(&m->bft, out, 1);
+	assert_int_equal(
+		bft_message_decode(&state, out->items[0].send.message), ERR_OK);
+	assert_int_equal(state.seen[0].round, 1);
+	assert_int_equal(state.seen[0].prevotes, 1 << 1 | 1 << 2);
+	free(out);
 }
 
 TEST(another_voter_set_is_no_evidence_and_hides_none)
