@@ -399,7 +399,7 @@ export class Links {
         {
           wire_version: WIRE_VERSION,
           release: "perch.mjs",
-          features: ["proofs"],
+          features: ["proofs", "voter_set"],
           network,
           key,
         },

@@ -228,6 +228,8 @@ static enum err prove(struct evaluator *evaluator, const struct query *query,
 	state_proof(newest->state, *index, out, port);
 	if (query->origin.takes_certificates)
 		certify(evaluator, out);
+	if (query->origin.lacks_voter_set && out->voter_set_count > 0)
+		out->signatures_count = out->voter_set_count = out->round = 0;
 	return ERR_OK;
 }
 

@@ -233,8 +233,9 @@ static enum err hello_send(struct perch *client, struct conn *conn)
 	struct hello hello = {
 		.wire_version = WIRE_VERSION,
 		.release = view_text(PERCH_RELEASE),
-		.features = {view_text("certificates"), view_text("proofs")},
-		.features_count = client->prove ? 2 : 1,
+		.features = {view_text("voter_set"), view_text("certificates"),
+			view_text("proofs")},
+		.features_count = client->prove ? 3 : 2,
 		.network = client->network,
 		.key = client->pair.key,
 	};

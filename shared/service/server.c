@@ -195,6 +195,7 @@ static void note_features(
 		.client = client,
 		.proofs = hello_has_feature(hello, "proofs"),
 		.certificates = hello_has_feature(hello, "certificates"),
+		.voter_set = hello_has_feature(hello, "voter_set"),
 	};
 }
 
@@ -206,6 +207,7 @@ static void recall_features(const struct server *server, struct origin *origin)
 
 	origin->takes_proofs = is_noted && noted->proofs;
 	origin->takes_certificates = is_noted && noted->certificates;
+	origin->lacks_voter_set = is_noted && !noted->voter_set;
 }
 
 static enum err serve_hello(struct server *server, const struct query *query)

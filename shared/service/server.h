@@ -24,12 +24,15 @@ struct origin {
 	bool is_compact;   /* request and answer are compact frames */
 	bool takes_proofs; /* the connection's hello had the feature `proofs` */
 	bool takes_certificates; /* likewise, `certificates` */
+	/* Its hello lacked the feature `voter_set`, as that of release 1.x. It
+	 * cannot read a statement that names one. */
+	bool lacks_voter_set;
 };
 
 /* The features of a connection's hello. */
 struct client_features {
 	uint32_t client; /* number of the connection */
-	bool proofs, certificates;
+	bool proofs, certificates, voter_set;
 };
 
 /* Answers to bundled requests, until server_flush. */
@@ -111,9 +114,13 @@ bool origin_same_client(const struct origin *a, const struct origin *b);
 MUST_CHECK enum err query_decode(struct query *query);
 
 /* Return the voter set that a decoded query for a certificate or a feed names;
- * NULL: none. */
+ * NULL: none. For a client that cannot read votes, it is that of no voters. */
 static inline const struct id *query_voter_set(const struct query *query)
 {
+	static const struct id nobody = {{0xff}};
+
+	if (query->origin.lacks_voter_set)
+		return &nobody;
 	if (query->type == MESSAGE_FEED_QUERY)
 		return query->feed.voter_set_count > 0 ? query->feed.voter_set
 						       : NULL;

@@ -23,9 +23,9 @@ class World:
         self.alice = pyclient.identity_of(running, "alice")
         self.context = zmq.Context()
 
-    def link(self, name):
+    def link(self, name, **options):
         node = self.running.json["nodes"][self.names.index(name)]
-        return Link(self.context, self.alice, node["request"], self.keys[name])
+        return Link(self.context, self.alice, node["request"], self.keys[name], **options)
 
     def reserve(self, minutes):
         """Make a reservation. Return the height at which it is final."""

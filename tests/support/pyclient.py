@@ -180,7 +180,7 @@ class Link:
     """A DEALER socket after the exchange of `hello`. ask() waits for the answer
     to its request."""
 
-    def __init__(self, context, identity, endpoint, server, network=None):
+    def __init__(self, context, identity, endpoint, server, network=None, features=("voter_set",)):
         self.identity, self.server = identity, server
         self.socket = identity.connect(context, zmq.DEALER, endpoint, server)
         self.requests = 0
@@ -190,7 +190,7 @@ class Link:
             "hello",
             wire_version=WIRE_VERSION,
             release="pyclient",
-            features=[],
+            features=list(features),
             network=network or identity.network,
             key=identity.key,
         )

@@ -512,12 +512,13 @@ def test_votes_name_their_voters():
             running.wait_agreement(names=[leader, *others])
             return row
 
-        def named(row, **query):
+        def named(row, link=link, **query):
             _, answer = link.ask("certificate_query", chain=0, height=row["height"], **query)
             return pyclient.check_certificate(world.network, answer)[1]["voter_set"]
 
         old = reserve(10)
         assert named(old) == first
+        assert named(reserve(20), world.link(leader, features=[])) == [], "as release 1.x"
         running.wallet(
             "authority",
             f"set-node --name {leaves} --role none --node-key",

@@ -184,7 +184,7 @@ class Connection:
                 "hello",
                 wire_version=WIRE_VERSION,
                 release="perch.py",
-                features=["proofs"],
+                features=["proofs", "voter_set"],
                 network=self.identity.network,
                 key=self.identity.key,
             )

@@ -158,7 +158,10 @@ static void send_proofs(struct server *server, struct block_proof *proof,
 	const struct tx_answer *answers, size_t count)
 {
 	struct origin origin = answers[0].origin;
-	size_t size = encode_proofs(server, proof, answers, count);
+	bool can_read =
+		proof->message.voter_set_count == 0 || !origin.lacks_voter_set;
+	size_t size =
+		can_read ? encode_proofs(server, proof, answers, count) : 0;
 
 	origin.is_bundled = false; /* the message has its own ids */
 	if (size > 0)

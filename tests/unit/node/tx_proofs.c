@@ -27,6 +27,7 @@ static struct {
 
 	size_t proved, plain, messages; /* answers of each kind */
 	bool is_answered[BLOCK_TXS_MAX];
+	bool are_old; /* the clients are of release 1.x */
 } scene;
 
 __typeof__(replica_final) __wrap_replica_final;
@@ -186,6 +187,7 @@ static void answer(size_t count, size_t receipt_size, size_t takers)
 			.origin.request = {(uint8_t)i},
 			.origin.is_bundled = true,
 			.origin.takes_proofs = i % CLIENTS < takers,
+			.origin.lacks_voter_set = scene.are_old,
 			.tx_status.status = TX_FINAL,
 			.tx_status.height = 1,
 			.tx_status.index = i,
@@ -213,6 +215,16 @@ TEST(a_client_gets_its_answers_together_and_only_proofs_that_it_takes)
 	answer(CLIENTS * TX_PROOFS_ANSWERS_MAX, 1, 2);
 	assert_int_equal(scene.messages, 2);
 	assert_int_equal(scene.plain, TX_PROOFS_ANSWERS_MAX);
+}
+
+TEST(an_old_client_gets_no_votes_that_name_their_voters)
+{
+	scene.are_old = true;
+	answer(5, 1, CLIENTS);
+	assert_int_equal(scene.proved, 0);
+	scene.certified = 3; /* its certificate names no voters */
+	answer(5, 1, CLIENTS);
+	assert_int_equal(scene.proved, 5);
 }
 
 TEST(a_later_certificate_proves_a_block)
