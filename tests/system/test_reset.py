@@ -11,8 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from clearances import World
 from cluster import Cluster, until
 from handbook import Folders
+from pyclient import Refused
 from resets import add, reset, slot, use_own_genesis
 
 
@@ -137,6 +139,15 @@ def test_survivor_has_missed_a_change():
         cluster.wallet("alice", "reserve", *slot(4))
 
 
+def has_all_proofs(cluster, name):
+    """A node refuses the query while it lacks the proof of a change."""
+    try:
+        World(cluster).link(name).ask("change_query", chain=0, after=0)
+    except Refused:
+        return False
+    return True
+
+
 @pytest.mark.separate("all guards=shared/client/members_refresh.c,services/wallet/commands")
 def test_key_has_missed_a_reset_to_another_node():
     with Cluster(nodes=3) as cluster:
@@ -153,6 +164,7 @@ def test_key_has_missed_a_reset_to_another_node():
             add(cluster, second, role)
         cluster.wallet("alice", "reserve", *slot(2))
         cluster.wait_agreement(names=[first, second])
+        until(lambda: has_all_proofs(cluster, second), 30, "it has fetched the earlier changes")
         cluster.script("kill", first)
 
         members = Path(f"{use_own_genesis(cluster, 'authority')}.members")
