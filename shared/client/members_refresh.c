@@ -351,8 +351,10 @@ void members_on_failure(
 	search->asked |= bit;
 	if (unchanged)
 		search->unchanged |= bit;
-	is_over = search->shown == 0 &&
-		  confirm_has_honest(client, search->unchanged);
+	/* Nodes that only say "later" would be asked for ever. */
+	is_over = node < 0 ||
+		  (search->shown == 0 &&
+			  confirm_has_honest(client, search->unchanged));
 	if (is_over || !has_unasked_node(client) ||
 		ask(client, -1, now) != ERR_OK)
 		search_end(client, now);

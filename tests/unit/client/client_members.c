@@ -73,6 +73,27 @@ TEST(two_joined)
 	assert_memory_equal(&network->nodes[4].key, &last.key, KEY_SIZE);
 }
 
+/* A node refuses so while it lacks the proof of a change. `reset-nodes` waits
+ * for the end of the search. */
+TEST(a_search_ends_if_all_nodes_stay_busy)
+{
+	time_ms until = clock_monotonic() + 10000;
+
+	until_settled();
+	for (size_t i = 0; i < FAKE_NODES; i++) {
+		net.nodes[i].refusal = "busy";
+		net.nodes[i].retry_ms = 200;
+	}
+	perch_set_timeout(net.client, 100);
+	assert_int_equal(members_refresh(net.client, &net.client->conns[0],
+				 clock_monotonic()),
+		ERR_OK);
+	while (members_is_searching(net.client)) {
+		assert_true(clock_monotonic() < until);
+		fake_network_step(&net);
+	}
+}
+
 /* Return how many voter sets a query for a certificate names to a node. */
 static size_t voter_sets_sent(enum request_purpose purpose, bool is_taken)
 {
