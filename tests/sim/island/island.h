@@ -157,6 +157,9 @@ struct island_aircraft {
 	time_ms vacated_at; /* that report became final; 0: not yet */
 	/* Its touchdown, or the end of a gap that has hidden it from a port. */
 	time_ms unplaced_at;
+	/* The position at that touchdown has also fitted this other pad. The
+	 * port has it there, too, until it has read the staff's report. */
+	time_ms beside_until[ISLAND_PADS];
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low
 	 * battery does not count, because a long hold can be its cause. */

@@ -17,7 +17,7 @@
 #include "sim/apron/story.h"
 #include "watch.h"
 
-enum { VEER_M = 2, BESIDE_M = 36 };
+enum { VEER_M = 2, BESIDE_M = 36, READ_REPORT_MS = 15 * SECOND_MS };
 
 /* ---- the ledger ---- */
 
@@ -58,6 +58,9 @@ static void note_vacated(struct island *island, const struct apron_fact *fact)
 
 		if (aircraft->carried_from == pad && aircraft->vacated_at == 0)
 			aircraft->vacated_at = island->apron.now;
+		if (aircraft->beside_until[number] == APRON_NEVER)
+			aircraft->beside_until[number] =
+				island->apron.now + READ_REPORT_MS;
 	}
 }
 
@@ -224,8 +227,10 @@ static void note_landing_beside(
 			continue;
 		if (now < pad->port->awake_at)
 			aircraft->unplaced_at = now;
-		if (pad != aircraft->twin->pad)
+		if (pad != aircraft->twin->pad) {
 			island->needs_report[i] = true;
+			aircraft->beside_until[i] = APRON_NEVER;
+		}
 	}
 }
 
@@ -278,6 +283,7 @@ static void touch_down(struct island *island, struct island_aircraft *aircraft)
 	/* An aircraft that is down uses no other order to land. */
 	for (size_t i = 0; i < ISLAND_PADS; i++)
 		island_pad(island, i)->owed_until[twin->index] = 0;
+	memset(aircraft->beside_until, 0, sizeof(aircraft->beside_until));
 	aircraft->unplaced_at = apron->now;
 	twin->phase = PHASE_IDLE;
 	flyer_count_landing(apron, twin, how);
@@ -308,6 +314,24 @@ static void trouble_group(const struct apron_pad *pad, time_ms now)
 	}
 }
 
+/* A port takes the start of an aircraft that was carried away for one from the
+ * pad on which it has stood. After a touchdown with a GNSS error, that can also
+ * be a neighbour: the staff's report for the true pad leaves only that one. */
+static void note_carried_start(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	if (aircraft->craft.landed != TAKEOFF || aircraft->carried_from == NULL)
+		return;
+
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		const struct apron_pad *pad = island_pad(island, i);
+
+		if (pad == aircraft->carried_from ||
+			island->apron.now < aircraft->beside_until[i])
+			trouble_group(pad, island->apron.now);
+	}
+}
+
 /* An aircraft that is above a pad without a clearance troubles the pad's group.
  * No aircraft lands on the edge of a pad. */
 static void note_overhead(
@@ -317,8 +341,6 @@ static void note_overhead(
 	struct apron_pad *pad = pad_below(island, aircraft);
 	time_ms now = island->apron.now;
 
-	if (craft->landed == TAKEOFF && aircraft->carried_from != NULL)
-		trouble_group(aircraft->carried_from, now);
 	if (pad == NULL || craft->landed == ON_GROUND)
 		return;
 	/* An order for this descent must still end: the port hears the other
@@ -391,6 +413,7 @@ static void fly(struct island *island, struct island_aircraft *aircraft)
 	mishap_step_gnss(island, aircraft);
 	craft_step(craft);
 	note_disarmed(island, aircraft);
+	note_carried_start(island, aircraft);
 	note_overhead(island, aircraft);
 	if (was_in_air && craft->landed == ON_GROUND)
 		touch_down(island, aircraft);
