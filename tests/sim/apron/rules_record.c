@@ -13,7 +13,8 @@ enum {
 	MEASURE_MS = STATION_SETTLE_MS + 2000,
 	TIME_MS = STATION_SETTLE_MS + 1000, /* tolerance of a reported time */
 	HOP_MS = 30 * SECOND_MS,
-	REPORT_MS = 90 * SECOND_MS, /* at a healthy controller */
+	LAST_METRES_MS = 7 * SECOND_MS, /* a descent from 3 m */
+	REPORT_MS = 90 * SECOND_MS,     /* at a healthy controller */
 };
 
 static const char *name_of(bool is_arrival)
@@ -85,19 +86,24 @@ void rules_on_lock(struct apron *apron, struct apron_pad *pad)
 	}
 }
 
-/* True if the last movement ends a hop whose take-off the port has missed. A
- * device that has heard only its last metres takes them for a drifting height.
- */
-static bool ends_unseen_hop(struct apron_pad *pad)
+/* True if the last movement ends a flight whose take-off the port has missed,
+ * and of which it has heard only the last metres: after a hop, or after a long
+ * silence. A device takes those for a drifting height, and keeps the pad
+ * occupied. */
+static bool ends_unseen_flight(struct apron_pad *pad)
 {
 	const struct apron_movement *landing = last_movement(pad);
 	const struct apron_movement *before =
 		&pad->movements[(pad->movement_count + APRON_MOVEMENTS_MAX -
 					2) %
 				APRON_MOVEMENTS_MAX];
+	time_ms received_at = pad->device->blind_until;
 
 	return landing->is_arrival && before->aircraft == landing->aircraft &&
-	       !before->was_measured && landing->at < before->at + HOP_MS;
+	       !before->was_measured &&
+	       (landing->at < before->at + HOP_MS ||
+		       (before->by_air &&
+			       landing->at < received_at + LAST_METRES_MS));
 }
 
 /* A movement counts as measured if a running controller with a working sensor
@@ -117,7 +123,7 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 		pad->known_at < movement->at - MEASURE_MS &&
 		latest(pad->port->awake_at, device->blind_until) <
 			movement->at - MEASURE_MS &&
-		!(apron->options->has_missions && ends_unseen_hop(pad));
+		!(apron->options->has_missions && ends_unseen_flight(pad));
 
 	/* A measured movement ends its order. After an unidentified landing,
 	 * the interlock keeps that order until the aircraft takes off under a
