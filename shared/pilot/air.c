@@ -458,8 +458,8 @@ static bool may_declare(const struct pilot *pilot)
 		traffic_bars_landing(&flight->traffic) && flight->has_declared)
 		return false;
 	/* Without a current evaluator, declare an emergency only for another
-	 * pad. On the booked pad, it could end a clearance that the pilot has
-	 * not seen. */
+	 * pad. The booked pad may be cleared already, and a needless emergency
+	 * would hold its whole group. */
 	if (pilot_is_stale(pilot))
 		return !leg->is_emergency &&
 		       !site_is_booked(flight->goal.site, &leg->reservation);

@@ -319,9 +319,9 @@ static void check_move(struct island *island, struct island_aircraft *aircraft,
 			aircraft->twin->name);
 }
 
-/* A move or an emergency ends the clearance that the aircraft is using. The
- * wallet may do that only to one that came too late for it to read, or that
- * ends too soon. */
+/* A move can end the clearance that the aircraft is using. The wallet may do
+ * that only to one that came too late for it to read, or that ends too soon. An
+ * emergency on the same pad keeps the clearance, unless that pad is closed. */
 static void check_own_clearance(struct island *island,
 	const struct island_aircraft *aircraft, const struct apron_fact *fact)
 {
@@ -331,8 +331,12 @@ static void check_own_clearance(struct island *island,
 
 	if (before->state != RESERVATION_CLEARED ||
 		before->movement != MOVEMENT_ARRIVAL ||
-		before->pad != aircraft->goal ||
-		ledger_read(apron, &before->id).pad != before->pad)
+		before->pad != aircraft->goal)
+		return;
+
+	struct apron_booking after = ledger_read(apron, &before->id);
+	if (after.pad != before->pad || (after.state == RESERVATION_CLEARED &&
+						after.until == before->until))
 		return;
 	if (before->until < made_at + WATCH_SHORT_MS ||
 		basis_of(aircraft, before->pad, true)->cleared_at +
