@@ -16,7 +16,7 @@ struct request;
 /* The search for the next change of the members (members_refresh.c). */
 struct member_search {
 	uint64_t request_id; /* id of the open query, or 0 */
-	uint64_t asked;      /* nodes that have answered, one bit each */
+	uint64_t asked;      /* nodes that have had their turn, one bit each */
 	uint64_t shown;      /* nodes that sent a change */
 	uint64_t unchanged;  /* nodes that reported no change */
 	uint64_t promoted; /* the node that the earliest change makes a voter */
@@ -25,6 +25,7 @@ struct member_search {
 	size_t size;
 	uint64_t seen_height; /* height of the last change seen in a block */
 	time_ms next_at;      /* time of the next routine search */
+	time_ms deadline;     /* for `asked` to grow; 0: it has just grown */
 	/* If a node claims that the authority made it the only member: next
 	 * time to look for this change in GENESIS.members. 0: no node claims
 	 * this. */
@@ -80,10 +81,14 @@ MUST_CHECK bool members_refresh_retry(struct perch *client,
 /* Handle a node's answer about changed members. Nodes may get new indices. */
 MUST_CHECK enum err members_on_answer(struct perch *client,
 	const struct conn *conn, struct view body, time_ms now);
-/* Handle a query for changes that found none. `node`: index of the node, or -1
- * if none answered. `unchanged`: the node reported that none exists. */
+/* Handle a query for changes that found none. `node`: index of the node that
+ * had it last, or -1. `unchanged`: the node reported that none exists. */
 void members_on_failure(
 	struct perch *client, int node, bool unchanged, time_ms now);
+/* End a query for changes that no node has answered in time. The search goes on
+ * with the nodes that did not get it. */
+void members_on_timeout(
+	struct perch *client, struct request *request, time_ms now);
 /* Search for changes soon if this proved block has changed the members. */
 void members_on_block(
 	struct perch *client, uint64_t height, const struct block *block);

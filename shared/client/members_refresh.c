@@ -46,6 +46,7 @@ struct perch_bytes perch_member_changes(const struct perch *client)
  * connected; -1: any node that was not asked yet. */
 static enum err ask(struct perch *client, int first, time_ms now)
 {
+	struct member_search *search = &client->member_search;
 	struct request *request;
 	enum err err = request_new(client, &request, REQUEST_MEMBERS,
 		MESSAGE_CHANGE_QUERY, MESSAGE_CERTIFIED,
@@ -54,11 +55,33 @@ static enum err ask(struct perch *client, int first, time_ms now)
 
 	if (err != ERR_OK)
 		return err;
-	client->member_search.request_id = request->id;
-	request->tried = first < 0 ? client->member_search.asked
-				   : ~(UINT64_C(1) << (unsigned)first);
+	if (search->deadline == 0)
+		search->deadline = request->deadline;
+	request->deadline = search->deadline;
+	search->request_id = request->id;
+	request->tried =
+		first < 0 ? search->asked : ~(UINT64_C(1) << (unsigned)first);
 	conns_send(client, request, now);
 	return ERR_OK;
+}
+
+/* Note the end of the open query, and return true if one of these nodes is new.
+ * Only that gives the search more time. A query that busy nodes refuse goes to
+ * the others again, and their repeated answers would keep the search alive. */
+static bool note_asked(struct member_search *search, uint64_t nodes)
+{
+	bool is_new = (nodes & ~search->asked) != 0;
+
+	search->request_id = 0;
+	search->asked |= nodes;
+	if (is_new)
+		search->deadline = 0;
+	return is_new;
+}
+
+static uint64_t bit_of(int node)
+{
+	return node >= 0 ? UINT64_C(1) << node : 0;
 }
 
 /* Drop the answers of the last search. A new one may start at any time. */
@@ -167,6 +190,12 @@ static bool has_unasked_node(const struct perch *client)
 			return true;
 	}
 	return false;
+}
+
+static void ask_next(struct perch *client, time_ms now)
+{
+	if (!has_unasked_node(client) || ask(client, -1, now) != ERR_OK)
+		search_end(client, now);
 }
 
 /* ---- the survivor of a lost quorum ---- */
@@ -299,8 +328,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	enum err err =
 		members_check(&client->net, client->chain, body, &change);
 
-	search->request_id = 0;
-	search->asked |= UINT64_C(1) << conn->index;
+	note_asked(search, bit_of(conn->index));
 	if (err == ERR_OK && change.node.role == NODE_ALONE &&
 		!may_accept_reset(client, &key, &change.node.node)) {
 		search->reset_at = now;
@@ -308,7 +336,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	}
 
 	if (err == ERR_OK) {
-		search->shown |= UINT64_C(1) << conn->index;
+		search->shown |= bit_of(conn->index);
 		if (search->bytes == NULL ||
 			change.statement.height < search->height) {
 			free(search->bytes);
@@ -325,8 +353,7 @@ enum err members_on_answer(struct perch *client, const struct conn *conn,
 	if (err != ERR_OK ||
 		(change.node.role != NODE_ALONE && !is_survivor(client, &key) &&
 			!is_confirmed(client))) {
-		if (!has_unasked_node(client) || ask(client, -1, now) != ERR_OK)
-			search_end(client, now);
+		ask_next(client, now);
 		/* Keep the link: the user may still confirm this reset. */
 		return err == ERR_RESET && is_survivor(client, &key) ? ERR_OK
 								     : err;
@@ -344,19 +371,30 @@ void members_on_failure(
 	struct perch *client, int node, bool unchanged, time_ms now)
 {
 	struct member_search *search = &client->member_search;
-	uint64_t bit = node >= 0 ? UINT64_C(1) << node : 0;
-	bool is_over;
 
-	search->request_id = 0;
-	search->asked |= bit;
+	note_asked(search, bit_of(node));
 	if (unchanged)
-		search->unchanged |= bit;
-	/* Nodes that only say "later" would be asked for ever. */
-	is_over = node < 0 ||
-		  (search->shown == 0 &&
-			  confirm_has_honest(client, search->unchanged));
-	if (is_over || !has_unasked_node(client) ||
-		ask(client, -1, now) != ERR_OK)
+		search->unchanged |= bit_of(node);
+	if (search->shown == 0 && confirm_has_honest(client, search->unchanged))
+		search_end(client, now);
+	else
+		ask_next(client, now);
+}
+
+void members_on_timeout(
+	struct perch *client, struct request *request, time_ms now)
+{
+	struct member_search *search = &client->member_search;
+	/* A liar can hold the query until the next node has no time left. So
+	 * that node keeps its turn, unless it was the only one. */
+	uint64_t earlier =
+		request->asked & ~search->asked & ~bit_of(request->node);
+	uint64_t late = earlier != 0 ? earlier : request->asked;
+
+	request_end(client, request);
+	if (note_asked(search, late))
+		ask_next(client, now);
+	else
 		search_end(client, now);
 }
 

@@ -66,6 +66,10 @@ static bool request_time_out(struct perch *client, struct request *request,
 	enum err err = may_have_arrived(client, request) ? ERR_TIMEOUT
 							 : ERR_UNREACHABLE;
 
+	if (request->purpose == REQUEST_MEMBERS) {
+		members_on_timeout(client, request, now);
+		return false;
+	}
 	if (request->purpose != REQUEST_USER) {
 		request_fail_own(client, request, err, now);
 		return false;

@@ -73,22 +73,55 @@ TEST(two_joined)
 	assert_memory_equal(&network->nodes[4].key, &last.key, KEY_SIZE);
 }
 
-/* A node refuses so while it lacks the proof of a change. `reset-nodes` waits
- * for the end of the search. */
-TEST(a_search_ends_if_all_nodes_stay_busy)
+/* Begin a search at node 0. The first `busy` nodes refuse it like a node that
+ * lacks the proof of a change. */
+static void search_among_busy(size_t busy, int timeout_ms)
 {
-	time_ms until = clock_monotonic() + 10000;
-
+	open_connected();
 	until_settled();
+	net.client->net.max_faulty = 1;
 	for (size_t i = 0; i < FAKE_NODES; i++) {
-		net.nodes[i].refusal = "busy";
-		net.nodes[i].retry_ms = 200;
+		net.nodes[i].refusal = i < busy ? "busy" : NULL;
+		net.nodes[i].request_counts[MESSAGE_CHANGE_QUERY] = 0;
 	}
-	perch_set_timeout(net.client, 100);
+	perch_set_timeout(net.client, timeout_ms);
 	assert_int_equal(members_refresh(net.client, &net.client->conns[0],
 				 clock_monotonic()),
 		ERR_OK);
+}
+
+/* `reset-nodes` waits for this. */
+static void until_search_ends(void)
+{
+	time_ms until = clock_monotonic() + 10000;
+
 	while (members_is_searching(net.client)) {
+		assert_true(clock_monotonic() < until);
+		fake_network_step(&net);
+	}
+}
+
+TEST(a_search_ends_if_all_nodes_stay_busy)
+{
+	search_among_busy(FAKE_NODES, 80);
+	until_search_ends();
+}
+
+/* Node 2 answers each time, but one answer is too few. */
+TEST(a_search_ends_if_too_few_nodes_answer)
+{
+	search_among_busy(2, 400);
+	until_search_ends();
+}
+
+/* The query times out while it waits to be sent again. */
+TEST(a_busy_node_cannot_end_a_search)
+{
+	time_ms until = clock_monotonic() + 10000;
+
+	search_among_busy(1, CLIENT_RETRY_MS);
+	while (net.nodes[1].request_counts[MESSAGE_CHANGE_QUERY] == 0 ||
+		net.nodes[2].request_counts[MESSAGE_CHANGE_QUERY] == 0) {
 		assert_true(clock_monotonic() < until);
 		fake_network_step(&net);
 	}
