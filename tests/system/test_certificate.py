@@ -538,3 +538,6 @@ def test_votes_name_their_voters():
         last = reserve(70)
         running.script("kill", *others[:2])
         assert named(last) == present
+        # But release 1.x cannot read them.
+        old_link = world.link(leader, features=[])
+        expect_refused("signers", lambda: named(last, old_link))

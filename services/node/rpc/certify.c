@@ -113,16 +113,21 @@ enum err serve_change(struct node_chain *chain, const struct query *query)
 	return ERR_OK;
 }
 
-/* True if the votes for a block have become a certificate just before this node
- * began to gather the one that the query needs. */
-static bool is_for_other_voters(const struct node_chain *chain,
-	const struct query *query, struct view bytes)
+static bool names_voters(struct view bytes)
 {
 	struct vote_statement statement;
 	struct certificate certificate;
 
 	return certificate_open(&certificate, &statement, bytes) == ERR_OK &&
-	       statement.voter_set_count > 0 &&
+	       statement.voter_set_count > 0;
+}
+
+/* True if the votes for a block have become a certificate just before this node
+ * began to gather the one that the query needs. */
+static bool is_for_other_voters(const struct node_chain *chain,
+	const struct query *query, struct view bytes)
+{
+	return names_voters(bytes) &&
 	       !replica_certificate_suffices(
 		       chain->io->replica, bytes, query_voter_set(query));
 }
@@ -149,7 +154,8 @@ void answer_certificates(
 			continue;
 
 		wait->chain = NULL;
-		if (certificate.size == 0)
+		if (certificate.size == 0 || (query->origin.lacks_voter_set &&
+						     names_voters(certificate)))
 			server_refuse(&node->server, &query->origin,
 				effect->err != ERR_OK ? effect->err
 						      : ERR_SIGNERS);
