@@ -85,8 +85,8 @@ static struct setting settings[] = {
 		"single end of up to 15 minutes is a round trip"},
 	{"max-untold", "AMOUNT",
 		"highest amount that is signed without telling the caller: an "
-		"hour of overstay, or a window whose price it has not asked "
-		"for (default: 100000)",
+		"hour of overstay, a booking's alternate, or a window whose "
+		"price it has not asked for (default: 100000)",
 		"100000"},
 	{"api-key", "HASH",
 		"SHA-256 of the header ASSET-API-Key, as hex; without it, "

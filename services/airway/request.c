@@ -243,8 +243,8 @@ void airway_explain(struct airway_request *request, const char *id)
 			TEXT(request,
 				". It costs %llu %s now; ask resourcePriceList "
 				"for this window, and book again. If that "
-				"fails, an hour of overstay costs more than "
-				"the service's --max-untold"),
+				"fails, an hour of overstay or the alternate "
+				"costs more than the service's --max-untold"),
 			(unsigned long long)refusal->price, refusal->currency);
 
 	for (size_t i = 0; i < refusal->conflicts_count; i++) {

@@ -369,9 +369,9 @@ def test_a_booking_costs_what_was_told(cluster, service):
     # The caller is told no rate of an overstay, and nothing if it does not ask.
     cluster.wallet("kansai", *price, "300 + 100001 * (length > 15)")
     assert bob.hold(Plan("kansai", "naha", 12700, 40)) == 300
-    for formula, minute in (None, 12700), ("100001", 12800):
-        if formula is not None:
-            cluster.wallet("kansai", *price, formula)
+    for terms, minute in ([], 12700), (["100001"], 12800), (["700", "--currency", "USD"], 12800):
+        if terms:
+            cluster.wallet("kansai", *price, *terms)
         text = bob.caller.refused(
             409,
             "POST",
@@ -380,6 +380,40 @@ def test_a_booking_costs_what_was_told(cluster, service):
         )
         assert "--max-untold" in text, text
     cluster.wallet("kansai", *price[:-1], "--remove")
+
+
+def test_an_alternate_does_not_set_its_price_freely(cluster, service):
+    """A booking of the company's desk can have an alternate. The caller is never
+    told that port's price, but a move signs it again."""
+    bob = Caller(service, "bob")
+    price = "set-price", "--port", "naha", "--name", "fee"
+    before = set(timetable(cluster, "kansai"))
+    cluster.wallet("bob", f"reserve --port kansai --pad A --from {at(12900)} --alternate naha/A")
+    [made] = set(timetable(cluster, "kansai")) - before
+    move = {
+        "dronePortReservationId": made,
+        "reservationTimeFrom": at(12950),
+        "reservationTimeTo": at(12965),
+    }
+
+    for terms in ["100001"], ["300 + 100001 * (length > 15)"], ["700", "--currency", "USD"]:
+        cluster.wallet("naha", *price, "--price", *terms)
+        text = bob.refused(409, "PUT", "/reserve", move)
+        assert "--max-untold" in text, text
+    cluster.wallet("naha", *price, "--price", "700", "--currency", "JPY")
+    bob.ok("PUT", "/reserve", move)
+
+    # What the desk has agreed to is no obstacle.
+    cluster.wallet("naha", *price, "--price", "200000")
+    before = set(timetable(cluster, "kansai"))
+    cluster.wallet(
+        "bob",
+        f"reserve --port kansai --pad A --from {at(13000)} --alternate naha/A --max-price 200000",
+    )
+    [made] = set(timetable(cluster, "kansai")) - before
+    later = {"reservationTimeFrom": at(13050), "reservationTimeTo": at(13065)}
+    bob.ok("PUT", "/reserve", {"dronePortReservationId": made, **later})
+    cluster.wallet("naha", *price, "--remove")
 
 
 def test_a_lender_does_not_raise_the_price(cluster, service):

@@ -119,17 +119,26 @@ static struct op op_at(const struct perch_tx *tx, size_t index)
 		view_of(tx->ops[index].body, tx->ops[index].size)};
 }
 
+/* Read the reservation that an operation amends. False: it is no `amend`. */
+static bool read_amended(const struct quoted_tx *self, size_t index,
+	struct record_reservation *out)
+{
+	struct op op = op_at(self->tx, index);
+	struct op_amend amend;
+
+	return op.kind == OP_AMEND &&
+	       op_amend_decode(&amend, op.body) == ERR_OK &&
+	       state_reservation(ledger_state(self->request->airway),
+		       &amend.reservation, out);
+}
+
 /* True if an `amend` gives a reservation worse terms than it has. */
 static bool is_dearer(const struct quoted_tx *self, size_t index,
 	const struct perch_outcome *quote)
 {
-	struct op op = op_at(self->tx, index);
 	struct record_reservation record;
-	struct op_amend amend;
 
-	if (op.kind != OP_AMEND || op_amend_decode(&amend, op.body) != ERR_OK ||
-		!state_reservation(ledger_state(self->request->airway),
-			&amend.reservation, &record))
+	if (!read_amended(self, index, &record))
 		return false;
 
 	const struct record_terms *terms = record.terms;
@@ -138,6 +147,42 @@ static bool is_dearer(const struct quoted_tx *self, size_t index,
 	       quote->hourly > terms->rate[0].hourly ||
 	       (uint64_t)quote->notice > terms->rate[0].notice ||
 	       !view_equal(view_text(quote->currency), terms->rate[0].currency);
+}
+
+/* Quotes and --max-untold are in yen. Only a booking that was made elsewhere
+ * can have another currency, and then moves at no more than its price. */
+static bool may_sign_currency(const struct quoted_tx *self, size_t index,
+	const struct perch_outcome *quote)
+{
+	struct record_reservation record;
+
+	return is_yen(view_text(quote->currency)) ||
+	       (read_amended(self, index, &record) &&
+		       !is_dearer(self, index, quote));
+}
+
+/* A booking that was made elsewhere can have an alternate, whose price an
+ * `amend` signs again. The caller is told nothing about that. So the price may
+ * rise only in a move that the caller has asked for, and up to --max-untold. */
+static bool may_sign_alternate(const struct quoted_tx *self, size_t index,
+	const struct perch_outcome *quote)
+{
+	uint64_t untold = self->request->airway->max_untold;
+	struct view currency = view_text(quote->alternate_currency);
+	struct record_reservation record;
+
+	if ((quote->alternate_price == 0 && quote->alternate_hourly == 0) ||
+		!read_amended(self, index, &record))
+		return true;
+
+	const struct record_rate *agreed = record.terms->alternate;
+	if (record.terms_count > 0 && record.terms->alternate_count > 0 &&
+		quote->alternate_price <= agreed->price &&
+		quote->alternate_hourly <= agreed->hourly &&
+		view_equal(currency, agreed->currency))
+		return true;
+	return self->may_amend && quote->alternate_price <= untold &&
+	       quote->alternate_hourly <= untold && is_yen(currency);
 }
 
 /* The caller is told no rate of an overstay, and without an answer no price, so
@@ -149,7 +194,8 @@ static bool may_sign(
 	uint64_t untold = self->request->airway->max_untold, sum = 0;
 	struct promise promise;
 
-	if (quote->hourly > untold ||
+	if (quote->hourly > untold || !may_sign_currency(self, index, quote) ||
+		!may_sign_alternate(self, index, quote) ||
 		!find_promise(self->request, quote, &promise))
 		return false;
 	if (promise.number == 0)
@@ -163,8 +209,13 @@ static bool may_sign(
 		sum += self->promises[i] == promise.number ? self->prices[i]
 							   : 0;
 	return sum <= promise.price && quote->hourly <= promise.hourly &&
-	       quote->notice <= promise.notice &&
-	       is_yen(view_text(quote->currency));
+	       quote->notice <= promise.notice;
+}
+
+static bool is_free(const struct detail_quote *quote)
+{
+	return quote->price == 0 && quote->hourly == 0 &&
+	       quote->alternate_price == 0 && quote->alternate_hourly == 0;
 }
 
 static bool has_price(const struct quoted_tx *self, time_ms now)
@@ -178,7 +229,7 @@ static bool has_price(const struct quoted_tx *self, time_ms now)
 		if (state_quote(ledger_state(request->airway),
 			    &request->company->pair.key, &op, now,
 			    &quote) == REFUSAL_GRANTED &&
-			quote.price + quote.hourly > 0)
+			!is_free(&quote))
 			return true;
 	}
 	return request->refusal.code == REFUSAL_PRICE;
