@@ -107,6 +107,11 @@ static void on_dry_move(struct pilot *pilot, const struct pilot_answer *answer)
 		landing_of(pilot)->version != change->old.version)
 		return;
 
+	/* A return has turned away from the new pad meanwhile. */
+	if (pilot->flight.goal.is_doubtful &&
+		!site_is_booked(change->site, &change->old))
+		return;
+
 	/* The aircraft has a usable clearance by now, which the go-around would
 	 * withdraw. */
 	if (pilot_cleared_until(pilot, LEG_LANDING, change->site) != 0 &&

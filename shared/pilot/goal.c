@@ -268,10 +268,16 @@ struct landing_needs goal_needs(const struct goal *goal,
 	 */
 	bool is_airborne = (landing->flags & PERCH_AIRBORNE) != 0 ||
 			   landing->state == PERCH_CLEARED;
-	if (landing->state == 0 || landing->state >= PERCH_RELEASED ||
-		describe_is_ended(landing) ||
-		(!is_airborne && !landing->has_pair &&
-			(!is_there || now >= landing->end)))
+	bool is_gone = landing->state == 0 ||
+		       landing->state >= PERCH_RELEASED ||
+		       describe_is_ended(landing);
+
+	/* A return that no longer heads for another pad may end on the booked
+	 * one. A move or a new booking would give that pad away. */
+	if (!is_gone && !is_there && goal->is_doubtful)
+		return (struct landing_needs){0};
+	if (is_gone || (!is_airborne && !landing->has_pair &&
+			       (!is_there || now >= landing->end)))
 		return (struct landing_needs){.booking = is_settled};
 
 	/* A take-off without a clearance changes no flight. The request to land

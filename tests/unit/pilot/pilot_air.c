@@ -94,6 +94,33 @@ TEST(a_radio_gap_in_a_turn_is_no_course)
 	assert_int_not_equal(landing->asked, 0);
 }
 
+/* The other pad has become free while the aircraft has turned unheard. */
+TEST(a_landing_does_not_move_to_a_pad_from_which_a_return_has_turned_away)
+{
+	leave_with_rally_point(OSHIMA);
+	host.taken = SIZE_MAX;
+	head(0, 1, 8 * SECOND);
+	assert_int_not_equal(host.taken, SIZE_MAX);
+	lose_radio();
+
+	host.taken = 0;
+	aircraft.is_connected = true;
+	aircraft.position_age_ms = 0;
+	head(1, 0, 10 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+}
+
+TEST(a_move_ends_if_the_return_turns_away_during_its_dry_run)
+{
+	leave_with_rally_point(OSHIMA);
+	CALLS(DRY_RUN).back_ms = SECOND / 2;
+	while (CALLS(DRY_RUN).count == 0 && now < 5 * MINUTE)
+		head(0, 1, 1);
+	assert_int_equal(CALLS(DRY_RUN).count, 1);
+	head(1, 0, 10 * SECOND);
+	assert_int_equal(MOVES.count, 0);
+}
+
 TEST(a_return_above_home_ends_there_only_if_it_does_not_climb)
 {
 	leave();
