@@ -93,6 +93,29 @@ static void read_course(struct island *island, struct island_aircraft *aircraft,
 	crew->named_pad = is_anywhere ? NULL : island_pad_in(island, text);
 }
 
+/* A mission that is changed in a descent flies on at that height. And a new
+ * landing can be on higher ground than the last waypoint was planned for. The
+ * model follows the ground, but an autopilot keeps that waypoint's altitude. */
+static bool may_pass_low(const struct craft *craft)
+{
+	const struct craft_item *last = NULL;
+
+	if (craft->landed == ON_GROUND)
+		return false;
+	for (size_t i = 0; i < craft->item_count; i++) {
+		if (craft->items[i].kind == CRAFT_WAYPOINT)
+			last = &craft->items[i];
+		if (craft->items[i].kind == CRAFT_LANDING && i >= craft->item)
+			break;
+	}
+
+	double ground_m = craft_ground_m(craft, craft_destination(craft));
+	return craft->height_m < LOW_M ||
+	       (last != NULL &&
+		       craft_ground_m(craft, last->place) + last->height_m <
+			       ground_m + LOW_M);
+}
+
 void screen_show(struct island *island, struct island_aircraft *aircraft,
 	const struct mavlink_frame *frame)
 {
@@ -107,9 +130,7 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 	read_course(island, aircraft, text);
 	if (has(text, "cannot hold: take over"))
 		aircraft->watch.hold.given_up_at = island->apron.now;
-	/* A mission that is changed in a descent flies on at that height. */
-	if (has(text, "is low above") && aircraft->craft.height_m < LOW_M &&
-		aircraft->craft.landed != ON_GROUND) {
+	if (has(text, "is low above") && may_pass_low(&aircraft->craft)) {
 		time_ms *until = &aircraft->watch.hold.low_until;
 
 		island->apron.tally.excused[EXCUSE_LOW_HOLD] +=
