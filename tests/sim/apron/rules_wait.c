@@ -214,7 +214,13 @@ static bool is_plain(
 		booking->aircraft->overruled_at);
 
 	const struct apron_pad *from = booking->aircraft->flight.from;
+	const time_ms *until = pad->port->station.until;
 
+	/* Over a slow link, the turn to an honest evaluator takes seconds. */
+	if (apron->now <
+		earlier_of(until[STATION_CHEATED], until[STATION_SLOW]) +
+			ANSWER_MS)
+		return false;
 	return apron->now >
 		       latest(booking->start, booking->asked) + ANSWER_MS &&
 	       apron->now > latest(from->device->blind_until,
