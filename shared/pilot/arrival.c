@@ -143,6 +143,18 @@ static bool awaits_port(struct pilot *pilot, const struct site *here)
 	       leg->read_height < traffic->height;
 }
 
+/* True if an own emergency can still arrive, and put the aircraft back in the
+ * air on the ledger. Nobody would end that flight after the mission's end. */
+static bool may_be_revived(const struct pilot *pilot)
+{
+	const struct pilot_flight *flight = &pilot->flight;
+
+	return flight->has_ended_landing &&
+	       flight->legs[LEG_LANDING].reservation.state < PERCH_RELEASED &&
+	       (flight->emergency_call != 0 || !pilot_has_caught_up(pilot) ||
+		       pilot->now < flight->unanswered_until);
+}
+
 /* Wait for the port's report, or end the flight of an aircraft that is down
  * without one. Return true when that is done. */
 static bool close_landing(struct pilot *pilot, const struct site *here)
@@ -209,6 +221,11 @@ void pilot_serve_arrival(struct pilot *pilot)
 		(!goes_on && !give_rest_back(pilot, false)) ||
 		!close_landing(pilot, here))
 		return;
+	if (may_be_revived(pilot)) {
+		pilot_status(pilot, "unreported",
+			N_("landed, but not yet on the ledger"));
+		return;
+	}
 
 	if (is_there && !leg->was_on_pad)
 		pilot_report(pilot, "unrecorded",

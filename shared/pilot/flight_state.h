@@ -202,6 +202,7 @@ struct pilot_flight {
 	bool has_declared;
 	uint64_t emergency_call;
 	time_ms declare_at;
+	time_ms unanswered_until; /* a block can take such an emergency */
 	struct perch_reservation declared; /* the landing at that time */
 	bool has_tried_cancels, has_tried_ending, has_ended_landing;
 };

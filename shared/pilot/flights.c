@@ -42,6 +42,7 @@ void pilot_follow_first(struct pilot *pilot)
 	flight->is_followed = true;
 	flight->restarts = pilot->aircraft.restarts;
 	flight->change_at = 0;
+	flight->has_tried_ending = flight->has_ended_landing = false;
 	pilot->current_at = pilot->now;
 	pilot->head_height = pilot->survey.height;
 	pilot->head_count++;

@@ -435,6 +435,11 @@ void pilot_end_declaring(struct pilot *pilot, enum pilot_outcome outcome)
 	if (outcome != PILOT_UNKNOWN)
 		pilot->settings.declares_emergency = false;
 
+	/* After one timeout, a later emergency that the history shows may be
+	 * that old one, and the newest may still be on its way. */
+	if (outcome == PILOT_UNKNOWN || pilot->now < flight->unanswered_until)
+		flight->unanswered_until = pilot->now + PERCH_VALID_MS;
+
 	/* An emergency has no quote, and the old window can stay due. */
 	budget_count_forfeit(pilot, &flight->declared, outcome,
 		budget_price_of(&flight->declared));
@@ -557,6 +562,10 @@ static void apply(struct pilot *pilot, enum leg_end end,
 	if (is_declared && pilot->flight.emergency_call != 0 &&
 		r->version > pilot->flight.declared.version)
 		pilot_end_declaring(pilot, PILOT_GRANTED);
+	/* An emergency brings a flight back that the pilot has ended. */
+	if (is_declared && change->height >= pilot->own_height)
+		pilot->flight.has_tried_ending =
+			pilot->flight.has_ended_landing = false;
 	if (leg->request_call != 0 && change->cause == PERCH_OP_CLEAR &&
 		r->nonce > leg->reservation.nonce)
 		open_request(pilot, end, change->height);

@@ -37,6 +37,7 @@ static struct fake_ledger {
 	time_ms closed_from;            /* each pad; 0: it is open */
 	time_ms closed_until;           /* 0: it has no end */
 	bool has_no_window;             /* a go-around keeps its slot */
+	bool keeps_ended;               /* an ended flight keeps its landing */
 	bool insists;                   /* the last emergency */
 	bool has_read;                  /* and its landing was current */
 	struct perch_lock lock;         /* each pad's, unless its number is 0 */
@@ -167,7 +168,9 @@ static inline void cancel_flight(struct perch_reservation *r, unsigned cause)
 /* An unidentified landing remains, and gives only its window back. */
 static inline void end_flight(struct perch_reservation *r)
 {
-	if ((r->flags & PERCH_UNIDENTIFIED) == 0) {
+	if (ledger.keeps_ended) {
+		r->flags = PERCH_PRESUMED;
+	} else if ((r->flags & PERCH_UNIDENTIFIED) == 0) {
 		cancel_flight(r, PERCH_OP_END_FLIGHT);
 		return;
 	}

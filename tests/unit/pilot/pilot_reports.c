@@ -245,6 +245,29 @@ static void end_by_mistake(void)
 
 static const struct position a_field = {350000000, 1380000000};
 
+/* The emergency arrives before its call has timed out, or after that. */
+TEST(a_flight_is_ended_again_after_its_own_late_emergency)
+{
+	for (time_ms late = 15 * SECOND; late < MINUTE; late += 35 * SECOND) {
+		set_up();
+		leave();
+		ledger.keeps_ended = true;
+		aircraft.is_near = aircraft.is_battery_low = true;
+		SENT(DECLARE_EMERGENCY).there_ms = NEVER;
+		run_to_call(&SENT(DECLARE_EMERGENCY));
+		run_to_call(&SENT(DECLARE_EMERGENCY));
+		touch_down(a_field);
+		run_for(late);
+		assert_int_equal(landing->flags, PERCH_PRESUMED);
+
+		landing->flags = PERCH_AIRBORNE | PERCH_EMERGENCY;
+		change(landing, PERCH_OP_DECLARE_EMERGENCY, PERCH_CONTINGENT);
+		run_for(90 * SECOND);
+		assert_int_equal(landing->flags, PERCH_PRESUMED);
+		assert_int_not_equal(host.ended_at, 0);
+	}
+}
+
 TEST(a_flight_that_was_ended_in_the_air_gets_its_emergency)
 {
 	for (int i = 0; i < 4; i++) {
