@@ -6,8 +6,6 @@
 #include "sim/apron/story.h"
 #include "watch.h"
 
-enum { LOW_M = 10 }; /* a mission must stay this high above a pad */
-
 static bool has(const char *text, const char *words)
 {
 	return strstr(text, words) != NULL;
@@ -110,10 +108,10 @@ static bool may_pass_low(const struct craft *craft)
 	}
 
 	double ground_m = craft_ground_m(craft, craft_destination(craft));
-	return craft->height_m < LOW_M ||
+	return craft->height_m < WATCH_LOW_M ||
 	       (last != NULL &&
 		       craft_ground_m(craft, last->place) + last->height_m <
-			       ground_m + LOW_M);
+			       ground_m + WATCH_LOW_M);
 }
 
 void screen_show(struct island *island, struct island_aircraft *aircraft,

@@ -17,6 +17,7 @@ enum {
 	WATCH_BOOT_MS = 10 * SECOND_MS,
 	/* A shorter rest of a clearance may not last until the touchdown. */
 	WATCH_SHORT_MS = 2 * MINUTE_MS,
+	WATCH_LOW_M = 10, /* a mission must stay this high above a pad */
 };
 
 /* Call these each second, in this order. */

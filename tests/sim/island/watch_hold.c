@@ -273,6 +273,27 @@ static bool was_needless(const struct island_aircraft *aircraft)
 		       needed_m(&aircraft->craft) - aircraft->craft.cruise_m_s;
 }
 
+/* No clearance covers a low pass above another pad. At the limit, the hold for
+ * it can end before the screen has given the reason. */
+static bool is_low_near_other_pad(
+	struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct craft *craft = &aircraft->craft;
+
+	if (craft->landed != IN_AIR || craft->height_m >= WATCH_LOW_M)
+		return false;
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		const struct apron_pad *pad = island_pad(island, i);
+
+		if (pad != aircraft->goal &&
+			pad->index < pad->port->pad_count &&
+			spot_distance(craft_estimate(craft),
+				island_pad_spot(pad)) < needed_m(craft))
+			return true;
+	}
+	return false;
+}
+
 /* ---- entry points ---- */
 
 void watch_command(struct island *island, struct island_aircraft *aircraft,
@@ -314,7 +335,8 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 			"the wallet of %s ends a mode that it has not chosen",
 			name);
 	else if (is_landing && stops && has_long_clearance(island, aircraft) &&
-		 apron->now > hold->shown_at + WATCH_NEWS_MS)
+		 apron->now > hold->shown_at + WATCH_NEWS_MS &&
+		 !is_low_near_other_pad(island, aircraft))
 		story_fail(apron, 7, aircraft->goal, aircraft->twin,
 			"%s is held, although it still has its clearance",
 			name);
