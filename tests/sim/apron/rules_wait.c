@@ -379,6 +379,29 @@ static bool may_lack_destination(
 	return false;
 }
 
+static bool is_on_pad(const struct apron_booking *booking)
+{
+	return booking->state == RESERVATION_OCCUPIED ||
+	       booking->state == RESERVATION_OVERSTAY ||
+	       (booking->flags & RECORD_ON_PAD) != 0;
+}
+
+/* True if the staff's word keeps another aircraft's stay on the pad. No sensor
+ * ends that stay: the staff must report the empty pad first. */
+static bool has_reported_occupant(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft)
+{
+	for (size_t i = 0; pad->misreported_at != 0 && i < apron->booking_count;
+		i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->pad == pad && booking->aircraft != aircraft &&
+			is_on_pad(booking))
+			return true;
+	}
+	return false;
+}
+
 /* An aircraft on the ground that asks again and again gets its order, unless
  * the ledger refuses it for its destination. The ledger can have taken a slot
  * for any movement for a landing. */
@@ -401,6 +424,7 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 		now < pad->unusable_until || !is_in_order(apron, pad, false) ||
 		now < pad->held_until[aircraft->index] ||
 		pad->lock.aircraft != NULL ||
+		has_reported_occupant(apron, pad, aircraft) ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_booked(apron, pad, take_off, now, now))
 		aircraft->served_at = now;
@@ -435,10 +459,7 @@ bool rules_has_occupant(const struct apron *apron, const struct apron_pad *pad)
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *booking = &apron->bookings[i];
 
-		if (booking->pad == pad &&
-			(booking->state == RESERVATION_OCCUPIED ||
-				booking->state == RESERVATION_OVERSTAY ||
-				(booking->flags & RECORD_ON_PAD) != 0))
+		if (booking->pad == pad && is_on_pad(booking))
 			return true;
 	}
 	return false;
