@@ -24,7 +24,7 @@ CHANGELOG = "run/CHANGELOG.md"  # it may name files of earlier releases
 ELSEWHERE = {CHANGELOG, "schemas/protocol.md", "schemas/messages.md"}
 README_LINES_MAX = 30
 GENERATED = "<!-- Generated from "  # such an index may be longer
-TOP = "services", "shared", "schemas", "tests", "run", "findings"
+TOP = "services", "shared", "schemas", "tests", "run"
 ENDINGS = (".c", ".h", ".py", ".sh", ".js", ".mjs", ".cddl", ".def", ".cmake", ".md")
 MENTIONS = (
     ".c",

@@ -16,17 +16,7 @@ from pathlib import Path
 
 from common import repo
 
-TOP = {
-    "CMakeLists.txt",
-    "README.md",
-    "LICENSE",
-    "services",
-    "shared",
-    "schemas",
-    "tests",
-    "run",
-    "findings",
-}
+TOP = {"CMakeLists.txt", "README.md", "LICENSE", "services", "shared", "schemas", "tests", "run"}
 # How the first line of a file (after #!) must begin, by the end of its name.
 FIRST = {
     ".c": "/* ",

@@ -45,7 +45,9 @@ let landed = 1,
 function send(message) {
   let bytes = protocol.serialize(message, sequence++ % 256);
   if (key && protocol === second) {
-    signedAt = Math.max(Date.now(), signedAt + 1); // each time only once
+    // By default, node-mavlink gives all messages of one millisecond the same
+    // timestamp, and a receiver drops all but the first as replays.
+    signedAt = Math.max(Date.now(), signedAt + 1);
     bytes = protocol.sign(bytes, 0, key, signedAt);
   }
   socket.send(bytes);

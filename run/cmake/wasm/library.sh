@@ -84,7 +84,8 @@ qrencode() {
 #
 # ZBar guesses the version of a code from the size of each corner, and gives up
 # if the guesses differ. Those of a clearance differ as soon as the camera is 15
-# degrees to the side (findings/zbar-askew.sh). With more slack, it reads at 30.
+# degrees to the side. With more slack, ZBar reads a clearance at 30 degrees, and
+# the error correction still rejects a wrong reading.
 zbar() {
 	from=source/zbar
 	changed='/* changed for Perch, December 2026 */'
