@@ -1,7 +1,7 @@
 #!/bin/sh
-# Check the source code itself, in seconds: format, layers, names, purity,
-# sizes, forbidden words, texts, schemas and test vectors. `planted` tests the
-# checks themselves. Each finding is "file:line: what is wrong; the fix".
+# Check the source code itself, in seconds: format, linters, layers, purity,
+# sizes, forbidden calls, links and generated files. `planted` tests the checks
+# themselves. Each finding is "file:line: what is wrong; the fix".
 #
 # usage:
 #   run/check.sh            run all checks of tests/source

@@ -35,9 +35,13 @@
 #                          tests, like -R unit_block
 #   run/test.sh proof      prove the interlock with CBMC, and show that the proof
 #                          finds planted faults
-#   run/test.sh mutants [lines | named | random] [OPTION...]
+#   run/test.sh mutants [lines | named | missions | random] [OPTION...]
 #                          plant faults in copies of the controller, and count
 #                          those that simulator and unit tests find: some minutes
+#   run/test.sh mutants units [PATH]
+#                          plant the listed one-line faults, or only those in the
+#                          files below PATH, and check that a unit test detects
+#                          each one. `mutants` without an argument includes this
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes

@@ -1,11 +1,13 @@
-"""tests/mutants/main.py -- measures how well the simulator's closed loop and the unit tests
-test the controller.
+"""tests/mutants/main.py -- measures how well the simulator and the unit tests detect
+planted faults.
 
-lines: the share of the lines of the view and the decision that it executes.
-named: it must find each fault of named.py.
+lines: the share of the lines of the controller's view and decision that the simulator
+executes.
+named: the simulator must find each fault of named.py.
 missions: the same for the faults that only missions show.
 random: how many random one-line faults the controller's unit tests or the closed loop
 find. Each fault that compiles counts, also if it has no effect.
+units: each fault of unit_faults.py must make its unit test fail.
 """
 
 import argparse
@@ -20,6 +22,7 @@ from collections import deque
 from concurrent.futures import ThreadPoolExecutor
 
 from draw import draw
+from units import plant_in_units
 from variant import BUILD, CONTROLLER, Builder, fly, fly_mutant, prepare_unit_tests, sources
 
 from named import NAMED, NAMED_IN_MISSIONS
@@ -132,6 +135,7 @@ PARTS = {
     "named": plant_named,
     "missions": plant_in_missions,
     "random": plant_random,
+    "units": plant_in_units,
 }
 
 
@@ -142,12 +146,15 @@ def main():
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument("part", nargs="?", choices=PARTS)
+    parser.add_argument("path", nargs="?", default="", help="for units: only this file or folder")
     parser.add_argument("--flights", type=int, default=3000, help="for each program")
     parser.add_argument("--count", type=int, default=30, help="of random faults")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="of their draw")
     parser.add_argument("--no-units", action="store_true", help="only fly the random faults")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
     options = parser.parse_args()
+    if options.path and options.part != "units":
+        parser.error(f"{options.part} takes no path, but got {options.path}")
     sys.stdout.reconfigure(line_buffering=True)
 
     results = [part(options) for name, part in PARTS.items() if options.part in (None, name)]

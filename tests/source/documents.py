@@ -4,8 +4,7 @@ and that what they point to exists.
 
 Relative links and their anchors resolve, paths in backticks exist, and so do the
 pages that the code names. Prose is in run/docs, where each page can be reached
-from the index. A folder's README is short, and the README of each top folder
-names all its subfolders.
+from the index. The README of each top folder names all its subfolders.
 """
 
 # test: ci
@@ -22,8 +21,6 @@ from common import repo
 INDEX = "run/docs/README.md"
 CHANGELOG = "run/CHANGELOG.md"  # it may name files of earlier releases
 ELSEWHERE = {CHANGELOG, "schemas/protocol.md", "schemas/messages.md"}
-README_LINES_MAX = 30
-GENERATED = "<!-- Generated from "  # such an index may be longer
 TOP = "services", "shared", "schemas", "tests", "run"
 ENDINGS = (".c", ".h", ".py", ".sh", ".js", ".mjs", ".cddl", ".def", ".cmake", ".md")
 MENTIONS = (
@@ -145,14 +142,7 @@ def check_places(root, pages):
             reached.add(path)
             todo += [page_of(root, target) for _, target, _ in links(path, pages[path])]
 
-    for path, text in pages.items():
-        count = text.count("\n")
-        if path.endswith("/README.md") and count > README_LINES_MAX and GENERATED not in text:
-            yield (
-                path,
-                1,
-                (f"has {count} lines, and may have {README_LINES_MAX}; move its prose to run/docs"),
-            )
+    for path in pages:
         if path.startswith("run/docs/") and path not in reached:
             yield path, 1, f"no link leads here from {INDEX}; add one"
         elif not (

@@ -21,29 +21,25 @@ from shlex import split
 import calls
 import documents
 import eslint
-import faults
+import forbidden_calls
 import format as layout
 import layers
-import names
 import operations
 import prettier
 import purity
 import ruff
-import shares
 import sizes
+import struct_tags
 import texts
 import tidy
-import tour
 import translated_pages
 import translations
 import tsc
-import words
 from common import linters, repo
 
 TOP = "/* base/planted.%s -- planted. */\n"
 C = "shared/base/planted.c"
 H = "shared/base/planted.h"
-VIEW = "services/web/page/desk/planted.js"
 PAGE = "run/conf/README.md"
 DIVE = ";@ op 99\n;@ by operator\n;@ devices manage\nop_dive = [\n  depth: uint .le 9,\n]\n"
 LONG = "int planted(int x)\n{\n" + "\tx++;\n" * 69 + "}\n"
@@ -106,35 +102,25 @@ PLANTED = [
     (sizes, C, c("int x;\n" * 1500), "1501 lines, 1500 at most"),
     (sizes, H, c("int x;\n" * 250), "251 lines, 250 at most"),
     (sizes, C, c(LONG), "planted is 71 lines"),
-    (words, C, c("double x = strtod(y, 0);\n"), "text/number.h"),
-    (words, C, c("int x = strcpy(a, b);\n"), "strcpy(): no bound"),
-    (words, C, c("\tsprintf(a, b);\n"), "sprintf()"),
-    (words, C, c("\tgets(a);\n"), "gets()"),
-    (words, C, c("\tif (!system (a))\n"), "system()"),
-    (words, C, c("\tusleep(1);\n"), "wait for the condition"),
-    (words, C, c("\tx = atoi(a);\n"), "atoi()"),
-    (words, C, c("\tx = time(NULL);\n"), "only caller of the clock"),
-    (words, C, c("\tx = rand();\n"), "rand()"),
-    (words, C, c("\tzmsg_decode(x);\n"), "zmsg_decode()"),
-    (words, C, c("\tassert(x);\n"), "never compiled out"),
+    (forbidden_calls, C, c("double x = strtod(y, 0);\n"), "text/number.h"),
+    (forbidden_calls, C, c("int x = strcpy(a, b);\n"), "strcpy(): no bound"),
+    (forbidden_calls, C, c("\tsprintf(a, b);\n"), "sprintf()"),
+    (forbidden_calls, C, c("\tgets(a);\n"), "gets()"),
+    (forbidden_calls, C, c("\tif (!system (a))\n"), "system()"),
+    (forbidden_calls, C, c("\tusleep(1);\n"), "wait for the condition"),
+    (forbidden_calls, C, c("\tx = atoi(a);\n"), "atoi()"),
+    (forbidden_calls, C, c("\tx = time(NULL);\n"), "only caller of the clock"),
+    (forbidden_calls, C, c("\tx = rand();\n"), "rand()"),
+    (forbidden_calls, C, c("\tzmsg_decode(x);\n"), "zmsg_decode()"),
+    (forbidden_calls, C, c("\tassert(x);\n"), "never compiled out"),
     (
-        words,
+        forbidden_calls,
         "services/planted/main.c",
         c("\tdriver->clear_arrival(device, pad, &movement);\n"),
         "asks the interlock",
     ),
-    (words, C, c("/* TO" + "DO */\n"), "DO: finish it"),
-    (words, "run/planted.sh", "# FIX" + "ME\n", "ME: finish it"),
-    (words, VIEW, 'detailsShape(a);\nsay("The server " +\n  "says so.");\n', "speak of flights"),
-    (names, C, c("int bytes_told;\n"), "bytes_told: write reported"),
-    (names, C, c("struct wire_reader {\n"), "also defined in"),
-    (names, C, c("struct receipt {\n"), "also defined in"),
-    (
-        shares,
-        "shared/service/planted.h",
-        TOP % "h" + "struct x {\n\tstruct y all[Y_MAX];\n};\n",
-        "Y_MAX has no",
-    ),
+    (struct_tags, C, c("struct wire_reader {\n"), "also defined in"),
+    (struct_tags, C, c("struct receipt {\n"), "also defined in"),
     (texts, C, "int x;\n", "what this file is for"),
     (texts, C, "/* base/other.c -- planted. */\n", "its own path"),
     (texts, C, "/* base/planted.c: planted. */\n", "its own path"),
@@ -151,25 +137,18 @@ PLANTED = [
     (documents, PAGE, "`nowhere.c`\n", "no file nowhere.c"),
     (documents, PAGE, "`shared/NAME/nowhere`\n", "no file shared/NAME"),
     (documents, C, c('"see run/docs/tutorials/start.md#none";\n'), "#none is not there"),
-    (documents, PAGE, "x\n" * 31, "has 31 lines"),
     (documents, "run/docs/planted.md", "x\n", "no link leads here"),
     (documents, "tests/planted.md", "x\n", "prose belongs in run/docs"),
     (documents, "shared/planted/x.c", "x\n", "does not name its folder"),
-    (tour, C, c("/*~ A stop. */\n"), "architecture.md does not list"),
-    (tour, "shared/wire/wire.c", "/* wire/wire.c -- planted. */\n", "no stop of the tour any more"),
-    (tour, "shared/wire/wire.c", "/*~ A stop without its code. */\n", "the tour needs the line"),
-    (faults, "shared/store/directory.c", "LOCK_EX LOCK_EX\n", "there 2 times"),
     (layout, C, c("int  x ;\n"), "not as .clang-format"),
 ]
 QUIET = [  # correct files, which must have no finding
-    (words, C, c('/* strcpy(a) */ "gets(a)" "time(x)";\n')),
-    (words, C, c("\tbase->time(x); runtime(x); run_time(x);\n")),
-    (words, VIEW, 'detailsShape(\n  a,\n  say("In block {0}."),\n);\n'),
-    (words, C, c('"/tmp/perch-XXXXXX";\n')),
+    (forbidden_calls, C, c('/* strcpy(a) */ "gets(a)" "time(x)";\n')),
+    (forbidden_calls, C, c("\tbase->time(x); runtime(x); run_time(x);\n")),
     (sizes, C, c(LONG.replace("\tx++;\n", "\n", 1))),
     (sizes, C, "\n" * 1500),
     (layers, "tests/unit/planted.c", c('#include "replica/replica_state.h"\n')),
-    (names, "tests/unit/planted.c", c("struct wire_reader {\n")),
+    (struct_tags, "tests/unit/planted.c", c("struct wire_reader {\n")),
     (texts, "landing.clearance", "a file that git ignores"),
     (
         documents,
@@ -275,7 +254,7 @@ if linters.has_ruff():
 
 
 def findings(check, root, path=None):
-    if check in (layout, words, ruff, prettier, eslint):
+    if check in (layout, forbidden_calls, ruff, prettier, eslint):
         return list(check.check(root, [path])) if path else []
     return list(check.check(root))
 

@@ -1,25 +1,14 @@
-#!/usr/bin/env python3
-"""tests/source/faults.py -- one-line faults that the unit tests must find, in
-the node's I/O, the store, libperch's proofs and the contract.
+"""tests/mutants/unit_faults.py -- one-line faults that a unit test must detect.
 
-    faults.py                  the code still has the line of each fault
-    faults.py --break [PATH]   plant each fault, or those in the files below
-                               PATH, and check that its test fails. This needs
-                               the release build, and a few minutes
+Each row has a file, a text that occurs exactly once in that file, the faulty
+replacement, and the test that must fail. A test is a program, optionally followed by
+a pattern for the names of its test cases.
 """
-
-# test: ci
-
-import sys
-from pathlib import Path
-
-from common import mutation, repo
 
 NODE, STORE, CLIENT = "services/node/", "shared/store/", "shared/client/"
 CONTRACT = "shared/contract/"
 
-# (file, a text that it has once, the faulty text, the test that must fail then)
-FAULTS = [
+UNIT_FAULTS = [
     # A follower verifies no signature in a block.
     (
         NODE + "io/step.c",
@@ -811,33 +800,80 @@ FAULTS = [
         "false",
         "unit_day half_a_flight_does_not_pass_another",
     ),
+    # Each remaining row breaks the property that a comment of the code tour describes.
+    # These comments begin with /*~, and run/docs/internals/architecture.md lists them.
+    ("shared/wire/wire.c", "reader->at = reader->end;", "", "unit_wire"),
+    ("shared/bus/zap.c", "if (!admitted)", "if (false)", "unit_zap"),
+    (
+        "shared/replica/propose.c",
+        "pending >= BLOCK_TXS_MAX / 4",
+        "pending > 0",
+        "unit_replica_leader",
+    ),
+    ("shared/consensus/raft/leader.c", "|| height < r->term_start", "", "unit_raft_leader"),
+    (
+        "services/node/io/dispatch.c",
+        "&effects->items[i]);\n}",
+        "&effects->items[effects->count - 1 - i]);\n}",
+        "unit_io",
+    ),
+    ("shared/store/block_log.c", "data->generation++;", "", "unit_store_log"),
+    (
+        "shared/contract/state/timetable.c",
+        "window->start, gap);",
+        "window->start, gap) + 1;",
+        "unit_operation",
+    ),
+    (
+        "shared/contract/booking/transitions.c",
+        "TO(CONFIRMED) | TO(RELEASED) | TO(OCCUPIED)",
+        "TO(CONFIRMED) | TO(CANCELLED) | TO(OCCUPIED)",
+        "unit_operation",
+    ),
+    ("shared/base/arena.c", "if (size == 0)", "if (size <= 1)", "unit_arena"),
+    ("shared/ledger/vote.c", "KEY_SIZE) <= 0", "KEY_SIZE) < 0", "unit_certificate"),
+    ("shared/client/prove.c", "\terr = check_certified(", "(void)(", "unit_client_submit"),
+    ("services/wallet/network.c", "as_of.height >= height", "as_of.height > 0", "unit_wallet"),
+    (
+        "shared/monitor/model_update.c",
+        "if (!same_hash(&final_block->hash, hash))",
+        "if (false)",
+        "unit_observer_model",
+    ),
+    (
+        "services/controller/core/actions.c",
+        "{(uint64_t)core->now, core->submitted++}",
+        "{0, 0}",
+        "unit_controller",
+    ),
+    (
+        "services/controller/drivers/mavlink/arming.c",
+        ".result_param2 = (int32_t)number,",
+        "",
+        "unit_pads",
+    ),
+    (
+        "shared/consensus/pow/retarget.c",
+        "took > most ? most : took",
+        "rules->interval_ms",
+        "unit_pow_engine",
+    ),
+    (
+        "services/node/io/miner.c",
+        "job->extra = random_next(&miner->random);",
+        "job->extra = 0;",
+        "unit_miner",
+    ),
+    (
+        "shared/replica/recovery.c",
+        "if (recovery->height > replica->ledger.final)",
+        "if (false)",
+        "unit_replica_leader",
+    ),
+    (
+        "shared/consensus/pow/votes.c",
+        "pow->justified.height >= pow->prevoted.height",
+        "true",
+        "unit_pow_votes",
+    ),
 ]
-
-
-def check(root):
-    for path, text, _, _ in FAULTS:
-        exists = Path(root, path).exists()
-        count = repo.read(root, path).count(text) if exists else 0
-        if count != 1:
-            yield (
-                path,
-                1,
-                f"a planted fault needs {text!r} once, but it is there {count} times. "
-                "Correct its row in tests/source/faults.py, and try it with --break "
-                f"{path}",
-            )
-
-
-def plant(prefix=""):
-    chosen = [fault for fault in FAULTS if fault[0].startswith(prefix)]
-    if not chosen:
-        sys.exit(f"faults: no fault is in {prefix}; name a path such as {STORE}")
-    mutation.main(chosen)
-
-
-if __name__ == "__main__":
-    if sys.argv[1:2] == ["--break"] and len(sys.argv) <= 3:
-        plant(*sys.argv[2:])
-    if sys.argv[1:]:
-        sys.exit(__doc__)
-    repo.main(check, "faults")

@@ -1,4 +1,4 @@
-"""tests/source/common/mutation.py -- runs a unit test with one line of C changed.
+"""tests/mutants/units.py -- plants the faults of unit_faults.py, and runs their unit tests.
 
 The changed file is compiled and linked in a temporary directory, so the source
 and the release build stay as they are.
@@ -12,9 +12,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-from common import repo
-
-BUILD = repo.ROOT / "build/release"
+from unit_faults import UNIT_FAULTS
+from variant import BUILD, ROOT
 
 
 def run(command, **options):
@@ -34,7 +33,7 @@ def must(command):
 def compile_changed(path, text, change, folder):
     """Compile a changed copy of a file. Return the build's object file, and
     the new one."""
-    source = repo.ROOT / path
+    source = ROOT / path
     words = shlex.split(
         next(
             entry["command"]
@@ -43,7 +42,7 @@ def compile_changed(path, text, change, folder):
         )
     )
     changed = Path(folder, os.path.basename(path))
-    changed.write_text(repo.read(repo.ROOT, path).replace(text, change), encoding="utf-8")
+    changed.write_text(source.read_text(encoding="utf-8").replace(text, change), encoding="utf-8")
 
     at = words.index("-o")
     new = Path(folder, "changed.o")
@@ -79,31 +78,40 @@ def fails(path, text, change, test):
         return run([Path(folder, program), *pattern], env=env)[0] != 0
 
 
-def main(changes):
-    """Try each (file, text, its replacement, test); exit code 1 if a test
-    misses its change. A test is a program, and perhaps a pattern for the names
-    of its tests: "unit_io a_node*"."""
-    if (BUILD / "QUICK").exists():
-        sys.exit("a quick build has no object for each file; run run/build.sh first")
-    tests = sorted({tuple(change[3].split()) for change in changes})
-    must(["ninja", *{test[0] for test in tests}])
-    # A test that always fails would seem to find every change.
+def occurrences(path, text):
+    source = ROOT / path
+    return source.read_text(encoding="utf-8").count(text) if source.exists() else 0
+
+
+def build_and_run_tests(faults):
+    """Exit if a test fails without a fault, because it would appear to detect every fault."""
+    tests = sorted({tuple(test.split()) for *_, test in faults})
+    must([ROOT / "run/build.sh", "release", *{program for program, *_ in tests}])
     for program, *pattern in tests:
         must([BUILD / "tests" / program, *pattern])
 
-    missed = 0
-    for path, text, change, test in changes:
-        found = fails(path, text, change, test)
-        missed += not found
-        print(
-            "{}: {!r} -> {!r}: {} {}".format(
-                path,
-                text,
-                change,
-                test,
-                "fails, as it must" if found else "PASSES: this line needs a test",
-            ),
-            flush=True,
-        )
-    print(f"{len(changes) - missed} of {len(changes)} found")
-    sys.exit(1 if missed else 0)
+
+def plant_in_units(options):
+    """Plant the faults in the files below options.path. Return True if all are detected."""
+    chosen = [fault for fault in UNIT_FAULTS if fault[0].startswith(options.path)]
+    if not chosen:
+        sys.exit(f"unit_faults.py has no fault in {options.path}; try a path such as shared/store")
+
+    current = []
+    for fault in chosen:
+        path, text, *_ = fault
+        if (count := occurrences(path, text)) == 1:
+            current.append(fault)
+        else:
+            print(f"{path}: {text!r}\n    OUTDATED: it occurs {count} times; update unit_faults.py")
+    if current:
+        build_and_run_tests(current)
+
+    found = 0
+    for path, text, change, test in current:
+        is_found = fails(path, text, change, test)
+        found += is_found
+        outcome = f"{test} fails" if is_found else f"NOT FOUND by {test}"
+        print(f"{path}: {text!r} -> {change!r}\n    {outcome}")
+    print(f"== faults for unit tests: {found} of {len(chosen)} found")
+    return found == len(chosen)

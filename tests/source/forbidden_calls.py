@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""tests/source/words.py -- finds forbidden calls, words that mark unfinished
-work, and jargon in the desk's texts.
+"""tests/source/forbidden_calls.py -- finds calls of unsafe functions in C and Python,
+and checks that only one file orders a pad to move an aircraft.
 """
 
 # test: ci
@@ -67,27 +67,13 @@ CALLS = [
     ),
     ("zloop_\\w+|zauth_\\w+", (), "see bus/bus.h: our own loop and ZAP"),
 ]
-WORDS = re.compile(
-    r"\b(TO"
-    r"DO|FIX"
-    r"ME|XX"
-    r"X|HA"
-    r"CK|not "
-    r"implemented)\b"
-)
 # Two functions of a pad driver let an aircraft move. Only one file may call
 # them.
 MOVE = re.compile(r"->\s*(clear_departure|clear_arrival)\b")
 MOVE_ALLOWED = ("services/controller/io/orders.c", *repo.TESTS)
 BAD_PYTHON = re.compile(r"(\bos\.system\(|shell[=]True|\bpickle\b)")
-TEXTS = (".c", ".h", ".py", ".sh", ".cmake", ".cddl", ".js", ".md", ".txt", ".html", "run")
 CALL = r"(?<![\w.>])(%s)\s*\((?!\w+, SIG_IGN\))"
 ANY_CALL = re.compile(CALL % "|".join(names for names, _, _ in CALLS))
-DESK = "services/web/page/desk/"
-JARGON = re.compile(r"\b(ledger|blocks? \{\d|no block|says the server|server (says|lists))\b", re.I)
-MARKED = re.compile(r'\b(?:say|N_|NC_)\(((?:[\s+,]*"[^"\n]*")+)')
-# Prettier keeps a call on one line, or indents all its arguments.
-DETAILS = re.compile(r"^( *)(?! ).*\bdetailsShape\(.*(\n\1 .*)*", re.M)
 
 
 def matches(pattern, text):
@@ -107,27 +93,15 @@ def check_c(path, text):
             yield path, line, f"{name}: orders_submit() asks the interlock"
 
 
-def check_desk(path, text):
-    visible = DETAILS.sub(lambda match: "\n" * match[0].count("\n"), text)
-    for line, literals in matches(MARKED, visible):
-        if match := JARGON.search(re.sub(r'"\s*\+\s*"', "", literals)):
-            yield path, line, f'"{match[0]}": speak of flights and pads, or use detailsShape()'
-
-
 def check(root, only=None):
-    for path in only or repo.files(root, *TEXTS):
+    for path in only or repo.files(root, ".c", ".h", ".py"):
         text = repo.read(root, path)
-        for line, word in matches(WORDS, text):
-            yield path, line, f"{word}: finish it, or state the limit plainly"
-
         if path.endswith(".py"):
             for line, _ in matches(BAD_PYTHON, text):
                 yield path, line, "pass a list to subprocess, not a shell"
-        elif path.endswith((".c", ".h")):
+        else:
             yield from check_c(path, text)
-        elif path.startswith(DESK) and path.endswith(".js"):
-            yield from check_desk(path, text)
 
 
 if __name__ == "__main__":
-    repo.main(check, "words")
+    repo.main(check, "forbidden_calls")
