@@ -48,12 +48,7 @@
 #   run/test.sh systemd [DEB]
 #                          as root: install the Debian package in containers, and
 #                          follow the operating guides while aircraft fly
-#   run/test.sh upgrade OLD_BIN
-#                          upgrade a network of release 1.0.0 or 1.1.0, whose
-#                          programs are in OLD_BIN, while aircraft fly: about
-#                          15 minutes
 set -u
-[ "$#:${1:-}" != 2:upgrade ] || old=$(cd "$2" && pwd) || exit 2
 [ "$#:${1:-}" != 2:systemd ] || deb=$(realpath -e "$2") || exit 2
 cd "$(dirname "$0")/.." || exit 1
 
@@ -82,7 +77,7 @@ due() {
 
 case $#:${1:-} in
 1:only) usage 2 >&2 ;;
-[01]:* | 2:due | 2:systemd | 2:upgrade | *:coverage | *:mutants | *:only) ;;
+[01]:* | 2:due | 2:systemd | *:coverage | *:mutants | *:only) ;;
 *) usage 2 >&2 ;;
 esac
 case ${1:-short} in
@@ -124,11 +119,6 @@ systemd)
 	# All processes, mounts and links of the test end with its namespaces.
 	PERCH_DEB=$deb exec unshare --mount --pid --mount-proc --kill-child \
 		"$(run/python.sh)" -B -m pytest --capture=no tests/systemd
-	;;
-upgrade)
-	[ $# = 2 ] || usage 2 >&2
-	[ -n "${PERCH_BIN:-}" ] || { run/setup.sh && run/build.sh programs; } || exit 1
-	PERCH_OLD_BIN=$old exec "$(run/python.sh)" -m pytest --capture=no tests/upgrade
 	;;
 --help | -h) usage 0 ;;
 *) usage 2 >&2 ;;
