@@ -380,10 +380,7 @@ case $word in
 	;;
 programs) needs=core wants="$parts map" extras=speed ;;
 demo) needs=core wants="$parts map examples wasm" extras=speed ;;
-short)
-	needs="core $parts examples tests" wants="map etcd-server docks" extras=speed
-	! has program chromedriver || wants="$wants wasm" # for the test of the desk
-	;;
+short) needs="core $parts examples tests" wants=map extras=speed ;;
 etcd) needs=etcd-server ;;
 browser) needs="browser map" ;;
 docks | container | systemd | lint | coverage) needs=$word ;;

@@ -6,8 +6,7 @@
 # lacks a tool: "skipped: NAME: REASON". They repeat the cause of each failure.
 #
 # usage:
-#   run/test.sh            the short run: does this build work? It books once in
-#                          Chromium, if that is installed
+#   run/test.sh            the short run: does this build work?
 #   run/test.sh ci         for every change: also the checks of the source, each
 #                          engine, driver, client and page with real processes,
 #                          and hostile input under the sanitizers
@@ -230,13 +229,7 @@ coverage() {
 }
 
 case ${1:-short} in
-short)
-	# The desk needs its verifier. Without it, the test in a browser is skipped.
-	if command -v chromedriver >/dev/null && run/setup.sh --check wasm &&
-		run/build.sh short desk for_short || build short; then
-		tests release -L '^short$'
-	fi
-	;;
+short) build short && tests release -L '^short$' ;;
 ci)
 	if build_release; then
 		build_ahead for_sanitized

@@ -3,7 +3,7 @@
 #
 #   cpp.sh BUILD
 #
-# test: short
+# test: ci
 set -eu
 command -v c++ >/dev/null || {
 	echo "skipped: there is no c++; install Debian's g++"

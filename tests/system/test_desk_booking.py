@@ -1,9 +1,6 @@
-"""tests/system/test_desk_booking.py -- the short run books one flight in a browser.
+"""tests/system/test_desk_booking.py -- books one flight in a browser."""
 
-The other tests of the desk take minutes, and `run/test.sh ci` runs them.
-"""
-
-# test: short needs=web
+# test: ci needs=web
 
 import json
 import urllib.request

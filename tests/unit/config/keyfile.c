@@ -179,7 +179,7 @@ TEST(others_must_not_read_it)
 
 /* systemd and Kubernetes give a service keys that belong to root, and that a
  * group may read. The service cannot change their mode. */
-TEST_APART(root_gives_a_key_to_a_group)
+TEST_APART(root_gives_a_key_to_a_group) /* test: ci */
 {
 	const uid_t nobody = 65534;
 	struct keypair pair = pair_of(5);

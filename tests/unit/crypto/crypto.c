@@ -150,7 +150,7 @@ static bool verifies(
 	       odd_verify(&bare);
 }
 
-TEST_APART(wycheproof)
+TEST_APART(wycheproof) /* test: ci */
 {
 	char *text = read_vectors(PERCH_VECTORS "/wycheproof_ed25519.json");
 	static char key[TEXT_MAX], message[TEXT_MAX], signature[TEXT_MAX];

@@ -66,7 +66,7 @@ TEST(genesis)
 
 /* Each real header meets its target and names the previous header, and the
  * search finds its nonce again. */
-TEST_APART(bitcoin)
+TEST_APART(bitcoin) /* test: ci */
 {
 	uint8_t before[32], hash[32], start[8], header[MINED_HEADER_SIZE];
 	static uint8_t rest[1 << 20];

@@ -1,7 +1,7 @@
 // Tests the desk on a link that holds or loses answers, and on a ledger that
 // loses blocks.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

@@ -1,6 +1,6 @@
 // Tests which aircraft come first on a board.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

@@ -1,6 +1,6 @@
 // Tests what the monitor says of each aircraft, and where its map puts one.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

@@ -1,6 +1,6 @@
 // Tests which lock the desk names as the cause of a wait.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

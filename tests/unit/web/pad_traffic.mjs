@@ -1,6 +1,6 @@
 // Tests what the owner's board says about a pad, and which of its time is known.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

@@ -1,6 +1,6 @@
 // Tests that the desk refuses a plan which does more than its request asks for.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

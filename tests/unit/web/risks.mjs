@@ -1,6 +1,6 @@
 // Tests when the board warns of something that stands on a landing's pad.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

@@ -1,7 +1,7 @@
 // Tests the codec that the package for JavaScript and the booking desk share,
 // with the golden vectors and with hostile bytes. It needs only Node.js.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

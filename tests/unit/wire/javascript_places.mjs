@@ -1,7 +1,7 @@
 // Tests how the package for JavaScript chooses the evaluator that confirms a
 // diversion. The evaluators are functions of this test, so it needs only Node.js.
 //
-// test: short
+// test: ci
 import assert from "node:assert/strict";
 import {readFileSync} from "node:fs";
 import test from "node:test";

@@ -409,7 +409,7 @@ static bool accepts(const char *hex)
 	return true;
 }
 
-TEST_APART(suite)
+TEST_APART(suite) /* test: ci */
 {
 	FILE *file = fopen(PERCH_VECTORS "/msgpack-test-suite.json", "r");
 	unsigned values = 0, encodings = 0, accepted = 0, supported = 0;

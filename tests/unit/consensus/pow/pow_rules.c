@@ -234,7 +234,7 @@ static bool follows(const uint8_t header[80], const uint8_t parent[80])
 	return memcmp(header + 4, hash, 32) == 0;
 }
 
-TEST_APART(bitcoins_first_blocks)
+TEST_APART(bitcoins_first_blocks) /* test: ci */
 {
 	static uint8_t headers[HEADERS_MAX][80];
 	size_t count = headers_of("bitcoin_blocks_1-255.bz2", headers, 0);
@@ -269,7 +269,7 @@ static pow_index grow(struct pow_tree *tree, const uint8_t header[80])
 /* The main chain has blocks 0 to 4. Blocks 3A, 4A and 5A leave it after block
  * 2. Both branches have equal work at equal length. With one block more, the
  * second branch has more work. */
-TEST_APART(bitcoins_fork_in_a_tree)
+TEST_APART(bitcoins_fork_in_a_tree) /* test: ci */
 {
 	static uint8_t headers[HEADERS_MAX][80];
 	size_t count =
