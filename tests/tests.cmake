@@ -229,13 +229,3 @@ foreach(target ${targets})
 		add_dependencies(test_programs ${target})
 	endif()
 endforeach()
-
-# Earlier releases built the programs of tests and benchmarks in bin. Remove them.
-file(GLOB stale ${PERCH_BIN}/unit_* ${PERCH_BIN}/fuzz_*)
-foreach(target ${targets})
-	get_target_property(folder ${target} RUNTIME_OUTPUT_DIRECTORY)
-	if(folder STREQUAL CMAKE_RUNTIME_OUTPUT_DIRECTORY)
-		list(APPEND stale ${PERCH_BIN}/${target} ${PERCH_BIN}/lib${target}.so)
-	endif()
-endforeach()
-file(REMOVE ${stale})
