@@ -61,28 +61,69 @@ static void print_block(void)
 	fflush(stdout);
 }
 
-int main(int argc, char **argv)
+static void set(void *socket, int option, int value)
 {
+	zmq_setsockopt(socket, option, &value, sizeof(value));
+}
+
+/* Open a socket with the options of schemas/protocol.md, section 3. */
+static void *subscribe(
+	void *context, const char *address, const uint8_t *server_key, int ipv6)
+{
+	void *socket = zmq_socket(context, ZMQ_SUB);
 	char public_key[41], secret_key[41];
-	unsigned char server_key[32];
-	void *socket = zmq_socket(zmq_ctx_new(), ZMQ_SUB);
 
-	if (argc != 3 || strlen(argv[2]) != 64)
-		errx(1, "usage: subscriber ADDRESS CURVE_KEY");
-	for (int i = 0; i < 32; i++)
-		sscanf(argv[2] + 2 * i, "%2hhx", &server_key[i]);
-
+	set(socket, ZMQ_IPV6, ipv6);
+	set(socket, ZMQ_LINGER, 0);
+	set(socket, ZMQ_HEARTBEAT_IVL, 2000);
+	set(socket, ZMQ_HEARTBEAT_TIMEOUT, 6000);
+	set(socket, ZMQ_HANDSHAKE_IVL, 10000);
+	set(socket, ZMQ_RCVTIMEO, 12000);
+	zmq_setsockopt(socket, ZMQ_MAXMSGSIZE, &(int64_t){65569}, 8);
 	zmq_curve_keypair(public_key, secret_key);
 	zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, server_key, 32);
 	zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, public_key, 41);
 	zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, secret_key, 41);
 	zmq_setsockopt(socket, ZMQ_SUBSCRIBE, "block", 5);
-	if (zmq_connect(socket, argv[1]) != 0)
-		err(1, "%s", argv[1]);
+	/* The status is published every second, even if there are no blocks. */
+	zmq_setsockopt(socket, ZMQ_SUBSCRIBE, "status", 6);
+	if (zmq_connect(socket, address) != 0)
+		errx(1, "invalid address %s: expected tcp://HOST:PORT",
+			address);
+	return socket;
+}
 
-	for (;;) {
-		for (int i = 0; i < 3; i++) /* topic, sequence, envelope */
-			zmq_recv(socket, frame, sizeof(frame), 0);
-		print_block();
+int main(int argc, char **argv)
+{
+	void *context = zmq_ctx_new();
+	uint8_t key[32];
+
+	if (argc != 3)
+		errx(1, "usage: subscriber ADDRESS CURVE_KEY");
+	if (strspn(argv[2], "0123456789abcdefABCDEF") != 64 || argv[2][64])
+		errx(1, "invalid key %s: expected 64 hexadecimal digits",
+			argv[2]);
+	for (int i = 0; i < 32; i++)
+		sscanf(argv[2] + 2 * i, "%2hhx", &key[i]);
+
+	/* With ZMQ_IPV6, libzmq ignores the IPv4 address of a host name that
+	 * has both kinds. So the attempts alternate, unless the address is an
+	 * IPv6 address in brackets. */
+	for (int ipv6 = 0;; ipv6 = !ipv6) {
+		void *socket = subscribe(
+			context, argv[1], key, ipv6 || strchr(argv[1], '['));
+
+		while (zmq_recv(socket, frame, sizeof(frame), 0) >= 0) {
+			int is_block = memcmp(frame, "block", 5) == 0;
+
+			for (int i = 0; i < 2; i++) /* sequence, envelope */
+				zmq_recv(socket, frame, sizeof(frame), 0);
+			if (is_block)
+				print_block();
+		}
+		warnx("no message from %s for 12 s, reconnecting; check the "
+		      "address, the key and the node's log",
+			argv[1]);
+		zmq_close(socket);
 	}
 }
