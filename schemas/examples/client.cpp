@@ -4,6 +4,7 @@
 // run: ./client-cpp
 
 #include <chrono>
+#include <cstring>
 #include <fstream>
 #include <iostream>
 #include <msgpack.hpp>
@@ -73,7 +74,8 @@ struct client {
 		socket.send(zmq::buffer(request), zmq::send_flags::sndmore);
 		socket.send(zmq::buffer(data));
 		zmq::message_t answered, frame;
-		must(socket.recv(answered) && socket.recv(frame), "the node does not answer");
+		must(socket.recv(answered) && socket.recv(frame),
+			"no response: check the endpoint, the keys and the node's log");
 		auto [version, kind, sender, answer] = unpack<int, int, bytes, bytes>(
 			bytes(frame.data<char>(), frame.data<char>() + frame.size()));
 		if (kind == REFUSED) {
@@ -88,6 +90,9 @@ struct client {
 static void reserve(const vector<string> &arguments)
 {
 	must(arguments.size() == 5, "usage: REQUEST NODE NETWORK KEY_FILE START");
+	for (const string &text : {arguments[1], arguments[2]})
+		must(text.size() == 64 && strspn(text.c_str(), "0123456789abcdefABCDEF") == 64,
+			"invalid key or network id " + text + ": expected 64 hexadecimal digits");
 	bytes node = unhex(arguments[1]), network = unhex(arguments[2]);
 	uint64_t start = std::stoull(arguments[4]);
 	std::ifstream file(arguments[3]);
@@ -101,14 +106,24 @@ static void reserve(const vector<string> &arguments)
 	auto curve = crypto_sign_ed25519_pk_to_curve25519;
 	bytes server_key = fill(32, curve, node.data()), key = fill(32, curve, me.key.data());
 	bytes secret_key = fill(32, crypto_sign_ed25519_sk_to_curve25519, me.secret.data());
-	me.socket.set(zmq::sockopt::ipv6, true);
+	// With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+	me.socket.set(zmq::sockopt::ipv6, arguments[0].find('[') != string::npos);
 	me.socket.set(zmq::sockopt::linger, 0);
 	me.socket.set(zmq::sockopt::rcvhwm, 0);
-	me.socket.set(zmq::sockopt::rcvtimeo, 5000);
+	me.socket.set(zmq::sockopt::maxmsgsize, int64_t(65569));
+	me.socket.set(zmq::sockopt::heartbeat_ivl, 2000);
+	me.socket.set(zmq::sockopt::heartbeat_timeout, 6000);
+	me.socket.set(zmq::sockopt::handshake_ivl, 10000);
+	me.socket.set(zmq::sockopt::sndtimeo, 15000); // longer than the handshake
+	me.socket.set(zmq::sockopt::rcvtimeo, 15000);
 	me.socket.set(zmq::sockopt::curve_serverkey, zmq::buffer(server_key));
 	me.socket.set(zmq::sockopt::curve_publickey, zmq::buffer(key));
 	me.socket.set(zmq::sockopt::curve_secretkey, zmq::buffer(secret_key));
-	me.socket.connect(arguments[0]);
+	try {
+		me.socket.connect(arguments[0]);
+	} catch (const zmq::error_t &) {
+		must(false, "invalid endpoint " + arguments[0] + ": expected tcp://HOST:PORT");
+	}
 
 	auto hello = unpack<int, string, vector<string>, bytes, bytes>(me.ask(HELLO, pack(
 		6, "client.cpp", vector<string>{}, network, me.key)));

@@ -30,7 +30,8 @@ static class Client {
 
 	const int HELLO = 10, REFUSED = 11, SUBMIT = 12, STATUS_QUERY = 23;
 	const int TX = 1, RESERVE = 1, FINAL = 3, GRANTED = 0, CONFIRMED = 2;
-	const int DEALER = 5, SNDMORE = 2, LINGER = 17, RCVHWM = 24, RCVTIMEO = 27;
+	const int DEALER = 5, SNDMORE = 2, LINGER = 17, MAXMSGSIZE = 22, RCVHWM = 24, RCVTIMEO = 27;
+	const int SNDTIMEO = 28, HANDSHAKE_IVL = 66, HEARTBEAT_IVL = 75, HEARTBEAT_TIMEOUT = 77;
 	const int IPV6 = 42, CURVE_PUBLICKEY = 48, CURVE_SECRETKEY = 49, CURVE_SERVERKEY = 50;
 	static readonly byte[] NONE = {};
 	static readonly byte[] key = new byte[32], secret = new byte[64];
@@ -109,7 +110,7 @@ static class Client {
 	static byte[] Receive() {
 		var frame = new byte[65536];
 		int size = zmq_recv(socket, frame, (UIntPtr)frame.Length, 0);
-		Must(size >= 0, "the node does not answer");
+		Must(size >= 0, "no response: check the endpoint, the keys and the node's log");
 		return frame.Take(size).ToArray();
 	}
 
@@ -131,20 +132,30 @@ static class Client {
 
 	static void Main(string[] arguments) {
 		Must(arguments.Length == 5, "usage: client REQUEST NODE NETWORK KEY_FILE START");
+		foreach (var text in new[] { arguments[1], arguments[2] })
+			Must(text.Length == 64 && text.All(Uri.IsHexDigit),
+				"invalid key or network id " + text + ": expected 64 hexadecimal digits");
 		byte[] node = Unhex(arguments[1]), network = Unhex(arguments[2]);
 		var start = ulong.Parse(arguments[4]);
 		var seed = File.ReadLines(arguments[3]).First(line => line.StartsWith("seed ")).Substring(5);
 		crypto_sign_seed_keypair(key, secret, Unhex(seed));
 
 		socket = zmq_socket(zmq_ctx_new(), DEALER);
-		Set(IPV6, BitConverter.GetBytes(1));
+		// With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+		Set(IPV6, BitConverter.GetBytes(arguments[0].Contains("[") ? 1 : 0));
 		Set(LINGER, BitConverter.GetBytes(0));
 		Set(RCVHWM, BitConverter.GetBytes(0));
-		Set(RCVTIMEO, BitConverter.GetBytes(5000));
+		Set(MAXMSGSIZE, BitConverter.GetBytes(65569L)); // this option has 64 bits
+		Set(HEARTBEAT_IVL, BitConverter.GetBytes(2000));
+		Set(HEARTBEAT_TIMEOUT, BitConverter.GetBytes(6000));
+		Set(HANDSHAKE_IVL, BitConverter.GetBytes(10000));
+		Set(SNDTIMEO, BitConverter.GetBytes(15000)); // longer than the handshake
+		Set(RCVTIMEO, BitConverter.GetBytes(15000));
 		Set(CURVE_SERVERKEY, Fill(32, curve => crypto_sign_ed25519_pk_to_curve25519(curve, node)));
 		Set(CURVE_PUBLICKEY, Fill(32, curve => crypto_sign_ed25519_pk_to_curve25519(curve, key)));
 		Set(CURVE_SECRETKEY, Fill(32, curve => crypto_sign_ed25519_sk_to_curve25519(curve, secret)));
-		zmq_connect(socket, arguments[0]);
+		Must(zmq_connect(socket, arguments[0]) == 0,
+			"invalid endpoint " + arguments[0] + ": expected tcp://HOST:PORT");
 
 		var hello = Ask(HELLO, 6, "client.cs", new object[] { }, network, key);
 		Must(Same(hello[3], network) && Same(hello[4], node), "this is another network or node");

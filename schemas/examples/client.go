@@ -22,6 +22,7 @@ import (
 	"os"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 	"unsafe"
 
@@ -81,7 +82,7 @@ func send(frame []byte, flags C.int) {
 func receive() string {
 	frame := make([]byte, frameMax)
 	size := C.zmq_recv(socket, unsafe.Pointer(&frame[0]), frameMax, 0)
-	must(size >= 0, "the node does not answer")
+	must(size >= 0, "no response: check the endpoint, the keys and the node's log")
 	return string(frame[:size])
 }
 
@@ -123,6 +124,10 @@ func ask(kind int64, fields ...interface{}) array {
 func main() {
 	log.SetFlags(0) // without the time
 	must(len(os.Args) == 6, "usage: client REQUEST NODE NETWORK KEY_FILE START")
+	for _, text := range os.Args[2:4] {
+		must(regexp.MustCompile("^[0-9a-fA-F]{64}$").MatchString(text),
+			"invalid key or network id %s: expected 64 hexadecimal digits", text)
+	}
 	node, network := unhex(os.Args[2]), unhex(os.Args[3])
 	file, err := os.ReadFile(os.Args[4])
 	check(err)
@@ -134,14 +139,24 @@ func main() {
 	curveSecret := sha512.Sum512(seed) // its first half
 
 	socket = C.zmq_socket(C.zmq_ctx_new(), C.ZMQ_DEALER)
-	setInt(C.ZMQ_IPV6, 1)
+	// With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+	if strings.Contains(os.Args[1], "[") {
+		setInt(C.ZMQ_IPV6, 1)
+	}
 	setInt(C.ZMQ_LINGER, 0)
 	setInt(C.ZMQ_RCVHWM, 0)
-	setInt(C.ZMQ_RCVTIMEO, 5000)
+	sizeMax := int64(65569) // this option has 64 bits
+	C.zmq_setsockopt(socket, C.ZMQ_MAXMSGSIZE, unsafe.Pointer(&sizeMax), 8)
+	setInt(C.ZMQ_HEARTBEAT_IVL, 2000)
+	setInt(C.ZMQ_HEARTBEAT_TIMEOUT, 6000)
+	setInt(C.ZMQ_HANDSHAKE_IVL, 10000)
+	setInt(C.ZMQ_SNDTIMEO, 15000) // longer than the handshake
+	setInt(C.ZMQ_RCVTIMEO, 15000)
 	set(C.ZMQ_CURVE_SERVERKEY, curve(node))
 	set(C.ZMQ_CURVE_PUBLICKEY, curve(key))
 	set(C.ZMQ_CURVE_SECRETKEY, curveSecret[:32])
-	C.zmq_connect(socket, C.CString(os.Args[1]))
+	must(C.zmq_connect(socket, C.CString(os.Args[1])) == 0,
+		"invalid endpoint %s: expected tcp://HOST:PORT", os.Args[1])
 
 	server := ask(hello, 6, "client.go", array{}, network, []byte(key))
 	must(server[3] == string(network) && server[4] == string(node),

@@ -36,7 +36,8 @@ class Client {
 	static final Sodium SODIUM = Native.load("libsodium.so.23", Sodium.class);
 	static final int HELLO = 10, REFUSED = 11, SUBMIT = 12, STATUS_QUERY = 23;
 	static final int TX = 1, RESERVE = 1, FINAL = 3, GRANTED = 0, CONFIRMED = 2;
-	static final int DEALER = 5, SNDMORE = 2, LINGER = 17, RCVHWM = 24, RCVTIMEO = 27;
+	static final int DEALER = 5, SNDMORE = 2, LINGER = 17, MAXMSGSIZE = 22, RCVHWM = 24, RCVTIMEO = 27;
+	static final int SNDTIMEO = 28, HANDSHAKE_IVL = 66, HEARTBEAT_IVL = 75, HEARTBEAT_TIMEOUT = 77;
 	static final int IPV6 = 42, CURVE_PUBLICKEY = 48, CURVE_SECRETKEY = 49, CURVE_SERVERKEY = 50;
 	static final byte[] NONE = {};
 
@@ -86,7 +87,7 @@ class Client {
 	static byte[] receive() {
 		byte[] frame = new byte[65536];
 		int size = ZMQ.zmq_recv(socket, frame, frame.length, 0);
-		must(size >= 0, "the node does not answer");
+		must(size >= 0, "no response: check the endpoint, the keys and the node's log");
 		return Arrays.copyOf(frame, size);
 	}
 
@@ -108,9 +109,11 @@ class Client {
 
 	public static void main(String[] arguments) throws IOException {
 		must(arguments.length == 5, "usage: client.java REQUEST NODE NETWORK KEY_FILE START");
+		for (String text : List.of(arguments[1], arguments[2]))
+			must(text.matches("[0-9a-fA-F]{64}"),
+				"invalid key or network id " + text + ": expected 64 hexadecimal digits");
 		HexFormat hex = HexFormat.of();
 		byte[] node = hex.parseHex(arguments[1]), network = hex.parseHex(arguments[2]);
-		must(node.length == 32 && network.length == 32, "a key has 64 digits");
 		for (String line : Files.readAllLines(Path.of(arguments[3])))
 			if (line.startsWith("seed "))
 				SODIUM.crypto_sign_seed_keypair(key, secret, hex.parseHex(line.substring(5)));
@@ -121,14 +124,21 @@ class Client {
 		SODIUM.crypto_sign_ed25519_pk_to_curve25519(curveKey, key);
 		SODIUM.crypto_sign_ed25519_sk_to_curve25519(curveSecret, secret);
 		socket = ZMQ.zmq_socket(ZMQ.zmq_ctx_new(), DEALER);
-		set(IPV6, 1);
+		// With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+		set(IPV6, arguments[0].contains("[") ? 1 : 0);
 		set(LINGER, 0);
 		set(RCVHWM, 0);
-		set(RCVTIMEO, 5000);
+		set(MAXMSGSIZE, ByteBuffer.allocate(8).order(ByteOrder.nativeOrder()).putLong(65569).array());
+		set(HEARTBEAT_IVL, 2000);
+		set(HEARTBEAT_TIMEOUT, 6000);
+		set(HANDSHAKE_IVL, 10000);
+		set(SNDTIMEO, 15000); // longer than the handshake
+		set(RCVTIMEO, 15000);
 		set(CURVE_SERVERKEY, curveNode);
 		set(CURVE_PUBLICKEY, curveKey);
 		set(CURVE_SECRETKEY, curveSecret);
-		ZMQ.zmq_connect(socket, arguments[0]);
+		must(ZMQ.zmq_connect(socket, arguments[0]) == 0,
+			"invalid endpoint " + arguments[0] + ": expected tcp://HOST:PORT");
 
 		ArrayValue hello = ask(HELLO, 6, "client.java", new Object[] {}, network, key);
 		must(Arrays.equals(bytes(hello.get(3)), network) && Arrays.equals(bytes(hello.get(4)), node),

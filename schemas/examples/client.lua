@@ -24,7 +24,8 @@ int crypto_generichash(uint8_t *hash, size_t hash_size, const uint8_t *data,
 local HELLO, REFUSED, SUBMIT, STATUS_QUERY = 10, 11, 12, 23
 local TX, RESERVE, FINAL, GRANTED, CONFIRMED = 1, 1, 3, 0, 2
 local DEALER, SNDMORE, FRAME_MAX = 5, 2, 65536
-local LINGER, RCVHWM, RCVTIMEO, IPV6 = 17, 24, 27, 42
+local LINGER, MAXMSGSIZE, RCVHWM, RCVTIMEO, SNDTIMEO, IPV6 = 17, 22, 24, 27, 28, 42
+local HANDSHAKE_IVL, HEARTBEAT_IVL, HEARTBEAT_TIMEOUT = 66, 75, 77
 local CURVE_PUBLICKEY, CURVE_SECRETKEY, CURVE_SERVERKEY = 48, 49, 50
 
 local function must(condition, text)
@@ -56,17 +57,25 @@ local function fields(...) -- at most 255
 end
 
 must(#arg == 5, "usage: client.lua REQUEST NODE NETWORK KEY_FILE START")
+for i = 2, 3 do
+	must(#arg[i] == 64 and not arg[i]:find "%X",
+		"invalid key or network id " .. arg[i] .. ": expected 64 hexadecimal digits")
+end
 local node, network, start = unhex(arg[2]), unhex(arg[3]), tonumber(arg[5])
 local seed = unhex(assert(io.open(arg[4])):read("*a"):match("\nseed (%x+)\n"))
-must(#node == 32 and #network == 32 and #seed == 32, "a key has 64 digits")
+must(#seed == 32, "the seed in " .. arg[4] .. " must have 64 hexadecimal digits")
 local secret = ffi.new("uint8_t[64]")
 local key = fill(32, "crypto_sign_seed_keypair", secret, seed)
 
 local socket = zmq.zmq_socket(zmq.zmq_ctx_new(), DEALER)
 for option, value in pairs {
-	[IPV6] = 1, [LINGER] = 0, [RCVHWM] = 0, [RCVTIMEO] = 5000 } do
+	-- With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+	[IPV6] = arg[1]:find "%[" and 1 or 0, [LINGER] = 0, [RCVHWM] = 0,
+	[HEARTBEAT_IVL] = 2000, [HEARTBEAT_TIMEOUT] = 6000, [HANDSHAKE_IVL] = 10000,
+	[SNDTIMEO] = 15000, [RCVTIMEO] = 15000 } do -- longer than the handshake
 	zmq.zmq_setsockopt(socket, option, ffi.new("int[1]", value), 4)
 end
+zmq.zmq_setsockopt(socket, MAXMSGSIZE, ffi.new("int64_t[1]", 65569), 8)
 local to_curve = "crypto_sign_ed25519_%s_to_curve25519"
 for option, curve in pairs {
 	[CURVE_SERVERKEY] = fill(32, to_curve:format "pk", node),
@@ -74,7 +83,8 @@ for option, curve in pairs {
 	[CURVE_SECRETKEY] = fill(32, to_curve:format "sk", secret) } do
 	zmq.zmq_setsockopt(socket, option, curve, #curve)
 end
-must(zmq.zmq_connect(socket, arg[1]) == 0, arg[1] .. " is no endpoint")
+must(zmq.zmq_connect(socket, arg[1]) == 0,
+	"invalid endpoint " .. arg[1] .. ": expected tcp://HOST:PORT")
 
 local function envelope(kind, body, signature)
 	return fields(uint(1), uint(kind), bytes(key), bytes(body), bytes(signature or ""))
@@ -83,7 +93,7 @@ end
 local function receive()
 	local data = ffi.new("uint8_t[?]", FRAME_MAX)
 	local size = zmq.zmq_recv(socket, data, FRAME_MAX, 0)
-	must(size >= 0, "the node does not answer")
+	must(size >= 0, "no response: check the endpoint, the keys and the node's log")
 	return ffi.string(data, size)
 end
 

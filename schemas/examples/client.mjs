@@ -37,9 +37,10 @@ const envelope = (type, body, signature = EMPTY) =>
 // Send a request, and return the fields of its answer.
 async function ask(type, ...fields) {
 	const request = randomBytes(8);
-	await socket.send([request, envelope(type, encode(fields))]);
-	const [answered, answer] = await socket.receive().catch(
-		() => must(false, "the node does not answer"));
+	const timedOut = () =>
+		must(false, "no response: check the endpoint, the keys and the node's log");
+	await socket.send([request, envelope(type, encode(fields))]).catch(timedOut);
+	const [answered, answer] = await socket.receive().catch(timedOut);
 	const [, kind, , data] = decode(answer), body = decode(data);
 	must(kind !== REFUSED, `refused: ${body[0]}: ${body[1]}`);
 	must(same(answered, request), "this is another answer");
@@ -50,6 +51,9 @@ must(process.argv.length === 7,
 	"usage: client.mjs REQUEST NODE NETWORK KEY_FILE START");
 await sodium.ready;
 const [endpoint, ...words] = process.argv.slice(2);
+for (const text of words.slice(0, 2))
+	must(/^[0-9a-f]{64}$/i.test(text),
+		`invalid key or network id ${text}: expected 64 hexadecimal digits`);
 const node = Buffer.from(words[0], "hex"), network = Buffer.from(words[1], "hex");
 const [, seed] = /^seed (.{64})$/m.exec(readFileSync(words[2], "ascii"));
 const start = Number(words[3]);
@@ -57,11 +61,19 @@ const key = sodium.crypto_sign_seed_keypair(Buffer.from(seed, "hex"));
 
 const curve = sodium.crypto_sign_ed25519_pk_to_curve25519;
 const socket = new Dealer({
-	ipv6: true, linger: 0, receiveHighWaterMark: 0, receiveTimeout: 5000,
+	// With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+	ipv6: endpoint.includes("["),
+	linger: 0, receiveHighWaterMark: 0, maxMessageSize: 65569,
+	heartbeatInterval: 2000, heartbeatTimeout: 6000, handshakeInterval: 10000,
+	sendTimeout: 15000, receiveTimeout: 15000, // longer than the handshake
 	curveServerKey: z85(curve(node)), curvePublicKey: z85(curve(key.publicKey)),
 	curveSecretKey: z85(sodium.crypto_sign_ed25519_sk_to_curve25519(
 		key.privateKey)) });
-socket.connect(endpoint);
+try {
+	socket.connect(endpoint);
+} catch {
+	must(false, `invalid endpoint ${endpoint}: expected tcp://HOST:PORT`);
+}
 
 const hello = await ask(HELLO, 6, "client.mjs", [], network,
 	key.publicKey);

@@ -23,7 +23,7 @@ function bytes(string $data): string
 // An array whose fields are encoded already.
 function fields(string ...$encoded): string
 {
-		$count = count($encoded);
+	$count = count($encoded);
 	return ($count < 16 ? chr(0x90 | $count) : pack('Cn', 0xdc, $count)) . implode($encoded);
 }
 
@@ -41,7 +41,7 @@ function ask(int $type, string $body): array
 	$request = random_bytes(8);
 	$socket->sendMulti([$request, envelope($type, $body)]);
 	$frames = $socket->recvMulti(); // false after SOCKOPT_RCVTIMEO
-	must($frames, 'the node does not answer');
+	must($frames, "no response: check the endpoint, the keys and the node's log");
 	[, $type, , $body] = msgpack_unpack($frames[1]);
 	$body = msgpack_unpack($body);
 	must($type !== REFUSED, "refused: $body[0]: $body[1]");
@@ -51,6 +51,9 @@ function ask(int $type, string $body): array
 
 must($argc === 6, 'usage: client.php REQUEST NODE NETWORK KEY_FILE START');
 [, $endpoint, $node, $network, $key_file, $start] = $argv;
+foreach ([$node, $network] as $text)
+	must(preg_match('/^[0-9a-f]{64}$/iD', $text),
+		"invalid key or network id $text: expected 64 hexadecimal digits");
 [$node, $network, $start] = [hex2bin($node), hex2bin($network), (int)$start];
 preg_match('/^seed (.{64})$/m', file_get_contents($key_file), $match);
 $pair = sodium_crypto_sign_seed_keypair(hex2bin($match[1]));
@@ -59,16 +62,26 @@ $secret = sodium_crypto_sign_secretkey($pair);
 
 $socket = new ZMQSocket(new ZMQContext(), ZMQ::SOCKET_DEALER);
 foreach ([
-	ZMQ::SOCKOPT_IPV6 => 1,
+	// With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+	ZMQ::SOCKOPT_IPV6 => (int)str_contains($endpoint, '['),
 	ZMQ::SOCKOPT_LINGER => 0,
 	ZMQ::SOCKOPT_RCVHWM => 0,
-	ZMQ::SOCKOPT_RCVTIMEO => 5000,
+	ZMQ::SOCKOPT_MAXMSGSIZE => 65569,
+	ZMQ::SOCKOPT_HEARTBEAT_IVL => 2000,
+	ZMQ::SOCKOPT_HEARTBEAT_TIMEOUT => 6000,
+	ZMQ::SOCKOPT_HANDSHAKE_IVL => 10000,
+	ZMQ::SOCKOPT_SNDTIMEO => 15000, // longer than the handshake
+	ZMQ::SOCKOPT_RCVTIMEO => 15000,
 	ZMQ::SOCKOPT_CURVE_SERVERKEY => sodium_crypto_sign_ed25519_pk_to_curve25519($node),
 	ZMQ::SOCKOPT_CURVE_PUBLICKEY => sodium_crypto_sign_ed25519_pk_to_curve25519($key),
 	ZMQ::SOCKOPT_CURVE_SECRETKEY => sodium_crypto_sign_ed25519_sk_to_curve25519($secret),
 ] as $option => $value)
 	$socket->setSockOpt($option, $value);
-$socket->connect($endpoint);
+try {
+	$socket->connect($endpoint);
+} catch (ZMQSocketException) {
+	must(false, "invalid endpoint $endpoint: expected tcp://HOST:PORT");
+}
 
 $hello = ask(HELLO, fields(msgpack_pack(6), msgpack_pack('client.php'),
 	msgpack_pack([]), bytes($network), bytes($key)));

@@ -43,23 +43,31 @@ sub curve($kind, $key) {
 
 must(@ARGV == 5, 'usage: client.pl REQUEST NODE NETWORK KEY_FILE START');
 my ($endpoint, $node, $network, $key_file, $start) = @ARGV;
+must(scalar(/^[0-9a-f]{64}\z/i), "invalid key or network id $_: expected 64 hexadecimal digits")
+	for $node, $network;
 ($node, $network) = map { pack 'H*', $_ } $node, $network;
 open my $file, '<', $key_file or die "$key_file: $!\n";
 my ($seed) = map { /^seed (.{64})$/ ? pack 'H*', $1 : () } <$file>;
-must(length $node == 32 && length $network == 32, 'a key has 64 digits');
 my $pair = Crypt::PK::Ed25519->new->import_key_raw($seed, 'private');
 my $key = $pair->export_key_raw('public');
 
 my $context = ZMQ::FFI->new; # without this variable, the socket would be closed
 my $socket = $context->socket(ZMQ_DEALER);
-$socket->set(ZMQ_IPV6, int => 1);
+# With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+$socket->set(ZMQ_IPV6, int => $endpoint =~ /\[/ ? 1 : 0);
 $socket->set(ZMQ_LINGER, int => 0);
 $socket->set(ZMQ_RCVHWM, int => 0);
-$socket->set(ZMQ_RCVTIMEO, int => 5000);
+$socket->set(ZMQ_MAXMSGSIZE, int64_t => 65569);
+$socket->set(ZMQ_HEARTBEAT_IVL, int => 2000);
+$socket->set(ZMQ_HEARTBEAT_TIMEOUT, int => 6000);
+$socket->set(ZMQ_HANDSHAKE_IVL, int => 10000);
+$socket->set(ZMQ_SNDTIMEO, int => 15000); # longer than the handshake
+$socket->set(ZMQ_RCVTIMEO, int => 15000);
 $socket->set(ZMQ_CURVE_SERVERKEY, binary => curve(pk => $node));
 $socket->set(ZMQ_CURVE_PUBLICKEY, binary => curve(pk => $key));
 $socket->set(ZMQ_CURVE_SECRETKEY, binary => curve(sk => $seed . $key));
-$socket->connect($endpoint);
+eval { $socket->connect($endpoint); 1 }
+	or must(0, "invalid endpoint $endpoint: expected tcp://HOST:PORT");
 
 sub envelope($type, $body, $signature = '') {
 	fields(uint(1, $type), bytes($key, $body, $signature));
@@ -68,9 +76,11 @@ sub envelope($type, $body, $signature = '') {
 # Send a request, and return the fields of its answer.
 sub ask($type, @fields) {
 	my $request = random_bytes(8);
-	$socket->send_multipart([$request, envelope($type, fields(@fields))]);
-	my ($answered, $answer) = eval { $socket->recv_multipart };
-	must($answer, "the node does not answer");
+	my ($answered, $answer) = eval {
+		$socket->send_multipart([$request, envelope($type, fields(@fields))]);
+		$socket->recv_multipart;
+	};
+	must($answer, "no response: check the endpoint, the keys and the node's log");
 	(undef, my $kind, undef, my $data) = @{$as_bytes->unpack($answer)};
 	my @body = @{$as_bytes->unpack($data)};
 	must($kind != REFUSED, "refused: $body[0]: $body[1]");

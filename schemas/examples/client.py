@@ -29,9 +29,11 @@ def envelope(kind, body, signature=b""):
 def ask(kind, *fields):
     """Send a request, and return the fields of its answer."""
     request = os.urandom(8)
-    socket.send_multipart([request, envelope(kind, msgpack.packb(fields))])
-    must(socket.poll(5000), "the node does not answer")
-    answered, answer = socket.recv_multipart()
+    try:
+        socket.send_multipart([request, envelope(kind, msgpack.packb(fields))])
+        answered, answer = socket.recv_multipart()
+    except zmq.Again:
+        must(False, "no response: check the endpoint, the keys and the node's log")
     _, kind, _, body, _ = msgpack.unpackb(answer)
     body = msgpack.unpackb(body)
     must(kind != REFUSED, "refused: %s: %s" % (body[0], body[1]))
@@ -41,18 +43,28 @@ def ask(kind, *fields):
 
 must(len(sys.argv) == 6, "usage: client.py REQUEST NODE NETWORK KEY_FILE START")
 endpoint, node, network, key_file, start = sys.argv[1:]
+for text in node, network:
+    must(re.fullmatch("[0-9a-fA-F]{64}", text),
+         f"invalid key or network id {text}: expected 64 hexadecimal digits")
 node, network, start = bytes.fromhex(node), bytes.fromhex(network), int(start)
 with open(key_file, encoding="ascii") as file:
     seed = re.search("^seed (.{64})$", file.read(), re.M)[1]
 key, secret = sodium.crypto_sign_seed_keypair(bytes.fromhex(seed))
 
 socket = zmq.Context().socket(zmq.DEALER)
-socket.ipv6 = True
+# With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+socket.ipv6 = "[" in endpoint
 socket.linger = socket.rcvhwm = 0
+socket.maxmsgsize = 65569
+socket.heartbeat_ivl, socket.heartbeat_timeout, socket.handshake_ivl = 2000, 6000, 10000
+socket.sndtimeo = socket.rcvtimeo = 15000  # longer than the handshake
 socket.curve_serverkey = sodium.crypto_sign_ed25519_pk_to_curve25519(node)
 socket.curve_publickey = sodium.crypto_sign_ed25519_pk_to_curve25519(key)
 socket.curve_secretkey = sodium.crypto_sign_ed25519_sk_to_curve25519(secret)
-socket.connect(endpoint)
+try:
+    socket.connect(endpoint)
+except zmq.ZMQError:
+    must(False, f"invalid endpoint {endpoint}: expected tcp://HOST:PORT")
 
 hello = ask(HELLO, 6, "client.py", [], network, key)
 must(hello[3:5] == [network, node], "this is another network or node")

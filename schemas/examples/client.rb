@@ -8,6 +8,7 @@ require "rbnacl"
 
 HELLO, REFUSED, SUBMIT, STATUS_QUERY = 10, 11, 12, 23
 TX, RESERVE, FINAL, GRANTED, CONFIRMED = 1, 1, 3, 0, 2
+HANDSHAKE_IVL, HEARTBEAT_IVL, HEARTBEAT_TIMEOUT = 66, 75, 77
 
 # msgpack writes a string as bytes if its encoding is binary, and else as text.
 NO_BYTES = "".b
@@ -32,20 +33,30 @@ end
 
 must(ARGV.size == 5, "usage: client.rb REQUEST NODE NETWORK KEY_FILE START")
 endpoint, node, network, key_file, start = ARGV
+[node, network].each do |text|
+  must(text.match?(/\A\h{64}\z/),
+       "invalid key or network id #{text}: expected 64 hexadecimal digits")
+end
 node, network, start = [node].pack("H*"), [network].pack("H*"), start.to_i
-must(node.size == 32 && network.size == 32, "a key has 64 digits")
 pair = RbNaCl::SigningKey.new([File.read(key_file)[/^seed (.{64})$/, 1]].pack("H*"))
 KEY = pair.verify_key.to_bytes
 
 SOCKET = ZMQ::Context.new.socket(ZMQ::DEALER)
-SOCKET.setsockopt(ZMQ::IPV6, 1)
+# With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+SOCKET.setsockopt(ZMQ::IPV6, endpoint.include?("[") ? 1 : 0)
 SOCKET.setsockopt(ZMQ::LINGER, 0)
 SOCKET.setsockopt(ZMQ::RCVHWM, 0)
-SOCKET.setsockopt(ZMQ::RCVTIMEO, 5000)
+SOCKET.setsockopt(ZMQ::MAXMSGSIZE, 65_569)
+# ffi-rzmq does not support these three options, so set them with libzmq directly.
+{ HEARTBEAT_IVL => 2000, HEARTBEAT_TIMEOUT => 6000, HANDSHAKE_IVL => 10_000 }.each do |option, ms|
+  LibZMQ.zmq_setsockopt(SOCKET.socket, option, [ms].pack("i"), 4)
+end
+SOCKET.setsockopt(ZMQ::SNDTIMEO, 15_000) # longer than the handshake
+SOCKET.setsockopt(ZMQ::RCVTIMEO, 15_000)
 SOCKET.setsockopt(ZMQ::CURVE_SERVERKEY, Curve.from(:pk, node))
 SOCKET.setsockopt(ZMQ::CURVE_PUBLICKEY, Curve.from(:pk, KEY))
 SOCKET.setsockopt(ZMQ::CURVE_SECRETKEY, Curve.from(:sk, pair.to_bytes + KEY))
-SOCKET.connect(endpoint)
+must(SOCKET.connect(endpoint) == 0, "invalid endpoint #{endpoint}: expected tcp://HOST:PORT")
 
 def envelope(type, body, signature = NO_BYTES)
   [1, type, KEY, body, signature].to_msgpack
@@ -56,7 +67,7 @@ def ask(type, *fields)
   request = RbNaCl::Random.random_bytes(8)
   SOCKET.send_strings([request, envelope(type, fields.to_msgpack)])
   SOCKET.recv_strings(frames = [])
-  must(frames.size == 2, "the node does not answer")
+  must(frames.size == 2, "no response: check the endpoint, the keys and the node's log")
   _, type, _, body, = MessagePack.unpack(frames[1])
   body = MessagePack.unpack(body)
   must(type != REFUSED, "refused: #{body[0]}: #{body[1]}")

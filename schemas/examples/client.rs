@@ -96,8 +96,10 @@ impl Client {
     // Send a request, and return the fields of its answer.
     fn ask<T: Serialize>(&self, kind: u64, fields: T) -> Result<Vec<Value>, Box<dyn Error>> {
         let request = random::<8>().to_vec();
-        self.socket.send_multipart([&request, &self.envelope(kind, &pack(fields), &[])], 0)?;
-        let frames = self.socket.recv_multipart(0).map_err(|_| "the node does not answer")?;
+        let data = self.envelope(kind, &pack(fields), &[]);
+        let frames = self.socket.send_multipart([&request, &data], 0)
+            .and_then(|_| self.socket.recv_multipart(0))
+            .map_err(|_| "no response: check the endpoint, the keys and the node's log")?;
         let envelope = unpack(&frames[1])?;
         let body = unpack(envelope[3].bytes())?;
         if envelope[1].uint() == REFUSED {
@@ -111,6 +113,10 @@ impl Client {
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().collect();
     must(arguments.len() == 6, "usage: client REQUEST NODE NETWORK KEY_FILE START")?;
+    for text in &arguments[2..4] {
+        must(text.len() == 64 && text.bytes().all(|digit| digit.is_ascii_hexdigit()),
+            &format!("invalid key or network id {}: expected 64 hexadecimal digits", text))?;
+    }
     let (node, network) = (unhex(&arguments[2])?, unhex(&arguments[3])?);
     let start: u64 = arguments[5].parse()?;
     let file = std::fs::read_to_string(&arguments[4])?;
@@ -122,14 +128,21 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
 
     let socket = zmq::Context::new().socket(zmq::DEALER)?;
-    socket.set_ipv6(true)?;
+    // With IPV6, libzmq would ignore the IPv4 address of a name that has both kinds.
+    socket.set_ipv6(arguments[1].contains('['))?;
     socket.set_linger(0)?;
     socket.set_rcvhwm(0)?;
-    socket.set_rcvtimeo(5000)?;
+    socket.set_maxmsgsize(65_569)?;
+    socket.set_heartbeat_ivl(2000)?;
+    socket.set_heartbeat_timeout(6000)?;
+    socket.set_handshake_ivl(10_000)?;
+    socket.set_sndtimeo(15_000)?; // longer than the handshake
+    socket.set_rcvtimeo(15_000)?;
     socket.set_curve_serverkey(&curve(&node))?;
     socket.set_curve_publickey(&curve(&key))?;
     socket.set_curve_secretkey(&curve_secret)?;
-    socket.connect(&arguments[1])?;
+    socket.connect(&arguments[1])
+        .map_err(|_| format!("invalid endpoint {}: expected tcp://HOST:PORT", arguments[1]))?;
     let client = Client { socket, key };
 
     let hello = client.ask(HELLO,

@@ -1,14 +1,15 @@
 #!/bin/sh
 # Reserve a pad with the client of each language in this folder, on real nodes at
-# 127.0.0.1 and at [::1].
+# 127.0.0.1, at localhost and at [::1]. Each client must also report an invalid
+# endpoint and an invalid key.
 #
 # usage:
 #   schemas/examples/run.sh                all languages
 #   schemas/examples/run.sh LANGUAGE...    cpp cs go java lua mjs php pl py rb rs
 #
 # It installs the packages that they need, from Debian 12 and npm. The first lines
-# of each client name them. Exit codes: 0 every client has its reservations, 1 one
-# has not, 2 wrong usage.
+# of each client name them. Exit codes: 0 all clients pass, 1 a client fails,
+# 2 wrong usage.
 set -eu
 cd "$(dirname "$0")/../.."
 root=$PWD
@@ -74,6 +75,16 @@ reserve() {
 	done
 }
 
+# rejects LANGUAGE NODE MESSAGE: run a client, which must fail with this message.
+rejects() {
+	# shellcheck disable=SC2046,SC2086
+	if timeout 60 $(line run "$1") $2 cluster/keys/alice.key 0 >result 2>&1 ||
+		! grep -q "$3" result; then
+		cat result >&2
+		return 1
+	fi
+}
+
 case ${1:-} in
 -*)
 	sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' schemas/examples/run.sh
@@ -127,6 +138,12 @@ for language; do
 		failed="$failed $language"
 	elif [ -n "$ipv6" ] && ! reserve "$language" "$ipv6"; then
 		failed="$failed $language (IPv6)"
+	elif ! reserve "$language" "tcp://localhost:${ipv4##*:}"; then
+		failed="$failed $language (host name)"
+	elif ! rejects "$language" "${ipv4#tcp://}" "invalid endpoint 127.0.0.1:"; then
+		failed="$failed $language (invalid endpoint)"
+	elif ! rejects "$language" "${ipv4%?}x" "invalid key or network id"; then
+		failed="$failed $language (invalid key)"
 	fi
 done
-[ -z "$failed" ] || fail "no reservation by:$failed"
+[ -z "$failed" ] || fail "these clients failed:$failed"
