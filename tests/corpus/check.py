@@ -15,7 +15,7 @@ from itertools import zip_longest
 from record import HERE, ROOT, operations
 
 # The number of files of each released protocol version.
-RELEASED = {1: 33, 2: 44}
+RELEASED = {1: 33, 2: 44, 3: 49}
 
 
 def difference(program, recorded):
@@ -49,7 +49,7 @@ def check_version(program, version):
         granted.update(map(int, re.findall(r"\n op (\d+) granted", recorded)))
 
     for rule in operations():
-        if rule.since <= version and rule.op not in granted:
+        if rule.since <= version <= rule.until and rule.op not in granted:
             sys.exit(
                 f"Protocol version {version} was released without {rule.name}. "
                 f"A new operation needs `;@ since {max(RELEASED) + 1}` in its schema."

@@ -27,11 +27,12 @@ SCHEMAS = "common ledger terms contract snapshot request policy".split()
 
 TESTS = """aircraft airborne bills boundaries closures codes day devices disputes
     emergencies epochs fees flight ledger_changes loans loose_ends named_late
-    network_limits operation pauses policy policy_state port_hours quota rare_cases
-    refusal rekey replay_cache rules settings terms terms_hostile waiting weights""".split()
+    network_limits operation pauses pilot_emergency policy policy_state port_hours
+    quota rare_cases refusal rekey replay_cache rule_changes rules seats settings
+    terms terms_hostile upgrade waiting ways_out weights""".split()
 # NAME.before is the test NAME in the previous protocol version. These files have
 # the old side of each rule change.
-BEFORE = "bills boundaries day ledger_changes loose_ends waiting".split()
+BEFORE = "bills fees loans rule_changes terms_hostile weights".split()
 TESTS += [f"{name}.before" for name in BEFORE]
 # For each ledger of these tests: the most lines, and the most with variants.
 LARGE_TESTS = {
@@ -136,7 +137,7 @@ def missing(version, text):
     """Yield what a version has, but its corpus lacks."""
     results = set(re.findall(r"^ op (\d+) (\w+)", text, re.M))
     for rule in operations():
-        if rule.since <= version:
+        if rule.since <= version <= rule.until:
             for code in ["granted", "role", "malformed", *rule.refusals]:
                 if (str(rule.op), code) not in results:
                     yield f"{rule.name}: {code}"

@@ -96,6 +96,9 @@ static void print_changes(void)
 			due->kind, due->reason, due->amount, due->limit,
 			due->currency, due->port, due->until - due->from);
 		print_hex(&due->reservation, ID_BYTES);
+		if (due->waiver != DUE_FINAL)
+			printf(" waiver %d of window %" PRIu64, due->waiver,
+				due->window);
 		putchar('\n');
 	}
 	transitions_rollback(&transitions, (struct transitions_mark){0});

@@ -140,11 +140,9 @@ TEST(every_operation_with_every_role)
 	}
 
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++) {
-		/* A new operation gets its row when its version is frozen. */
-		if (rights[kind] == NULL && kind > OP_RENEW_CALENDAR)
-			continue;
 		if (!op_is_in_version(op_find(kind), test_protocol()))
 			continue;
+		assert_non_null(rights[kind]);
 		for (int i = 0; i < SIGNERS; i++) {
 			uint64_t code = try_kind(i, kind);
 

@@ -339,6 +339,24 @@ TEST(leaving_early_pays_no_time_twice)
 	}
 }
 
+/* The stay's window ends at minute 10, but the aircraft stays until minute 12.
+ */
+TEST(a_stay_is_paid_until_its_aircraft_has_left_early)
+{
+	GRANT(set_notice(WEST_TOWER, "west", 0));
+	struct booked stay = book_landing(30);
+	GRANT(set_price(WEST_TOWER, "west", "p", ""));
+	struct booked up = book_take_off(stay.start + 30 * MINUTE, 5);
+
+	land(&stay);
+	wait_until(stay.start + 10 * MINUTE);
+	GRANT(leave_early(ALICE, &up.id));
+	wait_until(stay.start + 12 * MINUTE);
+	GRANT(vacated(WEST_TOWER, "west", "b"));
+	assert_int_equal(
+		bill(&stay.id), 5000 + 100 * (test_protocol() < 3 ? 10 : 12));
+}
+
 TEST(leaving_early_from_a_free_stay)
 {
 	GRANT(set_price(WEST_TOWER, "west", "p", ""));

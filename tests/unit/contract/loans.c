@@ -296,12 +296,15 @@ TEST(its_landing_does_not_become_a_flight)
 
 TEST(a_former_hirers_word_hides_no_take_off_of_the_owner)
 {
-	if (test_protocol() < 3)
+	if (test_protocol() < 2)
 		skip();
 	lend();
 	assert_int_equal(book_x1(ALICE, "west", f->now, MINUTE, 2), 0);
 	struct id made_up = granted_id();
 	assert_int_equal(request_clearance(ALICE, &made_up, 1), 0);
+	if (test_protocol() < 3) /* only a cleared landing can go around */
+		assert_int_equal(
+			clear(WEST_TOWER, &made_up, MOVEMENT_ARRIVAL), 0);
 	assert_int_equal(go_around(ALICE, &made_up, NULL, NULL, 0, 0), 0);
 	assert_int_equal(lend_aircraft(BOB, "X1", NOBODY), 0);
 	next_block(HOUR);
@@ -309,7 +312,8 @@ TEST(a_former_hirers_word_hides_no_take_off_of_the_owner)
 	assert_int_equal(book_x1(BOB, "east", f->now + HOUR, MINUTE, 1), 0);
 	struct id up = granted_id();
 	assert_int_equal(departed(TOWER, "east", "b", NULL, "X1"), 0);
-	assert_int_equal(emergency(BOB, &up, NULL, NULL), 0);
+	assert_int_equal(emergency(BOB, &up, NULL, NULL),
+		test_protocol() < 3 ? REFUSAL_GROUNDED : 0);
 }
 
 /* The emergency leaves only an unseen landing, but the pad may still obey the
