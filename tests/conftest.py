@@ -59,12 +59,7 @@ def pytest_collection(session):
 
 
 def pytest_collection_modifyitems(config, items):
-    wanted = {"long": LONG, "writes": config.getoption("--write")}
-    unwanted = [
-        item
-        for item in items
-        if not all(wanted.get(mark.name, True) for mark in item.iter_markers())
-    ]
+    unwanted = [item for item in items if not LONG and item.get_closest_marker("long")]
     config.hook.pytest_deselected(items=unwanted)
     items[:] = [item for item in items if item not in unwanted]
 
