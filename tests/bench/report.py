@@ -387,11 +387,13 @@ TABLES = {
 # The figures of the README: the words after each one, in English and in Japanese.
 READMES = "README.md", "run/docs/README.ja.md"
 FIGURES = [
-    ((" ms after the request", " ミリ秒で着陸"), plain("new_flights", "landing_ms")),
-    ((" GB a month", " GB]"), plain("new_flights", "month_gb")),
-    ((" ms**", " ミリ秒で確定"), plain("near", "p50_ms")),
-    ((" verified answers", " 件**"), plain("perch_companies", "per_second")),
-    ((" of PostgreSQL's", " 倍**"), ratio("perch_companies", "postgresql_64", *RATE)),
+    ((" ms** without delay", " ミリ秒**（遅延なし）"), plain("near", "p50_ms")),
+    ((" ms** with distant", " ミリ秒**（遠隔ノード）"), plain("distant", "p50_ms")),
+    ((" requests/s** unbatched", " 件/秒**（バッチなし）"), plain("perch_64", "per_second")),
+    ((" requests/s** batched", " 件/秒**（バッチあり）"), plain("perch_companies", "per_second")),
+    ((" ms** on a mobile", " ミリ秒**（携帯回線）"), plain("new_flights", "landing_ms")),
+    ((" ms** on a satellite", " ミリ秒**（衛星回線）"), plain("new_far", "landing_ms")),
+    ((" requests/s, with 64", " 件/秒を処理"), plain("postgresql_64", "per_second")),
 ]
 
 
