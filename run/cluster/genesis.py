@@ -52,10 +52,9 @@ def curve_key(cluster: Cluster, name: str) -> str:
 
 
 def newest_protocol() -> int:
-    """Return the newest protocol version that the programs support. Release 1.0
-    prints none."""
+    """Return the newest protocol version that the programs support."""
     _, output = capture([BIN / "perch-wallet", "--version"])
-    return max(map(int, re.findall(r"^protocol version (\d+)", output, re.M)), default=1)
+    return max(map(int, re.findall(r"^protocol version (\d+)", output, re.M)))
 
 
 def first_protocol(cluster: Cluster) -> int:

@@ -146,7 +146,6 @@ groups:
           or perch_node_uptime_seconds
           and last_over_time(perch_node_uptime_seconds[1d] offset 36h))
           unless perch_node_backup_age_seconds
-          unless ignoring (release) perch_node_info{release=~"1[.][01][.].*"}
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.node }} has made no backup for 36 hours"
@@ -190,8 +189,8 @@ groups:
             says why it does not clear the aircraft.
           handbook: run/docs/operating/troubleshooting.md#an-aircraft-waits-for-its-landing-clearance
 
-      # The part after `or` is for controllers of release 1.1, which send the
-      # nodes no heartbeats.
+      # The part after `or` is for a controller that has never sent the nodes a
+      # heartbeat.
       - alert: PerchControllerDown
         expr: >-
           max without (cause) (perch_port_unready)

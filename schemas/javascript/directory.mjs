@@ -116,7 +116,7 @@ export async function learnEvaluators(network, known, deadline) {
   if (servers.length === 0)
     throw new NoAnswer(
       found.size > 0
-        ? "no evaluator has announced its address; start or upgrade one"
+        ? "no evaluator has announced its address; start one"
         : `too few nodes name the same evaluator. ${problems.join("; ")}`,
     );
 

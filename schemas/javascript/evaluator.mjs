@@ -436,18 +436,11 @@ export class Evaluator {
    */
   readWindow(name, {start, end}, least, deadline) {
     return this.#inTurn(async () => {
-      let window;
-      try {
-        window = await this.#ask("window_query", "window_proof", {
-          port: name,
-          start,
-          end,
-        });
-      } catch (error) {
-        if (!(error instanceof Refused)) throw error;
-        return this.#readAll(name, least, deadline); // see #askProof
-      }
-
+      const window = await this.#awaitProof(
+        this.#ask("window_query", "window_proof", {port: name, start, end}),
+        name,
+        least,
+      );
       const {header, port} = this.#openProof(window.proof, name, least);
       const sent = window.reservations;
       const missing = shownCount(window) - sent.length;
@@ -497,7 +490,11 @@ export class Evaluator {
    */
   async #renew(known, least, deadline) {
     const {name} = known.port;
-    const proof = await this.#askProof(name, least, known.live);
+    const {proof} = await this.#awaitProof(
+      this.#ask("first_query", "first_proof", {port: name, known: known.live}),
+      name,
+      least,
+    );
     const {header, port} = this.#openProof(proof, name, least);
     if (!same(proof.live, known.live)) return null;
     await this.#confirm(header, deadline);
@@ -528,7 +525,11 @@ export class Evaluator {
    * @param {number} deadline
    */
   async #readAll(name, least, deadline) {
-    const proof = await this.#askProof(name, least);
+    const proof = await this.#awaitProof(
+      this.#ask("proof_query", "proof", {port: name}),
+      name,
+      least,
+    );
     const {header, port} = this.#openProof(proof, name, least);
     const records = same(proof.live, EMPTY)
       ? []
@@ -565,17 +566,16 @@ export class Evaluator {
   }
 
   /**
+   * Return the answer to a query for a proof. A refusal counts only if the
+   * evaluator is current, and does not list the port.
+   * @template T
+   * @param {Promise<T>} answer
    * @param {string} name
    * @param {number} least
-   * @param {Uint8Array} [known] The hash of reservations that need no copy.
-   * @returns {Promise<Messages["proof"]>}
    */
-  async #askProof(name, least, known) {
+  async #awaitProof(answer, name, least) {
     try {
-      return known
-        ? (await this.#ask("first_query", "first_proof", {port: name, known}))
-            .proof
-        : await this.#ask("proof_query", "proof", {port: name});
+      return await answer;
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       // An evaluator that is behind lacks new ports, and at first all.

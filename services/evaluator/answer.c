@@ -108,8 +108,7 @@ static size_t find_of_operator(const struct evaluator *evaluator,
 		asked->after, out, LIST_MAX, more);
 }
 
-/* Find the history of a port, with the diversions to other ports. Clients of
- * 1.x take such an entry for a lie, and work until protocol version 3. */
+/* Find the history of a port, with the diversions to other ports. */
 static size_t find_of_port(const struct evaluator *evaluator,
 	const struct history_query *asked, struct history_entry out[LIST_MAX],
 	bool *more)
@@ -117,11 +116,9 @@ static size_t find_of_port(const struct evaluator *evaluator,
 	uint8_t own[ARCHIVE_PREFIX_MAX], left[ARCHIVE_PREFIX_MAX];
 	const struct view lists[] = {archive_prefix(own, 'p', asked->port),
 		archive_prefix(left, 'l', asked->port)};
-	bool has_diversions =
-		state_protocol(evaluator->newest->state).version >= 3;
 
-	return archive_find_merged(evaluator->archive, lists,
-		has_diversions ? 2 : 1, asked->after, out, LIST_MAX, more);
+	return archive_find_merged(evaluator->archive, lists, 2, asked->after,
+		out, LIST_MAX, more);
 }
 
 static enum err on_history(struct evaluator *evaluator,

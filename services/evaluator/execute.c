@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/format.h"
 #include "service/log.h"
-#include "service/release.h"
 #include "operators.h"
 
 void execute_close(struct evaluator *evaluator)
@@ -73,12 +73,8 @@ static enum err restore(struct evaluator *evaluator, char *why)
 			"another directory");
 		return err;
 	}
-	if (err == ERR_VERSION ||
-		(err == ERR_ROOT &&
-			release_may_be_draft(evaluator->replay.state))) {
-		snprintf(why, WHY_MAX,
-			"the stored state has the format of another release, "
-			"or " RELEASE_DRAFT_TEXT);
+	if (err == ERR_VERSION) {
+		snprintf(why, WHY_MAX, "the stored state " FORMAT_REFUSAL);
 		return err;
 	}
 	if (err != ERR_OK) {

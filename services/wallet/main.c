@@ -95,9 +95,6 @@ static void print_version(void)
 {
 	printf("perch %s\nprotocol version %d\n", PERCH_RELEASE,
 		PROTOCOL_NEWEST);
-	if (protocol_supported() > PROTOCOL_FROZEN)
-		printf("protocol version %u may still change\n",
-			protocol_supported());
 }
 
 /* Handle a command line without a command: --help, --version, or a mistake.

@@ -140,7 +140,7 @@ void roster_write_settings(FILE *file, const struct roster *roster,
 
 /* Write which faults the network withstands, and which it does not. */
 void roster_write_faults(FILE *file, const struct roster *roster);
-/* Write a warning if the protocol version is not frozen. */
+/* Write a warning if the protocol version is too old for flights. */
 void roster_warn_of_version(FILE *file, const struct roster *roster);
 /* Add the same to a JSON object, as numbers. */
 void roster_json_faults(struct json *json, const struct roster *roster);

@@ -160,12 +160,6 @@ void roster_warn_of_version(FILE *file, const struct roster *roster)
 				     "protocol version %u. Use it only to test "
 				     "an upgrade.\n"),
 			version);
-	else if (version > PROTOCOL_FROZEN)
-		fprintf(file,
-			TEXT(roster, "Protocol version %u is not frozen before "
-				     "the final release: a later build may be "
-				     "unable to read this ledger.\n"),
-			version);
 }
 
 void roster_json_faults(struct json *json, const struct roster *roster)

@@ -110,31 +110,14 @@ static time_t find_moment(
 	return early_fits ? early : late;
 }
 
-/* Release 1.1 has read what strptime takes, such as 2026-1-31T8:5. Return such
- * a text with its zeros, or any other text as it is. */
-static const char *with_zeros(char out[FORMATTED_MAX], const char *text)
-{
-	struct tm typed = {0};
-	const char *end = strptime(text, "%Y-%m-%dT%H:%M", &typed);
-
-	if (end != NULL && *end == ':')
-		end = strptime(end, ":%S", &typed);
-	if (end == NULL || *end != '\0')
-		return text;
-	strftime(out, FORMATTED_MAX, "%Y-%m-%dT%H:%M:%S", &typed);
-	return out;
-}
-
 /* Parse a local time like 2026-01-31T08:30. */
 static bool read_local(const struct wallet *wallet, const char *name,
 	const char *text, time_ms *out)
 {
 	struct written_time typed;
-	char padded[FORMATTED_MAX];
 
-	if (!written_time_parse(&typed, with_zeros(padded, text)) ||
-		typed.has_offset || typed.date == 0 ||
-		typed.of_day >= LOCAL_DAY_MS)
+	if (!written_time_parse(&typed, text) || typed.has_offset ||
+		typed.date == 0 || typed.of_day >= LOCAL_DAY_MS)
 		return false;
 
 	time_ms shown = typed.date + typed.of_day;

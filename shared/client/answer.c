@@ -304,6 +304,25 @@ static enum err check_subject(
 	return ERR_OK;
 }
 
+/* Check that lists which describe the same lines have the same length. */
+static enum err check_lists(
+	const struct perch *client, const struct request *request)
+{
+	const struct perch_flight_log *log =
+		&client->answer->message.flight_log;
+	const struct perch_statement *part = &client->answer->message.statement;
+
+	if (request->query.answer_type == MESSAGE_FLIGHT_LOG &&
+		(log->booked_by_count != log->flights_count ||
+			log->requested_by_count != log->flights_count ||
+			log->took_off_count != log->flights_count))
+		return ERR_LENGTH;
+	if (request->query.answer_type == MESSAGE_STATEMENT &&
+		part->signers_count != part->charges_count)
+		return ERR_LENGTH;
+	return ERR_OK;
+}
+
 static enum perch_event_type proof_event(const struct request *request)
 {
 	return request->proof_type == MESSAGE_WINDOW_PROOF ? PERCH_EVENT_WINDOW
@@ -403,6 +422,8 @@ enum err answer_read(struct perch *client, struct request *request,
 				request->query.answer_type, body);
 		if (err == ERR_OK)
 			err = check_subject(client, request);
+		if (err == ERR_OK)
+			err = check_lists(client, request);
 		if (err != ERR_OK ||
 			failover_on_answer(client, request, clock_monotonic()))
 			return err;

@@ -545,7 +545,6 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 		return;
 	}
 	convert_printable(conn->release, sizeof(conn->release), hello.release);
-	conn->takes_voter_set = hello_has_feature(&hello, "voter_set");
 	conn->state = PERCH_UP;
 	conn->round_trip = now - conn->hello_at;
 	conn->err = ERR_OK;
@@ -798,7 +797,7 @@ static enum err send_requests(struct perch *client, struct conn *conn,
 		return bus_send(conn->request_socket, &frames[1], 1);
 	}
 	frames[1] = count > 1 ? bundle_of(client, requests, count)
-			      : request_frame(client, first, conn);
+			      : request_frame(client, first);
 	return bus_send(conn->request_socket, frames, 2);
 }
 

@@ -43,7 +43,6 @@ struct conn {
 	enum err err;
 	char why[PERCH_WHY_MAX];
 	char release[PERCH_NAME_MAX + 1];
-	bool takes_voter_set; /* its hello has the feature `voter_set` */
 	struct bus_socket *request_socket;
 	bool has_moved; /* the node has another address than that socket */
 	uint64_t hello_id;

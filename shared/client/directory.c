@@ -176,8 +176,8 @@ static bool add_next(struct perch *client)
 	return true;
 }
 
-/* Nodes that name no evaluator at all have lost the setting, or were rolled
- * back to an old release. That must not close a working port. */
+/* Nodes that name no evaluator at all have lost the setting. That must not
+ * close a working port. */
 static void remove_unlisted(struct perch *client, time_ms now)
 {
 	const struct directory_entry *entry;
@@ -389,14 +389,10 @@ void directory_on_answer(
 {
 	struct directory_list *list = &conn->list;
 	struct evaluators answer;
-	struct refused refused;
 	struct endpoint endpoint;
 
 	list->count = 0;
-	list->is_answered = list->is_old =
-		envelope->type == MESSAGE_REFUSED &&
-		refused_decode(&refused, envelope->body) == ERR_OK &&
-		err_from_name(refused.code, ERR_BUSY) == ERR_TYPE;
+	list->is_answered = false;
 	if (envelope->type != MESSAGE_EVALUATORS ||
 		evaluators_decode(&answer, envelope->body) != ERR_OK)
 		return;
@@ -425,12 +421,6 @@ const char *perch_why_no_evaluator(const struct perch *client)
 {
 	if (!client->directory.names_none)
 		return NULL;
-	for (size_t i = 0; i < client->net.node_count; i++) {
-		if (list_of(client, i)->is_old)
-			return N_("nodes of release 1.1 or older name no "
-				  "evaluator; upgrade them, or give "
-				  "--evaluator KEY@tcp://host:port");
-	}
 	return N_("the nodes name no evaluator; add its enrolled key to each "
 		  "node's setting evaluator-key, or give --evaluator "
 		  "KEY@tcp://host:port");

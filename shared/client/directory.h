@@ -22,7 +22,6 @@ struct directory_list {
 	time_ms pause_ms; /* until the next query, if something is missing */
 	bool was_tried;   /* a query has ended, with or without an answer */
 	bool is_answered;
-	bool is_old; /* the node's release lacks the query */
 	size_t count;
 	struct directory_entry {
 		struct key key;

@@ -88,11 +88,9 @@ static size_t name_voters(const struct perch *client,
 }
 
 /* After a change of the voters, name them in a query for a certificate. The
- * node would otherwise have to gather signatures that count for any voters. A
- * node of release 1.x refuses that field. If the user asks for a certificate,
- * somebody with other voters may verify it. */
-struct view request_frame(struct perch *client, const struct request *request,
-	const struct conn *conn)
+ * node would otherwise have to gather signatures that count for any voters. If
+ * the user asks for a certificate, somebody with other voters may verify it. */
+struct view request_frame(struct perch *client, const struct request *request)
 {
 	struct view frame =
 		view_of(request->query.frame, request->query.frame_size);
@@ -100,7 +98,6 @@ struct view request_frame(struct perch *client, const struct request *request,
 	struct envelope query;
 
 	if (client->net.max_faulty == 0 || client->net.changed == 0 ||
-		!conn->takes_voter_set ||
 		(request->purpose == REQUEST_USER && !request->checking) ||
 		envelope_open_unverified(&query, frame) != ERR_OK)
 		return frame;

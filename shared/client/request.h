@@ -117,8 +117,7 @@ MUST_CHECK enum err request_new_tx(struct perch *client, struct request **out);
 void request_set_body(
 	struct perch *client, struct request *request, struct view body);
 /* Return the frame to send to this node. It may be in client->scratch. */
-struct view request_frame(struct perch *client, const struct request *request,
-	const struct conn *conn);
+struct view request_frame(struct perch *client, const struct request *request);
 /* Return the request with this id, or NULL if it has ended. */
 struct request *request_find(struct perch *client, uint64_t id);
 /* Withdraw a request from its node. Send it again at not_before or later. */

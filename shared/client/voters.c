@@ -157,19 +157,17 @@ void readiness_read_flight(struct readiness_reader *reader,
 static struct perch_port_readiness entry_of(
 	const struct perch_readiness *answer, size_t index)
 {
-	return answer != NULL && index < answer->ports_count
-		       ? answer->ports[index]
-		       : (struct perch_port_readiness){0};
+	return index < answer->ports_count ? answer->ports[index]
+					   : (struct perch_port_readiness){0};
 }
 
-/* `answer` is NULL for an older node, which has no port's heartbeats. */
 static void add_votes(
 	struct readiness_reader *reader, const struct perch_readiness *answer)
 {
 	size_t first = reader->is_flight ? READINESS_DESTINATION : 0;
 
 	/* A flight to a field needs no port. */
-	if (reader->is_flight && answer != NULL && answer->ports_count == 0)
+	if (reader->is_flight && answer->ports_count == 0)
 		readiness_vote(
 			&reader->votes[READINESS_TAKE_OFF], READINESS_READY);
 	else if (reader->is_flight)
@@ -212,14 +210,13 @@ bool readiness_on_event(struct readiness_reader *reader, struct perch *client,
 	const struct perch_event *event)
 {
 	struct voters_round *round = &reader->round;
-	bool is_answer = event->type == PERCH_EVENT_READINESS;
 
 	if (!voters_take(round, event))
 		return false;
-	if (!is_answer && event->err != PERCH_ERR_TYPE)
+	if (event->type != PERCH_EVENT_READINESS)
 		return true;
 
-	add_votes(reader, is_answer ? event->readiness : NULL);
+	add_votes(reader, event->readiness);
 	reader->weight += voters_weight(client, event->node);
 	if (may_start(reader, client))
 		voters_cancel(round, client);

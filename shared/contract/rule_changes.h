@@ -20,10 +20,9 @@
 
 #include "contract/state.h"
 
-/* Version 1 is that of release 1.0, and version 2 that of release 1.1. A
- * version above PROTOCOL_FROZEN may still change, so no program chooses or
- * recommends it by itself. */
-enum { PROTOCOL_FROZEN = 2, PROTOCOL_NEWEST = 3 };
+/* Version 1 is that of release 1.0, version 2 that of release 1.1, and version
+ * 3 that of release 2.0.0-rc.1. */
+enum { PROTOCOL_NEWEST = 3 };
 
 /* X(name, first version, the rule from that version on) */
 #define RULE_CHANGES(X)                                                        \

@@ -104,17 +104,12 @@ static const char *state_word(const struct perch_logged_flight *line)
 		       : listing_state_name(line->state);
 }
 
-/* An evaluator of release 1.0 names no signers. */
 static void write_signers(
 	FILE *out, const struct perch_flight_log *part, size_t index)
 {
-	static const struct perch_logged_signer unknown;
-	const struct perch_logged_signer *booked =
-		index < part->booked_by_count ? &part->booked_by[index]
-					      : &unknown;
+	const struct perch_logged_signer *booked = &part->booked_by[index];
 	const struct perch_logged_signer *requested =
-		index < part->requested_by_count ? &part->requested_by[index]
-						 : &unknown;
+		&part->requested_by[index];
 
 	write_hex(out, booked->has_key, &booked->key, sizeof(booked->key));
 	csv_cell(out, booked->label);
@@ -123,16 +118,14 @@ static void write_signers(
 	csv_cell(out, requested->label);
 }
 
-/* Only a landing has the flight's duration, so the column can be summed. An
- * evaluator of release 1.0 names no take-off. */
+/* Only a landing has the flight's duration, so the column can be summed. */
 static void write_local_times(
 	FILE *out, const struct perch_flight_log *part, size_t index)
 {
 	const struct perch_logged_flight *line = &part->flights[index];
 	const int64_t times[] = {
 		line->start, line->end, line->departed, line->landed};
-	int64_t took_off =
-		index < part->took_off_count ? part->took_off[index] : 0;
+	int64_t took_off = part->took_off[index];
 	char text[32];
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++)

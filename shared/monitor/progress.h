@@ -60,7 +60,7 @@ bool progress_may_stop(const struct model *model, char text[PROGRESS_TEXT_SIZE],
 struct protocol_offer {
 	uint64_t version; /* the one in force */
 	uint64_t planned, planned_from;
-	uint64_t available; /* a later, frozen one that all nodes support */
+	uint64_t available; /* a later one that all nodes support */
 };
 struct protocol_offer progress_protocol(
 	const struct model *model, const struct perch_network *network);

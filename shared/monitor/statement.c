@@ -126,13 +126,6 @@ const char *charge_evidence(
 	return out;
 }
 
-const struct perch_key *statement_signer(
-	const struct perch_statement *part, size_t index)
-{
-	return index < part->signers_count ? &part->signers[index]
-					   : &part->charges[index].operator_key;
-}
-
 static void write_line(FILE *out, const struct perch_charge *charge,
 	const struct perch_key *signer)
 {
@@ -200,7 +193,7 @@ bool statement_take(struct statement_reader *reader,
 	if (out != NULL && reader->place.size == 0)
 		fputs(header, out);
 	for (size_t i = 0; out != NULL && i < part->charges_count; i++)
-		write_line(out, &part->charges[i], statement_signer(part, i));
+		write_line(out, &part->charges[i], &part->signers[i]);
 
 	return listing_advance(&reader->place, part->next, PLACE_SIZE);
 }

@@ -45,9 +45,6 @@ enum payment {
 };
 enum { EVIDENCE_SIZE = 96 };
 
-/* Return the key that has signed the transaction of a part's line. */
-const struct perch_key *statement_signer(
-	const struct perch_statement *part, size_t index);
 /* Return the amount that is due, open or disputed. */
 uint64_t charge_amount(const struct perch_charge *charge);
 /* Format a disputed line's reason and the time in doubt, as an interval of ISO

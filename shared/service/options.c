@@ -136,11 +136,8 @@ static _Noreturn void refuse_key(
 	char hint[NEAREST_TEXT_SIZE];
 	bool japanese = uses_japanese();
 
-	for (const struct setting *s = options->settings; s->name != NULL;
-		s++) {
-		if (s->doc != NULL)
-			nearest_offer(&nearest, view_text(s->name));
-	}
+	for (const struct setting *s = options->settings; s->name != NULL; s++)
+		nearest_offer(&nearest, view_text(s->name));
 
 	fprintf(stderr, "%s: ", options->program);
 	if (where == NULL)
@@ -177,7 +174,7 @@ static const char file_settings[] =
 	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
 	"keep-gb key lang listen log-level lost-after "
 	"mavlink-aircraft mavlink-beacon mavlink-buttons mavlink-key "
-	"mavlink-listen mavlink-pads mavlink-radius mavlink-system "
+	"mavlink-listen mavlink-radius mavlink-system "
 	"mavlink-vehicles max-hourly max-price "
 	"mine miners mqtt-broker mqtt-ca mqtt-cert "
 	"mqtt-devices mqtt-key mqtt-password mqtt-telemetry mqtt-user "
@@ -424,8 +421,6 @@ void options_read(struct options *options, int argc, char **argv)
 		table[i].doc = options->settings[i].doc;
 		if (options->settings[i].optional)
 			table[i].flags = OPTION_ARG_OPTIONAL;
-		if (options->settings[i].doc == NULL)
-			table[i].flags |= OPTION_HIDDEN;
 	}
 
 	if (options->has_config) {

@@ -20,8 +20,6 @@ struct setting {
 	 * then has all arguments, separated by spaces. A path may have spaces,
 	 * so those of "FILE..." are separated by newlines. */
 	const char *argument;
-	/* NULL: the setting is retired. --help leaves it out, and the program
-	 * only reads it to name its replacement. */
 	const char *doc;
 	const char *value; /* the default or NULL, until the setting is read */
 	bool required;     /* must be set and not empty */

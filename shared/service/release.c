@@ -16,12 +16,3 @@ bool release_lacks(const char *release, uint64_t version)
 		version = PROTOCOL_NEWEST;
 	return strverscmp(release, first[version]) < 0;
 }
-
-bool release_may_be_draft(const struct state *state)
-{
-	uint64_t height = state_height(state);
-
-	return state_protocol_at(state, height + 1) > PROTOCOL_FROZEN &&
-	       (height == 0 || state_port_count(state) == 0 ||
-		       state_protocol(state).version <= PROTOCOL_FROZEN);
-}

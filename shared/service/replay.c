@@ -8,7 +8,6 @@
 #include "base/hex.h"
 #include "contract/snapshot.h"
 #include "service/memory.h"
-#include "service/release.h"
 
 enum {
 	JOURNAL_BYTES = CHAIN_JOURNAL_BYTES_MIN,
@@ -190,11 +189,6 @@ enum err replay_block(struct replay *replay, struct view bytes,
 			"with block %llu the ledger has a protocol version "
 			"that this release does not support. Install a newer "
 			"one",
-			(unsigned long long)block->header.height);
-	else if (err == ERR_ROOT && release_may_be_draft(replay->state))
-		snprintf(alarm, REPLAY_ALARM_MAX,
-			"block %llu failed verification, probably because it "
-			"has " RELEASE_DRAFT_TEXT,
 			(unsigned long long)block->header.height);
 	else if (err != ERR_OK)
 		what = err == ERR_ROLE

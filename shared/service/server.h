@@ -24,8 +24,8 @@ struct origin {
 	bool is_compact;   /* request and answer are compact frames */
 	bool takes_proofs; /* the connection's hello had the feature `proofs` */
 	bool takes_certificates; /* likewise, `certificates` */
-	/* Its hello lacked the feature `voter_set`, as that of release 1.x. It
-	 * cannot read a statement that names one. */
+	/* Its hello lacked the feature `voter_set`, so it cannot read a
+	 * statement that names one. */
 	bool lacks_voter_set;
 };
 

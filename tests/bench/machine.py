@@ -16,10 +16,8 @@ TIMEOUT_S = 300
 
 
 def program(name, programs=BIN):
-    """Return a program of the build whose bin is `programs`. Up to release 1.1.0,
-    the benchmarks' programs are in bin, too."""
-    path = programs.resolve().parent / "tests" / name
-    return path if path.exists() else programs / name
+    """Return a benchmark's program of the build whose bin is `programs`."""
+    return programs.resolve().parent / "tests" / name
 
 
 def refuse_quick_build(programs):

@@ -20,7 +20,7 @@ def checkout(text):
     if not machine.program("perch-load", Path(text, "build/release/bin")).exists():
         raise argparse.ArgumentTypeError(
             f"{text} has no perch-load in build/release; name a checkout of Perch, and run "
-            "`run/build.sh bench` there (up to 1.1.0: `run/build.sh programs`)"
+            "`run/build.sh bench` there"
         )
     machine.refuse_quick_build(Path(text, "build/release/bin"))
     return Path(text).resolve()

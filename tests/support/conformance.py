@@ -604,7 +604,7 @@ def attached_other_chain(world):
 
 
 def proof_in_answer(world):
-    """Nodes answer without a proof, as those of release 1.0 do, and then with one.
+    """Nodes answer without a proof, and then with one.
     It asks for the certified block only in the first case.
     section 8: the proof in an answer."""
 

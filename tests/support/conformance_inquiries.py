@@ -6,16 +6,16 @@ import lies
 import pyclient
 from cluster import until
 from conformance_world import Client
-from lying_evaluator import LyingEvaluator, as_release_1_0
+from lying_evaluator import LyingEvaluator
 from pyclient import pack, unpack
 
 
-def inquires(world, lie, may_end=True, ask=None):
+def inquires(world, lie, may_end=True):
     """The client must print the one reservation of a window."""
     slot = world.free_slot("kansai")
     _, result = world.do("bob", "op_reserve", **slot)
     with (
-        LyingEvaluator(world.cluster, lie, ask) as evaluator,
+        LyingEvaluator(world.cluster, lie) as evaluator,
         Client(
             world, "inquire", evaluator.option[1], "kansai", slot["start"], slot["end"]
         ) as client,
@@ -70,20 +70,6 @@ def hidden_reservation(world):
     It ends without an answer.
     section 8: the proof of a port, step 7."""
     inquires(world, hide)
-
-
-def old_evaluator(world):
-    """The evaluator is of release 1.0, and refuses to prove a window.
-    It prints the reservation.
-    section 8: the proof of a window."""
-    inquires(world, lambda *_: None, may_end=False, ask=as_release_1_0)
-
-
-def hidden_by_old_evaluator(world):
-    """The evaluator refuses to prove a window, and then leaves the reservations out.
-    It ends without an answer.
-    section 8: the proof of a port, step 7."""
-    inquires(world, hide, ask=as_release_1_0)
 
 
 def hidden_window(world):
@@ -159,9 +145,7 @@ def old_proof(world):
 
 INQUIRING = (
     honest_evaluator,
-    old_evaluator,
     hidden_reservation,
-    hidden_by_old_evaluator,
     hidden_window,
     false_proof,
     false_state,

@@ -29,7 +29,7 @@ class Conduct:
 
     told = 0
     times = 1  # honest gates wait until the lie was told so often
-    drops_proofs = False  # sends each answer of `tx_proofs` alone, as release 1.0 does
+    drops_proofs = False  # sends each answer of `tx_proofs` alone
 
     def answer(self, name, query):
         """Return (name, fields) to answer a request without the node."""

@@ -9,11 +9,6 @@ from zmq.utils import z85
 import pyclient
 
 
-def as_release_1_0(name, _):
-    """As `ask`, this refuses the proof of a window."""
-    return "type" if name == "window_query" else None
-
-
 class LyingEvaluator:
     """lie(name, fields) changes an answer in place. `heard` has each query as
     (name, fields), and `option` makes a wallet ask this evaluator. ask(name, fields)

@@ -114,7 +114,7 @@ def wallet_command(request, options, selected, path):
         values |= {"on": "mon-sun", "until": f"{date_of(request['last_date']):%F}"}
         command += " --all-or-none" * ("skip-days" not in options)
 
-    # The commands of release 1.1 keep their defaults.
+    # The commands differ in their defaults.
     nights, pads = "hold-nights" in options, "change-pads" in options
     if action in ("book", "import", "amend"):
         command += " --free-nights" * (not nights) + " --change-pads" * pads

@@ -518,7 +518,7 @@ def test_votes_name_their_voters():
 
         old = reserve(10)
         assert named(old) == first
-        assert named(reserve(20), world.link(leader, features=[])) == [], "as release 1.x"
+        assert named(reserve(20), world.link(leader, features=[])) == []
         running.wallet(
             "authority",
             f"set-node --name {leaves} --role none --node-key",
@@ -538,6 +538,6 @@ def test_votes_name_their_voters():
         last = reserve(70)
         running.script("kill", *others[:2])
         assert named(last) == present
-        # But release 1.x cannot read them.
+        # But a client without the feature cannot read them.
         old_link = world.link(leader, features=[])
         expect_refused("signers", lambda: named(last, old_link))

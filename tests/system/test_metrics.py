@@ -63,12 +63,10 @@ PROGRAMS = [
 DAY = 86400
 UPTIME = 'perch_node_uptime_seconds{node="x"}'
 BACKUP = 'perch_node_backup_age_seconds{node="x"}'
-RELEASE = 'perch_node_info{node="x",release="%s"}'
 BACKUPS = [
     ({UPTIME: 9 * DAY, BACKUP: DAY}, None),
     ({UPTIME: 60, BACKUP: 2 * DAY}, "PerchBackupOld"),
-    ({UPTIME: 2 * DAY, RELEASE % "1.2.0": 1}, "PerchBackupOld"),
-    ({UPTIME: 2 * DAY, RELEASE % "1.1.0": 1}, None),  # it reports no backup
+    ({UPTIME: 2 * DAY}, "PerchBackupOld"),
 ]
 
 

@@ -129,7 +129,7 @@ def test_after_pruning():
         for name in names:
             renew(cluster, name)
 
-        # A node of release 1.0 needs the certificate of the snapshot's block.
+        # The snapshot's block has a certificate.
         first = first_height(alice, names[0])
         until(
             lambda: ask(alice, names[0], "certificate_query", height=first - 1),

@@ -143,14 +143,13 @@ def test_protocol_version():
     for option, version in ("", 3), (" protocol-version=1", 1), (" protocol-version=3", 3):
         with folder() as base:
             printed = make(base, LIST.replace("islands", "islands" + option))[1]
-            assert ("is not frozen" in printed) == (version == newest), printed
             assert ("cannot fly" in printed) == (version < newest), printed
             genesis = (base / "islands/genesis.zpl").read_text()
             assert f"protocol-version = {version}\n" in genesis, genesis
 
     with folder() as base:
-        _, out, err = make(base, LIST.replace("islands", "islands protocol-version=3"), "--json")
-        assert "is not frozen" in err and "is not frozen" not in out, out + err
+        _, out, err = make(base, LIST.replace("islands", "islands protocol-version=2"), "--json")
+        assert "cannot fly" in err and "cannot fly" not in out, out + err
 
 
 def test_safe_defaults():

@@ -113,19 +113,3 @@ def test_wrong_requests(cluster):
     cluster.web.refuses(404, "GET", f"/api/v1/places?reservation={none}&wallet={key}")
     cluster.wallet("alice", "places", none, code=1)
     assert cluster.try_wallet("alice", "go-around --to kansai/B --for 2m", none)[0] == 2
-    code, _, error = cluster.try_wallet("alice", "fly --mavlink-pads haneda/A@35.5:139.7")
-    assert code == 2 and "set-pad" in error
-
-
-def test_a_file_with_the_retired_list_of_pads_flies_no_mission(cluster, tmp_path):
-    path = tmp_path / "old.conf"
-    path.write_text("mavlink-pads = haneda/A@35.5:139.7\n")
-    code, _, error = run(
-        cluster.programs / "perch-wallet",
-        "fly",
-        "--mavlink=127.0.0.1:9",
-        "--aircraft=JA1",
-        "--config",
-        str(path),
-    )
-    assert code == 2 and "set-pad" in error, error

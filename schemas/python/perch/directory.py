@@ -71,7 +71,7 @@ def learn_evaluators(network: Network, known: list[Server], deadline: float) -> 
     if known:
         return known
     if found:
-        raise NoAnswer("no evaluator has announced its address; start or upgrade one")
+        raise NoAnswer("no evaluator has announced its address; start one")
     if needs_more:
         raise NoAnswer(f"too few nodes name the same evaluator. {explain(problems)}")
     raise NoEvaluator(

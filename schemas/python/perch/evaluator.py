@@ -24,7 +24,8 @@ T = TypeVar("T")
 # Other refusals are about the evaluator, such as its alarm.
 WRONG_QUERY = {"not_found", "exists", "length", "time", "text", "encoding"}
 # An evaluator keeps one timetable for each connection, and these replace it.
-PAGED = ("first_query", "proof_query", "timetable_query", "window_query")
+PROOFS = {"first_query": "first_proof", "proof_query": "proof", "window_query": "window_proof"}
+PAGED = (*PROOFS, "timetable_query")
 UNPROVED = {"quote": "quote_answer", "simulate": "simulate"}  # the answers that find() reads
 LANES_MAX = 8  # connections to an evaluator
 RELEARN_S = 1  # between queries to the nodes while no evaluator answers
@@ -264,20 +265,13 @@ class Evaluator:
     ) -> Timetable:
         """Return a port, proved by a block that is not below `least`. It has all
         live reservations that overlap [start, end) or the port's buffers."""
-        window: Fields = {}
         with self.lane(deadline) as lane:
-            with contextlib.suppress(Refused):  # see ask_proof()
-                window = self.links.ask(
-                    lane, "window_query", "window_proof", port=name, start=start, end=end
-                )
-            if window:
-                header, port = self.open_proof(window["proof"], name, least)
-                records = window["reservations"]
-                last = records[-1]["start"] if records else -1
-                rest = self.read_timetable(lane, name, header["height"], deadline, last)
-                records += itertools.islice(rest, max(0, shown_count(window) - len(records)))
-        if not window:
-            return self.read_port(name, least, deadline)
+            window = self.ask_proof(lane, "window_query", name, least, start=start, end=end)
+            header, port = self.open_proof(window["proof"], name, least)
+            records = window["reservations"]
+            last = records[-1]["start"] if records else -1
+            rest = self.read_timetable(lane, name, header["height"], deadline, last)
+            records += itertools.islice(rest, max(0, shown_count(window) - len(records)))
 
         gap = port["before"] + port["after"]
         check_window(window, records, header["time"], start - gap, end + gap)
@@ -287,7 +281,7 @@ class Evaluator:
     def read_port(self, name: str, least: int, deadline: float) -> Timetable:
         """Return a whole port, proved by a block that is not below `least`."""
         with self.lane(deadline) as lane:
-            proof = self.ask_proof(lane, name, least)
+            proof = self.ask_proof(lane, "proof_query", name, least)
             header, port = self.open_proof(proof, name, least)
             records = list(self.read_timetable(lane, name, header["height"], deadline))
 
@@ -302,10 +296,8 @@ class Evaluator:
     ) -> Timetable:
         """Return a whole port. Read its reservations only if they have changed."""
         if known:
-            with contextlib.suppress(Refused), self.lane(deadline) as lane:  # see ask_proof()
-                first = self.links.ask(
-                    lane, "first_query", "first_proof", port=name, known=known.live
-                )
+            with self.lane(deadline) as lane:
+                first = self.ask_proof(lane, "first_query", name, least, known=known.live)
                 header, port = self.open_proof(first["proof"], name, least)
                 if first["proof"]["live"] == known.live:
                     self.confirm(header, deadline)
@@ -352,9 +344,9 @@ class Evaluator:
             raise NoAnswer(f"no node has its block {height}") from refused
         verify(statement["hash"] == header["hash"], "a block that the voters have not signed")
 
-    def ask_proof(self, lane: Server, name: str, least: int) -> Fields:
+    def ask_proof(self, lane: Server, rule: str, name: str, least: int, **fields: Any) -> Fields:
         try:
-            return self.links.ask(lane, "proof_query", "proof", port=name)
+            return self.links.ask(lane, rule, PROOFS[rule], port=name, **fields)
         except Refused:
             # An evaluator that is behind lacks new ports, and at first all.
             ports = self.links.ask(self.server, "ports_query", "ports", prefix=name)

@@ -123,9 +123,9 @@ void world_draw_settings(
 	setup_members(world->setup, voters, learners);
 
 	/* Three of five networks begin with protocol version 1, and half of all
-	 * end with the frozen version, which is the one in use. */
+	 * end with version 2. */
 	world->setup->last_protocol =
-		world->seed % 2 == 0 ? PROTOCOL_NEWEST : PROTOCOL_FROZEN;
+		world->seed % 2 == 0 ? PROTOCOL_NEWEST : 2;
 	world->setup->genesis->protocol_version =
 		world->seed % 5 < 3 ? 1 : world->setup->last_protocol;
 	world->setup->genesis->max_faulty = options->byzantine;

@@ -12,13 +12,13 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/format.h"
 #include "base/hex.h"
 #include "clock/clock.h"
 #include "contract/snapshot.h"
 #include "replica/restore.h"
 #include "service/log.h"
 #include "service/memory.h"
-#include "service/release.h"
 
 enum {
 	REPAIRS_MAX = 8,
@@ -275,12 +275,6 @@ static void explain_block(const struct io *io,
 			"the log in %s belongs to another network or chain; "
 			"use the genesis that wrote it, or another directory",
 			io->config.directory);
-	else if (verdict->err == ERR_ROOT &&
-		 release_may_be_draft(io_ledger(io)))
-		snprintf(why, 300,
-			"block %llu in %.80s has " RELEASE_DRAFT_TEXT,
-			(unsigned long long)verdict->height,
-			io->config.directory);
 	else
 		snprintf(why, 300,
 			"block %llu of the log in %s does not replay (%s); "
@@ -338,9 +332,7 @@ static bool obey(
 		return repair_log(io, height, verdict->err, why);
 
 	case RESTORE_BAD_SNAPSHOT:
-		snprintf(why, 300,
-			"the snapshot in %.60s has the format of another "
-			"release, or " RELEASE_DRAFT_TEXT,
+		snprintf(why, 300, "the snapshot in %.60s " FORMAT_REFUSAL,
 			directory);
 		break;
 	case RESTORE_BAD_BLOCK:

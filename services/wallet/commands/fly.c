@@ -77,7 +77,6 @@ static const struct setting own[] = {
 		"listen for an autopilot on this UDP address, like "
 		"127.0.0.1:14551, and book and clear its mission; needs "
 		"--aircraft"},
-	{"mavlink-pads", "LIST"}, /* retired */
 	{"mavlink-key", "FILE",
 		"file with the aircraft's signing passphrase, or its key as 64 "
 		"hex digits"},
@@ -435,18 +434,6 @@ static bool has_autopilot(const struct wallet *wallet)
 	return true;
 }
 
-/* A pad that only this list names would be a field, where nothing is held. */
-static void check_retired(const struct wallet *wallet, bool is_mission)
-{
-	if (options_was_given(&wallet->options, "mavlink-pads") ||
-		(is_mission && wallet_text(wallet, "mavlink-pads") != NULL))
-		wallet_refuse(wallet, "--mavlink-pads",
-			"the ledger has the pads' positions now; let each "
-			"port's owner run `perch-wallet set-pad`, check them "
-			"with `perch-wallet inquire`, and then remove this "
-			"setting, also from the configuration file");
-}
-
 static void check_policy(const struct wallet *wallet, bool is_mission)
 {
 	if (wallet_text(wallet, "divert") == NULL)
@@ -468,7 +455,6 @@ static int run_command(struct wallet *wallet)
 	static struct fly fly;
 	int code;
 
-	check_retired(wallet, is_mission);
 	check_policy(wallet, is_mission);
 	if (path != NULL)
 		clearance_check_path(wallet, path);

@@ -253,7 +253,7 @@ static int print_statement(
 		for (size_t i = 0; i < last->charges_count; i++) {
 			if (!run->csv)
 				print_charge(run, &last->charges[i],
-					statement_signer(last, i));
+					&last->signers[i]);
 			add_up(run, &last->charges[i]);
 		}
 	} while (statement_take(reader, last, run->csv ? stdout : NULL));

@@ -7,7 +7,6 @@
  * evaluator's owner can block an upgrade.
  */
 #include "wallet/lookup.h"
-#include "contract/rule_changes.h"
 #include "wallet/policy.h"
 
 #include <stdio.h>
@@ -47,13 +46,8 @@ static const char *find_outdated_node(struct wallet *wallet, uint64_t version)
 	for (size_t i = 0; i < network->node_count; i++) {
 		const struct perch_chain_status *chain =
 			lookup_status(wallet, i);
-		struct perch_node_info info;
 
-		/* Release 1.2.0-rc.1 reports version 3, but has a draft of it.
-		 */
-		if (chain == NULL || !is_ready(chain, version) ||
-			!perch_node_at(wallet->client, (int)i, &info) ||
-			release_lacks(info.release, version))
+		if (chain == NULL || !is_ready(chain, version))
 			return network->nodes[i].name;
 	}
 	return NULL;
@@ -175,9 +169,8 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
 
-/* Pages of 1.x stop at the planned block, also while the version waits, and the
- * new desk signs nothing until then. So a pilot who flies with the desk would
- * see no clearance. Return 0, or the exit code. */
+/* The ledger begins version 3 only when no aircraft may be in the air, so a
+ * plan could wait unnoticed. Return 0, or the exit code. */
 static int check_flights(struct wallet *wallet)
 {
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
@@ -189,11 +182,12 @@ static int check_flights(struct wallet *wallet)
 			return wallet_print_error(wallet, EXIT_REFUSED,
 				"not_ready",
 				wallet_localize(wallet,
-					"an aircraft may be in the air, and "
-					"the desk stops at the planned block. "
-					"Wait until it has landed, or give "
-					"--force if no pilot flies with the "
-					"desk"));
+					"an aircraft may be in the air, so the "
+					"new version cannot begin. Give "
+					"--force "
+					"to plan the version anyway; each node "
+					"then logs the flights that it waits "
+					"for"));
 	}
 	return wallet_check_signal(wallet);
 }
@@ -207,13 +201,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	if (wallet_text(wallet, "height") != NULL)
 		height = options_number(
 			&wallet->options, "height", 1, INT64_MAX >> 10);
-	if (version > PROTOCOL_FROZEN && version <= PROTOCOL_NEWEST)
-		fprintf(stderr,
-			wallet_localize(wallet,
-				"Protocol version %u is not frozen before the "
-				"final release: a later build may be unable to "
-				"read this ledger.\n"),
-			(unsigned)version);
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVERY_NODE);
 	code = version == 0 ? EXIT_GRANTED : wait_until_ready(wallet, version);
@@ -238,7 +225,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 
 /* The ledger grants a cancellation also if nothing is planned. That happens
  * when the cancellation's own block begins a version that has waited. The
- * authority must not believe then that the old clients still work. */
+ * wallet must not report success then. */
 static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	bool cancels = options_number(&wallet->options, "protocol-version", 0,
@@ -254,8 +241,7 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 		wallet_localize(wallet,
 			"nothing was cancelled: no version is planned, so it "
 			"may be in force already. Check protocol_version in "
-			"`perch-observer --status --json`. If it has risen, "
-			"upgrade controllers, pages and wallets now"));
+			"`perch-observer --status --json`"));
 	return wallet_close(wallet, code);
 }
 

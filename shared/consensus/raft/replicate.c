@@ -139,7 +139,7 @@ void raft_peer_send_commit(
 	uint64_t known =
 		max(peer->sent_commit, min(durable, peer->sent_durable));
 	/* A peer that needs other followers for a quorum may get no
-	 * RAFT_PEER_ACK, or ignore it, as release 1.0 does. */
+	 * RAFT_PEER_ACK. */
 	bool needs_commit = !peer->counts &&
 			    min(r->commit, peer->next - 1) > peer->sent_commit;
 

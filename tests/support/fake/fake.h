@@ -119,6 +119,7 @@ struct fake {
 	 * evidence. */
 	struct view certificate, evidence;
 	struct view chunk, simulated;
+	struct view flight_log; /* body of the answer to a flight log query */
 	struct evaluators evaluators; /* those that the node names */
 	size_t blocks_max;     /* block limit of an answer; 0: all that fit */
 	uint64_t first_height; /* height of the oldest block on this node */
@@ -127,7 +128,7 @@ struct fake {
 	uint64_t since;
 	bool lacks_txs; /* the node finds no transaction */
 	bool keeps_txs; /* the node has them on disk, and in no block */
-	/* Each final status comes in `tx_proofs`; else as from release 1.0. */
+	/* Each final status comes in `tx_proofs`; else as `tx_status`. */
 	bool attaches_proofs;
 	/* Number of blocks that this evaluator has not executed yet. It
 	 * executes one after each history query. */

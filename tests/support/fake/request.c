@@ -673,7 +673,7 @@ static void on_aircraft(
 			aircraft_owner_encode(body, sizeof(body), &owner)));
 }
 
-/* Answer as an evaluator does that is older than the query. */
+/* Refuse a query that this fake does not implement. */
 static void on_unknown(
 	struct fake *fake, const struct bus_message *to, struct view request)
 {
@@ -772,6 +772,8 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_PROOF_QUERY, NULL, MESSAGE_PROOF, fake->proof},
 		{MESSAGE_EVIDENCE_QUERY, NULL, MESSAGE_EVIDENCE,
 			fake->evidence},
+		{MESSAGE_FLIGHT_LOG_QUERY, NULL, MESSAGE_FLIGHT_LOG,
+			fake->flight_log},
 		{MESSAGE_STATE_QUERY, NULL, MESSAGE_STATE_CHUNK, fake->chunk},
 		{MESSAGE_SIMULATE_QUERY,
 			fake->simulated.size == 0 ? on_unknown : NULL,

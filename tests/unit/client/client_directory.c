@@ -118,17 +118,12 @@ TEST(an_open_query_follows_a_replacement)
 
 TEST(a_query_says_why_there_is_no_evaluator)
 {
-	for (int is_old = 0; is_old < 2; is_old++) {
-		start();
-		for (size_t i = 0; i < FAKE_NODES; i++)
-			net.nodes[i].refusal = is_old ? "type" : NULL;
-		fake_network_open(&net);
+	start();
+	fake_network_open(&net);
 
-		assert_int_equal(answered(ask())->err, PERCH_ERR_CONFIG);
-		assert_non_null(strstr(net.event.failure->text,
-			is_old ? "upgrade" : "evaluator-key"));
-		net_teardown();
-	}
+	assert_int_equal(answered(ask())->err, PERCH_ERR_CONFIG);
+	assert_non_null(strstr(net.event.failure->text, "evaluator-key"));
+	net_teardown();
 }
 
 TEST(ports_spread_over_nodes_and_evaluators)

@@ -128,10 +128,9 @@ TEST(a_busy_node_cannot_end_a_search)
 }
 
 /* Return how many voter sets a query for a certificate names to a node. */
-static size_t voter_sets_sent(enum request_purpose purpose, bool is_taken)
+static size_t voter_sets_sent(enum request_purpose purpose)
 {
 	struct perch *client = net.client;
-	const struct conn conn = {.takes_voter_set = is_taken};
 	struct id own = signers_id(&client->signers);
 	struct request *request;
 	struct envelope envelope;
@@ -142,8 +141,8 @@ static size_t voter_sets_sent(enum request_purpose purpose, bool is_taken)
 			MESSAGE_CERTIFICATE_QUERY, MESSAGE_CERTIFICATE,
 			ENCODE(client, certificate_query, .height = 7)),
 		ERR_OK);
-	assert_int_equal(envelope_open_unverified(&envelope,
-				 request_frame(client, request, &conn)),
+	assert_int_equal(envelope_open_unverified(
+				 &envelope, request_frame(client, request)),
 		ERR_OK);
 	assert_int_equal(
 		certificate_query_decode(&query, envelope.body), ERR_OK);
@@ -158,12 +157,11 @@ TEST(queries_name_the_voters_after_a_change)
 {
 	let_two_join();
 	until_settled();
-	assert_int_equal(voter_sets_sent(REQUEST_PROOF, true), 0);
+	assert_int_equal(voter_sets_sent(REQUEST_PROOF), 0);
 
 	net.client->net.max_faulty = 1;
-	assert_int_equal(voter_sets_sent(REQUEST_PROOF, true), 1);
-	assert_int_equal(voter_sets_sent(REQUEST_PROOF, false), 0); /* 1.x */
-	assert_int_equal(voter_sets_sent(REQUEST_USER, true), 0);
+	assert_int_equal(voter_sets_sent(REQUEST_PROOF), 1);
+	assert_int_equal(voter_sets_sent(REQUEST_USER), 0);
 }
 
 /* The ledger takes any text as an endpoint, also none. The evaluator and the

@@ -566,6 +566,31 @@ TEST(evaluator)
 	assert_int_equal(net.event.err, PERCH_ERR_TYPE);
 }
 
+/* The evaluator sends a flight log with no lines, and with `extra` signers. */
+static const struct perch_event *flight_log_with(size_t extra)
+{
+	static struct flight_log log;
+	static uint8_t bytes[FLIGHT_LOG_BYTES_MAX];
+	uint64_t request;
+
+	log.requested_by_count = extra;
+	net.evaluator.flight_log =
+		view_of(bytes, flight_log_encode(bytes, sizeof(bytes), &log));
+	assert_int_equal(perch_ask_flight_log(net.client, NULL, NULL, "haneda",
+				 1, 2, (struct perch_bytes){0}, &request),
+		PERCH_OK);
+	return answered(request);
+}
+
+TEST(a_flight_log_needs_as_many_signers_as_lines)
+{
+	fake_network_open(&net);
+	assert_int_equal(flight_log_with(0)->type, PERCH_EVENT_FLIGHT_LOG);
+	perch_set_timeout(net.client, 500);
+	assert_int_equal(flight_log_with(1)->type, PERCH_EVENT_FAILED);
+	assert_node_err(PERCH_EVALUATOR, PERCH_ERR_LENGTH);
+}
+
 TEST(one_node_is_asked)
 {
 	uint64_t request;

@@ -420,23 +420,6 @@ TEST(landing_on_the_wrong_pad)
 	finish();
 }
 
-TEST(the_retired_list_of_pads_gets_the_commands_that_replace_it)
-{
-	begin(&rig_mavlink);
-	close_driver();
-	place_pads("A@35.0001:139.0");
-	rig_set(&rig, "mavlink-pads", "A@35.0001:139,B@-35.0002:139,nonsense");
-	begin_log();
-	open_driver();
-	const char *log = end_log();
-
-	assert_non_null(strstr(log, "pad B has no position"));
-	assert_non_null(strstr(log,
-		"set-pad --port haneda --pad B --at -35.0002000,139.0000000 "));
-	assert_null(strstr(log, "--pad A"));
-	finish();
-}
-
 /* The aircraft stands at A's first position all the time. */
 TEST(a_change_of_its_position_frees_no_pad)
 {

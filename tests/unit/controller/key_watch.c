@@ -140,7 +140,7 @@ TEST(another_ports_device_is_foreign)
 	assert_int_equal(watch.verdict, KEY_FOREIGN);
 }
 
-TEST(an_evaluator_of_release_1_0_does_not_hide_a_wrong_key)
+TEST(a_silent_evaluator_does_not_hide_a_wrong_key)
 {
 	scene.is_unanswered = true;
 	scene.code = REFUSAL_ROLE;

@@ -294,7 +294,7 @@ TEST(a_snapshot_of_another_release)
 		&file.signature, state);
 
 	assert_int_equal(open_io(), ERR_VERSION);
-	assert_non_null(strstr(bench.why, "format of another release"));
+	assert_non_null(strstr(bench.why, "written by another release"));
 	assert_true(has_snapshot(top, BLOCKS));
 }
 

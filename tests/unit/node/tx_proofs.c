@@ -27,7 +27,7 @@ static struct {
 
 	size_t proved, plain, messages; /* answers of each kind */
 	bool is_answered[BLOCK_TXS_MAX];
-	bool are_old; /* the clients are of release 1.x */
+	bool are_old; /* the clients lack the feature `voter_set` */
 } scene;
 
 __typeof__(replica_final) __wrap_replica_final;

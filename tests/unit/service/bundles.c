@@ -193,7 +193,7 @@ static bool takes_proofs(uint8_t client)
 	return scene.origins[scene.served - 1].takes_proofs;
 }
 
-/* A client of release 1.0 would take `tx_proofs` for a false answer. */
+/* A client without `proofs` would take `tx_proofs` for a false answer. */
 TEST(only_a_connection_that_has_asked_takes_proofs)
 {
 	greet(1, "proofs");

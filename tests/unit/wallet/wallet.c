@@ -411,9 +411,6 @@ TEST(a_printed_time_is_read_back)
 			*end++ = *at == ' ' ? '~' : *at;
 		assert_out(args, 1, printed[i][1]);
 	}
-	assert_out("reserve --port haneda --pad a --config %C --from "
-		   "2027-10-3T8:5",
-		1, "2027-10-03 08:05:00");
 }
 
 TEST(a_node_refuses)

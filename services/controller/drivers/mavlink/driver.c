@@ -39,7 +39,6 @@ static const struct setting settings[] = {
 	{"mavlink-vehicles", "LIST",
 		"mavlink: the aircraft, each as system id, serial number and "
 		"optionally its own pad, like 1:JA01XY:A,2:JA02XY"},
-	{"mavlink-pads", "LIST"}, /* retired */
 	{"mavlink-radius", "M",
 		"mavlink: distance up to which an aircraft counts as on the "
 		"pad, in metres (default: 5)",
@@ -189,7 +188,6 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->setup = *setup;
 	lookout_start(&mav->lookout, &mav->setup, system, now);
 	pad_settings_read(&mav->lookout.fleet, setup);
-	pad_settings_warn_of_list(setup);
 	memory_load_claims(&mav->lookout.fleet, setup);
 	memory_load_unlisted(mav);
 	memory_load_ended(mav);

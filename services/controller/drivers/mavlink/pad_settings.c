@@ -2,10 +2,6 @@
  */
 #include "pad_settings.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "service/log.h"
 #include "text/number.h"
 
@@ -82,35 +78,5 @@ void pad_settings_read(struct fleet *fleet, const struct driver_setup *setup)
 		if (fleet->pads[i].has_position)
 			check_distance(
 				fleet, setup, i, unchanged | ((1u << i) - 1));
-	}
-}
-
-void pad_settings_warn_of_list(const struct driver_setup *setup)
-{
-	const char *list = options_text(setup->options, "mavlink-pads");
-	char pad[DRIVER_NAME_SIZE], north[24], east[24];
-	double latitude, longitude;
-	int size;
-
-	if (list == NULL)
-		return;
-	log_warn("mavlink",
-		"mavlink-pads is ignored, because the ledger has the pads' "
-		"positions now. Remove the setting when each pad has one");
-
-	/* An item is like "A@35.5494:139.7798". set-pad wants more digits. */
-	while (sscanf(list, " %32[^@,]@%23[^:,]:%23[^,]%n", pad, north, east,
-		       &size) == 3 &&
-		number_parse(&latitude, north) &&
-		number_parse(&longitude, east)) {
-		int index = driver_pad(setup, pad);
-
-		if (index < 0 || !position_is_valid(setup->positions[index]))
-			log_warn("mavlink",
-				"to replace mavlink-pads, the port's owner "
-				"runs: perch-wallet set-pad --port %s --pad %s "
-				"--at %.7f,%.7f --elevation METRES",
-				setup->port, pad, latitude, longitude);
-		list += size + (list[size] == ',');
 	}
 }

@@ -303,8 +303,6 @@ static void listen_on(struct mav *mav)
 	const struct options *options = mav->setup.options;
 	struct endpoint at;
 
-	/* Each port of release 1.0 has mavlink-vehicles, and keeps its address.
-	 */
 	options_set_default(options, "mavlink-listen",
 		mav->list.fixed_count > 0 ? "127.0.0.1:14550"
 					  : "127.0.0.1:14560");

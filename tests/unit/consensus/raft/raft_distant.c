@@ -137,7 +137,7 @@ TEST(near_followers_and_those_of_three_send_nothing_to_each_other)
 	}
 }
 
-/* A node of release 1.0 sends no RAFT_PEER_ACK, and ignores those of others. */
+/* No RAFT_PEER_ACK arrives. */
 TEST(the_leader_still_sends_the_commit_height)
 {
 	write_at_a_and_b();
