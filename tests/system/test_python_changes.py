@@ -400,11 +400,6 @@ def test_a_stream_resumes_in_a_long_history(client, crowd):
         assert next(bob.changes(port="kansai", height=first.height)) == first
 
 
-def without_windows(name, _):
-    """An evaluator that refuses the proof of a window is asked for the whole port."""
-    return "not_found" if name == "window_query" else None
-
-
 def test_inquire_while_the_port_changes(cluster, client, crowd):
     bob, ops = client("bob"), [reserve("kansai", "A", crowd[0].start - 2 * MINUTE)]
 
@@ -412,21 +407,21 @@ def test_inquire_while_the_port_changes(cluster, client, crowd):
         if name == "timetable" and ops:
             bob.reservation(bob.submit(ops.pop())[0].reservation)
 
-    with LyingEvaluator(cluster, book, without_windows) as evaluator:
-        found = client("alice", evaluator.option[1]).inquire("kansai", crowd[10].start, MINUTE)
-    assert found.reservations == [crowd[0], crowd[10]] and not ops
+    with LyingEvaluator(cluster, book) as evaluator:
+        found = client("alice", evaluator.option[1]).inquire("kansai", crowd[0].start, 20 * HOUR)
+    assert found.reservations == crowd and not ops
 
 
 @pytest.mark.parametrize("hidden", [0, 10])
-def test_a_window_with_a_hidden_reservation_is_unproved(cluster, client, crowd, hidden):
+def test_a_port_with_a_hidden_reservation_is_unproved(cluster, client, crowd, hidden):
     def lie(name, fields):
         if name == "timetable":
             fields["reservations"] = [
                 each for each in fields["reservations"] if each["id"].hex() != crowd[hidden].id
             ]
 
-    with LyingEvaluator(cluster, lie, without_windows) as liar, pytest.raises(perch.Unproved):
-        client("alice", liar.option[1]).inquire("kansai", crowd[10].start, MINUTE)
+    with LyingEvaluator(cluster, lie) as liar, pytest.raises(perch.Unproved):
+        client("bob", liar.option[1]).request_status(crowd[10])
 
 
 def test_an_expiry_is_reported_after_the_loss_of_a_node(cluster, client):

@@ -1,21 +1,13 @@
-// support/javascript/windows.mjs -- if an evaluator refuses the proof of a window, inquire()
-// proves the whole port. changes() finds its place in the same port's long history.
+// support/javascript/windows.mjs -- inquire() and requestStatus() verify a port with many
+// reservations. changes() finds its place in the same port's long history.
 import assert from "node:assert/strict";
 import test from "node:test";
-import {Refused} from "./node_modules/perch-client/errors.mjs";
-import {Links} from "./node_modules/perch-client/links.mjs";
 import {clientOf, reserveOp, slotAt, take, tamper} from "./world.mjs";
 
 const slots = Array.from({length: 640}, () => slotAt("kansai"));
 const made = [];
 const inquire = (client, {port, start, end}) =>
   client.inquire({port, start, end});
-
-const {ask: askHonestly} = Links.prototype;
-Links.prototype.ask = async function (server, rule, ...rest) {
-  if (rule === "window_query") throw new Refused("not_found", "no proof yet");
-  return askHonestly.call(this, server, rule, ...rest);
-};
 
 test("an empty port needs no page, which could be of a later block", async (t) => {
   const bob = clientOf(t, "bob");
@@ -38,6 +30,7 @@ test("a window has a long reservation", async (t) => {
     assert.deepEqual(reservations, [made[0], made[at]]);
     assert(!free.includes("A") && !free.includes("B"));
   }
+  assert.deepEqual((await inquire(bob, slots[0])).reservations, made);
 });
 
 for (const hidden of [0, 10])
@@ -48,7 +41,7 @@ for (const hidden of [0, 10])
           ({start}) => start !== +slots[hidden].start,
         );
     });
-    await assert.rejects(inquire(clientOf(t, "bob"), slots[10]), {
+    await assert.rejects(clientOf(t, "bob").requestStatus(made[10]), {
       name: "Unproved",
     });
   });
