@@ -16,8 +16,10 @@ TIMEOUT_S = 300
 
 
 def program(name, programs=BIN):
-    """Return a benchmark's program of the build whose bin is `programs`."""
-    return programs.resolve().parent / "tests" / name
+    """Return a program of the benchmarks or of the product, in the build whose bin
+    is `programs`."""
+    path = programs.resolve().parent / "tests" / name
+    return path if path.exists() else programs / name
 
 
 def refuse_quick_build(programs):
