@@ -46,8 +46,13 @@ static const char *find_outdated_node(struct wallet *wallet, uint64_t version)
 	for (size_t i = 0; i < network->node_count; i++) {
 		const struct perch_chain_status *chain =
 			lookup_status(wallet, i);
+		struct perch_node_info info;
 
-		if (chain == NULL || !is_ready(chain, version))
+		/* Release 1.2.0-rc.1 reports version 3, but has a draft of it.
+		 */
+		if (chain == NULL || !is_ready(chain, version) ||
+			!perch_node_at(wallet->client, (int)i, &info) ||
+			release_lacks(info.release, version))
 			return network->nodes[i].name;
 	}
 	return NULL;
