@@ -384,16 +384,19 @@ TABLES = {
     ],
 }
 
-# The figures of the README: the words after each one, in English and in Japanese.
+# The figures of the README: the words before each one, in English and in Japanese.
 READMES = "README.md", "run/docs/README.ja.md"
 FIGURES = [
-    ((" ms** without delay", " ミリ秒**（遅延なし）"), plain("near", "p50_ms")),
-    ((" ms** with distant", " ミリ秒**（遠隔ノード）"), plain("distant", "p50_ms")),
-    ((" requests/s** unbatched", " 件/秒**（バッチなし）"), plain("perch_64", "per_second")),
-    ((" requests/s** batched", " 件/秒**（バッチあり）"), plain("perch_companies", "per_second")),
-    ((" ms** on a mobile", " ミリ秒**（携帯回線）"), plain("new_flights", "landing_ms")),
-    ((" ms** on a satellite", " ミリ秒**（衛星回線）"), plain("new_far", "landing_ms")),
-    ((" requests/s, with 64", " 件/秒を処理"), plain("postgresql_64", "per_second")),
+    (("between the nodes | **", "遅延なし | **"), plain("near", "p50_ms")),
+    (("between them | **", "片道 16 ms | **"), plain("distant", "p50_ms")),
+    (("at a time | **", "1 件ずつ要求 | **"), plain("perch_64", "per_second")),
+    (("in total | **", "並行処理 | **"), plain("perch_companies", "per_second")),
+    (("mobile link | **", "携帯回線相当） | **"), plain("new_flights", "landing_ms")),
+    (("satellite link | **", "衛星回線相当） | **"), plain("new_far", "landing_ms")),
+    (("standby handled ", "クライアントから "), plain("postgresql_64", "per_second")),
+    (("separate clients, and ", "バッチでは "), plain("postgresql_batches", "per_second")),
+    (("finality was ", "遅延なしで "), plain("near", "p99_ms")),
+    (("distant nodes, it was ", "遠隔ノードで "), plain("distant", "p99_ms")),
 ]
 
 
@@ -478,10 +481,10 @@ def with_figures(page, language, directory):
     """Return READMES[language] with each figure that has a valid result."""
     results = Results(directory)
     for words, function in FIGURES:
-        figure = re.compile(rf"\d[\d,.]*(?={re.escape(words[language])})")
+        figure = re.compile(rf"(?<={re.escape(words[language])})\d[\d,.]*")
         if len(figure.findall(page)) != 1:
             sys.exit(
-                f'run/bench.sh: {READMES[language]} needs one figure before "{words[language]}"'
+                f'run/bench.sh: {READMES[language]} needs one figure after "{words[language]}"'
             )
         for _, value, _, word, _ in measured_rows(results, [("", "", "", function)]):
             if word != "VOID":
