@@ -452,7 +452,7 @@ def test_damaged_directory():
             "cluster.json is still damaged"
         )
 
-        mark.write_text("1 21000 bft\n")  # as release 0.19 writes it
+        mark.write_text("1 21000 bft\n")  # an unknown format
         cluster.script("down")
         assert not processes(cluster.dir)
         refused("another release")

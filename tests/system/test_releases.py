@@ -128,6 +128,13 @@ def has_landed(reservation):
     return "occupied" in [row["to"] for row in ask("history", reservation, "--json")]
 
 
+def book_a_landing():
+    """Return its id, or None: on a busy machine, its start can pass before its block."""
+    words = "reserve --port naha --pad A --from +2s --movement arrival --aircraft JA99 --json"
+    code, out, _ = try_program("wallet", *split(words), "--config", "wallets/alice.conf")
+    return json.loads(out)["receipts"][0]["reservation"] if code == 0 else None
+
+
 def controller(port):
     """Start a controller with the data that its port's key has beside it."""
     evaluator = re.search('evaluator = "(.*)"', Path("wallets/alice.conf").read_text())[1]
@@ -182,8 +189,7 @@ def test_upgrade_from_release_1(release):
         raise_the_version()
         for port in kansai, naha:
             wait_row(port, event="synced", synced=True)
-        reserve = "reserve --port naha --pad A --from +2s --movement arrival --aircraft JA99 --json"
-        landing = ask(*split(reserve))[0]["receipts"][0]["reservation"]
+        landing = until(book_a_landing, 20, "the booking")
         assert is_granted("alice", f"request-clearance {landing}")
         until(lambda: has_landed(landing), 30, "the landing")
 
@@ -191,6 +197,8 @@ def test_upgrade_from_release_1(release):
 @pytest.mark.namespace
 def test_controller_data():
     with unpacked(VERSION_3) as then, running(then), contextlib.ExitStack() as stack:
+        assert ask("inquire", "naha", "--json")[0]["locks"]
+
         # The command deletes the open order, so it gets a copy.
         shutil.copytree("keys/naha.pads", "copy/naha.pads")
         program("controller", *split("--config conf/naha.conf --data copy --free A"))

@@ -303,6 +303,7 @@ static void listen_on(struct mav *mav)
 	const struct options *options = mav->setup.options;
 	struct endpoint at;
 
+	/* With mavlink-vehicles, the default is where autopilots send. */
 	options_set_default(options, "mavlink-listen",
 		mav->list.fixed_count > 0 ? "127.0.0.1:14550"
 					  : "127.0.0.1:14560");
