@@ -149,8 +149,8 @@ def archives():
     the changelog."""
     releases = re.findall(r"^## ([1-9]\d*\.\d+)\.0$", (ROOT / "run/CHANGELOG.md").read_text(), re.M)
     found = sorted(RELEASES.glob("*.tar.xz"))
-    assert len(found) > len(releases) and VERSION_3 in found
-    assert all(any(path.name.startswith(name) for path in found) for name in releases)
+    others = [re.match(r"\d+\.\d+", path.name)[0] for path in found if path != VERSION_3]
+    assert VERSION_3 in found and sorted(others) == sorted(releases)
     return found
 
 
@@ -172,6 +172,8 @@ def test_backups(archive):
             shutil.copytree("backup", "data/" + name)
         with running(then):
             gives_the_old_answers(then)
+            if archive.name.startswith("1."):
+                raise_the_version()
 
 
 @pytest.mark.namespace

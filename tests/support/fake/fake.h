@@ -119,8 +119,8 @@ struct fake {
 	 * evidence. */
 	struct view certificate, evidence;
 	struct view chunk, simulated;
-	struct view flight_log; /* body of the answer to a flight log query */
-	struct evaluators evaluators; /* those that the node names */
+	struct view flight_log, statement; /* bodies of these answers */
+	struct evaluators evaluators;      /* those that the node names */
 	size_t blocks_max;     /* block limit of an answer; 0: all that fit */
 	uint64_t first_height; /* height of the oldest block on this node */
 	/* The node has indexed all blocks after this time; 1: all. 0: it does

@@ -9,6 +9,8 @@
 
 #include <zmq.h>
 
+#include "gen/policy.h"
+
 static struct perch_tx tx; /* the transaction that was sent last */
 
 static void setup(void)
@@ -588,6 +590,31 @@ TEST(a_flight_log_needs_as_many_signers_as_lines)
 	assert_int_equal(flight_log_with(0)->type, PERCH_EVENT_FLIGHT_LOG);
 	perch_set_timeout(net.client, 500);
 	assert_int_equal(flight_log_with(1)->type, PERCH_EVENT_FAILED);
+	assert_node_err(PERCH_EVALUATOR, PERCH_ERR_LENGTH);
+}
+
+/* The evaluator sends a statement with no lines, and with `extra` signers. */
+static const struct perch_event *statement_with(size_t extra)
+{
+	static struct statement part;
+	static uint8_t bytes[STATEMENT_BYTES_MAX];
+	uint64_t request;
+
+	part.signers_count = extra;
+	net.evaluator.statement =
+		view_of(bytes, statement_encode(bytes, sizeof(bytes), &part));
+	assert_int_equal(perch_ask_statement(net.client, NULL, "haneda", 202701,
+				 (struct perch_bytes){0}, &request),
+		PERCH_OK);
+	return answered(request);
+}
+
+TEST(a_statement_needs_as_many_signers_as_lines)
+{
+	fake_network_open(&net);
+	assert_int_equal(statement_with(0)->type, PERCH_EVENT_STATEMENT);
+	perch_set_timeout(net.client, 500);
+	assert_int_equal(statement_with(1)->type, PERCH_EVENT_FAILED);
 	assert_node_err(PERCH_EVALUATOR, PERCH_ERR_LENGTH);
 }
 
