@@ -189,10 +189,9 @@ static int check_flights(struct wallet *wallet)
 				wallet_localize(wallet,
 					"an aircraft may be in the air, so the "
 					"new version cannot begin. Give "
-					"--force "
-					"to plan the version anyway; each node "
-					"then logs the flights that it waits "
-					"for"));
+					"--force to plan the version anyway; "
+					"each node then logs the flights that "
+					"it waits for"));
 	}
 	return wallet_check_signal(wallet);
 }
