@@ -10,6 +10,7 @@
 #include <zmq.h>
 
 #include "gen/policy.h"
+#include <perch/policy.h>
 
 static struct perch_tx tx; /* the transaction that was sent last */
 
