@@ -3,7 +3,7 @@
 #
 # Engines, programs, operations and tests are found by the names of their files
 # and folders, so a new one needs no line here.
-cmake_minimum_required(VERSION 3.22)
+cmake_minimum_required(VERSION 4.4)
 project(perch VERSION 2.0.0 LANGUAGES C)
 set(PERCH_CANDIDATE "-rc.1") # -dev between releases; empty in a final release
 

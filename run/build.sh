@@ -76,7 +76,7 @@ log=$(cmake -S . -B "build/$name" -G Ninja -DCMAKE_BUILD_TYPE=$type $toolchain \
 	-DPERCH_ALL=$all -DPERCH_QUICK=$quick \
 	${PERCH_WERROR:+"-DPERCH_WERROR=$PERCH_WERROR"} \
 	${python:+"-DPython3_EXECUTABLE=$python"} ${later:+-DPERCH_TESTS_LATER=ON} \
-	--no-warn-unused-cli)
+	-Wno-unused-cli)
 [ $all = ON ] || log=$(echo "$log" | sed '/^-- Without the tests/d')
 echo "$log" | sed -n 's/^-- Without /build: without /p' >&2
 

@@ -4,7 +4,14 @@ include(CheckCSourceCompiles)
 include(CheckPIESupported)
 set(CMAKE_REQUIRED_QUIET ON)
 
-set(CMAKE_C_STANDARD 11)
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16 OR
+	CMAKE_C_COMPILER_ID STREQUAL "Clang" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22)
+	message(FATAL_ERROR " Perch needs GCC 16 or Clang 22, or a later version, but "
+		"${CMAKE_C_COMPILER} has version ${CMAKE_C_COMPILER_VERSION}. Name a "
+		"newer compiler in the variable CC, and delete the build folder.")
+endif()
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS ON)
 add_compile_definitions(_GNU_SOURCE
 	PERCH_RELEASE="${PROJECT_VERSION}${PERCH_CANDIDATE}")
@@ -35,10 +42,6 @@ option(PERCH_WERROR "a warning of the compiler is an error" ${for_developers})
 # Tables leave out members that are zero.
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -Wpedantic
 	-Wshadow -Wconversion -Wswitch-enum $<$<BOOL:${PERCH_WERROR}>:-Werror>)
-# gcc 7 to 10 work too, but they warn of conversions that lose nothing.
-if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 11)
-	add_compile_options(-Wno-conversion -Wno-unknown-pragmas)
-endif()
 # Perch's constants are enums, also those in a calculation with doubles.
 add_compile_options($<$<C_COMPILER_ID:Clang>:-Wno-enum-float-conversion>)
 
@@ -98,17 +101,3 @@ endif()
 check_pie_supported()
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 add_link_options(-Wl,-z,relro,-z,now)
-
-# gold links the hundred programs of the tests in a third of the time. It is
-# deprecated since binutils 2.44, and other toolchains bring their own linker.
-if(CMAKE_C_COMPILER MATCHES "^/usr/bin/g?cc$" AND
-	CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND
-	NOT "${CMAKE_C_FLAGS} ${CMAKE_EXE_LINKER_FLAGS}" MATCHES "-fuse-ld" AND
-	NOT CMAKE_LINKER_TYPE)
-	execute_process(COMMAND ${CMAKE_C_COMPILER} -fuse-ld=gold -Wl,--version
-		OUTPUT_VARIABLE gold ERROR_QUIET)
-	if(gold MATCHES "^GNU gold [^\n]* (2\\.[0-9]+)" AND
-		CMAKE_MATCH_1 VERSION_LESS 2.44)
-		add_link_options(-fuse-ld=gold)
-	endif()
-endif()

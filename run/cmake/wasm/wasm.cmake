@@ -2,7 +2,7 @@
 # and downloads, so the default target depends on no module.
 set(WASM ${CMAKE_BINARY_DIR}/wasm)
 set(WASM_TOOLS ${CMAKE_CURRENT_LIST_DIR})
-set(wasm_cc clang --target=wasm32-wasi --sysroot=/usr -mbulk-memory
+set(wasm_cc clang-22 --target=wasm32-wasi --sysroot=/usr -mbulk-memory
 	-ftls-model=local-exec)
 
 foreach(library libsodium qrencode zbar)
@@ -30,7 +30,7 @@ function(wasm_object out source)
 	list(TRANSFORM ARGN REPLACE ".+" "${WASM}/\\0/library.o"
 		OUTPUT_VARIABLE libraries)
 	add_custom_command(OUTPUT ${WASM}/${name}.o
-		COMMAND ${wasm_cc} -std=gnu11 -Oz -D_GNU_SOURCE
+		COMMAND ${wasm_cc} -std=gnu23 -Oz -D_GNU_SOURCE
 			-I${CMAKE_SOURCE_DIR}/shared -I${CMAKE_SOURCE_DIR}/services
 			-I${CMAKE_SOURCE_DIR}/shared/client/include -I${GEN}
 			${includes}

@@ -584,13 +584,12 @@ static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
 	bool is_down =
 		vehicle->reported == ON_GROUND && vehicle->landed == ON_GROUND;
 
-	for (size_t i = 0; i < fleet->pad_count; i++) {
-		bool is_away = is_tracked_at(fleet, vehicle, (int)i) &&
-			       is_settled(vehicle) &&
-			       !has(vehicle->close, (int)i);
+	for (int i = 0; i < (int)fleet->pad_count; i++) {
+		bool is_away = is_tracked_at(fleet, vehicle, i) &&
+			       is_settled(vehicle) && !has(vehicle->close, i);
 
-		settle_movement(fleet, vehicle, (int)i);
-		if (moves_above(fleet, vehicle, (int)i))
+		settle_movement(fleet, vehicle, i);
+		if (moves_above(fleet, vehicle, i))
 			vehicle->overhead_until[i] = fleet->now + FLEET_AWAY_MS;
 		else if (is_down || is_away)
 			vehicle->overhead_until[i] = 0;
