@@ -4,6 +4,9 @@
 # them. No service is started, stopped or left enabled at boot: Perch's scripts
 # run their own servers, and end them.
 #
+# The build needs GCC 16 (or Clang 22) and CMake 4.4, and the linters need
+# Node.js 26. This script does not replace an older version that is installed.
+#
 # The variables CMAKE_PREFIX_PATH, CC and PYTHON name libraries, a compiler and
 # a Python in other places. Exit codes: 0 the command can go on, perhaps without
 # optional parts; 1 something that it needs is missing; 2 wrong usage.
@@ -23,7 +26,7 @@
 #   run/setup.sh lint       the linters of run/check.sh, into build/lint. This
 #                           needs root only if Node.js or npm is missing
 #   run/setup.sh site       MkDocs, Doxygen and TypeDoc, for run/site.sh
-#   run/setup.sh tidy       clang-tidy 14, for `run/check.sh tidy`
+#   run/setup.sh tidy       clang-tidy 22, for `run/check.sh tidy`
 #   run/setup.sh coverage   gcovr, for `run/test.sh coverage`
 #   run/setup.sh proof      CBMC 6, for `run/test.sh proof`. Unless it is there,
 #                           unpack that of Debian 13 into build/cbmc
@@ -93,7 +96,7 @@ tests       program:openssl             openssl                openssl          
 tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata
 texts       program:xgettext            gettext                gettext              gettext
 format      program:clang-format-14     clang-format-14        -                    -
-tidy        program:clang-tidy-14       clang-tidy-14          -                    -
+tidy        program:clang-tidy-22       clang-tidy-22          -                    -
 coverage    program:gcovr               gcovr                  gcovr                gcovr
 etcd-server server:etcd                 etcd-server            etcd                 -
 docks       server:mosquitto            mosquitto              mosquitto            mosquitto
@@ -126,12 +129,13 @@ container   program:slirp4netns         slirp4netns            slirp4netns      
 container   program:mmdebstrap          mmdebstrap             -                    -
 systemd     program:systemd-nspawn      systemd-container      -                    -
 systemd     program:mmdebstrap          mmdebstrap             -                    -
-wasm        program:clang               clang                  clang                clang
-wasm        debian:lld                  lld                    -                    -
+wasm        program:clang-22            clang-22               clang                clang
+wasm        debian:lld                  lld-22                 -                    -
 wasm        debian:wasi-libc            wasi-libc              -                    -
-wasm        debian:compiler-rt          libclang-rt-dev-wasm32 -                    -
+wasm        debian:compiler-rt          libclang-rt-22-dev-wasm32 -                 -
 wasm        program:dpkg-source         dpkg-dev               -                    -
 wasm        program:esbuild             esbuild                -                    esbuild
+arm64       program:clang-22            clang-22               clang                clang
 arm64       debian:cross-gcc            gcc-aarch64-linux-gnu  -                    -
 arm64       program:qemu-aarch64        qemu-user              qemu-user            qemu-user
 '

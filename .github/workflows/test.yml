@@ -23,6 +23,15 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      # Ubuntu's own GCC and CMake are too old.
+      - run: |
+          sudo add-apt-repository --yes ppa:ubuntu-toolchain-r/test
+          sudo apt-get install --yes gcc-16
+          pipx install --force 'cmake==4.4.*'
+          echo CC=gcc-16 >>"$GITHUB_ENV"
       - run: run/setup.sh lint
       - run: run/test.sh
       - run: run/check.sh

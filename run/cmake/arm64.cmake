@@ -1,8 +1,10 @@
-# The toolchain of `run/build.sh arm64`: Debian's cross compiler, the libraries
-# that run/sysroot.sh has unpacked, and QEMU to run the tests.
+# The toolchain of `run/build.sh arm64`: Clang, the linker and the runtime of
+# Debian's cross compiler (which is itself too old for C23), the libraries that
+# run/sysroot.sh has unpacked, and QEMU to run the tests.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
+set(CMAKE_C_COMPILER clang-22)
+set(CMAKE_C_COMPILER_TARGET aarch64-linux-gnu)
 get_filename_component(CMAKE_SYSROOT ../../build/arm64/root ABSOLUTE
 	BASE_DIR ${CMAKE_CURRENT_LIST_DIR})
 # The Cortex-A53 has only the instructions that every arm64 board has. QEMU's

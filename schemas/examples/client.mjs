@@ -6,12 +6,9 @@
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { decode, encode } from "@msgpack/msgpack";
+import sodium from "libsodium-wrappers";
 import { Dealer } from "zeromq";
-
-// Node.js 18, which Debian 12 has, cannot import this module.
-const sodium = createRequire(import.meta.url)("libsodium-wrappers");
 
 const HELLO = 10, REFUSED = 11, SUBMIT = 12, STATUS_QUERY = 23;
 const TX = 1, RESERVE = 1, FINAL = 3, GRANTED = 0, CONFIRMED = 2;

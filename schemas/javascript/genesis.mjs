@@ -109,7 +109,7 @@ export function readGenesis(path) {
   try {
     return genesisOf(resolve(path), data);
   } catch (error) {
-    throw new RangeError(`${path}: ${error.message}`);
+    throw new RangeError(`${path}: ${error.message}`, {cause: error});
   }
 }
 

@@ -1,6 +1,6 @@
 // The messages of this release with their codec, and the forms of ids and words.
 import {createCodec} from "./codec.mjs";
-import json from "./tables.cjs";
+import json from "./messages.json" with {type: "json"};
 /** @import {DetailFields, Operations} from "#messages" */
 /** @import {Fields, Rule} from "./codec.mjs" */
 

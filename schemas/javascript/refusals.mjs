@@ -1,7 +1,7 @@
 // Choose the message that names the cause of a refusal. refusals.json is generated
 // from the table that the wallet and the desk use.
 import {hex, sentence} from "./messages.mjs";
-import json from "./refusals.cjs";
+import json from "./refusals.json" with {type: "json"};
 /** @import {Fields} from "./codec.mjs" */
 
 /**

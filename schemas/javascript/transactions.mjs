@@ -106,6 +106,7 @@ export function openSigned(network, data, source) {
   } catch (error) {
     throw new RangeError(
       `${source} has no valid transaction, but ${error.message}; restore it`,
+      {cause: error},
     );
   }
   // Nodes would refuse a damaged copy, although a block has the original.

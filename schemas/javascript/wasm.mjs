@@ -1,9 +1,6 @@
 // libsodium as WebAssembly, with the interface of sodium-native.
-import {createRequire} from "node:module";
+import wasm from "libsodium-wrappers";
 
-// Node.js 18, which Debian 12 has, cannot import this module.
-/** @type {typeof import("libsodium-wrappers")} */
-const wasm = createRequire(import.meta.url)("libsodium-wrappers");
 await wasm.ready;
 
 /** @type {Omit<typeof import("sodium-native"), "default">} */

@@ -43,7 +43,7 @@ ln -s /bin/echo "$top/tools" # xargs runs it
 #   denies      sudo fails
 #   no-lists    apt has not been updated yet
 #   fails       apt fails
-#   conflict    apt refuses to install clang
+#   conflict    apt refuses to install clang-22
 #   stuck       systemctl fails
 cat >"$top/model" <<'END'
 #!/bin/sh
@@ -81,7 +81,7 @@ apt-get:*install*)
 	echo "apt-get install" >>"$m/calls"
 	new=""
 	for word; do
-		[ "$word" != clang ] || [ ! -e "$m/conflict" ] || exit 100
+		[ "$word" != clang-22 ] || [ ! -e "$m/conflict" ] || exit 100
 		case $word in
 		DPkg::Path=*) PATH=${word#*=} && PATH=${PATH%%:*}:$m/bin:$top/tools ;;
 		-* | *=* | install) ;;
@@ -216,12 +216,12 @@ for program in sudo doas; do
 done
 
 # One call of apt serves the demo, its desk and the examples in Python.
-debian $(but cmake python3-zmq python3-pytest clang debhelper)
+debian $(but cmake python3-zmq python3-pytest clang-22 debhelper)
 user sudo
 setup wasm 1 --check
 never_says .
 setup demo 0
-installs "cmake python3-zmq clang"
+installs "cmake python3-zmq clang-22"
 [ "$(grep -c "apt-get install" "$m/calls")" = 1 ] || fail "it calls apt twice"
 setup wasm 0 --check
 
@@ -231,12 +231,12 @@ installs python3-pytest
 
 # The demo goes on if apt lacks the desk's tools, or cannot install them.
 for trouble in lacks conflict; do
-	debian $(but cmake libmicrohttpd-dev clang)
+	debian $(but cmake libmicrohttpd-dev clang-22)
 	touch "$m/$trouble"
-	[ $trouble != lacks ] || but clang >"$m/offered"
+	[ $trouble != lacks ] || but clang-22 >"$m/offered"
 	setup demo 0
 	installs "cmake libmicrohttpd-dev"
-	says "without.*clang (for wasm)"
+	says "without.*clang-22 (for wasm)"
 	setup wasm 1 --check
 done
 

@@ -65,7 +65,7 @@ ALLOWED["pilot"] = (
     STRING
     | COMPILER
     | {
-        "calloc|free|llabs|l?lround|atan2|cos|sin|sincos|hypot|sqrt|remainder|fm(in|ax)f?",
+        "calloc|free|llabs|ceilf?|l?lround|atan2|cos|sin|sincos|hypot|sqrt|remainder|fm(in|ax)f?",
         "perch_tx_(?!start)\\w+",  # that one draws an id
         "perch_(op_newest|pad_unusable|refusal_name|state_name)|describe_is_ended",
         "mavlink_((un)?pack_\\w+|command|text)",

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""tests/source/tidy.py -- analyses the C code of the programs with clang-tidy 14.
+"""tests/source/tidy.py -- analyses the C code of the programs with clang-tidy 22.
 
     run/check.sh tidy                   the files that differ from git's HEAD, and
                                         the files beside a header that differs
@@ -23,7 +23,7 @@ from pathlib import Path
 from common import repo
 
 # Other versions have other findings.
-PROGRAM = "clang-tidy-14"
+PROGRAM = "clang-tidy-22"
 # The tests compile some files of the programs again, with options of gcc.
 OPTIONS = "--quiet", "--extra-arg=-Wno-unknown-warning-option"
 BATCH = 16

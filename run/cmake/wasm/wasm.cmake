@@ -2,8 +2,9 @@
 # and downloads, so the default target depends on no module.
 set(WASM ${CMAKE_BINARY_DIR}/wasm)
 set(WASM_TOOLS ${CMAKE_CURRENT_LIST_DIR})
-set(wasm_cc clang-22 --target=wasm32-wasi --sysroot=/usr -mbulk-memory
-	-ftls-model=local-exec)
+# Debian's wasi-libc has only the target's former name, which Clang deprecates.
+set(wasm_cc clang-22 --target=wasm32-wasi -Wno-deprecated --sysroot=/usr
+	-mbulk-memory -ftls-model=local-exec)
 
 foreach(library libsodium qrencode zbar)
 	add_custom_command(OUTPUT ${WASM}/${library}/library.o

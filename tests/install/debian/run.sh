@@ -1,6 +1,7 @@
 #!/bin/sh
 # Run the two commands of the top README on a fresh Debian, as an ordinary user
-# who may use sudo. This takes about ten minutes, and needs root and debootstrap.
+# who may use sudo. This takes about ten minutes, and needs root, debootstrap
+# and micromamba.
 #
 # usage:
 #   tests/install/debian/run.sh RELEASE            both commands on Debian 12, 13 or
@@ -33,7 +34,7 @@ clean() {
 # run COMMAND: run it as the ordinary user, in the checkout.
 run() {
 	echo "== $1"
-	chroot "$root" su - ann -c "cd perch && $1" </dev/null
+	chroot "$root" su - ann -c "cd perch && export CC=clang-22 && $1" </dev/null
 }
 
 case ${1:-} in
@@ -49,6 +50,8 @@ if [ -z "${PERCH_FRESH:-}" ]; then
 	[ "$(id -u)" = 0 ] || fail "needs root; run it with sudo"
 	command -v debootstrap >/dev/null ||
 		fail "there is no debootstrap; apt-get install debootstrap"
+	command -v micromamba >/dev/null ||
+		fail "there is no micromamba, which fetches CMake from conda-forge"
 	PERCH_FRESH=$(mktemp -d "${TMPDIR:-/var/tmp}/perch-debian-XXXXXX")
 	export PERCH_FRESH
 	child=""
@@ -79,6 +82,12 @@ END
 mount --rbind /dev "$root/dev"
 mount --rbind /sys "$root/sys"
 mount -t proc proc "$root/proc"
+
+# Debian's own GCC and CMake are too old.
+chroot "$root" apt-get -qq install --no-install-recommends clang-22 gcc >/dev/null
+micromamba create --quiet --yes --prefix "$root/opt/cmake" \
+	--relocate-prefix /opt/cmake --override-channels -c conda-forge cmake=4.4
+ln -s /opt/cmake/bin/cmake /opt/cmake/bin/ctest "$root/usr/local/bin"
 
 chroot "$root" useradd --create-home --shell /bin/bash ann
 echo "ann ALL=(ALL) NOPASSWD: ALL" >"$root/etc/sudoers.d/ann"

@@ -2,17 +2,14 @@
 //
 // test: ci
 import assert from "node:assert/strict";
-import {readFileSync} from "node:fs";
 import test from "node:test";
 
-// Node.js 18 takes a file ".js" outside a package for CommonJS.
-const source = readFileSync(
-  new URL("../../../services/web/page/desk/airborne.js", import.meta.url),
-  "base64",
-);
-const {distressOf, isGivenUp, isOvertaken, mayRecall} = await import(
-  "data:text/javascript;base64," + source
-);
+import {
+  distressOf,
+  isGivenUp,
+  isOvertaken,
+  mayRecall,
+} from "../../../services/web/page/desk/airborne.js";
 
 const at = (minutes) => Date.UTC(2027, 0, 4, 9, minutes);
 const LANDING = {

@@ -2,24 +2,10 @@
 //
 // test: ci
 import assert from "node:assert/strict";
-import {readFileSync} from "node:fs";
 import test from "node:test";
 
-const PAGE = new URL("../../../services/web/page/", import.meta.url);
-
-// Node.js 18 takes a file ".js" outside a package for CommonJS.
-function asData(url) {
-  const source = readFileSync(url, "utf8").replace(
-    /(?<=^import .* from ")[^"]+/gm,
-    (path) => asData(new URL(path, url)),
-  );
-  return (
-    "data:text/javascript;base64," + Buffer.from(source).toString("base64")
-  );
-}
-const load = (path) => import(asData(new URL(path, PAGE)));
-const {fleetOf} = await load("monitor/fleet_state.js");
-const {placeOnWay} = await load("common/geometry.js");
+import {placeOnWay} from "../../../services/web/page/common/geometry.js";
+import {fleetOf} from "../../../services/web/page/monitor/fleet_state.js";
 
 const SLOT = {aircraft: "JA1", state: "confirmed", asked: 0, until: 0};
 const OFF = {

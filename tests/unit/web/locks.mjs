@@ -2,17 +2,9 @@
 //
 // test: ci
 import assert from "node:assert/strict";
-import {readFileSync} from "node:fs";
 import test from "node:test";
 
-// Node.js 18 takes a file ".js" outside a package for CommonJS.
-const source = readFileSync(
-  new URL("../../../services/web/page/desk/locks.js", import.meta.url),
-  "base64",
-);
-const {lockedPad, sharedPad} = await import(
-  "data:text/javascript;base64," + source
-);
+import {lockedPad, sharedPad} from "../../../services/web/page/desk/locks.js";
 
 const NOW = 100;
 const OWN = {

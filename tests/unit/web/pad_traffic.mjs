@@ -2,17 +2,13 @@
 //
 // test: ci
 import assert from "node:assert/strict";
-import {readFileSync} from "node:fs";
 import test from "node:test";
 
-// Node.js 18 takes a file ".js" outside a package for CommonJS.
-const source = readFileSync(
-  new URL("../../../services/web/page/desk/port/traffic.js", import.meta.url),
-  "base64",
-);
-const {aged, knownPart, trafficOf} = await import(
-  "data:text/javascript;base64," + source
-);
+import {
+  aged,
+  knownPart,
+  trafficOf,
+} from "../../../services/web/page/desk/port/traffic.js";
 
 const NOW = 100;
 const SOON = NOW + 10 * 60000;

@@ -2,17 +2,13 @@
 //
 // test: ci
 import assert from "node:assert/strict";
-import {readFileSync} from "node:fs";
 import test from "node:test";
 
-// Node.js 18 takes a file ".js" outside a package for CommonJS.
-const source = readFileSync(
-  new URL("../../../services/web/page/desk/plan/check.js", import.meta.url),
-  "base64",
-);
-const {excessOf, restsWithStandIn, selectionOf} = await import(
-  "data:text/javascript;base64," + source
-);
+import {
+  excessOf,
+  restsWithStandIn,
+  selectionOf,
+} from "../../../services/web/page/desk/plan/check.js";
 
 // Times are minutes after 09:00 on a Monday.
 const MINUTE = 60000;
