@@ -259,7 +259,7 @@ def test_a_price_is_asked_for_or_limited():
 
 def test_a_hold_before_a_stopped_pad():
     with two_ports() as cluster:
-        one = Pilot(cluster, "haneda/A", "kansai/A").start("--hold")
+        one = Pilot(cluster, "haneda/A", "kansai/A").start()
         one.take_off("haneda/A")
         one.approach("kansai/A")
         one.reads("CLEARED to land kansai/A")
@@ -272,6 +272,20 @@ def test_a_hold_before_a_stopped_pad():
         cluster.wallet("kansai", "release-pad --port=kansai --pad=A")
         one.land("kansai/A")
         one.ends("arrived")
+
+
+def test_no_hold_leaves_the_mission_to_the_pilot():
+    with two_ports() as cluster:
+        one = Pilot(cluster, "haneda/A", "kansai/A")
+        for option, cure in ("--hold", "remove one"), ("--divert=10s", "remove --no-hold"):
+            done = subprocess.run(one.command("--no-hold", option), capture_output=True, text=True)
+            assert done.returncode == 2 and cure in done.stdout + done.stderr, done
+
+        one.start("--no-hold").take_off("haneda/A")
+        cluster.wallet("kansai", "close-pad --port=kansai --pad=A --reason=repair")
+        one.approach("kansai/A")
+        one.reads("another place is free")
+        assert one.mode == AUTO, one.texts
 
 
 def test_a_diversion_from_a_closed_pad():

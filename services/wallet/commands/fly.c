@@ -68,8 +68,8 @@ static const struct setting own[] = {
 		"0"},
 	{"divert", "DURATION",
 		"take another place when the aircraft has been unable to land "
-		"for this long, within --max-price; with --mavlink, this needs "
-		"--hold (default: wait, and list the places)"},
+		"for this long, within --max-price; not with --no-hold "
+		"(default: wait, and list the places)"},
 	{"clearance-out", "FILE",
 		"file for the newest clearance: first for the take-off, then "
 		"for the landing"},
@@ -85,7 +85,10 @@ static const struct setting own[] = {
 		"share the link"},
 	{"hold", NULL,
 		"with --mavlink: hold the mission short of each pad until the "
-		"landing is cleared"},
+		"landing is cleared (default)"},
+	{"no-hold", NULL,
+		"with --mavlink: never hold the mission; it then lands even "
+		"without a clearance, unless the pilot takes over"},
 	SETTINGS_STOPS,
 	SETTINGS_PRICE,
 	{0},
@@ -410,10 +413,14 @@ static bool has_autopilot(const struct wallet *wallet)
 {
 	static const char *const planned[] = {"--from", "--pad", "--to",
 		"--to-pad", "--flight", "--emergency"};
+	static const char *const flown[] = {"--hold", "--no-hold"};
 
 	if (wallet_text(wallet, "mavlink") == NULL) {
-		if (options_was_given(&wallet->options, "hold"))
-			wallet_refuse(wallet, "--hold", "this needs --mavlink");
+		for (size_t i = 0; i < sizeof(flown) / sizeof(*flown); i++) {
+			if (options_was_given(&wallet->options, flown[i] + 2))
+				wallet_refuse(wallet, flown[i],
+					"this needs --mavlink");
+		}
 		return false;
 	}
 
@@ -434,6 +441,18 @@ static bool has_autopilot(const struct wallet *wallet)
 	return true;
 }
 
+/* The setting "hold" is on unless the user has turned it off. */
+static void settle_hold(const struct wallet *wallet)
+{
+	bool opts_out = options_flag(&wallet->options, "no-hold");
+
+	options_set_default(&wallet->options, "hold", opts_out ? "0" : "1");
+	if (opts_out && options_flag(&wallet->options, "hold"))
+		wallet_refuse(wallet, "--hold --no-hold",
+			"these settings contradict each other; remove one from "
+			"the command line or the config file");
+}
+
 static void check_policy(const struct wallet *wallet, bool is_mission)
 {
 	if (wallet_text(wallet, "divert") == NULL)
@@ -444,8 +463,8 @@ static void check_policy(const struct wallet *wallet, bool is_mission)
 			"a free pad");
 	if (is_mission && !options_flag(&wallet->options, "hold"))
 		wallet_refuse(wallet, "--divert",
-			"with --mavlink, this needs --hold; otherwise the "
-			"mission would land on the pad that it has given up");
+			"remove --no-hold; a mission that is not held would "
+			"land on the pad that it has given up");
 }
 
 static int run_command(struct wallet *wallet)
@@ -455,6 +474,8 @@ static int run_command(struct wallet *wallet)
 	static struct fly fly;
 	int code;
 
+	if (is_mission)
+		settle_hold(wallet);
 	check_policy(wallet, is_mission);
 	if (path != NULL)
 		clearance_check_path(wallet, path);
@@ -492,7 +513,8 @@ const struct command command_fly = {
 	       "land, `fly` says why and lists the other places; only with "
 	       "--divert does it take one. With "
 	       "--mavlink, the flights are those of the autopilot's mission: "
-	       "each landing is requested as the aircraft comes near, and the "
+	       "each landing is requested as the aircraft comes near, the "
+	       "mission is held until that landing is cleared, and the "
 	       "ground station shows the answers. This never arms or disarms "
 	       "the aircraft. If the key is a device, it must stay valid for "
 	       "an hour after the landing's window.",
@@ -504,7 +526,7 @@ const struct command command_fly = {
 		    "--json \\\n"
 		    "      --config alice.conf\n"
 		    "  perch-wallet fly --mavlink 127.0.0.1:14551 --aircraft "
-		    "JA01 --hold \\\n"
+		    "JA01 \\\n"
 		    "      --again --config alice.conf",
 	.settings = own,
 	.run = run_command,

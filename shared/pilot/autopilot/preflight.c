@@ -24,8 +24,8 @@ static const char no_answer[] =
 	N_("The autopilot does not send its parameters. Check that the router "
 	   "forwards in both directions.");
 static const char wrong_type[] = N_(
-	"--hold needs a copter with ArduPilot or PX4, or a VTOL with "
-	"ArduPlane. Without --hold, the pilot must wait for each clearance.");
+	"A hold needs a copter with ArduPilot or PX4, or a VTOL with "
+	"ArduPlane. With --no-hold, the pilot must wait for each clearance.");
 static const char runway[] = N_("Perch books pads, and cannot protect a "
 				"take-off or a landing on a runway.");
 static const char no_level[] =
@@ -122,7 +122,7 @@ static const char long_approach[] =
 
 enum finding_level {
 	WARNING,
-	HOLD_WARNING, /* only with --hold, like the next two */
+	HOLD_WARNING, /* ignored with --no-hold, like the next two */
 	HOLD_REFUSAL,
 	NO_HOLD, /* a refusal; if the aircraft flies all the same, it is not
 		    held */
@@ -154,7 +154,7 @@ static bool add(const struct preflight_turn *t, enum finding_level level,
 		return false;
 
 	snprintf(finding.text, sizeof(finding.text), "%s: %s%s", subject, cure,
-		is_for_hold && finding.is_refusal ? ", or omit --hold" : "");
+		is_for_hold && finding.is_refusal ? ", or use --no-hold" : "");
 	if (finding.is_refusal && t->status->refusal[0] == '\0')
 		memcpy(t->status->refusal, finding.text, sizeof(finding.text));
 	if (t->findings->count < FINDINGS_MAX)

@@ -23,7 +23,7 @@ enum {
 	ISLAND_SHADOW_M = 10, /* a radio can fail below this height */
 };
 
-/* One run of `perch-wallet fly --mavlink --hold --again`. */
+/* One run of `perch-wallet fly --mavlink --again`. */
 struct island_wallet {
 	struct pilot *pilot; /* NULL: it does not run */
 	struct flight_tracker tracker;

@@ -63,7 +63,7 @@ TEST(an_unsafe_hold_is_refused_until_its_cure)
 		assert_accepted();
 		connect_with(one, true);
 		assert_refused(one->name);
-		assert_refused("omit --hold");
+		assert_refused("use --no-hold");
 		assert_true(!status->can_hold && tracker.out.note_count > 0);
 
 		copter.settings[0].name = NULL; /* its report is lost */
@@ -129,7 +129,7 @@ TEST(other_kinds_of_aircraft_are_refused)
 	assert_refused("aircraft type");
 	park(PX4_PLANE);
 	run(3);
-	assert_refused("omit --hold");
+	assert_refused("use --no-hold");
 }
 
 TEST(an_armed_stop_needs_a_delay)
@@ -436,7 +436,7 @@ TEST(a_vtol_needs_room_for_its_circle_where_a_hold_can_begin)
 	park_in_fence(ARDUPLANE, FENCE_SHAPES);
 	FENCE(BOX(FENCE_POLYGON_IN, -50, 2300, -150, 300));
 	run(3);
-	assert_refused("item 2: a hold needs 239 m to the fence, or omit");
+	assert_refused("item 2: a hold needs 239 m to the fence, or use");
 
 	FENCE(BOX(FENCE_POLYGON_IN, -50, 2300, -245, 245),
 		{FENCE_CIRCLE_OUT, 1100, 10, .east_m = 30});

@@ -1,4 +1,4 @@
-/* tests/unit/wallet/missions_fixture.h -- `fly --mavlink --hold` with a
+/* tests/unit/wallet/missions_fixture.h -- `fly --mavlink` with a
  * simulated clock.
  *
  * The options, the pilot, the tracker, the price limits and the file of
