@@ -588,11 +588,12 @@ void pilot_serve_landing(struct pilot *pilot)
 	check_turn(pilot);
 	watch_goal(pilot);
 
-	bool has_fault = (goal->site == NULL && pilot->aircraft.is_held) ||
-			 (pilot->route.fault.site != NULL && goal->is_planned &&
-				 !goal->is_near) ||
-			 (pilot->route.overflight.site != NULL &&
-				 (!goal->is_near || pilot->aircraft.is_held));
+	bool has_fault =
+		(goal->site == NULL && pilot->aircraft.is_held) ||
+		(pilot->route.fault.fit != SITE_PAD && goal->is_planned &&
+			(!goal->is_near || goal->site == NULL)) ||
+		(pilot->route.overflight.site != NULL &&
+			(!goal->is_near || pilot->aircraft.is_held));
 	if (!has_fault || !pilot_show_fault(pilot))
 		pilot_show_clearance(pilot, LEG_LANDING, goal->site);
 

@@ -195,7 +195,6 @@ struct pilot_flight {
 	bool was_breaking_off;      /* its mission, when last seen in the air */
 	bool is_down;               /* last seen disarmed on the ground */
 	const struct site *down_on; /* the pad of its touchdown, or NULL */
-	const struct site *missed;  /* a booked pad that is not the mission's */
 	bool has_touched_down; /* the aircraft was seen on its booked pad */
 	struct goal goal;
 	struct pilot_wait wait;

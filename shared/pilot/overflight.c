@@ -235,6 +235,25 @@ static struct pad_use use_of(const struct site_pass *pass)
 	return use;
 }
 
+/* A pad that has no position, at a port that has no location, may be anywhere.
+ * So a release uses that pad, unless it is above a declared field. */
+static struct pad_use find_blind_release(
+	const struct path_stretch *stretch, const struct sites *sites)
+{
+	struct position at = stretch->from.place;
+
+	if (!stretch->is_release || sites_match(sites, at).fit != SITE_UNKNOWN)
+		return (struct pad_use){0};
+
+	for (size_t i = 0; i < sites->count; i++) {
+		const struct site *site = &sites->all[i];
+
+		if (!position_is_valid(centre_of(site)))
+			return (struct pad_use){site, stretch->item, true, at};
+	}
+	return (struct pad_use){0};
+}
+
 /* `home_m` is the height of home on the scale of the pads' heights. */
 static struct pad_use find_on_path(
 	struct mission_path *path, const struct sites *sites, double home_m)
@@ -270,6 +289,10 @@ static struct pad_use find_on_path(
 				continue;
 			return use_of(&pass);
 		}
+
+		struct pad_use use = find_blind_release(stretch, sites);
+		if (use.site != NULL)
+			return use;
 	}
 	return (struct pad_use){0};
 }

@@ -178,10 +178,8 @@ static time_ms permitted_until(
 {
 	const struct mission_leg *one = &pilot->aircraft.mission.legs[leg];
 	const struct hop *hop = &pilot->route.hops[0];
-	struct site_match match =
-		end == LEG_LANDING
-			? pilot_match_landing(pilot, one->to)
-			: sites_match(&pilot->settings.sites, one->from);
+	struct site_match match = sites_match(&pilot->settings.sites,
+		end == LEG_LANDING ? one->to : one->from);
 
 	if (match.fit == SITE_FIELD)
 		return INT64_MAX;

@@ -25,22 +25,6 @@ enum {
 
 /* ---- the route ---- */
 
-/* A landing in a field near the booked pad counts as one beside that pad. The
- * pad may have been moved while no wallet ran, so that nothing shows its former
- * place. The mission would then land there without a clearance. */
-struct site_match pilot_match_landing(
-	const struct pilot *pilot, struct position at)
-{
-	const struct site *missed = pilot->flight.missed;
-	struct site_match match = sites_match(&pilot->settings.sites, at);
-
-	if (match.fit != SITE_FIELD || missed == NULL ||
-		position_distance(at, missed->location) > SITE_PORT_M)
-		return match;
-	return (struct site_match){
-		SITE_BESIDE, missed, position_distance(at, missed->position)};
-}
-
 static const struct site *booked_pad(const struct pilot *pilot)
 {
 	const struct pilot_leg *leg = &pilot->flight.legs[LEG_LANDING];
@@ -53,8 +37,8 @@ static const struct site *booked_pad(const struct pilot *pilot)
 
 /* Set a fault if the position of a parked aircraft has left its pad. As at the
  * port (rule 11), a position alone takes no aircraft off a pad. After a GNSS
- * error, the start would count as one from a field, which needs no clearance.
- * After the aircraft's restart, only its first position counts. */
+ * error, the start could count as one from a declared field, which needs no
+ * clearance. After the aircraft's restart, only its first position counts. */
 static void keep_on_pad(struct pilot *pilot)
 {
 	const struct aircraft_status *is = &pilot->aircraft;
@@ -66,7 +50,9 @@ static void keep_on_pad(struct pilot *pilot)
 		pilot->stood = (struct pilot_stand){pad, is->restarts};
 
 	const struct site *stood = pilot->stood.pad;
-	if (pad != NULL || stood == NULL || route->fault.fit != SITE_PAD ||
+	if (pad != NULL || stood == NULL ||
+		(route->fault.fit != SITE_PAD &&
+			route->fault.fit != SITE_UNKNOWN) ||
 		position_distance(is->position, stood->position) > JUMP_M)
 		return;
 	route->fault = (struct site_match){SITE_LEFT, stood};
@@ -76,34 +62,15 @@ static void keep_on_pad(struct pilot *pilot)
 void pilot_plan_route(struct pilot *pilot)
 {
 	const struct aircraft_status *is = &pilot->aircraft;
-	struct trip_route *route = &pilot->route;
-	const struct hop *hop = route->hops;
 	bool is_on_ground = pilot_is_on_ground(pilot);
 
 	/* A mission that has ended would start from its beginning. */
-	route_plan(route, &pilot->settings.sites, is,
+	route_plan(&pilot->route, &pilot->settings.sites, is,
 		is_on_ground && is->leg >= is->mission.leg_count ? 0 : is->leg);
 	if (is_on_ground)
 		keep_on_pad(pilot);
 	else if (is->landed != UNDEFINED)
 		pilot->stood.pad = NULL;
-	if (is_on_ground || route->count == 0)
-		return;
-
-	/* At a touchdown, the item can change before the state does. */
-	const struct site *booked = booked_pad(pilot);
-	if (booked != NULL && booked != hop->sites[LEG_LANDING] &&
-		is->landed != LANDING)
-		pilot->flight.missed = booked;
-	if (pilot->flight.missed == NULL || route->fault.fit != SITE_PAD)
-		return;
-
-	const struct mission_leg *leg = &is->mission.legs[is->leg];
-	struct site_match match = pilot_match_landing(pilot, leg->to);
-	if (match.fit == SITE_BESIDE) {
-		route->fault = match;
-		route->fault_item = leg->landing_item;
-	}
 }
 
 /* List the pads that the aircraft may use, the next ones first. Some entries
@@ -180,21 +147,6 @@ static void add_site_if_new(
 	snprintf(site->name, sizeof(site->name), "%s/%s", port, pad);
 }
 
-/* Move a pad, and keep its former place. After two moves, keep the place that
- * the mission has used. */
-static void move_site(
-	struct pilot *pilot, struct site *site, struct position to)
-{
-	bool is_used = is_in_mission(pilot, site);
-
-	if (is_used || !position_is_valid(site->former))
-		site->former = site->position;
-	if (is_used && position_is_valid(to))
-		pilot_report(pilot, "pad_moved", N_("%s has moved by %.0f m"),
-			site->name, position_distance(site->position, to));
-	site->position = to;
-}
-
 /* `pad` is NULL if the port has no pad of this name. */
 static void take_pad(struct pilot *pilot, struct site *site,
 	const struct perch_port *port, const struct perch_pad *pad)
@@ -213,8 +165,12 @@ static void take_pad(struct pilot *pilot, struct site *site,
 		site->is_unproved = true;
 		site->proved_at = 0;
 	}
-	if (has_moved)
-		move_site(pilot, site, position);
+	if (has_moved && position_is_valid(position) &&
+		is_in_mission(pilot, site))
+		pilot_report(pilot, "pad_moved", N_("%s has moved by %.0f m"),
+			site->name,
+			position_distance(site->position, position));
+	site->position = position;
 	site->elevation_m = elevation_m;
 	site->lead_ms = port->lead;
 	site->buffers_ms = port->before + port->after;
@@ -387,8 +343,9 @@ static void on_page(struct pilot *pilot, const struct perch_ports *page)
 static bool is_list_due(const struct pilot *pilot)
 {
 	const struct pilot_ports *ports = &pilot->ports;
-	const struct trip_route *route = &pilot->route;
-	bool lacks_pad = route->fault.site != NULL && pilot_is_on_ground(pilot);
+	const struct site_match *fault = &pilot->route.fault;
+	bool lacks_pad = (fault->site != NULL || fault->fit == SITE_UNKNOWN) &&
+			 pilot_is_on_ground(pilot);
 
 	return ports->skip > 0 || ports->listed_at < ports->needed_at ||
 	       pilot->now >=
@@ -444,17 +401,6 @@ static void ask(struct pilot *pilot)
 		prove(pilot, oldest);
 }
 
-/* A mission that is uploaded on the ground is judged by the pads as they are.
- */
-static void forget_former_places(struct pilot *pilot)
-{
-	struct sites *sites = &pilot->settings.sites;
-
-	for (size_t i = 0; i < sites->count; i++)
-		sites->all[i].former = (struct position){0};
-	pilot_plan_route(pilot);
-}
-
 void pilot_poll_ports(struct pilot *pilot)
 {
 	struct pilot_ports *ports = &pilot->ports;
@@ -464,9 +410,6 @@ void pilot_poll_ports(struct pilot *pilot)
 		return;
 	if (pilot->pause.is_on || generation != ports->generation)
 		ports->needed_at = pilot->now;
-	if (generation != ports->generation && pilot_is_on_ground(pilot) &&
-		!pilot->aircraft.is_armed)
-		forget_former_places(pilot);
 	ports->generation = generation;
 	if (!pilot->pause.is_on)
 		ask(pilot);

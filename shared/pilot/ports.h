@@ -4,8 +4,8 @@
  * mission uses. Their records are then read with a proof, again and again, and
  * a clearance counts only with such a proof from its own block or a later one.
  * So an evaluator cannot send an aircraft to another pad than the cleared one.
- * It can still leave a pad out of the list: the crew then reads that the
- * mission lands in a field.
+ * It can still leave a pad out of the list: a mission to that pad is then
+ * refused.
  */
 #ifndef PERCH_PILOT_PORTS_H
 #define PERCH_PILOT_PORTS_H
@@ -31,9 +31,6 @@ bool pilot_has_sites(const struct pilot *pilot);
 bool pilot_has_read_route(const struct pilot *pilot);
 /* Plan the rest of the mission. */
 void pilot_plan_route(struct pilot *pilot);
-/* Like sites_match, for a landing of the mission. */
-struct site_match pilot_match_landing(
-	const struct pilot *pilot, struct position at);
 /* Warn once if the aircraft stands far above or below its pad. */
 void pilot_check_elevation(struct pilot *pilot);
 

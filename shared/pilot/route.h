@@ -28,8 +28,8 @@ struct pad_use {
 struct trip_route {
 	struct hop hops[MISSION_LEGS_MAX];
 	size_t count;
-	/* The first place that is neither a pad nor a field; it counts as a
-	 * field. SITE_PAD: there is none. */
+	/* The first place that is neither a pad nor a declared field. The hops
+	 * have no site for it. SITE_PAD: there is none. */
 	struct site_match fault;
 	unsigned fault_item;       /* its mission item */
 	bool is_fault_at_start;    /* that place is where the aircraft stands */

@@ -7,12 +7,13 @@
 enum {
 	PAD_M = 5, /* the default of a port's --mavlink-radius */
 	AMBIGUOUS_M = 1,
+	FIELD_M = GNSS_ERROR_M, /* the radius of a declared field */
 };
 
 static struct site_match match_pad(
 	const struct sites *sites, struct position at, double near_m)
 {
-	struct site_match best = {SITE_FIELD, NULL, INFINITY};
+	struct site_match best = {SITE_UNKNOWN, NULL, INFINITY};
 	double second_m = INFINITY;
 
 	for (size_t i = 0; i < sites->count; i++) {
@@ -39,28 +40,36 @@ static bool is_within(struct position at, struct position place, double metres)
 	       position_distance(at, place) <= metres;
 }
 
-struct site_match sites_match(const struct sites *sites, struct position at)
+/* A declared field counts last, so that no declaration hides a known pad. */
+static struct site_match match_place(
+	const struct sites *sites, struct position at, double near_m)
 {
 	if (!position_is_valid(at))
 		return (struct site_match){SITE_NO_POSITION};
 
-	/* A place that may be a pad must not count as a field, or the aircraft
-	 * would land there without a clearance. */
-	struct site_match match = match_pad(sites, at, SITE_NEAR_M);
-	for (size_t i = 0; i < sites->count && match.fit == SITE_FIELD; i++) {
-		const struct site *site = &sites->all[i];
-		bool was_here = is_within(at, site->former, SITE_NEAR_M);
+	struct site_match match = match_pad(sites, at, near_m);
+	if (match.fit != SITE_UNKNOWN)
+		return match;
 
-		if (position_is_valid(site->position) && was_here)
-			match = (struct site_match){SITE_BESIDE, site,
-				position_distance(at, site->position)};
-		else if (!position_is_valid(site->position) &&
-			 (was_here ||
-				 is_within(at, site->location, SITE_PORT_M)))
-			match = (struct site_match){
+	for (size_t i = 0; i < sites->count; i++) {
+		const struct site *site = &sites->all[i];
+
+		if (!position_is_valid(site->position) &&
+			is_within(at, site->location, SITE_PORT_M))
+			return (struct site_match){
 				SITE_UNPLACED, site, INFINITY};
 	}
+
+	for (size_t i = 0; i < sites->field_count; i++) {
+		if (is_within(at, sites->fields[i], FIELD_M))
+			match.fit = SITE_FIELD;
+	}
 	return match;
+}
+
+struct site_match sites_match(const struct sites *sites, struct position at)
+{
+	return match_place(sites, at, SITE_NEAR_M);
 }
 
 const struct site *sites_pad(const struct sites *sites, struct position at)
@@ -92,8 +101,5 @@ bool site_is_booked(const struct site *site, const struct perch_reservation *r)
 struct site_match sites_match_start(
 	const struct sites *sites, struct position at)
 {
-	struct site_match match = sites_match(sites, at);
-
-	return match.fit == SITE_FIELD ? match_pad(sites, at, GNSS_ERROR_M)
-				       : match;
+	return match_place(sites, at, GNSS_ERROR_M);
 }

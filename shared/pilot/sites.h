@@ -20,12 +20,13 @@ struct site {
 	struct position location;    /* its port's, which may be rough */
 
 	/* ports.c maintains the fields below. */
-	struct position former; /* before a move; a mission may lead there */
 	bool is_unproved;       /* only the evaluator says that it is there */
 	uint64_t proved_height; /* the last proof of its port; or 0 */
 	time_ms proved_at;
 	struct site *next; /* the next site of its bucket */
 };
+
+enum { SITES_FIELDS_MAX = 64 };
 
 struct sites {
 	struct site *all;
@@ -34,6 +35,11 @@ struct sites {
 	 * keeps its address. 0: the host has given all sites, and they never
 	 * change. */
 	size_t room;
+
+	/* The places that the pilot has declared to be fields. Any other place
+	 * may be a pad whose position is missing, outdated or not listed. */
+	struct position fields[SITES_FIELDS_MAX];
+	size_t field_count;
 };
 
 enum { SITE_NEAR_M = 20 }; /* no place within this of a pad is a field */
@@ -41,7 +47,8 @@ enum { SITE_NEAR_M = 20 }; /* no place within this of a pad is a field */
 enum site_fit {
 	SITE_PAD,
 	SITE_FIELD,
-	SITE_BESIDE,    /* too near to a pad, or to its former place */
+	SITE_UNKNOWN,   /* neither a known pad nor a declared field */
+	SITE_BESIDE,    /* too near to a pad */
 	SITE_AMBIGUOUS, /* another pad is about as near */
 	SITE_UNPLACED,  /* at the port of a pad that has no position */
 	SITE_NO_POSITION,
@@ -53,7 +60,7 @@ enum site_fit {
 
 struct site_match {
 	enum site_fit fit;
-	const struct site *site; /* NULL in a field, or without a position */
+	const struct site *site; /* NULL: no known pad is near */
 	double distance_m;
 };
 

@@ -487,31 +487,28 @@ void pilot_withdraw_take_off(struct pilot *pilot)
 		pilot_show_clearance(pilot, LEG_TAKE_OFF, site);
 }
 
-bool pilot_show_fault(struct pilot *pilot)
+/* Show the route's first place that is no pad and no field. Return false if it
+ * has none. */
+static bool show_bad_place(struct pilot *pilot)
 {
-	enum mission_status status = pilot->aircraft.mission.status;
 	const struct site_match *fault = &pilot->route.fault;
 	unsigned item = pilot->route.fault_item;
 	const char *code = "bad_mission";
 
-	if (status == MISSION_EMPTY)
-		pilot_status(
-			pilot, "idle", N_("NOT cleared: upload a mission"));
-	else if (pilot->aircraft.refusal[0] != '\0')
-		pilot_status(pilot, "unprotected", N_("NOT cleared: %s"),
-			pilot->aircraft.refusal);
-	else if (status == MISSION_NO_LANDING)
-		pilot_status(pilot, code,
-			N_("NOT cleared: end the mission with a landing"));
-	else if (status == MISSION_LOOPS)
-		pilot_status(pilot, code,
-			N_("NOT cleared: remove the mission's loop"));
-	else if (pilot->route.count == 0)
-		pilot_status(
-			pilot, code, N_("NOT cleared: shorten the mission"));
-	else if (fault->fit == SITE_NO_POSITION)
+	if (fault->fit == SITE_NO_POSITION)
 		pilot_status(pilot, code,
 			N_("NOT cleared: item %u has no position yet"), item);
+	else if (fault->fit == SITE_UNKNOWN && pilot->route.is_fault_at_start)
+		pilot_status(pilot, code,
+			N_("NOT cleared: aircraft is on no known pad; the "
+			   "port's owner runs set-pad, or you declare a field "
+			   "with --field"));
+	else if (fault->fit == SITE_UNKNOWN)
+		pilot_status(pilot, code,
+			N_("NOT cleared: item %u is on no known pad; the "
+			   "port's owner runs set-pad, or you declare a field "
+			   "with --field"),
+			item);
 	else if (fault->fit == SITE_BESIDE && pilot->route.is_fault_at_start)
 		pilot_status(pilot, code,
 			N_("NOT cleared: aircraft is beside %s; put it on the "
@@ -549,6 +546,31 @@ bool pilot_show_fault(struct pilot *pilot)
 			fault->site->name, item);
 	else
 		return false;
+	return true;
+}
+
+bool pilot_show_fault(struct pilot *pilot)
+{
+	enum mission_status status = pilot->aircraft.mission.status;
+	const char *code = "bad_mission";
+
+	if (status == MISSION_EMPTY)
+		pilot_status(
+			pilot, "idle", N_("NOT cleared: upload a mission"));
+	else if (pilot->aircraft.refusal[0] != '\0')
+		pilot_status(pilot, "unprotected", N_("NOT cleared: %s"),
+			pilot->aircraft.refusal);
+	else if (status == MISSION_NO_LANDING)
+		pilot_status(pilot, code,
+			N_("NOT cleared: end the mission with a landing"));
+	else if (status == MISSION_LOOPS)
+		pilot_status(pilot, code,
+			N_("NOT cleared: remove the mission's loop"));
+	else if (pilot->route.count == 0)
+		pilot_status(
+			pilot, code, N_("NOT cleared: shorten the mission"));
+	else
+		return show_bad_place(pilot);
 	return true;
 }
 
@@ -630,8 +652,7 @@ void pilot_show_plan(struct pilot *pilot)
 			if (sites_pad(&pilot->settings.sites,
 				    mission->legs[leg].to) == NULL)
 				pilot_report(pilot, "field",
-					N_("item %u lands in a field, on no "
-					   "known pad"),
+					N_("item %u lands in a field"),
 					mission->legs[leg].landing_item);
 		}
 		if (i > 0)

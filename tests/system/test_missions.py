@@ -277,7 +277,11 @@ def test_a_hold_before_a_stopped_pad():
 def test_no_hold_leaves_the_mission_to_the_pilot():
     with two_ports() as cluster:
         one = Pilot(cluster, "haneda/A", "kansai/A")
-        for option, cure in ("--hold", "remove one"), ("--divert=10s", "remove --no-hold"):
+        for option, cure in (
+            ("--hold", "remove one"),
+            ("--divert=10s", "remove --no-hold"),
+            ("--field=91,139", "LATITUDE,LONGITUDE"),
+        ):
             done = subprocess.run(one.command("--no-hold", option), capture_output=True, text=True)
             assert done.returncode == 2 and cure in done.stdout + done.stderr, done
 

@@ -89,6 +89,10 @@ static const struct setting own[] = {
 	{"no-hold", NULL,
 		"with --mavlink: never hold the mission; it then lands even "
 		"without a clearance, unless the pilot takes over"},
+	{"field", "LAT,LON...",
+		"with --mavlink: declare the 30 m around this place to be a "
+		"field, where a mission takes off and lands without a "
+		"clearance; repeat the option for each field"},
 	SETTINGS_STOPS,
 	SETTINGS_PRICE,
 	{0},
@@ -413,7 +417,7 @@ static bool has_autopilot(const struct wallet *wallet)
 {
 	static const char *const planned[] = {"--from", "--pad", "--to",
 		"--to-pad", "--flight", "--emergency"};
-	static const char *const flown[] = {"--hold", "--no-hold"};
+	static const char *const flown[] = {"--hold", "--no-hold", "--field"};
 
 	if (wallet_text(wallet, "mavlink") == NULL) {
 		for (size_t i = 0; i < sizeof(flown) / sizeof(*flown); i++) {

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "clock/clock.h"
+#include "sheet/coordinates.h"
 
 static time_ms utc_offset(time_ms at)
 {
@@ -57,6 +58,30 @@ void fly_prepare(struct fly *fly, struct wallet *wallet)
 			"JA%06" PRIX64, clock_random() % (UINT64_C(1) << 24));
 }
 
+static void read_fields(const struct wallet *wallet, struct sites *sites)
+{
+	const char *text = wallet_text(wallet, "field");
+
+	while (text != NULL && *text != '\0') {
+		size_t size = strcspn(text, " ");
+		char word[64];
+		double at[2];
+
+		snprintf(word, sizeof(word), "%.*s", (int)size, text);
+		if (size >= sizeof(word) || !coordinates_parse(at, word))
+			wallet_refuse(wallet, "--field",
+				"a field is LATITUDE,LONGITUDE in degrees, "
+				"without spaces, like 35.5544,139.7798");
+		if (sites->field_count == SITES_FIELDS_MAX)
+			wallet_refuse(
+				wallet, "--field", "give at most 64 fields");
+
+		sites->fields[sites->field_count++] =
+			position_of_degrees(at[0], at[1]);
+		text += size + strspn(text + size, " ");
+	}
+}
+
 static void read_mission_settings(
 	const struct wallet *wallet, struct pilot_settings *settings)
 {
@@ -71,6 +96,7 @@ static void read_mission_settings(
 			"a mission has its own stops; leave these options out "
 			"with --mavlink");
 
+	read_fields(wallet, &settings->sites);
 	settings->has_autopilot = true;
 	settings->flies_again = options_flag(options, "again");
 	settings->is_carried_away = options_flag(options, "carried-away");

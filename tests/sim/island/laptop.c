@@ -32,6 +32,11 @@ void laptop_start(struct island *island, struct island_aircraft *aircraft)
 		.depart_in_ms = 3 * SECOND_MS,
 	};
 
+	for (size_t i = 0; i < APRON_PORTS; i++)
+		settings.sites.fields[settings.sites.field_count++] =
+			spot_position(island_field_near(aircraft,
+				island_pad_spot(apron->ports[i].pads)));
+
 	memcpy(settings.aircraft, aircraft->twin->name,
 		sizeof(settings.aircraft));
 	convert_key(&settings.key, &aircraft->twin->company);

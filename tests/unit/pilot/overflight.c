@@ -33,7 +33,7 @@ static void add_site(const char *port, const char *pad, int at, int height_m)
 
 static void set_up(void)
 {
-	sites.count = 0;
+	sites.count = sites.field_count = 0;
 	add_site("haneda", "A", HANEDA, 0);
 	add_site("haneda", "B", HANEDA_B, 0);
 	add_site("kansai", "A", KANSAI, 0);
@@ -445,6 +445,17 @@ TEST(a_release_uses_a_pad_from_any_height)
 	assert_use("", {DO_GRIPPER}, CLIMB(90), {DO_WINCH, 0, 1, 1, -15},
 		{DO_GRIPPER, 0, 1, 1}, {NAV_PAYLOAD_PLACE, 300}, LAND(KANSAI),
 		{DO_GRIPPER});
+}
+
+TEST(a_release_needs_a_declared_field_while_a_pad_may_be_anywhere)
+{
+	add_site("new", "A", 0, 0);
+	all[sites.count - 1].position = (struct position){0};
+	assert_use("2 new/A release", CLIMB(90), {NAV_PAYLOAD_PLACE, 300},
+		LAND(KANSAI));
+
+	sites.fields[sites.field_count++] = north(300);
+	assert_use("", CLIMB(90), {NAV_PAYLOAD_PLACE, 300}, LAND(KANSAI));
 }
 
 TEST(a_condition_moves_a_release_along_the_way)

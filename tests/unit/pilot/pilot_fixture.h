@@ -447,9 +447,9 @@ static inline void set_up_unbooked(void)
 	ledger = (struct fake_ledger){.height = 1};
 	settings = (struct pilot_settings){"JA01", .began = began,
 		.timeout_ms = TIMEOUT_MS, .has_autopilot = true,
-		.sites = {pads, PAD_COUNT}, .bookings = &ledger.bookings,
-		.window_ms = MINUTE, .has_max_price = true,
-		.max_price = MAX_PRICE};
+		.sites = {pads, PAD_COUNT, .fields = {field}, .field_count = 1},
+		.bookings = &ledger.bookings, .window_ms = MINUTE,
+		.has_max_price = true, .max_price = MAX_PRICE};
 	aircraft = (struct aircraft_status){.is_connected = true,
 		.landed = ON_GROUND,
 		.position = pads[HANEDA].position,

@@ -36,7 +36,8 @@ static void set_up_ports(void)
 	static struct site room[2 * PAD_COUNT];
 
 	set_up_unbooked();
-	settings.sites = (struct sites){room, .room = 2 * PAD_COUNT};
+	settings.sites = (struct sites){room, .room = 2 * PAD_COUNT,
+		.fields = {field}, .field_count = 1};
 	memset(&true_ports, 0, sizeof(true_ports));
 	true_ports.ports_count = true_ports.locations_count = PAD_COUNT;
 
@@ -75,6 +76,51 @@ TEST(a_mission_waits_for_its_pads_position)
 	set_pad(KANSAI, pads[KANSAI].position);
 	run_for(SEEN_MS);
 	assert_string_equal(landing->port, "kansai");
+}
+
+/* The port has no location either, so nothing shows where its pad is. */
+static void forget_place(size_t port)
+{
+	true_ports.locations[port].port[0] = '\0';
+	set_pad(port, (struct position){0});
+}
+
+TEST(a_start_a_stop_or_a_landing_on_no_known_pad_is_refused)
+{
+	for (size_t port = HANEDA; port <= OSHIMA; port++) {
+		set_up_ports();
+		add_leg(KANSAI, OSHIMA);
+		forget_place(port);
+		run_for(MINUTE);
+		assert_screen("is on no known pad");
+		assert_screen(port == HANEDA ? "aircraft is" : "item");
+		assert_int_equal(BOOKINGS.count, 0);
+		assert_int_equal(times_shown("no clearance is needed"), 0);
+
+		set_pad(port, pads[port].position);
+		run_for(SEEN_MS);
+		assert_int_equal(BOOKINGS.count, 1);
+	}
+}
+
+TEST(a_pad_that_the_evaluator_leaves_out_is_no_field)
+{
+	listed_ports.ports_count = KANSAI;
+	run_for(MINUTE);
+	assert_screen("is on no known pad");
+	assert_int_equal(LANDING_PERMIT, 0);
+}
+
+TEST(a_mission_in_the_air_is_held_before_an_undeclared_field)
+{
+	settings.sites.field_count = 0;
+	lift_off();
+	aircraft.mission.legs[0].to = field;
+	aircraft.is_near = true;
+	run_for(MINUTE);
+	assert_screen("is on no known pad");
+	assert_int_equal(LANDING_PERMIT, 0);
+	assert_int_equal(times_shown("no clearance is needed"), 0);
 }
 
 TEST(a_new_mission_finds_a_new_port_and_new_buffers)
@@ -285,6 +331,7 @@ TEST(a_start_beside_a_pad_is_the_fault_of_no_item)
 
 TEST(no_jump_makes_a_field_of_the_pad_under_an_aircraft)
 {
+	settings.sites.fields[0] = north_of(HANEDA, 60);
 	book(HANEDA, KANSAI, 10 * MINUTE);
 	run_for(5 * SECOND);
 	aircraft.position = north_of(HANEDA, 60);
@@ -322,7 +369,7 @@ TEST(the_former_place_of_a_pad_is_no_field_before_the_take_off)
 	set_pad(KANSAI, north_of(KANSAI, 900));
 	clear(take_off, MINUTE);
 	run_for(SEEN_MS);
-	assert_screen("is beside kansai/A");
+	assert_screen("is on no known pad");
 	assert_int_equal(
 		host.permits.until[0][LEG_TAKE_OFF] + LANDING_PERMIT, 0);
 }
@@ -340,7 +387,7 @@ TEST(a_pad_that_moves_or_loses_its_position_in_flight_is_no_field)
 					   : north_of(KANSAI, 60));
 		run_for(SEEN_MS);
 		assert_screen(is_removed ? "kansai/A has no position"
-					 : "is beside kansai/A");
+					 : "is on no known pad");
 
 		aircraft.is_near = true;
 		clear(landing, 3 * MINUTE);
@@ -360,7 +407,7 @@ TEST(a_small_correction_in_flight_changes_nothing)
 	assert_int_equal(LANDING_PERMIT, landing->until);
 }
 
-TEST(a_field_far_from_the_booked_port_needs_no_clearance)
+TEST(a_declared_field_needs_no_clearance)
 {
 	fly_to_kansai();
 	aircraft.mission.generation++;

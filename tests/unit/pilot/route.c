@@ -21,11 +21,12 @@ static struct site all[] = {
 	{"haneda", "A", "", NORTH(0), .buffers_ms = 10000},
 	{"haneda", "B", "", NORTH(4), .buffers_ms = 10000},
 	{"kansai", "A", "", NORTH(1000), .buffers_ms = 30000},
-	{"moved", "A", "", NORTH(1500), .former = NORTH(1600)},
+	{"moved", "A", "", NORTH(1500)},
 	{"single", "A", "", NORTH(2000)},
 	{"large", "A", .location = NORTH(3000)},
 };
-static const struct sites sites = {all, sizeof(all) / sizeof(*all)};
+static const struct sites sites = {all, sizeof(all) / sizeof(*all),
+	.fields = {NORTH(500), NORTH(-30), NORTH(3400)}, .field_count = 3};
 
 static struct aircraft_status aircraft;
 static struct perch_reservation landing;
@@ -85,12 +86,19 @@ TEST(the_nearest_pad_counts)
 
 	assert_int_equal(sites_match(&sites, AT(2)).fit, SITE_AMBIGUOUS);
 	assert_int_equal(sites_match(&sites, AT(10)).fit, SITE_BESIDE);
-	assert_int_equal(sites_match(&sites, AT(30)).fit, SITE_FIELD);
-	assert_int_equal(sites_match(&sites, AT(1615)).fit, SITE_BESIDE);
-	assert_int_equal(sites_match(&sites, AT(3390)).fit, SITE_UNPLACED);
-	assert_int_equal(sites_match(&sites, AT(3410)).fit, SITE_FIELD);
 	assert_int_equal(sites_match(&sites, (struct position){0}).fit,
 		SITE_NO_POSITION);
+}
+
+TEST(only_a_declared_place_away_from_all_pads_is_a_field)
+{
+	assert_int_equal(sites_match(&sites, AT(30)).fit, SITE_UNKNOWN);
+	assert_int_equal(sites_match(&sites, AT(529)).fit, SITE_FIELD);
+	assert_int_equal(sites_match(&sites, AT(531)).fit, SITE_UNKNOWN);
+	assert_int_equal(sites_match(&sites, AT(-3)).fit, SITE_PAD);
+	assert_int_equal(sites_match(&sites, AT(-15)).fit, SITE_BESIDE);
+	assert_int_equal(sites_match(&sites, AT(3390)).fit, SITE_UNPLACED);
+	assert_int_equal(sites_match(&sites, AT(3410)).fit, SITE_FIELD);
 }
 
 TEST(a_stop_in_a_field_is_part_of_a_flight)

@@ -402,14 +402,16 @@ static inline void carry_to(enum mission_place place)
 /* Start `perch-wallet fly` with these further options, in place of the last. */
 static inline void start_wallet(const char *options)
 {
+	struct position field = spot_position(spots[FIELD]);
 	char *words[WORDS_MAX], *rest;
 	int count = 0;
 
 	kill_wallet();
 	memset(&run, 0, sizeof(run));
 	snprintf(run.line, sizeof(run.line),
-		"fly --json --aircraft=" AIRCRAFT " --key=%s/alice.key %s", top,
-		options);
+		"fly --json --aircraft=" AIRCRAFT " --key=%s/alice.key "
+		"--field=1,1 --field=%.6f,%.6f %s",
+		top, field.latitude / 1e7, field.longitude / 1e7, options);
 	for (char *word = strtok_r(run.line, " ", &rest); word != NULL;
 		word = strtok_r(NULL, " ", &rest))
 		words[count++] = word;
@@ -419,7 +421,8 @@ static inline void start_wallet(const char *options)
 	fly_prepare_missions(&run.fly, &run.wallet);
 	fly_load_bookings(&run.fly);
 	fly_reset_limits(&run.fly);
-	run.fly.settings.sites = (struct sites){run.sites, .room = PADS};
+	run.fly.settings.sites.all = run.sites;
+	run.fly.settings.sites.room = PADS;
 	run.tracker.may_hold = true;
 	run.fly.pilot = pilot_open(&run.fly.settings);
 	world.ending = NULL;
