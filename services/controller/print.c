@@ -196,13 +196,21 @@ static void print_obstacle(
 	struct json json = begin("warning");
 	char why[LINE_BYTES * 3 / 4];
 
-	snprintf(why, sizeof(why), "%s%s%s",
+	snprintf(why, sizeof(why), "%s%s%s%s%s",
 		core_obstacle_text(a->obstacle, controller->japanese),
 		has_cause ? ": " : "",
 		has_cause ? print_localize(controller, readiness_text(a->code))
-			  : "");
+			  : "",
+		a->must_land ? "; " : "",
+		a->must_land
+			? print_localize(controller,
+				  "EMERGENCY: the aircraft may land without a "
+				  "clearance, so keep people away from the pad")
+			: "");
 	if (has_cause)
 		json_text(&json, "cause", readiness_name(a->code));
+	if (a->must_land)
+		json_bool(&json, "emergency", true);
 
 	put_id(&json, "reservation", &a->tx.reservation);
 	json_text(&json, "pad", pad_name(controller, a->pad));

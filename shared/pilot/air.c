@@ -15,7 +15,6 @@ enum {
 	EXTENDING_MS = 6000,    /* a request waits so long for an extension */
 	AHEAD_MS = 180000,      /* from a new window's start to the touchdown */
 	BLIND_AHEAD_MS = 45000, /* from a request to an unheard touchdown */
-	REACTION_MS = 8000, /* for the crew to turn away from a closed pad */
 	/* A crew that was sent to another pad gets so much time to turn. While
 	 * the mission flies on, its pad must soon be booked again. */
 	TURN_MS = 7000,
@@ -323,35 +322,6 @@ static bool drop_overtaken(struct pilot *pilot)
 
 /* ---- an emergency ---- */
 
-/* True if the crew was warned of the pad's closure, and still comes. A crew
- * that leaves its aircraft in a hold, or takes over, has decided nothing. It
- * insists by overriding that hold, or by coming down above the pad. */
-static bool insists(const struct pilot *pilot)
-{
-	const struct pilot_traffic *traffic = &pilot->flight.traffic;
-	const struct aircraft_status *is = &pilot->aircraft;
-
-	return traffic->closed_from != 0 && !is->is_protected && !is->is_held &&
-	       !is->is_paused &&
-	       goal_is_chosen(&pilot->flight.goal, pilot->now) &&
-	       pilot->now >= traffic->warned_at + REACTION_MS;
-}
-
-/* True if an earlier closure bars the own emergency, and the aircraft must
- * still land there. */
-static bool must_declare_again(const struct pilot *pilot)
-{
-	const struct pilot_flight *flight = &pilot->flight;
-	const struct perch_reservation *r = landing_of(pilot);
-
-	return flight->has_declared &&
-	       (r->flags & (PERCH_EMERGENCY | PERCH_INSISTS)) ==
-		       PERCH_EMERGENCY &&
-	       flight->goal.urgent_since != 0 && insists(pilot) &&
-	       site_is_booked(flight->goal.site, r) &&
-	       flight->traffic.closed_from < r->asked;
-}
-
 /* Return the landing that remains after a wrong `end_flight`, if an emergency
  * needs it; or NULL. The ledger takes the aircraft to be on the ground, so it
  * refuses an emergency with a new landing until that is due. */
@@ -375,6 +345,8 @@ static const struct perch_reservation *find_ended(const struct pilot *pilot)
 	return NULL;
 }
 
+/* The emergency never insists on a closed pad. A descent does not show that a
+ * person has decided to land there: the crew may be absent. */
 void pilot_declare(struct pilot *pilot, const struct site *site)
 {
 	struct pilot_flight *flight = &pilot->flight;
@@ -390,9 +362,8 @@ void pilot_declare(struct pilot *pilot, const struct site *site)
 	bool is_current = !pilot_is_stale(pilot) && pilot_has_caught_up(pilot);
 	const struct perch_declare_emergency op = {&r->id,
 		site != NULL ? site->port : NULL,
-		site != NULL ? site->pad : NULL,
-		insists(pilot) ? flight->traffic.closed_from : 0,
-		is_current ? r->version : 0, r->port, r->pad, r->start};
+		site != NULL ? site->pad : NULL, 0, is_current ? r->version : 0,
+		r->port, r->pad, r->start};
 
 	if (flight->emergency_call != 0 || pilot->now < flight->declare_at ||
 		perch_tx_declare_emergency(pilot_empty(tx), &op) != PERCH_OK)
@@ -598,8 +569,7 @@ void pilot_serve_landing(struct pilot *pilot)
 		pilot_show_clearance(pilot, LEG_LANDING, goal->site);
 
 	/* Only an emergency and a request work without an evaluator. */
-	if ((needs.emergency || must_declare_again(pilot)) &&
-		may_declare(pilot))
+	if (needs.emergency && may_declare(pilot))
 		pilot_declare(pilot, goal->site);
 	/* A cleared landing cannot be extended. So if the window is too short,
 	 * the request waits up to EXTENDING_MS for the extension. */

@@ -137,9 +137,7 @@ struct pilot_traffic {
 	struct perch_stop stop; /* the oldest one */
 	unsigned newest_stop;   /* the highest number of a stop so far */
 	unsigned hazards;       /* as in struct next_pad */
-	/* The start of the pad's latest closure, or 0; and when the crew was
-	 * warned. */
-	time_ms closed_from, warned_at;
+	time_ms closed_from;    /* the start of its latest closure, or 0 */
 	struct perch_closure closure;     /* the present one that ends last */
 	char fault[PILOT_TEXT_SIZE / 2];  /* the device's report, or empty */
 	bool had_fault;                   /* at any time of this wait */

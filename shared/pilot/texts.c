@@ -166,7 +166,8 @@ static void show_emergency(struct pilot *pilot, const char *pad)
 			pad);
 	else if (traffic->closure.until > pilot->now &&
 		 (flags & PERCH_INSISTS) == 0)
-		pilot_status(pilot, code, N_("EMERGENCY: %s is closed"), pad);
+		pilot_status(
+			pilot, code, N_("EMERGENCY: %s closed: divert"), pad);
 	else
 		pilot_status(pilot, code,
 			N_("EMERGENCY at %s: not cleared yet"), pad);
@@ -406,9 +407,9 @@ static void show_cleared_landing(
 {
 	const struct pilot_flight *flight = &pilot->flight;
 	const char *pad = site->name;
-	/* The wallet insists for a crew that has not turned away. That crew may
-	 * only be slow, and must not think that the port has opened the pad.
-	 * But an emergency can also insist on a pad that is open. */
+	/* If a colleague has insisted, the crew must not think that the port
+	 * has opened the pad. But an emergency can also insist on an open pad.
+	 */
 	bool is_closed = flight->open_site != site &&
 			 (flight->legs[LEG_LANDING].reservation.flags &
 				 PERCH_INSISTS) != 0;

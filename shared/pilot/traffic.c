@@ -205,7 +205,7 @@ static void take_locks(struct pilot *pilot,
 					pilot->now) != NULL;
 }
 
-/* Warn the crew of each closure that an emergency could open. */
+/* Warn the crew of each new closure. */
 static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 {
 	struct pilot_traffic *traffic = &pilot->flight.traffic;
@@ -228,7 +228,6 @@ static void take_closures(struct pilot *pilot, const struct perch_pad *pad)
 	}
 
 	if (from > traffic->closed_from) {
-		traffic->warned_at = pilot->now;
 		traffic->hazards++;
 		pilot_report(pilot, "pad_closed",
 			N_("%s is CLOSED: land elsewhere"),

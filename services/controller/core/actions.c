@@ -98,6 +98,8 @@ bool core_add_obstacle(const struct core_reservation *reservation, size_t pad,
 	if (action == NULL)
 		return false;
 	action->obstacle = obstacle;
+	action->must_land = obstacle < OBSTACLE_DISPUTED &&
+			    (reservation->ledger.flags & PERCH_EMERGENCY) != 0;
 	action->tx = core_tx_of(CORE_TX_NONE, pad, reservation);
 	memcpy(action->tx.aircraft, reservation->ledger.aircraft,
 		sizeof(action->tx.aircraft));

@@ -50,6 +50,7 @@ struct core_action {
 	struct core_tx tx;
 	struct movement movement;
 	enum core_obstacle obstacle;
+	bool must_land; /* the obstacle keeps an emergency in the air */
 	/* A refusal. ACTION_UNMEASURED: bits of the kinds.
 	 * OBSTACLE_DESTINATION: an enum readiness_state. */
 	unsigned code;

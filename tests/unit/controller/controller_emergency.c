@@ -157,6 +157,21 @@ TEST(an_emergency_is_cleared_until_a_planned_closure_if_that_suffices)
 	}
 }
 
+TEST(the_staff_are_warned_when_an_emergency_waits_for_a_closed_pad)
+{
+	struct perch_reservation *r = begin_with(PERCH_ARRIVAL);
+
+	close_pad(PAD_A, fixture.now - 1, fixture.now + 10 * MINUTE);
+	request_clearance(r);
+	assert_false(find_action(ACTION_OBSTACLE, CORE_TX_NONE)->must_land);
+
+	fixture.actions.count = 0;
+	declare_emergency(r, false);
+	assert_false(is_cleared());
+	assert_int_equal(found_obstacle(), OBSTACLE_CLOSED);
+	assert_true(find_action(ACTION_OBSTACLE, CORE_TX_NONE)->must_land);
+}
+
 TEST(a_renewal_that_gains_nothing_is_not_sent)
 {
 	begin();

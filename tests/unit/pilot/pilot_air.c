@@ -585,23 +585,53 @@ TEST(a_late_move_does_not_undo_a_colleagues_one)
 	assert_string_equal(landing->port, "haneda");
 }
 
-TEST(an_emergency_insists_on_a_closure_that_the_crew_has_read)
+static void declare_for_closed_pad(void)
 {
 	divert();
 	ledger.is_blocked = true;
 	ledger.closed_from = began;
 	assert_declares_in_time();
-	assert_int_equal(times_shown("oshima/A is CLOSED"), 1);
-	assert_true(ledger.insists && ledger.has_read);
 }
 
-/* A crew that is slow to turn away must not think that the pad has opened. */
-TEST(a_clearance_for_a_closed_pad_still_shows_the_closure)
+static void insist_as_person(void)
 {
-	divert();
-	ledger.is_blocked = true;
-	ledger.closed_from = began;
-	assert_declares_in_time();
+	landing->flags |= PERCH_INSISTS;
+	landing->nonce++;
+	landing->asked = began + now;
+	change(landing, PERCH_OP_DECLARE_EMERGENCY, PERCH_CONTINGENT);
+}
+
+TEST(no_way_of_coming_down_insists_on_a_closed_pad)
+{
+	const enum flight_mode modes[] = {
+		FLIGHT_MISSION, FLIGHT_PILOT, FLIGHT_RETURNING, FLIGHT_LANDING};
+
+	for (size_t i = 0; i < sizeof(modes) / sizeof(*modes); i++) {
+		set_up();
+		leave();
+		run_to(MINUTE);
+		ledger.closed_from = began;
+		aircraft.mode = modes[i];
+		aircraft.is_near = aircraft.is_battery_low = true;
+		aircraft.position = pads[KANSAI].position;
+		aircraft.sink_m_s = 1;
+		run_for(2 * MINUTE);
+		assert_int_equal(EMERGENCIES.count, 1);
+		assert_false(ledger.insists);
+		assert_int_equal(times_shown("kansai/A is CLOSED"), 1);
+		assert_int_equal(times_shown("kansai/A closed: divert"), 1);
+	}
+}
+
+/* A further emergency of the pilot would withdraw that person's decision. */
+TEST(a_person_insists_and_the_clearance_still_shows_the_closure)
+{
+	declare_for_closed_pad();
+	assert_true(ledger.has_read);
+	insist_as_person();
+	run_for(MINUTE);
+	assert_int_equal(EMERGENCIES.count, 1);
+
 	clear(landing, 3 * MINUTE);
 	run_for(5 * SECOND);
 	assert_screen("still CLOSED, but CLEARED to land oshima/A");
@@ -609,78 +639,13 @@ TEST(a_clearance_for_a_closed_pad_still_shows_the_closure)
 
 TEST(a_clearance_shows_no_closure_that_has_ended_before_it)
 {
-	divert();
-	ledger.is_blocked = true;
-	ledger.closed_from = began;
-	assert_declares_in_time();
+	declare_for_closed_pad();
+	insist_as_person();
 	ledger.closed_from = 0;
 	run_for(10 * SECOND);
 	clear(landing, 3 * MINUTE);
 	run_for(5 * SECOND);
-	assert_true((landing->flags & PERCH_INSISTS) != 0);
 	assert_screen("CLEARED to land oshima/A until");
-}
-
-TEST(a_new_closure_holds_until_the_crew_could_turn_away)
-{
-	divert();
-	aircraft.is_battery_low = ledger.is_blocked = true;
-	run_for(URGENT_MS - SECOND);
-	ledger.closed_from = began + now;
-	run_for(7 * SECOND);
-	assert_int_equal(EMERGENCIES.count, 1);
-	assert_false(ledger.insists);
-
-	run_for(MINUTE);
-	assert_int_equal(EMERGENCIES.count, 2);
-	assert_true(ledger.insists);
-}
-
-TEST(a_crew_insists_on_a_closed_pad_only_by_overriding_its_hold)
-{
-	leave();
-	run_to(MINUTE);
-	ledger.closed_from = began;
-	aircraft.is_near = aircraft.is_battery_low = true;
-	aircraft.is_protected = true;
-	run_for(MINUTE);
-	assert_int_equal(EMERGENCIES.count, 1);
-	assert_false(ledger.insists);
-
-	aircraft.is_protected = false;
-	run_for(10 * SECOND);
-	assert_true(ledger.insists);
-}
-
-TEST(a_crew_that_takes_over_insists_only_by_sinking_above_the_closed_pad)
-{
-	leave();
-	run_to(MINUTE);
-	ledger.closed_from = began;
-	aircraft.is_near = aircraft.is_battery_low = aircraft.is_held = true;
-	run_for(MINUTE);
-
-	aircraft.is_held = false;
-	aircraft.mode = FLIGHT_PILOT;
-	aircraft.position = pads[KANSAI].position;
-	aircraft.speed_m_s = 0;
-	aircraft.sink_m_s = 1; /* the throttle is a little low */
-	run_for(SECOND);
-	aircraft.sink_m_s = 0;
-	run_for(MINUTE);
-	assert_int_equal(EMERGENCIES.count, 1);
-	aircraft.mode = FLIGHT_RETURNING;
-	run_for(5 * SECOND);
-	aircraft.mode = FLIGHT_PILOT;
-	aircraft.sink_m_s = 1;
-	run_for(SECOND);
-	aircraft.position.latitude += 15 * 90; /* a neighbour, 15 m away */
-	run_for(10 * SECOND);
-	assert_false(ledger.insists);
-
-	aircraft.position = pads[KANSAI].position;
-	run_for(10 * SECOND);
-	assert_true(ledger.insists);
 }
 
 TEST(a_closure_after_the_emergency_causes_no_second_one)
