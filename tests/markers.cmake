@@ -3,7 +3,7 @@
 # explains each marker.
 set(LEVELS short ci all)
 set(GROUPS sanitized threads arm64)
-set(known_markers ${LEVELS} ${GROUPS} busy leaks no_sanitizer optimised "version_[12]"
+set(known_markers ${LEVELS} ${GROUPS} busy leaks no_sanitizer optimised "version_[123]"
 	"seconds=[0-9]+" "(needs|after|guards|sources|links)=.+")
 list(JOIN known_markers | known_markers)
 

@@ -90,7 +90,7 @@ foreach(file ${files})
 	read_markers(markers ${file})
 	marked_test(${name} MARKERS ${markers} COMMAND ${name} ENVIRONMENT ${TSAN})
 
-	foreach(version 1 2)
+	foreach(version 1 2 3)
 		if("version_${version}" IN_LIST markers)
 			marked_test(${name}_version_${version}
 				MARKERS ${markers} no_sanitizer all guards=shared/contract

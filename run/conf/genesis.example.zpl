@@ -7,7 +7,7 @@ perch
     name = example
     time = 2026-01-01T00:00:00Z
     observers = anyone
-    protocol-version = 3
+    protocol-version = 4
 chains
     main = raft
 limits

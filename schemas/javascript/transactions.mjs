@@ -51,7 +51,7 @@ import {explain} from "./refusals.mjs";
  */
 
 const PLANNED = /^(reserve|amend|extend|cancel|reassign|split|join)$/;
-const PROTOCOL = 3; // the version of the ledger's rules that this package speaks
+const PROTOCOL = 4; // the version of the ledger's rules that this package speaks
 const VALID_MS = 60000; // a new transaction can get into a block for so long
 const VALID_MAX_MS = 300000; // no block has a transaction longer before its valid_until
 const UNKNOWN = 0,

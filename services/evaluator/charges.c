@@ -459,7 +459,7 @@ enum err charges_answer(struct evaluator *evaluator, const struct query *query,
 
 	charges_list(evaluator->archive, evaluator->replay.state, asked, &found,
 		next);
-	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
+	found.gaps_count = gaps_list_with_restores(evaluator, found.gaps);
 	statement_write(out, &found);
 	return ERR_OK;
 }

@@ -175,6 +175,10 @@ bool archive_is_ready(const struct evaluator *evaluator);
 /* Write the gaps for an answer, and return their number. */
 size_t gaps_list(const struct archive *archive,
 	struct history_gap out[HISTORY_GAPS_MAX]);
+/* The same for a statement or a flight log, which also lacks what a restore has
+ * lost. */
+size_t gaps_list_with_restores(const struct evaluator *evaluator,
+	struct history_gap out[HISTORY_GAPS_MAX]);
 /* Return the time after which the archive has every block, as `since` of a
  * struct history. */
 uint64_t archive_since(const struct archive *archive);

@@ -389,7 +389,7 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 
 	found.booked_by_count = found.requested_by_count = found.flights_count;
 	found.took_off_count = found.flights_count;
-	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
+	found.gaps_count = gaps_list_with_restores(evaluator, found.gaps);
 	flight_log_write(out, &found);
 	return ERR_OK;
 }

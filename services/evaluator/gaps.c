@@ -77,11 +77,12 @@ bool gaps_next(const struct archive *archive, uint64_t height,
 	return true;
 }
 
-size_t gaps_list(
-	const struct archive *archive, struct history_gap out[HISTORY_GAPS_MAX])
+/* Append the archive's gaps to a list of `count` entries, and return its new
+ * length. The last entry also spans all gaps for which the list has no room. */
+static size_t append_gaps(const struct archive *archive,
+	struct history_gap out[HISTORY_GAPS_MAX], size_t count)
 {
 	struct archived_gap gap = {0};
-	size_t count = 0;
 
 	while (gaps_next(archive, gap.blocks.last, &gap)) {
 		if (count < HISTORY_GAPS_MAX)
@@ -90,6 +91,29 @@ size_t gaps_list(
 		out[count - 1].until = gap.blocks.until;
 	}
 	return count;
+}
+
+size_t gaps_list(
+	const struct archive *archive, struct history_gap out[HISTORY_GAPS_MAX])
+{
+	return append_gaps(archive, out, 0);
+}
+
+size_t gaps_list_with_restores(const struct evaluator *evaluator,
+	struct history_gap out[HISTORY_GAPS_MAX])
+{
+	static_assert((int)RECORD_RESTORES_PERIODS_MAX < (int)HISTORY_GAPS_MAX);
+	const struct record_restores *restores =
+		state_restores(evaluator->replay.state);
+	size_t count = restores->periods_count;
+
+	for (size_t i = 0; i < count; i++) {
+		const struct record_lost_period *lost = &restores->periods[i];
+
+		out[i] = (struct history_gap){lost->height, lost->height,
+			lost->since, lost->until, .is_restore = 1};
+	}
+	return append_gaps(evaluator->archive, out, count);
 }
 
 uint64_t archive_since(const struct archive *archive)

@@ -125,10 +125,14 @@ static struct options options = {
 	       "              other nodes.\n"
 	       "  restore     accept a backup or another copied directory as\n"
 	       "              the original, when all nodes start from a copy,\n"
-	       "              so that the node need not recover. To move a\n"
-	       "              whole network, stop its nodes, copy their\n"
-	       "              directories, restore each, and never start the\n"
-	       "              old ones again. It prints the age of the copy.\n"
+	       "              so that the node need not recover. It prints\n"
+	       "              the age of the copy. The ledger then records "
+	       "the\n"
+	       "              restore, and stops every pad.\n"
+	       "  moved       accept a copied directory as the original, when\n"
+	       "              all nodes were stopped before their directories\n"
+	       "              were copied. No block is lost, so no pad is\n"
+	       "              stopped. Never start the old directories again.\n"
 	       "  rejoin      make the node recover from the others at its\n"
 	       "              next start, because its whole disk was rolled\n"
 	       "              back, for example to a VM snapshot\n"
@@ -152,7 +156,7 @@ static struct options options = {
 		"PERCH_PASSPHRASE.\n",
 	.settings = settings,
 	.has_config = true,
-	.args_doc = "[init|restore|rejoin|backup DIR|doctor]",
+	.args_doc = "[init|restore|moved|rejoin|backup DIR|doctor]",
 	.args_max = 2,
 };
 
@@ -442,6 +446,10 @@ static void print_failure(const char *word, enum err err, const char *why)
 		      "was changed. If this disk was rolled back, run "
 		      "perch-node rejoin before the start; else start the node "
 		      "without a command";
+	else if (err == ERR_EXISTS && strcmp(word, "moved") == 0)
+		fix = ", and it is not a copy of a stopped node's directory. "
+		      "Nothing was changed. For a backup, run perch-node "
+		      "restore";
 	else if (err == ERR_NOT_FOUND && strcmp(word, "restore") == 0)
 		fix = ", so nothing was restored. Copy the backup into the "
 		      "data directory first, or correct the setting data";
@@ -453,18 +461,19 @@ static void print_failure(const char *word, enum err err, const char *why)
 	fprintf(stderr, "perch-node: %s%s\n", why, fix);
 }
 
-/* Run the command init, restore or rejoin. Each records in the data directories
- * whether the node has all its earlier votes. If not, the node must recover
- * before it votes again. */
+/* Run the command init, restore, moved or rejoin. Each records in the data
+ * directories whether the node has all its earlier votes. If not, the node must
+ * recover before it votes again. */
 static int run_command(const struct genesis *genesis, const char *word)
 {
-	enum { INIT, RESTORE, REJOIN, COUNT };
+	enum { INIT, RESTORE, MOVED, REJOIN, COUNT };
 	static const struct {
 		const char *word;
 		enum err (*run)(const char *directory, char why[200]);
 	} commands[COUNT] = {
 		[INIT] = {"init", block_log_init},
 		[RESTORE] = {"restore", block_log_restore},
+		[MOVED] = {"moved", block_log_accept_move},
 		[REJOIN] = {"rejoin", block_log_mark_rolled_back},
 	};
 	struct chain_config configs[NODE_CHAINS_MAX];
@@ -475,13 +484,14 @@ static int run_command(const struct genesis *genesis, const char *word)
 	if (command == COUNT) {
 		fprintf(stderr,
 			"perch-node: unknown command \"%s\"; expected init, "
-			"restore, rejoin, backup or doctor. To run the node, "
+			"restore, moved, rejoin, backup or doctor. To run the "
+			"node, "
 			"give no command\n",
 			word);
 		return EXIT_USAGE;
 	}
 
-	if (command == RESTORE) {
+	if (command == RESTORE || command == MOVED) {
 		struct doctor_config config = read_doctor_config(genesis);
 		if (!backups_check_copy(&config))
 			return 1;

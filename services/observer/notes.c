@@ -56,6 +56,7 @@ static const char *const actions[] = {
 	[PERCH_OP_SET_WEIGHT] = "set the weight of a voter",
 	[PERCH_OP_SET_LIMITS] = "raised the limits of the network",
 	[PERCH_OP_SLASH] = "slashed a voter that signed twice",
+	[PERCH_OP_REPORT_RESTORE] = "reported that it was restored",
 	[PERCH_OP_REPORT_OUTAGE] = "reported whether a port is down",
 	[PERCH_OP_SIGNAL_ENGINES] = "reported the engines that it can run",
 	[PERCH_OP_SET_ENGINE] = "planned another engine",

@@ -15,6 +15,18 @@ static const char *describe(const struct wallet *wallet, char out[GAP_TEXT_MAX],
 {
 	char from[64], until[64];
 
+	if (gap->is_restore) {
+		snprintf(out, GAP_TEXT_MAX,
+			wallet_localize(wallet,
+				"The ledger was restored from a backup, and "
+				"may "
+				"have lost the blocks from %s to %s."),
+			gap->from == 0
+				? wallet_localize(wallet, "the beginning")
+				: wallet_format_time(from, gap->from),
+			wallet_format_time(until, gap->until));
+		return out;
+	}
 	snprintf(out, GAP_TEXT_MAX,
 		wallet_localize(wallet,
 			"The evaluator lacks the blocks %" PRIu64 " to %" PRIu64
@@ -37,9 +49,13 @@ int gaps_print_error(const struct wallet *wallet, const char *why,
 		size += (size_t)snprintf(text + size, sizeof(text) - size,
 			" %s", describe(wallet, one, &gaps[i]));
 	snprintf(text + size, sizeof(text) - size, " %s",
-		wallet_localize(wallet,
-			"Ask another evaluator, or have them added "
-			"from a backup with `perch-evaluator --fill`"));
+		count > 0 && gaps[count - 1].is_restore
+			? wallet_localize(wallet,
+				  "Compare that period with your own records")
+			: wallet_localize(wallet,
+				  "Ask another evaluator, or have them added "
+				  "from a backup with `perch-evaluator "
+				  "--fill`"));
 	return wallet_print_error(wallet, EXIT_UNKNOWN, OLD_BLOCKS, text);
 }
 
@@ -80,6 +96,8 @@ void gaps_json(struct json *json, const struct perch_gap *gaps, size_t count)
 		json_number(json, "last", (int64_t)gaps[i].last);
 		json_number(json, "from", gaps[i].from);
 		json_number(json, "until", gaps[i].until);
+		if (gaps[i].is_restore)
+			json_bool(json, "is_restore", true);
 		json_end(json);
 	}
 	json_end(json);

@@ -6,8 +6,8 @@
 
 #define OLD_PROTOCOL_TEXT                                                      \
 	N_("this network has an older protocol version, on which this "        \
-	   "release cannot fly, stop or close anything; the authority must "   \
-	   "run `perch-wallet upgrade --protocol-version 3`: see "             \
+	   "release cannot fly; the authority must "                           \
+	   "run `perch-wallet upgrade --protocol-version 4`: see "             \
 	   "run/docs/operating/upgrade.md")
 
 #endif

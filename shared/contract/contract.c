@@ -16,6 +16,7 @@
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
+#include "contract/governance/restore.h"
 #include "contract/replay_cache.h"
 #include "contract/rule_changes.h"
 #include "contract/state/account.h"
@@ -76,6 +77,7 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	replay_cache_sweep(state);
 	rehash_step(state);
 	tolerance_step(state);
+	restore_step(state, &cause);
 	apply_deadlines(state, &cause);
 	waiting_serve(state, &cause, false);
 	/* Transactions have their own room, whatever time has done. */

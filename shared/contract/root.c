@@ -30,9 +30,11 @@
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
+#include "contract/governance/restore.h"
 #include "contract/governance/weight.h"
 #include "contract/policy/record.h"
 #include "contract/proof.h"
+#include "contract/rule_changes.h"
 #include "contract/state/account.h"
 #include "contract/state/aircraft.h"
 #include "contract/state/live_hash.h"
@@ -239,6 +241,13 @@ static struct hash replay_cache_root(struct state *state)
 		hash_add(hasher, view_of(bytes, size));                        \
 	} while (0)
 
+static void add_restores(struct hasher *hasher, const struct state *state)
+{
+	if (!rule_active(state, RULE_RESTORES))
+		return;
+	ADD_RECORD(hasher, state, restores, RECORD_RESTORES_BYTES_MAX);
+}
+
 static struct hash state_rest(struct state *state)
 {
 	struct hash roots[] = {
@@ -270,6 +279,7 @@ static struct hash state_rest(struct state *state)
 	if (state->tolerance.from != 0)
 		ADD_RECORD(
 			&hasher, state, tolerance, RECORD_TOLERANCE_BYTES_MAX);
+	add_restores(&hasher, state);
 	return hash_end(&hasher);
 }
 

@@ -20,9 +20,9 @@
 
 #include "contract/state.h"
 
-/* Version 1 is that of release 1.0, version 2 that of release 1.1, and version
- * 3 that of release 2.0.0-rc.1. */
-enum { PROTOCOL_NEWEST = 3 };
+/* Version 1 is that of release 1.0, version 2 that of release 1.1, version 3
+ * that of release 2.0.0-rc.1, and version 4 that of release 2.0.0. */
+enum { PROTOCOL_NEWEST = 4 };
 
 /* X(name, first version, the rule from that version on) */
 #define RULE_CHANGES(X)                                                        \
@@ -138,7 +138,9 @@ enum { PROTOCOL_NEWEST = 3 };
 	X(VOTER_SETS, 3,                                                       \
 		"where nodes may lie, a vote names its voter set, and "        \
 		"`slash` accepts such votes")                                  \
-	X(LAST_JUMP, 3, "after 2090-01-01, a block adds only 1 ms to the time")
+	X(LAST_JUMP, 3,                                                        \
+		"after 2090-01-01, a block adds only 1 ms to the time")        \
+	X(RESTORES, 4, "a restore is recorded, and stops every pad")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

@@ -16,6 +16,7 @@
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
+#include "contract/governance/restore.h"
 #include "contract/governance/weight.h"
 #include "contract/policy/policy.h"
 #include "contract/policy/record.h"
@@ -129,6 +130,17 @@ static enum err load_port(struct state *state, struct view *rest)
 	return ERR_OK;
 }
 
+static enum err load_restores(struct state *state, struct view *rest)
+{
+	struct record_restores restores;
+
+	if (!rule_active(state, RULE_RESTORES))
+		return ERR_OK;
+
+	enum err err = LOAD(record_restores, rest, &restores);
+	return err == ERR_OK ? state_add_restores(state, &restores) : err;
+}
+
 /* Load the records of which a state has exactly one. */
 static enum err load_singles(struct state *state, struct view *rest)
 {
@@ -171,6 +183,8 @@ static enum err load_singles(struct state *state, struct view *rest)
 		err = state_add_rekeys(state, &rekeys);
 	if (err == ERR_OK)
 		err = state_add_tolerance(state, &tolerance);
+	if (err == ERR_OK)
+		err = load_restores(state, rest);
 	if (err == ERR_OK)
 		state_add_outage(state, &outage);
 	return err;

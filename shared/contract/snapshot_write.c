@@ -19,6 +19,7 @@
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
+#include "contract/rule_changes.h"
 #include "contract/governance/weight.h"
 #include "contract/policy/policy.h"
 #include "contract/policy/record.h"
@@ -39,11 +40,11 @@ enum {
 		     SNAPSHOT_LOCATION_BYTES_MAX,
 	NETWORK_BYTES = KIND_BYTES + SIZE_BYTES + SNAPSHOT_NETWORK_BYTES_MAX +
 			64 * (SIZE_BYTES + RECORD_NODE_BYTES_MAX) +
-			8 * SIZE_BYTES + RECORD_LIMITS_BYTES_MAX +
-			RECORD_TOLERANCE_BYTES_MAX + RECORD_REKEYS_BYTES_MAX +
-			RECORD_PROTOCOL_BYTES_MAX + RECORD_APPROVALS_BYTES_MAX +
-			RECORD_WEIGHTS_BYTES_MAX + RECORD_ENGINES_BYTES_MAX +
-			RECORD_PAUSE_BYTES_MAX,
+			9 * SIZE_BYTES + RECORD_RESTORES_BYTES_MAX +
+			RECORD_LIMITS_BYTES_MAX + RECORD_TOLERANCE_BYTES_MAX +
+			RECORD_REKEYS_BYTES_MAX + RECORD_PROTOCOL_BYTES_MAX +
+			RECORD_APPROVALS_BYTES_MAX + RECORD_WEIGHTS_BYTES_MAX +
+			RECORD_ENGINES_BYTES_MAX + RECORD_PAUSE_BYTES_MAX,
 	FLEET_HEAD_BYTES =
 		KIND_BYTES + 4 * SIZE_BYTES + SNAPSHOT_FLEET_BYTES_MAX,
 	FLEET_BYTES = FLEET_HEAD_BYTES + RECORD_REGISTERED_BYTES_MAX +
@@ -178,7 +179,10 @@ static uint8_t *save_network(const struct state *state, uint8_t *at)
 	SAVE_ONE(pause, state, at);
 	SAVE_ONE(limits, state, at);
 	at = SAVE(record_rekeys, at, &state->rekeys);
-	return SAVE(record_tolerance, at, &state->tolerance);
+	at = SAVE(record_tolerance, at, &state->tolerance);
+	if (!rule_active(state, RULE_RESTORES))
+		return at;
+	return SAVE(record_restores, at, &state->restores);
 }
 
 static uint8_t *save_fleet(

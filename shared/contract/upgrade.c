@@ -8,9 +8,11 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/unpaired_leg.h"
 #include "contract/field_flight.h"
+#include "contract/rule_changes.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
+/* This version and each later one needs the clients of its own release. */
 enum { PROTOCOL_NEW_CLIENTS = 3 };
 
 static bool may_be_flying(const struct reservation *self, time_ms now)
@@ -54,9 +56,8 @@ static size_t list_reservations(const struct state *state, time_ms now,
 	return count;
 }
 
-/* List the aircraft that have left without a landing. Before version 3, a
- * suspended operator can neither book one nor declare an emergency, so the
- * change takes nothing from its aircraft. */
+/* List the aircraft that have left without a landing. Those of a suspended
+ * operator do not count, so that the authority can always end the wait. */
 static size_t list_departures(const struct state *state, time_ms now,
 	struct upgrade_flight *out, size_t max)
 {
@@ -88,8 +89,9 @@ static size_t list_departures(const struct state *state, time_ms now,
 size_t upgrade_list_flights(
 	const struct state *state, struct upgrade_flight *out, size_t max)
 {
-	if (state->protocol.version >= PROTOCOL_NEW_CLIENTS ||
-		state_protocol_at(state, state->height) < PROTOCOL_NEW_CLIENTS)
+	uint8_t next = state_protocol_at(state, state->height);
+
+	if (next == state->protocol.version || next < PROTOCOL_NEW_CLIENTS)
 		return 0;
 
 	size_t count = list_departures(state, state->time, out, max);
@@ -101,7 +103,7 @@ bool upgrade_would_wait(const struct state *state, time_ms now)
 {
 	struct upgrade_flight flight;
 
-	return state->protocol.version < PROTOCOL_NEW_CLIENTS &&
+	return state->protocol.version < PROTOCOL_NEWEST &&
 	       (list_departures(state, now, &flight, 1) > 0 ||
 		       list_reservations(state, now, &flight, 1) > 0);
 }

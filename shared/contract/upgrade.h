@@ -1,8 +1,8 @@
-/* contract/upgrade.h -- the flights that protocol version 3 waits for.
+/* contract/upgrade.h -- the flights that a planned protocol version waits for.
  *
- * Pilots and controllers of release 1.x cannot act in version 3, and those of
- * 2.0 cannot act before it. An aircraft that flew across the change would get
- * no clearance, and could declare no emergency.
+ * From version 3 on, pilots and controllers act only in the newest version of
+ * their release. An aircraft that flew across a change of the version could be
+ * left without a clearance, and without the means to declare an emergency.
  */
 #ifndef PERCH_CONTRACT_UPGRADE_H
 #define PERCH_CONTRACT_UPGRADE_H
@@ -21,8 +21,8 @@ struct upgrade_flight {
  * can visit every reservation. */
 size_t upgrade_list_flights(
 	const struct state *state, struct upgrade_flight *out, size_t max);
-/* True if version 3 would have to wait at this time, planned or not. This can
- * visit every reservation, too. */
+/* True if a new version would have to wait at this time, planned or not. This
+ * can visit every reservation, too. */
 bool upgrade_would_wait(const struct state *state, time_ms now);
 
 #endif

@@ -171,9 +171,12 @@ static void write_gap(FILE *out, const struct perch_gap *gap)
 	write_time(out, gap->until, 0);
 	for (int column = 3; column < NOTE_COLUMN; column++)
 		fputc(',', out);
-	fprintf(out,
-		"blocks %" PRIu64 " to %" PRIu64 " are missing,,,,,,,,,\r\n",
-		gap->first, gap->last);
+	if (gap->is_restore)
+		fputs("a restore may have lost the blocks of this period", out);
+	else
+		fprintf(out, "blocks %" PRIu64 " to %" PRIu64 " are missing",
+			gap->first, gap->last);
+	fputs(",,,,,,,,,\r\n", out);
 }
 
 /* ---- the log ---- */

@@ -396,9 +396,9 @@ bool progress_explain_protocol(
 		snprintf(text, PROGRESS_TEXT_SIZE,
 			"Protocol version %" PRIu64
 			" is in force, and all nodes support %" PRIu64
-			". Upgrade the other programs, too; then the authority "
-			"runs: perch-wallet upgrade --protocol-version "
-			"%" PRIu64,
+			". Upgrade the evaluators. Then the authority runs "
+			"`perch-wallet upgrade --protocol-version %" PRIu64
+			"`. Upgrade the controllers and other clients last.",
 			offer.version, offer.available, offer.available);
 	else if (offer.planned != 0)
 		snprintf(text, PROGRESS_TEXT_SIZE,

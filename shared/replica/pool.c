@@ -2,6 +2,7 @@
 #include "replica/pool.h"
 
 #include "contract/keys.h"
+#include "gen/table.h"
 #include "ledger/signed_batch.h"
 #include "replica/replica_state.h"
 
@@ -188,6 +189,22 @@ static bool is_full(
 	       state_share_is_used(replica->ledger.state, wallet, own.items);
 }
 
+/* A restore may have lost a stop. So no clearance may enter a block before the
+ * ledger has recorded the restore, which stops every pad. */
+static bool waits_for_restore(
+	const struct replica *replica, const struct tx *tx)
+{
+	uint64_t next = replica->config.disk.restored_next;
+
+	for (size_t i = 0; next != 0 && i < tx->ops_count; i++) {
+		if (tx->ops[i].kind == OP_CLEAR)
+			return state_awaits_restore(replica->ledger.state,
+				&replica->config.self->key, next - 1,
+				replica->tick.wall);
+	}
+	return false;
+}
+
 enum err pool_submit(struct replica *replica, const struct tx_view *tx,
 	bool local, struct replica_effects *out)
 {
@@ -221,7 +238,8 @@ enum err pool_submit(struct replica *replica, const struct tx_view *tx,
 	 * cannot say which byte is wrong. */
 	if (local && !tx_ops_are_canonical(tx))
 		return ERR_ENCODING;
-	if (is_full(replica, tx, local))
+	if (is_full(replica, tx, local) ||
+		waits_for_restore(replica, &tx->body))
 		return ERR_BUSY;
 
 	enum err err = pool_add(replica, tx, local);

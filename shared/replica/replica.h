@@ -69,6 +69,8 @@ struct replica_disk {
 	uint64_t final_height;
 	bool must_recover;        /* earlier votes and signatures are unknown */
 	struct restored restored; /* the backup that all nodes restored */
+	/* The first block after the last restore of this disk; 0: none. */
+	uint64_t restored_next;
 };
 
 enum { REPLICA_DISTANT_MS = 8 }; /* time for two blocks of a pipeline */

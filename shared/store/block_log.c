@@ -527,6 +527,10 @@ void block_log_settle_backup(struct block_log *log)
 {
 	struct vote_data *data = &log->vote_file.data;
 
+	if (data->restored_next == RESTORED_AT_TIP) {
+		data->restored_next = block_log_tip(log) + 1;
+		vote_file_save(&log->vote_file);
+	}
 	if (data->backup.round == 0 || data->is_copy)
 		return;
 	if (data->is_restoring)
@@ -539,4 +543,9 @@ void block_log_settle_backup(struct block_log *log)
 struct restored block_log_restored(const struct block_log *log)
 {
 	return log->vote_file.data.restored;
+}
+
+uint64_t block_log_restored_next(const struct block_log *log)
+{
+	return log->vote_file.data.restored_next;
 }

@@ -45,11 +45,14 @@ MUST_CHECK enum err block_log_open_linked(struct block_log **out,
  * ERR_EXISTS: there is a log in use; ERR_DAMAGED: its vote file is damaged;
  * ERR_IN_USE, ERR_IO. `why` gets the cause. */
 MUST_CHECK enum err block_log_init(const char *directory, char why[200]);
-/* Accept a copied log as the original. Call this only if the node was stopped
- * during the copy, and nobody uses the original any more. ERR_EXISTS: the log
- * is no copy, or must recover for another reason, too; ERR_NOT_FOUND,
- * ERR_DAMAGED, ERR_IN_USE, ERR_IO. */
+/* Accept a backup or another copied log as the original, which may have had
+ * later blocks. Call this only if nobody uses the original any more.
+ * ERR_EXISTS: the log is no copy, or must recover for another reason, too;
+ * ERR_NOT_FOUND, ERR_DAMAGED, ERR_IN_USE, ERR_IO. */
 MUST_CHECK enum err block_log_restore(const char *directory, char why[200]);
+/* The same for a copy that has every block, because the node was stopped before
+ * the copy was made. A backup is refused with ERR_EXISTS. */
+MUST_CHECK enum err block_log_accept_move(const char *directory, char why[200]);
 /* Set block_log_must_recover after a whole disk was rolled back, because the
  * log cannot detect this itself. block_log_restore still accepts a copy or a
  * backup afterwards. ERR_NOT_FOUND: there is no log; ERR_DAMAGED, ERR_IN_USE,
@@ -144,6 +147,9 @@ void block_log_set_owner(struct block_log *log, const struct key *owner);
 void block_log_settle_backup(struct block_log *log);
 /* Return from which backup all nodes were restored; round 0: none. */
 struct restored block_log_restored(const struct block_log *log);
+/* Return the height of the first block after the last block_log_restore, or 0.
+ * Call block_log_settle_backup first. */
+uint64_t block_log_restored_next(const struct block_log *log);
 
 /* Repair the log after ERR_DAMAGED. Keep the blocks below first_bad, or below
  * earlier damage in its segment, so that the node can fetch the rest from its

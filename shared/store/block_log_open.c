@@ -489,9 +489,9 @@ static bool is_unused(const struct opening *opening)
 }
 
 /* Reasons to set or clear block_log_must_recover: the log is new
- * (block_log_init), a copy that replaces the original (block_log_restore), or
- * rolled back (block_log_mark_rolled_back). */
-enum trust { TRUST_NEW, TRUST_COPY, TRUST_NONE };
+ * (block_log_init), a copy that replaces the original (block_log_restore,
+ * block_log_accept_move), or rolled back (block_log_mark_rolled_back). */
+enum trust { TRUST_NEW, TRUST_COPY, TRUST_MOVED, TRUST_NONE };
 
 static enum err set_trust(struct opening *opening, enum trust trust)
 {
@@ -508,14 +508,20 @@ static enum err set_trust(struct opening *opening, enum trust trust)
 		return err;
 	if (trust == TRUST_NEW && !is_unused(opening))
 		return ERR_EXISTS;
-	if (trust == TRUST_COPY && !vote_file->data.is_copy)
+	bool replaces = trust == TRUST_COPY || trust == TRUST_MOVED;
+	if ((replaces && !vote_file->data.is_copy) ||
+		(trust == TRUST_MOVED && vote_file->data.backup.round != 0))
 		return ERR_EXISTS;
+
+	if (trust != TRUST_MOVED)
+		vote_file->data.restored_next =
+			trust == TRUST_COPY ? RESTORED_AT_TIP : 0;
 	vote_file->data.must_recover = trust == TRUST_NONE;
 	/* A copy stays one, so that it can still be restored. */
 	vote_file->data.is_copy =
 		trust == TRUST_NONE &&
 		(vote_file->data.is_copy || vote_file->data.is_restoring);
-	if (trust == TRUST_COPY) /* perhaps a copy of another node's log */
+	if (replaces) /* perhaps a copy of another node's log */
 		vote_file->data.owner = (struct key){0};
 	vote_file->data.is_restoring =
 		trust == TRUST_COPY && vote_file->data.backup.round != 0;
@@ -551,6 +557,11 @@ enum err block_log_init(const char *directory, char why[200])
 enum err block_log_restore(const char *directory, char why[200])
 {
 	return trust_directory(directory, TRUST_COPY, why);
+}
+
+enum err block_log_accept_move(const char *directory, char why[200])
+{
+	return trust_directory(directory, TRUST_MOVED, why);
 }
 
 enum err block_log_mark_rolled_back(const char *directory, char why[200])

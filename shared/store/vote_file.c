@@ -38,11 +38,11 @@ enum {
 	AT_RESTORED = AT_BACKUP + 16,
 	AT_BACKUP_FINAL = AT_RESTORED + 16,
 	AT_CUT_LINK = AT_BACKUP_FINAL + 8,
+	AT_RESTORED_NEXT = AT_CUT_LINK + RECORD_LINK,
 	AT_CHECK = SECTOR_SIZE - 32,
 };
 
-_Static_assert(
-	AT_CUT_LINK + RECORD_LINK <= AT_CHECK, "the data fits in a sector");
+_Static_assert(AT_RESTORED_NEXT + 8 <= AT_CHECK, "the data fits in a sector");
 
 static void put_restored(uint8_t out[16], const struct restored *restored)
 {
@@ -80,6 +80,7 @@ static void sector_encode(
 	put_restored(out + AT_RESTORED, &data->restored);
 	little_put64(out + AT_BACKUP_FINAL, data->backup_final);
 	memcpy(out + AT_CUT_LINK, data->cut_link, RECORD_LINK);
+	little_put64(out + AT_RESTORED_NEXT, data->restored_next);
 
 	CHECK(crypto_generichash(out + AT_CHECK, 32, out, AT_CHECK, NULL, 0) ==
 		0);
@@ -108,6 +109,7 @@ static bool sector_decode(struct vote_data *out, const uint8_t in[SECTOR_SIZE])
 		.backup = get_restored(in + AT_BACKUP),
 		.restored = get_restored(in + AT_RESTORED),
 		.backup_final = little_get64(in + AT_BACKUP_FINAL),
+		.restored_next = little_get64(in + AT_RESTORED_NEXT),
 	};
 	if (out->record_size > VOTE_RECORD_MAX)
 		return false;

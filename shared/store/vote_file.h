@@ -20,6 +20,8 @@ enum {
 	VOTE_STRIDE = 4096, /* bytes from one sector to the next */
 };
 
+#define RESTORED_AT_TIP UINT64_MAX
+
 /* Content of one sector. */
 struct vote_data {
 	uint64_t counter;    /* the newest sector has the highest counter */
@@ -38,6 +40,9 @@ struct vote_data {
 	uint64_t backup_final;    /* the backup's blocks are final up to here */
 	bool is_restoring;        /* all nodes are restored from this backup */
 	struct restored restored; /* see block_log_set_restored */
+	/* See block_log_restored_next. RESTORED_AT_TIP: the log has not been
+	 * used since the restore. */
+	uint64_t restored_next;
 	uint8_t salt[RECORD_SALT]; /* random, different for each log */
 	uint32_t record_size;
 	uint8_t record[VOTE_RECORD_MAX]; /* engine's data, e.g. term and vote */

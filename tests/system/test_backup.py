@@ -10,6 +10,7 @@ not show it any more.
 
 import re
 import shutil
+import time
 
 import pytest
 
@@ -87,7 +88,10 @@ def lose_all(**options):
         cluster.script("kill", "evaluator")
         shutil.rmtree(cluster.dir / "data/evaluator")
         cluster.script("restart", "evaluator")
-        cluster.wallet("alice", "inquire haneda")
+        until(lambda: cluster.wallet("alice", "inquire haneda")["stops"], 20, "the pads' stops")
+        for words in "statement --month " + time.strftime("%Y-%m"), "history --csv":
+            code, out, err = cluster.try_wallet("alice", words)
+            assert code == 3 and "restored from a backup" in out + err, out + err
         with cluster.traffic(RATE) as watched:
             wait_finals(watched, RATE)
         cluster.expect_all(final)

@@ -201,7 +201,7 @@ def test_the_island_service():
     ):
         alice = directory / "wallets/alice.conf"
         assert "run/cluster.sh:" not in demo.text, "a step has failed"
-        assert "protocol-version = 3" in (alice.parents[1] / "genesis.zpl").read_text()
+        assert "protocol-version = 4" in (alice.parents[1] / "genesis.zpl").read_text()
         ids, rows = zip(*log().items())
         assert minutes(rows[0], rows[-1]) > 180 and rows[0]["start"].endswith("+09:00")
         assert minutes(rows[0], rows[1]) == 12, "10.1 km at 60 km/h, and the climb"

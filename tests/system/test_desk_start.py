@@ -72,7 +72,7 @@ def never_still(tab):
 
 def an_old_network_is_named_until_its_upgrade(cluster, driver):
     def upgrade():
-        words = f"upgrade --protocol-version 3 --height {tab.get('status')['height'] + 2}"
+        words = f"upgrade --protocol-version 4 --height {tab.get('status')['height'] + 2}"
         return cluster.try_wallet("authority", words)[0] == 0
 
     def is_upgraded():
@@ -81,7 +81,7 @@ def an_old_network_is_named_until_its_upgrade(cluster, driver):
 
     tab = Tab(driver, cluster, None, party=None)
     tab.press('[data-party="alice"]')
-    tab.sees("#old-network", "runs protocol version 2, and the desk needs version 3")
+    tab.sees("#old-network", "runs protocol version 2, and the desk needs version 4")
     assert not tab.read("#tabs a"), "no view signs an operation"
     until(upgrade, 30, "the upgrade is planned")
     until(is_upgraded, 30, "the page sees the upgrade")

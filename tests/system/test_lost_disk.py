@@ -154,9 +154,10 @@ def test_all_nodes_move():
         shutil.rmtree(late)
         Path(f"{late}.late").rename(late)
         for name in names:
-            cluster.run_node(name, "restore")
+            cluster.run_node(name, "moved")
         cluster.script("restart", "all")
         cluster.wallet("bob", "reserve", *SLOT, code=1)
+        assert cluster.wallet("alice", "inquire naha")["stops"] == []
         row = cluster.wallet("alice", f"status {made['id']}")
         assert row["status"] == "final", row
         two_are_swapped(cluster, *names[:2])

@@ -140,7 +140,7 @@ authority""",
 def test_protocol_version():
     """A new network starts at the newest version, unless its list names another."""
     newest = int(run(WALLET, "--version")[1].split("protocol version ")[1])
-    for option, version in ("", 3), (" protocol-version=1", 1), (" protocol-version=3", 3):
+    for option, version in ("", 4), (" protocol-version=1", 1), (" protocol-version=3", 3):
         with folder() as base:
             printed = make(base, LIST.replace("islands", "islands" + option))[1]
             assert ("cannot fly" in printed) == (version < newest), printed

@@ -72,12 +72,12 @@ def start(name, conf, *words):
 
 
 @contextlib.contextmanager
-def running(then):
+def running(then, command="moved"):
     """Start the nodes from their copied directories, and the evaluator."""
     hosts.check("ip", "link", "set", "lo", "up")
     with contextlib.ExitStack() as stack:
         for name in node_names():
-            program("node", "restore", "--config", f"conf/{name}.conf")
+            program("node", command, "--config", f"conf/{name}.conf")
         for name in node_names():
             stack.enter_context(start("node", f"conf/{name}.conf"))
         stack.enter_context(start("evaluator", "conf/evaluator.conf"))
@@ -118,10 +118,13 @@ def raise_the_version():
                 # It may be a landing from a field.
                 assert is_granted("authority", f"cancel {one['reservation']}")
 
-    until(lambda: is_granted("authority", "upgrade --protocol-version 3"), 30, "the plan")
-    # Each refusal makes a block.
-    until(lambda: is_granted("haneda", "stop-pad --port haneda --pad A"), 30, "a stop", 0.05)
-    assert is_granted("haneda", "release-pad --port haneda --pad A")
+    until(lambda: is_granted("authority", "upgrade --protocol-version 4"), 30, "the plan")
+    until(lambda: version_in_force() == 4, 60, "the new version, on an idle network")
+
+
+def version_in_force():
+    status = try_program("observer", *split("--status --json --genesis genesis.zpl"))[1]
+    return int(re.search(r'"protocol_version":(\d+)', status)[1])
 
 
 def has_landed(reservation):
@@ -170,10 +173,11 @@ def test_backups(archive):
         shutil.rmtree("data")
         for name in names:
             shutil.copytree("backup", "data/" + name)
-        with running(then):
+        with running(then, "restore"):
             gives_the_old_answers(then)
-            if archive.name.startswith("1."):
-                raise_the_version()
+            raise_the_version()
+            # The nodes were restored, which version 4 records.
+            until(lambda: ask("inquire", "naha", "--json")[0]["stops"], 20, "the stops")
 
 
 @pytest.mark.namespace

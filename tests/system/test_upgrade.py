@@ -195,7 +195,7 @@ def test_the_wallet_on_an_older_network():
         ):
             code, out, err = cluster.try_wallet(who, words)
             assert code == 1 and '"old_protocol"' in out, out + err
-            assert (out + err).count("upgrade --protocol-version 3") == 1, out + err
+            assert (out + err).count("upgrade --protocol-version 4") == 1, out + err
         assert len(cluster.wallet("alice", "inquire kansai")["closures"]) == 2
 
         node = cluster.json["nodes"][0]["name"]
@@ -203,10 +203,10 @@ def test_the_wallet_on_an_older_network():
         landing = Signer(cluster, "bob").reserve("naha", "A", 600, 700, "JA2", 2).hex()
         # The node has just announced its version, and waits a minute before it repeats that.
         until(lambda: "protocol_flights" in numbers(cluster, node), 10, "the node sees it")
-        assert "--force" in plan(3, code=1)["text"]
-        plan(3, "--force", "--height", cluster.chains(node)[0]["height"] + 3)
-        for _ in range(2):
-            cluster.wallet("bob", "describe-party --display-name Bob")  # makes a block
+        assert "--force" in plan(4, code=1)["text"]
+        planned = cluster.chains(node)[0]["height"] + 8
+        plan(4, "--force", "--height", planned)
+        until(lambda: cluster.chains(node)[0]["height"] >= planned, 30, "empty blocks")
         cluster.wallet("bob", "cancel", landing)
         assert plan(0, code=1)["code"] == "not_planned"
         request = "alice", "request-clearance", take_off

@@ -26,7 +26,7 @@ from .refusals import explain
 from .values import Operation, Transaction
 
 PLANNED = "reserve", "amend", "extend", "cancel", "reassign", "split", "join"
-PROTOCOL = 3  # the version of the ledger's rules that this package speaks
+PROTOCOL = 4  # the version of the ledger's rules that this package speaks
 VALID_MS = 60000  # a new transaction can get into a block for so long
 VALID_MAX_MS = 300000  # no block has a transaction longer before its valid_until
 UNKNOWN, FINAL = 0, 3  # of tx_status

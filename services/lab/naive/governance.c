@@ -421,8 +421,7 @@ void naive_switch_protocol(struct naive *naive, time_ms now)
 	if (plan.next == 0 || naive->height < plan.height)
 		return;
 	if (voters_support(naive, plan.next)) {
-		if (plan.version < 3 && plan.next >= 3 &&
-			may_anybody_fly(naive, now))
+		if (plan.next >= 3 && may_anybody_fly(naive, now))
 			return;
 		naive->protocol.version = plan.next;
 	}

@@ -92,6 +92,9 @@ struct naive {
 	uint64_t engines[NAIVE_NODES]; /* engines that each node has reported */
 	struct protocol protocol;
 	uint64_t versions[NAIVE_NODES]; /* that each node has signalled */
+	/* The block of the last restore, and the nodes that have reported the
+	 * next one, as bits. */
+	uint64_t restore_height, restored_nodes;
 	/* The last outage, and the last one of more than 5 minutes. `earliest`:
 	 * after a set_time, the next block's time is later than this. */
 	time_ms outage_since, outage_end, jump_from, jump_end, earliest;

@@ -171,7 +171,7 @@ void naive_outage(struct naive *naive, time_ms now)
 	naive->earliest = 0;
 }
 
-time_ms naive_block_due(const struct naive *naive)
+static time_ms due_for_time(const struct naive *naive)
 {
 	time_ms first = INT64_MAX;
 
@@ -188,6 +188,18 @@ time_ms naive_block_due(const struct naive *naive)
 	if (first <= naive->now + 10 * SECOND + 6 * MINUTE)
 		return naive->now + 10 * SECOND;
 	return first == INT64_MAX ? first : first - 6 * MINUTE;
+}
+
+time_ms naive_block_due(const struct naive *naive)
+{
+	time_ms due = due_for_time(naive), pulse = INT64_MAX;
+
+	if (naive->protocol.next != 0)
+		pulse = naive->now + 10 * SECOND;
+	if (naive->height < naive->protocol.height ||
+		naive->height < naive->plan.height)
+		pulse = naive->now + SECOND;
+	return pulse < due ? pulse : due;
 }
 
 static enum refusal apply_set_time(

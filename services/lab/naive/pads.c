@@ -122,12 +122,12 @@ static void stop_one(struct naive *naive, struct naive_entry *at)
 	}
 }
 
-uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
+static uint64_t stop_as(struct naive *naive, struct key key,
 	const struct naive_window *where, size_t reason_size)
 {
 	struct record_stop stop = {
 		.number = naive->numbers[where->port]++,
-		.key = context->tx->wallet,
+		.key = key,
 		.reason.size = reason_size,
 		.since = (uint64_t)naive->now,
 	};
@@ -144,6 +144,45 @@ uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
 	}
 	return stop.number;
 }
+
+uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
+	const struct naive_window *where, size_t reason_size)
+{
+	return stop_as(naive, context->tx->wallet, where, reason_size);
+}
+
+static enum refusal apply_report_restore(
+	struct naive *naive, const struct naive_context *context)
+{
+	const struct genesis *genesis = naive->genesis;
+	struct op_report_restore op;
+
+	if (op_report_restore_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	for (size_t i = 0; i < genesis->node_count; i++) {
+		if (key_equal(&genesis->nodes[i].key, &context->signer->key) &&
+			genesis->nodes[i].role == 2 &&
+			op.height >= naive->restore_height)
+			naive->restored_nodes |= UINT64_C(1) << i;
+	}
+	if (__builtin_popcountll(naive->restored_nodes) <=
+		(int)genesis->max_faulty)
+		return REFUSAL_GRANTED;
+
+	naive->restore_height = naive->height;
+	naive->restored_nodes = 0;
+	for (size_t i = genesis->port_count; i-- > 0;)
+		stop_as(naive, (struct key){},
+			&(struct naive_window){i, NAIVE_PADS},
+			sizeof("the ledger was restored; check the pad") - 1);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_report_restore = {
+	.apply = apply_report_restore,
+	.roles = BY_NODE,
+	.since = 4,
+};
 
 static enum refusal apply_stop_pad(
 	struct naive *naive, const struct naive_context *context)

@@ -91,6 +91,7 @@ static enum err open_replica(struct io *io, char why[300])
 	uint8_t record[LOG_VOTE_MAX];
 
 	block_log_settle_backup(io->log);
+	io_note_restore(io);
 	struct replica_config config = {
 		.engine = io->config.engine,
 		.genesis = io->config.genesis,
@@ -109,6 +110,7 @@ static enum err open_replica(struct io *io, char why[300])
 		.disk.final_height = find_final_height(io),
 		.disk.must_recover = block_log_must_recover(io->log),
 		.disk.restored = block_log_restored(io->log),
+		.disk.restored_next = block_log_restored_next(io->log),
 		.disk.record =
 			view_of(record, block_log_load_vote(io->log, record)),
 	};

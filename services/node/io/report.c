@@ -82,6 +82,47 @@ static void announce(struct io *io, time_ms now)
 		io->reports.announce_at = now + VALID_MS;
 }
 
+/* Return the time of a block in the log, or 0. */
+static uint64_t logged_time(const struct io *io, uint64_t height)
+{
+	uint8_t bytes[LOG_BLOCK_MAX];
+	struct block_ref block;
+	size_t size;
+
+	return block_log_read(io->log, height, bytes, &size) == ERR_OK &&
+			       block_open(&block, view_of(bytes, size),
+				       &io->config.genesis->network) == ERR_OK
+		       ? block.header.time
+		       : 0;
+}
+
+/* Repeat the report until it is on the ledger: this node accepts no clearance
+ * before then. */
+static void report_restore(struct io *io, time_ms now)
+{
+	uint64_t next = io->reports.restored_next;
+	uint8_t bytes[OP_REPORT_RESTORE_BYTES_MAX];
+
+	if (next == 0 || now < io->reports.restore_at || io->recovers ||
+		!state_lacks_restore_report(
+			io_ledger(io), &io->config.self->key, next - 1))
+		return;
+
+	struct op_report_restore op = {next - 1, io->reports.restored_time};
+	size_t size = op_report_restore_encode(bytes, sizeof(bytes), &op);
+	bool sent = submit(io, OP_REPORT_RESTORE, view_of(bytes, size));
+	io->reports.restore_at = now + (sent ? VALID_MS : BUSY_MS);
+}
+
+void io_note_restore(struct io *io)
+{
+	uint64_t next = block_log_restored_next(io->log);
+
+	io->reports.restored_next = next;
+	if (next > 1)
+		io->reports.restored_time = logged_time(io, next - 1);
+}
+
 static void warn(struct io *io, time_ms now)
 {
 	struct protocol protocol = state_protocol(io_ledger(io));
@@ -225,6 +266,7 @@ void io_protocol_work(struct io *io, time_ms now)
 	log_engine(io);
 	warn_of_etcd(io, now);
 	report_engines(io, now);
+	report_restore(io, now);
 	if (now < io->reports.protocol_at)
 		return;
 	io->reports.protocol_at = now + CHECK_MS;

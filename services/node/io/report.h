@@ -26,7 +26,10 @@ struct reports {
 	time_ms announce_at;      /* earliest next announcement of it */
 	time_ms protocol_warn_at; /* next warning about an upgrade */
 	time_ms flights_warn_at;  /* next list of flights that it waits for */
-	bool has_flights;         /* version 3 would have to wait now */
+	bool has_flights;         /* an upgrade would have to wait now */
+	uint64_t restored_next;   /* first block after the last restore, or 0 */
+	uint64_t restored_time;   /* time of the block before it, or 0 */
+	time_ms restore_at;       /* earliest next report of a restore */
 	time_ms far_since;        /* when the other voters were last near */
 	time_ms far_warn_at;      /* next warning that they are far away */
 	time_ms election_needed;  /* then: the setting that helps; else 0 */
@@ -46,6 +49,9 @@ struct reports {
 	struct engine_plan plan; /* planned change when last checked */
 };
 
+/* Read from the log whether this node was restored. Call this before the log's
+ * thread starts. */
+void io_note_restore(struct io *io);
 /* If requested, announce on the ledger which protocol version this release
  * supports. Warn before the ledger changes to a version that it does not
  * support, and log the flights that a planned version waits for. If a change of

@@ -23,7 +23,8 @@ static const struct setting own[] = {
 	{"height", "N",
 		"earliest block with the new version (default: 10 blocks from "
 		"now)"},
-	{"force", NULL, "plan version 3 even if an aircraft may be in the air"},
+	{"force", NULL,
+		"plan the version even if an aircraft may be in the air"},
 	{0},
 };
 
@@ -174,7 +175,7 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
 
-/* The ledger begins version 3 only when no aircraft may be in the air, so a
+/* The ledger begins a version only when no aircraft may be in the air, so a
  * plan could wait unnoticed. Return 0, or the exit code. */
 static int check_flights(struct wallet *wallet)
 {
@@ -256,10 +257,10 @@ const struct command command_upgrade = {
 	.doc = "Switch the ledger to a later protocol version. First "
 	       "upgrade all nodes and evaluators. The "
 	       "change is refused while a node or an evaluator "
-	       "is down or too old. Other programs are not "
-	       "checked. "
-	       "Version 3 is also refused while an aircraft may be in the air. "
+	       "is down or too old. "
+	       "It is also refused while an aircraft may be in the air. "
 	       "With --force, it is planned, and waits for the aircraft. "
+	       "Upgrade the controllers and the other clients afterwards. "
 	       "No program can go back to an older release afterwards. "
 	       "`perch-observer --status --json` shows the current version "
 	       "(protocol_version), and the one that each node supports "
@@ -267,7 +268,7 @@ const struct command command_upgrade = {
 	       "The authority must sign this. If several keys must sign, the "
 	       "default height leaves them about ten minutes at the present "
 	       "rate of blocks.",
-	.examples = "  perch-wallet upgrade --protocol-version 3 "
+	.examples = "  perch-wallet upgrade --protocol-version 4 "
 		    "--config authority.conf",
 	.settings = own,
 	.granted = N_("the upgrade is planned"),

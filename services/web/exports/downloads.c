@@ -108,8 +108,18 @@ static const struct perch_gap *find_gap(const struct download_part *part)
 static void refuse_gap(
 	struct http_request *request, const struct perch_gap *gap)
 {
-	char until[32];
+	char from[32], until[32];
 
+	if (gap->is_restore) {
+		web_refuse(request, HTTP_CONFLICT, "old_blocks",
+			"lines may be missing or out of date: the ledger was "
+			"restored from a backup, and may have lost the blocks "
+			"from "
+			"%s to %s; add &partial=1 to get the other lines",
+			utc_format(from, gap->from),
+			utc_format(until, gap->until));
+		return;
+	}
 	web_refuse(request, HTTP_CONFLICT, "old_blocks",
 		"lines may be missing or out of date: the evaluator lacks the "
 		"blocks %llu to %llu, up to %s; have them added from a backup "

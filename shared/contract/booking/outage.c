@@ -24,6 +24,7 @@ enum {
 	 */
 	PULSE_MS = 10 * 1000,
 	OUTAGE_MS = 15 * 1000,
+	PLAN_PULSE_MS = 1000,
 	/* After an idle time, the grace is over before the next deadline. */
 	WATCH_MS = OUTAGE_GRACE_MS + 60 * 1000,
 	/* Outages that follow each other count as one, but not for longer than
@@ -37,15 +38,27 @@ static bool is_watched(const struct state *state)
 	return epoch_of_block(state).engine != CHAIN_POW;
 }
 
-time_ms state_block_due(const struct state *state)
+/* A planned protocol version or engine begins at a height, which an idle
+ * network must reach, too. A version may then wait for flights to end. */
+static time_ms due_for_plan(const struct state *state)
+{
+	if (state->height < state->protocol.height ||
+		state->height < state->engine_plan.height)
+		return state->time + PLAN_PULSE_MS;
+	return state->protocol.next != 0 ? state->time + PULSE_MS : INT64_MAX;
+}
+
+static time_ms due_for_time(const struct state *state)
 {
 	time_ms first = state_deadline(state);
 	time_ms pulse = state->time + PULSE_MS;
 
 	if (state->outage.floor != 0)
 		return INT64_MIN;
-	/* Only blocks finish these changes (state/rekey.h, tolerance.h). */
-	if ((state->rekeys.keys_count > 0 || state->tolerance.from != 0) &&
+	/* Only blocks finish these changes (state/rekey.h, tolerance.h,
+	 * governance/restore.h). */
+	if ((state->rekeys.keys_count > 0 || state->tolerance.from != 0 ||
+		    state->restores.ports_left > 0) &&
 		first > state->time)
 		return state->time + 1;
 	if (first == INT64_MAX || !is_watched(state))
@@ -53,6 +66,11 @@ time_ms state_block_due(const struct state *state)
 	if (pulse < first - WATCH_MS)
 		pulse = first - WATCH_MS;
 	return pulse < first ? pulse : first;
+}
+
+time_ms state_block_due(const struct state *state)
+{
+	return earlier_of(due_for_time(state), due_for_plan(state));
 }
 
 time_ms state_time_floor(const struct state *state)

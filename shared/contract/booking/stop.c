@@ -11,37 +11,35 @@
  * later window is too old when that window begins. */
 enum { REQUEST_AGE_MS_MAX = 2 * 60 * 1000 };
 
-static void withdraw_clearance(
-	struct op_context *context, uint32_t port, uint8_t pad)
+static void withdraw_clearance(struct state *state, uint32_t port, uint8_t pad,
+	const struct cause *cause)
 {
-	struct state *state = context->state;
 	uint32_t index = group_of(state, port, pad)->cleared;
 
 	if (index == TABLE_NONE || reservation_at(state, index)->pad != pad)
 		return;
 
-	if (!landing_was_missed(reservation_at(state, index), context->now))
+	if (!landing_was_missed(reservation_at(state, index), state->time))
 		terms_note_hindrance(state, index);
-	flight_stop_movement(state, index, &context->cause);
+	flight_stop_movement(state, index, cause);
 }
 
 /* Otherwise the release would start an aircraft whose pilot asked before the
  * stop, and has walked to the pad since. */
-static void end_take_off_requests(
-	struct op_context *context, uint32_t port, uint8_t pad)
+static void end_take_off_requests(struct state *state, uint32_t port,
+	uint8_t pad, const struct cause *cause)
 {
-	struct state *state = context->state;
 	struct group_reader reader = {.group = group_of(state, port, pad)};
 	const struct group_entry *entry;
 
-	reader.place = group_search_start(state, reader.group, context->now, 0);
+	reader.place = group_search_start(state, reader.group, state->time, 0);
 	for (; (entry = group_peek(state, &reader)) != NULL &&
-		entry->start <= context->now + REQUEST_AGE_MS_MAX;
+		entry->start <= state->time + REQUEST_AGE_MS_MAX;
 		group_skip(&reader)) {
 		const struct reservation *one = scanned_at(state, entry);
 
 		if (one->pad != pad || one->asked == 0 ||
-			one->end <= context->now ||
+			one->end <= state->time ||
 			one->state != RESERVATION_CONFIRMED ||
 			one->movement == MOVEMENT_ARRIVAL ||
 			(one->flags & FLAG_AIRBORNE) != 0)
@@ -49,31 +47,36 @@ static void end_take_off_requests(
 
 		terms_note_hindrance(state, entry->index);
 		reservation_begin_edit(state, entry->index)->asked = 0;
-		reservation_end_edit(state, entry->index, RESERVATION_CONFIRMED,
-			&context->cause);
+		reservation_end_edit(
+			state, entry->index, RESERVATION_CONFIRMED, cause);
 	}
 }
 
-struct record_stop stop_pads(struct op_context *context,
-	const struct pad_range *pads, struct view reason)
+struct record_stop stop_pads_as(struct state *state,
+	const struct pad_range *pads, struct record_stop wanted,
+	const struct cause *cause)
 {
-	struct state *state = context->state;
-	const struct record_stop wanted = {
-		.number = restriction_take_number(state, pads->port),
-		.key = context->tx->body.wallet,
-		.reason = reason,
-		.since = (uint64_t)context->now,
-	};
-	struct record_stop first = wanted;
+	wanted.number = restriction_take_number(state, pads->port);
+	wanted.since = (uint64_t)state->time;
 
+	struct record_stop first = wanted;
 	for (uint8_t pad = pads->first; pad < pads->end; pad++) {
 		struct record_stop stored =
 			stop_add(state, pads->port, pad, wanted);
 
 		if (pad == pads->first)
 			first = stored;
-		end_take_off_requests(context, pads->port, pad);
-		withdraw_clearance(context, pads->port, pad);
+		end_take_off_requests(state, pads->port, pad, cause);
+		withdraw_clearance(state, pads->port, pad, cause);
 	}
 	return first;
+}
+
+struct record_stop stop_pads(struct op_context *context,
+	const struct pad_range *pads, struct view reason)
+{
+	const struct record_stop wanted = {
+		.key = context->tx->body.wallet, .reason = reason};
+
+	return stop_pads_as(context->state, pads, wanted, &context->cause);
 }

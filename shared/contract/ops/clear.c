@@ -14,6 +14,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
+#include "contract/governance/restore.h"
 #include "contract/policy/enforce.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
@@ -376,6 +377,8 @@ enum refusal op_clear_apply(
 		return REFUSAL_UNKNOWN_RESERVATION;
 	const struct reservation *self = reservation_at(state, index);
 	RETURN_IF_REFUSED(check_request(context, self, op));
+	if (restore_will_stop(state, self->port))
+		return REFUSAL_PAD_STOPPED;
 	RETURN_IF_REFUSED(check_window(context, self, op));
 	RETURN_IF_REFUSED(check_measured(context, self, op));
 	RETURN_IF_REFUSED(check_pad(state, self, op->movement));

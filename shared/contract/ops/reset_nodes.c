@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "contract/governance/node_change.h"
+#include "contract/governance/restore.h"
 #include "contract/state/node.h"
 #include "gen/operations.h"
 
@@ -35,6 +36,11 @@ enum refusal op_reset_nodes_apply(
 		return REFUSAL_UNKNOWN_NODE;
 	if (!*context->member_free)
 		return REFUSAL_MEMBERSHIP;
+
+	/* The other nodes may have had final blocks since this node's last
+	 * block, and the last outage has begun no later than that block. */
+	if (state->node_count > 1)
+		restore_record(state, state->outage.since, &context->cause);
 	keep_one(state, place);
 	*context->member_free = false;
 	return REFUSAL_GRANTED;

@@ -179,6 +179,7 @@ struct state {
 	struct engine_plan engine_plan;
 	struct ledger_outage outage;
 	struct record_tolerance tolerance; /* booking/tolerance.h */
+	struct record_restores restores;   /* governance/restore.h */
 	/* Number of the authority's keys that must sign (0 means 1), and the
 	 * operations that wait for more signatures, oldest first. */
 	uint32_t approvals_needed;

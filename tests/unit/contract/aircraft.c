@@ -1,7 +1,7 @@
 /* tests/unit/contract/aircraft.c -- which operator an aircraft belongs to:
  * reservations for somebody else's are refused, and the authority settles a
  * dispute. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "contract/state/aircraft.h"

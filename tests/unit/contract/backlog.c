@@ -1,7 +1,7 @@
 /* tests/unit/contract/backlog.c -- a block costs what it changes, however large
  * the state is, and no transaction overtakes an effect of time that concerns
  * it. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/booking/deadline.h"
 #include "contract/state/undo.h"
 #include "unit/fixtures/ledger_ops.h"

@@ -4,7 +4,7 @@
  * These tests change the state only by transactions, so that tests/corpus can
  * record them.
  */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,6 +1,6 @@
 /* tests/unit/contract/closures.c -- closures of several parties, and pads that
  * cannot be used now. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

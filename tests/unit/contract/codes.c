@@ -4,7 +4,8 @@
  * The files in ops/ add their tests to this program. The last test compares the
  * codes that occurred with the schema.
  */
-/* test: short sanitized version_1 version_2 sources=unit/contract/ops */
+/* test: short sanitized version_1 version_2 version_3 sources=unit/contract/ops
+ */
 #include "contract/booking/window.h"
 #include "contract/state/port.h"
 #include "contract/state/timetable.h"

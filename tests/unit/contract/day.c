@@ -1,6 +1,6 @@
 /* tests/unit/contract/day.c -- an aircraft's whole day: several legs, early
  * movements and aborts. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "day_fixture.h"
 
 AROUND_EACH(ledger_open, ledger_close);

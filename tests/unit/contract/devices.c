@@ -1,6 +1,6 @@
 /* tests/unit/contract/devices.c -- the rights of devices, and the shares of
  * their party. The folder ops has the refusals of the operations on devices. */
-/* test: short version_2 */
+/* test: short version_2 version_3 */
 #include "unit/fixtures/device_ops.h"
 
 #include "contract/invariants.h"
@@ -103,6 +103,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_WITHDRAW] = ".......",
 	[OP_UPGRADE] = ".......",
 	[OP_SIGNAL_VERSION] = ".......",
+	[OP_REPORT_RESTORE] = ".......",
 	[OP_REPORT_OUTAGE] = ".......",
 	[OP_SIGNAL_ENGINES] = ".......",
 	[OP_SLASH] = ".......",

@@ -3,7 +3,7 @@
  *
  * TOWER controls the ports east and north, WEST_TOWER the port west.
  */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -8,7 +8,7 @@
  * is reverted, the state root is computed again from all records, or the state
  * is replaced by its snapshot. PERCH_OPS: number of operations.
  */
-/* test: short sanitized optimised version_2 seconds=15 */
+/* test: short sanitized optimised version_2 version_3 seconds=15 */
 #include "contract/upgrade.h"
 #include "domain_fixture.h"
 #include "domain_scenarios.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/emergencies.c -- an emergency is granted at once, but
  * takes one pad for minutes. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/state/layout.h"
 #include "unit/fixtures/ledger_ops.h"
 

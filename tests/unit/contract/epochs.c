@@ -1,7 +1,7 @@
 /* tests/unit/contract/epochs.c -- the authority plans another engine
  * (`set_engine`), and the nodes report which engines they can run
  * (`signal_engines`). */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/governance/epoch.h"
 #include "unit/fixtures/ledger_ops.h"
 

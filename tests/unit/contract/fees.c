@@ -2,7 +2,7 @@
  *
  * West asks 5000 for each booking and 100 a minute, with a notice of a day.
  */
-/* test: short version_2 */
+/* test: short version_2 version_3 */
 #include "terms_fixture.h"
 
 #include "unit/fixtures/ledger_ops.h"

@@ -1,7 +1,7 @@
 /* tests/unit/contract/flight.c -- a flight from its request for a clearance to
  * the empty pad, and all that can go wrong with a clearance or a reported
  * movement. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "contract/state/party.h"

@@ -3,7 +3,7 @@
  * The linker adds a charge that no transaction has caused, so tests/corpus
  * cannot record this test.
  */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "contract/booking/overdue.h"
 #include "contract/state/undo.h"
 #include "unit/fixtures/ledger_ops.h"

@@ -2,7 +2,7 @@
  * and block that must never occur. The tests break each rule by changing the
  * state directly, without the contract's operations. contract/invariants.h
  * lists the rules with their numbers. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"
 
 #include "contract/booking/reservation.h"

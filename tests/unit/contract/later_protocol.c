@@ -4,7 +4,7 @@
  * This program is linked with tests/support/later/protocol.c, so it supports
  * a version after the newest one.
  */
-/* test: short version_1 version_2 links=perch_later */
+/* test: short version_1 version_2 version_3 links=perch_later */
 #include "support/later/protocol.h"
 #include "unit/fixtures/ledger_ops.h"
 

@@ -1,6 +1,6 @@
 /* tests/unit/contract/ledger_changes.c -- changes in the life of a ledger: the
  * keys of its parties, and its ports. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/state/layout.h"
 #include "unit/fixtures/ledger_ops.h"
 #include "support/keys.h"

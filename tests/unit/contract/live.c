@@ -1,7 +1,7 @@
 /* tests/unit/contract/live.c -- the trie of a port's live reservations,
  * compared with the hash that a client computes from their list. Many start
  * together or nearly so, and others are far apart. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include "base/random.h"

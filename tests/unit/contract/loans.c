@@ -3,7 +3,7 @@
  *
  * BOB owns X1, and ALICE has hired it. aircraft.c tests who may lend.
  */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "halves.h"
 
 AROUND_EACH(ledger_open, ledger_close);

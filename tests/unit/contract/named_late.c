@@ -4,7 +4,7 @@
  * If that aircraft has left without a landing before, protocol version 1 takes
  * the landing for a guess, which its operator may cancel or postpone.
  */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "halves.h"
 
 AROUND_EACH(ledger_open, ledger_close);

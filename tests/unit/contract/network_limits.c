@@ -1,6 +1,6 @@
 /* tests/unit/contract/network_limits.c -- how much a network may hold, who
  * raises that, and who gets the last places. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/limits.h"
 #include "contract/state/layout.h"
 #include "unit/fixtures/ledger_ops.h"

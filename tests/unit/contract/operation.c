@@ -1,6 +1,6 @@
 /* tests/unit/contract/operation.c -- operations that are granted, and the
  * changes that time alone causes. */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include "contract/booking/deadline.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/pauses.c -- reservations outlast a time without blocks,
  * and the authority corrects the ledger's time (`set_time`). */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/state/layout.h"
 #include "unit/fixtures/flight_ops.h"
 #include "unit/fixtures/ledger_ops.h"

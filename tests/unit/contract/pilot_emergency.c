@@ -2,7 +2,7 @@
  * emergency without a known take-off or after a wrong `end_flight`, and how
  * often a landing can move. Each test also shows what version 2 does.
  */
-/* test: short version_2 */
+/* test: short version_2 version_3 */
 #include "unit/fixtures/device_ops.h"
 
 #define GRANT(operation) assert_int_equal(operation, REFUSAL_GRANTED)

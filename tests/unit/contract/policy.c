@@ -1,7 +1,7 @@
 /* tests/unit/contract/policy.c -- when a port's own rules refuse, case by case.
  * unit_domain compares random ones with the naive contract.
  */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"
 
 #include "contract/policy/usage.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/policy_state.c -- a port's prices, the work that its
  * rules may cost, who may change them, and their place in the state. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"
 
 #include "contract/policy/record.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/proof.c -- proofs of a port's timetable, from a node that
  * is not trusted: the published example, and forged proofs. */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include "base/random.h"

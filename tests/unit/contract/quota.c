@@ -1,6 +1,6 @@
 /* tests/unit/contract/quota.c -- how much an operator may reserve, in
  * pad-hours. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -4,7 +4,7 @@
  * These tests change the state only by transactions, so that tests/corpus can
  * record them.
  */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "halves.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,6 +1,7 @@
 /* tests/unit/contract/refusal.c -- every refusal code, reproduced; the last
  * test checks that none is missing. */
-/* test: short sanitized version_1 version_2 sources=unit/contract/ops */
+/* test: short sanitized version_1 version_2 version_3 sources=unit/contract/ops
+ */
 #include "unit/fixtures/policy_ops.h"
 
 #include "contract/booking/reservation.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/rekey.c -- replace the key of an operator that has so
  * many reservations that each block hashes only those of one port. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "contract/booking/reservation.h"

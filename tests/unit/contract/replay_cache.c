@@ -1,6 +1,6 @@
 /* tests/unit/contract/replay_cache.c -- how long the ledger stores a
  * transaction's id, and how many ids a block drops. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include "base/random.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/rule_changes.c -- both sides of those changes of protocol
  * version 3 whose old side no other test shows. */
-/* test: short version_2 */
+/* test: short version_2 version_3 */
 #include "pads_fixture.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,6 +1,6 @@
 /* tests/unit/contract/rules.c -- the contract's rules for holds, waiting lists,
  * tiers, closures, emergencies, diversions, and the registry. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "contract/state/port.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/seats.c -- the authority gives and takes its seats. It
  * begins with two keys, and both must sign. */
-/* test: short version_2 */
+/* test: short version_2 version_3 */
 #include "unit/contract/halves.h"
 #include "unit/fixtures/device_ops.h"
 

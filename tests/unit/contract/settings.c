@@ -1,7 +1,7 @@
 /* tests/unit/contract/settings.c -- a new setting never silently ends an old
  * one: the time line of a price, the places of a port, and settings with one
  * value. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"
 
 AROUND_EACH(ledger_open, ledger_close);

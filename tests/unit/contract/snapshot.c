@@ -3,7 +3,7 @@
  * A loaded state has other table indexes than the saved one. So both execute
  * the same transactions, and must stay equal after each block.
  */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "base/random.h"

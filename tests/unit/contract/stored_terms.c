@@ -1,6 +1,6 @@
 /* tests/unit/contract/stored_terms.c -- terms of each length come back as they
  * were stored, and leave nothing behind. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include "contract/prices/terms.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/terms.c -- an operator pays for the time that it has
  * blocked a pad, by the prices that it has signed. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "terms_fixture.h"
 
 AROUND_EACH(open_ledger, ledger_close);

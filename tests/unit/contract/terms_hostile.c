@@ -1,6 +1,6 @@
 /* tests/unit/contract/terms_hostile.c -- an operator tries to block a pad for
  * free, and a port to charge for more than was blocked. */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "terms_fixture.h"
 
 #include "contract/state/layout.h"

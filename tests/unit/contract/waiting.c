@@ -1,6 +1,6 @@
 /* tests/unit/contract/waiting.c -- the waiting list obeys the rules of the
  * moment, comes before newcomers, and waits for a transaction's end. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/state/layout.h"
 #include "contract/work.h"
 #include "halves.h"

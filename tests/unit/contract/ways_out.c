@@ -1,6 +1,6 @@
 /* tests/unit/contract/ways_out.c -- an aircraft's day has no dead end: blocked
  * pads, parking, go-arounds, and flights that end elsewhere. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "day_fixture.h"
 
 AROUND_EACH(ledger_open, ledger_close);

@@ -1,7 +1,7 @@
 /* tests/unit/contract/weights.c -- how much the vote of each voter counts: the
  * authority sets it with `set_weight`, and a voter that signs twice loses it
  * (`slash`). */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "contract/governance/weight.h"
 #include "contract/state/node.h"
 #include "gen/policy.h"

@@ -1,6 +1,6 @@
 /* tests/unit/contract/window_proof.c -- proofs of windows in random ports,
  * compared with a search of all reservations, and forged. */
-/* test: short sanitized version_1 version_2 */
+/* test: short sanitized version_1 version_2 version_3 */
 #include "unit/fixtures/ledger_fixture.h"
 
 #include "base/random.h"

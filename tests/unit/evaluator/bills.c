@@ -7,7 +7,7 @@
  * otherwise about the landing. An example after the comment "only in protocol
  * version N" holds in no other version.
  */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/directory.h"
 #include "unit/fixtures/manual.h"
 #include "unit/fixtures/policy_ops.h"
@@ -502,7 +502,8 @@ static int check_page(const char *page, bool is_meant)
 		if (marker != NULL && marker < example &&
 			sscanf(marker, "<!-- only in protocol version %u",
 				&version) == 1)
-			applies = version == test_protocol();
+			applies = version == test_protocol() ||
+				  (version == 3 && test_protocol() > 3);
 		count += applies;
 		wrong += applies && !is_true(prices, example);
 	}

@@ -2,7 +2,7 @@
  * that change. The evaluator's statement must equal a naive sum over the
  * blocked time (lives.h), and no line may be above what its operator has
  * signed. */
-/* test: short version_1 version_2 */
+/* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/directory.h"
 #include "lives.h"
 

@@ -238,3 +238,20 @@ TEST(an_emergency_passes_those_of_a_flooding_device)
 		blocks_beside_flood(emergency_tx), 1, SHARE_MODEST_ITEMS + 2);
 	assert_true(waiting(UNKNOWN_KEY) > HEAVY_WAITING_MAX / 2);
 }
+
+TEST(a_restored_node_takes_no_clearance_before_the_pads_are_stopped)
+{
+	struct op_clear clear = {.movement = MOVEMENT_ARRIVAL};
+	struct tx_builder builder;
+
+	self.genesis->protocol_version = protocol_supported();
+	self.disk.restored_next = 1;
+	lead();
+	start_tx(&builder, TOWER, 1, self.tick.wall + MINUTE, 0);
+	ADD_OP(&builder, op_clear, &clear);
+	assert_int_equal(try_submit_tx(&builder, TOWER), ERR_BUSY);
+
+	start_tx(&builder, ALICE, 1, self.tick.wall + MINUTE, 0);
+	ADD_OP(&builder, op_cancel, &(struct op_cancel){0});
+	assert_int_equal(try_submit_tx(&builder, ALICE), ERR_OK);
+}

@@ -307,6 +307,17 @@ static bool must_recover(const char *directory)
 	return must;
 }
 
+static bool is_restored(const char *directory)
+{
+	struct block_log *log = must_open(directory);
+
+	block_log_settle_backup(log);
+	uint64_t next = block_log_restored_next(log);
+	assert_true(next == 0 || next == block_log_tip(log) + 1);
+	block_log_close(&log);
+	return next != 0;
+}
+
 TEST(a_new_log_must_recover)
 {
 	struct block_log *log;
@@ -429,10 +440,12 @@ TEST(a_copy_must_recover)
 	assert_owner(backup, &unknown);
 	assert_false(must_recover(backup));
 	assert_int_equal(block_log_restore(backup, why), ERR_EXISTS);
+	assert_true(is_restored(backup));
 
 	/* block_log_restore accepts no log that was rolled back, nor a copy of
 	 * such a log. */
 	assert_int_equal(block_log_mark_rolled_back(backup, why), ERR_OK);
+	assert_false(is_restored(backup));
 	copy(backup, top);
 	assert_int_equal(block_log_restore(backup, why), ERR_EXISTS);
 	assert_int_equal(block_log_restore(top, why), ERR_EXISTS);

@@ -24,7 +24,7 @@ import {recall, remember} from "./memory.js";
 
 /** @typedef {"manage" | "book" | "fly"} Right */
 
-const PROTOCOL = 3; // the only version whose operations the desk signs
+const PROTOCOL = 4; // the only version whose operations the desk signs
 const PAUSE_MS = 1000; // between two questions about the party
 const RESERVE_MS = HOUR; // a device outlasts its flight's landing slot by so much
 const WARNING_MS = 3 * DAY; // before a device ends

@@ -71,6 +71,7 @@ const OPERATIONS = {
   slash: N_("reports a node that signed two blocks"),
   set_engine: N_("plans a change of the engine"),
   signal_engines: N_("reports the engines that it supports"),
+  report_restore: N_("reports that it was restored from a backup"),
   report_outage: N_("reports whether a port is down"),
   upgrade: N_("raises the protocol version"),
   signal_version: N_("reports the protocol version that it supports"),
