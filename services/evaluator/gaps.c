@@ -13,6 +13,8 @@
  */
 #include "evaluator.h"
 
+#include "gen/snapshot.h"
+
 #include <stdlib.h>
 #include <string.h>
 

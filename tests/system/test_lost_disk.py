@@ -144,7 +144,7 @@ def test_all_nodes_move():
         late = data / names[2]
         late.rename(f"{late}.late")
         cluster.script("restart", "all")
-        for name, command in zip(names, ("restore", "restore", "init")):
+        for name, command in zip(names, ("moved", "moved", "init")):
             until(
                 lambda name=name, command=command: "run perch-node " + command in cluster.log(name),
                 20,

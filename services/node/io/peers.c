@@ -229,7 +229,8 @@ static void watch_recovery(struct io *io, time_ms now)
 	log_error("recover", "most nodes have to recover, so none can. %s",
 		block_log_is_copy(io->log)
 			? "If they were copied while they were stopped, stop "
-			  "them, and run perch-node restore for each"
+			  "them, and run perch-node moved for each; for a "
+			  "backup, run perch-node restore"
 			: "If the network is new, stop all nodes, delete the "
 			  "data directory of each, and run perch-node init for "
 			  "each. If their disks were lost, restore a backup: "
