@@ -391,6 +391,19 @@ static void put_outage(struct test_run *t)
 		ERR_OK);
 }
 
+static void put_restore(struct test_run *t)
+{
+	const struct keypair *node = node_keys((int)draw(t, VOTERS));
+	struct op_report_restore op = {draw(t, t->naive.height + 1)};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
+	t->builder.tx.wallet = node->key;
+	ADD_OP(&t->builder, op_report_restore, &op);
+	assert_int_equal(
+		pool_put_signed(&t->fixture, &t->builder, node, t->genesis),
+		ERR_OK);
+}
+
 static void fill_block(struct test_run *t)
 {
 	static const enum who with_devices[] = {ALICE, BOB, TOWER, WEST_TOWER};
@@ -419,6 +432,10 @@ static void fill_block(struct test_run *t)
 		put_device(t, with_devices[draw(t, 4)]);
 	if (t->naive.protocol.version >= 3 && draw(t, 10) == 0)
 		put_outage(t);
+	/* A restore stops every pad, which would starve the other scenarios. */
+	if (t->write_tx == write_random_tx && draw(t, 100) == 0 &&
+		t->naive.protocol.version >= 4)
+		put_restore(t);
 	for (uint64_t i = draw(t, TXS); i > 0; i--) {
 		enum who who = t->write_tx(t);
 		const struct keypair *signer = some_key_of(t, who);
