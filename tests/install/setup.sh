@@ -100,7 +100,7 @@ apt-get:*install*)
 esac
 END
 chmod +x "$top/model"
-all=$(awk '{ print $2 }' "$top/table")
+all=$(awk '!seen[$2]++ { print $2 }' "$top/table")
 
 programs() {
 	for name; do ln -s "$top/model" "$m/bin/$name"; done

@@ -178,10 +178,10 @@ def test_busy_pads():
 def test_version_one():
     """The keys can leave that version, also by `approve`."""
     with network(nodes=1, protocol=1) as cluster:
-        until(lambda: cluster.status()["protocol"]["available"] == 3, 20, "an offer")
-        propose(cluster, "authority", "upgrade", "--protocol-version", "3")
+        until(lambda: cluster.status()["protocol"]["available"] == 4, 20, "an offer")
+        propose(cluster, "authority", "upgrade", "--protocol-version", "4")
         cluster.wallet("second", "approve", waiting(cluster)[0]["hash"])
-        assert cluster.status()["protocol"]["planned"] == 3, cluster.status()
+        assert cluster.status()["protocol"]["planned"] == 4, cluster.status()
 
 
 def test_seats():

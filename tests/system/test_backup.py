@@ -14,7 +14,7 @@ import time
 
 import pytest
 
-from cluster import LONG, Cluster, finals, until, wait_finals
+from cluster import BIN, LONG, Cluster, finals, run, until, wait_finals
 
 RATE = 50 if LONG else 15
 
@@ -90,7 +90,9 @@ def lose_all(**options):
         cluster.script("restart", "evaluator")
         until(lambda: cluster.wallet("alice", "inquire haneda")["stops"], 20, "the pads' stops")
         for words in "statement --month " + time.strftime("%Y-%m"), "history --csv":
-            code, out, err = cluster.try_wallet("alice", words)
+            code, out, err = run(
+                BIN / "perch-wallet", *words.split(), "--config", cluster.wallet_conf("alice")
+            )
             assert code == 3 and "restored from a backup" in out + err, out + err
         with cluster.traffic(RATE) as watched:
             wait_finals(watched, RATE)

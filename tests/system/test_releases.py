@@ -112,7 +112,9 @@ def raise_the_version():
     for port in "haneda", "kansai", "naha":
         (listed,) = ask("inquire", port, "--json")
         for one in listed["reservations"]:
-            if one.get("airborne"):
+            if one["state"] == "cleared":
+                assert is_granted("authority", f"revoke {one['reservation']}")
+            if one.get("airborne") or one["state"] == "cleared":
                 assert is_granted("authority", f"terminate {one['reservation']} --reason upgrade")
             elif not one["aircraft"] and one["start"] < listed["as_of"]["time"] + 40 * 60_000:
                 # It may be a landing from a field.

@@ -17,7 +17,7 @@ from signer import Signer
 
 RATE = 50 if LONG else 15
 RAFT, BFT = 0, 2  # numbers of engines
-LATER = 4  # PROTOCOL_LATER
+LATER = 5  # PROTOCOL_LATER
 
 
 def later_release(cluster):
@@ -96,16 +96,13 @@ def test_left_behind():
         fourth.start(DOUBLES / "perch-later_node")
         height = fourth.change("learner")["height"]
         until(lambda: fourth.has(height), 20, "the learner has the ledger")
-        planned = upgrade(cluster, "--height", height + 20)["height"]
+        upgrade(cluster, "--height", height + 30)
         fourth.stop()
         fourth.start()
         until(lambda: f"up to {LATER - 1}. This node stops at" in fourth.log(), 20, "it warns")
-        for minute in range(10, 10 + height + 20 - planned):
-            last = cluster.wallet(
-                "alice", f"reserve --port naha --pad A --from +{minute}m --for 1m"
-            )
-        until(lambda: cluster.processes["fourth"].poll() == 1, 20, "it stops")
-        assert f"stops before block {height + 20}" in fourth.log(), fourth.log()
+        until(lambda: cluster.processes["fourth"].poll() == 1, 60, "it stops")
+        assert f"stops before block {height + 30}" in fourth.log(), fourth.log()
+        last = cluster.wallet("alice", "reserve --port naha --pad A --from +10m --for 1m")
         fourth.start(DOUBLES / "perch-later_node")
         until(lambda: fourth.has(last["height"]), 20, "a newer one goes on")
         fourth.stop()
@@ -128,6 +125,8 @@ def test_checks_the_evaluators():
         evaluator_of(cluster, "1.0.12") as old_one,
         evaluator_of(cluster, "1.10.0") as later_one,
         evaluator_of(cluster, "1.2.0-rc.1") as previous,
+        evaluator_of(cluster, "2.0.0-rc.1") as candidate,
+        evaluator_of(cluster, "2.0.0") as final,
     ):
         old, later = old_one.option[1], later_one.option[1]
         present = "{key}@{request}".format(**cluster.json["evaluator"])
@@ -144,9 +143,11 @@ def test_checks_the_evaluators():
         assert ":1 does not answer" in row["text"] and row["text"].count("tcp://") == 2, row
         row = plan(3, [present, previous.option[1]], code=1)
         assert "old release 1.2.0-rc.1" in row["text"] and row["text"].count("tcp://") == 1, row
+        row = plan(4, [present, candidate.option[1], final.option[1]], code=1)
+        assert "old release 2.0.0-rc.1" in row["text"] and row["text"].count("tcp://") == 1, row
         assert cluster.status()["protocol"]["planned"] == 0
 
-        plan(2, [present, later])
+        plan(2, [present, later], "--height", 1000)
         plan(0, [dead, old])
         cluster.script("stop", "evaluator")
         plan(2, [])
