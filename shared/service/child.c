@@ -59,9 +59,10 @@ static bool split(
 }
 
 /* Run the command in its own process group, with these descriptors as its
- * standard input, its standard output and descriptor 3. Undo the changes of
- * signals_open(), which a new process would inherit. */
-static int spawn(pid_t *pid, char **words, int input, int output, int tie)
+ * standard input, its standard output and descriptors 3 and 4. Undo the changes
+ * of signals_open(), which a new process would inherit. */
+static int spawn(
+	pid_t *pid, char **words, int input, int output, int tie, int file)
 {
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attributes;
@@ -82,7 +83,9 @@ static int spawn(pid_t *pid, char **words, int input, int output, int tie)
 	posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
 	posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
 	posix_spawn_file_actions_adddup2(&files, tie, 3);
-	posix_spawn_file_actions_addclosefrom_np(&files, 4);
+	if (file >= 0)
+		posix_spawn_file_actions_adddup2(&files, file, 4);
+	posix_spawn_file_actions_addclosefrom_np(&files, file >= 0 ? 5 : 4);
 	error = posix_spawnp(
 		pid, words[0], &files, &attributes, words, environ);
 	posix_spawn_file_actions_destroy(&files);
@@ -102,7 +105,7 @@ static void close_pipes(struct child *child)
  * ends, even by SIGKILL, the kernel closes our end. Then it sends the signal of
  * F_SETSIG to the program's process group (fcntl(2)). */
 int child_start_with(struct child *child, const char *command,
-	const char *settings, const char *word, const char *value)
+	const char *settings, const char *word, const char *value, int file)
 {
 	char *words[WORDS_MAX + 1];
 	int input[2] = {-1, -1}, output[2] = {-1, -1}, tie[2] = {-1, -1};
@@ -123,7 +126,8 @@ int child_start_with(struct child *child, const char *command,
 	*child = (struct child){
 		.input = input[1], .output = output[0], .tie = tie[1]};
 	if (error == 0)
-		error = spawn(&child->pid, words, input[0], output[1], tie[0]);
+		error = spawn(
+			&child->pid, words, input[0], output[1], tie[0], file);
 	if (error == 0) {
 		fcntl(tie[0], F_SETOWN, -child->pid);
 		fcntl(tie[0], F_SETSIG, SIGKILL);
@@ -142,7 +146,7 @@ int child_start_with(struct child *child, const char *command,
 
 int child_start(struct child *child, const char *command, const char *settings)
 {
-	return child_start_with(child, command, settings, NULL, NULL);
+	return child_start_with(child, command, settings, NULL, NULL, -1);
 }
 
 const char *child_windows_fault(const char *command, const char *settings)

@@ -20,9 +20,10 @@ struct child {
  * command, or NULL: see service/path.h. Return 0 or an errno. */
 int child_start(struct child *child, const char *command, const char *settings);
 /* The same, but each word of the command that equals `word` becomes `value`,
- * which stays one argument. */
+ * which stays one argument. Unless `file` is -1, the program gets it as its
+ * descriptor 4. */
 int child_start_with(struct child *child, const char *command,
-	const char *settings, const char *word, const char *value);
+	const char *settings, const char *word, const char *value, int file);
 /* Return what is wrong if the command names a script whose first line has bytes
  * of Windows, or NULL. Linux finds no interpreter for such a script. */
 const char *child_windows_fault(const char *command, const char *settings);

@@ -21,6 +21,7 @@ import pytest
 from cluster import ROOT, Cluster, needs, run, set_line, until
 from networks import change_genesis
 from signer import Signer, now_ms
+from web_client import submit
 
 FAULTS = 50  # so many kills at least, and so many failures of the receiver
 
@@ -190,19 +191,51 @@ def test_no_event_is_lost_over_kills_and_outages(cluster, hook):
     )
 
 
-def test_a_refused_message_blocks_no_other_for_ever(cluster, hook):
-    hook.answer = lambda message: 400 if message["event"] == "started" else 200
+def test_a_refused_message_is_overtaken_and_kept(cluster, hook):
+    hook.answer = lambda message: 400 if re.search("started|casino", json.dumps(message)) else 200
     start(cluster, "refused", "--port haneda --webhook", hook.url)
-    refused = until(lambda: re.search(r"cannot deliver (\w+)", cluster.log("refused")), 20, "it")
+    until(lambda: "cannot deliver" in cluster.log("refused"), 20, "the refusal")
     close(cluster, "haneda", "casino")
+    closed = hook.wait("closed", 40)
+    assert closed["overtakes"] and "reason" not in closed and "not delivered" in closed["text"]
+    until(lambda: "accepted a later message" in cluster.log("refused"), 20, "the log's error")
     cluster.stop("refused")
-    assert hook.messages == []
 
-    hook.answer = lambda message: 400 if "casino" in json.dumps(message) else 200
-    start(cluster, "refused", "--port haneda --skip", refused[1], "--webhook", hook.url)
-    assert "reason" not in hook.wait("closed")
+    hook.answer = lambda message: 200
+    start(cluster, "refused", "--port haneda --webhook", hook.url)
+    started = hook.wait("started")
     cluster.stop("refused")
-    assert [message["sequence"] for message in hook.messages] == [2]
+    assert started["late"] and "is late" in started["text"]
+    assert [message["sequence"] for message in hook.messages] == [2, 1]
+
+
+def test_skip_drops_a_message(cluster, hook):
+    hook.answer = lambda message: 400
+    start(cluster, "skip", "--company bob --webhook", hook.url)
+    refused = until(lambda: re.search(r"cannot deliver (\w+)", cluster.log("skip")), 20, "it")
+    cluster.stop("skip")
+
+    start(cluster, "skip", "--company bob --skip", refused[1], "--webhook", hook.url)
+    until(lambda: "skipped " + refused[1] in cluster.log("skip"), 20, "the message is dropped")
+    cluster.stop("skip")
+
+
+def test_a_large_message_reaches_the_webhook(hook):
+    """curl before 8.2 reads only 100 kB of a line of its settings."""
+    first = now_ms() + 3600000
+    slots = [{"start": first + 600000 * i, "end": first + 600000 * i + 60000} for i in range(800)]
+    with Cluster(nodes=1) as cluster:
+        with contextlib.closing(Signer(cluster, "alice")) as alice:
+            for at in range(0, len(slots), 50):
+                some = slots[at : at + 50]
+                submit(alice, [("op_reserve", {"port": "naha", "pad": "A", **one}) for one in some])
+        words = cluster.wallet_words("naha", "notify --port naha --data", cluster.base / "large")
+        cluster.start("large", *words, "--webhook", hook.url)
+        hook.wait("started")
+        cluster.wallet("naha", "close-pad --port naha --pad A --reason repair")
+        closed = hook.wait("closed", 40)
+        cluster.stop("large")
+    assert len(json.dumps(closed, separators=(",", ":"))) > 100 * 1024
 
 
 def test_wrong_settings_end_it(cluster):

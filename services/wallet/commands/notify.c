@@ -92,6 +92,7 @@ static void read_settings(
 				    : wallet->options.config,
 		.skipped = wallet_text(wallet, "skip"),
 		.is_json = wallet->json,
+		.is_japanese = wallet->japanese,
 	};
 	if (notifier->courier.program != NULL &&
 		notifier->courier.webhook != NULL)
@@ -167,8 +168,10 @@ const struct command command_notify = {
 	.doc = "Send a message when a flight is lost or diverted, an aircraft "
 	       "waits or has an emergency, a port closes or opens, a pad is "
 	       "stopped, a controller is down, or the ledger is lost. Each "
-	       "message is delivered at least once and in order, also after a "
-	       "restart. Without --receiver and --webhook, print the messages. "
+	       "message is delivered at least once, also after a restart. A "
+	       "message that the receiver refuses is retried, and later "
+	       "messages overtake it after 10 seconds. Without --receiver and "
+	       "--webhook, print the messages. "
 	       "An observer's key is enough.",
 	.examples =
 		"  perch-wallet notify --company alice --data news "

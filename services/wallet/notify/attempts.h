@@ -1,9 +1,16 @@
-/* wallet/notify/attempts.h -- when to send the oldest message, and in which
+/* wallet/notify/attempts.h -- which message to send next, when, and in which
  * form.
  *
- * Pure. No message is given up, because a receiver's refusal looks like its
- * outage. But a spam filter may refuse the words of another party. So after
- * some failures, the bare form follows each failure of the full form at once.
+ * Pure; times are monotonic. No message is given up, because a refusal looks
+ * like an outage of the receiver. Only the delivery of a later message shows
+ * the difference. So when the oldest message has failed for some time, each of
+ * its failures is followed by an attempt with a later message. If that one is
+ * delivered, all messages before it are "late": they are retried separately,
+ * and block nothing. During an outage, each round begins with the oldest
+ * message, so the order is normally kept.
+ *
+ * A spam filter may refuse the words of another party. So after some failures,
+ * the bare form of a message follows each failure of the full form at once.
  */
 #ifndef PERCH_WALLET_NOTIFY_ATTEMPTS_H
 #define PERCH_WALLET_NOTIFY_ATTEMPTS_H
@@ -14,30 +21,60 @@ enum {
 	ATTEMPTS_PAUSE_MS = 250, /* the first pause; each later one doubles */
 	ATTEMPTS_PAUSE_MS_MAX = 30000,
 	ATTEMPTS_BEFORE_BARE = 3,
+	ATTEMPTS_PATIENCE_MS = 10000, /* until a message can be overtaken */
+	ATTEMPTS_TIMEOUT_MS = 60000,  /* of an attempt */
+};
+
+enum attempt_kind {
+	ATTEMPT_IN_ORDER,   /* the message after the newest delivered one */
+	ATTEMPT_OVERTAKING, /* a message after that one */
+	ATTEMPT_LATE,       /* a message before the newest delivered one */
+};
+
+struct attempt {
+	uint64_t sequence;
+	enum attempt_kind kind;
+	bool is_bare;
+	time_ms began;
 };
 
 /* All zeros: send the full form now. */
-struct attempts {
+struct backoff {
 	unsigned failures; /* counts only the full form */
 	bool is_bare;      /* the form of the next attempt */
-	time_ms due;       /* monotonic */
+	time_ms due;
 };
 
-/* `has_bare`: the bare form differs from the full one. */
-static inline void attempts_fail(
-	struct attempts *attempts, bool has_bare, time_ms now)
-{
-	time_ms pause = ATTEMPTS_PAUSE_MS;
+/* Zero this struct. */
+struct attempts {
+	struct backoff in_order, late;
+	time_ms failing_since, failed_at; /* if in_order has failures */
+	uint64_t tried;     /* the highest sequence that has failed */
+	uint64_t late_from; /* the next late message is not below this one */
+	uint64_t overtaker; /* the last sequence that was chosen to overtake */
+	bool is_overtaker_due, is_overtaker_bare;
+};
 
-	attempts->failures += !attempts->is_bare;
-	attempts->is_bare = has_bare && !attempts->is_bare &&
-			    attempts->failures >= ATTEMPTS_BEFORE_BARE;
-	for (unsigned i = 1;
-		i < attempts->failures && pause < ATTEMPTS_PAUSE_MS_MAX; i++)
-		pause *= 2;
-	if (pause > ATTEMPTS_PAUSE_MS_MAX)
-		pause = ATTEMPTS_PAUSE_MS_MAX;
-	attempts->due = attempts->is_bare ? now : now + pause;
-}
+/* The messages that wait: those in (delivered, written], and the late ones. */
+struct backlog {
+	uint64_t delivered, written;
+	/* The first late message from `late_from` on, or else the first of all;
+	 * 0: there is none. It is read only if `late.due` has come. */
+	uint64_t late;
+};
+
+/* Choose the attempt that begins now. False: none is due. */
+bool attempts_next(struct attempts *attempts, struct attempt *out,
+	const struct backlog *backlog, time_ms now);
+/* Return how long a running attempt may take. A message that has failed for
+ * some time gets less time while a new message waits. */
+time_ms attempts_timeout(const struct attempts *attempts,
+	const struct attempt *attempt, const struct backlog *backlog);
+/* Record that an attempt has removed its message. `backlog` still has it. */
+void attempts_succeed(struct attempts *attempts, const struct attempt *attempt,
+	const struct backlog *backlog);
+/* Record a failure. `has_bare`: the bare form differs from the full one. */
+void attempts_fail(struct attempts *attempts, const struct attempt *attempt,
+	const struct backlog *backlog, bool has_bare, time_ms now);
 
 #endif

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/integers.h"
 #include "store/database.h"
 
 /* A new snapshot is written when the blocks are larger than this and than it.
@@ -272,17 +273,32 @@ void outbox_put_message(
 	free(value);
 }
 
-bool outbox_peek(struct outbox *outbox, struct outbox_message *out)
+uint64_t outbox_find_late(struct outbox *outbox, uint64_t from)
+{
+	struct database_cursor cursor = database_cursor_open(outbox->database);
+	uint8_t key[KEY_BYTES];
+	uint64_t found = UINT64_MAX;
+
+	if (database_cursor_seek(&cursor, key_of(key, 'q', from)) &&
+		cursor.key.data[0] == 'q')
+		found = big_get64(cursor.key.data + 1);
+	database_cursor_close(&cursor);
+
+	if (found < outbox->marks.delivered)
+		return found;
+	return from > 0 ? outbox_find_late(outbox, 0) : 0;
+}
+
+void outbox_read(
+	struct outbox *outbox, struct outbox_message *out, uint64_t sequence)
 {
 	const char **texts[] = {&out->id, &out->title, &out->body[0],
 		&out->body[1], &out->json[0], &out->json[1]};
 	uint8_t key[KEY_BYTES];
 	size_t size;
 
-	if (outbox->marks.delivered == outbox->saved_marks.written)
-		return false;
-	out->bytes = database_get(outbox->database,
-		key_of(key, 'q', outbox->marks.delivered + 1), &size);
+	out->bytes = database_get(
+		outbox->database, key_of(key, 'q', sequence), &size);
 	CHECK(out->bytes != NULL);
 
 	const char *at = out->bytes;
@@ -290,13 +306,14 @@ bool outbox_peek(struct outbox *outbox, struct outbox_message *out)
 		*texts[i] = at;
 		at += strlen(at) + 1;
 	}
-	return true;
 }
 
-void outbox_pop(struct outbox *outbox)
+void outbox_remove(struct outbox *outbox, uint64_t sequence)
 {
 	uint8_t key[KEY_BYTES];
 
-	database_remove(
-		outbox->database, key_of(key, 'q', ++outbox->marks.delivered));
+	database_remove(outbox->database, key_of(key, 'q', sequence));
+	outbox->is_changed = true;
+	if (sequence > outbox->marks.delivered)
+		outbox->marks.delivered = sequence;
 }

@@ -13,7 +13,9 @@
 
 /* How far the sender has come. */
 struct outbox_marks {
-	uint64_t written, delivered; /* sequences of the last such messages */
+	/* The sequences of the newest such messages. A stored message below
+	 * `delivered` is late (attempts.h). */
+	uint64_t written, delivered;
 	/* Blocks up to this time are no news: they are older than the first
 	 * start, or than the last block before a restore. */
 	time_ms quiet_until;
@@ -57,9 +59,13 @@ void outbox_put_message(
 /* Write all changes at once. New messages are durable afterwards. */
 void outbox_write(struct outbox *outbox, const struct news_memory *memory);
 
-/* Read the oldest message. False: there is none. */
-bool outbox_peek(struct outbox *outbox, struct outbox_message *out);
-/* Remove the oldest message, with the next outbox_write. */
-void outbox_pop(struct outbox *outbox);
+/* Return the first late message from the sequence `from` on, or else the first
+ * of all. 0: there is none. */
+uint64_t outbox_find_late(struct outbox *outbox, uint64_t from);
+/* Read a message that is stored. */
+void outbox_read(
+	struct outbox *outbox, struct outbox_message *out, uint64_t sequence);
+/* Remove a message, with the next outbox_write. */
+void outbox_remove(struct outbox *outbox, uint64_t sequence);
 
 #endif

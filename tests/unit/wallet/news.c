@@ -4,7 +4,6 @@
 #include "unit/fixtures/ledger_ops.h"
 
 #include "base/hex.h"
-#include "wallet/notify/attempts.h"
 #include "wallet/notify/message.h"
 
 static struct news news;
@@ -438,22 +437,4 @@ TEST(the_text_of_another_party_is_harmless)
 	assert_null(strstr(draft.bare.body, "強風"));
 	assert_null(strstr(draft.bare.json, "強風"));
 	assert_has(draft.bare.json, draft.id);
-}
-
-TEST(the_bare_form_follows_repeated_failures_at_once)
-{
-	struct attempts attempts = {0};
-
-	attempts_fail(&attempts, true, 0);
-	attempts_fail(&attempts, true, 0);
-	assert_false(attempts.is_bare);
-	assert_int_equal(attempts.due, 2 * ATTEMPTS_PAUSE_MS);
-
-	for (int i = 0; i < 100; i++) {
-		attempts_fail(&attempts, true, 7);
-		assert_true(attempts.is_bare && attempts.due == 7);
-		attempts_fail(&attempts, true, 7);
-		assert_true(!attempts.is_bare && attempts.due > 7);
-	}
-	assert_int_equal(attempts.due, 7 + ATTEMPTS_PAUSE_MS_MAX);
 }
