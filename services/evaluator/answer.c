@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "base/integers.h"
 #include "client/convert.h"
 #include "client/stream.h"
 #include "clock/clock.h"
@@ -14,6 +15,7 @@
 #include "contract/proof.h"
 #include "contract/window_proof.h"
 #include "ledger/dry_run.h"
+#include "monitor/viewer.h"
 #include "service/known_names.h"
 #include "operators.h"
 #include "wire/aircraft_id.h"
@@ -23,6 +25,15 @@ enum {
 	REQUESTS_ROUND = 64,
 	RETRY_MS = 1000, /* suggested while blocks are missing */
 };
+
+/* Wallets ask for the history of the key 0, which nobody has, to get the
+ * evaluator's height. */
+static bool is_height_probe(const struct history_query *asked)
+{
+	static const struct key nobody;
+
+	return view_equal(asked->wallet, view_of(&nobody, sizeof(nobody)));
+}
 
 /* True if the pad is free from `start` to `end`: then the first free slot of
  * that length begins at `start`. */
@@ -124,7 +135,6 @@ static size_t find_of_port(const struct evaluator *evaluator,
 static enum err on_history(struct evaluator *evaluator,
 	const struct query *query, struct wire_writer *out)
 {
-	static const struct key nobody;
 	const struct history_query *asked = &query->history;
 	struct history found = {.as_of = as_of_newest(evaluator)};
 	uint8_t prefix[ARCHIVE_PREFIX_MAX];
@@ -146,10 +156,7 @@ static enum err on_history(struct evaluator *evaluator,
 	else
 		is_of_port = true;
 
-	/* The archive lacks blocks. But wallets ask for the history of the key
-	 * 0, which nobody has, to learn the evaluator's height. */
-	if (!archive_is_ready(evaluator) &&
-		!view_equal(asked->wallet, view_of(&nobody, sizeof(nobody))))
+	if (!archive_is_ready(evaluator) && !is_height_probe(asked))
 		return ERR_BEHIND;
 
 	if (is_of_operator)
@@ -559,6 +566,8 @@ static const char *wrong_query(const struct query *query, enum err err)
 		    query->type == MESSAGE_WINDOW_QUERY) &&
 		err == ERR_TIME)
 		return "the end is not after the start; correct the window";
+	if (err == ERR_ROLE)
+		return VIEWER_REFUSAL;
 	if (query->type == MESSAGE_HISTORY_QUERY && err == ERR_LENGTH)
 		return "expected a reservation id of 16 bytes, or a wallet key "
 		       "of 32 bytes";
@@ -570,6 +579,41 @@ static const char *wrong_query(const struct query *query, enum err err)
 		return "`when` is not a valid rule expression; see "
 		       "run/docs/reference/policy.md";
 	return NULL;
+}
+
+/* True if the sender may read the list that a query asks for. The handler
+ * filters the log of an aircraft, and refuses an unknown port. The history of a
+ * port or a reservation has the changes of timetables, which each member may
+ * follow and verify. */
+static bool may_read(
+	const struct evaluator *evaluator, const struct query *query)
+{
+	struct viewer viewer = viewer_of(evaluator->newest->state,
+		&query->sender, !evaluator->genesis->observers_anyone);
+	struct view wallet = {}, port = {};
+	struct operator_number number;
+	size_t index;
+
+	if (query->type == MESSAGE_STATEMENT_QUERY) {
+		wallet = query->statement.wallet;
+		port = query->statement.port;
+	} else if (query->type == MESSAGE_FLIGHT_LOG_QUERY) {
+		wallet = query->flight_log.wallet;
+		if (query->flight_log.aircraft.size == 0)
+			port = query->flight_log.port;
+	} else if (query->type == MESSAGE_HISTORY_QUERY &&
+		   query->history.reservation.size != ID_SIZE &&
+		   !is_height_probe(&query->history)) {
+		wallet = query->history.wallet;
+	}
+
+	if (wallet.size == KEY_SIZE) {
+		operators_find(
+			&number, evaluator->archive, viewer.state, wallet);
+		return viewer_reads_party(&viewer, big_get32(number.bytes));
+	}
+	return port.size == 0 || !state_port_find(viewer.state, port, &index) ||
+	       viewer_reads_port(&viewer, port);
 }
 
 static enum err serve(void *context, struct query *query)
@@ -605,7 +649,9 @@ static enum err serve(void *context, struct query *query)
 		if (err != ERR_OK)
 			return err;
 
-		err = handlers[i].handle(evaluator, query, &out);
+		err = may_read(evaluator, query)
+			      ? handlers[i].handle(evaluator, query, &out)
+			      : ERR_ROLE;
 		archive_release(evaluator->archive);
 		const char *why = wrong_query(query, err);
 		if (why != NULL) {

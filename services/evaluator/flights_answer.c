@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/integers.h"
+#include "monitor/viewer.h"
 #include "operators.h"
 
 enum {
@@ -363,6 +364,10 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 	enum err err = open_reader(&reader, evaluator, asked);
 	if (err != ERR_OK)
 		return err;
+
+	bool is_mixed = reader.kind == FLIGHTS_OF_AIRCRAFT;
+	struct viewer viewer = viewer_of(evaluator->newest->state,
+		&query->sender, !evaluator->genesis->observers_anyone);
 	big_put64(place, asked->from);
 	if (asked->next.size > 0)
 		memcpy(place, asked->next.data, asked->next.size);
@@ -377,13 +382,15 @@ enum err flights_answer(struct evaluator *evaluator, const struct query *query,
 			found.next = view_of(place, sizeof(place));
 			break;
 		}
-		found.flights_count += read_place(
-			&reader, place, &found.flights[count], &bytes[count]);
+		struct logged_flight *line = &found.flights[count];
+
+		found.flights_count +=
+			read_place(&reader, place, line, &bytes[count]) &&
+			(!is_mixed || viewer_reads_line(&viewer, line));
 		found.booked_by[count] = reader.booked_by;
 		found.requested_by[count] = reader.requested_by;
 		if (found.flights_count > count)
-			found.took_off[count] =
-				find_take_off(&reader, &found.flights[count]);
+			found.took_off[count] = find_take_off(&reader, line);
 		big_put64(made, big_get64(made) + 1);
 	}
 

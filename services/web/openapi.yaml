@@ -18,7 +18,9 @@ info:
     network is closed: a request needs the token of an enrolled key, from
     `/api/v1/session`. Otherwise it gets 401 with the error `sign_in`. Paths
     with an empty `security` need none. When a key is removed or ends, its open
-    requests and streams are closed.
+    requests and streams are closed. An operator's flights, calendar, statement and
+    flight log, and a port's statement and flight log, are only for that party's keys,
+    the authority and observers. Other keys get 403 with the error `role`.
 
     Each client has a rate limit. Requests above it wait, and any of
     them can get 503 with the error `busy`: ask again after `Retry-After`.
@@ -247,6 +249,7 @@ paths:
                   more: {type: boolean, description: "true: more reservations follow now"}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"} # role
         "404": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
   /api/v1/flights/{id}:
@@ -684,6 +687,7 @@ paths:
               schema: {type: string}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
+        "403": {$ref: "#/components/responses/Error"} # role
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"} # old_blocks, too_long
         "501": {$ref: "#/components/responses/Error"} # no_evaluator
@@ -692,7 +696,7 @@ paths:
   /api/v1/flight-log.csv:
     get:
       summary: A flight log, as `perch-wallet history --csv` prints it
-      description: The lines come from the evaluator, and are not verified. Give one of `operator`, `port` and `aircraft`.
+      description: The lines come from the evaluator, and are not verified. Give one of `operator`, `port` and `aircraft`. In a closed network, an aircraft's log has only the lines that concern the token's party.
       parameters:
         - {name: operator, in: query, schema: {type: string}, description: a present or former public key of the operator}
         - {name: port, in: query, schema: {type: string}, description: name of the port}
@@ -704,7 +708,7 @@ paths:
   /api/v1/calendars/{operator}:
     get:
       summary: The parameters of an operator's `/api/v1/calendar.ics`
-      description: In a closed network, only that operator's own keys and devices get them.
+      description: In a closed network, only that operator's own keys and devices get them. Each key gets its own secret, which works only while that key is enrolled.
       parameters:
         - {name: operator, in: path, required: true, schema: {$ref: "#/components/schemas/Hash"}, description: a present or former public key of the operator}
       responses:
@@ -745,7 +749,7 @@ paths:
               schema: {type: string}
         "400": {$ref: "#/components/responses/Error"}
         "401": {$ref: "#/components/responses/Error"}
-        "403": {$ref: "#/components/responses/Error"} # secret
+        "403": {$ref: "#/components/responses/Error"} # secret, role
         "404": {$ref: "#/components/responses/Error"}
         "409": {$ref: "#/components/responses/Error"} # too_long
         "503": {$ref: "#/components/responses/Error"}

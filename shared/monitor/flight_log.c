@@ -208,8 +208,26 @@ enum perch_err flight_log_ask(const struct flight_log_reader *reader,
 		listing_next(&reader->place), request);
 }
 
+static bool is_readable(
+	const struct viewer *viewer, const struct perch_logged_flight *line)
+{
+	const struct logged_flight fields = {
+		.aircraft = view_text(line->aircraft),
+		.operator_key = view_of(&line->operator_key,
+			line->has_operator_key ? KEY_SIZE : 0),
+		.operator_name = view_text(line->operator_name),
+		.lender_name = view_text(line->lender_name),
+		.planned_port = view_text(line->planned_port),
+		.port = view_text(line->port),
+		.state = line->state,
+	};
+
+	return viewer_reads_line(viewer, &fields);
+}
+
 bool flight_log_take(struct flight_log_reader *reader,
-	const struct perch_flight_log *part, FILE *out)
+	const struct perch_flight_log *part, const struct viewer *viewer,
+	FILE *out)
 {
 	if (reader->place.size == 0)
 		fputs(header, out);
@@ -220,6 +238,9 @@ bool flight_log_take(struct flight_log_reader *reader,
 			line->listed + offset_of(line) * LOCAL_MINUTE_MS;
 
 		if (local < reader->days.from || local >= reader->days.until)
+			continue;
+		if (viewer != NULL && reader->aircraft != NULL &&
+			!is_readable(viewer, line))
 			continue;
 		write_line(out, line);
 		write_signers(out, part, i);

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "monitor/listing.h"
+#include "monitor/viewer.h"
 
 /* Zero this struct, set one of the first three members, which are borrowed, and
  * call flight_log_set_days. */
@@ -33,8 +34,10 @@ enum flight_log_fault flight_log_set_days(
 /* Ask for the next part. The errors are those of perch_ask_flight_log. */
 enum perch_err flight_log_ask(const struct flight_log_reader *reader,
 	struct perch *client, uint64_t *request);
-/* Write the lines of an answer. Return true if more parts follow. */
+/* Write the lines of an answer. Of an aircraft's log, write only those that
+ * `viewer` may read, unless that is NULL. Return true if more parts follow. */
 bool flight_log_take(struct flight_log_reader *reader,
-	const struct perch_flight_log *part, FILE *out);
+	const struct perch_flight_log *part, const struct viewer *viewer,
+	FILE *out);
 
 #endif

@@ -185,7 +185,7 @@ def a_lost_phone_is_removed(office, lost, key):
     office.sees("#device-task", "This is the last device that manages alice")
     sign(office)
     until(lambda: not office.read(f'[data-device="{key}"]'), 20, "the device is gone")
-    office.sees("#view-devices .warn", "may also still know the address of your calendar")
+    office.sees("#view-devices .warn", "stay until you abort them")
     shot(office, "devices")
 
     lost.front().sees("#key-state", "This device was removed")

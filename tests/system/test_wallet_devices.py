@@ -74,7 +74,7 @@ def test_a_device_joins_changes_and_leaves(cluster):
     assert "several devices" in says(cluster, "alice", "remove-device", "aoi", code=2)
     cluster.wallet("alice", "remove-device", twin)
     removal = says(cluster, "alice", "remove-device", "aoi")
-    assert key in removal and "renew-calendar" in removal and "abort" in removal
+    assert key in removal and "abort" in removal
     assert f"{key}  removed" in says(cluster, "alice", "devices")
     assert "make a new key" in says(
         cluster, "alice", "add-device", request, "--role", "fly", code=1

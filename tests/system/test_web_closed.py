@@ -11,6 +11,7 @@ import json
 import os
 import re
 import signal
+import time
 import urllib.request
 
 import msgpack
@@ -202,11 +203,48 @@ def a_device_acts_for_its_company(site):
     return phone
 
 
+def lists_are_for_the_parties_concerned(site, phone):
+    """The evaluator and perch-web have the same rules. Only the aircraft's log is filtered."""
+    cluster, alice = site.cluster, site.cluster.public_key("alice")
+    booking = {**slot(), "port": "naha", "aircraft": "PRIVATE1"}
+    price = {"price_max": 1000, "hourly_max": 1000, "currency": "JPY", "notice_max": 10**9}
+    submit(site.alice, [("op_reserve", {**booking, **price})])
+    month = time.strftime("%Y-%m", time.gmtime(booking["start"] // 1000))
+    own, port = {"alice", "phone"}, {"naha"}
+    statement, log = f"statement --csv --month {month}", "history --csv"
+    lists = [
+        (own, f"{statement} --wallet {alice}", f"statement.csv?month={month}&operator={alice}"),
+        (port, f"{statement} --port naha", f"statement.csv?month={month}&port=naha"),
+        (own, f"{log} --wallet {alice}", f"flight-log.csv?operator={alice}"),
+        (port, f"{log} --port naha", "flight-log.csv?port=naha"),
+        (own | port, f"{log} --aircraft PRIVATE1", "flight-log.csv?aircraft=PRIVATE1"),
+        (own, f"history --wallet {alice}", f"calendar.ics?operator={alice}"),
+        (own, f"history --wallet {phone}", f"flights?operator={phone}"),
+    ]
+
+    for name in "alice", "phone", "naha", "authority", "page", "bob", "haneda":
+        token = site.token(name)
+        settings = "--config", cluster.wallet_conf(name)
+        for readers, words, path in lists:
+            may_read = name in readers | {"authority", "page"}
+            is_refused = not may_read and "aircraft" not in path
+            code, out, err = run(BIN / "perch-wallet", *words.split(), *settings)
+            assert (code, "PRIVATE1" in out) == (is_refused, may_read), (name, words, out, err)
+            assert is_refused == ("port concerned" in out + err), (name, words, out, err)
+            status, body = site.get(path, token)
+            assert status == (403 if is_refused else 200), (name, path, body)
+            assert ("PRIVATE1" in str(body)) == may_read, (name, path)
+        assert "PRIVATE1" in str(site.get("reservations?port=naha", token)[1])
+
+
 def a_removal_cuts_at_once(site, phone):
     token = site.token("phone")
+    alice = site.cluster.public_key("alice")
+    calendars = [calendar_of(site, alice, one)[0] for one in (token, site.token("alice"))]
+    assert [site.get(path)[0] for path in calendars] == [200, 200]
     own, others = (site.send("events", one).getresponse() for one in (token, site.token("bob")))
     with stopped(site.cluster, "evaluator"):
-        download = site.send("flight-log.csv?port=haneda", token)
+        download = site.send("flight-log.csv?operator=" + alice, token)
         assert site.alice.do("op_remove_device", device=bytes.fromhex(phone))[0] == "granted"
         assert "remove_device" in read_until_cut(others, "remove_device")
 
@@ -214,6 +252,8 @@ def a_removal_cuts_at_once(site, phone):
     with contextlib.suppress(ConnectionError), contextlib.closing(download):
         assert download.getresponse().status != 200
     assert site.get("status", token)[0] == 401
+    assert [site.get(path)[0] for path in calendars] == [403, 200]
+    assert site.get(calendars[0].replace(phone, alice))[0] == 403
     status, party = site.get("parties/" + phone)
     assert status == 200 and "alice" not in str(party), party
 
@@ -255,6 +295,7 @@ def an_end_needs_no_block(site):
     key = site.add_device("guest", BOOK)
     token = site.token("guest")
     stream = site.send("events", token).getresponse()
+    calendar = calendar_of(site, key, token)[0]
     for ms in 2000, 10000, 30000:  # a busy machine needs a later end
         end = now_ms() + ms
         fields = {"device": bytes.fromhex(key), "role": BOOK, "until": end}
@@ -263,6 +304,7 @@ def an_end_needs_no_block(site):
 
     read_until_cut(stream)
     assert now_ms() >= end and site.get("status", token)[0] == 401
+    assert site.get(calendar)[0] == 403
     status, party = site.get("parties/" + key)
     assert status == 200 and "alice" not in str(party), party
 
@@ -283,19 +325,20 @@ def a_restart_does_not_admit_old_keys(site, token):
 
 
 def a_calendar_has_a_secret_address(site):
-    """The address and a token outlast a restart, and the address a new key."""
+    """A device's address and token outlast a restart, and a new key of its company."""
     cluster, alice = site.cluster, site.cluster.public_key("alice")
     site.add_device("clerk", BOOK)
     token, bobs = site.token("clerk"), site.token("bob")
     path, may_renew = calendar_of(site, alice, token)
-    assert not may_renew and calendar_of(site, alice, site.token("alice")) == (path, True)
+    former_path, may_manage = calendar_of(site, alice, site.token("alice"))
+    assert may_manage and not may_renew
     assert site.get("calendars/" + alice, bobs)[0] == 403
     assert site.get(path.replace(alice, cluster.public_key("bob")))[0] == 403
 
     former = site.token("alice")
     site.replace_key("alice", by="alice2")
     a_restart_does_not_admit_old_keys(site, former)
-    assert b"BEGIN:VEVENT" in site.get(path)[1]
+    assert b"BEGIN:VEVENT" in site.get(path)[1] and site.get(former_path)[0] == 403
     for name in "flight-log.csv?", "statement.csv?month=2027-01&":
         assert site.get(f"{name}operator={alice}", token)[0] == 200, name
 
@@ -380,6 +423,17 @@ def one_tab_does_not_lock_the_other_out(site, carol):
     until(lambda: carol.read("#link") == [""], 30, "the desk has a connection again")
 
 
+def the_desk_reads_its_lists_with_the_cookie_of_another_company(site, carol):
+    driver = carol.driver
+    (cookie,) = driver.execute_cdp_cmd("Network.getAllCookies", {})["cookies"]
+    fields = {name: cookie[name] for name in ("name", "domain", "path")}
+    for view, element in ("statement", "#statement-sums"), ("flights", ".fly"):
+        carol.go(view)
+        driver.execute_cdp_cmd("Network.setCookie", {**fields, "value": site.token("bob")})
+        carol.reload()
+        carol.has(element, 60)
+
+
 def the_option_opens_the_page(site):
     site.cluster.set_conf("web", "public = yes")
     site.restart()
@@ -395,7 +449,9 @@ def test_web_closed():
         the_handbook_signs_in(site)
         only_a_members_proof_for_this_server_counts(site)
         no_company_keeps_all_streams(site)
-        a_removal_cuts_at_once(site, a_device_acts_for_its_company(site))
+        phone = a_device_acts_for_its_company(site)
+        lists_are_for_the_parties_concerned(site, phone)
+        a_removal_cuts_at_once(site, phone)
         a_suspension_cuts_at_once(site)
         an_end_needs_no_block(site)
         a_calendar_has_a_secret_address(site)
@@ -406,6 +462,7 @@ def test_web_closed():
             desk = a_new_key_opens_both_pages(site, driver)
             a_lost_token_is_renewed(desk)
             a_manager_changes_the_address(desk)
+            the_desk_reads_its_lists_with_the_cookie_of_another_company(site, desk)
             one_tab_does_not_lock_the_other_out(site, desk)
             desk.check_console()
         the_option_opens_the_page(site)

@@ -184,7 +184,7 @@ def check_shared_disk(network):
 
 
 def check_flight_log(network):
-    log = network.wallet("history --csv --port haneda")
+    log = network.wallet("history --csv --port haneda", "second")  # a key of the authority
     rows = list(csv.DictReader(log.lstrip("\ufeff").splitlines()))
     landed = [row["aircraft"] for row in rows if row["landed"] and row["cleared"]]
     assert sorted(landed) == sorted(f"JA{number}" for number in range(len(IN_FLIGHT))), rows

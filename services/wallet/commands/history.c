@@ -91,7 +91,7 @@ static int print_log(struct wallet *wallet, struct flight_log_reader *log)
 			&event);
 		if (code != EXIT_GRANTED)
 			return code;
-	} while (flight_log_take(log, event.flight_log, stdout));
+	} while (flight_log_take(log, event.flight_log, NULL, stdout));
 
 	if (fflush(stdout) != 0 || ferror(stdout))
 		return wallet_print_error(wallet, EXIT_UNKNOWN, "io",

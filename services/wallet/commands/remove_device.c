@@ -40,7 +40,6 @@ const struct command command_remove_device = {
 		    "alice.conf",
 	.granted = N_("the device is removed. If it was an operator's, its "
 		      "open requests to take off stay until `perch-wallet "
-		      "abort`, and it may know the calendar's address until "
-		      "`perch-wallet renew-calendar`"),
+		      "abort`"),
 	.write_tx = write_tx,
 };

@@ -15,8 +15,9 @@ const struct command command_renew_calendar = {
 	.group = GROUP_KEYS,
 	.summary = "change the secret address of your calendar",
 	.doc = "Change the secret address of your company's calendar, at each "
-	       "web server of the network. The old address stops working, and "
-	       "the desk shows the new one. The company's own key or a device "
+	       "web server of the network. The addresses of all its keys and "
+	       "devices stop working, and "
+	       "the desk shows new ones. The company's own key or a device "
 	       "with the role manage must sign this.",
 	.examples = "  perch-wallet renew-calendar --config alice.conf",
 	.granted = N_("the calendar has a new address; the desk shows it"),

@@ -321,7 +321,7 @@ const struct command command_statement = {
 		"  perch-wallet statement --month 2027-01 --config alice.conf\n"
 		"  perch-wallet statement --month 2027-01 --port haneda --csv "
 		"\\\n"
-		"      --config alice.conf >january.csv",
+		"      --config haneda.conf >january.csv",
 	.settings = own,
 	.run = run_command,
 };

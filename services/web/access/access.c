@@ -52,12 +52,6 @@ bool access_admits(struct web *web, const struct key *key)
 		       key_record_is_valid(&record, clock_wall()));
 }
 
-struct mac access_calendar_secret(const struct web *web, uint32_t party)
-{
-	return calendar_secret(&web->access.issuer, party,
-		state_calendar(web->replay.state, party));
-}
-
 static bool has_lost_access(struct http_request *request)
 {
 	const struct web_request *own = web_request_of(request);
@@ -136,6 +130,22 @@ bool access_may_read(struct http_request *request)
 	if (own->has_reader)
 		set_owner(request, &own->reader);
 	return own->has_reader;
+}
+
+struct viewer access_viewer(struct http_request *request)
+{
+	const struct web *web = web_of(request);
+
+	return viewer_of(web->replay.state, &web_request_of(request)->reader,
+		web->access.is_closed);
+}
+
+bool access_check_list(struct http_request *request, bool may_read)
+{
+	if (!may_read)
+		web_refuse(
+			request, HTTP_FORBIDDEN, "role", "%s", VIEWER_REFUSAL);
+	return may_read;
 }
 
 void access_refuse(struct http_request *request, const char *text)

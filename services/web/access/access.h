@@ -8,6 +8,7 @@
 #define PERCH_WEB_ACCESS_H
 
 #include "http/request.h"
+#include "monitor/viewer.h"
 #include "service/suspensions.h"
 #include "tokens.h"
 
@@ -32,8 +33,6 @@ void access_work(struct web *web);
 bool access_locks_out(struct web *web, const struct key *key);
 /* True if a key is enrolled now, and not locked out. */
 bool access_admits(struct web *web, const struct key *key);
-/* Return the present secret of the calendar of the party with this number. */
-struct mac access_calendar_secret(const struct web *web, uint32_t party);
 
 /* True if the state has reached the nodes' final block since the start. Else
  * answer with 503: an old state lacks new keys, and has removed ones. */
@@ -43,6 +42,11 @@ MUST_CHECK bool access_check_state(struct http_request *request);
 bool access_may_read(struct http_request *request);
 /* The same, but answer with an error if the result is false. */
 MUST_CHECK bool access_check(struct http_request *request);
+/* Return the permissions of an admitted request. */
+struct viewer access_viewer(struct http_request *request);
+/* Return `may_read`, a result of monitor/viewer.h. If false, answer with 403.
+ */
+MUST_CHECK bool access_check_list(struct http_request *request, bool may_read);
 /* Answer with 401, and with a text that says why. */
 void access_refuse(struct http_request *request, const char *text);
 

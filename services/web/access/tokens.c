@@ -126,11 +126,13 @@ bool token_open(const struct token_issuer *issuer, struct key *out,
 	return hex_decode(out->bytes, KEY_SIZE, digits) == ERR_OK;
 }
 
-struct mac calendar_secret(
-	const struct token_issuer *issuer, uint32_t party, uint64_t renewals)
+struct calendar_secret calendar_secret(const struct token_issuer *issuer,
+	const struct key *holder, uint32_t party, uint64_t renewals)
 {
-	char text[40];
+	char digits[KEY_DIGITS + 1], text[KEY_DIGITS + 40];
 
-	snprintf(text, sizeof(text), "%" PRIu32 " %" PRIu64, party, renewals);
-	return mac_make(&issuer->secret, "calendar", view_text(text));
+	snprintf(text, sizeof(text), "%s %" PRIu32 " %" PRIu64,
+		hex_encode(digits, view_of(holder, KEY_SIZE)), party, renewals);
+	return (struct calendar_secret){*holder,
+		mac_make(&issuer->secret, "calendar", view_text(text))};
 }

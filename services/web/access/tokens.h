@@ -47,8 +47,15 @@ void token_make(char out[TOKEN_SIZE], const struct token_issuer *issuer,
 MUST_CHECK bool token_open(const struct token_issuer *issuer, struct key *out,
 	const char *token, time_ms now);
 
+/* The secret of a calendar's address. It names the key that has obtained it, so
+ * that the address stops working when that key is no longer enrolled. */
+struct calendar_secret {
+	struct key holder;
+	struct mac mac;
+};
+
 /* party: its number. renewals: its number `calendar`. */
-struct mac calendar_secret(
-	const struct token_issuer *issuer, uint32_t party, uint64_t renewals);
+struct calendar_secret calendar_secret(const struct token_issuer *issuer,
+	const struct key *holder, uint32_t party, uint64_t renewals);
 
 #endif

@@ -1,7 +1,8 @@
 /* web/api/calendars.c -- the secret address of an operator's calendar.
  *
  * A calendar program cannot sign in. So in a closed network, its address has a
- * secret, which only the operator's own keys get.
+ * secret. Each of the operator's keys gets its own secret, and no other key
+ * does.
  */
 #include "contract/keys.h"
 #include "flights.h"
@@ -39,7 +40,8 @@ static void serve_address(struct http_request *request)
 		return;
 
 	struct key key = state_party_key(state, party);
-	struct mac secret = access_calendar_secret(web, party);
+	struct calendar_secret secret = calendar_secret(&web->access.issuer,
+		&reader.key, party, state_calendar(state, party));
 	json_hex(json, "operator", view_of(&key, sizeof(key)));
 	if (is_closed)
 		json_hex(json, "secret", view_of(&secret, sizeof(secret)));

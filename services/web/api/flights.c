@@ -127,18 +127,21 @@ static bool read_key(
 
 /* Read the parameter `operator`, which may be a device's key, and return the
  * operator's own key. Answer with an error and return false if that parameter
- * signs for no operator. */
+ * signs for no operator, or if the request may not read its flights. */
 static bool read_operator(struct http_request *request, struct key *out)
 {
+	struct viewer viewer = access_viewer(request);
 	struct record_party party;
+	uint32_t number;
 
 	if (!read_key(request, http_parameter(request, "operator"), out))
 		return false;
-	if (!state_party(web_of(request)->replay.state, out, &party) ||
+	if (!state_party_number(viewer.state, out, &number) ||
+		!state_party(viewer.state, out, &party) ||
 		party.role != ROLE_OPERATOR)
 		return refuse_operator(request);
 	*out = party.key;
-	return true;
+	return access_check_list(request, viewer_reads_party(&viewer, number));
 }
 
 bool flights_party(

@@ -179,13 +179,15 @@ static void answer(struct http_request *request, const struct key *key,
 	free(text);
 }
 
-/* Each wrong address gets the same answer, so none shows whose a key is. */
+/* Each wrong address gets the same answer, so none shows whose a key is. The
+ * secret's holder becomes the request's reader, as the key of a token does. */
 static bool check_access(struct http_request *request)
 {
-	const struct web *web = web_of(request);
+	struct web *web = web_of(request);
+	const struct state *state = web->replay.state;
 	const char *owner = http_parameter(request, "operator");
 	const char *secret = http_parameter(request, "secret");
-	struct mac given;
+	struct calendar_secret given;
 	struct key key;
 	uint32_t party;
 
@@ -197,15 +199,20 @@ static bool check_access(struct http_request *request)
 	if (owner != NULL &&
 		perch_unhex(&key, sizeof(key), owner) == PERCH_OK &&
 		perch_unhex(&given, sizeof(given), secret) == PERCH_OK &&
-		state_key(web->replay.state, &key, &party, NULL)) {
-		struct mac wanted = access_calendar_secret(web, party);
+		state_key(state, &key, &party, NULL)) {
+		struct calendar_secret wanted =
+			calendar_secret(&web->access.issuer, &given.holder,
+				party, state_calendar(state, party));
 
-		if (mac_equal(&given, &wanted))
+		web_request_of(request)->reader = given.holder;
+		if (mac_equal(&given.mac, &wanted.mac) &&
+			access_admits(web, &given.holder))
 			return true;
 	}
 	web_refuse(request, HTTP_FORBIDDEN, "secret",
-		"this address is wrong, or its company has changed it; copy "
-		"the present one from the desk");
+		"this address is wrong, its company has changed it, or the key "
+		"that obtained it is no longer enrolled; copy a new address "
+		"from the desk");
 	return false;
 }
 
@@ -225,8 +232,12 @@ void serve_calendar(struct http_request *request)
 			"this server lacks the newest blocks; ask again later");
 		return;
 	}
+
+	struct viewer viewer = access_viewer(request);
 	if (!flights_party(
-		    request, http_parameter(request, "operator"), &number))
+		    request, http_parameter(request, "operator"), &number) ||
+		!access_check_list(
+			request, viewer_reads_party(&viewer, number)))
 		return;
 
 	struct key key = state_party_key(state, number);

@@ -133,6 +133,12 @@ static void refuse_failure(
 			event->failure->text);
 		return;
 	}
+	if (event->err == PERCH_ERR_ROLE) {
+		web_refuse(request, HTTP_NOT_IMPLEMENTED, "no_evaluator",
+			"the evaluator has refused the key of this server; "
+			"start perch-web with the key of an enrolled observer");
+		return;
+	}
 	web_refuse(request, HTTP_GATEWAY_TIMEOUT, event->failure->code, "%s",
 		is_silent ? "the evaluator does not answer; check that it "
 			    "runs, and its address in its setting announce, or "
@@ -190,11 +196,13 @@ static bool take(struct download *download, const struct perch_event *event)
 		return false;
 	}
 
-	bool has_more = download->is_statement
-				? statement_take(&download->statement,
-					  event->statement, download->file)
-				: flight_log_take(&download->log,
-					  event->flight_log, download->file);
+	struct viewer viewer = access_viewer(request);
+	bool has_more =
+		download->is_statement
+			? statement_take(&download->statement, event->statement,
+				  download->file)
+			: flight_log_take(&download->log, event->flight_log,
+				  &viewer, download->file);
 	int err = fflush(download->file);
 	CHECK(err == 0 && !ferror(download->file));
 
@@ -269,10 +277,12 @@ static void refuse_parameter(struct http_request *request, const char *text)
 static bool read_operator(struct download *download)
 {
 	struct http_request *request = download->request;
+	struct viewer viewer = access_viewer(request);
 	uint32_t party;
 
 	if (!flights_party(
-		    request, http_parameter(request, "operator"), &party))
+		    request, http_parameter(request, "operator"), &party) ||
+		!access_check_list(request, viewer_reads_party(&viewer, party)))
 		return false;
 
 	struct key key = state_party_key(web_of(request)->replay.state, party);
@@ -283,15 +293,17 @@ static bool read_operator(struct download *download)
 
 static bool read_port(struct download *download)
 {
+	struct viewer viewer = access_viewer(download->request);
+	struct view name = view_text(download->port);
 	size_t index;
 
-	if (!state_port_find(web_of(download->request)->replay.state,
-		    view_text(download->port), &index)) {
+	if (!state_port_find(viewer.state, name, &index)) {
 		web_refuse(download->request, HTTP_NOT_FOUND, "not_found",
 			"no port has this name; /api/v1/ports lists them");
 		return false;
 	}
-	return true;
+	return access_check_list(
+		download->request, viewer_reads_port(&viewer, name));
 }
 
 /* Read whose list is wanted, and add that to the file's name. The name of a

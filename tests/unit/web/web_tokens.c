@@ -107,11 +107,12 @@ TEST(the_texts_of_another_key_network_or_chain_are_refused)
 		token_issuer_of(seed, &other_network, 0),
 		token_issuer_of(seed, &network, 1),
 	};
-	struct mac own = calendar_secret(&issuer, 1, 0);
+	struct mac own = calendar_secret(&issuer, &pair.key, 1, 0).mac;
 	char token[TOKEN_SIZE];
 
 	for (size_t i = 0; i < 3; i++) {
-		struct mac secret = calendar_secret(&others[i], 1, 0);
+		struct mac secret =
+			calendar_secret(&others[i], &pair.key, 1, 0).mac;
 
 		token_make(token, &others[i], &pair.key, NOW);
 		assert_false(opens(token, NOW));

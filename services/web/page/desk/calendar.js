@@ -1,10 +1,10 @@
 // The address of an operator's calendar. In a closed network it has a secret,
-// which a manager can change.
-import {API, queryText} from "../common/api.js";
+// which ends with the key that obtained it, or when a manager changes it.
+import {API, ask, queryText} from "../common/api.js";
 import {el} from "../common/dom.js";
 import {say, settings} from "../common/words.js";
 import {copyText} from "./files.js";
-import {getAs} from "./session.js";
+import {withToken} from "./session.js";
 import {addSentences, createSigner, errorText} from "./signing.js";
 import {operation} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -42,7 +42,9 @@ export function createCalendar(desk, redraw) {
     const {key} = desk.party;
     [isOld, isLoading] = [false, true];
     try {
-      calendar = await getAs(key, `calendars/${key.hex}`);
+      calendar = await withToken(key, (options) =>
+        ask(`calendars/${key.hex}`, options),
+      );
       problem = null;
     } catch (error) {
       problem = error;

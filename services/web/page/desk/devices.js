@@ -280,8 +280,7 @@ export function createDevices(root, desk) {
       warning = () =>
         say(
           "The removed device's open requests to take off stay until you abort " +
-            "them. It may also still know the address of your calendar. Under " +
-            "“My flights”, look at the flights, and press “Change the address”.",
+            "them. Look for them under “My flights”.",
         );
       draw();
     }

@@ -1,9 +1,10 @@
 // The flights of this tab's operator, kept up to date for all views.
-import {get} from "../common/api.js";
+import {ask, queryText} from "../common/api.js";
 import {groupBy} from "../common/lists.js";
 import {watchTopics} from "./link.js";
 import {loadClock} from "./local.js";
 import {hasKey} from "./party.js";
+import {withToken} from "./session.js";
 import {states} from "./wire.js";
 /** @import {FlightChange, State} from "#openapi" */
 /** @import {Answer} from "../common/answers.d.ts" */
@@ -258,10 +259,11 @@ function openList(desk) {
     /** @type {Answer<"flights">} */
     let answer;
     do {
-      answer = await get("flights", {
-        operator: desk.party.key.hex,
-        ...(after && {after}),
-      });
+      const {key} = desk.party;
+      const query = queryText({operator: key.hex, ...(after && {after})});
+      answer = await withToken(key, (options) =>
+        ask("flights?" + query, options),
+      );
       if (answer.begins) loaded = new Map();
       answer.flights.forEach((row) => loaded.set(row.reservation, row));
       hasChanged ||= answer.begins || answer.flights.length > 0;

@@ -1,9 +1,10 @@
 // Sign in to a closed network, with the keys of this browser.
 //
 // The server's cookie serves all tabs and their shared stream. Any enrolled key
-// may read all data, so the cookie may be that of another tab's party. When it
+// may read the timetables, so the cookie may be that of another tab's party. When it
 // stops working, api.js signs in again, with the first key that is still enrolled.
-// No clock of this device takes part.
+// A party's own lists need its own token: see withToken(). No clock of this device
+// takes part.
 import {ask, failure, get} from "../common/api.js";
 import {keysOf} from "./keys.js";
 import {hex, signAs} from "./wire.js";
@@ -49,19 +50,16 @@ export async function signIn() {
 const tokens = new Map(); // by public key
 
 /**
- * Like get(), for an answer that only this key's party gets.
- * @template {string} Path
+ * Make a request whose answer only this key's party gets.
+ * @template T
  * @param {Key} key
- * @param {Path} path
- * @returns {Promise<Answer<Path>>}
+ * @param {(options: RequestInit) => Promise<T>} request
+ * @returns {Promise<T>}
  */
-export async function getAs(key, path) {
+export async function withToken(key, request) {
   const attempt = () => {
     const token = tokens.get(key.hex);
-    return ask(
-      path,
-      token ? {headers: {Authorization: "Bearer " + token}} : {},
-    );
+    return request(token ? {headers: {Authorization: "Bearer " + token}} : {});
   };
 
   try {

@@ -10,6 +10,7 @@ import {createDownloads, loadReport} from "./statement/downloads.js";
 import {createLines} from "./statement/lines.js";
 import {sumsShape} from "./statement/sums.js";
 /** @import {Clock} from "./local.js" */
+/** @import {Key} from "./keys.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Loader} from "./port/loader.js" */
 /** @import {Side} from "./statement/charges.js" */
@@ -20,13 +21,14 @@ import {sumsShape} from "./statement/sums.js";
 const PAUSE_MS = 5 * MINUTE; // a busy port's statement has megabytes
 
 /**
+ * @param {Key} key
  * @param {Whose & {month: string}} query
  * @param {Side} side
  */
-async function loadMonth(query, side) {
+async function loadMonth(key, query, side) {
   const at = Date.now();
   const charges = chargesOf(
-    new TextDecoder().decode(await loadReport("statement", query)),
+    new TextDecoder().decode(await loadReport(key, "statement", query)),
   );
   return {
     at,
@@ -108,7 +110,7 @@ export function createStatement(desk, whose, redraw) {
   const clock = () => ("port" in whose ? clockOf(whose.port) : ownClock());
   /** @type {Loader<Month>} */
   const loader = createLoader(redraw, PAUSE_MS);
-  const downloads = createDownloads(desk.party.name, whose, redraw);
+  const downloads = createDownloads(desk.party, whose, redraw);
   let linesShape = createLines(side, redraw);
   let chosen = "";
 
@@ -123,7 +125,7 @@ export function createStatement(desk, whose, redraw) {
   /** @param {string} month */
   function monthShape(month) {
     const {data, error, isCurrent} = loader.get(month, () =>
-      loadMonth({...whose, month}, side),
+      loadMonth(desk.party.key, {...whose, month}, side),
     );
     if (!isCurrent)
       return el("p", {class: "note"}, say("Adding up the month…"));

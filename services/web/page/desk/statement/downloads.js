@@ -3,8 +3,10 @@ import {loadBytes, queryText} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {say} from "../../common/words.js";
 import {saveFile} from "../files.js";
+import {withToken} from "../session.js";
 import {errorText} from "../signing.js";
 /** @import {Failure} from "../../common/api.js" */
+/** @import {Key} from "../keys.js" */
 
 /** @typedef {{operator: string} | {port: string}} Whose */
 /** @typedef {{month?: string, partial?: number}} FileQuery */
@@ -12,15 +14,18 @@ import {errorText} from "../signing.js";
 const SAVE_MS = 60000; // time for the server to make a file
 
 /**
+ * @param {Key} key of the party that may read the report
  * @param {string} name "statement" or "flight-log"
  * @param {object} query
  * @returns {Promise<Uint8Array<ArrayBuffer>>}
  */
-export const loadReport = (name, query) =>
-  loadBytes(`${name}.csv?${queryText(query)}`, {}, SAVE_MS);
+export const loadReport = (key, name, query) =>
+  withToken(key, (options) =>
+    loadBytes(`${name}.csv?${queryText(query)}`, options, SAVE_MS),
+  );
 
 /**
- * @param {string} party its name is part of a file's name
+ * @param {{key: Key, name: string}} party its name is part of a file's name
  * @param {Whose} whose
  * @param {() => void} redraw
  */
@@ -36,7 +41,10 @@ export function createDownloads(party, whose, redraw) {
   async function load(path, query, name) {
     failed = null;
     try {
-      saveFile(name + ".csv", await loadReport(path, {...whose, ...query}));
+      saveFile(
+        name + ".csv",
+        await loadReport(party.key, path, {...whose, ...query}),
+      );
     } catch (error) {
       failed = {error, path, query, name};
     }
@@ -72,7 +80,7 @@ export function createDownloads(party, whose, redraw) {
         {
           id: "statement",
           onclick: () =>
-            load("statement", {month}, `statement-${party}-${month}`),
+            load("statement", {month}, `statement-${party.name}-${month}`),
         },
         say("Statement (CSV)"),
       ),
@@ -80,7 +88,7 @@ export function createDownloads(party, whose, redraw) {
         "button",
         {
           id: "flight-log",
-          onclick: () => load("flight-log", {}, "flight-log-" + party),
+          onclick: () => load("flight-log", {}, "flight-log-" + party.name),
         },
         say("Flight log (CSV)"),
       ),
