@@ -510,7 +510,7 @@ def run_network(place):
             "the page follows the node",
         )
         page = f"http://127.0.0.1:{first + 4}"
-        log = page + "/api/v1/flight-log.csv?port=haneda"
+        log = page + "/api/v1/flight-log.csv?aircraft=JA01"
         assert not answers(log), "a new network is closed"
         token = sign_in(page, top / "alice/alice.conf")[1]["token"]
         until(
