@@ -206,7 +206,11 @@ static void note_change(struct replica *replica,
 	note_rules(&replica->ledger, block->ref.header.height);
 	if (!block->has_change)
 		return;
-	if (replica->config.genesis->max_faulty > 0)
+	/* A Byzantine voter can invent a change, and etcd can lose one. The
+	 * list must then also have all later changes. */
+	if (replica->config.genesis->max_faulty > 0 ||
+		replica->host.ops->is_ordered_outside ||
+		replica_has_unproved(replica))
 		unproved_add(&replica->ledger.unproved, &block->ref,
 			&block->change, before);
 

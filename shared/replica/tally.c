@@ -236,6 +236,22 @@ bool tally_has_quorum(
 	return have_signed(replica->tally.precommits, statement, &now);
 }
 
+bool tally_shows_lost_change(
+	const struct replica *replica, const struct vote_statement *statement)
+{
+	const struct unproved *unproved = &replica->ledger.unproved;
+	struct signers survivor;
+
+	return replica->host.ops->is_ordered_outside && unproved->count > 0 &&
+	       statement->height > replica->ledger.final &&
+	       statement->height > unproved->proved &&
+	       statement->height <= unproved->changes[0].height &&
+	       !unproved_survivor(unproved, &survivor) &&
+	       ledger_has_other_block(replica, statement) &&
+	       have_signed(
+		       replica->tally.precommits, statement, &unproved->voters);
+}
+
 /* True if a quorum of the proved voters has signed. If the signers did not know
  * which of the later changes are final, a quorum after each is needed, too. */
 static bool proved_voters_have_signed(const struct replica *replica,

@@ -70,6 +70,11 @@ void tally_report_double_signing(const struct signed_vote *first,
 /* True if a quorum of the current voters has signed exactly this statement. */
 bool tally_has_quorum(
 	const struct replica *replica, const struct vote_statement *statement);
+/* True if this statement shows that etcd has lost a change of the members that
+ * this node has: a quorum of the voters before that change has signed another
+ * chain. The change can then never become final. */
+bool tally_shows_lost_change(
+	const struct replica *replica, const struct vote_statement *statement);
 /* True if a certificate of this statement needs the voters before a change of
  * the members, too. Once the change has its proof, they are not asked to sign
  * its final block again: some may have left. */

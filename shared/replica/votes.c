@@ -22,8 +22,17 @@ static void certify(struct replica *replica,
 	if (tally_engine_counts(replica, replica->ledger.final + 1) &&
 		statement->height > chain_tip(replica->ledger.chain).height)
 		return;
-	if (!tally_build_certificate(replica, statement, strict, out))
+	if (!tally_build_certificate(replica, statement, strict, out)) {
+		/* With the voters of a lost change, this node would never
+		 * accept a certificate of the chain that has replaced it. */
+		if (!replica->halted &&
+			tally_shows_lost_change(replica, statement)) {
+			replica_effects_add(out, REPLICA_EFFECT_REPLAY)
+				->height = replica->ledger.final;
+			replica->halted = true;
+		}
 		return;
+	}
 	/* votes_count_again may need more signatures than these. */
 	if (!replica->host.ops->mines &&
 		statement->height > chain_tip(replica->ledger.chain).height)

@@ -135,7 +135,8 @@ static void on_answer(
 	e->waiting = e->is_current = false;
 	/* A block may have been refused since this request. */
 	e->floor = min(e->floor, etcd_locked_height(e));
-	if (answer->ok && answer->term != e->term)
+	bool is_new_term = answer->ok && answer->term != e->term;
+	if (is_new_term)
 		etcd_begin_ballot(e);
 	e->term = answer->ok ? answer->term : 0;
 	e->leader = answer->leader;
@@ -180,6 +181,11 @@ static void on_answer(
 	/* Etcd gets one block at a time. Of several, this node may no longer
 	 * have the first one's bytes. They can only be from a peer. */
 	if (e->is_current && e->log.entries.tip > e->log.commit + 1)
+		etcd_cut_tail(e, out);
+	/* A change of members that etcd lacks is made again, so that the voters
+	 * before the change confirm the new leader. */
+	if (e->is_current && is_new_term && !e->is_alone &&
+		e->log.members.height > e->log.commit)
 		etcd_cut_tail(e, out);
 	if (e->is_behind)
 		e->ask_at = e->log.now + e->log.heartbeat_ms;
@@ -232,9 +238,20 @@ static void on_job_done(
 		etcd_step_log(e, out, event);
 		return;
 	}
+
+	size_t voter_count = log->voter_count;
 	log->wanted.type = EFFECT_CANCEL_JOB;
 	etcd_append(e, out, event, log->entries.tip, log->commit,
 		event->job_done.block, 1);
+
+	/* A quorum of the new voters must sign a change of voters, too. Some of
+	 * them may have signed a block that etcd has lost, at the same height,
+	 * and then nothing could become final again. So etcd gets the change
+	 * only when the new voters have confirmed this leader. */
+	if (log->voter_count != voter_count) {
+		e->is_confirmed = false;
+		e->beat_at = log->now;
+	}
 }
 
 static void on_receive(

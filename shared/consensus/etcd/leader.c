@@ -49,7 +49,8 @@ void etcd_ask_voters(struct etcd *e, struct effects *out)
 		return;
 	message.round = e->ballot;
 	message.height = e->log.commit;
-	raft_send_voters(&e->log, out, &message);
+	if (entries_hash(&e->log.entries, message.height, &message.hash))
+		raft_send_voters(&e->log, out, &message);
 }
 
 static bool has_voters(const struct etcd *e)
@@ -98,9 +99,23 @@ void etcd_on_vote(struct etcd *e, const struct key *from,
 	if (message->kind == RAFT_PRE_VOTE)
 		keep_question(e, &(struct etcd_question){.from = *from,
 					 .ballot = message->round,
-					 .height = message->height});
+					 .height = message->height,
+					 .hash = message->hash});
 	else if (peer != NULL && message->round == e->ballot)
 		peer->voted = true;
+}
+
+/* True if the asking node's chain has all blocks that this node has signed, or
+ * will sign when they are on its disk. If some of them are not final, only the
+ * hash of the head shows that, so this node may first have to catch up. */
+static bool has_signed_blocks(
+	const struct etcd *e, const struct etcd_question *question)
+{
+	uint64_t locked = etcd_locked_height(e);
+
+	return locked <= question->height &&
+	       (locked <= e->log.final ||
+		       !etcd_differs(e, question->height, &question->hash));
 }
 
 /* The answer to an open request can be from before a restore, with a block that
@@ -118,10 +133,8 @@ void etcd_give_votes(struct etcd *e, struct effects *out)
 			raft_new_message(&e->log, RAFT_PRE_VOTE_REPLY);
 
 		reply.round = question->ballot;
-		/* This node will also sign the blocks that still wait for its
-		 * disk. */
 		if (!e->log.must_recover && !e->is_contradicted &&
-			etcd_locked_height(e) <= question->height)
+			has_signed_blocks(e, question))
 			raft_send(out, &question->from, &reply, 0, 0);
 	}
 	e->question_count = 0;

@@ -11,8 +11,9 @@ enum { ETCD_STATE_ASKS_MAX = 20 };
 /* A node's request for this node's vote. */
 struct etcd_question {
 	struct key from;
-	uint64_t ballot; /* the reply repeats this number */
-	uint64_t height; /* etcd's head, according to that node */
+	uint64_t ballot;  /* the reply repeats this number */
+	uint64_t height;  /* etcd's head, according to that node */
+	struct hash hash; /* of that block */
 };
 
 struct etcd {

@@ -17,7 +17,7 @@ static struct {
 	uint64_t count;
 	bool has_asked; /* for blocks */
 	uint64_t cut;   /* the height of the last REPLICA_EFFECT_REPLAY */
-	unsigned certificates, change_proofs;
+	unsigned certificates, change_proofs, replays;
 	uint64_t queried; /* highest block whose signatures were requested */
 } bench;
 
@@ -31,6 +31,7 @@ static void record_effect(const struct replica_effect *effect)
 		bench.has_asked = true;
 	if (effect->type == REPLICA_EFFECT_REPLAY)
 		bench.cut = effect->height;
+	bench.replays += effect->type == REPLICA_EFFECT_REPLAY;
 	if (effect->type == REPLICA_EFFECT_PRECOMMIT_QUERY &&
 		effect->height > bench.queried)
 		bench.queried = effect->height;
@@ -283,6 +284,37 @@ TEST(the_certificate_of_another_block_proves_no_change)
 		sign_as(node, &other);
 	assert_int_equal(bench.certificates, 1);
 	assert_int_equal(bench.change_proofs, 0);
+}
+
+/* etcd has lost the removal of node 1, which then signs the block that replaces
+ * it. */
+TEST(a_change_that_etcd_lost_gives_way_to_the_voters_before_it)
+{
+	make_chain(CHAIN_ETCD);
+	add_change(1, "gone", MEMBER_LEAVES);
+	struct vote_statement other = start_with_log("etcd", 0);
+
+	other.hash.bytes[0] ^= 1;
+	sign_as(1, &other);
+	sign_as(2, &other);
+	assert_false(replica_is_halted(self.replica));
+	sign_as(3, &other);
+	assert_true(replica_is_halted(self.replica));
+	assert_int_equal(bench.replays, 1);
+	/* The other block may be a change, too, and need further signatures. */
+	assert_int_equal(bench.certificates, 0);
+}
+
+/* The voters that replaced the lost change may have left since. */
+TEST(with_etcd_a_change_needs_its_proof_without_byzantine_voters)
+{
+	self.genesis->max_faulty = 0;
+	chain_fixture_close(&self.maker);
+	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
+	restore("etcd", 0);
+	assert_int_equal(replica_proved_height(self.replica), 0);
+	assert_int_equal(prove(&bench.blocks[1], 1), ERR_OK);
+	assert_int_equal(replica_final(self.replica), 1);
 }
 
 /* The engine no longer has the hashes of the changes' blocks. */

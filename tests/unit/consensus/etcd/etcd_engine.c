@@ -468,6 +468,7 @@ TEST(a_voter_agrees_if_the_leader_has_what_it_signed)
 	answer(B, 0, 3, 0);
 	assert_int_equal(votes, 0);
 	message.height = 3;
+	message.hash = blocks[0][3].ref.hash;
 	receive(B, &message);
 	answer(B, 0, 3, 0);
 	assert_int_equal(votes, 1);
@@ -490,8 +491,10 @@ TEST(a_voter_refuses_a_leader_that_lacks_what_it_is_about_to_sign)
 /* Let C ask for a vote with block 2, while a request waits for etcd. */
 static void ask_for_vote(void)
 {
-	struct raft_message message = {
-		.kind = RAFT_PRE_VOTE, .term = 1, .height = 2};
+	struct raft_message message = {.kind = RAFT_PRE_VOTE,
+		.term = 1,
+		.height = 2,
+		.hash = blocks[0][2].ref.hash};
 
 	answer(B, 0, 2, 0);
 	receive(C, &message);
@@ -501,6 +504,19 @@ TEST(a_voter_refuses_a_leader_that_lacks_the_block_of_a_late_answer)
 {
 	ask_for_vote();
 	answer(B, 0, 3, 0); /* from before etcd was restored */
+	assert_int_equal(signed_height, 3);
+	assert_int_equal(votes, 0);
+}
+
+TEST(a_voter_refuses_a_leader_that_has_replaced_the_block_of_a_late_answer)
+{
+	make_chains(3);
+	answer(B, 0, 2, 0);
+	receive(C, &(struct raft_message){.kind = RAFT_PRE_VOTE,
+			   .term = 1,
+			   .height = 3,
+			   .hash = blocks[1][3].ref.hash});
+	answer(B, 0, 3, 0);
 	assert_int_equal(signed_height, 3);
 	assert_int_equal(votes, 0);
 }
@@ -547,6 +563,66 @@ TEST(a_leader_whose_term_returns_with_a_backup_needs_new_votes)
 	answer(B, 0, 0, 0);
 	answer(SELF, 0, 0, 0);
 	assert_int_equal(wanted_task, 0);
+}
+
+/* Lead with the vote of B alone, and make a block that changes a member. */
+static void change_member(size_t node, uint8_t role)
+{
+	blocks[0][1].has_change = true;
+	blocks[0][1].change = (struct engine_member){
+		.key = key_of(node), .role = role, .weight = 1};
+	lead();
+	save_all();
+}
+
+/* C may have signed a block that etcd has lost. Without B, no quorum could then
+ * sign the removal, and no later block could become final. */
+TEST(a_removal_waits_for_the_votes_of_the_remaining_voters)
+{
+	change_member(B, MEMBER_LEAVES);
+	assert_false(asked.put);
+	answer(SELF, 0, 0, 0);
+	beat();
+	assert_false(asked.put);
+	agree(C);
+	assert_true(asked.put);
+}
+
+TEST(a_waiting_removal_gives_way_to_the_block_that_etcd_lost)
+{
+	make_chains(1);
+	change_member(B, MEMBER_LEAVES);
+	assert_false(asked.put);
+	answer(SELF, 1, 1, 0);
+	assert_int_equal(reverts, 1);
+	assert_int_equal(signed_height, 1);
+}
+
+TEST(a_voter_that_is_down_can_be_removed)
+{
+	change_member(C, MEMBER_LEAVES);
+	assert_true(asked.put);
+}
+
+/* A learner signs the block that promotes it, and etcd may have lost that. */
+TEST(a_promotion_waits_for_the_votes_of_the_new_voters)
+{
+	change_member(VOTERS + 1, MEMBER_VOTER);
+	assert_false(asked.put);
+	agree(VOTERS + 1);
+	assert_true(asked.put);
+}
+
+/* The votes of the new term must come from the voters before the change, too.
+ */
+TEST(a_leader_makes_a_change_of_members_again_in_a_new_term)
+{
+	change_member(C, MEMBER_LEAVES);
+	time_out();
+	answer(SELF, 0, 0, 0);
+	assert_int_equal(reverts, 1);
+	agree(C);
+	assert_int_equal(wanted.job.height, 1);
 }
 
 TEST(an_etcd_with_another_block_is_reported)
