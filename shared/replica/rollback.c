@@ -8,9 +8,13 @@
  * had, its disk was rolled back: it restarts, and recovers as after a lost
  * disk.
  *
- * This fails if the other nodes were restarted as well, because they keep the
- * signatures in memory only. If blocks are mined, each node stores its own
- * signatures instead (REPLICA_EFFECT_SIGNED), and does not make this check.
+ * After a restart, a node takes these signatures from its newest certificate.
+ * That is enough: if a voter is not in the certificate, then a quorum without
+ * it has signed all earlier blocks (recovery.c has the argument).
+ *
+ * The check needs a connection to a node that has the lost blocks. Without one,
+ * a rollback cannot be told from a power failure. If blocks are mined, a log
+ * can legitimately lose signed blocks, so the check is not made.
  */
 #include "replica/rollback.h"
 

@@ -14,6 +14,7 @@ import os
 import shutil
 from pathlib import Path
 
+import pytest
 from cluster import DOUBLES, Cluster, until
 
 SLOT = ("--port", "naha", "--pad", "A", "--from", "+2h", "--for", "10m")
@@ -85,9 +86,10 @@ def roll_back(new, old):
                     shutil.copyfileobj(source, target)
 
 
-def test_a_disk_rolled_back():
-    """The other nodes have signatures of this node that its disk lacks. So it
-    detects that the disk was rolled back."""
+@pytest.mark.parametrize("others_restart", [False, True])
+def test_a_disk_rolled_back(others_restart):
+    """The other nodes have signatures of this node that its disk lacks, in memory
+    or in their stored certificates. So it detects that the disk was rolled back."""
     os.environ["LD_PRELOAD"] = str(DOUBLES / "libperch-rolled.so")
     with contextlib.ExitStack() as stack:
         stack.callback(os.environ.pop, "LD_PRELOAD")
@@ -100,28 +102,31 @@ def test_a_disk_rolled_back():
         cluster.script("restart", name)
         # Two nodes can make a block final without this one, which then never
         # signs it. So stop the third node.
-        kept = name, cluster.wait_leader()
-        third = next(node["name"] for node in cluster.json["nodes"] if node["name"] not in kept)
+        leader = cluster.wait_leader()
+        others = (node["name"] for node in cluster.json["nodes"] if node["name"] != name)
+        third, witness = sorted(others, key=lambda other: other == leader)
         cluster.script("stop", third)
         for hour in range(3, 9):
             cluster.wallet("alice", f"reserve --port naha --pad A --from +{hour}h --for 10m")
-        cluster.script("restart", third)
-        cluster.wait_agreement()
-        # An ordinary restart is no rollback.
-        cluster.script("restart", name)
-        cluster.wait_agreement()
-        cluster.script("stop", name)
+        if not others_restart:
+            cluster.script("restart", third)
+            cluster.wait_agreement()
+            # An ordinary restart is no rollback.
+            cluster.script("restart", name)
+            cluster.wait_agreement()
+        cluster.script("stop", "all" if others_restart else name)
         assert "rolled back" not in cluster.log(name), cluster.log(name)
         roll_back(data, backup)
         # The wrong one of the two commands is refused, and names the right one.
         code, out, err = cluster.try_node(name, "restore")
         assert code == 1 and "rolled back, run perch-node rejoin" in err, out + err
+        if others_restart:
+            cluster.script("restart", witness)
         cluster.script("restart", name)
-        until(
-            lambda: "was rolled back" in cluster.log(name) and "has recovered" in cluster.log(name),
-            30,
-            "it recovers",
-        )
+        until(lambda: "was rolled back" in cluster.log(name), 30, "it detects the rollback")
+        if others_restart:
+            cluster.script("restart", third)
+        until(lambda: "has recovered" in cluster.log(name), 30, "it recovers")
         cluster.wait_agreement()
 
 

@@ -598,6 +598,26 @@ static void load(struct io *io, enum replica_event_type type, const char *name,
 		log_warn("finality", "%s: %s", name, err_text(err));
 }
 
+/* Restore the peers' newest signatures from a certificate. Each peer gets its
+ * own back, which detects a rollback of its disk (replica/rollback.c). */
+static void restore_last_signed(struct io *io, struct view bytes)
+{
+	struct certificate certificate;
+	struct vote_statement statement;
+
+	if (io->config.engine->mines ||
+		certificate_open(&certificate, &statement, bytes) != ERR_OK)
+		return;
+	for (size_t i = 0; i < certificate.signatures_count; i++) {
+		const struct commit_signature *one = &certificate.signatures[i];
+		struct peer *peer = links_find(io->links, &one->signer);
+
+		if (peer != NULL)
+			peer->last_signed = (struct signed_vote){
+				statement, one->signer, one->signature};
+	}
+}
+
 /* Load the newest certificates. With them, this node can prove again which
  * blocks are final, and which block a quorum has prevoted (pow/votes.c,
  * bft/decide.c). */
@@ -609,9 +629,11 @@ static void load_certificates(struct io *io)
 		    io->index, INDEX_JUSTIFIED, 0, bytes, &size, sizeof(bytes)))
 		load(io, REPLICA_EVENT_JUSTIFIED, "the kept prevotes",
 			view_of(bytes, size));
-	if (find_newest(io, bytes, &size))
-		load(io, REPLICA_EVENT_CERTIFICATE, "the newest certificate",
-			view_of(bytes, size));
+	if (!find_newest(io, bytes, &size))
+		return;
+	restore_last_signed(io, view_of(bytes, size));
+	load(io, REPLICA_EVENT_CERTIFICATE, "the newest certificate",
+		view_of(bytes, size));
 }
 
 static bool predates_reset(struct io *io)
