@@ -125,14 +125,12 @@ static size_t number_or(
 	return value != NULL ? strtoul(value, NULL, 10) : usual;
 }
 
-/* The default for two authority keys is one approval: with two, the loss of
- * either key would prevent every change, also its own replacement. */
 struct roster_trust roster_trust(const struct roster *roster)
 {
 	const char *engine = roster_option(&roster->network, "engine");
 	size_t nodes = roster_count(roster, ROSTER_NODE);
 	size_t keys = roster_count(roster, ROSTER_AUTHORITY);
-	size_t majority = keys < 3 ? 1 : keys / 2 + 1;
+	size_t majority = keys / 2 + 1;
 
 	if (engine == NULL)
 		engine = nodes >= 4 ? "bft" : "raft";

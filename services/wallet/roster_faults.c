@@ -118,6 +118,10 @@ static void write_party_risks(
 		TEXT(roster, "  %zu of the authority keys lost: no node or key "
 			     "can be replaced any more.\n"),
 		trust.keys - trust.approvals + 1);
+	if (trust.keys > 1 && trust.keys == trust.approvals)
+		fputs(TEXT(roster,
+			      "    One more authority key prevents that.\n"),
+			file);
 
 	if (roster_count(roster, ROSTER_PORT) == 0)
 		return;
