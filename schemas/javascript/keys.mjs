@@ -2,7 +2,7 @@
 //
 // Only libsodium decides whether a signature is valid: Node.js itself accepts
 // some that the nodes refuse.
-import {readFileSync} from "node:fs";
+import {accessSync, constants, readFileSync, statSync} from "node:fs";
 import {Dealer, context} from "zeromq";
 import {must, pack, parseHex, rules} from "./messages.mjs";
 import sodium from "./sodium.cjs";
@@ -80,6 +80,39 @@ export function parseKey(name, digits) {
 }
 
 /**
+ * Return whether root may write to this file, which only a read-only mount
+ * prevents.
+ * @param {string} path
+ */
+function rootCanWrite(path) {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Refuse a file that other users can read. Root can provide a file to a group,
+ * as systemd and Kubernetes do (shared/config/secret.c).
+ * @param {string} path
+ */
+function checkPrivate(path) {
+  if (!process.geteuid) return; // Windows has no such modes
+  const {uid, mode} = statSync(path);
+  const isProvided =
+    uid === 0 && (process.geteuid() !== 0 || !rootCanWrite(path));
+  must(
+    (mode & (isProvided ? 0o037 : 0o077)) === 0,
+    `${path}: other users may read the secret in this file; ` +
+      (isProvided
+        ? "root has to give it the mode 0440"
+        : "run chmod 600 on it"),
+  );
+}
+
+/**
  * @param {string} path
  * @returns {Buffer}
  */
@@ -89,6 +122,7 @@ export function readSeed(path) {
     seed,
     `${path} has no key, or one with a passphrase; use an unencrypted key file`,
   );
+  checkPrivate(path);
   return Buffer.from(seed[1], "hex");
 }
 

@@ -32,22 +32,14 @@ const char *wallet_passphrase(const struct wallet *wallet)
 {
 	static char passphrase[PASSPHRASE_MAX];
 	const char *path = wallet_text(wallet, "passphrase-file");
-	FILE *file;
-	enum err err;
 
 	if (path == NULL)
 		return getenv("PERCH_PASSPHRASE");
-	file = fopen(path, "r");
-	if (file == NULL)
-		wallet_refuse_value(wallet, "passphrase-file", strerror(errno));
-	err = secret_read(file, passphrase, sizeof(passphrase));
-	fclose(file);
-	if (err == ERR_ENCODING)
-		wallet_refuse(wallet, path, WALLET_UTF16);
-	passphrase[strcspn(passphrase, "\r")] = '\0';
-	if (err != ERR_OK || passphrase[0] == '\0')
-		wallet_refuse(wallet, path,
-			"the first line is empty; write the passphrase there");
+
+	const char *why =
+		secret_read_file(path, passphrase, sizeof(passphrase));
+	if (why != NULL)
+		wallet_refuse_value(wallet, "passphrase-file", why);
 	return passphrase;
 }
 

@@ -8,6 +8,7 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "config/genesis.h"
+#include "config/secret.h"
 #include "config/zpl.h"
 #include "crypto/crypto.h"
 #include "http/stream.h"
@@ -300,6 +301,13 @@ int main(int argc, char **argv)
 			"a port");
 	if (web.token != NULL && web.control.program == NULL)
 		options_refuse(&options, "token", "it needs --control, too");
+
+	const char *exposure =
+		web.token == NULL || options_was_given(&options, "token")
+			? NULL
+			: secret_check_file(options.config);
+	if (exposure != NULL)
+		options_refuse(&options, "token", exposure);
 
 	if (!load_genesis(&genesis, why) || !open_monitor(&genesis, why)) {
 		fprintf(stderr, "perch-web: %s\n", why);

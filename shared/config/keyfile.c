@@ -9,12 +9,12 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "base/hex.h"
 #include "base/windows.h"
+#include "config/secret.h"
 #include "store/directory.h"
 
 enum {
@@ -170,29 +170,6 @@ enum err keyfile_create(const char *path, const char *passphrase,
 
 /* ---- read a key file ---- */
 
-/* Return why other people may use this key, or NULL.
- *
- * A user keeps a key for himself. But systemd and Kubernetes give a service
- * keys of root that a group may read, and forbid chmod. There, root has chosen
- * who reads the key. PostgreSQL has the same rule. With access control lists,
- * as systemd sets them, the group's bits stand for all users in the list. */
-static const char *exposed(int fd, const struct stat *info)
-{
-	struct statvfs disk;
-	bool is_given = info->st_uid == 0 &&
-			(geteuid() != 0 || (fstatvfs(fd, &disk) == 0 &&
-						   (disk.f_flag & ST_RDONLY)));
-	if (!is_given)
-		return (info->st_mode & 077) == 0
-			       ? NULL
-			       : "other users may read this key file; run "
-				 "chmod 600 on it";
-	return (info->st_mode & 037) == 0
-		       ? NULL
-		       : "others may read this key; root has to give it the "
-			 "mode 0440 (Kubernetes: defaultMode)";
-}
-
 /* End the text with one line end: a copied key may have none, or an empty
  * line. */
 static void end_lines(char *text, size_t size)
@@ -239,7 +216,7 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	else if (!S_ISREG(info.st_mode))
 		err = fail(ERR_ENCODING, why, path,
 			"not a file; give the path of the key file itself");
-	else if ((cause = exposed(fd, &info)) != NULL)
+	else if ((cause = secret_check_fd(fd)) != NULL)
 		err = fail(ERR_MODE, why, path, cause);
 	else
 		size = read(fd, text, FILE_MAX - 2);

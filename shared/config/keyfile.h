@@ -23,7 +23,7 @@ MUST_CHECK enum err keyfile_create(const char *path, const char *passphrase,
 
 /* Load a key pair. The path "-" stands for a file that is the standard input,
  * which is empty afterwards. As far as the system allows, the secret is kept
- * out of swap. ERR_MODE: other users may read the file (keyfile.c has the
+ * out of swap. ERR_MODE: other users may read the file (secret.c has the
  * rule); ERR_PASSPHRASE: missing or wrong; ERR_ENCODING: not a key file;
  * ERR_KEY: the public key does not match the secret; ERR_NOT_FOUND; ERR_IO. */
 MUST_CHECK enum err keyfile_load(const char *path, const char *passphrase,

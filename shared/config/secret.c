@@ -1,9 +1,59 @@
-/* config/secret.c -- read a line that may contain NUL. */
+/* config/secret.c -- see secret.h. */
 #include "config/secret.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
 
 #include "base/windows.h"
+#include "inet/endpoint.h"
+
+/* ---- permissions ---- */
+
+/* Only the owner may have access. But systemd and Kubernetes give a service
+ * files of root that a group may read, and forbid chmod. There, root has chosen
+ * who reads the secret. PostgreSQL has the same rule. With access control
+ * lists, as systemd sets them, the group's bits stand for all users in the
+ * list. */
+const char *secret_check_fd(int fd)
+{
+	struct stat info;
+	struct statvfs disk;
+
+	if (fstat(fd, &info) != 0)
+		return strerror(errno);
+	/* The mode of a terminal or a socket does not expose its data. */
+	if (!S_ISREG(info.st_mode) && !S_ISFIFO(info.st_mode))
+		return NULL;
+
+	bool is_provided =
+		info.st_uid == 0 &&
+		(geteuid() != 0 || (fstatvfs(fd, &disk) == 0 &&
+					   (disk.f_flag & ST_RDONLY)));
+	if ((info.st_mode & (is_provided ? 037 : 077)) == 0)
+		return NULL;
+	return is_provided ? N_("other users may read the secret in this file; "
+				"root has to give it the mode 0440 "
+				"(Kubernetes: defaultMode)")
+			   : N_("other users may read the secret in this file; "
+				"run chmod 600 on it");
+}
+
+const char *secret_check_file(const char *path)
+{
+	int fd = open(path, O_PATH | O_CLOEXEC);
+	if (fd < 0)
+		return strerror(errno);
+
+	const char *why = secret_check_fd(fd);
+	close(fd);
+	return why;
+}
+
+/* ---- reading ---- */
 
 /* fgets does not tell how much it has read if there is a NUL. */
 static size_t read_line(FILE *file, char *out, size_t size)
@@ -24,4 +74,59 @@ enum err secret_read(FILE *file, char *out, size_t size)
 	if (is_utf16)
 		return ERR_ENCODING;
 	return used == 0 ? ERR_NOT_FOUND : ERR_OK;
+}
+
+const char *secret_read_file(const char *path, char *out, size_t size)
+{
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return strerror(errno);
+
+	const char *why = secret_check_fd(fileno(file));
+	if (why == NULL && secret_read(file, out, size) == ERR_ENCODING)
+		why = WINDOWS_UTF16;
+	fclose(file);
+
+	if (why != NULL)
+		return why;
+	out[strcspn(out, "\r")] = '\0';
+	if (out[0] == '\0')
+		return N_("the first line is empty; write the passphrase or "
+			  "password there");
+	return NULL;
+}
+
+/* ---- sending ---- */
+
+bool secret_may_send(const char *url)
+{
+	const char *host = strstr(url, "://");
+	char text[ENDPOINT_SIZE];
+	struct endpoint at;
+
+	if (strncmp(url, "https://", 8) == 0 ||
+		strncmp(url, "mqtts://", 8) == 0)
+		return true;
+	if (host == NULL)
+		return false;
+
+	/* Skip USER:PASSWORD@, and add a port if the URL has none. */
+	host += 3;
+	size_t size = strcspn(host, "@/?# ");
+	if (host[size] == '@') {
+		host += size + 1;
+		size = strcspn(host, "/?# ");
+	}
+	if (size + sizeof(":1") > sizeof(text))
+		return false;
+	snprintf(text, sizeof(text), "%.*s:1", (int)size, host);
+	if (endpoint_parse_bare(&at, view_of(text, size), ENDPOINT_CONNECT) !=
+			NULL &&
+		endpoint_parse_bare(&at, view_text(text), ENDPOINT_CONNECT) !=
+			NULL)
+		return false;
+
+	/* Another name can resolve to another machine at any time. */
+	return endpoint_has_name(&at) ? strcmp(at.name, "localhost") == 0
+				      : ip_is_loopback(at.ip);
 }

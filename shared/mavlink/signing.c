@@ -2,10 +2,7 @@
  */
 #include "signing.h"
 
-#include <stdio.h>
-
 #include "base/hex.h"
-#include "base/windows.h"
 #include "config/secret.h"
 
 enum { LATE_MS = 60000, LINK_LAG_MS = 2000 };
@@ -62,18 +59,10 @@ struct hash signing_key_of(const char *secret)
 const char *signing_read_key(struct hash *out, const char *path)
 {
 	char secret[256];
-	FILE *file = fopen(path, "re");
-	enum err err = ERR_NOT_FOUND;
+	const char *why = secret_read_file(path, secret, sizeof(secret));
 
-	if (file != NULL) {
-		err = secret_read(file, secret, sizeof(secret));
-		fclose(file);
-	}
-	if (err == ERR_ENCODING)
-		return WINDOWS_UTF16;
-	if (err != ERR_OK || secret[0] == '\0')
-		return "name a file that has the passphrase in its first line";
-
+	if (why != NULL)
+		return why;
 	*out = signing_key_of(secret);
 	return NULL;
 }

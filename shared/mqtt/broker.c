@@ -21,6 +21,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "config/secret.h"
 #include "inet/endpoint.h"
 #include "service/interrupt.h"
 #include "service/log.h"
@@ -262,17 +263,19 @@ static void set_user(struct broker *b, const struct options *options)
 	char password[4096] = "";
 
 	if (path != NULL) {
-		FILE *file = fopen(path, "re");
 		if (user == NULL)
 			options_refuse(options, "mqtt-user",
 				"is needed with a password");
-		if (file == NULL ||
-			fgets(password, sizeof(password), file) == NULL)
-			options_refuse(options, "mqtt-password",
-				"name a readable file that has the password "
-				"in its first line");
-		fclose(file);
-		password[strcspn(password, "\r\n")] = '\0';
+		if (!secret_may_send(options_text(options, "mqtt-broker")))
+			options_refuse(options, "mqtt-broker",
+				"mqtt:// would send the password to another "
+				"machine unencrypted; use mqtts://, or a "
+				"tunnel that begins at 127.0.0.1");
+
+		const char *why =
+			secret_read_file(path, password, sizeof(password));
+		if (why != NULL)
+			options_refuse(options, "mqtt-password", why);
 	}
 
 	if (mosquitto_username_pw_set(b->client, user,
@@ -315,6 +318,10 @@ static void set_tls(
 		options_refuse(options, key == NULL ? "mqtt-key" : "mqtt-cert",
 			"a certificate needs its key: set mqtt-cert and "
 			"mqtt-key");
+
+	const char *why = key == NULL ? NULL : secret_check_file(key);
+	if (why != NULL)
+		options_refuse(options, "mqtt-key", why);
 	if (has_tls &&
 		mosquitto_tls_set(b->client, ca,
 			ca == NULL ? "/etc/ssl/certs" : NULL, certificate, key,

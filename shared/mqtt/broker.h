@@ -26,7 +26,7 @@ enum {
 		"MQTT broker, like mqtts://broker.example:8883 (TLS) or " \
 		"mqtt://127.0.0.1:1883"}, \
 	{"mqtt-user", "NAME", "user name at the MQTT broker"}, \
-	{"mqtt-password", "FILE", "file with the password of --mqtt-user in its first line"}, \
+	{"mqtt-password", "FILE", "file with the password of --mqtt-user in its first line. A broker on another machine needs mqtts://"}, \
 	{"mqtt-ca", "FILE", \
 		"CA certificates that sign the broker's certificate, in PEM (default: the system's CAs)"}, \
 	{"mqtt-cert", "FILE", \

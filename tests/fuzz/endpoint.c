@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/hex.h"
 #include "client/host.h"
+#include "config/secret.h"
 #include "fuzz/targets.h"
 
 static void check_text(struct view text, enum endpoint_use use)
@@ -30,6 +31,22 @@ static void check_text(struct view text, enum endpoint_use use)
 	CHECK(use == ENDPOINT_LISTEN || strchr(printed, '*') == NULL);
 }
 
+/* Whatever precedes the host, a password never goes to another machine in
+ * plain text. */
+static void check_url(struct view user)
+{
+	char url[512] = "http://";
+	size_t size = strlen(url);
+
+	for (size_t i = 0; i < user.size && i < 400; i++)
+		url[size++] = (char)user.data[i];
+	bool has_user_only = strcspn(url + 7, "/?# ") == size - 7;
+
+	(void)secret_may_send(url);
+	snprintf(url + size, sizeof(url) - size, "@192.0.2.1");
+	CHECK(!has_user_only || !secret_may_send(url));
+}
+
 void fuzz_endpoint(struct view bytes)
 {
 	static const char *const parts[16] = {"[", "]:", ":", "::", "1", "0",
@@ -47,6 +64,8 @@ void fuzz_endpoint(struct view bytes)
 	}
 	check_text(bytes, ENDPOINT_CONNECT);
 	check_text(bytes, ENDPOINT_LISTEN);
+	check_url(view_text(likely));
+	check_url(bytes);
 }
 
 static void check_evaluators(const char *text)

@@ -220,6 +220,22 @@ def test_withdrawn_keys(cluster, service):
     logs(cluster, service, "every token is refused")
 
 
+def test_a_shared_secret_needs_a_private_file(cluster, service):
+    secret = b"0123456789abcdef" * 3
+    signed = token("alice", secret, "HS256")
+    key = {"kty": "oct", "k": base64.urlsafe_b64encode(secret).decode()}
+    publish(service, jwk(airways.KEY))
+    service.keys.chmod(0o644)
+    service.keys.write_text(json.dumps({"keys": [key, jwk(airways.KEY)]}))
+    until(
+        lambda: status_with(service, signed) == 401 and "chmod 600" in cluster.log(service.name),
+        20,
+        "the file is refused",
+    )
+    service.keys.chmod(0o600)
+    until(lambda: status_with(service, signed) == 200, 20, "the secret is read")
+
+
 def test_a_failed_download_withdraws_nothing(cluster, service):
     publish(service, jwk(airways.KEY))
     for text in (

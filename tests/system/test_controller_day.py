@@ -47,6 +47,7 @@ def test_unlisted():
     port, reserved = reserve_ports()
     with reserved, start_cluster(1) as cluster:
         listed = cluster.dir / "aircraft.zpl"
+        listed.touch(0o600)
         listed.write_text("#\n")
         cluster.set_conf("kansai", "driver = mavlink")
         cluster.set_conf("kansai", f'mavlink-listen = "127.0.0.1:{port}"')

@@ -97,6 +97,7 @@ def asks_for_passwords(cluster):
     call(cluster, "auth/enable")
     says(cluster, "etcd_user")
     password = cluster.base / "password"
+    password.touch(0o600)
     for user, word, fault in (
         ("stranger", "secret", "etcd_rights"),
         ("perch", "wrong", "etcd_password"),

@@ -9,6 +9,7 @@ The test runs in namespaces of its own, with its own /etc/hosts. There, all of
 # test: guards=services/node/etcd,schemas/python,schemas/javascript
 
 import contextlib
+import hashlib
 import http.client
 import json
 import os
@@ -20,6 +21,7 @@ import socket
 import subprocess
 import tempfile
 import threading
+import time
 from pathlib import Path
 from shlex import split
 
@@ -43,8 +45,9 @@ FILES = "PERCH_TEST_FILES"
 IP_FREEBIND = 15  # Python has no name for it
 CONTROLLER = BIN / "perch-controller"
 STREAMS_MAX = 500  # of perch-web
-# EXTENDED_SYS_STATE of system 1, as node-mavlink writes it
-STATE = bytes.fromhex("fe02080101f50002b62b")
+# EXTENDED_SYS_STATE of system 1 in MAVLink 2, up to its signature
+STATE = bytes.fromhex("fd020100080101f50000000225e9")
+PASSPHRASE = "a long random passphrase"
 # The greeting of a server of ZeroMQ that does not encrypt (ZMTP 3.0)
 NO_CURVE = (b"\xff" + bytes(8) + b"\x7f\3\0NULL").ljust(64, b"\0")
 
@@ -276,9 +279,20 @@ def controller(*options):
 
 
 def mavlink_at(host):
+    Path(file("mavlink.key")).touch(0o600)
+    Path(file("mavlink.key")).write_text(PASSPHRASE)
     return controller(
-        "--driver", "mavlink", "--mavlink-vehicles", "1:JA01:A", "--mavlink-listen", host + ":14550"
+        *split(f"--driver mavlink --mavlink-vehicles 1:JA01:A --mavlink-listen {host}:14550"),
+        *("--mavlink-key", file("mavlink.key")),
     )
+
+
+def signed_state():
+    """Return EXTENDED_SYS_STATE of system 1, with a signature of MAVLink 2."""
+    stamp = (time.time_ns() // 10_000 - 1420070400 * 100_000).to_bytes(6, "little")
+    frame = STATE + b"\0" + stamp
+    key = hashlib.sha256(PASSPHRASE.encode()).digest()
+    return frame + hashlib.sha256(key + frame).digest()[:6]
 
 
 def aircraft(source, target):
@@ -296,7 +310,7 @@ def change_address(verb, address):
 
 def is_answered(link):
     with contextlib.suppress(BlockingIOError, ConnectionRefusedError):
-        link.send(STATE)
+        link.send(signed_state())
         return link.recv(300)
     return False
 
@@ -312,9 +326,8 @@ def test_mavlink():
         ("both", "::1", "::1"),
         ("both", "127.0.0.1", "127.0.0.1"),
     ):
-        with mavlink_at(host) as log, aircraft(source, target) as link:
+        with mavlink_at(host), aircraft(source, target) as link:
             until(lambda: is_answered(link), 10, f"an answer of {host} to {source}")
-            assert ("no signature is required" in log()) == (host in ("[::]", "0.0.0.0")), log()
 
     with (
         mavlink_at("[::]") as log,
@@ -447,6 +460,62 @@ def test_etcd():
                 cluster.set_conf(node, f'etcd = "{url}"')
                 cluster.script("restart", node)
                 reserve(cluster, 10 * i)
+
+
+# ---- secrets and other machines ----
+
+
+def secret(name, mode):
+    file(name).write_text("a long random passphrase\n")
+    file(name).chmod(mode)
+    return file(name)
+
+
+def test_unsafe_settings_are_refused():
+    """No password leaves this machine in plain text, no unsigned MAVLink comes
+    from another machine, and no secret is read from a file of all users."""
+    private, public = secret("private", 0o600), secret("public", 0o644)
+    pad = (CONTROLLER, *split("--port haneda --pads A --try --data"), file("data"))
+    mavlink = (*pad, *split("--driver mavlink --mavlink-vehicles 1:JA01:A"))
+    mqtt = (
+        *pad,
+        *split(
+            "--driver mqtt --dialect iso5491 --iso5491-operator owner "
+            "--iso5491-utm 00000000-0000-4000-8000-000000000001 --iso5491-empty EMPTY "
+            "--iso5491-occupied OCCUPIED --mqtt-devices A:PAD --mqtt-user haneda --mqtt-broker"
+        ),
+    )
+
+    with Cluster(nodes=1) as cluster:
+        name = cluster.json["nodes"][0]["name"]
+        fly = (BIN / "perch-wallet", "fly", "--config", cluster.wallet_conf("alice"))
+        fly += ("--aircraft", "JA01", "--mavlink")
+        node = (BIN / "perch-node", "--config", cluster.conf(name), "--etcd-user", "perch")
+        etcd = "http://[::1]:2379 http://[2001:db8::7]:2379"
+
+        def refuses(text, *command, code=2):
+            status, _, err = run(*command, stdin=subprocess.DEVNULL, seconds=20)
+            assert status == code and text in err, (command, status, err)
+
+        refuses("any machine", *mavlink, "--mavlink-listen", "[::]:14560")
+        refuses("any machine", *fly, "[2001:db8::7]:14551")
+        refuses("chmod 600", *mavlink, "--mavlink-key", public)
+        refuses("chmod 600", *fly, "[::1]:14551", "--mavlink-key", public)
+        refuses("unencrypted", *mqtt, "mqtt://[2001:db8::7]", "--mqtt-password", private)
+        refuses("chmod 600", *mqtt, "mqtt://[::1]", "--mqtt-password", public)
+        refuses("chmod 600", *mqtt, "mqtts://[::1]", "--mqtt-cert", public, "--mqtt-key", public)
+
+        cluster.script("stop", name)
+        refuses("unencrypted", *node, "--etcd", etcd, "--etcd-password", private, code=1)
+        refuses(
+            "chmod 600", *node, "--etcd", "http://[::1]:2379", "--etcd-password", public, code=1
+        )
+        refuses("chmod 600", *node, "--etcd", "https://[::1]:2379", "--etcd-key", public, code=1)
+
+        file("web.conf").write_text("control = /bin/false\ntoken = word\n")
+        file("web.conf").chmod(0o644)
+        web = (BIN / "perch-web", "--genesis", cluster.json["genesis"], "--listen", "[::1]:8080")
+        refuses("chmod 600", *web, "--config", file("web.conf"))
 
 
 # ---- clients ----

@@ -15,6 +15,7 @@ import shutil
 from pathlib import Path
 
 import pytest
+
 from cluster import DOUBLES, Cluster, until
 
 SLOT = ("--port", "naha", "--pad", "A", "--from", "+2h", "--for", "10m")

@@ -103,6 +103,7 @@ class Airfield:
         log = self.stack.enter_context(open(self.path("log"), "w"))
         options = []
         if self.passphrase:
+            Path(self.path("key")).touch(0o600)
             Path(self.path("key")).write_text(self.passphrase[0] + "\n")
             options = ["--mavlink-key", self.path("key")]
         self.pad = self.stack.enter_context(

@@ -24,6 +24,7 @@ import pyclient
 from cluster import Cluster, until
 from conformance_world import World
 from gate import SILENCE, Conduct, opened, refused
+from perch.keys import read_seed
 from perch.members import Members
 from perch.network import SEARCH_SOON_S, Network
 
@@ -427,3 +428,13 @@ def test_a_cancelled_call_ends_and_can_be_resumed(world, patient, tmp_path):
             assert (await client.resume(tmp_path / "tx"))[0].code == "granted"
 
     asyncio.run(main())
+
+
+def test_a_key_file_must_be_private(tmp_path):
+    path = tmp_path / "own.key"
+    path.write_text(f"seed {'ab' * 32}\n")
+    path.chmod(0o644)
+    with pytest.raises(ValueError, match="chmod 600"):
+        read_seed(path)
+    path.chmod(0o600)
+    assert read_seed(path) == b"\xab" * 32

@@ -6,6 +6,7 @@ that the nodes refuse.
 """
 
 import hashlib
+import os
 import pathlib
 import re
 
@@ -47,12 +48,25 @@ def parse_key(name: str, digits: str) -> bytes:
     return key
 
 
+def check_private(path: pathlib.Path) -> None:
+    """Refuse a file that other users can read. Root can provide a file to a
+    group, as systemd and Kubernetes do (shared/config/secret.c)."""
+    if os.name != "posix":
+        return
+    info = path.stat()
+    is_provided = info.st_uid == 0 and (os.geteuid() != 0 or os.statvfs(path).f_flag & os.ST_RDONLY)
+    if info.st_mode & (0o037 if is_provided else 0o077):
+        fix = "root has to give it the mode 0440" if is_provided else "run chmod 600 on it"
+        raise ValueError(f"{path}: other users may read the secret in this file; {fix}")
+
+
 def read_seed(path: pathlib.Path) -> bytes:
     seed = re.search(rb"(?m)^seed ([0-9a-f]{64})\r?$", path.read_bytes())
     if not seed:
         raise ValueError(
             f"{path} has no key, or one with a passphrase; use an unencrypted key file"
         )
+    check_private(path)
     return bytes.fromhex(seed[1].decode())
 
 

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "config/secret.h"
 #include "crypto/crypto.h"
 #include "service/log.h"
 
@@ -40,8 +41,21 @@ static void log_left_out(const struct tokens *tokens)
 			issuer->surplus_count, tokens->path, ISSUER_KEYS_MAX);
 }
 
+/* True if a key also signs tokens. The other keys are public. */
+static bool has_secret(const struct issuer *keys)
+{
+	for (size_t i = 0; i < keys->count; i++) {
+		if (keys->keys[i].jwk != NULL &&
+			cjose_jwk_get_kty(keys->keys[i].jwk, NULL) ==
+				CJOSE_JWK_KTY_OCT)
+			return true;
+	}
+	return false;
+}
+
 /* Replace the keys, also by none: the issuer may have withdrawn them all.
- * False: the file is unreadable or damaged, and the earlier keys stay. */
+ * False: the file is unreadable, damaged or exposes a secret, and the earlier
+ * keys stay. */
 static bool load(struct tokens *tokens, char *why)
 {
 	static char text[KEYS_BYTES_MAX];
@@ -61,12 +75,18 @@ static bool load(struct tokens *tokens, char *why)
 	}
 
 	size_t size = fread(text, 1, sizeof(text), file);
+	const char *exposure = secret_check_fd(fileno(file));
 	fclose(file);
 	if (size == sizeof(text) || !issuer_read(&keys, view_of(text, size))) {
 		snprintf(why, TOKEN_WHY,
 			"%s is damaged, has no keys, or has 256 KB or "
 			"more; " KNOWN_KEYS,
 			tokens->path);
+		return false;
+	}
+	if (exposure != NULL && has_secret(&keys)) {
+		snprintf(why, TOKEN_WHY, "%s: %s", tokens->path, exposure);
+		issuer_close(&keys);
 		return false;
 	}
 

@@ -12,7 +12,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "base/windows.h"
 #include "config/secret.h"
 #include "http.h"
 #include "json.h"
@@ -471,28 +470,32 @@ static void *work(void *argument)
 
 /* ---- the owner's side ---- */
 
-static enum err read_password(struct etcd_client *etcd, char why[300])
+/* Return NULL, or why the password cannot be used. */
+static const char *read_password(struct etcd_client *etcd)
 {
-	const char *path = etcd->config.password;
-	if (path == NULL)
-		return ERR_OK;
+	for (const char *url = etcd->config.endpoints;
+		*(url += strspn(url, " ")) != '\0'; url += strcspn(url, " ")) {
+		if (!secret_may_send(url))
+			return "http:// would send the password to another "
+			       "machine unencrypted; use https:// in the "
+			       "setting etcd";
+	}
+	return secret_read_file(
+		etcd->config.password, etcd->password, sizeof(etcd->password));
+}
 
-	FILE *file = fopen(path, "re");
-	enum err err = file == NULL ? ERR_NOT_FOUND
-				    : secret_read(file, etcd->password,
-					      sizeof(etcd->password));
-	if (file != NULL)
-		fclose(file);
+static enum err read_secrets(struct etcd_client *etcd, char why[300])
+{
+	const char *password = etcd->config.password, *key = etcd->config.key;
+	const char *cause;
 
-	if (err == ERR_OK)
-		return ERR_OK;
-	if (err == ERR_ENCODING)
-		snprintf(why, 300, "%.100s: " WINDOWS_UTF16, path);
+	if (password != NULL && (cause = read_password(etcd)) != NULL)
+		snprintf(
+			why, 300, "etcd-password: %.140s: %s", password, cause);
+	else if (key != NULL && (cause = secret_check_file(key)) != NULL)
+		snprintf(why, 300, "etcd-key: %.140s: %s", key, cause);
 	else
-		snprintf(why, 300,
-			"etcd-password: cannot read %.200s; check the path and "
-			"its permissions",
-			path);
+		return ERR_OK;
 	return ERR_CONFIG;
 }
 
@@ -517,7 +520,7 @@ enum err etcd_start(struct etcd_client **out, const struct etcd_config *config,
 		.stops = &etcd->stops,
 	};
 
-	enum err err = read_password(etcd, why);
+	enum err err = read_secrets(etcd, why);
 	if (err == ERR_OK)
 		err = http_open(&etcd->http, &http, why);
 	if (err != ERR_OK) {

@@ -250,10 +250,10 @@ struct autopilot *autopilot_open(const struct options *options)
 	for (size_t i = 0; i < self->listener.count; i++)
 		udp_prepare(self->listener.fds[i]);
 	if (self->key == NULL && self->listener.is_public)
-		outbox_note(&self->tracker.out,
-			N_("Anybody who reaches the address of --mavlink can "
-			   "send as the aircraft. Give --mavlink-key, or "
-			   "listen at 127.0.0.1."));
+		options_refuse(options, "mavlink",
+			N_("without a signature, any machine could send as "
+			   "the aircraft; give --mavlink-key, or listen at "
+			   "127.0.0.1 behind a MAVLink router"));
 
 	/* Signals must reach the caller's thread. */
 	sigfillset(&all);

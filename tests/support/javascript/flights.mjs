@@ -21,7 +21,9 @@ const bytes = (digits) => Buffer.from(digits, "hex");
 async function newPort(t, {group = "", names = ["A", "B"]} = {}) {
   const port = `port${++count}`;
   const seed = randomBytes(32).toString("hex");
-  writeFileSync(`${directory}/keys/${port}.key`, `seed ${seed}\n`);
+  writeFileSync(`${directory}/keys/${port}.key`, `seed ${seed}\n`, {
+    mode: 0o600,
+  });
   const alice = clientOf(t, "alice"),
     staff = clientOf(t, port),
     key = bytes(staff.key);

@@ -1,12 +1,13 @@
 // support/javascript/links.mjs -- tests of connections, batches and block streams.
 import assert from "node:assert/strict";
 import {on, once} from "node:events";
+import {chmodSync, writeFileSync} from "node:fs";
 import {createServer} from "node:net";
 import test from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
 import {NoAnswer, OutcomeUnknown, Refused} from "perch-client";
 import {Dealer, Observer, context} from "zeromq";
-import {Identity} from "./node_modules/perch-client/keys.mjs";
+import {Identity, readSeed} from "./node_modules/perch-client/keys.mjs";
 import {Links} from "./node_modules/perch-client/links.mjs";
 import {Members} from "./node_modules/perch-client/members.mjs";
 import {decode} from "./node_modules/perch-client/messages.mjs";
@@ -340,4 +341,13 @@ test("one voter is enough to go on", async (t) => {
   await network.follow(performance.now() + 5000);
   assert.ok(!network.isSearchDue);
   assert.equal(network.members, known);
+});
+
+test("a key file must be private", () => {
+  const path = `${directory}/keys/exposed.key`;
+  writeFileSync(path, `seed ${"ab".repeat(32)}\n`);
+  chmodSync(path, 0o644);
+  assert.throws(() => readSeed(path), /chmod 600/);
+  chmodSync(path, 0o600);
+  assert.deepEqual(readSeed(path), Buffer.alloc(32, 0xab));
 });

@@ -154,7 +154,7 @@ static void begin_signed(struct rig *rig, const struct driver_setup *setup)
 		own->key_file, sizeof(own->key_file), "%s/key", rig->directory);
 	file = fopen(own->key_file, "w");
 	CHECK(file != NULL && fputs("correct horse\n", file) >= 0);
-	CHECK(fclose(file) == 0);
+	CHECK(fclose(file) == 0 && chmod(own->key_file, 0600) == 0);
 	rig_set(rig, "mavlink-key", own->key_file);
 	own->key_bytes = sha256_parts(&passphrase, 1);
 	own->key = &own->key_bytes;

@@ -4,6 +4,8 @@
 /* test: short arm64 */
 #include "unit/unit.h"
 
+#include <sys/stat.h>
+
 #include "visitors_fixture.h"
 
 /* ---- the list ---- */
@@ -202,7 +204,13 @@ TEST(a_wrong_missing_or_half_written_file_changes_nothing)
 	first_is_undisturbed();
 	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
 
+	/* Other users can read the keys. */
 	write_list(FIRST SECOND);
+	assert_int_equal(chmod(path, 0644), 0);
+	first_is_undisturbed();
+	assert_int_equal(driver->check_aircraft(&mav, "JA02"), ERR_NOT_FOUND);
+
+	assert_int_equal(chmod(path, 0600), 0);
 	first_is_undisturbed();
 	assert_string_equal(on_pad(1), "JA02");
 	finish();
@@ -310,6 +318,29 @@ TEST(an_own_port_identifies_and_shields_an_aircraft)
 	finish();
 }
 
+TEST(an_aircraft_without_a_key_counts_only_from_its_address)
+{
+	uint16_t port = reserved_port_take().number;
+	const char *const form =
+		"JA01\n    listen = 127.0.0.1:%u\n    from = %s\n";
+	char list[128];
+
+	snprintf(list, sizeof(list), form, port, "127.0.0.2");
+	begin("haneda", list);
+	first->secret = "";
+	first->port = port;
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "empty");
+
+	/* A file without keys is no secret. */
+	assert_int_equal(chmod(path, 0644), 0);
+	snprintf(list, sizeof(list), form, port, "127.0.0.1");
+	write_list(list);
+	advance(SOON_MS);
+	assert_string_equal(on_pad(0), "JA01");
+	finish();
+}
+
 TEST(a_visitor_without_a_state_closes_no_other_pad)
 {
 	begin("haneda", FIRST);
@@ -334,7 +365,12 @@ TEST(each_fault_in_the_file_is_named)
 		{FIRST "ja-01\n    key = two\n", "twice"},
 		{"JA07\n    key = two\n", "twice"},
 		{FIRST "JA02\n    key = one\n", "JA02: another aircraft has"},
-		{"A\n    listen = *:9\nB\n    listen = *:9\n", "same port"},
+		{"A\n    listen = [::1]:9\nB\n    listen = [::1]:9\n",
+			"same port"},
+		{"A\n    listen = *:9\n", "add from"},
+		{"A\n    listen = 10.8.0.1:9\n", "add from"},
+		{"A\n    listen = *:9\n    from = 0.0.0.0\n", "from needs"},
+		{"A\n    from = 10.8.0.2\n", "nothing identifies"},
 	};
 	const struct driver_setup setup = {.pad_count = 1, .pads = {"A"}};
 	struct aircraft_list list = {1, 1, {{.serial = "JA07", .system = 7}}};

@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "clock/clock.h"
@@ -33,6 +34,7 @@ static struct autopilot *open_link(bool has_key)
 	snprintf(listen, sizeof(listen), "127.0.0.1:%u", port);
 
 	key = signing_key_of("secret");
+	assert_int_equal(fchmod(file, 0600), 0);
 	assert_int_equal(write(file, "secret\n", 7), 7);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", file);
 	return autopilot_open(&(struct options){"test", .settings = settings});

@@ -198,6 +198,9 @@ TEST(keys)
 	fclose(file);
 	snprintf(args, sizeof(args), "key new %s --passphrase-file %s", path,
 		secret);
+	assert_int_equal(chmod(secret, 0644), 0);
+	assert_err(args, 2, "chmod 600");
+	assert_int_equal(chmod(secret, 0600), 0);
 	assert_int_equal(run(args), 0);
 	snprintf(args, sizeof(args), "key show %s", path);
 	assert_err(args, 2, "passphrase");
@@ -229,6 +232,7 @@ TEST(a_passphrase_in_utf16_is_refused)
 		assert_non_null(file);
 		fwrite(files[i].text, files[i].size, 1, file);
 		fclose(file);
+		assert_int_equal(chmod(secret, 0600), 0);
 		assert_err(args, 2, "iconv -f UTF-16");
 		assert_int_equal(access(path, F_OK), -1);
 	}

@@ -98,6 +98,14 @@ static const char *read_listen(struct endpoint *out, const char *text)
 	return NULL;
 }
 
+static const char *read_from(struct ip *out, const char *text)
+{
+	if (!ip_parse(out, view_text(text)) || ip_is_any(*out))
+		return "from needs the IP address from which the aircraft "
+		       "sends, like \"10.8.0.2\"";
+	return NULL;
+}
+
 static const char *read_system(uint8_t *out, const char *text)
 {
 	char *rest;
@@ -114,6 +122,8 @@ static const char *read_field(struct listed_aircraft *out,
 {
 	if (strcmp(field->name, "listen") == 0)
 		return read_listen(&out->listen, field->value);
+	if (strcmp(field->name, "from") == 0)
+		return read_from(&out->from, field->value);
 	if (strcmp(field->name, "system") == 0)
 		return read_system(&out->system, field->value);
 	if (strcmp(field->name, "home") == 0) {
@@ -122,7 +132,7 @@ static const char *read_field(struct listed_aircraft *out,
 	}
 	if (strcmp(field->name, "key") != 0)
 		return "it has an unknown setting; expected key, listen, "
-		       "system or home";
+		       "from, system or home";
 
 	if (field->value[0] == '\0')
 		return "key needs a passphrase, or 64 hex digits";
@@ -162,6 +172,10 @@ static const char *add_section(struct aircraft_list *list,
 	if (why == NULL && !one.has_key && one.listen.port == 0)
 		why = "nothing identifies this aircraft; add key or listen "
 		      "below it, indented by four spaces";
+	if (why == NULL && !one.has_key && !ip_is_loopback(one.listen.ip) &&
+		ip_is_any(one.from))
+		why = "any machine could send as this aircraft; add key, or "
+		      "add from with the aircraft's IP address";
 	for (size_t i = 0; why == NULL && i < list->count; i++)
 		why = find_clash(&one, &list->items[i]);
 

@@ -3,6 +3,7 @@
  *
  * A system id identifies nobody: each new autopilot has 1, and a sender can
  * choose any. So each aircraft in the file has a key or a UDP port of its own.
+ * Without a key, that port accepts only this machine, or one given address.
  */
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_AIRCRAFT_LIST_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_AIRCRAFT_LIST_H
@@ -18,6 +19,7 @@ struct listed_aircraft {
 	bool has_key;
 	struct hash key;
 	struct endpoint listen; /* port 0: it sends to mavlink-listen */
+	struct ip from; /* the only address of its messages; "::": any */
 };
 
 struct aircraft_list {

@@ -96,7 +96,10 @@ static bool is_candidate(
 
 	return mav->lookout.fleet.vehicles[index].is_listed &&
 	       listed->listen.port == in->port &&
-	       listed->system == in->frame.system;
+	       listed->system == in->frame.system &&
+	       (ip_is_any(listed->from) ||
+		       ip_equal(listed->from,
+			       socket_address_ip(&in->from.remote.any)));
 }
 
 /* True if the aircraft needs no signature, or the frame has its signature. */
@@ -165,7 +168,8 @@ static void log_unknown(struct mav *mav, const struct reception *in)
 	log_info("mavlink",
 		"messages of system %u from %s match no listed aircraft, so "
 		"they are ignored. To serve it, list it in the file of "
-		"mavlink-aircraft, with this system id and its key or port",
+		"mavlink-aircraft, with this system id and its key, or its "
+		"port and address",
 		in->frame.system, address_text(address, &in->from.remote));
 }
 

@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/windows.h"
+#include "config/secret.h"
 #include "controller/io/marks.h"
 #include "crypto/crypto.h"
 #include "memory.h"
@@ -85,7 +85,8 @@ static bool is_same_link(
 {
 	return a->system == b->system && a->has_key == b->has_key &&
 	       memcmp(&a->key, &b->key, sizeof(a->key)) == 0 &&
-	       endpoint_equal(&a->listen, &b->listen);
+	       endpoint_equal(&a->listen, &b->listen) &&
+	       ip_equal(a->from, b->from);
 }
 
 static void close_link(struct vehicle_link *link)
@@ -139,12 +140,6 @@ static int open_socket(const struct listed_aircraft *listed, bool logs_faults)
 		return -1;
 
 	udp_prepare(fd);
-	if (logs_faults && !listed->has_key &&
-		!ip_is_loopback(listed->listen.ip))
-		log_warn("mavlink",
-			"whoever reaches %s can send in the name of %s. Give "
-			"it a key, or admit only its operator there",
-			address, listed->serial);
 	return fd;
 }
 
@@ -190,19 +185,24 @@ static void add_missing(struct mav *mav, bool logs_faults)
 	}
 }
 
-static void warn_if_readable(const struct aircraft_list *list, const char *path)
+/* Replace the list by that of the file. `exposure` is the result of
+ * secret_check_file: with it, the file must contain no key. */
+static enum err take_list(struct mav *mav, char why[ZPL_WHY], const char *path,
+	struct view text, const char *exposure)
 {
-	struct stat status;
-	bool has_key = false;
+	struct aircraft_list list = mav->list;
+	enum err err = aircraft_list_parse(&list, why, &mav->setup, path, text);
 
-	for (size_t i = list->fixed_count; i < list->count; i++)
-		has_key |= list->items[i].has_key;
-	if (has_key && stat(path, &status) == 0 &&
-		(status.st_mode & S_IROTH) != 0)
-		log_warn("mavlink",
-			"all users of this machine can read the aircraft's "
-			"keys. Run chmod o-r %s",
-			path);
+	if (err != ERR_OK)
+		return err;
+	for (size_t i = list.fixed_count; i < list.count; i++) {
+		if (list.items[i].has_key && exposure != NULL) {
+			snprintf(why, ZPL_WHY, "%.90s: %s", path, exposure);
+			return ERR_MODE;
+		}
+	}
+	mav->list = list;
+	return ERR_OK;
 }
 
 /* Like zpl_read, but the caller frees `out` also after an error. A slow copy
@@ -231,30 +231,28 @@ static bool read_file(struct mav *mav, const char *path, bool is_start)
 	char why[ZPL_WHY] = "";
 	struct view text = {0};
 	enum err err = read_text(&text, why, &mav->list, path);
-	struct view outcome = err == ERR_OK ? text : view_text(why);
-	struct hash hash = hash_parts(&outcome, 1);
+	const char *exposure = secret_check_file(path);
+	struct view outcome[] = {err == ERR_OK ? text : view_text(why),
+		view_text(exposure != NULL ? exposure : "")};
+	struct hash hash = hash_parts(outcome, 2);
 	bool is_stable = memcmp(&hash, &mav->file.read, sizeof(hash)) == 0;
 	bool is_due = is_start || (is_stable && !mav->file.is_handled);
 
 	mav->file.read = hash;
 	mav->file.is_handled = is_start || is_stable;
 	if (is_due && err == ERR_OK)
-		err = aircraft_list_parse(
-			&mav->list, why, &mav->setup, path, text);
+		err = take_list(mav, why, path, text, exposure);
 	free((void *)text.data);
-	if (!is_due)
-		return false;
+	if (!is_due || err == ERR_OK)
+		return is_due;
 
-	if (err == ERR_OK)
-		warn_if_readable(&mav->list, path);
-	else if (is_start)
+	if (is_start)
 		options_refuse(mav->setup.options, "mavlink-aircraft", why);
-	else
-		log_warn("mavlink",
-			"%s. The previous list of aircraft stays in use. "
-			"Correct the file before the next start",
-			why);
-	return err == ERR_OK;
+	log_warn("mavlink",
+		"%s. The previous list of aircraft stays in use. "
+		"Correct the file before the next start",
+		why);
+	return false;
 }
 
 void visitors_poll(struct mav *mav)
@@ -313,11 +311,12 @@ static void listen_on(struct mav *mav)
 
 	if (mav->list.fixed_count > 0 && !mav->list.items[0].has_key &&
 		mav->listener.is_public)
-		log_warn("mavlink",
-			"whoever reaches %s can send in the name of an "
-			"aircraft, because no signature is required. Set "
-			"mavlink-key",
-			options_text(options, "mavlink-listen"));
+		options_refuse(options, "mavlink-listen",
+			"without a signature, any machine could send as an "
+			"aircraft of mavlink-vehicles; set mavlink-key, or "
+			"list "
+			"the aircraft with listen and from in the file of "
+			"mavlink-aircraft");
 	if (endpoint_parse_bare(&at, view_text(mav->listener.address),
 		    ENDPOINT_LISTEN) == NULL &&
 		at.port == GROUND_STATION_PORT)
