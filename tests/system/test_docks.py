@@ -291,6 +291,8 @@ def secure_broker(cluster):
         for name in ("own", "other")
     ]:
         assert run(*command, cwd=cluster.dir)[0] == 0, command
+    for name in "password", "users":
+        (cluster.dir / name).chmod(0o600)
     text = cluster.conf("broker").read_text()
     cluster.conf("broker").write_text(
         f"per_listener_settings true\n{text}listener {port} 127.0.0.1\n"

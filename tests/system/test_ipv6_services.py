@@ -512,6 +512,13 @@ def test_unsafe_settings_are_refused():
         )
         refuses("chmod 600", *node, "--etcd", "https://[::1]:2379", "--etcd-key", public, code=1)
 
+        notify = (BIN / "perch-wallet", "notify", "--company", "alice", "--data", file("notify"))
+        notify += ("--genesis", cluster.json["genesis"])
+        refuses("unencrypted", *notify, "--webhook", "http://alice:word@[2001:db8::7]/")
+        file("notify.conf").write_text('webhook = "https://[::1]/word"\n')
+        file("notify.conf").chmod(0o644)
+        refuses("chmod 600", *notify, "--config", file("notify.conf"))
+
         file("web.conf").write_text("control = /bin/false\ntoken = word\n")
         file("web.conf").chmod(0o644)
         web = (BIN / "perch-web", "--genesis", cluster.json["genesis"], "--listen", "[::1]:8080")

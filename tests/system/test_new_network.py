@@ -155,7 +155,8 @@ def test_protocol_version():
 def test_safe_defaults():
     """No single node or key is trusted if the list has enough of them."""
     for nodes, keys, options, engine, faulty, approvals, down in (
-        (3, 2, "", "raft", 0, 1, 1),
+        (3, 1, "", "raft", 0, 1, 1),
+        (3, 2, "", "raft", 0, 2, 1),
         (4, 3, "", "bft", 1, 2, 1),
         (6, 4, "engine=bft", "bft", 1, 3, 2),
         (16, 17, "", "bft", 5, 8, 5),
@@ -175,6 +176,7 @@ def test_safe_defaults():
             assert f"down: {down} of {nodes}" in good, out + err
             assert ("One node that lies" in bad) == (faulty == 0), out
             assert ("One misused" in bad) == (approvals == 1), out
+            assert ("One more authority key" in bad) == (keys == approvals > 1), out
 
             found = dict(re.findall(r"(\S+) = (.*)", (base / "islands/genesis.zpl").read_text()))
             assert (found["main"], found["max-faulty"], found.get("approvals")) == (

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/hex.h"
+#include "config/secret.h"
 #include "service/log.h"
 #include "service/process.h"
 #include "wallet/names.h"
@@ -62,6 +63,24 @@ static const char *read_address(const struct wallet *wallet, const char *name)
 	return text;
 }
 
+/* A webhook's address is a secret, and can contain a password. */
+static const char *read_webhook(const struct wallet *wallet)
+{
+	const char *url = read_address(wallet, "webhook"), *why;
+
+	if (url == NULL)
+		return NULL;
+	const char *host = strstr(url, "://") + 3;
+	if (host[strcspn(host, "@/?")] == '@' && !secret_may_send(url))
+		wallet_refuse_option(wallet, "webhook",
+			N_("http:// would send the password to another machine "
+			   "unencrypted; use https://"));
+	if (!options_was_given(&wallet->options, "webhook") &&
+		(why = secret_check_file(wallet->options.config)) != NULL)
+		wallet_refuse_option(wallet, "webhook", why);
+	return url;
+}
+
 static void read_settings(
 	struct notifier *notifier, const struct wallet *wallet)
 {
@@ -86,7 +105,7 @@ static void read_settings(
 
 	notifier->courier = (struct courier){
 		.program = wallet_text(wallet, "receiver"),
-		.webhook = read_address(wallet, "webhook"),
+		.webhook = read_webhook(wallet),
 		.settings = options_was_given(&wallet->options, "receiver")
 				    ? NULL
 				    : wallet->options.config,
