@@ -98,7 +98,8 @@ static void visit_zones(void (*visit)(void *, const char *), void *context)
  * zone_leave sets again and frees. */
 static char *zone_enter(const char *name)
 {
-	char *former = getenv("TZ") != NULL ? strdup(getenv("TZ")) : NULL;
+	const char *zone = getenv("TZ");
+	char *former = zone != NULL ? strdup(zone) : NULL;
 
 	setenv("TZ", name, 1);
 	tzset();

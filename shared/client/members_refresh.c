@@ -129,7 +129,7 @@ bool members_refresh_retry(struct perch *client, struct request *request,
 	/* Send the request again when the changes of the members are known. It
 	 * may go to the same node. */
 	request_requeue(client, request, INT64_MAX);
-	if (conn->index < (int)client->net.node_count)
+	if (conn->index >= 0 && conn->index < (int)client->net.node_count)
 		request->tried &= ~(UINT64_C(1) << conn->index);
 	request->unverified_node = conn->index + 1;
 	return true;

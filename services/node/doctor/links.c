@@ -41,6 +41,7 @@ struct probes {
 
 static void report_link(struct diagnosis *diagnosis, const struct probe *probe)
 {
+	/* NOLINTNEXTLINE(clang-analyzer-deadcode.DeadStores): for GCC */
 	const char *why = "";
 	struct doctor_attempt attempt;
 
