@@ -217,7 +217,7 @@ export interface Lease {
 export interface Readiness {
   /** "ready", or "unknown" if the port sends no heartbeats. Otherwise the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other". For a flight also "unlisted": the port has not listed the aircraft. */
   state: string;
-  /** True if a take-off must wait: the state is a cause, and no alternate is ready. */
+  /** True if a take-off must wait: the state is not "ready", and no alternate is ready. */
   mustWait: boolean;
   /** True if a standby controller is waiting. */
   standby: boolean;

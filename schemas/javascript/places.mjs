@@ -282,7 +282,8 @@ export class Places {
   /** @param {string} port */
   async #isReady(port) {
     try {
-      return !(await this.#parts.client.portReadiness(port)).mustWait;
+      const {state} = await this.#parts.client.portReadiness(port);
+      return state === "ready" || state === "unknown";
     } catch (error) {
       if (!(error instanceof PerchError)) throw error;
       return true; // no better than a port that sends no heartbeats

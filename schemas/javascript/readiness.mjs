@@ -139,9 +139,7 @@ function count(states, honest) {
 
 /** @param {{state: number}[]} ports */
 const takeOffState = ([destination, alternate]) =>
-  !destination || (destination.state >= SILENT && alternate?.state === READY)
-    ? READY
-    : destination.state;
+  !destination || alternate?.state === READY ? READY : destination.state;
 
 /**
  * @param {Network} network
@@ -166,7 +164,7 @@ export async function readReadiness(network, deadline, query) {
     if (state !== null && takeOff !== null)
       return {
         state: STATES[state],
-        mustWait: takeOff >= SILENT,
+        mustWait: takeOff !== READY,
         standby: firsts.filter((each) => each.standby).length >= honest,
         second: firsts.filter((each) => each.second).length >= honest,
       };

@@ -32,14 +32,14 @@ static bool write_cause(const struct wallet *wallet,
 	const struct readiness_reader *reader, size_t index, char *out,
 	size_t size)
 {
-	enum readiness_state state =
-		readiness_verdict(reader, wallet->client, index).state;
+	struct readiness_verdict verdict =
+		readiness_verdict(reader, wallet->client, index);
 
-	if (!readiness_grounds(state))
+	if (!verdict.is_known || !readiness_grounds(verdict.state))
 		return false;
 	snprintf(out, size,
 		wallet_localize(wallet, "the destination is not ready: %s"),
-		wallet_localize(wallet, readiness_text(state)));
+		wallet_localize(wallet, readiness_text(verdict.state)));
 	return true;
 }
 
@@ -63,14 +63,11 @@ void destination_warn(
 	if (wallet->json || !read_flight(wallet, &reader, id, height))
 		return;
 
-	struct readiness_verdict flight =
-		readiness_verdict(&reader, wallet->client, READINESS_TAKE_OFF);
-	if (write_cause(
-		    wallet, &reader, READINESS_DESTINATION, text, sizeof(text)))
+	/* The destination of a flight to a field is unknown, too. */
+	struct readiness_verdict port = readiness_verdict(
+		&reader, wallet->client, READINESS_DESTINATION);
+	size_t index = readiness_is_fault(port.state) ? READINESS_DESTINATION
+						      : READINESS_TAKE_OFF;
+	if (write_cause(wallet, &reader, index, text, sizeof(text)))
 		fprintf(stderr, "%s: %s\n", wallet->program, text);
-	else if (flight.is_known && flight.state == READINESS_UNKNOWN)
-		fprintf(stderr, "%s: %s\n", wallet->program,
-			wallet_localize(wallet,
-				"warning: the destination does not report "
-				"whether it is ready; call it if in doubt"));
 }

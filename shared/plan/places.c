@@ -54,7 +54,7 @@ static void list_best(struct place_list *list, struct place_port *port)
 static bool is_usable(const struct landing_place *place)
 {
 	return place->status == PLACE_FREE &&
-	       !readiness_grounds(place->port->readiness);
+	       !readiness_is_fault(place->port->readiness);
 }
 
 /* True if an emergency on this pad waits at most for a movement to end. A place

@@ -63,6 +63,11 @@ def test_all_show_the_same(cluster, web):
     take_off, _ = book(cluster, "JA01", "haneda/A", "kansai/A")
     unready = 'perch_port_unready{port="kansai",cause="clock"}'
     assert "does not report whether it is ready" in says(cluster, "request-clearance", take_off)
+    until(lambda: "does not report whether" in says(cluster, "status", take_off), 20, "the reason")
+    with client_of(cluster, "alice") as alice:
+        assert alice.flight_readiness(take_off) == perch.Readiness("unknown", True, False, False)
+    held = {"port": "kansai", "readiness": "unknown", "must_wait": True}
+    until(lambda: get(web, f"flights/{take_off}").get("destination") == held, 20, "no controller")
 
     with client_of(cluster, "alice") as alice, beating(cluster, "kansai", "clock") as send:
         assert alice.flight_readiness(take_off) == perch.Readiness("clock", True, False, False)

@@ -54,7 +54,7 @@ class Readiness:
     the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other".
     For a flight, it can also be "unlisted": the port has not listed the aircraft."""
     must_wait: bool
-    """True if a take-off must wait: the state is a cause, and no alternate is ready."""
+    """True if a take-off must wait: the state is not "ready", and no alternate is ready."""
     standby: bool
     """True if a standby controller is waiting."""
     second: bool
@@ -149,7 +149,7 @@ def count(states: list[int], honest: int) -> int | None:
 
 def take_off_state(ports: list[Fields]) -> int:
     states: list[int] = [each["state"] for each in ports]
-    return READY if not states or states[0] >= SILENT and states[1:2] == [READY] else states[0]
+    return READY if not states or READY in states[:2] else states[0]
 
 
 def read_readiness(network: Network, deadline: float, **query: Any) -> Readiness:
@@ -166,7 +166,7 @@ def read_readiness(network: Network, deadline: float, **query: Any) -> Readiness
             standby, second = (
                 sum(each[name] for each in firsts) >= asked.honest for name in ("standby", "second")
             )
-            return Readiness(STATES[state], take_off >= SILENT, standby, second)
+            return Readiness(STATES[state], take_off != READY, standby, second)
 
         network.raise_agreed(asked.refusals)
         if time.monotonic() > deadline:

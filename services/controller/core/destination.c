@@ -47,11 +47,8 @@ void core_on_destination(struct core *core, const struct core_event *event,
 	if (take_off == NULL || !is_news || verdict.state == READINESS_READY)
 		return;
 
-	enum core_obstacle obstacle = OBSTACLE_DESTINATION;
-	if (!verdict.is_known)
-		obstacle = OBSTACLE_UNANSWERED;
-	else if (verdict.state == READINESS_UNKNOWN)
-		obstacle = OBSTACLE_UNANNOUNCED;
+	enum core_obstacle obstacle =
+		verdict.is_known ? OBSTACLE_DESTINATION : OBSTACLE_UNANSWERED;
 	if (core_add_obstacle(take_off, event->pad, obstacle, out))
 		out->items[out->count - 1].code = verdict.state;
 }

@@ -64,9 +64,6 @@ static const struct {
 	[OBSTACLE_UNANSWERED] = {"destination_unanswered",
 		N_("too few nodes answer whether its destination is ready; "
 		   "check the nodes and the network")},
-	[OBSTACLE_UNANNOUNCED] = {"destination_unknown",
-		N_("its destination does not report whether it is ready, so "
-		   "the take-off is cleared without that")},
 	[OBSTACLE_NO_SLOT] = {"no_slot",
 		N_("its landing has no window; its operator requests the pad "
 		   "again, chooses another place, or declares an emergency")},

@@ -38,8 +38,7 @@ enum core_obstacle {
 	OBSTACLE_ELSEWHERE, /* landed here, but flies to another port */
 	/* An object without a name is where a cleared take-off stood. */
 	OBSTACLE_UNIDENTIFIED,
-	OBSTACLE_OBJECT,      /* the same, where a cleared landing is to end */
-	OBSTACLE_UNANNOUNCED, /* the destination sends no heartbeats */
+	OBSTACLE_OBJECT, /* the same, where a cleared landing is to end */
 	OBSTACLES,
 };
 

@@ -830,7 +830,7 @@ void news_readiness(struct news *news, struct view name,
 	news->now = now;
 	if (port == NULL)
 		return;
-	if (!readiness_grounds(readiness))
+	if (!readiness_is_fault(readiness))
 		port->unready_since = 0;
 	else if (port->unready_since == 0)
 		port->unready_since = now;

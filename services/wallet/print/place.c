@@ -16,7 +16,7 @@ static const char *const kinds[] = {
 static void print_readiness(
 	const struct wallet *wallet, enum readiness_state state)
 {
-	if (readiness_grounds(state))
+	if (readiness_is_fault(state))
 		output_line(wallet_localize(
 				    wallet, "    the port is NOT ready: %s"),
 			wallet_localize(wallet, readiness_text(state)));

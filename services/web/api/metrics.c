@@ -569,7 +569,7 @@ static void put_readiness(
 		enum readiness_state state = ports[i].verdict.state;
 
 		counts[state]++;
-		if (readiness_grounds(state))
+		if (readiness_is_fault(state))
 			put_sample(out, unready.name, 1, "port", ports[i].name,
 				"cause", readiness_name(state), NULL);
 	}

@@ -69,7 +69,7 @@ static void finish_if_ended(struct readings *readings,
 			readiness_verdict(&open->reader, client, i);
 
 		/* A missed reading must not end an alert. */
-		if (read.is_known || !readiness_grounds(verdict->state))
+		if (read.is_known || !readiness_is_fault(verdict->state))
 			*verdict = read;
 	}
 	for (size_t i = 0; i < READINGS_BATCHES_MAX; i++) {

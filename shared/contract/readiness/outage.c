@@ -12,7 +12,7 @@ bool outage_view_update(
 	/* An operator's aircraft can make a pad's device refuse. The controller
 	 * reports such a pad as unusable by itself. */
 	bool is_down =
-		readiness_grounds(readiness) && readiness != READINESS_PADS;
+		readiness_is_fault(readiness) && readiness != READINESS_PADS;
 
 	if (view->since == 0 || view->is_down != is_down)
 		*view = (struct outage_view){is_down, now};

@@ -49,14 +49,17 @@ bool readiness_count(const struct readiness_votes *votes, unsigned honest,
 
 bool readiness_grounds(uint64_t state)
 {
+	return state != READINESS_READY;
+}
+
+bool readiness_is_fault(uint64_t state)
+{
 	return state > READINESS_READY;
 }
 
 uint64_t readiness_of_flight(uint64_t destination, uint64_t alternate)
 {
-	return readiness_grounds(destination) && alternate == READINESS_READY
-		       ? alternate
-		       : destination;
+	return alternate == READINESS_READY ? alternate : destination;
 }
 
 const char *readiness_name(enum readiness_state state)

@@ -11,7 +11,7 @@
 
 /* The values of port_readiness.state. */
 enum readiness_state {
-	READINESS_UNKNOWN, /* the port sends no heartbeats, and stays usable */
+	READINESS_UNKNOWN, /* the port sends no heartbeats */
 	READINESS_READY,
 	READINESS_SILENT,
 	READINESS_LEDGER,
@@ -39,11 +39,14 @@ void readiness_vote(struct readiness_votes *votes, uint64_t state);
 bool readiness_count(const struct readiness_votes *votes, unsigned honest,
 	enum readiness_state *out);
 /* Return the state that counts for a take-off: that of its destination, unless
- * the alternate is ready in its place. Pass READINESS_UNKNOWN for either if the
- * flight has none. */
+ * the alternate is ready in its place. Pass READINESS_UNKNOWN if the flight has
+ * no alternate. */
 uint64_t readiness_of_flight(uint64_t destination, uint64_t alternate);
 /* True if no aircraft may start towards a port in this state. */
 bool readiness_grounds(uint64_t state);
+/* True if the port has had a controller, and that one is silent or not ready.
+ */
+bool readiness_is_fault(uint64_t state);
 
 /* Return a name for JSON, such as "silent". */
 const char *readiness_name(enum readiness_state state);

@@ -60,7 +60,7 @@ static struct place_question ask_about(const struct apron *apron,
 static bool looks_usable(const struct landing_place *place)
 {
 	return place->now <= PLACE_TAKEN &&
-	       !readiness_grounds(place->port->readiness) &&
+	       !readiness_is_fault(place->port->readiness) &&
 	       (place->port->bad_weather >> (place->pad[0] - 'A') & 1) == 0;
 }
 

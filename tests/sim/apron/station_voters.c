@@ -185,6 +185,8 @@ struct readiness_verdict station_voters_read(
 			state_of(station, node, &flight, aircraft, 0),
 			state_of(station, node, &flight, aircraft, 1));
 
+		if (flight.ports_count == 0)
+			state = READINESS_READY; /* a field needs no port */
 		if (!station_voter_is_reached(station, node))
 			continue;
 		if (station_voter_lies(station, node))

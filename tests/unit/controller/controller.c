@@ -258,7 +258,6 @@ static void cause_obstacle(
 	case OBSTACLE_WEATHER:     /* see controller_weather.c */
 	case OBSTACLE_DESTINATION: /* see controller_destination.c */
 	case OBSTACLE_UNANSWERED:
-	case OBSTACLE_UNANNOUNCED:
 	case OBSTACLE_NO_SLOT: /* see controller_waiting.c */
 	case OBSTACLE_TOO_MANY:
 	case OBSTACLE_UNSEEN: /* see controller_emergency.c */

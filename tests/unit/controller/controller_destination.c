@@ -40,8 +40,24 @@ TEST(the_log_tells_silent_voters_from_a_port_without_heartbeats)
 		send_event((struct core_event){CORE_DESTINATION, .pad = PAD_A,
 			.verdict = {is_known, READINESS_UNKNOWN}});
 		assert_int_equal(found_obstacle(),
-			is_known ? OBSTACLE_UNANNOUNCED : OBSTACLE_UNANSWERED);
+			is_known ? OBSTACLE_DESTINATION : OBSTACLE_UNANSWERED);
 	}
+}
+
+TEST(a_take_off_waits_for_the_first_heartbeat_of_its_destination)
+{
+	struct perch_reservation *r = begin_reserved(PERCH_DEPARTURE);
+
+	fixture.destination = READINESS_DISK;
+	set_pad(PAD_A, "JA01", false);
+	request_clearance(r);
+	send_event((struct core_event){CORE_DESTINATION, .pad = PAD_A,
+		.verdict = {true, READINESS_UNKNOWN}});
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
+
+	fixture.destination = READINESS_READY;
+	pass_time(1000);
+	assert_true(has_action(ACTION_SUBMIT, CORE_TX_CLEAR));
 }
 
 TEST(a_landing_needs_no_word_of_the_voters)
@@ -209,6 +225,8 @@ TEST(only_a_ready_alternate_stands_in)
 		readiness_of_flight(READINESS_SILENT, READINESS_READY)));
 	assert_true(readiness_grounds(
 		readiness_of_flight(READINESS_SILENT, READINESS_UNKNOWN)));
-	assert_false(readiness_grounds(
+	assert_true(readiness_grounds(
 		readiness_of_flight(READINESS_UNKNOWN, READINESS_SILENT)));
+	assert_false(readiness_grounds(
+		readiness_of_flight(READINESS_UNKNOWN, READINESS_READY)));
 }

@@ -64,7 +64,7 @@ async function choose(...lies) {
   const port = {name: "p", pads: [..."ABCD"].map((name) => ({name}))};
   evaluators.window = async () => ({port, records: [landing]});
 
-  const client = {portReadiness: async () => ({})};
+  const client = {portReadiness: async () => ({state: "ready"})};
   const parts = {client, evaluators, identity: {}, deadline: () => 0};
   const found = await new Places(parts, landing).best();
   return [found?.pad, [...asked]];

@@ -112,7 +112,12 @@ export function whyWaiting({
   const {readiness} = ports.find(({name}) => name === row.port) ?? {};
   if (isUnready(readiness))
     return {reason: "unready", port: row.port, readiness};
-  if (destination?.must_wait && destination.port !== row.port)
+  // If both ports are unknown, the server may have no answer from the nodes.
+  if (
+    destination?.must_wait &&
+    destination.port !== row.port &&
+    (isUnready(destination.readiness) || readiness === "ready")
+  )
     return {reason: "destination", ...destination};
   const locked = lockTrouble(row, ports, now);
   if (locked) return locked;

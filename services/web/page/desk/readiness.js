@@ -40,7 +40,8 @@ export const readinessText = (port, readiness) =>
         say(CAUSES[readiness] ?? CAUSES.other),
       )
     : say(
-        "It is not known whether {0} is ready. Call it if in doubt.",
+        "It is not known whether {0} is ready. A take-off towards it waits " +
+          "until its controller reports that it is ready.",
         portName(port),
       );
 

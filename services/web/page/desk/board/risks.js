@@ -212,8 +212,8 @@ function withNoShowAdvice(risk, first) {
 }
 
 /**
- * False for a risk that only the flight's card shows. A port that is cleared by
- * hand would turn all flights to it amber.
+ * False for a risk that only the flight's card shows. A server without answers
+ * from the nodes would turn all flights amber.
  * @param {Risk} risk
  * @returns {boolean}
  */

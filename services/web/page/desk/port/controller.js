@@ -64,10 +64,9 @@ export function createController(port, redraw) {
     const {readiness, standby, second} = answer() ?? {};
     const remarks = [
       advice && say(advice),
-      isUnready(readiness) && say("Take-offs towards this port wait."),
-      state() === "alive" &&
-        readiness === "unknown" &&
-        say("It is not reported as ready, so pilots get a warning."),
+      readiness &&
+        readiness !== "ready" &&
+        say("Take-offs towards this port wait."),
       standby && say("A standby is waiting."),
       second &&
         say(
