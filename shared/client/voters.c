@@ -55,6 +55,18 @@ static void end_by(struct perch *client, struct request *request, time_ms at)
 	requests_check_by(client, at);
 }
 
+void voters_hurry(struct voters_round *round, struct perch *client)
+{
+	for (size_t i = 0; i < round->open; i++) {
+		struct request *request =
+			request_find(client, round->requests[i]);
+
+		if (request != NULL)
+			end_by(client, request,
+				clock_monotonic() + STRAGGLER_MS);
+	}
+}
+
 static void ask_all(struct voters_round *round, struct perch *client,
 	uint8_t type, uint8_t answer_type, struct view body, time_ms wait_ms)
 {
@@ -220,16 +232,7 @@ bool readiness_on_event(struct readiness_reader *reader, struct perch *client,
 	reader->weight += voters_weight(client, event->node);
 	if (may_start(reader, client))
 		voters_cancel(round, client);
-	if (reader->weight < client->signers.needed)
-		return true;
-
-	for (size_t i = 0; i < round->open; i++) {
-		struct request *request =
-			request_find(client, round->requests[i]);
-
-		if (request != NULL)
-			end_by(client, request,
-				clock_monotonic() + STRAGGLER_MS);
-	}
+	if (reader->weight >= client->signers.needed)
+		voters_hurry(round, client);
 	return true;
 }

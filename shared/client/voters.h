@@ -27,6 +27,8 @@ struct voters_quorum voters_quorum(const struct perch *client);
 size_t voters_weight(const struct perch *client, int node);
 /* True if the event ends one of the round's requests. */
 bool voters_take(struct voters_round *round, const struct perch_event *event);
+/* Call this after a quorum's answers: the others then get only a moment. */
+void voters_hurry(struct voters_round *round, struct perch *client);
 /* Drop the round's open requests. They cause no event. */
 void voters_cancel(struct voters_round *round, struct perch *client);
 

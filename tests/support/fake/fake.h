@@ -118,7 +118,7 @@ struct fake {
 	/* Bodies of the answers to queries for a certificate and for
 	 * evidence. */
 	struct view certificate, evidence;
-	struct view chunk, simulated;
+	struct view chunk, simulated, readiness;
 	struct view flight_log, statement; /* bodies of these answers */
 	struct evaluators evaluators;      /* those that the node names */
 	size_t blocks_max;     /* block limit of an answer; 0: all that fit */
