@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
+#include "client/spacing.h"
 #include "config/duration.h"
 #include "config/genesis.h"
 #include "contract/rule_changes.h"
@@ -189,6 +190,45 @@ static size_t line_of(const struct roster *roster, const char *path)
 	return roster->network.line;
 }
 
+static struct view group_of(
+	const struct genesis *genesis, const struct roster_pad *pad)
+{
+	const struct record_port *port = genesis->ports;
+
+	while (!view_equal(port->name, view_text(pad->port)))
+		port++;
+
+	const struct record_pad *found = port->pads;
+	while (!view_equal(found->name, view_text(pad->name)))
+		found++;
+	return found->group;
+}
+
+/* The ledger would book simultaneous movements on such pads. */
+static bool check_spacing(struct roster *roster, const struct genesis *genesis)
+{
+	for (size_t i = 0; i < roster->pad_count; i++) {
+		const struct roster_pad *pad = &roster->pads[i];
+
+		for (const struct roster_pad *old = roster->pads; old < pad;
+			old++) {
+			if (!spacing_is_close(&old->position, &pad->position) ||
+				(strcmp(old->port, pad->port) == 0 &&
+					view_equal(group_of(genesis, old),
+						group_of(genesis, pad))))
+				continue;
+			roster->line = pad->line;
+			return roster_refuse(roster,
+				po_text(roster->is_japanese,
+					"this pad is less than %d m from the "
+					"pad %s/%s; put both into one group of "
+					"one port, like pads=A/north,B/north"),
+				SPACING_M, old->port, old->name);
+		}
+	}
+	return true;
+}
+
 bool roster_check_genesis(
 	struct roster *roster, struct view text, struct hash *id)
 {
@@ -197,12 +237,13 @@ bool roster_check_genesis(
 
 	CHECK(genesis != NULL);
 	enum err err = genesis_parse(genesis, "", text, why);
-	if (err == ERR_OK)
+	bool is_good = err == ERR_OK && check_spacing(roster, genesis);
+	if (is_good)
 		*id = genesis->network;
 	genesis_free(genesis);
 	free(genesis);
 	if (err == ERR_OK)
-		return true;
+		return is_good;
 
 	/* The message is ": PATH: CAUSE", because the file has no name. */
 	const char *path = why + 2, *cause = strchr(path, ' ') + 1;

@@ -1,6 +1,7 @@
 /* plan/locked.c -- see locked.h. */
 #include "plan/locked.h"
 
+#include "client/spacing.h"
 #include "plan/facts_state.h"
 
 static const struct perch_pad *find_pad(
@@ -45,7 +46,8 @@ const struct perch_pad *locked_in_way(const struct perch_port *port,
 	for (size_t i = 0; own != NULL && i < port->pads_count; i++) {
 		const struct perch_pad *one = &port->pads[i];
 
-		if (one->lock_count == 0 || strcmp(one->group, own->group) != 0)
+		if (one->lock_count == 0 ||
+			(spacing_group(port, i) >> (own - port->pads) & 1) == 0)
 			continue;
 		if (one == own ? !can_renew(one->lock, flight)
 			       : !has_aircraft(one->lock, flight))

@@ -195,7 +195,7 @@ def test_safe_defaults():
 def mistakes(public, seed):
     """Return wrong lists, each with the start of its message."""
     many = "".join(f"node n{i} h{i}\n" for i in range(16))
-    spot = "at=1.00000,2.00000 elevation=5"
+    spot, beside = "at=1.00000,2.00000 elevation=5", "at=1.00002,2.00000 elevation=5"
     cases = [
         ("nod white h", '5: "nod" is unknown'),
         ("node white", '5: this line is incomplete; write it like "node'),
@@ -231,6 +231,8 @@ def mistakes(public, seed):
         (f"pad p/A {spot}\npad p/A {spot}", "6: line 5 has the position of this pad"),
         (f"pad p/A {spot}\nport p pads=A at=1,-2", "5: the pad is 444"),
         (f"port p pads=A,B\npad p/A {spot}\npad p/B {spot}", "7: ports/p/pads/B: an earlier"),
+        (f"port p pads=A,B\npad p/A {spot}\npad p/B {beside}", "7: this pad is less than 10 m"),
+        (f"port p pads=A\nport q pads=A\npad p/A {spot}\npad q/A {beside}", "8: this pad is less"),
         ("port p pads=A driver=simm", "5: driver= has a wrong value"),
         ("operator o tier=8", "5: operators/o/tier: expected"),
         (f"observer a key={public}\nobserver b key=a.pub", "6: line 5 has the same key"),

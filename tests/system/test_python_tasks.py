@@ -86,7 +86,7 @@ def passer_by(aircraft):
 def table_of(*records, **pad_a):
     """Pads A and B are in one group."""
     pad = dict(open=1, blocked=0, closures=[], stops=[], unusable_until=0, incursions=0, reports=0)
-    pad["standing"] = []
+    pad["standing"], pad["position"] = [], []
     pads = [
         pad | dict(name="A", group="AB") | pad_a,
         pad | dict(name="B", group="AB"),
@@ -95,7 +95,7 @@ def table_of(*records, **pad_a):
     locks = [each["lock"] for each in records if "lock" in each]
     for each in pads:
         each["lock"] = [lock for lock in locks if lock["pad"] == each["name"]]
-    port = {"pads": pads, "next_number": 1}
+    port = {"pads": pads, "next_number": 1, "controller": b"the port"}
     return Timetable(1, port, {each["id"]: each for each in records}, b"")
 
 
@@ -118,6 +118,15 @@ def test_a_lock_holds_its_pad_group():
     assert tasks_of(withdrawn("X"), *others) == [(Unreported, "X"), (Request, "Z")]
     assert tasks_of(withdrawn("X"), emergency("Y", "B")) == [(Unreported, "X")]
     assert tasks_of(*others, pending=["A"]) == [(Request, "Z")]
+
+
+@pytest.mark.parametrize("metres", [2, 9.9, 10.1])
+def test_pads_less_than_10_m_apart_count_as_one_group(metres):
+    table = table_of(cleared("X"), record("Z", "C"))
+    for pad, north in zip(table.port["pads"][1:], (0, round(metres / 0.0111195)), strict=True):
+        pad["position"] = [dict(latitude=1_250_000_000 + north, longitude=3_190_000_000)]
+    found = kinds_of(tasks.PortState(table, NOW).tasks((), ()))
+    assert found == [(Clearance, "X"), (Request, "Z")][: 1 + (metres > 10)]
 
 
 def test_a_landing_renews_the_withdrawn_lock_of_its_aircraft():

@@ -22,6 +22,7 @@ from .records import (
     OCCUPIED,
     SEEN,
     UNIDENTIFIED,
+    groups_of,
     hindrance_of,
     is_asking,
     is_closed,
@@ -130,9 +131,10 @@ class PortState:
         self.locks: dict[str, Fields] = {  # by pad
             name: lock for name, pad in self.pads.items() for lock in pad["lock"]
         }
+        self.groups = groups_of(table.port)
 
     def group(self, pad: str) -> str:
-        return str(self.pads[pad]["group"])
+        return self.groups[pad]
 
     def tasks(self, stopped: Collection[tuple[str, int]], pending: Collection[str]) -> list[Task]:
         """Return the tasks, the most urgent first. The controller has itself ended the orders
@@ -224,7 +226,7 @@ class PortState:
         """True if a lock of the group needs its report first. A landing may renew its own
         aircraft's withdrawn lock on its pad, which protects nobody from that aircraft."""
         pad = self.pads[record["pad"]]
-        locked = [name for name in self.locks if self.group(name) == pad["group"]]
+        locked = [name for name in self.locks if self.group(name) == self.group(pad["name"])]
         if locked != [pad["name"]] or record["movement"] != ARRIVAL:
             return bool(locked)
         return not pad["lock"][0]["withdrawn"] or bool(locked_in_way(self.port, pad, record))

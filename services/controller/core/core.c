@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "button.h"
 #include "clear.h"
+#include "client/spacing.h"
 #include "decision.h"
 #include "destination.h"
 #include "emergency.h"
@@ -206,6 +207,7 @@ static void on_ledger(struct core *core, const struct core_event *event)
 	core->read_height = event->height;
 	core->has_ledger = true;
 	core->port = *event->port;
+	spacing_merge_groups(&core->port);
 	core->weather.is_expected = event->expects_landing;
 	store_pads(core, is_first);
 	core->count = 0;

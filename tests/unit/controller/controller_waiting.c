@@ -39,6 +39,33 @@ TEST(a_request_waits_for_its_own_pad_although_another_is_free)
 	assert_int_equal(submitted_tx(CORE_TX_CLEAR).pad, PAD_A);
 }
 
+/* Pad B is in the group of pad A, and pad C is in another group. */
+TEST(pads_less_than_10_m_apart_count_as_one_group)
+{
+	static const struct {
+		size_t neighbour;
+		double metres;
+	} rows[] = {{PAD_A, 2}, {PAD_A, 9.9}, {PAD_B, 2}, {PAD_A, 10.1}};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct perch_reservation *first = begin_in_the_air();
+		struct perch_pad *near = &fixture.port.pads[rows[i].neighbour];
+		struct perch_pad *other = &fixture.port.pads[PAD_C];
+
+		near->position_count = other->position_count = 1;
+		*near->position = (struct perch_pad_position){35, 139};
+		*other->position = (struct perch_pad_position){
+			35 + rows[i].metres / 111195, 139};
+		clear(first);
+
+		fixture.actions.count = 0;
+		request_clearance(
+			add_reservation(PAD_C, "JA02", PERCH_ARRIVAL));
+		assert_int_equal(has_action(ACTION_SUBMIT, CORE_TX_CLEAR),
+			rows[i].metres > 10);
+	}
+}
+
 TEST(a_contingent_landing_without_an_emergency_permits_nothing)
 {
 	begin_in_the_air()->state = PERCH_CONTINGENT;
