@@ -31,6 +31,7 @@ static void close_holder(struct controller *controller)
 		controller->driver->end(controller->holder);
 	free(controller->holder);
 	controller->holder = NULL;
+	controller->only_watches = false;
 }
 
 /* Open the driver without the lease, by one of its two functions for that. */
@@ -77,17 +78,24 @@ void controller_open_to_hold(
 		resume_movements(controller, controller->holder, &setup);
 }
 
+/* A standby reads the buttons, because the controller in service may fail
+ * before it has reported a press. Any other second controller never serves. */
+static bool may_watch(const struct tenure *tenure)
+{
+	return !tenure->is_second || tenure->is_standby;
+}
+
 /* Read the stop buttons while the nodes give no lease. Otherwise a press would
- * be lost, and an aircraft would later be cleared onto the person. A second
- * controller leaves the buttons to the one in service. */
+ * be lost, and an aircraft would later be cleared onto the person. */
 static void watch_buttons(
 	struct controller *controller, const struct port_logic *port)
 {
+	const struct tenure *tenure = &port->duty.tenure;
 	time_ms now = port->clock.read.monotonic;
 
 	if (controller->device != NULL || controller->holder != NULL ||
 		controller->driver->open_to_watch == NULL ||
-		port->duty.tenure.is_second ||
+		!may_watch(tenure) ||
 		controller->orders.journal.pads[0].name[0] == '\0') {
 		controller->watch_at = 0;
 		return;
@@ -99,8 +107,11 @@ static void watch_buttons(
 
 	struct driver_setup setup = controller->setup;
 	setup.data = NULL;
+	setup.is_shared = tenure->is_standby || tenure->had_standby ||
+			  tenure->is_opposed || port->duty.was_replaced;
 	open_holder(controller, &setup, port->clock.now,
 		controller->driver->open_to_watch);
+	controller->only_watches = controller->holder != NULL;
 	controller->watch_at = 0;
 }
 
@@ -110,7 +121,9 @@ static void poll_holder(
 	struct controller *controller, struct port_logic *port, time_ms now)
 {
 	const struct driver *driver = controller->driver;
-	bool must_end = port->duty.tenure.is_second;
+	const struct tenure *tenure = &port->duty.tenure;
+	bool must_end = controller->only_watches ? !may_watch(tenure)
+						 : tenure->is_second;
 
 	driver->poll(controller->holder, now);
 	for (size_t i = 0; i < controller->held_pads; i++) {
@@ -127,15 +140,25 @@ static void poll_holder(
 
 void controller_open(struct controller *controller, time_ms now)
 {
-	close_holder(controller);
-	controller->device = calloc(1, controller->driver->size);
-	CHECK(controller->device != NULL);
-	controller->orders.driver = controller->driver;
-	controller->orders.device = controller->device;
+	const struct driver *driver = controller->driver;
+
 	controller->setup.data = &controller->orders.directory;
-	controller->driver->open(controller->device, &controller->setup, now);
+	if (controller->only_watches && driver->enter_service != NULL &&
+		driver->enter_service(controller->holder, &controller->setup)) {
+		controller->device = controller->holder;
+		controller->holder = NULL;
+	}
+	close_holder(controller);
+	if (controller->device == NULL) {
+		controller->device = calloc(1, driver->size);
+		CHECK(controller->device != NULL);
+		driver->open(controller->device, &controller->setup, now);
+	}
+
+	controller->orders.driver = driver;
+	controller->orders.device = controller->device;
 	resume_movements(controller, controller->device, &controller->setup);
-	controller->driver->poll(controller->device, now);
+	driver->poll(controller->device, now);
 }
 
 void controller_close(struct controller *controller)
@@ -174,6 +197,7 @@ void controller_leave(struct controller *controller, struct port_logic *port)
 	memset(controller->settling, 0, sizeof(controller->settling));
 	orders_resume(&controller->orders, &controller->orders.saved);
 	port_restart(port);
+	controller->watch_at = port->clock.read.monotonic;
 }
 
 void controller_poll(struct controller *controller, time_ms now)

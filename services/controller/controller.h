@@ -24,9 +24,10 @@ struct controller {
 	struct driver_setup setup;
 	void *device; /* state of the pad driver; NULL: it is not open */
 	void *holder; /* the same, while it is only open to hold or to watch */
-	size_t held_pads; /* the pads of the holder's setup */
-	time_ms watch_at; /* the next try to open it to watch (monotonic), or 0
-			   */
+	bool only_watches; /* the holder is open to watch */
+	size_t held_pads;  /* the pads of the holder's setup */
+	time_ms watch_at;  /* the next try to open it to watch (monotonic), or 0
+			    */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */

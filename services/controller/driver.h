@@ -47,6 +47,8 @@ struct driver_setup {
 	bool was_unusable[PERCH_PADS_MAX];
 	/* For open_to_hold: an earlier process's order to depart is open. */
 	bool has_take_off;
+	/* For open_to_watch: another controller may be in service. */
+	bool is_shared;
 };
 
 struct driver {
@@ -75,10 +77,13 @@ struct driver {
 	/* Open the device without the lease, only to read its stop buttons.
 	 * Return false, and open nothing, if there are none. The driver then
 	 * gets only `poll`, `pad_state` and `end`, and has no `data`. It must
-	 * command nothing, and must not disturb a controller that is in
+	 * permit nothing, and must not disturb a controller that is in
 	 * service. NULL: a press in that time is lost. */
 	bool (*open_to_watch)(
 		void *self, const struct driver_setup *setup, time_ms now);
+	/* Continue after open_to_watch as after `open`, without a gap in which
+	 * a press is lost. False or NULL: the driver gets `end` and `open`. */
+	bool (*enter_service)(void *self, const struct driver_setup *setup);
 	void (*end)(void *self); /* NULL: there is nothing to release */
 	/* Take the pads that were appended to the setup. The others go on
 	 * undisturbed. Here and in `open`, a pad that the settings do not cover

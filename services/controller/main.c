@@ -13,6 +13,7 @@
 #include "client/host.h"
 #include "clock/clock.h"
 #include "config/duration.h"
+#include "config/genesis.h"
 #include "controller/io/crashes.h"
 #include "loop.h"
 #include "monitor/node_names.h"
@@ -296,6 +297,32 @@ static struct perch *open_client(size_t *evaluator_count)
 	return client;
 }
 
+/* A new disk lacks the names of the pads, so their stop buttons could not be
+ * read before the nodes are reached. Take the names from the genesis. */
+static void name_pads(struct journal *journal, const char *port)
+{
+	char why[GENESIS_WHY];
+
+	if (journal->pads[0].name[0] != '\0')
+		return;
+
+	struct genesis *genesis = calloc(1, sizeof(*genesis));
+	CHECK(genesis != NULL);
+	bool is_loaded = genesis_load_as_client(genesis,
+				 require_text("genesis"), why) == ERR_OK;
+	for (size_t i = 0; is_loaded && i < genesis->port_count; i++) {
+		const struct record_port *record = &genesis->ports[i];
+
+		if (!view_equal(record->name, view_text(port)))
+			continue;
+		for (size_t k = 0; k < record->pads_count; k++)
+			memcpy(journal->pads[k].name, record->pads[k].name.data,
+				record->pads[k].name.size);
+	}
+	genesis_free(genesis);
+	free(genesis);
+}
+
 /* Open the health file, and date it back to 1970: a controller that has just
  * started does not follow the ledger yet. Return -1 if there is none. A full or
  * read-only disk fails the health check, but must not close the port. */
@@ -322,6 +349,7 @@ static int run(struct controller *controller)
 {
 	static struct loop loop;
 	struct core_config config = {.interlock = &controller->orders.interlock,
+		.button_key = &loop.button_key.key,
 		.journal = &controller->orders.journal,
 		.japanese = controller->japanese,
 		.check_aircraft = controller->driver->check_aircraft,
@@ -356,8 +384,15 @@ static int run(struct controller *controller)
 	loop.health_fd = open_health_file();
 	loop.port_reader.port = loop.port.core.config.port;
 	loop.client = open_client(&port.evaluator_count);
+	name_pads(&controller->orders.journal, config.port);
 	port.core.key = loop.key_watch.self = perch_self(loop.client);
 
+	if (port.is_standby &&
+		strcmp(controller->driver->name, "program") == 0 &&
+		options_text(&options, "program-watch") == NULL)
+		log_warn("program",
+			"no stop button is read while this standby is not in "
+			"service; if the pads have buttons, set program-watch");
 	if (port.is_standby && !port.is_second)
 		port.pause_ms = crashes_count_start(
 			&controller->orders.directory, clock_wall());

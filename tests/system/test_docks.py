@@ -150,7 +150,9 @@ def refusals(cluster):
     # The dock's emergency stop is a stop of the pad, which outlasts the switch.
     fault(cluster, "naha-A", "stop", "0")
     wait_pad(cluster, "naha", "A", refusal="", stop_pressed=False)
-    cluster.wallet("naha", "release-pad --port naha --pad A")
+    release = "release-pad --port naha --pad A"
+    (stop,) = cluster.wallet("naha", release, code=1)["stops"]
+    cluster.wallet("naha", release, "--override", "--number", stop["number"])
 
 
 def own_button(cluster):

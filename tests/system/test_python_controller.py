@@ -292,7 +292,10 @@ def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
         assert controller.tasks() == [] and alice.request_status(landing).stops == [stop]
 
         with staff_of(cluster, "naha") as staff:
-            staff.release_stop("naha", "A", stop.number)
+            with pytest.raises(perch.Refused) as refused:
+                staff.release_stop("naha", "A", stop.number)
+            assert refused.value.code == "other_stop"
+            staff.release_stop("naha", "A", stop.number, override=True)
         until(clear_pad, 30, "a clearance after the release")
 
 

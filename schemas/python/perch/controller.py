@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from .button import Button
 from .calls import Call, Cancelled, pause
 from .client import Client, Path
 from .errors import NoAnswer, PerchError, Refused, Unproved
@@ -107,6 +108,7 @@ class Controller:
         self._client = Client(genesis, key, evaluator=evaluator, timeout=timeout)
         self._network, self._evaluators = self._client._network, self._client._evaluator
         self._heartbeats = Heartbeats(self._network, port)
+        self._button = Button(self._client, port)
 
         self._changed = threading.Condition()  # guards the following
         self._table = NO_PORT
@@ -269,8 +271,8 @@ class Controller:
     def stop_pad(self, pad: str, reason: str = "stop button") -> None:
         """Stop a pad, because a person has pressed a button beside it. Its Clearance becomes
         Unreported at once, also without the network. The stop reaches the ledger later, and
-        belongs to the controller's key. Only the staff release it. If the ledger refuses
-        the stop, it holds here, and is repeated every few seconds."""
+        only a manager's override ends it. If the ledger refuses the stop, it holds here, and
+        is repeated every few seconds."""
         fields = {"port": self.port, "pad": pad, "reason": reason}
         check("op_stop_pad", fields)
         with self._changed:
@@ -566,7 +568,9 @@ class Controller:
                 raise Refused("destination", text)
 
         operation = answer.name, answer.fields
-        if answer.name in LASTING:
+        if answer.name == "stop_pad":
+            self._button.submit(operation, self._table.port.get("controller"))
+        elif answer.name in LASTING:
             self._client.submit(operation)
         elif (left := answer.made + MEASURED_MS - now_ms()) > 0:
             self._client.submit(operation, valid=min(left, MEASURED_MS) * MILLISECOND)

@@ -49,12 +49,14 @@ void core_on_stop_granted(struct core *core, const struct core_tx *tx,
 static bool has_own_stop(const struct core *core, size_t pad)
 {
 	static const struct perch_key joined;
+	const struct perch_key *derived = core->config.button_key;
 	const struct perch_pad *record = &core->pads[pad].ledger;
 
 	for (size_t i = 0; i < record->stops_count; i++) {
 		const struct perch_key *key = &record->stops[i].key;
 
 		if (core_same_key(key, &core->config.key) ||
+			(derived != NULL && core_same_key(key, derived)) ||
 			core_same_key(key, &joined))
 			return true;
 	}

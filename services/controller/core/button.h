@@ -1,12 +1,11 @@
 /* controller/core/button.h -- the stop button beside a pad.
  *
  * A press stops its pad at once, without the ledger. The journal keeps it until
- * the ledger has the controller's own `stop_pad`. From then on it is a stop
- * like any other, which only a person releases.
+ * the ledger has the controller's own `stop_pad`. From then on only a person's
+ * override ends the stop (io/button_key.h).
  *
  * No stop in a timetable can stand in for that transaction. Another person's
- * stop may be released while the one who has pressed is still on the pad, and a
- * stop with the controller's key may be a person's who shares that key.
+ * stop may be released while the one who has pressed is still on the pad.
  */
 #ifndef PERCH_CONTROLLER_CORE_BUTTON_H
 #define PERCH_CONTROLLER_CORE_BUTTON_H

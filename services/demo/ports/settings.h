@@ -14,6 +14,7 @@
 	{.name = "iso5491-utm", .value = "00000000-0000-4000-8000-000000000001"}, \
 	{.name = "iso5491-empty", .value = "EMPTY"}, \
 	{.name = "iso5491-occupied", .value = "LOADING,OCCUPIED"}, \
+	{.name = "iso5491-stop"}, \
 	{.name = "dji", .value = PERCH_SOURCE "/services/demo/ports/dji.json"}
 /* clang-format on */
 

@@ -123,6 +123,21 @@ TEST(a_button_that_is_held_stops_the_pad_once_and_again_after_a_release)
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STOP));
 }
 
+TEST(a_stop_with_the_derived_key_is_the_held_buttons_own)
+{
+	static const struct perch_key derived = {{OTHER_KEY}};
+
+	begin_ordered();
+	fixture.core.config.button_key = &derived;
+	set_button(true);
+	struct core_tx tx = submitted_tx(CORE_TX_STOP);
+
+	add_stop(PAD_A, OTHER_KEY);
+	grant(&tx, NULL);
+	pass_time(MINUTE);
+	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STOP));
+}
+
 TEST(a_second_press_needs_a_stop_of_its_own)
 {
 	begin_ordered();

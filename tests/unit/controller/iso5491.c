@@ -83,6 +83,32 @@ TEST(values_are_converted)
 	assert_pad(PAD_UNKNOWN, INTRUDER);
 }
 
+static bool is_press(const char *fields)
+{
+	send_for(4, EMPTY);
+	assert_false(pad_of(KANSAI).is_stop_pressed);
+	send_on(PORTS_TELEMETRY, now - 60000, fields);
+	assert_false(pad_of(HANEDA).is_stop_pressed);
+	return pad_of(KANSAI).is_stop_pressed;
+}
+
+TEST(an_error_is_an_emergency_stop_unless_the_settings_list_others)
+{
+	struct setting *setting = sides[KANSAI].settings;
+
+	begin(false);
+	assert_true(is_press(EMPTY ",'errorCode':503"));
+	assert_true(is_press(EMPTY ",'errorReason':'halt'"));
+	assert_false(is_press(EMPTY ",'errorCode':0"));
+
+	while (strcmp(setting->name, "iso5491-stop") != 0)
+		setting++;
+	setting->value = "E001,HALTED";
+	assert_false(is_press(EMPTY ",'errorCode':503"));
+	assert_true(is_press(EMPTY ",'errorCode':'E001','errorReason':'x'"));
+	assert_true(is_press("'droneportStatus':'HALTED'"));
+}
+
 /* Spoil each field of the simulated port, which sends all published ones. */
 TEST(each_unclear_field_is_named)
 {

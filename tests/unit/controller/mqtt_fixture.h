@@ -17,7 +17,7 @@ enum { HANEDA, KANSAI, RIVAL, SIDES };
 enum { STEP_MS = 100, SOON_MS = 20000, MINUTE = 60000, SENT_MAX = 16384 };
 
 struct port_side {
-	struct setting settings[10];
+	struct setting settings[11];
 	struct options options;
 	struct driver_setup setup;
 	const struct directory *data; /* NULL: it has no disk */

@@ -375,11 +375,14 @@ TEST(a_controller_that_was_replaced_holds_nothing)
 
 /* ---- a driver that only reads the stop buttons; see also pads_stop.c ---- */
 
+static bool is_shared;
+
 static bool open_to_watch(
 	void *device, const struct driver_setup *setup, time_ms now)
 {
 	(void)device, (void)now;
 	assert_null(setup->data);
+	is_shared = setup->is_shared;
 	return true;
 }
 
@@ -412,11 +415,34 @@ TEST(a_press_before_the_nodes_are_reached_stops_the_pad_later)
 	controller_close(&controller);
 }
 
-/* Its device would then ignore the computer that has replaced this one. */
-TEST(no_pad_program_is_started_without_the_lease)
+TEST(each_driver_reads_its_buttons_without_the_lease)
 {
-	assert_null(driver_find("program")->open_to_watch);
-	assert_null(driver_find("program")->open_to_hold);
+	for (size_t i = 0; drivers[i] != NULL; i++)
+		assert_true(drivers[i]->absent != NULL ||
+			    drivers[i]->open_to_watch != NULL);
+}
+
+TEST(the_driver_learns_that_another_controller_may_be_in_service)
+{
+	for (int i = 0; i < 3; i++) {
+		set_up();
+		world.config.is_standby = i == 1;
+		world.config.was_replaced = i == 2;
+		start_watching();
+		assert_int_equal(is_shared, i > 0);
+		controller_close(&controller);
+	}
+}
+
+TEST(a_waiting_standby_reads_the_buttons)
+{
+	world.config.is_second = world.config.is_standby = true;
+	start_watching();
+	is_pressed = true;
+	run(SECOND);
+	is_pressed = false;
+	assert_true(core_is_stopped(&port.core, 0));
+	controller_close(&controller);
 }
 
 TEST(a_second_controller_reads_no_button)

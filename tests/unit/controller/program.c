@@ -21,7 +21,8 @@
 
 enum { SECOND = 1000, DEADLINE_MS = 60000, STEP_MS = 5 };
 
-static struct setting settings[] = {{.name = "program"}, {0}};
+static struct setting settings[] = {
+	{.name = "program"}, {.name = "program-watch"}, {0}};
 static struct options options = {
 	.program = "unit_program", .settings = settings};
 static struct driver_setup setup = {.port = "haneda",
@@ -50,7 +51,7 @@ AROUND_EACH(before, after);
 
 /* Start the driver with a shell script. Its first argument is the test's
  * directory. */
-static void open_script(const char *text)
+static void set_script(const char *text)
 {
 	static char command[3 * PATH_SIZE];
 	char path[PATH_SIZE];
@@ -59,6 +60,11 @@ static void open_script(const char *text)
 	assert_true(fputs(text, file) >= 0 && fclose(file) == 0);
 	snprintf(command, sizeof(command), "sh %s %s", path, top);
 	settings[0].value = command;
+}
+
+static void open_script(const char *text)
+{
+	set_script(text);
 	driver->open(device, &setup, now);
 }
 
@@ -186,6 +192,38 @@ TEST(a_press_outlasts_its_program)
 	assert_true(poll_pad(0).is_stop_pressed);
 	assert_true(poll_pad(0).is_stop_pressed);
 	driver->end(device);
+}
+
+TEST(a_press_without_the_lease_stops_the_device_and_outlasts_the_takeover)
+{
+	set_script("mkdir $1/once || exit; echo A stop\n"
+		   "while read command pad; do\n"
+		   "[ $command = stop ] && echo $pad occupied JA01; done\n");
+	assert_true(driver->open_to_watch(device, &setup, now));
+	assert_true(wait_pad(0, PAD_OCCUPIED, 0).is_stop_pressed);
+
+	assert_true(driver->enter_service(device, &setup));
+	assert_true(poll_pad(0).is_stop_pressed);
+	assert_int_equal(poll_pad(0).is, PAD_UNKNOWN);
+	driver->end(device);
+}
+
+/* Its device would then ignore the controller that is in service. */
+TEST(beside_another_controller_only_the_program_for_the_buttons_starts)
+{
+	struct driver_setup shared = setup;
+
+	shared.is_shared = true;
+	set_script("echo B stop; exec cat >$1/commands");
+	assert_false(driver->open_to_watch(device, &shared, now));
+
+	settings[1].value = settings[0].value;
+	settings[0].value = "false";
+	assert_true(driver->open_to_watch(device, &shared, now));
+	wait_press(1);
+	assert_false(driver->enter_service(device, &setup));
+	driver->end(device);
+	settings[1].value = NULL;
 }
 
 TEST(reads_the_weather)

@@ -118,6 +118,23 @@ static bool is_listed(
 	return false;
 }
 
+/* The messages have no field for the emergency stop, and each maker has its own
+ * error codes. Unless the settings list them, any error may be that button. */
+static bool is_emergency_stop(const struct mqtt *m, const struct telemetry *t)
+{
+	static const char setting[] = "iso5491-stop";
+	const char *list = options_text(m->setup.options, setting);
+	const char *words[] = {t->error_code, t->error_reason, t->status};
+
+	if (list == NULL || list[0] == '\0')
+		return t->error_code[0] != '\0' || t->error_reason[0] != '\0';
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+		if (words[i][0] != '\0' && is_listed(m, setting, words[i]))
+			return true;
+	}
+	return false;
+}
+
 /* True if the sensor has fallen silent while it saw an intruder. A port that
  * never says "false" leaves the flag out as its all-clear. */
 static bool has_lost_intruder(const struct iso_sensors *s, const struct mqtt *m,
@@ -170,6 +187,9 @@ enum pad_is iso_sensors_take(struct iso_sensors *s, struct mqtt *m, size_t pad,
 	const struct telemetry *t)
 {
 	enum pad_is is = read_state(s, m, t);
+
+	if (is_emergency_stop(m, t))
+		m->pads[pad].pressed_at = m->now;
 
 	/* The last wind may be wrong by now, and other pads must not use it. */
 	if (t->unclear != NULL && isnan(t->wind) && s->wind.at != 0)

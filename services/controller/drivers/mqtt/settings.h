@@ -23,6 +23,10 @@ static const struct setting settings[] = {
 	{"iso5491-occupied", "LIST",
 		"iso5491: the values of droneportStatus that mean an aircraft "
 		"on the pad"},
+	{"iso5491-stop", "LIST",
+		"iso5491: the values of errorCode, errorReason or "
+		"droneportStatus that mean an emergency stop (default: every "
+		"error)"},
 	{"dji", "FILE", "dji: JSON file with the licence and the routes"},
 	{0},
 };

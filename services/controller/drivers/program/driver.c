@@ -75,6 +75,8 @@ struct program {
 	struct program_pad pads[PERCH_PADS_MAX];
 	struct weather_reading weather[WEATHER_KINDS];
 	struct child child;
+	const char *setting; /* which has the program's command */
+	bool stops_itself;   /* the pad program runs without the lease */
 	time_ms now, started_at, start_at;
 	time_ms reported_at; /* time of the last state of any pad */
 	time_ms read_at;     /* when the output was last read completely */
@@ -86,6 +88,11 @@ static const struct setting settings[] = {
 	{"program", "COMMAND",
 		"program: command that starts the program for the pads, like "
 		"./pads.py or \"node pads.js /dev/ttyUSB0\""},
+	{"program-watch", "COMMAND",
+		"program: command that starts a program which only reads the "
+		"stop buttons, while the controller is not in service. A "
+		"standby needs it (default: the pad program, unless another "
+		"controller may be in service)"},
 	{0},
 };
 
@@ -94,7 +101,7 @@ static const char not_served[] =
 
 static const char *command_of(const struct program *p)
 {
-	return options_text(p->setup.options, "program");
+	return options_text(p->setup.options, p->setting);
 }
 
 /* Return the settings file that has the command, or NULL. */
@@ -102,7 +109,7 @@ static const char *file_of(const struct program *p)
 {
 	const struct options *options = p->setup.options;
 
-	return options_was_given(options, "program") ? NULL : options->config;
+	return options_was_given(options, p->setting) ? NULL : options->config;
 }
 
 /* ---- starting the program, again and again ---- */
@@ -288,6 +295,15 @@ static void on_wrong_line(struct program *p, struct view line, const char *why)
 	p->pads[report.pad].state.measured = 0;
 }
 
+/* Without the lease, the core sends no abort. But the device may still have a
+ * permission of an earlier process. */
+static void on_press(struct program *p, struct program_pad *pad)
+{
+	pad->must_stop |=
+		p->stops_itself && !driver_shows_press(pad->pressed_at, p->now);
+	pad->pressed_at = p->now;
+}
+
 static void on_line(struct program *p, struct view line)
 {
 	struct pad_report report;
@@ -296,7 +312,7 @@ static void on_line(struct program *p, struct view line)
 	if (why != NULL)
 		on_wrong_line(p, line, why);
 	else if (report.is_stop)
-		p->pads[report.pad].pressed_at = p->now;
+		on_press(p, &p->pads[report.pad]);
 	else if (report.refusal[0] != '\0')
 		on_refusal(p, report.pad, view_text(report.refusal));
 	else if (report.has_weather != 0)
@@ -463,15 +479,15 @@ static void check_silence(struct program *p)
 
 /* ---- functions of the driver ---- */
 
-static void program_open(
-	void *self, const struct driver_setup *setup, time_ms now)
+static void open_command(struct program *p, const struct driver_setup *setup,
+	const char *setting, time_ms now)
 {
-	struct program *p = self;
 	const char *fault;
 	char why[200];
 	int error;
 
 	p->setup = *setup;
+	p->setting = setting;
 	p->now = now;
 	if (command_of(p) == NULL)
 		options_refuse(setup->options, "program",
@@ -483,7 +499,7 @@ static void program_open(
 			"UTF-8 with LF, or run: sed -i "
 			"'1s/^\\xef\\xbb\\xbf//; s/\\r$//' FILE",
 			fault);
-		driver_refuse(setup, "program", command_of(p), why);
+		driver_refuse(setup, setting, command_of(p), why);
 	}
 	error = start(p);
 	if (error == 0)
@@ -492,7 +508,48 @@ static void program_open(
 		"%s; give the path of a program, like ./pads.py, and make it "
 		"executable (chmod +x)",
 		strerror(error));
-	driver_refuse(setup, "program", command_of(p), why);
+	driver_refuse(setup, setting, command_of(p), why);
+}
+
+static void program_open(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	open_command(self, setup, "program", now);
+}
+
+/* A device obeys the computer that has connected last. So the pad program must
+ * not start while another controller may be in service. */
+static bool program_open_to_watch(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	struct program *p = self;
+
+	p->stops_itself = options_text(setup->options, "program-watch") == NULL;
+	if (p->stops_itself && setup->is_shared)
+		return false;
+	open_command(
+		p, setup, p->stops_itself ? "program" : "program-watch", now);
+	return true;
+}
+
+/* Measure all pads again, because only a state that follows `resume` can count
+ * as the result of an earlier order. */
+static bool program_enter_service(void *self, const struct driver_setup *setup)
+{
+	struct program *p = self;
+
+	if (!p->stops_itself || setup->was_replaced)
+		return false;
+	for (size_t i = 0; i < p->setup.pad_count; i++) {
+		struct program_pad *pad = &p->pads[i];
+
+		if (strcmp(p->setup.pads[i], setup->pads[i]) != 0)
+			return false;
+		*pad = (struct program_pad){.pressed_at = pad->pressed_at};
+	}
+	p->setup = *setup;
+	p->stops_itself = false;
+	return true;
 }
 
 static void program_add_pads(
@@ -660,14 +717,14 @@ static enum err program_abort(void *self, size_t index)
 	return state.is == PAD_UNKNOWN ? ERR_UNREACHABLE : ERR_OK;
 }
 
-/* There is no open_to_watch. A device obeys the computer that has connected
- * last, so a start without the lease could take it from the one in service. */
 const struct driver driver_program = {
 	.name = "program",
 	.size = sizeof(struct program),
 	.settings = settings,
 	.settle_ms = SETTLE_MS,
 	.open = program_open,
+	.open_to_watch = program_open_to_watch,
+	.enter_service = program_enter_service,
 	.end = program_end,
 	.add_pads = program_add_pads,
 	.poll = program_poll,

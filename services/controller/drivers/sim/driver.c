@@ -35,6 +35,7 @@ struct sim {
 	int changes_fd; /* readable after a write to the file; -1: none */
 	time_ms now;
 	struct driver_setup setup;
+	bool only_watches;
 	bool forgets;     /* the setting sim-forget */
 	size_t pad_count; /* the first pads of the setup, which the world has */
 	int pads[PERCH_PADS_MAX]; /* indices of the port's pads in world.pads */
@@ -263,13 +264,22 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 	bool is_read = lock_world(sim);
 	if (is_read)
 		find_pads(sim);
-	sim->forgets = options_flag(setup->options, "sim-forget");
+	sim->forgets = !sim->only_watches &&
+		       options_flag(setup->options, "sim-forget");
 	if (is_read && sim->forgets)
 		world_forget(&sim->image.world, setup->port, now);
 	if (!is_read || !unlock_world(sim) || sim->pad_count == 0)
 		driver_refuse(setup, "sim-world", path,
 			"the file is from another release, or has too many "
 			"pads; remove it");
+}
+
+static bool sim_open_to_watch(
+	void *self, const struct driver_setup *setup, time_ms now)
+{
+	((struct sim *)self)->only_watches = true;
+	sim_open(self, setup, now);
+	return true;
 }
 
 /* The next poll adds them to the world. */
@@ -335,7 +345,7 @@ static void sim_poll(void *self, time_ms now)
 	struct inotify_event change;
 	while (read(sim->changes_fd, &change, sizeof(change)) > 0)
 		continue;
-	bool good = lock_world(sim);
+	bool good = !sim->only_watches && lock_world(sim);
 
 	sim->now = now;
 	if (good) {
@@ -474,6 +484,7 @@ const struct driver driver_sim = {
 	.size = sizeof(struct sim),
 	.settings = settings,
 	.open = sim_open,
+	.open_to_watch = sim_open_to_watch,
 	.end = sim_end,
 	.add_pads = sim_add_pads,
 	.poll = sim_poll,
