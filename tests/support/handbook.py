@@ -71,7 +71,7 @@ class Machines:
     shell(machine, command), which returns (exit code, stdout, stderr)."""
 
     def __init__(self, base):
-        self.base, self.keys = base, {}
+        self.base, self.keys, self.is_restored = base, {}, False
 
     def note_keys(self, machine):
         """A key has the name of its machine, or on desk that of its file."""
@@ -99,7 +99,10 @@ class Machines:
 
         code, out, err = self.shell(machine, command)
         self.note_keys(machine)
-        if expected == ["outcome unknown: ..."]:
+        self.is_restored |= "perch-node restore" in command
+        if self.is_restored and "perch-wallet statement" in command:
+            assert code == 3 and "restored from a backup" in err, out + err
+        elif expected == ["outcome unknown: ..."]:
             assert code == 3 and "outcome unknown" in err, out + err
         elif "set-time" not in words or "no_jump" not in out:  # no clock was wrong here
             is_refused = bool(expected) and expected[0].startswith("refused")

@@ -54,6 +54,14 @@ static enum refusal check_point(const struct naive *naive, bool by_authority,
 					       point, 100) < 100)
 			return REFUSAL_POSITION_TAKEN;
 	}
+	for (size_t i = 0; i < NAIVE_PORTS * NAIVE_PADS; i++) {
+		if (naive->protocol.version >= 4 &&
+			i / NAIVE_PADS != where->port &&
+			distance_cm(
+				&naive->pads[i / NAIVE_PADS][i % NAIVE_PADS],
+				point, 1000) < 1000)
+			return REFUSAL_POSITION_TAKEN;
+	}
 	if (!by_authority &&
 		naive_has_neighbour(naive, where->port, point, 50000))
 		return REFUSAL_POSITION_TAKEN;

@@ -1,5 +1,6 @@
 /* contract/ops/set_pad_position.c -- `set_pad_position`: state where a pad is.
  */
+#include "contract/rule_changes.h"
 #include "contract/state/location.h"
 #include "contract/state/lock.h"
 #include "contract/state/mark.h"
@@ -7,21 +8,45 @@
 #include "contract/state/restriction.h"
 #include "gen/operations.h"
 
-/* Refuse a point that is too near to a pad of this port, other than `moved`. */
+/* Refuse a point that is nearer than `cm` to a pad of this port, other than
+ * `moved`. */
 static enum refusal check_pads(struct op_context *context,
 	const struct port *port, const struct pad *moved,
-	struct earth_point point)
+	struct earth_point point, uint32_t cm)
 {
 	for (size_t i = 0; i < port->pad_count; i++) {
 		const struct pad *pad = &port->pads[i];
 
 		work_add(context->state, WORK_SCAN);
 		if (pad != moved && pad->position.is_known &&
-			earth_is_within(point, EARTH_POINT(&pad->position),
-				PAD_TO_PAD_CM_MIN - 1)) {
+			earth_is_within(
+				point, EARTH_POINT(&pad->position), cm - 1)) {
 			location_write_pad(context, port, pad);
 			return REFUSAL_POSITION_TAKEN;
 		}
+	}
+	return REFUSAL_GRANTED;
+}
+
+/* A controller keeps close pads of its own port from having orders at the same
+ * time, but does not know the orders of another port. */
+static enum refusal check_foreign_pads(struct op_context *context,
+	const struct port *own, struct earth_point point)
+{
+	const struct state *state = context->state;
+
+	if (!rule_active(state, RULE_PADS_APART))
+		return REFUSAL_GRANTED;
+
+	for (uint32_t i = 0; i < state->port_count; i++) {
+		const struct port *port = &state->ports[i];
+
+		work_add(state, WORK_SCAN);
+		if (port != own && port->is_located &&
+			earth_is_within(point, EARTH_POINT(port),
+				PAD_TO_FOREIGN_PORT_CM))
+			RETURN_IF_REFUSED(check_pads(context, port, NULL, point,
+				PAD_TO_FOREIGN_PAD_CM));
 	}
 	return REFUSAL_GRANTED;
 }
@@ -34,9 +59,11 @@ static enum refusal check_point(struct op_context *context,
 		return REFUSAL_NO_LOCATION;
 	if (!earth_is_within(point, EARTH_POINT(port), PAD_TO_PORT_CM_MAX))
 		return REFUSAL_FAR_FROM_PORT;
-	RETURN_IF_REFUSED(check_pads(context, port, pad, point));
-	return location_check_others(
-		context, port, point, PAD_TO_FOREIGN_PORT_CM);
+	RETURN_IF_REFUSED(
+		check_pads(context, port, pad, point, PAD_TO_PAD_CM_MIN));
+	RETURN_IF_REFUSED(location_check_others(
+		context, port, point, PAD_TO_FOREIGN_PORT_CM));
+	return check_foreign_pads(context, port, point);
 }
 
 /* True if the pad's lock keeps the signer from changing the position. A

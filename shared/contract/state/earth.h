@@ -18,6 +18,7 @@ enum {
 	 * catches that mistake. */
 	PAD_TO_PORT_CM_MAX = 40000,
 	PAD_TO_PAD_CM_MIN = 100,
+	PAD_TO_FOREIGN_PAD_CM = 1000,
 	/* A wallet takes a landing near a pad for a landing on that pad, and
 	 * refuses a mission that is low above one. So a port keeps its pads and
 	 * its own area 100 m from the area of each other port. */

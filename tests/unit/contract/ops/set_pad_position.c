@@ -189,6 +189,18 @@ TEST(only_the_authority_puts_a_pad_beside_another_port)
 		REFUSAL_POSITION_TAKEN);
 }
 
+TEST(nobody_puts_a_pad_beside_the_pad_of_another_port)
+{
+	locate_east();
+	GRANT(put_pad(TOWER, "east", "a", 0));
+	GRANT(put_port(AUTHORITY, "west", 200));
+
+	assert_int_equal(put_pad(AUTHORITY, "west", "b", 9.8),
+		test_protocol() >= 4 ? REFUSAL_POSITION_TAKEN
+				     : REFUSAL_GRANTED);
+	GRANT(put_pad(AUTHORITY, "west", "b", 10.2));
+}
+
 /* A port that has moved there before the upgrade gains no pad by that. */
 TEST(a_port_can_move_beside_another_one_before_version_3)
 {
