@@ -133,23 +133,24 @@ static void note_waiver(struct archive *archive,
 }
 
 /* A waiver is applied when its lines are read, because a backup can bring their
- * blocks after that of the waiver. */
-static void apply_waiver(const struct archive *archive,
+ * blocks after that of the waiver. Return false if the line is no delay's fee.
+ */
+static bool apply_waiver(const struct archive *archive,
 	const uint8_t line[CHARGE_KEY_BYTES], struct charge *charge)
 {
 	uint64_t number = big_get64(line + NAME_KEY_BYTES);
 	uint8_t key[CHARGE_KEY_BYTES];
 
 	if (charge->reason == DUE_OPEN || charge->state >= RESERVATION_RELEASED)
-		return;
+		return false;
 	uint64_t agreed = read_note(archive, note_key(key, 'd', line, number));
 	if (agreed == 0)
-		return;
+		return false;
 
 	uint64_t window = number >> 8;
 	if (window < read_note(archive, note_key(key, 'i', line, agreed))) {
 		if (charge->price == 0) /* free, or disputed already */
-			return;
+			return true;
 		charge->reason = DUE_INTERRUPTED;
 		charge->limit = charge->price;
 		charge->price = 0;
@@ -160,6 +161,31 @@ static void apply_waiver(const struct archive *archive,
 		charge->reason = DUE_TAKEN_AWAY;
 		charge->price = 0;
 	}
+	return true;
+}
+
+/* True if the last line of this line's reservation is open. The search gallops,
+ * because an operator can move a reservation very often. */
+static bool ends_open(
+	const struct archive *archive, const uint8_t line[CHARGE_KEY_BYTES])
+{
+	uint8_t key[CHARGE_KEY_BYTES];
+	uint64_t number = big_get64(line + NAME_KEY_BYTES);
+	struct charge last;
+
+	for (uint64_t step = 1; step > 0;) {
+		struct view next = archive_next_key(
+			archive, note_key(key, 'c', line, number + step));
+		bool is_found = next.size == CHARGE_KEY_BYTES &&
+				memcmp(next.data, line, NAME_KEY_BYTES) == 0;
+
+		if (is_found)
+			number = big_get64(next.data + NAME_KEY_BYTES);
+		step = is_found ? 2 * step : step / 2;
+	}
+	return read_line(archive, note_key(key, 'c', line, number), &last) !=
+		       0 &&
+	       last.reason == DUE_OPEN;
 }
 
 /* ---- reading blocks ---- */
@@ -352,17 +378,28 @@ static bool read_listed(const struct archive *archive,
 	memcpy(key + 1, place + 8, sizeof(key) - 1);
 	if (read_line(archive, view_of(key, sizeof(key)), out) == 0)
 		return false;
-	apply_waiver(archive, key, out);
-	if (out->reason != DUE_OPEN)
-		return out->reason != DUE_IN_TIME ||
-		       out->state >= RESERVATION_RELEASED;
+	bool is_delay = apply_waiver(archive, key, out);
+	if (out->reason == DUE_IN_TIME)
+		return out->state >= RESERVATION_RELEASED;
+	if (out->reason != DUE_OPEN && !is_delay)
+		return true;
+
+	/* Others can waive the fee of a delay until its reservation ends. */
+	bool is_live = state_reservation(state, &out->reservation, &live) &&
+		       live.height == big_get64(key + 1 + ID_SIZE);
+	if (is_delay && !is_live && !ends_open(archive, key))
+		return true;
+	if (due_is_disputed((enum due_reason)out->reason))
+		out->price = out->limit;
+	out->reason = DUE_OPEN;
 
 	/* A block that the archive lacks may have settled it. */
-	bool is_live =
-		state_reservation(state, &out->reservation, &live) &&
-		live.height == big_get64(key + 1 + ID_SIZE) &&
-		live.terms_count > 0 &&
-		live.terms[0].window == big_get64(key + NAME_KEY_BYTES) >> 8;
+	is_live =
+		is_live &&
+		(is_delay ||
+			(live.terms_count > 0 &&
+				live.terms[0].window ==
+					big_get64(key + NAME_KEY_BYTES) >> 8));
 	out->state = is_live ? live.state : RESERVATION_NONE;
 	return true;
 }

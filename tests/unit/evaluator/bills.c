@@ -20,6 +20,8 @@
 static struct archive *archive;
 static struct id take_off_id, landing_id;
 static const char *aircraft;
+static struct hash settled[STATEMENT_CHARGES_MAX]; /* lines that are not open */
+static size_t settled_count;
 
 struct pad_name {
 	char port[33], pad[33];
@@ -369,6 +371,43 @@ static void read_event(const char *text)
 	}
 }
 
+static const struct statement *statement_now(void)
+{
+	static struct statement part;
+	struct statement_query query = {
+		.wallet = view_of(&keys_of(ALICE)->key, KEY_SIZE),
+		.month = 202311};
+	uint8_t next[CHARGES_NEXT_BYTES];
+
+	charges_list(archive, f->memory.state, &query, &part, next);
+	return &part;
+}
+
+/* A port invoices a line as soon as it is not open, so it must never change. */
+static void check_settled_lines(void)
+{
+	const struct statement *part = statement_now();
+	struct hash now[STATEMENT_CHARGES_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < part->charges_count; i++) {
+		uint8_t bytes[CHARGE_BYTES_MAX];
+
+		if (part->charges[i].reason != DUE_OPEN)
+			now[count++] = hash_bytes(view_of(
+				bytes, charge_encode(bytes, sizeof(bytes),
+					       &part->charges[i])));
+	}
+
+	for (size_t i = 0; i < settled_count; i++) {
+		if (memmem(now, count * sizeof(*now), &settled[i],
+			    sizeof(*now)) == NULL)
+			fail_msg("%s: a settled line has changed", event.text);
+	}
+	memcpy(settled, now, count * sizeof(*now));
+	settled_count = count;
+}
+
 static void run_event(const char *text)
 {
 	wait_until(time_of(text));
@@ -379,6 +418,7 @@ static void run_event(const char *text)
 		if (found != NULL) {
 			event.argument = found + strlen(events[i].phrase);
 			events[i].run();
+			check_settled_lines();
 			return;
 		}
 	}
@@ -401,16 +441,11 @@ static const char *run_events(const char *text)
 
 static void print_statement(FILE *out, bool has_total)
 {
-	static struct statement part;
-	struct statement_query query = {
-		.wallet = view_of(&keys_of(ALICE)->key, KEY_SIZE),
-		.month = 202311};
-	uint8_t next[CHARGES_NEXT_BYTES];
+	const struct statement *part = statement_now();
 	int total = 0;
 
-	charges_list(archive, f->memory.state, &query, &part, next);
-	for (size_t i = 0; i < part.charges_count; i++) {
-		const struct charge *line = &part.charges[i];
+	for (size_t i = 0; i < part->charges_count; i++) {
+		const struct charge *line = &part->charges[i];
 		struct perch_charge charge = {.price = line->price,
 			.limit = line->limit,
 			.state = (unsigned)line->state,
@@ -468,9 +503,11 @@ static bool is_true(const char *prices, const char *example)
 
 	assert_true(out != NULL && strlen(example) < sizeof(shown));
 	open_ports();
+	settled_count = 0;
 	run_events(prices);
 	read_statement(shown, run_events(example));
 	wait_until(WEDNESDAY + DAY);
+	check_settled_lines();
 	print_statement(out, strstr(shown, "total") != NULL);
 
 	fclose(out);

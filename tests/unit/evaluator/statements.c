@@ -500,3 +500,51 @@ TEST(a_part_of_a_statement_reads_a_limited_number_of_lines)
 	remove_top();
 	ledger_close();
 }
+
+/* The block that has ended the reservation may have waived the fee. */
+TEST(the_fee_of_a_delay_is_unknown_until_the_archive_has_the_last_line)
+{
+	static struct transitions changes = {.due_count = 1};
+	static struct statement part;
+	struct statement_query query = {.port = view_text(places[0].port)};
+	struct due *due = changes.dues;
+	uint8_t next[CHARGES_NEXT_BYTES];
+	char why[WHY_MAX];
+
+	ledger_open();
+	make_top();
+	assert_int_equal(archive_open(&world.archive, top, why), ERR_OK);
+	begin_block(T0 + SECOND);
+	struct local_date date = state_local_date(f->memory.state, 0, T0);
+	query.month = (uint64_t)(date.year * 100 + date.month);
+
+	*due = (struct due){.reason = DUE_GIVEN_BACK,
+		.waiver = DUE_WAIVABLE,
+		.agreed = T0,
+		.start = T0,
+		.amount = 700,
+		.pad = "a",
+		.state = RESERVATION_CONFIRMED};
+	snprintf(due->port, sizeof(due->port), "%s", places[0].port);
+	for (; due->window < 10; due->window++)
+		charges_add_lines(
+			world.archive, f->memory.state, &changes, NULL);
+
+	due->waiver = DUE_FINAL;
+	for (int has_ended = 0; has_ended < 2; has_ended++) {
+		due->reason = has_ended ? DUE_USED : DUE_OPEN;
+		charges_add_lines(
+			world.archive, f->memory.state, &changes, NULL);
+		charges_list(
+			world.archive, f->memory.state, &query, &part, next);
+		assert_int_equal(part.charges[0].price, 700);
+		assert_int_equal(part.charges[0].reason,
+			has_ended ? DUE_GIVEN_BACK : DUE_OPEN);
+		assert_int_equal(part.charges[0].state,
+			has_ended ? RESERVATION_CONFIRMED : RESERVATION_NONE);
+	}
+
+	archive_close(&world.archive);
+	remove_top();
+	ledger_close();
+}
