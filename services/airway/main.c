@@ -84,10 +84,11 @@ static struct setting settings[] = {
 		"every flight begins and ends at a port of the ledger, so a "
 		"single end of up to 15 minutes is a round trip"},
 	{"max-untold", "AMOUNT",
-		"highest amount that is signed without telling the caller: an "
-		"hour of overstay, a booking's alternate, or a window whose "
-		"price it has not asked for (default: 100000)",
-		"100000"},
+		"highest amount in yen that is signed without a quote to the "
+		"caller: a window whose price it has not asked for, an hour of "
+		"overstay above the quoted rate, or a booking's alternate "
+		"(default: 0)",
+		"0"},
 	{"api-key", "HASH",
 		"SHA-256 of the header ASSET-API-Key, as hex; without it, "
 		"publicDataExtract is refused"},

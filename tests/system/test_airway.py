@@ -437,6 +437,11 @@ PORT = {
 }
 
 
+def ask_price(caller, port, start, end):
+    window = {"effectiveStartTime": at(start), "effectiveEndTime": at(end)}
+    caller.ok("GET", "/price/info/resourcePriceList", resourceId=port, **window)
+
+
 def test_describes_ports(cluster, service):
     alice, bob = Caller(service, "alice"), Caller(service, "bob")
     new = {
@@ -507,6 +512,7 @@ def test_describes_ports(cluster, service):
     alice.refused(400, "PUT", "/info", {"dronePortId": NEW_PORT})
     bob.refused(400, "POST", "/reserve", {"data": [element(NEW_PORT, 0)]})
     alice.ok("POST", "/info", {**new, "dronePortId": NEW_PORT})
+    ask_price(bob, NEW_PORT, 250, 255)
     made = bob.book(element(NEW_PORT, 250))
     assert bob.listed(dronePortId=NEW_PORT) == made
     assert list(timetable(cluster, "chichibu")) == made
@@ -815,7 +821,9 @@ def test_rules_and_prices(cluster, service):
     assert "(port_rule). Rule works: Closed for works. Next free slots: " + at(5060) in text, text
     text = Caller(service, "alice", Accept_Language="ja").refused(409, *request)
     assert "規則 works: 工事中です" in text, text
-    [made] = alice.book(element("kansai", 5060))
+    assert "(price)" in alice.refused(409, "POST", "/reserve", {"data": [element("kansai", 5060)]})
+    ask_price(alice, "kansai", 5060, 5075)
+    [made] = alice.book(element("kansai", 5060, reservationTimeTo=at(5075)))
     change = {"dronePortReservationId": made, "reservationTimeTo": at(5070)}
     alice.ok("PUT", "/reserve", change)
     text = alice.refused(409, "PUT", "/reserve", {**change, "reservationTimeFrom": at(5055)})

@@ -242,7 +242,9 @@ def test_a_rented_aircraft(cluster, service):
 def charged(cluster, port, start, minutes, *more):
     """Return the price in the receipt of a reservation of Bob."""
     [receipt] = cluster.wallet(
-        "bob", f"reserve --port {port} --pad A --from {at(start)} --for {minutes}m", *more
+        "bob",
+        f"reserve --port {port} --pad A --from {at(start)} --for {minutes}m --max-price 100000",
+        *more,
     )["receipts"]
     cluster.wallet("bob", f"cancel {receipt['reservation']}")
     return receipt.get("price", 0)
@@ -385,7 +387,8 @@ def test_a_booking_costs_what_was_told(cluster, service):
 def test_an_alternate_does_not_set_its_price_freely(cluster, service):
     """A booking of the company's desk can have an alternate. The caller is never
     told that port's price, but a move signs it again."""
-    bob = Caller(service, "bob")
+    generous = Service(cluster, "generous", "--max-untold", "100000")
+    bob = Caller(generous, "bob")
     price = "set-price", "--port", "naha", "--name", "fee"
     before = set(timetable(cluster, "kansai"))
     cluster.wallet("bob", f"reserve --port kansai --pad A --from {at(12900)} --alternate naha/A")
@@ -401,9 +404,14 @@ def test_an_alternate_does_not_set_its_price_freely(cluster, service):
         text = bob.refused(409, "PUT", "/reserve", move)
         assert "--max-untold" in text, text
     cluster.wallet("naha", *price, "--price", "700", "--currency", "JPY")
-    bob.ok("PUT", "/reserve", move)
+    unquoted = "POST", "/reserve", {"data": [element("naha", 12900)]}
+    for request in ("PUT", "/reserve", move), unquoted:
+        assert "--max-untold" in Caller(service, "bob").refused(409, *request), "the default"
+        bob.ok(*request)
+    generous.stop()
 
     # What the desk has agreed to is no obstacle.
+    bob = Caller(service, "bob")
     cluster.wallet("naha", *price, "--price", "200000")
     before = set(timetable(cluster, "kansai"))
     cluster.wallet(

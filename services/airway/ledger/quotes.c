@@ -185,22 +185,50 @@ static bool may_sign_alternate(const struct quoted_tx *self, size_t index,
 	       quote->alternate_hourly <= untold && is_yen(currency);
 }
 
-/* The caller is told no rate of an overstay, and without an answer no price, so
- * --max-untold limits both. A reservation that the service moves by itself must
- * not become dearer. */
+/* True if an `amend` keeps the agreed terms, and adds nothing to the bill. */
+static bool is_paid_already(const struct quoted_tx *self, size_t index,
+	const struct perch_outcome *quote)
+{
+	struct record_reservation record;
+
+	return read_amended(self, index, &record) &&
+	       !is_dearer(self, index, quote) &&
+	       quote->price + quote->forfeit <=
+		       record.terms->due + record.terms->added;
+}
+
+/* The API cannot express the rate of an overstay. A caller that accepts a
+ * window's price accepts as much for as long again, or for an hour. */
+static bool has_implied_hourly(const struct perch_outcome *quote)
+{
+	time_ms minutes = (quote->end - quote->start) / LOCAL_MINUTE_MS;
+
+	return quote->hourly <= quote->price ||
+	       quote->hourly * (uint64_t)(minutes > 1 ? minutes : 1) <=
+		       quote->price * 60;
+}
+
+/* --max-untold limits each amount that the caller has not been quoted. A
+ * reservation that the service moves by itself must not become more expensive.
+ */
 static bool may_sign(
 	struct quoted_tx *self, size_t index, const struct perch_outcome *quote)
 {
 	uint64_t untold = self->request->airway->max_untold, sum = 0;
+	bool is_paid = is_paid_already(self, index, quote);
 	struct promise promise;
 
-	if (quote->hourly > untold || !may_sign_currency(self, index, quote) ||
+	if (!may_sign_currency(self, index, quote) ||
 		!may_sign_alternate(self, index, quote) ||
 		!find_promise(self->request, quote, &promise))
 		return false;
 	if (promise.number == 0)
-		return quote->price <= untold &&
-		       (self->may_amend || !is_dearer(self, index, quote));
+		return is_paid ||
+		       (quote->price <= untold && quote->hourly <= untold &&
+			       (self->may_amend ||
+				       !is_dearer(self, index, quote)));
+	if (!is_paid && quote->hourly > untold && !has_implied_hourly(quote))
+		return false;
 
 	/* Both halves of a round trip share one answer. */
 	self->promises[index] = promise.number;
