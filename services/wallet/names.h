@@ -25,8 +25,5 @@ const struct genesis *names_genesis(const struct wallet *wallet);
  * large. */
 enum { NAMES_MS = 2000 };
 const struct state *names_state(const struct wallet *wallet);
-/* The same, but NULL unless it has the nodes' last final block. Other requests
- * may follow this call. */
-const struct state *names_current_state(const struct wallet *wallet);
 
 #endif

@@ -1,6 +1,6 @@
 /* wallet/names_state.c -- get the ledger's state from the nodes, which answer
- * no query for names. This happens once at most: for the quota of an import, or
- * after a refusal if no evaluator answers.
+ * no query for names. This happens once at most, after a refusal, and only if
+ * no evaluator answers.
  */
 #include "names.h"
 
@@ -10,8 +10,6 @@
 
 /* A hint is not worth the download of a larger state. */
 enum { STATE_BYTES_MAX = 4 << 20 };
-
-static bool is_current; /* the fetched state has the last final block */
 
 const struct genesis *names_genesis(const struct wallet *wallet)
 {
@@ -115,7 +113,6 @@ static const struct state *fetch_state(const struct wallet *wallet)
 		    wallet->client, (size_t)event.node, &replay, until) ||
 		!execute_blocks(wallet->client, &replay, height, until))
 		return NULL;
-	is_current = chain_tip(replay.chain).height >= height;
 	return replay.state;
 }
 
@@ -128,32 +125,4 @@ const struct state *names_state(const struct wallet *wallet)
 		state = fetch_state(wallet);
 	is_fetched = true;
 	return state;
-}
-
-/* Wait for the answers to an abandoned download. perch_wait refuses until its
- * request is the only one. */
-static void drain(struct perch *client)
-{
-	struct perch_event event = {.type = PERCH_EVENT_NONE};
-	uint64_t request;
-
-	if (perch_ask_head(client, false, &request) != PERCH_OK)
-		return;
-	while (event.type != PERCH_EVENT_WAKE) {
-		enum perch_err err = perch_wait(client, request, &event);
-
-		if (err == PERCH_ERR_IN_USE)
-			perch_next(client, &event, -1);
-		else if (err != PERCH_ERR_NOT_FOUND ||
-			 perch_ask_head(client, false, &request) != PERCH_OK)
-			return;
-	}
-}
-
-const struct state *names_current_state(const struct wallet *wallet)
-{
-	const struct state *state = names_state(wallet);
-
-	drain(wallet->client);
-	return is_current ? state : NULL;
 }

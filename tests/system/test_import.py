@@ -10,6 +10,7 @@ import pytest
 
 from cluster import Cluster
 from legs import CAP, DAY, answer, at, book, expect_stop, set_kansai
+from lying_evaluator import LyingEvaluator
 from signer import Signer
 from web_client import Web, get
 
@@ -112,7 +113,7 @@ def test_every_conflict_has_its_row_and_column(cluster):
     day = schedule(cluster, "JA4 nowhere 9.30 kansai/Z 10:00", "JA4 羽田 10:30 kansai 11:00")
     assert mistakes(run(cluster, *day, code=1)) == ["2 departure", "2 from", "2 to_pad", "3 from"]
 
-    cluster.wallet("bob", f"reserve --port=kansai --pad=A --from {at('14:30')}")
+    cluster.wallet("bob", f"reserve --port=kansai --pad=A --from {at('14:30')}", *CAP)
     day = schedule(
         cluster,
         "JA4 haneda 14:00 kansai/A 14:15",
@@ -170,10 +171,7 @@ def test_the_limit_covers_prices_that_earlier_rows_raise(cluster):
 
 def test_the_quota_must_cover_the_file(cluster):
     def refuses(day, row, needed):
-        began = time.monotonic()
         first = run(cluster, *day, party="small", code=1)
-        if "imported" in first and time.monotonic() - began > 2:
-            pytest.skip("the machine is too slow to download the state in 2 s")
         assert mistakes(first) == [f"{row} "]
         assert f"of {needed}; the authority" in first["mistake"][0]["text"]
 
@@ -186,8 +184,33 @@ def test_the_quota_must_cover_the_file(cluster):
     legs = "JA8 haneda 17:00 haneda 17:15", "JA8 haneda 18:30 haneda 18:45"
     day = schedule(cluster, *legs, "JA9 haneda 22:30 haneda 22:45")
     refuses(day, 4, 7)
+
+    def withhold(name, _):
+        return name == "party_query" and "simulate_query" in dict(lying.heard) and "length"
+
+    with LyingEvaluator(cluster, ask=withhold) as lying:
+        assert "imported" not in run(cluster, *day, *lying.option, party="small", code=3)
     cluster.wallet("authority", f"set-party --party {key} --quota=7")
     assert rows(run(cluster, *day, party="small"), "imported") == [2, 3, 4]
+
+
+def test_a_flight_that_was_moved_in_a_gap_is_not_booked_again(cluster):
+    date = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 20 * 86400))
+    day = schedule(cluster, "JG1 haneda 21:00 haneda 21:15", day=date)
+    (made,) = run(cluster, *day)["imported"]
+    take_off = cluster.wallet("alice", "status", made["id"])["receipts"][0]["reservation"]
+    height = run(cluster, "delay", take_off, "--by=12h")["granted"][0]["height"]
+
+    def lose_blocks(name, fields):
+        if name == "history":
+            fields["transitions"] = [
+                row for row in fields["transitions"] if row["height"] >= height
+            ]
+            fields["gaps"] = [{"first": 1, "last": height - 1, "from": 0, "until": 1}]
+
+    with LyingEvaluator(cluster, lose_blocks) as lying:
+        again = run(cluster, *day, *lying.option)
+    assert "imported" not in again and rows(again, "warning") == [2], again
 
 
 def test_a_held_landing_counts_once(cluster):
@@ -203,7 +226,7 @@ def test_closed_nights_are_found_after_the_coming_week(cluster):
     hours = "kansai", "set-hours --port=kansai"
     cluster.wallet(*hours, "--open=Mo-Su 07:00-19:00")
     day = time.strftime("%F", time.gmtime(time.time() + 10 * 86400))
-    cluster.wallet("bob", f"reserve --port=kansai --pad=B --from {day}T18:00:00Z")
+    cluster.wallet("bob", f"reserve --port=kansai --pad=B --from {day}T18:00:00Z", *CAP)
     legs = "JE1 haneda 17:00 kansai 17:15", "JE1 kansai 32:00 haneda 32:15"
     planned = run(cluster, *schedule(cluster, *legs, day=day), "--dry-run")
     assert planned["total"][0]["price"] == 100

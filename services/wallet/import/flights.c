@@ -77,9 +77,9 @@ static void report_refusals(struct flight_import *self, size_t flight)
 
 static void check_quota(struct flight_import *self)
 {
-	struct quota_need need;
+	struct quota_need need = self->planning.quota;
 
-	if (planning_fits_quota(&self->planning, &need))
+	if (need.needed <= need.quota)
 		return;
 	(void)flights_select_row(self, need.flight);
 	sheet_mistake(&self->import.sheet, SHEET_NO_COLUMN,
@@ -220,11 +220,6 @@ void flights_report(struct flight_import *self)
 	struct import *import = &self->import;
 
 	(void)flights_select_row(self, 0);
-	if (self->planning.fetch.has_gaps)
-		import_warn(import,
-			wallet_localize(import->wallet,
-				"the evaluator lacks old blocks, so a flight "
-				"that was moved in them counts as new"));
 	report_flight(self, PLAN_NO_FLIGHT);
 	for (size_t i = 0; i < self->planning.plan.flight_count; i++)
 		report_flight(self, i);

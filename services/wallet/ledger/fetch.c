@@ -162,7 +162,7 @@ void fetch_restart(struct fetcher *self)
 {
 	plan_facts_free(&self->facts);
 	self->facts = plan_facts_new();
-	self->has_gaps = self->has_aircraft = false;
+	self->has_aircraft = false;
 	for (struct fetched_port *at = self->ports; at != NULL; at = at->next)
 		(void)read_port(self, at, at->port.record.name);
 }
@@ -268,13 +268,21 @@ static void read_reservation(struct fetcher *self, const struct perch_id *id)
 		add_own(self, &found);
 }
 
+/* A gap since the booking can hide a move. The planner then gets no history, so
+ * that it does not book the flight again. */
 static void read_history(struct fetcher *self, const struct perch_id *id)
 {
 	struct history_reader history = {.reservation = id};
 	const struct perch_transition *change;
 
-	while ((change = history_next(self->wallet, &history)) != NULL)
-		plan_add_change(self->facts, change);
+	while ((change = history_next(self->wallet, &history)) != NULL) {
+		const struct perch_history *page = history.event.history;
+
+		if (page->gaps_count == 0 ||
+			page->gaps[page->gaps_count - 1].last <
+				change->reservation.height)
+			plan_add_change(self->facts, change);
+	}
 	self->has_failed |= history.event.type != PERCH_EVENT_HISTORY;
 }
 
@@ -293,7 +301,6 @@ static void take_page(struct fetcher *self, struct live_lines *live,
 	live->all = reallocarray(live->all,
 		live->count + page->flights_count + 1, sizeof(*live->all));
 	CHECK(live->all != NULL);
-	self->has_gaps |= page->gaps_count > 0;
 
 	for (size_t i = 0; i < page->flights_count; i++) {
 		const struct perch_logged_flight *line = &page->flights[i];

@@ -35,7 +35,6 @@ struct fetcher {
 	bool has_failed;   /* a query has had no answer */
 	bool has_rules;    /* a port has hours or rules */
 	bool has_aircraft; /* an import has read its aircraft's logs */
-	bool has_gaps;     /* the evaluator lacks old blocks */
 };
 
 void fetch_open(struct fetcher *self, struct wallet *wallet);

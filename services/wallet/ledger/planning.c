@@ -6,9 +6,7 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
-#include "wallet/company.h"
 #include "wallet/lookup.h"
-#include "wallet/names.h"
 #include "wallet/protocol.h"
 #include "wallet/values.h"
 
@@ -307,19 +305,7 @@ bool planning_quote_tx(struct planning *self, size_t tx)
 	return true;
 }
 
-bool planning_quote(struct planning *self)
-{
-	for (size_t tx = 0; tx < self->plan.tx_count; tx++) {
-		if (!planning_quote_tx(self, tx))
-			return false;
-	}
-
-	self->is_too_large = plan_cost(&self->cost, &self->plan,
-				     self->fetch.facts, self->now) != ERR_OK;
-	return !self->is_too_large;
-}
-
-/* ---- the quota ---- */
+/* ---- the quota and the cost ---- */
 
 /* A quota counts each hour that a window has begun. */
 static int64_t pad_hours(const struct plan_window *window)
@@ -338,31 +324,47 @@ static int64_t added_hours(
 	return -pad_hours(&halves[0]) - pad_hours(&halves[1]);
 }
 
-/* No dry run has all transactions, and no query has the quota. So it comes from
- * the ledger's state, if that is small enough. */
-bool planning_fits_quota(const struct planning *self, struct quota_need *out)
+/* No dry run has all transactions, so add up their pad-hours. False: the
+ * evaluator has not reported the quota. */
+static bool count_quota(struct planning *self)
 {
 	const struct plan *plan = &self->plan;
-	const struct state *state =
-		plan->tx_count > 1 ? names_current_state(self->wallet) : NULL;
-	struct perch_key company = company_key(self->wallet);
-	struct record_party party;
-	struct key key;
+	struct quota_need *need = &self->quota;
+	struct perch_event event;
+	uint64_t request;
 
-	memcpy(&key, &company, sizeof(key));
-	if (state == NULL || !state_party(state, &key, &party))
+	*need = (struct quota_need){0};
+	if (plan->tx_count < 2)
 		return true;
+	if (!fetch_await(&self->fetch,
+		    perch_ask_party(self->wallet->client, NULL, &request),
+		    &request, &event))
+		return false;
 
-	int64_t used = (int64_t)party.live;
-	*out = (struct quota_need){(long long)party.quota};
+	int64_t used = event.party->live;
+	need->quota = event.party->quota;
 	for (size_t i = 0; i < plan->step_count; i++) {
 		int64_t added = added_hours(plan, &plan->steps[i]);
 
-		if (out->needed <= out->quota)
-			out->flight = plan->steps[i].flight;
+		if (need->needed <= need->quota)
+			need->flight = plan->steps[i].flight;
 		used += added;
-		if (added > 0 && used > out->needed)
-			out->needed = used;
+		if (added > 0 && used > need->needed)
+			need->needed = used;
 	}
-	return out->needed <= out->quota;
+	return true;
+}
+
+bool planning_quote(struct planning *self)
+{
+	if (!count_quota(self))
+		return false;
+	for (size_t tx = 0; tx < self->plan.tx_count; tx++) {
+		if (!planning_quote_tx(self, tx))
+			return false;
+	}
+
+	self->is_too_large = plan_cost(&self->cost, &self->plan,
+				     self->fetch.facts, self->now) != ERR_OK;
+	return !self->is_too_large;
 }

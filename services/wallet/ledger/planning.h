@@ -41,6 +41,12 @@ struct tried_step {
 	bool is_refused; /* and no earlier transaction can change that */
 };
 
+/* The plan exceeds the company's quota if `needed` is above `quota`. */
+struct quota_need {
+	long long quota, needed; /* pad-hours */
+	size_t flight;           /* the first flight beyond the quota */
+};
+
 /* Set `wallet` and `request`, and zero the rest. */
 struct planning {
 	struct wallet *wallet;
@@ -56,6 +62,7 @@ struct planning {
 	enum port_read_result proof;
 	struct tried_step *tried; /* for each step */
 	struct plan_cost cost;
+	struct quota_need quota;
 
 	struct quotes limits;
 	int64_t leeway; /* the cost may still rise by this amount */
@@ -79,7 +86,7 @@ void planning_close(struct planning *self);
 bool planning_make(struct planning *self);
 /* Make dry runs, and plan again while that avoids a refusal. */
 bool planning_try(struct planning *self);
-/* After that, find the prices and the cost. */
+/* After that, find the prices, the cost and the quota that it needs. */
 bool planning_quote(struct planning *self);
 /* Print why there is no plan, and return the exit code. */
 int planning_fail(const struct planning *self);
@@ -96,13 +103,6 @@ void planning_write(const struct planning *self, struct perch_tx *out,
 struct result planning_simulate(struct planning *self, size_t tx);
 /* Renew the prices of a transaction. False: there is no answer. */
 bool planning_quote_tx(struct planning *self, size_t tx);
-
-struct quota_need {
-	long long quota, needed; /* pad-hours */
-	size_t flight;           /* the first flight beyond the quota */
-};
-/* False if the company's quota is known to end before the last transaction. */
-bool planning_fits_quota(const struct planning *self, struct quota_need *out);
 
 /* ---- signing.c ---- */
 

@@ -102,12 +102,10 @@ static int propose(struct planning *self)
 			return print_refusal(self, tx, step);
 	}
 
-	struct quota_need need;
-	if (self->request.action == PLAN_REPEAT &&
-		!planning_fits_quota(self, &need))
-		return print_quota(self->wallet, &need);
 	if (!planning_quote(self))
 		return planning_fail(self);
+	if (self->quota.needed > self->quota.quota)
+		return print_quota(self->wallet, &self->quota);
 	planning_print(self, true);
 
 	const char *why = planning_agree(self);
