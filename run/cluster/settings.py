@@ -152,9 +152,8 @@ def write_pilots(cluster: Cluster, options: Options) -> None:
     way = ["from = haneda", "to = kansai"] if options.controllers == "dji,iso5491" else []
     habits = ("emergency = 20", "tier = 3")
     for pilot, operator, habit in zip(PILOTS, OPERATORS, habits):
-        write(
-            cluster.conf(pilot), *wallet(cluster, operator), "again = yes", "for = 90s", habit, *way
-        )
+        settings = "again = yes", "for = 90s", "max-price = 10000JPY", habit, *way
+        write(cluster.conf(pilot), *wallet(cluster, operator), *settings)
 
 
 def write_fleets(cluster: Cluster) -> None:

@@ -286,9 +286,10 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
             say("  no booking desk yet: run/verifier.sh builds what it lacks")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
+    limit = " --max-price 1000JPY" if options.command == "demo" else ""
     say(
         f"  {typed('perch-wallet')} reserve --port {min(cluster.ports)} --pad A --from "
-        f"+10m --for 5m --config {shlex.quote(str(cluster.wallet('alice')))}"
+        f"+10m --for 5m{limit} --config {shlex.quote(str(cluster.wallet('alice')))}"
     )
     if cluster.conf("docks").is_file():
         say(

@@ -80,6 +80,10 @@ static struct quotes read_limits(const struct wallet *wallet, bool is_in_air)
 		read_amount(wallet, "--max-price", &self.max_price, &self);
 	self.has_max_hourly =
 		read_amount(wallet, "--max-hourly", &self.max_hourly, &self);
+
+	/* Without a limit or a person to ask, the limit is zero. A dry run
+	 * signs nothing, and is how a script learns a price. */
+	self.has_max_price |= !wallet->is_dry_run && !quotes_would_ask(wallet);
 	return self;
 }
 
@@ -139,6 +143,11 @@ const char *quotes_check_terms(const struct wallet *wallet,
 			"the price is in another currency than your limit; "
 			"give the limit in the port's currency, or without a "
 			"currency if the two ports use different currencies");
+	if (self->has_max_price && sum > self->max_price &&
+		wallet_text(wallet, "max-price") == NULL)
+		return wallet_localize(wallet,
+			"no price limit is set, so nothing has changed; if you "
+			"agree to the price, give it as --max-price");
 	if (self->has_max_price && sum > self->max_price)
 		return wallet_localize(wallet,
 			"the price is above --max-price; raise "
@@ -166,11 +175,9 @@ static const char *check_limits(const struct wallet *wallet,
 	return quotes_check_terms(wallet, self, quote, sum);
 }
 
-/* True if a quote is nowhere worse than one that the user has seen.
- * `has_limit`: the user has named another price, so only the currency counts.
- */
-static bool is_covered(const struct perch_outcome *quote,
-	const struct shown *seen, bool has_limit)
+/* True if a quote has an amount in another currency than the user has seen. */
+static bool changes_currency(
+	const struct perch_outcome *quote, const struct shown *seen)
 {
 	struct shown next = shown_of(quote);
 
@@ -178,16 +185,26 @@ static bool is_covered(const struct perch_outcome *quote,
 		const struct shown_amount *is = &next.amounts[i];
 		const struct shown_amount *was = &seen->amounts[i];
 
-		if (!has_limit &&
-			(is->price > was->price || is->hourly > was->hourly))
-			return false;
 		if (is->price + is->hourly > 0 &&
 			was->price + was->hourly > 0 &&
 			strncmp(is->currency, was->currency, CURRENCY_SIZE) !=
 				0)
-			return false;
+			return true;
 	}
-	return has_limit || next.notice <= seen->notice;
+	return false;
+}
+
+static bool is_worse(
+	const struct perch_outcome *quote, const struct perch_outcome *agreed)
+{
+	struct shown seen = shown_of(agreed);
+
+	return quote->price > agreed->price || quote->hourly > agreed->hourly ||
+	       quote->alternate_price > agreed->alternate_price ||
+	       quote->alternate_hourly > agreed->alternate_hourly ||
+	       quote->notice > agreed->notice ||
+	       quote->forfeit > agreed->forfeit ||
+	       changes_currency(quote, &seen);
 }
 
 /* ---- agreeing ---- */
@@ -198,9 +215,10 @@ bool quotes_would_ask(const struct wallet *wallet)
 	       isatty(STDERR_FILENO);
 }
 
-static bool must_ask(const struct wallet *wallet, const struct quotes *self)
+/* This must not test the terminal again: it may have hung up since. */
+bool quotes_must_ask(const struct wallet *wallet, const struct quotes *self)
 {
-	return !self->has_max_price && quotes_would_ask(wallet);
+	return !self->has_max_price && !wallet->is_dry_run;
 }
 
 bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self)
@@ -224,35 +242,16 @@ bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self)
 	       (strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0);
 }
 
-/* True if a quote is worse than an earlier command has shown, and the user
- * neither is asked nor has named a limit that permits it. */
-static bool exceeds_shown(const struct wallet *wallet,
+/* A limit without a currency is in the currency that an earlier command has
+ * shown. True if the quote has another one. */
+static bool leaves_shown_currency(const struct wallet *wallet,
 	const struct quotes *self, const struct perch_outcome *quote)
 {
 	struct shown seen;
 
-	return !wallet->is_dry_run && !must_ask(wallet, self) &&
-	       !(self->has_max_price && self->currency[0] != '\0') &&
-	       shown_find(wallet, quote, &seen) &&
-	       !is_covered(quote, &seen, self->has_max_price);
-}
-
-/* Warn once if nobody has limited, confirmed or seen a price. */
-static void warn_of_no_limit(const struct wallet *wallet,
-	const struct quotes *self, const struct perch_outcome *quote)
-{
-	static bool has_warned;
-	struct shown seen;
-
-	if (has_warned || self->has_max_price || wallet->is_dry_run ||
-		must_ask(wallet, self) || shown_find(wallet, quote, &seen))
-		return;
-	has_warned = true;
-	fprintf(stderr, "%s: %s\n", wallet->program,
-		wallet_localize(wallet,
-			"warning: signing the port's price without a limit; "
-			"give --max-price, or set max-price in the settings "
-			"file"));
+	return !wallet->is_dry_run && self->has_max_price &&
+	       self->currency[0] == '\0' && shown_find(wallet, quote, &seen) &&
+	       changes_currency(quote, &seen);
 }
 
 /* Agree to the quote of an operation, or return why not. */
@@ -260,44 +259,30 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 	size_t index, const struct perch_outcome *quote)
 {
 	struct perch_outcome *agreed = &self->agreed[index];
-	struct shown seen = shown_of(agreed);
 	bool is_known = strcmp(agreed->port, quote->port) == 0 &&
 			strcmp(agreed->pad, quote->pad) == 0;
 
-	if (agreed->has_quote ||
-		(is_known && (!is_covered(quote, &seen, false) ||
-				     quote->forfeit > agreed->forfeit)))
+	if (agreed->has_quote || (is_known && is_worse(quote, agreed)))
 		return wallet_localize(wallet,
 			"the price or the notice has risen since the "
 			"quote, so nothing has changed; if you agree "
 			"to the new one, run the command again");
 
-	if (exceeds_shown(wallet, self, quote))
-		return wallet_localize(wallet,
-			"the price or the notice has risen since `inquire` or "
-			"--dry-run has shown it, so nothing has changed; if "
-			"you agree to the new one, give it as --max-price, "
-			"with its currency");
-
-	if (self->is_turnaround[index] && quote->price > 0 &&
-		!self->has_max_price && !wallet->is_dry_run &&
-		!must_ask(wallet, self))
-		return wallet_localize(wallet,
-			"holding the pad between two legs has a price, so "
-			"nothing has changed; give --max-price (--dry-run "
-			"shows the price), or --carried-away");
-
 	const char *why = check_limits(wallet, self, index, quote);
 	if (why != NULL)
 		return why;
+	if (leaves_shown_currency(wallet, self, quote))
+		return wallet_localize(wallet,
+			"the currency has changed since `inquire` or --dry-run "
+			"has shown the price, so nothing has changed; if you "
+			"agree, give --max-price with the new currency");
 
-	if (!is_known && (!wallet->json || must_ask(wallet, self)))
+	if (!is_known && (!wallet->json || quotes_must_ask(wallet, self)))
 		quote_print(wallet, stderr, quote);
-	if (!is_known && must_ask(wallet, self) &&
+	if (!is_known && quotes_must_ask(wallet, self) &&
 		!quotes_ask_user(wallet, self))
 		return wallet_localize(wallet, "you have not agreed to the "
 					       "price, so nothing has changed");
-	warn_of_no_limit(wallet, self, quote);
 	*agreed = *quote;
 	return NULL;
 }
@@ -395,7 +380,7 @@ static const char *agree_turnaround(
 	const char *why = agree(wallet, quotes, last, &quote);
 	if (why == NULL && perch_tx_agree(tx, last, &quote) != PERCH_OK)
 		quotes->agreed[last].has_quote = false;
-	if (why != NULL && !wallet->json && !must_ask(wallet, quotes))
+	if (why != NULL && !wallet->json && !quotes_must_ask(wallet, quotes))
 		quote_print(wallet, stderr, &quote);
 	return why;
 }
@@ -450,16 +435,14 @@ static bool try_for_quote(
 	return true;
 }
 
-/* True if the evaluator's quote may be signed. It has no proof, and the signed
- * amounts limit what an overstay or a go-around costs. So the user must see or
- * limit them. Nothing signed limits the forfeit of an `amend`. */
-static bool may_trust(const struct wallet *wallet, const struct quotes *quotes,
-	const struct perch_tx *tx, const struct result *dry_run)
+/* True if the evaluator's quote may be signed. It has no proof, but the user
+ * sees or limits its amounts. Nothing signed limits the forfeit of an `amend`.
+ */
+static bool may_trust(const struct perch_tx *tx, const struct result *dry_run)
 {
 	size_t index = find_quote(dry_run->tx_status);
 
-	return (quotes->has_max_price || must_ask(wallet, quotes)) &&
-	       index < tx->op_count && tx->ops[index].kind != PERCH_OP_AMEND;
+	return index < tx->op_count && tx->ops[index].kind != PERCH_OP_AMEND;
 }
 
 /* Sign the quotes of dry runs, so that the ledger need not refuse for them.
@@ -472,11 +455,11 @@ static bool sign_ahead(struct wallet *wallet, struct quotes *quotes,
 	/* Only a port with a price waits for the evaluator to catch up. */
 	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
 	bool has_price = try_for_quote(wallet, tx, out);
-	bool goes_on = has_price && may_trust(wallet, quotes, tx, out) &&
+	bool goes_on = has_price && may_trust(tx, out) &&
 		       wallet_check_evaluator(wallet);
 	while (goes_on)
 		goes_on = try_for_quote(wallet, tx, out) &&
-			  may_trust(wallet, quotes, tx, out) &&
+			  may_trust(tx, out) &&
 			  sign_quote(wallet, quotes, tx, out);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 

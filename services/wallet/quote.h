@@ -14,7 +14,7 @@
 #define SETTINGS_PRICE                                                         \
 	{"max-price", "AMOUNT",                                                \
 		"pay at most this, like 500 or 500JPY (default: ask on a "     \
-		"terminal, else pay the quote)"},                              \
+		"terminal, else pay nothing)"},                                \
 	{                                                                      \
 		"max-hourly", "AMOUNT",                                        \
 			"pay at most this for an hour of overstay (default: "  \
@@ -37,8 +37,6 @@ struct quotes {
 			   */
 	bool is_in_air;   /* the aircraft cannot wait for a silent evaluator */
 	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
-	/* The wallet has added time, so its price needs a yes or a limit. */
-	bool is_turnaround[QUOTES_MAX];
 	/* Polled during a question, unless NULL. False counts as no. */
 	bool (*may_wait)(void *context);
 	/* Called before each transaction is sent, unless NULL. */
@@ -46,12 +44,15 @@ struct quotes {
 	void *context;
 };
 
-/* Read the limits. Exit if one is malformed. */
+/* Read the limits. Exit if one is malformed. has_max_price is false only if the
+ * user can be asked, and in a dry run. */
 struct quotes quotes_read(const struct wallet *wallet);
 /* The same, but only warn of a wrong limit in the settings file. */
 struct quotes quotes_read_in_air(const struct wallet *wallet);
 /* True if a price without a limit would wait for an answer on the terminal. */
 bool quotes_would_ask(const struct wallet *wallet);
+/* True if no limit applies, so that a price needs the user's answer. */
+bool quotes_must_ask(const struct wallet *wallet, const struct quotes *self);
 /* True if the user answers yes. A signal counts as no, and a line that was
  * typed before the question does not count. */
 bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self);

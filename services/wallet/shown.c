@@ -1,7 +1,7 @@
 /* wallet/shown.c -- keep the quotes that `inquire` and `--dry-run` have shown.
  *
- * A port can raise its price between such a command and the booking, and a
- * script is asked no question. So the quotes are kept in KEY.quotes, beside the
+ * A port can change its currency between such a command and the booking, and a
+ * limit need not name one. So the quotes are kept in KEY.quotes, beside the
  * key file, as an array of struct shown.
  */
 #include "quote.h"
@@ -112,7 +112,7 @@ void shown_keep(const struct wallet *wallet, const struct perch_outcome *quote,
 		fprintf(stderr,
 			wallet_localize(wallet,
 				"%s.quotes: %s, so this quote is not "
-				"kept; book with --max-price\n"),
+				"kept; give --max-price with a currency\n"),
 			wallet_text(wallet, "key"), strerror(errno));
 	if (fd >= 0)
 		close(fd);

@@ -197,7 +197,6 @@ static void try_booking(struct pilot *pilot)
 		/* An aircraft must land, whatever its mission has cost. */
 		.spent = pilot->flight.was_in_air ? 0 : budget_spent(pilot),
 		.is_retry = change->tries > 0,
-		.has_turnaround = tx->op_count > 0,
 		.is_unattended = pilot->aircraft.is_armed,
 		.is_in_air = pilot->flight.was_in_air,
 	};

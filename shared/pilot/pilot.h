@@ -133,10 +133,9 @@ struct pilot_text {
 };
 
 struct pilot_booking {
-	uint64_t spent;      /* the mission has used this much of max_price */
-	bool is_retry;       /* prices of the last try were agreed already */
-	bool has_turnaround; /* the first operation changes the last stay */
-	bool is_unattended;  /* nobody can be asked about a price */
+	uint64_t spent;     /* the mission has used this much of max_price */
+	bool is_retry;      /* prices of the last try were agreed already */
+	bool is_unattended; /* nobody can be asked about a price */
 	bool is_in_air;
 };
 

@@ -22,7 +22,10 @@ def ms(moment):
 
 def reserve(cluster, port, moment, *more, who="alice", code=0):
     return cluster.wallet(
-        who, f"reserve --port {port} --from {moment.isoformat()}", *more, code=code
+        who,
+        f"reserve --port {port} --from {moment.isoformat()} --max-price 100000",
+        *more,
+        code=code,
     )
 
 

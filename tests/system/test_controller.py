@@ -359,7 +359,7 @@ def refused_for_its_destination(cluster):
     cluster.start(
         "inbound",
         BIN / "perch-wallet",
-        *split("fly --json --from kansai --to haneda --flight 2h"),
+        *split("fly --json --from kansai --to haneda --flight 2h --max-price 1000"),
         "--config",
         cluster.wallet_conf("bob"),
     )
@@ -385,7 +385,7 @@ def test_wind_and_curfew():
         cluster.set_conf("haneda", "weather-span = 2s")
         cluster.script("restart", "haneda")  # it must read the rule, not only see it
         out = cluster.dir / "take-off.clearance"
-        flight = "fly", "--from", "haneda", "--to", "kansai"
+        flight = "fly", "--from", "haneda", "--to", "kansai", "--max-price", "1000"
         cluster.start(
             "fly",
             BIN / "perch-wallet",

@@ -208,7 +208,7 @@ def test_the_island_service():
         for landing, take_off in zip(rows[1::2], rows[2::2]):
             assert (landing["pad"], landing["end"]) == (take_off["pad"], take_off["start"])
 
-        move_to_now("amend", ids[0], "--pad", "C")
+        move_to_now("amend", ids[0], "--pad", "C", "--max-price=5000")
         until(lambda: log()[ids[0]]["departed"], 60, "the take-off at its new time")
         move_to_now("go-around", ids[1], "--port", "kabashima", "--pad", "B", "--for", "2m")
         fleet = directory / "logs/fleet_alice.log"
@@ -219,7 +219,7 @@ def test_the_island_service():
 
         # Without its return, the aircraft cannot fly its third leg.
         wallet("cancel", ids[2])
-        move_to_now("amend", ids[4], "--pad", "C", "--carried-away")
+        move_to_now("amend", ids[4], "--pad", "C", "--carried-away", "--max-price=5000")
         until(lambda: log()[ids[4]]["state"] == "cancelled", 60, "the end of the third leg")
         assert log()[ids[6]]["state"] == "confirmed"
 

@@ -163,7 +163,9 @@ def the_next_free_time_is_one_click(cluster, desk):
     wish(desk, "10:00")
     desk.sees("#offer .sentences", "10:02–10:07")
     cluster.wallet(
-        "bob", "reserve --port kansai --pad C --from", TOMORROW + "T10:00:00+09:00", "--for", "30m"
+        "bob",
+        "reserve --port kansai --pad C --for 30m --max-price 500 --from",
+        TOMORROW + "T10:00:00+09:00",
     )
     desk.sees("#obstacle", "bob has kansai, pad C")
     desk.sees("#offer .sentences", "10:02–10:07")  # it has not moved by itself

@@ -179,7 +179,9 @@ def test_a_setback_stays_with_its_port(cluster, desk):
 
 
 def test_both_sides_read_the_evidence(cluster, web, desk, is_accessible):
-    (made,) = book_soon(cluster, "reserve --port naha --pad A --for 10m --aircraft JC1")
+    (made,) = book_soon(
+        cluster, "reserve --port naha --pad A --for 10m --aircraft JC1 --max-price 500"
+    )
     until(lambda: now_ms() > made["start"], 40, "cancelling has a fee")
     cluster.wallet("naha", "report-unusable --port naha --pad A --reason shower")
     get(web, "status", after=cluster.wallet("alice", "cancel", made["reservation"]))

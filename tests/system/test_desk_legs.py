@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from browser import browser
 from cluster import Cluster, until
 from desk import Desk
-from legs import DAY, at, book, expect_stop, set_kansai
+from legs import CAP, DAY, at, book, expect_stop, set_kansai
 
 
 def shows(desk, selector, *texts):
@@ -83,7 +83,7 @@ def the_hold_follows_its_leg(cluster, desk):
 
 
 def a_taken_stop_gets_another_pad(cluster, desk):
-    desk.awaits(cluster.wallet("bob", f"reserve --port kansai --pad A --from {at('10:40')}"))
+    desk.awaits(cluster.wallet("bob", f"reserve --port kansai --pad A --from {at('10:40')}", *CAP))
     wish(desk, "JA1", "kansai", "naha", "11:00")
     shows(desk, "#obstacle", "bob has", "cannot be held")
     desk.press("#offer .move-stop")
@@ -105,7 +105,7 @@ def another_place_needs_the_word(desk):
 def an_unused_hold_is_shown(cluster, desk):
     _, landing = book(cluster, "JA2", "haneda/A 06:00 kansai/B 06:15")
     book(cluster, "JA2", "kansai/B 07:00 naha 07:15")
-    cluster.wallet("alice", f"amend {landing} --for 44m")
+    cluster.wallet("alice", f"amend {landing} --for 44m", *CAP)
     desk.press('[data-time="06:00"]')
     shows(desk, ".flight", "06:59")
     assert not desk.read("[data-risk=idle-hold]")

@@ -24,6 +24,7 @@ from shlex import split
 from airways import Caller, Service, flight
 from cluster import BIN, Cluster, run, until
 from flight_logs import flight_log
+from legs import CAP
 from pruning import LOG_BYTES, fill, keep_blocks, send
 from signer import Signer
 
@@ -32,7 +33,7 @@ EVALUATOR = BIN / "perch-evaluator"
 
 
 def reserve(cluster, hours, *words):
-    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h", *words)[
+    return cluster.wallet("alice", f"reserve --port naha --pad A --from +{hours}h", *CAP, *words)[
         "receipts"
     ][0]["reservation"]
 
@@ -207,7 +208,7 @@ def test_an_evaluator_was_off():
         cluster.script("stop", "evaluator")
 
         cluster.wallet("alice", "cancel", ended, *second)
-        cluster.wallet("alice", "amend", moved, "--from", "+5h", *second)
+        cluster.wallet("alice", "amend", moved, "--from", "+5h", *CAP, *second)
         brief, late, changed, _ = (reserve(cluster, hours, *second) for hours in (6, 7, 8, 9))
         former = replace_key(cluster)
         short = backup(cluster, "short")
@@ -228,7 +229,7 @@ def test_an_evaluator_was_off():
         )
         check_downloads(cluster)
         cluster.wallet("alice", "cancel", late)
-        cluster.wallet("alice", "amend", changed, "--from", "+10h")
+        cluster.wallet("alice", "amend", changed, "--from", "+10h", *CAP)
         cluster.wallet_rows("alice", "history")
         cluster.script("stop", "evaluator")
 

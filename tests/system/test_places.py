@@ -32,7 +32,7 @@ def cluster():
 def flight(cluster):
     """Return the ids of a flight from haneda to kansai/A, which is in the air."""
     words = "pair --aircraft JA1 --port haneda --pad A --to-port kansai --to-pad A"
-    words += " --from +5s --arrive +12m"
+    words += " --from +5s --arrive +12m --max-price 5000"
     ids = [one["reservation"] for one in cluster.wallet("alice", words)["receipts"]]
     alice, tower = Signer(cluster, "alice"), Signer(cluster, "haneda")
     take_off = {"reservation": bytes.fromhex(ids[0])}

@@ -13,6 +13,7 @@ from shlex import split
 import pytest
 
 from cluster import BIN, ROOT, Cluster, run, until
+from legs import CAP
 from local_times import local, ms, reserve, text
 from networks import change_genesis
 from pyclient import now_ms
@@ -174,7 +175,7 @@ def test_prices(cluster):
     }
     cluster.wallet(*price, "--price", "300 + 20 * length", "--currency", "JPY")
     dispute(cluster)
-    cluster.wallet("alice", "reserve --port kansai --pad A --from +10s --for 2s")
+    cluster.wallet("alice", "reserve --port kansai --pad A --from +10s --for 2s", *CAP)
     hold_back(cluster)
     ids = [
         reserve(
@@ -197,9 +198,15 @@ def test_prices(cluster):
         "1m",
         "--from",
         (noon + datetime.timedelta(minutes=11)).isoformat(),
+        *CAP,
     )
     cluster.wallet(
-        "alice", "extend", ids[65], "--until", (noon + datetime.timedelta(minutes=350)).isoformat()
+        "alice",
+        "extend",
+        ids[65],
+        "--until",
+        (noon + datetime.timedelta(minutes=350)).isoformat(),
+        *CAP,
     )
     reserve(cluster, "kansai", noon, "--pad", "B", who="bob")
     row = cluster.wallet("alice", "clearance", ids[0], "--out", cluster.base / "clearance", code=1)

@@ -21,6 +21,7 @@ from many_ports import register
 from pyclient import Link, expect_refused, now_ms, pack, unpack
 from signer import Signer
 
+CAP = "--max-price", 10000
 DAY = (datetime.date.today() + datetime.timedelta(3)).isoformat()
 
 
@@ -51,7 +52,7 @@ def test_dates_are_local(cluster):
         cluster.wallet(*set_zone, "--zone=" + zone)
         set_price(cluster, port, 1000)
         start = DAY + clock + zone
-        cluster.wallet("bob", f"reserve --port {port} --from {start}")
+        cluster.wallet("bob", f"reserve --port {port} --from {start}", *CAP)
         cluster.wallet(*set_zone, "--zone=+00:00")
 
         ask = "bob", "statement", "--month", DAY[:7], "--port", port
@@ -106,8 +107,7 @@ def test_a_price_leaves_no_refusal(cluster):
 
 def test_each_command_signs_its_quote(cluster):
     set_price(cluster, "haneda", "300 + 20 * length")
-    (made,) = cluster.wallet("alice", "reserve", *slot(2))["receipts"]
-    assert lines_of(cluster, made) == [("booked", "open", 400, 400)], "reserve"
+    (made,) = cluster.wallet("alice", "reserve", *slot(2), *CAP)["receipts"]
     pair = ("pair", *slot(4), "--to-port", "naha", "--to-pad", "A", "--arrive", DAY + "T05:00:00Z")
     for price, *words in (
         (400, "reserve", *slot(2), "--queue"),
@@ -117,6 +117,8 @@ def test_each_command_signs_its_quote(cluster):
         (100, "extend", made["reservation"], "--until", DAY + "T02:10:00Z"),
         (500, "amend", made["reservation"], "--from", DAY + "T06:00:00Z"),
     ):
+        row = cluster.wallet("alice", *words, code=1)
+        assert row["code"] == "price" and "no price limit" in row["text"], row
         for limit in price - 1, f"{price}EUR":
             row = cluster.wallet("alice", *words, "--max-price", limit, code=1)
             assert (
@@ -127,10 +129,11 @@ def test_each_command_signs_its_quote(cluster):
             each["price"] for each in row["receipts"]
         ], row
 
-    rows = cluster.try_wallet(
-        "alice", "fly --from haneda --to naha --depart +1h --max-price 1359 --again"
-    )
-    assert rows[0] == 1 and "--max-price" in rows[1], rows
+    for limit in [], ["--max-price", 1359]:
+        rows = cluster.try_wallet(
+            "alice", "fly --from haneda --to naha --depart +1h --again", *limit
+        )
+        assert rows[0] == 1 and "--max-price" in rows[1], rows
     for wrong in "", "-1", "1.5", "1,000", "JPY", 10**12:
         text(cluster, "alice", "reserve", *slot(7), f"--max-price={wrong}", code=2)
 
@@ -139,6 +142,11 @@ def test_a_limit_covers_the_overstay(cluster):
     set_price(cluster, "haneda", "400 + 100000 * (length > 5)")
     words = "alice", "reserve", *slot(7), "--max-price", 400
     assert "--max-hourly" in text(cluster, *words, code=1), "the fix"
+    cluster.wallet(*words, "--max-hourly", 100000)
+
+    set_price(cluster, "haneda", "100000 * (length > 5)")
+    words = "alice", "reserve", *slot(22)
+    assert "--max-hourly" in text(cluster, *words, code=1), "a free slot, without a limit"
     cluster.wallet(*words, "--max-hourly", 100000)
 
 
@@ -183,30 +191,39 @@ def test_a_terminal_is_asked(cluster):
     assert code == 0 and "price at haneda: 300 JPY" in out, out
 
 
-def test_a_shown_price_is_kept(cluster):
-    """The port raises its price between two commands of a script."""
-    later = "--port", "haneda", "--from", "+200h"
-    for shown, window, ask in (
-        (300, slot(10), ("inquire",)),
-        (0, slot(11), ("inquire",)),
-        (300, slot(12), ("reserve", "--dry-run")),
-        (0, slot(13), ("reserve", "--dry-run")),
-        (300, later, ("reserve", "--dry-run")),
-    ):
-        set_price(cluster, "haneda", shown)
-        cluster.wallet("alice", *ask, *window)
-        set_price(cluster, "haneda", 10**11)
-        for _ in range(2):
-            row = cluster.wallet("alice", "reserve", *window, code=1)
-            assert row["code"] == "price" and "has shown" in row["text"], row
+def test_a_terminal_that_hangs_up_agrees_to_nothing(cluster):
+    """The terminal is lost after the wallet has started, and before its question."""
+    ours, theirs = pty.openpty()
+    with open(ours, "rb") as terminal:
 
-    set_price(cluster, "haneda", 300, "EUR")
-    cluster.wallet("alice", "reserve", *slot(10), "--max-price", 300, code=1)
+        def hang_up(name, _):
+            if name == "simulate":
+                terminal.close()
+
+        with LyingEvaluator(cluster, hang_up) as lying:
+            words = cluster.wallet_words("alice", "reserve", *slot(23), *lying.option)
+            done = subprocess.run(words, stdin=theirs, stderr=theirs, stdout=subprocess.PIPE)
+    os.close(theirs)
+    assert "not agreed" in json.loads(done.stdout)["text"], done
+
+
+def test_a_shown_price_sets_the_currency_but_no_limit(cluster):
+    """The port changes its currency between two commands of a script."""
+    later = "--port", "haneda", "--from", "+200h"
+    for window, ask in (
+        (slot(10), ("inquire",)),
+        (slot(12), ("reserve", "--dry-run")),
+        (later, ("reserve", "--dry-run")),
+    ):
+        set_price(cluster, "haneda", 300)
+        cluster.wallet("alice", *ask, *window)
+        assert "no price limit" in cluster.wallet("alice", "reserve", *window, code=1)["text"]
+
+        set_price(cluster, "haneda", 300, "EUR")
+        row = cluster.wallet("alice", "reserve", *window, "--max-price", 300, code=1)
+        assert row["code"] == "price" and "has shown" in row["text"], row
+
     cluster.wallet("alice", "reserve", *slot(10), "--max-price", "300EUR")
-    set_price(cluster, "haneda", 299)
-    cluster.wallet("alice", "reserve", *slot(12))
-    cluster.wallet("alice", "inquire", *slot(11))
-    cluster.wallet("alice", "reserve", *slot(11))
 
 
 def test_a_limit_in_the_settings_file(cluster):
@@ -217,19 +234,20 @@ def test_a_limit_in_the_settings_file(cluster):
         words = "reserve", "--port=haneda", f"--from=+{hours}h", "--json"
         return text(cluster, "nightly", *words, *more, code=code)
 
-    assert book(300).count("without a limit") == 1
     for line in "max-price = 298JPY", "max-hourly = 1000":
         set_line(cluster.wallet_conf("nightly"), line)
     assert "above --max-price" in book(301, code=1)
-    assert "without a limit" not in book(301, "--max-price=299")
+    book(301, "--max-price=299")
     text(cluster, "nightly", "rules", "haneda")  # a command without this setting
 
 
 def test_received_is_no_certain_refusal(cluster):
     """A fast node has a receipt anyway, so the question is checked, too."""
     with LyingEvaluator(cluster) as lying:
-        row = cluster.wallet("alice", "reserve", *slot(14), "--wait", "received", *lying.option)
-    assert "simulate_query" in dict(lying.heard), lying.heard
+        words = "alice", "reserve", *slot(14), "--wait", "received", *lying.option
+        assert cluster.wallet(*words, code=1)["code"] == "price"
+        assert "simulate_query" in dict(lying.heard), lying.heard
+        row = cluster.wallet(*words, *CAP)
     assert row["receipts"][0]["price"] == 299, row
 
 
@@ -264,19 +282,15 @@ def test_a_false_quote_is_not_signed(cluster):
 
     with LyingEvaluator(cluster, lie) as lying:
         (quote,) = cluster.wallet("alice", "inquire", *slot(15), *lying.option)["quotes"]
-        (made,) = cluster.wallet(
-            "alice", "reserve", *slot(15), "--wait", "received", *lying.option
-        )["receipts"]
-    assert quote["price"] == 10**11 and lines_of(cluster, made) == [("booked", "open", 299, 299)], (
-        made
-    )
+        row = cluster.wallet("alice", "reserve", *slot(15), *CAP, *lying.option, code=1)
+    assert quote["price"] == 10**11 and (row["code"], row["height"]) == ("price", None), row
 
 
 def test_a_false_quote_hides_no_forfeit(cluster):
     notice = "naha", "set-notice", "--port=naha", "--notice"
     set_price(cluster, "naha", 1000)
     cluster.wallet(*notice, "10d")
-    (made,) = cluster.wallet("bob", "reserve", *slot(3, "naha"))["receipts"]
+    (made,) = cluster.wallet("bob", "reserve", *slot(3, "naha"), *CAP)["receipts"]
     cluster.wallet(*notice, "0s")
 
     move = "bob", "amend", made["reservation"], "--from", DAY + "T12:00:00Z"
@@ -307,7 +321,7 @@ def test_a_limit_holds_for_the_whole_flight(cluster):
 
     set_price(cluster, "haneda", 3, "EUR")
     assert "different currencies" in text(cluster, *pair, "--max-price", "2000JPY", code=1), "fix"
-    row = cluster.wallet(*pair)
+    row = cluster.wallet(*pair, *CAP)
     assert [(each["price"], each["currency"]) for each in row["signed"]] == [
         (3, "EUR"),
         (1000, "JPY"),
@@ -347,7 +361,7 @@ def test_a_late_cancellation_is_listed(cluster):
     assert "is not known" in text(cluster, "bob", "inquire", *window), "not free"
     set_price(cluster, "haneda", "10 * length")
 
-    (made,) = cluster.wallet("alice", "reserve", *window)["receipts"]
+    (made,) = cluster.wallet("alice", "reserve", *window, *CAP)["receipts"]
     assert "price: 600 JPY" in text(cluster, "bob", "inquire", "haneda"), "inquire"
     cluster.wallet("alice", f"cancel {made['reservation']}")
     assert lines_of(cluster, made) == [("booked", "given_back", 310, 600)]
@@ -357,7 +371,7 @@ def cleared_landing(cluster):
     alice, tower = Signer(cluster, "alice"), Signer(cluster, "haneda")
     cluster.wallet("haneda", "set-notice --port haneda --notice 0")
     (made,) = cluster.wallet(
-        "alice", "reserve --port haneda --pad B --from +2s --movement arrival --aircraft JA01"
+        "alice", "reserve --port haneda --pad B --from +2s --movement arrival --aircraft JA01", *CAP
     )["receipts"]
     alice.request(bytes.fromhex(made["reservation"]))
     until(
@@ -413,7 +427,7 @@ def test_a_no_show_at_a_dead_port_is_disputed():
     with Cluster(nodes=3, protocol=3) as cluster, beating(cluster, "naha"):
 
         def no_show(port):
-            (made,) = cluster.wallet("alice", f"reserve --port {port} --from +3s --for 1s")[
+            (made,) = cluster.wallet("alice", f"reserve --port {port} --from +3s --for 1s", *CAP)[
                 "receipts"
             ]
             until(lambda: lines_of(cluster, made)[0][1] != "open", 30, "the window ends")
@@ -465,7 +479,8 @@ def test_a_go_around_is_never_refused(cluster):
 
 def test_a_quote_needs_no_evaluator(cluster):
     cluster.script("stop", "evaluator")
-    row = cluster.wallet("alice", "reserve", *slot(9))
+    assert cluster.wallet("alice", "reserve", *slot(9), code=1)["code"] == "price"
+    row = cluster.wallet("alice", "reserve", *slot(9), *CAP)
     assert row["signed"][0]["price"] == row["receipts"][0]["price"] == 50, row
 
     with stopped(cluster, "kansai"):
@@ -473,6 +488,14 @@ def test_a_quote_needs_no_evaluator(cluster):
             "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800JPY")
         )
     assert row["receipts"][0]["price"] == 800, row
+
+
+def test_unknown_legs_stop_a_flight(cluster):
+    """The evaluator is still down."""
+    pair = "alice", "pair", *slot(18), "--to-port=naha", "--to-pad=A", "--aircraft=JA02", *CAP
+    pair += "--arrive", DAY + "T19:00:00Z"
+    assert cluster.wallet(*pair, code=3)["code"] == "no_evaluator"
+    cluster.wallet(*pair, "--carried-away")
 
 
 def test_a_limit_in_the_file_stops_no_go_around(cluster):

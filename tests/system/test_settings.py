@@ -39,7 +39,7 @@ def test_a_price_for_some_days(cluster):
     )
     cluster.wallet(*price, "--remove", "--from", "+144h")
     made = [
-        receipt(cluster, "alice", "reserve", "--port", "haneda", "--from", start)
+        receipt(cluster, "alice", "reserve", "--port=haneda", "--max-price=350", "--from", start)
         for start in ("+24h", "+72h", "+120h", "+168h")
     ]
     assert [each.get("price") for each in made] == [350, 100, 350, None] and made[1][

@@ -68,13 +68,13 @@ def a_limit_holds_in_the_air(cluster):
 
 def the_advice_for_a_taken_stop_works(cluster):
     book(cluster, "JA3", "haneda 16:00 kansai/B 16:15")
-    cluster.wallet("bob", f"reserve --port kansai --pad B --from {at('16:30')}")
+    cluster.wallet("bob", f"reserve --port kansai --pad B --from {at('16:30')}", *CAP)
     onward = leg("JA3", "kansai 17:00 naha 17:15")
     code, _, err = cluster.try_wallet(*onward, *CAP)
     assert code == 1 and "free for the whole stop" in err, err
 
     advice = err.split()[-4:]
-    cluster.wallet("alice", *advice)
+    cluster.wallet("alice", *advice, *CAP)
     cluster.wallet(*onward, *CAP)
     expect_stop(cluster, "JA3", advice[-1] + " 16:15-16:59", advice[-1] + " 17:00-17:05")
 

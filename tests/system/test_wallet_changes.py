@@ -64,7 +64,7 @@ def test_a_day_is_delayed_reassigned_cancelled_and_booked_again(cluster):
     expect_stop(cluster, "JA2", *day)
 
     second = slots(cluster, "kansai", "JA2")[1]["reservation"]
-    assert figure(cluster.wallet("alice", f"amend {second} --from {at('11:30')}")) == -50
+    assert figure(cluster.wallet("alice", f"amend {second} --from {at('11:30')}", *CAP)) == -50
     assert figure(cluster.wallet("alice", f"cancel {second}")) == -840
 
 
@@ -162,7 +162,7 @@ def test_the_ledger_refuses_the_same_pair_a_second_time(cluster):
 def test_pair_chooses_pads_times_and_the_alternate(cluster):
     pair = leg("JA6", "kansai 20:00 haneda 20:15")
     pad = cluster.wallet(*pair, "--dry-run")["receipts"][0]["pad"]
-    rival = "bob", f"reserve --port kansai --pad {pad} --from {at('20:00')}"
+    rival = "bob", f"reserve --port kansai --pad {pad} --from {at('20:00')}", *CAP
     assert answer(cluster, pair[1:], b"y\n", rival)[0] == 0
     assert slots(cluster, "kansai", "JA6")[0]["pad"] != pad
 

@@ -183,7 +183,9 @@ def a_calendar(cluster, port):
         and first["SEQUENCE"] == 0
     ), first
 
-    cluster.wallet("alice", "amend", made, "--from", DATE + "T01:00:00Z", "--for", "5m")
+    cluster.wallet(
+        "alice", "amend", made, "--from", DATE + "T01:00:00Z", "--for", "5m", "--max-price=1000"
+    )
     moved = sees(b"SEQUENCE:1")
     assert moved["UID"] == first["UID"] and window_of(moved) == [60 * MINUTE, 65 * MINUTE], moved
 

@@ -32,7 +32,9 @@ def set_rule(cluster, name, *arguments, who="authority", code=0):
 
 def reserve(cluster, pad, code):
     return cluster.wallet(
-        "alice", f"reserve --port haneda --pad {pad} --from +17m --for 5m", code=code
+        "alice",
+        f"reserve --port haneda --pad {pad} --from +17m --for 5m --max-price 1000",
+        code=code,
     )
 
 

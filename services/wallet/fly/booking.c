@@ -162,7 +162,6 @@ struct result fly_book(struct fly *fly, struct fly_call *call)
 
 	if (!booking->is_retry)
 		begin_quotes(fly, booking);
-	fly->quotes.is_turnaround[0] = booking->has_turnaround;
 	if (booking->is_in_air || can_record(fly))
 		result = quotes_send(
 			fly->wallet, &fly->quotes, call->tx, &request);

@@ -98,7 +98,7 @@ static bool signs_rates(const struct plan_step *step)
  * --max-price does not forbid a rate that the company already pays there. */
 static const char *check_terms(struct planning *self, size_t index)
 {
-	static struct quotes limits;
+	const struct quotes *limits = &self->limits;
 	const struct plan_step *step = &self->plan.steps[index];
 	struct perch_outcome quote = self->tried[index].quote;
 	bool signs_alternate =
@@ -107,12 +107,9 @@ static const char *check_terms(struct planning *self, size_t index)
 
 	if (!quote.has_quote)
 		return NULL;
-	limits = self->limits;
-	limits.has_max_price |=
-		!self->wallet->is_dry_run && !quotes_would_ask(self->wallet);
 
 	struct fetched_port *port =
-		limits.has_max_hourly
+		limits->has_max_hourly
 			? NULL
 			: fetch_port(&self->fetch, step->after.port);
 	if (port != NULL && signs_alternate)
@@ -129,7 +126,7 @@ static const char *check_terms(struct planning *self, size_t index)
 	if (port != NULL && step->holds_stop)
 		quote.end = earlier_of(
 			quote.end, quote.start + port->port.record.duration);
-	return quotes_check_terms(self->wallet, &limits, &quote, 0);
+	return quotes_check_terms(self->wallet, limits, &quote, 0);
 }
 
 const char *planning_agree(struct planning *self)
@@ -139,12 +136,7 @@ const char *planning_agree(struct planning *self)
 	struct plan_tx all = {0, self->plan.step_count};
 	struct plan_cost charge = planning_charge(self, all, self->now);
 	int64_t sum = sum_of_rises(&charge) + alternates_excess(self, all);
-	bool asks = !limits->has_max_price && quotes_would_ask(wallet);
-
-	if (sum > 0 && !limits->has_max_price && !asks && !wallet->is_dry_run)
-		return wallet_localize(wallet,
-			"these flights have a price, so nothing has changed; "
-			"if you agree, give it as --max-price");
+	bool asks = quotes_must_ask(wallet, limits);
 
 	const char *why = quotes_check_terms(
 		wallet, limits, &(struct perch_outcome){0}, (uint64_t)sum);

@@ -33,15 +33,20 @@ static bool make_plan(struct planning *planning)
 	return planning_try(planning);
 }
 
-static void warn_unplanned(const struct planning *planning)
+/* Without a plan, the aircraft's other legs are unknown, so a flight could
+ * leave it on a pad that is not reserved. Return as single_book does. */
+static int refuse_unplanned(const struct planning *planning)
 {
-	const struct wallet *wallet = planning->wallet;
+	struct wallet *wallet = planning->wallet;
+	int code = wallet_check_signal(wallet);
 
-	if (!planning->request.is_carried)
-		warn(wallet,
-			wallet_localize(wallet,
-				"no evaluator has listed the aircraft's other "
-				"legs, so no pad is checked or held for them"));
+	if (code != EXIT_GRANTED || planning->request.is_carried)
+		return code;
+	return wallet_print_error(wallet, EXIT_UNKNOWN, "no_evaluator",
+		wallet_localize(wallet,
+			"no evaluator has listed the aircraft's other legs, so "
+			"nothing was sent; try again, or give --carried-away "
+			"to check no pad and reserve no turnaround"));
 }
 
 static void print_notes(const struct planning *planning)
@@ -203,7 +208,7 @@ int single_book(struct single *self, const char *times)
 	else if (planning->request.searches)
 		code = planning_fail(planning);
 	else if (wallet_text(planning->wallet, "aircraft") != NULL)
-		warn_unplanned(planning);
+		code = refuse_unplanned(planning);
 	if (code != EXIT_GRANTED)
 		return code;
 	if (!self->is_planned)
@@ -223,8 +228,9 @@ int single_change(struct single *self)
 
 	if (make_plan(planning))
 		code = take_plan(self);
-	else if (planning->request.action != PLAN_CANCEL)
-		warn_unplanned(planning);
+	else if (planning->request.action != PLAN_CANCEL &&
+		 !planning->is_not_live)
+		code = refuse_unplanned(planning);
 	if (code != EXIT_GRANTED)
 		return code;
 
@@ -292,9 +298,6 @@ void single_send(struct single *self)
 	size_t count = self->is_planned ? plan->step_count : 0;
 	struct result *result = &self->result;
 
-	for (size_t i = 0; i < QUOTES_MAX; i++)
-		planning->limits.is_turnaround[i] =
-			i < count && plan->steps[i].holds_stop;
 	*result = quotes_send(
 		planning->wallet, &planning->limits, &self->tx, &self->request);
 

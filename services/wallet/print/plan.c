@@ -308,7 +308,7 @@ static void print_json(const struct planning *self, bool has_cost)
 void planning_print(struct planning *self, bool has_cost)
 {
 	const struct wallet *wallet = self->wallet;
-	bool asks = !self->limits.has_max_price && quotes_would_ask(wallet);
+	bool asks = quotes_must_ask(wallet, &self->limits);
 	FILE *out = asks ? stderr : stdout;
 	char time[32];
 
