@@ -461,6 +461,8 @@ static enum err on_party(struct evaluator *evaluator, const struct query *query,
 		found.party = view_of(&party.key, KEY_SIZE);
 		found.name = party.name;
 		found.role = party.role;
+		found.quota = party.quota;
+		found.live = party.live;
 		found.profile = account.profile;
 		found.keys_count = account.keys_count;
 		memcpy(found.keys, account.keys,

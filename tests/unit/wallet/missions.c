@@ -687,6 +687,26 @@ TEST(a_moved_landing_counts_with_its_old_window)
 	expect_bill(before + 1, 1100);
 }
 
+TEST(a_script_without_a_limit_books_no_price)
+{
+	port_charges("kansai", "500", 0);
+	prepare_mission(HANEDA_A, KANSAI_A);
+	start_wallet("");
+	ends("not_reserved");
+	expect_states("");
+}
+
+TEST(a_script_without_a_limit_returns_to_a_pad_with_a_price)
+{
+	prepare_mission(HANEDA_A, KANSAI_A);
+	start_wallet("");
+	reads("landing slot");
+	port_charges("haneda", "500000", 0);
+	turn_back(false);
+	lands(HANEDA_A);
+	expect_bill(0, 0);
+}
+
 TEST(a_price_that_the_crew_declines_ends_the_wallet)
 {
 	port_charges("kansai", "500", 0);
