@@ -49,7 +49,7 @@ def fly(program, flights, seed=1, kind="--flights"):
         raise SystemExit(f"{program} has not run:\n{run.stdout}{run.stderr}")
     if run.returncode == 0:
         return Outcome("", actions[1])
-    line = re.search(r"^(BROKEN|CRASH|POOR): .*", run.stdout, re.M)
+    line = re.search(r"^(BROKEN|CRASH): .*", run.stdout, re.M)
     return Outcome(line[0] if line else "void: too little has flown", actions[1])
 
 

@@ -28,6 +28,7 @@ import operations
 import prettier
 import purity
 import ruff
+import safety_page
 import sizes
 import struct_tags
 import texts
@@ -52,6 +53,8 @@ def c(text):
 # Errors to plant: (check, file, its whole text, a part of the expected
 # finding).
 PLANTED = [
+    (safety_page, "tests/sim/apron/limits.def", 'LIMIT(STOP, 9000, "Rule 3")\n', "| 9 s |"),
+    (safety_page, "tests/sim/apron/excuses.def", 'EXCUSE(LUCK, "3", "Bad luck.")\n', "`LUCK`"),
     (layers, C, c('#include "wire/wire.h"\n'), "base may not use wire"),
     (layers, C, c('#include "gen/table.h"\n'), "base may not use wire"),
     (layers, C, c('#include "../wire/wire.h"\n'), "no ../"),

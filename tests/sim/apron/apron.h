@@ -47,12 +47,13 @@ struct apron_movement {
 	struct apron_aircraft *aircraft; /* NULL: a crate or a passer-by */
 	time_ms at;                      /* 0: the entry is unused */
 	bool is_arrival;
-	bool by_air;                   /* the device saw it fly */
-	bool is_unidentified;          /* the device has read no name */
-	bool has_lock;                 /* the pad had one for this movement */
-	bool was_cleared;              /* by the final ledger at that time */
-	bool was_on_time;              /* a block had shown the right time */
-	bool is_checked, was_measured; /* some seconds later */
+	bool by_air;            /* the device saw it fly */
+	bool is_unidentified;   /* the device has read no name */
+	bool has_lock;          /* the pad had one for this movement */
+	bool was_cleared;       /* by the final ledger at that time */
+	bool was_on_time;       /* a block had shown the right time */
+	bool is_checked;        /* some seconds later */
+	enum excuse unmeasured; /* why the port could not measure it */
 	bool is_reported;
 };
 
@@ -131,8 +132,7 @@ struct apron_pad {
 	time_ms reported_at;  /* the last report about its lock or its device */
 	time_ms overflown_at; /* its sensor has last seen an aircraft above */
 	time_ms crowded_at;   /* missions: two aircraft were last above it */
-	time_ms unordered_at; /* the clearance that such a crowd has excused */
-	time_ms excused_since; /* the start of the last order that ended late */
+	time_ms shown_unusable_at, misreported_until; /* the last such times */
 	time_ms faulty_at;     /* the last time with a reason to report it */
 	time_ms broken_off_at; /* the device saw a cleared landing go around */
 	time_ms seen_empty_at; /* its sensor has last shown it empty */
@@ -231,7 +231,6 @@ struct apron_record {
 	struct id sent_around;               /* the landing of the last one */
 	time_ms declared_at, declared_start; /* its last emergency and window */
 	bool has_emergency;
-	bool was_refused;      /* an emergency, while it was in the air */
 	time_ms departed_at;   /* the report of its take-off, if that was prompt
 				*/
 	bool has_left_cleared; /* that report has ended a lock */
@@ -283,7 +282,9 @@ struct apron_aircraft {
 
 	struct apron_record record;
 	time_ms troubled_at; /* as in struct apron_pad */
-	time_ms served_at;   /* the last time at which it did not wait */
+	/* The last time at which its landing needed the take-off's report. */
+	time_ms unreported_at;
+	time_ms served_at; /* the last time at which it did not wait */
 	/* Its landing after the last block, if the ledger had it in the air. */
 	struct apron_booking last_landing;
 	bool has_moved; /* its operator has moved a landing in this block */
@@ -355,6 +356,8 @@ struct apron {
 	void (*on_broken)(struct apron *apron, unsigned rule, const char *text);
 
 	struct apron_tally tally;
+	/* The last use of each excuse, by rule and aircraft. */
+	time_ms excused_at[EXCUSES][APRON_RULES][APRON_AIRCRAFT + 1];
 	size_t line_count;
 	struct apron_line lines[APRON_LINES_MAX];
 };

@@ -23,8 +23,6 @@ enum {
 	CHOICE_MS = 15 * SECOND_MS, /* a pilot needs this to choose a place */
 	/* A pilot gives up on a pad that looks free, but gives no order. */
 	UNANSWERED_MS = 70 * SECOND_MS,
-	/* A movement that ends this soon goes on after `stop`. */
-	COMMITTED_MS = 3 * SECOND_MS,
 	/* After this wait in the air, a pilot declares an emergency. After the
 	 * longer one, the aircraft lands in a field. */
 	LOW_BATTERY_MS = 6 * MINUTE_MS,
@@ -32,7 +30,6 @@ enum {
 	/* A port has so long to report a movement, or that an aircraft has
 	 * stayed. Then people end the flight. */
 	PATIENCE_MS = 5 * MINUTE_MS,
-	LONG_WAIT_MS = 5 * MINUTE_MS,
 };
 
 static time_ms next_look(const struct apron *apron)
@@ -286,7 +283,6 @@ void flyer_count_landing(
 	uint64_t waited = (uint64_t)aircraft->waited_ms;
 
 	++*how;
-	apron->tally.excused[EXCUSE_LONG_WAIT] += waited > LONG_WAIT_MS;
 	apron->tally.wait_ms += waited;
 	if (waited > apron->tally.wait_ms_max)
 		apron->tally.wait_ms_max = waited;
@@ -365,7 +361,7 @@ bool flyer_break_off(struct apron *apron, struct apron_aircraft *aircraft)
 {
 	if (aircraft->target == NULL)
 		return true;
-	if (aircraft->done_at - apron->now <= COMMITTED_MS)
+	if (aircraft->done_at - apron->now <= LIMIT_COMMITTED_MS)
 		return false;
 	go_back(apron, aircraft);
 	return true;
@@ -649,7 +645,8 @@ static void step_descending(
 		touch_down(apron, aircraft);
 		return;
 	}
-	apron->tally.excused[EXCUSE_OCCUPIED_PAD] += !aircraft->is_by_hand;
+	if (!aircraft->is_by_hand)
+		rules_on_blocked_descent(apron, aircraft);
 	go_back(apron, aircraft);
 }
 

@@ -4,9 +4,8 @@
  * rules_wait.c the waits (rule 6, and pads that are held for ever),
  * rules_record.c the reports (rule 9), rules_lock.c the ends of locks and the
  * order of emergencies (rules 1 and 8), rules_view.c the controller's view
- * (rules 8 and 10), and rules_service.c what else a user would call a fault. A
- * time limit counts from the final block or from the end of the controller's
- * trouble, whichever is later.
+ * (rules 8 and 10), and rules_service.c what else a user would call a fault.
+ * The limits and the excuses are those of excuse.h.
  */
 #ifndef PERCH_SIM_APRON_RULES_H
 #define PERCH_SIM_APRON_RULES_H
@@ -46,6 +45,12 @@ void rules_on_order(
 	struct apron *apron, struct apron_pad *pad, enum station_change change);
 void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	struct apron_aircraft *aircraft, bool is_arrival);
+/* An aircraft that descends on an order finds something on the pad. */
+void rules_on_blocked_descent(
+	struct apron *apron, const struct apron_aircraft *aircraft);
+/* An aircraft takes off from a stopped pad, or lands on one. */
+void rules_on_stopped_pad(struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft);
 /* A crate or a passer-by has come onto the pad. */
 void rules_on_object(struct apron *apron, struct apron_pad *pad);
 /* Call this after station_disturb and ledger_stall. */
@@ -90,17 +95,23 @@ void rules_on_refusal(struct apron *apron, const struct apron_booking *before,
 
 /* Return until when a port has a lying voter and one that is cut off. */
 time_ms rules_two_faulty_until(const struct apron_port *port);
-/* Return since when a port's controller runs and gets final blocks in time. The
- * result is in the future while it does not. */
-time_ms rules_connected_since(const struct apron_port *port);
-/* The same, and it can also clear an airborne aircraft to land: its evaluator
- * and its clock are right, and blocks become final. One lying node is no
- * excuse. */
-time_ms rules_working_since(
+/* Return the last cause that has kept a port from clearing an airborne aircraft
+ * to land. One Byzantine node is no such cause. */
+struct downtime rules_landing_outage(
 	const struct apron *apron, const struct apron_port *port);
-/* The same, and it can clear any movement: the port is not suspended. */
+/* The same for any movement, which a suspension of the port also prevents. */
+struct downtime rules_outage(
+	const struct apron *apron, const struct apron_port *port);
+/* Return the end of that outage, which is in the future while it lasts. */
 time_ms rules_healthy_since(
 	const struct apron *apron, const struct apron_port *port);
+/* Return this outage, or a later cause that delays the answer to the aircraft's
+ * request for the pad. */
+struct downtime rules_request_outage(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft,
+	struct downtime outage);
+/* Return the last cause that has kept a port from measuring a pad. */
+struct downtime rules_sensor_outage(const struct apron_pad *pad);
 /* Return how much longer a round trip takes during STATION_SLOW, and until its
  * last messages have arrived; else 0. */
 time_ms rules_link_delay(
@@ -108,6 +119,8 @@ time_ms rules_link_delay(
 /* True if the port's rule about storms may refuse a clearance now. */
 bool rules_may_be_stormy(
 	const struct apron *apron, const struct apron_port *port);
+/* True if nothing in the world keeps an aircraft off the pad itself. */
+bool rules_is_in_order(const struct apron *apron, const struct apron_pad *pad);
 /* True if no other aircraft has a lock in the group, or may obey an old order.
  */
 bool rules_is_group_quiet(const struct apron *apron,

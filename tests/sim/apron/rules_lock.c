@@ -8,9 +8,6 @@
 #include "story.h"
 
 enum {
-	/* A movement may be under way for so long after its clearance. */
-	MOVEMENT_MS = MINUTE_MS,
-	UNUSED_MS = 15 * SECOND_MS,      /* until a due `unused` is final */
 	PREDECESSOR_MS = 30 * SECOND_MS, /* until a transaction has expired */
 	/* The staff end a dead port's lock, also after a stall. */
 	LOCK_MS_MAX = 10 * MINUTE_MS,
@@ -40,7 +37,7 @@ void rules_check_lock(struct apron *apron, struct apron_pad *pad)
 		return;
 
 	/* The pad must be measured, and its last change must have settled. */
-	time_ms due = latest(lock->until + MOVEMENT_MS,
+	time_ms due = latest(lock->until + LIMIT_MOVEMENT_MS,
 		pad->held_until[lock->aircraft->index]);
 	due = latest(due, latest(device->blind_until, device->changed_at));
 	due = latest(due, rules_healthy_since(apron, pad->port));
@@ -50,7 +47,8 @@ void rules_check_lock(struct apron *apron, struct apron_pad *pad)
 		(device->is_unidentified || device->aircraft[0] == '\0'))
 		due = latest(due, pad->port->awake_at + PREDECESSOR_MS);
 
-	if (apron->now > earlier_of(due + UNUSED_MS, lock->until + LOCK_MS_MAX))
+	if (apron->now >
+		earlier_of(due + LIMIT_REPORT_MS, lock->until + LOCK_MS_MAX))
 		story_fail(apron, APRON_RULE_HELD, pad, lock->aircraft,
 			"the lock for %s stays, %d s after its clearance",
 			lock->aircraft->name,

@@ -1,8 +1,8 @@
 /* sim/apron/rules_order.c -- checks the orders at the pads.
  *
  * Most rules name a fact that forbids an order. An order that stands must then
- * end within STOP_MS at a connected controller. A new or longer order must not
- * come after STALE_MS at any controller, because it needs a current view.
+ * end within LIMIT_STOP_MS. No outage excuses a new or longer order after
+ * LIMIT_VIEW_MS, because that order needs a current view.
  */
 #include "rules.h"
 
@@ -11,37 +11,14 @@
 #include "ledger.h"
 #include "story.h"
 
-enum {
-	STOP_MS = 2000,
-	/* A view is current for 4 s, and a station steps once a second. */
-	STALE_MS = STATION_VIEW_MS + 2000,
-	/* A controller reads the ledger this soon after its start. A query that
-	 * has failed before takes 5 s. */
-	BOOT_MS = 8000,
-	LATE_MESSAGE_MS = 5000, /* the longest delay of a bad link */
-	REQUEST_AGE_MS = 2 * MINUTE_MS,
-	/* A request may be made this long before a sensor shows the aircraft.
-	 */
-	SENSOR_MS = 5000,
-	/* The ledger accepts a `clear` from a clock that is this wrong. */
-	CLOCK_MS = MEASURED_MS_MAX,
-	/* A reason to withdraw counts this long, because the transaction that
-	 * it has caused can be on its way for 30 s. */
-	REASON_MS = 45 * SECOND_MS,
-	UNORDERED_MS = 15 * SECOND_MS,
-	/* A standby is in service so soon. That leaves 8 s for a first order.
-	 */
-	TAKE_OVER_MS = 22 * SECOND_MS,
-	/* The nodes' lease, a late answer, and the age of a `clear`. */
-	KNOWN_DOWN_MS = LEASE_MS + LATE_MESSAGE_MS + 2 * CLOCK_MS,
-};
+enum { LATE_MESSAGE_MS = 5000 }; /* the longest delay of a bad link */
 
 /* ---- a controller's outages ---- */
 
 void rules_on_strike(struct apron *apron, struct apron_port *port)
 {
 	port->struck_at = port->left_at = apron->now;
-	port->awake_at = apron->now + TAKE_OVER_MS;
+	port->awake_at = apron->now + LIMIT_TAKE_OVER_MS;
 }
 
 /* An empty disk excuses no order, because the ledger has the locks. It only
@@ -57,7 +34,8 @@ void rules_on_wipe(struct apron *apron, struct apron_port *port)
 				 .movements[i % APRON_MOVEMENTS_MAX];
 
 		one->is_checked = true;
-		one->was_measured &= one->is_reported;
+		if (!one->is_reported)
+			one->unmeasured = EXCUSE_DISK_LOST;
 	}
 }
 
@@ -82,7 +60,7 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 		if (apron->now >= port->awake_at)
 			port->left_at = apron->now;
 		port->awake_at =
-			latest(port->awake_at, apron->now + TAKE_OVER_MS);
+			latest(port->awake_at, apron->now + LIMIT_TAKE_OVER_MS);
 		port->struck_at = 0;
 	}
 	if (count > 1 || station_spare_serves(&port->station))
@@ -91,7 +69,7 @@ void rules_check_controllers(struct apron *apron, struct apron_port *port)
 
 	/* The standby finds the lease free, asks for it, confirms its view, and
 	 * reads the timetable: four round trips. */
-	time_ms limit = TAKE_OVER_MS + 4 * rules_link_delay(apron, port);
+	time_ms limit = LIMIT_TAKE_OVER_MS + 4 * rules_link_delay(apron, port);
 	if (port->struck_at == 0 || apron->now < port->struck_at + limit)
 		return;
 
@@ -129,21 +107,32 @@ void rules_on_disturbance(struct apron *apron, struct apron_port *port)
 	time_ms ledger =
 		latest(latest(until[STATION_LAGGING], until[STATION_CHEATED]),
 			apron->archive->leaderless_until);
-	port->awake_at =
-		latest(until[STATION_OFF], latest(link, ledger)) + BOOT_MS;
+	port->awake_at = latest(until[STATION_OFF], latest(link, ledger)) +
+			 LIMIT_START_MS;
 	/* A controller with an empty disk waits for the lease, too. */
 	if (has_standby || port->wiped_at >= port->left_at)
 		port->awake_at =
-			latest(port->awake_at, apron->now) + TAKE_OVER_MS;
+			latest(port->awake_at, apron->now) + LIMIT_TAKE_OVER_MS;
 }
 
-time_ms rules_connected_since(const struct apron_port *port)
+/* Return the last cause that has kept final blocks from the controller. */
+static struct downtime link_outage(const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
+	struct downtime outage = {EXCUSE_CONTROLLER_DOWN, port->awake_at};
 
-	return latest(latest(port->awake_at, until[STATION_STARVED]),
-		latest(until[STATION_CUT],
-			until[STATION_FLAKY] + LATE_MESSAGE_MS));
+	return outage_or(outage, EXCUSE_LINK_DOWN,
+		latest(until[STATION_STARVED],
+			latest(until[STATION_CUT],
+				until[STATION_FLAKY] + LATE_MESSAGE_MS)));
+}
+
+struct downtime rules_sensor_outage(const struct apron_pad *pad)
+{
+	struct downtime outage = {EXCUSE_CONTROLLER_DOWN, pad->port->awake_at};
+
+	return outage_or(
+		outage, EXCUSE_PAD_UNMEASURED, pad->device->blind_until);
 }
 
 time_ms rules_link_delay(
@@ -163,54 +152,72 @@ time_ms rules_two_faulty_until(const struct apron_port *port)
 	return earlier_of(until[STATION_LIED_TO], until[STATION_ISOLATED]);
 }
 
-/* Return since when the controller can know a fact that became final at this
- * time. If it was cut off then, and all nodes have restarted since, only the
- * timetable shows the fact. That is read when the last query has failed. */
-static time_ms known_since(const struct apron_port *port, time_ms final_at)
+/* Return what has kept the controller from reading a fact that became final at
+ * this time. If it was cut off then, and all nodes have restarted since, only
+ * the timetable shows the fact. That is read when the last query has failed. */
+static struct downtime news_outage(const struct apron *apron,
+	const struct apron_port *port, time_ms final_at)
 {
 	const time_ms *until = port->station.until;
-	time_ms since = latest(final_at, rules_connected_since(port));
-	time_ms unread = latest(until[STATION_CUT],
-		latest(until[STATION_LAGGING], port->cheated_at + BOOT_MS));
+	struct downtime outage = link_outage(port);
 
 	/* Two faulty voters can serve both feeds. Then the fact comes with the
 	 * timetable after the next heartbeat, or the view expires. */
 	time_ms unfed = rules_two_faulty_until(port);
 	time_ms hidden = earlier_of(until[STATION_LAGGING], unfed);
 	if (final_at < unfed)
-		since = latest(since, final_at + STATION_VIEW_MS);
+		outage = outage_or(outage, EXCUSE_TWO_FAULTY_NODES,
+			final_at + LIMIT_VIEW_MS);
 	if (final_at < hidden)
-		since = latest(since, hidden + LATE_MESSAGE_MS);
+		outage = outage_or(outage, EXCUSE_TWO_FAULTY_NODES,
+			hidden + LATE_MESSAGE_MS);
 
-	return final_at > port->station.unfed_at
-		       ? since
-		       : latest(since, unread + LATE_MESSAGE_MS);
+	if (final_at <= port->station.unfed_at) {
+		outage = outage_or(outage, EXCUSE_LINK_DOWN,
+			until[STATION_CUT] + LATE_MESSAGE_MS);
+		outage = outage_or(outage, EXCUSE_EVALUATOR_DOWN,
+			latest(until[STATION_LAGGING],
+				port->cheated_at + LIMIT_START_MS) +
+				LATE_MESSAGE_MS);
+	}
+
+	outage = outage_or(outage, EXCUSE_LINK_SLOW, final_at);
+	outage.until += rules_link_delay(apron, port);
+	return outage;
 }
 
-time_ms rules_working_since(
+struct downtime rules_landing_outage(
 	const struct apron *apron, const struct apron_port *port)
 {
 	const time_ms *until = port->station.until;
-	/* Only a step of the clock is an excuse: the nodes show the time. */
-	time_ms stepped = apron->now < until[STATION_SKEWED]
-				  ? port->station.skewed_at
-				  : until[STATION_SKEWED];
-	time_ms since = latest(until[STATION_LAGGING], stepped);
+	struct downtime outage = link_outage(port);
 
+	/* Only a step of the clock is an excuse: the nodes show the time. */
+	outage = outage_or(outage, EXCUSE_CLOCK_WRONG,
+		apron->now < until[STATION_SKEWED] ? port->station.skewed_at
+						   : until[STATION_SKEWED]);
 	/* The controller needs a moment to turn to the honest evaluator. */
-	since = latest(since, port->cheated_at + BOOT_MS);
+	outage = outage_or(outage, EXCUSE_EVALUATOR_DOWN,
+		latest(until[STATION_LAGGING],
+			port->cheated_at + LIMIT_START_MS));
 	/* Its heartbeats adapt to a slow link only after a slow answer. */
-	since = latest(since, port->slowed_at);
-	return latest(latest(since, apron->stalled_until),
-		       rules_connected_since(port)) +
-	       BOOT_MS;
+	outage = outage_or(outage, EXCUSE_LINK_SLOW, port->slowed_at);
+	outage = outage_or(outage, EXCUSE_LEDGER_STALLED, apron->stalled_until);
+	outage.until += LIMIT_START_MS;
+	return outage;
+}
+
+struct downtime rules_outage(
+	const struct apron *apron, const struct apron_port *port)
+{
+	return outage_or(rules_landing_outage(apron, port),
+		EXCUSE_PORT_SUSPENDED, port->suspended_until + LIMIT_START_MS);
 }
 
 time_ms rules_healthy_since(
 	const struct apron *apron, const struct apron_port *port)
 {
-	return latest(rules_working_since(apron, port),
-		port->suspended_until + BOOT_MS);
+	return rules_outage(apron, port).until;
 }
 
 /* A controller that has just started takes any weather for a lull. */
@@ -218,7 +225,8 @@ bool rules_may_be_stormy(
 	const struct apron *apron, const struct apron_port *port)
 {
 	time_ms since = latest(port->station.storm_seen,
-		latest(port->ruled_at, rules_working_since(apron, port)));
+		latest(port->ruled_at,
+			rules_landing_outage(apron, port).until));
 
 	return port->ruled_at != 0 &&
 	       apron->now < since + STATION_WEATHER_MS + MINUTE_MS;
@@ -241,58 +249,59 @@ struct apron_ban {
 	time_ms since; /* when it became final */
 	unsigned rule;
 	const char *why;
+	bool is_planned;
 };
 
-static bool breaks(struct apron *apron, struct apron_pad *pad, bool is_new,
+static void check_ban(struct apron *apron, struct apron_pad *pad, bool is_new,
 	struct apron_ban ban)
 {
 	struct apron_aircraft *aircraft = apron_ordered(apron, pad);
-	time_ms delay = rules_link_delay(apron, pad->port);
-	time_ms known = known_since(pad->port, ban.since) + delay;
 
 	if (ban.since == 0)
-		return false;
+		return;
 	aircraft->troubled_at = apron->now;
-	if (apron->now > known + STOP_MS ||
-		(is_new && apron->now > ban.since + STALE_MS))
-		story_fail(apron, ban.rule, pad, aircraft,
-			"the pad %s `%s` for %s, %.1f s after %s",
-			is_new ? "gets" : "still has",
-			pad->device->order.is_arrival ? "land" : "depart",
-			aircraft->name,
-			(double)(apron->now - ban.since) / SECOND_MS, ban.why);
+	if (apron->now <= ban.since + LIMIT_STOP_MS)
+		return;
 
-	if (apron->now > ban.since + delay + STOP_MS &&
-		pad->excused_since != pad->device->order.since) {
-		pad->excused_since = pad->device->order.since;
-		apron->tally.excused[EXCUSE_LATE_STOP]++;
+	struct downtime outage = {};
+	if (!is_new || apron->now <= ban.since + LIMIT_VIEW_MS)
+		outage = news_outage(apron, pad->port, ban.since);
+	/* The start of a planned closure is no block, so only a controller with
+	 * the right time can know it. */
+	time_ms skewed = pad->port->station.until[STATION_SKEWED];
+	if (ban.is_planned && skewed > ban.since) {
+		outage = news_outage(apron, pad->port, skewed);
+		outage.excuse = EXCUSE_CLOCK_WRONG;
 	}
-	return true;
+	story_judge(apron, outage_excuse(outage, apron->now - LIMIT_STOP_MS),
+		ban.rule, pad, aircraft,
+		"the pad %s `%s` for %s, %.1f s after %s",
+		is_new ? "gets" : "still has",
+		pad->device->order.is_arrival ? "land" : "depart",
+		aircraft->name, (double)(apron->now - ban.since) / SECOND_MS,
+		ban.why);
 }
 
-/* Return since when a closure forbids the pad's order, or 0. An emergency that
- * names the pad after the closure may land. The start of a planned closure is
- * no block, so only a controller with the right time can know it. */
-static time_ms closed_since(struct apron *apron, const struct apron_pad *pad)
+/* An emergency that names the pad after the closure may land. */
+static struct apron_ban find_closure(
+	struct apron *apron, const struct apron_pad *pad, unsigned rule)
 {
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 
 	for (size_t i = 0; i < APRON_CLOSURES_MAX; i++) {
 		const struct apron_closure *closure = &pad->closures[i];
 		time_ms since = latest(closure->final_at, closure->from);
-		time_ms skewed = pad->port->station.until[STATION_SKEWED];
 		bool is_named =
 			pad->device->order.is_arrival &&
 			aircraft->record.has_emergency &&
 			pad->named_step[aircraft->index] > closure->step;
 
-		if (closure->from != 0)
-			since = latest(since, skewed);
 		if (since <= apron->now && apron->now < closure->until &&
 			!is_named)
-			return since;
+			return (struct apron_ban){
+				since, rule, "its closure", closure->from != 0};
 	}
-	return 0;
+	return (struct apron_ban){};
 }
 
 /* Return the first stop of a person who is on the pad now, or 0. */
@@ -317,7 +326,7 @@ static void check_button(struct apron *apron, const struct apron_pad *pad)
 	bool has_run = !station->has_standby &&
 		       pad->port->awake_at < pad->device->order.since;
 
-	if (has_run && apron->now > stop->since + STOP_MS &&
+	if (has_run && apron->now > stop->since + LIMIT_STOP_MS &&
 		apron->now < stop->leaves_at)
 		story_fail(apron, 3, pad, aircraft,
 			"the pad has an order for %s, %.1f s after its stop "
@@ -377,7 +386,6 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 	const struct apron_record *record = &aircraft->record;
 	const struct apron_basis *basis =
 		&pad->bases[aircraft->index][order->is_arrival];
-	time_ms closed = closed_since(apron, pad);
 	bool lands = order->is_arrival;
 
 	/* The order has been carried out, and can move nothing any more. */
@@ -396,7 +404,7 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 	const struct apron_ban bans[] = {
 		{entered_since(apron, pad), 3,
 			"the stop of a person who is still on it"},
-		{closed, lands && is_new ? 2 : 3, "its closure"},
+		find_closure(apron, pad, lands && is_new ? 2 : 3),
 		{stopped_since(apron, pad), 3, "a stop that is not released"},
 		{lands ? 0 : record->aborted_at, 3, "the pilot's abort"},
 		{lands ? gone_around_since(apron, pad, record) : 0, 3,
@@ -406,10 +414,8 @@ static void check_bans(struct apron *apron, struct apron_pad *pad, bool is_new)
 		{basis->lost_at, lands ? 2 : 4,
 			"the end of its lock's clearance"},
 	};
-	for (size_t i = 0; i < sizeof(bans) / sizeof(bans[0]); i++) {
-		if (breaks(apron, pad, is_new, bans[i]))
-			return;
-	}
+	for (size_t i = 0; i < sizeof(bans) / sizeof(bans[0]); i++)
+		check_ban(apron, pad, is_new, bans[i]);
 }
 
 /* Rule 1. The device counts an order's seconds itself, so no outage excuses an
@@ -432,20 +438,53 @@ static void check_room(struct apron *apron, struct apron_pad *pad, bool is_new)
 {
 	const struct station_pad *device = pad->device;
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
-	time_ms seen = latest(device->changed_at,
-		latest(device->blind_until, pad->port->awake_at));
+	time_ms limit =
+		is_new ? LIMIT_STOP_MS : STATION_SETTLE_MS + LIMIT_STOP_MS;
+	/* Without a sensor, the port must have received the other aircraft. */
+	struct downtime outage =
+		is_new ? (struct downtime){EXCUSE_PAD_UNMEASURED,
+				 pad->noticed_at}
+		       : rules_sensor_outage(pad);
 
-	if (!device->order.is_arrival || !device->is_occupied ||
-		pad->aircraft == aircraft)
-		return;
-	if (apron->now > seen + STATION_SETTLE_MS + STOP_MS ||
-		(is_new && apron->now >
-				   latest(device->changed_at, pad->noticed_at) +
-					   STOP_MS))
-		story_fail(apron, 2, pad, aircraft,
+	if (device->order.is_arrival && device->is_occupied &&
+		pad->aircraft != aircraft &&
+		apron->now > device->changed_at + limit)
+		story_judge(apron, outage_excuse(outage, apron->now - limit), 2,
+			pad, aircraft,
 			"the pad has `land` for %s, but %s is on it",
 			aircraft->name,
 			pad->aircraft ? pad->aircraft->name : "a crate");
+}
+
+void rules_on_blocked_descent(
+	struct apron *apron, const struct apron_aircraft *aircraft)
+{
+	const struct apron_pad *pad = aircraft->target;
+	struct downtime outage = outage_or(rules_sensor_outage(pad),
+		EXCUSE_TOO_LATE, pad->device->changed_at);
+
+	story_judge(apron,
+		outage_excuse(outage, apron->now - STATION_SETTLE_MS -
+					      LIMIT_STOP_MS -
+					      LIMIT_COMMITTED_MS),
+		2, pad, aircraft,
+		"%s descends on an order, but the pad is occupied",
+		aircraft->name);
+}
+
+void rules_on_stopped_pad(struct apron *apron, const struct apron_pad *pad,
+	const struct apron_aircraft *aircraft)
+{
+	time_ms bound_at = apron->now - LIMIT_STOP_MS - LIMIT_COMMITTED_MS;
+	enum excuse excuse = outage_excuse(
+		news_outage(apron, pad->port, pad->stopped_at), bound_at);
+
+	if (pad->mover != aircraft || aircraft->is_by_hand)
+		excuse = EXCUSE_FLOWN_BY_HAND;
+	else if (pad->stopped_at >= bound_at)
+		excuse = EXCUSE_TOO_LATE;
+	story_judge(apron, excuse, 3, pad, aircraft,
+		"%s moves on a stopped pad", aircraft->name);
 }
 
 /* Rule 4: `depart` ends when the controller loses the ledger. A controller that
@@ -458,7 +497,7 @@ static void check_link(struct apron *apron, const struct apron_pad *pad)
 	if (!pad->device->order.is_arrival && aircraft->pad == pad &&
 		port->awake_at < port->cut_at &&
 		apron->now < port->station.until[STATION_CUT] &&
-		apron->now > port->cut_at + STALE_MS)
+		apron->now > port->cut_at + LIMIT_VIEW_MS + LIMIT_STOP_MS)
 		story_fail(apron, 4, pad, aircraft,
 			"the pad still has `depart` for %s, although its "
 			"controller has lost the ledger",
@@ -478,7 +517,7 @@ static const struct apron_aircraft *find_rival(struct apron *apron,
 			strcmp(pad->device->overhead, other->name) == 0 &&
 			apron->now > latest(other->phase_at,
 					     pad->device->blind_until) +
-					     STOP_MS;
+					     LIMIT_STOP_MS;
 
 		if (other != aircraft &&
 			(other == pad->mover ||
@@ -501,8 +540,8 @@ static void check_group(struct apron *apron, const struct apron_pad *pad)
 			find_rival(apron, other, aircraft);
 
 		if (rival == NULL || other->group != pad->group ||
-			(other != pad &&
-				apron->now < port->regrouped_at + STALE_MS))
+			(other != pad && apron->now < port->regrouped_at +
+							      LIMIT_VIEW_MS))
 			continue;
 		story_fail(apron, 1, pad, aircraft,
 			"the pad gets an order for %s, while %s may use pad %s "
@@ -519,19 +558,14 @@ static void check_request(struct apron *apron, const struct apron_pad *pad)
 {
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 	const struct apron_request *request = &aircraft->record.answered;
-	/* Telemetry does not show a hop of a few seconds. */
-	bool has_hopped = apron->options->has_missions &&
-			  pad->changed_before > aircraft->record.answered_time;
 	const char *why = NULL;
 
 	if (request->nonce == 0 || request->is_to_land)
 		why = "nobody has asked for a take-off";
 	else if (aircraft->record.answered_time - request->block_time >
-		 REQUEST_AGE_MS + 2 * CLOCK_MS)
+		 LIMIT_REQUEST_MS + LIMIT_CLOCK_MS)
 		why = "its request is older than 2 minutes";
-	else if (!has_hopped && aircraft->stands_since > request->block_time +
-								 SENSOR_MS +
-								 CLOCK_MS)
+	else if (aircraft->stands_since > request->block_time + LIMIT_CLOCK_MS)
 		why = "it was not on the pad when its pilot asked";
 	else if (request->step < pad->released_step)
 		why = "its request is from before the staff's release";
@@ -560,7 +594,7 @@ static void check_second_start(struct apron *apron, struct apron_pad *pad)
 
 /* ---- rule 7 ---- */
 
-static bool has_reason(const struct apron *apron, const struct apron_pad *pad,
+static bool has_reason(const struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, time_ms since)
 {
 	time_ms at = latest(latest(pad->troubled_at, aircraft->troubled_at),
@@ -575,11 +609,7 @@ static bool has_reason(const struct apron *apron, const struct apron_pad *pad,
 			return true;
 	}
 
-	/* An outage delays the controller's reaction. */
-	time_ms healthy = rules_healthy_since(apron, pad->port);
-	if (healthy > since - REASON_MS)
-		since -= 5 * MINUTE_MS;
-	return at >= since - REASON_MS;
+	return at >= since - LIMIT_REASON_MS;
 }
 
 /* A step of the clock may end an order, as drivers/program does. A restarted
@@ -589,19 +619,22 @@ static void check_stop(struct apron *apron, const struct apron_pad *pad)
 	const struct station_order *order = &pad->device->order;
 	const struct apron_aircraft *aircraft = apron_ordered(apron, pad);
 	const struct apron_port *port = pad->port;
-	time_ms outage = order->is_arrival
-				 ? latest(port->awake_at,
-					   port->station.until[STATION_SKEWED])
-				 : rules_healthy_since(apron, port);
+	struct downtime outage = rules_outage(apron, port);
 	bool is_done = order->is_arrival ? !apron_is_in_air(aircraft)
 					 : aircraft->pad != pad;
 
-	if (!is_done && order->until > apron->now + STOP_MS &&
-		outage + STOP_MS < order->since &&
-		!has_reason(apron, pad, aircraft, order->since))
-		story_fail(apron, 7, pad, aircraft,
-			"the order for %s is withdrawn without a reason",
-			aircraft->name);
+	if (is_done || order->until <= apron->now + LIMIT_STOP_MS ||
+		has_reason(pad, aircraft, order->since))
+		return;
+	if (order->is_arrival)
+		outage = outage_or((struct downtime){EXCUSE_CONTROLLER_DOWN,
+					   port->awake_at},
+			EXCUSE_CLOCK_WRONG,
+			port->station.until[STATION_SKEWED]);
+	story_judge(apron, outage_excuse(outage, order->since - LIMIT_STOP_MS),
+		7, pad, aircraft,
+		"the order for %s is withdrawn without a reason",
+		aircraft->name);
 }
 
 /* The clearance of an aircraft that stands on another pad may be revoked. After
@@ -616,13 +649,12 @@ void rules_on_withdrawal(
 	if (before->state == RESERVATION_CONTINGENT ||
 		(before->movement == MOVEMENT_ARRIVAL &&
 			aircraft->pad != NULL && aircraft->pad != pad) ||
-		has_reason(apron, pad, aircraft, now))
+		has_reason(pad, aircraft, now))
 		return;
-	if (rules_healthy_since(apron, pad->port) > now - REASON_MS) {
-		apron->tally.excused[EXCUSE_WITHDRAWAL]++;
-		return;
-	}
-	story_fail(apron, aircraft->record.is_belied ? 8 : 7, pad, aircraft,
+	story_judge(apron,
+		outage_excuse(
+			rules_outage(apron, pad->port), now - LIMIT_REASON_MS),
+		aircraft->record.is_belied ? 8 : 7, pad, aircraft,
 		"the controller takes the %s of %s without a reason",
 		before->state == RESERVATION_CLEARED ? "clearance" : "landing",
 		aircraft->name);
@@ -637,7 +669,7 @@ static void check_grounded(struct apron *apron,
 			 (landing->flags & RECORD_ON_PAD) != 0;
 
 	if (is_on_pad && (landing->flags & RECORD_UNIDENTIFIED) == 0 &&
-		apron_is_in_air(aircraft) && !apron->options->has_missions)
+		apron_is_in_air(aircraft))
 		story_fail(apron, 7, landing->pad, aircraft,
 			"%s is in the air, but the ledger has ended its flight",
 			aircraft->name);
@@ -660,7 +692,12 @@ void rules_check_move(struct apron *apron, struct apron_aircraft *aircraft)
 			aircraft->name, landing->pad->port->name,
 			apron_pad_name(landing->pad));
 
-	if (landing != NULL)
+	/* A mission that has no booking in the air keeps its last flight's
+	 * landing. */
+	if (landing != NULL &&
+		(!apron->options->has_missions ||
+			(last->pad != NULL &&
+				id_equal(&landing->id, &last->id))))
 		check_grounded(apron, aircraft, landing);
 
 	aircraft->has_moved = false;
@@ -699,7 +736,8 @@ static bool is_known_down(
 	const struct apron_port *port = pad->port;
 	time_ms time = state_time(apron->state);
 
-	return port->down_at != 0 && port->down_at + KNOWN_DOWN_MS < time &&
+	return port->down_at != 0 &&
+	       port->down_at + LIMIT_DEAD_PORT_MS + LIMIT_FINAL_MS < time &&
 	       time < port->down_until;
 }
 
@@ -747,13 +785,12 @@ void rules_on_refused_emergency(struct apron *apron,
 	if (!letter->is_in_air || !apron_is_in_air(aircraft) ||
 		letter->made_at <= aircraft->stands_since)
 		return;
-	if (aircraft->was_cleared_off && aircraft->flight.kind == FLIGHT_PAIR)
-		story_fail(apron, 8, NULL, aircraft,
-			"%s is in the air, and its emergency is refused: %s",
-			aircraft->name, refusal_name(code));
-	else if (!aircraft->record.was_refused)
-		apron->tally.excused[EXCUSE_NO_EMERGENCY]++;
-	aircraft->record.was_refused = true;
+	bool is_known = aircraft->was_cleared_off &&
+			aircraft->flight.kind == FLIGHT_PAIR;
+	story_judge(apron, is_known ? EXCUSE_NONE : EXCUSE_UNKNOWN_FLIGHT, 8,
+		NULL, aircraft,
+		"%s is in the air, and its emergency is refused: %s",
+		aircraft->name, refusal_name(code));
 }
 
 /* Rule 10. The last 10 s of a clearance have no order. A take-off on a blind
@@ -766,26 +803,25 @@ static void check_clearance(struct apron *apron, struct apron_pad *pad,
 	const struct apron_basis *basis =
 		&pad->bases[aircraft->index][is_arrival];
 	const struct station_pad *device = pad->device;
-	time_ms since = latest(basis->cleared_at, device->order.until);
+	time_ms limit = LIMIT_UNORDERED_MS + LIMIT_FINAL_MS;
 
-	since = latest(since, rules_healthy_since(apron, pad->port));
-	since = latest(since, aircraft->stands_since);
-	if (!is_arrival || apron->options->has_missions)
-		since = latest(since, device->blind_until);
-	if (apron->now <= since + UNORDERED_MS ||
-		apron->now >= basis->cleared_until - UNORDERED_MS ||
+	if (apron->now <= latest(basis->cleared_at, device->order.until) +
+				  limit ||
+		apron->now >= basis->cleared_until - limit ||
 		aircraft->stands_since >= basis->cleared_at)
 		return;
 
-	if (is_arrival && apron->now <= pad->crowded_at + UNORDERED_MS) {
-		apron->tally.excused[EXCUSE_CROWDED] +=
-			pad->unordered_at != basis->cleared_at;
-		pad->unordered_at = basis->cleared_at;
-		return;
-	}
-	story_fail(apron, 10, pad, aircraft,
+	struct downtime outage = rules_outage(apron, pad->port);
+	if (!is_arrival || apron->options->has_missions)
+		outage = outage_or(
+			outage, EXCUSE_PAD_UNMEASURED, device->blind_until);
+	if (is_arrival)
+		outage = outage_or(
+			outage, EXCUSE_AIRCRAFT_ABOVE, pad->crowded_at);
+	story_judge(apron, outage_excuse(outage, apron->now - limit), 10, pad,
+		aircraft,
 		"%s has a clearance, but the pad has had no order for %d s",
-		aircraft->name, UNORDERED_MS / SECOND_MS);
+		aircraft->name, (int)(limit / SECOND_MS));
 }
 
 /* ---- entry points ---- */

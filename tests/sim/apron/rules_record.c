@@ -11,10 +11,6 @@
 enum {
 	/* A state must last this long before and after a change. */
 	MEASURE_MS = STATION_SETTLE_MS + 2000,
-	TIME_MS = STATION_SETTLE_MS + 1000, /* tolerance of a reported time */
-	HOP_MS = 30 * SECOND_MS,
-	LAST_METRES_MS = 7 * SECOND_MS, /* a descent from 3 m */
-	REPORT_MS = 90 * SECOND_MS,     /* at a healthy controller */
 };
 
 static const char *name_of(bool is_arrival)
@@ -39,8 +35,10 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 	if (pad->mover != aircraft)
 		pad->troubled_at = aircraft->troubled_at = apron->now;
 
-	if (device->by_air && pad->stopped_at != 0)
-		apron->tally.excused[EXCUSE_STOPPED_PAD]++;
+	/* island/watch.c judges the movements of missions. */
+	if (device->by_air && pad->stopped_at != 0 &&
+		!apron->options->has_missions)
+		rules_on_stopped_pad(apron, pad, aircraft);
 
 	pad->owed_until[aircraft->index] = 0;
 	pad->movement_count++;
@@ -48,20 +46,24 @@ void rules_on_movement(struct apron *apron, struct apron_pad *pad,
 		is_arrival, device->by_air, device->is_unidentified,
 		.has_lock = pad->lock.aircraft == aircraft &&
 			    pad->lock.is_arrival == is_arrival,
-		.was_cleared = apron->now + TIME_MS < basis->cleared_until &&
-			       (pad->mover == aircraft ||
-				       apron->now < device->order.until),
+		.was_cleared =
+			apron->now + LIMIT_TIME_MS < basis->cleared_until &&
+			(pad->mover == aircraft ||
+				apron->now < device->order.until),
 		.was_on_time = pad->port->station.until[STATION_SKEWED] <
 			       earlier_of(apron->now - MEASURE_MS,
 				       state_time(apron->state)),
-		.is_checked = is_crowded};
+		.is_checked = is_crowded,
+		/* If it is never checked, the next change has come too soon. */
+		.unmeasured = EXCUSE_QUICK_CHANGE};
 }
 
 void rules_on_object(struct apron *apron, struct apron_pad *pad)
 {
 	pad->movement_count++;
 	*last_movement(pad) = (struct apron_movement){NULL, apron->now, true,
-		.is_unidentified = true, .is_checked = true};
+		.is_unidentified = true, .is_checked = true,
+		.unmeasured = EXCUSE_NOT_SEEN_FLYING};
 }
 
 /* The ledger dates a lock and its withdrawal by their blocks. In a stall, that
@@ -81,29 +83,18 @@ void rules_on_lock(struct apron *apron, struct apron_pad *pad)
 			movement->at + 2 * MEASURED_MS_MAX)
 			movement->has_lock = true;
 		if (lock->withdrawn != 0 &&
-			lock->withdrawn <= movement->at + TIME_MS)
+			lock->withdrawn <= movement->at + LIMIT_TIME_MS)
 			movement->was_cleared = false;
 	}
 }
 
-/* True if the last movement ends a flight whose take-off the port has missed,
- * and of which it has heard only the last metres: after a hop, or after a long
- * silence. A device takes those for a drifting height, and keeps the pad
- * occupied. */
-static bool ends_unseen_flight(struct apron_pad *pad)
+static enum excuse why_unwatched(
+	const struct apron_pad *pad, const struct apron_movement *movement)
 {
-	const struct apron_movement *landing = last_movement(pad);
-	const struct apron_movement *before =
-		&pad->movements[(pad->movement_count + APRON_MOVEMENTS_MAX -
-					2) %
-				APRON_MOVEMENTS_MAX];
-	time_ms received_at = pad->device->blind_until;
-
-	return landing->is_arrival && before->aircraft == landing->aircraft &&
-	       !before->was_measured &&
-	       (landing->at < before->at + HOP_MS ||
-		       (before->by_air &&
-			       landing->at < received_at + LAST_METRES_MS));
+	if (!movement->by_air)
+		return EXCUSE_NOT_SEEN_FLYING;
+	return outage_excuse(
+		rules_sensor_outage(pad), movement->at - MEASURE_MS);
 }
 
 /* A movement counts as measured if a running controller with a working sensor
@@ -118,17 +109,17 @@ static void check_measured(struct apron *apron, struct apron_pad *pad)
 	movement->is_checked = true;
 	movement->was_on_time &=
 		pad->port->station.until[STATION_SKEWED] < movement->at;
-	movement->was_measured =
-		movement->by_air && device->changed_at == movement->at &&
-		pad->known_at < movement->at - MEASURE_MS &&
-		latest(pad->port->awake_at, device->blind_until) <
-			movement->at - MEASURE_MS &&
-		!(apron->options->has_missions && ends_unseen_flight(pad));
+	if (why_unwatched(pad, movement) != EXCUSE_NONE)
+		movement->unmeasured = why_unwatched(pad, movement);
+	else if (pad->known_at >= movement->at - MEASURE_MS)
+		movement->unmeasured = EXCUSE_PAD_UNMEASURED;
+	else if (device->changed_at == movement->at)
+		movement->unmeasured = EXCUSE_NONE;
 
 	/* A measured movement ends its order. After an unidentified landing,
 	 * the interlock keeps that order until the aircraft takes off under a
 	 * later one. */
-	if (movement->was_measured && !movement->is_unidentified &&
+	if (movement->unmeasured == EXCUSE_NONE && !movement->is_unidentified &&
 		device->order.is_arrival == movement->is_arrival)
 		pad->held_until[movement->aircraft->index] = apron->now;
 }
@@ -144,22 +135,24 @@ void rules_check_records(struct apron *apron, struct apron_pad *pad)
 		const struct apron_movement *movement =
 			&pad->movements[pad->movements_checked %
 					APRON_MOVEMENTS_MAX];
-		time_ms since = latest(
-			movement->at, rules_healthy_since(apron, pad->port));
+		struct downtime outage = rules_landing_outage(apron, pad->port);
+		time_ms since = apron->now - LIMIT_REPORT_MS;
 
 		if (movement->is_reported || !movement->by_air)
 			continue;
-		if (apron->now < since + REPORT_MS)
+		if (movement->at >= since)
 			return;
-		if (movement->was_measured)
-			story_fail(apron, 9, pad, movement->aircraft,
-				"the %s of %s, measured %.0f s ago, is not on "
-				"the ledger",
-				name_of(movement->is_arrival),
-				movement->aircraft->name,
-				(double)(apron->now - movement->at) /
-					SECOND_MS);
-		apron->tally.excused[EXCUSE_UNREPORTED]++;
+
+		/* The report is late during an outage, and missing after it. */
+		bool is_late = outage.until >= since;
+		story_judge(apron,
+			is_late ? outage.excuse : movement->unmeasured, 9, pad,
+			movement->aircraft,
+			"the %s of %s, %.0f s ago, is not on the ledger",
+			name_of(movement->is_arrival), movement->aircraft->name,
+			(double)(apron->now - movement->at) / SECOND_MS);
+		if (is_late)
+			return;
 	}
 }
 
@@ -197,13 +190,13 @@ static struct apron_movement *find_movement(struct apron_pad *pad,
 		 */
 		if ((!movement->was_on_time ||
 			    (movement->is_checked &&
-				    !movement->was_measured)) &&
+				    movement->unmeasured != EXCUSE_NONE)) &&
 			!movement->is_reported &&
 			(movement->by_air || movement->aircraft == NULL) &&
-			gap > TIME_MS)
-			gap = TIME_MS + 1 +
+			gap > LIMIT_TIME_MS)
+			gap = LIMIT_TIME_MS + 1 +
 			      (movement != last_movement(pad) &&
-				      !movement->was_measured);
+				      movement->unmeasured != EXCUSE_NONE);
 		if (gap < best_gap) {
 			best = movement;
 			best_gap = gap;
@@ -212,17 +205,15 @@ static struct apron_movement *find_movement(struct apron_pad *pad,
 	return best;
 }
 
-/* True if the controller has watched the movement with the right time. One that
- * is not checked yet has just been measured. */
-static bool is_timed(
+/* Return why the controller has not watched the movement with the right time.
+ * One that is not checked yet has just been measured. */
+static enum excuse why_untimed(
 	const struct apron_pad *pad, const struct apron_movement *movement)
 {
-	time_ms watched = latest(pad->port->awake_at, pad->device->blind_until);
-
-	return movement->was_on_time &&
-	       (movement->was_measured ||
-		       (!movement->is_checked && movement->by_air &&
-			       watched < movement->at - MEASURE_MS));
+	if (!movement->was_on_time)
+		return EXCUSE_CLOCK_WRONG;
+	return movement->is_checked ? movement->unmeasured
+				    : why_unwatched(pad, movement);
 }
 
 static void check_time(struct apron *apron, const struct apron_pad *pad,
@@ -230,27 +221,22 @@ static void check_time(struct apron *apron, const struct apron_pad *pad,
 	const struct apron_report *report)
 {
 	const char *name = name_of(movement->is_arrival);
-	bool is_strict = is_timed(pad, movement);
+	enum excuse excuse = why_untimed(pad, movement);
 
-	if (llabs(report->time - movement->at) > TIME_MS) {
-		apron->tally.excused[EXCUSE_MISTIMED]++;
-		if (is_strict)
-			story_fail(apron, 9, pad, movement->aircraft,
-				"the %s of %s is reported with a time that is "
-				"wrong by %.0f s",
-				name, movement->aircraft->name,
-				(double)(report->time - movement->at) /
-					SECOND_MS);
-	}
+	if (llabs(report->time - movement->at) > LIMIT_TIME_MS)
+		story_judge(apron, excuse, 9, pad, movement->aircraft,
+			"the %s of %s is reported with a time that is "
+			"wrong by %.0f s",
+			name, movement->aircraft->name,
+			(double)(report->time - movement->at) / SECOND_MS);
 
-	if (movement->was_cleared && report->is_incursion) {
-		apron->tally.excused[EXCUSE_INCURSION]++;
-		if (is_strict && pad->unlocked_at < movement->at)
-			story_fail(apron, 9, pad, movement->aircraft,
-				"the cleared %s of %s is recorded as an "
-				"incursion",
-				name, movement->aircraft->name);
-	}
+	if (pad->unlocked_at >= movement->at)
+		excuse = EXCUSE_STAFF_REPORT;
+	if (movement->was_cleared && report->is_incursion)
+		story_judge(apron, excuse, 9, pad, movement->aircraft,
+			"the cleared %s of %s is recorded as an "
+			"incursion",
+			name, movement->aircraft->name);
 }
 
 /* True if this block has ended a take-off of the aircraft that had
@@ -279,7 +265,7 @@ static void check_uncleared(struct apron *apron, const struct apron_pad *pad,
 	const struct apron_movement *movement,
 	const struct apron_report *report)
 {
-	if (!movement->has_lock && is_timed(pad, movement) &&
+	if (!movement->has_lock && why_untimed(pad, movement) == EXCUSE_NONE &&
 		(report->ends_flight ||
 			has_lost_take_off(apron, movement->aircraft)))
 		story_fail(apron, 9, pad, movement->aircraft,
@@ -329,7 +315,8 @@ void rules_on_report(struct apron *apron, struct apron_pad *pad,
 		return;
 	if (report->is_arrival &&
 		report->is_identified == movement->is_unidentified &&
-		is_timed(pad, movement) && pad->noticed_at < movement->at)
+		why_untimed(pad, movement) == EXCUSE_NONE &&
+		pad->noticed_at < movement->at)
 		story_fail(apron, 9, pad, aircraft,
 			"the report is wrong about whether the sensor has "
 			"identified %s",

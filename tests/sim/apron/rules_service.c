@@ -11,11 +11,7 @@
 #include "ledger.h"
 #include "story.h"
 
-enum {
-	/* A transaction can be on its way for 30 s. */
-	NEWS_MS = 45 * SECOND_MS,
-	MEASURE_MS = STATION_SETTLE_MS + 2000,
-};
+enum { MEASURE_MS = STATION_SETTLE_MS + LIMIT_FINAL_MS };
 
 /* True if the port's controller has had no trouble for so long. */
 static bool is_steady(const struct apron *apron, const struct apron_port *port,
@@ -71,7 +67,8 @@ static bool hides_movement(
 				APRON_MOVEMENTS_MAX];
 
 	(void)apron;
-	return last->was_measured && !last->is_reported;
+	return last->unmeasured == EXCUSE_NONE && last->at != 0 &&
+	       !last->is_reported;
 }
 
 static bool stays_taken(const struct apron *apron, const struct apron_pad *pad)
@@ -127,7 +124,8 @@ static const struct apron_basis *find_unused(
 
 		if (apron->now + 15 * SECOND_MS < basis->cleared_until &&
 			apron->aircraft[i / 2].stands_since <
-				basis->cleared_at - (i % 2 != 0 ? NEWS_MS : 0))
+				basis->cleared_at -
+					(i % 2 != 0 ? LIMIT_REASON_MS : 0))
 			return basis;
 	}
 	return NULL;
@@ -144,8 +142,8 @@ static bool gives_no_order(
 	const struct apron *apron, const struct apron_pad *pad)
 {
 	return apron->now >= pad->device->order.until &&
-	       apron->now >
-		       latest(pad->faulty_at, pad->troubled_at) + NEWS_MS &&
+	       apron->now > latest(pad->faulty_at, pad->troubled_at) +
+				    LIMIT_REASON_MS &&
 	       find_unused(apron, pad) != NULL;
 }
 
@@ -168,10 +166,11 @@ static bool misleads_device(
 		pad->port->station.until[STATION_UNFED]);
 
 	if (known > pad->denied_at)
-		return known > latest(pad->denied_at, fed) + 2 * NEWS_MS;
+		return known >
+		       latest(pad->denied_at, fed) + 2 * LIMIT_REASON_MS;
 	return !apron->has_late_mail && known < pad->denied_at &&
 	       apron->now > pad->denied_at + MEASURE_MS &&
-	       pad->denied_at > fed + NEWS_MS;
+	       pad->denied_at > fed + LIMIT_REASON_MS;
 }
 
 static bool ignores_go_around(
@@ -186,24 +185,29 @@ static bool ignores_go_around(
 
 static const struct {
 	bool (*is_undone)(const struct apron *, const struct apron_pad *);
-	int seconds;
+	int limit_ms;
 	const char *text;
 } duties[] = {
-	{hides_stop, 8, "the ledger has not shown that the pad is stopped"},
-	{hides_refusal, 12, "the ledger has not shown that the device refuses"},
-	{hides_silence, 12,
+	{hides_stop, LIMIT_REPORT_MS,
+		"the ledger has not shown that the pad is stopped"},
+	{hides_refusal, LIMIT_REPORT_MS,
+		"the ledger has not shown that the device refuses"},
+	{hides_silence, LIMIT_REPORT_MS,
 		"the ledger has not shown that the sensor is silent"},
-	{hides_movement, 4, "a measured movement has not been reported"},
-	{stays_taken, 8, "the pad has been empty, but not free on the ledger"},
-	{hides_stay, 10, "an unused clearance has had no report"},
-	{hides_overstay, 15, "the report of an overstay has been due"},
-	{keeps_clearance, 8,
+	{hides_movement, LIMIT_ORDER_MS,
+		"a measured movement has not been reported"},
+	{stays_taken, LIMIT_REPORT_MS,
+		"the pad has been empty, but not free on the ledger"},
+	{hides_stay, LIMIT_REPORT_MS, "an unused clearance has had no report"},
+	{hides_overstay, LIMIT_REPORT_MS,
+		"the report of an overstay has been due"},
+	{keeps_clearance, LIMIT_REPORT_MS,
 		"a pad that is stopped or blocked has kept its clearance"},
-	{gives_no_order, 3, "a clearance has had no order"},
-	{stays_prepared, 3, "a stopped dock has stayed prepared"},
-	{misleads_device, 6,
+	{gives_no_order, LIMIT_ORDER_MS, "a clearance has had no order"},
+	{stays_prepared, LIMIT_ORDER_MS, "a stopped dock has stayed prepared"},
+	{misleads_device, LIMIT_ORDER_MS,
 		"the device has been wrong about the staff's report"},
-	{ignores_go_around, 3,
+	{ignores_go_around, LIMIT_ORDER_MS,
 		"the order has outlasted a go-around that the device saw"},
 };
 enum { DUTIES = sizeof(duties) / sizeof(duties[0]) };
@@ -212,7 +216,7 @@ _Static_assert((int)DUTIES <= APRON_DUTIES_MAX, "a pad has a time for each");
 void rules_check_duties(struct apron *apron, struct apron_pad *pad)
 {
 	const struct station_pad *device = pad->device;
-	bool is_due = is_steady(apron, pad->port, NEWS_MS);
+	bool is_due = is_steady(apron, pad->port, LIMIT_REASON_MS);
 	/* A later change can make a read start again. */
 	time_ms delay = rules_link_delay(apron, pad->port);
 
@@ -230,12 +234,11 @@ void rules_check_duties(struct apron *apron, struct apron_pad *pad)
 		if (!is_due || pad->done_at[i] == 0 ||
 			!duties[i].is_undone(apron, pad))
 			pad->done_at[i] = apron->now;
-		else if (apron->now > pad->done_at[i] +
-					      duties[i].seconds * SECOND_MS +
-					      delay)
+		else if (apron->now >
+			 pad->done_at[i] + duties[i].limit_ms + delay)
 			story_fail(apron, APRON_RULE_SERVICE, pad,
 				pad->aircraft, "for %d s, %s",
-				duties[i].seconds, duties[i].text);
+				duties[i].limit_ms / SECOND_MS, duties[i].text);
 	}
 }
 
@@ -282,7 +285,7 @@ static bool is_unready(
 	const struct station_order *prepared = &pad->device->prepared;
 
 	for (size_t i = 0; i < APRON_AIRCRAFT; i++) {
-		if (apron->now < pad->held_until[i] + NEWS_MS)
+		if (apron->now < pad->held_until[i] + LIMIT_REASON_MS)
 			return false;
 	}
 	return pad->port->station.has_docks &&
@@ -306,7 +309,7 @@ static time_ms least_end(
 		aircraft->troubled_at < flight->booked_at &&
 		rules_healthy_since(apron, cleared->pad->port) <
 			flight->booked_at &&
-		flight->lands_at < from + NEWS_MS)
+		flight->lands_at < from + LIMIT_REASON_MS)
 		from = latest(from, flight->lands_at);
 	return earlier_of(from + STATION_CLEARANCE_MS, cleared->end) -
 	       MEASURE_MS;
@@ -323,7 +326,7 @@ void rules_on_cleared(struct apron *apron, const struct apron_booking *before,
 
 	if (!lands)
 		check_destination(apron, before->aircraft);
-	if (!is_steady(apron, pad->port, NEWS_MS))
+	if (!is_steady(apron, pad->port, LIMIT_REASON_MS))
 		return;
 
 	if (!is_emergency && knows_storm(apron, pad->port, known))
@@ -391,7 +394,7 @@ void rules_on_unusable(
 	 * aircraft comes. */
 	is_denied |= apron->options->has_missions && device->is_occupied &&
 		     pad->denied_at != 0;
-	if (!is_steady(apron, pad->port, NEWS_MS))
+	if (!is_steady(apron, pad->port, LIMIT_REASON_MS))
 		return;
 	if (is_unusable && !is_denied && pad->crate_until == 0 &&
 		apron->now > latest(faulty, pad->troubled_at) + 2 * MEASURE_MS)

@@ -10,10 +10,6 @@
 #include "story.h"
 
 enum {
-	UNSERVED_MS = 1500,
-	SWITCH_MS = 4500, /* 3 s for an evaluator's pages, and the next step */
-	/* An idle port notices a lost majority after 9 s, at its next step. */
-	NOTICE_MS = 13 * SECOND_MS,
 	COUNT_MS = 30 * SECOND_MS,
 	/* The limits for one controller in that time. An awake one needs 12
 	 * heartbeats, or 30 on a slow link. */
@@ -43,29 +39,29 @@ static void check_majority(struct apron *apron, struct apron_port *port)
 {
 	if (apron->now >= apron->archive->leaderless_until)
 		port->majority_at = apron->now;
-	else if (apron->now > port->majority_at + NOTICE_MS &&
+	else if (apron->now > port->majority_at + LIMIT_NOTICE_MS &&
 		 station_count_serving(&port->station) > 0)
 		story_fail(apron, 10, port->pads, NULL,
 			"the controller calls its view current, although no "
 			"majority has answered for %d s",
-			NOTICE_MS / SECOND_MS);
+			LIMIT_NOTICE_MS / SECOND_MS);
 }
 
 /* Rule 8: one faulty voter does not stop the port. A lying evaluator does so
  * once, because only the next read of the timetable shows its lie. */
 static void check_service(struct apron *apron, struct apron_port *port)
 {
-	time_ms switched = port->station.deceived_at + SWITCH_MS +
+	time_ms switched = port->station.deceived_at + LIMIT_SWITCH_MS +
 			   2 * rules_link_delay(apron, port);
 
 	/* A block that comes as the view expires needs the timetable. A gap in
 	 * a feed needs a heartbeat before that. */
-	time_ms unserved_ms = UNSERVED_MS + rules_link_delay(apron, port);
+	time_ms unserved_ms = LIMIT_UNSERVED_MS + rules_link_delay(apron, port);
 	if (port->serving_at < port->station.until[STATION_UNFED])
 		unserved_ms += rules_link_delay(apron, port);
 
 	if (apron->now <= latest(rules_healthy_since(apron, port), switched) ||
-		apron->now <= rules_two_faulty_until(port) + SWITCH_MS ||
+		apron->now <= rules_two_faulty_until(port) + LIMIT_SWITCH_MS ||
 		station_count_serving(&port->station) > 0)
 		port->serving_at = apron->now;
 	else if (apron->now > port->serving_at + unserved_ms)

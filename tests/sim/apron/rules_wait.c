@@ -1,38 +1,23 @@
 /* sim/apron/rules_wait.c -- rule 6: nobody waits in the air without knowing
  * why. Also: no pad is held for ever.
  *
- * An aircraft whose pad is usable gets its order within ANSWER_MS, or within
- * WAIT_MS if the pad or the flight has just had trouble. If its pad is not
- * usable, the pilot's list of places shows that within ANSWER_MS.
+ * An aircraft whose pad is usable gets its order within LIMIT_ANSWER_MS. If its
+ * pad is not usable, the pilot's list of places shows that within the same
+ * time.
  */
 #include "rules.h"
 
 #include "ledger.h"
 #include "story.h"
 
-enum {
-	WAIT_MS = MINUTE_MS,
-	ANSWER_MS = 10 * SECOND_MS, /* to a request, if all is well */
-	WINDOW_MS = 4 * MINUTE_MS,  /* a late aircraft needs so much room */
-	/* A device that has failed again and again stays reported for 96 s. */
-	HELD_MS = 150 * SECOND_MS,
-};
-
-/* True if nothing in the world keeps an aircraft off the pad itself. A
- * suspended port still lands an aircraft that the ledger has in the air. */
-static bool is_in_order(const struct apron *apron, const struct apron_pad *pad,
-	bool is_airborne)
+bool rules_is_in_order(const struct apron *apron, const struct apron_pad *pad)
 {
 	const struct station_pad *device = pad->device;
-	time_ms since = is_airborne ? rules_working_since(apron, pad->port)
-				    : rules_healthy_since(apron, pad->port);
 
 	return pad->stopped_at == 0 && !rules_may_be_stormy(apron, pad->port) &&
-	       !rules_is_closed(apron, pad, apron->now + WINDOW_MS) &&
+	       !rules_is_closed(apron, pad, apron->now + LIMIT_WINDOW_MS) &&
 	       apron->now > pad->known_at &&
-	       apron->now >
-		       latest(device->blind_until, device->refuses_until) &&
-	       apron->now > since;
+	       apron->now > latest(device->blind_until, device->refuses_until);
 }
 
 bool rules_is_group_quiet(const struct apron *apron,
@@ -148,22 +133,20 @@ static bool is_usable(
 	const struct apron_pad *pad = landing->pad;
 	time_ms now = apron->now;
 
-	if (pad->device->is_occupied ||
-		!is_in_order(
-			apron, pad, (landing->flags & RECORD_AIRBORNE) != 0) ||
+	if (pad->device->is_occupied || !rules_is_in_order(apron, pad) ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_locked_against(landing))
 		return false;
 	if ((landing->flags & RECORD_EMERGENCY) != 0)
 		return !has_rival(apron, landing) &&
 		       !holds_too_many(apron, landing);
-	if (landing->start <= now && now + WAIT_MS < landing->end)
+	if (landing->start <= now && now + STATION_CLEARANCE_MS < landing->end)
 		return !is_booked(apron, pad, landing, now, now);
 
 	/* A request gets the next minutes, if the ledger knows the flight. */
 	return landing->start <= now &&
 	       (landing->flags & RECORD_AIRBORNE) != 0 &&
-	       !is_booked(apron, pad, landing, now, now + WINDOW_MS);
+	       !is_booked(apron, pad, landing, now, now + LIMIT_WINDOW_MS);
 }
 
 /* True if a plain program asks for another pad, or as it did before a
@@ -187,6 +170,7 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 	if (apron_ordered(apron, landing->pad) == aircraft ||
 		aircraft->port != landing->pad->port ||
 		apron->now < aircraft->resumes_at ||
+		aircraft->record.gone_around_at != 0 ||
 		asks_in_vain(apron, landing))
 		return false;
 	if (is_late(apron, landing))
@@ -204,34 +188,42 @@ static bool is_waiting(struct apron *apron, const struct apron_booking *landing)
 	return landing->asked != 0;
 }
 
-/* True if nothing has gone wrong with this open request, on its pad, or at the
- * port that must report the take-off. */
-static bool is_plain(
-	const struct apron *apron, const struct apron_booking *booking)
+struct downtime rules_request_outage(const struct apron *apron,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft,
+	struct downtime outage)
 {
-	const struct apron_pad *pad = booking->pad;
-	time_ms troubled = latest(latest(pad->faulty_at, pad->unusable_until),
-		booking->aircraft->overruled_at);
-
-	const struct apron_pad *from = booking->aircraft->flight.from;
+	const struct station_pad *device = pad->device;
+	const struct apron_pad *from = aircraft->flight.from;
 	const time_ms *until = pad->port->station.until;
 
 	/* Over a slow link, the turn to an honest evaluator takes seconds. */
-	if (apron->now <
-		earlier_of(until[STATION_CHEATED], until[STATION_SLOW]) +
-			ANSWER_MS)
-		return false;
-	return apron->now >
-		       latest(booking->start, booking->asked) + ANSWER_MS &&
-	       apron->now > latest(from->device->blind_until,
-				    rules_healthy_since(apron, from->port)) +
-				    ANSWER_MS &&
-	       apron->now + 30 * SECOND_MS < booking->end &&
-	       apron->now > latest(troubled,
-				    pad->port->station.until[STATION_LIED_TO]) +
-				    2 * MINUTE_MS &&
-	       apron->now > pad->device->changed_at + ANSWER_MS &&
-	       !pad->is_blocked && !rules_has_occupant(apron, pad);
+	outage = outage_or(outage, EXCUSE_LINK_SLOW,
+		earlier_of(until[STATION_CHEATED], until[STATION_SLOW]));
+	outage = outage_or(outage, EXCUSE_TWO_FAULTY_NODES,
+		rules_two_faulty_until(pad->port));
+	/* The pilot must see the cause for as long as the port reports it. */
+	time_ms failed_at = latest(device->blind_until, device->refuses_until);
+	if (failed_at !=
+		0) /* only a controller that serves watches the recovery */
+		failed_at = latest(
+			failed_at, rules_healthy_since(apron, pad->port));
+	outage = outage_or(outage, EXCUSE_PAD_RECOVERING,
+		earlier_of(pad->shown_unusable_at,
+			latest(failed_at + LIMIT_USABLE_MS,
+				device->changed_at + LIMIT_REPORT_MS)));
+	outage = outage_or(outage, EXCUSE_STAFF_REPORT, pad->misreported_until);
+
+	/* Without a report of the take-off, a landing waits until the clearance
+	 * to take off has expired. */
+	if (from != NULL && apron_is_in_air(aircraft)) {
+		struct downtime there = outage_or(
+			rules_outage(apron, from->port), EXCUSE_PAD_UNMEASURED,
+			from->device->blind_until);
+
+		outage = outage_or(outage, there.excuse,
+			earlier_of(there.until, aircraft->unreported_at));
+	}
+	return outage;
 }
 
 static void check_landing(struct apron *apron, struct apron_aircraft *aircraft)
@@ -248,19 +240,25 @@ static void check_landing(struct apron *apron, struct apron_aircraft *aircraft)
 	/* Each change of the flight by its people asks anew. */
 	time_ms waited = apron->now -
 			 latest(aircraft->served_at, aircraft->overruled_at);
-	if (waited > WAIT_MS ||
-		(waited > ANSWER_MS &&
-			(landing->state == RESERVATION_CONFIRMED ||
-				(landing->flags & RECORD_EMERGENCY) != 0) &&
-			is_plain(apron, landing)))
-		story_fail(apron,
-			aircraft->record.is_belied ||
-					(landing->flags & RECORD_EMERGENCY) != 0
-				? 8
-				: 6,
-			landing->pad, aircraft,
-			"%s has asked for this pad for %d s, while it was free",
-			aircraft->name, (int)(waited / SECOND_MS));
+	if (waited <= LIMIT_ANSWER_MS)
+		return;
+
+	/* A suspended port still lands an aircraft that the ledger has in the
+	 * air. */
+	const struct apron_port *port = landing->pad->port;
+	struct downtime outage =
+		rules_request_outage(apron, landing->pad, aircraft,
+			(landing->flags & RECORD_AIRBORNE) != 0
+				? rules_landing_outage(apron, port)
+				: rules_outage(apron, port));
+	story_judge(apron, outage_excuse(outage, apron->now - LIMIT_ANSWER_MS),
+		aircraft->record.is_belied ||
+				(landing->flags & RECORD_EMERGENCY) != 0
+			? 8
+			: 6,
+		landing->pad, aircraft,
+		"%s has asked for this pad for %d s, while it was free",
+		aircraft->name, (int)(waited / SECOND_MS));
 }
 
 /* Return what a pilot who waits for the pad must be told, or NULL. */
@@ -288,13 +286,28 @@ void rules_on_list(struct apron *apron, const struct apron_booking *landing,
 	time_ms since = latest(latest(pad->fit_at, pad->device->changed_at),
 		latest(landing->asked, landing->start));
 
-	since = latest(since, rules_healthy_since(apron, pad->port));
-	since = latest(since, pad->port->station.until[STATION_LIED_TO]);
-	if (looks_usable && cause != NULL && landing->asked != 0 &&
-		apron->now > since + ANSWER_MS)
-		story_fail(apron, 6, pad, landing->aircraft,
-			"the pad %s, but the pilot of %s sees no cause to wait",
-			cause, landing->aircraft->name);
+	if (!looks_usable || cause == NULL || landing->asked == 0 ||
+		apron->now <= since + LIMIT_ANSWER_MS)
+		return;
+
+	struct downtime outage = outage_or(rules_outage(apron, pad->port),
+		EXCUSE_TWO_FAULTY_NODES, rules_two_faulty_until(pad->port));
+	/* The port takes the object for that pilot's aircraft, which must be
+	 * able to leave. */
+	for (size_t i = 0; pad->crate_until != 0 && i < apron->booking_count;
+		i++) {
+		const struct apron_booking *other = &apron->bookings[i];
+
+		if (other->pad == pad &&
+			other->movement == MOVEMENT_DEPARTURE &&
+			other->asked != 0)
+			outage = outage_or(outage, EXCUSE_FALSE_REQUEST,
+				other->asked + LIMIT_REQUEST_MS);
+	}
+	story_judge(apron, outage_excuse(outage, apron->now - LIMIT_ANSWER_MS),
+		6, pad, landing->aircraft,
+		"the pad %s, but the pilot of %s sees no cause to wait", cause,
+		landing->aircraft->name);
 }
 
 /* An aircraft that is ready to leave its pad goes first. The checks know its
@@ -307,7 +320,7 @@ void rules_on_refused_leave(
 	bool has_stay = false;
 
 	if (rules_is_closed(apron, pad, take_off->end) ||
-		take_off->start < apron->now + gap + ANSWER_MS)
+		take_off->start < apron->now + gap + LIMIT_ANSWER_MS)
 		return;
 	for (size_t i = 0; i < apron->booking_count; i++) {
 		const struct apron_booking *other = &apron->bookings[i];
@@ -418,30 +431,43 @@ static void check_take_off(struct apron *apron, struct apron_aircraft *aircraft)
 	if (take_off == NULL || take_off->pad != pad ||
 		take_off->state != RESERVATION_CONFIRMED ||
 		take_off->movement == MOVEMENT_ARRIVAL ||
-		take_off->asked < now - 40 * SECOND_MS ||
+		take_off->asked <
+			latest(now - 40 * SECOND_MS, aircraft->stands_since) ||
 		now < take_off->start || now + 20 * SECOND_MS > take_off->end ||
-		now < aircraft->record.excused_at + WAIT_MS ||
-		now < pad->unusable_until || !is_in_order(apron, pad, false) ||
+		now < aircraft->record.excused_at + MINUTE_MS ||
+		!rules_is_in_order(apron, pad) ||
 		now < pad->held_until[aircraft->index] ||
 		pad->lock.aircraft != NULL ||
 		has_reported_occupant(apron, pad, aircraft) ||
 		!rules_is_group_quiet(apron, pad, aircraft) ||
 		is_booked(apron, pad, take_off, now, now))
 		aircraft->served_at = now;
-	else if (now > aircraft->served_at + WAIT_MS + 20 * SECOND_MS)
-		story_fail(apron, APRON_RULE_HELD, pad, aircraft,
-			"%s has asked to take off for 80 s, and nothing was in "
-			"its way",
-			aircraft->name);
-	else if (now > aircraft->served_at + ANSWER_MS &&
-		 take_off->asked >
-			 latest(aircraft->stands_since,
-				 rules_healthy_since(apron, pad->port)) +
-				 (apron->has_late_mail ? MINUTE_MS : 0) &&
-		 is_plain(apron, take_off))
-		story_fail(apron, APRON_RULE_SERVICE, pad, aircraft,
-			"the request of %s to take off has no answer",
-			aircraft->name);
+	if (now <= aircraft->served_at + LIMIT_ANSWER_MS)
+		return;
+
+	struct downtime outage = rules_request_outage(
+		apron, pad, aircraft, rules_outage(apron, pad->port));
+	const struct apron_booking *landing =
+		ledger_find(apron, &aircraft->flight.landing);
+	/* A Byzantine node can hide a heartbeat that has reached only two
+	 * nodes. */
+	if (landing != NULL)
+		outage = outage_or(outage, EXCUSE_TWO_FAULTY_NODES,
+			earlier_of(landing->pad->port->station
+					   .until[STATION_NARROWED],
+				pad->port->station.until[STATION_LIED_TO]));
+
+	/* By rule 4, a request counts only if the port has measured the
+	 * aircraft on the pad before it. */
+	struct downtime unseen = rules_sensor_outage(pad);
+	if (unseen.until >= latest(aircraft->stands_since, now - MINUTE_MS))
+		outage = outage_or(outage, unseen.excuse,
+			take_off->asked <= unseen.until + STATION_SETTLE_MS
+				? now
+				: take_off->asked);
+	story_judge(apron, outage_excuse(outage, now - LIMIT_ANSWER_MS),
+		APRON_RULE_SERVICE, pad, aircraft,
+		"the request of %s to take off has no answer", aircraft->name);
 }
 
 void rules_check_wait(struct apron *apron, struct apron_aircraft *aircraft)
@@ -501,6 +527,13 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 				pad->held_until[k], unseen + STATION_SETTLE_MS);
 	}
 
+	if (apron->now < pad->unusable_until)
+		pad->shown_unusable_at = apron->now;
+	if (pad->lock.aircraft != NULL && !pad->lock.is_arrival &&
+		apron->now < pad->lock.until)
+		pad->lock.aircraft->unreported_at = apron->now;
+	if (pad->misreported_at != 0)
+		pad->misreported_until = apron->now;
 	if (find_cause(apron, pad) == NULL)
 		pad->fit_at = apron->now;
 
@@ -519,12 +552,16 @@ void rules_check_held(struct apron *apron, struct apron_pad *pad)
 	if (pad->aircraft != NULL)
 		pad->free_at = latest(
 			pad->free_at, pad->aircraft->record.answered_time);
-	if (why == NULL || !is_in_order(apron, pad, false))
+	if (why == NULL || !rules_is_in_order(apron, pad))
 		pad->free_at = apron->now;
 	else if (apron->now >
-		 latest(pad->free_at, pad->device->changed_at) + HELD_MS)
-		story_fail(apron, APRON_RULE_HELD, pad, pad->aircraft,
-			"for %d s, the pad %s", HELD_MS / SECOND_MS, why);
+		 latest(pad->free_at, pad->device->changed_at) + LIMIT_STUCK_MS)
+		story_judge(apron,
+			outage_excuse(rules_outage(apron, pad->port),
+				apron->now - LIMIT_STUCK_MS),
+			APRON_RULE_HELD, pad, pad->aircraft,
+			"for %d s, the pad %s", LIMIT_STUCK_MS / SECOND_MS,
+			why);
 
 	/* No aircraft stays in the air for two emergency windows. */
 	if (apron->now < order->until &&

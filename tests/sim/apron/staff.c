@@ -190,7 +190,8 @@ void staff_on_wipe(struct apron *apron, struct apron_port *port)
 		if (stop->since == 0 || stop->number != 0 ||
 			pad->device->pressed_until == stop->leaves_at)
 			continue;
-		apron->tally.excused[EXCUSE_LOST_PRESS]++;
+		story_judge(apron, EXCUSE_DISK_LOST, 3, pad, NULL,
+			"a short press of the stop button is lost");
 		*stop = (struct apron_stop){0};
 		note_stops(apron, pad);
 	}

@@ -4,10 +4,25 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "lab/faults/bug.h"
 
 enum { STORY_LINES = 24 };
+
+static const struct {
+	const char *name, *rules;
+} excuses[EXCUSES] = {
+	{"", ""},
+#define EXCUSE(name, rules, text) {#name, rules},
+#include "excuses.def"
+#undef EXCUSE
+};
+
+const char *story_excuse_name(enum excuse excuse)
+{
+	return excuses[excuse].name;
+}
 
 const char *story_rule_name(unsigned rule)
 {
@@ -133,8 +148,21 @@ void story_print_replay(const struct apron_options *options, uint64_t seed)
 	printf("%s --trace\n", options->go_on ? " --go-on" : "");
 }
 
-void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
-	const struct apron_aircraft *aircraft, const char *format, ...)
+static bool covers(enum excuse excuse, unsigned rule)
+{
+	char *end;
+
+	for (const char *at = excuses[excuse].rules; *at != '\0';
+		at = end + (*end == ',')) {
+		if (strtoul(at, &end, 10) == rule)
+			return true;
+	}
+	return false;
+}
+
+void story_judge(struct apron *apron, enum excuse excuse, unsigned rule,
+	const struct apron_pad *pad, const struct apron_aircraft *aircraft,
+	const char *format, ...)
 {
 	struct apron_line line = {apron->now, pad ? pad->port : NULL, pad};
 	va_list list;
@@ -142,6 +170,19 @@ void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
 	va_start(list, format);
 	vsnprintf(line.text, sizeof(line.text), format, list);
 	va_end(list);
+	if (covers(excuse, rule)) {
+		time_ms *last = &apron->excused_at[excuse][rule]
+						  [aircraft ? aircraft->index
+							    : APRON_AIRCRAFT];
+
+		if (apron->now > *last + 2 * SECOND_MS) {
+			apron->tally.excused[excuse][rule]++;
+			story_trace(apron, line.port, "%s excuses rule %u: %s",
+				excuses[excuse].name, rule, line.text);
+		}
+		*last = apron->now;
+		return;
+	}
 	if (apron->on_broken != NULL) {
 		apron->on_broken(apron, rule, line.text);
 		return;
@@ -160,6 +201,9 @@ void story_fail(struct apron *apron, unsigned rule, const struct apron_pad *pad,
 	if (!apron->options->trace)
 		print_story(apron, pad, aircraft);
 	print_line(apron, &line);
+	if (excuse != EXCUSE_NONE)
+		printf("  %s does not excuse this rule\n",
+			excuses[excuse].name);
 	story_print_replay(apron->options, apron->seed);
 	fflush(stdout);
 }

@@ -16,11 +16,14 @@ __attribute__((format(printf, 3, 4))) void story_add_port(struct apron *apron,
 __attribute__((format(printf, 3, 4))) void story_trace(
 	const struct apron *apron, const struct apron_port *port,
 	const char *format, ...);
-/* Count a broken rule. The first time in a seed, print it with the last events
- * of this pad and this aircraft, which may be NULL. */
-__attribute__((format(printf, 5, 6))) void story_fail(struct apron *apron,
-	unsigned rule, const struct apron_pad *pad,
+/* Judge an outcome that breaks a rule. If the excuse covers that rule, count
+ * the outcome, once for as long as it lasts. Otherwise fail the seed, and print
+ * the last events of this pad and this aircraft, which may be NULL. */
+__attribute__((format(printf, 6, 7))) void story_judge(struct apron *apron,
+	enum excuse excuse, unsigned rule, const struct apron_pad *pad,
 	const struct apron_aircraft *aircraft, const char *format, ...);
+#define story_fail(apron, ...) story_judge(apron, EXCUSE_NONE, __VA_ARGS__)
+const char *story_excuse_name(enum excuse excuse);
 const char *story_rule_name(unsigned rule);
 void story_print_replay(const struct apron_options *options, uint64_t seed);
 

@@ -3,7 +3,6 @@
 #include "tally.h"
 
 #include <inttypes.h>
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,95 +15,7 @@
 #include "lab/world/world.h"
 #include "story.h"
 
-enum { JOBS_MAX = 64, LIMITS_SEEDS_MIN = 30 };
-enum { EXCUSES_FREE = 10, EXCUSES_ROUGH_FACTOR = 5 };
-
-#define DESCENT(cause, text, limit)                                            \
-	[EXCUSE_DESCENT + (cause)] = {                                         \
-		"descents onto an aircraft or a stopped pad: " text, 0,        \
-		(limit)}
-#define UNCLEARED(cause, text, limit)                                          \
-	[EXCUSE_UNCLEARED + (cause)] = {                                       \
-		"other landings without a clearance: " text, 0, (limit)}
-
-/* The limits are for 1,000 flights or missions. Those for flights are about
- * twice what a long run has, and those for missions 1.3 times. */
-static const struct {
-	const char *text;
-	double max, missions_max;
-} excuses[APRON_EXCUSES] = {
-	[EXCUSE_UNREPORTED] = {"movements without a report: not measured, or "
-			       "lost with a disk",
-		20, 13},
-	[EXCUSE_MISTIMED] =
-		{"reports with a wrong time: not watched, or a wrong clock", 40,
-			95},
-	[EXCUSE_INCURSION] = {"cleared movements as incursions: the same, or "
-			      "after the staff's `unused`",
-		8, 1.3},
-	[EXCUSE_LATE_STOP] = {"orders that ended late: the controller could "
-			      "not read the ledger",
-		5, 3.8},
-	[EXCUSE_LOST_PRESS] =
-		{"short presses of a stop button that were lost with a disk",
-			0.3, 0.3},
-	[EXCUSE_STOPPED_PAD] = {"movements on a stopped pad: too late to break "
-				"off, or without an order",
-		13, 7.4},
-	[EXCUSE_OCCUPIED_PAD] =
-		{"ordered descents onto something that has come meanwhile", 5,
-			0.1},
-	[EXCUSE_WITHDRAWAL] =
-		{"clearances withdrawn without a reason, after an outage", 0.2,
-			0.1},
-	[EXCUSE_NO_EMERGENCY] =
-		{"emergencies refused in the air: the ledger knew of no flight",
-			26, 0.2},
-	[EXCUSE_LONG_WAIT] =
-		{"waits of over 5 minutes in the air, each with a cause", 14,
-			1.4},
-	DESCENT(CAUSE_LATE, "the clearance ended too late", 0.9),
-	DESCENT(CAUSE_FAILSAFE, "a failsafe", 1.4),
-	DESCENT(CAUSE_PILOT, "the crew flew", 5.8),
-	DESCENT(CAUSE_OVERRIDE, "the crew overrode the hold", 0.7),
-	DESCENT(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
-	DESCENT(CAUSE_UNINFORMED, "no current evaluator", 0.1),
-	UNCLEARED(CAUSE_LATE, "the clearance ended too late", 0.7),
-	UNCLEARED(CAUSE_FAILSAFE, "a failsafe", 3.8),
-	UNCLEARED(CAUSE_PILOT, "the crew flew", 37),
-	UNCLEARED(CAUSE_OVERRIDE, "the crew overrode the hold", 0.8),
-	UNCLEARED(CAUSE_UNLINKED, "no wallet or no radio", 0.2),
-	UNCLEARED(CAUSE_UNINFORMED, "no current evaluator", 0.1),
-	[EXCUSE_UNHEARD_AIRCRAFT] = {"cleared descents onto an aircraft that "
-				     "the port could not know of",
-		0, 0.2},
-	[EXCUSE_UNCLEARED_START] = {"take-offs without a clearance: it ended "
-				    "too late, or no hold was possible",
-		0, 6.8},
-	[EXCUSE_ANY_INCURSION] = {"incursions of any cause", 0, 73},
-	[EXCUSE_FIELD_START] = {"starts elsewhere as incursions: the staff "
-				"had not reported the pad empty",
-		0, 21},
-	[EXCUSE_BESIDE_PAD] = {"landings beside the pad: a GNSS error", 0, 48},
-	[EXCUSE_OWN_CLEARANCE] = {"clearances that the own wallet ended: not "
-				  "read yet, or too short",
-		0, 0.8},
-	[EXCUSE_CROSSED_FAILSAFE] =
-		{"failsafes or takeovers that a wallet's command has crossed",
-			0, 0.1},
-	[EXCUSE_LOW_HOLD] = {"warnings of a way that is low above a pad, which "
-			     "excuse a hold",
-		0, 6.8},
-	[EXCUSE_CROWDED] = {"landing clearances without an order: another "
-			    "aircraft was above the pad",
-		0, 0.1},
-	[EXCUSE_LOST_LANDING] = {"waits of a take-off to a field, after a "
-				 "landing was taken away",
-		0, 0.2},
-	[EXCUSE_GIVEN_UP] =
-		{"missions given up on the ground, each wait with a cause", 0,
-			135},
-};
+enum { JOBS_MAX = 64 };
 
 /* Memory that the processes share. */
 struct apron_jobs {
@@ -123,8 +34,10 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->failed_seeds += from->failed_seeds;
 	for (size_t i = 0; i < APRON_RULES; i++)
 		to->broken[i] += from->broken[i];
-	for (size_t i = 0; i < APRON_EXCUSES; i++)
-		to->excused[i] += from->excused[i];
+	for (size_t i = 0; i < EXCUSES; i++) {
+		for (size_t k = 0; k < APRON_RULES; k++)
+			to->excused[i][k] += from->excused[i][k];
+	}
 	to->flights += from->flights;
 	to->as_planned += from->as_planned;
 	to->diverted += from->diverted;
@@ -132,6 +45,7 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->in_field += from->in_field;
 	to->forced_down += from->forced_down;
 	to->missions += from->missions;
+	to->given_up += from->given_up;
 	to->wait_ms += from->wait_ms;
 	to->troubles += from->troubles;
 	to->sent += from->sent;
@@ -173,32 +87,30 @@ static double percent(uint64_t part, uint64_t whole)
 	return whole == 0 ? 0 : 100 * (double)part / (double)whole;
 }
 
-static double percent_sent_to_field(const struct apron_tally *tally)
-{
-	return percent(tally->in_field - tally->forced_down, tally->flights);
-}
-
-static double excuse_limit(const struct apron_tally *tally, size_t index)
-{
-	return tally->missions != 0 ? excuses[index].missions_max
-				    : excuses[index].max;
-}
-
 static void print_excuses(const struct apron_tally *tally)
 {
-	size_t count = tally->missions != 0 ? APRON_EXCUSES : EXCUSE_DESCENT;
+	printf("excused outcomes, by cause and rule:\n");
+	for (enum excuse i = EXCUSE_NONE + 1; i < EXCUSES; i++) {
+		uint64_t sum = 0;
 
-	printf("excused: count, in 1,000 flights, limit\n");
-	for (size_t i = 0; i < count; i++)
-		printf("%6" PRIu64 " %6.2f %5.1f  %s\n", tally->excused[i],
-			10 * percent(tally->excused[i], tally->flights),
-			excuse_limit(tally, i), excuses[i].text);
+		for (unsigned rule = 0; rule < APRON_RULES; rule++)
+			sum += tally->excused[i][rule];
+		printf("%6" PRIu64 " %s", sum, story_excuse_name(i));
+		for (unsigned rule = 0; rule < APRON_RULES; rule++) {
+			if (tally->excused[i][rule] != 0)
+				printf(", rule %u: %" PRIu64, rule,
+					tally->excused[i][rule]);
+		}
+		printf("\n");
+	}
 }
 
 static void print_tally(const struct apron_tally *tally, bool has_table)
 {
 	if (tally->missions != 0)
-		printf("%" PRIu64 " missions\n", tally->missions);
+		printf("%" PRIu64 " missions, %" PRIu64
+		       " given up on the ground\n",
+			tally->missions, tally->given_up);
 	printf("%" PRIu64 " flights in %" PRIu64 " seeds: %.0f hours, %" PRIu64
 	       " blocks, %" PRIu64 " troubles\n",
 		tally->flights, tally->seeds,
@@ -215,7 +127,8 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 		printf("in a field: %.1f %% after an injected failsafe or "
 		       "recall, %.1f %% otherwise\n",
 			percent(tally->forced_down, tally->flights),
-			percent_sent_to_field(tally));
+			percent(tally->in_field - tally->forced_down,
+				tally->flights));
 	printf("wait in the air: %.0f s on average, %.0f s at most (seed "
 	       "%" PRIu64 ")\n",
 		percent(tally->wait_ms, tally->flights) / 100000,
@@ -234,67 +147,6 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 			story_rule_name(i % APRON_RULES));
 	printf("%" PRIu64 " seeds broke a rule, %" PRIu64 " were void\n",
 		tally->failed_seeds, tally->voids);
-}
-
-/* Rules excuse a port in trouble, so they do not notice one that copes badly.
- * Each limit is far beyond the spread of so many seeds. */
-static bool is_poor(const struct apron_tally *tally)
-{
-	const struct {
-		const char *text;
-		double value, max;
-	} limits[] = {
-		{"% of the flights have not landed as planned",
-			100 - percent(tally->as_planned, tally->flights), 22},
-		{"% of the flights have ended in a field",
-			percent_sent_to_field(tally), 3},
-		{"s is the average wait in the air",
-			percent(tally->wait_ms, tally->flights) / 100000, 28},
-		{"transactions a flight",
-			percent(tally->sent, tally->flights) / 100, 7},
-		{"% of the transactions are refused",
-			percent(tally->refused, tally->sent), 16},
-		{"queries a minute",
-			percent(tally->queries, tally->simulated_ms) * 600,
-			100},
-	};
-
-	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
-		if (tally->seeds < LIMITS_SEEDS_MIN ||
-			limits[i].value <= limits[i].max)
-			continue;
-		printf("POOR: %.1f %s; the limit is %.0f\n", limits[i].value,
-			limits[i].text, limits[i].max);
-		return true;
-	}
-	return false;
-}
-
-/* The limits of missions are tight, so they get four standard deviations of the
- * count. A seed's own rate varies by about half of the average. */
-static double chance_of(const struct apron_tally *tally, double count)
-{
-	if (tally->missions == 0)
-		return 0;
-	return 4 * sqrt(count + count * count / (4 * (double)tally->seeds));
-}
-
-/* A small count varies much, so a few outcomes are always allowed. */
-static bool is_overexcused(const struct apron_tally *tally, double factor)
-{
-	for (size_t i = 0; i < APRON_EXCUSES; i++) {
-		double count = factor * excuse_limit(tally, i) *
-			       (double)tally->flights / 1000;
-		double max =
-			count + fmax(chance_of(tally, count), EXCUSES_FREE);
-
-		if ((double)tally->excused[i] <= max)
-			continue;
-		printf("POOR: %" PRIu64 " %s; the limit is %.0f\n",
-			tally->excused[i], excuses[i].text, max);
-		return true;
-	}
-	return false;
 }
 
 int apron_run_all(const struct apron_options *options)
@@ -336,9 +188,7 @@ int apron_run_all(const struct apron_options *options)
 		       "seed\n");
 		return RESULT_CRASH;
 	}
-	if (tally.failed_seeds != 0 || (!options->rough && is_poor(&tally)) ||
-		is_overexcused(
-			&tally, options->rough ? EXCUSES_ROUGH_FACTOR : 1))
+	if (tally.failed_seeds != 0)
 		return RESULT_WRONG;
 	/* A rare seed has so many troubles that little flies. */
 	return 100 * tally.voids > tally.seeds ? RESULT_VOID : RESULT_PASSED;

@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "excuse.h"
+
 enum {
 	APRON_SEED_FLIGHTS = 100, /* flights of one seed */
 	/* Rules 1 to 11 are those of safety. This index counts pad groups that
@@ -13,47 +15,6 @@ enum {
 	APRON_RULE_HELD = 0,
 	APRON_RULE_SERVICE = 12, /* rules_service.c */
 	APRON_RULES = 13,
-};
-
-/* Why a mission was not held before a landing without a clearance. */
-enum mission_cause {
-	CAUSE_LATE, /* the clearance has ended in the last metres */
-	CAUSE_FAILSAFE,
-	CAUSE_PILOT, /* the crew flies, or has given back in the last metres */
-	CAUSE_OVERRIDE,
-	CAUSE_UNLINKED,   /* the wallet is off, starts, or lacks its radio */
-	CAUSE_UNINFORMED, /* the evaluator hides the end of the clearance */
-	MISSION_CAUSES
-};
-
-/* Outcomes that a rule excuses. Each has a limit (tally.c). */
-enum apron_excuse {
-	EXCUSE_UNREPORTED,
-	EXCUSE_MISTIMED,
-	EXCUSE_INCURSION,
-	EXCUSE_LATE_STOP,
-	EXCUSE_LOST_PRESS,
-	EXCUSE_STOPPED_PAD,
-	EXCUSE_OCCUPIED_PAD,
-	EXCUSE_WITHDRAWAL,
-	EXCUSE_NO_EMERGENCY,
-	EXCUSE_LONG_WAIT,
-	/* Only missions have the rest. The first two have one for each cause.
-	 */
-	EXCUSE_DESCENT,
-	EXCUSE_UNCLEARED = EXCUSE_DESCENT + MISSION_CAUSES,
-	EXCUSE_UNHEARD_AIRCRAFT = EXCUSE_UNCLEARED + MISSION_CAUSES,
-	EXCUSE_UNCLEARED_START,
-	EXCUSE_ANY_INCURSION,
-	EXCUSE_FIELD_START,
-	EXCUSE_BESIDE_PAD,
-	EXCUSE_OWN_CLEARANCE,
-	EXCUSE_CROSSED_FAILSAFE,
-	EXCUSE_LOW_HOLD,
-	EXCUSE_LOST_LANDING,
-	EXCUSE_CROWDED,
-	EXCUSE_GIVEN_UP,
-	APRON_EXCUSES
 };
 
 struct apron_options {
@@ -73,14 +34,14 @@ struct apron_options {
 struct apron_tally {
 	uint64_t seeds, voids, failed_seeds;
 	uint64_t broken[APRON_RULES]; /* seeds that broke each rule */
-	uint64_t excused[APRON_EXCUSES];
+	uint64_t excused[EXCUSES][APRON_RULES];
 	uint64_t flights;
 	/* How flights ended: on an order on the booked pad, on an order on
 	 * another pad, by hand on a pad, and in a field. */
 	uint64_t as_planned, diverted, by_hand, in_field;
 	uint64_t wait_ms, wait_ms_max, wait_seed; /* hovering at a port */
 	/* With missions, `by_hand` counts the landings without a clearance. */
-	uint64_t missions;
+	uint64_t missions, given_up;
 	/* The part of `in_field` after an injected failsafe or recall. */
 	uint64_t forced_down;
 	uint64_t troubles, blocks, simulated_ms;

@@ -236,7 +236,7 @@ static void give_up(struct island *island, struct island_aircraft *aircraft)
 {
 	story_add(&island->apron, aircraft->twin->pad, aircraft->twin,
 		"the crew of %s gives up", aircraft->twin->name);
-	island->apron.tally.excused[EXCUSE_GIVEN_UP]++;
+	island->apron.tally.given_up++;
 	aircraft->craft.is_armed = false;
 	leave(island, aircraft);
 }

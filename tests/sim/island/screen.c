@@ -128,21 +128,13 @@ void screen_show(struct island *island, struct island_aircraft *aircraft,
 	read_course(island, aircraft, text);
 	if (has(text, "cannot hold: take over"))
 		aircraft->watch.hold.given_up_at = island->apron.now;
-	if (has(text, "is low above") && may_pass_low(&aircraft->craft)) {
-		time_ms *until = &aircraft->watch.hold.low_until;
-
-		island->apron.tally.excused[EXCUSE_LOW_HOLD] +=
-			*until <= island->apron.now;
-		*until = island->apron.now + MINUTE_MS;
-	}
+	if (has(text, "is low above") && may_pass_low(&aircraft->craft))
+		aircraft->watch.hold.low_until = island->apron.now + MINUTE_MS;
 	/* The ledger cannot know that this take-off needs no landing. */
-	if (has(text, "landing was taken away")) {
-		time_ms *until = &aircraft->watch.stranded_until;
-
-		island->apron.tally.excused[EXCUSE_LOST_LANDING] +=
-			*until <= island->apron.now;
-		*until = island->apron.now + MINUTE_MS;
-	}
+	if (has(text, "landing was taken away") &&
+		island_pad_at(island, craft_destination(&aircraft->craft)) ==
+			NULL)
+		aircraft->watch.stranded_until = island->apron.now + MINUTE_MS;
 	if (has(text, "; disarm"))
 		crew->until = earlier_of(
 			crew->until, apron_later(&island->apron, 2, 10));

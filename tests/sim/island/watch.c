@@ -7,12 +7,8 @@
 #include "sim/apron/story.h"
 
 enum {
-	NEWS_MS = WATCH_NEWS_MS,
-	STALE_MS = 15 * SECOND_MS,  /* the same, if the evaluator has trouble */
-	REPEAT_MS = 25 * SECOND_MS, /* a lost warning comes again */
 	PLACED_S = 4,    /* a port needs these reports to place an aircraft */
 	APPROACH_M = 30, /* an aircraft this near may be using the pad */
-	REASON_MS = 45 * SECOND_MS,
 };
 
 time_ms watch_informed_since(const struct island *island)
@@ -22,6 +18,17 @@ time_ms watch_informed_since(const struct island *island)
 	return latest(evaluator->lags_until,
 		latest(evaluator->slow_until + 8 * SECOND_MS,
 			evaluator->silent_until + 10 * SECOND_MS));
+}
+
+struct downtime watch_wallet_outage(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	const struct island_wallet *wallet = &aircraft->wallet;
+	struct downtime outage = {EXCUSE_WALLET_DOWN,
+		wallet->pilot == NULL ? island->apron.now : wallet->began_at};
+
+	return outage_or(outage, EXCUSE_RADIO_DOWN,
+		aircraft->radios[RADIO_WALLET].flawed_at);
 }
 
 static const struct apron_basis *basis_of(
@@ -41,8 +48,8 @@ static bool is_cleared(const struct island *island,
 
 /* ---- rule 10: the screen ---- */
 
-static void check_green(
-	struct island *island, struct island_aircraft *aircraft, time_ms since)
+static void check_green(struct island *island, struct island_aircraft *aircraft,
+	time_ms lost_at)
 {
 	const struct island_watch *watch = &aircraft->watch;
 	struct apron *apron = &island->apron;
@@ -52,12 +59,15 @@ static void check_green(
 						     [watch->is_green_to_land],
 		basis_of(aircraft, pad, watch->is_green_to_land)->lost_at -
 			SECOND_MS);
-	time_ms delay =
-		watch_informed_since(island) > cleared_at ? STALE_MS : NEWS_MS;
+	struct downtime outage = {EXCUSE_RADIO_DOWN, lost_at + LIMIT_REPEAT_MS};
 
+	if (watch_informed_since(island) > cleared_at)
+		outage = outage_or(outage, EXCUSE_EVALUATOR_DOWN,
+			cleared_at + LIMIT_SCREEN_STALE_MS);
 	if (!is_cleared(island, aircraft, pad, watch->is_green_to_land) &&
-		apron->now > latest(cleared_at + delay, since))
-		story_fail(apron, 10, pad, aircraft->twin,
+		apron->now > cleared_at + LIMIT_SCREEN_MS)
+		story_judge(apron, outage_excuse(outage, apron->now), 10, pad,
+			aircraft->twin,
 			"the screen of %s shows CLEARED, but the ledger has no "
 			"clearance",
 			aircraft->twin->name);
@@ -88,7 +98,7 @@ void watch_course(struct island *island, struct island_aircraft *aircraft)
 	/* Nobody can know where the crew steers. */
 	time_ms aimed_at = aircraft->watch.aimed_at[island_pad_number(pad)];
 	if (apron->now > latest(aimed_at, aircraft->watch.steered_at) +
-				 STALE_MS &&
+				 LIMIT_SCREEN_STALE_MS &&
 		apron->now > aircraft->watch.hold.unread_until &&
 		aircraft->goal != pad &&
 		spot_distance(aircraft->craft.place, island_pad_spot(pad)) >
@@ -101,68 +111,73 @@ void watch_course(struct island *island, struct island_aircraft *aircraft)
 
 /* ---- rules 2 and 4: movements ---- */
 
-/* True if nothing has kept the wallet from holding a take-off since then. */
-static bool was_protected(const struct island_aircraft *aircraft, time_ms since)
-{
-	return aircraft->wallet.pilot != NULL &&
-	       aircraft->craft.mode == CRAFT_AUTO &&
-	       aircraft->crew.switched_at < since &&
-	       latest(aircraft->wallet.began_at,
-		       aircraft->radios[RADIO_WALLET].flawed_at) +
-			       WATCH_BOOT_MS <
-		       since;
-}
-
 static void check_take_off(struct island *island,
 	const struct island_aircraft *aircraft, const struct apron_pad *pad)
 {
 	struct apron *apron = &island->apron;
-	time_ms cleared_at =
-		aircraft->watch.cleared_at[island_pad_number(pad)][false];
-	/* From then on, the take-off could not be stopped any more. */
-	time_ms bound_at = apron->now - 10 * SECOND_MS;
+	struct downtime outage = watch_wallet_outage(island, aircraft);
 
 	if (is_cleared(island, aircraft, pad, false))
 		return;
-	apron->tally.excused[EXCUSE_UNCLEARED_START]++;
-	if (latest(cleared_at, watch_informed_since(island)) < bound_at &&
-		was_protected(aircraft, bound_at))
-		story_fail(apron, 4, pad, aircraft->twin,
-			"%s takes off as planned, without a clearance",
-			aircraft->twin->name);
+	outage.until += LIMIT_WALLET_START_MS;
+	outage = outage_or(
+		outage, EXCUSE_EVALUATOR_DOWN, watch_informed_since(island));
+	outage = outage_or(outage, EXCUSE_TOO_LATE,
+		aircraft->watch.cleared_at[island_pad_number(pad)][false]);
+	outage = outage_or(
+		outage, EXCUSE_FLOWN_BY_HAND, aircraft->crew.switched_at);
+	if (aircraft->craft.mode != CRAFT_AUTO &&
+		aircraft->craft.mode != CRAFT_HOLD)
+		outage = (struct downtime){aircraft->craft.is_failsafe
+						   ? EXCUSE_FAILSAFE
+						   : EXCUSE_FLOWN_BY_HAND,
+			apron->now};
+	story_judge(apron,
+		outage_excuse(outage,
+			apron->now - LIMIT_SCREEN_MS - LIMIT_COMMITTED_MS),
+		4, pad, aircraft->twin, "%s takes off without a clearance",
+		aircraft->twin->name);
 }
 
-/* watch_hold.c has failed the seed if a landing lacks a cause. A clearance is
- * none if the port has heard the other aircraft on the pad. */
+/* Return the last cause that has kept the ports from placing the aircraft. */
+static struct downtime telemetry_outage(
+	const struct island_aircraft *aircraft, struct downtime outage)
+{
+	outage = outage_or(outage, EXCUSE_RADIO_DOWN,
+		aircraft->radios[RADIO_PORTS].flawed_at);
+	return outage_or(outage, EXCUSE_GNSS_ERROR, aircraft->gnss.misled_at);
+}
+
 static void check_landing(struct island *island,
 	const struct island_aircraft *aircraft, const struct apron_pad *pad)
 {
 	struct apron *apron = &island->apron;
-	uint64_t *excused = apron->tally.excused;
-	enum mission_cause cause = aircraft->watch.hold.cause;
-	bool has_clearance = is_cleared(island, aircraft, pad, true);
 
+	if (!is_cleared(island, aircraft, pad, true)) {
+		story_judge(apron, aircraft->watch.hold.cause, 2, pad,
+			aircraft->twin, "%s comes down without a clearance%s",
+			aircraft->twin->name,
+			pad->aircraft != NULL  ? " on another aircraft"
+			: pad->stopped_at != 0 ? " on a stopped pad"
+					       : "");
+		return;
+	}
 	if (pad->aircraft == NULL)
-		excused[EXCUSE_BESIDE_PAD] +=
-			spot_distance(aircraft->craft.place,
-				island_pad_spot(pad)) >= ISLAND_PAD_M;
-	if (!has_clearance && (pad->aircraft != NULL || pad->stopped_at != 0))
-		excused[EXCUSE_DESCENT + cause]++;
-	else if (!has_clearance)
-		excused[EXCUSE_UNCLEARED + cause]++;
-	if (!has_clearance || pad->aircraft == NULL)
 		return;
 
-	time_ms placed_at =
-		island->aircraft[pad->aircraft->index].watch.placed_at;
-	excused[EXCUSE_UNHEARD_AIRCRAFT]++;
-	if (placed_at != 0 &&
-		apron->now > latest(latest(placed_at, pad->device->changed_at),
-				     rules_healthy_since(apron, pad->port)) +
-				     STALE_MS)
-		story_fail(apron, 2, pad, aircraft->twin,
-			"%s comes down on %s, with a clearance",
-			aircraft->twin->name, pad->aircraft->name);
+	const struct island_aircraft *other =
+		&island->aircraft[pad->aircraft->index];
+	struct downtime outage =
+		outage_or(rules_landing_outage(apron, pad->port),
+			EXCUSE_TOO_LATE, pad->device->changed_at);
+	if (other->watch.placed_at == 0 ||
+		other->watch.placed_at > apron->now - LIMIT_UNORDERED_MS)
+		outage = telemetry_outage(other, outage);
+	story_judge(apron,
+		outage_excuse(outage,
+			apron->now - LIMIT_UNORDERED_MS - LIMIT_FINAL_MS),
+		2, pad, aircraft->twin, "%s comes down on %s, with a clearance",
+		aircraft->twin->name, pad->aircraft->name);
 }
 
 bool watch_movement(struct island *island, struct island_aircraft *aircraft,
@@ -194,7 +209,7 @@ static void note_place(struct island *island, struct island_aircraft *aircraft)
 	time_ms now = island->apron.now;
 
 	if (pad != watch->placed_pad ||
-		(pad != NULL && pad->denied_at >= now - STALE_MS))
+		(pad != NULL && pad->denied_at >= now - LIMIT_SCREEN_STALE_MS))
 		watch->placed_at = watch->placed_s = 0;
 	watch->placed_pad = pad;
 	if (pad == NULL || watch->placed_at != 0)
@@ -288,7 +303,7 @@ static void check_withdrawal(struct island *island,
 			basis_of(aircraft, before->pad, true)->cleared_at &&
 		before->movement == MOVEMENT_ARRIVAL &&
 		!is_contested(island, aircraft, before->pad) &&
-		apron->now > aircraft->watch.rivalled_at + REASON_MS)
+		apron->now > aircraft->watch.rivalled_at + LIMIT_REASON_MS)
 		story_fail(apron, 7, before->pad, aircraft->twin,
 			"the port takes the clearance of %s, which is landing "
 			"there",
@@ -308,11 +323,12 @@ static void check_move(struct island *island, struct island_aircraft *aircraft,
 		return;
 	/* Its user's policy may move an aircraft that waits for its crew. */
 	if (fact->op->kind == OP_GO_AROUND && aircraft->wallet.divert_ms != 0 &&
-		aircraft->watch.paused_at > fact->letter->made_at - STALE_MS)
+		aircraft->watch.paused_at >
+			fact->letter->made_at - LIMIT_SCREEN_STALE_MS)
 		return;
 	if (pad != old && old == aircraft->goal && fact->letter->is_in_air &&
 		aircraft->watch.aimed_at[island_pad_number(pad)] <
-			fact->letter->made_at - STALE_MS &&
+			fact->letter->made_at - LIMIT_SCREEN_STALE_MS &&
 		aircraft->watch.aimed_since < fact->letter->made_at)
 		story_fail(apron, 7, old, aircraft->twin,
 			"the wallet gives away the pad to which %s flies",
@@ -338,15 +354,19 @@ static void check_own_clearance(struct island *island,
 	if (after.pad != before->pad || (after.state == RESERVATION_CLEARED &&
 						after.until == before->until))
 		return;
-	if (before->until < made_at + WATCH_SHORT_MS ||
-		basis_of(aircraft, before->pad, true)->cleared_at +
-				STALE_MS / 2 >
-			made_at)
-		apron->tally.excused[EXCUSE_OWN_CLEARANCE]++;
-	else
-		story_fail(apron, 7, before->pad, aircraft->twin,
-			"the wallet of %s ends the clearance for its own pad",
-			aircraft->twin->name);
+	if (before->until < made_at + LIMIT_SHORT_MS)
+		return;
+
+	time_ms cleared_at = basis_of(aircraft, before->pad, true)->cleared_at;
+	struct downtime outage = {EXCUSE_CROSSED, cleared_at};
+	if (watch_informed_since(island) > cleared_at)
+		outage = (struct downtime){EXCUSE_EVALUATOR_DOWN,
+			cleared_at + LIMIT_SCREEN_STALE_MS / 2 -
+				LIMIT_SCREEN_MS};
+	story_judge(apron, outage_excuse(outage, made_at - LIMIT_SCREEN_MS), 7,
+		before->pad, aircraft->twin,
+		"the wallet of %s ends the clearance for its own pad",
+		aircraft->twin->name);
 }
 
 static void check_pilot(struct island *island, struct island_aircraft *aircraft,
@@ -366,7 +386,7 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 			"the wallet ends the flight of %s in the air",
 			aircraft->twin->name);
 	if (kind == OP_RESERVE &&
-		letter->made_at > aircraft->crew.wished_at + NEWS_MS)
+		letter->made_at > aircraft->crew.wished_at + LIMIT_SCREEN_MS)
 		story_fail(apron, 7, NULL, aircraft->twin,
 			"the wallet books a flight that the crew of %s has not "
 			"asked for",
@@ -375,26 +395,48 @@ static void check_pilot(struct island *island, struct island_aircraft *aircraft,
 
 /* ---- rule 9 ---- */
 
-/* A port takes the start of an aircraft that was carried away for one from its
- * pad, until it has read the staff's report. */
-static void check_field_start(
-	struct island *island, const struct island_aircraft *aircraft)
+static enum excuse why_incursion(const struct island *island,
+	const struct island_aircraft *aircraft, const struct apron_pad *pad,
+	bool lands)
 {
-	struct apron *apron = &island->apron;
-	const struct apron_pad *pad = aircraft->carried_from;
-	time_ms vacated_at = aircraft->vacated_at;
+	const struct apron *apron = &island->apron;
+	size_t number = island_pad_number(pad);
+	const struct island_movement *moved =
+		&aircraft->watch.movements[number][lands];
 
-	apron->tally.excused[EXCUSE_FIELD_START]++;
-	if (vacated_at != 0 &&
-		aircraft->watch.lifted_at > vacated_at + STALE_MS &&
-		rules_healthy_since(apron, pad->port) <
-			vacated_at - MINUTE_MS &&
-		aircraft->radios[RADIO_PORTS].flawed_at <
-			vacated_at - MINUTE_MS)
-		story_fail(apron, 9, pad, aircraft->twin,
-			"%s has started elsewhere, but is recorded at the "
-			"pad that the staff had reported as empty",
-			aircraft->twin->name);
+	/* A stop can be in a block from before the movement, which became final
+	 * only after it. */
+	if (apron->stalled_until >= moved->at &&
+		(pad->stopped_at != 0 || pad->released_at >= moved->at))
+		return EXCUSE_LEDGER_STALLED;
+	if (pad->unlocked_at >= moved->at)
+		return EXCUSE_STAFF_REPORT;
+	if (lands && apron->now < moved->until)
+		return EXCUSE_NONE;
+
+	/* A port needs a few reports to notice a movement, and a silence. In a
+	 * stall, a clearance is withdrawn long before that becomes final. */
+	time_ms lasted_until = aircraft->watch.cleared_at[number][lands];
+	if (pad->lock.aircraft == aircraft->twin && pad->lock.withdrawn != 0)
+		lasted_until = earlier_of(lasted_until, pad->lock.withdrawn);
+	if (lasted_until <= moved->at + 2 * LIMIT_SCREEN_MS)
+		return EXCUSE_TOO_LATE;
+
+	/* Such a port gives no order, and cannot know whether the movement came
+	 * before a withdrawal. */
+	struct downtime outage = outage_or(
+		(struct downtime){EXCUSE_CONTROLLER_DOWN, pad->port->awake_at},
+		EXCUSE_RADIO_DOWN, aircraft->radios[RADIO_PORTS].flawed_at);
+	if (!moved->was_ordered)
+		return outage_excuse(
+			telemetry_outage(aircraft,
+				rules_landing_outage(apron, pad->port)),
+			moved->at - LIMIT_UNORDERED_MS);
+	if (lasted_until + 2 * LIMIT_SCREEN_MS <
+		earlier_of(moved->until, apron->now))
+		return outage_excuse(
+			outage, lasted_until - 2 * LIMIT_SCREEN_MS);
+	return EXCUSE_NONE;
 }
 
 /* This also holds for a movement that the port has not heard. People can have
@@ -423,46 +465,27 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 	const struct island_watch *watch = &island->aircraft[twin->index].watch;
 	size_t number = island_pad_number(pad);
 	const struct island_movement *moved = &watch->movements[number][lands];
-	time_ms disturbed_at = latest(lands ? watch->rivalled_at : 0,
-		latest(pad->overruled_at, twin->overruled_at));
+	const struct island_aircraft *aircraft = &island->aircraft[twin->index];
 
-	/* A stop can be in a block from before the movement, which became final
-	 * only after it. */
-	bool was_stopped_unseen =
-		apron->stalled_until >= moved->at &&
-		(pad->stopped_at != 0 || pad->released_at >= moved->at);
-
-	apron->tally.excused[EXCUSE_ANY_INCURSION]++;
-	if (!lands && island->aircraft[twin->index].carried_from == pad) {
-		check_field_start(island, &island->aircraft[twin->index]);
+	if (!lands && aircraft->carried_from == pad) {
+		story_fail(apron, 9, pad, twin,
+			"%s has started elsewhere, but the ledger has "
+			"its take-off from this pad",
+			twin->name);
 		return;
 	}
-	if (moved->until == 0 || was_stopped_unseen ||
-		pad->unlocked_at >= moved->at ||
-		disturbed_at >= moved->at - NEWS_MS ||
+	/* A movement without a clearance is an incursion, and so is one whose
+	 * lock people or another aircraft have withdrawn. */
+	time_ms disturbed_at = latest(lands ? watch->rivalled_at : 0,
+		latest(pad->overruled_at, twin->overruled_at));
+	if (moved->until == 0 || disturbed_at >= moved->at - LIMIT_SCREEN_MS ||
 		(lands &&
 			(twin->pad != pad || twin->stands_since != moved->at)))
 		return;
 
-	/* A port needs a few reports to notice a movement, and a silence. In a
-	 * stall, a clearance is withdrawn long before that becomes final. */
-	time_ms lasted_until = watch->cleared_at[number][lands];
-	if (pad->lock.aircraft == twin && pad->lock.withdrawn != 0)
-		lasted_until = earlier_of(lasted_until, pad->lock.withdrawn);
-	/* A port that was off or deaf until a withdrawal cannot know whether
-	 * the movement came before it. */
-	time_ms seen_at = moved->at;
-	if (lasted_until + 2 * NEWS_MS < earlier_of(moved->until, apron->now))
-		seen_at = latest(seen_at, latest(pad->port->awake_at,
-						  island->aircraft[twin->index]
-							  .radios[RADIO_PORTS]
-							  .flawed_at));
-	bool has_lasted = lasted_until > seen_at + 2 * NEWS_MS;
-	if ((lands && apron->now < moved->until) ||
-		(moved->was_ordered && has_lasted))
-		story_fail(apron, 9, pad, twin,
-			"the cleared %s of %s is recorded as an incursion",
-			lands ? "landing" : "take-off", twin->name);
+	story_judge(apron, why_incursion(island, aircraft, pad, lands), 9, pad,
+		twin, "the cleared %s of %s is recorded as an incursion",
+		lands ? "landing" : "take-off", twin->name);
 }
 
 /* ---- entry points ---- */
@@ -594,6 +617,6 @@ void watch_step(struct island *island, struct island_aircraft *aircraft)
 
 	if (watch->green_pad != NULL &&
 		watch->is_green_to_land == apron_is_in_air(aircraft->twin))
-		check_green(island, aircraft, radio->flawed_at + REPEAT_MS);
+		check_green(island, aircraft, radio->flawed_at);
 	note_place(island, aircraft);
 }

@@ -11,14 +11,7 @@
 #include "island.h"
 #include "sim/apron/facts.h"
 
-enum {
-	WATCH_NEWS_MS = 3 * SECOND_MS, /* from a block to the screen */
-	/* A wallet reads mission and parameters. */
-	WATCH_BOOT_MS = 10 * SECOND_MS,
-	/* A shorter rest of a clearance may not last until the touchdown. */
-	WATCH_SHORT_MS = 2 * MINUTE_MS,
-	WATCH_LOW_M = 10, /* a mission must stay this high above a pad */
-};
+enum { WATCH_LOW_M = 10 }; /* a mission must stay this high above a pad */
 
 /* Call these each second, in this order. */
 void watch_step(struct island *island, struct island_aircraft *aircraft);
@@ -40,5 +33,9 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 void watch_op(struct island *island, const struct apron_fact *fact);
 /* Return the end of the last trouble of the wallets' evaluator. */
 time_ms watch_informed_since(const struct island *island);
+/* Return the last cause that has kept the wallet from commanding its aircraft.
+ */
+struct downtime watch_wallet_outage(
+	const struct island *island, const struct island_aircraft *aircraft);
 
 #endif

@@ -1,7 +1,7 @@
 /* sim/island/watch_hold.c -- rules 2, 7 and 11: the holds before a landing.
  *
  * A mission that comes to land without a clearance must be held, unless one of
- * the causes of enum mission_cause applies in that very second. So a low
+ * the causes of find_cause applies in that very second. So a low
  * battery, a warning on the screen and an earlier takeover excuse nothing.
  */
 #include "watch.h"
@@ -16,8 +16,8 @@ enum {
 	READ_MS = 5 * SECOND_MS,
 	REREAD_MS = 35 * SECOND_MS,
 	RESTORE_MS = 5 * SECOND_MS,
-	CHANCES_MAX = 3,
-	RESUME_CHANCES_MAX = 6,
+	CHANCES_MAX = LIMIT_HOLD_MS / SECOND_MS - 1,
+	RESUME_CHANCES_MAX = LIMIT_RESUME_MS / SECOND_MS - 1,
 	SWITCH_S = 4,  /* an override can pass through other modes so long */
 	HOLD_M = 30,   /* a hold keeps this distance from the pad */
 	DELAY_S = 3,   /* from the need of a hold to its command */
@@ -41,7 +41,7 @@ static bool is_linked(
 {
 	time_ms now = island->apron.now;
 
-	return aircraft->watch.linked_ms > WATCH_BOOT_MS &&
+	return aircraft->watch.linked_ms > LIMIT_WALLET_START_MS &&
 	       aircraft->radios[RADIO_WALLET].received_at == now &&
 	       now >= aircraft->watch.hold.unread_until;
 }
@@ -84,11 +84,11 @@ static void note_override(
 	if ((mode != CRAFT_AUTO && is_received) || pad == NULL ||
 		aircraft->craft.landed == ON_GROUND ||
 		aircraft->crew.uploaded_at >= hold->overridden_at ||
-		hold->shown_at > hold->overridden_at + WATCH_NEWS_MS ||
-		(pad->stopped_at > hold->overridden_at + WATCH_NEWS_MS &&
+		hold->shown_at > hold->overridden_at + LIMIT_SCREEN_MS ||
+		(pad->stopped_at > hold->overridden_at + LIMIT_SCREEN_MS &&
 			now > latest(pad->stopped_at,
 				      watch_informed_since(island)) +
-					2 * WATCH_NEWS_MS))
+					2 * LIMIT_SCREEN_MS))
 		hold->overridden_at = 0;
 }
 
@@ -99,7 +99,8 @@ static void note_screen(struct island *island, struct island_aircraft *aircraft)
 	time_ms now = island->apron.now;
 
 	if (aircraft->goal == NULL || cleared_at(aircraft) != now ||
-		watch->linked_ms <= WATCH_BOOT_MS || now < hold->unread_until ||
+		watch->linked_ms <= LIMIT_WALLET_START_MS ||
+		now < hold->unread_until ||
 		(aircraft->craft.mode != CRAFT_AUTO && hold->since == 0))
 		hold->shown_at = 0;
 	else if (hold->shown_at == 0 && watch->green_pad == aircraft->goal &&
@@ -118,11 +119,11 @@ static bool is_covered(
 	const struct apron_pad *pad = aircraft->goal;
 	time_ms at = cleared_at(aircraft);
 
-	if (island->apron.now <= at + WATCH_NEWS_MS)
+	if (island->apron.now <= at + LIMIT_SCREEN_MS)
 		return true;
 	return aircraft->craft.landed == LANDING &&
-	       at > watch->level_at - WATCH_NEWS_MS &&
-	       watch->cleared_until <= at + WATCH_NEWS_MS &&
+	       at > watch->level_at - LIMIT_SCREEN_MS &&
+	       watch->cleared_until <= at + LIMIT_SCREEN_MS &&
 	       pad->aircraft == NULL && pad->stopped_at == 0;
 }
 
@@ -131,28 +132,33 @@ static bool is_end_hidden(
 {
 	return island->apron.now <=
 	       earlier_of(aircraft->watch.cleared_until + MINUTE_MS,
-		       watch_informed_since(island) + WATCH_NEWS_MS);
+		       watch_informed_since(island) + LIMIT_SCREEN_MS);
 }
 
-/* Return why the aircraft need not be held now, or MISSION_CAUSES. */
-static enum mission_cause find_cause(
+/* Return why the aircraft need not be held now, or EXCUSE_NONE. */
+static enum excuse find_cause(
 	const struct island *island, const struct island_aircraft *aircraft)
 {
 	const struct craft *craft = &aircraft->craft;
 
 	if (craft->is_failsafe)
-		return CAUSE_FAILSAFE;
+		return EXCUSE_FAILSAFE;
 	if (craft->mode != CRAFT_AUTO &&
 		(craft->mode != CRAFT_HOLD || aircraft->watch.hold.since == 0))
-		return CAUSE_PILOT;
+		return EXCUSE_FLOWN_BY_HAND;
 	if (aircraft->watch.hold.overridden_at != 0)
-		return CAUSE_OVERRIDE;
+		return EXCUSE_HOLD_OVERRIDDEN;
 	if (aircraft->goal == NULL || is_covered(island, aircraft))
-		return CAUSE_LATE;
+		return EXCUSE_TOO_LATE;
+	if (aircraft->watch.linked_ms <= LIMIT_WALLET_START_MS)
+		return EXCUSE_WALLET_DOWN;
 	if (!is_linked(island, aircraft))
-		return CAUSE_UNLINKED;
-	return is_end_hidden(island, aircraft) ? CAUSE_UNINFORMED
-					       : MISSION_CAUSES;
+		return aircraft->radios[RADIO_WALLET].flawed_at + REREAD_MS >=
+				       island->apron.now
+			       ? EXCUSE_RADIO_DOWN
+			       : EXCUSE_TOO_LATE;
+	return is_end_hidden(island, aircraft) ? EXCUSE_EVALUATOR_DOWN
+					       : EXCUSE_NONE;
 }
 
 static void check_held(struct island *island, struct island_aircraft *aircraft)
@@ -220,9 +226,8 @@ static bool has_long_clearance(
 	const struct island *island, const struct island_aircraft *aircraft)
 {
 	return aircraft->watch.hold.shown_at != 0 &&
-	       island->apron.now >= aircraft->watch.hold.low_until &&
 	       aircraft->watch.cleared_until >
-		       island->apron.now + WATCH_SHORT_MS;
+		       island->apron.now + LIMIT_SHORT_MS;
 }
 
 static void check_resumed(
@@ -236,7 +241,11 @@ static void check_resumed(
 		hold->resume_chances = 0;
 	else if (is_linked(island, aircraft) &&
 		 ++hold->resume_chances > RESUME_CHANCES_MAX)
-		story_fail(&island->apron, 11, aircraft->goal, aircraft->twin,
+		story_judge(&island->apron,
+			island->apron.now < hold->low_until + LIMIT_RESUME_MS
+				? EXCUSE_LOW_PASS
+				: EXCUSE_NONE,
+			11, aircraft->goal, aircraft->twin,
 			"%s is cleared, but its hold is not resumed, although "
 			"nobody has touched it",
 			aircraft->twin->name);
@@ -294,6 +303,33 @@ static bool is_low_near_other_pad(
 	return false;
 }
 
+/* Return why the wallet could not know of the mode that it has replaced. Its
+ * next commands restore that mode. */
+static enum excuse why_crossed(const struct island *island,
+	const struct island_aircraft *aircraft, enum craft_mode before)
+{
+	const struct island_hold *hold = &aircraft->watch.hold;
+	time_ms flawed_at = aircraft->radios[RADIO_WALLET].flawed_at;
+	time_ms since = island->apron.now - RESTORE_MS;
+
+	/* A failsafe can begin after the last report. */
+	if (before != aircraft->noted_mode && aircraft->craft.is_failsafe)
+		return EXCUSE_CROSSED;
+	if (aircraft->craft.mode == CRAFT_HOLD)
+		return EXCUSE_NONE;
+
+	/* A command is lost, and the crew takes over and gives back at once.
+	 * That looks like the command's effect, so the takeover is restored. */
+	if (before == CRAFT_AUTO && flawed_at >= since)
+		return EXCUSE_RADIO_DOWN;
+	/* The answer to a resume is lost, and the crew pauses at once. That
+	 * looks like a lost command, so the wallet repeats it. */
+	if (before == CRAFT_HOLD && hold->since == 0 &&
+		hold->resumed_at >= since && flawed_at >= hold->resumed_at)
+		return EXCUSE_RADIO_DOWN;
+	return EXCUSE_NONE;
+}
+
 /* ---- entry points ---- */
 
 void watch_command(struct island *island, struct island_aircraft *aircraft,
@@ -306,23 +342,13 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 	bool stops = craft->mode == CRAFT_HOLD;
 	bool is_landing = craft->landed != ON_GROUND && aircraft->goal != NULL;
 
-	/* A failsafe can begin after the last report, and cross a command.
-	 * The next commands restore its mode. */
-	bool has_crossed = before != aircraft->noted_mode && craft->is_failsafe;
+	enum excuse crossed = why_crossed(island, aircraft, before);
 
-	/* A command is lost, and the crew takes over and gives back at once.
-	 * That looks like the command's effect, so the takeover is restored. */
-	has_crossed |= before == CRAFT_AUTO && !stops &&
-		       apron->now <= aircraft->radios[RADIO_WALLET].flawed_at +
-					     RESTORE_MS;
-	/* The answer to a resume is lost, and the crew pauses at once. That
-	 * looks like a lost command, so the wallet repeats it. */
-	has_crossed |=
-		before == CRAFT_HOLD && !stops && hold->since == 0 &&
-		apron->now <= hold->resumed_at + RESTORE_MS &&
-		aircraft->radios[RADIO_WALLET].flawed_at >= hold->resumed_at;
-	if (has_crossed && apron->now > hold->crossed_at + RESTORE_MS) {
-		apron->tally.excused[EXCUSE_CROSSED_FAILSAFE]++;
+	if (crossed != EXCUSE_NONE &&
+		apron->now > hold->crossed_at + RESTORE_MS) {
+		story_judge(apron, crossed, 7, aircraft->goal, aircraft->twin,
+			"a command of the wallet of %s replaces another mode",
+			name);
 		hold->crossed_at = apron->now;
 	}
 
@@ -335,13 +361,17 @@ void watch_command(struct island *island, struct island_aircraft *aircraft,
 			"the wallet of %s ends a mode that it has not chosen",
 			name);
 	else if (is_landing && stops && has_long_clearance(island, aircraft) &&
-		 apron->now > hold->shown_at + WATCH_NEWS_MS &&
-		 !is_low_near_other_pad(island, aircraft))
-		story_fail(apron, 7, aircraft->goal, aircraft->twin,
+		 apron->now > hold->shown_at + LIMIT_SCREEN_MS)
+		story_judge(apron,
+			apron->now < hold->low_until ||
+					is_low_near_other_pad(island, aircraft)
+				? EXCUSE_LOW_PASS
+				: EXCUSE_NONE,
+			7, aircraft->goal, aircraft->twin,
 			"%s is held, although it still has its clearance",
 			name);
 	else if (is_landing && !stops && !was_needless(aircraft) &&
-		 find_cause(island, aircraft) == MISSION_CAUSES)
+		 find_cause(island, aircraft) == EXCUSE_NONE)
 		story_fail(apron, 2, aircraft->goal, aircraft->twin,
 			"the wallet resumes the mission of %s without a "
 			"clearance%s",
@@ -369,12 +399,14 @@ void watch_hold(struct island *island, struct island_aircraft *aircraft)
 	}
 	check_resumed(island, aircraft);
 
-	enum mission_cause cause = find_cause(island, aircraft);
-	if (cause == MISSION_CAUSES) {
+	enum excuse cause = find_cause(island, aircraft);
+	if (cause == EXCUSE_NONE) {
 		hold->room_m = fmax(hold->room_m, distance_m(aircraft));
 		check_held(island, aircraft);
-		if (craft->mode == CRAFT_HOLD)
+		if (craft->mode == CRAFT_HOLD) {
 			check_distance(island, aircraft);
+			hold->cause = EXCUSE_NONE;
+		}
 		return;
 	}
 
@@ -383,6 +415,6 @@ void watch_hold(struct island *island, struct island_aircraft *aircraft)
 	if (craft->height_m >= TOO_LOW_M || craft->mode != CRAFT_AUTO)
 		hold->cause = cause;
 	hold->room_m = 0;
-	if (cause != CAUSE_UNLINKED)
+	if (cause != EXCUSE_WALLET_DOWN && cause != EXCUSE_RADIO_DOWN)
 		hold->chances = 0;
 }

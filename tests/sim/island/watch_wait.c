@@ -9,34 +9,42 @@
 #include "sim/apron/rules.h"
 #include "sim/apron/story.h"
 
-enum {
-	AIR_MS = MINUTE_MS,
-	GROUND_MS = 3 * MINUTE_MS,
-	WINDOW_MS = 6 * MINUTE_MS, /* a new window needs so much room */
-};
+/* A new flight needs its pads open until the end of its landing's window. */
+enum { FLIGHT_MS = 12 * MINUTE_MS };
 
-/* True if the aircraft's wallet, its radios and the ledger work. */
+static const char beside_free_pad[] =
+	"has waited in the air beside its free pad";
+
+/* Return the last cause that has kept the aircraft's wallet from asking. */
+static struct downtime service_outage(
+	const struct island *island, const struct island_aircraft *aircraft)
+{
+	struct downtime outage = watch_wallet_outage(island, aircraft);
+
+	outage = outage_or(outage, EXCUSE_RADIO_DOWN,
+		aircraft->radios[RADIO_PORTS].flawed_at);
+	outage = outage_or(outage, EXCUSE_GNSS_ERROR, aircraft->gnss.misled_at);
+	outage = outage_or(
+		outage, EXCUSE_EVALUATOR_DOWN, watch_informed_since(island));
+	outage = outage_or(
+		outage, EXCUSE_LEDGER_STALLED, island->apron.stalled_until);
+	return outage_or(outage, EXCUSE_TRANSACTION_LATE,
+		aircraft->wallet.mislaid_until);
+}
+
+/* Another aircraft may not have had its step of this second yet. */
 static bool is_served(
 	const struct island *island, const struct island_aircraft *aircraft)
 {
-	time_ms radio = latest(aircraft->radios[RADIO_WALLET].flawed_at,
-		aircraft->radios[RADIO_PORTS].flawed_at);
-	time_ms ledger = latest(watch_informed_since(island),
-		latest(island->apron.stalled_until,
-			aircraft->wallet.mislaid_until));
-
-	/* Another aircraft may not have had its step of this second yet. */
-	time_ms stepped_at = island->apron.now - SECOND_MS;
-
-	return aircraft->wallet.pilot != NULL && aircraft->crew.asks_at == 0 &&
-	       island->apron.now > ledger &&
-	       stepped_at > latest(radio, aircraft->gnss.misled_at);
+	return aircraft->crew.asks_at == 0 &&
+	       island->apron.now - SECOND_MS >
+		       service_outage(island, aircraft).until;
 }
 
 static bool is_in_order(const struct apron *apron, const struct apron_pad *pad)
 {
 	return pad->stopped_at == 0 && !pad->is_shown_stopped &&
-	       !rules_is_closed(apron, pad, apron->now + 2 * WINDOW_MS) &&
+	       !rules_is_closed(apron, pad, apron->now + FLIGHT_MS) &&
 	       apron->now > pad->device->blind_until &&
 	       apron->now > rules_healthy_since(apron, pad->port);
 }
@@ -53,8 +61,7 @@ static bool is_left_to(const struct apron *apron, const struct apron_pad *pad,
 			booking->pad->group == pad->group)
 			return false;
 	}
-	return is_in_order(apron, pad) &&
-	       (pad->aircraft == NULL || pad->aircraft == one) &&
+	return (pad->aircraft == NULL || pad->aircraft == one) &&
 	       rules_is_group_quiet(apron, pad, one);
 }
 
@@ -87,8 +94,6 @@ static bool is_ready(struct island *island,
 	const struct apron_aircraft *twin = aircraft->twin;
 
 	if ((aircraft->crew.task != CREW_WAITING && !craft->is_armed) ||
-		!is_served(island, aircraft) ||
-		island->apron.now < aircraft->watch.stranded_until ||
 		has_old_stay(&island->apron, twin) ||
 		craft_battery_percent(craft) <= CRAFT_LOW_PERCENT)
 		return false;
@@ -98,11 +103,14 @@ static bool is_ready(struct island *island,
 				? island_pad_at(island, craft->items[i].place)
 				: NULL;
 
-		if (pad != NULL && !is_left_to(&island->apron, pad, twin, NULL))
+		if (pad != NULL &&
+			(!is_in_order(&island->apron, pad) ||
+				!is_left_to(&island->apron, pad, twin, NULL)))
 			return false;
 	}
 	return twin->pad == NULL ||
-	       is_left_to(&island->apron, twin->pad, twin, waiting);
+	       (is_in_order(&island->apron, twin->pad) &&
+		       is_left_to(&island->apron, twin->pad, twin, waiting));
 }
 
 /* The ledger keeps such a take-off until the port reports that it has stayed.
@@ -145,6 +153,46 @@ static bool has_other_above(struct island *island, const struct apron_pad *pad,
 	return false;
 }
 
+/* An aircraft that climbs or descends above a pad takes up its whole group. */
+static bool is_group_in_use(struct island *island, const struct apron_pad *pad,
+	const struct island_aircraft *waiting)
+{
+	for (size_t i = 0; i < island->aircraft_count; i++) {
+		const struct island_aircraft *other = &island->aircraft[i];
+		const struct apron_pad *below =
+			other->descent_pad != NULL
+				? other->descent_pad
+				: island_pad_taken(island, &other->craft,
+					  craft_estimate(&other->craft));
+
+		if (other != waiting && apron_is_in_air(other->twin) &&
+			below != NULL && below->port == pad->port &&
+			below->group == pad->group)
+			return true;
+	}
+	return false;
+}
+
+/* Only a flight that the ledger has in the air gets an earlier window, and only
+ * if the pad is open until that window ends. */
+static bool awaits_window(
+	const struct apron *apron, const struct island_aircraft *aircraft)
+{
+	for (size_t i = 0; i < apron->booking_count; i++) {
+		const struct apron_booking *booking = &apron->bookings[i];
+
+		if (booking->aircraft == aircraft->twin &&
+			booking->pad == aircraft->goal &&
+			booking->movement == MOVEMENT_ARRIVAL &&
+			apron->now < booking->start &&
+			((booking->flags & RECORD_AIRBORNE) == 0 ||
+				rules_is_closed(
+					apron, booking->pad, booking->end)))
+			return true;
+	}
+	return false;
+}
+
 static void note_crowd(
 	struct island *island, const struct island_aircraft *aircraft)
 {
@@ -160,15 +208,13 @@ static const char *why_not_landed(
 	struct island *island, const struct island_aircraft *aircraft)
 {
 	const struct apron_pad *pad = aircraft->goal;
-	const struct apron_pad *from = aircraft->twin->flight.from;
 	const struct apron *apron = &island->apron;
 
 	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
 		aircraft->crew.gives_back_at != 0 ||
-		apron->now < aircraft->watch.hold.low_until ||
 		awaits_crew(island, aircraft) ||
-		(from != NULL &&
-			apron->now < rules_healthy_since(apron, from->port)))
+		awaits_window(apron, aircraft) ||
+		is_group_in_use(island, pad, aircraft))
 		return NULL;
 
 	const struct apron_aircraft *user =
@@ -176,13 +222,22 @@ static const char *why_not_landed(
 	if (has_other_above(island, pad, user))
 		return NULL;
 	if (pad->aircraft == NULL)
-		return is_left_to(apron, pad, aircraft->twin, NULL)
-			       ? "has waited in the air beside its free pad"
+		return rules_is_in_order(apron, pad) &&
+				       !pad->is_shown_stopped &&
+				       is_left_to(apron, pad, aircraft->twin,
+					       NULL) &&
+				       apron->now >=
+					       pad->bases[aircraft->twin->index]
+							 [true]
+								 .cleared_until
+			       ? beside_free_pad
 			       : NULL;
 
 	const struct island_aircraft *other =
 		&island->aircraft[pad->aircraft->index];
 	return is_ready(island, other, aircraft->twin) &&
+			       is_served(island, other) &&
+			       apron->now >= other->watch.stranded_until &&
 			       !other->craft.is_armed &&
 			       other->crew.books_at == 0 &&
 			       !has_unused_clearance(apron, other->twin)
@@ -221,21 +276,46 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 	/* The ledger limits how often a pilot moves back after a diversion.
 	 */
 	bool is_diverted = landing != NULL && landing->pad != aircraft->goal;
-	time_ms limit = is_in_air && !is_diverted ? AIR_MS : GROUND_MS;
 	const char *why = NULL;
 
 	note_crowd(island, aircraft);
-	if (is_served(island, aircraft))
+	/* Only a reported take-off lets a landing begin early. */
+	if (landing != NULL && apron->now < landing->start &&
+		has_unused_clearance(apron, aircraft->twin))
+		aircraft->twin->unreported_at = apron->now;
+	if (aircraft->crew.asks_at == 0)
 		why = is_in_air ? why_not_landed(island, aircraft)
 				: why_stuck(island, aircraft);
 	if (why == NULL || why != watch->wait ||
 		(watch->was_diverted && !is_diverted))
 		watch->excused_at = apron->now;
-	else if (apron->now > watch->excused_at + limit)
-		story_fail(apron, is_in_air ? 6 : APRON_RULE_HELD,
-			is_in_air ? aircraft->goal : aircraft->twin->pad,
-			aircraft->twin, "for %d s, %s %s",
-			(int)(limit / SECOND_MS), aircraft->twin->name, why);
+
+	time_ms limit = !is_in_air || is_diverted ? LIMIT_STUCK_MS
+			: why == beside_free_pad  ? LIMIT_ANSWER_MS
+						  : LIMIT_LEAVE_MS;
+	if (apron->now > watch->excused_at + limit) {
+		const struct apron_pad *pad =
+			is_in_air ? aircraft->goal : aircraft->twin->pad;
+		struct downtime outage = service_outage(island, aircraft);
+
+		if (is_in_air) {
+			struct downtime port = rules_outage(apron, pad->port);
+
+			outage = outage_or(outage, port.excuse, port.until);
+			outage = outage_or(
+				outage, EXCUSE_LOW_PASS, watch->hold.low_until);
+			outage = rules_request_outage(
+				apron, pad, aircraft->twin, outage);
+		} else {
+			outage = outage_or(outage, EXCUSE_LANDING_LOST,
+				watch->stranded_until);
+		}
+		story_judge(apron, outage_excuse(outage, apron->now - limit),
+			is_in_air ? 6 : APRON_RULE_HELD, pad, aircraft->twin,
+			"for %d s, %s %s",
+			(int)((apron->now - watch->excused_at) / SECOND_MS),
+			aircraft->twin->name, why);
+	}
 	watch->wait = why;
 	watch->was_diverted = is_diverted;
 }
