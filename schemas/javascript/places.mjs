@@ -283,10 +283,10 @@ export class Places {
   async #isReady(port) {
     try {
       const {state} = await this.#parts.client.portReadiness(port);
-      return state === "ready" || state === "unknown";
+      return state === "ready";
     } catch (error) {
       if (!(error instanceof PerchError)) throw error;
-      return true; // no better than a port that sends no heartbeats
+      return true; // the aircraft must land somewhere
     }
   }
 }

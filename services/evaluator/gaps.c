@@ -13,14 +13,13 @@
  */
 #include "evaluator.h"
 
-#include "gen/snapshot.h"
-
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "base/integers.h"
 #include "config/duration.h"
+#include "contract/restores.h"
 #include "service/log.h"
 #include "operators.h"
 

@@ -16,7 +16,7 @@
 #include "contract/governance/approvals.h"
 #include "contract/governance/epoch.h"
 #include "contract/governance/protocol.h"
-#include "contract/governance/restore.h"
+#include "contract/booking/restore.h"
 #include "contract/replay_cache.h"
 #include "contract/rule_changes.h"
 #include "contract/state/account.h"

@@ -132,16 +132,6 @@ time_ms state_block_due(const struct state *state);
  * an earlier one after `set_time`. */
 time_ms state_time_floor(const struct state *state);
 
-/* Return the periods in which restores may have lost final blocks. */
-const struct record_restores *state_restores(const struct state *state);
-/* A node was restored from a backup whose last block has this height. True if
- * that node must still report the restore (`report_restore`). */
-bool state_lacks_restore_report(
-	const struct state *state, const struct key *node, uint64_t height);
-/* True if the ledger is about to record that restore, and to stop the pads. */
-bool state_awaits_restore(const struct state *state, const struct key *node,
-	uint64_t height, time_ms now);
-
 /* Return the latest protocol version that this release supports. */
 uint8_t protocol_supported(void);
 struct protocol state_protocol(const struct state *state);

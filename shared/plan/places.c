@@ -175,6 +175,18 @@ static bool goes_before(
 	return one->drawback_ms < other->drawback_ms;
 }
 
+/* True if this port sends no heartbeats, and so would clear no landing. If the
+ * state of every port is unknown, the nodes may not have replied. */
+static bool lacks_controller(
+	const struct place_list *list, const struct landing_place *place)
+{
+	bool has_replies = false;
+
+	for (size_t i = 0; i < list->port_count; i++)
+		has_replies |= list->ports[i].readiness != READINESS_UNKNOWN;
+	return has_replies && place->port->readiness == READINESS_UNKNOWN;
+}
+
 static const struct landing_place *choose_without(const struct place_list *list,
 	const struct place_wishes *wishes, unsigned skipped)
 {
@@ -184,6 +196,7 @@ static const struct landing_place *choose_without(const struct place_list *list,
 		const struct landing_place *place = list->places[i];
 
 		if ((skipped >> i & 1) == 0 && is_usable(place) &&
+			!lacks_controller(list, place) &&
 			!place->has_bad_weather &&
 			place->port->arrival < place->end &&
 			!has_failed(list, place) &&

@@ -2,6 +2,7 @@
 #include "replica/pool.h"
 
 #include "contract/keys.h"
+#include "contract/restores.h"
 #include "gen/table.h"
 #include "ledger/signed_batch.h"
 #include "replica/replica_state.h"

@@ -150,7 +150,7 @@ def test_all_nodes_move():
         late = data / names[2]
         late.rename(f"{late}.late")
         cluster.script("restart", "all")
-        for name, command in zip(names, ("moved", "moved", "init")):
+        for name, command in zip(names, ("restore", "restore", "init")):
             until(
                 lambda name=name, command=command: "run perch-node " + command in cluster.log(name),
                 20,

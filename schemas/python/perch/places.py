@@ -163,6 +163,6 @@ class Places:
 
     def is_ready(self, port: str) -> bool:
         try:
-            return self.client.port_readiness(port).state in ("ready", "unknown")
-        except (NoAnswer, Refused):  # no better than a port that sends no heartbeats
+            return self.client.port_readiness(port).state == "ready"
+        except (NoAnswer, Refused):  # the aircraft must land somewhere
             return True

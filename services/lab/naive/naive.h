@@ -94,7 +94,7 @@ struct naive {
 	uint64_t versions[NAIVE_NODES]; /* that each node has signalled */
 	/* The block of the last restore, and the nodes that have reported the
 	 * next one, as bits. */
-	uint64_t restore_height, restored_nodes;
+	uint64_t restore_height, restored_nodes, report_height;
 	/* The last outage, and the last one of more than 5 minutes. `earliest`:
 	 * after a set_time, the next block's time is later than this. */
 	time_ms outage_since, outage_end, jump_from, jump_end, earliest;

@@ -160,10 +160,17 @@ static enum refusal apply_report_restore(
 	if (op_report_restore_decode(&op, context->body) != ERR_OK)
 		return REFUSAL_MALFORMED;
 	for (size_t i = 0; i < genesis->node_count; i++) {
-		if (key_equal(&genesis->nodes[i].key, &context->signer->key) &&
-			genesis->nodes[i].role == 2 &&
-			op.height >= naive->restore_height)
-			naive->restored_nodes |= UINT64_C(1) << i;
+		uint64_t bit = UINT64_C(1) << i;
+
+		if (!key_equal(&genesis->nodes[i].key, &context->signer->key) ||
+			genesis->nodes[i].role != 2 ||
+			op.height < naive->restore_height)
+			continue;
+		if (op.height >= naive->report_height)
+			naive->restored_nodes = 0;
+		if ((naive->restored_nodes & bit) == 0)
+			naive->report_height = naive->height;
+		naive->restored_nodes |= bit;
 	}
 	if (__builtin_popcountll(naive->restored_nodes) <=
 		(int)genesis->max_faulty)

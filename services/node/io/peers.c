@@ -228,9 +228,10 @@ static void watch_recovery(struct io *io, time_ms now)
 	io->stuck_at = INT64_MAX;
 	log_error("recover", "most nodes have to recover, so none can. %s",
 		block_log_is_copy(io->log)
-			? "If they were copied while they were stopped, stop "
-			  "them, and run perch-node moved for each; for a "
-			  "backup, run perch-node restore"
+			? "If all nodes start from copies, stop them, and run "
+			  "perch-node restore for each. Use perch-node moved "
+			  "instead only if no node has run since the copies "
+			  "were made"
 			: "If the network is new, stop all nodes, delete the "
 			  "data directory of each, and run perch-node init for "
 			  "each. If their disks were lost, restore a backup: "

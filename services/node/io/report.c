@@ -13,6 +13,7 @@
 #include "base/hex.h"
 #include "clock/clock.h"
 #include "contract/readiness/outage.h"
+#include "contract/restores.h"
 #include "contract/upgrade.h"
 #include "gen/table.h"
 #include "monitor/replay_cache.h"
@@ -108,10 +109,28 @@ static void report_restore(struct io *io, time_ms now)
 			io_ledger(io), &io->config.self->key, next - 1))
 		return;
 
+	if (!state_records_restores(io_ledger(io))) {
+		if (now < io->reports.restore_warn_at)
+			return;
+		log_warn("restore",
+			"this node accepts no clearance, because the restore "
+			"may "
+			"have lost stops, and the ledger's protocol version "
+			"cannot "
+			"record it. The authority must run perch-wallet "
+			"upgrade "
+			"--protocol-version %u. If only this node was "
+			"restored, "
+			"stop it, and run perch-node rejoin",
+			protocol_supported());
+		io->reports.restore_warn_at = now + FLIGHTS_WARN_MS;
+		return;
+	}
+
 	struct op_report_restore op = {next - 1, io->reports.restored_time};
 	size_t size = op_report_restore_encode(bytes, sizeof(bytes), &op);
 	bool sent = submit(io, OP_REPORT_RESTORE, view_of(bytes, size));
-	io->reports.restore_at = now + (sent ? VALID_MS : BUSY_MS);
+	io->reports.restore_at = now + (sent ? CHECK_MS : BUSY_MS);
 }
 
 void io_note_restore(struct io *io)

@@ -30,6 +30,7 @@ struct reports {
 	uint64_t restored_next;   /* first block after the last restore, or 0 */
 	uint64_t restored_time;   /* time of the block before it, or 0 */
 	time_ms restore_at;       /* earliest next report of a restore */
+	time_ms restore_warn_at;  /* next warning that none is possible */
 	time_ms far_since;        /* when the other voters were last near */
 	time_ms far_warn_at;      /* next warning that they are far away */
 	time_ms election_needed;  /* then: the setting that helps; else 0 */

@@ -125,6 +125,12 @@ static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 	else if (booking->is_unattended && quotes_would_ask(fly->wallet))
 		*quotes = fly->limits;
 
+	/* An aircraft in the air must land, so only a limit that the user has
+	 * stated can keep it from a booking. */
+	if (booking->is_in_air && !quotes_would_ask(fly->wallet) &&
+		wallet_text(fly->wallet, "max-price") == NULL)
+		quotes->max_price = UINT64_MAX / 128;
+
 	quotes->is_in_air = booking->is_in_air;
 	quotes->may_wait = on_question;
 	quotes->will_send = on_send;

@@ -56,7 +56,7 @@ static time_ms due_for_time(const struct state *state)
 	if (state->outage.floor != 0)
 		return INT64_MIN;
 	/* Only blocks finish these changes (state/rekey.h, tolerance.h,
-	 * governance/restore.h). */
+	 * booking/restore.h). */
 	if ((state->rekeys.keys_count > 0 || state->tolerance.from != 0 ||
 		    state->restores.ports_left > 0) &&
 		first > state->time)

@@ -14,7 +14,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
-#include "contract/governance/restore.h"
+#include "contract/booking/restore.h"
 #include "contract/policy/enforce.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "contract/governance/node_change.h"
-#include "contract/governance/restore.h"
+#include "contract/booking/restore.h"
 #include "contract/state/node.h"
 #include "gen/operations.h"
 

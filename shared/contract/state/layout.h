@@ -179,7 +179,7 @@ struct state {
 	struct engine_plan engine_plan;
 	struct ledger_outage outage;
 	struct record_tolerance tolerance; /* booking/tolerance.h */
-	struct record_restores restores;   /* governance/restore.h */
+	struct record_restores restores;   /* booking/restore.h */
 	/* Number of the authority's keys that must sign (0 means 1), and the
 	 * operations that wait for more signatures, oldest first. */
 	uint32_t approvals_needed;
@@ -220,8 +220,7 @@ struct state {
 
 	struct table replay_cache;
 	struct table senders;
-	/* Expired transactions were removed up to this time / REPLAY_SLOT_MS.
-	 */
+	/* Expired entries were removed up to this time / REPLAY_SLOT_MS. */
 	uint64_t replay_swept;
 	struct replay_slot replay_slots[REPLAY_SLOTS];
 	struct tree replay_tree;

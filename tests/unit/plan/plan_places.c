@@ -18,6 +18,7 @@ static const char *const pads[] = {"A", "B", "C"};
 static struct place_list list;
 static struct perch_id take_off_id, landing_id;
 static const char *silent_port;
+static const char *port_without_controller = "";
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -98,6 +99,9 @@ static void make_list(enum who signer)
 		list.ports[i].readiness =
 			strcmp(list.ports[i].name, silent_port) == 0
 				? READINESS_SILENT
+			: strcmp(list.ports[i].name, port_without_controller) ==
+					0
+				? READINESS_UNKNOWN
 				: READINESS_READY;
 	places_find(&list, facts);
 	places_try(
@@ -540,6 +544,11 @@ TEST(a_policy_takes_the_same_port_then_the_alternate_then_the_earliest_slot)
 	expect_choice(any, "kansai/C");
 	silent_port = "kansai";
 	expect_choice(any, "haneda/A");
+
+	port_without_controller = "haneda";
+	make_list(ALICE);
+	port_without_controller = "";
+	assert_null(places_choose(&list, &any));
 }
 
 TEST(a_policy_keeps_a_slot_that_is_still_the_earliest)

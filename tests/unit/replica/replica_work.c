@@ -244,7 +244,8 @@ TEST(a_restored_node_takes_no_clearance_before_the_pads_are_stopped)
 	struct op_clear clear = {.movement = MOVEMENT_ARRIVAL};
 	struct tx_builder builder;
 
-	self.genesis->protocol_version = protocol_supported();
+	/* This version cannot record the restore, so the wait lasts. */
+	self.genesis->protocol_version = 3;
 	self.disk.restored_next = 1;
 	lead();
 	start_tx(&builder, TOWER, 1, self.tick.wall + MINUTE, 0);

@@ -230,6 +230,17 @@ TEST(an_aircraft_without_a_booking_lands_and_then_books_its_next_flight)
 	expect_states("released released occupied");
 }
 
+TEST(an_aircraft_in_the_air_lands_without_a_price_limit)
+{
+	port_charges("kansai", "500", 0);
+	prepare_mission(FIELD, KANSAI_A);
+	launch();
+	start_wallet("");
+	lands(KANSAI_A);
+	ends("arrived");
+	expect_states("occupied");
+}
+
 TEST(a_landing_without_a_booking_leaves_the_desks_later_flight_alone)
 {
 	desk_books(KANSAI_B, 30 * MINUTE, HANEDA_B, 35 * MINUTE, 2 * MINUTE);

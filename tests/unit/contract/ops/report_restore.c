@@ -1,5 +1,6 @@
 /* tests/unit/contract/ops/report_restore.c -- a restore is recorded, and stops
  * every pad. */
+#include "contract/restores.h"
 #include "unit/contract/pads_fixture.h"
 #include "unit/fixtures/ledger_ops.h"
 
@@ -81,6 +82,25 @@ TEST(a_byzantine_node_alone_records_no_restore)
 	assert_int_equal(stops_on("a"), 1);
 	assert_int_equal(restores()->periods[0].since, T0 - DAY);
 	assert_false(state_awaits_restore(f->memory.state, first, 0, f->now));
+}
+
+TEST(a_mistaken_report_does_not_count_for_a_later_restore)
+{
+	needs_version_4();
+	f->genesis->max_faulty = 1;
+	ledger_restart(&state_limits_small);
+	report_restore(0, 0, T0);
+	next_block(DAY);
+
+	uint64_t height = state_height(f->memory.state);
+	time_ms since = f->now;
+	assert_true(state_awaits_restore(
+		f->memory.state, &node_keys(0)->key, height, f->now));
+	next_block(HOUR);
+	report_restore(1, height, since);
+	assert_int_equal(stops_on("a"), 0);
+	report_restore(0, height, since);
+	assert_int_equal(restores()->periods[0].since, since);
 }
 
 TEST(no_lost_period_is_forgotten)

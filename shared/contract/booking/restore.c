@@ -1,10 +1,11 @@
-/* contract/governance/restore.c -- see restore.h. */
-#include "contract/governance/restore.h"
+/* contract/booking/restore.c -- see restore.h. */
+#include "contract/booking/restore.h"
 
 #include <string.h>
 
 #include "contract/booking/stop.h"
 #include "contract/governance/node_change.h"
+#include "contract/restores.h"
 #include "contract/rule_changes.h"
 #include "contract/state/undo.h"
 
@@ -34,8 +35,17 @@ static size_t count_voters(const struct state *state)
 	return count;
 }
 
-static bool has_reported(const struct state *state, const struct key *node)
+/* A backup that contains the stored reports belongs to a later restore. */
+static bool are_reports_older(const struct state *state, uint64_t height)
 {
+	return state->restores.height <= height;
+}
+
+static bool has_reported(
+	const struct state *state, const struct key *node, uint64_t height)
+{
+	if (are_reports_older(state, height))
+		return false;
 	for (size_t i = 0; i < state->restores.reporters_count; i++) {
 		if (key_equal(&state->restores.reporters[i], node))
 			return true;
@@ -101,7 +111,7 @@ void restore_record(
 			.until = (uint64_t)state->time,
 		});
 	restores->reporters_count = 0;
-	restores->since = restores->reported = 0;
+	restores->since = restores->reported = restores->height = 0;
 	restores->ports_left = state->port_count;
 	restore_step(state, cause);
 }
@@ -110,11 +120,13 @@ void restore_report(struct state *state, const struct key *node,
 	const struct op_report_restore *report, const struct cause *cause)
 {
 	if (!is_voter(state, node) || is_recorded(state, report->height) ||
-		has_reported(state, node))
+		has_reported(state, node, report->height))
 		return;
 
 	struct record_restores *restores = edit(state);
 	size_t count = 0;
+	if (are_reports_older(state, report->height))
+		restores->reporters_count = 0;
 	for (size_t i = 0; i < restores->reporters_count; i++) {
 		if (is_voter(state, &restores->reporters[i]))
 			restores->reporters[count++] = restores->reporters[i];
@@ -130,24 +142,30 @@ void restore_report(struct state *state, const struct key *node,
 	restores->reporters[count] = *node;
 	restores->reporters_count = count + 1;
 	restores->reported = (uint64_t)state->time;
+	restores->height = state->height;
 }
 
 /* ---- questions of a node ---- */
 
-bool state_lacks_restore_report(
-	const struct state *state, const struct key *node, uint64_t height)
+bool state_records_restores(const struct state *state)
 {
 	if (!rule_active(state, RULE_RESTORES))
 		return false;
+	return true;
+}
+
+bool state_lacks_restore_report(
+	const struct state *state, const struct key *node, uint64_t height)
+{
 	return is_voter(state, node) && !is_recorded(state, height) &&
-	       !has_reported(state, node);
+	       !has_reported(state, node, height);
 }
 
 bool state_awaits_restore(const struct state *state, const struct key *node,
 	uint64_t height, time_ms now)
 {
 	return state_lacks_restore_report(state, node, height) ||
-	       (has_reported(state, node) &&
+	       (has_reported(state, node, height) &&
 		       now < (time_ms)state->restores.reported +
 				       REPORTS_APART_MS);
 }

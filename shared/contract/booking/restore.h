@@ -1,7 +1,7 @@
-/* contract/governance/restore.h -- records that final blocks may have been
+/* contract/booking/restore.h -- records that final blocks may have been
  * lost, and stops every pad.
  *
- * For shared/contract only; state.h has the functions for other folders.
+ * For shared/contract only; restores.h has the functions for other folders.
  *
  * The lost blocks may have contained stops and closures, so the ledger no
  * longer knows which pads are safe. Each pad gets the common stop, which only a
@@ -9,8 +9,8 @@
  * network. The remaining ports are then stopped in the next blocks, and clear
  * no movement until then.
  */
-#ifndef PERCH_CONTRACT_GOVERNANCE_RESTORE_H
-#define PERCH_CONTRACT_GOVERNANCE_RESTORE_H
+#ifndef PERCH_CONTRACT_BOOKING_RESTORE_H
+#define PERCH_CONTRACT_BOOKING_RESTORE_H
 
 #include "contract/state/layout.h"
 
