@@ -21,7 +21,6 @@ enum excuse {
 #undef EXCUSE
 	EXCUSES
 };
-#define mission_cause excuse
 
 /* An excuse, and the time at which its cause ends, or has ended. */
 struct downtime {

@@ -92,9 +92,9 @@ struct island_hold {
 	 * whatever its landing's clearance. */
 	time_ms low_until;
 	int chances; /* seconds in which the wallet should have held it */
-	int resume_chances;       /* the same for the end of a hold */
-	enum mission_cause cause; /* the last reason not to be held */
-	double room_m;            /* its greatest distance to the pad since */
+	int resume_chances; /* the same for the end of a hold */
+	enum excuse cause;  /* the last reason not to be held */
+	double room_m;      /* its greatest distance to the pad since */
 };
 
 /* For the checks. */
