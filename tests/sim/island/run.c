@@ -204,6 +204,31 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	aircraft->crew.planned = aircraft->goal;
 }
 
+/* An aircraft on the ground whose position is on no pad may stand on each pad
+ * within the error of that position. */
+static void note_standing_beside(
+	struct island *island, struct island_aircraft *aircraft)
+{
+	struct spot estimate = craft_estimate(&aircraft->craft);
+	time_ms now = island->apron.now;
+
+	if (aircraft->craft.landed != ON_GROUND || !aircraft->craft.is_on ||
+		island_pad_at(island, estimate) != NULL)
+		return;
+
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		struct apron_pad *pad = island_pad(island, i);
+
+		if (pad->index < pad->port->pad_count &&
+			pad->aircraft == NULL &&
+			spot_distance(estimate, island_pad_spot(pad)) <
+				BESIDE_M) {
+			aircraft->claimed_at[i] = now;
+			pad->device->blind_until = now + STATION_SETTLE_MS;
+		}
+	}
+}
+
 /* No port can tell a landing beside a pad from one on it with a GNSS error. It
  * judges by the first positions that it receives from the ground. */
 static void note_landing_beside(
@@ -566,6 +591,7 @@ static void tick(struct island *island)
 		fly(island, aircraft);
 		mishap_step_radios(island, aircraft);
 		note_landing_beside(island, aircraft);
+		note_standing_beside(island, aircraft);
 		note_silence(island, aircraft);
 		watch_step(island, aircraft);
 		watch_hold(island, aircraft);

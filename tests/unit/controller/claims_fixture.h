@@ -107,12 +107,21 @@ static void start(int north)
 	settle();
 }
 
-static void be(struct test_craft *craft, enum landed landed, int north)
+static void jump(struct test_craft *craft, enum landed landed, int north)
 {
 	craft->is_on = true;
 	craft->landed = landed;
 	craft->north = north;
 	settle();
+}
+
+/* An aircraft that flies far away first lifts off where it stands. */
+static void be(struct test_craft *craft, enum landed landed, int north)
+{
+	if (craft->is_on && craft->landed == ON_GROUND && landed == IN_AIR &&
+		north >= FAR)
+		jump(craft, IN_AIR, craft->north);
+	jump(craft, landed, north);
 }
 
 static void switch_off(struct test_craft *craft)
@@ -177,6 +186,8 @@ __attribute__((unused)) static const char too_close[] =
 	"too close to this pad: JA01";
 __attribute__((unused)) static const char off[] =
 	"position off; if gone, report vacated: JA01";
+__attribute__((unused)) static const char near[] =
+	"near; if the pad is empty, report vacated: JA01";
 __attribute__((unused)) static const char no_position[] =
 	"no usable position of JA01";
 

@@ -84,8 +84,10 @@ TEST(the_staff_free_a_pad_that_the_position_has_left_before)
 	vacate(A);
 	assert_pads("empty", "empty");
 	assert_false(state_of(A)->by_air);
+
+	/* People may have put it back while the controller was down. */
 	start(APART);
-	assert_pads("empty", "empty");
+	assert_pads(near, "empty");
 }
 
 TEST(a_clock_that_was_set_back_delays_no_report)
@@ -142,18 +144,55 @@ TEST(a_hop_in_a_gap_may_end_on_either_pad)
 	assert_pads(off, off);
 }
 
-TEST(an_aircraft_that_is_switched_on_beside_a_pad_blocks_nothing)
+TEST(an_aircraft_that_is_switched_on_beside_a_pad_may_be_on_it)
 {
-	start(APART);
+	start(FAR);
 	be(one, ON_GROUND, ERROR);
-	book((struct perch_reservation){.pad = "A", .asked = 1});
+	assert_pads(near, "empty");
+	switch_off(one);
+	assert_pads(unheard, "empty");
+
+	/* People carry it away, or look at the pad. */
+	be(one, ON_GROUND, 100);
+	assert_pads("empty", "empty");
+	be(one, ON_GROUND, ERROR);
+	assert_pads(near, "empty");
+	vacate(A);
 	assert_pads("empty", "empty");
 
-	book((struct perch_reservation){.pad = "A"});
 	one->north = 0; /* one stray position */
 	step();
 	be(one, ON_GROUND, ERROR);
 	assert_pads("empty", "empty");
+}
+
+TEST(a_flight_elsewhere_under_the_same_id_frees_no_pad)
+{
+	for (int has_gap = 0; has_gap < 2; has_gap++) {
+		stand_on_a();
+		if (has_gap)
+			switch_off(one);
+		jump(one, IN_AIR, FAR);
+		assert_pads("an aircraft may be here; if empty, report vacated",
+			"empty");
+		assert_false(driver_has_departed(state_of(A), "JA01"));
+		vacate(A);
+		assert_pads("empty", "empty");
+	}
+}
+
+TEST(a_low_hover_blocks_the_pad_without_any_history)
+{
+	start(APART);
+	fleet.pads[A].has_elevation = true;
+	fleet.pads[A].elevation_mm = 50000;
+	one->vehicle->altitude = 80000;
+	be(one, IN_AIR, 0);
+	assert_string_equal(state_of(A)->overhead, "");
+
+	one->vehicle->altitude = 53000;
+	settle();
+	assert_string_equal(state_of(A)->settled_overhead, "JA01");
 }
 
 TEST(a_request_to_take_off_says_where_an_aircraft_stands)
@@ -453,7 +492,7 @@ TEST(a_restart_does_not_bring_back_the_stay_before_a_flight)
 }
 
 static const char inherited[] =
-	"unusable before this start; if empty, report vacated";
+	"an aircraft may be here; if empty, report vacated";
 
 /* An aircraft that is switched off, or whose position is off, may be there. */
 TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
@@ -462,7 +501,7 @@ TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
 
 	unusable = 1u << A | 1u << B;
 	start(APART);
-	be(one, ON_GROUND, ERROR);
+	be(one, ON_GROUND, FAR);
 	fleet_vacated(&fleet, A, before, true);
 	assert_pads(inherited, inherited);
 	assert_true(state_of(A)->is_silent);

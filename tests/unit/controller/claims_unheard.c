@@ -77,6 +77,7 @@ TEST(only_a_position_beyond_the_error_ends_the_claim)
 		end_flight();
 		be(one, ON_GROUND, north);
 		assert_pads(north == ERROR ? "JA01" : "empty", "empty");
+		be(one, IN_AIR, FAR);
 	}
 }
 

@@ -760,7 +760,7 @@ TEST(a_lift_off_is_reported_once_and_for_the_last_clearance)
 	set_lock(r, fixture.now + MINUTE);
 	lapse(r);
 	send_ledger();
-	*one = (struct craft){IN_AIR, FAR, 30};
+	*one = (struct craft){IN_AIR, 0, 30};
 	run(5 * SECOND);
 
 	struct core_tx tx = grant_next(CORE_TX_DEPARTED);

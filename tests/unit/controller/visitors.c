@@ -83,8 +83,8 @@ TEST(a_recording_frees_no_pad_after_a_restart)
 	assert_string_equal(on_pad(0), "unknown");
 
 	first->skew = 0;
-	advance(SOON_MS);
-	assert_string_equal(on_pad(0), "empty");
+	move(first, ON_GROUND, ON_A);
+	assert_string_equal(on_pad(0), "JA01");
 	finish();
 }
 

@@ -224,7 +224,12 @@ static inline void first_is_undisturbed(void)
 static inline void move(
 	struct visitor *craft, enum landed landed, int32_t latitude)
 {
+	/* An aircraft first lifts off where it stands. */
+	bool lifts_off = craft->landed == ON_GROUND && landed == IN_AIR;
+
 	craft->landed = landed;
+	if (lifts_off)
+		advance(FLEET_SETTLE_MS + 1000);
 	craft->latitude = latitude;
 	advance(SOON_MS);
 }

@@ -426,12 +426,53 @@ static bool sinks_on(const struct fleet *fleet, const struct vehicle *vehicle)
 	       vehicle->level_at < vehicle->reported_since;
 }
 
+/* Return the pads in `stood` from which nothing shows a take-off, although the
+ * aircraft now reports from the air. Another aircraft may be using its id, so
+ * it may still stand there. Or people have carried it away. */
+static unsigned pads_not_left(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	bool is_unbroken =
+		vehicle->ground_at != 0 &&
+		vehicle->air_since - vehicle->ground_at <= FLEET_SILENT_MS;
+	unsigned left = vehicle->unreported;
+
+	if (is_tracked(fleet, vehicle))
+		left |= pads_within_error(fleet, vehicle) |
+			(is_unbroken ? pads_without_position(fleet) : 0);
+	else if (is_unbroken)
+		left = ~0u;
+
+	for (int i = 0; i < (int)fleet->pad_count; i++) {
+		const struct fleet_pad *pad = &fleet->pads[i];
+		bool is_ordered =
+			(pad->is_cleared || pad->resumed_until != 0) &&
+			!pad->movement.is_arrival && !vehicle->has_flown &&
+			strcmp(pad->movement.aircraft, vehicle->aircraft) == 0;
+
+		if (is_ordered || may_leave_in_time(vehicle, i))
+			left |= set_of(i);
+	}
+
+	/* A clearance explains a flight that began during a silence, but not a
+	 * lift-off that is observed far from the pad. */
+	if (is_unbroken && is_tracked(fleet, vehicle))
+		left &= pads_within(fleet, vehicle->position, FLEET_DRIFT_M) |
+			pads_without_position(fleet);
+	return vehicle->stood & ~left;
+}
+
 static void in_air(
 	struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
 {
 	int cleared = cleared_to_land(fleet, vehicle);
+	unsigned doubted = pads_not_left(fleet, vehicle);
 
-	if (vehicle->place == PLACE_PAD) {
+	fleet->unusable |= doubted;
+	vehicle->stood &= ~doubted;
+	if (has(doubted, standing_pad(vehicle))) {
+		fleet->pads[vehicle->pad].by_air = false;
+	} else if (vehicle->place == PLACE_PAD) {
 		set_departed(fleet, vehicle, vehicle->pad);
 		/* Its own clearance is used up. */
 		if (strcmp(fleet->pads[vehicle->pad].movement.aircraft,
@@ -496,12 +537,23 @@ static bool is_changing_height(const struct vehicle *vehicle)
 	return vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
 }
 
+static bool is_low(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return fleet->pads[pad].has_elevation &&
+	       is_airborne(vehicle->reported) &&
+	       is_tracked_at(fleet, vehicle, pad) &&
+	       vehicle->altitude - fleet->pads[pad].elevation_mm < FLEET_LOW_MM;
+}
+
 /* True if the newest reports alone show a movement above this pad. An aircraft
- * that only waits there does not count: two of them would block each other. */
+ * that waits there counts only if it is low: otherwise two waiting aircraft
+ * would block each other. */
 static bool shows_movement(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	return (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
+	return (is_changing_height(vehicle) || fleet_must_land(vehicle) ||
+		       is_low(fleet, vehicle, pad)) &&
 	       has(is_tracked_at(fleet, vehicle, pad) ? vehicle->close
 						      : vehicle->claims,
 		       pad);
@@ -708,6 +760,7 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 			   pads_beside(fleet, vehicle->stood);
 	if (vehicle->place == PLACE_AIR)
 		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
+	vehicle->claims |= pads_maybe_below(fleet, vehicle);
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		if (fleet->now < vehicle->overhead_until[i] &&
@@ -825,6 +878,9 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 	}
 	vehicle->close = close;
 	vehicle->claims |= close;
+
+	if (is_new || vehicle->place == PLACE_AIR)
+		vehicle->checked = 0;
 
 	vehicle->off = ~fitting_pads(fleet, vehicle);
 	for (size_t i = 0; i < fleet->pad_count; i++) {

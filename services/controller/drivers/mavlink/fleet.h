@@ -31,9 +31,10 @@ enum {
 	FLEET_AWAY_MS = 30000, /* time to fly away, if no position shows that */
 	FLEET_DRIFT_M = 100, /* how far an aircraft without a position drifts */
 	FLEET_ERROR_M = 30,  /* a GNSS error that a touchdown may have */
-	FLEET_LIFT_MM = 2000,    /* more than a barometer drifts in minutes */
-	FLEET_SINK_CM_S = 30,    /* least sink rate of a descent by hand */
-	FLEET_SPEED_M_S = 60,    /* no approach is faster */
+	FLEET_LIFT_MM = 2000, /* more than a barometer drifts in minutes */
+	FLEET_LOW_MM = 10000, /* a lower aircraft is in the way of a landing */
+	FLEET_SINK_CM_S = 30, /* least sink rate of a descent by hand */
+	FLEET_SPEED_M_S = 60, /* no approach is faster */
 	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
 	FLEET_OUTAGE_MS = 10000, /* so long without a current timetable */
 	FLEET_UNHEARD_PADS = 2,  /* pads that invented flights can keep */
@@ -41,7 +42,8 @@ enum {
 };
 
 struct fleet_pad {
-	bool is_cleared, closed, by_air, has_position;
+	bool is_cleared, closed, by_air, has_position, has_elevation;
+	int64_t elevation_mm;
 	struct movement movement;
 	/* The aircraft's last descent was here, and during this order. */
 	bool is_approached;
@@ -61,9 +63,9 @@ struct fleet {
 	bool japanese;     /* the language of reasons */
 	double radius;     /* metres by which a position may miss its pad */
 	bool was_replaced; /* as in struct driver_setup */
-	/* The pads of driver_setup.was_unusable and of fleet_claim. Each is
-	 * unknown until the staff report it empty, or until an aircraft shows
-	 * that it stands there. */
+	/* The pads of driver_setup.was_unusable and of fleet_claim, and those
+	 * that no aircraft was seen to leave. Each is unknown until the staff
+	 * report it empty, or until an aircraft shows that it stands there. */
 	unsigned unusable;
 	/* Pads that FLEET_UNHEARD_PADS has left without a claim. The log must
 	 * still ask the staff to look at them. */

@@ -65,6 +65,16 @@ static inline unsigned pads_within_error(
 		fleet, vehicle->position, fleet->radius + FLEET_ERROR_M);
 }
 
+/* Return the pads on which an aircraft may stand although its position is on no
+ * pad. People may have put it there while that position was wrong. */
+static inline unsigned pads_maybe_below(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	if (vehicle->place != PLACE_ELSEWHERE || vehicle->position_at == 0)
+		return 0;
+	return pads_within_error(fleet, vehicle) & ~vehicle->checked;
+}
+
 static inline int cleared_to_land(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {

@@ -100,6 +100,8 @@ static const char *find_reason(
 		return "";
 	if (standing_pad(vehicle) == pad)
 		return NULL;
+	if (has(pads_maybe_below(fleet, vehicle), pad))
+		return N_("near; if the pad is empty, report vacated: %s");
 	if (has(vehicle->presumed, pad) && !is_tracked_at(fleet, vehicle, pad))
 		return N_("no usable position of %s");
 	if (vehicle->place == PLACE_PAD)
@@ -169,6 +171,8 @@ static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 		vehicle->place == PLACE_AIR && vehicle->reported == ON_GROUND;
 
 	return is_off(vehicle, pad) ||
+	       (vehicle->place == PLACE_ELSEWHERE &&
+		       !has(vehicle->close, pad)) ||
 	       (is_just_down && !has(vehicle->close, pad)) ||
 	       (vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
 		       vehicle->claims != set_of(pad));
@@ -180,6 +184,7 @@ static bool is_seen_elsewhere(
 {
 	return is_tracked_at(fleet, vehicle, pad) &&
 	       !has(vehicle->close, pad) && !has(vehicle->stood, pad) &&
+	       !has(pads_maybe_below(fleet, vehicle), pad) &&
 	       !fleet_is_silent(fleet, vehicle);
 }
 
@@ -311,8 +316,9 @@ static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
 	return found;
 }
 
-/* Make the pad unknown because of an aircraft that only an earlier controller
- * may have known. Keep the reason of a claim, which names an aircraft. */
+/* Make the pad unknown because of an aircraft that nobody has seen leave, or
+ * that only an earlier controller has known. Keep the reason of a claim, which
+ * names an aircraft. */
 static void add_inherited(
 	const struct fleet *fleet, struct pad_state *out, bool is_claimed)
 {
@@ -324,7 +330,7 @@ static void add_inherited(
 
 	out->is_silent = true;
 	driver_copy_reason(out->refusal, view_text(po_text(fleet->japanese,
-						 "unusable before this start; "
+						 "an aircraft may be here; "
 						 "if empty, report vacated")));
 }
 

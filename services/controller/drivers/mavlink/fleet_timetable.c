@@ -51,6 +51,9 @@ void fleet_record(struct fleet *fleet, const struct perch_port *record)
 	for (size_t i = 0; i < record->pads_count; i++) {
 		const struct perch_pad *pad = &record->pads[i];
 
+		fleet->pads[i].has_elevation = pad->position_count > 0;
+		fleet->pads[i].elevation_mm =
+			(int64_t)(1000 * pad->position->elevation);
 		fleet->pads[i].seen_empty = pad->seen_empty;
 		fleet->pads[i].standing = pad->standing_count > 0
 						  ? *pad->standing
@@ -284,6 +287,9 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 		struct vehicle *vehicle = &fleet->vehicles[i];
 		bool is_silent = is_silent_since(fleet, vehicle, at);
 
+		if (!is_old && vehicle->reported == ON_GROUND &&
+			vehicle->shown_at[pad] <= at + FLEET_SILENT_MS)
+			vehicle->checked |= 1u << pad;
 		if (!has(vehicle->claims, (int)pad) ||
 			(is_old && may_be_newer(fleet, vehicle, pad, at)) ||
 			(!is_silent && !is_off_since(vehicle, (int)pad, at) &&

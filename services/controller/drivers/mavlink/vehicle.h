@@ -93,6 +93,7 @@ struct vehicle {
 	unsigned left;       /* `stood` at its last lift-off */
 	unsigned moving;     /* its present movement above them has lasted */
 	unsigned vacated;    /* staff have ended its claim */
+	unsigned checked;    /* seen empty since the aircraft has stood here */
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the aircraft may land there by now */
 	unsigned presumed;   /* claimed while it did not show where it was */
