@@ -185,7 +185,7 @@ assert((await client.inquire(window)).free.includes("A"));
 
 // A device joins, books for its company, and is removed.
 const phoneKey = `${directory}/javascript-phone.key`;
-writeFileSync(phoneKey, `seed ${"5a".repeat(32)}\n`);
+writeFileSync(phoneKey, `seed ${"5a".repeat(32)}\n`, {mode: 0o600});
 const phone = new Client(genesis, {key: phoneKey}),
   label = "葵's 100% phone.";
 const joinRequest = phone.joinRequest("Bob", label);

@@ -249,7 +249,9 @@ def test_queue_of_the_notifier():
 @pytest.mark.separate("ci needs=airway")
 @pytest.mark.namespace
 def test_database_of_the_airway():
-    with unpacked(VERSION_3) as then, running(then), start("airway", "conf/airway.conf"):
+    with unpacked(VERSION_3) as then, running(then), contextlib.ExitStack() as stack:
+        os.chmod("keys/airway.jwk", 0o600)  # the changelog has this step
+        stack.enter_context(start("airway", "conf/airway.conf"))
         airway = then["airway"]
 
         def get(path):
