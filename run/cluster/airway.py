@@ -23,6 +23,7 @@ def write_airway(cluster: Cluster, more: list[str]) -> None:
     if not read(secret):
         key = {"kty": "oct", "k": base64url(os.urandom(48))}
         write(secret, json.dumps(key), mode=0o600)
+    secret.chmod(0o600)
 
     write(
         cluster.conf("airway"),

@@ -185,8 +185,10 @@ def page_address(cluster: Cluster) -> tuple[str, int]:
 
 
 def write(path: Path, *lines: str, mode: int = 0o666) -> None:
-    """Write a text file. The mode applies if the file is new."""
+    """Write a text file. The mode 0o600 also applies to a file that exists."""
     with open(path, "wb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
+        if mode == 0o600:
+            os.fchmod(file.fileno(), mode)
         file.write(os.fsencode("".join(line + "\n" for line in lines)))
 
 

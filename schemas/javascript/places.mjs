@@ -182,7 +182,8 @@ export class Places {
     if (!record) return [];
 
     const hasWindow = (state !== "contingent" || emergency) && now < record.end;
-    const pads = mayStay && (await this.#isReady(port)) ? table.port.pads : [];
+    const pads =
+      mayStay && (await this.#mayLand(port, record)) ? table.port.pads : [];
     const here = pads
       .filter(({name}) => !hasWindow || name !== pad)
       .map(({name}) => firstWindow(table, name, record, now))
@@ -209,7 +210,7 @@ export class Places {
     const table = await this.#read(place.port);
     return (
       !isHeldUp(table, place.pad, record, this.#now) &&
-      this.#isReady(place.port)
+      this.#mayLand(place.port, record)
     );
   }
 
@@ -280,13 +281,25 @@ export class Places {
   }
 
   /** @param {string} port */
-  async #isReady(port) {
+  async #readiness(port) {
     try {
-      const {state} = await this.#parts.client.portReadiness(port);
-      return state === "ready";
+      return (await this.#parts.client.portReadiness(port)).state;
     } catch (error) {
       if (!(error instanceof PerchError)) throw error;
-      return true; // the aircraft must land somewhere
+      return "unknown";
     }
+  }
+
+  /**
+   * An aircraft must land, so a port without heartbeats is a last resort. It is
+   * used only if neither the landing's port nor its alternate is ready.
+   * @param {string} port
+   * @param {Booking} record
+   */
+  async #mayLand(port, record) {
+    const state = await this.#readiness(port);
+    if (state !== "unknown") return state === "ready";
+    const other = port === record.port ? record.alternate_port : record.port;
+    return !other || (await this.#readiness(other)) !== "ready";
   }
 }

@@ -128,6 +128,7 @@ def set_line(path, line):
         kept = [row for row in file if row.split("=")[0].strip() != line.split("=")[0].strip()]
     with open(f"{path}.new", "w") as file:
         file.writelines([*kept, line + "\n"])
+    shutil.copymode(path, f"{path}.new")
     Path(f"{path}.new").replace(path)
 
 

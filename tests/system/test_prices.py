@@ -424,7 +424,7 @@ def test_a_disputed_line_has_its_own_sum(cluster):
 
 @pytest.mark.separate("all guards=shared/contract/readiness,services/node/rpc/leases.c")
 def test_a_no_show_at_a_dead_port_is_disputed():
-    with Cluster(nodes=3, protocol=3) as cluster, beating(cluster, "naha"):
+    with Cluster(nodes=3) as cluster, beating(cluster, "naha"):
 
         def no_show(port):
             (made,) = cluster.wallet("alice", f"reserve --port {port} --from +3s --for 1s", *CAP)[

@@ -36,7 +36,7 @@ def test_the_request_ends_and_the_flight_log_follows():
 
 
 def test_the_airway_names_the_spare():
-    with Cluster(nodes=1, protocol=3) as cluster:
+    with Cluster(nodes=1) as cluster:
         caller = Caller(Service(cluster), "alice")
         made = caller.ok("POST", "/reserve", {"data": [element("haneda", 10, aircraftId=new_id())]})
         slot = bytes.fromhex(made["dronePortReservationIds"][0].replace("-", ""))
@@ -52,7 +52,7 @@ def test_the_airway_names_the_spare():
 
 
 def test_the_pilot_confirms_the_spare_before_asking_again():
-    with Cluster(nodes=1, web=True, protocol=3) as cluster, browser() as driver:
+    with Cluster(nodes=1, web=True) as cluster, browser() as driver:
         tab = Tab(driver, cluster, None)
         slot = tab.signers["alice"].reserve("haneda", "A", 600, 900, "JA1", 1).hex()
         tab.go("pilot?reservation=" + slot)

@@ -34,7 +34,7 @@ NUMBERS = itertools.count()
 
 @pytest.fixture(scope="module")
 def network():
-    with Cluster(nodes=1, protocol=3) as cluster, ExitStack() as stack:
+    with Cluster(nodes=1) as cluster, ExitStack() as stack:
         evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
         command = ["node", ROOT / "tests/support/javascript/excess.mjs"]

@@ -108,7 +108,7 @@ class Places:
         names = [each["name"] for each in table.port["pads"]]
         if has_window:
             names.remove(landing.pad)
-        if not (may_stay and self.is_ready(landing.port)):
+        if not (may_stay and self.may_land(landing.port, record)):
             names.clear()
         windows = filter(None, (first_window(table, name, record, now) for name in names))
         here = sorted(windows, key=lambda each: (each["start"], each["pad"] != landing.pad))
@@ -124,7 +124,9 @@ class Places:
         port, pad = record["alternate_port"], record["alternate_pad"]
         if not port or (port, pad) == (record["port"], record["pad"]):
             return False
-        return not is_held_up(self.read(port), pad, record, self.now) and self.is_ready(port)
+        return not is_held_up(self.read(port), pad, record, self.now) and self.may_land(
+            port, record
+        )
 
     def confirm(self, places: list[Fields]) -> Fields | None:
         """One evaluator's word is enough for a place, but not against all."""
@@ -161,8 +163,17 @@ class Places:
         end = max(self.now + HORIZON_MS, ms_of("end", self.landing.end))
         return self.client._evaluator.window(port, start, end, self.client._deadline())
 
-    def is_ready(self, port: str) -> bool:
+    def readiness(self, port: str) -> str:
         try:
-            return self.client.port_readiness(port).state == "ready"
-        except (NoAnswer, Refused):  # the aircraft must land somewhere
-            return True
+            return self.client.port_readiness(port).state
+        except (NoAnswer, Refused):
+            return "unknown"
+
+    def may_land(self, port: str, record: Fields) -> bool:
+        """An aircraft must land, so a port without heartbeats is a last resort. It is
+        used only if neither the landing's port nor its alternate is ready."""
+        state = self.readiness(port)
+        if state != "unknown":
+            return state == "ready"
+        others = {record["port"], record["alternate_port"]} - {port, ""}
+        return all(self.readiness(other) != "ready" for other in others)
