@@ -8,12 +8,11 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/unpaired_leg.h"
 #include "contract/field_flight.h"
-#include "contract/rule_changes.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
-/* This version and each later one needs the clients of its own release. */
-enum { PROTOCOL_NEW_CLIENTS = 3 };
+/* The first and the last protocol version that need new clients. */
+enum { NEW_CLIENTS_FIRST = 3, NEW_CLIENTS_LAST = 4 };
 
 static bool may_be_flying(const struct reservation *self, time_ms now)
 {
@@ -91,7 +90,8 @@ size_t upgrade_list_flights(
 {
 	uint8_t next = state_protocol_at(state, state->height);
 
-	if (next == state->protocol.version || next < PROTOCOL_NEW_CLIENTS)
+	if (state->protocol.version >= NEW_CLIENTS_LAST ||
+		next == state->protocol.version || next < NEW_CLIENTS_FIRST)
 		return 0;
 
 	size_t count = list_departures(state, state->time, out, max);
@@ -103,7 +103,7 @@ bool upgrade_would_wait(const struct state *state, time_ms now)
 {
 	struct upgrade_flight flight;
 
-	return state->protocol.version < PROTOCOL_NEWEST &&
+	return state->protocol.version < NEW_CLIENTS_LAST &&
 	       (list_departures(state, now, &flight, 1) > 0 ||
 		       list_reservations(state, now, &flight, 1) > 0);
 }

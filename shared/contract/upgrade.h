@@ -1,7 +1,7 @@
 /* contract/upgrade.h -- the flights that a planned protocol version waits for.
  *
- * From version 3 on, pilots and controllers act only in the newest version of
- * their release. An aircraft that flew across a change of the version could be
+ * Versions 3 and 4 each need the pilots and controllers of their own release.
+ * An aircraft that flew across the change to such a version could be
  * left without a clearance, and without the means to declare an emergency.
  */
 #ifndef PERCH_CONTRACT_UPGRADE_H

@@ -46,7 +46,8 @@ CONSTANTS = {
     "too_many_devices": "DEVICES_MAX TX_VALID_MS_MAX",
     "telephone": "DIGITS_MIN DIGITS_MAX",
     "far_from_port": "PAD_TO_PORT_CM_MAX",
-    "position_taken": "PAD_TO_PAD_CM_MIN PAD_TO_FOREIGN_PAD_CM PAD_TO_FOREIGN_PORT_CM PORT_TO_FOREIGN_PORT_CM",
+    "position_taken": "PAD_TO_PAD_CM_MIN PAD_TO_FOREIGN_PAD_CM "
+    "PAD_TO_FOREIGN_PORT_CM PORT_TO_FOREIGN_PORT_CM",
 }
 NO_LIMITS = re.compile(r"version \d|weight 1|plus 1|WGS 84|\+81 [\d-]+")
 

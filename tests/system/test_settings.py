@@ -135,7 +135,7 @@ def test_the_position_of_a_pad(cluster):
     code, _, err = set_pad("A", "325400.0N0970224.0W")
     assert code == 0 and "is 32.9000000,-97.0400000" in err and "becomes its location" in err, err
     code, out, _ = set_pad("B", "32.900001,-97.04000")
-    assert code == 1 and "pad deck/A is too near" in out, out
+    assert code == 1 and "pad A is too near" in out, out
     code, out, _ = cluster.try_wallet("authority", "set-port --name deck --at 33,-97")
     assert code == 1 and "pad A would be over 400 m" in out, out
 

@@ -5,7 +5,7 @@
  * execute old blocks. Each voter reports on the ledger which version its
  * release supports. The authority plans a later version for a height. The
  * ledger switches to it there if every voter supports it; otherwise the plan is
- * dropped. A plan of version 3 or later stays while an aircraft may be in the
+ * dropped. A plan of version 3 or 4 stays while an aircraft may be in the
  * air (upgrade.h).
  *
  * From the planned height on, only a release that has the planned version
