@@ -232,9 +232,12 @@ def test_a_wrong_init():
     it to alice."""
     with Cluster(nodes=3) as cluster:
         first, second, third = (n["name"] for n in cluster.json["nodes"])
+        # If the third node had a signature of the second, it would expose the mistake.
+        cluster.script("stop", second)
         cluster.wallet("alice", "reserve --port naha --from +5h")
-        cluster.wait_agreement()
+        cluster.wait_agreement(names=[first, third])
         cluster.script("stop", third)
+        cluster.script("restart", second)
         made = cluster.wallet("alice", "reserve", *SLOT)
         cluster.script("kill", second)
         empty(cluster, second)
@@ -246,18 +249,24 @@ def test_a_wrong_init():
         cluster.script("restart", third)
         cluster.wallet("bob", "reserve", *SLOT)
         cluster.script("restart", first)
-        # The first node keeps its block, and the alarm stays, also after a
-        # restart.
+
+        # The side that first receives the other side's signatures stops. Its alarm
+        # stays, also after a restart.
+        def stopped():
+            names = (name for name in (first, second, third) if "contradict" in cluster.log(name))
+            return next(names, None)
+
+        halted = until(stopped, 20, "a node detects the contradiction")
         for _ in range(2):
-            until(lambda: "contradict" in cluster.log(first), 20, "it says so")
-            until(lambda: has_alarm(cluster, first), 20, "everybody is told")
-            os.truncate(cluster.dir / "logs" / f"{first}.log", 0)
-            cluster.script("restart", first)
+            until(lambda: "contradict" in cluster.log(halted), 20, "it says so")
+            until(lambda: has_alarm(cluster, halted), 20, "everybody is told")
+            os.truncate(cluster.dir / "logs" / f"{halted}.log", 0)
+            cluster.script("restart", halted)
         # The operators decide that the first node is right, and copy its ledger
         # to the others.
         cluster.script("stop", "all")
         data = cluster.dir / "data"
-        (data / first / "contradiction").unlink()
+        (data / first / "contradiction").unlink(missing_ok=True)
         for name in second, third:
             empty(cluster, name)
             shutil.copytree(data / first, data / name)

@@ -419,6 +419,9 @@ static inline void start_wallet(const char *options)
 	wallet_read(&run.wallet, count, words);
 
 	fly_prepare_missions(&run.fly, &run.wallet);
+	/* A program keeps the joined values of a repeated option until it ends.
+	 */
+	free((void *)(uintptr_t)wallet_text(&run.wallet, "field"));
 	fly_load_bookings(&run.fly);
 	fly_reset_limits(&run.fly);
 	run.fly.settings.sites.all = run.sites;
