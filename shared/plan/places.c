@@ -175,16 +175,16 @@ static bool goes_before(
 	return one->drawback_ms < other->drawback_ms;
 }
 
-/* True if this port sends no heartbeats, and so would clear no landing. If the
- * state of every port is unknown, the nodes may not have replied. */
+/* True if this port sends no heartbeats, and another port is ready. An aircraft
+ * must land, so such a port remains a last resort. */
 static bool lacks_controller(
 	const struct place_list *list, const struct landing_place *place)
 {
-	bool has_replies = false;
+	bool has_ready = false;
 
 	for (size_t i = 0; i < list->port_count; i++)
-		has_replies |= list->ports[i].readiness != READINESS_UNKNOWN;
-	return has_replies && place->port->readiness == READINESS_UNKNOWN;
+		has_ready |= list->ports[i].readiness == READINESS_READY;
+	return has_ready && place->port->readiness == READINESS_UNKNOWN;
 }
 
 static const struct landing_place *choose_without(const struct place_list *list,

@@ -166,6 +166,44 @@ TEST(an_aircraft_that_is_switched_on_beside_a_pad_may_be_on_it)
 	assert_pads("empty", "empty");
 }
 
+TEST(the_staff_free_a_pad_beside_an_aircraft_also_after_a_restart)
+{
+	start(FAR);
+	be(one, ON_GROUND, -7);
+	start(FAR);
+	assert_pads(near, "empty");
+
+	time_ms looked_at = fleet.now;
+	settle();
+	fleet_vacated(&fleet, A, looked_at, false);
+	settle();
+	assert_pads("empty", "empty");
+}
+
+TEST(an_earlier_look_does_not_cover_an_aircraft_that_is_brought_later)
+{
+	start(FAR);
+	be(one, ON_GROUND, -200);
+	vacate(A);
+	be(one, ON_GROUND, ERROR);
+	assert_pads(near, "empty");
+
+	switch_off(one);
+	jump(one, IN_AIR, 2 * FAR);
+	assert_int_equal(state_of(A)->is, PAD_UNKNOWN);
+}
+
+TEST(a_low_hover_with_a_wrong_position_blocks_the_pad)
+{
+	start(FAR);
+	fleet.pads[A].has_elevation = true;
+	be(one, ON_GROUND, ERROR);
+	be(one, IN_AIR, ERROR);
+	assert_string_equal(state_of(A)->settled_overhead, "JA01");
+	be(one, IN_AIR, -100);
+	assert_string_equal(state_of(A)->overhead, "");
+}
+
 TEST(a_flight_elsewhere_under_the_same_id_frees_no_pad)
 {
 	for (int has_gap = 0; has_gap < 2; has_gap++) {
@@ -176,6 +214,8 @@ TEST(a_flight_elsewhere_under_the_same_id_frees_no_pad)
 		assert_pads("an aircraft may be here; if empty, report vacated",
 			"empty");
 		assert_false(driver_has_departed(state_of(A), "JA01"));
+		start(APART);
+		assert_int_equal(state_of(A)->is, PAD_UNKNOWN);
 		vacate(A);
 		assert_pads("empty", "empty");
 	}

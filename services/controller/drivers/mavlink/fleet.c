@@ -57,7 +57,9 @@ static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 	unsigned landing = set_of(landing_pad(fleet, vehicle));
 	unsigned standing = set_of(standing_pad(vehicle));
 	unsigned own = vehicle->stood | landing |
-		       (vehicle->place == PLACE_UNKNOWN ? vehicle->claims : 0);
+		       (vehicle->place == PLACE_UNKNOWN
+				       ? vehicle->claims & ~vehicle->nearby
+				       : 0);
 	unsigned set = vehicle->close;
 
 	if (set == 0)
@@ -222,8 +224,9 @@ static unsigned doubtful_pads(
 		vehicle->booked | set_of(landing_pad(fleet, vehicle));
 	bool is_from_air =
 		vehicle->place == PLACE_AIR || vehicle->flying_at != 0;
-	unsigned set = is_from_air ? expected | vehicle->descended
-				   : expected & vehicle->claims;
+	unsigned set = is_from_air
+			       ? expected | vehicle->descended
+			       : expected & vehicle->claims & ~vehicle->nearby;
 	unsigned apart = ~pads_beside(fleet, set_of(vehicle->near));
 
 	if (vehicle->has_stopped || has(expected, vehicle->near))
@@ -239,15 +242,15 @@ static unsigned doubtful_pads(
 	/* The first position after a silence or a restart may be the wrong one.
 	 */
 	if (is_from_air || vehicle->place == PLACE_UNKNOWN)
-		set |= vehicle->claims & apart;
+		set |= vehicle->claims & ~vehicle->nearby & apart;
 	return set & pads_within_error(fleet, vehicle);
 }
 
 static void begin_flight(struct vehicle *vehicle, time_ms at)
 {
 	vehicle->lifted_at = at;
-	vehicle->left = vehicle->stood;
-	vehicle->stood = 0;
+	vehicle->left = vehicle->stood | vehicle->nearby;
+	vehicle->stood = vehicle->nearby = 0;
 	vehicle->unheard_ms = 0;
 }
 
@@ -426,9 +429,9 @@ static bool sinks_on(const struct fleet *fleet, const struct vehicle *vehicle)
 	       vehicle->level_at < vehicle->reported_since;
 }
 
-/* Return the pads in `stood` from which nothing shows a take-off, although the
- * aircraft now reports from the air. Another aircraft may be using its id, so
- * it may still stand there. Or people have carried it away. */
+/* Return the pads in `stood` or `nearby` from which nothing shows a take-off,
+ * although the aircraft now reports from the air. Another aircraft may be using
+ * its id, so it may still stand there. Or people have carried it away. */
 static unsigned pads_not_left(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -459,7 +462,7 @@ static unsigned pads_not_left(
 	if (is_unbroken && is_tracked(fleet, vehicle))
 		left &= pads_within(fleet, vehicle->position, FLEET_DRIFT_M) |
 			pads_without_position(fleet);
-	return vehicle->stood & ~left;
+	return (vehicle->stood | vehicle->nearby) & ~left;
 }
 
 static void in_air(
@@ -470,6 +473,7 @@ static void in_air(
 
 	fleet->unusable |= doubted;
 	vehicle->stood &= ~doubted;
+	vehicle->nearby &= ~doubted;
 	if (has(doubted, standing_pad(vehicle))) {
 		fleet->pads[vehicle->pad].by_air = false;
 	} else if (vehicle->place == PLACE_PAD) {
@@ -537,13 +541,22 @@ static bool is_changing_height(const struct vehicle *vehicle)
 	return vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
 }
 
+/* True if the aircraft flies low above this pad. A position that is above no
+ * pad may be wrong, and so may the position from which the flight began. */
 static bool is_low(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	return fleet->pads[pad].has_elevation &&
-	       is_airborne(vehicle->reported) &&
-	       is_tracked_at(fleet, vehicle, pad) &&
-	       vehicle->altitude - fleet->pads[pad].elevation_mm < FLEET_LOW_MM;
+	if (!fleet->pads[pad].has_elevation ||
+		!is_airborne(vehicle->reported) ||
+		!is_tracked_at(fleet, vehicle, pad) ||
+		vehicle->altitude - fleet->pads[pad].elevation_mm >=
+			FLEET_LOW_MM)
+		return false;
+	if (vehicle->close != 0)
+		return has(vehicle->close, pad);
+	return has(fitting_pads(fleet, vehicle) |
+			   (vehicle->left & pads_within_error(fleet, vehicle)),
+		pad);
 }
 
 /* True if the newest reports alone show a movement above this pad. An aircraft
@@ -552,8 +565,9 @@ static bool is_low(
 static bool shows_movement(
 	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
 {
-	return (is_changing_height(vehicle) || fleet_must_land(vehicle) ||
-		       is_low(fleet, vehicle, pad)) &&
+	if (is_low(fleet, vehicle, pad))
+		return true;
+	return (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
 	       has(is_tracked_at(fleet, vehicle, pad) ? vehicle->close
 						      : vehicle->claims,
 		       pad);
@@ -582,7 +596,7 @@ static bool moves_above(
 {
 	if (!is_airborne(vehicle->reported))
 		return false;
-	if (lifts_off(vehicle, pad))
+	if (lifts_off(vehicle, pad) || is_low(fleet, vehicle, pad))
 		return true;
 	if (fleet->now < vehicle->overhead_until[pad])
 		return is_changing_height(vehicle) ||
@@ -760,7 +774,8 @@ static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 			   pads_beside(fleet, vehicle->stood);
 	if (vehicle->place == PLACE_AIR)
 		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
-	vehicle->claims |= pads_maybe_below(fleet, vehicle);
+	vehicle->nearby = pads_maybe_below(fleet, vehicle) & ~vehicle->claims;
+	vehicle->claims |= vehicle->nearby;
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
 		if (fleet->now < vehicle->overhead_until[i] &&
@@ -881,6 +896,7 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 
 	if (is_new || vehicle->place == PLACE_AIR)
 		vehicle->checked = 0;
+	vehicle->checked &= pads_within_error(fleet, vehicle);
 
 	vehicle->off = ~fitting_pads(fleet, vehicle);
 	for (size_t i = 0; i < fleet->pad_count; i++) {

@@ -66,7 +66,7 @@ struct fleet {
 	/* The pads of driver_setup.was_unusable and of fleet_claim, and those
 	 * that no aircraft was seen to leave. Each is unknown until the staff
 	 * report it empty, or until an aircraft shows that it stands there. */
-	unsigned unusable;
+	unsigned unusable, stored_unusable;
 	/* Pads that FLEET_UNHEARD_PADS has left without a claim. The log must
 	 * still ask the staff to look at them. */
 	unsigned needs_look;

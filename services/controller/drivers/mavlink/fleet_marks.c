@@ -58,6 +58,7 @@ struct vehicle *fleet_restore(
 		vehicle->stood |= marks.pads[MARK_STOOD];
 	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
 	vehicle->presumed |= marks.pads[MARK_PRESUMED] & vehicle->claims;
+	vehicle->nearby |= marks.pads[MARK_NEARBY] & vehicle->claims;
 	vehicle->vacated |= marks.pads[MARK_VACATED];
 	if (!fleet->was_replaced && marks.pads[MARK_LIFTED] != 0) {
 		vehicle->left = marks.pads[MARK_LIFTED];
@@ -130,7 +131,8 @@ struct claim_marks fleet_marks(const struct vehicle *vehicle)
 {
 	struct claim_marks marks = {{[MARK_CLAIM] = vehicle->claims,
 		[MARK_STOOD] = vehicle->stood,
-		[MARK_PRESUMED] = vehicle->presumed}};
+		[MARK_PRESUMED] = vehicle->presumed,
+		[MARK_NEARBY] = vehicle->nearby}};
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
 		if (may_land_in_time(vehicle, pad) ||

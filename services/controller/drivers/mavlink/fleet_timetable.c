@@ -288,7 +288,11 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 		bool is_silent = is_silent_since(fleet, vehicle, at);
 
 		if (!is_old && vehicle->reported == ON_GROUND &&
-			vehicle->shown_at[pad] <= at + FLEET_SILENT_MS)
+			!has(vehicle->close, (int)pad) &&
+			(vehicle->place == PLACE_ELSEWHERE
+					? vehicle->near_since
+					: vehicle->shown_at[pad]) <=
+				at + FLEET_SILENT_MS)
 			vehicle->checked |= 1u << pad;
 		if (!has(vehicle->claims, (int)pad) ||
 			(is_old && may_be_newer(fleet, vehicle, pad, at)) ||
@@ -308,6 +312,7 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old)
 		vehicle->claims &= ~(1u << pad);
 		vehicle->stood &= ~(1u << pad);
 		vehicle->presumed &= ~(1u << pad);
+		vehicle->nearby &= ~(1u << pad);
 		vehicle->close &= ~(1u << pad);
 		vehicle->vacated |= 1u << pad;
 		if (may_land_in_time(vehicle, (int)pad) &&

@@ -13,8 +13,8 @@ enum { RETRY_MS = 10000, ID_TEXT_SIZE = 2 * sizeof(struct perch_id) + 1 };
 
 /* ---- claims ---- */
 
-static const char *const kinds[MARK_KINDS] = {
-	"claim", "vacated", "home", "in-time", "stood", "lifted", "presumed"};
+static const char *const kinds[MARK_KINDS] = {"claim", "vacated", "home",
+	"in-time", "stood", "lifted", "presumed", "nearby"};
 
 static void load(struct fleet *fleet, const struct driver_setup *setup,
 	const char *aircraft)
@@ -62,8 +62,18 @@ static void on_claim(void *context, const char *aircraft)
 	load(loading->fleet, loading->setup, aircraft);
 }
 
+static struct pad_mark doubt_mark(const struct driver_setup *setup, size_t pad)
+{
+	return (struct pad_mark){"doubt", setup->pads[pad], ""};
+}
+
 void memory_load_claims(struct fleet *fleet, const struct driver_setup *setup)
 {
+	for (size_t pad = 0; pad < setup->pad_count; pad++) {
+		if (marks_has(setup->data, doubt_mark(setup, pad)))
+			fleet->stored_unusable |= 1u << pad;
+	}
+	fleet->unusable |= fleet->stored_unusable;
 	marks_list(setup->data, kinds[MARK_CLAIM], on_claim,
 		&(struct loading){fleet, setup});
 }
@@ -111,6 +121,18 @@ bool memory_save_claims(struct fleet *fleet, const struct driver_setup *setup)
 {
 	if (has_failed_lately(fleet))
 		return false;
+
+	unsigned changed = fleet->unusable ^ fleet->stored_unusable;
+	if (changed != 0) {
+		size_t pad = (size_t)__builtin_ctz(changed);
+
+		if (marks_put(setup->data, doubt_mark(setup, pad),
+			    (fleet->unusable >> pad & 1) != 0))
+			fleet->stored_unusable ^= 1u << pad;
+		else
+			fleet->failed_at = fleet->now;
+		return true;
+	}
 
 	/* New claims go first, so a crash leaves rather too many. */
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {

@@ -13,8 +13,9 @@ enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 /* Marks have a set of pads for each kind. An aircraft claims its own pad once,
  * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
  * when it was last heard, it could still use its last clearance there.
- * MARK_STOOD and MARK_PRESUMED have those sets of struct vehicle. MARK_LIFTED:
- * its last flight began there, at `lifted_at`, and has ended its stay. */
+ * MARK_STOOD, MARK_PRESUMED and MARK_NEARBY have those sets of struct vehicle.
+ * MARK_LIFTED: its last flight began there, at `lifted_at`, and has ended its
+ * stay. */
 enum claim_mark {
 	MARK_CLAIM,
 	MARK_VACATED,
@@ -23,6 +24,7 @@ enum claim_mark {
 	MARK_STOOD,
 	MARK_LIFTED,
 	MARK_PRESUMED,
+	MARK_NEARBY,
 	MARK_KINDS
 };
 
@@ -93,6 +95,7 @@ struct vehicle {
 	unsigned left;       /* `stood` at its last lift-off */
 	unsigned moving;     /* its present movement above them has lasted */
 	unsigned vacated;    /* staff have ended its claim */
+	unsigned nearby;     /* claimed only because it stands near them */
 	unsigned checked;    /* seen empty since the aircraft has stood here */
 	unsigned booked;     /* the ledger has it on its way there */
 	unsigned due;        /* the aircraft may land there by now */
