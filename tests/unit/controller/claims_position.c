@@ -204,6 +204,18 @@ TEST(a_low_hover_with_a_wrong_position_blocks_the_pad)
 	assert_string_equal(state_of(A)->overhead, "");
 }
 
+TEST(a_cleared_take_off_counts_if_the_radio_fails_right_after_it)
+{
+	stand_on_a();
+	fleet_cleared(one->vehicle, A, false, fleet.now + 60 * SECOND);
+	one->landed = IN_AIR;
+	step();
+	switch_off(one);
+	jump(one, IN_AIR, 300);
+	assert_pads("empty", "empty");
+	assert_true(driver_has_departed(state_of(A), "JA01"));
+}
+
 TEST(a_flight_elsewhere_under_the_same_id_frees_no_pad)
 {
 	for (int has_gap = 0; has_gap < 2; has_gap++) {

@@ -437,7 +437,9 @@ static unsigned pads_not_left(
 {
 	bool is_unbroken =
 		vehicle->ground_at != 0 &&
-		vehicle->air_since - vehicle->ground_at <= FLEET_SILENT_MS;
+		vehicle->air_since - vehicle->ground_at <= FLEET_SILENT_MS &&
+		fleet->now - vehicle->air_since <=
+			FLEET_SETTLE_MS + FLEET_SILENT_MS;
 	unsigned left = vehicle->unreported;
 
 	if (is_tracked(fleet, vehicle))
