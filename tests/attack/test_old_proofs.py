@@ -95,14 +95,16 @@ def test_old_votes_prove_nothing():
         backup = cluster.dir / "backup"
         reserve(cluster, 1)
         cluster.run_node(names[0], "backup", backup)
-        for hours in range(20, 32):  # room for the reports of the restore
+        for hours in range(20, 42):  # room for the reports of the restore
             reserve(cluster, hours)
         height, before = take_weight(cluster, 5)
         for hours in range(2, 14):
             highest = reserve(cluster, hours)["height"]
         certified = certificate(cluster, height) + certificate(cluster, highest)
         cluster.restore(names, backup)
-        next(hours for hours in range(20, 32) if reserve(cluster, hours)["height"] >= height - 1)
+        reserve(cluster, 19)
+        cluster.wait_agreement()  # no node reports the restore any more
+        next(hours for hours in range(20, 42) if reserve(cluster, hours)["height"] >= height - 1)
         again, after = take_weight(cluster, 4)
         assert height == again, (height, again)
         signer = Signer(cluster, names[0], BFT)

@@ -462,7 +462,8 @@ static unsigned pads_not_left(
 	/* A clearance explains a flight that began during a silence, but not a
 	 * lift-off that is observed far from the pad. */
 	if (is_unbroken && is_tracked(fleet, vehicle))
-		left &= pads_within(fleet, vehicle->position, FLEET_DRIFT_M) |
+		left &= pads_within(fleet, vehicle->ground_position,
+				FLEET_DRIFT_M) |
 			pads_without_position(fleet);
 	return (vehicle->stood | vehicle->nearby) & ~left;
 }
