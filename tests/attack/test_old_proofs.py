@@ -10,6 +10,8 @@ keys of the nodes, and makes them itself.
 
 # test: ci seconds=70
 
+import contextlib
+
 from cluster import Cluster, until
 from member import Member
 from pyclient import Refused, h, pack, unpack
@@ -89,22 +91,31 @@ def send_signatures(cluster, byzantine, names, signatures):
             )
 
 
+def grow_to(cluster, height):
+    """Make blocks up to this height. A wallet would expect the lost change of the voters."""
+    first = cluster.json["nodes"][0]["name"]
+    with contextlib.closing(Signer(cluster, "bob", BFT)) as signer:
+        while True:
+            signer.do("op_cancel", reservation=bytes(16))
+            cluster.wait_agreement()
+            if cluster.chains(first)[0]["height"] >= height:
+                return
+
+
 def test_old_votes_prove_nothing():
     with Cluster(**dict(OPTIONS, nodes=6)) as cluster:
         names = [node["name"] for node in cluster.json["nodes"]]
         backup = cluster.dir / "backup"
         reserve(cluster, 1)
         cluster.run_node(names[0], "backup", backup)
-        for hours in range(20, 42):  # room for the reports of the restore
+        for hours in range(20, 32):  # room for the reports of the restore
             reserve(cluster, hours)
         height, before = take_weight(cluster, 5)
         for hours in range(2, 14):
             highest = reserve(cluster, hours)["height"]
         certified = certificate(cluster, height) + certificate(cluster, highest)
         cluster.restore(names, backup)
-        reserve(cluster, 19)
-        cluster.wait_agreement()  # no node reports the restore any more
-        next(hours for hours in range(20, 42) if reserve(cluster, hours)["height"] >= height - 1)
+        grow_to(cluster, height - 1)
         again, after = take_weight(cluster, 4)
         assert height == again, (height, again)
         signer = Signer(cluster, names[0], BFT)

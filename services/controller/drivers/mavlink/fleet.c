@@ -906,13 +906,14 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 		if (!has(vehicle->off, (int)i))
 			vehicle->shown_at[i] = fleet->now;
 	}
-	if (vehicle->reported == ON_GROUND && !fleet_is_silent(fleet, vehicle))
-		vehicle->ground_position = position;
 
 	int near = pad_at(fleet, vehicle);
 	if (is_new || (near != vehicle->near && !wavers))
 		vehicle->near_since = fleet->now;
 	vehicle->near = near;
+	if (vehicle->reported == ON_GROUND &&
+		!fleet_is_silent(fleet, vehicle) && is_settled(vehicle))
+		vehicle->ground_position = position;
 }
 
 void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate)
