@@ -221,35 +221,6 @@ static struct pad_mark unvacated_mark(
 	return (struct pad_mark){"unvacated", controller->setup.pads[pad], ""};
 }
 
-static struct pad_mark reported_mark(
-	const struct controller *controller, size_t pad)
-{
-	return (struct pad_mark){"reported", controller->setup.pads[pad], ""};
-}
-
-/* Mark a report of an unusable pad whose cause the driver has seen itself. An
- * inherited report gets no mark while its pad is unknown, so the next process
- * inherits it, too. Only a driver without a sensor needs the mark. */
-static void save_reported(
-	struct controller *controller, const struct core *core, size_t pad)
-{
-	const struct core_pad *p = &core->pads[pad];
-	bool *is_inherited = &controller->setup.was_unusable[pad];
-
-	if (controller->driver->vacated == NULL)
-		return;
-	*is_inherited &= controller->states[pad].is == PAD_UNKNOWN;
-
-	bool is_own = !*is_inherited &&
-		      (core_is_reported(p) ||
-			      core_is_pending(core, &p->outage.pending));
-	if (controller->has_reported[pad] == is_own)
-		return;
-	controller->has_reported[pad] = is_own;
-	(void)marks_put(&controller->orders.directory,
-		reported_mark(controller, pad), is_own);
-}
-
 static void pass_timetable(
 	struct controller *controller, const struct port_logic *port)
 {
@@ -258,8 +229,6 @@ static void pass_timetable(
 	controller->timetable_at = port->clock.read.monotonic;
 	driver->timetable(controller->device, controller->timetable,
 		controller->timetable_count);
-	if (port->is_synced && driver->confirm != NULL)
-		driver->confirm(controller->device);
 }
 
 static void keep_timetable(
@@ -320,7 +289,6 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 	watch_buttons(controller, port);
 
 	for (size_t i = 0; i < controller->setup.pad_count; i++) {
-		save_reported(controller, &port->core, i);
 		if (controller->is_marked[i] == port->core.pads[i].is_unvacated)
 			continue;
 		controller->is_marked[i] = !controller->is_marked[i];
@@ -368,12 +336,6 @@ static void add_pads(struct controller *controller, struct port_logic *port,
 			marks_has(&controller->orders.directory,
 				unvacated_mark(controller, i));
 		port->core.pads[i].is_unvacated |= controller->is_marked[i];
-		controller->has_reported[i] |=
-			marks_has(&controller->orders.directory,
-				reported_mark(controller, i));
-		setup->was_unusable[i] = record->pads[i].unusable[0] != '\0' &&
-					 (port->core.was_replaced ||
-						 !controller->has_reported[i]);
 	}
 	setup->pad_count = record->pads_count;
 
@@ -405,7 +367,6 @@ void controller_carry_out(struct controller *controller,
 		keep_timetable(controller, &action->timetable);
 		pass_timetable(controller, port);
 	} else if (action->type == PORT_PASS_VACATED) {
-		driver->vacated(controller->device, action->pad, action->time,
-			action->is_old);
+		driver->vacated(controller->device, action->pad, action->time);
 	}
 }

@@ -31,10 +31,8 @@ struct controller {
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */
-	/* The pad is unusable by this controller's own report. On disk. */
-	bool has_reported[PERCH_PADS_MAX];
-	bool is_second;    /* tenure.is_second, on disk */
-	bool was_replaced; /* duty.was_replaced, on disk */
+	bool is_second;                 /* tenure.is_second, on disk */
+	bool was_replaced;              /* duty.was_replaced, on disk */
 	struct orders orders;
 	/* The timetable that the driver has last got, and when (monotonic). */
 	struct perch_reservation *timetable;

@@ -42,9 +42,6 @@ struct driver_setup {
 	bool lacks_ledger; /* the pads are those of the setting `pads` */
 	/* Another controller has served the port since `data` was written. */
 	bool was_replaced;
-	/* The ledger had the pad as unusable when the driver got it, and `data`
-	 * lacks the cause. That may be an aircraft which stands there. */
-	bool was_unusable[PERCH_PADS_MAX];
 	/* For open_to_hold: an earlier process's order to depart is open. */
 	bool has_take_off;
 	/* For open_to_watch: another controller may be in service. */
@@ -117,11 +114,9 @@ struct driver {
 	 * device needs none. */
 	void (*timetable)(
 		void *self, const struct perch_reservation *list, size_t count);
-	/* Called after a timetable that is known to be current. Any other one
-	 * may come from an evaluator that lags. May be NULL. */
-	void (*confirm)(void *self);
 	/* Receive the port's record before each new timetable. It shows what
-	 * stands on each pad. NULL: the device has a sensor of its own. */
+	 * stands or may stand on each pad. NULL: the device has a sensor of its
+	 * own. */
 	void (*record)(void *self, const struct perch_port *record);
 	/* Receive the proved landing of the flight that is cleared to take off
 	 * from this pad; before that, NULL. NULL: the device needs no route. */
@@ -132,11 +127,10 @@ struct driver {
 	void (*origin)(void *self, size_t pad,
 		const struct perch_reservation *departure);
 	/* Receive the staff's report that the pad was empty at the time `at`,
-	 * DRIVER_VACATED_MS or more later. `is_old`: that was before the driver
-	 * got the pad, so an aircraft may have come since, and an earlier
-	 * process may have had the report. NULL: the device has a sensor of its
-	 * own, which no report replaces. */
-	void (*vacated)(void *self, size_t pad, time_ms at, bool is_old);
+	 * DRIVER_VACATED_MS or more later. The pad's last report also comes
+	 * after each start. NULL: the device has a sensor of its own, which no
+	 * report replaces. */
+	void (*vacated)(void *self, size_t pad, time_ms at);
 	/* The commands below return ERR_UNREACHABLE if the device does not
 	 * answer, and ERR_NOT_FOUND if it does not know the aircraft. Repeating
 	 * a command has no further effect. */

@@ -102,6 +102,11 @@ struct pad_state {
 	 * because its position is off. That closes the pad to others, and takes
 	 * nothing from the aircraft. */
 	char unheard[DRIVER_NAME_SIZE];
+	/* An aircraft that may stand on this unknown pad, although the ledger
+	 * shows nothing of that. "": none; DRIVER_SEVERAL: it has no name. */
+	char doubt[DRIVER_NAME_SIZE];
+	time_ms vacated_at; /* the staff's last report that the driver has got
+			     */
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

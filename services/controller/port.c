@@ -98,8 +98,7 @@ static void update_pads(struct port_logic *port)
 
 		if (i == interlock->pad_count) {
 			interlock_add_pad(interlock, pad->name, pad->group);
-			port->vacating[i] = (struct vacating){
-				.since = port->clock.read.monotonic};
+			port->vacating[i] = (struct vacating){0};
 		} else if (strcmp(pad->group, interlock->pads[i].group) != 0) {
 			interlock_regroup(interlock, i, pad->group);
 		}
@@ -242,6 +241,9 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 			tx, port, pad, core_tx->time, false, core_tx->occupied);
 	case CORE_TX_PLACED:
 		return perch_tx_placed(tx, port, pad, core_tx->aircraft, false);
+	case CORE_TX_DOUBT:
+		return perch_tx_report_doubt(
+			tx, port, pad, core_tx->aircraft, core_tx->time);
 	case CORE_TX_PARKED:
 		return perch_tx_parked(tx, port, pad, core_tx->aircraft);
 	case CORE_TX_WEATHER:

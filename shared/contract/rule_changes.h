@@ -141,7 +141,11 @@ enum { PROTOCOL_NEWEST = 4 };
 	X(LAST_JUMP, 3,                                                        \
 		"after 2090-01-01, a block adds only 1 ms to the time")        \
 	X(RESTORES, 4, "a restore is recorded, and stops every pad")           \
-	X(PADS_APART, 4, "the pads of different ports are at least 10 m apart")
+	X(PADS_APART, 4,                                                       \
+		"the pads of different ports are at least 10 m apart")         \
+	X(DOUBTS, 4,                                                           \
+		"a due landing that moves or ends unreported leaves its pad "  \
+		"in doubt")
 
 enum rule_change {
 #define X(name, version, text) RULE_##name,

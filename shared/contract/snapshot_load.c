@@ -399,6 +399,7 @@ static enum err add_reservation(
 		.insists = (record->flags & RECORD_INSISTS) != 0,
 		.unidentified = (record->flags & RECORD_UNIDENTIFIED) != 0,
 		.went_around = (record->flags & RECORD_WENT_AROUND) != 0,
+		.unbooked = (record->flags & RECORD_UNBOOKED) != 0,
 	};
 	struct window where;
 

@@ -356,6 +356,7 @@ def proof_example(out, network, node):
                     "standing": [],
                     "seen_empty": 0,
                     "used_lock": 0,
+                    "doubts": [],
                 }
                 for pad in ("a", "b2")
             ],

@@ -310,7 +310,7 @@ def begins_with(new, old):
 
 # No release 1.x gets the new values, because it cannot follow protocol version 3.
 LIMITS_OF_2_0 = {
-    ("record_reservation", "flags"): [0, 16383],
+    ("record_reservation", "flags"): [0, 32767],
     ("record_pad", "closures"): [0, 8],
     ("op_add_device", "role"): [0, 6],
     ("record_key", "role"): [0, 6],

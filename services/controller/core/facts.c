@@ -259,6 +259,42 @@ static void find_placed(struct core *core, size_t pad, struct core_actions *out)
 	core_submit(core, &p->pending, &tx, out);
 }
 
+/* ---- doubts ---- */
+
+/* Report an aircraft that may stand on an unknown pad, so that a standby or a
+ * controller with a new disk has the same doubt. Wait until the driver has
+ * processed the staff's last report, which may end the doubt. */
+static void find_doubt(struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+
+	if (p->state.doubt[0] == '\0' || p->unknown_since == 0 ||
+		core->now - p->unknown_since < CORE_UNKNOWN_MS ||
+		p->state.vacated_at < p->ledger.seen_empty ||
+		!core_is_synced(core))
+		return;
+
+	struct core_tx tx = core_tx_of(CORE_TX_DOUBT, pad, NULL);
+	tx.time = p->ledger.seen_empty;
+	if (strcmp(p->state.doubt, DRIVER_SEVERAL) != 0)
+		memcpy(tx.aircraft, p->state.doubt, sizeof(tx.aircraft));
+	core_submit(core, &p->pending, &tx, out);
+}
+
+/* True if a report of the last measurement would end a doubt. After `set_time`,
+ * a doubt may lie in the future. */
+static bool refutes_doubt(const struct core *core, const struct core_pad *p)
+{
+	for (size_t i = 0; i < p->ledger.doubts_count; i++) {
+		int64_t time = p->ledger.doubts[i].time;
+
+		if (time <= p->state.measured ||
+			time > core->now + CORE_SKEW_MS)
+			return core_is_synced(core);
+	}
+	return false;
+}
+
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
@@ -270,6 +306,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 		core_report_movement(core, pad, out);
 		return;
 	}
+	find_doubt(core, pad, out);
 	if (!core_pad_is_fresh(core, pad))
 		return;
 
@@ -282,7 +319,7 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 		!core_stands_on(core, pad, occupant->ledger.aircraft);
 	if (p->state.is == PAD_EMPTY &&
 		(occupant != NULL || p->ledger.blocked ||
-			p->ledger.standing_count > 0))
+			p->ledger.standing_count > 0 || refutes_doubt(core, p)))
 		core_report_empty(core, pad, p->state.measured, out);
 	else if (occupant != NULL &&
 		 (p->owes_vacated ||

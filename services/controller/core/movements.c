@@ -366,6 +366,8 @@ static void store_unknown(struct pad_state *stored, const struct pad_state *now)
 	stored->has_touched_down = now->has_touched_down;
 	stored->is_bound = now->is_bound;
 	stored->has_rival = now->has_rival;
+	stored->vacated_at = now->vacated_at;
+	memcpy(stored->doubt, now->doubt, sizeof(now->doubt));
 	memcpy(stored->settled_overhead, now->settled_overhead,
 		sizeof(now->settled_overhead));
 	if (is_settling)

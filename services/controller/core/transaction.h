@@ -24,6 +24,7 @@ enum core_tx_kind {
 	CORE_TX_UNUSED,
 	CORE_TX_END_EMERGENCY,
 	CORE_TX_PLACED,
+	CORE_TX_DOUBT,
 };
 
 /* A transaction about one event. Its id means nothing. */

@@ -154,7 +154,6 @@ struct port_action {
 	struct port_timetable timetable;
 	const char *text;
 	const struct heartbeat *heartbeat;
-	bool is_old; /* as for the driver's `vacated` */
 };
 
 enum { PORT_ACTIONS_MAX = 29 + 2 * PERCH_PADS_MAX };

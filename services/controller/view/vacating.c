@@ -43,6 +43,5 @@ void vacating_on_pad(const struct step *step, struct vacating *self, size_t pad)
 	struct port_action *action = step_add(step, PORT_PASS_VACATED);
 	action->pad = pad;
 	action->time = self->passed = at;
-	action->is_old = at <= self->since + step->clock->offset;
 	core_on_vouched(step->core, pad);
 }

@@ -7,8 +7,6 @@
 #include "step.h"
 
 struct vacating {
-	/* When the pad was added, by the monotonic clock. */
-	time_ms since;
 	time_ms passed; /* the time of the last report that the driver got */
 	bool has_asked; /* the log has asked the staff for a report */
 };

@@ -5,6 +5,7 @@
 
 #include "bill.h"
 #include "decide.h"
+#include "doubt.h"
 #include "fees.h"
 #include "flight.h"
 #include "list.h"
@@ -16,6 +17,7 @@
 
 void naive_end(struct naive *naive, struct naive_entry *entry)
 {
+	naive_leave_doubt(naive, entry);
 	naive_bill_end(naive, entry);
 	if (entry->state != RESERVATION_WAITLISTED)
 		naive_pad_freed(naive, entry->port, entry->pad);
@@ -48,6 +50,7 @@ void naive_keep_ended(struct naive *naive, struct naive_entry *entry)
 		to.start--;
 	to.end = to.start + 1;
 
+	naive_leave_doubt(naive, entry);
 	naive_bill_end(naive, entry);
 	terms->parts[0] = terms->parts[1] = (struct naive_part){to.start, 0};
 	terms->carried = terms->asked = terms->overdue = terms->interrupted = 0;
@@ -74,6 +77,13 @@ void naive_move(struct naive *naive, struct naive_entry *entry,
 	const struct naive_window *to, enum reservation_state state)
 {
 	time_ms hold = (time_ms)naive->genesis->ports[to->port].hold;
+	bool leaves_pad = to->port != entry->port || to->pad != entry->pad;
+
+	if (leaves_pad && entry->unbooked)
+		naive_end_doubts(naive, &naive->doubts[entry->port][entry->pad],
+			0, &entry->id);
+	else if (leaves_pad || to->start > naive->now)
+		naive_leave_doubt(naive, entry);
 
 	if (entry->state != RESERVATION_WAITLISTED)
 		naive_pad_freed(naive, entry->port, entry->pad);

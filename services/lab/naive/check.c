@@ -10,6 +10,7 @@
 #include "aircraft.h"
 #include "bill.h"
 #include "differs.h"
+#include "doubt.h"
 #include "governance.h"
 #include "list.h"
 #include "lock.h"
@@ -206,15 +207,15 @@ static bool entry_differs(struct naive *naive, const struct naive_entry *at,
 	const struct record_reservation *record)
 {
 	const struct record_port *port = &naive->genesis->ports[at->port];
-	uint64_t flags = (at->airborne ? 1u : 0u) | (at->on_pad ? 2u : 0u) |
-			 (at->disputed ? 4u : 0u) | (at->presumed ? 8u : 0u) |
-			 (at->delayed ? 16u : 0u) | (at->stranded ? 32u : 0u) |
-			 (at->unreported ? 64u : 0u) |
-			 (at->spared ? 128u : 0u) | (at->overlaps ? 256u : 0u) |
-			 (at->seen ? 512u : 0u) | (at->emergency ? 1024u : 0u) |
-			 (at->insists ? 2048u : 0u) |
-			 (at->unidentified ? 4096u : 0u) |
-			 (at->went_around ? 8192u : 0u);
+	uint64_t flags =
+		(at->airborne ? 1u : 0u) | (at->on_pad ? 2u : 0u) |
+		(at->disputed ? 4u : 0u) | (at->presumed ? 8u : 0u) |
+		(at->delayed ? 16u : 0u) | (at->stranded ? 32u : 0u) |
+		(at->unreported ? 64u : 0u) | (at->spared ? 128u : 0u) |
+		(at->overlaps ? 256u : 0u) | (at->seen ? 512u : 0u) |
+		(at->emergency ? 1024u : 0u) | (at->insists ? 2048u : 0u) |
+		(at->unidentified ? 4096u : 0u) |
+		(at->went_around ? 8192u : 0u) | (at->unbooked ? 16384u : 0u);
 	struct view pair = view_of(&at->pair, at->paired ? ID_SIZE : 0);
 
 	return naive_differs(naive, "state", at->state, record->state) ||
@@ -394,6 +395,8 @@ static bool ports_differ(struct naive *naive, const struct state *state)
 				positions_differ(naive, a, b) ||
 				naive_locks_differ(naive, i, k, b) ||
 				standing_differs(naive, i, k, b) ||
+				naive_doubts_differ(
+					naive, &naive->doubts[i][k], b) ||
 				naive_differs(naive, "incursions",
 					a->incursions, b->incursions))
 				return true;

@@ -311,8 +311,10 @@ static void take_pad(struct naive *naive, struct naive_entry *self,
 	uint64_t count = owner->emergencies;
 	naive_pay_move(naive, self, &to);
 	owner->emergencies = count;
+	bool leaves_pad = to.port != self->port || to.pad != self->pad;
 	naive_move(naive, self, &to,
 		stays_cleared ? RESERVATION_CLEARED : RESERVATION_CONTINGENT);
+	self->unbooked |= leaves_pad && naive->protocol.version >= 4;
 }
 
 /* An aircraft has one emergency. Before protocol version 3, that is any

@@ -35,7 +35,7 @@ struct naive_entry {
 	struct id id, pair;
 	bool paired, airborne, on_pad, disputed;
 	bool presumed, delayed, stranded, unreported, spared, overlaps;
-	bool seen, emergency, insists, unidentified, went_around;
+	bool seen, emergency, insists, unidentified, went_around, unbooked;
 	size_t port, pad;
 	time_ms start, end, until, asked;
 	struct key owner;
@@ -67,6 +67,16 @@ struct naive_standing {
 	char aircraft[33];
 };
 
+/* The aircraft that may be on a pad unreported. */
+struct naive_doubts {
+	size_t count;
+	struct naive_doubt {
+		time_ms time;
+		struct id landing; /* all zero: none */
+		char aircraft[33];
+	} items[3];
+};
+
 struct naive_profile {
 	char display_name[129], telephone[25];
 };
@@ -82,6 +92,7 @@ struct naive {
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_lock locks[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_standing standing[NAIVE_PORTS][NAIVE_PADS];
+	struct naive_doubts doubts[NAIVE_PORTS][NAIVE_PADS];
 	bool says_stop[NAIVE_PORTS][NAIVE_PADS]; /* the last report's text */
 	uint64_t numbers[NAIVE_PORTS]; /* the next record's number, or 0 */
 	struct record_location locations[NAIVE_PORTS];

@@ -8,6 +8,7 @@
 #include "change.h"
 #include "day.h"
 #include "decide.h"
+#include "doubt.h"
 #include "fees.h"
 #include "flight.h"
 #include "gen/table.h"
@@ -124,9 +125,12 @@ static void dispute(
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
 
-		if (fact->aircraft.size > 0 &&
-			naive_names(at, fact->aircraft) && at->airborne)
-			at->disputed = landed;
+		if (fact->aircraft.size == 0 ||
+			!naive_names(at, fact->aircraft) || !at->airborne)
+			continue;
+		if (landed && !at->unbooked)
+			naive_leave_doubt(naive, at);
+		at->disputed = landed;
 	}
 }
 
@@ -479,6 +483,8 @@ static enum refusal apply_vacated(
 	if (op.by_person && (op.time > *seen || *seen > (uint64_t)naive->now))
 		*seen = time < naive->now ? op.time : (uint64_t)naive->now;
 	*standing = (struct naive_standing){0};
+	naive_end_doubts(
+		naive, &naive->doubts[where.port][where.pad], time, NULL);
 	empty_pad(naive, &where, time);
 	return REFUSAL_GRANTED;
 }
@@ -524,6 +530,35 @@ const struct naive_op naive_op_placed = {
 	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,
 	.since = 3,
+};
+
+static enum refusal apply_report_doubt(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct naive_doubt doubt = {naive->now};
+	struct aircraft_id spelling;
+	struct op_report_doubt op;
+	struct naive_window where;
+
+	if (op_report_doubt_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	RETURN_IF_REFUSED(find_pad(naive, context, op.port, op.pad, &where));
+	if (op.seen_empty != naive->pads[where.port][where.pad].seen_empty)
+		return REFUSAL_PAD_STALE;
+
+	struct view aircraft = aircraft_id_or_text(&spelling, op.aircraft);
+	if (aircraft.size > 0)
+		memcpy(doubt.aircraft, aircraft.data, aircraft.size);
+	naive_add_doubt(&naive->doubts[where.port][where.pad], doubt);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_report_doubt = {
+	.apply = apply_report_doubt,
+	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.when_suspended = true,
+	.since = 4,
 };
 
 /* ---- reports that name a lock ---- */

@@ -8,6 +8,7 @@
 #include "contract/booking/stay.h"
 #include "contract/booking/transitions.h"
 #include "contract/rule_changes.h"
+#include "contract/state/doubt.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/mark.h"
 #include "contract/state/party.h"
@@ -159,6 +160,7 @@ void fact_dispute(
 			has_changed = changes;
 		}
 		if (changes) {
+			doubt_note_dispute(state, self);
 			table_touch(&state->reservations, at);
 			self->flags ^= FLAG_DISPUTED;
 			mark_reservation(state, self);

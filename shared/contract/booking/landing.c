@@ -10,6 +10,7 @@
 #include "contract/booking/unpaired_leg.h"
 #include "contract/prices/settle.h"
 #include "contract/rule_changes.h"
+#include "contract/state/doubt.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
 
@@ -91,6 +92,7 @@ void landing_set_ended(
 	struct reservation *self = reservation_at(state, index);
 	struct window to = past_moment(state, self);
 
+	doubt_note_end(state, self);
 	terms_end_window(state, index, to.start, cause);
 	table_touch(&state->reservations, index);
 	self->emergency = self->insists = false; /* if so, it is contingent */

@@ -16,6 +16,7 @@
 #include "contract/policy/usage.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/state/doubt.h"
 #include "contract/state/freed.h"
 #include "contract/state/lock.h"
 #include "contract/state/mark.h"
@@ -147,6 +148,7 @@ void reservation_set_window(struct state *state, uint32_t index,
 	enum reservation_state from = self->state;
 	struct view left = name_view(&state->ports[self->port].name);
 
+	doubt_note_move(state, self, window);
 	note_transition(state, self, from, to, cause);
 	detach(state, index);
 	quota_count(state, self, false);
@@ -202,6 +204,7 @@ void reservation_end(struct state *state, uint32_t index,
 	struct reservation *self = reservation_at(state, index);
 	enum reservation_state from = self->state;
 
+	doubt_note_end(state, self);
 	if (!landing_is_ended(self))
 		terms_end(state, index, to, cause);
 	note_transition(state, self, from, to, cause);

@@ -14,6 +14,7 @@
 #include "contract/prices/quote.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
+#include "contract/state/doubt.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 #include "contract/state/room.h"
@@ -151,6 +152,8 @@ static void take_pad(
 	deal_relocate(state, index, &to, next, &context->cause);
 	self->flags &= (uint8_t)~FLAG_PRESUMED; /* deal_relocate reads it */
 	reservation_set_window(state, index, &to, next, &context->cause);
+	if (!is_on(self, &own))
+		doubt_set_unbooked(state, index);
 }
 
 /* True if the aircraft is in the air although its landing was reported. Nobody

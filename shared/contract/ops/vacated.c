@@ -8,6 +8,7 @@
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
 #include "contract/prices/terms.h"
+#include "contract/state/doubt.h"
 #include "contract/state/mark.h"
 #include "contract/state/standing.h"
 #include "contract/state/timetable.h"
@@ -84,6 +85,7 @@ enum refusal op_vacated_apply(
 	}
 
 	standing_end(state, &fact.where);
+	doubts_end(state, &fact.where, time);
 	if (op->by_person)
 		standing_note_empty(state, &fact.where, time);
 	vacate(context, &fact, time);

@@ -91,7 +91,8 @@ struct reservation {
 	uint8_t tier;
 	uint8_t flags;
 	uint8_t alternate_pad;
-	bool went_around; /* RECORD_WENT_AROUND */
+	bool went_around : 1; /* RECORD_WENT_AROUND */
+	bool unbooked : 1;    /* RECORD_UNBOOKED (state/doubt.h) */
 };
 _Static_assert(sizeof(struct reservation) == 128, "two lines of a cache");
 

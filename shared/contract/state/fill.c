@@ -10,6 +10,7 @@
 #include "contract/state/group.h"
 #include "contract/state/live.h"
 #include "contract/state/location.h"
+#include "contract/state/doubt.h"
 #include "contract/state/lock.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
@@ -275,6 +276,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 			(uint32_t)record->position->longitude,
 			(uint32_t)record->position->elevation};
 	standing_fill(pad, record);
+	doubts_fill(port, port->pad_count, record);
 	if (!lock_fill(pad, record))
 		return ERR_ENCODING;
 	return restrictions_fill(port, port->pad_count++, record);

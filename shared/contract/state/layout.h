@@ -35,7 +35,8 @@ struct pad {
 	struct name name;
 	uint8_t group;
 	bool open;
-	bool blocked;       /* blocked after an incursion, until found empty */
+	bool blocked;        /* blocked after an incursion, until found empty */
+	uint8_t doubt_count; /* doubt.h */
 	uint32_t occupants; /* count of reservations with aircraft on the pad */
 	uint32_t incursions, reports;
 	struct pad_closure closures[CLOSURES_MAX]; /* by number, with gaps */

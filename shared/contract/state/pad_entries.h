@@ -1,5 +1,5 @@
 /* contract/state/pad_entries.h -- layout of the parts of a pad: its closures,
- * stops, lock, standing aircraft and position.
+ * stops, lock, standing aircraft, doubts and position.
  *
  * For shared/contract only.
  */
@@ -43,6 +43,14 @@ struct pad_standing {
 	time_ms time;
 };
 
+/* A record_doubt. */
+struct pad_doubt {
+	time_ms time;
+	struct id landing; /* zeros unless has_landing */
+	struct name aircraft;
+	bool has_landing;
+};
+
 /* The numbers are those of record_position. */
 struct pad_position {
 	bool is_known;
@@ -52,13 +60,16 @@ struct pad_position {
 enum {
 	CLOSURES_MAX = RECORD_PAD_CLOSURES_MAX,
 	STOPS_MAX = RECORD_PAD_STOPS_MAX,
+	DOUBTS_MAX = RECORD_PAD_DOUBTS_MAX,
 };
 
-/* The large parts of a pad's stops and closures. Most pads have none, so these
- * lie outside the port, in memory that is not touched until it is needed. */
+/* The large parts of a pad's stops, closures and doubts. Most pads have none,
+ * so these lie outside the port, in memory that is not touched until it is
+ * needed. */
 struct pad_restrictions {
 	struct pad_stop stops[STOPS_MAX]; /* pad.stop_count, by number */
 	uint8_t reasons[CLOSURES_MAX][RECORD_CLOSURE_REASON_BYTES_MAX];
+	struct pad_doubt doubts[DOUBTS_MAX]; /* pad.doubt_count */
 };
 
 #endif

@@ -5,6 +5,7 @@
  */
 #include "contract/state/record.h"
 
+#include "contract/state/doubt.h"
 #include "contract/state/lock.h"
 #include "contract/state/party.h"
 #include "contract/state/restriction.h"
@@ -19,7 +20,8 @@ static uint64_t flags_of(const struct reservation *self)
 	       (self->emergency ? RECORD_EMERGENCY : 0u) |
 	       (self->insists ? RECORD_INSISTS : 0u) |
 	       (self->unidentified ? RECORD_UNIDENTIFIED : 0u) |
-	       (self->went_around ? RECORD_WENT_AROUND : 0u);
+	       (self->went_around ? RECORD_WENT_AROUND : 0u) |
+	       (self->unbooked ? RECORD_UNBOOKED : 0u);
 }
 
 void record_of_reservation(const struct state *state,
@@ -98,6 +100,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 		restrictions_record(port, (uint8_t)i, &out->pads[i]);
 		lock_record(pad, &out->pads[i]);
 		standing_record(pad, &out->pads[i]);
+		doubts_record(port, (uint8_t)i, &out->pads[i]);
 	}
 }
 

@@ -217,8 +217,6 @@ static void start(struct station *station)
 	char why[ORDERS_WHY];
 
 	memset(controller, 0, sizeof(*controller));
-	memcpy(controller->has_reported, process->has_reported,
-		sizeof(process->has_reported));
 	controller->driver = station->config.driver != NULL
 				     ? station->config.driver
 				     : &station_driver;
@@ -248,8 +246,6 @@ static void kill_process(struct station_process *process)
 	process->disk = process->controller.orders.saved;
 	process->is_second = process->port.duty.tenure.is_second;
 	process->was_replaced = process->port.duty.was_replaced;
-	memcpy(process->has_reported, process->controller.has_reported,
-		sizeof(process->has_reported));
 	port_end(&process->port);
 	controller_close(&process->controller);
 }
@@ -386,7 +382,6 @@ void station_wipe(struct station *station)
 		struct station_process *process = &station->processes[i];
 
 		memset(&process->disk, 0, sizeof(process->disk));
-		memset(process->has_reported, 0, sizeof(process->has_reported));
 		process->is_second = process->was_replaced = false;
 		process->boots++;
 	}

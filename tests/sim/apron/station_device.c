@@ -253,13 +253,12 @@ static enum err device_abort(void *self, size_t pad)
 }
 
 /* The device has a sensor, so it only notes the report. */
-static void device_vacated(void *self, size_t pad, time_ms at, bool is_old)
+static void device_vacated(void *self, size_t pad, time_ms at)
 {
 	struct station *station = ((struct station_device *)self)->station;
 
 	(void)at;
-	if (!is_old)
-		station->pads[pad].vouched_at = station->now;
+	station->pads[pad].vouched_at = station->now;
 }
 
 const struct driver station_driver = {

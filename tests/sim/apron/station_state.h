@@ -78,8 +78,7 @@ struct station_process {
 	struct controller controller;
 	struct port_logic port;
 	struct orders_saved disk;
-	bool is_second, was_replaced;      /* on disk, too */
-	bool has_reported[PERCH_PADS_MAX]; /* as in struct controller */
+	bool is_second, was_replaced; /* on disk, too */
 	struct station_link link;
 	struct station_timetable evaluator;
 };

@@ -44,6 +44,7 @@ static void add(struct apron_tally *to, const struct apron_tally *from)
 	to->by_hand += from->by_hand;
 	to->in_field += from->in_field;
 	to->forced_down += from->forced_down;
+	to->looks += from->looks;
 	to->missions += from->missions;
 	to->given_up += from->given_up;
 	to->wait_ms += from->wait_ms;
@@ -129,6 +130,10 @@ static void print_tally(const struct apron_tally *tally, bool has_table)
 			percent(tally->forced_down, tally->flights),
 			percent(tally->in_field - tally->forced_down,
 				tally->flights));
+	if (tally->missions > 0)
+		printf("a pad needed a person's look after %.1f %% of the "
+		       "flights\n",
+			percent(tally->looks, tally->flights));
 	printf("wait in the air: %.0f s on average, %.0f s at most (seed "
 	       "%" PRIu64 ")\n",
 		percent(tally->wait_ms, tally->flights) / 100000,

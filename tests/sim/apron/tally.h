@@ -44,6 +44,9 @@ struct apron_tally {
 	uint64_t missions, given_up;
 	/* The part of `in_field` after an injected failsafe or recall. */
 	uint64_t forced_down;
+	/* The staff's reports of an empty pad, except after they have carried
+	 * an aircraft off it. */
+	uint64_t looks;
 	uint64_t troubles, blocks, simulated_ms;
 	uint64_t sent, refused; /* sums over the controllers */
 	uint64_t queries;       /* the average per controller */

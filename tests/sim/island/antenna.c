@@ -17,6 +17,17 @@ struct antenna {
 	struct lookout lookout;
 };
 
+static void restore_marks(struct fleet *fleet, const char *aircraft,
+	struct vehicle_marks marks, time_ms at)
+{
+	for (enum mark_kind kind = 0; kind < MARK_KINDS; kind++) {
+		for (size_t pad = 0; pad < fleet->pad_count; pad++) {
+			if ((marks.pads[kind] >> pad & 1) != 0)
+				fleet_restore(fleet, aircraft, kind, pad, at);
+		}
+	}
+}
+
 static void antenna_open(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
@@ -30,7 +41,6 @@ static void antenna_open(
 	antenna->read_at = island->ticked_at;
 	lookout_start(&antenna->lookout, setup, PORT_SYSTEM, now);
 	fleet->radius = RADIUS_M;
-	fleet->last_ended = island->last_ended[port->index];
 	for (size_t i = 0; i < port->pad_count; i++) {
 		fleet->pads[i].has_position = true;
 		fleet->pads[i].position =
@@ -38,26 +48,39 @@ static void antenna_open(
 	}
 	fleet_grow(fleet, port->pad_count);
 
+	const struct island_disk *disk = &island->disks[port->index];
 	for (size_t i = 0; i < island->aircraft_count; i++) {
 		const char *name = island->aircraft[i].twin->name;
-
-		lookout_restore(&antenna->lookout, name,
-			&island->disks[port->index][i]);
 		struct vehicle *vehicle = fleet_add(fleet, name, -1);
+
 		CHECK(vehicle == &fleet->vehicles[i]);
 		vehicle->system = 1;
+		restore_marks(fleet, name, disk->marks[i], disk->stored_at);
+		/* The next timetable keeps `has_left` only for this landing. */
+		antenna->lookout.contacts[i].flight = (struct inbound_flight){
+			.id = disk->left[i], .has_left = true};
 	}
+	restore_marks(fleet, "",
+		(struct vehicle_marks){{[MARK_DOUBT] = disk->unidentified}},
+		disk->stored_at);
 }
 
 static void antenna_end(void *self)
 {
-	struct antenna *antenna = self;
+	const struct antenna *antenna = self;
+	const struct fleet *fleet = &antenna->lookout.fleet;
+	struct island_disk *disk =
+		&antenna->island->disks[antenna->station->config.number];
 
-	for (size_t i = 0; i < antenna->island->aircraft_count; i++)
-		antenna->island->disks[antenna->station->config.number][i] =
-			lookout_save(&antenna->lookout, i);
-	antenna->island->last_ended[antenna->station->config.number] =
-		antenna->lookout.fleet.last_ended;
+	*disk = (struct island_disk){fleet->now, fleet_unrecorded(fleet)};
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		const struct inbound_flight *flight =
+			&antenna->lookout.contacts[i].flight;
+
+		disk->marks[i] = fleet_marks(fleet, &fleet->vehicles[i]);
+		if (flight->has_left)
+			disk->left[i] = flight->id;
+	}
 }
 
 static void send_texts(struct antenna *antenna)
@@ -104,7 +127,8 @@ static void antenna_poll(void *self, time_ms now)
 static void antenna_pad_state(
 	const void *self, size_t pad, struct pad_state *out)
 {
-	lookout_pad_state(&((const struct antenna *)self)->lookout, pad, out);
+	fleet_pad_state(
+		&((const struct antenna *)self)->lookout.fleet, pad, out);
 }
 
 static enum err antenna_check(const void *self, const char *aircraft)
@@ -119,19 +143,14 @@ static void antenna_timetable(
 	lookout_timetable(&((struct antenna *)self)->lookout, list, count);
 }
 
-static void antenna_confirm(void *self)
-{
-	fleet_confirm(&((struct antenna *)self)->lookout.fleet);
-}
-
 static void antenna_record(void *self, const struct perch_port *record)
 {
 	fleet_record(&((struct antenna *)self)->lookout.fleet, record);
 }
 
-static void antenna_vacated(void *self, size_t pad, time_ms at, bool is_old)
+static void antenna_vacated(void *self, size_t pad, time_ms at)
 {
-	lookout_vacated(&((struct antenna *)self)->lookout, pad, at, is_old);
+	fleet_vacated(&((struct antenna *)self)->lookout.fleet, pad, at);
 }
 
 static enum err antenna_prepare(
@@ -205,7 +224,6 @@ const struct driver antenna_driver = {
 	.pad_state = antenna_pad_state,
 	.check_aircraft = antenna_check,
 	.timetable = antenna_timetable,
-	.confirm = antenna_confirm,
 	.record = antenna_record,
 	.vacated = antenna_vacated,
 	.prepare = antenna_prepare,

@@ -174,8 +174,13 @@ struct island {
 	size_t aircraft_count, site_count;
 	struct island_aircraft aircraft[ISLAND_AIRCRAFT];
 	struct site sites[ISLAND_PADS];
-	struct lookout_memory disks[APRON_PORTS][ISLAND_AIRCRAFT];
-	time_ms last_ended[APRON_PORTS]; /* of struct fleet, on those disks */
+	/* What the driver of each port has stored (mavlink/memory.h). */
+	struct island_disk {
+		time_ms stored_at;
+		unsigned unidentified;
+		struct vehicle_marks marks[ISLAND_AIRCRAFT];
+		struct perch_id left[ISLAND_AIRCRAFT];
+	} disks[APRON_PORTS];
 	/* The staff will report a pad as empty. */
 	time_ms inspect_at[ISLAND_PADS];
 	/* Only that report can show that the pad's last aircraft has left. */

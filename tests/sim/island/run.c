@@ -49,6 +49,7 @@ static void note_vacated(struct island *island, const struct apron_fact *fact)
 		return;
 
 	size_t number = island_pad_number(pad);
+	island->apron.tally.looks += !island->needs_report[number];
 	if (island->needs_report[number])
 		island->report_due_at[number] =
 			island->apron.now + DRIVER_VACATED_MS + SECOND_MS;

@@ -11,6 +11,12 @@
 /* Devices of TOWER. The first two have the role `manage`. */
 enum { ANN = 1, BEN, BOX };
 
+static inline void needs_version_4(void)
+{
+	if (test_protocol() < 4)
+		skip();
+}
+
 static inline void needs_version_3(void)
 {
 	if (test_protocol() < 3)

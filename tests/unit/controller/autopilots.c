@@ -144,16 +144,16 @@ TEST(the_staff_do_not_overrule_an_aircraft_on_its_pad)
 	begin(&rig_mavlink);
 	roll_in(A);
 	time_ms before = rig.now;
-	driver()->vacated(rig.device, 0, rig.now, false);
+	driver()->vacated(rig.device, 0, rig.now);
 	assert_int_equal(read_pad(0).is, PAD_OCCUPIED);
 
 	advance(5 * SECOND);
 	set_silent(true);
 	advance(5 * SECOND);
-	driver()->vacated(rig.device, 0, before, false);
+	driver()->vacated(rig.device, 0, before);
 	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
 
-	driver()->vacated(rig.device, 0, rig.now, false);
+	driver()->vacated(rig.device, 0, rig.now);
 	advance(LONG_MS);
 	assert_int_equal(read_pad(0).is, PAD_EMPTY);
 	assert_false(read_pad(0).by_air);
@@ -178,7 +178,7 @@ TEST(a_request_to_take_off_ends_the_staffs_report)
 
 	set_silent(true);
 	advance(5 * SECOND);
-	driver()->vacated(rig.device, 0, rig.now, false);
+	driver()->vacated(rig.device, 0, rig.now);
 	driver()->timetable(rig.device, &take_off, 1);
 	assert_int_equal(read_pad(0).is, PAD_EMPTY);
 
@@ -198,14 +198,14 @@ TEST(a_flight_to_the_pad_ends_the_staffs_report)
 	fly_here(A);
 	set_silent(true);
 	advance(5 * SECOND);
-	driver()->vacated(rig.device, 0, rig.now, false);
+	driver()->vacated(rig.device, 0, rig.now);
 	driver()->timetable(rig.device, &landing, 1);
 	assert_int_equal(read_pad(0).is, PAD_EMPTY);
 
 	landing.flags = PERCH_AIRBORNE;
 	driver()->timetable(rig.device, &landing, 1);
 	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
-	driver()->vacated(rig.device, 0, rig.now, false);
+	driver()->vacated(rig.device, 0, rig.now);
 	assert_int_equal(read_pad(0).is, PAD_UNKNOWN);
 	finish();
 }

@@ -182,10 +182,10 @@ TEST(lost_above_the_pad)
 	start(APART);
 	assert_pads(unheard, "empty");
 	vacate(A);
-	start(APART);
-	assert_pads("empty", "empty");
 	assert_true(state_of(A)->is_vouched);
 	assert_false(state_of(B)->is_vouched);
+	start(APART);
+	assert_pads("empty", "empty");
 }
 
 TEST(lost_with_a_clearance)
@@ -265,9 +265,9 @@ TEST(the_ledger_has_an_unlisted_aircraft_on_a_pad)
 	start(APART);
 	book((struct perch_reservation){.pad = "A", .flags = PERCH_AIRBORNE});
 	book((struct perch_reservation){.pad = "B", .state = PERCH_OCCUPIED});
-	assert_pads("empty", unheard);
-	fleet_timetable(&fleet, &setup, NULL, 0);
-	vacate(B);
+	assert_pads(unlisted, unlisted);
+	vacate(A);
+	book((struct perch_reservation){0});
 	assert_pads("empty", "empty");
 }
 

@@ -1,5 +1,5 @@
 /* tests/unit/controller/claims_fixture.h -- two MAVLink aircraft at a port with
- * two pads, whose claims are kept on a disk. */
+ * two pads, with a disk and a simple model of the ledger. */
 #ifndef PERCH_TESTS_UNIT_CONTROLLER_CLAIMS_FIXTURE_H
 #define PERCH_TESTS_UNIT_CONTROLLER_CLAIMS_FIXTURE_H
 
@@ -27,8 +27,10 @@ static struct test_craft {
 static struct fleet fleet;
 static char folder[PATH_SIZE];
 static struct directory data;
-static bool was_replaced;
-static unsigned unusable; /* by the ledger, at the next start */
+/* The ledger. It takes the controller's reports only while `is_connected`. */
+static struct perch_port record;
+static struct perch_reservation booking; /* JA01's; without a pad: none */
+static bool is_connected;
 static const struct driver_setup setup = {
 	.pad_count = 2, .pads = {"A", "B"}, .data = &data};
 
@@ -38,8 +40,9 @@ static void set_up(void)
 
 	directory_make(folder);
 	assert_int_equal(directory_lock(&data, folder, "pads", why), ERR_OK);
-	was_replaced = false;
-	unusable = 0;
+	record = (struct perch_port){.pads_count = 2};
+	booking = (struct perch_reservation){0};
+	is_connected = false;
 	*one = (struct test_craft){"JA01", GUEST};
 	*two = (struct test_craft){"JA02", GUEST};
 }
@@ -59,6 +62,58 @@ static struct position position_at(int north)
 	return (struct position){350000000 + 90 * north, 1390000000};
 }
 
+static void read_ledger(void)
+{
+	for (size_t pad = 0; pad < record.pads_count; pad++)
+		fleet.pads[pad].record = record.pads[pad];
+	fleet_timetable(&fleet, &setup, &booking, booking.pad[0] != '\0');
+}
+
+static void add_doubt(size_t pad, const char *aircraft)
+{
+	struct perch_pad *p = &record.pads[pad];
+	size_t at = 0;
+
+	while (at < p->doubts_count &&
+		strcmp(p->doubts[at].aircraft, aircraft) != 0)
+		at++;
+	assert_true(at < sizeof(p->doubts) / sizeof(p->doubts[0]));
+	p->doubts_count += at == p->doubts_count;
+	p->doubts[at].time = fleet.now;
+	snprintf(p->doubts[at].aircraft, DRIVER_NAME_SIZE, "%s", aircraft);
+}
+
+static void set_standing(size_t pad, const char *aircraft)
+{
+	struct perch_pad *p = &record.pads[pad];
+
+	p->standing_count = 1;
+	p->standing->time = fleet.now;
+	snprintf(p->standing->aircraft, DRIVER_NAME_SIZE, "%s", aircraft);
+}
+
+/* Report the pads as the controller's core does, and read the result. */
+static void report_pads(void)
+{
+	for (size_t pad = 0; pad < record.pads_count; pad++) {
+		struct perch_pad *p = &record.pads[pad];
+		struct pad_state state;
+
+		fleet_pad_state(&fleet, pad, &state);
+		if (state.is == PAD_EMPTY)
+			p->standing_count = p->doubts_count = 0;
+		else if (state.is == PAD_OCCUPIED)
+			set_standing(pad, state.aircraft);
+		else if (driver_has_departed(&state, p->standing->aircraft))
+			p->standing_count = 0;
+		if (state.doubt[0] != '\0')
+			add_doubt(pad, strcmp(state.doubt, DRIVER_SEVERAL) == 0
+					       ? ""
+					       : state.doubt);
+	}
+	read_ledger();
+}
+
 static void step(void)
 {
 	fleet.now += STEP_MS;
@@ -73,13 +128,19 @@ static void step(void)
 			&fleet, craft->vehicle, at.latitude, at.longitude);
 	}
 	fleet_expect(&fleet);
-	memory_save_claims(&fleet, &setup);
+	memory_save_marks(&fleet, &setup);
 }
 
 static void settle(void)
 {
 	for (time_ms i = 0; i < 6 * SECOND; i += STEP_MS)
 		step();
+	if (!is_connected)
+		return;
+
+	report_pads();
+	while (memory_save_marks(&fleet, &setup))
+		continue;
 }
 
 /* Start the controller, with pad B at this place. */
@@ -87,24 +148,32 @@ static void start(int north)
 {
 	time_ms now = fleet.now + 60 * SECOND;
 
-	fleet = (struct fleet){.now = now,
-		.opened_at = now,
-		.radius = 5,
-		.pad_count = 2,
-		.was_replaced = was_replaced,
-		.unusable = unusable};
+	fleet = (struct fleet){
+		.now = now, .opened_at = now, .radius = 5, .pad_count = 2};
 	fleet.pads[A].position = position_at(0);
 	fleet.pads[B].position = position_at(north);
 	fleet.pads[A].has_position = fleet.pads[B].has_position =
 		north != NO_FIX;
 
-	memory_load_claims(&fleet, &setup);
+	memory_load_doubts(&fleet, &setup);
 	for (struct test_craft *craft = one; craft <= two; craft++) {
 		if (!craft->is_unlisted)
 			craft->vehicle = memory_add(
 				&fleet, &setup, craft->serial, craft->home);
 	}
+	read_ledger();
 	settle();
+}
+
+/* Start a standby, or a controller with a new disk. */
+__attribute__((unused)) static void start_on_new_disk(int north)
+{
+	char why[200];
+
+	tear_down();
+	directory_make(folder);
+	assert_int_equal(directory_lock(&data, folder, "pads", why), ERR_OK);
+	start(north);
 }
 
 static void jump(struct test_craft *craft, enum landed landed, int north)
@@ -132,7 +201,11 @@ static void switch_off(struct test_craft *craft)
 
 static void vacate(size_t pad)
 {
-	fleet_vacated(&fleet, pad, fleet.now, false);
+	record.pads[pad].standing_count = record.pads[pad].doubts_count = 0;
+	record.pads[pad].seen_empty = fleet.now;
+	if (is_connected)
+		read_ledger();
+	fleet_vacated(&fleet, pad, fleet.now);
 	settle();
 }
 
@@ -145,12 +218,18 @@ static void clear_to_land(const struct test_craft *craft, size_t pad)
 		craft->serial);
 }
 
-/* Make this the only reservation. It is JA01's. */
+/* Make this the only reservation. It is JA01's. A landing that was due leaves a
+ * doubt, unless it keeps its pad. */
 static void book(struct perch_reservation r)
 {
-	snprintf(r.aircraft, sizeof(r.aircraft), "JA01");
-	r.end = INT64_MAX;
-	fleet_timetable(&fleet, &setup, &r, 1);
+	if ((booking.flags & PERCH_AIRBORNE) != 0 &&
+		booking.start <= fleet.now && booking.pad[0] != r.pad[0])
+		add_doubt((size_t)(booking.pad[0] - 'A'), "JA01");
+
+	booking = r;
+	snprintf(booking.aircraft, sizeof(booking.aircraft), "JA01");
+	booking.end = INT64_MAX;
+	read_ledger();
 	settle();
 }
 
@@ -188,6 +267,10 @@ __attribute__((unused)) static const char off[] =
 	"position off; if gone, report vacated: JA01";
 __attribute__((unused)) static const char near[] =
 	"near; if the pad is empty, report vacated: JA01";
+__attribute__((unused)) static const char unidentified[] =
+	"an aircraft may be here; if empty, report vacated";
+__attribute__((unused)) static const char unlisted[] =
+	"not listed, may be here: JA01";
 __attribute__((unused)) static const char no_position[] =
 	"no usable position of JA01";
 

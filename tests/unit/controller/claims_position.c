@@ -7,6 +7,7 @@ enum { ERROR = -15 }; /* south of A, and so far from B */
 
 static void stand_on_a(void)
 {
+	is_connected = true;
 	start(APART);
 	be(one, ON_GROUND, 0);
 }
@@ -40,8 +41,6 @@ TEST(a_jump_onto_another_pad_frees_nothing)
 	stand_on_a();
 	be(one, ON_GROUND, APART);
 	assert_pads(off, too_close);
-	start(APART);
-	assert_pads(off, too_close);
 	be(one, ON_GROUND, 0);
 	assert_pads("JA01", "empty");
 
@@ -51,6 +50,14 @@ TEST(a_jump_onto_another_pad_frees_nothing)
 	vacate(A);
 	assert_pads("empty", "JA01");
 	assert_false(state_of(A)->by_air || state_of(B)->by_air);
+}
+
+TEST(a_restart_after_a_jump_onto_another_pad_frees_neither)
+{
+	stand_on_a();
+	be(one, ON_GROUND, APART);
+	start(APART);
+	assert_pads(off, "JA01");
 }
 
 TEST(a_lift_off_with_a_wrong_position_is_the_pads_take_off)
@@ -78,7 +85,7 @@ TEST(the_staff_free_a_pad_that_the_position_has_left_before)
 	vacate(A);
 	assert_pads("JA01", "empty");
 	be(one, ON_GROUND, ERROR);
-	fleet_vacated(&fleet, A, before, false);
+	fleet_vacated(&fleet, A, before);
 	assert_pads(off, "empty");
 
 	vacate(A);
@@ -98,7 +105,7 @@ TEST(a_clock_that_was_set_back_delays_no_report)
 	be(one, ON_GROUND, ERROR);
 	fleet_set_back(&fleet, 3600 * SECOND);
 	settle();
-	fleet_vacated(&fleet, A, fleet.now, false);
+	fleet_vacated(&fleet, A, fleet.now);
 	assert_pads("empty", "empty");
 }
 
@@ -169,13 +176,13 @@ TEST(an_aircraft_that_is_switched_on_beside_a_pad_may_be_on_it)
 TEST(the_staff_free_a_pad_beside_an_aircraft_also_after_a_restart)
 {
 	start(FAR);
-	be(one, ON_GROUND, -7);
+	be(one, ON_GROUND, ERROR);
 	start(FAR);
-	assert_pads(near, "empty");
+	assert_pads(off, "empty");
 
 	time_ms looked_at = fleet.now;
 	settle();
-	fleet_vacated(&fleet, A, looked_at, false);
+	fleet_vacated(&fleet, A, looked_at);
 	settle();
 	assert_pads("empty", "empty");
 }
@@ -207,6 +214,7 @@ TEST(a_low_hover_with_a_wrong_position_blocks_the_pad)
 TEST(a_cleared_take_off_counts_if_the_radio_fails_right_after_it)
 {
 	stand_on_a();
+	is_connected = false;
 	fleet_cleared(one->vehicle, A, false, fleet.now + 60 * SECOND);
 	one->landed = IN_AIR;
 	step();
@@ -264,6 +272,7 @@ TEST(a_request_to_take_off_says_where_an_aircraft_stands)
 TEST(a_request_to_take_off_counts_when_the_aircraft_has_come_near)
 {
 	for (int is_on = 0; is_on < 2; is_on++) {
+		booking = (struct perch_reservation){0};
 		start(APART);
 		be(one, ON_GROUND, FAR);
 		vacate(A);
@@ -348,7 +357,8 @@ TEST(a_touchdown_beside_a_pad_may_be_on_it)
 	for (int is = 0; is < CASES; is++) {
 		int north = is == TOO_FAR ? -40 : -30;
 
-		one->is_on = false;
+		tear_down();
+		set_up();
 		start(APART);
 		be(one, is == UNHEARD ? ON_GROUND : IN_AIR, FAR);
 		if (is == CLEARED || is == TOO_FAR)
@@ -365,7 +375,7 @@ TEST(a_touchdown_beside_a_pad_may_be_on_it)
 
 		time_ms before = fleet.now - FLEET_SILENT_MS;
 		be(one, ON_GROUND, north);
-		fleet_vacated(&fleet, A, before, false);
+		fleet_vacated(&fleet, A, before);
 		assert_pads(is != TOO_FAR ? off : "empty", "empty");
 		vacate(A);
 		assert_pads("empty", "empty");
@@ -511,91 +521,76 @@ TEST(a_new_computer_has_the_ledgers_stay)
 
 TEST(a_restart_does_not_bring_back_the_stay_before_a_flight)
 {
-	struct perch_reservation stay = {.pad = "A", .state = PERCH_OVERSTAY};
-
-	stand_on_a();
-	stay.start = fleet.now;
-	book(stay);
-	be(one, IN_AIR, FAR);
-	book(stay);
-	switch_off(one);
+	/* `departed` has ended the record of the standing aircraft. */
+	record.pads[A].reports = 1;
 	start(APART);
-	book(stay);
+	book((struct perch_reservation){.pad = "A", .state = PERCH_OVERSTAY});
 	assert_pads("empty", "empty");
-	be(one, ON_GROUND, FAR);
-	book(stay);
-	assert_pads("empty", "empty");
-
-	/* Another controller may have seen it return to the same stay. */
-	was_replaced = true;
-	switch_off(one);
-	start(APART);
-	book(stay);
-	assert_pads(unheard, "empty");
-	was_replaced = false;
-	one->is_on = true;
 
 	/* The staff have reported its return while no controller ran. */
-	one->north = ERROR;
-	stay.start = fleet.now;
+	set_standing(A, "JA01");
 	start(APART);
-	book(stay);
+	assert_pads(unheard, "empty");
+	be(one, ON_GROUND, ERROR);
 	assert_pads(off, "empty");
 }
 
-static const char inherited[] =
-	"an aircraft may be here; if empty, report vacated";
-
-/* An aircraft that is switched off, or whose position is off, may be there. */
-TEST(a_new_computer_keeps_a_pad_unknown_that_the_ledger_has_as_unusable)
+/* A report of the earlier process was still on its way. */
+TEST(a_stay_of_a_silent_aircraft_ends_with_the_ledgers_record)
 {
-	time_ms before = fleet.now;
-
-	unusable = 1u << A | 1u << B;
+	set_standing(A, "JA01");
 	start(APART);
-	be(one, ON_GROUND, FAR);
-	fleet_vacated(&fleet, A, before, true);
-	assert_pads(inherited, inherited);
-	assert_true(state_of(A)->is_silent);
-	vacate(A);
-	assert_pads("empty", inherited);
-}
-
-TEST(an_aircraft_on_the_pad_explains_why_it_was_unusable)
-{
-	unusable = 1u << A;
-	start(APART);
-	be(one, ON_GROUND, 0);
-	assert_pads("JA01", "empty");
-	be(one, IN_AIR, FAR);
+	assert_pads(unheard, "empty");
+	record.pads[A].standing_count = 0;
+	read_ledger();
 	assert_pads("empty", "empty");
 }
 
-static void report_on_a(const char *aircraft)
+TEST(only_a_later_look_ends_a_doubt_about_an_unidentified_aircraft)
 {
-	struct perch_standing standing = {.time = fleet.now};
+	time_ms before = fleet.now;
 
-	snprintf(standing.aircraft, sizeof(standing.aircraft), "%s", aircraft);
-	fleet.pads[A].standing = standing;
-	fleet_timetable(&fleet, &setup, NULL, 0);
-	fleet.pads[A].standing = (struct perch_standing){0};
-	settle();
+	start(APART);
+	add_doubt(A, "");
+	add_doubt(B, "");
+	start_on_new_disk(APART);
+	be(one, ON_GROUND, FAR);
+	fleet_vacated(&fleet, A, before);
+	assert_pads(unidentified, unidentified);
+	assert_true(state_of(A)->is_silent);
+	vacate(A);
+	assert_pads("empty", unidentified);
+}
+
+TEST(an_aircraft_on_the_pad_ends_a_doubt_about_an_unidentified_one)
+{
+	start(APART);
+	add_doubt(A, "");
+	read_ledger();
+	be(one, ON_GROUND, 0);
+	assert_pads("JA01", "empty");
+	be(one, IN_AIR, FAR);
+	read_ledger();
+	assert_pads("empty", "empty");
 }
 
 /* The disk is new, or the aircraft was put there while its GNSS erred. */
 TEST(an_aircraft_without_a_stay_claims_the_pad_on_which_the_ledger_has_it)
 {
 	enum { SILENT, UNLISTED, BESIDE_PAD, CASES };
+	const char *const reasons[CASES] = {unheard, unlisted, off};
 
+	is_connected = true;
 	for (int is = 0; is < CASES; is++) {
 		one->is_unlisted = is == UNLISTED;
 		start(APART);
 		if (is == BESIDE_PAD)
 			be(one, ON_GROUND, ERROR);
-		report_on_a("JA01");
-		assert_pads(is == BESIDE_PAD ? off : unheard, "empty");
+		set_standing(A, "JA01");
+		read_ledger();
+		settle();
+		assert_pads(reasons[is], "empty");
 
-		fleet_timetable(&fleet, &setup, NULL, 0);
 		vacate(A);
 		assert_pads("empty", "empty");
 	}
@@ -610,32 +605,27 @@ TEST(a_report_from_before_a_restart_ends_only_older_claims)
 	time_ms after = fleet.now;
 
 	start(APART);
-	fleet_vacated(&fleet, A, before, true);
+	fleet_vacated(&fleet, A, before);
 	assert_pads(unheard, "empty");
-	fleet_vacated(&fleet, A, after, true);
+	fleet_vacated(&fleet, A, after);
 	assert_pads("empty", "empty");
 }
 
 TEST(another_controller_may_have_seen_the_flight)
 {
 	stand_on_a();
+	record.pads[A].standing_count = 0;
 	one->north = FAR;
-	was_replaced = true;
 	start(APART);
 	assert_pads("empty", "empty");
 }
 
-/* The marks of release 1 have only the claim, too. */
-TEST(a_claim_to_the_home_pad_outlasts_another_controller)
+TEST(a_standby_has_an_aircraft_whose_position_is_off)
 {
-	one->home = A;
-	for (int north = ERROR; north <= APART; north += APART - ERROR) {
-		stand_on_a();
-		one->north = north;
-		was_replaced = true;
-		start(APART);
-		assert_string_equal(describe(A), off);
-	}
+	stand_on_a();
+	one->north = FAR;
+	start_on_new_disk(APART);
+	assert_pads(off, "empty");
 }
 
 TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
@@ -670,6 +660,7 @@ TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
 			start(APART);
 		else
 			stand_on_a();
+		is_connected = false;
 		list[1].until = fleet.now + (is == LATE ? SECOND : 60 * SECOND);
 		fleet_timetable(&fleet, &setup, list, is == UNCLEARED ? 1 : 2);
 		settle();
@@ -677,8 +668,10 @@ TEST(a_flight_in_a_gap_needs_a_clearance_and_a_distance)
 			be(one, ON_GROUND, 200);
 		if (is != NO_GAP)
 			switch_off(one);
-		if (is == RESTARTED)
+		if (is == RESTARTED) {
 			start(APART);
+			fleet_timetable(&fleet, &setup, list, 2);
+		}
 
 		be(one, ON_GROUND,
 			is == NEAR      ? -90

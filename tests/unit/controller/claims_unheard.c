@@ -1,9 +1,11 @@
-/* tests/unit/controller/claims_unheard.c -- the claims that a MAVLink aircraft
- * gains while it is not heard. */
+/* tests/unit/controller/claims_unheard.c -- the pads that are in doubt because
+ * a MAVLink aircraft sends no telemetry. */
 /* test: short sanitized arm64 */
 #include "claims_fixture.h"
 
-enum { UNSEEN = 0, ERROR = 7, BEYOND = 40, PADS = 5 };
+#include "controller/io/marks.h"
+
+enum { ERROR = 7, BEYOND = 40 };
 
 static void be_due(const char *pad)
 {
@@ -15,8 +17,7 @@ static void be_due(const char *pad)
 
 static void end_flight(void)
 {
-	fleet_timetable(&fleet, &setup, NULL, 0);
-	settle();
+	book((struct perch_reservation){0});
 }
 
 static void lose_at(enum landed landed, int north)
@@ -62,11 +63,10 @@ TEST(an_early_clearance_claims_its_pad_without_an_order)
 	book((struct perch_reservation){.pad = "B",
 		.state = PERCH_CLEARED,
 		.start = fleet.now + 60 * SECOND});
-	end_flight();
 	assert_pads("empty", unheard);
 }
 
-TEST(only_a_position_beyond_the_error_ends_the_claim)
+TEST(no_position_on_the_ground_ends_the_doubt_of_an_ended_flight)
 {
 	for (int north = ERROR; north <= BEYOND; north += BEYOND - ERROR) {
 		start(FAR);
@@ -76,8 +76,10 @@ TEST(only_a_position_beyond_the_error_ends_the_claim)
 		be_due("A");
 		end_flight();
 		be(one, ON_GROUND, north);
-		assert_pads(north == ERROR ? "JA01" : "empty", "empty");
+		assert_pads(north == ERROR ? "JA01" : off, "empty");
+		assert_int_equal(state_of(A)->is_position_off, north == BEYOND);
 		be(one, IN_AIR, FAR);
+		assert_pads("empty", "empty");
 	}
 }
 
@@ -108,7 +110,7 @@ TEST(a_report_without_a_position_ends_no_claim)
 		}
 
 		be(one, ON_GROUND, NO_FIX);
-		fleet_vacated(&fleet, B, before, restarts);
+		fleet_vacated(&fleet, B, before);
 		assert_pads("JA01", no_position);
 		vacate(B);
 		assert_pads("JA01", "empty");
@@ -137,20 +139,6 @@ TEST(no_position_shows_that_a_pad_without_one_is_empty)
 	assert_pads("empty", no_position);
 	vacate(B);
 	assert_pads("empty", "empty");
-}
-
-TEST(another_controller_may_have_seen_the_landing_elsewhere)
-{
-	start(APART);
-	be_due("A");
-
-	was_replaced = true;
-	start(APART);
-	book((struct perch_reservation){
-		.pad = "B", .start = fleet.now, .state = PERCH_OCCUPIED});
-	assert_pads(unheard, unheard);
-	be(one, ON_GROUND, APART);
-	assert_pads("empty", "JA01");
 }
 
 TEST(a_quadplane_that_reports_in_air_on_its_pad_keeps_the_claim)
@@ -205,14 +193,13 @@ TEST(a_quadplane_that_waits_in_another_mode_blocks_nothing)
 TEST(a_restart_frees_no_pad_under_a_quadplane_that_reports_in_air)
 {
 	for (int is_standby = 0; is_standby <= 1; is_standby++) {
-		was_replaced = is_standby;
 		start(APART);
 		lose_at(ON_GROUND, 0);
 		struct perch_reservation stay = {.pad = "A",
 			.start = fleet.now,
 			.state = PERCH_OCCUPIED};
 
-		start(APART);
+		(is_standby ? start_on_new_disk : start)(APART);
 		book(stay);
 		one->vehicle->is_vtol = true;
 		be(one, IN_AIR, 0);
@@ -246,107 +233,143 @@ TEST(a_silent_quadplane_far_away_blocks_no_other_pad)
 	assert_string_equal(state_of(A)->overhead, "");
 }
 
-TEST(a_replacement_alone_ends_no_presumed_claim)
+TEST(a_standby_keeps_the_doubt_about_a_quadplane)
 {
 	start(APART);
 	be_due("A");
+	end_flight();
 
-	was_replaced = true;
-	start(APART);
+	start_on_new_disk(APART);
 	one->vehicle->is_vtol = true;
 	be(one, IN_AIR, 0);
 	assert_pads("landing without a clearance: JA01", "empty");
 }
 
-enum { BUFFERS_MS = 120 * SECOND };
+/* ---- the ledger's doubts ---- */
 
-/* Start with a flight of JA01 to A that has ended at this time. */
-static const char *on_a_after_end(
-	time_ms at, struct perch_reservation other, time_ms seen_empty)
-{
-	static struct perch_port record = {
-		.pads_count = 2, .before = BUFFERS_MS};
-	struct perch_reservation list[] = {{.pad = "A",
-						   .aircraft = "JA01",
-						   .state = PERCH_CONTINGENT,
-						   .movement = PERCH_ARRIVAL,
-						   .flags = PERCH_PRESUMED,
-						   .start = at - BUFFERS_MS - 1,
-						   .end = at - BUFFERS_MS},
-		other};
-
-	start(APART);
-	record.pads[A].seen_empty = seen_empty;
-	fleet_record(&fleet, &record);
-	fleet_timetable(&fleet, &setup, list, 2);
-	return (one->vehicle->claims & 1u << A) != 0 ? "claimed" : "free";
-}
-
-TEST(a_new_disk_skips_an_ended_flight_if_the_ledger_has_newer_facts)
-{
-	time_ms at = fleet.now = 3600 * SECOND;
-	struct perch_reservation none = {0};
-	struct perch_reservation stays[] = {{.pad = "A", .aircraft = "JA02"},
-		{.pad = "B", .aircraft = "JA01"},
-		{.pad = "B", .aircraft = "JA02"}};
-
-	assert_string_equal(on_a_after_end(at, none, at + 1), "free");
-	assert_string_equal(on_a_after_end(at, none, at - 1), "claimed");
-	for (size_t i = 0; i < 3; i++) {
-		stays[i].state = PERCH_OCCUPIED;
-		stays[i].start = at - 1;
-		assert_string_equal(on_a_after_end(at, stays[i], 0), "claimed");
-		stays[i].start = at + 1;
-		assert_string_equal(on_a_after_end(at, stays[i], 0),
-			i < 2 ? "free" : "claimed");
-	}
-}
-
-/* ---- rule 8 ---- */
-
-static const struct driver_setup large = {
-	.pad_count = PADS, .pads = {"A", "B", "C", "D", "E"}};
-
-/* Make a flight due on each of these pads in turn, and then end it. Return the
- * pads that are not empty afterwards. */
-static const char *fly(uint8_t id, unsigned flags, const char *pads)
-{
-	static char closed[PADS + 1];
-	struct perch_reservation landing = {
-		.id = {{id}}, .aircraft = "JA01", .end = INT64_MAX};
-	size_t count = 0;
-
-	fleet_grow(&fleet, PADS);
-	landing.flags = PERCH_AIRBORNE | flags;
-	for (; *pads != '\0'; pads++) {
-		landing.pad[0] = *pads;
-		fleet_timetable(&fleet, &large, &landing, 1);
-		assert_string_equal(describe((size_t)(*pads - 'A')), unheard);
-	}
-	fleet_timetable(&fleet, &large, NULL, 0);
-
-	for (size_t pad = 0; pad < PADS; pad++) {
-		if (state_of(pad)->is != PAD_EMPTY)
-			closed[count++] = (char)('A' + pad);
-	}
-	closed[count] = '\0';
-	return closed;
-}
-
-TEST(invented_flights_keep_two_pads)
+TEST(a_flight_that_ends_while_no_controller_runs_keeps_its_pad)
 {
 	start(APART);
-	assert_string_equal(fly(1, UNSEEN, "ABCD"), "AB");
-	assert_string_equal(fly(2, UNSEEN, "E"), "AB");
-	assert_int_equal(fleet.needs_look, 4 | 8 | 16);
+	add_doubt(A, "JA01");
+	start_on_new_disk(APART);
+	assert_pads(unheard, "empty");
+	assert_string_equal(state_of(A)->doubt, "");
+
+	vacate(A);
+	assert_pads("empty", "empty");
 }
 
-TEST(a_seen_flight_also_keeps_its_last_pad)
+TEST(a_doubt_about_an_aircraft_that_reports_from_elsewhere_changes_nothing)
 {
 	start(APART);
-	assert_string_equal(fly(1, PERCH_SEEN, "ABCD"), "ABD");
-	assert_int_equal(fleet.needs_look, 4);
-	assert_string_equal(fly(1, UNSEEN, "C"), "ABD");
-	assert_string_equal(fly(2, PERCH_SEEN, "C"), "ABCD");
-	assert_string_equal(fly(3, PERCH_SEEN, "E"), "ABCDE");
+	be(one, IN_AIR, FAR);
+	add_doubt(A, "JA01");
+	read_ledger();
+	assert_pads("empty", "empty");
+
+	/* The ledger keeps the doubt if the pad is not empty meanwhile. */
+	switch_off(one);
+	read_ledger();
+	assert_pads("empty", "empty");
+	add_doubt(A, "JA01");
+	read_ledger();
+	assert_pads(unheard, "empty");
+}
+
+TEST(a_doubt_keeps_no_other_aircraft_on_the_ground)
+{
+	start(APART);
+	be(two, ON_GROUND, 0);
+	add_doubt(A, "JA01");
+	read_ledger();
+	assert_pads("JA02", "empty");
+	be(two, IN_AIR, FAR);
+	assert_pads(unheard, "empty");
+}
+
+/* The ledger leaves no doubt when an emergency moves on (rule 8). */
+TEST(a_landing_that_leaves_no_doubt_on_the_ledger_leaves_none_here)
+{
+	start(APART);
+	be_due("A");
+	assert_pads(unheard, "empty");
+	booking.pad[0] = 'B';
+	read_ledger();
+	assert_pads("empty", unheard);
+}
+
+TEST(a_withdrawn_lock_is_a_doubt_until_the_staff_look)
+{
+	start(APART);
+	record.pads[A].lock_count = 1;
+	*record.pads[A].lock = (struct perch_lock){.aircraft = "JA01",
+		.movement = PERCH_ARRIVAL,
+		.withdrawn = fleet.now};
+	start_on_new_disk(APART);
+	assert_pads(unheard, "empty");
+
+	vacate(A);
+	start_on_new_disk(APART);
+	assert_pads("empty", "empty");
+}
+
+TEST(a_standby_has_the_doubts_that_the_controller_has_reported)
+{
+	is_connected = true;
+	start(APART);
+	lose_at(IN_AIR, 0);
+	assert_int_equal(record.pads[A].doubts_count, 1);
+	start_on_new_disk(APART);
+	assert_pads(unheard, "empty");
+
+	be(one, IN_AIR, FAR);
+	assert_int_equal(record.pads[A].doubts_count, 0);
+}
+
+TEST(the_disk_keeps_a_doubt_only_until_the_ledger_has_it)
+{
+	const struct pad_mark mark = {"claim", "A", "JA01"};
+
+	start(APART);
+	lose_at(IN_AIR, 0);
+	assert_true(marks_has(&data, mark));
+	start(APART);
+	assert_pads(unheard, "empty");
+	assert_string_equal(state_of(A)->doubt, "JA01");
+
+	is_connected = true;
+	settle();
+	assert_false(marks_has(&data, mark));
+	assert_pads(unheard, "empty");
+}
+
+/* ---- the data of release 2.0.0-rc.1 ---- */
+
+TEST(the_claim_of_an_unlisted_aircraft_becomes_a_doubt)
+{
+	const struct pad_mark a = {"unlisted", "A", ""},
+			      b = {"unlisted", "B", ""};
+
+	assert_true(marks_put_text(&data, a, "/0123456789abcdef JA01"));
+	assert_true(marks_put_text(&data, b, "/ " DRIVER_SEVERAL));
+	for (int starts = 0; starts < 2; starts++) {
+		start(APART);
+		assert_pads(unheard, unidentified);
+		assert_false(marks_has(&data, a) || marks_has(&data, b));
+	}
+	be(one, IN_AIR, FAR);
+	assert_pads("empty", unidentified);
+}
+
+TEST(a_report_that_has_not_ended_a_stored_claim_does_not_end_it_later)
+{
+	time_ms at = fleet.now += 60 * SECOND;
+
+	assert_true(marks_put_number(
+		&data, (struct pad_mark){"claim", "A", "JA01"}, at - SECOND));
+	assert_true(marks_put_number(
+		&data, (struct pad_mark){"checked", "A", ""}, at));
+	start(APART);
+	fleet_vacated(&fleet, A, at);
+	assert_pads(unheard, "empty");
 }

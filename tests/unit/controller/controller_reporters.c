@@ -348,6 +348,55 @@ TEST(an_aircraft_that_only_a_radio_shows_is_recorded_until_it_is_gone)
 	assert_true(comes_within(CORE_TX_VACATED, 2000));
 }
 
+/* ---- doubts ---- */
+
+static void be_in_doubt(const char *aircraft)
+{
+	*measured = (struct pad_state){PAD_UNKNOWN};
+	snprintf(measured->doubt, sizeof(measured->doubt), "%s", aircraft);
+	send_pads();
+}
+
+TEST(a_doubt_that_lasts_is_reported)
+{
+	for (int is_named = 0; is_named <= 1; is_named++) {
+		begin();
+		be_in_doubt(is_named ? "JA01" : DRIVER_SEVERAL);
+		assert_false(
+			comes_within(CORE_TX_DOUBT, CORE_UNKNOWN_MS - 1000));
+		assert_true(comes_within(CORE_TX_DOUBT, 2000));
+		assert_string_equal(submitted_tx(CORE_TX_DOUBT).aircraft,
+			is_named ? "JA01" : "");
+	}
+}
+
+TEST(no_doubt_is_reported_before_the_driver_has_the_staffs_report)
+{
+	begin();
+	record->seen_empty = fixture.now;
+	send_ledger();
+	be_in_doubt("JA01");
+	assert_false(comes_within(CORE_TX_DOUBT, 2 * CORE_UNKNOWN_MS));
+
+	measured->vacated_at = record->seen_empty;
+	assert_true(comes_within(CORE_TX_DOUBT, 1000));
+	assert_int_equal(submitted_tx(CORE_TX_DOUBT).time, record->seen_empty);
+}
+
+TEST(a_pad_that_is_measured_empty_ends_its_doubts)
+{
+	begin();
+	be_in_doubt("");
+	record->doubts_count = 1;
+	record->doubts->time = fixture.now;
+	send_ledger();
+	assert_false(comes_within(CORE_TX_VACATED, 2000));
+
+	set_pad(PAD_A, NULL, false);
+	assert_true(comes_within(CORE_TX_VACATED, 2000));
+	assert_true(submitted_tx(CORE_TX_VACATED).time >= record->doubts->time);
+}
+
 /* ---- a predecessor ---- */
 
 /* Let a predecessor's report of a take-off at `time` take the pad's next

@@ -58,9 +58,15 @@ static void restart(void)
 		fleet.pads[i] = (struct fleet_pad){
 			.has_position = true, .position = position_of(i, 0)};
 	for (int i = 0; i < CRAFTS; i++) {
-		fleet_restore(
-			&fleet, serials[i], fleet_marks(&old.vehicles[i]));
+		struct vehicle_marks marks =
+			fleet_marks(&old, &old.vehicles[i]);
+
 		fleet_add(&fleet, serials[i], -1);
+		for (size_t pad = 0; pad < PADS; pad++) {
+			if ((marks.pads[MARK_DOUBT] >> pad & 1) != 0)
+				fleet_restore(&fleet, serials[i], MARK_DOUBT,
+					pad, old.now);
+		}
 	}
 }
 
@@ -177,7 +183,7 @@ static void carry_all_away(void)
 	for (int i = 0; i < PHASE_STEPS; i++)
 		report();
 	for (size_t i = 0; i < PADS; i++)
-		fleet_vacated(&fleet, i, fleet.now, false);
+		fleet_vacated(&fleet, i, fleet.now);
 	report();
 
 	for (size_t i = 0; i < PADS; i++) {

@@ -71,9 +71,10 @@ static void run(time_ms span)
 		for (size_t k = 0; k < 2 && fixture.now % SECOND == 0; k++)
 			report(k);
 		lookout_poll(&lookout);
-		lookout_pad_state(&lookout, PAD_A, &fixture.pads[PAD_A]);
-		/* No ledger here would answer a `placed`. */
+		fleet_pad_state(&lookout.fleet, PAD_A, &fixture.pads[PAD_A]);
+		/* No ledger here would answer a `placed` or a doubt. */
 		fixture.pads[PAD_A].needs_telemetry = false;
+		fixture.pads[PAD_A].doubt[0] = '\0';
 
 		send_sync();
 		send_pads();
@@ -82,7 +83,7 @@ static void run(time_ms span)
 	}
 }
 
-static void start_lookout(struct lookout_memory memory)
+static void start_lookout(void)
 {
 	memset(&lookout, 0, sizeof(lookout));
 	lookout_start(&lookout, &setup, 10, fixture.now);
@@ -90,7 +91,6 @@ static void start_lookout(struct lookout_memory memory)
 	lookout.fleet.pads[PAD_A].position = (struct position){NORTH, EAST};
 	lookout.fleet.pads[PAD_A].has_position = true;
 	fleet_grow(&lookout.fleet, 1);
-	lookout_restore(&lookout, "JA01", &memory);
 	fleet_add(&lookout.fleet, "JA01", -1);
 	fleet_add(&lookout.fleet, "JA02", -1);
 }
@@ -98,11 +98,21 @@ static void start_lookout(struct lookout_memory memory)
 static void restart(void)
 {
 	const struct interlock_record *record = &fixture.interlock.record;
+	struct vehicle_marks marks =
+		fleet_marks(&lookout.fleet, lookout.fleet.vehicles);
+	struct inbound_flight flight = lookout.contacts[0].flight;
 
-	start_lookout(lookout_save(&lookout, 0));
+	start_lookout();
+	for (enum mark_kind kind = 0; kind < MARK_KINDS; kind++) {
+		if (marks.pads[kind] != 0)
+			fleet_restore(&lookout.fleet, "JA01", kind, PAD_A,
+				fixture.now);
+	}
+	lookout.contacts[0].flight =
+		(struct inbound_flight){flight.id, .has_left = flight.has_left};
 	for (size_t i = 0; i < record->count; i++)
 		lookout_resume(&lookout, PAD_A, &record->orders[i].movement);
-	lookout_pad_state(&lookout, PAD_A, &fixture.pads[PAD_A]);
+	fleet_pad_state(&lookout.fleet, PAD_A, &fixture.pads[PAD_A]);
 	restart_core();
 	fixture.actions.count = 0;
 }
@@ -113,7 +123,7 @@ static struct perch_reservation *start(enum perch_movement movement)
 	bool lands = movement == PERCH_ARRIVAL;
 	struct perch_reservation *r = begin_with(movement);
 
-	start_lookout((struct lookout_memory){0});
+	start_lookout();
 	*one = lands ? (struct craft){IN_AIR, FAR, 30}
 		     : (struct craft){ON_GROUND};
 	*two = (struct craft){ON_GROUND, FAR};
@@ -235,7 +245,7 @@ TEST(a_gap_excuses_only_a_possible_landing_also_after_a_restart)
 		r->state = PERCH_CONFIRMED;
 		send_ledger();
 		if (is == SEEN_EMPTY)
-			lookout_vacated(&lookout, PAD_A, fixture.now, false);
+			fleet_vacated(&lookout.fleet, PAD_A, fixture.now);
 		if (i >= CASES)
 			restart();
 		run(20 * SECOND);
@@ -265,11 +275,14 @@ TEST(a_gap_does_not_excuse_a_climb_long_after_the_clearance)
 
 TEST(a_gap_does_not_hide_an_unlisted_aircraft)
 {
-	struct pad_state state = {.is = PAD_UNKNOWN, .unheard = "JA01"};
+	clear(start(PERCH_ARRIVAL));
+	descend_unheard();
+	assert_string_equal(fixture.pads[PAD_A].unheard, "JA01");
 
-	unlisted_pad_state(
-		&(struct unlisted_pad){.aircraft = "JA03"}, &state, false);
-	assert_string_equal(state.unheard, "");
+	lookout.fleet.pads[PAD_A].record = (struct perch_pad){
+		.doubts = {{"JA03", fixture.now}}, .doubts_count = 1};
+	run(SECOND);
+	assert_string_equal(fixture.pads[PAD_A].unheard, "");
 }
 
 TEST(another_aircraft_ends_the_clearance_of_a_silent_one)
@@ -441,7 +454,7 @@ TEST(another_aircrafts_silence_does_not_date_a_take_off)
 	time_ms before = fixture.now;
 	*one = (struct craft){TAKEOFF, 0, 5};
 	run(SECOND);
-	fleet_claim(&lookout.fleet, "JA02", PAD_A);
+	fleet_restore(&lookout.fleet, "JA02", MARK_DOUBT, PAD_A, fixture.now);
 	run(4 * SECOND);
 	assert_true(submitted_tx(CORE_TX_DEPARTED).time >= before);
 }
@@ -542,7 +555,7 @@ TEST(the_staffs_report_does_not_hide_an_unheard_take_off)
 	lapse(r);
 	send_ledger();
 	run(SECOND);
-	lookout_vacated(&lookout, PAD_A, fixture.now, false);
+	fleet_vacated(&lookout.fleet, PAD_A, fixture.now);
 	run(5 * SECOND);
 	one->is_silent = false;
 	run(5 * SECOND);

@@ -11,7 +11,6 @@
 static struct controller controller;
 static struct driver driver; /* `mavlink`, with counted timetables */
 static size_t timetables, last_count;
-static const char *data; /* the data folder; NULL: there is none */
 
 static void count_timetable(
 	void *device, const struct perch_reservation *list, size_t count)
@@ -59,7 +58,7 @@ static void start_process(void)
 	controller = (struct controller){.driver = &driver,
 		.setup = {.port = "haneda", .options = &options}};
 	assert_int_equal(
-		orders_open(&controller.orders, data, "haneda", why), ERR_OK);
+		orders_open(&controller.orders, NULL, "haneda", why), ERR_OK);
 	world.config.takes_timetable = true;
 	port_end(&port);
 	port_start(&port, &world.config, clocks());
@@ -132,62 +131,21 @@ TEST(the_driver_gets_each_change_of_a_position)
 	controller_close(&controller);
 }
 
-TEST(the_driver_gets_what_a_predecessor_has_left)
+TEST(the_driver_gets_the_ledgers_doubts)
 {
-	for (unsigned was_replaced = 0; was_replaced <= 1; was_replaced++) {
-		set_up();
-		world.config.is_standby = true;
-		world.config.was_replaced = was_replaced;
-		world.record.pads[0].unusable[0] = was_replaced ? 'x' : '\0';
-		start_controller();
+	struct perch_pad *pad = world.record.pads;
 
-		const struct fleet *fleet =
-			&((struct mav *)controller.device)->lookout.fleet;
-		assert_int_equal(fleet->was_replaced, was_replaced);
-		assert_int_equal(fleet->unusable, was_replaced);
-		controller_close(&controller);
-	}
-}
+	/* An unusable pad alone is no sign of an aircraft. */
+	pad->unusable[0] = 'x';
+	start_controller();
+	assert_int_equal(controller.states[0].is, PAD_EMPTY);
 
-static void stop_controller(void)
-{
+	pad->doubts_count = 1;
+	*pad->doubts = (struct perch_doubt){"JA01", true_time()};
+	add_blocks(1);
+	run(10 * SECOND);
+	assert_int_equal(controller.states[0].is, PAD_UNKNOWN);
 	controller_close(&controller);
-	orders_close(&controller.orders);
-}
-
-/* Return what is on pad A after a start at which the ledger has it as unusable.
- */
-static enum pad_is restart_unusable(bool was_replaced)
-{
-	stop_controller();
-	set_up();
-	world.config.is_standby = true;
-	world.config.was_replaced = was_replaced;
-	world.record.pads[0].unusable[0] = 'x';
-	start_controller();
-	return controller.states[0].is;
-}
-
-TEST(only_its_own_report_of_an_unusable_pad_hides_no_aircraft)
-{
-	static char folder[PATH_SIZE];
-
-	directory_make(folder);
-	data = folder;
-	start_controller();
-	assert_int_equal(restart_unusable(false), PAD_UNKNOWN);
-	assert_int_equal(restart_unusable(false), PAD_UNKNOWN);
-
-	/* From now on, the report is this controller's own. */
-	driver.vacated(controller.device, 0, true_time(), false);
-	run(SECOND);
-	assert_int_equal(restart_unusable(false), PAD_EMPTY);
-	assert_int_equal(restart_unusable(true), PAD_UNKNOWN);
-	assert_int_equal(restart_unusable(false), PAD_UNKNOWN);
-
-	stop_controller();
-	data = NULL;
-	directory_remove(folder);
 }
 
 TEST(no_timetable_comes_while_the_view_is_not_current)
@@ -229,44 +187,6 @@ TEST(a_slot_that_begins_after_the_last_read_makes_its_pad_unknown)
 		run(3 * SECOND);
 		assert_int_equal(controller.states[0].is, PAD_UNKNOWN);
 		assert_int_equal(world.counts[PORT_READ_TIMETABLE], reads);
-		controller_close(&controller);
-	}
-}
-
-static void end_flight_of_ja01(void)
-{
-	struct perch_reservation *landing = book(0);
-
-	memcpy(landing->aircraft, "JA01", sizeof("JA01"));
-	landing->state = PERCH_CONTINGENT;
-	landing->movement = PERCH_ARRIVAL;
-	landing->flags = PERCH_PRESUMED;
-	landing->start = true_time() - 1;
-	landing->end = true_time();
-	add_blocks(1);
-}
-
-/* After a power cut, the evaluator may still be catching up. */
-TEST(only_a_current_timetable_ends_an_outage)
-{
-	for (int lags = 0; lags <= 1; lags++) {
-		set_up();
-		if (lags) {
-			world.frozen = world.head;
-			add_blocks(1);
-		}
-		start_process();
-		run(2 * STEP_MS);
-		set_feed(PERCH_OK);
-		assert_true(timetables_in(20 * SECOND) > 0);
-		assert_int_equal(port.is_synced, !lags);
-
-		end_flight_of_ja01();
-		world.frozen.height = 0;
-		run(20 * SECOND);
-		assert_int_equal(last_count, 1);
-		assert_int_equal(controller.states[0].is,
-			lags ? PAD_UNKNOWN : PAD_EMPTY);
 		controller_close(&controller);
 	}
 }

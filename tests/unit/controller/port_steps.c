@@ -177,7 +177,6 @@ TEST(the_driver_gets_a_new_report_of_the_staff_after_its_timetable)
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
 	assert_int_equal(world.last[PORT_PASS_VACATED].time, reported);
 	assert_int_equal(world.last[PORT_PASS_VACATED].pad, 1);
-	assert_false(world.last[PORT_PASS_VACATED].is_old);
 }
 
 TEST(the_driver_gets_a_report_that_the_staff_have_made_before_its_start)
@@ -187,7 +186,7 @@ TEST(the_driver_gets_a_report_that_the_staff_have_made_before_its_start)
 	start_with_feed();
 	pass_time(SECOND);
 	assert_int_equal(world.counts[PORT_PASS_VACATED], 1);
-	assert_true(world.last[PORT_PASS_VACATED].is_old);
+	assert_int_equal(world.last[PORT_PASS_VACATED].time, BEGIN - MINUTE);
 }
 
 TEST(a_report_of_the_staff_ends_the_longer_recovery_of_its_pad)

@@ -55,7 +55,7 @@ TEST(a_removed_aircraft_leaves_its_pad_unknown)
 	move(second, IN_AIR, IN_FIELD);
 	assert_string_equal(on_pad(1), "unknown");
 
-	driver->vacated(&mav, 1, now, false);
+	driver->vacated(&mav, 1, now);
 	assert_string_equal(on_pad(1), "empty");
 	finish();
 }
@@ -263,7 +263,7 @@ TEST(a_visitor_waits_for_the_room_of_a_removed_aircraft_that_may_be_on_a_pad)
 	assert_int_equal(driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
 	assert_string_equal(on_pad(1), "unknown");
 
-	driver->vacated(&mav, 1, now, false);
+	driver->vacated(&mav, 1, now);
 	first_is_undisturbed();
 	assert_int_not_equal(
 		driver->check_aircraft(&mav, serial), ERR_NOT_FOUND);
@@ -278,12 +278,12 @@ TEST(the_staffs_report_outlasts_a_restart_before_the_next_poll)
 	assert_string_equal(on_pad(1), "unknown");
 
 	time_ms reported = now;
-	driver->vacated(&mav, 1, reported, false);
+	driver->vacated(&mav, 1, reported);
 	assert_string_equal(on_pad(1), "empty");
 
 	restart();
 	second->port = 0;
-	driver->vacated(&mav, 1, reported, true);
+	driver->vacated(&mav, 1, reported);
 	advance(SOON_MS);
 	assert_string_equal(on_pad(1), "empty");
 	finish();

@@ -71,12 +71,7 @@ static void mav_poll(void *self, time_ms now)
 	mav_send_heartbeats(mav);
 	mav_send_outbox(mav);
 	mav_log_notes(mav);
-	/* A claim that the fleet has taken over is written before its old mark
-	 * is removed. */
-	if (!memory_save_claims(&mav->lookout.fleet, &mav->setup) &&
-		!memory_save_unlisted(mav))
-		memory_save_ended(mav);
-	memory_save_vacated(mav);
+	memory_save_marks(&mav->lookout.fleet, &mav->setup);
 }
 
 static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
@@ -86,18 +81,16 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 	if (mav->only_watches)
 		*out = (struct pad_state){.is = PAD_UNKNOWN};
 	else
-		lookout_pad_state(&mav->lookout, pad, out);
+		fleet_pad_state(&mav->lookout.fleet, pad, out);
 	buttons_pad_state(&mav->buttons, pad, out);
 	out->is_deaf = beacon_is_silent(&mav->beacon, mav->lookout.fleet.now);
 }
 
-static void mav_vacated(void *self, size_t pad, time_ms at, bool is_old)
+static void mav_vacated(void *self, size_t pad, time_ms at)
 {
 	struct mav *mav = self;
 
-	lookout_vacated(&mav->lookout, pad, at, is_old);
-	mav->unsaved_reports |= 1u << pad;
-	memory_save_vacated(mav);
+	fleet_vacated(&mav->lookout.fleet, pad, at);
 }
 
 static void mav_record(void *self, const struct perch_port *record)
@@ -115,13 +108,6 @@ static void mav_timetable(
 	lookout_timetable(&mav->lookout, list, count);
 	memory_sync_flights(mav);
 	visitors_log_unlisted(mav, list, count);
-}
-
-static void mav_confirm(void *self)
-{
-	struct mav *mav = self;
-
-	fleet_confirm(&mav->lookout.fleet);
 }
 
 static enum err mav_check_aircraft(const void *self, const char *aircraft)
@@ -188,10 +174,7 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	mav->setup = *setup;
 	lookout_start(&mav->lookout, &mav->setup, system, now);
 	pad_settings_read(&mav->lookout.fleet, setup);
-	memory_load_claims(&mav->lookout.fleet, setup);
-	memory_load_unlisted(mav);
-	memory_load_ended(mav);
-	memory_load_vacated(mav);
+	memory_load_doubts(&mav->lookout.fleet, setup);
 	beacon_open(&mav->beacon, setup, system, now);
 	visitors_open(mav);
 	buttons_open(&mav->buttons, &mav->setup);
@@ -253,7 +236,6 @@ const struct driver driver_mavlink = {
 	.check_aircraft = mav_check_aircraft,
 	.list_aircraft = mav_list_aircraft,
 	.timetable = mav_timetable,
-	.confirm = mav_confirm,
 	.record = mav_record,
 	.vacated = mav_vacated,
 	.prepare = mav_prepare,

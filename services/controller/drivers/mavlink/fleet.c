@@ -51,15 +51,12 @@ static unsigned fitting_pads(
 /* Return the pad at the aircraft's position, or -1. If the position fits
  * several, take the one where the aircraft is meant to be, or else the nearest.
  * Positions fluctuate, so it has left or missed its pad only beyond twice the
- * radius. After a restart, only its claims show that pad. */
+ * radius. */
 static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	unsigned landing = set_of(landing_pad(fleet, vehicle));
 	unsigned standing = set_of(standing_pad(vehicle));
-	unsigned own = vehicle->stood | landing |
-		       (vehicle->place == PLACE_UNKNOWN
-				       ? vehicle->claims & ~vehicle->nearby
-				       : 0);
+	unsigned own = vehicle->stood | landing;
 	unsigned set = vehicle->close;
 
 	if (set == 0)
@@ -206,7 +203,7 @@ static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
  * its only claim, if the ledger or the settings agree. Otherwise -1. */
 static int resting_pad(const struct vehicle *vehicle)
 {
-	unsigned set = prefer(vehicle->claims, vehicle->standing);
+	unsigned set = prefer(possible_pads(vehicle), vehicle->standing);
 
 	if (__builtin_popcount(set) != 1 ||
 		(set & (vehicle->standing | set_of(vehicle->home))) == 0)
@@ -292,7 +289,6 @@ static unsigned later_pads(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	unsigned passed = vehicle->claims & ~vehicle->close &
-			  ~vehicle->presumed &
 			  ~pads_beside(fleet, vehicle->stood);
 
 	return passed | pad_of_displaced(fleet, vehicle);
@@ -327,7 +323,7 @@ static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
 		claim_standing(fleet, vehicle,
 			later_pads(fleet, vehicle) |
 				asked_pads(fleet, vehicle));
-	presumed_locate(fleet, vehicle);
+	doubt_locate(fleet, vehicle);
 
 	unsigned set = vehicle->stood;
 	if (set == 0 || (set & ~vehicle->off) != 0) {
@@ -394,8 +390,8 @@ static bool stood_elsewhere(
 static void find_take_off(struct fleet *fleet, struct vehicle *vehicle)
 {
 	bool is_new = vehicle->landed == UNDEFINED && !vehicle->has_flown;
-	unsigned cleared =
-		vehicle->unreported & (vehicle->claims | vehicle->vacated);
+	unsigned cleared = vehicle->unreported &
+			   (possible_pads(vehicle) | vehicle->vacated);
 
 	for (int i = 0; i < (int)fleet->pad_count; i++) {
 		const struct movement *order = &fleet->pads[i].movement;
@@ -474,7 +470,8 @@ static void in_air(
 	int cleared = cleared_to_land(fleet, vehicle);
 	unsigned doubted = pads_not_left(fleet, vehicle);
 
-	fleet->unusable |= doubted;
+	for (unsigned set = doubted; set != 0; set &= set - 1)
+		fleet->pads[__builtin_ctz(set)].doubted_at = fleet->now;
 	vehicle->stood &= ~doubted;
 	vehicle->nearby &= ~doubted;
 	if (has(doubted, standing_pad(vehicle))) {
@@ -496,7 +493,7 @@ static void in_air(
 	}
 	if (vehicle->place != PLACE_AIR || vehicle->stood != 0) {
 		begin_flight(vehicle, vehicle->air_since);
-		presumed_note_lift_off(fleet, vehicle);
+		doubt_note_lift_off(fleet, vehicle);
 	}
 	vehicle->place = PLACE_AIR;
 	vehicle->has_flown = true;
@@ -572,7 +569,7 @@ static bool shows_movement(
 		return true;
 	return (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
 	       has(is_tracked_at(fleet, vehicle, pad) ? vehicle->close
-						      : vehicle->claims,
+						      : possible_pads(vehicle),
 		       pad);
 }
 
@@ -740,7 +737,7 @@ static void claim_blindly(const struct fleet *fleet, struct vehicle *vehicle)
 	}
 
 	if (vehicle->reported != TAKEOFF)
-		presumed_add_due(fleet, vehicle);
+		doubt_due_pads(fleet, vehicle);
 	vehicle->claims |=
 		vehicle->standing |
 		prefer(pads_without_position(fleet), set_of(vehicle->home));
@@ -769,15 +766,15 @@ static bool is_certain(const struct fleet *fleet, const struct vehicle *vehicle)
 static void renew_claims(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	if (vehicle->place == PLACE_AIR)
-		presumed_end_in_air(fleet, vehicle);
+		doubt_end_in_air(fleet, vehicle);
 
 	vehicle->vacated = 0;
-	vehicle->claims &= vehicle->presumed;
-	vehicle->claims |= vehicle->close | vehicle->stood |
-			   pads_beside(fleet, vehicle->stood);
+	vehicle->claims = vehicle->close | vehicle->stood |
+			  pads_beside(fleet, vehicle->stood);
 	if (vehicle->place == PLACE_AIR)
 		vehicle->claims |= set_of(landing_pad(fleet, vehicle));
-	vehicle->nearby = pads_maybe_below(fleet, vehicle) & ~vehicle->claims;
+	vehicle->nearby =
+		pads_maybe_below(fleet, vehicle) & ~possible_pads(vehicle);
 	vehicle->claims |= vehicle->nearby;
 
 	for (size_t i = 0; i < fleet->pad_count; i++) {
@@ -866,7 +863,8 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	claim_touchdown(fleet, vehicle);
 
 	/* From now on, this aircraft's claim protects its pad. */
-	fleet->unusable &= ~(set_of(standing_pad(vehicle)) & ~vehicle->off);
+	if (has(~vehicle->off, standing_pad(vehicle)))
+		fleet->pads[vehicle->pad].doubted_at = 0;
 }
 
 void fleet_position(struct fleet *fleet, struct vehicle *vehicle,

@@ -13,6 +13,9 @@
  * carry it. So no position ends the claim to a pad on which an aircraft has
  * `stood`. While the position is `off` that pad, the pad is unknown.
  *
+ * The ledger stores what must outlast this process: the aircraft that stands on
+ * each pad, and the pad's doubts (fleet_doubt.c).
+ *
  * The take-off is the lift-off. ArduPilot and PX4 report TAKEOFF and LANDING
  * only in the air, and TAKEOFF until they have their height, however long that
  * takes. The pad is empty then, but the aircraft is `overhead` until it has
@@ -36,8 +39,6 @@ enum {
 	FLEET_SINK_CM_S = 30, /* least sink rate of a descent by hand */
 	FLEET_SPEED_M_S = 60, /* no approach is faster */
 	FLEET_CLIMB_MS = 120000, /* no take-off lasts longer */
-	FLEET_OUTAGE_MS = 10000, /* so long without a current timetable */
-	FLEET_UNHEARD_PADS = 2,  /* pads that invented flights can keep */
 	FLEET_LONG_AGO = 1, /* the time of a report to an earlier process */
 };
 
@@ -52,29 +53,25 @@ struct fleet_pad {
 	time_ms resumed_until; /* end of a take-off of an earlier process */
 	char departed[DRIVER_NAME_SIZE]; /* as in struct pad_state */
 	struct position position;
-	struct perch_standing standing; /* as on the ledger, or all zero */
-	struct perch_standing stay;     /* that, or a later stay on this pad */
-	time_ms seen_empty;             /* as on the ledger */
+	struct perch_pad record; /* as on the ledger */
+	time_ms vacated_at; /* the staff's last report that was processed */
+	/* Since then, an unidentified aircraft may be here; 0: no such doubt.
+	 * The staff's report ends that, or an aircraft that stands here. */
+	time_ms doubted_at;
+	time_ms recorded_at; /* the time of such a doubt on the ledger, or 0 */
+	/* An unlisted aircraft that may be here by the ledger; "": none. */
+	char unlisted[DRIVER_NAME_SIZE];
+	bool is_unlisted_due; /* that aircraft may still be coming */
 };
 
 struct fleet {
 	time_ms now, opened_at;
-	time_ms failed_at; /* when a mark could not be written */
-	bool japanese;     /* the language of reasons */
-	double radius;     /* metres by which a position may miss its pad */
-	bool was_replaced; /* as in struct driver_setup */
-	/* The pads of driver_setup.was_unusable and of fleet_claim, and those
-	 * that no aircraft was seen to leave. Each is unknown until the staff
-	 * report it empty, or until an aircraft shows that it stands there. */
-	unsigned unusable, stored_unusable;
-	/* Pads that FLEET_UNHEARD_PADS has left without a claim. The log must
-	 * still ask the staff to look at them. */
-	unsigned needs_look;
-	time_ms confirmed_at; /* the last current timetable; 0: none came */
-	/* The latest start of an ended landing in any timetable. The ledger
-	 * sets that start `buffers_ms` before the time of the end. */
-	time_ms last_ended, buffers_ms;
-	time_ms missed_after; /* see fleet_has_missed */
+	time_ms failed_at;    /* when a mark could not be written */
+	bool japanese;        /* the language of reasons */
+	double radius;        /* metres by which a position may miss its pad */
+	unsigned marked;      /* the pads of fleet_unrecorded, on disk */
+	bool expects_unheard; /* an unlisted or silent aircraft has a slot soon
+			       */
 	size_t pad_count, vehicle_count;
 	struct fleet_pad pads[PERCH_PADS_MAX];
 	struct vehicle vehicles[FLEET_VEHICLES_MAX];
@@ -98,39 +95,29 @@ void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position);
 struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home);
 /* Take an aircraft off the list. Its claims stay. */
 void fleet_remove(struct vehicle *vehicle);
-/* Let an aircraft claim a pad, also an unlisted one. If the table has no room,
- * the pad becomes `unusable`. */
-void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad);
 /* Return the marks that must outlast a restart. */
-struct claim_marks fleet_marks(const struct vehicle *vehicle);
-/* Take stored marks, before the aircraft's fleet_add. NULL: there is no room.
- */
-struct vehicle *fleet_restore(
-	struct fleet *fleet, const char *aircraft, struct claim_marks marks);
+struct vehicle_marks fleet_marks(
+	const struct fleet *fleet, const struct vehicle *vehicle);
+/* Return the pads whose doubt about an unidentified aircraft is not on the
+ * ledger yet. */
+unsigned fleet_unrecorded(const struct fleet *fleet);
+/* Take a mark that was stored at the time `at`, before the aircraft's
+ * fleet_add. A doubt that names no aircraft has the name "". */
+void fleet_restore(struct fleet *fleet, const char *aircraft,
+	enum mark_kind kind, size_t pad, time_ms at);
 
-/* Let aircraft at an unknown place claim the pads that expect them. */
+/* Put the pads in doubt that expect an aircraft whose place is unknown. */
 void fleet_expect(struct fleet *fleet);
 /* Record the end of a clearance. Only the aircraft's last one on a pad counts,
  * so that MARK_IN_TIME has one meaning. */
 void fleet_cleared(
 	struct vehicle *vehicle, int pad, bool is_arrival, time_ms until);
-/* Take the port's record. From the next timetable on, what it has standing on a
- * pad counts like a stay. */
+/* Take the port's record. Its standing aircraft, locks and doubts count from
+ * the next timetable on. */
 void fleet_record(struct fleet *fleet, const struct perch_port *record);
 /* Process the port's live reservations. */
 void fleet_timetable(struct fleet *fleet, const struct driver_setup *setup,
 	const struct perch_reservation *list, size_t count);
-/* Record that the last timetable is current. Only that ends an outage. */
-void fleet_confirm(struct fleet *fleet);
-
-/* True if this landing of the last timetable was ended during an outage, and
- * the ledger has nothing newer about its pad or its aircraft. The ledger no
- * longer has its window, so its aircraft may have been due. */
-bool fleet_has_missed(
-	const struct fleet *fleet, const struct perch_reservation *r, int pad);
-/* True if a port has seen this landing's flight leave, or if the ledger no
- * longer shows that, because the landing has ended. */
-bool fleet_may_be_seen(const struct perch_reservation *r);
 
 /* Process a report of an aircraft. A value outside of enum landed counts as
  * UNDEFINED. A coordinate of 0 or out of range means that it has no position.
@@ -143,10 +130,8 @@ void fleet_sink_rate(struct fleet *fleet, struct vehicle *vehicle, int rate);
 /* Process any message of an aircraft. */
 void fleet_received(struct fleet *fleet, struct vehicle *vehicle);
 /* Process the staff's report that a pad was empty at the time `at`. The report
- * covers each aircraft that has been silent, or off that pad, since then. If
- * it is older than this process, it covers only claims that were stored before
- * it. */
-void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at, bool is_old);
+ * covers each aircraft that has been silent, or off that pad, since then. */
+void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at);
 
 /* True if the position of at least one pad is set. */
 static inline bool fleet_has_positions(const struct fleet *fleet)

@@ -21,8 +21,7 @@ static void set_vehicle_back(struct vehicle *vehicle, time_ms step)
 		&vehicle->reported_at, &vehicle->ground_at, &vehicle->flying_at,
 		&vehicle->away_until, &vehicle->position_at,
 		&vehicle->near_since, &vehicle->close_since, &vehicle->level_at,
-		&vehicle->sinks_until, &vehicle->received_at,
-		&vehicle->presumed_at};
+		&vehicle->sinks_until, &vehicle->received_at};
 
 	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
 		fleet_move_back(times[i], step);
@@ -30,6 +29,7 @@ static void set_vehicle_back(struct vehicle *vehicle, time_ms step)
 		fleet_move_back(&vehicle->overhead_until[pad], step);
 		fleet_move_back(&vehicle->moving_since[pad], step);
 		fleet_move_back(&vehicle->shown_at[pad], step);
+		fleet_move_back(&vehicle->doubted_at[pad], step);
 	}
 }
 
@@ -37,7 +37,8 @@ void fleet_set_back(struct fleet *fleet, time_ms step)
 {
 	fleet->now -= step;
 	fleet_move_back(&fleet->opened_at, step);
-	fleet_move_back(&fleet->confirmed_at, step);
+	for (size_t i = 0; i < fleet->pad_count; i++)
+		fleet_move_back(&fleet->pads[i].doubted_at, step);
 	for (size_t i = 0; i < fleet->vehicle_count; i++)
 		set_vehicle_back(&fleet->vehicles[i], step);
 }

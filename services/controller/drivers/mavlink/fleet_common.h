@@ -104,6 +104,12 @@ static inline bool may_leave_in_time(const struct vehicle *vehicle, int pad)
 	       vehicle->ground_at < vehicle->take_off_until[pad];
 }
 
+/* Return all pads on which the aircraft may be. */
+static inline unsigned possible_pads(const struct vehicle *vehicle)
+{
+	return vehicle->claims | vehicle->doubted;
+}
+
 static inline int standing_pad(const struct vehicle *vehicle)
 {
 	return vehicle->place == PLACE_PAD ? vehicle->pad : -1;
@@ -122,7 +128,7 @@ static inline void claim_standing(
 {
 	for (unsigned set = pads & ~vehicle->stood; set != 0; set &= set - 1)
 		vehicle->shown_at[__builtin_ctz(set)] = fleet->now;
-	vehicle->presumed &= ~pads;
+	vehicle->doubted &= ~pads;
 	vehicle->stood |= pads;
 	vehicle->claims |= pads;
 }
@@ -202,34 +208,34 @@ static inline bool is_overhead(
 	       sinks_above(fleet, vehicle, pad);
 }
 
-/* ---- fleet_presumed.c ---- */
+/* ---- fleet_doubt.c ---- */
 
-/* Claim pads on which the aircraft may have come to stand unheard. */
-void presumed_add(
-	const struct fleet *fleet, struct vehicle *vehicle, unsigned pads);
+/* Record that the aircraft may have come to stand on these pads by `at`. */
+void doubt_pads(struct vehicle *vehicle, unsigned pads, time_ms at);
 /* Do so for the pads on which it is due, unless it is known to be down. */
-void presumed_add_due(const struct fleet *fleet, struct vehicle *vehicle);
-/* Record the flight of a landing that is due. */
-void presumed_note_due(
-	struct vehicle *vehicle, const struct perch_id *id, bool is_seen);
-/* End the extra claims that the last timetable no longer supports. */
-void presumed_end_extra(struct fleet *fleet, struct vehicle *vehicle);
-/* Return the presumed pads on which a QuadPlane may stand, although it reports
+void doubt_due_pads(const struct fleet *fleet, struct vehicle *vehicle);
+/* Follow the ledger's doubts about an aircraft, after its `due` is set. */
+void doubt_read_ledger(const struct fleet *fleet, struct vehicle *vehicle);
+/* Follow the ledger's doubts about unidentified and unlisted aircraft. */
+void doubt_read_pad(struct fleet *fleet, int pad);
+/* Record that this aircraft may be on the pad, if it is unlisted. */
+void doubt_note_unlisted(struct fleet *fleet, int pad, const char *aircraft);
+/* Return the pads on which the aircraft may be, although the ledger shows
+ * nothing of that. */
+unsigned doubt_unrecorded(
+	const struct fleet *fleet, const struct vehicle *vehicle);
+/* Return the doubted pads on which a QuadPlane may stand, although it reports
  * IN_AIR. In the mode QRTL, it can do so for minutes after a touchdown in a
  * radio gap. In another mode, it may be waiting, and must block nobody. */
-unsigned presumed_below(const struct vehicle *vehicle);
-/* Let such a QuadPlane keep the pads that it seems to have left. After a
+unsigned doubt_below(const struct vehicle *vehicle);
+/* Put the pads in doubt that such a QuadPlane seems to have left. After a
  * restart, or without a position, nothing shows that its IN_AIR is false. */
-void presumed_note_lift_off(const struct fleet *fleet, struct vehicle *vehicle);
-/* End the claims of an aircraft that is heard in the air. A QuadPlane keeps
- * presumed_below until it moves away or climbs. */
-void presumed_end_in_air(const struct fleet *fleet, struct vehicle *vehicle);
-/* Apply a stay that began at `since`. If another controller has reported it
- * after this one stored its claims, a position can end those claims. */
-void presumed_note_stay(
-	const struct fleet *fleet, struct vehicle *vehicle, time_ms since);
-/* Apply a settled position on the ground. The aircraft may stand on the pads
- * within the error of that position, and on pads without a position. */
-void presumed_locate(const struct fleet *fleet, struct vehicle *vehicle);
+void doubt_note_lift_off(const struct fleet *fleet, struct vehicle *vehicle);
+/* End the doubts about an aircraft that reports from the air. A QuadPlane keeps
+ * doubt_below until it moves away or climbs. */
+void doubt_end_in_air(const struct fleet *fleet, struct vehicle *vehicle);
+/* Apply a settled position on the ground. The aircraft may stand on the doubted
+ * pads within the error of that position. */
+void doubt_locate(const struct fleet *fleet, struct vehicle *vehicle);
 
 #endif

@@ -1,5 +1,6 @@
-/* controller/drivers/mavlink/fleet_marks.c -- keep the claims of aircraft
- * across a restart, and across a change of their list or of a pad's position.
+/* controller/drivers/mavlink/fleet_marks.c -- keep what the ledger lacks across
+ * a restart, and keep the claims of aircraft across a change of their list or
+ * of a pad's position.
  */
 #include <stdio.h>
 #include <string.h>
@@ -25,7 +26,7 @@ static struct vehicle *entry_of(struct fleet *fleet, const char *aircraft)
 
 		if (strcmp(vehicle->aircraft, aircraft) == 0)
 			return vehicle;
-		if (!vehicle->is_listed && vehicle->claims == 0 &&
+		if (!vehicle->is_listed && possible_pads(vehicle) == 0 &&
 			!has_marks(vehicle))
 			unused = vehicle;
 	}
@@ -40,38 +41,25 @@ static struct vehicle *entry_of(struct fleet *fleet, const char *aircraft)
 	return unused;
 }
 
-struct vehicle *fleet_restore(
-	struct fleet *fleet, const char *aircraft, struct claim_marks marks)
+void fleet_restore(struct fleet *fleet, const char *aircraft,
+	enum mark_kind kind, size_t pad, time_ms at)
 {
-	struct vehicle *vehicle = entry_of(fleet, aircraft);
+	struct vehicle *vehicle =
+		aircraft[0] != '\0' ? entry_of(fleet, aircraft) : NULL;
 
-	if (vehicle == NULL)
-		return NULL;
-	for (size_t kind = 0; kind < MARK_KINDS; kind++) {
-		marks.pads[kind] &= ~vehicle->marked.pads[kind];
-		vehicle->marked.pads[kind] |= marks.pads[kind];
+	if (vehicle == NULL) {
+		if (kind == MARK_DOUBT)
+			fleet->pads[pad].doubted_at = at;
+		return;
 	}
 
-	/* Another controller may have seen the aircraft fly since. Then the
-	 * ledger shows where it stands, and a position ends an old claim. */
-	if (!fleet->was_replaced)
-		vehicle->stood |= marks.pads[MARK_STOOD];
-	vehicle->claims |= marks.pads[MARK_CLAIM] | vehicle->stood;
-	vehicle->presumed |= marks.pads[MARK_PRESUMED] & vehicle->claims;
-	vehicle->nearby |= marks.pads[MARK_NEARBY] & vehicle->claims;
-	vehicle->vacated |= marks.pads[MARK_VACATED];
-	if (!fleet->was_replaced && marks.pads[MARK_LIFTED] != 0) {
-		vehicle->left = marks.pads[MARK_LIFTED];
-		vehicle->lifted_at = marks.lifted_at;
-	}
-	if (marks.pads[MARK_IN_TIME] != 0)
+	if (has(vehicle->marked.pads[kind], (int)pad))
+		return;
+	vehicle->marked.pads[kind] |= 1u << pad;
+	if (kind == MARK_DOUBT)
+		doubt_pads(vehicle, 1u << pad, at);
+	if (kind == MARK_IN_TIME)
 		vehicle->flying_at = vehicle->ground_at = FLEET_LONG_AGO;
-
-	/* The ledger may have ended that take-off, after a landing elsewhere.
-	 */
-	if ((marks.pads[MARK_IN_TIME] & vehicle->stood) != 0)
-		vehicle->unheard_ms = fleet->now - FLEET_LONG_AGO;
-	return vehicle;
 }
 
 struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home)
@@ -80,9 +68,10 @@ struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home)
 
 	if (vehicle == NULL)
 		return NULL;
-	if (home >= 0 && home != vehicle->home)
-		vehicle->claims |=
-			(1u << home) & ~vehicle->marked.pads[MARK_HOME];
+	if (home != vehicle->home)
+		doubt_pads(vehicle,
+			set_of(home) & ~vehicle->marked.pads[MARK_HOME],
+			fleet->now);
 	vehicle->home = home;
 	vehicle->is_listed = true;
 	return vehicle;
@@ -91,16 +80,6 @@ struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home)
 void fleet_remove(struct vehicle *vehicle)
 {
 	vehicle->is_listed = false;
-}
-
-void fleet_claim(struct fleet *fleet, const char *aircraft, size_t pad)
-{
-	struct vehicle *vehicle = entry_of(fleet, aircraft);
-
-	if (vehicle != NULL)
-		presumed_add(fleet, vehicle, 1u << pad);
-	else
-		fleet->unusable |= 1u << pad;
 }
 
 void fleet_move_pad(struct fleet *fleet, size_t pad, struct position position)
@@ -127,24 +106,19 @@ static bool has_left_in_time(const struct vehicle *vehicle, int pad)
 	       vehicle->ground_at < vehicle->take_off_until[pad];
 }
 
-struct claim_marks fleet_marks(const struct vehicle *vehicle)
+struct vehicle_marks fleet_marks(
+	const struct fleet *fleet, const struct vehicle *vehicle)
 {
-	struct claim_marks marks = {{[MARK_CLAIM] = vehicle->claims,
-		[MARK_STOOD] = vehicle->stood,
-		[MARK_PRESUMED] = vehicle->presumed,
-		[MARK_NEARBY] = vehicle->nearby}};
+	struct vehicle_marks marks = {{
+		[MARK_DOUBT] = doubt_unrecorded(fleet, vehicle),
+		[MARK_HOME] = vehicle->is_listed ? set_of(vehicle->home) : 0,
+	}};
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {
 		if (may_land_in_time(vehicle, pad) ||
 			may_leave_in_time(vehicle, pad) ||
 			has_left_in_time(vehicle, pad))
 			marks.pads[MARK_IN_TIME] |= set_of(pad);
-	}
-	if (vehicle->is_listed) {
-		marks.pads[MARK_VACATED] = vehicle->vacated;
-		marks.pads[MARK_HOME] = set_of(vehicle->home);
-		marks.pads[MARK_LIFTED] = vehicle->left & ~vehicle->stood;
-		marks.lifted_at = vehicle->lifted_at;
 	}
 	return marks;
 }

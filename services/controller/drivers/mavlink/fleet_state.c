@@ -60,7 +60,7 @@ static const char *reason_in_air(
 
 	bool may_be_down = vehicle->landed == LANDING ||
 			   fleet_must_land(vehicle) ||
-			   has(presumed_below(vehicle), pad);
+			   has(doubt_below(vehicle), pad);
 	if (!may_be_down || is_welcome(fleet, vehicle, pad))
 		return NULL;
 
@@ -71,6 +71,14 @@ static const char *reason_in_air(
 	if (vehicle->near >= 0 && vehicle->near != pad)
 		return N_("too close to this pad: %s");
 	return N_("landing without a clearance: %s");
+}
+
+/* True if an aircraft is down elsewhere by its position, which has not ended
+ * the doubt about this pad. */
+static bool is_doubted_off(const struct vehicle *vehicle, int pad)
+{
+	return has(vehicle->doubted & vehicle->off, pad) &&
+	       vehicle->landed == ON_GROUND && is_settled(vehicle);
 }
 
 /* Return why an aircraft makes a pad unknown that it claims, with %s for its
@@ -102,8 +110,10 @@ static const char *find_reason(
 		return NULL;
 	if (has(pads_maybe_below(fleet, vehicle), pad))
 		return N_("near; if the pad is empty, report vacated: %s");
-	if (has(vehicle->presumed, pad) && !is_tracked_at(fleet, vehicle, pad))
+	if (has(vehicle->doubted, pad) && !is_tracked_at(fleet, vehicle, pad))
 		return N_("no usable position of %s");
+	if (is_doubted_off(vehicle, pad))
+		return N_("position off; if gone, report vacated: %s");
 	if (vehicle->place == PLACE_PAD)
 		return N_("too close to this pad: %s");
 	return has_position ? "" : N_("no usable position of %s");
@@ -171,11 +181,12 @@ static bool may_stand_beside(const struct vehicle *vehicle, int pad)
 		vehicle->place == PLACE_AIR && vehicle->reported == ON_GROUND;
 
 	return is_off(vehicle, pad) ||
+	       !has(vehicle->claims | vehicle->due, pad) ||
 	       (vehicle->place == PLACE_ELSEWHERE &&
 		       !has(vehicle->close, pad)) ||
 	       (is_just_down && !has(vehicle->close, pad)) ||
 	       (vehicle->place != PLACE_AIR && standing_pad(vehicle) != pad &&
-		       vehicle->claims != set_of(pad));
+		       possible_pads(vehicle) != set_of(pad));
 }
 
 /* True if the newest position contradicts a claim, as after a stray one. */
@@ -216,7 +227,16 @@ static void add_claim(const struct fleet *fleet, struct pad_state *out,
 		set_unknown(fleet, out, vehicle, reason,
 			is_seen_elsewhere(fleet, vehicle, pad));
 	out->is_position_off |=
-		is_off(vehicle, pad) && !fleet_is_silent(fleet, vehicle);
+		(is_off(vehicle, pad) || is_doubted_off(vehicle, pad)) &&
+		!fleet_is_silent(fleet, vehicle);
+
+	/* A standby would receive the telemetry of a flying aircraft itself. */
+	bool is_flying = vehicle->place == PLACE_AIR &&
+			 !has(vehicle->doubted, pad) &&
+			 !fleet_is_silent(fleet, vehicle);
+	if (reason != NULL && !is_flying &&
+		has(doubt_unrecorded(fleet, vehicle), pad))
+		memcpy(out->doubt, vehicle->aircraft, sizeof(out->doubt));
 }
 
 /* True if an aircraft is cleared to land on another pad that positions cannot
@@ -246,7 +266,7 @@ static void add_overhead(const struct fleet *fleet, struct pad_state *out,
 	bool is_beside = lands_beside(fleet, vehicle, pad);
 	/* A silent aircraft's claim makes its pad unknown. As `overhead`, it
 	 * would block the whole group, even from far away. */
-	bool may_stand = has(presumed_below(vehicle), (int)pad) &&
+	bool may_stand = has(doubt_below(vehicle), (int)pad) &&
 			 !fleet_is_silent(fleet, vehicle);
 
 	if (!is_beside && !is_overhead(fleet, vehicle, (int)pad) && !may_stand)
@@ -301,7 +321,7 @@ static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
 	for (size_t i = 0; i < fleet->vehicle_count; i++) {
 		const struct vehicle *vehicle = &fleet->vehicles[i];
 
-		if (!has(vehicle->claims, pad) ||
+		if (!has(possible_pads(vehicle), pad) ||
 			(standing_pad(vehicle) != pad &&
 				find_reason(fleet, vehicle, pad) == NULL))
 			continue;
@@ -316,10 +336,9 @@ static const struct vehicle *find_unheard(const struct fleet *fleet, int pad)
 	return found;
 }
 
-/* Make the pad unknown because of an aircraft that nobody has seen leave, or
- * that only an earlier controller has known. Keep the reason of a claim, which
- * names an aircraft. */
-static void add_inherited(
+/* Make the pad unknown because of an unidentified aircraft. Keep the reason of
+ * a claim, which names an aircraft. */
+static void add_unidentified(
 	const struct fleet *fleet, struct pad_state *out, bool is_claimed)
 {
 	out->is = PAD_UNKNOWN;
@@ -334,6 +353,28 @@ static void add_inherited(
 						 "if empty, report vacated")));
 }
 
+/* The ledger does not have the port's list, and a port cannot refuse a single
+ * booking. If an unlisted aircraft flies all the same, it lands unseen. */
+static void add_unlisted(
+	const struct fleet *fleet, struct pad_state *out, size_t pad)
+{
+	char text[2 * DRIVER_REASON_SIZE];
+
+	out->unheard[0] = '\0'; /* a silence is not the only doubt */
+	if (out->is == PAD_OCCUPIED ||
+		(out->is == PAD_UNKNOWN && !out->is_precaution))
+		return;
+
+	out->is = PAD_UNKNOWN;
+	out->is_precaution = false;
+	/* The log then asks the staff to look. */
+	out->is_silent = !fleet->pads[pad].is_unlisted_due;
+	snprintf(text, sizeof(text),
+		po_text(fleet->japanese, "not listed, may be here: %s"),
+		fleet->pads[pad].unlisted);
+	driver_copy_reason(out->refusal, view_text(text));
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
@@ -345,6 +386,7 @@ void fleet_pad_state(
 		.by_air = fleet->pads[pad].by_air,
 		.lifted_at = fleet->pads[pad].lifted_at,
 		.broken_off = fleet->pads[pad].broken_off,
+		.vacated_at = fleet->pads[pad].vacated_at,
 	};
 	memcpy(out->departed, fleet->pads[pad].departed, sizeof(out->departed));
 
@@ -361,11 +403,11 @@ void fleet_pad_state(
 		const struct vehicle *vehicle = &fleet->vehicles[i];
 
 		add_overhead(fleet, out, vehicle, pad);
-		if (has(vehicle->claims, (int)pad))
+		if (has(possible_pads(vehicle), (int)pad))
 			add_claim(fleet, out, vehicle, (int)pad);
 		else if (is_awaited(fleet, vehicle))
 			add_awaited(fleet, out, vehicle);
-		is_claimed |= has(vehicle->claims, (int)pad);
+		is_claimed |= has(possible_pads(vehicle), (int)pad);
 		out->is_vouched |= has(vehicle->vacated, (int)pad);
 		out->has_touched_down |=
 			has_touched_down(fleet, vehicle, (int)pad);
@@ -374,8 +416,12 @@ void fleet_pad_state(
 	const struct vehicle *unheard = find_unheard(fleet, (int)pad);
 	if (unheard != NULL)
 		memcpy(out->unheard, unheard->aircraft, sizeof(out->unheard));
-	if (has(fleet->unusable, (int)pad) && out->is != PAD_OCCUPIED)
-		add_inherited(fleet, out, is_claimed);
+	if (fleet->pads[pad].doubted_at != 0 && out->is != PAD_OCCUPIED)
+		add_unidentified(fleet, out, is_claimed);
+	if (has(fleet_unrecorded(fleet), (int)pad))
+		memcpy(out->doubt, DRIVER_SEVERAL, sizeof(DRIVER_SEVERAL));
+	if (fleet->pads[pad].unlisted[0] != '\0')
+		add_unlisted(fleet, out, pad);
 
 	/* A doubt must not hide another aircraft that stands there. */
 	if (out->aircraft[0] != '\0' && fleet->pads[pad].is_cleared &&

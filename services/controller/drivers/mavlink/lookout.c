@@ -15,34 +15,6 @@ void lookout_start(struct lookout *lookout, const struct driver_setup *setup,
 	lookout->system = system;
 	lookout->fleet.now = lookout->fleet.opened_at = now;
 	lookout->fleet.japanese = setup->japanese;
-	lookout->fleet.was_replaced = setup->was_replaced;
-	for (size_t i = 0; i < setup->pad_count; i++)
-		lookout->fleet.unusable |= (unsigned)setup->was_unusable[i]
-					   << i;
-}
-
-struct lookout_memory lookout_save(
-	const struct lookout *lookout, size_t vehicle)
-{
-	const struct inbound_flight *flight =
-		&lookout->contacts[vehicle].flight;
-
-	return (struct lookout_memory){
-		.marks = fleet_marks(&lookout->fleet.vehicles[vehicle]),
-		.left = flight->has_left ? flight->id : (struct perch_id){{0}},
-	};
-}
-
-/* The next timetable drops `has_left` unless it has this very landing. */
-void lookout_restore(struct lookout *lookout, const char *aircraft,
-	const struct lookout_memory *memory)
-{
-	const struct vehicle *vehicle =
-		fleet_restore(&lookout->fleet, aircraft, memory->marks);
-
-	if (vehicle != NULL)
-		contact_of(lookout, vehicle)->flight = (struct inbound_flight){
-			.id = memory->left, .has_left = true};
 }
 
 static void set_contact_back(struct lookout_contact *contact, time_ms step)
@@ -160,31 +132,11 @@ void lookout_poll(struct lookout *lookout)
 
 /* ---- calls of the controller ---- */
 
-void lookout_pad_state(
-	const struct lookout *lookout, size_t pad, struct pad_state *out)
-{
-	fleet_pad_state(&lookout->fleet, pad, out);
-	unlisted_pad_state(
-		&lookout->unlisted.pads[pad], out, lookout->setup->japanese);
-}
-
-void lookout_vacated(
-	struct lookout *lookout, size_t pad, time_ms at, bool is_old)
-{
-	/* An earlier process has kept the claims that outlasted this report. */
-	if (is_old && at <= lookout->unlisted.pads[pad].vacated_at)
-		return;
-	fleet_vacated(&lookout->fleet, pad, at, is_old);
-	unlisted_vacated(&lookout->unlisted, pad, at);
-}
-
 void lookout_timetable(struct lookout *lookout,
 	const struct perch_reservation *list, size_t count)
 {
 	fleet_timetable(&lookout->fleet, lookout->setup, list, count);
 	arming_timetable(lookout, list, count);
-	unlisted_timetable(&lookout->unlisted, &lookout->fleet, lookout->setup,
-		list, count);
 }
 
 /* Return ERR_OK if the aircraft is known and not silent. */
@@ -239,7 +191,7 @@ enum err lookout_clear(
 
 	if (err != ERR_OK)
 		return err;
-	lookout_pad_state(lookout, pad, &state);
+	fleet_pad_state(fleet, pad, &state);
 	if (driver_is_in_the_way(&state, movement))
 		return ERR_BUSY;
 

@@ -13,8 +13,8 @@
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_LOOKOUT_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_LOOKOUT_H
 
+#include "fleet.h"
 #include "mavlink/messages.h"
-#include "unlisted.h"
 
 enum {
 	COMPONENT_PORT_TEXT = 26,                    /* MAV_COMP_ID_USER2 */
@@ -64,7 +64,6 @@ struct lookout {
 	const struct driver_setup *setup; /* only the names and the language */
 	uint8_t system;                   /* the port's system id */
 	struct fleet fleet;
-	struct unlisted unlisted;
 	struct lookout_contact contacts[FLEET_VEHICLES_MAX];
 	size_t outbox_count;
 	struct lookout_message {
@@ -73,21 +72,10 @@ struct lookout {
 	} outbox[LOOKOUT_OUTBOX_MAX];
 };
 
-/* The facts about an aircraft that outlast a restart. */
-struct lookout_memory {
-	struct claim_marks marks; /* fleet_marks */
-	struct perch_id left; /* the landing to which it has flown; 0: none */
-};
-
 /* Start with an all-zero lookout. `setup` must outlive it. The caller then sets
  * the fleet's radius and the positions of its pads, and calls fleet_grow. */
 void lookout_start(struct lookout *lookout, const struct driver_setup *setup,
 	uint8_t system, time_ms now);
-struct lookout_memory lookout_save(
-	const struct lookout *lookout, size_t vehicle);
-/* Call this before the aircraft's fleet_add. */
-void lookout_restore(struct lookout *lookout, const char *aircraft,
-	const struct lookout_memory *memory);
 
 void lookout_set_time(struct lookout *lookout, time_ms now);
 /* Process a frame that this aircraft's autopilot has sent. */
@@ -96,16 +84,12 @@ void lookout_receive(struct lookout *lookout, struct vehicle *vehicle,
 void lookout_poll(struct lookout *lookout);
 
 /* These have the contracts of their namesakes in struct driver. */
-void lookout_pad_state(
-	const struct lookout *lookout, size_t pad, struct pad_state *out);
 enum err lookout_check_aircraft(
 	const struct lookout *lookout, const char *aircraft);
 void lookout_list_aircraft(
 	const struct lookout *lookout, struct aircraft_tags *out);
 void lookout_timetable(struct lookout *lookout,
 	const struct perch_reservation *list, size_t count);
-void lookout_vacated(
-	struct lookout *lookout, size_t pad, time_ms at, bool is_old);
 enum err lookout_prepare(
 	struct lookout *lookout, size_t pad, const struct movement *movement);
 enum err lookout_clear(

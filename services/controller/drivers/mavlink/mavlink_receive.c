@@ -148,7 +148,7 @@ static void advise_unknown(struct mav *mav, const struct reception *in)
 	time_ms *advised_at = &mav->advised_at[(uint8_t)socket_address_port(
 		&in->from.remote.any)];
 
-	if (!mav->lookout.unlisted.is_expected ||
+	if (!mav->lookout.fleet.expects_unheard ||
 		llabs(mav->lookout.fleet.now - *advised_at) < ADVICE_MS)
 		return;
 

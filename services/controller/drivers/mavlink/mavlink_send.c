@@ -156,16 +156,4 @@ void mav_log_notes(struct mav *mav)
 			mav->lookout.fleet.vehicles[i].aircraft);
 		mav->lookout.contacts[i].notes = 0;
 	}
-
-	for (size_t i = 0; i < mav->setup.pad_count; i++) {
-		if ((mav->lookout.fleet.needs_look >> i & 1) != 0)
-			log_warn("mavlink",
-				"an aircraft that is not heard may have landed "
-				"on pad %s. The pad does not stay unusable, "
-				"because that aircraft or its company keeps "
-				"two other pads. Look at the pad now, and "
-				"close it if an aircraft is there",
-				mav->setup.pads[i]);
-	}
-	mav->lookout.fleet.needs_look = 0;
 }

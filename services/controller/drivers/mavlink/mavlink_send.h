@@ -46,9 +46,6 @@ struct mav {
 	struct beacon beacon;
 	struct lookout lookout;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
-	struct unlisted_claim stored_claims[PERCH_PADS_MAX]; /* on disk */
-	time_ms stored_ended;     /* fleet.last_ended, on disk */
-	unsigned unsaved_reports; /* pads whose staff's report is not on disk */
 };
 
 struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle);

@@ -10,27 +10,16 @@
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 
-/* Marks have a set of pads for each kind. An aircraft claims its own pad once,
- * when it gets that pad, and MARK_HOME shows that it has done so. MARK_IN_TIME:
- * when it was last heard, it could still use its last clearance there.
- * MARK_STOOD, MARK_PRESUMED and MARK_NEARBY have those sets of struct vehicle.
- * MARK_LIFTED: its last flight began there, at `lifted_at`, and has ended its
- * stay. */
-enum claim_mark {
-	MARK_CLAIM,
-	MARK_VACATED,
-	MARK_HOME,
-	MARK_IN_TIME,
-	MARK_STOOD,
-	MARK_LIFTED,
-	MARK_PRESUMED,
-	MARK_NEARBY,
-	MARK_KINDS
-};
+/* The facts about an aircraft that the port keeps on disk, as a set of pads for
+ * each kind. MARK_DOUBT: the aircraft may be there, and the ledger does not
+ * show that yet. MARK_HOME: this is its home pad, which is in doubt only once,
+ * when the list first names it. MARK_IN_TIME: at its last report, it could
+ * still use its last clearance there, so that movement would be no incursion.
+ */
+enum mark_kind { MARK_DOUBT, MARK_HOME, MARK_IN_TIME, MARK_KINDS };
 
-struct claim_marks {
+struct vehicle_marks {
 	unsigned pads[MARK_KINDS];
-	time_ms lifted_at;
 };
 
 struct vehicle {
@@ -39,7 +28,7 @@ struct vehicle {
 	int home; /* index of the aircraft's own pad; -1: it may use any */
 	bool is_listed; /* false: only its claims are left */
 	bool has_flown, is_vtol;
-	/* A heartbeat since its last presumed claim shows no QRTL. */
+	/* A heartbeat since its last doubt shows no QRTL. */
 	bool has_other_mode;
 	bool has_taken_off;  /* TAKEOFF has come since ON_GROUND */
 	bool has_stopped;    /* the aircraft was seen to land on its way here */
@@ -77,8 +66,10 @@ struct vehicle {
 	/* When the aircraft last touched down on each pad, or reported a
 	 * position there. */
 	time_ms shown_at[PERCH_PADS_MAX];
-	/* When an earlier process stored its claim on each pad, or 0. */
-	time_ms stored_at[PERCH_PADS_MAX];
+	/* When the aircraft could last reach each pad in `doubted`. */
+	time_ms doubted_at[PERCH_PADS_MAX];
+	/* The time of the ledger's doubt about it on each pad; 0: none. */
+	time_ms recorded_at[PERCH_PADS_MAX];
 	struct position ground_position; /* the last one before its lift-off */
 	time_ms received_at; /* time of its last message of any kind; 0: none */
 	/* The end of its last clearance on each pad, by the ledger; 0: none. */
@@ -87,31 +78,26 @@ struct vehicle {
 		ground_altitude; /* mm; the last one, and on the ground */
 	int64_t low_altitude;    /* mm; the lowest since `close_since` */
 	/* Sets of pads, with one bit for each. */
-	unsigned close; /* within the radius of `position` */
-	unsigned off;   /* `position` does not fit them */
-	unsigned claims;
-	unsigned stood;      /* claims that only a flight or the staff end */
-	unsigned descended;  /* its present descent was seen above them */
-	unsigned left;       /* `stood` at its last lift-off */
-	unsigned moving;     /* its present movement above them has lasted */
-	unsigned vacated;    /* staff have ended its claim */
-	unsigned nearby;     /* claimed only because it stands near them */
-	unsigned checked;    /* seen empty since the aircraft has stood here */
-	unsigned booked;     /* the ledger has it on its way there */
-	unsigned due;        /* the aircraft may land there by now */
-	unsigned presumed;   /* claimed while it did not show where it was */
-	unsigned extra;      /* presumed beyond FLEET_UNHEARD_PADS */
-	unsigned standing;   /* the ledger has it there */
-	unsigned leaving;    /* a request to take off there is open and due */
-	unsigned asked;      /* the same, and no staff report has followed */
+	unsigned close;     /* within the radius of `position` */
+	unsigned off;       /* `position` does not fit them */
+	unsigned claims;    /* its telemetry or the ledger has shown it there */
+	unsigned stood;     /* claims that only a flight or the staff end */
+	unsigned descended; /* its present descent was seen above them */
+	unsigned left;      /* `stood` at its last lift-off */
+	unsigned moving;    /* its present movement above them has lasted */
+	unsigned vacated;   /* staff have ended its claim */
+	unsigned nearby;    /* claimed only because it stands near them */
+	unsigned checked;   /* seen empty since the aircraft has stood here */
+	unsigned booked;    /* the ledger has it on its way there */
+	unsigned due;       /* the aircraft may land there by now */
+	unsigned doubted;   /* it may have come there without telemetry */
+	unsigned recorded; /* `due`, or the ledger has a doubt about it there */
+	unsigned standing; /* the ledger has it there */
+	unsigned leaving;  /* a request to take off there is open and due */
+	unsigned asked;    /* the same, and no staff report has followed */
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
-	time_ms presumed_at; /* when it could last reach a presumed pad */
-	/* The id of the aircraft's last landing that was due, and the result of
-	 * fleet_may_be_seen for that landing. */
-	struct perch_id due_id;
-	bool is_seen;
-	struct claim_marks marked; /* the marks on disk (memory.h) */
+	struct vehicle_marks marked; /* the marks on disk (memory.h) */
 };
 
 #endif

@@ -72,6 +72,7 @@ const OPERATIONS = {
   set_engine: N_("plans a change of the engine"),
   signal_engines: N_("reports the engines that it supports"),
   report_restore: N_("reports that it was restored from a backup"),
+  report_doubt: N_("reports that an aircraft may be on a pad"),
   report_outage: N_("reports whether a port is down"),
   upgrade: N_("raises the protocol version"),
   signal_version: N_("reports the protocol version that it supports"),

@@ -56,6 +56,7 @@ const OF_OTHERS = [
   "landed",
   "unused",
   "placed",
+  "report_doubt",
   "vacated",
   "report_weather",
 ];

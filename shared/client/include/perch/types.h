@@ -127,6 +127,7 @@ enum {
 	/* The object on the pad may not be this landing's aircraft. */
 	PERCH_UNIDENTIFIED = 4096,
 	PERCH_WENT_AROUND = 8192, /* a request needs the present version */
+	PERCH_UNBOOKED = 16384,   /* an emergency has moved it to another pad */
 };
 
 struct perch_pad;

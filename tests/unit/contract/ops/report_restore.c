@@ -4,12 +4,6 @@
 #include "unit/contract/pads_fixture.h"
 #include "unit/fixtures/ledger_ops.h"
 
-static void needs_version_4(void)
-{
-	if (test_protocol() < 4)
-		skip();
-}
-
 /* Report a backup of this height and time, and start the next block. */
 static void report_restore(int node, uint64_t height, time_ms since)
 {
