@@ -171,7 +171,7 @@ NAMED_IN_MISSIONS = [
     ),
     (
         "A position on the ground frees a pad",
-        "drivers/mavlink/fleet.c",
+        "drivers/mavlink/fleet_ground.c",
         "if (has_flown_unheard(fleet, vehicle))",
         "vehicle->stood &= ~vehicle->off; if (has_flown_unheard(fleet, vehicle))",
     ),

@@ -8,101 +8,6 @@
 
 #include "fleet_common.h"
 
-/* Narrow a set down, unless that leaves nothing. */
-static unsigned prefer(unsigned set, unsigned preferred)
-{
-	return (set & preferred) != 0 ? set & preferred : set;
-}
-
-/* A descent can outlast its clearance. */
-static int landing_pad(const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	return vehicle->is_descending ? vehicle->descent_pad
-				      : cleared_to_land(fleet, vehicle);
-}
-
-/* Return the pads on which other aircraft stand and ask to take off. */
-static unsigned pads_of_others(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	unsigned set = 0;
-
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		const struct vehicle *other = &fleet->vehicles[i];
-
-		if (other != vehicle)
-			set |= other->leaving & set_of(standing_pad(other));
-	}
-	return set;
-}
-
-/* Return the pads on which the aircraft can be by its position. If no pad is
- * within the radius, those are the pads within twice the radius, and the pads
- * without a position. */
-static unsigned fitting_pads(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	if (vehicle->close != 0)
-		return vehicle->close;
-	return pads_within(fleet, vehicle->position, 2 * fleet->radius) |
-	       pads_without_position(fleet);
-}
-
-/* Return the pad at the aircraft's position, or -1. If the position fits
- * several, take the one where the aircraft is meant to be, or else the nearest.
- * Positions fluctuate, so it has left or missed its pad only beyond twice the
- * radius. */
-static int pad_at(const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	unsigned landing = set_of(landing_pad(fleet, vehicle));
-	unsigned standing = set_of(standing_pad(vehicle));
-	unsigned own = vehicle->stood | landing;
-	unsigned set = vehicle->close;
-
-	if (set == 0)
-		set = (own & pads_within(fleet, vehicle->position,
-				     2 * fleet->radius)) |
-		      ((vehicle->stood | landing) &
-			      pads_without_position(fleet));
-	set = prefer(set, landing);
-	set = prefer(set, vehicle->leaving);
-	set = prefer(set, ~pads_of_others(fleet, vehicle));
-	set = prefer(set, standing);
-	set = prefer(set, vehicle->stood);
-	set = prefer(set, vehicle->standing);
-	set = prefer(set, vehicle->booked);
-
-	int nearest = -1;
-	double least = 0;
-	for (; set != 0; set &= set - 1) {
-		int pad = __builtin_ctz(set);
-		double distance = position_distance(
-			fleet->pads[pad].position, vehicle->position);
-
-		if (nearest < 0 || distance < least) {
-			nearest = pad;
-			least = distance;
-		}
-	}
-	return nearest;
-}
-
-/* True if a silence between two reports began before a clearance ended. */
-static bool is_cleared_gap(time_ms before, time_ms after, time_ms until)
-{
-	return before != 0 && after - before > FLEET_SILENT_MS &&
-	       before < until;
-}
-
-/* Return the time of a movement between two reports. If a silence has outlasted
- * the clearance, nothing shows that the aircraft was late. */
-static time_ms moved_at(time_ms before, time_ms after, time_ms until)
-{
-	return is_cleared_gap(before, after, until) && after >= until
-		       ? until - 1
-		       : after;
-}
-
 /* Return the end of its take-off's clearance, or 0. After a restart, the
  * timetable can be older than the order. */
 static time_ms take_off_until(
@@ -154,212 +59,6 @@ static void note_flight(const struct fleet *fleet, struct vehicle *vehicle)
 				       least > 2 * fleet->radius;
 	vehicle->away_until =
 		fleet->now + (time_ms)(1000 * least / FLEET_SPEED_M_S);
-}
-
-/* True if the aircraft fell silent in a descent elsewhere, and no flight of it
- * leads to this pad. It has landed there, and people have brought it. */
-static bool was_carried(const struct vehicle *vehicle, int pad)
-{
-	return pad >= 0 && vehicle->lands_elsewhere &&
-	       !has(vehicle->booked, pad) &&
-	       vehicle->reported_since - vehicle->flying_at > FLEET_POSITION_MS;
-}
-
-/* Record that an aircraft stands on a pad, or elsewhere (-1). */
-static void set_place(struct fleet *fleet, struct vehicle *vehicle, int pad)
-{
-	time_ms until = may_land_in_time(vehicle, pad)
-				? vehicle->landing_until[pad]
-				: 0;
-	/* An aircraft also comes by air if it fell silent during its flight,
-	 * and could still use its clearance. After a battery change, its place
-	 * is unknown at first, so PLACE_AIR would miss that landing. */
-	bool by_air =
-		(vehicle->place == PLACE_AIR && !was_carried(vehicle, pad)) ||
-		is_cleared_gap(
-			vehicle->flying_at, vehicle->reported_since, until);
-	time_ms landed_at =
-		moved_at(vehicle->flying_at, vehicle->reported_since, until);
-
-	if (vehicle->place == PLACE_PAD && vehicle->pad == pad)
-		return;
-	if (vehicle->place == PLACE_PAD)
-		fleet->pads[vehicle->pad].by_air = false;
-	vehicle->place = pad < 0 ? PLACE_ELSEWHERE : PLACE_PAD;
-	vehicle->pad = pad;
-	vehicle->flying_at = 0;
-	if (by_air)
-		vehicle->has_stopped = true;
-	if (pad >= 0) {
-		claim_standing(fleet, vehicle, set_of(pad));
-		fleet->pads[pad].by_air = by_air;
-		fleet->pads[pad].lifted_at = 0;
-		fleet->pads[pad].departed[0] = '\0';
-		vehicle->landed_at = by_air ? landed_at : 0;
-	}
-}
-
-/* Return the pad of an aircraft that was never seen to fly and has no position:
- * its only claim, if the ledger or the settings agree. Otherwise -1. */
-static int resting_pad(const struct vehicle *vehicle)
-{
-	unsigned set = prefer(possible_pads(vehicle), vehicle->standing);
-
-	if (__builtin_popcount(set) != 1 ||
-		(set & (vehicle->standing | set_of(vehicle->home))) == 0)
-		return -1;
-	return __builtin_ctz(set);
-}
-
-/* Return the pads on which an aircraft may have come down, although its
- * position is beside them, or on a pad that does not expect it. An aircraft
- * that is only switched on there has none. */
-static unsigned doubtful_pads(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	unsigned expected =
-		vehicle->booked | set_of(landing_pad(fleet, vehicle));
-	bool is_from_air =
-		vehicle->place == PLACE_AIR || vehicle->flying_at != 0;
-	unsigned set = is_from_air
-			       ? expected | vehicle->descended
-			       : expected & vehicle->claims & ~vehicle->nearby;
-	unsigned apart = ~pads_beside(fleet, set_of(vehicle->near));
-
-	if (vehicle->has_stopped || has(expected, vehicle->near))
-		return 0;
-
-	/* A position between two pads may be nearer to the wrong one. */
-	set |= vehicle->close & apart;
-
-	/* A pilot lands by sight, also on a pad that is not booked. */
-	if (vehicle->near < 0 && is_from_air)
-		set = ~0u;
-
-	/* The first position after a silence or a restart may be the wrong one.
-	 */
-	if (is_from_air || vehicle->place == PLACE_UNKNOWN)
-		set |= vehicle->claims & ~vehicle->nearby & apart;
-	return set & pads_within_error(fleet, vehicle);
-}
-
-static void begin_flight(struct vehicle *vehicle, time_ms at)
-{
-	vehicle->lifted_at = at;
-	vehicle->left = vehicle->stood | vehicle->nearby;
-	vehicle->stood = vehicle->nearby = 0;
-	vehicle->unheard_ms = 0;
-}
-
-/* True if a whole flight lies in a radio gap: the aircraft was cleared to take
- * off, and is now far away, but no farther than the gap allows. */
-static bool has_flown_unheard(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	double reach = FLEET_SPEED_M_S * (double)vehicle->unheard_ms / 1000;
-	unsigned far = pads_within(fleet, vehicle->position, reach) &
-		       ~pads_within(fleet, vehicle->position, FLEET_DRIFT_M);
-
-	return vehicle->stood != 0 && (vehicle->stood & ~far) == 0;
-}
-
-/* Return the free pad at an aircraft's position, if other aircraft stand on all
- * pads in its `stood`. The staff cannot report those occupied pads as empty, so
- * nothing else would ever let this aircraft take off. */
-static unsigned pad_of_displaced(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	unsigned taken = 0;
-
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		const struct vehicle *other = &fleet->vehicles[i];
-
-		if (other != vehicle)
-			taken |= set_of(standing_pad(other)) & ~other->off;
-	}
-	return (vehicle->stood & ~taken) == 0 ? set_of(vehicle->near) & ~taken
-					      : 0;
-}
-
-/* An aircraft's position is off the pad on which it stood. Return each pad that
- * the position has just left, because the aircraft may stand there by now. A
- * pad at its present position is claimed anyway, and is returned only for
- * pad_of_displaced. */
-static unsigned later_pads(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	unsigned passed = vehicle->claims & ~vehicle->close &
-			  ~pads_beside(fleet, vehicle->stood);
-
-	return passed | pad_of_displaced(fleet, vehicle);
-}
-
-/* People may have put an aircraft on a pad while its position was off. Only its
- * request to take off shows that. */
-static unsigned asked_pads(
-	const struct fleet *fleet, const struct vehicle *vehicle)
-{
-	return vehicle->near < 0
-		       ? vehicle->asked & pads_within_error(fleet, vehicle)
-		       : 0;
-}
-
-/* Place an aircraft on the ground whose positions have settled. The positions
- * only choose among the pads on which it may stand. They end no claim in
- * `stood`, because a GNSS error would then free an occupied pad. */
-static void place_by_position(struct fleet *fleet, struct vehicle *vehicle)
-{
-	if (has_flown_unheard(fleet, vehicle))
-		begin_flight(vehicle, fleet->now);
-	if (is_tracked(fleet, vehicle))
-		vehicle->unheard_ms = 0;
-
-	if (vehicle->stood == 0)
-		claim_standing(fleet, vehicle,
-			set_of(vehicle->near) | doubtful_pads(fleet, vehicle) |
-				asked_pads(fleet, vehicle));
-	else if ((vehicle->stood & ~vehicle->off) == 0 ||
-		 is_off(vehicle, standing_pad(vehicle)))
-		claim_standing(fleet, vehicle,
-			later_pads(fleet, vehicle) |
-				asked_pads(fleet, vehicle));
-	doubt_locate(fleet, vehicle);
-
-	unsigned set = vehicle->stood;
-	if (set == 0 || (set & ~vehicle->off) != 0) {
-		set_place(fleet, vehicle, pad_at(fleet, vehicle));
-		return;
-	}
-	set = prefer(set, set_of(standing_pad(vehicle)));
-	set = prefer(set, vehicle->standing);
-	set = prefer(set, set_of(landing_pad(fleet, vehicle)));
-	set_place(fleet, vehicle, __builtin_ctz(prefer(set, vehicle->booked)));
-}
-
-/* Find out on which pad an aircraft on the ground is: by a position from the
- * ground, or else by the pad that it was cleared to when it began to land,
- * unless that descent was seen elsewhere. */
-static void on_ground(struct fleet *fleet, struct vehicle *vehicle)
-{
-	int pad = vehicle->has_flown ? landing_pad(fleet, vehicle)
-				     : resting_pad(vehicle);
-
-	if (is_located(fleet, vehicle)) {
-		if (is_settled(vehicle) &&
-			vehicle->position_at >= vehicle->reported_since)
-			place_by_position(fleet, vehicle);
-		return;
-	}
-	if (vehicle->place == PLACE_PAD || vehicle->place == PLACE_ELSEWHERE)
-		return; /* the aircraft has not moved since */
-	if (pad < 0 || (vehicle->has_flown && vehicle->misses_pads)) {
-		vehicle->place = PLACE_UNKNOWN;
-		return;
-	}
-
-	/* A position from the air does not show that it is off this pad. */
-	vehicle->off &= vehicle->stood;
-	set_place(fleet, vehicle, pad);
 }
 
 static void set_departed(
@@ -499,11 +198,6 @@ static void in_air(
 	vehicle->has_flown = true;
 }
 
-static bool is_airborne(enum landed landed)
-{
-	return landed != UNDEFINED && landed != ON_GROUND;
-}
-
 /* Record a report. Return true if its state has lasted long enough to count. */
 static bool record_report(
 	const struct fleet *fleet, struct vehicle *vehicle, enum landed landed)
@@ -534,132 +228,6 @@ static bool record_report(
 bool fleet_must_land(const struct vehicle *vehicle)
 {
 	return vehicle->is_in_failsafe && is_airborne(vehicle->reported);
-}
-
-static bool is_changing_height(const struct vehicle *vehicle)
-{
-	return vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
-}
-
-/* True if the aircraft flies low above this pad. A position that is above no
- * pad may be wrong, and so may the position from which the flight began. */
-static bool is_low(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	if (!fleet->pads[pad].has_elevation ||
-		!is_airborne(vehicle->reported) ||
-		!is_tracked_at(fleet, vehicle, pad) ||
-		vehicle->altitude - fleet->pads[pad].elevation_mm >=
-			FLEET_LOW_MM)
-		return false;
-	if (vehicle->close != 0)
-		return has(vehicle->close, pad);
-	return has(fitting_pads(fleet, vehicle) |
-			   (vehicle->left & pads_within_error(fleet, vehicle)),
-		pad);
-}
-
-/* True if the newest reports alone show a movement above this pad. An aircraft
- * that waits there counts only if it is low: otherwise two waiting aircraft
- * would block each other. */
-static bool shows_movement(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	if (is_low(fleet, vehicle, pad))
-		return true;
-	return (is_changing_height(vehicle) || fleet_must_land(vehicle)) &&
-	       has(is_tracked_at(fleet, vehicle, pad) ? vehicle->close
-						      : possible_pads(vehicle),
-		       pad);
-}
-
-/* A take-off by hand reports IN_AIR at once. */
-static bool lifts_off(const struct vehicle *vehicle, int pad)
-{
-	return standing_pad(vehicle) == pad && is_airborne(vehicle->reported);
-}
-
-/* A GNSS error outlasts the lift-off, so an aircraft has not flown away while
- * its position is where it stood. */
-static bool is_above(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	return has(vehicle->close, pad) ||
-	       (has(vehicle->left, pad) &&
-		       position_distance(vehicle->ground_position,
-			       vehicle->position) <= fleet->radius);
-}
-
-/* True if a movement above this pad begins or goes on. */
-static bool moves_above(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	if (!is_airborne(vehicle->reported))
-		return false;
-	if (lifts_off(vehicle, pad) || is_low(fleet, vehicle, pad))
-		return true;
-	if (fleet->now < vehicle->overhead_until[pad])
-		return is_changing_height(vehicle) ||
-		       (is_tracked_at(fleet, vehicle, pad) &&
-			       is_above(fleet, vehicle, pad));
-	return shows_movement(fleet, vehicle, pad);
-}
-
-/* Positions fluctuate, so a movement that has begun above a pad goes on within
- * twice the radius. */
-static bool moves_near(
-	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
-{
-	return vehicle->moving_since[pad] != 0 &&
-	       (is_changing_height(vehicle) || fleet_must_land(vehicle) ||
-		       fleet->now < vehicle->sinks_until) &&
-	       has(pads_within(fleet, vehicle->position, 2 * fleet->radius),
-		       pad);
-}
-
-/* Record whether a movement has lasted. One position is not enough for that,
- * however many other reports follow it. */
-static void settle_movement(
-	const struct fleet *fleet, struct vehicle *vehicle, int pad)
-{
-	time_ms *since = &vehicle->moving_since[pad];
-
-	if (!is_overhead(fleet, vehicle, pad))
-		vehicle->moving &= ~set_of(pad);
-
-	if (!shows_movement(fleet, vehicle, pad) && !lifts_off(vehicle, pad) &&
-		!sinks_above(fleet, vehicle, pad) &&
-		!moves_near(fleet, vehicle, pad))
-		*since = 0;
-	else if (*since == 0)
-		*since = fleet->now;
-	else if (fleet->now - *since >= FLEET_SETTLE_MS &&
-		 (!is_tracked_at(fleet, vehicle, pad) ||
-			 vehicle->position_at > *since))
-		vehicle->moving |= set_of(pad);
-
-	/* A descent by hand has already lasted when it is noticed. */
-	if (sinks_above(fleet, vehicle, pad) &&
-		vehicle->position_at - vehicle->close_since >= FLEET_SETTLE_MS)
-		vehicle->moving |= set_of(pad);
-}
-
-/* A movement above a pad ends on the ground, or at a position elsewhere. */
-static void note_overhead(const struct fleet *fleet, struct vehicle *vehicle)
-{
-	bool is_down =
-		vehicle->reported == ON_GROUND && vehicle->landed == ON_GROUND;
-
-	for (int i = 0; i < (int)fleet->pad_count; i++) {
-		bool is_away = is_tracked_at(fleet, vehicle, i) &&
-			       is_settled(vehicle) && !has(vehicle->close, i);
-
-		settle_movement(fleet, vehicle, i);
-		if (moves_above(fleet, vehicle, i))
-			vehicle->overhead_until[i] = fleet->now + FLEET_AWAY_MS;
-		else if (is_down || is_away)
-			vehicle->overhead_until[i] = 0;
-	}
 }
 
 static bool descends_elsewhere(
@@ -707,7 +275,7 @@ static void count_state(
 	if (is_airborne(landed))
 		in_air(fleet, vehicle, landed);
 	else if (landed == ON_GROUND)
-		on_ground(fleet, vehicle);
+		ground_place(fleet, vehicle);
 	else if (vehicle->place != PLACE_PAD)
 		vehicle->place = PLACE_UNKNOWN;
 
@@ -795,7 +363,7 @@ static void claim_touchdown(const struct fleet *fleet, struct vehicle *vehicle)
 		!is_settled(vehicle))
 		return;
 
-	unsigned pads = doubtful_pads(fleet, vehicle);
+	unsigned pads = ground_doubtful_pads(fleet, vehicle);
 	if (vehicle->reported != ON_GROUND)
 		pads &= vehicle->descended;
 	vehicle->claims |= pads;
@@ -821,7 +389,7 @@ static bool is_still_down(const struct fleet *fleet,
 		is_on_pad
 			? vehicle->stood & pads_within(fleet, vehicle->position,
 						   FLEET_DRIFT_M)
-			: doubtful_pads(fleet, vehicle);
+			: ground_doubtful_pads(fleet, vehicle);
 
 	return may_err && !vehicle->has_taken_off &&
 	       (vehicle->near >= 0 || around != 0) &&
@@ -856,7 +424,7 @@ void fleet_landed(struct fleet *fleet, struct vehicle *vehicle, uint8_t value)
 	if (is_airborne(landed) &&
 		(vehicle->place == PLACE_AIR || vehicle->flying_at != 0))
 		note_flight(fleet, vehicle);
-	note_overhead(fleet, vehicle);
+	overhead_note(fleet, vehicle);
 
 	if (is_certain(fleet, vehicle))
 		renew_claims(fleet, vehicle);
@@ -905,7 +473,7 @@ void fleet_position(struct fleet *fleet, struct vehicle *vehicle,
 			vehicle->shown_at[i] = fleet->now;
 	}
 
-	int near = pad_at(fleet, vehicle);
+	int near = ground_pad_at(fleet, vehicle);
 	if (is_new || (near != vehicle->near && !wavers))
 		vehicle->near_since = fleet->now;
 	vehicle->near = near;

@@ -19,6 +19,12 @@ static inline bool has(unsigned set, int pad)
 	return (set & set_of(pad)) != 0;
 }
 
+/* Narrow a set down, unless that leaves nothing. */
+static inline unsigned prefer(unsigned set, unsigned preferred)
+{
+	return (set & preferred) != 0 ? set & preferred : set;
+}
+
 static inline unsigned pads_within(
 	const struct fleet *fleet, struct position position, double metres)
 {
@@ -207,6 +213,66 @@ static inline bool is_overhead(
 	return fleet->now < vehicle->overhead_until[pad] ||
 	       sinks_above(fleet, vehicle, pad);
 }
+
+/* A descent can outlast its clearance. */
+static inline int landing_pad(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	return vehicle->is_descending ? vehicle->descent_pad
+				      : cleared_to_land(fleet, vehicle);
+}
+
+/* Return the pads on which the aircraft can be by its position. If no pad is
+ * within the radius, those are the pads within twice the radius, and the pads
+ * without a position. */
+static inline unsigned fitting_pads(
+	const struct fleet *fleet, const struct vehicle *vehicle)
+{
+	if (vehicle->close != 0)
+		return vehicle->close;
+	return pads_within(fleet, vehicle->position, 2 * fleet->radius) |
+	       pads_without_position(fleet);
+}
+
+/* True if a silence between two reports began before a clearance ended. */
+static inline bool is_cleared_gap(time_ms before, time_ms after, time_ms until)
+{
+	return before != 0 && after - before > FLEET_SILENT_MS &&
+	       before < until;
+}
+
+/* Return the time of a movement between two reports. If a silence has outlasted
+ * the clearance, nothing shows that the aircraft was late. */
+static inline time_ms moved_at(time_ms before, time_ms after, time_ms until)
+{
+	return is_cleared_gap(before, after, until) && after >= until
+		       ? until - 1
+		       : after;
+}
+
+static inline void begin_flight(struct vehicle *vehicle, time_ms at)
+{
+	vehicle->lifted_at = at;
+	vehicle->left = vehicle->stood | vehicle->nearby;
+	vehicle->stood = vehicle->nearby = 0;
+	vehicle->unheard_ms = 0;
+}
+
+static inline bool is_airborne(enum landed landed)
+{
+	return landed != UNDEFINED && landed != ON_GROUND;
+}
+
+/* ---- fleet_ground.c ---- */
+
+int ground_pad_at(const struct fleet *fleet, const struct vehicle *vehicle);
+unsigned ground_doubtful_pads(
+	const struct fleet *fleet, const struct vehicle *vehicle);
+void ground_place(struct fleet *fleet, struct vehicle *vehicle);
+
+/* ---- fleet_overhead.c ---- */
+
+void overhead_note(const struct fleet *fleet, struct vehicle *vehicle);
 
 /* ---- fleet_doubt.c ---- */
 
