@@ -185,7 +185,7 @@ static bool ends_open(
 	}
 	return read_line(archive, note_key(key, 'c', line, number), &last) !=
 		       0 &&
-	       last.reason == DUE_OPEN;
+	       last.reason == DUE_OPEN && last.kind != DUE_RECALLED;
 }
 
 /* ---- reading blocks ---- */
@@ -343,6 +343,7 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 		/* These lines have the prices that the booking has signed. */
 		bool is_as_booked =
 			due->waiver == DUE_WAIVING ||
+			due->kind == DUE_RECALLED ||
 			due->cause == OP_REASSIGN ||
 			due->cause == OP_LEAVE_EARLY ||
 			perch_op_newest(due->cause) == OP_REQUEST_CLEARANCE;
@@ -366,6 +367,31 @@ void charges_add_lines(struct archive *archive, const struct state *state,
 
 /* ---- statements ---- */
 
+/* True if the pad still has the bill of this line of a recalled landing. */
+static bool is_on_pad(const struct state *state,
+	const uint8_t key[CHARGE_KEY_BYTES], const struct charge *charge)
+{
+	struct record_port port;
+	size_t index;
+
+	if (!state_port_find(state, charge->port, &index))
+		return false;
+	state_port_at(state, index, &port);
+
+	for (size_t i = 0; i < port.pads_count; i++) {
+		const struct record_standing *seen = port.pads[i].standing;
+		const struct record_recalled *bill = seen->recalled;
+
+		if (port.pads[i].standing_count > 0 &&
+			seen->recalled_count > 0 &&
+			id_equal(&bill->reservation, &charge->reservation) &&
+			bill->height == big_get64(key + 1 + ID_SIZE) &&
+			bill->window == big_get64(key + NAME_KEY_BYTES) >> 8)
+			return true;
+	}
+	return false;
+}
+
 /* Read the line of a list's key. False: leave it out, because its reservation
  * has moved to another window in time. */
 static bool read_listed(const struct archive *archive,
@@ -383,6 +409,13 @@ static bool read_listed(const struct archive *archive,
 		return out->state >= RESERVATION_RELEASED;
 	if (out->reason != DUE_OPEN && !is_delay)
 		return true;
+
+	/* This line can outlast its reservation. */
+	if (out->kind == DUE_RECALLED) {
+		if (!is_on_pad(state, key, out))
+			out->state = RESERVATION_NONE;
+		return true;
+	}
 
 	/* Others can waive the fee of a delay until its reservation ends. */
 	bool is_live = state_reservation(state, &out->reservation, &live) &&

@@ -69,7 +69,8 @@ const char *charge_kind(const struct perch_charge *charge)
 		[DUE_GO_AROUND] = "go_around",
 		[DUE_ALTERNATE] = "alternate",
 		[DUE_EXTENSION] = "extension",
-		[DUE_OVERSTAY] = "overstay"};
+		[DUE_OVERSTAY] = "overstay",
+		[DUE_RECALLED] = "recalled"};
 
 	return charge->kind < sizeof(words) / sizeof(*words)
 		       ? words[charge->kind]

@@ -9,6 +9,7 @@
 #include "flight.h"
 #include "list.h"
 #include "rate.h"
+#include "recalled.h"
 #include "terms.h"
 #include "units.h"
 #include "waiting.h"
@@ -207,6 +208,7 @@ bool naive_must_come_down(struct naive *naive, const struct naive_entry *entry)
 void naive_recall(struct naive *naive, struct naive_entry *entry)
 {
 	naive_fees_overstay(naive, entry, true);
+	naive_recalled_open(naive, entry);
 	if (naive_is_on_pad(entry))
 		naive->pads[entry->port][entry->pad].blocked = 1;
 	naive_set(entry, RESERVATION_CONTINGENT);

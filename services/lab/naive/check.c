@@ -350,6 +350,23 @@ static bool positions_differ(struct naive *naive, const struct record_pad *a,
 			       real->elevation));
 }
 
+static bool recalled_differs(struct naive *naive,
+	const struct naive_recalled *own, const struct record_standing *real)
+{
+	const struct record_recalled *other = real->recalled;
+
+	return naive_differs(naive, "a recalled landing's bill", own->is_open,
+		       real->recalled_count) ||
+	       naive_differs(naive, "that bill's reservation", 1,
+		       id_equal(&own->reservation, &other->reservation)) ||
+	       naive_differs(naive, "that bill's hourly price", own->hourly,
+		       other->hourly) ||
+	       naive_differs(naive, "that bill's length", (uint64_t)own->length,
+		       other->length) ||
+	       naive_differs(naive, "that bill's last measurement",
+		       (uint64_t)own->until, other->until);
+}
+
 static bool standing_differs(struct naive *naive, size_t port, size_t pad,
 	const struct record_pad *real)
 {
@@ -364,6 +381,7 @@ static bool standing_differs(struct naive *naive, size_t port, size_t pad,
 		       other->time) ||
 	       naive_differs(naive, "the standing aircraft", 1,
 		       view_equal(view_text(own->aircraft), other->aircraft)) ||
+	       recalled_differs(naive, &naive->recalled[port][pad], other) ||
 	       naive_differs(naive, "seen empty",
 		       naive->pads[port][pad].seen_empty, real->seen_empty);
 }

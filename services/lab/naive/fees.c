@@ -8,6 +8,7 @@
 #include "gen/table.h"
 #include "list.h"
 #include "rate.h"
+#include "recalled.h"
 #include "units.h"
 
 static time_ms first(time_ms a, time_ms b)
@@ -199,7 +200,9 @@ static bool bill_unused(struct naive *naive, struct naive_entry *entry,
 	is_disputed |=
 		is_down(naive, entry->port) && entry->start <= now + HOUR;
 	is_disputed |= rests_on_report(naive, *entry, entry->terms.claimed);
+	is_disputed |= naive_recalled_is_doubt(naive, entry);
 	add(naive, amount_of(entry), is_disputed);
+	naive_recalled_paid(naive, entry);
 	return until > entry->start;
 }
 
@@ -227,8 +230,10 @@ void naive_fees_shorten(
 	for (size_t i = 0; i < 2 && naive_is_outranked(naive, entry); i++) {
 		uint64_t kept = entry->terms.parts[i].amount;
 
-		if (late.terms.parts[i].amount > kept)
+		if (late.terms.parts[i].amount > kept) {
 			add(naive, late.terms.parts[i].amount - kept, true);
+			naive_recalled_paid(naive, &late);
+		}
 	}
 }
 
@@ -398,6 +403,7 @@ static void bill_used(struct naive *naive, struct naive_entry *entry)
 	add(naive, amount_of(entry),
 		rests_on_report(naive, *entry,
 			terms->claimed != 0 ? terms->claimed : left));
+	naive_recalled_paid(naive, entry);
 	if (naive_is_on_pad(entry) || was_vacated)
 		naive_fees_overstay(naive, &whole, !terms->backed);
 	else

@@ -67,6 +67,16 @@ struct naive_standing {
 	char aircraft[33];
 };
 
+/* The bill that a recalled landing has left on its pad. */
+struct naive_recalled {
+	bool is_open;
+	struct id reservation;
+	uint64_t height, hourly;
+	size_t party; /* index in `parties` */
+	time_ms length, until;
+	char aircraft[33];
+};
+
 struct naive_profile {
 	char display_name[129], telephone[25];
 };
@@ -82,6 +92,7 @@ struct naive {
 	struct record_pad pads[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_lock locks[NAIVE_PORTS][NAIVE_PADS];
 	struct naive_standing standing[NAIVE_PORTS][NAIVE_PADS];
+	struct naive_recalled recalled[NAIVE_PORTS][NAIVE_PADS];
 	bool says_stop[NAIVE_PORTS][NAIVE_PADS]; /* the last report's text */
 	uint64_t numbers[NAIVE_PORTS]; /* the next record's number, or 0 */
 	struct record_location locations[NAIVE_PORTS];

@@ -14,6 +14,7 @@
 #include "list.h"
 #include "lock.h"
 #include "outage.h"
+#include "recalled.h"
 #include "units.h"
 #include "window.h"
 #include "wire/aircraft_id.h"
@@ -373,6 +374,12 @@ static enum refusal apply_stayed(
 
 	if (code != REFUSAL_GRANTED)
 		return code;
+
+	struct op_stayed op;
+	if (op_stayed_decode(&op, context->body) == ERR_OK &&
+		op.reservation.size + op.aircraft.size == 0)
+		naive_recalled_measure(naive, fact.port, fact.pad, fact.time);
+
 	struct naive_entry *self = fact.self;
 	if (self == NULL && naive->now - fact.time < 60000)
 		dispute(naive, &fact, true);
@@ -479,6 +486,7 @@ static enum refusal apply_vacated(
 	if (op.by_person && (op.time > *seen || *seen > (uint64_t)naive->now))
 		*seen = time < naive->now ? op.time : (uint64_t)naive->now;
 	*standing = (struct naive_standing){0};
+	naive_recalled_settle(naive, where.port, where.pad);
 	empty_pad(naive, &where, time);
 	return REFUSAL_GRANTED;
 }
@@ -649,8 +657,10 @@ static enum refusal apply_departed(
 		standing->aircraft[0] != '\0' &&
 		!view_equal(fact->aircraft, view_text(standing->aircraft));
 	if (!is_other && !(standing->by_person &&
-				 standing->time - fact->time > 5 * SECOND))
+				 standing->time - fact->time > 5 * SECOND)) {
 		*standing = (struct naive_standing){0};
+		naive_recalled_settle(naive, fact->port, fact->pad);
+	}
 
 	if (!fact->was_cleared)
 		note_incursion(naive, fact);

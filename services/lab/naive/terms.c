@@ -296,6 +296,7 @@ static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 {
 	struct naive_entry left = *entry, moved = naive_moved(entry, to);
 	uint64_t billed = naive->billed, contested = naive->contested;
+	struct naive_recalled recalled = naive->recalled[left.port][left.pad];
 
 	bool is_paid = naive_bill_window(naive, &left, to);
 	if (is_paid)
@@ -306,6 +307,7 @@ static enum refusal pay_delay(struct naive *naive, struct naive_entry *entry,
 	if (price > in_currency(bid, &entry->terms.rate).price) {
 		naive->billed = billed;
 		naive->contested = contested;
+		naive->recalled[left.port][left.pad] = recalled;
 		naive->verdict.has_price = false;
 		return REFUSAL_PRICE;
 	}

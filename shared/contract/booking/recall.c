@@ -4,6 +4,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/prices/fees.h"
+#include "contract/prices/recalled.h"
 #include "contract/rule_changes.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
@@ -20,6 +21,7 @@ void recall_landing(
 	struct state *state, uint32_t index, const struct cause *cause)
 {
 	fees_contradict_stay(state, index, cause);
+	recalled_open(state, index, cause);
 
 	struct reservation *self = reservation_begin_edit(state, index);
 	enum reservation_state from = self->state;

@@ -3,7 +3,8 @@
  * For shared/contract only. A sensor cannot tell a passer-by from an aircraft.
  * So a landing that no device has identified is recorded, but its operator can
  * recall it: a request, a go-around or an emergency says that the aircraft is
- * still in the air.
+ * still in the air. The object on the pad may be the aircraft all the same, so
+ * the pad keeps a bill (prices/recalled.h).
  *
  * If the pad is vacated, such a landing keeps its window for RECALL_MS. It is
  * then CONTINGENT, and its `until` is the time of that report.

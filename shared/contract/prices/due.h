@@ -15,6 +15,9 @@
 
 enum {
 	OVERSTAY_MS_MAX = 4 * 60 * 60 * 1000, /* is paid for at most */
+	/* The time between two measurements counts as measured up to this
+	 * length. */
+	MEASURED_GAP_MS = 60 * 1000,
 };
 
 /* The first three are the values of record_terms.kind. */
@@ -24,6 +27,7 @@ enum due_kind {
 	DUE_ALTERNATE, /* the same at the port of the alternate */
 	DUE_EXTENSION, /* all time that was added to one of these */
 	DUE_OVERSTAY,
+	DUE_RECALLED, /* the time on the pad after a recall (recalled.h) */
 };
 
 enum due_reason {

@@ -15,6 +15,7 @@
 
 #include "contract/prices/lines.h"
 #include "contract/prices/rate.h"
+#include "contract/prices/recalled.h"
 #include "contract/prices/terms.h"
 #include "contract/readiness/outage.h"
 #include "contract/rule_changes.h"
@@ -25,8 +26,6 @@
 #include "contract/state/undo.h"
 #include "gen/table.h"
 
-/* The time between two measurements counts as measured up to this length. */
-enum { MEASURED_GAP_MS = 60 * 1000 };
 /* A port's outage concerns the windows that begin within this time. */
 enum { OUTAGE_AHEAD_MS = 60 * 60 * 1000 };
 
@@ -477,6 +476,11 @@ static struct dispute dispute_of_unused(const struct state *state,
 		found.reason = DUE_NO_TAKE_OFF;
 	if (found.reason != DUE_OPEN)
 		return found;
+
+	/* The object on the pad is a passer-by that has kept the aircraft away,
+	 * or it is the aircraft. */
+	if (recalled_is_unidentified(state, self))
+		return (struct dispute){DUE_UNCONFIRMED, pad->standing.time};
 
 	if (is_closed(state, self) ||
 		(pad_is_stopped(pad) &&

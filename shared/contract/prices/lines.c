@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "contract/prices/rate.h"
+#include "contract/prices/recalled.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
@@ -79,6 +80,10 @@ void terms_list_as(struct state *state, uint32_t index,
 	if (terms->rate_count == 0)
 		return;
 
+	if (reason != DUE_OPEN && terms->due + terms->added > 0)
+		recalled_note_paid(state, reservation_at(state, index), window,
+			(time_ms)terms->until);
+
 	struct due line = first_line(state, index, terms, window, to, cause);
 	line.reason = reason;
 	line.waiver = settlement.waiver;
@@ -122,6 +127,39 @@ void terms_list_overstay(struct state *state, uint32_t index,
 		rate_cost(state, index, window.port, rate,
 			terms->carried + terms->until - (uint64_t)window.start,
 			length));
+	add_line(state, cause->transitions, &line);
+}
+
+void terms_list_recalled(struct state *state, const struct window *where,
+	const struct pad_recalled *bill, enum due_reason reason,
+	const struct cause *cause)
+{
+	const struct port *port = &state->ports[where->port];
+	time_ms until = earlier_of(bill->until, state->time);
+	uint64_t amount = rate_for_time(bill->hourly, (uint64_t)bill->length);
+	struct due line = {
+		.reservation = bill->reservation,
+		.height = bill->height,
+		.window = bill->window,
+		.kind = DUE_RECALLED,
+		.reason = reason,
+		.start = bill->start,
+		.end = bill->end,
+		.from = until - bill->length,
+		.until = until,
+		.amount = amount,
+		.limit = amount,
+		.party = bill->party,
+		.operator_key = state_party_at(state, bill->party)->key,
+		.state = RESERVATION_CONTINGENT,
+		.cause = cause->kind,
+		.tx_index = cause->tx_index,
+	};
+
+	copy_text(line.port, name_view(&port->name));
+	copy_text(line.pad, name_view(&port->pads[where->pad].name));
+	copy_text(line.aircraft, name_view(&bill->aircraft));
+	copy_text(line.currency, name_view(&bill->currency));
 	add_line(state, cause->transitions, &line);
 }
 

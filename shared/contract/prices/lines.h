@@ -29,6 +29,10 @@ void terms_list_overstay(struct state *state, uint32_t index,
 	const struct record_terms *terms, struct period time,
 	enum due_reason reason, enum reservation_state to,
 	const struct cause *cause);
+/* Add the line of a pad's bill (recalled.h). */
+void terms_list_recalled(struct state *state, const struct window *where,
+	const struct pad_recalled *bill, enum due_reason reason,
+	const struct cause *cause);
 /* Make a window free. Its lines still show how long it has blocked the pad. */
 enum due_reason terms_waive(const struct state *state, uint32_t index,
 	struct record_terms *terms, time_ms now, enum due_reason reason);

@@ -150,6 +150,12 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 		t->recallable += t->naive.list[i].unidentified &&
 				 !naive_is_on_pad(&t->naive.list[i]);
 	}
+	for (size_t i = 0; i < t->fixture.transitions->due_count; i++) {
+		const struct due *line = &t->fixture.transitions->dues[i];
+
+		t->recalled_bills +=
+			line->kind == DUE_RECALLED && line->amount > 0;
+	}
 	t->shared_stops += t->naive.pads[1][0].stops_count == 8;
 }
 
@@ -709,6 +715,27 @@ TEST(locked_pads)
 	printf("%zu operations, %zu locked, %zu beyond a share; blocks with a "
 	       "cleared emergency %zu, with a vacated landing %zu\n",
 		ops, counts[0], shares, cleared, recallable);
+}
+
+TEST(recalls)
+{
+	uint64_t seed = test_seed("recalls");
+	size_t ops = 0, bills = 0;
+
+	if (test_protocol() < 4)
+		skip();
+	while (ops < ops_wanted(OPS / 8) || bills < 5) {
+		struct test_run *t =
+			test_run_new(seed++, test_protocol(), write_recall_tx);
+
+		while (t->ops < 1000)
+			one_block(t);
+		ops += t->ops;
+		bills += t->recalled_bills;
+		test_run_free(t);
+		assert_true(bills >= 5 || ops < 2 * OPS);
+	}
+	printf("%zu operations, %zu bills of recalled landings\n", ops, bills);
 }
 
 TEST(positions)

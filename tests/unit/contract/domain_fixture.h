@@ -35,8 +35,8 @@ struct test_run {
 	size_t upgrade_step;      /* the same from one upgrade to the next */
 	uint64_t grounded_height; /* the last block of put_grounding */
 	size_t ops, own_ops, reverted, epochs, disputed, overlaps, shared_stops,
-		cleared_emergencies, recallable, codes[REFUSAL_LAST + 1],
-		kinds[OP_LAST + 1];
+		cleared_emergencies, recallable, recalled_bills,
+		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
 };
 
 static uint64_t draw(struct test_run *t, uint64_t bound)

@@ -394,6 +394,54 @@ static enum who write_locked_pad_tx(struct test_run *t)
 	return add_op_on(t, &at, next_op(t->fixture.memory.state, &at.id));
 }
 
+/* On such a day with prices, recall landings that only a sensor has seen, and
+ * measure what remains on their pads. */
+static enum who write_recall_tx(struct test_run *t)
+{
+	static const uint8_t recalls[] = {
+		OP_REQUEST_CLEARANCE, OP_GO_AROUND, OP_DECLARE_EMERGENCY};
+	static const uint8_t afterwards[] = {OP_END_FLIGHT, OP_GO_AROUND,
+		OP_EXTEND, OP_REQUEST_CLEARANCE, OP_PLACED, OP_DEPARTED};
+	struct naive_entry at = some_entry(t);
+
+	/* Prefer a pad with a bill, or its object would soon be reported gone.
+	 */
+	for (int i = 0; i < 8 && !t->naive.recalled[at.port][at.pad].is_open;
+		i++)
+		at = some_entry(t);
+
+	const struct record_port *port = &t->genesis->ports[at.port];
+	const struct naive_lock *lock = &t->naive.locks[at.port][at.pad];
+	struct op_stayed stayed = {port->name, port->pads[at.pad].name,
+		.time = (uint64_t)t->now - draw(t, 5000)};
+	struct op_landed object = {.port = stayed.port,
+		.pad = stayed.pad,
+		.lock = lock->number,
+		.sequence = t->naive.pads[at.port][at.pad].reports + 1,
+		.time = (uint64_t)t->now};
+
+	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
+	if (draw(t, 20) == 0)
+		return write_tariff(t);
+	if (draw(t, 30) == 0)
+		return write_locked_pad_tx(t);
+	if (at.unidentified)
+		return add_op_on(t, &at, recalls[draw(t, sizeof(recalls))]);
+
+	if (at.state == RESERVATION_CLEARED &&
+		at.movement == MOVEMENT_ARRIVAL) {
+		ADD_OP(&t->builder, op_landed, &object);
+		return some_signer(t, OP_LANDED, &at);
+	}
+	if (!t->naive.recalled[at.port][at.pad].is_open)
+		return write_locked_pad_tx(t);
+	if (draw(t, 4) == 0)
+		return add_op_on(
+			t, &at, afterwards[draw(t, sizeof(afterwards))]);
+	ADD_OP(&t->builder, op_stayed, &stayed);
+	return some_signer(t, OP_STAYED, &at);
+}
+
 /* On such a day, move pads and ports around one spot. */
 static enum who write_position_tx(struct test_run *t)
 {

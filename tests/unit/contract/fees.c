@@ -904,7 +904,8 @@ TEST(a_vacated_landing_is_billed_as_if_it_had_ended_then)
 {
 	uint64_t bills[2];
 
-	only_in_version(3);
+	if (test_protocol() < 3)
+		skip();
 	GRANT(set_notice(WEST_TOWER, "west", 0));
 	for (int is_identified = 0; is_identified < 2; is_identified++) {
 		struct booked made = book_landing(30);
@@ -925,19 +926,22 @@ TEST(a_vacated_landing_is_billed_as_if_it_had_ended_then)
 
 TEST(an_emergency_for_another_pad_only_disputes_an_overstay)
 {
-	only_in_version(3);
+	if (test_protocol() < 3)
+		skip();
 	struct booked made = book_landing(10);
 
 	land(&made);
 	measure_until(&made.id, made.start + 15 * MINUTE);
 	GRANT(emergency(ALICE, &made.id, "north", "a"));
+	GRANT(vacated(WEST_TOWER, "west", "b"));
 	assert_int_equal(bill(&made.id), 5000 + 100 * 10);
 	assert_int_equal(disputed(&made.id), 100 * 5);
 }
 
 TEST(a_recall_only_disputes_an_overstay)
 {
-	only_in_version(3);
+	if (test_protocol() < 3)
+		skip();
 	for (int way = 0; way < 4; way++) {
 		struct booked made = book_landing(10);
 
@@ -950,9 +954,13 @@ TEST(a_recall_only_disputes_an_overstay)
 				? request_clearance(ALICE, &made.id, 1)
 				: go_around(ALICE, &made.id, NULL, NULL, 0, 0));
 		GRANT(end_flight(ALICE, &made.id));
-		assert_int_equal(disputed(&made.id), 100 * 5);
-
 		GRANT(vacated(WEST_TOWER, "west", "b"));
+
+		/* From version 4 on, an occupied pad disputes every line. */
+		if (way < 2 && test_protocol() >= 4)
+			assert_int_equal(bill(&made.id), 0);
+		else
+			assert_int_equal(disputed(&made.id), 100 * 5);
 		unlock(WEST_TOWER, "west", "b");
 	}
 }
@@ -960,7 +968,8 @@ TEST(a_recall_only_disputes_an_overstay)
 /* The aircraft is put on the pad after the request, which is then too old. */
 TEST(an_empty_pad_answers_a_request_before_its_window)
 {
-	only_in_version(3);
+	if (test_protocol() < 3)
+		skip();
 	for (int is_empty = 0; is_empty < 2; is_empty++) {
 		struct booked up = book_take_off(f->now + HOUR, 5);
 

@@ -249,6 +249,19 @@ static void measures(void)
 	}
 }
 
+static void measures_object(void)
+{
+	event.id = NULL;
+	aircraft = "";
+	measures();
+	aircraft = "X1";
+}
+
+static void ends_flight(void)
+{
+	GRANT(end_flight(ALICE, event.id));
+}
+
 /* A go-around signs no price of its own, as in the wallet. */
 static void goes_around(void)
 {
@@ -337,6 +350,8 @@ static const struct {
 	{"with a higher tier", displaces},
 	{"orders a go-around", goes_around},
 	{"measures the aircraft until ", measures},
+	{"measures the pad as occupied until ", measures_object},
+	{"alice ends the flight", ends_flight},
 	{"reports a landing", reports_landing},
 	{"reports an unidentified landing", reports_object},
 	{"reports the pad empty", reports_empty},
@@ -393,6 +408,8 @@ static void check_settled_lines(void)
 	for (size_t i = 0; i < part->charges_count; i++) {
 		uint8_t bytes[CHARGE_BYTES_MAX];
 
+		/* This evaluator lacks no block. */
+		assert_int_not_equal(part->charges[i].state, RESERVATION_NONE);
 		if (part->charges[i].reason != DUE_OPEN)
 			now[count++] = hash_bytes(view_of(
 				bytes, charge_encode(bytes, sizeof(bytes),

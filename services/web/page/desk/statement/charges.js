@@ -98,6 +98,7 @@ const KINDS = {
   alternate: N_("Slot at the alternate."),
   extension: N_("Time added to the slot."),
   overstay: N_("Time on the pad after the slot."),
+  recalled: N_("Time for which the pad was occupied after a recalled landing."),
 };
 
 const REASONS = {
