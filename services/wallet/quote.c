@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
+#include "plan/plan.h"
 
 enum {
 	MINUTE_MS = 60 * 1000,
@@ -84,6 +85,10 @@ static struct quotes read_limits(const struct wallet *wallet, bool is_in_air)
 	/* Without a limit or a person to ask, the limit is zero. A dry run
 	 * signs nothing, and is how a script learns a price. */
 	self.has_max_price |= !wallet->is_dry_run && !quotes_would_ask(wallet);
+
+	/* Zero is the same amount in every currency. */
+	if (self.currency[0] == '\0' && self.max_price + self.max_hourly == 0)
+		strcpy(self.currency, PLAN_ANY_CURRENCY);
 	return self;
 }
 
@@ -123,26 +128,26 @@ static uint64_t hourly_limit(
 		       : UINT64_MAX;
 }
 
-/* True if a quote has an amount in another currency than this one. */
+/* True if a quote has an amount to which a limit in `unit` does not apply. */
 static bool has_other_currency(
 	const struct perch_outcome *quote, const char *unit)
 {
 	return (quote->price + quote->hourly > 0 &&
-		       strcmp(quote->currency, unit) != 0) ||
+		       !plan_limit_applies(unit, quote->currency)) ||
 	       (quote->alternate_price + quote->alternate_hourly > 0 &&
-		       strcmp(quote->alternate_currency, unit) != 0);
+		       !plan_limit_applies(unit, quote->alternate_currency));
 }
 
 const char *quotes_check_terms(const struct wallet *wallet,
 	const struct quotes *self, const struct perch_outcome *quote,
 	uint64_t sum)
 {
-	if (self->currency[0] != '\0' &&
-		has_other_currency(quote, self->currency))
+	if (has_other_currency(quote, self->currency))
 		return wallet_localize(wallet,
-			"the price is in another currency than your limit; "
-			"give the limit in the port's currency, or without a "
-			"currency if the two ports use different currencies");
+			"the price is in another currency than your limit, "
+			"which is in yen unless it names one; give the limit "
+			"in the port's currency, like 500EUR, or like 500any "
+			"if the ports use different currencies");
 	if (self->has_max_price && sum > self->max_price &&
 		wallet_text(wallet, "max-price") == NULL)
 		return wallet_localize(wallet,
@@ -175,36 +180,19 @@ static const char *check_limits(const struct wallet *wallet,
 	return quotes_check_terms(wallet, self, quote, sum);
 }
 
-/* True if a quote has an amount in another currency than the user has seen. */
-static bool changes_currency(
-	const struct perch_outcome *quote, const struct shown *seen)
-{
-	struct shown next = shown_of(quote);
-
-	for (size_t i = 0; i < (seen->has_alternate ? 2 : 1); i++) {
-		const struct shown_amount *is = &next.amounts[i];
-		const struct shown_amount *was = &seen->amounts[i];
-
-		if (is->price + is->hourly > 0 &&
-			was->price + was->hourly > 0 &&
-			strncmp(is->currency, was->currency, CURRENCY_SIZE) !=
-				0)
-			return true;
-	}
-	return false;
-}
-
 static bool is_worse(
 	const struct perch_outcome *quote, const struct perch_outcome *agreed)
 {
-	struct shown seen = shown_of(agreed);
-
 	return quote->price > agreed->price || quote->hourly > agreed->hourly ||
 	       quote->alternate_price > agreed->alternate_price ||
 	       quote->alternate_hourly > agreed->alternate_hourly ||
 	       quote->notice > agreed->notice ||
 	       quote->forfeit > agreed->forfeit ||
-	       changes_currency(quote, &seen);
+	       (quote->price + quote->hourly > 0 &&
+		       strcmp(quote->currency, agreed->currency) != 0) ||
+	       (quote->alternate_price + quote->alternate_hourly > 0 &&
+		       strcmp(quote->alternate_currency,
+			       agreed->alternate_currency) != 0);
 }
 
 /* ---- agreeing ---- */
@@ -242,18 +230,6 @@ bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self)
 	       (strcasecmp(line, "y\n") == 0 || strcasecmp(line, "yes\n") == 0);
 }
 
-/* A limit without a currency is in the currency that an earlier command has
- * shown. True if the quote has another one. */
-static bool leaves_shown_currency(const struct wallet *wallet,
-	const struct quotes *self, const struct perch_outcome *quote)
-{
-	struct shown seen;
-
-	return !wallet->is_dry_run && self->has_max_price &&
-	       self->currency[0] == '\0' && shown_find(wallet, quote, &seen) &&
-	       changes_currency(quote, &seen);
-}
-
 /* Agree to the quote of an operation, or return why not. */
 static const char *agree(const struct wallet *wallet, struct quotes *self,
 	size_t index, const struct perch_outcome *quote)
@@ -271,11 +247,6 @@ static const char *agree(const struct wallet *wallet, struct quotes *self,
 	const char *why = check_limits(wallet, self, index, quote);
 	if (why != NULL)
 		return why;
-	if (leaves_shown_currency(wallet, self, quote))
-		return wallet_localize(wallet,
-			"the currency has changed since `inquire` or --dry-run "
-			"has shown the price, so nothing has changed; if you "
-			"agree, give --max-price with the new currency");
 
 	if (!is_known && (!wallet->json || quotes_must_ask(wallet, self)))
 		quote_print(wallet, stderr, quote);
@@ -307,36 +278,6 @@ static struct perch_outcome signed_part(
 		quote.hourly = quote.alternate_price = quote.alternate_hourly =
 			0;
 	return quote;
-}
-
-static bool has_alternate(const struct perch_tx *tx, size_t index)
-{
-	struct op_reserve op;
-
-	return tx->ops[index].kind != PERCH_OP_RESERVE ||
-	       (op_reserve_decode(&op,
-			view_of(tx->ops[index].body, tx->ops[index].size)) ==
-			       ERR_OK &&
-		       op.alternate_port.size > 0);
-}
-
-/* Keep the prices that a dry run has shown, also if they are 0. No port can
- * raise that of an extension. */
-static void keep_dry_run(const struct wallet *wallet,
-	const struct quotes *quotes, const struct perch_tx *tx,
-	const struct perch_tx_status *tx_status)
-{
-	for (size_t i = 0;
-		i < tx_status->op_count && i < tx->op_count && i < QUOTES_MAX;
-		i++) {
-		const struct perch_outcome *quote =
-			quotes->agreed[i].has_quote ? &quotes->agreed[i]
-						    : &tx_status->ops[i];
-
-		if (tx_status->ops[i].code == 0 &&
-			tx->ops[i].kind != PERCH_OP_EXTEND)
-			shown_keep(wallet, quote, has_alternate(tx, i));
-	}
 }
 
 /* False: no answer. `out` is zero if the operation has no quote. */
@@ -518,9 +459,6 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 		result = wallet_send(wallet, tx, request);
 	} while (sign_quote(wallet, quotes, tx, &result));
 
-	if (wallet->is_dry_run && result.tx_status != NULL &&
-		!quotes->was_refused)
-		keep_dry_run(wallet, quotes, tx, result.tx_status);
 	return result;
 }
 
@@ -546,6 +484,7 @@ void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx)
 		.hourly = quotes->has_max_hourly ? quotes->max_hourly
 						 : quotes->max_price};
 
-	memcpy(limits.currency, quotes->currency, sizeof(limits.currency));
+	if (strcmp(quotes->currency, PLAN_ANY_CURRENCY) != 0)
+		strcpy(limits.currency, quotes->currency);
 	CHECK(perch_tx_agree(tx, 0, &limits) == PERCH_OK);
 }

@@ -13,7 +13,8 @@
 /* The settings of each command that books or changes. */
 #define SETTINGS_PRICE                                                         \
 	{"max-price", "AMOUNT",                                                \
-		"pay at most this, like 500 or 500JPY (default: ask on a "     \
+		"pay at most this, like 500JPY; 500 is in yen, too (default: " \
+		"ask on a "                                                    \
 		"terminal, else pay nothing)"},                                \
 	{                                                                      \
 		"max-hourly", "AMOUNT",                                        \
@@ -32,7 +33,7 @@ struct quotes {
 	bool has_max_price, has_max_hourly;
 	uint64_t max_price, max_hourly;
 	uint64_t spent; /* earlier transactions have used this of max_price */
-	char currency[CURRENCY_SIZE]; /* or any */
+	char currency[CURRENCY_SIZE]; /* see plan_limit_applies */
 	bool was_refused; /* a price has stopped the command: do not try again
 			   */
 	bool is_in_air;   /* the aircraft cannot wait for a silent evaluator */
@@ -77,27 +78,6 @@ bool quote_request(struct wallet *wallet, const struct perch_tx *tx,
 /* The same, but also false if the operation has no quote. */
 bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out);
-
-/* ---- shown.c ---- */
-
-/* A quote that the user has seen. */
-struct shown {
-	int64_t time, start, length, notice;
-	struct shown_amount {
-		uint64_t price, hourly;
-		char currency[CURRENCY_SIZE];
-	} amounts[2]; /* at its port, and at the alternate */
-	char port[PERCH_NAME_MAX + 1], pad[PERCH_NAME_MAX + 1];
-	uint8_t has_alternate; /* the question has named one */
-};
-
-struct shown shown_of(const struct perch_outcome *quote);
-/* Keep a quote for a later command, or print why that has failed. */
-void shown_keep(const struct wallet *wallet, const struct perch_outcome *quote,
-	bool has_alternate);
-/* Find the last quote that was kept for the window of this one. */
-bool shown_find(const struct wallet *wallet, const struct perch_outcome *quote,
-	struct shown *out);
 
 /* ---- print/quote.c ---- */
 

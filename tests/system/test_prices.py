@@ -207,23 +207,19 @@ def test_a_terminal_that_hangs_up_agrees_to_nothing(cluster):
     assert "not agreed" in json.loads(done.stdout)["text"], done
 
 
-def test_a_shown_price_sets_the_currency_but_no_limit(cluster):
+def test_a_limit_without_a_currency_is_in_yen(cluster):
     """The port changes its currency between two commands of a script."""
-    later = "--port", "haneda", "--from", "+200h"
-    for window, ask in (
-        (slot(10), ("inquire",)),
-        (slot(12), ("reserve", "--dry-run")),
-        (later, ("reserve", "--dry-run")),
-    ):
-        set_price(cluster, "haneda", 300)
-        cluster.wallet("alice", *ask, *window)
-        assert "no price limit" in cluster.wallet("alice", "reserve", *window, code=1)["text"]
+    reserve = "alice", "reserve", *slot(10)
+    set_price(cluster, "haneda", 300)
+    cluster.wallet(*reserve, "--dry-run")
+    assert "no price limit" in cluster.wallet(*reserve, code=1)["text"]
 
-        set_price(cluster, "haneda", 300, "EUR")
+    set_price(cluster, "haneda", 300, "EUR")
+    for window in slot(10), slot(12):
         row = cluster.wallet("alice", "reserve", *window, "--max-price", 300, code=1)
-        assert row["code"] == "price" and "has shown" in row["text"], row
+        assert row["code"] == "price" and "in yen" in row["text"], row
 
-    cluster.wallet("alice", "reserve", *slot(10), "--max-price", "300EUR")
+    cluster.wallet(*reserve, "--max-price", "300EUR")
 
 
 def test_a_limit_in_the_settings_file(cluster):
@@ -321,7 +317,8 @@ def test_a_limit_holds_for_the_whole_flight(cluster):
 
     set_price(cluster, "haneda", 3, "EUR")
     assert "different currencies" in text(cluster, *pair, "--max-price", "2000JPY", code=1), "fix"
-    row = cluster.wallet(*pair, *CAP)
+    assert cluster.wallet(*pair, *CAP, code=1)["code"] == "price"
+    row = cluster.wallet(*pair, "--max-price", "2000any")
     assert [(each["price"], each["currency"]) for each in row["signed"]] == [
         (3, "EUR"),
         (1000, "JPY"),

@@ -14,8 +14,9 @@ static const struct setting own[] = {
 		"mistake)"},
 	SETTINGS_STOPS,
 	{"max-price", "AMOUNT",
-		"pay at most this for all new flights together, like 5000 or "
-		"5000JPY (default: ask on a terminal, else pay nothing)"},
+		"pay at most this for all new flights together, like 5000JPY; "
+		"5000 is in yen, too (default: ask on a terminal, else pay "
+		"nothing)"},
 	{"max-hourly", "AMOUNT",
 		"pay at most this for an hour of overstay (default: the rate "
 		"of --max-price)"},

@@ -416,7 +416,6 @@ static void print_quotes(struct wallet *wallet, struct json *json,
 			continue;
 		}
 
-		shown_keep(wallet, &quote, false);
 		if (quote.price + quote.hourly > 0) {
 			describe_quote(json, NULL, &quote);
 			if (!wallet->json)

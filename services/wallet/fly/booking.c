@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "plan/plan.h"
 #include "wallet/policy.h"
 
 enum { REMIND_MS = 20000 };
@@ -137,7 +138,8 @@ static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 	quotes->context = fly;
 }
 
-/* Without --max-price, the agreed prices become the limits. */
+/* Without --max-price, the agreed prices in the first currency become the
+ * limits. */
 static void keep_prices(struct fly *fly, const struct perch_tx_status *status)
 {
 	struct quotes *limits = &fly->limits;
@@ -149,6 +151,11 @@ static void keep_prices(struct fly *fly, const struct perch_tx_status *status)
 			policy_print_price(fly->wallet, &status->ops[i]);
 		if (fly->quotes.has_max_price || !quote->has_quote)
 			continue;
+		if (limits->max_price + limits->max_hourly == 0)
+			strcpy(limits->currency, quote->currency);
+		if (!plan_limit_applies(limits->currency, quote->currency))
+			continue;
+
 		limits->max_price += quote->price;
 		if (!fly->quotes.has_max_hourly &&
 			quote->hourly > limits->max_hourly) {

@@ -16,7 +16,8 @@
 			"never move a booked stop to another pad"},            \
 		SETTING_CARRIED_AWAY, SETTING_ALLOW_GAPS, SETTING_DRY_RUN,     \
 		{"max-price", "AMOUNT",                                        \
-			"pay at most this much more, like 500 or 500JPY "      \
+			"pay at most this much more, like 500JPY; 500 is in "  \
+			"yen, too "                                            \
 			"(default: ask on a terminal, else pay no more)"},     \
 	{                                                                      \
 		"max-hourly", "AMOUNT",                                        \

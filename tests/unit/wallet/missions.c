@@ -707,6 +707,43 @@ TEST(a_script_without_a_limit_books_no_price)
 	expect_states("");
 }
 
+static void kansai_charges_in_dollars(const char *formula)
+{
+	struct op_set_price op = {.port = view_text("kansai"),
+		.name = view_text("base"),
+		.formula = view_text(formula),
+		.currency = view_text("USD")};
+
+	ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_set_price, &op);
+	GRANTED(submit_op());
+}
+
+TEST(a_limit_without_a_currency_signs_no_dollars)
+{
+	kansai_charges_in_dollars("500");
+	prepare_mission(HANEDA_A, KANSAI_A);
+	start_wallet("--max-price=600");
+	ends("not_reserved");
+	expect_states("");
+
+	start_wallet("--max-price=600USD");
+	reads("landing slot kansai/A");
+}
+
+TEST(a_price_that_the_crew_has_accepted_is_no_limit_in_another_currency)
+{
+	port_charges("kansai", "500", 0);
+	world.keyboard = "y\n";
+	prepare_mission(HANEDA_A, KANSAI_A);
+	start_wallet("--depart=+20m");
+	reads("landing slot kansai/A");
+
+	kansai_charges_in_dollars("500");
+	upload(KANSAI_B);
+	craft_arm(&craft);
+	reads("not booked, price");
+}
+
 TEST(a_script_without_a_limit_returns_to_a_pad_with_a_price)
 {
 	prepare_mission(HANEDA_A, KANSAI_A);
