@@ -29,7 +29,7 @@ void naive_recalled_open(struct naive *naive, const struct naive_entry *entry)
 	if (entry->until != INT64_C(4102444800000))
 		bill->hourly =
 			naive_lower(terms->rate.hourly, terms->rate.hourly_max);
-	strcpy(bill->aircraft, entry->aircraft);
+	memcpy(bill->aircraft, entry->aircraft, sizeof(bill->aircraft));
 }
 
 bool naive_recalled_is_doubt(

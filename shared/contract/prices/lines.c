@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "contract/prices/rate.h"
-#include "contract/prices/recalled.h"
 #include "contract/state/party.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 
 /* ---- lines of a statement ---- */
@@ -61,6 +61,20 @@ static struct due first_line(const struct state *state, uint32_t index,
 	return line;
 }
 
+/* A settled window has paid for its pad up to `until`, so the bill of a
+ * recalled landing of the same aircraft must not count that time. */
+static void spare_recalled(struct state *state, const struct reservation *self,
+	const struct window *window, time_ms until)
+{
+	const struct pad_recalled *bill = standing_bill(state, window);
+
+	if (bill != NULL && bill->party == self->party &&
+		view_equal(reservation_aircraft(state, self),
+			name_view(&bill->aircraft)) &&
+		window->start <= state->time && bill->until < until)
+		standing_edit_bill(state, window, true)->until = until;
+}
+
 void terms_list(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct window *window,
 	enum due_reason reason, enum reservation_state to,
@@ -81,7 +95,7 @@ void terms_list_as(struct state *state, uint32_t index,
 		return;
 
 	if (reason != DUE_OPEN && terms->due + terms->added > 0)
-		recalled_note_paid(state, reservation_at(state, index), window,
+		spare_recalled(state, reservation_at(state, index), window,
 			(time_ms)terms->until);
 
 	struct due line = first_line(state, index, terms, window, to, cause);

@@ -7,7 +7,6 @@
 #include "contract/rule_changes.h"
 #include "contract/state/name.h"
 #include "contract/state/pad.h"
-#include "contract/state/restriction.h"
 #include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 
@@ -20,35 +19,6 @@ static const struct pad *pad_at(
 	const struct state *state, const struct window *where)
 {
 	return &state->ports[where->port].pads[where->pad];
-}
-
-/* Return the pad's bill, or NULL. */
-static const struct pad_recalled *bill_at(
-	const struct state *state, const struct window *where)
-{
-	const struct port *port = &state->ports[where->port];
-
-	return pad_at(state, where)->standing.is_recalled
-		       ? &port->restrictions[where->pad].recalled
-		       : NULL;
-}
-
-/* Give the pad a bill, or none, and return that for changes. */
-static struct pad_recalled *edit_bill(
-	struct state *state, const struct window *where, bool is_open)
-{
-	restrictions_edit(state, where->port, where->pad)
-		->standing.is_recalled = is_open;
-	return &state->ports[where->port].restrictions[where->pad].recalled;
-}
-
-/* True if the reservation is for the bill's operator and aircraft. */
-static bool is_of_bill(const struct state *state,
-	const struct pad_recalled *bill, const struct reservation *self)
-{
-	return self->party == bill->party &&
-	       view_equal(reservation_aircraft(state, self),
-		       name_view(&bill->aircraft));
 }
 
 void recalled_open(
@@ -66,7 +36,7 @@ void recalled_open(
 		return;
 
 	recalled_settle(state, &where, cause);
-	struct pad_recalled *bill = edit_bill(state, &where, true);
+	struct pad_recalled *bill = standing_edit_bill(state, &where, true);
 	bool is_parked = self->until == CLOSED_FOR_EVER;
 	*bill = (struct pad_recalled){
 		.reservation = self->id,
@@ -89,7 +59,7 @@ bool recalled_is_unidentified(
 	const struct state *state, const struct reservation *self)
 {
 	const struct window where = window_of(self);
-	const struct pad_recalled *bill = bill_at(state, &where);
+	const struct pad_recalled *bill = standing_bill(state, &where);
 
 	return bill != NULL && id_equal(&bill->reservation, &self->id) &&
 	       bill->height == self->height &&
@@ -123,7 +93,7 @@ static time_ms booked_until(const struct state *state,
 void recalled_measure(struct state *state, const struct window *where,
 	time_ms time, const struct cause *cause)
 {
-	const struct pad_recalled *known = bill_at(state, where);
+	const struct pad_recalled *known = standing_bill(state, where);
 	const struct pad *pad = pad_at(state, where);
 
 	time = earlier_of(time, state->time);
@@ -136,7 +106,7 @@ void recalled_measure(struct state *state, const struct window *where,
 		!standing_could_be(pad, name_view(&known->aircraft)))
 		return;
 
-	struct pad_recalled *bill = edit_bill(state, where, true);
+	struct pad_recalled *bill = standing_edit_bill(state, where, true);
 	time_ms from =
 		later_of(bill->until, booked_until(state, bill, where, time));
 	if (from < time && time - from <= MEASURED_GAP_MS)
@@ -147,20 +117,10 @@ void recalled_measure(struct state *state, const struct window *where,
 		recalled_settle(state, where, cause);
 }
 
-void recalled_note_paid(struct state *state, const struct reservation *self,
-	const struct window *window, time_ms until)
-{
-	const struct pad_recalled *bill = bill_at(state, window);
-
-	if (bill != NULL && is_of_bill(state, bill, self) &&
-		window->start <= state->time && bill->until < until)
-		edit_bill(state, window, true)->until = until;
-}
-
 void recalled_settle(struct state *state, const struct window *where,
 	const struct cause *cause)
 {
-	const struct pad_recalled *bill = bill_at(state, where);
+	const struct pad_recalled *bill = standing_bill(state, where);
 
 	if (bill == NULL)
 		return;
@@ -168,5 +128,5 @@ void recalled_settle(struct state *state, const struct window *where,
 	bool is_free = bill->length == 0 || bill->hourly == 0;
 	terms_list_recalled(state, where, bill,
 		is_free ? DUE_IN_TIME : DUE_UNCONFIRMED, cause);
-	edit_bill(state, where, false);
+	standing_edit_bill(state, where, false);
 }

@@ -25,10 +25,6 @@ bool recalled_is_unidentified(
 /* The port has measured the pad as occupied at `time`. */
 void recalled_measure(struct state *state, const struct window *where,
 	time_ms time, const struct cause *cause);
-/* A window of this reservation is settled, and has paid for its pad until
- * `until`. */
-void recalled_note_paid(struct state *state, const struct reservation *self,
-	const struct window *window, time_ms until);
 /* List the bill's last line, and remove the bill. */
 void recalled_settle(struct state *state, const struct window *where,
 	const struct cause *cause);
