@@ -425,6 +425,7 @@ paths:
         Nothing changes until you sign the transactions. The answer has no proof, and is no promise.
         The body has up to 512 KiB; its type can also be `application/octet-stream`. An unknown field is an error.
         A request that takes too much work gets 413 with the error `too_large`: split it.
+        In a closed network, the token must be one of that operator, of the authority or of an observer.
       parameters:
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the notes}
       requestBody:

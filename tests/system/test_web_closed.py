@@ -12,6 +12,7 @@ import os
 import re
 import signal
 import time
+import urllib.error
 import urllib.request
 
 import msgpack
@@ -208,7 +209,7 @@ def lists_are_for_the_parties_concerned(site, phone):
     cluster, alice = site.cluster, site.cluster.public_key("alice")
     booking = {**slot(), "port": "naha", "aircraft": "PRIVATE1"}
     price = {"price_max": 1000, "hourly_max": 1000, "currency": "JPY", "notice_max": 10**9}
-    submit(site.alice, [("op_reserve", {**booking, **price})])
+    made = submit(site.alice, [("op_reserve", {**booking, **price})])[0]
     month = time.strftime("%Y-%m", time.gmtime(booking["start"] // 1000))
     own, port = {"alice", "phone"}, {"naha"}
     statement, log = f"statement --csv --month {month}", "history --csv"
@@ -221,6 +222,8 @@ def lists_are_for_the_parties_concerned(site, phone):
         (own, f"history --wallet {alice}", f"calendar.ics?operator={alice}"),
         (own, f"history --wallet {phone}", f"flights?operator={phone}"),
     ]
+    selection = {"selected": [{"reservation": made.hex()}], "scope": "fleet"}
+    cancel_all = json.dumps({"wallet": alice, "action": "cancel", **selection}).encode()
 
     for name in "alice", "phone", "naha", "authority", "page", "bob", "haneda":
         token = site.token(name)
@@ -235,6 +238,13 @@ def lists_are_for_the_parties_concerned(site, phone):
             assert status == (403 if is_refused else 200), (name, path, body)
             assert ("PRIVATE1" in str(body)) == may_read, (name, path)
         assert "PRIVATE1" in str(site.get("reservations?port=naha", token)[1])
+
+        try:
+            plan = site.post("plan", cancel_all, token)
+        except urllib.error.HTTPError as error:
+            plan = error.code
+        may_plan = name in own | {"authority", "page"}
+        assert (made.hex() in str(plan), plan == 403) == (may_plan, not may_plan), (name, plan)
 
 
 def a_removal_cuts_at_once(site, phone):

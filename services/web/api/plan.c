@@ -243,6 +243,18 @@ static bool read_body(struct http_request *request, struct plan_body *out,
 	return false;
 }
 
+/* A plan lists the operator's flights and their prices, also from its flight
+ * log, which this server reads with its own key. */
+static bool may_plan_for(struct http_request *request, const struct key *wallet)
+{
+	struct viewer viewer = access_viewer(request);
+	uint32_t number;
+
+	return access_check_list(
+		request, state_party_number(viewer.state, wallet, &number) &&
+				 viewer_reads_party(&viewer, number));
+}
+
 static void serve_plan(struct http_request *request)
 {
 	static struct plan_body body;
@@ -258,7 +270,8 @@ static void serve_plan(struct http_request *request)
 
 	struct json *json = json_start();
 	if (!web_language(request, &is_japanese) || !put_as_of(request, json) ||
-		!read_body(request, &body, &party))
+		!read_body(request, &body, &party) ||
+		!may_plan_for(request, &party.key))
 		return;
 
 	struct plan_attempt self = {
