@@ -88,7 +88,8 @@ static struct quotes read_limits(const struct wallet *wallet, bool is_in_air)
 
 	/* Zero is the same amount in every currency. */
 	if (self.currency[0] == '\0' && self.max_price + self.max_hourly == 0)
-		strcpy(self.currency, PLAN_ANY_CURRENCY);
+		memcpy(self.currency, PLAN_ANY_CURRENCY,
+			sizeof(PLAN_ANY_CURRENCY));
 	return self;
 }
 
@@ -485,6 +486,7 @@ void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx)
 						 : quotes->max_price};
 
 	if (strcmp(quotes->currency, PLAN_ANY_CURRENCY) != 0)
-		strcpy(limits.currency, quotes->currency);
+		memcpy(limits.currency, quotes->currency,
+			sizeof(limits.currency));
 	CHECK(perch_tx_agree(tx, 0, &limits) == PERCH_OK);
 }
