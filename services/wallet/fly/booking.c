@@ -116,6 +116,24 @@ void fly_reset_limits(struct fly *fly)
 	fly->limits.has_max_price = true;
 }
 
+/* An aircraft in the air must land. So a landing that replaces another one may
+ * cost what the operator has signed for that, even above the limit. */
+static void raise_to_signed(
+	struct quotes *quotes, const struct pilot_signed *replaced)
+{
+	if (replaced->price + replaced->hourly == 0 ||
+		replaced->price + quotes->spent < quotes->max_price)
+		return;
+
+	if (!quotes->has_max_hourly || quotes->max_hourly < replaced->hourly ||
+		!plan_limit_applies(quotes->currency, replaced->currency))
+		quotes->max_hourly = replaced->hourly;
+	quotes->has_max_price = quotes->has_max_hourly = true;
+	quotes->max_price = replaced->price;
+	quotes->spent = 0;
+	memcpy(quotes->currency, replaced->currency, sizeof(quotes->currency));
+}
+
 static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 {
 	struct quotes *quotes = &fly->quotes;
@@ -126,12 +144,7 @@ static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 	else if (booking->is_unattended && quotes_would_ask(fly->wallet))
 		*quotes = fly->limits;
 
-	/* An aircraft in the air must land, so only a limit that the user has
-	 * stated can keep it from a booking. */
-	if (booking->is_in_air && !quotes_would_ask(fly->wallet) &&
-		wallet_text(fly->wallet, "max-price") == NULL)
-		quotes->max_price = UINT64_MAX / 128;
-
+	raise_to_signed(quotes, &booking->replaced);
 	quotes->is_in_air = booking->is_in_air;
 	quotes->may_wait = on_question;
 	quotes->will_send = on_send;
@@ -152,7 +165,8 @@ static void keep_prices(struct fly *fly, const struct perch_tx_status *status)
 		if (fly->quotes.has_max_price || !quote->has_quote)
 			continue;
 		if (limits->max_price + limits->max_hourly == 0)
-			strcpy(limits->currency, quote->currency);
+			memcpy(limits->currency, quote->currency,
+				sizeof(limits->currency));
 		if (!plan_limit_applies(limits->currency, quote->currency))
 			continue;
 

@@ -230,15 +230,48 @@ TEST(an_aircraft_without_a_booking_lands_and_then_books_its_next_flight)
 	expect_states("released released occupied");
 }
 
-TEST(an_aircraft_in_the_air_lands_without_a_price_limit)
+TEST(without_a_limit_an_aircraft_from_a_field_waits_for_the_desk)
 {
-	port_charges("kansai", "500", 0);
+	port_charges("kansai", "500000", 0);
 	prepare_mission(FIELD, KANSAI_A);
 	launch();
 	start_wallet("");
+	reads("not booked, price");
+	expect_states("");
+
+	desk_books(FIELD, 0, KANSAI_A, 10 * SECOND, 10 * MINUTE);
 	lands(KANSAI_A);
 	ends("arrived");
 	expect_states("occupied");
+}
+
+/* Let an aircraft from a field lose the landing that the desk has signed. */
+static void lose_signed_landing(const char *new_price)
+{
+	port_charges("kansai", "500 + 10 * length", 0);
+	desk_books(FIELD, 0, KANSAI_A, MINUTE, 2 * MINUTE);
+	prepare_mission(FIELD, KANSAI_A);
+	start_wallet("");
+	reads("landing slot kansai/A");
+	launch();
+	reads("will ask to land");
+
+	port_charges("kansai", new_price, 0);
+	GRANTED(cancel(ALICE, booking(0)));
+}
+
+TEST(without_a_limit_a_lost_landing_is_booked_at_its_signed_price)
+{
+	lose_signed_landing("500 + 10 * length");
+	lands(KANSAI_A);
+	expect_states("cancelled occupied");
+}
+
+TEST(without_a_limit_a_lost_landing_is_not_booked_at_a_higher_price)
+{
+	lose_signed_landing("600 + 10 * length");
+	reads("not booked, price");
+	expect_states("cancelled");
 }
 
 TEST(a_landing_without_a_booking_leaves_the_desks_later_flight_alone)
