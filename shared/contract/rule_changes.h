@@ -141,6 +141,9 @@ enum { PROTOCOL_NEWEST = 4 };
 	X(LAST_JUMP, 3,                                                        \
 		"after 2090-01-01, a block adds only 1 ms to the time")        \
 	X(RESTORES, 4, "a restore is recorded, and stops every pad")           \
+	X(RECALL_KEEPS_BILL, 4,                                                \
+		"a recalled landing keeps its bill, as a disputed line, "      \
+		"while the port measures the pad as occupied")                 \
 	X(PADS_APART, 4, "the pads of different ports are at least 10 m apart")
 
 enum rule_change {

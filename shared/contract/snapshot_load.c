@@ -109,6 +109,21 @@ static enum err load_party(struct state *state, struct view *rest)
 				: ERR_ENCODING;
 }
 
+/* The parties precede the ports, so a bill's operator must be known. */
+static bool has_unknown_party(
+	const struct state *state, const struct record_port *port)
+{
+	for (size_t i = 0; i < port->pads_count; i++) {
+		const struct record_standing *seen = port->pads[i].standing;
+
+		if (port->pads[i].standing_count > 0 &&
+			seen->recalled_count > 0 &&
+			seen->recalled->party >= state->parties.count)
+			return true;
+	}
+	return false;
+}
+
 static enum err load_port(struct state *state, struct view *rest)
 {
 	struct record_port record;
@@ -118,7 +133,9 @@ static enum err load_port(struct state *state, struct view *rest)
 	if (err == ERR_OK)
 		err = LOAD(snapshot_location, rest, &location);
 	if (err == ERR_OK)
-		err = state_add_port(state, &record);
+		err = has_unknown_party(state, &record)
+			      ? ERR_ENCODING
+			      : state_add_port(state, &record);
 	if (err != ERR_OK)
 		return err;
 

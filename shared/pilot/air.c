@@ -9,6 +9,7 @@
 
 #include "contract/policy/local_time.h"
 #include "monitor/describe.h"
+#include "plan/plan.h"
 
 enum {
 	EXTENSION_MS = 90000,
@@ -218,8 +219,8 @@ static void on_quote(struct pilot *pilot, const struct pilot_answer *answer)
 		change->forfeit = budget_price_of(&change->old);
 	} else if (answer->quote != NULL) {
 		change->forfeit = answer->quote->forfeit;
-		/* The ledger would take a limit without a currency for 0. */
-		if (currency[0] == '\0')
+		/* The ledger takes a limit only in the port's own currency. */
+		if (plan_limit_applies(currency, answer->quote->currency))
 			currency = answer->quote->currency;
 	}
 	memcpy(change->currency, currency, sizeof(change->currency));
@@ -287,7 +288,13 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 	if (!pilot_may_change(pilot))
 		return;
 	if (needs.booking) {
-		pilot_book_landing(pilot);
+		/* The desk can sign a price that the limits have refused. So
+		 * look for its booking before each further try. */
+		if (pilot->flight.awaits_desk)
+			pilot->flight.is_followed = false;
+		else
+			pilot_book_landing(pilot);
+		pilot->flight.awaits_desk = false;
 		return;
 	}
 
@@ -552,6 +559,7 @@ void pilot_serve_landing(struct pilot *pilot)
 	const struct pilot_leg *leg = &flight->legs[LEG_LANDING];
 	struct goal *goal = &flight->goal;
 
+	budget_note_landing(pilot);
 	goal_update(goal, &pilot->settings.sites, &pilot->aircraft,
 		&pilot->route, &leg->reservation, pilot->now);
 	struct landing_needs needs = find_needs(pilot);

@@ -76,6 +76,8 @@ static void give_up(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	pilot->flight.has_tried_left_over = false;
 	pilot->is_price_refused = answer->is_price_refused;
+	pilot->flight.awaits_desk =
+		answer->is_price_refused && pilot->flight.was_in_air;
 	pilot->flight.change_at = pilot->now + PILOT_REFUSED_MS;
 	pilot_status(pilot, "not_reserved", N_("NOT cleared: not booked, %s"),
 		answer->reason != NULL ? answer->reason : "timeout");
@@ -207,6 +209,11 @@ static void try_booking(struct pilot *pilot)
 	for (size_t i = change->first;
 		i < change->route.count && err == PERCH_OK; i++)
 		err = write_hop(pilot, tx, &change->route.hops[i]);
+
+	const struct hop *hop = &change->route.hops[change->first];
+	if (booking.is_in_air && hop->sites[LEG_TAKE_OFF] == NULL)
+		booking.replaced = budget_of_landing(
+			pilot, hop->end[LEG_LANDING] - hop->start[LEG_LANDING]);
 
 	if (err == PERCH_OK)
 		pilot_change(pilot, PILOT_BOOK, on_booking)->booking = booking;

@@ -10,7 +10,13 @@
 #include <string.h>
 
 #include "contract/contract.h"
+#include "contract/policy/local_time.h"
 #include "plan/places.h"
+
+static uint64_t lower_of(uint64_t a, uint64_t b)
+{
+	return a < b ? a : b;
+}
 
 uint64_t budget_price_of(const struct perch_reservation *r)
 {
@@ -98,6 +104,32 @@ bool budget_permits(const struct pilot *pilot, uint64_t price)
 	       (pilot->survey.is_complete && !pilot->settings.has_max_price);
 }
 
+void budget_note_landing(struct pilot *pilot)
+{
+	const struct perch_reservation *r =
+		&pilot->flight.legs[LEG_LANDING].reservation;
+
+	if (r->terms_count > 0 && r->terms->rate_count > 0)
+		pilot->flight.landing_rate = r->terms->rate[0];
+}
+
+/* The ledger has the same limit for a go-around (prices.md). But it does not
+ * know that an aircraft from a field flies, so that one needs a new booking. */
+struct pilot_signed budget_of_landing(const struct pilot *pilot, time_ms length)
+{
+	const struct perch_rate *rate = &pilot->flight.landing_rate;
+	time_ms more = length - (time_ms)rate->minutes * LOCAL_MINUTE_MS;
+	struct pilot_signed limits = {
+		.price = lower_of(rate->price, rate->price_max),
+		.hourly = lower_of(rate->hourly, rate->hourly_max),
+	};
+
+	if (more > 0)
+		limits.price += rate_for_time(limits.hourly, (uint64_t)more);
+	memcpy(limits.currency, rate->currency, sizeof(limits.currency));
+	return limits;
+}
+
 /* The last survey's amounts will do: an aircraft that waits buys nothing else.
  * Without an autopilot, the two legs are all that was booked. */
 void budget_limit_places(const struct pilot *pilot, struct place_wishes *out)
@@ -135,8 +167,7 @@ uint64_t budget_early_price(const struct pilot *pilot,
 		if (added <= 0 || rate->hourly_max == 0 ||
 			(end == LEG_TAKE_OFF && rate->notice <= length))
 			continue;
-		if (currency[0] != '\0' &&
-			strcmp(currency, rate->currency) != 0)
+		if (!plan_limit_applies(currency, rate->currency))
 			return PERCH_PRICE_ANY;
 		sum += rate_for_time(rate->hourly_max, (uint64_t)added);
 	}

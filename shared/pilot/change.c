@@ -82,7 +82,8 @@ static void on_unpaid(struct pilot *pilot, const struct pilot_answer *answer)
 		pilot_change(pilot, PILOT_BOOK, on_paid)->booking =
 			(struct pilot_booking){budget_spent(pilot),
 				.is_unattended = true,
-				.is_in_air = pilot->flight.was_in_air};
+				.is_in_air = pilot->flight.was_in_air,
+				.replaced = budget_of_landing(pilot, 0)};
 	else
 		on_result(pilot, answer);
 }

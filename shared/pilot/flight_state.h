@@ -194,6 +194,8 @@ struct pilot_flight {
 	bool is_down;               /* last seen disarmed on the ground */
 	const struct site *down_on; /* the pad of its touchdown, or NULL */
 	bool has_touched_down; /* the aircraft was seen on its booked pad */
+	struct perch_rate landing_rate; /* of its last landing with a price */
+	bool awaits_desk; /* its last booking was refused for the price */
 	struct goal goal;
 	struct pilot_wait wait;
 	bool has_declared;

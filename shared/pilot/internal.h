@@ -134,6 +134,12 @@ void pilot_on_places(struct pilot *pilot, const struct pilot_answer *answer);
 
 /* ---- budget.c: amounts are in the units of max_price ---- */
 
+/* Keep the rate of the followed landing, which may end while it is needed. */
+void budget_note_landing(struct pilot *pilot);
+/* Return what that rate permits for a window of this length, or zeros. */
+struct pilot_signed budget_of_landing(
+	const struct pilot *pilot, time_ms length);
+
 /* Return the price of a reservation's present window. */
 uint64_t budget_price_of(const struct perch_reservation *r);
 void budget_reset(struct pilot *pilot);

@@ -3,6 +3,8 @@
  */
 #include "internal.h"
 
+#include "plan/plan.h"
+
 enum {
 	STAY_AHEAD_MS = 60000,
 	BATTERY_CHANGE_MS = 16 * 60000,
@@ -38,9 +40,10 @@ static void on_stay(struct pilot *pilot, const struct pilot_answer *answer)
 static void try_stay(struct pilot *pilot)
 {
 	const struct perch_reservation *stay = &pilot->pause.stay;
-	const char *currency = pilot->settings.currency[0] != '\0'
-				       ? pilot->settings.currency
-				       : stay->terms->rate->currency;
+	const char *currency = stay->terms->rate->currency;
+
+	if (!plan_limit_applies(pilot->settings.currency, currency))
+		currency = pilot->settings.currency;
 
 	if (pilot->change.tries < STAY_TRIES &&
 		perch_tx_extend(pilot_empty(&pilot->change_tx), &stay->id,

@@ -68,7 +68,7 @@ struct pilot_settings {
 	bool has_departure;
 	bool has_max_price;
 	uint64_t max_price, max_hourly; /* for a mission; for a moved landing */
-	char currency[PILOT_CURRENCY_SIZE]; /* "": any */
+	char currency[PILOT_CURRENCY_SIZE]; /* see plan_limit_applies */
 };
 
 /* ---- actions ---- */
@@ -137,6 +137,11 @@ struct pilot_booking {
 	bool is_retry;      /* prices of the last try were agreed already */
 	bool is_unattended; /* nobody can be asked about a price */
 	bool is_in_air;
+	/* What the operator has signed for the landing that this replaces. */
+	struct pilot_signed {
+		uint64_t price, hourly;
+		char currency[PILOT_CURRENCY_SIZE];
+	} replaced;
 };
 
 /* The list of this step's answer, and the place that a policy would take. */

@@ -139,8 +139,8 @@ static bool is_affordable(const struct place_list *list,
 		return true;
 	return price->price <= wishes->max_price &&
 	       (price->hourly <= wishes->max_hourly || is_signed) &&
-	       (wishes->currency == NULL || wishes->currency[0] == '\0' ||
-		       strcmp(wishes->currency, price->currency) == 0);
+	       (wishes->currency == NULL ||
+		       plan_limit_applies(wishes->currency, price->currency));
 }
 
 /* True if the aircraft has this pad now, and the list sees no obstacle. Then it

@@ -161,7 +161,7 @@ void places_set_price(
 struct place_wishes {
 	bool has_limits;
 	uint64_t max_price, max_hourly;
-	const char *currency; /* NULL or "": any */
+	const char *currency; /* see plan_limit_applies; NULL: any */
 	/* Bit i stands for places[i]: never take it; take it only if no other
 	 * place will do. */
 	unsigned barred, last;

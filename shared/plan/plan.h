@@ -117,6 +117,14 @@ bool plan_avoid(struct plan_facts *facts, const struct plan_step *step,
 void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
 	const struct perch_outcome *granted);
 
+/* As the currency of a user's price limit: every currency. */
+#define PLAN_ANY_CURRENCY "any"
+
+/* True if a limit in the currency `limit` applies to a price in `currency`. A
+ * limit without a currency is in yen, and also applies to a price without one.
+ */
+bool plan_limit_applies(const char *limit, const char *currency);
+
 /* The change of the company's bills, if each window is paid to its end. */
 struct plan_cost {
 	size_t count;

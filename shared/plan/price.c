@@ -127,6 +127,13 @@ void plan_set_price(struct plan_step *step, const struct perch_outcome *quote,
 
 /* ---- the cost ---- */
 
+bool plan_limit_applies(const char *limit, const char *currency)
+{
+	return strcmp(limit, currency) == 0 ||
+	       strcmp(limit, PLAN_ANY_CURRENCY) == 0 ||
+	       (limit[0] == '\0' && strcmp(currency, "JPY") == 0);
+}
+
 bool cost_add(struct plan_cost *cost, const char *currency, int64_t more,
 	uint64_t fee)
 {

@@ -233,6 +233,33 @@ static void find_overstay(
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
 }
 
+/* Report that the object of a recalled landing is still on the pad. The report
+ * names no aircraft, because the object may be a passer-by, and a name would
+ * put the aircraft's landing in dispute. */
+static void find_recalled(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	const struct perch_standing *seen = p->ledger.standing;
+	const struct perch_recalled *bill = seen->recalled;
+
+	if (p->ledger.standing_count == 0 || seen->recalled_count == 0 ||
+		bill->hourly == 0 || p->state.is_home || p->has_order ||
+		core_occupant(core, pad) != NULL || !core_is_synced(core))
+		return;
+	if (p->state.aircraft[0] != '\0' &&
+		strcmp(p->state.aircraft, bill->aircraft) != 0)
+		return;
+	if (p->state.measured < bill->until + CORE_OVERSTAY_MS ||
+		llabs(p->state.measured - p->recalled_at) < CORE_OVERSTAY_MS)
+		return;
+
+	struct core_tx tx = core_tx_of(CORE_TX_STAYED, pad, NULL);
+	tx.time = p->state.measured;
+	if (core_submit(core, &p->pending, &tx, out))
+		p->recalled_at = tx.time;
+}
+
 /* Report an aircraft that people have put on the pad. Once the aircraft is
  * switched off, a standby or a controller with a new disk can find it only on
  * the ledger. Send no report just after the staff's `vacated`: the driver needs
@@ -296,4 +323,5 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	find_placed(core, pad, out);
 	find_parking(core, pad, out);
 	find_overstay(core, pad, out);
+	find_recalled(core, pad, out);
 }

@@ -86,8 +86,9 @@ static void on_granted(struct core *core, struct pending_submit *pending,
 	if (tx->kind == CORE_TX_UNUSABLE || tx->kind == CORE_TX_USABLE)
 		core_on_report(core, tx);
 	/* If the ledger has ignored a `stayed`, the port's clock is wrong. Wait
-	 * long before the next one, because each repetition takes a block. */
-	if (tx->kind == CORE_TX_STAYED &&
+	 * long before the next one, because each repetition takes a block. A
+	 * report without an aircraft never changes a reservation. */
+	if (tx->kind == CORE_TX_STAYED && tx->aircraft[0] != '\0' &&
 		(event->outcome == NULL || event->outcome->state == PERCH_NONE))
 		pending->retry_at = core->now + CORE_IGNORED_MS;
 }

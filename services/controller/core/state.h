@@ -128,6 +128,7 @@ struct core_pad {
 	int64_t seen_since;   /* since when the pad is known without a gap */
 	int64_t left_at;      /* the last lift-off that was measured */
 	int64_t occupied_at;  /* see note_identified */
+	int64_t recalled_at;  /* the last report of find_recalled */
 	char identified[DRIVER_NAME_SIZE]; /* the aircraft of `occupied_at` */
 	/* The ledger may still have the stay of the aircraft that has left. */
 	bool owes_vacated;

@@ -10,6 +10,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/stay.h"
 #include "contract/booking/unpaired_leg.h"
+#include "contract/prices/recalled.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
@@ -133,15 +134,18 @@ static void note_departure(
  * the staff have made after this take-off: the report is late, as after an
  * outage, and the aircraft has come back since. */
 static void leave_pad(
-	struct state *state, const struct fact *fact, time_ms time)
+	struct op_context *context, const struct fact *fact, time_ms time)
 {
+	struct state *state = context->state;
 	const struct pad *pad =
 		&state->ports[fact->where.port].pads[fact->where.pad];
 
 	if (standing_could_be(pad, fact->aircraft) &&
 		(!pad->standing.by_person ||
-			time >= pad->standing.time - MEASURED_MS_MAX))
+			time >= pad->standing.time - MEASURED_MS_MAX)) {
+		recalled_settle(state, &fact->where, &context->cause);
 		standing_end(state, &fact->where);
+	}
 }
 
 enum refusal op_departed_apply(
@@ -160,7 +164,7 @@ enum refusal op_departed_apply(
 	if (op->sequence == 0 && op->lock != 0 && fact.lock.number == 0)
 		return REFUSAL_UNKNOWN_LOCK;
 	RETURN_IF_REFUSED(fact_count(state, &fact, op->sequence));
-	leave_pad(state, &fact, time);
+	leave_pad(context, &fact, time);
 
 	bool is_used = is_departure(context, fact.index);
 	fact_check_incursion(context, &fact, is_used);

@@ -1,12 +1,14 @@
 /* contract/ops/stayed.c -- `stayed`: an aircraft is still on its pad.
  *
- * The report measures an overstay. It also shows that a take-off did not take
- * place, if `unused` could not say so: the lock has ended while nothing had
- * identified the aircraft.
+ * The report measures an overstay or, if it names nothing, the time after a
+ * recalled landing. It also shows that a take-off did not take place, if
+ * `unused` could not say so: the lock has ended while nothing had identified
+ * the aircraft.
  */
 #include "contract/booking/fact.h"
 #include "contract/booking/grounding.h"
 #include "contract/prices/fees.h"
+#include "contract/prices/recalled.h"
 #include "contract/prices/terms.h"
 #include "contract/state/lock.h"
 #include "contract/state/timetable.h"
@@ -34,6 +36,10 @@ enum refusal op_stayed_apply(
 	RETURN_IF_REFUSED(fact_find_pad(context, op->port, op->pad, &fact));
 	RETURN_IF_REFUSED(fact_find_reservation(context, op->reservation,
 		op->aircraft, MOVEMENT_DEPARTURE, op->time, &fact));
+
+	if (op->reservation.size == 0 && op->aircraft.size == 0)
+		recalled_measure(
+			context->state, &fact.where, measured, &context->cause);
 
 	if (fact.index == TABLE_NONE) {
 		if (fact.is_fresh)

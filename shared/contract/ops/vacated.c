@@ -7,6 +7,7 @@
 #include "contract/booking/fact.h"
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
+#include "contract/prices/recalled.h"
 #include "contract/prices/terms.h"
 #include "contract/state/mark.h"
 #include "contract/state/standing.h"
@@ -83,6 +84,7 @@ enum refusal op_vacated_apply(
 		return REFUSAL_GRANTED;
 	}
 
+	recalled_settle(state, &fact.where, &context->cause);
 	standing_end(state, &fact.where);
 	if (op->by_person)
 		standing_note_empty(state, &fact.where, time);

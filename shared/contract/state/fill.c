@@ -274,7 +274,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 			(uint32_t)record->position->latitude,
 			(uint32_t)record->position->longitude,
 			(uint32_t)record->position->elevation};
-	standing_fill(pad, record);
+	standing_fill(port, port->pad_count, record);
 	if (!lock_fill(pad, record))
 		return ERR_ENCODING;
 	return restrictions_fill(port, port->pad_count++, record);

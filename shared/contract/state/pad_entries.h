@@ -39,8 +39,18 @@ struct pad_lock {
 /* The last report of something on a pad (standing.h). */
 struct pad_standing {
 	bool is_set, by_person;
+	bool is_recalled; /* pad_restrictions.recalled has its bill */
 	struct name aircraft;
 	time_ms time;
+};
+
+/* A record_recalled (prices/recalled.h). */
+struct pad_recalled {
+	struct id reservation;
+	uint64_t height, window, hourly;
+	time_ms start, end, length, until;
+	uint32_t party;
+	struct name aircraft, currency;
 };
 
 /* The numbers are those of record_position. */
@@ -54,11 +64,13 @@ enum {
 	STOPS_MAX = RECORD_PAD_STOPS_MAX,
 };
 
-/* The large parts of a pad's stops and closures. Most pads have none, so these
- * lie outside the port, in memory that is not touched until it is needed. */
+/* The large parts of a pad's stops, closures and bill. Most pads have none, so
+ * these lie outside the port, in memory that is not touched until it is needed.
+ */
 struct pad_restrictions {
 	struct pad_stop stops[STOPS_MAX]; /* pad.stop_count, by number */
 	uint8_t reasons[CLOSURES_MAX][RECORD_CLOSURE_REASON_BYTES_MAX];
+	struct pad_recalled recalled;
 };
 
 #endif

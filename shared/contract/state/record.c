@@ -97,7 +97,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 		};
 		restrictions_record(port, (uint8_t)i, &out->pads[i]);
 		lock_record(pad, &out->pads[i]);
-		standing_record(pad, &out->pads[i]);
+		standing_record(port, (uint8_t)i, &out->pads[i]);
 	}
 }
 

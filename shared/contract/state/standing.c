@@ -4,6 +4,7 @@
 #include "contract/contract.h"
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
+#include "contract/state/restriction.h"
 #include "contract/state/timetable.h"
 
 static struct pad *pad_at(struct state *state, const struct window *where)
@@ -25,6 +26,7 @@ void standing_set(struct state *state, const struct window *where,
 	struct view aircraft, time_ms time, bool by_person)
 {
 	struct pad_standing standing = {true, by_person,
+		.is_recalled = pad_at(state, where)->standing.is_recalled,
 		.time = by_person || time > state->time ? state->time : time};
 
 	if (pad_at(state, where)->standing.by_person && !by_person)
@@ -102,27 +104,92 @@ void standing_note_empty(
 	mark_port(state, where->port);
 }
 
+const struct pad_recalled *standing_bill(
+	const struct state *state, const struct window *where)
+{
+	const struct port *port = &state->ports[where->port];
+
+	return port->pads[where->pad].standing.is_recalled
+		       ? &port->restrictions[where->pad].recalled
+		       : NULL;
+}
+
+struct pad_recalled *standing_edit_bill(
+	struct state *state, const struct window *where, bool is_open)
+{
+	struct pad *pad = restrictions_edit(state, where->port, where->pad);
+
+	pad->standing.is_recalled = is_open;
+	return &state->ports[where->port].restrictions[where->pad].recalled;
+}
+
 /* ---- records ---- */
 
-void standing_record(const struct pad *pad, struct record_pad *out)
+static struct record_recalled record_of_bill(const struct pad_recalled *bill)
 {
+	return (struct record_recalled){
+		.reservation = bill->reservation,
+		.height = bill->height,
+		.window = bill->window,
+		.party = bill->party,
+		.aircraft = name_view(&bill->aircraft),
+		.start = (uint64_t)bill->start,
+		.end = (uint64_t)bill->end,
+		.currency = name_view(&bill->currency),
+		.hourly = bill->hourly,
+		.length = (uint64_t)bill->length,
+		.until = (uint64_t)bill->until,
+	};
+}
+
+static void fill_bill(
+	struct pad_recalled *bill, const struct record_recalled *record)
+{
+	*bill = (struct pad_recalled){
+		.reservation = record->reservation,
+		.height = record->height,
+		.window = record->window,
+		.party = (uint32_t)record->party,
+		.start = (time_ms)record->start,
+		.end = (time_ms)record->end,
+		.hourly = record->hourly,
+		.length = (time_ms)record->length,
+		.until = (time_ms)record->until,
+	};
+	name_set(&bill->aircraft, record->aircraft);
+	name_set(&bill->currency, record->currency);
+}
+
+void standing_record(
+	const struct port *port, uint8_t index, struct record_pad *out)
+{
+	const struct pad *pad = &port->pads[index];
+
 	out->standing_count = pad->standing.is_set;
 	out->standing[0] = (struct record_standing){
 		.aircraft = name_view(&pad->standing.aircraft),
 		.time = (uint64_t)pad->standing.time,
 		.by_person = pad->standing.by_person,
+		.recalled_count = pad->standing.is_recalled,
 	};
+	if (pad->standing.is_recalled)
+		out->standing->recalled[0] =
+			record_of_bill(&port->restrictions[index].recalled);
 	out->seen_empty = (uint64_t)pad->seen_empty;
 }
 
-void standing_fill(struct pad *pad, const struct record_pad *record)
+void standing_fill(
+	struct port *port, uint8_t index, const struct record_pad *record)
 {
+	struct pad *pad = &port->pads[index];
 	const struct record_standing *in = record->standing;
 
 	pad->seen_empty = (time_ms)record->seen_empty;
 	if (record->standing_count == 0)
 		return;
-	pad->standing = (struct pad_standing){
-		true, in->by_person != 0, .time = (time_ms)in->time};
+	pad->standing = (struct pad_standing){true, in->by_person != 0,
+		in->recalled_count > 0, .time = (time_ms)in->time};
 	name_set(&pad->standing.aircraft, in->aircraft);
+	if (in->recalled_count > 0)
+		fill_bill(&port->restrictions[index].recalled, in->recalled);
 }

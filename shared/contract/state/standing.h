@@ -16,7 +16,8 @@
  * empty. A person's report counts from its block, and no device replaces it. */
 void standing_set(struct state *state, const struct window *where,
 	struct view aircraft, time_ms time, bool by_person);
-/* Remove the pad's record, if it has one. */
+/* Remove the pad's record, if it has one. Settle its bill first
+ * (recalled_settle). */
 void standing_end(struct state *state, const struct window *where);
 /* True if the pad's record can be about this aircraft, whose id may be empty.
  * A nameless object is not the aircraft that a person has named: a sensor may
@@ -41,8 +42,17 @@ time_ms standing_until(const struct state *state, uint32_t port, uint8_t pad);
 void standing_note_empty(
 	struct state *state, const struct window *where, time_ms time);
 
+/* Return the pad's bill of a recalled landing (prices/recalled.h), or NULL. */
+const struct pad_recalled *standing_bill(
+	const struct state *state, const struct window *where);
+/* Give the pad such a bill, or none, and return it for changes. */
+struct pad_recalled *standing_edit_bill(
+	struct state *state, const struct window *where, bool is_open);
+
 /* Copy these facts to a pad's record, or from it. */
-void standing_record(const struct pad *pad, struct record_pad *out);
-void standing_fill(struct pad *pad, const struct record_pad *record);
+void standing_record(
+	const struct port *port, uint8_t index, struct record_pad *out);
+void standing_fill(
+	struct port *port, uint8_t index, const struct record_pad *record);
 
 #endif

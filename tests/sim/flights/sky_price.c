@@ -304,6 +304,16 @@ void sky_read_lines(struct sky *sky, const struct sky_changes *changes)
 		struct sky_account *account =
 			find_account(sky, &line->reservation);
 
+		/* This bill can outlast its reservation, and pays for no
+		 * window.
+		 */
+		if (line->kind == DUE_RECALLED) {
+			if (line->amount > 0 && !due_is_disputed(line->reason))
+				world_fail(sky->world, RESULT_WRONG,
+					"day: the time after a recall is due");
+			continue;
+		}
+
 		CHECK(account);
 		/* A window at a port without prices has left no line. */
 		if (!account->is_open &&

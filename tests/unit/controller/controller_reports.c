@@ -257,6 +257,57 @@ TEST(an_overstay_is_reported_only_if_it_can_be_billed)
 	}
 }
 
+/* Begin with an object on pad A, whose landing JA01 has recalled. */
+static struct perch_recalled *begin_recalled(void)
+{
+	struct perch_pad *pad = &fixture.port.pads[PAD_A];
+
+	begin_with(PERCH_ARRIVAL);
+	pad->blocked = true;
+	pad->standing_count = pad->standing->recalled_count = 1;
+	pad->standing->recalled[0] = (struct perch_recalled){.aircraft = "JA01",
+		.hourly = 6000,
+		.until = fixture.now - CORE_OVERSTAY_MS};
+	set_pad(PAD_A, "", false);
+	return pad->standing->recalled;
+}
+
+TEST(a_recalled_landing_is_reported_only_if_it_can_be_billed)
+{
+	enum { OBJECT, NAMED, OTHER, FREE, PAID, NO_BILL, CASES };
+
+	for (int i = 0; i < CASES; i++) {
+		struct perch_recalled *bill = begin_recalled();
+
+		bill->hourly = i != FREE;
+		bill->until += i == PAID ? MINUTE : 0;
+		fixture.port.pads[PAD_A].standing->recalled_count =
+			i != NO_BILL;
+		if (i == NAMED || i == OTHER)
+			set_pad(PAD_A, i == NAMED ? "JA01" : "JA02", false);
+		send_pads();
+		send_ledger();
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_STAYED), i <= NAMED);
+	}
+}
+
+/* The ledger bills no gap of more than a minute between two reports. */
+TEST(a_recalled_landing_is_reported_every_30_seconds_without_a_name)
+{
+	begin_recalled();
+	send_pads();
+	send_ledger();
+
+	struct core_tx tx = submitted_tx(CORE_TX_STAYED);
+	assert_false(tx.has_reservation);
+	assert_string_equal(tx.aircraft, "");
+	grant(&tx, &(struct perch_outcome){.has_fact = true});
+	fixture.actions.count = 0;
+	assert_in_range(wait_for(CORE_TX_STAYED), CORE_OVERSTAY_MS,
+		CORE_OVERSTAY_MS + 2000);
+}
+
 TEST(no_overstay_is_reported_while_the_pad_has_an_order)
 {
 	begin_overstay();
