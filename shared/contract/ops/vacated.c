@@ -7,6 +7,7 @@
 #include "contract/booking/fact.h"
 #include "contract/booking/recall.h"
 #include "contract/booking/reservation.h"
+#include "contract/prices/recalled.h"
 #include "contract/prices/terms.h"
 #include "contract/state/doubt.h"
 #include "contract/state/mark.h"
@@ -84,6 +85,7 @@ enum refusal op_vacated_apply(
 		return REFUSAL_GRANTED;
 	}
 
+	recalled_settle(state, &fact.where, &context->cause);
 	standing_end(state, &fact.where);
 	doubts_end(state, &fact.where, time);
 	if (op->by_person)

@@ -5,6 +5,7 @@
 
 #include "contract/prices/rate.h"
 #include "contract/state/party.h"
+#include "contract/state/standing.h"
 #include "contract/state/timetable.h"
 
 /* ---- lines of a statement ---- */
@@ -60,6 +61,20 @@ static struct due first_line(const struct state *state, uint32_t index,
 	return line;
 }
 
+/* A settled window has paid for its pad up to `until`, so the bill of a
+ * recalled landing of the same aircraft must not count that time. */
+static void spare_recalled(struct state *state, const struct reservation *self,
+	const struct window *window, time_ms until)
+{
+	const struct pad_recalled *bill = standing_bill(state, window);
+
+	if (bill != NULL && bill->party == self->party &&
+		view_equal(reservation_aircraft(state, self),
+			name_view(&bill->aircraft)) &&
+		window->start <= state->time && bill->until < until)
+		standing_edit_bill(state, window, true)->until = until;
+}
+
 void terms_list(struct state *state, uint32_t index,
 	const struct record_terms *terms, const struct window *window,
 	enum due_reason reason, enum reservation_state to,
@@ -78,6 +93,10 @@ void terms_list_as(struct state *state, uint32_t index,
 
 	if (terms->rate_count == 0)
 		return;
+
+	if (reason != DUE_OPEN && terms->due + terms->added > 0)
+		spare_recalled(state, reservation_at(state, index), window,
+			(time_ms)terms->until);
 
 	struct due line = first_line(state, index, terms, window, to, cause);
 	line.reason = reason;
@@ -122,6 +141,39 @@ void terms_list_overstay(struct state *state, uint32_t index,
 		rate_cost(state, index, window.port, rate,
 			terms->carried + terms->until - (uint64_t)window.start,
 			length));
+	add_line(state, cause->transitions, &line);
+}
+
+void terms_list_recalled(struct state *state, const struct window *where,
+	const struct pad_recalled *bill, enum due_reason reason,
+	const struct cause *cause)
+{
+	const struct port *port = &state->ports[where->port];
+	time_ms until = earlier_of(bill->until, state->time);
+	uint64_t amount = rate_for_time(bill->hourly, (uint64_t)bill->length);
+	struct due line = {
+		.reservation = bill->reservation,
+		.height = bill->height,
+		.window = bill->window,
+		.kind = DUE_RECALLED,
+		.reason = reason,
+		.start = bill->start,
+		.end = bill->end,
+		.from = until - bill->length,
+		.until = until,
+		.amount = amount,
+		.limit = amount,
+		.party = bill->party,
+		.operator_key = state_party_at(state, bill->party)->key,
+		.state = RESERVATION_CONTINGENT,
+		.cause = cause->kind,
+		.tx_index = cause->tx_index,
+	};
+
+	copy_text(line.port, name_view(&port->name));
+	copy_text(line.pad, name_view(&port->pads[where->pad].name));
+	copy_text(line.aircraft, name_view(&bill->aircraft));
+	copy_text(line.currency, name_view(&bill->currency));
 	add_line(state, cause->transitions, &line);
 }
 
