@@ -122,15 +122,9 @@ static enum perch_err send_to_nodes(
 		return PERCH_OK;
 
 	enum perch_err err = port_make_tx(&tx, &loop->port, &action->tx);
-	if (err != PERCH_OK)
-		return err;
-
-	const struct core *core = &loop->port.core;
-	if (action->tx.kind == CORE_TX_STOP &&
-		core_same_key(&core->config.key, &core->port.controller))
-		return button_key_submit(&loop->button_key, loop->client,
-			core->config.port, &tx);
-	return perch_submit(loop->client, &tx, PERCH_FINAL, &request);
+	return err != PERCH_OK
+		       ? err
+		       : perch_submit(loop->client, &tx, PERCH_FINAL, &request);
 }
 
 static void carry_out_all(struct loop *loop)
@@ -342,8 +336,7 @@ static void on_event(struct loop *loop, const struct perch_event *event)
 	struct port_event plain = {.err = event->err, .text = text_of(event)};
 	struct port_event answer;
 
-	if (port_reader_takes_early(&loop->port_reader, event) ||
-		button_key_on_event(&loop->button_key, loop->client, event))
+	if (port_reader_takes_early(&loop->port_reader, event))
 		return;
 	if (heartbeats_on_event(
 		    &loop->heartbeats, loop->client, event, &answer)) {

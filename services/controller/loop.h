@@ -7,7 +7,6 @@
 #define PERCH_CONTROLLER_LOOP_H
 
 #include "client/block_reader.h"
-#include "controller/io/button_key.h"
 #include "controller/io/heartbeats.h"
 #include "controller/io/key_watch.h"
 #include "controller/io/other_half.h"
@@ -26,7 +25,6 @@ struct loop {
 	struct block_reader block_reader;
 	struct other_halves other_halves;
 	struct heartbeats heartbeats;
-	struct button_key button_key;
 	bool must_leave; /* as in struct port_actions */
 
 	time_ms poll_at; /* when to measure next; monotonic, like those below */

@@ -349,7 +349,6 @@ static int run(struct controller *controller)
 {
 	static struct loop loop;
 	struct core_config config = {.interlock = &controller->orders.interlock,
-		.button_key = &loop.button_key.key,
 		.journal = &controller->orders.journal,
 		.japanese = controller->japanese,
 		.check_aircraft = controller->driver->check_aircraft,
@@ -385,7 +384,7 @@ static int run(struct controller *controller)
 	loop.port_reader.port = loop.port.core.config.port;
 	loop.client = open_client(&port.evaluator_count);
 	name_pads(&controller->orders.journal, config.port);
-	port.core.key = loop.key_watch.self = perch_self(loop.client);
+	loop.key_watch.self = perch_self(loop.client);
 
 	if (port.is_standby &&
 		strcmp(controller->driver->name, "program") == 0 &&

@@ -218,7 +218,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_REVOKE:
 		return perch_tx_revoke(tx, reservation);
 	case CORE_TX_STOP:
-		return perch_tx_stop_pad(tx, port, pad, core_tx->state.refusal);
+		return perch_tx_stop_by_button(
+			tx, port, pad, core_tx->state.refusal);
 	case CORE_TX_DEPARTED:
 		return perch_tx_departed(
 			tx, &(struct perch_departed){port, pad, core_tx->lock,

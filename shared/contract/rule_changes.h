@@ -141,6 +141,7 @@ enum { PROTOCOL_NEWEST = 4 };
 	X(LAST_JUMP, 3,                                                        \
 		"after 2090-01-01, a block adds only 1 ms to the time")        \
 	X(RESTORES, 4, "a restore is recorded, and stops every pad")           \
+	X(BUTTON_STOPS, 4, "the stop of a button belongs to no key")           \
 	X(PADS_APART, 4, "the pads of different ports are at least 10 m apart")
 
 enum rule_change {

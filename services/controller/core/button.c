@@ -44,20 +44,14 @@ void core_on_stop_granted(struct core *core, const struct core_tx *tx,
 		button->height = event->height;
 }
 
-/* On a pad with many stops, the ledger joins further ones under a key of zeros.
- */
-static bool has_own_stop(const struct core *core, size_t pad)
+/* The common stop has a key of zeros, and only an override ends it. */
+static bool has_common_stop(const struct core *core, size_t pad)
 {
-	static const struct perch_key joined;
-	const struct perch_key *derived = core->config.button_key;
+	static const struct perch_key common;
 	const struct perch_pad *record = &core->pads[pad].ledger;
 
 	for (size_t i = 0; i < record->stops_count; i++) {
-		const struct perch_key *key = &record->stops[i].key;
-
-		if (core_same_key(key, &core->config.key) ||
-			(derived != NULL && core_same_key(key, derived)) ||
-			core_same_key(key, &joined))
+		if (core_same_key(&record->stops[i].key, &common))
 			return true;
 	}
 	return false;
@@ -87,7 +81,7 @@ void core_report_press(struct core *core, size_t pad, struct core_actions *out)
 	}
 
 	if (button->is_pressed && kept->press[0] == '\0' &&
-		!has_own_stop(core, pad))
+		!has_common_stop(core, pad))
 		core_press(core, pad, PRESSED);
 	if (kept->press[0] != '\0' && button->height == 0 &&
 		!core_is_old_network(core))

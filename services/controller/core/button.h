@@ -2,7 +2,7 @@
  *
  * A press stops its pad at once, without the ledger. The journal keeps it until
  * the ledger has the controller's own `stop_pad`. From then on only a person's
- * override ends the stop (io/button_key.h).
+ * override ends the stop, because it belongs to no key.
  *
  * No stop in a timetable can stand in for that transaction. Another person's
  * stop may be released while the one who has pressed is still on the pad.

@@ -16,9 +16,6 @@
 
 struct core_config {
 	char port[DRIVER_NAME_SIZE];
-	struct perch_key key; /* with which the controller signs */
-	/* The other key that signs stops (io/button_key.h), or NULL. */
-	const struct perch_key *button_key;
 	int64_t clearance_ms; /* how long a clearance lasts */
 	int64_t landing_ms;   /* the same for a landing, if not 0 */
 	int64_t weather_ms;   /* span of a weather report */

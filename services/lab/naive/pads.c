@@ -197,12 +197,14 @@ static enum refusal apply_stop_pad(
 	struct op_stop_pad op;
 	struct naive_window where;
 
-	if (op_stop_pad_decode(&op, context->body) != ERR_OK)
+	if (op_stop_pad_decode(&op, context->body) != ERR_OK ||
+		(op.button && naive->protocol.version < 4))
 		return REFUSAL_MALFORMED;
 	RETURN_IF_REFUSED(find_pads(naive, context, op.port, op.pad, &where));
 
 	naive->verdict.number =
-		naive_stop(naive, context, &where, op.reason.size);
+		stop_as(naive, op.button ? (struct key){} : context->tx->wallet,
+			&where, op.reason.size);
 	return REFUSAL_GRANTED;
 }
 

@@ -7,6 +7,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/landing.h"
 #include "contract/booking/quota.h"
+#include "contract/booking/stop.h"
 #include "contract/booking/time.h"
 #include "contract/rule_changes.h"
 #include "contract/state/account.h"
@@ -349,6 +350,13 @@ static void before_report(struct catch_up *self, struct view port,
 	apply_aircraft(self, aircraft);
 }
 
+/* A version without the field `button` cannot decode such an operation. */
+static void before_stop(struct catch_up *self, const struct op_stop_pad *op)
+{
+	if (stop_is_in_version(self->state, op))
+		apply_pads(self, op->port, op->pad);
+}
+
 /* Decode an operation of this kind into `body`, and run the statement. */
 #define ON(KIND, name, statement)                                              \
 	case OP_##KIND: {                                                      \
@@ -382,7 +390,7 @@ static void before_op(struct catch_up *self, const struct op *op)
 			before_emergency(
 				self, &body.reservation, body.port, body.pad));
 		ON(CLOSE_PAD, close_pad, apply_pads(self, body.port, body.pad));
-		ON(STOP_PAD, stop_pad, apply_pads(self, body.port, body.pad));
+		ON(STOP_PAD, stop_pad, before_stop(self, &body));
 		ON(RELEASE_STOP, release_stop,
 			apply_pads(self, body.port, body.pad));
 		ON(REPORT_UNUSABLE, report_unusable,

@@ -5,11 +5,19 @@
 #include "contract/booking/reservation.h"
 #include "contract/prices/settle.h"
 #include "contract/prices/terms.h"
+#include "contract/rule_changes.h"
 #include "contract/state/timetable.h"
 
 /* A controller answers no request to take off that is older. So a request for a
  * later window is too old when that window begins. */
 enum { REQUEST_AGE_MS_MAX = 2 * 60 * 1000 };
+
+bool stop_is_in_version(const struct state *state, const struct op_stop_pad *op)
+{
+	if (!rule_active(state, RULE_BUTTON_STOPS))
+		return op->button == 0;
+	return true;
+}
 
 static void withdraw_clearance(struct state *state, uint32_t port, uint8_t pad,
 	const struct cause *cause)

@@ -8,6 +8,9 @@
 
 #include "contract/state/restriction.h"
 
+/* False if the protocol version lacks a field that the operation uses. */
+bool stop_is_in_version(
+	const struct state *state, const struct op_stop_pad *op);
 /* Make a stop of the signer's key, with one new number for these pads. Withdraw
  * their clearances, and end their requests to take off. Returns the stop of the
  * first pad, whose reason borrows from the state. */

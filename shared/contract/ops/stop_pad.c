@@ -2,6 +2,9 @@
  *
  * People on the ground come first. So a stop needs no notice and no reason, is
  * never refused for lack of room, and works at a suspended port.
+ *
+ * The stop of a button joins the common stop, which only an override ends. With
+ * the controller's key, a worker who signs with that key could release it.
  */
 #include "contract/booking/stop.h"
 #include "gen/operations.h"
@@ -11,10 +14,17 @@ enum refusal op_stop_pad_apply(
 {
 	struct pad_range pads;
 
+	if (!stop_is_in_version(context->state, op))
+		return REFUSAL_MALFORMED;
 	RETURN_IF_REFUSED(pad_range_find(context, op->port, op->pad, &pads));
 
+	const struct record_stop wanted = {
+		.key = op->button ? (struct key){} : context->tx->body.wallet,
+		.reason = op->reason,
+	};
 	struct detail_stop detail = {
-		.stop = stop_pads(context, &pads, op->reason),
+		.stop = stop_pads_as(
+			context->state, &pads, wanted, &context->cause),
 		.port = op->port,
 		.pad = op->pad,
 	};

@@ -418,7 +418,8 @@ static enum who write_position_tx(struct test_run *t)
 static enum who write_workers_tx(struct test_run *t)
 {
 	struct op_stop_pad stop = {view_text("east"),
-		view_text(draw(t, 2) ? "a" : ""), view_text("work")};
+		view_text(draw(t, 2) ? "a" : ""), view_text("work"),
+		t->number % 8 == 0};
 
 	start_tx(&t->builder, TOWER, ++t->number, t->now + MINUTE, TX_MODE_ALL);
 	if (draw(t, 4) == 0)

@@ -2,7 +2,7 @@
 /* test: short sanitized arm64 */
 #include "core_fixture.h"
 
-enum { OWN_KEY = 1, OTHER_KEY }; /* first bytes of keys */
+enum { NO_KEY, OWN_KEY, OTHER_KEY }; /* first bytes of keys */
 
 /* Begin with an emergency that is ordered to land on pad A. Its lock stays in
  * force, so it gets its order back as soon as the pad is not stopped. */
@@ -10,8 +10,6 @@ static void begin_ordered(void)
 {
 	struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
 
-	fixture.key.bytes[0] = OWN_KEY;
-	fixture.core.config.key = fixture.key;
 	clear_emergency(r, true);
 }
 
@@ -38,7 +36,7 @@ static bool gets_order(void)
 /* Grant the stop, and let the core read the timetable that has it. */
 static void record(struct core_tx tx)
 {
-	add_stop(PAD_A, OWN_KEY);
+	add_stop(PAD_A, NO_KEY);
 	grant(&tx, NULL);
 }
 
@@ -67,7 +65,7 @@ TEST(only_a_persons_release_ends_a_press)
 	struct core_tx tx = press();
 	assert_false(gets_order());
 
-	add_stop(PAD_A, OWN_KEY);
+	add_stop(PAD_A, NO_KEY);
 	send_receipt(&tx, NULL);
 	assert_false(gets_order());
 	send_ledger();
@@ -99,7 +97,7 @@ TEST(a_press_outlasts_an_outage_and_a_restart)
 
 TEST(the_release_of_a_persons_stop_does_not_end_a_press_even_with_one_key)
 {
-	for (uint8_t key = OWN_KEY; key <= OTHER_KEY; key++) {
+	for (uint8_t key = NO_KEY; key <= OTHER_KEY; key++) {
 		begin_ordered();
 		add_stop(PAD_A, key);
 		send_ledger();
@@ -113,7 +111,7 @@ TEST(the_release_of_a_persons_stop_does_not_end_a_press_even_with_one_key)
 TEST(a_button_that_is_held_stops_the_pad_once_and_again_after_a_release)
 {
 	begin_ordered();
-	add_stop(PAD_A, OTHER_KEY);
+	add_stop(PAD_A, OWN_KEY); /* of a worker who signs with the same key */
 	set_button(true);
 	record(submitted_tx(CORE_TX_STOP));
 	pass_time(MINUTE);
@@ -121,21 +119,6 @@ TEST(a_button_that_is_held_stops_the_pad_once_and_again_after_a_release)
 
 	release_newest();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STOP));
-}
-
-TEST(a_stop_with_the_derived_key_is_the_held_buttons_own)
-{
-	static const struct perch_key derived = {{OTHER_KEY}};
-
-	begin_ordered();
-	fixture.core.config.button_key = &derived;
-	set_button(true);
-	struct core_tx tx = submitted_tx(CORE_TX_STOP);
-
-	add_stop(PAD_A, OTHER_KEY);
-	grant(&tx, NULL);
-	pass_time(MINUTE);
-	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STOP));
 }
 
 TEST(a_second_press_needs_a_stop_of_its_own)
@@ -156,7 +139,7 @@ TEST(a_press_between_a_receipt_and_its_timetable_needs_a_stop_of_its_own)
 	begin_ordered();
 	struct core_tx first = press();
 
-	add_stop(PAD_A, OWN_KEY);
+	add_stop(PAD_A, NO_KEY);
 	send_receipt(&first, NULL);
 	set_button(true);
 	set_button(false);

@@ -33,7 +33,6 @@ static struct {
 	bool expects_landing; /* also one that is too far ahead for the core */
 	struct interlock interlock;
 	struct journal journal, saved;
-	struct perch_key key; /* the next process signs with it */
 } fixture;
 
 /* ---- sending events ---- */
@@ -223,7 +222,6 @@ static inline void start_core(void)
 	struct core_config config = {.port = "haneda",
 		.clearance_ms = MINUTE,
 		.weather_ms = 2 * MINUTE,
-		.key = fixture.key,
 		.interlock = &fixture.interlock,
 		.journal = &fixture.journal};
 

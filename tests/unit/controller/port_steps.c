@@ -491,7 +491,7 @@ TEST(each_other_transaction_has_its_operation)
 	check_tx(tx, CORE_TX_STAYED);
 	EXPECT(parked, "haneda", "A", "JA01");
 	check_tx(tx, CORE_TX_PARKED);
-	EXPECT(stop_pad, "haneda", "A", "a crate");
+	EXPECT(stop_by_button, "haneda", "A", "a crate");
 	check_tx(tx, CORE_TX_STOP);
 	EXPECT(report_unusable, "haneda", "A", "a crate");
 	check_tx(tx, CORE_TX_UNUSABLE);

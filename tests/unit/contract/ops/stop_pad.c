@@ -249,3 +249,33 @@ TEST(the_stop_of_an_old_wallet_is_refused)
 	assert_int_equal(submit_op(),
 		ledger_is_v2() ? REFUSAL_GRANTED : REFUSAL_MALFORMED);
 }
+
+static uint64_t press_button(void)
+{
+	struct op_stop_pad op = {view_text("east"), view_text("a"),
+		view_text("button"), .button = 1};
+
+	ADD_OP(new_tx(TOWER, 0), op_stop_pad, &op);
+	return submit_op();
+}
+
+TEST(only_an_override_ends_a_buttons_stop_even_at_a_suspended_port)
+{
+	needs_version_3();
+	if (test_protocol() < 4) {
+		assert_int_equal(press_button(), REFUSAL_MALFORMED);
+		return;
+	}
+	GRANT(set_party(AUTHORITY, &keys_of(TOWER)->key, 0, 0));
+	GRANT(press_button());
+	uint64_t button = granted_stop();
+	GRANT(stop_pad_in(new_tx(TOWER, 0), "east", "a", "sweeping"));
+	uint64_t own = granted_stop();
+
+	GRANT(release_stop_in(new_tx(TOWER, 0), "east", "a", own, false));
+	assert_int_equal(
+		release_stop_in(new_tx(TOWER, 0), "east", "a", button, false),
+		REFUSAL_OTHER_STOP);
+	GRANT(release_stop_in(new_tx(TOWER, 0), "east", "a", button, true));
+	assert_int_equal(stops_on("a"), 0);
+}
