@@ -71,7 +71,9 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	state->undo = 0;
 
 	struct upgrade_flight awaited;
-	if (upgrade_list_flights(state, &awaited, 1) == 0)
+	struct upgrade_pads close_pads;
+	if (upgrade_list_flights(state, &awaited, 1) == 0 &&
+		!upgrade_find_close_pads(state, &close_pads))
 		protocol_begin(state);
 	outage_begin(state, before);
 	replay_cache_sweep(state);

@@ -8,11 +8,13 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/unpaired_leg.h"
 #include "contract/field_flight.h"
+#include "contract/state/earth.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
 
 /* The first and the last protocol version that need new clients. */
 enum { NEW_CLIENTS_FIRST = 3, NEW_CLIENTS_LAST = 4 };
+enum { PADS_APART_SINCE = 4 }; /* the version of RULE_PADS_APART */
 
 static bool may_be_flying(const struct reservation *self, time_ms now)
 {
@@ -106,4 +108,52 @@ bool upgrade_would_wait(const struct state *state, time_ms now)
 	return state->protocol.version < NEW_CLIENTS_LAST &&
 	       (list_departures(state, now, &flight, 1) > 0 ||
 		       list_reservations(state, now, &flight, 1) > 0);
+}
+
+static bool find_close_pads(
+	const struct port *a, const struct port *b, struct upgrade_pads *out)
+{
+	for (size_t i = 0; i < a->pad_count; i++) {
+		const struct pad *own = &a->pads[i];
+
+		for (size_t k = 0; own->position.is_known && k < b->pad_count;
+			k++) {
+			const struct pad *other = &b->pads[k];
+
+			if (!other->position.is_known ||
+				!earth_is_within(EARTH_POINT(&own->position),
+					EARTH_POINT(&other->position),
+					PAD_TO_FOREIGN_PAD_CM - 1))
+				continue;
+			*out = (struct upgrade_pads){
+				{name_view(&a->name), name_view(&b->name)},
+				{name_view(&own->name),
+					name_view(&other->name)}};
+			return true;
+		}
+	}
+	return false;
+}
+
+bool upgrade_find_close_pads(
+	const struct state *state, struct upgrade_pads *out)
+{
+	if (state->protocol.version >= PADS_APART_SINCE ||
+		state_protocol_at(state, state->height) < PADS_APART_SINCE)
+		return false;
+
+	for (uint32_t i = 0; i < state->port_count; i++) {
+		const struct port *a = &state->ports[i];
+
+		for (uint32_t k = 0; a->is_located && k < i; k++) {
+			const struct port *b = &state->ports[k];
+
+			if (b->is_located &&
+				earth_is_within(EARTH_POINT(a), EARTH_POINT(b),
+					PORT_TO_FOREIGN_PORT_CM) &&
+				find_close_pads(b, a, out))
+				return true;
+		}
+	}
+	return false;
 }

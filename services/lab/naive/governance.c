@@ -6,6 +6,7 @@
 #include "gen/table.h"
 #include "ledger/vote.h"
 #include "list.h"
+#include "pads.h"
 #include "units.h"
 
 /* The naive contract has no threshold: one key of the authority is enough. */
@@ -422,6 +423,8 @@ void naive_switch_protocol(struct naive *naive, time_ms now)
 		return;
 	if (voters_support(naive, plan.next)) {
 		if (plan.next >= 3 && may_anybody_fly(naive, now))
+			return;
+		if (plan.next >= 4 && naive_has_close_pads(naive))
 			return;
 		naive->protocol.version = plan.next;
 	}

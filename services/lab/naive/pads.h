@@ -14,6 +14,8 @@ void naive_begin_numbers(struct naive *naive, time_ms now);
  * port. Return its number. */
 uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
 	const struct naive_window *where, size_t reason_size);
+/* True if two pads of different ports are less than 10 m apart. */
+bool naive_has_close_pads(const struct naive *naive);
 /* True if a pad is too far from this location of its port. */
 bool naive_has_far_pad(
 	const struct naive *naive, size_t port, struct earth_point location);

@@ -39,6 +39,33 @@ bool naive_has_neighbour(const struct naive *naive, size_t port,
 	return false;
 }
 
+static bool has_foreign_pad(
+	const struct naive *naive, size_t port, struct earth_point point)
+{
+	for (size_t i = 0; i < NAIVE_PORTS * NAIVE_PADS; i++) {
+		if (i / NAIVE_PADS != port &&
+			distance_cm(
+				&naive->pads[i / NAIVE_PADS][i % NAIVE_PADS],
+				point, 1000) < 1000)
+			return true;
+	}
+	return false;
+}
+
+bool naive_has_close_pads(const struct naive *naive)
+{
+	for (size_t i = 0; i < NAIVE_PORTS * NAIVE_PADS; i++) {
+		const struct record_pad *pad =
+			&naive->pads[i / NAIVE_PADS][i % NAIVE_PADS];
+
+		if (pad->position_count > 0 &&
+			has_foreign_pad(naive, i / NAIVE_PADS,
+				EARTH_POINT(pad->position)))
+			return true;
+	}
+	return false;
+}
+
 static enum refusal check_point(const struct naive *naive, bool by_authority,
 	const struct naive_window *where, struct earth_point point)
 {
@@ -54,14 +81,9 @@ static enum refusal check_point(const struct naive *naive, bool by_authority,
 					       point, 100) < 100)
 			return REFUSAL_POSITION_TAKEN;
 	}
-	for (size_t i = 0; i < NAIVE_PORTS * NAIVE_PADS; i++) {
-		if (naive->protocol.version >= 4 &&
-			i / NAIVE_PADS != where->port &&
-			distance_cm(
-				&naive->pads[i / NAIVE_PADS][i % NAIVE_PADS],
-				point, 1000) < 1000)
-			return REFUSAL_POSITION_TAKEN;
-	}
+	if (naive->protocol.version >= 4 &&
+		has_foreign_pad(naive, where->port, point))
+		return REFUSAL_POSITION_TAKEN;
 	if (!by_authority &&
 		naive_has_neighbour(naive, where->port, point, 50000))
 		return REFUSAL_POSITION_TAKEN;

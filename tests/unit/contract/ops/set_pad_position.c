@@ -1,5 +1,6 @@
 /* tests/unit/contract/ops/set_pad_position.c -- a pad is near its port, and
  * alone on its spot. */
+#include "contract/upgrade.h"
 #include "unit/contract/pads_fixture.h"
 #include "unit/fixtures/policy_ops.h"
 
@@ -187,6 +188,36 @@ TEST(only_the_authority_puts_a_pad_beside_another_port)
 	assert_int_equal(pad_named("west", "b").position->elevation, 10051);
 	assert_int_equal(put_pad(WEST_TOWER, "west", "b", 199.9),
 		REFUSAL_POSITION_TAKEN);
+}
+
+TEST(version_4_waits_until_the_pads_of_two_ports_are_apart)
+{
+	struct upgrade_pads close;
+
+	needs_version_3();
+	f->genesis->protocol_version = 3;
+	ledger_restart(&state_limits_small);
+	locate_east();
+	GRANT(put_pad(TOWER, "east", "a", 0));
+	GRANT(put_pad(TOWER, "east", "b", -2));
+	GRANT(put_port(AUTHORITY, "west", 200));
+	GRANT(put_pad(AUTHORITY, "west", "b", 9.8));
+	assert_false(upgrade_find_close_pads(f->memory.state, &close));
+
+	for (int i = 0; i < NODES; i++)
+		GRANT(signal_version(i, 4));
+	GRANT(upgrade(4, f->height + 1));
+	next_block(HOUR);
+	assert_int_equal(state_protocol(f->memory.state).version, 3);
+	assert_true(upgrade_find_close_pads(f->memory.state, &close));
+	size_t east = view_equal(close.ports[1], view_text("east"));
+	expect_text(close.pads[east], "a");
+	expect_text(close.ports[!east], "west");
+	expect_text(close.pads[!east], "b");
+
+	GRANT(put_pad(AUTHORITY, "west", "b", 10.2));
+	next_block(1);
+	assert_int_equal(state_protocol(f->memory.state).version, 4);
 }
 
 TEST(nobody_puts_a_pad_beside_the_pad_of_another_port)
