@@ -27,26 +27,36 @@ static void resume_movements(const struct controller *controller, void *device,
 
 static void close_holder(struct controller *controller)
 {
-	if (controller->holder != NULL)
+	if (controller->holder != NULL && controller->driver->end != NULL)
 		controller->driver->end(controller->holder);
 	free(controller->holder);
 	controller->holder = NULL;
-	controller->only_watches = false;
+	controller->only_watches = controller->is_shared = false;
+	controller->barred_pads = 0;
+}
+
+/* Return the setup for the time without the lease. The journal has the pads
+ * that are known, in the ledger's order. */
+static struct driver_setup known_setup(const struct controller *controller)
+{
+	const struct journal_pad *pads = controller->orders.journal.pads;
+	struct driver_setup setup = controller->setup;
+
+	setup.data = NULL;
+	for (size_t i = 0; i < PERCH_PADS_MAX && pads[i].name[0] != '\0'; i++) {
+		memcpy(setup.pads[i], pads[i].name, sizeof(setup.pads[i]));
+		setup.pad_count = i + 1;
+	}
+	return setup;
 }
 
 /* Open the driver without the lease, by one of its two functions for that. */
 static void open_holder(struct controller *controller,
-	struct driver_setup *setup, time_ms now,
+	const struct driver_setup *setup, time_ms now,
 	bool (*open)(void *, const struct driver_setup *, time_ms))
 {
-	const struct journal_pad *pads = controller->orders.journal.pads;
-
-	/* The journal has the port's pads, in the ledger's order. */
-	for (size_t i = 0; i < PERCH_PADS_MAX && pads[i].name[0] != '\0'; i++)
-		memcpy(setup->pads[setup->pad_count++], pads[i].name,
-			sizeof(setup->pads[i]));
-
 	void *holder = calloc(1, controller->driver->size);
+
 	CHECK(holder != NULL);
 	if (!open(holder, setup, now)) {
 		free(holder);
@@ -54,6 +64,11 @@ static void open_holder(struct controller *controller,
 	}
 	controller->holder = holder;
 	controller->held_pads = setup->pad_count;
+	controller->is_shared = setup->is_shared;
+
+	/* A landing that is under way may finish. */
+	if (!setup->is_shared)
+		resume_movements(controller, holder, setup);
 }
 
 void controller_open_to_hold(
@@ -62,20 +77,18 @@ void controller_open_to_hold(
 	const struct driver *driver = controller->driver;
 	const struct interlock_record *record =
 		&controller->orders.interlock.record;
-	struct driver_setup setup = controller->setup;
+	struct driver_setup setup = known_setup(controller);
 
 	if (driver->open_to_hold == NULL || port->duty.was_replaced ||
 		port->duty.tenure.is_second)
 		return;
 
 	setup.data = &controller->orders.directory;
-	for (size_t i = 0; i < record->count; i++)
+	for (size_t i = 0; i < record->count; i++) {
 		setup.has_take_off |= !record->orders[i].movement.is_arrival;
+		setup.has_landing |= record->orders[i].movement.is_arrival;
+	}
 	open_holder(controller, &setup, port->clock.now, driver->open_to_hold);
-
-	/* A landing that is under way may finish. */
-	if (controller->holder != NULL)
-		resume_movements(controller, controller->holder, &setup);
 }
 
 /* A standby reads the buttons, because the controller in service may fail
@@ -95,8 +108,7 @@ static void watch_buttons(
 
 	if (controller->device != NULL || controller->holder != NULL ||
 		controller->driver->open_to_watch == NULL ||
-		!may_watch(tenure) ||
-		controller->orders.journal.pads[0].name[0] == '\0') {
+		!may_watch(tenure)) {
 		controller->watch_at = 0;
 		return;
 	}
@@ -105,8 +117,7 @@ static void watch_buttons(
 	if (now < controller->watch_at)
 		return;
 
-	struct driver_setup setup = controller->setup;
-	setup.data = NULL;
+	struct driver_setup setup = known_setup(controller);
 	setup.is_shared = tenure->is_standby || tenure->had_standby ||
 			  tenure->is_opposed || port->duty.was_replaced;
 	open_holder(controller, &setup, port->clock.now,
@@ -115,27 +126,80 @@ static void watch_buttons(
 	controller->watch_at = 0;
 }
 
+/* True if the holder or the program of the buttons shows a press. All pads from
+ * `known` on share one index, because their names are unknown. */
+static bool is_pressed(
+	const struct controller *controller, size_t pad, size_t known)
+{
+	size_t held = controller->held_pads;
+	struct pad_state state = {0};
+
+	if (controller->holder != NULL)
+		controller->driver->pad_state(
+			controller->holder, pad < held ? pad : held, &state);
+	buttons_pad_state(
+		&controller->buttons, pad < known ? pad : known, &state);
+	return state.is_stop_pressed;
+}
+
+/* The core sends no abort without the lease, but the device may have an order
+ * of an earlier process. */
+static void pass_stops(struct controller *controller, const struct core *core)
+{
+	const struct driver *driver = controller->driver;
+
+	for (size_t i = 0; i < controller->held_pads; i++) {
+		if (!core_is_stopped(core, i) ||
+			(controller->barred_pads >> i & 1) != 0)
+			continue;
+		controller->barred_pads |= 1u << i;
+		if (driver->bar != NULL)
+			driver->bar(controller->holder, i, true);
+		else
+			(void)driver->abort(controller->holder, i);
+	}
+}
+
 /* The core stores a press of a stop button, and sends it when the nodes are
  * back. Otherwise it would then clear an aircraft onto a person. */
-static void poll_holder(
+static void poll_without_lease(
 	struct controller *controller, struct port_logic *port, time_ms now)
 {
 	const struct driver *driver = controller->driver;
 	const struct tenure *tenure = &port->duty.tenure;
-	bool must_end = controller->only_watches ? !may_watch(tenure)
-						 : tenure->is_second;
+	const struct driver_setup setup = known_setup(controller);
 
-	driver->poll(controller->holder, now);
-	for (size_t i = 0; i < controller->held_pads; i++) {
-		struct pad_state state;
-
-		driver->pad_state(controller->holder, i, &state);
-		core_on_button(&port->core, i, state.is_stop_pressed);
-		if (must_end)
-			core_on_button(&port->core, i, false);
+	if (controller->holder != NULL) {
+		if (setup.pad_count > controller->held_pads) {
+			driver_add_pads(
+				driver, controller->holder, &setup, now);
+			controller->held_pads = setup.pad_count;
+		}
+		driver->poll(controller->holder, now);
 	}
-	if (must_end)
+	buttons_poll(&controller->buttons, &setup, now);
+
+	bool is_read = controller->holder != NULL || may_watch(tenure);
+	for (size_t i = 0; i < PERCH_PADS_MAX; i++)
+		core_on_button(&port->core, i,
+			is_read && is_pressed(controller, i, setup.pad_count));
+
+	if (controller->is_shared ? !may_watch(tenure) : tenure->is_second)
 		close_holder(controller);
+	if (controller->holder != NULL && !controller->is_shared)
+		pass_stops(controller, &port->core);
+}
+
+/* Let the holder only read the stop buttons, or close it if it cannot. */
+static void keep_watching(struct controller *controller)
+{
+	if (controller->holder == NULL ||
+		controller->driver->keep_watching == NULL) {
+		close_holder(controller);
+		return;
+	}
+	controller->driver->keep_watching(controller->holder);
+	controller->only_watches = controller->is_shared = true;
 }
 
 void controller_open(struct controller *controller, time_ms now)
@@ -148,7 +212,8 @@ void controller_open(struct controller *controller, time_ms now)
 		controller->device = controller->holder;
 		controller->holder = NULL;
 	}
-	close_holder(controller);
+	keep_watching(controller);
+	controller->opened_at = now;
 	if (controller->device == NULL) {
 		controller->device = calloc(1, driver->size);
 		CHECK(controller->device != NULL);
@@ -192,7 +257,14 @@ bool controller_was_replaced(struct controller *controller)
 
 void controller_leave(struct controller *controller, struct port_logic *port)
 {
+	void *device = controller->device;
+
+	controller->device = NULL;
 	controller_close(controller);
+	controller->holder = device;
+	controller->held_pads = controller->setup.pad_count;
+	keep_watching(controller);
+
 	controller->setup.pad_count = 0;
 	memset(controller->settling, 0, sizeof(controller->settling));
 	orders_resume(&controller->orders, &controller->orders.saved);
@@ -202,17 +274,28 @@ void controller_leave(struct controller *controller, struct port_logic *port)
 
 void controller_poll(struct controller *controller, time_ms now)
 {
+	size_t count = controller->setup.pad_count;
+
 	controller->driver->poll(controller->device, now);
-	for (size_t i = 0; i < controller->setup.pad_count; i++) {
+	if (controller->holder != NULL)
+		controller->driver->poll(controller->holder, now);
+	buttons_poll(&controller->buttons, &controller->setup, now);
+
+	for (size_t i = 0; i < count; i++) {
 		struct pad_state *state = &controller->states[i];
 
 		controller->driver->pad_state(controller->device, i, state);
+		buttons_pad_state(&controller->buttons, i, state);
+		state->is_stop_pressed |= is_pressed(controller, i, count);
 		driver_settle(
 			controller->driver, &controller->settling[i], state);
 		/* An abort ends the preparation that the state still shows. */
 		if (orders_measured(&controller->orders, i, state))
 			state->ready.aircraft[0] = '\0';
 	}
+
+	if (llabs(now - controller->opened_at) >= CONTROLLER_OVERLAP_MS)
+		close_holder(controller);
 }
 
 static struct pad_mark unvacated_mark(
@@ -290,13 +373,11 @@ void controller_measure(struct controller *controller, struct port_logic *port,
 	struct clocks clocks, struct port_actions *out)
 {
 	struct port_event event = {.type = PORT_TIME, .clocks = clocks};
+	time_ms now = port_time(port, clocks);
 
-	if (controller->holder != NULL)
-		poll_holder(controller, port, port_time(port, clocks));
-
-	if (controller->device != NULL) {
-		time_ms now = port_time(port, clocks);
-
+	if (controller->device == NULL) {
+		poll_without_lease(controller, port, now);
+	} else {
 		repeat_timetable(controller, port);
 		controller_poll(controller, now);
 		event.type = PORT_PADS;

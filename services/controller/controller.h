@@ -1,12 +1,13 @@
 /* controller/controller.h -- the pad driver of a running controller, its
  * settings and the open orders.
  *
- * These functions read no clock and print nothing, so the simulator calls them
+ * These functions read no clock, so the simulator calls them
  * with a driver of its own. Set `driver`, `setup.port` and `orders` first.
  */
 #ifndef PERCH_CONTROLLER_CONTROLLER_H
 #define PERCH_CONTROLLER_CONTROLLER_H
 
+#include "controller/io/buttons.h"
 #include "controller/io/orders.h"
 #include "controller/port.h"
 
@@ -16,6 +17,8 @@ enum { CONTROLLER_TIMETABLE_MS = 1000 };
 /* After so long out of service, the driver is opened to read the stop buttons.
  * A usual start is faster, and opens it only once. */
 enum { CONTROLLER_WATCH_MS = 3000 };
+/* For so long, a driver that watches stays open beside the one in service. */
+enum { CONTROLLER_OVERLAP_MS = 5000 };
 
 struct controller {
 	bool json, japanese;
@@ -24,10 +27,14 @@ struct controller {
 	struct driver_setup setup;
 	void *device; /* state of the pad driver; NULL: it is not open */
 	void *holder; /* the same, while it is only open to hold or to watch */
-	bool only_watches; /* the holder is open to watch */
-	size_t held_pads;  /* the pads of the holder's setup */
+	bool only_watches;    /* the holder was not opened to hold */
+	bool is_shared;       /* the holder gets no call about orders */
+	size_t held_pads;     /* the pads of the holder's setup */
+	unsigned barred_pads; /* a bit for each stop that the holder has got */
 	time_ms watch_at;  /* the next try to open it to watch (monotonic), or 0
 			    */
+	time_ms opened_at; /* when `device` was opened */
+	struct buttons buttons; /* the caller opens and closes them */
 	struct settling settling[PERCH_PADS_MAX];
 	struct pad_state states[PERCH_PADS_MAX]; /* last measured states */
 	bool is_marked[PERCH_PADS_MAX]; /* core_pad.is_unvacated, on disk */

@@ -45,8 +45,9 @@ struct driver_setup {
 	/* The ledger had the pad as unusable when the driver got it, and `data`
 	 * lacks the cause. That may be an aircraft which stands there. */
 	bool was_unusable[PERCH_PADS_MAX];
-	/* For open_to_hold: an earlier process's order to depart is open. */
-	bool has_take_off;
+	/* For open_to_hold: an earlier process's order to depart, or to land,
+	 * is open. */
+	bool has_take_off, has_landing;
 	/* For open_to_watch: another controller may be in service. */
 	bool is_shared;
 };
@@ -61,29 +62,39 @@ struct driver {
 	time_ms settle_ms;
 	/* Default length of a clearance to land; 0: that of a take-off. */
 	time_ms landing_ms;
+	/* Return the default length of a clearance. 0 or NULL: a minute. */
+	time_ms (*clearance_ms)(const struct options *options);
 	/* Read the settings and open the device. A wrong setting ends the
 	 * program: call driver_refuse or options_refuse. A device that does not
 	 * answer yet is no error. */
 	void (*open)(void *self, const struct driver_setup *setup, time_ms now);
 	/* Open the device without the lease, only to hold an aircraft that an
 	 * earlier process has expected, and that would land by itself, or to
-	 * end its start when the stop button is pressed. Return false, and open
-	 * nothing, if `setup` and its `data` show no such aircraft.
-	 * The driver then gets only `resume`, `poll`, `pad_state` and `end`. It
+	 * end that process's order when the pad is stopped. Return false, and
+	 * open nothing, if `setup` and its `data` show no such aircraft.
+	 * The driver then gets only `resume`, `poll`, `pad_state`, `add_pads`,
+	 * `end`, and for a stopped pad `bar`, or else `abort`. It
 	 * must give way to any other controller, and cannot trust `now` to be
-	 * UTC. NULL: no aircraft lands by itself. */
+	 * UTC. NULL: open_to_watch suffices. */
 	bool (*open_to_hold)(
 		void *self, const struct driver_setup *setup, time_ms now);
-	/* Open the device without the lease, only to read its stop buttons.
-	 * Return false, and open nothing, if there are none. The driver then
-	 * gets only `poll`, `pad_state` and `end`, and has no `data`. It must
-	 * permit nothing, and must not disturb a controller that is in
-	 * service. NULL: a press in that time is lost. */
+	/* Open the device without the lease, to read its stop buttons. Return
+	 * false, and open nothing, if that is not possible. The driver has no
+	 * `data`, and gets the calls of open_to_hold; with `is_shared`, none
+	 * about orders. It must permit nothing, and must not disturb a
+	 * controller that is in service. `setup` may lack some or all pads: the
+	 * state of the index pad_count shows a press at any of those. NULL: the
+	 * device has no buttons. */
 	bool (*open_to_watch)(
 		void *self, const struct driver_setup *setup, time_ms now);
 	/* Continue after open_to_watch as after `open`, without a gap in which
-	 * a press is lost. False or NULL: the driver gets `end` and `open`. */
+	 * a press is lost. False or NULL: a new instance gets `open`. */
 	bool (*enter_service)(void *self, const struct driver_setup *setup);
+	/* Withdraw all orders, and continue as after open_to_watch with
+	 * `is_shared`, also beside a new instance that is in service. So no
+	 * press is lost while that one connects. NULL: the driver gets `end`.
+	 */
+	void (*keep_watching)(void *self);
 	void (*end)(void *self); /* NULL: there is nothing to release */
 	/* Take the pads that were appended to the setup. The others go on
 	 * undisturbed. Here and in `open`, a pad that the settings do not cover

@@ -441,7 +441,9 @@ static time_ms rest_ms(struct loop *loop)
 	const struct controller *controller = loop->controller;
 	int fd = -1;
 
-	if (controller->driver->rest == NULL || controller->device == NULL)
+	if (controller->driver->rest == NULL || controller->device == NULL ||
+		controller->holder != NULL ||
+		controller->buttons.options != NULL)
 		return 0;
 	time_ms port_until = port_rests_until(&loop->port);
 	if (port_until == 0)

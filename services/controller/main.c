@@ -41,8 +41,9 @@ static const struct setting own[] = {
 		"port's name)"},
 	{"chain", "NAME", "chain of the genesis (default: its first one)"},
 	{"clearance", "TIME",
-		"how long a clearance is valid, 15s to 290s (default: 60s, and "
-		"180s for a landing with the driver mavlink)"},
+		"how long a clearance is valid, 15s to 290s (default: 60s; "
+		"180s at a DJI dock, and for a landing with the driver "
+		"mavlink)"},
 	{"weather-span", "TIME",
 		"period over which the worst measured weather is reported, 1s "
 		"to 30m (default: 2m)",
@@ -65,6 +66,12 @@ static const struct setting own[] = {
 		"driver of the devices at the pads: program, mqtt, mavlink or "
 		"sim",
 		NULL, true},
+	{"buttons", "COMMAND",
+		"command that starts a program which prints \"A stop\" when "
+		"the stop button of pad A is pressed. With "
+		"--standby and the driver program, it is required; \"none\": "
+		"the pads have no buttons"},
+	{"mavlink-buttons", "COMMAND", "older name of --buttons"},
 	{"try", NULL,
 		"move the devices by hand: read commands from standard input, "
 		"and use no ledger"},
@@ -297,8 +304,8 @@ static struct perch *open_client(size_t *evaluator_count)
 	return client;
 }
 
-/* A new disk lacks the names of the pads, so their stop buttons could not be
- * read before the nodes are reached. Take the names from the genesis. */
+/* A new disk lacks the names of the pads, so a press before the nodes are
+ * reached would stop all pads. Take the names from the genesis. */
 static void name_pads(struct journal *journal, const char *port)
 {
 	char why[GENESIS_WHY];
@@ -345,6 +352,28 @@ static int open_health_file(void)
 	return fd;
 }
 
+static time_ms default_clearance(const struct driver *driver)
+{
+	time_ms length = driver->clearance_ms != NULL
+				 ? driver->clearance_ms(&options)
+				 : 0;
+
+	return length != 0 ? length : 60000;
+}
+
+/* A standby starts no pad program until it is in service, so a press would be
+ * lost while both controllers are cut off, or during a takeover. */
+static void check_standby(const struct driver *driver)
+{
+	if (options_flag(&options, "standby") &&
+		strcmp(driver->name, "program") == 0 &&
+		buttons_setting(&options) == NULL)
+		options_refuse(&options, "buttons",
+			"a waiting standby runs no pad program; name a program "
+			"that only reads the stop buttons, or "
+			"give \"none\" if the pads have no buttons");
+}
+
 static int run(struct controller *controller)
 {
 	static struct loop loop;
@@ -354,8 +383,9 @@ static int run(struct controller *controller)
 		.check_aircraft = controller->driver->check_aircraft,
 		.device = &controller->device};
 	const char *length = options_text(&options, "clearance");
-	time_ms clearance = 60000;
+	time_ms clearance = default_clearance(controller->driver);
 
+	check_standby(controller->driver);
 	if (length == NULL)
 		config.landing_ms = controller->driver->landing_ms;
 	else if (duration_parse(length, &clearance) != ERR_OK ||
@@ -386,18 +416,13 @@ static int run(struct controller *controller)
 	name_pads(&controller->orders.journal, config.port);
 	loop.key_watch.self = perch_self(loop.client);
 
-	if (port.is_standby &&
-		strcmp(controller->driver->name, "program") == 0 &&
-		options_text(&options, "program-watch") == NULL)
-		log_warn("program",
-			"no stop button is read while this standby is not in "
-			"service; if the pads have buttons, set program-watch");
 	if (port.is_standby && !port.is_second)
 		port.pause_ms = crashes_count_start(
 			&controller->orders.directory, clock_wall());
 	if (port.pause_ms > 0)
 		print_crash_loop(controller);
 	port_start(&loop.port, &port, loop_clocks());
+	buttons_open(&controller->buttons, &controller->setup);
 	controller_open_to_hold(controller, &loop.port);
 
 	systemd_ready();
@@ -453,10 +478,12 @@ int main(int argc, char **argv)
 	} else {
 		read_pads(&controller.setup);
 		controller_open(&controller, clock_wall());
+		buttons_open(&controller.buttons, &controller.setup);
 		code = controller_try(&controller);
 		controller_close(&controller);
 	}
 
+	buttons_close(&controller.buttons);
 	orders_close(&controller.orders);
 	return code;
 }

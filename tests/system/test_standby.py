@@ -26,7 +26,8 @@ def start_computer(cluster, name, *options, role="wired"):
         BIN / "perch-controller",
         *("--config", cluster.conf("kansai"), "--data", cluster.dir / name),
         *("--key", cluster.dir / "keys" / f"{name}.key", "--driver", "program"),
-        *("--program", f"env -C {cluster.dir} {PADS}", "--json", *options),
+        *("--program", f"env -C {cluster.dir} {PADS}", "--buttons", "cat"),
+        *("--json", *options),
     )
     return cluster.processes[name]
 

@@ -6,13 +6,13 @@ unit_controller_button and unit_port_driver cover the decisions.
 
 # test: ci seconds=20
 
+import subprocess
 import sys
 
 import pytest
 
 import perch
 from cluster import BIN, Cluster, until
-from perch.button import derive
 
 PROGRAM = """
 import os, sys
@@ -65,15 +65,17 @@ def test_only_an_override_ends_a_press():
         with perch.Client(cluster.json["genesis"], key, evaluator=evaluator) as staff:
             override(staff, 1)
 
-            # The Python controller uses the same device. A manager removes it.
-            (button,) = staff.devices()
-            assert button.key == derive(staff._identity, 0).key.hex()
-            staff.remove_device(button.key)
+            cluster.wallet("authority", "set-party --set suspended --party", staff.key)
             press()
             override(staff, 2)
 
-            # A suspended port can add no device, but the ledger still gets the stop.
-            staff.remove_device(derive(staff._identity, 1).key.hex())
-            cluster.wallet("authority", "set-party --set suspended --party", staff.key)
-            press()
-            cluster.wait_rows("kansai", 60, count=3, event="final", op="stop_pad")
+
+def test_a_standby_with_a_pad_program_must_say_how_it_reads_the_buttons(tmp_path):
+    command = BIN / "perch-controller", "--port", "kansai", "--data", tmp_path, "--standby"
+    done = subprocess.run(
+        [*command, "--driver", "program", "--program", "cat"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 2 and "only reads the stop buttons" in done.stderr

@@ -172,7 +172,8 @@ static void store_record(struct core_reservation *reservation,
 }
 
 /* Store the port's pads. The ledger only appends to their list. So a journal
- * with another name is of another network. */
+ * with another name is of another network. An entry without a name can have a
+ * press from before the controller had the pad's name. */
 static void store_pads(struct core *core, bool is_first)
 {
 	for (size_t i = 0; i < core->port.pads_count; i++) {
@@ -180,13 +181,19 @@ static void store_pads(struct core *core, bool is_first)
 		const struct perch_pad *pad = &core->port.pads[i];
 
 		core->pads[i].ledger = *pad;
-		if (strcmp(kept->name, pad->name) != 0) {
+		if (kept->name[0] != '\0' && strcmp(kept->name, pad->name) != 0)
 			memset(kept, 0, sizeof(*kept));
-			memcpy(kept->name, pad->name, sizeof(kept->name));
-		}
+		memcpy(kept->name, pad->name, sizeof(kept->name));
 		if (is_first)
 			core->pads[i].inherited = kept->count;
 		core_drop_final_movement(core, i);
+	}
+
+	for (size_t i = core->port.pads_count; i < PERCH_PADS_MAX; i++) {
+		struct journal_pad *kept = core_journal(core, i);
+
+		if (kept->name[0] == '\0')
+			kept->press[0] = '\0';
 	}
 }
 

@@ -149,6 +149,25 @@ bool open_driver_to_watch(void)
 	return false;
 }
 
+bool open_driver_to_hold(bool is_arrival)
+{
+	struct driver_setup held = setup;
+
+	held.has_landing = is_arrival;
+	held.has_take_off = !is_arrival;
+	rig.device = calloc(1, driver()->size);
+	return driver()->open_to_hold(rig.device, &held, rig.now);
+}
+
+bool open_driver_without_pads(void)
+{
+	struct driver_setup unnamed = setup;
+
+	unnamed.pad_count = 0;
+	rig.device = calloc(1, driver()->size);
+	return driver()->open_to_watch(rig.device, &unnamed, rig.now);
+}
+
 void close_driver(void)
 {
 	if (driver()->end != NULL)

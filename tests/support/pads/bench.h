@@ -21,6 +21,10 @@ void begin_slowly(const struct rig_ops *ops); /* with rig.is_slow */
 void finish(void);
 /* Start or end the driver alone, as a restart does. */
 void open_driver(void);
+/* Open it as after a restart without the nodes, with such an order open. */
+bool open_driver_to_hold(bool is_arrival);
+/* Open it to watch, as a controller does that has never read its port. */
+bool open_driver_without_pads(void);
 void close_driver(void);
 bool open_driver_to_watch(void);
 /* The port's pads are A, B and C. The rig has no device for C. */

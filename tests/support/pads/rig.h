@@ -42,7 +42,7 @@ struct rig_ops {
 	/* Let the aircraft break off its next approach. NULL: this rig cannot
 	 * do that. */
 	void (*break_off)(struct rig *rig, size_t pad, const char *aircraft);
-	/* Press the pad's stop button briefly. */
+	/* Press the pad's stop button briefly. NULL: the device has none. */
 	void (*press)(struct rig *rig, size_t pad);
 	/* Stop all reports of the device, or resume them. NULL: send_reports
 	 * obeys rig->is_silent. */

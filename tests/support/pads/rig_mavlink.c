@@ -32,7 +32,7 @@
 #include "support/reserved_port.h"
 
 enum { AUTHORISER = 10, ANSWER_MS = 1000, TEXT_PAUSE_MS = 10000 };
-enum { CLIMB_MS = 26000, PRESS_WAIT_MS = 60000 };
+enum { CLIMB_MS = 26000 };
 enum { SET_MESSAGE_INTERVAL = 511, ARM_AUTH = 3001 };
 enum { ACCEPTED = 0 };
 enum { AUTOPILOT = 1, COMPANION = 191 };
@@ -59,9 +59,7 @@ struct mav_rig {
 	uint8_t sequence;
 	char key_file[80];
 	struct hash key_bytes;
-	const struct hash *key;                /* NULL: without signatures */
-	char buttons[80], buttons_command[90]; /* a FIFO, and its reader */
-	int buttons_fd;
+	const struct hash *key; /* NULL: without signatures */
 	bool has_unsafe_command;
 	bool is_cut; /* no aircraft receives anything */
 };
@@ -82,37 +80,6 @@ static void choose_port(struct mav_rig *own)
 		own->port.number);
 }
 
-/* The program of the stop buttons prints what the rig writes to a FIFO. */
-static void add_buttons(struct rig *rig)
-{
-	struct mav_rig *own = rig->own;
-
-	snprintf(own->buttons, sizeof(own->buttons), "%s/buttons",
-		rig->directory);
-	CHECK(mkfifo(own->buttons, 0600) == 0);
-	own->buttons_fd = open(own->buttons, O_RDWR | O_CLOEXEC);
-	CHECK(own->buttons_fd >= 0);
-
-	snprintf(own->buttons_command, sizeof(own->buttons_command), "cat %s",
-		own->buttons);
-	rig_set(rig, "mavlink-buttons", own->buttons_command);
-}
-
-/* The program is a real process, so wait until it has printed the line. */
-static void press(struct rig *rig, size_t pad)
-{
-	const struct mav_rig *own = rig->own;
-	struct pad_state state = {0};
-
-	CHECK(dprintf(own->buttons_fd, "%c stop\n", pad == 0 ? 'A' : 'B') > 0);
-	for (int i = 0; !state.is_stop_pressed; i++) {
-		CHECK(i < PRESS_WAIT_MS);
-		poll(NULL, 0, 1);
-		rig->ops->driver->poll(rig->device, rig->now);
-		rig->ops->driver->pad_state(rig->device, pad, &state);
-	}
-}
-
 static void begin(struct rig *rig, const struct driver_setup *setup)
 {
 	static const char *const names[RIG_AIRCRAFT_MAX] = {
@@ -122,7 +89,6 @@ static void begin(struct rig *rig, const struct driver_setup *setup)
 	(void)setup;
 	rig->own = own;
 	choose_port(own);
-	add_buttons(rig);
 	rig_set(rig, "mavlink-listen", own->listen);
 	rig_set(rig, "mavlink-vehicles", "1:ja01,2:JA-02,3:JA03,4:JA04");
 	for (size_t i = 0; i < RIG_AIRCRAFT_MAX; i++) {
@@ -172,8 +138,6 @@ static void end(struct rig *rig)
 		close(own->crafts[i].companion);
 	}
 	reserved_port_release(&own->port);
-	close(own->buttons_fd);
-	remove(own->buttons);
 	free(own);
 }
 
@@ -474,7 +438,6 @@ const struct rig_ops rig_mavlink = {
 	.land = land,
 	.intrude = roll_in, /* the driver sees no difference */
 	.break_off = break_off,
-	.press = press,
 	.cut = cut,
 	.wire = wire,
 	.spares_motors = spares_motors,
@@ -491,7 +454,6 @@ const struct rig_ops rig_signed = {
 	.land = land,
 	.intrude = roll_in,
 	.break_off = break_off,
-	.press = press,
 	.cut = cut,
 	.wire = wire,
 	.spares_motors = spares_motors,

@@ -1,12 +1,12 @@
-/* tests/unit/controller/buttons.c -- the driver `mavlink` with programs for the
- * stop buttons that print nonsense or end. unit_pads_stop has one that works.
+/* tests/unit/controller/buttons.c -- programs for the stop buttons that print
+ * nonsense or end.
  */
 /* test: short sanitized arm64 */
 #include "unit/unit.h"
 
 #include <sys/wait.h>
 
-#include "controller/drivers/mavlink/buttons.h"
+#include "controller/io/buttons.h"
 #include "unit/fixtures/directory.h"
 
 enum { STEP_MS = 100 };
@@ -14,7 +14,8 @@ enum { STEP_MS = 100 };
 static const char not_running[] =
 	"the program of the stop buttons does not run";
 
-static struct setting settings[] = {{.name = "mavlink-buttons"}, {0}};
+static struct setting settings[] = {
+	{.name = "mavlink-buttons"}, {.name = "buttons"}, {0}};
 static const struct options options = {
 	.program = "unit_buttons", .settings = settings};
 static const struct driver_setup setup = {
@@ -71,7 +72,7 @@ static void poll_after_end(void)
 		assert_int_equal(waitid(P_PID, (id_t)buttons.child.pid, &ended,
 					 WEXITED | WNOWAIT),
 			0);
-	buttons_poll(&buttons, now += STEP_MS);
+	buttons_poll(&buttons, &setup, now += STEP_MS);
 }
 
 TEST(only_a_stop_is_a_press)
@@ -81,6 +82,17 @@ TEST(only_a_stop_is_a_press)
 	poll_after_end();
 	assert_false(state_of(0).is_stop_pressed);
 	assert_true(state_of(1).is_stop_pressed);
+	assert_true(state_of(2).is_stop_pressed); /* any unknown pad */
+}
+
+TEST(none_starts_no_program)
+{
+	settings[1].value = "none";
+	buttons_open(&buttons, &setup);
+	buttons_poll(&buttons, &setup, now);
+	settings[1].value = NULL;
+	assert_int_equal(buttons.child.pid, 0);
+	assert_string_equal(state_of(0).refusal, "");
 }
 
 TEST(the_pads_refuse_until_the_program_keeps_running)
@@ -94,7 +106,7 @@ TEST(the_pads_refuse_until_the_program_keeps_running)
 	write_script("exec cat");
 	for (int i = 0; state_of(0).refusal[0] != '\0'; i++) {
 		assert_true(i < 100);
-		buttons_poll(&buttons, now += STEP_MS);
+		buttons_poll(&buttons, &setup, now += STEP_MS);
 	}
 	assert_int_not_equal(buttons.child.pid, 0);
 }

@@ -204,6 +204,31 @@ TEST(a_computer_that_expects_no_aircraft_opens_no_driver)
 	assert_int_equal(sent_count, 0);
 }
 
+TEST(a_new_disk_holds_the_aircraft_unless_another_controller_may_serve)
+{
+	struct port_side *side = &sides[HANEDA];
+
+	for (int is_shared = 0; is_shared <= 1; is_shared++) {
+		if (is_shared)
+			clean_up();
+		begin_flight();
+		/* The test's broker retains messages while it has a client. */
+		start(KANSAI);
+		side->data = NULL;
+		kill_side(HANEDA);
+		forget_sent();
+		configure(HANEDA);
+		side->setup.is_shared = is_shared;
+		assert_true(
+			driver->open_to_watch(side->device, &side->setup, now));
+
+		advance(4 * MINUTE);
+		assert_int_equal(dock->task.is_held, !is_shared);
+		assert_int_equal(
+			count_sent("device/haneda-A", "") == 0, is_shared);
+	}
+}
+
 TEST(a_low_battery_is_called_in_unless_the_pad_was_stopped)
 {
 	for (int is_stopped = 0; is_stopped <= 1; is_stopped++) {

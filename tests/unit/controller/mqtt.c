@@ -558,3 +558,17 @@ TEST(the_broker_drops_the_claims)
 	clear(HANEDA);
 	assert_stays();
 }
+
+TEST(a_docks_default_clearance_covers_its_take_off)
+{
+	for (int is_dock = 0; is_dock <= 1; is_dock++) {
+		struct setting settings[] = {
+			{.name = "dialect",
+				.value = is_dock ? "dji" : "iso5491"},
+			{0}};
+		const struct options options = {.settings = settings};
+
+		assert_int_equal(driver_find("mqtt")->clearance_ms(&options),
+			is_dock ? 3 * MINUTE : 0);
+	}
+}

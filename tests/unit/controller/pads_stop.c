@@ -207,7 +207,6 @@ static void a_press_is_reported_without_the_lease(const struct rig_ops *ops)
 {
 	begin(ops);
 	close_driver();
-	rig.is_silent = ops == &rig_mavlink; /* no socket is open */
 	assert_true(open_driver_to_watch());
 	advance(5 * SECOND);
 	shows_a_press(1);
@@ -246,6 +245,8 @@ static void run_suite(const struct rig_ops *ops)
 	print_message("  no landing on another aircraft\n");
 	no_landing_on_another_aircraft(ops);
 
+	if (ops->press == NULL)
+		return;
 	print_message("  a press is reported\n");
 	a_press_is_reported(ops);
 	if (ops->driver->open_to_watch != NULL)
@@ -260,6 +261,52 @@ TEST(sim)
 TEST(mavlink)
 {
 	run_suite(&rig_mavlink);
+}
+
+TEST(a_mavlink_pilot_learns_of_a_stop_after_a_restart_without_the_nodes)
+{
+	permit(&rig_mavlink, true);
+	close_driver();
+	assert_true(open_driver_to_hold(true));
+	driver()->resume(rig.device, 0, &order);
+	advance(20 * SECOND);
+	assert_true(wire().is_permitted);
+
+	(void)driver()->abort(rig.device, 0);
+	advance(STOP_MS);
+	assert_false(wire().is_permitted);
+	finish();
+}
+
+TEST(a_press_counts_before_the_pads_are_known)
+{
+	const struct rig_ops *const rigs[] = {&rig_dji, &rig_iso5491};
+
+	for (size_t i = 0; i < 2; i++) {
+		struct pad_state others;
+
+		begin(rigs[i]);
+		close_driver();
+		assert_true(open_driver_without_pads());
+		advance(5 * SECOND);
+		driver()->pad_state(rig.device, 0, &others);
+		assert_false(others.is_stop_pressed);
+
+		rig.ops->press(&rig, 1);
+		step();
+		driver()->pad_state(rig.device, 0, &others);
+		assert_true(others.is_stop_pressed);
+		finish();
+	}
+}
+
+TEST(a_driver_that_leaves_service_ends_its_order_and_reads_the_buttons)
+{
+	permit(&rig_iso5491, false);
+	driver()->keep_watching(rig.device);
+	shows_a_press(1);
+	assert_false(wire().is_permitted);
+	finish();
 }
 
 TEST(program)

@@ -3,6 +3,8 @@
 /* test: short sanitized arm64 */
 #include "port_fixture.h"
 
+#include <sys/wait.h>
+
 #include "controller/controller.h"
 #include "controller/core/query.h"
 #include "controller/drivers/mavlink/mavlink_send.h"
@@ -273,7 +275,7 @@ TEST(only_a_current_timetable_ends_an_outage)
 
 /* ---- a driver that only holds an aircraft; see also dji_restart.c ---- */
 
-static size_t holder_polls;
+static size_t holder_polls, holder_aborts;
 static bool is_pressed, has_take_off;
 
 static bool open_to_hold(
@@ -306,17 +308,39 @@ static void end_any(void *device)
 		driver_find("mavlink")->end(device);
 }
 
+static enum err abort_any(void *device, size_t pad)
+{
+	if (device != controller.holder)
+		return driver_find("mavlink")->abort(device, pad);
+	holder_aborts++;
+	return ERR_OK;
+}
+
+static void add_no_pads(
+	void *device, const struct driver_setup *setup, time_ms now)
+{
+	(void)device, (void)setup, (void)now;
+}
+
+/* The holder is a stub, and the device in service is real. */
+static void stub_holder(void)
+{
+	driver.poll = poll_any;
+	driver.pad_state = pad_state_any;
+	driver.abort = abort_any;
+	driver.add_pads = add_no_pads;
+	driver.end = end_any;
+	holder_polls = holder_aborts = 0;
+}
+
 static void start_holding(bool was_replaced)
 {
 	world.config.was_replaced = was_replaced;
 	world.silent_voters = ALL;
 	start_process();
 	driver.open_to_hold = open_to_hold;
-	driver.poll = poll_any;
-	driver.pad_state = pad_state_any;
-	driver.end = end_any;
+	stub_holder();
 	controller.orders.journal.pads[0] = (struct journal_pad){"A"};
-	holder_polls = 0;
 	controller_open_to_hold(&controller, &port);
 }
 
@@ -338,8 +362,11 @@ TEST(the_driver_holds_from_the_start_until_the_lease_comes)
 TEST(a_press_while_the_driver_holds_stops_the_pad_later)
 {
 	start_holding(false);
+	run(SECOND);
+	assert_int_equal(holder_aborts, 0);
 	is_pressed = true;
 	run(SECOND);
+	assert_int_equal(holder_aborts, 1);
 	is_pressed = false;
 	run(MINUTE);
 
@@ -386,16 +413,98 @@ static bool open_to_watch(
 	return true;
 }
 
-static void start_watching(void)
+static void start_watching_pad(const char *name)
 {
 	world.silent_voters = ALL;
 	start_process();
 	driver.open_to_watch = open_to_watch;
-	driver.poll = poll_any;
-	driver.pad_state = pad_state_any;
-	driver.end = end_any;
-	controller.orders.journal.pads[0] = (struct journal_pad){"A"};
+	stub_holder();
+	snprintf(controller.orders.journal.pads[0].name, DRIVER_NAME_SIZE, "%s",
+		name);
 	run(CONTROLLER_WATCH_MS + SECOND);
+}
+
+static void start_watching(void)
+{
+	start_watching_pad("A");
+}
+
+static void reach_nodes(void)
+{
+	world.silent_voters = 0;
+	set_feed(PERCH_OK);
+	for (int i = 0; controller.device == NULL; i++) {
+		assert_true(i < 20 * SECOND / STEP_MS);
+		run(STEP_MS);
+	}
+}
+
+static void press_briefly(void)
+{
+	is_pressed = true;
+	run(STEP_MS);
+	is_pressed = false;
+}
+
+TEST(a_press_at_a_pad_whose_name_is_unknown_stops_the_pad_later)
+{
+	for (int is_pushed = 0; is_pushed <= 1; is_pushed++) {
+		set_up();
+		start_watching_pad("");
+		if (is_pushed)
+			press_briefly();
+		run(MINUTE);
+		reach_nodes();
+		assert_int_equal(core_is_stopped(&port.core, 0), is_pushed);
+		/* A pad that the port gets later is not stopped. */
+		assert_false(
+			core_is_stopped(&port.core, port.core.port.pads_count));
+		controller_close(&controller);
+	}
+}
+
+static void keep_watching(void *device)
+{
+	(void)device;
+}
+
+TEST(the_buttons_are_read_while_the_driver_enters_and_leaves_service)
+{
+	start_watching();
+	driver.keep_watching = keep_watching;
+	reach_nodes();
+	press_briefly();
+	assert_true(core_is_stopped(&port.core, 0));
+	run(CONTROLLER_OVERLAP_MS);
+	assert_null(controller.holder);
+
+	void *device = controller.device;
+	controller_leave(&controller, &port);
+	assert_ptr_equal(controller.holder, device);
+	assert_true(controller.is_shared);
+	driver.end = driver_find("mavlink")->end;
+	controller_close(&controller);
+}
+
+TEST(a_waiting_standby_reads_the_program_of_the_buttons)
+{
+	static struct setting settings[] = {
+		{.name = "buttons", .value = "echo A stop"}, {0}};
+	static const struct options options = {
+		.program = "unit_port_driver", .settings = settings};
+	siginfo_t ended;
+
+	world.config.is_second = world.config.is_standby = true;
+	world.silent_voters = ALL;
+	start_process();
+	buttons_open(&controller.buttons,
+		&(struct driver_setup){.options = &options});
+	assert_int_equal(waitid(P_PID, (id_t)controller.buttons.child.pid,
+				 &ended, WEXITED | WNOWAIT),
+		0);
+	run(STEP_MS);
+	assert_true(core_is_stopped(&port.core, 0));
+	buttons_close(&controller.buttons);
 }
 
 TEST(a_press_before_the_nodes_are_reached_stops_the_pad_later)
@@ -415,10 +524,12 @@ TEST(a_press_before_the_nodes_are_reached_stops_the_pad_later)
 	controller_close(&controller);
 }
 
+/* A MAVLink port has no device with a button. */
 TEST(each_driver_reads_its_buttons_without_the_lease)
 {
 	for (size_t i = 0; drivers[i] != NULL; i++)
 		assert_true(drivers[i]->absent != NULL ||
+			    drivers[i] == driver_find("mavlink") ||
 			    drivers[i]->open_to_watch != NULL);
 }
 

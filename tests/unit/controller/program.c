@@ -21,8 +21,7 @@
 
 enum { SECOND = 1000, DEADLINE_MS = 60000, STEP_MS = 5 };
 
-static struct setting settings[] = {
-	{.name = "program"}, {.name = "program-watch"}, {0}};
+static struct setting settings[] = {{.name = "program"}, {0}};
 static struct options options = {
 	.program = "unit_program", .settings = settings};
 static struct driver_setup setup = {.port = "haneda",
@@ -209,21 +208,24 @@ TEST(a_press_without_the_lease_stops_the_device_and_outlasts_the_takeover)
 }
 
 /* Its device would then ignore the controller that is in service. */
-TEST(beside_another_controller_only_the_program_for_the_buttons_starts)
+TEST(beside_another_controller_the_program_does_not_start)
 {
 	struct driver_setup shared = setup;
 
 	shared.is_shared = true;
-	set_script("echo B stop; exec cat >$1/commands");
+	set_script("exec cat");
 	assert_false(driver->open_to_watch(device, &shared, now));
+}
 
-	settings[1].value = settings[0].value;
-	settings[0].value = "false";
-	assert_true(driver->open_to_watch(device, &shared, now));
-	wait_press(1);
-	assert_false(driver->enter_service(device, &setup));
+TEST(a_press_counts_before_the_pads_are_known)
+{
+	struct driver_setup unnamed = setup;
+
+	unnamed.pad_count = 0;
+	set_script("echo B stop; exec cat");
+	assert_true(driver->open_to_watch(device, &unnamed, now));
+	wait_press(0);
 	driver->end(device);
-	settings[1].value = NULL;
 }
 
 TEST(reads_the_weather)

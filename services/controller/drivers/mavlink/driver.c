@@ -46,20 +46,12 @@ static const struct setting settings[] = {
 	{"mavlink-beacon", "ID",
 		"mavlink: system id of a sender that is always on. While "
 		"neither it nor an aircraft is heard, the port is not ready"},
-	{"mavlink-buttons", "COMMAND",
-		"mavlink: command that starts a program which prints \"A "
-		"stop\" "
-		"when the stop button of pad A is pressed"},
 	{0},
 };
 
 static void mav_poll(void *self, time_ms now)
 {
 	struct mav *mav = self;
-
-	buttons_poll(&mav->buttons, now);
-	if (mav->only_watches)
-		return;
 
 	lookout_set_time(&mav->lookout, now);
 	visitors_poll(mav);
@@ -70,6 +62,9 @@ static void mav_poll(void *self, time_ms now)
 	memory_sync_flights(mav);
 	mav_send_heartbeats(mav);
 	mav_send_outbox(mav);
+	if (mav->only_holds)
+		return;
+
 	mav_log_notes(mav);
 	/* A claim that the fleet has taken over is written before its old mark
 	 * is removed. */
@@ -83,11 +78,7 @@ static void mav_pad_state(const void *self, size_t pad, struct pad_state *out)
 {
 	const struct mav *mav = self;
 
-	if (mav->only_watches)
-		*out = (struct pad_state){.is = PAD_UNKNOWN};
-	else
-		lookout_pad_state(&mav->lookout, pad, out);
-	buttons_pad_state(&mav->buttons, pad, out);
+	lookout_pad_state(&mav->lookout, pad, out);
 	out->is_deaf = beacon_is_silent(&mav->beacon, mav->lookout.fleet.now);
 }
 
@@ -164,6 +155,9 @@ static void mav_resume(void *self, size_t pad, const struct movement *movement)
 static enum err mav_abort(void *self, size_t pad)
 {
 	struct mav *mav = self;
+
+	if (mav->only_holds)
+		mav_unmute(mav, mav->lookout.fleet.pads[pad].movement.aircraft);
 	enum err err = lookout_abort(&mav->lookout, pad);
 
 	mav_send_outbox(mav);
@@ -194,19 +188,22 @@ static void mav_open(void *self, const struct driver_setup *setup, time_ms now)
 	memory_load_vacated(mav);
 	beacon_open(&mav->beacon, setup, system, now);
 	visitors_open(mav);
-	buttons_open(&mav->buttons, &mav->setup);
 }
 
-static bool mav_open_to_watch(
+/* Without the timetable, the driver's view of the pads is wrong, so it stores
+ * nothing. It only tells a pilot that an earlier order is withdrawn. */
+static bool mav_open_to_hold(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct mav *mav = self;
+	struct driver_setup without_data = *setup;
 
-	(void)now;
-	mav->only_watches = true;
-	mav->setup = *setup;
-	buttons_open(&mav->buttons, &mav->setup);
-	return mav->buttons.setup != NULL;
+	if (!setup->has_take_off && !setup->has_landing)
+		return false;
+	without_data.data = NULL;
+	mav->only_holds = true;
+	mav_open(mav, &without_data, now);
+	return true;
 }
 
 static void mav_add_pads(
@@ -231,11 +228,7 @@ static void mav_move_pads(void *self, const struct driver_setup *setup)
 
 static void mav_end(void *self)
 {
-	struct mav *mav = self;
-
-	buttons_close(&mav->buttons);
-	if (!mav->only_watches)
-		visitors_close(mav);
+	visitors_close(self);
 }
 
 const struct driver driver_mavlink = {
@@ -244,7 +237,7 @@ const struct driver driver_mavlink = {
 	.settings = settings,
 	.landing_ms = LOOKOUT_LANDING_MS,
 	.open = mav_open,
-	.open_to_watch = mav_open_to_watch,
+	.open_to_hold = mav_open_to_hold,
 	.end = mav_end,
 	.add_pads = mav_add_pads,
 	.move_pads = mav_move_pads,

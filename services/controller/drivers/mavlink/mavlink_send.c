@@ -2,9 +2,11 @@
  */
 #include "mavlink_send.h"
 
+#include "contact.h"
 #include "service/log.h"
 
 enum { HEARTBEAT_MS = 1000 };
+enum { ORDER_MS_MAX = 6 * 60000 }; /* the longest clearance, and a minute */
 
 struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle)
 {
@@ -21,6 +23,18 @@ static uint8_t link_id(const struct mav *mav)
 	return sha256_parts(&name, 1).bytes[0];
 }
 
+void mav_unmute(struct mav *mav, const char *aircraft)
+{
+	const struct vehicle *vehicle =
+		fleet_find(&mav->lookout.fleet, aircraft);
+
+	if (vehicle == NULL)
+		return;
+	mav_link(mav, vehicle)->is_unmuted = true;
+	/* The next text is no repetition of one that was never sent. */
+	contact_of(&mav->lookout, vehicle)->text[0] = '\0';
+}
+
 static void send_to(struct mav *mav, const struct vehicle *to,
 	const struct udp_route *route, struct mavlink_frame *frame)
 {
@@ -28,6 +42,12 @@ static void send_to(struct mav *mav, const struct vehicle *to,
 	bool is_text = frame->message == MAVLINK_STATUSTEXT;
 	uint8_t bytes[MAVLINK_FRAME_MAX];
 	size_t size;
+
+	const struct fleet *fleet = &mav->lookout.fleet;
+	if (mav->only_holds &&
+		!(is_text && link->is_unmuted &&
+			fleet->now - fleet->opened_at < ORDER_MS_MAX))
+		return;
 
 	frame->sequence = is_text ? link->text_sequence++ : link->sequence++;
 	frame->link = link_id(mav);

@@ -7,7 +7,6 @@
 #include "service/listener.h"
 #include "aircraft_list.h"
 #include "beacon.h"
-#include "buttons.h"
 #include "mavlink/mavlink.h"
 #include "senders.h"
 #include "mavlink/udp.h"
@@ -22,6 +21,7 @@ struct vehicle_link {
 	struct senders senders;
 	time_ms lead; /* the stored bound of its clock's lead (visitors.c) */
 	struct udp_route route; /* the way of its last valid message */
+	bool is_unmuted;
 };
 
 /* The state of the driver. */
@@ -41,8 +41,7 @@ struct mav {
 	 */
 	time_ms advised_at[UINT8_MAX + 1];
 	time_ms beat_at;
-	struct buttons buttons;
-	bool only_watches; /* nothing but `setup` and `buttons` is in use */
+	bool only_holds; /* nothing is sent before mav_unmute */
 	struct beacon beacon;
 	struct lookout lookout;
 	struct vehicle_link links[FLEET_VEHICLES_MAX];
@@ -53,6 +52,9 @@ struct mav {
 
 struct vehicle_link *mav_link(struct mav *mav, const struct vehicle *vehicle);
 
+/* Let a driver that only holds send texts to this aircraft, for as long as an
+ * earlier process's order may last. Another controller may clear it later. */
+void mav_unmute(struct mav *mav, const char *aircraft);
 /* Send the lookout's frames, signed if there is a key. */
 void mav_send_outbox(struct mav *mav);
 void mav_send_heartbeat(struct mav *mav, const struct vehicle *to,

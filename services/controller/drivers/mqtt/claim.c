@@ -157,3 +157,12 @@ void claim_step(struct mqtt *m, size_t pad)
 
 	mqtt_publish(m, claim, DELIVER_NOW, TOPIC, p->device);
 }
+
+void claim_end(struct mqtt *m)
+{
+	cJSON *end = cJSON_CreateObject();
+
+	cJSON_AddStringToObject(end, "controller", m->id);
+	cJSON_AddBoolToObject(end, "online", false);
+	mqtt_publish(m, end, DELIVER_NOW, TOPIC, m->pads[0].device);
+}

@@ -63,6 +63,7 @@ struct mqtt {
 	 * so far. A dialect's pad is an index into it. */
 	struct driver_setup setup;
 	int served[PERCH_PADS_MAX]; /* that index by the port's pad; -1: none */
+	size_t served_count;
 	const struct dialect *dialect;
 	void *own; /* state of the dialect */
 	struct broker *broker;
@@ -150,6 +151,8 @@ void claim_connect(struct mqtt *m);
 void claim_receive(struct mqtt *m, const struct broker_message *message,
 	const cJSON *json);
 void claim_step(struct mqtt *m, size_t pad);
+/* End the claims at once, as the last will does. */
+void claim_end(struct mqtt *m);
 /* True if a driver that only holds must send nothing, because another
  * controller may have the devices. */
 bool claim_must_be_silent(const struct mqtt *m);

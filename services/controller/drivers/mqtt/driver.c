@@ -26,6 +26,9 @@ enum {
 	/* A dialect may tell a device about a flight this long before. */
 	AHEAD_MS = 2 * 60 * 60 * 1000,
 	ORDER_MS_MIN = 1000, /* with less time left, no order is sent */
+	/* A DJI dock can need 2 minutes for a take-off, and 90 s for a landing.
+	 */
+	DOCK_CLEARANCE_MS = 180000,
 };
 
 static const char no_broker[] = N_("no link to the MQTT broker");
@@ -70,6 +73,7 @@ static void mqtt_add_pads(
 	struct mqtt *m = self;
 
 	(void)now;
+	m->served_count = setup->pad_count;
 	for (size_t i = 0; i < setup->pad_count; i++) {
 		m->served[i] = driver_pad(&m->setup, setup->pads[i]);
 		if (m->served[i] < 0)
@@ -163,15 +167,28 @@ static bool mqtt_open_to_hold(
 	return true;
 }
 
+/* A dock's aircraft may also come although the disk names none: the disk is
+ * new, or the aircraft turns back. So a port's only controller holds, too. */
 static bool mqtt_open_to_watch(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
 	struct mqtt *m = self;
 
 	read_settings(m, setup, now);
-	m->only_watches = m->only_holds = true;
+	m->only_holds = true;
+	m->only_watches =
+		setup->is_shared || m->dialect->expects_aircraft == NULL;
 	connect_devices(m, setup);
 	return true;
+}
+
+static time_ms mqtt_clearance_ms(const struct options *options)
+{
+	const char *name = options_text(options, "dialect");
+
+	return name != NULL && strcmp(name, dialect_dji.name) == 0
+		       ? DOCK_CLEARANCE_MS
+		       : 0;
 }
 
 /* ---- the state of a pad ---- */
@@ -439,14 +456,32 @@ static time_ms mqtt_rest(const void *self, int *fd)
 	return until;
 }
 
+static void withdraw_all(struct mqtt *m)
+{
+	for (size_t i = 0; i < m->setup.pad_count; i++) {
+		withdraw(&m->pads[i]);
+		m->dialect->step(m, i);
+	}
+}
+
+static void mqtt_keep_watching(void *self)
+{
+	struct mqtt *m = self;
+
+	if (m->only_watches)
+		return;
+	withdraw_all(m);
+	claim_end(m);
+	m->only_watches = m->only_holds = true;
+	m->setup.data = NULL;
+}
+
 static void mqtt_end(void *self)
 {
 	struct mqtt *m = self;
 
-	for (size_t i = 0; i < m->setup.pad_count && !m->only_watches; i++) {
-		withdraw(&m->pads[i]);
-		m->dialect->step(m, i);
-	}
+	if (!m->only_watches)
+		withdraw_all(m);
 	broker_close(&m->broker);
 	if (m->dialect->end != NULL)
 		m->dialect->end(m);
@@ -456,10 +491,29 @@ static void mqtt_end(void *self)
 	free(m->own);
 }
 
+/* True if a button is pressed at a device whose pad the controller lacks. */
+static bool has_other_press(const struct mqtt *m)
+{
+	unsigned pressed = 0;
+
+	for (size_t i = 0; i < m->setup.pad_count; i++)
+		pressed |= (unsigned)m->pads[i].state.is_stop_pressed << i;
+	for (size_t i = 0; i < m->served_count; i++) {
+		if (m->served[i] >= 0)
+			pressed &= ~(1u << m->served[i]);
+	}
+	return pressed != 0;
+}
+
 static void mqtt_pad_state(const void *self, size_t pad, struct pad_state *out)
 {
 	const struct mqtt *m = self;
 
+	if (pad == m->served_count) {
+		*out = (struct pad_state){
+			.is_stop_pressed = has_other_press(m)};
+		return;
+	}
 	if (m->served[pad] >= 0) {
 		*out = m->pads[m->served[pad]].state;
 		return;
@@ -560,9 +614,11 @@ const struct driver driver_mqtt = {
 	.name = "mqtt",
 	.size = sizeof(struct mqtt),
 	.settings = settings,
+	.clearance_ms = mqtt_clearance_ms,
 	.open = mqtt_open,
 	.open_to_hold = mqtt_open_to_hold,
 	.open_to_watch = mqtt_open_to_watch,
+	.keep_watching = mqtt_keep_watching,
 	.end = mqtt_end,
 	.add_pads = mqtt_add_pads,
 	.poll = mqtt_poll,

@@ -75,8 +75,7 @@ struct program {
 	struct program_pad pads[PERCH_PADS_MAX];
 	struct weather_reading weather[WEATHER_KINDS];
 	struct child child;
-	const char *setting; /* which has the program's command */
-	bool stops_itself;   /* the pad program runs without the lease */
+	bool stops_itself; /* the pad program runs without the lease */
 	time_ms now, started_at, start_at;
 	time_ms reported_at; /* time of the last state of any pad */
 	time_ms read_at;     /* when the output was last read completely */
@@ -88,11 +87,6 @@ static const struct setting settings[] = {
 	{"program", "COMMAND",
 		"program: command that starts the program for the pads, like "
 		"./pads.py or \"node pads.js /dev/ttyUSB0\""},
-	{"program-watch", "COMMAND",
-		"program: command that starts a program which only reads the "
-		"stop buttons, while the controller is not in service. A "
-		"standby needs it (default: the pad program, unless another "
-		"controller may be in service)"},
 	{0},
 };
 
@@ -101,7 +95,7 @@ static const char not_served[] =
 
 static const char *command_of(const struct program *p)
 {
-	return options_text(p->setup.options, p->setting);
+	return options_text(p->setup.options, "program");
 }
 
 /* Return the settings file that has the command, or NULL. */
@@ -109,7 +103,7 @@ static const char *file_of(const struct program *p)
 {
 	const struct options *options = p->setup.options;
 
-	return options_was_given(options, p->setting) ? NULL : options->config;
+	return options_was_given(options, "program") ? NULL : options->config;
 }
 
 /* ---- starting the program, again and again ---- */
@@ -308,16 +302,17 @@ static void on_line(struct program *p, struct view line)
 {
 	struct pad_report report;
 	const char *why = pad_report_read(&report, &p->setup, line);
+	size_t pressed = pad_report_press(&p->setup, line);
 
+	if (pressed < PERCH_PADS_MAX)
+		on_press(p, &p->pads[pressed]);
 	if (why != NULL)
 		on_wrong_line(p, line, why);
-	else if (report.is_stop)
-		on_press(p, &p->pads[report.pad]);
 	else if (report.refusal[0] != '\0')
 		on_refusal(p, report.pad, view_text(report.refusal));
 	else if (report.has_weather != 0)
 		on_weather(p, &report);
-	else
+	else if (!report.is_stop)
 		on_report(p, &report);
 }
 
@@ -479,15 +474,15 @@ static void check_silence(struct program *p)
 
 /* ---- functions of the driver ---- */
 
-static void open_command(struct program *p, const struct driver_setup *setup,
-	const char *setting, time_ms now)
+static void program_open(
+	void *self, const struct driver_setup *setup, time_ms now)
 {
+	struct program *p = self;
 	const char *fault;
 	char why[200];
 	int error;
 
 	p->setup = *setup;
-	p->setting = setting;
 	p->now = now;
 	if (command_of(p) == NULL)
 		options_refuse(setup->options, "program",
@@ -499,7 +494,7 @@ static void open_command(struct program *p, const struct driver_setup *setup,
 			"UTF-8 with LF, or run: sed -i "
 			"'1s/^\\xef\\xbb\\xbf//; s/\\r$//' FILE",
 			fault);
-		driver_refuse(setup, setting, command_of(p), why);
+		driver_refuse(setup, "program", command_of(p), why);
 	}
 	error = start(p);
 	if (error == 0)
@@ -508,13 +503,7 @@ static void open_command(struct program *p, const struct driver_setup *setup,
 		"%s; give the path of a program, like ./pads.py, and make it "
 		"executable (chmod +x)",
 		strerror(error));
-	driver_refuse(setup, setting, command_of(p), why);
-}
-
-static void program_open(
-	void *self, const struct driver_setup *setup, time_ms now)
-{
-	open_command(self, setup, "program", now);
+	driver_refuse(setup, "program", command_of(p), why);
 }
 
 /* A device obeys the computer that has connected last. So the pad program must
@@ -524,11 +513,10 @@ static bool program_open_to_watch(
 {
 	struct program *p = self;
 
-	p->stops_itself = options_text(setup->options, "program-watch") == NULL;
-	if (p->stops_itself && setup->is_shared)
+	if (setup->is_shared)
 		return false;
-	open_command(
-		p, setup, p->stops_itself ? "program" : "program-watch", now);
+	p->stops_itself = true;
+	program_open(p, setup, now);
 	return true;
 }
 
@@ -538,7 +526,7 @@ static bool program_enter_service(void *self, const struct driver_setup *setup)
 {
 	struct program *p = self;
 
-	if (!p->stops_itself || setup->was_replaced)
+	if (setup->was_replaced)
 		return false;
 	for (size_t i = 0; i < p->setup.pad_count; i++) {
 		struct program_pad *pad = &p->pads[i];
@@ -591,8 +579,9 @@ static void program_poll(void *self, time_ms now)
 	p->now = now;
 	if (now < last)
 		on_set_back(p);
-	/* If this process was paused, perhaps the program was, too. */
-	if (now < last || now - last > FRESH_MS)
+	/* If this process was paused, perhaps the program was, too. And without
+	 * a pad, the program gets no question. */
+	if (now < last || now - last > FRESH_MS || p->setup.pad_count == 0)
 		p->reported_at = now;
 	if (p->child.pid == 0 && now >= p->start_at)
 		restart(p);

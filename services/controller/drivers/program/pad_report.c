@@ -186,6 +186,16 @@ const char *pad_report_read(struct pad_report *out,
 	return NULL;
 }
 
+size_t pad_report_press(const struct driver_setup *setup, struct view line)
+{
+	struct view words[WORDS_MAX] = {0};
+
+	split(words, line);
+	return view_equal(words[1], view_text("stop"))
+		       ? find_pad(setup, words[0])
+		       : PERCH_PADS_MAX;
+}
+
 bool pad_report_unknown(struct pad_report *out,
 	const struct driver_setup *setup, struct view line)
 {

@@ -34,6 +34,10 @@ const char *pad_report_read(struct pad_report *out,
 bool pad_report_unknown(struct pad_report *out,
 	const struct driver_setup *setup, struct view line);
 
+/* Return the pad of a line like "A stop". pad_count: `setup` lacks that pad;
+ * PERCH_PADS_MAX: the line is no press, or there can be no further pad. */
+size_t pad_report_press(const struct driver_setup *setup, struct view line);
+
 /* True if the text can be a word of a line: 1 to 32 bytes, all visible, and no
  * space. */
 bool pad_report_is_word(struct view text);

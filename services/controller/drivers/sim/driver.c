@@ -277,6 +277,8 @@ static void sim_open(void *self, const struct driver_setup *setup, time_ms now)
 static bool sim_open_to_watch(
 	void *self, const struct driver_setup *setup, time_ms now)
 {
+	if (setup->pad_count == 0)
+		return false;
 	((struct sim *)self)->only_watches = true;
 	sim_open(self, setup, now);
 	return true;
