@@ -450,10 +450,14 @@ TEST(a_press_at_a_pad_whose_name_is_unknown_stops_the_pad_later)
 {
 	for (int is_pushed = 0; is_pushed <= 1; is_pushed++) {
 		set_up();
+		world.is_evaluator_silent = true;
 		start_watching_pad("");
 		if (is_pushed)
 			press_briefly();
 		run(MINUTE);
+		assert_string_equal(core_journal(&port.core, 0)->name, "");
+
+		world.is_evaluator_silent = false;
 		reach_nodes();
 		assert_int_equal(core_is_stopped(&port.core, 0), is_pushed);
 		/* A pad that the port gets later is not stopped. */
