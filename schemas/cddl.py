@@ -11,7 +11,8 @@ recursive, and each has a largest size. Annotations stand before a rule:
 
     ;@ message 12 [signed]     the number in the envelope
     ;@ op 1 [call]             the number in op.kind; call: libperch has a
-                               function perch_tx_... for it (public.py)
+                               function perch_tx_... for it (public.py), which
+                               leaves out the short fields
     ;@ limit 60000             largest size, if less than the fields' sum
     ;@ open                    a later release may add fields at the end.
                                An older one leaves them out: the reader gets

@@ -268,8 +268,13 @@ def parameter(field):
     return f"{kind} {field.name}"
 
 
+def arguments(rule):
+    """A short field was added later, and must not change the function's signature."""
+    return rule.fields[: len(rule.fields) - rule.short]
+
+
 def takes_struct(rule):
-    return len(rule.fields) > ARGUMENTS_MAX
+    return len(arguments(rule)) > ARGUMENTS_MAX
 
 
 def argument(rule, field):
@@ -298,9 +303,8 @@ def argument(rule, field):
 
 def prototype(rule):
     short = rule.name.removeprefix("op_")
-    parameters = (
-        [f"const struct perch_{short} *in"] if (takes_struct(rule)) else map(parameter, rule.fields)
-    )
+    struct = f"const struct perch_{short} *in"
+    parameters = [struct] if takes_struct(rule) else map(parameter, arguments(rule))
     # Break the line between parameters only.
     text = ", ".join(p.replace(" ", "~") for p in parameters)
     lines = textwrap.wrap(
@@ -313,7 +317,7 @@ def op_declaration(rule):
     lines = []
     if takes_struct(rule):
         lines.append(f"struct perch_{rule.name.removeprefix('op_')} {{")
-        for field in rule.fields:
+        for field in arguments(rule):
             lines += with_comment([parameter(field) + ";"], field.comment)
         lines.append("};")
     return lines + commented(rule.comment + [rule.rights]) + [prototype(rule) + ";", ""]
@@ -321,7 +325,7 @@ def op_declaration(rule):
 
 def op_function(rule):
     lines = [prototype(rule), "{", "\tenum err err = ERR_OK;", f"\tstruct {rule.name} op = {{"]
-    lines += [f"\t\t.{field.name} = {argument(rule, field)}," for field in rule.fields]
+    lines += [f"\t\t.{field.name} = {argument(rule, field)}," for field in arguments(rule)]
     lines += ["\t};", ""]
     for field, after in zip(rule.fields, rule.fields[1:]):
         if field.item.alias == after.item.alias == "name_or_none":

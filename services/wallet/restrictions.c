@@ -139,7 +139,7 @@ static void name_stop(const struct wallet *wallet, struct restriction *stop,
 	const char *name = NULL;
 
 	if (is_key(&stop->key, &several))
-		name = wallet_localize(wallet, "several people");
+		name = wallet_localize(wallet, "a button or several people");
 	else if (is_key(&stop->key, &port->controller))
 		name = port->name;
 	else if (device != NULL && device->label[0] != '\0')

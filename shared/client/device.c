@@ -54,14 +54,6 @@ enum perch_err perch_join_request_make(struct perch_join_request *out,
 	return PERCH_OK;
 }
 
-void perch_derive_seed(const struct perch *client, uint8_t out[32],
-	const char *purpose, uint64_t number)
-{
-	CHECK(strlen(purpose) == crypto_kdf_CONTEXTBYTES);
-	CHECK(crypto_kdf_derive_from_key(
-		      out, 32, number, purpose, client->pair.secret) == 0);
-}
-
 /* A label keeps only these bytes, so that shells and chat programs take the
  * text as one word. */
 static bool is_unescaped(char byte)

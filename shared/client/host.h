@@ -35,10 +35,6 @@ void perch_change_key(struct perch *client, const struct keypair *pair);
  */
 enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
 	struct perch_tx *tx, enum perch_status wait, uint64_t *request);
-/* Derive the seed of a further key from the client's own. `purpose` has 8
- * characters. No derived key reveals the client's key, or another one. */
-void perch_derive_seed(const struct perch *client, uint8_t out[32],
-	const char *purpose, uint64_t number);
 /* True if the transaction that was submitted last shares the signature of an
  * earlier one. */
 bool perch_was_batched(const struct perch *client);

@@ -225,6 +225,21 @@ enum perch_err perch_tx_register_port(
 	return WRITE(tx, err, op_register_port, OP_REGISTER_PORT, &op);
 }
 
+enum perch_err perch_tx_stop_by_button(struct perch_tx *tx, const char *port,
+	const char *pad, const char *reason)
+{
+	enum err err = ERR_OK;
+	struct op_stop_pad op = {
+		.port = write_name(&err, port),
+		.pad = write_name_or_none(&err, pad),
+		.reason =
+			write_text(&err, reason, OP_STOP_PAD_REASON_BYTES_MAX),
+		.button = 1,
+	};
+
+	return WRITE(tx, err, op_stop_pad, OP_STOP_PAD, &op);
+}
+
 enum perch_err perch_tx_set_local_time(struct perch_tx *tx, const char *port,
 	unsigned offset, const struct perch_offset_change *changes,
 	size_t count)

@@ -7,7 +7,7 @@
 #include "contract/state/earth.h"
 #include "po/po.h"
 
-enum { POSITIONS_SINCE = 3 }; /* the protocol version */
+enum { POSITIONS_SINCE = 3, PADS_APART_SINCE = 4 }; /* protocol versions */
 
 static const char *refuse_setting(
 	char at[GENESIS_AT_BYTES], const char *path, const char *cause)
@@ -58,16 +58,32 @@ const char *genesis_check_counts(
 	return NULL;
 }
 
-/* True if one of the first `count` pads of a port is too near to a point. */
-static bool has_near_pad(
-	const struct record_port *port, size_t count, struct earth_point point)
+/* True if one of the first `count` pads of a port is nearer than `cm` to a
+ * point. */
+static bool has_near_pad(const struct record_port *port, size_t count,
+	struct earth_point point, uint32_t cm)
 {
 	for (size_t i = 0; i < count; i++) {
 		const struct record_pad *pad = &port->pads[i];
 
 		if (pad->position_count > 0 &&
-			earth_is_within(point, EARTH_POINT(pad->position),
-				PAD_TO_PAD_CM_MIN - 1))
+			earth_is_within(
+				point, EARTH_POINT(pad->position), cm - 1))
+			return true;
+	}
+	return false;
+}
+
+static bool has_foreign_pad(
+	const struct genesis *genesis, size_t port, struct earth_point point)
+{
+	for (size_t i = 0; i < port; i++) {
+		const struct record_port *other = &genesis->ports[i];
+
+		if (earth_is_within(point, EARTH_POINT(&genesis->locations[i]),
+			    PAD_TO_FOREIGN_PORT_CM) &&
+			has_near_pad(other, other->pads_count, point,
+				PAD_TO_FOREIGN_PAD_CM))
 			return true;
 	}
 	return false;
@@ -91,9 +107,13 @@ static const char *check_position(
 	if (!earth_is_within(point, EARTH_POINT(location), PAD_TO_PORT_CM_MAX))
 		return N_("a pad is within 400 m of its port's location; "
 			  "check both on a map, and correct the wrong one");
-	if (has_near_pad(own, pad, point))
+	if (has_near_pad(own, pad, point, PAD_TO_PAD_CM_MIN))
 		return N_("an earlier pad of this port is less than 1 m away; "
 			  "give each pad its own position");
+	if (genesis->protocol_version >= PADS_APART_SINCE &&
+		has_foreign_pad(genesis, port, point))
+		return N_("a pad of an earlier port is less than 10 m away; "
+			  "move one pad, or put both into one port");
 	return NULL;
 }
 

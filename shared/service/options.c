@@ -164,14 +164,15 @@ static _Noreturn void refuse_file(
  * line, so a file that has them has a mistake. */
 static const char file_settings[] =
 	" "
-	"again aircraft announce api-key chain clearance "
+	"again aircraft announce api-key buttons chain clearance "
 	"company control controller data desk dialect discover disk-limit dji "
 	"dns driver election emergency etcd etcd-ca etcd-cert "
 	"etcd-key etcd-password etcd-user evaluator evaluator-key "
 	"for from genesis "
 	"hash-rate health-file "
 	"heartbeat host iso5491-empty iso5491-occupied iso5491-operator "
-	"iso5491-utm json jwt-audience jwt-issuer jwt-keys keep-blocks "
+	"iso5491-stop iso5491-utm json jwt-audience jwt-issuer jwt-keys "
+	"keep-blocks "
 	"keep-gb key lang listen log-level lost-after "
 	"mavlink-aircraft mavlink-beacon mavlink-buttons mavlink-key "
 	"mavlink-listen mavlink-radius mavlink-system "
@@ -181,7 +182,8 @@ static const char file_settings[] =
 	"no-outside-ports node other owner pad pads page passphrase-file peer "
 	"port port-id program proxy public publish receiver request "
 	"rescind sim-faults "
-	"sim-seed sim-speed sim-world skew skip stay tier tiles tiles-credit "
+	"sim-seed sim-speed sim-world skew skip standby stay tier tiles "
+	"tiles-credit "
 	"timeout to token "
 	"topology user wait waits weather-span webhook ";
 

@@ -14,7 +14,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from .button import Button
 from .calls import Call, Cancelled, pause
 from .client import Client, Path
 from .errors import NoAnswer, PerchError, Refused, Unproved
@@ -108,7 +107,6 @@ class Controller:
         self._client = Client(genesis, key, evaluator=evaluator, timeout=timeout)
         self._network, self._evaluators = self._client._network, self._client._evaluator
         self._heartbeats = Heartbeats(self._network, port)
-        self._button = Button(self._client, port)
 
         self._changed = threading.Condition()  # guards the following
         self._table = NO_PORT
@@ -273,7 +271,7 @@ class Controller:
         Unreported at once, also without the network. The stop reaches the ledger later, and
         only a manager's override ends it. If the ledger refuses the stop, it holds here, and
         is repeated every few seconds."""
-        fields = {"port": self.port, "pad": pad, "reason": reason}
+        fields = {"port": self.port, "pad": pad, "reason": reason, "button": 1}
         check("op_stop_pad", fields)
         with self._changed:
             known = self._state().pads
@@ -568,9 +566,7 @@ class Controller:
                 raise Refused("destination", text)
 
         operation = answer.name, answer.fields
-        if answer.name == "stop_pad":
-            self._button.submit(operation, self._table.port.get("controller"))
-        elif answer.name in LASTING:
+        if answer.name in LASTING:
             self._client.submit(operation)
         elif (left := answer.made + MEASURED_MS - now_ms()) > 0:
             self._client.submit(operation, valid=min(left, MEASURED_MS) * MILLISECOND)

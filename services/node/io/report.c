@@ -173,9 +173,24 @@ static void log_flight(const struct upgrade_flight *flight)
 		flight->has_reservation ? id : "");
 }
 
-static void warn_of_flights(struct io *io, time_ms now)
+static void log_close_pads(const struct upgrade_pads *close)
+{
+	log_warn("upgrade",
+		"the planned protocol version waits for the pads %.*s/%.*s and "
+		"%.*s/%.*s, which belong to different ports and are less than "
+		"10 m apart. "
+		"Move one pad, or take it out of use, and record that with "
+		"perch-wallet set-pad",
+		(int)close->ports[0].size, (const char *)close->ports[0].data,
+		(int)close->pads[0].size, (const char *)close->pads[0].data,
+		(int)close->ports[1].size, (const char *)close->ports[1].data,
+		(int)close->pads[1].size, (const char *)close->pads[1].data);
+}
+
+static void warn_of_waiting(struct io *io, time_ms now)
 {
 	struct upgrade_flight flights[FLIGHTS_LOGGED_MAX];
+	struct upgrade_pads close;
 
 	if (now < io->reports.flights_warn_at)
 		return;
@@ -184,7 +199,11 @@ static void warn_of_flights(struct io *io, time_ms now)
 		io_ledger(io), flights, FLIGHTS_LOGGED_MAX);
 	for (size_t i = 0; i < count; i++)
 		log_flight(&flights[i]);
-	if (count > 0)
+
+	bool has_close_pads = upgrade_find_close_pads(io_ledger(io), &close);
+	if (has_close_pads)
+		log_close_pads(&close);
+	if (count > 0 || has_close_pads)
 		io->reports.flights_warn_at = now + FLIGHTS_WARN_MS;
 }
 
@@ -290,7 +309,7 @@ void io_protocol_work(struct io *io, time_ms now)
 		return;
 	io->reports.protocol_at = now + CHECK_MS;
 	warn(io, now);
-	warn_of_flights(io, now);
+	warn_of_waiting(io, now);
 	io->reports.has_flights =
 		upgrade_would_wait(io_ledger(io), clock_wall());
 	if (now >= io->reports.announce_at && must_announce(io) &&

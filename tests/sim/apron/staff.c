@@ -198,7 +198,7 @@ void staff_on_wipe(struct apron *apron, struct apron_port *port)
 }
 
 /* A manager looks at the pad before an override, so only an absent colleague's
- * stop gets one. The button's stop has the port's own key. */
+ * stop gets one. The button's stop belongs to no key. */
 static void send_release(struct apron *apron, struct apron_pad *pad, size_t who)
 {
 	struct apron_stop *stop = &pad->stops[who];
@@ -271,7 +271,7 @@ static void on_button(struct apron *apron, const struct op_stop_pad *op)
 	if (stop->since == 0)
 		stop->since = apron->now;
 	stop->renewed_at = apron->now;
-	stop->number = read_number(&record.pads[pad->index], &pad->port->key);
+	stop->number = read_number(&record.pads[pad->index], &(struct key){});
 	note_stops(apron, pad);
 }
 

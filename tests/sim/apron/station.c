@@ -220,7 +220,6 @@ static void start(struct station *station)
 	controller->driver = station->config.driver != NULL
 				     ? station->config.driver
 				     : &station_driver;
-	memcpy(&config.core.key, &station->config.key, KEY_SIZE);
 	config.core.check_aircraft = controller->driver->check_aircraft;
 	config.core.landing_ms = controller->driver->landing_ms;
 	controller->setup.port = station->config.port;

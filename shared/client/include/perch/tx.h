@@ -100,6 +100,11 @@ enum perch_err perch_tx_register_port(
 enum perch_err perch_tx_set_port(
 	struct perch_tx *tx, const struct perch_port *port);
 
+/* Like perch_tx_stop_pad, for a press of a stop button. The stop belongs to no
+ * key, so only a manager's override ends it. Needs protocol version 4. */
+enum perch_err perch_tx_stop_by_button(struct perch_tx *tx, const char *port,
+	const char *pad, const char *reason);
+
 /* Return a random id, for programs that set perch_tx.id themselves. */
 struct perch_id perch_id_random(void);
 /* Return this machine's time in ms UTC, for example to compute a start. */
