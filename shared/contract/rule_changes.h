@@ -144,6 +144,7 @@ enum { PROTOCOL_NEWEST = 4 };
 	X(RECALL_KEEPS_BILL, 4,                                                \
 		"a recalled landing keeps its bill, as a disputed line, "      \
 		"while the port measures the pad as occupied")                 \
+	X(BUTTON_STOPS, 4, "the stop of a button belongs to no key")           \
 	X(PADS_APART, 4,                                                       \
 		"the pads of different ports are at least 10 m apart")         \
 	X(DOUBTS, 4,                                                           \
