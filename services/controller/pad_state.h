@@ -107,6 +107,10 @@ struct pad_state {
 	char doubt[DRIVER_NAME_SIZE];
 	time_ms vacated_at; /* the staff's last report that the driver has got
 			     */
+	/* The state depends on the ledger's doubts, and the newest one that the
+	 * driver has processed has the time `doubts_read`. */
+	bool needs_doubts;
+	time_ms doubts_read;
 	/* If the device confirms `prepare`, only the movement that it is ready
 	 * for gets a clearance. */
 	bool must_be_ready;

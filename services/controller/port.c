@@ -245,6 +245,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_DOUBT:
 		return perch_tx_report_doubt(
 			tx, port, pad, core_tx->aircraft, core_tx->time);
+	case CORE_TX_END_DOUBTS:
+		return perch_tx_end_doubts(tx, port, pad, core_tx->time);
 	case CORE_TX_PARKED:
 		return perch_tx_parked(tx, port, pad, core_tx->aircraft);
 	case CORE_TX_WEATHER:

@@ -29,6 +29,7 @@ static const char *const actions[] = {
 	[PERCH_OP_PARKED] = "reported a parked aircraft:",
 	[PERCH_OP_PLACED] = "reported an aircraft on its pad:",
 	[PERCH_OP_REPORT_DOUBT] = "reported a doubt about",
+	[PERCH_OP_END_DOUBTS] = "ended the doubts about",
 	[PERCH_OP_JOIN] = "joined a flight:",
 	[PERCH_OP_REASSIGN] = "changed the aircraft of",
 	[PERCH_OP_SPLIT] = "split a flight:",

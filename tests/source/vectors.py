@@ -337,6 +337,7 @@ def proof_example(out, network, node):
             "hold": 0,
             "no_show": 0,
             "next_number": 0,
+            "version": 0,
             "pads": [
                 {
                     "name": pad,

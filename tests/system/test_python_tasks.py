@@ -95,7 +95,7 @@ def table_of(*records, **pad_a):
     locks = [each["lock"] for each in records if "lock" in each]
     for each in pads:
         each["lock"] = [lock for lock in locks if lock["pad"] == each["name"]]
-    port = {"pads": pads, "next_number": 1, "controller": b"the port"}
+    port = {"pads": pads, "version": 4, "controller": b"the port"}
     return Timetable(1, port, {each["id"]: each for each in records}, b"")
 
 
@@ -430,7 +430,7 @@ def test_a_refused_stop_holds_but_is_repeated_only_every_few_seconds(offline, mo
 
 
 def test_an_older_network_gets_no_clearance(offline):
-    offline._evaluators.retry.return_value.port["next_number"] = 0
+    offline._evaluators.retry.return_value.port["version"] = 0
     with pytest.raises(perch.PerchError, match="raise the version"):
         offline._read_port()
 

@@ -314,7 +314,7 @@ LIMITS_OF_2_0 = {
     ("record_pad", "closures"): [0, 8],
     ("op_add_device", "role"): [0, 6],
     ("record_key", "role"): [0, 6],
-    ("proof", "port"): [1, 38000],
+    ("proof", "port"): [1, 38500],
     ("ports", "ports"): [0, 32],
     ("ports", "locations"): [0, 32],
     ("feed_query", "wait"): [0, 600000],

@@ -581,8 +581,8 @@ class Controller:
             lambda each: each.reread_port(self.port, known, least, evaluators.share(deadline)),
             deadline,
         )
-        if not table.port["next_number"]:  # its stops and locks would be missing
-            raise PerchError(older_network("1 or 2"))
+        if not table.port["version"]:  # the ledger would refuse the stop of a button
+            raise PerchError(older_network("1, 2 or 3"))
 
         with self._changed:
             is_first = self._read_at < self._leased_at <= began

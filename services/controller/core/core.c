@@ -458,7 +458,7 @@ const char *core_tx_name(enum core_tx_kind kind)
 	static const char *const names[] = {"none", "clear", "revoke",
 		"stop_pad", "departed", "stayed", "landed", "vacated",
 		"report_weather", "unusable", "usable", "parked", "unused",
-		"end_emergency", "placed", "report_doubt"};
+		"end_emergency", "placed", "report_doubt", "end_doubts"};
 
 	return names[kind];
 }

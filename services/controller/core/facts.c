@@ -308,18 +308,19 @@ static void find_doubt(struct core *core, size_t pad, struct core_actions *out)
 	core_submit(core, &p->pending, &tx, out);
 }
 
-/* True if a report of the last measurement would end a doubt. After `set_time`,
- * a doubt may lie in the future. */
-static bool refutes_doubt(const struct core *core, const struct core_pad *p)
+/* End the doubts of a pad that has been measured empty since they were added.
+ * After `set_time`, a doubt may lie in the future. */
+static void refute_doubts(
+	struct core *core, size_t pad, struct core_actions *out)
 {
-	for (size_t i = 0; i < p->ledger.doubts_count; i++) {
-		int64_t time = p->ledger.doubts[i].time;
+	struct core_pad *p = &core->pads[pad];
+	struct core_tx tx = core_tx_of(CORE_TX_END_DOUBTS, pad, NULL);
 
-		if (time <= p->state.measured ||
-			time > core->now + CORE_SKEW_MS)
-			return core_is_synced(core);
-	}
-	return false;
+	tx.time = driver_last_doubt(&p->ledger);
+	if (p->state.is == PAD_EMPTY && tx.time != 0 && core_is_synced(core) &&
+		(tx.time <= p->state.measured ||
+			tx.time > core->now + CORE_SKEW_MS))
+		core_submit(core, &p->pending, &tx, out);
 }
 
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
@@ -346,13 +347,14 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 		!core_stands_on(core, pad, occupant->ledger.aircraft);
 	if (p->state.is == PAD_EMPTY &&
 		(occupant != NULL || p->ledger.blocked ||
-			p->ledger.standing_count > 0 || refutes_doubt(core, p)))
+			p->ledger.standing_count > 0))
 		core_report_empty(core, pad, p->state.measured, out);
 	else if (occupant != NULL &&
 		 (p->owes_vacated ||
 			 !core_could_be(occupant, p->state.aircraft)))
 		core_report_empty(core, pad, p->stands_since, out);
 	find_unused(core, pad, out);
+	refute_doubts(core, pad, out);
 	if (p->state.is != PAD_OCCUPIED)
 		return;
 

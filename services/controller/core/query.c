@@ -15,11 +15,11 @@ bool core_same_key(const struct perch_key *a, const struct perch_key *b)
 
 /* ---- the port and its pads ---- */
 
-/* The number of a port's next stop or closure is 0 only before protocol version
- * 3. */
+/* Before protocol version 4, the ledger keeps neither doubts nor the stops of
+ * buttons. */
 bool core_is_old_network(const struct core *core)
 {
-	return core->has_ledger && core->port.next_number == 0;
+	return core->has_ledger && core->port.version == 0;
 }
 
 bool core_is_synced(const struct core *core)
@@ -50,6 +50,11 @@ bool core_pad_is_fresh(const struct core *core, size_t pad)
 {
 	const struct pad_state *state = &core->pads[pad].state;
 
+	/* The driver gets a timetable only after the core has got it. */
+	if (state->needs_doubts &&
+		state->doubts_read !=
+			driver_last_doubt(&core->pads[pad].ledger))
+		return false;
 	return state->is != PAD_UNKNOWN &&
 	       core->now - state->measured <= CORE_MEASURED_MS &&
 	       state->measured - core->now <= CORE_MEASURED_MS;

@@ -25,6 +25,7 @@ enum core_tx_kind {
 	CORE_TX_END_EMERGENCY,
 	CORE_TX_PLACED,
 	CORE_TX_DOUBT,
+	CORE_TX_END_DOUBTS,
 };
 
 /* A transaction about one event. Its id means nothing. */

@@ -442,7 +442,10 @@ static enum refusal end_flight(struct naive *naive,
 		return REFUSAL_GRANTED;
 	}
 	if (is_cleared) {
+		bool was_airborne = self->airborne;
+
 		naive_withdraw(naive, self);
+		self->airborne = was_airborne;
 		if (self->movement != 1)
 			self->until = 0;
 	}

@@ -6,6 +6,7 @@
 #include "aircraft.h"
 #include "bill.h"
 #include "change.h"
+#include "doubt.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
@@ -72,6 +73,8 @@ static enum refusal apply_join(
 	memmove(other->aircraft, named->aircraft, sizeof(other->aircraft));
 	naive_note_void(naive, down);
 	naive_link(up, down);
+	naive_leave_doubt(naive, up);
+	naive_leave_doubt(naive, down);
 	up->movement = 1;
 	down->movement = 2;
 	up->stranded = down->stranded = false;
@@ -147,6 +150,7 @@ static enum refusal apply_terminate(
 		return REFUSAL_STATE;
 
 	struct naive_entry ended = *self;
+	naive_leave_doubt(naive, self);
 	naive_strand(naive, self);
 	if (self->airborne)
 		naive_end_guesses(naive, self);

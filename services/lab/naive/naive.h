@@ -74,6 +74,8 @@ struct naive_doubts {
 		time_ms time;
 		struct id landing; /* all zero: none */
 		char aircraft[33];
+		size_t unseen_of; /* 1 + an index in `parties`, or 0 */
+		bool is_reported;
 	} items[3];
 };
 

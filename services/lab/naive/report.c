@@ -490,8 +490,9 @@ static enum refusal apply_vacated(
 	if (op.by_person && (op.time > *seen || *seen > (uint64_t)naive->now))
 		*seen = time < naive->now ? op.time : (uint64_t)naive->now;
 	*standing = (struct naive_standing){0};
-	naive_end_doubts(
-		naive, &naive->doubts[where.port][where.pad], time, NULL);
+	if (op.by_person)
+		naive_end_doubts(naive, &naive->doubts[where.port][where.pad],
+			time, NULL);
 	naive_recalled_settle(naive, where.port, where.pad);
 	empty_pad(naive, &where, time);
 	return REFUSAL_GRANTED;
@@ -543,7 +544,7 @@ const struct naive_op naive_op_placed = {
 static enum refusal apply_report_doubt(
 	struct naive *naive, const struct naive_context *context)
 {
-	struct naive_doubt doubt = {naive->now};
+	struct naive_doubt doubt = {naive->now, .is_reported = true};
 	struct aircraft_id spelling;
 	struct op_report_doubt op;
 	struct naive_window where;
@@ -563,6 +564,28 @@ static enum refusal apply_report_doubt(
 
 const struct naive_op naive_op_report_doubt = {
 	.apply = apply_report_doubt,
+	.roles = BY_CONTROLLER,
+	.devices = FROM_MANAGE | FROM_CONTROL,
+	.when_suspended = true,
+	.since = 4,
+};
+
+static enum refusal apply_end_doubts(
+	struct naive *naive, const struct naive_context *context)
+{
+	struct op_end_doubts op;
+	struct naive_window where;
+
+	if (op_end_doubts_decode(&op, context->body) != ERR_OK)
+		return REFUSAL_MALFORMED;
+	RETURN_IF_REFUSED(find_pad(naive, context, op.port, op.pad, &where));
+	naive_end_doubts(naive, &naive->doubts[where.port][where.pad],
+		(time_ms)op.time, NULL);
+	return REFUSAL_GRANTED;
+}
+
+const struct naive_op naive_op_end_doubts = {
+	.apply = apply_end_doubts,
 	.roles = BY_CONTROLLER,
 	.devices = FROM_MANAGE | FROM_CONTROL,
 	.when_suspended = true,

@@ -7,6 +7,7 @@
 #include "bill.h"
 #include "change.h"
 #include "decide.h"
+#include "doubt.h"
 #include "flight.h"
 #include "gen/table.h"
 #include "list.h"
@@ -375,8 +376,10 @@ static enum refusal amend_to(struct naive *naive, struct naive_entry *self,
 	self->terms.asked = self->terms.overdue = self->terms.interrupted = 0;
 	if (is_postponed && (to.start != self->start || to.pad != self->pad))
 		self->terms.backed = false;
-	if (is_postponed)
+	if (is_postponed) {
+		naive_leave_doubt(naive, self);
 		self->airborne = self->disputed = self->seen = false;
+	}
 	naive_move(naive, self, &to, (enum reservation_state)self->state);
 	naive_adopt(naive, self);
 	naive_guess_again(naive, *self);

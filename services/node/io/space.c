@@ -274,7 +274,8 @@ static bool is_urgent(const struct tx_view *tx)
 	       kind == OP_LANDED_V2 || kind == OP_UNUSED ||
 	       kind == OP_VACATED || kind == OP_VACATED_V2 ||
 	       kind == OP_PLACED || kind == OP_REPORT_DOUBT ||
-	       kind == OP_END_EMERGENCY || kind == OP_REMOVE_DEVICE;
+	       kind == OP_END_DOUBTS || kind == OP_END_EMERGENCY ||
+	       kind == OP_REMOVE_DEVICE;
 }
 
 bool space_limits(struct space *space, const struct share *share,

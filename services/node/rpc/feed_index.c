@@ -135,9 +135,9 @@ static bool read_port(const struct op *op, struct view *out)
 
 	if (op->kind != OP_VACATED && op->kind != OP_VACATED_V2 &&
 		op->kind != OP_PLACED && op->kind != OP_REPORT_DOUBT &&
-		op->kind != OP_UNUSED && op->kind != OP_SET_PORT_RULE &&
-		op->kind != OP_SET_HOURS && op->kind != OP_SET_PRICE &&
-		!is_restriction(op->kind))
+		op->kind != OP_END_DOUBTS && op->kind != OP_UNUSED &&
+		op->kind != OP_SET_PORT_RULE && op->kind != OP_SET_HOURS &&
+		op->kind != OP_SET_PRICE && !is_restriction(op->kind))
 		return false;
 	(void)wire_read_list(&reader, 1, op->body.size);
 	*out = wire_read_text(&reader, 1, op->body.size); /* the first field */

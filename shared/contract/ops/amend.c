@@ -15,6 +15,7 @@
 #include "contract/prices/quote.h"
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
+#include "contract/state/doubt.h"
 #include "contract/state/freed.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/port.h"
@@ -240,8 +241,10 @@ enum refusal op_amend_apply(
 
 	/* A postponed landing is checked like any plan. A refusal undoes this.
 	 */
-	if (is_postponed)
+	if (is_postponed) {
+		doubt_note_end(state, self);
 		flight_drop_guess(state, index);
+	}
 	if ((self->flags & FLAG_AIRBORNE) == 0)
 		RETURN_IF_REFUSED(window_check_owner(state, &request));
 	RETURN_IF_REFUSED(window_check_aircraft(

@@ -8,6 +8,7 @@
 #include "contract/booking/reservation.h"
 #include "contract/booking/transitions.h"
 #include "contract/prices/terms.h"
+#include "contract/state/doubt.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
@@ -83,6 +84,7 @@ enum refusal op_cancel_apply(
 	}
 
 	const struct reservation ended = *self;
+	doubt_note_end(state, self);
 	if (self->party != context->party)
 		flight_strand(state, index);
 	else if (flight_is_guessed(state, self))

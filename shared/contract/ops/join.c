@@ -10,6 +10,7 @@
 #include "contract/prices/terms.h"
 #include "contract/rule_changes.h"
 #include "contract/state/aircraft.h"
+#include "contract/state/doubt.h"
 #include "contract/state/itinerary.h"
 #include "contract/state/pad.h"
 #include "contract/state/timetable.h"
@@ -89,6 +90,8 @@ static bool is_in_closure(const struct state *state, uint32_t index)
 static void set_movement(
 	struct op_context *context, uint32_t index, uint8_t movement)
 {
+	doubt_note_end(context->state, reservation_at(context->state, index));
+
 	struct reservation *self =
 		reservation_begin_edit(context->state, index);
 

@@ -8,6 +8,7 @@
 #include "contract/booking/flight.h"
 #include "contract/booking/reservation.h"
 #include "contract/booking/transitions.h"
+#include "contract/state/doubt.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
 #include "contract/state/timetable.h"
@@ -50,6 +51,7 @@ enum refusal op_terminate_apply(
 		return REFUSAL_STATE;
 
 	uint32_t half = reservation_half(state, reservation_at(state, index));
+	doubt_note_end(state, reservation_at(state, index));
 	flight_strand(state, index);
 	if ((reservation_at(state, index)->flags & FLAG_AIRBORNE) != 0)
 		flight_end_guesses(state, index);

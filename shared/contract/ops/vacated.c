@@ -87,9 +87,10 @@ enum refusal op_vacated_apply(
 
 	recalled_settle(state, &fact.where, &context->cause);
 	standing_end(state, &fact.where);
-	doubts_end(state, &fact.where, time);
-	if (op->by_person)
+	if (op->by_person) {
 		standing_note_empty(state, &fact.where, time);
+		doubts_end(state, &fact.where, time);
+	}
 	vacate(context, &fact, time);
 	return REFUSAL_GRANTED;
 }

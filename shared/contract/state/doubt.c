@@ -44,46 +44,44 @@ static void store(struct state *state, const struct window *where,
 	mark_port(state, where->port);
 }
 
-/* `landing` may be NULL. */
-static bool is_of_landing(
-	const struct pad_doubt *doubt, const struct id *landing)
+static bool is_same(const struct pad_doubt *a, const struct pad_doubt *b)
 {
-	return landing == NULL ? !doubt->has_landing
-			       : doubt->has_landing &&
-					 id_equal(&doubt->landing, landing);
+	return a->has_landing == b->has_landing &&
+	       id_equal(&a->landing, &b->landing) &&
+	       view_equal(name_view(&a->aircraft), name_view(&b->aircraft));
 }
 
 /* Add a doubt, or renew its time. If the pad has no room for another one, the
- * last doubt covers several aircraft, and so names none. */
-static void add(struct state *state, const struct window *where,
-	struct view aircraft, const struct id *landing)
+ * last doubt covers several aircraft, and so names none. A flight that may be
+ * invented must not cause that, because it could then leave that doubt behind
+ * on one pad after the other. */
+static void add(
+	struct state *state, const struct window *where, struct pad_doubt added)
 {
 	struct doubts doubts = load(state, where);
-	struct pad_doubt added = {state->time, .has_landing = landing != NULL};
 	size_t at = 0;
 
-	name_set(&added.aircraft, aircraft);
-	if (landing != NULL)
-		added.landing = *landing;
-
-	while (at < doubts.count &&
-		!(is_of_landing(&doubts.items[at], landing) &&
-			view_equal(name_view(&doubts.items[at].aircraft),
-				aircraft)))
+	while (at < doubts.count && !is_same(&doubts.items[at], &added))
 		at++;
-	if (at < doubts.count)
+
+	if (at < doubts.count) {
+		added.is_reported |= doubts.items[at].is_reported;
 		doubts.items[at] = added;
-	else if (doubts.count < DOUBTS_MAX)
+	} else if (doubts.count < DOUBTS_MAX) {
 		doubts.items[doubts.count++] = added;
-	else
+	} else if (added.unseen_of == 0) {
 		doubts.items[DOUBTS_MAX - 1] = (struct pad_doubt){state->time};
+	}
 	store(state, where, &doubts);
 }
 
 void doubt_add(
 	struct state *state, const struct window *where, struct view aircraft)
 {
-	add(state, where, aircraft, NULL);
+	struct pad_doubt doubt = {state->time, .is_reported = true};
+
+	name_set(&doubt.aircraft, aircraft);
+	add(state, where, doubt);
 }
 
 void doubts_end(struct state *state, const struct window *where, time_ms time)
@@ -120,20 +118,47 @@ static void end_of_landing(struct state *state, const struct reservation *self)
 	struct doubts old = load(state, &where), kept = {0};
 
 	for (size_t i = 0; i < old.count; i++) {
-		if (!is_of_landing(&old.items[i], &self->id))
+		if (!old.items[i].has_landing ||
+			!id_equal(&old.items[i].landing, &self->id))
 			kept.items[kept.count++] = old.items[i];
 	}
 	if (kept.count != old.count)
 		store(state, &where, &kept);
 }
 
+/* True if another pad of the port has a doubt with this `unseen_of`. */
+static bool has_unseen(const struct state *state, const struct window *where,
+	uint32_t unseen_of)
+{
+	const struct port *port = &state->ports[where->port];
+
+	for (size_t pad = 0; pad < port->pad_count; pad++) {
+		for (size_t i = 0; i < port->pads[pad].doubt_count; i++) {
+			if (pad != where->pad &&
+				port->restrictions[pad].doubts[i].unseen_of ==
+					unseen_of)
+				return true;
+		}
+	}
+	return false;
+}
+
 void doubt_note_end(struct state *state, const struct reservation *self)
 {
 	const struct window where = window_of(self);
+	struct pad_doubt doubt = {state->time};
 
-	if (is_due(state, self))
-		add(state, &where, reservation_aircraft(state, self),
-			self->unbooked ? &self->id : NULL);
+	if (!is_due(state, self))
+		return;
+
+	name_set(&doubt.aircraft, reservation_aircraft(state, self));
+	if (self->unbooked) {
+		doubt.has_landing = true;
+		doubt.landing = self->id;
+		doubt.unseen_of = self->seen ? 0 : 1 + self->party;
+	}
+	if (doubt.unseen_of == 0 || !has_unseen(state, &where, doubt.unseen_of))
+		add(state, &where, doubt);
 }
 
 void doubt_note_move(struct state *state, const struct reservation *self,
@@ -180,6 +205,8 @@ void doubts_record(const struct port *port, uint8_t pad, struct record_pad *out)
 			.time = (uint64_t)doubt->time,
 			.landing = view_of(&doubt->landing,
 				doubt->has_landing ? ID_SIZE : 0),
+			.unseen_of = doubt->unseen_of,
+			.reported = doubt->is_reported,
 		};
 	}
 }
@@ -193,7 +220,9 @@ void doubts_fill(
 		struct pad_doubt *doubt = &port->restrictions[pad].doubts[i];
 
 		*doubt = (struct pad_doubt){(time_ms)in->time,
-			.has_landing = in->landing.size == ID_SIZE};
+			.unseen_of = (uint32_t)in->unseen_of,
+			.has_landing = in->landing.size == ID_SIZE,
+			.is_reported = in->reported != 0};
 		name_set(&doubt->aircraft, in->aircraft);
 		if (doubt->has_landing)
 			memcpy(&doubt->landing, in->landing.data, ID_SIZE);

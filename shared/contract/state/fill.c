@@ -297,6 +297,7 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 	port->hold = (time_ms)record->hold;
 	port->no_show = (time_ms)record->no_show;
 	port->next_number = (uint32_t)record->next_number;
+	port->version = (uint8_t)record->version;
 	port->restrictions =
 		&state->restrictions[(size_t)state->port_count * PADS_MAX];
 	for (size_t i = 0; i < record->pads_count; i++) {

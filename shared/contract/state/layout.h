@@ -77,6 +77,7 @@ struct port {
 	uint32_t live;        /* the set of its live reservations (live.h) */
 	uint32_t next_number; /* restriction.h */
 	uint8_t pad_count, group_count;
+	uint8_t version; /* as in record_port */
 	struct pad pads[PADS_MAX];
 	struct group groups[PADS_MAX];
 	struct pad_restrictions *restrictions; /* one for each pad */

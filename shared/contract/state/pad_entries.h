@@ -48,8 +48,9 @@ struct pad_standing {
 struct pad_doubt {
 	time_ms time;
 	struct id landing; /* zeros unless has_landing */
+	uint32_t unseen_of;
 	struct name aircraft;
-	bool has_landing;
+	bool has_landing, is_reported;
 };
 
 /* A record_recalled (prices/recalled.h). */

@@ -79,6 +79,7 @@ void record_of_port(const struct port *port, struct record_port *out)
 	out->hold = (uint64_t)port->hold;
 	out->no_show = (uint64_t)port->no_show;
 	out->next_number = port->next_number;
+	out->version = port->version;
 	out->pads_count = port->pad_count;
 	for (size_t i = 0; i < port->pad_count; i++) {
 		const struct pad *pad = &port->pads[i];

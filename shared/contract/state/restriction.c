@@ -63,6 +63,22 @@ static bool has_closure(const struct port *port)
 
 static void take_over_stops(struct state *state, struct port *port);
 
+/* A controller relies on doubts and on the stops of buttons, so its proved
+ * record must show that the ledger has those rules. */
+static void show_version(struct state *state, uint32_t port)
+{
+	uint8_t *version = &state->ports[port].version;
+
+	if (!rule_active(state, RULE_DOUBTS))
+		return;
+	if (*version == state->protocol.version)
+		return;
+
+	arena_touch(state->arena, version, sizeof(*version));
+	*version = state->protocol.version;
+	mark_port(state, port);
+}
+
 /* Give the port's record `next_number`, a field that a controller of release
  * 1.x cannot decode. That is intended. Such a controller would not see a stop,
  * but without a proved timetable it gives no order either. */
@@ -70,6 +86,7 @@ void restrictions_begin(struct state *state, uint32_t port)
 {
 	struct port *self = &state->ports[port];
 
+	show_version(state, port);
 	if (!rule_active(state, RULE_NUMBERED_RECORDS))
 		return;
 	if (self->next_number != 0)

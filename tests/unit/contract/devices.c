@@ -75,6 +75,7 @@ static const char *const rights[OP_LAST + 1] = {
 	[OP_VACATED_V2] = "....omc",
 	[OP_PLACED] = "....omc",
 	[OP_REPORT_DOUBT] = "....omc",
+	[OP_END_DOUBTS] = "....omc",
 	[OP_CLEAR] = "....o.c",
 	[OP_DEPARTED] = "....omc",
 	[OP_DEPARTED_V2] = "....omc",

@@ -194,7 +194,10 @@ TEST(lost_with_a_clearance)
 	be(one, IN_AIR, FAR);
 	clear_to_land(one, B);
 	switch_off(one);
-	fleet.pads[B].is_cleared = false;
+	record.pads[B].lock_count = 1;
+	*record.pads[B].lock = (struct perch_lock){.aircraft = "JA01",
+		.movement = PERCH_ARRIVAL,
+		.withdrawn = fleet.now};
 	start(APART);
 	assert_pads("empty", unheard);
 	be(one, IN_AIR, FAR);

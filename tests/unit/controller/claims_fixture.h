@@ -69,7 +69,7 @@ static void read_ledger(void)
 	fleet_timetable(&fleet, &setup, &booking, booking.pad[0] != '\0');
 }
 
-static void add_doubt(size_t pad, const char *aircraft)
+static struct perch_doubt *add_doubt(size_t pad, const char *aircraft)
 {
 	struct perch_pad *p = &record.pads[pad];
 	size_t at = 0;
@@ -78,9 +78,11 @@ static void add_doubt(size_t pad, const char *aircraft)
 		strcmp(p->doubts[at].aircraft, aircraft) != 0)
 		at++;
 	assert_true(at < sizeof(p->doubts) / sizeof(p->doubts[0]));
-	p->doubts_count += at == p->doubts_count;
+	if (at == p->doubts_count)
+		p->doubts[p->doubts_count++] = (struct perch_doubt){0};
 	p->doubts[at].time = fleet.now;
 	snprintf(p->doubts[at].aircraft, DRIVER_NAME_SIZE, "%s", aircraft);
+	return &p->doubts[at];
 }
 
 static void set_standing(size_t pad, const char *aircraft)
@@ -109,7 +111,8 @@ static void report_pads(void)
 		if (state.doubt[0] != '\0')
 			add_doubt(pad, strcmp(state.doubt, DRIVER_SEVERAL) == 0
 					       ? ""
-					       : state.doubt);
+					       : state.doubt)
+				->reported = true;
 	}
 	read_ledger();
 }

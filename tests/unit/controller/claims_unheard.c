@@ -322,6 +322,7 @@ TEST(a_standby_has_the_doubts_that_the_controller_has_reported)
 	start_on_new_disk(APART);
 	assert_pads(unheard, "empty");
 
+	be(one, IN_AIR, 0);
 	be(one, IN_AIR, FAR);
 	assert_int_equal(record.pads[A].doubts_count, 0);
 }
@@ -343,6 +344,66 @@ TEST(the_disk_keeps_a_doubt_only_until_the_ledger_has_it)
 	assert_pads(unheard, "empty");
 }
 
+TEST(the_home_pad_keeps_the_doubt_of_an_ended_flight)
+{
+	one->home = A;
+	start(FAR);
+	lose_at(IN_AIR, 2 * FAR);
+	be_due("A");
+	end_flight();
+	be(one, ON_GROUND, BEYOND);
+	assert_pads(off, "empty");
+}
+
+/* The ledger has no `landed`, because the position has never been on the pad.
+ */
+TEST(a_touchdown_beside_a_pad_outlasts_a_restart_and_a_further_error)
+{
+	for (int i = 0; i < 4; i++) {
+		tear_down();
+		set_up();
+		is_connected = i % 2 == 1;
+		one->home = i >= 2 ? A : GUEST;
+		start(FAR);
+		be(one, IN_AIR, 2 * FAR);
+		be_due("A");
+		be(one, LANDING, 2 * ERROR);
+		be(one, ON_GROUND, 2 * ERROR);
+		be(one, ON_GROUND, BEYOND);
+		(is_connected ? start_on_new_disk : start)(FAR);
+		assert_pads(off, "empty");
+
+		/* Another aircraft flies with the same id. */
+		switch_off(one);
+		be(one, IN_AIR, 2 * FAR);
+		assert_pads(unidentified, "empty");
+	}
+}
+
+TEST(a_restart_during_an_approach_leaves_no_doubt)
+{
+	start(APART);
+	be(one, IN_AIR, FAR);
+	clear_to_land(one, A);
+	be_due("A");
+	start(APART);
+	assert_pads("empty", "empty");
+}
+
+TEST(an_old_report_does_not_cover_an_aircraft_that_is_first_heard_later)
+{
+	start(FAR);
+	time_ms looked_at = fleet.now;
+
+	settle();
+	*one = (struct test_craft){"JA01", GUEST, 2 * ERROR, true,
+		.landed = ON_GROUND, .vehicle = one->vehicle};
+	step();
+	fleet_vacated(&fleet, A, looked_at);
+	settle();
+	assert_pads(near, "empty");
+}
+
 /* ---- the data of release 2.0.0-rc.1 ---- */
 
 TEST(the_claim_of_an_unlisted_aircraft_becomes_a_doubt)
@@ -357,7 +418,7 @@ TEST(the_claim_of_an_unlisted_aircraft_becomes_a_doubt)
 		assert_pads(unheard, unidentified);
 		assert_false(marks_has(&data, a) || marks_has(&data, b));
 	}
-	be(one, IN_AIR, FAR);
+	be(one, IN_AIR, 0);
 	assert_pads("empty", unidentified);
 }
 

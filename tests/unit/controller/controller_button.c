@@ -179,13 +179,13 @@ TEST(a_refused_stop_is_repeated_seldom_and_the_pad_stays_stopped)
 TEST(a_press_waits_for_the_upgrade_of_an_old_network)
 {
 	begin_ordered();
-	fixture.port.next_number = 0;
+	fixture.port.version = 0;
 	send_ledger();
 	set_button(true);
 	set_button(false);
 	assert_false(has_action(ACTION_SUBMIT, CORE_TX_STOP));
 
-	fixture.port.next_number = 5;
+	fixture.port.version = 4;
 	send_ledger();
 	assert_true(has_action(ACTION_SUBMIT, CORE_TX_STOP));
 }

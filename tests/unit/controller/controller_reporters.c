@@ -390,11 +390,12 @@ TEST(a_pad_that_is_measured_empty_ends_its_doubts)
 	record->doubts_count = 1;
 	record->doubts->time = fixture.now;
 	send_ledger();
-	assert_false(comes_within(CORE_TX_VACATED, 2000));
+	assert_false(comes_within(CORE_TX_END_DOUBTS, 2000));
 
 	set_pad(PAD_A, NULL, false);
-	assert_true(comes_within(CORE_TX_VACATED, 2000));
-	assert_true(submitted_tx(CORE_TX_VACATED).time >= record->doubts->time);
+	assert_true(comes_within(CORE_TX_END_DOUBTS, 2000));
+	assert_int_equal(
+		submitted_tx(CORE_TX_END_DOUBTS).time, record->doubts->time);
 }
 
 /* ---- a predecessor ---- */

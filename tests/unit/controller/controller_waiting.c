@@ -214,7 +214,7 @@ TEST(an_old_network_gets_no_clearance_and_no_order)
 {
 	struct perch_reservation *r = begin_in_the_air();
 
-	fixture.port.next_number = 0;
+	fixture.port.version = 0;
 	request_clearance(r);
 	assert_only_explains(OBSTACLE_NONE);
 	declare_emergency(r, false);

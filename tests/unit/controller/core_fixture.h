@@ -258,6 +258,7 @@ static inline void begin(void)
 	snprintf(fixture.port.name, sizeof(fixture.port.name), "haneda");
 	fixture.port.pads_count = PADS;
 	fixture.port.next_number = 1;
+	fixture.port.version = 4;
 	for (size_t i = 0; i < PADS; i++) {
 		struct perch_pad *pad = &fixture.port.pads[i];
 

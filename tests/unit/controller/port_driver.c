@@ -143,10 +143,14 @@ TEST(the_driver_gets_the_ledgers_doubts)
 	assert_int_equal(controller.states[0].is, PAD_EMPTY);
 
 	pad->doubts_count = 1;
-	*pad->doubts = (struct perch_doubt){"JA01", true_time()};
+	*pad->doubts = (struct perch_doubt){"JA01", true_time() - SECOND};
 	add_blocks(1);
 	run(10 * SECOND);
 	assert_int_equal(controller.states[0].is, PAD_UNKNOWN);
+
+	/* The last empty measurement is newer than the doubt, but the driver
+	 * had not read that. */
+	assert_int_equal(port.core.pads[0].pending.tx.kind, CORE_TX_NONE);
 	controller_close(&controller);
 }
 

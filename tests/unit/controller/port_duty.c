@@ -195,7 +195,7 @@ TEST(an_idle_port_sends_a_heartbeat_every_5_s)
 
 TEST(on_an_old_network_it_warns_once_and_begins_after_the_upgrade)
 {
-	world.record.next_number = 0;
+	world.record.version = 0;
 	start();
 	set_feed(PERCH_OK);
 	pass_time(2 * MINUTE);
@@ -203,7 +203,7 @@ TEST(on_an_old_network_it_warns_once_and_begins_after_the_upgrade)
 	assert_int_equal(world.note_counts[NOTE_SYNCED], 0);
 	assert_int_equal(state_at_voter(), READINESS_LEDGER);
 
-	world.record.next_number = 5;
+	world.record.version = 4;
 	add_blocks(1);
 	pass_time(3 * SECOND);
 	assert_int_equal(state_at_voter(), READINESS_READY);

@@ -399,6 +399,7 @@ static inline void set_up(void)
 			.evaluator_count = 2};
 	world.record = (struct perch_port){.name = "haneda",
 		.next_number = 1,
+		.version = 4,
 		.pads_count = 1,
 		.pads = {{.name = "A", .open = true}}};
 	world.quorum = (struct voters_quorum){2, 3};

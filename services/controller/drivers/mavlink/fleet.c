@@ -124,9 +124,10 @@ static bool sinks_on(const struct fleet *fleet, const struct vehicle *vehicle)
 	       vehicle->level_at < vehicle->reported_since;
 }
 
-/* Return the pads in `stood` or `nearby` from which nothing shows a take-off,
- * although the aircraft now reports from the air. Another aircraft may be using
- * its id, so it may still stand there. Or people have carried it away. */
+/* Return the pads in `stood`, `nearby` or `sighted` from which nothing shows a
+ * take-off, although the aircraft now reports from the air. Another aircraft
+ * may be using its id, so it may still stand there. Or people have carried it
+ * away. */
 static unsigned pads_not_left(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
@@ -160,7 +161,9 @@ static unsigned pads_not_left(
 		left &= pads_within(fleet, vehicle->ground_position,
 				FLEET_DRIFT_M) |
 			pads_without_position(fleet);
-	return (vehicle->stood | vehicle->nearby) & ~left;
+	return (vehicle->stood | vehicle->nearby |
+		       (vehicle->sighted & vehicle->doubted)) &
+	       ~left;
 }
 
 static void in_air(
@@ -173,6 +176,7 @@ static void in_air(
 		fleet->pads[__builtin_ctz(set)].doubted_at = fleet->now;
 	vehicle->stood &= ~doubted;
 	vehicle->nearby &= ~doubted;
+	vehicle->sighted = 0;
 	if (has(doubted, standing_pad(vehicle))) {
 		fleet->pads[vehicle->pad].by_air = false;
 	} else if (vehicle->place == PLACE_PAD) {

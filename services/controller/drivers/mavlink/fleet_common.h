@@ -278,7 +278,11 @@ void overhead_note(const struct fleet *fleet, struct vehicle *vehicle);
 
 /* Record that the aircraft may have come to stand on these pads by `at`. */
 void doubt_pads(struct vehicle *vehicle, unsigned pads, time_ms at);
-/* Do so for the pads on which it is due, unless it is known to be down. */
+/* The same, if only a plan suggests that. */
+void doubt_plan(struct vehicle *vehicle, unsigned pads, time_ms at);
+/* Return the home pad, if it is in doubt since the aircraft was listed. */
+unsigned doubt_unchecked_home(const struct vehicle *vehicle);
+/* Doubt the pads on which it is due, unless it is known to be down. */
 void doubt_due_pads(const struct fleet *fleet, struct vehicle *vehicle);
 /* Follow the ledger's doubts about an aircraft, after its `due` is set. */
 void doubt_read_ledger(const struct fleet *fleet, struct vehicle *vehicle);

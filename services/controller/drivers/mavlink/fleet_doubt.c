@@ -8,24 +8,42 @@
  *
  * A doubt ends when the aircraft reports from the air, or when the staff
  * report the pad empty (rule 11). The pad is then empty, and the controller's
- * `vacated` removes the doubt from the ledger.
+ * `end_doubts` removes the doubt from the ledger.
  */
 #include <perch/client.h>
 #include <string.h>
 
 #include "fleet_common.h"
 
-void doubt_pads(struct vehicle *vehicle, unsigned pads, time_ms at)
+void doubt_plan(struct vehicle *vehicle, unsigned pads, time_ms at)
 {
 	for (pads &= ~vehicle->stood; pads != 0; pads &= pads - 1) {
 		int pad = __builtin_ctz(pads);
 
-		if (!has(vehicle->doubted, pad) ||
-			vehicle->doubted_at[pad] < at)
+		if (!has(vehicle->doubted, pad)) {
+			vehicle->planned |= set_of(pad);
+			vehicle->sighted &= ~set_of(pad);
+			vehicle->is_home_unchecked &= pad != vehicle->home;
+			vehicle->doubted_at[pad] = at;
+		}
+		if (vehicle->doubted_at[pad] < at)
 			vehicle->doubted_at[pad] = at;
 		vehicle->doubted |= set_of(pad);
 		vehicle->has_other_mode = false;
 	}
+}
+
+void doubt_pads(struct vehicle *vehicle, unsigned pads, time_ms at)
+{
+	doubt_plan(vehicle, pads, at);
+	vehicle->planned &= ~pads;
+}
+
+unsigned doubt_unchecked_home(const struct vehicle *vehicle)
+{
+	return vehicle->is_home_unchecked
+		       ? set_of(vehicle->home) & vehicle->doubted
+		       : 0;
 }
 
 /* True if an aircraft was seen to land on its way here, and has not left again.
@@ -49,7 +67,7 @@ static bool is_lost(const struct fleet *fleet, const struct vehicle *vehicle)
 void doubt_due_pads(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	if (!is_down(fleet, vehicle))
-		doubt_pads(vehicle, vehicle->due, fleet->now);
+		doubt_plan(vehicle, vehicle->due, fleet->now);
 }
 
 void fleet_expect(struct fleet *fleet)
@@ -61,9 +79,8 @@ void fleet_expect(struct fleet *fleet)
 			continue;
 		note_silence(fleet, vehicle);
 		vehicle->claims |= vehicle->standing;
-		doubt_pads(vehicle,
-			vehicle->leaving |
-				set_of(cleared_to_land(fleet, vehicle)),
+		doubt_pads(vehicle, vehicle->leaving, fleet->now);
+		doubt_plan(vehicle, set_of(cleared_to_land(fleet, vehicle)),
 			fleet->now);
 		doubt_due_pads(fleet, vehicle);
 	}
@@ -100,26 +117,45 @@ static time_ms recorded_at(const struct perch_pad *record, const char *aircraft)
 	return at;
 }
 
+static bool is_reported(const struct perch_pad *record, const char *aircraft)
+{
+	for (size_t i = 0; i < record->doubts_count; i++) {
+		if (record->doubts[i].reported &&
+			strcmp(record->doubts[i].aircraft, aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Each doubt counts once, when it is new. The ledger keeps a doubt while
  * another aircraft occupies the pad, and must not bring back one that telemetry
  * has ended. A pad that the aircraft claims is protected by that claim. */
 void doubt_read_ledger(const struct fleet *fleet, struct vehicle *vehicle)
 {
-	unsigned recorded = vehicle->due;
+	unsigned recorded = vehicle->due, added = 0;
 
+	vehicle->reported_pads = 0;
 	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {
-		time_ms at = recorded_at(
-			&fleet->pads[pad].record, vehicle->aircraft);
+		const struct perch_pad *record = &fleet->pads[pad].record;
+		time_ms at = recorded_at(record, vehicle->aircraft);
 
 		if (at > vehicle->recorded_at[pad] && is_lost(fleet, vehicle) &&
-			!is_down(fleet, vehicle))
-			doubt_pads(vehicle, set_of(pad) & ~vehicle->claims, at);
+			!is_down(fleet, vehicle) &&
+			!has(vehicle->claims, pad)) {
+			doubt_pads(vehicle, set_of(pad), at);
+			added |= set_of(pad);
+		}
 		vehicle->recorded_at[pad] = at;
 		if (at != 0)
 			recorded |= set_of(pad);
+		if (is_reported(record, vehicle->aircraft))
+			vehicle->reported_pads |= set_of(pad);
 	}
 
-	vehicle->doubted &= recorded | ~vehicle->recorded;
+	vehicle->sighted |= added & vehicle->reported_pads;
+	vehicle->doubted &=
+		recorded | ~vehicle->recorded | doubt_unchecked_home(vehicle) |
+		(vehicle->sighted & vehicle->marked.pads[MARK_DOUBT]);
 	vehicle->recorded = recorded;
 }
 
@@ -149,12 +185,23 @@ void doubt_read_pad(struct fleet *fleet, int pad)
 		doubt_note_unlisted(fleet, pad, lock->aircraft);
 }
 
-/* A doubt that names no aircraft covers them all. */
+/* The next process derives two kinds again from the ledger: a planned doubt,
+ * and the claim of a distant aircraft to the pad of its clearance. A doubt that
+ * names no aircraft covers them all. */
 unsigned doubt_unrecorded(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
-	unsigned pads = possible_pads(vehicle) & ~vehicle->standing &
-			~vehicle->recorded;
+	unsigned distant = set_of(cleared_to_land(fleet, vehicle)) &
+			   ~vehicle->stood & ~pads_within_error(fleet, vehicle);
+	unsigned pads = (vehicle->claims & ~distant) |
+			(vehicle->doubted & vehicle->sighted);
+
+	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {
+		if (vehicle->recorded_at[pad] == 0)
+			pads |= vehicle->doubted & ~vehicle->planned &
+				set_of(pad);
+	}
+	pads &= ~vehicle->standing & ~vehicle->reported_pads;
 
 	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {
 		if (fleet->pads[pad].recorded_at != 0)
@@ -211,16 +258,9 @@ void doubt_end_in_air(const struct fleet *fleet, struct vehicle *vehicle)
  * come from a plan: a landing that is still due, or the home pad. */
 void doubt_locate(const struct fleet *fleet, struct vehicle *vehicle)
 {
-	unsigned planned = set_of(vehicle->home);
-
 	if (!is_tracked(fleet, vehicle))
 		return;
-	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {
-		if (vehicle->recorded_at[pad] == 0)
-			planned |= vehicle->due & set_of(pad);
-	}
-
 	claim_standing(fleet, vehicle,
 		vehicle->doubted & pads_within_error(fleet, vehicle));
-	vehicle->doubted &= ~(planned & vehicle->off);
+	vehicle->doubted &= ~(vehicle->planned & vehicle->off);
 }

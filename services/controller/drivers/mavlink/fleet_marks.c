@@ -56,8 +56,10 @@ void fleet_restore(struct fleet *fleet, const char *aircraft,
 	if (has(vehicle->marked.pads[kind], (int)pad))
 		return;
 	vehicle->marked.pads[kind] |= 1u << pad;
-	if (kind == MARK_DOUBT)
+	if (kind == MARK_DOUBT) {
 		doubt_pads(vehicle, 1u << pad, at);
+		vehicle->sighted |= 1u << pad;
+	}
 	if (kind == MARK_IN_TIME)
 		vehicle->flying_at = vehicle->ground_at = FLEET_LONG_AGO;
 }
@@ -68,10 +70,12 @@ struct vehicle *fleet_add(struct fleet *fleet, const char *aircraft, int home)
 
 	if (vehicle == NULL)
 		return NULL;
-	if (home != vehicle->home)
-		doubt_pads(vehicle,
-			set_of(home) & ~vehicle->marked.pads[MARK_HOME],
-			fleet->now);
+	if (home != vehicle->home) {
+		unsigned pad = set_of(home) & ~vehicle->marked.pads[MARK_HOME];
+
+		doubt_plan(vehicle, pad, fleet->now);
+		vehicle->is_home_unchecked = pad != 0;
+	}
 	vehicle->home = home;
 	vehicle->is_listed = true;
 	return vehicle;
@@ -111,7 +115,10 @@ struct vehicle_marks fleet_marks(
 {
 	struct vehicle_marks marks = {{
 		[MARK_DOUBT] = doubt_unrecorded(fleet, vehicle),
-		[MARK_HOME] = vehicle->is_listed ? set_of(vehicle->home) : 0,
+		[MARK_HOME] = vehicle->is_listed
+				      ? set_of(vehicle->home) &
+						~doubt_unchecked_home(vehicle)
+				      : 0,
 	}};
 
 	for (int pad = 0; pad < PERCH_PADS_MAX; pad++) {

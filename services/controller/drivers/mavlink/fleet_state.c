@@ -229,13 +229,7 @@ static void add_claim(const struct fleet *fleet, struct pad_state *out,
 	out->is_position_off |=
 		(is_off(vehicle, pad) || is_doubted_off(vehicle, pad)) &&
 		!fleet_is_silent(fleet, vehicle);
-
-	/* A standby would receive the telemetry of a flying aircraft itself. */
-	bool is_flying = vehicle->place == PLACE_AIR &&
-			 !has(vehicle->doubted, pad) &&
-			 !fleet_is_silent(fleet, vehicle);
-	if (reason != NULL && !is_flying &&
-		has(doubt_unrecorded(fleet, vehicle), pad))
+	if (reason != NULL && has(doubt_unrecorded(fleet, vehicle), pad))
 		memcpy(out->doubt, vehicle->aircraft, sizeof(out->doubt));
 }
 
@@ -387,6 +381,8 @@ void fleet_pad_state(
 		.lifted_at = fleet->pads[pad].lifted_at,
 		.broken_off = fleet->pads[pad].broken_off,
 		.vacated_at = fleet->pads[pad].vacated_at,
+		.needs_doubts = true,
+		.doubts_read = driver_last_doubt(&fleet->pads[pad].record),
 	};
 	memcpy(out->departed, fleet->pads[pad].departed, sizeof(out->departed));
 

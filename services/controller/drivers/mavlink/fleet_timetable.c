@@ -4,6 +4,7 @@
 #include <perch/client.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "fleet_common.h"
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
@@ -224,6 +225,7 @@ static bool is_off_since(const struct vehicle *vehicle, int pad, time_ms at)
 
 void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 {
+	CHECK(pad < PERCH_PADS_MAX);
 	fleet->pads[pad].vacated_at = at;
 	if (fleet->pads[pad].doubted_at <= at)
 		fleet->pads[pad].doubted_at = 0;
@@ -238,6 +240,7 @@ void fleet_vacated(struct fleet *fleet, size_t pad, time_ms at)
 			vehicle->vacated |= 1u << pad;
 		}
 		if (vehicle->reported == ON_GROUND &&
+			vehicle->reported_since <= at + FLEET_SILENT_MS &&
 			!has(vehicle->close, (int)pad) &&
 			(vehicle->place == PLACE_ELSEWHERE
 					? vehicle->near_since

@@ -12,8 +12,8 @@ enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 
 /* The facts about an aircraft that the port keeps on disk, as a set of pads for
  * each kind. MARK_DOUBT: the aircraft may be there, and the ledger does not
- * show that yet. MARK_HOME: this is its home pad, which is in doubt only once,
- * when the list first names it. MARK_IN_TIME: at its last report, it could
+ * show that yet. MARK_HOME: this is its home pad, and the doubt that the list
+ * has caused there has ended. MARK_IN_TIME: at its last report, it could
  * still use its last clearance there, so that movement would be no incursion.
  */
 enum mark_kind { MARK_DOUBT, MARK_HOME, MARK_IN_TIME, MARK_KINDS };
@@ -26,7 +26,8 @@ struct vehicle {
 	uint8_t system;
 	char aircraft[DRIVER_NAME_SIZE];
 	int home; /* index of the aircraft's own pad; -1: it may use any */
-	bool is_listed; /* false: only its claims are left */
+	bool is_listed;         /* false: only its claims are left */
+	bool is_home_unchecked; /* `home` is in doubt since it was listed */
 	bool has_flown, is_vtol;
 	/* A heartbeat since its last doubt shows no QRTL. */
 	bool has_other_mode;
@@ -91,10 +92,14 @@ struct vehicle {
 	unsigned booked;    /* the ledger has it on its way there */
 	unsigned due;       /* the aircraft may land there by now */
 	unsigned doubted;   /* it may have come there without telemetry */
+	unsigned planned; /* `doubted` only as its home, or because it is due */
+	unsigned sighted; /* `doubted`, because an earlier process saw it there
+			   */
 	unsigned recorded; /* `due`, or the ledger has a doubt about it there */
-	unsigned standing; /* the ledger has it there */
-	unsigned leaving;  /* a request to take off there is open and due */
-	unsigned asked;    /* the same, and no staff report has followed */
+	unsigned reported_pads; /* the ledger has this port's report of that */
+	unsigned standing;      /* the ledger has it there */
+	unsigned leaving;    /* a request to take off there is open and due */
+	unsigned asked;      /* the same, and no staff report has followed */
 	unsigned unreported; /* its cleared take-off there has no report */
 	time_ms close_since; /* when `close` last changed */
 	struct vehicle_marks marked; /* the marks on disk (memory.h) */

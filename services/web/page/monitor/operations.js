@@ -73,6 +73,7 @@ const OPERATIONS = {
   signal_engines: N_("reports the engines that it supports"),
   report_restore: N_("reports that it was restored from a backup"),
   report_doubt: N_("reports that an aircraft may be on a pad"),
+  end_doubts: N_("reports that a pad in doubt is empty"),
   report_outage: N_("reports whether a port is down"),
   upgrade: N_("raises the protocol version"),
   signal_version: N_("reports the protocol version that it supports"),

@@ -57,6 +57,7 @@ const OF_OTHERS = [
   "unused",
   "placed",
   "report_doubt",
+  "end_doubts",
   "vacated",
   "report_weather",
 ];

@@ -32,8 +32,16 @@ static const char *doubts_on(const char *port, const char *pad)
 	return text;
 }
 
+/* Report east/a as empty, as a person or a controller does. */
 static uint64_t see_empty(time_ms time, bool by_person)
 {
+	struct op_end_doubts op = {
+		view_text("east"), view_text("a"), (uint64_t)time};
+
+	if (!by_person) {
+		ADD_OP(new_tx(TOWER, TX_MODE_ALL), op_end_doubts, &op);
+		return submit_op();
+	}
 	return vacated_with(
 		TOWER, &(struct op_vacated){view_text("east"), view_text("a"),
 			       (uint64_t)time, by_person});
@@ -72,6 +80,15 @@ TEST(a_doubt_lasts_until_the_pad_is_seen_empty_later)
 		GRANT(see_empty(f->now, by_person));
 		assert_string_equal(doubts_on("east", "a"), "");
 	}
+}
+
+TEST(a_devices_report_of_an_empty_pad_ends_no_doubt)
+{
+	needs_version_4();
+	GRANT(report_doubt("east", "a", "X1", 0));
+	next_block(MINUTE);
+	GRANT(vacated(TOWER, "east", "a"));
+	assert_string_equal(doubts_on("east", "a"), "X1");
 }
 
 TEST(a_late_doubt_does_not_undo_a_look)
@@ -132,6 +149,27 @@ TEST(a_terminated_flight_leaves_a_doubt)
 	assert_string_equal(doubts_on("east", "a"), "X1");
 }
 
+/* The aircraft has left without a landing, so its next booking counts as that.
+ */
+TEST(a_guessed_landing_that_is_cancelled_leaves_a_doubt)
+{
+	needs_version_4();
+	GRANT(reserve_for(
+		ALICE, "X1", "c", f->now, f->now + MINUTE, MOVEMENT_DEPARTURE));
+	struct id up = granted_id();
+	GRANT(request_clearance(ALICE, &up, 1));
+	GRANT(clear(TOWER, &up, MOVEMENT_DEPARTURE));
+	GRANT(departed(TOWER, "east", "c", &up, "X1"));
+	GRANT(reserve_for(ALICE, "X1", "a", f->now + MINUTE,
+		f->now + 5 * MINUTE, MOVEMENT_ARRIVAL));
+	struct id id = granted_id();
+	assert_true(has_flag(&id, RECORD_AIRBORNE));
+
+	next_block(2 * MINUTE);
+	GRANT(cancel(ALICE, &id));
+	assert_string_equal(doubts_on("east", "a"), "X1");
+}
+
 TEST(a_go_around_leaves_a_doubt_on_each_booked_pad)
 {
 	needs_version_4();
@@ -182,4 +220,48 @@ TEST(emergencies_leave_a_doubt_on_one_pad_that_was_not_booked)
 	GRANT(emergency(ALICE, &id, "east", "c"));
 	assert_true(is_on(&id, "c"));
 	assert_string_equal(doubts_on("east", "a"), "X1");
+}
+
+/* Let an aircraft that no port has seen take a pad by an emergency, and end its
+ * flight. */
+static void invent_flight(enum who who, const char *aircraft, const char *pad)
+{
+	struct op_reserve op =
+		reserve_op("west", "b", f->now + MINUTE, f->now + 2 * MINUTE);
+
+	op.aircraft = view_text(aircraft);
+	op.movement = MOVEMENT_ARRIVAL;
+	ADD_OP(new_tx(who, TX_MODE_ALL), op_reserve, &op);
+	GRANT(submit_op());
+
+	struct id id = granted_id();
+	GRANT(request_clearance(who, &id, 1));
+	GRANT(emergency(who, &id, "east", pad));
+	GRANT(end_flight(who, &id));
+	next_block(10 * MINUTE);
+}
+
+TEST(a_companys_unseen_flights_leave_one_unbooked_pad_of_a_port_in_doubt)
+{
+	static const char *const aircraft[] = {"X1", "X2", "X3", "X4"};
+
+	needs_version_4();
+	for (size_t i = 0; i < sizeof(aircraft) / sizeof(aircraft[0]); i++)
+		invent_flight(ALICE, aircraft[i], "a");
+	invent_flight(ALICE, "X5", "c");
+	assert_string_equal(doubts_on("east", "a"), "X1 X2 X3");
+	assert_string_equal(doubts_on("east", "c"), "");
+	assert_snapshot_loads();
+
+	invent_flight(BOB, "Y1", "c");
+	assert_string_equal(doubts_on("east", "c"), "Y1");
+}
+
+TEST(a_ports_record_shows_that_the_ledger_keeps_doubts)
+{
+	struct record_port record;
+
+	state_port_at(f->memory.state, 0, &record);
+	assert_int_equal(
+		record.version, test_protocol() >= 4 ? test_protocol() : 0);
 }
