@@ -291,6 +291,7 @@ static void correct_pad(struct core *core, size_t pad, int64_t step)
 		shift(times[i], step);
 	/* A driver may end its order when the time goes back. So repeat a
 	 * landing's order at once, but never a take-off's (rule 4). */
+	p->is_order_outdated |= step < 0;
 	if (step < 0 && !p->order.is_arrival)
 		p->ordered_at = 0;
 	if (p->ordered_at != 0)

@@ -260,7 +260,7 @@ static void give_order(struct core *core, size_t pad, struct core_actions *out)
 		return;
 	action->movement = p->order = order;
 	p->has_order = true;
-	p->owes_abort = false;
+	p->owes_abort = p->is_order_outdated = false;
 	p->ordered_at = core->now;
 	p->ordered_lock = core_lock(core, pad)->number;
 	p->idle_since = 0;

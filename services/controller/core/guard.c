@@ -270,8 +270,8 @@ static void guard_unordered(
 	struct core *core, size_t pad, const struct core_reservation *cleared)
 {
 	struct core_pad *p = &core->pads[pad];
-	bool lacks_order =
-		!p->has_order || p->ordered_at == 0 || p->has_order_failed;
+	bool lacks_order = !p->has_order || p->ordered_at == 0 ||
+			   p->has_order_failed || p->is_order_outdated;
 	bool is_ahead = cleared != NULL &&
 			core->now < cleared->ledger.until - CORE_MARGIN_MS &&
 			(cleared->ledger.movement == PERCH_ARRIVAL

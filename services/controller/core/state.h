@@ -141,6 +141,9 @@ struct core_pad {
 	struct movement order;
 	int64_t ordered_at;    /* 0: the device may lack it */
 	unsigned ordered_lock; /* the number of the last order's lock */
+	/* The clock was set back after the last order, which the driver may
+	 * have ended for that reason. */
+	bool is_order_outdated;
 	/* The order is only assumed, from a lock in a timetable that may be
 	 * old. core_confirm_locks drops the order if that lock was over. */
 	bool is_assumed;

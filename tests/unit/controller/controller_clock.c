@@ -111,6 +111,25 @@ TEST(a_landing_is_ordered_again_as_soon_as_the_clock_is_set_back)
 	assert_true(has_action(ACTION_MOVE, CORE_TX_NONE));
 }
 
+TEST(a_landing_whose_order_cannot_be_repeated_after_a_step_back_is_revoked)
+{
+	begin_cleared();
+	set_refusal("jammed");
+	step_clock_afresh(-2000);
+	send_pads();
+	assert_false(is_ordered());
+	assert_due_in(CORE_TX_REVOKE, CORE_PRECAUTION_MS);
+}
+
+TEST(a_landing_whose_order_was_repeated_after_a_step_back_keeps_its_clearance)
+{
+	begin_cleared();
+	step_clock_afresh(-2000);
+	send_pads();
+	set_refusal("jammed");
+	assert_false(comes_within(CORE_TX_REVOKE, 2 * CORE_PRECAUTION_MS));
+}
+
 TEST(a_take_off_keeps_its_order_when_the_clock_is_set_ahead)
 {
 	begin_take_off();
