@@ -263,6 +263,21 @@ bool core_is_safe(const struct core *core,
 	return fits_state(core, reservation, is_arrival);
 }
 
+/* Return when the wait for a missing order has begun. Over a slow link, the
+ * pilot has a new clearance seconds before the controller reads it, so count
+ * from its block. Go back no further than the age of a current view: after an
+ * outage, the device needs some time for the order. */
+static int64_t unordered_from(const struct core *core, size_t pad)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+	int64_t oldest = core->now - CORE_SYNCED_MS;
+
+	if (core->pads[pad].ordered_lock == lock->number ||
+		lock->from > core->now)
+		return core->now;
+	return lock->from > oldest ? lock->from : oldest;
+}
+
 /* Withdraw a clearance that has had no order for CORE_PRECAUTION_MS, if the
  * movement has not taken place. Otherwise the pilot would rely on a clearance
  * while the pad shows `stop` (rule 10). */
@@ -281,7 +296,7 @@ static void guard_unordered(
 	if (!lacks_order || !is_ahead || !core_is_synced(core))
 		p->unordered_since = 0;
 	else if (p->unordered_since == 0)
-		p->unordered_since = core->now;
+		p->unordered_since = unordered_from(core, pad);
 	else if (core->now - p->unordered_since >= CORE_PRECAUTION_MS)
 		withdraw(core, pad);
 }

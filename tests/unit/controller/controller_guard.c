@@ -108,6 +108,31 @@ TEST(a_clearance_needs_no_order_in_its_last_seconds)
 	assert_false(comes_within(CORE_TX_REVOKE, MINUTE));
 }
 
+/* The pilot can read a clearance before the controller does. */
+TEST(the_wait_for_a_first_order_counts_from_the_block_of_the_clearance)
+{
+	static const struct {
+		int64_t age, wait;
+	} cases[] = {
+		{2000, CORE_PRECAUTION_MS - 2000},
+		/* After an outage, the device still gets some time. */
+		{20000, CORE_PRECAUTION_MS - CORE_SYNCED_MS},
+		/* The port's clock is behind. */
+		{-2000, CORE_PRECAUTION_MS},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct perch_reservation *r = begin_reserved(PERCH_ARRIVAL);
+
+		set_refusal("jammed");
+		set_lock(r, fixture.now + MINUTE);
+		lock_at(PAD_A)->from -= cases[i].age;
+		send_ledger();
+		assert_false(is_ordered());
+		assert_int_equal(wait_and_grant(CORE_TX_REVOKE), cases[i].wait);
+	}
+}
+
 TEST(a_silent_aircraft_without_an_order_keeps_only_the_end_of_a_clearance)
 {
 	for (int is_ending = 0; is_ending <= 1; is_ending++) {
