@@ -192,8 +192,7 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 		pad != NULL && watch_movement(island, aircraft, pad, false);
 	if (pad != NULL)
 		flyer_move(apron, twin, pad, false, true);
-	else
-		twin->record.has_left_cleared = false;
+	twin->record.has_left_cleared = false; /* until its port's report */
 	twin->phase = PHASE_CRUISING;
 	twin->waited_ms = 0;
 	/* An emergency outlasts a stop that the port has not heard. */
