@@ -660,6 +660,26 @@ void rules_on_withdrawal(
 		aircraft->name);
 }
 
+/* True if the aircraft has truly come down on the pad, in the landing's present
+ * window and after its last clearance. That flight is over, even if the
+ * aircraft has taken off again before the report became final. */
+static bool has_touched_down(const struct apron_aircraft *aircraft,
+	const struct apron_booking *landing)
+{
+	const struct apron_pad *pad = landing->pad;
+	time_ms since = latest(
+		landing->start, pad->bases[aircraft->index][true].cleared_at);
+
+	for (size_t i = 0; i < APRON_MOVEMENTS_MAX; i++) {
+		const struct apron_movement *movement = &pad->movements[i];
+
+		if (movement->aircraft == aircraft && movement->is_arrival &&
+			movement->by_air && movement->at >= since)
+			return true;
+	}
+	return false;
+}
+
 /* A pilot can contradict a landing that no device has identified. */
 static void check_grounded(struct apron *apron,
 	const struct apron_aircraft *aircraft,
@@ -669,7 +689,8 @@ static void check_grounded(struct apron *apron,
 			 (landing->flags & RECORD_ON_PAD) != 0;
 
 	if (is_on_pad && (landing->flags & RECORD_UNIDENTIFIED) == 0 &&
-		apron_is_in_air(aircraft))
+		apron_is_in_air(aircraft) &&
+		!has_touched_down(aircraft, landing))
 		story_fail(apron, 7, landing->pad, aircraft,
 			"%s is in the air, but the ledger has ended its flight",
 			aircraft->name);
