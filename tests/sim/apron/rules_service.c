@@ -374,6 +374,20 @@ void rules_on_presence(struct apron *apron, struct apron_pad *pad,
 			"this report contradicts the pad's sensor");
 }
 
+/* True if the pad has an aircraft whose landing the port could not measure, and
+ * that the ledger lacks. Only a report shows other pilots why they wait. */
+static bool has_unknown_aircraft(
+	const struct apron *apron, const struct apron_pad *pad)
+{
+	const struct apron_movement *last =
+		&pad->movements[(pad->movement_count - 1) %
+				APRON_MOVEMENTS_MAX];
+
+	return pad->aircraft != NULL && last->by_air && !last->is_reported &&
+	       last->unmeasured != EXCUSE_NONE && !pad->is_blocked &&
+	       !rules_has_occupant(apron, pad);
+}
+
 void rules_on_unusable(
 	struct apron *apron, const struct apron_pad *pad, bool is_unusable)
 {
@@ -397,6 +411,7 @@ void rules_on_unusable(
 	if (!is_steady(apron, pad->port, LIMIT_REASON_MS))
 		return;
 	if (is_unusable && !is_denied && pad->crate_until == 0 &&
+		!has_unknown_aircraft(apron, pad) &&
 		apron->now > latest(faulty, pad->troubled_at) + 2 * MEASURE_MS)
 		story_fail(apron, APRON_RULE_SERVICE, pad, NULL,
 			"the pad is in order, but is reported as unusable");
