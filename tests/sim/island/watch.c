@@ -467,7 +467,10 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 	const struct island_movement *moved = &watch->movements[number][lands];
 	const struct island_aircraft *aircraft = &island->aircraft[twin->index];
 
-	if (!lands && aircraft->carried_from == pad) {
+	/* After an outage, the report can be about the take-off before the stay
+	 * from which the aircraft was carried away. */
+	if (!lands && aircraft->carried_from == pad &&
+		(time_ms)departed.time >= watch->movements[number][true].at) {
 		story_fail(apron, 9, pad, twin,
 			"%s has started elsewhere, but the ledger has "
 			"its take-off from this pad",
