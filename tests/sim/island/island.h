@@ -93,8 +93,9 @@ struct island_hold {
 	time_ms low_until;
 	int chances; /* seconds in which the wallet should have held it */
 	int resume_chances; /* the same for the end of a hold */
-	enum excuse cause;  /* the last reason not to be held */
-	double room_m;      /* its greatest distance to the pad since */
+	enum excuse cause;  /* why it could not be held in this approach */
+	int causeless_s;    /* seconds in a row in which it could be held */
+	double room_m;      /* its greatest distance to the pad in those */
 };
 
 /* For the checks. */

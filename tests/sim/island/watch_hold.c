@@ -161,6 +161,24 @@ static enum excuse find_cause(
 					       : EXCUSE_NONE;
 }
 
+/* Keep the cause that would excuse a landing without a clearance. It expires
+ * when the wallet has had LIMIT_HOLD_MS for a hold. Below the last height for a
+ * hold, only a new mode changes it, and an override is one. */
+static void note_cause(struct island_aircraft *aircraft, enum excuse cause)
+{
+	struct island_hold *hold = &aircraft->watch.hold;
+	const struct craft *craft = &aircraft->craft;
+
+	if (craft->mode == CRAFT_AUTO && craft->landed == LANDING &&
+		craft->height_m < TOO_LOW_M && cause != EXCUSE_HOLD_OVERRIDDEN)
+		return;
+
+	hold->causeless_s = cause == EXCUSE_NONE ? hold->causeless_s + 1 : 0;
+	if (cause != EXCUSE_NONE || craft->mode == CRAFT_HOLD ||
+		hold->causeless_s > CHANCES_MAX)
+		hold->cause = cause;
+}
+
 static void check_held(struct island *island, struct island_aircraft *aircraft)
 {
 	struct island_hold *hold = &aircraft->watch.hold;
@@ -394,26 +412,22 @@ void watch_hold(struct island *island, struct island_aircraft *aircraft)
 	note_screen(island, aircraft);
 	note_override(island, aircraft);
 	if (craft->landed == ON_GROUND || craft->landed == TAKEOFF) {
+		hold->cause = EXCUSE_NONE;
 		hold->room_m = 0;
 		return;
 	}
 	check_resumed(island, aircraft);
 
 	enum excuse cause = find_cause(island, aircraft);
+	note_cause(aircraft, cause);
 	if (cause == EXCUSE_NONE) {
 		hold->room_m = fmax(hold->room_m, distance_m(aircraft));
 		check_held(island, aircraft);
-		if (craft->mode == CRAFT_HOLD) {
+		if (craft->mode == CRAFT_HOLD)
 			check_distance(island, aircraft);
-			hold->cause = EXCUSE_NONE;
-		}
 		return;
 	}
 
-	/* Below the last height for a hold, only a new mode changes the cause.
-	 */
-	if (craft->height_m >= TOO_LOW_M || craft->mode != CRAFT_AUTO)
-		hold->cause = cause;
 	hold->room_m = 0;
 	if (cause != EXCUSE_WALLET_DOWN && cause != EXCUSE_RADIO_DOWN)
 		hold->chances = 0;
