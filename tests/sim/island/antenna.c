@@ -6,7 +6,7 @@
 #include "screen.h"
 #include "sim/apron/station_state.h"
 
-enum { PORT_SYSTEM = 10, RADIUS_M = 5, REPORTS_READ = 3 };
+enum { PORT_SYSTEM = 10, REPORTS_READ = 3 };
 
 /* The fleet has the aircraft in the order of the island. */
 struct antenna {
@@ -29,7 +29,7 @@ static void antenna_open(
 
 	antenna->read_at = island->ticked_at;
 	lookout_start(&antenna->lookout, setup, PORT_SYSTEM, now);
-	fleet->radius = RADIUS_M;
+	fleet->radius = ISLAND_RADIUS_M;
 	fleet->last_ended = island->last_ended[port->index];
 	for (size_t i = 0; i < port->pad_count; i++) {
 		fleet->pads[i].has_position = true;

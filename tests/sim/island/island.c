@@ -66,6 +66,18 @@ struct apron_pad *island_pad_taken(
 		       : island_pad_near(island, estimate);
 }
 
+struct apron_pad *island_pad_reported(
+	struct island *island, const struct craft *craft)
+{
+	struct spot estimate = craft_estimate(craft);
+	struct apron_pad *pad = island_pad_near(island, estimate);
+
+	return pad != NULL && spot_distance(estimate, island_pad_spot(pad)) <
+				       ISLAND_RADIUS_M
+		       ? pad
+		       : NULL;
+}
+
 struct apron_pad *island_pad_in(struct island *island, const char *text)
 {
 	for (size_t i = 0; i < island->site_count; i++) {

@@ -20,6 +20,7 @@ enum {
 	ISLAND_CALLS_MAX = 48,
 	ISLAND_LOSS_PERCENT = 30, /* frames that a bad radio loses */
 	ISLAND_PAD_M = 3,
+	ISLAND_RADIUS_M = 5,  /* a port takes a position so near as on a pad */
 	ISLAND_SHADOW_M = 10, /* a radio can fail below this height */
 };
 
@@ -161,6 +162,8 @@ struct island_aircraft {
 	/* The position at that touchdown has also fitted this other pad. The
 	 * port has it there, too, until it has read the staff's report. */
 	time_ms beside_until[ISLAND_PADS];
+	/* The same for an aircraft that stands near this pad, and on none. */
+	time_ms near_until[ISLAND_PADS];
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low
 	 * battery does not count, because a long hold can be its cause. */
@@ -216,6 +219,9 @@ struct apron_pad *island_pad_near(struct island *island, struct spot spot);
  * the one under it, or else the one that it reports. */
 struct apron_pad *island_pad_taken(
 	struct island *island, const struct craft *craft, struct spot estimate);
+/* Return the pad within whose radius the aircraft reports to be, or NULL. */
+struct apron_pad *island_pad_reported(
+	struct island *island, const struct craft *craft);
 /* Return the pad that a text names as PORT/PAD, or NULL. */
 struct apron_pad *island_pad_in(struct island *island, const char *text);
 /* Return the landing that the final ledger has in the air, or NULL. */

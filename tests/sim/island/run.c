@@ -61,6 +61,9 @@ static void note_vacated(struct island *island, const struct apron_fact *fact)
 		if (aircraft->beside_until[number] == APRON_NEVER)
 			aircraft->beside_until[number] =
 				island->apron.now + READ_REPORT_MS;
+		if (aircraft->near_until[number] == APRON_NEVER)
+			aircraft->near_until[number] =
+				island->apron.now + READ_REPORT_MS;
 	}
 }
 
@@ -203,25 +206,32 @@ static void lift_off(struct island *island, struct island_aircraft *aircraft)
 	aircraft->crew.planned = aircraft->goal;
 }
 
-/* An aircraft on the ground whose position is on no pad may stand on each pad
- * within the error of that position. */
+/* An aircraft that no port has placed on a pad, and whose position is on none,
+ * may stand on each pad within the error of that position. That lasts until the
+ * port has read a later report of the staff that the pad is empty. */
 static void note_standing_beside(
 	struct island *island, struct island_aircraft *aircraft)
 {
-	struct spot estimate = craft_estimate(&aircraft->craft);
+	const struct craft *craft = &aircraft->craft;
 	time_ms now = island->apron.now;
-
-	if (aircraft->craft.landed != ON_GROUND || !aircraft->craft.is_on ||
-		island_pad_at(island, estimate) != NULL)
-		return;
+	bool is_unplaced = craft->landed == ON_GROUND && craft->is_on &&
+			   aircraft->watch.placed_at == 0 &&
+			   island_pad_reported(island, craft) == NULL;
 
 	for (size_t i = 0; i < ISLAND_PADS; i++) {
 		struct apron_pad *pad = island_pad(island, i);
+		time_ms *until = &aircraft->near_until[i];
 
-		if (pad->index < pad->port->pad_count &&
-			pad->aircraft == NULL &&
-			spot_distance(estimate, island_pad_spot(pad)) <
-				BESIDE_M) {
+		if (!is_unplaced || pad->index >= pad->port->pad_count ||
+			spot_distance(craft_estimate(craft),
+				island_pad_spot(pad)) >= BESIDE_M) {
+			*until = 0;
+			continue;
+		}
+		if (*until == 0 || craft->uptime_s <= 1 ||
+			now < pad->port->awake_at)
+			*until = APRON_NEVER;
+		if (now < *until && pad->aircraft == NULL) {
 			aircraft->claimed_at[i] = now;
 			pad->device->blind_until = now + STATION_SETTLE_MS;
 		}
