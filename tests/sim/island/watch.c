@@ -139,13 +139,12 @@ static void check_take_off(struct island *island,
 		aircraft->twin->name);
 }
 
-/* Return the last cause that has kept the ports from placing the aircraft. */
+/* Add the last loss of the aircraft's telemetry to an outage. */
 static struct downtime telemetry_outage(
 	const struct island_aircraft *aircraft, struct downtime outage)
 {
-	outage = outage_or(outage, EXCUSE_RADIO_DOWN,
+	return outage_or(outage, EXCUSE_RADIO_DOWN,
 		aircraft->radios[RADIO_PORTS].flawed_at);
-	return outage_or(outage, EXCUSE_GNSS_ERROR, aircraft->gnss.misled_at);
 }
 
 static void check_landing(struct island *island,
