@@ -122,9 +122,12 @@ struct island_watch {
 	struct apron_pad *placed_pad;
 	int placed_s;
 	time_ms placed_at;
-	time_ms paused_at; /* the last time in a hold, or steered */
-	time_ms level_at;  /* the last time before its descent */
-	const char *wait;  /* its present wait without a reason, or NULL */
+	time_ms paused_at;          /* the last time in a hold, or steered */
+	time_ms sank_at;            /* the last time at which it lost height */
+	struct apron_pad *used_pad; /* it blocks this pad's group, or NULL */
+	time_ms blocked_at; /* another aircraft has last blocked its goal */
+	time_ms level_at;   /* the last time before its descent */
+	const char *wait;   /* its present wait without a reason, or NULL */
 	bool was_diverted;
 	bool was_landing;     /* sinks ever since it reported LANDING */
 	bool was_seen_flying; /* by its wallet, after the climb */

@@ -11,6 +11,8 @@
 
 /* A new flight needs its pads open until the end of its landing's window. */
 enum { FLIGHT_MS = 12 * MINUTE_MS };
+/* An aircraft that has sunk counts as descending for this long. */
+enum { DESCENT_MS = 10 * SECOND_MS };
 
 static const char beside_free_pad[] =
 	"has waited in the air beside its free pad";
@@ -153,21 +155,43 @@ static bool has_other_above(struct island *island, const struct apron_pad *pad,
 	return false;
 }
 
-/* An aircraft that climbs or descends above a pad takes up its whole group. */
-static bool is_group_in_use(struct island *island, const struct apron_pad *pad,
-	const struct island_aircraft *waiting)
+/* An aircraft blocks a pad's group from a climb, a descent or a low hover above
+ * that pad until it has flown away. One that only waits higher blocks nothing.
+ */
+static void note_used_pad(
+	struct island *island, struct island_aircraft *aircraft)
 {
-	for (size_t i = 0; i < island->aircraft_count; i++) {
-		const struct island_aircraft *other = &island->aircraft[i];
-		const struct apron_pad *below =
-			other->descent_pad != NULL
-				? other->descent_pad
-				: island_pad_taken(island, &other->craft,
-					  craft_estimate(&other->craft));
+	struct island_watch *watch = &aircraft->watch;
+	const struct craft *craft = &aircraft->craft;
+	struct apron_pad *below = aircraft->descent_pad != NULL
+					  ? aircraft->descent_pad
+					  : island_pad_taken(island, craft,
+						    craft_estimate(craft));
 
-		if (other != waiting && apron_is_in_air(other->twin) &&
-			below != NULL && below->port == pad->port &&
-			below->group == pad->group)
+	if (craft->sink_m_s > 0)
+		watch->sank_at = island->apron.now;
+	bool is_using = craft->landed != IN_AIR ||
+			craft->height_m < WATCH_LOW_M ||
+			island->apron.now <= watch->sank_at + DESCENT_MS;
+	bool goes_on = below == watch->used_pad &&
+		       below == island_pad_reported(island, craft);
+
+	watch->used_pad = craft->landed != ON_GROUND && (is_using || goes_on)
+				  ? below
+				  : NULL;
+}
+
+static bool is_group_in_use(
+	const struct island *island, const struct island_aircraft *waiting)
+{
+	const struct apron_pad *pad = waiting->goal;
+
+	for (size_t i = 0; i < island->aircraft_count && pad != NULL; i++) {
+		const struct island_aircraft *other = &island->aircraft[i];
+		const struct apron_pad *used = other->watch.used_pad;
+
+		if (other != waiting && used != NULL &&
+			used->port == pad->port && used->group == pad->group)
 			return true;
 	}
 	return false;
@@ -212,15 +236,9 @@ static const char *why_not_landed(
 
 	if (aircraft->craft.mode != CRAFT_HOLD || pad == NULL ||
 		aircraft->crew.gives_back_at != 0 ||
-		awaits_crew(island, aircraft) ||
-		awaits_window(apron, aircraft) ||
-		is_group_in_use(island, pad, aircraft))
+		awaits_crew(island, aircraft) || awaits_window(apron, aircraft))
 		return NULL;
 
-	const struct apron_aircraft *user =
-		pad->aircraft != NULL ? pad->aircraft : aircraft->twin;
-	if (has_other_above(island, pad, user))
-		return NULL;
 	if (pad->aircraft == NULL)
 		return rules_is_in_order(apron, pad) &&
 				       !pad->is_shown_stopped &&
@@ -279,6 +297,9 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 	const char *why = NULL;
 
 	note_crowd(island, aircraft);
+	note_used_pad(island, aircraft);
+	if (is_group_in_use(island, aircraft))
+		watch->blocked_at = apron->now;
 	/* Only a reported take-off lets a landing begin early. */
 	if (landing != NULL && apron->now < landing->start &&
 		has_unused_clearance(apron, aircraft->twin))
@@ -304,6 +325,8 @@ void watch_wait(struct island *island, struct island_aircraft *aircraft)
 			outage = outage_or(outage, port.excuse, port.until);
 			outage = outage_or(
 				outage, EXCUSE_LOW_PASS, watch->hold.low_until);
+			outage = outage_or(outage, EXCUSE_AIRCRAFT_ABOVE,
+				watch->blocked_at);
 			outage = rules_request_outage(
 				apron, pad, aircraft->twin, outage);
 		} else {
