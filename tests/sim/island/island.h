@@ -20,6 +20,7 @@ enum {
 	ISLAND_CALLS_MAX = 48,
 	ISLAND_LOSS_PERCENT = 30, /* frames that a bad radio loses */
 	ISLAND_PAD_M = 3,
+	ISLAND_RADIUS_M = 5,  /* a port takes a position so near as on a pad */
 	ISLAND_SHADOW_M = 10, /* a radio can fail below this height */
 };
 
@@ -93,8 +94,9 @@ struct island_hold {
 	time_ms low_until;
 	int chances; /* seconds in which the wallet should have held it */
 	int resume_chances; /* the same for the end of a hold */
-	enum excuse cause;  /* the last reason not to be held */
-	double room_m;      /* its greatest distance to the pad since */
+	enum excuse cause;  /* why it could not be held in this approach */
+	int causeless_s;    /* seconds in a row in which it could be held */
+	double room_m;      /* its greatest distance to the pad in those */
 };
 
 /* For the checks. */
@@ -120,9 +122,12 @@ struct island_watch {
 	struct apron_pad *placed_pad;
 	int placed_s;
 	time_ms placed_at;
-	time_ms paused_at; /* the last time in a hold, or steered */
-	time_ms level_at;  /* the last time before its descent */
-	const char *wait;  /* its present wait without a reason, or NULL */
+	time_ms paused_at;          /* the last time in a hold, or steered */
+	time_ms sank_at;            /* the last time at which it lost height */
+	struct apron_pad *used_pad; /* it blocks this pad's group, or NULL */
+	time_ms blocked_at; /* another aircraft has last blocked its goal */
+	time_ms level_at;   /* the last time before its descent */
+	const char *wait;   /* its present wait without a reason, or NULL */
 	bool was_diverted;
 	bool was_landing;     /* sinks ever since it reported LANDING */
 	bool was_seen_flying; /* by its wallet, after the climb */
@@ -160,6 +165,8 @@ struct island_aircraft {
 	/* The position at that touchdown has also fitted this other pad. The
 	 * port has it there, too, until it has read the staff's report. */
 	time_ms beside_until[ISLAND_PADS];
+	/* The same for an aircraft that stands near this pad, and on none. */
+	time_ms near_until[ISLAND_PADS];
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low
 	 * battery does not count, because a long hold can be its cause. */
@@ -220,6 +227,9 @@ struct apron_pad *island_pad_near(struct island *island, struct spot spot);
  * the one under it, or else the one that it reports. */
 struct apron_pad *island_pad_taken(
 	struct island *island, const struct craft *craft, struct spot estimate);
+/* Return the pad within whose radius the aircraft reports to be, or NULL. */
+struct apron_pad *island_pad_reported(
+	struct island *island, const struct craft *craft);
 /* Return the pad that a text names as PORT/PAD, or NULL. */
 struct apron_pad *island_pad_in(struct island *island, const char *text);
 /* Return the landing that the final ledger has in the air, or NULL. */

@@ -139,13 +139,12 @@ static void check_take_off(struct island *island,
 		aircraft->twin->name);
 }
 
-/* Return the last cause that has kept the ports from placing the aircraft. */
+/* Add the last loss of the aircraft's telemetry to an outage. */
 static struct downtime telemetry_outage(
 	const struct island_aircraft *aircraft, struct downtime outage)
 {
-	outage = outage_or(outage, EXCUSE_RADIO_DOWN,
+	return outage_or(outage, EXCUSE_RADIO_DOWN,
 		aircraft->radios[RADIO_PORTS].flawed_at);
-	return outage_or(outage, EXCUSE_GNSS_ERROR, aircraft->gnss.misled_at);
 }
 
 static void check_landing(struct island *island,
@@ -467,7 +466,10 @@ static void check_report(struct island *island, const struct apron_fact *fact)
 	const struct island_movement *moved = &watch->movements[number][lands];
 	const struct island_aircraft *aircraft = &island->aircraft[twin->index];
 
-	if (!lands && aircraft->carried_from == pad) {
+	/* After an outage, the report can be about the take-off before the stay
+	 * from which the aircraft was carried away. */
+	if (!lands && aircraft->carried_from == pad &&
+		(time_ms)departed.time >= watch->movements[number][true].at) {
 		story_fail(apron, 9, pad, twin,
 			"%s has started elsewhere, but the ledger has "
 			"its take-off from this pad",
