@@ -170,7 +170,10 @@ static enum err on_history(struct evaluator *evaluator,
 			asked->after, found.transitions, LIST_MAX, &more);
 	found.more = more;
 	found.since = archive_since(evaluator->archive);
-	found.gaps_count = gaps_list(evaluator->archive, found.gaps);
+	found.gaps_count =
+		asked->reservation.size > 0
+			? gaps_list_with_restores(evaluator, found.gaps)
+			: gaps_list(evaluator->archive, found.gaps);
 	history_write(out, &found);
 	return ERR_OK;
 }

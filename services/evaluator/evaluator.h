@@ -175,8 +175,8 @@ bool archive_is_ready(const struct evaluator *evaluator);
 /* Write the gaps for an answer, and return their number. */
 size_t gaps_list(const struct archive *archive,
 	struct history_gap out[HISTORY_GAPS_MAX]);
-/* The same for a statement or a flight log, which also lacks what a restore has
- * lost. */
+/* The same, after the recorded restores: for a statement, a flight log, or the
+ * history of one reservation. */
 size_t gaps_list_with_restores(const struct evaluator *evaluator,
 	struct history_gap out[HISTORY_GAPS_MAX]);
 /* Return the time after which the archive has every block, as `since` of a

@@ -82,9 +82,13 @@ void gaps_warn(
 {
 	char text[GAP_TEXT_MAX];
 
-	for (size_t i = 0; i < count; i++)
-		fprintf(stderr, "%s %s\n", describe(wallet, text, &gaps[i]),
-			wallet_localize(wallet, "Their changes are missing."));
+	for (size_t i = 0; i < count; i++) {
+		if (!gaps[i].is_restore)
+			fprintf(stderr, "%s %s\n",
+				describe(wallet, text, &gaps[i]),
+				wallet_localize(
+					wallet, "Their changes are missing."));
+	}
 }
 
 void gaps_json(struct json *json, const struct perch_gap *gaps, size_t count)

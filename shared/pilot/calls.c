@@ -44,8 +44,7 @@ void pilot_call_history(struct pilot *pilot, uint64_t *call,
 		pilot_call(pilot, PILOT_READ_HISTORY, call);
 
 	action->id = *id;
-	/* Ask for the last change again, for history_is_lost. */
-	action->number = cursor->after > 0 ? cursor->after - 1 : 0;
+	action->number = cursor->after;
 }
 
 void pilot_drop_survey(struct pilot *pilot)

@@ -18,28 +18,25 @@ bool history_begin_page(struct history_cursor *cursor, unsigned evaluator)
 static bool is_in_gap(const struct perch_history *page, uint64_t height)
 {
 	for (size_t i = 0; i < page->gaps_count; i++) {
-		if (height == 0 || (page->gaps[i].first <= height &&
-					   height <= page->gaps[i].last))
+		const struct perch_gap *gap = &page->gaps[i];
+
+		if (!gap->is_restore &&
+			(height == 0 ||
+				(gap->first <= height && height <= gap->last)))
 			return true;
 	}
 	return false;
 }
 
-bool history_is_lost(
-	const struct history_cursor *cursor, const struct perch_history *page)
+int64_t history_restored_at(const struct perch_history *page)
 {
-	if (cursor->height == 0 || page->as_of.time <= cursor->time ||
-		is_in_gap(page, cursor->height))
-		return false;
+	int64_t last = 0;
 
-	for (size_t i = 0; i < page->transitions_count; i++) {
-		const struct perch_transition *one = &page->transitions[i];
-
-		if (one->height >= cursor->height)
-			return one->height != cursor->height ||
-			       one->time != cursor->time;
+	for (size_t i = 0; i < page->gaps_count; i++) {
+		if (page->gaps[i].is_restore)
+			last = page->gaps[i].until;
 	}
-	return !page->more;
+	return last;
 }
 
 void history_rewind(struct history_cursor *cursor)
@@ -57,8 +54,6 @@ bool history_is_gone(
 bool history_advance(
 	struct history_cursor *cursor, const struct perch_transition *to)
 {
-	if (cursor->after != 0 && to->sequence == cursor->after)
-		return false;
 	cursor->after = to->sequence;
 	if (to->height < cursor->height)
 		return false;

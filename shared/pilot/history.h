@@ -20,10 +20,8 @@ struct history_cursor {
 
 /* Begin a page. False: it is from another evaluator, so ask again. */
 bool history_begin_page(struct history_cursor *cursor, unsigned evaluator);
-/* True if a page is newer than the last change that was read, and lacks it: the
- * ledger was restored. The query must have asked for that change again. */
-bool history_is_lost(
-	const struct history_cursor *cursor, const struct perch_history *page);
+/* Return the time of the block that has recorded the last restore, or 0. */
+int64_t history_restored_at(const struct perch_history *page);
 /* Begin again with the first change, after a restore. */
 void history_rewind(struct history_cursor *cursor);
 /* True if a whole history is empty, and no gap of the evaluator explains it. */

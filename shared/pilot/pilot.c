@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "ports.h"
 
-/* A ledger that was restored from a backup may never have a block again. */
+/* A restored ledger may take days to reach the height of a lost block. */
 enum { OWN_BLOCK_MS = 60000 };
 
 struct pilot *pilot_open(const struct pilot_settings *settings)
@@ -16,7 +16,7 @@ struct pilot *pilot_open(const struct pilot_settings *settings)
 
 	CHECK(pilot != NULL);
 	pilot->settings = *settings;
-	pilot->began = settings->began;
+	pilot->began = pilot->read_since = settings->began;
 	pilot->company.keys[pilot->company.key_count++] = settings->key;
 
 	for (size_t i = 0; i < 2 && !settings->has_autopilot; i++) {

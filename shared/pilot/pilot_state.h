@@ -156,10 +156,10 @@ struct pilot {
 	time_ms current_at;   /* that count has last grown */
 	uint64_t own_height;  /* block of the last change */
 	time_ms own_at;
-	/* The newest block that a history has named. An answer from before
-	 * `restored_at` may be from blocks that a restore has lost. */
-	struct perch_as_of newest;
-	time_ms restored_at;
+	/* The pilot has read no history that is older than this, so only a
+	 * restore that was recorded later concerns the pilot. */
+	time_ms read_since;
+	time_ms restored_at; /* when the last such restore was recorded; or 0 */
 	uint64_t closure_height; /* block of the last closure that was shown */
 	uint64_t used_height;    /* block of the last clearance that was used */
 	time_ms used_until;      /* its end */

@@ -15,7 +15,6 @@ enum {
 	LIST_MS = 300000,
 	LIST_AGAIN_MS = 10000,
 	BEHIND_AGAIN_MS = 500, /* an evaluator may lack a block's certificate */
-	RESTORED_MS = 60000,   /* no evaluator is behind for so long */
 	/* GNSS errs by less in height. In Japan, the ellipsoid is 26 m or more
 	 * below the sea. */
 	ELEVATION_M = 25,
@@ -186,22 +185,21 @@ static const struct perch_pad *find_pad(
 	return NULL;
 }
 
-/* True if a record is older than the site's last proof: a page of the list can
- * be late, and a proof can be replayed. But after a restore from a backup, all
- * blocks are lower. So on the ground, a lower block counts after RESTORED_MS.
- * Otherwise the aircraft could never take off. */
-static bool is_outdated(
-	const struct pilot *pilot, const struct site *site, uint64_t height)
+/* True if a block is older than the site's last proof: a page of the list can
+ * be late, and a proof can be replayed. The height alone does not order blocks,
+ * because a restored ledger uses its heights again. The time alone does not
+ * either, because the authority can correct a time that was ahead. */
+static bool is_outdated(const struct pilot *pilot, const struct site *site,
+	uint64_t height, time_ms time)
 {
 	return height < site->proved_height &&
-	       (!pilot_is_on_ground(pilot) ||
-		       pilot->now < site->proved_at + RESTORED_MS);
+	       (time <= site->proved_time || time > pilot->now);
 }
 
-/* Take a record of the block at `height`. A list gives the port's `location`,
- * and a proof gives NULL. */
+/* Take a record of the block with this height and time. A list gives the port's
+ * `location`, and a proof gives NULL. */
 static void take_port(struct pilot *pilot, const struct perch_port *port,
-	uint64_t height, const struct position *location)
+	uint64_t height, time_ms time, const struct position *location)
 {
 	for (size_t i = 0; i < port->pads_count; i++)
 		add_site_if_new(pilot, port->name, port->pads[i].name);
@@ -209,7 +207,7 @@ static void take_port(struct pilot *pilot, const struct perch_port *port,
 	for (struct site *site = *bucket_of(pilot, port->name); site != NULL;
 		site = site->next) {
 		if (strcmp(site->port, port->name) != 0 ||
-			is_outdated(pilot, site, height))
+			is_outdated(pilot, site, height, time))
 			continue;
 
 		take_pad(pilot, site, port, find_pad(port, site->pad));
@@ -218,6 +216,7 @@ static void take_port(struct pilot *pilot, const struct perch_port *port,
 		} else {
 			site->is_unproved = false;
 			site->proved_height = height;
+			site->proved_time = time;
 			site->proved_at = pilot->ports.proof_began;
 		}
 	}
@@ -328,8 +327,8 @@ static void on_page(struct pilot *pilot, const struct perch_ports *page)
 		struct position location =
 			location_of(page, page->ports[i].name);
 
-		take_port(
-			pilot, &page->ports[i], page->as_of.height, &location);
+		take_port(pilot, &page->ports[i], page->as_of.height,
+			page->as_of.time, &location);
 	}
 
 	ports->skip += (unsigned)page->ports_count;
@@ -358,26 +357,13 @@ static bool is_proof_due(const struct pilot *pilot, const struct site *site)
 	       pilot->now >= site->proved_at + PROOF_MS;
 }
 
-/* After a restore, the ledger uses its heights a second time. A diversion may
- * then need the proof of any other port. */
-static void forget_heights(struct pilot *pilot)
-{
-	struct sites *sites = &pilot->settings.sites;
-
-	for (size_t i = 0; i < sites->count; i++)
-		sites->all[i].proved_height = 0;
-	pilot->closure_height = 0;
-}
-
 static void on_proof(struct pilot *pilot, const struct perch_proof *proof)
 {
 	const struct site *site = sites_find(&pilot->settings.sites,
 		proof->port.name, proof->port.pads->name);
 	bool is_old = site != NULL && proof->height < site->proved_height;
 
-	if (is_old && !is_outdated(pilot, site, proof->height))
-		forget_heights(pilot);
-	take_port(pilot, &proof->port, proof->height, NULL);
+	take_port(pilot, &proof->port, proof->height, proof->time, NULL);
 	if (is_old || is_proof_awaited(pilot))
 		pilot->ports.proof_after = pilot->now + BEHIND_AGAIN_MS;
 }

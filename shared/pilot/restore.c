@@ -56,6 +56,7 @@ static void read_legs_anew(struct pilot *pilot)
 			.stopped_nonce = leg->stopped_nonce,
 			.move = leg->move,
 			.diversion = leg->diversion,
+			.sent_away_at = leg->sent_away_at,
 			.repeat_until = repeat_until,
 			.old_version = leg->reservation.version,
 			.old_time = leg->old_time,
@@ -63,14 +64,18 @@ static void read_legs_anew(struct pilot *pilot)
 	}
 }
 
-static void read_anew(struct pilot *pilot, const struct perch_as_of *as_of)
+static void read_anew(struct pilot *pilot, time_ms restored_at)
 {
-	pilot->newest = *as_of;
+	struct sites *sites = &pilot->settings.sites;
+
+	pilot->read_since = restored_at;
 	/* A time in the future would make the pilot ignore every evaluator. */
-	pilot->restored_at = earlier_of(as_of->time, pilot->now);
+	pilot->restored_at = earlier_of(restored_at, pilot->now);
 	pilot->own_height = pilot->closure_height = 0;
 	pilot->head_height = pilot->head_call = 0;
 	pilot->head_at = 0;
+	for (size_t i = 0; i < sites->count; i++)
+		sites->all[i].proved_height = 0;
 
 	pilot_drop_survey(pilot);
 	for (size_t i = 0; i < pilot->entry_count; i++) {
@@ -87,22 +92,18 @@ bool pilot_begin_page(struct pilot *pilot, struct history_cursor *cursor,
 	const struct pilot_answer *answer, uint64_t head)
 {
 	const struct perch_as_of *as_of = &answer->history->as_of;
-	bool is_newest = as_of->time > pilot->newest.time;
+	time_ms restored_at = history_restored_at(answer->history);
 	/* After a faked restore, an idle ledger has no later block. */
 	bool is_old = as_of->time < pilot->restored_at && as_of->height != head;
 
 	if (is_old || !history_begin_page(cursor, answer->evaluator))
 		return false;
 
-	/* A busy ledger may have passed its old height by now. Then only the
-	 * missing change shows the restore. */
-	if ((is_newest && as_of->height < pilot->newest.height) ||
-		history_is_lost(cursor, answer->history)) {
-		read_anew(pilot, as_of);
+	if (restored_at > pilot->read_since) {
+		read_anew(pilot, restored_at);
 		return false;
 	}
-	if (is_newest || as_of->height > pilot->newest.height)
-		pilot->newest = *as_of;
+	pilot->read_since = earlier_of(pilot->read_since, as_of->time);
 	return true;
 }
 

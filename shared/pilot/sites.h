@@ -22,8 +22,9 @@ struct site {
 	/* ports.c maintains the fields below. */
 	bool is_unproved;       /* only the evaluator says that it is there */
 	uint64_t proved_height; /* the last proof of its port; or 0 */
-	time_ms proved_at;
-	struct site *next; /* the next site of its bucket */
+	time_ms proved_time;    /* time of that block */
+	time_ms proved_at;      /* when the pilot asked for that proof */
+	struct site *next;      /* the next site of its bucket */
 };
 
 enum { SITES_FIELDS_MAX = 64 };

@@ -279,6 +279,7 @@ static void read_history(struct fetcher *self, const struct perch_id *id)
 		const struct perch_history *page = history.event.history;
 
 		if (page->gaps_count == 0 ||
+			page->gaps[page->gaps_count - 1].is_restore ||
 			page->gaps[page->gaps_count - 1].last <
 				change->reservation.height)
 			plan_add_change(self->facts, change);

@@ -148,6 +148,7 @@ static void take_history(struct plan_past *past, struct past_list *list,
 
 	/* A gap since the booking can hide a change. */
 	if (list->count > 0 && part->gaps_count > 0 &&
+		!part->gaps[part->gaps_count - 1].is_restore &&
 		part->gaps[part->gaps_count - 1].last >=
 			list->changes[0].reservation.height)
 		list->status = PAST_MISSING;

@@ -234,7 +234,7 @@ static inline const struct perch_proof *prove_port(const char *name)
 		return host.replayed;
 	while (strcmp(port->name, name) != 0)
 		assert_true(++port < true_ports.ports + PAD_COUNT);
-	proof = (struct perch_proof){ledger.height, .port = *port};
+	proof = (struct perch_proof){ledger.height, ledger.time, .port = *port};
 	return &proof;
 }
 
@@ -263,8 +263,9 @@ static inline void serve_call(struct fake_call *call)
 		read_history(&call->history, action);
 		if (host.lies > 0) {
 			host.lies--;
-			call->history.as_of.height = 1;
-			call->history.as_of.time = began + now + HOUR;
+			call->history.gaps[call->history.gaps_count++] =
+				(struct perch_gap){.until = began + now + HOUR,
+					.is_restore = true};
 		}
 		if (host.silent != NULL &&
 			history_same_id(&host.silent->id, &action->id))

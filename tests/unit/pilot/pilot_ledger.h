@@ -26,6 +26,7 @@ static struct fake_ledger {
 	struct perch_reservation all[FAKE_MAX];
 	struct perch_transition changes[FAKE_MAX];
 	struct perch_gap gap; /* the evaluator lacks these blocks */
+	time_ms restored_at;  /* the last recorded restore, or 0 */
 	struct pilot_bookings bookings;
 	uint8_t booking_count;
 	struct perch_reservation other; /* another aircraft's, or all zero */
@@ -300,8 +301,12 @@ static inline void read_history(
 	out->as_of.height = ledger.height;
 	out->as_of.time = ledger.time;
 	out->transitions_count = 0;
-	out->gaps_count = ledger.gap.last != 0;
-	out->gaps[0] = ledger.gap;
+	out->gaps_count = 0;
+	if (ledger.restored_at != 0)
+		out->gaps[out->gaps_count++] = (struct perch_gap){
+			1, 1, .until = ledger.restored_at, .is_restore = true};
+	if (ledger.gap.last != 0)
+		out->gaps[out->gaps_count++] = ledger.gap;
 	for (size_t i = query->number; i < ledger.change_count; i++) {
 		if (ledger.changes[i].height <= ledger.gap.last)
 			continue;

@@ -222,6 +222,22 @@ TEST(an_older_proof_does_not_move_a_pad_back)
 	assert_in_range(CALLS(PROVE_PORT).count - calls, 1, 60);
 }
 
+TEST(an_older_proof_does_not_count_on_the_ground_either)
+{
+	book(HANEDA, KANSAI, 10 * MINUTE);
+	run_for(SEEN_MS);
+	replay_kansai();
+	const struct perch_proof *old = host.replayed;
+
+	host.replayed = NULL;
+	set_pad(KANSAI, north_of(KANSAI, 60));
+	run_for(SEEN_MS);
+	host.replayed = old;
+	run_for(2 * MINUTE);
+	assert_int_equal(settings.sites.all[KANSAI].position.latitude,
+		north_of(KANSAI, 60).latitude);
+}
+
 TEST(on_the_ground_the_proofs_of_a_restored_ledger_count)
 {
 	ledger.height += 1000;
@@ -229,6 +245,7 @@ TEST(on_the_ground_the_proofs_of_a_restored_ledger_count)
 	run_for(SEEN_MS);
 	settings.sites.all[OSHIMA].proved_height = ledger.height;
 	ledger.height -= 1000;
+	ledger.restored_at = ledger.time = began + now;
 	set_pad(KANSAI, north_of(KANSAI, 60));
 	run_for(2 * MINUTE);
 	assert_int_equal(settings.sites.all[OSHIMA].proved_height, 0);
@@ -250,6 +267,7 @@ TEST(a_restored_ledger_clears_below_the_height_of_an_earlier_flight)
 	run_for(SEEN_MS);
 
 	ledger.height -= 900;
+	ledger.restored_at = ledger.time = began + now;
 	for (size_t i = 0; i < ledger.change_count; i++)
 		ledger.changes[i].height %= 1000;
 	run_for(2 * MINUTE);

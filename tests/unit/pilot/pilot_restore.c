@@ -14,7 +14,7 @@ static void restore(uint64_t new_blocks)
 {
 	ledger = backup;
 	ledger.height += new_blocks;
-	ledger.time = began + now;
+	ledger.restored_at = ledger.time = began + now;
 	run_for(5 * SECOND);
 }
 
@@ -320,7 +320,7 @@ TEST(an_evaluator_that_still_has_the_lost_blocks_is_ignored)
 	assert_int_equal(LANDING_PERMIT, 0);
 }
 
-/* One page has a later time and a lower height. */
+/* One page lists a restore that is an hour in the future. */
 static void fake_restore(void)
 {
 	host.lies = 1;
@@ -336,14 +336,33 @@ TEST(a_faked_restore_of_an_idle_ledger_takes_no_clearance_away)
 	assert_int_equal(LANDING_PERMIT, landing->until);
 }
 
-TEST(a_change_in_an_evaluators_gap_is_not_lost)
+TEST(a_faked_restore_hides_no_real_one)
 {
-	static struct perch_history page = {.as_of.time = 200};
-	const struct history_cursor cursor = {.height = 7, .time = 100};
+	back_up_in_air();
+	get_clearance();
+	fake_restore();
+	restore(1);
+	assert_int_equal(LANDING_PERMIT, 0);
+	get_clearance();
+}
 
-	assert_true(history_is_lost(&cursor, &page));
-	page.gaps[page.gaps_count++] = (struct perch_gap){5, 9};
-	assert_false(history_is_lost(&cursor, &page));
+TEST(a_restore_before_the_pilots_start_is_not_reported)
+{
+	ledger.restored_at = began - HOUR;
+	ledger.time = began - MINUTE;
+	back_up_in_air();
+	get_clearance();
+	assert_int_equal(times_shown("restored"), 0);
+}
+
+/* The restore has lost no change of this flight, and the new blocks have passed
+ * the old height. */
+TEST(a_restore_that_the_heights_do_not_show_is_reported_once)
+{
+	back_up_in_air();
+	restore(100);
+	run_for(MINUTE);
+	assert_int_equal(times_shown("restored"), 1);
 }
 
 TEST(a_flight_in_an_evaluators_gap_is_not_lost)
