@@ -90,6 +90,7 @@ static void drop_stop(struct record_pad *pad, size_t index)
 static void add_stop(struct record_pad *pad, struct record_stop stop)
 {
 	static const struct key shared;
+	bool is_restore = key_equal(&stop.key, &shared);
 	size_t others = 0;
 
 	for (size_t i = 0; i < pad->stops_count; i++)
@@ -100,6 +101,13 @@ static void add_stop(struct record_pad *pad, struct record_stop stop)
 
 	for (size_t i = 0; i < pad->stops_count; i++) {
 		if (key_equal(&pad->stops[i].key, &stop.key)) {
+			size_t kept = pad->stops[i].reason.size;
+			size_t both = kept +
+				      sizeof("; and the ledger was restored") -
+				      1;
+
+			if (is_restore && kept > 0)
+				stop.reason.size = both <= 64 ? both : kept;
 			stop.since = pad->stops[i].since;
 			drop_stop(pad, i);
 		}

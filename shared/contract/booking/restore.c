@@ -63,23 +63,49 @@ static bool is_recorded(const struct state *state, uint64_t height)
 
 /* ---- recording ---- */
 
+/* Return the reason for a restore's stop. The stop replaces the pad's common
+ * stop, whose reason may name a person who is still on the pad. So that reason
+ * is kept whole, and the restore is added if there is room. */
+static struct view reason_after(
+	uint8_t out[RECORD_STOP_REASON_BYTES_MAX], struct view earlier)
+{
+	const struct view added = view_text("; and the ledger was restored");
+
+	if (earlier.size == 0)
+		return view_text("the ledger was restored; check the pad");
+
+	memcpy(out, earlier.data, earlier.size);
+	if (earlier.size + added.size > RECORD_STOP_REASON_BYTES_MAX)
+		return view_of(out, earlier.size);
+	memcpy(out + earlier.size, added.data, added.size);
+	return view_of(out, earlier.size + added.size);
+}
+
+static void stop_port(
+	struct state *state, uint32_t port, const struct cause *cause)
+{
+	uint8_t reason[RECORD_STOP_REASON_BYTES_MAX];
+	struct record_stop stop = {
+		.number = restriction_take_number(state, port),
+		.since = (uint64_t)state->time,
+	};
+
+	for (uint8_t pad = 0; pad < state->ports[port].pad_count; pad++) {
+		stop.reason = reason_after(
+			reason, stop_common_reason(&state->ports[port], pad));
+		stop_pad_as(state, port, pad, stop, cause);
+	}
+}
+
 void restore_step(struct state *state, const struct cause *cause)
 {
 	if (state->restores.ports_left == 0)
 		return;
 
 	struct record_restores *restores = edit(state);
-	const struct record_stop stop = {
-		.reason = view_text("the ledger was restored; check the pad"),
-	};
 	while (restores->ports_left > 0 && state->undo <= UNDO_TXS_MAX &&
-		state->lines < DUES_MAX / 8) {
-		uint32_t port = (uint32_t)--restores->ports_left;
-		const struct pad_range pads = {
-			port, 0, state->ports[port].pad_count};
-
-		stop_pads_as(state, &pads, stop, cause);
-	}
+		state->lines < DUES_MAX / 8)
+		stop_port(state, (uint32_t)--restores->ports_left, cause);
 }
 
 /* If the list is full, the two oldest periods become one. */

@@ -52,31 +52,34 @@ static void end_take_off_requests(struct state *state, uint32_t port,
 	}
 }
 
-struct record_stop stop_pads_as(struct state *state,
-	const struct pad_range *pads, struct record_stop wanted,
-	const struct cause *cause)
+struct record_stop stop_pad_as(struct state *state, uint32_t port, uint8_t pad,
+	struct record_stop wanted, const struct cause *cause)
 {
-	wanted.number = restriction_take_number(state, pads->port);
-	wanted.since = (uint64_t)state->time;
+	struct record_stop stored = stop_add(state, port, pad, wanted);
 
-	struct record_stop first = wanted;
-	for (uint8_t pad = pads->first; pad < pads->end; pad++) {
-		struct record_stop stored =
-			stop_add(state, pads->port, pad, wanted);
-
-		if (pad == pads->first)
-			first = stored;
-		end_take_off_requests(state, pads->port, pad, cause);
-		withdraw_clearance(state, pads->port, pad, cause);
-	}
-	return first;
+	end_take_off_requests(state, port, pad, cause);
+	withdraw_clearance(state, port, pad, cause);
+	return stored;
 }
 
 struct record_stop stop_pads(struct op_context *context,
 	const struct pad_range *pads, struct view reason)
 {
+	struct state *state = context->state;
 	const struct record_stop wanted = {
-		.key = context->tx->body.wallet, .reason = reason};
+		.number = restriction_take_number(state, pads->port),
+		.key = context->tx->body.wallet,
+		.reason = reason,
+		.since = (uint64_t)state->time,
+	};
 
-	return stop_pads_as(context->state, pads, wanted, &context->cause);
+	struct record_stop first = wanted;
+	for (uint8_t pad = pads->first; pad < pads->end; pad++) {
+		struct record_stop stored = stop_pad_as(
+			state, pads->port, pad, wanted, &context->cause);
+
+		if (pad == pads->first)
+			first = stored;
+	}
+	return first;
 }

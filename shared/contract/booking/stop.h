@@ -13,9 +13,8 @@
  * first pad, whose reason borrows from the state. */
 struct record_stop stop_pads(struct op_context *context,
 	const struct pad_range *pads, struct view reason);
-/* The same, with the key and the reason of `wanted`. */
-struct record_stop stop_pads_as(struct state *state,
-	const struct pad_range *pads, struct record_stop wanted,
-	const struct cause *cause);
+/* Add this stop to one pad, with the same effects. Returns the stored stop. */
+struct record_stop stop_pad_as(struct state *state, uint32_t port, uint8_t pad,
+	struct record_stop wanted, const struct cause *cause);
 
 #endif

@@ -220,6 +220,13 @@ static const struct pad_stop *stop_of_key(
 	return NULL;
 }
 
+struct view stop_common_reason(const struct port *port, uint8_t pad)
+{
+	const struct pad_stop *common = stop_of_key(port, pad, &common_key);
+
+	return common != NULL ? record_of_stop(common).reason : view_text("");
+}
+
 static const struct pad_stop *stop_append(
 	struct port *port, uint8_t pad, const struct record_stop *record)
 {

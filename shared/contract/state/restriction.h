@@ -47,6 +47,9 @@ struct pad_closure closure_entry_v2(bool by_authority, bool is_planned);
 /* Return the stop with this number, or NULL. */
 const struct pad_stop *stop_find(
 	const struct port *port, uint8_t pad, uint64_t number);
+/* Return the reason of the common stop. It is empty if there is no such stop.
+ */
+struct view stop_common_reason(const struct port *port, uint8_t pad);
 /* Add a stop. It replaces the earlier stop of its key, and keeps the `since` of
  * that. If other keys have all entries but the last one, it becomes the common
  * stop, whose key is zeros. So a stop always has room. Returns what is stored.

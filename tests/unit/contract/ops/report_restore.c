@@ -60,6 +60,40 @@ TEST(a_restore_stops_every_pad_until_a_manager_overrides)
 	GRANT(clear(TOWER, &id, MOVEMENT_ARRIVAL));
 }
 
+static struct record_stop last_stop_of_a(void)
+{
+	return pad_named("east", "a").stops[stops_on("a") - 1];
+}
+
+static void assert_reason(const char *text)
+{
+	assert_true(view_equal(last_stop_of_a().reason, view_text(text)));
+}
+
+TEST(a_restore_keeps_the_reason_of_the_common_stop)
+{
+	needs_version_4();
+	hire_workers();
+	for (int i = 10; i < 18; i++) {
+		next_block(1);
+		GRANT(add_device(TOWER, i, DEVICE_CONTROL));
+		stop_by(i, "a");
+	}
+	uint64_t number = last_stop_of_a().number;
+
+	/* After the first restore, the reason has no room for another. */
+	for (int i = 0; i < 2; i++) {
+		next_block(1000);
+		report_restore(1, state_height(f->memory.state), f->now);
+		assert_int_equal(stops_on("a"), 8);
+		assert_reason("sweeping; and the ledger was restored");
+
+		/* An override from before the restore does not end it. */
+		assert_true(last_stop_of_a().number > number);
+		number = last_stop_of_a().number;
+	}
+}
+
 TEST(a_byzantine_node_alone_records_no_restore)
 {
 	needs_version_4();
