@@ -174,12 +174,16 @@ static enum err handle(struct replica *replica,
 	return ERR_OK;
 }
 
-/* A halted replica ignores all but its clients, which get a refusal. */
+/* A halted replica refuses its clients, and ignores its peers. It still signs
+ * its final blocks on request, because a node on the other side of a
+ * contradiction needs those signatures to detect it. */
 static enum err refuse(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *out)
 {
 	if (event->type == REPLICA_EVENT_CONTINUE)
 		gather_give_up(replica, out);
+	if (event->type == REPLICA_EVENT_QUERY && !replica->rollback.is_found)
+		signer_answer_query(replica, event, out);
 	if (event->type == REPLICA_EVENT_READ)
 		replica_effects_add(out, REPLICA_EFFECT_READ_DONE)->task =
 			event->read.task;

@@ -108,7 +108,8 @@ MUST_CHECK enum err replica_init(struct replica **out, void *memory,
 /* Process one event, and replace the contents of `effects`, which is too large
  * for a stack. An error (see event.h) refuses this event only: dispatch the
  * effects, and go on. Pass no event while dispatching. A halted replica refuses
- * the requests of clients, and ignores all other events. */
+ * the requests of clients, and ignores all other events but
+ * REPLICA_EVENT_QUERY. */
 enum err replica_step(struct replica *replica,
 	const struct replica_event *event, struct replica_effects *effects);
 

@@ -249,24 +249,18 @@ def test_a_wrong_init():
         cluster.script("restart", third)
         cluster.wallet("bob", "reserve", *SLOT)
         cluster.script("restart", first)
-
-        # The side that first receives the other side's signatures stops. Its alarm
-        # stays, also after a restart.
-        def stopped():
-            names = (name for name in (first, second, third) if "contradict" in cluster.log(name))
-            return next(names, None)
-
-        halted = until(stopped, 20, "a node detects the contradiction")
+        # The first node keeps its block, and the alarm stays, also after a
+        # restart. The others may halt before it has their signatures.
         for _ in range(2):
-            until(lambda: "contradict" in cluster.log(halted), 20, "it says so")
-            until(lambda: has_alarm(cluster, halted), 20, "everybody is told")
-            os.truncate(cluster.dir / "logs" / f"{halted}.log", 0)
-            cluster.script("restart", halted)
+            until(lambda: "contradict" in cluster.log(first), 20, "it says so")
+            until(lambda: has_alarm(cluster, first), 20, "everybody is told")
+            os.truncate(cluster.dir / "logs" / f"{first}.log", 0)
+            cluster.script("restart", first)
         # The operators decide that the first node is right, and copy its ledger
         # to the others.
         cluster.script("stop", "all")
         data = cluster.dir / "data"
-        (data / first / "contradiction").unlink(missing_ok=True)
+        (data / first / "contradiction").unlink()
         for name in second, third:
             empty(cluster, name)
             shutil.copytree(data / first, data / name)

@@ -9,6 +9,7 @@
 #include "gen/peer.h"
 #include "ledger/envelope.h"
 #include "service/log.h"
+#include "contradiction.h"
 
 /* Find a block to attach to a message, in the replica's memory or in the log. A
  * block from the log, or a header without its body, is copied to room. */

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "service/log.h"
+#include "contradiction.h"
 
 /* Process what other files have for the replica. */
 static void take_later(struct io *io)
@@ -168,6 +169,8 @@ void io_flush(struct io *io)
 	time_ms time = clock_monotonic();
 
 	take_later(io);
+	if (io->contradiction != 0)
+		io_send_evidence(io, time);
 	if (replica_is_halted(io->replica))
 		return;
 

@@ -155,6 +155,7 @@ struct io {
 	struct slash slash;
 	struct reports reports;
 	uint64_t contradiction; /* height with two final blocks; 0: none */
+	time_ms evidence_at;    /* when to send its evidence again */
 };
 
 /* The files call each other in one direction only: those further up here never
@@ -236,13 +237,6 @@ void io_fetch_on_job(struct io *io, const struct snapshot_job *job);
 /* True if the replica wants the state that was validated. */
 bool io_fetch_is_usable(const struct io *io);
 void io_fetch_stop(struct io *io);
-
-/* ---- contradiction.c ---- */
-
-/* Handle a REPLICA_EFFECT_CONTRADICTION: store both certificates. */
-void io_on_contradiction(struct io *io, const struct replica_effect *effect);
-/* True if a contradiction was found before the restart. */
-bool io_has_contradiction(struct io *io);
 
 /* ---- mine.c ---- */
 

@@ -19,6 +19,7 @@
 #include "replica/restore.h"
 #include "service/log.h"
 #include "service/memory.h"
+#include "contradiction.h"
 
 enum {
 	REPAIRS_MAX = 8,

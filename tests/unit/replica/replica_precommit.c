@@ -438,6 +438,17 @@ TEST(a_contradiction)
 	/* This node keeps the block that it made final. */
 	replica_final_head(self.replica, &head);
 	assert_true(hash_equal(&head.tip.hash, &at.hash));
+
+	/* It has halted, but still signs that block for the other side. */
+	bench.passed = 0;
+	assert_true(replica_is_halted(self.replica));
+	assert_int_equal(
+		step((struct replica_event){.type = REPLICA_EVENT_QUERY,
+			.query = {node_keys(2)->key, 1, &at}}),
+		ERR_OK);
+	dispatch();
+	assert_int_equal(bench.passed, 1);
+	assert_true(key_equal(&bench.first_passed, &node_keys(0)->key));
 }
 
 /* Restart the replica with the blocks of its log. */
