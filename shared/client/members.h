@@ -78,6 +78,11 @@ MUST_CHECK enum err members_refresh(
  * same node. */
 MUST_CHECK bool members_refresh_retry(struct perch *client,
 	struct request *request, const struct conn *conn, time_ms now);
+/* Return the probable cause and its fix if a node's answer has failed with
+ * `err` because of its signers, and the client has applied changes of members.
+ * Otherwise return NULL. The client never drops those changes by itself: former
+ * voters could then take it back to a time when they were a quorum. */
+const char *members_explain(const struct perch *client, enum err err);
 /* Handle a node's answer about changed members. Nodes may get new indices. */
 MUST_CHECK enum err members_on_answer(struct perch *client,
 	const struct conn *conn, struct view body, time_ms now);

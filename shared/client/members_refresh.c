@@ -17,6 +17,7 @@
 #include "client/internal.h"
 #include "client/renumber.h"
 #include "clock/clock.h"
+#include "po/po.h"
 
 enum { SEARCH_MS = 60000, SEARCH_SOON_MS = 200, RESET_MS = 2000 };
 
@@ -133,6 +134,16 @@ bool members_refresh_retry(struct perch *client, struct request *request,
 		request->tried &= ~(UINT64_C(1) << conn->index);
 	request->unverified_node = conn->index + 1;
 	return true;
+}
+
+const char *members_explain(const struct perch *client, enum err err)
+{
+	if ((err != ERR_KEY && err != ERR_SIGNERS) || client->net.changed == 0)
+		return NULL;
+	return N_("the nodes' signatures do not match the voters in the file "
+		  "GENESIS.members. If the network was restored from a backup, "
+		  "that file has a change of voters that was lost: move the "
+		  "file aside, and start this program again");
 }
 
 /* True if an honest node has sent a change. The node that the earliest change

@@ -59,6 +59,16 @@ static bool due_event(struct perch *client, struct perch_event *event)
 	return false;
 }
 
+static const char *explain_rejection(const struct perch *client, enum err err)
+{
+	const char *why =
+		err == ERR_RESET ? err_text(err) : members_explain(client, err);
+
+	return why != NULL ? why
+			   : "the node's answer failed verification; trying "
+			     "the next node";
+}
+
 /* Handle the answer to a request. If the answer is invalid, disconnect the
  * sender. Return true if `event` was filled. */
 static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
@@ -116,17 +126,16 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		request_end(client, pending);
 	} else if (envelope->type == pending->query.answer_type) {
 		err = answer_read(client, pending, conn, envelope->body, event);
-		if ((err == ERR_KEY || err == ERR_SIGNERS) &&
-			members_refresh_retry(client, pending, conn, now))
-			return false;
+		if (err == ERR_KEY || err == ERR_SIGNERS) {
+			if (members_refresh_retry(client, pending, conn, now))
+				return false;
+			pending->has_unknown_signers = true;
+		}
 	}
 
 	if (err != ERR_OK)
-		conn_distrust(client, conn, err,
-			err == ERR_RESET
-				? err_text(err)
-				: "the node's answer failed verification; "
-				  "trying the next node");
+		conn_distrust(
+			client, conn, err, explain_rejection(client, err));
 	return event->type != PERCH_EVENT_NONE;
 }
 

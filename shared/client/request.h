@@ -93,6 +93,7 @@ struct request {
 	time_ms not_before;
 	/* Index + 1 of the node whose answer had an unknown signer, or 0. */
 	int unverified_node;
+	bool has_unknown_signers; /* no change of members has explained them */
 	time_ms attempt_deadline; /* when to fail over to another node */
 	time_ms deadline;
 	struct request_tx tx;

@@ -13,6 +13,7 @@
 static void explain_timeout(const struct perch *client,
 	const struct request *request, struct perch_failure *failure)
 {
+	const char *signers = members_explain(client, ERR_SIGNERS);
 	enum err err = ERR_TIMEOUT;
 
 	if (client->member_search.reset_at != 0)
@@ -24,6 +25,9 @@ static void explain_timeout(const struct perch *client,
 	/* A busy node may have said why. */
 	if (err == ERR_BUSY)
 		*failure = client->refusal;
+	else if (err != ERR_RESET && request->has_unknown_signers &&
+		 signers != NULL)
+		snprintf(failure->text, sizeof(failure->text), "%s", signers);
 	else if (err == ERR_TIMEOUT)
 		confirm_explain(client, request, failure);
 }

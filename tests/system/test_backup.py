@@ -172,6 +172,25 @@ def test_restored_by_mistake():
         assert tip_of(back_up(cluster, name, "nightly")) > good
 
 
+def test_a_lost_change_of_voters():
+    """The wallet has stored that a second node became a voter, so it waits for a
+    signature that the restored ledger does not need."""
+    with Cluster(nodes=2) as cluster:
+        first, second = cluster.json["nodes"]
+        set_role = f"set-node --name {second['name']} --node-key {second['key']} --role"
+        cluster.wallet("authority", set_role, "learner")
+        cluster.run_node(first["name"], "backup", cluster.base / "monday")
+        cluster.wallet("authority", set_role, "voter")
+        reserve(cluster, 1)
+        cluster.restore([first["name"], second["name"]], cluster.base / "monday")
+        cluster.wait_leader()
+
+        row = cluster.wallet("alice", "reserve --port naha --from +2h --timeout 8s", code=3)
+        assert "GENESIS.members" in row["text"] and "restored" in row["text"], row
+        (cluster.dir / "genesis.zpl.members").unlink()
+        assert cluster.wallet("alice", f"status {row['id']}")["status"] == "final"
+
+
 def test_raft():
     lose_all()
 

@@ -85,9 +85,10 @@ const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	if (link != NULL)
 		return link;
 
-	/* The text of a failure has details, so it has no translation. */
-	if (!wallet->japanese)
-		return failure->text;
+	/* Most texts of failures have details, and so no translation. */
+	const char *whole = wallet_localize(wallet, failure->text);
+	if (!wallet->japanese || whole != failure->text)
+		return whole;
 	if (strcmp(failure->code, OLD_BLOCKS) == 0)
 		return wallet_localize(wallet,
 			"the transaction is in the ledger, but no node "
