@@ -91,7 +91,8 @@ void signer_sign_next(struct replica *replica, struct replica_effects *out)
  * lost the record of its earlier signatures with its disk. Otherwise, once
  * every node has lost a disk, nobody could prove the first years of a ledger.
  * It leaves out only the last heights before such a loss, if it may have signed
- * other blocks there. A later certificate proves these blocks, too.
+ * other blocks there. A later certificate proves these blocks, too. Only the
+ * last loss counts, because the node may have no record of an earlier one.
  */
 static bool may_sign(const struct replica *replica, uint64_t height)
 {

@@ -387,6 +387,32 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 	}
 }
 
+/* True if this block can never become final, because another block is final at
+ * its height or at that of an ancestor. */
+static bool is_abandoned(struct sim_world *world, const struct sim_block *block)
+{
+	const struct checker *checker = &world->checker;
+
+	while (block != NULL && block->ref.header.height > checker->final_tip)
+		block = block_store_find(
+			&world->store, &block->ref.header.parent);
+	return block != NULL &&
+	       checker->final[block->ref.header.height] != block;
+}
+
+/* True if the node has lost the record of this signature with a disk, and the
+ * signature can never count. Such a node cannot know the height, so it may sign
+ * another block there (consensus.md, "Double signatures"). */
+static bool may_sign_again(struct sim_world *world, const struct sim_node *node,
+	const struct sim_block *before)
+{
+	uint8_t disk =
+		world->checker
+			.signed_on[node->number][before->ref.header.height];
+
+	return disk != (uint8_t)node->lost_disks && is_abandoned(world, before);
+}
+
 void check_signed(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block)
 {
@@ -396,11 +422,13 @@ void check_signed(struct sim_world *world, const struct sim_node *node,
 	CHECK(height < CHECK_SIGNED_MAX);
 	const struct sim_block **at =
 		&world->checker.signed_at[node->number][height];
-	if (*at && *at != block)
+	if (*at && *at != block && !may_sign_again(world, node, *at))
 		world_fail(world, RESULT_WRONG,
 			"node %u signs two blocks at height %llu", node->number,
 			(big)height);
 	*at = block;
+	world->checker.signed_on[node->number][height] =
+		(uint8_t)node->lost_disks;
 
 	/* With `raft`, a voter signs only committed blocks, unless its leader
 	 * lies. The checker has only the members of the final blocks. */

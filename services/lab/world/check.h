@@ -68,6 +68,8 @@ struct checker {
 	struct acknowledged *acknowledged;
 	/* The block that each node signed at a height, kept across restarts. */
 	const struct sim_block *signed_at[SIM_NODES_MAX][CHECK_SIGNED_MAX];
+	/* The node's `lost_disks` when it made that signature. */
+	uint8_t signed_on[SIM_NODES_MAX][CHECK_SIGNED_MAX];
 	/* The leader of each term, at the index term % CHECK_TERMS_MAX. */
 	struct check_leader leaders[CHECK_TERMS_MAX];
 	uint64_t since; /* last block before the latest change of the engine */
@@ -93,7 +95,8 @@ int64_t check_margin(
  * extends the final chain. */
 void check_final(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block);
-/* Check that a node signs only one block at each height. */
+/* Check that a node signs only one block at each height, unless it has lost its
+ * disk since, and the first block can never become final. */
 void check_signed(struct sim_world *world, const struct sim_node *node,
 	const struct sim_block *block);
 /* Check that all nodes report the same reservation changes for a block. */
