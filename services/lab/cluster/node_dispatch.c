@@ -334,11 +334,39 @@ static void on_evidence(struct sim_world *world, struct sim_node *node,
 			effect->height, 0);
 }
 
+static bool has_change(const struct sim_node *node, uint64_t height)
+{
+	for (size_t i = 0; i < SIM_CHANGES_MAX; i++) {
+		if (node->changes[i].height == height)
+			return true;
+	}
+	return false;
+}
+
+/* Fetch the proofs of member changes that the node has lost with its disk, as
+ * node/io/members_search.c does. The queries take no time here. */
+static void fetch_changes(struct sim_world *world, struct sim_node *node)
+{
+	for (size_t i = 0; i < world->node_count; i++) {
+		const struct sim_node *peer = &world->nodes[i];
+
+		for (size_t k = 0; peer->up && k < SIM_CHANGES_MAX; k++) {
+			const struct sim_change *change = &peer->changes[k];
+
+			if (change->height != 0 &&
+				node->change_count < SIM_CHANGES_MAX &&
+				!has_change(node, change->height))
+				node->changes[node->change_count++] = *change;
+		}
+	}
+}
+
 static void on_recovered(struct sim_world *world, struct sim_node *node,
 	const struct replica_effect *effect)
 {
 	world_note(world, node, NOTE_RECOVERED, effect->height, 0, 0);
 	disk_recovered(&node->disk);
+	fetch_changes(world, node);
 }
 
 static void on_halt(struct sim_world *world, struct sim_node *node,

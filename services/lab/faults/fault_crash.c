@@ -55,6 +55,7 @@ void fault_lose_disk(
 	node->durable_final = 0;
 	node->certificate = node->justified = view_of(NULL, 0);
 	memset(node->changes, 0, sizeof(node->changes));
+	node->change_count = 0;
 	registry_drop_promises(world, node);
 	disk_lose(&node->disk, back_up);
 	memset(&node->status, 0, sizeof(node->status));
