@@ -13,8 +13,10 @@ import shutil
 import time
 
 import pytest
+import zmq
 
 from cluster import BIN, LONG, Cluster, finals, run, until, wait_finals
+from pyclient import Identity, Link
 
 RATE = 50 if LONG else 15
 
@@ -50,6 +52,19 @@ def restore(cluster, name, backup):
     assert code == 0, out + err
     cluster.script("restart", name)
     return out + err
+
+
+def gaps_of(cluster, booking):
+    """Return the gaps in a reservation's history, where a pilot finds a restore."""
+    server = cluster.json["evaluator"]
+    identity = Identity(bytes.fromhex(cluster.json["network"]), cluster.seed("alice"))
+    context = zmq.Context()
+    link = Link(context, identity, server["request"], bytes.fromhex(server["key"]))
+    try:
+        reservation = bytes.fromhex(booking["receipts"][0]["reservation"])
+        return link.ask("history_query", reservation=reservation)[1]["gaps"]
+    finally:
+        context.destroy(linger=0)
 
 
 def lose_all(**options):
@@ -98,6 +113,7 @@ def lose_all(**options):
             wait_finals(watched, RATE)
         cluster.expect_all(final)
         cluster.wait_agreement()
+        assert [gap["is_restore"] for gap in gaps_of(cluster, reserve(cluster, 1))] == [1]
 
 
 def test_only_one():
