@@ -13,8 +13,10 @@ import shutil
 import time
 
 import pytest
+import zmq
 
 from cluster import BIN, LONG, Cluster, finals, run, until, wait_finals
+from pyclient import Identity, Link
 
 RATE = 50 if LONG else 15
 
@@ -50,6 +52,19 @@ def restore(cluster, name, backup):
     assert code == 0, out + err
     cluster.script("restart", name)
     return out + err
+
+
+def gaps_of(cluster, booking):
+    """Return the gaps in a reservation's history, where a pilot finds a restore."""
+    server = cluster.json["evaluator"]
+    identity = Identity(bytes.fromhex(cluster.json["network"]), cluster.seed("alice"))
+    context = zmq.Context()
+    link = Link(context, identity, server["request"], bytes.fromhex(server["key"]))
+    try:
+        reservation = bytes.fromhex(booking["receipts"][0]["reservation"])
+        return link.ask("history_query", reservation=reservation)[1]["gaps"]
+    finally:
+        context.destroy(linger=0)
 
 
 def lose_all(**options):
@@ -98,6 +113,7 @@ def lose_all(**options):
             wait_finals(watched, RATE)
         cluster.expect_all(final)
         cluster.wait_agreement()
+        assert [gap["is_restore"] for gap in gaps_of(cluster, reserve(cluster, 1))] == [1]
 
 
 def test_only_one():
@@ -170,6 +186,25 @@ def test_restored_by_mistake():
         row = cluster.wallet("alice", f"status {made['id']}")
         assert row["status"] == "final", row
         assert tip_of(back_up(cluster, name, "nightly")) > good
+
+
+def test_a_lost_change_of_voters():
+    """The wallet has stored that a second node became a voter, so it waits for a
+    signature that the restored ledger does not need."""
+    with Cluster(nodes=2) as cluster:
+        first, second = cluster.json["nodes"]
+        set_role = f"set-node --name {second['name']} --node-key {second['key']} --role"
+        cluster.wallet("authority", set_role, "learner")
+        cluster.run_node(first["name"], "backup", cluster.base / "monday")
+        cluster.wallet("authority", set_role, "voter")
+        reserve(cluster, 1)
+        cluster.restore([first["name"], second["name"]], cluster.base / "monday")
+        cluster.wait_leader()
+
+        row = cluster.wallet("alice", "reserve --port naha --from +2h --timeout 8s", code=3)
+        assert "GENESIS.members" in row["text"] and "restored" in row["text"], row
+        (cluster.dir / "genesis.zpl.members").unlink()
+        assert cluster.wallet("alice", f"status {row['id']}")["status"] == "final"
 
 
 def test_raft():
