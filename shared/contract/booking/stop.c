@@ -71,12 +71,13 @@ struct record_stop stop_pad_as(struct state *state, uint32_t port, uint8_t pad,
 }
 
 struct record_stop stop_pads(struct op_context *context,
-	const struct pad_range *pads, struct view reason)
+	const struct pad_range *pads, const struct key *owner,
+	struct view reason)
 {
 	struct state *state = context->state;
 	const struct record_stop wanted = {
 		.number = restriction_take_number(state, pads->port),
-		.key = context->tx->body.wallet,
+		.key = *owner,
 		.reason = reason,
 		.since = (uint64_t)state->time,
 	};

@@ -11,11 +11,12 @@
 /* False if the protocol version lacks a field that the operation uses. */
 bool stop_is_in_version(
 	const struct state *state, const struct op_stop_pad *op);
-/* Make a stop of the signer's key, with one new number for these pads. Withdraw
- * their clearances, and end their requests to take off. Returns the stop of the
- * first pad, whose reason borrows from the state. */
+/* Make a stop that belongs to `owner`, with one new number for these pads.
+ * Withdraw their clearances, and end their requests to take off. Returns the
+ * stop of the first pad, whose reason borrows from the state. */
 struct record_stop stop_pads(struct op_context *context,
-	const struct pad_range *pads, struct view reason);
+	const struct pad_range *pads, const struct key *owner,
+	struct view reason);
 /* Add this stop to one pad, with the same effects. Returns the stored stop. */
 struct record_stop stop_pad_as(struct state *state, uint32_t port, uint8_t pad,
 	struct record_stop wanted, const struct cause *cause);

@@ -31,7 +31,8 @@ static void stop_if_by_staff(
 	const struct party_key *device =
 		account_find_key(context->state, &context->tx->body.wallet);
 	if (device != NULL && device->role == DEVICE_MANAGE)
-		stop_pads(context, &pad, view_text(""));
+		stop_pads(context, &pad, &context->tx->body.wallet,
+			view_text(""));
 }
 
 static void withdraw(struct op_context *context, uint32_t index)

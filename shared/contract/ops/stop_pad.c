@@ -18,13 +18,10 @@ enum refusal op_stop_pad_apply(
 		return REFUSAL_MALFORMED;
 	RETURN_IF_REFUSED(pad_range_find(context, op->port, op->pad, &pads));
 
-	const struct record_stop wanted = {
-		.key = op->button ? (struct key){} : context->tx->body.wallet,
-		.reason = op->reason,
-	};
+	struct key owner =
+		op->button ? (struct key){} : context->tx->body.wallet;
 	struct detail_stop detail = {
-		.stop = stop_pads_as(
-			context->state, &pads, wanted, &context->cause),
+		.stop = stop_pads(context, &pads, &owner, op->reason),
 		.port = op->port,
 		.pad = op->pad,
 	};
