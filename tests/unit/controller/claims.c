@@ -325,6 +325,21 @@ TEST(a_failsafe_takes_the_pad_from_a_cleared_aircraft)
 	assert_string_equal(state_of(A)->overhead, "JA01");
 }
 
+TEST(a_failsafe_hides_no_landing_that_the_ledger_lacks)
+{
+	start(APART);
+	be(two, IN_AIR, FAR);
+	one->vehicle->is_in_failsafe = true;
+	be(one, LANDING, 0);
+	be(two, ON_GROUND, 0);
+	assert_pads("JA02", "empty");
+	assert_string_equal(state_of(A)->overhead, "JA01");
+
+	set_standing(A, "JA02");
+	read_ledger();
+	assert_pads("failsafe, must land: JA01", "empty");
+}
+
 TEST(a_pad_that_was_only_crossed_is_free_again)
 {
 	start(2 * APART); /* farther than a GNSS error */

@@ -199,17 +199,21 @@ static bool is_seen_elsewhere(
 	       !fleet_is_silent(fleet, vehicle);
 }
 
-/* True if the aircraft on the pad has just used its clearance, and another one
- * is still in the air. That one must not hide the landing: `overhead` shows it.
- */
+/* True if the aircraft on the pad has just landed, and another one is still in
+ * the air. That one must not hide the landing until the ledger has it:
+ * `overhead` shows it. */
 static bool comes_second(const struct fleet *fleet,
 	const struct pad_state *state, const struct vehicle *vehicle, int pad)
 {
 	const struct fleet_pad *p = &fleet->pads[pad];
+	bool was_cleared = p->is_cleared && p->movement.is_arrival &&
+			   strcmp(state->aircraft, p->movement.aircraft) == 0;
+	bool is_recorded =
+		p->record.standing_count > 0 &&
+		strcmp(state->aircraft, p->record.standing->aircraft) == 0;
 
-	return vehicle->place == PLACE_AIR && p->is_cleared &&
-	       p->movement.is_arrival &&
-	       strcmp(state->aircraft, p->movement.aircraft) == 0;
+	return vehicle->place == PLACE_AIR &&
+	       (was_cleared || (state->by_air && !is_recorded));
 }
 
 static void add_claim(const struct fleet *fleet, struct pad_state *out,
