@@ -39,10 +39,12 @@ local function is_within(now, since, span_ms)
 end
 
 -- `message` is a mavlink_message_t. The autopilot has verified its signature,
--- and has dropped messages to other systems.
+-- and has dropped messages to other systems. The structure has 291 bytes with a
+-- system id of 8 bits, and 298 bytes with the 32-bit id of ArduPilot 4.8.
 local function read_answer(now, message)
-  local size, sender, id = string.unpack("<xxxBxxxBxI3", message)
-  local payload = message:sub(13, 12 + size) .. string.rep("\0", 9)
+  local header = #message >= 298 and "<xxxBxxxI4xI3" or "<xxxBxxxBxI3"
+  local size, sender, id, start = string.unpack(header, message)
+  local payload = message:sub(start, start + size - 1) .. string.rep("\0", 9)
   local command, result, seconds, target = string.unpack("<I2Bxi4B", payload)
 
   if id ~= COMMAND_ACK or command ~= ARM_AUTH or sender ~= system:get() or

@@ -1,4 +1,5 @@
 -- tests/support/arming_script.lua -- plays ArduPilot for the script arg[1].
+-- arg[2] is the size of a system id in bytes: 1, or 4 as in ArduPilot 4.8.
 --
 -- The bindings follow AP_Scripting/lua_bindings.cpp of ArduPilot 4.6. There are
 -- no others, so a script that tried to steer or disarm would fail here.
@@ -54,10 +55,18 @@ local function advance(span_ms)
   end
 end
 
--- Deliver a COMMAND_ACK as a mavlink_message_t. By default it accepts for 3 s.
+-- Deliver a message as the whole structure mavlink_message_t.
+local function deliver(sender, id, payload)
+  local size = assert(({["1"] = 291, ["4"] = 298})[arg[2]])
+  local message = string.pack("<I2BBBBBI" .. arg[2] .. "BI3",
+    0, 0xfd, #payload, 0, 0, 0, sender, 191, id) .. payload
+
+  table.insert(inbox, message .. string.rep("\0", size - #message))
+end
+
+-- Deliver a COMMAND_ACK. By default it accepts for 3 s.
 local function answer(ack)
-  table.insert(inbox, string.pack("<I2BBBBBBBI3 I2BBi4BB",
-    0, 0xfd, 10, 0, 0, 0, ack.sender or 10, 191, 77, ack.command or 3001,
+  deliver(ack.sender or 10, 77, string.pack("<I2BBi4BB", ack.command or 3001,
     ack.result or 0, 0, ack.seconds or 3, ack.target or 1, 1))
   advance(step_ms)
 end
@@ -65,13 +74,15 @@ end
 -- It asks once it has heard a heartbeat.
 advance(1000)
 assert(refusal:find("no port answers") and requests == 0 and accepted_ids[0])
-table.insert(inbox, string.pack("<I2BBBBBBBI3 I4BBBBB",
-  0, 0xfd, 9, 0, 0, 0, 10, 191, 0, 0, 18, 8, 0, 4, 3))
+deliver(10, 0, string.pack("<I4BBBBB", 0, 18, 8, 0, 4, 3))
 advance(1000)
 assert(requests > 0)
 
 -- Silence and answers to others permit nothing.
 answer{sender = 255}
+if arg[2] == "4" then
+  answer{sender = 0x100 + 10}
+end
 answer{command = 400}
 answer{target = 0}
 assert(refusal:find("no port answers") and requests > 0)

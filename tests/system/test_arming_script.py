@@ -6,13 +6,16 @@ which ArduPilot has. tests/support/arming_script.lua has the cases.
 
 import subprocess
 
+import pytest
+
 from cluster import ROOT, needs
 
 
-def test_cases():
+@pytest.mark.parametrize("system_id_bytes", ["1", "4"])
+def test_cases(system_id_bytes):
     needs("lua5.3", "run/setup.sh installs it")
     subprocess.run(
-        ["lua5.3", "tests/support/arming_script.lua", "run/conf/perch-arming.lua"],
+        ["lua5.3", "tests/support/arming_script.lua", "run/conf/perch-arming.lua", system_id_bytes],
         cwd=ROOT,
         check=True,
     )
