@@ -216,13 +216,14 @@ def test_controller_data():
             for port in ("kansai", "naha", "kobe")
         )
 
-        # The button was pressed while the nodes were down.
-        stops = until(lambda: ask("inquire", "kansai", "--json")[0]["stops"], 30, "the stop")
-        assert [stop["pads"] for stop in stops] == [["B"]]
-
         # The aircraft has landed while the controller was down.
         until(lambda: not ask("inquire", "naha", "--json")[0]["locks"], 30, "the lock ends")
         assert has_landed(then["landing"])
+        raise_the_version()
+
+        # The button was pressed while the nodes were down.
+        stops = until(lambda: ask("inquire", "kansai", "--json")[0]["stops"], 30, "the stop")
+        assert [stop["pads"] for stop in stops] == [["B"]]
 
         # The aircraft on pad A was switched off.
         wait_row(kobe, event="pad", pad="B", **{"is": "empty"})

@@ -213,7 +213,7 @@ static enum core_obstacle find_obstacle(
 	bool is_arrival = r->movement == PERCH_ARRIVAL;
 	bool is_emergency = core_is_emergency(core, reservation);
 
-	if (!core_is_synced(core))
+	if (!core_is_synced(core) || core_is_old_network(core))
 		return core->has_ledger ? OBSTACLE_CUT_OFF : OBSTACLE_NO_LEDGER;
 	if (r->aircraft[0] == '\0')
 		return OBSTACLE_NO_NAME;

@@ -298,7 +298,7 @@ static void find_doubt(struct core *core, size_t pad, struct core_actions *out)
 	if (p->state.doubt[0] == '\0' || p->unknown_since == 0 ||
 		core->now - p->unknown_since < CORE_UNKNOWN_MS ||
 		p->state.vacated_at < p->ledger.seen_empty ||
-		!core_is_synced(core))
+		!core_is_synced(core) || core_is_old_network(core))
 		return;
 
 	struct core_tx tx = core_tx_of(CORE_TX_DOUBT, pad, NULL);

@@ -301,8 +301,13 @@ static void note_arrival(
 	bool is_other = p->state.aircraft[0] != '\0' &&
 			now->aircraft[0] != '\0' &&
 			strcmp(p->state.aircraft, now->aircraft) != 0;
+	/* Telemetry has shown a new touchdown of the pad's last aircraft, but
+	 * no take-off from this pad, as after people have carried it away. */
+	bool has_returned = now->needs_telemetry &&
+			    p->state.is == PAD_UNKNOWN &&
+			    now->landed_at > p->state.measured;
 
-	if (p->was_measured && !p->was_empty && !is_other) {
+	if (p->was_measured && !p->was_empty && !is_other && !has_returned) {
 		if (p->state.aircraft[0] == '\0')
 			note_replacement(core, pad, now);
 		return;

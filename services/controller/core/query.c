@@ -22,9 +22,12 @@ bool core_is_old_network(const struct core *core)
 	return core->has_ledger && core->port.version == 0;
 }
 
+/* A ledger before version 3, whose ports have no `next_number`, takes none of
+ * the controller's reports. One of version 3 does, so that its last flights end
+ * and version 4 can begin. */
 bool core_is_synced(const struct core *core)
 {
-	return core->has_ledger && !core_is_old_network(core) &&
+	return core->has_ledger && core->port.next_number != 0 &&
 	       !core->lacks_lease && core->synced_at > 0 &&
 	       core->now - core->synced_at <= CORE_SYNCED_MS;
 }

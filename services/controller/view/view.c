@@ -155,8 +155,9 @@ void view_ask(const struct step *step)
 {
 	struct port_view *view = step->view;
 	bool is_old = core_is_old_network(step->core);
-	bool is_current = core_is_synced(step->core) ||
-			  (step->core->is_excused && !is_old);
+	bool is_current =
+		(core_is_synced(step->core) || step->core->is_excused) &&
+		!is_old;
 	bool is_synced = is_current && !reading_is_stuck(step);
 
 	if (is_old && !view->is_old_network)

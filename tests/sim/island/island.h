@@ -22,6 +22,9 @@ enum {
 	ISLAND_PAD_M = 3,
 	ISLAND_RADIUS_M = 5,  /* a port takes a position so near as on a pad */
 	ISLAND_SHADOW_M = 10, /* a radio can fail below this height */
+	BESIDE_M =
+		36, /* an aircraft so near may be on a pad, with a GNSS error */
+	READ_REPORT_MS = 15 * SECOND_MS, /* a port reads the staff's report */
 };
 
 /* One run of `perch-wallet fly --mavlink --again`. */
@@ -167,6 +170,9 @@ struct island_aircraft {
 	time_ms beside_until[ISLAND_PADS];
 	/* The same for an aircraft that stands near this pad, and on none. */
 	time_ms near_until[ISLAND_PADS];
+	/* The same for a pad on which it may have been while the port received
+	 * nothing from it. Its reports from the air end that, too. */
+	time_ms doubt_until[ISLAND_PADS];
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low
 	 * battery does not count, because a long hold can be its cause. */

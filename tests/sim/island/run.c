@@ -17,7 +17,7 @@
 #include "sim/apron/story.h"
 #include "watch.h"
 
-enum { VEER_M = 2, BESIDE_M = 36, READ_REPORT_MS = 15 * SECOND_MS };
+enum { VEER_M = 2 };
 
 /* ---- the ledger ---- */
 
@@ -61,6 +61,9 @@ static void note_vacated(struct island *island, const struct apron_fact *fact)
 			aircraft->vacated_at = island->apron.now;
 		if (aircraft->beside_until[number] == APRON_NEVER)
 			aircraft->beside_until[number] =
+				island->apron.now + READ_REPORT_MS;
+		if (aircraft->doubt_until[number] == APRON_NEVER)
+			aircraft->doubt_until[number] =
 				island->apron.now + READ_REPORT_MS;
 		if (aircraft->near_until[number] == APRON_NEVER)
 			aircraft->near_until[number] =
@@ -527,6 +530,36 @@ static void note_silence(
 	}
 }
 
+/* A position on the ground may be wrong. So if a port has missed where an
+ * aircraft has come down, each pad on which it may have been is in doubt until
+ * the staff look, or the aircraft flies again. */
+static void note_doubts(struct island *island, struct island_aircraft *aircraft)
+{
+	time_ms now = island->apron.now;
+
+	for (size_t i = 0; i < ISLAND_PADS; i++) {
+		const struct apron_pad *pad = island_pad(island, i);
+		time_ms *until = &aircraft->doubt_until[i];
+		time_ms missed_at =
+			latest(aircraft->radios[RADIO_PORTS].flawed_at,
+				pad->port->awake_at);
+
+		if (pad == aircraft->twin->pad) {
+			*until = 0;
+		} else if (now <= missed_at + STATION_SETTLE_MS) {
+			if (now <= aircraft->claimed_at[i] + SECOND_MS)
+				*until = APRON_NEVER;
+		} else if (aircraft->craft.landed != ON_GROUND) {
+			*until = 0;
+		}
+
+		if (now < *until && aircraft->craft.landed == ON_GROUND &&
+			pad->aircraft == NULL)
+			pad->device->blind_until = latest(
+				pad->device->blind_until, now + SECOND_MS);
+	}
+}
+
 /* True if the port cannot know yet that this pad has its aircraft. One or two
  * positions there, before a GNSS error, may be stray ones. */
 static bool is_unnoticed(
@@ -603,6 +636,7 @@ static void tick(struct island *island)
 		note_landing_beside(island, aircraft);
 		note_standing_beside(island, aircraft);
 		note_silence(island, aircraft);
+		note_doubts(island, aircraft);
 		watch_step(island, aircraft);
 		watch_hold(island, aircraft);
 		watch_wait(island, aircraft);

@@ -168,6 +168,17 @@ static void note_used_pad(
 					  : island_pad_taken(island, craft,
 						    craft_estimate(craft));
 
+	/* Until it has read the staff's report, a port takes the start of an
+	 * aircraft that was carried away for one from its pad. */
+	if (below == NULL && aircraft->carried_from != NULL &&
+		spot_distance(craft_estimate(craft),
+			island_pad_spot(aircraft->carried_from)) < BESIDE_M &&
+		(aircraft->vacated_at == 0 ||
+			watch->used_pad == aircraft->carried_from ||
+			island->apron.now <
+				aircraft->vacated_at + READ_REPORT_MS))
+		below = aircraft->carried_from;
+
 	if (craft->sink_m_s > 0)
 		watch->sank_at = island->apron.now;
 	bool is_using = craft->landed != IN_AIR ||

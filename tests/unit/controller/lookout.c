@@ -273,6 +273,22 @@ TEST(a_gap_does_not_excuse_a_climb_long_after_the_clearance)
 	assert_true(submitted_tx(CORE_TX_DEPARTED).time > r->until);
 }
 
+TEST(an_aircraft_that_was_carried_away_lands_on_its_pad_again)
+{
+	start(PERCH_DEPARTURE);
+	*one = (struct craft){ON_GROUND, FAR};
+	run(10 * SECOND);
+	*one = (struct craft){IN_AIR, FAR, 30};
+	run(10 * SECOND);
+	assert_false(has_sent(CORE_TX_DEPARTED));
+
+	*one = (struct craft){LANDING, 0, 5};
+	run(5 * SECOND);
+	*one = (struct craft){ON_GROUND};
+	run(5 * SECOND);
+	assert_true(has_sent(CORE_TX_LANDED));
+}
+
 TEST(a_gap_does_not_hide_an_unlisted_aircraft)
 {
 	clear(start(PERCH_ARRIVAL));

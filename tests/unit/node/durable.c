@@ -7,6 +7,7 @@
 #include <fnmatch.h>
 #include <sys/inotify.h>
 
+#include "node/io/contradiction.h"
 #include "power_cut.h"
 #include "unit/fixtures/snapshot_fixture.h"
 #include "store/backup.h"

@@ -6,6 +6,7 @@
 #include "config/member_changes.h"
 #include "replica/cache.h"
 #include "replica/replica_state.h"
+#include "node/io/contradiction.h"
 #include "unit/fixtures/certificate_builder.h"
 #include "unit/fixtures/snapshot_fixture.h"
 
