@@ -29,7 +29,7 @@ static void check_paths(const struct flight_tracker *tracker)
 			CHECK(stretch->item <= plan->legs[i].landing_item &&
 				isfinite(stretch->own.length_m));
 			(void)fence_check(&rules, &tracker->download.fence,
-				status->home, stretch, 0);
+				&start.at, stretch, 0);
 		}
 		path_start_after(&start, &plan->legs[i], 0);
 	}

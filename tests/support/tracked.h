@@ -14,7 +14,7 @@
 
 enum { NOTHING = -1, AUTO = 3, LOITER = 5, RTL = 6, BRAKE = 17 };
 enum { PLANE_AUTO = 10, PLANE_LOITER = 12, PLANE_GUIDED = 15, QRTL = 21 };
-enum { SETTINGS_MAX = 8 };
+enum { SETTINGS_MAX = 12 };
 enum { LIST_MISSION, LIST_FENCE, LIST_RALLY }; /* MAV_MISSION_TYPE */
 
 static struct flight_tracker tracker;
@@ -23,6 +23,7 @@ static time_ms now;
 static struct test_copter {
 	uint8_t mode, state, landed, item, percent, target, vtol_state;
 	int north_m, height_m, speed_m_s;
+	int ground_m; /* above the sea */
 	time_ms booted_at;
 	uint16_t count;
 	int rally_count; /* 1 km apart; below 0: no answer */
@@ -34,6 +35,7 @@ static struct test_copter {
 	struct planned items[MISSION_ITEMS_MAX];
 	struct planned fence[FENCE_POINTS_MAX];
 	int fence_count; /* below 0: no answer */
+	uint32_t fence_id;
 	unsigned requests, lose_each;
 	int ordered; /* the mode in the last command */
 	int ordered_item, speed_type;
@@ -69,7 +71,7 @@ static inline float usual_value(const char *name)
 		{"FS_GCS_", 1}, {"FS_OPTIONS", 8}, {"FS_LONG_ACTN", 1},
 		{"Q_RTL_MODE", 1}, {"Q_GUIDED_MODE", 1}, {"RALLY_INCL_HOME", 1},
 		{"AIRSPEED_CRUISE", 25}, {"COM_LOW_BAT_ACT", 3},
-		{"NAV_DLL_ACT", 2}, {0}};
+		{"NAV_DLL_ACT", 2}, {"FENCE_ALT_MAX_TP", 1}, {0}};
 
 	for (const struct test_setting *at = usual; at->name != NULL; at++) {
 		if (strncmp(name, at->name, strlen(at->name)) == 0)
@@ -195,7 +197,7 @@ static inline void send_position(time_ms made_at)
 {
 	FEED(global_position_int, (uint32_t)(made_at - copter.booted_at),
 		north(copter.north_m).latitude, north(0).longitude,
-		.alt = copter.height_m * 1000,
+		.alt = (copter.ground_m + copter.height_m) * 1000,
 		.relative_alt = copter.height_m * 1000,
 		.vx = (int16_t)(copter.speed_m_s * 100),
 		.vz = copter.landed == LANDING ? 100 : 0);
@@ -210,7 +212,8 @@ static inline int run(int seconds)
 		send_position(now);
 		FEED(extended_sys_state, copter.vtol_state, copter.landed);
 		FEED(mission_current, copter.item, copter.count,
-			copter.is_paused ? 4 : 3, copter.mode == AUTO);
+			copter.is_paused ? 4 : 3, copter.mode == AUTO,
+			.fence_id = copter.fence_id);
 		FEED(battery_status,
 			.battery_remaining = (int8_t)copter.percent);
 	} while (step() == NOTHING && --seconds > 0);

@@ -46,10 +46,25 @@ void download_refresh(struct mission_download *download, time_ms now)
 }
 
 static void set_fence_reading(
-	struct mission_download *download, enum fence_reading reading)
+	struct mission_download *download, enum list_reading reading)
 {
 	download->fence_generation += reading != download->fence_reading;
 	download->fence_reading = reading;
+}
+
+static void set_rally_reading(
+	struct mission_download *download, enum list_reading reading)
+{
+	download->rally_generation += reading != download->rally_reading;
+	download->rally_reading = reading;
+}
+
+/* The copies of the fence and the rally points may be outdated. */
+static void await_lists(struct mission_download *download, time_ms now)
+{
+	download->fence_due_at = now;
+	set_fence_reading(download, LIST_AWAITED);
+	set_rally_reading(download, LIST_AWAITED);
 }
 
 static time_ms refresh_at(size_t count, time_ms now)
@@ -71,6 +86,11 @@ static void end_rally(
 	struct mission_download *download, bool is_answered, time_ms now)
 {
 	download->has_missed_rally = !is_answered;
+	if (is_answered)
+		set_rally_reading(download, LIST_READ);
+	else if (download->rally_reading == LIST_AWAITED)
+		set_rally_reading(download, LIST_UNANSWERED);
+
 	if (download->checksum == 0)
 		schedule_refresh(download);
 	else
@@ -87,9 +107,9 @@ static void end_fence(
 	download->fence_due_at = refresh_at(count, now);
 
 	if (is_answered)
-		set_fence_reading(download, FENCE_READ);
-	else if (download->fence_reading == FENCE_AWAITED)
-		set_fence_reading(download, FENCE_UNANSWERED);
+		set_fence_reading(download, LIST_READ);
+	else if (download->fence_reading == LIST_AWAITED)
+		set_fence_reading(download, LIST_UNANSWERED);
 
 	if (download->checksum == 0)
 		schedule_refresh(download);
@@ -206,8 +226,7 @@ static void advance(struct mission_download *download,
 static void mark_changed(struct mission_download *download, time_ms now)
 {
 	download->is_current = false;
-	download->fence_due_at = now;
-	set_fence_reading(download, FENCE_AWAITED);
+	await_lists(download, now);
 	schedule(download, TYPE_MISSION, now + YIELD_MS);
 }
 
@@ -227,7 +246,7 @@ static void on_current(struct mission_download *download,
 	if (download->is_current &&
 		(report.rally_points_id != download->rally_checksum ||
 			report.fence_id != download->fence_checksum)) {
-		download->fence_due_at = now;
+		await_lists(download, now);
 		schedule(download, TYPE_RALLY, now + YIELD_MS);
 	}
 

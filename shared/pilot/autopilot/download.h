@@ -16,8 +16,9 @@
 
 enum download_stage { DOWNLOAD_IDLE, DOWNLOAD_COUNT, DOWNLOAD_ITEMS };
 
-/* A fence that was read once stays read, until the mission changes. */
-enum fence_reading { FENCE_AWAITED, FENCE_READ, FENCE_UNANSWERED };
+/* A list that was read once stays read, until the mission or a checksum
+ * changes. */
+enum list_reading { LIST_AWAITED, LIST_READ, LIST_UNANSWERED };
 
 struct rally_points {
 	size_t count; /* can be more than were read */
@@ -31,9 +32,11 @@ struct mission_download {
 	bool is_current;        /* no sign of a change since that copy */
 	unsigned failures;      /* failed transfers since that copy */
 	struct rally_points rally;
+	enum list_reading rally_reading;
+	/* Grows when `rally` or `rally_reading` changes. */
 	unsigned rally_generation;
 	struct fence_list fence;
-	enum fence_reading fence_reading;
+	enum list_reading fence_reading;
 	/* Grows when `fence` or `fence_reading` changes. */
 	unsigned fence_generation;
 

@@ -27,6 +27,45 @@ struct fence_point fence_point_of(const struct mavlink_mission_item_int *report)
 	return point;
 }
 
+/* The parameters that every release with a fence has. */
+static const struct fence_parameter {
+	enum parameter which;
+	unsigned airframes;
+} needed[] = {
+	{FENCE_ENABLE, ARDUPILOT},
+	{FENCE_AUTOENABLE, ARDUPLANE},
+	{FENCE_ACTION, ARDUPILOT},
+	{FENCE_TYPE, ARDUPILOT},
+	{FENCE_RADIUS, ARDUPILOT},
+	{FENCE_ALT_MAX, ARDUPILOT},
+	{GF_ACTION, PX4},
+	{GF_MAX_HOR_DIST, PX4},
+	{GF_MAX_VER_DIST, PX4},
+};
+
+static enum parameter find_needed(
+	const struct autopilot_parameters *parameters, bool is_known)
+{
+	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++) {
+		if ((needed[i].airframes & parameters->airframe) != 0 &&
+			(parameters_get(parameters, needed[i].which) >= 0) ==
+				is_known)
+			return needed[i].which;
+	}
+	return PARAMETER_COUNT;
+}
+
+enum parameter fence_unknown_parameter(
+	const struct autopilot_parameters *parameters)
+{
+	return find_needed(parameters, false);
+}
+
+bool fence_is_supported(const struct autopilot_parameters *parameters)
+{
+	return find_needed(parameters, true) != PARAMETER_COUNT;
+}
+
 static struct fence_rules px4_rules(
 	const struct autopilot_parameters *parameters)
 {
@@ -35,8 +74,9 @@ static struct fence_rules px4_rules(
 	if (parameters_get(parameters, GF_ACTION) <= ONLY_WARNS)
 		return (struct fence_rules){0};
 	return (struct fence_rules){true, parameters->values[GF_MAX_HOR_DIST],
-		parameters->values[GF_MAX_VER_DIST], GF_ACTION, GF_MAX_HOR_DIST,
-		GF_MAX_VER_DIST, .uses_list = true};
+		parameters->values[GF_MAX_VER_DIST], .switched_by = GF_ACTION,
+		.radius_by = GF_MAX_HOR_DIST, .height_by = GF_MAX_VER_DIST,
+		.uses_list = true};
 }
 
 struct fence_rules fence_rules_of(const struct autopilot_parameters *parameters)
@@ -44,6 +84,8 @@ struct fence_rules fence_rules_of(const struct autopilot_parameters *parameters)
 	enum { ONLY_REPORTS = 0 };
 	enum { HEIGHT = 1, RADIUS = 2, LIST = 4 }; /* FENCE_TYPE */
 	enum { UNION = 2 };                        /* FENCE_OPTIONS */
+	enum { SEA = 0, TERRAIN = 3 };             /* FENCE_ALT_MAX_TP */
+	int level = parameters_get(parameters, FENCE_ALT_MAX_TP);
 	int types = parameters_get(parameters, FENCE_TYPE);
 	int options = parameters_get(parameters, FENCE_OPTIONS);
 	bool is_automatic = parameters_get(parameters, FENCE_AUTOENABLE) > 0;
@@ -63,6 +105,8 @@ struct fence_rules fence_rules_of(const struct autopilot_parameters *parameters)
 		.height_m = (types & HEIGHT) != 0
 				    ? parameters->values[FENCE_ALT_MAX]
 				    : 0,
+		.is_above_sea = level == SEA,
+		.is_above_terrain = level == TERRAIN,
 		.switched_by = is_automatic ? FENCE_AUTOENABLE : FENCE_ENABLE,
 		.radius_by = FENCE_RADIUS,
 		.height_by = FENCE_ALT_MAX,
@@ -212,25 +256,29 @@ static bool keeps_to_list(const struct fence_list *list, bool is_union,
 
 /* ---- the whole fence ---- */
 
-static bool is_too_high(
-	const struct fence_rules *rules, const struct path_point *point)
+static bool is_too_high(const struct fence_rules *rules,
+	const struct path_point *point, double home_m)
 {
-	return rules->height_m > 0 && !point->is_above_terrain &&
-	       point->height_m >= rules->height_m;
+	if (point->is_above_terrain && !rules->is_above_terrain)
+		return false;
+	return rules->height_m > 0 &&
+	       point->height_m + (rules->is_above_sea ? home_m : 0) >=
+		       rules->height_m;
 }
 
 enum fence_breach fence_check(const struct fence_rules *rules,
-	const struct fence_list *list, struct position home,
+	const struct fence_list *list, const struct mission_start *start,
 	const struct path_stretch *stretch, double room_m)
 {
 	struct fence_corridor way = {
 		flat_map_at(stretch->to.place), .room_m = room_m};
+	struct position home = start->home;
 	double far_m = fmax(position_distance(home, stretch->from.place),
 		position_distance(home, stretch->to.place));
 
 	if (!stretch->is_fenced)
 		return BREACH_NONE;
-	if (is_too_high(rules, &stretch->to))
+	if (is_too_high(rules, &stretch->to, start->home_m))
 		return BREACH_HEIGHT;
 	if (rules->radius_m > 0 && position_is_valid(home) &&
 		far_m + room_m >= rules->radius_m)

@@ -47,6 +47,7 @@ static const struct parameter_row {
 	ROW(FENCE_TYPE, ARDUPILOT, 0),
 	ROW(FENCE_RADIUS, ARDUPILOT, 0),
 	ROW(FENCE_ALT_MAX, ARDUPILOT, 0),
+	ROW(FENCE_ALT_MAX_TP, ARDUPILOT, 0),
 	ROW(FENCE_OPTIONS, ARDUPILOT, 0),
 	ROW(OA_TYPE, ARDUCOPTER, 0),
 	ROW(RALLY_LIMIT_KM, ARDUPILOT, 0),
@@ -68,9 +69,9 @@ static const struct parameter_row {
 	ROW(COM_RCL_EXCEPT, PX4_COPTER, PX4_COPTER),
 	ROW(COM_DLL_EXCEPT, PX4_COPTER, 0),
 	ROW(NAV_DLL_ACT, PX4_COPTER, 0),
-	ROW(GF_ACTION, PX4_COPTER, 0),
-	ROW(GF_MAX_HOR_DIST, PX4_COPTER, 0),
-	ROW(GF_MAX_VER_DIST, PX4_COPTER, 0),
+	ROW(GF_ACTION, PX4, 0),
+	ROW(GF_MAX_HOR_DIST, PX4, 0),
+	ROW(GF_MAX_VER_DIST, PX4, 0),
 	ROW(WPNAV_SPEED, ARDUCOPTER, 0),
 	ROW(WP_SPD, ARDUCOPTER, 0),
 	ROW(AIRSPEED_CRUISE, ARDUPLANE, 0),
@@ -142,7 +143,9 @@ void parameters_request(struct autopilot_parameters *parameters,
 		if (!has_bit(parameters->fresh, i) &&
 			applies(parameters, i,
 				round < OPTIONAL_ROUNDS ||
-					has_bit(parameters->known, i)))
+					has_bit(parameters->known |
+							parameters->watched,
+						i)))
 			outbox_parameter(out, system, rows[i].name);
 	}
 }

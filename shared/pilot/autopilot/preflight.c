@@ -112,9 +112,9 @@ static const char leaves_fence[] = N_(
 static const char narrow_fence[] = N_(
 	"The circle of a hold could break the autopilot's fence, which would "
 	"end the mission. Widen the fence around the approach and the pad.");
-static const char unread_fence[] =
-	N_("The wallet could not read the fence's polygons and circles. Check "
-	   "yourself that the route and a hold fit into them.");
+static const char unread_fence[] = N_(
+	"The wallet could not read the fence's polygons and circles, so it "
+	"cannot check the route. Check the link, and use at most 256 points.");
 static const char long_approach[] =
 	N_("ArduPlane finishes its landing item in a failsafe, and cannot be "
 	   "held then. Put a waypoint 300 m before the pad, so that a hold "
@@ -197,6 +197,17 @@ static int bits(const struct preflight_turn *t, enum parameter which, int mask)
 	return value(t, which) < 0 ? -1 : value(t, which) & mask;
 }
 
+/* A check needs a parameter whose value is unknown. Wait for it at first, and
+ * then refuse the flight. */
+static void await_parameter(const struct preflight_turn *t,
+	enum finding_level level, enum parameter which)
+{
+	if (t->reports->link_s >= REQUIRED_S)
+		add_parameter(t, level, which, "check the link", no_answer);
+	else if (level == REFUSAL || t->may_hold)
+		t->status->is_checking = true;
+}
+
 /* ---- the aircraft ---- */
 
 static void check_answers(const struct preflight_turn *t)
@@ -226,10 +237,28 @@ static void check_answers(const struct preflight_turn *t)
 			no_level);
 }
 
+static void check_threshold(const struct preflight_turn *t)
+{
+	enum parameter unknown = PARAMETER_COUNT;
+
+	for (enum parameter i = BATT_LOW_VOLT; i <= BATT_CRT_MAH; i++) {
+		if (value(t, i) > 0)
+			return;
+		if (value(t, i) < 0 && unknown == PARAMETER_COUNT)
+			unknown = i;
+	}
+
+	if (unknown != PARAMETER_COUNT)
+		await_parameter(t, NO_HOLD, unknown);
+	else
+		add_parameter(t, NO_HOLD, BATT_LOW_VOLT,
+			"set it or BATT_LOW_MAH", no_threshold);
+	watch(t, BATT_LOW_MAH);
+}
+
 static void check_ardupilot(const struct preflight_turn *t)
 {
 	enum { NONE = 0, BRAKE_OR_LAND = 7 };
-	bool has_threshold = false;
 
 	if (value(t, MIS_RESTART) > 0)
 		add_parameter(t, NO_HOLD, MIS_RESTART, "set it to 0", restarts);
@@ -239,14 +268,7 @@ static void check_ardupilot(const struct preflight_turn *t)
 			add_parameter(
 				t, NO_HOLD, i, "choose RTL or Land", hovers);
 	}
-
-	for (enum parameter i = BATT_LOW_VOLT; i <= BATT_CRT_MAH; i++)
-		has_threshold |= value(t, i) != 0;
-	if (!has_threshold) {
-		add_parameter(t, NO_HOLD, BATT_LOW_VOLT,
-			"set it or BATT_LOW_MAH", no_threshold);
-		watch(t, BATT_LOW_MAH);
-	}
+	check_threshold(t);
 }
 
 static void check_arducopter(const struct preflight_turn *t)
@@ -455,9 +477,12 @@ static void check_leg(
 	const struct preflight_turn *t, const struct mission_leg *leg)
 {
 	const struct mission *mission = &t->download->mission;
-	bool has_rally = t->download->rally.count > 0;
+	bool has_rally = t->download->rally.count > 0 ||
+			 t->download->rally_reading == LIST_UNANSWERED;
 	bool is_return = mission->items[leg->landing_item].kind == ITEM_RETURN;
 
+	if (is_return && t->download->rally_reading == LIST_AWAITED)
+		t->status->is_checking = true;
 	if (is_return && t->status->habits.disarms_at_stops &&
 		leg > &t->status->mission.legs[next_leg(t->status)])
 		add_item(t, REFUSAL, leg->landing_item,
@@ -506,20 +531,42 @@ static void check_rally(const struct preflight_turn *t)
 
 /* ---- the fence ---- */
 
+static void check_fence_parameters(const struct preflight_turn *t)
+{
+	const struct autopilot_parameters *parameters = &t->reports->parameters;
+	enum parameter unknown = fence_unknown_parameter(parameters);
+
+	if (unknown != PARAMETER_COUNT &&
+		(t->reports->link_s < REQUIRED_S ||
+			fence_is_supported(parameters)))
+		await_parameter(t, REFUSAL, unknown);
+}
+
+static bool switches_fence_on(const struct mission *mission)
+{
+	for (size_t i = 0; i < mission_item_count(mission); i++) {
+		if (mission->items[i].kind == ITEM_FENCE &&
+			mission->items[i].value != 0)
+			return true;
+	}
+	return false;
+}
+
 static void check_fence_list(
 	const struct preflight_turn *t, const struct fence_rules *rules)
 {
 	const struct mission_download *download = t->download;
 
-	if (!rules->is_on || !rules->uses_list)
+	if (!rules->uses_list ||
+		(!rules->is_on && !switches_fence_on(&download->mission)))
 		return;
-	if (download->fence_reading == FENCE_AWAITED)
+	if (download->fence_reading == LIST_AWAITED)
 		t->status->is_checking = true;
-	else if (download->fence_reading == FENCE_UNANSWERED)
-		add(t, WARNING, "fence", "no answer, not checked",
+	else if (download->fence_reading == LIST_UNANSWERED)
+		add(t, REFUSAL, "fence", "no answer, check the link",
 			unread_fence);
 	else if (download->fence.count > FENCE_POINTS_MAX)
-		add(t, WARNING, "fence", "too many points, not checked",
+		add(t, REFUSAL, "fence", "too many points, use at most 256",
 			unread_fence);
 }
 
@@ -529,6 +576,8 @@ static void watch_fence(
 	watch(t, rules->switched_by);
 	watch(t, rules->radius_by);
 	watch(t, rules->height_by);
+	if (value(t, FENCE_ALT_MAX_TP) >= 0)
+		watch(t, FENCE_ALT_MAX_TP);
 }
 
 /* Return false if the path leaves the fence. */
@@ -539,8 +588,8 @@ static bool check_route(const struct preflight_turn *t,
 	char cure[REFUSAL_TEXT_SIZE / 2] = "leaves the fence, change the route";
 
 	while ((stretch = path_next(&path)) != NULL) {
-		enum fence_breach breach = fence_check(rules,
-			&t->download->fence, path.start.at.home, stretch, 0);
+		enum fence_breach breach = fence_check(
+			rules, &t->download->fence, &path.start.at, stretch, 0);
 
 		if (breach == BREACH_NONE || stretch->is_release)
 			continue;
@@ -596,7 +645,7 @@ static void check_room(const struct preflight_turn *t,
 		if (early_m > stretch->own.length_m || stretch->is_release)
 			continue;
 		struct path_stretch part = shorten(*stretch, early_m);
-		if (fence_check(rules, &t->download->fence, path.start.at.home,
+		if (fence_check(rules, &t->download->fence, &path.start.at,
 			    &part, room_m) == BREACH_NONE)
 			continue;
 
@@ -616,6 +665,7 @@ static void check_fence(const struct preflight_turn *t)
 	struct path_start start = path_start_of(t->status);
 	struct mission_path path;
 
+	check_fence_parameters(t);
 	if (!rules.uses_list && rules.radius_m <= 0 && rules.height_m <= 0)
 		return;
 	check_fence_list(t, &rules);

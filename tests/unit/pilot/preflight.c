@@ -154,6 +154,37 @@ TEST(an_item_rtl_is_refused_with_rally_points)
 	assert_refused("item 2");
 }
 
+TEST(an_item_rtl_is_refused_while_the_rally_points_are_unknown)
+{
+	park(ARDUCOPTER);
+	PLAN({NAV_RTL});
+	copter.rally_count = -1;
+	run(5);
+	assert_true(status->is_checking);
+	run(10);
+	assert_refused("item 2: replace RTL");
+	copter.rally_count = 0;
+	run(30);
+	assert_false(status->is_checking);
+	assert_accepted();
+}
+
+TEST(an_unknown_battery_threshold_is_no_threshold)
+{
+	park(ARDUCOPTER);
+	set_parameter("BATT_LOW_VOLT", 0);
+	set_parameter("BATT_LOW_MAH", -1);
+	set_parameter("BATT_CRT_VOLT", 0);
+	set_parameter("BATT_CRT_MAH", 0);
+	run(10);
+	assert_true(status->is_checking);
+	run(30);
+	assert_refused("BATT_LOW_MAH");
+	setting_of("BATT_LOW_MAH")->value = 500;
+	run(4);
+	assert_accepted();
+}
+
 TEST(a_battery_failsafe_needs_one_threshold)
 {
 	park(ARDUCOPTER);
@@ -461,7 +492,7 @@ TEST(a_long_fence_does_not_delay_the_reading_of_the_mission)
 	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
 	copter.fence_count = FENCE_POINTS_MAX;
 	await_lists();
-	assert_int_equal(tracker.download.fence_reading, FENCE_READ);
+	assert_int_equal(tracker.download.fence_reading, LIST_READ);
 
 	/* The mission is read in this time, and the fence is not. */
 	copter.fence[0] = (struct planned){FENCE_CIRCLE_OUT, 900, 30};
@@ -500,7 +531,85 @@ TEST(a_vtol_that_may_circle_already_needs_no_further_room)
 	assert_accepted();
 }
 
-TEST(a_fence_that_cannot_be_read_gets_a_warning)
+TEST(a_ceiling_above_the_sea_counts_the_height_of_home)
+{
+	park_in_fence(ARDUCOPTER, FENCE_HEIGHT);
+	set_parameter("FENCE_ALT_MAX", 110);
+	run(3);
+	copter.ground_m = 100;
+	run(3);
+	assert_accepted();
+	set_parameter("FENCE_ALT_MAX_TP", 0);
+	run(1);
+	assert_refused("item 1: leaves the fence, raise FENCE_ALT_MAX");
+	set_parameter("FENCE_ALT_MAX", 130);
+	run(1);
+	assert_accepted();
+}
+
+TEST(a_parameter_of_the_fence_is_awaited_and_then_refused)
+{
+	const struct parameter_case lost[] = {{"FENCE_ENABLE", 1, ARDUCOPTER},
+		{"FENCE_ACTION", 1, ARDUCOPTER}, {"FENCE_TYPE", 0, ARDUCOPTER},
+		{"FENCE_RADIUS", 0, ARDUCOPTER},
+		{"FENCE_ALT_MAX", 0, ARDUPLANE},
+		{"FENCE_AUTOENABLE", 0, ARDUPLANE},
+		{"GF_ACTION", 0, PX4_COPTER},
+		{"GF_MAX_HOR_DIST", 0, PX4_COPTER}};
+
+	for (size_t i = 0; i < 2 * sizeof(lost) / sizeof(*lost); i++) {
+		const struct parameter_case *one = &lost[i / 2];
+
+		park(one->airframe);
+		tracker.may_hold = i % 2 == 0;
+		set_parameter(one->name, -1);
+		run(10);
+		assert_true(status->is_checking);
+		run(30);
+		assert_refused(one->name);
+
+		setting_of(one->name)->value = one->value;
+		run(4);
+		assert_false(status->is_checking);
+		assert_accepted();
+	}
+}
+
+TEST(an_autopilot_without_a_fence_is_accepted_after_the_wait)
+{
+	park(ARDUCOPTER);
+	for (enum parameter i = FENCE_ACTION; i <= FENCE_OPTIONS; i++)
+		set_parameter(parameters_name(i), -1);
+	run(25);
+	assert_false(status->is_checking);
+	assert_accepted();
+}
+
+TEST(a_fence_that_the_mission_switches_on_must_be_read)
+{
+	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
+	set_parameter("FENCE_ENABLE", 0);
+	PLAN({DO_FENCE_ENABLE, 0, 1}, {NAV_LAND, 2000});
+	copter.fence_count = -1;
+	run(18);
+	assert_refused("fence: no answer");
+}
+
+TEST(a_changed_fence_must_be_read_again)
+{
+	park(PX4_COPTER);
+	set_parameter("GF_ACTION", 3);
+	run(3);
+	assert_accepted();
+	copter.fence_count = -1;
+	copter.fence_id = 7;
+	run(2);
+	assert_true(status->is_checking);
+	run(15);
+	assert_refused("fence: no answer");
+}
+
+TEST(a_fence_that_cannot_be_read_is_refused)
 {
 	park_in_fence(ARDUCOPTER, FENCE_SHAPES);
 	copter.fence_count = -1;
@@ -508,11 +617,13 @@ TEST(a_fence_that_cannot_be_read_gets_a_warning)
 	assert_true(status->is_checking);
 	run(10);
 	assert_false(status->is_checking);
-	assert_warned("fence: no answer");
+	assert_refused("fence: no answer");
 
 	copter.fence_count = FENCE_POINTS_MAX + 1;
 	await_lists();
-	assert_warned("fence: too many points");
+	assert_refused("fence: too many points");
+	copter.fence_count = 0;
+	await_lists();
 	assert_accepted();
 
 	park(ARDUCOPTER);

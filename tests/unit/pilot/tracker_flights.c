@@ -53,11 +53,15 @@ static void play(const struct mavlink_frame *frame, time_ms now)
 		keep(&recorded, frame, now);
 
 	tracker_read(&tracker, frame, now);
-	/* Not all recordings have this parameter. */
-	if (frame->message == MAVLINK_PARAM_VALUE)
+	/* Not all recordings have these parameters. */
+	if (frame->message == MAVLINK_PARAM_VALUE) {
 		parameters_read(&tracker.reports.parameters,
 			&(struct mavlink_param_value){
 				.param_id = "COM_FAIL_ACT_T"});
+		parameters_read(&tracker.reports.parameters,
+			&(struct mavlink_param_value){
+				10.5f, .param_id = "BATT_LOW_VOLT"});
+	}
 	tracker_step(&tracker, now);
 	for (size_t i = 0; i < tracker.out.frame_count; i++)
 		keep(&replayed, &tracker.out.frames[i], now);
