@@ -350,11 +350,27 @@ static void match_unknown(struct flight_matcher *self, size_t flight,
 		booked->take_off);
 }
 
+static bool is_cancelled(const struct half *take_off)
+{
+	return take_off->row->record.state == PERCH_CANCELLED &&
+	       take_off->pair->row->record.state == PERCH_CANCELLED;
+}
+
+/* A file that is imported again must not undo a cancellation. */
 static void match_lost(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
+	const struct plan_request *request = self->draft->request;
+
 	if (!was_dropped(self, flight, booked))
 		return;
+	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD &&
+		is_cancelled(booked->take_off)) {
+		set_match(self, flight, booked->take_off, PLAN_LEFT_OUT);
+		draft_note_wish(self->draft, PLAN_WARNING, NOTE_WAS_CANCELLED,
+			flight, NULL);
+		return;
+	}
 	set_match(self, flight, booked->take_off, PLAN_NEW);
 	draft_note_wish(
 		self->draft, PLAN_WARNING, NOTE_WAS_DROPPED, flight, NULL);

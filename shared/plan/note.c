@@ -58,6 +58,7 @@ static const char *const texts[] = {
 				 "missing. So its copy has no alternate."),
 	[NOTE_WAS_DROPPED] = N_("This flight was cancelled or has lost its "
 				"slot, so it counts as new."),
+	[NOTE_WAS_CANCELLED] = N_("Left out: this flight was cancelled."),
 	[NOTE_WAS_MOVED] = N_("Left out: this flight was booked, and changed "
 			      "since. {3} has {0}."),
 	[NOTE_DIFFERS] = N_("The booked flight differs: {3} has {0}."),

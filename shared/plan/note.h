@@ -47,6 +47,7 @@ struct plan_window {
 	X(NO_DETAILS, "no_details")                                            \
 	X(NO_ALTERNATE, "no_alternate")                                        \
 	X(WAS_DROPPED, "was_dropped")                                          \
+	X(WAS_CANCELLED, "was_cancelled")                                      \
 	X(WAS_MOVED, "was_moved")                                              \
 	X(DIFFERS, "differs")                                                  \
 	X(MAYBE_MOVED, "maybe_moved")                                          \

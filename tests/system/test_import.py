@@ -84,8 +84,12 @@ def test_a_day_is_booked_once_at_the_agreed_price(cluster):
     expect_stop(cluster, "JA2", "A 10:30-10:35")
 
     again = run(cluster, *day, *CAP)
-    assert rows(again, "existing") == [3, 4, 2] and rows(again, "imported") == [5]
+    assert rows(again, "existing") == [3, 4, 2] and "imported" not in again
     assert rows(again, "warning") == [5, 2] and "12:00" in again["warning"][1]["text"]
+    assert "--changed add" in again["warning"][0]["text"]
+    expect_stop(cluster, "JA2", "A 10:30-10:35")
+
+    assert rows(run(cluster, *day, *CAP, "--changed=add"), "imported") == [5]
 
 
 def test_a_corrected_row_needs_a_choice(cluster):

@@ -11,7 +11,7 @@ static const struct setting own[] = {
 		"for a row that differs from its booked flight: apply the "
 		"change, keep the flight, or add the row as a further flight "
 		"(default: keep, but another departure, port or aircraft is a "
-		"mistake)"},
+		"mistake); add also books a cancelled flight again"},
 	SETTINGS_STOPS,
 	{"max-price", "AMOUNT",
 		"pay at most this for all new flights together, like 5000JPY; "
@@ -180,7 +180,8 @@ const struct command command_import_schedule = {
 	       "Times are on each port's "
 	       "own clock. As with `pair`, an aircraft keeps its pad between "
 	       "two legs. If a row has a mistake, nothing is booked. A second "
-	       "run skips the flights that are booked, moved or flown, and "
+	       "run skips the flights that are booked, moved, cancelled or "
+	       "flown, and "
 	       "names the rows that have changed. "
 	       "run/docs/reference/files.md has the details.",
 	.words = "FILE",

@@ -36,6 +36,8 @@ static const char *advice_for(
 	if (note->kind == NOTE_DIFFERS && note->level != PLAN_OBSTACLE &&
 		self->request.changes != PLAN_APPLY)
 		return N_("--changed apply changes the booked flight.");
+	if (note->kind == NOTE_WAS_CANCELLED)
+		return N_("--changed add books it again.");
 	if (note->level != PLAN_OBSTACLE)
 		return NULL;
 

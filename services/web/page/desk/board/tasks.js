@@ -162,7 +162,7 @@ export function importTask(desk, file, ask) {
             ),
           ),
         ),
-      (changed > 0 || request.changes) &&
+      (changed > 0 || countOf(offer, "left_out") > 0 || request.changes) &&
         choiceShape(
           {
             apply: say("Apply the changes"),
