@@ -234,7 +234,7 @@ def mistakes(public, seed):
         (f"pad p/A {spot}\nport p pads=A at=1,-2", "5: the pad is 444"),
         (f"port p pads=A,B\npad p/A {spot}\npad p/B {spot}", "7: ports/p/pads/B: an earlier"),
         (f"port p pads=A,B\npad p/A {spot}\npad p/B {beside}", "7: this pad is less than 10 m"),
-        (f"port p pads=A\nport q pads=A\npad p/A {spot}\npad q/A {beside}", "8: this pad is less"),
+        (f"port p pads=A\nport q pads=A\npad p/A {spot}\npad q/A {beside}", "8: ports/q/pads/A: a"),
         ("port p pads=A driver=simm", "5: driver= has a wrong value"),
         ("operator o tier=8", "5: operators/o/tier: expected"),
         (f"observer a key={public}\nobserver b key=a.pub", "6: line 5 has the same key"),

@@ -87,10 +87,10 @@ static void drop_stop(struct record_pad *pad, size_t index)
 		pad->stops[i] = pad->stops[i + 1];
 }
 
-static void add_stop(struct record_pad *pad, struct record_stop stop)
+static void add_stop(
+	struct record_pad *pad, struct record_stop stop, bool is_restore)
 {
 	static const struct key shared;
-	bool is_restore = key_equal(&stop.key, &shared);
 	size_t others = 0;
 
 	for (size_t i = 0; i < pad->stops_count; i++)
@@ -131,7 +131,7 @@ static void stop_one(struct naive *naive, struct naive_entry *at)
 }
 
 static uint64_t stop_as(struct naive *naive, struct key key,
-	const struct naive_window *where, size_t reason_size)
+	const struct naive_window *where, size_t reason_size, bool is_restore)
 {
 	struct record_stop stop = {
 		.number = naive->numbers[where->port]++,
@@ -142,7 +142,8 @@ static uint64_t stop_as(struct naive *naive, struct key key,
 
 	for (size_t i = 0; i < NAIVE_PADS; i++) {
 		if (covers(naive, where, i))
-			add_stop(&naive->pads[where->port][i], stop);
+			add_stop(
+				&naive->pads[where->port][i], stop, is_restore);
 	}
 	for (size_t i = 0; i < naive->count; i++) {
 		struct naive_entry *at = &naive->list[i];
@@ -156,7 +157,7 @@ static uint64_t stop_as(struct naive *naive, struct key key,
 uint64_t naive_stop(struct naive *naive, const struct naive_context *context,
 	const struct naive_window *where, size_t reason_size)
 {
-	return stop_as(naive, context->tx->wallet, where, reason_size);
+	return stop_as(naive, context->tx->wallet, where, reason_size, false);
 }
 
 static enum refusal apply_report_restore(
@@ -189,7 +190,8 @@ static enum refusal apply_report_restore(
 	for (size_t i = genesis->port_count; i-- > 0;)
 		stop_as(naive, (struct key){},
 			&(struct naive_window){i, NAIVE_PADS},
-			sizeof("the ledger was restored; check the pad") - 1);
+			sizeof("the ledger was restored; check the pad") - 1,
+			true);
 	return REFUSAL_GRANTED;
 }
 
@@ -212,7 +214,7 @@ static enum refusal apply_stop_pad(
 
 	naive->verdict.number =
 		stop_as(naive, op.button ? (struct key){} : context->tx->wallet,
-			&where, op.reason.size);
+			&where, op.reason.size, false);
 	return REFUSAL_GRANTED;
 }
 

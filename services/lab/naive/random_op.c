@@ -515,6 +515,8 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		add_number(&s, "by_person", draw(&s, 2));
 		add_number(&s, "occupied", draw(&s, 2) * now);
 	}
+	if (kind == OP_STOP_PAD)
+		add_number(&s, "button", draw(&s, 4) == 0);
 	if (kind == OP_REPORT_DOUBT)
 		add_number(&s, "seen_empty", 0);
 	if (kind == OP_SET_PAD_POSITION)

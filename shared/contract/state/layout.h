@@ -31,30 +31,6 @@ enum {
 	EFFORT_MAX = 512, /* limit of expensive steps per block */
 };
 
-struct pad {
-	struct name name;
-	uint8_t group;
-	bool open;
-	bool blocked;        /* blocked after an incursion, until found empty */
-	uint8_t doubt_count; /* doubt.h */
-	uint32_t occupants; /* count of reservations with aircraft on the pad */
-	uint32_t incursions, reports;
-	struct pad_closure closures[CLOSURES_MAX]; /* by number, with gaps */
-	struct pad_lock lock;                      /* lock.h */
-	uint32_t last_lock, used_lock;
-	struct pad_position position;
-	struct pad_standing standing; /* standing.h */
-	time_ms seen_empty;           /* by a person; 0: never */
-	/* Before protocol version 3: the end of a take-off's clearance after
-	 * an abort, or after an emergency has moved its reservation; 0: none,
-	 * or the take-off was reported. */
-	time_ms departing_until;
-	time_ms unusable_until; /* the end of the last report or stop, or 0 */
-	uint8_t stop_count;
-	uint8_t unusable_size; /* 0: the report was withdrawn */
-	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
-};
-
 /* Pads that share one approach. Their live reservations are in order of start,
  * and no two start together. They do not overlap, so they are in order of end
  * as well, except for irregular ones (timetable.h). */

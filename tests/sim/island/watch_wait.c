@@ -171,8 +171,10 @@ static void note_used_pad(
 	/* Until it has read the staff's report, a port takes the start of an
 	 * aircraft that was carried away for one from its pad. */
 	if (below == NULL && aircraft->carried_from != NULL &&
-		spot_distance(craft_estimate(craft),
-			island_pad_spot(aircraft->carried_from)) < BESIDE_M &&
+		(craft->landed == TAKEOFF ||
+			spot_distance(craft_estimate(craft),
+				island_pad_spot(aircraft->carried_from)) <
+				BESIDE_M) &&
 		(aircraft->vacated_at == 0 ||
 			watch->used_pad == aircraft->carried_from ||
 			island->apron.now <

@@ -73,7 +73,8 @@ TEST(it_takes_a_pad_for_minutes)
 	/* The aircraft has not landed yet: it keeps a landing place. */
 	next_block(5 * HOUR);
 	assert_int_equal(record_at(id).flags,
-		RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
+		RECORD_AIRBORNE | from_version_3(RECORD_SEEN) |
+			from_version_4(RECORD_UNBOOKED));
 	if (!ledger_is_v2()) {
 		unlock(TOWER, "east", "c");
 		assert_int_equal(emergency(ALICE, id, NULL, NULL), 0);
@@ -125,8 +126,10 @@ TEST(after_a_clearance_to_take_off)
 		assert_int_equal(record_at(&flight.departure).end,
 			f->now + (i >= 2 ? 0 : MINUTE));
 		assert_int_equal(record_at(id).flags,
-			RECORD_AIRBORNE | from_version_3(RECORD_EMERGENCY |
-							 RECORD_INSISTS));
+			RECORD_AIRBORNE |
+				from_version_3(
+					RECORD_EMERGENCY | RECORD_INSISTS) |
+				from_version_4(RECORD_UNBOOKED));
 		assert_int_equal(record_at(id).end, f->now + EMERGENCY);
 		next_block(ledger_is_v2() ? HOUR : 10 * MINUTE);
 		land_in_emergency(TOWER, "east", "c", id);
@@ -220,7 +223,8 @@ TEST(the_port_ends_it)
 		assert_int_equal(clear(TOWER, &other, 2), 0);
 		next_block(HOUR / 2);
 		assert_int_equal(record_at(id).flags,
-			RECORD_AIRBORNE | from_version_3(RECORD_SEEN));
+			RECORD_AIRBORNE | from_version_3(RECORD_SEEN) |
+				from_version_4(RECORD_UNBOOKED));
 		assert_int_equal(go_around(ALICE, id, "west", "b", f->now,
 					 f->now + 9 * MINUTE),
 			0);

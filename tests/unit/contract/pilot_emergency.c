@@ -173,7 +173,9 @@ TEST(a_pilot_declares_after_a_wrong_end)
 	assert_int_equal(record_of(&id).end, f->now + 15 * MINUTE);
 
 	next_block(5 * HOUR);
-	assert_int_equal(record_of(&id).flags, RECORD_AIRBORNE | RECORD_SEEN);
+	assert_int_equal(
+		record_of(&id).flags, RECORD_AIRBORNE | RECORD_SEEN |
+					      from_version_4(RECORD_UNBOOKED));
 }
 
 TEST(a_second_end_changes_nothing)

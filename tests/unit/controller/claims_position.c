@@ -241,6 +241,18 @@ TEST(a_flight_elsewhere_under_the_same_id_frees_no_pad)
 	}
 }
 
+TEST(a_look_before_a_flight_elsewhere_counts_although_its_report_is_late)
+{
+	stand_on_a();
+	be(one, ON_GROUND, FAR);
+	time_ms looked_at = fleet.now;
+
+	jump(one, IN_AIR, FAR);
+	assert_pads(unidentified, "empty");
+	fleet_vacated(&fleet, A, looked_at);
+	assert_pads("empty", "empty");
+}
+
 TEST(a_low_hover_blocks_the_pad_without_any_history)
 {
 	start(APART);

@@ -73,7 +73,8 @@ static void run(time_ms span)
 		lookout_poll(&lookout);
 		fleet_pad_state(&lookout.fleet, PAD_A, &fixture.pads[PAD_A]);
 		/* No ledger here would answer a `placed` or a doubt. */
-		fixture.pads[PAD_A].needs_telemetry = false;
+		fixture.pads[PAD_A].needs_telemetry &=
+			fixture.pads[PAD_A].by_air;
 		fixture.pads[PAD_A].doubt[0] = '\0';
 
 		send_sync();

@@ -561,6 +561,7 @@ TEST(the_broker_drops_the_claims)
 
 TEST(a_docks_default_clearance_covers_its_take_off)
 {
+	begin(false);
 	for (int is_dock = 0; is_dock <= 1; is_dock++) {
 		struct setting settings[] = {
 			{.name = "dialect",

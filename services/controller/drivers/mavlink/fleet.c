@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "fleet_common.h"
+#include "fleet_doubt.h"
 
 /* Return the end of its take-off's clearance, or 0. After a restart, the
  * timetable can be older than the order. */
@@ -172,8 +173,16 @@ static void in_air(
 	int cleared = cleared_to_land(fleet, vehicle);
 	unsigned doubted = pads_not_left(fleet, vehicle);
 
-	for (unsigned set = doubted; set != 0; set &= set - 1)
-		fleet->pads[__builtin_ctz(set)].doubted_at = fleet->now;
+	/* A look since the aircraft last showed itself there covers that, even
+	 * if its report is still on its way. */
+	for (unsigned set = doubted; set != 0; set &= set - 1) {
+		int pad = __builtin_ctz(set);
+		time_ms at = has(vehicle->stood, pad) ? vehicle->shown_at[pad]
+						      : fleet->now;
+
+		if (fleet->pads[pad].doubted_at < at)
+			fleet->pads[pad].doubted_at = at;
+	}
 	vehicle->stood &= ~doubted;
 	vehicle->nearby &= ~doubted;
 	vehicle->sighted = 0;

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "fleet_common.h"
+#include "fleet_doubt.h"
 
 void doubt_plan(struct vehicle *vehicle, unsigned pads, time_ms at)
 {

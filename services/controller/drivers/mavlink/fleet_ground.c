@@ -3,6 +3,7 @@
  * fleet.h.
  */
 #include "fleet_common.h"
+#include "fleet_doubt.h"
 
 /* Return the pads on which other aircraft stand and ask to take off. */
 static unsigned pads_of_others(

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "fleet_common.h"
+#include "fleet_doubt.h"
 
 static bool has_marks(const struct vehicle *vehicle)
 {

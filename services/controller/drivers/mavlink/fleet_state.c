@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "fleet_common.h"
+#include "fleet_doubt.h"
 
 #include "po/po.h"
 

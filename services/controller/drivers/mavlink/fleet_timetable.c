@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "fleet_common.h"
+#include "fleet_doubt.h"
 
 enum { SOON_MS = 3 * 3600000 }; /* longer than a flight to this port */
 
