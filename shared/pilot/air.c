@@ -285,6 +285,13 @@ static void change_landing(struct pilot *pilot, struct landing_needs needs)
 		drop_second_landing(pilot);
 		return;
 	}
+
+	/* In an emergency, the price that was refused is signed at once. */
+	if (pilot->flight.awaits_desk &&
+		goal_is_emergency(&pilot->flight.goal, pilot->now)) {
+		pilot->flight.awaits_desk = false;
+		pilot->flight.change_at = 0;
+	}
 	if (!pilot_may_change(pilot))
 		return;
 	if (needs.booking) {

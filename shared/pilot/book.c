@@ -76,8 +76,9 @@ static void give_up(struct pilot *pilot, const struct pilot_answer *answer)
 {
 	pilot->flight.has_tried_left_over = false;
 	pilot->is_price_refused = answer->is_price_refused;
-	pilot->flight.awaits_desk =
-		answer->is_price_refused && pilot->flight.was_in_air;
+	pilot->flight.awaits_desk = answer->is_price_refused &&
+				    pilot->flight.was_in_air &&
+				    !pilot->change.must_land;
 	pilot->flight.change_at = pilot->now + PILOT_REFUSED_MS;
 	pilot_status(pilot, "not_reserved", N_("NOT cleared: not booked, %s"),
 		answer->reason != NULL ? answer->reason : "timeout");
@@ -122,7 +123,8 @@ static bool adapt(struct pilot *pilot, const struct perch_tx_status *status)
 	struct pilot_change *change = &pilot->change;
 	size_t op = find_refused(status);
 
-	if (op == status->op_count || op >= pilot->change_tx.op_count)
+	if (op == status->op_count || op >= pilot->change_tx.op_count ||
+		op < change->cancel_count)
 		return false;
 
 	const struct pilot_window *wanted = &change->windows[op];
@@ -168,6 +170,9 @@ static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
 			     pilot->pending_until != 0;
 
 	pilot_note_block(pilot, answer);
+	if (pilot->change.cancel_count > 0)
+		pilot_note_cancels(pilot, answer, pilot->change.cancel_count);
+
 	if (answer->outcome == PILOT_GRANTED) {
 		pilot->is_price_refused = false;
 		expect_flights(pilot, answer->status);
@@ -194,6 +199,11 @@ static void try_booking(struct pilot *pilot)
 {
 	struct pilot_change *change = &pilot->change;
 	struct perch_tx *tx = pilot_empty(&pilot->change_tx);
+
+	if (change->needed_until != 0)
+		pilot_write_cancels(pilot, 0, change->needed_until);
+	change->cancel_count = tx->op_count;
+
 	enum perch_err err = write_stay(pilot, tx);
 	struct pilot_booking booking = {
 		/* An aircraft must land, whatever its mission has cost. */
@@ -201,6 +211,7 @@ static void try_booking(struct pilot *pilot)
 		.is_retry = change->tries > 0,
 		.is_unattended = pilot->aircraft.is_armed,
 		.is_in_air = pilot->flight.was_in_air,
+		.must_land = change->must_land,
 	};
 
 	change->windows[0].site = NULL;
@@ -282,9 +293,9 @@ void pilot_book_landing(struct pilot *pilot)
 			.flight_ms = goal->remaining_ms}}};
 
 	route_schedule(&route, 0, depart, pilot->settings.window_ms);
-	if (!pilot_end_left_over(pilot) &&
-		pilot_give_back(pilot, 0,
-			route.hops[0].end[LEG_LANDING] +
-				goal->site->buffers_ms))
+	pilot->change.needed_until =
+		route.hops[0].end[LEG_LANDING] + goal->site->buffers_ms;
+	pilot->change.must_land = goal_is_emergency(goal, pilot->now);
+	if (!pilot_end_left_over(pilot))
 		book(pilot, &route, 0, depart);
 }

@@ -184,7 +184,8 @@ void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until)
 	}
 }
 
-static void on_cancels(struct pilot *pilot, const struct pilot_answer *answer)
+void pilot_note_cancels(
+	struct pilot *pilot, const struct pilot_answer *answer, size_t count)
 {
 	pilot->flight.has_given_back |= answer->outcome != PILOT_REFUSED;
 	pilot->flight.has_dropped_later |=
@@ -193,7 +194,12 @@ static void on_cancels(struct pilot *pilot, const struct pilot_answer *answer)
 		return;
 	pilot->flight.change_at = 0;
 	pilot_report(pilot, "given_back", N_("unused flights given back: %zu"),
-		pilot->change_tx.op_count);
+		count);
+}
+
+static void on_cancels(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot_note_cancels(pilot, answer, pilot->change_tx.op_count);
 }
 
 static bool send_cancels(struct pilot *pilot, pilot_handler *on_end)

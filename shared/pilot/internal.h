@@ -184,6 +184,9 @@ void pilot_write_cancels(
 /* Add the same for flights that do not fit the mission, as after an unseen
  * stop. */
 void pilot_add_other_cancels(struct pilot *pilot, time_ms needed_until);
+/* Record the result of a transaction that cancels `count` flights. */
+void pilot_note_cancels(
+	struct pilot *pilot, const struct pilot_answer *answer, size_t count);
 /* Return true if none of these flights is left. Otherwise cancel them. */
 bool pilot_give_back(struct pilot *pilot, size_t first, time_ms needed_until);
 /* The same for all own flights that are no longer needed. */
@@ -194,7 +197,8 @@ bool pilot_end_left_over(struct pilot *pilot);
 
 /* Book the hops after the last of `booked`. */
 void pilot_book_rest(struct pilot *pilot);
-/* Book a landing for an aircraft in the air that has none. */
+/* Book a landing at the goal of an aircraft in the air. The same transaction
+ * cancels the flights that it replaces, so a refusal leaves them booked. */
 void pilot_book_landing(struct pilot *pilot);
 
 /* ---- find.c ---- */

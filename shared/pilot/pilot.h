@@ -137,6 +137,7 @@ struct pilot_booking {
 	bool is_retry;      /* prices of the last try were agreed already */
 	bool is_unattended; /* nobody can be asked about a price */
 	bool is_in_air;
+	bool must_land; /* an emergency: no price limit applies */
 	/* What the operator has signed for the landing that this replaces. */
 	struct pilot_signed {
 		uint64_t price, hourly;

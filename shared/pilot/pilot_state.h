@@ -82,6 +82,12 @@ struct pilot_change {
 	size_t first;
 	time_ms depart, latest;
 
+	/* Only for a landing that is booked in the air. The transaction begins
+	 * with the cancellations of pilot_write_cancels. */
+	time_ms needed_until;
+	size_t cancel_count;
+	bool must_land;
+
 	struct pilot_window {
 		const struct site *site; /* NULL: the stay */
 		time_ms start;

@@ -134,6 +134,15 @@ static void raise_to_signed(
 	memcpy(quotes->currency, replaced->currency, sizeof(quotes->currency));
 }
 
+/* The ledger grants no emergency to an aircraft from a field that has not
+ * requested its landing. So that aircraft pays the port's price. */
+static void lift_limits(struct quotes *quotes)
+{
+	quotes->has_max_price = quotes->has_max_hourly = true;
+	quotes->max_price = quotes->max_hourly = PERCH_PRICE_ANY;
+	memcpy(quotes->currency, PLAN_ANY_CURRENCY, sizeof(PLAN_ANY_CURRENCY));
+}
+
 static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 {
 	struct quotes *quotes = &fly->quotes;
@@ -144,7 +153,10 @@ static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 	else if (booking->is_unattended && quotes_would_ask(fly->wallet))
 		*quotes = fly->limits;
 
-	raise_to_signed(quotes, &booking->replaced);
+	if (booking->must_land)
+		lift_limits(quotes);
+	else
+		raise_to_signed(quotes, &booking->replaced);
 	quotes->is_in_air = booking->is_in_air;
 	quotes->may_wait = on_question;
 	quotes->will_send = on_send;

@@ -246,12 +246,12 @@ TEST(without_a_limit_an_aircraft_from_a_field_waits_for_the_desk)
 }
 
 /* Let an aircraft from a field lose the landing that the desk has signed. */
-static void lose_signed_landing(const char *new_price)
+static void lose_signed_landing(const char *options, const char *new_price)
 {
 	port_charges("kansai", "500 + 10 * length", 0);
 	desk_books(FIELD, 0, KANSAI_A, MINUTE, 2 * MINUTE);
 	prepare_mission(FIELD, KANSAI_A);
-	start_wallet("");
+	start_wallet(options);
 	reads("landing slot kansai/A");
 	launch();
 	reads("will ask to land");
@@ -262,16 +262,65 @@ static void lose_signed_landing(const char *new_price)
 
 TEST(without_a_limit_a_lost_landing_is_booked_at_its_signed_price)
 {
-	lose_signed_landing("500 + 10 * length");
+	lose_signed_landing("", "500 + 10 * length");
 	lands(KANSAI_A);
 	expect_states("cancelled occupied");
 }
 
 TEST(without_a_limit_a_lost_landing_is_not_booked_at_a_higher_price)
 {
-	lose_signed_landing("600 + 10 * length");
+	lose_signed_landing("", "600 + 10 * length");
 	reads("not booked, price");
 	expect_states("cancelled");
+}
+
+/* Let an aircraft from a field turn from its free pad to an expensive one. */
+static void turn_to_expensive_pad(const char *options)
+{
+	port_charges("haneda", "500000", 0);
+	prepare_mission(FIELD, KANSAI_A);
+	start_wallet(options);
+	reads("landing slot kansai/A");
+	launch();
+	reads("will ask to land");
+
+	upload(HANEDA_A);
+	craft_set_item(&craft, 2);
+	reads("not booked, price");
+}
+
+TEST(an_aircraft_keeps_its_landing_while_the_price_of_another_is_refused)
+{
+	turn_to_expensive_pad("");
+	run_for(30 * SECOND);
+	expect_states("confirmed");
+
+	upload(KANSAI_A);
+	craft_set_item(&craft, 2);
+	reads("CLEARED to land kansai/A");
+	craft_set_mode(&craft, CRAFT_AUTO);
+	reads("landed on kansai/A");
+	expect_states("occupied");
+	expect_bill(0, 0);
+}
+
+TEST(the_desks_landing_replaces_the_one_that_an_aircraft_has_kept)
+{
+	turn_to_expensive_pad("");
+	GRANTED(cancel(ALICE, booking(0)));
+	desk_books(FIELD, 0, HANEDA_A, 10 * SECOND, 10 * MINUTE);
+	lands(HANEDA_A);
+	ends("arrived");
+	expect_states("cancelled occupied");
+}
+
+TEST(an_aircraft_from_a_field_that_must_land_signs_the_ports_price)
+{
+	turn_to_expensive_pad("--max-price=100");
+	craft.is_failsafe = true;
+	lands(HANEDA_A);
+	expect_states("cancelled occupied");
+	expect_bill(1, 500000);
 }
 
 TEST(a_landing_without_a_booking_leaves_the_desks_later_flight_alone)
