@@ -121,16 +121,25 @@ void fly_reset_limits(struct fly *fly)
 static void raise_to_signed(
 	struct quotes *quotes, const struct pilot_signed *replaced)
 {
+	bool applies = plan_limit_applies(quotes->currency, replaced->currency);
+	bool covers_price =
+		applies && replaced->price + quotes->spent < quotes->max_price;
+	/* Without --max-hourly, the hourly limit is at least --max-price. */
+	uint64_t hourly = !applies                 ? 0
+			  : quotes->has_max_hourly ? quotes->max_hourly
+						   : quotes->max_price;
+
 	if (replaced->price + replaced->hourly == 0 ||
-		replaced->price + quotes->spent < quotes->max_price)
+		(covers_price && hourly >= replaced->hourly))
 		return;
 
-	if (!quotes->has_max_hourly || quotes->max_hourly < replaced->hourly ||
-		!plan_limit_applies(quotes->currency, replaced->currency))
-		quotes->max_hourly = replaced->hourly;
 	quotes->has_max_price = quotes->has_max_hourly = true;
-	quotes->max_price = replaced->price;
-	quotes->spent = 0;
+	quotes->max_hourly =
+		hourly > replaced->hourly ? hourly : replaced->hourly;
+	if (!covers_price) {
+		quotes->max_price = replaced->price;
+		quotes->spent = 0;
+	}
 	memcpy(quotes->currency, replaced->currency, sizeof(quotes->currency));
 }
 
@@ -143,24 +152,60 @@ static void lift_limits(struct quotes *quotes)
 	memcpy(quotes->currency, PLAN_ANY_CURRENCY, sizeof(PLAN_ANY_CURRENCY));
 }
 
+/* Return the user's own limits for a booking. */
+static struct quotes read_quotes(
+	struct fly *fly, const struct pilot_booking *booking)
+{
+	struct quotes quotes = quotes_read(fly->wallet);
+
+	if (quotes.has_max_price)
+		quotes.spent = booking->spent;
+	else if (booking->is_unattended && quotes_would_ask(fly->wallet))
+		quotes = fly->limits;
+
+	quotes.is_in_air = booking->is_in_air;
+	quotes.may_wait = on_question;
+	quotes.will_send = on_send;
+	quotes.context = fly;
+	return quotes;
+}
+
 static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 {
-	struct quotes *quotes = &fly->quotes;
-
-	*quotes = quotes_read(fly->wallet);
-	if (quotes->has_max_price)
-		quotes->spent = booking->spent;
-	else if (booking->is_unattended && quotes_would_ask(fly->wallet))
-		*quotes = fly->limits;
-
+	fly->quotes = read_quotes(fly, booking);
 	if (booking->must_land)
-		lift_limits(quotes);
+		lift_limits(&fly->quotes);
 	else
-		raise_to_signed(quotes, &booking->replaced);
-	quotes->is_in_air = booking->is_in_air;
-	quotes->may_wait = on_question;
-	quotes->will_send = on_send;
-	quotes->context = fly;
+		raise_to_signed(&fly->quotes, &booking->replaced);
+}
+
+/* The signed terms can forbid a quote that the user's own limits allow, for
+ * example in another currency. Then prepare the transaction for another try
+ * with those limits, and return true. */
+static bool use_own_limits(
+	struct fly *fly, struct fly_call *call, const struct result *result)
+{
+	static const struct perch_outcome free_only = {.has_quote = true};
+	const struct pilot_booking *booking = &call->action.booking;
+	size_t last = call->tx->op_count - 1;
+
+	if (!fly->quotes.was_refused || booking->must_land ||
+		booking->replaced.price + booking->replaced.hourly == 0 ||
+		result->tx_status == NULL ||
+		last >= result->tx_status->op_count)
+		return false;
+
+	const struct perch_outcome *quote = &result->tx_status->ops[last];
+	struct quotes own = read_quotes(fly, booking);
+	uint64_t sum = own.spent + quote->price + quote->forfeit;
+
+	/* perch_tx_agree gives the transaction a new id. */
+	if (!quote->has_quote || !own.has_max_price ||
+		quotes_check_terms(fly->wallet, &own, quote, sum) != NULL ||
+		perch_tx_agree(call->tx, last, &free_only) != PERCH_OK)
+		return false;
+	fly->quotes = own;
+	return true;
 }
 
 /* Without --max-price, the agreed prices in the first currency become the
@@ -202,6 +247,9 @@ struct result fly_book(struct fly *fly, struct fly_call *call)
 	if (!booking->is_retry)
 		begin_quotes(fly, booking);
 	if (booking->is_in_air || can_record(fly))
+		result = quotes_send(
+			fly->wallet, &fly->quotes, call->tx, &request);
+	if (use_own_limits(fly, call, &result))
 		result = quotes_send(
 			fly->wallet, &fly->quotes, call->tx, &request);
 

@@ -812,6 +812,26 @@ TEST(a_limit_without_a_currency_signs_no_dollars)
 	reads("landing slot kansai/A");
 }
 
+TEST(a_limit_in_another_currency_does_not_forbid_the_signed_price)
+{
+	lose_signed_landing("--max-price=9000USD", "500 + 10 * length");
+	lands(KANSAI_A);
+}
+
+TEST(a_low_hourly_limit_does_not_forbid_the_signed_rate)
+{
+	lose_signed_landing(
+		"--max-price=9000 --max-hourly=1", "500 + 10 * length");
+	lands(KANSAI_A);
+}
+
+TEST(a_signed_price_in_another_currency_does_not_replace_the_limit)
+{
+	lose_signed_landing("--max-price=9000USD", "500 + 10 * length");
+	kansai_charges_in_dollars("50");
+	lands(KANSAI_A);
+}
+
 TEST(a_price_that_the_crew_has_accepted_is_no_limit_in_another_currency)
 {
 	port_charges("kansai", "500", 0);
