@@ -103,7 +103,13 @@ bool pilot_begin_page(struct pilot *pilot, struct history_cursor *cursor,
 		read_anew(pilot, restored_at);
 		return false;
 	}
+
+	/* Discard a future time that no page lists any more, because it would
+	 * hide a real restore. After `set_time`, every page lists such a time.
+	 */
 	pilot->read_since = earlier_of(pilot->read_since, as_of->time);
+	if (pilot->read_since < restored_at)
+		pilot->read_since = restored_at;
 	return true;
 }
 

@@ -346,6 +346,19 @@ TEST(a_faked_restore_hides_no_real_one)
 	get_clearance();
 }
 
+/* After `set_time`, every page lists a restore that is in the future. */
+TEST(a_restore_that_is_later_than_the_ledgers_time_is_read_once)
+{
+	back_up_in_air();
+	ledger.restored_at = began + now + HOUR;
+	run_for(5 * SECOND);
+	host.is_busy = true;
+	ledger.time = began + now;
+	run_for(20 * SECOND);
+	assert_int_equal(times_shown("restored"), 1);
+	get_clearance();
+}
+
 TEST(a_restore_before_the_pilots_start_is_not_reported)
 {
 	ledger.restored_at = began - HOUR;
