@@ -233,6 +233,12 @@ static void find_overstay(
 	stay->overstay_reports += r->state != PERCH_OCCUPIED;
 }
 
+static bool is_other_aircraft(
+	const char *name, const struct perch_recalled *bill)
+{
+	return name[0] != '\0' && strcmp(name, bill->aircraft) != 0;
+}
+
 /* Report that the object of a recalled landing is still on the pad. The report
  * names no aircraft, because the object may be a passer-by, and a name would
  * put the aircraft's landing in dispute. */
@@ -247,8 +253,9 @@ static void find_recalled(
 		bill->hourly == 0 || p->state.is_home || p->has_order ||
 		core_occupant(core, pad) != NULL || !core_is_synced(core))
 		return;
-	if (p->state.aircraft[0] != '\0' &&
-		strcmp(p->state.aircraft, bill->aircraft) != 0)
+	/* The ledger bills nothing if another aircraft stands on the pad. */
+	if (is_other_aircraft(p->state.aircraft, bill) ||
+		is_other_aircraft(seen->aircraft, bill))
 		return;
 	if (p->state.measured < bill->until + CORE_OVERSTAY_MS ||
 		llabs(p->state.measured - p->recalled_at) < CORE_OVERSTAY_MS)

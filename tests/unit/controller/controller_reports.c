@@ -292,6 +292,21 @@ TEST(a_recalled_landing_is_reported_only_if_it_can_be_billed)
 	}
 }
 
+TEST(a_recalled_landing_is_not_reported_for_the_staffs_other_aircraft)
+{
+	for (int is_other = 0; is_other < 2; is_other++) {
+		struct perch_standing *seen = fixture.port.pads[PAD_A].standing;
+
+		begin_recalled();
+		seen->by_person = true;
+		strcpy(seen->aircraft, is_other ? "JA02" : "JA01");
+		send_pads();
+		send_ledger();
+		assert_int_equal(
+			has_action(ACTION_SUBMIT, CORE_TX_STAYED), !is_other);
+	}
+}
+
 /* The ledger bills no gap of more than a minute between two reports. */
 TEST(a_recalled_landing_is_reported_every_30_seconds_without_a_name)
 {
