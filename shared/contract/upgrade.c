@@ -135,11 +135,10 @@ static bool find_close_pads(
 	return false;
 }
 
-bool upgrade_find_close_pads(
+static bool find_any_close_pads(
 	const struct state *state, struct upgrade_pads *out)
 {
-	if (state->protocol.version >= PADS_APART_SINCE ||
-		state_protocol_at(state, state->height) < PADS_APART_SINCE)
+	if (state->protocol.version >= PADS_APART_SINCE)
 		return false;
 
 	for (uint32_t i = 0; i < state->port_count; i++) {
@@ -156,4 +155,18 @@ bool upgrade_find_close_pads(
 		}
 	}
 	return false;
+}
+
+bool upgrade_find_close_pads(
+	const struct state *state, struct upgrade_pads *out)
+{
+	return state_protocol_at(state, state->height) >= PADS_APART_SINCE &&
+	       find_any_close_pads(state, out);
+}
+
+bool upgrade_has_close_pads(const struct state *state)
+{
+	struct upgrade_pads pads;
+
+	return find_any_close_pads(state, &pads);
 }

@@ -28,6 +28,8 @@ struct upgrade_pads {
  * height, it waits for none. This can visit every pair of ports. */
 bool upgrade_find_close_pads(
 	const struct state *state, struct upgrade_pads *out);
+/* True if version 4 would have to wait for two such pads, planned or not. */
+bool upgrade_has_close_pads(const struct state *state);
 /* Write up to `max` flights that the planned version waits for, in no order,
  * and return their count. Before the planned height, it waits for none. This
  * can visit every reservation. */

@@ -216,6 +216,24 @@ def test_the_wallet_on_an_older_network():
         assert left["pads"] == ["A"], left
 
 
+def test_close_pads_refuse_version_4():
+    """Version 4 would never begin, so the wallet does not plan it."""
+    os.environ["PERCH_BIN"] = str(BIN)
+    with Cluster(nodes=1, protocol=3) as cluster:
+        node = cluster.json["nodes"][0]["name"]
+        place = partial(cluster.wallet, "authority", "set-pad --pad A --elevation 5 --port")
+        for port in ("kansai", "naha"):
+            cluster.wallet("authority", "set-port --at 35.5,139.7 --name", port)
+            place(port, "--at", "35.50001,139.70001")
+        until(lambda: "protocol_close_pads" in numbers(cluster, node), 10, "the node sees them")
+        refusal = cluster.wallet("authority", "upgrade --protocol-version 4", code=1)
+        assert refusal["code"] == "not_ready" and "10 m apart" in refusal["text"], refusal
+
+        place("naha", "--at", "35.50021,139.70001")
+        until(lambda: "protocol_close_pads" not in numbers(cluster, node), 10, "they are apart")
+        cluster.wallet("authority", "upgrade --protocol-version 4")
+
+
 def test_plans_an_engine():
     """The authority plans another engine, and each node reports by itself which
     ones it can run."""

@@ -312,6 +312,7 @@ void io_protocol_work(struct io *io, time_ms now)
 	warn_of_waiting(io, now);
 	io->reports.has_flights =
 		upgrade_would_wait(io_ledger(io), clock_wall());
+	io->reports.has_close_pads = upgrade_has_close_pads(io_ledger(io));
 	if (now >= io->reports.announce_at && must_announce(io) &&
 		io_is_member(io) && !io->recovers)
 		announce(io, now);

@@ -27,6 +27,7 @@ struct reports {
 	time_ms protocol_warn_at; /* next warning about an upgrade */
 	time_ms flights_warn_at;  /* next list of flights that it waits for */
 	bool has_flights;         /* an upgrade would have to wait now */
+	bool has_close_pads;      /* version 4 would have to wait for pads */
 	uint64_t restored_next;   /* first block after the last restore, or 0 */
 	uint64_t restored_time;   /* time of the block before it, or 0 */
 	time_ms restore_at;       /* earliest next report of a restore */

@@ -310,6 +310,8 @@ static void put_protocol(struct node_chain *chain, struct chain_status *status)
 	put_number(status, "protocol_next", protocol.next);
 	put_number(status, "protocol_from", protocol.height);
 	put_number(status, "protocol_flights", chain->io->reports.has_flights);
+	put_number(status, "protocol_close_pads",
+		chain->io->reports.has_close_pads);
 }
 
 /* Add the engine of the next block to the status, the planned one, and those

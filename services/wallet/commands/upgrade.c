@@ -175,25 +175,40 @@ static int check_evaluators(struct wallet *wallet, uint64_t version)
 	return wallet_print_error(wallet, EXIT_REFUSED, "not_ready", reason);
 }
 
-/* The ledger begins a version only when no aircraft may be in the air, so a
- * plan could wait unnoticed. Return 0, or the exit code. */
-static int check_flights(struct wallet *wallet)
+/* True if a node has this number in its status. */
+static bool is_reported(struct wallet *wallet, const char *name)
 {
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
 		const struct perch_chain_status *chain =
 			lookup_status(wallet, i);
 
-		if (chain != NULL &&
-			perch_status_number(chain, "protocol_flights") != 0)
-			return wallet_print_error(wallet, EXIT_REFUSED,
-				"not_ready",
-				wallet_localize(wallet,
-					"an aircraft may be in the air, so the "
-					"new version cannot begin. Give "
-					"--force to plan the version anyway; "
-					"each node then logs the flights that "
-					"it waits for"));
+		if (chain != NULL && perch_status_number(chain, name) != 0)
+			return true;
 	}
+	return false;
+}
+
+/* The ledger begins a version only when no aircraft may be in the air, and
+ * version 4 only when the pads of different ports are apart. So a plan could
+ * wait unnoticed. Return 0, or the exit code. */
+static int check_delays(struct wallet *wallet, uint64_t version)
+{
+	if (version >= 4 && is_reported(wallet, "protocol_close_pads"))
+		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
+			wallet_localize(wallet,
+				"two pads of different ports are less than "
+				"10 m apart, so the new version cannot begin. "
+				"Move one with set-pad, or give --force to "
+				"plan the version anyway; each node then logs "
+				"the two pads"));
+	if (is_reported(wallet, "protocol_flights"))
+		return wallet_print_error(wallet, EXIT_REFUSED, "not_ready",
+			wallet_localize(wallet,
+				"an aircraft may be in the air, so the "
+				"new version cannot begin. Give "
+				"--force to plan the version anyway; "
+				"each node then logs the flights that "
+				"it waits for"));
 	return wallet_check_signal(wallet);
 }
 
@@ -213,7 +228,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		code = check_evaluators(wallet, version);
 	if (code == EXIT_GRANTED && version >= 3 &&
 		!options_flag(&wallet->options, "force"))
-		code = check_flights(wallet);
+		code = check_delays(wallet, version);
 	if (version == 0)
 		wallet->granted =
 			wallet_localize(wallet, "the upgrade is cancelled");

@@ -201,7 +201,9 @@ TEST(version_4_waits_until_the_pads_of_two_ports_are_apart)
 	GRANT(put_pad(TOWER, "east", "a", 0));
 	GRANT(put_pad(TOWER, "east", "b", -2));
 	GRANT(put_port(AUTHORITY, "west", 200));
+	assert_false(upgrade_has_close_pads(f->memory.state));
 	GRANT(put_pad(AUTHORITY, "west", "b", 9.8));
+	assert_true(upgrade_has_close_pads(f->memory.state));
 	assert_false(upgrade_find_close_pads(f->memory.state, &close));
 
 	for (int i = 0; i < NODES; i++)
