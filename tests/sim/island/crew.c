@@ -93,6 +93,7 @@ static void upload(struct island *island, struct island_aircraft *aircraft)
 		pad ? pad->port->name : "a",
 		pad ? apron_pad_name(pad) : "field",
 		has_stop ? " and back" : "");
+	aircraft->crew.uploaded_at = apron->now;
 
 	if (has_stop) {
 		count = write_leg(island, items, from, to, false);

@@ -75,7 +75,7 @@ struct island_crew {
 	struct apron_pad *named_pad; /* by the text "fly to" */
 	time_ms gives_back_at; /* the return to the mission, cleared or not */
 	time_ms switched_at;   /* the last choice of a mode */
-	time_ms uploaded_at;   /* the last upload in the air */
+	time_ms uploaded_at;   /* the last upload of a mission */
 	bool is_distracted;    /* misses "take over" in this flight */
 	time_ms wished_at; /* the last time with a sign that it wants to fly */
 	bool has_wish;
@@ -171,7 +171,7 @@ struct island_aircraft {
 	/* The same for an aircraft that stands near this pad, and on none. */
 	time_ms near_until[ISLAND_PADS];
 	/* The same for a pad on which it may have been while the port received
-	 * nothing from it. Its reports from the air end that, too. */
+	 * nothing from it. */
 	time_ms doubt_until[ISLAND_PADS];
 	time_ms claimed_at[ISLAND_PADS]; /* a port had to suspect it there */
 	/* A mishap has begun a failsafe or a return in this flight. A low

@@ -530,9 +530,10 @@ static void note_silence(
 	}
 }
 
-/* A position on the ground may be wrong. So if a port has missed where an
- * aircraft has come down, each pad on which it may have been is in doubt until
- * the staff look, or the aircraft flies again. */
+/* A position on the ground may be wrong, and a flight elsewhere may be that of
+ * another aircraft. So if a port has missed the movements of an aircraft, it
+ * may keep each pad on which that may have been in doubt until the staff look.
+ */
 static void note_doubts(struct island *island, struct island_aircraft *aircraft)
 {
 	time_ms now = island->apron.now;
@@ -544,17 +545,19 @@ static void note_doubts(struct island *island, struct island_aircraft *aircraft)
 			latest(aircraft->radios[RADIO_PORTS].flawed_at,
 				pad->port->awake_at);
 
-		if (pad == aircraft->twin->pad) {
+		if (pad->index >= pad->port->pad_count ||
+			pad == aircraft->twin->pad) {
 			*until = 0;
 		} else if (now <= missed_at + STATION_SETTLE_MS) {
 			if (now <= aircraft->claimed_at[i] + SECOND_MS)
 				*until = APRON_NEVER;
-		} else if (aircraft->craft.landed != ON_GROUND) {
-			*until = 0;
+		} else if (pad->aircraft == NULL &&
+			   !station_is_unknown(
+				   &pad->port->station, pad->index)) {
+			*until = 0; /* telemetry has ended the doubt */
 		}
 
-		if (now < *until && aircraft->craft.landed == ON_GROUND &&
-			pad->aircraft == NULL)
+		if (now < *until && now > missed_at && pad->aircraft == NULL)
 			pad->device->blind_until = latest(
 				pad->device->blind_until, now + SECOND_MS);
 	}

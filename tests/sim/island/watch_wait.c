@@ -169,12 +169,11 @@ static void note_used_pad(
 						    craft_estimate(craft));
 
 	/* Until it has read the staff's report, a port takes the start of an
-	 * aircraft that was carried away for one from its pad. */
+	 * aircraft that was carried a short way off for one from its pad. */
 	if (below == NULL && aircraft->carried_from != NULL &&
-		(craft->landed == TAKEOFF ||
-			spot_distance(craft_estimate(craft),
-				island_pad_spot(aircraft->carried_from)) <
-				BESIDE_M) &&
+		spot_distance(craft_estimate(craft),
+			island_pad_spot(aircraft->carried_from)) <
+			(craft->landed == TAKEOFF ? FLEET_DRIFT_M : BESIDE_M) &&
 		(aircraft->vacated_at == 0 ||
 			watch->used_pad == aircraft->carried_from ||
 			island->apron.now <

@@ -253,6 +253,15 @@ TEST(a_look_before_a_flight_elsewhere_counts_although_its_report_is_late)
 	assert_pads("empty", "empty");
 }
 
+TEST(a_climb_at_another_port_blocks_no_pad_group)
+{
+	stand_on_a();
+	be(one, ON_GROUND, FAR);
+	be(one, TAKEOFF, FAR);
+	assert_pads(unidentified, "empty");
+	assert_string_equal(state_of(A)->overhead, "");
+}
+
 TEST(a_low_hover_blocks_the_pad_without_any_history)
 {
 	start(APART);

@@ -380,6 +380,16 @@ TEST(a_touchdown_beside_a_pad_outlasts_a_restart_and_a_further_error)
 	}
 }
 
+TEST(a_restart_during_a_climb_leaves_no_doubt)
+{
+	start(APART);
+	be(one, ON_GROUND, 0);
+	be(one, TAKEOFF, 0);
+	*one = (struct test_craft){"JA01", GUEST, FAR, true, .landed = IN_AIR};
+	start(APART);
+	assert_pads("empty", "empty");
+}
+
 TEST(a_restart_during_an_approach_leaves_no_doubt)
 {
 	start(APART);

@@ -187,14 +187,18 @@ void doubt_read_pad(struct fleet *fleet, int pad)
 }
 
 /* The next process derives two kinds again from the ledger: a planned doubt,
- * and the claim of a distant aircraft to the pad of its clearance. A doubt that
- * names no aircraft covers them all. */
+ * and the claim of a distant aircraft to the pad of its clearance. An aircraft
+ * that reports its climb is leaving. A doubt that names no aircraft covers them
+ * all. */
 unsigned doubt_unrecorded(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {
 	unsigned distant = set_of(cleared_to_land(fleet, vehicle)) &
 			   ~vehicle->stood & ~pads_within_error(fleet, vehicle);
-	unsigned pads = (vehicle->claims & ~distant) |
+	bool is_leaving = vehicle->place == PLACE_AIR &&
+			  vehicle->reported == TAKEOFF &&
+			  !fleet_is_silent(fleet, vehicle);
+	unsigned pads = (is_leaving ? 0 : vehicle->claims & ~distant) |
 			(vehicle->doubted & vehicle->sighted);
 
 	for (int pad = 0; pad < (int)fleet->pad_count; pad++) {

@@ -111,7 +111,9 @@ static void settle_movement(
 		vehicle->moving |= set_of(pad);
 }
 
-/* A movement above a pad ends on the ground, or at a position elsewhere. */
+/* A movement above a pad ends on the ground, or at a position elsewhere. A
+ * climb that no pad is near blocks none, even if the aircraft was taken to be
+ * on one. */
 void overhead_note(const struct fleet *fleet, struct vehicle *vehicle)
 {
 	bool is_down =
@@ -120,9 +122,14 @@ void overhead_note(const struct fleet *fleet, struct vehicle *vehicle)
 	for (int i = 0; i < (int)fleet->pad_count; i++) {
 		bool is_away = is_tracked_at(fleet, vehicle, i) &&
 			       is_settled(vehicle) && !has(vehicle->close, i);
+		bool is_far = is_away && !lifts_off(vehicle, i) &&
+			      !has(vehicle->left, i) &&
+			      !has(pads_within(fleet, vehicle->position,
+					   FLEET_DRIFT_M),
+				      i);
 
 		settle_movement(fleet, vehicle, i);
-		if (moves_above(fleet, vehicle, i))
+		if (!is_far && moves_above(fleet, vehicle, i))
 			vehicle->overhead_until[i] = fleet->now + FLEET_AWAY_MS;
 		else if (is_down || is_away)
 			vehicle->overhead_until[i] = 0;
