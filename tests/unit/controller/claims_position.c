@@ -247,6 +247,7 @@ TEST(a_look_before_a_flight_elsewhere_counts_although_its_report_is_late)
 	be(one, ON_GROUND, FAR);
 	time_ms looked_at = fleet.now;
 
+	is_connected = false;
 	jump(one, IN_AIR, FAR);
 	assert_pads(unidentified, "empty");
 	fleet_vacated(&fleet, A, looked_at);
