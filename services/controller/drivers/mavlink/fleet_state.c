@@ -374,6 +374,16 @@ static void add_unlisted(
 	driver_copy_reason(out->refusal, view_text(text));
 }
 
+/* True if only the staff's report may have taken the aircraft off the pad.
+ * After a restart, that can be any aircraft that has not been heard yet. */
+static bool may_be_vacated(
+	const struct fleet *fleet, const struct vehicle *vehicle, int pad)
+{
+	return has(vehicle->vacated, pad) ||
+	       (vehicle->is_listed && vehicle->reported_at == 0 &&
+		       fleet->pads[pad].record.seen_empty != 0);
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out)
 {
@@ -409,7 +419,7 @@ void fleet_pad_state(
 		else if (is_awaited(fleet, vehicle))
 			add_awaited(fleet, out, vehicle);
 		is_claimed |= has(possible_pads(vehicle), (int)pad);
-		out->is_vouched |= has(vehicle->vacated, (int)pad);
+		out->is_vouched |= may_be_vacated(fleet, vehicle, (int)pad);
 		out->has_touched_down |=
 			has_touched_down(fleet, vehicle, (int)pad);
 	}
