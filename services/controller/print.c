@@ -475,7 +475,7 @@ static void print_upset(
 		print_warning(controller, "old_network", "%s",
 			print_localize(controller,
 				"this network's protocol version is older than "
-				"3, so nothing is cleared; the authority must "
+				"4, so nothing is cleared; the authority must "
 				"raise it (run/docs/operating/upgrade.md), and "
 				"this controller then begins by itself"));
 	else if (action->note == NOTE_CLOCK)
