@@ -96,17 +96,6 @@ bool driver_is_in_the_way(
 	       strcmp(state->aircraft, movement->aircraft) != 0;
 }
 
-time_ms driver_last_doubt(const struct perch_pad *record)
-{
-	time_ms last = 0;
-
-	for (size_t i = 0; i < record->doubts_count; i++) {
-		if (last < record->doubts[i].time)
-			last = record->doubts[i].time;
-	}
-	return last;
-}
-
 bool driver_same_movement(const struct movement *a, const struct movement *b)
 {
 	return strcmp(a->aircraft, b->aircraft) == 0 &&

@@ -212,8 +212,19 @@ bool driver_has_departed(const struct pad_state *state, const char *aircraft);
 /* True if the movement is a landing on a pad that holds anything else. */
 bool driver_is_in_the_way(
 	const struct pad_state *state, const struct movement *movement);
+
 /* Return the time of the pad's newest doubt, or 0. */
-time_ms driver_last_doubt(const struct perch_pad *record);
+static inline time_ms driver_last_doubt(const struct perch_pad *record)
+{
+	time_ms last = 0;
+
+	for (size_t i = 0; i < record->doubts_count; i++) {
+		if (last < record->doubts[i].time)
+			last = record->doubts[i].time;
+	}
+	return last;
+}
+
 bool driver_same_movement(const struct movement *a, const struct movement *b);
 /* Copy a device's text to a refusal: whole characters, and no hidden ones. */
 void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text);

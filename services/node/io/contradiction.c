@@ -17,7 +17,7 @@
 #include "service/log.h"
 #include "store/directory.h"
 
-enum { PATH_SIZE = 4200, EVIDENCE_MS = 2000 };
+enum { PATH_SIZE = 4200 };
 
 static void path_of(const struct io *io, char out[PATH_SIZE])
 {
@@ -77,27 +77,6 @@ void io_on_contradiction(struct io *io, const struct replica_effect *effect)
 		fclose(file);
 
 	report(io, effect->height);
-}
-
-/* The nodes with the other block need a quorum's signatures under this node's
- * block, or they would go on without an alarm. Once is not enough: a peer keeps
- * the second signature of a double signer only if it already has another node's
- * signature under that block (replica/certify.c). */
-void io_send_evidence(struct io *io, time_ms now)
-{
-	struct links *links = io->links;
-
-	links->recovers = true; /* so that the peers count this node as down */
-	links_work(links, now);
-	if (now < io->evidence_at)
-		return;
-
-	io->evidence_at = now + EVIDENCE_MS;
-	for (size_t i = 0; i < links->count; i++) {
-		if (links->items[i]->reached)
-			io_on_query(
-				io, &links->items[i]->key, io->contradiction);
-	}
 }
 
 bool io_has_contradiction(struct io *io)

@@ -6,8 +6,6 @@
 
 /* Handle a REPLICA_EFFECT_CONTRADICTION: store both certificates. */
 void io_on_contradiction(struct io *io, const struct replica_effect *effect);
-/* After a contradiction: keep sending the evidence to the members. */
-void io_send_evidence(struct io *io, time_ms now);
 /* True if a contradiction was found before the restart. */
 bool io_has_contradiction(struct io *io);
 

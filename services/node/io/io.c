@@ -164,13 +164,37 @@ bool io_work(struct io *io)
 	return taken == RECEIVE_ROUND;
 }
 
+/* After a contradiction, keep sending the evidence to the members.
+ *
+ * The nodes with the other block need a quorum's signatures under this node's
+ * block, or they would go on without an alarm. Once is not enough: a peer keeps
+ * the second signature of a double signer only if it already has another node's
+ * signature under that block (replica/certify.c). */
+static void send_evidence(struct io *io, time_ms now)
+{
+	enum { EVIDENCE_MS = 2000 };
+	struct links *links = io->links;
+
+	links->recovers = true; /* so that the peers count this node as down */
+	links_work(links, now);
+	if (now < io->evidence_at)
+		return;
+
+	io->evidence_at = now + EVIDENCE_MS;
+	for (size_t i = 0; i < links->count; i++) {
+		if (links->items[i]->reached)
+			io_on_query(
+				io, &links->items[i]->key, io->contradiction);
+	}
+}
+
 void io_flush(struct io *io)
 {
 	time_ms time = clock_monotonic();
 
 	take_later(io);
 	if (io->contradiction != 0)
-		io_send_evidence(io, time);
+		send_evidence(io, time);
 	if (replica_is_halted(io->replica))
 		return;
 

@@ -20,7 +20,7 @@ struct antenna {
 static void restore_marks(struct fleet *fleet, const char *aircraft,
 	struct vehicle_marks marks, time_ms at)
 {
-	for (enum mark_kind kind = 0; kind < MARK_KINDS; kind++) {
+	for (enum disk_mark kind = 0; kind < MARK_KINDS; kind++) {
 		for (size_t pad = 0; pad < fleet->pad_count; pad++) {
 			if ((marks.pads[kind] >> pad & 1) != 0)
 				fleet_restore(fleet, aircraft, kind, pad, at);

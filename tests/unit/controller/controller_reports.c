@@ -299,7 +299,8 @@ TEST(a_recalled_landing_is_not_reported_for_the_staffs_other_aircraft)
 
 		begin_recalled();
 		seen->by_person = true;
-		strcpy(seen->aircraft, is_other ? "JA02" : "JA01");
+		memcpy(seen->aircraft, is_other ? "JA02" : "JA01",
+			sizeof("JA01"));
 		send_pads();
 		send_ledger();
 		assert_int_equal(

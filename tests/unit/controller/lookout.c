@@ -104,7 +104,7 @@ static void restart(void)
 	struct inbound_flight flight = lookout.contacts[0].flight;
 
 	start_lookout();
-	for (enum mark_kind kind = 0; kind < MARK_KINDS; kind++) {
+	for (enum disk_mark kind = 0; kind < MARK_KINDS; kind++) {
 		if (marks.pads[kind] != 0)
 			fleet_restore(&lookout.fleet, "JA01", kind, PAD_A,
 				fixture.now);

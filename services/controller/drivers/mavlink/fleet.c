@@ -508,17 +508,6 @@ void fleet_received(struct fleet *fleet, struct vehicle *vehicle)
 	vehicle->received_at = fleet->now;
 }
 
-const struct vehicle *fleet_find(
-	const struct fleet *fleet, const char *aircraft)
-{
-	for (size_t i = 0; i < fleet->vehicle_count; i++) {
-		if (fleet->vehicles[i].is_listed &&
-			strcmp(fleet->vehicles[i].aircraft, aircraft) == 0)
-			return &fleet->vehicles[i];
-	}
-	return NULL;
-}
-
 void fleet_grow(struct fleet *fleet, size_t pad_count)
 {
 	size_t first = fleet->pad_count;

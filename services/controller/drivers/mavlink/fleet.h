@@ -24,6 +24,8 @@
 #ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
 #define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
 
+#include <string.h>
+
 #include "vehicle.h"
 
 enum {
@@ -104,7 +106,7 @@ unsigned fleet_unrecorded(const struct fleet *fleet);
 /* Take a mark that was stored at the time `at`, before the aircraft's
  * fleet_add. A doubt that names no aircraft has the name "". */
 void fleet_restore(struct fleet *fleet, const char *aircraft,
-	enum mark_kind kind, size_t pad, time_ms at);
+	enum disk_mark kind, size_t pad, time_ms at);
 
 /* Put the pads in doubt that expect an aircraft whose place is unknown. */
 void fleet_expect(struct fleet *fleet);
@@ -157,8 +159,18 @@ bool fleet_must_land(const struct vehicle *vehicle);
 bool fleet_lands_uncleared(
 	const struct fleet *fleet, const struct vehicle *vehicle);
 /* Return the listed aircraft with this serial, or NULL. */
-const struct vehicle *fleet_find(
-	const struct fleet *fleet, const char *aircraft);
+
+static inline const struct vehicle *fleet_find(
+	const struct fleet *fleet, const char *aircraft)
+{
+	for (size_t i = 0; i < fleet->vehicle_count; i++) {
+		if (fleet->vehicles[i].is_listed &&
+			strcmp(fleet->vehicles[i].aircraft, aircraft) == 0)
+			return &fleet->vehicles[i];
+	}
+	return NULL;
+}
+
 void fleet_pad_state(
 	const struct fleet *fleet, size_t pad, struct pad_state *out);
 

@@ -10,11 +10,12 @@
  * report the pad empty (rule 11). The pad is then empty, and the controller's
  * `end_doubts` removes the doubt from the ledger.
  */
+#include "fleet_doubt.h"
+
 #include <perch/client.h>
 #include <string.h>
 
 #include "fleet_common.h"
-#include "fleet_doubt.h"
 
 void doubt_plan(struct vehicle *vehicle, unsigned pads, time_ms at)
 {

@@ -43,7 +43,7 @@ static struct vehicle *entry_of(struct fleet *fleet, const char *aircraft)
 }
 
 void fleet_restore(struct fleet *fleet, const char *aircraft,
-	enum mark_kind kind, size_t pad, time_ms at)
+	enum disk_mark kind, size_t pad, time_ms at)
 {
 	struct vehicle *vehicle =
 		aircraft[0] != '\0' ? entry_of(fleet, aircraft) : NULL;

@@ -16,7 +16,7 @@ static const char *const kinds[MARK_KINDS] = {"claim", "home", "in-time"};
 
 /* A doubt about an unidentified aircraft has a kind of its own. */
 static struct pad_mark mark_of(const struct driver_setup *setup,
-	enum mark_kind kind, size_t pad, const char *aircraft)
+	enum disk_mark kind, size_t pad, const char *aircraft)
 {
 	return (struct pad_mark){aircraft[0] != '\0' ? kinds[kind] : "doubt",
 		setup->pads[pad], aircraft};
@@ -39,7 +39,7 @@ static time_ms stored_at(const struct fleet *fleet,
 
 /* Restore an aircraft's marks of one kind. Return their pads. */
 static unsigned load(struct fleet *fleet, const struct driver_setup *setup,
-	enum mark_kind kind, const char *aircraft)
+	enum disk_mark kind, const char *aircraft)
 {
 	unsigned pads = 0;
 
@@ -110,7 +110,7 @@ void memory_load_doubts(struct fleet *fleet, const struct driver_setup *setup)
 /* Write or remove the mark of the first pad in `changed`, and record that in
  * `marked`. Return false if `changed` is empty. */
 static bool save_mark(struct fleet *fleet, const struct driver_setup *setup,
-	enum mark_kind kind, const char *aircraft, unsigned *marked,
+	enum disk_mark kind, const char *aircraft, unsigned *marked,
 	unsigned changed)
 {
 	if (changed == 0)
@@ -140,7 +140,7 @@ static bool save_change(
 		struct vehicle *vehicle = &fleet->vehicles[i];
 		struct vehicle_marks marks = fleet_marks(fleet, vehicle);
 
-		for (enum mark_kind kind = 0; kind < MARK_KINDS; kind++) {
+		for (enum disk_mark kind = 0; kind < MARK_KINDS; kind++) {
 			unsigned *marked = &vehicle->marked.pads[kind];
 
 			pads = marks.pads[kind];

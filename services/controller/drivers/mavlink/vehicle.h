@@ -16,7 +16,7 @@ enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
  * has caused there has ended. MARK_IN_TIME: at its last report, it could
  * still use its last clearance there, so that movement would be no incursion.
  */
-enum mark_kind { MARK_DOUBT, MARK_HOME, MARK_IN_TIME, MARK_KINDS };
+enum disk_mark { MARK_DOUBT, MARK_HOME, MARK_IN_TIME, MARK_KINDS };
 
 struct vehicle_marks {
 	unsigned pads[MARK_KINDS];

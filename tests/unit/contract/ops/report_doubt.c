@@ -26,8 +26,9 @@ static const char *doubts_on(const char *port, const char *pad)
 
 		if (aircraft.size == 0)
 			aircraft = view_text("?");
-		size += sprintf(text + size, "%s%.*s", i > 0 ? " " : "",
-			(int)aircraft.size, (const char *)aircraft.data);
+		size += snprintf(text + size, sizeof(text) - (size_t)size,
+			"%s%.*s", i > 0 ? " " : "", (int)aircraft.size,
+			(const char *)aircraft.data);
 	}
 	return text;
 }
