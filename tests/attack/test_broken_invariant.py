@@ -83,12 +83,12 @@ def test_half_a_flight():
         shutil.rmtree(Path(cluster.dir, "data/evaluator"))
         cluster.script("restart", "evaluator")
 
-        cluster.wallet("authority", "upgrade --protocol-version 3")
+        cluster.wallet("authority", "upgrade --protocol-version 4")
         later = iter(range(26, 60))
         until(
             lambda: book_half_a_flight(bob, next(later))[0] == "pair_time",
             30,
-            "version 3 refuses half a flight",
+            "version 4 refuses half a flight",
         )
         be_cleared(cluster, alice, "naha", "JA01")
         be_cleared(cluster, alice, "kansai", "JA02")

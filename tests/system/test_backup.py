@@ -113,7 +113,7 @@ def lose_all(**options):
             wait_finals(watched, RATE)
         cluster.expect_all(final)
         cluster.wait_agreement()
-        assert [gap["is_restore"] for gap in gaps_of(cluster, reserve(cluster, 1))] == [1]
+        assert [gap["is_restore"] for gap in gaps_of(cluster, reserve(cluster, 200))] == [1]
 
 
 def test_only_one():

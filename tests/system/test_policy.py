@@ -260,7 +260,8 @@ def test_prices(cluster):
     assert cells[ids[0]]["aircraft"] == "JA01" and cells[ids[1]]["payment"] == "void", cells[ids[0]]
 
     cluster.wallet(*price, "--price", "1", "--currency=-A1")
-    reserve(cluster, "kansai", noon + datetime.timedelta(hours=1), "--pad", "B")
+    later = (noon + datetime.timedelta(hours=1)).isoformat()
+    cluster.wallet("alice", f"reserve --port kansai --pad B --from {later} --max-price 100000any")
     cluster.wallet(*price, "--remove")
     assert ",1,'-A1," in text(cluster, "alice", *month, "--csv"), "a formula"
 

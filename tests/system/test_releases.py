@@ -362,4 +362,6 @@ def test_messages():
             ), f"{name} is no longer that of {archive.name}"
             for field, limits in rule.get("limits", {}).items():
                 wanted = LIMITS_OF_2_0.get((name, field), own_limits(limits))
+                if field == "short":  # a message may lack each field that was added
+                    wanted += len(now["fields"]) - len(rule["fields"])
                 assert own_limits(now["limits"][field]) == wanted, f"{name}.{field}: {archive.name}"
