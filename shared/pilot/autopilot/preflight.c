@@ -526,7 +526,8 @@ static void check_rally(const struct preflight_turn *t)
 		add_parameter(t, WARNING, RALLY_INCL_HOME,
 			"a return ignores home", no_home);
 	if (rally->count > RALLY_POINTS_MAX)
-		add(t, WARNING, "rally points", "only 16 are read", many_rally);
+		add(t, REFUSAL, "rally points", "too many, use at most 16",
+			many_rally);
 }
 
 /* ---- the fence ---- */

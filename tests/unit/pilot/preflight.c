@@ -154,6 +154,18 @@ TEST(an_item_rtl_is_refused_with_rally_points)
 	assert_refused("item 2");
 }
 
+TEST(more_rally_points_than_are_read_are_refused)
+{
+	park(ARDUCOPTER);
+	PLAN({NAV_WAYPOINT, 1700}, {NAV_LAND, 2000});
+	copter.rally_count = RALLY_POINTS_MAX;
+	run(30);
+	assert_accepted();
+	copter.rally_count++;
+	run(30);
+	assert_refused("rally points: too many");
+}
+
 TEST(an_item_rtl_is_refused_while_the_rally_points_are_unknown)
 {
 	park(ARDUCOPTER);

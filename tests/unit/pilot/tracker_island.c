@@ -94,7 +94,7 @@ TEST(rally_points_are_read_but_not_awaited)
 
 	copter.rally_count = RALLY_POINTS_MAX + 1;
 	run(30);
-	assert_shown("rally points");
+	assert_non_null(strstr(status->refusal, "rally points"));
 	copter.rally_count = -1;
 	run(60);
 	assert_int_equal(status->rally_count, RALLY_POINTS_MAX);
