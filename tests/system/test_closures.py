@@ -106,31 +106,33 @@ def test_opening_a_pad_calls_off_no_plan(cluster):
 
 def test_the_question_comes_after_the_pad_is_closed(cluster):
     cluster.wallet("alice", "reserve --port naha --pad A --from +70h --for 5m")
-    with Terminal(cluster, "naha", ICE + " --from +1h") as terminal:
-        terminal.read_until(QUESTION)
-        terminal.type("n\n")
-        assert terminal.wait() == 1 and closed(cluster, "naha") == ""
-
     for answer in "n\n", "\x03":
-        with Terminal(cluster, "naha", ICE) as terminal:
-            assert "revoked for good: at least 1." in terminal.read_until(QUESTION)
-            assert closed(cluster, "naha") == "A"
+        with Terminal(cluster, "naha", ICE + " --from +1h") as terminal:
+            terminal.read_until(QUESTION)
             terminal.type(answer)
-            terminal.read_until("end by itself")
-            assert terminal.wait() == 0 and not is_endless(cluster)
-        cluster.wallet("naha", "open-pad --port naha --pad A")
+            assert terminal.wait() == 1 and closed(cluster, "naha") == ""
+
+    with Terminal(cluster, "naha", ICE) as terminal:
+        assert "revoked for good: at least 1." in terminal.read_until(QUESTION)
+        assert closed(cluster, "naha") == "A"
+        terminal.type("n\n")
+        terminal.read_until("end by itself")
+        assert terminal.wait() == 0 and not is_endless(cluster)
+    cluster.wallet("naha", "open-pad --port naha --pad A")
 
     assert cluster.wallet("naha", ICE)["receipts"][0]["ended"] == 1
     cluster.wallet("naha", "open-pad --port naha --pad A")
 
 
-@pytest.mark.parametrize("ending", ["yes", "hang-up", "SIGTERM"])
+@pytest.mark.parametrize("ending", ["yes", "Ctrl-C", "hang-up", "SIGTERM"])
 def test_only_a_no_gives_the_closure_an_end(cluster, ending):
     cluster.wallet("alice", "reserve --port naha --pad A --from +70h --for 5m")
     with Terminal(cluster, "naha", ICE) as terminal:
         terminal.read_until(QUESTION)
         if ending == "yes":
             terminal.type("y\n")
+        elif ending == "Ctrl-C":
+            terminal.type("\x03")
         elif ending == "hang-up":
             terminal.hang_up()
         else:

@@ -194,10 +194,11 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 	return true;
 }
 
-/* True if the user answers anything but yes, or presses Ctrl-C. Silence, a lost
- * terminal and SIGTERM are no answers, and must leave no pad to open by itself.
- */
-static bool is_declined(struct wallet *wallet, const struct perch_tx *tx)
+enum answer { ANSWER_YES, ANSWER_NO, ANSWER_INTERRUPTED };
+
+/* Any text but yes is a no. Silence, a lost terminal and SIGTERM count as yes,
+ * because they must leave no pad to open by itself. */
+static enum answer ask(struct wallet *wallet, const struct perch_tx *tx)
 {
 	struct pollfd inputs[] = {
 		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
@@ -215,8 +216,11 @@ static bool is_declined(struct wallet *wallet, const struct perch_tx *tx)
 			read(STDIN_FILENO, line, sizeof(line) - 1) <= 0)
 			fputc('\n', stderr);
 	}
-	return signals_take(wallet->signals) == SIGINT ||
-	       (line[0] != '\0' && strchr("yY\n", line[0]) == NULL);
+
+	bool is_interrupted = signals_take(wallet->signals) == SIGINT;
+	if (line[0] != '\0' && strchr("yY\n", line[0]) == NULL)
+		return ANSWER_NO;
+	return is_interrupted ? ANSWER_INTERRUPTED : ANSWER_YES;
 }
 
 static void warn_of_end(const struct wallet *wallet)
@@ -273,7 +277,8 @@ static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 
 	int code;
 	bool is_endless = false;
-	if (is_closed && is_declined(wallet, endless)) {
+	/* Only a no lets the pad open after the hour, and Ctrl-C is none. */
+	if (is_closed && ask(wallet, endless) == ANSWER_NO) {
 		code = wallet_close(wallet, EXIT_GRANTED);
 	} else if (!is_closed &&
 		   (result.not_sent ||
@@ -303,7 +308,8 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 	signal(SIGTSTP, SIG_IGN);
 	if (from == 0)
 		return close_and_ask(wallet, tx);
-	if (from < perch_now() + ASKED_AHEAD_MS || !is_declined(wallet, tx))
+	if (from < perch_now() + ASKED_AHEAD_MS ||
+		ask(wallet, tx) == ANSWER_YES)
 		return closure_submit(wallet, tx);
 
 	int code = wallet_print_error(wallet, EXIT_REFUSED, "interrupted",
