@@ -155,6 +155,27 @@ static bool may_be_revived(const struct pilot *pilot)
 		       pilot->now < flight->unanswered_until);
 }
 
+static void on_probe(struct pilot *pilot, const struct pilot_answer *answer)
+{
+	pilot_note_block(pilot, answer);
+	if (answer->status == NULL)
+		pilot->flight.change_at = pilot->now + PILOT_REFUSED_MS;
+}
+
+/* Only a later block proves that a booking has expired, and an idle ledger
+ * makes none. So submit a transaction without effect: it cancels no
+ * reservation. */
+static void probe_expiry(struct pilot *pilot)
+{
+	if (pilot->now <= pilot->air_booking_until ||
+		!pilot->survey.is_complete)
+		return;
+
+	CHECK(perch_tx_cancel(pilot_empty(&pilot->change_tx),
+		      &(struct perch_id){0}) == PERCH_OK);
+	pilot_change(pilot, PILOT_SUBMIT, on_probe);
+}
+
 /* Wait for the port's report, or end the flight of an aircraft that is down
  * without one. Return true when that is done. */
 static bool close_landing(struct pilot *pilot, const struct site *here)
@@ -169,7 +190,8 @@ static bool close_landing(struct pilot *pilot, const struct site *here)
 	if (must_wait || pilot->flight.has_tried_ending) {
 		pilot_status(pilot, "unreported",
 			N_("landed, but not yet on the ledger"));
-		if (is_overdue(pilot) && !pilot->aircraft.is_armed) {
+		if (is_overdue(pilot) && !pilot->aircraft.is_armed &&
+			pilot->air_booking_until == 0) {
 			pilot_end(pilot, PILOT_UNKNOWN, "unreported");
 			return false;
 		}
@@ -217,11 +239,19 @@ void pilot_serve_arrival(struct pilot *pilot)
 	if (!leg->was_on_pad && (pilot->now < pilot->in_air_at + DOWN_MS ||
 					(aircraft->is_armed && !goes_on)))
 		return;
-	if (!pilot_may_change(pilot) ||
-		(!goes_on && !give_rest_back(pilot, false)) ||
+	if (!pilot_may_change(pilot))
+		return;
+
+	/* An unanswered booking can still become the landing of this flight,
+	 * and keep the aircraft in the air on the ledger. So the rest is given
+	 * back only when the survey would list that landing. */
+	bool awaits_booking = !goes_on && pilot->air_booking_until != 0;
+	if ((!goes_on && !awaits_booking && !give_rest_back(pilot, false)) ||
 		!close_landing(pilot, here))
 		return;
-	if (may_be_revived(pilot)) {
+	if (awaits_booking)
+		probe_expiry(pilot);
+	if (awaits_booking || may_be_revived(pilot)) {
 		pilot_status(pilot, "unreported",
 			N_("landed, but not yet on the ledger"));
 		return;

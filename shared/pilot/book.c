@@ -169,6 +169,10 @@ static void on_booking(struct pilot *pilot, const struct pilot_answer *answer)
 			     pilot->flight.was_in_air &&
 			     pilot->pending_until != 0;
 
+	if (answer->outcome == PILOT_UNKNOWN && pilot->flight.was_in_air &&
+		answer->valid_until > pilot->air_booking_until)
+		pilot->air_booking_until = answer->valid_until;
+
 	pilot_note_block(pilot, answer);
 	if (pilot->change.cancel_count > 0)
 		pilot_note_cancels(pilot, answer, pilot->change.cancel_count);

@@ -46,6 +46,7 @@ struct pilot_survey {
 	uint64_t call;
 	uint64_t height; /* the evaluator must have this block */
 	time_ms began, behind_until;
+	time_ms log_time; /* the block time of the flight log's first page */
 	unsigned pages;
 	uint8_t next[32];
 	bool has_other_keys, has_read_party;
@@ -184,7 +185,11 @@ struct pilot {
 	bool is_delayed; /* the take-off is booked later than `wanted_at` */
 	time_ms wanted_at;
 	time_ms pending_until; /* an unanswered booking is valid up to then */
-	size_t next_leg;       /* after a stop on a pad, or 0 */
+	/* The expiry of the last unanswered booking from the air. It is 0 once
+	 * a survey has read a later block: the clock proves nothing, because an
+	 * earlier block can become final at any time. */
+	time_ms air_booking_until;
+	size_t next_leg;          /* after a stop on a pad, or 0 */
 	unsigned stop_generation; /* the mission at that stop */
 	/* The pad on which it has stood since its last flight and restart. */
 	struct pilot_stand {

@@ -77,6 +77,8 @@ static void finish(struct pilot *pilot, bool is_complete)
 	pilot->survey.stage = SURVEY_ENDED;
 	pilot->survey.is_complete = is_complete;
 	pilot->flight.change_at = pilot->now + PILOT_AGAIN_MS;
+	if (is_complete && pilot->survey.log_time > pilot->air_booking_until)
+		pilot->air_booking_until = 0;
 }
 
 /* ---- each reservation ---- */
@@ -299,6 +301,8 @@ static void on_log(struct pilot *pilot, const struct perch_flight_log *log)
 
 	if (log->as_of.height < survey->height)
 		return; /* the next tick asks again */
+	if (survey->log_time == 0)
+		survey->log_time = log->as_of.time;
 	for (size_t i = 0; i < log->flights_count; i++)
 		take_line(pilot, &log->flights[i]);
 

@@ -317,6 +317,46 @@ TEST(a_landing_is_not_booked_behind_its_own_unanswered_booking)
 	assert_int_equal(ledger.count, 1);
 }
 
+/* During a stall of finality, the booking can be in a block that becomes final
+ * long after the transaction has expired. */
+TEST(a_mission_outlasts_an_unanswered_booking_and_cancels_its_landing)
+{
+	static struct perch_tx late;
+
+	set_up_unbooked();
+	lift_off();
+	SENT(RESERVE).there_ms = NEVER;
+	run_to_call(&SENT(RESERVE));
+	for (size_t i = 0; i < OPEN_MAX; i++) {
+		if (open_calls[i].action.kind == PILOT_BOOK)
+			late = open_calls[i].tx;
+	}
+
+	SENT(CANCEL).there_ms = NEVER;
+	touch_down(field);
+	run_for(3 * MINUTE);
+	assert_int_equal(host.ended_at, 0);
+
+	SENT(CANCEL).there_ms = 0;
+	execute(&late);
+	run_for(MINUTE);
+	assert_int_equal(ledger.all[0].state, PERCH_CANCELLED);
+	assert_int_not_equal(host.ended_at, 0);
+}
+
+TEST(a_lost_booking_delays_the_end_on_an_idle_ledger_only_until_it_expires)
+{
+	set_up_unbooked();
+	lift_off();
+	SENT(RESERVE).there_ms = NEVER;
+	run_to_call(&SENT(RESERVE));
+	touch_down(field);
+	run_for(2 * MINUTE);
+	assert_in_range(host.ended_at - SENT(RESERVE).last, MINUTE,
+		MINUTE + 5 * SECOND);
+	assert_int_equal(SENT(CANCEL).count, 1);
+}
+
 /* Only the timetable shows that a landing's aircraft is in the air. */
 TEST(a_late_timetable_causes_no_second_landing)
 {

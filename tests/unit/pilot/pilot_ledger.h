@@ -231,7 +231,11 @@ static inline void execute_op(unsigned kind, struct view body)
 		end_flight(find(&op.reservation));
 	} else {
 		DECODE(op_cancel, op, body);
-		cancel_flight(find(&op.reservation), kind);
+		if (memcmp(&op.reservation, &(struct perch_id){0},
+			    sizeof(struct perch_id)) == 0)
+			ledger.time = began + now; /* only a new block */
+		else
+			cancel_flight(find(&op.reservation), kind);
 	}
 }
 
@@ -320,6 +324,7 @@ static inline void read_history(
 static inline void read_log(struct perch_flight_log *out, struct perch_key key)
 {
 	out->as_of.height = ledger.height;
+	out->as_of.time = ledger.time;
 	out->flights_count = ledger.count;
 	for (size_t i = 0; i < ledger.count; i++)
 		out->flights[i] = (struct perch_logged_flight){
