@@ -276,9 +276,15 @@ struct landing_needs goal_needs(const struct goal *goal,
 	 * one. A move or a new booking would give that pad away. */
 	if (!is_gone && !is_there && goal->is_doubtful)
 		return (struct landing_needs){0};
-	if (is_gone || (!is_airborne && !landing->has_pair &&
-			       (!is_there || now >= landing->end)))
+	if (is_gone)
 		return (struct landing_needs){.booking = is_settled};
+
+	/* A flight from a field cannot move its landing, and books a new one.
+	 * If that fails, an emergency takes the old landing to the pad. */
+	if (!is_airborne && !landing->has_pair &&
+		(!is_there || now >= landing->end))
+		return (struct landing_needs){.booking = is_settled,
+			.emergency = goal_is_emergency(goal, now)};
 
 	/* A take-off without a clearance changes no flight. The request to land
 	 * does, and lets the pilot declare an emergency. */

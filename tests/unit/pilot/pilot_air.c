@@ -607,6 +607,21 @@ TEST(no_unanswered_call_delays_an_emergency)
 	}
 }
 
+TEST(a_flight_from_a_field_gets_an_emergency_on_a_pad_that_cannot_be_booked)
+{
+	set_up_unbooked();
+	aircraft.position = aircraft.mission.legs[0].from = field;
+	run_for(10 * SECOND);
+	lift_off();
+	run_for(2 * MINUTE);
+	assert_int_equal(ledger.count, 1);
+
+	SENT(RESERVE).refusal = "slot_taken";
+	descend_at(OSHIMA);
+	assert_declares_in_time();
+	assert_string_equal(ledger.all[0].port, "oshima");
+}
+
 TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
 {
 	leave();
