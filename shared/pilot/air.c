@@ -447,12 +447,12 @@ static bool may_declare(const struct pilot *pilot)
 	if ((pilot->aircraft.is_held || pilot->aircraft.is_paused) &&
 		traffic_bars_landing(&flight->traffic) && flight->has_declared)
 		return false;
-	/* Without a current evaluator, declare an emergency only for another
-	 * pad. The booked pad may be cleared already, and a needless emergency
-	 * would hold its whole group. */
+	/* Without a current evaluator, the pilot would miss a colleague's
+	 * go-around on the booked pad. So the same condition applies there. */
 	if (pilot_is_stale(pilot))
 		return !leg->is_emergency &&
-		       !site_is_booked(flight->goal.site, &leg->reservation);
+		       !(is_kept_up(pilot) && site_is_booked(flight->goal.site,
+						      &leg->reservation));
 	return !leg->is_emergency || pilot_has_caught_up(pilot);
 }
 

@@ -630,6 +630,21 @@ TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
 	assert_int_equal(MOVES.count, 1);
 }
 
+TEST(without_an_evaluator_the_booked_pad_gets_an_emergency_unless_held)
+{
+	for (int is_held = 0; is_held < 2; is_held++) {
+		set_up();
+		leave();
+		delay_evaluator(NEVER);
+		run_for(MINUTE);
+		descend_at(KANSAI);
+		aircraft.is_protected = is_held;
+		aircraft.is_battery_low = true;
+		run_for(30 * SECOND);
+		assert_int_equal(EMERGENCIES.count, !is_held);
+	}
+}
+
 TEST(a_late_move_does_not_undo_a_colleagues_one)
 {
 	divert();
