@@ -317,6 +317,46 @@ TEST(a_landing_is_not_booked_behind_its_own_unanswered_booking)
 	assert_int_equal(ledger.count, 1);
 }
 
+/* During a stall of finality, the booking can be in a block that becomes final
+ * long after the transaction has expired. */
+TEST(a_mission_outlasts_an_unanswered_booking_and_cancels_its_landing)
+{
+	static struct perch_tx late;
+
+	set_up_unbooked();
+	lift_off();
+	SENT(RESERVE).there_ms = NEVER;
+	run_to_call(&SENT(RESERVE));
+	for (size_t i = 0; i < OPEN_MAX; i++) {
+		if (open_calls[i].action.kind == PILOT_BOOK)
+			late = open_calls[i].tx;
+	}
+
+	SENT(CANCEL).there_ms = NEVER;
+	touch_down(field);
+	run_for(3 * MINUTE);
+	assert_int_equal(host.ended_at, 0);
+
+	SENT(CANCEL).there_ms = 0;
+	execute(&late);
+	run_for(MINUTE);
+	assert_int_equal(ledger.all[0].state, PERCH_CANCELLED);
+	assert_int_not_equal(host.ended_at, 0);
+}
+
+TEST(a_lost_booking_delays_the_end_on_an_idle_ledger_only_until_it_expires)
+{
+	set_up_unbooked();
+	lift_off();
+	SENT(RESERVE).there_ms = NEVER;
+	run_to_call(&SENT(RESERVE));
+	touch_down(field);
+	run_for(2 * MINUTE);
+	assert_in_range(host.ended_at - SENT(RESERVE).last, MINUTE,
+		MINUTE + 5 * SECOND);
+	assert_int_equal(SENT(CANCEL).count, 1);
+}
+
 /* Only the timetable shows that a landing's aircraft is in the air. */
 TEST(a_late_timetable_causes_no_second_landing)
 {
@@ -567,12 +607,42 @@ TEST(no_unanswered_call_delays_an_emergency)
 	}
 }
 
+TEST(a_flight_from_a_field_gets_an_emergency_on_a_pad_that_cannot_be_booked)
+{
+	set_up_unbooked();
+	aircraft.position = aircraft.mission.legs[0].from = field;
+	run_for(10 * SECOND);
+	lift_off();
+	run_for(2 * MINUTE);
+	assert_int_equal(ledger.count, 1);
+
+	SENT(RESERVE).refusal = "slot_taken";
+	descend_at(OSHIMA);
+	assert_declares_in_time();
+	assert_string_equal(ledger.all[0].port, "oshima");
+}
+
 TEST(a_move_on_the_booked_pad_does_not_put_off_the_emergency)
 {
 	leave();
 	descend_at(KANSAI);
 	assert_declares_in_time();
 	assert_int_equal(MOVES.count, 1);
+}
+
+TEST(without_an_evaluator_the_booked_pad_gets_an_emergency_unless_held)
+{
+	for (int is_held = 0; is_held < 2; is_held++) {
+		set_up();
+		leave();
+		delay_evaluator(NEVER);
+		run_for(MINUTE);
+		descend_at(KANSAI);
+		aircraft.is_protected = is_held;
+		aircraft.is_battery_low = true;
+		run_for(30 * SECOND);
+		assert_int_equal(EMERGENCIES.count, !is_held);
+	}
 }
 
 TEST(a_late_move_does_not_undo_a_colleagues_one)
