@@ -238,11 +238,6 @@ static bool record_report(
 	       fleet->now - since >= FLEET_SETTLE_MS;
 }
 
-bool fleet_must_land(const struct vehicle *vehicle)
-{
-	return vehicle->is_in_failsafe && is_airborne(vehicle->reported);
-}
-
 static bool descends_elsewhere(
 	const struct fleet *fleet, const struct vehicle *vehicle)
 {

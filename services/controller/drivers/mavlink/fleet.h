@@ -158,8 +158,8 @@ bool fleet_must_land(const struct vehicle *vehicle);
  * which it has no clearance. */
 bool fleet_lands_uncleared(
 	const struct fleet *fleet, const struct vehicle *vehicle);
-/* Return the listed aircraft with this serial, or NULL. */
 
+/* Return the listed aircraft with this serial, or NULL. */
 static inline const struct vehicle *fleet_find(
 	const struct fleet *fleet, const char *aircraft)
 {

@@ -3,6 +3,11 @@
  */
 #include "fleet_common.h"
 
+bool fleet_must_land(const struct vehicle *vehicle)
+{
+	return vehicle->is_in_failsafe && is_airborne(vehicle->reported);
+}
+
 static bool is_changing_height(const struct vehicle *vehicle)
 {
 	return vehicle->reported == TAKEOFF || vehicle->reported == LANDING;
