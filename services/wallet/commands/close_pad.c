@@ -194,11 +194,11 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 	return true;
 }
 
-enum answer { ANSWER_YES, ANSWER_NO, ANSWER_INTERRUPTED };
+enum user_answer { ANSWER_YES, ANSWER_NO, ANSWER_INTERRUPTED };
 
 /* Any text but yes is a no. Silence, a lost terminal and SIGTERM count as yes,
  * because they must leave no pad to open by itself. */
-static enum answer ask(struct wallet *wallet, const struct perch_tx *tx)
+static enum user_answer ask(struct wallet *wallet, const struct perch_tx *tx)
 {
 	struct pollfd inputs[] = {
 		{STDIN_FILENO, POLLIN}, {wallet->signals, POLLIN}};
