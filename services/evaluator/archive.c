@@ -18,7 +18,7 @@
 #include "base/format.h"
 #include "base/integers.h"
 #include "service/log.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 #include "store/draft.h"
 #include "store/snapshot_file.h"
 

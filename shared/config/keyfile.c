@@ -15,7 +15,7 @@
 #include "base/hex.h"
 #include "base/windows.h"
 #include "config/secret.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 enum {
 	SEED_SIZE = 32,

@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "gen/vote.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 enum { BIN_HEAD_BYTES_MAX = 5, FILE_BYTES_MAX = 64 << 20 };
 

@@ -27,7 +27,7 @@
 #include "store/backup_files.h"
 #include "store/backup_snapshots.h"
 #include "store/block_log.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 #include "store/file_user.h"
 #include "store/index.h"
 #include "store/log_format.h"

@@ -18,7 +18,7 @@
 
 #include "base/check.h"
 #include "base/integers.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 #define DAMAGED "damaged"
 #define FORMAT_KEY "mformat"

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 static int real_open(void *context, const char *name, bool make)
 {

@@ -18,6 +18,7 @@ ORDER = repo.PURE + [
     "clock",
     "text",
     "inet",
+    "disk",
     "store",
     "config",
     "bus",

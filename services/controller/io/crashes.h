@@ -10,7 +10,7 @@
 #define PERCH_CONTROLLER_IO_CRASHES_H
 
 #include "controller/duty/duty.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 enum {
 	CRASHES_IN_LOOP = 3,

@@ -6,7 +6,7 @@
 
 #include "controller/controller.h"
 #include "controller/view/event.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 /* On a slow link, several heartbeats are on their way. */
 enum { HEARTBEAT_ROUNDS = 8 };

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "store/directory.h"
+#include "disk/directory.h"
 
 enum { MARK_TEXT_SIZE = 512 }; /* one sector, with the NUL */
 

@@ -15,7 +15,7 @@
 
 #include "io_state.h"
 #include "service/log.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 enum { PATH_SIZE = 4200 };
 

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "store/directory.h"
+#include "disk/directory.h"
 
 #define FILE_NAME "backed-up"
 

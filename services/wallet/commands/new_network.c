@@ -18,7 +18,7 @@
 #include "clock/clock.h"
 #include "crypto/crypto.h"
 #include "service/path.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 #include "wallet/roster.h"
 
 /* The output of `key` has two keys and the name of a file. */

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "store/directory.h"
+#include "disk/directory.h"
 
 static const char *movement_name(unsigned movement)
 {

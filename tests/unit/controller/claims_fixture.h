@@ -10,7 +10,7 @@
 
 #include "controller/drivers/mavlink/memory.h"
 #include "unit/fixtures/directory.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 enum { SECOND = 1000, STEP_MS = 500, A = 0, B = 1, GUEST = -1 };
 /* Places are metres north of pad A. */

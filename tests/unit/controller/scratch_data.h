@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "store/directory.h"
+#include "disk/directory.h"
 
 struct scratch_data {
 	char path[32];

@@ -17,7 +17,7 @@
 #include "controller/io/marks.h"
 #include "controller/drivers/mavlink/mavlink_send.h"
 #include "crypto/crypto.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 #include "support/reserved_port.h"
 
 enum { STEP_MS = 100, SOON_MS = 8000, NO_ANSWER = -1, ARM_AUTH = 3001 };

@@ -11,7 +11,7 @@
 #include "power_cut.h"
 #include "unit/fixtures/snapshot_fixture.h"
 #include "store/backup.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 
 static void assert_line_survives(const char *name, const char *expected)
 {

@@ -20,7 +20,7 @@
 #include "unit/fixtures/directory.h"
 #include "store/backup.h"
 #include "store/block_log.h"
-#include "store/directory.h"
+#include "disk/directory.h"
 #include "store/index.h"
 #include "unit/fixtures/snapshot_fixture.h"
 

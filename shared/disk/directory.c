@@ -1,9 +1,9 @@
-/* store/directory.c -- a directory that one process owns, by a lock file.
+/* disk/directory.c -- a directory that one process owns, by a lock file.
  *
  * The lock is a flock, not the existence of a file: the kernel releases it when
  * the process dies, so nobody has to remove a stale lock by hand.
  */
-#include "store/directory.h"
+#include "disk/directory.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
-/* store/directory.h -- a directory that one process owns, by a lock file.
+/* disk/directory.h -- a directory that one process owns, by a lock file.
  */
-#ifndef PERCH_STORE_DIRECTORY_H
-#define PERCH_STORE_DIRECTORY_H
+#ifndef PERCH_DISK_DIRECTORY_H
+#define PERCH_DISK_DIRECTORY_H
 
 #include <sys/types.h>
 
