@@ -18,7 +18,7 @@
 
 #include "base/err.h"
 #include "base/view.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 #include "pad_state.h"
 #include "service/options.h"
 

@@ -14,7 +14,7 @@
 #define PERCH_PLAN_PLACES_H
 
 #include "contract/readiness/readiness.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 #include "plan/plan.h"
 #include "service/json.h"
 

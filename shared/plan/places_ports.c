@@ -4,7 +4,7 @@
 
 #include "contract/policy/expression.h"
 #include "contract/policy/weather.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 #include "plan/facts_state.h"
 #include "plan/places.h"
 

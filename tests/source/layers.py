@@ -26,6 +26,7 @@ ORDER = repo.PURE + [
     "service",
     "monitor",
     "sheet",
+    "geo",
     "mavlink",
     "plan",
     "pilot",

@@ -4,7 +4,7 @@
 #ifndef PERCH_TESTS_SUPPORT_MISSIONS_H
 #define PERCH_TESTS_SUPPORT_MISSIONS_H
 
-#include "mavlink/position.h"
+#include "geo/position.h"
 #include "pilot/autopilot/outbox.h"
 
 enum {

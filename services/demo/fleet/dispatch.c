@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 #include "plan/stop.h"
 #include "service/log.h"
 

@@ -5,7 +5,7 @@
 #define PERCH_PILOT_AUTOPILOT_AIRCRAFT_H
 
 #include "mavlink/common.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 
 enum {
 	MISSION_LEGS_MAX = 16,

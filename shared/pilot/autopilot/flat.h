@@ -6,7 +6,7 @@
 #ifndef PERCH_PILOT_AUTOPILOT_FLAT_H
 #define PERCH_PILOT_AUTOPILOT_FLAT_H
 
-#include "mavlink/position.h"
+#include "geo/position.h"
 
 struct flat_map {
 	struct position origin;

@@ -11,7 +11,7 @@
 #define PERCH_SIM_ISLAND_CRAFT_H
 
 #include "mavlink/common.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 
 enum {
 	CRAFT_ITEMS_MAX = 12,

@@ -6,7 +6,7 @@
 
 #include "controller/driver.h"
 #include "mavlink/common.h"
-#include "mavlink/position.h"
+#include "geo/position.h"
 
 enum place { PLACE_UNKNOWN, PLACE_PAD, PLACE_AIR, PLACE_ELSEWHERE };
 

@@ -17,7 +17,7 @@
 
 #include "dialect.h"
 
-#include "mavlink/position.h"
+#include "geo/position.h"
 #include "wire/aircraft_id.h"
 
 #define DJI_TOPIC "thing/product/%s/%s"

@@ -1,8 +1,8 @@
-/* tests/unit/mavlink/position.c -- distances, bearings and degrees. */
+/* tests/unit/geo/position.c -- distances, bearings and degrees. */
 /* test: short sanitized arm64 */
 #include "unit/unit.h"
 
-#include "mavlink/position.h"
+#include "geo/position.h"
 
 TEST(distances)
 {

@@ -1,7 +1,7 @@
-/* mavlink/position.h -- places on the earth, as MAVLink gives them.
+/* geo/position.h -- positions on the earth, with distances and bearings.
  */
-#ifndef PERCH_MAVLINK_POSITION_H
-#define PERCH_MAVLINK_POSITION_H
+#ifndef PERCH_GEO_POSITION_H
+#define PERCH_GEO_POSITION_H
 
 #include <stdbool.h>
 #include <stdint.h>

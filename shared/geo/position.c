@@ -1,4 +1,4 @@
-/* mavlink/position.c -- see position.h.
+/* geo/position.c -- see position.h.
  */
 #include "position.h"
 
