@@ -2,7 +2,7 @@
 #ifndef PERCH_WALLET_LOOKUP_H
 #define PERCH_WALLET_LOOKUP_H
 
-#include "pilot/history.h"
+#include "client/history.h"
 #include "wallet.h"
 
 /* Query a transaction of this owner (NULL: this wallet). `event`: the answer.

@@ -5,7 +5,7 @@
 #define PERCH_PILOT_FLIGHT_STATE_H
 
 #include "goal.h"
-#include "history.h"
+#include "client/history.h"
 #include "pilot.h"
 
 /* A pad that never clears must not make a flight pay again and again. */

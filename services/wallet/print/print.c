@@ -20,7 +20,7 @@
 #include "wallet/request_status.h"
 #include "wallet/restrictions.h"
 #include "monitor/refusal_facts.h"
-#include "pilot/history.h"
+#include "client/history.h"
 #include "plan/stop.h"
 #include "service/output.h"
 

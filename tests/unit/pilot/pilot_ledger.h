@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "contract/contract.h"
-#include "pilot/history.h"
+#include "client/history.h"
 #include "pilot/pilot.h"
 
 enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE };

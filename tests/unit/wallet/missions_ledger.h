@@ -16,7 +16,7 @@
 
 #include "client/convert.h"
 #include "contract/keys.h"
-#include "pilot/history.h"
+#include "client/history.h"
 #include "pilot/pilot.h"
 #include "plan/ledger.h"
 

@@ -1,8 +1,8 @@
-/* pilot/history.h -- reads reservations from an evaluator's history, for the
+/* client/history.h -- reads reservations from an evaluator's history, for the
  * pilot and the wallet's other commands.
  */
-#ifndef PERCH_PILOT_HISTORY_H
-#define PERCH_PILOT_HISTORY_H
+#ifndef PERCH_CLIENT_HISTORY_H
+#define PERCH_CLIENT_HISTORY_H
 
 #include <perch/client.h>
 

@@ -1,4 +1,4 @@
-/* pilot/history.c -- see history.h. */
+/* client/history.c -- see history.h. */
 #include "history.h"
 
 #include <string.h>
