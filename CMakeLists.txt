@@ -8,12 +8,12 @@ project(perch VERSION 2.0.0 LANGUAGES C)
 set(PERCH_CANDIDATE "-rc.2") # -dev between releases; empty in a final release
 
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(PERCH_BIN ${CMAKE_BINARY_DIR}/bin)
+set(PERCH_BIN ${PROJECT_BINARY_DIR}/bin)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PERCH_BIN})
 if(NOT CMAKE_BUILD_TYPE)
 	set(CMAKE_BUILD_TYPE Release)
 endif()
-set(PERCH_VECTORS ${CMAKE_SOURCE_DIR}/../shared/vectors CACHE PATH
+set(PERCH_VECTORS ${PROJECT_SOURCE_DIR}/../shared/vectors CACHE PATH
 	"published test vectors; tests that need them are skipped without")
 set(CMAKE_INSTALL_LIBDIR lib CACHE STRING "folder of libperch") # not lib64
 include(GNUInstallDirs)
@@ -22,9 +22,9 @@ include(run/cmake/compiler.cmake)
 include(run/cmake/libraries.cmake)
 
 # ---- messages: schemas/*.cddl -> C ----
-set(GEN ${CMAKE_BINARY_DIR}/gen)
+set(GEN ${PROJECT_BINARY_DIR}/gen)
 set(SCHEMAS common ledger terms contract snapshot request policy topic peer vote)
-list(TRANSFORM SCHEMAS PREPEND ${CMAKE_SOURCE_DIR}/schemas/ OUTPUT_VARIABLE CDDL)
+list(TRANSFORM SCHEMAS PREPEND ${PROJECT_SOURCE_DIR}/schemas/ OUTPUT_VARIABLE CDDL)
 list(TRANSFORM CDDL APPEND .cddl)
 set(GEN_C ${GEN}/gen/table.c)
 set(GEN_H ${GEN}/gen/table.h)
@@ -35,29 +35,29 @@ endforeach()
 set(OPERATIONS_C ${GEN}/gen/operations.c)
 list(APPEND GEN_H ${GEN}/gen/operations.h ${GEN}/gen/operations.def)
 add_custom_command(OUTPUT ${GEN_C} ${OPERATIONS_C} BYPRODUCTS ${GEN_H}
-	COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/schemas/gen.py
+	COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/schemas/gen.py
 		--out ${GEN}/gen ${CDDL}
-	DEPENDS ${CMAKE_SOURCE_DIR}/schemas/gen.py
-		${CMAKE_SOURCE_DIR}/schemas/cddl.py ${CDDL}
+	DEPENDS ${PROJECT_SOURCE_DIR}/schemas/gen.py
+		${PROJECT_SOURCE_DIR}/schemas/cddl.py ${CDDL}
 	COMMENT "schemas/*.cddl -> C")
 set(PUBLIC_C ${GEN}/gen/export.c ${GEN}/gen/ops.c)
 set(PUBLIC_H ${GEN}/perch/records.h ${GEN}/perch/ops.h)
 add_custom_command(OUTPUT ${PUBLIC_C}
 	BYPRODUCTS ${PUBLIC_H} ${GEN}/gen/export.h
-	COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/schemas/public.py
+	COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/schemas/public.py
 		--out ${GEN} ${CDDL}
-	DEPENDS ${CMAKE_SOURCE_DIR}/schemas/public.py
-		${CMAKE_SOURCE_DIR}/schemas/gen.py
-		${CMAKE_SOURCE_DIR}/schemas/cddl.py ${CDDL}
+	DEPENDS ${PROJECT_SOURCE_DIR}/schemas/public.py
+		${PROJECT_SOURCE_DIR}/schemas/gen.py
+		${PROJECT_SOURCE_DIR}/schemas/cddl.py ${CDDL}
 	COMMENT "schemas/*.cddl -> libperch")
 
 # ---- layers: one library each, which uses lower layers only ----
 function(layer name)
 	file(GLOB_RECURSE sources CONFIGURE_DEPENDS
-		${CMAKE_SOURCE_DIR}/shared/${name}/*.c)
+		${PROJECT_SOURCE_DIR}/shared/${name}/*.c)
 	add_library(perch_${name} STATIC ${sources})
 	target_include_directories(perch_${name} PUBLIC
-		${CMAKE_SOURCE_DIR}/shared ${GEN})
+		${PROJECT_SOURCE_DIR}/shared ${GEN})
 	target_link_libraries(perch_${name} PUBLIC ${ARGN})
 	add_dependencies(perch_${name} perch_gen)
 endfunction()
@@ -65,10 +65,10 @@ endfunction()
 add_custom_target(perch_gen DEPENDS ${GEN_C} ${OPERATIONS_C} ${PUBLIC_C})
 layer(po)
 add_custom_command(OUTPUT ${GEN}/po_japanese.c
-	COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/shared/po/catalog.py
-		${CMAKE_SOURCE_DIR}/shared/po/ja.po ${GEN}/po_japanese.c
-	DEPENDS ${CMAKE_SOURCE_DIR}/shared/po/catalog.py
-		${CMAKE_SOURCE_DIR}/shared/po/ja.po
+	COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/shared/po/catalog.py
+		${PROJECT_SOURCE_DIR}/shared/po/ja.po ${GEN}/po_japanese.c
+	DEPENDS ${PROJECT_SOURCE_DIR}/shared/po/catalog.py
+		${PROJECT_SOURCE_DIR}/shared/po/ja.po
 	COMMENT "ja.po -> C")
 target_sources(perch_po PRIVATE ${GEN}/po_japanese.c)
 layer(base perch_po)
@@ -125,7 +125,7 @@ function(plug_ins target table type header)
 		string(APPEND rows "\t&${first},\n")
 	endforeach()
 	file(CONFIGURE OUTPUT ${GEN}/${table}.c CONTENT
-"#include \"${CMAKE_SOURCE_DIR}/${header}\"
+"#include \"${PROJECT_SOURCE_DIR}/${header}\"
 
 ${externs}
 const struct ${type} *const ${table}[] = {
@@ -137,7 +137,7 @@ endfunction()
 
 # Engines: one for each folder of shared/consensus/.
 file(GLOB engines CONFIGURE_DEPENDS
-	${CMAKE_SOURCE_DIR}/shared/consensus/*/engine.c)
+	${PROJECT_SOURCE_DIR}/shared/consensus/*/engine.c)
 list(TRANSFORM engines REPLACE ".*/([^/]*)/engine.c" "engine_\\1")
 plug_ins(perch_consensus engines engine_ops shared/consensus/engine.h ${engines})
 
@@ -163,7 +163,7 @@ endfunction()
 #
 # The target `programs` builds all that people run, but no tests.
 add_custom_target(programs)
-file(GLOB service_folders CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*)
+file(GLOB service_folders CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/*)
 foreach(folder ${service_folders})
 	get_filename_component(name ${folder} NAME)
 	string(TOUPPER PERCH_${name} option)
@@ -176,7 +176,7 @@ foreach(folder ${service_folders})
 		choose_files(sources QR print/qr print/qr_absent.c)
 		add_library(perch_${name} STATIC ${sources})
 		target_include_directories(perch_${name} PUBLIC
-			${CMAKE_SOURCE_DIR}/services)
+			${PROJECT_SOURCE_DIR}/services)
 		target_link_libraries(perch_${name} PUBLIC perch_replica
 			perch_monitor perch_store)
 		add_executable(perch-${name} $<TARGET_OBJECTS:perch_${name}>)
@@ -202,7 +202,7 @@ endif()
 # of the array is the prefix and NAME.
 function(http_routes service prefix)
 	file(GLOB routes CONFIGURE_DEPENDS
-		${CMAKE_SOURCE_DIR}/services/${service}/api/*.c)
+		${PROJECT_SOURCE_DIR}/services/${service}/api/*.c)
 	list(TRANSFORM routes REPLACE ".*/(.*).c" "${prefix}\\1[]")
 	plug_ins(perch_${service} ${service}_routes ${service}_route
 		services/${service}/request.h ${routes})
@@ -217,7 +217,7 @@ endif()
 
 # Pad drivers: one for each services/controller/drivers/NAME/driver.c.
 file(GLOB drivers CONFIGURE_DEPENDS
-	${CMAKE_SOURCE_DIR}/services/controller/drivers/*/driver.c)
+	${PROJECT_SOURCE_DIR}/services/controller/drivers/*/driver.c)
 list(TRANSFORM drivers REPLACE ".*/([^/]*)/driver.c" "driver_\\1")
 plug_ins(perch_controller drivers driver services/controller/driver.h ${drivers})
 target_link_libraries(perch_controller PUBLIC perch_mavlink)
@@ -227,7 +227,7 @@ endif()
 
 # The wallet's commands: one for each services/wallet/commands/NAME.c.
 file(GLOB commands CONFIGURE_DEPENDS
-	${CMAKE_SOURCE_DIR}/services/wallet/commands/*.c)
+	${PROJECT_SOURCE_DIR}/services/wallet/commands/*.c)
 list(TRANSFORM commands REPLACE ".*/(.*).c" "command_\\1")
 plug_ins(perch_wallet commands command services/wallet/wallet.h ${commands})
 target_link_libraries(perch_wallet PUBLIC perch_pilot perch_plan perch_sheet)
@@ -237,9 +237,9 @@ if(HAS_QR)
 endif()
 
 # Make the script with the Japanese texts of one web page.
-file(GLOB_RECURSE page_scripts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/*.js)
+file(GLOB_RECURSE page_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/*.js)
 function(page_texts script html main)
-	set(po ${CMAKE_SOURCE_DIR}/shared/po)
+	set(po ${PROJECT_SOURCE_DIR}/shared/po)
 	add_custom_command(OUTPUT ${script}
 		COMMAND ${Python3_EXECUTABLE} ${po}/catalog.py ${po}/ja.po
 			${script} ${html} ${main}
@@ -261,7 +261,7 @@ function(page_files)
 			"\t{\"${name}\", ${symbol}, ${symbol}_end},\n")
 	endforeach()
 	file(CONFIGURE OUTPUT ${GEN}/page_files.c CONTENT
-"#include \"${CMAKE_SOURCE_DIR}/services/web/api/page.h\"
+"#include \"${PROJECT_SOURCE_DIR}/services/web/api/page.h\"
 
 ${bytes}
 const struct page_file page_files[] = {
@@ -273,10 +273,10 @@ ${rows}\t{0},
 		OBJECT_DEPENDS "${ARGN}" COMPILE_OPTIONS -fno-lto)
 	target_sources(perch_web PRIVATE ${GEN}/page_files.c)
 endfunction()
-file(GLOB_RECURSE page CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/web/page/*.*)
+file(GLOB_RECURSE page CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/web/page/*.*)
 list(FILTER page EXCLUDE REGEX "README.md|[.]d[.]ts$")
 if(HAS_WEB)
-	set(from ${CMAKE_SOURCE_DIR}/services/web/page)
+	set(from ${PROJECT_SOURCE_DIR}/services/web/page)
 	set(to ${GEN}/web/page)
 	page_texts(${to}/monitor/ja.js ${from}/index.html ${from}/monitor/main.js)
 	page_texts(${to}/desk/ja.js ${from}/desk/index.html ${from}/desk/main.js)
@@ -284,9 +284,9 @@ if(HAS_WEB)
 		Library::zlib)
 	target_sources(perch_web PRIVATE ${to}/monitor/ja.js ${to}/desk/ja.js)
 	page_files(${page} ${to}/monitor/ja.js ${to}/desk/ja.js
-		${CMAKE_SOURCE_DIR}/services/web/openapi.yaml
-		${CMAKE_SOURCE_DIR}/schemas/messages.json
-		${CMAKE_SOURCE_DIR}/schemas/javascript/codec.mjs)
+		${PROJECT_SOURCE_DIR}/services/web/openapi.yaml
+		${PROJECT_SOURCE_DIR}/schemas/messages.json
+		${PROJECT_SOURCE_DIR}/schemas/javascript/codec.mjs)
 	http_routes(web routes_)
 	target_link_libraries(perch_web PUBLIC perch_plan perch_sheet m)
 endif()
@@ -308,6 +308,6 @@ if(PERCH_TESTS_LATER) # run/build.sh sets it for one run
 elseif(HAS_TESTS)
 	enable_testing()
 	# Users put bin on their PATH, so the tests' programs have their own folder.
-	set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+	set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
 	include(tests/tests.cmake)
 endif()

@@ -37,7 +37,7 @@ endif()
 
 # The tests in Python need the modules that run/setup.sh has looked for, so they
 # use the same Python.
-execute_process(COMMAND ${CMAKE_SOURCE_DIR}/run/python.sh ERROR_QUIET
+execute_process(COMMAND ${PROJECT_SOURCE_DIR}/run/python.sh ERROR_QUIET
 	OUTPUT_VARIABLE DEBIAN_PYTHON OUTPUT_STRIP_TRAILING_WHITESPACE)
 if(NOT DEBIAN_PYTHON)
 	set(DEBIAN_PYTHON ${Python3_EXECUTABLE})
@@ -54,8 +54,8 @@ include(tests/fuzz/fuzz.cmake)
 function(unit_program name file)
 	file(RELATIVE_PATH path ${TESTS}/unit ${file})
 	string(REGEX REPLACE "/.*" "" folder ${path})
-	if(NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/shared/${folder} AND
-		NOT IS_DIRECTORY ${CMAKE_SOURCE_DIR}/services/${folder} AND
+	if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/shared/${folder} AND
+		NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/services/${folder} AND
 		NOT folder STREQUAL "sim")
 		message(FATAL_ERROR "Move tests/unit/${path} to tests/unit/FOLDER/, "
 			"where FOLDER is the folder of shared/ or services/ that it tests.")
@@ -69,7 +69,7 @@ function(unit_program name file)
 	endif()
 	target_compile_definitions(${name} PRIVATE
 		PERCH_VECTORS="${PERCH_VECTORS}"
-		PERCH_SOURCE="${CMAKE_SOURCE_DIR}"
+		PERCH_SOURCE="${PROJECT_SOURCE_DIR}"
 		PERCH_BIN="${PERCH_BIN}")
 	# The tests of a service may run its program.
 	if(TARGET perch-${folder})
@@ -149,7 +149,7 @@ foreach(file ${files})
 	endif()
 	marked_test(source_${name} MARKERS ${markers} BUILDS test_programs
 		COMMAND ${DEBIAN_PYTHON} ${file}
-		ENVIRONMENT PERCH_BUILD=${CMAKE_BINARY_DIR}
+		ENVIRONMENT PERCH_BUILD=${PROJECT_BINARY_DIR}
 			PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE} PERCH_TIDY=all)
 endforeach()
 
@@ -158,7 +158,7 @@ endforeach()
 # all compiled modules in the build folder. If it could not write them, each
 # test would compile pytest and the standard library again.
 set(PYTEST env -u PYTHONDONTWRITEBYTECODE PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
-	${DEBIAN_PYTHON} -Xpycache_prefix=${CMAKE_BINARY_DIR}/pycache
+	${DEBIAN_PYTHON} -Xpycache_prefix=${PROJECT_BINARY_DIR}/pycache
 	-m pytest --ctest --capture=no --verbose --no-header)
 
 # Their processes wait for each other much of the time, so they start before the
@@ -171,7 +171,7 @@ function(process_test name markers)
 	marked_test(${name} MARKERS seconds=20 ${markers} BUILDS test_programs
 		COMMAND ${ARGN}
 		ENVIRONMENT PERCH_BIN=${PERCH_BIN} PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE}
-			PERCH_PYCACHE=${CMAKE_BINARY_DIR}/pycache
+			PERCH_PYCACHE=${PROJECT_BINARY_DIR}/pycache
 			ASAN_OPTIONS=detect_leaks=${finds_leaks} ${TSAN}:halt_on_error=1)
 endfunction()
 
@@ -212,7 +212,7 @@ foreach(kind system attack install)
 			add_pytests(${kind}_${name} "${markers}" ${file})
 		else()
 			process_test(${kind}_${name} "${markers}"
-				${file} ${CMAKE_BINARY_DIR} ${CMAKE_C_COMPILER} "${flags}")
+				${file} ${PROJECT_BINARY_DIR} ${CMAKE_C_COMPILER} "${flags}")
 		endif()
 	endforeach()
 endforeach()

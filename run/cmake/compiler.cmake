@@ -57,13 +57,13 @@ set(CMAKE_C_FLAGS_COVERAGE "-Og -fprofile-arcs -ftest-coverage -fprofile-update=
 option(PERCH_QUICK "compile in less time, for slightly slower programs" OFF)
 if(PERCH_QUICK)
 	set(optimisation -O1)
-	file(TOUCH ${CMAKE_BINARY_DIR}/QUICK)
+	file(TOUCH ${PROJECT_BINARY_DIR}/QUICK)
 	install(CODE [[message(WARNING "This is a quick build, with -O1. For "
 		"production, run `run/build.sh package` and install again.")]]
 		ALL_COMPONENTS)
 else()
 	set(optimisation -O2)
-	file(REMOVE ${CMAKE_BINARY_DIR}/QUICK)
+	file(REMOVE ${PROJECT_BINARY_DIR}/QUICK)
 endif()
 
 # A backtrace needs line numbers only.

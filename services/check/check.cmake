@@ -1,7 +1,7 @@
 # Build the verifier and the offline checker: the target `verifier`, which
 # run/verifier.sh makes. The target `desk` has only the part that the desk needs.
-set(VERIFIER_WASM ${CMAKE_BINARY_DIR}/share/perch/verifier.wasm)
-set(CHECK_HTML ${CMAKE_BINARY_DIR}/share/perch/check.html)
+set(VERIFIER_WASM ${PROJECT_BINARY_DIR}/share/perch/verifier.wasm)
+set(CHECK_HTML ${PROJECT_BINARY_DIR}/share/perch/check.html)
 
 set(verifier_sources
 	base/base45 base/check base/err base/hex base/view base/windows
@@ -13,12 +13,12 @@ set(verifier_sources
 	crypto/crypto crypto/ed25519 crypto/merkle inet/endpoint inet/ip
 	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
 	po/po service/json wire/aircraft_id wire/text wire/wire)
-list(TRANSFORM verifier_sources REPLACE ".+" "${CMAKE_SOURCE_DIR}/shared/\\0.c")
-list(APPEND verifier_sources ${CMAKE_SOURCE_DIR}/services/wallet/print/qr_code.c
+list(TRANSFORM verifier_sources REPLACE ".+" "${PROJECT_SOURCE_DIR}/shared/\\0.c")
+list(APPEND verifier_sources ${PROJECT_SOURCE_DIR}/services/wallet/print/qr_code.c
 	${CMAKE_CURRENT_LIST_DIR}/verifier.c)
 
 # The texts of all programs would be most of the module.
-set(po ${CMAKE_SOURCE_DIR}/shared/po)
+set(po ${PROJECT_SOURCE_DIR}/shared/po)
 add_custom_command(OUTPUT ${GEN}/po_verifier.c
 	COMMAND ${Python3_EXECUTABLE} ${po}/catalog.py ${po}/ja.po
 		${GEN}/po_verifier.c ${verifier_sources}
@@ -29,7 +29,7 @@ wasm_module(${VERIFIER_WASM} LIBRARIES libsodium qrencode
 
 wasm_module(${WASM}/reader.wasm LIBRARIES zbar
 	SOURCES ${CMAKE_CURRENT_LIST_DIR}/reader.c
-		${CMAKE_SOURCE_DIR}/shared/base/check.c)
+		${PROJECT_SOURCE_DIR}/shared/base/check.c)
 wasm_page(${CHECK_HTML} ${CMAKE_CURRENT_LIST_DIR}/page/check.css
 	MODULES ${VERIFIER_WASM} ${WASM}/reader.wasm
 	LIBRARIES libsodium qrencode zbar
@@ -43,6 +43,6 @@ install(FILES ${VERIFIER_WASM} ${CHECK_HTML} DESTINATION share/perch
 if(HAS_WEB)
 	install(CODE "if(NOT EXISTS \"${VERIFIER_WASM}\")
 		message(\"The booking desk will not work: it lacks its verifier. Run \"
-			\"PERCH_BUILD=${CMAKE_BINARY_DIR} run/verifier.sh, and install again.\")
+			\"PERCH_BUILD=${PROJECT_BINARY_DIR} run/verifier.sh, and install again.\")
 		endif()" COMPONENT programs)
 endif()

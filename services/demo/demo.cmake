@@ -28,7 +28,7 @@ endif()
 # Unit tests use the library with a broker in memory.
 add_library(perch_ports STATIC ${demo}/ports/ports.c ${demo}/ports/dock.c
 	${demo}/ports/port.c ${demo}/ports/device.c)
-target_include_directories(perch_ports PUBLIC ${CMAKE_SOURCE_DIR}/services)
+target_include_directories(perch_ports PUBLIC ${PROJECT_SOURCE_DIR}/services)
 target_link_libraries(perch_ports PUBLIC perch_mqtt)
 add_executable(perch-ports ${demo}/ports/main.c)
 target_link_libraries(perch-ports perch_ports)

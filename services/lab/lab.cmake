@@ -1,10 +1,10 @@
 # Build the laboratory: the target `lab`, which run/lab.sh makes. It needs clang
 # and a download, so the other targets do not depend on it.
-set(LAB ${CMAKE_BINARY_DIR}/lab)
-set(LAB_HTML ${CMAKE_BINARY_DIR}/share/perch/lab.html)
+set(LAB ${PROJECT_BINARY_DIR}/lab)
+set(LAB_HTML ${PROJECT_BINARY_DIR}/share/perch/lab.html)
 
 # The pure layers, and this folder without its example engine.
-set(lab_sources ${CMAKE_SOURCE_DIR}/shared/service/json.c)
+set(lab_sources ${PROJECT_SOURCE_DIR}/shared/service/json.c)
 foreach(layer po base wire crypto ledger contract consensus replica)
 	get_target_property(sources perch_${layer} SOURCES)
 	list(APPEND lab_sources ${sources})

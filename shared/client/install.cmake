@@ -25,15 +25,15 @@ file(RELATIVE_PATH pc_include ${pc_folder} ${CMAKE_INSTALL_FULL_INCLUDEDIR})
 # pkg-config sorts 1.2.0~rc.1 before 1.2.0.
 string(REPLACE "-" "~" pc_version "${PROJECT_VERSION}${PERCH_CANDIDATE}")
 configure_file(${CMAKE_CURRENT_LIST_DIR}/perch.pc.in
-	${CMAKE_BINARY_DIR}/perch.pc @ONLY)
+	${PROJECT_BINARY_DIR}/perch.pc @ONLY)
 # With the build folder in PKG_CONFIG_PATH, pkg-config prefers this file.
 configure_file(${CMAKE_CURRENT_LIST_DIR}/perch-uninstalled.pc.in
-	${CMAKE_BINARY_DIR}/perch-uninstalled.pc @ONLY)
+	${PROJECT_BINARY_DIR}/perch-uninstalled.pc @ONLY)
 
 install(TARGETS perch LIBRARY COMPONENT perch)
 install(DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/include/perch
 	TYPE INCLUDE COMPONENT perch)
 install(FILES ${PUBLIC_H} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/perch
 	COMPONENT perch)
-install(FILES ${CMAKE_BINARY_DIR}/perch.pc
+install(FILES ${PROJECT_BINARY_DIR}/perch.pc
 	DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT perch)

@@ -3,9 +3,9 @@
 file(GLOB sources CONFIGURE_DEPENDS ${TESTS}/fuzz/*.c)
 list(FILTER sources EXCLUDE REGEX "/(replay|libfuzzer)[.]c$")
 add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources}
-	${CMAKE_SOURCE_DIR}/services/wallet/roster.c
-	${CMAKE_SOURCE_DIR}/services/wallet/roster_texts.c
-	${CMAKE_SOURCE_DIR}/services/lab/link.c)
+	${PROJECT_SOURCE_DIR}/services/wallet/roster.c
+	${PROJECT_SOURCE_DIR}/services/wallet/roster_texts.c
+	${PROJECT_SOURCE_DIR}/services/lab/link.c)
 optimise(perch_fuzz)
 # Some of these files belong to the product.
 target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
@@ -13,7 +13,7 @@ target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
 	perch_memory_broker perch_node perch_airway perch_web perch_pilot perch_sheet
 	Library::msgpack-c)
 target_compile_definitions(perch_fuzz PUBLIC
-	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
+	PERCH_SOURCE="${PROJECT_SOURCE_DIR}")
 
 marked_program(fuzz_replay ${TESTS}/fuzz/replay.c)
 read_markers(markers ${TESTS}/fuzz/replay.c)

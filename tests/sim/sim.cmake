@@ -3,16 +3,16 @@
 
 # perch_naive: the contract once more, as plain as possible. The simulator and
 # the unit tests compare the real one with it.
-file(GLOB naive CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/services/lab/naive/*.c)
+file(GLOB naive CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/lab/naive/*.c)
 add_library(perch_naive STATIC ${naive})
-target_include_directories(perch_naive PUBLIC ${CMAKE_SOURCE_DIR}/services)
+target_include_directories(perch_naive PUBLIC ${PROJECT_SOURCE_DIR}/services)
 target_link_libraries(perch_naive PUBLIC perch_contract)
 
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c
-	${CMAKE_SOURCE_DIR}/services/lab/*.c)
+	${PROJECT_SOURCE_DIR}/services/lab/*.c)
 list(FILTER sim_sources EXCLUDE REGEX "/services/lab/(naive/|example/|browser.c)")
 add_executable(perch-sim ${sim_sources})
-target_include_directories(perch-sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+target_include_directories(perch-sim PRIVATE ${PROJECT_SOURCE_DIR}/tests)
 target_link_libraries(perch-sim perch_node perch_controller perch_pilot
 	perch_naive m)
 # bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to

@@ -16,7 +16,7 @@ add_library(perch_support STATIC ${support})
 target_include_directories(perch_support PUBLIC ${TESTS})
 target_link_libraries(perch_support PUBLIC perch_naive perch_inet)
 target_compile_definitions(perch_support PRIVATE
-	PERCH_SOURCE="${CMAKE_SOURCE_DIR}")
+	PERCH_SOURCE="${PROJECT_SOURCE_DIR}")
 
 # perch_net: a cluster of the engine `raft` in one process, for unit tests
 # and traces.
@@ -75,10 +75,10 @@ add_library(perch_later OBJECT ${TESTS}/support/later/protocol.c)
 target_link_libraries(perch_later PUBLIC perch_contract)
 target_link_options(perch_later INTERFACE
 	-Wl,--wrap=protocol_supported,--wrap=op_find,--wrap=op_apply)
-add_executable(perch-later_node ${CMAKE_SOURCE_DIR}/services/node/main.c)
+add_executable(perch-later_node ${PROJECT_SOURCE_DIR}/services/node/main.c)
 target_link_libraries(perch-later_node perch_later perch_node)
 add_executable(perch-later_evaluator
-	${CMAKE_SOURCE_DIR}/services/evaluator/main.c)
+	${PROJECT_SOURCE_DIR}/services/evaluator/main.c)
 target_link_libraries(perch-later_evaluator perch_later perch_evaluator)
 
 # Libraries that a test loads into the programs that it starts: a wrong wall

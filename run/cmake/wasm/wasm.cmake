@@ -1,6 +1,6 @@
 # Compile C to WebAssembly, for the laboratory and the verifier. This needs clang
 # and downloads, so the default target depends on no module.
-set(WASM ${CMAKE_BINARY_DIR}/wasm)
+set(WASM ${PROJECT_BINARY_DIR}/wasm)
 set(WASM_TOOLS ${CMAKE_CURRENT_LIST_DIR})
 # Debian's wasi-libc has only the target's former name, which Clang deprecates.
 set(wasm_cc clang-22 --target=wasm32-wasi -Wno-deprecated --sysroot=/usr
@@ -32,11 +32,11 @@ function(wasm_object out source)
 		OUTPUT_VARIABLE libraries)
 	add_custom_command(OUTPUT ${WASM}/${name}.o
 		COMMAND ${wasm_cc} -std=gnu23 -Oz -D_GNU_SOURCE
-			-I${CMAKE_SOURCE_DIR}/shared -I${CMAKE_SOURCE_DIR}/services
-			-I${CMAKE_SOURCE_DIR}/shared/client/include -I${GEN}
+			-I${PROJECT_SOURCE_DIR}/shared -I${PROJECT_SOURCE_DIR}/services
+			-I${PROJECT_SOURCE_DIR}/shared/client/include -I${GEN}
 			${includes}
-			-ffile-prefix-map=${CMAKE_BINARY_DIR}/=
-			-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=
+			-ffile-prefix-map=${PROJECT_BINARY_DIR}/=
+			-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=
 			-MD -MF ${WASM}/${name}.d -c ${source} -o ${WASM}/${name}.o
 		DEPENDS ${source} ${libraries} perch_gen
 		DEPFILE ${WASM}/${name}.d
@@ -75,8 +75,8 @@ function(wasm_page file style)
 		"${WASM}/\\0/copyright" OUTPUT_VARIABLE notices)
 	get_filename_component(folder ${style} DIRECTORY)
 	file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.*
-		${CMAKE_SOURCE_DIR}/services/web/page/*.*)
-	file(RELATIVE_PATH page ${CMAKE_SOURCE_DIR}/services ${folder})
+		${PROJECT_SOURCE_DIR}/services/web/page/*.*)
+	file(RELATIVE_PATH page ${PROJECT_SOURCE_DIR}/services ${folder})
 	set(texts ${GEN}/${page}/ja.js)
 	page_texts(${texts} ${folder}/index.html ${folder}/main.js)
 
