@@ -43,13 +43,13 @@ set -eu
 cd "$(dirname "$0")/.."
 
 # Each row has a group, the question that has() asks, and the package's name for
-# apt, dnf and pacman (-: none is known). Only the names for apt are tested. The
-# headers are those that run/cmake/libraries.cmake looks for.
+# apt, dnf and pacman (-: none is known). Only the names for apt are tested.
 table='
 core        compiler:gcc                gcc                    gcc                  gcc
 core        header:stdio.h              libc6-dev              glibc-devel          glibc
 core        program:cmake               cmake                  cmake                cmake
 core        program:ninja               ninja-build            ninja-build          ninja
+core        program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
 core        python:3.10                 python3                python3              python
 core        program:ss                  iproute2               iproute              iproute2
 core        header:zmq.h                libzmq3-dev            zeromq-devel         zeromq
@@ -70,7 +70,6 @@ etcd        header:curl/curl.h          libcurl4-openssl-dev   libcurl-devel    
 qr          header:qrencode.h           libqrencode-dev        qrencode-devel       qrencode
 qr          header:png.h                libpng-dev             libpng-devel         libpng
 speed       header:lib25519.h           lib25519-dev           -                    -
-examples    program:pkg-config          pkg-config             pkgconf-pkg-config   pkgconf
 tests       header:cmocka.h             libcmocka-dev          libcmocka-devel      cmocka
 tests       module:pytest               python3-pytest         python3-pytest       python-pytest
 examples    module:zmq                  python3-zmq            python3-zmq          python-pyzmq

@@ -1,6 +1,8 @@
 # Find the tests by the names of their files, and build them. Each test states its
 # level and its needs in its own file: see markers.cmake.
 set(TESTS ${CMAKE_CURRENT_LIST_DIR})
+set(PERCH_VECTORS ${PROJECT_SOURCE_DIR}/../shared/vectors CACHE PATH
+	"published test vectors; tests that need them are skipped without")
 include(tests/markers.cmake)
 include(tests/sim/tests.cmake)
 include(tests/bench/bench.cmake)

@@ -17,17 +17,16 @@ add_compile_definitions(_GNU_SOURCE
 	PERCH_RELEASE="${PROJECT_VERSION}${PERCH_CANDIDATE}")
 
 # Set OUT if this condition of the preprocessor holds with the present flags.
-function(holds out condition)
+function(perch_holds out condition)
 	unset(${out} CACHE)
 	set(CMAKE_TRY_COMPILE_CONFIGURATION ${CMAKE_BUILD_TYPE})
 	set(CMAKE_TRY_COMPILE_TARGET_TYPE STATIC_LIBRARY)
-	check_c_source_compiles("${ARGN}\n#if !(${condition})\n#error\n#endif
+	check_c_source_compiles("#include <features.h>\n#if !(${condition})\n#error\n#endif
 		int holds;" ${out})
 endfunction()
 
-holds(HAS_GLIBC "__GLIBC__ * 100 + __GLIBC_MINOR__ >= 234"
-	"#include <features.h>")
-if(NOT HAS_GLIBC)
+perch_holds(PERCH_HAS_GLIBC "__GLIBC__ * 100 + __GLIBC_MINOR__ >= 234")
+if(NOT PERCH_HAS_GLIBC)
 	message(FATAL_ERROR " Perch needs Linux with glibc 2.34 or later. On "
 		"another system, use the container: run/docs/operating/containers.md")
 endif()
@@ -39,9 +38,10 @@ if(for_developers)
 	set(for_developers ON)
 endif()
 option(PERCH_WERROR "a warning of the compiler is an error" ${for_developers})
+set(CMAKE_COMPILE_WARNING_AS_ERROR ${PERCH_WERROR})
 # Tables leave out members that are zero.
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers -Wpedantic
-	-Wshadow -Wconversion -Wswitch-enum $<$<BOOL:${PERCH_WERROR}>:-Werror>)
+	-Wshadow -Wconversion -Wswitch-enum)
 # Perch's constants are enums, also those in a calculation with doubles.
 add_compile_options($<$<C_COMPILER_ID:Clang>:-Wno-enum-float-conversion>)
 
@@ -71,8 +71,8 @@ set(defaults "-g1 -fstack-protector-strong")
 # Each kind of processor has its own guard against forged jumps and returns.
 set(guard_x86_64 -fcf-protection)
 set(guard_aarch64 -mbranch-protection=standard)
-check_c_compiler_flag("${guard_${CMAKE_SYSTEM_PROCESSOR}}" HAS_GUARD)
-if(HAS_GUARD)
+check_c_compiler_flag("${guard_${CMAKE_SYSTEM_PROCESSOR}}" PERCH_HAS_GUARD)
+if(PERCH_HAS_GUARD)
 	string(APPEND defaults " ${guard_${CMAKE_SYSTEM_PROCESSOR}}")
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND
@@ -85,8 +85,8 @@ set(CMAKE_C_FLAGS "${defaults} ${CMAKE_C_FLAGS}")
 
 # Ubuntu's compiler has a level of its own.
 if(NOT for_developers AND NOT CMAKE_C_FLAGS MATCHES "_FORTIFY_SOURCE")
-	holds(CAN_FORTIFY "defined __OPTIMIZE__ && !defined _FORTIFY_SOURCE")
-	add_compile_definitions($<$<BOOL:${CAN_FORTIFY}>:_FORTIFY_SOURCE=2>)
+	perch_holds(PERCH_CAN_FORTIFY "defined __OPTIMIZE__ && !defined _FORTIFY_SOURCE")
+	add_compile_definitions($<$<BOOL:${PERCH_CAN_FORTIFY}>:_FORTIFY_SOURCE=2>)
 endif()
 
 option(PERCH_FUZZ "build the fuzz targets with libFuzzer (clang)" OFF)
@@ -100,4 +100,5 @@ endif()
 # ---- linking ----
 check_pie_supported()
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
-add_link_options(-Wl,-z,relro,-z,now)
+# A program loads only the libraries that it calls, which shortens its start.
+add_link_options(-Wl,-z,relro,-z,now,--as-needed)

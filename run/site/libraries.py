@@ -52,7 +52,7 @@ def brief(element):
 def libperch(work, reference):
     """Write Doxygen's pages below `reference`. Return an index of them, so that
     the site's search finds each function."""
-    names = re.search(r"set\(SCHEMAS (.*)\)", read("CMakeLists.txt"))[1].split()
+    names = re.search(r"set\(SCHEMAS (.*)\)", read("run/cmake/schemas.cmake"))[1].split()
     schemas = [ROOT / f"schemas/{name}.cddl" for name in names]
     subprocess.check_call(
         [sys.executable, "-B", ROOT / "schemas/public.py", "--out", work, *schemas]

@@ -60,7 +60,7 @@ def conditions_of(text):
 
 
 def operations():
-    names = re.search(r"set\(SCHEMAS (.*)\)", read("CMakeLists.txt"))[1].split()
+    names = re.search(r"set\(SCHEMAS (.*)\)", read("run/cmake/schemas.cmake"))[1].split()
     parser = cddl.parse([str(ROOT / f"schemas/{name}.cddl") for name in names])
     return {name[3:]: rule for name, rule in sorted(parser.rules.items()) if rule.op}
 

@@ -18,11 +18,10 @@ list(APPEND verifier_sources ${PROJECT_SOURCE_DIR}/services/wallet/print/qr_code
 	${CMAKE_CURRENT_LIST_DIR}/verifier.c)
 
 # The texts of all programs would be most of the module.
-set(po ${PROJECT_SOURCE_DIR}/shared/po)
 add_custom_command(OUTPUT ${GEN}/po_verifier.c
-	COMMAND ${Python3_EXECUTABLE} ${po}/catalog.py ${po}/ja.po
+	COMMAND ${Python3_EXECUTABLE} ${PO}/catalog.py ${PO}/ja.po
 		${GEN}/po_verifier.c ${verifier_sources}
-	DEPENDS ${po}/catalog.py ${po}/ja.po)
+	DEPENDS ${PO}/catalog.py ${PO}/ja.po)
 wasm_module(${VERIFIER_WASM} LIBRARIES libsodium qrencode
 	SOURCES ${verifier_sources} ${GEN_C} ${GEN}/po_verifier.c
 	OPTIONS -Wl,--export=malloc,--export=free)

@@ -11,24 +11,14 @@ add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
 	${demo}/fleet/dispatch.c ${demo}/fleet/pilot.c ${demo}/fleet/divert.c)
 target_link_libraries(perch-fleet perch_plan perch_service perch_mavlink)
 add_dependencies(programs perch-relay perch-traffic perch-fleet)
-
-# The target `demo` has only libperch, and the programs that the demo starts
-# without options.
-add_custom_target(demo)
-foreach(name node evaluator wallet observer controller web relay traffic fleet)
-	if(TARGET perch-${name})
-		add_dependencies(demo perch-${name})
-	endif()
-endforeach()
+add_dependencies(demo perch-relay perch-traffic perch-fleet)
 
 if(NOT HAS_MQTT)
-	file(REMOVE ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/perch-ports)
 	return()
 endif()
 # Unit tests use the library with a broker in memory.
 add_library(perch_ports STATIC ${demo}/ports/ports.c ${demo}/ports/dock.c
 	${demo}/ports/port.c ${demo}/ports/device.c)
-target_include_directories(perch_ports PUBLIC ${PROJECT_SOURCE_DIR}/services)
 target_link_libraries(perch_ports PUBLIC perch_mqtt)
 add_executable(perch-ports ${demo}/ports/main.c)
 target_link_libraries(perch-ports perch_ports)

@@ -11,7 +11,7 @@ optimise(perch_fuzz)
 target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
 	perch_memory_broker perch_node perch_airway perch_web perch_pilot perch_sheet
-	Library::msgpack-c)
+	PkgConfig::msgpack-c)
 target_compile_definitions(perch_fuzz PUBLIC
 	PERCH_SOURCE="${PROJECT_SOURCE_DIR}")
 

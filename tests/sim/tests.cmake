@@ -54,7 +54,7 @@ target_link_options(perch-sim-example PRIVATE
 	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
 function(example_engines)
 	set(GEN ${GEN}/example)
-	plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
+	perch_plug_ins(perch-sim-example engines engine_ops shared/consensus/engine.h
 		engine_raft engine_boss)
 endfunction()
 example_engines()

@@ -5,7 +5,7 @@ add_dependencies(perch-sim meter) # ctest works after run/sim.sh
 
 # perch_unit: the main() of the unit tests.
 add_library(perch_unit STATIC ${TESTS}/unit/unit.c)
-target_link_libraries(perch_unit PUBLIC perch_crypto Library::cmocka)
+target_link_libraries(perch_unit PUBLIC perch_crypto PkgConfig::cmocka)
 # cmocka 2 deprecates assert_in_range, but cmocka 1 has nothing else.
 target_compile_options(perch_unit PUBLIC -Wno-deprecated-declarations)
 add_dependencies(perch_unit meter)
@@ -55,7 +55,7 @@ target_link_libraries(open_minutes perch_contract)
 # system_manual_rules runs the timelines of the manual with this program.
 add_executable(timeline ${TESTS}/support/timeline/timeline.c)
 target_include_directories(timeline PRIVATE ${TESTS})
-target_link_libraries(timeline perch_contract perch_service Library::cmocka)
+target_link_libraries(timeline perch_contract perch_service PkgConfig::cmocka)
 target_compile_options(timeline PRIVATE -Wno-deprecated-declarations)
 
 # system_conformance runs libperch as this program.

@@ -6,7 +6,7 @@
  * the indented lines: read the difference before you commit it.
  */
 /* test: short sanitized sources=trace/describe.c,trace/bft.c */
-/* test: links=perch_net,Library::cmocka */
+/* test: links=perch_net,PkgConfig::cmocka */
 #include "trace/trace.h"
 
 #include <stdlib.h>

@@ -34,7 +34,7 @@ function(wasm_object out source)
 		COMMAND ${wasm_cc} -std=gnu23 -Oz -D_GNU_SOURCE
 			-I${PROJECT_SOURCE_DIR}/shared -I${PROJECT_SOURCE_DIR}/services
 			-I${PROJECT_SOURCE_DIR}/shared/client/include -I${GEN}
-			${includes}
+			-I${EXTRAS} ${includes}
 			-ffile-prefix-map=${PROJECT_BINARY_DIR}/=
 			-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=
 			-MD -MF ${WASM}/${name}.d -c ${source} -o ${WASM}/${name}.o

@@ -102,11 +102,6 @@ static const char *type_of(const char *name)
 	return "application/octet-stream";
 }
 
-static struct view bytes_of(const struct page_file *file)
-{
-	return view_of(file->begin, (size_t)(file->end - file->begin));
-}
-
 static void serve_page(struct http_request *request)
 {
 	const struct page_file *file = find(request->rest);
@@ -119,7 +114,7 @@ static void serve_page(struct http_request *request)
 	}
 
 	const struct served_file served = {file->name, type_of(file->name),
-		bytes_of(file), .is_constant = true};
+		file->bytes, .is_constant = true};
 	gzip_respond_file(request, &served);
 	http_add_header(request, "Content-Security-Policy", page_policy());
 	/* A site that has opened the desk must not change its view between the
@@ -249,7 +244,7 @@ static void list_page(FILE *script)
 		if (strcmp(file->name, WORKER) != 0 &&
 			strncmp(file->name, COASTS, strlen(COASTS)) != 0 &&
 			strcmp(file->name, "openapi.yaml") != 0)
-			list_file(script, path, bytes_of(file));
+			list_file(script, path, file->bytes);
 	}
 }
 
@@ -282,7 +277,7 @@ static void serve_worker(struct http_request *request)
 	CHECK(fflush(script) == 0);
 
 	/* A stored file keeps its headers, so a new policy is a new version. */
-	struct view source = bytes_of(find(WORKER));
+	struct view source = find(WORKER)->bytes;
 	const struct view parts[] = {view_of(text, size), source,
 		view_text(page_policy()), view_text(CHECKER_POLICY)};
 	struct hash hash = sha256_parts(parts, sizeof(parts) / sizeof(*parts));

@@ -5,9 +5,11 @@
 #ifndef PERCH_WEB_PAGE_H
 #define PERCH_WEB_PAGE_H
 
+#include "base/view.h"
+
 struct page_file {
 	const char *name; /* like "desk/index.html" */
-	const char *begin, *end;
+	struct view bytes;
 };
 
 extern const struct page_file page_files[]; /* ends with a NULL name */

@@ -1,12 +1,13 @@
-# Build and install libperch for other projects: its headers, perch.pc for
-# pkg-config, and one shared library. The library contains all layers that it
-# needs, and exports only names that begin with perch_.
+# Build and install libperch for other projects: one shared library, its headers,
+# and the files for find_package(perch) and pkg-config. The library contains all
+# layers that it needs, and exports only names that begin with perch_.
 target_include_directories(perch_client PUBLIC
 	${CMAKE_CURRENT_LIST_DIR}/include)
 
 add_library(perch SHARED $<TARGET_OBJECTS:perch_client>)
-add_dependencies(programs perch)
-add_dependencies(demo perch)
+add_library(perch::perch ALIAS perch)
+target_include_directories(perch INTERFACE
+	"$<BUILD_INTERFACE:${CMAKE_CURRENT_LIST_DIR}/include;${GEN}>")
 # Callers allocate the structs of libperch, and a minor release may add fields.
 set_target_properties(perch PROPERTIES LINKER_LANGUAGE C
 	VERSION ${PROJECT_VERSION}
@@ -30,10 +31,22 @@ configure_file(${CMAKE_CURRENT_LIST_DIR}/perch.pc.in
 configure_file(${CMAKE_CURRENT_LIST_DIR}/perch-uninstalled.pc.in
 	${PROJECT_BINARY_DIR}/perch-uninstalled.pc @ONLY)
 
-install(TARGETS perch LIBRARY COMPONENT perch)
+install(TARGETS perch EXPORT perch LIBRARY COMPONENT perch
+	INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(DIRECTORY ${CMAKE_CURRENT_LIST_DIR}/include/perch
 	TYPE INCLUDE COMPONENT perch)
 install(FILES ${PUBLIC_H} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/perch
 	COMPONENT perch)
 install(FILES ${PROJECT_BINARY_DIR}/perch.pc
 	DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT perch)
+
+# The library has no public dependency, so its exported target is the whole
+# package. Within a major version, a later release compiles the same programs.
+include(CMakePackageConfigHelpers)
+write_basic_package_version_file(perch-config-version.cmake
+	COMPATIBILITY SameMajorVersion)
+set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/perch)
+install(EXPORT perch NAMESPACE perch:: FILE perch-config.cmake
+	DESTINATION ${package_folder} COMPONENT perch)
+install(FILES ${PROJECT_BINARY_DIR}/perch-config-version.cmake
+	DESTINATION ${package_folder} COMPONENT perch)

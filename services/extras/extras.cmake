@@ -1,0 +1,75 @@
+# Build the optional features. They use the core, and the core uses none of them.
+perch_find(libmicrohttpd libmicrohttpd-dev libmicrohttpd>=0.9.75)
+perch_find(utf8proc libutf8proc-dev libutf8proc)
+perch_find(zlib zlib1g-dev zlib)
+perch_find(libmosquitto libmosquitto-dev libmosquitto>=2.0)
+perch_find(SQLite libsqlite3-dev sqlite3>=3.37)
+perch_find_files(cjose libcjose-dev cjose/cjose.h cjose)
+perch_part(WEB "the page (perch-web)" libmicrohttpd utf8proc zlib cJSON)
+perch_part(MQTT "the pad driver mqtt" libmosquitto cJSON)
+perch_part(AIRWAY "the port service (perch-airway)" libmicrohttpd cjose SQLite
+	OpenSSL PERCH_MQTT)
+
+# ---- libraries that several extras use ----
+# Only what links perch_extras can include the files of this folder.
+set(EXTRAS ${CMAKE_CURRENT_LIST_DIR})
+add_library(perch_extras INTERFACE)
+target_include_directories(perch_extras INTERFACE ${EXTRAS} ${EXTRAS}/common
+	${PROJECT_SOURCE_DIR}/services)
+
+perch_layer(shared/mavlink perch_extras perch_config perch_service perch_geo)
+perch_layer(shared/pilot perch_mavlink perch_monitor perch_plan)
+if(HAS_MQTT)
+	perch_layer(shared/mqtt perch_extras perch_config perch_service
+		PkgConfig::libmosquitto PkgConfig::cJSON)
+endif()
+if(HAS_WEB OR HAS_AIRWAY)
+	perch_layer(shared/http perch_extras perch_service PkgConfig::libmicrohttpd)
+endif()
+
+# ---- commands of the wallet ----
+target_link_libraries(perch_wallet PUBLIC perch_pilot perch_store)
+
+# ---- pad drivers, which are linked into perch-controller ----
+target_link_libraries(perch_controller PUBLIC perch_mavlink)
+if(HAS_MQTT)
+	perch_leave_out(perch_controller "/mqtt/absent.c$")
+	target_link_libraries(perch_controller PUBLIC perch_mqtt)
+else()
+	perch_leave_out(perch_controller "/mqtt/(claim|d[a-z_]*|iso[0-9a-z_]*).c$")
+endif()
+
+# ---- servers ----
+# Generate the table of a server's routes. Each file api/NAME.c has an array of
+# them, whose name is the prefix and NAME.
+function(http_routes folder prefix)
+	cmake_path(GET folder FILENAME name)
+	file(GLOB routes CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${folder}/api/*.c)
+	list(TRANSFORM routes REPLACE ".*/(.*).c" "${prefix}\\1[]")
+	perch_plug_ins(perch_${name} ${name}_routes ${name}_route ${folder}/request.h
+		${routes})
+endfunction()
+
+# Make the script with the Japanese texts of one web page.
+file(GLOB_RECURSE page_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/*.js)
+function(page_texts script html main)
+	add_custom_command(OUTPUT ${script}
+		COMMAND ${Python3_EXECUTABLE} ${PO}/catalog.py ${PO}/ja.po
+			${script} ${html} ${main}
+		DEPENDS ${PO}/catalog.py ${PO}/ja.po ${page_scripts})
+endfunction()
+
+if(HAS_WEB)
+	include(services/web/web.cmake)
+endif()
+if(HAS_AIRWAY)
+	perch_program(services/airway perch_http perch_mqtt perch_monitor
+		Library::cjose PkgConfig::SQLite PkgConfig::OpenSSL)
+	http_routes(services/airway airway_routes_)
+endif()
+
+# ---- the demo's programs, and the pages that run offline ----
+include(services/demo/demo.cmake)
+include(run/cmake/wasm/wasm.cmake)
+include(services/lab/lab.cmake)
+include(services/check/check.cmake)
