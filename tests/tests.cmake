@@ -4,7 +4,9 @@ set(TESTS ${CMAKE_CURRENT_LIST_DIR})
 set(PERCH_VECTORS ${PROJECT_SOURCE_DIR}/../shared/vectors CACHE PATH
 	"published test vectors; tests that need them are skipped without")
 include(tests/markers.cmake)
-include(tests/sim/tests.cmake)
+if(HAS_EXTRAS)
+	include(tests/sim/tests.cmake)
+endif()
 include(tests/bench/bench.cmake)
 
 # Most tests take longer to compile than to run, so their own code is not
@@ -49,40 +51,54 @@ include(tests/support/support.cmake)
 include(tests/corpus/corpus.cmake)
 include(tests/fuzz/fuzz.cmake)
 
+# Set `files` to the files that match. The tests of services/extras are in the
+# folders named "extras", and exist only in a build that has the extras.
+function(find_tests)
+	file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${TESTS} ${ARGN})
+	if(NOT HAS_EXTRAS)
+		list(FILTER files EXCLUDE REGEX "/extras/")
+	endif()
+	list(TRANSFORM files PREPEND ${TESTS}/)
+	return(PROPAGATE files)
+endfunction()
+
 # ---- unit tests ----
-# Each tests/unit/FOLDER/NAME.c is the cmocka program unit_NAME. FOLDER is the
-# layer or service under test, and the program links its library. If a test
-# defines a function of that library, the linker uses the test's.
+# Each tests/unit/FOLDER/NAME.c is the cmocka program unit_NAME. It tests
+# shared/FOLDER or services/FOLDER, and links the library of that folder. If a
+# test defines a function of that library, the linker uses the test's.
 function(unit_program name file)
 	file(RELATIVE_PATH path ${TESTS}/unit ${file})
-	string(REGEX REPLACE "/.*" "" folder ${path})
-	if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/shared/${folder} AND
-		NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/services/${folder} AND
-		NOT folder STREQUAL "sim")
-		message(FATAL_ERROR "Move tests/unit/${path} to tests/unit/FOLDER/, "
-			"where FOLDER is the folder of shared/ or services/ that it tests.")
+	cmake_path(GET path PARENT_PATH path)
+	if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/shared/${path} AND
+		NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/services/${path})
+		message(FATAL_ERROR "Move ${file} to tests/unit/FOLDER/, where FOLDER "
+			"is the folder of shared/ or services/ that it tests.")
 	endif()
 
 	marked_program(${name} ${file})
 	target_link_libraries(${name} perch_unit perch_fake perch_client
 		perch_service perch_support perch_net)
-	if(TARGET perch_${folder})
-		target_link_libraries(${name} perch_${folder})
-	endif()
 	target_compile_definitions(${name} PRIVATE
 		PERCH_VECTORS="${PERCH_VECTORS}"
 		PERCH_SOURCE="${PROJECT_SOURCE_DIR}"
 		PERCH_BIN="${PERCH_BIN}")
-	# The tests of a service may run its program.
-	if(TARGET perch-${folder})
-		add_dependencies(${name} perch-${folder})
-	endif()
+
+	string(REPLACE "/" ";" folders ${path})
+	foreach(folder ${folders})
+		if(TARGET perch_${folder})
+			target_link_libraries(${name} perch_${folder})
+		endif()
+		# The tests of a service may run its program.
+		if(TARGET perch-${folder})
+			add_dependencies(${name} perch-${folder})
+		endif()
+	endforeach()
 endfunction()
 
 # Debian's libzmq, LevelDB and czmq are not instrumented for the thread sanitizer.
 set(TSAN TSAN_OPTIONS=ignore_noninstrumented_modules=1)
 
-file(GLOB_RECURSE files CONFIGURE_DEPENDS ${TESTS}/unit/*.c)
+find_tests(${TESTS}/unit/*.c)
 # Leave out main(), and the tests of single operations, which others link.
 list(FILTER files EXCLUDE REGEX "/tests/unit/(contract/ops/)?[^/]*$")
 foreach(file ${files})
@@ -111,7 +127,7 @@ foreach(file ${files})
 endforeach()
 
 find_program(NODE node)
-file(GLOB_RECURSE files CONFIGURE_DEPENDS ${TESTS}/unit/*.mjs)
+find_tests(${TESTS}/unit/*.mjs)
 foreach(file ${files})
 	get_filename_component(name ${file} NAME_WE)
 	read_markers(markers ${file})
@@ -205,8 +221,9 @@ endfunction()
 string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
 set(flags "${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${type}} $<$<BOOL:${PERCH_WERROR}>:-Werror>")
 foreach(kind system attack install)
-	file(GLOB files CONFIGURE_DEPENDS ${TESTS}/${kind}/test_*.py ${TESTS}/${kind}/*.sh)
-	foreach(file ${files})
+	find_tests(${TESTS}/${kind}/test_*.py)
+	file(GLOB scripts CONFIGURE_DEPENDS ${TESTS}/${kind}/*.sh)
+	foreach(file ${files} ${scripts})
 		get_filename_component(name ${file} NAME_WE)
 		string(REGEX REPLACE "^test_" "" name ${name})
 		read_markers(markers ${file})

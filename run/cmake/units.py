@@ -23,7 +23,17 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-INCLUDE_PATH = [ROOT / name for name in ("shared", "services", "tests", "shared/client/include")]
+INCLUDE_PATH = [
+    ROOT / name
+    for name in (
+        "shared",
+        "shared/client/include",
+        "services",
+        "services/extras",
+        "services/extras/common",
+        "tests",
+    )
+]
 FILES_MAX = 24  # a larger unit saves little more, and leaves other cores idle
 C_LIBRARY = ctypes.CDLL(None)
 

@@ -1,5 +1,5 @@
-/* tests/unit/sim/craft.c -- the simulator's aircraft report the same modes and
- * landed states as the recorded autopilots, for about as long, and the same
+/* tests/unit/pilot/craft.c -- the simulator's aircraft report the same modes
+ * and landed states as the recorded autopilots, for about as long, and the same
  * jumps of the position. */
 /* test: short links=perch_mavlink sources=sim/island/craft.c */
 /* test: sources=sim/island/craft_link.c */
