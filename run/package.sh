@@ -110,7 +110,7 @@ find run/docs schemas/*.md \( -name '*.md' -o -name '*.png' -o -name '*.svg' \) 
 	-exec cp --parents -t "$debian/docs" {} +
 cp services/airway/openapi.yaml "$debian/airway.yaml"
 sed -s '$G' "$PERCH_BUILD/share/perch/check.licences" \
-	services/web/page/coast/LICENSE.txt >"$debian/copyright"
+	services/extras/web/page/coast/LICENSE.txt >"$debian/copyright"
 tar -czf "$place/perch_${version}_lgpl-sources.tar.gz" -C "$PERCH_BUILD/wasm" \
 	qrencode/source zbar/source
 cp run/CHANGELOG.md "$place/perch" # dh_installchangelogs finds it there

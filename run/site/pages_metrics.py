@@ -10,7 +10,7 @@ import yaml
 
 from page import REFERENCE, anchor, document, escape, fenced, link_pages, read
 
-WEB = "services/web/api/metrics.c"
+WEB = "services/extras/web/api/metrics.c"
 HTTP = "shared/http/metrics.c"
 ALERTS = "run/conf/alerts.yml"
 STRING = r'"((?:[^"\\]|\\.)*)"'

@@ -60,7 +60,7 @@ function(page_texts script html main)
 endfunction()
 
 if(HAS_WEB)
-	include(services/web/web.cmake)
+	include(services/extras/web/web.cmake)
 endif()
 if(HAS_AIRWAY)
 	perch_program(services/airway perch_http perch_mqtt perch_monitor

@@ -192,7 +192,7 @@ PO = repo.read(repo.ROOT, translations.PO)
 GRANTED = 'msgid "granted"\n'
 NAMES = 'msgstr "。近い名前: %s"'
 ENTRY = '\nmsgid "%s"\nmsgstr "%s"\n'
-SCRIPT = "services/web/page/monitor/planted.js"
+SCRIPT = "services/extras/web/page/monitor/planted.js"
 if translations.IS_INSTALLED:
     PLANTED += [
         (translations, *row)
@@ -225,8 +225,8 @@ PLANTED += [
     (translated_pages, TUTORIAL, STEPS.replace("JPY", "999 JPY"), "has 999 here"),
     (translated_pages, translations.PO, PO.replace('"署名して予約"', '"予約"'), "no label"),
 ]
-BOOK = "services/web/page/desk/book.js"
-SCRIPT = "services/web/page/desk/planted.js"
+BOOK = "services/extras/web/page/desk/book.js"
+SCRIPT = "services/extras/web/page/desk/planted.js"
 if linters.has_packages():
     PLANTED += [
         (prettier, SCRIPT, "export const x  = 1;\n", "not as Prettier"),

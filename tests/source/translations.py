@@ -29,7 +29,7 @@ import catalog  # noqa: E402
 
 PO = "shared/po/ja.po"
 PROTOCOL_WORDS = "shared/mqtt/iso5491_words.h"
-PILOT_HEADINGS = "services/web/page/desk/pilot/head.js"
+PILOT_HEADINGS = "services/extras/web/page/desk/pilot/head.js"
 CLEARED = "Cleared to take off", "Cleared to land"
 JAPANESE = re.compile("[\u3000-\u9fff\uff00-\uffef]")
 # The macros and functions that take a text, and the number of that argument.

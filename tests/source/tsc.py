@@ -13,7 +13,7 @@ from pathlib import Path
 
 from common import linters, repo
 
-OPENAPI = "services/web/openapi.yaml"
+OPENAPI = "services/extras/web/openapi.yaml"
 SCALARS = {"uint": "number", "text": "string", "bytes": "Uint8Array"}
 
 

@@ -575,7 +575,7 @@ def test_served(scene, driver):
     driver.get_log("browser")
 
 
-@pytest.mark.separate("all guards=services/check/page,services/web/page/common")
+@pytest.mark.separate("all guards=services/check/page,services/extras/web/page/common")
 def test_looks(scene, driver):
     with axe() as is_accessible:
         Checker(driver).check_looks(is_accessible, "check-first")

@@ -78,7 +78,7 @@ def pack(style_path, modules, scripts, notices):
         "POLICY": policy(script, style),
         "SCRIPT": script,
         "STYLE": style,
-        "ICON": encode(read(ROOT, "services/web/page/icon.svg")),
+        "ICON": encode(read(ROOT, "services/extras/web/page/icon.svg")),
         "LICENCES": html.escape(notices, quote=False),
     }
     for path in modules:

@@ -75,7 +75,7 @@ function(wasm_page file style)
 		"${WASM}/\\0/copyright" OUTPUT_VARIABLE notices)
 	get_filename_component(folder ${style} DIRECTORY)
 	file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.*
-		${PROJECT_SOURCE_DIR}/services/web/page/*.*)
+		${PROJECT_SOURCE_DIR}/services/extras/web/page/*.*)
 	file(RELATIVE_PATH page ${PROJECT_SOURCE_DIR}/services ${folder})
 	set(texts ${GEN}/${page}/ja.js)
 	page_texts(${texts} ${folder}/index.html ${folder}/main.js)

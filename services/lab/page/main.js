@@ -18,7 +18,7 @@ import {
   settings,
   translatePage,
 } from "./web.js";
-/** @import {Failure} from "../../web/page/common/api.js" */
+/** @import {Failure} from "../../extras/web/page/common/api.js" */
 /** @import {Run} from "./link.js" */
 /** @import {Simulator} from "./simulator.js" */
 

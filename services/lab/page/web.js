@@ -1,5 +1,5 @@
 // Everything that the laboratory takes from the page of perch-web.
-export {createChain, describeChain} from "../../web/page/monitor/chain.js";
+export {createChain, describeChain} from "../../extras/web/page/monitor/chain.js";
 export {
   classes,
   el,
@@ -7,11 +7,11 @@ export {
   onResize,
   set,
   sizeOf,
-} from "../../web/page/common/dom.js";
-export {drawNews} from "../../web/page/monitor/log.js";
-export {setMarks} from "../../web/page/monitor/marks.js";
-export {kindText} from "../../web/page/monitor/operations.js";
-export {ancestors, branches, emptyState} from "../../web/page/common/model.js";
+} from "../../extras/web/page/common/dom.js";
+export {drawNews} from "../../extras/web/page/monitor/log.js";
+export {setMarks} from "../../extras/web/page/monitor/marks.js";
+export {kindText} from "../../extras/web/page/monitor/operations.js";
+export {ancestors, branches, emptyState} from "../../extras/web/page/common/model.js";
 export {
   HEIGHT,
   WIDTH,
@@ -20,15 +20,15 @@ export {
   linkShape,
   places,
   split,
-} from "../../web/page/monitor/nodes.js";
+} from "../../extras/web/page/monitor/nodes.js";
 export {
   facts,
   note,
   open as openSheet,
   showReservation,
-} from "../../web/page/monitor/sheet.js";
-export {summary} from "../../web/page/monitor/summary.js";
-export {drawTimetable} from "../../web/page/common/timetable.js";
+} from "../../extras/web/page/monitor/sheet.js";
+export {summary} from "../../extras/web/page/monitor/summary.js";
+export {drawTimetable} from "../../extras/web/page/common/timetable.js";
 export {
   N_,
   NC_,
@@ -40,4 +40,4 @@ export {
   settings,
   span,
   translatePage,
-} from "../../web/page/common/words.js";
+} from "../../extras/web/page/common/words.js";

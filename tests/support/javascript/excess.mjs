@@ -10,7 +10,7 @@ const read = (path) =>
 
 // The desk's imports need a page. So a module gets what it uses here as globals.
 function load(name, globals) {
-  const source = read(`services/web/page/desk/${name}.js`);
+  const source = read(`services/extras/web/page/desk/${name}.js`);
   Object.assign(globalThis, globals);
   return import(
     "data:text/javascript," +

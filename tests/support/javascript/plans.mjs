@@ -1,4 +1,4 @@
-// Calls plan() for the tests in Python; see JavaScript in tests/support/plans.py. Each
+// Calls plan() for the tests in Python; see JavaScript in tests/support/extras/plans.py. Each
 // line of the input is a call, and gets one line of output.
 import {createInterface} from "node:readline";
 import {Client} from "perch-client";

@@ -1,0 +1,608 @@
+"""tests/system/extras/web/test_desk_pilot.py -- the pilot's view follows the flight, and diverts it.
+Skipped without Selenium.
+
+Tables test the pure decisions. One flight has a phone of role `fly`, and real controllers.
+"""
+
+# test: ci busy needs=web guards=services/extras/web/page/desk/pilot
+
+import os
+import sys
+from shlex import split
+
+import pytest
+
+from browser import axe, browser
+from cluster import BIN, Cluster, until
+from desk import Desk
+from desk_tab import Tab
+from pyclient import now_ms
+
+CALL = """
+const [module, name, cases, done] = arguments;
+import(`/desk/${module}.js`).then((all) => cases.map((values) => all[name](...values)))
+    .then(done, (error) => done(error.stack));
+"""
+SEEMS_DOWN = """
+const [row, trouble, done] = arguments;
+import("/desk/pilot/phase.js").then(({seemsDown}) => done(seemsDown({row, legs: [row], trouble})));
+"""
+# True if a finger reaches the element without scrolling.
+IN_REACH = """
+scrollTo(0, 0);
+const element = document.querySelector(arguments[0]);
+const {x, width, bottom} = element.getBoundingClientRect();
+return element.contains(document.elementFromPoint(x + width / 2, bottom - 3));
+"""
+# The next transaction stays on its way until deliver() is called.
+DELAY_NEXT = """
+const send = window.fetch;
+window.fetch = (address, options) => {
+  if (!String(address).endsWith("/transactions")) return send(address, options);
+  window.fetch = send;
+  window.deliver = () => send(address, {...options, signal: null});
+  return new Promise(() => {});
+};
+"""
+# The aircraft obeys each order at once.
+PADS = """
+import sys
+pads = {"A": " ".join(sys.argv[1:])}
+for line in sys.stdin:
+    order, pad, *rest = line.split()
+    if order == "measure":
+        print(pad, pads.get(pad, "empty"), flush=True)
+    elif order in ("depart", "land"):
+        pads[pad] = "empty" if order == "depart" else "occupied " + rest[0]
+"""
+
+
+@pytest.fixture(scope="module")
+def phone():
+    with axe() as is_accessible, Cluster(nodes=1, web=True) as cluster, browser() as driver:
+        tab = Tab(driver, cluster, is_accessible, party=None)
+        tab.look(390, height=664)
+        yield tab
+
+
+def call(tab, module, name, cases):
+    found = tab.driver.execute_async_script(CALL, module, name, list(cases))
+    assert isinstance(found, list), found
+    return found
+
+
+# ---- the phases ----
+
+
+def changed(row, state, cause, moved=False, **more):
+    return {**row, "state": state, "change": {"cause": cause, "moved": moved, "height": 5}, **more}
+
+
+def ended(row, cause):
+    return {**row, "state": "released", "change": {"from": row["state"], "cause": cause}}
+
+
+def case(reason, *legs, stage=None, left=60000, **more):
+    """Return a situation at the time 100. It follows its first leg."""
+    row = legs[0] if legs else None
+    clearance = {"movement": 1 if row and row["movement"] == "departure" else 2}
+    return {
+        "row": row,
+        "legs": legs,
+        "verdict": {"reason": reason, "left": left, "clearance": clearance},
+        "starts": [{**OFF, "stage": stage}] if stage else [],
+        "mayStart": bool(stage) or reason == "unheard",
+        "now": 100,
+        **more,
+    }
+
+
+A, B = ({"port": "kansai", "pad": pad} for pad in "AB")
+SLOT = {**A, "state": "confirmed", "start": 0, "end": 900, "asked": 0, "asked_in": 0, "nonce": 0}
+OFF = {**SLOT, "reservation": "1", "movement": "departure"}
+LAND = {**SLOT, "reservation": "2", "movement": "arrival", "start": 500}
+ASKED, LEFT = {**OFF, "asked": 1}, {**OFF, "unreported": True}
+AIR = {**LAND, "airborne": True}
+FINAL = {**AIR, "state": "cleared"}
+LOST = changed(AIR, "contingent", "time", end=100)
+MAYDAY = {**AIR, "state": "contingent", "emergency": True, "asked": 1}
+DOWN = changed(LAND, "occupied", "landed")
+UNSURE = {**DOWN, "unidentified": True}
+STOPPED, CLOSED = {"reason": "stopped"}, {"reason": "closed", "until": 600}
+
+# Colour, head, where, step, start and buttons; then the situations that give them.
+PHASES = {
+    "grey unbooked ground unbooked no": [case("state", {**OFF, "state": "held"})],
+    "grey early ground early no": [case("unasked", OFF, LAND, now=-1)],
+    "grey ready ground ready no": [case("unasked", OFF, LAND), case("unasked", OFF)],
+    "grey ready ground ready no abort": [case("aborted", OFF, LAND)],
+    "grey slot expected slot no emergency": [
+        case("unasked", LAND),
+        case("unasked", {**OFF, "movement": "any"}),
+    ],
+    "amber waiting ground waiting may abort emergency": [case("asked", ASKED, stage="asked")],
+    "green take_off maybe take_off - abort emergency": [
+        case("cleared", {**LEFT, "state": "cleared"}, AIR, stage="cleared")
+    ],
+    "amber unreported maybe unreported may abort emergency": [
+        case("expired", LEFT, AIR, stage="cleared")
+    ],
+    "blue flying bound flying - around emergency": [
+        case("unasked", AIR),
+        case("unasked", AIR, trouble={"reason": "blocked"}),
+        case("unasked", AIR, trouble={**CLOSED, "until": 500}),
+    ],
+    "blue holding bound holding - around emergency": [
+        case("asked", {**AIR, "asked": 1}),
+        case("locked", {**AIR, "asked": 1}),
+        case("checking", FINAL),
+    ],
+    "green land bound land - around emergency": [
+        case("cleared", FINAL),
+        case("cleared", {**MAYDAY, "state": "cleared"}),
+    ],
+    "green land bound late - around emergency": [case("cleared", FINAL, left=9999)],
+    "red withdrawn bound withdrawn - around emergency": [
+        case("revoked", AIR),
+        case("unproved", FINAL),
+    ],
+    "blue holding bound wait_or_choose - around emergency": [
+        case(reason, {**AIR, "asked": 1})
+        for reason in ("silent", "unready", "port_refused", "lock_overdue")
+    ],
+    "grey stopped ground stopped no abort": [case("stopped", OFF, LAND)],
+    "red stopped air no_pad - emergency": [case("unasked", AIR, trouble=STOPPED)],
+    "red no_pad air no_pad - emergency": [
+        case("unasked", AIR, trouble=CLOSED),
+        case("unasked", AIR, trouble={"reason": "unusable"}),
+    ],
+    "red overstay air ask_or_choose - emergency": [
+        case("state", LOST),
+        case("state", changed(AIR, "contingent", "go_around", end=100)),
+    ],
+    "red overstay air ask_or_choose may_on_ground emergency": [case("unheard", LOST)],
+    "red moved air moved - around emergency": [
+        case("unasked", AIR, isMoved=True),
+        case("state", MAYDAY, isMoved=True),
+    ],
+    "red moved ground replan no": [case("unasked", OFF, LAND, isMoved=True)],
+    "red emergency air emergency - emergency": [
+        case("asked", MAYDAY),
+        case("checking", {**MAYDAY, "state": "cleared"}),
+    ],
+    "red emergency air declare_here - emergency": [case("other_emergency", MAYDAY)],
+    "red emergency air other_pad - emergency": [case("state", MAYDAY, trouble=STOPPED)],
+    "red irregular air ask_or_choose - emergency": [
+        case("state", changed(AIR, "contingent", "declare_emergency")),
+        case("state", {**AIR, "state": "contingent"}),
+    ],
+    "grey landed pad unidentified no emergency": [
+        case("state", UNSURE),
+        case("state", {**UNSURE, "state": "contingent"}),
+    ],
+    "grey landed pad unidentified no around emergency": [case("state", UNSURE, isDenied=True)],
+    "blue holding maybe announced no abort around emergency": [
+        {**case("not_left", OFF, {**LAND, "asked": 1}), "row": {**LAND, "asked": 1}}
+    ],
+    "grey landed pad landed no": [
+        case("state", DOWN),
+        case("state", {**DOWN, "state": "contingent", "on_pad": True}),
+        case("state", UNSURE, now=900900),
+    ],
+    "red emergency air closed_pad - emergency": [
+        case("state", MAYDAY, trouble={"reason": "closed"})
+    ],
+    "red overstay maybe if_flying no abort emergency": [case("aborted", LEFT, LOST)],
+    "blue holding bound ask_again - around emergency": [case("still_open", {**AIR, "asked": 1})],
+    "grey ready other_pad ready no": [case("unasked", OFF, LAND, elsewhere=DOWN)],
+    "grey ready other_flight ready no": [case("unasked", OFF, LAND, elsewhere=AIR)],
+    "grey landed pad next no": [case("state", DOWN, hasNext=True)],
+    "red overstay pad overstay no": [case("state", {**DOWN, "state": "overstay"})],
+    "blue departed departed departed no": [case("state", changed(OFF, "released", "departed"))],
+    "grey given_up given_up given_up no emergency": [
+        case("state", {**LAND, "state": "contingent", "presumed": True})
+    ],
+    "grey given_up given_up look no": [case("state", changed(AIR, "cancelled", "end_flight"))],
+    "grey cancelled no_slot cancelled no": [case("state", changed(LAND, "revoked", "close_pad"))],
+    "grey finished was_on_pad finished no": [
+        case("state", ended(DOWN, "vacated")),
+        case("state", ended(DOWN, "departed")),
+        case("state", ended({**DOWN, "state": "overstay"}, "vacated")),
+        case("state", ended({**DOWN, "state": "contingent", "on_pad": True}, "departed")),
+        case("state", ended({**DOWN, "movement": "any"}, "vacated")),
+        case("state", ended({**UNSURE, "state": "contingent"}, "time")),
+    ],
+    "grey finished was_on_pad next no": [case("state", ended(DOWN, "vacated"), hasNext=True)],
+    "grey finished pad finished no": [case("state", ended(DOWN, "terminate"))],
+    "grey finished unreported finished no": [
+        case("state", ended({**OFF, "state": "contingent"}, "request_clearance")),
+        case("state", ended({**LEFT, "state": "contingent"}, "time")),
+    ],
+    "grey finished no_slot finished no": [
+        case("state", ended({**LAND, "state": "contingent"}, "cancel"))
+    ],
+    "red terminated maybe terminated no": [case("state", changed(AIR, "revoked", "terminate"))],
+    "amber unheard bound unknown may_on_ground around emergency": [case("unheard", FINAL)],
+    "amber unheard unknown unknown may abort around emergency": [case("unheard")],
+}
+
+
+def test_phases(phone):
+    for wanted, cases in PHASES.items():
+        for found in call(phone, "pilot/phase", "phaseOf", zip(cases)):
+            words = [found[name] or "-" for name in ("colour", "head", "where", "step", "start")]
+            assert " ".join(words + found["buttons"]) == wanted
+            assert {"around", "emergency"} <= {*found["buttons"], *found["more"]}
+
+
+def test_a_report_of_another_aircraft_hides_no_blocked_pad(phone):
+    row = {**AIR, "port": "naha", "pad": "A", "aircraft": "JA01"}
+    standing = {"aircraft": "JA09", "by_person": True}
+    for is_blocked in False, True:
+        pad = {"name": "A", "open": True, "closures": [], "stops": [], "standing": standing}
+        ports = [{"name": "naha", "pads": [{**pad, "blocked": is_blocked}]}]
+        (trouble,) = call(phone, "no_clearance", "padTrouble", [[row, ports, 0]])
+        assert trouble["reason"] == "standing"
+        assert phone.driver.execute_async_script(SEEMS_DOWN, row, trouble) == is_blocked
+
+
+def test_no_phase_hides_a_start(phone):
+    cases = [
+        one for cases in PHASES.values() for one in cases if one["verdict"]["reason"] != "cleared"
+    ]
+    for starts, colours in ([{**OFF, "stage": "asked"}], {"amber"}), ([], {"amber", "red"}):
+        unsafe = [[{**one, "mayStart": True, "starts": starts}] for one in cases]
+        for found in call(phone, "pilot/phase", "phaseOf", unsafe):
+            assert found["colour"] in colours, found
+            assert found["start"] in ("may", "may_on_ground"), found
+            assert "emergency" in found["buttons"], found
+            assert found["step"] not in ("landed", "unidentified", "overstay"), found
+
+
+def test_moves(phone):
+    around = changed(AIR, "confirmed", "go_around", True)
+    cases = [
+        (AIR, A, 0, False),
+        (AIR, B, 9, True),  # the server has restarted
+        (changed(AIR, "confirmed", "departed"), B, 0, True),
+        (changed(AIR, "confirmed", "request_clearance", True), A, 0, False),
+        (around, A, 4, True),
+        (around, A, 5, False),
+        (around, B, 6, False),  # the receipt is ahead of the row
+        ({**around, "asked_in": 6}, B, 4, True),  # a colleague has asked there
+    ]
+    values = ([row, {**pad, "height": height}] for row, pad, height, _ in cases)
+    assert call(phone, "pilot/moves", "differs", values) == [one[-1] for one in cases]
+
+    # A go-around names B. In the last case, a colleague has moved the landing there unseen.
+    taps = [[{"fields": B, "details": B}, *one] for one in ((A, True), (B, False), (B, True))]
+    assert call(phone, "pilot/moves", "isMeant", taps) == [True, True, False]
+
+
+# ---- the list of places ----
+
+
+def test_a_closed_port_is_one_row_after_the_usable_places(phone):
+    def pads(names, status, port="kansai", **more):
+        kind = "same_port" if port == "kansai" else "nearby"
+        return [{"port": port, "pad": pad, "status": status, "kind": kind, **more} for pad in names]
+
+    def rows(*answers):
+        shown = []
+        for answer in answers:
+            [shown] = call(phone, "place_choice", "keepOrder", [[shown, answer]])
+        [found] = call(phone, "place_choice", "rowsOf", [[shown]])
+        return [row[0]["port"] + "/" + "".join(one["pad"] for one in row) for row in found]
+
+    naha, haneda = pads("B", "free", "naha"), pads("A", "free", "haneda", is_best=True)
+    before, closed = pads("ABC", "free") + naha, pads("ABC", "closed") + naha
+    assert rows(closed + haneda) == ["haneda/A", "naha/B", "kansai/ABC"]
+    assert rows(before, closed + haneda) == ["haneda/A", "naha/B", "kansai/ABC"]
+    assert rows(closed, closed + haneda) == ["naha/B", "haneda/A", "kansai/ABC"]
+    assert rows(pads("ABC", "free", now="closed") + naha) == ["naha/B", "kansai/ABC"]
+    assert rows(closed, before) == ["naha/B", "kansai/A", "kansai/B", "kansai/C"]
+    assert rows(naha + haneda, pads("A", "closed", "naha") + haneda) == ["haneda/A", "naha/AB"]
+    assert rows(pads("A", "stopped") + pads("B", "taken") + naha)[0] == "naha/B"
+
+    # An old list hides no pad that was free, and does not split a row.
+    reopened = naha + pads("A", "closed", "naha") + pads("AB", "free", now="closed")
+    old = call(phone, "place_choice", "outdated", ([one] for one in reopened))
+    assert rows(old) == ["naha/B", "naha/A", "kansai/AB"]
+
+    row = pads("A", "taken", now="closed") + pads("B", "free", now="closed")
+    choices = ([row, {"landing": A, "chosen": row[0], "isEmergency": is_}] for is_ in (False, True))
+    assert [one["pad"] for one in call(phone, "place_choice", "shownOf", choices)] == ["B", "A"]
+
+
+def test_choices(phone):
+    def signs(name, now=0, **choice):
+        return call(phone, "place_choice", name + "Fields", [[{"landing": A, **choice}, now]])[0]
+
+    window, blind = {"start": 40000, "end": 90000}, {"start": 30000, "end": 330000}
+    free = {**B, **window, "status": "free", "price": 5, "hourly": 7, "currency": "JPY"}
+    bid = {**B, "price_max": 5, "hourly_max": 7, "currency": "JPY"}
+    assert signs("around") == {**A, **blind, "price_max": 0, "hourly_max": 0, "currency": ""}
+    closed = {"landing": {**A, "alternate_port": "naha"}, "isClosed": True}
+    assert signs("around", **closed) == {}, "without a list, only the alternate is left"
+    assert signs("around", **closed, listed={**A, "status": "closed"})["pad"] == "A"
+    assert signs("around", chosen=free, listed={**free, "price": 99}) == {**bid, **window}
+    assert signs("around", chosen=free, listed={**free, "start": 9999}) == {**bid, **blind}
+    assert signs("around", chosen=free, listed={**B, "status": "taken"}) is None
+
+    assert signs("emergency", chosen=A) == {}
+    assert signs("emergency", chosen=B) == B
+    assert signs("emergency", chosen=B, isClosed=True) == {}
+    assert signs("emergency", 7, isClosed=True, insists=True) == {**A, "insists": 7}
+    assert signs("emergency", chosen=B, insists=True) == B
+    read = {"version": 3, "from_port": A["port"], "from_pad": A["pad"], "from_start": 40000}
+    assert signs("seen", 3, landing={**A, **window, "version": 3}) == read
+    assert signs("seen", 4, landing={**A, **window, "version": 3}) == {}
+
+    shown, answer = [{**free, **A}, free], [{**free, "pad": "C"}, free]
+    [rows] = call(phone, "place_choice", "keepOrder", [[shown, answer]])
+    assert [f"{row['pad']} {row['status']}" for row in rows] == ["A unknown", "B free", "C free"]
+
+    [[dropped]] = call(phone, "place_choice", "keepOrder", [[[free], []]])
+    old, taken = call(phone, "place_choice", "outdated", [[free], [{**B, "status": "taken"}]])
+    assert signs("around", chosen=free, listed=old) == {**bid, **window}
+    assert signs("around", chosen=free, listed=taken) is None
+    assert signs("around", chosen=free, listed=dropped) is None
+    assert signs("emergency", chosen=free, listed=dropped) == {}
+    assert signs("emergency", 7, chosen=free, listed=dropped, insists=True) == {**B, "insists": 7}
+
+    # An emergency can be cleared, too, but it has a slot of its own.
+    cleared = {**A, **window, "state": "cleared"}
+    refusals = [
+        ({**A, **window}, cleared, True),
+        ({**B, **window}, cleared, False),
+        ({**A, **blind}, cleared, False),
+        (cleared, {**cleared, "state": "occupied"}, False),
+        (cleared, {**cleared, "state": "contingent"}, False),
+        ({}, cleared, False),
+        ({}, {**cleared, "state": "confirmed"}, True),
+    ]
+    repeats = call(phone, "place_choice", "mayRepeat", (one[:2] for one in refusals))
+    assert repeats == [one[2] for one in refusals]
+
+
+# ---- a flight ----
+
+
+def control(cluster, port, on_a):
+    program = cluster.base / f"{port}.py"
+    program.write_text(PADS)
+    cluster.start(
+        port,
+        BIN / "perch-controller",
+        *split(f"--port {port} --driver program --json"),
+        *("--config", cluster.wallet_conf(port), "--data", cluster.base),
+        *("--program", f"{sys.executable} {program} {on_a}"),
+    )
+
+
+def join(phone):
+    phone.go("keys?company=alice")
+    phone.enter("#join [name=label]", "pilot")
+    phone.press("#join button")
+    phone.has(".join-request .link input")
+    link = phone.run("return document.querySelector('.join-request .link input').value")
+    phone.cluster.wallet("alice", "add-device --role fly --until never --label pilot", link)
+    phone.has("#view-pilot:not([hidden])")
+
+
+def tap(phone, selector):
+    phone.has(selector)
+    both = selector, "[name=emergency]"
+    until(lambda: all(phone.run(IN_REACH, one) for one in both), 10, f"{both} need no scrolling")
+    phone.press(selector)
+
+
+def shot(phone, name):
+    if shots := os.environ.get("PERCH_SHOTS"):
+        for language in "ja", "en":
+            phone.look(390, language=language, height=664)
+            phone.screenshot(f"{shots}/pilot-{name}-{language}.png")
+
+
+def vacate(phone, port="naha"):
+    assert (
+        phone.signers[port].do("op_vacated", port=port, pad="A", time=now_ms(), by_person=1)[0]
+        == "granted"
+    )
+
+
+def overtake_a_go_around(phone):
+    phone.run(DELAY_NEXT)
+    for button in "[name=around]", "dialog .sign", "dialog .back":
+        phone.press(button)
+    until(lambda: phone.run("return 'deliver' in window"), 10, "the go-around is sent")
+    for button in "[name=emergency]", "dialog .sign":
+        phone.press(button)
+    phone.has("[data-phase=emergency]")
+
+
+def a_lock_keeps_the_next_aircraft_waiting(phone):
+    """The aircraft comes from a field. Nobody has ended the lock of the last one."""
+    landing = phone.signers["alice"].reserve("naha", "A", 2, 600, "JA02", 2).hex()
+    phone.go("pilot?reservation=" + landing)
+    phone.sees("#request .sentences", "JA02")
+    row = phone.ask(landing)
+    phone.shows("locked", "An earlier flight may still be moving at pad A")
+    shot(phone, "locked")
+    phone.report("op_unused", {**row, "aircraft": ""})
+    phone.clear(row)
+    phone.shows("cleared")
+    return landing
+
+
+def a_passer_by_does_not_end_the_flight(phone, landing):
+    phone.report("op_landed", {**phone.row(landing), "aircraft": ""}, identified=0)
+    phone.sees("[data-phase=landed]", "Not cleared to land")
+    vacate(phone)
+    row = phone.row(landing, state="contingent", unidentified=True)
+    assert row["setback"] is None
+    phone.has_row(row)
+    shot(phone, "passer-by")
+    tap(phone, "#in-air")
+    phone.clear(phone.ask(landing))
+    phone.shows("cleared")
+
+
+def a_request_follows_a_go_around(phone, landing):
+    """The page's row still has the version from before the go-around."""
+    phone.fault(row={"version": phone.row(landing)["version"]})
+    for button in "[name=around]", "dialog .sign":
+        phone.press(button)
+    phone.row(landing, went_around=True)
+    phone.ask(landing)
+    phone.fault()
+
+
+def an_emergency_is_green_only_with_a_clearance(phone, landing):
+    first = phone.clear(phone.row(landing, emergency=True))
+    phone.shows("cleared", "Emergency declared")
+    shot(phone, "emergency")
+
+    def proves(row):
+        script = "return JSON.parse(localStorage.requests)[arguments[0]].proof?.height"
+        return phone.run(script, landing) == row["cleared_in"]
+
+    phone.run("reasons.clear()")
+    phone.clear(first)
+    renewed = phone.row(landing, version=first["version"] + 1)
+    until(lambda: proves(renewed), 20, "the page shows the renewal")
+    assert not phone.run("return reasons.has('checking')"), "a renewal interrupts green"
+
+    phone.do("naha", "op_revoke", landing)
+    phone.sees(".red[data-phase=emergency]", "Not cleared to land")
+    with phone.never_cleared():
+        phone.fault(row=renewed)
+        phone.shows("over")
+    phone.fault()
+    phone.clear(renewed)
+    phone.shows("cleared")
+    phone.close_notices()
+
+
+def staff_end_an_emergency(phone, landing):
+    port = Desk(phone.driver, phone.cluster, "naha", new_tab=True)
+    port.press("[data-emergency] [data-task=end_emergency]")
+    assert not port.read("#port-requests"), "a cleared emergency waits for nothing"
+    for control in "[name=sure]", ".sign":
+        port.press("#lock-task " + control)
+    port.has("#lock-report.good")
+    phone.driver.close()
+    phone.front().row(landing, emergency=False)
+    phone.has("[data-phase=no_pad] ~ .urgent [name=emergency]")
+
+
+def an_emergency_outlasts_an_earlier_go_around(phone):
+    overtake_a_go_around(phone)
+    answer = phone.run("return deliver().then((answer) => answer.json())")
+    assert answer["ops"][0]["code"] == "version", answer
+    phone.has("[data-phase=emergency]")
+
+
+def a_pilot_whose_slot_ends_asks_for_the_same_pad(phone):
+    """Nobody answers at naha. The slot is so short that its last seconds have begun."""
+    landing = phone.signers["alice"].reserve("naha", "A", 2, 45, "JA03", 2).hex()
+    assert phone.request("alice", landing) == "granted"
+    phone.clear(phone.asked(landing))
+    phone.do("naha", "op_revoke", landing)
+    end = phone.row(landing, airborne=True)["end"]
+    phone.go("pilot?reservation=" + landing)
+    phone.sees("#request .sentences", "JA03")
+    phone.ask(landing)
+    phone.sees("#verdict", "Wait for green, or choose another place", 10)
+    phone.has('.steps [data-place="naha/A"]')
+    until(lambda: phone.row(landing)["end"] > end, 45, "the page keeps its window")
+    phone.row(landing, port="naha", pad="A", state="confirmed")
+    phone.has("#verdict[data-reason=silent]")
+
+    # It comes down without a lock, which ends no flight.
+    phone.report("op_landed", phone.row(landing), lock=0)
+    phone.sees("#down", "A port reports the aircraft on the ground")
+
+    # The dialog hides a colleague's emergency, which its button must not end.
+    phone.press("#down [name=end]")
+    phone.do("alice", "op_declare_emergency", landing)
+    phone.has("[data-phase=emergency]")
+    for button in "[name=on-ground]", "dialog .sign":
+        phone.press(button)
+    phone.sees("#done", "the landing has just changed")
+    for button in "[name=more]", "dialog [name=end]", "[name=on-ground]", "dialog .sign":
+        phone.press(button)
+    phone.has("[data-phase=given_up]")
+    vacate(phone)
+
+
+def only_a_pilot_who_insists_opens_a_pad(phone, landing):
+    """Pad A of kansai is closed. An order would land the aircraft there at once."""
+    for button in "[name=emergency]", '[data-place="kansai/A"]', "dialog .sign":
+        phone.press(button)
+    phone.sees("#done", "You have naha, pad A")
+
+    for button in "[name=emergency]", '[data-place="kansai/A"]', "[name=insist]", "dialog .sign":
+        phone.press(button)
+    phone.sees("#view-pilot", "JA02 has landed at kansai", 30)
+    vacate(phone, "kansai")
+    phone.sees("[data-phase=finished]", "JA02 has landed at kansai, pad A, and has since left")
+
+
+def test_two_taps_divert(phone):
+    """The destination is stopped, and then closed. Only the pilot's taps move the landing."""
+    cluster, alice = phone.cluster, phone.signers["alice"]
+    control(cluster, "haneda", "occupied JA01")
+    control(cluster, "kansai", "empty")
+    join(phone)
+    first = alice.reserve("haneda", "A", 2, 600, "JA01", 1)
+    second = alice.reserve("kansai", "A", 900, 1200, "JA01", 2)
+    assert alice.do("op_join", first=first, second=second)[0] == "granted"
+    landing = second.hex()
+    phone.go("pilot?reservation=" + landing)
+    phone.sees("#request .sign", "Ask to take off")
+    phone.press("#request .sign")
+    phone.sees("[data-phase=flying]", "bound for kansai, pad A", 60)
+
+    cluster.wallet("alice", "go-around --port kansai --pad B", landing)
+    phone.sees(".red[data-phase=moved]", "Fly to kansai, pad B")
+    tap(phone, "#accept")
+    phone.has("[data-phase=flying]")
+
+    cluster.wallet("kansai", "stop-pad --port kansai --pad B --reason sweeping")
+    phone.sees(".red[data-phase=no_pad]", "kansai, pad B is stopped since", 10)
+    phone.sees('[data-place="kansai/B"][data-status=stopped]', "sweeping", 10)
+    phone.run("scrollTo(0, document.body.scrollHeight)")  # the list comes first
+    phone.press("#request .sign")
+    phone.asked(landing)
+    phone.run("scrollTo(0, 0)")
+    phone.has('[data-place="kansai/A"][data-status=free]')
+    assert phone.row(landing)["pad"] == "B", "the page has chosen a place"
+    shot(phone, "stopped")
+
+    closure = {"port": "kansai", "pad": "", "until": now_ms() + 3600000, "reason": "ice"}
+    kansai = phone.signers["kansai"]
+    assert kansai.do("op_close_pad", **closure)[0] == "granted"
+    (stop,) = phone.get("ports?prefix=kansai")["ports"][0]["pads"][1]["stops"]
+    assert (
+        kansai.do("op_release_stop", port="kansai", pad="B", number=stop["number"])[0] == "granted"
+    )
+    phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
+    phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
+    phone.is_accessible(phone)
+    assert not phone.read("#notices .bad, #request"), "a notice or an early request is in vain"
+    tap(phone, ".places .best")
+    tap(phone, ".places .sign")
+
+    phone.sees("[data-phase=flying]", "bound for haneda")
+    tap(phone, "#request .sign")
+    phone.sees("[data-phase=landed]", "JA01 has landed at haneda", 60)
+    a_pilot_whose_slot_ends_asks_for_the_same_pad(phone)
+    landing = a_lock_keeps_the_next_aircraft_waiting(phone)
+    a_passer_by_does_not_end_the_flight(phone, landing)
+    a_request_follows_a_go_around(phone, landing)
+    an_emergency_outlasts_an_earlier_go_around(phone)
+    an_emergency_is_green_only_with_a_clearance(phone, landing)
+    staff_end_an_emergency(phone, landing)
+    only_a_pilot_who_insists_opens_a_pad(phone, landing)
+    phone.check_console()

@@ -1,0 +1,249 @@
+"""tests/system/extras/web/test_page.py -- the web page in a browser: a fork that heals, a
+refusal, the past, a server that comes back, and the accessibility rules of
+axe-core.
+"""
+
+# test: ci seconds=150 needs=web
+
+import pytest
+
+from browser import Page, address, axe, browser
+from cluster import Cluster, until
+
+# The picture has room for some seconds of blocks, so the page itself must look.
+WATCH_LOST = """
+const picture = document.querySelector("#chain-picture");
+new MutationObserver(() => {
+    window.hasShownLost ||= picture.querySelector(".lost") !== null;
+}).observe(picture, {subtree: true, childList: true, attributes: true});
+"""
+
+
+def fork_heals(page):
+    """Cut one of three miners off with a click, and heal the network."""
+    page.sees("#state", "All 3 nodes have the same chain")
+    page.click("#scores li:first-child .isolate")
+    page.sees("#state", "Fork: the nodes build 2 different chains", 60)
+    until(lambda: len(page.read("#links .cut")) == 2, 10, "two links are cut")
+    page.driver.execute_script(WATCH_LOST)
+    page.click("#heal")
+    page.sees("#state", "All 3 nodes have the same chain", 60)
+    page.sees("#news", "healed")
+    until(
+        lambda: page.driver.execute_script("return window.hasShownLost"),
+        20,
+        "the lost blocks stay visible",
+    )
+
+
+LATE_NODE = """
+const [heights, done] = arguments;
+import("/common/model.js").then(({emptyState, branches}) => {
+    const state = emptyState();
+    for (const [node, low, high] of heights) {
+        for (let height = low; height <= high; height++)
+            state.blocks.set(node + height, {hash: node + height, height,
+                parent: height > low ? node + (height - 1) : "older"});
+        state.nodes.set(node, {node, up: true, tip: node + high,
+            height: high, links: []});
+    }
+    done(branches(state).map((branch) => branch.nodes.length));
+});
+"""
+
+
+def late_node_is_no_fork(page):
+    """The page cannot compare blocks that are older than all that it has of the
+    other nodes. Two blocks of one height are a fork."""
+
+    def branches(*heights):
+        return page.driver.execute_async_script(LATE_NODE, heights)
+
+    assert branches(["a", 61, 100], ["b", 1, 5]) == [2], "b is only late"
+    assert branches(["a", 61, 100], ["b", 60, 70]) == [1, 1], "a fork"
+    assert branches(["a", 61, 100], ["b", 1, 5], ["c", 3, 6]) == [2, 1], (
+        "b and c are late, and differ"
+    )
+
+
+NEW_ENGINE = """
+const done = arguments[0];
+Promise.all(["common/model", "monitor/summary", "monitor/log"].map((name) => import(`/${name}.js`)))
+    .then(([{apply, emptyState}, {summary}, {newsText}]) => {
+        const state = emptyState();
+        state.verified = 5;
+        state.network = {engine: "raft", final: {signatures_needed: 1}};
+        state.nodes.set("a", {node: "a", up: true, role: "voter", links: [],
+            numbers: {}});
+        const before = summary(state, null).text;
+        apply(state, {type: "engine", at: 0, data: {engine: "bft", from: 6}});
+        const after = summary(state, null).text;
+        state.nodes.get("a").numbers.lost_packets = 1280;
+        done([before, after, newsText(state.news[0]),
+              summary(state, null).text]);
+    });
+"""
+
+
+def voters_need_no_leader(page):
+    """After a change from `raft` to `bft`, no node leads, and all is
+    well, until large packets vanish."""
+    assert page.driver.execute_async_script(NEW_ENGINE) == [
+        "No leader: the nodes elect one",
+        "The only node works",
+        "bft makes the blocks from 6 on",
+        "Packets of 1,280 bytes vanish on the way from a to another node: "
+        "run perch-node doctor there",
+    ], "the summary follows the engine"
+
+
+def refusal_is_explained(cluster, page):
+    """Two wallets want the same slot. A click on the refusal names the
+    winner."""
+    slot = ["--port", "haneda", "--pad", "A", "--from", "+30m", "--for", "5m"]
+    cluster.wallet("alice", "reserve", *slot)
+    cluster.wallet("bob", "reserve", *slot, code=1)
+    page.sees("#traffic .refused", "bob")
+    page.click("#traffic .refused button")
+    page.sees("#sheet", "alice: A")
+    page.sees("#sheet h3", "Free instead")
+    page.driver.find_element("css selector", "#sheet form button").click()
+    assert not page.read("#sheet[open]"), "a real click closes the sheet"
+
+
+def past_is_drawn(page):
+    """A click on the fork in the log shows the moment when it began."""
+    page.click("#news .fork:last-of-type button")
+    page.sees("#state", "You see the past")
+    page.click("#live")
+    page.sees("#state", "All 3 nodes")
+
+
+FOLLOW = """
+const [count, isShared] = arguments;
+if (!isShared)
+    delete window.SharedWorker;
+window.heights = Array(count).fill(0);
+import("/common/stream.js").then(({follow}) => window.heights.forEach((_, i) =>
+    follow((type, data) => {
+        if (type === "block")
+            window.heights[i] = data.height;
+    }, () => {})));
+"""
+
+
+def tabs_share_a_stream(page):
+    """A browser has six connections to a server. More tabs than that receive
+    the same blocks at the same time, also without SharedWorker."""
+
+    def agree():
+        heights = page.driver.execute_script("return window.heights")
+        return 0 < min(heights) > max(heights) - 3
+
+    for shared in True, False:
+        page.driver.execute_script(FOLLOW, 12, shared)
+        until(agree, 20, "all tabs receive blocks")
+    page.driver.refresh()
+
+
+WITHOUT_WORKER = """
+const {SharedWorker} = window;
+window.SharedWorker = function (url, options) {
+    // The running worker of this name has another type, so this one fails.
+    return new SharedWorker(url, {...options, type: "classic"});
+};
+import("/common/stream.js").then(({follow}) => follow(() => {}, (text) => {
+    window.links.push(text);
+    window.SharedWorker = SharedWorker;
+}));
+"""
+
+
+def worker_does_not_load(page):
+    """The server stops just when the page starts its worker. The page says that
+    the server does not answer, and tries again."""
+
+    def links():
+        return page.driver.execute_script("return window.links")
+
+    page.driver.execute_script("window.links = []")
+    page.driver.execute_script(WITHOUT_WORKER)
+    until(lambda: links()[:1] == [""], 10, "a worker that does not load")
+    until(lambda: links()[-1] is None, 10, "another worker")
+    page.driver.refresh()
+
+
+def server_returns(cluster, page):
+    """The page says that the server is gone, and continues with the next
+    one."""
+    cluster.script("stop", "web")
+    page.sees("#state", "The server does not answer")
+    cluster.script("restart", "web")
+    page.sees("#state", "All 3 nodes", 60)
+
+
+def miners():
+    return Cluster(nodes=3, engine="pow", interval="500ms", bits="1f010000", chaos=True, web=True)
+
+
+def test_page():
+    with miners() as cluster, browser() as driver:
+        view = Page(driver, address(cluster))
+        late_node_is_no_fork(view)
+        voters_need_no_leader(view)
+        view.sees("#engine", "pow")
+        fork_heals(view)
+        refusal_is_explained(cluster, view)
+        past_is_drawn(view)
+        tabs_share_a_stream(view)
+        worker_does_not_load(view)
+        server_returns(cluster, view)
+        errors = [
+            row
+            for row in driver.get_log("browser")
+            if row["level"] == "SEVERE" and row["source"] not in ("network", "worker")
+        ]
+        assert errors == []
+
+
+TWO_FORKS = """
+const done = arguments[0];
+Promise.all(["common/model", "monitor/log"].map((name) => import(`/${name}.js`)))
+    .then(([{apply, emptyState}, {newsText}]) => {
+        const state = emptyState();
+        state.network = {chain: "main", chains: [{chain: "main"}, {chain: "side"}]};
+        for (const [time, chain] of ["main", "side"].entries())
+            apply(state, {type: "fork", at: 0, data: {chain, height: 7, time}});
+        done(state.news.map(newsText));
+    });
+"""
+
+
+@pytest.mark.separate("ci")
+def test_two_chains():
+    """Each chain has its name, its blocks and its figures. The leader has a star."""
+    options = {"engine": "compare", "interval": "300ms", "bits": "1f100000", "web": True}
+    with Cluster(nodes=3, **options) as cluster, browser() as driver:
+        page = Page(driver, address(cluster))
+        cluster.wallet("alice", "reserve --port naha --from +1h")
+        page.sees("#chain-totals h3", "main raft: the leader")
+        page.sees("#other-totals h3", "side pow: miners")
+        page.sees("#meaning", "s on side, where miners", 120)
+        until(lambda: page.read("#other-picture .final"), 30, "a final mined block")
+        assert page.read("#chain-totals .work dd") == ["0"] != page.read("#other-totals .work dd")
+
+        page.sees("#topology", "Star")
+        until(lambda: len(page.read("#links .spare")) == 1, 30, "two of three links form the star")
+        assert driver.execute_async_script(TWO_FORKS) == [
+            "side: Fork at block 7",
+            "main: Fork at block 7",
+        ]
+
+
+@pytest.mark.separate("all guards=services/extras/web/page/monitor,services/extras/web/page/common")
+def test_accessibility():
+    with axe() as is_accessible, miners() as cluster, browser() as driver:
+        view = Page(driver, address(cluster))
+        fork_heals(view)
+        refusal_is_explained(cluster, view)
+        is_accessible(view)
