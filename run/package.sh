@@ -108,7 +108,7 @@ rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__ \
 mkdir "$debian/docs"
 find run/docs schemas/*.md \( -name '*.md' -o -name '*.png' -o -name '*.svg' \) \
 	-exec cp --parents -t "$debian/docs" {} +
-cp services/airway/openapi.yaml "$debian/airway.yaml"
+cp services/extras/airway/openapi.yaml "$debian/airway.yaml"
 sed -s '$G' "$PERCH_BUILD/share/perch/check.licences" \
 	services/extras/web/page/coast/LICENSE.txt >"$debian/copyright"
 tar -czf "$place/perch_${version}_lgpl-sources.tar.gz" -C "$PERCH_BUILD/wasm" \

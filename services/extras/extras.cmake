@@ -63,9 +63,9 @@ if(HAS_WEB)
 	include(services/extras/web/web.cmake)
 endif()
 if(HAS_AIRWAY)
-	perch_program(services/airway perch_http perch_mqtt perch_monitor
+	perch_program(services/extras/airway perch_http perch_mqtt perch_monitor
 		Library::cjose PkgConfig::SQLite PkgConfig::OpenSSL)
-	http_routes(services/airway airway_routes_)
+	http_routes(services/extras/airway airway_routes_)
 endif()
 
 # ---- the demo's programs, and the pages that run offline ----

@@ -87,21 +87,21 @@ PHRASES = {
     "services/extras/web/exports/downloads.c": ["| {FILE_BYTES_MAX / MiB} MiB, within {TIMEOUT_MS / s} s"],
     "services/extras/web/exports/calendar.c": ["| {CALENDAR_EVENTS_MAX} events"],
     "services/extras/web/model/flight_index.h": ["at the desk | {ENDED_OWN_MAX} |"],
-    "services/airway/rates.h": [
+    "services/extras/airway/rates.h": [
         "use {100 / AIRWAY_SHARE} % of the time of `perch-airway`",
         "`perch-airway`, with a burst of {AIRWAY_BURST_US / 1000} ms",
     ],
-    "services/airway/rates.c": ["calls queue for up to {timeout_us / 1000 / s} seconds"],
-    "services/airway/airway.h": [
+    "services/extras/airway/rates.c": ["calls queue for up to {timeout_us / 1000 / s} seconds"],
+    "services/extras/airway/airway.h": [
         "of one company | {COMPANY_CONNECTIONS_MAX} |",
         "token, in total | {ANONYMOUS_CONNECTIONS_MAX} |",
         "429 if it leaves more than {UNREAD_BYTES_MAX / MiB} MiB",
     ],
-    "services/airway/server.c": [
+    "services/extras/airway/server.c": [
         "to `perch-airway` | {IDLE_S} seconds",
         "| {BODY_MAX / KiB} KiB; a port's description {PORT_BODY_MAX / MiB} MiB",
     ],
-    "services/airway/api/aircraft.c": ["have {CLAIMS_MAX} reservations of aircraft"],
+    "services/extras/airway/api/aircraft.c": ["have {CLAIMS_MAX} reservations of aircraft"],
     "services/wallet/roster.h": ["`new-network` | {ROSTER_BYTES_MAX / KiB} KiB"],
     "shared/pilot/autopilot/mission.h": ["| {MISSION_ITEMS_MAX} items"],
     "shared/pilot/autopilot/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],

@@ -1,10 +1,10 @@
-"""tests/system/test_airway_groups.py -- the ends of a group become flights on the
+"""tests/system/extras/airway/test_airway_groups.py -- the ends of a group become flights on the
 ledger, whichever of two services gets them, and in whichever order.
 
 The services have separate data, and follow different nodes.
 """
 
-# test: ci busy seconds=120 needs=airway guards=services/airway
+# test: ci busy seconds=120 needs=airway guards=services/extras/airway
 
 import itertools
 import random

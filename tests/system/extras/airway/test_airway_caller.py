@@ -1,4 +1,4 @@
-"""tests/system/test_airway_caller.py -- the calls of the airways' published caller
+"""tests/system/extras/airway/test_airway_caller.py -- the calls of the airways' published caller
 become flights on the ledger, at the ledger's prices.
 
 The first test has the service of `run/cluster.sh --airway` as it starts. All

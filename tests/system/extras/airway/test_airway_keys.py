@@ -1,4 +1,4 @@
-"""tests/system/test_airway_keys.py -- perch-airway uses each key and token, or names
+"""tests/system/extras/airway/test_airway_keys.py -- perch-airway uses each key and token, or names
 it with the reason. And a problem with one company's key harms no other one."""
 
 # test: ci needs=airway

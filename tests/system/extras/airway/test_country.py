@@ -1,8 +1,8 @@
-"""tests/system/test_country.py -- the wallet, the evaluator and perch-airway
+"""tests/system/extras/airway/test_country.py -- the wallet, the evaluator and perch-airway
 on a ledger with more ports than a genesis can name.
 """
 
-# test: all needs=airway guards=services/evaluator,services/airway
+# test: all needs=airway guards=services/evaluator,services/extras/airway
 
 import time
 

@@ -1,4 +1,4 @@
-"""tests/support/airway_system.py -- an airway's reservation system, as far as it
+"""tests/support/extras/airway_system.py -- an airway's reservation system, as far as it
 calls the port service.
 
 It makes the calls of the published one (ODS-IS-UASL/airway-reservation v2.0.0)

@@ -1,4 +1,4 @@
-"""tests/system/test_airway_joined.py -- bookings of a company that are under way
+"""tests/system/extras/airway/test_airway_joined.py -- bookings of a company that are under way
 together share signatures. Each has its own result, and takes effect once.
 """
 

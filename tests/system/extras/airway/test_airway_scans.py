@@ -1,11 +1,11 @@
-"""tests/system/test_airway_scans.py -- no call of perch-airway scans a table.
+"""tests/system/extras/airway/test_airway_scans.py -- no call of perch-airway scans a table.
 
 The service counts the steps of each statement, and logs one that takes too
 many. A Caller then fails, in every test. This one adds tens of thousands of
 live and ended reservations, of which each call wants a few.
 """
 
-# test: all busy seconds=130 needs=airway guards=services/airway
+# test: all busy seconds=130 needs=airway guards=services/extras/airway
 
 import contextlib
 import itertools

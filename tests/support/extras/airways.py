@@ -1,7 +1,7 @@
-"""tests/support/airways.py -- perch-airway beside a cluster, and its callers.
+"""tests/support/extras/airways.py -- perch-airway beside a cluster, and its callers.
 
 A Caller knows the published description only: paths, fields and tokens. It
-checks every answer against services/airway/openapi.yaml.
+checks every answer against services/extras/airway/openapi.yaml.
 """
 
 import contextlib
@@ -53,7 +53,7 @@ PATTERNS = {
     "uuid": "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
     "date-time": r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z$",
 }
-with open(ROOT / "services/airway/openapi.yaml") as source:
+with open(ROOT / "services/extras/airway/openapi.yaml") as source:
     API = convert(yaml.load(source, yaml.CSafeLoader))
 succeeded = set()  # operationId of each call that has got 200
 used = set()  # (operationId, parameter) of these calls

@@ -1,4 +1,4 @@
-"""tests/support/airway_floods.py -- one company calls perch-airway at its full
+"""tests/support/extras/airway_floods.py -- one company calls perch-airway at its full
 speed, over 60 connections.
 
 A flood is a generator of requests for one connection. It is sent the body of

@@ -1,4 +1,4 @@
-"""tests/attack/test_airway_flood.py -- a company that floods perch-airway gets its
+"""tests/attack/extras/test_airway_flood.py -- a company that floods perch-airway gets its
 share, and no more.
 
 No test here depends on the machine's speed: a slow one serves a flood even
@@ -26,7 +26,7 @@ from cluster import Cluster
 
 USERS = [f"user{i}" for i in range(200)]  # of alice
 QUEUE_S = 5  # a call that has waited so long is refused
-BURST_S = 0.125  # of services/airway/rates.h, times the share
+BURST_S = 0.125  # of services/extras/airway/rates.h, times the share
 # For each flood: its status, the answers to wait for, and the least cost of each
 # one, times the share. A lone company may use all of the service's own time, so
 # only its cost at the nodes counts.

@@ -1,5 +1,5 @@
-/* tests/unit/airway/scheduler.c -- the companies of perch-airway take turns.
- * The clock is simulated, so the machine's load changes nothing. */
+/* tests/unit/extras/airway/scheduler.c -- the companies of perch-airway take
+ * turns. The clock is simulated, so the machine's load changes nothing. */
 /* test: short needs=airway */
 #include "unit/unit.h"
 

@@ -1,4 +1,4 @@
-"""tests/system/test_airway.py -- perch-airway answers a caller as its description
+"""tests/system/extras/airway/test_airway.py -- perch-airway answers a caller as its description
 says, and the ledger has the same.
 
 All tests share one cluster and one service, so each has minutes of its own.

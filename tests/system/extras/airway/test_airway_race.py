@@ -1,4 +1,4 @@
-"""tests/system/test_airway_race.py -- two companies book flights to the same pad at
+"""tests/system/extras/airway/test_airway_race.py -- two companies book flights to the same pad at
 the same time, through two services on two nodes.
 
 Each round has one winner, and the loser keeps no take-off. Now and then a node
@@ -6,7 +6,7 @@ and a service are killed while both calls are open. There are 100 rounds, or
 1,000 with PERCH_LONG=1.
 """
 
-# test: all needs=airway guards=services/airway
+# test: all needs=airway guards=services/extras/airway
 
 import collections
 import contextlib
