@@ -95,7 +95,7 @@ BORROWS = {
     "controller": ("tests/sim/apron/station", "tests/sim/island/"),
     "lab": ("tests/sim/",),
     "node": ("tests/sim/files.c",),
-    "wallet": ("services/check/verifier.c",),
+    "wallet": ("services/extras/check/verifier.c",),
 }
 SIMULATOR = (
     "tests/sim",

@@ -1,5 +1,5 @@
 // Perch's own verification in a browser: the calls of verifier.wasm
-// (services/check/verifier.c). No script of a page verifies or hashes.
+// (services/extras/check/verifier.c). No script of a page verifies or hashes.
 //
 // Bytes, ids and keys are Uint8Arrays, and times are milliseconds. A failure
 // throws an Error whose `code` is Perch's word for it, and changes nothing.

@@ -1,20 +1,20 @@
 // The offline checker. It keeps the bytes of the last clearance, and never a
 // verdict: each drawing verifies them again, for the present time.
-import {unpackModule} from "../../../run/cmake/wasm/unpack.js";
-import {el, fill} from "../../extras/web/page/common/dom.js";
-import {offerUpdates} from "../../extras/web/page/common/updates.js";
-import {loadVerifier} from "../../extras/web/page/common/verifier.js";
+import {unpackModule} from "../../../../run/cmake/wasm/unpack.js";
+import {el, fill} from "../../web/page/common/dom.js";
+import {offerUpdates} from "../../web/page/common/updates.js";
+import {loadVerifier} from "../../web/page/common/verifier.js";
 import {
   N_,
   change,
   say,
   settings,
   translatePage,
-} from "../../extras/web/page/common/words.js";
+} from "../../web/page/common/words.js";
 import {openNetwork} from "./network.js";
 import {createReader} from "./reader.js";
 import {detailsOf, fact, grouped, titleOf} from "./verdict.js";
-/** @import {Verifier} from "../../extras/web/page/common/verifier.js" */
+/** @import {Verifier} from "../../web/page/common/verifier.js" */
 
 const FILE_BYTES_MAX = (4 << 20) + 1; // the verifier refuses so many
 const IS_SERVED = location.protocol.startsWith("http"); // or it is a file

@@ -1,6 +1,6 @@
 // What the checker says about a result of checkClearance. Only "valid" gets
 // large details, so nothing else looks like a clearance from afar.
-import {el} from "../../extras/web/page/common/dom.js";
+import {el} from "../../web/page/common/dom.js";
 import {
   NC_,
   N_,
@@ -8,9 +8,9 @@ import {
   say,
   sayWord,
   settings,
-} from "../../extras/web/page/common/words.js";
-/** @import {Child} from "../../extras/web/page/common/dom.js" */
-/** @import {Checked, KnownNetwork} from "../../extras/web/page/common/verifier.js" */
+} from "../../web/page/common/words.js";
+/** @import {Child} from "../../web/page/common/dom.js" */
+/** @import {Checked, KnownNetwork} from "../../web/page/common/verifier.js" */
 
 /** @type {Record<string, string>} */
 const TITLES = {

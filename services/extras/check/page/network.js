@@ -1,6 +1,6 @@
 // The network that the user has chosen: its genesis and the changes of its
 // members. The browser stores the files, and each start verifies them again.
-/** @import {KnownNetwork, Verifier} from "../../extras/web/page/common/verifier.js" */
+/** @import {KnownNetwork, Verifier} from "../../web/page/common/verifier.js" */
 
 const STORED = "check-network";
 

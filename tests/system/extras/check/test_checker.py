@@ -1,4 +1,4 @@
-"""tests/system/test_checker.py -- the offline checker and verifier.js, in Chromium.
+"""tests/system/extras/check/test_checker.py -- the offline checker and verifier.js, in Chromium.
 They get the clearances of a real network, and must agree with `perch-wallet
 verify`. Skipped without Selenium, or before run/verifier.sh.
 """
@@ -575,7 +575,7 @@ def test_served(scene, driver):
     driver.get_log("browser")
 
 
-@pytest.mark.separate("all guards=services/check/page,services/extras/web/page/common")
+@pytest.mark.separate("all guards=services/extras/check/page,services/extras/web/page/common")
 def test_looks(scene, driver):
     with axe() as is_accessible:
         Checker(driver).check_looks(is_accessible, "check-first")

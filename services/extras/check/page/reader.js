@@ -1,7 +1,7 @@
 // Reads the QR code in a picture, or in front of the camera, with reader.wasm
 // (../reader.c). Most browsers have no reader of their own.
-import {instantiate} from "../../extras/web/page/common/verifier.js";
-/** @import {Wasm} from "../../extras/web/page/common/verifier.js" */
+import {instantiate} from "../../web/page/common/verifier.js";
+/** @import {Wasm} from "../../web/page/common/verifier.js" */
 
 // ZBar finds a code best if its modules have 3 to 8 pixels. So each picture is
 // tried in several sizes: its longer side, in pixels.
