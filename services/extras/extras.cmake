@@ -71,5 +71,5 @@ endif()
 # ---- the demo's programs, and the pages that run offline ----
 include(services/demo/demo.cmake)
 include(run/cmake/wasm/wasm.cmake)
-include(services/lab/lab.cmake)
+include(services/extras/lab/lab.cmake)
 include(services/extras/check/check.cmake)

@@ -5,7 +5,7 @@ list(FILTER sources EXCLUDE REGEX "/(replay|libfuzzer)[.]c$")
 add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources}
 	${PROJECT_SOURCE_DIR}/services/wallet/roster.c
 	${PROJECT_SOURCE_DIR}/services/wallet/roster_texts.c
-	${PROJECT_SOURCE_DIR}/services/lab/link.c)
+	${PROJECT_SOURCE_DIR}/services/extras/lab/link.c)
 optimise(perch_fuzz)
 # Some of these files belong to the product.
 target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")

@@ -47,7 +47,7 @@ sim_test(planted_byzantine "ci;busy" --plant-all --no-sky --byzantine 1
 # The example engine of the handbook, in the simulator's objects with a table of
 # engines of its own.
 add_executable(perch-sim-example $<TARGET_OBJECTS:perch-sim>
-	${PROJECT_SOURCE_DIR}/services/lab/example/engine.c)
+	${PROJECT_SOURCE_DIR}/services/extras/lab/example/engine.c)
 target_link_libraries(perch-sim-example perch_node perch_controller perch_pilot
 	perch_naive m)
 target_link_options(perch-sim-example PRIVATE

@@ -99,7 +99,7 @@ BORROWS = {
 }
 SIMULATOR = (
     "tests/sim",
-    *(f"services/lab/{name}" for name in ("world", "cluster", "faults", "naive")),
+    *(f"services/extras/lab/{name}" for name in ("world", "cluster", "faults", "naive")),
 )
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")
 

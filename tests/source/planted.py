@@ -82,8 +82,8 @@ PLANTED = [
         "is the inside of",
     ),
     (layers, "services/planted/main.c", c('#include "node/node.h"\n'), "neither in this folder"),
-    (layers, "services/lab/planted.c", c('#include "sim/run.h"\n'), "neither in this folder"),
-    (layers, "services/lab/world/planted.c", c('#include "clock/clock.h"\n'), "pure layers only"),
+    (layers, "services/extras/lab/planted.c", c('#include "sim/run.h"\n'), "neither in this folder"),
+    (layers, "services/extras/lab/world/planted.c", c('#include "clock/clock.h"\n'), "pure layers only"),
     (layers, "tests/sim/planted.c", c('#include "clock/clock.h"\n'), "pure layers only"),
     (
         operations,

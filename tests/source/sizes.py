@@ -23,7 +23,7 @@ def check(root):
         text = repo.read(root, path)
         rows = text.split("\n")
         count = filled(rows)
-        header = path.endswith(".h") and not path.startswith(("tests/", "services/lab/"))
+        header = path.endswith(".h") and not path.startswith(("tests/", "services/extras/lab/"))
         most = HEADER_MAX if header else FILE_MAX
         if count > most:
             yield (path, most, f"{count} lines, {most} at most; it is two things: find the seam")

@@ -3,7 +3,7 @@ import {newRun, timeOf} from "./link.js";
 import {toState} from "./state.js";
 import {el, fill, say, split} from "./web.js";
 import {engineName} from "./words.js";
-/** @import {Commands} from "../../extras/web/page/monitor/nodes.js" */
+/** @import {Commands} from "../../web/page/monitor/nodes.js" */
 /** @import {Run} from "./link.js" */
 /** @import {Player} from "./player.js" */
 /** @import {View} from "./simulator.js" */

@@ -1,6 +1,6 @@
 // The laboratory: connects the player with the pictures, the controls and the
 // page's address.
-import {unpackModule} from "../../../run/cmake/wasm/unpack.js";
+import {unpackModule} from "../../../../run/cmake/wasm/unpack.js";
 import {createBench} from "./bench.js";
 import {createCommands, createHands} from "./hands.js";
 import {SECOND, formatLink, isLink, newRun, parseLink} from "./link.js";
@@ -18,7 +18,7 @@ import {
   settings,
   translatePage,
 } from "./web.js";
-/** @import {Failure} from "../../extras/web/page/common/api.js" */
+/** @import {Failure} from "../../web/page/common/api.js" */
 /** @import {Run} from "./link.js" */
 /** @import {Simulator} from "./simulator.js" */
 

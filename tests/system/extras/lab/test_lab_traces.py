@@ -1,9 +1,9 @@
-"""tests/system/test_lab_traces.py -- the laboratory's WebAssembly in Chromium gives
+"""tests/system/extras/lab/test_lab_traces.py -- the laboratory's WebAssembly in Chromium gives
 the same trace hashes and views as perch-sim, for many seeds of each engine with
 random clicks. Skipped without Selenium, or before run/lab.sh.
 """
 
-# test: ci busy guards=services/lab,tests/sim
+# test: ci busy guards=services/extras/lab,tests/sim
 
 import base64
 

@@ -1,7 +1,7 @@
 // lab.wasm: the simulator with the real engines. One instance holds one run.
 /** @import {Port, Reservation} from "#openapi" */
-/** @import {ChainBlock, NodeState} from "../../extras/web/page/common/model.js" */
-/** @import {Wasm} from "../../extras/web/page/common/verifier.js" */
+/** @import {ChainBlock, NodeState} from "../../web/page/common/model.js" */
+/** @import {Wasm} from "../../web/page/common/verifier.js" */
 
 /**
  * @typedef {Pick<NodeState, "node" | "up" | "since" | "role" | "term" | "links"

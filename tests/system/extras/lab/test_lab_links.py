@@ -1,4 +1,4 @@
-"""tests/system/test_lab_links.py -- each click of the laboratory has its effect, and
+"""tests/system/extras/lab/test_lab_links.py -- each click of the laboratory has its effect, and
 wrong links are explained. perch-sim runs them, so no browser is needed.
 """
 

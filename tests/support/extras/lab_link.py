@@ -1,4 +1,4 @@
-"""tests/support/lab_link.py -- links of the laboratory, and their views from
+"""tests/support/extras/lab_link.py -- links of the laboratory, and their views from
 perch-sim. run/docs/teaching/lab.md has the format of both.
 """
 

@@ -14,7 +14,7 @@ import {
   sayWord,
   sizeOf,
 } from "./web.js";
-/** @import {Centre} from "../../extras/web/page/monitor/nodes.js" */
+/** @import {Centre} from "../../web/page/monitor/nodes.js" */
 /** @import {LabCommands} from "./hands.js" */
 /** @import {LabMessage, LabNode, View} from "./simulator.js" */
 

@@ -10,7 +10,7 @@ foreach(layer po base wire crypto ledger contract consensus replica)
 	list(APPEND lab_sources ${sources})
 endforeach()
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c)
-list(FILTER sources EXCLUDE REGEX "/services/lab/example/")
+list(FILTER sources EXCLUDE REGEX "/services/extras/lab/example/")
 list(APPEND lab_sources ${sources})
 
 wasm_module(${LAB}/lab.wasm SOURCES ${lab_sources} LIBRARIES libsodium

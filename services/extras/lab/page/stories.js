@@ -6,7 +6,7 @@ import {isolation} from "./hands.js";
 import {SECOND} from "./link.js";
 import {groups, liveBranches} from "./state.js";
 import {NC_, N_} from "./web.js";
-/** @import {Value} from "../../extras/web/page/common/words.js" */
+/** @import {Value} from "../../web/page/common/words.js" */
 /** @import {Run} from "./link.js" */
 /** @import {LabNode, View} from "./simulator.js" */
 

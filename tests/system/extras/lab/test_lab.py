@@ -1,9 +1,9 @@
-"""tests/system/test_lab.py -- the laboratory's file in a browser: mouse and
+"""tests/system/extras/lab/test_lab.py -- the laboratory's file in a browser: mouse and
 keyboard, the stories, steps, links, and the accessibility rules of axe-core.
 PERCH_LAB names the file. Skipped without it, or Selenium.
 """
 
-# test: all busy seconds=80 needs=web guards=services/lab,tests/sim,shared/consensus
+# test: all busy seconds=80 needs=web guards=services/extras/lab,tests/sim,shared/consensus
 
 import gzip
 from pathlib import Path

@@ -1,5 +1,6 @@
-/* tests/unit/lab/sim_margin.c -- the simulator causes no more faults than a
- * network tolerates. Otherwise it would blame the nodes for a lost quorum. */
+/* tests/unit/extras/lab/sim_margin.c -- the simulator causes no more faults
+ * than a network tolerates. Otherwise it would blame the nodes for a lost
+ * quorum. */
 /* test: short links=perch_simulator */
 #include "unit/unit.h"
 

@@ -41,8 +41,8 @@ struct sim_options {
 	unsigned faults; /* allowed kinds of faults, as bits */
 	enum bug bug;
 	unsigned byzantine; /* number of voters that lie */
-	/* A person chooses the faults (services/lab), and may choose more than
-	 * the network tolerates. */
+	/* A person chooses the faults (services/extras/lab), and may choose
+	 * more than the network tolerates. */
 	bool by_hand;
 	bool planted, shrink, go_on, trace, verbose;
 };

@@ -12,10 +12,10 @@ import {
   sayWord,
   summary,
 } from "./web.js";
-/** @import {Status} from "../../extras/web/page/common/feed.js" */
+/** @import {Status} from "../../web/page/common/feed.js" */
 /**
  * @import {Branch, NetworkState, NodeState}
- *   from "../../extras/web/page/common/model.js"
+ *   from "../../web/page/common/model.js"
  */
 /** @import {LabNode, View} from "./simulator.js" */
 
