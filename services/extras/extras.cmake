@@ -69,7 +69,7 @@ if(HAS_AIRWAY)
 endif()
 
 # ---- the demo's programs, and the pages that run offline ----
-include(services/demo/demo.cmake)
+include(services/extras/demo/demo.cmake)
 include(run/cmake/wasm/wasm.cmake)
 include(services/extras/lab/lab.cmake)
 include(services/extras/check/check.cmake)

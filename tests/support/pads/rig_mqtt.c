@@ -1,5 +1,5 @@
 /* tests/support/pads/rig_mqtt.c -- tests both dialects of the driver `mqtt`
- * with the simulated devices of services/demo/ports.
+ * with the simulated devices of services/extras/demo/ports.
  */
 #include "support/pads/rig.h"
 

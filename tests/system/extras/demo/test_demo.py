@@ -1,4 +1,4 @@
-"""tests/system/test_demo.py -- run/cluster.sh as people use it.
+"""tests/system/extras/demo/test_demo.py -- run/cluster.sh as people use it.
 
 It shows a live view in a terminal until Ctrl-C, and plain lines without a
 terminal. A stopped cluster can go on in its directory. No process and no
@@ -6,7 +6,7 @@ temporary file is left behind.
 """
 
 # test: all busy seconds=110 needs=web,airway
-# test: guards=run/cluster,run/cluster.sh,services/demo,services/observer
+# test: guards=run/cluster,run/cluster.sh,services/extras/demo,services/observer
 
 import contextlib
 import csv
@@ -224,7 +224,7 @@ def test_the_island_service():
         assert log()[ids[6]]["state"] == "confirmed"
 
 
-@pytest.mark.separate("all guards=services/demo/fleet")
+@pytest.mark.separate("all guards=services/extras/demo/fleet")
 def test_a_closed_port_shows_a_diversion():
     """No port moves a flight, so the shuttle's own company must."""
     with Demo("--nodes", "1", "--faults", "lost=0", terminal=False) as demo:
@@ -253,7 +253,7 @@ def test_a_closed_port_shows_a_diversion():
         until(is_elsewhere, 240, "a landing place at another port")
 
 
-@pytest.mark.separate("all guards=services/demo/fleet")
+@pytest.mark.separate("all guards=services/extras/demo/fleet")
 def test_an_aircraft_that_was_sent_around_and_forgotten_lands():
     with Demo("--nodes", "1", "--faults", "lost=0", terminal=False) as demo:
         directory = Path(demo.wait_for("ready: in (.*);", 120)[1])

@@ -15,7 +15,7 @@
 	{.name = "iso5491-empty", .value = "EMPTY"}, \
 	{.name = "iso5491-occupied", .value = "LOADING,OCCUPIED"}, \
 	{.name = "iso5491-stop"}, \
-	{.name = "dji", .value = PERCH_SOURCE "/services/demo/ports/dji.json"}
+	{.name = "dji", .value = PERCH_SOURCE "/services/extras/demo/ports/dji.json"}
 /* clang-format on */
 
 #endif
