@@ -11,7 +11,7 @@ import yaml
 from page import REFERENCE, anchor, document, escape, fenced, link_pages, read
 
 WEB = "services/extras/web/api/metrics.c"
-HTTP = "shared/http/metrics.c"
+HTTP = "services/extras/common/http/metrics.c"
 ALERTS = "run/conf/alerts.yml"
 STRING = r'"((?:[^"\\]|\\.)*)"'
 # The first pattern that matches a metric's name gives its labels.

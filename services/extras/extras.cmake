@@ -17,14 +17,14 @@ add_library(perch_extras INTERFACE)
 target_include_directories(perch_extras INTERFACE ${EXTRAS} ${EXTRAS}/common
 	${PROJECT_SOURCE_DIR}/services)
 
-perch_layer(shared/mavlink perch_extras perch_config perch_service perch_geo)
+perch_layer(services/extras/common/mavlink perch_extras perch_config perch_service perch_geo)
 perch_layer(shared/pilot perch_mavlink perch_monitor perch_plan)
 if(HAS_MQTT)
-	perch_layer(shared/mqtt perch_extras perch_config perch_service
+	perch_layer(services/extras/common/mqtt perch_extras perch_config perch_service
 		PkgConfig::libmosquitto PkgConfig::cJSON)
 endif()
 if(HAS_WEB OR HAS_AIRWAY)
-	perch_layer(shared/http perch_extras perch_service PkgConfig::libmicrohttpd)
+	perch_layer(services/extras/common/http perch_extras perch_service PkgConfig::libmicrohttpd)
 endif()
 
 # ---- commands of the wallet ----

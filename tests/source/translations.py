@@ -28,7 +28,7 @@ sys.dont_write_bytecode = True
 import catalog  # noqa: E402
 
 PO = "shared/po/ja.po"
-PROTOCOL_WORDS = "shared/mqtt/iso5491_words.h"
+PROTOCOL_WORDS = "services/extras/common/mqtt/iso5491_words.h"
 PILOT_HEADINGS = "services/extras/web/page/desk/pilot/head.js"
 CLEARED = "Cleared to take off", "Cleared to land"
 JAPANESE = re.compile("[\u3000-\u9fff\uff00-\uffef]")

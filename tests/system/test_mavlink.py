@@ -237,7 +237,7 @@ def test_signed():
     whole(2, "correct horse")
 
 
-@pytest.mark.separate("all guards=shared/inet,shared/mavlink")
+@pytest.mark.separate("all guards=shared/inet,services/extras/common/mavlink")
 def test_ipv6():
     if not has_ipv6():
         pytest.skip("this machine lacks the address ::1")

@@ -60,7 +60,7 @@ struct http_request {
 	bool waits;      /* http_wait was called, and there is no response */
 	struct http_request *next_waiting;
 
-	/* The members below are for shared/http only. */
+	/* The members below are for services/extras/common/http only. */
 	struct http_request *previous_waiting;
 	struct http_server *server;
 	struct http_connection *connection;

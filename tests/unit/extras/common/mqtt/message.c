@@ -1,4 +1,5 @@
-/* tests/unit/mqtt/message.c -- a device's value is absent, understood or named.
+/* tests/unit/extras/common/mqtt/message.c -- a device's value is absent,
+ * understood or named.
  */
 /* test: short sanitized needs=mqtt */
 #include "unit/unit.h"

@@ -1,4 +1,5 @@
-/* http/internal.h -- the server and its connections. For shared/http only. */
+/* http/internal.h -- the server and its connections. For
+ * services/extras/common/http only. */
 #ifndef PERCH_HTTP_INTERNAL_H
 #define PERCH_HTTP_INTERNAL_H
 

@@ -1,5 +1,5 @@
-/* tests/unit/http/http_server.c -- the HTTP server on loopback sockets, with a
- * small service. One thread plays the server and its clients.
+/* tests/unit/extras/common/http/http_server.c -- the HTTP server on loopback
+ * sockets, with a small service. One thread plays the server and its clients.
  */
 /* test: short sanitized needs=web,airway */
 #include "unit/unit.h"

@@ -1,5 +1,5 @@
-/* tests/unit/mavlink/mavlink.c -- reading and writing MAVLink frames, tested
- * with frames of node-mavlink 2.3 and with random bytes. */
+/* tests/unit/extras/common/mavlink/mavlink.c -- reading and writing MAVLink
+ * frames, tested with frames of node-mavlink 2.3 and with random bytes. */
 /* test: short sanitized arm64 */
 #include "unit/unit.h"
 

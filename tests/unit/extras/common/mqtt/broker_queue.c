@@ -1,4 +1,5 @@
-/* tests/unit/mqtt/broker_queue.c -- a flood of messages takes bounded memory.
+/* tests/unit/extras/common/mqtt/broker_queue.c -- a flood of messages takes
+ * bounded memory.
  *
  * The linker takes the receiving thread away, and the tests play its part.
  */
