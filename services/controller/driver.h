@@ -6,7 +6,7 @@
  * never PAD_EMPTY, because the next aircraft is sent to an empty pad.
  * run/docs/internals/drivers.md explains how to write a driver. The build finds
  * every file drivers/NAME/driver.c by its name, and each driver must pass the
- * tests of tests/unit/controller/pads.c and pads_stop.c.
+ * tests of tests/unit/extras/drivers/pads.c and pads_stop.c.
  *
  * No function blocks: later polls return the device's answer. Times are
  * milliseconds UTC. The caller passes them, so that a driver needs no clock.

@@ -31,13 +31,18 @@ endif()
 target_link_libraries(perch_wallet PUBLIC perch_pilot perch_store)
 
 # ---- pad drivers, which are linked into perch-controller ----
-target_link_libraries(perch_controller PUBLIC perch_mavlink)
+file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/drivers/*/*.c)
 if(HAS_MQTT)
-	perch_leave_out(perch_controller "/mqtt/absent.c$")
+	list(FILTER sources EXCLUDE REGEX "/mqtt/absent.c$")
 	target_link_libraries(perch_controller PUBLIC perch_mqtt)
 else()
-	perch_leave_out(perch_controller "/mqtt/(claim|d[a-z_]*|iso[0-9a-z_]*).c$")
+	list(FILTER sources EXCLUDE REGEX "/drivers/mqtt/[^a][^/]*$")
 endif()
+target_sources(perch_controller PRIVATE ${sources})
+target_link_libraries(perch_controller PUBLIC perch_mavlink)
+add_library(perch_drivers ALIAS perch_controller) # for tests/unit/extras/drivers
+file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/drivers/*/driver.c)
+list(APPEND drivers ${sources})
 
 # ---- servers ----
 # Generate the table of a server's routes. Each file api/NAME.c has an array of

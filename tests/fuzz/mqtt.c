@@ -12,10 +12,10 @@
 
 #include "base/check.h"
 #include "config/duration.h"
-#include "controller/drivers/mqtt/dialect.h"
+#include "drivers/mqtt/dialect.h"
 #include "fuzz/targets.h"
 #include "mqtt/telemetry.h"
-#include "support/broker/memory_broker.h"
+#include "support/extras/broker/memory_broker.h"
 #include "demo/ports/settings.h"
 #include "service/log.h"
 #include "wire/wire.h"

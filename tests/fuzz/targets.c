@@ -11,7 +11,7 @@
 #include "client/clearance_text.h"
 #include "contract/clearance_file.h"
 #include "mavlink/mavlink.h"
-#include "controller/drivers/mavlink/aircraft_list.h"
+#include "drivers/mavlink/aircraft_list.h"
 #include "controller/drivers/program/pad_report.h"
 #include "gen/common.h"
 #include "gen/request.h"

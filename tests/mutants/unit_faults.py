@@ -847,7 +847,7 @@ UNIT_FAULTS = [
         "unit_controller",
     ),
     (
-        "services/controller/drivers/mavlink/arming.c",
+        "services/extras/drivers/mavlink/arming.c",
         ".result_param2 = (int32_t)number,",
         "",
         "unit_pads",

@@ -8,7 +8,7 @@
 #ifndef PERCH_SIM_ISLAND_ISLAND_H
 #define PERCH_SIM_ISLAND_ISLAND_H
 
-#include "controller/drivers/mavlink/lookout.h"
+#include "drivers/mavlink/lookout.h"
 #include "craft.h"
 #include "evaluator.h"
 #include "pilot/autopilot/tracker.h"
