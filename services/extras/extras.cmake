@@ -18,7 +18,7 @@ target_include_directories(perch_extras INTERFACE ${EXTRAS} ${EXTRAS}/common
 	${PROJECT_SOURCE_DIR}/services)
 
 perch_layer(services/extras/common/mavlink perch_extras perch_config perch_service perch_geo)
-perch_layer(shared/pilot perch_mavlink perch_monitor perch_plan)
+perch_layer(services/extras/fly/pilot perch_mavlink perch_monitor perch_plan)
 if(HAS_MQTT)
 	perch_layer(services/extras/common/mqtt perch_extras perch_config perch_service
 		PkgConfig::libmosquitto PkgConfig::cJSON)
@@ -28,6 +28,8 @@ if(HAS_WEB OR HAS_AIRWAY)
 endif()
 
 # ---- commands of the wallet ----
+file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/fly/*.c ${EXTRAS}/notify/*.c)
+target_sources(perch_wallet PRIVATE ${sources})
 target_link_libraries(perch_wallet PUBLIC perch_pilot perch_store)
 
 # ---- pad drivers, which are linked into perch-controller ----

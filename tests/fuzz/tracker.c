@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "pilot/autopilot/tracker.h"
+#include "fly/pilot/autopilot/tracker.h"
 
 /* Few inputs have the parameters that switch a fence on, so this check has
  * rules of its own. */

@@ -119,7 +119,7 @@ NAMED = [
     ),
 ]
 
-PILOT = "../../shared/pilot/"
+PILOT = "../../services/extras/fly/pilot/"
 NAMED_IN_MISSIONS = [
     (
         "Each return is taken to end at home",

@@ -75,7 +75,7 @@ OUTSIDE = {
         "shared/service",
         "services/extras/common/mqtt",
         "services/node",
-        "services/wallet/fly/autopilot.c",
+        "services/extras/fly/autopilot.c",
     ),
 }
 # Headers of the C library that a pure layer may include.

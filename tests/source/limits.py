@@ -103,8 +103,8 @@ PHRASES = {
     ],
     "services/extras/airway/api/aircraft.c": ["have {CLAIMS_MAX} reservations of aircraft"],
     "services/wallet/roster.h": ["`new-network` | {ROSTER_BYTES_MAX / KiB} KiB"],
-    "shared/pilot/autopilot/mission.h": ["| {MISSION_ITEMS_MAX} items"],
-    "shared/pilot/autopilot/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],
+    "services/extras/fly/pilot/autopilot/mission.h": ["| {MISSION_ITEMS_MAX} items"],
+    "services/extras/fly/pilot/autopilot/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],
 }
 
 

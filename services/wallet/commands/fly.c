@@ -6,7 +6,7 @@
  */
 #include "wallet/company.h"
 #include "wallet/devices.h"
-#include "wallet/fly/fly.h"
+#include "fly/fly.h"
 #include "wallet/ledger/single.h"
 #include "wallet/print/clearance_file.h"
 #include "wallet/policy.h"

@@ -7,7 +7,7 @@
 #ifndef PERCH_SIM_ISLAND_EVALUATOR_H
 #define PERCH_SIM_ISLAND_EVALUATOR_H
 
-#include "pilot/pilot.h"
+#include "fly/pilot/pilot.h"
 #include "sim/apron/apron.h"
 
 struct island_evaluator {

@@ -11,7 +11,7 @@
 #include "drivers/mavlink/lookout.h"
 #include "craft.h"
 #include "evaluator.h"
-#include "pilot/autopilot/tracker.h"
+#include "fly/pilot/autopilot/tracker.h"
 
 enum {
 	ISLAND_AIRCRAFT = 4, /* the other twins only book */
