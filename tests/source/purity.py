@@ -82,7 +82,7 @@ ALLOWED["plan"] = (
         "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id",
     }
 )
-NOTIFY = "CMakeFiles/perch_wallet.dir/services/wallet/notify"
+NOTIFY = "CMakeFiles/perch_wallet.dir/services/extras/notify"
 ALLOWED["notify"] = ALLOWED["plan"] | {"llabs|json_(of|view|line)|po_text"}
 LIBRARIES = [*repo.PURE, "plan", "pilot"]
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")

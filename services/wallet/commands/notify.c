@@ -13,7 +13,7 @@
 #include "service/log.h"
 #include "service/process.h"
 #include "wallet/names.h"
-#include "wallet/notify/notifier.h"
+#include "notify/notifier.h"
 #include "wire/wire.h"
 
 enum { ADDRESS_BYTES_MAX = 600 };

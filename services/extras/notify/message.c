@@ -1,4 +1,4 @@
-/* wallet/notify/message.c -- see message.h. */
+/* notify/message.c -- see message.h. */
 #include "message.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* wallet/notify/news.h -- decides what a company or a port's owner must be
+/* notify/news.h -- decides what a company or a port's owner must be
  * reported.
  *
  * Pure: the ledger's state, its changes and the time go in, and a list of items

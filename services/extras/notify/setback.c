@@ -1,4 +1,4 @@
-/* wallet/notify/setback.c -- see setback.h. */
+/* notify/setback.c -- see setback.h. */
 #include "setback.h"
 
 #include "gen/table.h"

@@ -1,4 +1,4 @@
-/* wallet/notify/notifier.c -- see notifier.h. */
+/* notify/notifier.c -- see notifier.h. */
 #include "notifier.h"
 
 #include <stdlib.h>

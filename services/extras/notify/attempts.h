@@ -1,4 +1,4 @@
-/* wallet/notify/attempts.h -- which message to send next, when, and in which
+/* notify/attempts.h -- which message to send next, when, and in which
  * form.
  *
  * Pure; times are monotonic. No message is given up, because a refusal looks

@@ -1,4 +1,4 @@
-/* wallet/notify/attempts.c -- see attempts.h. */
+/* notify/attempts.c -- see attempts.h. */
 #include "attempts.h"
 
 static void back_off(struct backoff *backoff, bool has_bare, time_ms now)

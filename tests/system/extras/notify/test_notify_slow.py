@@ -1,8 +1,8 @@
-"""tests/system/test_notify_slow.py -- the events of perch-wallet notify that take long to
+"""tests/system/extras/notify/test_notify_slow.py -- the events of perch-wallet notify that take long to
 bring about: a controller that has died, and blocks that the nodes have deleted.
 """
 
-# test: all seconds=90 guards=services/wallet/notify
+# test: all seconds=90 guards=services/extras/notify
 
 from cluster import Cluster, until
 from controllers import start_cluster, wait_ready

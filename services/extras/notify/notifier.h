@@ -1,4 +1,4 @@
-/* wallet/notify/notifier.h -- the loop of `notify`: it follows the ledger, lets
+/* notify/notifier.h -- the loop of `notify`: it follows the ledger, lets
  * news.h decide, and passes the messages through the outbox to the courier.
  *
  * A block does not list the flights that a closure has ended. So the notifier

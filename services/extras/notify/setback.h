@@ -1,4 +1,4 @@
-/* wallet/notify/setback.h -- which changes of a block are setbacks of a flight.
+/* notify/setback.h -- which changes of a block are setbacks of a flight.
  *
  * Pure. It reads only the changes; news.h decides who gets a message.
  */

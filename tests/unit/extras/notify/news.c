@@ -1,10 +1,10 @@
-/* tests/unit/wallet/news.c -- the messages of `notify`, on the real contract
- * and a simulated clock. */
+/* tests/unit/extras/notify/news.c -- the messages of `notify`, on the real
+ * contract and a simulated clock. */
 /* test: short */
 #include "unit/fixtures/ledger_ops.h"
 
 #include "base/hex.h"
-#include "wallet/notify/message.h"
+#include "notify/message.h"
 
 static struct news news;
 static struct message_draft draft;

@@ -1,8 +1,8 @@
-"""tests/system/test_notify.py -- perch-wallet notify delivers each event, whatever happens to
-it, to its receiver or to the nodes. tests/unit/wallet/news.c has the events themselves.
+"""tests/system/extras/notify/test_notify.py -- perch-wallet notify delivers each event, whatever happens to
+it, to its receiver or to the nodes. tests/unit/extras/notify/news.c has the events themselves.
 """
 
-# test: ci guards=services/wallet/notify
+# test: ci guards=services/extras/notify
 
 import concurrent.futures
 import contextlib

@@ -1,4 +1,4 @@
-/* wallet/notify/news.c -- see news.h. */
+/* notify/news.c -- see news.h. */
 #include "news.h"
 
 #include <stdlib.h>

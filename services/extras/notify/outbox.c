@@ -1,4 +1,4 @@
-/* wallet/notify/outbox.c -- see outbox.h.
+/* notify/outbox.c -- see outbox.h.
  *
  *	o        the owner
  *	k        struct outbox_marks

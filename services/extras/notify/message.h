@@ -1,4 +1,4 @@
-/* wallet/notify/message.h -- an item of news as a sentence, a link and JSON.
+/* notify/message.h -- an item of news as a sentence, a link and JSON.
  *
  * Pure. Ports write their display names and the reasons of closures themselves.
  * Such a text keeps only what is harmless in a shell, a mail header, a chat and

@@ -1,11 +1,11 @@
-/* tests/unit/wallet/notify_attempts.c -- the order in which `notify` delivers
- * its messages, with a simulated receiver and clock. */
+/* tests/unit/extras/notify/notify_attempts.c -- the order in which `notify`
+ * delivers its messages, with a simulated receiver and clock. */
 /* test: short */
 #include "unit/unit.h"
 
 #include <string.h>
 
-#include "wallet/notify/attempts.h"
+#include "notify/attempts.h"
 
 enum { MESSAGES_MAX = 64, STEP_MS = 10, SECOND = 1000, HOUR = 3600 * SECOND };
 

@@ -1,4 +1,4 @@
-/* wallet/notify/outbox.h -- all that `notify` keeps on its disk.
+/* notify/outbox.h -- all that `notify` keeps on its disk.
  *
  * One database has the undelivered messages, what was reported (news.h), and
  * the ledger's state: a snapshot and the blocks after it. A block and the

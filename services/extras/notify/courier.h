@@ -1,4 +1,4 @@
-/* wallet/notify/courier.h -- hands the messages to their receiver, one at a
+/* notify/courier.h -- hands the messages to their receiver, one at a
  * time, as attempts.h decides.
  *
  * Each attempt is a process: the user's program, or curl for a webhook. So a

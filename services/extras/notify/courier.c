@@ -1,4 +1,4 @@
-/* wallet/notify/courier.c -- see courier.h. */
+/* notify/courier.c -- see courier.h. */
 #include "courier.h"
 
 #include <errno.h>
