@@ -95,6 +95,10 @@ manuals() {
 		while read -r command summary; do
 			manual "perch-wallet $command" "$summary"
 		done
+	for command in fly notify; do
+		echo "usr/share/man/man1/perch-wallet-$command.1" \
+			"usr/share/man/man1/perch-$command.1"
+	done >"$debian/perch.links"
 }
 
 rm -rf "$place"

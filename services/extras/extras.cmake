@@ -18,7 +18,6 @@ target_include_directories(perch_extras INTERFACE ${EXTRAS} ${EXTRAS}/common
 	${PROJECT_SOURCE_DIR}/services)
 
 perch_layer(services/extras/common/mavlink perch_extras perch_config perch_service perch_geo)
-perch_layer(services/extras/fly/pilot perch_mavlink perch_monitor perch_plan)
 if(HAS_MQTT)
 	perch_layer(services/extras/common/mqtt perch_extras perch_config perch_service
 		PkgConfig::libmosquitto PkgConfig::cJSON)
@@ -27,10 +26,12 @@ if(HAS_WEB OR HAS_AIRWAY)
 	perch_layer(services/extras/common/http perch_extras perch_service PkgConfig::libmicrohttpd)
 endif()
 
-# ---- commands of the wallet ----
-file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/fly/*.c ${EXTRAS}/notify/*.c)
-target_sources(perch_wallet PRIVATE ${sources})
-target_link_libraries(perch_wallet PUBLIC perch_pilot perch_store)
+# ---- the programs behind `perch-wallet fly` and `perch-wallet notify` ----
+perch_layer(services/extras/fly/pilot perch_mavlink perch_monitor perch_plan)
+perch_program(services/extras/fly perch_wallet perch_pilot)
+perch_leave_out(perch_fly "/fly/pilot/[^/]*(/[^/]*)?$")
+perch_program(services/extras/notify perch_wallet perch_store)
+add_dependencies(demo perch-fly)
 
 # ---- pad drivers, which are linked into perch-controller ----
 file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/drivers/*/*.c)
@@ -58,7 +59,7 @@ function(http_routes folder prefix)
 endfunction()
 
 # Make the script with the Japanese texts of one web page.
-file(GLOB_RECURSE page_scripts CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/*.js)
+file(GLOB_RECURSE page_scripts CONFIGURE_DEPENDS ${EXTRAS}/*.js)
 function(page_texts script html main)
 	add_custom_command(OUTPUT ${script}
 		COMMAND ${Python3_EXECUTABLE} ${PO}/catalog.py ${PO}/ja.po

@@ -25,6 +25,9 @@ struct command {
 	const char *name, *alias; /* alias: a second name, or NULL */
 	enum command_group group;
 	const char *summary; /* for `perch-wallet --help` */
+	/* Unless NULL, this program beside perch-wallet is the command, and the
+	 * remaining members are unused. */
+	const char *program;
 	/* For `perch-wallet COMMAND --help`. `words`: the arguments, like "ID
 	 * [FILE]", or NULL. */
 	const char *doc, *words, *examples;
@@ -49,6 +52,10 @@ struct command {
 	int (*run)(struct wallet *wallet);
 };
 extern const struct command *const commands[]; /* all commands, ended by NULL */
+
+/* Run a command, and return its exit code. argv has the command's options and
+ * arguments, but not its name. argv[0] is replaced. */
+int command_run(const struct command *command, int argc, char **argv);
 
 /* A setting of the commands that ask for a window. */
 #define SETTING_DRY_RUN                                                        \

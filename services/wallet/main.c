@@ -1,22 +1,19 @@
 /* wallet/main.c -- perch-wallet: find the command, like `reserve`, on the
  * command line and run it.
  */
-#include "quote.h"
+#include "wallet.h"
 
+#include <errno.h>
+#include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-#include "base/check.h"
 #include "contract/rule_changes.h"
 #include "contract/state.h"
 #include "service/nearest.h"
-#include "service/output.h"
-#include "service/process.h"
 #include "service/translate.h"
-#include "zone.h"
-
-enum { WORDS_MAX = 256 };
 
 static const char *const groups[COMMAND_GROUPS] = {
 	[GROUP_RESERVE] = "Reservations",
@@ -141,53 +138,41 @@ static int refuse_command(const char *word)
 	return EXIT_USAGE;
 }
 
-/* Let the command write a transaction, and submit it. Return the exit code. */
-static int write_and_submit(struct wallet *wallet)
+/* Replace this process with the program of a command, so that signals, streams
+ * and the exit code are those of that program. PATH is not searched, because it
+ * could lead to the program of another release. Return only on an error. */
+static int run_program(const struct command *command, char **argv)
 {
-	struct perch_tx tx;
-	int code;
+	char self[PATH_MAX + 1] = "", path[2 * PATH_MAX] = "/proc/self/exe";
 
-	perch_tx_start(&tx, PERCH_ALL);
-	code = wallet->command->write_tx(wallet, &tx);
-	if (code != EXIT_GRANTED)
-		return wallet->client == NULL ? code
-					      : wallet_close(wallet, code);
-	if (wallet->client == NULL)
-		wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (wallet->command->submit != NULL)
-		return wallet->command->submit(wallet, &tx);
-	return wallet->command->has_price ? quotes_submit(wallet, &tx)
-					  : wallet_submit(wallet, &tx);
+	if (readlink(path, self, PATH_MAX) > 0) {
+		snprintf(path, sizeof(path), "%s/%s", dirname(self),
+			command->program);
+		argv[0] = path;
+		execv(path, argv);
+	}
+
+	fprintf(stderr,
+		po_text(uses_japanese(), "perch-wallet %s: cannot run %s: %s; "
+					 "install the Debian "
+					 "package perch, or build Perch with "
+					 "-DPERCH_EXTRAS=ON\n"),
+		command->name, path, strerror(errno));
+	return EXIT_USAGE;
 }
 
 int main(int argc, char **argv)
 {
-	static struct wallet wallet;
-	char *words[WORDS_MAX];
-	int command_index = find_command_index(argc, argv), count = 1;
-	int code;
+	int at = find_command_index(argc, argv);
 
-	limits_set();
-	if (command_index == argc)
+	if (at == argc)
 		return without_command(argc, argv);
-	wallet.command = find(argv[command_index]);
-	if (wallet.command == NULL)
-		return refuse_command(argv[command_index]);
-	if (argc > WORDS_MAX) {
-		fprintf(stderr,
-			"perch-wallet: too many arguments; give at most 255\n");
-		return EXIT_USAGE;
-	}
-	snprintf(wallet.program, sizeof(wallet.program), "perch-wallet %s",
-		wallet.command->name);
-	words[0] = wallet.program;
-	for (int i = 1; i < argc; i++) {
-		if (i != command_index)
-			words[count++] = argv[i];
-	}
-	wallet_read(&wallet, count, words);
-	zone_check_local(&wallet);
-	code = wallet.command->run != NULL ? wallet.command->run(&wallet)
-					   : write_and_submit(&wallet);
-	return output_flush(wallet.program) ? code : EXIT_UNKNOWN;
+	const struct command *command = find(argv[at]);
+	if (command == NULL)
+		return refuse_command(argv[at]);
+
+	/* Remove the command's name. The NULL at the end moves, too. */
+	memmove(argv + at, argv + at + 1, (size_t)(argc - at) * sizeof(*argv));
+	return command->program != NULL ? run_program(command, argv)
+					: command_run(command, argc - 1, argv);
 }

@@ -20,7 +20,7 @@ others="fleet ports relay traffic sim"
 code=0
 for file in "$bin"/*; do
 	# shellcheck disable=SC2086
-	for name in $(ls "$source/services") $others; do
+	for name in $(ls "$source/services" "$source/services/extras" 2>/dev/null) $others; do
 		[ "$file" != "$bin/perch-$name" ] || continue 2
 	done
 	echo "install: $file is no program for users; define a test's" \

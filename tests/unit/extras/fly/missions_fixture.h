@@ -17,6 +17,7 @@
 
 #include "fly/pilot/autopilot/tracker.h"
 #include "sim/island/craft.h"
+#include "fly/command.h"
 #include "fly/fly.h"
 
 enum mission_place {
@@ -75,8 +76,6 @@ static struct mission_run {
 		struct perch_tx tx;
 	} calls[CALLS_MAX];
 } run;
-
-extern const struct command command_fly;
 
 /* ---- the story so far ---- */
 
@@ -415,7 +414,7 @@ static inline void start_wallet(const char *options)
 	for (char *word = strtok_r(run.line, " ", &rest); word != NULL;
 		word = strtok_r(NULL, " ", &rest))
 		words[count++] = word;
-	run.wallet.command = &command_fly;
+	run.wallet.command = &fly_command;
 	wallet_read(&run.wallet, count, words);
 
 	fly_prepare_missions(&run.fly, &run.wallet);

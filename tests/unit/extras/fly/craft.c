@@ -1,4 +1,4 @@
-/* tests/unit/extras/fly/pilot/craft.c -- the simulator's aircraft report the
+/* tests/unit/extras/fly/craft.c -- the simulator's aircraft report the
  * same modes and landed states as the recorded autopilots, for about as long,
  * and the same jumps of the position. */
 /* test: short links=perch_mavlink sources=sim/island/craft.c */
