@@ -136,14 +136,15 @@ file(GLOB commands CONFIGURE_DEPENDS services/wallet/commands/*.c)
 list(TRANSFORM commands REPLACE ".*/(.*).c" "command_\\1")
 perch_plug_ins(perch_wallet commands command services/wallet/wallet.h ${commands})
 
-file(GLOB drivers CONFIGURE_DEPENDS services/controller/drivers/*/driver.c)
-
-# ---- the extras, which may add to `drivers` ----
+# ---- the extras ----
 if(HAS_EXTRAS)
 	include(services/extras/extras.cmake)
 	include(tests/sim/sim.cmake OPTIONAL) # the container is built without tests/
 endif()
 
+# The pad drivers, with those that the extras have added.
+get_target_property(drivers perch_controller SOURCES)
+list(FILTER drivers INCLUDE REGEX "/drivers/[^/]*/driver.c$")
 list(TRANSFORM drivers REPLACE ".*/([^/]*)/driver.c" "driver_\\1")
 list(SORT drivers)
 perch_plug_ins(perch_controller drivers driver services/controller/driver.h ${drivers})

@@ -51,7 +51,6 @@ struct driver_setup {
 
 struct driver {
 	const char *name;
-	const char *absent; /* not NULL: why this build lacks the driver */
 	size_t size; /* bytes of the driver's state, all zero before `open` */
 	const struct setting *settings; /* list, ended by an empty entry */
 	/* A new state of a pad counts when it was measured for this long,

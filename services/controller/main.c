@@ -136,6 +136,20 @@ static void collect_settings(void)
 	}
 }
 
+/* Return a text that names the drivers which this build lacks, or NULL. */
+static const char *missing_drivers(void)
+{
+	if (driver_find("mavlink") == NULL)
+		return N_("this program was built with the drivers program and "
+			  "sim only; for mavlink and mqtt, build with "
+			  "-DPERCH_EXTRAS=ON");
+	if (driver_find("mqtt") == NULL)
+		return N_("this program was built with the drivers program, "
+			  "mavlink and sim only; for mqtt, build with "
+			  "-DPERCH_MQTT=ON");
+	return NULL;
+}
+
 /* Read a list of pads, such as "A,B". */
 static void read_pads(struct driver_setup *setup)
 {
@@ -441,6 +455,7 @@ int main(int argc, char **argv)
 	int code;
 
 	collect_settings();
+	options.lacks = missing_drivers();
 	options_read(&options, argc, argv);
 	log_start(LOG_LEVEL_INFO, options_flag(&options, "json"));
 	limits_set();
@@ -455,9 +470,9 @@ int main(int argc, char **argv)
 	};
 	if (controller.driver == NULL)
 		options_refuse(&options, "driver",
-			"expected program, mqtt, mavlink or sim");
-	if (controller.driver->absent != NULL)
-		options_refuse(&options, "driver", controller.driver->absent);
+			options.lacks != NULL
+				? options.lacks
+				: "expected program, mqtt, mavlink or sim");
 
 	fault = options_text(&options, "fault");
 	pad = options_text(&options, "free");

@@ -36,16 +36,13 @@ add_dependencies(demo perch-fly)
 # ---- pad drivers, which are linked into perch-controller ----
 file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/drivers/*/*.c)
 if(HAS_MQTT)
-	list(FILTER sources EXCLUDE REGEX "/mqtt/absent.c$")
 	target_link_libraries(perch_controller PUBLIC perch_mqtt)
 else()
-	list(FILTER sources EXCLUDE REGEX "/drivers/mqtt/[^a][^/]*$")
+	list(FILTER sources EXCLUDE REGEX "/drivers/mqtt/[^/]*$")
 endif()
 target_sources(perch_controller PRIVATE ${sources})
 target_link_libraries(perch_controller PUBLIC perch_mavlink)
 add_library(perch_drivers ALIAS perch_controller) # for tests/unit/extras/drivers
-file(GLOB sources CONFIGURE_DEPENDS ${EXTRAS}/drivers/*/driver.c)
-list(APPEND drivers ${sources})
 
 # ---- servers ----
 # Generate the table of a server's routes. Each file api/NAME.c has an array of

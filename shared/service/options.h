@@ -36,7 +36,9 @@ struct options {
 	const char *examples;     /* shown at the end of --help */
 	const char *notes;        /* shown before the examples, or NULL */
 	struct setting *settings; /* ends with an entry whose name is NULL */
-	bool has_config;          /* the program has the option --config FILE */
+	/* What this build lacks, or NULL. It may explain an unknown setting. */
+	const char *lacks;
+	bool has_config; /* the program has the option --config FILE */
 	/* FILE may be that of another program: ignore the settings that only
 	 * others have in their files. */
 	bool reads_any_file;

@@ -16,7 +16,6 @@
 #include "mqtt/telemetry.h"
 #include "po/po.h"
 #include "service/log.h"
-#include "settings.h"
 #include "wire/wire.h"
 
 #define STOP_TOPIC "perch/device/%s/stop"
@@ -609,6 +608,29 @@ static void mqtt_list_aircraft(const void *self, struct aircraft_tags *out)
 	if (m->dialect->list_aircraft != NULL)
 		m->dialect->list_aircraft(m, out);
 }
+
+static const struct setting settings[] = {
+	{"dialect", "NAME", "mqtt: protocol of the devices: iso5491 or dji"},
+	{"mqtt-devices", "LIST",
+		"mqtt: each pad's device, like A:7CTDM5900B3X1B,B:...; a "
+		"dock's serial number, or a port's dronePortId"},
+	BROKER_SETTINGS,
+	TELEMETRY_SETTING,
+	{"iso5491-operator", "ID", "iso5491: the operator's id in the topics"},
+	{"iso5491-utm", "UUID", "iso5491: utm_id of the commands"},
+	{"iso5491-empty", "LIST",
+		"iso5491: the values of droneportStatus that mean an empty "
+		"pad"},
+	{"iso5491-occupied", "LIST",
+		"iso5491: the values of droneportStatus that mean an aircraft "
+		"on the pad"},
+	{"iso5491-stop", "LIST",
+		"iso5491: the values of errorCode, errorReason or "
+		"droneportStatus that mean an emergency stop (default: every "
+		"error)"},
+	{"dji", "FILE", "dji: JSON file with the licence and the routes"},
+	{0},
+};
 
 const struct driver driver_mqtt = {
 	.name = "mqtt",
