@@ -157,7 +157,7 @@ def api_page(source):
 def pages():
     found = {}
     for name in "web", "airway":
-        source = f"services/{name}/openapi.yaml"
+        source = f"services/extras/{name}/openapi.yaml"
         title = f"HTTP API of perch-{name}"
         found[f"{REFERENCE}/http-{name}.md"] = document(title, source, api_page(source))
     return found

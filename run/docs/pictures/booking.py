@@ -8,7 +8,7 @@ import sys
 
 from studio import ROOT, demo, resize, save, screenshot, side_by_side
 
-sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 from browser import browser  # noqa: E402
 from desk import Desk  # noqa: E402
 

@@ -10,7 +10,7 @@ import time
 
 from studio import ROOT, demo, resize, save, screenshot, side_by_side
 
-sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 sys.path.insert(0, str(ROOT / "shared/po"))
 import catalog  # noqa: E402
 from browser import browser  # noqa: E402

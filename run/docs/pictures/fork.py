@@ -20,7 +20,8 @@ import time
 import urllib.request
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tests/support"))
+SUPPORT = Path(__file__).resolve().parents[3] / "tests/support"
+sys.path[:0] = [str(SUPPORT), str(SUPPORT / "extras")]
 from cluster import BIN, ROOT, reserve_ports  # noqa: E402
 
 SPEED = 3

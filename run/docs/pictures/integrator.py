@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/system")]
+sys.path[:0] = [str(ROOT / "tests" / name) for name in ("support", "support/extras", "system")]
 import test_readme  # noqa: E402
 
 from browser import Page, browser  # noqa: E402

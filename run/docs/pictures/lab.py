@@ -7,7 +7,7 @@ import sys
 
 from studio import ROOT, resize, save, screenshot
 
-sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 from browser import LAB, Page, browser  # noqa: E402
 
 LINK = "#engine=raft&vs=pow&seed=3&do=14000000.cut.AB.CDEZ&at=36100000"

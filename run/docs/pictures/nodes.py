@@ -11,7 +11,7 @@ from pathlib import Path
 import picture
 from studio import ROOT
 
-sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 import node_tutorial  # noqa: E402
 from browser import Page, browser  # noqa: E402
 

@@ -12,7 +12,7 @@ import time
 
 from studio import ROOT, resize, save, screenshot
 
-sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 from browser import browser  # noqa: E402
 from cluster import BIN, SCRIPT  # noqa: E402
 from desk import Desk  # noqa: E402

@@ -9,7 +9,7 @@ import time
 
 from studio import ROOT, resize, save, screenshot
 
-sys.path.insert(0, str(ROOT / "tests/support"))
+sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "tests/support/extras")]
 from browser import LAB, Page, browser  # noqa: E402
 from lesson import give_lesson  # noqa: E402
 

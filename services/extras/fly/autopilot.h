@@ -4,8 +4,8 @@
  * So a thread serves the connection, and holds at each landing for which it has
  * no clearance. No function here waits for the aircraft.
  */
-#ifndef PERCH_WALLET_FLY_AUTOPILOT_H
-#define PERCH_WALLET_FLY_AUTOPILOT_H
+#ifndef PERCH_FLY_AUTOPILOT_H
+#define PERCH_FLY_AUTOPILOT_H
 
 #include "fly/pilot/autopilot/aircraft.h"
 #include "service/options.h"

@@ -7,8 +7,8 @@
  * and answers during those waits, too. A request, its proof, a go-around and an
  * emergency are no jobs.
  */
-#ifndef PERCH_WALLET_FLY_FLY_H
-#define PERCH_WALLET_FLY_FLY_H
+#ifndef PERCH_FLY_FLY_H
+#define PERCH_FLY_FLY_H
 
 #include "autopilot.h"
 #include "fly/pilot/pilot.h"

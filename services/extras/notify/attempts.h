@@ -12,8 +12,8 @@
  * A spam filter may refuse the words of another party. So after some failures,
  * the bare form of a message follows each failure of the full form at once.
  */
-#ifndef PERCH_WALLET_NOTIFY_ATTEMPTS_H
-#define PERCH_WALLET_NOTIFY_ATTEMPTS_H
+#ifndef PERCH_NOTIFY_ATTEMPTS_H
+#define PERCH_NOTIFY_ATTEMPTS_H
 
 #include "base/view.h"
 

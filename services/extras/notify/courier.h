@@ -5,8 +5,8 @@
  * slow receiver never holds up the blocks, and Perch has no HTTP client of its
  * own here.
  */
-#ifndef PERCH_WALLET_NOTIFY_COURIER_H
-#define PERCH_WALLET_NOTIFY_COURIER_H
+#ifndef PERCH_NOTIFY_COURIER_H
+#define PERCH_NOTIFY_COURIER_H
 
 #include "outbox.h"
 #include "attempts.h"

@@ -4,8 +4,8 @@
  * Such a text keeps only what is harmless in a shell, a mail header, a chat and
  * a terminal. All other names have only letters, digits, `_` and `-`.
  */
-#ifndef PERCH_WALLET_NOTIFY_MESSAGE_H
-#define PERCH_WALLET_NOTIFY_MESSAGE_H
+#ifndef PERCH_NOTIFY_MESSAGE_H
+#define PERCH_NOTIFY_MESSAGE_H
 
 #include "news.h"
 

@@ -9,8 +9,8 @@
  * by comparing the state with what was reported. So a rate limit only delays
  * what is still true afterwards. A company's own flights have no rate limit.
  */
-#ifndef PERCH_WALLET_NOTIFY_NEWS_H
-#define PERCH_WALLET_NOTIFY_NEWS_H
+#ifndef PERCH_NOTIFY_NEWS_H
+#define PERCH_NOTIFY_NEWS_H
 
 #include "base/token_bucket.h"
 #include "contract/contract.h"

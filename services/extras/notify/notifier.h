@@ -4,8 +4,8 @@
  * A block does not list the flights that a closure has ended. So the notifier
  * executes each verified block on a state of its own, and needs no evaluator.
  */
-#ifndef PERCH_WALLET_NOTIFY_NOTIFIER_H
-#define PERCH_WALLET_NOTIFY_NOTIFIER_H
+#ifndef PERCH_NOTIFY_NOTIFIER_H
+#define PERCH_NOTIFY_NOTIFIER_H
 
 #include "client/voters.h"
 #include "courier.h"

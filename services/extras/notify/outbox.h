@@ -5,8 +5,8 @@
  * messages that it causes are written at once. So after a kill, a block either
  * has its messages, or is taken again.
  */
-#ifndef PERCH_WALLET_NOTIFY_OUTBOX_H
-#define PERCH_WALLET_NOTIFY_OUTBOX_H
+#ifndef PERCH_NOTIFY_OUTBOX_H
+#define PERCH_NOTIFY_OUTBOX_H
 
 #include "message.h"
 #include "service/replay.h"

@@ -2,8 +2,8 @@
  *
  * Pure. It reads only the changes; news.h decides who gets a message.
  */
-#ifndef PERCH_WALLET_NOTIFY_SETBACK_H
-#define PERCH_WALLET_NOTIFY_SETBACK_H
+#ifndef PERCH_NOTIFY_SETBACK_H
+#define PERCH_NOTIFY_SETBACK_H
 
 #include "contract/contract.h"
 

@@ -1,4 +1,5 @@
-"""tests/support/extras/web_client.py -- a client of perch-web that checks answers against OpenAPI."""
+"""tests/support/extras/web_client.py -- a client of perch-web that checks answers against
+OpenAPI."""
 
 import http.client
 import json

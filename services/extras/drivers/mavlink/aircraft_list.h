@@ -5,8 +5,8 @@
  * choose any. So each aircraft in the file has a key or a UDP port of its own.
  * Without a key, that port accepts only this machine, or one given address.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_AIRCRAFT_LIST_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_AIRCRAFT_LIST_H
+#ifndef PERCH_DRIVERS_MAVLINK_AIRCRAFT_LIST_H
+#define PERCH_DRIVERS_MAVLINK_AIRCRAFT_LIST_H
 
 #include "config/zpl.h"
 #include "fleet.h"

@@ -9,8 +9,8 @@
  * - The landing port of a flight under way accepts, so that the aircraft can go
  *   on after a stop in a field.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_ARMING_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_ARMING_H
+#ifndef PERCH_DRIVERS_MAVLINK_ARMING_H
+#define PERCH_DRIVERS_MAVLINK_ARMING_H
 
 #include "lookout.h"
 

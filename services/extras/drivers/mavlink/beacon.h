@@ -6,8 +6,8 @@
  * sender that is always on. Its frames need no signature: they only let the
  * port be as ready as one without a beacon.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_BEACON_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_BEACON_H
+#ifndef PERCH_DRIVERS_MAVLINK_BEACON_H
+#define PERCH_DRIVERS_MAVLINK_BEACON_H
 
 #include "controller/driver.h"
 

@@ -1,8 +1,8 @@
 /* drivers/mavlink/contact.h -- the lookout's requests and warnings
  * to one aircraft.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_CONTACT_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_CONTACT_H
+#ifndef PERCH_DRIVERS_MAVLINK_CONTACT_H
+#define PERCH_DRIVERS_MAVLINK_CONTACT_H
 
 #include "lookout.h"
 

@@ -21,8 +21,8 @@
  * takes. The pad is empty then, but the aircraft is `overhead` until it has
  * flown away. These functions use no socket and no clock.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_H
+#ifndef PERCH_DRIVERS_MAVLINK_FLEET_H
+#define PERCH_DRIVERS_MAVLINK_FLEET_H
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* drivers/mavlink/fleet_common.h -- small functions that the files
  * behind fleet.h share. No other file includes this one.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_COMMON_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_COMMON_H
+#ifndef PERCH_DRIVERS_MAVLINK_FLEET_COMMON_H
+#define PERCH_DRIVERS_MAVLINK_FLEET_COMMON_H
 
 #include <string.h>
 

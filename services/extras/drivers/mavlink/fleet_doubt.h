@@ -1,8 +1,8 @@
 /* drivers/mavlink/fleet_doubt.h -- the functions of fleet_doubt.c,
  * for the other files behind fleet.h.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_DOUBT_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_FLEET_DOUBT_H
+#ifndef PERCH_DRIVERS_MAVLINK_FLEET_DOUBT_H
+#define PERCH_DRIVERS_MAVLINK_FLEET_DOUBT_H
 
 #include "fleet.h"
 

@@ -10,8 +10,8 @@
  * each poll it calls lookout_set_time, lookout_receive for each frame, and then
  * lookout_poll. After any call, it sends and empties the outbox.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_LOOKOUT_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_LOOKOUT_H
+#ifndef PERCH_DRIVERS_MAVLINK_LOOKOUT_H
+#define PERCH_DRIVERS_MAVLINK_LOOKOUT_H
 
 #include "fleet.h"
 #include "mavlink/messages.h"

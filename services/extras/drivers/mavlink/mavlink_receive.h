@@ -4,8 +4,8 @@
  * The socket and the system id select the candidates, and the key selects one
  * of them. A frame that fits nobody changes the state of no aircraft.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_RECEIVE_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_RECEIVE_H
+#ifndef PERCH_DRIVERS_MAVLINK_MAVLINK_RECEIVE_H
+#define PERCH_DRIVERS_MAVLINK_MAVLINK_RECEIVE_H
 
 #include "mavlink_send.h"
 

@@ -1,8 +1,8 @@
 /* drivers/mavlink/mavlink_send.h -- the state of the driver
  * `mavlink`, and its output: signed frames and the log.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_MAVLINK_SEND_H
+#ifndef PERCH_DRIVERS_MAVLINK_MAVLINK_SEND_H
+#define PERCH_DRIVERS_MAVLINK_MAVLINK_SEND_H
 
 #include "service/listener.h"
 #include "aircraft_list.h"

@@ -4,8 +4,8 @@
  * A doubt is stored only until the ledger has it, so that it survives a restart
  * while the controller is cut off from the nodes.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_MEMORY_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_MEMORY_H
+#ifndef PERCH_DRIVERS_MAVLINK_MEMORY_H
+#define PERCH_DRIVERS_MAVLINK_MEMORY_H
 
 #include "mavlink_send.h"
 

@@ -1,8 +1,8 @@
 /* drivers/mavlink/pad_settings.h -- gives the fleet the pads'
  * positions from the ledger, and the setting mavlink-radius.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_PAD_SETTINGS_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_PAD_SETTINGS_H
+#ifndef PERCH_DRIVERS_MAVLINK_PAD_SETTINGS_H
+#define PERCH_DRIVERS_MAVLINK_PAD_SETTINGS_H
 
 #include "fleet.h"
 

@@ -7,8 +7,8 @@
  * key, only those with a valid signature count, and each one only once (MAVLink
  * guide, "Message Signing"). These functions use no socket and no clock.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_SENDERS_H
+#ifndef PERCH_DRIVERS_MAVLINK_SENDERS_H
+#define PERCH_DRIVERS_MAVLINK_SENDERS_H
 
 #include "inet/ip.h"
 #include "mavlink/signing.h"

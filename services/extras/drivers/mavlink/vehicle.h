@@ -1,8 +1,8 @@
 /* drivers/mavlink/vehicle.h -- what a port knows about one aircraft.
  * The functions of fleet.h change it, and the constants named here are theirs.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_VEHICLE_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_VEHICLE_H
+#ifndef PERCH_DRIVERS_MAVLINK_VEHICLE_H
+#define PERCH_DRIVERS_MAVLINK_VEHICLE_H
 
 #include "controller/driver.h"
 #include "mavlink/common.h"

@@ -5,8 +5,8 @@
  * two readings agree, because an editor may be writing it. A wrong text changes
  * nothing. An aircraft whose entry stays the same is not disturbed.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MAVLINK_VISITORS_H
-#define PERCH_CONTROLLER_DRIVERS_MAVLINK_VISITORS_H
+#ifndef PERCH_DRIVERS_MAVLINK_VISITORS_H
+#define PERCH_DRIVERS_MAVLINK_VISITORS_H
 
 #include "mavlink_send.h"
 

@@ -6,8 +6,8 @@
  * compares what the device was told with what is permitted, and sends the
  * difference. So a lost, late or repeated message does no harm.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DIALECT_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DIALECT_H
+#ifndef PERCH_DRIVERS_MQTT_DIALECT_H
+#define PERCH_DRIVERS_MQTT_DIALECT_H
 
 #include <perch/client.h>
 

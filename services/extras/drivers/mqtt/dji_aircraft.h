@@ -1,7 +1,7 @@
 /* drivers/mqtt/dji_aircraft.h -- follows the aircraft of a DJI dock.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_AIRCRAFT_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_AIRCRAFT_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_AIRCRAFT_H
+#define PERCH_DRIVERS_MQTT_DJI_AIRCRAFT_H
 
 #include "dji_dock.h"
 

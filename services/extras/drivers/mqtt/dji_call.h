@@ -1,7 +1,7 @@
 /* drivers/mqtt/dji_call.h -- sends commands to a DJI dock, and
  * replies to its questions. */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_CALL_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_CALL_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_CALL_H
+#define PERCH_DRIVERS_MQTT_DJI_CALL_H
 
 #include "dji_dock.h"
 

@@ -12,8 +12,8 @@
  * if the ledger has that flight's landing on its pad, and its take-off at the
  * dock that they were sent to.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_DOCK_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_DOCK_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_DOCK_H
+#define PERCH_DRIVERS_MQTT_DJI_DOCK_H
 
 #include "dialect.h"
 

@@ -1,6 +1,6 @@
 /* drivers/mqtt/dji_landing.h -- brings a flight into a DJI dock. */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_LANDING_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_LANDING_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_LANDING_H
+#define PERCH_DRIVERS_MQTT_DJI_LANDING_H
 
 #include "dji_dock.h"
 

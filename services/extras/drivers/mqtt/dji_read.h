@@ -1,7 +1,7 @@
 /* drivers/mqtt/dji_read.h -- reads the values in the reports of
  * DJI's docks. */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_READ_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_READ_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_READ_H
+#define PERCH_DRIVERS_MQTT_DJI_READ_H
 
 #include "dji_dock.h"
 

@@ -1,7 +1,7 @@
 /* drivers/mqtt/dji_settings.h -- the setting `dji`. A wrong one ends
  * the program. */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_SETTINGS_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_SETTINGS_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_SETTINGS_H
+#define PERCH_DRIVERS_MQTT_DJI_SETTINGS_H
 
 #include "dji_dock.h"
 

@@ -1,7 +1,7 @@
 /* drivers/mqtt/dji_task.h -- starts the flight of an aircraft in a
  * DJI dock. */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_DJI_TASK_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_DJI_TASK_H
+#ifndef PERCH_DRIVERS_MQTT_DJI_TASK_H
+#define PERCH_DRIVERS_MQTT_DJI_TASK_H
 
 #include "dji_dock.h"
 

@@ -5,8 +5,8 @@
  * field. A warning needs none of that, and no all-clear ends it at once. So a
  * message that is late, repeated or dated ahead hides nothing.
  */
-#ifndef PERCH_CONTROLLER_DRIVERS_MQTT_ISO5491_SENSORS_H
-#define PERCH_CONTROLLER_DRIVERS_MQTT_ISO5491_SENSORS_H
+#ifndef PERCH_DRIVERS_MQTT_ISO5491_SENSORS_H
+#define PERCH_DRIVERS_MQTT_ISO5491_SENSORS_H
 
 #include "dialect.h"
 #include "mqtt/telemetry.h"

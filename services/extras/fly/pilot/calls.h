@@ -1,6 +1,6 @@
 /* fly/pilot/calls.h -- add a step's actions: calls, and texts for the crew. */
-#ifndef PERCH_PILOT_CALLS_H
-#define PERCH_PILOT_CALLS_H
+#ifndef PERCH_FLY_PILOT_CALLS_H
+#define PERCH_FLY_PILOT_CALLS_H
 
 #include "pilot_state.h"
 

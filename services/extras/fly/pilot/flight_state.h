@@ -1,8 +1,8 @@
 /* fly/pilot/flight_state.h -- the part of a pilot's state that begins anew with
  * each flight. pilot_state.h has the rest, and explains the members `call`.
  */
-#ifndef PERCH_PILOT_FLIGHT_STATE_H
-#define PERCH_PILOT_FLIGHT_STATE_H
+#ifndef PERCH_FLY_PILOT_FLIGHT_STATE_H
+#define PERCH_FLY_PILOT_FLIGHT_STATE_H
 
 #include "goal.h"
 #include "client/history.h"

@@ -4,8 +4,8 @@
  * The ledger follows the aircraft, because nothing here steers it. This module
  * has no I/O.
  */
-#ifndef PERCH_PILOT_GOAL_H
-#define PERCH_PILOT_GOAL_H
+#ifndef PERCH_FLY_PILOT_GOAL_H
+#define PERCH_FLY_PILOT_GOAL_H
 
 #include <perch/clearance.h>
 

@@ -6,8 +6,8 @@
  * The next survey shows what is left to do. So a restart, a lost answer or a
  * booking from the desk needs no code of its own.
  */
-#ifndef PERCH_PILOT_INTERNAL_H
-#define PERCH_PILOT_INTERNAL_H
+#ifndef PERCH_FLY_PILOT_INTERNAL_H
+#define PERCH_FLY_PILOT_INTERNAL_H
 
 #include "calls.h"
 #include "pilot_state.h"

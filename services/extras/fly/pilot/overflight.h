@@ -4,8 +4,8 @@
  * The aircraft reports no landing then. So the port could neither record that
  * use, nor see its end, and no hold would keep the aircraft away.
  */
-#ifndef PERCH_PILOT_OVERFLIGHT_H
-#define PERCH_PILOT_OVERFLIGHT_H
+#ifndef PERCH_FLY_PILOT_OVERFLIGHT_H
+#define PERCH_FLY_PILOT_OVERFLIGHT_H
 
 #include "route.h"
 

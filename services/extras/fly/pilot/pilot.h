@@ -12,8 +12,8 @@
  * also runs autopilot/tracker.h, which holds the aircraft on its own if the
  * pilot permits nothing. All times are Unix ms.
  */
-#ifndef PERCH_PILOT_PILOT_H
-#define PERCH_PILOT_PILOT_H
+#ifndef PERCH_FLY_PILOT_PILOT_H
+#define PERCH_FLY_PILOT_PILOT_H
 
 #include <perch/clearance.h>
 

@@ -3,8 +3,8 @@
  * A member whose name ends in `call` has the ticket of an open call, or 0.
  * Zeroing it drops the answer.
  */
-#ifndef PERCH_PILOT_PILOT_STATE_H
-#define PERCH_PILOT_PILOT_STATE_H
+#ifndef PERCH_FLY_PILOT_PILOT_STATE_H
+#define PERCH_FLY_PILOT_PILOT_STATE_H
 
 #include "flight_state.h"
 

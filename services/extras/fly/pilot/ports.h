@@ -7,8 +7,8 @@
  * It can still leave a pad out of the list: a mission to that pad is then
  * refused.
  */
-#ifndef PERCH_PILOT_PORTS_H
-#define PERCH_PILOT_PORTS_H
+#ifndef PERCH_FLY_PILOT_PORTS_H
+#define PERCH_FLY_PILOT_PORTS_H
 
 #include "pilot_state.h"
 

@@ -7,8 +7,8 @@
  * evaluator gains nothing by inventing a restore: it could as well invent a
  * revocation, and only a proof permits a movement.
  */
-#ifndef PERCH_PILOT_RESTORE_H
-#define PERCH_PILOT_RESTORE_H
+#ifndef PERCH_FLY_PILOT_RESTORE_H
+#define PERCH_FLY_PILOT_RESTORE_H
 
 #include "pilot_state.h"
 

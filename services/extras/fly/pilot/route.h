@@ -3,8 +3,8 @@
  * No port sees a stop in a field, and the aircraft must keep its landing place
  * during one. So the legs around it are one flight. This module has no I/O.
  */
-#ifndef PERCH_PILOT_ROUTE_H
-#define PERCH_PILOT_ROUTE_H
+#ifndef PERCH_FLY_PILOT_ROUTE_H
+#define PERCH_FLY_PILOT_ROUTE_H
 
 #include "sites.h"
 

@@ -1,6 +1,6 @@
 /* fly/pilot/sites.h -- the known pads, and which pad is at a position. */
-#ifndef PERCH_PILOT_SITES_H
-#define PERCH_PILOT_SITES_H
+#ifndef PERCH_FLY_PILOT_SITES_H
+#define PERCH_FLY_PILOT_SITES_H
 
 #include <perch/client.h>
 

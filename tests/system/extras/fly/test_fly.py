@@ -1,5 +1,5 @@
-"""tests/system/extras/fly/test_fly.py -- `fly` without an autopilot, before a stopped pad. It moves the
-landing only with --divert. tests/unit/extras/fly/pilot/pilot_divert.c has the decisions."""
+"""tests/system/extras/fly/test_fly.py -- `fly` without an autopilot, before a stopped pad. It moves
+the landing only with --divert. tests/unit/extras/fly/pilot/pilot_divert.c has the decisions."""
 
 # test: all seconds=90
 # test: guards=services/extras/fly/pilot/divert.c,services/extras/fly/pilot/timed.c,services/extras/fly

@@ -1,5 +1,6 @@
-"""tests/system/extras/notify/test_notify.py -- perch-wallet notify delivers each event, whatever happens to
-it, to its receiver or to the nodes. tests/unit/extras/notify/news.c has the events themselves.
+"""tests/system/extras/notify/test_notify.py -- perch-wallet notify delivers each event, whatever
+happens to it, to its receiver or to the nodes. tests/unit/extras/notify/news.c has the events
+themselves.
 """
 
 # test: ci guards=services/extras/notify

@@ -1,5 +1,5 @@
-"""tests/system/extras/notify/test_notify_slow.py -- the events of perch-wallet notify that take long to
-bring about: a controller that has died, and blocks that the nodes have deleted.
+"""tests/system/extras/notify/test_notify_slow.py -- the events of perch-wallet notify that take
+long to bring about: a controller that has died, and blocks that the nodes have deleted.
 """
 
 # test: all seconds=90 guards=services/extras/notify

@@ -1,5 +1,5 @@
-"""tests/system/extras/web/test_desk_disruption.py -- a port's bad day at the desk: a controller that
-does not answer, wind on all pads, and the statement afterwards.
+"""tests/system/extras/web/test_desk_disruption.py -- a port's bad day at the desk: a controller
+that does not answer, wind on all pads, and the statement afterwards.
 """
 
 # test: ci busy seconds=40 needs=web guards=services/extras/web/page/desk,services/extras/web/page/common

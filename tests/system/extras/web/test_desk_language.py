@@ -1,5 +1,5 @@
-"""tests/system/extras/web/test_desk_language.py -- after a change of the language, no view of the desk or
-the monitor keeps a text of the other language.
+"""tests/system/extras/web/test_desk_language.py -- after a change of the language, no view of the
+desk or the monitor keeps a text of the other language.
 """
 
 # test: ci busy needs=web guards=services/extras/web/page,shared/contract/causes.def

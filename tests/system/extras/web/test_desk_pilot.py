@@ -1,5 +1,5 @@
-"""tests/system/extras/web/test_desk_pilot.py -- the pilot's view follows the flight, and diverts it.
-Skipped without Selenium.
+"""tests/system/extras/web/test_desk_pilot.py -- the pilot's view follows the flight, and diverts
+it. Skipped without Selenium.
 
 Tables test the pure decisions. One flight has a phone of role `fly`, and real controllers.
 """

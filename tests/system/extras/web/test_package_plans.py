@@ -1,5 +1,5 @@
-"""tests/system/extras/web/test_package_plans.py -- plan() of both packages: its price limit, its file,
-a closed network, and a planner that is missing or lies.
+"""tests/system/extras/web/test_package_plans.py -- plan() of both packages: its price limit, its
+file, a closed network, and a planner that is missing or lies.
 
 test_scenes.py shows that the packages accept the planner's honest plans.
 """

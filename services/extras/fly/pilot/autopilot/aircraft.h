@@ -1,8 +1,8 @@
 /* fly/pilot/autopilot/aircraft.h -- an aircraft and its mission, as its
  * autopilot reports them.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_AIRCRAFT_H
-#define PERCH_PILOT_AUTOPILOT_AIRCRAFT_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_AIRCRAFT_H
+#define PERCH_FLY_PILOT_AUTOPILOT_AIRCRAFT_H
 
 #include "mavlink/common.h"
 #include "geo/position.h"

@@ -7,8 +7,8 @@
  * after each transfer of the mission. A fence can be long, and has its own
  * timer.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_DOWNLOAD_H
-#define PERCH_PILOT_AUTOPILOT_DOWNLOAD_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_DOWNLOAD_H
+#define PERCH_FLY_PILOT_AUTOPILOT_DOWNLOAD_H
 
 #include "fence.h"
 #include "mission.h"

@@ -4,8 +4,8 @@
  * Sources: AC_Fence.cpp and AC_PolyFence_loader.cpp of ArduPilot, and PX4's
  * geofence.cpp.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_FENCE_H
-#define PERCH_PILOT_AUTOPILOT_FENCE_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_FENCE_H
+#define PERCH_FLY_PILOT_AUTOPILOT_FENCE_H
 
 #include "parameters.h"
 #include "path.h"

@@ -4,8 +4,8 @@
  * The map is linear in latitude and longitude, like the autopilots' own fences.
  * Its distances are right near its origin, so each check chooses its own.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_FLAT_H
-#define PERCH_PILOT_AUTOPILOT_FLAT_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_FLAT_H
+#define PERCH_FLY_PILOT_AUTOPILOT_FLAT_H
 
 #include "geo/position.h"
 

@@ -19,8 +19,8 @@
  * that the pilot or a failsafe came first, their mode is restored, however late
  * our command arrives.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_HOLD_H
-#define PERCH_PILOT_AUTOPILOT_HOLD_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_HOLD_H
+#define PERCH_FLY_PILOT_AUTOPILOT_HOLD_H
 
 #include "reports.h"
 

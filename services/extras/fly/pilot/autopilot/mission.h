@@ -4,8 +4,8 @@
  * The estimates assume straight lines, no wind, and the autopilots' default
  * rates of climb and descent. An item RTL lands at home, not at a rally point.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_MISSION_H
-#define PERCH_PILOT_AUTOPILOT_MISSION_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_MISSION_H
+#define PERCH_FLY_PILOT_AUTOPILOT_MISSION_H
 
 #include "aircraft.h"
 #include "parameters.h"

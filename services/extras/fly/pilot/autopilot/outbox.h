@@ -3,8 +3,8 @@
  *
  * A full outbox drops new entries, as a radio link does.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_OUTBOX_H
-#define PERCH_PILOT_AUTOPILOT_OUTBOX_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_OUTBOX_H
+#define PERCH_FLY_PILOT_AUTOPILOT_OUTBOX_H
 
 #include "mavlink/common.h"
 

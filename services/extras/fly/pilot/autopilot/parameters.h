@@ -1,8 +1,8 @@
 /* fly/pilot/autopilot/parameters.h -- keeps a copy of the autopilot's
  * parameters that matter for estimates, holds and the preflight check.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_PARAMETERS_H
-#define PERCH_PILOT_AUTOPILOT_PARAMETERS_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_PARAMETERS_H
+#define PERCH_FLY_PILOT_AUTOPILOT_PARAMETERS_H
 
 #include "outbox.h"
 

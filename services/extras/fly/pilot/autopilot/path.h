@@ -6,8 +6,8 @@
  * the vertical climb from the ground, and the vertical descent to it. They
  * also leave out the rounds of a loop after the second that are like the last.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_PATH_H
-#define PERCH_PILOT_AUTOPILOT_PATH_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_PATH_H
+#define PERCH_FLY_PILOT_AUTOPILOT_PATH_H
 
 #include "mission.h"
 

@@ -4,8 +4,8 @@
  * A hold lasts if this program dies, so a battery failsafe must end it. It must
  * not look like a failsafe, and must not change what one does.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_PREFLIGHT_H
-#define PERCH_PILOT_AUTOPILOT_PREFLIGHT_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_PREFLIGHT_H
+#define PERCH_FLY_PILOT_AUTOPILOT_PREFLIGHT_H
 
 #include "download.h"
 

@@ -1,8 +1,8 @@
 /* fly/pilot/autopilot/reports.h -- reads an autopilot's telemetry, and requests
  * the messages and parameters that are missing.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_REPORTS_H
-#define PERCH_PILOT_AUTOPILOT_REPORTS_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_REPORTS_H
+#define PERCH_FLY_PILOT_AUTOPILOT_REPORTS_H
 
 #include "aircraft.h"
 #include "parameters.h"

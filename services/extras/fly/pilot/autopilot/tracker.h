@@ -4,8 +4,8 @@
  * This is autopilot.h without socket, clock and thread: frames go in, and `out`
  * collects the frames to send. All times are above 0 and never step back.
  */
-#ifndef PERCH_PILOT_AUTOPILOT_TRACKER_H
-#define PERCH_PILOT_AUTOPILOT_TRACKER_H
+#ifndef PERCH_FLY_PILOT_AUTOPILOT_TRACKER_H
+#define PERCH_FLY_PILOT_AUTOPILOT_TRACKER_H
 
 #include "download.h"
 #include "hold.h"
