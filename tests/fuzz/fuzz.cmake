@@ -2,18 +2,26 @@
 # and clang, libFuzzer runs them.
 file(GLOB sources CONFIGURE_DEPENDS ${TESTS}/fuzz/*.c)
 list(FILTER sources EXCLUDE REGEX "/(replay|libfuzzer)[.]c$")
-add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources}
-	${PROJECT_SOURCE_DIR}/services/wallet/roster.c
-	${PROJECT_SOURCE_DIR}/services/wallet/roster_texts.c
-	${PROJECT_SOURCE_DIR}/services/extras/lab/link.c)
+add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources})
 optimise(perch_fuzz)
-# Some of these files belong to the product.
-target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
-target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller
-	perch_memory_broker perch_node perch_airway perch_web perch_pilot perch_sheet
-	PkgConfig::msgpack-c)
+target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller perch_node
+	perch_wallet)
 target_compile_definitions(perch_fuzz PUBLIC
 	PERCH_SOURCE="${PROJECT_SOURCE_DIR}")
+
+set(lists ${TESTS}/fuzz/targets.c)
+set(names "fuzz_core[]")
+if(HAS_WEB AND HAS_AIRWAY)
+	file(GLOB sources CONFIGURE_DEPENDS ${TESTS}/fuzz/extras/*.c)
+	target_sources(perch_fuzz PRIVATE ${sources} ${EXTRAS}/lab/link.c)
+	# link.c belongs to the product.
+	target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
+	target_link_libraries(perch_fuzz PUBLIC perch_memory_broker perch_airway
+		perch_web perch_pilot)
+	list(APPEND lists ${TESTS}/fuzz/extras/targets.c)
+	list(APPEND names "fuzz_extras[]")
+endif()
+perch_plug_ins(perch_fuzz fuzz_lists fuzz_target tests/fuzz/targets.h ${names})
 
 marked_program(fuzz_replay ${TESTS}/fuzz/replay.c)
 read_markers(markers ${TESTS}/fuzz/replay.c)
@@ -22,9 +30,13 @@ marked_test(fuzz_replay_more MARKERS ${markers} all guards=schemas,tests/fuzz
 	COMMAND fuzz_replay 300 2)
 
 if(PERCH_FUZZ)
-	# The rows of the table fuzz_targets, and the rules of the schemas.
+	# The rows of the lists of targets, and the rules of the schemas.
 	set(row "^\t{\"([a-z0-9_]+)\", fuzz_.*")
-	file(STRINGS ${TESTS}/fuzz/targets.c fuzz_names REGEX "${row}")
+	set(fuzz_names "")
+	foreach(file ${lists})
+		file(STRINGS ${file} rows REGEX "${row}")
+		list(APPEND fuzz_names ${rows})
+	endforeach()
 	list(TRANSFORM fuzz_names REPLACE "${row}" "\\1")
 	foreach(file ${CDDL})
 		file(STRINGS ${file} rules REGEX "^[a-z_0-9]+ = \\[")

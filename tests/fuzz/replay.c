@@ -6,7 +6,7 @@
  *     fuzz_replay [MUTATIONS [SEED]]     mutations for each target
  *     fuzz_replay TARGET FILE...         inputs that libFuzzer has found
  */
-/* test: ci sanitized seconds=200 needs=web,airway,mqtt,etcd links=perch_fuzz */
+/* test: ci sanitized seconds=200 needs=etcd links=perch_fuzz */
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -197,10 +197,13 @@ int main(int argc, char **argv)
 	for (size_t i = 0; i < SCHEMA_RULES; i++)
 		run_target(schema_rules[i].name, &schema_rules[i], &random,
 			rounds);
-	for (size_t i = 0; fuzz_targets[i].name != NULL; i++, count++)
-		run_target(fuzz_targets[i].name, schema_find("envelope"),
-			&random,
-			fuzz_targets[i].is_slow ? rounds : 10 * rounds);
+	for (size_t i = 0; fuzz_lists[i] != NULL; i++) {
+		for (const struct fuzz_target *target = fuzz_lists[i];
+			target->name != NULL; target++, count++)
+			run_target(target->name, schema_find("envelope"),
+				&random,
+				target->is_slow ? rounds : 10 * rounds);
+	}
 	printf("fuzz: %zu targets, %zu inputs, %u mutations each\n", count,
 		input_count, rounds);
 	for (size_t i = 0; i < input_count; i++)

@@ -10,13 +10,10 @@
 #include "base/check.h"
 #include "client/clearance_text.h"
 #include "contract/clearance_file.h"
-#include "mavlink/mavlink.h"
-#include "drivers/mavlink/aircraft_list.h"
 #include "controller/drivers/program/pad_report.h"
 #include "gen/common.h"
 #include "gen/request.h"
 #include "gen/table.h"
-#include "lab/link.h"
 #include "ledger/envelope.h"
 #include "ledger/signed_batch.h"
 #include "support/wire_any.h"
@@ -148,46 +145,6 @@ static void fuzz_open(struct view bytes)
 	}
 }
 
-/* Read a datagram as a controller does. Each frame must be the same after it is
- * written and read again, with its signature if it has a valid one. */
-static void fuzz_mavlink(struct view bytes)
-{
-	static const struct hash key = {{1}};
-	struct mavlink_frame frame, again;
-	uint8_t written[MAVLINK_FRAME_MAX];
-	size_t at = 0;
-
-	while (mavlink_read(&frame, &at, bytes, &key) == ERR_OK) {
-		const struct hash *signs = frame.version == 2 ? &key : NULL;
-		size_t size = mavlink_write(written, &frame, signs), begin = 0;
-
-		CHECK(mavlink_read(&again, &begin, view_of(written, size),
-			      &key) == ERR_OK);
-		CHECK(begin == size && memcmp(frame.payload, again.payload,
-					       sizeof(frame.payload)) == 0);
-		CHECK(again.is_signed == (signs != NULL) &&
-			again.link == frame.link && again.stamp == frame.stamp);
-	}
-}
-
-/* Each aircraft of an accepted file can be told from the others. */
-static void fuzz_aircraft_list(struct view bytes)
-{
-	static const struct driver_setup setup = {
-		.pad_count = 1, .pads = {"A"}};
-	struct aircraft_list list = {0};
-	char why[ZPL_WHY];
-
-	if (aircraft_list_parse(&list, why, &setup, "file", bytes) != ERR_OK)
-		CHECK(list.count == 0);
-	for (size_t i = 0; i < list.count; i++) {
-		const struct listed_aircraft *one = &list.items[i];
-
-		CHECK(aircraft_list_find(&list, one->serial) == one);
-		CHECK(one->has_key || one->listen.port != 0);
-	}
-}
-
 /* Read a line of a pad program. If it is accepted, its parts make the same
  * report again. */
 static void fuzz_pad_report(struct view bytes)
@@ -266,28 +223,7 @@ static void fuzz_base45(struct view input)
 	CHECK(file.data == input.data || file.size <= sizeof(room));
 }
 
-static void fuzz_lab_link(struct view input)
-{
-	static struct lab_link link;
-	char error[LAB_ERROR_MAX] = "";
-	if (!lab_link_read(&link, error, input)) {
-		CHECK(error[0] != '\0' && error[strlen(error) - 1] == '.');
-		return;
-	}
-	CHECK(link.engine != NULL && link.nodes > 3 * link.max_faulty);
-	CHECK(link.nodes <= LAB_NODES_MAX &&
-		link.click_count <= LAB_CLICKS_MAX);
-	for (size_t i = 0; i < link.click_count; i++) {
-		const struct click *click = &link.clicks[i];
-		CHECK(click->at_us >= (i > 0 ? click[-1].at_us : 0));
-		bool has_node = click->command >= CLICK_KILL &&
-				click->command != CLICK_SLOW &&
-				click->command != CLICK_CLASH;
-		CHECK(!has_node || (uint32_t)click->arguments[0] < link.nodes);
-	}
-}
-
-const struct fuzz_target fuzz_targets[] = {
+const struct fuzz_target fuzz_core[] = {
 	{"frame", fuzz_frame},
 	{"compact", fuzz_compact},
 	{"differ", fuzz_differ},
@@ -297,31 +233,21 @@ const struct fuzz_target fuzz_targets[] = {
 	{"snapshot", fuzz_snapshot},
 	{"snapshot_steps", fuzz_snapshot_steps},
 	{"twins", fuzz_twins, .is_slow = true},
-	{"airway_request", fuzz_airway_request},
-	{"airway_token", fuzz_airway_token},
 	{"clearance", fuzz_clearance},
 	{"base45", fuzz_base45},
 	{"ed25519", fuzz_ed25519, .is_slow = true},
-	{"mavlink", fuzz_mavlink},
-	{"aircraft_list", fuzz_aircraft_list},
 	{"pad_report", fuzz_pad_report},
 	{"connect", fuzz_connect},
 	{"zap", fuzz_zap},
 	{"etcd", fuzz_etcd},
 	{"expression", fuzz_expression},
 	{"opening_hours", fuzz_opening_hours},
-	{"tracker", fuzz_tracker},
 	{"roster", fuzz_roster},
 	{"sheet", fuzz_sheet},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"endpoint", fuzz_endpoint},
 	{"evaluators", fuzz_evaluators},
-	{"forwarded", fuzz_forwarded},
 	{"op_text", fuzz_op_text},
-	{"lab_link", fuzz_lab_link},
-	{"plan_body", fuzz_plan_body},
-	{"preview", fuzz_preview, .is_slow = true},
-	{"mqtt", fuzz_mqtt, .is_slow = true},
 	{NULL, NULL},
 };
 
@@ -333,10 +259,13 @@ void fuzz_run(const char *name, struct view bytes)
 		(void)decode(rule, bytes);
 		return;
 	}
-	for (size_t i = 0; fuzz_targets[i].name != NULL; i++) {
-		if (strcmp(fuzz_targets[i].name, name) == 0) {
-			fuzz_targets[i].run(bytes);
-			return;
+	for (size_t i = 0; fuzz_lists[i] != NULL; i++) {
+		for (const struct fuzz_target *target = fuzz_lists[i];
+			target->name != NULL; target++) {
+			if (strcmp(target->name, name) == 0) {
+				target->run(bytes);
+				return;
+			}
 		}
 	}
 	check_failed("no target of this name", __FILE__, __LINE__);

@@ -15,8 +15,9 @@ struct fuzz_target {
 	bool is_slow; /* fuzz_replay makes fewer mutations for it */
 };
 
-/* Fuzz targets that do not test a schema rule. The last entry has no name. */
-extern const struct fuzz_target fuzz_targets[];
+/* The lists of the targets that do not test a schema rule, ended by NULL. The
+ * last entry of each list has no name. */
+extern const struct fuzz_target *const fuzz_lists[];
 
 /* Run the target or schema rule with this name. Abort if there is none. */
 void fuzz_run(const char *name, struct view bytes);
@@ -29,18 +30,12 @@ void fuzz_execute(struct view bytes);
 void fuzz_snapshot(struct view bytes);
 void fuzz_snapshot_steps(struct view bytes);
 void fuzz_twins(struct view bytes);
-/* airway.c: a field of a request is refused or has one form, and no token is
- * accepted without its signature and claims. */
-void fuzz_airway_request(struct view bytes);
-void fuzz_airway_token(struct view bytes);
 /* aircraft_id.c: a text is refused, or all its spellings give one id. */
 void fuzz_aircraft_id(struct view bytes);
 /* endpoint.c: a text is refused, or is printed in a form that means the same.
  */
 void fuzz_endpoint(struct view bytes);
 void fuzz_evaluators(struct view bytes);
-/* forwarded.c: no text of a client changes the address that it counts for. */
-void fuzz_forwarded(struct view bytes);
 /* connect.c: only the block that was built can be connected, and only a known
  * key is admitted. */
 void fuzz_connect(struct view bytes);
@@ -53,22 +48,13 @@ void fuzz_etcd(struct view bytes);
  * that the check finds is real. Any operation gives a printable line. */
 void fuzz_expression(struct view bytes);
 void fuzz_op_text(struct view bytes);
-/* mqtt.c: a device's false messages leave the driver's reports valid. */
-void fuzz_mqtt(struct view bytes);
 /* opening_hours.c: a text is refused at a place inside it, or its windows agree
  * with their minutes. */
 void fuzz_opening_hours(struct view bytes);
-/* plan_body.c: a request for a plan is refused, or has possible values. */
-void fuzz_plan_body(struct view bytes);
-/* preview.c: a dry run or a preview of perch-web leaves the state as it was. */
-void fuzz_preview(struct view bytes);
 /* roster.c: a list is refused at one of its lines, without its secrets, or
  * gives valid files. */
 void fuzz_roster(struct view bytes);
 /* sheet.c: a file gives possible flights and places, or printable mistakes. */
 void fuzz_sheet(struct view bytes);
-/* tracker.c: any reports of an autopilot give a valid plan, and a disarmed
- * aircraft gets no mode. */
-void fuzz_tracker(struct view bytes);
 
 #endif

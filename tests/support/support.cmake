@@ -1,7 +1,6 @@
 # Build the libraries and programs that tests share.
 
 add_executable(meter ${TESTS}/support/meter/meter.c)
-add_dependencies(perch-sim meter) # ctest works after run/sim.sh
 
 # perch_unit: the main() of the unit tests.
 add_library(perch_unit STATIC ${TESTS}/unit/unit.c)
@@ -33,20 +32,9 @@ add_library(perch_fake STATIC ${fake})
 target_include_directories(perch_fake PUBLIC ${TESTS})
 target_link_libraries(perch_fake PUBLIC perch_client)
 
-# The demo's docks and ports, with a broker in memory.
-add_library(perch_memory_broker OBJECT EXCLUDE_FROM_ALL
-	${TESTS}/support/broker/memory_broker.c)
-target_include_directories(perch_memory_broker PUBLIC ${TESTS})
-target_link_libraries(perch_memory_broker PUBLIC perch_ports)
-
-# perch_simulator: the simulator without its main().
-add_library(perch_simulator INTERFACE)
-target_sources(perch_simulator INTERFACE
-	$<FILTER:$<TARGET_OBJECTS:perch-sim>,EXCLUDE,/sim/main[.]c>)
-target_link_libraries(perch_simulator INTERFACE perch_node perch_controller
-	perch_pilot perch_naive m)
-get_target_property(options perch-sim LINK_OPTIONS)
-target_link_options(perch_simulator INTERFACE ${options})
+if(HAS_EXTRAS)
+	include(tests/support/extras/support.cmake)
+endif()
 
 # system_opening_hours compares this program's answers with OpenStreetMap's.
 add_executable(open_minutes ${TESTS}/support/osm/open_minutes.c)

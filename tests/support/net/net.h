@@ -48,7 +48,6 @@ struct net_log {
 	uint64_t base;
 	uint32_t base_block;
 	size_t count;
-	size_t capacity;
 	uint32_t *blocks;
 };
 

@@ -6,15 +6,20 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "lab/world/grow.h"
 
 /* All blocks of a cluster and of its copies. */
 struct net_blocks {
 	uint32_t count;
 	uint32_t uses;
-	size_t capacity;
 	struct net_block *list;
 };
+
+static void *resize(void *list, size_t count, size_t size)
+{
+	list = reallocarray(list, count > 0 ? count : 1, size);
+	CHECK(list != NULL);
+	return list;
+}
 
 struct net_blocks *net_blocks_new(void)
 {
@@ -95,8 +100,8 @@ uint32_t net_make(struct net *net, const struct net_block *block)
 		if (same_content(&blocks->list[i - 1], block))
 			return i;
 	}
-	blocks->list = grow(blocks->list, &blocks->capacity, blocks->count + 1,
-		sizeof(*blocks->list));
+	blocks->list =
+		resize(blocks->list, blocks->count + 1, sizeof(*blocks->list));
 	struct net_block *made = &blocks->list[blocks->count++];
 	*made = *block;
 	memset(&made->hash, 0, sizeof(made->hash));
@@ -159,8 +164,7 @@ uint32_t net_log_at(const struct net_log *log, uint64_t height)
 
 void net_log_push(struct net_log *log, uint32_t number)
 {
-	log->blocks = grow(log->blocks, &log->capacity, log->count + 1,
-		sizeof(*log->blocks));
+	log->blocks = resize(log->blocks, log->count + 1, sizeof(*log->blocks));
 	log->blocks[log->count++] = number;
 }
 
@@ -183,8 +187,7 @@ void net_log_copy(struct net_log *out, const struct net_log *in)
 {
 	out->base = in->base;
 	out->base_block = in->base_block;
-	out->blocks = grow(
-		out->blocks, &out->capacity, in->count, sizeof(*out->blocks));
+	out->blocks = resize(out->blocks, in->count, sizeof(*out->blocks));
 	out->count = in->count;
 	if (in->count > 0)
 		memcpy(out->blocks, in->blocks,

@@ -2,12 +2,13 @@
  * previews with long random scripts. Those of fuzz_replay are too short to fill
  * a pad.
  */
-/* test: short sanitized needs=web sources=fuzz/script.c,fuzz/preview.c */
+/* test: short sanitized needs=web sources=fuzz/script.c,fuzz/extras/preview.c
+ */
 /* test: seconds=5 */
 #include "unit/fixtures/contract_fixture.h"
 
 #include "base/random.h"
-#include "fuzz/targets.h"
+#include "fuzz/extras/targets.h"
 #include "gen/table.h"
 #include "web/api/preview.h"
 

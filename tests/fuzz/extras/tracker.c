@@ -1,9 +1,9 @@
-/* tests/fuzz/tracker.c -- see targets.h.
+/* tests/fuzz/extras/tracker.c -- see targets.h.
  *
  * The input is a list of frames without checksums: message id, pause in 20 ms,
  * size, payload. The id 255 clears a leg.
  */
-#include "targets.h"
+#include "fuzz/extras/targets.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* tests/fuzz/airway.c -- two fuzz targets: the fields of a request to
+/* tests/fuzz/extras/airway.c -- two fuzz targets: the fields of a request to
  * perch-airway, and its bearer token.
  */
 #include <stdlib.h>
@@ -6,7 +6,7 @@
 
 #include "airway/auth/token.h"
 #include "base/check.h"
-#include "fuzz/targets.h"
+#include "fuzz/extras/targets.h"
 
 static const struct field types[] = {
 	{"a", FIELD_TEXT, 0, 24},

@@ -1,9 +1,9 @@
-/* tests/fuzz/plan_body.c -- fuzz target: the body of a request for a plan is
- * refused with a reason, or has only whole names and possible times. */
+/* tests/fuzz/extras/plan_body.c -- fuzz target: the body of a request for a
+ * plan is refused with a reason, or has only whole names and possible times. */
 #include <string.h>
 
 #include "base/check.h"
-#include "fuzz/targets.h"
+#include "fuzz/extras/targets.h"
 #include "web/planning/decode.h"
 #include "web/request.h"
 #include "wire/aircraft_id.h"

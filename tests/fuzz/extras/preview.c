@@ -1,5 +1,6 @@
-/* tests/fuzz/preview.c -- fuzz target: anybody can send perch-web a transaction
- * in a port's name, for a dry run or a preview. Neither changes the state.
+/* tests/fuzz/extras/preview.c -- fuzz target: anybody can send perch-web a
+ * transaction in a port's name, for a dry run or a preview. Neither changes the
+ * state.
  *
  * The first half of the input is a script that fills the state. The second half
  * gives the operation.
@@ -10,7 +11,7 @@
 #include "base/random.h"
 #include "contract/prices/due.h"
 #include "fuzz/script.h"
-#include "fuzz/targets.h"
+#include "fuzz/extras/targets.h"
 #include "gen/table.h"
 #include "lab/naive/random_op.h"
 #include "web/api/preview.h"

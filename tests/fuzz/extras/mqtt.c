@@ -1,5 +1,5 @@
-/* tests/fuzz/mqtt.c -- one fuzz target: a dock or a port whose messages are
- * false.
+/* tests/fuzz/extras/mqtt.c -- one fuzz target: a dock or a port whose messages
+ * are false.
  *
  * Simulated devices fly an aircraft out and back with the driver `mqtt`. Each
  * four bytes of the input spoil one of their messages: they remove a field, or
@@ -13,7 +13,7 @@
 #include "base/check.h"
 #include "config/duration.h"
 #include "drivers/mqtt/dialect.h"
-#include "fuzz/targets.h"
+#include "fuzz/extras/targets.h"
 #include "mqtt/telemetry.h"
 #include "support/extras/broker/memory_broker.h"
 #include "demo/ports/settings.h"

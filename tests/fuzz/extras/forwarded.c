@@ -1,8 +1,9 @@
-/* tests/fuzz/forwarded.c -- the fuzz target of the header X-Forwarded-For. */
+/* tests/fuzz/extras/forwarded.c -- the fuzz target of the header
+ * X-Forwarded-For. */
 #include "http/proxies.h"
 
 #include "base/check.h"
-#include "fuzz/targets.h"
+#include "fuzz/extras/targets.h"
 
 enum { HEADER_MAX = 256 };
 
