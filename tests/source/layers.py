@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """tests/source/layers.py -- checks that a file includes headers of lower layers
-only.
+only, and that the core does not depend on the extras.
 
-The layer() lines of CMakeLists.txt define which layers each layer uses, for the
-linker and for this check. ORDER is the order that these lines must follow.
+The perch_layer() calls of the build define which layers each layer uses, for the
+linker and for this check. A layer may use only those of earlier calls.
 """
 
 # test: ci
@@ -14,25 +14,10 @@ from pathlib import Path
 
 from common import repo
 
-ORDER = repo.PURE + [
-    "clock",
-    "text",
-    "inet",
-    "disk",
-    "store",
-    "config",
-    "bus",
-    "client",
-    "service",
-    "monitor",
-    "sheet",
-    "geo",
-    "mavlink",
-    "plan",
-    "pilot",
-    "mqtt",
-    "http",
-]
+EXTRAS = "services/extras/"
+BUILD_FILES = "CMakeLists.txt", EXTRAS + "extras.cmake"
+# The folders in which the compiler looks for a header.
+INCLUDE_PATH = "shared", "services", "tests", "services/extras", "services/extras/common"
 # The headers of libraries, and the only folders, beside the tests, that may
 # include them.
 OUTSIDE = {
@@ -90,45 +75,54 @@ PURE_SYSTEM = {
     "limits.h",
     "stdarg.h",
 }
-# The folders that may include a service. No service includes tests/.
+# The folders that may include another service. No service includes tests/.
 BORROWS = {
-    "controller": ("tests/sim/apron/station", "tests/sim/island/"),
+    "controller": ("tests/sim/apron/station", "tests/sim/island/", EXTRAS + "drivers/"),
+    "drivers": ("tests/sim/island/",),
     "lab": ("tests/sim/",),
     "node": ("tests/sim/files.c",),
-    "wallet": ("services/extras/check/verifier.c",),
+    "wallet": (EXTRAS + "check/verifier.c", EXTRAS + "fly/", EXTRAS + "notify/"),
 }
 SIMULATOR = (
     "tests/sim",
     *(f"services/extras/lab/{name}" for name in ("world", "cluster", "faults", "naive")),
 )
+ISLAND = "client", "geo", "mavlink", "pilot", "plan"
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")
 
 
 def uses(root):
-    """Read the layer() lines. Return {layer: layers that it may include},
+    """Read the perch_layer() calls. Return {folder: folders that it may include},
     and the findings."""
     graph, findings = {}, []
-    for line, text in repo.lines(repo.read(root, "CMakeLists.txt")):
-        match = re.match(r"\s*layer\((\w+)(.*)\)", text)
-        if not match:
-            continue
-        name, below = match.group(1), re.findall(r"perch_(\w+)", match.group(2))
-        graph[name] = {name}.union(*(graph.get(b, {b}) for b in below))
-        for other in below:
-            if name not in ORDER or other not in ORDER or ORDER.index(other) >= ORDER.index(name):
-                findings.append(
-                    (
-                        "CMakeLists.txt",
-                        line,
-                        f"{name} is not above {other}; the order of layers is {' < '.join(ORDER)}",
-                    )
-                )
+    for file in BUILD_FILES:
+        text = repo.read(root, file) if Path(root, file).exists() else ""
+        for match in re.finditer(r"perch_layer\((\S+?)(\s[^)]*)?\)", text):
+            folder, known = match[1], {os.path.basename(each): each for each in graph}
+            graph[folder] = {folder}
+            for other in re.findall(r"perch_(?!extras)(\w+)", match[2] or ""):
+                if other in known and known[other] != folder and folder not in known.values():
+                    graph[folder] |= graph[known[other]]
+                else:
+                    line = text.count("\n", 0, match.start()) + 1
+                    findings.append((file, line, f"{os.path.basename(folder)} is not above {other}"))
     return graph, findings
+
+
+def mentions_of_extras(root):
+    """Yield a finding for each line of the core's programs, libraries and packages
+    that names a file of the extras, as an import of a script would."""
+    for top in "shared", "services", "schemas":
+        for path in repo.files(root, ".py", ".js", ".mjs", ".cjs", ".cmake", under=top):
+            for line, row in repo.lines("" if path.startswith(EXTRAS) else repo.read(root, path)):
+                if "extras/" in row:
+                    yield path, line, "the core may not use the extras"
 
 
 def check(root):
     graph, findings = uses(root)
     yield from findings
+    yield from mentions_of_extras(root)
     for path in repo.files(root, ".c", ".h"):
         text = repo.read(root, path)
         found = [
@@ -138,7 +132,7 @@ def check(root):
             if match
         ]
         for line, mark, name in found:
-            wrong = system(path, name) if mark == "<" else own(root, graph, path, name)
+            wrong = system(graph, path, name) if mark == "<" else own(root, graph, path, name)
             if wrong:
                 yield path, line, wrong
         header = path[:-2] + ".h"
@@ -148,13 +142,13 @@ def check(root):
                 yield (path, found[0][0], "its own header comes first, so that it stands alone")
 
 
-def layer_of(path):
-    parts = path.split("/")
-    return parts[1] if parts[0] == "shared" else None
+def layer_of(graph, path):
+    """Return the folder of the layer that contains a file, or None."""
+    return next((folder for folder in graph if path.startswith(folder + "/")), None)
 
 
-def system(path, name):
-    layer = layer_of(path)
+def system(graph, path, name):
+    layer = os.path.basename(layer_of(graph, path) or "")
     for library, folders in OUTSIDE.items():
         if name.startswith(library) and not path.startswith(folders + repo.TESTS):
             return f"<{name}> is for {' and '.join(folders)} only; ask that layer"
@@ -180,22 +174,25 @@ def own(root, graph, path, name):
     folder = os.path.dirname(path)
     if Path(root, folder, name).exists():
         return None
-    first = name.split("/")[0]
-    if first == "gen":
-        first = "wire"
-    if first not in graph:
-        if path.startswith(repo.TESTS) and any(
-            Path(root, top, name).exists() for top in ("tests", "services")
-        ):
-            return None
-        own_service = path.startswith((f"services/{first}/", f"tests/{first}/"))
-        if own_service or path.startswith(BORROWS.get(first, ())):
-            return None
+    places = (f"{top}/{name}" for top in INCLUDE_PATH)
+    header = next((place for place in places if Path(root, place).exists()), "")
+    if name.startswith("gen/"):
+        header = "shared/wire/" + name
+    if "/extras/" in header and "/extras/" not in path and not path.startswith("tests/sim/"):
+        return f"{name} belongs to the extras, and the core may not use them"
 
+    layer, used = layer_of(graph, path), layer_of(graph, header)
+    first = os.path.basename(used) if used else name.split("/")[0]
+    if layer and used not in graph[layer]:
+        return f"{os.path.basename(layer)} may not use {first}; an arrow points down a layer only"
+    if not used:
+        if header and path.startswith(repo.TESTS):
+            return None
+        homes = tuple(f"{top}/{first}/" for top in INCLUDE_PATH)
+        if header and path.startswith(homes + BORROWS.get(first, ())):
+            return None
         return f"{name} is neither in this folder nor a layer below"
-    layer = layer_of(path)
-    if layer and first not in graph.get(layer, ()):
-        return f"{layer} may not use {first}; an arrow points down a layer only"
+
     # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
     # reads the command line. station_link.c stands in for libperch, and island/
     # for the wallet around the pure pilot and its list of places. The pilots of
@@ -203,12 +200,12 @@ def own(root, graph, path, name):
     if (
         folder.startswith(SIMULATOR)
         and first not in repo.PURE
-        and not (folder == "tests/sim/island" and first in ("client", "mavlink", "pilot", "plan"))
+        and not (folder == "tests/sim/island" and first in ISLAND)
         and not (path.startswith("tests/sim/apron/choice.") and first == "plan")
         and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c", "station_link.c")
     ):
         return "the simulator stands on the pure layers only, not on " + first
-    if PRIVATE.search(name) and layer != first and not folder.startswith("tests/unit"):
+    if PRIVATE.search(name) and layer != used and not folder.startswith("tests/unit"):
         return f"{name} is the inside of {first}; use its public header"
     return None
 

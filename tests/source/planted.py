@@ -58,7 +58,11 @@ PLANTED = [
     (layers, C, c('#include "wire/wire.h"\n'), "base may not use wire"),
     (layers, C, c('#include "gen/table.h"\n'), "base may not use wire"),
     (layers, C, c('#include "../wire/wire.h"\n'), "no ../"),
-    (layers, C, c('#include "nowhere/x.h"\n'), "neither in this folder"),
+    (layers, "services/node/planted.c", c('#include "nowhere/x.h"\n'), "neither in this folder"),
+    (layers, "services/wallet/planted.c", c('#include "fly/fly.h"\n'), "belongs to the extras"),
+    (layers, "shared/plan/planted.c", c('#include "mavlink/udp.h"\n'), "belongs to the extras"),
+    (layers, "tests/unit/base/planted.c", c('#include "lab/lab.h"\n'), "belongs to the extras"),
+    (layers, "schemas/planted.mjs", 'import "../services/extras/x.js";\n', "may not use the extras"),
     (layers, C, c("#include <unistd.h>\n"), "opens the door"),
     (layers, C, c("#include <sodium.h>\n"), "for shared/crypto"),
     (layers, C, c("#include <zmq.h>\n"), "for shared/bus"),
@@ -372,9 +376,9 @@ def test_planted(root):
         for found in plant(root, check, path, text):
             yield f"{check.__name__}: said of nothing wrong: {found}"
     lines = repo.read(root, "CMakeLists.txt")
-    found = plant(root, layers, "CMakeLists.txt", lines + "layer(base perch_wire)\n")
+    found = plant(root, layers, "CMakeLists.txt", lines + "perch_layer(shared/base perch_wire)\n")
     if not any("base is not above wire" in f[2] for f in found):
-        yield "layers: a layer() line upwards was not seen"
+        yield "layers: a perch_layer() call upwards was not seen"
 
 
 def main():

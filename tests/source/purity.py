@@ -12,7 +12,7 @@ also allocate memory.
 Exit code 77 (skipped) in a build with a sanitizer.
 """
 
-# test: ci
+# test: ci needs=extras
 
 import os
 import re
@@ -46,9 +46,9 @@ ALLOWED["wire"] = ALLOWED["wire"] | {"msgpack_pack\\w*"}
 ALLOWED["consensus"] = ALLOWED["consensus"] | {"SHA256(_Init|_Update|_Final|_Transform)?"}
 # CHECK prints the failed condition before it aborts.
 OBJECT = {"check.c.o": {"(__)?fprintf(_chk)?", "stderr", "fflush"}}
-CONTROLLER = "CMakeFiles/perch_controller.dir/services/controller"
-CONTROLLER_PURE = ["core/*.c", "duty/*.c", "view/*.c", "port.c"] + [
-    f"drivers/mavlink/{name}.c" for name in ("lookout", "arming", "contact", "fleet*", "unlisted")
+CONTROLLER = "CMakeFiles/perch_controller.dir/services"
+CONTROLLER_PURE = [f"controller/{name}.c" for name in ("core/*", "duty/*", "view/*", "port")] + [
+    f"extras/drivers/mavlink/{name}.c" for name in ("lookout", "arming", "contact", "fleet*")
 ]
 ALLOWED["controller"] = (
     STRING
@@ -69,6 +69,7 @@ ALLOWED["pilot"] = (
         "perch_tx_(?!start)\\w+",  # that one draws an id
         "perch_(op_newest|pad_unusable|refusal_name|state_name)|describe_is_ended",
         "mavlink_((un)?pack_\\w+|command|text)",
+        "(history|landing)_\\w+",  # client/history.h
         "position_(distance|bearing|is_valid|of_degrees)",
     }
 )
@@ -82,7 +83,7 @@ ALLOWED["plan"] = (
         "perch_tx_(?!start)\\w+|convert_\\w+|\\w+_export|write_id",
     }
 )
-NOTIFY = "CMakeFiles/perch_wallet.dir/services/extras/notify"
+NOTIFY = "CMakeFiles/perch_notify.dir/services/extras/notify"
 ALLOWED["notify"] = ALLOWED["plan"] | {"llabs|json_(of|view|line)|po_text"}
 LIBRARIES = [*repo.PURE, "plan", "pilot"]
 CONSTANT = re.compile(r"\.(text|rodata|data\.rel\.ro|eh_frame|init|fini)")
@@ -108,7 +109,7 @@ def check(build):
             yield library, 1, "is not built; run run/build.sh release"
             return
         tables[layer] = list(symbols(library))
-    sources = repo.ROOT / "services/controller"
+    sources = repo.ROOT / "services"
     objects = [
         Path(build, CONTROLLER, f"{source.relative_to(sources)}.o")
         for pattern in CONTROLLER_PURE
@@ -116,7 +117,7 @@ def check(build):
     ]
     if Path(build, "libperch_controller.a").exists():  # a build can leave it out
         tables["controller"] = [symbol for each in objects for symbol in symbols(each)]
-    if Path(build, "libperch_wallet.a").exists():
+    if Path(build, "libperch_notify.a").exists():
         objects = [Path(build, NOTIFY, f"{name}.c.o") for name in ("news", "setback", "message")]
         tables["notify"] = [symbol for each in objects for symbol in symbols(each)]
     ours = {name for table in tables.values() for _, name, kind, _ in table if kind not in "Uw"}
