@@ -235,6 +235,8 @@ def demo(options: Options) -> int:
             options.dir = temporary_directory()
             cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
         build("programs" if needs_all_programs(options) else "demo", "desk")
+        if why := lack("perch-fleet", "PERCH_EXTRAS"):
+            raise Failure(f"{why}, or start a cluster without the demo: run/cluster.sh up")
         add_defaults(options)
         is_new = load(Path(options.dir), options) is None
 

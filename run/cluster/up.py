@@ -59,6 +59,8 @@ def lack(program: str, option: str) -> str | None:
     """Return the cause and the fix if an optional program was not built."""
     if os.access(BIN / program, os.X_OK):
         return None
+    if not (BIN / "perch-fly").exists():
+        return f"{program} was not built into {BIN}; build with -DPERCH_EXTRAS=ON"
     return (
         f"{program} was not built into {BIN}; build with -D{option}=ON, "
         "which names the libraries that are missing"
@@ -70,6 +72,8 @@ def check_programs(options: Options) -> None:
         (options.web, "--web", "perch-web", "PERCH_WEB"),
         (options.airway, "--airway", "perch-airway", "PERCH_AIRWAY"),
         (options.controllers not in ("", "sim"), "--controllers", "perch-ports", "PERCH_MQTT"),
+        (options.chaos, "--chaos", "perch-relay", "PERCH_EXTRAS"),
+        (options.traffic, "--traffic", "perch-traffic", "PERCH_EXTRAS"),
     ):
         if wanted and (why := lack(program, option)):
             raise Failure(f"{what}: {why}")

@@ -7,7 +7,7 @@
 # Lists of packages are split into words on purpose.
 # shellcheck disable=SC2046,SC2086
 #
-# test: all guards=run/setup.sh,run/python.sh,run/cmake/libraries.cmake
+# test: all guards=run/setup.sh,run/python.sh,CMakeLists.txt,services/extras/extras.cmake
 set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
 top=$(mktemp -d)
@@ -329,10 +329,9 @@ export CMAKE_PREFIX_PATH="$top/none:$top/far away"
 setup docks 0
 
 # The table has each library that the build looks for, under the same name.
-sed -n 's/^library([^ ]* \([^ ]*\) \([^ ]*\) .*/\1 \2/p' \
-	"$source/run/cmake/libraries.cmake" >"$top/libraries"
-[ -s "$top/libraries" ] || fail "run/cmake/libraries.cmake names no library"
-while read -r package header; do
-	grep -q "^header:$header  *$package " "$top/table" ||
-		fail "its table lacks $header of $package"
+sed -n 's/^\t*perch_find[a-z_]*([^ ]* \([^ ]*\) .*/\1/p' "$source/CMakeLists.txt" \
+	"$source/services/extras/extras.cmake" >"$top/libraries"
+[ -s "$top/libraries" ] || fail "CMakeLists.txt names no library"
+while read -r package; do
+	grep -q "^header:[^ ]*  *$package " "$top/table" || fail "its table lacks $package"
 done <"$top/libraries"

@@ -3,7 +3,7 @@ add_dependencies(perch-sim meter) # ctest works after run/sim.sh
 
 # The demo's docks and ports, with a broker in memory.
 add_library(perch_memory_broker OBJECT EXCLUDE_FROM_ALL
-	${TESTS}/support/broker/memory_broker.c)
+	${TESTS}/support/extras/broker/memory_broker.c)
 target_include_directories(perch_memory_broker PUBLIC ${TESTS})
 target_link_libraries(perch_memory_broker PUBLIC perch_ports)
 
