@@ -17,6 +17,7 @@
 #include "controller/io/crashes.h"
 #include "loop.h"
 #include "monitor/node_names.h"
+#include "po/po.h"
 #include "print.h"
 #include "service/log.h"
 #include "service/output.h"
