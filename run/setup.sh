@@ -90,6 +90,7 @@ tests       module:aiosmtpd             python3-aiosmtpd       python3-aiosmtpd 
 tests       program:apprise             apprise                apprise              -
 tests       program:lua5.3              lua5.3                 -                    lua53
 tests       program:curl                curl                   curl                 curl
+tests       program:git                 git                    git                  git
 tests       program:jq                  jq                     jq                   jq
 tests       program:openssl             openssl                openssl              openssl
 tests       zone:Asia/Tokyo             tzdata                 tzdata               tzdata
