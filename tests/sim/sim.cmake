@@ -5,7 +5,7 @@
 # the unit tests compare the real one with it.
 file(GLOB naive CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/extras/lab/naive/*.c)
 add_library(perch_naive STATIC ${naive})
-target_include_directories(perch_naive PUBLIC ${PROJECT_SOURCE_DIR}/services)
+target_include_directories(perch_naive PUBLIC ${EXTRAS})
 target_link_libraries(perch_naive PUBLIC perch_contract)
 
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c

@@ -456,8 +456,7 @@ TEST(a_press_before_the_nodes_are_reached_stops_the_pad_later)
 TEST(each_driver_reads_its_buttons_without_the_lease)
 {
 	for (size_t i = 0; drivers[i] != NULL; i++)
-		assert_true(drivers[i]->absent != NULL ||
-			    drivers[i] == driver_find("mavlink") ||
+		assert_true(drivers[i] == driver_find("mavlink") ||
 			    drivers[i]->open_to_watch != NULL);
 }
 
