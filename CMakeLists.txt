@@ -136,10 +136,11 @@ file(GLOB commands CONFIGURE_DEPENDS services/wallet/commands/*.c)
 list(TRANSFORM commands REPLACE ".*/(.*).c" "command_\\1")
 perch_plug_ins(perch_wallet commands command services/wallet/wallet.h ${commands})
 
-# ---- the extras ----
+# ---- the extras, and the simulator, which is built on their laboratory ----
+include(tests/model/model.cmake OPTIONAL) # the container is built without tests/
 if(HAS_EXTRAS)
 	include(services/extras/extras.cmake)
-	include(tests/sim/sim.cmake OPTIONAL) # the container is built without tests/
+	include(tests/sim/sim.cmake OPTIONAL)
 endif()
 
 # The pad drivers, with those that the extras have added.

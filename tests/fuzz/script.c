@@ -13,7 +13,7 @@
 #include "contract/rule_changes.h"
 #include "crypto/merkle.h"
 #include "gen/table.h"
-#include "lab/naive/random_op.h"
+#include "model/random_op.h"
 
 enum { JOURNAL_BYTES = 1 << 26, MINUTE_MS = 60 * 1000 };
 

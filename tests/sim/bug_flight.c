@@ -2,7 +2,7 @@
  *
  * The linker puts each function here in the place of one of the contract. Each
  * bug was once a real one, or is its near relative. Only the day of a run has
- * them, where no naive contract runs: the truth has to find them. The last ones
+ * them, so the checks against the true flights have to find them. The last ones
  * are for the closed loop.
  */
 #include "lab/faults/bug_flight.h"

@@ -12,6 +12,7 @@
 
 #include "base/check.h"
 #include "sim/flights/sky.h"
+#include "sim/with_model.h"
 #include "lab/world/world_run.h"
 
 enum { TWICE_EVERY = 50, HANG_S = 120 /* CPU time */ };
@@ -45,8 +46,8 @@ static void run_cluster(struct sim_world *world)
 			sky_step(world);
 	}
 
-	world->totals.upgrades = world->checker.naive.protocol.version >
-				 world->setup->genesis->protocol_version;
+	world->totals.upgrades =
+		check_protocol(world) > world->setup->genesis->protocol_version;
 	if (!world->options->no_sky)
 		sky_follow(world);
 	if (world->result == RESULT_PASSED)
@@ -210,6 +211,7 @@ static void run_here(const struct sim_options *options, struct report *report,
 	setup_open(&setup);
 	setup_add_sky(&setup);
 	sim_world_open(&world, &setup);
+	sim_use_model(&world);
 
 	for (uint64_t i = 0; i < count; i++) {
 		report->seed = from + i * step;

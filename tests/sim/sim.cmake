@@ -1,20 +1,13 @@
 # Build perch-sim, which simulates whole clusters in one process (see README.md
 # in this folder).
 
-# perch_naive: the contract once more, as plain as possible. The simulator and
-# the unit tests compare the real one with it.
-file(GLOB naive CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/services/extras/lab/naive/*.c)
-add_library(perch_naive STATIC ${naive})
-target_include_directories(perch_naive PUBLIC ${EXTRAS})
-target_link_libraries(perch_naive PUBLIC perch_contract)
-
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*.c
 	${PROJECT_SOURCE_DIR}/services/extras/lab/*.c)
-list(FILTER sim_sources EXCLUDE REGEX "/services/extras/lab/(naive/|example/|browser.c)")
+list(FILTER sim_sources EXCLUDE REGEX "/services/extras/lab/(example/|browser.c)")
 add_executable(perch-sim ${sim_sources})
 target_include_directories(perch-sim PRIVATE ${PROJECT_SOURCE_DIR}/tests)
 target_link_libraries(perch-sim perch_node perch_controller perch_pilot
-	perch_naive m)
+	perch_model m)
 # bug.c and bug_bft.c replace these functions to plant bugs, signatures.c to
 # save time.
 target_link_options(perch-sim PRIVATE

@@ -49,7 +49,7 @@ sim_test(planted_byzantine "ci;busy" --plant-all --no-sky --byzantine 1
 add_executable(perch-sim-example $<TARGET_OBJECTS:perch-sim>
 	${PROJECT_SOURCE_DIR}/services/extras/lab/example/engine.c)
 target_link_libraries(perch-sim-example perch_node perch_controller perch_pilot
-	perch_naive m)
+	perch_model m)
 target_link_options(perch-sim-example PRIVATE
 	$<TARGET_PROPERTY:perch-sim,LINK_OPTIONS>)
 function(example_engines)

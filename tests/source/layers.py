@@ -85,7 +85,7 @@ BORROWS = {
 }
 SIMULATOR = (
     "tests/sim",
-    *(f"services/extras/lab/{name}" for name in ("world", "cluster", "faults", "naive")),
+    *(f"services/extras/lab/{name}" for name in ("world", "cluster", "faults")),
 )
 ISLAND = "client", "geo", "mavlink", "pilot", "plan"
 PRIVATE = re.compile(r"(^|/)(internal|\w+_state|\w*layout)\.h$")

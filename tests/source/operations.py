@@ -3,7 +3,7 @@
 the schemas has all its parts.
 
 run/docs/internals/contract.md lists them. The linker names a missing
-ops/NAME.c or naive_op_NAME, and unit_codes a refusal without a test. This check
+ops/NAME.c, and unit_codes a refusal without a test. This check
 finds the rest. It also compares the manual's diagram of states with the contract.
 """
 

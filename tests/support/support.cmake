@@ -13,7 +13,7 @@ add_dependencies(perch_unit meter)
 file(GLOB support CONFIGURE_DEPENDS ${TESTS}/support/*.c)
 add_library(perch_support STATIC ${support})
 target_include_directories(perch_support PUBLIC ${TESTS})
-target_link_libraries(perch_support PUBLIC perch_naive perch_inet)
+target_link_libraries(perch_support PUBLIC perch_model perch_inet)
 target_compile_definitions(perch_support PRIVATE
 	PERCH_SOURCE="${PROJECT_SOURCE_DIR}")
 
@@ -22,7 +22,7 @@ target_compile_definitions(perch_support PRIVATE
 file(GLOB net CONFIGURE_DEPENDS ${TESTS}/support/net/*.c)
 add_library(perch_net STATIC ${net})
 target_include_directories(perch_net PUBLIC ${TESTS})
-target_link_libraries(perch_net PUBLIC perch_replica perch_naive)
+target_link_libraries(perch_net PUBLIC perch_replica perch_model)
 optimise(perch_support perch_net)
 
 # perch_fake: nodes that answer as a test wants, for tests of libperch and the

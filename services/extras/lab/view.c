@@ -275,16 +275,18 @@ static void write_window(struct json *json, const struct lab *lab,
 	json_number(json, "end", request->end);
 }
 
-/* The checker's contract has executed the final blocks, and no others. */
+/* The checker's ledger has executed the final blocks, and no others. */
 static void write_reservations(struct json *json, const struct lab *lab)
 {
-	const struct naive *naive = &lab->world.checker.naive;
+	const struct state *state = lab->world.checker.ledger.state;
 	json_array(json, "reservations");
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct lab_request *request = lab->requests.items;
-		while (request->is_cancel ||
-			!id_equal(&request->reservation, &naive->list[i].id))
-			request++;
+	for (size_t i = 0; i < lab->requests.count; i++) {
+		const struct lab_request *request = &lab->requests.items[i];
+		struct record_reservation record;
+		if (request->is_cancel ||
+			!state_reservation(
+				state, &request->reservation, &record))
+			continue;
 		json_object(json, NULL);
 		json_hex(
 			json, "reservation", view_of(&request->reservation, 5));
@@ -491,7 +493,7 @@ static void write_moment(struct json *json, const struct lab *lab)
 	write_count(json, "steps", lab->steps);
 	json_text(json, "hash", hash);
 	json_number(json, "wall_ms", lab->setup.start + at_us / 1000);
-	json_number(json, "ledger_ms", world->checker.naive.now);
+	json_number(json, "ledger_ms", check_ledger_time(world));
 	write_stop(json, world);
 }
 

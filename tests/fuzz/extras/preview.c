@@ -13,7 +13,7 @@
 #include "fuzz/script.h"
 #include "fuzz/extras/targets.h"
 #include "gen/table.h"
-#include "lab/naive/random_op.h"
+#include "model/random_op.h"
 #include "web/api/preview.h"
 
 static uint64_t draw(void *random, uint64_t bound)

@@ -232,7 +232,7 @@ void sky_step(struct sim_world *world)
 {
 	struct apron_letter letter;
 
-	if (world->checker.naive.protocol.version < PROTOCOL_NEWEST ||
+	if (check_protocol(world) < PROTOCOL_NEWEST ||
 		(world->sky && world->sky->apron.now == world_wall(world)))
 		return;
 	sky_follow(world);
@@ -241,8 +241,7 @@ void sky_step(struct sim_world *world)
 	let_all_act(sky);
 	while (client_may_submit(world) &&
 		ledger_take(&sky->apron, &letter, sky->apron.now)) {
-		/* The naive contract lacks the authority's changes of a port.
-		 */
+		/* Only the day has the authority's changes of a port. */
 		if (sky->apron.now < letter.tx.valid_until &&
 			letter.by != BY_AUTHORITY)
 			submit(sky, &letter);

@@ -12,6 +12,6 @@ add_library(perch_simulator INTERFACE)
 target_sources(perch_simulator INTERFACE
 	$<FILTER:$<TARGET_OBJECTS:perch-sim>,EXCLUDE,/sim/main[.]c>)
 target_link_libraries(perch_simulator INTERFACE perch_node perch_controller
-	perch_pilot perch_naive m)
+	perch_pilot perch_model m)
 get_target_property(options perch-sim LINK_OPTIONS)
 target_link_options(perch_simulator INTERFACE ${options})

@@ -1,16 +1,16 @@
-/* tests/unit/contract/domain.c -- random operations of every kind, compared
- * with a second, naive contract (support/naive.c) and checked against
- * contract/invariants.h.
+/* tests/unit/contract/domain.c -- random operations of every kind, checked
+ * against contract/invariants.h and the model of the timetable (tests/model).
  *
  * There are few pads, wallets and aircraft, so nearly all operations conflict.
- * Every transaction goes through a block. The receipts and then all
- * reservations, pads, parties and policies are compared. Now and then a block
+ * Every transaction goes through a block. Each refusal must be one that the
+ * schema declares, and each operation must be granted. Now and then a block
  * is reverted, the state root is computed again from all records, or the state
  * is replaced by its snapshot. PERCH_OPS: number of operations.
  */
 /* test: short sanitized optimised version_2 version_3 seconds=15 */
 #include "contract/upgrade.h"
 #include "domain_fixture.h"
+#include "domain_queries.h"
 #include "domain_scenarios.h"
 
 /* Refusals that must occur in every run, because a run without them would test
@@ -85,7 +85,6 @@ static struct test_run *test_run_new(uint64_t seed, uint8_t protocol,
 	t->genesis->node_count = VOTERS;
 	t->genesis->max_faulty = 1;
 	chain_fixture_open(&t->fixture, t->genesis, &limits);
-	naive_start(&t->naive, t->genesis, &limits);
 	random_seed(&t->random, seed);
 	t->now = T0;
 	t->write_tx = write_tx;
@@ -104,10 +103,36 @@ static void test_run_free(struct test_run *t)
 
 static void check_ledger(struct test_run *t)
 {
-	if (t->breaks_flights)
-		check_equal(&t->naive, t->fixture.memory.state);
-	else
-		check_state(&t->naive, t->fixture.memory.state);
+	if (!t->breaks_flights)
+		assert_invariants(state_in(t));
+	assert_model(model_check(&t->model, state_in(t)), state_in(t));
+}
+
+/* Count the rare situations that some runs must reach. */
+static void count_cases(struct test_run *t)
+{
+	const struct transitions *changes = t->fixture.transitions;
+
+	for (size_t i = 0; i < t->model.count; i++) {
+		struct record_reservation at =
+			record_in(state_in(t), &t->model.list[i]);
+
+		t->disputed += has_flag(&at, RECORD_DISPUTED);
+		t->overlaps += has_flag(&at, RECORD_OVERLAPS);
+		t->cleared_emergencies += has_flag(&at, RECORD_EMERGENCY) &&
+					  at.state == RESERVATION_CLEARED;
+		t->recallable +=
+			has_flag(&at, RECORD_UNIDENTIFIED) && !is_on_pad(&at);
+	}
+	for (size_t i = 0; i < changes->due_count; i++) {
+		const struct due *line = &changes->dues[i];
+
+		t->recalled_bills +=
+			line->kind == DUE_RECALLED && line->amount > 0;
+		t->waivers += line->waiver == DUE_WAIVING;
+	}
+	t->shared_stops +=
+		port_of(t, view_text("east")).pads[0].stops_count == 8;
 }
 
 static void check_block(struct test_run *t, const struct block_ref *block)
@@ -118,11 +143,8 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 	struct receipt receipt;
 
 	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
-	naive_begin(&t->naive, t->now);
-	t->naive.tx_count = body.txs_count;
 	for (size_t i = 0; i < body.txs_count; i++) {
 		read_tx(&body, i, &tx, &receipt);
-		check_tx(&t->naive, &tx, i, &receipt);
 		for (size_t k = 0; k < receipt.ops_count; k++) {
 			uint64_t code = receipt.ops[k].code;
 			uint64_t kind = tx.body.ops[k].kind;
@@ -137,26 +159,12 @@ static void check_block(struct test_run *t, const struct block_ref *block)
 		violation_in_block(&t->watch, t->fixture.memory.state, block,
 			t->fixture.transitions, &found))
 		fail_msg("must never happen: %s", found.what);
-	if (naive_dues_differ(&t->naive, t->fixture.transitions))
-		fail_msg("in block %llu: %s",
-			(unsigned long long)t->naive.height, t->naive.why);
-	check_ledger(t);
-	for (size_t i = 0; i < t->naive.count; i++) {
-		t->disputed += t->naive.list[i].disputed;
-		t->overlaps += t->naive.list[i].overlaps;
-		t->cleared_emergencies +=
-			t->naive.list[i].emergency &&
-			t->naive.list[i].state == RESERVATION_CLEARED;
-		t->recallable += t->naive.list[i].unidentified &&
-				 !naive_is_on_pad(&t->naive.list[i]);
-	}
-	for (size_t i = 0; i < t->fixture.transitions->due_count; i++) {
-		const struct due *line = &t->fixture.transitions->dues[i];
-
-		t->recalled_bills +=
-			line->kind == DUE_RECALLED && line->amount > 0;
-	}
-	t->shared_stops += t->naive.pads[1][0].stops_count == 8;
+	assert_model(
+		model_follow(&t->model, t->fixture.transitions, state_in(t)),
+		state_in(t));
+	if (!t->breaks_flights)
+		assert_invariants(state_in(t));
+	count_cases(t);
 }
 
 /* Compute the state root from all records, without the hashes that the state
@@ -182,29 +190,6 @@ static void check_root(struct test_run *t)
 		assert_int_equal(
 			proof_first(&proof, NULL, 0, records, count), ERR_OK);
 	}
-}
-
-/* Ask for free slots, for forbidden times, and what a rule would refuse. */
-static void check_queries(struct test_run *t)
-{
-	const struct state *state = t->fixture.memory.state;
-	struct op_source source = source_of(t);
-	struct naive_window at = {.port = draw(t, t->genesis->port_count)};
-	const struct record_port *port = &t->genesis->ports[at.port];
-	char text[RANDOM_RULE_BYTES];
-	size_t index;
-	assert_true(state_port_find(state, port->name, &index));
-	at.pad = draw(t, 2) ? NAIVE_PADS : draw(t, port->pads_count);
-	at.start = some_time(t, 20);
-	at.end = at.start + 1 + (time_ms)draw(t, 20) * MINUTE;
-	bool differs = naive_inquiry_differs(&t->naive, state, &at);
-	at.start -= 20 * MINUTE;
-	at.end += draw(t, 20) ? HOUR : 30 * HOUR;
-	if (differs || naive_forbidden_differs(&t->naive, state, &at) ||
-		naive_dry_run_differs(&t->naive, state, &at,
-			random_rule(&source, index, text)))
-		fail_msg("after block %llu: %s",
-			(unsigned long long)t->naive.height, t->naive.why);
 }
 
 /* Continue with a state that was loaded from a snapshot. Its records can have
@@ -271,10 +256,10 @@ static void put_weight(struct test_run *t)
 static void put_upgrade(struct test_run *t)
 {
 	const struct keypair *node = node_keys((int)draw(t, VOTERS));
-	uint64_t next = t->upgrade_step != 0 ? t->naive.protocol.version + 1u
+	uint64_t next = t->upgrade_step != 0 ? protocol_of(t).version + 1u
 					     : test_protocol();
 	struct op_signal_version signal = {draw(t, 10) ? next : 1};
-	struct op_upgrade plan = {next, t->naive.height + draw(t, 6)};
+	struct op_upgrade plan = {next, height_of(t) + draw(t, 6)};
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
 	t->builder.tx.wallet = node->key;
@@ -296,8 +281,7 @@ static void put_operators(struct test_run *t, bool is_up)
 		TX_MODE_EACH);
 	for (enum who who = ALICE; who <= CAROL; who++) {
 		const struct key *key = &keys_of(who)->key;
-		struct op_set_party op = {
-			*key, naive_party(&t->naive, key)->quota, is_up};
+		struct op_set_party op = {*key, party_of(t, who).quota, is_up};
 
 		ADD_OP(&t->builder, op_set_party, &op);
 	}
@@ -330,7 +314,7 @@ static bool put_grounding(struct test_run *t)
 		ADD_OP(&t->builder, op_terminate, &op);
 	}
 	submit_as_authority(t);
-	t->grounded_height = t->naive.height + 1;
+	t->grounded_height = height_of(t) + 1;
 	return true;
 }
 
@@ -343,7 +327,7 @@ static void put_policy(struct test_run *t)
 		OP_SET_NOTICE, OP_SET_LOCAL_TIME, OP_REPORT_WEATHER,
 		OP_REPORT_WEATHER, OP_REPORT_WEATHER_BY_HAND, OP_SET_HOURS,
 		OP_SET_HOURS, OP_SET_HOLIDAYS, OP_SET_LOCATION};
-	struct naive_entry at = some_entry(t);
+	struct record_reservation at = some_entry(t);
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, draw(t, 2));
 	enum who who = add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);
 	while (draw(t, 4) == 0 && t->builder.tx.ops_count < 4)
@@ -360,7 +344,7 @@ static void put_device(struct test_run *t, enum who who)
 	struct id none = {{0}};
 
 	source.network = &t->genesis->network;
-	source.party_name = naive_party(&t->naive, &keys_of(who)->key)->name;
+	source.party_name = party_of(t, who).name;
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, 0);
 	uint8_t body[OP_BODY_BYTES_MAX];
 	size_t size = random_op(&source, OP_ADD_DEVICE, &none, body);
@@ -375,11 +359,13 @@ static void put_device(struct test_run *t, enum who who)
 static const struct keypair *some_key_of(struct test_run *t, enum who who)
 {
 	const struct keypair *pair = random_device(draw(t, RANDOM_DEVICES));
-	const struct naive_device *device = naive_device(&t->naive, &pair->key);
+	uint32_t party;
 
-	return device != NULL && key_equal(&device->owner, &keys_of(who)->key)
-		       ? pair
-		       : keys_of(who);
+	if (!state_device(state_in(t), &pair->key, &party, NULL))
+		return keys_of(who);
+
+	struct key owner = state_party_key(state_in(t), party);
+	return key_equal(&owner, &keys_of(who)->key) ? pair : keys_of(who);
 }
 
 static void put_outage(struct test_run *t)
@@ -400,7 +386,7 @@ static void put_outage(struct test_run *t)
 static void put_restore(struct test_run *t)
 {
 	const struct keypair *node = node_keys((int)draw(t, VOTERS));
-	struct op_report_restore op = {draw(t, t->naive.height + 1)};
+	struct op_report_restore op = {draw(t, height_of(t) + 1)};
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
 	t->builder.tx.wallet = node->key;
@@ -413,18 +399,18 @@ static void put_restore(struct test_run *t)
 static void fill_block(struct test_run *t)
 {
 	static const enum who with_devices[] = {ALICE, BOB, TOWER, WEST_TOWER};
-	size_t later = (t->naive.protocol.version - 1u) * t->upgrade_step;
+	size_t later = (protocol_of(t).version - 1u) * t->upgrade_step;
 	bool has_few_rules = t->write_tx == write_locked_pad_tx ||
 			     t->write_tx == write_uneven_price_tx;
 
 	if (put_grounding(t))
 		return;
-	if (t->grounded_height != 0 && t->grounded_height == t->naive.height) {
+	if (t->grounded_height != 0 && t->grounded_height == height_of(t)) {
 		put_operators(t, true);
 		submit_as_authority(t);
 	}
-	if (t->ops >= t->upgrade_from + later && t->naive.protocol.next < 3 &&
-		t->naive.protocol.version < test_protocol())
+	if (t->ops >= t->upgrade_from + later && protocol_of(t).next < 3 &&
+		protocol_of(t).version < test_protocol())
 		put_upgrade(t);
 	if (draw(t, has_few_rules ? 40 : 4) == 0)
 		put_policy(t);
@@ -436,11 +422,11 @@ static void fill_block(struct test_run *t)
 		put_report(t);
 	if (draw(t, 10) == 0)
 		put_device(t, with_devices[draw(t, 4)]);
-	if (t->naive.protocol.version >= 3 && draw(t, 10) == 0)
+	if (protocol_of(t).version >= 3 && draw(t, 10) == 0)
 		put_outage(t);
 	/* A restore stops every pad, which would starve the other scenarios. */
 	if (t->write_tx == write_random_tx && draw(t, 100) == 0 &&
-		t->naive.protocol.version >= 4)
+		protocol_of(t).version >= 4)
 		put_restore(t);
 	for (uint64_t i = draw(t, TXS); i > 0; i--) {
 		enum who who = t->write_tx(t);
@@ -461,17 +447,16 @@ static void one_block(struct test_run *t)
 	bool is_reverted = draw(t, 10) == 0;
 	struct hash root = root_of(&t->fixture);
 	time_ms then = t->now;
-	uint64_t epoch = t->naive.epoch.since;
+	uint64_t epoch = state_epoch(state_in(t)).since;
 	uint64_t height = chain_tip(t->fixture.chain).height;
 
 	if (is_reverted) {
-		naive_copy(&t->before, &t->naive);
+		model_copy(&t->before, &t->model);
 		t->watch_before = t->watch;
 	}
 
 	/* Set the block's time first: the random operations depend on it. */
-	if (t->naive.earliest != 0)
-		t->now = t->naive.earliest;
+	t->now = state_time_floor(state_in(t));
 	t->now += 1 + (time_ms)draw(t, 25000);
 	if (draw(t, 300) == 0)
 		t->now += 2 * HOUR;
@@ -481,10 +466,10 @@ static void one_block(struct test_run *t)
 	struct block_ref block = build(&t->fixture, t->now, true);
 	check_block(t, &block);
 	empty_pool(t->fixture.pool);
-	t->epochs += t->naive.epoch.since != epoch;
+	t->epochs += state_epoch(state_in(t)).since != epoch;
 	if (is_reverted) {
 		chain_disconnect(t->fixture.chain, height);
-		naive_copy(&t->naive, &t->before);
+		model_copy(&t->model, &t->before);
 		t->watch = t->watch_before;
 		t->now = then;
 		t->reverted++;
@@ -502,7 +487,7 @@ static void one_block(struct test_run *t)
 
 static bool was_never_granted(const struct test_run *t, uint64_t kind)
 {
-	return naive_has(kind) &&
+	return is_sent(kind) &&
 	       op_is_in_version(op_find(kind), test_protocol()) &&
 	       t->kinds[kind] == 0;
 }
@@ -554,14 +539,14 @@ TEST(domain)
 	t->upgrade_from = t->upgrade_step = OPS / 2 / test_protocol();
 	/* Some operations are granted only in the epoch of a certain engine. */
 	while (t->ops < most || (lacks_a_case(t) && t->ops < 4 * most)) {
-		if (t->ops >= most && t->naive.height > 2000 &&
-			t->naive.protocol.version == test_protocol())
+		if (t->ops >= most && height_of(t) > 2000 &&
+			protocol_of(t).version == test_protocol())
 			t = with_new_ledger(t);
 		one_block(t);
 	}
 	printf("%zu operations, %zu on their own transaction, %llu blocks, %zu "
 	       "reverted, %zu epochs, %zu disputed\n",
-		t->ops, t->own_ops, (unsigned long long)t->naive.height,
+		t->ops, t->own_ops, (unsigned long long)height_of(t),
 		t->reverted, t->epochs, t->disputed);
 	for (uint64_t kind = OP_RESERVE; kind <= OP_LAST; kind++)
 		printf("  %s %zu\n", op_find(kind)->name, t->kinds[kind]);
@@ -573,11 +558,10 @@ TEST(domain)
 
 		if (was_never_granted(t, kind))
 			fail_msg("%s was never granted", op->name);
-		if (!naive_has(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
-			fail_msg("the naive contract must not leave out %s",
-				op->name);
+		if (!is_sent(kind) && (op->roles >> ROLE_OPERATOR & 1) != 0)
+			fail_msg("the runs must not leave out %s", op->name);
 	}
-	assert_int_equal(t->naive.protocol.version, test_protocol());
+	assert_int_equal(protocol_of(t).version, test_protocol());
 	assert_true(t->epochs > 0);
 	assert_true(t->disputed > 0);
 	for (size_t i = 0; i < sizeof(frequent) / sizeof(frequent[0]); i++)
@@ -612,10 +596,9 @@ TEST(bad_days)
 		struct test_run *t =
 			test_run_new(seed++, test_protocol(), write_bad_day_tx);
 
-		while (t->ops < 700) {
+		while (t->ops < 700)
 			one_block(t);
-			waived += t->naive.waivers;
-		}
+		waived += t->waivers;
 		ops += t->ops;
 		reassigned += t->kinds[OP_REASSIGN];
 		test_run_free(t);

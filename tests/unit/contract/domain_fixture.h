@@ -3,15 +3,11 @@
 #ifndef PERCH_TESTS_UNIT_CONTRACT_DOMAIN_FIXTURE_H
 #define PERCH_TESTS_UNIT_CONTRACT_DOMAIN_FIXTURE_H
 
-#include "naive_fixture.h"
+#include "model_fixture.h"
 
 #include "base/random.h"
-#include "lab/naive/random_policy.h"
-#include "lab/naive/account.h"
-#include "lab/naive/bill.h"
-#include "lab/naive/flight.h"
-#include "lab/naive/list.h"
-#include "lab/naive/policy_check.h"
+#include "contract/keys.h"
+#include "model/random_policy.h"
 
 enum { OPS = 90000, TXS = 8, RESERVATIONS_MAX = 40, VOTERS = 7 };
 
@@ -23,7 +19,7 @@ struct test_run {
 	struct genesis *genesis;
 	struct chain_fixture fixture;
 	struct tx_builder builder;
-	struct naive naive, before;
+	struct model_timetable model, before;
 	struct recent_events watch, watch_before;
 	struct random random;
 	time_ms now;
@@ -35,7 +31,7 @@ struct test_run {
 	size_t upgrade_step;      /* the same from one upgrade to the next */
 	uint64_t grounded_height; /* the last block of put_grounding */
 	size_t ops, own_ops, reverted, epochs, disputed, overlaps, shared_stops,
-		cleared_emergencies, recallable, recalled_bills,
+		cleared_emergencies, recallable, recalled_bills, waivers,
 		codes[REFUSAL_LAST + 1], kinds[OP_LAST + 1];
 };
 
@@ -44,7 +40,77 @@ static uint64_t draw(struct test_run *t, uint64_t bound)
 	return random_below(&t->random, bound);
 }
 
+/* ---- the ledger, as the random operations see it ---- */
+
+static struct state *state_in(const struct test_run *t)
+{
+	return t->fixture.memory.state;
+}
+
+static struct protocol protocol_of(const struct test_run *t)
+{
+	return state_protocol(state_in(t));
+}
+
+static uint64_t height_of(const struct test_run *t)
+{
+	return state_height(state_in(t));
+}
+
+static struct record_party party_of(const struct test_run *t, enum who who)
+{
+	struct record_party party;
+
+	assert_true(state_party(state_in(t), &keys_of(who)->key, &party));
+	return party;
+}
+
+static struct record_port port_of(const struct test_run *t, struct view name)
+{
+	struct record_port port;
+	size_t index;
+
+	assert_true(state_port_find(state_in(t), name, &index));
+	state_port_at(state_in(t), index, &port);
+	return port;
+}
+
+static struct record_pad pad_of(
+	const struct test_run *t, const struct record_reservation *at)
+{
+	struct record_port port = port_of(t, at->port);
+	size_t i = 0;
+
+	while (!view_equal(port.pads[i].name, at->pad))
+		assert_true(++i < port.pads_count);
+	return port.pads[i];
+}
+
+static bool has_flag(const struct record_reservation *at, uint64_t flag)
+{
+	return (at->flags & flag) != 0;
+}
+
+static bool is_on_pad(const struct record_reservation *at)
+{
+	return at->state == RESERVATION_OCCUPIED ||
+	       at->state == RESERVATION_OVERSTAY ||
+	       (at->state == RESERVATION_CONTINGENT &&
+		       has_flag(at, RECORD_ON_PAD));
+}
+
 /* ---- random operations ---- */
+
+/* True if the runs send this operation. They rely on the parties, ports and
+ * nodes of the genesis, and on an authority that acts with one key. */
+static bool is_sent(uint64_t kind)
+{
+	return op_find(kind) != NULL && kind != OP_REGISTER_PARTY &&
+	       kind != OP_REPLACE_KEY && kind != OP_REGISTER_PORT &&
+	       kind != OP_SET_PORT && kind != OP_SET_NODE &&
+	       kind != OP_RESET_NODES && kind != OP_SET_APPROVALS &&
+	       kind != OP_WITHDRAW;
+}
 
 static time_ms some_time(struct test_run *t, uint64_t minutes)
 {
@@ -53,17 +119,32 @@ static time_ms some_time(struct test_run *t, uint64_t minutes)
 	return draw(t, 2) ? at / MINUTE * MINUTE : at + (time_ms)draw(t, 3);
 }
 
-static struct naive_entry some_entry(struct test_run *t)
+/* Return a reservation that does not exist, on the first pad of a port. */
+static struct record_reservation nothing_at(struct test_run *t, size_t port)
 {
-	struct naive_entry nothing = {.id = {{1, 2, 3}}};
-	struct naive_entry one = nothing;
+	return (struct record_reservation){
+		.id = {{1, 2, 3}},
+		.port = t->genesis->ports[port].name,
+		.pad = t->genesis->ports[port].pads[0].name,
+	};
+}
 
-	if (t->naive.count == 0 || draw(t, 30) == 0)
-		return nothing;
+/* Return one of the reservations, of which there must be some. */
+static struct record_reservation any_entry(struct test_run *t)
+{
+	return record_in(state_in(t), &t->model.list[draw(t, t->model.count)]);
+}
+
+static struct record_reservation some_entry(struct test_run *t)
+{
+	struct record_reservation one;
+
+	if (t->model.count == 0 || draw(t, 30) == 0)
+		return nothing_at(t, 0);
 	/* Prefer a reservation whose window has begun, or begins soon. */
 	for (int i = 0; i < 12; i++) {
-		one = t->naive.list[draw(t, t->naive.count)];
-		if (one.start <= t->now + MINUTE)
+		one = any_entry(t);
+		if ((time_ms)one.start <= t->now + MINUTE)
 			break;
 	}
 	return one;
@@ -134,7 +215,8 @@ static uint64_t draw_for_op(void *t, uint64_t bound)
 /* Choose an operation about this reservation, in most cases the next step of
  * its flight. Operations of the authority are rare, because each changes a lot.
  * Movements without a clearance are rare, because they block the pad. */
-static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
+static uint64_t some_kind(
+	struct test_run *t, const struct record_reservation *at)
 {
 	bool cleared = at->state == RESERVATION_CLEARED;
 	uint64_t kind = next_op(t->fixture.memory.state, &at->id);
@@ -142,20 +224,20 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 	if (cleared && draw(t, 4) == 0)
 		return draw(t, 2) ? OP_REVOKE : OP_GO_AROUND;
 	/* Stays are rare, and each run must see one parked. */
-	if (naive_is_on_pad(at) && t->kinds[OP_PARKED] == 0 &&
-		t->naive.protocol.version >= 2)
+	if (is_on_pad(at) && t->kinds[OP_PARKED] == 0 &&
+		protocol_of(t).version >= 2)
 		return OP_PARKED;
-	if (naive_is_on_pad(at) && draw(t, 3) == 0)
+	if (is_on_pad(at) && draw(t, 3) == 0)
 		return draw(t, 2) ? OP_PARKED : OP_DEPARTED;
-	if (at->airborne && draw(t, 12) == 0)
+	if (has_flag(at, RECORD_AIRBORNE) && draw(t, 12) == 0)
 		return draw(t, 2) ? OP_END_FLIGHT : OP_ABORT_TAKE_OFF;
-	if (t->naive.protocol.version >= 3 && draw(t, 16) == 0)
+	if (protocol_of(t).version >= 3 && draw(t, 16) == 0)
 		return OP_REASSIGN;
 	if (kind != OP_RESERVE && draw(t, 3))
 		return kind;
 	do {
 		kind = 1 + draw(t, OP_LAST);
-	} while (kind == OP_RESERVE || !naive_has(kind) ||
+	} while (kind == OP_RESERVE || !is_sent(kind) ||
 		 (op_find(kind)->roles >> ROLE_AUTHORITY & 1 &&
 			 kind != OP_OPEN_PAD && kind != OP_OPEN_PAD_V2 &&
 			 kind != OP_SET_WEIGHT && kind != OP_SET_ENGINE &&
@@ -171,11 +253,10 @@ static uint64_t some_kind(struct test_run *t, const struct naive_entry *at)
 
 /* Return a party that, in most cases, has the right to sign this operation. */
 static enum who some_signer(
-	struct test_run *t, uint64_t kind, const struct naive_entry *at)
+	struct test_run *t, uint64_t kind, const struct record_reservation *at)
 {
 	unsigned roles = op_find(kind)->roles;
-	bool west =
-		view_equal(t->genesis->ports[at->port].name, view_text("west"));
+	bool west = view_equal(at->port, view_text("west"));
 
 	if (draw(t, 25) == 0)
 		return (enum who)draw(t, WHO_COUNT - 1);
@@ -205,7 +286,7 @@ static struct op_source source_of(struct test_run *t)
 
 /* Add an operation about a reservation. Return the party that signs it. */
 static enum who add_op_on(
-	struct test_run *t, const struct naive_entry *at, uint64_t kind)
+	struct test_run *t, const struct record_reservation *at, uint64_t kind)
 {
 	uint8_t body[OP_BODY_BYTES_MAX];
 	struct op_source source = source_of(t);
@@ -228,10 +309,8 @@ static uint64_t missing_kind(struct test_run *t)
 	for (uint64_t i = 0; i < OP_LAST; i++) {
 		uint64_t kind = 1 + (first + i) % OP_LAST;
 
-		if (kind > OP_RESERVE && naive_has(kind) &&
-			t->kinds[kind] == 0 &&
-			op_is_in_version(
-				op_find(kind), t->naive.protocol.version))
+		if (kind > OP_RESERVE && is_sent(kind) && t->kinds[kind] == 0 &&
+			op_is_in_version(op_find(kind), protocol_of(t).version))
 			return kind;
 	}
 	return 0;
@@ -248,9 +327,11 @@ static enum who write_random_tx(struct test_run *t)
 
 	/* Chance alone grants some operations only about twice in a run. */
 	uint64_t missing = t->ops > OPS / 2 ? missing_kind(t) : 0;
-	if (missing != 0 && t->naive.count > 0 && draw(t, 4) == 0)
-		return add_op_on(
-			t, &t->naive.list[draw(t, t->naive.count)], missing);
+	if (missing != 0 && t->model.count > 0 && draw(t, 4) == 0) {
+		struct record_reservation at = any_entry(t);
+
+		return add_op_on(t, &at, missing);
+	}
 
 	if (draw(t, 8) == 0) {
 		t->builder.tx.mode = TX_MODE_ALL;
@@ -260,8 +341,8 @@ static enum who write_random_tx(struct test_run *t)
 	/* Now and then, add an operation on a reservation even if there are
 	 * few: otherwise the authority could not act once all operators are
 	 * suspended. */
-	if ((draw(t, 3) != 0 && t->naive.count > 8) || draw(t, 50) == 0) {
-		struct naive_entry at = some_entry(t);
+	if ((draw(t, 3) != 0 && t->model.count > 8) || draw(t, 50) == 0) {
+		struct record_reservation at = some_entry(t);
 		who = add_op_on(t, &at, some_kind(t, &at));
 		if (draw(t, 4))
 			return who;
@@ -327,19 +408,20 @@ static void insert_own_op(struct test_run *t)
 	static struct tx_result result;
 	struct state *state = t->fixture.memory.state;
 	size_t count = t->builder.tx.ops_count, target = draw(t, count);
-	struct naive_entry own = {.id = own_id(&t->builder.tx, target)};
+	struct id own = own_id(&t->builder.tx, target);
 	struct record_reservation made;
 	arena_mark mark = arena_now(state_arena(state));
 	bool member_free = false;
+	/* The dry run can begin the next protocol version. */
+	bool may_split_flight = t->breaks_flights || protocol_of(t).version > 1;
 
 	contract_begin(state, state_height(state) + 1, t->now, NULL);
 	execute_tx(state, &t->builder, 0, &member_free, &result, NULL);
-	if (state_reservation(state, &own.id, &made)) {
-		add_op_on(t, &own, some_operator_kind(t));
+	if (state_reservation(state, &own, &made)) {
+		add_op_on(t, &made, some_operator_kind(t));
 		move_last_op(&t->builder,
-			t->breaks_flights || t->naive.protocol.version > 1
-				? target + 1 + draw(t, count - target)
-				: count);
+			may_split_flight ? target + 1 + draw(t, count - target)
+					 : count);
 		t->own_ops++;
 	}
 	arena_rollback(state_arena(state), mark);

@@ -15,15 +15,15 @@ static enum who write_east_tx(struct test_run *t)
 {
 	static const uint8_t kinds[] = {
 		OP_CANCEL, OP_CANCEL, OP_EXTEND, OP_EXTEND, OP_AMEND};
-	struct naive_entry at = some_entry(t);
+	struct record_reservation at = some_entry(t);
 	struct op_reserve op = some_reserve(t);
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, 0);
-	if (t->naive.count > 0 && draw(t, 3) == 0) {
-		at = t->naive.list[draw(t, t->naive.count)];
+	if (t->model.count > 0 && draw(t, 3) == 0) {
+		at = any_entry(t);
 		return add_op_on(t, &at, kinds[draw(t, sizeof(kinds))]);
 	}
-	if (t->naive.count > 0 && draw(t, 2) == 0)
+	if (t->model.count > 0 && draw(t, 2) == 0)
 		return add_op_on(
 			t, &at, next_op(t->fixture.memory.state, &at.id));
 
@@ -64,23 +64,44 @@ static struct op_reserve likely_reserve(
 	return op;
 }
 
+/* Find the first reservation that the aircraft of a stay has after that. */
+static bool find_next_plan(struct test_run *t,
+	const struct record_reservation *stay, struct record_reservation *out)
+{
+	struct record_reservation one;
+	uint64_t cursor = 0;
+	bool is_found = false;
+
+	while (stay->aircraft.size > 0 &&
+		state_aircraft_booking_next(
+			state_in(t), stay->aircraft, &cursor, &one)) {
+		if (one.state <= RESERVATION_CONFIRMED &&
+			one.start > stay->start &&
+			(!is_found || one.start < out->start)) {
+			*out = one;
+			is_found = true;
+		}
+	}
+	return is_found;
+}
+
 /* Book the next leg of an aircraft on a pad, or let it leave early. */
 static enum who write_next_leg(
-	struct test_run *t, const struct naive_entry *stay)
+	struct test_run *t, const struct record_reservation *stay)
 {
-	const struct record_port *port = &t->genesis->ports[stay->port];
-	struct naive_entry *next = naive_next_plan(&t->naive, stay);
-	time_ms start = stay->end + (time_ms)(port->before + port->after +
-					      draw(t, 2) * MINUTE);
+	struct record_port port = port_of(t, stay->port);
+	struct record_reservation next;
+	time_ms start = (time_ms)(stay->end + port.before + port.after +
+				  draw(t, 2) * MINUTE);
 
-	if (next != NULL)
-		return add_op_on(t, next, OP_LEAVE_EARLY);
+	if (find_next_plan(t, stay, &next))
+		return add_op_on(t, &next, OP_LEAVE_EARLY);
 
 	struct op_reserve up = likely_reserve(t, ALICE, start);
 	struct op_reserve down = likely_reserve(t, ALICE, start + 4 * MINUTE);
-	up.port = port->name;
-	up.pad = port->pads[stay->pad].name;
-	up.aircraft = down.aircraft = view_text(stay->aircraft);
+	up.port = stay->port;
+	up.pad = stay->pad;
+	up.aircraft = down.aircraft = stay->aircraft;
 	up.pair = down.pair = draw(t, 4) != 0;
 	up.movement = MOVEMENT_DEPARTURE;
 	down.movement = MOVEMENT_ARRIVAL;
@@ -94,12 +115,12 @@ static enum who write_next_leg(
 static enum who write_flight_tx(struct test_run *t)
 {
 	enum who who = draw(t, 2) ? ALICE : BOB;
-	struct naive_entry at = some_entry(t);
+	struct record_reservation at = some_entry(t);
 
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
-	if (naive_is_on_pad(&at) && draw(t, 4) != 0)
+	if (is_on_pad(&at) && draw(t, 4) != 0)
 		return write_next_leg(t, &at);
-	if (draw(t, 3 + t->naive.count) >= 3)
+	if (draw(t, 3 + t->model.count) >= 3)
 		return add_op_on(t, &at, some_kind(t, &at));
 
 	time_ms start = t->now + (time_ms)draw(t, draw(t, 2) ? 2 : 8) * MINUTE;
@@ -154,31 +175,29 @@ static enum who write_mass(struct test_run *t)
  * closures. Return the party that signs it. */
 static enum who write_bad_day_tx(struct test_run *t)
 {
-	uint64_t choice = draw(t, t->naive.height < 8 ? 2 : 30);
+	uint64_t choice = draw(t, height_of(t) < 8 ? 2 : 30);
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
 	if (choice < 2)
 		return choice == 0 ? write_tariff(t) : write_mass(t);
-	if (choice >= 16 || t->naive.count == 0)
+	if (choice >= 16 || t->model.count == 0)
 		return write_flight_tx(t);
 
-	struct naive_entry at = t->naive.list[draw(t, t->naive.count)];
-	const struct record_port *port = &t->genesis->ports[at.port];
-	struct view pad = port->pads[at.pad].name;
+	struct record_reservation at = any_entry(t);
 	if (choice < 7)
 		return add_op_on(t, &at, OP_REASSIGN);
-	if (choice < 9 && at.terms.carried > 0) {
-		struct op_close_pad closure = {port->name, pad, 0,
-			(uint64_t)at.start + 1, view_text("wind")};
+	if (choice < 9 && at.terms[0].carried > 0) {
+		struct op_close_pad closure = {
+			at.port, at.pad, 0, at.start + 1, view_text("wind")};
 
 		ADD_OP(&t->builder, op_close_pad, &closure);
 		return AUTHORITY;
 	}
 
 	uint64_t by = (1 + draw(t, 4)) * 30000;
-	struct op_amend delay = {at.id, at.version, pad,
-		(uint64_t)at.start + by, (uint64_t)at.end + by, PRICE_ANY,
-		PRICE_ANY, .alternate_price_max = PRICE_ANY,
+	struct op_amend delay = {at.id, at.version, at.pad, at.start + by,
+		at.end + by, PRICE_ANY, PRICE_ANY,
+		.alternate_price_max = PRICE_ANY,
 		.alternate_hourly_max = PRICE_ANY};
 	ADD_OP(&t->builder, op_amend, &delay);
 	return owner_of(&at);
@@ -237,21 +256,19 @@ static enum who write_long_landing(struct test_run *t)
  * begin early, or are displaced. Return the party that signs it. */
 static enum who write_uneven_price_tx(struct test_run *t)
 {
-	uint64_t choice = draw(t, t->naive.height < 6 ? 1 : 24);
+	uint64_t choice = draw(t, height_of(t) < 6 ? 1 : 24);
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
 	if (choice == 0)
 		return write_uneven_tariff(t);
-	if (choice < 4 || t->naive.count == 0)
+	if (choice < 4 || t->model.count == 0)
 		return write_long_landing(t);
 
-	struct naive_entry at = t->naive.list[draw(t, t->naive.count)];
-	const struct record_port *port = &t->genesis->ports[at.port];
-	struct view pad = port->pads[at.pad].name;
-	uint64_t start = (uint64_t)at.start, end = (uint64_t)at.end;
-	if (choice < 7 && at.alternate.named) {
+	struct record_reservation at = any_entry(t);
+	uint64_t start = at.start, end = at.end;
+	if (choice < 7 && at.alternate_port.size > 0) {
 		uint64_t by = draw(t, 3) * 20 * MINUTE;
-		struct op_amend op = {at.id, at.version, pad, start + by,
+		struct op_amend op = {at.id, at.version, at.pad, start + by,
 			end + by + draw(t, 3) * MINUTE, PRICE_ANY, PRICE_ANY,
 			.alternate_price_max = draw(t, 4) ? PRICE_ANY : 0,
 			.alternate_hourly_max = PRICE_ANY};
@@ -259,15 +276,15 @@ static enum who write_uneven_price_tx(struct test_run *t)
 		ADD_OP(&t->builder, op_amend, &op);
 		return owner_of(&at);
 	}
-	if (choice < 9 && at.alternate.named) {
+	if (choice < 9 && at.alternate_port.size > 0) {
 		struct op_extend op = {at.id, end + 10 * MINUTE, PRICE_ANY};
 
 		ADD_OP(&t->builder, op_extend, &op);
 		return owner_of(&at);
 	}
-	if (choice < 11 && at.alternate.named) {
+	if (choice < 11 && at.alternate_port.size > 0) {
 		struct op_close_pad op = {
-			port->name, pad, start, start + 1, view_text("wind")};
+			at.port, at.pad, start, start + 1, view_text("wind")};
 
 		ADD_OP(&t->builder, op_close_pad, &op);
 		return AUTHORITY;
@@ -276,13 +293,13 @@ static enum who write_uneven_price_tx(struct test_run *t)
 		struct op_reserve op = likely_reserve(
 			t, BOB, t->now + (time_ms)(62 + draw(t, 20)) * MINUTE);
 
-		op.port = port->name;
-		op.pad = pad;
+		op.port = at.port;
+		op.pad = at.pad;
 		op.tier = 2;
 		ADD_OP(&t->builder, op_reserve, &op);
 		return BOB;
 	}
-	if (choice < 18 && at.airborne)
+	if (choice < 18 && has_flag(&at, RECORD_AIRBORNE))
 		return add_op_on(t, &at,
 			draw(t, 2) ? OP_GO_AROUND : OP_REQUEST_CLEARANCE);
 	at = some_entry(t);
@@ -291,24 +308,27 @@ static enum who write_uneven_price_tx(struct test_run *t)
 
 /* Book or move a take-off into the window of a landing. */
 static enum who write_take_off_into(
-	struct test_run *t, const struct naive_entry *landing)
+	struct test_run *t, const struct record_reservation *landing)
 {
-	const struct record_port *port = &t->genesis->ports[landing->port];
-	struct naive_entry other = some_entry(t);
+	uint64_t lead = port_of(t, landing->port).lead;
+	struct record_reservation other = some_entry(t);
 	enum who who = draw(t, 2) ? ALICE : BOB;
-	time_ms start = t->now + (time_ms)(port->lead + draw(t, 2) * 20000);
+	time_ms start = t->now + (time_ms)(lead + draw(t, 2) * 20000);
 	struct op_reserve op = likely_reserve(t, who, start);
 
-	op.port = port->name;
-	op.pad = port->pads[landing->pad].name;
+	op.port = landing->port;
+	op.pad = landing->pad;
 	op.movement = MOVEMENT_DEPARTURE;
-	if (other.port != landing->port ||
+	if (!view_equal(other.port, landing->port) ||
 		other.movement != MOVEMENT_DEPARTURE) {
 		ADD_OP(&t->builder, op_reserve, &op);
 		return who;
 	}
-	add_amend(&t->builder, &other.id, other.version, pads[landing->pad],
-		start, (time_ms)op.end);
+
+	struct model_window to =
+		model_window_of(op.port, op.pad, start, (time_ms)op.end);
+	add_amend(&t->builder, &other.id, other.version, to.pad, to.start,
+		to.end);
 	return owner_of(&other);
 }
 
@@ -318,17 +338,17 @@ static enum who write_busy_pad_tx(struct test_run *t)
 {
 	static const uint8_t at_port[] = {OP_STOP_PAD, OP_RELEASE_STOP,
 		OP_RELEASE_STOP, OP_CLOSE_PAD, OP_OPEN_PAD, OP_OPEN_PAD};
-	struct naive_entry at = some_entry(t);
+	struct record_reservation at = some_entry(t);
 	uint64_t choice = draw(t, 16);
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
-	if (t->naive.height < 4)
+	if (height_of(t) < 4)
 		return write_tariff(t);
 	if (choice < 2)
 		return add_op_on(t, &at, at_port[draw(t, sizeof(at_port))]);
-	if (choice < 5 && at.airborne)
+	if (choice < 5 && has_flag(&at, RECORD_AIRBORNE))
 		return add_op_on(t, &at, OP_REQUEST_CLEARANCE);
-	if (choice < 9 && at.airborne)
+	if (choice < 9 && has_flag(&at, RECORD_AIRBORNE))
 		return write_take_off_into(t, &at);
 	return write_flight_tx(t);
 }
@@ -370,28 +390,38 @@ static enum who write_locked_pad_tx(struct test_run *t)
 		OP_DEPARTED, OP_UNUSED, OP_VACATED, OP_STAYED, OP_REVOKE,
 		OP_END_EMERGENCY, OP_END_FLIGHT, OP_ABORT_TAKE_OFF,
 		OP_REPORT_UNUSABLE, OP_TERMINATE};
-	struct naive_entry at = some_entry(t);
+	struct record_reservation at = some_entry(t);
 	uint64_t choice = draw(t, 16);
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
-	if (t->naive.height < 4 || draw(t, 30) == 0)
+	if (height_of(t) < 4 || draw(t, 30) == 0)
 		return write_busy_pad_tx(t);
-	if (draw(t, 1 + 2 * t->naive.count) == 0)
+	if (draw(t, 1 + 2 * t->model.count) == 0)
 		return write_short_leg(t);
 	if (choice < 2 && at.movement != MOVEMENT_DEPARTURE)
 		return add_op_on(t, &at, by_pilot[draw(t, sizeof(by_pilot))]);
 	if (choice < 6)
 		return add_op_on(t, &at, any[draw(t, sizeof(any))]);
-	if (choice < 9 && naive_is_on_pad(&at))
+	if (choice < 9 && is_on_pad(&at))
 		return draw(t, 2) ? add_op_on(t, &at, OP_STAYED)
 				  : write_next_leg(t, &at);
 	if (choice < 12 && at.asked != 0)
 		return add_op_on(t, &at, OP_CLEAR);
-	if (choice < 14 && at.state == RESERVATION_CONTINGENT && at.airborne &&
-		!at.emergency)
+	if (choice < 14 && at.state == RESERVATION_CONTINGENT &&
+		has_flag(&at, RECORD_AIRBORNE) &&
+		!has_flag(&at, RECORD_EMERGENCY))
 		return add_op_on(t, &at,
 			draw(t, 2) ? OP_REQUEST_CLEARANCE : OP_TERMINATE);
 	return add_op_on(t, &at, next_op(t->fixture.memory.state, &at.id));
+}
+
+/* True if a recalled landing has left its bill on a reservation's pad. */
+static bool has_open_bill(
+	const struct test_run *t, const struct record_reservation *at)
+{
+	struct record_pad pad = pad_of(t, at);
+
+	return pad.standing_count > 0 && pad.standing[0].recalled_count > 0;
 }
 
 /* On such a day with prices, recall landings that only a sensor has seen, and
@@ -402,22 +432,20 @@ static enum who write_recall_tx(struct test_run *t)
 		OP_REQUEST_CLEARANCE, OP_GO_AROUND, OP_DECLARE_EMERGENCY};
 	static const uint8_t afterwards[] = {OP_END_FLIGHT, OP_GO_AROUND,
 		OP_EXTEND, OP_REQUEST_CLEARANCE, OP_PLACED, OP_DEPARTED};
-	struct naive_entry at = some_entry(t);
+	struct record_reservation at = some_entry(t);
 
 	/* Prefer a pad with a bill, or its object would soon be reported gone.
 	 */
-	for (int i = 0; i < 8 && !t->naive.recalled[at.port][at.pad].is_open;
-		i++)
+	for (int i = 0; i < 8 && !has_open_bill(t, &at); i++)
 		at = some_entry(t);
 
-	const struct record_port *port = &t->genesis->ports[at.port];
-	const struct naive_lock *lock = &t->naive.locks[at.port][at.pad];
-	struct op_stayed stayed = {port->name, port->pads[at.pad].name,
-		.time = (uint64_t)t->now - draw(t, 5000)};
+	struct record_pad pad = pad_of(t, &at);
+	struct op_stayed stayed = {
+		at.port, at.pad, .time = (uint64_t)t->now - draw(t, 5000)};
 	struct op_landed object = {.port = stayed.port,
 		.pad = stayed.pad,
-		.lock = lock->number,
-		.sequence = t->naive.pads[at.port][at.pad].reports + 1,
+		.lock = pad.lock[0].number,
+		.sequence = pad.reports + 1,
 		.time = (uint64_t)t->now};
 
 	start_tx(&t->builder, ALICE, ++t->number, t->now + MINUTE, TX_MODE_ALL);
@@ -425,7 +453,7 @@ static enum who write_recall_tx(struct test_run *t)
 		return write_tariff(t);
 	if (draw(t, 30) == 0)
 		return write_locked_pad_tx(t);
-	if (at.unidentified)
+	if (has_flag(&at, RECORD_UNIDENTIFIED))
 		return add_op_on(t, &at, recalls[draw(t, sizeof(recalls))]);
 
 	if (at.state == RESERVATION_CLEARED &&
@@ -433,7 +461,7 @@ static enum who write_recall_tx(struct test_run *t)
 		ADD_OP(&t->builder, op_landed, &object);
 		return some_signer(t, OP_LANDED, &at);
 	}
-	if (!t->naive.recalled[at.port][at.pad].is_open)
+	if (!has_open_bill(t, &at))
 		return write_locked_pad_tx(t);
 	if (draw(t, 4) == 0)
 		return add_op_on(
@@ -445,9 +473,10 @@ static enum who write_recall_tx(struct test_run *t)
 /* On such a day, move pads and ports around one spot. */
 static enum who write_position_tx(struct test_run *t)
 {
-	struct naive_entry at = {.port = draw(t, t->genesis->port_count)};
-	struct op_set_location location = {t->genesis->ports[at.port].name,
-		900000000 + 40470 * draw(t, 4), 0};
+	struct record_reservation at =
+		nothing_at(t, draw(t, t->genesis->port_count));
+	struct op_set_location location = {
+		at.port, 900000000 + 40470 * draw(t, 4), 0};
 	uint64_t choice = draw(t, 12);
 
 	if (choice > 3)
@@ -468,10 +497,11 @@ static enum who write_workers_tx(struct test_run *t)
 	struct op_stop_pad stop = {view_text("east"),
 		view_text(draw(t, 2) ? "a" : ""), view_text("work"),
 		t->number % 8 == 0};
+	struct record_reservation east = nothing_at(t, 1);
 
 	start_tx(&t->builder, TOWER, ++t->number, t->now + MINUTE, TX_MODE_ALL);
 	if (draw(t, 4) == 0)
-		add_op_on(t, &(struct naive_entry){.port = 1}, OP_RELEASE_STOP);
+		add_op_on(t, &east, OP_RELEASE_STOP);
 	else
 		ADD_OP(&t->builder, op_stop_pad, &stop);
 	return TOWER;

@@ -3,20 +3,18 @@
  * overlap, and no pair is refused that could be granted.
  *
  * There are six ports, with so many pads that about half of the pairs are
- * granted. For most other pairs, only one of the two slots is free. The naive
- * contract (support/naive.h) computes the expected result of each pair, and the
- * expected timetable after every block. Some operators cancel. Some have a
+ * granted. For most other pairs, only one of the two slots is free. The model
+ * of the timetable (tests/model) gives the expected result of each pair, and is
+ * compared with the state after every block. Some operators cancel. Some have a
  * higher tier (priority) and displace reservations, which move to their
  * alternate pad or end. Now and then a block is reverted. The test also checks
  * how many pairs had each result: if all were granted, or all refused, it would
  * show nothing. PERCH_PAIRS sets the number of pairs.
  */
 /* test: ci */
-#include "naive_fixture.h"
+#include "model_fixture.h"
 
 #include "base/random.h"
-#include "lab/naive/list.h"
-#include "lab/naive/window.h"
 
 enum {
 	PAIRS = 10000,
@@ -55,7 +53,7 @@ struct test_run {
 	struct genesis *genesis;
 	struct chain_fixture fixture;
 	struct tx_builder builder;
-	struct naive naive, before;
+	struct model_timetable model, before;
 	struct random random;
 	struct counts counts;
 	time_ms now;
@@ -63,7 +61,7 @@ struct test_run {
 	size_t reverted;
 	/* Windows of the pairs that wait for the next block. */
 	size_t planned_count;
-	struct naive_window planned[2 * TXS];
+	struct model_window planned[2 * TXS];
 };
 
 static uint64_t draw(struct test_run *t, uint64_t bound)
@@ -97,7 +95,6 @@ static struct test_run *test_run_new(void)
 	assert_non_null(t);
 	t->genesis = six_ports();
 	chain_fixture_open(&t->fixture, t->genesis, &limits);
-	naive_start(&t->naive, t->genesis, &limits);
 	random_seed(&t->random, test_seed("pairs"));
 	t->now = T0;
 	return t;
@@ -114,25 +111,26 @@ static void test_run_free(struct test_run *t)
 
 /* Return the window of a random reservation, to compete with it. `start` is 0
  * if there is no reservation. */
-static struct naive_window some_rival(struct test_run *t)
+static struct model_window some_rival(struct test_run *t)
 {
 	if (t->planned_count > 0 && draw(t, 2) == 0)
 		return t->planned[draw(t, t->planned_count)];
-	if (t->naive.count == 0)
-		return (struct naive_window){.start = 0};
-	const struct naive_entry *at = &t->naive.list[draw(t, t->naive.count)];
-	return (struct naive_window){at->port, at->pad, at->start, at->end};
+	if (t->model.count == 0)
+		return (struct model_window){.start = 0};
+	return t->model.list[draw(t, t->model.count)].window;
 }
 
 /* Return a random window. Most begin at a full minute, so that neighbours
  * touch. The others are off by 1 ms or 1 s. */
-static struct naive_window some_window(struct test_run *t, time_ms start)
+static struct model_window some_window(struct test_run *t, time_ms start)
 {
 	static const time_ms misses[] = {-1000, -1, 1, 1000};
-	struct naive_window at = {.port = draw(t, t->genesis->port_count)};
+	const struct record_port *port =
+		&t->genesis->ports[draw(t, t->genesis->port_count)];
+	struct model_window at = model_window_of(port->name,
+		port->pads[draw(t, port->pads_count)].name,
+		start / MINUTE * MINUTE, 0);
 
-	at.pad = draw(t, t->genesis->ports[at.port].pads_count);
-	at.start = start / MINUTE * MINUTE;
 	if (draw(t, 3) == 0)
 		at.start += misses[draw(t, 4)];
 	at.end = at.start + (time_ms)(2 + draw(t, 5)) * MINUTE;
@@ -141,13 +139,12 @@ static struct naive_window some_window(struct test_run *t, time_ms start)
 	return at;
 }
 
-static void add_half(struct test_run *t, const struct naive_window *at,
+static void add_half(struct test_run *t, const struct model_window *at,
 	uint64_t movement, const char *aircraft, uint64_t tier)
 {
-	const struct record_port *port = &t->genesis->ports[at->port];
 	struct op_reserve op = {
-		.port = port->name,
-		.pad = port->pads[at->pad].name,
+		.port = view_text(at->port),
+		.pad = view_text(at->pad),
 		.start = (uint64_t)at->start,
 		.end = (uint64_t)at->end,
 		.aircraft = view_text(aircraft),
@@ -157,7 +154,9 @@ static void add_half(struct test_run *t, const struct naive_window *at,
 	};
 
 	if (draw(t, 2) == 0) {
-		port = &t->genesis->ports[draw(t, t->genesis->port_count)];
+		const struct record_port *port =
+			&t->genesis->ports[draw(t, t->genesis->port_count)];
+
 		op.alternate_port = port->name;
 		op.alternate_pad = port->pads[draw(t, port->pads_count)].name;
 	}
@@ -170,15 +169,15 @@ static void add_pair(struct test_run *t, enum who who)
 	time_ms soonest = t->now + 10 * MINUTE;
 	uint64_t tier = draw(t, 4) == 0 ? who : 0;
 	char aircraft[8];
-	struct naive_window departure =
+	struct model_window departure =
 		some_window(t, soonest + (time_ms)draw(t, AHEAD) * MINUTE);
 
 	if (draw(t, 4) == 0) {
-		struct naive_window rival = some_rival(t);
+		struct model_window rival = some_rival(t);
 
 		departure = rival.start >= soonest ? rival : departure;
 	}
-	struct naive_window arrival = some_window(
+	struct model_window arrival = some_window(
 		t, departure.start + (time_ms)(3 + draw(t, 40)) * MINUTE);
 	snprintf(aircraft, sizeof(aircraft), "%c%03u", "XYZ"[who],
 		(unsigned)draw(t, FLEET));
@@ -191,13 +190,14 @@ static void submit_random_tx(struct test_run *t)
 	enum who who = (enum who)draw(t, TIERS);
 
 	start_tx(&t->builder, who, ++t->number, t->now + MINUTE, TX_MODE_ALL);
-	if (t->naive.count > 40 && draw(t, 12) == 0) {
-		const struct naive_entry *at =
-			&t->naive.list[draw(t, t->naive.count)];
+	if (t->model.count > 40 && draw(t, 12) == 0) {
+		struct record_reservation at =
+			record_in(t->fixture.memory.state,
+				&t->model.list[draw(t, t->model.count)]);
 
-		who = draw(t, 8) ? owner_of(at) : who;
+		who = draw(t, 8) ? owner_of(&at) : who;
 		t->builder.tx.wallet = keys_of(who)->key;
-		add_cancel(&t->builder, &at->id);
+		add_cancel(&t->builder, &at.id);
 	} else {
 		add_pair(t, who);
 	}
@@ -207,23 +207,97 @@ static void submit_random_tx(struct test_run *t)
 
 /* ---- checking the receipts ---- */
 
-/* Return the window of an operation. Set `is_free` to whether the operation
- * alone could reserve this window now. */
-static struct naive_window window_of(struct test_run *t, const struct op *op,
-	const struct key *owner, bool *is_free)
-{
-	struct op_reserve in;
-	struct naive_window at;
-	struct naive_entry entry = {.owner = *owner};
+/* One half of a requested flight. */
+struct half {
+	struct op_reserve op;
+	struct model_window window;
+	size_t rivals; /* reservations that collide with the window */
+	bool is_free;  /* all of them have a lower tier */
+};
 
-	assert_int_equal(op_reserve_decode(&in, op->body), ERR_OK);
-	assert_true(naive_pad(&t->naive, in.port, in.pad, &at));
-	at.start = (time_ms)in.start;
-	at.end = (time_ms)in.end;
-	memcpy(entry.aircraft, in.aircraft.data, in.aircraft.size);
-	*is_free = naive_can_displace_all(&t->naive, &at, in.tier) &&
-		   !naive_busy(&t->naive, &entry, &at, NULL);
-	return at;
+static struct half half_of(struct test_run *t, const struct op *op)
+{
+	struct half half = {.is_free = true};
+
+	assert_int_equal(op_reserve_decode(&half.op, op->body), ERR_OK);
+	half.window = model_window_of(half.op.port, half.op.pad,
+		(time_ms)half.op.start, (time_ms)half.op.end);
+	for (size_t i = 0; i < t->model.count; i++) {
+		const struct model_reservation *other = &t->model.list[i];
+
+		if (!model_collides(
+			    other, &half.window, t->fixture.memory.state))
+			continue;
+		half.rivals++;
+		half.is_free &= other->tier < half.op.tier;
+	}
+	return half;
+}
+
+/* True if the aircraft has another flight between `start` and `end`. */
+static bool is_busy(
+	struct test_run *t, struct view aircraft, time_ms start, time_ms end)
+{
+	for (size_t i = 0; i < t->model.count; i++) {
+		const struct model_reservation *one = &t->model.list[i];
+
+		if (!view_equal(view_text(one->aircraft), aircraft))
+			continue;
+
+		const struct model_reservation *other =
+			model_find(&t->model, &one->pair);
+		assert_non_null(other);
+		if (one->window.start < end &&
+			(start < one->window.end || start < other->window.end))
+			return true;
+	}
+	return false;
+}
+
+/* A pair is granted if both windows are free, also of each other, and the
+ * aircraft has no other flight in that time. */
+static bool can_be_granted(
+	struct test_run *t, const struct half *up, const struct half *down)
+{
+	struct model_reservation first = {
+		.window = up->window, .state = RESERVATION_CONFIRMED};
+	time_ms end = up->window.end > down->window.end ? up->window.end
+							: down->window.end;
+
+	return up->is_free && down->is_free &&
+	       !model_collides(
+		       &first, &down->window, t->fixture.memory.state) &&
+	       !is_busy(t, up->op.aircraft, up->window.start, end);
+}
+
+/* Apply to the model what time has changed, or else this transaction. */
+enum { BY_TIME = TXS };
+static void follow(struct test_run *t, size_t tx_index)
+{
+	const struct transitions *changes = t->fixture.transitions;
+
+	for (size_t i = 0; i < changes->count; i++) {
+		const struct transition *change = &changes->items[i];
+
+		if (tx_index ==
+			(change->cause == 0 ? BY_TIME : change->tx_index))
+			assert_model(model_apply(&t->model, change),
+				t->fixture.memory.state);
+	}
+}
+
+/* The model must have the granted reservation where it was requested. */
+static void check_granted(struct test_run *t, const struct tx *tx,
+	size_t op_index, const struct half *half)
+{
+	struct id id = reservation_id_of(&tx->wallet, &tx->id, op_index);
+	const struct model_reservation *made = model_find(&t->model, &id);
+
+	assert_non_null(made);
+	assert_string_equal(made->window.port, half->window.port);
+	assert_string_equal(made->window.pad, half->window.pad);
+	assert_int_equal(made->window.start, half->window.start);
+	assert_int_equal(made->window.end, half->window.end);
 }
 
 static size_t displaced_by(const struct op_receipt *receipt)
@@ -242,56 +316,68 @@ static void check_pair(struct test_run *t, const struct tx_view *tx,
 {
 	struct counts *counts = &t->counts;
 	const struct op_receipt *ops = receipt->ops;
-	size_t before = t->naive.count;
-	bool is_free[2];
-	struct naive_window departure =
-		window_of(t, &tx->body.ops[0], &tx->body.wallet, &is_free[0]);
-	window_of(t, &tx->body.ops[1], &tx->body.wallet, &is_free[1]);
-	bool displaces = naive_conflict(&t->naive, &departure, NULL) != NULL;
+	size_t before = t->model.count;
+	struct half up = half_of(t, &tx->body.ops[0]);
+	struct half down = half_of(t, &tx->body.ops[1]);
+	bool is_granted = can_be_granted(t, &up, &down);
 
-	check_tx(&t->naive, tx, index, receipt);
+	assert_int_equal(ops[0].code == REFUSAL_GRANTED, is_granted);
+	assert_int_equal(ops[1].code == REFUSAL_GRANTED, is_granted);
+	follow(t, index);
 	counts->pairs++;
-	if (ops[0].code == REFUSAL_GRANTED || ops[1].code == REFUSAL_GRANTED) {
-		assert_int_equal(ops[0].code, ops[1].code);
-		size_t ended = (before + 2 - t->naive.count) / 2;
+	if (is_granted) {
+		check_granted(t, &tx->body, 0, &up);
+		check_granted(t, &tx->body, 1, &down);
+
+		size_t ended = (before + 2 - t->model.count) / 2;
 		counts->granted++;
 		counts->ended += ended;
 		counts->moved +=
 			displaced_by(&ops[0]) + displaced_by(&ops[1]) - ended;
 		return;
 	}
+
+	assert_int_equal(t->model.count, before);
 	bool is_taken_back = ops[0].code == REFUSAL_ROLLED_BACK;
 	counts->taken_back += is_taken_back;
-	counts->kept += is_taken_back && displaces;
+	counts->kept += is_taken_back && up.rivals > 0;
 	counts->busy += ops[is_taken_back].code == REFUSAL_AIRCRAFT_BUSY;
-	counts->own_way += is_free[0] && is_free[1];
-	counts->one_free += is_free[0] != is_free[1];
-	counts->none_free += !is_free[0] && !is_free[1];
+	counts->own_way += up.is_free && down.is_free;
+	counts->one_free += up.is_free != down.is_free;
+	counts->none_free += !up.is_free && !down.is_free;
 }
 
 /* ---- blocks ---- */
+
+static void check_state(struct test_run *t)
+{
+	const struct state *state = t->fixture.memory.state;
+
+	assert_invariants(state);
+	assert_model(model_check(&t->model, state), state);
+}
 
 static void check_block(struct test_run *t, const struct block_ref *block)
 {
 	struct block body;
 	struct tx_view tx;
 	struct receipt receipt;
-	size_t before = t->naive.count;
+	size_t before = t->model.count;
 
 	assert_int_equal(block_decode(&body, block->bytes), ERR_OK);
 	assert_int_equal(body.txs_count, TXS);
-	naive_begin(&t->naive, t->now);
-	t->counts.over += (before - t->naive.count) / 2;
+	follow(t, BY_TIME);
+	t->counts.over += (before - t->model.count) / 2;
 	for (size_t i = 0; i < TXS; i++) {
 		read_tx(&body, i, &tx, &receipt);
 		if (tx.body.ops_count == 2) {
 			check_pair(t, &tx, i, &receipt);
 			continue;
 		}
-		check_tx(&t->naive, &tx, i, &receipt);
+		follow(t, i);
 		t->counts.cancelled += receipt.ops[0].code == REFUSAL_GRANTED;
 	}
-	check_state(&t->naive, t->fixture.memory.state);
+	check_state(t);
 }
 
 static void one_block(struct test_run *t)
@@ -301,7 +387,7 @@ static void one_block(struct test_run *t)
 	time_ms then = t->now;
 	uint64_t height = chain_tip(t->fixture.chain).height;
 
-	naive_copy(&t->before, &t->naive);
+	model_copy(&t->before, &t->model);
 	t->now += 1 + (time_ms)draw(t, 8 * MINUTE);
 	t->planned_count = 0;
 	for (int i = 0; i < TXS; i++)
@@ -313,13 +399,13 @@ static void one_block(struct test_run *t)
 		return;
 	/* Revert the block, and do not count its pairs. */
 	chain_disconnect(t->fixture.chain, height);
-	naive_copy(&t->naive, &t->before);
+	model_copy(&t->model, &t->before);
 	t->counts = counts;
 	t->now = then;
 	t->reverted++;
 	struct hash back = root_of(&t->fixture);
 	assert_true(hash_equal(&root, &back));
-	check_state(&t->naive, t->fixture.memory.state);
+	check_state(t);
 }
 
 static void report(const struct test_run *t)
@@ -337,7 +423,7 @@ static void report(const struct test_run *t)
 		c->moved, c->ended, c->kept);
 	printf("  cancelled %zu, over %zu, live %zu; blocks that never were "
 	       "%zu\n",
-		c->cancelled, c->over, t->naive.count / 2, t->reverted);
+		c->cancelled, c->over, t->model.count / 2, t->reverted);
 }
 
 /* Check that `count` is from `least` to `most` permille of all pairs. */

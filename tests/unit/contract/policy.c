@@ -1,5 +1,5 @@
 /* tests/unit/contract/policy.c -- when a port's own rules refuse, case by case.
- * unit_domain compares random ones with the naive contract.
+ * unit_domain sets random rules.
  */
 /* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"

@@ -1,6 +1,5 @@
 /* tests/unit/contract/port_hours.c -- opening hours, daylight and holidays on
- * the ledger, case by case. unit_domain compares random ones with the naive
- * contract. */
+ * the ledger, case by case. unit_domain sets random ones. */
 /* test: short version_1 version_2 version_3 */
 #include "unit/fixtures/policy_ops.h"
 

@@ -49,7 +49,7 @@ TEST(every_operation_is_reached)
 		while (!is_reached(kind, seed)) {
 			if (seed++ == UINT8_MAX)
 				fail_msg("no script reaches %s; give it likely "
-					 "values in lab/naive/random_op.c",
+					 "values in tests/model/random_op.c",
 					op_find(kind)->name);
 		}
 	}

@@ -146,7 +146,7 @@ bool client_is_sending(const struct sim_world *world, const struct sim_tx *tx)
 
 bool client_is_far_ahead(const struct sim_world *world, const struct sim_tx *tx)
 {
-	time_ms now = world_wall(world), ledger = world->checker.naive.now;
+	time_ms now = world_wall(world), ledger = check_ledger_time(world);
 	return (time_ms)tx->view.body.valid_until >
 	       (now > ledger ? now : ledger) + 2 * TX_VALID_MS_MAX;
 }
@@ -159,7 +159,7 @@ static bool is_expired(const struct sim_world *world, const struct sim_tx *tx)
 {
 	time_ms until = (time_ms)tx->view.body.valid_until;
 	time_ms now = world_wall(world);
-	return until <= world->checker.naive.now ||
+	return until <= check_ledger_time(world) ||
 	       client_is_far_ahead(world, tx) ||
 	       (!tx->promised && until + SKEW_MS <= now);
 }

@@ -6,7 +6,6 @@
 #include "base/check.h"
 #include "gen/table.h"
 #include "lab/world/registry.h"
-#include "lab/naive/random_policy.h"
 #include "lab/world/world.h"
 
 enum { DRAFT_OPS_MAX = 4, DRAFT_BODY_MAX = 512 };
@@ -213,7 +212,7 @@ static struct sim_tx *replayed(
 bool client_must_set_time(const struct sim_world *world)
 {
 	return world->fault.ahead_us == 0 &&
-	       world->checker.naive.now > world_wall(world) + TX_VALID_MS_MAX;
+	       check_ledger_time(world) > world_wall(world) + TX_VALID_MS_MAX;
 }
 
 /* Correct the ledger's time, which is ahead. */
@@ -222,7 +221,7 @@ static struct sim_tx *set_time(struct sim_world *world)
 	struct tx_draft draft = {.body = {.mode = 0}};
 	struct op_set_time op = {.now = (uint64_t)world_wall(world)};
 	ADD_OP(&draft, OP_SET_TIME, op_set_time, &op);
-	draft.body.valid_until = (uint64_t)(world->checker.naive.now + 10000);
+	draft.body.valid_until = (uint64_t)(check_ledger_time(world) + 10000);
 	return registry_sign(
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 }
@@ -243,25 +242,29 @@ static struct sim_tx *upgrade(struct sim_world *world)
 		world, &world->setup->authority, OPERATORS, &draft.body, NULL);
 }
 
-/* Return a flight's reservation at east that a take-off can end, or NULL. Few
- * flights are in the air at a time, because none ever lands. */
-static const struct naive_entry *find_departure(const struct sim_world *world)
+/* Find a flight's reservation at east that a take-off can end. Few flights are
+ * in the air at a time, because none ever lands. */
+static bool find_departure(
+	const struct sim_world *world, struct record_reservation *out)
 {
-	const struct naive *naive = &world->checker.naive;
-	const struct naive_entry *found = NULL;
+	const struct state *state = world->checker.ledger.state;
+	struct record_reservation one;
 	size_t flying = 0;
-	for (size_t i = 0; i < naive->count; i++) {
-		const struct naive_entry *at = &naive->list[i];
-		flying += at->airborne;
-		if (at->paired && at->movement == MOVEMENT_DEPARTURE)
-			found = at;
+	bool is_found = false;
+
+	for (uint32_t at = 0; state_reservation_next(state, &at, &one);) {
+		flying += (one.flags & RECORD_AIRBORNE) != 0;
+		if (one.pair.size > 0 && one.movement == MOVEMENT_DEPARTURE) {
+			*out = one;
+			is_found = true;
+		}
 	}
-	return flying < 5 ? found : NULL;
+	return is_found && flying < 5;
 }
 
 /* A report of the old form names its reservation, and ends that take-off. */
 static void report_v2(struct tx_draft *draft, const struct op_departed *fact,
-	const struct naive_entry *departure)
+	const struct record_reservation *departure)
 {
 	struct op_departed_v2 departed = {fact->port, fact->pad,
 		.aircraft = fact->aircraft, .time = fact->time};
@@ -281,21 +284,25 @@ static void report_v2(struct tx_draft *draft, const struct op_departed *fact,
  * guessed, so most are wrong. */
 static struct sim_tx *report(struct sim_world *world)
 {
-	const struct naive_entry *departure =
-		world_chance(world, 500) ? find_departure(world) : NULL;
+	struct record_reservation found;
+	const struct record_reservation *departure =
+		world_chance(world, 500) && find_departure(world, &found)
+			? &found
+			: NULL;
 	struct tx_draft draft = {.body = {.mode = 0}};
-	size_t pad = departure ? departure->pad : world_random(world, 3);
-	struct op_departed op = {port_name(0), view_text(pads[0][pad]),
-		.time = (uint64_t)world_wall(world)};
+	struct view pad = departure
+				  ? departure->pad
+				  : view_text(pads[0][world_random(world, 3)]);
+	struct op_departed op = {
+		port_name(0), pad, .time = (uint64_t)world_wall(world)};
 
 	op.lock = world_random(world, 2);
 	op.sequence = world_random(world, 3);
-	op.aircraft = departure ? view_text(departure->aircraft)
-				: any_aircraft(world);
+	op.aircraft = departure ? departure->aircraft : any_aircraft(world);
 	struct op_landed lie = {op.port, op.pad, op.lock, op.sequence,
 		op.aircraft, world_random(world, 2), op.time};
 
-	if (world->checker.naive.protocol.version < 3)
+	if (check_protocol(world) < 3)
 		report_v2(&draft, &op, departure);
 	else if (departure)
 		ADD_OP(&draft, OP_DEPARTED, op_departed, &op);
@@ -305,11 +312,6 @@ static struct sim_tx *report(struct sim_world *world)
 	draft.body.valid_until = (uint64_t)valid_until(world);
 	return registry_sign(world, &world->setup->controllers[0], OPERATORS,
 		&draft.body, NULL);
-}
-
-static uint64_t draw(void *world, uint64_t bound)
-{
-	return world_random(world, bound);
 }
 
 /* Let a port's controller or the authority change its policy, as a node that is
@@ -322,16 +324,11 @@ static struct sim_tx *change_policy(
 		OP_REPORT_WEATHER, OP_SET_HOURS, OP_SET_HOLIDAYS,
 		OP_SET_LOCATION};
 	uint8_t body[OP_BODY_BYTES_MAX];
-	struct op_source source = {
-		.state = chain_state(replica_chain(node->replica)),
-		.now = world_wall(world),
-		.draw = draw,
-		.context = world,
-	};
+	const struct state *state = chain_state(replica_chain(node->replica));
 
 	size_t port = world_random(world, SIM_PORTS);
 	uint8_t kind = kinds[world_random(world, sizeof(kinds))];
-	size_t size = random_policy_op(&source, kind, port, body);
+	size_t size = world->write_policy_op(world, state, kind, port, body);
 	struct tx tx = {
 		.valid_until = (uint64_t)valid_until(world),
 		.ops_count = 1,
@@ -400,8 +397,7 @@ struct sim_tx *client_random_tx(struct sim_world *world)
 {
 	if (client_must_set_time(world))
 		return set_time(world);
-	if (world->checker.naive.protocol.version <
-			world->setup->last_protocol &&
+	if (check_protocol(world) < world->setup->last_protocol &&
 		world_chance(world, 15))
 		return upgrade(world);
 	if (world_chance(world, 50))

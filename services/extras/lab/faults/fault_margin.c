@@ -36,7 +36,7 @@ static bool is_pending(
 {
 	/* After the clocks were ahead, the authority sets the ledger's time
 	 * back. A change that had expired by then is valid again. */
-	time_ms now = world->checker.naive.now, wall = world_wall(world);
+	time_ms now = check_ledger_time(world), wall = world_wall(world);
 	return !change->final && (time_ms)change->view.body.valid_until >
 					 (wall < now ? wall : now);
 }

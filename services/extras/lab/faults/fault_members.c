@@ -125,7 +125,7 @@ void fault_change_engine(struct sim_world *world)
 				  world, 3, world_chance(world, 700) ? 9 : 30),
 	};
 	/* To plan the present engine is to cancel the change. */
-	if (op.engine == world->checker.naive.epoch.engine &&
+	if (op.engine == state_epoch(world->checker.ledger.state).engine &&
 		world_chance(world, 800))
 		op.engine = op.engine == CHAIN_BFT ? CHAIN_RAFT : CHAIN_BFT;
 	uint8_t body[OP_SET_ENGINE_BYTES_MAX];

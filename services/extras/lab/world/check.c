@@ -18,8 +18,8 @@ void check_clear(struct sim_world *world)
 	struct checker *checker = &world->checker;
 	const struct genesis *genesis = world->setup->genesis;
 
-	checker->final_tip = checker->executed = 0;
-	checker->may_differ = checker->two_leaders = false;
+	checker->final_tip = 0;
+	checker->two_leaders = false;
 	checker->two_finals = checker->contradicted = 0;
 	checker->acknowledged_height = 0;
 	checker->acknowledged_count = 0;
@@ -36,10 +36,8 @@ void check_clear(struct sim_world *world)
 			world_node_of(world, &genesis->nodes[i].key);
 		check_member(world, node, (uint8_t)genesis->nodes[i].role);
 	}
-	naive_start(&checker->naive, genesis, world->limits.state);
-	for (size_t i = 0; i < NAIVE_NODES; i++)
-		checker->naive.versions[i] = protocol_supported();
-	checker->naive.epoch.engine = world->options->engine->chain;
+	final_ledger_start(
+		&checker->ledger, genesis, &world->limits, checker->engine);
 }
 
 void check_free(struct checker *checker)
@@ -47,7 +45,18 @@ void check_free(struct checker *checker)
 	free(checker->final);
 	free(checker->transitions);
 	free(checker->acknowledged);
+	final_ledger_free(&checker->ledger);
 	memset(checker, 0, sizeof(*checker));
+}
+
+time_ms check_ledger_time(const struct sim_world *world)
+{
+	return state_time(world->checker.ledger.state);
+}
+
+uint8_t check_protocol(const struct sim_world *world)
+{
+	return state_protocol(world->checker.ledger.state).version;
 }
 
 void check_member(
@@ -165,10 +174,7 @@ static void check_next(struct sim_world *world, const struct sim_block *block)
 		header->height > 1 ? checker->final[header->height - 1] : NULL;
 	const struct hash *parent =
 		before ? &before->ref.hash : &genesis->network;
-	uint64_t time =
-		before ? before->ref.header.time : (uint64_t)genesis->time;
-	if (checker->naive.earliest != 0) /* after `set_time` */
-		time = (uint64_t)checker->naive.earliest;
+	uint64_t time = (uint64_t)state_time_floor(checker->ledger.state);
 
 	if (!hash_equal(&header->parent, parent))
 		world_fail(world, RESULT_WRONG,
@@ -233,13 +239,14 @@ static bool apply_change(struct sim_world *world, const struct tx_view *tx,
 	const struct receipt *receipt)
 {
 	struct op_set_node change;
-	if (!hash_equal(&receipt->tx, &tx->hash) || receipt->ops_count != 1 ||
+	if (receipt->ops_count != 1 ||
 		op_set_node_decode(&change, tx->body.ops[0].body) != ERR_OK)
 		return false;
 	if (receipt->ops[0].code != REFUSAL_GRANTED)
 		return receipt->ops[0].code == REFUSAL_MEMBERSHIP ||
 		       (receipt->ops[0].code == REFUSAL_PROTOCOL_VERSION &&
-			       world->checker.naive.protocol.next != 0) ||
+			       state_protocol(world->checker.ledger.state)
+					       .next != 0) ||
 		       receipt->ops[0].code == REFUSAL_UNKNOWN_NODE;
 	check_member(world, world_node_of(world, &change.node),
 		(uint8_t)change.role);
@@ -253,7 +260,7 @@ static bool apply_weight(struct sim_world *world, const struct tx_view *tx,
 {
 	struct op_set_weight change;
 
-	if (!hash_equal(&receipt->tx, &tx->hash) || receipt->ops_count != 1 ||
+	if (receipt->ops_count != 1 ||
 		op_set_weight_decode(&change, tx->body.ops[0].body) != ERR_OK)
 		return false;
 
@@ -277,23 +284,25 @@ static bool apply_weight(struct sim_world *world, const struct tx_view *tx,
 	return code == REFUSAL_GRANTED;
 }
 
-/* Execute a transaction with the naive contract. Return an error text if the
- * transaction or its receipt is wrong, otherwise NULL. */
-static const char *execute_tx(
+/* Check a transaction of a final block, and follow its change of the members.
+ * Return an error text if the transaction or its receipt is wrong, otherwise
+ * NULL. */
+static const char *check_tx(
 	struct sim_world *world, const struct sim_block *block, size_t index)
 {
-	struct naive *naive = &world->checker.naive;
 	const struct sim_tx *tx = block->txs[index], *twin = tx->twin;
-	time_ms left = (time_ms)tx->view.body.valid_until - naive->now;
+	time_ms now = (time_ms)block->ref.header.time;
+	time_ms left = (time_ms)tx->view.body.valid_until - now;
 	struct receipt receipt;
 
 	if (left <= 0 || left > TX_VALID_MS_MAX)
 		return "it has expired";
-	if (twin && twin->final &&
-		(time_ms)twin->view.body.valid_until > naive->now)
+	if (twin && twin->final && (time_ms)twin->view.body.valid_until > now)
 		return "its id was used before";
 	if (receipt_decode(&receipt, block->receipts[index]) != ERR_OK)
 		return "its receipt is damaged";
+	if (!hash_equal(&receipt.tx, &tx->view.hash))
+		return "it has the receipt of another transaction";
 
 	if (tx->view.body.ops[0].kind == OP_SET_NODE)
 		return apply_change(world, &tx->view, &receipt)
@@ -304,34 +313,38 @@ static const char *execute_tx(
 		return apply_weight(world, &tx->view, &receipt)
 			       ? NULL
 			       : "its receipt about a weight is wrong";
-	if (tx->view.body.ops[0].kind == OP_SIGNAL_ENGINES ||
-		tx->view.body.ops[0].kind == OP_SET_ENGINE)
-		return NULL; /* see copy_engines */
-	/* The naive contract knows only the nodes of the genesis. So it follows
-	 * each upgrade that the ledger grants, and unit_domain compares these
-	 * rules. */
-	if (tx->view.body.ops[0].kind == OP_SIGNAL_VERSION ||
-		(tx->view.body.ops[0].kind == OP_UPGRADE &&
-			receipt.ops[0].code == REFUSAL_PROTOCOL_VERSION))
-		return NULL;
-
-	return naive_run(naive, &tx->view, (uint16_t)index, &receipt)
-		       ? NULL
-		       : naive->why;
+	return NULL;
 }
 
-/* After a long outage, the ledger keeps all executed transactions for 5
- * minutes. If their list is half full then, it forgets when the outage began
- * (outage_keeps_executed). The naive contract has no such list, so from then
- * on, a difference proves nothing. */
-static bool may_differ(struct checker *checker, const struct sim_block *block)
+/* Execute a new final block, and check its transactions and its effects. */
+static void check_content(
+	struct sim_world *world, const struct sim_block *block)
 {
-	checker->executed += block->tx_count;
-	checker->may_differ |=
-		checker->naive.jump_end != 0 &&
-		checker->executed >=
-			checker->naive.limits->replay_cache_max / 2;
-	return checker->may_differ;
+	struct final_ledger *ledger = &world->checker.ledger;
+	big height = block->ref.header.height;
+	enum err err = final_ledger_append(ledger, &block->ref);
+
+	/* A wrong transaction explains a failure better than `err` does. */
+	for (size_t i = 0; i < block->tx_count; i++) {
+		const char *why = check_tx(world, block, i);
+		if (why)
+			world_fail(world, RESULT_WRONG,
+				"height %llu, transaction %u: %s", height,
+				block->txs[i]->index, why);
+	}
+	if (err != ERR_OK) {
+		world_fail(world, RESULT_WRONG,
+			"height %llu is final and cannot be executed: %s",
+			height, err_name(err));
+		return;
+	}
+
+	const char *violation = final_ledger_violation(ledger, &block->ref);
+	if (violation)
+		world_fail(world, RESULT_WRONG,
+			"height %llu violates invariant %s", height, violation);
+	if (world->on_final)
+		world->on_final(world, block);
 }
 
 enum { VERIFY_EVERY = 16 }; /* only so many, because that is slow */
@@ -374,17 +387,7 @@ void check_final(struct sim_world *world, const struct sim_node *node,
 			"height %llu is final with an invalid signature",
 			(big)height);
 
-	naive_begin(&checker->naive, (time_ms)block->ref.header.time);
-	enum sim_result wrong =
-		may_differ(checker, block) ? RESULT_VOID : RESULT_WRONG;
-	checker->naive.tx_count = block->tx_count;
-	for (size_t i = 0; i < block->tx_count; i++) {
-		const char *why = execute_tx(world, block, i);
-		if (why)
-			world_fail(world, wrong,
-				"height %llu, transaction %u: %s", (big)height,
-				block->txs[i]->index, why);
-	}
+	check_content(world, block);
 }
 
 /* True if this block can never become final, because another block is final at
@@ -598,29 +601,6 @@ static void check_still_final(
 			(big)acknowledged->height);
 }
 
-/* Let the naive contract have the weights of the voters. */
-static void copy_weights(struct sim_world *world)
-{
-	struct naive *naive = &world->checker.naive;
-	for (size_t i = 0; i < naive->genesis->node_count; i++) {
-		const struct sim_node *node =
-			world_node_of(world, &naive->genesis->nodes[i].key);
-		naive->weights[i] = world->checker.members[node->number].weight;
-	}
-}
-
-/* Let the naive contract have the ledger's engines. It knows only the nodes of
- * the genesis, and unit_domain compares these rules. */
-static void copy_engines(struct naive *naive, const struct state *state)
-{
-	const struct genesis *genesis = naive->genesis;
-	naive->epoch = state_epoch(state);
-	naive->plan = state_engine_plan(state);
-	for (size_t i = 0; i < genesis->node_count; i++)
-		naive->engines[i] =
-			state_node_engines(state, &genesis->nodes[i].key);
-}
-
 static void check_root(struct sim_world *world, const struct sim_node *node)
 {
 	const struct chain *chain = replica_chain(node->replica);
@@ -636,15 +616,13 @@ static void check_root(struct sim_world *world, const struct sim_node *node)
 			"node %u: its state is not the one of height %llu",
 			node->number, (big)tip.height);
 
-	copy_engines(&world->checker.naive, chain_state(chain));
-	copy_weights(world);
-	if (tip.height == world->checker.final_tip &&
-		block == world->checker.final[tip.height] &&
-		!world->checker.may_differ &&
-		!naive_equals(&world->checker.naive, chain_state(chain)))
-		world_fail(world, RESULT_WRONG, "node %u at height %llu: %s",
-			node->number, (big)tip.height,
-			world->checker.naive.why);
+	/* The root does not cover the indexes and counters of a state, which
+	 * this node has built from its own snapshots and reverts. */
+	struct violation violation = {};
+	if (violation_in_state(chain_state(chain), &violation))
+		world_fail(world, RESULT_WRONG,
+			"node %u violates invariant %s at height %llu",
+			node->number, violation.what, (big)tip.height);
 }
 
 void check_end(struct sim_world *world)

@@ -2,8 +2,9 @@
  *
  * They check these rules: all nodes agree on the final blocks, which are
  * durable on a majority. A transaction that a node reported as final stays in
- * the chain. A term has one leader at most, and no read is stale. The naive
- * contract (support/naive.h) gives the same receipts and the same state.
+ * the chain. A term has one leader at most, and no read is stale. The final
+ * blocks give the same results when they are executed again, and keep the
+ * contract's invariants (final_ledger.h).
  *
  * The checkers use the outputs, status and state of nodes, never the internals
  * of an engine.
@@ -13,7 +14,7 @@
 
 #include "lab/cluster/block_store.h"
 #include "lab/cluster/net.h"
-#include "lab/naive/naive.h"
+#include "final_ledger.h"
 
 enum {
 	CHECK_TERMS_MAX = 65536,
@@ -58,8 +59,6 @@ struct checker {
 	 * a node's final block; 0: no. */
 	uint64_t two_finals, contradicted;
 	bool two_leaders;
-	uint64_t executed; /* transactions in final blocks */
-	bool may_differ;   /* the ledger and the naive contract */
 	/* Digest of each block's reservation changes, by height; 0: none
 	 * yet. */
 	uint64_t *transitions;
@@ -74,11 +73,15 @@ struct checker {
 	struct check_leader leaders[CHECK_TERMS_MAX];
 	uint64_t since; /* last block before the latest change of the engine */
 	uint8_t engine; /* number of the engine after that block */
-	struct naive naive; /* naive contract after the block at final_tip */
+	struct final_ledger ledger; /* after the block at final_tip */
 };
 
 void check_clear(struct sim_world *world);
 void check_free(struct checker *checker);
+
+/* Return the block time and the protocol version as of the final tip. */
+time_ms check_ledger_time(const struct sim_world *world);
+uint8_t check_protocol(const struct sim_world *world);
 
 /* Set the role of a member as of the final tip: 0 none, 1 learner, 2 voter. */
 void check_member(

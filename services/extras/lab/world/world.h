@@ -89,6 +89,16 @@ struct sim_world {
 	/* If not NULL, this function gets each note of a node. */
 	void (*on_note)(struct sim_world *world, const struct sim_node *node,
 		enum trace_note note, const uint64_t numbers[3]);
+	/* perch-sim sets these two functions, which use tests/model. The first
+	 * checks each new final block, after the checker's ledger has executed
+	 * it. The second writes the body of a random operation on the policy of
+	 * a port, and returns its size. The laboratory leaves both NULL: it has
+	 * no random clients. */
+	void (*on_final)(
+		struct sim_world *world, const struct sim_block *block);
+	size_t (*write_policy_op)(struct sim_world *world,
+		const struct state *state, uint8_t kind, size_t port,
+		uint8_t body[OP_BODY_BYTES_MAX]);
 	struct block_store store;
 	struct sim_net net;
 	struct sim_etcd etcd;

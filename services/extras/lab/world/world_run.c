@@ -219,7 +219,7 @@ static bool is_promise_open(
 	return tx->promised && world->fault.late_us == 0 && !tx->final &&
 	       !(tx->twin && tx->twin->final) && node->healthy &&
 	       is_member(world, node) && !client_is_far_ahead(world, tx) &&
-	       (time_ms)tx->view.body.valid_until > world->checker.naive.now;
+	       (time_ms)tx->view.body.valid_until > check_ledger_time(world);
 }
 
 /* Return what still prevents the end of the run, or NULL. */
