@@ -11,7 +11,9 @@ from pathlib import Path
 import pytest
 
 # A failed assertion in these modules shows its values, too.
-pytest.register_assert_rewrite(*(path.stem for path in Path(__file__).parent.glob("support/**/*.py")))
+pytest.register_assert_rewrite(
+    *(path.stem for path in Path(__file__).parent.glob("support/**/*.py"))
+)
 
 import hosts  # noqa: E402
 from cluster import LONG, Cluster  # noqa: E402

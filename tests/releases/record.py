@@ -20,8 +20,7 @@ import time
 import types
 from pathlib import Path
 
-SUPPORT = Path(__file__).resolve().parents[1] / "support"
-sys.path[:0] = [str(SUPPORT), str(SUPPORT / "extras")]
+sys.path[:0] = [str(Path(__file__).resolve().parents[1] / n) for n in ("support", "support/extras")]
 
 import airways
 from cluster import BIN, Cluster, until, wait_finals

@@ -32,7 +32,12 @@ OUTSIDE = {
     "curl/": ("services/node",),
     "cjose/": ("services/extras/airway",),
     "sqlite3.h": ("services/extras/airway",),
-    "cjson/": ("services/extras/airway", "services/node", "services/extras/web", "services/extras/common/mqtt"),
+    "cjson/": (
+        "services/extras/airway",
+        "services/node",
+        "services/extras/web",
+        "services/extras/common/mqtt",
+    ),
     "mosquitto.h": ("services/extras/common/mqtt",),
     "openssl/": ("shared/crypto", "shared/consensus", "services/extras/airway"),
     "leveldb/": ("shared/store",),
@@ -80,6 +85,7 @@ BORROWS = {
     "controller": ("tests/sim/apron/station", "tests/sim/island/", EXTRAS + "drivers/"),
     "drivers": ("tests/sim/island/",),
     "lab": ("tests/sim/",),
+    "model": ("tests/sim/",),
     "node": ("tests/sim/files.c",),
     "wallet": (EXTRAS + "check/verifier.c", EXTRAS + "fly/", EXTRAS + "notify/"),
 }
@@ -105,7 +111,9 @@ def uses(root):
                     graph[folder] |= graph[known[other]]
                 else:
                     line = text.count("\n", 0, match.start()) + 1
-                    findings.append((file, line, f"{os.path.basename(folder)} is not above {other}"))
+                    findings.append(
+                        (file, line, f"{os.path.basename(folder)} is not above {other}")
+                    )
     return graph, findings
 
 

@@ -84,7 +84,9 @@ PHRASES = {
     "services/extras/web/web.h": ["in total | {CONNECTIONS_MAX} |", "streams | {STREAMS_MAX} |"],
     "services/extras/web/server.c": ["to `perch-web` | {IDLE_S} seconds"],
     "services/extras/web/access/tokens.h": ["token of `perch-web` | {TOKEN_MS / minute} minutes"],
-    "services/extras/web/exports/downloads.c": ["| {FILE_BYTES_MAX / MiB} MiB, within {TIMEOUT_MS / s} s"],
+    "services/extras/web/exports/downloads.c": [
+        "| {FILE_BYTES_MAX / MiB} MiB, within {TIMEOUT_MS / s} s"
+    ],
     "services/extras/web/exports/calendar.c": ["| {CALENDAR_EVENTS_MAX} events"],
     "services/extras/web/model/flight_index.h": ["at the desk | {ENDED_OWN_MAX} |"],
     "services/extras/airway/rates.h": [

@@ -5,7 +5,9 @@ The test runs in namespaces of its own, with its own /etc/hosts. There, all of
 2001:db8::/32 belongs to this machine, and no route leads out.
 """
 
-# test: all needs=web,mqtt,etcd guards=shared/inet,services/extras/common/http,services/extras/common/mqtt,services/extras/common/mavlink
+# test: all needs=web,mqtt,etcd
+# test: guards=shared/inet,services/extras/common/http,services/extras/common/mqtt
+# test: guards=services/extras/common/mavlink
 # test: guards=services/node/etcd,schemas/python,schemas/javascript
 
 import contextlib

@@ -287,7 +287,9 @@ return ["#about", "#desk", "#chain", "#links", "#map"].filter((selector) => {
 """
 
 
-@pytest.mark.separate("all guards=services/extras/web/page/index.html,services/extras/web/page/common/page.css")
+@pytest.mark.separate(
+    "all guards=services/extras/web/page/index.html,services/extras/web/page/common/page.css"
+)
 def test_the_first_screen():
     """A laptop shows the chain and the whole map. Both names of a port find it."""
     from browser import Page, browser  # without Selenium, this skips the test

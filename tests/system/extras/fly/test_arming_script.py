@@ -15,7 +15,12 @@ from cluster import ROOT, needs
 def test_cases(system_id_bytes):
     needs("lua5.3", "run/setup.sh installs it")
     subprocess.run(
-        ["lua5.3", "tests/support/extras/arming_script.lua", "run/conf/perch-arming.lua", system_id_bytes],
+        [
+            "lua5.3",
+            "tests/support/extras/arming_script.lua",
+            "run/conf/perch-arming.lua",
+            system_id_bytes,
+        ],
         cwd=ROOT,
         check=True,
     )

@@ -2,7 +2,8 @@
 the landing only with --divert. tests/unit/extras/fly/pilot/pilot_divert.c has the decisions."""
 
 # test: all seconds=90
-# test: guards=services/extras/fly/pilot/divert.c,services/extras/fly/pilot/timed.c,services/extras/fly
+# test: guards=services/extras/fly/pilot/divert.c,services/extras/fly/pilot/timed.c
+# test: guards=services/extras/fly
 
 from cluster import Cluster, until
 from legs import set_kansai

@@ -3,7 +3,8 @@
 The scenes of tests/unit/plan test the planner's decisions.
 """
 
-# test: ci busy seconds=120 needs=web guards=services/extras/web/page/desk,services/extras/web/page/common
+# test: ci busy seconds=120 needs=web
+# test: guards=services/extras/web/page/desk,services/extras/web/page/common
 
 import calendar
 import json

@@ -5,7 +5,8 @@ A script in the page plays the server that lies, and the clocks that are wrong. 
 between browser and server plays the mobile network.
 """
 
-# test: ci busy seconds=140 needs=web guards=services/extras/web/page/desk,services/extras/web/page/common
+# test: ci busy seconds=140 needs=web
+# test: guards=services/extras/web/page/desk,services/extras/web/page/common
 
 import contextlib
 import json

@@ -2,7 +2,8 @@
 that does not answer, wind on all pads, and the statement afterwards.
 """
 
-# test: ci busy seconds=40 needs=web guards=services/extras/web/page/desk,services/extras/web/page/common
+# test: ci busy seconds=40 needs=web
+# test: guards=services/extras/web/page/desk,services/extras/web/page/common
 
 import time
 

@@ -3,7 +3,8 @@
 A script in the page plays the server that lies, and the clocks that are wrong.
 """
 
-# test: ci busy seconds=60 needs=web guards=services/extras/web/page/desk,services/extras/web/page/common
+# test: ci busy seconds=60 needs=web
+# test: guards=services/extras/web/page/desk,services/extras/web/page/common
 
 import calendar
 import csv

@@ -2,7 +2,8 @@
 what its previews show is what the ledger then does.
 """
 
-# test: ci busy seconds=170 needs=web guards=services/extras/web/page/desk,services/extras/web/page/common
+# test: ci busy seconds=170 needs=web
+# test: guards=services/extras/web/page/desk,services/extras/web/page/common
 
 import collections
 import csv

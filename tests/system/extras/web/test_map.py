@@ -5,7 +5,8 @@ Places are (latitude, longitude). Airports are from OurAirports.
 """
 
 # test: all busy needs=web
-# test: guards=services/extras/web/page/common,services/extras/web/page/coast,services/extras/web/api/basemap.c
+# test: guards=services/extras/web/page/common,services/extras/web/page/coast
+# test: guards=services/extras/web/api/basemap.c
 
 import contextlib
 import http.server

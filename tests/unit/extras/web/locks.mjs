@@ -4,7 +4,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import {lockedPad, sharedPad} from "../../../../services/extras/web/page/desk/locks.js";
+import {
+  lockedPad,
+  sharedPad,
+} from "../../../../services/extras/web/page/desk/locks.js";
 
 const NOW = 100;
 const OWN = {

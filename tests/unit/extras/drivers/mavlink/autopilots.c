@@ -2,7 +2,8 @@
  * simulated autopilots, and with the recorded flights of real ones. pads.c has
  * the tests of all drivers. */
 /* test: short sanitized arm64 */
-/* test: sources=support/extras/pads/bench.c,support/extras/pads/rig_mavlink.c */
+/* test: sources=support/extras/pads/bench.c */
+/* test: sources=support/extras/pads/rig_mavlink.c */
 #include "unit/unit.h"
 
 #include <perch/client.h>
