@@ -17,13 +17,14 @@ add_library(perch_extras INTERFACE)
 target_include_directories(perch_extras INTERFACE ${EXTRAS} ${EXTRAS}/common
 	${PROJECT_SOURCE_DIR}/services)
 
-perch_layer(services/extras/common/mavlink perch_extras perch_config perch_service perch_geo)
+perch_layer(services/extras/common/sockets perch_extras perch_service)
+perch_layer(services/extras/common/mavlink perch_sockets perch_config perch_geo)
 if(HAS_MQTT)
-	perch_layer(services/extras/common/mqtt perch_extras perch_config perch_service
+	perch_layer(services/extras/common/mqtt perch_sockets perch_config
 		PkgConfig::libmosquitto PkgConfig::cJSON)
 endif()
 if(HAS_WEB OR HAS_AIRWAY)
-	perch_layer(services/extras/common/http perch_extras perch_service PkgConfig::libmicrohttpd)
+	perch_layer(services/extras/common/http perch_sockets PkgConfig::libmicrohttpd)
 endif()
 
 # ---- the programs behind `perch-wallet fly` and `perch-wallet notify` ----

@@ -17,7 +17,7 @@
 #include "mavlink/signing.h"
 #include "mavlink/udp.h"
 #include "po/po.h"
-#include "service/listener.h"
+#include "sockets/listener.h"
 #include "fly/pilot/autopilot/tracker.h"
 
 enum {

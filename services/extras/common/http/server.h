@@ -17,7 +17,7 @@
 #include "clock/clock.h"
 #include "http/proxies.h"
 #include "http/request.h"
-#include "service/listener.h"
+#include "sockets/listener.h"
 
 /* The causes for which the server itself refuses a request. */
 enum http_error {

@@ -23,7 +23,7 @@
 #include "clock/clock.h"
 #include "config/secret.h"
 #include "inet/endpoint.h"
-#include "service/interrupt.h"
+#include "sockets/interrupt.h"
 #include "service/log.h"
 
 enum {

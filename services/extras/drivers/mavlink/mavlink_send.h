@@ -4,7 +4,7 @@
 #ifndef PERCH_DRIVERS_MAVLINK_MAVLINK_SEND_H
 #define PERCH_DRIVERS_MAVLINK_MAVLINK_SEND_H
 
-#include "service/listener.h"
+#include "sockets/listener.h"
 #include "aircraft_list.h"
 #include "beacon.h"
 #include "mavlink/mavlink.h"

@@ -1,5 +1,5 @@
-/* service/interrupt.c -- see interrupt.h. */
-#include "service/interrupt.h"
+/* sockets/interrupt.c -- see interrupt.h. */
+#include "sockets/interrupt.h"
 
 #include <pthread.h>
 #include <signal.h>

@@ -1,10 +1,10 @@
-/* service/interrupt.h -- a time limit for system calls that a library makes.
+/* sockets/interrupt.h -- a time limit for system calls that a library makes.
  *
  * The signal SIGRTMIN ends a call that blocks with EINTR. Other threads do not
  * notice that.
  */
-#ifndef PERCH_SERVICE_INTERRUPT_H
-#define PERCH_SERVICE_INTERRUPT_H
+#ifndef PERCH_SOCKETS_INTERRUPT_H
+#define PERCH_SOCKETS_INTERRUPT_H
 
 #include <time.h>
 

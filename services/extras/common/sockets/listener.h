@@ -1,11 +1,11 @@
-/* service/listener.h -- sockets for a setting HOST:PORT at which a service
+/* sockets/listener.h -- sockets for a setting HOST:PORT at which a service
  * receives HTTP or datagrams.
  *
  * A name is looked up once, here, and that can take seconds. So a service opens
  * its listener before its loop begins.
  */
-#ifndef PERCH_SERVICE_LISTENER_H
-#define PERCH_SERVICE_LISTENER_H
+#ifndef PERCH_SOCKETS_LISTENER_H
+#define PERCH_SOCKETS_LISTENER_H
 
 #include "inet/endpoint.h"
 #include "service/options.h"

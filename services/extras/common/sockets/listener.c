@@ -1,5 +1,5 @@
-/* service/listener.c -- see listener.h. */
-#include "service/listener.h"
+/* sockets/listener.c -- see listener.h. */
+#include "sockets/listener.h"
 
 #include <errno.h>
 #include <netdb.h>
