@@ -7,6 +7,7 @@
 #include "client/clearance_text.h"
 #include "client/convert.h"
 #include "client/members.h"
+#include "client/start.h"
 #include "contract/clearance_file.h"
 #include "po/po.h"
 #include "wire/aircraft_id.h"
@@ -27,7 +28,7 @@ enum perch_err perch_certificate_check(const struct perch_network *network,
 	struct hash id = write_hash(&network->id);
 	enum err err = certificate_decode(&certificate, view_of(bytes, size));
 
-	crypto_start();
+	client_start_crypto();
 	members_signers(network, &signers);
 	if (err == ERR_OK)
 		err = certificate_verify(
@@ -174,7 +175,7 @@ enum perch_verdict perch_clearance_check(const struct perch_network *network,
 	struct view file = clearance_text_read(room, view_of(bytes, size));
 	struct clearance_contents contents;
 
-	crypto_start();
+	client_start_crypto();
 	enum perch_verdict verdict =
 		verdict_of(open_file(&contents, network, file, expected->at));
 	if (verdict != PERCH_VERDICT_VALID)

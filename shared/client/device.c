@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/start.h"
 #include "client/write.h"
 #include "contract/keys.h"
 
@@ -41,7 +42,7 @@ enum perch_err perch_join_request_make(struct perch_join_request *out,
 	if (err != ERR_OK)
 		return (enum perch_err)err;
 
-	crypto_start();
+	client_start_crypto();
 	keypair_from_seed(&pair, seed);
 	memcpy(&id, &network->id, sizeof(id));
 	consent_sign(&consent, &pair, &id, name);

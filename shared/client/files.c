@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "client/internal.h"
+#include "client/start.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
 
@@ -21,7 +22,7 @@ enum perch_err perch_genesis_read(
 	enum err err;
 
 	CHECK(genesis != NULL);
-	crypto_start();
+	client_start_crypto();
 	err = genesis_load_as_client(genesis, path, why);
 	if (err == ERR_OK && strlen(path) >= sizeof(out->genesis)) {
 		snprintf(why, PERCH_WHY_MAX, "%.100s...: this path is too long",
@@ -74,7 +75,7 @@ enum perch_err perch_key_read(
 	struct keypair pair;
 	enum err err;
 
-	crypto_start();
+	client_start_crypto();
 	err = keyfile_load(path, passphrase, &pair, why);
 	if (err == ERR_OK)
 		memcpy(seed, pair.secret, 32); /* secret = seed + public key */
@@ -88,7 +89,7 @@ enum perch_err perch_key_new(const char *path, const char *passphrase,
 	struct keypair pair;
 	enum err err;
 
-	crypto_start();
+	client_start_crypto();
 	err = keyfile_create(path, passphrase, &pair, why);
 	if (err == ERR_OK)
 		convert_key(out, &pair.key);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/convert.h"
+#include "client/start.h"
 #include "contract/state.h"
 
 void members_signers(const struct perch_network *network, struct signers *out)
@@ -218,7 +219,7 @@ void perch_members_read(struct perch_network *network)
 {
 	struct member_changes member_changes = {0};
 
-	crypto_start();
+	client_start_crypto();
 	members_load(network, network->chain, &member_changes);
 	member_changes_free(&member_changes);
 }

@@ -11,6 +11,7 @@
 #include "client/host.h"
 #include "client/internal.h"
 #include "client/old_protocol.h"
+#include "client/start.h"
 #include "clock/clock.h"
 #include "contract/rule_changes.h"
 #include "inet/endpoint.h"
@@ -194,7 +195,7 @@ enum perch_err perch_open(
 
 	if (err != ERR_OK)
 		return (enum perch_err)err;
-	crypto_start();
+	client_start_crypto();
 	client = client_new(config);
 	set_keypair(client, config->seed);
 	err = conns_add(client, config, why);

@@ -8,6 +8,7 @@
 
 #include "base/hex.h"
 #include "client/internal.h"
+#include "client/start.h"
 #include "clock/clock.h"
 #include "contract/refusal.h"
 #include "contract/state.h"
@@ -114,7 +115,7 @@ struct perch_key perch_key_of(const uint8_t seed[32])
 	struct keypair pair;
 	struct perch_key key;
 
-	crypto_start();
+	client_start_crypto();
 	keypair_from_seed(&pair, seed);
 	convert_key(&key, &pair.key);
 	explicit_bzero(&pair, sizeof(pair));
