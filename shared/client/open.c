@@ -52,6 +52,7 @@ static enum err config_check(const struct perch_config *config, char *why)
 static enum err node_check(const struct perch_node *node, char *why)
 {
 	struct key key = write_key(&node->key);
+	uint8_t curve[32];
 
 	if (memchr(node->name, '\0', sizeof(node->name)) == NULL ||
 		memchr(node->request, '\0', sizeof(node->request)) == NULL ||
@@ -61,7 +62,8 @@ static enum err node_check(const struct perch_node *node, char *why)
 			"NUL");
 		return ERR_CONFIG;
 	}
-	if (key_is_valid(&key))
+	/* A connection needs the key in this form. */
+	if (curve_from_key(curve, &key) == ERR_OK)
 		return ERR_OK;
 	snprintf(why, PERCH_WHY_MAX, "the key of %s is not a valid key",
 		node->name);
