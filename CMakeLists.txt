@@ -112,10 +112,16 @@ perch_program(services/evaluator perch_monitor perch_replica perch_store)
 perch_program(services/observer perch_monitor)
 perch_program(services/wallet perch_monitor perch_plan perch_sheet perch_consensus)
 perch_program(services/controller perch_monitor perch_geo)
-add_dependencies(programs perch)
+
+# run/cluster.sh cuts links and makes load with these two, which are not installed.
+add_executable(perch-relay run/cluster/relay.c)
+add_executable(perch-traffic run/cluster/traffic.c)
+target_link_libraries(perch-traffic perch_client perch_service)
+
 add_custom_target(demo)
 add_dependencies(demo perch perch-node perch-evaluator perch-observer perch-wallet
-	perch-controller)
+	perch-controller perch-relay perch-traffic)
+add_dependencies(programs demo)
 
 # Without an optional part, its file "absent.c" tells the user how to get it.
 if(HAS_ETCD)

@@ -1,7 +1,7 @@
 """run/cluster/links.py -- cuts, delays and heals the links between nodes.
 
 With --chaos, a node connects to each other node at an address that only this
-pair uses. perch-relay (services/extras/demo) listens there and forwards the bytes.
+pair uses. perch-relay (relay.c) listens there and forwards the bytes.
 DIR/relay/rules has a serial number, and then a line for each link that the
 relay cuts or delays: "cut A B" or "delay A B MS".
 """

@@ -72,8 +72,6 @@ def check_programs(options: Options) -> None:
         (options.web, "--web", "perch-web", "PERCH_WEB"),
         (options.airway, "--airway", "perch-airway", "PERCH_AIRWAY"),
         (options.controllers not in ("", "sim"), "--controllers", "perch-ports", "PERCH_MQTT"),
-        (options.chaos, "--chaos", "perch-relay", "PERCH_EXTRAS"),
-        (options.traffic, "--traffic", "perch-traffic", "PERCH_EXTRAS"),
     ):
         if wanted and (why := lack(program, option)):
             raise Failure(f"{what}: {why}")

@@ -143,7 +143,6 @@ def absent_parts_name_the_fix(cluster, reservation):
         ("EXTRAS", 1, SCRIPT, "--dir", BUILD),
         ("EXTRAS", 1, SCRIPT, "up --web --dir", BUILD),
         ("EXTRAS", 1, SCRIPT, "up --airway --dir", BUILD),
-        ("EXTRAS", 1, SCRIPT, "up --chaos --dir", BUILD),
         ("EXTRAS", 1, SCRIPT, "up --controllers dji --dir", BUILD),
         ("EXTRAS", 2, "perch-controller", "--port haneda --driver mavlink"),
         ("EXTRAS", 2, "perch-controller", "--port haneda --driver mqtt --dialect dji"),

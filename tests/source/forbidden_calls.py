@@ -44,7 +44,7 @@ CALLS = [
     ),
     (
         "time|clock_gettime|gettimeofday|clock",
-        ("shared/clock", *repo.TESTS, "tests/sim/summary.c", "services/extras/demo/relay.c"),
+        ("shared/clock", *repo.TESTS, "tests/sim/summary.c", "run/cluster/relay.c"),
         "clock/clock.h is the only caller of the clock",
     ),
     (

@@ -55,6 +55,7 @@ OUTSIDE = {
         "shared/config",
         "shared/service",
         "services",
+        "run/cluster",
         "tests/sim",
     ),
     "sys/time.h": ("shared/clock", "tests/sim/run.c"),

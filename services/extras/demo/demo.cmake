@@ -1,17 +1,12 @@
 # Build the programs that run/cluster.sh starts around a network, in place of
-# real links, docks and operators.
+# real docks and operators.
 set(demo ${CMAKE_CURRENT_LIST_DIR})
-
-add_executable(perch-relay ${demo}/relay.c)
-
-add_executable(perch-traffic ${demo}/traffic.c)
-target_link_libraries(perch-traffic perch_client perch_service)
 
 add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
 	${demo}/fleet/dispatch.c ${demo}/fleet/pilot.c ${demo}/fleet/divert.c)
 target_link_libraries(perch-fleet perch_plan perch_service perch_mavlink)
-add_dependencies(programs perch-relay perch-traffic perch-fleet)
-add_dependencies(demo perch-relay perch-traffic perch-fleet)
+add_dependencies(programs perch-fleet)
+add_dependencies(demo perch-fleet)
 
 if(NOT HAS_MQTT)
 	return()

@@ -1,4 +1,4 @@
-/* demo/traffic.c -- perch-traffic: makes random reservations at a steady
+/* run/cluster/traffic.c -- perch-traffic: makes random reservations at a steady
  * rate, for run/cluster.sh and for tests. Some are cancelled again.
  *
  * Two wallets compete for the same slots, so that the ledger refuses some. Each

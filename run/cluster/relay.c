@@ -1,4 +1,4 @@
-/* demo/relay.c -- perch-relay, which can cut and slow the connections
+/* run/cluster/relay.c -- perch-relay, which can cut and slow the connections
  * between the nodes of a cluster on one machine.
  *
  * A node connects to each other node at an address that only this pair uses (a
