@@ -743,13 +743,13 @@ UNIT_FAULTS = [
         "unit_day owner_leaves_before_the_hirers_flight",
     ),
     # An operator frees the pad on which its aircraft stands.
-    (CONTRACT + "ops/end_flight.c", "FLAG_ON_PAD | ", "", "unit_ways_out no_end_on_a_pad"),
+    (CONTRACT + "ops/end_flight.c", "FLAG_ON_PAD | ", "", "unit_flight_end no_end_on_a_pad"),
     # An aircraft that may start loses its landing.
     (
         CONTRACT + "ops/end_flight.c",
         "may_start(state, self)",
         "false",
-        "unit_ways_out no_end_while_it_may_start",
+        "unit_flight_end no_end_while_it_may_start",
     ),
     # A wrong end of a flight leaves the pilot without an emergency.
     (

@@ -425,6 +425,44 @@ TEST(a_landing_releases_other_places_in_order_of_id)
 	}
 }
 
+TEST(an_expected_aircraft_takes_off_from_its_landing_place)
+{
+	struct id up = book_half("east", "a", f->now, MOVEMENT_ANY);
+	struct id down = book_half("west", "b", f->now + HOUR, MOVEMENT_ANY);
+
+	get_clearance(TOWER, &up, MOVEMENT_DEPARTURE);
+	assert_int_equal(departed(TOWER, "east", "a", &up, "X1"), 0);
+	next_block(HOUR);
+	if (!ledger_is_v2())
+		skip(); /* the request is refused: ops/request_clearance.c */
+	get_clearance(WEST_TOWER, &down, MOVEMENT_DEPARTURE);
+	assert_sound();
+}
+
+/* The port has reported nothing about either clearance. */
+TEST(a_nameless_departure_uses_the_last_take_off_whose_clearance_has_lapsed)
+{
+	only_before_locks();
+
+	struct id take_offs[2];
+
+	if (test_protocol() < 2)
+		skip();
+
+	for (int i = 0; i < 2; i++) {
+		add_reserve(new_tx(ALICE, TX_MODE_ALL), "east", "a", f->now,
+			f->now + MINUTE, "X1", 0, MOVEMENT_DEPARTURE);
+		assert_int_equal(submit_op(), 0);
+		take_offs[i] = granted_id();
+		get_clearance(TOWER, &take_offs[i], MOVEMENT_DEPARTURE);
+		next_block(2 * MINUTE);
+	}
+
+	assert_int_equal(departed(TOWER, "east", "a", NULL, "X1"), 0);
+	assert_int_equal(state_of(&take_offs[0]), RESERVATION_CONFIRMED);
+	assert_int_not_equal(state_of(&take_offs[1]), RESERVATION_CONFIRMED);
+}
+
 /* ---- the landing is known to fail ---- */
 
 TEST(a_take_off_is_refused_for_the_weather_at_its_landing)

@@ -1,7 +1,7 @@
 /* tests/unit/contract/closures.c -- closures of several parties, and pads that
  * cannot be used now. */
 /* test: short version_1 version_2 version_3 */
-#include "unit/fixtures/ledger_ops.h"
+#include "halves.h"
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -210,4 +210,74 @@ TEST(seconds_of_trouble_do_not_end_a_long_window)
 	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
 	next_block(1);
 	assert_int_equal(ended_as(&id), RESERVATION_NO_SHOW);
+}
+
+/* ---- closures and flights ---- */
+
+TEST(a_closure_spares_a_clearance_that_touches_it)
+{
+	struct id id = book_slot(ALICE, "east", "a", f->now, 2 * HOUR, "X1");
+	time_ms from = f->now + HOUR;
+
+	get_clearance(TOWER, &id, MOVEMENT_DEPARTURE);
+	assert_int_equal(close_pad(TOWER, "east", "a", from, 0, ""), 0);
+	struct op_close_pad again = {view_text("east"), view_text("a"),
+		(uint64_t)from, .number = closure_detail().closure.number};
+	next_block(HOUR - MINUTE);
+	get_clearance(TOWER, &id, MOVEMENT_DEPARTURE);
+	add_close_op(new_tx(TOWER, TX_MODE_ALL), &again);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(state_of(&id), RESERVATION_CLEARED);
+}
+
+TEST(a_closure_counts_no_window_that_has_ended_within_an_emergency)
+{
+	struct flight_plan flight = take_off();
+	struct id id =
+		book_slot(BOB, "west", "b", f->now + MINUTE, MINUTE, "X2");
+
+	assert_int_equal(emergency(ALICE, &flight.arrival, NULL, NULL), 0);
+	assert_int_equal(landed(WEST_TOWER, "west", "b", &id, "X2"), 0);
+	next_block(2 * MINUTE);
+	assert_int_equal(close_pad(WEST_TOWER, "west", "b", 0, 0, "ice"), 0);
+	assert_int_equal(closure_detail().left, 1);
+}
+
+TEST(an_aircraft_stays_after_a_closure)
+{
+	struct flight_plan flight = begin_flight();
+
+	assert_int_equal(
+		close_pad(WEST_TOWER, "west", "b", 0, f->now + HOUR, "ice"), 0);
+	next_block(MINUTE);
+	stay(&flight);
+	assert_int_equal(fact_detail().state,
+		ledger_is_v2() ? RESERVATION_REVOKED : RESERVATION_CONFIRMED);
+	if (!ledger_is_v2()) { /* the closure has left the landing */
+		assert_int_equal(
+			request_clearance(ALICE, &flight.departure, 2), 0);
+		assert_int_equal(
+			clear(TOWER, &flight.departure, MOVEMENT_DEPARTURE),
+			REFUSAL_DESTINATION);
+		assert_int_equal(cancel(ALICE, &flight.departure), 0);
+	}
+
+	/* A window that is over needs no other pad. */
+	flight = begin_flight();
+	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
+	next_block_after_outage(5 * MINUTE);
+	stay(&flight);
+	assert_int_equal(fact_detail().state, RESERVATION_CONFIRMED);
+}
+
+TEST(an_unusable_pad_spares_both_halves)
+{
+	assert_int_equal(set_no_show("east", MINUTE), 0);
+	struct flight_plan flight = plan_flight(0);
+
+	assert_int_equal(report_unusable(TOWER, "east", "a", "ice"), 0);
+	next_block(2 * MINUTE);
+	assert_int_not_equal(record_at(&flight.arrival).flags, 0);
+	assert_int_equal(record_at(&flight.arrival).flags,
+		record_at(&flight.departure).flags);
 }

@@ -326,6 +326,39 @@ TEST(offers_have_a_limit_of_work)
 	assert_int_equal(last.free_count, 0);
 }
 
+TEST(lost_landing_is_replaced)
+{
+	needs_version_2();
+	struct id up = lone_take_off();
+
+	next_block(5 * HOUR);
+	assert_int_equal(
+		request_clearance(ALICE, &up, 1), REFUSAL_LANDING_LOST);
+	add_reserve(new_tx(ALICE, TX_MODE_ALL), "west", "b", f->now + HOUR,
+		f->now + 2 * HOUR, "X1", 0, MOVEMENT_ARRIVAL);
+	assert_int_equal(submit_op(), 0);
+	assert_int_equal(ask_and_clear(TOWER, &up, MOVEMENT_DEPARTURE), 0);
+}
+
+TEST(an_overlapping_leg_of_version_1_may_change_only_its_pad)
+{
+	if (test_protocol() != 1)
+		skip();
+	time_ms start = f->now + 5 * MINUTE, end = start + 5 * MINUTE;
+
+	plan_flight(0);
+	struct id id =
+		book_single(ALICE, "east", "c", 5 * MINUTE, MOVEMENT_ANY);
+	for (int i = 0; i < NODES; i++)
+		assert_int_equal(signal_version(i, 2), 0);
+	assert_int_equal(upgrade(2, f->height + 1), 0);
+	next_block(1000);
+
+	assert_int_equal(amend(ALICE, &id, 1, "b", start, end - 1),
+		REFUSAL_AIRCRAFT_BUSY);
+	assert_int_equal(amend(ALICE, &id, 1, "b", start, end), 0);
+}
+
 /* ---- ahead of the plan ---- */
 
 TEST(seen_to_leave)
@@ -743,4 +776,46 @@ TEST(hours_ahead_of_its_plan)
 	next_block(10 * MINUTE);
 	assert_int_equal(
 		ask_and_clear(TOWER, &back.arrival, MOVEMENT_ARRIVAL), 0);
+}
+
+/* ---- a go-around before a turnaround ---- */
+
+TEST(go_around_keeps_the_turnaround)
+{
+	struct flight_plan out = take_off(), back = plan_return(HOUR);
+
+	assert_int_equal(extend(ALICE, &out.arrival, back.leaves), 0);
+	next_block(10 * MINUTE);
+	assert_int_equal(
+		go_around(port_or_alice(WEST_TOWER), &out.arrival, "west", "b",
+			f->now + MINUTE, f->now + 5 * MINUTE),
+		0);
+	assert_int_equal(record_of(&out.arrival).start, f->now + MINUTE);
+	assert_int_equal(record_of(&out.arrival).end,
+		test_protocol() < 2 ? f->now + 5 * MINUTE : back.leaves);
+}
+
+TEST(go_around_takes_no_new_time_for_a_turnaround)
+{
+	needs_version_2();
+	struct flight_plan out = take_off(), back = plan_return(HOUR);
+
+	assert_int_equal(extend(ALICE, &out.arrival, back.leaves), 0);
+	assert_int_equal(go_around(ALICE, &out.arrival, "west", "b", f->now,
+				 f->now + MINUTE),
+		0);
+	assert_int_equal(record_of(&out.arrival).end, f->now + MINUTE);
+}
+
+TEST(go_around_to_another_pad)
+{
+	needs_version_2();
+	struct flight_plan back = plan_return(0), next = plan_flight(HOUR);
+
+	assert_int_equal(extend(ALICE, &back.arrival, next.leaves), 0);
+	leave_cleared(WEST_TOWER, "west", "b", &back.departure);
+	assert_int_equal(go_around(port_or_alice(TOWER), &back.arrival, "east",
+				 "c", back.lands, back.lands + MINUTE),
+		0);
+	assert_int_equal(record_of(&back.arrival).end, back.lands + MINUTE);
 }

@@ -4,13 +4,13 @@
 
 #include "unit/fixtures/policy_ops.h"
 
-static void needs_version_2(void)
+static inline void needs_version_2(void)
 {
 	if (test_protocol() < 2)
 		skip();
 }
 
-static struct record_reservation record_of(const struct id *id)
+static inline struct record_reservation record_of(const struct id *id)
 {
 	struct record_reservation record;
 
@@ -18,7 +18,7 @@ static struct record_reservation record_of(const struct id *id)
 	return record;
 }
 
-static uint64_t ask_and_clear(
+static inline uint64_t ask_and_clear(
 	enum who port, const struct id *id, uint64_t movement)
 {
 	assert_int_equal(request_movement(ALICE, id, movement), 0);
@@ -26,7 +26,7 @@ static uint64_t ask_and_clear(
 }
 
 /* Return the code of the operation that has made a transaction fail, or 0. */
-static uint64_t submit_both(void)
+static inline uint64_t submit_both(void)
 {
 	uint64_t code = submit_op();
 
@@ -35,7 +35,7 @@ static uint64_t submit_both(void)
 }
 
 /* Book a round trip of X1 from east/c, with windows of a minute. */
-static uint64_t book_hop(time_ms leaves, time_ms lands, uint64_t pair)
+static inline uint64_t book_hop(time_ms leaves, time_ms lands, uint64_t pair)
 {
 	struct tx_builder *tx = new_tx(ALICE, TX_MODE_ALL);
 
@@ -47,8 +47,8 @@ static uint64_t book_hop(time_ms leaves, time_ms lands, uint64_t pair)
 }
 
 /* Book five minutes for X1 that are no half of a flight. */
-static struct id book_single(enum who who, const char *port, const char *pad,
-	time_ms from, uint64_t movement)
+static inline struct id book_single(enum who who, const char *port,
+	const char *pad, time_ms from, uint64_t movement)
 {
 	add_reserve(new_tx(who, TX_MODE_ALL), port, pad, f->now + from,
 		f->now + from + 5 * MINUTE, "X1", 0, movement);

@@ -42,4 +42,30 @@ static inline struct id book_half(
 	return granted_id();
 }
 
+/* Reserve a window for either movement. */
+static inline struct id book_slot(enum who who, const char *port,
+	const char *pad, time_ms start, time_ms length, const char *aircraft)
+{
+	add_reserve(new_tx(who, TX_MODE_ALL), port, pad, start, start + length,
+		aircraft, 0, MOVEMENT_ANY);
+	assert_int_equal(submit_op(), 0);
+	return granted_id();
+}
+
+/* Let Alice request a clearance, and a port give it. */
+static inline void get_clearance(
+	enum who by, const struct id *id, uint64_t movement)
+{
+	assert_int_equal(request_movement(ALICE, id, movement), 0);
+	assert_int_equal(clear(by, id, movement), 0);
+}
+
+static inline uint64_t set_no_show(const char *port, time_ms no_show)
+{
+	struct op_set_port op = unchanged_port(port);
+
+	op.no_show = (uint64_t)no_show;
+	return set_port(&op);
+}
+
 #endif

@@ -106,3 +106,20 @@ TEST(no_deadline_of_its_landing_ends_a_cleared_take_off)
 	next_block(DAY);
 	assert_int_equal(state_live_count(f->memory.state), 0);
 }
+
+TEST(only_version_1_cancels_a_landing_that_was_named_in_the_air)
+{
+	only_before_locks();
+
+	struct id left = book_half("east", "c", f->now, MOVEMENT_DEPARTURE);
+	struct id up = book_slot(ALICE, "east", "a", f->now, MINUTE, "");
+	struct id down =
+		book_slot(ALICE, "west", "b", f->now + HOUR, MINUTE, "");
+
+	assert_int_equal(join(ALICE, &up, &down), 0);
+	assert_int_equal(departed(TOWER, "east", "c", &left, "X1"), 0);
+	assert_int_equal(departed(TOWER, "east", "a", &up, ""), 0);
+	assert_int_equal(request_naming(ALICE, &down, "X1"), 0);
+	assert_int_equal(cancel(ALICE, &down),
+		test_protocol() == 1 ? 0 : REFUSAL_AIRBORNE);
+}

@@ -323,3 +323,64 @@ TEST(a_refused_request_to_wait_gets_the_next_free_slot)
 		REFUSED);
 	assert_int_equal(first_free(), 1440 + 6 * 60 + 20);
 }
+
+/* ---- changes that serve or end the waiting ---- */
+
+/* Return a reservation for Wednesday that waits behind `*first`. */
+static struct id wait_for_wednesday(struct id *first)
+{
+	*first = book_slot(BOB, "east", "a", WEDNESDAY, MINUTE, "");
+	assert_int_equal(
+		reserve_wait(ALICE, "east", "a", WEDNESDAY, WEDNESDAY + HOUR),
+		0);
+	return granted_id();
+}
+
+/* Return a reservation that waits only because of this rule. */
+static struct id wait_for_rule(const char *when)
+{
+	struct id first, id = wait_for_wednesday(&first);
+
+	assert_int_equal(set_rule(TOWER, "east", "rule", when), 0);
+	assert_int_equal(cancel(BOB, &first), 0);
+	assert_int_equal(state_of(&id), RESERVATION_WAITLISTED);
+	return id;
+}
+
+TEST(an_opened_pad_serves_its_list)
+{
+	struct id first, id = wait_for_wednesday(&first);
+
+	assert_int_equal(close_pad(TOWER, "east", "a", 0, 0, "ice"), 0);
+	assert_int_equal(open_pad(TOWER, "east", "a"), 0);
+	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
+}
+
+TEST(a_new_local_time_serves_the_lists)
+{
+	assert_int_equal(set_local_time(TOWER, "east", 0, 0, 0), 0);
+	struct id id = wait_for_rule("minute < 06:00");
+
+	assert_int_equal(set_local_time(TOWER, "east", 9, 0, 0), 0);
+	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
+}
+
+TEST(a_moved_holiday_serves_the_lists)
+{
+	assert_int_equal(set_local_time(TOWER, "east", 0, 0, 0), 0);
+	assert_int_equal(set_holiday(TOWER, "east", 20231115, 0), 0);
+	struct id id = wait_for_rule("holiday");
+
+	assert_int_equal(set_holiday(TOWER, "east", 20231116, 20231115), 0);
+	assert_int_equal(state_of(&id), RESERVATION_CONFIRMED);
+}
+
+TEST(the_authority_ends_the_waiting_of_a_suspended_operator)
+{
+	struct id first, id = wait_for_wednesday(&first);
+
+	assert_int_equal(set_party(AUTHORITY, &keys_of(ALICE)->key, 100, 0), 0);
+	assert_int_equal(terminate(AUTHORITY, &id), 0);
+	assert_int_equal(f->transitions->items[f->transitions->count - 1].to,
+		RESERVATION_CANCELLED);
+}

@@ -1,4 +1,4 @@
-/* tests/unit/contract/loose_ends.c -- flights whose first half is over before
+/* tests/unit/contract/unpaired_leg.c -- flights whose first half is over before
  * the second one is booked.
  *
  * TOWER controls the ports east and north, WEST_TOWER the port west.
