@@ -16,7 +16,7 @@ pytest.register_assert_rewrite(
 )
 
 import hosts  # noqa: E402
-from cluster import LONG, Cluster  # noqa: E402
+from cluster import EXTRAS, LONG, Cluster  # noqa: E402
 
 SKIPPED = 77  # the exit code that CTest reports as skipped
 
@@ -61,7 +61,8 @@ def pytest_collection(session):
 
 
 def pytest_collection_modifyitems(config, items):
-    unwanted = [item for item in items if not LONG and item.get_closest_marker("long")]
+    absent = [name for name, is_wanted in (("long", LONG), ("extras", EXTRAS)) if not is_wanted]
+    unwanted = [item for item in items if any(map(item.get_closest_marker, absent))]
     config.hook.pytest_deselected(items=unwanted)
     items[:] = [item for item in items if item not in unwanted]
 

@@ -189,6 +189,7 @@ function(process_test name markers)
 	marked_test(${name} MARKERS seconds=20 ${markers} BUILDS test_programs
 		COMMAND ${ARGN}
 		ENVIRONMENT PERCH_BIN=${PERCH_BIN} PERCH_BUILD_TYPE=${CMAKE_BUILD_TYPE}
+			PERCH_HAS_EXTRAS=$<BOOL:${HAS_EXTRAS}>
 			PERCH_PYCACHE=${PROJECT_BINARY_DIR}/pycache
 			ASAN_OPTIONS=detect_leaks=${finds_leaks} ${TSAN}:halt_on_error=1)
 endfunction()

@@ -32,6 +32,8 @@ perch_layer(services/extras/fly/pilot perch_mavlink perch_monitor perch_plan)
 perch_program(services/extras/fly perch_wallet perch_pilot)
 perch_leave_out(perch_fly "/fly/pilot/[^/]*(/[^/]*)?$")
 perch_program(services/extras/notify perch_wallet perch_store)
+add_dependencies(perch-fly perch-wallet)
+add_dependencies(perch-notify perch-wallet)
 add_dependencies(demo perch-fly)
 
 # ---- pad drivers, which are linked into perch-controller ----

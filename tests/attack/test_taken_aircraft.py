@@ -5,7 +5,7 @@ Bob tries this all the time while alice takes off with them. The authority settl
 for the one that he used first.
 """
 
-# test: ci
+# test: ci needs=extras
 
 import threading
 

@@ -36,8 +36,8 @@ def output(*command, **environment):
         ("struct pair {\n\tint a;\n};", "struct pair {\n\tlong a;\n};", False),
         ("#define LIMIT 3", "#ifdef LIMIT\n#endif", False),
         ("static int link;", "#include <unistd.h>", False),
-        # perch-sim wraps this function.
-        ("void arena_rollback(void)\n{\n\treturn;\n}", FUNCTION, False),
+        # unit_full_journal wraps this function.
+        ("void overdue_apply(void)\n{\n\treturn;\n}", FUNCTION, False),
     ],
 )
 def test_units(tmp_path, first, second, share_a_unit):

@@ -7,7 +7,7 @@ pages that the code names. Prose is in run/docs, where each page can be reached
 from the index. The README of each top folder names all its subfolders.
 """
 
-# test: ci
+# test: ci needs=extras
 
 import fnmatch
 import functools

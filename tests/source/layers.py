@@ -6,7 +6,7 @@ The perch_layer() calls of the build define which layers each layer uses, for th
 linker and for this check. A layer may use only those of earlier calls.
 """
 
-# test: ci
+# test: ci needs=extras
 
 import os
 import re

@@ -6,7 +6,7 @@ PHRASES has, for each source file, phrases that the page must contain. Braces ho
 expression of that file's constants; for a schema, of the bounds of its lists.
 """
 
-# test: ci
+# test: ci needs=extras
 
 import re
 

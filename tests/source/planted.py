@@ -5,7 +5,7 @@ planted error.
 The errors are planted one at a time, in a copy of the repository.
 """
 
-# test: all busy seconds=70 guards=tests/source,tests/lint
+# test: all needs=extras busy seconds=70 guards=tests/source,tests/lint
 # test: guards=.clang-format,.clang-tidy,.prettierrc.json,.prettierignore,.ruff.toml
 
 import functools

@@ -2,7 +2,7 @@
 """tests/source/reference.py -- checks that the generated pages of
 run/docs/reference are current. --write renews them."""
 
-# test: ci
+# test: ci needs=extras
 
 import os
 import sys

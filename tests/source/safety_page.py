@@ -2,7 +2,7 @@
 """tests/source/safety_page.py -- checks that the safety page has exactly the limits and the
 excuses of the simulator. With --write, it updates the page's two tables."""
 
-# test: ci
+# test: ci needs=extras
 
 import re
 import sys

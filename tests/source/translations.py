@@ -8,7 +8,7 @@ marked texts, and that C files and the pages' scripts have no Japanese.
 (skipped) without the tools of GNU gettext.
 """
 
-# test: ci
+# test: ci needs=extras
 
 import html.parser
 import json

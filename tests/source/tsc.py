@@ -5,7 +5,7 @@ The types of HTTP answers and of messages are generated first, into build/types.
 Scripts import them from "#openapi" and "#messages".
 """
 
-# test: ci
+# test: ci needs=extras
 
 import json
 import re

@@ -38,6 +38,7 @@ IS_BIN_GIVEN = bool(os.environ.get("PERCH_BIN"))
 os.environ["PERCH_BIN"] = str(BIN)
 LONG = bool(os.environ.get("PERCH_LONG"))
 ALL = LONG or os.environ.get("PERCH_LEVEL") == "all"  # try further combinations
+EXTRAS = os.environ.get("PERCH_HAS_EXTRAS") != "0"  # the build has services/extras
 SANITIZED = os.environ.get("PERCH_BUILD_TYPE") in ("Asan", "Tsan")
 POLL_S = 0.05
 TIMEOUT_FACTOR = 3  # factor for all timeouts, because the machine may be busy

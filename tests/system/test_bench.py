@@ -2,7 +2,7 @@
 with tiny sizes. The figures do not count, because other tests run meanwhile.
 """
 
-# test: all busy seconds=220 guards=tests/bench,run/bench.sh
+# test: all needs=extras busy seconds=220 guards=tests/bench,run/bench.sh
 # test: guards=tests/support/cluster.py,tests/support/networks.py,services/wallet/roster.c
 
 import json

@@ -2,7 +2,7 @@
 aircraft flies, and its node is removed.
 """
 
-# test: all guards=shared/service/suspensions.c,services/wallet/ledger/suspension.c
+# test: all needs=extras guards=shared/service/suspensions.c,services/wallet/ledger/suspension.c
 
 import pytest
 import zmq

@@ -14,6 +14,8 @@ import shutil
 import time
 from shlex import split
 
+import pytest
+
 import signer
 from busy_port import Changes
 from cluster import BIN, ROOT, run, until
@@ -41,6 +43,7 @@ def use_program(cluster, port):
     cluster.wait_rows(port, event="synced", synced=True, count=2)
 
 
+@pytest.mark.extras
 def test_whole_flight():
     """An aircraft leaves a port whose pads a program controls, and lands at a
     simulated one. Meanwhile another one makes a round trip from one pad."""
@@ -370,6 +373,7 @@ def refused_for_its_destination(cluster):
     cluster.stop("inbound")
 
 
+@pytest.mark.extras
 def test_wind_and_curfew():
     """A take-off waits until a storm is over. A curfew begins meanwhile, which
     stops only new flights."""

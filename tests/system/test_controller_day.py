@@ -9,6 +9,8 @@ import socket
 import struct
 import threading
 
+import pytest
+
 import signer
 from cluster import reserve_ports, until
 from controllers import (
@@ -42,6 +44,7 @@ def test_aborted():
         cluster.wait_rows("haneda", event="final", op="departed")
 
 
+@pytest.mark.extras
 def test_unlisted():
     """A take-off waits until its destination lists the aircraft."""
     port, reserved = reserve_ports()
@@ -104,6 +107,7 @@ def switched_on(port, system=1, flies=False):
         off.set()
 
 
+@pytest.mark.extras
 def test_carried_away():
     """Staff free a pad whose only sensor is an aircraft that is switched off.
     Their report outlasts a restart, but not the aircraft's next message."""

@@ -11,7 +11,7 @@ from shlex import split
 
 from nacl.bindings import crypto_core_ed25519_is_valid_point
 
-from cluster import BIN, Cluster, run
+from cluster import BIN, EXTRAS, Cluster, run
 
 DAY = datetime.date.today() + datetime.timedelta(days=3)
 NO_DATABASE = {"TZDIR": "/nonexistent"}
@@ -87,7 +87,7 @@ def names(cluster):
         ["history", "--port", "Haneda"],
         ["statement", "--port", "Haneda", "--month", "2027-01"],
         ["inquire", "Haneda", "--json"],
-        ["fly", "--from", "naha", "--to", "Haneda"],
+        *([["fly", "--from", "naha", "--to", "Haneda"]] if EXTRAS else []),
     ):
         says(cluster, "alice", 1, "did you mean", *command)
     says(cluster, "alice", 1, '"haneda" のことですか', "inquire", "Haneda", "--lang", "ja")

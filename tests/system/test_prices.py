@@ -14,7 +14,7 @@ from shlex import split
 
 import pytest
 
-from cluster import BIN, Cluster, run, set_line, until
+from cluster import BIN, EXTRAS, Cluster, run, set_line, until
 from heartbeats import beating
 from lying_evaluator import LyingEvaluator
 from many_ports import register
@@ -129,7 +129,7 @@ def test_each_command_signs_its_quote(cluster):
             each["price"] for each in row["receipts"]
         ], row
 
-    for limit in [], ["--max-price", 1359]:
+    for limit in ([], ["--max-price", 1359]) if EXTRAS else ():
         rows = cluster.try_wallet(
             "alice", "fly --from haneda --to naha --depart +1h --again", *limit
         )

@@ -203,6 +203,7 @@ def test_upgrade_from_release_1(release):
 
 
 @pytest.mark.namespace
+@pytest.mark.extras
 def test_controller_data():
     with unpacked(VERSION_3) as then, running(then), contextlib.ExitStack() as stack:
         assert ask("inquire", "naha", "--json")[0]["locks"]
@@ -233,6 +234,7 @@ def test_controller_data():
 
 
 @pytest.mark.namespace
+@pytest.mark.extras
 def test_queue_of_the_notifier():
     """It delivers the stored messages, and continues without a gap."""
     notify = split("notify --port haneda --data data/notify --json")

@@ -6,7 +6,7 @@ nothing is lost. The page loads nothing. Its numbers
 follow from the events, and --check finds a wrong number.
 """
 
-# test: all seconds=130 guards=run/compare,run/compare.sh,run/cluster
+# test: all needs=extras seconds=130 guards=run/compare,run/compare.sh,run/cluster
 
 import html.parser
 import os

@@ -2,7 +2,7 @@
 without a server.
 """
 
-# test: all busy guards=run/site,run/site.sh,run/docs
+# test: all needs=extras busy guards=run/site,run/site.sh,run/docs
 
 import importlib.util
 import os

@@ -229,13 +229,18 @@ def slow_clock(cluster):
             assert refused.code == "expired", refused
 
 
-def test_take_off():
+@pytest.mark.extras
+def test_fly_ends_its_take_off():
     signal.signal(signal.SIGHUP, signal.default_int_handler)  # undo nohup
     with Cluster(nodes=1) as cluster:
         signal_closes_request(cluster, signal.SIGINT)
         signal_closes_request(cluster, signal.SIGHUP)
         abort_after_clearance(cluster)
         abort_too_late(cluster)
+
+
+def test_take_off():
+    with Cluster(nodes=1) as cluster:
         stay(cluster)
         if not SANITIZED:  # a sanitizer's library must be loaded first
             slow_clock(cluster)

@@ -6,7 +6,7 @@ lack: the wallet's price limits, its output, `fly`, and an aircraft that a real 
 shows in the air or on its pad.
 """
 
-# test: ci
+# test: ci needs=extras
 
 from datetime import datetime, timedelta, timezone
 from shlex import split

@@ -10,7 +10,7 @@ version.
 import os
 from functools import partial
 
-from cluster import BIN, DOUBLES, LONG, Cluster, finals, print_gap, until, wait_finals
+from cluster import BIN, DOUBLES, EXTRAS, LONG, Cluster, finals, print_gap, until, wait_finals
 from joiner import Joiner
 from lying_evaluator import LyingEvaluator
 from signer import Signer
@@ -192,7 +192,7 @@ def test_the_wallet_on_an_older_network():
             ("alice", f"request-clearance {take_off}"),
             ("alice", f"request-clearance {take_off} --evaluator="),
             ("alice", f"end-flight {take_off}"),
-            ("alice", "fly --from haneda --to naha"),
+            *([("alice", "fly --from haneda --to naha")] if EXTRAS else []),
         ):
             code, out, err = cluster.try_wallet(who, words)
             assert code == 1 and '"old_protocol"' in out, out + err

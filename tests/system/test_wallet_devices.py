@@ -9,7 +9,7 @@ from shlex import split
 import pytest
 
 import perch
-from cluster import BIN, Cluster, run
+from cluster import BIN, EXTRAS, Cluster, run
 
 
 @pytest.fixture(scope="module")
@@ -141,9 +141,11 @@ def test_a_device_acts_for_its_company(cluster):
     )
     cluster.wallet("desk", f"cancel {leg['id']}")
 
-    assert "less than an hour" in says(cluster, "desk", "fly", "--depart", "+1h", code=1)
+    if EXTRAS:
+        assert "less than an hour" in says(cluster, "desk", "fly", "--depart", "+1h", code=1)
     cluster.wallet("bob", "remove-device", key)
-    assert "can no longer sign" in says(cluster, "desk", "fly", code=1)
+    if EXTRAS:
+        assert "can no longer sign" in says(cluster, "desk", "fly", code=1)
     assert "device was removed at" in says(cluster, "desk", "cancel", landing, code=1)
 
 

@@ -44,8 +44,6 @@ TEST(usage)
 			"/nonexistent/g.zpl"},
 		{"verify %K --genesis %G --movement up", "departure"},
 		{"clearance 12 --config %C", "32 hex digits"},
-		{"fly --clearance-out /nonexistent/a.clearance --config %C",
-			"No such file"},
 		{"clearance 00112233445566778899aabbccddeeff --config %C",
 			"--qr"},
 		{"clearance 00112233445566778899aabbccddeeff --config %C "
@@ -292,34 +290,8 @@ TEST(the_named_node)
 	assert_int_equal(seen[MESSAGE_SUBMIT], 1);
 }
 
-static void take_slot(struct fake_chain *chain)
-{
-	struct detail_slot_taken taken = {
-		.conflicts_count = 1,
-		.conflicts = {{
-			.reservation = {{0xab, 0xcd}},
-			.pad = view_text("a"),
-			.start = 1769848200000,
-			.end = 1769848500000,
-		}},
-		.free_count = 1,
-		.free = {{
-			.pad = view_text("a"),
-			.start = 1769848500000,
-			.end = 1769848800000,
-		}},
-	};
-
-	chain->code = 1;
-	chain->details_size = detail_slot_taken_encode(
-		chain->details, sizeof(chain->details), &taken);
-	assert_true(chain->details_size > 0);
-}
-
 TEST(refused)
 {
-	size_t blocks;
-
 	take_slot(&fixture.net.chain);
 	assert_out(RESERVE " --config %C", 1,
 		"refused: slot_taken: another reservation");
@@ -333,13 +305,6 @@ TEST(refused)
 		"その時間帯は他の予約が入っています");
 	assert_has(fixture.out, "先約:");
 	assert_has(fixture.out, "空き:");
-	blocks = fixture.net.chain.count;
-	assert_out("fly --from haneda --to kansai --lang en --config %C", 1,
-		"refused: slot_taken: another reservation");
-	assert_has(fixture.out, "free: a  2026-01-31 17:35:00 JST");
-	assert_string_equal(fixture.err, "");
-	/* No pad is free, so another try would be refused, too. */
-	assert_int_equal(fixture.net.chain.count, blocks + 1);
 	assert_out(RESERVE " --lang en --json --config %C", 1,
 		"\"result\":\"refused\",\"code\":"
 		"\"slot_taken\"");
@@ -426,15 +391,11 @@ TEST(a_node_refuses)
 		"\"refused\",\"code\":\"role\"");
 }
 
-/* A new evaluator refuses queries for the history until it has all blocks. A
- * flight is not reserved meanwhile, because nothing would show its progress. */
+/* A new evaluator refuses queries for the history until it has all blocks. */
 TEST(the_evaluator_lacks_blocks)
 {
 	fixture.net.evaluator.refusal = "behind";
 	assert_err("history --config %C --timeout 1s", 3, "try again later");
-	assert_err("fly --from haneda --to kansai --config %C --timeout 1s", 3,
-		"try again later");
-	assert_int_equal(fixture.net.chain.count, 0);
 }
 
 TEST(unknown)

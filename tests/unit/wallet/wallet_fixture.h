@@ -222,4 +222,29 @@ static void teardown(void)
 	fake_network_stop(&fixture.net);
 }
 
+/* Let the fake nodes refuse each reservation with slot_taken. */
+static inline void take_slot(struct fake_chain *chain)
+{
+	struct detail_slot_taken taken = {
+		.conflicts_count = 1,
+		.conflicts = {{
+			.reservation = {{0xab, 0xcd}},
+			.pad = view_text("a"),
+			.start = 1769848200000,
+			.end = 1769848500000,
+		}},
+		.free_count = 1,
+		.free = {{
+			.pad = view_text("a"),
+			.start = 1769848500000,
+			.end = 1769848800000,
+		}},
+	};
+
+	chain->code = 1;
+	chain->details_size = detail_slot_taken_encode(
+		chain->details, sizeof(chain->details), &taken);
+	assert_true(chain->details_size > 0);
+}
+
 #endif
