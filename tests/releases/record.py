@@ -20,7 +20,8 @@ import time
 import types
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / n) for n in ("support", "support/extras")]
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support/extras"))
 
 import airways
 from cluster import BIN, Cluster, until, wait_finals
