@@ -166,8 +166,8 @@ NAMED_IN_MISSIONS = [
     (
         "With a stale view, an emergency ends the aircraft's own clearance",
         PILOT + "air.c",
-        "!site_is_booked(flight->goal.site, &leg->reservation);",
-        "true;",
+        "!(is_kept_up(pilot) && site_is_booked(",
+        "!(false && site_is_booked(",
     ),
     (
         "A position on the ground frees a pad",

@@ -226,18 +226,18 @@ UNIT_FAULTS = [
         "unit_io_follower true_blocks_are_kept",
     ),
     # write_durably does not sync the file.
-    (STORE + "directory.c", "fsync(fd) != 0 ||", "", "unit_durable a_written_file"),
+    ("shared/disk/directory.c", "fsync(fd) != 0 ||", "", "unit_durable a_written_file"),
     # write_durably does not sync the name.
     (
-        STORE + "directory.c",
+        "shared/disk/directory.c",
         "!sync_parent_directory(path)",
         "false",
         "unit_keyfile a_bad_disk_gets_no_key",
     ),
     # A new directory is not synced.
-    (STORE + "directory.c", "fsync(parent)", "0", "unit_durable a_prepared_log"),
+    ("shared/disk/directory.c", "fsync(parent)", "0", "unit_durable a_prepared_log"),
     # Two processes share a directory.
-    (STORE + "directory.c", "LOCK_EX", "LOCK_SH", "unit_store_real one_owner_at_a_time"),
+    ("shared/disk/directory.c", "LOCK_EX", "LOCK_SH", "unit_store_real one_owner_at_a_time"),
     # The real disk syncs no file.
     (STORE + "disk.c", "fdatasync(file)", "0", "unit_durable a_block_and_a_vote"),
     # The real disk syncs no name.

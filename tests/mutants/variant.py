@@ -112,7 +112,6 @@ def passes(program):
 def prepare_unit_tests():
     """Build the controller's unit tests. Return their names and functions, the fastest first."""
     names = [f"unit_{path.stem}" for path in sorted(UNIT_TESTS.glob("*.c"))]
-    names.remove("unit_pads")  # it tests the drivers, in real time, for a minute
     subprocess.run([ROOT / "run/build.sh", "release", *names], check=True)
 
     seconds = {}
