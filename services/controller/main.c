@@ -151,6 +151,16 @@ static const char *missing_drivers(void)
 	return NULL;
 }
 
+static _Noreturn void refuse_driver(const char *name)
+{
+	bool is_extra =
+		strcmp(name, "mavlink") == 0 || strcmp(name, "mqtt") == 0;
+
+	options_refuse(&options, "driver",
+		is_extra ? options.lacks
+			 : "expected program, mqtt, mavlink or sim");
+}
+
 /* Read a list of pads, such as "A,B". */
 static void read_pads(struct driver_setup *setup)
 {
@@ -470,10 +480,7 @@ int main(int argc, char **argv)
 			.japanese = options_japanese(&options)},
 	};
 	if (controller.driver == NULL)
-		options_refuse(&options, "driver",
-			options.lacks != NULL
-				? options.lacks
-				: "expected program, mqtt, mavlink or sim");
+		refuse_driver(options_text(&options, "driver"));
 
 	fault = options_text(&options, "fault");
 	pad = options_text(&options, "free");

@@ -148,7 +148,7 @@ static _Noreturn void refuse_key(
 			where, key);
 	if (nearest_is_close(&nearest))
 		fputs(nearest_text(hint, &nearest, japanese), stderr);
-	if (options->lacks != NULL)
+	else if (options->lacks != NULL)
 		fprintf(stderr, " (%s)", translate_text(options->lacks));
 	end_with(options);
 }

@@ -154,6 +154,10 @@ def absent_parts_name_the_fix(cluster, reservation):
         said = output(INSTALLED / "bin" / program, *split(words), *more, code=code)
         assert f"-DPERCH_{option}=ON" in said, said
 
+    for typo in "--driver progam", "--gensis a":
+        said = output(INSTALLED / "bin/perch-controller", "--port", "a", *split(typo), code=2)
+        assert "-DPERCH_" not in said, said
+
 
 def programs_reserve():
     with Cluster(nodes=3, programs=INSTALLED / "bin") as cluster:
