@@ -118,7 +118,8 @@ def cmake_notices_an_upgrade():
 
 def core_needs_only_the_prefix():
     shutil.rmtree(SOURCE / "services/extras")
-    assert_left_out(configure("-DPERCH_EXTRAS=OFF"), ["PERCH_EXTRAS is OFF", *CORE_PACKAGES])
+    assert "one of the extras" in configure("-DPERCH_EXTRAS=OFF", "-DPERCH_WEB=ON", code=1)
+    assert_left_out(configure("-DPERCH_WEB=AUTO"), ["PERCH_EXTRAS is OFF", *CORE_PACKAGES])
     forbid_other_headers()
     output("cmake", "--build", BUILD, "-j2", "--target", "programs")
     output("cmake", "--install", BUILD, "--prefix", INSTALLED)
