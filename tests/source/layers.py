@@ -65,6 +65,7 @@ OUTSIDE = {
         "shared/bus",
         "shared/service",
         "services/extras/common/mqtt",
+        "services/extras/common/sockets",
         "services/node",
         "services/extras/fly/autopilot.c",
     ),
