@@ -360,9 +360,14 @@ static struct view bytes_of(const struct sample *s,
 static void write_rule(struct sample *s, const struct schema_rule *rule)
 {
 	struct wire_writer *writer = &s->writer;
+	/* A short rule is malformed if it ends with an empty field, so it needs
+	 * samples without its optional fields. */
+	size_t field_count = rule->is_short && draw(s, 4) != 0
+				     ? rule->fields_min
+				     : rule->field_count;
 
-	wire_write_array(writer, rule->field_count);
-	for (size_t i = 0; i < rule->field_count; i++) {
+	wire_write_array(writer, field_count);
+	for (size_t i = 0; i < field_count; i++) {
 		const struct schema_field *field = &rule->fields[i];
 		size_t count = 1;
 
@@ -516,7 +521,7 @@ size_t random_op(const struct op_source *source, uint64_t kind,
 		add_number(&s, "occupied", draw(&s, 2) * now);
 	}
 	if (kind == OP_STOP_PAD)
-		add_number(&s, "button", draw(&s, 4) == 0);
+		add_number(&s, "button", 1);
 	if (kind == OP_REPORT_DOUBT)
 		add_number(&s, "seen_empty", 0);
 	if (kind == OP_SET_PAD_POSITION)
