@@ -41,6 +41,9 @@
 #                          plant the listed one-line faults, or only those in the
 #                          files below PATH, and check that a unit test detects
 #                          each one. `mutants` without an argument includes this
+#   run/test.sh mutants contract [--seed N] [--count N]
+#                          plant random one-line faults in the contract, and
+#                          count those that its tests find
 #   run/test.sh browsers   the desk's main path in Firefox and WebKit
 #   run/test.sh container  build the image with Podman, and run the demo and the
 #                          Compose network in it: up to 12 minutes

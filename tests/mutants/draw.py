@@ -8,7 +8,7 @@ writes the log do not.
 import re
 from dataclasses import dataclass
 
-from variant import CONTROLLER, sources
+from variant import CONTROLLER
 
 NO_BEHAVIOUR = re.compile(r"\b(CHECK|step_log|log_\w+|core_(add|report)_obstacle)\(")
 DECLARATION = re.compile(r"(const|static|struct|enum|bool|char|unsigned|u?int\w*|\w+_(t|ms)) ")
@@ -85,9 +85,9 @@ def faults_by_line(file):
         is_skipped = is_skipped and not before.endswith((";", "{"))
 
 
-def draw(random):
-    """Yield faults, each on another line."""
-    lines = [faults for file in sources() for faults in faults_by_line(file)]
+def draw(random, files):
+    """Yield faults, each on another line. A path is absolute, or relative to CONTROLLER."""
+    lines = [faults for file in files for faults in faults_by_line(file)]
     random.shuffle(lines)
     for faults in lines:
         yield random.choice(faults)

@@ -8,6 +8,8 @@ missions: the same for the faults that only missions show.
 random: how many random one-line faults the controller's unit tests or the closed loop
 find. Each fault that compiles counts, also if it has no effect.
 units: each fault of unit_faults.py must make its unit test fail.
+contract: how many random one-line faults in shared/contract its tests find. This part
+runs only if it is named.
 """
 
 import argparse
@@ -21,6 +23,7 @@ import tempfile
 from collections import deque
 from concurrent.futures import ThreadPoolExecutor
 
+from contract import plant_in_contract
 from draw import draw
 from units import plant_in_units
 from variant import BUILD, CONTROLLER, Builder, fly, fly_mutant, prepare_unit_tests, sources
@@ -111,7 +114,8 @@ def plant_random(options):
     unit_tests = None if options.no_units else prepare_unit_tests()
     original = fly_original(options.flights, 1)
     found = counted = without_effect = 0
-    for fault, outcome in in_order(plant, draw(random.Random(options.seed)), options.jobs):
+    faults = draw(random.Random(options.seed), sources())
+    for fault, outcome in in_order(plant, faults, options.jobs):
         if outcome is None:
             continue
 
@@ -145,7 +149,7 @@ def main():
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
-    parser.add_argument("part", nargs="?", choices=PARTS)
+    parser.add_argument("part", nargs="?", choices=[*PARTS, "contract"])
     parser.add_argument("path", nargs="?", default="", help="for units: only this file or folder")
     parser.add_argument("--flights", type=int, default=3000, help="for each program")
     parser.add_argument("--count", type=int, default=30, help="of random faults")
@@ -157,6 +161,9 @@ def main():
         parser.error(f"{options.part} takes no path, but got {options.path}")
     sys.stdout.reconfigure(line_buffering=True)
 
+    if options.part == "contract":
+        plant_in_contract(options)
+        return
     results = [part(options) for name, part in PARTS.items() if options.part in (None, name)]
     sys.exit(not all(results))
 
