@@ -281,3 +281,19 @@ TEST(an_unusable_pad_spares_both_halves)
 	assert_int_equal(record_at(&flight.arrival).flags,
 		record_at(&flight.departure).flags);
 }
+
+TEST(an_offered_slot_skips_a_reservation_that_follows_a_closure)
+{
+	time_ms from = f->now + HOUR, until = from + HOUR;
+	struct free_slot slot;
+	size_t east;
+
+	assert_int_equal(close_pad(TOWER, "east", "a", from, until, "work"), 0);
+	book_slot(BOB, "east", "a", until, HOUR, "");
+
+	assert_true(state_port_find(f->memory.state, view_text("east"), &east));
+	assert_int_equal(contract_free_slots(f->memory.state, east,
+				 view_text("a"), from, MINUTE, &slot, 1),
+		1);
+	assert_int_equal(slot.start, until + HOUR);
+}

@@ -362,3 +362,17 @@ TEST(free_slots)
 				 f->now, 0, slots, 4),
 		0);
 }
+
+TEST(a_receipt_has_no_details_of_the_operation_before)
+{
+	const struct op_receipt *ops = f->result.receipt.ops;
+	struct tx_builder *tx = new_tx(ALICE, TX_MODE_EACH);
+
+	add_reserve(tx, "east", "a", f->now, f->now + MINUTE, "", 0, 0);
+	add_cancel(tx, &(struct id){});
+	assert_int_equal(submit(), 0);
+
+	assert_true(ops[0].details.size > 0);
+	assert_int_equal(ops[1].code, REFUSAL_UNKNOWN_RESERVATION);
+	assert_int_equal(ops[1].details.size, 0);
+}

@@ -74,3 +74,23 @@ TEST(the_bid_of_a_go_around_pays_for_no_later_operation)
 		f->transitions->dues[f->transitions->due_count - 1].amount,
 		100);
 }
+
+/* From version 3 on, a landing remains after `end_flight`, with no window. */
+TEST(an_ended_landing_keeps_no_extension_that_is_already_billed)
+{
+	if (test_protocol() < 3)
+		skip();
+	assert_int_equal(
+		set_price(WEST_TOWER, "west", "fee", "10 * length"), 0);
+	struct flight_plan flight = plan_flight(0);
+	struct id id = flight.arrival;
+
+	assert_int_equal(
+		extend(ALICE, &id, (time_ms)record_at(&id).end + HOUR), 0);
+	assert_true(record_at(&id).terms[0].added > 0);
+
+	leave_cleared(TOWER, "east", "a", &flight.departure);
+	assert_int_equal(end_flight(ALICE, &id), 0);
+	assert_int_equal(record_at(&id).terms[0].extended, 0);
+	assert_int_equal(record_at(&id).terms[0].added, 0);
+}
