@@ -21,7 +21,7 @@ include(run/cmake/targets.cmake)
 
 perch_find(ZeroMQ libzmq3-dev libzmq>=4.3)
 perch_find(libsodium libsodium-dev libsodium>=1.0.18)
-perch_find(msgpack-c libmsgpack-dev msgpack-c msgpack)
+perch_find_files(msgpack-c libmsgpack-dev msgpack.h msgpack-c msgpackc)
 # lib25519 verifies signatures faster than libsodium. Few systems have it, so
 # the build does not mention that it is missing.
 perch_find_files(lib25519 lib25519-dev lib25519.h 25519)
@@ -35,7 +35,7 @@ perch_require(ZeroMQ CZMQ libsodium msgpack-c LevelDB)
 include(run/cmake/schemas.cmake)
 perch_layer(shared/po)
 perch_layer(shared/base perch_po)
-perch_layer(shared/wire perch_base PkgConfig::msgpack-c)
+perch_layer(shared/wire perch_base Library::msgpack-c)
 perch_layer(shared/crypto perch_base PkgConfig::libsodium)
 perch_layer(shared/ledger perch_wire perch_crypto)
 perch_layer(shared/contract perch_ledger)

@@ -9,10 +9,9 @@ find_package(Python3 3.9 REQUIRED COMPONENTS Interpreter)
 # Installed programs find a library outside the system's folders, too.
 set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)
 
-# perch_find(NAME DEBIAN_PACKAGE MODULE...): find a library through pkg-config,
-# under the first of these names that exists.
+# perch_find(NAME DEBIAN_PACKAGE MODULE): find a library through pkg-config.
 function(perch_find name package module)
-	pkg_search_module(${name} QUIET IMPORTED_TARGET ${module} ${ARGN})
+	pkg_search_module(${name} QUIET IMPORTED_TARGET ${module})
 	if(NOT TARGET PkgConfig::${name})
 		string(REGEX REPLACE ".*>=(.*)" "${name} \\1 or later" need ${module})
 		string(REPLACE ${module} ${name} need ${need})
@@ -20,12 +19,12 @@ function(perch_find name package module)
 	endif()
 endfunction()
 
-# perch_find_files(NAME DEBIAN_PACKAGE HEADER FILE): find a library for which
-# Debian has no usable pkg-config file.
-function(perch_find_files name package header file)
+# perch_find_files(NAME DEBIAN_PACKAGE HEADER FILE...): find a library whose
+# pkg-config file is missing or wrong in Debian 12 or 13.
+function(perch_find_files name package header)
 	string(TOUPPER ${name} id)
 	find_path(${id}_INCLUDE_DIR ${header})
-	find_library(${id}_LIBRARY ${file})
+	find_library(${id}_LIBRARY NAMES ${ARGN} NAMES_PER_DIR)
 	if(NOT ${id}_INCLUDE_DIR OR NOT ${id}_LIBRARY)
 		set(lack_${name} "${name} (Debian: ${package})" PARENT_SCOPE)
 		return()

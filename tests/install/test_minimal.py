@@ -24,7 +24,8 @@ SOURCE, PREFIX, FORBIDDEN, BUILD, INSTALLED = (
 MODULES = PREFIX / "lib/pkgconfig"
 
 CACHE = dict(re.findall(r"^([\w-]+):\w+=(.*)", (MAIN_BUILD / "CMakeCache.txt").read_text(), re.M))
-REQUIRED = "ZeroMQ", "CZMQ", "libsodium", "msgpack-c"  # and LevelDB, which has no module
+REQUIRED = "ZeroMQ", "CZMQ", "libsodium"  # CMake finds these through pkg-config
+REQUIRED_FILES = {"msgpack-c": "msgpack*", "LevelDB": "leveldb"}  # with their headers
 # The first package that each optional part needs
 CORE_PACKAGES = ["libqrencode-dev", "libcurl4-openssl-dev", "libssl-dev", "libcmocka-dev"]
 EXTRA_PACKAGES = ["libmicrohttpd-dev", "libmosquitto-dev", "libcjose-dev"]
@@ -72,9 +73,11 @@ def fill_prefix():
     MODULES.mkdir(parents=True)
     for name in REQUIRED:
         add_module(CACHE[name + "_MODULE_NAME"], CACHE[name + "_VERSION"], library_of(name))
-    shutil.copytree(Path(CACHE["LEVELDB_INCLUDE_DIR"], "leveldb"), PREFIX / "include/leveldb")
-    leveldb = Path(CACHE["LEVELDB_LIBRARY"])
-    output("cp", "-L", *leveldb.parent.glob(leveldb.name + "*"), PREFIX / "lib")
+    (PREFIX / "include").mkdir()
+    for name, headers in REQUIRED_FILES.items():
+        folder, library = (Path(CACHE[name.upper() + key]) for key in ("_INCLUDE_DIR", "_LIBRARY"))
+        output("cp", "-rL", *folder.glob(headers), PREFIX / "include")
+        output("cp", "-L", *library.parent.glob(library.name + "*"), PREFIX / "lib")
 
 
 def forbid_other_headers():
@@ -95,7 +98,7 @@ def assert_left_out(said, causes):
 def cmake_names_what_is_missing():
     said = configure(code=1)
     assert said.count("CMake Error") == 1, said
-    assert all(name in said for name in (*REQUIRED, "LevelDB")), said
+    assert all(name in said for name in (*REQUIRED, *REQUIRED_FILES)), said
 
     fill_prefix()
     for option in ("PERCH_WEB", "PERCH_ALL"):
