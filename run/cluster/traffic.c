@@ -14,7 +14,7 @@
 #include "clock/clock.h"
 #include "config/duration.h"
 #include "config/genesis.h"
-#include "service/json.h"
+#include "text/json.h"
 #include "service/options.h"
 #include "service/output.h"
 #include "service/process.h"

@@ -14,7 +14,7 @@
 #include "contract/policy/expression.h"
 #include "contract/state.h"
 #include "po/po.h"
-#include "service/json.h"
+#include "text/json.h"
 #include "service/nearest.h"
 #include "service/output.h"
 #include "wire/wire.h"

@@ -13,7 +13,7 @@
 
 #include "contract/genesis.h"
 #include "inet/endpoint.h"
-#include "service/json.h"
+#include "text/json.h"
 
 enum { ROSTER_BYTES_MAX = 256 << 10, ROSTER_WHY = 600 };
 

@@ -10,7 +10,7 @@
 #include <perch/client.h>
 
 #include "po/po.h"
-#include "service/json.h"
+#include "text/json.h"
 #include "service/options.h"
 #include "wallet/command.h"
 #include "wallet/print/text.h"

@@ -7,7 +7,7 @@
 #define PERCH_MONITOR_DESCRIBE_H
 
 #include "monitor/monitor.h"
-#include "service/json.h"
+#include "text/json.h"
 
 /* Add a text, or null if `text` is NULL. */
 void describe_text(struct json *json, const char *name, const char *text);

@@ -16,7 +16,7 @@
 #include "contract/readiness/readiness.h"
 #include "geo/position.h"
 #include "plan/plan.h"
-#include "service/json.h"
+#include "text/json.h"
 
 enum {
 	PLACES_NEARBY_MAX = 5,

@@ -16,7 +16,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
-#include "service/json.h"
+#include "text/json.h"
 #include "service/printer.h"
 
 enum { LINE_MAX_BYTES = 1024, GUARDS = 64, GUARD_LINES = 20, GUARD_MS = 10000 };

@@ -13,7 +13,7 @@ set(verifier_sources
 	contract/governance/protocol contract/refusal contract/state/earth
 	crypto/crypto crypto/ed25519 crypto/merkle inet/endpoint inet/ip
 	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
-	po/po service/json wire/aircraft_id wire/text wire/wire)
+	po/po text/json wire/aircraft_id wire/text wire/wire)
 list(TRANSFORM verifier_sources REPLACE ".+" "${PROJECT_SOURCE_DIR}/shared/\\0.c")
 list(APPEND verifier_sources ${PROJECT_SOURCE_DIR}/services/wallet/print/qr_code.c
 	${CMAKE_CURRENT_LIST_DIR}/verifier.c)

@@ -17,7 +17,7 @@
 #include "contract/cause.h"
 #include "contract/clearance_file.h"
 #include "po/po.h"
-#include "service/json.h"
+#include "text/json.h"
 #include "wallet/print/qr_code.h"
 #include "wire/aircraft_id.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "lab.h"
-#include "service/json.h"
+#include "text/json.h"
 
 /* Begin the definition of a function that JavaScript can call. */
 #define EXPORT(type, name) __attribute__((export_name(#name))) type name(void)

@@ -4,7 +4,7 @@ set(LAB ${PROJECT_BINARY_DIR}/lab)
 set(LAB_HTML ${PROJECT_BINARY_DIR}/share/perch/lab.html)
 
 # The pure layers, and this folder without its example engine.
-set(lab_sources ${PROJECT_SOURCE_DIR}/shared/service/json.c)
+set(lab_sources ${PROJECT_SOURCE_DIR}/shared/text/json.c)
 foreach(layer po base wire crypto ledger contract consensus replica)
 	get_target_property(sources perch_${layer} SOURCES)
 	list(APPEND lab_sources ${sources})

@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "contract/refusal.h"
 #include "gen/peer.h"
-#include "service/json.h"
+#include "text/json.h"
 
 enum {
 	HEIGHTS_MAX = 100,

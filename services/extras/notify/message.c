@@ -12,7 +12,7 @@
 #include "crypto/crypto.h"
 #include "gen/table.h"
 #include "po/po.h"
-#include "service/json.h"
+#include "text/json.h"
 #include "wire/wire.h"
 
 #define NO_END INT64_C(4102444800000) /* as the ledger stores it: 2100 */

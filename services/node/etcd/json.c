@@ -9,7 +9,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
-#include "service/json.h"
+#include "text/json.h"
 
 enum {
 	BASE64 = sodium_base64_VARIANT_ORIGINAL,

@@ -7,7 +7,7 @@
 #define PERCH_HTTP_HEALTH_H
 
 #include "http/request.h"
-#include "service/json.h"
+#include "text/json.h"
 
 /* Zeroed memory is a healthy service. */
 struct http_health {

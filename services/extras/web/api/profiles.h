@@ -3,7 +3,7 @@
 #define PERCH_WEB_PROFILES_H
 
 #include "contract/keys.h"
-#include "service/json.h"
+#include "text/json.h"
 
 /* Add the fields display_name and telephone. An empty value is null. */
 void put_profile(struct json *json, struct record_profile profile);

@@ -7,7 +7,7 @@
 #ifndef PERCH_WEB_OUTLET_H
 #define PERCH_WEB_OUTLET_H
 
-#include "service/json.h"
+#include "text/json.h"
 #include "web/rates.h"
 
 struct outlet {

@@ -5,7 +5,7 @@
 #define PERCH_WEB_WEEK_H
 
 #include "contract/policy/policy.h"
-#include "service/json.h"
+#include "text/json.h"
 
 /* Add an object with the port's policy and the hours of seven local days.
  * `slot` gives the pad, the first day, and the length and movement to price. */

@@ -3,7 +3,7 @@
 #define PERCH_WEB_PLANNING_ANSWER_H
 
 #include "plan/ledger.h"
-#include "service/json.h"
+#include "text/json.h"
 
 /* Add the fields to an open object. `trial`: the plan's dry run, or NULL. */
 void put_plan(struct json *json, const struct plan *plan,

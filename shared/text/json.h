@@ -1,4 +1,4 @@
-/* service/json.h -- write one line of JSON into the caller's buffer.
+/* text/json.h -- write one line of JSON into the caller's buffer.
  *
  * Names and texts may come from untrusted clients, so text is escaped. Output
  * is bounded: a line that does not fit in the buffer fails as a whole.

@@ -1,4 +1,4 @@
-/* tests/unit/service/json.c -- every line is valid JSON, whatever text it
+/* tests/unit/text/json.c -- every line is valid JSON, whatever text it
  * contains. */
 /* test: short sanitized */
 #include "unit/unit.h"
@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "service/json.h"
+#include "text/json.h"
 
 TEST(shapes)
 {

@@ -1,5 +1,5 @@
-/* service/json.c -- append to a buffer, and keep a stack of open objects. */
-#include "service/json.h"
+/* text/json.c -- append to a buffer, and keep a stack of open objects. */
+#include "text/json.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
