@@ -48,6 +48,7 @@ perch_layer(shared/bus perch_ledger perch_clock perch_inet PkgConfig::ZeroMQ Thr
 perch_layer(shared/client perch_config perch_bus)
 perch_layer(shared/geo perch_base m)
 perch_layer(shared/plan perch_client perch_geo)
+perch_layer(shared/calls perch_plan)
 
 set(PO ${PROJECT_SOURCE_DIR}/shared/po)
 add_custom_command(OUTPUT ${GEN}/po_japanese.c
@@ -95,7 +96,7 @@ perch_layer(shared/consensus perch_contract)
 perch_layer(shared/replica perch_consensus)
 perch_layer(shared/store perch_contract perch_disk Library::LevelDB)
 perch_layer(shared/service perch_contract perch_bus perch_text PkgConfig::CZMQ)
-perch_layer(shared/monitor perch_client perch_service)
+perch_layer(shared/monitor perch_calls perch_service)
 perch_layer(shared/sheet perch_client)
 if(HAS_OPENSSL)
 	target_compile_definitions(perch_crypto PRIVATE PERCH_OPENSSL)

@@ -1,7 +1,7 @@
 /* wallet/refused.c -- names the cause of a refused transaction. */
 #include "wallet/refused.h"
 
-#include "monitor/refusal_facts.h"
+#include "calls/refusal_facts.h"
 #include "wallet/lookup.h"
 #include "wire/wire.h"
 

@@ -13,7 +13,7 @@
 #include "destination.h"
 #include "locks.h"
 #include "monitor/describe.h"
-#include "monitor/refusal_facts.h"
+#include "calls/refusal_facts.h"
 #include "plan/locked.h"
 #include "request_status.h"
 #include "restrictions.h"

@@ -43,7 +43,7 @@ OUTSIDE = {
     "leveldb/": ("shared/store",),
     "zmq.h": ("shared/bus", "schemas/observers"),
     "czmq.h": ("shared/service", "tests/unit/config/zpl.c"),
-    "msgpack.h": ("shared/wire",),
+    "msgpack.h": ("shared/wire", "shared/binding"),
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),
     "utf8proc.h": ("services/extras/web",),
@@ -63,6 +63,8 @@ OUTSIDE = {
     "pthread.h": (
         "shared/store",
         "shared/bus",
+        "shared/client",
+        "shared/binding",
         "shared/service",
         "services/extras/common/mqtt",
         "services/extras/common/sockets",
@@ -168,11 +170,7 @@ def system(graph, path, name):
         and not any(name.startswith(library) for library in OUTSIDE)
     ):
         return f"<{name}> in a pure layer; it opens the door to the world"
-    if (
-        layer
-        and name.startswith("perch/")
-        and layer not in ("client", "monitor", "sheet", "plan", "pilot")
-    ):
+    if layer and name.startswith("perch/") and "shared/client" not in graph[layer_of(graph, path)]:
         return f"<{name}> is above {layer}"
     return None
 

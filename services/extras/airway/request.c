@@ -10,7 +10,7 @@
 #include "client/old_protocol.h"
 #include "contract/rule_changes.h"
 #include "http/health.h"
-#include "monitor/refusal_facts.h"
+#include "calls/refusal_facts.h"
 
 enum { DETAIL_MAX = 2048 }; /* more than the longest sentence needs */
 

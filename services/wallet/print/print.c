@@ -19,7 +19,7 @@
 #include "wallet/quote.h"
 #include "wallet/request_status.h"
 #include "wallet/restrictions.h"
-#include "monitor/refusal_facts.h"
+#include "calls/refusal_facts.h"
 #include "client/history.h"
 #include "plan/stop.h"
 #include "service/output.h"

@@ -1,8 +1,8 @@
-/* monitor/refusal_facts.h -- collects the facts from which contract/cause.h
+/* calls/refusal_facts.h -- collects the facts from which contract/cause.h
  * chooses the message of a refusal.
  */
-#ifndef PERCH_MONITOR_REFUSAL_FACTS_H
-#define PERCH_MONITOR_REFUSAL_FACTS_H
+#ifndef PERCH_CALLS_REFUSAL_FACTS_H
+#define PERCH_CALLS_REFUSAL_FACTS_H
 
 #include <perch/client.h>
 

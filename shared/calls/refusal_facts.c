@@ -1,5 +1,5 @@
-/* monitor/refusal_facts.c -- collects the facts about a refusal. */
-#include "monitor/refusal_facts.h"
+/* calls/refusal_facts.c -- collects the facts about a refusal. */
+#include "calls/refusal_facts.h"
 
 #include <inttypes.h>
 #include <stdio.h>
