@@ -68,7 +68,8 @@ static enum err answer_tx_status(struct perch *client, struct request *request,
 				clock_monotonic() + CLIENT_TX_RETRY_MS);
 		return ERR_OK;
 	}
-	if (client->prove && tx_status.status == PERCH_FINAL)
+	if ((client->prove || request->turn != NULL) &&
+		tx_status.status == PERCH_FINAL)
 		return answer_final(client, request, conn, &tx_status,
 			inbox_proof_of(&client->inbox, body), event);
 
@@ -323,6 +324,16 @@ static enum err check_lists(
 	return ERR_OK;
 }
 
+void answer_fail_false(struct perch *client, struct request *request,
+	struct perch_event *event)
+{
+	static const struct perch_failure failure = {
+		"root", "an answer that fails verification"};
+
+	if (request != NULL && request->turn != NULL && !request->checking)
+		request_fail(client, request, ERR_ROOT, &failure, false, event);
+}
+
 static enum perch_event_type proof_event(const struct request *request)
 {
 	return request->proof_type == MESSAGE_WINDOW_PROOF ? PERCH_EVENT_WINDOW
@@ -381,6 +392,7 @@ static enum err answer_proof_certified(struct perch *client,
 		return err;
 	if (!statement_same_block(&signed_block, &block)) {
 		request_requeue(client, request, clock_monotonic());
+		answer_fail_false(client, request, event);
 		conn_distrust(client, evaluator, ERR_SIGNERS,
 			"the server's proof is for a block that the members "
 			"did not sign");

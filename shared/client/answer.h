@@ -15,4 +15,10 @@ MUST_CHECK enum err answer_read(struct perch *client, struct request *request,
 bool answer_unproved(struct perch *client, struct request *request,
 	const struct conn *conn, struct perch_event *event);
 
+/* After an evaluator's false answer, end the request if a complete call waits
+ * for it. That call counts the evaluators that have failed. Other requests are
+ * repeated until they time out. */
+void answer_fail_false(struct perch *client, struct request *request,
+	struct perch_event *event);
+
 #endif

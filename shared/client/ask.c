@@ -11,7 +11,7 @@
 #include "wire/aircraft_id.h"
 
 /* The target of a request is the index of a node, or one of these constants. */
-enum { ANY_NODE = -1, EVALUATOR = -2 };
+enum { ANY_NODE = RAW_ANY_NODE, EVALUATOR = RAW_EVALUATOR };
 
 static int target_node(size_t node)
 {
@@ -73,6 +73,21 @@ static enum perch_err ask(struct perch *client, int target, uint8_t query_type,
 #define ASK(target, type, answer, rule, ...)                                   \
 	ask(client, target, MESSAGE_##type, MESSAGE_##answer,                  \
 		ENCODE(client, rule, __VA_ARGS__), request)
+
+enum perch_err perch_ask_raw(struct perch *client, int node, uint8_t type,
+	struct view body, uint64_t *request)
+{
+	enum perch_err err = ask(client, node, type, 0, body, request);
+
+	if (err == PERCH_OK)
+		request_find(client, *request)->is_raw = true;
+	return err;
+}
+
+struct raw_answer perch_raw_answer(const struct perch *client)
+{
+	return client->answer->raw;
+}
 
 /* ---- transactions ---- */
 

@@ -2,6 +2,7 @@
 #include "client/batcher.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/check.h"
 #include "client/host.h"
@@ -18,14 +19,23 @@ enum { TIME_LEFT_MS_MIN = 100 * BATCHER_WAIT_MS };
 
 /* True for an operator's bookings. All else may concern an aircraft that is
  * about to move, or is rare. */
-static bool may_wait(const struct op *op)
+static bool may_wait(uint64_t kind)
 {
 	static const uint8_t kinds[] = {OP_RESERVE, OP_CONFIRM, OP_AMEND,
 		OP_CANCEL, OP_JOIN, OP_SPLIT, OP_REGISTER_AIRCRAFT,
 		OP_DESCRIBE_AIRCRAFT};
 
 	for (size_t i = 0; i < sizeof(kinds); i++) {
-		if (op->kind == kinds[i])
+		if (kind == kinds[i])
+			return true;
+	}
+	return false;
+}
+
+bool perch_is_urgent(const struct perch_tx *tx)
+{
+	for (size_t i = 0; i < tx->op_count; i++) {
+		if (!may_wait(tx->ops[i].kind))
 			return true;
 	}
 	return false;
@@ -34,7 +44,7 @@ static bool may_wait(const struct op *op)
 static bool may_be_batched(const struct perch *client, const struct tx *tx)
 {
 	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!may_wait(&tx->ops[i]))
+		if (!may_wait(tx->ops[i].kind))
 			return false;
 	}
 	return client->timeout_ms >= TIME_LEFT_MS_MIN &&
@@ -238,6 +248,20 @@ void batcher_add(struct perch *client, struct request *request,
 	if (lane->count == SIGNED_BATCH_MAX)
 		lane_flush(client, lane, now);
 	batcher_tick(client, now);
+}
+
+void batcher_drop(struct batcher *batcher, const struct request *request)
+{
+	struct batcher_lane *lane = lane_find(batcher, &request->tx.wallet);
+
+	for (size_t i = 0; lane != NULL && i < lane->count; i++) {
+		if (lane->requests[i] != request)
+			continue;
+		size_t last = --lane->count;
+		lane->requests[i] = lane->requests[last];
+		lane->sizes[i] = lane->sizes[last];
+		memmove(lane->bodies[i], lane->bodies[last], lane->sizes[i]);
+	}
 }
 
 void batcher_send_signed(struct perch *client, struct request *request,

@@ -73,6 +73,11 @@ bool perch_has_honest(const struct perch *client, uint64_t nodes)
 	return confirm_has_honest(client, nodes);
 }
 
+bool perch_is_quorum(const struct perch *client, uint64_t nodes)
+{
+	return conns_are_quorum(client, nodes);
+}
+
 bool confirm_is_needed(
 	const struct perch *client, const struct request *request)
 {

@@ -25,12 +25,20 @@ const char *perch_port_state_name(enum perch_port_state state)
 				      : READINESS_OTHER);
 }
 
+/* Only a complete call can wait beside other requests. */
+static bool is_in_use(const struct perch *client)
+{
+	return client->calling == NULL && client->in_flight > 0;
+}
+
 /* Wait for the next event. False: the round has ended, or was interrupted. */
 static bool next_event(struct perch *client, struct voters_round *round,
 	struct perch_event *event)
 {
 	if (round->open == 0)
 		return false;
+	if (client->calling != NULL)
+		return call_next(client->calling->call, event, INT64_MAX);
 
 	client->watch_paused = true;
 	perch_next(client, event, -1);
@@ -93,7 +101,7 @@ enum perch_err perch_send_heartbeat(struct perch *client,
 		return (enum perch_err)err;
 	if (state < PERCH_PORT_READY || state > PERCH_PORT_OTHER)
 		return PERCH_ERR_CONFIG;
-	if (client->in_flight > 0)
+	if (is_in_use(client))
 		return PERCH_ERR_IN_USE;
 	if (tenure->sequence == 0)
 		randombytes_buf(&tenure->id, sizeof(tenure->id));
@@ -132,15 +140,20 @@ static enum perch_err await_verdict(struct perch *client,
 	struct perch_port_verdict *out)
 {
 	struct perch_event event;
+	uint64_t denying = 0;
 
-	while (next_event(client, &reader->round, &event))
-		readiness_on_event(reader, client, &event);
+	while (next_event(client, &reader->round, &event)) {
+		if (readiness_on_event(reader, client, &event) &&
+			event.err == PERCH_ERR_NOT_FOUND && event.node >= 0)
+			denying |= UINT64_C(1) << event.node;
+	}
 
 	struct readiness_verdict own = readiness_verdict(reader, client, port);
 	struct readiness_verdict flight =
 		readiness_verdict(reader, client, take_off);
 	if (!flight.is_known)
-		return PERCH_ERR_TIMEOUT;
+		return conns_are_quorum(client, denying) ? PERCH_ERR_NOT_FOUND
+							 : PERCH_ERR_TIMEOUT;
 	*out = (struct perch_port_verdict){(enum perch_port_state)own.state,
 		readiness_grounds(flight.state), own.has_standby,
 		own.has_second};
@@ -156,7 +169,7 @@ enum perch_err perch_read_readiness(
 	(void)write_name(&err, port);
 	if (err != ERR_OK)
 		return (enum perch_err)err;
-	if (client->in_flight > 0)
+	if (is_in_use(client))
 		return PERCH_ERR_IN_USE;
 
 	readiness_read_ports(&reader, client, &port, 1);
@@ -169,7 +182,7 @@ enum perch_err perch_read_destination(struct perch *client,
 {
 	struct readiness_reader reader = {0};
 
-	if (client->in_flight > 0)
+	if (is_in_use(client))
 		return PERCH_ERR_IN_USE;
 
 	readiness_read_flight(&reader, client, reservation, height);

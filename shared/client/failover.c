@@ -34,6 +34,24 @@ bool perch_switch_evaluator(struct perch *client)
 	return true;
 }
 
+void perch_leave_evaluator(
+	struct perch *client, unsigned evaluator, unsigned useless)
+{
+	struct failover *self = &client->failover;
+
+	for (unsigned i = 1; i < self->count; i++) {
+		unsigned next = (evaluator + i) % self->count;
+
+		if ((useless >> next & 1) != 0)
+			continue;
+		conn_of_evaluator(client, evaluator)->avoid_until =
+			clock_monotonic() + CLIENT_AVOID_MS;
+		conn_of_evaluator(client, next)->avoid_until = 0;
+		self->current = next;
+		return;
+	}
+}
+
 /* ---- bad answers ---- */
 
 static void note_failure(struct failover_round *round, uint64_t rank)

@@ -35,6 +35,8 @@ void perch_change_key(struct perch *client, const struct keypair *pair);
  */
 enum perch_err perch_submit_as(struct perch *client, const struct keypair *pair,
 	struct perch_tx *tx, enum perch_status wait, uint64_t *request);
+/* True unless a transaction has only an operator's bookings. */
+bool perch_is_urgent(const struct perch_tx *tx);
 /* True if the transaction that was submitted last shares the signature of an
  * earlier one. */
 bool perch_was_batched(const struct perch *client);
@@ -47,6 +49,10 @@ const char *perch_evaluators_parse(struct perch_node out[PERCH_EVALUATORS_MAX],
 const char *perch_evaluators_configure(struct perch_config *config,
 	struct perch_node room[PERCH_EVALUATORS_MAX], const char *text);
 unsigned perch_evaluator_count(const struct perch *client);
+/* Send later queries to the next evaluator after this one that has no bit in
+ * `useless`, if there is one. */
+void perch_leave_evaluator(
+	struct perch *client, unsigned evaluator, unsigned useless);
 /* Return an evaluator's address, or its key if it has announced none. */
 enum { PERCH_LABEL_SIZE = 65 };
 const char *perch_evaluator_label(
@@ -73,6 +79,25 @@ int perch_node_named(const struct perch_network *network, const char *name);
 enum perch_err perch_ask_peers_of(
 	struct perch *client, size_t node, uint64_t *request);
 
+/* Send any query. The answer is PERCH_EVENT_RAW, whatever its type, and nothing
+ * verifies it. `node`: an index, or one of these constants. */
+enum { RAW_ANY_NODE = -1, RAW_EVALUATOR = -2 };
+enum perch_err perch_ask_raw(struct perch *client, int node, uint8_t type,
+	struct view body, uint64_t *request);
+struct raw_answer {
+	uint8_t type;
+	struct view body;
+};
+/* Return the answer of the last event, which was PERCH_EVENT_RAW. */
+struct raw_answer perch_raw_answer(const struct perch *client);
+
+/* Encode a status as the message `tx_status`. The bytes are valid as long as
+ * the status is. */
+struct view perch_encode_status(
+	struct perch *client, const struct perch_tx_status *status);
+
+/* True if these nodes, one bit for each index, are a quorum of the voters. */
+bool perch_is_quorum(const struct perch *client, uint64_t nodes);
 /* True if these nodes, one bit for each index, include an honest one. */
 bool perch_has_honest(const struct perch *client, uint64_t nodes);
 
@@ -108,6 +133,8 @@ void perch_follow_lazily(struct perch *client);
  * reported it as final. */
 void perch_follow_to(struct perch *client, int node, uint64_t height);
 
+/* True if the stream has a verified block that needs no wait. */
+bool perch_has_block(const struct perch *client);
 /* True while a node has reported a final block that the stream has not
  * delivered yet. */
 bool perch_is_fetching(const struct perch *client);

@@ -11,10 +11,12 @@
 #define PERCH_CLIENT_INTERNAL_H
 
 #include "bus/bus.h"
+#include "client/call.h"
 #include "client/conn.h"
 #include "client/convert.h"
 #include "client/failover.h"
 #include "client/feed.h"
+#include "client/host.h"
 #include "client/inbox.h"
 #include "client/batcher.h"
 #include "client/members.h"
@@ -60,6 +62,7 @@ union answer {
 	struct perch_window window; /* begins with its proof */
 	struct perch_certificate certificate;
 	struct perch_bytes certified;
+	struct raw_answer raw;
 	struct perch_evidence evidence;
 	struct perch_block block;
 };
@@ -121,6 +124,11 @@ struct perch {
 	time_ms waited_at; /* when the last wait for messages ended */
 	size_t check_from;
 	size_t read_next; /* index of the conn that is read first */
+
+	struct turns turns;
+	struct perch_turn
+		*calling; /* the call that owns new requests, or NULL */
+	struct call_memory call_memory;
 
 	struct batcher batcher;
 	struct inbox inbox;

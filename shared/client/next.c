@@ -21,6 +21,9 @@
  * that sends without a pause would keep the others from being read. */
 enum { EMPTY_MS = 5 };
 
+/* A caller that has not waited for so long may have missed a timeout. */
+enum { AWAY_MS = 1000 };
+
 /* After this many published messages of one node, the other nodes, the timers
  * and the caller get their turn. A node can publish faster than we verify. */
 enum { PUBLISHED_PER_TURN = 64 };
@@ -75,6 +78,7 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 	const struct envelope *envelope, struct perch_event *event, time_ms now)
 {
 	struct request *pending = request_find(client, id);
+	bool is_from_evaluator = (size_t)conn->index >= client->net.node_count;
 	struct refused refused;
 	enum err err = ERR_TYPE;
 
@@ -107,6 +111,11 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		if (err == ERR_OK)
 			return request_on_refusal(
 				client, pending, conn, &refused, event, now);
+	} else if (pending->is_raw) {
+		client->answer->raw = (struct raw_answer){
+			(uint8_t)envelope->type, envelope->body};
+		request_report(client, pending, conn, PERCH_EVENT_RAW, event);
+		return true;
 	} else if (envelope->type == pending->query.answer_type &&
 		   pending->purpose == REQUEST_MEMBERS) {
 		request_end(client, pending);
@@ -133,6 +142,8 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		}
 	}
 
+	if (err != ERR_OK && is_from_evaluator)
+		answer_fail_false(client, request_find(client, id), event);
 	if (err != ERR_OK)
 		conn_distrust(
 			client, conn, err, explain_rejection(client, err));
@@ -415,6 +426,27 @@ void perch_wake_on_socket(struct perch *client, struct bus_socket *socket)
 	client->wake_socket = socket;
 }
 
+/* After the caller was away, read the answers that have arrived meanwhile.
+ * Otherwise their requests would time out, and their nodes count as silent. */
+static bool catch_up(
+	struct perch *client, struct perch_event *event, time_ms now)
+{
+	if (client->stream.on || client->feed.on)
+		return false; /* these must deliver their blocks first */
+
+	client->waited_at = now - EMPTY_MS;
+	return receive_event(client, event, now);
+}
+
+static bool report(
+	struct perch *client, const struct perch_event *event, time_ms now)
+{
+	if (event->type == PERCH_EVENT_TX_STATUS)
+		client->batcher.answered_at = now;
+	failover_on_event(client, event, now);
+	return true;
+}
+
 bool perch_next(
 	struct perch *client, struct perch_event *event, int64_t timeout_ms)
 {
@@ -423,6 +455,8 @@ bool perch_next(
 	bool waited = false;
 
 	event_clear(event);
+	if (now >= client->waited_at + AWAY_MS && catch_up(client, event, now))
+		return report(client, event, now);
 	for (;;) {
 		conns_tick(client, now);
 		members_tick(client, now);
@@ -433,12 +467,10 @@ bool perch_next(
 			requests_tick(client, event, now) ||
 			feed_tick(client, event, now) ||
 			stream_tick(client, event, now) ||
-			receive_event(client, event, now)) {
-			if (event->type == PERCH_EVENT_TX_STATUS)
-				client->batcher.answered_at = now;
-			failover_on_event(client, event, now);
-			return true;
-		}
+			receive_event(client, event, now))
+			return report(client, event, now);
+		if (client->turns.is_wanted && client->turns.owner != NULL)
+			return false;
 		client->batcher.answered_at = 0;
 		batcher_tick(client, now);
 		client->stream.join_until = 0;
@@ -469,18 +501,6 @@ static bool is_answer(const struct perch_event *event)
 	return event->request != 0;
 }
 
-static bool is_unanswered(const struct perch *client, uint64_t request)
-{
-	for (unsigned i = 0; i < client->table_size; i++) {
-		const struct request *pending = &client->requests[i];
-
-		if (pending->id != 0 && pending->purpose == REQUEST_USER &&
-			pending->number == request)
-			return true;
-	}
-	return false;
-}
-
 bool perch_await_evaluators(struct perch *client)
 {
 	enum { UNREACHED_MS = 1000 }; /* limit while no machine answers */
@@ -505,7 +525,9 @@ bool perch_await_evaluators(struct perch *client)
 enum perch_err perch_wait(
 	struct perch *client, uint64_t request, struct perch_event *event)
 {
-	if (!is_unanswered(client, request))
+	const struct request *pending = request_find_number(client, request);
+
+	if (pending == NULL || pending->purpose != REQUEST_USER)
 		return PERCH_ERR_NOT_FOUND;
 	if (client->in_flight > 1)
 		return PERCH_ERR_IN_USE;
@@ -520,7 +542,7 @@ enum perch_err perch_wait(
 
 void perch_abandon(struct perch *client, uint64_t number)
 {
-	struct request *request = request_find(client, number);
+	struct request *request = request_find_number(client, number);
 
 	if (request != NULL)
 		request_end(client, request);

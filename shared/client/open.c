@@ -131,6 +131,7 @@ static struct perch *client_new(const struct perch_config *config)
 		client->failover.count =
 			or_default((unsigned)config->evaluator_count, 1);
 	client->wake_fd = -1;
+	turns_init(&client->turns);
 	client->conns_max = or_default(config->links_max, CLIENT_CONNS_DEFAULT);
 	if (client->conns_max <= 2 * client->net.max_faulty)
 		client->conns_max = 2 * client->net.max_faulty + 1;
@@ -176,6 +177,7 @@ void perch_close(struct perch **closed)
 	bus_close(&client->bus);
 	members_end(client);
 	batcher_free(&client->batcher);
+	turns_end(&client->turns);
 	free(client->requests);
 	free(client->watched);
 	free(client->stream.buffer);

@@ -138,6 +138,11 @@ static enum err request_add(struct perch *client, struct request **out,
 	request->purpose = purpose;
 	request->node = -1;
 	request->deadline = clock_monotonic() + client->timeout_ms;
+	if (purpose == REQUEST_USER && client->calling != NULL) {
+		request->turn = client->calling;
+		request->turn->open_requests++;
+		request->deadline = request->turn->call->deadline;
+	}
 	requests_check_by(client, request->deadline);
 	if (purpose == REQUEST_USER)
 		client->in_flight++;
@@ -171,6 +176,28 @@ enum err request_new_tx(struct perch *client, struct request **out)
 	};
 
 	return request_add(client, out, REQUEST_USER, &query);
+}
+
+enum err request_copy(
+	struct perch *client, struct request **out, struct request *original)
+{
+	struct encoded_query query =
+		original->checking ? original->first : original->query;
+	enum err err = request_add(client, out, REQUEST_USER, &query);
+
+	if (err != ERR_OK)
+		return err;
+	struct request *copy = *out;
+	copy->query.frame = malloc(query.frame_size);
+	CHECK(copy->query.frame != NULL);
+	memcpy(copy->query.frame, query.frame, query.frame_size);
+	copy->tx = original->tx;
+	copy->height = original->height;
+
+	/* One node's refusal no longer shows that a transaction has no effect.
+	 */
+	copy->sent = original->sent++;
+	return ERR_OK;
 }
 
 void request_set_body(
@@ -256,6 +283,16 @@ struct request *request_find(struct perch *client, uint64_t id)
 	return &client->requests[index];
 }
 
+struct request *request_find_number(struct perch *client, uint64_t number)
+{
+	size_t index = number & ((1U << CLIENT_INDEX_BITS) - 1);
+
+	if (number == 0 || index >= client->table_size ||
+		client->requests[index].number != number)
+		return NULL;
+	return &client->requests[index];
+}
+
 void request_requeue(
 	struct perch *client, struct request *request, time_ms not_before)
 {
@@ -269,6 +306,10 @@ void request_end(struct perch *client, struct request *request)
 	request_detach(client, request);
 	if (request->purpose == REQUEST_USER)
 		client->in_flight--;
+	if (request->turn != NULL)
+		request->turn->open_requests--;
+	if (request->query.frame == NULL)
+		batcher_drop(&client->batcher, request);
 	if (request->lane != NULL) {
 		request->lane->under_way--;
 		request->lane->unanswered -=
@@ -290,6 +331,7 @@ void request_report(struct perch *client, struct request *request,
 	event->err = PERCH_OK;
 	event->tx_status =
 		&client->answer->tx_status; /* all answers share this memory */
+	client->turns.answered = request->turn;
 	request_end(client, request);
 }
 
@@ -316,6 +358,7 @@ void request_fail(struct perch *client, struct request *request, enum err err,
 		tx_status->refused = refused;
 		event->tx_status = tx_status;
 	}
+	client->turns.answered = request->turn;
 	request_end(client, request);
 }
 

@@ -58,6 +58,8 @@ struct request {
 	uint64_t id;     /* id in messages; 0: this entry is free */
 	uint64_t number; /* the request's first id, which the user gets */
 	enum request_purpose purpose;
+	struct perch_turn *turn; /* the complete call that waits, or NULL */
+	bool is_raw;             /* see perch_ask_raw */
 	struct encoded_query query;
 	struct failover_round round;
 	bool pinned; /* only the node with index `pin` may answer */
@@ -121,6 +123,11 @@ void request_set_body(
 struct view request_frame(struct perch *client, const struct request *request);
 /* Return the request with this id, or NULL if it has ended. */
 struct request *request_find(struct perch *client, uint64_t id);
+/* The same for the number that the user has got. */
+struct request *request_find_number(struct perch *client, uint64_t number);
+/* Create a request that repeats another one, from its first query on. */
+MUST_CHECK enum err request_copy(
+	struct perch *client, struct request **out, struct request *original);
 /* Withdraw a request from its node. Send it again at not_before or later. */
 void request_requeue(
 	struct perch *client, struct request *request, time_ms not_before);

@@ -535,6 +535,11 @@ bool stream_has_more(const struct perch *client)
 	return stream->is_proved && stream->delivered < stream->count;
 }
 
+bool perch_has_block(const struct perch *client)
+{
+	return stream_has_more(client);
+}
+
 time_ms stream_deadline(const struct perch *client)
 {
 	const struct stream *stream = &client->stream;

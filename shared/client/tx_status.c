@@ -112,3 +112,27 @@ enum err tx_status_report(struct perch *client, struct request *request,
 			client, request, conn, PERCH_EVENT_TX_STATUS, event);
 	return err;
 }
+
+struct view perch_encode_status(
+	struct perch *client, const struct perch_tx_status *status)
+{
+	/* The receipt may be in client->scratch. */
+	uint8_t *out = (uint8_t *)client->decoded;
+	struct tx_status message = {
+		.wallet = write_key(&status->wallet),
+		.id = write_id(&status->id),
+		.status = status->status,
+		.chain = status->chain,
+		.height = status->height,
+		.index = status->index,
+		.block = write_hash(&status->block),
+		.receipt = view_of(status->receipt.data, status->receipt.size),
+		.as_of = status->as_of,
+		.as_of_time = (uint64_t)status->as_of_time,
+		.since = (uint64_t)status->since,
+	};
+
+	static_assert(sizeof(*client->decoded) >= TX_STATUS_BYTES_MAX);
+	return view_of(
+		out, tx_status_encode(out, TX_STATUS_BYTES_MAX, &message));
+}

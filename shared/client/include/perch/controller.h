@@ -87,8 +87,8 @@ enum perch_err perch_read_readiness(
 	struct perch *client, const char *port, struct perch_port_verdict *out);
 /* Ask the same about the destination of a live take-off or landing. `must_wait`
  * is also false if the flight's alternate is ready, or if the flight lands at
- * no port. `height`: a final block that has the reservation's last change. The
- * voters do not answer about a reservation that is not live. */
+ * no port. `height`: a final block that has the reservation's last change.
+ * PERCH_ERR_NOT_FOUND: the reservation is not live. */
 enum perch_err perch_read_destination(struct perch *client,
 	const struct perch_id *reservation, uint64_t height,
 	struct perch_port_verdict *out);

@@ -105,6 +105,7 @@ enum perch_event_type {
 	PERCH_EVENT_FEED_STATE,
 	PERCH_EVENT_LEASE,     /* one node's answer to a heartbeat */
 	PERCH_EVENT_READINESS, /* one node's word on the readiness of ports */
+	PERCH_EVENT_RAW,       /* for libperch: an answer that is not decoded */
 };
 
 /* An event. Only the union's member for its type is valid: each member names
