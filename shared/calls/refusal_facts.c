@@ -9,14 +9,12 @@
 #include "wire/explain.h"
 #include "wire/wire.h"
 
-static void add(
+static void add_text(
 	struct refusal_facts *facts, const char *name, struct view value)
 {
 	size_t used = strlen(facts->text), room = sizeof(facts->text) - used;
 
-	/* Messages quote only names. A line break would begin another fact. */
-	if (value.size > PERCH_NAME_MAX)
-		return;
+	/* A line break would begin another fact. */
 	for (size_t i = 0; i < value.size; i++) {
 		if (value.data[i] < ' ')
 			return;
@@ -27,6 +25,14 @@ static void add(
 		value.size > 0 ? (const char *)value.data : "");
 	if ((size_t)size >= room)
 		facts->text[used] = '\0';
+}
+
+/* Of an operation, messages quote only names. */
+static void add(
+	struct refusal_facts *facts, const char *name, struct view value)
+{
+	if (value.size <= PERCH_NAME_MAX)
+		add_text(facts, name, value);
 }
 
 static void add_number(
@@ -114,6 +120,31 @@ void refusal_facts_add_outcome(
 	add_number(facts, "used", outcome->used);
 	add_number(facts, "present", outcome->present);
 	add_number(facts, "wanted", outcome->wanted);
+}
+
+void refusal_facts_add_details(struct refusal_facts *facts,
+	const struct perch_outcome *outcome, bool is_japanese)
+{
+	if (outcome->has_quote) {
+		add_number(facts, "price", outcome->price);
+		add(facts, "currency", view_text(outcome->currency));
+	}
+	if (outcome->has_rule || outcome->has_fault)
+		add(facts, "rule", view_text(outcome->rule));
+	if (outcome->has_rule) {
+		bool has_japanese = is_japanese && outcome->text_ja[0] != '\0';
+
+		add(facts, "port", view_text(outcome->port));
+		add_number(facts, "is_price", outcome->is_price);
+		add(facts, "unknown", view_text(outcome->unknown));
+		add_text(facts, "text",
+			view_text(has_japanese ? outcome->text_ja
+					       : outcome->text));
+	}
+	if (outcome->has_fault) {
+		add(facts, "fault", view_text(outcome->fault));
+		add_number(facts, "at", outcome->at);
+	}
 }
 
 void refusal_facts_add_reservation(struct refusal_facts *facts,

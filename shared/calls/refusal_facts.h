@@ -20,6 +20,10 @@ void refusal_facts_add_op(
 /* Add the quota's numbers. The programs print other details by themselves. */
 void refusal_facts_add_outcome(
 	struct refusal_facts *facts, const struct perch_outcome *outcome);
+/* Add the quote, the port's rule or the fault of an expression, for a message
+ * that is shown without them. Call this first. */
+void refusal_facts_add_details(struct refusal_facts *facts,
+	const struct perch_outcome *outcome, bool is_japanese);
 void refusal_facts_add_reservation(struct refusal_facts *facts,
 	const struct perch_reservation *reservation);
 

@@ -1,0 +1,14 @@
+/* calls/booking.h -- reads the reservation that an operation has made. */
+#ifndef PERCH_CALLS_BOOKING_H
+#define PERCH_CALLS_BOOKING_H
+
+#include <perch/booking.h>
+
+#include "base/view.h"
+
+/* Write the reservation that an operation of this signer has made, with the
+ * fields that its receipt has. False: it has made none. */
+bool booking_of(struct perch_reservation *out, const struct perch_key *signer,
+	unsigned kind, struct view body, const struct perch_outcome *outcome);
+
+#endif

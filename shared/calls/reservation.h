@@ -1,0 +1,36 @@
+/* calls/reservation.h -- reads the history of a reservation, and single blocks.
+ * Call these inside a scope.
+ */
+#ifndef PERCH_CALLS_RESERVATION_H
+#define PERCH_CALLS_RESERVATION_H
+
+#include "calls/evaluators.h"
+
+/* Changes of reservations, oldest first. Zero it before its first use. */
+struct transitions {
+	size_t count, capacity;
+	struct perch_transition *items;
+};
+
+void transitions_append(
+	struct transitions *self, const struct perch_transition *item);
+void transitions_free(struct transitions *self);
+
+/* Replace the list by the changes of a reservation: at least one, without a
+ * proof. The first function is one try of the second. */
+bool transitions_read(struct asking *asking, const struct perch_id *id,
+	struct transitions *out);
+bool transitions_ask(struct perch_call *call, const struct perch_id *id,
+	struct transitions *out);
+
+/* Fetch a certified block. Only its height, time, bytes and size are set, and
+ * it is valid until the call waits again. Refused if no node has it. */
+bool certified_block_read(
+	struct perch_call *call, uint64_t height, struct perch_block *out);
+
+static inline bool reservation_is_live(const struct perch_reservation *self)
+{
+	return self->state > PERCH_NONE && self->state < PERCH_WAITLISTED;
+}
+
+#endif

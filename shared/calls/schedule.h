@@ -1,0 +1,17 @@
+/* calls/schedule.h -- proves a port's reservations (schemas/protocol.md,
+ * section 8). These are the tries behind perch_read_window and perch_read_port,
+ * for questions that read more than one port.
+ */
+#ifndef PERCH_CALLS_SCHEDULE_H
+#define PERCH_CALLS_SCHEDULE_H
+
+#include <perch/reading.h>
+
+#include "calls/evaluators.h"
+
+bool schedule_read_window(struct asking *asking, const char *port,
+	int64_t start, int64_t end, struct perch_schedule *out);
+bool schedule_read_port(
+	struct asking *asking, const char *port, struct perch_schedule *out);
+
+#endif
