@@ -49,6 +49,7 @@ perch_layer(shared/client perch_config perch_bus)
 perch_layer(shared/geo perch_base m)
 perch_layer(shared/plan perch_client perch_geo)
 perch_layer(shared/calls perch_plan)
+perch_layer(shared/binding perch_calls)
 
 set(PO ${PROJECT_SOURCE_DIR}/shared/po)
 add_custom_command(OUTPUT ${GEN}/po_japanese.c
@@ -63,6 +64,9 @@ if(TARGET Library::lib25519)
 	target_compile_definitions(perch_crypto PRIVATE PERCH_LIB25519)
 	target_link_libraries(perch_crypto PUBLIC Library::lib25519)
 endif()
+file(GLOB tables CONFIGURE_DEPENDS shared/binding/calls/*.c)
+list(TRANSFORM tables REPLACE ".*/(.*).c" "calls_\\1[]")
+perch_plug_ins(perch_binding binding_calls binding_call shared/binding/job.h ${tables})
 include(shared/client/libperch.cmake)
 
 if(NOT PROJECT_IS_TOP_LEVEL)

@@ -5,7 +5,7 @@ target_include_directories(perch_client PUBLIC
 	${CMAKE_CURRENT_LIST_DIR}/include)
 
 add_library(perch SHARED $<TARGET_OBJECTS:perch_client>
-	$<TARGET_OBJECTS:perch_calls>)
+	$<TARGET_OBJECTS:perch_calls> $<TARGET_OBJECTS:perch_binding>)
 add_library(perch::perch ALIAS perch)
 target_include_directories(perch INTERFACE
 	"$<BUILD_INTERFACE:${CMAKE_CURRENT_LIST_DIR}/include;${GEN}>")
@@ -13,8 +13,9 @@ target_include_directories(perch INTERFACE
 set_target_properties(perch PROPERTIES LINKER_LANGUAGE C
 	VERSION ${PROJECT_VERSION}
 	SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
-target_link_libraries(perch PRIVATE perch_calls)
-target_link_options(perch PRIVATE
+target_link_libraries(perch PRIVATE perch_binding)
+# A thread of the library can outlast the module that has loaded it.
+target_link_options(perch PRIVATE -Wl,-z,nodelete
 	-Wl,--version-script=${CMAKE_CURRENT_LIST_DIR}/perch.map)
 set_target_properties(perch PROPERTIES LINK_DEPENDS
 	${CMAKE_CURRENT_LIST_DIR}/perch.map)
