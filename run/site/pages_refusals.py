@@ -13,7 +13,7 @@ sys.path += [str(ROOT / "schemas"), str(ROOT / "shared/po")]
 import catalog
 import cddl
 
-PACKAGES = "schemas/python/perch", "schemas/javascript"
+PACKAGES = ("schemas/javascript",)
 STRING = r'"((?:[^"\\]|\\.)*)"'
 # The schemas do not list these codes for each operation that can have them.
 GENERAL = {

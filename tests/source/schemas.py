@@ -33,7 +33,7 @@ PUBLIC = ROOT / "schemas/public.py"
 PROTOCOL = ROOT / "schemas/protocol.md"
 # Each package has a copy, so that its folder can be installed alone.
 MESSAGES = [
-    Path("schemas", folder, "messages.json") for folder in ("", "python/perch", "javascript")
+    Path("schemas", folder, "messages.json") for folder in ("", "javascript")
 ]
 VECTORS = ROOT / "schemas/vectors.txt"
 JAPANESE = ROOT / "shared/po/ja.po"

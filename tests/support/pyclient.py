@@ -1,26 +1,22 @@
 """tests/support/pyclient.py -- sends anything, with any key, and checks every
 byte of the answers.
 
-It encodes, signs and connects with the package of schemas/python. The checks of
-proofs follow schemas/protocol.md, section 8.
+It shares no code with libperch, so it shows that schemas/ is a sufficient
+specification. The checks of proofs follow schemas/protocol.md, section 8.
 """
 
 import itertools
 import os
-import sys
 import time
-from pathlib import Path
 
 import nacl.exceptions
 import nacl.signing
 import zmq
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "schemas/python"))
-from perch import keys, messages  # noqa: E402
-from perch.keys import h, signed_bytes  # noqa: E402
-from perch.messages import NAMES, RULES  # noqa: E402
-from perch.proofs import merkle_top  # noqa: E402
+import keys
+import messages
+from keys import h, merkle_top, signed_bytes
+from messages import NAMES, RULES
 
 WIRE_VERSION = 6
 TIMEOUT_MS = 45000

@@ -21,7 +21,7 @@ from collections import Counter
 from nacl.signing import SigningKey
 
 from cluster import DOUBLES
-from perch import messages
+import messages
 
 MIDNIGHT = 1_800_057_600_000
 MINUTE = 60_000

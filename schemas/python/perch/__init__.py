@@ -7,10 +7,7 @@ Perch's run/docs/integrating/clients.md explains it.
 """
 
 from .aio import AsyncClient, AsyncStream
-from .calls import Stream
-from .client import Client
-from .controller import Controller
-from .devices import Device
+from .client import STATES, Client, aircraft_id
 from .errors import (
     NoAnswer,
     NotAsDeclared,
@@ -22,23 +19,23 @@ from .errors import (
     Refused,
     Unproved,
 )
-from .messages import STATES, aircraft_id
-from .readiness import Lease, Readiness
-from .tasks import Clearance, Movement, Occupant, Request, Unreported
-from .transactions import operation_of
+from .streams import Stream
 from .values import (
     Abort,
     Block,
     Change,
     Closure,
     Conflict,
+    Device,
     Flight,
     Inquiry,
+    Lease,
     Lock,
     Operation,
     Pad,
     Position,
     Price,
+    Readiness,
     RequestStatus,
     Reservation,
     Slot,

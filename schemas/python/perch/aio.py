@@ -13,8 +13,9 @@ from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
 from datetime import timedelta
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from .calls import Call, Stream
 from .client import Client, Path
+from .native import Call
+from .streams import Stream
 
 P = ParamSpec("P")
 T = TypeVar("T")

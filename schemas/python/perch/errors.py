@@ -1,9 +1,7 @@
 """perch/errors.py -- the errors of a client. A wrong argument is a TypeError or
 a ValueError."""
 
-from .messages import Fields
-from .refusals import JAPANESE
-from .values import Conflict, Price, Reservation, Slot, conflict_of, quote_of, slot_of
+from .values import Conflict, Fields, Price, Reservation, Slot
 
 
 class PerchError(Exception):
@@ -33,13 +31,10 @@ class Refused(PerchError):
     ) -> None:
         super().__init__(code, text)
         self.code, self.text, self.operation = code, text, operation
-        self.text_ja = text_ja or JAPANESE.get(text, text)
-        self.details = details or {}
-        self.conflicts: list[Conflict] = [
-            conflict_of(each) for each in self.details.get("conflicts", [])
-        ]
-        self.free: list[Slot] = [slot_of(each) for each in self.details.get("free", [])]
-        self.quote: Price | None = quote_of(self.details) if "hourly" in self.details else None
+        self.text_ja, self.details = text_ja or text, details or {}
+        self.conflicts: list[Conflict] = []
+        self.free: list[Slot] = []
+        self.quote: Price | None = None
 
     def __str__(self) -> str:
         return f"{self.code}: {self.text}"
@@ -53,7 +48,7 @@ class Pruned(Refused):
 
 
 class NoAnswer(PerchError, TimeoutError):
-    """No answer was proved in time. The text has each server's problem."""
+    """No answer was proved in time. The text has the cause."""
 
 
 class OutcomeUnknown(NoAnswer):
@@ -90,8 +85,3 @@ class NotAsDeclared(PerchError):
 class OtherHistory(PerchError):
     """The nodes have certified a block in place of one that was read: they were
     restored from a backup, or reset."""
-
-
-def verify(condition: object, text: str) -> None:
-    if not condition:
-        raise Unproved(text)

@@ -1,22 +1,17 @@
-"""perch/values.py -- the values that a client takes and returns, and their
-forms on the wire.
+"""perch/values.py -- the values that a client takes and returns.
 
 Ids, keys and hashes are hex digits, as perch-wallet prints them. Returned times
-are in UTC.
+are in UTC. shared/binding/values.c writes the fields of these classes.
 """
 
 import time as clock
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from .messages import STATES, Fields, must
-from .records import EMERGENCY, INSISTS, UNIDENTIFIED, WENT_AROUND, has_landed
-
+Fields = dict[str, Any]
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 MILLISECOND = timedelta(milliseconds=1)
-MOVEMENTS = "any", "departure", "arrival"
-FOR_EVER = 4_102_444_800_000  # the end of a closure without one: the year 2100
 
 
 @dataclass(frozen=True)
@@ -326,7 +321,60 @@ class Block:
     """The transactions in the order of execution, including refused transactions."""
 
 
-# ---- to the wire ----
+@dataclass(frozen=True)
+class Device:
+    """A key that signs for a company, or did so earlier."""
+
+    key: str
+    """The device's public key: 64 hex digits."""
+    role: str
+    """The value is "manage", "book", "fly", "control", "wired" or "removed". An earlier key of the
+    company itself is "replaced"."""
+    label: str
+    """The name of the device. The whole network can read it."""
+    since: datetime | None
+    """When the device was added or last changed."""
+    until: datetime | None
+    """When the device expires or was removed. A device without this time does not expire."""
+
+
+@dataclass(frozen=True)
+class Lease:
+    """The voters' answer to a heartbeat."""
+
+    granted: bool
+    """True if a quorum has granted the port's lease to this client."""
+    until: float
+    """Clear aircraft only while time.monotonic() is below this. It includes earlier grants."""
+    taken: bool
+    """True if another controller has the lease."""
+    other_age: timedelta
+    """The time since another controller last got the lease, or one hour at most.
+    Its orders may still be in force."""
+
+
+@dataclass(frozen=True)
+class Readiness:
+    """Whether a port can land an aircraft now. It never permits a movement."""
+
+    state: str
+    """The value is "ready", or "unknown" if the port sends no heartbeats. Otherwise it is
+    the cause: "silent", "ledger", "clock", "key", "disk", "pads", "waiting" or "other".
+    For a flight, it can also be "unlisted": the port has not listed the aircraft."""
+    must_wait: bool
+    """True if a take-off must wait: the state is not "ready", and no alternate is ready."""
+    standby: bool
+    """True if a standby controller is waiting."""
+    second: bool
+    """True if a second controller runs that is no standby."""
+
+
+# ---- arguments ----
+
+
+def must(condition: object, text: str) -> None:
+    if not condition:
+        raise ValueError(text)
 
 
 def now_ms() -> int:
@@ -365,124 +413,3 @@ def limits_of(price: Price | None) -> Fields:
         "currency": price.currency,
         "notice_max": price.notice // MILLISECOND,
     }
-
-
-# ---- from the wire ----
-
-
-def time_of(ms: int) -> datetime:
-    return EPOCH + ms * MILLISECOND
-
-
-def slot_of(fields: Fields) -> Slot:
-    return Slot(fields["pad"], time_of(fields["start"]), time_of(fields["end"]))
-
-
-def conflict_of(fields: Fields) -> Conflict:
-    return Conflict(
-        **vars(slot_of(fields)), id=fields["reservation"].hex(), operator=fields["operator_name"]
-    )
-
-
-def quote_of(fields: Fields) -> Price:
-    return Price(
-        fields["price"], fields["currency"], fields["hourly"], fields["notice"] * MILLISECOND
-    )
-
-
-def reservation_of(record: Fields) -> Reservation:
-    """Convert a record_reservation, or the details of a granted one with its
-    `id` and `operator_key`."""
-    rates = [rate for terms in record.get("terms", []) for rate in terms["rate"]]
-    priced = rates[0] if rates else record
-    state, flags = record["state"], record.get("flags", 0)
-    return Reservation(
-        **vars(slot_of(record)),
-        id=record["id"].hex(),
-        port=record["port"],
-        state=STATES[state] if state < len(STATES) else "unknown",
-        operator=record["operator_key"].hex(),
-        price=priced.get("price", 0),
-        currency=priced.get("currency", ""),
-        asked=time_of(record["asked"]) if record.get("asked") else None,
-        parked=state == STATES.index("occupied") and record["until"] != 0,
-        movement=MOVEMENTS[record["movement"]],
-        version=record["version"],
-        cleared_until=time_of(record["until"]) if state == STATES.index("cleared") else None,
-        emergency=bool(flags & EMERGENCY),
-        landed=has_landed(record),
-        unidentified=bool(flags & UNIDENTIFIED),
-        went_around=bool(flags & WENT_AROUND),
-        insists=bool(flags & INSISTS),
-    )
-
-
-def updated(seen: Reservation, details: Fields, **flags: bool) -> Reservation:
-    """Return a reservation with the place, the state and the version of a receipt. A receipt
-    has no flags, so the caller gives those that its operation has set."""
-    unflagged = dict(emergency=False, unidentified=False, went_around=False, insists=False)
-    return replace(
-        seen,
-        **vars(slot_of(details)),
-        port=details["port"],
-        state=STATES[details["state"]],
-        version=details["version"],
-        asked=None,
-        cleared_until=None,
-        landed=has_landed(details),
-        **unflagged | flags,
-    )
-
-
-def stops_of(pad: Fields) -> list[Stop]:
-    return [
-        Stop(each["number"], each["key"].hex(), each["reason"], time_of(each["since"]))
-        for each in pad["stops"]
-    ]
-
-
-def lock_of(pad: Fields) -> Lock | None:
-    if not pad["lock"]:
-        return None
-    (lock,) = pad["lock"]
-    return Lock(
-        number=lock["number"],
-        pad=pad["name"],
-        reservation=lock["reservation"].hex(),
-        operator=lock["operator_key"].hex(),
-        aircraft=lock["aircraft"],
-        movement=MOVEMENTS[lock["movement"]],
-        until=time_of(lock["until"]),
-        withdrawn=time_of(lock["withdrawn"]) if lock["withdrawn"] else None,
-    )
-
-
-def position_of(pad: Fields) -> Position | None:
-    if not pad["position"]:
-        return None
-    (at,) = pad["position"]
-    return Position(
-        latitude=(at["latitude"] - 900_000_000) / 1e7,
-        longitude=(at["longitude"] - 1_800_000_000) / 1e7,
-        elevation=(at["elevation"] - 10_000) / 10,
-    )
-
-
-def pad_of(pad: Fields, now: int) -> Pad:
-    closures = [] if pad["open"] else [Closure(0, False, "", EPOCH, None)]
-    for each in pad["closures"]:
-        if now < each["until"]:
-            end = time_of(each["until"]) if each["until"] < FOR_EVER else None
-            side, start = bool(each["by_authority"]), time_of(each["from"])
-            closures.append(Closure(each["number"], side, each["reason"], start, end))
-    fault = pad["unusable"] if now < pad["unusable_until"] else ""
-    return Pad(
-        name=pad["name"],
-        group=pad["group"],
-        stops=stops_of(pad),
-        closures=closures,
-        fault=fault,
-        blocked=bool(pad["blocked"]),
-        lock=lock_of(pad),
-        position=position_of(pad),
-    )

@@ -1,20 +1,13 @@
-"""perch/keys.py -- keys, signatures and hashes (schemas/protocol.md, sections 3
-and 4).
-
-Only libsodium decides whether a signature is valid: other libraries accept some
-that the nodes refuse.
+"""tests/support/keys.py -- keys, signatures and hashes (schemas/protocol.md, sections 3
+and 4), without any code of libperch.
 """
 
 import hashlib
-import os
-import pathlib
-import re
 
-import nacl.exceptions
 import nacl.signing
 import zmq
 
-from .messages import RULES, pack
+from messages import RULES, pack
 
 
 def h(*parts: bytes) -> bytes:
@@ -25,49 +18,15 @@ def signed_bytes(name: str, network: bytes, body: bytes) -> bytes:
     return b"perch/1/" + name.encode() + b"\0" + network + body
 
 
-def has_signed(key: bytes, signature: bytes, message: bytes) -> bool:
-    try:
-        nacl.signing.VerifyKey(key).verify(message, signature)
-    except nacl.exceptions.BadSignatureError:
-        return False
-    return True
-
-
 def curve_key(key: bytes) -> bytes:
     return nacl.signing.VerifyKey(key).to_curve25519_public_key().encode()
 
 
-def parse_key(name: str, digits: str) -> bytes:
-    try:
-        key = bytes.fromhex(digits)
-        curve_key(key)
-    except (ValueError, nacl.exceptions.CryptoError):
-        raise ValueError(
-            f"{name}: not a key; expected 64 hex digits (perch-wallet key show)"
-        ) from None
-    return key
-
-
-def check_private(path: pathlib.Path) -> None:
-    """Refuse a file that other users can read. Root can provide a file to a
-    group, as systemd and Kubernetes do (shared/config/secret.c)."""
-    if os.name != "posix":
-        return
-    info = path.stat()
-    is_provided = info.st_uid == 0 and (os.geteuid() != 0 or os.statvfs(path).f_flag & os.ST_RDONLY)
-    if info.st_mode & (0o037 if is_provided else 0o077):
-        fix = "root has to give it the mode 0440" if is_provided else "run chmod 600 on it"
-        raise ValueError(f"{path}: other users may read the secret in this file; {fix}")
-
-
-def read_seed(path: pathlib.Path) -> bytes:
-    seed = re.search(rb"(?m)^seed ([0-9a-f]{64})\r?$", path.read_bytes())
-    if not seed:
-        raise ValueError(
-            f"{path} has no key, or one with a passphrase; use an unencrypted key file"
-        )
-    check_private(path)
-    return bytes.fromhex(seed[1].decode())
+def merkle_top(nodes: list[bytes]) -> bytes:
+    while len(nodes) > 1:  # the last one of an odd number moves up as it is
+        pairs = zip(nodes[::2], nodes[1::2])
+        nodes = [h(b"\1", *pair) for pair in pairs] + nodes[len(nodes) & ~1 :]
+    return nodes[0] if nodes else h()
 
 
 class Identity:

@@ -1,19 +1,19 @@
-"""perch/messages.py -- encodes and decodes messages (schemas/protocol.md,
-section 2).
+"""tests/support/messages.py -- encodes and decodes messages (schemas/protocol.md,
+section 2), without any code of libperch.
 
 A message is a dictionary here. On the wire it is an array, without names.
 """
 
 import json
 import re
-from importlib import resources
+from pathlib import Path
 from typing import Any
 
 import msgpack
 
 Fields = dict[str, Any]
 
-TABLES = json.loads((resources.files("perch") / "messages.json").read_bytes())
+TABLES = json.loads((Path(__file__).resolve().parents[2] / "schemas/messages.json").read_bytes())
 RULES: dict[str, Fields] = TABLES["rules"]
 ENGINES: list[str] = TABLES["engines"]
 STATES: list[str] = TABLES["states"]
