@@ -48,7 +48,7 @@ target_compile_options(timeline PRIVATE -Wno-deprecated-declarations)
 
 # system_conformance runs libperch as this program.
 add_executable(perch-booker ${TESTS}/support/booker/booker.c)
-target_link_libraries(perch-booker perch_client)
+target_link_libraries(perch-booker perch_calls)
 
 # Lying programs for tests/attack: a service in which tests/attack/NAME.c
 # replaces one function.

@@ -50,10 +50,8 @@ def test_javascript():
 
 @pytest.mark.separate
 def test_libperch():
-    """libperch leaves the check of an evaluator's pages to its caller, so
-    INQUIRING does not apply. tests/attack covers those callers."""
     command = [DOUBLES / "perch-booker"]
-    cases = *SUBMITTING, *ATTACHING, proof_in_answer
+    cases = *SUBMITTING, *ATTACHING, *INQUIRING, proof_in_answer
     assert all_conform(command, command, ENGINES if LONG else ["bft"], cases), "see above"
 
 

@@ -1,8 +1,10 @@
 /* tests/support/booker/booker.c -- libperch, with the commands that
- * run/conformance.sh describes: follow the blocks, or reserve. It also follows
- * a feed.
+ * run/conformance.sh describes: follow the blocks, reserve, or inquire. It also
+ * follows a feed.
  */
-#include <perch/client.h>
+#include <perch/booking.h>
+#include <perch/reading.h>
+#include <perch/stream.h>
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -36,51 +38,26 @@ static int follow_feed(struct perch *client, char **words)
 	return 1;
 }
 
-static int follow(struct perch *client)
+static int fail(const struct perch_call *call)
 {
-	struct perch_event event;
-
-	if (perch_follow(client, 1, NULL) != PERCH_OK)
-		return 2;
-	while (perch_next(client, &event, -1)) {
-		if (event.type == PERCH_EVENT_BLOCK)
-			print_block(event.block);
-		if (event.type != PERCH_EVENT_STALLED)
-			continue;
-
-		/* Perch's own readers give up their place after these errors.
-		 */
-		fprintf(stderr, "%s\n", event.failure->text);
-		if (event.err == PERCH_ERR_RESTORED ||
-			event.err == PERCH_ERR_NOT_FOUND ||
-			strcmp(event.failure->code, "network") == 0)
-			break;
-	}
+	fprintf(stderr, "%s: %s\n", call->error.code, call->error.text);
 	return 1;
 }
 
-static int print_outcome(const struct perch_event *event)
+static int follow(struct perch_call *call)
 {
-	const struct perch_tx_status *status = event->tx_status;
-	const struct perch_outcome *op = &status->ops[0];
-	char id[2 * sizeof(op->reservation) + 1];
+	struct perch_stream stream = {.height = 1};
+	struct perch_block block;
 
-	if (status->refused)
-		printf("refused %s\n", event->failure->code);
-	else if (status->status != PERCH_FINAL)
-		return 3;
-	else if (status->code != 0 || op->code != 0)
-		printf("refused %s\n",
-			perch_refusal_name(
-				status->code != 0 ? status->code : op->code));
-	else
-		printf("reserved %s\n", perch_hex(id, &op->reservation,
-						sizeof(op->reservation)));
-	return 0;
+	do {
+		while (perch_next_block(call, &stream, &block))
+			print_block(&block);
+	} while (call->error.kind == PERCH_NO_ANSWER);
+	return fail(call);
 }
 
 /* words: PORT PAD START END */
-static int reserve(struct perch *client, char **words)
+static int reserve(struct perch_call *call, char **words)
 {
 	struct perch_reserve slot = {
 		.port = words[0],
@@ -88,47 +65,63 @@ static int reserve(struct perch *client, char **words)
 		.start = strtoll(words[2], NULL, 10),
 		.end = strtoll(words[3], NULL, 10),
 	};
-	struct perch_event event;
-	struct perch_tx tx;
-	uint64_t request;
+	struct perch_reservation made;
+	char id[2 * sizeof(made.id) + 1];
 
-	perch_set_timeout(client, 60000);
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_reserve(&tx, &slot) != PERCH_OK ||
-		perch_submit(client, &tx, PERCH_FINAL, &request) != PERCH_OK ||
-		perch_wait(client, request, &event) != PERCH_OK)
-		return 2;
-	return print_outcome(&event);
+	if (perch_book(call, &slot, &made))
+		printf("reserved %s\n",
+			perch_hex(id, &made.id, sizeof(made.id)));
+	else if (call->error.kind == PERCH_REFUSED)
+		printf("refused %s\n", call->error.code);
+	else
+		return fail(call);
+	return 0;
+}
+
+/* words: PORT START END */
+static int inquire(struct perch_call *call, char **words)
+{
+	int64_t start = strtoll(words[1], NULL, 10);
+	int64_t end = strtoll(words[2], NULL, 10);
+	struct perch_schedule schedule = {0};
+	char id[2 * sizeof(struct perch_id) + 1];
+
+	bool is_read = perch_read_window(call, words[0], start, end, &schedule);
+	if (is_read)
+		printf("reservations");
+	for (size_t i = 0; is_read && i < schedule.count; i++) {
+		const struct perch_reservation *each =
+			&schedule.reservations[i];
+
+		if (each->start < end && start < each->end)
+			printf(" %s",
+				perch_hex(id, &each->id, sizeof(each->id)));
+	}
+	perch_schedule_free(&schedule);
+	return is_read ? puts("") == EOF : fail(call);
 }
 
 int main(int argc, char **argv)
 {
-	static struct perch_network network;
-	char why[PERCH_WHY_MAX] =
-		"usage: booker GENESIS [reserve KEY PORT PAD START END | "
-		"feed SUBJECT FROM]";
 	bool feeds = argc == 5 && strcmp(argv[2], "feed") == 0;
+	bool inquires = argc == 7 && strcmp(argv[2], "inquire") == 0;
 	bool reserves = argc == 8 && strcmp(argv[2], "reserve") == 0;
-	uint8_t seed[32];
-	struct perch_config config = {
-		.network = &network,
-		.seed = reserves ? seed : NULL,
-		.prove = true,
-	};
-	struct perch *client;
+	struct perch_call call = {0};
 
-	if ((argc != 2 && !reserves && !feeds) ||
-		perch_genesis_read(argv[1], &network, why) != PERCH_OK ||
-		(reserves &&
-			perch_key_read(argv[3], NULL, seed, why) != PERCH_OK) ||
-		perch_open(&client, &config, why) != PERCH_OK) {
-		fprintf(stderr, "%s\n", why);
+	if (argc != 2 && !feeds && !inquires && !reserves) {
+		fputs("usage: booker GENESIS [reserve KEY PORT PAD START END | "
+		      "inquire EVALUATOR PORT START END | feed SUBJECT FROM]\n",
+			stderr);
 		return 2;
 	}
+	if (!perch_connect(&call, argv[1], reserves ? argv[3] : NULL,
+		    inquires ? argv[3] : NULL))
+		return fail(&call);
 
-	int code = reserves ? reserve(client, argv + 4)
-		   : feeds  ? follow_feed(client, argv + 3)
-			    : follow(client);
-	perch_close(&client);
+	int code = reserves   ? reserve(&call, argv + 4)
+		   : inquires ? inquire(&call, argv + 4)
+		   : feeds    ? follow_feed(call.client, argv + 3)
+			      : follow(&call);
+	perch_close(&call.client);
 	return code;
 }
