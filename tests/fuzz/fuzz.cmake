@@ -5,7 +5,7 @@ list(FILTER sources EXCLUDE REGEX "/(replay|libfuzzer)[.]c$")
 add_library(perch_fuzz STATIC EXCLUDE_FROM_ALL ${sources})
 optimise(perch_fuzz)
 target_link_libraries(perch_fuzz PUBLIC perch_support perch_controller perch_node
-	perch_wallet)
+	perch_wallet perch_binding)
 target_compile_definitions(perch_fuzz PUBLIC
 	PERCH_SOURCE="${PROJECT_SOURCE_DIR}")
 

@@ -245,6 +245,7 @@ const struct fuzz_target fuzz_core[] = {
 	{"roster", fuzz_roster},
 	{"sheet", fuzz_sheet},
 	{"aircraft_id", fuzz_aircraft_id},
+	{"binding", fuzz_binding},
 	{"endpoint", fuzz_endpoint},
 	{"evaluators", fuzz_evaluators},
 	{"op_text", fuzz_op_text},

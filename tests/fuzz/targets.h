@@ -32,6 +32,8 @@ void fuzz_snapshot_steps(struct view bytes);
 void fuzz_twins(struct view bytes);
 /* aircraft_id.c: a text is refused, or all its spellings give one id. */
 void fuzz_aircraft_id(struct view bytes);
+/* binding.c: a map is refused, or its message gives the same map again. */
+void fuzz_binding(struct view bytes);
 /* endpoint.c: a text is refused, or is printed in a form that means the same.
  */
 void fuzz_endpoint(struct view bytes);
