@@ -7,6 +7,7 @@ it were its turn to make one. After a while, it also signs two different votes
 in each round. With the engine `bft`, this costs its vote.
 """
 
+import json
 import signal
 import subprocess
 import sys
@@ -17,15 +18,13 @@ import zmq
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(ROOT / "schemas/python"))
-from perch import NoAnswer  # noqa: E402
-from perch.connection import ANSWER_S  # noqa: E402
-from perch.genesis import read_genesis  # noqa: E402
-from perch.keys import Identity, h, read_seed, signed_bytes  # noqa: E402
-from perch.links import Links  # noqa: E402
-from perch.messages import ENGINES, pack  # noqa: E402
-from perch.proofs import merkle_top  # noqa: E402
+sys.path.insert(0, str(ROOT / "tests/support"))
+import pyclient  # noqa: E402
+from keys import Identity, h, merkle_top, signed_bytes  # noqa: E402
+from messages import ENGINES, pack  # noqa: E402
 
+pyclient.TIMEOUT_MS = 2000  # a busy node must not delay the lies to the others
+START_S = 10  # a restarted node listens within this time
 PAUSE_S = 0.05
 BLOCKS_ONLY_S = 1  # then it also votes
 APPEND, TIP, PROPOSAL = 5, 1, 2  # kinds of messages in schemas/peer.cddl
@@ -71,35 +70,52 @@ LIES = {"raft": (lead, [0]), "pow": (mine, [0]), "bft": (propose, [1, 2, 3]), "e
 
 class Byzantine(Identity):
     def __init__(self, directory, name):
-        genesis = read_genesis(Path(directory, "genesis.zpl"))
-        super().__init__(genesis.network, read_seed(Path(directory, "keys", name + ".key")))
-        self.links = Links(self, genesis.chain)
-        self.claim, self.rounds = LIES[ENGINES[genesis.chain]]
-        self.others = [node for node in genesis.nodes if node.name != name]
+        cluster = json.loads(Path(directory, "cluster.json").read_text())
+        seed = Path(directory, "keys", name + ".key").read_text().split("seed ")[1].split()[0]
+        super().__init__(bytes.fromhex(cluster["network"]), bytes.fromhex(seed))
+        self.client = pyclient.Identity(self.network, bytes.fromhex(seed))
+        self.links = {}
+        self.others = [node for node in cluster["nodes"] if node["name"] != name]
         addresses = [self.address(node) for node in self.others]
+        chain = self.ask(self.others[0], "status_query", START_S)["chains"][0]["chain"]
+        self.claim, self.rounds = LIES[ENGINES[chain]]
         subprocess.run(
             [ROOT / "run/cluster.sh", "kill", name, "--dir", directory],
             check=True,
             stdout=subprocess.DEVNULL,
         )
         self.sockets = [
-            self.connect(zmq.Context.instance().socket(zmq.DEALER), address, node.key)
+            self.connect(
+                zmq.Context.instance().socket(zmq.DEALER), address, bytes.fromhex(node["key"])
+            )
             for node, address in zip(self.others, addresses)
         ]
         self.votes_at = time.monotonic() + BLOCKS_ONLY_S
 
-    def address(self, node):
-        """Return where a node receives the messages of other nodes."""
-        end = time.monotonic() + ANSWER_S
+    def ask(self, node, query, seconds=0):
+        """Return a node's answer, or None if it has not come within about `seconds`."""
+        end = time.monotonic() + seconds
         while True:
             try:
-                peers = self.links.ask(node, "peers_query")["peers"]
-                break
-            except NoAnswer:  # a restarted node may not listen yet
-                if time.monotonic() > end:
-                    raise
+                if node["name"] not in self.links:
+                    self.links[node["name"]] = pyclient.Link(
+                        zmq.Context.instance(),
+                        self.client,
+                        node["request"],
+                        bytes.fromhex(node["key"]),
+                    )
+                return self.links[node["name"]].ask(query)[1]
+            except (pyclient.Wrong, pyclient.Refused):
+                if link := self.links.pop(node["name"], None):
+                    link.close()
+                if time.monotonic() >= end:
+                    return None
                 time.sleep(PAUSE_S)
-        return next(peer["peer"] for peer in peers if peer["key"] == node.key)
+
+    def address(self, node):
+        """Return where a node receives the messages of other nodes."""
+        peers = self.ask(node, "peers_query", START_S)["peers"]
+        return next(peer["peer"] for peer in peers if peer["key"].hex() == node["key"])
 
     def sign(self, name, body):
         return self.secret.sign(signed_bytes(name, self.network, body)).signature
@@ -144,9 +160,7 @@ class Byzantine(Identity):
 
     def lie(self):
         for node, socket in zip(self.others, self.sockets):
-            try:
-                status = self.links.ask(node, "status_query")
-            except NoAnswer:
+            if not (status := self.ask(node, "status_query")):
                 continue  # the node is busy
             chain = status["chains"][0]
             for number in self.rounds:
