@@ -14,7 +14,7 @@ import perch
 import signer
 from cluster import Cluster, run
 from lying_evaluator import LyingEvaluator
-from perch.values import time_of
+from packages import time_of
 
 MINUTE, HOUR, DAY = 60000, 3600000, 86400000
 STEP, COUNT = 10 * MINUTE, 900
@@ -177,9 +177,8 @@ def hides_the_first(proof):
     """The first reservation could be a long emergency. The hash stays true."""
     at = part_of(proof, 0)
     count = proof["parts"][at] - SHOWN
-    leaves = perch.proofs.leaves_of(proof["proof"], proof["reservations"][:count])
     proof["parts"][at] = HIDDEN
-    proof["hashes"].insert(0, perch.proofs.set_hash(leaves))
+    proof["hashes"].insert(0, signer.live_hash(proof["proof"], proof["reservations"][:count]))
     del proof["reservations"][:count]
 
 

@@ -32,9 +32,7 @@ GEN = ROOT / "schemas/gen.py"
 PUBLIC = ROOT / "schemas/public.py"
 PROTOCOL = ROOT / "schemas/protocol.md"
 # Each package has a copy, so that its folder can be installed alone.
-MESSAGES = [
-    Path("schemas", folder, "messages.json") for folder in ("", "javascript")
-]
+MESSAGES = [Path("schemas", folder, "messages.json") for folder in ("", "javascript")]
 VECTORS = ROOT / "schemas/vectors.txt"
 JAPANESE = ROOT / "shared/po/ja.po"
 REFUSALS = ROOT / "shared/contract/refusals.def"

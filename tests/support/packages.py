@@ -11,6 +11,7 @@ import shutil
 import sys
 import tempfile
 import zlib
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from shlex import split
 
@@ -81,3 +82,8 @@ def javascript(*more):
     with project(install, "javascript", more) as (folder, installation):
         (folder / "node_modules").symlink_to(installation / "project/node_modules")
         yield Installed(folder, "node")
+
+
+def time_of(ms):
+    """Convert a time of the wire for the Python package."""
+    return datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=ms)

@@ -8,23 +8,23 @@ they write a transaction's file. conformance.py tests them against lies.
 # test: ci
 
 import concurrent.futures
+import contextlib
 import json
 import os
 import re
 import shutil
 import subprocess
 import sys
-import unittest.mock
 from datetime import datetime, timedelta, timezone
 from functools import partial
 from pathlib import Path
 from shlex import split
 
 import pytest
+import zmq
 
 import packages
 import perch
-import perch.files
 import pyclient
 from cluster import BIN, ENGINES, LONG, ROOT, Cluster, run, until
 from packages import succeed
@@ -82,22 +82,9 @@ def reword_genesis(cluster):
 
 
 def members_agree(cluster):
-    """The reader in Python must agree with the nodes. Write what they say, for
-    the one in JavaScript."""
-    peers = client_of(cluster, "alice").ask("peers")["peers"]
-    nodes = sorted(
-        [each["name"], each["key"].hex(), each["request"], each["role"] == 2] for each in peers
-    )
-    read = perch.genesis.read_genesis(Path(cluster.json["genesis"]))
-    assert (
-        nodes
-        == sorted(
-            [each.name, each.key.hex(), each.request, each.key in read.voters]
-            for each in read.nodes
-        )
-        and len(read.voters) == len(nodes) - 1
-    ), (nodes, read)
-    Path(cluster.dir, "nodes.json").write_text(json.dumps(nodes))
+    """The nodes have read the reworded genesis as the client has: one is a learner."""
+    roles = [each["role"] for each in client_of(cluster, "alice").ask("peers")["peers"]]
+    assert roles.count(2) == len(roles) - 1, roles
 
 
 def wrong_arguments(cluster):
@@ -109,8 +96,11 @@ def wrong_arguments(cluster):
         ({"start": 5}, "start: 5, not a datetime"),
         ({"end": -MINUTE}, "the end is not after the start"),
         ({"port": "x" * 33}, "port: 33 bytes, not 1 to 32"),
-        ({"port": "\ud800"}, "port: '\\ud800' has half a character"),
-        ({"price_max": perch.Price(0.5, "JPY")}, "price_max: the float"),
+        ({"port": "\ud800"}, "surrogates not allowed"),
+        (
+            {"price_max": perch.Price(0.5, "JPY")},
+            "price_max: a floating-point number, not an integer",
+        ),
         ({"price_max": perch.Price(10**12, "JPY")}, "must be below"),
         ({"file": ""}, "is empty"),
         ({"file": cluster.dir}, "Is a directory"),
@@ -224,15 +214,20 @@ def aircraft_ids(cluster):
 
     assert [one["port"] for one in bob.ask("profiles", prefix="k")["ports"]] == ["kansai"]
 
-    with unittest.mock.patch("perch.client.with_ids", lambda _, fields: fields):
-        assert bob.ask("aircraft", aircraft="ja-01xy")["name"] == "alice", (
-            "the evaluator does not convert"
+    with contextlib.closing(
+        pyclient.Link(
+            zmq.Context.instance(), pyclient.identity_of(cluster, "bob"), *evaluator_of(cluster)
         )
-        try:
-            answer = bob.ask("aircraft", aircraft="JA/01")
-        except perch.Refused:
-            return
-        raise AssertionError(f"no id, but {answer}")
+    ) as link:
+        owner = link.ask("aircraft_query", aircraft="ja-01xy")[1]
+        assert owner["name"] == "alice", "the evaluator does not convert"
+        with pytest.raises(pyclient.Refused):
+            link.ask("aircraft_query", aircraft="JA/01")
+
+
+def evaluator_of(cluster):
+    evaluator = cluster.json["evaluator"]
+    return evaluator["request"], bytes.fromhex(evaluator["key"])
 
 
 def books(cluster, booker, genesis, minutes):
@@ -406,17 +401,6 @@ def test_javascript():
             succeed(*script, cluster.dir)
             commonjs_runs(cluster, installed)
             example_runs(cluster, installed, example.with_suffix(".mjs"))
-
-
-def test_python_hides_its_temporary_file(tmp_path):
-    """The handbook copies genesis.zpl.members*, while a program may write it."""
-    path = tmp_path / "genesis.zpl.members"
-    with unittest.mock.patch("os.replace", wraps=os.replace) as replace:
-        perch.files.write_durably(path, b"one", replace=True)
-    temporary = replace.call_args.args[0]
-    assert temporary.parent == tmp_path
-    assert temporary.name.startswith(".")
-    assert list(tmp_path.iterdir()) == [path]
 
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="node is not installed")

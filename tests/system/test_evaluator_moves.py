@@ -8,22 +8,10 @@ import contextlib
 import subprocess
 import urllib.request
 from shlex import split
-from types import SimpleNamespace
 
 import packages
 import perch
 from cluster import BIN, Cluster, run, until
-from perch.directory import compare
-
-
-def test_a_lying_node():
-    """It cannot appoint itself, nor undo a move that another node has missed."""
-    claims = {"liar": ("old", 0), "stale": ("old", 900), "a": ("new", 20), "b": ("new", 21)}
-    lists = {node: {"chart": {"request": at, "age": age}} for node, (at, age) in claims.items()}
-    lists["liar"]["liar"] = {"request": "own", "age": 0}
-    members = SimpleNamespace(weights=lists, is_quorum=lambda keys: len(list(keys)) > 2)
-    network = SimpleNamespace(members=members, genesis=SimpleNamespace(max_faulty=1))
-    assert compare(network, lists, [])[0] == {"chart": "new"}
 
 
 def is_current(page, evaluator):

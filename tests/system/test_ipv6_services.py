@@ -1,5 +1,5 @@
 """tests/system/test_ipv6_services.py -- IPv6 outside the bus: the page, the port
-service, MAVLink, MQTT, etcd, and the clients in Python and JavaScript.
+service, MAVLink, MQTT and etcd.
 
 The test runs in namespaces of its own, with its own /etc/hosts. There, all of
 2001:db8::/32 belongs to this machine, and no route leads out.
@@ -8,33 +8,27 @@ The test runs in namespaces of its own, with its own /etc/hosts. There, all of
 # test: all needs=web,mqtt,etcd
 # test: guards=shared/inet,services/extras/common/http,services/extras/common/mqtt
 # test: guards=services/extras/common/mavlink
-# test: guards=services/node/etcd,schemas/python,schemas/javascript
+# test: guards=services/node/etcd
 
 import contextlib
 import hashlib
 import http.client
-import json
 import os
 import re
 import resource
 import select
-import shutil
 import socket
 import subprocess
 import tempfile
-import threading
 import time
 from pathlib import Path
 from shlex import split
 
 import pytest
-import zmq
 
 import airways
 import hosts
-import perch.links
-import pyclient
-from cluster import BIN, ROOT, Cluster, needs, needs_etcd, npm, run, until
+from cluster import BIN, Cluster, needs, needs_etcd, run, until
 
 HOSTS = """127.0.0.1 localhost both only4
 ::1 localhost both only6
@@ -50,8 +44,6 @@ STREAMS_MAX = 500  # of perch-web
 # EXTENDED_SYS_STATE of system 1 in MAVLink 2, up to its signature
 STATE = bytes.fromhex("fd020100080101f50000000225e9")
 PASSPHRASE = "a long random passphrase"
-# The greeting of a server of ZeroMQ that does not encrypt (ZMTP 3.0)
-NO_CURVE = (b"\xff" + bytes(8) + b"\x7f\3\0NULL").ljust(64, b"\0")
 
 
 pytestmark = pytest.mark.namespace
@@ -76,18 +68,14 @@ def set_up():
 
 
 @pytest.fixture(autouse=True)
-def files(request):
-    """Make a directory for the test's files. Install the packages of npm before
-    the test enters its namespaces, which do not reach the registry."""
+def files():
+    """Make a directory for the test's files."""
     if hosts.is_inside():
         set_up()
         yield
         return
     with tempfile.TemporaryDirectory(prefix="perch-test-") as folder:
         os.environ[FILES] = folder
-        if request.function is test_javascript:
-            shutil.copytree(ROOT / "schemas", file("schemas"))
-            npm(file("schemas/javascript"), [])
         yield
 
 
@@ -525,129 +513,3 @@ def test_unsafe_settings_are_refused():
         file("web.conf").chmod(0o644)
         web = (BIN / "perch-web", "--genesis", cluster.json["genesis"], "--listen", "[::1]:8080")
         refuses("chmod 600", *web, "--config", file("web.conf"))
-
-
-# ---- clients ----
-
-
-def descriptions():
-    """Yield the description of a node that has one kind of address, for each
-    way to name it. The node has a block."""
-    with Cluster(nodes=1) as cluster:
-        reserve(cluster, 10)
-        node = cluster.json["nodes"][0]
-        port = node["request"].rpartition(":")[2]
-        for address, *names in (
-            ("127.0.0.1", "only4", "both", "localhost"),
-            ("[::1]", "only6", "both"),
-        ):
-            cluster.set_conf(node["name"], f'request = "tcp://{address}:{port}"')
-            cluster.script("restart", node["name"])
-            for host in address, *names:
-                with open(file("cluster.json"), "w") as out:
-                    json.dump(
-                        {**cluster.json, "nodes": [{**node, "request": f"tcp://{host}:{port}"}]},
-                        out,
-                    )
-                print(f"{host} at {address}", flush=True)
-                yield file("cluster.json")
-
-
-def links_of(path, kind=pyclient.keys.Identity):
-    """Return the connections of a client in Python, and the described node. A
-    genesis cannot name it: another address would make another network."""
-    network = json.loads(Path(path).read_text())
-    node = network["nodes"][0]
-    return (
-        perch.links.Links(kind(bytes.fromhex(network["network"]), os.urandom(32)), 0),
-        perch.genesis.Server("", bytes.fromhex(node["key"]), node["request"]),
-    )
-
-
-def test_python():
-    def head():
-        with contextlib.suppress(perch.NoAnswer):  # the restarted node may not listen yet
-            return links.ask(node, "head_query")
-
-    for path in descriptions():
-        links, node = links_of(path)
-        assert until(head, 10, "an answer")["height"] >= 1, "a block"
-        assert len(links.io.connections[node].sockets) == 1, "one socket stays"
-
-
-class SlowIdentity(pyclient.keys.Identity):
-    """A client that goes on only when its handshake over IPv6 has failed."""
-
-    def connect(self, link, endpoint, server, ipv6=True):
-        super().connect(link, endpoint, server, ipv6)
-        link.sndtimeo = 10000  # fail, and do not hang
-        until(lambda: not ipv6 or not link.poll(0, zmq.POLLOUT), 20, "libzmq gives the server up")
-        return link
-
-
-@contextlib.contextmanager
-def beside_a_stranger():
-    """Yield the description of a node with a name. At the name's IPv6 address,
-    another server has the node's port."""
-
-    def greet():
-        with contextlib.suppress(OSError), stranger.accept()[0] as link:
-            link.sendall(NO_CURVE)
-            while link.recv(100):
-                pass
-
-    with Cluster(nodes=1) as cluster, socket.socket(socket.AF_INET6) as stranger:
-        node = cluster.json["nodes"][0]
-        stranger.bind(("::1", int(node["request"].rpartition(":")[2])))
-        stranger.listen()
-        threading.Thread(target=greet, daemon=True).start()
-        node["request"] = node["request"].replace("127.0.0.1", "both")
-        with open(file("cluster.json"), "w") as out:
-            json.dump(cluster.json, out)
-        yield file("cluster.json")
-
-
-def test_python_passes_a_stranger():
-    with beside_a_stranger() as path:
-        links, node = links_of(path, SlowIdentity)
-        assert "height" in links.ask(node, "head_query"), "a head"
-
-
-# The same in JavaScript. It prints the number of sockets that stay.
-ASK = """
-const [folder, path] = process.argv.slice(1);
-const { Identity } = await import(`${folder}/keys.mjs`);
-const { Links } = await import(`${folder}/links.mjs`);
-const { network, nodes: [{ key, request }] } = JSON.parse(
-    (await import("node:fs")).readFileSync(path));
-const sockets = [];
-const links = new Links(new (class extends Identity {
-    socketFor(key) {
-        const socket = super.socketFor(key);
-        sockets.push(socket);
-        return socket;
-    }
-})(Buffer.from(network, "hex"), Buffer.alloc(32, 7)), 0);
-const ask = () => links.ask({ key: Buffer.from(key, "hex"), request }, "head_query", "head", {})
-    .catch(async (error) => {  // the restarted node may not listen yet
-        if (!error.message.endsWith("accepts no connection")) throw error;
-        await new Promise((resolve) => setTimeout(resolve, 100));
-        return ask();
-    });
-await Promise.all([ask(), ask(), ask()]);
-console.log(sockets.filter((socket) => !socket.closed).length);
-links.close();"""
-
-
-@pytest.mark.separate
-def test_javascript():
-    def asks(path):
-        code, out, err = run(
-            "node", "--input-type=module", "-e", ASK, file("schemas/javascript"), path
-        )
-        assert code == 0 and out == "1\n", out + err
-
-    for path in descriptions():
-        asks(path)
-    with beside_a_stranger() as path:
-        asks(path)

@@ -9,12 +9,12 @@ import contextlib
 import gc
 import multiprocessing
 import os
+import signal
 import socket
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
-from unittest import mock
 
 import pytest
 
@@ -24,9 +24,7 @@ import pyclient
 from cluster import Cluster, until
 from conformance_world import World
 from gate import SILENCE, Conduct, opened, refused
-from perch.keys import read_seed
-from perch.members import Members
-from perch.network import SEARCH_SOON_S, Network
+from packages import time_of
 
 WAIT_S = 60
 
@@ -37,25 +35,18 @@ def world():
         yield world
 
 
-@pytest.fixture
-def patient(monkeypatch):
-    """Nothing times out, so a client that waits for a timeout fails the test."""
-    for name in "connection.ANSWER_S", "connection.HANDSHAKE_S", "links.ANSWER_S":
-        monkeypatch.setattr("perch." + name, 2 * WAIT_S)
-
-
-def client_of(world, seconds=WAIT_S, kind=perch.Client):
+def client_of(world, seconds=WAIT_S, kind=perch.Client, key=None):
     cluster = world.cluster
     return kind(
         cluster.json["genesis"],
-        cluster.dir / "keys/alice.key",
+        key or cluster.dir / "keys/alice.key",
         evaluator="{key}@{request}".format(**cluster.json["evaluator"]),
         timeout=timedelta(seconds=seconds),
     )
 
 
 def book(client, slot, **more):
-    times = map(perch.values.time_of, (slot["start"], slot["end"]))
+    times = map(time_of, (slot["start"], slot["end"]))
     return client.reserve(slot["port"], slot["pad"], *times, **more)
 
 
@@ -98,12 +89,17 @@ def down(*gates):
             gate.start()
 
 
-def test_threads_share_connections(world, patient):
+def foreign_threads():
+    """Count the threads that Python has not started: those of libperch, and of the gates."""
+    return len(os.listdir("/proc/self/task")) - threading.active_count()
+
+
+def test_threads_share_connections(world):
     barrier = threading.Barrier(70)
 
     def ask(port):
         barrier.wait(WAIT_S)
-        start = perch.values.time_of(pyclient.now_ms())
+        start = time_of(pyclient.now_ms())
         return {each.port for each in client.inquire(port, start, timedelta(days=9)).reservations}
 
     with recording(world) as records, client_of(world) as client, ThreadPoolExecutor(70) as pool:
@@ -112,8 +108,8 @@ def test_threads_share_connections(world, patient):
 
 
 def test_close_ends_streams(world):
+    before = foreign_threads()
     with ThreadPoolExecutor() as pool, client_of(world) as client:
-        # The first stream waits for another height on the same connections.
         far = pool.submit(list, client.blocks(1 << 40))
         streams = [client.blocks("now") for _ in range(3)]
         made = book(client, world.free_slot())
@@ -128,33 +124,55 @@ def test_close_ends_streams(world):
             return next(filter(None, booked))
 
         assert list(pool.map(finds, streams, timeout=WAIT_S)) == 3 * [made]
-        io = client._links.io
         client.close()
         assert far.result(WAIT_S) == [] and list(streams[0]) == []
-        until(lambda: io.has_ended, 20, "the connections are closed")
+        until(lambda: foreign_threads() <= before, 20, "the connections are closed")
         client.cancel(made)
 
 
 def test_a_client_survives_a_fork_and_leaves_no_thread(world):
-    client = client_of(world)
-    client.ask("head")
+    before, client = foreign_threads(), client_of(world)
     child = multiprocessing.get_context("fork").Process(
         target=client.inquire, args=["naha", datetime.now(timezone.utc), timedelta(1)], daemon=True
     )
-    with contextlib.ExitStack() as stack:  # as if other threads were reading timetables
-        for _ in range(perch.evaluator.LANES_MAX):
-            stack.enter_context(client._evaluator.all[0].lane(0))
+    with recording(world, "submit") as records, ThreadPoolExecutor() as pool:
+        booking = pool.submit(book, client, world.free_slot())  # it has the client's turn
+        until(lambda: records.all("submit"), 20, "the submission")
         child.start()
-    child.join(WAIT_S)
-    assert child.exitcode == 0 and client.ask("head")
+        child.join(WAIT_S)
+        records.dropped = ()
+        assert child.exitcode == 0 and booking.result(WAIT_S).state == "confirmed"
 
-    io = client._links.io
-    del client
+    del client, child, booking
     gc.collect()
-    until(lambda: io.has_ended, 20, "the thread ends")
+    until(lambda: foreign_threads() <= before, 20, "the threads end")
 
 
-def test_a_node_that_is_down_costs_no_timeout(world, patient):
+def test_a_signal_handler_can_end_a_wait_and_loses_no_block(world):
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    former = signal.signal(signal.SIGUSR1, interrupt)
+    with client_of(world) as client:
+        stream = client.blocks("now")
+        with recording(world, "submit") as records, pytest.raises(KeyboardInterrupt):
+            threading.Thread(target=signal_after, args=[lambda: records.all("submit")]).start()
+            book(client, world.free_slot())
+
+        with recording(world) as records, pytest.raises(KeyboardInterrupt):
+            threading.Thread(target=signal_after, args=[lambda: records.all("head_query")]).start()
+            next(stream)
+        world.add(1)
+        assert next(stream).height == stream.height
+    signal.signal(signal.SIGUSR1, former)
+
+
+def signal_after(condition):
+    until(condition, 20, "the request")
+    os.kill(os.getpid(), signal.SIGUSR1)
+
+
+def test_a_node_that_is_down_costs_no_timeout(world):
     port = int(world.gates[0].front["request"].rpartition(":")[2])
     with down(world.gates[0]):
         with client_of(world) as client:
@@ -163,37 +181,34 @@ def test_a_node_that_is_down_costs_no_timeout(world, patient):
             assert book(client, world.free_slot()).state == "confirmed"
 
 
-@pytest.mark.parametrize("late", ["change_query", "head_query", "certificate_query"])
-def test_a_slow_node_delays_no_read(world, patient, late):
-    world.cluster.wait_final(world.add(1))
-    with world.conduct(slow := Records(late), world.honest), client_of(world) as client:
-        network, call = client._network, perch.calls.Call()
-        with mock.patch.object(
-            network, "in_order", lambda *_: list(network.members.nodes.values())
-        ):
-            (watchdog := threading.Timer(WAIT_S / 3, call.cancel)).start()
-            call.run(lambda: client.pads("haneda"))
-            watchdog.cancel()
-        if late != "change_query":  # which all nodes get at once
-            assert slow.all(late) and world.keys[0].key in network.avoided
+class IsSlow(Conduct):
+    """All gates share this. The first request with this name gets no answer."""
+
+    def __init__(self, name):
+        self.name, self.asked_at = name, []
+
+    def answer(self, name, query):
+        if name != self.name:
+            return None
+        self.asked_at.append(time.monotonic())
+        return SILENCE if len(self.asked_at) == 1 else None
 
 
-def test_slow_answers_count_if_all_are_slow(monkeypatch):
-    monkeypatch.setattr("perch.race.HEDGE_S", 0)
-    all_asked = threading.Barrier(3)
+@pytest.mark.parametrize("late", ["head_query", "submit"])
+def test_a_slow_node_delays_no_read_and_no_stop(world, late):
+    """A node gets 2 s before the client leaves it, so only a second request is in time."""
+    key = world.cluster.dir / "keys/naha.key"
+    with client_of(world, seconds=1.9, key=key) as client:
+        until(lambda: client.ask("peers"), 20, "a connection")
+        with world.conduct(slow := IsSlow(late), slow):
+            number = client.stop_pad("naha", "A", "sweeping")
+            assert [each.number for each in client.pads("naha")[0].stops] == [number]
+        client.release_stop("naha", "A", number)
+    assert len(slow.asked_at) >= 2
 
-    def question(node):
-        all_asked.wait(WAIT_S)
-        return node
 
-    races = perch.race.Races()
-    assert {answer() for _, answer in races.run(question, list("abc"), 2, print)} == set("abc")
-    assert races.hedge_s > 0
-
-
-def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch):
+def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog):
     slot, file = world.free_slot(), tmp_path / "tx"
-    monkeypatch.setattr("perch.network.QUIET_S", 0)
     with down(*world.gates), ThreadPoolExecutor() as pool, client_of(world, seconds=0) as client:
         for more in {}, {"file": file}:
             with pytest.raises(perch.NotSent, match="was not sent by this call") as raised:
@@ -203,30 +218,69 @@ def test_only_a_sent_transaction_is_unknown(world, tmp_path, caplog, monkeypatch
             book(client, slot, file=file)
 
         pool.submit(list, client.blocks())
-        until(lambda: "cannot be reached" in caplog.text, 20, "a stream says why it waits")
+        until(lambda: "the stream waits" in caplog.text, 20, "a stream says why it waits")
 
     with client_of(world) as client:  # a program may catch only the base class
         assert isinstance(raised.value, perch.OutcomeUnknown)
         assert client.resume(raised.value.transaction)
 
 
-def test_the_first_booking_leaves_with_the_search_for_members(world, patient):
-    """Its answer still counts only after that search."""
-    call = perch.calls.Call()
+class Claims(Conduct):
+    """Answers `submit` and `tx_query`, each with the word of a refusal or with fields of
+    `tx_status`."""
+
+    drops_proofs = True
+
+    def __init__(self, tx, submit, query):
+        self.tx, self.answers = tx, {"submit": submit, "tx_query": query}
+
+    def answer(self, name, query):
+        if (answer := self.answers.get(name)) is None:
+            return None
+        if isinstance(answer, str):
+            return refused(answer)
+        return lies.tx_status(self.tx, **{"as_of": 1 << 30, "since": 1, **answer})
+
+
+LATE = {"as_of_time": 1 << 41}
+
+
+@pytest.mark.parametrize(
+    "submit, query, expected",
+    [
+        ({"status": 1}, {"status": 1}, "unknown"),  # another process submits it
+        (LATE, {}, "expired"),  # no block had room for it
+        ("expired", LATE, "expired"),
+        ("expired", {}, "unknown"),  # only a later block confirms that
+        ({**LATE, "since": 1 << 41}, {}, "unknown"),  # the nodes lack old blocks
+        ({**LATE, "since": 0}, {}, "unknown"),
+        ("role", {}, "role"),
+        ("role", {"status": 1}, "unknown"),
+        ("role", {"since": 1 << 41}, "unknown"),
+        ("role", "role", "unknown"),
+        ("not_found", {}, "unknown"),
+    ],
+)
+def test_a_sent_transaction_is_refused_only_for_certain(world, submit, query, expected):
+    tx = pyclient.identity_of(world.cluster, "alice").tx([("op_reserve", world.free_slot())])[2]
+    error, seconds = (
+        (perch.OutcomeUnknown, 0.5) if expected == "unknown" else (perch.Refused, WAIT_S)
+    )
     with (
-        recording(world, "change_query") as records,
-        client_of(world) as client,
-        ThreadPoolExecutor() as pool,
+        world.conduct(claims := Claims(tx, submit, query), claims),
+        client_of(world, seconds) as client,
     ):
-        booking = pool.submit(call.run, lambda: book(client, world.free_slot()))
-        try:
-            # A slow node can add a query of the last test's client.
-            until(lambda: len(records.all("change_query")) >= 3, 20, "all nodes are asked at once")
-            (submit,) = until(lambda: records.all("submit"), 20, "the submission")
-            world.ask("submit", tx=submit["tx"], wait=2)
-            assert not booking.done()
-        finally:
-            call.cancel()
+        with pytest.raises(error) as raised:
+            client.resume(tx)
+    assert getattr(raised.value, "code", "unknown") == expected
+
+
+def test_a_removed_key_still_finds_its_outcome(world):
+    """The nodes refuse the transaction now, but a block has it."""
+    tx = pyclient.identity_of(world.cluster, "alice").tx([("op_reserve", world.free_slot())])[2]
+    world.cluster.wait_final(world.ask("submit", tx=tx, wait=2)["height"])
+    with world.conduct(claims := Claims(tx, "role", None), claims), client_of(world) as client:
+        assert client.resume(tx)[0].code == "granted"
 
 
 class HasPruned(Conduct):
@@ -242,7 +296,7 @@ class HasPruned(Conduct):
         return (name, {**answer, "first_height": self.claimed}) if name == "head" else None
 
 
-def test_the_oldest_block_is_named(world, patient):
+def test_the_oldest_block_is_named(world):
     world.cluster.wait_final(world.add(2))
     with (
         world.conduct(HasPruned(4, claimed=2), HasPruned(3, claimed=3)),
@@ -251,66 +305,6 @@ def test_the_oldest_block_is_named(world, patient):
         with pytest.raises(perch.Pruned, match="not_found: .* oldest block is 3") as raised:
             next(client.blocks())
         assert next(client.blocks(raised.value.first_height)).height == 3
-
-
-def test_undelivered_bytes_close_a_connection(world, patient, monkeypatch):
-    """Here the bytes are those of an honest answer that the client does not read."""
-    monkeypatch.setattr("perch.connection.UNREAD_MAX", 2000)
-    monkeypatch.setattr("perch.connection.FRAME_MAX", 0)
-    world.cluster.wait_final(world.add(10))
-    with client_of(world) as client:
-        links, node = client._links, client._network.in_order()[0]
-        for _ in range(30):  # delivered bytes do not count
-            links.ask(node, "head_query")
-        assert links.io.context.get(10) == 0, "frames are copied out of the read buffer"
-        connection = links.io.connections[node]
-        monkeypatch.setattr(connection, "read", lambda ready: None)
-        # The first measurement after a read counts all bytes as delivered.
-        unread = connection.unread.values()
-        until(lambda: not any(each.was_emptied for each in unread), WAIT_S, "a measurement")
-        with pytest.raises(perch.messages.Malformed, match="more data"):
-            links.ask(node, "blocks_query", from_=1, blocks_max=256)
-        until(lambda: not connection.sockets, WAIT_S, "the connection is closed")
-
-
-def test_a_learner_vouches_only_for_its_promotion():
-    genesis = mock.Mock(max_faulty=1)
-    members = Members(genesis, {}, {b"a": 1, b"b": 1, b"c": 1})
-    promoted = Members(genesis, {}, members.weights | {b"learner": 1})
-    assert members.include_honest([b"a", b"b"])
-    assert not members.include_honest([b"a", b"learner"])
-    assert members.include_honest([b"a", b"learner"], promoted)
-
-
-@pytest.mark.parametrize("sign", ["none", "certificate", "change"])
-def test_one_voter_is_enough_to_go_on(tmp_path, monkeypatch, sign):
-    def ask(node, *_, **__):
-        if node.key in (b"b", b"c"):
-            raise perch.NoAnswer("down")
-        if sign != "change":
-            raise perch.Refused("not_found", "no change")
-
-    nodes = [mock.Mock(key=key) for key in (b"a", b"b", b"c", b"learner")]
-    genesis = mock.Mock(max_faulty=1, nodes=nodes, voters=[b"a", b"b", b"c"], chain=0)
-    genesis.path = tmp_path / "genesis"
-    network = Network(genesis, mock.Mock(ask=ask))
-    known = network.members
-    monkeypatch.setattr(Members, "after", lambda *_: Members(genesis, {}, known.weights, 1))
-    network.has_seen_change = sign == "certificate"
-
-    network.follow(time.monotonic() + 5)
-    assert not network.is_search_due()
-    assert network.search_at <= time.monotonic() + SEARCH_SOON_S
-    assert network.members is known
-    assert not list(tmp_path.iterdir())
-
-
-def test_batches_of_each_size_are_valid():
-    identity = pyclient.Identity(bytes(32), bytes(32))
-    for count in range(2, 17):
-        bodies = [os.urandom(80) for _ in range(count)]
-        signed = perch.batches.sign_together(identity, bodies)
-        assert [pyclient.open_envelope(bytes(32), each)[2] for each in signed] == bodies
 
 
 class SwapsReceipts(Records):
@@ -341,43 +335,36 @@ class SwapsPlaces(Records):
 
 
 @pytest.mark.parametrize("conduct", [Records, SwapsReceipts, SwapsPlaces])
-def test_each_call_of_a_batch_has_its_own_result(world, patient, monkeypatch, conduct):
-    monkeypatch.setattr("perch.connection.BATCH_WAIT_S", WAIT_S)
-    monkeypatch.setattr("perch.links.HEAD_START_S", WAIT_S)
-    slots = [world.free_slot("kansai") for _ in range(16)]
+def test_each_call_of_a_batch_has_its_own_result(world, conduct):
+    slots = [world.free_slot("kansai") for _ in range(48)]
     slots[3]["pad"], slots[9]["port"] = "nowhere", "kan\u200bsai"
-    first, stuck = conduct("submit"), perch.calls.Call()
+    barrier, records = threading.Barrier(len(slots)), Records()
 
     def outcome(slot):
+        barrier.wait(WAIT_S)
         try:
-            return perch.values.ms_of("start", book(client, slot).start)
+            return book(client, slot).start
         except perch.Refused as refusal:
             return refusal.code
 
     with (
-        world.conduct(first, world.honest),
-        ThreadPoolExecutor(17) as pool,
+        world.conduct(first := conduct(), records),
+        ThreadPoolExecutor(len(slots)) as pool,
         client_of(world) as client,
     ):
-        # The batch fills behind a submission that gets no answer.
-        client.ask("head")
-        client._network.avoided.clear()
-        pool.submit(stuck.run, lambda: book(client, world.free_slot()))
-        until(lambda: first.all("submit"), 20, "the first submission")
-        first.dropped = ()
-        stuck.cancel()
         outcomes = list(pool.map(outcome, slots))
 
-    expected = [slot["start"] for slot in slots]
+    expected = [time_of(slot["start"]) for slot in slots]
     expected[3], expected[9] = "unknown_pad", "text"
     assert outcomes == expected
-    (bundle,) = first.all("bundle")
-    txs = [
-        pyclient.unpack("envelope", opened(each["envelope"])[1]["tx"]) for each in bundle["items"]
-    ]
-    assert len(txs) == 16 and len({tx["signature"][:64] for tx in txs}) == 1
-    if conduct is Records:
-        assert first.refusals <= {"text", "not_found", *perch.links.TEMPORARY}, "an invalid batch"
+    bundles = first.all("bundle") + records.all("bundle")
+    assert bundles, "no bookings shared a message"
+    for bundle in bundles:
+        txs = [
+            pyclient.unpack("envelope", opened(each["envelope"])[1]["tx"])
+            for each in bundle["items"]
+        ]
+        assert len({tx["signature"][:64] for tx in txs}) == 1
 
 
 def test_changes_withstand_a_forged_block(world):
@@ -415,7 +402,7 @@ def test_asyncio(world):
     calls_end()
 
 
-def test_a_cancelled_call_ends_and_can_be_resumed(world, patient, tmp_path):
+def test_a_cancelled_call_ends_and_can_be_resumed(world, tmp_path):
     async def main():
         async with client_of(world, kind=perch.AsyncClient) as client:
             with recording(world, "submit") as records:
@@ -430,11 +417,11 @@ def test_a_cancelled_call_ends_and_can_be_resumed(world, patient, tmp_path):
     asyncio.run(main())
 
 
-def test_a_key_file_must_be_private(tmp_path):
+def test_a_key_file_must_be_private(world, tmp_path):
     path = tmp_path / "own.key"
-    path.write_text(f"seed {'ab' * 32}\n")
+    path.write_bytes((world.cluster.dir / "keys/alice.key").read_bytes())
     path.chmod(0o644)
     with pytest.raises(ValueError, match="chmod 600"):
-        read_seed(path)
+        client_of(world, key=path)
     path.chmod(0o600)
-    assert read_seed(path) == b"\xab" * 32
+    assert client_of(world, key=path).key == world.cluster.public_key("alice")

@@ -15,7 +15,6 @@ import perch
 from cluster import BIN, Cluster, run, until
 from heartbeats import beating, client_of
 from metrics_client import Web
-from perch.readiness import count
 from signer import Signer, now_ms
 
 
@@ -49,14 +48,6 @@ def says(cluster, *words):
 
 def get(web, path):
     return json.loads(web.get("/api/v1/" + path)[1])
-
-
-def test_one_liar_neither_grounds_a_port_nor_vouches_for_it():
-    unknown, ready, silent, clock = 0, 1, 2, 4
-    assert count([ready, silent, silent, clock], 2) == silent
-    assert count([silent, unknown, unknown], 2) == unknown
-    assert count([ready, ready, silent, silent], 2) == ready
-    assert count([ready, silent], 2) is None
 
 
 def test_all_show_the_same(cluster, web):

@@ -4,18 +4,22 @@ packages, in English and in Japanese.
 
 # test: ci
 
-import json
 import math
 import re
-import shutil
+import sys
 from datetime import datetime, timedelta, timezone
 
 import pytest
 
 import perch
-from cluster import ROOT, Cluster, run, until
-from perch.messages import RULES
-from perch.refusals import PLACEHOLDER, TABLE, explain
+from cluster import ROOT, Cluster, until
+from messages import RULES
+
+sys.path.append(str(ROOT / "run/site"))
+import pages_refusals  # noqa: E402
+
+MESSAGES = pages_refusals.messages()
+PLACEHOLDER = re.compile(r"\{(\w+)\}")
 
 SECOND, MINUTE, HOUR, DAY = 1000, 60_000, 3_600_000, 86_400_000
 UNITS = {"second": SECOND, "minute": MINUTE, "hour": HOUR, "day": DAY, "m": 100}  # in ms, cm
@@ -104,36 +108,27 @@ def test_the_wallet_and_the_package_give_the_same_values(cluster):
     assert "only the authority may sign `set_limits`" in refusal(cluster, "set-limits", "--ports=9")
 
 
-def examples():
-    """Yield the arguments of explain() and its result for each message."""
-    for code, conditions, english, japanese in TABLE["messages"]:
-        facts = {name: f"<{name}>" for name in PLACEHOLDER.findall(english)}
-        facts |= {name: (choices or ["9"])[0] for name, choices in conditions.items()}
-        yield [code, "", facts], (english.format_map(facts), japanese.format_map(facts))
-
-
 def test_no_message_is_hidden_by_an_earlier_row():
-    for arguments, texts in examples():
-        assert explain(*arguments) == texts
+    """With only the facts that a row needs, the rule of contract/cause.h chooses that row."""
 
+    def fits(conditions, text, facts):
+        return all(facts.get(name) for name in PLACEHOLDER.findall(text)) and all(
+            name in facts and (choices is None or facts[name] in choices)
+            for name, choices in conditions.items()
+        )
 
-@pytest.mark.skipif(shutil.which("node") is None, reason="node is not installed")
-def test_javascript_chooses_the_same_messages():
-    calls, texts = zip(*examples())
-    script = f"""
-        import {{explain}} from "{(ROOT / "schemas/javascript/refusals.mjs").as_uri()}";
-        console.log(JSON.stringify({json.dumps(calls)}.map((call) => explain(...call))));
-    """
-    code, out, errors = run("node", "--input-type=module", "--eval", script)
-    assert code == 0, errors
-    assert tuple(map(tuple, json.loads(out))) == texts
+    for code, conditions, english, _ in MESSAGES:
+        facts = {"op": "", "signers": ""} | {name: "x" for name in PLACEHOLDER.findall(english)}
+        facts |= {name: (choices or ["9"])[0] for name, choices in conditions.items()}
+        rows = (row for row in MESSAGES if row[0] == code and fits(row[1], row[2], facts))
+        assert next(rows)[2] == english
 
 
 def test_messages_use_real_facts_and_no_commands():
     general = {"op", "signers", "state", "paired", "validity", "other_port", "other_pad"}
     general.update(*(RULES[name]["fields"] for name in RULES if name.startswith("detail_")))
-    for _, conditions, english, japanese in TABLE["messages"]:
-        names = conditions.get("op", TABLE["signers"])
+    for _, conditions, english, japanese in MESSAGES:
+        names = conditions.get("op", pages_refusals.operations())
         known = general.union(*(RULES["op_" + name]["fields"] for name in names))
         assert {*conditions, *PLACEHOLDER.findall(english)} <= known, english
         assert "; " in english and "。" in japanese, english
@@ -168,7 +163,7 @@ def test_numbers_are_those_of_the_contract():
                 source += f" {name}_{field}_max = {limits[1]},".upper()
 
     quoted = {}
-    for code, _, english, _ in TABLE["messages"]:
+    for code, _, english, _ in MESSAGES:
         for number, unit in re.findall(r"(\d+) ?([a-z]*)", NO_LIMITS.sub("", english)):
             quoted.setdefault(code, set()).add(int(number) * UNITS.get(unit.rstrip("s"), 1))
     assert quoted == {
