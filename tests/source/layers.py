@@ -50,6 +50,7 @@ OUTSIDE = {
     "zlib.h": ("services/extras/web",),
     "microhttpd.h": ("services/extras/common/http",),
     "time.h": (
+        "shared/os",
         "shared/clock",
         "shared/text",
         "shared/config",
@@ -61,6 +62,7 @@ OUTSIDE = {
     "sys/time.h": ("shared/clock", "tests/sim/run.c"),
     "sys/random.h": ("shared/clock",),
     "pthread.h": (
+        "shared/os",
         "shared/store",
         "shared/bus",
         "shared/client",
