@@ -84,8 +84,8 @@ static struct accepted_client *add_client(struct accepted *accepted, int fd)
 
 	if ((size_t)fd >= count) {
 		accepted->count = 2 * (size_t)fd + 64;
-		accepted->by_fd = reallocarray(
-			accepted->by_fd, accepted->count, sizeof(client));
+		accepted->by_fd = realloc(
+			accepted->by_fd, accepted->count * sizeof(client));
 		CHECK(accepted->by_fd != NULL);
 		memset(accepted->by_fd + count, 0,
 			(accepted->count - count) * sizeof(client));

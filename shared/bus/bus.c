@@ -5,9 +5,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "bus/internal.h"
@@ -92,9 +90,9 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	bus->policy.failures = &bus->failures;
 	bus->policy.limiter = &bus->limiter;
 	bus->contexts[CONTEXT_PUBLISH].zap_fd = -1;
-	bus->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+	bool can_wake = os_event_open(&bus->wake);
 	bus->watchdog = watchdog_open();
-	if (!context_open(&bus->contexts[CONTEXT_MAIN]) || bus->wake_fd < 0 ||
+	if (!context_open(&bus->contexts[CONTEXT_MAIN]) || !can_wake ||
 		bus->watchdog == NULL) {
 		bus_close(&bus);
 		return ERR_IO; /* no file descriptors left */
@@ -129,12 +127,12 @@ void bus_close(struct bus **bus)
 	watchdog_close(&closed->watchdog);
 	for (size_t i = 0; i < CONTEXTS; i++)
 		context_close(&closed->contexts[i]);
-	close(closed->wake_fd);
+	os_event_close(&closed->wake);
 	names_close(&closed->names);
 	proxy_close(&closed->proxy);
 	key_table_free(&closed->keys);
 	handshake_limiter_free(&closed->limiter);
-	explicit_bzero(&closed->curve, sizeof(closed->curve));
+	crypto_wipe(&closed->curve, sizeof(closed->curve));
 	free(closed);
 }
 

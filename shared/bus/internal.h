@@ -15,6 +15,7 @@
 #include "bus/unread.h"
 #include "bus/watchdog.h"
 #include "bus/zap.h"
+#include "os/platform.h"
 
 enum {
 	HANDSHAKE_MS = 10000,     /* longest time for a handshake */
@@ -42,7 +43,7 @@ enum { CONTEXT_MAIN, CONTEXT_PUBLISH, CONTEXTS };
 
 struct bus {
 	struct bus_context contexts[CONTEXTS];
-	int wake_fd; /* an eventfd that bus_wake signals */
+	struct os_event wake; /* bus_wake sets it */
 	struct curve_pair curve;
 	struct key_table keys;
 	struct zap_policy policy;

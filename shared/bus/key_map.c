@@ -46,6 +46,6 @@ void key_map_remove(struct key_map *map, const uint8_t key[KEY_SIZE])
 
 void key_map_free(struct key_map *map)
 {
-	tdestroy(map->tree, free);
-	*map = (struct key_map){0};
+	while (map->tree != NULL) /* a node begins with its entry's address */
+		key_map_remove(map, *(uint8_t **)map->tree);
 }

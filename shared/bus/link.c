@@ -17,11 +17,8 @@
 #include "bus/internal.h"
 
 #include <errno.h>
-#include <linux/tcp.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "base/check.h"
 #include "bus/listen.h"
@@ -37,7 +34,6 @@ enum {
 	LOST_ATTEMPTS = 3,
 	REOPEN_MS = 200,  /* pause after the watchdog has closed a socket */
 	RESOLVER_MS = 20, /* pause between two looks at an unresolved name */
-	TIME_STAMP = 12,  /* bytes of this option of TCP */
 	/* TCP and the handshake together get so many times a name's connect
 	 * timeout. That is less than libperch waits, or it would never get past
 	 * a program that accepts a connection and says nothing. */
@@ -362,22 +358,16 @@ uint32_t bus_link_count(const struct bus_socket *socket)
 
 struct bus_traffic bus_link_traffic(const struct bus_socket *socket)
 {
-	struct tcp_info info = {0};
-	socklen_t size = sizeof(info);
+	struct os_tcp tcp;
 
 	/* libzmq's thread may just have closed this connection. Then this is an
 	 * error, or for a moment describes another connection. */
-	if (socket->link != BUS_LINK_UP ||
-		getsockopt(socket->tcp_fd, IPPROTO_TCP, TCP_INFO, &info,
-			&size) != 0)
+	if (socket->link != BUS_LINK_UP || !os_tcp_read(&tcp, socket->tcp_fd))
 		return (struct bus_traffic){0};
-	bool has_time = (info.tcpi_options & TCPI_OPT_TIMESTAMPS) != 0;
 	return (struct bus_traffic){
-		.arrived = info.tcpi_bytes_acked,
-		.packet_size = info.tcpi_snd_mss +
-			       listen_header_size(socket->address) +
-			       (has_time ? TIME_STAMP : 0),
-		.loses_large = info.tcpi_retransmits >= LOST_ATTEMPTS &&
-			       info.tcpi_sacked > 0,
+		.arrived = tcp.bytes_acked,
+		.packet_size =
+			tcp.segment_size + listen_header_size(socket->address),
+		.loses_large = tcp.retransmits >= LOST_ATTEMPTS && tcp.has_gap,
 	};
 }

@@ -2,14 +2,13 @@
 #include "bus/resolver.h"
 
 #include <netdb.h>
-#include <pthread.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "os/os.h"
 
 enum { RUNNING, DONE, ABANDONED };
 
@@ -75,7 +74,6 @@ void resolver_open(
 	struct resolver **out, const char *host, resolver_ask_fn *ask)
 {
 	struct resolver *resolver = calloc(1, sizeof(*resolver));
-	sigset_t all, before;
 	pthread_t thread;
 
 	CHECK(resolver != NULL && strlen(host) < sizeof(resolver->host));
@@ -83,20 +81,14 @@ void resolver_open(
 	snprintf(resolver->host, sizeof(resolver->host), "%s", host);
 	*out = resolver;
 
-	/* The owner's thread receives the signals of the process. */
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
-	int failed = pthread_create(&thread, NULL, work, resolver);
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
-	if (failed != 0) {
+	if (!os_thread_start(&thread, work, resolver)) {
 		resolver->answer.failed =
 			"cannot start a thread for the DNS lookup";
 		resolver->state = DONE;
 		return;
 	}
 
-	failed = pthread_detach(thread);
-	CHECK(failed == 0);
+	CHECK(pthread_detach(thread) == 0);
 }
 
 const struct resolver_answer *resolver_answer(const struct resolver *resolver)

@@ -1,10 +1,9 @@
 /* bus/unread.c -- count the bytes of unfinished messages. */
 #include "bus/unread.h"
 
-#include <linux/tcp.h>
-#include <netinet/in.h>
 #include <sys/ioctl.h>
-#include <sys/socket.h>
+
+#include "os/platform.h"
 
 bool unread_is_endless(struct unread *unread, uint64_t arrived, time_ms now)
 {
@@ -28,22 +27,18 @@ bool unread_is_long(const struct unread *unread)
 
 bool unread_count(uint64_t *out, int fd)
 {
-	struct tcp_info info = {0};
-	socklen_t size = sizeof(info);
+	struct os_tcp tcp;
 	int waiting = 0;
 
-	/* An error means that the connection has just ended. */
-	if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
-		ioctl(fd, FIONREAD, &waiting) != 0)
+	if (!os_tcp_read(&tcp, fd) || ioctl(fd, FIONREAD, &waiting) != 0)
 		return false;
 	/* More bytes can wait than were counted: they arrived between the two
 	 * calls, or the system does not count them (QEMU's user mode). */
-	if ((uint64_t)waiting > info.tcpi_bytes_received)
+	if ((uint64_t)waiting > tcp.bytes_received)
 		return false;
 	/* On a busy machine, much can wait until libzmq reads it. That is no
 	 * unfinished message. */
-	uint64_t arrived = info.tcpi_bytes_received;
-	*out = arrived - (uint64_t)waiting;
+	*out = tcp.bytes_received - (uint64_t)waiting;
 	return true;
 }
 

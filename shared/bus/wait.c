@@ -14,7 +14,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "clock/clock.h"
@@ -67,7 +66,7 @@ static nfds_t poll_set(struct pollfd *items, const struct bus *bus,
 	for (size_t i = 0; i < count; i++)
 		items[used++] = (struct pollfd){sockets[i]->fd, POLLIN, 0};
 	items[used++] = (struct pollfd){fd, POLLIN, 0}; /* poll ignores -1 */
-	items[used++] = (struct pollfd){bus->wake_fd, POLLIN, 0};
+	items[used++] = (struct pollfd){bus->wake.fd, POLLIN, 0};
 	items[used++] = (struct pollfd){watchdog_fd(bus->watchdog), POLLIN, 0};
 	for (size_t i = 0; i < CONTEXTS; i++)
 		items[used++] =
@@ -113,16 +112,14 @@ static void limit_messages(struct bus_socket *socket, time_ms now)
 }
 
 /* Answer handshakes, read subscriptions and connection events, and reconnect.
- * `signalled` has the results of poll, from bus->wake_fd on. True if bus_wake
+ * `signalled` has the results of poll, from bus->wake on. True if bus_wake
  * was called, or the state of a connection has changed, since the last call. */
 static bool serve(struct bus *bus, const struct pollfd *signalled, time_ms now)
 {
 	bool changed = signalled->revents != 0;
 
-	if (changed) {
-		uint64_t count;
-		CHECK(read(bus->wake_fd, &count, sizeof(count)) > 0);
-	}
+	if (changed)
+		os_event_clear(&bus->wake);
 	signalled++;
 	bool has_events = signalled->revents != 0;
 	if (has_events)
@@ -233,7 +230,5 @@ bool bus_is_empty(const struct bus_socket *socket)
 
 void bus_wake(struct bus *bus)
 {
-	uint64_t one = 1;
-
-	CHECK(write(bus->wake_fd, &one, sizeof(one)) > 0);
+	os_event_set(&bus->wake);
 }

@@ -3,16 +3,13 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "base/check.h"
 #include "bus/internal.h"
+#include "os/os.h"
 
 enum {
 	/* Time between looks while bytes keep coming: 2.5 MB at 1 Gbit/s. */
@@ -25,10 +22,11 @@ enum {
 struct watchdog {
 	pthread_t thread;
 	pthread_mutex_t lock;
-	int monitors; /* epoll: the monitors, and stop_fd */
-	int traffic;  /* epoll: the TCP sockets */
-	int stop_fd;  /* eventfd, for the thread */
-	int news_fd;  /* eventfd, for the program */
+	struct os_traffic traffic; /* the TCP sockets */
+	struct os_event change;    /* for the thread: see the next fields */
+	bool has_changed; /* `sockets` has, since the last poll began */
+	bool stops;
+	struct os_event news; /* for the program */
 	LIST_HEAD(, bus_socket) sockets;
 };
 
@@ -42,11 +40,12 @@ static void unlock(struct watchdog *watchdog)
 	CHECK(pthread_mutex_unlock(&watchdog->lock) == 0);
 }
 
-static void epoll_add(int epoll, int fd, uint32_t events, void *owner)
+/* With the lock: let the thread poll the present monitors. */
+static void note_change(struct watchdog *watchdog)
 {
-	struct epoll_event event = {.events = events, .data.ptr = owner};
-
-	CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event) == 0);
+	if (!watchdog->has_changed)
+		os_event_set(&watchdog->change);
+	watchdog->has_changed = true;
 }
 
 /* ---- one socket; all with the lock ---- */
@@ -64,14 +63,10 @@ static void count_arrived(struct watched *self)
 static bool connection_begin(struct bus_socket *socket, int fd)
 {
 	struct watched *self = &socket->watched;
-	/* libzmq has often read the bytes before this thread runs, and then
-	 * epoll would report nothing. But it does report room to write. */
-	struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLET};
 
 	self->tcp_fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	return self->tcp_fd >= 0 &&
-	       epoll_ctl(socket->bus->watchdog->traffic, EPOLL_CTL_ADD,
-		       self->tcp_fd, &event) == 0;
+	       os_traffic_add(&socket->bus->watchdog->traffic, self->tcp_fd);
 }
 
 static void connection_end(struct bus_socket *socket)
@@ -82,8 +77,7 @@ static void connection_end(struct bus_socket *socket)
 		return;
 	count_arrived(self);
 	self->earlier = self->arrived;
-	(void)epoll_ctl(socket->bus->watchdog->traffic, EPOLL_CTL_DEL,
-		self->tcp_fd, NULL);
+	os_traffic_remove(&socket->bus->watchdog->traffic, self->tcp_fd);
 	close(self->tcp_fd);
 	self->tcp_fd = -1;
 }
@@ -96,8 +90,7 @@ static void socket_close(struct bus_socket *socket)
 	connection_end(socket);
 	socket->watched.freed = socket->watched.arrived;
 	LIST_REMOVE(socket, watched.link);
-	CHECK(epoll_ctl(socket->bus->watchdog->monitors, EPOLL_CTL_DEL,
-		      socket->monitor_fd, NULL) == 0);
+	note_change(socket->bus->watchdog);
 	socket_monitor_close(socket->monitor, socket->socket);
 	zmq_close(socket->socket);
 	socket->monitor = NULL;
@@ -107,7 +100,7 @@ static void socket_close(struct bus_socket *socket)
 static void report(struct bus_socket *socket, struct link_event event)
 {
 	socket->watched.events[socket->watched.event_count++] = event;
-	CHECK(eventfd_write(socket->bus->watchdog->news_fd, 1) == 0);
+	os_event_set(&socket->bus->watchdog->news);
 }
 
 /* To end only the connection would be too little: libzmq would keep the queue,
@@ -175,64 +168,76 @@ static bool is_over_limit(struct watched *self, time_ms now)
 
 /* ---- the thread ---- */
 
-/* Return false if the thread has to end. */
-static bool look(struct watchdog *watchdog)
+enum { POLL_CHANGE, POLL_TRAFFIC, POLL_MONITORS };
+
+/* Fill `items` with the descriptors to poll. Return their number. */
+static nfds_t watch_set(
+	struct pollfd *items, struct watchdog *watchdog, bool is_busy)
 {
-	struct epoll_event ready[BUS_SOCKETS_MAX + 1];
+	const struct bus_socket *socket = LIST_FIRST(&watchdog->sockets);
+	nfds_t used = POLL_MONITORS;
+
+	if (watchdog->has_changed)
+		os_event_clear(&watchdog->change);
+	watchdog->has_changed = false;
+
+	items[POLL_CHANGE] = (struct pollfd){watchdog->change.fd, POLLIN, 0};
+	items[POLL_TRAFFIC] =
+		(struct pollfd){is_busy ? -1 : watchdog->traffic.fd, POLLIN, 0};
+	for (; socket != NULL; socket = LIST_NEXT(socket, watched.link))
+		items[used++] = (struct pollfd){socket->monitor_fd, POLLIN, 0};
+	return used;
+}
+
+/* `monitors` has the results of poll. They are in the order of the sockets,
+ * unless those have changed meanwhile. */
+static void look(struct watchdog *watchdog, const struct pollfd *monitors)
+{
+	struct bus_socket *next = LIST_FIRST(&watchdog->sockets);
 	time_ms now = clock_monotonic();
 
-	int count =
-		epoll_wait(watchdog->monitors, ready, BUS_SOCKETS_MAX + 1, 0);
-	for (int i = 0; i < count; i++) {
-		struct bus_socket *socket = ready[i].data.ptr;
-
-		if (socket == NULL)
-			return false;
-		if (!read_events(socket))
-			cut(socket);
-	}
-
-	(void)epoll_wait(watchdog->traffic, ready, BUS_SOCKETS_MAX, 0);
-	struct bus_socket *next = LIST_FIRST(&watchdog->sockets);
-	while (next != NULL) {
+	os_traffic_clear(&watchdog->traffic);
+	for (size_t i = 0; next != NULL; i++) {
 		struct bus_socket *socket = next;
+		bool has_events =
+			watchdog->has_changed || monitors[i].revents != 0;
 
 		next = LIST_NEXT(socket, watched.link);
-		if (is_over_limit(&socket->watched, now))
+		if ((has_events && !read_events(socket)) ||
+			is_over_limit(&socket->watched, now))
 			cut(socket);
 	}
-	return true;
 }
 
 static void *run(void *context)
 {
 	struct watchdog *watchdog = context;
-	struct pollfd items[] = {
-		{watchdog->monitors, POLLIN, 0},
-		{watchdog->traffic, POLLIN, 0},
-	};
+	struct pollfd items[POLL_MONITORS + BUS_SOCKETS_MAX];
 	time_ms woken_at = 0;
-	bool is_busy = false, goes_on = true;
+	bool is_busy = false;
 
-	while (goes_on) {
-		(void)poll(items, is_busy ? 1 : 2, is_busy ? BUSY_MS : REST_MS);
+	lock(watchdog);
+	while (!watchdog->stops) {
+		nfds_t used = watch_set(items, watchdog, is_busy);
+
+		unlock(watchdog);
+		(void)poll(items, used, is_busy ? BUSY_MS : REST_MS);
 		time_ms now = clock_monotonic();
 		is_busy = now - woken_at < BUSY_MS;
 		woken_at = now;
 
 		lock(watchdog);
-		goes_on = look(watchdog);
-		unlock(watchdog);
+		look(watchdog, items + POLL_MONITORS);
 	}
+	unlock(watchdog);
 	return NULL;
 }
 
 static void watchdog_free(struct watchdog *watchdog)
 {
-	close(watchdog->monitors);
-	close(watchdog->traffic);
-	close(watchdog->stop_fd);
-	close(watchdog->news_fd);
+	os_traffic_close(&watchdog->traffic);
+	os_event_close(&watchdog->change);
+	os_event_close(&watchdog->news);
 	pthread_mutex_destroy(&watchdog->lock);
 	free(watchdog);
 }
@@ -240,31 +245,17 @@ static void watchdog_free(struct watchdog *watchdog)
 struct watchdog *watchdog_open(void)
 {
 	struct watchdog *watchdog = calloc(1, sizeof(*watchdog));
-	sigset_t all, before;
 
 	CHECK(watchdog != NULL);
 	CHECK(pthread_mutex_init(&watchdog->lock, NULL) == 0);
-	watchdog->monitors = epoll_create1(EPOLL_CLOEXEC);
-	watchdog->traffic = epoll_create1(EPOLL_CLOEXEC);
-	watchdog->stop_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-	watchdog->news_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
-	if (watchdog->monitors < 0 || watchdog->traffic < 0 ||
-		watchdog->stop_fd < 0 || watchdog->news_fd < 0) {
-		watchdog_free(watchdog);
-		return NULL;
-	}
-	epoll_add(watchdog->monitors, watchdog->stop_fd, EPOLLIN, NULL);
+	bool is_open = os_traffic_open(&watchdog->traffic);
+	is_open &= os_event_open(&watchdog->change);
+	is_open &= os_event_open(&watchdog->news);
 
-	/* The program's thread receives the signals of the process. */
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
-	int failed = pthread_create(&watchdog->thread, NULL, run, watchdog);
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
-	if (failed != 0) {
-		watchdog_free(watchdog);
-		return NULL;
-	}
-	return watchdog;
+	if (is_open && os_thread_start(&watchdog->thread, run, watchdog))
+		return watchdog;
+	watchdog_free(watchdog);
+	return NULL;
 }
 
 void watchdog_close(struct watchdog **watchdog)
@@ -273,7 +264,11 @@ void watchdog_close(struct watchdog **watchdog)
 
 	if (closed == NULL)
 		return;
-	CHECK(eventfd_write(closed->stop_fd, 1) == 0);
+	lock(closed);
+	closed->stops = true;
+	note_change(closed);
+	unlock(closed);
+
 	CHECK(pthread_join(closed->thread, NULL) == 0);
 	CHECK(LIST_EMPTY(&closed->sockets));
 	watchdog_free(closed);
@@ -284,14 +279,12 @@ void watchdog_close(struct watchdog **watchdog)
 
 int watchdog_fd(const struct watchdog *watchdog)
 {
-	return watchdog->news_fd;
+	return watchdog->news.fd;
 }
 
 void watchdog_clear(struct watchdog *watchdog)
 {
-	eventfd_t count;
-
-	CHECK(eventfd_read(watchdog->news_fd, &count) == 0);
+	os_event_clear(&watchdog->news);
 }
 
 void watchdog_replace(struct bus_socket *socket, void *fresh, void *monitor)
@@ -306,8 +299,7 @@ void watchdog_replace(struct bus_socket *socket, void *fresh, void *monitor)
 		socket->monitor_fd = settings_fd(monitor);
 		socket->watched.looked_at = clock_monotonic();
 		LIST_INSERT_HEAD(&watchdog->sockets, socket, watched.link);
-		epoll_add(watchdog->monitors, socket->monitor_fd, EPOLLIN,
-			socket);
+		note_change(watchdog);
 	}
 	unlock(watchdog);
 }

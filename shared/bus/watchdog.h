@@ -11,6 +11,8 @@
  * The kernel counts the bytes, and wakes the watchdog when some arrive. No
  * message passes through this thread. It does read libzmq's connection events,
  * because only they name the TCP socket, and keeps them for link.c.
+ *
+ * On a system that does not count the bytes (os/posix.c), there is no limit.
  */
 #ifndef PERCH_BUS_WATCHDOG_H
 #define PERCH_BUS_WATCHDOG_H

@@ -51,7 +51,7 @@ enum perch_err perch_join_request_make(struct perch_join_request *out,
 	convert_key(&out->device, &pair.key);
 	memcpy(out->consent, &consent, sizeof(out->consent));
 	memcpy(out->label, text.data, text.size);
-	explicit_bzero(&pair, sizeof(pair));
+	crypto_wipe(&pair, sizeof(pair));
 	return PERCH_OK;
 }
 

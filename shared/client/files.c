@@ -79,7 +79,7 @@ enum perch_err perch_key_read(
 	err = keyfile_load(path, passphrase, &pair, why);
 	if (err == ERR_OK)
 		memcpy(seed, pair.secret, 32); /* secret = seed + public key */
-	explicit_bzero(&pair, sizeof(pair));
+	crypto_wipe(&pair, sizeof(pair));
 	return (enum perch_err)err;
 }
 
@@ -93,6 +93,6 @@ enum perch_err perch_key_new(const char *path, const char *passphrase,
 	err = keyfile_create(path, passphrase, &pair, why);
 	if (err == ERR_OK)
 		convert_key(out, &pair.key);
-	explicit_bzero(&pair, sizeof(pair));
+	crypto_wipe(&pair, sizeof(pair));
 	return (enum perch_err)err;
 }

@@ -81,7 +81,7 @@ static void set_keypair(struct perch *client, const uint8_t *seed)
 	/* Keep the key out of swap, as far as the system allows. */
 	(void)mlock(&client->pair, sizeof(client->pair));
 	keypair_from_seed(&client->pair, seed);
-	explicit_bzero(entropy, sizeof(entropy));
+	crypto_wipe(entropy, sizeof(entropy));
 }
 
 static enum err conns_add(
@@ -151,7 +151,8 @@ static struct perch *client_new(const struct perch_config *config)
 	conns_forget_leader(client, 1);
 	/* Serial numbers of requests start at random, are never 0 and never
 	 * wrap. */
-	client->serial = 1 + (clock_random() >> (CLIENT_INDEX_BITS + 8));
+	randombytes_buf(&client->serial, sizeof(client->serial));
+	client->serial = 1 + (client->serial >> (CLIENT_INDEX_BITS + 8));
 	client->stream.publisher = -1;
 	client->watch_publisher = -1;
 	client->watched = zeroed(CLIENT_WATCHED_MAX, sizeof(*client->watched));
@@ -186,7 +187,7 @@ void perch_close(struct perch **closed)
 	free(client->decoded);
 	free(client->block);
 	free(client->scratch);
-	explicit_bzero(client, sizeof(*client));
+	crypto_wipe(client, sizeof(*client));
 	(void)munlock(&client->pair, sizeof(client->pair));
 	free(client);
 }

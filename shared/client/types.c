@@ -118,7 +118,7 @@ struct perch_key perch_key_of(const uint8_t seed[32])
 	client_start_crypto();
 	keypair_from_seed(&pair, seed);
 	convert_key(&key, &pair.key);
-	explicit_bzero(&pair, sizeof(pair));
+	crypto_wipe(&pair, sizeof(pair));
 	return key;
 }
 

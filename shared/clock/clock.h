@@ -19,7 +19,8 @@ time_ms clock_uptime(void);
 /* True if a time service has synchronised the wall clock, according to the
  * kernel. */
 bool clock_is_synchronised(void);
-/* Return 64 random bits from the kernel, for engines' timeouts and for ids. */
+/* Return 64 random bits from the kernel, for engines' timeouts and for ids. Not
+ * for libperch: see entropy.c. */
 uint64_t clock_random(void);
 
 #endif

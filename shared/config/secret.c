@@ -2,7 +2,6 @@
 #include "config/secret.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -10,6 +9,7 @@
 
 #include "base/windows.h"
 #include "inet/endpoint.h"
+#include "os/platform.h"
 
 /* ---- permissions ---- */
 
@@ -44,7 +44,7 @@ const char *secret_check_fd(int fd)
 
 const char *secret_check_file(const char *path)
 {
-	int fd = open(path, O_PATH | O_CLOEXEC);
+	int fd = os_open_for_status(path);
 	if (fd < 0)
 		return strerror(errno);
 

@@ -55,6 +55,11 @@ void crypto_start(void)
 		      "test", &network, body) != ERR_OK);
 }
 
+void crypto_wipe(void *secret, size_t size)
+{
+	sodium_memzero(secret, size);
+}
+
 struct hash hash_bytes(struct view bytes)
 {
 	struct hash out;

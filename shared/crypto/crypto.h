@@ -20,6 +20,8 @@ struct curve_pair {
 /* Call this once per process, before anything else here. CHECKs that the
  * libraries work as expected. */
 void crypto_start(void);
+/* Overwrite a secret with zeros, in a way that no compiler leaves out. */
+void crypto_wipe(void *secret, size_t size);
 
 /* Return the BLAKE2b-256 hash of bytes. */
 struct hash hash_bytes(struct view bytes);

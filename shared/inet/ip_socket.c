@@ -6,13 +6,13 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "os/platform.h"
 
 static int bind_at(struct ip ip, uint16_t port, int type)
 {
 	const union socket_address address = socket_address_of(ip, port);
 	const int yes = 1, no = 0;
-	int fd = socket(
-		address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	int fd = os_socket(address.any.sa_family, type);
 
 	if (fd < 0)
 		return -1;
@@ -44,7 +44,7 @@ int ip_bind(struct ip ip, uint16_t port, int type)
 static bool lacks_route(struct ip ip)
 {
 	const union socket_address to = socket_address_of(ip, 1);
-	int fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	int fd = os_socket(to.any.sa_family, SOCK_DGRAM);
 
 	if (fd < 0)
 		return errno == EAFNOSUPPORT;
