@@ -32,22 +32,17 @@ static bool context_open(struct bus_context *context)
 		return false; /* no file descriptors left */
 	CHECK(zmq_setsockopt(
 		      context->zap, ZMQ_LINGER, &linger, sizeof(linger)) == 0);
-	CHECK(zmq_bind(context->zap, zap_address) == 0);
+	CHECK(RETRY(zmq_bind(context->zap, zap_address)) == 0);
 	context->zap_fd = settings_fd(context->zap);
 	return true;
 }
 
 static void context_close(struct bus_context *context)
 {
-	int rc;
-
 	if (context->zmq == NULL)
 		return;
 	zmq_close(context->zap);
-	do {
-		rc = zmq_ctx_term(context->zmq);
-	} while (rc != 0 && errno == EINTR);
-	CHECK(rc == 0);
+	CHECK(RETRY(zmq_ctx_term(context->zmq)) == 0);
 	*context = (struct bus_context){.zap_fd = -1};
 }
 
@@ -286,7 +281,8 @@ static int bind_peer(struct bus_socket *socket, struct endpoint *endpoint)
 		return errno;
 	/* libzmq closes it. */
 	CHECK(zmq_setsockopt(socket->socket, ZMQ_USE_FD, &fd, sizeof(fd)) == 0);
-	if (zmq_bind(socket->socket, endpoint_print(text, endpoint)) != 0)
+	if (RETRY(zmq_bind(socket->socket, endpoint_print(text, endpoint))) !=
+		0)
 		return errno;
 	return 0;
 }
@@ -305,7 +301,7 @@ static int bind_public(struct bus_socket *socket, struct endpoint *endpoint)
 		return errno;
 	bus->policy.proxy = bus->proxy;
 	if (socket->socket == NULL ||
-		zmq_bind(socket->socket, "tcp://127.0.0.1:*") != 0)
+		RETRY(zmq_bind(socket->socket, "tcp://127.0.0.1:*")) != 0)
 		return errno;
 
 	CHECK(zmq_getsockopt(socket->socket, ZMQ_LAST_ENDPOINT, inner, &size) ==

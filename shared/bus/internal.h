@@ -16,6 +16,7 @@
 #include "bus/watchdog.h"
 #include "bus/zap.h"
 #include "os/platform.h"
+#include "os/retry.h"
 
 enum {
 	HANDSHAKE_MS = 10000,     /* longest time for a handshake */

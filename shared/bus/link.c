@@ -243,7 +243,7 @@ static void connect_to(
 		return;
 	if (!ip_is_v4(address))
 		settings_allow_ipv6(socket->socket);
-	zmq_connect(socket->socket, endpoint_print(text, &to));
+	(void)RETRY(zmq_connect(socket->socket, endpoint_print(text, &to)));
 	watchdog_unlock(socket);
 	socket->address = address;
 	begin_turn(socket, begins_round);

@@ -35,14 +35,10 @@ static size_t wire_size(size_t size)
 
 bool part_receive(struct bus_socket *socket, zmq_msg_t *part)
 {
-	int rc;
-
 	socket->idle = true;
 	if (!watchdog_lock(socket))
 		return false;
-	do {
-		rc = zmq_msg_recv(part, socket->socket, ZMQ_DONTWAIT);
-	} while (rc < 0 && errno == EINTR);
+	int rc = RETRY(zmq_msg_recv(part, socket->socket, ZMQ_DONTWAIT));
 	CHECK(rc >= 0 || errno == EAGAIN);
 
 	socket->idle = rc < 0;
@@ -308,9 +304,8 @@ static int part_send(
 	int flags = ZMQ_DONTWAIT | (last ? 0 : ZMQ_SNDMORE);
 	int tries = first ? 2 : 1;
 
-	while (zmq_send(socket->socket, part.data, part.size, flags) < 0) {
-		if (errno == EINTR)
-			continue;
+	while (RETRY(zmq_send(socket->socket, part.data, part.size, flags)) <
+		0) {
 		CHECK(errno == EAGAIN || errno == EHOSTUNREACH);
 		if (--tries == 0)
 			return errno;

@@ -207,7 +207,7 @@ bool settings_can_read(void *socket)
 	int events = 0;
 	size_t size = sizeof(events);
 
-	CHECK(zmq_getsockopt(socket, ZMQ_EVENTS, &events, &size) == 0);
+	CHECK(RETRY(zmq_getsockopt(socket, ZMQ_EVENTS, &events, &size)) == 0);
 	return (events & ZMQ_POLLIN) != 0;
 }
 

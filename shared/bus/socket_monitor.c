@@ -19,11 +19,11 @@ void *socket_monitor_open(struct bus *bus, void *watched, int events)
 		      monitor, ZMQ_RCVHWM, &no_limit, sizeof(no_limit)) == 0);
 	snprintf(name, sizeof(name), "inproc://monitor-%p-%u", (void *)bus,
 		bus->name_next++);
-	if (zmq_socket_monitor(watched, name, events) != 0) {
+	if (RETRY(zmq_socket_monitor(watched, name, events)) != 0) {
 		zmq_close(monitor);
 		return NULL;
 	}
-	CHECK(zmq_connect(monitor, name) == 0);
+	CHECK(RETRY(zmq_connect(monitor, name)) == 0);
 	/* libzmq never signals on the descriptor without this first query. */
 	(void)settings_can_read(monitor);
 	return monitor;
@@ -35,7 +35,7 @@ bool socket_monitor_next(void *monitor, uint16_t *event, int32_t *value)
 	bool found;
 
 	zmq_msg_init(&frame);
-	found = zmq_msg_recv(&frame, monitor, ZMQ_DONTWAIT) >= 0;
+	found = RETRY(zmq_msg_recv(&frame, monitor, ZMQ_DONTWAIT)) >= 0;
 	if (found) {
 		const uint8_t *bytes = zmq_msg_data(&frame);
 
@@ -43,7 +43,7 @@ bool socket_monitor_next(void *monitor, uint16_t *event, int32_t *value)
 		memcpy(event, bytes, sizeof(*event));
 		memcpy(value, bytes + sizeof(*event), sizeof(*value));
 		/* The second frame has the address of our own socket. */
-		CHECK(zmq_msg_recv(&frame, monitor, 0) >= 0);
+		CHECK(RETRY(zmq_msg_recv(&frame, monitor, 0)) >= 0);
 	}
 	zmq_msg_close(&frame);
 	return found;

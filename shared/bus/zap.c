@@ -10,6 +10,7 @@
 #include <zmq.h>
 
 #include "base/hex.h"
+#include "os/retry.h"
 
 /* Answer at most this many handshakes in one call, then serve other sockets. */
 enum { ZAP_BATCH_MAX = 64 };
@@ -158,7 +159,7 @@ static size_t request_read(void *socket, zmq_msg_t *frames, size_t frames_max)
 	while (more) {
 		zmq_msg_t *frame =
 			&frames[count < frames_max ? count : frames_max - 1];
-		if (zmq_msg_recv(frame, socket, ZMQ_DONTWAIT) < 0)
+		if (RETRY(zmq_msg_recv(frame, socket, ZMQ_DONTWAIT)) < 0)
 			break;
 		more = zmq_msg_more(frame) != 0;
 		count++;
@@ -172,14 +173,14 @@ static void answer_write(
 	const char *texts[] = {
 		"1.0", NULL, answer->status, answer->text, answer->user, ""};
 	const int more = ZMQ_DONTWAIT | ZMQ_SNDMORE;
-	bool sent = zmq_msg_send(route, socket, more) >= 0 &&
-		    zmq_send(socket, "", 0, more) >= 0;
+	bool sent = RETRY(zmq_msg_send(route, socket, more)) >= 0 &&
+		    RETRY(zmq_send(socket, "", 0, more)) >= 0;
 
 	for (size_t i = 0; sent && i < 6; i++) {
 		struct view frame =
 			texts[i] == NULL ? answer->id : view_text(texts[i]);
-		sent = zmq_send(socket, frame.data, frame.size,
-			       i < 5 ? more : ZMQ_DONTWAIT) >= 0;
+		sent = RETRY(zmq_send(socket, frame.data, frame.size,
+			       i < 5 ? more : ZMQ_DONTWAIT)) >= 0;
 	}
 }
 

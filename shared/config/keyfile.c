@@ -16,6 +16,7 @@
 #include "base/windows.h"
 #include "config/secret.h"
 #include "disk/directory.h"
+#include "os/retry.h"
 
 enum {
 	SEED_SIZE = 32,
@@ -187,7 +188,7 @@ static int take_input(void)
 	int empty = open("/dev/null", O_RDONLY | O_CLOEXEC);
 
 	if (fd >= 0 && empty >= 0)
-		CHECK(dup2(empty, STDIN_FILENO) == STDIN_FILENO);
+		CHECK(RETRY(dup2(empty, STDIN_FILENO)) == STDIN_FILENO);
 	if (empty >= 0)
 		close(empty);
 	return fd;
@@ -200,7 +201,7 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 
 	int fd = strcmp(path, "-") == 0
 			 ? take_input()
-			 : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+			 : RETRY(open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
 	if (fd < 0 && errno == EACCES)
 		return fail(ERR_IO, why, path,
 			"Permission denied; this user must own the key, or be "
@@ -219,7 +220,7 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	else if ((cause = secret_check_fd(fd)) != NULL)
 		err = fail(ERR_MODE, why, path, cause);
 	else
-		size = read(fd, text, FILE_MAX - 2);
+		size = RETRY(read(fd, text, FILE_MAX - 2));
 	if (err == ERR_OK && size < 0)
 		err = fail(ERR_IO, why, path, strerror(errno));
 	close(fd);

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "gen/vote.h"
 #include "disk/directory.h"
+#include "os/retry.h"
 
 enum { BIN_HEAD_BYTES_MAX = 5, FILE_BYTES_MAX = 64 << 20 };
 
@@ -65,7 +66,7 @@ void member_changes_free(struct member_changes *changes)
 
 void member_changes_read(struct member_changes *out, const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	int fd = RETRY(open(path, O_RDONLY | O_CLOEXEC));
 	off_t size = fd < 0 ? 0 : lseek(fd, 0, SEEK_END);
 	struct view certified;
 	size_t cursor = 0;
@@ -74,7 +75,7 @@ void member_changes_read(struct member_changes *out, const char *path)
 	if (size > 0 && size <= FILE_BYTES_MAX) {
 		out->bytes = malloc((size_t)size);
 		CHECK(out->bytes != NULL);
-		if (pread(fd, out->bytes, (size_t)size, 0) == size)
+		if (RETRY(pread(fd, out->bytes, (size_t)size, 0)) == size)
 			out->size = (size_t)size;
 	}
 	if (fd >= 0)

@@ -2,13 +2,16 @@
 #include "config/zpl.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/windows.h"
 #include "crypto/crypto.h"
+#include "os/retry.h"
 
 enum { LINE_MAX_BYTES = 500, INDENT = 4, DEPTH_MAX = 8, PATH_BYTES = 120 };
 
@@ -25,16 +28,19 @@ enum { LINE_MAX_BYTES = 500, INDENT = 4, DEPTH_MAX = 8, PATH_BYTES = 120 };
  * errno. */
 static char *read_bytes(const char *path, size_t *size)
 {
-	FILE *file = fopen(path, "rb");
-	if (file == NULL)
+	int fd = RETRY(open(path, O_RDONLY | O_CLOEXEC));
+	if (fd < 0)
 		return NULL;
 
 	char *bytes = malloc(ZPL_BYTES_MAX);
+	ssize_t got = 1;
 	CHECK(bytes != NULL);
-	errno = 0;
-	*size = fread(bytes, 1, ZPL_BYTES_MAX, file);
-	int error = ferror(file) == 0 ? 0 : errno;
-	fclose(file);
+	for (*size = 0; got > 0 && *size < ZPL_BYTES_MAX;) {
+		got = RETRY(read(fd, bytes + *size, ZPL_BYTES_MAX - *size));
+		*size += got > 0 ? (size_t)got : 0;
+	}
+	int error = got < 0 ? errno : 0;
+	close(fd);
 
 	if (*size == ZPL_BYTES_MAX)
 		error = EFBIG;

@@ -4,6 +4,7 @@
  * the process dies, so nobody has to remove a stale lock by hand.
  */
 #include "disk/directory.h"
+#include "os/retry.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -108,10 +109,11 @@ bool sync_parent_directory(const char *path)
 	int fd;
 
 	snprintf(copy, sizeof(copy), "%s", path);
-	fd = open(dirname(copy), O_RDONLY | O_CLOEXEC);
+	const char *parent = dirname(copy);
+	fd = RETRY(open(parent, O_RDONLY | O_CLOEXEC));
 	if (fd < 0)
 		return false;
-	done = fsync(fd) == 0;
+	done = RETRY(fsync(fd)) == 0;
 	close(fd);
 	return done;
 }
@@ -144,8 +146,9 @@ int write_durably(
 		return errno;
 	errno = ENOSPC; /* a short write sets no errno */
 	if (fchmod(fd, mode) != 0 ||
-		write(fd, bytes.data, bytes.size) != (ssize_t)bytes.size ||
-		fsync(fd) != 0 ||
+		RETRY(write(fd, bytes.data, bytes.size)) !=
+			(ssize_t)bytes.size ||
+		RETRY(fsync(fd)) != 0 ||
 		(replace ? rename(draft, path) : link(draft, path)) != 0) {
 		error = errno;
 	} else if (!sync_parent_directory(path)) {
