@@ -2,7 +2,6 @@
 #include "bus/bus.h"
 
 #include <errno.h>
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -11,25 +10,53 @@
 #include "bus/internal.h"
 #include "bus/listen.h"
 #include "clock/clock.h"
+#include "os/os.h"
 
-enum { IO_THREADS = 1, PUBLISH_NICE = 10 };
+enum {
+	IO_THREADS = 1,
+	PUBLISH_NICE = 10,
+	/* Four mailboxes, which are pairs on some systems, and two pollers. */
+	CONTEXT_DESCRIPTORS = 10,
+	/* libzmq has one more thread that closes sockets. And the kernel counts
+	 * the threads of the probe until a moment after they are joined. */
+	CONTEXT_THREADS = 2 * (IO_THREADS + 1),
+};
 
 /* libzmq sends an authentication request to this address for each new
  * connection. The handler must be there before the first bind: without it,
  * libzmq refuses every client (ZMQ_ZAP_ENFORCE_DOMAIN). */
 static const char zap_address[] = "inproc://zeromq.zap.01";
 
-static bool context_open(struct bus_context *context)
+/* Create the context and its first socket, which starts libzmq's threads.
+ * libzmq aborts if it lacks a thread or a descriptor for them, so probe first.
+ */
+static void context_start(struct bus_context *context)
 {
-	int linger = 0;
-
+	if (!os_has_room(CONTEXT_DESCRIPTORS, CONTEXT_THREADS))
+		return;
 	context->zmq = zmq_ctx_new();
-	CHECK(context->zmq != NULL);
+	if (context->zmq == NULL)
+		return;
+
 	CHECK(zmq_ctx_set(context->zmq, ZMQ_IO_THREADS, IO_THREADS) == 0);
 	CHECK(zmq_ctx_set(context->zmq, ZERO_COPY_RECV, 0) == 0);
 	context->zap = zmq_socket(context->zmq, ZMQ_ROUTER);
+}
+
+/* Return false if no file descriptor or thread is left. */
+static bool context_open(struct bus_context *context)
+{
+	int linger = 0;
+	sigset_t saved;
+
+	/* libzmq takes libsodium's global lock. Its threads inherit the blocked
+	 * signals: they would block them only some time after their start. */
+	os_section_enter(&saved);
+	context_start(context);
+	os_section_leave(&saved);
 	if (context->zap == NULL)
-		return false; /* no file descriptors left */
+		return false;
+
 	CHECK(zmq_setsockopt(
 		      context->zap, ZMQ_LINGER, &linger, sizeof(linger)) == 0);
 	CHECK(RETRY(zmq_bind(context->zap, zap_address)) == 0);
@@ -65,10 +92,9 @@ static bool publish_context_open(struct bus_context *context)
 
 	if (context->zmq != NULL)
 		return true;
-	int failed = pthread_create(&thread, NULL, open_in_background, context);
-	CHECK(failed == 0);
-	failed = pthread_join(thread, &opened);
-	CHECK(failed == 0);
+	if (!os_thread_start(&thread, open_in_background, context))
+		return false;
+	CHECK(pthread_join(thread, &opened) == 0);
 	if (opened == NULL)
 		context_close(context);
 	return opened != NULL;
@@ -90,7 +116,7 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	if (!context_open(&bus->contexts[CONTEXT_MAIN]) || !can_wake ||
 		bus->watchdog == NULL) {
 		bus_close(&bus);
-		return ERR_IO; /* no file descriptors left */
+		return ERR_IO;
 	}
 	*out = bus;
 	return ERR_OK;

@@ -31,7 +31,7 @@ enum bus_kind {
 };
 
 /* Open a bus with this key pair as the identity of the process. ERR_IO: no file
- * descriptor is left. */
+ * descriptor or thread is left. */
 MUST_CHECK enum err bus_open(struct bus **out, const struct keypair *pair);
 /* Close the bus and all its sockets. Servers first send their last messages,
  * for a limited time. */

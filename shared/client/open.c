@@ -208,7 +208,8 @@ enum perch_err perch_open(
 		err = bus_open(&client->bus, &client->pair);
 	if (err == ERR_IO)
 		snprintf(why, PERCH_WHY_MAX,
-			"no socket could be opened; raise `ulimit -n`");
+			"no socket could be opened, or no thread started; "
+			"raise `ulimit -n` or `ulimit -u`");
 	if (err != ERR_OK) {
 		perch_close(&client);
 		return (enum perch_err)err;
