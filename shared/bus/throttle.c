@@ -13,6 +13,7 @@
 #include "base/spare_time.h"
 #include "bus/key_map.h"
 #include "clock/clock.h"
+#include "os/os.h"
 
 enum { UNKNOWN_CLIENTS = 0, THROTTLE_ACCOUNTS_MAX = 1 + BUS_PARTIES_MAX };
 /* Keys come and go, so they are hashed to their buckets (McKenney, "Stochastic
@@ -72,7 +73,7 @@ struct throttle *throttle_new(void)
 {
 	struct throttle *throttle = calloc(1, sizeof(*throttle));
 	CHECK(throttle != NULL);
-	throttle->secret = clock_random();
+	os_random(&throttle->secret, sizeof(throttle->secret));
 	TAILQ_INIT(&throttle->waiting);
 	return throttle;
 }

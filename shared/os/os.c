@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/random.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -126,7 +127,12 @@ unsigned os_fork_count(void)
 	return fork_count;
 }
 
-/* ---- memory ---- */
+/* ---- random bytes, and memory ---- */
+
+void os_random(void *out, size_t size)
+{
+	CHECK(getentropy(out, size) == 0);
+}
 
 /* The address sanitizer checks only the memory of malloc. */
 void *os_pages_new(size_t size)

@@ -31,6 +31,9 @@ void os_section_leave(const sigset_t *saved);
 /* Return a number that is higher in a child of fork than in its parent. */
 unsigned os_fork_count(void);
 
+/* Fill up to 256 bytes with random ones from the kernel. */
+void os_random(void *out, size_t size);
+
 /* Allocate zeroed pages that no other object shares. Only the pages that are
  * used cost time and memory, whereas calloc clears all of a block that it
  * reuses. To free them also ends an mlock. `pages` may be NULL. */
