@@ -60,7 +60,7 @@ OUTSIDE = {
         "tests/sim",
     ),
     "sys/time.h": ("shared/clock", "tests/sim/run.c"),
-    "sys/random.h": ("shared/clock",),
+    "sys/random.h": ("shared/os",),
     "pthread.h": (
         "shared/os",
         "shared/store",
