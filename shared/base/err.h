@@ -115,7 +115,10 @@ enum again {
 		N_("the height to read from is above the end of the chain: "   \
 		   "it "                                                       \
 		   "belongs to another network, or the nodes were restored "   \
-		   "from a backup; read from a lower height, or wait"))
+		   "from a backup; read from a lower height, or wait"))        \
+	X(FORKED, "forked", NEVER,                                             \
+		"this client was opened before a fork, and belongs to the "    \
+		"parent process; close it, and open a new one")
 
 enum err {
 #define X(name, word, again, text) ERR_##name,

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "bus/internal.h"
@@ -107,6 +109,7 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	struct bus *bus = calloc(1, sizeof(*bus));
 	CHECK(bus != NULL);
 	curve_from_keypair(&bus->curve, pair);
+	bus->fork_count = os_fork_count();
 	bus->policy.keys = &bus->keys;
 	bus->policy.failures = &bus->failures;
 	bus->policy.limiter = &bus->limiter;
@@ -120,6 +123,11 @@ enum err bus_open(struct bus **out, const struct keypair *pair)
 	}
 	*out = bus;
 	return ERR_OK;
+}
+
+bool bus_is_inherited(const struct bus *bus)
+{
+	return bus->fork_count != os_fork_count();
 }
 
 void bus_set_identity(struct bus *bus, const struct keypair *pair)
@@ -136,18 +144,38 @@ static void socket_free(struct bus_socket *socket)
 	free(socket);
 }
 
+/* Close all sockets, and end the threads. A child of fork has copies of the TCP
+ * sockets, and would keep the connections open. So shut them down, but only
+ * after libzmq has written what it could. */
+static void sockets_close(struct bus *bus)
+{
+	int connections[BUS_SOCKETS_MAX];
+	size_t count = bus->socket_count;
+
+	for (size_t i = 0; i < count; i++) {
+		connections[i] = watchdog_copy_connection(bus->sockets[i]);
+		socket_free(bus->sockets[i]);
+	}
+	watchdog_close(&bus->watchdog);
+	for (size_t i = 0; i < CONTEXTS; i++)
+		context_close(&bus->contexts[i]);
+
+	for (size_t i = 0; i < count; i++) {
+		if (connections[i] < 0)
+			continue;
+		(void)shutdown(connections[i], SHUT_RDWR);
+		close(connections[i]);
+	}
+}
+
 void bus_close(struct bus **bus)
 {
 	struct bus *closed = *bus;
 
 	*bus = NULL;
-	if (closed == NULL)
+	if (closed == NULL || bus_is_inherited(closed))
 		return;
-	for (size_t i = 0; i < closed->socket_count; i++)
-		socket_free(closed->sockets[i]);
-	watchdog_close(&closed->watchdog);
-	for (size_t i = 0; i < CONTEXTS; i++)
-		context_close(&closed->contexts[i]);
+	sockets_close(closed);
 	os_event_close(&closed->wake);
 	names_close(&closed->names);
 	proxy_close(&closed->proxy);
@@ -246,7 +274,7 @@ void bus_drop(struct bus *bus, struct bus_socket **socket)
 	size_t i = 0;
 
 	*socket = NULL;
-	if (dropped == NULL)
+	if (dropped == NULL || bus_is_inherited(bus))
 		return;
 	while (i < bus->socket_count && bus->sockets[i] != dropped)
 		i++;
@@ -379,6 +407,8 @@ enum err bus_connect(struct bus *bus, struct bus_socket **out,
 	struct endpoint parsed;
 
 	CHECK(zap_domain(kind) == NULL);
+	if (bus_is_inherited(bus))
+		return ERR_FORKED;
 	if (endpoint_parse(&parsed, view_text(endpoint), ENDPOINT_CONNECT) !=
 		NULL)
 		return ERR_CONFIG;

@@ -37,6 +37,13 @@ MUST_CHECK enum err bus_open(struct bus **out, const struct keypair *pair);
  * for a limited time. */
 void bus_close(struct bus **bus);
 
+/* True in a child of fork, for a bus that the parent has opened. The child
+ * lacks the bus's threads, and shares its descriptors with the parent. So the
+ * client sockets then do nothing: they send and receive no message, bus_connect
+ * returns ERR_FORKED, bus_wait returns false at once, and closing frees
+ * nothing. A child must not use a server socket. */
+bool bus_is_inherited(const struct bus *bus);
+
 /* Give this identity to the sockets that are opened from now on. */
 void bus_set_identity(struct bus *bus, const struct keypair *pair);
 

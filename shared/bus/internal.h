@@ -56,7 +56,8 @@ struct bus {
 	struct handshake_failures failures;
 	struct handshake_limiter limiter; /* at the socket for other nodes */
 	struct names names;
-	bool omits_pings; /* see bus_omit_pings */
+	unsigned fork_count; /* os_fork_count at bus_open */
+	bool omits_pings;    /* see bus_omit_pings */
 };
 
 struct bus_socket {

@@ -194,6 +194,8 @@ bool bus_wait(struct bus *bus, struct bus_socket *const *sockets, bool *ready,
 	time_ms deadline = timeout_ms < 0 ? INT64_MAX : now + timeout_ms;
 
 	CHECK(count <= BUS_SOCKETS_MAX);
+	if (bus_is_inherited(bus))
+		return false;
 	for (;;) {
 		nfds_t used = poll_set(items, bus, sockets, count, fd);
 		bool readable = is_any_readable(bus, sockets, count);
@@ -230,5 +232,6 @@ bool bus_is_empty(const struct bus_socket *socket)
 
 void bus_wake(struct bus *bus)
 {
-	os_event_set(&bus->wake);
+	if (!bus_is_inherited(bus))
+		os_event_set(&bus->wake);
 }

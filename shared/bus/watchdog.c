@@ -308,6 +308,8 @@ bool watchdog_next_event(struct bus_socket *socket, struct link_event *out)
 {
 	struct watched *self = &socket->watched;
 
+	if (bus_is_inherited(socket->bus))
+		return false;
 	lock(socket->bus->watchdog);
 	bool found = self->event_count > 0;
 	if (found) {
@@ -319,10 +321,24 @@ bool watchdog_next_event(struct bus_socket *socket, struct link_event *out)
 	return found;
 }
 
+int watchdog_copy_connection(struct bus_socket *socket)
+{
+	if (!socket_is_client(socket) || !watchdog_lock(socket))
+		return -1;
+	int fd = socket->watched.tcp_fd;
+	if (fd >= 0)
+		fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	watchdog_unlock(socket);
+	return fd;
+}
+
+/* In a child of fork, the lock may belong to a thread that does not exist. */
 bool watchdog_lock(struct bus_socket *socket)
 {
 	if (!socket_is_client(socket))
 		return true;
+	if (bus_is_inherited(socket->bus))
+		return false;
 	lock(socket->bus->watchdog);
 	if (socket->socket != NULL)
 		return true;
@@ -357,6 +373,8 @@ void watchdog_note_empty(struct bus_socket *socket)
 void bus_limit_unread(struct bus_socket *socket, size_t bytes)
 {
 	CHECK(socket_is_client(socket));
+	if (bus_is_inherited(socket->bus))
+		return;
 	lock(socket->bus->watchdog);
 	socket->watched.limit = bytes;
 	unlock(socket->bus->watchdog);
@@ -365,6 +383,8 @@ void bus_limit_unread(struct bus_socket *socket, size_t bytes)
 uint64_t bus_link_bytes(struct bus_socket *socket)
 {
 	CHECK(socket_is_client(socket));
+	if (bus_is_inherited(socket->bus))
+		return socket->watched.arrived;
 	lock(socket->bus->watchdog);
 	count_arrived(&socket->watched);
 	uint64_t bytes = socket->watched.arrived;

@@ -67,8 +67,12 @@ void watchdog_replace(struct bus_socket *socket, void *fresh, void *monitor);
 /* Take the oldest connection event. Return false if there is none. */
 bool watchdog_next_event(struct bus_socket *socket, struct link_event *out);
 
+/* Return a new descriptor of a client socket's TCP connection, or -1. */
+int watchdog_copy_connection(struct bus_socket *socket);
+
 /* Call these around each use of socket->socket. False: the watchdog has closed
- * it, and nothing is locked. For a server, they do nothing. */
+ * it, or the bus is inherited, and nothing is locked. For a server, they do
+ * nothing. */
 MUST_CHECK bool watchdog_lock(struct bus_socket *socket);
 void watchdog_unlock(struct bus_socket *socket);
 /* With the lock: note that a frame was received, or that none waits. */

@@ -171,6 +171,12 @@ void perch_close(struct perch **closed)
 	*closed = NULL;
 	if (client == NULL)
 		return;
+	/* Another thread may have been changing this client during the fork. */
+	if (perch_is_inherited(client)) {
+		crypto_wipe(&client->pair, sizeof(client->pair));
+		return;
+	}
+
 	for (unsigned i = 0; i < client->table_size; i++) {
 		if (client->requests[i].id != 0)
 			request_end(client, &client->requests[i]);

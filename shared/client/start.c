@@ -2,6 +2,24 @@
 #include "start.h"
 
 #include "crypto/crypto.h"
+#ifndef __wasm__
+#include "os/os.h"
+#endif
+
+/* libsodium takes a global lock, which must not stay locked in a child of fork.
+ * WebAssembly has neither threads nor fork. */
+static void start_crypto(void)
+{
+#ifdef __wasm__
+	crypto_start();
+#else
+	sigset_t saved;
+
+	os_section_enter(&saved);
+	crypto_start();
+	os_section_leave(&saved);
+#endif
+}
 
 void client_start_crypto(void)
 {
@@ -9,7 +27,7 @@ void client_start_crypto(void)
 
 	/* Two threads may both get here, which does no harm. */
 	if (!is_started) {
-		crypto_start();
+		start_crypto();
 		is_started = true;
 	}
 }

@@ -63,6 +63,8 @@ enum perch_err perch_follow(
 
 	if (client->net.node_count == 0)
 		return PERCH_ERR_CONFIG;
+	if (perch_is_inherited(client))
+		return PERCH_ERR_FORKED;
 	perch_unfollow(client);
 	stream->on = true;
 	stream->located = from > 0;

@@ -26,6 +26,20 @@
  * If the network has a max_faulty above 0, a status, refusal or head is proved,
  * or confirmed by more than max_faulty nodes. Otherwise the request times out.
  * The client then sets `prove`, and keeps 2 * max_faulty + 1 links or more.
+ *
+ * Threads: clients are independent, so each thread can use its own. A call
+ *needs less than 256 KiB of stack. Each client starts three threads, which
+ *block all signals. The program's signals disturb no call, and end no wait: see
+ * perch_wake_on. The library raises no SIGPIPE, and changes no signal handler,
+ * locale or limit. Its descriptors are close-on-exec.
+ *
+ * fork: a child can open clients of its own. A client that the parent has
+ *opened keeps working in the parent, and sends and receives nothing in the
+ *child. There, new requests return PERCH_ERR_FORKED, and perch_next never
+ *waits: it fails each open request and the stream with this error, and then
+ *returns false with this error in event.err. perch_close returns at once, and
+ *leaves memory and descriptors until exec or exit. If another thread was using
+ *the client during the fork, call only perch_is_inherited and perch_close.
  */
 #ifndef PERCH_CLIENT_H
 #define PERCH_CLIENT_H
@@ -69,6 +83,8 @@ enum perch_err perch_open(
 	struct perch **out, const struct perch_config *config, char *why);
 /* Close the client without waiting for answers. *client becomes NULL. */
 void perch_close(struct perch **client);
+/* True in a child of fork, if the parent has opened this client. */
+bool perch_is_inherited(const struct perch *client);
 /* Return the client's public key. */
 struct perch_key perch_self(const struct perch *client);
 

@@ -81,6 +81,7 @@ enum perch_err {
 	PERCH_ERR_WAITS,       /* another query waits for the next block */
 	PERCH_ERR_RESTORED,    /* a quorum has replaced a final block */
 	PERCH_ERR_AHEAD,       /* the stream is above the end of the chain */
+	PERCH_ERR_FORKED,      /* the client belongs to the parent process */
 };
 
 /* Return the name of an error, such as "timeout". Never NULL. */
