@@ -8,6 +8,7 @@
 #include "client/answer.h"
 #include "client/confirm.h"
 #include "client/host.h"
+#include "client/inherited.h"
 #include "client/internal.h"
 #include "client/leader.h"
 #include "client/prove.h"
@@ -455,6 +456,8 @@ bool perch_next(
 	bool waited = false;
 
 	event_clear(event);
+	if (perch_is_inherited(client))
+		return inherited_next(client, event);
 	if (now >= client->waited_at + AWAY_MS && catch_up(client, event, now))
 		return report(client, event, now);
 	for (;;) {
@@ -511,7 +514,8 @@ bool perch_await_evaluators(struct perch *client)
 
 	client->watch_paused = true;
 	while (directory->learns && !directory->is_searched &&
-		client->in_flight == 0 && event.type != PERCH_EVENT_WAKE) {
+		client->in_flight == 0 && event.type != PERCH_EVENT_WAKE &&
+		!perch_is_inherited(client)) {
 		perch_next(client, &event, STEP_MS);
 		directory->is_searched |=
 			clock_monotonic() - begun >=

@@ -123,6 +123,8 @@ static enum err request_add(struct perch *client, struct request **out,
 {
 	struct request *request;
 
+	if (perch_is_inherited(client))
+		return ERR_FORKED;
 	if (purpose == REQUEST_USER &&
 		client->in_flight >= client->requests_max)
 		return ERR_FULL;
