@@ -2,14 +2,13 @@
  * and its own key.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/check.h"
 #include "client/internal.h"
 #include "client/start.h"
 #include "config/genesis.h"
 #include "config/keyfile.h"
+#include "os/os.h"
 
 _Static_assert((int)PERCH_WHY_MAX >= (int)GENESIS_WHY &&
 		       (int)PERCH_WHY_MAX >= (int)KEYFILE_WHY,
@@ -18,10 +17,9 @@ _Static_assert((int)PERCH_WHY_MAX >= (int)GENESIS_WHY &&
 enum perch_err perch_genesis_read(
 	const char *path, struct perch_network *out, char *why)
 {
-	struct genesis *genesis = calloc(1, sizeof(*genesis));
+	struct genesis *genesis = os_pages_new(sizeof(*genesis));
 	enum err err;
 
-	CHECK(genesis != NULL);
 	client_start_crypto();
 	err = genesis_load_as_client(genesis, path, why);
 	if (err == ERR_OK && strlen(path) >= sizeof(out->genesis)) {
@@ -34,7 +32,7 @@ enum perch_err perch_genesis_read(
 		memcpy(out->genesis, path, strlen(path) + 1);
 	}
 	genesis_free(genesis);
-	free(genesis);
+	os_pages_free(genesis, sizeof(*genesis));
 	return (enum perch_err)err;
 }
 

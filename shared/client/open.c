@@ -15,6 +15,7 @@
 #include "clock/clock.h"
 #include "contract/rule_changes.h"
 #include "inet/endpoint.h"
+#include "os/os.h"
 #include "po/po.h"
 
 static enum err config_check(const struct perch_config *config, char *why)
@@ -157,8 +158,8 @@ static struct perch *client_new(const struct perch_config *config)
 	client->watch_publisher = -1;
 	client->watched = zeroed(CLIENT_WATCHED_MAX, sizeof(*client->watched));
 	client->stream.buffer = zeroed(1, BUS_FRAME_MAX);
-	client->answer = zeroed(1, sizeof(*client->answer));
-	client->decoded = zeroed(1, sizeof(*client->decoded));
+	client->answer = os_pages_new(sizeof(*client->answer));
+	client->decoded = os_pages_new(sizeof(*client->decoded));
 	client->block = zeroed(1, sizeof(*client->block));
 	client->scratch = zeroed(1, BUS_FRAME_MAX);
 	return client;
@@ -189,8 +190,8 @@ void perch_close(struct perch **closed)
 	free(client->watched);
 	free(client->stream.buffer);
 	free(client->feed.buffer);
-	free(client->answer);
-	free(client->decoded);
+	os_pages_free(client->answer, sizeof(*client->answer));
+	os_pages_free(client->decoded, sizeof(*client->decoded));
 	free(client->block);
 	free(client->scratch);
 	crypto_wipe(client, sizeof(*client));
