@@ -67,30 +67,38 @@ const char *perch_chain_name(
 	return "unknown";
 }
 
+/* keyfile.h locks the page of a key pair in memory. So the pair has a page of
+ * its own, and the host program's stack stays unlocked. */
+static void pair_free(struct keypair *pair)
+{
+	crypto_wipe(pair, sizeof(*pair));
+	os_pages_free(pair, sizeof(*pair));
+}
+
 enum perch_err perch_key_read(
 	const char *path, const char *passphrase, uint8_t seed[32], char *why)
 {
-	struct keypair pair;
+	struct keypair *pair = os_pages_new(sizeof(*pair));
 	enum err err;
 
 	client_start_crypto();
-	err = keyfile_load(path, passphrase, &pair, why);
+	err = keyfile_load(path, passphrase, pair, why);
 	if (err == ERR_OK)
-		memcpy(seed, pair.secret, 32); /* secret = seed + public key */
-	crypto_wipe(&pair, sizeof(pair));
+		memcpy(seed, pair->secret, 32); /* secret = seed + public key */
+	pair_free(pair);
 	return (enum perch_err)err;
 }
 
 enum perch_err perch_key_new(const char *path, const char *passphrase,
 	struct perch_key *out, char *why)
 {
-	struct keypair pair;
+	struct keypair *pair = os_pages_new(sizeof(*pair));
 	enum err err;
 
 	client_start_crypto();
-	err = keyfile_create(path, passphrase, &pair, why);
+	err = keyfile_create(path, passphrase, pair, why);
 	if (err == ERR_OK)
-		convert_key(out, &pair.key);
-	crypto_wipe(&pair, sizeof(pair));
+		convert_key(out, &pair->key);
+	pair_free(pair);
 	return (enum perch_err)err;
 }

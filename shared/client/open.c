@@ -122,7 +122,7 @@ static unsigned or_default(unsigned value, unsigned otherwise)
 
 static struct perch *client_new(const struct perch_config *config)
 {
-	struct perch *client = zeroed(1, sizeof(*client));
+	struct perch *client = os_pages_new(sizeof(*client));
 
 	client->net = *config->network;
 	client->network = write_hash(&client->net.id);
@@ -194,9 +194,8 @@ void perch_close(struct perch **closed)
 	os_pages_free(client->decoded, sizeof(*client->decoded));
 	free(client->block);
 	free(client->scratch);
-	crypto_wipe(client, sizeof(*client));
-	(void)munlock(&client->pair, sizeof(client->pair));
-	free(client);
+	crypto_wipe(&client->pair, sizeof(client->pair));
+	os_pages_free(client, sizeof(*client));
 }
 
 enum perch_err perch_open(
