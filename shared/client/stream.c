@@ -77,6 +77,16 @@ enum perch_err perch_follow(
 	return PERCH_OK;
 }
 
+enum perch_err perch_follow_contents(
+	struct perch *client, uint64_t from, const struct perch_hash *parent)
+{
+	enum perch_err err = perch_follow(client, from, parent);
+
+	if (err == PERCH_OK)
+		client->stream.omits_signatures = true;
+	return err;
+}
+
 enum perch_err perch_follow_after(struct perch *client, uint64_t height,
 	const struct perch_hash *hash, int64_t time)
 {
@@ -186,6 +196,27 @@ static bool may_show_restore(const struct perch *client, uint64_t height)
 	       confirm_has_honest(client, client->stream.replacing);
 }
 
+/* A block's hash covers all of it but the proposer's signature, so a
+ * certificate does not prove those bytes. Verify them, or else erase them. */
+static enum err verify_or_erase_signature(
+	struct perch *client, const struct block_ref *ref)
+{
+	enum {
+		BIN_HEAD = 2
+	}; /* msgpack's bytes between header and signature */
+	struct stream *stream = &client->stream;
+
+	if (!stream->omits_signatures)
+		return block_verify(ref, &client->network);
+
+	uint8_t *signature = stream->buffer +
+			     (ref->header_bytes.data - stream->buffer) +
+			     ref->header_bytes.size + BIN_HEAD;
+	CHECK(memcmp(signature, &ref->signature, SIGNATURE_SIZE) == 0);
+	memset(signature, 0, SIGNATURE_SIZE);
+	return ERR_OK;
+}
+
 /* Deliver a block if it is the next one of the stream. A quorum has signed
  * it. */
 static enum err stream_deliver(
@@ -197,7 +228,7 @@ static enum err stream_deliver(
 	enum err err = block_check(client, &ref, client->block, bytes);
 
 	if (err == ERR_OK)
-		err = block_verify(&ref, &client->network);
+		err = verify_or_erase_signature(client, &ref);
 
 	if (err != ERR_OK)
 		return err;

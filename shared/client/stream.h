@@ -21,7 +21,8 @@ struct stream_certificate {
 
 struct stream {
 	bool on;
-	bool located; /* the height of the next block is known */
+	bool omits_signatures; /* see perch_follow_contents */
+	bool located;          /* the height of the next block is known */
 	uint64_t next;
 	bool has_parent;
 	struct hash parent;

@@ -205,6 +205,49 @@ TEST(lies)
 	assert_lie_is_refused(FAKE_PROPOSER, PERCH_ERR_PARENT);
 }
 
+/* Without the proposer's signature, the certificate still exposes each lie
+ * about the contents. */
+TEST(contents_are_verified)
+{
+	static const enum fake_lie lies[] = {
+		FAKE_PARENT, FAKE_BODY, FAKE_PROPOSER};
+
+	add_blocks(5);
+	for (size_t i = 0; i < sizeof(lies) / sizeof(lies[0]); i++) {
+		net.nodes[0].lie = lies[i];
+		open_connected();
+		assert_int_equal(
+			perch_follow_contents(net.client, 1, NULL), PERCH_OK);
+		await(PERCH_EVENT_STALLED);
+		for (uint64_t height = 1; height <= net.chain.count; height++) {
+			await(PERCH_EVENT_BLOCK);
+			assert_int_not_equal(net.event.node, 0);
+			assert_memory_equal(&net.event.block->hash,
+				&net.chain.blocks[height].hash, HASH_SIZE);
+		}
+		perch_close(&net.client);
+	}
+}
+
+TEST(contents_have_no_unverified_signature)
+{
+	struct block_ref ref;
+
+	add_blocks(1);
+	net.nodes[0].lie = FAKE_SIGNATURE;
+	open_connected();
+	assert_int_equal(perch_follow_contents(net.client, 1, NULL), PERCH_OK);
+	await(PERCH_EVENT_BLOCK);
+
+	const struct perch_block *block = net.event.block;
+	assert_int_equal(block_open(&ref, view_of(block->bytes, block->size),
+				 &net.chain.network),
+		ERR_OK);
+	assert_memory_equal(&ref.hash, &net.chain.blocks[1].hash, HASH_SIZE);
+	assert_memory_equal(
+		&ref.signature, &(struct signature){}, SIGNATURE_SIZE);
+}
+
 /* Node 0 reports a final height that it cannot prove. A stream that starts at
  * the newest block then asks another node. */
 TEST(false_head)
