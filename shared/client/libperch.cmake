@@ -14,6 +14,13 @@ set_target_properties(perch PROPERTIES LINKER_LANGUAGE C
 	VERSION ${PROJECT_VERSION}
 	SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
 target_link_libraries(perch PRIVATE perch_binding)
+# The library is no server, so this file keeps the proxy out of it. The linker
+# can leave the proxy out only if it shares no unit with other files.
+set(bus ${PROJECT_SOURCE_DIR}/shared/bus)
+perch_leave_out(perch_bus "/proxy_absent.c$")
+target_sources(perch PRIVATE ${bus}/proxy_absent.c)
+file(GLOB proxy ${bus}/proxy*.c)
+set_source_files_properties(${proxy} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # A thread of the library can outlast the module that has loaded it.
 target_link_options(perch PRIVATE -Wl,-z,nodelete
 	-Wl,--version-script=${CMAKE_CURRENT_LIST_DIR}/perch.map)
