@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/check.h"
@@ -164,10 +165,20 @@ void json_number(struct json *json, const char *name, int64_t number)
 	append_format(json, "%" PRId64, number);
 }
 
+/* The locale of a program that uses libperch may have another decimal point. */
 void json_degrees(struct json *json, const char *name, double degrees)
 {
+	enum { DECIMALS = 7 };
+	char text[64];
+	int size = snprintf(text, sizeof(text), "%.*f", DECIMALS, degrees);
+
+	CHECK(size > 0 && (size_t)size < sizeof(text));
 	begin(json, name);
-	append_format(json, "%.7f", degrees);
+	if (size <= DECIMALS) /* not a finite number */
+		append(json, text, (size_t)size);
+	else
+		append_format(json, "%.*s.%s", (int)strspn(text, "-0123456789"),
+			text, text + size - DECIMALS);
 }
 
 void json_bool(struct json *json, const char *name, bool value)

@@ -2,17 +2,33 @@
 #include "text/number.h"
 
 #include <errno.h>
+#include <locale.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/check.h"
+
 #define DIGITS "0123456789"
 
-/* strtod follows the locale, but no program of Perch sets one. */
+/* strtod follows the locale, and a program that uses libperch may set one with
+ * a decimal comma. uselocale affects only this thread. */
+static double scan_with_point(const char *text, char **end)
+{
+	locale_t plain = newlocale(LC_ALL_MASK, "C", (locale_t)0);
+	CHECK(plain != (locale_t)0);
+
+	locale_t before = uselocale(plain);
+	double number = strtod(text, end);
+	uselocale(before);
+	freelocale(plain);
+	return number;
+}
+
 bool number_scan(const char **at, double *out)
 {
 	char *end;
-	double number = strtod(*at, &end);
+	double number = scan_with_point(*at, &end);
 
 	if (end == *at || !isfinite(number))
 		return false;
