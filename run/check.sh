@@ -16,7 +16,7 @@ libraries="po base wire crypto ledger contract consensus replica plan pilot node
 build() {
 	cmake -S . -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release >/dev/null &&
 		for layer in $libraries; do echo "perch_$layer"; done |
-		xargs flock "$build" ninja -C "$build" --quiet
+		xargs flock "$build" ninja -C "$build" --quiet perch
 }
 
 usage() {
@@ -50,7 +50,7 @@ for file in tests/source/${1:-*}.py; do
 	}
 	build=build/release
 	case $file in
-	*/purity.py | */calls.py | */tidy.py)
+	*/purity.py | */guest.py | */calls.py | */tidy.py)
 		# These checks need an object for each file, which a quick build lacks.
 		[ ! -e $build/QUICK ] || build=build/check
 		build || bad=1

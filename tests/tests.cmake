@@ -160,7 +160,7 @@ file(GLOB files CONFIGURE_DEPENDS ${TESTS}/source/*.py)
 foreach(file ${files})
 	get_filename_component(name ${file} NAME_WE)
 	read_markers(markers ${file})
-	if(PERCH_QUICK AND name MATCHES "^(calls|purity|tidy)$")
+	if(PERCH_QUICK AND name MATCHES "^(calls|guest|purity|tidy)$")
 		marked_test(source_${name} MARKERS ${markers} COMMAND sh -c
 			"echo skipped: a quick build has no object for each file && exit 77")
 		continue()

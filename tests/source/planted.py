@@ -23,6 +23,7 @@ import documents
 import eslint
 import forbidden_calls
 import format as layout
+import guest
 import layers
 import operations
 import prettier
@@ -339,6 +340,22 @@ def test_purity(folder):
         yield "purity: a missing library was not missed"
 
 
+def test_guest(folder: Path) -> list[str]:
+    """Give a library a variable, and a call that changes the whole process."""
+    subprocess.run(
+        [*split("cc -x c -fPIC -shared -o"), folder / "libperch.so", "-"],
+        input="int umask(int); int count; int f(void) { return umask(count++); }",
+        text=True,
+        check=True,
+    )
+    messages = [f[2] for f in guest.check(folder)]
+    return [
+        f"guest: {expected!r} not said, but {messages}"
+        for expected in ("uses umask", "count can be written")
+        if not any(expected in m for m in messages)
+    ]
+
+
 def test_calls(folder):
     """Let a file call back through a third one."""
     Path(folder, "CMakeFiles/circle.dir").mkdir(parents=True)
@@ -413,13 +430,14 @@ def main():
         Path(folder, "libraries").mkdir()
         problems = list(test_planted(copy))
         problems += test_purity(Path(folder, "libraries"))
+        problems += test_guest(Path(folder, "libraries"))
         problems += test_calls(Path(folder, "libraries"))
         problems += test_tidy(Path(folder, "libraries"))
     for problem in problems:
         print(problem)
     print(
         "planted: {} errors planted, {}".format(
-            len(PLANTED) + len(QUIET) + len(IMPURE) + len(UNTIDY) + 5,
+            len(PLANTED) + len(QUIET) + len(IMPURE) + len(UNTIDY) + 7,
             f"{len(problems)} not found" if problems else "all found",
         )
     )
