@@ -77,14 +77,9 @@ enum perch_err perch_follow(
 	return PERCH_OK;
 }
 
-enum perch_err perch_follow_contents(
-	struct perch *client, uint64_t from, const struct perch_hash *parent)
+void perch_omit_signatures(struct perch *client)
 {
-	enum perch_err err = perch_follow(client, from, parent);
-
-	if (err == PERCH_OK)
-		client->stream.omits_signatures = true;
-	return err;
+	client->stream.omits_signatures = true;
 }
 
 enum perch_err perch_follow_after(struct perch *client, uint64_t height,

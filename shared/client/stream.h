@@ -21,7 +21,7 @@ struct stream_certificate {
 
 struct stream {
 	bool on;
-	bool omits_signatures; /* see perch_follow_contents */
+	bool omits_signatures; /* see perch_omit_signatures */
 	bool located;          /* the height of the next block is known */
 	uint64_t next;
 	bool has_parent;

@@ -215,9 +215,8 @@ TEST(contents_are_verified)
 	add_blocks(5);
 	for (size_t i = 0; i < sizeof(lies) / sizeof(lies[0]); i++) {
 		net.nodes[0].lie = lies[i];
-		open_connected();
-		assert_int_equal(
-			perch_follow_contents(net.client, 1, NULL), PERCH_OK);
+		follow(1);
+		perch_omit_signatures(net.client);
 		await(PERCH_EVENT_STALLED);
 		for (uint64_t height = 1; height <= net.chain.count; height++) {
 			await(PERCH_EVENT_BLOCK);
@@ -235,8 +234,8 @@ TEST(contents_have_no_unverified_signature)
 
 	add_blocks(1);
 	net.nodes[0].lie = FAKE_SIGNATURE;
-	open_connected();
-	assert_int_equal(perch_follow_contents(net.client, 1, NULL), PERCH_OK);
+	follow(1);
+	perch_omit_signatures(net.client);
 	await(PERCH_EVENT_BLOCK);
 
 	const struct perch_block *block = net.event.block;

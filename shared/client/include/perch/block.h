@@ -3,7 +3,7 @@
  * libperch has checked each struct perch_block: it has the hash of the previous
  * block, its proposer has signed it, its transactions and receipts match its
  * header, and a quorum of the voters has signed it or a later block. For
- * the one exception, see perch_follow_contents.
+ * the one exception, see perch_omit_signatures.
  */
 #ifndef PERCH_BLOCK_H
 #define PERCH_BLOCK_H

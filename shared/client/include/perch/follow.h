@@ -18,11 +18,12 @@ struct perch; /* a client */
  * block by its signatures. A new call replaces the stream. */
 enum perch_err perch_follow(
 	struct perch *client, uint64_t from, const struct perch_hash *parent);
-/* Like perch_follow, but faster, for a program that does not store or pass on
- * block.bytes. The proposer's signature in them is not verified, and is set to
- * zeros. The quorum's certificate proves all else, including block.proposer. */
-enum perch_err perch_follow_contents(
-	struct perch *client, uint64_t from, const struct perch_hash *parent);
+/* Make the present stream faster, for a program that does not store or pass on
+ * block.bytes. The proposer's signature in them is then not verified, and is
+ * set to zeros. The quorum's certificate proves all else, including
+ * block.proposer.
+ */
+void perch_omit_signatures(struct perch *client);
 void perch_unfollow(struct perch *client); /* end the stream */
 
 /* Get only the final blocks that concern a port or a company (any of its keys),
