@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "client/host.h"
-#include "clock/clock.h"
+#include "os/os.h"
 
 bool call_fail_file(struct perch_call *call, const char *path, int system)
 {
@@ -33,9 +33,7 @@ static bool read_seed(
 	char why[PERCH_WHY_MAX];
 
 	if (path == NULL) {
-		for (size_t i = 0; i < 32; i += sizeof(uint64_t))
-			memcpy(seed + i, &(uint64_t){clock_random()},
-				sizeof(uint64_t));
+		os_random(seed, 32);
 		return true;
 	}
 
@@ -94,7 +92,7 @@ bool perch_connect(struct perch_call *call, const char *genesis,
 	bool is_open =
 		connection_read(call, settings, genesis, key, evaluators) &&
 		connection_open(call, settings);
-	explicit_bzero(settings->seed, sizeof(settings->seed));
+	crypto_wipe(settings->seed, sizeof(settings->seed));
 	free(settings);
 	return is_open;
 }
