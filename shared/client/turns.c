@@ -175,6 +175,9 @@ bool turn_wait(struct perch *client, struct perch_turn *self)
 			client, self, until == INT64_MAX ? -1 : until - now);
 		if (taker != NULL && taker != self)
 			(void)yield(turns, self, taker);
+		/* In a child of fork, no event can come any more. */
+		if (taker == NULL && perch_is_inherited(client))
+			break;
 	}
 	client->calling = self;
 	return self->has_event;
