@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "crypto/crypto.h"
 
 const struct object_type client_type = {0};
 
@@ -79,7 +80,7 @@ void session_release(struct session *session)
 		return;
 	if (!process_is_inherited(session->process))
 		process_free(session->process);
-	explicit_bzero(session, sizeof(*session));
+	crypto_wipe(session, sizeof(*session));
 	free(session);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "binding/job.h"
+#include "crypto/crypto.h"
 
 enum { EVALUATORS_TEXT_MAX = 4096, LINK_MAX = 4096, TYPED_ID_MAX = 200 };
 
@@ -41,7 +42,7 @@ static bool run_open(struct perch_job *job)
 		job_make_client(job, settings);
 		put_hex(job, NULL, &key, sizeof(key));
 	}
-	explicit_bzero(
+	crypto_wipe(
 		settings->connection.seed, sizeof(settings->connection.seed));
 	free(settings);
 	return is_read;
