@@ -20,6 +20,8 @@ static bool follow(struct perch_call *call, struct perch_stream *stream)
 			: perch_follow(call->client, stream->height, NULL);
 
 	stream->is_following = err == PERCH_OK;
+	if (stream->is_following && stream->omits_signatures)
+		perch_omit_signatures(call->client);
 	return err == PERCH_OK || call_fail_with(call, err);
 }
 

@@ -24,6 +24,7 @@ struct perch_stream {
 	uint64_t height; /* of the next block, from 1 */
 	bool has_parent; /* `parent` is known, so the next block must name it */
 	struct perch_hash parent; /* hash of the block before */
+	bool omits_signatures;    /* see perch_omit_signatures */
 	int64_t time;      /* for libperch: the latest time of a read block */
 	bool is_following; /* for libperch: the client fetches these blocks */
 };
