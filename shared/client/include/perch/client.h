@@ -27,19 +27,21 @@
  * or confirmed by more than max_faulty nodes. Otherwise the request times out.
  * The client then sets `prove`, and keeps 2 * max_faulty + 1 links or more.
  *
- * Threads: clients are independent, so each thread can use its own. A call
- *needs less than 256 KiB of stack. Each client starts three threads, which
- *block all signals. The program's signals disturb no call, and end no wait: see
- * perch_wake_on. The library raises no SIGPIPE, and changes no signal handler,
- * locale or limit. Its descriptors are close-on-exec.
+ * Threads: clients are independent, so each thread can use its own. The
+ * functions of this header need less than 256 KiB of stack. Each client starts
+ * three threads, which block all signals. The program's signals disturb no
+ * call, and end no wait: see perch_wake_on. The library raises no SIGPIPE, and
+ * changes no signal handler, locale or limit. Its descriptors are close-on-
+ * exec.
  *
  * fork: a child can open clients of its own. A client that the parent has
- *opened keeps working in the parent, and sends and receives nothing in the
- *child. There, new requests return PERCH_ERR_FORKED, and perch_next never
- *waits: it fails each open request and the stream with this error, and then
- *returns false with this error in event.err. perch_close returns at once, and
- *leaves memory and descriptors until exec or exit. If another thread was using
- *the client during the fork, call only perch_is_inherited and perch_close.
+ * opened keeps working in the parent, and sends and receives nothing in the
+ * child. There, new requests return PERCH_ERR_FORKED, and perch_next never
+ * waits: it fails each open request and the stream with this error, and then
+ * returns false with this error in event.err. perch_close returns at once, and
+ * leaves memory and descriptors until exec or exit. If another thread was
+ * using the client during the fork, call only perch_is_inherited and
+ * perch_close.
  */
 #ifndef PERCH_CLIENT_H
 #define PERCH_CLIENT_H
