@@ -1,10 +1,20 @@
 /* calls/booking.c -- the calls of perch/booking.h for single operations. */
 #include "calls/booking.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "client/call.h"
 #include "client/convert.h"
+
+struct perch_receipt *receipt_new(void)
+{
+	struct perch_receipt *receipt = malloc(sizeof(*receipt));
+
+	CHECK(receipt != NULL);
+	return receipt;
+}
 
 bool booking_of(struct perch_reservation *out, const struct perch_key *signer,
 	unsigned kind, struct view body, const struct perch_outcome *outcome)
@@ -42,28 +52,33 @@ bool booking_of(struct perch_reservation *out, const struct perch_key *signer,
 	return true;
 }
 
+static bool read_bookings(struct perch_call *call, const struct perch_tx *tx,
+	const struct perch_tx_status *status, struct perch_reservation *out)
+{
+	for (size_t i = 0; i < tx->op_count; i++) {
+		if (!booking_of(&out[i], &status->wallet, tx->ops[i].kind,
+			    view_of(tx->ops[i].body, tx->ops[i].size),
+			    &status->ops[i]))
+			return call_fail(call, PERCH_UNPROVED, "encoding",
+				"the receipt grants a reservation without its "
+				"details");
+		out[i].height = status->height;
+	}
+	return true;
+}
+
 /* Send a transaction of bookings. `err`: the result of writing them. */
 static bool book(struct perch_call *call, struct perch_tx *tx,
 	enum perch_err err, struct perch_reservation *out)
 {
-	struct perch_receipt receipt;
-
 	if (err != PERCH_OK)
 		return call_fail_with(call, err);
-	if (!perch_transact(call, tx, &receipt))
-		return false;
 
-	for (size_t i = 0; i < tx->op_count; i++) {
-		if (!booking_of(&out[i], &receipt.status.wallet,
-			    tx->ops[i].kind,
-			    view_of(tx->ops[i].body, tx->ops[i].size),
-			    &receipt.status.ops[i]))
-			return call_fail(call, PERCH_UNPROVED, "encoding",
-				"the receipt grants a reservation without its "
-				"details");
-		out[i].height = receipt.status.height;
-	}
-	return true;
+	struct perch_receipt *receipt = receipt_new();
+	bool is_booked = perch_transact(call, tx, receipt) &&
+			 read_bookings(call, tx, &receipt->status, out);
+	free(receipt);
+	return is_booked;
 }
 
 bool perch_book(struct perch_call *call, const struct perch_reserve *slot,
@@ -102,30 +117,35 @@ bool perch_cancel(struct perch_call *call, const struct perch_id *reservation)
 			       : call_fail_with(call, err);
 }
 
+static bool close_once(struct perch_call *call,
+	const struct perch_close_pad *op, struct perch_receipt *out)
+{
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	enum perch_err err = perch_tx_close_pad(&tx, op);
+	return err == PERCH_OK ? perch_transact(call, &tx, out)
+			       : call_fail_with(call, err);
+}
+
 bool perch_close_pad_fully(struct perch_call *call,
 	const struct perch_close_pad *closure, unsigned *number)
 {
+	struct perch_receipt *receipt = receipt_new();
+	const struct perch_outcome *done = &receipt->status.ops[0];
 	struct perch_close_pad op = *closure;
-	struct perch_receipt receipt;
-	const struct perch_outcome *done = &receipt.status.ops[0];
-	bool is_stuck;
+	bool is_closed;
 
-	do {
-		struct perch_tx tx;
-
-		perch_tx_start(&tx, PERCH_ALL);
-		enum perch_err err = perch_tx_close_pad(&tx, &op);
-		if (err != PERCH_OK)
-			return call_fail_with(call, err);
-		if (!perch_transact(call, &tx, &receipt))
-			return false;
-
+	while ((is_closed = close_once(call, &op, receipt))) {
 		/* A landing in the air stays, however often it is asked to go.
 		 */
-		is_stuck = op.number != 0 && done->ended + done->diverted == 0;
-		op.number = done->closure.number;
-	} while (done->left > 0 && !is_stuck);
+		bool is_stuck =
+			op.number != 0 && done->ended + done->diverted == 0;
 
-	*number = op.number;
-	return true;
+		*number = op.number = done->closure.number;
+		if (done->left == 0 || is_stuck)
+			break;
+	}
+	free(receipt);
+	return is_closed;
 }

@@ -1,10 +1,14 @@
-/* calls/booking.h -- reads the reservation that an operation has made. */
+/* calls/booking.h -- the receipt of a transaction, and the reservations that it
+ * has made. */
 #ifndef PERCH_CALLS_BOOKING_H
 #define PERCH_CALLS_BOOKING_H
 
 #include <perch/booking.h>
 
 #include "base/view.h"
+
+/* Allocate a receipt, which is too large for a small stack. */
+struct perch_receipt *receipt_new(void);
 
 /* Write the reservation that an operation of this signer has made, with the
  * fields that its receipt has. False: it has made none. */

@@ -7,9 +7,11 @@
  */
 #include <perch/booking.h>
 #include <perch/reading.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "calls/booking.h"
 #include "calls/evaluators.h"
 #include "calls/tx_error.h"
 #include "calls/tx_file.h"
@@ -228,15 +230,16 @@ static void begin(struct sending *self, struct perch_tx *tx,
 bool perch_transact(
 	struct perch_call *call, struct perch_tx *tx, struct perch_receipt *out)
 {
-	struct perch_receipt unwanted;
+	struct perch_receipt *own = out == NULL ? receipt_new() : NULL;
 	struct sending self;
 
 	/* The file is written outside the turn, so other calls go on. */
-	begin(&self, tx, out != NULL ? out : &unwanted, "the transaction",
-		true);
-	return (call->file == NULL ||
-		       tx_file_store(call, &self.signed_tx, tx)) &&
-	       settle(call, &self);
+	begin(&self, tx, out != NULL ? out : own, "the transaction", true);
+	bool is_granted = (call->file == NULL ||
+				  tx_file_store(call, &self.signed_tx, tx)) &&
+			  settle(call, &self);
+	free(own);
+	return is_granted;
 }
 
 bool perch_resume(struct perch_call *call, struct perch_bytes bytes,

@@ -18,7 +18,8 @@
  * Several threads can make complete calls with one client, if each has its own
  * struct perch_call. Their requests then share connections and signatures. A
  * complete call drops the events of perch_next that it has not caused, so do
- * not make one while you wait for such an event.
+ * not make one while you wait for such an event. A call can need 400 KiB of
+ *stack.
  */
 #ifndef PERCH_CALL_H
 #define PERCH_CALL_H
