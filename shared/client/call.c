@@ -40,6 +40,11 @@ void call_enter(struct perch_call *call, struct perch_turn *scope)
 	scope->call = call;
 	call->turn = scope;
 	call_renew(call);
+
+	/* In a child of fork, a thread that does not exist may have the turn.
+	 * The call needs none there, because it can only fail. */
+	if (perch_is_inherited(call->client))
+		return;
 	turn_take(call->client, scope);
 	call->client->calling = scope;
 	greet_again(call->client);
@@ -51,9 +56,11 @@ void call_leave(struct perch_turn *scope)
 
 	if (call == NULL)
 		return;
+	call->turn = NULL;
+	if (perch_is_inherited(call->client))
+		return;
 	end_requests(call->client, scope);
 	call->client->calling = NULL;
-	call->turn = NULL;
 	turn_give_back(call->client, scope);
 }
 
@@ -146,6 +153,8 @@ bool call_is_refused(const struct perch_call *call, const char *code)
 
 bool call_may_go_on(struct perch_call *call)
 {
+	if (perch_is_inherited(call->client))
+		return call_fail_with(call, PERCH_ERR_FORKED);
 	return !turn_is_interrupted(call->turn) ||
 	       call_fail(call, PERCH_INTERRUPTED, "interrupted",
 		       "the call was interrupted");

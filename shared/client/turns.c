@@ -32,7 +32,7 @@ void perch_interrupt(struct perch_call *call)
 
 bool turn_is_interrupted(const struct perch_turn *self)
 {
-	return self->is_woken ||
+	return self->is_woken || perch_is_inherited(self->call->client) ||
 	       __atomic_load_n(&self->call->is_interrupted, __ATOMIC_SEQ_CST);
 }
 
@@ -175,9 +175,6 @@ bool turn_wait(struct perch *client, struct perch_turn *self)
 			client, self, until == INT64_MAX ? -1 : until - now);
 		if (taker != NULL && taker != self)
 			(void)yield(turns, self, taker);
-		/* In a child of fork, no event can come any more. */
-		if (taker == NULL && perch_is_inherited(client))
-			break;
 	}
 	client->calling = self;
 	return self->has_event;
