@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "crypto/crypto.h"
+#include "os/os.h"
 
 const struct object_type client_type = {0};
 
@@ -25,14 +25,14 @@ static void *zeroed(size_t size)
 
 bool process_is_inherited(const struct process *process)
 {
-	return process->pid != getpid();
+	return process->forks != os_fork_count();
 }
 
 static struct process *process_new(struct session *session)
 {
 	struct process *process = zeroed(sizeof(*process));
 
-	process->pid = getpid();
+	process->forks = os_fork_count();
 	process->session = session;
 	pthread_mutex_init(&process->lock, NULL);
 	pthread_cond_init(&process->has_work, NULL);

@@ -8,8 +8,6 @@
 #ifndef PERCH_BINDING_SESSION_STATE_H
 #define PERCH_BINDING_SESSION_STATE_H
 
-#include <sys/types.h>
-
 #include "binding/job.h"
 
 /* A client, and the number of jobs and sessions that use it. */
@@ -25,7 +23,7 @@ struct tenure {
 };
 
 struct process {
-	pid_t pid;
+	unsigned forks; /* os_fork_count() of its process */
 	struct session *session;
 	pthread_mutex_t lock;
 	struct link *link; /* NULL: the next job connects */

@@ -57,7 +57,7 @@ CALLS = [
     ("assert", repo.TESTS, "CHECK is never compiled out"),
     (
         "zmsg_decode|msgpack_unpack\\w*|msgpack_unpacker_\\w+",
-        repo.TESTS,
+        (*repo.TESTS, "shared/binding/job.c"),  # its bytes come from the same process
         "asserts or allocates on unchecked bytes; use wire/wire.h",
     ),
     (

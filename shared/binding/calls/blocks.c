@@ -37,8 +37,8 @@ static bool run_blocks(struct perch_job *job)
 		.height = read_uint(
 			job, "height", arg(job, "height"), 1, HEIGHT_MAX),
 		.has_parent = arg(job, "parent") != NULL,
-		.omits_signatures =
-			true, /* no package returns a block's bytes */
+		/* No package returns the bytes of a block. */
+		.omits_signatures = true,
 	};
 
 	if (stream.has_parent)
