@@ -4,6 +4,7 @@ packages, in English and in Japanese.
 
 # test: ci
 
+import json
 import math
 import re
 import sys
@@ -15,10 +16,9 @@ import perch
 from cluster import ROOT, Cluster, until
 from messages import RULES
 
-sys.path.append(str(ROOT / "run/site"))
-import pages_refusals  # noqa: E402
-
-MESSAGES = pages_refusals.messages()
+# A module of run/site has the name of one in run/compare, so another process reads the rows.
+READ = "import json, pages_refusals as p; print(json.dumps([p.messages(), list(p.operations())]))"
+MESSAGES, OPERATIONS = json.loads(run(sys.executable, "-Bc", READ, cwd=ROOT / "run/site")[1])
 PLACEHOLDER = re.compile(r"\{(\w+)\}")
 
 SECOND, MINUTE, HOUR, DAY = 1000, 60_000, 3_600_000, 86_400_000
@@ -128,7 +128,7 @@ def test_messages_use_real_facts_and_no_commands():
     general = {"op", "signers", "state", "paired", "validity", "other_port", "other_pad"}
     general.update(*(RULES[name]["fields"] for name in RULES if name.startswith("detail_")))
     for _, conditions, english, japanese in MESSAGES:
-        names = conditions.get("op", pages_refusals.operations())
+        names = conditions.get("op", OPERATIONS)
         known = general.union(*(RULES["op_" + name]["fields"] for name in names))
         assert {*conditions, *PLACEHOLDER.findall(english)} <= known, english
         assert "; " in english and "。" in japanese, english
