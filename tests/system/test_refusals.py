@@ -13,7 +13,7 @@ from datetime import datetime, timedelta, timezone
 import pytest
 
 import perch
-from cluster import ROOT, Cluster, until
+from cluster import ROOT, Cluster, run, until
 from messages import RULES
 
 # A module of run/site has the name of one in run/compare, so another process reads the rows.
