@@ -21,11 +21,18 @@ static bool has_operator(
 		       sizeof(lock->operator_key)) == 0;
 }
 
+static bool has_reservation(
+	const struct perch_lock *lock, const struct perch_reservation *flight)
+{
+	return memcmp(&lock->reservation, &flight->id, ID_SIZE) == 0;
+}
+
+/* A lock can have its operator's former key, so its reservation counts, too. */
 static bool has_aircraft(
 	const struct perch_lock *lock, const struct perch_reservation *flight)
 {
 	return strcmp(lock->aircraft, flight->aircraft) == 0 &&
-	       has_operator(lock, flight);
+	       (has_operator(lock, flight) || has_reservation(lock, flight));
 }
 
 /* Any landing of an aircraft renews the lock of its earlier landing. */
@@ -35,7 +42,7 @@ static bool can_renew(
 	return lock->movement == flight->movement &&
 	       has_aircraft(lock, flight) &&
 	       (lock->movement == PERCH_ARRIVAL ||
-		       memcmp(&lock->reservation, &flight->id, ID_SIZE) == 0);
+		       has_reservation(lock, flight));
 }
 
 const struct perch_pad *locked_in_way(const struct perch_port *port,
