@@ -65,6 +65,9 @@ struct landing_place {
 	time_ms closed_until; /* 0: the closure has no end */
 	char closed_for[PLAN_DETAIL_SIZE];
 	bool is_blocked; /* not even an emergency that insists can land */
+	/* Nobody knows when the pad can take a landing: it has an obstacle now,
+	 * or a withdrawn lock that waits for the port's report. */
+	bool is_held_up;
 
 	struct position position; /* not valid: the ledger has none */
 	double elevation_m;
@@ -105,6 +108,12 @@ struct place_question {
 	time_ms left;
 	/* NULL, or the one pad to list, which can be at any port. */
 	const char *only_port, *only_pad;
+	/* List only the pads of the landing's port, and the booked alternate.
+	 */
+	bool only_booked;
+	/* A program signs the choice at once, so a slot begins as early as it
+	 * can. A person's slots leave time to choose, and have round times. */
+	bool is_immediate;
 	bool is_japanese;
 	time_ms now;
 };
@@ -167,6 +176,9 @@ struct place_wishes {
 	unsigned barred, last;
 };
 
+/* True if a price is within the limits, or the landing has signed it. */
+bool places_can_afford(const struct place_list *list,
+	const struct plan_price *price, const struct place_wishes *wishes);
 /* Choose from a final list for an aircraft that has waited in vain: a pad of
  * the same port that is usable now, else the alternate, else the earliest slot.
  * NULL: there is none, or the landing has that slot already. */

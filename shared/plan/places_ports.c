@@ -228,6 +228,9 @@ void places_begin(struct place_list *list,
 	add_port(list, &track, landing->port, PLACE_SAME_PORT, list->arrival);
 	add_port(list, &track, landing->alternate_port, PLACE_ALTERNATE,
 		list->arrival);
+	if (question->only_booked)
+		return;
+
 	add_port(list, &track, question->origin, PLACE_BACK, now + flown_ms);
 	if (question->only_port != NULL)
 		add_port(list, &track, question->only_port, PLACE_NEARBY,

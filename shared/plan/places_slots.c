@@ -295,7 +295,8 @@ static struct period search_range(const struct place_question *question,
 	const struct landing_place *place)
 {
 	const struct perch_reservation *landing = &question->landing;
-	time_ms first = question->now + PLACES_LEAD_MS;
+	time_ms first =
+		question->now + (question->is_immediate ? 0 : PLACES_LEAD_MS);
 	time_ms last = question->now + GO_AROUND_MS_MAX - CLOCK_MS;
 
 	/* The aircraft has the first slot on its own pad already. */
@@ -305,10 +306,31 @@ static struct period search_range(const struct place_question *question,
 		landing->start > first)
 		first = landing->start + LEAST_MS;
 
-	first = latest_of(first, place->port->arrival) + STEP_MS - 1;
+	first = latest_of(first, place->port->arrival);
+	if (question->is_immediate)
+		return (struct period){
+			earlier_of(first, last - USUAL_MS), last};
+
+	first += STEP_MS - 1;
 	last -= last % STEP_MS;
 	return (struct period){
 		earlier_of(first - first % STEP_MS, last - USUAL_MS), last};
+}
+
+/* Move a free slot back to the end of the obstacle in the step before it. */
+static struct period close_gap(
+	const struct pad_search *search, struct period slot)
+{
+	for (time_ms taken = slot.from - STEP_MS; taken + 1 < slot.from;) {
+		time_ms middle = taken + (slot.from - taken) / 2;
+		struct period tried = {middle, middle + LEAST_MS};
+
+		if (obstacle_to_slot(search, tried).status == PLACE_FREE)
+			slot = tried;
+		else
+			taken = middle;
+	}
+	return slot;
 }
 
 static void find_slot(
@@ -333,6 +355,8 @@ static void find_slot(
 		return;
 	}
 
+	if (search->question->is_immediate && slot.from > range.from)
+		slot = close_gap(search, slot);
 	slot.until = earlier_of(slot.from + length_ms, range.until);
 	while (obstacle_to_slot(search, slot).status != PLACE_FREE)
 		slot.until =
@@ -455,14 +479,30 @@ static void locate(struct landing_place *place, const struct perch_pad *pad,
 			: place->port->distance_m;
 }
 
+static bool is_wanted(const struct place_question *question,
+	const struct place_port *port, const char *pad)
+{
+	if (question->only_pad != NULL)
+		return strcmp(pad, question->only_pad) == 0;
+	return !question->only_booked || port->kind == PLACE_SAME_PORT ||
+	       strcmp(pad, question->landing.alternate_pad) == 0;
+}
+
+static bool has_withdrawn_lock(const struct pad_search *search, const char *pad)
+{
+	const struct perch_pad *locked = locked_in_way(
+		&search->port->record, pad, &search->question->landing);
+
+	return locked != NULL && locked->lock->withdrawn != 0;
+}
+
 /* `goal`: the position of the landing's pad. */
 static void add_pad(struct place_port *port, const struct pad_search *search,
 	struct position goal)
 {
 	const char *name = search->port->record.pads[search->pad].name;
-	const char *only = search->question->only_pad;
 
-	if (only != NULL && strcmp(name, only) != 0)
+	if (!is_wanted(search->question, port, name))
 		return;
 
 	struct landing_place *place = &port->pads[port->pad_count++];
@@ -472,7 +512,9 @@ static void add_pad(struct place_port *port, const struct pad_search *search,
 
 	*place = (struct landing_place){port,
 		.kind = kind_of(&search->question->landing, port, name),
-		.now = present.status};
+		.now = present.status,
+		.is_held_up = present.status >= PLACE_OCCUPIED ||
+			      has_withdrawn_lock(search, name)};
 	SET_TEXT(place->pad, name);
 	locate(place, &search->port->record.pads[search->pad], goal);
 
