@@ -1,0 +1,96 @@
+/* tests/unit/calls/calls_sighting.c -- which unseen changes of a landing a
+ * go-around or the end of a flight may undo.
+ */
+/* test: short sanitized */
+#include "unit/unit.h"
+
+#include "calls/sighting.h"
+
+static struct sighting seen;
+static struct perch_reservation present;
+
+/* The port has cleared the landing since it was seen. */
+static void set_up(void)
+{
+	present = (struct perch_reservation){.port = "p",
+		.pad = "A",
+		.start = 100,
+		.end = 200,
+		.state = PERCH_CONFIRMED};
+	seen = sighting_of(&present);
+	present.state = PERCH_CLEARED;
+}
+
+AROUND_EACH(set_up, NULL);
+
+static void expect(bool may_go_around, bool may_end)
+{
+	assert_int_equal(
+		sighting_may_go_around(&seen, &present), may_go_around);
+	assert_int_equal(sighting_may_end(&seen, &present), may_end);
+}
+
+TEST(a_clearance_is_harmless_but_a_diversion_is_not)
+{
+	expect(true, true);
+	present.pad[0] = 'B';
+	expect(false, false);
+}
+
+TEST(a_change_during_the_call_is_a_colleagues_decision)
+{
+	seen.source = SIGHTING_FRESH;
+	expect(true, false);
+	present.end++;
+	expect(false, false);
+	seen.source = SIGHTING_CALLER;
+	expect(true, true);
+}
+
+TEST(only_an_emergency_that_was_seen_may_end)
+{
+	present.flags = PERCH_EMERGENCY;
+	expect(false, false);
+	seen.reservation.flags = PERCH_EMERGENCY;
+	expect(true, true);
+	present.start++; /* it was declared again */
+	expect(false, false);
+}
+
+TEST(a_reported_landing_is_not_recalled_and_a_recalled_one_is_not_ended)
+{
+	present.flags = PERCH_UNIDENTIFIED;
+	expect(false, true);
+	seen.reservation.state = PERCH_OCCUPIED;
+	present.flags = 0;
+	expect(true, false);
+}
+
+TEST(a_flight_that_has_gone_around_is_not_ended)
+{
+	present.flags = PERCH_WENT_AROUND;
+	expect(true, false);
+}
+
+TEST(a_refusal_lacks_the_flags_of_a_new_window_or_a_contingent_landing)
+{
+	struct perch_outcome refusal = {.start = 100, .state = PERCH_CLEARED};
+
+	assert_true(sighting_is_explained(&seen, &refusal));
+	refusal.state = PERCH_CONTINGENT;
+	assert_false(sighting_is_explained(&seen, &refusal));
+	refusal = (struct perch_outcome){.start = 101, .state = PERCH_CLEARED};
+	assert_false(sighting_is_explained(&seen, &refusal));
+}
+
+TEST(without_a_read_a_window_that_began_during_the_call_is_an_emergency)
+{
+	struct perch_outcome refusal = {
+		.start = 100, .state = PERCH_CONTINGENT};
+
+	assert_true(sighting_is_older(&refusal, 101, 110));
+	assert_false(sighting_is_older(&refusal, 100, 110));
+	assert_false(sighting_is_older(&refusal, 80, 90));
+	refusal.state = PERCH_CONFIRMED;
+	assert_true(sighting_is_older(&refusal, 80, 90));
+}
