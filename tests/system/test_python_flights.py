@@ -1,21 +1,21 @@
 """tests/system/test_python_flights.py -- requests, waits, stops and diversions in Python. The
-tests sign for the ports. support/javascript/flights.mjs has the same stories.
+tests sign for the ports. tests/unit/calls has the races, and all that takes time.
 """
 
 # test: ci
 
 import contextlib
 import itertools
-import time
 from datetime import datetime, timedelta, timezone
-from unittest import mock
 
 import pytest
 
 import perch
 from cluster import Cluster, until
+from lying_evaluator import LyingEvaluator
 from perch.client import id_of
 from perch.values import ms_of, now_ms, window_of
+from pyclient import pack, unpack
 
 SECOND, MINUTE = timedelta(seconds=1), timedelta(minutes=1)
 AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
@@ -41,16 +41,17 @@ def alice(cluster):
 
 
 @pytest.fixture(scope="module")
-def authority(cluster):
-    with client_of(cluster, "authority") as client:
+def without_evaluator(cluster):
+    """Alice, with an evaluator's key that is wrong, so that no query is answered."""
+    evaluator = f"{cluster.new_wallet('nobody')}@{cluster.json['evaluator']['request']}"
+    with client_of(cluster, "alice", evaluator=evaluator, timeout=SECOND) as client:
         yield client
 
 
-@pytest.fixture(autouse=True)
-def quick(monkeypatch):
-    monkeypatch.setattr("perch.waiting.READ_S", 0.02)
-    monkeypatch.setattr("perch.waiting.RETRY_S", 0.1)
-    monkeypatch.setattr("perch.waiting.RENEW_S", 0.1)
+@pytest.fixture(scope="module")
+def authority(cluster):
+    with client_of(cluster, "authority") as client:
+        yield client
 
 
 class Port:
@@ -158,18 +159,25 @@ def test_a_repeated_request_undoes_no_abort(alice, port):
     assert alice.request_clearance(take_off.id).version == take_off.version + 1
 
 
-def test_an_id_needs_no_evaluator(alice, port, monkeypatch):
-    monkeypatch.setattr("perch.client.Client._read", mock.Mock(side_effect=perch.NoAnswer("down")))
+def test_an_id_needs_no_evaluator(alice, port, without_evaluator):
     for movement, pad, name in (DEPARTURE, "A", "departure"), (ARRIVAL, "B", "arrival"):
-        asked = alice.request_clearance(port.book(movement, pad).id)
+        asked = without_evaluator.request_clearance(port.book(movement, pad).id)
         assert (asked.pad, asked.movement) == (pad, name)
 
     either = alice.reserve(port.name, "A", asked.end + MINUTE, MINUTE, aircraft=next(AIRCRAFT))
     for seen in either, either.id:
         with pytest.raises(ValueError, match="any movement"):
-            alice.request_clearance(seen)
+            without_evaluator.request_clearance(seen)
     assert alice.request_status(either).code == "none"
-    assert alice.request_clearance(either.id, movement="arrival").movement == "arrival"
+    asked = without_evaluator.request_clearance(either.id, movement="arrival")
+    assert asked.movement == "arrival"
+
+
+def test_a_go_around_by_id_needs_no_evaluator(alice, port, without_evaluator):
+    landing, _ = port.approach()
+    around = without_evaluator.go_around(landing.id)
+    assert (around.pad, around.end, around.went_around) == ("A", landing.end, True)
+    without_evaluator.end_flight(landing.id)
 
 
 def test_a_take_off_waits_through_a_stop(alice, port):
@@ -220,23 +228,10 @@ def test_a_landing_follows_no_move_of_a_colleague(alice, port):
     assert present.pad == "B" and not present.asked
 
 
-def before_first(monkeypatch, name, act):
-    """Let somebody act while the first operation of this name is on its way."""
-    submit, acts = perch.Client.submit, [act]
-
-    def delayed(client, *operations, **options):
-        if operations[0][0] == name and acts:
-            acts.pop()()
-        return submit(client, *operations, **options)
-
-    monkeypatch.setattr(perch.Client, "submit", delayed)
-
-
-def test_a_request_undoes_no_go_around_of_a_colleague(alice, port, monkeypatch):
+def test_a_request_undoes_no_go_around_of_a_colleague(alice, port):
     landing, _ = port.approach()
-    before_first(monkeypatch, "request_clearance", lambda: alice.go_around(landing))
     with refused("moved"):
-        wait(alice, landing)
+        wait(alice, landing, ("stopped", lambda _: alice.go_around(landing)))
     with refused("moved"):
         wait(alice, landing)
     with refused("version"):
@@ -305,52 +300,23 @@ def test_a_landing_is_recalled_on_a_closed_pad(alice, port):
     assert not alice.reservation(landing).landed
 
 
-def test_a_colleagues_go_around_ends_the_policy(alice, port, new_port, monkeypatch):
+def test_a_colleagues_go_around_ends_the_policy(alice, port, new_port):
+    """The wait reports its status just before it diverts."""
     landing, _ = port.approach(alternate_port=new_port().name, alternate_pad="B")
     port.staff.stop_pad(port.name, "B", "a cat")
-    before_first(monkeypatch, "go_around", lambda: alice.go_around(landing))
+    story = "stopped", lambda _: alice.go_around(landing)
     with refused("moved"):
-        alice.wait_for_clearance(landing, divert_after=timedelta(0), timeout=5 * SECOND)
+        wait(alice, landing, story, divert_after=timedelta(0))
     present = alice.reservation(landing)
     assert present.port == port.name and not present.asked
 
 
-def test_a_policy_makes_only_so_many_diversions(alice, port, new_port, monkeypatch):
-    monkeypatch.setattr("perch.waiting.DIVERSIONS_MAX", 1)
-    landing, _ = port.approach(alternate_port=new_port().name, alternate_pad="B")
-    places = []
-
-    def on_divert(moved):
-        places.append(moved.pad)
-        port.staff.stop_pad(port.name, "B", "a cat")
-
-    options = dict(divert_after=timedelta(0), on_divert=on_divert)
-    with pytest.raises(perch.NoAnswer):
-        alice.wait_for_clearance(landing, timeout=2 * SECOND, **options)
-    assert places == ["B"]
-
-
-def test_the_way_to_a_new_pad_does_not_count_as_waiting(alice, port, monkeypatch):
-    landing, _ = port.approach()
-    clock = mock.Mock(wraps=time)
-    monkeypatch.setattr("perch.waiting.time", clock)
-    search = mock.Mock(wraps=perch.waiting.Places)
-    monkeypatch.setattr("perch.waiting.Places", search)
-
-    def skip_to(seconds):
-        clock.monotonic = lambda: time.monotonic() + seconds
-
-    story = ("stopped", lambda _: skip_to(11)), ("waiting", lambda _: port.clear(landing))
-    wait(alice, landing, *story, divert_after=10 * SECOND, on_divert=lambda _: skip_to(30))
-    assert search.call_count == 1
-
-
-def test_a_wait_without_an_evaluator_says_that_it_has_not_asked(alice, port, monkeypatch):
+def test_a_wait_without_an_evaluator_says_that_it_has_not_asked(port, without_evaluator):
     landing, statuses = port.book(ARRIVAL), []
-    failure = mock.Mock(side_effect=perch.NoAnswer("down"))
-    monkeypatch.setattr("perch.evaluator.Evaluators.window", failure)
     with pytest.raises(perch.NoAnswer):
-        alice.wait_for_clearance(landing, timeout=timedelta(0), on_status=statuses.append)
+        without_evaluator.wait_for_clearance(
+            landing, timeout=timedelta(0), on_status=statuses.append
+        )
     assert statuses[0].state == "none" and "request_clearance()" in statuses[0].text
 
 
@@ -403,43 +369,27 @@ def test_an_emergency_needs_no_report_of_the_take_off(alice, port):
     assert alice.reservation(landing).emergency
 
 
-def test_an_overtaken_emergency_fails_loudly(alice, port):
+def test_an_overtaken_emergency_fails_loudly(cluster, alice, port):
     landing, _ = port.approach()
-    submit, sent = alice.submit, []
 
-    def overtake(emergency):
-        sent.append(emergency[1])
-        submit(("declare_emergency", {"reservation": id_of(landing)}))
-        return submit(emergency)
+    def overtake(name, _):
+        if name == "window_proof":  # the proof of the landing is on its way
+            alice.declare_emergency(landing)
 
-    seen = alice.reservation(landing)
-    with mock.patch.object(alice, "submit", overtake), pytest.raises(perch.NotAsDeclared) as error:
-        alice.declare_emergency(landing, (port.name, "B"))
+    with (
+        LyingEvaluator(cluster, overtake) as slow,
+        client_of(cluster, "alice", evaluator=slow.option[1]) as pilot,
+        pytest.raises(perch.NotAsDeclared) as error,
+    ):
+        pilot.declare_emergency(landing, (port.name, "B"))
     assert error.value.landing.pad == "A" and error.value.landing.emergency
-    assert (sent[0]["version"], sent[0]["from_pad"]) == (seen.version, "A")
-
-    port.staff.close_pad(port.name, "B", "ice")
-    with mock.patch("time.time", lambda real=time.time: real() - 5):
-        assert alice.declare_emergency(landing, (port.name, "B"), insists=True).pad == "B"
-    assert alice.reservation(landing).insists
 
 
-def test_an_emergency_insists_although_a_head_has_a_false_time(alice, port, monkeypatch):
+def test_an_emergency_insists_on_a_pad_that_has_just_been_closed(alice, port):
     landing, _ = port.approach()
     port.staff.close_pad(port.name, "B", "ice")
-    ask, forged = alice._links.ask, [{"time": 0}]
-
-    def lie(node, rule, *more, **fields):
-        assert rule != "certified_query", "a whole block would delay the emergency"
-        answer = ask(node, rule, *more, **fields)
-        if rule == "headers_query" and forged:
-            header = perch.messages.decode("header", answer["headers"][0]["header"])
-            answer["headers"][0]["header"] = perch.messages.pack("header", **header | forged.pop())
-        return answer | ({"time": 0} if rule == "head_query" else {})
-
-    monkeypatch.setattr(alice._links, "ask", lie)
-    alice.declare_emergency(landing, (port.name, "B"), insists=True)
-    assert alice.reservation(landing).insists and not forged
+    assert alice.declare_emergency(landing, (port.name, "B"), insists=True).pad == "B"
+    assert alice.reservation(landing).insists
 
 
 def test_a_wait_goes_on_in_an_emergency_without_a_diversion(alice, port):
@@ -508,28 +458,55 @@ def test_a_diversion_stays_within_the_price_limit(alice, port, new_port):
     assert moved.port == other.name
 
 
-def test_the_price_limit_counts_for_all_diversions_together(alice, new_port, monkeypatch):
-    port, places = new_port(names="ABC"), []
+def test_a_diversion_at_the_same_port_keeps_its_hourly_price(alice, port):
     landing, _ = port.approach()
-    for pad, price in ("B", "100"), ("C", "200"):
-        fee = dict(port=port.name, name=pad.lower(), pad=pad, formula=price, currency="JPY")
-        port.staff.submit(("set_price", fee))
-
-    def on_divert(moved):
-        places.append(moved.pad)
-        port.staff.stop_pad(port.name, moved.pad, "a cat")
-
-    def best_or_end(*arguments, best=perch.places.Places.best, **more):
-        if fields := best(*arguments, **more):
-            return fields
-        raise perch.Refused("no_place", "the test has seen enough")
-
-    monkeypatch.setattr("perch.places.Places.best", best_or_end)
-    limit = perch.Price(250, "JPY", 10000)
+    fee = dict(port=port.name, name="fee", pad="B", formula="100", currency="JPY")
+    port.staff.submit(("set_price", fee))
     with refused("no_place"):
-        wait(alice, landing, divert_after=timedelta(0), price_max=limit, on_divert=on_divert)
-    assert places == ["B"]
-    assert alice.divert(landing.id, price_max=limit).pad == "C"
+        alice.divert(landing, price_max=perch.Price(99, "JPY"))
+    assert alice.divert(landing, price_max=perch.Price(100, "JPY")).pad == "B"
+
+
+def test_the_booking_has_signed_the_price_of_its_alternate(alice, port, new_port):
+    other = new_port()
+    fee = dict(port=other.name, name="fee", formula="100", currency="JPY")
+    other.staff.submit(("set_price", fee))
+    limits = dict(alternate_price_max=100, alternate_hourly_max=100, alternate_currency="JPY")
+    landing, _ = port.approach(alternate_port=other.name, alternate_pad="B", **limits)
+    port.staff.stop_pad(port.name, "B", "a cat")
+    moved = alice.divert(landing)
+    assert (moved.port, moved.pad) == (other.name, "B")
+
+
+@pytest.mark.parametrize("lie", ["no_quote", "expensive", "no_result", "other_details"])
+def test_one_evaluator_forbids_no_diversion(cluster, port, lie):
+    landing, _ = port.approach()
+
+    def falsify(name, answer):
+        if name == "quote_answer" and lie == "no_quote":
+            answer["quote"] = []
+        if name == "quote_answer" and lie == "expensive":
+            answer["quote"][0] |= dict(price=1, currency="JPY")
+        if name == "simulate" and lie in ("no_result", "other_details"):
+            receipt = unpack("receipt", answer["receipt"])
+            details = pack("detail_fact", port=port.name, pad="B", aircraft="JA1", state=2)
+            ops = [] if lie == "no_result" else [{"code": 0, "details": details}]
+            answer["receipt"] = pack("receipt", **receipt | {"ops": ops})
+
+    with (
+        LyingEvaluator(cluster, falsify) as faulty,
+        client_of(cluster, "alice", evaluator=faulty.option[1]) as client,
+        refused("no_place"),
+    ):
+        client.divert(landing)
+
+    honest = "{key}@{request}".format(**cluster.json["evaluator"])
+    with (
+        LyingEvaluator(cluster, falsify) as faulty,
+        client_of(cluster, "alice", evaluator=[faulty.option[1], honest]) as client,
+    ):
+        assert client.divert(landing).pad == "B"
+    assert "simulate_query" in dict(faulty.heard)
 
 
 def test_no_diversion_to_a_group_whose_lock_waits_for_its_port(alice, port, new_port):

@@ -6,7 +6,9 @@ flights by hand. The test signs for the ports, so nothing moves by itself.
 
 import os
 import signal
-import time
+import subprocess
+import sys
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -15,8 +17,19 @@ import packages
 import perch
 from cluster import BIN, DOUBLES, SANITIZED, Cluster, run, until
 from flight_logs import flight_log
-from perch.messages import decode
+from pyclient import unpack
 from signer import Signer, now_ms
+
+SLOW_CLOCK = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
+ASK = """
+import sys, perch
+genesis, key, reservation, movement = sys.argv[1:]
+try:
+    perch.Client(genesis, key).request_clearance(reservation, movement=movement)
+    print("granted")
+except perch.Refused as refused:
+    print(refused.code)
+"""
 
 
 def client_of(cluster, name):
@@ -182,7 +195,7 @@ def reasons(cluster):
         ("request_clearance", {"reservation": bytes.fromhex(take_off), "movement": 1, **seen}),
         file=cluster.dir / "request.tx",
     )
-    signed = decode("tx", decode("envelope", (cluster.dir / "request.tx").read_bytes())["body"])
+    signed = unpack("tx", unpack("envelope", (cluster.dir / "request.tx").read_bytes())["body"])
     assert signed["valid_until"] > before + 10000, signed
 
     until(lambda: now_ms() > row["start"], 5, "the window")
@@ -206,27 +219,32 @@ def reasons(cluster):
     client_of(cluster, "naha").vacated("naha", "A")
 
 
+def ask_with_slow_clock(cluster, reservation, movement):
+    """Return the outcome of a request by the package in Python, in a process of its own."""
+    done = subprocess.run(
+        [sys.executable, "-c", ASK, cluster.json["genesis"], cluster.dir / "keys/alice.key"]
+        + [reservation, movement],
+        env=os.environ | SLOW_CLOCK | {"PYTHONPATH": str(Path(perch.__file__).parents[1])},
+        stdout=subprocess.PIPE,
+        text=True,
+        check=True,
+    )
+    return done.stdout.strip()
+
+
 def slow_clock(cluster):
     """A clock that is 15 s behind has the effect of a link with that delay."""
     take_off = book(cluster, "haneda", "A", 7200, "JA7", 1)
     landing = book(cluster, "kansai", "A", 9000, "JA7", 2)
     expect_request(cluster, landing, "none", "none")
 
-    shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
-    with mock.patch.dict(os.environ, shift):
+    with mock.patch.dict(os.environ, SLOW_CLOCK):
         cluster.wallet("alice", f"request-clearance {landing}")
         late = cluster.wallet("alice", f"request-clearance {take_off}", code=1)
     assert late["code"] == "expired" and "clock" in late["text"], late
 
-    with (
-        client_of(cluster, "alice") as alice,
-        mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15),
-    ):
-        alice.request_clearance(landing)
-        try:
-            raise AssertionError(alice.request_clearance(take_off))
-        except perch.Refused as refused:
-            assert refused.code == "expired", refused
+    assert ask_with_slow_clock(cluster, landing, "arrival") == "granted"
+    assert ask_with_slow_clock(cluster, take_off, "departure") == "expired"
 
 
 @pytest.mark.extras
@@ -252,31 +270,20 @@ def test_take_off():
 def test_any_movement():
     """The sender names the movement of a slot that permits either. With a clock that is
     15 s behind, only a request to land is valid for long enough."""
-    shift = {"LD_PRELOAD": f"{DOUBLES}/libperch-shift.so", "PERCH_SHIFT_MS": "-15000"}
-
-    with (
-        packages.javascript() as project,
-        Cluster(nodes=1) as cluster,
-        client_of(cluster, "alice") as alice,
-    ):
+    with packages.javascript() as project, Cluster(nodes=1) as cluster:
         slot = book(cluster, "kansai", "A", 900, "JA9", 0)
         expect_request(cluster, slot, "none", "none")
         javascript = *project.command("tests/support/javascript/slow_clock.mjs"), cluster.dir, slot
 
         def wallet_code(movement):
-            with mock.patch.dict(os.environ, shift):
+            with mock.patch.dict(os.environ, SLOW_CLOCK):
                 words = "request-clearance", slot, "--movement", movement
                 return cluster.try_wallet("alice", *words)[0]
 
-        def package_asks(movement):
-            with mock.patch("time.time", lambda: time.time_ns() / 1e9 - 15):
-                alice.request_clearance(slot, movement=movement)
-
         assert wallet_code("departure") == 1
         assert packages.succeed(*javascript, "departure") == "expired\n"
-        with pytest.raises(perch.Refused, match="expired"):
-            package_asks("departure")
+        assert ask_with_slow_clock(cluster, slot, "departure") == "expired"
 
         assert wallet_code("arrival") == 0
-        package_asks("arrival")
+        assert ask_with_slow_clock(cluster, slot, "arrival") == "granted"
         assert packages.succeed(*javascript, "arrival") == "granted\n"
