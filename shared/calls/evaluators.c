@@ -1,13 +1,13 @@
 /* calls/evaluators.c -- see evaluators.h. */
 #include "calls/evaluators.h"
 
-#include <inttypes.h>
 #include <perch/reading.h>
 #include <string.h>
 
 #include "client/convert.h"
 #include "client/host.h"
 #include "clock/clock.h"
+#include "po/po.h"
 
 /* An evaluator is usually behind for only a few milliseconds. */
 enum { FIRST_PAUSE_MS = 2 };
@@ -32,21 +32,23 @@ bool perch_read_height(struct perch_call *call, uint64_t *out)
 bool asking_reject(struct asking *self, const char *what)
 {
 	return call_fail(self->call, PERCH_UNPROVED, "root",
-		"the evaluator sent %s; tell its owner, and use another one",
+		N_("the evaluator sent %s; tell its owner, and use another "
+		   "one"),
 		what);
 }
 
 bool asking_postpone(struct asking *self, const char *why)
 {
 	return call_fail(self->call, PERCH_NO_ANSWER, "behind",
-		"the evaluator: %s", why);
+		N_("the evaluator: %s"), why);
 }
 
 bool asking_is_current(struct asking *self, uint64_t height)
 {
 	return height >= self->least ||
 	       call_fail(self->call, PERCH_NO_ANSWER, "behind",
-		       "the evaluator lacks block %" PRIu64, self->least);
+		       N_("the evaluator lacks block %llu"),
+		       (unsigned long long)self->least);
 }
 
 bool asking_await(struct asking *self, enum perch_err err,
@@ -59,11 +61,9 @@ bool asking_await(struct asking *self, enum perch_err err,
 		return false;
 	if (event->err == PERCH_ERR_CONFIG)
 		return call_fail(self->call, PERCH_INVALID, "config",
-			"this call needs an evaluator, and the nodes name "
-			"none. "
-			"They need the setting evaluator-key; or give the "
-			"client "
-			"an evaluator, as KEY@tcp://host:port");
+			N_("this call needs an evaluator, and the nodes name "
+			   "none. They need the setting evaluator-key; or give "
+			   "the client an evaluator, as KEY@tcp://host:port"));
 
 	bool has_changed = self->evaluator >= 0 &&
 			   self->evaluator != (int)event->evaluator;

@@ -4,6 +4,7 @@
 #include <perch/reading.h>
 
 #include "client/call.h"
+#include "po/po.h"
 
 static bool check_verdict(struct perch_call *call, enum perch_err err)
 {
@@ -11,12 +12,12 @@ static bool check_verdict(struct perch_call *call, enum perch_err err)
 		return true;
 	if (err == PERCH_ERR_TIMEOUT)
 		return call_fail(call, PERCH_NO_ANSWER, "timeout",
-			"too few voters answer, or agree; check that the nodes "
-			"are up");
+			N_("too few voters answer, or agree; check that the "
+			   "nodes are up"));
 	if (err == PERCH_ERR_NOT_FOUND)
 		return call_fail(call, PERCH_REFUSED, "not_found",
-			"no live reservation has this id; check the id and its "
-			"state");
+			N_("no live reservation has this id; check the id and "
+			   "its state"));
 	return call_fail_with(call, err);
 }
 

@@ -14,6 +14,7 @@
 #include "client/history.h"
 #include "client/host.h"
 #include "gen/vote.h"
+#include "po/po.h"
 
 /* Far more changes than one reservation has. */
 enum { CHANGES_MAX = 10000 };
@@ -65,8 +66,8 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 		if (out->count == 0)
 			return call_fail(asking->call, PERCH_REFUSED,
 				"not_found",
-				"the evaluator has no such reservation; check "
-				"the id");
+				N_("the evaluator has no such reservation; "
+				   "check the id"));
 	} while (event.history->more);
 
 	return history_same_id(

@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "po/po.h"
 
 enum {
 	PAGER_POLL_MS = 5,
@@ -226,7 +227,7 @@ static bool read_genesis(
 		return false;
 	if (port == NULL)
 		return call_fail(asking->call, PERCH_REFUSED, "not_found",
-			"there is no port %s; check its name", name);
+			N_("there is no port %s; check its name"), name);
 
 	out->proof = (struct perch_proof){.port = *port};
 	out->count = 0;

@@ -105,21 +105,22 @@ bool call_fail(struct perch_call *call, enum perch_error_kind kind,
 	return false;
 }
 
-static bool fail_plainly(struct perch_call *call, enum perch_error_kind kind,
+static void fail_plainly(struct perch_call *call, enum perch_error_kind kind,
 	const char *code, const char *text)
 {
 	call_fail(call, kind, code, "%s", text);
 	snprintf(call->error.text_ja, sizeof(call->error.text_ja), "%s",
 		po_text(true, text));
-	return false;
 }
 
 bool call_fail_with(struct perch_call *call, enum perch_err err)
 {
 	bool is_passing = err_again((enum err)err) != AGAIN_NEVER;
 
-	return fail_plainly(call, is_passing ? PERCH_NO_ANSWER : PERCH_INVALID,
+	fail_plainly(call, is_passing ? PERCH_NO_ANSWER : PERCH_INVALID,
 		perch_err_name(err), perch_err_text(err));
+	call->error.err = err;
+	return false;
 }
 
 static enum perch_error_kind kind_of(const struct perch_event *event)
@@ -141,8 +142,10 @@ static enum perch_error_kind kind_of(const struct perch_event *event)
 
 bool call_fail_as(struct perch_call *call, const struct perch_event *event)
 {
-	return fail_plainly(call, kind_of(event), event->failure->code,
+	fail_plainly(call, kind_of(event), event->failure->code,
 		event->failure->text);
+	call->error.err = event->err;
+	return false;
 }
 
 bool call_is_refused(const struct perch_call *call, const char *code)
@@ -157,7 +160,7 @@ bool call_may_go_on(struct perch_call *call)
 		return call_fail_with(call, PERCH_ERR_FORKED);
 	return !turn_is_interrupted(call->turn) ||
 	       call_fail(call, PERCH_INTERRUPTED, "interrupted",
-		       "the call was interrupted");
+		       N_("the call was interrupted"));
 }
 
 /* ---- time ---- */
@@ -212,11 +215,12 @@ bool call_next_news(
 	return await_event(call, event, until, true);
 }
 
-void call_pass_others(struct perch *client,
-	void (*on_other)(void *context, const struct perch_event *event),
+void call_wait_with(struct perch *client,
+	bool (*next)(
+		void *context, struct perch_event *event, int64_t timeout_ms),
 	void *context)
 {
-	client->turns.on_other = on_other;
+	client->turns.next = next;
 	client->turns.context = context;
 }
 

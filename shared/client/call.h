@@ -60,9 +60,12 @@ bool call_next(
  * client. */
 bool call_next_news(
 	struct perch_call *call, struct perch_event *event, time_ms until);
-/* Pass the events that no call takes to this function; NULL: drop them. */
-void call_pass_others(struct perch *client,
-	void (*on_other)(void *context, const struct perch_event *event),
+/* Let the client's calls wait with this function in place of perch_next; NULL:
+ * with perch_next. It may send requests of its own, which belong to no call,
+ * and take their events. It must not make a complete call. */
+void call_wait_with(struct perch *client,
+	bool (*next)(
+		void *context, struct perch_event *event, int64_t timeout_ms),
 	void *context);
 
 /* What the calls of one client share. Use `pager` only inside a scope. */

@@ -136,7 +136,10 @@ static struct perch_turn *fetch_event(
 	struct perch_event event;
 
 	turns->answered = NULL;
-	if (!perch_next(client, &event, timeout_ms))
+	client->calling = NULL;
+	if (!(turns->next != NULL
+			    ? turns->next(turns->context, &event, timeout_ms)
+			    : perch_next(client, &event, timeout_ms)))
 		return NULL;
 	if (event.type == PERCH_EVENT_WAKE) {
 		self->is_woken = true;
@@ -149,10 +152,6 @@ static struct perch_turn *fetch_event(
 	if (taker != NULL) {
 		*taker->event = event;
 		taker->has_event = true;
-	} else if (turns->on_other != NULL) {
-		/* Requests that the function sends belong to no call. */
-		client->calling = NULL;
-		turns->on_other(turns->context, &event);
 	}
 	return taker;
 }

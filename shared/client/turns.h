@@ -41,7 +41,9 @@ struct turns {
 	/* Only the owner touches these. */
 	TAILQ_HEAD(, perch_turn) waiting;
 	struct perch_turn *answered; /* the call of the last ended request */
-	void (*on_other)(void *context, const struct perch_event *event);
+	/* See call_wait_with. */
+	bool (*next)(
+		void *context, struct perch_event *event, int64_t timeout_ms);
 	void *context;
 };
 

@@ -74,6 +74,7 @@ struct perch_error {
 	 * next free slots. All zeros if `operation` is -1. */
 	struct perch_outcome outcome;
 	uint8_t details[PERCH_DETAILS_BYTES_MAX]; /* `outcome` points here */
+	enum perch_err err;    /* of the request that has failed, or PERCH_OK */
 	int system;            /* with PERCH_FILE: the value of errno */
 	uint64_t first_height; /* with PERCH_PRUNED: the oldest proved block */
 };
