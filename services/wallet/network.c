@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "base/windows.h"
+#include "client/call.h"
 #include "client/host.h"
 #include "config/secret.h"
 #include "inet/endpoint.h"
@@ -221,6 +222,19 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 bool wallet_has_evaluator(const struct wallet *wallet)
 {
 	return perch_await_evaluators(wallet->client);
+}
+
+struct perch_call *wallet_call_within(struct wallet *wallet, int64_t limit_ms)
+{
+	call_wait_with(wallet->client, wallet->next, wallet->next_context);
+	wallet->call.client = wallet->client;
+	wallet->call.timeout_ms = limit_ms;
+	return &wallet->call;
+}
+
+struct perch_call *wallet_call(struct wallet *wallet)
+{
+	return wallet_call_within(wallet, wallet->timeout_ms);
 }
 
 bool wallet_next(

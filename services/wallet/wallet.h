@@ -7,7 +7,7 @@
 #ifndef PERCH_WALLET_WALLET_H
 #define PERCH_WALLET_WALLET_H
 
-#include <perch/client.h>
+#include <perch/call.h>
 
 #include "po/po.h"
 #include "text/json.h"
@@ -41,10 +41,11 @@ struct wallet {
 	bool has_own_key; /* the key is known to be no device (company.h) */
 	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
+	struct perch_call call; /* from wallet_call; it has the last error */
 	size_t live_node; /* the node that answered wallet_check_evaluator */
 	uint64_t final_height; /* the height that this node has reported */
 	int signals;
-	/* Unless NULL, this serves other requests during wallet_next. */
+	/* Unless NULL, this serves other requests while the wallet waits. */
 	bool (*next)(
 		void *context, struct perch_event *event, int64_t timeout_ms);
 	void *next_context;
@@ -141,6 +142,11 @@ size_t wallet_node(const struct wallet *wallet, const char *name);
 void wallet_endpoint(const struct wallet *wallet, const char *name, char *out);
 /* Send each request to the node of --node first, if that is given. */
 void wallet_prefer(struct wallet *wallet);
+/* Return wallet->call for a complete call of libperch, with the time limit of a
+ * query. A signal interrupts the call, and wallet->next runs while it waits. */
+struct perch_call *wallet_call(struct wallet *wallet);
+/* The same with another time limit. */
+struct perch_call *wallet_call_within(struct wallet *wallet, int64_t limit_ms);
 /* Like perch_next, but it can return early without an event. */
 bool wallet_next(
 	struct wallet *wallet, struct perch_event *event, int64_t timeout_ms);
@@ -239,6 +245,8 @@ size_t wallet_find_refused(const struct perch_tx_status *tx_status);
  * found, not permitted, no such chain), EXIT_UNKNOWN if there was no answer. */
 int wallet_print_failure(
 	const struct wallet *wallet, const struct perch_event *event);
+/* Print the error of the last complete call. Return its exit code. */
+int wallet_print_call_error(const struct wallet *wallet);
 /* Print that the requested thing does not exist. Return EXIT_REFUSED. */
 int wallet_print_not_found(const struct wallet *wallet, const char *text);
 

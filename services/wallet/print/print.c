@@ -621,16 +621,34 @@ int wallet_print_error(const struct wallet *wallet, int code, const char *word,
 	return code;
 }
 
+/* A request that has failed in any other way may succeed later. */
+static int exit_code_of(enum perch_err err)
+{
+	return err == PERCH_ERR_NOT_FOUND || err == PERCH_ERR_ROLE ||
+			       err == PERCH_ERR_CHAIN
+		       ? EXIT_REFUSED
+		       : EXIT_UNKNOWN;
+}
+
 int wallet_print_failure(
 	const struct wallet *wallet, const struct perch_event *event)
 {
-	bool refused = event->err == PERCH_ERR_NOT_FOUND ||
-		       event->err == PERCH_ERR_ROLE ||
-		       event->err == PERCH_ERR_CHAIN;
-
-	return wallet_print_error(wallet, refused ? EXIT_REFUSED : EXIT_UNKNOWN,
+	return wallet_print_error(wallet, exit_code_of(event->err),
 		event->failure->code,
 		wallet_failure_text(wallet, event->err, event->failure));
+}
+
+int wallet_print_call_error(const struct wallet *wallet)
+{
+	const struct perch_error *error = &wallet->call.error;
+	int code = error->kind == PERCH_INVALID || error->kind == PERCH_FILE
+			   ? EXIT_USAGE
+		   : error->err != PERCH_OK       ? exit_code_of(error->err)
+		   : error->kind == PERCH_REFUSED ? EXIT_REFUSED
+						  : EXIT_UNKNOWN;
+
+	return wallet_print_error(
+		wallet, code, error->code, wallet_error_text(wallet, error));
 }
 
 int wallet_print_not_found(const struct wallet *wallet, const char *text)

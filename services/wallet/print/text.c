@@ -112,6 +112,20 @@ const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	return text != perch_err_text(err) ? text : failure->text;
 }
 
+const char *wallet_error_text(
+	const struct wallet *wallet, const struct perch_error *error)
+{
+	static struct perch_failure failure;
+
+	if (error->err == PERCH_OK)
+		return wallet->japanese ? error->text_ja : error->text;
+
+	memcpy(failure.code, error->code, sizeof(failure.code));
+	snprintf(failure.text, sizeof(failure.text), "%.*s",
+		(int)sizeof(failure.text) - 1, error->text);
+	return wallet_failure_text(wallet, error->err, &failure);
+}
+
 /* ---- times and states ---- */
 
 const char *wallet_format_time(char out[64], int64_t time)

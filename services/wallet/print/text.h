@@ -2,7 +2,7 @@
 #ifndef PERCH_WALLET_PRINT_TEXT_H
 #define PERCH_WALLET_PRINT_TEXT_H
 
-#include <perch/client.h>
+#include <perch/call.h>
 
 struct wallet;
 
@@ -21,6 +21,10 @@ const char *wallet_err_text(const struct wallet *wallet, enum perch_err err);
 /* Return the sentence for a failed request, in the user's language. */
 const char *wallet_failure_text(const struct wallet *wallet, enum perch_err err,
 	const struct perch_failure *failure);
+/* Return the sentence for the error of a complete call, in the user's language.
+ */
+const char *wallet_error_text(
+	const struct wallet *wallet, const struct perch_error *error);
 /* Return `err`, or why the request has timed out, such as PERCH_ERR_RESET. */
 enum perch_err wallet_failure_cause(
 	enum perch_err err, const struct perch_failure *failure);
