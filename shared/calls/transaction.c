@@ -5,7 +5,8 @@
  * certified receipt, or the certainty that no block has the transaction and
  * that none will get it. In all other cases the outcome is unknown.
  */
-#include <perch/booking.h>
+#include "calls/transaction.h"
+
 #include <perch/reading.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,21 +18,20 @@
 #include "calls/tx_file.h"
 #include "client/convert.h"
 #include "client/host.h"
+#include "clock/clock.h"
 #include "ledger/block.h"
 
 struct sending {
 	struct perch_tx *tx;
 	struct signed_tx signed_tx;
+	struct tx_options options;
 	struct perch_receipt *receipt;
+	bool has_status;       /* `receipt` has an answer of the nodes */
 	bool may_have_arrived; /* a node may have accepted it at some time */
 	bool was_rejected;     /* for its key, in an earlier try */
 };
 
-enum outcome { OUTCOME_OPEN, OUTCOME_FINAL, OUTCOME_REFUSED };
-
-/* Copy a status with a receipt, so that it outlasts its event. */
-static void keep_receipt(
-	struct perch_receipt *out, const struct perch_tx_status *in)
+void receipt_keep(struct perch_receipt *out, const struct perch_tx_status *in)
 {
 	struct perch_tx_status *status = &out->status;
 	size_t tail = offsetof(struct perch_tx_status, chain);
@@ -39,6 +39,8 @@ static void keep_receipt(
 
 	memcpy(status, in, offsetof(struct perch_tx_status, ops));
 	memcpy(&status->chain, &in->chain, sizeof(*in) - tail);
+	if (!in->has_receipt)
+		return;
 	memcpy(out->bytes, in->receipt.data, in->receipt.size);
 	status->receipt.data = out->bytes;
 
@@ -47,50 +49,64 @@ static void keep_receipt(
 	CHECK(err == ERR_OK && convert_receipt(status, &receipt) == ERR_OK);
 }
 
-static bool has_expired(
-	const struct perch_tx *tx, const struct perch_tx_status *status)
-{
-	return status->as_of_time >= tx->valid_until;
-}
-
 /* True if the nodes have searched each block that can have the transaction. */
-static bool is_in_no_block(
+static bool is_missing(
 	const struct perch_tx *tx, const struct perch_tx_status *status)
 {
 	return status->status == PERCH_UNKNOWN && status->since > 0 &&
 	       status->since < tx->valid_until - TX_VALID_MS_MAX;
 }
 
-static enum outcome on_status(struct perch_call *call, struct sending *self,
-	const struct perch_tx_status *status)
+/* A node keeps a transaction on disk only until a block has it. */
+bool tx_is_in_no_block(
+	const struct perch_tx *tx, const struct perch_tx_status *status)
 {
-	if (status->status == PERCH_FINAL && status->proved) {
-		keep_receipt(self->receipt, status);
-		call_note_height(call, status->height);
-		return OUTCOME_FINAL;
-	}
-	if (is_in_no_block(self->tx, status) && has_expired(self->tx, status)) {
-		call_fail(call, PERCH_REFUSED, "expired", "%s",
-			perch_err_text(PERCH_ERR_EXPIRED));
-		return OUTCOME_REFUSED;
-	}
+	return status->status == PERCH_RECEIVED || is_missing(tx, status);
+}
 
-	self->may_have_arrived = true;
+static enum tx_outcome fail_undecided(
+	struct perch_call *call, const struct sending *self)
+{
+	const struct perch_tx_status *status = &self->receipt->status;
+
 	call_fail(call, PERCH_NO_ANSWER, "timeout", "%s",
 		status->status != PERCH_UNKNOWN
 			? "the transaction is not final yet"
-		: is_in_no_block(self->tx, status)
+		: is_missing(self->tx, status)
 			? "no block has the transaction, and only a later "
-			  "block "
-			  "can confirm that it has expired"
+			  "block can confirm that it has expired"
 			: "the nodes lack old blocks that may have the "
 			  "transaction");
-	return OUTCOME_OPEN;
+	return TX_UNKNOWN;
+}
+
+static enum tx_outcome on_status(struct perch_call *call, struct sending *self,
+	const struct perch_tx_status *status)
+{
+	receipt_keep(self->receipt, status);
+	self->has_status = true;
+
+	if (status->status == PERCH_FINAL && status->proved) {
+		call_note_height(call, status->height);
+		return TX_REACHED;
+	}
+	if (tx_is_in_no_block(self->tx, status) &&
+		status->as_of_time >= self->tx->valid_until) {
+		call_fail(call, PERCH_REFUSED, "expired", "%s",
+			perch_err_text(PERCH_ERR_EXPIRED));
+		return TX_REFUSED;
+	}
+
+	self->may_have_arrived = true;
+	if (self->options.wait < PERCH_FINAL &&
+		status->status >= self->options.wait)
+		return TX_REACHED;
+	return fail_undecided(call, self);
 }
 
 /* The nodes refuse the transaction now, but one may have accepted it earlier.
  */
-static enum outcome look_up(
+static enum tx_outcome look_up(
 	struct perch_call *call, struct sending *self, enum perch_err refusal)
 {
 	struct perch_error refused = call->error;
@@ -102,7 +118,7 @@ static enum outcome look_up(
 			perch_ask_tx(call->client, &self->signed_tx.wallet,
 				&self->tx->id, &request),
 			&request, &event))
-		return OUTCOME_OPEN;
+		return TX_UNKNOWN;
 
 	const struct perch_tx_status *status = event.tx_status;
 	bool is_other = false;
@@ -114,10 +130,10 @@ static enum outcome look_up(
 	}
 
 	bool is_lasting = err_again((enum err)refusal) == AGAIN_NEVER;
-	if (is_other || (is_lasting && is_in_no_block(self->tx, status) &&
+	if (is_other || (is_lasting && is_missing(self->tx, status) &&
 				status->as_of >= height)) {
 		call->error = refused;
-		return OUTCOME_REFUSED;
+		return TX_REFUSED;
 	}
 	return on_status(call, self, status);
 }
@@ -138,27 +154,26 @@ static bool sign(struct perch_call *call, struct sending *self)
 	return true;
 }
 
-static enum outcome on_refusal(
+static enum tx_outcome on_refusal(
 	struct perch_call *call, struct sending *self, enum perch_err err)
 {
 	uint64_t height;
 
 	if (self->may_have_arrived)
-		return sign(call, self) ? look_up(call, self, err)
-					: OUTCOME_OPEN;
+		return sign(call, self) ? look_up(call, self, err) : TX_UNKNOWN;
 	if (err != PERCH_ERR_ROLE || self->was_rejected)
-		return OUTCOME_REFUSED;
+		return TX_REFUSED;
 
 	/* A node that is behind may lack the signer's key. */
 	struct perch_error refused = call->error;
 	self->was_rejected = true;
 	if (perch_read_height(call, &height))
-		return OUTCOME_OPEN;
+		return TX_UNKNOWN;
 	call->error = refused;
-	return OUTCOME_REFUSED;
+	return TX_REFUSED;
 }
 
-static enum outcome send_once(struct perch_call *call, struct sending *self)
+static enum tx_outcome send_once(struct perch_call *call, struct sending *self)
 {
 	const struct signed_tx *signed_tx = &self->signed_tx;
 	struct perch_event event;
@@ -167,11 +182,11 @@ static enum outcome send_once(struct perch_call *call, struct sending *self)
 	/* A new transaction can share its signature with others. It has the
 	 * same hash and effect as with a signature of its own. */
 	enum perch_err err =
-		signed_tx->is_new
-			? perch_submit(
-				  call->client, self->tx, PERCH_FINAL, &request)
-			: perch_submit_signed(call->client, signed_tx->bytes,
-				  signed_tx->size, PERCH_FINAL, &request);
+		signed_tx->is_new ? perch_submit(call->client, self->tx,
+					    self->options.wait, &request)
+				  : perch_submit_signed(call->client,
+					    signed_tx->bytes, signed_tx->size,
+					    self->options.wait, &request);
 
 	/* Copies of bookings would only add to the load of slow nodes. */
 	if (perch_is_urgent(self->tx)
@@ -184,26 +199,40 @@ static enum outcome send_once(struct perch_call *call, struct sending *self)
 	if (err == PERCH_OK && event.err != PERCH_ERR_UNREACHABLE)
 		self->may_have_arrived = true;
 
+	/* The status of an earlier try is more useful than a bare timeout. */
+	if (self->has_status && event.err == PERCH_ERR_TIMEOUT &&
+		strcmp(call->error.code, "timeout") == 0)
+		return fail_undecided(call, self);
+
 	bool is_hopeless = call->error.kind == PERCH_REFUSED ||
 			   call->error.kind == PERCH_INVALID;
-	return is_hopeless && !self->may_have_arrived ? OUTCOME_REFUSED
-						      : OUTCOME_OPEN;
+	return is_hopeless && !self->may_have_arrived ? TX_NOT_SENT
+						      : TX_UNKNOWN;
+}
+
+static enum tx_outcome send_until_deadline(
+	struct perch_call *call, struct sending *self)
+{
+	enum tx_outcome outcome;
+
+	self->may_have_arrived =
+		!self->signed_tx.is_new || self->options.was_sent;
+	do
+		outcome = send_once(call, self);
+	while (outcome == TX_UNKNOWN && call_may_retry(call));
+	return outcome;
 }
 
 static bool settle(struct perch_call *call, struct sending *self)
 {
 	CALL_SCOPE(call);
-	enum outcome outcome = OUTCOME_OPEN;
 
 	if (!call_may_go_on(call))
 		return false;
-	self->may_have_arrived = !self->signed_tx.is_new;
-	do
-		outcome = send_once(call, self);
-	while (outcome == OUTCOME_OPEN && call_may_retry(call));
 
-	if (outcome != OUTCOME_OPEN)
-		return outcome == OUTCOME_FINAL &&
+	enum tx_outcome outcome = send_until_deadline(call, self);
+	if (outcome != TX_UNKNOWN)
+		return outcome == TX_REACHED &&
 		       tx_check_receipt(call, self->tx, &self->receipt->status);
 
 	if (call->transaction != NULL && sign(call, self)) {
@@ -221,7 +250,8 @@ static void begin(struct sending *self, struct perch_tx *tx,
 {
 	self->tx = tx;
 	self->receipt = receipt;
-	self->was_rejected = false;
+	self->options = (struct tx_options){.wait = PERCH_FINAL};
+	self->has_status = self->was_rejected = false;
 	self->signed_tx.source = source;
 	self->signed_tx.is_new = is_new;
 	self->signed_tx.size = 0;
@@ -259,6 +289,55 @@ bool perch_resume(struct perch_call *call, struct perch_bytes bytes,
 	return signed_tx_open(call, signed_tx, tx) && settle(call, &self);
 }
 
+/* ---- for a program that reports the status ---- */
+
+/* Ask for the status after the time limit. If that does not decide the outcome,
+ * the error stays, because it names the cause of the delay. */
+static enum tx_outcome ask_again(struct perch_call *call, struct sending *self)
+{
+	struct perch_error cause = call->error;
+	time_ms until = clock_monotonic() + self->options.decision_ms;
+	enum tx_outcome outcome = TX_UNKNOWN;
+	struct perch_event event;
+	uint64_t request;
+
+	do {
+		call->deadline = clock_monotonic() + self->options.grace_ms;
+		if (!call_await(call,
+			    perch_ask_tx(call->client, NULL, &self->tx->id,
+				    &request),
+			    &request, &event))
+			break;
+		outcome = on_status(call, self, event.tx_status);
+	} while (outcome == TX_UNKNOWN &&
+		 perch_now() >= self->tx->valid_until &&
+		 clock_monotonic() < until && call_pause(call, CALL_PAUSE_MS));
+
+	if (outcome == TX_UNKNOWN)
+		call->error = cause;
+	return outcome;
+}
+
+enum tx_outcome tx_send(struct perch_call *call, struct perch_tx *tx,
+	struct tx_options options, struct perch_receipt *out)
+{
+	CALL_SCOPE(call);
+	struct sending self;
+
+	begin(&self, tx, out, "the transaction", true);
+	self.options = options;
+	out->status = (struct perch_tx_status){.id = tx->id};
+
+	enum tx_outcome outcome = send_until_deadline(call, &self);
+	if (outcome != TX_UNKNOWN)
+		return outcome;
+	if (!self.may_have_arrived)
+		return TX_NOT_SENT;
+	return options.grace_ms > 0 && call_may_go_on(call)
+		       ? ask_again(call, &self)
+		       : TX_UNKNOWN;
+}
+
 /* ---- dry runs ---- */
 
 static bool simulate(struct asking *asking, void *context)
@@ -276,18 +355,30 @@ static bool simulate(struct asking *asking, void *context)
 		event.tx_status->op_count != self->tx->op_count)
 		return asking_reject(
 			asking, "the receipt of another transaction");
-	keep_receipt(self->receipt, event.tx_status);
+	receipt_keep(self->receipt, event.tx_status);
 	return true;
+}
+
+static bool simulate_from(struct perch_call *call, uint64_t least,
+	struct perch_tx *tx, struct perch_receipt *out)
+{
+	struct sending self;
+
+	begin(&self, tx, out, "the transaction", true);
+	return evaluators_ask(call, least, simulate, &self);
+}
+
+bool tx_simulate(
+	struct perch_call *call, struct perch_tx *tx, struct perch_receipt *out)
+{
+	CALL_SCOPE(call);
+	return simulate_from(call, 0, tx, out);
 }
 
 bool perch_try(
 	struct perch_call *call, struct perch_tx *tx, struct perch_receipt *out)
 {
 	CALL_SCOPE(call);
-	struct sending self;
-
-	begin(&self, tx, out, "the transaction", true);
-	return evaluators_ask(call, call_memory(call)->final_height, simulate,
-		       &self) &&
+	return simulate_from(call, call_memory(call)->final_height, tx, out) &&
 	       tx_check_receipt(call, tx, &out->status);
 }
