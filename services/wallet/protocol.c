@@ -36,13 +36,8 @@ void protocol_warn(struct wallet *wallet)
 
 struct result protocol_explain(struct wallet *wallet, struct result result)
 {
-	static struct perch_tx_status kept;
-
 	if (result.tx_status == NULL || strcmp(result.reason, "malformed") != 0)
 		return result;
-
-	kept = *result.tx_status; /* the next request reuses its memory */
-	result.tx_status = &kept;
 
 	const char *advice = protocol_advice(wallet);
 	if (advice != NULL) {

@@ -270,7 +270,6 @@ int restrictions_refuse(const struct wallet *wallet,
 int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	static struct restrictions left;
-	static struct perch_tx_status kept;
 	struct perch_event event;
 	uint64_t request;
 	struct result result = wallet_send(wallet, tx, &request);
@@ -278,11 +277,10 @@ int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)
 	if (result.tx_status == NULL || result.status != PERCH_FINAL)
 		return wallet_finish(wallet, tx, request, &result);
 
-	kept = *result.tx_status; /* the next request reuses its memory */
-	result.tx_status = &kept;
 	perch_set_timeout(wallet->client, REMAINS_MS);
 	if (wallet_has_evaluator(wallet) &&
-		lookup_await_height(wallet, kept.height, REMAINS_MS) &&
+		lookup_await_height(
+			wallet, result.tx_status->height, REMAINS_MS) &&
 		restrictions_ask(wallet, &left, wallet_text(wallet, "port"),
 			wallet_text(wallet, "pad"),
 			RESTRICTION_STOP | RESTRICTION_CLOSURE, &event))

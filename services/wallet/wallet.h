@@ -7,7 +7,7 @@
 #ifndef PERCH_WALLET_WALLET_H
 #define PERCH_WALLET_WALLET_H
 
-#include <perch/call.h>
+#include <perch/booking.h>
 
 #include "po/po.h"
 #include "text/json.h"
@@ -42,6 +42,7 @@ struct wallet {
 	struct perch_party_info company; /* the last answer to company_ask */
 	struct perch *client;
 	struct perch_call call; /* from wallet_call; it has the last error */
+	struct perch_receipt receipt; /* of the last transaction or dry run */
 	size_t live_node; /* the node that answered wallet_check_evaluator */
 	uint64_t final_height; /* the height that this node has reported */
 	int signals;
@@ -211,8 +212,8 @@ int wallet_check_signal(const struct wallet *wallet);
 /* Let a transaction be valid for as long as --timeout. */
 void wallet_extend_validity(const struct wallet *wallet, struct perch_tx *tx);
 /* Sign and send a transaction, and wait for the status wallet->wait; in a dry
- * run, simulate it. The result
- * is valid until the next request. `request`: number of this request. */
+ * run, simulate it. The result is valid until the next transaction or dry run.
+ * `request`: number of this request. */
 struct result wallet_send(
 	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
 /* Ask the evaluator for the result that a transaction would get now. */
