@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "calls/block_range.h"
+#include "calls/reservation.h"
 #include "client/convert.h"
 #include "client/history.h"
 #include "contract/refusal.h"
@@ -250,7 +251,7 @@ static const char *closed_by(const struct perch_transition *change,
 	return "movement";
 }
 
-const char *request_why_closed(
+static const char *find_closing(
 	const struct transitions *history, uint64_t nonce)
 {
 	for (size_t i = 0; i < history->count; i++) {
@@ -262,6 +263,19 @@ const char *request_why_closed(
 				&history->items[i > 0 ? i - 1 : 0].reservation);
 	}
 	return "movement";
+}
+
+bool request_read_closed(struct perch_call *call,
+	const struct perch_reservation *flight, const char **code)
+{
+	CALL_SCOPE(call);
+	struct transitions history = {0};
+	bool is_read = transitions_ask(call, &flight->id, &history);
+
+	if (is_read)
+		*code = find_closing(&history, flight->nonce);
+	transitions_free(&history);
+	return is_read;
 }
 
 /* ---- the call ---- */
@@ -291,13 +305,12 @@ static bool read_closed(struct perch_call *call,
 	const struct perch_schedule *schedule, struct perch_request_status *out)
 {
 	const struct perch_pad *pad = perch_schedule_pad(schedule, flight->pad);
-	struct transitions history = {0};
+	const char *code;
 
 	/* The history must not be older than the record. */
 	call_note_height(call, schedule->proof.height);
-	bool is_read = transitions_ask(call, &flight->id, &history);
-	const char *code = request_why_closed(&history, flight->nonce);
-	transitions_free(&history);
+	if (!request_read_closed(call, flight, &code))
+		return false;
 
 	/* A stop also withdraws a clearance. */
 	if (flight->state == PERCH_CONFIRMED && pad != NULL &&
@@ -306,7 +319,7 @@ static bool read_closed(struct perch_call *call,
 		set_stopped(out, PERCH_REQUEST_CLOSED, pad);
 	else
 		request_status_set(out, PERCH_REQUEST_CLOSED, code);
-	return is_read;
+	return true;
 }
 
 /* Read a reservation and, if it is live, its port after the same block. */

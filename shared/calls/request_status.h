@@ -7,7 +7,7 @@
 #include <perch/flight.h>
 #include <perch/reading.h>
 
-#include "calls/reservation.h"
+#include "base/view.h"
 
 /* ---- statuses and their texts; these are pure ---- */
 
@@ -20,12 +20,16 @@ void request_status_explain(struct perch_request_status *out,
 	enum perch_request_state state, const char *code,
 	const struct perch_reservation *flight,
 	const struct perch_schedule *schedule, time_ms now);
-/* Return why the request with this nonce is closed, such as "aborted". */
-const char *request_why_closed(
-	const struct transitions *history, uint64_t nonce);
 
 /* Fail with the refusal that has such a code, such as "landed". */
 bool request_fail_closed(struct perch_call *call, const char *code);
+
+/* ---- closed requests ---- */
+
+/* Find why a reservation's last request is closed, such as "aborted". This
+ * comes from an evaluator's history, without a proof. */
+bool request_read_closed(struct perch_call *call,
+	const struct perch_reservation *flight, const char **code);
 
 /* ---- the port's refused `clear` ---- */
 

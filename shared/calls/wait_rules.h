@@ -13,6 +13,7 @@
 
 #include "calls/diversion.h"
 #include "calls/request_status.h"
+#include "calls/reservation.h"
 
 enum {
 	WAIT_READ_MS = 500, /* between two reads of the reservation */
