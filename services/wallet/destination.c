@@ -1,73 +1,42 @@
 /* wallet/destination.c -- see destination.h. */
 #include "destination.h"
 
+#include <perch/reading.h>
 #include <stdio.h>
+
+#include "client/call.h"
+#include "contract/readiness/readiness.h"
 
 enum { READ_MS = 2000, WARNING_SIZE = 300 };
 
-bool destination_await(struct wallet *wallet, struct readiness_reader *reader)
+bool destination_read(struct wallet *wallet, const struct perch_id *id,
+	uint64_t height, struct perch_port_verdict *out)
 {
-	int64_t until = perch_now() + READ_MS, left;
-	struct perch_event event = {0};
+	struct perch_call *call = wallet_call_within(wallet, READ_MS);
 
-	while (reader->round.open > 0 && event.type != PERCH_EVENT_WAKE &&
-		(left = until - perch_now()) > 0) {
-		if (wallet_next(wallet, &event, left))
-			readiness_on_event(reader, wallet->client, &event);
-	}
-
-	bool has_ended = reader->round.open == 0;
-	voters_cancel(&reader->round, wallet->client);
-	return has_ended;
+	call_note_height(call, height);
+	return perch_flight_readiness(call, id, out);
 }
 
-static bool read_flight(struct wallet *wallet, struct readiness_reader *reader,
-	const struct perch_id *id, uint64_t height)
+void destination_text(const struct wallet *wallet, enum perch_port_state state,
+	char *out, size_t size)
 {
-	readiness_read_flight(reader, wallet->client, id, height);
-	return destination_await(wallet, reader);
-}
-
-static bool write_cause(const struct wallet *wallet,
-	const struct readiness_reader *reader, size_t index, char *out,
-	size_t size)
-{
-	struct readiness_verdict verdict =
-		readiness_verdict(reader, wallet->client, index);
-
-	if (!verdict.is_known || !readiness_grounds(verdict.state))
-		return false;
 	snprintf(out, size,
 		wallet_localize(wallet, "the destination is not ready: %s"),
-		wallet_localize(wallet, readiness_text(verdict.state)));
-	return true;
-}
-
-bool destination_explain(struct wallet *wallet,
-	const struct perch_reservation *take_off, char *out, size_t size)
-{
-	struct readiness_reader reader = {0};
-
-	return take_off->movement != PERCH_ARRIVAL &&
-	       (take_off->flags & PERCH_AIRBORNE) == 0 &&
-	       read_flight(wallet, &reader, &take_off->id, take_off->height) &&
-	       write_cause(wallet, &reader, READINESS_TAKE_OFF, out, size);
+		wallet_localize(
+			wallet, readiness_text((enum readiness_state)state)));
 }
 
 void destination_warn(
 	struct wallet *wallet, const struct perch_id *id, uint64_t height)
 {
-	struct readiness_reader reader = {0};
+	struct perch_port_verdict verdict;
 	char text[WARNING_SIZE];
 
-	if (wallet->json || !read_flight(wallet, &reader, id, height))
-		return;
-
 	/* The destination of a flight to a field is unknown, too. */
-	struct readiness_verdict port = readiness_verdict(
-		&reader, wallet->client, READINESS_DESTINATION);
-	size_t index = readiness_is_fault(port.state) ? READINESS_DESTINATION
-						      : READINESS_TAKE_OFF;
-	if (write_cause(wallet, &reader, index, text, sizeof(text)))
-		fprintf(stderr, "%s: %s\n", wallet->program, text);
+	if (wallet->json || !destination_read(wallet, id, height, &verdict) ||
+		!(verdict.must_wait || readiness_is_fault(verdict.state)))
+		return;
+	destination_text(wallet, verdict.state, text, sizeof(text));
+	fprintf(stderr, "%s: %s\n", wallet->program, text);
 }

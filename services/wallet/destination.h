@@ -4,19 +4,19 @@
 #ifndef PERCH_WALLET_DESTINATION_H
 #define PERCH_WALLET_DESTINATION_H
 
-#include "client/voters.h"
+#include <perch/controller.h>
+
 #include "wallet.h"
 
-/* Wait for a reading. False: it has not ended in time, or a signal came. */
-bool destination_await(struct wallet *wallet, struct readiness_reader *reader);
-
-/* Write why a take-off waits for its destination. False: it does not, or the
- * nodes have not answered within 2 s. */
-bool destination_explain(struct wallet *wallet,
-	const struct perch_reservation *take_off, char *out, size_t size);
+/* Read the verdict about the destination of a take-off or landing. `height`: a
+ * block that has the reservation. False: the nodes have not answered in 2 s. */
+bool destination_read(struct wallet *wallet, const struct perch_id *id,
+	uint64_t height, struct perch_port_verdict *out);
+/* Write why a flight waits for a destination in this state. */
+void destination_text(const struct wallet *wallet, enum perch_port_state state,
+	char *out, size_t size);
 /* Warn on standard error if the destination of a take-off or landing is not
- * ready, or does not report that. With --json, do nothing. `height`: a block
- * that has the reservation. */
+ * ready, or does not report that. With --json, do nothing. */
 void destination_warn(
 	struct wallet *wallet, const struct perch_id *id, uint64_t height);
 

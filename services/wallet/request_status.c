@@ -4,10 +4,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "calls/request_status.h"
+
 /* perch-controller answers no older request to take off. */
 enum { TAKE_OFF_REQUEST_MS = 120000 };
 
-bool request_status_refresh(struct wallet *wallet, struct perch_reservation *r)
+/* The history has no request, and not the end of an emergency's window. So
+ * update a confirmed reservation or a contingent emergency from its port's
+ * timetable. Return false if the evaluator does not show it there. */
+static bool refresh_request(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -35,64 +40,51 @@ struct request_reason {
 
 static const struct request_reason unknown = {"unknown", "unknown",
 	N_("the evaluator has not shown whether a request is open; ask again")};
-static const struct request_reason movement = {"closed", "movement",
-	N_("the request is closed: the aircraft has taken off or landed since; "
-	   "request a clearance again")};
 
-/* `change` is the first one after which the request is not open. */
-static struct request_reason closed_by(const struct perch_transition *change,
-	const struct perch_reservation *before)
-{
-	const struct perch_reservation *r = &change->reservation;
-
-	if (change->cause == PERCH_OP_STOP_PAD)
-		return (struct request_reason){"closed", "stopped",
-			N_("the request is closed: the port's staff have "
-			   "stopped the "
-			   "pad; request a clearance again after their "
-			   "release")};
-	if (perch_op_newest(change->cause) == PERCH_OP_ABORT_TAKE_OFF)
-		return (struct request_reason){"closed", "aborted",
-			N_("the request is closed: the operator has aborted "
-			   "the take-off")};
-	if (change->cause == PERCH_OP_REASSIGN)
-		return (struct request_reason){"closed", "reassigned",
-			N_("the request is closed: another aircraft has the "
-			   "flight; request a clearance again")};
-	if (change->to == PERCH_CLEARED)
-		return (struct request_reason){"closed", "cleared", NULL};
-	if (change->to == PERCH_CONTINGENT)
-		return (struct request_reason){"closed", "contingent",
-			N_("the request is closed: the flight did not go as "
-			   "planned")};
-	if (r->asked != 0)
-		return (struct request_reason){"closed", "ended",
-			N_("the request is closed: the reservation has ended")};
-	if (change->cause == PERCH_OP_AMEND || r->start != before->start ||
-		r->end != before->end || strcmp(r->port, before->port) != 0 ||
-		strcmp(r->pad, before->pad) != 0)
-		return (struct request_reason){"closed", "moved",
-			N_("the request is closed: the window or the pad has "
-			   "changed; request a clearance again")};
-	return movement;
-}
+/* The codes of request_read_closed. */
+static const struct request_reason closed_reasons[] = {
+	{"closed", "stopped",
+		N_("the request is closed: the port's staff have "
+		   "stopped the "
+		   "pad; request a clearance again after their "
+		   "release")},
+	{"closed", "aborted",
+		N_("the request is closed: the operator has aborted "
+		   "the take-off")},
+	{"closed", "reassigned",
+		N_("the request is closed: another aircraft has the "
+		   "flight; request a clearance again")},
+	{"closed", "cleared", NULL},
+	{"closed", "contingent",
+		N_("the request is closed: the flight did not go as "
+		   "planned")},
+	{"closed", "ended",
+		N_("the request is closed: the reservation has ended")},
+	{"closed", "moved",
+		N_("the request is closed: the window or the pad has "
+		   "changed; request a clearance again")},
+	{"closed", "movement",
+		N_("the request is closed: the aircraft has taken off or "
+		   "landed since; "
+		   "request a clearance again")},
+};
 
 static struct request_reason why_closed(
 	struct wallet *wallet, const struct perch_reservation *r)
 {
-	struct history_reader history = {.reservation = &r->id};
-	const struct perch_transition *change;
-	struct perch_reservation before = *r;
+	const char *code;
 
 	if (r->nonce == 0)
 		return (struct request_reason){"none", "none", NULL};
-	while ((change = history_next(wallet, &history)) != NULL) {
-		if (change->reservation.nonce == r->nonce &&
-			!request_status_is_open(&change->reservation))
-			return closed_by(change, &before);
-		before = change->reservation;
+	if (!request_read_closed(wallet_call(wallet), r, &code))
+		return unknown;
+
+	for (size_t i = 0; i < sizeof(closed_reasons) / sizeof(*closed_reasons);
+		i++) {
+		if (strcmp(closed_reasons[i].code, code) == 0)
+			return closed_reasons[i];
 	}
-	return history.event.type == PERCH_EVENT_HISTORY ? movement : unknown;
+	return unknown;
 }
 
 static struct request_reason why_unanswered(const struct perch_reservation *r)
@@ -112,15 +104,15 @@ static struct request_reason why_unanswered(const struct perch_reservation *r)
 struct request_status request_status_find(
 	struct wallet *wallet, struct perch_reservation *r)
 {
-	struct request_reason reason =
-		!request_status_refresh(wallet, r) ? unknown
-		: request_status_is_open(r)        ? why_unanswered(r)
-						   : why_closed(wallet, r);
+	struct request_reason reason = !refresh_request(wallet, r) ? unknown
+				       : uncleared_is_asking(r)
+					       ? why_unanswered(r)
+					       : why_closed(wallet, r);
 	struct request_status status = {
 		.state = reason.state, .code = reason.code};
 	struct uncleared search = {.height = r->height};
 
-	if (request_status_is_open(r) && uncleared_find(wallet, &search, r)) {
+	if (uncleared_is_asking(r) && uncleared_find(wallet, &search, r)) {
 		status.code = perch_refusal_name(search.outcome.code);
 		memcpy(status.text, search.text, sizeof(status.text));
 	} else if (reason.text != NULL) {
@@ -133,7 +125,7 @@ struct request_status request_status_find(
 void request_status_print_reason(const struct wallet *wallet,
 	const struct request_status *status, const struct perch_reservation *r)
 {
-	if (request_status_is_open(r))
+	if (uncleared_is_asking(r))
 		uncleared_print_text(wallet, status->text, r);
 	else if (status->text[0] != '\0')
 		puts(status->text);
@@ -143,7 +135,7 @@ void request_status_print(struct wallet *wallet, struct perch_reservation *r)
 {
 	struct request_status status = request_status_find(wallet, r);
 
-	if (request_status_is_open(r))
+	if (uncleared_is_asking(r))
 		puts(wallet_open_request_text(wallet, r));
 	request_status_print_reason(wallet, &status, r);
 }

@@ -3,21 +3,23 @@
  * Somebody may walk up to the aircraft after this command. So only a final
  * receipt can make it say that the aircraft will not start.
  */
+#include "wallet/steps.h"
 #include "wallet/take_off.h"
 
 static int run_command(struct wallet *wallet)
 {
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
-	struct perch_tx tx;
-	uint64_t request;
+	bool may_start;
 
 	wallet->wait = PERCH_FINAL;
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	take_off_write_abort(&tx, &id);
+	struct exchange *step = step_begin(wallet);
+	bool is_granted = exchange_abort(step, &id, &may_start);
 
-	struct result result = wallet_send(wallet, &tx, &request);
-	result.start = take_off_after_abort(wallet, &result);
-	return wallet_finish(wallet, &tx, request, &result);
+	struct result *result = step_result(step);
+	result->start = take_off_verdict(
+		wallet, may_start, is_granted ? NULL : result->reason);
+	return step_finish(step);
 }
 
 const struct command command_abort = {

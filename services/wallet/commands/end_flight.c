@@ -1,18 +1,9 @@
 /* wallet/commands/end_flight.c -- `end-flight`: give up the landing place of an
  * aircraft that has landed elsewhere.
  */
-#include "wallet/wallet.h"
+#include "wallet/steps.h"
 
 #include <string.h>
-
-#include "base/check.h"
-#include "contract/contract.h"
-#include "wallet/ledger/diversion.h"
-#include "wallet/lookup.h"
-
-enum { LOOKUP_MS = 2000 };
-
-#define UNSEEN UINT32_MAX /* a version that no reservation has */
 
 static const struct setting own[] = {
 	{"seen-version", "N",
@@ -21,52 +12,25 @@ static const struct setting own[] = {
 	{0},
 };
 
-static struct result send_end(struct wallet *wallet, struct perch_tx *tx,
-	uint64_t *request, const struct perch_id *id, unsigned version)
-{
-	perch_tx_start(tx, PERCH_ALL);
-	CHECK(perch_tx_end_flight(tx, id, version) == PERCH_OK);
-
-	/* Only a receipt shows the version. */
-	if (version == UNSEEN && wallet->wait < PERCH_ORDERED)
-		wallet->wait = PERCH_ORDERED;
-	return wallet_send(wallet, tx, request);
-}
-
 static int run_command(struct wallet *wallet)
 {
 	int64_t began = perch_now();
-	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
-	unsigned version = UNSEEN;
-	struct perch_reservation seen;
-	struct perch_tx tx;
-	uint64_t request;
+	struct sighting seen = {
+		.reservation.id = wallet_id(wallet, wallet->options.args[0])};
 
-	if (options_was_given(&wallet->options, "seen-version"))
-		version = (unsigned)options_number(
-			&wallet->options, "seen-version", 0, UNSEEN - 1);
-
+	step_read_version(wallet, &seen);
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
-	if (version == UNSEEN && lookup_quickly(wallet, &id, &seen, LOOKUP_MS))
-		version = seen.version;
-	int code = wallet_check_signal(wallet);
-	if (code != EXIT_GRANTED)
-		return wallet_close(wallet, code);
+	struct exchange *step = step_begin(wallet);
+	if (exchange_look(step, &seen))
+		(void)exchange_end_flight(step, &seen, began);
 
-	struct result result = send_end(wallet, &tx, &request, &id, version);
-	const struct perch_tx_status *status = result.tx_status;
-	if (version == UNSEEN && status != NULL && status->op_count > 0 &&
-		status->ops[0].code == REFUSAL_VERSION &&
-		diversion_is_older(status->ops, began))
-		result = send_end(
-			wallet, &tx, &request, &id, status->ops[0].version);
-
-	if (strcmp(result.reason, "version") == 0)
-		result.text = wallet_localize(wallet,
+	struct result *result = step_result(step);
+	if (result != NULL && strcmp(result->reason, "version") == 0)
+		result->text = wallet_localize(wallet,
 			"the landing has changed, perhaps because the aircraft "
 			"still flies. If it is on the ground, repeat the "
 			"command with --seen-version");
-	return wallet_finish(wallet, &tx, request, &result);
+	return step_finish(step);
 }
 
 const struct command command_end_flight = {

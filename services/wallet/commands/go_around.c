@@ -14,11 +14,10 @@
 #include "wallet/ledger/diversion.h"
 #include "wallet/lookup.h"
 #include "wallet/staff.h"
+#include "wallet/steps.h"
 #include "wallet/values.h"
 
-enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000, TRIES_MAX = 3 };
-
-#define UNSEEN UINT32_MAX /* a version that no reservation has */
+enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000 };
 
 static const struct setting own[] = {
 	{"to", "PORT/PAD",
@@ -58,7 +57,7 @@ static void check_window(
 			"now; give an earlier --from or a shorter --for");
 }
 
-static void read_window(struct wallet *wallet, struct perch_go_around *op)
+static void read_window(struct wallet *wallet, struct perch_place *op)
 {
 	int64_t start = wallet_time(wallet, "from");
 	int64_t length_ms = wallet_duration(wallet, "for");
@@ -78,13 +77,40 @@ static void read_window(struct wallet *wallet, struct perch_go_around *op)
 		check_window(wallet, op->start, op->end);
 }
 
+/* Exit if a name is wrong, before a passphrase is asked for. */
+static void check_place(const struct wallet *wallet, const struct perch_id *id,
+	const struct perch_place *op)
+{
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_go_around(&tx, &(struct perch_go_around){id, 0, op->port,
+					    op->pad, op->start, op->end}) !=
+		PERCH_OK) {
+		wallet_check_values(wallet);
+		wallet_refuse(wallet, "--port --pad",
+			"give both a port and a pad, or neither");
+	}
+}
+
+static struct perch_price_limit read_limit(const struct wallet *wallet)
+{
+	struct quotes quotes = quotes_read_in_air(wallet);
+	struct perch_price_limit limit = {quotes.max_price,
+		quotes.has_max_hourly ? quotes.max_hourly : quotes.max_price};
+
+	if (strcmp(quotes.currency, PLAN_ANY_CURRENCY) != 0)
+		memcpy(limit.currency, quotes.currency, sizeof(limit.currency));
+	return limit;
+}
+
 /* Return EXIT_GRANTED, or the exit code after printing the error. */
-static int find_window(struct wallet *wallet, struct perch_go_around *op,
-	const struct wallet_place *to, struct perch_reservation *landing)
+static int find_window(struct wallet *wallet, struct perch_place *op,
+	const struct wallet_place *to, struct sighting *seen)
 {
 	static struct place_list list;
 	char why[PLAN_TEXT_SIZE], text[2 * PLAN_TEXT_SIZE];
-	int code = diversion_list(wallet, &list, op->reservation, to);
+	int code = diversion_list(wallet, &list, &seen->reservation.id, to);
 
 	if (code != EXIT_GRANTED)
 		return code;
@@ -111,17 +137,13 @@ static int find_window(struct wallet *wallet, struct perch_go_around *op,
 			      "go-around as an emergency.\n"),
 			stderr);
 
-	*landing = list.question.landing;
-	*op = (struct perch_go_around){.reservation = &list.question.landing.id,
-		.port = to->port,
-		.pad = to->pad,
-		.start = place->start,
-		.end = place->end};
+	*seen = (struct sighting){SIGHTING_FRESH, list.question.landing};
+	*op = (struct perch_place){to->port, to->pad, place->start, place->end};
 	return EXIT_GRANTED;
 }
 
 /* No rule refuses a go-around, so its receipt names none. */
-static void explain(struct wallet *wallet, const struct perch_go_around *op,
+static void explain(struct wallet *wallet, const struct perch_place *op,
 	const struct perch_outcome *granted)
 {
 	if (granted->state == PERCH_CONTINGENT)
@@ -145,41 +167,6 @@ static void explain(struct wallet *wallet, const struct perch_go_around *op,
 			op->port);
 }
 
-/* ---- sending ---- */
-
-static void write_go_around(const struct wallet *wallet, struct perch_tx *tx,
-	const struct perch_go_around *op)
-{
-	perch_tx_start(tx, PERCH_ALL);
-	if (perch_tx_go_around(tx, op) != PERCH_OK) {
-		wallet_check_values(wallet);
-		wallet_refuse(wallet, "--port --pad",
-			"give both a port and a pad, or neither");
-	}
-}
-
-/* True if a refusal shows only a change that a go-around may undo, such as a
- * clearance. It must not undo a colleague's diversion, or end an emergency that
- * its sender has not seen, and each of those gives the landing another window.
- * A reported landing keeps its window, and is occupied or contingent.
- * `seen` is empty if nothing was read before. */
-static bool may_repeat(const struct perch_outcome *refusal,
-	const struct perch_reservation *seen, int64_t began)
-{
-	if (refusal->code != REFUSAL_VERSION)
-		return false;
-
-	if (seen->state == PERCH_NONE)
-		return diversion_is_older(refusal, began);
-	if (refusal->state != PERCH_CONFIRMED &&
-		refusal->state != PERCH_CLEARED &&
-		refusal->state != seen->state)
-		return false;
-	return strcmp(refusal->port, seen->port) == 0 &&
-	       strcmp(refusal->pad, seen->pad) == 0 &&
-	       refusal->start == seen->start && refusal->end == seen->end;
-}
-
 static void explain_refusal(const struct wallet *wallet, struct result *result)
 {
 	if (strcmp(result->reason, "version") == 0)
@@ -194,83 +181,59 @@ static void explain_refusal(const struct wallet *wallet, struct result *result)
 			"run `stop-pad`, and the authority `close-pad`");
 }
 
-static int send_go_around(struct wallet *wallet, struct perch_go_around *op,
-	struct perch_reservation *seen, struct quotes *quotes, int64_t began)
+static int send_go_around(struct wallet *wallet, struct sighting *seen,
+	const struct perch_place *op, const struct perch_price_limit *limit,
+	int64_t began)
 {
-	bool is_stated = options_was_given(&wallet->options, "seen-version");
-	struct result result;
-	struct perch_tx tx;
-	uint64_t request;
+	struct exchange *step = step_begin(wallet);
 
-	if (!is_stated)
-		op->version =
-			seen->state != PERCH_NONE ? seen->version : UNSEEN;
-	/* Only a receipt shows the version. */
-	if (op->version == UNSEEN && wallet->wait < PERCH_ORDERED)
-		wallet->wait = PERCH_ORDERED;
-
-	for (int tries = 1;; tries++) {
-		write_go_around(wallet, &tx, op);
-		if (op->port != NULL)
-			quotes_sign_in_air(quotes, &tx);
-		result = wallet_send(wallet, &tx, &request);
-
-		const struct perch_tx_status *status = result.tx_status;
-		if (is_stated || tries == TRIES_MAX || status == NULL ||
-			status->op_count == 0 ||
-			!may_repeat(status->ops, seen, began))
-			break;
-		op->version = status->ops[0].version;
-		seen->state = status->ops[0].state;
-		seen->start = status->ops[0].start;
-		seen->end = status->ops[0].end;
-		memcpy(seen->port, status->ops[0].port, sizeof(seen->port));
-		memcpy(seen->pad, status->ops[0].pad, sizeof(seen->pad));
-	}
-
-	if (result.exit_code == EXIT_GRANTED && result.tx_status != NULL)
-		explain(wallet, op, &result.tx_status->ops[0]);
-	explain_refusal(wallet, &result);
-	return wallet_finish(wallet, &tx, request, &result);
+	/* The booking has signed the price of the alternate. */
+	if (exchange_go_around(
+		    step, seen, op, op->port != NULL ? limit : NULL, began))
+		explain(wallet, op, &step->granted);
+	else if (step_result(step) != NULL)
+		explain_refusal(wallet, step_result(step));
+	return step_finish(step);
 }
 
 static int run_command(struct wallet *wallet)
 {
 	int64_t began = perch_now();
-	struct quotes quotes = quotes_read_in_air(wallet);
+	struct perch_price_limit limit = read_limit(wallet);
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
 	struct wallet_place to = wallet_place(wallet, "to");
 	bool is_from_list = to.port[0] != '\0';
-	struct perch_go_around op = {&id};
-	struct perch_reservation seen;
+	struct sighting seen = {.reservation.id = id};
+	struct perch_reservation landing;
+	struct perch_place op;
 	struct perch_tx tx;
 
 	read_window(wallet, &op);
-	write_go_around(wallet, &tx, &op); /* exits if a value is wrong */
-	uint64_t stated = options_was_given(&wallet->options, "seen-version")
-				  ? options_number(&wallet->options,
-					    "seen-version", 0, UNSEEN - 1)
-				  : 0;
+	check_place(wallet, &id, &op);
+	step_read_version(wallet, &seen); /* exits if it is wrong */
 
 	wallet_open(wallet,
 		NEED_NODES | NEED_KEY | (is_from_list ? NEED_EVALUATOR : 0u));
-	if (!lookup_quickly(wallet, &id, &seen, STAFF_LOOKUP_MS))
-		seen.state = PERCH_NONE;
-	bool stops = seen.state != PERCH_NONE && seen.state < PERCH_RELEASED &&
-		     !company_has_key(wallet, &seen.operator_key) &&
+	bool is_read = lookup_quickly(wallet, &id, &landing, STAFF_LOOKUP_MS);
+	bool stops = is_read && landing.state < PERCH_RELEASED &&
+		     !company_has_key(wallet, &landing.operator_key) &&
 		     staff_has_key(wallet);
+	/* Keep the user's id, because this answer has no proof. */
+	landing.id = id;
+	if (is_read)
+		seen = (struct sighting){SIGHTING_FRESH, landing};
 
 	int code = is_from_list && !stops ? find_window(wallet, &op, &to, &seen)
 					  : wallet_check_signal(wallet);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	if (stops) {
-		staff_write_stop(wallet, &tx, &seen, "landing sent around");
+		staff_write_stop(wallet, &tx, &landing, "landing sent around");
 		return wallet_submit(wallet, &tx);
 	}
 
-	op.version = (unsigned)stated;
-	return send_go_around(wallet, &op, &seen, &quotes, began);
+	step_read_version(wallet, &seen);
+	return send_go_around(wallet, &seen, &op, &limit, began);
 }
 
 const struct command command_go_around = {

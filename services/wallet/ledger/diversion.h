@@ -10,15 +10,11 @@
  * list. Return EXIT_GRANTED, or the exit code after printing the error. */
 int diversion_list(struct wallet *wallet, struct place_list *out,
 	const struct perch_id *id, const struct wallet_place *only);
-/* The same for a landing that was just read. This asks only the current
- * evaluator, and prints nothing. False: the evaluator does not answer, or the
- * flight has ended. */
+/* The same for a landing that was just read. This takes the first list, even if
+ * that has no free place, and prints nothing. False: no evaluator answers, or
+ * the flight has ended. */
 bool diversion_read(struct wallet *wallet, struct place_list *out,
 	const struct perch_reservation *landing);
-
-/* True if the landing that a refusal shows has no emergency from after the time
- * `began`. An emergency's window begins with its declaration. */
-bool diversion_is_older(const struct perch_outcome *refusal, int64_t began);
 
 /* print/place.c: print a place with its slot, price and warnings. */
 void diversion_print(const struct wallet *wallet, const struct place_list *list,

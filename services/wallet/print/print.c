@@ -17,7 +17,7 @@
 #include "monitor/describe.h"
 #include "wallet/policy.h"
 #include "wallet/quote.h"
-#include "wallet/request_status.h"
+#include "plan/uncleared.h"
 #include "wallet/restrictions.h"
 #include "calls/refusal_facts.h"
 #include "client/history.h"
@@ -709,7 +709,7 @@ void wallet_print_reservation(
 						"the aircraft; if it is still "
 						"in the air, request a "
 						"clearance again"));
-	if (request_status_is_open(r))
+	if (uncleared_is_asking(r))
 		output_line("    %s", wallet_open_request_text(wallet, r));
 	if (wallet_no_show_text(wallet, r) != NULL)
 		output_line("    %s", wallet_no_show_text(wallet, r));
