@@ -6,6 +6,7 @@
 /* test: short sanitized */
 #include "unit/unit.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "calls/diversion.h"
@@ -96,7 +97,8 @@ TEST(an_alternate_needs_no_limit_if_the_booking_has_signed_its_price)
 {
 	wishes.must_leave_port = true;
 	list.places[Z]->price.price = 100;
-	strcpy(list.places[Z]->price.currency, "JPY");
+	snprintf(list.places[Z]->price.currency,
+		sizeof(list.places[Z]->price.currency), "%s", "JPY");
 	assert_string_equal(pick(), "none");
 	alternate = list.places[Z];
 	assert_string_equal(pick(), "Z");

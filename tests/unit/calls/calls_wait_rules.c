@@ -6,7 +6,7 @@
 /* test: short sanitized */
 #include "unit/unit.h"
 
-#include <string.h>
+#include <stdio.h>
 
 #include "calls/wait_rules.h"
 #include "contract/refusal.h"
@@ -91,8 +91,8 @@ static void apply(struct perch_op op, uint64_t price)
 		.price = price};
 
 	ledger.asked = 0;
-	strcpy(granted.port, ledger.port);
-	strcpy(granted.pad, ledger.pad);
+	snprintf(granted.port, sizeof(granted.port), "%s", ledger.port);
+	snprintf(granted.pad, sizeof(granted.pad), "%s", ledger.pad);
 	wait_take_op(&rules, &op, &granted);
 }
 
@@ -105,7 +105,7 @@ static void stop(const char *name)
 {
 	struct perch_op op = {PERCH_OP_STOP_PAD, .port = "p"};
 
-	strcpy(op.pad, name);
+	snprintf(op.pad, sizeof(op.pad), "%s", name);
 	apply(op, 0);
 }
 
@@ -116,8 +116,10 @@ static struct perch_op send_move(const char *port, const char *name)
 		.version = rules.seen.version};
 	struct diversion_place place = {0};
 
-	strcpy(op.port, strcpy(place.port, port));
-	strcpy(op.pad, strcpy(place.pad, name));
+	snprintf(op.port, sizeof(op.port), "%s", port);
+	snprintf(place.port, sizeof(place.port), "%s", port);
+	snprintf(op.pad, sizeof(op.pad), "%s", name);
+	snprintf(place.pad, sizeof(place.pad), "%s", name);
 	wait_will_divert(&rules, &place);
 	return op;
 }
@@ -126,7 +128,8 @@ static void divert(const char *port, const char *name, uint64_t price)
 {
 	assert_true(wait_begin_search(&rules, now));
 	struct perch_op op = send_move(port, name);
-	strcpy(ledger.pad, name[0] != '\0' ? name : "Z");
+	snprintf(ledger.pad, sizeof(ledger.pad), "%s",
+		name[0] != '\0' ? name : "Z");
 	apply(op, price);
 	assert_string_equal(poll_ledger(), "");
 	assert_true(rules.has_diverted);
@@ -298,7 +301,7 @@ TEST(a_colleagues_go_around_overtakes_a_diversion)
 {
 	begin(PERCH_ARRIVAL);
 	struct perch_op op = send_move("p", "B");
-	strcpy(op.pad, "A");
+	snprintf(op.pad, sizeof(op.pad), "%s", "A");
 	apply(op, 0);
 	assert_string_equal(poll_ledger(), "moved");
 }

@@ -5,7 +5,7 @@
 /* test: short sanitized */
 #include "unit/unit.h"
 
-#include <string.h>
+#include <stdio.h>
 
 #include "contract/refusal.h"
 #include "plan/locked.h"
@@ -57,7 +57,8 @@ static void lock(struct perch_pad *at, const char *aircraft)
 	at->lock_count = 1;
 	*at->lock =
 		(struct perch_lock){.movement = PERCH_ARRIVAL, .until = NOW};
-	strcpy(at->lock->aircraft, aircraft);
+	snprintf(
+		at->lock->aircraft, sizeof(at->lock->aircraft), "%s", aircraft);
 }
 
 TEST(each_cause_hides_the_later_ones)
