@@ -24,7 +24,7 @@ struct block_page {
 };
 
 static void take_block(
-	struct block_range *range, const struct perch_block *block)
+	struct block_span *range, const struct perch_block *block)
 {
 	struct perch_outcome outcome;
 	struct block_reader reader;
@@ -62,7 +62,7 @@ static bool add_to_page(struct block_page *page, struct perch_bytes bytes,
 }
 
 /* False: no node has sent a page that the voters have signed. */
-static bool fetch_page(struct perch_call *call, const struct block_range *range,
+static bool fetch_page(struct perch_call *call, const struct block_span *range,
 	struct block_page *page)
 {
 	struct hash network = write_hash(&perch_network_of(call->client)->id);
@@ -92,7 +92,7 @@ static bool fetch_page(struct perch_call *call, const struct block_range *range,
 	       hash_equal(&ref.hash, &page->last);
 }
 
-static bool read_block_page(struct perch_call *call, struct block_range *range)
+static bool read_block_page(struct perch_call *call, struct block_span *range)
 {
 	struct block_page page = {0};
 	bool is_proved = fetch_page(call, range, &page);
@@ -105,7 +105,7 @@ static bool read_block_page(struct perch_call *call, struct block_range *range)
 	return is_proved;
 }
 
-bool block_range_read(struct perch_call *call, struct block_range *range)
+bool block_range_read(struct perch_call *call, struct block_span *range)
 {
 	struct perch_block block;
 

@@ -8,7 +8,7 @@
 
 #include "client/call.h"
 
-struct block_range {
+struct block_span {
 	uint64_t next, last; /* heights; `next` grows as blocks are read */
 	time_ms since;       /* skip the blocks before this time */
 	/* Gets each operation in order, and must not use the client. */
@@ -18,6 +18,6 @@ struct block_range {
 };
 
 /* Read the rest of a range, which must be final. Call this inside a scope. */
-bool block_range_read(struct perch_call *call, struct block_range *range);
+bool block_range_read(struct perch_call *call, struct block_span *range);
 
 #endif

@@ -208,7 +208,7 @@ bool clear_search_run(struct perch_call *call, struct clear_search *search,
 		return false;
 
 	const struct perch_head *head = event.head;
-	struct block_range range = {
+	struct block_span range = {
 		higher_of(search->height, higher_of(head->first_height, 1)),
 		head->final_height, head->time - UNCLEARED_REFUSAL_MS,
 		take_clear, &(struct clear_reader){search, flight}};

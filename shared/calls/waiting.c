@@ -74,7 +74,7 @@ static bool follow_blocks(struct perch_call *call, struct wait *rules,
 	CALL_SCOPE(call);
 	struct wait next = *rules;
 
-	if (!block_range_read(call, &(struct block_range){rules->height + 1,
+	if (!block_range_read(call, &(struct block_span){rules->height + 1,
 					    height, 0, take_wait_op, &next}))
 		return false;
 	*rules = next;
