@@ -295,8 +295,13 @@ static enum poll_result advance(
 	if (is_current && wait_begin_search(&self->rules, wait_now())) {
 		if (!try_diversion(call, &self->rules))
 			return on_failure(call, self);
-		/* Even a wait that is over must report where it has moved. */
-		return poll_once(call, self);
+
+		/* Even a wait that is over must report where it has moved. But
+		 * a slow search must not follow another without a look at the
+		 * deadline. */
+		enum poll_result result = poll_once(call, self);
+		self->is_current = false;
+		return result;
 	}
 	if (self->has_polled && !await_poll(call, self))
 		return POLL_FAILED;
