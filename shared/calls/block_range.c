@@ -94,14 +94,16 @@ static bool fetch_page(struct perch_call *call, const struct block_span *range,
 
 static bool read_block_page(struct perch_call *call, struct block_span *range)
 {
-	struct block_page page = {0};
-	bool is_proved = fetch_page(call, range, &page);
+	struct block_page *page = calloc(1, sizeof(*page));
 
-	for (size_t i = 0; i < page.count; i++) {
+	CHECK(page != NULL);
+	bool is_proved = fetch_page(call, range, page);
+	for (size_t i = 0; i < page->count; i++) {
 		if (is_proved)
-			take_block(range, &page.blocks[i]);
-		free((void *)page.blocks[i].bytes);
+			take_block(range, &page->blocks[i]);
+		free((void *)page->blocks[i].bytes);
 	}
+	free(page);
 	return is_proved;
 }
 
