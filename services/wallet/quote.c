@@ -477,16 +477,3 @@ bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 {
 	return quote_request(wallet, tx, index, out) && out->has_quote;
 }
-
-void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx)
-{
-	struct perch_outcome limits = {.has_quote = true,
-		.price = quotes->max_price,
-		.hourly = quotes->has_max_hourly ? quotes->max_hourly
-						 : quotes->max_price};
-
-	if (strcmp(quotes->currency, PLAN_ANY_CURRENCY) != 0)
-		memcpy(limits.currency, quotes->currency,
-			sizeof(limits.currency));
-	CHECK(perch_tx_agree(tx, 0, &limits) == PERCH_OK);
-}

@@ -67,9 +67,6 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request);
 /* The same for wallet_submit. */
 int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
-/* Give a go-around the user's limits as its highest prices. An aircraft in the
- * air waits for no quote: without limits, those of its booking hold. */
-void quotes_sign_in_air(const struct quotes *quotes, struct perch_tx *tx);
 
 /* Ask the evaluator for the quote of an operation. False: it does not answer,
  * and `out` is unchanged. */
