@@ -61,6 +61,10 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 			!asking_is_current(asking, event.history->as_of.height))
 			return false;
 
+		out->gaps.since = event.history->since;
+		out->gaps.count = event.history->gaps_count;
+		memcpy(out->gaps.all, event.history->gaps,
+			sizeof(out->gaps.all));
 		for (size_t i = 0; i < event.history->transitions_count; i++)
 			transitions_append(out, &event.history->transitions[i]);
 		if (out->count == 0)
@@ -77,6 +81,7 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 
 struct search {
 	const struct perch_id *id;
+	enum reservation_proof proof;
 	struct transitions *history;
 	struct perch_schedule schedule;
 	struct perch_reservation *out;
@@ -147,9 +152,16 @@ static bool prove_live(struct asking *asking, struct search *self,
 	if (claimed->start >= claimed->end)
 		return asking_reject(
 			asking, "a reservation that ends before its start");
+
+	/* A reservation is in a block, so its proof is not of the genesis. */
+	if (asking->least == 0)
+		asking->least = 1;
 	if (!schedule_read_window(asking, claimed->port, claimed->start,
 		    claimed->start + 1, &self->schedule))
-		return false;
+		return (call_is_refused(asking->call, "not_found") ||
+			       asking->call->error.kind == PERCH_INVALID) &&
+		       asking_reject(asking,
+			       "a reservation at a port that does not exist");
 	if (take_from_schedule(self))
 		return true;
 
@@ -246,22 +258,36 @@ static bool read_reservation(struct asking *asking, void *context)
 
 	struct perch_reservation claimed =
 		history->items[history->count - 1].reservation;
-	return reservation_is_live(&claimed)
-		       ? prove_live(asking, self, &claimed)
-		       : prove_ended(asking, self, &claimed);
+	if (self->proof >= PROVE_LIVE && reservation_is_live(&claimed))
+		return prove_live(asking, self, &claimed);
+	if (self->proof == PROVE_ALL)
+		return prove_ended(asking, self, &claimed);
+
+	*self->out = claimed;
+	return true;
+}
+
+bool reservation_ask(struct perch_call *call, struct reservation_query *query,
+	struct perch_reservation *out)
+{
+	CALL_SCOPE(call);
+	struct transitions history = {0};
+	struct search search = {query->id, query->proof, &history, .out = out};
+
+	bool is_found =
+		evaluators_ask(call, query->least, read_reservation, &search);
+	query->gaps = history.gaps;
+	transitions_free(&history);
+	perch_schedule_free(&search.schedule);
+	return is_found;
 }
 
 bool perch_read_reservation(struct perch_call *call, const struct perch_id *id,
 	struct perch_reservation *out)
 {
 	CALL_SCOPE(call);
-	struct transitions history = {0};
-	struct search search = {.id = id, .history = &history, .out = out};
-	uint64_t least;
+	struct reservation_query query = {id, PROVE_ALL};
 
-	bool is_found = perch_read_height(call, &least) &&
-			evaluators_ask(call, least, read_reservation, &search);
-	transitions_free(&history);
-	perch_schedule_free(&search.schedule);
-	return is_found;
+	return perch_read_height(call, &query.least) &&
+	       reservation_ask(call, &query, out);
 }

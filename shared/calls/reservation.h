@@ -6,10 +6,19 @@
 
 #include "calls/evaluators.h"
 
+/* The blocks that an evaluator lacks, as in struct perch_history. */
+struct history_gaps {
+	int64_t since;
+	size_t count;
+	struct perch_gap all[sizeof((struct perch_history){0}.gaps) /
+			     sizeof(struct perch_gap)];
+};
+
 /* Changes of reservations, oldest first. Zero it before its first use. */
 struct transitions {
 	size_t count, capacity;
 	struct perch_transition *items;
+	struct history_gaps gaps; /* of the last answer */
 };
 
 void transitions_append(
@@ -22,6 +31,21 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 	struct transitions *out);
 bool transitions_ask(struct perch_call *call, const struct perch_id *id,
 	struct transitions *out);
+
+struct reservation_query {
+	const struct perch_id *id;
+	enum reservation_proof {
+		PROVE_NOTHING,
+		PROVE_LIVE, /* prove a live reservation only */
+		PROVE_ALL,  /* as perch_read_reservation does */
+	} proof;
+	uint64_t least; /* an answer from an older block is outdated */
+	/* The call sets this, also if it is refused with "not_found". */
+	struct history_gaps gaps;
+};
+/* Read a reservation. This opens its own scope. */
+bool reservation_ask(struct perch_call *call, struct reservation_query *query,
+	struct perch_reservation *out);
 
 /* Fetch a certified block. Only its height, time, bytes and size are set, and
  * it is valid until the call waits again. Refused if no node has it. */

@@ -377,6 +377,17 @@ static bool ask_schedule(struct perch_call *call, struct port_query query)
 	       evaluators_ask(call, least, read_schedule, &query);
 }
 
+bool schedule_ask_window(struct perch_call *call, uint64_t least,
+	const char *port, int64_t start, int64_t end,
+	struct perch_schedule *out)
+{
+	CALL_SCOPE(call);
+
+	/* Only a block has a proof. */
+	return evaluators_ask(call, least > 0 ? least : 1, read_schedule,
+		&(struct port_query){port, start, end, out});
+}
+
 bool perch_read_window(struct perch_call *call, const char *port, int64_t start,
 	int64_t end, struct perch_schedule *out)
 {

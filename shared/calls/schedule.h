@@ -14,4 +14,10 @@ bool schedule_read_window(struct asking *asking, const char *port,
 bool schedule_read_port(
 	struct asking *asking, const char *port, struct perch_schedule *out);
 
+/* Like perch_read_window, but a proof from the block `least` suffices. So this
+ * sends no query for the head, and needs no quorum. */
+bool schedule_ask_window(struct perch_call *call, uint64_t least,
+	const char *port, int64_t start, int64_t end,
+	struct perch_schedule *out);
+
 #endif
