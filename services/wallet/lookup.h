@@ -2,7 +2,6 @@
 #ifndef PERCH_WALLET_LOOKUP_H
 #define PERCH_WALLET_LOOKUP_H
 
-#include "client/history.h"
 #include "wallet.h"
 
 /* Query a transaction of this owner (NULL: this wallet). `event`: the answer.
@@ -11,20 +10,7 @@
 int lookup_tx(struct wallet *wallet, const struct perch_key *owner,
 	const struct perch_id *id, struct perch_event *event, bool *found);
 
-/* Reads the state changes of a reservation, a wallet or a port from the
- * evaluator, oldest first. Set one of the first three members, or none for the
- * changes of the whole ledger. */
-struct history_reader {
-	const struct perch_id *reservation;
-	const struct perch_key *wallet;
-	const char *port;
-	struct history_cursor cursor;
-	int64_t since; /* the evaluator has no older blocks; 1: it has all */
-	struct perch_event event; /* last answer: a history, or a failure */
-	size_t next;              /* index of the next change in `event` */
-};
-/* Return the next state change, which is valid until the next request. NULL:
- * there is none, or the evaluator did not answer (see history_check). */
+/* Call history_reader_next with the wallet's time limit. */
 const struct perch_transition *history_next(
 	struct wallet *wallet, struct history_reader *history);
 /* Return EXIT_GRANTED if the evaluator has answered, or the exit code after
@@ -42,22 +28,32 @@ bool lookup_can_ask(struct wallet *wallet);
  * end. Return EXIT_GRANTED, or the exit code after printing the error. */
 int lookup_reservation(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, bool *found);
-/* The same for the reservation of a new reader, which keeps the last answer. */
-int lookup_newest(struct wallet *wallet, struct history_reader *history,
-	struct perch_reservation *out, bool *found);
+
+enum proved_age {
+	/* The proof must be from the block that wallet_await_evaluator has
+	 * seen, or from a later block. */
+	PROVED_CURRENT,
+	/* A proof from any block suffices. This is for the staff's reports,
+	 * which must not wait for a slow evaluator. They use only the pad and
+	 * the aircraft of a movement that has begun. */
+	PROVED_ANY_AGE,
+};
+
+/* Like lookup_reservation, but a live reservation has a proof. A record that
+ * decides what the wallet signs needs one. Any other reservation has none, so
+ * its version and flags are 0: the ledger refuses to change it. */
+int lookup_proved(struct wallet *wallet, const struct perch_id *id,
+	struct perch_reservation *out, enum proved_age age);
+/* Connect, and read the reservation that an argument names. Exit unless its
+ * aircraft is on the pad. Returns as lookup_proved does. */
+int lookup_stay(struct wallet *wallet, const char *argument,
+	struct perch_reservation *out);
 
 /* Read a reservation for a command that must not wait: the evaluator gets about
  * `limit_ms` to show the newest final block. Print nothing. False: it has not,
  * or does not know the reservation. */
 bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, int64_t limit_ms);
-/* Wait until the evaluator has a block. False: it has not within `limit_ms`. */
-bool lookup_await_height(
-	struct wallet *wallet, uint64_t height, int64_t limit_ms);
-
-/* Return a block, which is valid until the next request, or NULL. The caller
- * calls perch_unfollow in both cases. */
-const struct perch_block *lookup_block(struct wallet *wallet, uint64_t height);
 
 /* If a pad's closure has caused this state change, print its reason. Print
  * nothing if no node has the block any more. */
@@ -91,14 +87,8 @@ void uncleared_print(struct wallet *wallet, struct uncleared *search,
 int lookup_print_not_found(
 	const struct wallet *wallet, const struct history_reader *history);
 
-/* True if the evaluator says that a port has rules of its own. */
-bool lookup_has_rules(struct wallet *wallet, const char *port);
-
-/* Choose a pad of a port that is free in this window, according to the
- * evaluator. `pick`: index into the free pads, modulo their number. If no pad
- * is free, choose a reserved one or one that a rule forbids, and set `is_free`
- * to false: the ledger's refusal then says why, and lists the next free slots.
- * Return EXIT_GRANTED, or the exit code after printing the error. */
+/* Call free_pad_choose. Return EXIT_GRANTED, or the exit code after printing
+ * the error. */
 int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 	int64_t end, uint64_t pick, char pad[PERCH_NAME_MAX + 1],
 	bool *is_free);

@@ -19,7 +19,7 @@
 #include "service/process.h"
 
 enum { PASSPHRASE_MAX = 256 };
-enum { CATCH_UP_MS = 1000, CATCH_UP_PART = 10, CATCH_UP_STEP_MS = 5 };
+enum { CATCH_UP_MS = 1000, CATCH_UP_PART = 10 };
 
 static _Noreturn void refuse(const struct wallet *wallet, const char *why)
 {
@@ -272,43 +272,9 @@ static int64_t catch_up_ms(const struct wallet *wallet)
 	return part > CATCH_UP_MS ? part : CATCH_UP_MS;
 }
 
-bool wallet_check_evaluator(struct wallet *wallet)
-{
-	static const struct perch_key nobody = {{0}};
-	struct perch_event event;
-	uint64_t request;
-
-	if (perch_ask_head(wallet->client, false, &request) != PERCH_OK ||
-		!wallet_wait(wallet, request, &event) ||
-		event.type != PERCH_EVENT_HEAD)
-		return false;
-
-	wallet->live_node = (size_t)event.node;
-	uint64_t height = event.head->final_height;
-	wallet->final_height = height;
-	int64_t until = perch_now() + catch_up_ms(wallet);
-	while (height > 0 && perch_now() < until) {
-		if (perch_history(wallet->client, NULL, &nobody, NULL, 0,
-			    &request) != PERCH_OK ||
-			!wallet_wait(wallet, request, &event) ||
-			event.type != PERCH_EVENT_HISTORY)
-			return false;
-		if (event.history->as_of.height >= height)
-			return true;
-		wallet_next(wallet, &event, CATCH_UP_STEP_MS);
-	}
-	return height == 0;
-}
-
 bool wallet_catch_up(struct wallet *wallet)
 {
-	int64_t until = perch_now() + wallet->timeout_ms;
-
-	for (int tries = 1; !wallet_check_evaluator(wallet); tries++) {
-		if (tries == CATCH_UP_PART || perch_now() >= until)
-			return false;
-	}
-	return true;
+	return history_catch_up(wallet_call(wallet), &wallet->head);
 }
 
 /*~ A user who has just reserved a pad must see the reservation. But the
@@ -317,11 +283,10 @@ bool wallet_catch_up(struct wallet *wallet)
  * final height and waits until the evaluator has reached it. It waits for a
  * part of --timeout only, and then reads all the same: every answer names its
  * height, so an old one can be recognised. */
-void wallet_await_evaluator(struct wallet *wallet)
+bool wallet_await_evaluator(struct wallet *wallet)
 {
-	perch_set_timeout(wallet->client, catch_up_ms(wallet));
-	(void)wallet_check_evaluator(wallet);
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	return history_catch_up(
+		wallet_call_within(wallet, catch_up_ms(wallet)), &wallet->head);
 }
 
 int wallet_close(struct wallet *wallet, int code)

@@ -237,7 +237,7 @@ int profile_change(struct wallet *wallet, const char *port,
 		return EXIT_GRANTED;
 
 	/* An evaluator that is behind would bring an old value back. */
-	if (!wallet_has_evaluator(wallet) || !wallet_check_evaluator(wallet) ||
+	if (!wallet_has_evaluator(wallet) || !wallet_catch_up(wallet) ||
 		!ask_present(wallet, port, party, out))
 		return wallet_print_error(wallet, EXIT_UNKNOWN, "no_answer",
 			wallet_localize(wallet,

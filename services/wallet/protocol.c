@@ -15,7 +15,7 @@ const char *protocol_advice(struct wallet *wallet)
 
 	perch_set_timeout(wallet->client, STATUS_MS);
 	for (size_t i = 0; chain == NULL && i < count; i++)
-		chain = lookup_status(wallet, (wallet->live_node + i) % count);
+		chain = lookup_status(wallet, (wallet->head.node + i) % count);
 	perch_set_timeout(wallet->client, wallet->timeout_ms);
 
 	return chain != NULL

@@ -398,7 +398,7 @@ static bool sign_ahead(struct wallet *wallet, struct quotes *quotes,
 	perch_set_timeout(wallet->client, QUICK_QUOTE_MS);
 	bool has_price = try_for_quote(wallet, tx, out);
 	bool goes_on = has_price && may_trust(tx, out) &&
-		       wallet_check_evaluator(wallet);
+		       wallet_await_evaluator(wallet);
 	while (goes_on)
 		goes_on = try_for_quote(wallet, tx, out) &&
 			  may_trust(tx, out) &&

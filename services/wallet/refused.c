@@ -2,10 +2,9 @@
 #include "wallet/refused.h"
 
 #include "calls/refusal_facts.h"
-#include "wallet/lookup.h"
 #include "wire/wire.h"
 
-enum { LOOKUP_MS = 500, LOOKUP_STEP_MS = 20 };
+enum { LOOKUP_MS = 500 };
 
 static char message[CAUSE_TEXT_SIZE];
 
@@ -62,41 +61,9 @@ static bool read_booking_id(const struct perch_tx *tx, struct perch_id *id)
 	return true;
 }
 
-/* Read a reservation as it was during a block. False: that is unknown, also if
- * this block has changed the reservation. */
-static bool read_at_height(struct wallet *wallet, const struct perch_id *id,
-	uint64_t height, struct perch_reservation *out)
-{
-	int64_t until = perch_now() + LOOKUP_MS;
-
-	for (int64_t left = LOOKUP_MS; left > 0; left = until - perch_now()) {
-		struct history_reader history = {.reservation = id};
-		const struct perch_transition *change;
-		bool is_known = false;
-
-		perch_set_timeout(wallet->client, left);
-		while ((change = history_next(wallet, &history)) != NULL) {
-			if (perch_now() > until)
-				return false;
-			if (change->height <= height) {
-				*out = change->reservation;
-				is_known = change->height < height;
-			}
-		}
-
-		if (history.event.type != PERCH_EVENT_HISTORY)
-			return false;
-		if (history.event.history->as_of.height >= height)
-			return is_known;
-		perch_next(wallet->client, &history.event, LOOKUP_STEP_MS);
-	}
-	return false;
-}
-
 void refused_add_state(
 	struct wallet *wallet, const struct perch_tx *tx, struct result *result)
 {
-	static struct perch_tx_status kept;
 	struct perch_reservation reservation = {0};
 	struct perch_id id;
 
@@ -110,9 +77,7 @@ void refused_add_state(
 		!read_booking_id(tx, &id))
 		return;
 
-	kept = *result->tx_status; /* the next request reuses its memory */
-	result->tx_status = &kept;
-	if (read_at_height(wallet, &id, kept.height, &reservation))
-		write_message(wallet, tx, &kept, &reservation);
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
+	if (history_read_during(wallet_call_within(wallet, LOOKUP_MS), &id,
+		    result->tx_status->height, &reservation))
+		write_message(wallet, tx, result->tx_status, &reservation);
 }

@@ -279,8 +279,8 @@ int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)
 
 	perch_set_timeout(wallet->client, REMAINS_MS);
 	if (wallet_has_evaluator(wallet) &&
-		lookup_await_height(
-			wallet, result.tx_status->height, REMAINS_MS) &&
+		history_await_height(wallet_call_within(wallet, REMAINS_MS),
+			result.tx_status->height) &&
 		restrictions_ask(wallet, &left, wallet_text(wallet, "port"),
 			wallet_text(wallet, "pad"),
 			RESTRICTION_STOP | RESTRICTION_CLOSURE, &event))

@@ -9,6 +9,7 @@
 
 #include <perch/booking.h>
 
+#include "calls/history_reader.h"
 #include "po/po.h"
 #include "text/json.h"
 #include "service/options.h"
@@ -43,8 +44,7 @@ struct wallet {
 	struct perch *client;
 	struct perch_call call; /* from wallet_call; it has the last error */
 	struct perch_receipt receipt; /* of the last transaction or dry run */
-	size_t live_node; /* the node that answered wallet_check_evaluator */
-	uint64_t final_height; /* the height that this node has reported */
+	struct reported_head head;    /* that the evaluator was last to reach */
 	int signals;
 	/* Unless NULL, this serves other requests while the wallet waits. */
 	bool (*next)(
@@ -155,15 +155,12 @@ bool wallet_next(
 bool wallet_wait(
 	struct wallet *wallet, uint64_t request, struct perch_event *event);
 /* Wait until the evaluator has reached the nodes' final height, for at most a
- * tenth of --timeout or 1 s, whichever is longer. */
-void wallet_await_evaluator(struct wallet *wallet);
+ * tenth of --timeout or 1 s, whichever is longer. True if it has. */
+bool wallet_await_evaluator(struct wallet *wallet);
+/* The same for up to --timeout. */
+bool wallet_catch_up(struct wallet *wallet);
 /* True if the settings or nodes name an evaluator. The first call may wait. */
 bool wallet_has_evaluator(const struct wallet *wallet);
-/* The same, with the client's current timeout for each query. True only if the
- * answers show that the evaluator has that height. */
-bool wallet_check_evaluator(struct wallet *wallet);
-/* Repeat that check for up to --timeout. */
-bool wallet_catch_up(struct wallet *wallet);
 /* Disconnect, and return `code`. Print a warning if the list of the network's
  * current nodes could not be saved. */
 int wallet_close(struct wallet *wallet, int code);

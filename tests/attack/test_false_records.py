@@ -100,13 +100,13 @@ def test_only_a_change_waits_for_an_evaluator_that_is_behind(cluster):
 def test_a_list_that_is_older_than_its_proof_is_no_lie(cluster, hour, words):
     take_off = book(cluster, hour)
     command, *options = words.split()
-    hours, outdate = [hour + 1, hour + 2], lie_about(take_off, -48, ["window_proof"])
+    lengths, outdate = ["2m", "3m"], lie_about(take_off, -48, ["window_proof"])
 
-    def add_block(name, _):
-        if name == "window_query" and hours:
-            book(cluster, hours.pop())
+    def amend(name, _):
+        if name == "window_query" and lengths:
+            cluster.wallet("alice", f"amend {take_off['reservation']} --for {lengths.pop()}")
             cluster.wallet("alice", "inquire haneda")
 
-    with LyingEvaluator(cluster, lambda *answer: hours and outdate(*answer), add_block) as honest:
+    with LyingEvaluator(cluster, lambda *answer: lengths and outdate(*answer), amend) as honest:
         code, _, err = wallet(cluster, honest, command, take_off["reservation"], *options)
-    assert code == 0 and not hours, err
+    assert code == 0 and not lengths, err

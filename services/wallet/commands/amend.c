@@ -5,7 +5,7 @@
  * new slot, the reservation keeps the old one.
  */
 #include "wallet/ledger/single.h"
-#include "wallet/proved.h"
+#include "wallet/lookup.h"
 #include "wallet/values.h"
 
 #include <string.h>
@@ -40,7 +40,7 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
 	/* The signed change names the reservation's version, so that
 	 * simultaneous changes cannot overwrite each other. */
-	code = proved_reservation(wallet, &id, &old, PROVED_CURRENT);
+	code = lookup_proved(wallet, &id, &old, PROVED_CURRENT);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	if (pad == NULL)

@@ -10,7 +10,7 @@
 #include "contract/field_flight.h"
 #include "contract/suspension.h"
 #include "wallet/policy.h"
-#include "wallet/proved.h"
+#include "wallet/lookup.h"
 
 static const struct setting own[] = {
 	{"party", "KEY", "public key of the operator", NULL, true},
@@ -41,7 +41,7 @@ static int add_line(struct wallet *wallet, struct perch_tx *tx,
 		ends_with_half(tx, &line->reservation))
 		return EXIT_GRANTED;
 
-	int code = proved_reservation(
+	int code = lookup_proved(
 		wallet, &line->reservation, &found, PROVED_CURRENT);
 	if (code != EXIT_GRANTED || found.state >= PERCH_WAITLISTED ||
 		memcmp(&found.operator_key, party, sizeof(*party)) != 0 ||

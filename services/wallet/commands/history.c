@@ -39,7 +39,8 @@ static int print_transitions(
 			closure = *transition;
 	}
 
-	if (history.event.type == PERCH_EVENT_NONE) /* no query was sent */
+	if (!history_is_answered(&history) &&
+		wallet->call.error.kind == PERCH_INVALID)
 		wallet_refuse_values(wallet, "--port");
 
 	code = history_check(wallet, &history);

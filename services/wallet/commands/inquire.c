@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "calls/schedule.h"
 #include "client/port_reader.h"
 #include "config/duration.h"
 #include "contract/contract.h"
@@ -638,60 +639,26 @@ static int print_timetable(struct wallet *wallet, struct port_reader *reader)
 
 /* ---- a proved window ---- */
 
-/* Prove a window. The reader's list then has at least its reservations. */
-static int read_window(struct wallet *wallet, struct port_reader *reader,
-	int64_t start, int64_t end)
-{
-	struct perch_event event;
-	enum port_read_result result = proved_window(
-		wallet, reader, (struct period){start, end}, 0, &event);
-
-	if (result == PORT_READ_PROVED)
-		return EXIT_GRANTED;
-	if (result != PORT_READ_UNPROVED)
-		return print_unproved(wallet, result);
-	if (event.type == PERCH_EVENT_FAILED)
-		return wallet_print_failure(wallet, &event);
-	if (event.err != PERCH_OK)
-		refuse_names(wallet);
-	return EXIT_UNKNOWN;
-}
-
-/* True if a pad is open, and no reservation of its group is in the way. */
-static bool is_free(const struct port_reader *reader,
-	const struct perch_pad *pad, int64_t start, int64_t end)
-{
-	const struct perch_port *port = &reader->proof.port;
-	int64_t gap = port->before + port->after;
-
-	for (size_t i = 0; i < reader->count; i++) {
-		const struct perch_reservation *r = &reader->list[i];
-
-		if (r->start >= end + gap || r->end + gap <= start)
-			continue;
-		for (size_t k = 0; k < port->pads_count; k++) {
-			if (strcmp(port->pads[k].name, r->pad) == 0 &&
-				strcmp(port->pads[k].group, pad->group) == 0)
-				return false;
-		}
-	}
-	return pad->open && perch_pad_closure(pad, start, end) == NULL;
-}
-
 static int print_proved_window(
-	struct wallet *wallet, struct port_reader *reader, int64_t start)
+	struct wallet *wallet, const char *name, int64_t start)
 {
-	const struct perch_port *port = &reader->proof.port;
+	static struct perch_schedule schedule;
+	const struct perch_port *port = &schedule.proof.port;
 	const char *pad = wallet_text(wallet, "pad");
 	int64_t end = start + wallet_duration(wallet, "for");
-	int code = read_window(wallet, reader, start, end);
 
-	if (code != EXIT_GRANTED)
-		return code;
+	if (!schedule_ask_window(
+		    wallet_call(wallet), 0, name, start, end, &schedule)) {
+		if (wallet->call.error.kind == PERCH_INVALID)
+			refuse_names(wallet);
+		return wallet->call.error.kind == PERCH_UNPROVED
+			       ? print_unproved(wallet, PORT_READ_FALSE)
+			       : wallet_print_call_error(wallet);
+	}
 	if (pad != NULL && !has_pad(port, pad))
 		return print_no_pad(wallet);
 
-	struct perch_as_of as_of = as_of_proof(&reader->proof);
+	struct perch_as_of as_of = as_of_proof(&schedule.proof);
 	struct json json = wallet_json();
 	json_text(&json, "port", port->name);
 	wallet_json_as_of(&json, &as_of);
@@ -700,15 +667,16 @@ static int print_proved_window(
 	json_array(&json, "free");
 	for (size_t i = 0; i < port->pads_count; i++) {
 		if (is_wanted(wallet, port->pads[i].name) &&
-			is_free(reader, &port->pads[i], start, end))
+			perch_schedule_is_free(
+				&schedule, &port->pads[i], start, end))
 			print_free_pad(
 				wallet, &json, port->name, port->pads[i].name);
 	}
 	json_end(&json);
 
 	json_array(&json, "reservations");
-	for (size_t i = 0; i < reader->count; i++) {
-		const struct perch_reservation *r = &reader->list[i];
+	for (size_t i = 0; i < schedule.count; i++) {
+		const struct perch_reservation *r = &schedule.reservations[i];
 
 		if (r->start < end && start < r->end &&
 			is_wanted(wallet, r->pad))
@@ -760,7 +728,7 @@ static int run_command(struct wallet *wallet)
 	else if (port == NULL)
 		code = print_ports(wallet);
 	else if (start >= 0 && proved)
-		code = print_proved_window(wallet, &reader, start);
+		code = print_proved_window(wallet, port, start);
 	else if (start >= 0)
 		code = print_window(wallet, port, start);
 	else

@@ -5,7 +5,7 @@
  * aircraft on a fixed mission still comes to its old pad after a diversion.
  */
 #include "wallet/locks.h"
-#include "wallet/proved.h"
+#include "wallet/lookup.h"
 #include "wallet/print/text.h"
 #include "wallet/values.h"
 
@@ -96,7 +96,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_lock lock;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = proved_reservation(wallet, &id, &landing, PROVED_ANY_AGE);
+	int code = lookup_proved(wallet, &id, &landing, PROVED_ANY_AGE);
 	if (code != EXIT_GRANTED)
 		return code;
 

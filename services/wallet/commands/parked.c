@@ -1,10 +1,10 @@
 /* wallet/commands/parked.c -- `parked`: let an aircraft rest on its pad. */
-#include "wallet/proved.h"
+#include "wallet/lookup.h"
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct perch_reservation stay;
-	int code = proved_stay(wallet, wallet->options.args[0], &stay);
+	int code = lookup_stay(wallet, wallet->options.args[0], &stay);
 
 	if (code != EXIT_GRANTED)
 		return code;

@@ -2,6 +2,7 @@
  * Without
  * --pad the first free pad is taken.
  */
+#include "calls/free_pad.h"
 #include "wallet/lookup.h"
 #include "wallet/quote.h"
 #include "wallet/values.h"
@@ -109,7 +110,7 @@ static int choose_pad(struct wallet *wallet, struct perch_reserve *want,
 {
 	static char pad[PERCH_NAME_MAX + 1];
 	char first[PERCH_NAME_MAX + 1] = "";
-	bool has_rules = lookup_has_rules(wallet, want->port);
+	bool has_rules = port_has_rules(wallet_call(wallet), want->port);
 
 	want->pad = pad;
 	for (unsigned i = 0;; i++, (*pick)++) {

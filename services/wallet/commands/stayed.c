@@ -2,7 +2,7 @@
  * off.
  */
 #include "wallet/locks.h"
-#include "wallet/proved.h"
+#include "wallet/lookup.h"
 
 #include "base/check.h"
 
@@ -13,7 +13,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	struct perch_lock lock;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	int code = proved_reservation(wallet, &id, &departure, PROVED_ANY_AGE);
+	int code = lookup_proved(wallet, &id, &departure, PROVED_ANY_AGE);
 	if (code != EXIT_GRANTED)
 		return code;
 

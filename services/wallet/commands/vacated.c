@@ -1,7 +1,7 @@
 /* wallet/commands/vacated.c -- `vacated`: the port's staff report that a pad is
  * empty.
  */
-#include "wallet/proved.h"
+#include "wallet/lookup.h"
 #include "wallet/values.h"
 
 static const struct setting own[] = {
@@ -23,7 +23,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 			"name either a reservation, or a port and a pad");
 
 	if (has_id) {
-		int code = proved_stay(wallet, wallet->options.args[0], &stay);
+		int code = lookup_stay(wallet, wallet->options.args[0], &stay);
 		if (code != EXIT_GRANTED)
 			return code;
 		port = stay.port;

@@ -477,19 +477,19 @@ static enum port_read_result prove_window(
 	struct fetcher *self, const char *port, struct period time)
 {
 	struct fetched_port *at = fetch_port(self, port);
-	const struct port_reader *reader;
+	const struct perch_schedule *reader;
 
 	if (at == NULL)
 		return self->has_failed ? PORT_READ_UNPROVED : PORT_READ_FALSE;
-	enum port_read_result result = proved_read(self->wallet, &self->tries,
-		&reader, port, time, PROVED_CURRENT);
+	enum port_read_result result =
+		proved_read(self->wallet, &self->tries, &reader, port, time);
 	if (result != PORT_READ_PROVED)
 		return result;
 	if (!has_same_times(&at->port.record, &reader->proof.port))
 		return PORT_READ_FALSE;
 
 	for (size_t i = 0; i < reader->count; i++) {
-		const struct perch_reservation *r = &reader->list[i];
+		const struct perch_reservation *r = &reader->reservations[i];
 
 		if (!is_own(self, r))
 			continue;

@@ -117,6 +117,10 @@ const char *wallet_error_text(
 {
 	static struct perch_failure failure;
 
+	if (error->kind == PERCH_UNPROVED && strcmp(error->code, "root") == 0)
+		return wallet_localize(wallet,
+			"the evaluator's answer is not what the ledger "
+			"proves; do not use it");
 	if (error->err == PERCH_OK)
 		return wallet->japanese ? error->text_ja : error->text;
 
