@@ -1,13 +1,9 @@
-/* wallet/quote.h -- show a price, and sign exactly that one.
- *
- * A transaction begins as "free only", which a port with prices refuses with
- * its quote. The wallet gets that refusal from a dry run at the evaluator, so
- * it is in no block. If no evaluator answers, or a false quote could cost more
- * than the user has agreed to, it takes the ledger's receipt.
- */
+/* wallet/quote.h -- read the user's price limits, show quotes, ask the user,
+ * and send a transaction with calls/quotes.h. */
 #ifndef PERCH_WALLET_QUOTE_H
 #define PERCH_WALLET_QUOTE_H
 
+#include "calls/quotes.h"
 #include "wallet.h"
 
 /* The settings of each command that books or changes. */
@@ -22,29 +18,6 @@
 			"the rate of --max-price)"                             \
 	}
 
-enum {
-	QUOTES_MAX =
-		33, /* a turnaround, and the halves of a mission's flights */
-	CURRENCY_SIZE = sizeof(((struct perch_outcome *)0)->currency),
-};
-
-/* The limits of a command, and the quotes to which it has agreed. */
-struct quotes {
-	bool has_max_price, has_max_hourly;
-	uint64_t max_price, max_hourly;
-	uint64_t spent; /* earlier transactions have used this of max_price */
-	char currency[CURRENCY_SIZE]; /* see plan_limit_applies */
-	bool was_refused; /* a price has stopped the command: do not try again
-			   */
-	bool is_in_air;   /* the aircraft cannot wait for a silent evaluator */
-	struct perch_outcome agreed[QUOTES_MAX]; /* by operation */
-	/* Polled during a question, unless NULL. False counts as no. */
-	bool (*may_wait)(void *context);
-	/* Called before each transaction is sent, unless NULL. */
-	void (*will_send)(void *context, const struct perch_tx *tx);
-	void *context;
-};
-
 /* Read the limits. Exit if one is malformed. has_max_price is false only if the
  * user can be asked, and in a dry run. */
 struct quotes quotes_read(const struct wallet *wallet);
@@ -56,23 +29,17 @@ bool quotes_would_ask(const struct wallet *wallet);
 bool quotes_must_ask(const struct wallet *wallet, const struct quotes *self);
 /* True if the user answers yes. A signal counts as no, and a line that was
  * typed before the question does not count. */
-bool quotes_ask_user(const struct wallet *wallet, const struct quotes *self);
-/* Return why the limits forbid a quote's currency or rates, or the command's
- * total `sum`; or NULL. */
-const char *quotes_check_terms(const struct wallet *wallet,
-	const struct quotes *self, const struct perch_outcome *quote,
-	uint64_t sum);
+bool quotes_ask_user(const struct wallet *wallet);
+/* Return why a quote is not signed, or NULL for QUOTE_AGREED. */
+const char *quotes_verdict_text(
+	const struct wallet *wallet, enum quote_verdict verdict);
 /* Like wallet_send, for a transaction whose operations name no price yet. */
 struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct perch_tx *tx, uint64_t *request);
 /* The same for wallet_submit. */
 int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
 
-/* Ask the evaluator for the quote of an operation. False: it does not answer,
- * and `out` is unchanged. */
-bool quote_request(struct wallet *wallet, const struct perch_tx *tx,
-	size_t index, struct perch_outcome *out);
-/* The same, but also false if the operation has no quote. */
+/* Like perch_read_quote, but also false if the operation has no quote. */
 bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,
 	struct perch_outcome *out);
 

@@ -211,11 +211,16 @@ struct result wallet_simulate_now(struct wallet *wallet, struct perch_tx *tx)
 		wallet, refused_result_of(wallet, tx, &wallet->receipt.status));
 }
 
-int wallet_check_signal(const struct wallet *wallet)
+bool wallet_has_signal(const struct wallet *wallet)
 {
 	struct pollfd signals = {wallet->signals, POLLIN};
 
-	if (poll(&signals, 1, 0) <= 0)
+	return poll(&signals, 1, 0) > 0;
+}
+
+int wallet_check_signal(const struct wallet *wallet)
+{
+	if (!wallet_has_signal(wallet))
 		return EXIT_GRANTED;
 	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
 		wallet_localize(wallet, "interrupted; nothing was sent"));

@@ -49,7 +49,12 @@ struct wallet {
 	/* Unless NULL, this serves other requests while the wallet waits. */
 	bool (*next)(
 		void *context, struct perch_event *event, int64_t timeout_ms);
-	void *next_context;
+	/* Polled during a question about a price, unless NULL. False is a no.
+	 */
+	bool (*may_wait)(void *context);
+	/* Called before quotes_send sends a transaction, unless NULL. */
+	void (*will_send)(void *context, const struct perch_tx *tx);
+	void *next_context; /* for these three */
 	/* Sentence to print when the transaction is granted, in the user's
 	 * language; NULL: that of the command. */
 	const char *granted;
@@ -203,6 +208,8 @@ struct result {
 	/* Stops and closures to list with the result, or NULL. */
 	const struct restrictions *restrictions;
 };
+/* True if a signal is pending. */
+bool wallet_has_signal(const struct wallet *wallet);
 /* A command may go on without an answer of the evaluator, but not after a
  * signal. Return EXIT_GRANTED, or the exit code after printing the error. */
 int wallet_check_signal(const struct wallet *wallet);

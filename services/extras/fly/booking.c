@@ -164,14 +164,13 @@ static struct quotes read_quotes(
 		quotes = fly->limits;
 
 	quotes.is_in_air = booking->is_in_air;
-	quotes.may_wait = on_question;
-	quotes.will_send = on_send;
-	quotes.context = fly;
 	return quotes;
 }
 
 static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 {
+	fly->wallet->may_wait = on_question;
+	fly->wallet->will_send = on_send;
 	fly->quotes = read_quotes(fly, booking);
 	if (booking->must_land)
 		lift_limits(&fly->quotes);
@@ -201,7 +200,7 @@ static bool use_own_limits(
 
 	/* perch_tx_agree gives the transaction a new id. */
 	if (!quote->has_quote || !own.has_max_price ||
-		quotes_check_terms(fly->wallet, &own, quote, sum) != NULL ||
+		quotes_check(&own, quote, sum) != QUOTE_AGREED ||
 		perch_tx_agree(call->tx, last, &free_only) != PERCH_OK)
 		return false;
 	fly->quotes = own;

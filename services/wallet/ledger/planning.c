@@ -296,7 +296,8 @@ bool planning_quote_tx(struct planning *self, size_t tx)
 			step->kind != PERCH_OP_AMEND &&
 			step->kind != PERCH_OP_EXTEND)
 			continue;
-		if (!quote_request(self->wallet, &unlimited, i, &tried->quote))
+		if (!perch_read_quote(wallet_call(self->wallet), &unlimited, i,
+			    &tried->quote))
 			return false;
 		plan_set_price(step, &tried->quote,
 			tried->is_granted ? &tried->outcome : NULL);

@@ -126,7 +126,8 @@ static const char *check_terms(struct planning *self, size_t index)
 	if (port != NULL && step->holds_stop)
 		quote.end = earlier_of(
 			quote.end, quote.start + port->port.record.duration);
-	return quotes_check_terms(self->wallet, limits, &quote, 0);
+	return quotes_verdict_text(
+		self->wallet, quotes_check(limits, &quote, 0));
 }
 
 const char *planning_agree(struct planning *self)
@@ -138,8 +139,9 @@ const char *planning_agree(struct planning *self)
 	int64_t sum = sum_of_rises(&charge) + alternates_excess(self, all);
 	bool asks = quotes_must_ask(wallet, limits);
 
-	const char *why = quotes_check_terms(
-		wallet, limits, &(struct perch_outcome){0}, (uint64_t)sum);
+	const char *why = quotes_verdict_text(
+		wallet, quotes_check(limits, &(struct perch_outcome){0},
+				(uint64_t)sum));
 	for (size_t i = 0; why == NULL && i < all.count; i++)
 		why = check_terms(self, i);
 	if (why != NULL)
@@ -155,7 +157,7 @@ const char *planning_agree(struct planning *self)
 	bool is_free_import = self->request.action == PLAN_IMPORT &&
 			      charge.count == 0 && sum == 0;
 	if (!asks || all.count == 0 || is_free_import ||
-		quotes_ask_user(wallet, limits))
+		quotes_ask_user(wallet))
 		return NULL;
 	return wallet_localize(wallet,
 		"you have not agreed to the price, so nothing has changed");
