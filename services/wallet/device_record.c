@@ -12,16 +12,6 @@ bool device_is_present(const struct perch_party_key *device)
 	       device->role != PERCH_DEVICE_REPLACED;
 }
 
-const struct perch_party_key *devices_with_key(
-	const struct perch_party_info *party, const struct perch_key *key)
-{
-	for (size_t i = 0; i < party->keys_count; i++) {
-		if (memcmp(&party->keys[i].key, key, sizeof(*key)) == 0)
-			return &party->keys[i];
-	}
-	return NULL;
-}
-
 void device_print(const struct wallet *wallet, const char *prefix,
 	const struct perch_party_key *device)
 {

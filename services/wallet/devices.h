@@ -30,9 +30,6 @@ int64_t devices_read_since(const struct wallet *wallet, const char *name);
 
 /* True if a record is of a device that was not removed. It may have ended. */
 bool device_is_present(const struct perch_party_key *device);
-/* Return the record of a key, or NULL. */
-const struct perch_party_key *devices_with_key(
-	const struct perch_party_info *party, const struct perch_key *key);
 /* Print a device's key, role, end and label on one line. */
 void device_print(const struct wallet *wallet, const char *prefix,
 	const struct perch_party_key *device);

@@ -209,6 +209,7 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	explicit_bzero(seed, sizeof(seed));
 
 	wallet->network = perch_network_of(wallet->client);
+	wallet->company.self = perch_self(wallet->client);
 	perch_wake_on(wallet->client, wallet->signals);
 	wallet_prefer(wallet);
 

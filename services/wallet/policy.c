@@ -74,20 +74,6 @@ const char *policy_format_time(
 	return out;
 }
 
-struct local_time policy_local_time(const struct perch_policy *policy)
-{
-	struct offset_change changes[OFFSET_CHANGES_MAX];
-	struct local_time local = {.is_set = false};
-
-	for (size_t i = 0; i < policy->changes_count; i++)
-		changes[i] =
-			(struct offset_change){(uint64_t)policy->changes[i].at,
-				policy->changes[i].offset};
-	(void)local_time_set(
-		&local, policy->offset, changes, policy->changes_count);
-	return local;
-}
-
 /* Return when a day like 2027-01-01 begins at the port, or -1: it is no day. */
 static int64_t day_begins(const struct perch_policy *policy, const char *day)
 {

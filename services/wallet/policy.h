@@ -6,6 +6,7 @@
 
 #include <perch/policy.h>
 
+#include "client/schedule_port.h"
 #include "contract/policy/policy.h"
 #include "service/hours_spelling.h"
 #include "lookup.h"
@@ -51,7 +52,6 @@ int policy_ask(struct wallet *wallet, const char *port,
  * Return as above. */
 int policy_await(struct wallet *wallet, enum perch_err err,
 	const uint64_t *request, struct perch_event *event);
-struct local_time policy_local_time(const struct perch_policy *policy);
 /* Format a moment as the port's clock shows it: "2027-01-01 00:00 +09:00". */
 const char *policy_format_time(
 	char out[64], const struct perch_policy *policy, int64_t time);

@@ -13,7 +13,7 @@ static void write_message(const struct wallet *wallet,
 	const struct perch_tx *tx, const struct perch_tx_status *tx_status,
 	const struct perch_reservation *reservation)
 {
-	size_t index = wallet_find_refused(tx_status);
+	size_t index = tx_find_refused(tx_status);
 	struct refusal_facts facts = {0};
 
 	refusal_facts_add_outcome(&facts, &tx_status->ops[index]);
@@ -34,7 +34,7 @@ struct result refused_result_of(const struct wallet *wallet,
 		return result;
 
 	/* A port's rule and a wrong expression have their own texts. */
-	size_t index = wallet_find_refused(tx_status);
+	size_t index = tx_find_refused(tx_status);
 	if (index == tx->op_count || tx_status->ops[index].has_rule ||
 		tx_status->ops[index].has_fault)
 		return result;

@@ -35,7 +35,7 @@ static void set_error(struct perch_call *call, const struct sent_tx *sent)
 {
 	const struct result *result = &sent->result;
 	const struct perch_tx_status *status = result->tx_status;
-	size_t index = status != NULL ? wallet_find_refused(status) : 0;
+	size_t index = status != NULL ? tx_find_refused(status) : 0;
 
 	if (status != NULL && index < status->op_count &&
 		index < sent->tx.op_count)

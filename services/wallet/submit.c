@@ -9,7 +9,6 @@
 #include <poll.h>
 #include <string.h>
 
-#include "calls/transaction.h"
 #include "wallet/protocol.h"
 #include "wallet/refused.h"
 

@@ -9,7 +9,9 @@
 
 #include <perch/booking.h>
 
+#include "calls/company.h"
 #include "calls/history_reader.h"
+#include "calls/transaction.h"
 #include "po/po.h"
 #include "text/json.h"
 #include "service/options.h"
@@ -39,8 +41,7 @@ struct wallet {
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_asked_protocol;             /* by protocol_warn */
 	bool has_key;
-	bool has_own_key; /* the key is known to be no device (company.h) */
-	struct perch_party_info company; /* the last answer to company_ask */
+	struct company company; /* wallet_open sets its key */
 	struct perch *client;
 	struct perch_call call; /* from wallet_call; it has the last error */
 	struct perch_receipt receipt; /* of the last transaction or dry run */
@@ -107,6 +108,8 @@ _Noreturn void wallet_refuse_value(
 
 /* ---- names.c ---- */
 
+/* Return wallet->company. A key of the genesis is known to be a party's own. */
+struct company *wallet_company(struct wallet *wallet);
 /* Return false if a text is no public key. */
 bool wallet_parse_key(struct perch_key *out, const char *text);
 /* Read a setting that is a public key. Exit if it is malformed. */
@@ -243,9 +246,6 @@ void wallet_print_reverted(
  * `tx_status` (its status and receipt). The result points to `tx_status`. */
 struct result wallet_result_of(
 	const struct wallet *wallet, const struct perch_tx_status *tx_status);
-/* Return the index of the first operation that was itself refused, or op_count.
- */
-size_t wallet_find_refused(const struct perch_tx_status *tx_status);
 /* Print why a query failed. Return EXIT_REFUSED if the answer was no (not
  * found, not permitted, no such chain), EXIT_UNKNOWN if there was no answer. */
 int wallet_print_failure(

@@ -19,6 +19,7 @@
 #include "client/convert.h"
 #include "client/host.h"
 #include "clock/clock.h"
+#include "contract/contract.h"
 #include "ledger/block.h"
 
 struct sending {
@@ -47,6 +48,18 @@ void receipt_keep(struct perch_receipt *out, const struct perch_tx_status *in)
 	enum err err =
 		receipt_decode(&receipt, view_of(out->bytes, in->receipt.size));
 	CHECK(err == ERR_OK && convert_receipt(status, &receipt) == ERR_OK);
+}
+
+size_t tx_find_refused(const struct perch_tx_status *tx_status)
+{
+	for (size_t i = 0; i < tx_status->op_count && tx_status->code == 0;
+		i++) {
+		unsigned code = tx_status->ops[i].code;
+
+		if (code != REFUSAL_GRANTED && code != REFUSAL_ROLLED_BACK)
+			return i;
+	}
+	return tx_status->op_count;
 }
 
 /* True if the nodes have searched each block that can have the transaction. */

@@ -37,6 +37,9 @@ bool tx_simulate(struct perch_call *call, struct perch_tx *tx,
 /* True if no final block up to status->as_of_time has the transaction. */
 bool tx_is_in_no_block(
 	const struct perch_tx *tx, const struct perch_tx_status *status);
+/* Return the index of the first operation that was itself refused, or op_count.
+ */
+size_t tx_find_refused(const struct perch_tx_status *tx_status);
 /* Copy a status and its receipt, so that they outlast their event. */
 void receipt_keep(struct perch_receipt *out, const struct perch_tx_status *in);
 

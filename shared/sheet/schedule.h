@@ -8,6 +8,7 @@
 
 #include <perch/client.h>
 
+#include "client/schedule_port.h"
 #include "contract/policy/local_time.h"
 #include "sheet/sheet.h"
 #include "wire/aircraft_id.h"
@@ -27,11 +28,6 @@ enum schedule_column {
 	SCHEDULE_SLOT,
 	SCHEDULE_ALTERNATE,
 	SCHEDULE_ALTERNATE_PAD,
-};
-
-struct schedule_port {
-	struct perch_port record;
-	struct local_time clock;
 };
 
 struct schedule_flight {

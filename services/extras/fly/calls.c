@@ -8,7 +8,6 @@
 #include "base/check.h"
 #include "client/host.h"
 #include "gen/vote.h"
-#include "wallet/company.h"
 #include "wallet/destination.h"
 #include "wallet/ledger/diversion.h"
 #include "wallet/print/clearance_file.h"
@@ -208,10 +207,11 @@ struct pilot_answer fly_do_job(struct fly *fly, struct fly_call *call)
 
 	switch ((unsigned)action->kind) {
 	case PILOT_READ_PARTY:
-		if (!company_ask(wallet))
+		if (!company_ask(wallet_call(wallet), wallet_company(wallet)))
 			answer.outcome = PILOT_UNKNOWN;
-		answer.party = wallet->company.has_party || !wallet->has_own_key
-				       ? &wallet->company
+		answer.party = wallet->company.info.has_party ||
+					       !wallet->company.has_own_key
+				       ? &wallet->company.info
 				       : NULL;
 		break;
 	case PILOT_READ_PLACES:

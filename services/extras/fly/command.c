@@ -6,7 +6,6 @@
  */
 #include "command.h"
 
-#include "wallet/company.h"
 #include "wallet/devices.h"
 #include "fly/fly.h"
 #include "wallet/ledger/single.h"
@@ -159,8 +158,10 @@ static int choose_ports(struct flight *flight)
  * not. Without an answer, the last one counts. */
 static bool check_device(struct flight *flight, int64_t end)
 {
-	(void)company_ask(flight->wallet);
-	const struct perch_party_key *device = company_device(flight->wallet);
+	(void)company_ask(
+		wallet_call(flight->wallet), wallet_company(flight->wallet));
+	const struct perch_party_key *device =
+		company_device(&flight->wallet->company);
 
 	if (device != NULL && !device_is_present(device))
 		fly_show(flight->fly,
@@ -238,7 +239,7 @@ static void find_last_landing(struct flight *flight)
 		options_flag(&wallet->options, "carried-away") ||
 		!lookup_can_ask(wallet))
 		return;
-	planning_open(planning);
+	planning_begin(planning);
 	if (!fetch_last_landing(&planning->fetch, &last, flight->aircraft,
 		    wallet_time(wallet, "depart")))
 		return;

@@ -74,7 +74,7 @@ static int write_bare(
  * the cancellation. Return as single_change does. */
 static int send_either(struct single *single, const struct perch_tx *bare)
 {
-	struct wallet *wallet = single->planning.wallet;
+	struct wallet *wallet = planning_wallet(&single->planning);
 	struct result *result = &single->result;
 
 	if (single->is_planned && single->tx.op_count > 1) {

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "contract/contract.h"
-#include "wallet/company.h"
 #include "wallet/ledger/diversion.h"
 #include "wallet/lookup.h"
 #include "wallet/staff.h"
@@ -215,9 +214,10 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet,
 		NEED_NODES | NEED_KEY | (is_from_list ? NEED_EVALUATOR : 0u));
 	bool is_read = lookup_quickly(wallet, &id, &landing, STAFF_LOOKUP_MS);
-	bool stops = is_read && landing.state < PERCH_RELEASED &&
-		     !company_has_key(wallet, &landing.operator_key) &&
-		     staff_has_key(wallet);
+	bool stops =
+		is_read && landing.state < PERCH_RELEASED &&
+		!company_has_key(&wallet->company, &landing.operator_key) &&
+		staff_has_key(wallet);
 	/* Keep the user's id, because this answer has no proof. */
 	landing.id = id;
 	if (is_read)

@@ -56,7 +56,7 @@ static const struct schedule_port *on_port(void *context, const char *name)
 
 	if (found->lacks_clock && fetch->ports != newest) {
 		snprintf(text, sizeof(text),
-			wallet_localize(fetch->wallet,
+			wallet_localize(self->import.wallet,
 				"%s has no local time, so its "
 				"times are read as UTC"),
 			name);
@@ -127,7 +127,7 @@ static int book(struct flight_import *self, size_t tx)
 static int import_rows(struct flight_import *self)
 {
 	struct planning *planning = &self->planning;
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	int code = EXIT_GRANTED;
 
 	/* Without its wrong rows, an aircraft's day would have false gaps. */
@@ -164,7 +164,7 @@ static int run_command(struct wallet *wallet)
 	planning_read_stops(&self.planning);
 	import_open(&self.import, wallet, SCHEDULE_BYTES_MAX);
 
-	planning_open(&self.planning);
+	planning_begin(&self.planning);
 	int code = import_rows(&self);
 	planning_close(&self.planning);
 	return import_close(&self.import, code);

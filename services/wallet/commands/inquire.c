@@ -18,7 +18,6 @@
 #include "service/output.h"
 #include "wallet/locks.h"
 #include "wallet/profile.h"
-#include "wallet/proved.h"
 #include "wallet/restrictions.h"
 #include "wallet/values.h"
 
@@ -505,13 +504,20 @@ static int print_window(struct wallet *wallet, const char *port, int64_t start)
 
 /* ---- a port's timetable ---- */
 
-enum { LISTED_MAX = 1000 };
+enum { LISTED_MAX = 1000, PROVED_TRIES_MAX = 8 };
 
 /* Print why no answer was proved, and return the exit code. */
 static int print_unproved(struct wallet *wallet, enum port_read_result result)
 {
-	fprintf(stderr, "%s: %s: %s\n", wallet->program, proved_word(result),
-		proved_text(wallet, result));
+	bool is_false = result == PORT_READ_FALSE;
+
+	fprintf(stderr, "%s: %s: %s\n", wallet->program,
+		is_false ? perch_err_name(PERCH_ERR_ROOT) : "busy",
+		wallet_localize(wallet,
+			is_false ? N_("the evaluator's answer is not what the "
+				      "ledger proves; do not use it")
+				 : N_("the timetable changed while it was "
+				      "being verified; try again")));
 	return EXIT_UNKNOWN;
 }
 

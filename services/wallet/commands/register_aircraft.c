@@ -1,7 +1,6 @@
 /* wallet/commands/register_aircraft.c -- `register-aircraft`: say whose an
  * aircraft is, so that nobody else can reserve for it.
  */
-#include "wallet/company.h"
 #include "wallet/policy.h"
 
 #include <stdlib.h>
@@ -50,14 +49,15 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 /* A party's own key needs no evaluator, so a silent one only delays this. */
 static struct perch_key own_party(struct wallet *wallet)
 {
-	perch_set_timeout(wallet->client, wallet->timeout_ms / 2 + 1);
-	if (company_ask(wallet) && !wallet->has_own_key &&
-		!wallet->company.has_party) {
+	struct company *company = wallet_company(wallet);
+
+	if (company_ask(wallet_call_within(wallet, wallet->timeout_ms / 2 + 1),
+		    company) &&
+		!company->has_own_key && !company->info.has_party) {
 		wallet_await_evaluator(wallet); /* the device may be new */
-		(void)company_ask(wallet);
+		(void)company_ask(wallet_call(wallet), company);
 	}
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	return company_key(wallet);
+	return company_key(&wallet->company);
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)

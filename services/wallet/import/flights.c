@@ -55,7 +55,7 @@ static void report_refusals(struct flight_import *self, size_t flight)
 
 		const struct plan_window *at =
 			&planning->plan.steps[step].after;
-		struct result result = planning_simulate(planning, tx);
+		struct result result = planning_dry_run(planning, tx);
 		import_require(&self->import, result.exit_code == EXIT_REFUSED);
 
 		if (result.tx_status->code != 0 || at->port[0] == '\0')
@@ -104,7 +104,7 @@ static void print_notes(const struct flight_import *self, size_t flight)
 		planning_note_text(planning, text, note);
 		if (note->level != PLAN_REMARK)
 			import_warn(&self->import, text);
-		else if (!planning->wallet->json)
+		else if (!planning_wallet(planning)->json)
 			printf("  %s\n", text);
 	}
 }
@@ -112,7 +112,7 @@ static void print_notes(const struct flight_import *self, size_t flight)
 static void print_quotes(const struct flight_import *self, size_t flight)
 {
 	const struct planning *planning = &self->planning;
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	bool is_held = false;
 
 	for (size_t i = 0; i < planning->plan.step_count; i++) {
@@ -186,7 +186,7 @@ static void report_flight(struct flight_import *self, size_t index)
 static void print_totals(const struct flight_import *self)
 {
 	const struct planning *planning = &self->planning;
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	struct plan_cost charge = planning_charge(planning,
 		(struct plan_tx){0, planning->plan.step_count}, planning->now);
 	FILE *out = quotes_would_ask(wallet) ? stderr : stdout;

@@ -3,6 +3,7 @@
 #define PERCH_WALLET_IMPORT_FLIGHTS_H
 
 #include "import.h"
+#include "sheet/schedule.h"
 #include "wallet/ledger/planning.h"
 
 struct flight_import {

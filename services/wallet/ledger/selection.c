@@ -31,7 +31,7 @@ static int print_obstacle(struct planning *self)
 	planning_print(self, false);
 	while (note->level != PLAN_OBSTACLE || note->is_repeated)
 		note++;
-	return wallet_print_error(self->wallet, EXIT_REFUSED,
+	return wallet_print_error(planning_wallet(self), EXIT_REFUSED,
 		plan_note_word(note->kind),
 		planning_note_text(self, text, note));
 }
@@ -54,24 +54,25 @@ static int print_refusal(struct planning *self, size_t tx, size_t step)
 	char text[PLAN_TEXT_SIZE];
 
 	planning_print(self, false);
-	struct result result = planning_simulate(self, tx);
+	struct result result = planning_dry_run(self, tx);
 	if (result.exit_code != EXIT_REFUSED)
 		return planning_fail(self);
 
 	fprintf(stderr,
-		wallet_localize(self->wallet, "the dry run fails at %s\n"),
+		wallet_localize(
+			planning_wallet(self), "the dry run fails at %s\n"),
 		plan_window_text(text,
 			refused->after.port[0] != '\0' ? &refused->after
 						       : &refused->before,
-			self->fetch.facts, self->wallet->japanese));
+			self->fetch.facts, planning_wallet(self)->japanese));
 	if (blames_stand_in(self, step))
 		fprintf(stderr,
-			wallet_localize(self->wallet,
+			wallet_localize(planning_wallet(self),
 				"the swap cannot pass through %s; give "
 				"--stand-in with a third aircraft that is "
 				"free, and that the ports admit\n"),
 			refused->after.aircraft);
-	return wallet_print_result(self->wallet, &result);
+	return wallet_print_result(planning_wallet(self), &result);
 }
 
 static int print_quota(
@@ -105,13 +106,13 @@ static int propose(struct planning *self)
 	if (!planning_quote(self))
 		return planning_fail(self);
 	if (self->quota.needed > self->quota.quota)
-		return print_quota(self->wallet, &self->quota);
+		return print_quota(planning_wallet(self), &self->quota);
 	planning_print(self, true);
 
 	const char *why = planning_agree(self);
 	return why == NULL ? EXIT_GRANTED
-			   : wallet_print_error(
-				     self->wallet, EXIT_REFUSED, "price", why);
+			   : wallet_print_error(planning_wallet(self),
+				     EXIT_REFUSED, "price", why);
 }
 
 /* ---- signing ---- */
@@ -119,7 +120,7 @@ static int propose(struct planning *self)
 static void print_granted(
 	const struct planning *self, size_t tx, const struct result *result)
 {
-	const struct wallet *wallet = self->wallet;
+	const struct wallet *wallet = planning_wallet(self);
 	bool is_held = false;
 	char hex[33];
 
@@ -144,7 +145,7 @@ static void print_granted(
 static int sign(
 	struct planning *self, const struct unfinished *file, size_t *granted)
 {
-	struct wallet *wallet = self->wallet;
+	struct wallet *wallet = planning_wallet(self);
 
 	for (; *granted < self->plan.tx_count; ++*granted) {
 		int error = unfinished_save(file, self, *granted);
@@ -194,7 +195,7 @@ static void print_summary_json(const struct plan *plan, size_t granted)
 
 static void print_summary(struct planning *self, size_t granted)
 {
-	const struct wallet *wallet = self->wallet;
+	const struct wallet *wallet = planning_wallet(self);
 	const struct plan *plan = &self->plan;
 	char text[PLANNING_TEXT_SIZE];
 
@@ -224,18 +225,18 @@ static int act(struct planning *self)
 	static struct unfinished file;
 	size_t granted = 0;
 
-	if (!wallet_catch_up(self->wallet))
+	if (!wallet_catch_up(planning_wallet(self)))
 		return planning_fail(self);
-	planning_open(self);
+	planning_begin(self);
 	unfinished_load(&file, self);
 	int code =
 		self->request.selected_count > 0 ? propose(self) : EXIT_GRANTED;
 	if (code != EXIT_GRANTED)
 		return code;
 
-	if (!self->wallet->is_dry_run)
+	if (!planning_wallet(self)->is_dry_run)
 		code = sign(self, &file, &granted);
-	if (self->wallet->json)
+	if (planning_wallet(self)->json)
 		print_summary_json(&self->plan, granted);
 	else
 		print_summary(self, granted);

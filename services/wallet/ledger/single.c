@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "client/call.h"
 #include "contract/contract.h"
 #include "wallet/lookup.h"
 #include "wallet/values.h"
@@ -17,27 +18,31 @@ static void warn(const struct wallet *wallet, const char *text)
 /* Plan with new facts. False: there is no plan. */
 static bool make_plan(struct planning *planning)
 {
-	if (!lookup_can_ask(planning->wallet))
+	struct wallet *wallet = planning_wallet(planning);
+	const struct perch_error *error = &planning->call.error;
+
+	if (!lookup_can_ask(wallet))
 		return false;
-	planning_open(planning);
+	planning_begin(planning);
 	if (!planning_make(planning)) {
-		if (planning->proof == PORT_READ_FALSE &&
-			!planning->is_not_live)
-			warn(planning->wallet,
-				proved_text(planning->wallet, planning->proof));
+		if (error->kind == PERCH_UNPROVED)
+			warn(wallet, wallet_error_text(wallet, error));
 		return false;
 	}
 
-	if (planning->request.action == PLAN_BOOK && !planning->fetch.has_rules)
+	if ((planning->request.action == PLAN_BOOK &&
+		    !planning->fetch.has_rules) ||
+		planning_try(planning))
 		return true;
-	return planning_try(planning);
+	planning_check_values(planning);
+	return false;
 }
 
 /* Without a plan, the aircraft's other legs are unknown, so a flight could
  * leave it on a pad that is not reserved. Return as single_book does. */
 static int refuse_unplanned(const struct planning *planning)
 {
-	struct wallet *wallet = planning->wallet;
+	struct wallet *wallet = planning_wallet(planning);
 	int code = wallet_check_signal(wallet);
 
 	if (code != EXIT_GRANTED || planning->request.is_carried)
@@ -51,7 +56,7 @@ static int refuse_unplanned(const struct planning *planning)
 
 static void print_notes(const struct planning *planning)
 {
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	char text[PLANNING_TEXT_SIZE];
 
 	for (size_t i = 0; i < planning->plan.note_count; i++) {
@@ -114,16 +119,16 @@ static bool is_outdated(const struct single *self)
 /* Take the plan's transaction, if it has one. Return as single_book does. */
 static int take_plan(struct single *self)
 {
-	const struct planning *planning = &self->planning;
+	struct planning *planning = &self->planning;
 	const struct plan *plan = &planning->plan;
 	const struct plan_note *veto = find_veto(planning);
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	char text[PLANNING_TEXT_SIZE];
 
 	self->is_planned = plan->tx_count == 1 && !is_outdated(self) &&
 			   (plan->obstacle_count == 0 || plan->is_refusable);
-	if (self->is_planned)
-		planning_write(planning, &self->tx, 0, false);
+	if (self->is_planned && !planning_write(planning, &self->tx, 0, false))
+		return planning_fail(planning);
 	if (planning->request.action == PLAN_CANCEL)
 		return EXIT_GRANTED;
 
@@ -146,7 +151,7 @@ static int take_plan(struct single *self)
 /* Write the flight alone. The ledger then names what is wrong with it. */
 static int write_bare_flight(struct single *self, const char *times)
 {
-	struct wallet *wallet = self->planning.wallet;
+	struct wallet *wallet = planning_wallet(&self->planning);
 	struct plan_wish wish = *self->planning.request.flights;
 	struct perch_reserve halves[2];
 	int code = wallet_check_signal(wallet);
@@ -199,7 +204,7 @@ int single_book(struct single *self, const char *times)
 
 	/* The planner would take a length of 0 for the port's own. */
 	self->is_planned = self->is_full = false;
-	wallet_check_values(planning->wallet);
+	wallet_check_values(planning_wallet(planning));
 	if (wish->halves[1].length_ms <= 0 || !(has_aircraft || has_choice))
 		return write_bare_flight(self, times);
 
@@ -207,7 +212,7 @@ int single_book(struct single *self, const char *times)
 		code = take_plan(self);
 	else if (planning->request.searches)
 		code = planning_fail(planning);
-	else if (wallet_text(planning->wallet, "aircraft") != NULL)
+	else if (wallet_text(planning_wallet(planning), "aircraft") != NULL)
 		code = refuse_unplanned(planning);
 	if (code != EXIT_GRANTED)
 		return code;
@@ -215,7 +220,7 @@ int single_book(struct single *self, const char *times)
 		return write_bare_flight(self, times);
 
 	print_notes(planning);
-	return wallet_check_signal(planning->wallet);
+	return wallet_check_signal(planning_wallet(planning));
 }
 
 /* ---- changing ---- */
@@ -223,13 +228,13 @@ int single_book(struct single *self, const char *times)
 int single_change(struct single *self)
 {
 	struct planning *planning = &self->planning;
-	struct wallet *wallet = planning->wallet;
+	struct wallet *wallet = planning_wallet(planning);
 	int code = EXIT_GRANTED;
 
 	if (make_plan(planning))
 		code = take_plan(self);
 	else if (planning->request.action != PLAN_CANCEL &&
-		 !planning->is_not_live)
+		 !call_is_refused(&planning->call, "state"))
 		code = refuse_unplanned(planning);
 	if (code != EXIT_GRANTED)
 		return code;
@@ -248,7 +253,7 @@ int single_change(struct single *self)
 /* If the refusal is about a turnaround, print the ways out, and return true. */
 static bool explain_stop(const struct planning *planning, size_t refused)
 {
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	const struct plan_note *note = planning_obstacle(planning, NOTE_TAKEN);
 	char hex[33];
 
@@ -275,7 +280,7 @@ static bool explain_stop(const struct planning *planning, size_t refused)
 static void explain(struct single *self)
 {
 	struct planning *planning = &self->planning;
-	size_t op = wallet_find_refused(&self->receipt);
+	size_t op = tx_find_refused(&self->receipt);
 
 	if (op >= self->receipt.op_count || op >= planning->plan.step_count ||
 		self->receipt.ops[op].code == REFUSAL_PRICE)
@@ -298,8 +303,8 @@ void single_send(struct single *self)
 	size_t count = self->is_planned ? plan->step_count : 0;
 	struct result *result = &self->result;
 
-	*result = quotes_send(
-		planning->wallet, &planning->limits, &self->tx, &self->request);
+	*result = quotes_send(planning_wallet(planning), &planning->limits,
+		&self->tx, &self->request);
 
 	result->is_flight = planning->request.action == PLAN_BOOK;
 	while (result->is_flight && result->first_op + 2 < count &&
@@ -322,7 +327,7 @@ void single_send(struct single *self)
 
 int single_finish(struct single *self, int code)
 {
-	struct wallet *wallet = self->planning.wallet;
+	struct wallet *wallet = planning_wallet(&self->planning);
 
 	planning_close(&self->planning);
 	if (code != EXIT_GRANTED)

@@ -6,7 +6,6 @@
 
 #include "contract/limits.h"
 #include "contract/suspension.h"
-#include "fetch.h"
 #include "gen/contract.h"
 #include "wallet/policy.h"
 
@@ -22,7 +21,26 @@ struct controlled_ports {
 	char names[PERCH_OPS_MAX - 2][PERCH_NAME_MAX + 1];
 };
 
-static void find_ports(struct fetcher *fetcher, struct controlled_ports *out,
+/* Queries about a party's ports. */
+struct survey {
+	struct wallet *wallet;
+	bool has_failed; /* a query has had no answer */
+};
+
+/* False: the query has no answer, or the thing does not exist. */
+static bool await_answer(struct survey *self, enum perch_err err,
+	const uint64_t *request, struct perch_event *event)
+{
+	bool has_ended =
+		err == PERCH_OK && wallet_wait(self->wallet, *request, event);
+
+	if (has_ended && event->failure == NULL)
+		return true;
+	self->has_failed |= !has_ended || event->err != PERCH_ERR_NOT_FOUND;
+	return false;
+}
+
+static void find_ports(struct survey *survey, struct controlled_ports *out,
 	const struct perch_key *party)
 {
 	const size_t count_max = sizeof(out->names) / sizeof(out->names[0]);
@@ -31,8 +49,8 @@ static void find_ports(struct fetcher *fetcher, struct controlled_ports *out,
 
 	for (unsigned skip = 0; skip < LIMIT_PORTS_MAX;) {
 		enum perch_err err = perch_ports_after(
-			fetcher->wallet->client, NULL, skip, &request);
-		if (!fetch_await(fetcher, err, &request, &event))
+			survey->wallet->client, NULL, skip, &request);
+		if (!await_answer(survey, err, &request, &event))
 			return;
 
 		for (size_t i = 0; i < event.ports->ports_count; i++, skip++) {
@@ -52,15 +70,15 @@ static void find_ports(struct fetcher *fetcher, struct controlled_ports *out,
 /* Return a reservation whose aircraft may be in the air, or NULL. It is valid
  * until the next request. */
 static const struct perch_reservation *find_flight(
-	struct fetcher *fetcher, const char *port)
+	struct survey *survey, const char *port)
 {
 	struct perch_event event;
 	uint64_t request;
 
 	for (int64_t from = 0, before = -1; from > before;) {
 		enum perch_err err = perch_timetable(
-			fetcher->wallet->client, port, from, &request);
-		if (!fetch_await(fetcher, err, &request, &event))
+			survey->wallet->client, port, from, &request);
+		if (!await_answer(survey, err, &request, &event))
 			break;
 
 		before = from;
@@ -93,14 +111,14 @@ static int refuse_flight(
 	return wallet_print_error(wallet, EXIT_REFUSED, "airborne", text);
 }
 
-static bool has_rule(struct fetcher *fetcher, const char *port)
+static bool has_rule(struct survey *survey, const char *port)
 {
 	struct perch_event event;
 	uint64_t request;
 	enum perch_err err =
-		perch_ask_policy(fetcher->wallet->client, port, &request);
+		perch_ask_policy(survey->wallet->client, port, &request);
 
-	if (!fetch_await(fetcher, err, &request, &event))
+	if (!await_answer(survey, err, &request, &event))
 		return false;
 
 	const struct perch_policy *policy = &event.policy->policy;
@@ -111,16 +129,16 @@ static bool has_rule(struct fetcher *fetcher, const char *port)
 	return false;
 }
 
-static int write_port(struct fetcher *fetcher, struct perch_tx *tx,
+static int write_port(struct survey *survey, struct perch_tx *tx,
 	const char *port, enum suspension_change change)
 {
 	struct perch_set_port_rule rule = {.port = port, .name = RULE_NAME};
 	const struct perch_reservation *flight =
-		change == SUSPENSION_BEGIN ? find_flight(fetcher, port) : NULL;
+		change == SUSPENSION_BEGIN ? find_flight(survey, port) : NULL;
 
 	if (flight != NULL)
-		return refuse_flight(fetcher->wallet, flight);
-	if (change == SUSPENSION_END && !has_rule(fetcher, port))
+		return refuse_flight(survey->wallet, flight);
+	if (change == SUSPENSION_END && !has_rule(survey, port))
 		return EXIT_GRANTED;
 
 	if (change != SUSPENSION_END) {
@@ -131,26 +149,25 @@ static int write_port(struct fetcher *fetcher, struct perch_tx *tx,
 	/* A port that has no room for the rule is suspended all the same. */
 	if (change == SUSPENSION_FORCE)
 		tx->mode = PERCH_EACH;
-	fetcher->has_failed |= perch_tx_set_port_rule(tx, &rule) != PERCH_OK;
+	survey->has_failed |= perch_tx_set_port_rule(tx, &rule) != PERCH_OK;
 	return EXIT_GRANTED;
 }
 
 int suspension_write_ports(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_key *party, enum suspension_change change)
 {
-	struct fetcher fetcher = {
-		wallet, .has_failed = !lookup_can_ask(wallet)};
+	struct survey survey = {wallet, .has_failed = !lookup_can_ask(wallet)};
 	struct controlled_ports ports = {0};
 
-	if (!fetcher.has_failed)
-		find_ports(&fetcher, &ports, party);
+	if (!survey.has_failed)
+		find_ports(&survey, &ports, party);
 	for (size_t i = 0; i < ports.count; i++) {
-		int code = write_port(&fetcher, tx, ports.names[i], change);
+		int code = write_port(&survey, tx, ports.names[i], change);
 		if (code != EXIT_GRANTED)
 			return code;
 	}
 
-	if (fetcher.has_failed)
+	if (survey.has_failed)
 		fprintf(stderr, "%s: %s\n", wallet->program,
 			wallet_localize(wallet,
 				"warning: no evaluator answers. If this party "
@@ -182,13 +199,13 @@ static bool find_suspended(struct perch_key *party, const struct perch_tx *tx)
 static const struct perch_reservation *find_flight_to(
 	struct wallet *wallet, const struct perch_key *party)
 {
-	struct fetcher fetcher = {.wallet = wallet};
+	struct survey survey = {.wallet = wallet};
 	struct controlled_ports ports = {0};
 	const struct perch_reservation *flight = NULL;
 
-	find_ports(&fetcher, &ports, party);
+	find_ports(&survey, &ports, party);
 	for (size_t i = 0; flight == NULL && i < ports.count; i++)
-		flight = find_flight(&fetcher, ports.names[i]);
+		flight = find_flight(&survey, ports.names[i]);
 	return flight;
 }
 

@@ -118,7 +118,7 @@ static bool read_lines(
 
 void unfinished_load(struct unfinished *self, struct planning *planning)
 {
-	const struct wallet *wallet = planning->wallet;
+	const struct wallet *wallet = planning_wallet(planning);
 	struct plan_request *request = &planning->request;
 	char hex[33];
 

@@ -29,6 +29,15 @@ static const struct {
 
 /* ---- texts ---- */
 
+static bool takes_change_pads(const struct wallet *wallet)
+{
+	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
+		if (strcmp(s->name, "change-pads") == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Return the options that remove a note's cause, or NULL. */
 static const char *advice_for(
 	const struct planning *self, const struct plan_note *note)
@@ -55,7 +64,8 @@ static const char *advice_for(
 	if (note->kind == NOTE_ELSEWHERE || note->kind == NOTE_NEXT_ELSEWHERE)
 		return N_("If people move the aircraft, give --allow-gaps or "
 			  "--carried-away.");
-	if (note->free_pad[0] != '\0' && self->has_stop_options)
+	if (note->free_pad[0] != '\0' &&
+		takes_change_pads(planning_wallet(self)))
 		return N_("--change-pads moves the stop to a free pad.");
 	return NULL;
 }
@@ -65,11 +75,11 @@ const char *planning_note_text(const struct planning *self,
 {
 	const char *advice = advice_for(self, note);
 	size_t size = strlen(plan_note_text(
-		out, note, self->fetch.facts, self->wallet->japanese));
+		out, note, self->fetch.facts, planning_wallet(self)->japanese));
 
 	if (advice != NULL)
 		snprintf(out + size, PLANNING_TEXT_SIZE - size, " %s",
-			wallet_localize(self->wallet, advice));
+			wallet_localize(planning_wallet(self), advice));
 	text_make_plain(out);
 	return out;
 }
@@ -122,7 +132,7 @@ const char *planning_route_text(struct planning *self,
 
 void planning_print_cost(const struct planning *self, FILE *out)
 {
-	const struct wallet *wallet = self->wallet;
+	const struct wallet *wallet = planning_wallet(self);
 	bool has_amount = false;
 
 	for (size_t i = 0; i < self->cost.count; i++) {
@@ -166,11 +176,12 @@ static void print_notes(const struct planning *self, FILE *out, size_t flight)
 				self->plan.flight_count != 1))
 			continue;
 		fprintf(out, "  %s: %s\n",
-			wallet_localize(self->wallet, levels[note->level].text),
+			wallet_localize(planning_wallet(self),
+				levels[note->level].text),
 			planning_note_text(self, text, note));
 		if (note->flight_count > 1)
 			fprintf(out,
-				wallet_localize(self->wallet,
+				wallet_localize(planning_wallet(self),
 					"    Flights with this cause: %zu.\n"),
 				note->flight_count);
 	}
@@ -190,13 +201,14 @@ static void print_flight(struct planning *self, FILE *out, size_t index)
 	char text[PLANNING_TEXT_SIZE];
 
 	fprintf(out, "%s: %s\n",
-		wallet_localize(
-			self->wallet, self->request.action == PLAN_CANCEL
-					      ? NC_("plan", "cancel")
-					      : statuses[flight->status].text),
+		wallet_localize(planning_wallet(self),
+			self->request.action == PLAN_CANCEL
+				? NC_("plan", "cancel")
+				: statuses[flight->status].text),
 		planning_route_text(self, text, shown));
 	if (is_changed && remains)
-		fprintf(out, wallet_localize(self->wallet, "    was: %s\n"),
+		fprintf(out,
+			wallet_localize(planning_wallet(self), "    was: %s\n"),
 			planning_route_text(self, text, flight->before));
 	print_notes(self, out, index);
 }
@@ -233,8 +245,9 @@ static void print_terms(
 
 	if (!worst.has_quote)
 		return;
-	fprintf(out, wallet_localize(self->wallet, "terms at %s:\n"), port);
-	quote_print_rates(self->wallet, out, &worst);
+	fprintf(out, wallet_localize(planning_wallet(self), "terms at %s:\n"),
+		port);
+	quote_print_rates(planning_wallet(self), out, &worst);
 }
 
 /* ---- JSON ---- */
@@ -309,7 +322,7 @@ static void print_json(const struct planning *self, bool has_cost)
 
 void planning_print(struct planning *self, bool has_cost)
 {
-	const struct wallet *wallet = self->wallet;
+	const struct wallet *wallet = planning_wallet(self);
 	bool asks = quotes_must_ask(wallet, &self->limits);
 	FILE *out = asks ? stderr : stdout;
 	char time[32];

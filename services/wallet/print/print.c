@@ -359,23 +359,11 @@ static const char *caveat_text(
 	return NULL;
 }
 
-size_t wallet_find_refused(const struct perch_tx_status *tx_status)
-{
-	for (size_t i = 0; i < tx_status->op_count && tx_status->code == 0;
-		i++) {
-		unsigned code = tx_status->ops[i].code;
-
-		if (code != REFUSAL_GRANTED && code != REFUSAL_ROLLED_BACK)
-			return i;
-	}
-	return tx_status->op_count;
-}
-
 /* Print the command that helps with a receipt's refusal, if there is one. */
 static void print_helpful_command(
 	const struct wallet *wallet, const struct perch_tx_status *tx_status)
 {
-	size_t index = wallet_find_refused(tx_status);
+	size_t index = tx_find_refused(tx_status);
 	unsigned code = index < tx_status->op_count ? tx_status->ops[index].code
 						    : tx_status->code;
 	const char *command = cause_command((enum refusal)code);

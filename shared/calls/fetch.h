@@ -1,14 +1,18 @@
-/* wallet/ledger/fetch.h -- fetch the planner's facts from an evaluator.
+/* calls/fetch.h -- fetch the planner's facts from an evaluator.
  *
  * Only one query is open at a time, so a rate limit delays a large plan, and
- * does not refuse it. Only the last two functions verify an answer.
+ * does not refuse it. Each query has the call's time limit. Only fetch_proofs
+ * and fetch_rates verify an answer.
  */
-#ifndef PERCH_WALLET_LEDGER_FETCH_H
-#define PERCH_WALLET_LEDGER_FETCH_H
+#ifndef PERCH_CALLS_FETCH_H
+#define PERCH_CALLS_FETCH_H
 
+#include <perch/reading.h>
+
+#include "calls/company.h"
+#include "calls/history_reader.h"
+#include "client/schedule_port.h"
 #include "plan/proof.h"
-#include "sheet/schedule.h"
-#include "wallet/proved.h"
 
 struct fetched_port {
 	struct schedule_port port;
@@ -27,25 +31,34 @@ struct fetched_port {
 	struct fetched_port *next;
 };
 
+/* The block and the evaluator of an answer. */
+struct fetch_source {
+	bool is_known;
+	uint64_t height;
+	unsigned evaluator;
+};
+
 struct fetcher {
-	struct wallet *wallet;
+	struct perch_call *call;
+	struct company *company;
+	struct reported_head head; /* a proof must be of this block, or later */
 	struct plan_facts *facts;
 	struct fetched_port *ports;
-	struct proved_tries tries;
 	bool has_failed;   /* a query has had no answer */
 	bool has_rules;    /* a port has hours or rules */
 	bool has_aircraft; /* an import has read its aircraft's logs */
+
+	struct perch_schedule window;    /* the last one that was proved */
+	struct fetch_source list, proof; /* this try's first list, last proof */
+	/* `failures` counts the tries whose answer was false, not just
+	 * outdated. */
+	unsigned tries, failures;
 };
 
-void fetch_open(struct fetcher *self, struct wallet *wallet);
+void fetch_open(struct fetcher *self, struct perch_call *call,
+	struct company *company, struct reported_head head);
 void fetch_close(struct fetcher *self);
-/* Drop all facts, and read the ports again. Their addresses stay. */
-void fetch_restart(struct fetcher *self);
 
-/* Wait for a query that has returned `err`. False: it has no answer, or the
- * thing does not exist. */
-bool fetch_await(struct fetcher *self, enum perch_err err,
-	const uint64_t *request, struct perch_event *event);
 /* Add the facts of a need, or set has_failed. */
 void fetch_need(struct fetcher *self, const struct plan_need *need);
 /* Return a port, which is fetched once. NULL: there is none, or has_failed. */
@@ -59,10 +72,16 @@ bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
 	const struct perch_id *id);
 
-/* Prove the windows of plan.unproved, and add the company's records there.
- * PORT_READ_FALSE also if the proofs lack one of those reservations. */
-enum port_read_result fetch_proofs(
-	struct fetcher *self, const struct plan *plan);
+/* Prove the windows of plan.unproved, and add the company's records there. The
+ * error is PERCH_UNPROVED also if the proofs lack one of those reservations. */
+bool fetch_proofs(struct fetcher *self, const struct plan *plan);
+/* Fail with PERCH_UNPROVED, because a list contradicts its proof. */
+bool fetch_reject(struct fetcher *self);
+/* After PERCH_UNPROVED, drop all facts, turn to the next evaluator, read the
+ * ports again, and return true. The ports' addresses stay. Each evaluator may
+ * fail once. If a block has come between the lists and their proof, that is no
+ * failure, and the error after too many tries is "busy". */
+bool fetch_retry(struct fetcher *self);
 /* Raise a port's two rates as far as the evaluator can prove them. */
 void fetch_rates(struct fetcher *self, struct fetched_port *port);
 

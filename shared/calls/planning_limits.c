@@ -1,6 +1,6 @@
-/* wallet/ledger/signing.c -- agree to a plan's cost once, and sign its
- * transactions within that agreement. */
-#include "planning.h"
+/* calls/planning_limits.c -- compares a plan's cost with the user's limits
+ * once, and keeps each of its transactions within that agreement. */
+#include "calls/planning.h"
 
 #include <string.h>
 
@@ -94,9 +94,9 @@ static bool signs_rates(const struct plan_step *step)
 			       strcmp(step->before.pad, step->after.pad) != 0));
 }
 
-/* Return why the limits forbid a step's currency or its rates, or NULL. A small
- * --max-price does not forbid a rate that the company already pays there. */
-static const char *check_terms(struct planning *self, size_t index)
+/* Check a step's currency and its rates against the limits. A small
+ * price limit does not forbid a rate that the company already pays there. */
+static enum quote_verdict check_terms(struct planning *self, size_t index)
 {
 	const struct quotes *limits = &self->limits;
 	const struct plan_step *step = &self->plan.steps[index];
@@ -106,7 +106,7 @@ static const char *check_terms(struct planning *self, size_t index)
 		plan_alternate_of(step, self->fetch.facts).raises_hourly;
 
 	if (!quote.has_quote)
-		return NULL;
+		return QUOTE_AGREED;
 
 	struct fetched_port *port =
 		limits->has_max_hourly
@@ -122,30 +122,26 @@ static const char *check_terms(struct planning *self, size_t index)
 			quote.alternate_hourly <= port->alternate_hourly))
 		quote.alternate_hourly = 0;
 
-	/* The rate of --max-price is for a slot, without its turnaround. */
+	/* The rate of the price limit is for a slot, without its turnaround. */
 	if (port != NULL && step->holds_stop)
 		quote.end = earlier_of(
 			quote.end, quote.start + port->port.record.duration);
-	return quotes_verdict_text(
-		self->wallet, quotes_check(limits, &quote, 0));
+	return quotes_check(limits, &quote, 0);
 }
 
-const char *planning_agree(struct planning *self)
+enum quote_verdict planning_check_limits(struct planning *self, bool asks)
 {
-	const struct wallet *wallet = self->wallet;
 	const struct quotes *limits = &self->limits;
 	struct plan_tx all = {0, self->plan.step_count};
 	struct plan_cost charge = planning_charge(self, all, self->now);
 	int64_t sum = sum_of_rises(&charge) + alternates_excess(self, all);
-	bool asks = quotes_must_ask(wallet, limits);
 
-	const char *why = quotes_verdict_text(
-		wallet, quotes_check(limits, &(struct perch_outcome){0},
-				(uint64_t)sum));
-	for (size_t i = 0; why == NULL && i < all.count; i++)
-		why = check_terms(self, i);
-	if (why != NULL)
-		return why;
+	enum quote_verdict verdict =
+		quotes_check(limits, &(struct perch_outcome){0}, (uint64_t)sum);
+	for (size_t i = 0; verdict == QUOTE_AGREED && i < all.count; i++)
+		verdict = check_terms(self, i);
+	if (verdict != QUOTE_AGREED)
+		return verdict;
 
 	/* The fee of a late cancellation grows by the minute. */
 	self->leeway =
@@ -153,17 +149,20 @@ const char *planning_agree(struct planning *self)
 	if (charge.count == 1 && charge.sums[0].more < 0 &&
 		(!asks || self->request.action == PLAN_CANCEL))
 		self->leeway -= charge.sums[0].more;
-
-	bool is_free_import = self->request.action == PLAN_IMPORT &&
-			      charge.count == 0 && sum == 0;
-	if (!asks || all.count == 0 || is_free_import ||
-		quotes_ask_user(wallet))
-		return NULL;
-	return wallet_localize(wallet,
-		"you have not agreed to the price, so nothing has changed");
+	return QUOTE_AGREED;
 }
 
-/* ---- sending ---- */
+bool planning_needs_consent(const struct planning *self)
+{
+	struct plan_tx all = {0, self->plan.step_count};
+
+	return all.count > 0 &&
+	       (self->request.action != PLAN_IMPORT ||
+		       planning_charge(self, all, self->now).count > 0 ||
+		       alternates_excess(self, all) != 0);
+}
+
+/* ---- before each signature ---- */
 
 /* True if a step's new quote has terms that the user has not agreed to. */
 static bool is_worse(
@@ -175,66 +174,42 @@ static bool is_worse(
 		strcmp(next->alternate_currency, old->alternate_currency) != 0)
 		return true;
 	if (self->limits.has_max_price)
-		return check_terms(self, index) != NULL;
+		return check_terms(self, index) != QUOTE_AGREED;
 	return next->hourly > old->hourly || next->notice > old->notice ||
 	       next->alternate_price > old->alternate_price ||
 	       next->alternate_hourly > old->alternate_hourly;
 }
 
-static struct result unanswered(const struct wallet *wallet)
-{
-	return (struct result){.exit_code = EXIT_UNKNOWN,
-		.reason = "interrupted",
-		.text = wallet_localize(wallet,
-			"the command was interrupted, or the evaluator "
-			"gave no current answer"),
-		.not_sent = true};
-}
-
-static struct result too_dear(const struct wallet *wallet)
-{
-	return (struct result){.exit_code = EXIT_REFUSED,
-		.reason = "price",
-		.text = wallet_localize(wallet,
-			"the price or the notice has risen since the quote; if "
-			"you agree to the new terms, run the command again"),
-		.not_sent = true};
-}
-
 /* A price can depend on the traffic, which earlier transactions have raised. */
-struct result planning_send(struct planning *self, size_t tx)
+enum planning_readiness planning_prepare(struct planning *self, size_t tx)
 {
-	static struct perch_tx priced;
-	struct wallet *wallet = self->wallet;
 	struct plan_tx steps = self->plan.txs[tx];
 	struct plan_cost agreed = planning_charge(self, steps, self->now);
 	int64_t excess = alternates_excess(self, steps);
 	struct plan_price old[PERCH_OPS_MAX];
-	uint64_t request;
 
 	for (size_t i = 0; i < steps.count; i++)
 		old[i] = self->plan.steps[steps.first + i].price;
-	if (!wallet_catch_up(wallet))
-		return unanswered(wallet);
-	struct result result = planning_simulate(self, tx);
-	if (result.exit_code != EXIT_GRANTED)
-		return result;
+	if (!history_catch_up(&self->call, &self->fetch.head) ||
+		!planning_simulate(self, tx))
+		return PLANNING_FAILED;
+	if (!self->tried[steps.first].is_granted ||
+		self->receipt.status.code != 0)
+		return PLANNING_REFUSED;
 	if (!planning_quote_tx(self, tx))
-		return unanswered(wallet);
+		return PLANNING_FAILED;
 
 	for (size_t i = 0; i < steps.count; i++) {
 		if (is_worse(self, steps.first + i, &old[i]))
-			return too_dear(wallet);
+			return PLANNING_RISEN;
 	}
 	struct plan_cost rise = planning_charge(self, steps, perch_now());
 	subtract(&rise, &agreed);
 	self->leeway -=
 		sum_of_rises(&rise) + alternates_excess(self, steps) - excess;
 	if (self->leeway < 0)
-		return too_dear(wallet);
+		return PLANNING_RISEN;
 
-	/* The evaluator has only final blocks. */
-	wallet->wait = PERCH_FINAL;
-	planning_write(self, &priced, tx, false);
-	return wallet_send(wallet, &priced, &request);
+	return planning_write(self, &self->tx, tx, false) ? PLANNING_READY
+							  : PLANNING_FAILED;
 }

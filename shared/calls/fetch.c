@@ -1,21 +1,22 @@
-/* wallet/ledger/fetch.c -- see fetch.h. */
-#include "fetch.h"
+/* calls/fetch.c -- see fetch.h. */
+#include "calls/fetch.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "calls/schedule.h"
 #include "contract/contract.h"
-#include "wallet/company.h"
-#include "wallet/lookup.h"
-#include "wallet/policy.h"
+#include "po/po.h"
 
 enum { PAGES_MAX = 4096 }; /* pages of one list */
+enum { TRIES_MAX = 8 };
 
-void fetch_open(struct fetcher *self, struct wallet *wallet)
+void fetch_open(struct fetcher *self, struct perch_call *call,
+	struct company *company, struct reported_head head)
 {
-	*self = (struct fetcher){wallet, plan_facts_new()};
-	self->has_failed = !company_ask(wallet);
+	*self = (struct fetcher){call, company, head, plan_facts_new()};
+	self->has_failed = !company_ask(call, company);
 }
 
 void fetch_close(struct fetcher *self)
@@ -28,24 +29,41 @@ void fetch_close(struct fetcher *self)
 	}
 	if (self->facts != NULL)
 		plan_facts_free(&self->facts);
+	perch_schedule_free(&self->window);
 }
 
-bool fetch_await(struct fetcher *self, enum perch_err err,
+/* Wait for a query that has returned `err`. False: it has no answer, or the
+ * thing does not exist. */
+static bool fetch_await(struct fetcher *self, enum perch_err err,
 	const uint64_t *request, struct perch_event *event)
 {
-	bool has_ended =
-		err == PERCH_OK && wallet_wait(self->wallet, *request, event);
+	bool has_answer = call_await(self->call, err, request, event);
 
-	if (has_ended && event->failure == NULL)
-		return true;
-	self->has_failed |= !has_ended || event->err != PERCH_ERR_NOT_FOUND;
-	return false;
+	call_renew(self->call);
+	self->has_failed |= !has_answer && event->err != PERCH_ERR_NOT_FOUND;
+	return has_answer;
+}
+
+static void fail_endless(struct fetcher *self)
+{
+	self->has_failed = true;
+	call_fail(self->call, PERCH_NO_ANSWER, "behind",
+		"the evaluator's list does not end; use another evaluator");
+}
+
+/* Call this for each answer that lists records without a proof. */
+static void note_list(struct fetcher *self, const struct perch_event *event,
+	const struct perch_as_of *as_of)
+{
+	if (!self->list.is_known)
+		self->list = (struct fetch_source){
+			true, as_of->height, event->evaluator};
 }
 
 static bool is_own(
 	const struct fetcher *self, const struct perch_reservation *r)
 {
-	return company_has_key(self->wallet, &r->operator_key);
+	return company_has_key(self->company, &r->operator_key);
 }
 
 /* Return NULL if the port was not fetched. */
@@ -98,10 +116,10 @@ static const struct perch_timetable *ask_timetable(
 
 	/* libperch rejects a name that no port can have. */
 	enum perch_err err =
-		perch_timetable(self->wallet->client, port, from, &request);
+		perch_timetable(self->call->client, port, from, &request);
 	if (err != PERCH_OK || !fetch_await(self, err, &request, &event))
 		return NULL;
-	proved_note_list(&self->tries, &event, &event.timetable->as_of);
+	note_list(self, &event, &event.timetable->as_of);
 	return event.timetable;
 }
 
@@ -128,7 +146,7 @@ static bool read_port(
 		return false;
 	struct fetched_port found = {{empty->port}, .next = out->next};
 	if (!fetch_await(self,
-		    perch_ask_policy(self->wallet->client, name, &request),
+		    perch_ask_policy(self->call->client, name, &request),
 		    &request, &event))
 		return false;
 
@@ -147,6 +165,7 @@ static bool read_port(
 
 struct fetched_port *fetch_port(struct fetcher *self, const char *name)
 {
+	CALL_SCOPE(self->call);
 	struct fetched_port *known = find_port(self, name);
 	struct fetched_port found = {.next = self->ports};
 
@@ -156,15 +175,6 @@ struct fetched_port *fetch_port(struct fetcher *self, const char *name)
 	CHECK(self->ports != NULL);
 	*self->ports = found;
 	return self->ports;
-}
-
-void fetch_restart(struct fetcher *self)
-{
-	plan_facts_free(&self->facts);
-	self->facts = plan_facts_new();
-	self->has_aircraft = false;
-	for (struct fetched_port *at = self->ports; at != NULL; at = at->next)
-		(void)read_port(self, at, at->port.record.name);
 }
 
 /* Add the times between a pad's open periods. */
@@ -198,7 +208,7 @@ static void read_week(struct fetcher *self, const struct perch_port *port)
 	struct perch_event event;
 	uint64_t request;
 	enum perch_err err =
-		perch_ask_week(self->wallet->client, port->name, &request);
+		perch_ask_week(self->call->client, port->name, &request);
 
 	if (!fetch_await(self, err, &request, &event))
 		return;
@@ -235,7 +245,8 @@ static void read_timetable(struct fetcher *self, const struct plan_need *need)
 		if (!page->more || from >= need->period.until)
 			return;
 	}
-	self->has_failed |= port != NULL;
+	if (port != NULL && !self->has_failed)
+		fail_endless(self);
 }
 
 /* ---- reservations ---- */
@@ -243,19 +254,19 @@ static void read_timetable(struct fetcher *self, const struct plan_need *need)
 bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
 	const struct perch_id *id)
 {
+	CALL_SCOPE(self->call);
 	struct history_reader history = {.reservation = id};
 	const struct perch_transition *change;
 
 	if (self->has_failed)
 		return false;
 	*out = (struct perch_reservation){0};
-	while ((change = history_next(self->wallet, &history)) != NULL)
+	while ((change = history_reader_next(self->call, &history)) != NULL)
 		*out = change->reservation;
-	self->has_failed = history.event.type != PERCH_EVENT_HISTORY;
+	self->has_failed = !history_is_answered(&history);
 	if (self->has_failed)
 		return false;
-	proved_note_list(
-		&self->tries, &history.event, &history.event.history->as_of);
+	note_list(self, &history.event, &history.event.history->as_of);
 	return history.cursor.after > 0 && out->state != 0 && is_own(self, out);
 }
 
@@ -275,7 +286,7 @@ static void read_history(struct fetcher *self, const struct perch_id *id)
 	struct history_reader history = {.reservation = id};
 	const struct perch_transition *change;
 
-	while ((change = history_next(self->wallet, &history)) != NULL) {
+	while ((change = history_reader_next(self->call, &history)) != NULL) {
 		const struct perch_history *page = history.event.history;
 
 		if (page->gaps_count == 0 ||
@@ -284,7 +295,7 @@ static void read_history(struct fetcher *self, const struct perch_id *id)
 				change->reservation.height)
 			plan_add_change(self->facts, change);
 	}
-	self->has_failed |= history.event.type != PERCH_EVENT_HISTORY;
+	self->has_failed |= !history_is_answered(&history);
 }
 
 /* ---- the flight log ---- */
@@ -310,7 +321,7 @@ static void take_page(struct fetcher *self, struct live_lines *live,
 		if (line->state >= PERCH_HELD && line->state < PERCH_WAITLISTED)
 			live->all[live->count++] = *line;
 		if (line->has_reservation &&
-			(is_of_company || company_has_key(self->wallet,
+			(is_of_company || company_has_key(self->company,
 						  &line->operator_key)))
 			plan_add_line(self->facts, line);
 	}
@@ -320,7 +331,7 @@ static void take_page(struct fetcher *self, struct live_lines *live,
 static void read_log(struct fetcher *self, struct live_lines *live,
 	const char *aircraft, struct period time)
 {
-	struct perch_key company = company_key(self->wallet);
+	struct perch_key company = company_key(self->company);
 	bool is_of_company = aircraft[0] == '\0';
 	uint8_t cursor[32];
 	struct perch_bytes next = {cursor, 0};
@@ -329,7 +340,7 @@ static void read_log(struct fetcher *self, struct live_lines *live,
 
 	for (size_t pages = 0; pages < PAGES_MAX && !self->has_failed;
 		pages++) {
-		enum perch_err err = perch_ask_flight_log(self->wallet->client,
+		enum perch_err err = perch_ask_flight_log(self->call->client,
 			is_of_company ? &company : NULL,
 			is_of_company ? NULL : aircraft, NULL,
 			time.from > 0 ? time.from : 0, time.until, next,
@@ -337,15 +348,15 @@ static void read_log(struct fetcher *self, struct live_lines *live,
 		if (!fetch_await(self, err, &request, &event))
 			return;
 
-		proved_note_list(
-			&self->tries, &event, &event.flight_log->as_of);
+		note_list(self, &event, &event.flight_log->as_of);
 		take_page(self, live, event.flight_log, is_of_company);
 		next.size = event.flight_log->next.size;
 		if (next.size == 0)
 			return;
 		memcpy(cursor, event.flight_log->next.data, next.size);
 	}
-	self->has_failed = true;
+	if (!self->has_failed)
+		fail_endless(self);
 }
 
 /* An aircraft can rest in its dock for months, so read its log back to its last
@@ -412,6 +423,7 @@ static void read_flights(struct fetcher *self, const struct plan_need *need)
 bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 	const char *aircraft, time_ms time)
 {
+	CALL_SCOPE(self->call);
 	struct perch_logged_flight last = {0};
 	struct live_lines live = {0};
 	time_ms latest = 0;
@@ -437,6 +449,7 @@ bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 
 void fetch_need(struct fetcher *self, const struct plan_need *need)
 {
+	CALL_SCOPE(self->call);
 	struct live_lines unused = {0};
 
 	switch (need->kind) {
@@ -473,39 +486,54 @@ static bool has_same_times(
 	       a->after == b->after && a->duration == b->duration;
 }
 
-static enum port_read_result prove_window(
+bool fetch_reject(struct fetcher *self)
+{
+	return asking_reject(&(struct asking){self->call},
+		"reservations that do not match their proof");
+}
+
+static bool prove_window(
 	struct fetcher *self, const char *port, struct period time)
 {
 	struct fetched_port *at = fetch_port(self, port);
-	const struct perch_schedule *reader;
+	const struct perch_schedule *window = &self->window;
 
 	if (at == NULL)
-		return self->has_failed ? PORT_READ_UNPROVED : PORT_READ_FALSE;
-	enum port_read_result result =
-		proved_read(self->wallet, &self->tries, &reader, port, time);
-	if (result != PORT_READ_PROVED)
-		return result;
-	if (!has_same_times(&at->port.record, &reader->proof.port))
-		return PORT_READ_FALSE;
+		return !self->has_failed && fetch_reject(self);
 
-	for (size_t i = 0; i < reader->count; i++) {
-		const struct perch_reservation *r = &reader->reservations[i];
+	bool is_proved =
+		schedule_ask_window(self->call, self->head.final_height, port,
+			time.from, time.until, &self->window);
+	self->proof = (struct fetch_source){
+		is_proved, window->proof.height, window->evaluator};
+
+	/* The evaluator has listed a reservation at this port and time. So if
+	 * the port is unknown, or the query is invalid, the evaluator has
+	 * invented that reservation. */
+	if (!is_proved)
+		return (self->call->error.kind == PERCH_INVALID ||
+			       call_is_refused(self->call, "not_found")) &&
+		       fetch_reject(self);
+	if (!has_same_times(&at->port.record, &window->proof.port))
+		return fetch_reject(self);
+
+	for (size_t i = 0; i < window->count; i++) {
+		const struct perch_reservation *r = &window->reservations[i];
 
 		if (!is_own(self, r))
 			continue;
-		plan_add_proved(self->facts, r, &reader->proof.port);
+		plan_add_proved(self->facts, r, &window->proof.port);
 		if (hourly_of(r, false) > at->hourly)
 			at->hourly = hourly_of(r, false);
 		if (hourly_of(r, true) > at->alternate_hourly)
 			at->alternate_hourly = hourly_of(r, true);
 	}
-	return PORT_READ_PROVED;
+	return true;
 }
 
 /* A proof shows the day before its window anyway. So one proof serves all legs
  * of a day at a port. */
-enum port_read_result fetch_proofs(
-	struct fetcher *self, const struct plan *plan)
+bool fetch_proofs(struct fetcher *self, const struct plan *plan)
 {
 	for (size_t i = 0; i < plan->unproved_count; i++) {
 		const struct plan_window *first = &plan->unproved[i];
@@ -522,14 +550,12 @@ enum port_read_result fetch_proofs(
 				time.until = other->start + 1;
 		}
 
-		enum port_read_result result =
-			prove_window(self, first->port, time);
-		if (result != PORT_READ_PROVED)
-			return result;
+		if (!prove_window(self, first->port, time))
+			return false;
 		if (!plan_has_proved(self->facts, &first->id))
-			return PORT_READ_FALSE;
+			return fetch_reject(self);
 	}
-	return PORT_READ_PROVED;
+	return true;
 }
 
 void fetch_rates(struct fetcher *self, struct fetched_port *port)
@@ -543,4 +569,43 @@ void fetch_rates(struct fetcher *self, struct fetched_port *port)
 			(void)prove_window(self, port->port.record.name,
 				(struct period){claim.start, claim.start + 1});
 	}
+}
+
+/* ---- another try ---- */
+
+static void restart(struct fetcher *self)
+{
+	plan_facts_free(&self->facts);
+	self->facts = plan_facts_new();
+	self->has_aircraft = false;
+	for (struct fetched_port *at = self->ports; at != NULL; at = at->next)
+		(void)read_port(self, at, at->port.record.name);
+}
+
+bool fetch_retry(struct fetcher *self)
+{
+	struct perch_call *call = self->call;
+	CALL_SCOPE(call);
+	const struct fetch_source list = self->list, proof = self->proof;
+	struct perch_node_info other;
+
+	if (proof.is_known && proof.height > list.height)
+		call_fail(call, PERCH_NO_ANSWER, "busy",
+			N_("the timetable changed while it was being verified; "
+			   "try again"));
+	else if (!perch_evaluator_at(call->client, ++self->failures, &other))
+		return false;
+	if (++self->tries == TRIES_MAX)
+		return false;
+
+	/* Switch away from the evaluator that gave the list, unless the proof
+	 * has done so already. */
+	if (!proof.is_known || proof.evaluator == list.evaluator)
+		(void)perch_switch_evaluator(call->client);
+	self->list = self->proof = (struct fetch_source){0};
+
+	(void)history_catch_up(call, &self->head);
+	call_renew(call);
+	restart(self);
+	return true;
 }
