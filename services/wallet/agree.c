@@ -325,11 +325,10 @@ bool proposal_withdraw(struct wallet *wallet, const struct perch_tx *own)
 {
 	static struct perch_tx tx;
 	struct perch_hash hash = hash_of(own);
-	uint64_t request;
 
 	perch_tx_start(&tx, PERCH_ALL);
 	CHECK(perch_tx_withdraw(&tx, &hash) == PERCH_OK);
-	return wallet_send(wallet, &tx, &request).exit_code == EXIT_GRANTED;
+	return wallet_send(wallet, &tx).exit_code == EXIT_GRANTED;
 }
 
 static void print_op(const char *heading, const struct perch_tx *tx)
@@ -341,12 +340,11 @@ static void print_op(const char *heading, const struct perch_tx *tx)
 		op_text(text, tx->ops[last].kind, body_of(tx, last)));
 }
 
-struct result proposal_send(
-	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
+struct result proposal_send(struct wallet *wallet, struct perch_tx *tx)
 {
 	static struct perch_tx_status status;
 	static struct perch_tx other;
-	struct result first = wallet_send(wallet, tx, request);
+	struct result first = wallet_send(wallet, tx);
 
 	if (first.tx_status == NULL || wallet->is_dry_run ||
 		!(wallet->has_default_height || is_relative(wallet, "from") ||
@@ -382,7 +380,7 @@ struct result proposal_send(
 				 "before. This signs that proposal:"),
 			&other);
 		*tx = other;
-		return wallet_send(wallet, tx, request);
+		return wallet_send(wallet, tx);
 	}
 
 	with.is_unbounded = true;
@@ -399,7 +397,7 @@ struct result proposal_send(
 	if (postpone(&other, tx, with.blocks, all->needed) &&
 		proposal_withdraw(wallet, tx)) {
 		*tx = other;
-		first = wallet_send(wallet, tx, request);
+		first = wallet_send(wallet, tx);
 	}
 	print_op(wallet_localize(wallet,
 			 "The other keys must sign before the ledger reaches "
@@ -410,8 +408,7 @@ struct result proposal_send(
 
 int proposal_submit(struct wallet *wallet, struct perch_tx *tx)
 {
-	uint64_t request;
-	struct result result = proposal_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx);
 
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }

@@ -119,8 +119,7 @@ void approvals_write(
 /* As wallet_send, for a command with times or a height. If more keys must sign,
  * replace `tx` by the proposal that all keys get from this command, and send
  * that. */
-struct result proposal_send(
-	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
+struct result proposal_send(struct wallet *wallet, struct perch_tx *tx);
 /* The same in place of wallet_submit. */
 int proposal_submit(struct wallet *wallet, struct perch_tx *tx);
 /* Withdraw this key's approval of a transaction. False: that has failed. */

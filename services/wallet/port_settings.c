@@ -128,8 +128,7 @@ static void insert_setting(
 int policy_submit(struct wallet *wallet, const struct clause_change *change,
 	struct perch_tx *tx)
 {
-	uint64_t request;
-	struct result result = proposal_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx);
 
 	for (int i = 0; i < SETTINGS_MAX; i++) {
 		const struct perch_former *setting =
@@ -138,7 +137,7 @@ int policy_submit(struct wallet *wallet, const struct clause_change *change,
 			break;
 
 		insert_setting(tx, setting);
-		result = proposal_send(wallet, tx, &request);
+		result = proposal_send(wallet, tx);
 	}
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }

@@ -229,8 +229,8 @@ static struct result refused_dry_run(
 		.not_sent = true};
 }
 
-struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
-	struct perch_tx *tx, uint64_t *request)
+struct result quotes_send(
+	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx)
 {
 	struct quote_judge judge = {
 		on_quote, &(struct judging){wallet, quotes}};
@@ -238,7 +238,6 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	struct result result;
 	bool has_price = false;
 
-	*request = 0;
 	if (!quotes_begin(wallet_call(wallet), quotes, judge, tx, &turnaround))
 		return refused_turnaround(wallet, quotes, &turnaround);
 
@@ -266,7 +265,7 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 	do {
 		if (wallet->will_send != NULL)
 			wallet->will_send(wallet->next_context, tx);
-		result = wallet_send(wallet, tx, request);
+		result = wallet_send(wallet, tx);
 	} while (result.tx_status != NULL &&
 		 quotes_sign(quotes, judge, tx, result.tx_status));
 
@@ -276,10 +275,9 @@ struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
 int quotes_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	struct quotes quotes = quotes_read(wallet);
-	uint64_t request;
-	struct result result = quotes_send(wallet, &quotes, tx, &request);
+	struct result result = quotes_send(wallet, &quotes, tx);
 
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }
 
 bool quote_ask(struct wallet *wallet, const struct perch_tx *tx, size_t index,

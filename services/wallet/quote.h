@@ -34,8 +34,8 @@ bool quotes_ask_user(const struct wallet *wallet);
 const char *quotes_verdict_text(
 	const struct wallet *wallet, enum quote_verdict verdict);
 /* Like wallet_send, for a transaction whose operations name no price yet. */
-struct result quotes_send(struct wallet *wallet, struct quotes *quotes,
-	struct perch_tx *tx, uint64_t *request);
+struct result quotes_send(
+	struct wallet *wallet, struct quotes *quotes, struct perch_tx *tx);
 /* The same for wallet_submit. */
 int quotes_submit(struct wallet *wallet, struct perch_tx *tx);
 

@@ -271,11 +271,10 @@ int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	static struct restrictions left;
 	struct perch_event event;
-	uint64_t request;
-	struct result result = wallet_send(wallet, tx, &request);
+	struct result result = wallet_send(wallet, tx);
 
 	if (result.tx_status == NULL || result.status != PERCH_FINAL)
-		return wallet_finish(wallet, tx, request, &result);
+		return wallet_finish(wallet, tx, &result);
 
 	perch_set_timeout(wallet->client, REMAINS_MS);
 	if (wallet_has_evaluator(wallet) &&
@@ -296,5 +295,5 @@ int restrictions_submit(struct wallet *wallet, struct perch_tx *tx)
 	else if (is_in_force)
 		wallet->granted = wallet_localize(
 			wallet, "the closure is ended, but these remain:");
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }

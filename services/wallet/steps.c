@@ -9,7 +9,6 @@
 /* A transaction with its result, which outlasts the later ones. */
 static struct sent_tx {
 	struct perch_tx tx;
-	uint64_t request;
 	enum perch_status wait;
 	struct result result;
 	struct perch_receipt receipt;
@@ -62,7 +61,7 @@ static const struct perch_tx_status *send_step(
 	sent->wait =
 		needs_receipt && wait < PERCH_ORDERED ? PERCH_ORDERED : wait;
 	wallet->wait = sent->wait;
-	keep_result(sent, wallet_send(wallet, &sent->tx, &sent->request));
+	keep_result(sent, wallet_send(wallet, &sent->tx));
 	wallet->wait = wait;
 
 	const struct perch_tx_status *status = sent->result.tx_status;
@@ -101,7 +100,7 @@ int step_finish(const struct exchange *exchange)
 
 	struct sent_tx *sent = &sent_txs[exchange->decisive - 1];
 	wallet->wait = sent->wait;
-	return wallet_finish(wallet, &sent->tx, sent->request, &sent->result);
+	return wallet_finish(wallet, &sent->tx, &sent->result);
 }
 
 void step_read_version(const struct wallet *wallet, struct sighting *seen)

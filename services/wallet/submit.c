@@ -225,10 +225,8 @@ int wallet_check_signal(const struct wallet *wallet)
 		wallet_localize(wallet, "interrupted; nothing was sent"));
 }
 
-struct result wallet_send(
-	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
+struct result wallet_send(struct wallet *wallet, struct perch_tx *tx)
 {
-	*request = 0;
 	if (wallet->is_dry_run)
 		return wallet_simulate(wallet, tx);
 
@@ -237,8 +235,8 @@ struct result wallet_send(
 		wallet->tx_timeout_ms);
 }
 
-int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
-	struct result *result)
+int wallet_finish(
+	struct wallet *wallet, struct perch_tx *tx, struct result *result)
 {
 	int code;
 
@@ -258,8 +256,7 @@ int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
 
 int wallet_submit(struct wallet *wallet, struct perch_tx *tx)
 {
-	uint64_t request;
-	struct result result = wallet_send(wallet, tx, &request);
+	struct result result = wallet_send(wallet, tx);
 
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }

@@ -220,16 +220,15 @@ int wallet_check_signal(const struct wallet *wallet);
 void wallet_extend_validity(const struct wallet *wallet, struct perch_tx *tx);
 /* Sign and send a transaction, and wait for the status wallet->wait; in a dry
  * run, simulate it. The result is valid until the next transaction or dry run.
- * `request`: number of this request. */
-struct result wallet_send(
-	struct wallet *wallet, struct perch_tx *tx, uint64_t *request);
+ */
+struct result wallet_send(struct wallet *wallet, struct perch_tx *tx);
 /* Ask the evaluator for the result that a transaction would get now. */
 struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx);
 /* The same, without waiting until the evaluator has the final blocks. */
 struct result wallet_simulate_now(struct wallet *wallet, struct perch_tx *tx);
 /* Print the result of wallet_send, and disconnect. Return the exit code. */
-int wallet_finish(struct wallet *wallet, struct perch_tx *tx, uint64_t request,
-	struct result *result);
+int wallet_finish(
+	struct wallet *wallet, struct perch_tx *tx, struct result *result);
 /* Send a transaction, print the result and disconnect. Return the exit code. */
 int wallet_submit(struct wallet *wallet, struct perch_tx *tx);
 

@@ -241,16 +241,13 @@ struct result fly_book(struct fly *fly, struct fly_call *call)
 	const struct pilot_booking *booking = &call->action.booking;
 	struct result result = {
 		.exit_code = EXIT_REFUSED, .reason = "see the terminal"};
-	uint64_t request;
 
 	if (!booking->is_retry)
 		begin_quotes(fly, booking);
 	if (booking->is_in_air || can_record(fly))
-		result = quotes_send(
-			fly->wallet, &fly->quotes, call->tx, &request);
+		result = quotes_send(fly->wallet, &fly->quotes, call->tx);
 	if (use_own_limits(fly, call, &result))
-		result = quotes_send(
-			fly->wallet, &fly->quotes, call->tx, &request);
+		result = quotes_send(fly->wallet, &fly->quotes, call->tx);
 
 	if (result.exit_code != EXIT_REFUSED && !result.not_sent)
 		fly->is_last_void = false;

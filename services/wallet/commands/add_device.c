@@ -91,8 +91,7 @@ static void apply_options(
 static int submit(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_party_key *device)
 {
-	uint64_t request;
-	struct result result = wallet_send(wallet, tx, &request);
+	struct result result = wallet_send(wallet, tx);
 	if (strcmp(result.reason, "malformed") == 0)
 		result.text = wallet_localize(wallet,
 			"this party has no such role; an operator has manage, "
@@ -103,7 +102,7 @@ static int submit(struct wallet *wallet, struct perch_tx *tx,
 			"yours, give its key or label");
 	if (result.exit_code == EXIT_GRANTED && !wallet->json)
 		device_print(wallet, "", device);
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }
 
 static int run_command(struct wallet *wallet)

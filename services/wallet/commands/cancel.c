@@ -80,8 +80,7 @@ static int send_either(struct single *single, const struct perch_tx *bare)
 	if (single->is_planned && single->tx.op_count > 1) {
 		*result = wallet_simulate_now(wallet, &single->tx);
 		if (result->exit_code == EXIT_GRANTED)
-			*result = wallet_send(
-				wallet, &single->tx, &single->request);
+			*result = wallet_send(wallet, &single->tx);
 		if (result->exit_code != EXIT_REFUSED && !result->not_sent)
 			return EXIT_GRANTED;
 		if (wallet_check_signal(wallet) != EXIT_GRANTED)
@@ -96,7 +95,7 @@ static int send_either(struct single *single, const struct perch_tx *bare)
 	}
 
 	single->tx = *bare;
-	*result = wallet_send(wallet, &single->tx, &single->request);
+	*result = wallet_send(wallet, &single->tx);
 	return EXIT_GRANTED;
 }
 

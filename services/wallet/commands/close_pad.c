@@ -110,20 +110,19 @@ static void write_repeat(struct perch_tx *tx, unsigned number)
 /* One transaction handles only some reservations of busy pads. So the closure's
  * number is sent for as long as that helps, which needs no new approvals. The
  * result has the sums. */
-static struct result send_closure(
-	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
+static struct result send_closure(struct wallet *wallet, struct perch_tx *tx)
 {
 	static struct perch_tx_status shown;
 	static char text[400];
 
-	struct result result = proposal_send(wallet, tx, request);
+	struct result result = proposal_send(wallet, tx);
 	if (!has_closed(&result) || wallet->is_dry_run)
 		return result;
 
 	struct perch_outcome sum = result.tx_status->ops[0];
 	while (needs_repeat(result.tx_status->ops)) {
 		write_repeat(tx, sum.closure.number);
-		result = wallet_send(wallet, tx, request);
+		result = wallet_send(wallet, tx);
 		if (!has_closed(&result)) {
 			snprintf(text, sizeof(text),
 				wallet_localize(wallet,
@@ -148,10 +147,9 @@ static struct result send_closure(
 
 int closure_submit(struct wallet *wallet, struct perch_tx *tx)
 {
-	uint64_t request;
-	struct result result = send_closure(wallet, tx, &request);
+	struct result result = send_closure(wallet, tx);
 
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }
 
 /* ---- the question before a closure without an end ---- */
@@ -237,25 +235,22 @@ static int close_for_good(
 	struct wallet *wallet, struct perch_tx *tx, unsigned first)
 {
 	static struct perch_tx opening;
-	uint64_t request, other;
-	struct result result = send_closure(wallet, tx, &request);
+	struct result result = send_closure(wallet, tx);
 
 	perch_tx_start(&opening, PERCH_ALL);
 	if (first != 0 && has_closed(&result) && result.status == PERCH_FINAL &&
 		perch_tx_open_pad(&opening, wallet_text(wallet, "port"),
 			restrictions_pad(wallet), first) == PERCH_OK)
-		(void)wallet_send(
-			wallet, &opening, &other); /* else it runs out */
-	return wallet_finish(wallet, tx, request, &result);
+		(void)wallet_send(wallet, &opening); /* else it runs out */
+	return wallet_finish(wallet, tx, &result);
 }
 
 static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 {
 	static struct perch_tx first;
-	uint64_t request;
 
 	write_closure(wallet, &first, perch_now() + FIRST_MS);
-	struct result result = send_closure(wallet, &first, &request);
+	struct result result = send_closure(wallet, &first);
 	bool is_closed = has_closed(&result);
 	unsigned number =
 		is_closed ? result.tx_status->ops[0].closure.number : 0;
@@ -283,7 +278,7 @@ static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 	} else if (!is_closed &&
 		   (result.not_sent ||
 			   signals_take(wallet->signals) == SIGINT)) {
-		code = wallet_finish(wallet, &first, request, &result);
+		code = wallet_finish(wallet, &first, &result);
 	} else {
 		code = close_for_good(wallet, endless, number);
 		is_endless = code == EXIT_GRANTED;

@@ -541,15 +541,13 @@ static int register_rows(
 
 	for (size_t i = 0; i < count; i++) {
 		struct perch_tx tx;
-		uint64_t request;
 
 		if (!rows[i].is_new)
 			continue;
 		import->sheet.row = rows[i].row;
 		write_port(&tx, &rows[i]);
 
-		struct result result =
-			wallet_send(import->wallet, &tx, &request);
+		struct result result = wallet_send(import->wallet, &tx);
 		if (is_reason(&result, REFUSAL_APPROVALS)) {
 			import_print(import, "proposed", result.text);
 			code = EXIT_REFUSED;

@@ -136,7 +136,6 @@ static int reserve_any(struct wallet *wallet, struct perch_reserve *want)
 {
 	struct perch_tx tx;
 	struct result result;
-	uint64_t request;
 	struct quotes quotes = quotes_read(wallet);
 	unsigned pick = 0;
 	bool is_free;
@@ -146,11 +145,11 @@ static int reserve_any(struct wallet *wallet, struct perch_reserve *want)
 		int code = choose_pad(wallet, want, &pick, &is_free, &tx);
 		if (code != EXIT_GRANTED)
 			return wallet_close(wallet, code);
-		result = quotes_send(wallet, &quotes, &tx, &request);
+		result = quotes_send(wallet, &quotes, &tx);
 		if (!is_free || strcmp(result.reason, "slot_taken") != 0)
 			break;
 	}
-	int code = wallet_finish(wallet, &tx, request, &result);
+	int code = wallet_finish(wallet, &tx, &result);
 	if (code == EXIT_REFUSED && !wallet->json)
 		print_requested(wallet, want);
 	return code;

@@ -303,9 +303,8 @@ static int run_command(struct wallet *wallet)
 
 	/* No block can store an approval now. It waits in the node's mempool
 	 * for those of the other keys. */
-	uint64_t request;
 	tx.valid_until = perch_now() + SIGNING_MS;
-	struct result result = wallet_send(wallet, &tx, &request);
+	struct result result = wallet_send(wallet, &tx);
 
 	/* Only the approval that is executed last is granted, and it need not
 	 * be the one that was sent last. The others are refused for lack of
@@ -319,7 +318,7 @@ static int run_command(struct wallet *wallet)
 			      "If several keys must agree, the others must run "
 			      "this command within four minutes.\n"),
 			stderr);
-	return wallet_finish(wallet, &tx, request, &result);
+	return wallet_finish(wallet, &tx, &result);
 }
 
 const struct command command_reset_nodes = {

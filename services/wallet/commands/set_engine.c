@@ -87,15 +87,14 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 /* With several keys, the height can be that of another key's proposal. */
 static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
-	uint64_t request;
-	struct result result = proposal_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx);
 	struct op_set_engine op;
 
 	if (wallet->has_default_height &&
 		op_set_engine_decode(&op,
 			view_of(tx->ops[0].body, tx->ops[0].size)) == ERR_OK)
 		announce(wallet, (unsigned)op.engine, op.height);
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }
 
 const struct command command_set_engine = {

@@ -56,15 +56,13 @@ static void check_settings(const struct wallet *wallet,
 static int remove_rule(struct wallet *wallet,
 	const struct clause_change *change, struct perch_tx *tx)
 {
-	uint64_t request;
-
 	wallet->granted = wallet_localize(wallet, "the rule is removed");
-	struct result result = proposal_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx);
 
 	if (result.exit_code == EXIT_REFUSED &&
 		strcmp(result.reason, "unknown_rule") == 0)
 		return hours_submit(wallet, change);
-	return wallet_finish(wallet, tx, request, &result);
+	return wallet_finish(wallet, tx, &result);
 }
 
 static int run_command(struct wallet *wallet)

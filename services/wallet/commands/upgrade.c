@@ -250,12 +250,11 @@ static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
 	bool cancels = options_number(&wallet->options, "protocol-version", 0,
 			       255) == 0;
-	uint64_t request;
-	struct result result = proposal_send(wallet, tx, &request);
+	struct result result = proposal_send(wallet, tx);
 
 	if (!cancels || result.exit_code != EXIT_GRANTED ||
 		result.tx_status == NULL || result.tx_status->ops[0].has_former)
-		return wallet_finish(wallet, tx, request, &result);
+		return wallet_finish(wallet, tx, &result);
 
 	int code = wallet_print_error(wallet, EXIT_REFUSED, "not_planned",
 		wallet_localize(wallet,

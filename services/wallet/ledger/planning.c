@@ -118,7 +118,6 @@ struct result planning_dry_run(struct planning *self, size_t tx)
 struct result planning_send(struct planning *self, size_t tx)
 {
 	struct wallet *wallet = planning_wallet(self);
-	uint64_t request;
 
 	switch (planning_prepare(self, tx)) {
 	case PLANNING_READY:
@@ -134,5 +133,5 @@ struct result planning_send(struct planning *self, size_t tx)
 
 	/* The evaluator has only final blocks. */
 	wallet->wait = PERCH_FINAL;
-	return wallet_send(wallet, &self->tx, &request);
+	return wallet_send(wallet, &self->tx);
 }

@@ -303,8 +303,8 @@ void single_send(struct single *self)
 	size_t count = self->is_planned ? plan->step_count : 0;
 	struct result *result = &self->result;
 
-	*result = quotes_send(planning_wallet(planning), &planning->limits,
-		&self->tx, &self->request);
+	*result = quotes_send(
+		planning_wallet(planning), &planning->limits, &self->tx);
 
 	result->is_flight = planning->request.action == PLAN_BOOK;
 	while (result->is_flight && result->first_op + 2 < count &&
@@ -340,5 +340,5 @@ int single_finish(struct single *self, int code)
 			(receipt != NULL && receipt->op_count > 0 &&
 				receipt->ops[0].code == 0)))
 		self->result.cost = &self->planning.cost;
-	return wallet_finish(wallet, &self->tx, self->request, &self->result);
+	return wallet_finish(wallet, &self->tx, &self->result);
 }

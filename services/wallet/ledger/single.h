@@ -20,7 +20,6 @@ struct single {
 	bool has_cost;
 
 	struct result result;
-	uint64_t request;
 	struct perch_tx_status receipt; /* result.tx_status points here */
 	/* The refusal was not foreseen, so another plan may be granted. */
 	bool may_retry;
