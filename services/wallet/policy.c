@@ -43,37 +43,6 @@ int policy_ask(struct wallet *wallet, const char *port,
 
 /* ---- the port's local time ---- */
 
-static unsigned offset_at(const struct perch_policy *policy, int64_t time)
-{
-	unsigned offset = policy->offset;
-	for (size_t i = 0; i < policy->changes_count; i++) {
-		if (policy->changes[i].at <= time)
-			offset = policy->changes[i].offset;
-	}
-	return offset;
-}
-
-const char *policy_format_offset(char out[16], unsigned offset)
-{
-	int minutes = (int)offset - PERCH_OFFSET_UTC;
-	snprintf(out, 16, "%c%02d:%02d", minutes < 0 ? '-' : '+',
-		abs(minutes) / 60, abs(minutes) % 60);
-	return out;
-}
-
-const char *policy_format_time(
-	char out[64], const struct perch_policy *policy, int64_t time)
-{
-	unsigned offset = offset_at(policy, time);
-	time_t shown =
-		(time_t)(time / 1000) + ((int)offset - PERCH_OFFSET_UTC) * 60;
-	struct tm parts;
-	char date[32], zone[16];
-	strftime(date, sizeof(date), "%F %R", gmtime_r(&shown, &parts));
-	snprintf(out, 64, "%s %s", date, policy_format_offset(zone, offset));
-	return out;
-}
-
 /* Return when a day like 2027-01-01 begins at the port, or -1: it is no day. */
 static int64_t day_begins(const struct perch_policy *policy, const char *day)
 {
@@ -84,7 +53,7 @@ static int64_t day_begins(const struct perch_policy *policy, const char *day)
 		return -1;
 
 	time_ms noon = date + LOCAL_DAY_MS / 2;
-	noon -= ((int)offset_at(policy, noon) - PERCH_OFFSET_UTC) *
+	noon -= ((int)policy_offset_at(policy, noon) - PERCH_OFFSET_UTC) *
 		LOCAL_MINUTE_MS;
 	return local_day(&local, noon).from;
 }

@@ -52,11 +52,6 @@ int policy_ask(struct wallet *wallet, const char *port,
  * Return as above. */
 int policy_await(struct wallet *wallet, enum perch_err err,
 	const uint64_t *request, struct perch_event *event);
-/* Format a moment as the port's clock shows it: "2027-01-01 00:00 +09:00". */
-const char *policy_format_time(
-	char out[64], const struct perch_policy *policy, int64_t time);
-/* Format an offset as "+09:00". */
-const char *policy_format_offset(char out[16], unsigned offset);
 
 /* ---- port_settings.c ---- */
 
@@ -66,7 +61,7 @@ const char *policy_format_offset(char out[16], unsigned offset);
 int policy_submit(struct wallet *wallet, const struct clause_change *change,
 	struct perch_tx *tx);
 
-/* ---- opening hours: commands/set_hours.c, print/week.c ---- */
+/* ---- opening hours: hours.c, print/week.c ---- */
 
 /* Set, try or remove hours by the settings of `set-hours`, which `set-rule`
  * has, too. Return the exit code. */
@@ -85,6 +80,13 @@ int policy_try(struct wallet *wallet, const struct clause_change *change);
 
 /* ---- print/policy.c: the parts of a receipt about rules and prices ---- */
 
+/* Return the offset of the port's clock at a moment. */
+unsigned policy_offset_at(const struct perch_policy *policy, int64_t time);
+/* Format a moment as the port's clock shows it: "2027-01-01 00:00 +09:00". */
+const char *policy_format_time(
+	char out[64], const struct perch_policy *policy, int64_t time);
+/* Format an offset as "+09:00". */
+const char *policy_format_offset(char out[16], unsigned offset);
 /* Print the price in a receipt, if it has one. */
 void policy_print_price(
 	const struct wallet *wallet, const struct perch_outcome *outcome);
@@ -96,12 +98,10 @@ void policy_print_replaced(
 const char *policy_refusal_text(
 	const struct wallet *wallet, const struct perch_outcome *outcome);
 
-/* ---- commands/approve.c ---- */
+/* ---- approvals.c ---- */
 
 /* Return the hash that the command's word HASH gives, or exit. */
 struct perch_hash proposal_named(const struct wallet *wallet);
-
-/* ---- commands/set_approvals.c ---- */
 
 /* A setting of the commands that give or take a seat in the authority. */
 #define SETTING_APPROVALS                                                      \
@@ -128,11 +128,5 @@ bool proposal_withdraw(struct wallet *wallet, const struct perch_tx *own);
  * command of its own, or if its operations do not have its hash: the evaluator
  * lacks some, or lies. */
 bool proposal_copy(struct perch_tx *tx, const struct perch_proposal *proposal);
-
-/* ---- commands/close_pad.c ---- */
-
-/* As wallet_submit. If the transaction is a closure, repeat it until its
- * reservations are handled. */
-int closure_submit(struct wallet *wallet, struct perch_tx *tx);
 
 #endif

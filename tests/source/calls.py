@@ -6,7 +6,8 @@
 No file calls back into a file that has called it, also not through a third one.
 So a reader can follow an event from file to file. The check reads the objects
 of each library and program, and leaves out generated code: its tables name the
-plug-ins. The folders of the contract are layers, and none calls a higher one.
+plug-ins. The folders of the contract and of the wallet are layers, and none calls
+a higher one. No command of the wallet calls another command.
 """
 
 # test: ci
@@ -26,6 +27,11 @@ CONTRACT = [
     "shared/contract" + room
     for room in ("/state", "/governance", "/policy", "/prices", "/booking", "/ops", "")
 ]
+# The layers of services/wallet, from the bottom. The lowest has these files.
+WALLET_BASE = re.compile(
+    r"services/wallet/(print/text|settings|values|time|zone|network|names\w*|device_record)\.c"
+)
+WALLET = ["services/wallet" + room for room in ("/print", "", "/ledger", "/import", "/commands")]
 
 
 def targets(build):
@@ -73,17 +79,23 @@ def find_circle(graph):
     return []
 
 
+def level_of(file):
+    """Return the layer of a file of the contract or the wallet, or None."""
+    folder = os.path.dirname(file)
+    if WALLET_BASE.fullmatch(file):
+        return -1
+    return next((each.index(folder) for each in (CONTRACT, WALLET) if folder in each), None)
+
+
 def calls_upwards(graph):
-    """Yield a finding for each call to a higher layer of the contract."""
-    level = {
-        file: CONTRACT.index(os.path.dirname(file))
-        for file in graph
-        if os.path.dirname(file) in CONTRACT
-    }
+    """Yield a finding for each call to a higher layer, or between two commands."""
+    level = {file: level_of(file) for file in graph if level_of(file) is not None}
     for file in sorted(level):
         for called in sorted(graph[file] & level.keys()):
             if level[called] > level[file]:
                 yield (file, 1, f"calls {called} in a higher layer: move one of the two functions")
+            elif os.path.dirname(called) == WALLET[-1]:
+                yield (file, 1, f"calls the command {called}: move that step to a lower layer")
 
 
 def check(build):

@@ -4,22 +4,11 @@
  * The same command does not always give the same operations: `--until +3h`
  * depends on the present time. So this copies them, and verifies their hash.
  */
+#include "wallet/closure.h"
 #include "wallet/ledger/suspension.h"
 #include "wallet/policy.h"
 
 #include <string.h>
-
-struct perch_hash proposal_named(const struct wallet *wallet)
-{
-	struct perch_hash hash;
-
-	if (perch_unhex(&hash, sizeof(hash), wallet->options.args[0]) !=
-		PERCH_OK)
-		wallet_refuse(wallet, "HASH",
-			"give the 64 hex digits that `perch-wallet proposals` "
-			"shows");
-	return hash;
-}
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {

@@ -10,7 +10,7 @@
  */
 #include "service/process.h"
 #include "base/check.h"
-#include "gen/export.h"
+#include "wallet/closure.h"
 #include "wallet/lookup.h"
 #include "wallet/policy.h"
 #include "wallet/restrictions.h"
@@ -78,80 +78,6 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 	return EXIT_GRANTED;
 }
 
-/* ---- sending ---- */
-
-static bool has_closed(const struct result *result)
-{
-	return result->exit_code == EXIT_GRANTED && result->tx_status != NULL &&
-	       result->tx_status->op_count == 1 &&
-	       result->tx_status->ops[0].has_closure;
-}
-
-/* `left` also counts what must stay, such as a landing in the air. */
-static bool needs_repeat(const struct perch_outcome *outcome)
-{
-	return outcome->left > 0 && outcome->ended + outcome->diverted > 0;
-}
-
-/* Replace a closure by the operation that handles its further reservations. */
-static void write_repeat(struct perch_tx *tx, unsigned number)
-{
-	struct op op = {
-		tx->ops[0].kind, view_of(tx->ops[0].body, tx->ops[0].size)};
-	struct perch_op first = {0};
-
-	op_expand(&first, &op);
-	perch_tx_start(tx, PERCH_ALL);
-	CHECK(perch_tx_close_pad(tx, &(struct perch_close_pad){first.port,
-					     first.pad, .number = number}) ==
-		PERCH_OK);
-}
-
-/* One transaction handles only some reservations of busy pads. So the closure's
- * number is sent for as long as that helps, which needs no new approvals. The
- * result has the sums. */
-static struct result send_closure(struct wallet *wallet, struct perch_tx *tx)
-{
-	static struct perch_tx_status shown;
-	static char text[400];
-
-	struct result result = proposal_send(wallet, tx);
-	if (!has_closed(&result) || wallet->is_dry_run)
-		return result;
-
-	struct perch_outcome sum = result.tx_status->ops[0];
-	while (needs_repeat(result.tx_status->ops)) {
-		write_repeat(tx, sum.closure.number);
-		result = wallet_send(wallet, tx);
-		if (!has_closed(&result)) {
-			snprintf(text, sizeof(text),
-				wallet_localize(wallet,
-					"the closure is in force, but %u "
-					"reservations "
-					"are left in it; repeat `close-pad` "
-					"with --number %u"),
-				sum.left, sum.closure.number);
-			result.text = text;
-			return result;
-		}
-		sum.ended += result.tx_status->ops[0].ended;
-		sum.diverted += result.tx_status->ops[0].diverted;
-		sum.left = result.tx_status->ops[0].left;
-	}
-
-	shown = *result.tx_status;
-	shown.ops[0] = sum;
-	result.tx_status = &shown;
-	return result;
-}
-
-int closure_submit(struct wallet *wallet, struct perch_tx *tx)
-{
-	struct result result = send_closure(wallet, tx);
-
-	return wallet_finish(wallet, tx, &result);
-}
-
 /* ---- the question before a closure without an end ---- */
 
 /* A process in the background would be stopped when it reads. */
@@ -170,7 +96,7 @@ static bool preview(struct wallet *wallet, const struct perch_tx *tx)
 	struct result result = lookup_can_ask(wallet)
 				       ? wallet_simulate_now(wallet, &tried)
 				       : (struct result){0};
-	if (!has_closed(&result)) {
+	if (!closure_is_granted(&result)) {
 		fputs(wallet_localize(wallet,
 			      "Without --until, the closure also "
 			      "revokes the reservations of all later "
@@ -235,10 +161,10 @@ static int close_for_good(
 	struct wallet *wallet, struct perch_tx *tx, unsigned first)
 {
 	static struct perch_tx opening;
-	struct result result = send_closure(wallet, tx);
+	struct result result = closure_send(wallet, tx);
 
 	perch_tx_start(&opening, PERCH_ALL);
-	if (first != 0 && has_closed(&result) && result.status == PERCH_FINAL &&
+	if (first != 0 && closure_is_granted(&result) && result.status == PERCH_FINAL &&
 		perch_tx_open_pad(&opening, wallet_text(wallet, "port"),
 			restrictions_pad(wallet), first) == PERCH_OK)
 		(void)wallet_send(wallet, &opening); /* else it runs out */
@@ -250,8 +176,8 @@ static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 	static struct perch_tx first;
 
 	write_closure(wallet, &first, perch_now() + FIRST_MS);
-	struct result result = send_closure(wallet, &first);
-	bool is_closed = has_closed(&result);
+	struct result result = closure_send(wallet, &first);
+	bool is_closed = closure_is_granted(&result);
 	unsigned number =
 		is_closed ? result.tx_status->ops[0].closure.number : 0;
 	bool may_be_closed =

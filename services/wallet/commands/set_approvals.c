@@ -1,24 +1,12 @@
 /* wallet/commands/set_approvals.c -- `set-approvals`: set how many keys of the
  * authority must sign a change like set-node.
  */
-#include "base/check.h"
 #include "wallet/policy.h"
 
 static const struct setting own[] = {
 	{"keys", "N", "number of keys that must sign, 1 to 8", NULL, true},
 	{0},
 };
-
-void approvals_write(
-	struct wallet *wallet, struct perch_tx *tx, const char *option)
-{
-	if (options_text(&wallet->options, option) == NULL)
-		return;
-
-	unsigned needed =
-		(unsigned)options_number(&wallet->options, option, 1, 8);
-	CHECK(perch_tx_set_approvals(tx, needed) == PERCH_OK);
-}
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {

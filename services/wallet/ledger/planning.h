@@ -56,7 +56,7 @@ const char *planning_agree(struct planning *self);
 /* Check a transaction again, send it, and wait until it is final. */
 struct result planning_send(struct planning *self, size_t tx);
 
-/* ---- print/plan.c ---- */
+/* ---- plan_output.c ---- */
 
 enum { PLANNING_TEXT_SIZE = 2 * PLAN_TEXT_SIZE };
 

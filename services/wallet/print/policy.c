@@ -6,7 +6,9 @@
 #include "wallet/quote.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "gen/contract.h"
 #include "service/op_text.h"
@@ -150,4 +152,37 @@ void policy_print_replaced(
 		printf(wallet_localize(wallet, "  and %zu more of this name; "
 					       "see perch-wallet rules\n"),
 			outcome->namesakes_total - outcome->namesakes_count);
+}
+
+/* ---- the port's local time ---- */
+
+unsigned policy_offset_at(const struct perch_policy *policy, int64_t time)
+{
+	unsigned offset = policy->offset;
+	for (size_t i = 0; i < policy->changes_count; i++) {
+		if (policy->changes[i].at <= time)
+			offset = policy->changes[i].offset;
+	}
+	return offset;
+}
+
+const char *policy_format_offset(char out[16], unsigned offset)
+{
+	int minutes = (int)offset - PERCH_OFFSET_UTC;
+	snprintf(out, 16, "%c%02d:%02d", minutes < 0 ? '-' : '+',
+		abs(minutes) / 60, abs(minutes) % 60);
+	return out;
+}
+
+const char *policy_format_time(
+	char out[64], const struct perch_policy *policy, int64_t time)
+{
+	unsigned offset = policy_offset_at(policy, time);
+	time_t shown =
+		(time_t)(time / 1000) + ((int)offset - PERCH_OFFSET_UTC) * 60;
+	struct tm parts;
+	char date[32], zone[16];
+	strftime(date, sizeof(date), "%F %R", gmtime_r(&shown, &parts));
+	snprintf(out, 64, "%s %s", date, policy_format_offset(zone, offset));
+	return out;
 }

@@ -1,5 +1,5 @@
-/* wallet/print/plan.c -- print a plan: its cost, its flights and its notes. */
-#include "wallet/ledger/planning.h"
+/* wallet/ledger/plan_output.c -- print a plan: its cost, flights and notes. */
+#include "planning.h"
 
 #include <stdlib.h>
 #include <string.h>
