@@ -14,7 +14,7 @@ from shlex import split
 
 import pytest
 
-from cluster import BIN, EXTRAS, Cluster, run, set_line, until
+from cluster import BIN, DOUBLES, EXTRAS, Cluster, run, set_line, until
 from heartbeats import beating
 from lying_evaluator import LyingEvaluator
 from many_ports import register
@@ -508,3 +508,22 @@ def test_the_traffic_agrees(cluster):
     with cluster.traffic(20) as traffic:
         until(lambda: any(row["code"] == "granted" for _, row in traffic.rows), 20, "a reservation")
     assert all(row["code"] != "price" for _, row in traffic.rows)
+
+
+def test_libperch_signs_a_quote_within_its_budget() -> None:
+    with Cluster(nodes=1) as cluster:
+        set_price(cluster, "haneda", 1000)
+        start = now_ms() + 3600000
+
+        def buy(max_price: int, answer: str) -> list[str]:
+            key, window = cluster.dir / "keys/bob.key", (start, start + 300000)
+            words = "buy", key, "haneda", "A", *window, max_price, answer
+            code, out, err = run(DOUBLES / "perch-booker", cluster.json["genesis"], *words)
+            assert code == 0, err
+            return out.splitlines()
+
+        assert buy(0, "yes") == buy(999, "yes") == ["refused price 1000"]
+        assert buy(1000, "no") == ["quote 1000", "refused price 1000"]
+        assert cluster.wallet("bob", "inquire haneda")["reservations"] == []
+        assert buy(1000, "yes") == ["quote 1000", "reserved"]
+        assert buy(1000, "yes") == ["refused slot_taken 0"]

@@ -1,8 +1,9 @@
 /* tests/support/booker/booker.c -- libperch, with the commands that
  * run/conformance.sh describes: follow the blocks, reserve, or inquire. It also
- * follows a feed.
+ * follows a feed, and buys a slot within a budget.
  */
 #include <perch/booking.h>
+#include <perch/quote.h>
 #include <perch/reading.h>
 #include <perch/stream.h>
 
@@ -78,6 +79,38 @@ static int reserve(struct perch_call *call, char **words)
 	return 0;
 }
 
+static bool print_quote(void *answer, const struct perch_outcome *quote)
+{
+	printf("quote %llu\n", (unsigned long long)quote->price);
+	return strcmp(answer, "yes") == 0;
+}
+
+/* words: PORT PAD START END MAX_PRICE, and yes or no for a quote */
+static int buy(struct perch_call *call, char **words)
+{
+	struct perch_reserve slot = {words[0], words[1],
+		strtoll(words[2], NULL, 10), strtoll(words[3], NULL, 10)};
+	struct perch_budget budget = {
+		.max_price = strtoull(words[4], NULL, 10),
+		.agrees = print_quote,
+		.context = words[5],
+	};
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_reserve(&tx, &slot) != PERCH_OK)
+		return 2;
+
+	if (perch_transact_within(call, &tx, &budget, NULL))
+		puts("reserved");
+	else if (call->error.kind == PERCH_REFUSED)
+		printf("refused %s %llu\n", call->error.code,
+			(unsigned long long)call->error.outcome.price);
+	else
+		return fail(call);
+	return 0;
+}
+
 /* words: PORT START END */
 static int inquire(struct perch_call *call, char **words)
 {
@@ -106,19 +139,22 @@ int main(int argc, char **argv)
 	bool feeds = argc == 5 && strcmp(argv[2], "feed") == 0;
 	bool inquires = argc == 7 && strcmp(argv[2], "inquire") == 0;
 	bool reserves = argc == 8 && strcmp(argv[2], "reserve") == 0;
+	bool buys = argc == 10 && strcmp(argv[2], "buy") == 0;
 	struct perch_call call = {0};
 
-	if (argc != 2 && !feeds && !inquires && !reserves) {
+	if (argc != 2 && !buys && !feeds && !inquires && !reserves) {
 		fputs("usage: booker GENESIS [reserve KEY PORT PAD START END | "
+		      "buy KEY PORT PAD START END MAX_PRICE yes|no | "
 		      "inquire EVALUATOR PORT START END | feed SUBJECT FROM]\n",
 			stderr);
 		return 2;
 	}
-	if (!perch_connect(&call, argv[1], reserves ? argv[3] : NULL,
+	if (!perch_connect(&call, argv[1], reserves || buys ? argv[3] : NULL,
 		    inquires ? argv[3] : NULL))
 		return fail(&call);
 
 	int code = reserves   ? reserve(&call, argv + 4)
+		   : buys ? buy(&call, argv + 4)
 		   : inquires ? inquire(&call, argv + 4)
 		   : feeds    ? follow_feed(call.client, argv + 3)
 			      : follow(&call);
