@@ -51,7 +51,8 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 					 ? out->items[out->count - 1].sequence
 					 : 0;
 
-		if (out->count > CHANGES_MAX || call_is_late(asking->call))
+		if (out->count > CHANGES_MAX ||
+			(out->count > 0 && call_is_late(asking->call)))
 			return asking_postpone(
 				asking, "its history does not end");
 		if (!asking_await(asking,
