@@ -50,6 +50,14 @@ int lookup_print_not_found(
 		wallet, history->since, last->gaps, last->gaps_count);
 }
 
+int lookup_print_unanswered(const struct wallet *wallet)
+{
+	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
+		wallet_localize(wallet,
+			"the command was interrupted, or the evaluator gave no "
+			"current answer; nothing was sent, so run it again"));
+}
+
 const struct perch_transition *history_next(
 	struct wallet *wallet, struct history_reader *history)
 {
@@ -94,6 +102,9 @@ static int ask_reservation(struct wallet *wallet,
 	if (is_read)
 		return EXIT_GRANTED;
 
+	if (query->proof != PROVE_NOTHING && query->gaps.since != 0 &&
+		wallet->call.error.kind == PERCH_NO_ANSWER)
+		return lookup_print_unanswered(wallet);
 	if (!call_is_refused(&wallet->call, "not_found"))
 		return wallet_print_call_error(wallet);
 	if (found != NULL && gaps->since == 1)

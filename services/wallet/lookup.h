@@ -87,6 +87,9 @@ void uncleared_print(struct wallet *wallet, struct uncleared *search,
 int lookup_print_not_found(
 	const struct wallet *wallet, const struct history_reader *history);
 
+/* Print that no current proof has come. Return EXIT_UNKNOWN. */
+int lookup_print_unanswered(const struct wallet *wallet);
+
 /* Call free_pad_choose. Return EXIT_GRANTED, or the exit code after printing
  * the error. */
 int lookup_pad(struct wallet *wallet, const char *port, int64_t start,

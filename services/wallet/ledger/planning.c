@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "wallet/lookup.h"
 #include "wallet/protocol.h"
 #include "wallet/refused.h"
 #include "wallet/values.h"
@@ -59,10 +60,7 @@ int planning_fail(const struct planning *self)
 						     : EXIT_UNKNOWN,
 			error->code, wallet_error_text(wallet, error));
 
-	return wallet_print_error(wallet, EXIT_UNKNOWN, "interrupted",
-		wallet_localize(wallet,
-			"the command was interrupted, or the evaluator gave no "
-			"current answer; nothing was sent, so run it again"));
+	return lookup_print_unanswered(wallet);
 }
 
 const char *planning_agree(struct planning *self)
