@@ -69,7 +69,7 @@ def fails(path, text, change, test):
         old, new = compile_changed(path, text, change, folder)
         # A test that aborts leaves its files, so they go into this folder.
         env = {**os.environ, "TMPDIR": folder}
-        if "/wallet/" in path:  # its test starts the program
+        if program == "unit_wallet":  # this test starts the program
             link("perch-wallet", old, new, folder)
             return (
                 run([BUILD / "tests" / program, *pattern], env={**env, "PERCH_BIN": folder})[0] != 0
