@@ -11,6 +11,7 @@ import pytest
 
 import packages
 import perch
+import pyclient
 import signer
 from cluster import Cluster, run
 from lying_evaluator import LyingEvaluator
@@ -178,7 +179,7 @@ def hides_the_first(proof):
     at = part_of(proof, 0)
     count = proof["parts"][at] - SHOWN
     proof["parts"][at] = HIDDEN
-    proof["hashes"].insert(0, signer.live_hash(proof["proof"], proof["reservations"][:count]))
+    proof["hashes"].insert(0, pyclient.live_hash(proof["proof"], proof["reservations"][:count]))
     del proof["reservations"][:count]
 
 
