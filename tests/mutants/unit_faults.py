@@ -833,7 +833,12 @@ UNIT_FAULTS = [
     ("shared/base/arena.c", "if (size == 0)", "if (size <= 1)", "unit_arena"),
     ("shared/ledger/vote.c", "KEY_SIZE) <= 0", "KEY_SIZE) < 0", "unit_certificate"),
     ("shared/client/prove.c", "\terr = check_certified(", "(void)(", "unit_client_submit"),
-    ("shared/calls/history_reader.c", "height >= height)\n\t\t\treturn true", "height > 0)\n\t\t\treturn true", "unit_wallet"),
+    (
+        "shared/calls/history_reader.c",
+        "height >= height)\n\t\t\treturn true",
+        "height > 0)\n\t\t\treturn true",
+        "unit_wallet",
+    ),
     (
         "shared/monitor/model_update.c",
         "if (!same_hash(&final_block->hash, hash))",

@@ -164,7 +164,8 @@ static int close_for_good(
 	struct result result = closure_send(wallet, tx);
 
 	perch_tx_start(&opening, PERCH_ALL);
-	if (first != 0 && closure_is_granted(&result) && result.status == PERCH_FINAL &&
+	if (first != 0 && closure_is_granted(&result) &&
+		result.status == PERCH_FINAL &&
 		perch_tx_open_pad(&opening, wallet_text(wallet, "port"),
 			restrictions_pad(wallet), first) == PERCH_OK)
 		(void)wallet_send(wallet, &opening); /* else it runs out */

@@ -154,7 +154,7 @@ int main(int argc, char **argv)
 		return fail(&call);
 
 	int code = reserves   ? reserve(&call, argv + 4)
-		   : buys ? buy(&call, argv + 4)
+		   : buys     ? buy(&call, argv + 4)
 		   : inquires ? inquire(&call, argv + 4)
 		   : feeds    ? follow_feed(call.client, argv + 3)
 			      : follow(&call);
