@@ -368,10 +368,10 @@ struct perch_key wallet_key(struct wallet *wallet, const char *name)
 	return key;
 }
 
-struct company *wallet_company(struct wallet *wallet)
+struct own_company *wallet_company(struct wallet *wallet)
 {
 	const struct genesis *genesis = names_genesis(wallet);
-	struct company *company = &wallet->company;
+	struct own_company *company = &wallet->company;
 
 	for (size_t i = 0; genesis != NULL && i < genesis->party_count; i++)
 		company->has_own_key |= memcmp(&genesis->parties[i].key,

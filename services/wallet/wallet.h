@@ -41,7 +41,7 @@ struct wallet {
 	const struct perch_network *network; /* owned and updated by `client` */
 	bool has_asked_protocol;             /* by protocol_warn */
 	bool has_key;
-	struct company company; /* wallet_open sets its key */
+	struct own_company company; /* wallet_open sets its key */
 	struct perch *client;
 	struct perch_call call; /* from wallet_call; it has the last error */
 	struct perch_receipt receipt; /* of the last transaction or dry run */
@@ -109,7 +109,7 @@ _Noreturn void wallet_refuse_value(
 /* ---- names.c ---- */
 
 /* Return wallet->company. A key of the genesis is known to be a party's own. */
-struct company *wallet_company(struct wallet *wallet);
+struct own_company *wallet_company(struct wallet *wallet);
 /* Return false if a text is no public key. */
 bool wallet_parse_key(struct perch_key *out, const char *text);
 /* Read a setting that is a public key. Exit if it is malformed. */

@@ -16,7 +16,7 @@ const struct perch_party_key *devices_with_key(
 	return NULL;
 }
 
-bool company_ask(struct perch_call *call, struct company *company)
+bool company_ask(struct perch_call *call, struct own_company *company)
 {
 	CALL_SCOPE(call);
 	struct perch_event event;
@@ -34,12 +34,13 @@ bool company_ask(struct perch_call *call, struct company *company)
 	return true;
 }
 
-struct perch_key company_key(const struct company *company)
+struct perch_key company_key(const struct own_company *company)
 {
 	return company->info.has_party ? company->info.party : company->self;
 }
 
-bool company_has_key(const struct company *company, const struct perch_key *key)
+bool company_has_key(
+	const struct own_company *company, const struct perch_key *key)
 {
 	const struct perch_party_key *former =
 		devices_with_key(&company->info, key);
@@ -49,7 +50,7 @@ bool company_has_key(const struct company *company, const struct perch_key *key)
 	       (former != NULL && former->role == PERCH_DEVICE_REPLACED);
 }
 
-const struct perch_party_key *company_device(const struct company *company)
+const struct perch_party_key *company_device(const struct own_company *company)
 {
 	return devices_with_key(&company->info, &company->self);
 }

@@ -13,7 +13,7 @@ enum { PAGES_MAX = 4096 }; /* pages of one list */
 enum { TRIES_MAX = 8 };
 
 void fetch_open(struct fetcher *self, struct perch_call *call,
-	struct company *company, struct reported_head head)
+	struct own_company *company, struct reported_head head)
 {
 	*self = (struct fetcher){call, company, head, plan_facts_new()};
 	self->has_failed = !company_ask(call, company);

@@ -40,7 +40,7 @@ struct fetch_source {
 
 struct fetcher {
 	struct perch_call *call;
-	struct company *company;
+	struct own_company *company;
 	struct reported_head head; /* a proof must be of this block, or later */
 	struct plan_facts *facts;
 	struct fetched_port *ports;
@@ -56,7 +56,7 @@ struct fetcher {
 };
 
 void fetch_open(struct fetcher *self, struct perch_call *call,
-	struct company *company, struct reported_head head);
+	struct own_company *company, struct reported_head head);
 void fetch_close(struct fetcher *self);
 
 /* Add the facts of a need, or set has_failed. */

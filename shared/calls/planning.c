@@ -16,7 +16,7 @@
 enum { TRIES_MAX = 1000 };
 
 void planning_open(struct planning *self, const struct perch_call *call,
-	struct company *company, struct reported_head head)
+	struct own_company *company, struct reported_head head)
 {
 	planning_close(self);
 	self->call = (struct perch_call){call->client, call->timeout_ms};

@@ -50,7 +50,7 @@ struct planning {
 /* Begin with empty facts, also for a second plan. `call` is copied. Proofs must
  * be at least as new as `head`. */
 void planning_open(struct planning *self, const struct perch_call *call,
-	struct company *company, struct reported_head head);
+	struct own_company *company, struct reported_head head);
 void planning_close(struct planning *self);
 
 /* Make the plan, which may have obstacles. Its steps rely on proved records.

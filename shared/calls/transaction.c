@@ -77,7 +77,7 @@ bool tx_is_in_no_block(
 	return status->status == PERCH_RECEIVED || is_missing(tx, status);
 }
 
-static enum tx_outcome fail_undecided(
+static enum tx_fate fail_undecided(
 	struct perch_call *call, const struct sending *self)
 {
 	const struct perch_tx_status *status = &self->receipt->status;
@@ -93,7 +93,7 @@ static enum tx_outcome fail_undecided(
 	return TX_UNKNOWN;
 }
 
-static enum tx_outcome on_status(struct perch_call *call, struct sending *self,
+static enum tx_fate on_status(struct perch_call *call, struct sending *self,
 	const struct perch_tx_status *status)
 {
 	receipt_keep(self->receipt, status);
@@ -119,7 +119,7 @@ static enum tx_outcome on_status(struct perch_call *call, struct sending *self,
 
 /* The nodes refuse the transaction now, but one may have accepted it earlier.
  */
-static enum tx_outcome look_up(
+static enum tx_fate look_up(
 	struct perch_call *call, struct sending *self, enum perch_err refusal)
 {
 	struct perch_error refused = call->error;
@@ -167,7 +167,7 @@ static bool sign(struct perch_call *call, struct sending *self)
 	return true;
 }
 
-static enum tx_outcome on_refusal(
+static enum tx_fate on_refusal(
 	struct perch_call *call, struct sending *self, enum perch_err err)
 {
 	uint64_t height;
@@ -186,7 +186,7 @@ static enum tx_outcome on_refusal(
 	return TX_REFUSED;
 }
 
-static enum tx_outcome send_once(struct perch_call *call, struct sending *self)
+static enum tx_fate send_once(struct perch_call *call, struct sending *self)
 {
 	const struct signed_tx *signed_tx = &self->signed_tx;
 	struct perch_event event;
@@ -223,10 +223,10 @@ static enum tx_outcome send_once(struct perch_call *call, struct sending *self)
 						      : TX_UNKNOWN;
 }
 
-static enum tx_outcome send_until_deadline(
+static enum tx_fate send_until_deadline(
 	struct perch_call *call, struct sending *self)
 {
-	enum tx_outcome outcome;
+	enum tx_fate outcome;
 
 	self->may_have_arrived =
 		!self->signed_tx.is_new || self->options.was_sent;
@@ -243,7 +243,7 @@ static bool settle(struct perch_call *call, struct sending *self)
 	if (!call_may_go_on(call))
 		return false;
 
-	enum tx_outcome outcome = send_until_deadline(call, self);
+	enum tx_fate outcome = send_until_deadline(call, self);
 	if (outcome != TX_UNKNOWN)
 		return outcome == TX_REACHED &&
 		       tx_check_receipt(call, self->tx, &self->receipt->status);
@@ -306,11 +306,11 @@ bool perch_resume(struct perch_call *call, struct perch_bytes bytes,
 
 /* Ask for the status after the time limit. If that does not decide the outcome,
  * the error stays, because it names the cause of the delay. */
-static enum tx_outcome ask_again(struct perch_call *call, struct sending *self)
+static enum tx_fate ask_again(struct perch_call *call, struct sending *self)
 {
 	struct perch_error cause = call->error;
 	time_ms until = clock_monotonic() + self->options.decision_ms;
-	enum tx_outcome outcome = TX_UNKNOWN;
+	enum tx_fate outcome = TX_UNKNOWN;
 	struct perch_event event;
 	uint64_t request;
 
@@ -331,7 +331,7 @@ static enum tx_outcome ask_again(struct perch_call *call, struct sending *self)
 	return outcome;
 }
 
-enum tx_outcome tx_send(struct perch_call *call, struct perch_tx *tx,
+enum tx_fate tx_send(struct perch_call *call, struct perch_tx *tx,
 	struct tx_options options, struct perch_receipt *out)
 {
 	CALL_SCOPE(call);
@@ -341,7 +341,7 @@ enum tx_outcome tx_send(struct perch_call *call, struct perch_tx *tx,
 	self.options = options;
 	out->status = (struct perch_tx_status){.id = tx->id};
 
-	enum tx_outcome outcome = send_until_deadline(call, &self);
+	enum tx_fate outcome = send_until_deadline(call, &self);
 	if (outcome != TX_UNKNOWN)
 		return outcome;
 	if (!self.may_have_arrived)

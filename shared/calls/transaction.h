@@ -6,7 +6,7 @@
 
 #include <perch/booking.h>
 
-enum tx_outcome {
+enum tx_fate {
 	/* It has reached the wanted status. Its receipt can be a refusal. */
 	TX_REACHED,
 	/* With these, call->error has the cause. */
@@ -28,7 +28,7 @@ struct tx_options {
 
 /* Sign and send a transaction. With any outcome, `out` has the last status that
  * the nodes have reported. call->file is not used. */
-enum tx_outcome tx_send(struct perch_call *call, struct perch_tx *tx,
+enum tx_fate tx_send(struct perch_call *call, struct perch_tx *tx,
 	struct tx_options options, struct perch_receipt *out);
 /* Like perch_try, but a refusal is no error, and any height suffices. */
 bool tx_simulate(struct perch_call *call, struct perch_tx *tx,

@@ -49,7 +49,7 @@ static unsigned read_mass(const struct wallet *wallet, bool ends)
 /* A party's own key needs no evaluator, so a silent one only delays this. */
 static struct perch_key own_party(struct wallet *wallet)
 {
-	struct company *company = wallet_company(wallet);
+	struct own_company *company = wallet_company(wallet);
 
 	if (company_ask(wallet_call_within(wallet, wallet->timeout_ms / 2 + 1),
 		    company) &&

@@ -22,13 +22,13 @@ struct controlled_ports {
 };
 
 /* Queries about a party's ports. */
-struct survey {
+struct party_survey {
 	struct wallet *wallet;
 	bool has_failed; /* a query has had no answer */
 };
 
 /* False: the query has no answer, or the thing does not exist. */
-static bool await_answer(struct survey *self, enum perch_err err,
+static bool await_answer(struct party_survey *self, enum perch_err err,
 	const uint64_t *request, struct perch_event *event)
 {
 	bool has_ended =
@@ -40,8 +40,8 @@ static bool await_answer(struct survey *self, enum perch_err err,
 	return false;
 }
 
-static void find_ports(struct survey *survey, struct controlled_ports *out,
-	const struct perch_key *party)
+static void find_ports(struct party_survey *survey,
+	struct controlled_ports *out, const struct perch_key *party)
 {
 	const size_t count_max = sizeof(out->names) / sizeof(out->names[0]);
 	struct perch_event event;
@@ -70,7 +70,7 @@ static void find_ports(struct survey *survey, struct controlled_ports *out,
 /* Return a reservation whose aircraft may be in the air, or NULL. It is valid
  * until the next request. */
 static const struct perch_reservation *find_flight(
-	struct survey *survey, const char *port)
+	struct party_survey *survey, const char *port)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -111,7 +111,7 @@ static int refuse_flight(
 	return wallet_print_error(wallet, EXIT_REFUSED, "airborne", text);
 }
 
-static bool has_rule(struct survey *survey, const char *port)
+static bool has_rule(struct party_survey *survey, const char *port)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -129,7 +129,7 @@ static bool has_rule(struct survey *survey, const char *port)
 	return false;
 }
 
-static int write_port(struct survey *survey, struct perch_tx *tx,
+static int write_port(struct party_survey *survey, struct perch_tx *tx,
 	const char *port, enum suspension_change change)
 {
 	struct perch_set_port_rule rule = {.port = port, .name = RULE_NAME};
@@ -156,7 +156,8 @@ static int write_port(struct survey *survey, struct perch_tx *tx,
 int suspension_write_ports(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_key *party, enum suspension_change change)
 {
-	struct survey survey = {wallet, .has_failed = !lookup_can_ask(wallet)};
+	struct party_survey survey = {
+		wallet, .has_failed = !lookup_can_ask(wallet)};
 	struct controlled_ports ports = {0};
 
 	if (!survey.has_failed)
@@ -199,7 +200,7 @@ static bool find_suspended(struct perch_key *party, const struct perch_tx *tx)
 static const struct perch_reservation *find_flight_to(
 	struct wallet *wallet, const struct perch_key *party)
 {
-	struct survey survey = {.wallet = wallet};
+	struct party_survey survey = {.wallet = wallet};
 	struct controlled_ports ports = {0};
 	const struct perch_reservation *flight = NULL;
 
