@@ -4,7 +4,7 @@
  * The output never claims more than the ledger proves. It says "reserved" only
  * when the transaction is final.
  */
-#include "wallet/wallet.h"
+#include "wallet/print/print.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,6 +23,7 @@
 #include "client/history.h"
 #include "plan/stop.h"
 #include "service/output.h"
+#include "wallet/wallet.h"
 
 /* ---- JSON objects ---- */
 
