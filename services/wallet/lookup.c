@@ -102,10 +102,10 @@ static int ask_reservation(struct wallet *wallet,
 	if (is_read)
 		return EXIT_GRANTED;
 
-	if (query->proof != PROVE_NOTHING && query->gaps.since != 0 &&
+	if (query->proof != PROVE_NOTHING && gaps->is_known &&
 		wallet->call.error.kind == PERCH_NO_ANSWER)
 		return lookup_print_unanswered(wallet);
-	if (!call_is_refused(&wallet->call, "not_found"))
+	if (!gaps->is_known || !call_is_refused(&wallet->call, "not_found"))
 		return wallet_print_call_error(wallet);
 	if (found != NULL && gaps->since == 1)
 		return EXIT_GRANTED;

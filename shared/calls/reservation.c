@@ -62,6 +62,7 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 			!asking_is_current(asking, event.history->as_of.height))
 			return false;
 
+		out->gaps.is_known = true;
 		out->gaps.since = event.history->since;
 		out->gaps.count = event.history->gaps_count;
 		memcpy(out->gaps.all, event.history->gaps,

@@ -8,6 +8,7 @@
 
 /* The blocks that an evaluator lacks, as in struct perch_history. */
 struct history_gaps {
+	bool is_known; /* an evaluator has answered */
 	int64_t since;
 	size_t count;
 	struct perch_gap all[sizeof((struct perch_history){0}.gaps) /
