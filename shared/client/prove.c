@@ -324,6 +324,15 @@ static void import_live(struct proof *out, const struct perch_live *live)
 	}
 }
 
+static void export_path(struct perch_proof *out, const struct proof *proof)
+{
+	static_assert(sizeof(out->siblings) == sizeof(proof->live_path));
+	out->port_index = (unsigned)proof->index;
+	out->port_count = (unsigned)proof->count;
+	memcpy(out->siblings, proof->live_path,
+		proof->live_path_count * HASH_SIZE);
+}
+
 static void export_cuts(
 	struct perch_proof *out, const struct first_proof *first)
 {
@@ -433,6 +442,7 @@ static enum err open_proof(struct perch *client, struct perch_proof *out,
 	convert_hash(&out->state_root, &ref.header.state_root);
 	record_port_export(&out->port, &port);
 	export_live(&out->live, proof);
+	export_path(out, proof);
 	return ERR_OK;
 }
 

@@ -23,7 +23,7 @@ enum perch_status {
 const char *perch_status_name(enum perch_status status);
 
 /* Array sizes of perch_live and perch_proof. */
-enum { PERCH_REKEYS_MAX = 16, PERCH_CUTS_MAX = 21 };
+enum { PERCH_REKEYS_MAX = 16, PERCH_CUTS_MAX = 21, PERCH_SIBLINGS_MAX = 24 };
 
 /* The digest with which a list of a port's reservations is verified. While
  * these bytes stay the same, so do the reservations. */
@@ -52,6 +52,11 @@ struct perch_proof {
 		unsigned shift, later_count; /* tree level; length of `later` */
 		struct perch_hash later[3];  /* hashes of the omitted sets */
 	} cuts[PERCH_CUTS_MAX];              /* input for perch_proof_check */
+	/* The port's number in order of registration, and the number of ports.
+	 */
+	unsigned port_index, port_count;
+	/* The Merkle path of live.hash, which covers all other ports. */
+	struct perch_hash siblings[PERCH_SIBLINGS_MAX];
 };
 
 struct perch;
