@@ -118,6 +118,18 @@ bool perch_feed_is_alone(const struct perch *client)
 	return feed->delivered > 0 && feed->is_alone[feed->delivered - 1];
 }
 
+uint64_t perch_feed_covered(const struct perch *client)
+{
+	const struct client_feed *feed = &client->feed;
+
+	return feed->delivered == feed->count ? feed->next : 0;
+}
+
+bool perch_feed_is_served(const struct perch *client)
+{
+	return client->feed.is_served;
+}
+
 /* ---- choosing and asking nodes ---- */
 
 /* Stop asking a node. It may be chosen again after `pause_ms`. */

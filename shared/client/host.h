@@ -133,6 +133,10 @@ void perch_follow_lazily(struct perch *client);
  * reported it as final. */
 void perch_follow_to(struct perch *client, int node, uint64_t height);
 
+/* While the stream is held, it fetches and reports nothing. So its user can
+ * wait for other answers without losing a block. perch_follow releases it. */
+void perch_hold_stream(struct perch *client, bool is_held);
+
 /* True if the stream has a verified block that needs no wait. */
 bool perch_has_block(const struct perch *client);
 /* True while a node has reported a final block that the stream has not
@@ -149,6 +153,12 @@ bool perch_is_rolled_back(const struct perch *client);
  * include an honest one. Until then, perch_feed_is_alone is true after it. */
 void perch_feed_watch(struct perch *client, int64_t since);
 bool perch_feed_is_alone(const struct perch *client);
+/* Return a height below which the feed has delivered every block that an honest
+ * node has for it. 0: ask again after the blocks that are being delivered. */
+uint64_t perch_feed_covered(const struct perch *client);
+/* True if the last PERCH_EVENT_FEED_STATE has reported that the feed is served.
+ */
+bool perch_feed_is_served(const struct perch *client);
 /* State that the block at this height is final. An evaluator that lacks it a
  * moment later is left for the next one. */
 void perch_note_height(struct perch *client, uint64_t height);

@@ -533,7 +533,7 @@ bool stream_tick(struct perch *client, struct perch_event *event, time_ms now)
 	struct stream *stream = &client->stream;
 	enum err err;
 
-	if (!stream->on)
+	if (!stream->on || stream->is_held)
 		return false;
 	if (stream->stalled) {
 		stream->stalled = false;
@@ -573,7 +573,7 @@ time_ms stream_deadline(const struct perch *client)
 	const struct stream *stream = &client->stream;
 	time_ms at = INT64_MAX;
 
-	if (!stream->on)
+	if (!stream->on || stream->is_held)
 		return INT64_MAX;
 	if (stream->stalled || stream_has_more(client))
 		return 0;
@@ -606,6 +606,11 @@ void stream_on_height(
 	 * ask at once. */
 	if (stream->located && height + 1 >= stream->next)
 		stream->polled_at = now;
+}
+
+void perch_hold_stream(struct perch *client, bool is_held)
+{
+	client->stream.is_held = is_held;
 }
 
 void perch_follow_lazily(struct perch *client)

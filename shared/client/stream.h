@@ -22,6 +22,7 @@ struct stream_certificate {
 struct stream {
 	bool on;
 	bool omits_signatures; /* see perch_omit_signatures */
+	bool is_held;          /* see perch_hold_stream */
 	bool located;          /* the height of the next block is known */
 	uint64_t next;
 	bool has_parent;
