@@ -101,9 +101,12 @@ class AsyncClient:
         *,
         evaluator: str | Sequence[str] | None = None,
         planner: str | None = None,
+        chain: str | None = None,
         timeout: timedelta = timedelta(minutes=1),
     ) -> None:
-        self._client = Client(genesis, key, evaluator=evaluator, planner=planner, timeout=timeout)
+        self._client = Client(
+            genesis, key, evaluator=evaluator, planner=planner, chain=chain, timeout=timeout
+        )
         self._places = asyncio.Semaphore(CALLS_MAX)
         # These never wait.
         self.key, self.close = self._client.key, self._client.close

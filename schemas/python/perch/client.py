@@ -60,6 +60,8 @@ class Client:
       For failover, give a list, or several with commas.
     - `planner` is the address of a perch-web, such as `https://perch.example.com`,
       for plan(). By default, it is read from the file `GENESIS.planner`.
+    - `chain` is the name of a chain of the genesis; by default its first one. An
+      evaluator serves one chain, so give one that runs with the same `--chain`.
     - `timeout` limits each call, which then raises NoAnswer. A stream logs why it
       waits, and goes on.
 
@@ -80,6 +82,7 @@ class Client:
         *,
         evaluator: str | Sequence[str] | None = None,
         planner: str | None = None,
+        chain: str | None = None,
         timeout: timedelta = timedelta(minutes=1),
     ) -> None:
         self._handle = Handle(
@@ -88,6 +91,7 @@ class Client:
             genesis=path_of(genesis),
             key=path_of(key),
             evaluator=",".join(evaluator) if isinstance(evaluator, list | tuple) else evaluator,
+            chain=chain,
             timeout_ms=max(timeout, timedelta(0)),
         )
         self._call = self._handle.call
@@ -554,6 +558,8 @@ class Client:
     ) -> Stream[Change]:
         """Yield the changes and requests of reservations, in order, until close():
         those at a port, of the company with this key, or by default of your own.
+        For the authority, an observer or a client without a key, the default is the whole
+        network. A port's key has no default, and is Refused without `port` or `company`.
         "now" is fixed before this call returns. To resume, give the height of the
         last event: that block's events come again. Raises Unproved if every
         evaluator contradicts a proof."""

@@ -9,6 +9,18 @@
 
 enum { EVALUATORS_TEXT_MAX = 4096, LINK_MAX = 4096, TYPED_ID_MAX = 200 };
 
+static bool select_chain(struct perch_job *job, struct perch_network *network)
+{
+	char why[PERCH_WHY_MAX];
+
+	if (arg(job, "chain") == NULL)
+		return true;
+	const char *name = arg_name(job, "chain");
+	return job_is_valid(job) &&
+	       (perch_chain_select(network, name, why) == PERCH_OK ||
+		       job_refuse(job, "chain: %s", why));
+}
+
 static bool read_settings(struct perch_job *job, struct session_settings *out)
 {
 	const char *genesis = arg_path(job, "genesis"),
@@ -26,7 +38,8 @@ static bool read_settings(struct perch_job *job, struct session_settings *out)
 			"genesis: no path; give the network's genesis file");
 	return job_is_valid(job) &&
 	       connection_read(
-		       &job->call, &out->connection, genesis, key, evaluators);
+		       &job->call, &out->connection, genesis, key, evaluators) &&
+	       select_chain(job, &out->connection.network);
 }
 
 /* Return the client's public key. It connects at its first call. */
