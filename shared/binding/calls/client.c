@@ -37,8 +37,8 @@ static bool read_settings(struct perch_job *job, struct session_settings *out)
 		job_refuse(job,
 			"genesis: no path; give the network's genesis file");
 	return job_is_valid(job) &&
-	       connection_read(
-		       &job->call, &out->connection, genesis, key, evaluators) &&
+	       connection_read(&job->call, &out->connection, genesis, key,
+		       evaluators) &&
 	       select_chain(job, &out->connection.network);
 }
 

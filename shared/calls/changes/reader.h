@@ -1,0 +1,47 @@
+/* calls/changes/reader.h -- fetches the history and the proofs that a stream's
+ * checks need.
+ *
+ * A round reads the history up to a final block, and then proves each port that
+ * may have changed. It covers all blocks up to that one, so a stream that is
+ * behind needs few rounds. A try that times out keeps the ports that it has
+ * proved.
+ *
+ * If more changes wait than PAGES_ENTRIES_MAX, the history cannot reach the
+ * height of a proof. The round then proves nothing. Its changes are applied to
+ * the timetables, and the first round that catches up checks them.
+ */
+#ifndef PERCH_CALLS_CHANGES_READER_H
+#define PERCH_CALLS_CHANGES_READER_H
+
+#include <perch/reading.h>
+
+#include "calls/changes/pages.h"
+#include "calls/changes/port_tree.h"
+
+struct change_reader {
+	struct tracker tracker;
+	struct pages pages;
+	struct port_tree tree; /* only for the whole network */
+	/* It has the timetables from which the first changes begin. */
+	bool has_baseline;
+
+	uint64_t round;  /* number of the last round that has begun */
+	uint64_t goal;   /* its block; 0: it cannot be continued */
+	uint64_t needed; /* the block that the stream waits for */
+	uint64_t height; /* the rounds have covered the blocks up to this one */
+	bool is_behind;  /* the last round has proved nothing */
+	struct perch_schedule schedule; /* the last proof */
+};
+
+/* Prepare a zeroed reader for the changes after this block. */
+void reader_init(struct change_reader *self, uint64_t done);
+void reader_free(struct change_reader *self);
+
+/* These are tries for evaluators_ask. The first one only reads up to a block.
+ * The second also checks that block, and replaces `out` by its events. */
+bool reader_reach(
+	struct change_reader *self, struct asking *asking, uint64_t height);
+bool reader_deliver(struct change_reader *self, struct asking *asking,
+	const struct digest *block, struct change_list *out);
+
+#endif
