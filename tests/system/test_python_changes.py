@@ -4,24 +4,28 @@ inquire() in Python, also with an evaluator that lies.
 
 # test: ci
 
-import contextlib
 import itertools
 import threading
 from dataclasses import replace
-from datetime import datetime, timedelta, timezone
 
 import pytest
 
 import perch
+from change_streams import (
+    HOUR,
+    MINUTE,
+    STARTS,
+    brief,
+    clients_of,
+    displace,
+    evaluator_of,
+    lying_history,
+    reserve,
+    take,
+)
 from cluster import Cluster, until
 from lying_evaluator import LyingEvaluator
-from perch.feed import Feed
-from perch.links import Links
 from perch.values import window_of
-
-MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
-STARTS = (datetime.now(timezone.utc).replace(microsecond=0) + i * HOUR for i in itertools.count(2))
-WAIT_S = 120
 
 
 @pytest.fixture(scope="module")
@@ -30,42 +34,10 @@ def cluster():
         yield cluster
 
 
-def evaluator_of(cluster):
-    return "{key}@{request}".format(**cluster.json["evaluator"])
-
-
 @pytest.fixture
 def client(cluster):
-    """Return a function that makes a client. A timer ends streams that lack an event."""
-
-    def make(name, *evaluators):
-        key = cluster.dir / "keys" / f"{name}.key"
-        made = perch.Client(
-            cluster.json["genesis"], key, evaluator=evaluators or evaluator_of(cluster)
-        )
-        timer = threading.Timer(WAIT_S, made.close)
-        timer.start()
-        stack.callback(timer.cancel)
-        return stack.enter_context(made)
-
-    with contextlib.ExitStack() as stack:
+    with clients_of(cluster) as make:
         yield make
-
-
-def reserve(port, pad, start, **more):
-    return "reserve", dict(port=port, pad=pad, **window_of(start, MINUTE), **more)
-
-
-def displace(bob, slot):
-    return bob.submit(reserve(slot.port, slot.pad, slot.start, tier=2))[0].reservation
-
-
-def take(stream, count):
-    return list(itertools.islice(stream, count))
-
-
-def brief(changes):
-    return [(each.reservation, each.state, each.cause) for each in changes]
 
 
 def test_a_displaced_flight_is_reported(client):
@@ -129,113 +101,10 @@ def test_a_height_above_the_chain_is_reported(client, caplog, method):
     reader = threading.Thread(target=list, args=[stream])
     reader.start()
     try:
-        until(lambda: "waits for block 9000, but the newest" in caplog.text, 20, "the warning")
+        until(lambda: "block 9000 is wanted, but the newest" in caplog.text, 20, "the warning")
     finally:
         stream.close()
         reader.join()
-
-
-def tamper(monkeypatch, change):
-    """change(rule, answer, server) may edit each answer, or raise."""
-    ask = Links.ask
-
-    def tampered(links, server, rule, *more, **fields):
-        answer = ask(links, server, rule, *more, **fields)
-        change(rule, answer, server)
-        return answer
-
-    monkeypatch.setattr(Links, "ask", tampered)
-
-
-def test_a_stream_reads_no_blocks_of_others(client, monkeypatch):
-    alice, bob, rules = client("alice"), client("bob"), set()
-    streams = alice.changes(), alice.changes(port="naha")
-    tamper(monkeypatch, lambda rule, *_: rules.add(rule))
-
-    for _ in range(2):
-        bob.reserve("haneda", "A", next(STARTS), MINUTE)
-        made = alice.reserve("naha", "A", next(STARTS), MINUTE)
-        assert [next(each).reservation for each in streams] == 2 * [made.id]
-    assert "feed_query" in rules and "next_query" not in rules
-
-
-def test_an_idle_stream_moves_on(client, monkeypatch):
-    def note(rule, answer, _):
-        if rule == "feed_query" and answer["from"] > stream.height:
-            has_moved.set()
-            stream.close()
-
-    has_moved = threading.Event()
-    monkeypatch.setattr("perch.feed.ADVANCE_S", 0)
-    stream = client("alice").changes(port="naha")
-    client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
-    tamper(monkeypatch, note)
-    assert list(stream) == [] and has_moved.is_set()
-
-
-def omits_a_block(feed):
-    del feed["blocks"][:1]
-
-
-def forges_a_block(feed):
-    feed["blocks"] = [each[:-1] + bytes([each[-1] ^ 1]) for each in feed["blocks"]]
-
-
-def repeats_a_block(feed):
-    feed["blocks"][:0] = feed["blocks"][-1:]
-
-
-def stays_behind(feed):
-    feed.update(next=feed["from"], blocks=[])
-
-
-def skips_ahead(feed):
-    feed.update({"from": feed["next"], "blocks": []})
-
-
-def has_no_feed(_):
-    raise perch.Refused("type", "")
-
-
-@pytest.mark.parametrize(
-    "lie, liars",
-    [
-        (omits_a_block, 1),
-        (forges_a_block, 1),
-        (repeats_a_block, 1),
-        (stays_behind, 1),
-        (skips_ahead, 3),
-        (has_no_feed, 2),
-        (has_no_feed, 3),
-    ],
-)
-def test_a_false_feed_hides_no_request(cluster, client, monkeypatch, lie, liars):
-    """Only its block shows a request: the evaluator's history lacks it."""
-    names = [each["name"] for each in cluster.json["nodes"][:liars]]
-    alice, start = client("alice"), next(STARTS)
-    aircraft = f"JA{int(start.timestamp())}"
-    made = alice.submit(reserve("naha", "A", start, aircraft=aircraft, movement=2))[0].reservation
-    stream = alice.changes(port="naha")
-    alice.request_clearance(made)
-    alice.cancel(made)
-
-    tamper(
-        monkeypatch,
-        lambda rule, feed, node: rule == "feed_query" and node.name in names and lie(feed),
-    )
-    assert [each.cause for each in take(stream, 1)] == ["request_clearance"]
-    assert [each.cause for each in take(stream, 1)] == ["cancel"]
-
-
-def test_a_feed_does_not_continue_on_another_history(client, monkeypatch):
-    alice = client("alice")
-    first = alice.blocks("now").height
-    client("bob").reserve("haneda", "A", next(STARTS), MINUTE)
-    alice.reserve("naha", "A", next(STARTS), MINUTE)
-
-    feed = Feed(alice._network, lambda: {"port": "naha"})
-    with pytest.raises(perch.OtherHistory):
-        next(alice._network.blocks(first, bytes(32), feed.read))
 
 
 def hides(entries):
@@ -256,21 +125,15 @@ def hides_everything(entries):
     entries.clear()
 
 
-def lying_history(cluster, lie):
-    return LyingEvaluator(
-        cluster, lambda name, fields: name == "history" and lie(fields["transitions"])
-    )
-
-
 @pytest.mark.parametrize("lie", [hides, keeps_it_alive, blames_the_operator, hides_everything])
-@pytest.mark.parametrize("port", [None, "naha"])
-def test_a_false_history_is_noticed(cluster, client, lie, port):
+@pytest.mark.parametrize("name, port", [("alice", None), ("alice", "naha"), ("authority", None)])
+def test_a_false_history_is_noticed(cluster, client, lie, name, port):
     made = client("alice").reserve("naha", "A", next(STARTS), MINUTE)
     with lying_history(cluster, lie) as liar:
-        alone = client("alice", liar.option[1])
+        alone = client(name, liar.option[1])
         streams = [
             each.changes(port=port)
-            for each in (alone, client("alice", liar.option[1], evaluator_of(cluster)))
+            for each in (alone, client(name, liar.option[1], evaluator_of(cluster)))
         ]
         displace(client("bob"), made)
         with pytest.raises(perch.Unproved):
@@ -378,6 +241,22 @@ def test_a_stream_outlasts_one_refusal(cluster, client):
         with pytest.raises(perch.Refused, match="lacks the changes"):
             next(alone)
         assert next(stream).reservation == made.id
+
+
+def test_a_stream_leaves_an_evaluator_that_sends_no_proofs(cluster, client):
+    def stalls(name, _):
+        return "behind" if made and name == "window_query" else None
+
+    def hides_the_news(name, fields):
+        if made and name == "history":
+            fields["transitions"] = fields["transitions"][:1]
+
+    made = None
+    with LyingEvaluator(cluster, hides_the_news, stalls) as first:
+        stream = client("alice", first.option[1], evaluator_of(cluster)).changes(port="naha")
+        made = client("alice").reserve("naha", "A", next(STARTS), MINUTE)
+        change = next(stream)
+    assert (change.reservation, change.proved) == (made.id, True)
 
 
 @pytest.fixture(scope="module")

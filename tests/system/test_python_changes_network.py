@@ -1,0 +1,220 @@
+"""tests/system/test_python_changes_network.py -- changes() of the whole network,
+and streams of the second chain.
+"""
+
+# test: ci
+
+import asyncio
+import collections
+
+import pytest
+
+import many_ports
+import perch
+from change_streams import (
+    HOUR,
+    MINUTE,
+    STARTS,
+    brief,
+    clients_of,
+    displace,
+    lying_history,
+    reserve,
+    take,
+)
+from cluster import BIN, Cluster
+from lying_evaluator import LyingEvaluator
+from perch.values import window_of
+
+TOWNS, OBSERVER = 496, 4
+ENTRIES_MAX = 16384  # PAGES_ENTRIES_MAX of shared/calls/changes/pages.h
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(nodes=1) as cluster:
+        many_ports.register(cluster, TOWNS)
+        yield cluster
+
+
+@pytest.fixture
+def client(cluster):
+    with clients_of(cluster) as make:
+        yield make
+
+
+def book_many(client, port, start, count):
+    ops = [reserve(port, "A", start + i * MINUTE) for i in range(count)]
+    return [
+        each.reservation for at in range(0, count, 64) for each in client.submit(*ops[at : at + 64])
+    ]
+
+
+def enrol_observer(cluster, client, name):
+    cluster.new_wallet(name)
+    party = {"party": bytes.fromhex(client(name).key), "name": name, "role": OBSERVER}
+    client("authority").submit(("register_party", party))
+
+
+def request(client, landing):
+    fields = {"movement": 2, "port": landing.port, "pad": landing.pad, "version": landing.version}
+    client.submit(("request_clearance", {"reservation": bytes.fromhex(landing.id), **fields}))
+
+
+def test_a_key_that_is_no_operator_follows_the_whole_network(cluster, client):
+    enrol_observer(cluster, client, "watcher")
+    alice, start = client("alice"), next(STARTS)
+    older = alice.reserve("town70", "A", start, MINUTE)
+    streams = [client(name).changes() for name in ("authority", "watcher", None)]
+
+    landing = alice.submit(reserve("naha", "A", start, aircraft="JA01", movement=2))[0].reservation
+    winner = displace(client("bob"), older)
+    request(alice, landing)
+    events, *others = (take(each, 4) for each in streams)
+    assert brief(events) == [
+        (landing.id, "confirmed", "reserve"),
+        (older.id, "preempted", "reserve"),
+        (winner.id, "confirmed", "reserve"),
+        (landing.id, "confirmed", "request_clearance"),
+    ]
+    assert all(each.proved for each in events) and others == [events, events]
+
+    whole = brief(take(client("authority").changes(height=1), 5))
+    assert whole == [(older.id, "confirmed", "reserve"), *brief(events)]
+    for first in 0, 1, 3:
+        resumed = client("authority").changes(height=events[first].height)
+        assert brief(take(resumed, 4 - first)) == brief(events[first:])
+
+
+def test_a_new_port_is_followed(cluster, client):
+    stream = client("authority").changes()
+    many_ports.register(cluster, TOWNS + many_ports.AT_ONCE, "village")
+    made = client("alice").reserve("village7", "A", next(STARTS), MINUTE)
+    change = next(stream)
+    assert (change.reservation, change.proved) == (made.id, True)
+
+
+def test_a_change_costs_one_proof(cluster, client):
+    alice, start = client("alice"), next(STARTS) + 200 * HOUR
+    crowd = book_many(alice, "town3", start, 320)
+
+    sent = []
+    with LyingEvaluator(
+        cluster, lambda _, fields: sent.extend(fields.get("reservations", []))
+    ) as spy:
+        stream = client("authority", spy.option[1]).changes()
+        for made in crowd[100:110]:
+            del spy.heard[:], sent[:]
+            alice.cancel(made)
+            change = next(stream)
+            assert (change.reservation, change.proved) == (made.id, True)
+
+            queries = collections.Counter(name for name, _ in spy.heard)
+            assert queries.keys() == {"history_query", "window_query"}
+            assert queries["window_query"] == 1 and len(sent) < len(crowd) / 10
+
+
+def test_a_change_at_a_quiet_port_cannot_be_hidden(cluster, client):
+    """The closure's block names no reservation, and the history names no port."""
+    start = next(STARTS)
+    made = client("alice").reserve("town41", "B", start, MINUTE)
+    window = window_of(start, MINUTE)
+    closure = dict(port="town41", pad="B", from_=window["start"], until=window["end"])
+
+    with lying_history(cluster, list.clear) as liar:
+        stream = client("authority", liar.option[1]).changes()
+        honest = client("authority").changes()
+        client("authority").submit(("close_pad", closure))
+        with pytest.raises(perch.Unproved, match="contradicts its proof"):
+            next(stream)
+    assert brief(take(honest, 1)) == [(made.id, "revoked", "close_pad")]
+
+
+def test_a_port_cannot_be_left_out(cluster, client):
+    def omits(name, fields):
+        if name == "ports":
+            for port in fields["ports"]:
+                port["name"] = port["name"].replace("kansai", "haneda")
+
+    client("alice").reserve("kansai", "A", next(STARTS), MINUTE)
+    with LyingEvaluator(cluster, omits) as liar, pytest.raises(perch.Unproved, match="lacks one"):
+        client("authority", liar.option[1]).changes()
+
+
+def test_a_stream_that_is_far_behind_catches_up(cluster, client):
+    """It delivers the oldest changes without proofs, and checks them when it has caught up."""
+
+    def hides_the_displacement(entries):
+        for each in entries:
+            if each["to"] == 12:
+                each["to"] = each["reservation"]["state"] = 2
+
+    alice, bob, start = client("alice"), client("bob"), next(STARTS)
+    older = alice.reserve("town9", "A", start, MINUTE)
+    with lying_history(cluster, hides_the_displacement) as liar:
+        stream = client("authority").changes()
+        deceived = client("authority", liar.option[1]).changes()
+
+        winner = displace(bob, older)
+        landing = bob.submit(reserve("town8", "A", start, aircraft="JA02", movement=2))[
+            0
+        ].reservation
+        request(bob, landing)
+        expected = [
+            (older.id, "preempted", "reserve"),
+            (winner.id, "confirmed", "reserve"),
+            (landing.id, "confirmed", "reserve"),
+            (landing.id, "confirmed", "request_clearance"),
+        ]
+        while len(expected) < ENTRIES_MAX + 500:
+            made = book_many(alice, "town10", start, 64)
+            alice.submit(*(("cancel", {"reservation": bytes.fromhex(each.id)}) for each in made))
+            expected += [(each.id, "confirmed", "reserve") for each in made]
+            expected += [(each.id, "cancelled", "cancel") for each in made]
+
+        events = take(stream, len(expected))
+        assert brief(events) == expected
+        assert not events[0].proved and events[-1].proved and events[3].nonce > 0
+        resumed = client("authority").changes(height=events[0].height)
+        assert brief(take(resumed, len(expected))) == expected
+        with pytest.raises(perch.Unproved, match="contradicts its proof"):
+            take(deceived, len(expected))
+
+
+def test_streams_follow_the_second_chain():
+    async def first_change():
+        async with perch.AsyncClient(
+            cluster.json["genesis"], evaluator=side, chain="side"
+        ) as reader:
+            return await anext(await reader.changes(height=1))
+
+    def block_of_booking(chain):
+        return next(
+            block
+            for block in client("bob", chain=chain).blocks()
+            for tx in block.transactions
+            if any(op.reservation_id == made.id for op in tx.operations)
+        )
+
+    options = {"engine": "compare", "interval": "300ms", "bits": "2000ffff"}
+    with Cluster(nodes=2, **options) as cluster, clients_of(cluster) as client:
+        address = f"tcp://127.0.0.1:{cluster.free_ports(1)}"
+        side = cluster.public_key("evaluator") + "@" + address
+        cluster.start(
+            "side",
+            *(BIN / "perch-evaluator", "--config", cluster.conf("evaluator"), "--chain", "side"),
+            *("--request", address, "--data", cluster.base / "side"),
+        )
+        stream = client("alice", side, chain="side").changes()
+        made = client("alice").reserve("naha", "A", next(STARTS), MINUTE)
+
+        block = block_of_booking("side")
+        assert block.hash != block_of_booking("main").hash
+        for change in next(stream), asyncio.run(first_change()):
+            assert (change.reservation, change.proved) == (made.id, True)
+            assert (change.height, change.time) == (block.height, block.time)
+
+        with pytest.raises(perch.Refused, match="another chain"):
+            client("alice", chain="side").changes()
+        with pytest.raises(ValueError, match="use main or side"):
+            client("alice", chain="third")
