@@ -23,12 +23,21 @@ CANCEL_MS = 1000  # a cancelled call gets so long to end
 
 
 def find_library() -> pathlib.Path:
-    """An installed package contains the library. In a source tree, it is in the build folder."""
+    """An installed package contains the library. In a source tree, it is in the build
+    that PERCH_BUILD names, or near the programs of PERCH_BIN, or in build/release."""
     package = pathlib.Path(__file__).resolve().parent
-    if (package / "libperch.so").exists():
-        return package / "libperch.so"
-    programs = os.environ.get("PERCH_BIN") or package / "../../../build/release/bin"
-    return pathlib.Path(programs).resolve().parent / "libperch.so"
+    top = package.parent.parent.parent
+    folders = [package / "lib"]
+    if build := os.environ.get("PERCH_BUILD"):
+        folders.append(top / build)
+    else:
+        if programs := os.environ.get("PERCH_BIN"):
+            prefix = pathlib.Path(programs).resolve().parent
+            folders += [prefix, prefix / "lib"]
+        folders.append(top / "build/release")
+
+    paths = [folder / "libperch.so" for folder in folders]
+    return next((path for path in paths if path.exists()), paths[-1])
 
 
 try:
