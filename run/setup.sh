@@ -74,7 +74,8 @@ tests       header:cmocka.h             libcmocka-dev          libcmocka-devel  
 tests       module:pytest               python3-pytest         python3-pytest       python-pytest
 examples    module:zmq                  python3-zmq            python3-zmq          python-pyzmq
 examples    module:msgpack              python3-msgpack        python3-msgpack      python-msgpack
-examples    module:nacl                 python3-nacl           python3-pynacl       python-pynacl
+examples    program:patchelf            patchelf               patchelf             patchelf
+tests       module:nacl                 python3-nacl           python3-pynacl       python-pynacl
 tests       module:ensurepip            python3-venv           python3              python
 tests       module:pip                  python3-pip            python3-pip          python-pip
 tests       module:setuptools           python3-setuptools     python3-setuptools   python-setuptools
