@@ -1,5 +1,5 @@
 """tests/support/packages.py -- installs the clients in Python and JavaScript as
-a user does, each from a copy of its folder alone.
+a user does, each from a copy of its source.
 
     with packages.python() as installed:
         run(*installed.command("schemas/observers/observer.py"), genesis)
@@ -15,11 +15,13 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from shlex import split
 
-from cluster import ROOT, made_once, npm, run
+from cluster import BIN, ROOT, made_once, npm, run
 
 # With these, pip uses the system's packages instead of PyPI. It reads the second
 # one inverted.
 PIP_OFFLINE = {"PIP_NO_INDEX": "1", "PIP_NO_BUILD_ISOLATION": "0", "PIP_NO_DEPS": "1"}
+# With this, a package takes the libperch of the build under test, and compiles nothing.
+REUSE_BUILD = {"PERCH_BUILD": str(BIN.resolve().parent)}
 
 
 class Installed:
@@ -58,13 +60,45 @@ def project(install, *choices):
         yield Path(folder), installation
 
 
+def copy_source(where, *folders):
+    """Copy what packages libperch, and these folders, because pip writes into the
+    source. Return the top folder of the copy."""
+    top = Path(where, "source")
+    ignore = shutil.ignore_patterns("node_modules", "build", "*.egg-info", "__pycache__")
+    for folder in "run/cmake", *folders:
+        shutil.copytree(ROOT / folder, top / folder, symlinks=True, ignore=ignore)
+    for name in "CMakeLists.txt", "LICENSE":
+        shutil.copy(ROOT / name, top)
+    return top
+
+
+def make_venv(folder):
+    """Return the Python of a new environment, which has the system's pip and msgpack."""
+    succeed(sys.executable, *split("-m venv --system-site-packages --without-pip"), folder)
+    return folder / "bin/python"
+
+
+@contextlib.contextmanager
+def wheel():
+    """Yield the path of a wheel with the libperch of this build."""
+
+    def make(where):
+        source, env = copy_source(where, "schemas/python"), os.environ | PIP_OFFLINE | REUSE_BUILD
+        succeed(
+            sys.executable, *split("-m pip wheel -w"), where, source / "schemas/python", env=env
+        )
+        shutil.rmtree(source)
+
+    with made_once("wheel", make) as folder:
+        yield next(folder.glob("*.whl"))
+
+
 @contextlib.contextmanager
 def python():
     def install(where):
-        source, venv = copy_package("python", where), where / "venv"
-        succeed(sys.executable, *split("-m venv --system-site-packages --without-pip"), venv)
-        succeed(venv / "bin/python", "-m", "pip", "install", source, env=os.environ | PIP_OFFLINE)
-        shutil.rmtree(source)
+        program = make_venv(where / "venv")
+        with wheel() as path:
+            succeed(program, "-m", "pip", "install", path, env=os.environ | PIP_OFFLINE)
 
     with project(install, "python") as (folder, installation):
         yield Installed(folder, installation / "venv/bin/python")

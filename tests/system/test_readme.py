@@ -86,9 +86,10 @@ def environment(language, checkout):
         "TZ": "UTC",
         "PYTHONDONTWRITEBYTECODE": "1",
         **packages.PIP_OFFLINE,
+        **packages.REUSE_BUILD,
     }
     if checkout != ROOT:
-        env.pop("PERCH_BIN", None)
+        del env["PERCH_BIN"], env["PERCH_BUILD"]
         env["TMPDIR"] = checkout.parent
     return env
 
@@ -157,9 +158,10 @@ def follow(path, language, program_count, skipped=(), sequel=""):
             command = " ".join(ids.get(w, w) for w in command.split(" "))
             command = command.replace("/usr/bin/python3", sys.executable)
             if "pip install" in command:  # without PyPI, and not in the source
+                source = packages.copy_source(base, "schemas/python")
                 command = command.replace(
                     "python3 -m venv", sys.executable + " -m venv --system-site-packages"
-                ).replace("./schemas/python", str(packages.copy_package("python", base)))
+                ).replace("./schemas/python", f"{source}/schemas/python")
             if command.startswith("run/cluster.sh") and "--dir" not in command:
                 command += f" --dir {folder}"  # other tests run clusters, too
 
