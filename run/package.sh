@@ -107,7 +107,7 @@ cp -r run/package/* run/conf schemas \
 	services/controller/drivers/program/pads.py "$debian"
 rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__ \
 	"$debian"/schemas/python/*/__pycache__ "$debian"/schemas/python/build \
-	"$debian"/schemas/python/*.egg-info
+	"$debian"/schemas/python/*.egg-info "$debian"/schemas/python/LICENSE
 # Documents keep their paths, by which error messages name them.
 mkdir "$debian/docs"
 find run/docs schemas/*.md \( -name '*.md' -o -name '*.png' -o -name '*.svg' \) \

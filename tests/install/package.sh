@@ -45,7 +45,7 @@ for name in node evaluator controller web airway notify; do
 		fail "there is no user perch-$name"
 done
 
-PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
+PERCH_BIN="" PYTHONPATH="$root/usr/share/doc/libperch-dev/schemas/python" \
 	"$("$source/run/python.sh")" -B -c "import perch" || fail "its Python client does not work"
 
 for page in run/docs/operating/recover.md schemas/protocol.md \
