@@ -18,6 +18,7 @@ import tempfile
 from pathlib import Path
 
 from cluster import ROOT, run, until
+from debian_root import bootstrap
 from handbook import SCP, Machines, write_script
 
 CLONE_NEWNET = 0x40000000
@@ -50,19 +51,10 @@ def fresh_debian(deb):
     if folder.exists():
         return folder
 
-    draft, settings = folder.with_suffix(".new"), folder.with_name("apt.conf")
+    draft = folder.with_suffix(".new")
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(parents=True)
-    settings.write_text(must("apt-config", "dump", "Acquire"))
-    sources = must(
-        *("apt-get", "indextargets", "--format", "deb $(REPO_URI) $(RELEASE) main"),
-        *("Created-By: Packages", "Origin: Debian"),
-    )
-    must(
-        *("mmdebstrap", "--variant=minbase", f"--include={packages}", f"--aptopt={settings}"),
-        *("--keyring=/usr/share/keyrings", release, draft, *sorted(set(sources.splitlines()))),
-        seconds=600,
-    )
+    bootstrap(draft, packages)
     return draft.rename(folder)
 
 
