@@ -14,7 +14,7 @@
 #include "binding/warning.h"
 #include "client/host.h"
 
-struct blocks {
+struct block_source {
 	struct perch *client;
 	struct perch_stream stream;
 	struct warning warning;
@@ -22,7 +22,7 @@ struct blocks {
 
 static void blocks_free(void *state)
 {
-	struct blocks *self = state;
+	struct block_source *self = state;
 
 	perch_close(&self->client);
 	free(self);
@@ -47,7 +47,7 @@ static bool run_blocks(struct perch_job *job)
 	if (!job_is_valid(job))
 		return false;
 
-	struct blocks *self = calloc(1, sizeof(*self));
+	struct block_source *self = calloc(1, sizeof(*self));
 	CHECK(self != NULL);
 	self->stream = stream;
 	job_make_object(job, &blocks_type, self);
@@ -56,7 +56,7 @@ static bool run_blocks(struct perch_job *job)
 
 static bool run_next(struct perch_job *job)
 {
-	struct blocks *self = job->state;
+	struct block_source *self = job->state;
 	struct perch_block block;
 
 	job->call.timeout_ms = WARNING_FIRST_MS;
