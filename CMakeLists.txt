@@ -133,6 +133,7 @@ add_custom_target(demo)
 add_dependencies(demo perch perch-node perch-evaluator perch-observer perch-wallet
 	perch-controller perch-relay perch-traffic)
 add_dependencies(programs demo)
+include(schemas/javascript/addon.cmake)
 
 # Without an optional part, its file "absent.c" tells the user how to get it.
 if(HAS_ETCD)
