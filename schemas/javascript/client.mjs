@@ -1,38 +1,22 @@
 // The calls of a client. index.d.ts describes them.
-import {randomBytes} from "node:crypto";
-import {existsSync, readFileSync} from "node:fs";
-import {Batcher} from "./batches.mjs";
-import {Changes} from "./changes.mjs";
-import {requestStatus, statusOf} from "./clearances.mjs";
-import {deviceOf, readRequest, roleNumber, writeRequest} from "./devices.mjs";
-import {NoAnswer, Refused} from "./errors.mjs";
-import {Evaluators} from "./evaluator.mjs";
-import {parseEvaluators, readGenesis} from "./genesis.mjs";
-import {Identity, parseKey, readSeed} from "./keys.mjs";
-import {Links} from "./links.mjs";
-import {check, hex, must, parseHex, rules, withIds} from "./messages.mjs";
-import {Network, warnIfAhead} from "./network.mjs";
-import {Places, goAroundFields, mayRepeat} from "./places.mjs";
-import {Planner, requestFor} from "./planner.mjs";
-import {blockOf} from "./proofs.mjs";
-import {Heartbeats, readReadiness} from "./readiness.mjs";
-import {ARRIVAL, DEPARTURE} from "./records.mjs";
-import {readReservation} from "./reservations.mjs";
-import {Sightings, idOf, requestOf, unseen} from "./sightings.mjs";
-import sodium from "./sodium.cjs";
-import {encodeOperations, openSigned, settle, sign} from "./transactions.mjs";
+import {Handle, callAtOnce} from "./native.mjs";
+import {itemsOf} from "./streams.mjs";
 import {
-  MOVEMENTS,
+  bytesOf,
+  durationOf,
+  idOf,
   limitsOf,
   msOf,
+  must,
   optionsOf,
-  updated,
+  padName,
+  pathOf,
+  priceOf,
+  seenOf,
+  slotOf,
   windowOf,
 } from "./values.mjs";
-import {Waiting} from "./waiting.mjs";
-/** @import {Messages} from "#messages" */
-/** @import {Fields} from "./codec.mjs" */
-/** @import {Reservation, Signing, Validity} from "./index.d.ts" */
+/** @import {Fields, Flight, Operation, Reservation, Signing, Validity} from "./index.d.ts" */
 
 /**
  * An argument of a call, as index.d.ts declares it.
@@ -44,168 +28,89 @@ import {Waiting} from "./waiting.mjs";
 
 /** @typedef {import("./index.d.ts").Client} Declared */
 
-const EVALUATOR_FROM = 40; // messages with lower numbers are for nodes
-const TAKE_OFF_VALID_MS = 10000; // a late request must not start an aircraft
-
-/**
- * An empty or missing name, for example from an empty form, must not mean all pads.
- * @param {string | null} pad
- */
-function padName(pad) {
-  must(pad === null || pad, "pad: no name; give a pad, or null for all pads");
-  return pad ?? "";
-}
+const MOVEMENTS = {departure: 1, arrival: 2}; // of op_reserve
 
 export class Client {
-  #identity;
-  #batcher;
-  #links;
-  #network;
-  #evaluator;
-  #planner;
-  #sightings;
-  #canSign;
-  #timeoutMs;
-  /** @type {Map<string, Heartbeats>} */
-  #heartbeats = new Map(); // by port
+  #handle;
 
   /**
-   * @param {string} path
+   * @param {string} genesis
    * @param {ConstructorParameters<typeof import("./index.d.ts").Client>[1]}
    *   [options]
    */
-  constructor(path, options = {}) {
-    if (sodium.failure) throw sodium.failure;
-    const {
-      key,
-      evaluator,
-      planner,
-      timeoutMs = 60000,
-    } = optionsOf(
+  constructor(genesis, options = {}) {
+    const {key, chain, evaluator, planner, timeoutMs} = optionsOf(
       "options",
       options,
-      "key",
-      "evaluator",
-      "planner",
-      "timeoutMs",
+      "key, chain, evaluator, planner, timeoutMs",
     );
-    const genesis = readGenesis(path);
-    must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
-    // Only a stream has no deadline.
-    this.#timeoutMs = Math.min(Number(timeoutMs), Number.MAX_SAFE_INTEGER);
-    this.#canSign = key !== undefined;
-    this.#identity = new Identity(
-      genesis.network,
-      this.#canSign ? readSeed(key) : randomBytes(32),
-    );
-    this.#batcher = new Batcher(this.#identity);
-    this.#links = new Links(this.#identity, genesis.chain);
-    this.#network = new Network(genesis, this.#links);
-    this.#evaluator = new Evaluators(
-      this.#network,
-      evaluator === undefined ? [] : parseEvaluators(evaluator),
-    );
-    this.#planner = new Planner(planner, this.#identity, this.#evaluator);
-    this.#sightings = new Sightings({
-      submit: (operations) => this.submit(operations),
-      read: (id, latest) => this.#read(id, Math.min(this.#deadline(), latest)),
-      time: (latest) =>
-        this.#network.finalTime(Math.min(this.#deadline(), latest)),
-      needKey: () => this.#needKey(),
+    this.#handle = Handle.openClient({
+      genesis: pathOf("genesis", genesis),
+      key: pathOf("key", key),
+      chain,
+      evaluator: Array.isArray(evaluator) ? evaluator.join(",") : evaluator,
+      planner,
+      timeout_ms: durationOf("timeoutMs", timeoutMs ?? 60000),
     });
   }
 
+  /** @returns {string} */
   get key() {
-    return hex(this.#identity.key);
+    return this.#handle.value;
   }
 
   close() {
-    this.#links.close();
+    this.#handle.close();
   }
 
-  // ---- calls that sign ----
+  // ---- bookings ----
 
   /** @param {Argument<"reserve", 0>} slot */
   async reserve(slot) {
-    const {
-      port,
-      pad,
-      start,
-      end,
-      aircraft = "",
-      priceMax,
-      file,
-    } = optionsOf(
+    const {port, pad, start, end, aircraft, priceMax, file} = optionsOf(
       "the slot",
       slot,
-      "port",
-      "pad",
-      "start",
-      "end",
-      "aircraft",
-      "priceMax",
-      "file",
+      "port, pad, start, end, aircraft, priceMax, file",
     );
-    const [made] = await this.submit(
-      [
-        [
-          "reserve",
-          {port, pad, aircraft, ...windowOf(start, end), ...limitsOf(priceMax)},
-        ],
-      ],
-      {file},
-    );
+    const fields = {
+      port,
+      pad,
+      aircraft,
+      ...windowOf(start, end),
+      ...limitsOf(priceMax),
+    };
+    const [made] = await this.#transact("book", [["reserve", fields]], {file});
     return made.reservation;
   }
 
   /** @param {Argument<"fly", 0>} flight */
   async fly(flight) {
-    const {
-      aircraft,
-      slotMs = 300000,
-      after,
-      file,
-    } = optionsOf(
+    const {aircraft, slotMs, after, file} = optionsOf(
       "the flight",
       flight,
-      "aircraft",
-      "departure",
-      "arrival",
-      "slotMs",
-      "after",
-      "turnaroundPriceMax",
-      "file",
+      "aircraft, departure, arrival, slotMs, after, turnaroundPriceMax, file",
     );
     /**
      * @param {"departure" | "arrival"} name
-     * @param {number} movement
+     * @returns {[string, Fields]}
      */
-    const half = (name, movement) => {
+    const half = (name) => {
       const {port, pad, start, priceMax} = optionsOf(
         name,
         flight[name],
-        "port",
-        "pad",
-        "start",
-        "priceMax",
+        "port, pad, start, priceMax",
       );
-      const end = new Date(msOf("start", start) + slotMs);
-      return {
-        port,
-        pad,
-        aircraft,
-        pair: 1,
-        movement,
-        ...windowOf(start, end),
-        ...limitsOf(priceMax),
-      };
+      const fields = {port, pad, aircraft, pair: 1, movement: MOVEMENTS[name]};
+      return [
+        "reserve",
+        {...fields, ...slotOf(start, slotMs), ...limitsOf(priceMax)},
+      ];
     };
 
-    const takeOff = half("departure", DEPARTURE);
-    const landing = half("arrival", ARRIVAL);
+    const halves = [half("departure"), half("arrival")];
     if (after !== undefined) {
-      const {priceMax: first, ...departure} = flight.departure,
-        {priceMax: second, ...arrival} = flight.arrival;
+      const {priceMax: first, ...departure} = flight.departure;
+      const {priceMax: second, ...arrival} = flight.arrival;
       const [made] = await this.plan({
         book: [{aircraft, departure, arrival}],
         slotMs,
@@ -216,13 +121,7 @@ export class Client {
       return made;
     }
 
-    const [first, second] = await this.submit(
-      [
-        ["reserve", takeOff],
-        ["reserve", landing],
-      ],
-      {file},
-    );
+    const [first, second] = await this.#transact("book", halves, {file});
     return {departure: first.reservation, arrival: second.reservation};
   }
 
@@ -234,48 +133,24 @@ export class Client {
     const {after, ...signing} = optionsOf(
       "options",
       options,
-      "after",
-      "file",
-      "validMs",
+      "after, file, validMs",
     );
+    const id = bytesOf("reservation", idOf(reservation), 16);
     if (after === undefined)
-      await this.submit(
-        [["cancel", {reservation: idOf(reservation)}]],
-        signing,
-      );
+      await this.#transact("book", [["cancel", {reservation: id}]], signing);
     else
       await this.plan({cancel: [reservation], holdsNights: true, ...signing});
   }
 
-  /** @param {Argument<"plan", 0> & Validity} planning */
+  /**
+   * @param {Argument<"plan", 0> & Validity} planning
+   * @returns {Promise<Flight[]>}
+   */
   async plan(planning) {
-    const {priceMax, file, validMs} = optionsOf(
-      "the plan",
-      planning,
-      ...["book", "delay", "cancel", "reassign", "byMs", "aircraft", "slotMs"],
-      ...["holdsNights", "priceMax", "file", "validMs"],
-    );
-    const request = requestFor(planning),
-      limits = [priceMax ?? []].flat();
-    for (const each of limits)
-      check("op_reservation", {port: "any", ...limitsOf(each)});
-    this.#needKey();
-
-    const operations = await (file && existsSync(file)
-      ? this.#planner.recall(request, file, this.#deadline())
-      : this.#planner.plan(request, limits, this.#deadline()));
-    const done = await this.submit(operations, {file, validMs});
-    return request.flights.map(({aircraft, halves}) => {
-      const [departure, arrival] = halves.map(
-        ({start}) =>
-          done.find(
-            ({fields}) =>
-              fields.aircraft === aircraft && fields.start === start,
-          ).reservation,
-      );
-      return {departure, arrival};
-    });
+    throw new Error("plan() is not implemented", {cause: planning});
   }
+
+  // ---- flights ----
 
   /**
    * @param {Reservation | string} reservation
@@ -285,25 +160,15 @@ export class Client {
     const {movement, now, aircraft, validMs} = optionsOf(
       "options",
       options,
-      "movement",
-      "now",
-      "aircraft",
-      "validMs",
+      "movement, now, aircraft, validMs",
     );
-    const seen = await this.#sightings.seenForRequest(reservation, movement);
-    if (seen.landed && seen.movement === "arrival")
-      throw new Refused("landed", statusOf("closed", "landed").text);
-
-    /** @type {[string, Fields][]} */
-    const operations = now
-      ? [
-          ["leave_early", {reservation: idOf(seen)}], // raises the version by 1
-          requestOf({...seen, version: seen.version + 1}, aircraft),
-        ]
-      : [requestOf(seen, aircraft)];
-    const usual = seen.movement === "departure" ? TAKE_OFF_VALID_MS : undefined;
-    const done = await this.submit(operations, {validMs: validMs ?? usual});
-    return updated(seen, done.at(-1).details);
+    return this.#handle.call("request_clearance", {
+      reservation: seenOf(reservation),
+      movement,
+      now: Boolean(now),
+      aircraft,
+      valid_ms: durationOf("validMs", validMs),
+    });
   }
 
   /**
@@ -311,43 +176,44 @@ export class Client {
    * @param {Argument<"waitForClearance", 1>} [options]
    */
   async waitForClearance(reservation, options = {}) {
-    const {
-      movement,
-      timeoutMs = Infinity,
-      divertAfterMs,
-      priceMax,
-    } = optionsOf(
+    const {signal, onStatus, onDivert} = optionsOf(
       "options",
       options,
-      "movement",
-      "now",
-      "aircraft",
-      "timeoutMs",
-      "signal",
-      "onStatus",
-      "divertAfterMs",
-      "priceMax",
-      "onDivert",
+      "movement, now, aircraft, timeoutMs, signal, onStatus, divertAfterMs, " +
+        "priceMax, onDivert",
     );
-    const seen = await this.#sightings.seenForRequest(reservation, movement);
-    must(
-      divertAfterMs === undefined ||
-        (seen.movement === "arrival" && divertAfterMs >= 0),
-      "divertAfterMs: only a landing can divert, after a time from 0 on",
-    );
-    must(timeoutMs >= 0, `timeoutMs: ${timeoutMs}, not a number from 0 on`);
-    limitsOf(priceMax); // throws now, and not when the aircraft must divert
-    return new Waiting(this.#parts(), seen, options).run(
-      performance.now() + timeoutMs,
-    );
+    signal?.throwIfAborted();
+    const waiting = await this.#handle.open("waiting", {
+      reservation: seenOf(reservation),
+      movement: options.movement,
+      now: Boolean(options.now),
+      aircraft: options.aircraft,
+      timeout_ms: durationOf("timeoutMs", options.timeoutMs),
+      divert_after_ms: durationOf("divertAfterMs", options.divertAfterMs),
+      price_max: priceOf(options.priceMax),
+    });
+
+    const stop = () => waiting.close();
+    try {
+      signal?.addEventListener("abort", stop);
+      for (;;) {
+        signal?.throwIfAborted();
+        const {cleared, status, diverted} = await waiting.call("next");
+        if (cleared) return cleared;
+        if (status) onStatus?.(status);
+        if (diverted) onDivert?.(diverted);
+      }
+    } catch (error) {
+      throw signal?.aborted ? signal.reason : error;
+    } finally {
+      signal?.removeEventListener("abort", stop);
+      stop();
+    }
   }
 
   /** @param {Reservation | string} reservation */
   async abort(reservation) {
-    const [{details}] = await this.submit([
-      ["abort_take_off", {reservation: idOf(reservation)}],
-    ]);
-    return {mayStart: details.state === undefined};
+    return this.#handle.call("abort", {reservation: idOf(reservation)});
   }
 
   /**
@@ -355,26 +221,17 @@ export class Client {
    * @param {Argument<"goAround", 1>} [options]
    */
   async goAround(landing, options = {}) {
-    const {
-      to,
-      slotMs = 300000,
-      priceMax,
-    } = optionsOf("options", options, "to", "slotMs", "priceMax");
-    const seen = await this.#sightings.seen(landing);
-    /** @type {Fields} */
-    let place = {port: seen.port, pad: seen.pad}; // without a window, it stays
-    if (to !== undefined) {
-      const {port, pad, start} = optionsOf("to", to, "port", "pad", "start");
-      place = {
-        port,
-        pad,
-        ...windowOf(start, new Date(msOf("start", start) + slotMs)),
-      };
-    }
-    return this.#sightings.goAround(
-      {...seen, movement: "arrival"},
-      goAroundFields(seen, place, priceMax),
+    const {to, slotMs, priceMax} = optionsOf(
+      "options",
+      options,
+      "to, slotMs, priceMax",
     );
+    if (to !== undefined) optionsOf("to", to, "port, pad, start");
+    return this.#handle.call("go_around", {
+      reservation: seenOf(landing),
+      to: to && {...to, ...slotOf(to.start, slotMs)},
+      price_max: priceOf(priceMax),
+    });
   }
 
   /**
@@ -382,26 +239,13 @@ export class Client {
    * @param {Argument<"divert", 1>} [options]
    */
   async divert(landing, options = {}) {
-    const {to, priceMax} = optionsOf("options", options, "to", "priceMax");
-    const present = await this.reservation(landing);
-    const seen = typeof landing === "object" ? landing : present;
-    if (present.version !== seen.version && !mayRepeat(seen, present))
-      throw new Refused(
-        "version",
-        "the landing has changed; read it again, and choose again",
-      );
-
-    const places = new Places(this.#parts(), present, priceMax);
-    const fields = await (to === undefined
-      ? places.best()
-      : places.at(optionsOf("to", to, "port", "pad")));
-    if (fields) return this.#sightings.goAround(present, fields);
-    throw new Refused(
-      "no_place",
-      "no such place is usable, free and within priceMax, or the aircraft is " +
-        "not known to be in the air; keep waiting, name another place, or " +
-        "declare an emergency",
-    );
+    const {to, priceMax} = optionsOf("options", options, "to, priceMax");
+    if (to !== undefined) optionsOf("to", to, "port, pad");
+    return this.#handle.call("divert", {
+      reservation: seenOf(landing),
+      to,
+      price_max: priceOf(priceMax),
+    });
   }
 
   /**
@@ -409,99 +253,45 @@ export class Client {
    * @param {Argument<"declareEmergency", 1>} [options]
    */
   async declareEmergency(reservation, options = {}) {
-    const {to = {port: "", pad: ""}, insists} = optionsOf(
-      "options",
-      options,
-      "to",
-      "insists",
-    );
-    const {port, pad} = optionsOf("to", to, "port", "pad");
-    const id = idOf(reservation);
-    const fields = {
-      reservation: id,
-      port,
-      pad,
-      insists: insists && port ? await this.#sightings.ledgerTime() : 0,
-    };
-    const from = port ? await this.#sightings.movesFrom(id) : {};
-    /** @type {[string, Fields]} */
-    const emergency = ["declare_emergency", {...fields, ...from}];
-    const [done] = await this.submit([emergency]).catch((error) => {
-      if (error.code !== "grounded") throw error;
-      return this.#declareUnreported(hex(id), emergency, error);
+    const {to, insists} = optionsOf("options", options, "to, insists");
+    if (to !== undefined) optionsOf("to", to, "port, pad");
+    return this.#handle.call("declare_emergency", {
+      reservation: seenOf(reservation),
+      to,
+      insists: Boolean(insists),
     });
-    const landing = {
-      ...updated(unseen(reservation), done.details, {emergency: true}),
-      id: done.reservationId,
-      movement: MOVEMENTS[ARRIVAL],
-    };
-    if (port) await this.#sightings.checkEmergency(landing, fields);
-    return landing;
-  }
-
-  /**
-   * The ledger takes the pilot's word for a flight that is due, but only after a
-   * request to land. Send both, so that neither counts alone. A refusal shows the
-   * request's pad.
-   * @param {string} landing
-   * @param {[string, Fields]} emergency
-   * @param {Refused} grounded
-   */
-  async #declareUnreported(landing, emergency, grounded) {
-    const blank = {...unseen(landing), movement: MOVEMENTS[ARRIVAL]};
-    const {code, details} = await this.#sightings.probe(blank);
-    if (code !== "moved") throw grounded;
-    try {
-      const request = requestOf(updated(blank, details));
-      return (await this.submit([request, emergency])).slice(1);
-    } catch (error) {
-      throw error instanceof Refused ? grounded : error;
-    }
   }
 
   /** @param {Reservation | string} landing */
   async recallLanding(landing) {
-    const present = await this.#sightings.seen(hex(idOf(landing)));
-    const seen = {...present, movement: MOVEMENTS[ARRIVAL]};
-    try {
-      const [done] = await this.submit([requestOf(seen)]);
-      return updated(seen, done.details);
-    } catch (error) {
-      if (!["pad_closed", "slot_taken"].includes(error.code)) throw error;
-    }
-    return this.goAround(seen); // this needs no free window
+    return this.#handle.call("recall_landing", {reservation: idOf(landing)});
   }
 
   /** @param {Reservation | string} landing */
   async endFlight(landing) {
-    await this.#sightings.endFlight(landing);
+    await this.#handle.call("end_flight", {reservation: seenOf(landing)});
   }
+
+  // ---- a port's operations ----
 
   /** @param {Argument<"vacated", 0>} place */
   async vacated(place) {
-    const {port, pad} = optionsOf("the pad", place, "port", "pad");
-    const report = {port, pad, time: Date.now(), by_person: 1};
-    await this.submit([["vacated", report]]);
+    const fields = optionsOf("the pad", place, "port, pad");
+    await this.submit([
+      ["vacated", {...fields, time: Date.now(), by_person: 1}],
+    ]);
   }
 
   /** @param {Argument<"unused", 0>} report */
   async unused(report) {
-    const fields = optionsOf(
-      "the report",
-      report,
-      "port",
-      "pad",
-      "lock",
-      "aircraft",
-    );
+    const fields = optionsOf("the report", report, "port, pad, lock, aircraft");
     await this.submit([["unused", {...fields, time: Date.now()}]]);
   }
 
   /** @param {Argument<"parked", 0>} place */
   async parked(place) {
-    await this.submit([
-      ["parked", optionsOf("the pad", place, "port", "pad", "aircraft")],
-    ]);
+    const fields = optionsOf("the pad", place, "port, pad, aircraft");
+    await this.submit([["parked", fields]]);
   }
 
   /** @param {Argument<"stopPad", 0>} stop */
@@ -509,9 +299,7 @@ export class Client {
     const {port, pad, reason} = optionsOf(
       "the stop",
       stop,
-      "port",
-      "pad",
-      "reason",
+      "port, pad, reason",
     );
     const [{details}] = await this.submit([
       ["stop_pad", {port, pad: padName(pad), reason}],
@@ -524,17 +312,15 @@ export class Client {
     const {port, pad, number, override} = optionsOf(
       "the stop",
       stop,
-      "port",
-      "pad",
-      "number",
-      "override",
+      "port, pad, number, override",
     );
-    await this.submit([
-      [
-        "release_stop",
-        {port, pad: padName(pad), number, override: override ? 1 : 0},
-      ],
-    ]);
+    const fields = {
+      port,
+      pad: padName(pad),
+      number,
+      override: override ? 1 : 0,
+    };
+    await this.submit([["release_stop", fields]]);
   }
 
   /** @param {Argument<"closePad", 0>} closure */
@@ -542,27 +328,15 @@ export class Client {
     const {port, pad, reason, start, end} = optionsOf(
       "the closure",
       closure,
-      "port",
-      "pad",
-      "reason",
-      "start",
-      "end",
+      "port, pad, reason, start, end",
     );
-    const fields = {
+    return this.#handle.call("close_pad", {
       port,
       pad: padName(pad),
       reason,
-      from: start === undefined ? 0 : msOf("start", start),
-      until: end === undefined ? 0 : msOf("end", end),
-      number: 0,
-    };
-    for (;;) {
-      const [{details}] = await this.submit([["close_pad", fields]]);
-      const isStuck =
-        fields.number > 0 && details.ended + details.diverted === 0;
-      fields.number = details.closure.number;
-      if (details.left === 0 || isStuck) return fields.number;
-    }
+      start: start === undefined ? 0 : msOf("start", start),
+      end: end === undefined ? 0 : msOf("end", end),
+    });
   }
 
   /** @param {Argument<"openPad", 0>} closure */
@@ -570,50 +344,49 @@ export class Client {
     const {port, pad, number} = optionsOf(
       "the closure",
       closure,
-      "port",
-      "pad",
-      "number",
+      "port, pad, number",
     );
     await this.submit([["open_pad", {port, pad: padName(pad), number}]]);
   }
+
+  // ---- any transaction ----
 
   /**
    * @param {[string, Fields][]} operations
    * @param {Signing & Validity} [options]
    */
   async submit(operations, options = {}) {
-    const ops = encodeOperations(operations);
-    const {file, validMs} = optionsOf("options", options, "file", "validMs");
     must(
-      validMs === undefined || (validMs > 0 && validMs <= 240000),
-      `validMs: ${validMs}, not above 0 and up to 4 minutes`,
+      Array.isArray(operations) &&
+        operations.every((each) => Array.isArray(each) && each.length === 2),
+      "operations are an array of [name, fields]",
     );
-    this.#needKey();
-    must(
-      file === undefined || (typeof file === "string" && file !== ""),
-      `file: ${JSON.stringify(file)}, not a path`,
-    );
-    return settle(
-      this.#network,
-      await sign(
-        this.#batcher,
-        this.#network.members.weights.size,
-        ops,
-        file,
-        validMs,
-      ),
-      this.#deadline(),
-    );
+    optionsOf("options", options, "file, validMs");
+    return this.#transact("submit", operations, options);
+  }
+
+  /**
+   * @param {"book" | "submit"} call The second never waits behind the first.
+   * @param {[string, Fields][]} operations
+   * @param {Signing & Validity} options
+   * @returns {Promise<Operation[]>}
+   */
+  #transact(call, operations, {file, validMs}) {
+    return this.#handle.call(call, {
+      operations,
+      file: pathOf("file", file),
+      valid_ms: durationOf("validMs", validMs),
+    });
   }
 
   /** @param {string | Uint8Array} transaction */
   async resume(transaction) {
-    const {network} = this.#identity;
-    const signed =
+    return this.#handle.call(
+      "resume",
       transaction instanceof Uint8Array
-        ? openSigned(network, transaction, "the argument")
-        : openSigned(network, readFileSync(transaction), transaction);
-    return settle(this.#network, signed, this.#deadline());
+        ? {transaction}
+        : {file: pathOf("transaction", transaction)},
+    );
   }
 
   // ---- devices ----
@@ -622,9 +395,8 @@ export class Client {
    * @param {string} company
    * @param {string} [label]
    */
-  joinRequest(company, label = "") {
-    this.#needKey();
-    return writeRequest(this.#identity, company, label);
+  joinRequest(company, label) {
+    return callAtOnce(this.#handle, "join_request", {company, label});
   }
 
   /**
@@ -632,36 +404,26 @@ export class Client {
    * @param {Argument<"addDevice", 1>} options
    */
   async addDevice(request, options) {
-    const fields = readRequest(request);
-    const {
-      role,
-      until,
-      label = fields.label,
-    } = optionsOf("options", options, "role", "until", "label");
-    await this.submit([
-      [
-        "add_device",
-        {
-          ...fields,
-          role: roleNumber(role),
-          until: until === undefined ? 0 : msOf("until", until),
-          label,
-        },
-      ],
-    ]);
-    return hex(fields.device);
+    const {role, until, label} = optionsOf(
+      "options",
+      options,
+      "role, until, label",
+    );
+    const fields = callAtOnce(null, "admission", {request, role});
+    if (until !== undefined) fields.until = msOf("until", until);
+    if (label !== undefined) fields.label = label;
+
+    await this.submit([["add_device", fields]]);
+    return fields.device.toHex();
   }
 
   /** @param {string} key */
   async removeDevice(key) {
-    await this.submit([["remove_device", {device: parseKey("key", key)}]]);
+    await this.submit([["remove_device", {device: bytesOf("key", key, 32)}]]);
   }
 
   async devices() {
-    const {keys} = /** @type {{keys: Messages["record_key"][]}} */ (
-      await this.ask("party", {key: this.#identity.key})
-    );
-    return keys.map(deviceOf);
+    return this.#handle.call("devices");
   }
 
   // ---- readiness ----
@@ -671,184 +433,101 @@ export class Client {
     const {
       port,
       state = "ready",
-      standby = false,
-    } = optionsOf("the heartbeat", beat, "port", "state", "standby");
-    this.#needKey();
-    if (!this.#heartbeats.has(port))
-      this.#heartbeats.set(port, new Heartbeats(this.#network, port));
-    return this.#heartbeats.get(port).send(state, standby);
+      standby,
+    } = optionsOf("the heartbeat", beat, "port, state, standby");
+    const sentAt = performance.now();
+    const lease = await this.#handle.call("heartbeat", {
+      port,
+      state,
+      standby: Boolean(standby),
+    });
+    return {
+      granted: lease.granted,
+      until: sentAt + (lease.lasts_ms ?? -Infinity),
+      taken: lease.taken,
+      otherAgeMs: lease.other_age_ms,
+    };
   }
 
   /** @param {string} port */
   async portReadiness(port) {
-    return readReadiness(this.#network, this.#deadline(), {ports: [port]});
+    return this.#handle.call("readiness", {port});
   }
 
   /** @param {Reservation | string} reservation */
   async flightReadiness(reservation) {
-    return readReadiness(this.#network, this.#deadline(), {
+    return this.#handle.call("readiness", {
       reservation: idOf(reservation),
-      height: this.#network.height,
+      is_flight: true,
     });
   }
 
   // ---- calls that read ----
 
-  /** @param {Argument<"inquire", 0>} options */
-  async inquire(options) {
+  /** @param {Argument<"inquire", 0>} window */
+  async inquire(window) {
     const {port, start, end} = optionsOf(
       "the window",
-      options,
-      "port",
-      "start",
-      "end",
+      window,
+      "port, start, end",
     );
-    const window = windowOf(start, end);
-    check("inquire_query", {port, ...window});
-    return this.#evaluator.inquire(port, window, this.#deadline());
+    return this.#handle.call("inquire", {port, ...windowOf(start, end)});
   }
 
   /** @param {string} port */
   async pads(port) {
-    check("proof_query", {port});
-    return this.#evaluator.pads(port, this.#deadline());
+    return this.#handle.call("pads", {port});
   }
 
   /** @param {Reservation | string} reservation */
   async reservation(reservation) {
-    return this.#read(idOf(reservation), this.#deadline());
-  }
-
-  /**
-   * @param {Uint8Array} id
-   * @param {number} deadline
-   */
-  async #read(id, deadline) {
-    const evaluators = this.#evaluator;
-    const least = await this.#network.finalHeight(deadline);
-    return evaluators.retry(
-      (each) => readReservation(each, id, least, evaluators.share(deadline)),
-      deadline,
-    );
-  }
-
-  /** @param {Argument<"changes", 0>} [options] */
-  async changes(options = {}) {
-    const {
-      port,
-      company,
-      height = "now",
-    } = optionsOf("options", options, "port", "company", "height");
-    let key = company === undefined ? undefined : parseKey("company", company);
-    if (port !== undefined) check("proof_query", {port});
-    else if (!key) {
-      must(
-        this.#canSign,
-        "this client has no key file; give changes() a port or a company",
-      );
-      key = this.#identity.key;
-    }
-    const changes = new Changes(
-      this.#evaluator,
-      {port, company: key},
-      this.#timeoutMs,
-    );
-
-    const first = await this.#firstHeight(height);
-    // The first proof must be fresh, too.
-    if (height !== "now")
-      warnIfAhead(first, await this.#network.finalHeight(this.#deadline()));
-    return this.#untilClosed(await changes.begin(first));
+    return this.#handle.call("reservation", {reservation: idOf(reservation)});
   }
 
   /** @param {Reservation | string} reservation */
   async requestStatus(reservation) {
-    return requestStatus(this.#evaluator, idOf(reservation), this.#deadline());
-  }
-
-  /** @param {{height?: number | "now", parent?: string}} [from] */
-  blocks(from = {}) {
-    if (from?.height !== "now") return this.#untilClosed(this.#blocks(from));
-    optionsOf("from", from, "height");
-    return this.#firstHeight("now").then((height) =>
-      this.#untilClosed(this.#blocks({height})),
-    );
-  }
-
-  /** @param {{height?: number | "now", parent?: string}} from */
-  async *#blocks(from) {
-    const {height = 1, parent} = optionsOf("from", from, "height", "parent");
-    const first = await this.#firstHeight(height);
-    const before = parent === undefined ? null : parseHex("parent", parent, 32);
-    for await (const block of this.#network.blocks(first, before))
-      yield blockOf(block);
-  }
-
-  /** @param {number | "now"} height */
-  async #firstHeight(height) {
-    if (height === "now")
-      return (await this.#network.finalHeight(this.#deadline())) + 1;
-    check("next_query", {from: height});
-    must(height >= 1, "height: the first block has the height 1");
-    return height;
-  }
-
-  /**
-   * @template Item
-   * @param {AsyncGenerator<Item>} items
-   */
-  async *#untilClosed(items) {
-    try {
-      for await (const item of items) {
-        if (this.#links.isClosed) return;
-        yield item;
-      }
-    } catch (error) {
-      if (!(error instanceof NoAnswer && this.#links.isClosed)) throw error;
-    }
+    return this.#handle.call("request_status", {
+      reservation: idOf(reservation),
+    });
   }
 
   /**
    * @param {string} name
-   * @param {Fields} [given]
+   * @param {Fields} [fields]
    * @returns {Promise<Fields>}
    */
-  async ask(name, given = {}) {
-    const rule = `${name}_query`,
-      fields = withIds(rule, given);
-    check(rule, fields);
-    if (
-      rules[rule].message >= EVALUATOR_FROM &&
-      !["evaluators", "readiness"].includes(name)
-    )
-      return this.#evaluator.ask(rule, fields, this.#deadline());
-    if (name === "tx" && this.#network.genesis.maxFaulty > 0)
-      return this.#network.confirmedStatus(fields, this.#deadline());
-    return this.#network.first(
-      (node) => this.#links.ask(node, rule, null, fields),
-      this.#deadline(),
+  async ask(name, fields = {}) {
+    return this.#handle.call("ask", {name, fields});
+  }
+
+  // ---- streams ----
+
+  /** @param {Argument<"changes", 0>} [options] */
+  async changes(options = {}) {
+    const {port, company, height} = optionsOf(
+      "options",
+      options,
+      "port, company, height",
+    );
+    const first = height === "now" ? undefined : height;
+    return itemsOf(
+      await this.#handle.open("changes", {port, company, height: first}),
     );
   }
 
-  /** @returns {import("./places.mjs").Parts} */
-  #parts() {
-    return {
-      client: this,
-      identity: this.#identity,
-      evaluators: this.#evaluator,
-      deadline: () => this.#deadline(),
-    };
+  /** @param {{height?: number | "now", parent?: string}} [from] */
+  blocks(from = {}) {
+    if (from?.height !== "now") return this.#blocks(from);
+    optionsOf("from", from, "height");
+    return this.#handle
+      .call("height")
+      .then((newest) => this.#blocks({height: newest + 1}));
   }
 
-  #deadline() {
-    return performance.now() + this.#timeoutMs;
-  }
-
-  #needKey() {
-    must(
-      this.#canSign,
-      "this call needs a key; give Client the wallet's key file " +
-        "(perch-wallet key new)",
-    );
+  /** @param {{height?: number | "now", parent?: string}} from */
+  async *#blocks(from) {
+    const {height = 1, parent} = optionsOf("from", from, "height, parent");
+    if (!this.#handle.isClosed)
+      yield* itemsOf(await this.#handle.open("blocks", {height, parent}));
   }
 }

@@ -1,7 +1,6 @@
 // The errors of a client. index.d.ts says what each one means.
-import {japaneseOf} from "./refusals.mjs";
-import {conflictOf, quoteOf, slotOf} from "./values.mjs";
-/** @import {DetailFields} from "#messages" */
+import {getSystemErrorName} from "node:util";
+/** @import {Conflict, Fields, Price, Reservation, Slot} from "./index.d.ts" */
 
 export class PerchError extends Error {
   get name() {
@@ -10,45 +9,32 @@ export class PerchError extends Error {
 }
 
 export class Refused extends PerchError {
+  /** @type {Conflict[]} */
+  conflicts = [];
+  /** @type {Slot[]} */
+  free = [];
+  /** @type {Required<Price> | null} */
+  quote = null;
+
   /**
    * @param {string} code
    * @param {string} text
-   * @param {DetailFields} [details]
+   * @param {Fields} [details]
    * @param {number | null} [operation]
    * @param {string} [textJa]
    */
-  constructor(
-    code,
-    text,
-    details = {},
-    operation = null,
-    textJa = japaneseOf(text),
-  ) {
+  constructor(code, text, details = {}, operation = null, textJa = "") {
     super(`${code}: ${text}`);
     this.code = code;
     this.text = text;
-    this.textJa = textJa;
+    this.textJa = textJa || text;
     this.details = details;
     this.operation = operation;
-    this.conflicts = (details.conflicts ?? []).map(conflictOf);
-    this.free = (details.free ?? []).map(slotOf);
-    this.quote = "hourly" in details ? quoteOf(details) : null;
   }
 }
 
 export class Pruned extends Refused {
-  /**
-   * @param {number} height
-   * @param {number} firstHeight
-   */
-  constructor(height, firstHeight) {
-    super(
-      "not_found",
-      `the nodes have pruned block ${height}, and their oldest block is ` +
-        `${firstHeight}; begin at that height, or at "now"`,
-    );
-    this.firstHeight = firstHeight;
-  }
+  firstHeight = 0;
 }
 
 export class NoAnswer extends PerchError {}
@@ -71,7 +57,7 @@ export class Unproved extends PerchError {}
 export class NotAsDeclared extends PerchError {
   /**
    * @param {string} text
-   * @param {import("./index.d.ts").Reservation} landing
+   * @param {Reservation} landing
    */
   constructor(text, landing) {
     super(text);
@@ -82,9 +68,44 @@ export class NotAsDeclared extends PerchError {
 export class OtherHistory extends PerchError {}
 
 /**
- * @param {unknown} condition
- * @param {string} text
+ * Convert the record "Error" of libperch.
+ * @param {Fields} record
+ * @returns {Error}
  */
-export function verify(condition, text) {
-  if (!condition) throw new Unproved(text);
+export function errorOf(record) {
+  const {kind, code, text, textJa, details, operation, transaction} = record;
+  const {conflicts, free, quote, firstHeight, errno} = record;
+
+  switch (kind) {
+    case "invalid":
+      return code === "type" ? new TypeError(text) : new RangeError(text);
+    case "file":
+      return Object.assign(
+        new Error(text),
+        errno > 0 && {errno: -errno, code: getSystemErrorName(-errno)},
+      );
+    case "Refused":
+      return Object.assign(
+        new Refused(code, text, details, operation, textJa),
+        {conflicts, free, quote},
+      );
+    case "Pruned":
+      return Object.assign(new Pruned(code, text), {firstHeight});
+    case "interrupted":
+      return transaction.length === 0
+        ? new NoAnswer("the client is closed")
+        : new OutcomeUnknown(`the client is closed: ${text}`, transaction);
+    case "OutcomeUnknown":
+      return new OutcomeUnknown(text, transaction);
+    case "NotSent":
+      return new NotSent(text, transaction);
+    case "Unproved":
+      return new Unproved(text);
+    case "NotAsDeclared":
+      return new NotAsDeclared(text, record.landing);
+    case "OtherHistory":
+      return new OtherHistory(text);
+    default:
+      return new NoAnswer(text);
+  }
 }

@@ -365,8 +365,8 @@ export interface Planning extends Signing {
  *
  * Calls that sign resolve when a certified block has the transaction. They throw
  * Refused if it has no effect, and OutcomeUnknown if that is not known in time.
- * Many calls can wait at the same time, and take effect in any order. Bookings of
- * one turn of the event loop share signatures and messages.
+ * Many calls can wait at the same time, and take effect in any order. Bookings that
+ * wait at the same time share signatures and messages.
  */
 export class Client {
   /** Create a client of the network that the file at the path `genesis` defines. Call close() when you are done. */
@@ -375,6 +375,8 @@ export class Client {
     options?: {
       /** The file of the key that signs: a company's own, or a device's. Without one, you can only read. */
       key?: string;
+      /** The chain to follow, if the genesis has several. By default, it is the first. */
+      chain?: string;
       /** KEY@tcp://host:port, in place of the evaluators that the nodes name. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
       /** The address of a perch-web, such as https://perch.example.com, for plan(). By default, it is read from the file GENESIS.planner. */
@@ -643,7 +645,7 @@ export class Client {
   /** Send the request NAME_query of schemas/messages.md. The answer comes from a single server, and is not verified. Only "tx" is confirmed, by more than max-faulty voters. */
   ask(name: string, fields?: Fields): Promise<Fields>;
 
-  /** Close the connections, which keep Node.js running. Streams end, and other calls throw NoAnswer. */
+  /** Close the connections. Streams end, and other calls throw NoAnswer; one that may have sent its transaction throws OutcomeUnknown. Only running calls keep Node.js running. */
   close(): void;
 }
 

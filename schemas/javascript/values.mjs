@@ -1,21 +1,26 @@
-// Convert the values of index.d.ts to their forms on the wire, and back.
-import {hex, must, refuseUnknown, states} from "./messages.mjs";
-import {
-  EMERGENCY,
-  INSISTS,
-  UNIDENTIFIED,
-  WENT_AROUND,
-  hasLanded,
-} from "./records.mjs";
-/** @import {DetailFields, Details, Messages, Operations} from "#messages" */
-/** @import {Conflict, Lock, Pad, Price, Reservation, Slot, Stop} from "./index.d.ts" */
+// Convert the arguments of index.d.ts to those of libperch, which checks their
+// types and limits.
+import {fileURLToPath} from "node:url";
+import {callAtOnce} from "./native.mjs";
+/** @import {Fields, Price, Reservation} from "./index.d.ts" */
 
-/** @typedef {{start: number, end: number}} Window */
+/** @type {readonly string[]} */
+export const states = callAtOnce(null, "states");
 
-export const MOVEMENTS = /** @type {const} */ (["any", "departure", "arrival"]);
-const FOR_EVER = 4102444800000; // the end of a closure without one: the year 2100
+/**
+ * @param {string} text
+ * @returns {string}
+ */
+export const aircraftId = (text) =>
+  callAtOnce(null, "aircraft_id", {aircraft: text});
 
-// ---- to the wire ----
+/**
+ * @param {unknown} condition
+ * @param {string} text
+ */
+export function must(condition, text) {
+  if (!condition) throw new RangeError(text);
+}
 
 /**
  * Return an object of options. A mistyped name would be ignored otherwise, and
@@ -23,15 +28,35 @@ const FOR_EVER = 4102444800000; // the end of a closure without one: the year 21
  * @template {object} Options
  * @param {string} name
  * @param {Options} options
- * @param {...string} known
+ * @param {string} names the known names, with ", " between them
  * @returns {Options}
  */
-export function optionsOf(name, options, ...known) {
+export function optionsOf(name, options, names) {
   if (Object(options) !== options || Array.isArray(options))
-    throw new TypeError(`${name}: not an object with ${known.join(", ")}`);
-  refuseUnknown(known, options);
+    throw new TypeError(`${name}: not an object with ${names}`);
+
+  const known = names.split(", ");
+  for (const each of Object.keys(options))
+    if (!known.includes(each))
+      throw new TypeError(`no field ${each}, only ${names}`);
   return options;
 }
+
+/**
+ * @param {string} name
+ * @param {string | URL} [path]
+ */
+export function pathOf(name, path) {
+  if (path === undefined) return undefined;
+  if (path instanceof URL) return Buffer.from(fileURLToPath(path));
+  must(
+    typeof path === "string" && path !== "",
+    `${name}: ${JSON.stringify(path)}, not a path`,
+  );
+  return Buffer.from(path);
+}
+
+// ---- times ----
 
 /**
  * @param {string} name
@@ -47,9 +72,19 @@ export function msOf(name, time) {
 }
 
 /**
+ * Return whole milliseconds. Infinity becomes a time that never passes.
+ * @param {string} name
+ * @param {number} [ms]
+ */
+export function durationOf(name, ms) {
+  if (ms === undefined || ms === null) return undefined;
+  must(ms >= 0, `${name}: ${ms}, not a number from 0 on`);
+  return Math.min(Math.ceil(ms), Number.MAX_SAFE_INTEGER);
+}
+
+/**
  * @param {Date} start
  * @param {Date} end
- * @returns {Window}
  */
 export function windowOf(start, end) {
   const window = {start: msOf("start", start), end: msOf("end", end)};
@@ -61,187 +96,84 @@ export function windowOf(start, end) {
 }
 
 /**
- * Return the fields of op_reserve that limit its price.
- * @param {Price | null} [price]
- * @returns {Partial<Operations["reserve"]>}
+ * @param {Date} start
+ * @param {number} [slotMs]
  */
-export function limitsOf(price) {
-  if (price === undefined || price === null) return {};
-  const {
-    amount,
-    currency,
-    hourly = 0,
-    noticeMs = 0,
-  } = optionsOf("priceMax", price, "amount", "currency", "hourly", "noticeMs");
+export const slotOf = (start, slotMs = 300000) =>
+  windowOf(start, new Date(msOf("start", start) + slotMs));
+
+// ---- prices, pads and reservations ----
+
+/** @param {Price | null} [price] */
+export function priceOf(price) {
+  if (price === undefined || price === null) return undefined;
+  const {amount, currency, hourly, noticeMs} = optionsOf(
+    "priceMax",
+    price,
+    "amount, currency, hourly, noticeMs",
+  );
   // To the ledger, this amount means any price in any currency.
   must(amount !== 10 ** 12, "the highest price must be below 10 ** 12");
-  return {
-    price_max: amount,
-    hourly_max: hourly,
-    currency,
-    notice_max: noticeMs,
-  };
+  return {amount, currency, hourly, notice_ms: noticeMs};
 }
 
-// ---- from the wire ----
-
 /**
- * @param {{pad?: string, start?: number, end?: number}} fields
- * @returns {Slot}
+ * Return the fields of op_reserve that limit its price.
+ * @param {Price | null} [priceMax]
  */
-export const slotOf = ({pad, start, end}) => ({
-  pad,
-  start: new Date(start),
-  end: new Date(end),
-});
-
-/**
- * @param {Details["slot_taken"]["conflicts"][number]} fields
- * @returns {Conflict}
- */
-export const conflictOf = (fields) => ({
-  ...slotOf(fields),
-  id: hex(fields.reservation),
-  operator: fields.operator_name,
-});
-
-/**
- * @param {DetailFields} fields
- * @returns {Required<Price>}
- */
-export const quoteOf = ({price, currency, hourly, notice}) => ({
-  amount: price,
-  currency,
-  hourly,
-  noticeMs: notice,
-});
-
-/**
- * Convert a record_reservation, or the details of a granted one with its `id`
- * and `operator_key`.
- * @param {Partial<Messages["record_reservation"]> & DetailFields} record
- * @returns {Reservation}
- */
-export function reservationOf(record) {
-  const {price = 0, currency = ""} = record.terms?.[0]?.rate[0] ?? record;
+export function limitsOf(priceMax) {
+  const price = priceOf(priceMax);
   return {
-    id: hex(record.id),
-    port: record.port,
-    ...slotOf(record),
-    state: states[record.state] ?? "unknown",
-    operator: hex(record.operator_key),
-    price,
-    currency,
-    asked: record.asked ? new Date(record.asked) : null,
-    parked: states[record.state] === "occupied" && record.until !== 0,
-    movement: MOVEMENTS[record.movement ?? 0],
-    version: record.version,
-    clearedUntil:
-      states[record.state] === "cleared" ? new Date(record.until) : null,
-    emergency: (record.flags & EMERGENCY) !== 0,
-    landed: hasLanded(record),
-    unidentified: (record.flags & UNIDENTIFIED) !== 0,
-    wentAround: (record.flags & WENT_AROUND) !== 0,
-    insists: (record.flags & INSISTS) !== 0,
+    price_max: price?.amount,
+    hourly_max: price?.hourly,
+    currency: price?.currency,
+    notice_max: price?.notice_ms,
   };
 }
 
 /**
- * Return a reservation with the place, the state and the version of a receipt. A
- * receipt has no flags, so the caller gives those that its operation has set.
- * @param {Reservation} seen
- * @param {DetailFields} details
- * @param {Pick<Reservation, "emergency" | "wentAround">} [flags]
- * @returns {Reservation}
+ * An empty or missing name, for example from an empty form, must not mean all pads.
+ * @param {string | null} pad
  */
-export const updated = (seen, details, flags = {}) => ({
-  ...seen,
-  ...slotOf(details),
-  port: details.port,
-  state: states[details.state],
-  version: details.version,
-  asked: null,
-  clearedUntil: null,
-  emergency: false,
-  landed: hasLanded(details),
-  unidentified: false,
-  wentAround: false,
-  insists: false,
-  ...flags,
-});
-
-/**
- * @param {Messages["record_pad"]} pad
- * @returns {Stop[]}
- */
-export const stopsOf = ({stops}) =>
-  stops.map(({number, key, reason, since}) => ({
-    number,
-    key: hex(key),
-    reason,
-    since: new Date(since),
-  }));
-
-/**
- * @param {Messages["record_pad"]} pad
- * @returns {Lock | null}
- */
-export function lockOf({name, lock: [lock]}) {
-  if (!lock) return null;
-  return {
-    number: lock.number,
-    pad: name,
-    reservation: hex(lock.reservation),
-    operator: hex(lock.operator_key),
-    aircraft: lock.aircraft,
-    movement: lock.movement === 1 ? "departure" : "arrival",
-    until: new Date(lock.until),
-    withdrawn: lock.withdrawn ? new Date(lock.withdrawn) : null,
-  };
+export function padName(pad) {
+  must(pad === null || pad, "pad: no name; give a pad, or null for all pads");
+  return pad ?? "";
 }
 
 /**
- * @param {Messages["record_pad"]} pad
- * @returns {Pad["position"]}
+ * @param {string} name
+ * @param {string} digits
+ * @param {number} size
+ * @returns {Uint8Array}
  */
-function positionOf({position: [at]}) {
-  if (!at) return null;
-  return {
-    latitude: (at.latitude - 900_000_000) / 1e7,
-    longitude: (at.longitude - 1_800_000_000) / 1e7,
-    elevation: (at.elevation - 10_000) / 10,
-  };
-}
+export const bytesOf = (name, digits, size) =>
+  callAtOnce(null, "unhex", {name, value: digits, size});
 
 /**
- * @param {Messages["record_pad"]} pad
- * @param {number} now
- * @returns {Pad}
+ * @param {Reservation | string} reservation
+ * @returns {string}
  */
-export function padOf(pad, now) {
-  const ofGenesis = {
-    number: 0,
-    by_authority: 0,
-    reason: "",
-    from: 0,
-    until: FOR_EVER,
-  };
+export const idOf = (reservation) => Object(reservation).id ?? reservation;
+
+/**
+ * Return an id, or the state of a reservation that the caller has seen. Its times
+ * can be strings, as after JSON.parse().
+ * @param {Reservation | string} reservation
+ * @returns {Fields | string}
+ */
+export function seenOf(reservation) {
+  if (typeof reservation !== "object" || reservation === null)
+    return idOf(reservation);
+
+  const {start, end, asked, clearedUntil, wentAround, ...rest} = reservation;
+  /** @param {Date | null} [time] */
+  const ms = (time) => time && new Date(time).getTime();
   return {
-    name: pad.name,
-    group: pad.group,
-    stops: stopsOf(pad),
-    closures: [...(pad.open ? [] : [ofGenesis]), ...pad.closures]
-      .filter(({until}) => now < until)
-      .map(({number, by_authority, reason, from, until}) => ({
-        number,
-        byAuthority: by_authority === 1,
-        reason,
-        start: new Date(from),
-        end: until < FOR_EVER ? new Date(until) : null,
-      })),
-    fault: now < pad.unusable_until ? pad.unusable : "",
-    blocked: pad.blocked === 1,
-    lock: lockOf(pad),
-    position: positionOf(pad),
+    ...rest,
+    start: ms(start),
+    end: ms(end),
+    asked: ms(asked),
+    cleared_until: ms(clearedUntil),
+    went_around: wentAround,
   };
 }

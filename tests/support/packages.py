@@ -15,7 +15,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from shlex import split
 
-from cluster import BIN, ROOT, made_once, npm, run
+from cluster import BIN, ROOT, made_once, npm, run, skip
 
 # With these, pip uses the system's packages instead of PyPI. It reads the second
 # one inverted.
@@ -40,7 +40,7 @@ def copy_package(language, where):
     return shutil.copytree(
         ROOT / "schemas" / language,
         Path(where, language),
-        ignore=shutil.ignore_patterns("node_modules", "build", "*.egg-info"),
+        ignore=shutil.ignore_patterns("node_modules", "native", "build", "*.egg-info"),
     )
 
 
@@ -106,12 +106,19 @@ def python():
 
 @contextlib.contextmanager
 def javascript(*more):
-    """more: other packages, and options of npm. With --install-links, it
-    installs what `npm pack` makes. Without, it links to the folder."""
+    """more: other packages. In place of what its script `prepare` compiles, the
+    package gets the addon of the build that is being tested."""
+    addon = BIN.parent / "perch.node"
+    if not addon.exists():
+        skip(f"there is no {addon}; install Node.js with its headers, and build again")
 
     def install(where):
+        source = copy_package("javascript", where)
+        (source / "prepare.mjs").write_text("")
+        (source / "native").mkdir()
+        shutil.copy(addon, source / "native")
         (where / "project").mkdir()
-        npm(where / "project", [*more, copy_package("javascript", where)])
+        npm(where / "project", ["--install-links", *more, source])
 
     with project(install, "javascript", more) as (folder, installation):
         (folder / "node_modules").symlink_to(installation / "project/node_modules")

@@ -12,7 +12,7 @@ from cluster import Cluster
 
 @pytest.fixture(scope="module")
 def project():
-    with packages.javascript("--install-links") as installed, Cluster(nodes=3) as cluster:
+    with packages.javascript() as installed, Cluster(nodes=3) as cluster:
         installed.command("tests/support/javascript/world.mjs")
         yield installed, cluster
 

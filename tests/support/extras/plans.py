@@ -66,7 +66,7 @@ def javascript_plans(cluster):
         print(json.dumps(line), file=node.stdin, flush=True)
         return json.loads(node.stdout.readline())
 
-    with packages.javascript("--install-links") as installed:
+    with packages.javascript() as installed:
         command = installed.command("tests/support/javascript/plans.mjs")
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
         with subprocess.Popen(command, **pipes) as node:
