@@ -12,8 +12,7 @@ page_texts(${GEN}/web/page/desk/ja.js ${from}/desk/index.html ${from}/desk/main.
 file(GLOB_RECURSE page CONFIGURE_DEPENDS ${from}/*.*)
 list(FILTER page EXCLUDE REGEX "README.md|[.]d[.]ts$")
 list(APPEND page ${texts} ${CMAKE_CURRENT_LIST_DIR}/openapi.yaml
-	${PROJECT_SOURCE_DIR}/schemas/messages.json
-	${PROJECT_SOURCE_DIR}/schemas/javascript/codec.mjs)
+	${PROJECT_SOURCE_DIR}/schemas/messages.json)
 
 set(arrays "")
 set(rows "")

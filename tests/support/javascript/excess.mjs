@@ -3,7 +3,7 @@
 // not in UTC. It gets one line of output: the word of the refusal, or "null".
 import {readFileSync} from "node:fs";
 import {createInterface} from "node:readline";
-import {createCodec} from "../../../schemas/javascript/codec.mjs";
+import {createCodec} from "../../../services/extras/web/page/desk/codec.mjs";
 
 const read = (path) =>
   readFileSync(new URL("../../../" + path, import.meta.url), "utf8");

@@ -6,7 +6,7 @@
  * @import {Block, Change, Happening, Operation, Port, Recent, RecentBlock,
  *   Reservation, Skipped} from "#openapi"
  */
-/** @import {Type} from "../javascript/codec.mjs" */
+/** @import {Type} from "../desk/codec.mjs" */
 /** @import {Answer} from "./answers.d.ts" */
 /** @import {HappeningType, NodeReport, ServerEvent, Status} from "./feed.js" */
 /** @import {LoadedPorts, LoadedView, Search} from "./view.js" */

@@ -1,7 +1,7 @@
 // Ask the server what a transaction would get now. The answer has no proof: it
 // helps to choose, and is never shown as an outcome.
 import {post, wait} from "../common/api.js";
-import {packEach} from "../javascript/codec.mjs";
+import {packEach} from "./codec.mjs";
 import {openReceipt, unhex, unsignedTx} from "./wire.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Desk} from "./main.js" */

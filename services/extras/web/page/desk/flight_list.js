@@ -9,7 +9,7 @@ import {states} from "./wire.js";
 /** @import {FlightChange, State} from "#openapi" */
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Failure} from "../common/api.js" */
-/** @import {Op} from "../javascript/codec.mjs" */
+/** @import {Op} from "./codec.mjs" */
 /** @import {VerifiedBlock} from "./ledger.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */

@@ -14,7 +14,7 @@ import {hex, openOperation, states} from "./wire.js";
 /** @import {State} from "#openapi" */
 /** @import {Failure} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
-/** @import {Op} from "../javascript/codec.mjs" */
+/** @import {Op} from "./codec.mjs" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
 /** @import {EncodedOp, OpReceipt, Receipt} from "./wire.js" */

@@ -1,12 +1,12 @@
-// The desk's transactions and receipts as bytes. The codec is that of the package
-// in schemas/javascript; perch-web serves it, and schemas/messages.json.
+// The desk's transactions and receipts as bytes. The codec follows the rules of
+// schemas/messages.json, which perch-web serves.
 //
 // A message is an object here. Numbers are Numbers, and bytes are Uint8Arrays.
 import {failure} from "../common/api.js";
-import {createCodec, unpackEach as eachOf} from "../javascript/codec.mjs";
+import {createCodec, unpackEach as eachOf} from "./codec.mjs";
 /** @import {DetailFields, Details, Messages, Operations} from "#messages" */
 /** @import {State} from "#openapi" */
-/** @import {Fields, FieldsOf, Op, Rule} from "../javascript/codec.mjs" */
+/** @import {Fields, FieldsOf, Op, Rule} from "./codec.mjs" */
 /** @import {Key} from "./keys.js" */
 
 /** @typedef {Messages["op"]} EncodedOp */

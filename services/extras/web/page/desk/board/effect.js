@@ -11,7 +11,7 @@ import {limitSentences} from "../signing.js";
 import {hex} from "../wire.js";
 /** @import {OperationFields} from "#messages" */
 /** @import {Child} from "../../common/dom.js" */
-/** @import {Op} from "../../javascript/codec.mjs" */
+/** @import {Op} from "../codec.mjs" */
 /** @import {Flight, FlightList, Row} from "../flight_list.js" */
 
 /**

@@ -11,7 +11,7 @@ import {causeOf} from "../signing.js";
 import {hex, openOperation, openReceipt, unhex} from "../wire.js";
 import {excessOf, restsWithStandIn} from "./check.js";
 /** @import {Plan, PlanNote} from "#openapi" */
-/** @import {Op} from "../../javascript/codec.mjs" */
+/** @import {Op} from "../codec.mjs" */
 /** @import {Risk} from "../board/risks.js" */
 /** @import {Flight} from "../flight_list.js" */
 /** @import {Leg} from "../legs.js" */

@@ -5,7 +5,7 @@
 // This file has no DOM, requests or imports: tests/unit/extras/web/plan_check.mjs runs it.
 /** @import {OperationFields} from "#messages" */
 /** @import {Plan, PlanRequest, PlanWish, Port} from "#openapi" */
-/** @import {Op} from "../../javascript/codec.mjs" */
+/** @import {Op} from "../codec.mjs" */
 /** @import {Flight, Row} from "../flight_list.js" */
 /** @import {Clock} from "../local.js" */
 

@@ -13,7 +13,7 @@ import {message, operatorText} from "./parts.js";
 import {laterStart, listText, periodText, whereText} from "./sentences.js";
 /** @import {Answer} from "../../common/answers.d.ts" */
 /** @import {Child} from "../../common/dom.js" */
-/** @import {Op} from "../../javascript/codec.mjs" */
+/** @import {Op} from "../codec.mjs" */
 /** @import {Desk} from "../main.js" */
 /** @import {EncodedOp, OpDetails} from "../wire.js" */
 /** @import {Loader} from "./loader.js" */

@@ -2,8 +2,8 @@
 // of msgpack, each in its shortest form (schemas/protocol.md, section 2).
 //
 // A message is an object here. On the wire it is an array, without names.
-// This package and the booking desk share this module, so it imports nothing and
-// uses only what both Node.js and browsers have.
+// The tests run this module in Node.js, so it imports nothing and uses only what
+// both Node.js and browsers have.
 /** @import {Messages, OperationFields, Operations} from "#messages" */
 
 /**

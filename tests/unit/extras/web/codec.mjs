@@ -1,5 +1,5 @@
-// Tests the codec that the package for JavaScript and the booking desk share,
-// with the golden vectors and with hostile bytes. It needs only Node.js.
+// Tests the booking desk's codec with the golden vectors and with hostile bytes.
+// It needs only Node.js.
 //
 // test: ci
 import assert from "node:assert/strict";
@@ -10,10 +10,10 @@ import {
   createCodec,
   packEach,
   unpackEach,
-} from "../../../schemas/javascript/codec.mjs";
+} from "../../../../services/extras/web/page/desk/codec.mjs";
 
 const read = (name) =>
-  readFileSync(new URL(`../../../schemas/${name}`, import.meta.url), "utf8");
+  readFileSync(new URL(`../../../../schemas/${name}`, import.meta.url), "utf8");
 const {rules} = JSON.parse(read("messages.json"));
 const {check, decode, detailRule, openOperation, pack} = createCodec(rules);
 
