@@ -1,8 +1,5 @@
-"""run/site/pages_refusals.py -- the pages of refusals and errors, and the
-packages' copies of the refusals' messages.
-"""
+"""run/site/pages_refusals.py -- the pages of refusals and errors."""
 
-import json
 import re
 import sys
 
@@ -13,7 +10,6 @@ sys.path += [str(ROOT / "schemas"), str(ROOT / "shared/po")]
 import catalog
 import cddl
 
-PACKAGES = ("schemas/javascript",)
 STRING = r'"((?:[^"\\]|\\.)*)"'
 # The schemas do not list these codes for each operation that can have them.
 GENERAL = {
@@ -133,19 +129,8 @@ def messages():
     ]
 
 
-def package_table():
-    roles = "operator", "controller", "authority"
-    signers = {
-        name: "+".join(role for role in roles if role in rule.roles)
-        for name, rule in operations().items()
-    }
-    lines = ",\n".join(json.dumps(row, ensure_ascii=False) for row in messages())
-    return f'{{\n"signers": {json.dumps(signers)},\n"messages": [\n{lines}\n]\n}}\n'
-
-
 def pages():
     return {
         f"{REFERENCE}/refusals.md": refusals_page(),
         f"{REFERENCE}/errors.md": errors_page(),
-        **dict.fromkeys((f"{folder}/refusals.json" for folder in PACKAGES), package_table()),
     }

@@ -31,8 +31,7 @@ import cddl  # noqa: E402
 GEN = ROOT / "schemas/gen.py"
 PUBLIC = ROOT / "schemas/public.py"
 PROTOCOL = ROOT / "schemas/protocol.md"
-# Each package has a copy, so that its folder can be installed alone.
-MESSAGES = [Path("schemas", folder, "messages.json") for folder in ("", "javascript")]
+MESSAGES = Path("schemas/messages.json")
 VECTORS = ROOT / "schemas/vectors.txt"
 JAPANESE = ROOT / "shared/po/ja.po"
 REFUSALS = ROOT / "shared/contract/refusals.def"
@@ -256,12 +255,10 @@ def check_messages(write):
         json.dumps({word: english for _, word, _, english, _ in refusals()}, indent=0),
     )
     problems = []
-    for path in MESSAGES:
-        if write:
-            (ROOT / path).write_text(text, encoding="utf-8")
-        with open(ROOT / path, encoding="utf-8") as file:
-            if file.read() != text:
-                problems.append(f"{path} is old; run run/check.sh --write")
+    if write:
+        (ROOT / MESSAGES).write_text(text, encoding="utf-8")
+    if (ROOT / MESSAGES).read_text(encoding="utf-8") != text:
+        problems.append(f"{MESSAGES} is old; run run/check.sh --write")
     return problems + check_details(json.loads(text)["rules"])
 
 
