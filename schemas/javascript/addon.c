@@ -182,7 +182,8 @@ static napi_value run_start(napi_env env, napi_callback_info info)
 	return NULL;
 }
 
-/* take(job, object): attach the object that an ended job has opened, if any. */
+/* take(job, object): attach what an ended job has opened to `object`, and
+ * return that. Return undefined if the job has opened nothing. */
 static napi_value run_take(napi_env env, napi_callback_info info)
 {
 	napi_value args[2];
@@ -194,11 +195,12 @@ static napi_value run_take(napi_env env, napi_callback_info info)
 	struct perch_object *made = perch_job_take(job);
 	if (made == NULL)
 		return NULL;
-	if (napi_wrap(env, args[1], made, free_object, NULL, NULL) == napi_ok)
-		napi_adjust_external_memory(env, OBJECT_BYTES, &(int64_t){0});
-	else
+	if (napi_wrap(env, args[1], made, free_object, NULL, NULL) != napi_ok) {
 		perch_object_free(made);
-	return NULL;
+		return NULL;
+	}
+	napi_adjust_external_memory(env, OBJECT_BYTES, &(int64_t){0});
+	return args[1];
 }
 
 /* finish(job): free a job that has ended, and return its result as a Buffer. */

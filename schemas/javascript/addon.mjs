@@ -10,7 +10,7 @@ import {dirname, resolve} from "node:path";
  * @property {(waits: boolean) => void} keepAlive
  * @property {(job: object, object: object | null, name: string, bytes: Uint8Array,
  *   number: number) => void} start
- * @property {(job: object, object: object) => void} take
+ * @property {(job: object, object: object) => object | undefined} take
  * @property {(job: object) => Buffer} finish
  * @property {(job: object) => void} cancel
  * @property {(object: object) => void} close

@@ -87,10 +87,12 @@ let lastNumber = 0;
  * @param {Handle} [made]
  */
 function finish(job, made) {
-  if (made) addon.take(job, made);
+  const opened = made && addon.take(job, made);
   const value = /** @type {any} */ (decoder.decode(addon.finish(job)));
-  if (value?.[""] === "Error") throw errorOf(fromLibrary(value));
-  return fromLibrary(value);
+  if (value?.[""] !== "Error") return fromLibrary(value);
+
+  if (opened) addon.close(opened);
+  throw errorOf(fromLibrary(value));
 }
 
 addon.listen((number) => {
