@@ -72,6 +72,7 @@ OUTSIDE = {
         "services/extras/common/sockets",
         "services/node",
         "services/extras/fly/autopilot.c",
+        "schemas/javascript/addon.c",
     ),
 }
 # Headers of the C library that a pure layer may include.
