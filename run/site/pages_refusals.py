@@ -130,7 +130,4 @@ def messages():
 
 
 def pages():
-    return {
-        f"{REFERENCE}/refusals.md": refusals_page(),
-        f"{REFERENCE}/errors.md": errors_page(),
-    }
+    return {f"{REFERENCE}/refusals.md": refusals_page(), f"{REFERENCE}/errors.md": errors_page()}
