@@ -375,7 +375,7 @@ export class Client {
     options?: {
       /** The file of the key that signs: a company's own, or a device's. Without one, you can only read. */
       key?: string;
-      /** The chain to follow, if the genesis has several. By default, it is the first. */
+      /** The name of a chain of the genesis; by default its first one. An evaluator serves one chain, so give one that runs with the same `--chain`. */
       chain?: string;
       /** KEY@tcp://host:port, in place of the evaluators that the nodes name. For failover, give an array, or several with commas. */
       evaluator?: string | string[];
@@ -624,7 +624,9 @@ export class Client {
 
   /**
    * Return a stream of the changes and requests of reservations, in order, until close(): those at a port, of the company with this key,
-   * or by default of your own. It begins at "now", which is fixed when the promise resolves. To resume, give the height of the last event:
+   * or by default of your own. For the authority, an observer or a client without a key, the default is the whole network.
+   * A port's key has no default, and is refused without `port` or `company`.
+   * The stream begins at "now", which is fixed when the promise resolves. To resume, give the height of the last event:
    * that block's events come again. Throws Unproved if every evaluator contradicts a proof.
    */
   changes(options?: {
