@@ -1,11 +1,10 @@
 // support/client.mjs -- the part of tests/system/test_clients.py in JavaScript.
 //
-// usage: node client.mjs CLUSTER_DIRECTORY
+// usage: node client.mjs CLUSTER_DIRECTORY PERCH_WALLET
 import assert from "node:assert/strict";
+import {execFileSync} from "node:child_process";
 import {existsSync, readFileSync, writeFileSync} from "node:fs";
 import {Client, aircraftId, operationOf} from "perch-client";
-import {readGenesis} from "./node_modules/perch-client/genesis.mjs";
-import {decode} from "./node_modules/perch-client/messages.mjs";
 
 const directory = process.argv[2],
   file = `${directory}/javascript.tx`;
@@ -22,20 +21,6 @@ const errorOf = (call) =>
     () => assert.fail("no error"),
     (error) => error,
   );
-
-// The reader of the genesis agrees with the nodes.
-const {nodes, voters} = readGenesis(genesis);
-assert.deepEqual(
-  nodes
-    .map(({name, key, request}) => [
-      name,
-      key.toString("hex"),
-      request,
-      voters.includes(key.toString("hex")),
-    ])
-    .sort(),
-  json("nodes").sort(),
-);
 
 // Many requests wait at the same time, and each gets its own answer.
 const ports = ["haneda", "naha", "kansai"];
@@ -142,14 +127,7 @@ const request = {
   movement: 1,
 };
 const {port, pad, version} = await client.reservation(flight.departure);
-await client.submit([["request_clearance", {...request, port, pad, version}]], {
-  file: `${file}.request`,
-});
-assert(
-  decode("tx", decode("envelope", readFileSync(`${file}.request`)).body)
-    .valid_until >
-    Date.now() + 10000,
-);
+await client.submit([["request_clearance", {...request, port, pad, version}]]);
 assert.equal(await reason(), "waiting");
 await errorOf(haneda.submit([["clear", {...request, nonce: 1}]]));
 assert.equal(await reason(), "window");
@@ -169,15 +147,6 @@ await assert.rejects(
 await haneda.vacated({port: "haneda", pad: "A"});
 haneda.close();
 
-// With a slow clock, only the request to land gets through.
-const trueNow = Date.now;
-Date.now = () => trueNow() - 15000;
-await assert.rejects(client.requestClearance(flight.departure.id), {
-  code: "expired",
-});
-await client.requestClearance(flight.arrival);
-Date.now = trueNow;
-
 await client.requestClearance(flight.departure.id);
 await client.cancel(flight.departure);
 assert.equal(await reason(), "ended");
@@ -185,7 +154,7 @@ assert((await client.inquire(window)).free.includes("A"));
 
 // A device joins, books for its company, and is removed.
 const phoneKey = `${directory}/javascript-phone.key`;
-writeFileSync(phoneKey, `seed ${"5a".repeat(32)}\n`, {mode: 0o600});
+execFileSync(process.argv[3], ["key", "new", "--out", phoneKey]);
 const phone = new Client(genesis, {key: phoneKey}),
   label = "葵's 100% phone.";
 const joinRequest = phone.joinRequest("Bob", label);

@@ -15,7 +15,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from shlex import split
 
-from cluster import BIN, ROOT, made_once, npm, run, skip
+from cluster import BIN, ROOT, SANITIZED, made_once, npm, run, skip
 
 # With these, pip uses the system's packages instead of PyPI. It reads the second
 # one inverted.
@@ -108,6 +108,8 @@ def python():
 def javascript(*more):
     """more: other packages. In place of what its script `prepare` compiles, the
     package gets the addon of the build that is being tested."""
+    if SANITIZED:
+        skip("Node.js cannot load a libperch that needs a sanitizer's library")
     addon = BIN.parent / "perch.node"
     if not addon.exists():
         skip(f"there is no {addon}; install Node.js with its headers, and build again")

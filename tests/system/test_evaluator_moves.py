@@ -20,7 +20,7 @@ def is_current(page, evaluator):
 
 
 def test_clients_follow_a_move():
-    with packages.javascript("--install-links") as installed, Cluster(nodes=1) as cluster:
+    with packages.javascript() as installed, Cluster(nodes=1) as cluster:
         genesis, node = cluster.json["genesis"], cluster.json["nodes"][0]["name"]
         inquire = BIN / "perch-wallet", "inquire", "kansai", "--genesis", genesis
         code, _, err = run(*inquire)

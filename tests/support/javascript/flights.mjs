@@ -1,29 +1,20 @@
-// support/javascript/flights.mjs -- requests, waits, stops and diversions. The tests
-// sign for the ports. test_python_flights.py has the same stories.
+// support/javascript/flights.mjs -- the arguments, results and callbacks of the calls
+// for flights. The tests sign for the ports. test_python_flights.py tests the rules.
 import assert from "node:assert/strict";
-import {randomBytes} from "node:crypto";
-import {writeFileSync} from "node:fs";
 import test from "node:test";
 import {setTimeout as sleep} from "node:timers/promises";
-import {NotAsDeclared, Refused} from "perch-client";
-import {decode, pack} from "./node_modules/perch-client/messages.mjs";
-import {Places} from "./node_modules/perch-client/places.mjs";
-import {pace} from "./node_modules/perch-client/waiting.mjs";
-import {MINUTE, clientOf, directory, tamper} from "./world.mjs";
+import {NoAnswer, Refused} from "perch-client";
+import {MINUTE, clientOf, newKey} from "./world.mjs";
 
 const DEPARTURE = 1,
   ARRIVAL = 2;
-Object.assign(pace, {readMs: 20, retryMs: 100, renewMs: 100});
 let count = 100; // of ports and aircraft
 const bytes = (digits) => Buffer.from(digits, "hex");
 
-/** Return a new port, by default with the pads A and B, and the clients of alice and of its staff. */
-async function newPort(t, {group = "", names = ["A", "B"]} = {}) {
+/** Return a new port with the pads A and B, and the clients of alice and of its staff. */
+async function newPort(t) {
   const port = `port${++count}`;
-  const seed = randomBytes(32).toString("hex");
-  writeFileSync(`${directory}/keys/${port}.key`, `seed ${seed}\n`, {
-    mode: 0o600,
-  });
+  newKey(port);
   const alice = clientOf(t, "alice"),
     staff = clientOf(t, port),
     key = bytes(staff.key);
@@ -35,20 +26,20 @@ async function newPort(t, {group = "", names = ["A", "B"]} = {}) {
         name: port,
         controller: key,
         duration: MINUTE,
-        pads: names.map((name) => ({name, group})),
+        pads: [{name: "A"}, {name: "B"}],
       },
     ],
   ]);
 
   /** Book with the shortest notice that this machine can give. */
-  async function book(movement, {lengthMs = 5 * MINUTE, ...more} = {}) {
+  async function book(movement, more) {
     for (let leadMs = 250; ; leadMs *= 2) {
       const start = Date.now() + leadMs;
       const fields = {
         port,
         pad: "A",
         start,
-        end: start + lengthMs,
+        end: start + 5 * MINUTE,
         aircraft: `JA${++count}`,
         movement,
         ...more,
@@ -133,29 +124,10 @@ test("a repeated request undoes no abort", async (t) => {
   const takeOff = await alice.requestClearance(await book(DEPARTURE));
   await alice.abort(takeOff);
   await assert.rejects(alice.requestClearance(takeOff), {code: "version"});
-  await assert.rejects(alice.waitForClearance(takeOff), {code: "version"});
+  const stored = JSON.parse(JSON.stringify(takeOff));
+  await assert.rejects(alice.waitForClearance(stored), {code: "version"});
   const again = await alice.requestClearance(takeOff.id);
   assert.equal(again.version, takeOff.version + 1);
-});
-
-test("an id needs no evaluator", async (t) => {
-  const {alice, book} = await newPort(t);
-  tamper(t, (rule) => {
-    if (rule === "history_query") throw new Refused("alarm", "");
-  });
-  for (const [movement, pad, name] of [
-    [DEPARTURE, "A", "departure"],
-    [ARRIVAL, "B", "arrival"],
-  ]) {
-    const asked = await alice.requestClearance(
-      (await book(movement, {pad})).id,
-    );
-    assert.deepEqual([asked.pad, asked.movement], [pad, name]);
-  }
-  const start = Date.now() + 60 * MINUTE;
-  const either = await book(0, {start, end: start + MINUTE});
-  await assert.rejects(alice.requestClearance(either.id), /any movement/);
-  await alice.requestClearance(either.id, {movement: "arrival"});
 });
 
 test("a take-off waits through a stop", async (t) => {
@@ -171,101 +143,6 @@ test("a take-off waits through a stop", async (t) => {
     ["stopped", release],
     ["waiting", () => clear(takeOff)],
   ]);
-});
-
-test("a stop hides no abort of a colleague", async (t) => {
-  const {port, alice, staff, book, stop} = await newPort(t);
-  const takeOff = await book(DEPARTURE);
-  async function decide() {
-    const number = await stop(null);
-    await alice.abort(takeOff);
-    await staff.releaseStop({port, pad: null, number});
-  }
-  await assert.rejects(wait(alice, takeOff, [["waiting", decide]]), {
-    code: "aborted",
-  });
-  assert.equal((await alice.reservation(takeOff)).asked, null);
-});
-
-test("a landing follows no move of a colleague", async (t) => {
-  const {alice, approach} = await newPort(t);
-  const [landing] = await approach();
-  await assert.rejects(
-    wait(alice, landing, [["stopped", () => alice.divert(landing)]]),
-    {code: "moved"},
-  );
-  await assert.rejects(alice.requestClearance(landing), {code: "moved"});
-  await assert.rejects(alice.goAround(landing), {code: "version"});
-  assert.equal((await alice.reservation(landing)).pad, "B");
-});
-
-test("a landing waits for its own pad, and asks again at the end of its window", async (t) => {
-  const {port, alice, staff, clear, approach} = await newPort(t);
-  const [landing, number] = await approach({lengthMs: 25000});
-  const cleared = await wait(alice, landing, [
-    ["stopped", () => staff.releaseStop({port, pad: "A", number})],
-    ["waiting", () => clear(landing)],
-  ]);
-  assert(cleared.pad === "A" && +cleared.end > +landing.end + MINUTE);
-});
-
-test("an emergency needs no report of the take-off", async (t) => {
-  const {port, alice, book} = await newPort(t);
-  const takeOff = await book(DEPARTURE, {aircraft: "UNSEEN1"});
-  const start = takeOff.start.getTime() + 60 * MINUTE;
-  const landing = await book(ARRIVAL, {
-    start,
-    end: start + 5 * MINUTE,
-    aircraft: "UNSEEN1",
-  });
-  // Alone, it is not due.
-  await assert.rejects(alice.declareEmergency(landing), {code: "grounded"});
-  assert.equal((await alice.requestStatus(landing)).state, "none");
-
-  await alice.submit([
-    ["join", {first: bytes(takeOff.id), second: bytes(landing.id)}],
-  ]);
-  while (Date.now() < takeOff.start.getTime() + 1000) await sleep(50);
-  const {id, pad} = await alice.declareEmergency(landing, {
-    to: {port, pad: "B"},
-  });
-  assert.deepEqual([id, pad], [landing.id, "B"]);
-  assert((await alice.reservation(landing)).emergency);
-});
-
-test("an overtaken emergency fails loudly", async (t) => {
-  const {alice, book, clear} = await newPort(t);
-  const landing = await alice.requestClearance(await book(ARRIVAL));
-  await clear(landing);
-  const to = {port: landing.port, pad: "B"};
-  const submit = alice.submit.bind(alice);
-  alice.submit = async (operations) => {
-    delete alice.submit;
-    await submit([["declare_emergency", {reservation: bytes(landing.id)}]]);
-    return submit(operations);
-  };
-  await assert.rejects(
-    alice.declareEmergency(landing, {to}),
-    (error) => error instanceof NotAsDeclared && error.landing.pad === "A",
-  );
-  await alice.declareEmergency(landing, {to, insists: true});
-  assert((await alice.reservation(landing)).insists);
-});
-
-test("an emergency insists although a head has a false time", async (t) => {
-  const {port, alice, approach} = await newPort(t);
-  const [landing] = await approach();
-  let forged;
-  tamper(t, (rule, answer) => {
-    assert.notEqual(rule, "certified_query", "a whole block would delay it");
-    if (rule === "head_query") answer.time = 0;
-    if (rule === "headers_query" && !forged) {
-      forged = {...decode("header", answer.headers[0].header), time: 0};
-      answer.headers[0].header = pack("header", forged);
-    }
-  });
-  await alice.declareEmergency(landing, {to: {port, pad: "B"}, insists: true});
-  assert((await alice.reservation(landing)).insists);
 });
 
 test("a go-around is repeated after a clearance, but ends no emergency", async (t) => {
@@ -295,31 +172,6 @@ test("a go-around is repeated after a clearance, but ends no emergency", async (
   assert(!(await alice.reservation(landing)).emergency);
 });
 
-test("a wait names the lock of its group, and no diversion goes there", async (t) => {
-  const {port, alice, staff, book, clear, approach} = await newPort(t, {
-    group: "G",
-  });
-  const [first] = await approach();
-  await alice.endFlight(first);
-  const [other] = await (await newPort(t)).approach();
-  await assert.rejects(alice.divert(other, {to: {port, pad: "B"}}), {
-    code: "no_place",
-  });
-
-  const landing = await book(ARRIVAL, {pad: "B"});
-  async function reportUnused(status) {
-    const {pad, reservation, withdrawn, aircraft, number} = status.lock;
-    assert.deepEqual([pad, reservation], ["A", first.id]);
-    assert(withdrawn && status.text.includes(aircraft));
-    assert.deepEqual(await alice.requestStatus(landing), status);
-    await staff.unused({port, pad, lock: number});
-  }
-  await wait(alice, landing, [
-    ["locked", reportUnused],
-    ["waiting", () => clear(landing)],
-  ]);
-});
-
 test("only an explicit call recalls an unidentified landing", async (t) => {
   const {port, alice, staff, book, clear, lockOfA} = await newPort(t);
   const landing = await alice.requestClearance(await book(ARRIVAL));
@@ -342,76 +194,6 @@ test("only an explicit call recalls an unidentified landing", async (t) => {
   await wait(alice, recalled, [["waiting", () => clear(landing)]]);
 });
 
-test("a policy diverts to another pad, and then to the alternate", async (t) => {
-  const {port, alice, stop, approach} = await newPort(t);
-  const other = await newPort(t),
-    places = [],
-    acts = [];
-  const [landing] = await approach({
-    alternate_port: other.port,
-    alternate_pad: "B",
-  });
-  const onDivert = (moved) => {
-    places.push(`${moved.port}/${moved.pad}`);
-    acts.push(moved.port === port ? stop("B") : other.clear(landing));
-  };
-  // With pad A stopped, too, no later search finds another place.
-  await other.stop("A");
-  await wait(alice, landing, [], {divertAfterMs: 0, onDivert});
-  await Promise.all(acts);
-  assert.deepEqual(places, [`${port}/B`, `${other.port}/B`]);
-});
-
-test("a request undoes no go-around of a colleague", async (t) => {
-  const {alice, approach} = await newPort(t);
-  const [landing] = await approach();
-  const request = alice.requestClearance.bind(alice);
-  alice.requestClearance = async (...words) => {
-    await alice.goAround(landing);
-    return request(...words);
-  };
-  await assert.rejects(wait(alice, landing, []), {code: "moved"});
-  alice.requestClearance = request;
-  await assert.rejects(wait(alice, landing, []), {code: "moved"});
-  assert(!(await alice.reservation(landing)).asked);
-});
-
-test("a wait follows only its own go-around", async (t) => {
-  const {port, alice, staff, clear, approach} = await newPort(t);
-  const [landing, number] = await approach();
-  await staff.releaseStop({port, pad: "A", number});
-  const first = await alice.goAround(landing);
-  const second = await alice.goAround(first);
-  await assert.rejects(wait(alice, first, []), {code: "moved"});
-
-  const {id, end} = second; // an extension raises the version
-  await alice.submit([
-    ["extend", {reservation: bytes(id), end: +end + MINUTE}],
-  ]);
-  await wait(alice, second, [["waiting", () => clear(landing)]]);
-});
-
-test("a policy makes only so many diversions", async (t) => {
-  const {diversionsMax} = pace;
-  pace.diversionsMax = 0;
-  t.after(() => Object.assign(pace, {diversionsMax}));
-  const {alice, approach} = await newPort(t);
-  const [landing] = await approach();
-  await assert.rejects(
-    alice.waitForClearance(landing, {divertAfterMs: 0, timeoutMs: 500}),
-    /in time/,
-  );
-  assert.equal((await alice.reservation(landing)).pad, "A");
-});
-
-test("a diversion takes the earliest window", async (t) => {
-  const {alice, book, approach} = await newPort(t);
-  const [landing] = await approach();
-  const taken = await book(ARRIVAL, {pad: "B"});
-  const moved = await alice.divert(landing);
-  assert.deepEqual([moved.pad, moved.start], ["B", taken.end]);
-});
-
 test("a diversion stays within the price limit", async (t) => {
   const {alice, approach} = await newPort(t);
   const [landing] = await approach();
@@ -424,40 +206,6 @@ test("a diversion stays within the price limit", async (t) => {
   await assert.rejects(alice.divert(landing, {to}), {code: "no_place"});
   const priceMax = {amount: 100, hourly: 100, currency: "JPY"};
   assert.equal((await alice.divert(landing, {to, priceMax})).port, port);
-});
-
-test("the price limit counts for all diversions together", async (t) => {
-  const {port, alice, staff, stop, approach} = await newPort(t, {
-    names: ["A", "B", "C"],
-  });
-  const [landing] = await approach();
-  for (const [pad, formula] of [
-    ["B", "100"],
-    ["C", "200"],
-  ])
-    await staff.submit([
-      [
-        "set_price",
-        {port, name: pad.toLowerCase(), pad, formula, currency: "JPY"},
-      ],
-    ]);
-
-  const {best} = Places.prototype;
-  t.mock.method(Places.prototype, "best", async function (...all) {
-    const fields = await best.apply(this, all);
-    if (!fields) throw new Refused("no_place", "the test has seen enough");
-    return fields;
-  });
-
-  const stops = [];
-  const priceMax = {amount: 250, hourly: 10000, currency: "JPY"};
-  const onDivert = ({pad}) => stops.push(stop(pad));
-  await assert.rejects(
-    wait(alice, landing, [], {divertAfterMs: 0, priceMax, onDivert}),
-    {code: "no_place"},
-  );
-  assert.equal((await Promise.all(stops)).length, 1);
-  assert.equal((await alice.divert(landing.id, {priceMax})).pad, "C");
 });
 
 test("closures and stops end one by one", async (t) => {
@@ -488,5 +236,62 @@ test("a pad has its position in degrees", async (t) => {
   assert.deepEqual(
     [a.position, b.position],
     [null, {latitude: -33.9, longitude: -70.500001, elevation: -2.5}],
+  );
+});
+
+test("a wait reports its diversion", async (t) => {
+  const {alice, clear, approach} = await newPort(t);
+  const [landing] = await approach();
+  const pads = [];
+  let clearing;
+  const onDivert = ({pad}) => {
+    pads.push(pad);
+    clearing = clear(landing);
+  };
+  const options = {divertAfterMs: 0.5, timeoutMs: Infinity, onDivert};
+  const {pad} = await wait(alice, landing, [], options);
+  await clearing;
+  assert.deepEqual([pads, pad], [["B"], "B"]);
+});
+
+test("a go-around and an emergency can name a place", async (t) => {
+  const {port, alice, approach} = await newPort(t);
+  const [landing] = await approach();
+  const to = {port, pad: "B"},
+    start = new Date(Date.now() + 10 * MINUTE);
+  const moved = await alice.goAround(landing, {
+    to: {...to, start},
+    slotMs: MINUTE,
+  });
+  assert.deepEqual(
+    [moved.pad, moved.start, moved.end - start],
+    ["B", start, MINUTE],
+  );
+
+  await alice.declareEmergency(moved, {to, insists: true});
+  assert((await alice.reservation(landing)).insists);
+});
+
+test("a signal, a callback's error or close() ends a wait", async (t) => {
+  const {alice, book} = await newPort(t);
+  const landing = await book(ARRIVAL),
+    reason = new Error("enough"),
+    controller = new AbortController();
+  const endedBy = (act, options) =>
+    alice.waitForClearance(landing.id, {onStatus: act, ...options});
+
+  const abortSoon = () => setImmediate(() => controller.abort(reason));
+  await assert.rejects(endedBy(abortSoon, {signal: controller.signal}), reason);
+  await assert.rejects(
+    endedBy(assert.fail, {signal: controller.signal}),
+    reason,
+  );
+  await assert.rejects(
+    endedBy(() => assert.fail(reason)),
+    reason,
+  );
+  await assert.rejects(
+    endedBy(() => setImmediate(() => alice.close())),
+    NoAnswer,
   );
 });
