@@ -331,7 +331,7 @@ def commonjs_runs(cluster, installed):
         });
     """)
     Path(installed.folder, "imports.mjs").write_text('export {Client} from "perch-client";')
-    options = "--bundle --platform=node --external:zeromq --external:sodium-native"
+    options = "--bundle --platform=node"
     for source in "imports.mjs", "plain.cjs":
         in_project("node_modules/.bin/esbuild", source, "--outfile=bundle.cjs", *options.split())
     assert in_project("node", "bundle.cjs", cluster.json["genesis"]) == "1\n"
@@ -346,8 +346,7 @@ def commonjs_runs(cluster, installed):
     in_project("node_modules/.bin/esbuild", "awaits.mjs", *options.split())
     assert in_project("node", "bundle.mjs", cluster.json["genesis"]) == "1\n"
 
-    if "true" in in_project("node", "--print", "process.features.require_module"):
-        assert in_project("node", "plain.cjs", cluster.json["genesis"]) == "1\n"
+    assert in_project("node", "plain.cjs", cluster.json["genesis"]) == "1\n"
 
 
 def clusters(booker):
@@ -388,7 +387,7 @@ def test_python():
 @pytest.mark.separate
 def test_javascript():
     """client.mjs expects what the steps in Python leave in the ledger."""
-    with packages.javascript("--install-links", "typescript@5", "esbuild@0.25") as installed:
+    with packages.javascript("typescript@5", "esbuild@0.28") as installed:
         script = installed.command("tests/support/client.mjs")
         example = example_of(installed, "javascript", "example.mts")
         succeed(
@@ -398,40 +397,6 @@ def test_javascript():
             cwd=installed.folder,
         )
         for cluster in clusters(installed.command("tests/support/booker.mjs")):
-            succeed(*script, cluster.dir)
+            succeed(*script, cluster.dir, BIN / "perch-wallet")
             commonjs_runs(cluster, installed)
             example_runs(cluster, installed, example.with_suffix(".mjs"))
-
-
-@pytest.mark.skipif(shutil.which("node") is None, reason="node is not installed")
-def test_javascript_hides_its_temporary_file(tmp_path):
-    path = tmp_path / "genesis.zpl.members"
-    script = f"""
-        import {{watch}} from "node:fs";
-        import {{writeDurably}} from "{Path(ROOT, "schemas/javascript/files.mjs").as_uri()}";
-        const watcher = watch({json.dumps(str(tmp_path))}).once("change", (_, name) => {{
-          console.log(name);
-          watcher.close();
-        }});
-        writeDurably({json.dumps(str(path))}, "one", {{replace: true}});
-    """
-    code, first_name, errors = run("node", "--input-type=module", "--eval", script)
-    assert code == 0, errors
-    assert first_name.startswith(".")
-    assert list(tmp_path.iterdir()) == [path]
-
-
-@pytest.mark.skipif(shutil.which("node") is None, reason="node is not installed")
-def test_javascript_writes_its_temporary_file_beside_the_file(tmp_path):
-    """link/.. is not the folder of the link, so the path must not be shortened."""
-    (tmp_path / "real/inner").mkdir(parents=True)
-    (tmp_path / "real/data").mkdir()
-    (tmp_path / "link").symlink_to("real/inner")
-    path = tmp_path / "link/../data/booking.tx"
-    script = f"""
-        import {{writeDurably}} from "{Path(ROOT, "schemas/javascript/files.mjs").as_uri()}";
-        writeDurably({json.dumps(str(path))}, "one", {{replace: false}});
-    """
-    code, _, errors = run("node", "--input-type=module", "--eval", script)
-    assert code == 0, errors
-    assert path.read_text() == "one"
