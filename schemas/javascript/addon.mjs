@@ -16,18 +16,33 @@ import {dirname, resolve} from "node:path";
  * @property {(object: object) => void} close
  */
 
+/**
+ * Return the addon of a source tree's build, if it has one.
+ * @param {string} root
+ */
+function findBuilt(root) {
+  const {PERCH_BUILD, PERCH_BIN} = process.env;
+  const builds = PERCH_BUILD
+    ? [resolve(root, PERCH_BUILD)]
+    : [PERCH_BIN && resolve(PERCH_BIN, ".."), `${root}/build/release`];
+  return builds
+    .filter(Boolean)
+    .map((build) => `${build}/perch.node`)
+    .find(existsSync);
+}
+
 function find() {
   // A bundle in the format CommonJS has an empty import.meta.
   const file = import.meta.filename ?? __filename;
   const folder = dirname(file);
 
-  // A source tree uses its own build, which is never older than an installation.
-  const programs = process.env.PERCH_BIN || `${folder}/../../build/release/bin`;
-  const built = resolve(programs, "../perch.node");
-  if (existsSync(`${folder}/addon.cmake`) && existsSync(built)) return built;
+  // In a source tree, the folder `native` is left over from an installation, and
+  // can be older than the scripts.
+  const isSource = existsSync(`${folder}/addon.cmake`);
+  const built = isSource && findBuilt(resolve(folder, "../.."));
 
   // This finds the package from its own files, and also from a bundle.
-  return createRequire(file).resolve("perch-client/perch.node");
+  return built || createRequire(file).resolve("perch-client/perch.node");
 }
 
 function load() {
