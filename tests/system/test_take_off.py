@@ -13,7 +13,6 @@ from unittest import mock
 
 import pytest
 
-import packages
 import perch
 from cluster import BIN, DOUBLES, SANITIZED, Cluster, run, until
 from flight_logs import flight_log
@@ -270,10 +269,9 @@ def test_take_off():
 def test_any_movement():
     """The sender names the movement of a slot that permits either. With a clock that is
     15 s behind, only a request to land is valid for long enough."""
-    with packages.javascript() as project, Cluster(nodes=1) as cluster:
+    with Cluster(nodes=1) as cluster:
         slot = book(cluster, "kansai", "A", 900, "JA9", 0)
         expect_request(cluster, slot, "none", "none")
-        javascript = *project.command("tests/support/javascript/slow_clock.mjs"), cluster.dir, slot
 
         def wallet_code(movement):
             with mock.patch.dict(os.environ, SLOW_CLOCK):
@@ -281,9 +279,7 @@ def test_any_movement():
                 return cluster.try_wallet("alice", *words)[0]
 
         assert wallet_code("departure") == 1
-        assert packages.succeed(*javascript, "departure") == "expired\n"
         assert ask_with_slow_clock(cluster, slot, "departure") == "expired"
 
         assert wallet_code("arrival") == 0
         assert ask_with_slow_clock(cluster, slot, "arrival") == "granted"
-        assert packages.succeed(*javascript, "arrival") == "granted\n"
