@@ -1,9 +1,6 @@
 /* plan/half.c -- questions about one half of a flight, or one port. */
 #include "plan/internal.h"
 
-/* A night is a long stop that includes midnight, or begins before this time. */
-#define SMALL_HOURS_MS (3 * LOCAL_HOUR_MS)
-
 struct plan_window half_window(const struct half *half, struct pad_time time)
 {
 	struct plan_window window = {.start = time.start,
@@ -180,7 +177,5 @@ time_ms port_date(const struct known_port *port, time_ms at)
 
 bool port_is_night(const struct known_port *port, time_ms lands, time_ms leaves)
 {
-	return leaves - lands >= PLAN_NIGHT_MS_MIN &&
-	       (port_date(port, lands) != port_date(port, leaves) ||
-		       port_time_of_day(port, lands) < SMALL_HOURS_MS);
+	return stop_is_night(&port->clock, lands, leaves);
 }

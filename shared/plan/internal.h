@@ -13,7 +13,6 @@
 
 enum { PLAN_SIGNING_MS = 20000 }; /* time to read and sign a plan */
 
-#define PLAN_NIGHT_MS_MIN (4 * LOCAL_HOUR_MS)
 #define PLAN_WAIT_MS                                                           \
 	(23 * LOCAL_HOUR_MS) /* a search can make a leg so late                \
 			      */

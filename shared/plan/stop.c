@@ -3,6 +3,9 @@
 
 #include "contract/contract.h"
 
+/* A night is a long stop that includes midnight, or begins before this time. */
+#define SMALL_HOURS_MS (3 * LOCAL_HOUR_MS)
+
 bool stop_is_on_pad(const struct perch_reservation *landing)
 {
 	return landing->state == PERCH_OCCUPIED ||
@@ -34,6 +37,21 @@ enum stop_limit stop_limit_of(
 			end > now + OVERDUE_MS))
 		return STOP_AIRBORNE;
 	return STOP_UNLIMITED;
+}
+
+static time_ms local_of(const struct local_time *clock, time_ms at)
+{
+	return at + local_offset_minutes(clock, at) * LOCAL_MINUTE_MS;
+}
+
+bool stop_is_night(
+	const struct local_time *clock, time_ms lands, time_ms leaves)
+{
+	time_ms landed = local_of(clock, lands), left = local_of(clock, leaves);
+
+	return leaves - lands >= PLAN_NIGHT_MS_MIN &&
+	       (landed / LOCAL_DAY_MS != left / LOCAL_DAY_MS ||
+		       landed % LOCAL_DAY_MS < SMALL_HOURS_MS);
 }
 
 time_ms stop_end(const struct perch_port *port, time_ms start)

@@ -12,6 +12,8 @@
 
 #include "plan/request.h"
 
+#define PLAN_NIGHT_MS_MIN (4 * LOCAL_HOUR_MS)
+
 /* Why a landing cannot be extended. */
 enum stop_limit {
 	STOP_UNLIMITED,
@@ -28,6 +30,10 @@ bool stop_is_on_pad(const struct perch_reservation *landing);
 bool stop_is_vacated(const struct perch_reservation *landing);
 enum stop_limit stop_limit_of(
 	const struct perch_reservation *landing, time_ms end, time_ms now);
+
+/* True if an aircraft's working day ends between a landing and a take-off. */
+bool stop_is_night(
+	const struct local_time *clock, time_ms lands, time_ms leaves);
 
 /* Return the end of a landing that is held for a take-off at `start`. */
 time_ms stop_end(const struct perch_port *port, time_ms start);
