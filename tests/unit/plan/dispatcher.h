@@ -3,7 +3,8 @@
  *
  * Each request is planned twice: with the facts of a server that has the state,
  * and with those of a wallet that has an evaluator. Both must give one plan,
- * and the ledger must grant it at its stated cost.
+ * the check before signing must accept it, and the ledger must grant it at its
+ * stated cost.
  */
 #ifndef PERCH_TESTS_UNIT_PLAN_DISPATCHER_H
 #define PERCH_TESTS_UNIT_PLAN_DISPATCHER_H
@@ -12,6 +13,7 @@
 #include "unit/fixtures/policy_ops.h"
 
 #include "client/convert.h"
+#include "plan/bounds.h"
 #include "plan/facts_state.h"
 #include "plan/ledger.h"
 #include "plan/proof.h"
@@ -31,6 +33,7 @@ enum {
 static struct {
 	struct archived {
 		struct perch_reservation now, planned;
+		bool has_setback; /* the ledger has moved it to another pad */
 	} bookings[BOOKINGS_MAX];
 	struct perch_transition changes[CHANGES_MAX];
 	struct due lines[BILL_LINES_MAX];
@@ -77,6 +80,10 @@ static void archive_change(const struct transition *change)
 	one->now = kept->reservation;
 	if (change->from == RESERVATION_NONE || change->cause == OP_AMEND)
 		one->planned = one->now;
+	one->has_setback =
+		(one->has_setback && change->from != RESERVATION_NONE) ||
+		strcmp(one->now.port, one->planned.port) != 0 ||
+		strcmp(one->now.pad, one->planned.pad) != 0;
 }
 
 static void archive_line(const struct due *line)
@@ -351,6 +358,90 @@ static int64_t wallet_cost(const struct plan_facts *facts)
 	return sum.sums[0].more;
 }
 
+/* ---- the check before signing ---- */
+
+static size_t list_ops(struct bounds_op *ops)
+{
+	static uint8_t bodies[4 * BOOKINGS_MAX][OP_RESERVE_BYTES_MAX];
+	size_t count = 0;
+
+	for (size_t tx = 0; tx < plan.tx_count; tx++) {
+		perch_tx_start(&trial.tx, PERCH_ALL);
+		assert_int_equal(
+			plan_write(&trial.tx, &plan, tx, false), PERCH_OK);
+		for (size_t i = 0; i < trial.tx.op_count; i++, count++) {
+			size_t size = trial.tx.ops[i].size;
+
+			memcpy(bodies[count], trial.tx.ops[i].body, size);
+			ops[count] =
+				(struct bounds_op){tx, trial.tx.ops[i].kind,
+					view_of(bodies[count], size)};
+		}
+	}
+	return count;
+}
+
+/* List the archive as perch-web does: an ended half keeps its flight. */
+static void list_rows(struct bounds_row *rows)
+{
+	for (size_t i = 0; i < archive.count; i++) {
+		const struct archived *one = &archive.bookings[i];
+
+		rows[i] = bounds_row_of(&one->now);
+		rows[i].has_history = true;
+		rows[i].has_setback = rows[i].was_moved = one->has_setback;
+	}
+	for (size_t i = 0; i < archive.count; i++) {
+		const struct archived *other =
+			(struct archived *)find_booking(&rows[i].pair);
+
+		if (rows[i].has_pair && other != NULL && !other->now.has_pair) {
+			rows[other - archive.bookings].has_pair = true;
+			rows[other - archive.bookings].pair = rows[i].window.id;
+		}
+	}
+}
+
+/* The check must accept each plan that can be signed, at its stated cost. */
+static void expect_within_bounds(
+	const struct plan_request *asked, const struct plan_facts *facts)
+{
+	static const char *const names[] = {"haneda", "kansai", "naha"};
+	static struct bounds_op ops[4 * BOOKINGS_MAX];
+	static struct bounds_row rows[BOOKINGS_MAX];
+	struct bounds_port ports[3] = {};
+	struct plan_request request = *asked;
+
+	for (size_t i = 0; i < 3; i++) {
+		const struct known_port *port =
+			known_find_port(facts, names[i]);
+
+		if (port != NULL)
+			ports[i] = (struct bounds_port){"", port->clock,
+				port->record.before, port->record.after,
+				port->record.duration};
+		snprintf(ports[i].name, PLAN_NAME_SIZE, "%s", names[i]);
+	}
+	/* A client names the stand-in, which the planner has chosen here. */
+	for (size_t i = 0; i < plan.step_count && request.swaps; i++) {
+		const char *aircraft = plan.steps[i].after.aircraft;
+
+		if (aircraft[0] != '\0' && strncmp(aircraft, "JA", 2) != 0)
+			memcpy(request.stand_in, aircraft, PLAN_NAME_SIZE);
+	}
+	list_rows(rows);
+
+	struct bounds_input input = {
+		&request, ops, rows, ports, list_ops(ops), archive.count, 3};
+	struct bounds *bounds = bounds_new(&input);
+	enum bounds_verdict verdict = bounds_check(bounds);
+	EXPECT(verdict == BOUNDS_KEPT, "action %d: the plan %s", request.action,
+		bounds_text(verdict));
+	EXPECT(bounds_keeps_cost(bounds, &trial.cost),
+		"the limits exceed the cost");
+	bounds_free(&bounds);
+}
+
 /* Plan a request. True: the plan can be signed. */
 static bool dispatcher_plan(const struct plan_request *request)
 {
@@ -374,6 +465,8 @@ static bool dispatcher_plan(const struct plan_request *request)
 	EXPECT(!is_ready || wallet_cost(facts) == cost,
 		"it costs %d, but a wallet says %d", (int)cost,
 		(int)wallet_cost(facts));
+	if (is_ready)
+		expect_within_bounds(request, facts);
 	plan_facts_free(&facts);
 	return is_ready;
 }
