@@ -16,6 +16,8 @@
 #include "config/genesis.h"
 #include "contract/cause.h"
 #include "contract/clearance_file.h"
+#include "lines.h"
+#include "plan_case.h"
 #include "po/po.h"
 #include "text/json.h"
 #include "wallet/print/qr_code.h"
@@ -333,6 +335,58 @@ EXPORT(qr_code)(const uint8_t *text, size_t size)
 	json_hex(&json, "modules", view_of(code->data, count));
 	QRcode_free(code);
 	return finish();
+}
+
+/* ---- plans ---- */
+
+static const char *answer_verdict(const struct plan_case *given)
+{
+	struct bounds *bounds = bounds_new(&given->input);
+	enum bounds_verdict verdict = bounds_check(bounds);
+	bool is_too_expensive = verdict == BOUNDS_KEPT &&
+				!bounds_keeps_cost(bounds, &given->cost);
+
+	begin();
+	json_text(&json, "excess",
+		is_too_expensive ? "price" : bounds_word(verdict));
+	json_bool(&json, "rests_with_stand_in",
+		bounds_rests_with_stand_in(bounds));
+	bounds_free(&bounds);
+	return finish();
+}
+
+/* Answer with a bit for each row, so that the longest list fits. */
+static const char *answer_selection(const struct plan_case *given)
+{
+	struct bounds *bounds = bounds_new(&given->input);
+	uint8_t bits[LINES_ITEMS_MAX / 8] = {};
+
+	for (size_t i = 0; i < given->input.row_count; i++)
+		bits[i / 8] |= (uint8_t)(bounds_selects(bounds, i) << i % 8);
+	bounds_free(&bounds);
+	return answer_bytes(view_of(bits, (given->input.row_count + 7) / 8));
+}
+
+static const char *answer_case(
+	char *lines, const char *(*write)(const struct plan_case *given))
+{
+	struct plan_case given;
+	const char *written = plan_case_read(&given, lines)
+				      ? write(&given)
+				      : fail(ERR_ENCODING);
+
+	plan_case_free(&given);
+	return written;
+}
+
+EXPORT(check_plan)(char *lines)
+{
+	return answer_case(lines, answer_verdict);
+}
+
+EXPORT(select_rows)(char *lines)
+{
+	return answer_case(lines, answer_selection);
 }
 
 /* ---- texts ---- */

@@ -19,10 +19,14 @@ from nacl.signing import SigningKey
 
 import perch
 import scenes
-from cluster import ROOT, Cluster, until
+from cluster import BUILD, ROOT, Cluster, skip, until
 from plans import ask_plan, catch_up, client_of, fetch, javascript_plans, python_plans, sign_plan
 from scenes import DAY, FIRST, MINUTE, date_of, minutes_ms, ms_of, text_of
 from web_client import Web
+
+VERIFIER = BUILD / "share/perch/verifier.wasm"
+if not VERIFIER.exists():
+    skip("there is no verifier; run/verifier.sh builds it")
 
 SCENES = scenes.read_scenes()
 PADS = {"haneda": "AB", "kansai": "ABC", "naha": "A"}
@@ -37,7 +41,7 @@ def network():
     with Cluster(nodes=1) as cluster, ExitStack() as stack:
         evaluator = "{key}@{request}".format(**cluster.json["evaluator"])
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-        command = ["node", ROOT / "tests/support/javascript/excess.mjs"]
+        command = ["node", ROOT / "tests/support/javascript/excess.mjs", VERIFIER]
         desk = stack.enter_context(subprocess.Popen(command, **pipes))
         calls = {
             each: stack.enter_context(each(cluster)) for each in (python_plans, javascript_plans)

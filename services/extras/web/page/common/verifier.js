@@ -53,6 +53,11 @@
 
 /** @typedef {Uint8Array | string | number | bigint | undefined} Argument */
 
+/**
+ * A value for services/extras/check/lines.h. A missing one is 0, false or "".
+ * @typedef {string | number | boolean | null | undefined} Value
+ */
+
 /** @typedef {BufferSource | WebAssembly.Module | Response} WasmSource */
 
 const INPUT_BYTES_MAX = 4 << 20; // twice the largest genesis, without comments
@@ -106,6 +111,21 @@ function toTime(time) {
     throw failure("time", "expected a time in milliseconds");
   return BigInt(Math.floor(time));
 }
+
+/**
+ * A line break in a text must not shift the values after it.
+ * @param {Value[]} values
+ */
+const toLines = (values) =>
+  values
+    .map((value) =>
+      typeof value === "string"
+        ? value.replaceAll("\n", "?")
+        : value === undefined || value === null
+          ? ""
+          : Number(value),
+    )
+    .join("\n") + "\n";
 
 /** @param {WasmSource | Promise<WasmSource>} wasm */
 async function bytesOf(wasm) {
@@ -303,6 +323,26 @@ export async function loadVerifier(wasm) {
      * @returns {{size: number, modules: Uint8Array}}
      */
     qrCode: (text) => call("qr_code", toBytes(text)),
+
+    /**
+     * Check a plan before signing it. desk/plan/check.js lists the values.
+     * `excess`: the word of shared/plan/bounds.h, or "price"; "" permits.
+     * @param {Value[]} values
+     * @returns {{excess: string, rests_with_stand_in: boolean}}
+     */
+    checkPlan: (values) => call("check_plan", toLines(values)),
+
+    /**
+     * For the same values, return whether the request selects each row.
+     * @param {Value[]} values
+     * @returns {boolean[]}
+     */
+    selectRows(values) {
+      const {bytes} = call("select_rows", toLines(values));
+      return Array.from({length: 8 * bytes.length}, (_, i) =>
+        Boolean(bytes[i >> 3] & (1 << (i & 7))),
+      );
+    },
 
     /**
      * Return an aircraft's id in the ledger's form.

@@ -46,6 +46,7 @@ import {createTimeline, daysShape} from "./timeline.js";
 import {createUrgent} from "./urgent.js";
 /** @import {Period} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
+/** @import {Verifier} from "../common/verifier.js" */
 /** @import {Effect} from "./board/effect.js" */
 /** @import {Job} from "./board/job.js" */
 /** @import {Task} from "./board/review.js" */
@@ -121,6 +122,12 @@ export function createBoard(root, desk) {
     soon = 0,
     linked = "",
     isRaised = false; // on a narrow screen, the side lies over the board
+  /** @type {Verifier | null} */
+  let verifier = null;
+  desk.ledger.module().then(
+    (loaded) => (verifier = loaded),
+    () => {}, // the frame says that the module is missing
+  );
 
   const hiddenName = "lost " + desk.party.key.hex; // the last loss that the user has closed
   const mayBook = () => may(desk.party, "book");
@@ -477,7 +484,9 @@ export function createBoard(root, desk) {
             ? changed.has(flight.id)
             : flight.legs.every(isPlanned);
     return new Set(
-      request ? selectionOf(request, knownOf(flights())).filter(applies) : [],
+      request && verifier
+        ? selectionOf(verifier, request, knownOf(flights())).filter(applies)
+        : [],
     );
   }
 

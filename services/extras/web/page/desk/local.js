@@ -70,7 +70,7 @@ export function clockFrom({offset: first, changes}) {
   }
 
   const clock = {offset, date, time, day, zone, at, dayOf};
-  return {...clock, ...textsOf(clock)};
+  return {...clock, ...textsOf(clock), policy: {offset: first, changes}};
 }
 
 /**

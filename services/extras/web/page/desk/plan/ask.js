@@ -4,12 +4,11 @@ import {groupBy} from "../../common/lists.js";
 import {N_, say, sayWord, settings} from "../../common/words.js";
 import {risksAhead} from "../board/risks.js";
 import {postCurrent} from "../dry_run.js";
-import {flightList, isLive} from "../flight_list.js";
-import {isNight} from "../legs.js";
+import {flightList} from "../flight_list.js";
 import {clockOf, loadClock} from "../local.js";
 import {causeOf} from "../signing.js";
-import {hex, openOperation, openReceipt, unhex} from "../wire.js";
-import {excessOf, restsWithStandIn} from "./check.js";
+import {hex, openOperation, openReceipt, states, unhex} from "../wire.js";
+import {checkPlan} from "./check.js";
 /** @import {Plan, PlanNote} from "#openapi" */
 /** @import {Op} from "../codec.mjs" */
 /** @import {Risk} from "../board/risks.js" */
@@ -49,6 +48,8 @@ const EXCESSES = {
   length: N_("It changes the length of a slot."),
   price: N_("Its price limits are higher than its price."),
 };
+/** @type {Record<string, string>} */
+const SAME_AS = {unknown: "flight", half: "time", cut: "length"};
 
 /**
  * @param {...string} mistakes of the form
@@ -79,7 +80,7 @@ export const sumCosts = (costs) =>
  * @param {Flight[]} flights
  * @returns {Known}
  */
-export const knownOf = (flights) => ({flights, isLive, clockOf, isNight});
+export const knownOf = (flights) => ({flights, states, clockOf});
 
 /**
  * Return the refusal in a transaction's receipt, or null.
@@ -199,21 +200,18 @@ async function loadKnown({seen}, ops) {
       .filter(({reservation}) => ids.has(reservation))
       .map(({port}) => port),
   );
-  return {
-    ...knownOf(seen),
-    portOf: (port) => ports.find(({name}) => name === port),
-  };
+  return {...knownOf(seen), ports};
 }
 
 /**
  * Return an offer's notes. Those about a swap's stand-in come from the operations,
  * because the server could leave them out.
  * @param {Offer} offer
- * @param {Op[][]} txs
+ * @param {boolean} restsWithStandIn between two transactions
  */
-function notesOf({request, notes}, txs) {
+function notesOf({request, notes}, restsWithStandIn) {
   const all = notes.filter(({word}) => word !== "stand_in");
-  if (!restsWithStandIn(request, txs)) return all;
+  if (!restsWithStandIn) return all;
   const text = say(
     "This swap takes several steps. If it stops between two, every slot is kept, " +
       "but some flights are listed under {0} until you finish it.",
@@ -235,17 +233,24 @@ export async function askPlanner(desk, form) {
   const request = {...form};
   for (let isLast = false; ; isLast = true) {
     const offer = await loadOffer(desk, request);
-    const txs = offer.ops.map((ops) => ops.map(openOperation));
-    if (txs.length === 0) return offer;
-    const known = await loadKnown(offer, txs.flat());
-    const excess = excessOf(request, txs, offer.cost, known);
-    if (!excess) return {...offer, notes: notesOf(offer, txs)};
+    if (offer.ops.length === 0) return offer;
+    const [verifier, known] = await Promise.all([
+      desk.ledger.module(),
+      loadKnown(offer, offer.ops.flat().map(openOperation)),
+    ]);
+    const {excess, rests_with_stand_in} = checkPlan(
+      verifier,
+      request,
+      {transactions: offer.transactions, cost: offer.cost},
+      known,
+    );
+    if (!excess) return {...offer, notes: notesOf(offer, rests_with_stand_in)};
     if (isLast)
       throw failure("excess", () =>
         say(
           "This plan does more than you asked for, so the desk does not sign " +
             "it. {0} If this happens again, tell your administrator.",
-          sayWord(EXCESSES, excess),
+          sayWord(EXCESSES, SAME_AS[excess] ?? excess),
         ),
       );
     await flightList(desk).refresh(); // an honest server can be a block ahead of the page
