@@ -26,6 +26,9 @@ void perch_abandon(struct perch *client, uint64_t number);
  * NULL: no socket. */
 void perch_wake_on_socket(struct perch *client, struct bus_socket *socket);
 
+/* Return the client's keys, to sign something else than a transaction. */
+const struct keypair *perch_keypair_of(const struct perch *client);
+
 /* Connect to the nodes anew, with this key. Open requests are sent again.
  * Subscriptions keep the old key, so this is for perch_follow_lazily. */
 void perch_change_key(struct perch *client, const struct keypair *pair);

@@ -238,6 +238,11 @@ struct perch_key perch_self(const struct perch *client)
 	return key;
 }
 
+const struct keypair *perch_keypair_of(const struct perch *client)
+{
+	return &client->pair;
+}
+
 void perch_change_key(struct perch *client, const struct keypair *pair)
 {
 	perch_flush(client);
