@@ -9,7 +9,6 @@ from datetime import timedelta
 import packages
 import perch
 from cluster import until
-from perch.values import time_of
 
 PATH = "/api/v1/plan"
 JSON = {"Content-Type": "application/json"}
@@ -79,7 +78,9 @@ def python_plans(cluster):
 
     def leg_of(aircraft, **places):
         halves = places["departure"], places["arrival"]
-        return aircraft, *((at["port"], at["pad"] or None, time_of(at["start"])) for at in halves)
+        return aircraft, *(
+            (at["port"], at["pad"] or None, packages.time_of(at["start"])) for at in halves
+        )
 
     def call(name, planning, options):
         more = dict(planning)

@@ -23,7 +23,7 @@ import perch
 from cluster import Cluster
 from controllers import clear_by_hand
 from legs import set_kansai
-from perch.messages import pack
+from messages import RULES, pack
 from plans import JSON, client_of, javascript_plans, python_plans
 from signer import Signer
 from web_session import close_network
@@ -135,7 +135,8 @@ def steps_of(plan):
 
 
 def add(name, **fields):
-    step = {"name": name, "body": pack("op_" + name, **fields).hex(), "before": None, "after": None}
+    rule = "op_" + name
+    step = {"name": name, "kind": RULES[rule]["op"], "body": pack(rule, **fields).hex()}
     return lambda plan: steps_of(plan).append(step)
 
 
@@ -237,14 +238,17 @@ def test_a_lying_planner(day, liar):
         ("books other flights", change(1, pair=0)),
         ("books other flights", change(1, alternate_port="naha", alternate_pad="A")),
         ("books other flights", lambda plan: steps_of(plan).extend(steps_of(plan)[:2])),
-        ("changes the length", change(1, end=later)),
+        ("books other flights", change(1, end=later)),
         ("changes the length", change(2, end=later)),
         ("cuts a landing short", shortens(last[1], 615)),
         ("no proof shows", change(2, reservation=bytes(16))),
         ("changes another flight", shortens(other[1], 575)),
         ("changes another flight", shortens(early[1], 495)),
         ("another kind", add("cancel", reservation=bytes.fromhex(other[0]))),
-        ("malformed", add("remove_device", device=bytes(32))),
+        ("another kind", add("remove_device", device=bytes(32))),
+        ("malformed", lambda plan: steps_of(plan)[0].update(body="x")),
+        ("malformed", lambda plan: steps_of(plan)[0]["after"].update(start=10**30)),
+        ("malformed", lambda plan: plan.update(notes=json.loads("[" * 99 + "]" * 99))),
         ("malformed", lambda plan: plan.update(transactions=7)),
         ("malformed", lambda plan: plan.clear()),
         ("too_large", lambda plan: plan["transactions"].extend(plan["transactions"])),
