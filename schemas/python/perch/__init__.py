@@ -19,6 +19,7 @@ from .errors import (
     Refused,
     Unproved,
 )
+from .planner import operation_of
 from .streams import Stream
 from .values import (
     Abort,

@@ -10,6 +10,7 @@ from typing import Any, Literal, cast
 
 from . import native
 from .native import Cancelled, Handle, path_of
+from .planner import Planner
 from .streams import Stream, log
 from .values import (
     MILLISECOND,
@@ -95,6 +96,7 @@ class Client:
             timeout_ms=max(timeout, timedelta(0)),
         )
         self._call = self._handle.call
+        self._planner = Planner(planner, os.fsdecode(genesis), self._handle, timeout)
         self._streams: set[weakref.ref[Stream[Any]]] = set()
 
     @property
@@ -228,7 +230,28 @@ class Client:
         obstacle, or with "price" and a `quote`. Raises Unproved if the plan does anything
         else than you ask. An existing `file` is sent again if it has the same action, flights
         and aircraft; `by` is not compared."""
-        raise NotImplementedError
+
+        def place_of(port: str, pad: str | None, start: datetime) -> Fields:
+            return {"port": port, "pad": pad, "start": ms_of("start", start)}
+
+        return self._planner.plan(
+            book=[
+                {"aircraft": name, "departure": place_of(*first), "arrival": place_of(*second)}
+                for name, first, second in book
+            ],
+            delay=list(delay),
+            cancel=list(cancel),
+            reassign=list(reassign),
+            by_ms=by // MILLISECOND,
+            aircraft=aircraft,
+            slot_ms=slot // MILLISECOND,
+            holds_nights=bool(holds_nights),
+            limits=[
+                limits_of(each)
+                for each in (price_max if isinstance(price_max, Sequence) else [price_max])
+            ],
+            file=path_of(file or None),
+        )
 
     def request_clearance(
         self,
