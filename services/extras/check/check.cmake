@@ -11,16 +11,16 @@ set(verifier_sources
 	config/member_changes config/zpl contract/cause contract/clearance_file
 	contract/governance/node_change
 	contract/governance/protocol contract/policy/local_time contract/refusal
-	contract/state/earth
+	contract/readiness/readiness contract/state/earth
 	crypto/crypto crypto/ed25519 crypto/merkle inet/endpoint inet/ip
 	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
 	plan/bounds/matching plan/bounds/prices plan/bounds/read plan/bounds/rules
-	plan/bounds/select plan/bounds/stops plan/stop
+	plan/bounds/select plan/bounds/stops plan/locked plan/stop plan/uncleared
 	po/po text/json wire/aircraft_id wire/text wire/wire)
 list(TRANSFORM verifier_sources REPLACE ".+" "${PROJECT_SOURCE_DIR}/shared/\\0.c")
 list(APPEND verifier_sources ${PROJECT_SOURCE_DIR}/services/wallet/print/qr_code.c
 	${CMAKE_CURRENT_LIST_DIR}/lines.c ${CMAKE_CURRENT_LIST_DIR}/plan_case.c
-	${CMAKE_CURRENT_LIST_DIR}/verifier.c)
+	${CMAKE_CURRENT_LIST_DIR}/verifier.c ${CMAKE_CURRENT_LIST_DIR}/wait_case.c)
 
 # The texts of all programs would be most of the module.
 add_custom_command(OUTPUT ${GEN}/po_verifier.c

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
-#include "plan/note.h"
+#include "plan/plan.h"
 
 static char *next_line(struct lines *lines)
 {
@@ -61,6 +61,16 @@ unsigned lines_word(struct lines *lines, const char *const *words)
 	}
 	lines->failed = true;
 	return 0;
+}
+
+unsigned lines_movement(struct lines *lines)
+{
+	static const char *const movements[] = {[PERCH_ANY] = "any",
+		[PERCH_DEPARTURE] = "departure",
+		[PERCH_ARRIVAL] = "arrival",
+		NULL};
+
+	return lines_word(lines, movements);
 }
 
 void lines_name(struct lines *lines, char *out, size_t size)

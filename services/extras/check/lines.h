@@ -29,6 +29,8 @@ void *lines_list(struct lines *lines, size_t *count, size_t item_size);
 /* Return the position of a word in a list that ends with NULL. An empty line is
  * the first word. */
 unsigned lines_word(struct lines *lines, const char *const *words);
+/* Return an enum perch_movement. */
+unsigned lines_movement(struct lines *lines);
 /* A text that does not fit becomes "?", which is no valid name. */
 void lines_name(struct lines *lines, char *out, size_t size);
 #define LINES_NAME(lines, array) lines_name(lines, array, sizeof(array))

@@ -112,10 +112,6 @@ static void read_plan(struct lines *lines, struct plan_case *out)
 
 static void read_row(struct lines *lines, struct bounds_row *row)
 {
-	static const char *const movements[] = {[PERCH_ANY] = "any",
-		[PERCH_DEPARTURE] = "departure",
-		[PERCH_ARRIVAL] = "arrival",
-		NULL};
 	struct plan_window *window = &row->window;
 
 	lines_fixed(lines, &window->id, sizeof(window->id));
@@ -124,7 +120,7 @@ static void read_row(struct lines *lines, struct bounds_row *row)
 	LINES_NAME(lines, window->pad);
 	window->start = lines_time(lines);
 	window->end = lines_time(lines);
-	window->movement = lines_word(lines, movements);
+	window->movement = lines_movement(lines);
 
 	row->state = read_small(lines, PERCH_REVOKED);
 	row->version = read_small(lines, UINT32_MAX);

@@ -17,9 +17,11 @@
 #include "contract/cause.h"
 #include "contract/clearance_file.h"
 #include "lines.h"
+#include "plan/locked.h"
 #include "plan_case.h"
 #include "po/po.h"
 #include "text/json.h"
+#include "wait_case.h"
 #include "wallet/print/qr_code.h"
 #include "wire/aircraft_id.h"
 
@@ -387,6 +389,37 @@ EXPORT(check_plan)(char *lines)
 EXPORT(select_rows)(char *lines)
 {
 	return answer_case(lines, answer_selection);
+}
+
+/* ---- flights without a clearance ---- */
+
+/* `pad` and `closure` are positions in the page's lists, or -1. */
+EXPORT(why_uncleared)(char *lines, bool is_pad_only)
+{
+	static struct wait_case given;
+
+	if (!wait_case_read(&given, lines))
+		return fail(ERR_ENCODING);
+
+	struct uncleared_reason reason =
+		is_pad_only ? uncleared_pad(&given.question)
+			    : uncleared_why(&given.question);
+	begin();
+	json_text(&json, "cause", uncleared_name(reason.cause));
+	json_bool(&json, "is_at_destination", reason.is_at_destination);
+	json_number(&json, "pad",
+		reason.pad != NULL ? reason.pad - reason.port->pads : -1);
+	json_number(&json, "closure",
+		reason.closure != NULL ? reason.closure - reason.pad->closures
+				       : -1);
+	return finish();
+}
+
+EXPORT(report_due)(int64_t lock_until)
+{
+	begin();
+	json_number(&json, "time", lock_until + LOCKED_REPORT_MS);
+	return finish();
 }
 
 /* ---- texts ---- */

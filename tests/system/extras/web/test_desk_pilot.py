@@ -23,6 +23,13 @@ const [module, name, cases, done] = arguments;
 import(`/desk/${module}.js`).then((all) => cases.map((values) => all[name](...values)))
     .then(done, (error) => done(error.stack));
 """
+PAD_TROUBLE = """
+const [row, ports, done] = arguments;
+Promise.all([
+  import("/desk/no_clearance.js"),
+  import("/desk/ledger.js").then(({openLedger}) => openLedger().module()),
+]).then(([{padTrouble}, verifier]) => done(padTrouble(verifier, row, ports, 0)));
+"""
 SEEMS_DOWN = """
 const [row, trouble, done] = arguments;
 import("/desk/pilot/phase.js").then(({seemsDown}) => done(seemsDown({row, legs: [row], trouble})));
@@ -236,12 +243,12 @@ def test_phases(phone):
 
 
 def test_a_report_of_another_aircraft_hides_no_blocked_pad(phone):
-    row = {**AIR, "port": "naha", "pad": "A", "aircraft": "JA01"}
+    row = {**AIR, "reservation": "02" * 16, "port": "naha", "pad": "A", "aircraft": "JA01"}
     standing = {"aircraft": "JA09", "by_person": True}
     for is_blocked in False, True:
         pad = {"name": "A", "open": True, "closures": [], "stops": [], "standing": standing}
         ports = [{"name": "naha", "pads": [{**pad, "blocked": is_blocked}]}]
-        (trouble,) = call(phone, "no_clearance", "padTrouble", [[row, ports, 0]])
+        trouble = phone.driver.execute_async_script(PAD_TROUBLE, row, ports)
         assert trouble["reason"] == "standing"
         assert phone.driver.execute_async_script(SEEMS_DOWN, row, trouble) == is_blocked
 

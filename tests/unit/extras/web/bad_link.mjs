@@ -194,6 +194,7 @@ function openLanding() {
     },
     ledger: {
       verifier: () => verifier,
+      module: async () => verifier,
       block: async () => ({time: now(), certified: now()}),
     },
   };

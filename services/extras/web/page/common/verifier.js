@@ -345,6 +345,25 @@ export async function loadVerifier(wasm) {
     },
 
     /**
+     * Return why a flight has no clearance: shared/plan/uncleared.h.
+     * desk/no_clearance.js lists the values. `pad` and `closure` are positions
+     * in its lists, or -1.
+     * @param {Value[]} values
+     * @param {boolean} isPadOnly look only at the flight's own pad
+     * @returns {{cause: string, is_at_destination: boolean, pad: number,
+     *   closure: number}}
+     */
+    whyUncleared: (values, isPadOnly) =>
+      call("why_uncleared", toLines(values), Number(isPadOnly)),
+
+    /**
+     * Return the time by which the port's report should have ended a lock.
+     * @param {{until: number}} lock
+     * @returns {number}
+     */
+    reportDue: ({until}) => call("report_due", toTime(until)).time,
+
+    /**
      * Return an aircraft's id in the ledger's form.
      * @param {string} text
      * @param {string} [language]

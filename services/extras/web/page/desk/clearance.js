@@ -34,7 +34,7 @@ import {
 import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
 /** @import {Operations} from "#messages" */
 /** @import {Lock, Port} from "#openapi" */
-/** @import {Clearance} from "../common/verifier.js" */
+/** @import {Clearance, Verifier} from "../common/verifier.js" */
 /** @import {Heard, Moment} from "./answers.js" */
 /** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
@@ -50,7 +50,7 @@ import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
  * @property {string} [readiness] why that port is not ready
  * @property {string} [pad]
  * @property {string} [text] why that pad is closed or unusable, or the sentence for its stop
- * @property {number} [until] the end of that pad's closure
+ * @property {number} [until] the end of that pad's closure, or when its lock's report is due
  * @property {boolean} [isBlocked] that pad is blocked, too
  * @property {Lock} [lock] that pad's lock, which is in the way
  * @property {string} [code] why the request was refused
@@ -558,6 +558,9 @@ export function followClearance(desk, id, changed) {
   const proofOf = latest(changed);
   /** @type {ReturnType<typeof latest<OpOutcome>>} */
   const refusalOf = latest(changed);
+  /** @type {ReturnType<typeof latest<Verifier>>} */
+  const verifierOf = latest(changed);
+  const verifier = () => verifierOf("module", desk.ledger.module);
   /** @type {Heard | null} */
   let heard = null; // the newest answer
   let isVoid = false; // the page has slept since then
@@ -733,7 +736,7 @@ export function followClearance(desk, id, changed) {
   /** @param {Row} landing */
   function troubleOf(landing) {
     refreshPorts([heard?.flight.port ?? landing.port, landing.port]);
-    return padTrouble(landing, ports, now());
+    return padTrouble(verifier(), landing, ports, now());
   }
 
   /**
@@ -784,15 +787,12 @@ export function followClearance(desk, id, changed) {
       refusalOf(`${row.uncleared_in} ${row.nonce}`, () =>
         findRefusal(desk, row),
       );
-    return whyWaiting({
-      row,
-      other,
-      ports,
-      refusal,
-      now: earliest(),
-      asked: requestOf(id).time,
-      destination: heard.destination,
-    });
+    const {destination} = heard;
+    return whyWaiting(
+      verifier(),
+      {row, other, ports, refusal, destination, now: earliest()},
+      requestOf(id).time,
+    );
   }
 
   /**

@@ -1,131 +1,223 @@
 // Explain why an aircraft has no clearance. These verdicts permit nothing.
-import {isStopped} from "../common/words.js";
-import {isOnPad} from "./legs.js";
-import {lockedPad, reportDue, sharedPad} from "./locks.js";
+//
+// The rules about pads, ports and locks are those of libperch (shared/plan/uncleared.h),
+// and run in the verifier. This file lists their input in the order of
+// services/extras/check/wait_case.c, and adds the details for the page's sentences.
 import {isUnready} from "./readiness.js";
 import {stoppedText} from "./stops.js";
-/** @import {Port} from "#openapi" */
+import {refusals, states} from "./wire.js";
+/** @import {Lock, Pad, Port} from "#openapi" */
+/** @import {Value, Verifier} from "../common/verifier.js" */
 /** @import {ClearanceRequest, Verdict} from "./clearance.js" */
 /** @import {OpOutcome, Row} from "./flight_list.js" */
 /** @import {FlightAnswer} from "./start.js" */
 
+/**
+ * @typedef {object} Wait
+ * @property {Row} row
+ * @property {Port[]} ports
+ * @property {number} now
+ * @property {Row} [other] the flight's other half, if it is live
+ * @property {OpOutcome} [refusal] the port's refused `clear`
+ * @property {FlightAnswer["destination"]} [destination]
+ */
+
 const SILENT_MS = 6000; // a controller answers sooner
 
+/** @param {Row} row */
+const rowValues = (row) => [
+  row.reservation,
+  row.wallet,
+  row.aircraft,
+  row.pad,
+  row.movement,
+  states.indexOf(row.state),
+  row.start,
+  row.asked,
+  row.airborne,
+  row.on_pad,
+  row.stranded,
+  row.seen,
+  row.emergency,
+  row.insists,
+];
+
+/** @param {Lock} lock */
+const lockValues = (lock) => [
+  lock.reservation,
+  lock.wallet,
+  lock.aircraft,
+  lock.movement,
+  lock.until,
+  lock.unseen,
+];
+
 /**
- * Return why a row's pad cannot be used. An emergency is cleared despite a device's
- * fault and, if its pilot insists, despite a closure from before it.
+ * @param {Pad} pad
+ * @returns {Value[]}
+ */
+const padValues = ({closures, standing, lock, latitude, longitude, ...pad}) => [
+  pad.name,
+  pad.group,
+  pad.open,
+  pad.blocked,
+  pad.unusable_until,
+  pad.stops.length,
+  closures.length,
+  ...closures.flatMap(({planned, from, until}) => [planned, from, until]),
+  ...(standing ? [true, standing.by_person] : [false]),
+  ...(lock ? [true, ...lockValues(lock)] : [false]),
+  ...(latitude === undefined
+    ? [false]
+    : [true, Math.round(latitude * 1e7), Math.round(longitude * 1e7)]),
+];
+
+/**
  * @param {Row} row
  * @param {Port[]} ports
- * @param {number} now
- * @param {boolean} [hasLeft] false: the flight still waits for its take-off, which an
- *   aircraft on the landing's pad does not prevent; it may even be this one
- * @returns {Verdict | null}
  */
-export function padTrouble(row, ports, now, hasLeft = true) {
-  const {port, pad: name, emergency, insists, asked} = row;
-  const pad = ports
-    .find((one) => one.name === port)
-    ?.pads.find((one) => one.name === name);
-  if (!pad) return null;
-  if (isStopped(pad))
-    return {reason: "stopped", port, pad: name, text: stoppedText(port, pad)};
-  const closure = pad.closures.find(
-    ({planned, from, until}) =>
-      (!planned || from <= now) && now < until && !(insists && from < asked),
-  );
-  if (closure || (!pad.open && !insists))
-    return {
-      reason: "closed",
-      port,
-      pad: name,
-      text: closure?.reason,
-      until: closure?.until ?? Infinity,
-    };
+const portOf = (row, ports) => ports.find(({name}) => name === row.port);
 
-  // A sensor that has missed the aircraft makes the pad unusable. The report says more.
-  const isUnusable = !emergency && pad.unusable && now < pad.unusable_until;
-  const isLanding = hasLeft && row.movement === "arrival" && !isOnPad(row);
-  if (isLanding && pad.standing?.by_person)
-    return {
-      reason: "standing",
-      port,
-      pad: name,
-      text: pad.standing.aircraft,
-      until: isUnusable ? Infinity : undefined,
-      isBlocked: Boolean(pad.blocked),
-    };
-  if (isUnusable)
-    return {reason: "unusable", port, pad: name, text: pad.unusable};
-  return pad.blocked ? {reason: "blocked", port, pad: name} : null;
+/**
+ * @param {Row} row
+ * @param {Port[]} ports
+ */
+function halfValues(row, ports) {
+  const pads = portOf(row, ports)?.pads ?? [];
+  return [...rowValues(row), pads.length, ...pads.flatMap(padValues)];
+}
+
+/** @param {Wait} wait */
+function waitValues({row, ports, now, other, refusal, destination}) {
+  const readiness = portOf(row, ports)?.readiness;
+  // If both ports are unknown, the server may have no answer from the nodes.
+  const isDestinationKnown =
+    destination &&
+    destination.port !== row.port &&
+    (isUnready(destination.readiness) || readiness === "ready");
+  return [
+    Math.floor(now),
+    ...halfValues(row, ports),
+    readiness,
+    ...(other ? [true, ...halfValues(other, ports)] : [false]),
+    isDestinationKnown && destination.must_wait,
+    refusal ? Math.max(refusals.indexOf(refusal.code), 0) : 0,
+  ];
 }
 
 /**
- * @param {Row} row
- * @param {Port[]} ports
- * @param {number} now
- * @returns {Verdict | null}
+ * An answer of the server that the verifier cannot read explains nothing. It must not
+ * stop the page from drawing, because that could leave an old clearance on the screen.
+ * @param {Verifier} verifier
+ * @param {Wait} wait
+ * @param {boolean} isPadOnly
  */
-function lockTrouble(row, ports, now) {
-  const {port} = row,
-    pads = ports.find(({name}) => name === port)?.pads ?? [];
-  const locked = lockedPad(row, pads),
-    shared = sharedPad(row, pads, now);
-  if (locked) {
-    const {lock, name} = locked;
-    const reason = now < reportDue(lock) ? "locked" : "lock_overdue";
-    return {reason, port, pad: name, lock};
+function askVerifier(verifier, wait, isPadOnly) {
+  try {
+    return verifier.whyUncleared(waitValues(wait), isPadOnly);
+  } catch {
+    return null;
   }
-  return shared ? {reason: "unseen_emergency", port, pad: shared.name} : null;
 }
 
 /**
- * Explain an open request. other: the flight's other half, if it is live. asked: the
- * time of the pilot's own request, before its renewals.
- * @param {{row: Row, other?: Row, ports: Port[], refusal: OpOutcome, now:
- *   number, asked: number, destination: FlightAnswer["destination"]}} options
+ * True if a pad would be unusable without the aircraft that its staff have reported.
+ * @param {Verifier} verifier
+ * @param {Wait} wait
+ * @param {Port} port
+ */
+function isUnusableToo(verifier, {row, now}, port) {
+  const pads = port.pads.map(
+    (pad) => /** @type {Pad} */ ({...pad, standing: null}),
+  );
+  const trouble = padTrouble(verifier, row, [{...port, pads}], now);
+  return trouble?.reason === "unusable";
+}
+
+/**
+ * @param {Verifier} verifier
+ * @param {Wait} wait
+ * @param {boolean} isPadOnly
+ * @returns {Verdict | null}
+ */
+function explain(verifier, wait, isPadOnly) {
+  const {row, ports, now, other, refusal, destination} = wait;
+  const found = askVerifier(verifier, wait, isPadOnly);
+  if (!found) return null;
+
+  const reason = found.cause,
+    port = portOf(found.is_at_destination ? other : row, ports),
+    pad = port?.pads[found.pad],
+    place = pad && {reason, port: port.name, pad: pad.name};
+
+  switch (reason) {
+    case "none":
+      return null;
+    case "early":
+    case "not_free":
+      return {reason, left: row.start - now};
+    case "stopped":
+      return {...place, text: stoppedText(port.name, pad)};
+    case "closed": {
+      const closure = pad.closures[found.closure];
+      return {
+        ...place,
+        text: closure?.reason,
+        until: closure?.until ?? Infinity,
+      };
+    }
+    case "standing":
+      return {
+        ...place,
+        text: pad.standing.aircraft,
+        until: isUnusableToo(verifier, wait, port) ? Infinity : undefined,
+        isBlocked: Boolean(pad.blocked),
+      };
+    case "unusable":
+      return {...place, text: pad.unusable};
+    case "unready":
+      return {reason, port: port.name, readiness: port.readiness};
+    case "destination":
+      return {reason, ...destination};
+    case "locked":
+    case "lock_overdue":
+      return {...place, lock: pad.lock, until: verifier.reportDue(pad.lock)};
+    case "refused":
+      return {reason: "port_refused", refusal};
+    default:
+      return place ?? {reason};
+  }
+}
+
+/**
+ * Return why a row's pad cannot be used.
+ * @param {Verifier | null | undefined} verifier without it, no cause is known
+ * @param {Row} row
+ * @param {Port[]} ports
+ * @param {number} now
+ * @returns {Verdict | null}
+ */
+export const padTrouble = (verifier, row, ports, now) =>
+  verifier ? explain(verifier, {row, ports, now}, true) : null;
+
+/**
+ * Explain an open request.
+ * @param {Verifier | null | undefined} verifier without it, no cause is known
+ * @param {Wait} wait
+ * @param {number} asked the time of the pilot's own request, before its renewals
  * @returns {Verdict}
  */
-export function whyWaiting({
-  row,
-  other,
-  ports,
-  refusal,
-  now,
-  asked,
-  destination,
-}) {
-  const pads = row.movement === "departure" && other ? [row, other] : [row];
-  const trouble = pads
-    .map((leg) => padTrouble(leg, ports, now, leg === row))
-    .find(Boolean);
-  if (row.stranded) return {reason: "stranded"};
-  if (row.movement === "arrival" && other && !row.airborne)
-    return {reason: "not_left"};
-  if (now < row.start && !row.emergency) {
-    return {
-      reason: row.airborne && !other ? "not_free" : "early",
-      left: row.start - now,
-    };
-  }
-  if (trouble) return trouble;
-
-  const {readiness} = ports.find(({name}) => name === row.port) ?? {};
-  if (isUnready(readiness))
-    return {reason: "unready", port: row.port, readiness};
-  // If both ports are unknown, the server may have no answer from the nodes.
-  if (
-    destination?.must_wait &&
-    destination.port !== row.port &&
-    (isUnready(destination.readiness) || readiness === "ready")
-  )
-    return {reason: "destination", ...destination};
-  const locked = lockTrouble(row, ports, now);
-  if (locked) return locked;
-  if (refusal) return {reason: "port_refused", refusal};
+export function whyWaiting(verifier, wait, asked) {
+  if (!verifier) return {reason: "asked"};
 
   // A renewal gives a landing a new window, but its wait goes on.
-  const due = row.airborne ? asked : Math.max(asked, row.start);
-  return {reason: now - due > SILENT_MS ? "silent" : "asked"};
+  const {row, now} = wait,
+    due = row.airborne ? asked : Math.max(asked, row.start);
+  return (
+    explain(verifier, wait, false) ?? {
+      reason: now - due > SILENT_MS ? "silent" : "asked",
+    }
+  );
 }
 
 /**

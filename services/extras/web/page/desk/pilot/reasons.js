@@ -6,7 +6,6 @@ import {legText} from "../flight_change.js";
 import {isLive} from "../flight_list.js";
 import {clockText} from "../link.js";
 import {clockOf, MINUTE} from "../local.js";
-import {reportDue} from "../locks.js";
 import {readinessText} from "../readiness.js";
 import {setbackText} from "../setbacks.js";
 import {canTakeOff} from "../start.js";
@@ -158,9 +157,9 @@ export function troubleText({reason, port, pad, text}) {
 }
 
 /** @param {Verdict} verdict */
-function lockText({port, pad, lock}) {
+function lockText({port, pad, lock, until}) {
   const {time} = clockOf(port);
-  const due = Math.ceil(reportDue(lock) / MINUTE) * MINUTE;
+  const due = Math.ceil(until / MINUTE) * MINUTE;
   return lock.withdrawn > 0
     ? say(LOCKS.withdrawn, pad, time(due))
     : sayWord(LOCKS, lock.movement, pad, time(lock.until));

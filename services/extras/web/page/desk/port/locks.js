@@ -5,7 +5,6 @@
 import {el} from "../../common/dom.js";
 import {N_, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
-import {reportDue} from "../locks.js";
 import {may} from "../party.js";
 import {causeOf, createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {operation, unhex} from "../wire.js";
@@ -15,6 +14,7 @@ import {choice, form} from "./parts.js";
 import {PLACE} from "./standing.js";
 /** @import {Lock, Pad, Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
+/** @import {Verifier} from "../../common/verifier.js" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
 /** @import {createPads, TaskReport} from "./pads.js" */
@@ -146,6 +146,12 @@ export function createLocks(view, padForms) {
   let task = null;
   /** @type {LockReport | null} */
   let report = null; // the outcome of the last task
+  /** @type {Verifier | null} */
+  let verifier = null;
+  desk.ledger.module().then(
+    (loaded) => (verifier = loaded),
+    () => {}, // the frame says that the module is missing
+  );
 
   /** @param {LockReport | null} outcome */
   function end(outcome) {
@@ -200,7 +206,7 @@ export function createLocks(view, padForms) {
       .filter((one) => one.group === group)
       .map((one) => one.name);
     const advice =
-      desk.now() < reportDue(lock)
+      !verifier || desk.now() < verifier.reportDue(lock)
         ? say(
             "The aircraft may still be moving. The controller reports when that is over.",
           )
