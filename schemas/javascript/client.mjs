@@ -1,5 +1,6 @@
 // The calls of a client. index.d.ts describes them.
 import {Handle, callAtOnce} from "./native.mjs";
+import {Planner} from "./planner.mjs";
 import {itemsOf} from "./streams.mjs";
 import {
   bytesOf,
@@ -32,6 +33,7 @@ const MOVEMENTS = {departure: 1, arrival: 2}; // of op_reserve
 
 export class Client {
   #handle;
+  #planner;
 
   /**
    * @param {string} genesis
@@ -44,14 +46,16 @@ export class Client {
       options,
       "key, chain, evaluator, planner, timeoutMs",
     );
+    const path = pathOf("genesis", genesis),
+      limitMs = durationOf("timeoutMs", timeoutMs ?? 60000);
     this.#handle = Handle.openClient({
-      genesis: pathOf("genesis", genesis),
+      genesis: path,
       key: pathOf("key", key),
       chain,
       evaluator: Array.isArray(evaluator) ? evaluator.join(",") : evaluator,
-      planner,
-      timeout_ms: durationOf("timeoutMs", timeoutMs ?? 60000),
+      timeout_ms: limitMs,
     });
+    this.#planner = new Planner(planner, String(path), this.#handle, limitMs);
   }
 
   /** @returns {string} */
@@ -147,7 +151,7 @@ export class Client {
    * @returns {Promise<Flight[]>}
    */
   async plan(planning) {
-    throw new Error("plan() is not implemented", {cause: planning});
+    return this.#planner.plan(planning);
   }
 
   // ---- flights ----

@@ -12,4 +12,5 @@ export {
   Refused,
   Unproved,
 } from "./errors.mjs";
+export {operationOf} from "./planner.mjs";
 export {aircraftId, states} from "./values.mjs";
