@@ -13,8 +13,10 @@ set(lists ${TESTS}/fuzz/targets.c)
 set(names "fuzz_core[]")
 if(HAS_WEB AND HAS_AIRWAY)
 	file(GLOB sources CONFIGURE_DEPENDS ${TESTS}/fuzz/extras/*.c)
-	target_sources(perch_fuzz PRIVATE ${sources} ${EXTRAS}/lab/link.c)
-	# link.c belongs to the product.
+	target_sources(perch_fuzz PRIVATE ${sources} ${EXTRAS}/lab/link.c
+		${EXTRAS}/check/lines.c ${EXTRAS}/check/plan_case.c
+		${EXTRAS}/check/wait_case.c)
+	# These files belong to the product.
 	target_compile_options(perch_fuzz PRIVATE "$<$<CONFIG:Asan>:-fsanitize=undefined>")
 	target_link_libraries(perch_fuzz PUBLIC perch_memory_broker perch_airway
 		perch_web perch_pilot)

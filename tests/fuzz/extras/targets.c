@@ -80,6 +80,7 @@ const struct fuzz_target fuzz_extras[] = {
 	{"forwarded", fuzz_forwarded},
 	{"lab_link", fuzz_lab_link},
 	{"plan_body", fuzz_plan_body},
+	{"desk_lines", fuzz_desk_lines},
 	{"preview", fuzz_preview, .is_slow = true},
 	{"mqtt", fuzz_mqtt, .is_slow = true},
 	{NULL, NULL},

@@ -8,6 +8,8 @@
  * accepted without its signature and claims. */
 void fuzz_airway_request(struct view bytes);
 void fuzz_airway_token(struct view bytes);
+/* desk_lines.c: the input of verifier.wasm is refused, or can be judged. */
+void fuzz_desk_lines(struct view bytes);
 /* forwarded.c: no text of a client changes the address that it counts for. */
 void fuzz_forwarded(struct view bytes);
 /* mqtt.c: a device's false messages leave the driver's reports valid. */
