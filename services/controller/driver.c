@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "service/log.h"
-#include "wire/wire.h"
 
 /* After a longer gap, the pad's clearance is withdrawn anyway. */
 enum { FLICKER_MS = 10000 };
@@ -81,14 +80,6 @@ bool driver_shows_press(time_ms pressed_at, time_ms now)
 	       now - pressed_at < DRIVER_PRESS_MS;
 }
 
-bool driver_has_departed(const struct pad_state *state, const char *aircraft)
-{
-	if (state->is == PAD_UNKNOWN)
-		return aircraft[0] != '\0' &&
-		       strcmp(state->departed, aircraft) == 0;
-	return state->is == PAD_EMPTY && state->by_air;
-}
-
 bool driver_is_in_the_way(
 	const struct pad_state *state, const struct movement *movement)
 {
@@ -100,22 +91,6 @@ bool driver_same_movement(const struct movement *a, const struct movement *b)
 {
 	return strcmp(a->aircraft, b->aircraft) == 0 &&
 	       a->is_arrival == b->is_arrival && a->until == b->until;
-}
-
-void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text)
-{
-	size_t used = 0;
-	while (text.size > 0) {
-		struct character next = text_first(text);
-		struct view bytes = next.visible ? view_of(text.data, next.size)
-						 : view_text("?");
-		if (used + bytes.size >= DRIVER_REASON_SIZE)
-			break;
-		memcpy(out + used, bytes.data, bytes.size);
-		used += bytes.size;
-		text = view_of(text.data + next.size, text.size - next.size);
-	}
-	out[used] = '\0';
 }
 
 int driver_pad(const struct driver_setup *setup, const char *name)

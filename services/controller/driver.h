@@ -19,13 +19,8 @@
 #include "base/err.h"
 #include "base/view.h"
 #include "geo/position.h"
-#include "pad_state.h"
+#include "controller/pad.h"
 #include "service/options.h"
-
-enum {
-	DRIVER_AHEAD_MS = 3600000, /* how far its timetable reaches at least */
-	DRIVER_VACATED_MS = 4000,  /* time to notice that an aircraft is off */
-};
 
 struct aircraft_tags;
 struct directory;
@@ -206,27 +201,11 @@ void driver_set_moved(struct pad_state *state, time_ms at);
 /* True if a press of the stop button still shows. `pressed_at` is the time of
  * the last poll that has read one; 0: none has. */
 bool driver_shows_press(time_ms pressed_at, time_ms now);
-/* True if the state shows that this aircraft, which stood there, took off. */
-bool driver_has_departed(const struct pad_state *state, const char *aircraft);
 /* True if the movement is a landing on a pad that holds anything else. */
 bool driver_is_in_the_way(
 	const struct pad_state *state, const struct movement *movement);
 
-/* Return the time of the pad's newest doubt, or 0. */
-static inline time_ms driver_last_doubt(const struct perch_pad *record)
-{
-	time_ms last = 0;
-
-	for (size_t i = 0; i < record->doubts_count; i++) {
-		if (last < record->doubts[i].time)
-			last = record->doubts[i].time;
-	}
-	return last;
-}
-
 bool driver_same_movement(const struct movement *a, const struct movement *b);
-/* Copy a device's text to a refusal: whole characters, and no hidden ones. */
-void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text);
 /* Return the index of the pad with this name, or -1. */
 int driver_pad(const struct driver_setup *setup, const char *name);
 /* Print what is wrong with the value of a setting, or with an item of a list,

@@ -60,7 +60,7 @@ static int compare_names(const char *a, const char *b)
 #include PROOF_INTERLOCK
 #undef memcpy
 #undef memset
-#include "controller/driver.c"
+#include "controller/pad.c"
 
 void check_failed(const char *what, const char *file, int line)
 {

@@ -11,7 +11,7 @@
 #ifndef PERCH_CONTROLLER_CORE_INTERLOCK_H
 #define PERCH_CONTROLLER_CORE_INTERLOCK_H
 
-#include "controller/driver.h"
+#include "controller/pad.h"
 
 enum {
 	INTERLOCK_ORDERS_MAX = 2 * PERCH_PADS_MAX,

@@ -10,7 +10,7 @@
 
 #include <perch/client.h>
 
-#include "controller/driver.h"
+#include "controller/pad.h"
 
 /* Each pad has a share, so a flickering sensor fills only its own. */
 enum { JOURNAL_PAD_MOVEMENTS_MAX = 8 };

@@ -4,7 +4,7 @@
 
 #include <perch/client.h>
 
-#include "controller/driver.h"
+#include "controller/pad.h"
 #include "weather.h"
 
 /* Operations that the core sends to the ledger. */

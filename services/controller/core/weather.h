@@ -3,7 +3,7 @@
 #ifndef PERCH_CONTROLLER_CORE_WEATHER_H
 #define PERCH_CONTROLLER_CORE_WEATHER_H
 
-#include "controller/driver.h"
+#include "controller/pad.h"
 
 enum {
 	CORE_WEATHER_MS = 10 * 60000, /* age limit of the weather's values */

@@ -8,6 +8,7 @@
 #define PERCH_CONTROLLER_IO_ORDERS_H
 
 #include "controller/core/core.h"
+#include "controller/driver.h"
 #include "disk/directory.h"
 
 enum { ORDERS_WHY = 500 };

@@ -1,11 +1,13 @@
-/* controller/pad_state.h -- the state of a pad, as its device has measured it
- * and its driver reports it. driver.h has the calls to a driver.
+/* controller/pad.h -- the state of a pad, as its device has measured it
+ * and its driver reports it. services/controller/driver.h has the calls to a
+ * driver.
  */
-#ifndef PERCH_CONTROLLER_PAD_STATE_H
-#define PERCH_CONTROLLER_PAD_STATE_H
+#ifndef PERCH_CONTROLLER_PAD_H
+#define PERCH_CONTROLLER_PAD_H
 
 #include <perch/records.h>
 
+#include "base/err.h"
 #include "base/view.h"
 
 enum {
@@ -13,6 +15,8 @@ enum {
 	DRIVER_REASON_SIZE = 65,  /* the ledger keeps 64 bytes of a reason */
 	DRIVER_REFUSAL_MS = 3000, /* how long to report a refused order */
 	DRIVER_PRESS_MS = 3000,   /* how long to report a pressed button */
+	DRIVER_AHEAD_MS = 3600000, /* how far its timetable reaches at least */
+	DRIVER_VACATED_MS = 4000,  /* time to notice that an aircraft is off */
 };
 
 #define DRIVER_SEVERAL "several aircraft" /* no id has a space */
@@ -126,5 +130,22 @@ struct pad_state {
 	bool is_stop_pressed;
 	struct weather_reading weather[WEATHER_KINDS];
 };
+
+/* True if the state shows that this aircraft, which stood there, took off. */
+bool driver_has_departed(const struct pad_state *state, const char *aircraft);
+/* Copy a device's text to a refusal: whole characters, and no hidden ones. */
+void driver_copy_reason(char out[DRIVER_REASON_SIZE], struct view text);
+
+/* Return the time of the pad's newest doubt, or 0. */
+static inline time_ms driver_last_doubt(const struct perch_pad *record)
+{
+	time_ms last = 0;
+
+	for (size_t i = 0; i < record->doubts_count; i++) {
+		if (last < record->doubts[i].time)
+			last = record->doubts[i].time;
+	}
+	return last;
+}
 
 #endif
