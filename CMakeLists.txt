@@ -50,7 +50,8 @@ perch_layer(shared/client perch_config perch_bus)
 perch_layer(shared/geo perch_base m)
 perch_layer(shared/plan perch_client perch_geo)
 perch_layer(shared/calls perch_plan)
-perch_layer(shared/binding perch_calls)
+perch_layer(shared/port perch_calls)
+perch_layer(shared/binding perch_port)
 
 set(PO ${PROJECT_SOURCE_DIR}/shared/po)
 add_custom_command(OUTPUT ${GEN}/po_japanese.c
@@ -122,7 +123,7 @@ perch_program(services/node perch_monitor perch_replica perch_store)
 perch_program(services/evaluator perch_monitor perch_replica perch_store)
 perch_program(services/observer perch_monitor)
 perch_program(services/wallet perch_monitor perch_plan perch_sheet perch_consensus)
-perch_program(services/controller perch_monitor perch_geo)
+perch_program(services/controller perch_monitor perch_port perch_geo)
 
 # run/cluster.sh cuts links and makes load with these two, which are not installed.
 add_executable(perch-relay run/cluster/relay.c)

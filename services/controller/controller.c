@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "controller/core/button.h"
-#include "controller/core/query.h"
+#include "port/core/button.h"
+#include "port/core/query.h"
 #include "controller/io/marks.h"
 
 static void resume_movements(const struct controller *controller, void *device,

@@ -9,7 +9,7 @@
 
 #include "controller/io/buttons.h"
 #include "controller/io/orders.h"
-#include "controller/port.h"
+#include "port/port.h"
 
 enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3, POLL_MS = 50 };
 /* A driver gets an unchanged timetable again after this time. */

@@ -19,7 +19,7 @@
 #include "base/err.h"
 #include "base/view.h"
 #include "geo/position.h"
-#include "controller/pad.h"
+#include "port/pad.h"
 #include "service/options.h"
 
 struct aircraft_tags;

@@ -10,7 +10,7 @@
 #include "client/block_reader.h"
 #include "client/host.h"
 #include "clock/clock.h"
-#include "controller/core/query.h"
+#include "port/core/query.h"
 #include "monitor/admission.h"
 #include "print.h"
 #include "service/process.h"

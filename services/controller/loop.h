@@ -8,7 +8,7 @@
 
 #include "client/block_reader.h"
 #include "controller/io/heartbeats.h"
-#include "controller/io/key_watch.h"
+#include "port/io/key_watch.h"
 #include "controller/io/other_half.h"
 #include "print.h"
 

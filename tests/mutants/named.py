@@ -119,7 +119,7 @@ NAMED = [
     ),
 ]
 
-PILOT = "../extras/fly/pilot/"
+PILOT = "../../services/extras/fly/pilot/"
 NAMED_IN_MISSIONS = [
     (
         "Each return is taken to end at home",
@@ -171,7 +171,7 @@ NAMED_IN_MISSIONS = [
     ),
     (
         "A position on the ground frees a pad",
-        "../extras/drivers/mavlink/fleet_ground.c",
+        "../../services/extras/drivers/mavlink/fleet_ground.c",
         "if (has_flown_unheard(fleet, vehicle))",
         "vehicle->stood &= ~vehicle->off; if (has_flown_unheard(fleet, vehicle))",
     ),

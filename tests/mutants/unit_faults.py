@@ -846,7 +846,7 @@ UNIT_FAULTS = [
         "unit_observer_model",
     ),
     (
-        "services/controller/core/actions.c",
+        "shared/port/core/actions.c",
         "{(uint64_t)core->now, core->submitted++}",
         "{0, 0}",
         "unit_controller",

@@ -16,9 +16,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/release"
-CONTROLLER = ROOT / "services/controller"
+CONTROLLER = ROOT / "shared/port"
 PER_CPU_SECOND_MIN = {"--flights": 100, "--missions": 40}  # a slower run hangs
-UNIT_TESTS = ROOT / "tests/unit/controller"
+UNIT_TESTS = ROOT / "tests/unit/port"
 UNIT_SECONDS_MAX = 60
 
 

@@ -16,7 +16,7 @@
 /* The interlock reads neither of these large members, so they get no bytes. */
 #define refusal refusal[0]
 #define weather weather[0]
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 #undef refusal
 #undef weather
 
@@ -60,7 +60,7 @@ static int compare_names(const char *a, const char *b)
 #include PROOF_INTERLOCK
 #undef memcpy
 #undef memset
-#include "controller/pad.c"
+#include "port/pad.c"
 
 void check_failed(const char *what, const char *file, int line)
 {

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SOURCE = ROOT / "services/controller/core/interlock.c"
+SOURCE = ROOT / "shared/port/core/interlock.c"
 PADS = 2
 STEPS = "order remove restart add_pad regroup aborted time start".split()
 
@@ -30,7 +30,7 @@ FAULTS = [
 def check(step, source, pads, orders):
     """Return CBMC's exit code and output. It stops at the first claim that fails."""
     unpacked = ROOT / "build/cbmc/cbmc"
-    folders = ["services", "services/controller/core", "shared", "shared/client/include"]
+    folders = ["shared/port/core", "shared", "shared/client/include"]
     command = [unpacked if unpacked.exists() else "cbmc", "tests/proof/interlock.c"]
     command += [f"-I{folder}" for folder in [*folders, "build/release/gen"]]
     command += ["-D_GNU_SOURCE", f"-DPROOF_PADS={pads}", f'-DPROOF_INTERLOCK="{source}"']

@@ -46,10 +46,16 @@ ALLOWED["wire"] = ALLOWED["wire"] | {"msgpack_pack\\w*"}
 ALLOWED["consensus"] = ALLOWED["consensus"] | {"SHA256(_Init|_Update|_Final|_Transform)?"}
 # CHECK prints the failed condition before it aborts.
 OBJECT = {"check.c.o": {"(__)?fprintf(_chk)?", "stderr", "fflush"}}
-CONTROLLER = "CMakeFiles/perch_controller.dir/services"
-CONTROLLER_PURE = [f"controller/{name}.c" for name in ("core/*", "duty/*", "view/*", "port")] + [
-    f"extras/drivers/mavlink/{name}.c" for name in ("lookout", "arming", "contact", "fleet*")
-]
+# The pure files of two libraries that also do I/O.
+CONTROLLER_PURE = {
+    "port": [
+        f"shared/port/{name}.c" for name in ("attendant/*", "core/*", "duty/*", "view/*", "*")
+    ],
+    "controller": [
+        f"services/extras/drivers/mavlink/{name}.c"
+        for name in ("lookout", "arming", "contact", "fleet*")
+    ],
+}
 ALLOWED["controller"] = (
     STRING
     | COMPILER
@@ -57,7 +63,7 @@ ALLOWED["controller"] = (
         "malloc|calloc|realloc|free|llabs|ceil|floor|qsort",
         "perch_tx_\\w+",  # these fill in a struct
         "po_text|perch_pad_closure",
-        "driver_(has_departed|same_movement|copy_reason|pad|is_in_the_way)",
+        "driver_(same_movement|pad|is_in_the_way)",
         "mavlink_\\w+|position_(distance|is_valid)|__popcountdi2",
     }
 )
@@ -109,11 +115,11 @@ def check(build):
             yield library, 1, "is not built; run run/build.sh release"
             return
         tables[layer] = list(symbols(library))
-    sources = repo.ROOT / "services"
     objects = [
-        Path(build, CONTROLLER, f"{source.relative_to(sources)}.o")
-        for pattern in CONTROLLER_PURE
-        for source in sources.glob(pattern)
+        Path(build, f"CMakeFiles/perch_{library}.dir/{source.relative_to(repo.ROOT)}.o")
+        for library, patterns in CONTROLLER_PURE.items()
+        for pattern in patterns
+        for source in repo.ROOT.glob(pattern)
     ]
     if Path(build, "libperch_controller.a").exists():  # a build can leave it out
         tables["controller"] = [symbol for each in objects for symbol in symbols(each)]

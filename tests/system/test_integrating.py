@@ -88,6 +88,6 @@ def test_the_airway_example(cluster):
 
 
 def test_each_obstacle_is_a_documented_warning():
-    source = (ROOT / "services/controller/core/obstacle.c").read_text()
+    source = (ROOT / "shared/port/core/obstacle.c").read_text()
     codes = set(re.findall(r'\] = \{"(\w+)"', source)) - {"none"}
     assert codes and codes <= set(re.findall(r"`(\w+)`", read("reference/pads/events.md")))

@@ -5,7 +5,7 @@ the air. A second aircraft books its landing after the failure, so the controlle
 cannot get by with its old timetable. All transactions go through a page.
 """
 
-# test: ci seconds=130 needs=web,etcd guards=services/controller/view
+# test: ci seconds=130 needs=web,etcd guards=shared/port/view
 
 import itertools
 import json

@@ -9,7 +9,7 @@
 #ifndef PERCH_CONTROLLER_IO_CRASHES_H
 #define PERCH_CONTROLLER_IO_CRASHES_H
 
-#include "controller/duty/duty.h"
+#include "port/duty/duty.h"
 #include "disk/directory.h"
 
 enum {

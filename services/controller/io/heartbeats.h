@@ -5,7 +5,7 @@
 #define PERCH_CONTROLLER_IO_HEARTBEATS_H
 
 #include "controller/controller.h"
-#include "controller/view/event.h"
+#include "port/view/event.h"
 #include "disk/directory.h"
 
 /* On a slow link, several heartbeats are on their way. */

@@ -7,8 +7,8 @@
 #ifndef PERCH_CONTROLLER_IO_ORDERS_H
 #define PERCH_CONTROLLER_IO_ORDERS_H
 
-#include "controller/core/core.h"
 #include "controller/driver.h"
+#include "port/core/core.h"
 #include "disk/directory.h"
 
 enum { ORDERS_WHY = 500 };

@@ -11,7 +11,7 @@
 
 #include "client/port_reader.h"
 #include "controller/controller.h"
-#include "controller/core/core.h"
+#include "port/core/core.h"
 
 enum {
 	/* The take-off of a later landing is not searched yet. */

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "controller/core/query.h"
+#include "port/core/query.h"
 #include "station_state.h"
 
 /* The real loop measures every 50 ms. A station does so when a pad changes,

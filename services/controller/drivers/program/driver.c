@@ -20,7 +20,7 @@
 #include <unistd.h>
 
 #include "service/child.h"
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 #include "pad_report.h"
 #include "po/po.h"
 #include "service/log.h"

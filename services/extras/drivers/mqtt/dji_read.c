@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 #include "service/log.h"
 
 enum { NETWORK_RTK = 3 }; /* source_type */

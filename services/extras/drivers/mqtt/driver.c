@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 #include "dialect.h"
 #include "mqtt/telemetry.h"
 #include "po/po.h"

@@ -17,7 +17,7 @@
 #include <string.h>
 
 #include "config/duration.h"
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 #include "iso5491_sensors.h"
 #include "mqtt/iso5491_words.h"
 #include "po/po.h"

@@ -1,12 +1,12 @@
 /* tests/unit/extras/drivers/port_driver.c -- the pad driver gets the timetable
  * again and again, although the controller reads it only after a change. */
 /* test: short sanitized arm64 */
-#include "unit/controller/port_fixture.h"
+#include "unit/port/port_fixture.h"
 
 #include <sys/wait.h>
 
 #include "controller/controller.h"
-#include "controller/core/query.h"
+#include "port/core/query.h"
 #include "drivers/mavlink/mavlink_send.h"
 #include "unit/fixtures/directory.h"
 

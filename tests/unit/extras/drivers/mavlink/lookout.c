@@ -1,7 +1,7 @@
 /* tests/unit/extras/drivers/mavlink/lookout.c -- the MAVLink driver's decisions
  * together with the core: radio gaps, and two aircraft that need one pad. */
 /* test: short sanitized arm64 */
-#include "unit/controller/core_fixture.h"
+#include "unit/port/core_fixture.h"
 
 #include "drivers/mavlink/arming.h"
 #include "drivers/mavlink/lookout.h"

@@ -2,7 +2,7 @@
  * MAVLink aircraft withdraw a clearance. The core gets its measurements from
  * fleet.h. */
 /* test: short sanitized arm64 */
-#include "unit/controller/core_fixture.h"
+#include "unit/port/core_fixture.h"
 
 #include "drivers/mavlink/fleet.h"
 

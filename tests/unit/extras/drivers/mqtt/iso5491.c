@@ -3,7 +3,7 @@
 /* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 
 #include "config/duration.h"
 #include "mqtt/telemetry.h"

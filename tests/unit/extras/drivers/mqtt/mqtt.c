@@ -4,7 +4,7 @@
 /* test: short sanitized arm64 needs=mqtt  links=perch_memory_broker */
 #include "mqtt_fixture.h"
 
-#include "controller/core/interlock.h"
+#include "port/core/interlock.h"
 
 AROUND_EACH(nothing, finish);
 
