@@ -11,7 +11,7 @@
 #include "controller/io/orders.h"
 #include "port/port.h"
 
-enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3, POLL_MS = 50 };
+enum { EXIT_REFUSED = 1, EXIT_SILENCE = 3 };
 /* A driver gets an unchanged timetable again after this time. */
 enum { CONTROLLER_TIMETABLE_MS = 1000 };
 /* After so long out of service, the driver is opened to read the stop buttons.

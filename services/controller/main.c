@@ -15,6 +15,7 @@
 #include "config/duration.h"
 #include "config/genesis.h"
 #include "controller/io/crashes.h"
+#include "controller/io/identity.h"
 #include "loop.h"
 #include "monitor/node_names.h"
 #include "po/po.h"
@@ -323,7 +324,6 @@ static struct perch *open_client(size_t *evaluator_count)
 		fprintf(stderr, "%s: %s\n", options.program, why);
 		exit(EXIT_USAGE);
 	}
-	perch_save_data(client);
 	prefer(client);
 	*evaluator_count = config.evaluator_count;
 	return client;
@@ -430,32 +430,32 @@ static int run(struct controller *controller)
 		.interlock = &controller->orders.interlock,
 		.takes_vacated = controller->driver->vacated != NULL,
 		.takes_timetable = controller->driver->timetable != NULL,
-		.id = heartbeats_identity(&controller->orders.directory),
+		.id = identity_of(&controller->orders.directory),
 		.is_standby = options_flag(&options, "standby"),
 		.is_second = controller_was_second(controller),
 		.was_replaced = controller_was_replaced(controller)};
 	loop.controller = controller;
 	loop.health_fd = open_health_file();
-	loop.port_reader.port = loop.port.core.config.port;
-	loop.client = open_client(&port.evaluator_count);
+	loop.link.host = &loop_host;
+	loop.link.context = &loop;
+	loop.link.client = open_client(&port.evaluator_count);
 	name_pads(&controller->orders.journal, config.port);
-	loop.key_watch.self = perch_self(loop.client);
 
 	if (port.is_standby && !port.is_second)
 		port.pause_ms = crashes_count_start(
 			&controller->orders.directory, clock_wall());
 	if (port.pause_ms > 0)
 		print_crash_loop(controller);
-	port_start(&loop.port, &port, loop_clocks());
+	port_link_start(&loop.link, &port);
 	buttons_open(&controller->buttons, &controller->setup);
-	controller_open_to_hold(controller, &loop.port);
+	controller_open_to_hold(controller, &loop.link.port);
 
 	systemd_ready();
 	int code = loop_run(&loop);
 	if (port.is_standby)
 		crashes_forget(&controller->orders.directory);
-	port_end(&loop.port);
-	perch_close(&loop.client);
+	port_end(&loop.link.port);
+	perch_close(&loop.link.client);
 	return code;
 }
 

@@ -3,7 +3,7 @@
  *
  * A step sets the port's time, lets the view work out what is known of the
  * port and how fresh that is, and lets the core decide once. There is no
- * socket, clock or disk here, so the simulator runs the same code as loop.c:
+ * socket, clock or disk here, so the simulator runs the same code as io/link.c:
  *
  *	port_step(&port, &event, &actions);   or controller_measure
  *	for each of actions.items: controller_carry_out, and send its query
@@ -19,6 +19,8 @@
 #include "port/view/port_clock.h"
 #include "port/view/vacating.h"
 #include "port/view/view.h"
+
+enum { POLL_MS = 50 }; /* between two measurements of the pads */
 
 struct port_config {
 	struct core_config core;

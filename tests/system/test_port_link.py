@@ -79,7 +79,7 @@ def test_etcd():
     check_new_cluster("etcd")
 
 
-@pytest.mark.separate("all seconds=45 guards=shared/port/view,services/controller/loop.c")
+@pytest.mark.separate("all seconds=45 guards=shared/port/view,shared/port/io")
 def test_frozen_evaluator():
     """Nothing happens at the port, so only its probe can notice the failure."""
     with Cluster(nodes=1, controllers="sim", speed=1) as cluster, client_of(cluster, "bob") as bob:

@@ -775,8 +775,6 @@ TEST(a_controller_that_has_left_delays_its_claim_while_its_view_is_old)
 	}
 }
 
-/* ---- crash loops ---- */
-
 /* ---- taking over ---- */
 
 /* Return the aircraft that keeps another one off the pad afterwards. */

@@ -1,12 +1,10 @@
-/* controller/io/heartbeats.h -- the requests that go to all voters: this port's
+/* port/io/heartbeats.h -- the requests that go to all voters: this port's
  * heartbeats, and the queries about the destinations of its take-offs.
  */
-#ifndef PERCH_CONTROLLER_IO_HEARTBEATS_H
-#define PERCH_CONTROLLER_IO_HEARTBEATS_H
+#ifndef PERCH_PORT_IO_HEARTBEATS_H
+#define PERCH_PORT_IO_HEARTBEATS_H
 
-#include "controller/controller.h"
 #include "port/view/event.h"
-#include "disk/directory.h"
 
 /* On a slow link, several heartbeats are on their way. */
 enum { HEARTBEAT_ROUNDS = 8 };
@@ -21,14 +19,8 @@ struct heartbeats {
 	bool is_reading[PERCH_PADS_MAX];
 };
 
-/* Return the id of the controller that has locked this folder. A restarted
- * process has the same id, and so keeps the lease. A copy of the folder, or of
- * the whole disk, has another one. */
-struct id heartbeats_identity(const struct directory *directory);
-
-/* Send the heartbeat, with the driver's list of aircraft. */
-void heartbeats_send(struct heartbeats *self, struct perch *client,
-	const struct controller *controller, struct heartbeat beat);
+void heartbeats_send(
+	struct heartbeats *self, struct perch *client, struct heartbeat beat);
 /* Carry out ACTION_ASK_DESTINATION. `height`: a block that has the request. */
 void heartbeats_ask_destination(struct heartbeats *self, struct perch *client,
 	const struct core_action *action, uint64_t height);
