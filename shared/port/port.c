@@ -238,8 +238,8 @@ static enum perch_err add_op(struct perch_tx *tx, const struct core *core,
 	case CORE_TX_END_EMERGENCY:
 		return perch_tx_end_emergency(tx, reservation, core_tx->nonce);
 	case CORE_TX_VACATED:
-		return perch_tx_vacated(
-			tx, port, pad, core_tx->time, false, core_tx->occupied);
+		return perch_tx_vacated(tx, port, pad, core_tx->time,
+			core_tx->by_person, core_tx->occupied);
 	case CORE_TX_PLACED:
 		return perch_tx_placed(tx, port, pad, core_tx->aircraft, false);
 	case CORE_TX_DOUBT:

@@ -137,7 +137,9 @@ bool core_report_empty(
 	const struct core_reservation *occupant = core_occupant(core, pad);
 	struct core_tx tx = core_tx_of(CORE_TX_VACATED, pad, occupant);
 
-	if (core_misses_aircraft(core, pad) || is_overtaken(core, p, time))
+	tx.by_person = p->answers.is_vacated && p->answers.by_person;
+	if ((!tx.by_person && core_misses_aircraft(core, pad)) ||
+		is_overtaken(core, p, time))
 		return false;
 
 	/* The device refutes only the report that the controller has read. The

@@ -103,6 +103,16 @@ static bool is_unready(
 		       state->ready.is_arrival != is_arrival);
 }
 
+/* An attended pad is measured only for a request that has no other obstacle.
+ * So is_confirmed checks that measurement, after all other conditions. */
+static enum core_obstacle pad_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	return core->config.is_attended
+		       ? core_recorded_obstacle(core, reservation)
+		       : core_measured_obstacle(core, reservation);
+}
+
 /* True if an incursion blocks the pad for this reservation. The aircraft that
  * is measured on the pad may still take off: otherwise it could never leave
  * after a landing without a clearance. */
@@ -112,7 +122,7 @@ static bool is_blocked(
 	if (!core->pads[reservation->pad].ledger.blocked)
 		return false;
 	return reservation->ledger.movement != PERCH_DEPARTURE ||
-	       core_measured_obstacle(core, reservation) != OBSTACLE_NONE;
+	       pad_obstacle(core, reservation) != OBSTACLE_NONE;
 }
 
 /* Return why the reservation's window or pad forbids a clearance, or
@@ -232,7 +242,7 @@ static enum core_obstacle find_obstacle(
 
 	obstacle = group_obstacle(core, reservation);
 	if (obstacle == OBSTACLE_NONE)
-		obstacle = core_measured_obstacle(core, reservation);
+		obstacle = pad_obstacle(core, reservation);
 	if (obstacle != OBSTACLE_NONE)
 		return obstacle;
 	return is_emergency ? core_emergency_obstacle(core, reservation)
@@ -294,6 +304,28 @@ static bool has_request(
 	return r->state != PERCH_CLEARED || needs_renewal(core, reservation);
 }
 
+bool core_needs_measurement(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	return has_request(core, reservation) &&
+	       find_obstacle(core, reservation) == OBSTACLE_NONE &&
+	       !core_waits_for_weather(core, reservation);
+}
+
+/* True if an attended pad has just been measured for this request. An answer
+ * about another request says nothing about the people near this aircraft. */
+static bool is_confirmed(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct pad_answers *answers =
+		&core->pads[reservation->pad].answers;
+
+	return core_is_recent(core, answers->confirmed_at) &&
+	       core_same_id(&answers->reservation, &reservation->ledger.id) &&
+	       answers->nonce == reservation->ledger.nonce &&
+	       core_measured_obstacle(core, reservation) == OBSTACLE_NONE;
+}
+
 static bool goes_before(const struct core *core,
 	const struct core_reservation *a, const struct core_reservation *b)
 {
@@ -319,6 +351,7 @@ static void try_clear(struct core *core, struct core_reservation *reservation,
 	if (!core_submit(core, &reservation->pending, &tx, out))
 		return;
 	reservation->ruled_at = 0;
+	core->pads[reservation->pad].answers.confirmed_at = 0;
 	core_weather_sent(core, &tx.weather);
 }
 
@@ -368,6 +401,8 @@ static void answer_request(struct core *core,
 	if (is_news)
 		core_report_obstacle(
 			reservation, reservation->pad, obstacle, out);
+	if (core->config.is_attended && !is_confirmed(core, reservation))
+		return;
 	if (obstacle == OBSTACLE_NOT_THERE || obstacle == OBSTACLE_EARLY)
 		report_absence(core, reservation, out);
 	if (obstacle != OBSTACLE_NONE ||

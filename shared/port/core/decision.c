@@ -100,7 +100,7 @@ static bool is_clear_to_land(const struct core *core, size_t pad)
 		       core->config.interlock, pad, p->order.aircraft) == NULL;
 }
 
-static bool may_go_on(const struct core *core, size_t pad)
+bool core_may_go_on(const struct core *core, size_t pad)
 {
 	const struct core_pad *p = &core->pads[pad];
 
@@ -128,7 +128,7 @@ static void stop_order(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 
-	if (!p->has_order || may_go_on(core, pad))
+	if (!p->has_order || core_may_go_on(core, pad))
 		return;
 
 	if (!p->owes_abort && !interlock_has_order(core->config.interlock, pad,

@@ -10,6 +10,8 @@
 
 #include "core.h"
 
+/* True if the pad's order is still justified. */
+bool core_may_go_on(const struct core *core, size_t pad);
 /* Withdraw each order that is no longer justified. */
 void core_stop_orders(struct core *core, struct core_actions *out);
 /* Give and repeat the orders that are justified. */

@@ -87,28 +87,42 @@ static bool landing_is_over(
 		       core->pads[pad].broken_off_lock == lock->number);
 }
 
-/* End a withdrawn lock whose movement can no longer take place. A `clear` that
+static struct core_tx unused_tx(
+	size_t pad, const struct perch_lock *lock, int64_t time)
+{
+	return (struct core_tx){.kind = CORE_TX_UNUSED,
+		.pad = pad,
+		.has_reservation = true,
+		.reservation = lock->reservation,
+		.lock = lock->number,
+		.time = time};
+}
+
+/* True if a measurement from this time can end the pad's lock. A `clear` that
  * is on its way may renew the lock. */
+static bool may_end_lock(const struct core *core, size_t pad, int64_t time)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+
+	return lock != NULL && lock->withdrawn != 0 &&
+	       time >= lock->withdrawn && core_is_synced(core) &&
+	       !core_is_clearing(core, pad);
+}
+
+/* End a withdrawn lock whose movement can no longer take place. */
 static void find_unused(struct core *core, size_t pad, struct core_actions *out)
 {
 	const struct perch_lock *lock = core_lock(core, pad);
 	struct core_pad *p = &core->pads[pad];
 
-	if (lock == NULL || lock->withdrawn == 0 ||
-		p->state.measured < lock->withdrawn || !core_is_synced(core) ||
-		core_is_clearing(core, pad))
+	if (!may_end_lock(core, pad, p->state.measured))
 		return;
 	if (lock->movement == PERCH_ARRIVAL
 			? !landing_is_over(core, pad, lock)
 			: !take_off_is_over(core, pad, lock))
 		return;
 
-	struct core_tx tx = {.kind = CORE_TX_UNUSED,
-		.pad = pad,
-		.has_reservation = true,
-		.reservation = lock->reservation,
-		.lock = lock->number,
-		.time = p->state.measured};
+	struct core_tx tx = unused_tx(pad, lock, p->state.measured);
 	/* A name in the report says that the aircraft has stayed. Leave it out
 	 * if the aircraft may have flown and come back while no controller ran.
 	 */
@@ -315,32 +329,86 @@ static void find_doubt(struct core *core, size_t pad, struct core_actions *out)
 	core_submit(core, &p->pending, &tx, out);
 }
 
-/* End the doubts of a pad that has been measured empty since they were added.
+/* End the doubts of a pad that was empty at `empty_at`, if they are older.
  * After `set_time`, a doubt may lie in the future. */
-static void refute_doubts(
-	struct core *core, size_t pad, struct core_actions *out)
+static void refute_doubts(struct core *core, size_t pad, int64_t empty_at,
+	struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	struct core_tx tx = core_tx_of(CORE_TX_END_DOUBTS, pad, NULL);
 
 	tx.time = driver_last_doubt(&p->ledger);
-	if (p->state.is == PAD_EMPTY && tx.time != 0 && core_is_synced(core) &&
-		(tx.time <= p->state.measured ||
-			tx.time > core->now + CORE_SKEW_MS))
+	if (tx.time != 0 && core_is_synced(core) &&
+		(tx.time <= empty_at || tx.time > core->now + CORE_SKEW_MS))
 		core_submit(core, &p->pending, &tx, out);
+}
+
+static bool is_recorded_as_taken(const struct core *core, size_t pad)
+{
+	const struct perch_pad *record = &core->pads[pad].ledger;
+
+	return core_occupant(core, pad) != NULL || record->blocked ||
+	       record->standing_count > 0;
+}
+
+/* ---- attended pads ---- */
+
+static void report_unused(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	const struct perch_lock *lock = core_lock(core, pad);
+	struct core_pad *p = &core->pads[pad];
+
+	if (!core_is_recent(core, p->answers.unused_at) ||
+		!may_end_lock(core, pad, p->answers.unused_at) ||
+		lock->number != p->answers.unused_lock)
+		return;
+
+	struct core_tx tx = unused_tx(pad, lock, p->answers.unused_at);
+	if (lock->movement == PERCH_DEPARTURE)
+		memcpy(tx.aircraft, lock->aircraft, sizeof(tx.aircraft));
+	if (core_submit(core, &p->pending, &tx, out))
+		p->answers.unused_at = 0;
+}
+
+/* An answer causes at most one `vacated`. A second one could end a newer report
+ * of the staff. */
+static void report_answers(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	struct core_pad *p = &core->pads[pad];
+	struct pad_answers *answers = &p->answers;
+
+	report_unused(core, pad, out);
+	if (!core_is_recent(core, answers->empty_at) ||
+		core_is_pending(core, &p->pending))
+		return;
+
+	if (answers->is_vacated &&
+		(!is_recorded_as_taken(core, pad) ||
+			!core_report_empty(core, pad, answers->empty_at, out) ||
+			p->pending.is_sent))
+		answers->is_vacated = false;
+	refute_doubts(core, pad, answers->empty_at, out);
 }
 
 void core_facts(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 
-	core_find_missed_movement(core, pad);
+	if (!core->config.is_attended)
+		core_find_missed_movement(core, pad);
 	if (core_is_pending(core, &p->pending))
 		return;
 	if (core_journal(core, pad)->count > 0) {
 		core_report_movement(core, pad, out);
 		return;
 	}
+	if (core->config.is_attended) {
+		report_answers(core, pad, out);
+		return;
+	}
+
 	find_doubt(core, pad, out);
 	if (!core_pad_is_fresh(core, pad))
 		return;
@@ -352,16 +420,15 @@ void core_facts(struct core *core, size_t pad, struct core_actions *out)
 	p->owes_vacated &=
 		occupant != NULL && occupant->ledger.start <= p->left_at &&
 		!core_stands_on(core, pad, occupant->ledger.aircraft);
-	if (p->state.is == PAD_EMPTY &&
-		(occupant != NULL || p->ledger.blocked ||
-			p->ledger.standing_count > 0))
+	if (p->state.is == PAD_EMPTY && is_recorded_as_taken(core, pad))
 		core_report_empty(core, pad, p->state.measured, out);
 	else if (occupant != NULL &&
 		 (p->owes_vacated ||
 			 !core_could_be(occupant, p->state.aircraft)))
 		core_report_empty(core, pad, p->stands_since, out);
 	find_unused(core, pad, out);
-	refute_doubts(core, pad, out);
+	if (p->state.is == PAD_EMPTY)
+		refute_doubts(core, pad, p->state.measured, out);
 	if (p->state.is != PAD_OCCUPIED)
 		return;
 

@@ -257,6 +257,9 @@ bool core_is_safe(const struct core *core,
 	if (is_arrival ? core_staff_saw(core, reservation->pad) != NULL
 		       : reservation->refusal[0] != '\0')
 		return false;
+	if (core->config.is_attended)
+		return core_recorded_obstacle(core, reservation) ==
+		       OBSTACLE_NONE;
 	if (!is_known(core, p))
 		return !is_long_unknown(
 			core, reservation->pad, reservation, is_arrival);
@@ -459,10 +462,26 @@ static bool hides_obstacle(struct core *core, size_t pad)
 	return false;
 }
 
+/* The program watches an attended pad, and revokes its clearance itself. */
+static void guard_attended(
+	struct core *core, size_t pad, struct core_actions *out)
+{
+	const struct core_reservation *cleared = core_find_cleared(core, pad);
+
+	guard_unordered(core, pad, cleared);
+	if (cleared != NULL)
+		send_revoke(core, cleared, out);
+}
+
 void core_guard(struct core *core, size_t pad, struct core_actions *out)
 {
 	struct core_pad *p = &core->pads[pad];
 	bool is_measured = is_known(core, p);
+
+	if (core->config.is_attended) {
+		guard_attended(core, pad, out);
+		return;
+	}
 
 	if (is_measured)
 		p->unknown_since = 0;

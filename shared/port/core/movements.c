@@ -221,6 +221,12 @@ static void add_landing(
 			.time = time_of(core, state->landed_at, state)});
 }
 
+void core_on_answered_movement(
+	struct core *core, size_t pad, struct measured_movement movement)
+{
+	add_movement(core, pad, movement.aircraft, movement);
+}
+
 /* Return the pad's lock if it is for a take-off, and no lift-off was measured
  * since it was set. Otherwise NULL. */
 static const struct perch_lock *find_open_take_off(

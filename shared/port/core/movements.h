@@ -15,6 +15,9 @@
 /* Store a pad's measurement. Put a take-off or landing into the journal. */
 void core_on_measured(
 	struct core *core, size_t pad, const struct pad_state *state);
+/* Put a movement on an attended pad into the journal. */
+void core_on_answered_movement(
+	struct core *core, size_t pad, struct measured_movement movement);
 /* Put a movement into the journal that no process has measured, but that the
  * pad's lock and its present state show. */
 void core_find_missed_movement(struct core *core, size_t pad);

@@ -63,6 +63,12 @@ bool core_pad_is_fresh(const struct core *core, size_t pad)
 	       state->measured - core->now <= CORE_MEASURED_MS;
 }
 
+bool core_is_recent(const struct core *core, int64_t answered_at)
+{
+	return answered_at != 0 && answered_at <= core->now &&
+	       core->now - answered_at <= CORE_MEASURED_MS;
+}
+
 /* A pad that becomes unknown keeps the name of its last aircraft (store_unknown
  * in movements.c). */
 bool core_was_occupied(const struct core_pad *pad)
@@ -310,18 +316,19 @@ struct core_reservation *core_find(
 	return NULL;
 }
 
-static bool is_on_pad(const struct perch_reservation *r)
+bool core_is_on_pad(const struct perch_reservation *r)
 {
 	return r->state == PERCH_OCCUPIED || r->state == PERCH_OVERSTAY ||
 	       (r->state == PERCH_CONTINGENT && (r->flags & PERCH_ON_PAD) != 0);
 }
 
-struct core_reservation *core_occupant(struct core *core, size_t pad)
+struct core_reservation *core_occupant(const struct core *core, size_t pad)
 {
 	for (size_t i = 0; i < core->count; i++) {
 		struct core_reservation *reservation = &core->reservations[i];
 
-		if (reservation->pad == pad && is_on_pad(&reservation->ledger))
+		if (reservation->pad == pad &&
+			core_is_on_pad(&reservation->ledger))
 			return reservation;
 	}
 	return NULL;
@@ -415,6 +422,29 @@ enum core_obstacle core_measured_obstacle(
 	return strcmp(state->aircraft, reservation->ledger.aircraft) == 0
 		       ? OBSTACLE_NONE
 		       : OBSTACLE_OCCUPIED;
+}
+
+enum core_obstacle core_recorded_obstacle(
+	const struct core *core, const struct core_reservation *reservation)
+{
+	const struct perch_reservation *r = &reservation->ledger;
+	bool is_arrival = r->movement == PERCH_ARRIVAL;
+
+	for (size_t i = 0; i < core->count; i++) {
+		const struct core_reservation *other = &core->reservations[i];
+
+		if (other->pad == reservation->pad &&
+			core_is_on_pad(&other->ledger) &&
+			(is_arrival || strcmp(other->ledger.aircraft,
+					       r->aircraft) != 0))
+			return OBSTACLE_OCCUPIED;
+	}
+	if (!is_arrival)
+		return OBSTACLE_NONE;
+	if (core_staff_saw(core, reservation->pad) != NULL)
+		return OBSTACLE_OCCUPIED;
+	return core->pads[reservation->pad].ledger.blocked ? OBSTACLE_BLOCKED
+							   : OBSTACLE_NONE;
 }
 
 /* ---- flights ---- */

@@ -25,6 +25,8 @@ int core_pad_named(const struct core *core, const char *name);
 /* True if both pads share one approach. */
 bool core_same_group(const struct core *core, size_t a, size_t b);
 bool core_pad_is_fresh(const struct core *core, size_t pad);
+/* True if an answer from this time still counts (struct pad_answers). */
+bool core_is_recent(const struct core *core, int64_t answered_at);
 /* True if an aircraft is on the pad, or was when the device last answered. */
 bool core_was_occupied(const struct core_pad *pad);
 /* True if the pad's device refuses even an aircraft that must come down. */
@@ -99,8 +101,10 @@ bool core_has_unreported_landing(const struct core *core, const char *aircraft);
 /* ---- reservations ---- */
 struct core_reservation *core_find(
 	const struct core *core, const struct perch_id *id);
+/* True if the ledger has the reservation's aircraft on its pad. */
+bool core_is_on_pad(const struct perch_reservation *r);
 /* Return the reservation that occupies the pad on the ledger, or NULL. */
-struct core_reservation *core_occupant(struct core *core, size_t pad);
+struct core_reservation *core_occupant(const struct core *core, size_t pad);
 /* True if `time` is the last millisecond of a clearance. A driver gives that
  * time to a movement in a radio gap that has outlasted the clearance. It comes
  * from the ledger, so a correction of the port's clock must not shift it: the
@@ -126,6 +130,10 @@ struct core_reservation *core_find_unreported(
 	struct core *core, size_t pad, const char *aircraft);
 /* Return why the pad's measurement forbids the movement, or OBSTACLE_NONE. */
 enum core_obstacle core_measured_obstacle(
+	const struct core *core, const struct core_reservation *reservation);
+/* The same by what the ledger has on the pad, which stands in for a device
+ * while an attended pad is not measured. */
+enum core_obstacle core_recorded_obstacle(
 	const struct core *core, const struct core_reservation *reservation);
 
 /* ---- flights ---- */

@@ -20,6 +20,9 @@ struct core_config {
 	int64_t landing_ms;   /* the same for a landing, if not 0 */
 	int64_t weather_ms;   /* span of a weather report */
 	bool japanese;        /* the language of reported reasons */
+	/* No device measures the pads. A program answers questions instead
+	 * (attendant/attendant.h), so an unknown pad is no trouble. */
+	bool is_attended;
 	const struct interlock *interlock; /* open orders */
 	struct journal *journal;           /* as it was saved, or all zero */
 	/* The driver's function, or NULL, and its argument once it is open. */
@@ -92,10 +95,28 @@ struct core_destination {
 	struct readiness_verdict verdict;
 };
 
+/* The last answers about an attended pad. Each one counts for CORE_MEASURED_MS,
+ * and only for the transaction that it was given for. A time of 0 is none. */
+struct pad_answers {
+	/* The pad's `state` was measured for this request. */
+	struct perch_id reservation;
+	uint64_t nonce;
+	int64_t confirmed_at;
+
+	int64_t empty_at; /* the pad was empty, which ends its doubts */
+	bool is_vacated;  /* that also ends what the ledger has on the pad */
+	bool by_person;
+
+	/* No aircraft can move under the lock with this number any more. */
+	unsigned unused_lock;
+	int64_t unused_at;
+};
+
 struct core_pad {
 	struct perch_pad ledger;
 	bool was_measured;
 	struct pad_state state;
+	struct pad_answers answers;
 	uint32_t broken_off;   /* count of broken-off approaches handled */
 	int64_t unknown_since; /* when the state became unknown; 0: known */
 	int64_t refused_since; /* 0: the device does not refuse */

@@ -42,6 +42,7 @@ struct core_tx {
 	int64_t until;           /* end of the clearance */
 	unsigned lock, sequence; /* as in op_landed */
 	bool is_identified;
+	bool by_person; /* as in op_vacated */
 	/* The pad as measured. `refusal` is the reason of a report or a stop.
 	 */
 	struct pad_state state;

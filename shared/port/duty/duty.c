@@ -168,7 +168,7 @@ static bool has_working_pad(const struct core *core)
 			since = pad->unheard_at;
 		if (since == 0 && !pad->state.is_weather)
 			since = pad->refused_since;
-		if (pad->state.is_silent ||
+		if (pad->state.is_silent || core->config.is_attended ||
 			(pad->was_measured &&
 				(since == 0 ||
 					core->now - since < DUTY_PADS_MS)))

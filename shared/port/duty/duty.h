@@ -42,7 +42,7 @@ struct duty {
 	 * reports are out of date. The caller keeps this across a restart. */
 	bool was_replaced;
 	time_ms held_since, held_at; /* monotonic; 0: not now, and never */
-	/* Set by the caller: READINESS_KEY or READINESS_DISK; 0: neither. */
+	/* Set by the caller: READINESS_KEY, _DISK or _SILENT; 0: none. */
 	enum readiness_state fault;
 	enum readiness_state state;
 	time_ms unready_since; /* beside a standby; 0: it is not */

@@ -230,6 +230,8 @@ static enum lease_claim choose_claim(const struct tenure *self,
 		self->answered_since != 0 ? now - self->answered_since : 0;
 	bool has_deferred = answered_ms >= TENURE_DEFER_MS;
 
+	if (self->is_absent)
+		return LEASE_DECLINES;
 	if (self->is_held)
 		return LEASE_SERVES;
 	if (has_resigned(self, LEASE_MS, now) ||
@@ -280,6 +282,10 @@ bool tenure_send(const struct step *step, struct tenure *self,
 
 	self->due_at = self->sent_at + interval_of(self, &tally, &beat,
 					       wanted_at - self->sent_at);
+	/* A node takes any further heartbeat for that of a second controller.
+	 */
+	if (self->is_absent && self->claims_since == 0)
+		return false;
 	if ((self->sent_at != 0 && step->now < self->due_at) ||
 		step->now < self->paused_until ||
 		has_resigned(self, TENURE_CLOSE_MS, step->now))

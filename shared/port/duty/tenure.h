@@ -39,6 +39,8 @@ struct tenure {
 	 * the port's real controller. */
 	bool is_second;
 	bool has_left; /* this process has left the pads, and is not back */
+	/* Set by the caller: give the lease back, and send nothing more. */
+	bool is_absent;
 
 	size_t count;
 	struct tenure_vote votes[PERCH_NODES_MAX];
