@@ -62,6 +62,8 @@ static struct port_world {
 	struct core_weather weather; /* its last report */
 	struct port_block
 		frozen; /* the evaluator's block; height 0: the head */
+	/* Takes a step in place of port_step, or NULL. */
+	void (*step)(const struct port_event *event);
 
 	/* For each type of action and of note: how many came, and the last. */
 	size_t counts[KINDS_MAX], note_counts[KINDS_MAX];
@@ -107,7 +109,10 @@ static inline void record_actions(void)
 static inline void send_event(struct port_event event)
 {
 	event.clocks = clocks();
-	port_step(&port, &event, &actions);
+	if (world.step != NULL)
+		world.step(&event);
+	else
+		port_step(&port, &event, &actions);
 	record_actions();
 }
 

@@ -1,5 +1,189 @@
-/* perch/controller.h -- send a port's heartbeats, and ask if a port is ready.
+/* perch/controller.h -- be a port's controller, and ask if a port is ready.
  *
+ * A perch_controller runs the code of perch-controller: heartbeats, lease,
+ * locks, reports and the interlock. It turns the port's proved state into
+ * tasks. Your program measures the pads, answers the tasks, and lets an
+ * aircraft move only while it has a PERCH_TASK_CLEARANCE:
+ *
+ *	perch_controller_open(&controller, &config, why);
+ *	while (perch_controller_tasks(controller, &tasks, why) == PERCH_OK) {
+ *		show_lights(&tasks);
+ *		if (is_landing_request(&tasks.items[0]) && is_pad_empty())
+ *			perch_controller_clear(controller, &tasks.items[0]);
+ *	}
+ *	show_stop();
+ *	perch_controller_close(&controller);
+ *
+ * schemas/examples/controller.c is a whole program, and
+ * run/docs/integrating/own-controller.md has the rules that it must keep.
+ */
+#ifndef PERCH_CLIENT_CONTROLLER_H
+#define PERCH_CLIENT_CONTROLLER_H
+
+#include <perch/client.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* ---- tasks ---- */
+
+enum perch_task_kind {
+	PERCH_TASK_NONE,
+	/* An aircraft asks for a clearance. Answer: clear or postpone. */
+	PERCH_TASK_REQUEST,
+	/* The aircraft may move while this task lasts. Answer: moved or revoke.
+	 */
+	PERCH_TASK_CLEARANCE,
+	/* A clearance has ended, and locks its pad group until it is reported.
+	 * Stop the aircraft, but never its motors in the air. Answer: moved,
+	 * stayed or postpone. */
+	PERCH_TASK_UNREPORTED,
+	/* The ledger has something on a pad, or doubts that the pad is empty.
+	 * Answer: vacated or postpone. */
+	PERCH_TASK_OCCUPANT,
+};
+
+/* A task. Fields that its kind does not have are zero. Times are ms UTC. */
+struct perch_task {
+	enum perch_task_kind kind;    /* what the program must do */
+	char pad[PERCH_NAME_MAX + 1]; /* the name of the pad */
+	/* The id of the aircraft; empty for an unknown occupant. */
+	char aircraft[PERCH_NAME_MAX + 1];
+	struct perch_id reservation; /* all kinds but an occupant have one */
+	bool is_landing;             /* false: a take-off */
+
+	bool is_emergency; /* request: the pilot has declared an emergency */
+	bool is_closed;    /* request: that pilot insists on a closed pad */
+	bool is_renewal;   /* request: it extends an emergency's clearance */
+	/* Request: its time. Start an aircraft only if it stood on the pad by
+	 * then. */
+	int64_t asked;
+
+	/* Clearance, unreported: the first number of the pad's lock. */
+	unsigned lock;
+	/* Clearance: the last moment at which the movement may begin. */
+	int64_t until;
+};
+
+enum { PERCH_TASKS_MAX = 128 }; /* less urgent tasks wait for room */
+/* The present tasks, the most urgent first: unreported clearances and
+ * emergencies; then clearances, landings, take-offs and occupants. */
+struct perch_tasks {
+	size_t count;                             /* length of `items` */
+	struct perch_task items[PERCH_TASKS_MAX]; /* the tasks */
+};
+
+/* True if both are the same task. `asked` and `until` can change meanwhile. */
+bool perch_task_equals(const struct perch_task *a, const struct perch_task *b);
+
+/* ---- a controller ---- */
+
+/* The settings for perch_controller_open. */
+struct perch_controller_config {
+	/* Path of a settings file of perch-controller, from which the next four
+	 * are taken if they are NULL; or NULL. */
+	const char *settings;
+	const char *port;    /* the unique name of the port */
+	const char *genesis; /* path of the genesis file */
+	/* Path of the port's key, or of that of a device with the role wired.
+	 */
+	const char *key;
+	/* KEY@tcp://HOST:PORT, or several with commas between them; NULL: those
+	 * that the nodes name. */
+	const char *evaluator;
+	const char *passphrase; /* of the key file; NULL: it has none */
+};
+
+/* A controller. It has a thread of its own, which blocks all signals, so no
+ * answer waits for the network. Threads can share a controller. After fork(),
+ * only the parent can use it. It writes no file. */
+struct perch_controller;
+
+/* Start a controller, and return at once. `why`: PERCH_WHY_MAX bytes that
+ * explain an error. PERCH_ERR_IO: a file cannot be read. */
+enum perch_err perch_controller_open(struct perch_controller **out,
+	const struct perch_controller_config *config, char *why);
+/* Send the remaining answers for up to 5 s, and give the port up. The port is
+ * then silent, and another controller can take over at once. Other threads may
+ * still call the controller, and the log can still be read. */
+void perch_controller_finish(struct perch_controller *controller);
+/* Finish the controller, and free it. *controller becomes NULL. */
+void perch_controller_close(struct perch_controller **controller);
+/* Return the unique name of the port. */
+const char *perch_controller_port(const struct perch_controller *controller);
+
+/* Write the present tasks. Call this or perch_controller_next_task at least
+ * once a second: after 10 s without a call, the port is silent. An error is
+ * final, and all aircraft must then stop. `why` explains it. PERCH_ERR_IN_USE:
+ * another controller serves the port. PERCH_ERR_NOT_FOUND: there is no such
+ * port. PERCH_ERR_VERSION: the network's protocol is too old.
+ * PERCH_ERR_UNREACHABLE: the controller is finished, or belongs to the parent
+ * process. */
+enum perch_err perch_controller_tasks(struct perch_controller *controller,
+	struct perch_tasks *out, char *why);
+/* Wait for a task, and write the most urgent one; PERCH_TASK_NONE if there is
+ * none within timeout_ms (below 0: no limit). After perch_controller_clear,
+ * wait for its outcome, so that no routine question hides the clearance. The
+ * errors are those of perch_controller_tasks. */
+enum perch_err perch_controller_next_task(struct perch_controller *controller,
+	struct perch_task *out, int64_t timeout_ms, char *why);
+/* State whether your sensors work. While they do not, the port is not ready. */
+void perch_controller_set_working(
+	struct perch_controller *controller, bool is_working);
+
+enum { PERCH_LOG_LINE_SIZE = 640 }; /* size of a line's text, with its NUL */
+/* A line of the controller's log: an outage, or a refusal by the ledger. */
+struct perch_log_line {
+	bool is_warning;                /* false: it only informs */
+	char text[PERCH_LOG_LINE_SIZE]; /* an English text without a newline */
+};
+
+/* Take the oldest line of the log, which keeps the last 64. False: it is empty.
+ */
+bool perch_controller_log(
+	struct perch_controller *controller, struct perch_log_line *out);
+
+/* ---- answers ----
+ * An answer states what you measure at that moment, and returns at once. An
+ * answer to a task that is out of date has no effect, except that
+ * perch_controller_moved reports any new movement. If the ledger refuses an
+ * answer, its task returns later. */
+
+/* State that the pad is empty for this landing, or that this aircraft is on it
+ * for its take-off. This permits no movement: wait for the clearance. */
+void perch_controller_clear(
+	struct perch_controller *controller, const struct perch_task *request);
+enum { PERCH_POSTPONE_MS = 20000 }; /* the usual delay of a task */
+/* Leave a task other than a clearance out for delay_ms. */
+void perch_controller_postpone(struct perch_controller *controller,
+	const struct perch_task *task, int64_t delay_ms);
+/* Withdraw a clearance. It becomes PERCH_TASK_UNREPORTED at once. */
+void perch_controller_revoke(struct perch_controller *controller,
+	const struct perch_task *clearance);
+/* Report that the aircraft has landed or taken off at the time `at` (0: now).
+ * The report outlasts an outage. For the clearance of a take-off, it also
+ * states that the pad is empty now. is_identified: a person or a device has
+ * recognised the aircraft that has landed. Otherwise it may be a passer-by, so
+ * the task returns as unreported when the clearance has run out. */
+void perch_controller_moved(struct perch_controller *controller,
+	const struct perch_task *task, int64_t at, bool is_identified);
+/* Report that the aircraft has not moved, and no longer will. If the ledger has
+ * not withdrawn the clearance yet, the task returns after that. */
+void perch_controller_stayed(struct perch_controller *controller,
+	const struct perch_task *unreported);
+/* Report that the pad is empty. Unless a person has looked, that only postpones
+ * the task of an aircraft that the staff have reported. */
+void perch_controller_vacated(struct perch_controller *controller,
+	const struct perch_task *occupant, bool by_person);
+/* Stop a pad, because a person has pressed its button. Its clearance ends at
+ * once, also without the network, and only a manager's override ends the stop.
+ * PERCH_ERR_NOT_FOUND: there is no such pad. PERCH_ERR_LENGTH: the reason has
+ * more than 64 bytes. */
+enum perch_err perch_controller_stop_pad(struct perch_controller *controller,
+	const char *pad, const char *reason);
+
+/* ---- readiness, and heartbeats without a perch_controller ----
  * No aircraft is cleared to take off towards a port that sends no heartbeats. A
  * controller may clear aircraft only while it has the port's lease, and may
  * clear a take-off only if the flight need not wait for its destination:
@@ -14,19 +198,11 @@
  *
  * These calls ask every voter, and wait for the answers: usually for one round
  * trip, and for about 5 s if no quorum answers. Like perch_wait, they drop
- *other events, and return PERCH_ERR_IN_USE if a request is open. So give them a
- * client of their own, which may have the same key. They return
+ * other events, and return PERCH_ERR_IN_USE if a request is open. So give them
+ *a client of their own, which may have the same key. They return
  * PERCH_ERR_TIMEOUT if too few voters answer, or perch_wake_on ends the wait.
  * protocol.md, "For a port's controller", has a controller's other duties.
  */
-#ifndef PERCH_CLIENT_CONTROLLER_H
-#define PERCH_CLIENT_CONTROLLER_H
-
-#include <perch/client.h>
-
-#ifdef __cplusplus
-extern "C" {
-#endif
 
 /* Whether a port can land an aircraft now, or why it cannot. */
 enum perch_port_state {
