@@ -5,7 +5,8 @@ target_include_directories(perch_client PUBLIC
 	${CMAKE_CURRENT_LIST_DIR}/include)
 
 add_library(perch SHARED $<TARGET_OBJECTS:perch_client>
-	$<TARGET_OBJECTS:perch_calls> $<TARGET_OBJECTS:perch_binding>)
+	$<TARGET_OBJECTS:perch_calls> $<TARGET_OBJECTS:perch_port>
+	$<TARGET_OBJECTS:perch_binding>)
 add_library(perch::perch ALIAS perch)
 target_include_directories(perch INTERFACE
 	"$<BUILD_INTERFACE:${CMAKE_CURRENT_LIST_DIR}/include;${GEN}>")

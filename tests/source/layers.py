@@ -57,6 +57,7 @@ OUTSIDE = {
         "shared/service",
         "services",
         "run/cluster",
+        "schemas/examples",
         "tests/sim",
     ),
     "sys/time.h": ("shared/clock", "tests/sim/run.c"),
@@ -207,10 +208,11 @@ def own(root, graph, path, name):
     # files.c uses the real log, on the disk in memory of fake_disk.h. main.c
     # reads the command line. station_link.c stands in for libperch, and island/
     # for the wallet around the pure pilot and its list of places. The pilots of
-    # choice.c read that list, too.
+    # choice.c read that list, too. station.c runs the pure part of `port`.
     if (
         folder.startswith(SIMULATOR)
         and first not in repo.PURE
+        and not (path.startswith("tests/sim/apron/station") and first == "port")
         and not (folder == "tests/sim/island" and first in ISLAND)
         and not (path.startswith("tests/sim/apron/choice.") and first == "plan")
         and os.path.basename(path) not in ("files.c", "fake_disk.h", "main.c", "station_link.c")
