@@ -246,7 +246,11 @@ void attendant_update(struct attendant *self, struct clocks clocks)
 		duty->tenure.is_absent ? READINESS_SILENT : self->key_fault;
 
 	pass_early_stops(self);
-	self->has_served |= port->core.has_confirmed_locks;
+	/* A round trip needs its own port to be ready, so no task comes before
+	 * the heartbeat that says so. */
+	self->has_served |= port->core.has_confirmed_locks &&
+			    duty->tenure.sent.state == duty->state;
+
 	bool can_land = self->is_working && !is_deserted(self);
 	for (size_t i = 0; i < port->pad_count; i++)
 		update_pad(self, i, can_land);

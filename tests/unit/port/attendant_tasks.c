@@ -361,6 +361,22 @@ TEST(a_program_that_hangs_is_silent_and_loses_its_take_off)
 	assert_tasks("unreported X");
 }
 
+TEST(no_task_comes_before_the_nodes_have_the_port_as_ready)
+{
+	start_attendant();
+	ask("X", A, PERCH_DEPARTURE);
+	memset(world.books, 0, sizeof(world.books));
+	port_end(&port);
+	attendant_start(&attendant, &port, &world.config, clocks());
+	port_start(&port, &world.config, clocks());
+
+	for (time_ms i = 0; tasks()[0] == '\0'; i += STEP_MS) {
+		assert_true(i < 2 * SECOND);
+		pass_time(STEP_MS);
+	}
+	assert_int_equal(state_at_voter(), READINESS_READY);
+}
+
 TEST(a_second_controller_gives_up)
 {
 	struct heartbeat other = {.port = view_text("haneda"),
