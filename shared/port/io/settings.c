@@ -1,24 +1,15 @@
 /* port/io/settings.c -- see settings.h. */
 #include "settings.h"
 
-#include <sodium.h>
+#include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-#include "client/host.h"
 #include "config/zpl.h"
 
-/* The settings with the values of their file, and the room for a client's. */
-struct settings {
-	struct perch_controller_config config;
-	struct zpl *file;
-	char genesis[PERCH_PATH_MAX], key[PERCH_PATH_MAX];
-	struct perch_network network;
-	struct perch_node evaluators[PERCH_EVALUATORS_MAX];
-};
-
-static const char *value_in_file(const struct settings *self, const char *name)
+static const char *value_in_file(
+	const struct controller_settings *self, const char *name)
 {
 	const struct zpl *found = zpl_find(self->file, name);
 
@@ -26,8 +17,8 @@ static const char *value_in_file(const struct settings *self, const char *name)
 }
 
 /* A relative path in the file starts at the file's folder. */
-static const char *path_in_file(
-	const struct settings *self, const char *name, char out[PERCH_PATH_MAX])
+static const char *path_in_file(const struct controller_settings *self,
+	const char *name, char out[PERCH_PATH_MAX])
 {
 	const char *path = value_in_file(self, name),
 		   *file = self->config.settings;
@@ -40,17 +31,16 @@ static const char *path_in_file(
 	return out;
 }
 
-static enum perch_err read_settings(struct settings *self, char *why)
+static bool read_file(struct perch_call *call, struct controller_settings *self)
 {
 	struct perch_controller_config *config = &self->config;
-	char cause[ZPL_WHY];
+	char why[ZPL_WHY];
 	struct hash hash;
-	enum err err = zpl_load(&self->file, &hash, config->settings, cause);
 
-	if (err != ERR_OK) {
-		snprintf(why, PERCH_WHY_MAX, "%.*s", PERCH_WHY_MAX - 1, cause);
-		return err == ERR_IO ? PERCH_ERR_IO : PERCH_ERR_CONFIG;
-	}
+	if (access(config->settings, R_OK) != 0)
+		return call_fail_file(call, config->settings, errno);
+	if (zpl_load(&self->file, &hash, config->settings, why) != ERR_OK)
+		return call_fail(call, PERCH_INVALID, "config", "%s", why);
 
 	if (config->port == NULL)
 		config->port = value_in_file(self, "port");
@@ -60,85 +50,26 @@ static enum perch_err read_settings(struct settings *self, char *why)
 		config->key = path_in_file(self, "key", self->key);
 	if (config->evaluator == NULL)
 		config->evaluator = value_in_file(self, "evaluator");
-	return PERCH_OK;
+	return true;
 }
 
-static enum perch_err check_settings(
-	const struct perch_controller_config *config, char *why)
+bool controller_settings_read(
+	struct perch_call *call, struct controller_settings *self)
 {
+	const struct perch_controller_config *config = &self->config;
+
+	if (config->settings != NULL && !read_file(call, self))
+		return false;
+
 	const char *lacking = config->port == NULL      ? "port"
 			      : config->genesis == NULL ? "genesis"
 			      : config->key == NULL     ? "key"
 							: NULL;
-
-	if (lacking != NULL)
-		snprintf(why, PERCH_WHY_MAX,
-			"%s lacks the setting %s; give the settings of the "
-			"port's controller",
-			config->settings != NULL ? config->settings
-						 : "the controller",
-			lacking);
-	else if (config->port[0] == '\0' ||
-		 strlen(config->port) > PERCH_NAME_MAX)
-		snprintf(why, PERCH_WHY_MAX,
-			"port: expected a name of 1 to %d bytes",
-			PERCH_NAME_MAX);
-	else
-		return PERCH_OK;
-	return PERCH_ERR_CONFIG;
-}
-
-static enum perch_err connect_client(struct perch **out,
-	struct port_config *port, struct settings *self, char *why)
-{
-	const struct perch_controller_config *given = &self->config;
-	uint8_t seed[32];
-	struct perch_config config = {.network = &self->network,
-		.seed = seed,
-		.spread_by = given->port,
-		.prove = true};
-
-	const char *fault = perch_evaluators_configure(
-		&config, self->evaluators, given->evaluator);
-	if (fault != NULL) {
-		snprintf(why, PERCH_WHY_MAX, "evaluator: %s", fault);
-		return PERCH_ERR_CONFIG;
-	}
-	port->evaluator_count = config.evaluator_count;
-	snprintf(port->core.port, sizeof(port->core.port), "%s", given->port);
-
-	enum perch_err err =
-		perch_genesis_read(given->genesis, &self->network, why);
-	if (err == PERCH_OK && self->file != NULL)
-		err = perch_chain_select(
-			&self->network, value_in_file(self, "chain"), why);
-	if (err == PERCH_OK)
-		err = perch_key_read(given->key, given->passphrase, seed, why);
-	if (err == PERCH_OK)
-		err = perch_open(out, &config, why);
-	sodium_memzero(seed, sizeof(seed));
-	return err;
-}
-
-enum perch_err settings_open_client(struct perch **out,
-	struct port_config *port, const struct perch_controller_config *config,
-	char *why)
-{
-	struct settings *self = calloc(1, sizeof(*self));
-
-	if (self == NULL) {
-		snprintf(why, PERCH_WHY_MAX, "out of memory");
-		return PERCH_ERR_FULL;
-	}
-
-	self->config = *config;
-	enum perch_err err =
-		config->settings != NULL ? read_settings(self, why) : PERCH_OK;
-	if (err == PERCH_OK)
-		err = check_settings(&self->config, why);
-	if (err == PERCH_OK)
-		err = connect_client(out, port, self, why);
-	free(self->file);
-	free(self);
-	return err;
+	return lacking == NULL ||
+	       call_fail(call, PERCH_INVALID, "config",
+		       "%s lacks the setting %s; give the settings of the "
+		       "port's controller",
+		       config->settings != NULL ? config->settings
+						: "the controller",
+		       lacking);
 }

@@ -1,15 +1,22 @@
-/* port/io/settings.h -- opens the client of perch/controller.h. */
+/* port/io/settings.h -- reads the settings of perch/controller.h from a
+ * settings file of perch-controller. */
 #ifndef PERCH_PORT_IO_SETTINGS_H
 #define PERCH_PORT_IO_SETTINGS_H
 
 #include <perch/controller.h>
 
-#include "port/port.h"
+#include "calls/connect.h"
 
-/* Open a client for these settings. Write the port's name and the number of
- * evaluators to `port`. The errors are those of perch_controller_open. */
-enum perch_err settings_open_client(struct perch **out,
-	struct port_config *port, const struct perch_controller_config *config,
-	char *why);
+/* Zero this, and set `config`. */
+struct controller_settings {
+	struct perch_controller_config config;
+	struct zpl *file; /* the caller frees it */
+	char genesis[PERCH_PATH_MAX], key[PERCH_PATH_MAX];
+};
+
+/* Complete `config` from its file, if it names one. False: call->error says
+ * what is missing. */
+bool controller_settings_read(
+	struct perch_call *call, struct controller_settings *self);
 
 #endif

@@ -5,18 +5,19 @@
  * the client, which no other thread uses. It takes a step every POLL_MS, so an
  * answer needs no signal to wake it.
  */
-#include <perch/controller.h>
+#include "thread.h"
 
-#include <pthread.h>
-#include <signal.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
+#include "base/check.h"
 #include "clock/clock.h"
+#include "crypto/crypto.h"
 #include "link.h"
 #include "log.h"
+#include "os/os.h"
 #include "port/attendant/answers.h"
 #include "port/attendant/tasks.h"
 #include "port/core/query.h"
@@ -25,11 +26,10 @@
 enum {
 	FINISH_MS = 5000, /* for the remaining answers */
 	RESIGN_MS = 2000, /* for the heartbeat that gives the lease back */
-	STACK_BYTES = 2 << 20,
 };
 
 struct perch_controller {
-	pid_t process; /* that has the thread */
+	unsigned forks; /* os_fork_count of the process that has the thread */
 	pthread_t thread;
 	pthread_mutex_t mutex;
 	pthread_cond_t stepped; /* is signalled until is_over */
@@ -167,24 +167,6 @@ static void *run_thread(void *context)
 
 /* ---- opening and closing ---- */
 
-/* The thread inherits the signal mask, so the program's handlers never run
- * there. */
-static int start_thread(struct perch_controller *self)
-{
-	pthread_attr_t attributes;
-	sigset_t all, former;
-
-	pthread_attr_init(&attributes);
-	pthread_attr_setstacksize(&attributes, STACK_BYTES);
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &former);
-	int error =
-		pthread_create(&self->thread, &attributes, run_thread, self);
-	pthread_sigmask(SIG_SETMASK, &former, NULL);
-	pthread_attr_destroy(&attributes);
-	return error;
-}
-
 static void free_controller(struct perch_controller *self)
 {
 	port_end(&self->link.port);
@@ -193,41 +175,67 @@ static void free_controller(struct perch_controller *self)
 	free(self);
 }
 
-enum perch_err perch_controller_open(struct perch_controller **out,
-	const struct perch_controller_config *config, char *why)
+struct perch_controller *controller_start(struct perch_call *call,
+	const struct connection *connection, const char *name)
 {
+	struct port_config port = {
+		.evaluator_count = connection->evaluator_count};
+
+	if (name[0] == '\0' || strlen(name) > PERCH_NAME_MAX) {
+		call_fail(call, PERCH_INVALID, "config",
+			"port: expected a name of 1 to %d bytes",
+			PERCH_NAME_MAX);
+		return NULL;
+	}
+	if (!connection_open(call, connection))
+		return NULL;
+	memcpy(port.core.port, name, strlen(name));
+	os_random(&port.id, sizeof(port.id));
+
 	struct perch_controller *self = calloc(1, sizeof(*self));
-	struct port_config port = {0};
-
-	if (self == NULL) {
-		snprintf(why, PERCH_WHY_MAX, "out of memory");
-		return PERCH_ERR_FULL;
-	}
-	enum perch_err err =
-		settings_open_client(&self->link.client, &port, config, why);
-	if (err != PERCH_OK) {
-		free(self);
-		return err;
-	}
-
-	uint64_t id[] = {clock_random(), clock_random()};
-	memcpy(&port.id, id, sizeof(port.id));
-	self->process = getpid();
+	CHECK(self != NULL);
+	self->forks = os_fork_count();
 	self->link.host = &thread_host;
 	self->link.context = self;
+	self->link.client = call->client;
+	call->client = NULL;
 	attendant_start(
 		&self->attendant, &self->link.port, &port, port_link_clocks());
 	port_link_start(&self->link, &port);
 
 	pthread_mutex_init(&self->mutex, NULL);
 	pthread_cond_init(&self->stepped, NULL);
-	if (start_thread(self) != 0) {
-		snprintf(why, PERCH_WHY_MAX,
-			"cannot start a thread; raise the limit of processes "
-			"or memory");
-		perch_close(&self->link.client);
-		free_controller(self);
-		return PERCH_ERR_FULL;
+	if (os_thread_start(&self->thread, run_thread, self))
+		return self;
+	call_fail_file(call, "the controller's thread", EAGAIN);
+	perch_close(&self->link.client);
+	free_controller(self);
+	return NULL;
+}
+
+enum perch_err perch_controller_open(struct perch_controller **out,
+	const struct perch_controller_config *config, char *why)
+{
+	struct controller_settings settings = {*config};
+	struct connection *connection = malloc(sizeof(*connection));
+	struct perch_controller *self = NULL;
+	struct perch_call call = {0};
+
+	CHECK(connection != NULL);
+	config = &settings.config;
+	if (controller_settings_read(&call, &settings) &&
+		connection_read(&call, connection, config->genesis, config->key,
+			config->evaluator))
+		self = controller_start(&call, connection, config->port);
+	crypto_wipe(connection->seed, sizeof(connection->seed));
+	free(connection);
+	free(settings.file);
+
+	if (self == NULL) {
+		snprintf(why, PERCH_WHY_MAX, "%.*s", PERCH_WHY_MAX - 1,
+			call.error.text);
+		return call.error.kind == PERCH_FILE ? PERCH_ERR_IO
+						     : PERCH_ERR_CONFIG;
 	}
 	*out = self;
 	return PERCH_OK;
@@ -238,7 +246,7 @@ enum perch_err perch_controller_open(struct perch_controller **out,
  * ever. */
 static bool enter(struct perch_controller *self)
 {
-	if (self->process != getpid())
+	if (self->forks != os_fork_count())
 		return false;
 	pthread_mutex_lock(&self->mutex);
 	attendant_update(&self->attendant, port_link_clocks());
@@ -271,7 +279,7 @@ void perch_controller_close(struct perch_controller **controller)
 	struct perch_controller *self = *controller;
 
 	*controller = NULL;
-	if (self == NULL || self->process != getpid())
+	if (self == NULL || self->forks != os_fork_count())
 		return;
 	perch_controller_finish(self);
 	pthread_join(self->thread, NULL);

@@ -87,12 +87,11 @@ struct perch_controller_config {
 	const char *port;    /* the unique name of the port */
 	const char *genesis; /* path of the genesis file */
 	/* Path of the port's key, or of that of a device with the role wired.
-	 */
+	 * The file has no passphrase. */
 	const char *key;
 	/* KEY@tcp://HOST:PORT, or several with commas between them; NULL: those
 	 * that the nodes name. */
 	const char *evaluator;
-	const char *passphrase; /* of the key file; NULL: it has none */
 };
 
 /* A controller. It has a thread of its own, which blocks all signals, so no
@@ -101,7 +100,8 @@ struct perch_controller_config {
 struct perch_controller;
 
 /* Start a controller, and return at once. `why`: PERCH_WHY_MAX bytes that
- * explain an error. PERCH_ERR_IO: a file cannot be read. */
+ * explain an error. PERCH_ERR_IO: a file cannot be read. PERCH_ERR_CONFIG: a
+ * setting or a file is wrong. */
 enum perch_err perch_controller_open(struct perch_controller **out,
 	const struct perch_controller_config *config, char *why);
 /* Send the remaining answers for up to 5 s, and give the port up. The port is
