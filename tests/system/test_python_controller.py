@@ -1,28 +1,26 @@
 """tests/system/test_python_controller.py -- perch.Controller and its example, on a network.
 
-test_python_tasks.py tests their decisions.
+tests/unit/port/attendant_*.c test the controller's decisions.
 """
 
-# test: ci seconds=35
+# test: ci seconds=70
 
 import itertools
+import os
 import subprocess
 import sys
 import threading
 from datetime import datetime, timedelta, timezone
-from unittest import mock
 
 import pytest
 
 import perch
 from cluster import ROOT, Cluster, until
-from perch import Clearance, Occupant, Request, Unreported, tasks
-from perch.calls import pause
-from perch.records import ARRIVAL
+from perch import Clearance, Occupant, Request, Unreported
 from perch.values import window_of
 
 EXAMPLE = ROOT / "schemas/examples/controller.py"
-MINUTE = timedelta(minutes=1)
+MINUTE, ARRIVAL = timedelta(minutes=1), 2
 AIRCRAFT = (f"JA{number}" for number in itertools.count(1))
 
 
@@ -103,7 +101,7 @@ def clear(controller):
     return until(clearance, 30, "a clearance")
 
 
-def test_the_example_takes_over_a_silent_port(cluster, alice, caplog, monkeypatch):
+def test_the_example_takes_over_a_silent_port(cluster, alice, caplog):
     """No aircraft starts towards a port whose controller has ended. With the
     example, a flight does, and lands there."""
     with perch.Controller(*settings(cluster, "naha")) as former:
@@ -118,11 +116,10 @@ def test_the_example_takes_over_a_silent_port(cluster, alice, caplog, monkeypatc
         "port = naha\ngenesis = cluster/genesis.zpl\nkey = cluster/keys/naha.key\n"
         f'evaluator = "{settings(cluster, "naha")[2]}"\n'
     )
-    monkeypatch.setattr(perch.Controller.postpone, "__defaults__", (timedelta(seconds=0.5),))
 
     with perch.Controller(*settings(cluster, "haneda")) as haneda:
-        haneda.clear(task_of(haneda, Request))
-        until(lambda: haneda.tasks() and "not ready (silent)" in caplog.text, 20, "a refusal")
+        haneda.clear(request := task_of(haneda, Request))
+        until(lambda: haneda.tasks() == [] and "not ready (silent)" in caplog.text, 20, "a refusal")
 
         pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         with subprocess.Popen([sys.executable, "-B", EXAMPLE, config], **pipes) as example:
@@ -130,6 +127,8 @@ def test_the_example_takes_over_a_silent_port(cluster, alice, caplog, monkeypatc
             timer.start()
             try:
                 print(*10 * "y", sep="\n", file=example.stdin, flush=True)
+                await_readiness(alice, "naha", "ready", haneda)
+                haneda.postpone(request, timedelta(0))
                 haneda.moved(clear(haneda))
                 until(lambda: alice.reservation(flight.departure).state == "released", 20, "gone")
                 alice.request_clearance(flight.arrival)
@@ -141,19 +140,16 @@ def test_the_example_takes_over_a_silent_port(cluster, alice, caplog, monkeypatc
                 example.kill()
 
 
-def test_a_program_that_hangs_is_silent(cluster, alice, monkeypatch):
+def test_a_program_that_hangs_is_silent(cluster, alice, caplog):
     with perch.Controller(*settings(cluster, "kansai")) as controller:
         await_readiness(alice, "kansai", "ready", controller)
-        with monkeypatch.context() as patch:
-            patch.setattr("perch.controller.HUNG_S", 0.2)
-            await_readiness(alice, "kansai", "silent")
+        await_readiness(alice, "kansai", "silent")
         controller.has_working_pad = False
         await_readiness(alice, "kansai", "pads", controller)
+    assert "has not called tasks() in time" in caplog.text
 
 
-def test_a_second_controller_gives_up(cluster, alice, monkeypatch):
-    monkeypatch.setattr("perch.controller.HEARTBEAT_S", 0.1)
-    monkeypatch.setattr("perch.controller.LEASE_RETRY_S", 0.1)
+def test_a_second_controller_gives_up(cluster, alice):
     with perch.Controller(*settings(cluster, "kansai")) as first:
         await_readiness(alice, "kansai", "ready", first)
         with (
@@ -210,24 +206,6 @@ def test_an_aircraft_lands_after_a_passer_by(alone):
     assert not alice.pads("naha")[0].lock
 
 
-def test_an_emergency_keeps_its_order_through_a_renewal(alone, monkeypatch):
-    cluster, alice = alone
-    landing = ask_to_land(alice, "naha", "A")
-    with perch.Controller(*settings(cluster, "naha")) as controller:
-        clearance = clear(controller)
-        alice.declare_emergency(landing)
-        monkeypatch.setattr("perch.tasks.RENEW_MS", tasks.CLEARANCE_MS)
-        controller.clear(task_of(controller, Request))
-
-        def is_renewed():
-            (present,) = (each for each in controller.tasks() if each == clearance)
-            return present.until > clearance.until
-
-        until(is_renewed, 30, "the renewal")
-        controller.moved(clearance, identified=True)
-    assert alice.reservation(landing).landed and not alice.pads("naha")[0].blocked
-
-
 def test_a_revoked_take_off_stays(cluster, alice):
     name = next(AIRCRAFT)
     flight = soon(lambda at: alice.fly(name, ("kansai", "B", at), ("kansai", "C", at + MINUTE * 5)))
@@ -254,20 +232,6 @@ def test_a_clearance_comes_before_the_next_request(cluster, alice):
         assert task.pad == first.pad or alice.reservation(first.reservation).state == "confirmed"
 
 
-def test_a_slow_delivery_hides_no_stop(alone, monkeypatch):
-    cluster, alice = alone
-    ask_to_land(alice, "naha", "A")
-    with perch.Controller(*settings(cluster, "naha")) as controller:
-        request, is_stuck = task_of(controller, Request), threading.Event()
-        monkeypatch.setattr(controller, "_deliver", lambda _: is_stuck.set() or pause(60))
-        controller.clear(request)
-        assert is_stuck.wait(10)
-        with staff_of(cluster, "naha") as staff:
-            staff.stop_pad("naha", "A", "a dog")
-        until(lambda: controller._table.pad("A")["stops"], 8, "the stop")
-        controller._answers.clear()
-
-
 def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
     cluster, alice = alone
     landing = ask_to_land(alice, "naha", "A")
@@ -288,7 +252,6 @@ def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
         (stop,) = until(lambda: controller.tasks() and alice.pads("naha")[0].stops, 20, "a stop")
         until(lambda: clear_pad() or not alice.pads("naha")[0].lock, 20, "the end of the lock")
         alice.request_clearance(landing)
-        until(lambda: any(each["asked"] for each in controller._table.records.values()), 20, "read")
         assert controller.tasks() == [] and alice.request_status(landing).stops == [stop]
 
         with staff_of(cluster, "naha") as staff:
@@ -299,15 +262,55 @@ def test_a_button_stops_the_pad_and_a_revoke_does_not(alone):
         until(clear_pad, 30, "a clearance after the release")
 
 
-def test_a_report_outlasts_an_outage(cluster, alice, monkeypatch):
+def test_wrong_settings_and_arguments_are_errors(cluster, tmp_path):
+    config = tmp_path / "port.conf"
+    with pytest.raises(FileNotFoundError):
+        perch.Controller.from_config(config)
+    config.write_text("port = naha\n")
+    with pytest.raises(ValueError, match="lacks the setting genesis"):
+        perch.Controller.from_config(config)
+
+    with perch.Controller(*settings(cluster, "naha")[:3], "nowhere") as controller:
+        with pytest.raises(perch.Refused) as refused:
+            controller.next_task()
+        assert refused.value.code == "not_found"
+        with pytest.raises(ValueError, match="reason"):
+            controller.stop_pad("A", 65 * "x")
+
+
+def test_a_closed_controller_has_no_tasks(cluster, alice):
+    with perch.Controller(*settings(cluster, "naha")) as controller:
+        await_readiness(alice, "naha", "ready", controller)
+        with pytest.raises(ValueError, match="naha has no pad 'Z'"):
+            controller.stop_pad("Z")
+    with pytest.raises(perch.PerchError, match="closed"):
+        controller.tasks()
+    controller.close()
+
+
+@pytest.mark.filterwarnings("ignore:.*fork")
+def test_a_forked_child_leaves_the_port_to_its_parent(cluster, alice):
+    with perch.Controller(*settings(cluster, "naha")) as controller:
+        await_readiness(alice, "naha", "ready", controller)
+        if (child := os.fork()) == 0:
+            try:
+                controller.close()
+                controller.tasks()
+            except ValueError:
+                os._exit(0)
+            finally:
+                os._exit(1)
+        assert os.waitpid(child, 0)[1] == 0
+        assert alice.port_readiness("naha").state == "ready"
+
+
+def test_a_report_outlasts_an_outage(cluster, alice, caplog):
     landing, node = ask_to_land(alice, "kansai", "A"), cluster.json["nodes"][0]["name"]
-    monkeypatch.setattr("perch.controller.TRY_S", 1)
     with perch.Controller(*settings(cluster, "kansai")) as controller:
         clearance = clear(controller)
         cluster.script("kill", node)
-        monkeypatch.setattr(controller, "_deliver", deliver := mock.Mock(wraps=controller._deliver))
         controller.moved(clearance)
-        until(lambda: controller.tasks() == [] and deliver.call_count > 1, 20, "a second try")
+        until(lambda: controller.tasks() == [] and "is not ready" in caplog.text, 20, "a warning")
         cluster.script("restart", node)
 
         def is_down():
