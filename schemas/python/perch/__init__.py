@@ -8,6 +8,7 @@ Perch's run/docs/integrating/clients.md explains it.
 
 from .aio import AsyncClient, AsyncStream
 from .client import STATES, Client, aircraft_id
+from .controller import Controller
 from .errors import (
     NoAnswer,
     NotAsDeclared,
@@ -21,6 +22,7 @@ from .errors import (
 )
 from .planner import operation_of
 from .streams import Stream
+from .tasks import Clearance, Movement, Occupant, Request, Unreported
 from .values import (
     Abort,
     Block,
