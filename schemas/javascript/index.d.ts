@@ -651,6 +651,135 @@ export class Client {
   close(): void;
 }
 
+/** The fields that all tasks of a Controller have. */
+export interface PadTask {
+  /** A text that stays the same while the task lasts. Compare tasks by it. */
+  key: string;
+  /** The name of the pad. */
+  pad: string;
+  /** The id of the aircraft. An Occupant has an empty one for an unknown aircraft. */
+  aircraft: string;
+}
+
+/** A task about a take-off or landing. */
+export interface Movement extends PadTask {
+  /** The id of the reservation: 32 hex digits. */
+  reservation: string;
+  /** True for a landing, and false for a take-off. */
+  isLanding: boolean;
+}
+
+/** An aircraft asks for a clearance. Answer with clear() or postpone(). */
+export interface Request extends Movement {
+  /** The kind of the task. */
+  kind: "Request";
+  /** True if the pilot has declared an emergency. */
+  isEmergency: boolean;
+  /** The time of the request. Start an aircraft only if it stood on the pad by then. */
+  asked: Date;
+  /** True if the pad is closed, and the pilot of an emergency insists on it. */
+  isClosed: boolean;
+  /** True if an emergency's Clearance ends soon. It goes on if you clear this request. */
+  isRenewal: boolean;
+}
+
+/** The aircraft may move, but only while tasks() returns this task. Answer with moved() or revoke(). */
+export interface Clearance extends Movement {
+  /** The kind of the task. */
+  kind: "Clearance";
+  /** The first number of the pad's lock, which tells this clearance from the next one. */
+  lock: number;
+  /** The last moment at which the movement may begin. A renewal moves it. */
+  until: Date;
+}
+
+/** A clearance has ended, and locks its pad group until it is reported. Stop the aircraft, but never its motors in the air. Answer with moved() or stayed(). If you cannot tell yet, postpone() it. */
+export interface Unreported extends Movement {
+  /** The kind of the task. */
+  kind: "Unreported";
+  /** The first number of the pad's lock, as in the Clearance. */
+  lock: number;
+}
+
+/** The ledger has a pad as occupied, although it should be empty by now, or doubts that it is empty. Answer with vacated() or postpone(). */
+export interface Occupant extends PadTask {
+  /** The kind of the task. */
+  kind: "Occupant";
+}
+
+/** A task of a Controller. */
+export type Task = Request | Clearance | Unreported | Occupant;
+
+/** The controller of one port. It sends heartbeats, and turns the port's proved state into tasks. Your program measures the pads, answers the tasks, and lets an aircraft move only while it has a Clearance.
+ *
+ * **Call tasks() at least once a second, or await nextTask()**, also while you wait for a person. After 10 s without a call, the port is silent, and no aircraft starts towards it.
+ * The port is also not ready while no pad is usable, or while a landing has waited for a minute in which your program has answered no task.
+ *
+ * An answer states what you measure at that moment. It returns at once, and is sent in the background. An answer to a task that is out of date has no effect, except that moved() reports any new movement. A refused task returns later. */
+export class Controller {
+  /** Start a controller in the network that the file at the path `genesis` defines. Call close() when you are done. */
+  constructor(
+    genesis: string,
+    options: {
+      /** The unique name of the port. */
+      port: string;
+      /** The file of the port's own key, or of that of a device with the role "wired". */
+      key: string;
+      /** As for Client. */
+      evaluator?: string | string[];
+    },
+  );
+
+  /** Take `port`, `genesis`, `key` and `evaluator` from a settings file of perch-controller. */
+  static fromConfig(path: string): Controller;
+
+  /** The unique name of the port. */
+  readonly port: string;
+  /** Set this to false while your sensors fail: the port is then not ready. */
+  hasWorkingPad: boolean;
+  /** Gets outages and the ledger's refusals, during tasks(), nextTask() and close(). By default, each warning is emitted as a PerchWarning. */
+  onLog: (text: string, isWarning: boolean) => void;
+
+  /** Return the present tasks, the most urgent first: Unreported and emergencies; then clearances, landings, take-offs and occupants.
+   * Throws PerchError if another controller serves the port, the network is too old, or the controller is closed, and Refused ("not_found") if there is no such port. Then stop all aircraft. */
+  tasks(): Task[];
+
+  /** Wait for a task, and return the most urgent one. After clear(), wait for its outcome, so that no other question hides the Clearance. Throws like tasks(). */
+  nextTask(): Promise<Task>;
+
+  /** State that the pad is empty for this landing, or that this aircraft is on it for its take-off. **This permits no movement**: wait for the Clearance. */
+  clear(request: Request): void;
+
+  /** Leave a task out of tasks() for `delayMs`: by default 20 s. The pad group of an Unreported gets no clearance for another aircraft meanwhile. */
+  postpone(task: Request | Unreported | Occupant, delayMs?: number): void;
+
+  /** Withdraw a clearance. It becomes Unreported at once. */
+  revoke(clearance: Clearance): void;
+
+  /** Stop a pad, because a person has pressed a button beside it. Its Clearance becomes Unreported at once, also without the network. Only a manager's override ends the stop. */
+  stopPad(pad: string, reason?: string): void;
+
+  /** Report that the aircraft has landed or taken off. A movement after the end of the clearance is an incursion. The report outlasts an outage. For the Clearance of a take-off, it also states that the pad is empty now. */
+  moved(
+    task: Clearance | Unreported,
+    options?: {
+      /** The measured time of the movement: by default now. */
+      at?: Date;
+      /** True if a person or a device has recognised the aircraft that has landed. Otherwise it may be a passer-by, so the task returns as Unreported when the clearance has run out. */
+      identified?: boolean;
+    },
+  ): void;
+
+  /** Report that the aircraft has not moved, and no longer will. Never say so because a sensor is silent, and answer with moved() if an unknown object is on a landing's pad. */
+  stayed(task: Unreported): void;
+
+  /** Report that the pad is empty. Set `byPerson` if a person has looked. A sensor may miss an aircraft that the staff have reported, so its answer only postpones that task. */
+  vacated(occupant: Occupant, options?: {byPerson?: boolean}): void;
+
+  /** Send the remaining answers for up to 5 s, and give the port up. The port is then silent, and another controller can take over at once. `await using` calls this, too. */
+  close(): Promise<void>;
+}
+
 /** The base class of this package's errors. A wrong argument is a TypeError or a RangeError. */
 export class PerchError extends Error {}
 
