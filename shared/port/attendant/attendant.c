@@ -5,8 +5,8 @@
 
 #include "contract/refusal.h"
 #include "port/core/button.h"
-#include "port/core/decision.h"
 #include "port/core/query.h"
+#include "progress.h"
 #include "tasks.h"
 
 void attendant_start(struct attendant *self, struct port_logic *port,
@@ -22,75 +22,6 @@ void attendant_start(struct attendant *self, struct port_logic *port,
 	config->core.weather_ms = ATTENDANT_CLEARANCE_MS; /* none is measured */
 	config->core.interlock = config->interlock = &self->interlock;
 	config->core.journal = &self->journal;
-}
-
-/* ---- questions ---- */
-
-/* The core assumes an order for each lock that it finds at its start. Such a
- * landing may finish. But the former controller may have ended a take-off's
- * order, and people may have walked up to the aircraft since. */
-static bool may_go_on(const struct attendant *self, size_t pad)
-{
-	const struct core *core = &self->port->core;
-	const struct core_pad *p = &core->pads[pad];
-
-	if (!p->has_order || !core_may_go_on(core, pad))
-		return false;
-	/* A take-off may leave a blocked pad, but not one that something has
-	 * entered since the answer. */
-	return p->order.is_arrival ||
-	       (p->ordered_at != 0 &&
-		       p->ledger.incursions == self->pads[pad].incursions);
-}
-
-bool attendant_has_order(const struct attendant *self, size_t pad)
-{
-	const struct core *core = &self->port->core;
-	const struct core_pad *p = &core->pads[pad];
-
-	return !self->pads[pad].is_revoked && !p->has_order_failed &&
-	       core->now < p->order.until && may_go_on(self, pad);
-}
-
-bool attendant_is_clearing(const struct attendant *self, size_t pad)
-{
-	const struct core *core = &self->port->core;
-	const struct core_pad *p = &core->pads[pad];
-	bool awaits_order = core_find_cleared(core, pad) != NULL &&
-			    !p->has_order && !self->pads[pad].is_revoked &&
-			    p->revoked_lock != p->ledger.lock->number;
-
-	return core_is_recent(core, p->answers.confirmed_at) ||
-	       core_is_clearing(core, pad) || awaits_order;
-}
-
-bool attendant_is_reporting(const struct attendant *self, size_t pad)
-{
-	const struct core *core = &self->port->core;
-	const struct core_pad *p = &core->pads[pad];
-	bool is_doubted = p->ledger.doubts_count > 0 &&
-			  driver_last_doubt(&p->ledger) <= p->answers.empty_at;
-
-	return core_journal(core, pad)->count > 0 ||
-	       core_is_pending(core, &p->pending) ||
-	       core_is_recent(core, p->answers.unused_at) ||
-	       (core_is_recent(core, p->answers.empty_at) &&
-		       (p->answers.is_vacated || is_doubted));
-}
-
-bool attendant_is_settled(const struct attendant *self)
-{
-	const struct core *core = &self->port->core;
-
-	for (size_t i = 0; i < core->port.pads_count; i++) {
-		if (attendant_is_clearing(self, i) ||
-			attendant_is_reporting(self, i) ||
-			core_journal(core, i)->press[0] != '\0' ||
-			(self->pads[i].is_revoked &&
-				core_find_cleared(core, i) != NULL))
-			return false;
-	}
-	return self->early_count == 0;
 }
 
 /* ---- the pads ---- */
@@ -117,7 +48,7 @@ static void watch_clearance(struct attendant *self, size_t pad)
 	if (core_find_cleared(core, pad) == NULL)
 		return;
 
-	if (p->has_order ? !may_go_on(self, pad)
+	if (p->has_order ? !attendant_may_go_on(self, pad)
 			 : p->ordered_lock == lock->number ||
 				   p->state.is == PAD_UNKNOWN)
 		self->pads[pad].is_revoked = true;

@@ -88,13 +88,4 @@ void attendant_on_action(
 void attendant_on_core_action(
 	struct attendant *self, const struct core_action *action);
 
-/* True if the program must still see this pad's clearance. */
-bool attendant_has_order(const struct attendant *self, size_t pad);
-/* True if an answer `clear` has no outcome yet. */
-bool attendant_is_clearing(const struct attendant *self, size_t pad);
-/* True if the timetable may still lack an answer about this pad. */
-bool attendant_is_reporting(const struct attendant *self, size_t pad);
-/* True if the ledger has all answers and stops. */
-bool attendant_is_settled(const struct attendant *self);
-
 #endif

@@ -6,7 +6,7 @@
 #ifndef PERCH_PORT_ATTENDANT_TASKS_H
 #define PERCH_PORT_ATTENDANT_TASKS_H
 
-#include "attendant.h"
+#include "progress.h"
 
 /* Write the tasks that are not postponed. This shows that the program runs. */
 void tasks_read(struct attendant *self, struct perch_tasks *out);
