@@ -1,8 +1,44 @@
 /* port/attendant/progress.c -- see progress.h. */
 #include "progress.h"
 
+#include <string.h>
+
 #include "port/core/decision.h"
+#include "port/core/emergency.h"
 #include "port/core/query.h"
+
+/* A change of the port's pads can bring a second lock into a group. */
+static bool shares_approach(const struct core *core, size_t pad)
+{
+	const struct perch_lock *own = core_lock(core, pad);
+
+	for (size_t i = 0; own != NULL && i < core->port.pads_count; i++) {
+		const struct perch_lock *other = core_lock(core, i);
+
+		if (other != NULL && core_same_group(core, pad, i) &&
+			(strcmp(other->aircraft, own->aircraft) != 0 ||
+				!core_same_key(&other->operator_key,
+					&own->operator_key)))
+			return true;
+	}
+	return false;
+}
+
+/* No sensor watches an attended pad or its approach during the movement. So
+ * these obstacles to a new clearance also end a running one. */
+static bool is_hindered(const struct core *core, size_t pad)
+{
+	const struct core_reservation *cleared = core_find_cleared(core, pad);
+
+	if (cleared == NULL)
+		return false;
+	if (core_is_reported(&core->pads[pad]) &&
+		!core_is_emergency(core, cleared))
+		return true;
+	return shares_approach(core, pad) ||
+	       (cleared->ledger.movement == PERCH_DEPARTURE &&
+		       core_waits_for_emergency(core, cleared));
+}
 
 /* The core assumes an order for each lock that it finds at its start. Such a
  * landing may finish. But the former controller may have ended a take-off's
@@ -12,7 +48,8 @@ bool attendant_may_go_on(const struct attendant *self, size_t pad)
 	const struct core *core = &self->port->core;
 	const struct core_pad *p = &core->pads[pad];
 
-	if (!p->has_order || !core_may_go_on(core, pad))
+	if (!p->has_order || !core_may_go_on(core, pad) ||
+		is_hindered(core, pad))
 		return false;
 	/* A take-off may leave a blocked pad, but not one that something has
 	 * entered since the answer. */

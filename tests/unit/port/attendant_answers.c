@@ -154,6 +154,36 @@ TEST(an_old_task_ends_no_newer_lock)
 
 /* ---- stop buttons ---- */
 
+TEST(a_report_of_an_unusable_pad_ends_a_clearance)
+{
+	start_attendant();
+	clear(ask("X", A, PERCH_ARRIVAL));
+	world.record.pads[A].unusable[0] = 'x';
+	world.record.pads[A].unusable_until = true_time() + MINUTE;
+	commit();
+	assert_tasks("unreported X");
+}
+
+TEST(an_emergency_in_the_group_ends_a_take_off)
+{
+	start_attendant();
+	clear(ask("X", A, PERCH_DEPARTURE));
+	declare("E", B);
+	commit();
+	assert_tasks("unreported X");
+}
+
+TEST(a_foreign_lock_in_the_group_ends_a_clearance)
+{
+	start_attendant();
+	clear(ask("X", A, PERCH_ARRIVAL));
+	struct perch_reservation *other = ask("Y", B, PERCH_ARRIVAL);
+	grant(other);
+	withdraw(other);
+	commit();
+	assert_null(strstr(tasks(), "clearance"));
+}
+
 TEST(a_button_stops_a_pad_without_the_ledger)
 {
 	start_attendant();
