@@ -143,6 +143,7 @@ class Job:
     free = library.perch_job_free  # a global can be gone when the program ends
 
     def __init__(self, target: "Handle | None", name: str, arguments: Fields) -> None:
+        self.pid, self.has_failed = os.getpid(), False
         packed = msgpack.packb(arguments, default=encode)
         self.pointer = library.perch_job_start(
             target and target.pointer, name.encode(), packed, len(packed), None, None
@@ -155,9 +156,6 @@ class Job:
     def cancel(self) -> None:
         library.perch_job_cancel(self.pointer)
 
-    def has_ended(self) -> bool:
-        return bool(library.perch_job_wait(self.pointer, 0))
-
     def result(self) -> Any:
         """Wait for the call's value, or raise its error."""
         while not library.perch_job_wait(self.pointer, WAKE_MS):
@@ -168,6 +166,7 @@ class Job:
         value = msgpack.unpackb(packed, object_hook=decode, timestamp=3)
         try:
             if isinstance(value, BaseException):
+                self.has_failed = True
                 raise value
             return value
         finally:

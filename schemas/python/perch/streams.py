@@ -2,6 +2,7 @@
 
 import collections
 import logging
+import os
 import threading
 from collections.abc import Iterator
 from typing import TypeVar
@@ -31,13 +32,15 @@ class Stream(Iterator[T]):
             return self._items.popleft()
 
     def _read(self) -> None:
-        self._job = job = self._job or Job(self._source, "next", {})
+        if self._job is None or self._job.pid != os.getpid():  # a parent's job never ends here
+            self._job = Job(self._source, "next", {})
+        job = self._job
         try:
             items = job.result()
         except Cancelled:
             return
         except Exception:
-            if job.has_ended():  # otherwise a signal handler has raised this
+            if job.has_failed:  # otherwise a signal handler has raised this
                 self.close()
             raise
 

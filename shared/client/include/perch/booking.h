@@ -49,7 +49,7 @@ bool perch_transact(struct perch_call *call, struct perch_tx *tx,
 	struct perch_receipt *out);
 /* Send a signed transaction again, and return its outcome. Give the bytes of
  * call->transaction or perch_sign, or no bytes and call->file. `tx` gets the
- * transaction's operations. */
+ * transaction's operations. `out` must not be NULL. */
 bool perch_resume(struct perch_call *call, struct perch_bytes bytes,
 	struct perch_tx *tx, struct perch_receipt *out);
 /* Ask an evaluator what would happen to a transaction now. This has no effect,

@@ -105,7 +105,8 @@ bool perch_connect(struct perch_call *call, const char *genesis,
 	const char *key, const char *evaluators);
 
 /* End the running call with PERCH_INTERRUPTED, and all later calls with this
- * struct. Any thread may do this, and so may a signal handler. */
+ * struct. Any thread may do this, and so may a signal handler. The client must
+ * stay open until this function has returned. */
 void perch_interrupt(struct perch_call *call);
 
 #ifdef __cplusplus
