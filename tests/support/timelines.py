@@ -20,8 +20,8 @@ from collections import Counter
 
 from nacl.signing import SigningKey
 
-from cluster import DOUBLES
 import messages
+from cluster import DOUBLES
 
 MIDNIGHT = 1_800_057_600_000
 MINUTE = 60_000
