@@ -81,12 +81,24 @@ static void on_event(void *context, const struct perch_event *event)
 		self->state = SOURCE_STALLED;
 }
 
+/* The feed goes on while the call waits for an evaluator. */
+static bool next_event(
+	void *context, struct perch_event *event, int64_t timeout_ms)
+{
+	struct block_source *self = context;
+	bool has_event = perch_next(self->client, event, timeout_ms);
+
+	if (has_event && event->request == 0)
+		on_event(self, event);
+	return has_event;
+}
+
 /* ---- starting and ending the feed ---- */
 
 void source_enter(struct block_source *self, struct perch_call *call)
 {
 	self->client = call->client;
-	call_pass_others(call->client, on_event, self);
+	call_wait_with(call->client, next_event, self);
 	if (self->state == SOURCE_FEED &&
 		clock_monotonic() > self->polled_at + AWAY_MS) {
 		perch_feed_end(self->client);
@@ -96,7 +108,7 @@ void source_enter(struct block_source *self, struct perch_call *call)
 
 void source_leave(struct block_source *self)
 {
-	call_pass_others(self->client, NULL, NULL);
+	call_wait_with(self->client, NULL, NULL);
 	self->polled_at = clock_monotonic();
 }
 
@@ -322,7 +334,8 @@ static bool await_feed(struct block_source *self, struct perch_call *call)
 	(void)call_next_news(call, &event,
 		self->doubt_at < call->deadline ? self->doubt_at
 						: call->deadline);
-	on_event(self, &event);
+	if (self->state == SOURCE_FEED)
+		note_progress(self);
 	return call_may_go_on(call);
 }
 
