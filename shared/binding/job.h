@@ -70,7 +70,7 @@ struct perch_job {
 	const struct binding_call *kind;
 	struct perch_object *object, *made;
 	struct process *process;
-	struct link *link;
+	struct shared_client *link;
 	TAILQ_ENTRY(perch_job) queue;
 	void (*on_end)(void *context);
 	void *context;

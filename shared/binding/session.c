@@ -45,7 +45,7 @@ static struct process *process_new(struct session *session)
 static void process_free(struct process *process)
 {
 	while (process->tenures != NULL) {
-		struct tenure *first = process->tenures;
+		struct port_claim *first = process->tenures;
 
 		process->tenures = first->next;
 		free(first);
@@ -86,7 +86,7 @@ void session_release(struct session *session)
 
 /* ---- the shared client ---- */
 
-static void link_release(struct process *process, struct link *link)
+static void link_release(struct process *process, struct shared_client *link)
 {
 	if (link == NULL)
 		return;
@@ -182,7 +182,7 @@ struct perch_tenure *job_tenure(struct perch_job *job, const char *port)
 	struct process *process = job->process;
 
 	pthread_mutex_lock(&process->lock);
-	struct tenure *found = process->tenures;
+	struct port_claim *found = process->tenures;
 	while (found != NULL && strcmp(found->port, port) != 0)
 		found = found->next;
 
@@ -264,7 +264,7 @@ static void client_close(struct perch_object *client)
 	struct process *process = session_process(client->session);
 
 	pthread_mutex_lock(&process->lock);
-	struct link *link = process->link;
+	struct shared_client *link = process->link;
 	process->link = NULL;
 	process->wakeups = process->idle; /* they find no job, and end */
 	pthread_cond_broadcast(&process->has_work);

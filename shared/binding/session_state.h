@@ -11,13 +11,13 @@
 #include "binding/job.h"
 
 /* A client, and the number of jobs and sessions that use it. */
-struct link {
+struct shared_client {
 	struct perch *client;
 	unsigned users;
 };
 
-struct tenure {
-	struct tenure *next;
+struct port_claim {
+	struct port_claim *next;
 	char port[PERCH_NAME_MAX + 1];
 	struct perch_tenure tenure;
 };
@@ -26,10 +26,10 @@ struct process {
 	unsigned forks; /* os_fork_count() of its process */
 	struct session *session;
 	pthread_mutex_t lock;
-	struct link *link; /* NULL: the next job connects */
+	struct shared_client *link; /* NULL: the next job connects */
 	/* The highest final block that any client of the session has seen. */
 	uint64_t final_height;
-	struct tenure *tenures;
+	struct port_claim *tenures;
 
 	TAILQ_HEAD(, perch_job) queued[LANES], running;
 	unsigned running_count[LANES];

@@ -4,17 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/check.h"
 #include "client/call.h"
 #include "client/convert.h"
-
-struct perch_receipt *receipt_new(void)
-{
-	struct perch_receipt *receipt = malloc(sizeof(*receipt));
-
-	CHECK(receipt != NULL);
-	return receipt;
-}
 
 bool booking_of(struct perch_reservation *out, const struct perch_key *signer,
 	unsigned kind, struct view body, const struct perch_outcome *outcome)

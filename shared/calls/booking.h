@@ -4,11 +4,19 @@
 #define PERCH_CALLS_BOOKING_H
 
 #include <perch/booking.h>
+#include <stdlib.h>
 
+#include "base/check.h"
 #include "base/view.h"
 
 /* Allocate a receipt, which is too large for a small stack. */
-struct perch_receipt *receipt_new(void);
+static inline struct perch_receipt *receipt_new(void)
+{
+	struct perch_receipt *receipt = malloc(sizeof(*receipt));
+
+	CHECK(receipt != NULL);
+	return receipt;
+}
 
 /* Write the reservation that an operation of this signer has made, with the
  * fields that its receipt has. False: it has made none. */

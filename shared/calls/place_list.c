@@ -20,7 +20,7 @@ enum { READINESS_MS = 2000 };
 /* A history can be pruned. Without the take-off's, the list only lacks the way
  * back. Without the landing's, it assumes the present window. */
 static bool read_optional_history(struct perch_call *call,
-	const struct perch_id *id, struct transitions *out)
+	const struct perch_id *id, struct past_changes *out)
 {
 	if (transitions_ask(call, id, out))
 		return true;
@@ -31,7 +31,7 @@ static bool read_optional_history(struct perch_call *call,
 bool place_question_read(struct perch_call *call,
 	struct place_question *question, const struct perch_reservation *half)
 {
-	[[gnu::cleanup(transitions_free)]] struct transitions history = {0};
+	[[gnu::cleanup(transitions_free)]] struct past_changes history = {0};
 
 	if (half->has_pair &&
 		!read_optional_history(call, &half->pair, &history))

@@ -336,7 +336,7 @@ static const struct bounds_row *find_row(
  * none, the check fails for lack of this reservation. */
 static bool cover_reservation(struct checking *self, const struct perch_id *id)
 {
-	struct transitions history = {};
+	struct past_changes history = {};
 
 	if (find_row(self, id) != NULL)
 		return true;
@@ -474,7 +474,7 @@ bool perch_check_plan(struct perch_call *call,
 /* Only the history shows a flight's other half after the flight has ended. */
 static bool is_in_transaction(struct checking *self, const struct perch_id *id)
 {
-	struct transitions history = {};
+	struct past_changes history = {};
 
 	if (bounds_acts_on(self->bounds, id))
 		return true;

@@ -9,7 +9,7 @@
 #include "wire/explain.h"
 #include "wire/wire.h"
 
-struct query {
+struct raw_query {
 	const struct schema_rule *rule;
 	struct view body;
 	struct query_answer *out;
@@ -46,7 +46,7 @@ static uint64_t height_of(const struct query_answer *answer)
 
 static bool ask_evaluator(struct asking *asking, void *context)
 {
-	const struct query *query = context;
+	const struct raw_query *query = context;
 	struct perch *client = asking->call->client;
 	struct perch_event event;
 	uint64_t request;
@@ -61,7 +61,7 @@ static bool ask_evaluator(struct asking *asking, void *context)
 	return asking_is_current(asking, height_of(query->out));
 }
 
-static bool ask_node(struct perch_call *call, const struct query *query)
+static bool ask_node(struct perch_call *call, const struct raw_query *query)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -76,7 +76,7 @@ static bool ask_node(struct perch_call *call, const struct query *query)
 		       "the node sent a malformed answer; tell its owner");
 }
 
-static bool ask_tx(struct perch_call *call, const struct query *query)
+static bool ask_tx(struct perch_call *call, const struct raw_query *query)
 {
 	struct perch_event event;
 	struct perch_key wallet;
@@ -102,7 +102,7 @@ static bool ask_tx(struct perch_call *call, const struct query *query)
 bool query_ask(struct perch_call *call, const struct schema_rule *rule,
 	struct view body, struct query_answer *out)
 {
-	struct query query = {rule, body, out};
+	struct raw_query query = {rule, body, out};
 
 	if (is_for_evaluator(rule->message))
 		return evaluators_ask(call, call_memory(call)->final_height,

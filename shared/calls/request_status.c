@@ -252,7 +252,7 @@ static const char *closed_by(const struct perch_transition *change,
 }
 
 static const char *find_closing(
-	const struct transitions *history, uint64_t nonce)
+	const struct past_changes *history, uint64_t nonce)
 {
 	for (size_t i = 0; i < history->count; i++) {
 		const struct perch_transition *change = &history->items[i];
@@ -269,7 +269,7 @@ bool request_read_closed(struct perch_call *call,
 	const struct perch_reservation *flight, const char **code)
 {
 	CALL_SCOPE(call);
-	struct transitions history = {0};
+	struct past_changes history = {0};
 	bool is_read = transitions_ask(call, &flight->id, &history);
 
 	if (is_read)

@@ -22,7 +22,7 @@ enum { CHANGES_MAX = 10000 };
 /* ---- the history ---- */
 
 void transitions_append(
-	struct transitions *self, const struct perch_transition *item)
+	struct past_changes *self, const struct perch_transition *item)
 {
 	if (self->count == self->capacity) {
 		self->capacity = 2 * self->capacity + 8;
@@ -33,14 +33,14 @@ void transitions_append(
 	self->items[self->count++] = *item;
 }
 
-void transitions_free(struct transitions *self)
+void transitions_free(struct past_changes *self)
 {
 	free(self->items);
-	*self = (struct transitions){0};
+	*self = (struct past_changes){0};
 }
 
 bool transitions_read(struct asking *asking, const struct perch_id *id,
-	struct transitions *out)
+	struct past_changes *out)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -81,26 +81,27 @@ bool transitions_read(struct asking *asking, const struct perch_id *id,
 	       asking_reject(asking, "the history of another reservation");
 }
 
-struct search {
+struct reservation_search {
 	const struct perch_id *id;
 	enum reservation_proof proof;
-	struct transitions *history;
+	struct past_changes *history;
 	struct perch_schedule schedule;
 	struct perch_reservation *out;
 };
 
 static bool read_history(struct asking *asking, void *context)
 {
-	struct search *search = context;
+	struct reservation_search *search = context;
 
 	return transitions_read(asking, search->id, search->history);
 }
 
 bool transitions_ask(struct perch_call *call, const struct perch_id *id,
-	struct transitions *out)
+	struct past_changes *out)
 {
 	return evaluators_ask(call, call_memory(call)->final_height,
-		read_history, &(struct search){.id = id, .history = out});
+		read_history,
+		&(struct reservation_search){.id = id, .history = out});
 }
 
 /* ---- blocks ---- */
@@ -136,7 +137,7 @@ bool certified_block_read(
 
 /* ---- the proof ---- */
 
-static bool take_from_schedule(struct search *self)
+static bool take_from_schedule(struct reservation_search *self)
 {
 	const struct perch_reservation *proved =
 		perch_schedule_find(&self->schedule, self->id);
@@ -146,7 +147,7 @@ static bool take_from_schedule(struct search *self)
 	return proved != NULL;
 }
 
-static bool prove_live(struct asking *asking, struct search *self,
+static bool prove_live(struct asking *asking, struct reservation_search *self,
 	const struct perch_reservation *claimed)
 {
 	size_t count = self->history->count;
@@ -217,7 +218,7 @@ static bool read_booked_ports(struct asking *asking,
 }
 
 /* Return the booked ports, and then those of the history. */
-static const char *port_at(const struct search *self,
+static const char *port_at(const struct reservation_search *self,
 	const struct booked_ports *booked, size_t index)
 {
 	return index < 2 ? booked->names[index]
@@ -225,7 +226,7 @@ static const char *port_at(const struct search *self,
 }
 
 /* Prove that none of the reservation's ports has it, or else find it there. */
-static bool prove_ended(struct asking *asking, struct search *self,
+static bool prove_ended(struct asking *asking, struct reservation_search *self,
 	const struct perch_reservation *claimed)
 {
 	struct booked_ports booked;
@@ -252,8 +253,8 @@ static bool prove_ended(struct asking *asking, struct search *self,
 
 static bool read_reservation(struct asking *asking, void *context)
 {
-	struct search *self = context;
-	const struct transitions *history = self->history;
+	struct reservation_search *self = context;
+	const struct past_changes *history = self->history;
 
 	if (!transitions_read(asking, self->id, self->history))
 		return false;
@@ -273,8 +274,9 @@ bool reservation_ask(struct perch_call *call, struct reservation_query *query,
 	struct perch_reservation *out)
 {
 	CALL_SCOPE(call);
-	struct transitions history = {0};
-	struct search search = {query->id, query->proof, &history, .out = out};
+	struct past_changes history = {0};
+	struct reservation_search search = {
+		query->id, query->proof, &history, .out = out};
 
 	bool is_found =
 		evaluators_ask(call, query->least, read_reservation, &search);

@@ -16,22 +16,22 @@ struct history_gaps {
 };
 
 /* Changes of reservations, oldest first. Zero it before its first use. */
-struct transitions {
+struct past_changes {
 	size_t count, capacity;
 	struct perch_transition *items;
 	struct history_gaps gaps; /* of the last answer */
 };
 
 void transitions_append(
-	struct transitions *self, const struct perch_transition *item);
-void transitions_free(struct transitions *self);
+	struct past_changes *self, const struct perch_transition *item);
+void transitions_free(struct past_changes *self);
 
 /* Replace the list by the changes of a reservation: at least one, without a
  * proof. The first function is one try of the second. */
 bool transitions_read(struct asking *asking, const struct perch_id *id,
-	struct transitions *out);
+	struct past_changes *out);
 bool transitions_ask(struct perch_call *call, const struct perch_id *id,
-	struct transitions *out);
+	struct past_changes *out);
 
 struct reservation_query {
 	const struct perch_id *id;

@@ -182,7 +182,7 @@ bool wait_needs_history(
 }
 
 static bool has_later_go_around(
-	const struct wait *self, const struct transitions *history)
+	const struct wait *self, const struct past_changes *history)
 {
 	for (size_t i = 0; i < history->count; i++) {
 		const struct perch_transition *change = &history->items[i];
@@ -196,7 +196,7 @@ static bool has_later_go_around(
 
 const char *wait_check_first(const struct wait *self,
 	const struct perch_reservation *record,
-	const struct transitions *history)
+	const struct past_changes *history)
 {
 	bool is_cleared = record->state == PERCH_CLEARED;
 

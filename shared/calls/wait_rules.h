@@ -84,7 +84,7 @@ bool wait_needs_history(
  * empty unless it is needed. */
 const char *wait_check_first(const struct wait *self,
 	const struct perch_reservation *record,
-	const struct transitions *history);
+	const struct past_changes *history);
 /* Adopt a record that has passed those checks. The wait also ends, and returns
  * NULL, if the record is cleared. */
 const char *wait_take_record(struct wait *self,

@@ -85,7 +85,7 @@ static bool check_first(struct perch_call *call, const struct wait *rules,
 	const struct perch_reservation *record)
 {
 	CALL_SCOPE(call);
-	[[gnu::cleanup(transitions_free)]] struct transitions history = {0};
+	[[gnu::cleanup(transitions_free)]] struct past_changes history = {0};
 
 	return (!wait_needs_history(rules, record) ||
 		       transitions_ask(call, &record->id, &history)) &&

@@ -169,7 +169,7 @@ void call_renew(struct perch_call *call)
 {
 	time_ms now = clock_monotonic();
 	time_ms limit =
-		call->timeout_ms > 0 ? call->timeout_ms : CALL_TIMEOUT_MS;
+		call->timeout_ms > 0 ? call->timeout_ms : CALL_DEFAULT_MS;
 
 	call->deadline = now + earliest(limit, INT64_MAX / 2);
 }

@@ -16,7 +16,7 @@
 
 #include "client/turns.h"
 
-enum { CALL_TIMEOUT_MS = 60000, CALL_PAUSE_MS = 100 };
+enum { CALL_DEFAULT_MS = 60000, CALL_PAUSE_MS = 100 };
 
 /* Take the client's turn, and start the time limit, until the end of the block.
  * Open requests end with it. Inside another scope, this does nothing. */

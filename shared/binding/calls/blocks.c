@@ -14,7 +14,7 @@
 #include "binding/warning.h"
 #include "client/host.h"
 
-struct block_source {
+struct blocks_reading {
 	struct perch *client;
 	struct perch_stream stream;
 	struct warning warning;
@@ -22,7 +22,7 @@ struct block_source {
 
 static void blocks_free(void *state)
 {
-	struct block_source *self = state;
+	struct blocks_reading *self = state;
 
 	perch_close(&self->client);
 	free(self);
@@ -47,7 +47,7 @@ static bool run_blocks(struct perch_job *job)
 	if (!job_is_valid(job))
 		return false;
 
-	struct block_source *self = calloc(1, sizeof(*self));
+	struct blocks_reading *self = calloc(1, sizeof(*self));
 	CHECK(self != NULL);
 	self->stream = stream;
 	job_make_object(job, &blocks_type, self);
@@ -56,7 +56,7 @@ static bool run_blocks(struct perch_job *job)
 
 static bool run_next(struct perch_job *job)
 {
-	struct block_source *self = job->state;
+	struct blocks_reading *self = job->state;
 	struct perch_block block;
 
 	job->call.timeout_ms = WARNING_FIRST_MS;

@@ -20,7 +20,7 @@ void entries_free(struct entry_list *self)
 
 /* ---- changing the list ---- */
 
-const char *entries_append(
+const char *entries_add(
 	struct entry_list *self, const struct perch_transition *change)
 {
 	if (change->height <= self->height)

@@ -45,7 +45,7 @@ void entries_free(struct entry_list *self);
 /* Append an entry, which must be in order. Call entries_index before any
  * search.
  */
-const char *entries_append(
+const char *entries_add(
 	struct entry_list *self, const struct perch_transition *change);
 /* Sort `by_id`, and check that no reservation changes after its end. */
 const char *entries_index(struct entry_list *self);

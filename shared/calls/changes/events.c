@@ -101,7 +101,7 @@ static void add_change(const struct tracker *self, const struct entry *entry,
 
 	/* Only a port's history has the changes of other companies. */
 	if (self->port[0] != '\0' && !entry->is_owned &&
-		!tracker_wants(self, &change->reservation))
+		!tracker_covers(self, &change->reservation))
 		return;
 
 	/* A timetable also lacks the reservations that it has never had. */
@@ -213,7 +213,7 @@ static bool is_owned(
 {
 	struct entry_run run = entries_of(&self->entries, &record->id);
 
-	return tracker_wants(self, record) ||
+	return tracker_covers(self, record) ||
 	       (run.first != run.end && (*run.first)->is_owned);
 }
 

@@ -70,8 +70,7 @@ static bool take_page(struct pages *self, struct asking *asking,
 	struct entry_list *entries)
 {
 	for (size_t i = first; i < page->transitions_count; i++) {
-		const char *wrong =
-			entries_append(entries, &page->transitions[i]);
+		const char *wrong = entries_add(entries, &page->transitions[i]);
 
 		if (wrong != NULL)
 			return asking_reject(asking, wrong);

@@ -411,7 +411,7 @@ bool reader_reach(
 static bool read_requested(struct change_reader *self, struct asking *asking,
 	const struct digest_op *request, struct perch_reservation *out)
 {
-	struct transitions history = {0};
+	struct past_changes history = {0};
 	bool is_later = false;
 
 	bool is_read = transitions_read(asking, &request->id, &history);

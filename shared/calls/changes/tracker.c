@@ -41,7 +41,7 @@ void tracker_add_key(struct tracker *self, const struct perch_key *key)
 		APPEND(self->keys, self->key_count, *key);
 }
 
-bool tracker_wants(
+bool tracker_covers(
 	const struct tracker *self, const struct perch_reservation *record)
 {
 	return self->key_count == 0 ||
@@ -57,7 +57,7 @@ bool tracker_follows(const struct tracker *self, const char *port)
 static bool is_in_history(
 	const struct tracker *self, const struct perch_reservation *record)
 {
-	return self->port[0] != '\0' || tracker_wants(self, record);
+	return self->port[0] != '\0' || tracker_covers(self, record);
 }
 
 /* ---- records and tables ---- */
@@ -163,7 +163,7 @@ static bool has_wanted(
 	const struct tracker *self, const struct records *records)
 {
 	for (size_t i = 0; i < records->count; i++) {
-		if (tracker_wants(self, &records->items[i]))
+		if (tracker_covers(self, &records->items[i]))
 			return true;
 	}
 	return false;
@@ -325,7 +325,7 @@ static void note_record(const struct tracker *self, struct entry *entry,
 {
 	if (proved == NULL)
 		return;
-	entry->is_owned |= tracker_wants(self, proved);
+	entry->is_owned |= tracker_covers(self, proved);
 	entry->was_live |=
 		strcmp(entry->change.reservation.port, proved->port) == 0;
 }
@@ -362,7 +362,7 @@ static void note_proof(struct tracker *self, const struct perch_proof *proof,
 		const struct perch_reservation *after =
 			records_find(records, &record->id);
 
-		entry->is_owned |= tracker_wants(self, record);
+		entry->is_owned |= tracker_covers(self, record);
 		if (table != NULL && table->is_proved)
 			note_record(self, entry, before);
 		note_record(self, entry, after);

@@ -63,7 +63,7 @@ void tracker_free(struct tracker *self);
 void tracker_add_key(struct tracker *self, const struct perch_key *key);
 bool tracker_has_key(const struct tracker *self, const struct perch_key *key);
 /* True if the subject has no company, or this reservation is the company's. */
-bool tracker_wants(
+bool tracker_covers(
 	const struct tracker *self, const struct perch_reservation *record);
 /* True if the subject has no port, or this one. */
 bool tracker_follows(const struct tracker *self, const char *port);

@@ -17,7 +17,7 @@ static struct wait rules;
 static struct wait_clock now;
 static struct perch_reservation ledger;
 static struct perch_pad pad;
-static struct transitions history;
+static struct past_changes history;
 static uint64_t height;
 
 static void pass(time_ms time)
@@ -48,7 +48,7 @@ static void begin_unread(unsigned movement)
 {
 	now = (struct wait_clock){BEGIN, 0};
 	pad = (struct perch_pad){"A", .open = true};
-	history = (struct transitions){0};
+	history = (struct past_changes){0};
 	ledger = (struct perch_reservation){{{1}}, "p", "A", BEGIN,
 		BEGIN + 300 * SECOND, .state = PERCH_CONFIRMED, .version = 1,
 		.has_pair = true, .pair = {{2}}, .movement = movement,
@@ -269,7 +269,7 @@ TEST(the_first_read_finds_an_unseen_go_around)
 	assert_string_equal(poll_ledger(), "moved");
 
 	rules.seen.flags |= PERCH_WENT_AROUND;
-	history = (struct transitions){1, 1, &change};
+	history = (struct past_changes){1, 1, &change};
 	assert_string_equal(poll_ledger(), "moved");
 	change.cause = PERCH_OP_EXTEND;
 	assert_string_equal(poll_ledger(), "");

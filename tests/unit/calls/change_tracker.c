@@ -45,7 +45,7 @@ static const char *prove(uint64_t height, const struct perch_reservation *live)
 static const char *append_to(struct entry_list *entries, uint64_t height,
 	unsigned from, unsigned cause, struct perch_reservation record)
 {
-	const char *wrong = entries_append(
+	const char *wrong = entries_add(
 		entries, &(struct perch_transition){.height = height,
 				 .from = from,
 				 .to = record.state,

@@ -115,7 +115,7 @@ static void move_round_trip(struct airway_request *request,
 
 	perch_tx_start(&tx, PERCH_ALL);
 	flight_write_move(&tx, request, &wanted);
-	quotes_sign(request, &tx, true);
+	quotes_sign_due(request, &tx, true);
 	ledger_submit(request, &request->company->pair, &tx);
 }
 
@@ -160,7 +160,7 @@ static void move(struct airway_request *request,
 						  end,
 					  });
 		CHECK(err == PERCH_OK);
-		quotes_sign(request, &tx, true);
+		quotes_sign_due(request, &tx, true);
 		ledger_submit(request, &request->company->pair, &tx);
 	}
 }

@@ -382,7 +382,7 @@ static void send_attempt(const struct reserve_plan *plan)
 
 	request->attempt = hash_attempt(plan);
 	request->is_repriced |= request->refusal.code == REFUSAL_PRICE;
-	quotes_sign(request, &tx, false);
+	quotes_sign_due(request, &tx, false);
 	ledger_submit(request, &request->company->pair, &tx);
 }
 

@@ -296,7 +296,7 @@ static size_t try_tx(
 	return found;
 }
 
-void quotes_sign(const struct airway_request *request, struct perch_tx *tx,
+void quotes_sign_due(const struct airway_request *request, struct perch_tx *tx,
 	bool may_amend)
 {
 	struct quoted_tx self = {request, tx, may_amend};

@@ -16,7 +16,7 @@ bool quotes_note(const struct airway_request *request,
 /* Make the present prices the highest ones of a transaction. An operation that
  * costs more than the company was told gets none, so the ledger refuses it.
  * may_amend: the caller has asked for another window of a reservation. */
-void quotes_sign(const struct airway_request *request, struct perch_tx *tx,
+void quotes_sign_due(const struct airway_request *request, struct perch_tx *tx,
 	bool may_amend);
 
 #endif

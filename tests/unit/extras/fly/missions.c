@@ -911,8 +911,7 @@ bool __wrap_perch_await_evaluators(struct perch *client)
 	return false;
 }
 
-struct result __wrap_wallet_send(
-	struct wallet *wallet, struct perch_tx *tx, uint64_t *request)
+struct result __wrap_wallet_send(struct wallet *wallet, struct perch_tx *tx)
 {
 	const struct perch_tx_status *status = execute(tx, &world.key, false);
 
