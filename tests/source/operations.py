@@ -60,7 +60,7 @@ def check(root):
     yield from check_diagram(root)
     services = "".join(
         repo.read(root, path)
-        for folder in ("services", "shared/plan")
+        for folder in ("services", "shared/plan", "shared/port", "shared/calls")
         for path in repo.files(root, ".c", under=folder)
     )
     for name, rule in pages_operations.operations(root).items():
