@@ -169,6 +169,7 @@ static struct quotes read_quotes(
 
 static void begin_quotes(struct fly *fly, const struct pilot_booking *booking)
 {
+	fly->wallet->next_context = fly;
 	fly->wallet->may_wait = on_question;
 	fly->wallet->will_send = on_send;
 	fly->quotes = read_quotes(fly, booking);

@@ -9,6 +9,8 @@
 /* test: sources=sim/island/craft_link.c */
 #include "missions_fixture.h"
 
+#include "client/call.h"
+
 #include <sys/stat.h>
 #include <termios.h>
 
@@ -891,6 +893,7 @@ TEST(an_armed_aircraft_is_booked_again_for_at_most_the_accepted_price)
 __typeof__(perch_now) __wrap_perch_now;
 __typeof__(perch_self) __wrap_perch_self;
 __typeof__(perch_await_evaluators) __wrap_perch_await_evaluators;
+__typeof__(call_wait_with) __wrap_call_wait_with;
 __typeof__(wallet_send) __wrap_wallet_send;
 __typeof__(isatty) __wrap_isatty;
 __typeof__(tcflush) __wrap_tcflush;
@@ -909,6 +912,14 @@ struct perch_key __wrap_perch_self(const struct perch *client)
 bool __wrap_perch_await_evaluators(struct perch *client)
 {
 	return false;
+}
+
+/* The wallet of these tests has no client. */
+void __wrap_call_wait_with(struct perch *client,
+	bool (*next)(
+		void *context, struct perch_event *event, int64_t timeout_ms),
+	void *context)
+{
 }
 
 struct result __wrap_wallet_send(struct wallet *wallet, struct perch_tx *tx)
