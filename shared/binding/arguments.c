@@ -14,6 +14,11 @@ static const int64_t time_max = (INT64_C(1) << 53) - 1;
 
 /* ---- errors ---- */
 
+bool job_is_valid(const struct perch_job *job)
+{
+	return job->call.error.kind == PERCH_NO_ERROR;
+}
+
 bool job_refuse(struct perch_job *job, const char *format, ...)
 {
 	char text[PERCH_ERROR_TEXT_SIZE];

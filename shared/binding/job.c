@@ -190,22 +190,6 @@ static bool enqueue(struct process *process, struct perch_job *job)
 	return true;
 }
 
-void jobs_cancel(struct process *process, const struct perch_object *object)
-{
-	struct perch_job *job;
-
-	TAILQ_FOREACH (job, &process->running, queue) {
-		if (job->object == object)
-			perch_interrupt(&job->call);
-	}
-	for (size_t lane = 0; lane < LANES; lane++) {
-		TAILQ_FOREACH (job, &process->queued[lane], queue) {
-			if (job->object == object)
-				perch_interrupt(&job->call);
-		}
-	}
-}
-
 /* ---- starting a job ---- */
 
 static const struct binding_call *find_call(

@@ -100,11 +100,6 @@ static void link_release(struct process *process, struct shared_client *link)
 	}
 }
 
-bool job_is_valid(const struct perch_job *job)
-{
-	return job->call.error.kind == PERCH_NO_ERROR;
-}
-
 /* The caller has the lock, so that perch_job_cancel sees a complete client. */
 static bool open_client(struct perch_job *job, struct perch **client)
 {
@@ -271,6 +266,24 @@ static void client_close(struct perch_object *client)
 	pthread_mutex_unlock(&process->lock);
 
 	link_release(process, link);
+}
+
+/* The caller has the lock. */
+static void jobs_cancel(
+	struct process *process, const struct perch_object *object)
+{
+	struct perch_job *job;
+
+	TAILQ_FOREACH (job, &process->running, queue) {
+		if (job->object == object)
+			perch_interrupt(&job->call);
+	}
+	for (size_t lane = 0; lane < LANES; lane++) {
+		TAILQ_FOREACH (job, &process->queued[lane], queue) {
+			if (job->object == object)
+				perch_interrupt(&job->call);
+		}
+	}
 }
 
 static void object_close(struct perch_object *object, bool frees)

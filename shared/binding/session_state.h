@@ -63,7 +63,5 @@ bool process_is_inherited(const struct process *process);
 void job_disconnect(struct perch_job *job);
 /* Note that a job of this object has ended. */
 void object_leave(struct perch_object *object);
-/* Cancel the jobs of an object. The caller has the lock. */
-void jobs_cancel(struct process *process, const struct perch_object *object);
 
 #endif

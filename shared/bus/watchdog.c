@@ -304,11 +304,17 @@ void watchdog_replace(struct bus_socket *socket, void *fresh, void *monitor)
 	unlock(watchdog);
 }
 
+/* A child of fork has no watchdog thread: see bus_is_inherited. */
+static bool is_inherited(const struct bus_socket *socket)
+{
+	return socket->bus->fork_count != os_fork_count();
+}
+
 bool watchdog_next_event(struct bus_socket *socket, struct link_event *out)
 {
 	struct watched *self = &socket->watched;
 
-	if (bus_is_inherited(socket->bus))
+	if (is_inherited(socket))
 		return false;
 	lock(socket->bus->watchdog);
 	bool found = self->event_count > 0;
@@ -337,7 +343,7 @@ bool watchdog_lock(struct bus_socket *socket)
 {
 	if (!socket_is_client(socket))
 		return true;
-	if (bus_is_inherited(socket->bus))
+	if (is_inherited(socket))
 		return false;
 	lock(socket->bus->watchdog);
 	if (socket->socket != NULL)
@@ -373,7 +379,7 @@ void watchdog_note_empty(struct bus_socket *socket)
 void bus_limit_unread(struct bus_socket *socket, size_t bytes)
 {
 	CHECK(socket_is_client(socket));
-	if (bus_is_inherited(socket->bus))
+	if (is_inherited(socket))
 		return;
 	lock(socket->bus->watchdog);
 	socket->watched.limit = bytes;
@@ -383,7 +389,7 @@ void bus_limit_unread(struct bus_socket *socket, size_t bytes)
 uint64_t bus_link_bytes(struct bus_socket *socket)
 {
 	CHECK(socket_is_client(socket));
-	if (bus_is_inherited(socket->bus))
+	if (is_inherited(socket))
 		return socket->watched.arrived;
 	lock(socket->bus->watchdog);
 	count_arrived(&socket->watched);

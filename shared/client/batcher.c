@@ -2,7 +2,6 @@
 #include "client/batcher.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/check.h"
 #include "client/host.h"
@@ -248,20 +247,6 @@ void batcher_add(struct perch *client, struct request *request,
 	if (lane->count == SIGNED_BATCH_MAX)
 		lane_flush(client, lane, now);
 	batcher_tick(client, now);
-}
-
-void batcher_drop(struct batcher *batcher, const struct request *request)
-{
-	struct batcher_lane *lane = lane_find(batcher, &request->tx.wallet);
-
-	for (size_t i = 0; lane != NULL && i < lane->count; i++) {
-		if (lane->requests[i] != request)
-			continue;
-		size_t last = --lane->count;
-		lane->requests[i] = lane->requests[last];
-		lane->sizes[i] = lane->sizes[last];
-		memmove(lane->bodies[i], lane->bodies[last], lane->sizes[i]);
-	}
 }
 
 void batcher_send_signed(struct perch *client, struct request *request,

@@ -75,7 +75,4 @@ void batcher_tick(struct perch *client, time_ms now);
 /* Return the time at which batcher_tick has something to do. */
 time_ms batcher_deadline(const struct perch *client);
 
-/* Remove a transaction that waits, so that it is never sent. */
-void batcher_drop(struct batcher *batcher, const struct request *request);
-
 #endif

@@ -303,6 +303,25 @@ void request_requeue(
 	requests_check_by(client, not_before);
 }
 
+/* Remove a transaction that waits for its signature, so that it is never sent.
+ */
+static void leave_batch(struct batcher *batcher, const struct request *request)
+{
+	for (size_t l = 0; l < batcher->lane_count; l++) {
+		struct batcher_lane *lane = &batcher->lanes[l];
+
+		for (size_t i = 0; i < lane->count; i++) {
+			if (lane->requests[i] != request)
+				continue;
+			size_t last = --lane->count;
+			lane->requests[i] = lane->requests[last];
+			lane->sizes[i] = lane->sizes[last];
+			memmove(lane->bodies[i], lane->bodies[last],
+				lane->sizes[i]);
+		}
+	}
+}
+
 void request_end(struct perch *client, struct request *request)
 {
 	request_detach(client, request);
@@ -311,7 +330,7 @@ void request_end(struct perch *client, struct request *request)
 	if (request->turn != NULL)
 		request->turn->open_requests--;
 	if (request->query.frame == NULL)
-		batcher_drop(&client->batcher, request);
+		leave_batch(&client->batcher, request);
 	if (request->lane != NULL) {
 		request->lane->under_way--;
 		request->lane->unanswered -=

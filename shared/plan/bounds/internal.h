@@ -151,13 +151,14 @@ static inline bool is_resize(const struct bounds_step *step)
 	return step->kind == PERCH_OP_AMEND || step->kind == PERCH_OP_EXTEND;
 }
 
-/* ---- read.c ---- */
+/* ---- select.c ---- */
 
+/* Return the leg with this id, or NULL. */
+struct bounds_leg *bounds_find_leg(
+	const struct bounds *self, const struct perch_id *id);
 /* Return the flight of which `id` is a half, even a missing half; or NULL. */
 struct bounds_trip *bounds_find_trip(
 	const struct bounds *self, const struct perch_id *id);
-
-/* ---- select.c ---- */
 
 /* Mark the selected and the own flights, and list the wishes. */
 void bounds_select(struct bounds *self);

@@ -266,43 +266,12 @@ static int by_start(const void *a, const void *b)
 	return gap != 0 ? (gap > 0) - (gap < 0) : (one > other) - (one < other);
 }
 
-static struct bounds_leg *find_leg(
-	const struct bounds *self, const struct perch_id *id)
-{
-	for (size_t low = 0, high = self->input->row_count; low < high;) {
-		size_t middle = low + (high - low) / 2;
-		struct bounds_leg *leg = self->by_id[middle];
-		int order = memcmp(id, &leg->old->id, sizeof(*id));
-
-		if (order == 0)
-			return leg;
-		if (order < 0)
-			high = middle;
-		else
-			low = middle + 1;
-	}
-	return NULL;
-}
-
-struct bounds_trip *bounds_find_trip(
-	const struct bounds *self, const struct perch_id *id)
-{
-	const struct bounds_leg *named = find_leg(self, id);
-
-	if (named != NULL)
-		return named->trip;
-	EACH (leg, self->legs, self->leg_count) {
-		if (leg->row->has_pair && is_same_id(&leg->row->pair, id))
-			return leg->trip;
-	}
-	return NULL;
-}
-
 static struct bounds_leg *other_half(
 	const struct bounds *self, const struct bounds_leg *leg)
 {
 	struct bounds_leg *other =
-		leg->row->has_pair ? find_leg(self, &leg->row->pair) : NULL;
+		leg->row->has_pair ? bounds_find_leg(self, &leg->row->pair)
+				   : NULL;
 	bool is_mutual = other != NULL && other != leg && other->trip == NULL &&
 			 other->row->has_pair &&
 			 is_same_id(&other->row->pair, &leg->old->id);
@@ -400,7 +369,7 @@ static void apply_steps(struct bounds *self)
 		if (step->kind == PERCH_OP_RESERVE)
 			continue;
 
-		step->leg = find_leg(self, &step->window.id);
+		step->leg = bounds_find_leg(self, &step->window.id);
 		if (step->leg == NULL || !is_live(step->leg->row)) {
 			self->decoded = BOUNDS_UNKNOWN;
 			return;

@@ -15,6 +15,40 @@ enum {
 
 #define EACH_TRIP(trip, self) EACH (trip, (self)->trips, (self)->trip_count)
 
+/* ---- flights by id ---- */
+
+struct bounds_leg *bounds_find_leg(
+	const struct bounds *self, const struct perch_id *id)
+{
+	for (size_t low = 0, high = self->input->row_count; low < high;) {
+		size_t middle = low + (high - low) / 2;
+		struct bounds_leg *leg = self->by_id[middle];
+		int order = memcmp(id, &leg->old->id, sizeof(*id));
+
+		if (order == 0)
+			return leg;
+		if (order < 0)
+			high = middle;
+		else
+			low = middle + 1;
+	}
+	return NULL;
+}
+
+struct bounds_trip *bounds_find_trip(
+	const struct bounds *self, const struct perch_id *id)
+{
+	const struct bounds_leg *named = bounds_find_leg(self, id);
+
+	if (named != NULL)
+		return named->trip;
+	EACH (leg, self->legs, self->leg_count) {
+		if (leg->row->has_pair && is_same_id(&leg->row->pair, id))
+			return leg->trip;
+	}
+	return NULL;
+}
+
 /* ---- a port's clock ---- */
 
 static time_ms offset_at(const struct bounds_port *port, time_ms at)
