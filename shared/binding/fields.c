@@ -17,6 +17,8 @@ struct encoder {
 	/* A controller's report keeps a text that is no id of an aircraft,
 	 * because the report must be sent. */
 	bool is_report;
+	/* A client's query is about its chain, unless it names another. */
+	const struct schema_rule *query;
 };
 
 /* ---- from a map ---- */
@@ -144,6 +146,13 @@ static void encode_rule(struct encoder *self, const char *name,
 		const struct schema_field *field = &rule->fields[i];
 		const msgpack_object *value = map_find(map, field->name);
 
+		if (value == NULL && rule == self->query &&
+			strcmp(field->name, "chain") == 0) {
+			wire_write_uint(&self->writer,
+				self->job->settings->connection.network.chain,
+				field->max);
+			continue;
+		}
 		if (!field->is_list) {
 			encode_item(self, field, value);
 			continue;
@@ -161,7 +170,8 @@ struct view fields_encode(struct perch_job *job, const struct schema_rule *rule,
 {
 	const struct op_kind *op = op_find(rule->op);
 	struct encoder self = {job, wire_writer_of(out, size),
-		op != NULL && op->roles == 1U << ROLE_CONTROLLER};
+		op != NULL && op->roles == 1U << ROLE_CONTROLLER,
+		job->settings != NULL && rule->message != 0 ? rule : NULL};
 
 	encode_rule(&self, rule->name, rule, map);
 	size_t used = wire_write_end(&self.writer);
