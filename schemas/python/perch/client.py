@@ -234,6 +234,7 @@ class Client:
         def place_of(port: str, pad: str | None, start: datetime) -> Fields:
             return {"port": port, "pad": pad, "start": ms_of("start", start)}
 
+        limits = price_max if isinstance(price_max, Sequence) else [price_max or Price(0, "")]
         return self._planner.plan(
             book=[
                 {"aircraft": name, "departure": place_of(*first), "arrival": place_of(*second)}
@@ -246,10 +247,7 @@ class Client:
             aircraft=aircraft,
             slot_ms=slot // MILLISECOND,
             holds_nights=bool(holds_nights),
-            limits=[
-                limits_of(each)
-                for each in (price_max if isinstance(price_max, Sequence) else [price_max])
-            ],
+            limits=[limits_of(each) for each in limits],
             file=path_of(file or None),
         )
 
