@@ -17,14 +17,25 @@ bool call_fail_file(struct perch_call *call, const char *path, int system)
 	return false;
 }
 
+/* `kind` says what the file should have been. */
 static bool check_read(struct perch_call *call, const char *path,
-	enum perch_err err, const char *why)
+	const char *kind, enum perch_err err, const char *why)
 {
 	if (err == PERCH_OK)
 		return true;
 	if (access(path, R_OK) != 0)
 		return call_fail_file(call, path, errno);
-	return call_fail(call, PERCH_INVALID, perch_err_name(err), "%s", why);
+	return call_fail(call, PERCH_INVALID, perch_err_name(err),
+		"cannot use the %s file: %s", kind, why);
+}
+
+static bool read_genesis(
+	struct perch_call *call, struct perch_network *out, const char *path)
+{
+	char why[PERCH_WHY_MAX];
+	enum perch_err err = perch_genesis_read(path, out, why);
+
+	return check_read(call, path, "genesis", err, why);
 }
 
 static bool read_seed(
@@ -42,14 +53,12 @@ static bool read_seed(
 		return call_fail(call, PERCH_INVALID, perch_err_name(err),
 			"%s has a passphrase; use an unencrypted key file",
 			path);
-	return check_read(call, path, err, why);
+	return check_read(call, path, "key", err, why);
 }
 
 bool connection_read(struct perch_call *call, struct connection *out,
 	const char *genesis, const char *key, const char *evaluators)
 {
-	char why[PERCH_WHY_MAX];
-
 	out->evaluator_count = 0;
 	const char *wrong =
 		evaluators == NULL ? NULL
@@ -59,8 +68,7 @@ bool connection_read(struct perch_call *call, struct connection *out,
 		return call_fail(
 			call, PERCH_INVALID, "config", "evaluator: %s", wrong);
 
-	return check_read(call, genesis,
-		       perch_genesis_read(genesis, &out->network, why), why) &&
+	return read_genesis(call, &out->network, genesis) &&
 	       read_seed(call, out->seed, key);
 }
 
