@@ -159,11 +159,17 @@ static void explain_silence(struct perch_call *call)
 			return;
 	}
 	for (int i = 0; perch_node_at(call->client, i, &node); i++) {
-		if (node.why[0] != '\0') {
-			call_fail(call, PERCH_NO_ANSWER, "unreachable",
-				"%s: %s", node.node.name, node.why);
-			return;
-		}
+		if (node.why[0] == '\0')
+			continue;
+
+		const char *fix = node.err != PERCH_ERR_ROLE
+					  ? ""
+					  : ". To enrol a key that only reads, "
+					    "the authority runs "
+					    "perch-wallet register observer";
+		call_fail(call, PERCH_NO_ANSWER, "unreachable", "%s: %s%s",
+			node.node.name, node.why, fix);
+		return;
 	}
 }
 
