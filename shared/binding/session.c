@@ -107,6 +107,7 @@ static bool open_client(struct perch_job *job, struct perch **client)
 		if (!connection_open(&job->call, &job->settings->connection))
 			return false;
 		*client = job->call.client;
+		call_memory(&job->call)->awaits_enrolment = true;
 	}
 	job->call.client = *client;
 	call_note_height(&job->call, job->process->final_height);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/conn.h"
 #include "client/internal.h"
 #include "clock/clock.h"
 #include "po/po.h"
@@ -123,7 +124,8 @@ bool call_fail_with(struct perch_call *call, enum perch_err err)
 	return false;
 }
 
-static enum perch_error_kind kind_of(const struct perch_event *event)
+static enum perch_error_kind kind_of(
+	const struct perch *client, const struct perch_event *event)
 {
 	enum err cause =
 		err_from_name(view_text(event->failure->code), ERR_TIMEOUT);
@@ -131,7 +133,7 @@ static enum perch_error_kind kind_of(const struct perch_event *event)
 	if (event->err == PERCH_ERR_CONFIG)
 		return PERCH_INVALID;
 	/* Every node has rejected the client's hello. */
-	if (cause == ERR_NETWORK || cause == ERR_VERSION || cause == ERR_ROLE)
+	if (conn_is_rejection(client, cause))
 		return PERCH_REFUSED;
 	return event->err == PERCH_ERR_TIMEOUT ||
 			       event->err == PERCH_ERR_UNREACHABLE ||
@@ -142,7 +144,7 @@ static enum perch_error_kind kind_of(const struct perch_event *event)
 
 bool call_fail_as(struct perch_call *call, const struct perch_event *event)
 {
-	fail_plainly(call, kind_of(event), event->failure->code,
+	fail_plainly(call, kind_of(call->client, event), event->failure->code,
 		event->failure->text);
 	call->error.err = event->err;
 	return false;

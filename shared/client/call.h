@@ -73,6 +73,9 @@ struct call_memory {
 	_Atomic uint64_t final_height; /* the highest that a call has seen */
 	/* The call that reads a timetable's pages, or NULL: see schedule.c. */
 	const struct perch_call *pager;
+	/* If the nodes do not admit the key, a call keeps trying and ends with
+	 * PERCH_NO_ANSWER, because the key may be enrolled meanwhile. */
+	bool awaits_enrolment;
 };
 struct call_memory *call_memory(const struct perch_call *call);
 void call_note_height(struct perch_call *call, uint64_t height);

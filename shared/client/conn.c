@@ -861,13 +861,20 @@ time_ms conns_next_after(struct perch *client, uint64_t tried, bool opens)
 	return CLIENT_RETRY_MS;
 }
 
+bool conn_is_rejection(const struct perch *client, enum err err)
+{
+	return err == ERR_NETWORK || err == ERR_VERSION ||
+	       (err == ERR_ROLE && !client->call_memory.awaits_enrolment);
+}
+
 /* True if a node has rejected this client when it connected. A failed handshake
  * is no rejection: the node may be stopped, and a forwarder listen for it. */
-static bool has_rejected_client(const struct conn *conn)
+static bool has_rejected_client(const struct perch *client, size_t index)
 {
+	const struct conn *conn = &client->conns[index];
+
 	return conn->state == PERCH_DOWN && conn->avoid_until <= conn->since &&
-	       (conn->err == ERR_NETWORK || conn->err == ERR_VERSION ||
-		       conn->err == ERR_ROLE);
+	       conn_is_rejection(client, conn->err);
 }
 
 bool conns_all_reject(const struct perch *client, const struct request *request)
@@ -879,14 +886,14 @@ bool conns_all_reject(const struct perch *client, const struct request *request)
 	if (request->pinned && request->pin < 0)
 		return true;
 	if (request->pinned)
-		return has_rejected_client(&client->conns[request->pin]);
+		return has_rejected_client(client, (size_t)request->pin);
 	if (request->query.evaluator && first == end &&
 		client->directory.names_none)
 		return true;
 	if (request->query.evaluator && first == end)
 		first = 0; /* only the nodes can name an evaluator */
 	for (size_t i = first; i < end; i++) {
-		if (!has_rejected_client(&client->conns[i]))
+		if (!has_rejected_client(client, i))
 			return false;
 	}
 	return true;

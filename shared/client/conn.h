@@ -109,6 +109,8 @@ void conn_on_hello(struct perch *client, struct conn *conn,
 /* True if requests can be sent to the node. They follow hello at once: to wait
  * for its answer first would cost a round trip. */
 bool conn_is_open(const struct conn *conn);
+/* True if this failure of a connection means that another try is useless. */
+bool conn_is_rejection(const struct perch *client, enum err err);
 /* True if every node that could answer this request has rejected the client for
  * good: other network, version or key, or not enrolled. */
 bool conns_all_reject(
