@@ -30,7 +30,7 @@ def run_cells(notebook):
 
 
 def without_hashes(lines):
-    """A miner that is far ahead does not report its older blocks any more."""
+    """Each run mines other blocks."""
     return re.sub(r"\b[0-9a-f]{5}\b", ".....", "".join(lines))
 
 
