@@ -293,14 +293,17 @@ def test_inquire_while_the_port_changes(cluster, client, crowd):
 
 @pytest.mark.parametrize("hidden", [0, 10])
 def test_a_port_with_a_hidden_reservation_is_unproved(cluster, client, crowd, hidden):
-    def lie(name, fields):
-        if name == "timetable":
+    def lie(_, fields):
+        if "reservations" in fields:
             fields["reservations"] = [
                 each for each in fields["reservations"] if each["id"].hex() != crowd[hidden].id
             ]
 
-    with LyingEvaluator(cluster, lie) as liar, pytest.raises(perch.Unproved):
-        client("bob", liar.option[1]).request_status(crowd[10])
+    with LyingEvaluator(cluster, lie) as liar:
+        with pytest.raises(perch.Unproved):
+            client("bob", liar.option[1]).request_status(crowd[10])
+        with pytest.raises(perch.Unproved):
+            client("bob", liar.option[1]).changes(port="kansai")
 
 
 def test_an_expiry_is_reported_after_the_loss_of_a_node(cluster, client):
