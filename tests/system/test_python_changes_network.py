@@ -6,6 +6,7 @@ and streams of the second chain.
 
 import asyncio
 import collections
+from datetime import timedelta
 
 import pytest
 
@@ -18,16 +19,17 @@ from change_streams import (
     brief,
     clients_of,
     displace,
+    evaluator_of,
     lying_history,
     reserve,
     take,
 )
-from cluster import BIN, Cluster
+from cluster import BIN, LONG, Cluster
 from lying_evaluator import LyingEvaluator
 from perch.values import window_of
 
 TOWNS, OBSERVER = 496, 4
-ENTRIES_MAX = 16384  # PAGES_ENTRIES_MAX of shared/calls/changes/pages.h
+ENTRIES_MAX = 262144  # PAGES_ENTRIES_MAX of shared/calls/changes/pages.h
 
 
 @pytest.fixture(scope="module")
@@ -141,44 +143,78 @@ def test_a_port_cannot_be_left_out(cluster, client):
         client("authority", liar.option[1]).changes()
 
 
-def test_a_stream_that_is_far_behind_catches_up(cluster, client):
-    """It delivers the oldest changes without proofs, and checks them when it has caught up."""
+def padding_evaluator(cluster, victim, count):
+    """It hides the victim's displacement, and invents `count` entries in a later block."""
+    query, true, invented = {}, {}, {}
 
-    def hides_the_displacement(entries):
+    def pads(name, fields):
+        entries = fields["transitions"] if name == "history" else []
         for each in entries:
-            if each["to"] == 12:
-                each["to"] = each["reservation"]["state"] = 2
+            if each["reservation"]["id"].hex() == victim.id and each["to"] == 12:
+                true.update({one["sequence"]: one for one in entries if one is not each})
+                record = each["reservation"] | {"id": bytes(16), "state": 2}
+                invented.update(each, height=each["height"] + 1, to=2, reservation=record)
 
+        if name == "history" and invented and (not entries or entries[-1]["sequence"] in true):
+            first = max(query["after"], *true) + 1
+            page = [each for at, each in true.items() if at > query["after"]]
+            page += [invented | {"sequence": at} for at in range(first, first + 64 - len(page))]
+            fields.update(transitions=page, more=int(first < max(true) + count))
+
+    return LyingEvaluator(cluster, pads, lambda _, fields: query.update(fields))
+
+
+@pytest.mark.parametrize(
+    "count, error, words",
+    [
+        (17000, perch.Unproved, "contradicts its proof"),
+        pytest.param(
+            2 * ENTRIES_MAX,
+            perch.Refused,
+            f"more than {ENTRIES_MAX} changes",
+            marks=pytest.mark.skipif(not LONG, reason="it sends 8,000 pages"),
+        ),
+    ],
+)
+def test_a_padded_history_hides_no_change(cluster, client, count, error, words):
+    made = client("alice").reserve("town12", "A", next(STARTS), MINUTE)
+    with padding_evaluator(cluster, made, count) as liar:
+        alone, stream = (
+            client("authority", *evaluators, timeout=timedelta(minutes=4)).changes()
+            for evaluators in ([liar.option[1]], [liar.option[1], evaluator_of(cluster)])
+        )
+        displace(client("bob"), made)
+        client("bob").reserve("town12", "A", next(STARTS), MINUTE)
+        with pytest.raises(error, match=words):
+            next(alone)
+        assert brief(take(stream, 1)) == [(made.id, "preempted", "reserve")]
+
+
+def test_a_stream_that_is_far_behind_catches_up(client):
     alice, bob, start = client("alice"), client("bob"), next(STARTS)
     older = alice.reserve("town9", "A", start, MINUTE)
-    with lying_history(cluster, hides_the_displacement) as liar:
-        stream = client("authority").changes()
-        deceived = client("authority", liar.option[1]).changes()
+    stream = client("authority").changes()
 
-        winner = displace(bob, older)
-        landing = bob.submit(reserve("town8", "A", start, aircraft="JA02", movement=2))[
-            0
-        ].reservation
-        request(bob, landing)
-        expected = [
-            (older.id, "preempted", "reserve"),
-            (winner.id, "confirmed", "reserve"),
-            (landing.id, "confirmed", "reserve"),
-            (landing.id, "confirmed", "request_clearance"),
-        ]
-        while len(expected) < ENTRIES_MAX + 500:
-            made = book_many(alice, "town10", start, 64)
-            alice.submit(*(("cancel", {"reservation": bytes.fromhex(each.id)}) for each in made))
-            expected += [(each.id, "confirmed", "reserve") for each in made]
-            expected += [(each.id, "cancelled", "cancel") for each in made]
+    winner = displace(bob, older)
+    landing = bob.submit(reserve("town8", "A", start, aircraft="JA02", movement=2))[0].reservation
+    request(bob, landing)
+    expected = [
+        (older.id, "preempted", "reserve"),
+        (winner.id, "confirmed", "reserve"),
+        (landing.id, "confirmed", "reserve"),
+        (landing.id, "confirmed", "request_clearance"),
+    ]
+    while len(expected) < 17000:
+        made = book_many(alice, "town10", start, 64)
+        alice.submit(*(("cancel", {"reservation": bytes.fromhex(each.id)}) for each in made))
+        expected += [(each.id, "confirmed", "reserve") for each in made]
+        expected += [(each.id, "cancelled", "cancel") for each in made]
 
-        events = take(stream, len(expected))
-        assert brief(events) == expected
-        assert not events[0].proved and events[-1].proved and events[3].nonce > 0
-        resumed = client("authority").changes(height=events[0].height)
-        assert brief(take(resumed, len(expected))) == expected
-        with pytest.raises(perch.Unproved, match="contradicts its proof"):
-            take(deceived, len(expected))
+    events = take(stream, len(expected))
+    assert brief(events) == expected
+    assert events[0].proved and events[-1].proved and events[3].nonce > 0
+    resumed = client("authority").changes(height=events[0].height)
+    assert brief(take(resumed, len(expected))) == expected
 
 
 def test_streams_follow_the_second_chain():

@@ -147,7 +147,7 @@ const char *entries_inherit(
 
 		if (known->is_owned || known->was_live)
 			inherit_flags(self, known);
-		if (known->due_by == 0 || known->due_by > self->height)
+		if (known->due_by == 0)
 			continue;
 
 		struct entry *last =

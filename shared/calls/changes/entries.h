@@ -63,7 +63,7 @@ bool entries_is_last(
 	const struct entry_list *self, size_t index, uint64_t height);
 
 /* Copy what proofs have shown from a history that was read before. The new one
- * must have every change that is due. */
+ * must reach these proofs, and have every change that is due. */
 const char *entries_inherit(
 	struct entry_list *self, const struct entry_list *former);
 

@@ -117,7 +117,8 @@ static void add_change(const struct tracker *self, const struct entry *entry,
 
 /* ---- requests, which no history has ---- */
 
-bool follows_request(
+/* True if a change of the requested reservation has come after the request. */
+static bool follows_request(
 	const struct perch_transition *change, const struct digest_op *request)
 {
 	return request->has_nonce
@@ -137,7 +138,8 @@ static struct entry_run waiting_entries(
 	return run;
 }
 
-const struct perch_transition *tracker_after_request(
+/* Return the first change of a reservation after this request, or NULL. */
+static const struct perch_transition *change_after(
 	const struct tracker *self, const struct digest_op *request)
 {
 	struct entry_run run = waiting_entries(self, &request->id);
@@ -176,28 +178,24 @@ static size_t place_of_request(const struct tracker *self,
 
 /* Describe a request. False: nothing has its reservation. */
 static bool describe_request(const struct tracker *self,
-	const struct digest_op *request, const struct records *requested,
-	struct perch_change *out)
+	const struct digest_op *request, struct perch_change *out)
 {
 	const struct port_table *home =
 		tracker_home(self, request->port, &request->id);
-	const struct perch_reservation *record =
-		records_find(requested, &request->id);
+	const struct perch_reservation *record = NULL;
 	struct entry_run run = waiting_entries(self, &request->id);
 
-	if (record == NULL && home != NULL) {
+	if (home != NULL) {
 		record = records_find(&home->records, &request->id);
-		out->proved = home->is_proved &&
-			      record->state == PERCH_CONFIRMED &&
+		out->proved = record->state == PERCH_CONFIRMED &&
 			      record->asked == out->time;
-	}
-	if (record == NULL && run.first != run.end)
+	} else if (run.first != run.end) {
 		record = &(*run.first)->change.reservation;
-	if (record == NULL)
+	} else {
 		return false;
+	}
 
-	const struct perch_transition *later =
-		tracker_after_request(self, request);
+	const struct perch_transition *later = change_after(self, request);
 	out->reservation = *record;
 	out->reservation.state = PERCH_CONFIRMED;
 	out->reservation.nonce = request->has_nonce ? request->nonce
@@ -219,7 +217,7 @@ static bool is_owned(
 
 static const char *add_request(const struct tracker *self,
 	const struct digest_op *request, const struct digest *block,
-	const struct records *requested, struct change_list *out)
+	struct change_list *out)
 {
 	bool has_port = request->port[0] != '\0';
 	struct perch_change event = {
@@ -233,7 +231,7 @@ static const char *add_request(const struct tracker *self,
 		return NULL;
 	/* A company's stream may not know the ports of its older reservations.
 	 */
-	if (!describe_request(self, request, requested, &event))
+	if (!describe_request(self, request, &event))
 		return has_port && self->key_count == 0
 			       ? "a history that lacks a requested reservation"
 			       : NULL;
@@ -252,7 +250,7 @@ static const char *add_request(const struct tracker *self,
 
 /* Write the events of a block, whose entries end before the index `end`. */
 static const char *make_events(struct tracker *self, const struct digest *block,
-	size_t end, const struct records *requested, struct change_list *out)
+	size_t end, struct change_list *out)
 {
 	const struct entry_list *entries = &self->entries;
 	const char *wrong = NULL;
@@ -283,14 +281,13 @@ static const char *make_events(struct tracker *self, const struct digest *block,
 		add_change(self, &entries->items[i], block, out);
 	for (size_t i = 0; wrong == NULL && i < block->count; i++) {
 		if (block->ops[i].kind == DIGEST_REQUEST)
-			wrong = add_request(
-				self, &block->ops[i], block, requested, out);
+			wrong = add_request(self, &block->ops[i], block, out);
 	}
 	return wrong;
 }
 
 const char *tracker_deliver(struct tracker *self, const struct digest *block,
-	const struct records *requested, struct change_list *out)
+	struct change_list *out)
 {
 	struct entry_list *entries = &self->entries;
 	size_t end = entries->delivered;
@@ -300,7 +297,7 @@ const char *tracker_deliver(struct tracker *self, const struct digest *block,
 		end++;
 
 	out->count = 0;
-	const char *wrong = make_events(self, block, end, requested, out);
+	const char *wrong = make_events(self, block, end, out);
 	if (wrong != NULL) {
 		out->count = 0;
 		return wrong;

@@ -82,17 +82,13 @@ static bool take_page(struct pages *self, struct asking *asking,
 /* A page begins with the last entry of the one before. That shows if the
  * numbers have changed, for example because the evaluator has lost its disk. */
 static bool read_entries(struct pages *self, struct asking *asking,
-	const struct tracker *tracker, uint64_t needed,
-	struct entry_list *entries)
+	const struct tracker *tracker, struct entry_list *entries)
 {
 	const struct perch_history *page = NULL;
 
-	while (entries->count < PAGES_ENTRIES_MAX || entries->height < needed) {
+	while (entries->count <= PAGES_ENTRIES_MAX) {
 		size_t repeated = self->last.sequence > 0;
 
-		if (entries->count >= 2 * PAGES_ENTRIES_MAX)
-			return asking_reject(
-				asking, "more changes than a block can have");
 		if (!ask_page(asking, tracker, self->last.sequence - repeated,
 			    &page))
 			return false;
@@ -110,27 +106,29 @@ static bool read_entries(struct pages *self, struct asking *asking,
 		if (!page->more || page->transitions_count == repeated) {
 			if (page->as_of.height > entries->height)
 				entries->height = page->as_of.height;
-			break;
+			return true;
 		}
 	}
-	return true;
+	return call_fail(asking->call, PERCH_REFUSED, "too_large",
+		"the evaluator sent more than %d changes after block %" PRIu64
+		"; begin at a later height, or follow a port or a company",
+		PAGES_ENTRIES_MAX, tracker->done);
 }
 
 /* The index is needed also after a failure. */
 static bool read_and_index(struct pages *self, struct asking *asking,
-	const struct tracker *tracker, uint64_t needed,
-	struct entry_list *entries)
+	const struct tracker *tracker, struct entry_list *entries)
 {
-	bool is_read = read_entries(self, asking, tracker, needed, entries);
+	bool is_read = read_entries(self, asking, tracker, entries);
 	const char *wrong = entries_index(entries);
 
 	return wrong != NULL ? asking_reject(asking, wrong) : is_read;
 }
 
-bool pages_read(struct pages *self, struct asking *asking,
-	struct tracker *tracker, uint64_t needed)
+bool pages_read(
+	struct pages *self, struct asking *asking, struct tracker *tracker)
 {
-	return read_and_index(self, asking, tracker, needed, &tracker->entries);
+	return read_and_index(self, asking, tracker, &tracker->entries);
 }
 
 /* ---- finding the place ---- */
@@ -169,8 +167,8 @@ static bool find_place(struct pages *self, struct asking *asking,
 	return false;
 }
 
-bool pages_start(struct pages *self, struct asking *asking,
-	struct tracker *tracker, uint64_t needed)
+bool pages_start(
+	struct pages *self, struct asking *asking, struct tracker *tracker)
 {
 	struct entry_list entries = {.height = tracker->done};
 	struct pages place;
@@ -179,8 +177,7 @@ bool pages_start(struct pages *self, struct asking *asking,
 		return false;
 	place.evaluator = asking->evaluator;
 
-	bool is_read =
-		read_and_index(&place, asking, tracker, needed, &entries);
+	bool is_read = read_and_index(&place, asking, tracker, &entries);
 	const char *wrong =
 		is_read ? entries_inherit(&entries, &tracker->entries) : NULL;
 	if (!is_read || wrong != NULL) {

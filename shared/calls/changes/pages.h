@@ -7,8 +7,9 @@
 #include "calls/changes/tracker.h"
 #include "calls/evaluators.h"
 
-/* A stream holds about so many entries at most, and never twice as many. */
-enum { PAGES_ENTRIES_MAX = 16384 };
+/* A proof checks only a history that reaches its height, so a stream holds all
+ * entries that it has not delivered. This limit is about 240 MB of them. */
+enum { PAGES_ENTRIES_MAX = 1 << 18 };
 
 /* A place in one evaluator's history. Each evaluator has its own numbers. */
 struct pages {
@@ -21,13 +22,12 @@ struct pages {
 bool pages_is_current(struct asking *asking, const struct perch_as_of *as_of);
 
 /* Find the first entry after the block tracker->done. Replace the tracker's
- * entries by those from there on, as far as pages_read goes. */
-bool pages_start(struct pages *self, struct asking *asking,
-	struct tracker *tracker, uint64_t needed);
-/* Append entries up to the history's end, which is not below asking->least.
- * Stop earlier if the list is full, and has all of the block `needed`. If
+ * entries by those from there on. */
+bool pages_start(
+	struct pages *self, struct asking *asking, struct tracker *tracker);
+/* Append entries up to the history's end, which is not below asking->least. If
  * another history answers, the try is postponed, and the place is lost. */
-bool pages_read(struct pages *self, struct asking *asking,
-	struct tracker *tracker, uint64_t needed);
+bool pages_read(
+	struct pages *self, struct asking *asking, struct tracker *tracker);
 
 #endif

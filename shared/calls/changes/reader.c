@@ -2,10 +2,9 @@
 #include "calls/changes/reader.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "calls/changes/grow.h"
-#include "calls/reservation.h"
 #include "calls/schedule.h"
 #include "clock/clock.h"
 
@@ -59,14 +58,9 @@ static bool reject_history(
 /* Read the history up to the last proof. Later proofs must not be older. */
 static bool catch_up(struct change_reader *self, struct asking *asking)
 {
-	const struct entry_list *entries = &self->tracker.entries;
-
 	asking->least = self->schedule.proof.height;
-	if (entries->height < asking->least &&
-		!pages_read(&self->pages, asking, &self->tracker, self->needed))
-		return false;
-	self->is_behind = entries->height < asking->least;
-	return true;
+	return self->tracker.entries.height >= asking->least ||
+	       pages_read(&self->pages, asking, &self->tracker);
 }
 
 static void store_port(struct change_reader *self, struct records records)
@@ -102,7 +96,7 @@ static bool derive_port(struct change_reader *self, struct records *out)
 	const struct port_table *table =
 		tracker_table(&self->tracker, proof->port.name);
 
-	if (table != NULL && table->is_proved &&
+	if (table != NULL &&
 		memcmp(&table->live, &proof->live, sizeof(proof->live)) == 0) {
 		*out = table->records;
 		return true;
@@ -130,7 +124,7 @@ static bool check_port(struct change_reader *self, struct asking *asking,
 	const char *wrong = NULL;
 
 	bool is_read = catch_up(self, asking);
-	if (is_read && !self->is_behind) {
+	if (is_read) {
 		wrong = tracker_check(&self->tracker, proof, &records);
 		if (wrong == NULL) {
 			store_port(self, records);
@@ -142,8 +136,7 @@ static bool check_port(struct change_reader *self, struct asking *asking,
 		tracker_table(&self->tracker, proof->port.name);
 	if (table == NULL || table->records.items != records.items)
 		free(records.items);
-	return is_read &&
-	       (wrong == NULL || reject_history(self, asking, wrong));
+	return is_read && reject_history(self, asking, wrong);
 }
 
 /* Bring a port's table up to date, once in each round. Download all its
@@ -158,7 +151,7 @@ static bool prove_timetable(
 
 	if (call_is_late(asking->call))
 		return asking_postpone(asking, "its proofs take too long");
-	if (self->is_behind || (table != NULL && table->round == self->round))
+	if (table != NULL && table->round == self->round)
 		return true;
 	/* `name` can be in an entry, and entries move. */
 	snprintf(port, sizeof(port), "%s", name);
@@ -170,14 +163,12 @@ static bool prove_timetable(
 		return true;
 	}
 
-	if (!schedule_read_window(
-		    asking, port, now, now + SOON_MS, &self->schedule) ||
-		!catch_up(self, asking))
-		return false;
-	return self->is_behind ||
-	       ((derive_port(self, &records) ||
-			download_port(self, asking, port, &records)) &&
-		       check_port(self, asking, records));
+	return schedule_read_window(
+		       asking, port, now, now + SOON_MS, &self->schedule) &&
+	       catch_up(self, asking) &&
+	       (derive_port(self, &records) ||
+		       download_port(self, asking, port, &records)) &&
+	       check_port(self, asking, records);
 }
 
 /* ---- lists of ports ---- */
@@ -208,7 +199,7 @@ static bool prove_listed_ports(
 	uint64_t request;
 	bool more = true;
 
-	for (size_t skip = 0; more && skip <= UINT16_MAX && !self->is_behind;) {
+	for (size_t skip = 0; more && skip <= UINT16_MAX;) {
 		struct port_names names = {0};
 
 		if (!asking_await(asking,
@@ -275,15 +266,13 @@ static bool prove_network(struct change_reader *self, struct asking *asking)
 	if (self->tree.count == 0 && !prove_listed_ports(self, asking))
 		return false;
 
-	while (!self->is_behind &&
-		port_tree_find_stale(&self->tree, self->round, &port)) {
+	while (port_tree_find_stale(&self->tree, self->round, &port)) {
 		size_t known = self->tracker.table_count;
 
 		if (port != NULL ? !prove_timetable(self, asking, port)
 				 : !prove_listed_ports(self, asking))
 			return false;
-		if (port == NULL && !self->is_behind &&
-			self->tracker.table_count == known)
+		if (port == NULL && self->tracker.table_count == known)
 			return asking_reject(
 				asking, "a list of ports that lacks one");
 	}
@@ -313,22 +302,17 @@ static bool begin_round(struct change_reader *self, struct asking *asking)
 {
 	struct tracker *tracker = &self->tracker;
 
-	if (self->is_behind && tracker->entries.delivered > 0)
-		tracker_fold(tracker);
 	entries_drop_delivered(&tracker->entries);
 
 	self->goal = 0;
-	if (self->pages.evaluator < 0 ? !pages_start(&self->pages, asking,
-						tracker, self->needed)
-				      : !pages_read(&self->pages, asking,
-						tracker, self->needed))
+	if (self->pages.evaluator < 0
+			? !pages_start(&self->pages, asking, tracker)
+			: !pages_read(&self->pages, asking, tracker))
 		return false;
 
 	self->round++;
 	self->goal = asking->least;
-	self->is_behind = tracker->entries.height < self->goal;
-	if (!self->is_behind)
-		tracker_mark_due(tracker, self->goal);
+	tracker_mark_due(tracker, self->goal);
 	return true;
 }
 
@@ -357,22 +341,21 @@ static bool prove_round(struct change_reader *self, struct asking *asking)
 	return !follows_network(self) || prove_network(self, asking);
 }
 
-static bool read_round(struct change_reader *self, struct asking *asking)
+/* Read a round that covers the block `needed`. */
+static bool read_round(
+	struct change_reader *self, struct asking *asking, uint64_t needed)
 {
 	/* No proof may be older than a table. */
 	asking->least = call_memory(asking->call)->final_height;
 	if (!self->has_baseline && !read_baseline(self, asking))
 		return false;
 
-	bool can_continue =
-		self->pages.evaluator >= 0 && self->goal >= self->needed;
+	bool can_continue = self->pages.evaluator >= 0 && self->goal >= needed;
 	if ((!can_continue && !begin_round(self, asking)) ||
 		!prove_round(self, asking))
 		return false;
 
 	self->height = self->goal;
-	if (self->is_behind && self->tracker.entries.height < self->goal)
-		self->height = self->tracker.entries.height;
 	self->goal = 0;
 	return true;
 }
@@ -393,89 +376,23 @@ bool reader_reach(
 
 	if (had_place && self->height >= height)
 		return true;
-	self->needed = height;
 	self->height = 0;
 
 	/* An evaluator that has just taken over must not lose its turn for
 	 * that. */
-	bool is_read = read_round(self, asking);
+	bool is_read = read_round(self, asking, height);
 	if (!is_read && had_place && self->pages.evaluator < 0)
-		is_read = read_round(self, asking);
+		is_read = read_round(self, asking, height);
 	return end_try(self, asking, is_read);
-}
-
-/* ---- requests, while the stream is behind ---- */
-
-/* Read a requested reservation as it was after the request: from its next
- * entry, or else from its port. */
-static bool read_requested(struct change_reader *self, struct asking *asking,
-	const struct digest_op *request, struct perch_reservation *out)
-{
-	struct past_changes history = {0};
-	bool is_later = false;
-
-	bool is_read = transitions_read(asking, &request->id, &history);
-	for (size_t i = 0; is_read && !is_later && i < history.count; i++) {
-		*out = history.items[i].reservation;
-		is_later = follows_request(&history.items[i], request);
-	}
-	transitions_free(&history);
-	if (!is_read || is_later || !reservation_is_live(out))
-		return is_read;
-
-	if (!schedule_read_window(asking, out->port, out->start, out->start + 1,
-		    &self->schedule))
-		return false;
-	const struct perch_reservation *live =
-		perch_schedule_find(&self->schedule, &request->id);
-	if (live != NULL)
-		*out = *live;
-	return true;
-}
-
-/* Without proofs, neither a table nor the entries may have a request's nonce.
- */
-static bool read_requests(struct change_reader *self, struct asking *asking,
-	const struct digest *block, struct records *out)
-{
-	const struct tracker *tracker = &self->tracker;
-	struct records found = {0};
-	bool is_read = true;
-
-	for (size_t i = 0; is_read && i < block->count; i++) {
-		const struct digest_op *op = &block->ops[i];
-		struct perch_reservation record;
-
-		if (op->kind != DIGEST_REQUEST ||
-			(op->port[0] != '\0' &&
-				!tracker_follows(tracker, op->port)) ||
-			tracker_after_request(tracker, op) != NULL)
-			continue;
-		is_read = read_requested(self, asking, op, &record);
-		if (is_read && (op->port[0] != '\0' ||
-				       tracker_follows(tracker, record.port)))
-			APPEND(found.items, found.count, record);
-	}
-	*out = records_of(found.items, found.count);
-	free(found.items);
-	return is_read;
 }
 
 bool reader_deliver(struct change_reader *self, struct asking *asking,
 	const struct digest *block, struct change_list *out)
 {
-	struct records requested = {0};
-
 	if (!reader_reach(self, asking, block->height))
 		return false;
 
-	bool is_read = !self->is_behind ||
-		       read_requests(self, asking, block, &requested);
-	const char *wrong = is_read ? tracker_deliver(&self->tracker, block,
-					      &requested, out)
-				    : NULL;
-	free(requested.items);
+	const char *wrong = tracker_deliver(&self->tracker, block, out);
 	return end_try(self, asking,
-		is_read &&
-			(wrong == NULL || reject_history(self, asking, wrong)));
+		wrong == NULL || reject_history(self, asking, wrong));
 }

@@ -5,10 +5,6 @@
  * may have changed. It covers all blocks up to that one, so a stream that is
  * behind needs few rounds. A try that times out keeps the ports that it has
  * proved.
- *
- * If more changes wait than PAGES_ENTRIES_MAX, the history cannot reach the
- * height of a proof. The round then proves nothing. Its changes are applied to
- * the timetables, and the first round that catches up checks them.
  */
 #ifndef PERCH_CALLS_CHANGES_READER_H
 #define PERCH_CALLS_CHANGES_READER_H
@@ -27,9 +23,7 @@ struct change_reader {
 
 	uint64_t round;  /* number of the last round that has begun */
 	uint64_t goal;   /* its block; 0: it cannot be continued */
-	uint64_t needed; /* the block that the stream waits for */
 	uint64_t height; /* the rounds have covered the blocks up to this one */
-	bool is_behind;  /* the last round has proved nothing */
 	struct perch_schedule schedule; /* the last proof */
 };
 

@@ -8,7 +8,6 @@
 
 #include "calls/changes/grow.h"
 #include "calls/reservation.h"
-#include "contract/state/tree.h"
 
 static const struct records no_records;
 
@@ -152,7 +151,6 @@ struct port_table *tracker_store(struct tracker *self,
 	table->records = records;
 	table->height = proof->height;
 	table->live = proof->live;
-	table->is_proved = true;
 	table->is_due = false;
 	return table;
 }
@@ -240,35 +238,6 @@ struct records tracker_predict(const struct tracker *self, const char *port,
 	return out;
 }
 
-/* The limits on tables and records only bind if the history is false. A proof
- * then contradicts the table. */
-void tracker_fold(struct tracker *self)
-{
-	for (size_t i = 0; i < self->entries.delivered; i++) {
-		const char *port =
-			self->entries.items[i].change.reservation.port;
-
-		if (self->starts_empty && tracker_follows(self, port) &&
-			self->table_count < TREE_LEAVES_MAX)
-			make_table(self, port);
-	}
-
-	for (size_t i = 0; i < self->table_count; i++) {
-		struct port_table *table = self->tables[i];
-
-		if (table->height >= self->done ||
-			table->records.count > PERCH_PROOF_MAX)
-			continue;
-		struct records records = tracker_predict(
-			self, table->name, self->done, &no_records);
-		free(table->records.items);
-		table->records = records;
-		table->height = self->done;
-		table->is_proved = false;
-		table->is_due = true;
-	}
-}
-
 /* ---- checking the history ---- */
 
 /* Compare the fields of a port's timetable that never change without an entry.
@@ -351,7 +320,6 @@ static void note_proof(struct tracker *self, const struct perch_proof *proof,
 	const struct records *former, const struct records *records)
 {
 	const char *port = proof->port.name;
-	const struct port_table *table = tracker_table(self, port);
 
 	for (size_t i = 0; i < self->entries.count; i++) {
 		struct entry *entry = self->entries.by_id[i];
@@ -363,8 +331,7 @@ static void note_proof(struct tracker *self, const struct perch_proof *proof,
 			records_find(records, &record->id);
 
 		entry->is_owned |= tracker_covers(self, record);
-		if (table != NULL && table->is_proved)
-			note_record(self, entry, before);
+		note_record(self, entry, before);
 		note_record(self, entry, after);
 		if (!entries_is_last(&self->entries, i, proof->height))
 			continue;

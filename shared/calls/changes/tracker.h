@@ -25,12 +25,9 @@ struct port_table {
 	char name[PERCH_NAME_MAX + 1];
 	uint64_t height;
 	struct records records;
-	/* `live` proves the records. Otherwise they follow from an older proof
-	 * and the history. */
-	bool is_proved;
-	struct perch_live live;
-	bool is_due;    /* it needs a new proof */
-	uint64_t round; /* for the reader: when it last got one */
+	struct perch_live live; /* it proves the records */
+	bool is_due;            /* it needs a new proof */
+	uint64_t round;         /* for the reader: when it last got one */
 };
 
 /* Zero this, and set the subject and `done`. */
@@ -97,25 +94,14 @@ const char *tracker_check(struct tracker *self, const struct perch_proof *proof,
  * may be the table's own. */
 struct port_table *tracker_store(struct tracker *self,
 	const struct perch_proof *proof, struct records records);
-/* Apply entries that were delivered without proofs to the tables, so that the
- * next proofs check them. */
-void tracker_fold(struct tracker *self);
 
 /* ---- the history against a block (events.c) ---- */
 
 /* Follow the company's keys through a block. True: its key was replaced. */
 bool tracker_follow_keys(struct tracker *self, const struct digest *block);
-/* Return the first entry that has changed a reservation after this request, or
- * NULL. */
-const struct perch_transition *tracker_after_request(
-	const struct tracker *self, const struct digest_op *request);
-/* True if a change of the requested reservation has come after the request. */
-bool follows_request(
-	const struct perch_transition *change, const struct digest_op *request);
 /* Check the entries up to this block, replace `out` by the block's events, and
- * move `done` on. `requested` has requested reservations that the tables may
- * lack. After a failed check, `out` is empty. */
+ * move `done` on. After a failed check, `out` is empty. */
 const char *tracker_deliver(struct tracker *self, const struct digest *block,
-	const struct records *requested, struct change_list *out);
+	struct change_list *out);
 
 #endif

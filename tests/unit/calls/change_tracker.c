@@ -12,7 +12,6 @@ enum { START = 10 };
 
 static struct tracker tracker;
 static struct change_list events;
-static const struct records none;
 
 static struct perch_reservation slot(uint8_t id, unsigned state)
 {
@@ -68,7 +67,7 @@ static const char *deliver(uint64_t height, unsigned kind, struct digest_op *op)
 		.height = height, .count = op != NULL, .ops = op};
 
 	block.has_kind[kind] = true;
-	return tracker_deliver(&tracker, &block, &none, &events);
+	return tracker_deliver(&tracker, &block, &events);
 }
 
 /* The whole network, where naha has reservation 1. */
@@ -143,20 +142,6 @@ TEST(the_next_evaluator_cannot_hide_a_proved_change)
 	assert_null(entries_inherit(&other, &tracker.entries));
 	assert_true(other.items[0].was_live);
 	entries_free(&other);
-}
-
-TEST(changes_that_were_delivered_without_a_proof_are_checked_later)
-{
-	struct perch_reservation live = slot(1, PERCH_CONFIRMED);
-
-	append(11, PERCH_CONFIRMED, 0, slot(1, PERCH_NO_SHOW));
-	assert_null(deliver(11, 0, NULL));
-	assert_false(events.items[0].proved);
-
-	tracker_fold(&tracker);
-	entries_drop_delivered(&tracker.entries);
-	assert_non_null(prove(20, &live));
-	assert_null(prove(20, NULL));
 }
 
 TEST(a_history_must_be_in_order)

@@ -64,7 +64,7 @@ struct perch_changes; /* a stream of changes */
 
 /* Open a stream. This downloads the timetables of the ports that it follows.
  * PERCH_REFUSED: there is no such port or operator, or the evaluators lack the
- * changes from that height on. */
+ * changes from that height on; with "too_large", they have too many. */
 bool perch_changes_open(struct perch_call *call,
 	const struct perch_changes_config *config, struct perch_changes **out);
 /* Free a stream. *changes becomes NULL. */
