@@ -63,7 +63,7 @@ def request(client, landing):
     client.submit(("request_clearance", {"reservation": bytes.fromhex(landing.id), **fields}))
 
 
-def test_a_key_that_is_no_operator_follows_the_whole_network(cluster, client):
+def test_the_authority_and_observers_follow_the_whole_network(cluster, client):
     enrol_observer(cluster, client, "watcher")
     alice, start = client("alice"), next(STARTS)
     older = alice.reserve("town70", "A", start, MINUTE)
@@ -86,6 +86,12 @@ def test_a_key_that_is_no_operator_follows_the_whole_network(cluster, client):
     for first in 0, 1, 3:
         resumed = client("authority").changes(height=events[first].height)
         assert brief(take(resumed, 4 - first)) == brief(events[first:])
+
+
+def test_an_unknown_key_follows_nothing(cluster, client):
+    cluster.new_wallet("nobody")
+    with pytest.raises(perch.Refused, match="not_found"):
+        client("nobody").changes()
 
 
 def test_a_new_port_is_followed(cluster, client):

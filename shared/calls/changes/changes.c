@@ -72,10 +72,11 @@ static bool read_subject(struct tracker *tracker, struct asking *asking,
 		(config->port != NULL || config->whole_network))
 		return true;
 
-	if (event.party->role == PERCH_ROLE_OPERATOR)
+	unsigned role = event.party->role;
+	if (role == PERCH_ROLE_OPERATOR)
 		take_company(tracker, &key, event.party);
 	else if (config->company != NULL ||
-		 event.party->role == PERCH_ROLE_CONTROLLER)
+		 (role != PERCH_ROLE_AUTHORITY && role != PERCH_ROLE_OBSERVER))
 		return call_fail(asking->call, PERCH_REFUSED, "not_found",
 			"no operator has this key; give changes() a port, or "
 			"an operator's key as company");

@@ -29,9 +29,9 @@ extern "C" {
 #endif
 
 /* What a stream follows. Without a port and a company, the client's key
- * decides: an operator or its device follows its own company, a port or its
- * device is refused with "not_found", and any other key follows the whole
- * network. */
+ * decides: an operator or its device follows its own company, and the authority
+ * or an observer follows the whole network. Any other key is refused with
+ * "not_found", so a client with a temporary key sets `whole_network`. */
 struct perch_changes_config {
 	const char *port; /* NULL, or only the reservations at this port */
 	/* NULL, or only those of the operator that has this key or device */
