@@ -264,7 +264,7 @@ if linters.has_packages():
         (
             tsc,
             "schemas/javascript/planted.mjs",
-            'import {decode} from "./messages.mjs";\ndecode("head", Buffer.of()).heigth;\n',
+            'import {Pruned} from "./errors.mjs";\nPruned.prototype.heigth;\n',
             "'heigth' does not",
         ),
     ]
