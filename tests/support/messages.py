@@ -16,10 +16,7 @@ Fields = dict[str, Any]
 TABLES = json.loads((Path(__file__).resolve().parents[2] / "schemas/messages.json").read_bytes())
 RULES: dict[str, Fields] = TABLES["rules"]
 ENGINES: list[str] = TABLES["engines"]
-STATES: list[str] = TABLES["states"]
-"""The names of a reservation's states, such as "confirmed", by number."""
 NAMES = {rule["message"]: name for name, rule in RULES.items() if "message" in rule}
-OPERATIONS = {rule["op"]: name for name, rule in RULES.items() if "op" in rule}
 # Details differ in their number of fields, or in whether the first is an array.
 DETAILS = {
     (len(types), not isinstance(types[0], str)): name
@@ -40,36 +37,6 @@ TYPES: dict[Any, tuple[Any, str, str]] = {
 def must(condition: object, text: str) -> None:
     if not condition:
         raise ValueError(text)
-
-
-def aircraft_id(text: str) -> str:
-    """Convert an aircraft's id to the ledger's form (protocol.md, section 2), such as
-    "ja-01xy" to "JA01XY". Raises ValueError if the id has other characters than
-    letters, digits and separators, or is too long."""
-    narrow = re.sub("[\uff01-\uff5e]", lambda match: chr(ord(match[0]) - 0xFEE0), text)
-    bare = re.sub("[-._ \0\t-\r\xa0\u2010-\u2015\u2212\u3000\u30fc]", "", narrow)
-    must(
-        not text or re.fullmatch("[0-9A-Za-z]{1,32}", bare),
-        f"aircraft: {text!r:.60}, not 1 to 32 letters A to Z and digits",
-    )
-
-    bare = re.sub("^JA(?=JU.{10}$)", "", bare.upper())
-    serial = bare.replace("O", "0").replace("I", "1")
-    return serial if len(bare) > 5 and serial[4] == f"{len(bare) - 5:X}" else bare
-
-
-def with_ids(rule: str, fields: Fields) -> Fields:
-    """Convert the aircraft's id in an operation or a query. A controller's
-    report keeps a text that is no id, because it must be sent."""
-    fields = dict(fields)
-    for name in fields.keys() & {"aircraft", "on_pad"}:
-        try:
-            if isinstance(fields[name], str):
-                fields[name] = aircraft_id(fields[name])
-        except ValueError:
-            if "reports_aircraft" not in RULES.get(rule, {}):
-                raise
-    return fields
 
 
 def plain(fields: Fields) -> Fields:
@@ -164,18 +131,10 @@ def unpack(rule: str, data: bytes) -> Fields:
     return fields
 
 
-class Malformed(ValueError):
-    """Bytes are not the message that they should be."""
-
-
 def decode(rule: str, data: bytes) -> Fields:
-    """Decode a message of another party. Each field of the result has the type
-    and the size of its rule."""
-    try:
-        fields = unpack(rule, data)
-        check(rule, fields)
-    except (ValueError, TypeError, OverflowError, RecursionError) as error:
-        raise Malformed(f"a malformed {rule} ({error})") from error
+    """Decode a message, and check the type and the size of each field."""
+    fields = unpack(rule, data)
+    check(rule, fields)
     return fields
 
 
@@ -183,11 +142,6 @@ def refusal(code: int) -> str:
     """Return the word of a refusal. A later release can have more of them."""
     words: list[str] = TABLES["refusals"]
     return words[code] if code < len(words) else "unknown"
-
-
-def sentence(word: str) -> str:
-    sentences: dict[str, str] = TABLES["sentences"]
-    return sentences.get(word, "this client does not know this code; update the package")
 
 
 def open_details(data: bytes) -> Fields:
