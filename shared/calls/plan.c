@@ -8,15 +8,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/check.h"
 #include "calls/reservation.h"
 #include "calls/tx_error.h"
 #include "calls/tx_file.h"
 #include "client/convert.h"
 #include "contract/prices/due.h"
+#include "contract/state/name.h"
 #include "gen/contract.h"
 #include "plan/bounds.h"
-#include "contract/state/name.h"
+#include "plan/grow.h"
 
 struct checking {
 	struct perch_call *call;
@@ -32,13 +32,6 @@ struct checking {
 	struct bounds_port *ports;
 	struct bounds_row *rows;
 };
-
-static void *resize(void *array, size_t count, size_t size)
-{
-	array = realloc(array, (count + 1) * size);
-	CHECK(array != NULL);
-	return array;
-}
 
 static void checking_free(struct checking *self)
 {
@@ -93,16 +86,15 @@ static bool is_valid(const struct perch_plan_request *request)
 static void take_legs(
 	struct plan_request *out, const struct perch_plan_request *request)
 {
-	struct plan_wish *wishes =
-		resize(NULL, request->leg_count, sizeof(*wishes));
+	struct plan_wish *wishes = NULL;
 
 	for (size_t i = 0; i < request->leg_count; i++) {
 		const struct perch_plan_leg *leg = &request->legs[i];
+		struct plan_wish *wish = APPEND(wishes, out->flight_count);
 
-		wishes[i] = (struct plan_wish){};
-		memcpy(wishes[i].aircraft, leg->aircraft, PLAN_NAME_SIZE);
+		memcpy(wish->aircraft, leg->aircraft, PLAN_NAME_SIZE);
 		for (size_t k = 0; k < 2; k++) {
-			struct plan_slot *slot = &wishes[i].halves[k];
+			struct plan_slot *slot = &wish->halves[k];
 
 			memcpy(slot->port, leg->halves[k].port, PLAN_NAME_SIZE);
 			memcpy(slot->pad, leg->halves[k].pad, PLAN_NAME_SIZE);
@@ -111,19 +103,16 @@ static void take_legs(
 		}
 	}
 	out->flights = wishes;
-	out->flight_count = request->leg_count;
 }
 
 static void take_flights(
 	struct plan_request *out, const struct perch_plan_request *request)
 {
-	struct plan_selected *selected =
-		resize(NULL, request->flight_count, sizeof(*selected));
+	struct plan_selected *selected = NULL;
 
 	for (size_t i = 0; i < request->flight_count; i++)
-		selected[i] = (struct plan_selected){request->flights[i]};
+		APPEND(selected, out->selected_count)->id = request->flights[i];
 	out->selected = selected;
-	out->selected_count = request->flight_count;
 }
 
 static bool take_request(
@@ -252,20 +241,16 @@ static void cover_time(struct checking *self, time_ms time)
 static void cover_window(
 	struct checking *self, const char *port, time_ms start, time_ms end)
 {
-	size_t count = self->input.port_count;
-
 	cover_time(self, start);
 	cover_time(self, end);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < self->input.port_count; i++) {
 		if (strcmp(self->ports[i].name, port) == 0)
 			return;
 	}
 
-	self->ports = resize(self->ports, count + 1, sizeof(*self->ports));
-	self->ports[count] = (struct bounds_port){};
-	memcpy(self->ports[count].name, port, strlen(port));
+	struct bounds_port *added = APPEND(self->ports, self->input.port_count);
+	memcpy(added->name, port, strlen(port));
 	self->input.ports = self->ports;
-	self->input.port_count++;
 }
 
 static void cover_plan(struct checking *self, const struct perch_plan *plan)
@@ -287,17 +272,14 @@ static void cover_plan(struct checking *self, const struct perch_plan *plan)
 static void add_rows(struct checking *self, struct bounds_port *port,
 	const struct perch_schedule *schedule)
 {
-	size_t *count = &self->input.row_count;
-
 	port->before = schedule->proof.port.before;
 	port->after = schedule->proof.port.after;
 	port->duration = schedule->proof.port.duration;
 
-	self->input.rows = self->rows = resize(
-		self->rows, *count + schedule->count, sizeof(*self->rows));
 	for (size_t i = 0; i < schedule->count; i++)
-		self->rows[(*count)++] =
+		*APPEND(self->rows, self->input.row_count) =
 			bounds_row_of(&schedule->reservations[i]);
+	self->input.rows = self->rows;
 }
 
 /* Replace the rows by the proved ones of the covered ports and period. */

@@ -5,16 +5,6 @@
 #include "plan/stop.h"
 
 /* An array's room is the next power of two, so it needs no field. */
-void *known_grow(void *items, size_t count, size_t item_size)
-{
-	if ((count & (count - 1)) == 0)
-		items = realloc(
-			items, (count == 0 ? 1 : 2 * count) * item_size);
-	CHECK(items != NULL);
-	memset((char *)items + count * item_size, 0, item_size);
-	return items;
-}
-
 void known_copy(char *out, size_t size, const char *text)
 {
 	size_t length = strlen(text);

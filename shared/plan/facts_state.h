@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "contract/contract.h"
+#include "plan/grow.h"
 #include "plan/plan.h"
 
 /* A pad is its position in its port. A set of pads has a bit for each. */
@@ -90,12 +91,6 @@ struct plan_facts {
 	 */
 	size_t *by_id, by_id_size;
 };
-
-/* Append a zeroed item to an array, and return its address. */
-#define APPEND(items, count)                                                   \
-	((items) = known_grow(items, count, sizeof(*(items))),                 \
-		&(items)[(count)++])
-void *known_grow(void *items, size_t count, size_t item_size);
 
 /* Copy a text to an array. A longer one is cut. */
 #define SET_TEXT(array, text) known_copy(array, sizeof(array), text)

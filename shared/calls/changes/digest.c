@@ -4,8 +4,8 @@
 #include <perch/ops.h>
 #include <string.h>
 
-#include "calls/changes/grow.h"
 #include "client/block_reader.h"
+#include "plan/grow.h"
 
 /* Describe a granted operation. False: the stream does not need it. */
 static bool describe(struct digest_op *out, const struct perch_op *op,
@@ -64,7 +64,7 @@ void digest_read(struct digest *out, const struct perch_block *block)
 		if (op.kind <= UINT8_MAX)
 			out->has_kind[perch_op_newest(op.kind)] = true;
 		if (outcome.code == 0 && describe(&fact, &op, &outcome))
-			APPEND(out->ops, out->count, fact);
+			*APPEND(out->ops, out->count) = fact;
 	}
 }
 

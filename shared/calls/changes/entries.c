@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "calls/changes/grow.h"
 #include "client/history.h"
+#include "plan/grow.h"
 
 static const struct perch_id *id_of(const struct entry *entry)
 {
@@ -28,7 +28,7 @@ const char *entries_add(
 	if (change->to != change->reservation.state)
 		return "an entry with two states";
 
-	APPEND(self->items, self->count, (struct entry){.change = *change});
+	*APPEND(self->items, self->count) = (struct entry){.change = *change};
 	self->height = change->height - 1;
 	return NULL;
 }

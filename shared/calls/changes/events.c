@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "calls/changes/grow.h"
 #include "client/history.h"
+#include "plan/grow.h"
 
 /* ---- the company's keys ---- */
 
@@ -105,14 +105,13 @@ static void add_change(const struct tracker *self, const struct entry *entry,
 		return;
 
 	/* A timetable also lacks the reservations that it has never had. */
-	APPEND(out->items, out->count,
-		(struct perch_change){
-			.height = block->height,
-			.time = block->time,
-			.cause = perch_op_newest(change->cause),
-			.proved = entry->is_confirmed && entry->was_live,
-			.reservation = change->reservation,
-		});
+	*APPEND(out->items, out->count) = (struct perch_change){
+		.height = block->height,
+		.time = block->time,
+		.cause = perch_op_newest(change->cause),
+		.proved = entry->is_confirmed && entry->was_live,
+		.reservation = change->reservation,
+	};
 }
 
 /* ---- requests, which no history has ---- */
@@ -239,7 +238,7 @@ static const char *add_request(const struct tracker *self,
 		return NULL;
 
 	size_t place = place_of_request(self, request, block->height, out);
-	APPEND(out->items, out->count, event);
+	*APPEND(out->items, out->count) = event;
 	memmove(&out->items[place + 1], &out->items[place],
 		(out->count - 1 - place) * sizeof(event));
 	out->items[place] = event;

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "calls/changes/grow.h"
 #include "calls/reservation.h"
+#include "plan/grow.h"
 
 static const struct records no_records;
 
@@ -37,7 +37,7 @@ bool tracker_has_key(const struct tracker *self, const struct perch_key *key)
 void tracker_add_key(struct tracker *self, const struct perch_key *key)
 {
 	if (!tracker_has_key(self, key))
-		APPEND(self->keys, self->key_count, *key);
+		*APPEND(self->keys, self->key_count) = *key;
 }
 
 bool tracker_covers(
@@ -79,7 +79,7 @@ struct records records_of(const struct perch_reservation *items, size_t count)
 	struct records copy = {0};
 
 	for (size_t i = 0; i < count; i++)
-		APPEND(copy.items, copy.count, items[i]);
+		*APPEND(copy.items, copy.count) = items[i];
 	records_sort(&copy);
 	return copy;
 }
@@ -134,7 +134,7 @@ static struct port_table *make_table(struct tracker *self, const char *port)
 	CHECK(table != NULL);
 	snprintf(table->name, sizeof(table->name), "%s", port);
 
-	APPEND(self->tables, self->table_count, table);
+	*APPEND(self->tables, self->table_count) = table;
 	for (; at > 0 && by_name(port, &self->tables[at - 1]) < 0; at--)
 		self->tables[at] = self->tables[at - 1];
 	self->tables[at] = table;
@@ -221,7 +221,7 @@ struct records tracker_predict(const struct tracker *self, const char *port,
 
 		if ((last == NULL || last->change.height <= since) &&
 			records_find(shown, &record->id) == NULL)
-			APPEND(out.items, out.count, *record);
+			*APPEND(out.items, out.count) = *record;
 	}
 
 	for (size_t i = 0; i < entries->count; i++) {
@@ -232,7 +232,7 @@ struct records tracker_predict(const struct tracker *self, const char *port,
 			is_live_at(port, &change->reservation) &&
 			entries_is_last(entries, i, height) &&
 			records_find(shown, &change->reservation.id) == NULL)
-			APPEND(out.items, out.count, change->reservation);
+			*APPEND(out.items, out.count) = change->reservation;
 	}
 	records_sort(&out);
 	return out;

@@ -5,6 +5,7 @@
  */
 #include "plan/bounds/internal.h"
 
+#include "plan/grow.h"
 #include "plan/stop.h"
 
 enum {
@@ -260,16 +261,8 @@ bool bounds_selects(const struct bounds *self, size_t row)
 
 static void add_wish(struct bounds *self, struct bounds_wish wish)
 {
-	size_t count = self->wish_count;
-
-	if (count == WISHES_MAX)
-		return;
-	if ((count & (count - 1)) == 0) { /* 0, or a power of two */
-		self->wishes =
-			realloc(self->wishes, (2 * count + 1) * sizeof(wish));
-		CHECK(self->wishes != NULL);
-	}
-	self->wishes[self->wish_count++] = wish;
+	if (self->wish_count < WISHES_MAX)
+		*APPEND(self->wishes, self->wish_count) = wish;
 }
 
 static void add_asked(struct bounds *self, const struct plan_wish *asked)
