@@ -97,6 +97,9 @@ enum bounds_verdict {
 const char *bounds_word(enum bounds_verdict verdict);
 const char *bounds_text(enum bounds_verdict verdict);
 
+/* True if a plan of some action may have this kind of operation. */
+bool bounds_has_operation(unsigned kind);
+
 /* A decoded plan, with its effect on the rows. Any operations are allowed. The
  * input must outlive it. */
 struct bounds;

@@ -14,7 +14,7 @@
 #include "binding/job.h"
 #include "calls/booking.h"
 #include "contract/prices/due.h"
-#include "plan/plan.h"
+#include "plan/bounds.h"
 #include "text/json.h"
 #include "wire/explain.h"
 
@@ -516,16 +516,12 @@ static bool run_sign_in(struct perch_job *job)
 /* Return the fields of a plan's step, from its "name" and "body". */
 static bool run_operation_of(struct perch_job *job)
 {
-	static const char *const rules[] = {"op_reserve", "op_amend",
-		"op_extend", "op_cancel", "op_reassign", "op_split", "op_join"};
 	const char *name = arg_text(job, "name", SIZE_MAX);
-	const struct schema_rule *rule = NULL;
+	char rule_name[sizeof("op_") + PERCH_NAME_MAX];
 
-	for (size_t i = 0; i < sizeof(rules) / sizeof(*rules); i++) {
-		if (strcmp(name, rules[i] + strlen("op_")) == 0)
-			rule = schema_find(rules[i]);
-	}
-	if (rule == NULL)
+	snprintf(rule_name, sizeof(rule_name), "op_%s", name);
+	const struct schema_rule *rule = schema_find(rule_name);
+	if (rule == NULL || !bounds_has_operation(rule->op))
 		return job_refuse(job,
 			"a plan has no operation '%.60s'; do not sign this one",
 			name);

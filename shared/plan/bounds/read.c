@@ -153,7 +153,7 @@ static bool read_join(struct bounds_step *step, struct view body)
 #define FOR(action) (1u << PLAN_##action)
 
 /* The operations of plans, and the actions that may use each. */
-static const struct {
+static const struct plan_operation {
 	unsigned kind, actions;
 	bool (*read)(struct bounds_step *step, struct view body);
 } operations[] = {
@@ -167,16 +167,28 @@ static const struct {
 	{PERCH_OP_JOIN, FOR(DELAY) | FOR(IMPORT), read_join},
 };
 
+static const struct plan_operation *find_operation(unsigned kind)
+{
+	EACH (one, operations, sizeof(operations) / sizeof(*operations)) {
+		if (one->kind == kind)
+			return one;
+	}
+	return NULL;
+}
+
+bool bounds_has_operation(unsigned kind)
+{
+	return find_operation(kind) != NULL;
+}
+
 static bool read_step(struct bounds_step *step, const struct bounds_op *op,
 	enum plan_action action)
 {
+	const struct plan_operation *found = find_operation(op->kind);
+
 	*step = (struct bounds_step){.tx = op->tx, .kind = op->kind};
-	EACH (one, operations, sizeof(operations) / sizeof(*operations)) {
-		if (one->kind == op->kind)
-			return (one->actions & 1u << action) != 0 &&
-			       one->read(step, op->body);
-	}
-	return false;
+	return found != NULL && (found->actions & 1u << action) != 0 &&
+	       found->read(step, op->body);
 }
 
 static void add_half(struct bounds *self, const struct bounds_step *step)
