@@ -55,7 +55,7 @@ export class Client {
       evaluator: Array.isArray(evaluator) ? evaluator.join(",") : evaluator,
       timeout_ms: limitMs,
     });
-    this.#planner = new Planner(planner, String(path), this.#handle, limitMs);
+    this.#planner = new Planner(planner, String(path), this.#handle);
   }
 
   /** @returns {string} */

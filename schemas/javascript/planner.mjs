@@ -1,10 +1,9 @@
 // Carry the messages between libperch and the planner of perch-web.
 //
-// libperch writes the request, checks the answer, and signs (shared/binding/calls/plan.c).
+// libperch writes the requests, checks the answers, and signs (shared/binding/calls/plan.c).
 import {existsSync, readFileSync} from "node:fs";
 import {resolve} from "node:path";
-import {setTimeout as sleep} from "node:timers/promises";
-import {NoAnswer, Refused, Unproved} from "./errors.mjs";
+import {NoAnswer} from "./errors.mjs";
 import {callAtOnce} from "./native.mjs";
 import {
   durationOf,
@@ -21,8 +20,6 @@ import {
 const ADDRESS = /^https?:\/\/([\w.:[\]-]+)(\/[\w./~-]*)?$/;
 const ANSWER_BYTES_MAX = 4 << 20;
 const ANSWER_DEPTH_MAX = 16;
-const BUSY = [429, 502, 503, 504]; // statuses after which the question is repeated
-const PAUSE_MS = 100;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
@@ -67,19 +64,18 @@ function argumentsOf(planning) {
   };
 }
 
-const malformed = () =>
-  new Unproved(
-    "the planner sent a malformed answer, so nothing was signed; check that " +
-      "its address is that of perch-web",
-  );
-
 /**
- * Return an answer, unless it cannot be an argument of libperch.
- * @param {Fields} answer
+ * Decode a response. Return {} if it cannot be an argument of libperch, such as
+ * the error page of a proxy.
+ * @param {string} body
  */
-function passable(answer) {
-  if (!isPassable(answer, ANSWER_DEPTH_MAX)) throw malformed();
-  return answer;
+function answerOf(body) {
+  try {
+    const answer = JSON.parse(body);
+    return isPassable(answer, ANSWER_DEPTH_MAX) ? answer : {};
+  } catch {
+    return {};
+  }
 }
 
 /**
@@ -101,13 +97,11 @@ export class Planner {
    * @param {string | undefined} url without it, the address is in GENESIS.planner
    * @param {string} genesis
    * @param {Handle} client
-   * @param {number} timeoutMs
    */
-  constructor(url, genesis, client, timeoutMs) {
+  constructor(url, genesis, client) {
     this.url = url;
     this.path = resolve(`${genesis}.planner`);
     this.client = client;
-    this.timeoutMs = timeoutMs;
     if (url !== undefined) this.#address();
   }
 
@@ -116,20 +110,20 @@ export class Planner {
    * @returns {Promise<Flight[]>}
    */
   async plan(planning) {
-    const args = argumentsOf(planning),
-      deadline = performance.now() + this.timeoutMs;
-
-    /** @type {{flights: Flight["departure"][][], warnings: string[]} | null} */
-    let done = null;
-    for (let may_ask_again = true; !done; may_ask_again = false) {
-      const request = await this.client.call("plan_request", args);
-      const answer = request && passable(await this.#ask(request, deadline));
-      done = await this.client.call("plan", {...args, answer, may_ask_again});
+    const args = argumentsOf(planning);
+    let step = await this.client.call("plan", {...args, token: this.#token});
+    while (step.route) {
+      const {state} = step;
+      this.#token = state.token;
+      const response = await this.#send(step);
+      step = await this.client.call("plan", {...args, state, ...response});
     }
 
-    for (const text of done.warnings)
+    /** @type {{flights: Flight["departure"][][], warnings: string[]}} */
+    const {flights, warnings} = step;
+    for (const text of warnings)
       process.emitWarning(`the planner: ${text}`, "PerchWarning");
-    return done.flights.map(([departure, arrival]) => ({departure, arrival}));
+    return flights.map(([departure, arrival]) => ({departure, arrival}));
   }
 
   #address() {
@@ -148,80 +142,12 @@ export class Planner {
   }
 
   /**
-   * Return a plan that is based on the block `height`, or on a later one.
-   * @param {{body: string, height: number}} request
-   * @param {number} deadline
+   * Return the response to a request of libperch.
+   * @param {Fields} request
    */
-  async #ask({body, height}, deadline) {
-    const {url} = this.#address();
-    for (let hasSignedIn = false; ;) {
-      const headers = {
-        "Content-Type": "application/json",
-        ...(this.#token && {Authorization: `Bearer ${this.#token}`}),
-      };
-      let {status, answer} = await this.#send("plan", deadline, headers, body);
-      if (status === 401 && !hasSignedIn) {
-        ({status, answer} = await this.#signIn(deadline));
-        hasSignedIn = status === 200;
-        if (hasSignedIn) continue;
-      }
-
-      if (status === 200) {
-        if (!Number.isInteger(answer.as_of?.height)) throw malformed();
-        if (answer.as_of.height >= height) return answer;
-      } else if (!BUSY.includes(status)) {
-        const {error, text} = answer;
-        if (typeof error !== "string" || typeof text !== "string")
-          throw malformed();
-        throw new Refused(error, `the planner at ${url}: ${text}`);
-      }
-
-      const why =
-        status === 200
-          ? `lacks block ${height}`
-          : `answers with status ${status}`;
-      if (performance.now() + 2 * PAUSE_MS > deadline)
-        throw new NoAnswer(
-          `the planner at ${url} ${why}; nothing was signed, so try again`,
-        );
-      await sleep(PAUSE_MS);
-    }
-  }
-
-  /**
-   * Get a token. Return the last status and answer.
-   * @param {number} deadline
-   */
-  async #signIn(deadline) {
-    const first = await this.#send("challenge", deadline);
-    if (first.status !== 200) return first;
-
-    const proof = await this.client.call("sign_in", {
-      answer: passable(first.answer),
-      host: this.#address().host,
-    });
-    const headers = {"X-Perch-Proof": proof};
-    const last = await this.#send("session", deadline, headers, "");
-    if (last.status === 200) {
-      const {token} = last.answer;
-      if (typeof token !== "string" || !/^[!-~]+$/.test(token))
-        throw malformed();
-      this.#token = token;
-    }
-    return last;
-  }
-
-  /**
-   * @param {string} route
-   * @param {number} deadline
-   * @param {Record<string, string>} [headers]
-   * @param {string} [body] with it, the method is POST
-   * @returns {Promise<{status: number, answer: Fields}>}
-   */
-  async #send(route, deadline, headers, body) {
-    const {url} = this.#address(),
+  async #send({route, headers, body, left_ms: leftMs}) {
+    const {url, host} = this.#address(),
       chunks = [];
-    const leftMs = Math.max(Math.ceil(deadline - performance.now()), 0);
     let status,
       size = 0;
     try {
@@ -243,11 +169,7 @@ export class Planner {
           "nothing was signed, so check its address, and try again",
       );
     }
-    try {
-      const answer = JSON.parse(Buffer.concat(chunks).toString());
-      return {status, answer: answer ?? {}};
-    } catch {
-      return {status, answer: {}}; // such as the error page of a proxy
-    }
+    const answer = answerOf(Buffer.concat(chunks).toString());
+    return {url, host, status, answer};
   }
 }

@@ -96,7 +96,7 @@ class Client:
             timeout_ms=max(timeout, timedelta(0)),
         )
         self._call = self._handle.call
-        self._planner = Planner(planner, os.fsdecode(genesis), self._handle, timeout)
+        self._planner = Planner(planner, os.fsdecode(genesis), self._handle)
         self._streams: set[weakref.ref[Stream[Any]]] = set()
 
     @property

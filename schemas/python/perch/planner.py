@@ -1,6 +1,6 @@
 """perch/planner.py -- carries the messages between libperch and the planner of perch-web.
 
-libperch writes the request, checks the answer, and signs (shared/binding/calls/plan.c).
+libperch writes the requests, checks the answers, and signs (shared/binding/calls/plan.c).
 """
 
 import contextlib
@@ -10,12 +10,11 @@ import pathlib
 import re
 import threading
 import time
-from datetime import timedelta
 
 import msgpack
 
 from . import native
-from .errors import NoAnswer, Refused, Unproved
+from .errors import NoAnswer
 from .native import Cancelled, Handle
 from .streams import log
 from .values import Fields, Flight, must
@@ -23,12 +22,6 @@ from .values import Fields, Flight, must
 ADDRESS = re.compile(r"(https?)://([\w.:\[\]-]+)(/[\w./~-]*)?", re.ASCII)
 ANSWER_BYTES_MAX = 4 << 20
 ANSWER_DEPTH_MAX = 16
-BUSY = 429, 502, 503, 504  # statuses after which the question is repeated
-PAUSE_S = 0.1
-MALFORMED = (
-    "the planner sent a malformed answer, so nothing was signed; "
-    "check that its address is that of perch-web"
-)
 
 
 def operation_of(step: Fields) -> tuple[str, Fields]:
@@ -44,44 +37,35 @@ def is_shallow(value: object, depth: int = ANSWER_DEPTH_MAX) -> bool:
     return depth > 0 and all(is_shallow(each, depth - 1) for each in items)
 
 
-def passable(answer: Fields) -> Fields:
-    """Return an answer, unless it cannot be an argument of libperch."""
-    with contextlib.suppress(ValueError, OverflowError):
+def answer_of(body: bytes) -> object:
+    """Decode a response. Return {} if it cannot be an argument of libperch, such as the
+    error page of a proxy."""
+    with contextlib.suppress(ValueError, OverflowError, RecursionError):
+        answer = json.loads(body)
         if is_shallow(answer) and msgpack.packb(answer):
             return answer
-    raise Unproved(MALFORMED)
-
-
-def height_of(answer: Fields) -> int:
-    match answer:
-        case {"as_of": {"height": int(height)}}:
-            return height
-    raise Unproved(MALFORMED)
+    return {}
 
 
 class Planner:
     """Without `url`, the address is in the file GENESIS.planner."""
 
-    def __init__(self, url: str | None, genesis: str, client: Handle, timeout: timedelta) -> None:
-        self.url, self.client, self.timeout = url, client, timeout
+    def __init__(self, url: str | None, genesis: str, client: Handle) -> None:
+        self.url, self.client = url, client
         self.path = pathlib.Path(f"{genesis}.planner").absolute()
         self.token = ""  # of a closed network
         if url is not None:
             self.address()
 
     def plan(self, **arguments: object) -> list[Flight]:
-        deadline = time.monotonic() + self.timeout.total_seconds()
-        for may_ask_again in True, False:
-            request = self.client.call("plan_request", **arguments)
-            answer = request and passable(self.ask(request["body"], request["height"], deadline))
-            if done := self.client.call(
-                "plan", **arguments, answer=answer, may_ask_again=may_ask_again
-            ):
-                break
+        step = self.client.call("plan", **arguments, token=self.token)
+        while "route" in step:
+            self.token = step["state"]["token"]
+            step = self.client.call("plan", **arguments, state=step["state"], **self.send(step))
 
-        for text in done["warnings"]:
+        for text in step["warnings"]:
             log.warning("the planner: %s", text)
-        return [Flight(*halves) for halves in done["flights"]]
+        return [Flight(*halves) for halves in step["flights"]]
 
     def address(self) -> re.Match[str]:
         url = self.url
@@ -98,59 +82,20 @@ class Planner:
             )
         return found
 
-    def ask(self, body: str, least: int, deadline: float) -> Fields:
-        """Return a plan that is based on the block `least`, or on a later one."""
-        url, has_signed_in = self.address()[0], False
-        while True:
-            headers = {"Content-Type": "application/json"}
-            if self.token:
-                headers["Authorization"] = "Bearer " + self.token
-            status, answer = self.send("POST", "plan", deadline, headers, body)
-            if status == 401 and not has_signed_in:
-                status, answer = self.sign_in(deadline)
-                if has_signed_in := status == 200:
-                    continue
-
-            if status == 200 and height_of(answer) >= least:
-                return answer
-            if status != 200 and status not in BUSY:
-                if not {"error", "text"} <= answer.keys():
-                    raise Unproved(MALFORMED)
-                raise Refused(str(answer["error"]), f"the planner at {url}: {answer['text']}")
-            if time.monotonic() + 2 * PAUSE_S > deadline:
-                why = f"lacks block {least}" if status == 200 else f"answers with status {status}"
-                raise NoAnswer(f"the planner at {url} {why}; nothing was signed, so try again")
-            time.sleep(PAUSE_S)
-
-    def sign_in(self, deadline: float) -> tuple[int, Fields]:
-        """Get a token. Return the last status and answer."""
-        status, answer = self.send("GET", "challenge", deadline, {})
-        if status != 200:
-            return status, answer
-
-        proof = self.client.call("sign_in", answer=passable(answer), host=self.address()[2])
-        status, answer = self.send("POST", "session", deadline, {"X-Perch-Proof": proof})
-        if status == 200:
-            token = answer.get("token")
-            if not (isinstance(token, str) and re.fullmatch("[!-~]+", token)):
-                raise Unproved(MALFORMED)
-            self.token = token
-        return status, answer
-
-    def send(
-        self, method: str, route: str, deadline: float, headers: dict[str, str], body: str = ""
-    ) -> tuple[int, Fields]:
-        """Return the status and the object of an answer. A thread waits for it, because a
+    def send(self, request: Fields) -> Fields:
+        """Return the response to a request of libperch. A thread waits for it, because a
         socket's timeout ends neither a cancelled call nor an answer that trickles."""
-        found, seconds = self.address(), max(deadline - time.monotonic(), 1)
+        found, seconds = self.address(), request["left_ms"] / 1000
+        deadline, body = time.monotonic() + seconds, request.get("body")
         kind = http.client.HTTPSConnection if found[1] == "https" else http.client.HTTPConnection
         results: list[tuple[int, bytes] | Exception] = []
 
         def exchange() -> None:
             try:
-                with contextlib.closing(kind(found[2], timeout=seconds)) as link:
-                    path = f"{found[3] or ''}/api/v1/{route}"
-                    link.request(method, path, body.encode() or None, headers)
+                with contextlib.closing(kind(found[2], timeout=seconds + 1)) as link:
+                    path = f"{found[3] or ''}/api/v1/{request['route']}"
+                    method = "GET" if body is None else "POST"
+                    link.request(method, path, body and body.encode(), request["headers"])
                     reply = link.getresponse()
                     results.append((reply.status, reply.read(ANSWER_BYTES_MAX)))
             except (OSError, ValueError, http.client.HTTPException) as error:
@@ -161,7 +106,7 @@ class Planner:
         while thread.is_alive() and (left := deadline - time.monotonic()) > 0:
             if native.current.call.is_cancelled:
                 raise Cancelled
-            thread.join(min(left, PAUSE_S))
+            thread.join(min(left, native.WAKE_MS / 1000))
 
         result = results[0] if results else TimeoutError("timed out")
         if isinstance(result, Exception):
@@ -169,8 +114,5 @@ class Planner:
                 f"the planner at {found[0]} does not answer ({result}); nothing was signed, "
                 "so check its address, and try again"
             )
-        try:
-            answer = json.loads(result[1])
-        except (ValueError, RecursionError):  # such as the error page of a proxy
-            answer = {}
-        return result[0], answer if isinstance(answer, dict) else {}
+        status, answer = result[0], answer_of(result[1])
+        return {"url": found[0], "host": found[2], "status": status, "answer": answer}

@@ -1,9 +1,19 @@
 /* binding/calls/plan.c -- the calls of perch/plan.h.
  *
- * A package only carries the planner's messages over HTTP. "plan_request" gives
- * it the body to post, and "plan" takes the answer, converted from JSON to
- * MessagePack. Both calls take the arguments of the package's plan().
+ * A package only carries the planner's messages over HTTP. It calls "plan" with
+ * the arguments of its own plan(), and with the "token" of its last request, if
+ * any. The call returns either {flights, warnings}, or a request:
+ *
+ *	{route, headers, body, left_ms, state}
+ *
+ * The package sends that to /api/v1/ROUTE within `left_ms`: as a POST, or as a
+ * GET if it has no body. It then calls "plan" again, with these, too:
+ *
+ *	state		that of the request; state.token is for later plans
+ *	url, host	the planner's address, and its host and port
+ *	status, answer	the response, converted from JSON; {} if it is none
  */
+#include <inttypes.h>
 #include <perch/booking.h>
 #include <perch/plan.h>
 #include <string.h>
@@ -13,6 +23,7 @@
 #include "base/hex.h"
 #include "binding/job.h"
 #include "calls/booking.h"
+#include "clock/clock.h"
 #include "contract/prices/due.h"
 #include "plan/bounds.h"
 #include "text/json.h"
@@ -24,6 +35,9 @@ enum {
 	/* A longer delay can need a split of the flight. */
 	DELAY_MS_MAX = 12 * 60 * 60 * 1000,
 	ITEM_JSON_BYTES = 512, /* more than a flight or the other fields take */
+	TOKEN_BYTES_MAX = 4096,
+	HTTP_OK = 200,
+	HTTP_UNAUTHORIZED = 401,
 };
 
 static const char *const actions[] = {
@@ -31,6 +45,24 @@ static const char *const actions[] = {
 	[PERCH_PLAN_DELAY] = "delay",
 	[PERCH_PLAN_CANCEL] = "cancel",
 	[PERCH_PLAN_REASSIGN] = "reassign",
+};
+
+enum planner_route { ROUTE_PLAN, ROUTE_CHALLENGE, ROUTE_SESSION };
+static const char *const routes[] = {"plan", "challenge", "session"};
+
+/* One plan() of a package. */
+struct plan_call {
+	struct perch_plan_request request;
+	const char *body; /* of a request for a plan */
+	int64_t valid_ms; /* of the signed transaction; 0: the default */
+
+	/* The package keeps the rest between two calls. */
+	enum planner_route route; /* of the request that was answered */
+	time_ms deadline;         /* for all requests */
+	uint64_t least;           /* the plan must be based on this block */
+	const char *token;        /* of a closed network, or empty */
+	bool has_signed_in;       /* so the status 401 is a refusal */
+	bool is_second;           /* the first plan has exceeded the request */
 };
 
 /* ---- values ---- */
@@ -206,15 +238,6 @@ static struct perch_plan_request read_request(struct perch_job *job)
 	return request;
 }
 
-/* Return how long the signed transaction is valid, or 0 for the default. */
-static int64_t read_valid_ms(struct perch_job *job)
-{
-	const msgpack_object *valid = arg(job, "valid_ms");
-
-	return (int64_t)read_uint(
-		job, "valid, in ms", valid, valid != NULL, VALID_MS_MAX);
-}
-
 static void write_leg(struct json *json, const struct perch_plan_leg *leg)
 {
 	json_object(json, NULL);
@@ -265,32 +288,6 @@ static const char *body_of(
 	json_end(&json);
 	json_end(&json);
 	return json_line(&json);
-}
-
-/* Return {body, height}: the planner must have that block. Return nil if the
- * file has a transaction, so that "plan" needs no answer. */
-static bool run_plan_request(struct perch_job *job)
-{
-	struct perch_plan_request request = read_request(job);
-	uint64_t height;
-
-	(void)read_valid_ms(job);
-	if (!job_connect_signer(job))
-		return false;
-	if (job->call.file != NULL && access(job->call.file, F_OK) == 0)
-		return true;
-
-	const char *body = body_of(job, &request);
-	if (body == NULL)
-		job_refuse(job, "a port or pad has no valid name");
-	if (!job_is_valid(job) || !perch_read_height(&job->call, &height))
-		return false;
-
-	put_map(job, NULL, NULL);
-	put_text(job, "body", body);
-	put_uint(job, "height", height);
-	put_end(job);
-	return true;
 }
 
 /* ---- the planner's answer ---- */
@@ -456,61 +453,216 @@ static void put_flights(struct perch_job *job,
 	put_end(job);
 }
 
-/* Check the answer, or without one the stored transaction, and send it. Return
- * {flights, warnings}; each flight is a list of its two halves. With
- * "may_ask_again", return nil in place of the error "excess". */
-static bool run_plan(struct perch_job *job)
+/* Sign and send a checked transaction. Return {flights, warnings}; each flight
+ * is a list of its two halves. */
+static bool transact(struct perch_job *job, const struct plan_call *self,
+	const struct notes *notes, struct perch_tx *tx)
 {
-	struct perch_plan_request request = read_request(job);
-	bool may_ask_again = arg_flag(job, "may_ask_again");
-	int64_t valid_ms = read_valid_ms(job);
 	struct perch_receipt receipt;
-	struct notes notes = {};
-	struct perch_tx tx;
 
-	if (!job_connect_signer(job))
-		return false;
-	if (arg(job, "answer") == NULL) {
-		if (!perch_recall_plan(&job->call, &request, &tx))
-			return false;
-	} else if (!check_answer(job, &request, &notes, &tx)) {
-		return may_ask_again &&
-		       job->call.error.kind == PERCH_UNPROVED &&
-		       strcmp(job->call.error.code, "excess") == 0;
-	}
-
-	tx.valid_until = valid_ms != 0 ? perch_now() + valid_ms : 0;
-	if (!perch_transact(&job->call, &tx, &receipt))
+	tx->valid_until =
+		self->valid_ms != 0 ? perch_now() + self->valid_ms : 0;
+	if (!perch_transact(&job->call, tx, &receipt))
 		return false;
 
 	put_map(job, NULL, NULL);
-	put_flights(job, &request, &tx, &receipt.status);
+	put_flights(job, &self->request, tx, &receipt.status);
 	put_list(job, "warnings");
-	for (size_t i = 0; i < notes.warning_count; i++)
-		put_text(job, NULL, notes.warnings[i]);
+	for (size_t i = 0; i < notes->warning_count; i++)
+		put_text(job, NULL, notes->warnings[i]);
 	put_end(job);
 	put_end(job);
 	return true;
 }
 
-/* ---- other calls ---- */
+/* ---- requests over HTTP ---- */
 
-/* Return the proof for the answer of /api/v1/challenge. */
-static bool run_sign_in(struct perch_job *job)
+/* Return a request with at most one header of its own. */
+static bool put_request(struct perch_job *job, const struct plan_call *self,
+	enum planner_route route, const char *header, const char *value)
 {
-	const char *host = arg_text(job, "host", SIZE_MAX);
-	char proof[PERCH_SIGN_IN_SIZE];
+	time_ms left_ms = self->deadline - clock_monotonic();
 
-	if (!job_connect_signer(job))
+	put_map(job, NULL, NULL);
+	put_text(job, "route", routes[route]);
+	put_map(job, "headers", NULL);
+	if (route == ROUTE_PLAN)
+		put_text(job, "Content-Type", "application/json");
+	if (header != NULL)
+		put_text(job, header, value);
+	put_end(job);
+	if (route != ROUTE_CHALLENGE)
+		put_text(job, "body", route == ROUTE_PLAN ? self->body : "");
+	put_int(job, "left_ms", left_ms > 0 ? left_ms : 0);
+
+	put_map(job, "state", NULL);
+	put_uint(job, "route", route);
+	put_int(job, "deadline", self->deadline);
+	put_uint(job, "least", self->least);
+	put_text(job, "token", self->token);
+	put_uint(job, "has_signed_in", self->has_signed_in);
+	put_uint(job, "is_second", self->is_second);
+	put_end(job);
+	put_end(job);
+	return true;
+}
+
+static void read_state(struct perch_job *job, const msgpack_object *state,
+	struct plan_call *out)
+{
+	out->route = (enum planner_route)number_in(
+		job, state, "route", ROUTE_SESSION);
+	out->deadline = number_in(job, state, "deadline", INT64_MAX);
+	out->least = (uint64_t)number_in(job, state, "least", INT64_MAX);
+	out->token = text_in(job, state, "token", 0, TOKEN_BYTES_MAX);
+	out->has_signed_in = number_in(job, state, "has_signed_in", 1);
+	out->is_second = number_in(job, state, "is_second", 1);
+}
+
+static bool ask_plan(struct perch_job *job, const struct plan_call *self)
+{
+	char bearer[sizeof("Bearer ") + TOKEN_BYTES_MAX];
+
+	snprintf(bearer, sizeof(bearer), "Bearer %s", self->token);
+	return put_request(job, self, ROUTE_PLAN,
+		self->token[0] != '\0' ? "Authorization" : NULL, bearer);
+}
+
+/* Ask for a plan that is based on the newest block. A transaction in the file
+ * needs no planner. */
+static bool begin_plan(struct perch_job *job, struct plan_call *self)
+{
+	struct perch_tx tx;
+
+	if (job->call.file != NULL && access(job->call.file, F_OK) == 0)
+		return perch_recall_plan(&job->call, &self->request, &tx) &&
+		       transact(job, self, &(struct notes){}, &tx);
+
+	self->has_signed_in = false;
+	return perch_read_height(&job->call, &self->least) &&
+	       ask_plan(job, self);
+}
+
+/* Repeat the question after a pause, or fail because the planner does `what`,
+ * such as "lacks block", with this number. */
+static bool ask_again(struct perch_job *job, const struct plan_call *self,
+	const char *what, uint64_t number)
+{
+	CALL_SCOPE(&job->call);
+
+	if (clock_monotonic() + 2 * CALL_PAUSE_MS > self->deadline)
+		return call_fail(&job->call, PERCH_NO_ANSWER, "behind",
+			"the planner at %s %s %" PRIu64
+			"; nothing was signed, so try again",
+			arg_text(job, "url", SIZE_MAX), what, number);
+	return call_pause(&job->call, CALL_PAUSE_MS) && ask_plan(job, self);
+}
+
+/* ---- responses over HTTP ---- */
+
+static bool take_plan(struct perch_job *job, struct plan_call *self)
+{
+	const msgpack_object *as_of = map_find(arg(job, "answer"), "as_of");
+	struct perch_error *error = &job->call.error;
+	struct notes notes;
+	struct perch_tx tx;
+
+	if (map_find(as_of, "height") == NULL)
+		job_refuse(job, "as_of: no height");
+	uint64_t height = (uint64_t)number_in(job, as_of, "height", INT64_MAX);
+	if (!blame_planner(job))
+		return false;
+	if (height < self->least)
+		return ask_again(job, self, "lacks block", self->least);
+
+	if (check_answer(job, &self->request, &notes, &tx))
+		return transact(job, self, &notes, &tx);
+	if (self->is_second || error->kind != PERCH_UNPROVED ||
+		strcmp(error->code, "excess") != 0)
 		return false;
 
+	/* A block may have come between the plan and the proofs. */
+	*error = (struct perch_error){};
+	self->is_second = true;
+	return begin_plan(job, self);
+}
+
+static bool take_challenge(struct perch_job *job, const struct plan_call *self)
+{
 	const char *challenge =
 		text_in(job, arg(job, "answer"), "challenge", 1, SIZE_MAX);
-	if (!blame_planner(job) ||
-		!perch_sign_in(&job->call, challenge, host, proof))
+	char proof[PERCH_SIGN_IN_SIZE];
+
+	return blame_planner(job) &&
+	       perch_sign_in(&job->call, challenge,
+		       arg_text(job, "host", SIZE_MAX), proof) &&
+	       put_request(job, self, ROUTE_SESSION, "X-Perch-Proof", proof);
+}
+
+static bool take_session(struct perch_job *job, struct plan_call *self)
+{
+	self->token =
+		text_in(job, arg(job, "answer"), "token", 1, TOKEN_BYTES_MAX);
+	for (const char *at = self->token; *at != '\0'; at++) {
+		if (*at < '!' || *at > '~')
+			job_refuse(job, "token: not valid in a header");
+	}
+
+	self->has_signed_in = true;
+	return blame_planner(job) && ask_plan(job, self);
+}
+
+static bool take_failure(
+	struct perch_job *job, const struct plan_call *self, uint64_t status)
+{
+	const msgpack_object *answer = arg(job, "answer");
+
+	if (status == HTTP_UNAUTHORIZED && self->route == ROUTE_PLAN &&
+		!self->has_signed_in)
+		return put_request(job, self, ROUTE_CHALLENGE, NULL, NULL);
+	/* The planner is busy, or a proxy does not reach it. */
+	if (status == 429 || (status >= 502 && status <= 504))
+		return ask_again(job, self, "answers with status", status);
+
+	const char *code = text_in(job, answer, "error", 1, PERCH_NAME_MAX),
+		   *text = text_in(job, answer, "text", 0, SIZE_MAX);
+	return blame_planner(job) &&
+	       call_fail(&job->call, PERCH_REFUSED, code,
+		       "the planner at %s: %s", arg_text(job, "url", SIZE_MAX),
+		       text);
+}
+
+/* ---- the calls ---- */
+
+static bool run_plan(struct perch_job *job)
+{
+	const msgpack_object *valid = arg(job, "valid_ms"),
+			     *state = arg(job, "state");
+	uint64_t status = arg_uint(job, "status", UINT16_MAX);
+	struct plan_call self = {
+		.request = read_request(job),
+		.deadline = clock_monotonic() + job->settings->timeout_ms,
+		.token = arg_text(job, "token", TOKEN_BYTES_MAX),
+	};
+
+	self.valid_ms = (int64_t)read_uint(
+		job, "valid, in ms", valid, valid != NULL, VALID_MS_MAX);
+	if (state != NULL)
+		read_state(job, state, &self);
+	if (!job_connect_signer(job))
 		return false;
-	put_text(job, NULL, proof);
-	return true;
+	self.body = body_of(job, &self.request);
+	if (self.body == NULL)
+		return job_refuse(job, "a port or pad has no valid name");
+
+	if (state == NULL)
+		return begin_plan(job, &self);
+	if (status != HTTP_OK)
+		return take_failure(job, &self, status);
+	if (self.route == ROUTE_CHALLENGE)
+		return take_challenge(job, &self);
+	return self.route == ROUTE_SESSION ? take_session(job, &self)
+					   : take_plan(job, &self);
 }
 
 /* Return the fields of a plan's step, from its "name" and "body". */
@@ -535,9 +687,7 @@ static bool run_operation_of(struct perch_job *job)
 }
 
 const struct binding_call calls_plan[] = {
-	{"plan_request", &client_type, LANE_ORDINARY, run_plan_request},
 	{"plan", &client_type, LANE_ORDINARY, run_plan},
-	{"sign_in", &client_type, LANE_ORDINARY, run_sign_in},
 	{"operation_of", NULL, LANE_AT_ONCE, run_operation_of},
 	{0},
 };

@@ -35,7 +35,8 @@ NUMBERS = itertools.count()
 
 
 class Proxy(http.server.BaseHTTPRequestHandler):
-    """Stands before perch-web. The server's `lie` changes each plan, and `swap` each request."""
+    """Stands before perch-web. The server's `lie` changes each plan, and `swap` each request.
+    Its `responses`, each a status and an answer, replace the next ones of its `route`."""
 
     def do_GET(self):
         server, body = self.server, self.rfile.read(int(self.headers["Content-Length"] or 0))
@@ -56,7 +57,10 @@ class Proxy(http.server.BaseHTTPRequestHandler):
             answer["challenge"] += server.suffix
         if answer.get("is_ready") and server.lie:
             server.lie(answer)
-        self.send_response(reply.status)
+        status = reply.status
+        if self.path.endswith(server.route) and server.responses:
+            status, answer = server.responses.pop(0)
+        self.send_response(status)
         self.end_headers()
         self.wfile.write(json.dumps(answer).encode())
 
@@ -85,6 +89,7 @@ def liar(cluster):
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as server:
         server.honest = (cluster.dir / "genesis.zpl.planner").read_text().strip()
         server.lie, server.swap, server.suffix = None, {}, ""
+        server.route, server.responses = "", []
         server.url = f"http://127.0.0.1:{server.server_port}"
         threading.Thread(target=server.serve_forever, args=[0.05]).start()
         yield server
@@ -297,6 +302,21 @@ def test_no_planner(cluster, day, liar):
     liar.lie = lambda plan: plan["as_of"].update(height=0)
     error = day.plan({"planner": liar.url, "timeoutMs": 1000}, **book)["error"]
     assert error.startswith("NoAnswer: the planner"), error
+
+
+def test_statuses_of_a_planner(day, liar):
+    def error_after(route, *responses):
+        liar.route, liar.responses = route, list(responses)
+        done = day.plan({"planner": liar.url}, book=[day.leg("haneda", 600, "naha")])
+        assert not liar.responses
+        return done.get("error", "")
+
+    closed = 401, {"error": "sign_in", "text": "who is it?"}
+    refused = error_after("/plan", closed, closed)
+    assert refused.startswith("Refused: sign_in") and "who is it?" in refused, refused
+    assert "malformed" in error_after("/plan", (500, "an error page"))
+    assert "malformed" in error_after("/session", (200, {"token": "a\r\nb"}))
+    assert error_after("", (429, {}), closed, (503, None)) == ""
 
 
 def test_a_next_leg_in_the_air(cluster, liar):
