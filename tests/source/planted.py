@@ -72,7 +72,7 @@ PLANTED = [
     (layers, C, c("#include <unistd.h>\n"), "opens the door"),
     (layers, C, c("#include <sodium.h>\n"), "for shared/crypto"),
     (layers, C, c("#include <zmq.h>\n"), "for shared/bus"),
-    (layers, "shared/bus/planted.c", c("#include <time.h>\n"), "for shared/clock"),
+    (layers, "shared/bus/planted.c", c("#include <time.h>\n"), "<time.h> is for"),
     (
         layers,
         "shared/consensus/planted.c",
