@@ -70,6 +70,9 @@ file(GLOB tables CONFIGURE_DEPENDS shared/binding/calls/*.c)
 list(TRANSFORM tables REPLACE ".*/(.*).c" "calls_\\1[]")
 perch_plug_ins(perch_binding binding_calls binding_call shared/binding/job.h ${tables})
 include(shared/client/libperch.cmake)
+if(PROJECT_IS_TOP_LEVEL OR NODE_INCLUDE_DIR)
+	include(schemas/javascript/addon.cmake)
+endif()
 
 if(NOT PROJECT_IS_TOP_LEVEL)
 	return()
@@ -134,7 +137,9 @@ add_custom_target(demo)
 add_dependencies(demo perch perch-node perch-evaluator perch-observer perch-wallet
 	perch-controller perch-relay perch-traffic)
 add_dependencies(programs demo)
-include(schemas/javascript/addon.cmake)
+if(TARGET perch_addon)
+	add_dependencies(demo perch_addon)
+endif()
 
 # Without an optional part, its file "absent.c" tells the user how to get it.
 if(HAS_ETCD)

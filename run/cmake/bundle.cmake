@@ -1,9 +1,10 @@
 # Build libperch, and put it into a folder that works on a machine without its
 # libraries. The packages for Python and JavaScript contain such a folder.
 #
-#   cmake -DINTO=FOLDER -P run/cmake/bundle.cmake
+#   cmake -DINTO=FOLDER [-DNODE_INCLUDE_DIR=HEADERS] -P run/cmake/bundle.cmake
 #
 #   FOLDER/libperch.so        the library
+#   FOLDER/perch.node         its addon for Node.js, if you give these headers
 #   FOLDER/libNAME-HASH.so.N  each library that it loads, except the runtime
 #                             libraries of C and C++
 #   FOLDER/licences           the licences of Perch and of these libraries
@@ -13,7 +14,7 @@
 # nor are replaced by them.
 #
 # If the environment variable PERCH_BUILD names a build folder, nothing is
-# compiled: the script takes the libperch.so of that build as it is.
+# compiled: the script takes the files of that build as they are.
 cmake_minimum_required(VERSION 4.4)
 cmake_path(SET SOURCE NORMALIZE "${CMAKE_CURRENT_LIST_DIR}/../..")
 include(${CMAKE_CURRENT_LIST_DIR}/bundle/licences.cmake)
@@ -41,19 +42,29 @@ function(run)
 	execute_process(COMMAND ${ARGN} COMMAND_ERROR_IS_FATAL ANY)
 endfunction()
 
-# Build libperch in a temporary folder, and copy it to the path `library`.
-function(build_library library)
+# Copy the files of PRODUCTS from a build folder.
+function(copy_products build)
+	foreach(name ${PRODUCTS})
+		if(NOT EXISTS ${build}/${name})
+			message(FATAL_ERROR " There is no ${build}/${name}. Build it, or unset PERCH_BUILD.")
+		endif()
+		file(COPY_FILE ${build}/${name} ${INTO}/${name})
+	endforeach()
+endfunction()
+
+# Build the files of PRODUCTS in a temporary folder, and copy them.
+function(build_products)
 	execute_process(COMMAND mktemp -d -t perch-bundle-XXXXXX OUTPUT_VARIABLE build
 		OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 	execute_process(COMMAND ${CMAKE_COMMAND} -S ${SOURCE}/run/cmake/bundle -B ${build}
-		-G Ninja -DCMAKE_BUILD_TYPE=Release --log-level=NOTICE
+		-G Ninja -DCMAKE_BUILD_TYPE=Release --log-level=NOTICE ${OPTIONS}
 		RESULT_VARIABLE failed)
 	if(NOT failed)
-		execute_process(COMMAND ${CMAKE_COMMAND} --build ${build} --target perch
+		execute_process(COMMAND ${CMAKE_COMMAND} --build ${build} --target ${GOAL}
 			RESULT_VARIABLE failed)
 	endif()
 	if(NOT failed)
-		file(COPY_FILE ${build}/perch/libperch.so ${library})
+		copy_products(${build}/perch)
 	endif()
 
 	file(REMOVE_RECURSE ${build})
@@ -64,7 +75,10 @@ endfunction()
 
 # Copy these libraries beside libperch.so, and make all of them load the copies.
 function(bundle_libraries)
-	set(names libperch.so)
+	execute_process(COMMAND patchelf --print-soname ${INTO}/libperch.so
+		OUTPUT_VARIABLE soname OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+	set(replacements --replace-needed ${soname} libperch.so)
+	set(names ${PRODUCTS})
 	foreach(library ${ARGN})
 		cmake_path(GET library FILENAME name)
 		file(SHA256 ${library} hash)
@@ -88,6 +102,15 @@ if(NOT INTO)
 	message(FATAL_ERROR " usage: cmake -DINTO=FOLDER -P run/cmake/bundle.cmake")
 endif()
 cmake_path(ABSOLUTE_PATH INTO NORMALIZE)
+if(NODE_INCLUDE_DIR)
+	set(PRODUCTS libperch.so perch.node)
+	set(GOAL perch_addon)
+	set(OPTIONS -DNODE_INCLUDE_DIR=${NODE_INCLUDE_DIR})
+else()
+	set(PRODUCTS libperch.so)
+	set(GOAL perch)
+endif()
+
 file(MAKE_DIRECTORY ${INTO})
 file(GLOB earlier ${INTO}/lib*-????????.so*)
 file(REMOVE ${INTO}/libperch.so ${earlier})
@@ -98,15 +121,12 @@ if("$ENV{PERCH_BUILD}" STREQUAL "")
 		list(APPEND tools cc:gcc)
 	endif()
 	require(${tools} ninja:ninja-build pkg-config:pkg-config)
-	build_library(${INTO}/libperch.so)
+	build_products()
 else()
 	require(${tools})
 	# As in the scripts of run/, a relative path begins in the top folder.
-	cmake_path(APPEND SOURCE "$ENV{PERCH_BUILD}" libperch.so OUTPUT_VARIABLE built)
-	if(NOT EXISTS ${built})
-		message(FATAL_ERROR " There is no ${built}. Build it, or unset PERCH_BUILD.")
-	endif()
-	file(COPY_FILE ${built} ${INTO}/libperch.so)
+	cmake_path(APPEND SOURCE "$ENV{PERCH_BUILD}" OUTPUT_VARIABLE build)
+	copy_products(${build})
 endif()
 
 file(GET_RUNTIME_DEPENDENCIES LIBRARIES ${INTO}/libperch.so

@@ -18,4 +18,3 @@ target_link_libraries(perch_addon PRIVATE perch)
 # A job calls the addon when it ends, even after a worker thread has unloaded it.
 target_link_options(perch_addon PRIVATE -Wl,-z,nodelete)
 set_target_properties(perch_addon PROPERTIES OUTPUT_NAME perch PREFIX "" SUFFIX .node)
-add_dependencies(demo perch_addon)

@@ -28,19 +28,12 @@ if (!existsSync(`${headers}/node_api.h`))
 
 process.chdir(import.meta.dirname);
 rmSync("native", {recursive: true, force: true});
-run("cmake", "-DINTO=native", "-P", `${root}/run/cmake/bundle.cmake`);
-copyFileSync(`${root}/LICENSE`, "LICENSE");
-
-// addon.cmake explains nodelete.
-const [compiler, ...options] = (process.env.CC || "cc").split(" ");
 run(
-  compiler,
-  ...options,
-  ...["-std=gnu23", "-O2", "-fstack-protector-strong", "-fPIC", "-shared"],
-  ...[`-I${root}/shared`, `-I${headers}`, "addon.c", "-o", "native/perch.node"],
-  ...["-Lnative", "-lperch", "-Wl,-z,relro,-z,now,-z,nodelete"],
-  "-Wl,--disable-new-dtags,-rpath,$ORIGIN",
+  "cmake",
+  ...["-DINTO=native", `-DNODE_INCLUDE_DIR=${headers}`],
+  ...["-P", `${root}/run/cmake/bundle.cmake`],
 );
+copyFileSync(`${root}/LICENSE`, "LICENSE");
 
 // A project that links to this folder needs the dependencies here.
 run("npm", "install", "--ignore-scripts", "--no-audit", "--no-package-lock");
