@@ -2,6 +2,8 @@
  * counterpart of its own: a wish, a day of a series, or a replacement. */
 #include "plan/bounds/internal.h"
 
+#include "plan/grow.h"
+
 /* ---- bipartite matching ---- */
 
 struct matching {
@@ -290,11 +292,11 @@ static bool is_copy(const struct matching *self, size_t item, size_t place)
 }
 
 /* List the days on which a model has a copy among the changed flights, which
- * are in order of start. Return their number. `out` can be NULL. */
-static size_t list_days(struct series_day *out, const struct bounds *self,
+ * are in order of start. The caller frees the list. */
+static struct series_day *list_days(size_t *count, const struct bounds *self,
 	const struct bounds_trip *const *changed, size_t changed_count)
 {
-	size_t count = 0;
+	struct series_day *list = NULL;
 
 	EACH (model, self->trips, self->trip_count) {
 		int64_t listed = INT64_MIN;
@@ -305,13 +307,12 @@ static size_t list_days(struct series_day *out, const struct bounds *self,
 			if (days == listed ||
 				!bounds_is_same_line(changed[i], model))
 				continue;
-			if (out != NULL)
-				out[count] = (struct series_day){model, days};
+			*APPEND(list, *count) =
+				(struct series_day){model, days};
 			listed = days;
-			count++;
 		}
 	}
-	return count;
+	return list;
 }
 
 bool bounds_keeps_to_series(const struct bounds *self)
@@ -326,10 +327,8 @@ bool bounds_keeps_to_series(const struct bounds *self)
 			changed[count++] = *trip;
 	}
 
-	size_t day_count = list_days(NULL, self, changed, count);
-	struct series_day *days = new_array(day_count, sizeof(*days));
-	list_days(days, self, changed, count);
-
+	size_t day_count = 0;
+	struct series_day *days = list_days(&day_count, self, changed, count);
 	bool is_matched = matches_all((struct matching){
 		self, changed, days, count, day_count, is_copy});
 	free(changed);
