@@ -188,11 +188,8 @@ void tracker_mark_due(struct tracker *self, uint64_t height)
 	}
 
 	/* For the whole network, port_tree.h finds the hidden changes. */
-	if (self->port[0] == '\0' && self->key_count == 0)
-		return;
-	for (size_t i = 0; i < self->table_count; i++)
+	for (size_t i = 0; self->key_count > 0 && i < self->table_count; i++)
 		self->tables[i]->is_due |=
-			self->port[0] != '\0' ||
 			has_wanted(self, &self->tables[i]->records);
 }
 

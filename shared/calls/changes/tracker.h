@@ -79,7 +79,7 @@ const struct perch_reservation *records_find(
 /* ---- the history against the timetables (tracker.c) ---- */
 
 /* Set `is_due` in each table that has a reservation with an entry up to this
- * height. For a port or a company, also set it in the subject's other tables.
+ * height. For a company, also set it in the other tables with its reservations.
  */
 void tracker_mark_due(struct tracker *self, uint64_t height);
 /* Return the reservations that a port should have after this block: its table,
