@@ -327,6 +327,13 @@ bool arg_reservation(
 		job, "version", map_find(map, "version"), 0, UINT32_MAX);
 	out->state =
 		number_in(job, map, "state", perch_state_name, PERCH_REVOKED);
+	/* A part of a record must not pass for a mere id, which stands for the
+	 * present state and can undo a colleague's decision. */
+	if (out->state == PERCH_NONE)
+		job_refuse(job,
+			"%s: a record without a valid state; give a whole "
+			"Reservation, or only its id",
+			name);
 	out->movement =
 		number_in(job, map, "movement", movement_name, PERCH_ARRIVAL);
 	out->flags = flags_in(job, map, out->state);

@@ -7,7 +7,7 @@
 
 struct sighting sighting_of(const struct perch_reservation *seen)
 {
-	if (seen->state == PERCH_NONE)
+	if (seen->state == PERCH_NONE && seen->port[0] == '\0')
 		return (struct sighting){SIGHTING_NONE, {seen->id}};
 	return (struct sighting){SIGHTING_CALLER, *seen};
 }

@@ -26,7 +26,7 @@ struct sighting {
 	struct perch_reservation reservation; /* an unknown port is empty */
 };
 
-/* `seen` is a whole reservation, or has only its id. */
+/* `seen` has only its id, or else at least its place and version, too. */
 struct sighting sighting_of(const struct perch_reservation *seen);
 /* Return the version for an operation, which can be VERSION_UNSEEN. */
 unsigned sighting_version(const struct sighting *self);

@@ -6,6 +6,7 @@ tests sign for the ports. tests/unit/calls has the races, and all that takes tim
 
 import contextlib
 import itertools
+from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 
 import pytest
@@ -156,6 +157,8 @@ def test_a_repeated_request_undoes_no_abort(alice, port):
     for call in alice.request_clearance, alice.wait_for_clearance:
         with refused("version"):
             call(take_off)
+        with pytest.raises(ValueError, match="valid state"):
+            call(replace(take_off, state=""))
     assert alice.request_clearance(take_off.id).version == take_off.version + 1
 
 

@@ -37,6 +37,15 @@ TEST(a_clearance_is_harmless_but_a_diversion_is_not)
 	expect(false, false);
 }
 
+TEST(a_record_without_a_state_keeps_its_version)
+{
+	present = (struct perch_reservation){.port = "p", .version = 3};
+	seen = sighting_of(&present);
+	assert_int_equal(sighting_version(&seen), 3);
+	seen = sighting_of(&(struct perch_reservation){0});
+	assert_int_equal(sighting_version(&seen), VERSION_UNSEEN);
+}
+
 TEST(a_change_during_the_call_is_a_colleagues_decision)
 {
 	seen.source = SIGHTING_FRESH;
