@@ -45,31 +45,40 @@ static bool was_left(const struct diversion_wishes *wishes,
 	return false;
 }
 
-static bool may_take(const struct landing_place *place)
+/* The ledger applies a limit only to a price in exactly its currency. At its
+ * own port, a landing keeps its hourly price. */
+static bool is_within(const struct perch_price_limit *limit,
+	const struct landing_place *place)
 {
-	return place->status == PLACE_FREE && place->has_price &&
-	       !place->is_held_up;
+	const struct plan_price *price = &place->price;
+	uint64_t hourly = place->kind <= PLACE_SAME_PORT ? 0 : price->hourly;
+
+	if (strcmp(limit->currency, price->currency) != 0)
+		return price->price == 0 && hourly == 0;
+	return price->price <= limit->price && hourly <= limit->hourly;
 }
 
-const struct landing_place *diversion_pick(struct place_list *list,
+static bool may_take(const struct landing_place *place,
 	const struct landing_place *alternate,
 	const struct diversion_wishes *wishes)
 {
-	const struct perch_price_limit *limit = &wishes->limit;
-	struct place_wishes policy = {
-		true, limit->price, limit->hourly, limit->currency};
+	return place->status == PLACE_FREE && place->has_price &&
+	       !place->is_held_up &&
+	       (place == alternate || is_within(&wishes->limit, place));
+}
+
+const struct landing_place *diversion_pick(const struct place_list *list,
+	const struct landing_place *alternate,
+	const struct diversion_wishes *wishes)
+{
+	struct place_wishes policy = {0};
 
 	for (size_t i = 0; i < list->count; i++) {
-		struct landing_place *place = list->places[i];
+		const struct landing_place *place = list->places[i];
 		bool is_here = place->kind <= PLACE_SAME_PORT;
 
-		/* At its own port, a landing keeps its hourly price. */
-		if (is_here)
-			place->price.hourly = 0;
-		if (place == alternate)
-			place->price = (struct plan_price){0};
-
-		if (!may_take(place) || is_no_better(list, place) ||
+		if (!may_take(place, alternate, wishes) ||
+			is_no_better(list, place) ||
 			(is_here && wishes->must_leave_port))
 			policy.barred |= 1u << i;
 		if (was_left(wishes, place))
@@ -80,10 +89,8 @@ const struct landing_place *diversion_pick(struct place_list *list,
 
 	/* A person has chosen this pad, so no other one is better. */
 	const struct landing_place *only = list->places[0];
-	return list->count > 0 && may_take(only) &&
-			       places_can_afford(list, &only->price, &policy)
-		       ? only
-		       : NULL;
+	return list->count > 0 && may_take(only, alternate, wishes) ? only
+								    : NULL;
 }
 
 /* ---- the search ---- */

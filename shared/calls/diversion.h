@@ -29,7 +29,7 @@ struct diversion_wishes {
 
 /* Return the place to take from a final list, or NULL. `alternate`: NULL, or
  * the place whose price the booking has signed. This function is pure. */
-const struct landing_place *diversion_pick(struct place_list *list,
+const struct landing_place *diversion_pick(const struct place_list *list,
 	const struct landing_place *alternate,
 	const struct diversion_wishes *wishes);
 

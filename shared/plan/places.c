@@ -124,7 +124,7 @@ struct landing_place *places_next(struct place_list *list)
 _Static_assert(PLACES_MAX <= 32, "place_wishes has a bit for each place");
 
 /* A landing's present terms bind the operator already. */
-bool places_can_afford(const struct place_list *list,
+static bool can_afford(const struct place_list *list,
 	const struct plan_price *price, const struct place_wishes *wishes)
 {
 	const struct perch_reservation *landing = &list->question.landing;
@@ -200,7 +200,7 @@ static const struct landing_place *choose_without(const struct place_list *list,
 			!place->has_bad_weather &&
 			place->port->arrival < place->end &&
 			!has_failed(list, place) &&
-			places_can_afford(list, &place->price, wishes) &&
+			can_afford(list, &place->price, wishes) &&
 			(best == NULL || goes_before(place, best)))
 			best = place;
 	}

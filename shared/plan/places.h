@@ -176,9 +176,6 @@ struct place_wishes {
 	unsigned barred, last;
 };
 
-/* True if a price is within the limits, or the landing has signed it. */
-bool places_can_afford(const struct place_list *list,
-	const struct plan_price *price, const struct place_wishes *wishes);
 /* Choose from a final list for an aircraft that has waited in vain: a pad of
  * the same port that is usable now, else the alternate, else the earliest slot.
  * NULL: there is none, or the landing has that slot already. */

@@ -103,3 +103,24 @@ TEST(an_alternate_needs_no_limit_if_the_booking_has_signed_its_price)
 	alternate = list.places[Z];
 	assert_string_equal(pick(), "Z");
 }
+
+TEST(a_limit_needs_the_currency_of_the_price_and_bounds_the_hourly_price)
+{
+	struct perch_reservation *landing = &list.question.landing;
+
+	wishes.must_leave_port = true;
+	list.places[Z]->price = (struct plan_price){
+		.price = 100, .hourly = 60, .currency = "JPY"};
+	landing->terms_count = landing->terms->rate_count = 1;
+	*landing->terms->rate =
+		(struct perch_rate){.hourly_max = 999, .currency = "JPY"};
+
+	wishes.limit = (struct perch_price_limit){100, 60, ""};
+	assert_string_equal(pick(), "none");
+	wishes.limit = (struct perch_price_limit){100, 60, "any"};
+	assert_string_equal(pick(), "none");
+	wishes.limit = (struct perch_price_limit){100, 59, "JPY"};
+	assert_string_equal(pick(), "none");
+	wishes.limit.hourly = 60;
+	assert_string_equal(pick(), "Z");
+}

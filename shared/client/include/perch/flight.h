@@ -97,7 +97,7 @@ struct perch_place {
 struct perch_price_limit {
 	uint64_t price;   /* for the new window */
 	uint64_t hourly;  /* for an hour of overstay at another port */
-	char currency[9]; /* of both amounts */
+	char currency[9]; /* of both amounts, as the port spells it */
 };
 
 /* Go around: end a landing's clearance, its request and its emergency. The
