@@ -464,7 +464,7 @@ def test_a_go_around_is_never_refused(cluster):
     around = "alice", "go-around", made["reservation"], "--pad", "A", "--port"
     set_price(cluster, "kansai", 10**11)
     with LyingEvaluator(cluster) as lying:
-        row = cluster.wallet(*around, "naha", "--max-price", "700JPY", *lying.option)
+        row = cluster.wallet(*around, "naha", "--max-price", "700any", *lying.option)
         assert row["receipts"][0]["price"] == 700, row
         with stopped(cluster, "naha"):
             cluster.wallet(*around, "kansai", *lying.option)
@@ -482,7 +482,7 @@ def test_a_quote_needs_no_evaluator(cluster):
 
     with stopped(cluster, "kansai"):
         row = cluster.wallet(
-            "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800JPY")
+            "alice", "go-around", cluster.in_air, *split("--port naha --pad A --max-price 800")
         )
     assert row["receipts"][0]["price"] == 800, row
 

@@ -98,14 +98,33 @@ static struct perch_price_limit read_limit(const struct wallet *wallet)
 	struct perch_price_limit limit = {quotes.max_price,
 		quotes.has_max_hourly ? quotes.max_hourly : quotes.max_price};
 
-	if (strcmp(quotes.currency, PLAN_ANY_CURRENCY) != 0)
-		memcpy(limit.currency, quotes.currency, sizeof(limit.currency));
+	memcpy(limit.currency, quotes.currency, sizeof(limit.currency));
 	return limit;
+}
+
+/* The ledger applies a limit only to a price in exactly its currency, so 500
+ * and 500any need one. `likely`: that of the new place if it is known, or else
+ * that of the landing, or NULL. */
+static void settle_currency(struct perch_price_limit *limit, const char *likely)
+{
+	if (likely == NULL || !plan_limit_applies(limit->currency, likely))
+		likely = "JPY";
+	if (plan_limit_applies(limit->currency, likely))
+		snprintf(
+			limit->currency, sizeof(limit->currency), "%s", likely);
+}
+
+static const char *currency_of(const struct perch_reservation *landing)
+{
+	return landing->terms_count > 0 && landing->terms->rate_count > 0
+		       ? landing->terms->rate->currency
+		       : NULL;
 }
 
 /* Return EXIT_GRANTED, or the exit code after printing the error. */
 static int find_window(struct wallet *wallet, struct perch_place *op,
-	const struct wallet_place *to, struct sighting *seen)
+	const struct wallet_place *to, struct sighting *seen,
+	struct perch_price_limit *limit)
 {
 	static struct place_list list;
 	char why[PLAN_TEXT_SIZE], text[2 * PLAN_TEXT_SIZE];
@@ -136,6 +155,7 @@ static int find_window(struct wallet *wallet, struct perch_place *op,
 			      "go-around as an emergency.\n"),
 			stderr);
 
+	settle_currency(limit, place->has_price ? place->price.currency : NULL);
 	*seen = (struct sighting){SIGHTING_FRESH, list.question.landing};
 	*op = (struct perch_place){to->port, to->pad, place->start, place->end};
 	return EXIT_GRANTED;
@@ -223,8 +243,9 @@ static int run_command(struct wallet *wallet)
 	if (is_read)
 		seen = (struct sighting){SIGHTING_FRESH, landing};
 
-	int code = is_from_list && !stops ? find_window(wallet, &op, &to, &seen)
-					  : wallet_check_signal(wallet);
+	int code = is_from_list && !stops
+			   ? find_window(wallet, &op, &to, &seen, &limit)
+			   : wallet_check_signal(wallet);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 	if (stops) {
@@ -232,6 +253,8 @@ static int run_command(struct wallet *wallet)
 		return wallet_submit(wallet, &tx);
 	}
 
+	if (!is_from_list)
+		settle_currency(&limit, currency_of(&seen.reservation));
 	step_read_version(wallet, &seen);
 	return send_go_around(wallet, &seen, &op, &limit, began);
 }
