@@ -52,11 +52,10 @@ static bool send_written(
 	const struct perch_tx_status *status = NULL;
 	struct perch_receipt *receipt = NULL;
 
-	/* A file holds one transaction, which would replace each later one. */
-	if (self->call->file != NULL)
-		return call_fail(self->call, PERCH_INVALID, "config",
-			"the steps of a flight store no transaction; set "
-			"call->file to NULL");
+	/* A file holds one transaction, which would replace each later one. It
+	 * is ignored, because a leftover setting must not block an abort. */
+	const char *file = self->call->file;
+	self->call->file = NULL;
 
 	CHECK(self->sent < EXCHANGE_SENDS_MAX);
 	if (self->send != NULL) {
@@ -66,6 +65,7 @@ static bool send_written(
 		if (perch_transact(self->call, tx, receipt))
 			status = &receipt->status;
 	}
+	self->call->file = file;
 	self->decisive = ++self->sent;
 
 	bool is_granted = status != NULL;

@@ -15,7 +15,7 @@
  * decision that the caller has not seen. A reservation that has only its id
  * stands for the present state, so a program must never repeat such a call.
  *
- * Errors are those of perch/booking.h, and call->file must be NULL. The time
+ * Errors are those of perch/booking.h, and call->file is not used. The time
  * limit applies to each transaction and query of a call. A result may be
  * written to the argument `seen`. It has the place, the state and the version
  * of the receipt; perch_read_reservation returns the other fields.
