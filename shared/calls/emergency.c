@@ -8,21 +8,12 @@
 #include "calls/exchange.h"
 #include "contract/refusal.h"
 
-/* Return the ledger's time, up to which the pilot can have seen closures. A
- * slow clock would insist on no recent closure, and a fast one on those that
- * begin while the emergency is on its way. */
-static time_ms read_ledger_time(struct perch_call *call)
+/* Return the time up to which the pilot can have seen closures. A slow clock
+ * would insist on no recent closure, and a fast one on those that begin while
+ * the emergency is on its way. */
+static time_ms seen_until(const struct exchange *self)
 {
-	CALL_SCOPE(call);
-	struct perch_event event;
-	uint64_t request;
-
-	(void)call_limit(call, EXCHANGE_READ_MS);
-	return call_await_quickest(call,
-		       perch_ask_head(call->client, true, &request), &request,
-		       &event)
-		       ? event.head->time
-		       : perch_now();
+	return self->ledger_time != 0 ? self->ledger_time : perch_now();
 }
 
 /* Name the present landing, so that the emergency undoes no later move if it is
@@ -112,9 +103,9 @@ bool exchange_emergency(struct exchange *self,
 	if (to != NULL) {
 		op.port = to->port;
 		op.pad = to->pad;
-		op.insists = insists ? read_ledger_time(self->call) : 0;
 		if (!add_present(self, &op, &present))
 			return false;
+		op.insists = insists ? seen_until(self) : 0;
 	}
 
 	struct perch_tx *tx = exchange_new_tx();

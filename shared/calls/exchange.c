@@ -1,19 +1,21 @@
 /* calls/exchange.c -- what all steps of exchange.h use. */
 #include "calls/exchange.h"
 
-#include <perch/reading.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "calls/booking.h"
+#include "calls/reservation.h"
 
 bool exchange_read(struct exchange *self, const struct perch_id *id,
 	time_ms limit_ms, struct perch_reservation *out)
 {
-	CALL_SCOPE(self->call);
+	struct reservation_query query = {id, PROVE_ALL};
+	bool is_read =
+		reservation_ask_quickly(self->call, &query, limit_ms, out);
 
-	(void)call_limit(self->call, limit_ms);
-	return perch_read_reservation(self->call, id, out);
+	self->ledger_time = query.ledger_time;
+	return is_read;
 }
 
 bool exchange_look(struct exchange *self, struct sighting *seen)

@@ -39,6 +39,7 @@ struct exchange {
 	/* The last operation of the last granted transaction. */
 	struct perch_outcome granted;
 	bool is_final;
+	time_ms ledger_time; /* before the last read; 0: unknown */
 };
 
 /* ---- the steps ---- */
@@ -71,7 +72,8 @@ bool exchange_emergency(struct exchange *self,
 /* Read the reservation if nothing is known about it, and an evaluator answers
  * in time. False: the call was interrupted. */
 bool exchange_look(struct exchange *self, struct sighting *seen);
-/* Read and prove a reservation within a time limit. False: it is unknown. */
+/* Read and prove a reservation with reservation_ask_quickly. False: it is
+ * unknown. */
 bool exchange_read(struct exchange *self, const struct perch_id *id,
 	time_ms limit_ms, struct perch_reservation *out);
 /* Allocate an empty transaction, which is too large for a small stack. */

@@ -13,11 +13,22 @@
 #include "client/block_reader.h"
 #include "client/history.h"
 #include "client/host.h"
+#include "clock/clock.h"
+#include "contract/policy/local_time.h"
 #include "gen/vote.h"
 #include "po/po.h"
 
 /* Far more changes than one reservation has. */
 enum { CHANGES_MAX = 10000 };
+
+enum {
+	/* Time limit for a head. It includes the connection to a node, which
+	 * the transaction after it needs, too. */
+	HEAD_MS = 8000,
+	/* A history, a proof and its certificate, and one in reserve. */
+	ROUND_TRIPS = 4,
+	SLOW_LINK_MS_MAX = 6000, /* the most that those add to a time limit */
+};
 
 /* ---- the history ---- */
 
@@ -105,6 +116,22 @@ bool transitions_ask(struct perch_call *call, const struct perch_id *id,
 }
 
 /* ---- blocks ---- */
+
+bool ledger_time_read(struct perch_call *call, time_ms *out)
+{
+	CALL_SCOPE(call);
+	struct perch_event event;
+	uint64_t request;
+
+	(void)call_limit(call, HEAD_MS);
+	if (!call_await_quickest(call,
+		    perch_ask_head(call->client, true, &request), &request,
+		    &event))
+		return false;
+	call_note_height(call, event.head->final_height);
+	*out = event.head->time;
+	return true;
+}
 
 bool certified_block_read(
 	struct perch_call *call, uint64_t height, struct perch_block *out)
@@ -284,6 +311,24 @@ bool reservation_ask(struct perch_call *call, struct reservation_query *query,
 	transitions_free(&history);
 	perch_schedule_free(&search.schedule);
 	return is_found;
+}
+
+bool reservation_ask_quickly(struct perch_call *call,
+	struct reservation_query *query, time_ms limit_ms,
+	struct perch_reservation *out)
+{
+	CALL_SCOPE(call);
+	time_ms began = clock_monotonic();
+
+	if (!ledger_time_read(call, &query->ledger_time))
+		return false;
+	query->least = call_memory(call)->final_height;
+
+	time_ms head_ms = clock_monotonic() - began;
+	call_renew(call);
+	(void)call_limit(call,
+		limit_ms + earlier_of(ROUND_TRIPS * head_ms, SLOW_LINK_MS_MAX));
+	return reservation_ask(call, query, out);
 }
 
 bool perch_read_reservation(struct perch_call *call, const struct perch_id *id,

@@ -43,11 +43,20 @@ struct reservation_query {
 	uint64_t least; /* an answer from an older block is outdated */
 	/* The call sets this, also if it is refused with "not_found". */
 	struct history_gaps gaps;
+	time_ms ledger_time; /* 0: no head was read */
 };
 /* Read a reservation. This opens its own scope. */
 bool reservation_ask(struct perch_call *call, struct reservation_query *query,
 	struct perch_reservation *out);
+/* The same for a step that must not wait. This sets query->least and
+ * query->ledger_time from the ledger's head. The evaluator then gets
+ * `limit_ms`, and more on a link on which the head was slow. */
+bool reservation_ask_quickly(struct perch_call *call,
+	struct reservation_query *query, time_ms limit_ms,
+	struct perch_reservation *out);
 
+/* Read the time of the newest block, within a few seconds. */
+bool ledger_time_read(struct perch_call *call, time_ms *out);
 /* Fetch a certified block. Only its height, time, bytes and size are set, and
  * it is valid until the call waits again. Refused if no node has it. */
 bool certified_block_read(

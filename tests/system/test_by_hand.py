@@ -12,6 +12,7 @@ import pytest
 from cluster import BIN, Cluster, run, until
 from flight_logs import flight_log
 from signer import ARRIVAL, DEPARTURE, Signer, now_ms
+from slow_link import Relay
 
 ALONE = "--evaluator="
 PADS = "ABCDEFGHIJKLMNOP"
@@ -215,3 +216,14 @@ def test_an_emergency_needs_no_report_of_the_take_off(cluster):
 
     until(lambda: cluster.try_wallet("alice", "emergency", due, ALONE)[0] == 0, 10, "it is due")
     assert cluster.wallet("alice", "status", due)["request"]["state"] == "open"
+
+
+def test_a_request_on_a_slow_link_reads_its_reservation():
+    """Without that read, the request would take more blocks for its probes."""
+    with Cluster(nodes=1) as cluster:
+        relay = Relay(cluster)
+        cluster.wait_leader()
+        made = cluster.wallet("alice", "reserve --port naha --movement arrival --aircraft JA1")
+        relay.delay(400)
+        asked = cluster.wallet("alice", "request-clearance", made["receipts"][0]["reservation"])
+        assert asked["height"] == made["height"] + 1
