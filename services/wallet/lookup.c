@@ -158,21 +158,12 @@ int lookup_stay(struct wallet *wallet, const char *argument,
 bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
 	struct perch_reservation *out, int64_t limit_ms)
 {
-	struct perch_call *call = wallet_call_within(wallet, limit_ms);
-	struct history_reader history = {.reservation = id};
-	const struct perch_transition *change;
-	struct reported_head head;
+	struct reservation_query query = {id, PROVE_NOTHING};
 
 	*out = (struct perch_reservation){0};
-	perch_set_timeout(wallet->client, limit_ms);
-	bool has_evaluator = wallet_has_evaluator(wallet);
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
-	if (!has_evaluator || !history_catch_up(call, &head))
-		return false;
-
-	while ((change = history_reader_next(call, &history)) != NULL)
-		*out = change->reservation;
-	return history_is_answered(&history) && out->state != PERCH_NONE;
+	return reservation_ask_quickly(
+		       wallet_call(wallet), &query, limit_ms, out) &&
+	       out->state != PERCH_NONE;
 }
 
 static void print_closure(const struct wallet *wallet, struct perch_op *op)
