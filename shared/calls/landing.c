@@ -126,9 +126,12 @@ bool exchange_end_flight(
 		const struct perch_outcome *refusal =
 			newer_version(self, seen, tries);
 
+		/* A landing that changes during the call may well be in use. */
+		if (refusal == NULL || seen->source == SIGHTING_FRESH)
+			return false;
 		/* No refusal shows a go-around, so this wants the flags. */
-		if (refusal == NULL || !catch_up(self, seen, refusal, began,
-					       true, sighting_may_end))
+		if (!catch_up(
+			    self, seen, refusal, began, true, sighting_may_end))
 			return false;
 	}
 	return true;

@@ -80,8 +80,7 @@ bool sighting_may_end(
 	bool is_recalled =
 		sighting_has_landed(seen) && !sighting_has_landed(present);
 
-	/* A landing that changes during the call may well be in use. */
-	return self->source != SIGHTING_FRESH && !is_rerouted(seen, present) &&
+	return !is_rerouted(seen, present) &&
 	       (present->flags & PERCH_WENT_AROUND) == 0 && !is_recalled;
 }
 

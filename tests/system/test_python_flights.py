@@ -388,6 +388,23 @@ def test_an_overtaken_emergency_fails_loudly(cluster, alice, port):
     assert error.value.landing.pad == "A" and error.value.landing.emergency
 
 
+def test_a_flight_that_changes_during_its_end_is_refused_at_once(cluster, alice, port):
+    landing = alice.request_clearance(port.book(ARRIVAL))
+
+    def overtake(name, _):
+        if name == "window_proof":
+            port.clear(landing)
+
+    with (
+        LyingEvaluator(cluster, overtake) as slow,
+        client_of(cluster, "alice", evaluator=slow.option[1]) as pilot,
+        refused("version"),
+    ):
+        until(lambda: datetime.now(timezone.utc) > landing.start, 60, "the window begins")
+        pilot.end_flight(landing.id)
+    assert [name for name, _ in slow.heard].count("window_query") == 1
+
+
 def test_an_emergency_insists_on_a_pad_that_has_just_been_closed(alice, port):
     landing, _ = port.approach()
     port.staff.close_pad(port.name, "B", "ice")

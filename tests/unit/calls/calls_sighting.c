@@ -49,9 +49,9 @@ TEST(a_record_without_a_state_keeps_its_version)
 TEST(a_change_during_the_call_is_a_colleagues_decision)
 {
 	seen.source = SIGHTING_FRESH;
-	expect(true, false);
+	assert_true(sighting_may_go_around(&seen, &present));
 	present.end++;
-	expect(false, false);
+	assert_false(sighting_may_go_around(&seen, &present));
 	seen.source = SIGHTING_CALLER;
 	expect(true, true);
 }
