@@ -1,10 +1,18 @@
 /* calls/landing.c -- goes around, and ends a flight. Both name the landing's
  * version, and are repeated after a harmless change (sighting.h).
  */
+#include <stdio.h>
+
 #include "calls/exchange.h"
+#include "calls/reservation.h"
 #include "contract/refusal.h"
 
 enum { VERSION_TRIES = 3 };
+
+static const char just_begun[] =
+	"the landing's window has just begun, perhaps with a colleague's "
+	"emergency, which this call would end; if you still want that, repeat "
+	"the call in a few seconds";
 
 /* Return the last refusal if it shows a newer version that may be taken. */
 static const struct perch_outcome *newer_version(
@@ -31,6 +39,28 @@ static bool read_flags(struct exchange *self, struct perch_reservation *present)
 	return is_read;
 }
 
+/* For a sender that has seen nothing: true if the landing has no emergency from
+ * after `began`. Only the ledger's time shows that a window which is ahead of
+ * this machine's clock is no such emergency. */
+static bool is_older(struct perch_call *call, time_ms began)
+{
+	struct perch_error refused = call->error;
+	time_ms ledger_time = 0;
+
+	if (sighting_is_older(&refused.outcome, began, perch_now(), 0))
+		return true;
+	(void)ledger_time_read(call, &ledger_time);
+	call->error = refused;
+	if (sighting_is_older(
+		    &refused.outcome, began, perch_now(), ledger_time))
+		return true;
+
+	snprintf(call->error.text, sizeof(call->error.text), "%s", just_begun);
+	snprintf(call->error.text_ja, sizeof(call->error.text_ja), "%s",
+		just_begun);
+	return false;
+}
+
 /* After a refusal, take the present version of the landing if `is_harmless`
  * accepts it. `wants_flags`: read them also if the refusal would do. */
 static bool catch_up(struct exchange *self, struct sighting *seen,
@@ -43,7 +73,7 @@ static bool catch_up(struct exchange *self, struct sighting *seen,
 	sighting_update(&present, refusal, present.flags & PERCH_EMERGENCY);
 	if (seen->source == SIGHTING_NONE) {
 		*seen = (struct sighting){SIGHTING_FRESH, present};
-		return sighting_is_older(refusal, began, perch_now());
+		return is_older(self->call, began);
 	}
 
 	bool is_explained = sighting_is_explained(seen, refusal);

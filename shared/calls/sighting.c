@@ -5,6 +5,8 @@
 
 #include "client/history.h"
 
+enum { LATE_START_MS = 1000 };
+
 struct sighting sighting_of(const struct perch_reservation *seen)
 {
 	if (seen->state == PERCH_NONE && seen->port[0] == '\0')
@@ -84,11 +86,15 @@ bool sighting_may_end(
 	       (present->flags & PERCH_WENT_AROUND) == 0 && !is_recalled;
 }
 
-/* An emergency's window begins with its declaration. This machine's clock may
- * be behind, but no emergency is confirmed. */
-bool sighting_is_older(
-	const struct perch_outcome *refusal, time_ms began, time_ms now)
+/* An emergency's window begins with its declaration, or a moment later if that
+ * start is taken. This machine's clock may be behind, but no emergency is
+ * confirmed, or begins long after the newest block. */
+bool sighting_is_older(const struct perch_outcome *refusal, time_ms began,
+	time_ms now, time_ms ledger_time)
 {
-	return refusal->start < began ||
-	       (refusal->start > now && refusal->state == PERCH_CONFIRMED);
+	bool is_planned = refusal->state == PERCH_CONFIRMED ||
+			  (ledger_time != 0 &&
+				  refusal->start > ledger_time + LATE_START_MS);
+
+	return refusal->start < began || (refusal->start > now && is_planned);
 }

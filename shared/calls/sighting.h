@@ -52,8 +52,9 @@ bool sighting_may_go_around(
 bool sighting_may_end(
 	const struct sighting *self, const struct perch_reservation *present);
 /* For a sender that has seen nothing: true if the landing that a refusal shows
- * has no emergency from after the time `began`. */
-bool sighting_is_older(
-	const struct perch_outcome *refusal, time_ms began, time_ms now);
+ * has no emergency from after the time `began`. `ledger_time`: that of the
+ * newest block after the refusal, or 0. */
+bool sighting_is_older(const struct perch_outcome *refusal, time_ms began,
+	time_ms now, time_ms ledger_time);
 
 #endif

@@ -97,9 +97,18 @@ TEST(without_a_read_a_window_that_began_during_the_call_is_an_emergency)
 	struct perch_outcome refusal = {
 		.start = 100, .state = PERCH_CONTINGENT};
 
-	assert_true(sighting_is_older(&refusal, 101, 110));
-	assert_false(sighting_is_older(&refusal, 100, 110));
-	assert_false(sighting_is_older(&refusal, 80, 90));
+	assert_true(sighting_is_older(&refusal, 101, 110, 0));
+	assert_false(sighting_is_older(&refusal, 100, 110, 0));
+	assert_false(sighting_is_older(&refusal, 80, 90, 0));
 	refusal.state = PERCH_CONFIRMED;
-	assert_true(sighting_is_older(&refusal, 80, 90));
+	assert_true(sighting_is_older(&refusal, 80, 90, 0));
+}
+
+TEST(a_window_that_begins_long_after_the_newest_block_is_no_emergency)
+{
+	struct perch_outcome refusal = {.start = 9000, .state = PERCH_CLEARED};
+
+	assert_true(sighting_is_older(&refusal, 80, 90, 100));
+	assert_false(sighting_is_older(&refusal, 80, 90, 8999));
+	assert_false(sighting_is_older(&refusal, 80, 9500, 100));
 }

@@ -13,7 +13,7 @@
  *
  * A call takes the reservation as its caller has seen it, and undoes no
  * decision that the caller has not seen. A reservation that has only its id
- * stands for the present state, so a program must never repeat such a call.
+ * stands for the present state, so only a person may repeat such a call.
  *
  * Errors are those of perch/booking.h, and call->file is not used. The time
  * limit applies to each transaction and query of a call. A result may be
