@@ -197,8 +197,6 @@ void put_time_or_nil(struct perch_job *job, const char *name, int64_t time);
 
 /* Return "any", "departure" or "arrival". */
 const char *movement_name(unsigned movement);
-/* True if the port has reported the landing, which has not ended. */
-bool reservation_has_landed(const struct perch_reservation *reservation);
 
 void put_reservation(struct perch_job *job, const char *name,
 	const struct perch_reservation *reservation);

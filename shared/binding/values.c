@@ -23,14 +23,6 @@ const char *movement_name(unsigned movement)
 					   : "any";
 }
 
-/* An unidentified landing stays on the ledger after its pad was vacated, so
- * that its pilot can recall it. Until then, it counts as a landing. */
-bool reservation_has_landed(const struct perch_reservation *reservation)
-{
-	return landing_is_on_pad(reservation) ||
-	       (reservation->flags & PERCH_UNIDENTIFIED) != 0;
-}
-
 static void put_slot(
 	struct perch_job *job, const char *pad, int64_t start, int64_t end)
 {

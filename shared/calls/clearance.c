@@ -8,6 +8,7 @@
 
 #include "calls/exchange.h"
 #include "calls/request_status.h"
+#include "client/history.h"
 #include "contract/refusal.h"
 #include "po/po.h"
 
@@ -213,7 +214,7 @@ bool perch_ask_clearance(struct perch_call *call,
 	if (!exchange_prepare_request(&exchange, &seen, request))
 		return false;
 	if (seen.reservation.movement == PERCH_ARRIVAL &&
-		sighting_has_landed(&seen.reservation))
+		reservation_has_landed(&seen.reservation))
 		return request_fail_closed(call, "landed");
 
 	if (!exchange_request(&exchange, &seen, request))

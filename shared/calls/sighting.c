@@ -37,12 +37,6 @@ void sighting_update(struct perch_reservation *self,
 	self->flags = (self->flags & ~outdated) | flags;
 }
 
-bool sighting_has_landed(const struct perch_reservation *self)
-{
-	return landing_is_on_pad(self) ||
-	       (self->flags & PERCH_UNIDENTIFIED) != 0;
-}
-
 /* A declaration gives a new window, and a vacated landing is contingent. */
 bool sighting_is_explained(
 	const struct sighting *self, const struct perch_outcome *refusal)
@@ -72,15 +66,15 @@ bool sighting_may_go_around(
 	if (self->source == SIGHTING_FRESH &&
 		(present->start != seen->start || present->end != seen->end))
 		return false;
-	return !is_rerouted(seen, present) && !sighting_has_landed(present);
+	return !is_rerouted(seen, present) && !reservation_has_landed(present);
 }
 
 bool sighting_may_end(
 	const struct sighting *self, const struct perch_reservation *present)
 {
 	const struct perch_reservation *seen = &self->reservation;
-	bool is_recalled =
-		sighting_has_landed(seen) && !sighting_has_landed(present);
+	bool is_recalled = reservation_has_landed(seen) &&
+			   !reservation_has_landed(present);
 
 	return !is_rerouted(seen, present) &&
 	       (present->flags & PERCH_WENT_AROUND) == 0 && !is_recalled;

@@ -36,10 +36,6 @@ unsigned sighting_version(const struct sighting *self);
 void sighting_update(struct perch_reservation *self,
 	const struct perch_outcome *shown, unsigned flags);
 
-/* True if the port has reported the landing. An unidentified one stays on the
- * ledger after its pad was vacated, and counts until its pilot recalls it. */
-bool sighting_has_landed(const struct perch_reservation *self);
-
 /* True if a refusal tells whether the landing has a new emergency, or has
  * landed. Otherwise only a proof has those flags. */
 bool sighting_is_explained(

@@ -156,7 +156,7 @@ const char *wait_check_present(
 	const struct wait *self, const struct perch_reservation *present)
 {
 	/* A request would recall an unidentified landing. */
-	if (sighting_has_landed(present))
+	if (reservation_has_landed(present))
 		return "landed";
 	if (present->state > PERCH_WAITLISTED)
 		return "ended";

@@ -92,11 +92,10 @@ const struct perch_reservation *history_find_live(
 	return NULL;
 }
 
-bool landing_is_on_pad(const struct perch_reservation *landing)
+bool reservation_has_landed(const struct perch_reservation *reservation)
 {
-	return landing->state == PERCH_OCCUPIED ||
-	       landing->state == PERCH_OVERSTAY ||
-	       (landing->flags & PERCH_ON_PAD) != 0;
+	return landing_is_on_pad(reservation) ||
+	       (reservation->flags & PERCH_UNIDENTIFIED) != 0;
 }
 
 bool landing_can_be_recalled(

@@ -39,7 +39,16 @@ bool history_same_id(const struct perch_id *a, const struct perch_id *b);
 bool history_same_pad(
 	const struct perch_reservation *a, const struct perch_reservation *b);
 
-bool landing_is_on_pad(const struct perch_reservation *landing);
+static inline bool landing_is_on_pad(const struct perch_reservation *landing)
+{
+	return landing->state == PERCH_OCCUPIED ||
+	       landing->state == PERCH_OVERSTAY ||
+	       (landing->flags & PERCH_ON_PAD) != 0;
+}
+
+/* True if the port has reported the landing. An unidentified one stays on the
+ * ledger after its pad was vacated, and counts until its pilot recalls it. */
+bool reservation_has_landed(const struct perch_reservation *reservation);
 /* True if the reported landing may have been a passer-by, and its operator can
  * still say that the aircraft flies. */
 bool landing_can_be_recalled(

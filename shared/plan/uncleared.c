@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "client/history.h"
 #include "contract/refusal.h"
 #include "plan/facts_state.h"
 #include "plan/locked.h"
@@ -12,19 +13,12 @@ static bool has_flag(const struct perch_reservation *flight, unsigned flag)
 	return (flight->flags & flag) != 0;
 }
 
-static bool stands_on_pad(const struct perch_reservation *flight)
-{
-	return flight->state == PERCH_OCCUPIED ||
-	       flight->state == PERCH_OVERSTAY ||
-	       has_flag(flight, PERCH_ON_PAD);
-}
-
 bool uncleared_is_asking(const struct perch_reservation *flight)
 {
 	bool is_waiting_emergency = flight->state == PERCH_CONTINGENT &&
 				    has_flag(flight, PERCH_EMERGENCY);
 
-	return flight->asked != 0 && !stands_on_pad(flight) &&
+	return flight->asked != 0 && !landing_is_on_pad(flight) &&
 	       (flight->state == PERCH_CONFIRMED || is_waiting_emergency);
 }
 
@@ -77,7 +71,7 @@ static const struct perch_reservation *find_occupant(
 		const struct perch_reservation *one =
 			&question->reservations[i];
 
-		if (stands_on_pad(one) &&
+		if (landing_is_on_pad(one) &&
 			strcmp(one->pad, question->flight->pad) == 0)
 			return one;
 	}
@@ -130,7 +124,8 @@ struct uncleared_reason uncleared_pad(const struct uncleared_question *question)
 	const struct perch_reservation *flight = question->flight;
 
 	return judge_pad(question, question->now,
-		flight->movement == PERCH_ARRIVAL && !stands_on_pad(flight));
+		flight->movement == PERCH_ARRIVAL &&
+			!landing_is_on_pad(flight));
 }
 
 /* A closure that ends before the landing does not prevent the take-off. Neither

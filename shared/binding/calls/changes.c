@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "binding/job.h"
 #include "binding/warning.h"
+#include "client/history.h"
 
 struct change_stream {
 	struct perch *client;
