@@ -4,19 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/history.h"
 #include "plan/locked.h"
 #include "service/output.h"
 #include "values.h"
-
-static const struct perch_pad *find_pad(
-	const struct perch_port *port, const char *name)
-{
-	for (size_t i = 0; name != NULL && i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, name) == 0)
-			return &port->pads[i];
-	}
-	return NULL;
-}
 
 int lock_read(struct wallet *wallet, struct perch_lock *out, const char *port,
 	const char *pad)
@@ -32,7 +23,8 @@ int lock_read(struct wallet *wallet, struct perch_lock *out, const char *port,
 	if (event.type != PERCH_EVENT_TIMETABLE)
 		return wallet_print_failure(wallet, &event);
 
-	const struct perch_pad *found = find_pad(&event.timetable->port, pad);
+	const struct perch_pad *found =
+		port_pad_named(&event.timetable->port, pad);
 	if (found == NULL)
 		return wallet_print_not_found(wallet,
 			"this port has no such pad; see `perch-wallet "
@@ -107,7 +99,7 @@ static void put_lock(struct json *json, const struct perch_pad *pad)
 void locks_print(const struct wallet *wallet, struct json *json,
 	const struct perch_port *port, const char *only)
 {
-	const struct perch_pad *wanted = find_pad(port, only);
+	const struct perch_pad *wanted = port_pad_named(port, only);
 	char text[LOCK_TEXT_SIZE];
 
 	json_array(json, "locks");

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/history.h"
 #include "devices.h"
 #include "lookup.h"
 #include "protocol.h"
@@ -210,15 +211,6 @@ bool restrictions_ask(struct wallet *wallet, struct restrictions *out,
 	return true;
 }
 
-static bool has_pad(const struct perch_port *port, const char *name)
-{
-	for (size_t i = 0; i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, name) == 0)
-			return true;
-	}
-	return false;
-}
-
 int restrictions_read(
 	struct wallet *wallet, struct restrictions *out, unsigned kinds)
 {
@@ -243,7 +235,7 @@ int restrictions_read(
 		return event.failure != NULL
 			       ? wallet_print_failure(wallet, &event)
 			       : EXIT_UNKNOWN;
-	if (pad != NULL && !has_pad(&out->port, pad))
+	if (pad != NULL && port_pad_named(&out->port, pad) == NULL)
 		return wallet_print_error(wallet, EXIT_REFUSED, "unknown_pad",
 			wallet_localize(wallet,
 				"this port has no such pad; see `perch-wallet "

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/history.h"
 #include "clock/clock.h"
 #include "po/po.h"
 
@@ -76,13 +77,7 @@ static void sort(struct perch_schedule *self)
 const struct perch_pad *perch_schedule_pad(
 	const struct perch_schedule *schedule, const char *name)
 {
-	const struct perch_port *port = &schedule->proof.port;
-
-	for (size_t i = 0; i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, name) == 0)
-			return &port->pads[i];
-	}
-	return NULL;
+	return port_pad_named(&schedule->proof.port, name);
 }
 
 const struct perch_reservation *perch_schedule_find(

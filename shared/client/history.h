@@ -5,6 +5,7 @@
 #define PERCH_CLIENT_HISTORY_H
 
 #include <perch/client.h>
+#include <string.h>
 
 /* The last change that was read. Each evaluator has its own sequence numbers,
  * so after a failover the reader finds its place by the height. */
@@ -35,6 +36,17 @@ bool history_advance(
  * Return the reservation as its port's timetable has it, or NULL. */
 const struct perch_reservation *history_find_live(
 	const struct perch_timetable *timetable, const struct perch_id *id);
+/* Return the pad with this name, or NULL. `name` can be NULL. */
+static inline const struct perch_pad *port_pad_named(
+	const struct perch_port *port, const char *name)
+{
+	for (size_t i = 0; name != NULL && i < port->pads_count; i++) {
+		if (strcmp(port->pads[i].name, name) == 0)
+			return &port->pads[i];
+	}
+	return NULL;
+}
+
 bool history_same_id(const struct perch_id *a, const struct perch_id *b);
 bool history_same_pad(
 	const struct perch_reservation *a, const struct perch_reservation *b);

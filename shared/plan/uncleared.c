@@ -44,16 +44,6 @@ bool uncleared_closure_applies(const struct perch_closure *closure,
 		       closure->from < flight->asked);
 }
 
-static const struct perch_pad *pad_of_flight(
-	const struct perch_port *port, const struct perch_reservation *flight)
-{
-	for (size_t i = 0; port != NULL && i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, flight->pad) == 0)
-			return &port->pads[i];
-	}
-	return NULL;
-}
-
 static const struct perch_closure *find_closure(const struct perch_pad *pad,
 	const struct perch_reservation *flight, time_ms now)
 {
@@ -85,7 +75,10 @@ static struct uncleared_reason judge_pad(
 	bool needs_empty_pad)
 {
 	const struct perch_reservation *flight = question->flight;
-	const struct perch_pad *pad = pad_of_flight(question->port, flight);
+	const struct perch_pad *pad =
+		question->port != NULL
+			? port_pad_named(question->port, flight->pad)
+			: NULL;
 	struct uncleared_reason reason = {.port = question->port, .pad = pad};
 
 	if (pad == NULL)

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/history.h"
 #include "config/duration.h"
 #include "contract/contract.h"
 #include "service/memory.h"
@@ -292,12 +293,9 @@ static const char *group_of(const struct perch_pad *pad)
 
 static bool has_pad(const struct perch_port *port, const struct perch_pad *pad)
 {
-	for (size_t i = 0; i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, pad->name) == 0)
-			return strcmp(group_of(&port->pads[i]),
-				       group_of(pad)) == 0;
-	}
-	return false;
+	const struct perch_pad *found = port_pad_named(port, pad->name);
+
+	return found != NULL && strcmp(group_of(found), group_of(pad)) == 0;
 }
 
 static void compare_pads(const struct import *import,

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "calls/schedule.h"
+#include "client/history.h"
 #include "client/port_reader.h"
 #include "config/duration.h"
 #include "contract/contract.h"
@@ -553,15 +554,6 @@ static int read_port(struct wallet *wallet, struct port_reader *reader,
 	return print_unproved(wallet, result);
 }
 
-static bool has_pad(const struct perch_port *port, const char *name)
-{
-	for (size_t i = 0; i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, name) == 0)
-			return true;
-	}
-	return false;
-}
-
 static int print_no_pad(struct wallet *wallet)
 {
 	return wallet_print_not_found(wallet,
@@ -607,7 +599,7 @@ static int print_timetable(struct wallet *wallet, struct port_reader *reader)
 
 	/* The evaluator may have claimed another block than it has proved. */
 	as_of = proved ? as_of_proof(&reader->proof) : event.timetable->as_of;
-	if (pad != NULL && !has_pad(&event.timetable->port, pad))
+	if (pad != NULL && port_pad_named(&event.timetable->port, pad) == NULL)
 		return print_no_pad(wallet);
 
 	json = wallet_json();
@@ -661,7 +653,7 @@ static int print_proved_window(
 			       ? print_unproved(wallet, PORT_READ_FALSE)
 			       : wallet_print_call_error(wallet);
 	}
-	if (pad != NULL && !has_pad(port, pad))
+	if (pad != NULL && port_pad_named(port, pad) == NULL)
 		return print_no_pad(wallet);
 
 	struct perch_as_of as_of = as_of_proof(&schedule.proof);

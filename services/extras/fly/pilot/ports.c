@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/history.h"
 #include "contract/limits.h"
 #include "internal.h"
 
@@ -175,16 +176,6 @@ static void take_pad(struct pilot *pilot, struct site *site,
 	site->buffers_ms = port->before + port->after;
 }
 
-static const struct perch_pad *find_pad(
-	const struct perch_port *port, const char *name)
-{
-	for (size_t i = 0; i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, name) == 0)
-			return &port->pads[i];
-	}
-	return NULL;
-}
-
 /* True if a block is older than the site's last proof: a page of the list can
  * be late, and a proof can be replayed. The height alone does not order blocks,
  * because a restored ledger uses its heights again. The time alone does not
@@ -210,7 +201,7 @@ static void take_port(struct pilot *pilot, const struct perch_port *port,
 			is_outdated(pilot, site, height, time))
 			continue;
 
-		take_pad(pilot, site, port, find_pad(port, site->pad));
+		take_pad(pilot, site, port, port_pad_named(port, site->pad));
 		if (location != NULL) {
 			site->location = *location;
 		} else {

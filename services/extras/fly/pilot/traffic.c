@@ -6,20 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/history.h"
 #include "plan/locked.h"
 #include "plan/stop.h"
 #include "wire/wire.h"
-
-/* NULL: the port lacks it. */
-static const struct perch_pad *pad_of(
-	const struct perch_timetable *timetable, const struct site *site)
-{
-	for (size_t i = 0; i < timetable->port.pads_count; i++) {
-		if (strcmp(timetable->port.pads[i].name, site->pad) == 0)
-			return &timetable->port.pads[i];
-	}
-	return NULL;
-}
 
 static bool is_seen_by_staff(const struct perch_pad *pad)
 {
@@ -29,7 +19,8 @@ static bool is_seen_by_staff(const struct perch_pad *pad)
 bool traffic_is_pad_ready(const struct perch_timetable *timetable,
 	const struct site *site, time_ms now)
 {
-	const struct perch_pad *pad = pad_of(timetable, site);
+	const struct perch_pad *pad =
+		port_pad_named(&timetable->port, site->pad);
 
 	for (size_t i = 0; i < timetable->reservations_count; i++) {
 		if (site_is_booked(site, &timetable->reservations[i]) &&
@@ -254,7 +245,8 @@ void pilot_on_traffic(struct pilot *pilot, const struct pilot_answer *answer)
 		return;
 
 	static const struct perch_pad none;
-	const struct perch_pad *pad = pad_of(timetable, traffic->site);
+	const struct perch_pad *pad =
+		port_pad_named(&timetable->port, traffic->site->pad);
 	bool was_awaited = traffic->waiting[0] != '\0';
 	struct pilot_occupants before = traffic->occupants;
 	bool is_in_air = pilot->settings.has_autopilot
