@@ -178,7 +178,7 @@ struct fetched_port *fetch_port(struct fetcher *self, const char *name)
 }
 
 /* Add the times between a pad's open periods. */
-static void add_closed(struct fetcher *self, const struct perch_week *week,
+static void add_closed(struct plan_facts *facts, const struct perch_week *week,
 	const char *port, const char *pad)
 {
 	const struct perch_pad_week *open = NULL;
@@ -195,11 +195,18 @@ static void add_closed(struct fetcher *self, const struct perch_week *week,
 		time_ms until = is_last ? open->until : open->times[i].from;
 
 		if (from < until)
-			plan_add_closed(self->facts, port, pad,
+			plan_add_closed(facts, port, pad,
 				(struct period){from, until}, "");
 		if (!is_last)
 			from = open->times[i].until;
 	}
+}
+
+void fetch_add_week(struct plan_facts *facts, const struct perch_week *week,
+	const struct perch_port *port)
+{
+	for (size_t i = 0; i < port->pads_count; i++)
+		add_closed(facts, week, port->name, port->pads[i].name);
 }
 
 /* Only a dry run finds the closed times after this week. */
@@ -210,10 +217,8 @@ static void read_week(struct fetcher *self, const struct perch_port *port)
 	enum perch_err err =
 		perch_ask_week(self->call->client, port->name, &request);
 
-	if (!fetch_await(self, err, &request, &event))
-		return;
-	for (size_t i = 0; i < port->pads_count; i++)
-		add_closed(self, event.week, port->name, port->pads[i].name);
+	if (fetch_await(self, err, &request, &event))
+		fetch_add_week(self->facts, event.week, port);
 }
 
 static void read_timetable(struct fetcher *self, const struct plan_need *need)

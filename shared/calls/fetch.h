@@ -61,6 +61,9 @@ void fetch_close(struct fetcher *self);
 
 /* Add the facts of a need, or set has_failed. */
 void fetch_need(struct fetcher *self, const struct plan_need *need);
+/* Add the times of a week at which the port's pads are closed. */
+void fetch_add_week(struct plan_facts *facts, const struct perch_week *week,
+	const struct perch_port *port);
 /* Return a port, which is fetched once. NULL: there is none, or has_failed. */
 struct fetched_port *fetch_port(struct fetcher *self, const char *name);
 /* Find the company's landing that is an aircraft's last movement before `time`.

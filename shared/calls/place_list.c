@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "calls/fetch.h"
 #include "calls/reservation.h"
 #include "calls/schedule.h"
 #include "client/voters.h"
@@ -86,30 +87,6 @@ static bool choose_ports(struct asking *asking, struct place_list *list,
 	return is_read;
 }
 
-/* Add the times between a pad's open periods. */
-static void add_closed_times(struct plan_facts *facts,
-	const struct perch_week *week, const char *port, const char *pad)
-{
-	const struct perch_pad_week *open = NULL;
-	time_ms from = week->days[0];
-
-	for (size_t i = 0; i < week->pads_count; i++) {
-		if (strcmp(week->pads[i].pad, pad) == 0 ||
-			(open == NULL && week->pads[i].pad[0] == '\0'))
-			open = &week->pads[i];
-	}
-
-	for (size_t i = 0; open != NULL && i <= open->times_count; i++) {
-		bool is_last = i == open->times_count;
-		time_ms until = is_last ? open->until : open->times[i].from;
-
-		plan_add_closed(
-			facts, port, pad, (struct period){from, until}, "");
-		if (!is_last)
-			from = open->times[i].until;
-	}
-}
-
 static bool read_rules(struct asking *asking, const struct place_list *list,
 	struct place_port *port, const struct perch_port *record,
 	struct plan_facts *facts)
@@ -130,9 +107,7 @@ static bool read_rules(struct asking *asking, const struct place_list *list,
 	if (!asking_await(asking, perch_ask_week(client, port->name, &request),
 		    &request, &event))
 		return false;
-	for (size_t i = 0; i < record->pads_count; i++)
-		add_closed_times(
-			facts, event.week, port->name, record->pads[i].name);
+	fetch_add_week(facts, event.week, record);
 	return true;
 }
 
