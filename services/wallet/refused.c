@@ -2,6 +2,7 @@
 #include "wallet/refused.h"
 
 #include "calls/refusal_facts.h"
+#include "calls/reservation.h"
 #include "wire/wire.h"
 
 enum { LOOKUP_MS = 500 };
@@ -61,6 +62,27 @@ static bool read_booking_id(const struct perch_tx *tx, struct perch_id *id)
 	return true;
 }
 
+/* Read a reservation as it was during a block. False: that is unknown, also if
+ * this block has changed the reservation. */
+static bool read_during(struct perch_call *call, const struct perch_id *id,
+	uint64_t height, struct perch_reservation *out)
+{
+	CALL_SCOPE(call);
+	[[gnu::cleanup(transitions_free)]] struct past_changes history = {0};
+
+	call_note_height(call, height);
+	if (!transitions_ask(call, id, &history))
+		return false;
+
+	for (size_t i = history.count; i-- > 0;) {
+		if (history.items[i].height <= height) {
+			*out = history.items[i].reservation;
+			return history.items[i].height < height;
+		}
+	}
+	return false;
+}
+
 void refused_add_state(
 	struct wallet *wallet, const struct perch_tx *tx, struct result *result)
 {
@@ -77,7 +99,7 @@ void refused_add_state(
 		!read_booking_id(tx, &id))
 		return;
 
-	if (history_read_during(wallet_call_within(wallet, LOOKUP_MS), &id,
+	if (read_during(wallet_call_within(wallet, LOOKUP_MS), &id,
 		    result->tx_status->height, &reservation))
 		write_message(wallet, tx, result->tx_status, &reservation);
 }

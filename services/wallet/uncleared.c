@@ -11,6 +11,7 @@
 
 #include "calls/refusal_facts.h"
 #include "calls/request_status.h"
+#include "calls/reservation.h"
 #include "destination.h"
 #include "locks.h"
 #include "lookup.h"
@@ -89,16 +90,12 @@ static const struct perch_port *read_pad_port(struct wallet *wallet,
 static void read_landing(struct wallet *wallet, struct uncleared_question *out)
 {
 	const struct perch_reservation *r = out->flight;
-	struct history_reader history = {.reservation = &r->pair};
+	struct reservation_query query = {&r->pair, PROVE_NOTHING};
 	struct perch_reservation *landing = &wait_facts.landing;
-	const struct perch_transition *transition;
 
-	if (!r->has_pair || r->movement != PERCH_DEPARTURE)
-		return;
-	landing->state = PERCH_NONE;
-	while ((transition = history_next(wallet, &history)) != NULL)
-		*landing = transition->reservation;
-	if (landing->state != PERCH_CONFIRMED)
+	if (!r->has_pair || r->movement != PERCH_DEPARTURE ||
+		!reservation_ask(wallet_call(wallet), &query, landing) ||
+		landing->state != PERCH_CONFIRMED)
 		return;
 
 	out->other = landing;

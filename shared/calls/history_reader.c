@@ -85,32 +85,3 @@ bool history_catch_up(struct perch_call *call, struct reported_head *head)
 	return head->final_height == 0 ||
 	       history_await_height(call, head->final_height);
 }
-
-bool history_read_during(struct perch_call *call, const struct perch_id *id,
-	uint64_t height, struct perch_reservation *out)
-{
-	CALL_SCOPE(call);
-
-	while (!call_is_late(call)) {
-		struct history_reader history = {.reservation = id};
-		const struct perch_transition *change;
-		bool is_known = false;
-
-		while (!call_is_late(call) &&
-			(change = history_reader_next(call, &history)) !=
-				NULL) {
-			if (change->height <= height) {
-				*out = change->reservation;
-				is_known = change->height < height;
-			}
-		}
-
-		if (!history_is_answered(&history) || call_is_late(call))
-			break;
-		if (history.event.history->as_of.height >= height)
-			return is_known;
-		if (!call_pause(call, STEP_MS))
-			break;
-	}
-	return false;
-}

@@ -45,9 +45,4 @@ struct reported_head {
  * `head` is written if the node answers. */
 bool history_catch_up(struct perch_call *call, struct reported_head *head);
 
-/* Read a reservation as it was during a block. False: that is unknown, also if
- * this block has changed the reservation. */
-bool history_read_during(struct perch_call *call, const struct perch_id *id,
-	uint64_t height, struct perch_reservation *out);
-
 #endif
