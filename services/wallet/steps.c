@@ -5,6 +5,7 @@
 
 #include "calls/transaction.h"
 #include "calls/tx_error.h"
+#include "values.h"
 
 /* A transaction with its result, which outlasts the later ones. */
 static struct sent_tx {
@@ -101,6 +102,20 @@ int step_finish(const struct exchange *exchange)
 	struct sent_tx *sent = &sent_txs[exchange->decisive - 1];
 	wallet->wait = sent->wait;
 	return wallet_finish(wallet, &sent->tx, &sent->result);
+}
+
+void step_check_place(const struct wallet *wallet, const struct perch_place *to)
+{
+	struct perch_tx tx;
+
+	perch_tx_start(&tx, PERCH_ALL);
+	if (perch_tx_go_around(
+		    &tx, &(struct perch_go_around){&tx.id, 0, to->port, to->pad,
+				 to->start, to->end}) != PERCH_OK) {
+		wallet_check_values(wallet);
+		wallet_refuse(wallet, "--port --pad",
+			"give both a port and a pad, or neither");
+	}
 }
 
 void step_read_version(const struct wallet *wallet, struct sighting *seen)

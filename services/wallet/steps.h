@@ -18,6 +18,10 @@ struct result *step_result(const struct exchange *exchange);
 /* Print that result or error, and disconnect. Return the exit code. */
 int step_finish(const struct exchange *exchange);
 
+/* Exit if --port or --pad is wrong. Call this before a passphrase is asked for.
+ */
+void step_check_place(
+	const struct wallet *wallet, const struct perch_place *to);
 /* Read --seen-version into a sighting, if it is on the command line. */
 void step_read_version(const struct wallet *wallet, struct sighting *seen);
 

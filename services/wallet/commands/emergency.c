@@ -2,7 +2,6 @@
  * reservation.
  */
 #include "wallet/steps.h"
-#include "wallet/values.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -14,22 +13,6 @@ static const struct setting own[] = {
 		"land on that pad even if it is closed; people may be on it"},
 	{0},
 };
-
-/* Exit if a name is wrong, before a passphrase is asked for. */
-static void check_place(const struct wallet *wallet, const struct perch_id *id,
-	const struct perch_place *to)
-{
-	struct perch_tx tx;
-
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_declare_emergency(&tx,
-		    &(struct perch_declare_emergency){id, to->port, to->pad}) !=
-		PERCH_OK) {
-		wallet_check_values(wallet);
-		wallet_refuse(wallet, "--port --pad",
-			"give both a port and a pad, or neither");
-	}
-}
 
 static void warn_of_new_closure(const struct wallet *wallet)
 {
@@ -74,7 +57,7 @@ static int run_command(struct wallet *wallet)
 	struct perch_place to = {
 		wallet_text(wallet, "port"), wallet_text(wallet, "pad")};
 
-	check_place(wallet, &landing.id, &to);
+	step_check_place(wallet, &to);
 	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	struct exchange *step = step_begin(wallet);
 	bool is_as_declared =

@@ -14,7 +14,6 @@
 #include "wallet/lookup.h"
 #include "wallet/staff.h"
 #include "wallet/steps.h"
-#include "wallet/values.h"
 
 enum { DEFAULT_FROM_MS = 60000, DEFAULT_FOR_MS = 5 * 60000 };
 
@@ -74,22 +73,6 @@ static void read_window(struct wallet *wallet, struct perch_place *op)
 	op->end = op->start + (length_ms >= 0 ? length_ms : DEFAULT_FOR_MS);
 	if (op->port != NULL)
 		check_window(wallet, op->start, op->end);
-}
-
-/* Exit if a name is wrong, before a passphrase is asked for. */
-static void check_place(const struct wallet *wallet, const struct perch_id *id,
-	const struct perch_place *op)
-{
-	struct perch_tx tx;
-
-	perch_tx_start(&tx, PERCH_ALL);
-	if (perch_tx_go_around(&tx, &(struct perch_go_around){id, 0, op->port,
-					    op->pad, op->start, op->end}) !=
-		PERCH_OK) {
-		wallet_check_values(wallet);
-		wallet_refuse(wallet, "--port --pad",
-			"give both a port and a pad, or neither");
-	}
 }
 
 static struct perch_price_limit read_limit(const struct wallet *wallet)
@@ -228,7 +211,7 @@ static int run_command(struct wallet *wallet)
 	struct perch_tx tx;
 
 	read_window(wallet, &op);
-	check_place(wallet, &id, &op);
+	step_check_place(wallet, &op);
 	step_read_version(wallet, &seen); /* exits if it is wrong */
 
 	wallet_open(wallet,
