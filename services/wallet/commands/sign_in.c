@@ -4,13 +4,11 @@
  */
 #include "wallet/wallet.h"
 
+#include <perch/plan.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/hex.h"
-#include "crypto/crypto.h"
-
-enum { HOST_BYTES_MAX = 260, CHALLENGE_BYTES_MAX = 200 };
+enum { HOST_BYTES_MAX = 260 };
 
 /* Return the host of a URL, with its port. Refuse a user's name before it: in
  * http://a:1@b/, the signature would be for a, and b would get it. */
@@ -29,79 +27,26 @@ static struct view read_host(const struct wallet *wallet, const char *url)
 	return view_of(host, size);
 }
 
-/* A dot in a challenge would let the server choose the signed host. */
-static void check_challenge(const struct wallet *wallet, const char *challenge)
+static int run_command(struct wallet *wallet)
 {
-	size_t size = strspn(challenge, "0123456789abcdef");
+	struct view name = read_host(wallet, wallet->options.args[0]);
+	char host[HOST_BYTES_MAX + 1], proof[PERCH_SIGN_IN_SIZE];
 
-	if (size == 0 || size > CHALLENGE_BYTES_MAX || challenge[size] != '\0')
+	snprintf(host, sizeof(host), "%.*s", (int)name.size, name.data);
+	wallet_open(wallet, NEED_KEY);
+	if (!perch_sign_in(
+		    wallet_call(wallet), wallet->options.args[1], host, proof))
 		wallet_refuse(wallet, "CHALLENGE",
 			"expected the field `challenge` of the answer to "
 			"/api/v1/challenge");
-}
-
-static struct hash read_network(const struct wallet *wallet)
-{
-	static struct perch_network network;
-	const char *path = wallet_text(wallet, "genesis");
-	char why[PERCH_WHY_MAX];
-	struct hash id;
-
-	if (path == NULL)
-		wallet_refuse(wallet, "--genesis",
-			"missing; give the network's genesis file");
-	if (perch_genesis_read(path, &network, why) != PERCH_OK)
-		wallet_refuse(wallet, "--genesis", why);
-	memcpy(&id, &network.id, sizeof(id));
-	return id;
-}
-
-static void print_proof(const struct wallet *wallet, const struct key *key,
-	const struct signature *signature, const char *body)
-{
-	char key_hex[2 * KEY_SIZE + 1], signature_hex[2 * SIGNATURE_SIZE + 1];
-	char proof[1024];
-
-	snprintf(proof, sizeof(proof), "%s.%s.%s",
-		hex_encode(key_hex, view_of(key, KEY_SIZE)),
-		hex_encode(signature_hex, view_of(signature, SIGNATURE_SIZE)),
-		body);
-	if (!wallet->json) {
-		puts(proof);
-		return;
-	}
 
 	struct json json = wallet_json();
 	json_text(&json, "proof", proof);
-	wallet_json_print(&json);
-}
-
-static int run_command(struct wallet *wallet)
-{
-	struct view host = read_host(wallet, wallet->options.args[0]);
-	const char *challenge = wallet->options.args[1];
-	const char *path = wallet_text(wallet, "key");
-	char body[CHALLENGE_BYTES_MAX + HOST_BYTES_MAX + 2];
-	struct signature signature;
-	struct keypair pair;
-	uint8_t seed[32];
-
-	check_challenge(wallet, challenge);
-	snprintf(body, sizeof(body), "%s.%.*s", challenge, (int)host.size,
-		host.data);
-	if (path == NULL)
-		wallet_refuse(wallet, "--key",
-			"missing; give the path of the key file");
-
-	struct hash network = read_network(wallet);
-	wallet_seed(wallet, path, seed);
-	keypair_from_seed(&pair, seed);
-	signature_make(&signature, &pair, "sign_in", &network, view_text(body));
-	explicit_bzero(seed, sizeof(seed));
-	explicit_bzero(pair.secret, sizeof(pair.secret));
-
-	print_proof(wallet, &pair.key, &signature, body);
-	return EXIT_GRANTED;
+	if (wallet->json)
+		wallet_json_print(&json);
+	else
+		puts(proof);
+	return wallet_close(wallet, EXIT_GRANTED);
 }
 
 const struct command command_sign_in = {
