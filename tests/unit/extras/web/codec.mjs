@@ -15,7 +15,7 @@ import {
 const read = (name) =>
   readFileSync(new URL(`../../../../schemas/${name}`, import.meta.url), "utf8");
 const {rules} = JSON.parse(read("messages.json"));
-const {check, decode, detailRule, openOperation, pack} = createCodec(rules);
+const {decode, detailRule, openOperation, pack} = createCodec(rules);
 
 const bytesOf = (digits) => Buffer.from(digits.replaceAll(" ", ""), "hex");
 const hex = (bytes) => Buffer.from(bytes).toString("hex");
@@ -186,10 +186,6 @@ test("only an open message may be of another release", () => {
 test("the encoder names a wrong field", () => {
   assert.equal(hex(small.pack("closed", {t: undefined})), "9200a0");
   assert.throws(
-    () => small.check("closed", {t: undefined}),
-    /^TypeError: t: the undefined/,
-  );
-  assert.throws(
     () => small.pack("closed", {n: 0.5}),
     /^TypeError: n: .*not an integer/,
   );
@@ -206,7 +202,6 @@ test("the encoder names a wrong field", () => {
     () => small.pack("closed", {m: 1}),
     /^TypeError: no field m, only n, t/,
   );
-  assert.throws(() => check("constructor", {}), /no message constructor/);
 });
 
 test("a malformed or later operation is unknown", () => {

@@ -14,8 +14,7 @@
  * @typedef {Record<string, any>} Fields
  * @typedef {"uint" | "text" | "bytes" | "list"} Type
  * @typedef {{fields: Kind, limits: Limits, message?: number, op?: number,
- *   open?: boolean, signed?: boolean,
- *   reports_aircraft?: boolean}} Rule
+ *   open?: boolean}} Rule
  */
 
 /**
@@ -57,12 +56,9 @@ for (const type of /** @type {Type[]} */ (Object.keys(FORMS))) {
 
 /** @type {Record<string, [(value: any) => boolean, string]>} */
 const EXPECTED = {
-  uint: [Number.isInteger, "an integer: see Math.round() and Number()"],
+  uint: [Number.isInteger, "an integer"],
   text: [(value) => typeof value === "string", "a string"],
-  bytes: [
-    (value) => value instanceof Uint8Array,
-    'a Uint8Array: see Buffer.from(digits, "hex")',
-  ],
+  bytes: [(value) => value instanceof Uint8Array, "a Uint8Array"],
   list: [Array.isArray, "an array"],
   rule: [
     (value) => Object(value) === value && !Array.isArray(value),
@@ -134,16 +130,6 @@ function checkSize(name, type, [least, most], size) {
   throw new RangeError(`${name}: ${size}${UNITS[type]}, not ${range}`);
 }
 
-/**
- * @param {string[]} known
- * @param {object} value
- */
-export function refuseUnknown(known, value) {
-  for (const name of Object.keys(value))
-    if (!known.includes(name))
-      throw new TypeError(`no field ${name}, only ${known.join(", ")}`);
-}
-
 // ---- encoding ----
 
 /** @param {ArrayLike<number>[]} parts */
@@ -167,12 +153,8 @@ function concat(parts) {
 const isEmpty = (value) => value === 0 || value?.length === 0;
 
 class Writer {
-  /** @param {boolean} refusesNull Otherwise null and undefined leave a field out. */
-  constructor(refusesNull) {
-    this.refusesNull = refusesNull;
-    /** @type {ArrayLike<number>[]} */
-    this.parts = [];
-  }
+  /** @type {ArrayLike<number>[]} */
+  parts = [];
 
   /**
    * @param {Kind} kinds
@@ -181,12 +163,11 @@ class Writer {
    */
   fields(kinds, limits, fields) {
     const names = Object.keys(kinds);
-    refuseUnknown(names, fields);
-    const values = names.map((name) =>
-      this.refusesNull && name in fields
-        ? fields[name]
-        : (fields[name] ?? emptyOf(kinds[name])),
-    );
+    for (const name of Object.keys(fields))
+      if (!names.includes(name))
+        throw new TypeError(`no field ${name}, only ${names.join(", ")}`);
+
+    const values = names.map((name) => fields[name] ?? emptyOf(kinds[name]));
     const least = names.length - (limits.short ?? 0);
     while (values.length > least && isEmpty(values.at(-1))) values.pop();
 
@@ -322,7 +303,7 @@ class Reader {
           : emptyOf(kinds[name]);
       // A field that must not be empty is part of every release's message.
       if (i >= count)
-        new Writer(true).value(name, kinds[name], limits[name], fields[name]);
+        new Writer().value(name, kinds[name], limits[name], fields[name]);
     }
     if (limits.short && count > least && isEmpty(fields[names[count - 1]]))
       throw new Malformed("a last field that is 0 or empty must be left out");
@@ -379,34 +360,16 @@ export function createCodec(rules) {
   }
 
   /**
-   * @param {Writer} writer
-   * @param {string} rule
-   * @param {Fields} fields
-   */
-  function write(writer, rule, fields) {
-    if (!Object.hasOwn(rules, rule))
-      throw new RangeError(`schemas/messages.md has no message ${rule}`);
-    writer.value(rule, rules[rule].fields, rules[rule].limits, fields);
-    return writer.parts;
-  }
-
-  /**
    * Encode a message. Fields that are left out, null or undefined are 0 or empty.
    * A wrong type throws a TypeError, and a wrong size a RangeError.
    * @template {string} Name
    * @param {Name} rule
    * @param {Partial<FieldsOf<Name>>} fields
    */
-  const pack = (rule, fields) => concat(write(new Writer(false), rule, fields));
-
-  /**
-   * Like pack(), but also refuse null and undefined. In the fields
-   * of an application, they are more likely a mistake than a wish for 0.
-   * @param {string} rule
-   * @param {Fields} fields
-   */
-  function check(rule, fields) {
-    return concat(write(new Writer(true), rule, fields));
+  function pack(rule, fields) {
+    const writer = new Writer();
+    writer.value(rule, rules[rule].fields, rules[rule].limits, fields);
+    return concat(writer.parts);
   }
 
   /**
@@ -458,5 +421,5 @@ export function createCodec(rules) {
   const detailRule = (bytes) =>
     details.get(`${bytes[0] & 15} ${bytes[1] >> 4 === 9}`);
 
-  return {check, decode, detailRule, openOperation, operations, pack};
+  return {decode, detailRule, openOperation, pack};
 }
