@@ -194,7 +194,7 @@ function openLanding() {
     },
     ledger: {
       verifier: () => verifier,
-      module: async () => verifier,
+      loaded: () => verifier,
       block: async () => ({time: now(), certified: now()}),
     },
   };

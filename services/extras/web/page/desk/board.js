@@ -46,7 +46,6 @@ import {createTimeline, daysShape} from "./timeline.js";
 import {createUrgent} from "./urgent.js";
 /** @import {Period} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
-/** @import {Verifier} from "../common/verifier.js" */
 /** @import {Effect} from "./board/effect.js" */
 /** @import {Job} from "./board/job.js" */
 /** @import {Task} from "./board/review.js" */
@@ -122,12 +121,6 @@ export function createBoard(root, desk) {
     soon = 0,
     linked = "",
     isRaised = false; // on a narrow screen, the side lies over the board
-  /** @type {Verifier | null} */
-  let verifier = null;
-  desk.ledger.module().then(
-    (loaded) => (verifier = loaded),
-    () => {}, // the frame says that the module is missing
-  );
 
   const hiddenName = "lost " + desk.party.key.hex; // the last loss that the user has closed
   const mayBook = () => may(desk.party, "book");
@@ -484,8 +477,10 @@ export function createBoard(root, desk) {
             ? changed.has(flight.id)
             : flight.legs.every(isPlanned);
     return new Set(
-      request && verifier
-        ? selectionOf(verifier, request, knownOf(flights())).filter(applies)
+      request
+        ? selectionOf(desk.ledger.loaded(), request, knownOf(flights())).filter(
+            applies,
+          )
         : [],
     );
   }

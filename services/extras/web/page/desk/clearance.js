@@ -34,7 +34,7 @@ import {
 import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
 /** @import {Operations} from "#messages" */
 /** @import {Lock, Port} from "#openapi" */
-/** @import {Clearance, Verifier} from "../common/verifier.js" */
+/** @import {Clearance} from "../common/verifier.js" */
 /** @import {Heard, Moment} from "./answers.js" */
 /** @import {FlightList, OpOutcome, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
@@ -558,9 +558,7 @@ export function followClearance(desk, id, changed) {
   const proofOf = latest(changed);
   /** @type {ReturnType<typeof latest<OpOutcome>>} */
   const refusalOf = latest(changed);
-  /** @type {ReturnType<typeof latest<Verifier>>} */
-  const verifierOf = latest(changed);
-  const verifier = () => verifierOf("module", desk.ledger.module);
+  const verifier = desk.ledger.loaded();
   /** @type {Heard | null} */
   let heard = null; // the newest answer
   let isVoid = false; // the page has slept since then
@@ -736,7 +734,7 @@ export function followClearance(desk, id, changed) {
   /** @param {Row} landing */
   function troubleOf(landing) {
     refreshPorts([heard?.flight.port ?? landing.port, landing.port]);
-    return padTrouble(verifier(), landing, ports, now());
+    return padTrouble(verifier, landing, ports, now());
   }
 
   /**
@@ -789,7 +787,7 @@ export function followClearance(desk, id, changed) {
       );
     const {destination} = heard;
     return whyWaiting(
-      verifier(),
+      verifier,
       {row, other, ports, refusal, destination, now: earliest()},
       requestOf(id).time,
     );

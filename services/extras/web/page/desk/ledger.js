@@ -68,7 +68,11 @@ export function openLedger() {
   let membersAt = -Infinity;
   let isReset = false; // the server shows a reset that the user has not confirmed
 
-  const module = once(async () => loadVerifier(await loadBytes(VERIFIER)));
+  /** @type {Verifier | null} */
+  let instance = null;
+  const module = once(
+    async () => (instance = await loadVerifier(await loadBytes(VERIFIER))),
+  );
   const served = once(() => loadBytes("genesis"));
 
   // With the stored genesis, the desk finds its key before the server answers.
@@ -241,5 +245,7 @@ export function openLedger() {
     renewMembers,
     trustMembers,
     isReset: () => isReset,
+    // The result of module(). A key needs it, so it exists before a party's views.
+    loaded: () => instance,
   };
 }

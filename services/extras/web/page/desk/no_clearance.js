@@ -191,25 +191,23 @@ function explain(verifier, wait, isPadOnly) {
 
 /**
  * Return why a row's pad cannot be used.
- * @param {Verifier | null | undefined} verifier without it, no cause is known
+ * @param {Verifier} verifier
  * @param {Row} row
  * @param {Port[]} ports
  * @param {number} now
  * @returns {Verdict | null}
  */
 export const padTrouble = (verifier, row, ports, now) =>
-  verifier ? explain(verifier, {row, ports, now}, true) : null;
+  explain(verifier, {row, ports, now}, true);
 
 /**
  * Explain an open request.
- * @param {Verifier | null | undefined} verifier without it, no cause is known
+ * @param {Verifier} verifier
  * @param {Wait} wait
  * @param {number} asked the time of the pilot's own request, before its renewals
  * @returns {Verdict}
  */
 export function whyWaiting(verifier, wait, asked) {
-  if (!verifier) return {reason: "asked"};
-
   // A renewal gives a landing a new window, but its wait goes on.
   const {row, now} = wait,
     due = row.airborne ? asked : Math.max(asked, row.start);

@@ -57,7 +57,7 @@ import {createSigner} from "./signing.js";
  * @property {FlightList} list
  * @property {Visit} visit
  * @property {ReturnType<typeof followClearance> & {id: string}} followed
- * @property {Verifier | null} verifier
+ * @property {Verifier} verifier
  * @property {() => void} draw
  * @property {Situation} situation
  * @property {Phase} phase
@@ -147,8 +147,6 @@ export function createPilot(root, desk) {
   /** @type {Visit | null} */
   let visit = null; // that of the present address, or null
   let timer = 0;
-  /** @type {Verifier | null} */
-  let verifier = null;
   /** @type {Promise<WakeLockSentinel | null> | null} */
   let awake = null;
 
@@ -223,7 +221,7 @@ export function createPilot(root, desk) {
         list,
         visit,
         followed,
-        verifier,
+        verifier: desk.ledger.loaded(),
         draw,
         situation,
         phase,
@@ -255,10 +253,6 @@ export function createPilot(root, desk) {
       given = /^[0-9a-f]{32}$/.test(reservation) ? reservation : "";
       visit = visitOf(given);
       visit.isShown = true;
-      desk.ledger.module().then(
-        (loaded) => (verifier = loaded),
-        () => {},
-      );
       timer = given ? setInterval(draw, DRAW_MS) : 0;
       stayAwake();
       draw();

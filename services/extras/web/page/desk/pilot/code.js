@@ -49,7 +49,7 @@ function qrRoom(root) {
  */
 export function codeShape({root, desk, verifier, phase}, code) {
   const isConfirmed = phase.phase === "cleared";
-  if (verifier && drawn.file !== code.file) {
+  if (drawn.file !== code.file) {
     drawn = {file: code.file};
     try {
       drawn.path = qrPath(verifier, verifier.clearanceText(unhex(code.file)));

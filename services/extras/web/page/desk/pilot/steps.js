@@ -174,7 +174,7 @@ function requestShape(scene) {
   try {
     named =
       row.aircraft ||
-      (visit.typed && verifier?.aircraftId(visit.typed, settings.language)) ||
+      (visit.typed && verifier.aircraftId(visit.typed, settings.language)) ||
       "";
   } catch (error) {
     problem = error.message;

@@ -14,7 +14,6 @@ import {choice, form} from "./parts.js";
 import {PLACE} from "./standing.js";
 /** @import {Lock, Pad, Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
-/** @import {Verifier} from "../../common/verifier.js" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {PortDay, PortView} from "../port.js" */
 /** @import {createPads, TaskReport} from "./pads.js" */
@@ -146,12 +145,6 @@ export function createLocks(view, padForms) {
   let task = null;
   /** @type {LockReport | null} */
   let report = null; // the outcome of the last task
-  /** @type {Verifier | null} */
-  let verifier = null;
-  desk.ledger.module().then(
-    (loaded) => (verifier = loaded),
-    () => {}, // the frame says that the module is missing
-  );
 
   /** @param {LockReport | null} outcome */
   function end(outcome) {
@@ -206,7 +199,7 @@ export function createLocks(view, padForms) {
       .filter((one) => one.group === group)
       .map((one) => one.name);
     const advice =
-      !verifier || desk.now() < verifier.reportDue(lock)
+      desk.now() < desk.ledger.loaded().reportDue(lock)
         ? say(
             "The aircraft may still be moving. The controller reports when that is over.",
           )

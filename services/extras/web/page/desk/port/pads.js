@@ -103,7 +103,7 @@ function reasonProblem(reason, isPlanned) {
  * @param {string} port
  * @param {Task} task
  * @param {number} now
- * @param {Verifier | null} verifier
+ * @param {Verifier} verifier
  * @returns {Reading & {tried?: EncodedOp[]}}
  */
 function readTask(port, task, now, verifier) {
@@ -253,12 +253,6 @@ export function createPads(view, controllerState) {
   let isFinishing = false;
   /** @type {string | null} */
   let opened = null; // the pad whose actions are shown
-  /** @type {Verifier | null} */
-  let verifier = null;
-  desk.ledger.verifier().then(
-    (loaded) => (verifier = loaded),
-    () => {}, // the frame says that the module is missing
-  );
   const stops = createStops(
     view,
     (pad, stop) => button("override", {kind: "override", pad, stop}),
@@ -780,7 +774,11 @@ export function createPads(view, controllerState) {
   /** @param {Pad[]} pads */
   function taskShape(pads) {
     const now = Math.round(desk.now());
-    const {tried, ops, problem: found} = readTask(port, task, now, verifier);
+    const {
+      tried,
+      ops,
+      problem: found,
+    } = readTask(port, task, now, desk.ledger.loaded());
     return el(
       "div",
       {id: "port-task", key: ["task", task.kind, task.stop?.number].join(" ")},

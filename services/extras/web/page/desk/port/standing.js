@@ -17,14 +17,13 @@ export const PLACE = N_("An aircraft stands here…");
  * The id gets the ledger's form, so that the aircraft's take-off matches the report.
  * @param {string} port
  * @param {Task} task
- * @param {Verifier | null} verifier
+ * @param {Verifier} verifier
  * @returns {Reading}
  */
 export function readPlaced(port, {pad, aircraft: typed}, verifier) {
   let aircraft = typed.trim();
   try {
-    if (aircraft && verifier)
-      aircraft = verifier.aircraftId(aircraft, settings.language);
+    if (aircraft) aircraft = verifier.aircraftId(aircraft, settings.language);
   } catch (error) {
     return problem("aircraft", error.message);
   }
