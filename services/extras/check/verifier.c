@@ -17,6 +17,7 @@
 #include "contract/cause.h"
 #include "contract/clearance_file.h"
 #include "lines.h"
+#include "plan/landing_pad.h"
 #include "plan/locked.h"
 #include "plan_case.h"
 #include "po/po.h"
@@ -394,7 +395,7 @@ EXPORT(select_rows)(char *lines)
 /* ---- flights without a clearance ---- */
 
 /* `pad` and `closure` are positions in the page's lists, or -1. */
-EXPORT(why_uncleared)(char *lines, bool is_pad_only)
+EXPORT(why_uncleared)(char *lines, const char *scope)
 {
 	static struct wait_case given;
 
@@ -402,8 +403,10 @@ EXPORT(why_uncleared)(char *lines, bool is_pad_only)
 		return fail(ERR_ENCODING);
 
 	struct uncleared_reason reason =
-		is_pad_only ? uncleared_pad(&given.question)
-			    : uncleared_why(&given.question);
+		strcmp(scope, "pad") == 0 ? uncleared_pad(&given.question)
+		: strcmp(scope, "landing") == 0
+			? landing_pad_trouble(&given.question)
+			: uncleared_why(&given.question);
 	begin();
 	json_text(&json, "cause", uncleared_name(reason.cause));
 	json_bool(&json, "is_at_destination", reason.is_at_destination);

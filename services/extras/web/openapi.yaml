@@ -1217,7 +1217,7 @@ components:
       description: "`unknown`: the port sends the nodes no heartbeats, or too few nodes answer. Each word after it is a cause for which the port is not ready"
     Port:
       type: object
-      required: [name, display_name, telephone, controller, lead, before, after, duration, hold, no_show, readiness, pads]
+      required: [name, display_name, telephone, controller, lead, before, after, duration, hold, no_show, readiness, pads, without_pad]
       properties:
         name: {type: string, description: unique name of the port}
         display_name: {type: string, nullable: true, description: "name for people, in any script; null: not set"}
@@ -1233,6 +1233,7 @@ components:
         no_show: {type: integer, description: "ms from its start that an unused slot is kept; 0: to its end"}
         readiness: {$ref: "#/components/schemas/Readiness", description: whether the port can land an aircraft now; no part of the ledger}
         pads: {type: array, items: {$ref: "#/components/schemas/Pad"}, description: the pads of the port}
+        without_pad: {type: array, maxItems: 64, items: {type: string}, description: "the ids of the landings of the next 2 hours that are in the air or cleared, and whose pad is stopped, closed, unusable or taken when they are due"}
     Pad:
       type: object
       required: [name, group, open, blocked, stops, closures, lock, reports, standing, unusable, unusable_until, incursions]

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "contract/refusal.h"
+#include "plan/landing_pad.h"
 #include "plan/locked.h"
 #include "plan/uncleared.h"
 
@@ -199,4 +200,32 @@ TEST(an_emergency_is_a_request_until_its_aircraft_has_landed)
 	assert_true(uncleared_is_asking(&flight));
 	flight.flags |= PERCH_ON_PAD;
 	assert_false(uncleared_is_asking(&flight));
+}
+
+static const char *why_lost(void)
+{
+	return uncleared_name(landing_pad_trouble(&question).cause);
+}
+
+TEST(a_landing_needs_its_pad_when_it_is_due)
+{
+	pad->standing_count = 1;
+	pad->standing->by_person = true;
+	assert_string_equal(why_lost(), "standing");
+
+	flight.start = NOW + 50;
+	pad->closures_count = 1;
+	*pad->closures = (struct perch_closure){.until = flight.start};
+	assert_string_equal(why_lost(), "none");
+
+	pad->unusable_until = NOW + 1;
+	assert_string_equal(why_lost(), "unusable");
+	*pad->closures = (struct perch_closure){
+		.planned = true, .from = NOW + 1, .until = flight.start + 1};
+	assert_string_equal(why_lost(), "closed");
+	assert_false(landing_pad_trouble(&question).is_at_destination);
+
+	flight.flags |= PERCH_EMERGENCY | PERCH_INSISTS;
+	flight.asked = NOW + 2;
+	assert_string_equal(why_lost(), "none");
 }

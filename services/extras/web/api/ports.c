@@ -12,7 +12,9 @@
 
 #include "base/check.h"
 #include "client/convert.h"
+#include "clock/clock.h"
 #include "contract/state/standing.h"
+#include "plan/landing_pad.h"
 #include "service/nearest.h"
 #include "web/request.h"
 #include "profiles.h"
@@ -26,6 +28,9 @@ enum {
 	HINT_PORTS_MAX = 1024, /* a larger network gives no hints for a name */
 	GRID_MAX = 64,         /* columns or rows of a map */
 	GRID_DEFAULT = 16,
+	/* These bound the work and the bytes for a port's `without_pad`. */
+	LANDINGS_AHEAD_MS = 2 * 3600 * 1000,
+	LANDINGS_MAX = 64,
 };
 
 /* ---- names ---- */
@@ -311,17 +316,47 @@ static void put_pad(
 	json_end(json);
 }
 
+/* The monitor has no verifier, so it gets this verdict from the server. */
+static void put_without_pad(struct json *json, const struct state *state,
+	size_t index, const struct perch_port *port)
+{
+	struct record_reservation record;
+	struct perch_reservation landing;
+	struct uncleared_question question = {&landing, clock_wall(), port};
+	uint64_t cursor = 0;
+	size_t count = 0;
+
+	json_array(json, "without_pad");
+	while (count < LANDINGS_MAX &&
+		state_timetable_next(
+			state, index, question.now, &cursor, &record) &&
+		(time_ms)record.start < question.now + LANDINGS_AHEAD_MS) {
+		record_reservation_export(&landing, &record);
+
+		bool is_flying = (landing.flags & PERCH_AIRBORNE) != 0 ||
+				 (landing.state == PERCH_CLEARED &&
+					 landing.movement == PERCH_ARRIVAL);
+		if (is_flying && landing_pad_trouble(&question).cause !=
+					 UNCLEARED_NONE) {
+			json_hex(json, NULL,
+				view_of(&landing.id, sizeof(landing.id)));
+			count++;
+		}
+	}
+	json_end(json);
+}
+
 static void put_port(struct json *json, const char *name,
-	const struct state *state, const struct perch_port *port,
-	struct record_profile profile, const struct perch_location *place,
+	const struct state *state, size_t index, const struct perch_port *port,
 	enum readiness_state readiness)
 {
+	struct perch_location place;
 	uint32_t number;
 
 	CHECK(state_port_number(state, view_text(port->name), &number));
 	json_object(json, name);
 	json_text(json, "name", port->name);
-	put_profile(json, profile);
+	put_profile(json, state_port_profile(state, index));
 	json_hex(json, "controller",
 		view_of(&port->controller, sizeof(port->controller)));
 	json_number(json, "lead", port->lead);
@@ -332,9 +367,9 @@ static void put_port(struct json *json, const char *name,
 	json_number(json, "no_show", port->no_show);
 	json_text(json, "readiness", readiness_name(readiness));
 
-	if (place != NULL) {
-		json_degrees(json, "latitude", place->latitude);
-		json_degrees(json, "longitude", place->longitude);
+	if (locate(state, index, -180, &place)) {
+		json_degrees(json, "latitude", place.latitude);
+		json_degrees(json, "longitude", place.longitude);
 	}
 
 	json_array(json, "pads");
@@ -342,6 +377,7 @@ static void put_port(struct json *json, const char *name,
 		put_pad(json, &port->pads[i],
 			standing_until(state, number, (uint8_t)i));
 	json_end(json);
+	put_without_pad(json, state, index, port);
 	json_end(json);
 }
 
@@ -461,13 +497,11 @@ void put_port_at(
 {
 	const struct state *state = web->replay.state;
 	struct record_port record;
-	struct perch_location place;
 	struct perch_port port;
 
 	state_port_at(state, index, &record);
 	record_port_export(&port, &record);
-	put_port(json, name, state, &port, state_port_profile(state, index),
-		locate(state, index, -180, &place) ? &place : NULL,
+	put_port(json, name, state, index, &port,
 		readings_watch(&web->readings, state, record.name).state);
 }
 

@@ -621,6 +621,7 @@ def a_port_sees_the_aircraft_and_moves_none(cluster, board, landing):
     board.press("[data-pad=A] [data-task=stop]")
     board.sees("#urgent", "kansai, pad A is stopped since")
     assert not board.read("#urgent button")
+    assert fetch(cluster, "ports?prefix=kansai")["ports"][0]["without_pad"] == [landing]
 
 
 def an_ended_flight_is_not_in_the_air(cluster, board, landing):

@@ -20,51 +20,34 @@ const LANDING = {
   end: at(10),
   until: 0,
 };
-const PAD = {open: true, closures: [], isStopped: false};
 
 const after = (cause) => ({state: "contingent", change: {cause}});
-const closed = (from, until, planned = false) => ({
-  closures: [{planned, from: at(from), until: at(until)}],
-});
-const [CLOSED, STOPPED] = [closed(0, 60), {isStopped: true}];
 const EMERGENCY = {state: "contingent", emergency: true};
 const ENDED = {...after("end_flight"), airborne: false, presumed: true};
 const PAST = {start: at(-9), end: at(-1)};
 
-// The landing, its pad, and its distress.
+// The landing, whether it has lost its pad, and its distress.
 const CASES = {
-  "as planned": [{}, {}, null],
-  "on the ground": [{airborne: false}, CLOSED, null],
-  landed: [{...EMERGENCY, on_pad: true}, STOPPED, null],
-  released: [{state: "released"}, STOPPED, null],
-  "after end_flight": [{...ENDED, ...PAST}, STOPPED, null],
-  "cleared slot": [{state: "cleared", airborne: false}, STOPPED, "no_pad"],
-  stopped: [{}, STOPPED, "no_pad"],
-  closed: [{}, CLOSED, "no_pad"],
-  "slow clock": [{start: at(0)}, closed(1, 60), "no_pad"],
-  "opens soon": [{}, closed(0, 9), "no_pad"],
-  "closes later": [{}, closed(4, 60, true), "no_pad"],
-  "opens in time": [{}, closed(0, 4), null],
-  "unknown pad": [{state: "contingent"}, null, "no_slot"],
-  "unknown cause": [{state: "contingent"}, CLOSED, "no_pad"],
-  unusable: [{}, {unusable: "ice", unusable_until: at(9)}, "no_pad"],
-  blocked: [{}, {blocked: true}, "no_pad"],
-  reported: [{start: at(0)}, {standing: {by_person: true}}, "no_pad"],
-  "reported, can leave": [{}, {standing: {by_person: true}}, null],
-  "no slot": [after("go_around"), {}, "no_slot"],
-  overdue: [PAST, {}, "overdue"],
-  "cleared late": [{...PAST, state: "cleared", until: at(1)}, {}, null],
-  "emergency, cleared": [{...EMERGENCY, state: "cleared"}, {}, "emergency"],
-  "emergency is over": [after("declare_emergency"), {}, "no_slot"],
-  "emergency, closed": [EMERGENCY, CLOSED, "emergency"],
-  "emergency, stopped": [EMERGENCY, STOPPED, "emergency"],
+  "as planned": [{}, false, null],
+  "on the ground": [{airborne: false}, true, null],
+  landed: [{...EMERGENCY, on_pad: true}, true, null],
+  released: [{state: "released"}, true, null],
+  "after end_flight": [{...ENDED, ...PAST}, true, null],
+  "cleared slot": [{state: "cleared", airborne: false}, true, "no_pad"],
+  "no pad": [{}, true, "no_pad"],
+  "no pad, no slot": [{state: "contingent"}, true, "no_pad"],
+  "no slot": [after("go_around"), false, "no_slot"],
+  overdue: [PAST, false, "overdue"],
+  "cleared late": [{...PAST, state: "cleared", until: at(1)}, false, null],
+  "emergency, cleared": [{...EMERGENCY, state: "cleared"}, false, "emergency"],
+  "emergency is over": [after("declare_emergency"), false, "no_slot"],
+  "emergency, no pad": [EMERGENCY, true, "emergency"],
 };
 
-for (const [name, [row, pad, expected]] of Object.entries(CASES))
-  test(name, () => {
-    const facts = [{...LANDING, ...row}, pad && {...PAD, ...pad}, at(0)];
-    assert.equal(distressOf(...facts), expected);
-  });
+for (const [name, [row, hasLostPad, expected]] of Object.entries(CASES))
+  test(name, () =>
+    assert.equal(distressOf({...LANDING, ...row}, hasLostPad, at(0)), expected),
+  );
 
 test("a move, a clearance or an emergency voids a choice", () => {
   const voids = (row) => isOvertaken(LANDING, {...LANDING, ...row});

@@ -26,10 +26,13 @@ const LAND = {
 };
 const AIR = {...LAND, airborne: true};
 const NEXT = {...OFF, reservation: "3", pair: null, start: 1000};
-const OPEN = {open: true, closures: []};
 
-const fleet = (rows, pad = OPEN) =>
-  fleetOf(new Map(rows.map((r) => [r.reservation, r])), () => pad, 100).map(
+const fleet = (rows, withoutPad = []) =>
+  fleetOf(
+    new Map(rows.map((r) => [r.reservation, r])),
+    new Set(withoutPad),
+    100,
+  ).map(
     ({r, doing, isInAir, isOnPad}) =>
       `${r.reservation} ${doing}${isInAir ? " air" : ""}${isOnPad ? " pad" : ""}`,
   );
@@ -56,10 +59,7 @@ test("an aircraft has one state in each step of its flight", () => {
 
 test("an aircraft without a pad is first", () => {
   const other = {...NEXT, aircraft: "JA2"};
-  assert.deepEqual(fleet([other, AIR], {...OPEN, open: false}), [
-    "2 no_pad air",
-    "3 booked",
-  ]);
+  assert.deepEqual(fleet([other, AIR], ["2"]), ["2 no_pad air", "3 booked"]);
 });
 
 test("an aircraft stays on its way, and covers no port", () => {

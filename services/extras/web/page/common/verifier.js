@@ -58,6 +58,12 @@
  * @typedef {string | number | boolean | null | undefined} Value
  */
 
+/**
+ * The causes to look for: all, those of the flight's own pad now, or those of that
+ * pad when the landing is due (shared/plan/landing_pad.h).
+ * @typedef {"all" | "pad" | "landing"} Scope
+ */
+
 /** @typedef {BufferSource | WebAssembly.Module | Response} WasmSource */
 
 const INPUT_BYTES_MAX = 4 << 20; // twice the largest genesis, without comments
@@ -349,12 +355,12 @@ export async function loadVerifier(wasm) {
      * desk/no_clearance.js lists the values. `pad` and `closure` are positions
      * in its lists, or -1.
      * @param {Value[]} values
-     * @param {boolean} isPadOnly look only at the flight's own pad
+     * @param {Scope} scope
      * @returns {{cause: string, is_at_destination: boolean, pad: number,
      *   closure: number}}
      */
-    whyUncleared: (values, isPadOnly) =>
-      call("why_uncleared", toLines(values), Number(isPadOnly)),
+    whyUncleared: (values, scope) =>
+      call("why_uncleared", toLines(values), scope),
 
     /**
      * Return the time by which the port's report should have ended a lock.

@@ -167,7 +167,12 @@ export function createView(onEvent) {
     if (now >= renewAt) return loadView;
     if (shown?.ports.length > 0 && height < newest && now >= changesAt)
       return loadChanges;
-    return shown?.as_of.height < newest && now >= portsAt ? loadPorts : null;
+
+    // A pad can become usable again without a block.
+    const mayDiffer =
+      shown?.as_of.height < newest ||
+      shown?.ports.some((port) => port.without_pad.length > 0);
+    return mayDiffer && now >= portsAt ? loadPorts : null;
   }
 
   async function work() {

@@ -1,10 +1,8 @@
-// Decisions about an aircraft in the air, without a DOM: whether it has lost its
-// pad, and whether a dispatcher's choice of a place still holds.
-/** @import {FlightChange, Pad, Reservation} from "#openapi" */
+// Decisions about an aircraft in the air, without a DOM: whether it needs
+// help, and whether a dispatcher's choice of a place still holds.
+/** @import {FlightChange, Reservation} from "#openapi" */
 
 /** @typedef {Reservation & {change?: FlightChange, setback?: FlightChange}} Arrival */
-
-/** @typedef {Pad & {isStopped: boolean}} LandingPad */
 
 const EXPECTED = ["held", "confirmed", "cleared", "contingent"];
 const RECALL_MS = 15 * 60000;
@@ -54,48 +52,18 @@ export const isOvertaken = (old, row) =>
   (!old.emergency && Boolean(row.emergency));
 
 /**
- * An immediate closure has begun, also if this device's clock is slow.
- * @param {Pad} pad
- * @param {number} time
- */
-const isClosed = ({open, closures}, time) =>
-  !open ||
-  closures.some(
-    ({planned, from, until}) => (!planned || from <= time) && time < until,
-  );
-
-/**
- * Return why a landing cannot use its pad: "stopped", "closed", "unusable", or null.
- * @param {Arrival} row
- * @param {LandingPad | undefined} pad
- * @param {number} now
- * @returns {string | null}
- */
-export function padTrouble(row, pad, now) {
-  if (!pad) return null;
-  if (pad.isStopped) return "stopped";
-  if (isClosed(pad, Math.max(now, row.start))) return "closed";
-
-  // An aircraft that the staff have reported can leave before the slot begins.
-  const isTaken = pad.blocked || (pad.standing?.by_person && now >= row.start);
-  return isTaken || (pad.unusable && pad.unusable_until > now)
-    ? "unusable"
-    : null;
-}
-
-/**
  * Return why an aircraft in the air needs help now: "emergency", "no_pad",
  * "overdue", "no_slot", or null.
  * @param {Arrival} row
- * @param {LandingPad | undefined} pad
+ * @param {boolean} hasLostPad by the rule of shared/plan/landing_pad.h
  * @param {number} now
  * @returns {string | null}
  */
-export function distressOf(row, pad, now) {
+export function distressOf(row, hasLostPad, now) {
   if (!isInAir(row)) return null;
 
   if (row.emergency) return "emergency";
-  if (padTrouble(row, pad, now)) return "no_pad";
+  if (hasLostPad) return "no_pad";
   if (now > Math.max(row.end, row.until)) return "overdue";
   return row.state === "contingent" ? "no_slot" : null;
 }

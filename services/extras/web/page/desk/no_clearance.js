@@ -6,25 +6,25 @@
 import {isUnready} from "./readiness.js";
 import {stoppedText} from "./stops.js";
 import {refusals, states} from "./wire.js";
-/** @import {Lock, Pad, Port} from "#openapi" */
-/** @import {Value, Verifier} from "../common/verifier.js" */
+/** @import {Lock, Pad, Port, Reservation} from "#openapi" */
+/** @import {Scope, Value, Verifier} from "../common/verifier.js" */
 /** @import {ClearanceRequest, Verdict} from "./clearance.js" */
 /** @import {OpOutcome, Row} from "./flight_list.js" */
 /** @import {FlightAnswer} from "./start.js" */
 
 /**
  * @typedef {object} Wait
- * @property {Row} row
+ * @property {Reservation} row
  * @property {Port[]} ports
  * @property {number} now
- * @property {Row} [other] the flight's other half, if it is live
+ * @property {Reservation} [other] the flight's other half, if it is live
  * @property {OpOutcome} [refusal] the port's refused `clear`
  * @property {FlightAnswer["destination"]} [destination]
  */
 
 const SILENT_MS = 6000; // a controller answers sooner
 
-/** @param {Row} row */
+/** @param {Reservation} row */
 const rowValues = (row) => [
   row.reservation,
   row.wallet,
@@ -73,13 +73,13 @@ const padValues = ({closures, standing, lock, latitude, longitude, ...pad}) => [
 ];
 
 /**
- * @param {Row} row
+ * @param {Reservation} row
  * @param {Port[]} ports
  */
 const portOf = (row, ports) => ports.find(({name}) => name === row.port);
 
 /**
- * @param {Row} row
+ * @param {Reservation} row
  * @param {Port[]} ports
  */
 function halfValues(row, ports) {
@@ -110,11 +110,11 @@ function waitValues({row, ports, now, other, refusal, destination}) {
  * stop the page from drawing, because that could leave an old clearance on the screen.
  * @param {Verifier} verifier
  * @param {Wait} wait
- * @param {boolean} isPadOnly
+ * @param {Scope} scope
  */
-function askVerifier(verifier, wait, isPadOnly) {
+function askVerifier(verifier, wait, scope) {
   try {
-    return verifier.whyUncleared(waitValues(wait), isPadOnly);
+    return verifier.whyUncleared(waitValues(wait), scope);
   } catch {
     return null;
   }
@@ -137,12 +137,12 @@ function isUnusableToo(verifier, {row, now}, port) {
 /**
  * @param {Verifier} verifier
  * @param {Wait} wait
- * @param {boolean} isPadOnly
+ * @param {Scope} scope
  * @returns {Verdict | null}
  */
-function explain(verifier, wait, isPadOnly) {
+function explain(verifier, wait, scope) {
   const {row, ports, now, other, refusal, destination} = wait;
-  const found = askVerifier(verifier, wait, isPadOnly);
+  const found = askVerifier(verifier, wait, scope);
   if (!found) return null;
 
   const reason = found.cause,
@@ -192,13 +192,24 @@ function explain(verifier, wait, isPadOnly) {
 /**
  * Return why a row's pad cannot be used.
  * @param {Verifier} verifier
- * @param {Row} row
+ * @param {Reservation} row
  * @param {Port[]} ports
  * @param {number} now
  * @returns {Verdict | null}
  */
 export const padTrouble = (verifier, row, ports, now) =>
-  explain(verifier, {row, ports, now}, true);
+  explain(verifier, {row, ports, now}, "pad");
+
+/**
+ * Return why a landing's pad cannot be used when the landing is due.
+ * @param {Verifier} verifier
+ * @param {Reservation} landing
+ * @param {Port[]} ports
+ * @param {number} now
+ * @returns {Verdict | null}
+ */
+export const landingTrouble = (verifier, landing, ports, now) =>
+  explain(verifier, {row: landing, ports, now}, "landing");
 
 /**
  * Explain an open request.
@@ -212,7 +223,7 @@ export function whyWaiting(verifier, wait, asked) {
   const {row, now} = wait,
     due = row.airborne ? asked : Math.max(asked, row.start);
   return (
-    explain(verifier, wait, false) ?? {
+    explain(verifier, wait, "all") ?? {
       reason: now - due > SILENT_MS ? "silent" : "asked",
     }
   );

@@ -3,16 +3,16 @@
 import {unverifiedShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {isolated, operatorName, portName} from "../common/names.js";
-import {N_, isStopped, say, sayWord} from "../common/words.js";
-import {distressOf, isInAir, isOvertaken, padTrouble} from "./airborne.js";
+import {N_, say, sayWord} from "../common/words.js";
+import {distressOf, isInAir, isOvertaken} from "./airborne.js";
 import {callShape} from "./call.js";
-import {isSamePad} from "./legs.js";
+import {landingTrouble} from "./no_clearance.js";
 import {createPlaces, placeOutcome} from "./places.js";
 import {button} from "./plan/forms.js";
-import {stoppedText} from "./stops.js";
 /** @import {Port} from "#openapi" */
 /** @import {Child} from "../common/dom.js" */
-/** @import {Arrival, LandingPad} from "./airborne.js" */
+/** @import {Arrival} from "./airborne.js" */
+/** @import {Verdict} from "./clearance.js" */
 /** @import {Desk} from "./main.js" */
 
 /**
@@ -20,8 +20,8 @@ import {stoppedText} from "./stops.js";
  * @typedef {object} Card
  * @property {Arrival} row
  * @property {ReturnType<typeof createPlaces>} places
- * @property {LandingPad} [pad]
- * @property {string | null} [trouble] see padTrouble()
+ * @property {Port} [port]
+ * @property {Verdict | null} [trouble] why its pad cannot be used
  * @property {string | null} [distress]
  * @property {boolean} [isFlying] the view still lists it as in the air
  * @property {boolean} [isOpen] the list is shown
@@ -36,29 +36,23 @@ const TITLES = {
   no_slot: N_("{0} is in the air without a regular slot"),
 };
 
-const PADS = {
-  closed: N_("{0}, pad {1}, is closed."),
-  unusable: N_("{0}, pad {1}, cannot be used now."),
-  expected: N_("It is expected at {0}, pad {1}."),
-};
-
-/**
- * @param {Arrival} row
- * @param {Port} [port]
- * @returns {LandingPad | undefined}
- */
-function padOf(row, port) {
-  const pad = port?.pads.find(({name}) => name === row.pad);
-  return pad && {...pad, isStopped: isStopped(pad)};
+/** @param {Card} card */
+function padText({row, trouble}) {
+  const place = [portName(row.port), row.pad];
+  if (!trouble) return say("It is expected at {0}, pad {1}.", ...place);
+  if (trouble.reason === "stopped") return trouble.text;
+  return trouble.reason === "closed"
+    ? say("{0}, pad {1}, is closed.", ...place)
+    : say("{0}, pad {1}, cannot be used now.", ...place);
 }
 
 /** @param {Card} card */
-function factsText({row, pad, trouble}) {
+function factsText(card) {
+  const {row, port, trouble} = card,
+    pad = port?.pads.find(({name}) => name === row.pad);
   return [
-    trouble === "stopped"
-      ? stoppedText(row.port, pad)
-      : sayWord(PADS, trouble ?? "expected", portName(row.port), row.pad),
-    trouble === "closed" &&
+    padText(card),
+    trouble?.reason === "closed" &&
       pad.closures
         .filter(
           ({reason, from, until}) =>
@@ -163,18 +157,20 @@ export function createUrgent(root, desk, redraw) {
     for (const row of rows.filter(isInAir)) {
       // A port that fails to load ends no alarm.
       const old = cards.get(row.reservation);
-      const pad =
-          padOf(row, ports.get(row.port)) ??
-          (old && isSamePad(old.row, row) ? old.pad : undefined),
-        trouble = padTrouble(row, pad, desk.now()),
-        distress = distressOf(row, pad, desk.now());
+      const port =
+          ports.get(row.port) ??
+          (old?.row.port === row.port ? old.port : undefined),
+        now = desk.now(),
+        trouble =
+          port && landingTrouble(desk.ledger.loaded(), row, [port], now),
+        distress = distressOf(row, Boolean(trouble), now);
       // A choice must not undo what the pilot or a colleague has done since.
       if (old && !old.places.isBusy() && isOvertaken(old.row, row))
         old.places.reset();
       if (distress || old)
         Object.assign(cardOf(row), {
           row,
-          pad,
+          port,
           trouble,
           distress,
           isFlying: true,
@@ -208,7 +204,7 @@ export function createUrgent(root, desk, redraw) {
   const placesShape = (card) =>
     card.places.shape(card.row, {
       mustChoose: true,
-      isClosed: card.trouble === "closed",
+      isClosed: card.trouble?.reason === "closed",
       onSettled: (entry) =>
         show(card, {
           outcome: () => placeOutcome(desk, entry),

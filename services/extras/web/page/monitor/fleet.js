@@ -3,7 +3,7 @@ import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {operatorName, portName} from "../common/names.js";
 import {isLarge} from "../common/view.js";
-import {N_, NC_, clock, isStopped, say, sayWord} from "../common/words.js";
+import {N_, NC_, clock, say, sayWord} from "../common/words.js";
 import {fleetOf} from "./fleet_state.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {MapAircraft} from "../common/map.js" */
@@ -66,18 +66,9 @@ function originOf(state, {reservation, pair}, now) {
  * @returns {MapAircraft[]}
  */
 export function describeFleet(state, now) {
-  const pads = new Map(
-    state.ports.flatMap((port) =>
-      port.pads.map((pad) => [
-        `${port.name}/${pad.name}`,
-        {...pad, isStopped: isStopped(pad)},
-      ]),
-    ),
-  );
-  /** @param {Reservation} r */
-  const padOf = (r) => pads.get(`${r.port}/${r.pad}`);
+  const withoutPad = new Set(state.ports.flatMap((port) => port.without_pad));
 
-  return fleetOf(state.reservations, padOf, now).map((craft) => ({
+  return fleetOf(state.reservations, withoutPad, now).map((craft) => ({
     ...craft,
     name: craft.r.aircraft || operatorName(craft.r.operator) || "?",
     text: sayWord(DOINGS, craft.doing),

@@ -1,7 +1,6 @@
 // What each aircraft does, from its reservations. These decisions have no DOM.
 import {distressOf, isGivenUp, isInAir} from "../desk/airborne.js";
 /** @import {Reservation} from "#openapi" */
-/** @import {LandingPad} from "../desk/airborne.js" */
 
 /**
  * The reservation that says most about an aircraft. isInAir: it may be. isOnPad: a
@@ -32,18 +31,20 @@ const AHEAD_MS = 12 * 3600 * 1000; // the list has no room for a later take-off'
 /**
  * @param {Reservation} r
  * @param {Reservation | undefined} other the other half of its flight, if it is live
- * @param {LandingPad | undefined} pad
+ * @param {boolean} hasLostPad
  * @param {number} now
  * @returns {Craft["doing"] | null}
  */
-function doingOf(r, other, pad, now) {
+function doingOf(r, other, hasLostPad, now) {
   if (r.state === "overstay") return "overstay";
   if (r.state === "occupied" || r.on_pad) return "on_pad";
   if (isGivenUp(r)) return null;
 
   // A landing is protected from the clearance on, so the aircraft may not have left.
   if (isInAir(r) && other?.state !== "cleared") {
-    const distress = /** @type {Craft["doing"]} */ (distressOf(r, pad, now));
+    const distress = /** @type {Craft["doing"]} */ (
+      distressOf(r, hasLostPad, now)
+    );
     if (distress) return distress;
     if (r.disputed || other?.unreported) return "maybe";
     if (r.state === "cleared") return "landing";
@@ -61,18 +62,19 @@ function doingOf(r, other, pad, now) {
  * Return each aircraft once, the most urgent one first. A slot that names no aircraft
  * counts only while it is in use.
  * @param {Map<string, Reservation>} reservations
- * @param {(r: Reservation) => LandingPad | undefined} padOf
+ * @param {Set<string>} withoutPad the ids of the landings that have lost their pads
  * @param {number} now
  * @returns {Craft[]}
  */
-export function fleetOf(reservations, padOf, now) {
+export function fleetOf(reservations, withoutPad, now) {
   /** @param {Craft} craft */
   const rank = ({doing}) => ORDER.indexOf(doing);
   /** @type {Map<string, Craft>} */
   const found = new Map();
 
   for (const r of reservations.values()) {
-    const doing = doingOf(r, reservations.get(r.pair), padOf(r), now);
+    const other = reservations.get(r.pair);
+    const doing = doingOf(r, other, withoutPad.has(r.reservation), now);
     if (!doing) continue;
 
     const isOnPad = ["overstay", "taking_off", "waiting", "on_pad"].includes(
