@@ -115,7 +115,7 @@ LOST = changed(AIR, "contingent", "time", end=100)
 MAYDAY = {**AIR, "state": "contingent", "emergency": True, "asked": 1}
 DOWN = changed(LAND, "occupied", "landed")
 UNSURE = {**DOWN, "unidentified": True}
-STOPPED, CLOSED = {"reason": "stopped"}, {"reason": "closed", "until": 600}
+STOPPED, CLOSED = {"reason": "stopped"}, {"reason": "closed"}
 
 # Colour, head, where, step, start and buttons; then the situations that give them.
 PHASES = {
@@ -136,8 +136,7 @@ PHASES = {
     ],
     "blue flying bound flying - around emergency": [
         case("unasked", AIR),
-        case("unasked", AIR, trouble={"reason": "blocked"}),
-        case("unasked", AIR, trouble={**CLOSED, "until": 500}),
+        case("unasked", AIR, trouble=CLOSED, isBarred=False),
     ],
     "blue holding bound holding - around emergency": [
         case("asked", {**AIR, "asked": 1}),
@@ -158,11 +157,8 @@ PHASES = {
         for reason in ("silent", "unready", "port_refused", "lock_overdue")
     ],
     "grey stopped ground stopped no abort": [case("stopped", OFF, LAND)],
-    "red stopped air no_pad - emergency": [case("unasked", AIR, trouble=STOPPED)],
-    "red no_pad air no_pad - emergency": [
-        case("unasked", AIR, trouble=CLOSED),
-        case("unasked", AIR, trouble={"reason": "unusable"}),
-    ],
+    "red stopped air no_pad - emergency": [case("unasked", AIR, trouble=STOPPED, isBarred=True)],
+    "red no_pad air no_pad - emergency": [case("unasked", AIR, trouble=CLOSED, isBarred=True)],
     "red overstay air ask_or_choose - emergency": [
         case("state", LOST),
         case("state", changed(AIR, "contingent", "go_around", end=100)),

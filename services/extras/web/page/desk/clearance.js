@@ -18,7 +18,13 @@ import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY, HOUR} from "./local.js";
 import {recall, remember} from "./memory.js";
-import {padTrouble, whyClosed, whyFailed, whyWaiting} from "./no_clearance.js";
+import {
+  landingTrouble,
+  padTrouble,
+  whyClosed,
+  whyFailed,
+  whyWaiting,
+} from "./no_clearance.js";
 import {owns} from "./party.js";
 import {RENEWAL_NOTE} from "./pending.js";
 import {followPorts} from "./port_list.js";
@@ -50,7 +56,7 @@ import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
  * @property {string} [readiness] why that port is not ready
  * @property {string} [pad]
  * @property {string} [text] why that pad is closed or unusable, or the sentence for its stop
- * @property {number} [until] the end of that pad's closure, or when its lock's report is due
+ * @property {number} [until] when the report for that pad's lock is due
  * @property {boolean} [isBlocked] that pad is blocked, too
  * @property {Lock} [lock] that pad's lock, which is in the way
  * @property {string} [code] why the request was refused
@@ -540,6 +546,7 @@ function latest(changed) {
  *   verdict(other)  other: the flight's other half, if it is live
  *   renew()         keep an open request young, or its window, while its pilot watches
  *   troubleOf(landing) why its pad cannot be used, as a verdict, if that is known
+ *   isBarred(landing)  after troubleOf(): it will also be so when the landing is due
  *   code(verdict)   the clearance, also while it is not confirmed, or undefined
  *   starts(legs)    possibleStarts() of the last answer, however old
  *   isFresh()       that answer is recent and confirmed, so it can exclude a start
@@ -737,6 +744,10 @@ export function followClearance(desk, id, changed) {
     return padTrouble(verifier, landing, ports, now());
   }
 
+  /** @param {Row} landing */
+  const isBarred = (landing) =>
+    Boolean(landingTrouble(verifier, landing, ports, now()));
+
   /**
    * True if the port no longer answers an open request to take off, and the page
    * does not renew it: a pilot who comes back must not find the aircraft starting.
@@ -904,6 +915,7 @@ export function followClearance(desk, id, changed) {
     verdict,
     renew,
     troubleOf,
+    isBarred,
     code,
     mayAsk,
     starts,

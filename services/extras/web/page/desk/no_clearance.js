@@ -121,20 +121,6 @@ function askVerifier(verifier, wait, scope) {
 }
 
 /**
- * True if a pad would be unusable without the aircraft that its staff have reported.
- * @param {Verifier} verifier
- * @param {Wait} wait
- * @param {Port} port
- */
-function isUnusableToo(verifier, {row, now}, port) {
-  const pads = port.pads.map(
-    (pad) => /** @type {Pad} */ ({...pad, standing: null}),
-  );
-  const trouble = padTrouble(verifier, row, [{...port, pads}], now);
-  return trouble?.reason === "unusable";
-}
-
-/**
  * @param {Verifier} verifier
  * @param {Wait} wait
  * @param {Scope} scope
@@ -158,19 +144,12 @@ function explain(verifier, wait, scope) {
       return {reason, left: row.start - now};
     case "stopped":
       return {...place, text: stoppedText(port.name, pad)};
-    case "closed": {
-      const closure = pad.closures[found.closure];
-      return {
-        ...place,
-        text: closure?.reason,
-        until: closure?.until ?? Infinity,
-      };
-    }
+    case "closed":
+      return {...place, text: pad.closures[found.closure]?.reason};
     case "standing":
       return {
         ...place,
         text: pad.standing.aircraft,
-        until: isUnusableToo(verifier, wait, port) ? Infinity : undefined,
         isBlocked: Boolean(pad.blocked),
       };
     case "unusable":

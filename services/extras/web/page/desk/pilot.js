@@ -98,6 +98,10 @@ function situationOf({list, visit, followed}, flight) {
   );
   const landing = landingOf({legs}),
     starts = followed.starts(legs);
+  const trouble =
+    landing &&
+    (visit.asking || isFlying(landing)) &&
+    followed.troubleOf(landing);
 
   // A request counts from the tap on, while it is still being signed and stored.
   const isAsking =
@@ -119,10 +123,8 @@ function situationOf({list, visit, followed}, flight) {
       starts.length > 0 ||
       isAsking,
     now: followed.now(),
-    trouble:
-      landing &&
-      (visit.asking || isFlying(landing)) &&
-      followed.troubleOf(landing),
+    trouble,
+    isBarred: trouble && followed.isBarred(landing),
     isMoved: checkMove(landing) && !isDiverting,
     isDenied: visit.shown?.isInAir,
     elsewhere: findElsewhere(list, legs.find(isLive)),

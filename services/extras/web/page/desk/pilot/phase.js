@@ -22,6 +22,7 @@ import {takeOffsOf} from "./actions.js";
  * @property {boolean} mayStart a start is not excluded
  * @property {number} now the ledger's time
  * @property {Verdict} [trouble] why the last live leg's pad cannot be used
+ * @property {boolean} [isBarred] that pad cannot be used when the landing is due, either
  * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
  * @property {Row} [elsewhere] another flight has the aircraft in the air, or on another pad
  * @property {boolean} [isDenied] the pilot has said that a reported landing is false
@@ -180,29 +181,15 @@ function endedPhase(row) {
 }
 
 /**
- * True if a landing's pad is of no use to it. A closure can end before the slot
- * begins, and another aircraft can leave by then.
- * @param {Row} landing
- * @param {Situation} situation
- */
-const isBarred = ({state, start}, {trouble, now}) =>
-  Boolean(trouble) &&
-  (state === "contingent" ||
-    now >= start ||
-    ["stopped", "unusable"].includes(trouble.reason) ||
-    trouble.until > start);
-
-/**
  * Return the phase of a flight whose landing is not as planned, or null.
  * @param {Situation} situation
  */
 function upsetPhase(situation) {
-  const {isMoved} = situation,
+  const {isMoved, isBarred} = situation,
     landing = landingOf(situation);
   const isContingent = landing.state === "contingent";
   if (landing.emergency) return isMoved ? "moved" : "emergency";
-  if (isFlying(landing) && (isContingent || isBarred(landing, situation)))
-    return "no_pad";
+  if (isFlying(landing) && (isContingent || isBarred)) return "no_pad";
   if (isMoved) return "moved";
   return isContingent ? "irregular" : null;
 }
