@@ -5,8 +5,8 @@ set(CHECK_HTML ${PROJECT_BINARY_DIR}/share/perch/check.html)
 
 set(verifier_sources
 	base/base45 base/check base/err base/hex base/view base/windows
-	client/clearance client/clearance_text client/convert client/members
-	client/start
+	client/clearance client/clearance_text client/convert client/history
+	client/members client/start
 	config/duration config/engine_names config/genesis config/genesis_check
 	config/member_changes config/zpl contract/cause contract/clearance_file
 	contract/governance/node_change

@@ -12,6 +12,7 @@
 #include "base/base45.h"
 #include "base/check.h"
 #include "client/convert.h"
+#include "client/history.h"
 #include "client/members.h"
 #include "config/genesis.h"
 #include "contract/cause.h"
@@ -415,6 +416,19 @@ EXPORT(why_uncleared)(char *lines, const char *scope)
 	json_number(&json, "closure",
 		reason.closure != NULL ? reason.closure - reason.pad->closures
 				       : -1);
+	return finish();
+}
+
+EXPORT(may_recall)
+(unsigned state, bool is_on_pad, bool is_unidentified, int64_t end, int64_t now)
+{
+	struct perch_reservation landing = {.state = state,
+		.end = end,
+		.flags = (is_on_pad ? PERCH_ON_PAD : 0u) |
+			 (is_unidentified ? PERCH_UNIDENTIFIED : 0u)};
+
+	begin();
+	json_bool(&json, "may", landing_can_be_recalled(&landing, now));
 	return finish();
 }
 

@@ -5,6 +5,7 @@
 #include "unit/unit.h"
 
 #include "calls/sighting.h"
+#include "client/history.h"
 
 static struct sighting seen;
 static struct perch_reservation present;
@@ -111,4 +112,20 @@ TEST(a_window_that_begins_long_after_the_newest_block_is_no_emergency)
 	assert_true(sighting_is_older(&refusal, 80, 90, 100));
 	assert_false(sighting_is_older(&refusal, 80, 90, 8999));
 	assert_false(sighting_is_older(&refusal, 80, 9500, 100));
+}
+
+TEST(only_an_unidentified_landing_can_be_recalled)
+{
+	const time_ms late = 15 * 60000;
+	struct perch_reservation landing = {.state = PERCH_OCCUPIED};
+
+	assert_false(landing_can_be_recalled(&landing, 0));
+	landing.flags = PERCH_UNIDENTIFIED;
+	assert_true(landing_can_be_recalled(&landing, late - 1));
+	assert_false(landing_can_be_recalled(&landing, late));
+
+	landing.state = PERCH_CONTINGENT; /* its pad was vacated */
+	assert_true(landing_can_be_recalled(&landing, late));
+	landing.state = PERCH_RELEASED;
+	assert_false(landing_can_be_recalled(&landing, 0));
 }

@@ -180,17 +180,19 @@ PHASES = {
         case("state", {**AIR, "state": "contingent"}),
     ],
     "grey landed pad unidentified no emergency": [
-        case("state", UNSURE),
-        case("state", {**UNSURE, "state": "contingent"}),
+        case("state", UNSURE, mayRecall=True),
+        case("state", {**UNSURE, "state": "contingent"}, mayRecall=True),
     ],
-    "grey landed pad unidentified no around emergency": [case("state", UNSURE, isDenied=True)],
+    "grey landed pad unidentified no around emergency": [
+        case("state", UNSURE, mayRecall=True, isDenied=True)
+    ],
     "blue holding maybe announced no abort around emergency": [
         {**case("not_left", OFF, {**LAND, "asked": 1}), "row": {**LAND, "asked": 1}}
     ],
     "grey landed pad landed no": [
         case("state", DOWN),
         case("state", {**DOWN, "state": "contingent", "on_pad": True}),
-        case("state", UNSURE, now=900900),
+        case("state", UNSURE),
     ],
     "red emergency air closed_pad - emergency": [
         case("state", MAYDAY, trouble={"reason": "closed"})

@@ -8,7 +8,6 @@ import {
   distressOf,
   isGivenUp,
   isOvertaken,
-  mayRecall,
 } from "../../../../services/extras/web/page/desk/airborne.js";
 
 const at = (minutes) => Date.UTC(2027, 0, 4, 9, minutes);
@@ -53,15 +52,6 @@ test("a move, a clearance or an emergency voids a choice", () => {
   const voids = (row) => isOvertaken(LANDING, {...LANDING, ...row});
   assert([{pad: "B"}, {state: "cleared"}, EMERGENCY].every(voids));
   assert(![{}, after("close_pad"), {state: "contingent"}].some(voids));
-});
-
-test("only an unidentified landing can be recalled", () => {
-  const may = (row, minutes) =>
-    mayRecall({...LANDING, unidentified: true, ...row}, at(minutes));
-  assert(may({state: "occupied"}, 24) && !may({state: "overstay"}, 25));
-  assert(may({state: "contingent"}, 30), "after its pad was vacated");
-  assert(!may({state: "released"}, 6));
-  assert(!may({state: "occupied", unidentified: false}, 6));
 });
 
 test("only a landing is given up", () => {

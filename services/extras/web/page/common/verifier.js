@@ -363,6 +363,22 @@ export async function loadVerifier(wasm) {
       call("why_uncleared", toLines(values), scope),
 
     /**
+     * True if the operator can still say that a reported landing has not taken place.
+     * @param {{state: number, on_pad: boolean, unidentified: boolean, end: number}} landing
+     * @param {number} now
+     * @returns {boolean}
+     */
+    mayRecall: ({state, on_pad, unidentified, end}, now) =>
+      call(
+        "may_recall",
+        state,
+        Number(on_pad),
+        Number(unidentified),
+        toTime(end),
+        toTime(now),
+      ).may,
+
+    /**
      * Return the time by which the port's report should have ended a lock.
      * @param {{until: number}} lock
      * @returns {number}

@@ -5,7 +5,6 @@
 /** @typedef {Reservation & {change?: FlightChange, setback?: FlightChange}} Arrival */
 
 const EXPECTED = ["held", "confirmed", "cleared", "contingent"];
-const RECALL_MS = 15 * 60000;
 
 /**
  * True for a landing after `end_flight`. The ledger keeps it for 3 hours,
@@ -25,19 +24,6 @@ export const isInAir = (row) =>
   EXPECTED.includes(row.state) &&
   !row.on_pad &&
   (row.airborne || (row.state === "cleared" && row.movement === "arrival"));
-
-/**
- * True if the operator can still say that a reported landing has not taken place.
- * Something has come onto the pad, and nothing has identified it as the aircraft.
- * @param {Reservation} row
- * @param {number} now
- * @returns {boolean}
- */
-export const mayRecall = ({unidentified, state, on_pad, end}, now) =>
-  Boolean(unidentified) &&
-  (on_pad || state === "occupied" || state === "overstay"
-    ? now < end + RECALL_MS
-    : state === "contingent");
 
 /**
  * True if a landing has got another pad, a clearance or an emergency.

@@ -13,7 +13,7 @@
 //   in which the clearance is neither used nor revoked. No certificate proves that.
 //   answers.js bounds the age of what the server says.
 import {wait} from "../common/api.js";
-import {isInAir, mayRecall} from "./airborne.js";
+import {isInAir} from "./airborne.js";
 import {followAnswers, moment, since, steadySince} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
 import {DAY, HOUR} from "./local.js";
@@ -553,6 +553,7 @@ function latest(changed) {
  *   hasRestarted()  the server started so recently that it may have missed a clearance
  *   destination()   the port of the landing and its readiness, if the server answers
  *   mayAsk()        the ledger takes a request, and has none of ours that counts
+ *   mayRecall(row)  the pilot can still say that a reported landing has not taken place
  *   row()           the server's last word, however old, or undefined
  *   now()           the best guess of the ledger's time
  *   earlierNow()    the earlier one of this device's time and the server's
@@ -833,11 +834,16 @@ export function followClearance(desk, id, changed) {
       : judgeWaiting(row);
   }
 
+  /** @param {Row} [row] */
+  const mayRecall = (row) =>
+    Boolean(row?.unidentified) &&
+    verifier.mayRecall({...row, state: states.indexOf(row.state)}, now());
+
   /** @param {Row} row */
   const takesRequest = (row) =>
     row.state === "confirmed" ||
     (row.state === "contingent" && isInAir(row) && !row.emergency) ||
-    mayRecall(row, now());
+    mayRecall(row);
 
   /** @param {Row[]} legs */
   const starts = (legs) =>
@@ -918,6 +924,7 @@ export function followClearance(desk, id, changed) {
     isBarred,
     code,
     mayAsk,
+    mayRecall,
     starts,
     isFresh: () => isFresh(NO_START_MS),
     now,

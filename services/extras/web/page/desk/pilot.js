@@ -126,6 +126,7 @@ function situationOf({list, visit, followed}, flight) {
     trouble,
     isBarred: trouble && followed.isBarred(landing),
     isMoved: checkMove(landing) && !isDiverting,
+    mayRecall: followed.mayRecall(row),
     isDenied: visit.shown?.isInAir,
     elsewhere: findElsewhere(list, legs.find(isLive)),
     hasNext: Boolean(nextFlight(list, row)),

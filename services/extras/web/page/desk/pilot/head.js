@@ -4,7 +4,6 @@ import {unverifiedShape} from "../../common/details.js";
 import {classes, el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
 import {N_, countdown, say, sayWord} from "../../common/words.js";
-import {mayRecall} from "../airborne.js";
 import {callShape} from "../call.js";
 import {isLive} from "../flight_list.js";
 import {clockOf, HOUR, length, MINUTE} from "../local.js";
@@ -180,9 +179,8 @@ function stepText({situation, phase: {step}}) {
  * @param {Scene} scene
  */
 function remarkShape({situation, followed, phase: {phase, start}}) {
-  const {row, now} = situation;
   const isWarning = start === "may" || start === "may_on_ground";
-  const mayFly = Boolean(row) && mayRecall(row, now);
+  const mayFly = situation.mayRecall;
   const denial =
     !mayFly && (start === "may" || start === "no")
       ? say("Not cleared.")

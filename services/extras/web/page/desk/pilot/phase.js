@@ -2,7 +2,7 @@
 //
 // It adds no permission. Green is the verdict "cleared" of clearance.js, and only
 // start.js can exclude a start. head.js has the text for each word of the result.
-import {isGivenUp, mayRecall} from "../airborne.js";
+import {isGivenUp} from "../airborne.js";
 import {isLive} from "../flight_list.js";
 import {hasLanded, isOnPad} from "../legs.js";
 import {canTakeOff} from "../start.js";
@@ -25,6 +25,7 @@ import {takeOffsOf} from "./actions.js";
  * @property {boolean} [isBarred] that pad cannot be used when the landing is due, either
  * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
  * @property {Row} [elsewhere] another flight has the aircraft in the air, or on another pad
+ * @property {boolean} [mayRecall] the pilot can still deny the reported landing
  * @property {boolean} [isDenied] the pilot has said that a reported landing is false
  * @property {boolean} [hasNext] the aircraft has a later leg
  */
@@ -250,7 +251,10 @@ function findWhere(phase, situation) {
  * @param {Phase["phase"]} phase
  * @param {Situation} situation
  */
-function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
+function findStep(
+  phase,
+  {row, legs, verdict, now, trouble, mayRecall, hasNext},
+) {
   switch (phase) {
     case "cleared":
       if (verdict.left < LATE_MS) return "late";
@@ -277,7 +281,7 @@ function findStep(phase, {row, legs, verdict, now, trouble, hasNext}) {
       if (!isFlying(row)) return "if_flying";
       return trouble ? phase : "ask_or_choose";
     case "landed":
-      if (mayRecall(row, now)) return "unidentified";
+      if (mayRecall) return "unidentified";
       return hasNext ? "next" : phase;
     case "finished":
     case "departed":
@@ -320,7 +324,7 @@ function findColour({phase, isUnsure}, {row, starts, mayStart}) {
  * @param {Situation} situation
  */
 function findButtons({phase, where, isUnsure}, situation) {
-  const {row, legs, verdict, mayStart, now} = situation,
+  const {row, legs, verdict, mayStart, mayRecall, now} = situation,
     landing = landingOf(situation);
   const mayAbort = takeOffsOf(situation).length > 0;
   const mayFly =
@@ -329,7 +333,6 @@ function findButtons({phase, where, isUnsure}, situation) {
   const mayEnd =
     isFlying(landing) &&
     legs.every((leg) => leg.state !== "cleared" || leg === landing);
-  const isOpenToRecall = Boolean(row) && mayRecall(row, now);
   const mayHaveLeft =
     row?.state === "confirmed" &&
     canTakeOff(row) &&
@@ -338,14 +341,14 @@ function findButtons({phase, where, isUnsure}, situation) {
 
   const mayGoAround =
     !row ||
-    (isOpenToRecall && situation.isDenied) ||
+    (mayRecall && situation.isDenied) ||
     (phase === "holding" && legs[0].start <= now) ||
     (isFlying(row) && phase !== "no_pad" && phase !== "emergency");
 
   const buttons = [
     mayAbort && (mayStart || verdict.reason !== "unasked") && "abort",
     mayGoAround && "around",
-    (mayFly || isOpenToRecall || mayStart || isUnsure) && "emergency",
+    (mayFly || mayRecall || mayStart || isUnsure) && "emergency",
   ].filter(Boolean);
   const more = [
     mayAbort && "abort",

@@ -1,7 +1,6 @@
 // The sentences that explain why an aircraft is not cleared, or may start.
 import {isolated, portName} from "../../common/names.js";
 import {N_, isParked, ownerWords, say, sayWord} from "../../common/words.js";
-import {mayRecall} from "../airborne.js";
 import {legText} from "../flight_change.js";
 import {isLive} from "../flight_list.js";
 import {clockText} from "../link.js";
@@ -235,9 +234,9 @@ function moveText({port, start, end, setback, change}) {
  * @returns {string}
  */
 export function whyText({desk, visit, situation, phase: {phase, isUnsure}}) {
-  const {verdict, row, trouble, now} = situation;
+  const {verdict, row, trouble} = situation;
   if (!isUnsure) {
-    if (verdict.reason === "state" && mayRecall(row, now))
+    if (verdict.reason === "state" && situation.mayRecall)
       return say(
         "The port saw something on the pad, but could not tell that it was your aircraft.",
       );

@@ -2,7 +2,7 @@
 import {el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
 import {N_, say, sayWord, settings} from "../../common/words.js";
-import {isGivenUp, mayRecall} from "../airborne.js";
+import {isGivenUp} from "../airborne.js";
 import {isWindowOver, MOVEMENTS, TAKE_OFF_VALID_MS} from "../clearance.js";
 import {isLive, pilotAddress} from "../flight_list.js";
 import {hasLanded, isOnPad, isSamePad} from "../legs.js";
@@ -387,7 +387,7 @@ export function stepsShape(scene) {
         {key: "leave", id: "leave"},
         signRequestShape(scene, "leave", row.aircraft, say("Leave now")),
       ),
-    row && mayRecall(row, now)
+    scene.situation.mayRecall
       ? recallShape(scene)
       : (followed.mayAsk() || verdict.reason === "not_free") &&
           !isInVain &&
