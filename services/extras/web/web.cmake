@@ -23,9 +23,10 @@ foreach(file ${page})
 		"#embed \"${file}\"\n};\n")
 	string(APPEND rows "\t{\"${name}\", {${array}, sizeof(${array})}},\n")
 endforeach()
-# Some versions of ccache do not notice a change in an embedded file.
+# The direct mode of ccache does not notice a change in an embedded file. The word
+# __TIME__ turns that mode off, also in version 4.7, which ignores `ccache:disable`.
 file(CONFIGURE OUTPUT ${GEN}/page_files.c CONTENT
-"/* ccache:disable */
+"/* __TIME__ */
 #include \"web/api/page.h\"
 
 ${arrays}
