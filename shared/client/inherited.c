@@ -5,11 +5,6 @@
 
 #include "client/internal.h"
 
-bool perch_is_inherited(const struct perch *client)
-{
-	return client->bus != NULL && bus_is_inherited(client->bus);
-}
-
 bool inherited_next(struct perch *client, struct perch_event *event)
 {
 	struct perch_failure failure;

@@ -117,6 +117,11 @@ void requests_check_by(struct perch *client, time_ms at)
 	client->check_at = earliest(client->check_at, at);
 }
 
+bool perch_is_inherited(const struct perch *client)
+{
+	return client->bus != NULL && bus_is_inherited(client->bus);
+}
+
 /* Take an entry of the table for a query. */
 static enum err request_add(struct perch *client, struct request **out,
 	enum request_purpose purpose, const struct encoded_query *query)
