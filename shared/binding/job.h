@@ -192,11 +192,10 @@ void put_hex(struct perch_job *job, const char *name, const void *bytes,
 void put_time(struct perch_job *job, const char *name, int64_t time);
 /* The same, but nil for 0. */
 void put_time_or_nil(struct perch_job *job, const char *name, int64_t time);
-
-/* ---- records (values.c) ---- */
-
 /* Return "any", "departure" or "arrival". */
 const char *movement_name(unsigned movement);
+
+/* ---- records (values.c) ---- */
 
 void put_reservation(struct perch_job *job, const char *name,
 	const struct perch_reservation *reservation);

@@ -136,3 +136,10 @@ void put_time_or_nil(struct perch_job *job, const char *name, int64_t time)
 	else
 		put_time(job, name, time);
 }
+
+const char *movement_name(unsigned movement)
+{
+	return movement == PERCH_DEPARTURE ? "departure"
+	       : movement == PERCH_ARRIVAL ? "arrival"
+					   : "any";
+}

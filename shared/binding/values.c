@@ -16,13 +16,6 @@ static const int64_t for_ever = INT64_C(4102444800000);
 
 /* ---- reservations ---- */
 
-const char *movement_name(unsigned movement)
-{
-	return movement == PERCH_DEPARTURE ? "departure"
-	       : movement == PERCH_ARRIVAL ? "arrival"
-					   : "any";
-}
-
 static void put_slot(
 	struct perch_job *job, const char *pad, int64_t start, int64_t end)
 {
