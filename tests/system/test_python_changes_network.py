@@ -24,7 +24,7 @@ from change_streams import (
     reserve,
     take,
 )
-from cluster import BIN, LONG, Cluster
+from cluster import BIN, Cluster
 from lying_evaluator import LyingEvaluator
 from perch.values import window_of
 
@@ -178,7 +178,7 @@ def padding_evaluator(cluster, victim, count):
             2 * ENTRIES_MAX,
             perch.Refused,
             f"more than {ENTRIES_MAX} changes",
-            marks=pytest.mark.skipif(not LONG, reason="it sends 8,000 pages"),
+            marks=pytest.mark.long,  # it sends 8,000 pages
         ),
     ],
 )
