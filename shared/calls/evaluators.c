@@ -12,7 +12,7 @@
 /* An evaluator is usually behind for only a few milliseconds. */
 enum { FIRST_PAUSE_MS = 2 };
 
-bool perch_read_height(struct perch_call *call, uint64_t *out)
+bool head_ask_time(struct perch_call *call, time_ms *time)
 {
 	CALL_SCOPE(call);
 	struct perch_event event;
@@ -23,6 +23,16 @@ bool perch_read_height(struct perch_call *call, uint64_t *out)
 		    &event))
 		return false;
 	call_note_height(call, event.head->final_height);
+	*time = event.head->time;
+	return true;
+}
+
+bool perch_read_height(struct perch_call *call, uint64_t *out)
+{
+	time_ms time;
+
+	if (!head_ask_time(call, &time))
+		return false;
 	*out = call_memory(call)->final_height;
 	return true;
 }

@@ -14,6 +14,10 @@
 
 #include "client/call.h"
 
+/* Read the time of the newest block, and note the final height, which an
+ * evaluator's answers must reach. This opens its own scope. */
+bool head_ask_time(struct perch_call *call, time_ms *time);
+
 /* One try of a question. */
 struct asking {
 	struct perch_call *call;

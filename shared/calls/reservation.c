@@ -120,17 +120,9 @@ bool transitions_ask(struct perch_call *call, const struct perch_id *id,
 bool ledger_time_read(struct perch_call *call, time_ms *out)
 {
 	CALL_SCOPE(call);
-	struct perch_event event;
-	uint64_t request;
 
 	(void)call_limit(call, HEAD_MS);
-	if (!call_await_quickest(call,
-		    perch_ask_head(call->client, true, &request), &request,
-		    &event))
-		return false;
-	call_note_height(call, event.head->final_height);
-	*out = event.head->time;
-	return true;
+	return head_ask_time(call, out);
 }
 
 bool certified_block_read(
