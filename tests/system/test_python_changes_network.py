@@ -196,6 +196,15 @@ def test_a_padded_history_hides_no_change(cluster, client, count, error, words):
         assert brief(take(stream, 1)) == [(made.id, "preempted", "reserve")]
 
 
+def test_a_backlog_that_outlasts_the_timeout_names_the_fix(cluster, client):
+    made = client("alice").reserve("town13", "A", next(STARTS), MINUTE)
+    displace(client("bob"), made)
+    with padding_evaluator(cluster, made, 2 * ENTRIES_MAX) as liar:
+        hasty = client("authority", liar.option[1], timeout=timedelta(seconds=5))
+        with pytest.raises(perch.NoAnswer, match="a longer timeout"):
+            hasty.changes(port="town13", height=1)
+
+
 def test_a_stream_that_is_far_behind_catches_up(client):
     alice, bob, start = client("alice"), client("bob"), next(STARTS)
     older = alice.reserve("town9", "A", start, MINUTE)

@@ -79,6 +79,17 @@ static bool take_page(struct pages *self, struct asking *asking,
 	return true;
 }
 
+/* Name the fix if the time ran out while the evaluator was sending pages. */
+static bool explain_unfinished(struct asking *asking)
+{
+	if (asking->call->error.kind != PERCH_NO_ANSWER ||
+		!call_is_late(asking->call))
+		return false;
+	return asking_postpone(asking,
+		"the download of the missed changes did not end in time; "
+		"give the client a longer timeout, or begin at a later height");
+}
+
 /* A page begins with the last entry of the one before. That shows if the
  * numbers have changed, for example because the evaluator has lost its disk. */
 static bool read_entries(struct pages *self, struct asking *asking,
@@ -88,10 +99,11 @@ static bool read_entries(struct pages *self, struct asking *asking,
 
 	while (entries->count <= PAGES_ENTRIES_MAX) {
 		size_t repeated = self->last.sequence > 0;
+		bool has_begun = page != NULL;
 
 		if (!ask_page(asking, tracker, self->last.sequence - repeated,
 			    &page))
-			return false;
+			return has_begun && explain_unfinished(asking);
 		if (asking->evaluator != self->evaluator ||
 			page->transitions_count < repeated ||
 			(repeated > 0 && !is_same_entry(page->transitions,
