@@ -290,8 +290,6 @@ static enum err find_change(struct replica *replica, struct engine_block *out)
 	if (err != ERR_OK)
 		return err;
 
-	if (!replica->host.ops->leads)
-		out->whole = block_is_whole(&out->ref.header, body);
 	if (node_change_find(body, &change)) {
 		out->has_change = true;
 		out->change = (struct engine_member){
@@ -626,6 +624,7 @@ bool ledger_build(struct replica *replica,
 	struct view bytes = cache_put(&ledger->cache, height, block.bytes);
 	enum err err = ledger_open_block(replica, built, bytes);
 	CHECK(err == ERR_OK);
+	built->whole = !replica->host.ops->leads;
 
 	if (replica->body.txs_count == 0 && !may_be_empty) {
 		chain_disconnect(ledger->chain, height - 1);

@@ -110,7 +110,8 @@ bool ledger_has_other_block(
 /* Open a recent block of the chain. False: it has left the cache. */
 bool ledger_open_recent(
 	const struct replica *replica, uint64_t height, struct block_ref *out);
-/* Decode a block, with the change of members that it makes, if any. */
+/* Decode a block into `replica->body`, and find the change of members that it
+ * makes, if any. The caller sets `whole`. */
 enum err ledger_open_block(
 	struct replica *replica, struct engine_block *out, struct view bytes);
 /* Verify the proposer's signature, and cache a valid one, so that

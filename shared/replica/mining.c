@@ -161,6 +161,7 @@ enum err mining_on_nonce(struct replica *replica,
 	struct engine_block mined;
 	enum err err = ledger_open_block(replica, &mined, view_of(bytes, size));
 	CHECK(err == ERR_OK);
+	mined.whole = true;
 	template->active = false;
 
 	host_job_done(replica, &mined, out);

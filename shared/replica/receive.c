@@ -100,9 +100,10 @@ static enum err open_blocks(struct replica *replica, const struct view *blocks,
 			return err;
 
 		struct engine_block *block = &replica->receive.blocks[i];
-		if (block->whole &&
-			is_false_copy(replica, &block->ref, block_count))
-			block->whole = false;
+		block->whole =
+			!replica->host.ops->leads &&
+			block_is_whole(&block->ref.header, &replica->body) &&
+			!is_false_copy(replica, &block->ref, block_count);
 		block->is_early =
 			!replica->host.ops->mines && is_early(replica, i);
 		if (block->is_early && replica->host.ops->leads &&
