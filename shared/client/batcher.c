@@ -16,25 +16,10 @@ enum { TIME_LEFT_MS_MIN = 100 * BATCHER_WAIT_MS };
 
 /* ---- which transactions wait, and for how long ---- */
 
-/* True for an operator's bookings. All else may concern an aircraft that is
- * about to move, or is rare. */
-static bool may_wait(uint64_t kind)
-{
-	static const uint8_t kinds[] = {OP_RESERVE, OP_CONFIRM, OP_AMEND,
-		OP_CANCEL, OP_JOIN, OP_SPLIT, OP_REGISTER_AIRCRAFT,
-		OP_DESCRIBE_AIRCRAFT};
-
-	for (size_t i = 0; i < sizeof(kinds); i++) {
-		if (kind == kinds[i])
-			return true;
-	}
-	return false;
-}
-
 bool perch_is_urgent(const struct perch_tx *tx)
 {
 	for (size_t i = 0; i < tx->op_count; i++) {
-		if (!may_wait(tx->ops[i].kind))
+		if (!op_is_booking(tx->ops[i].kind))
 			return true;
 	}
 	return false;
@@ -42,11 +27,7 @@ bool perch_is_urgent(const struct perch_tx *tx)
 
 static bool may_be_batched(const struct perch *client, const struct tx *tx)
 {
-	for (size_t i = 0; i < tx->ops_count; i++) {
-		if (!may_wait(tx->ops[i].kind))
-			return false;
-	}
-	return client->timeout_ms >= TIME_LEFT_MS_MIN &&
+	return !tx_is_urgent(tx) && client->timeout_ms >= TIME_LEFT_MS_MIN &&
 	       tx->valid_until >= (uint64_t)clock_wall() + TIME_LEFT_MS_MIN;
 }
 

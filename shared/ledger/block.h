@@ -49,6 +49,12 @@ bool tx_is_plain(const struct tx_view *tx);
 bool tx_ops_are_canonical(const struct tx_view *tx);
 /* True if the transaction only declares emergencies or aborts take-offs. */
 bool tx_is_emergency(const struct tx_view *tx);
+/* True for the kinds of an operator's bookings, which may wait a few
+ * milliseconds for a batch. Every other kind is rare, or may concern an
+ * aircraft that is about to move. */
+bool op_is_booking(uint64_t kind);
+/* True if the transaction has an operation that is not a booking. */
+bool tx_is_urgent(const struct tx *tx);
 MUST_CHECK enum err tx_verify(
 	const struct tx_view *tx, const struct hash *network);
 

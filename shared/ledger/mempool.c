@@ -32,7 +32,7 @@ struct mempool_entry {
 	uint32_t size;
 	uint32_t slot;
 	bool local;
-	bool is_emergency;
+	bool is_emergency, is_urgent;
 	bool has_reset;
 };
 
@@ -169,6 +169,7 @@ enum err mempool_put(struct mempool *pool, const struct tx_view *tx,
 		.slot = pool->end,
 		.local = local,
 		.is_emergency = tx_is_emergency(tx),
+		.is_urgent = tx_is_urgent(body),
 		.has_reset = has_reset(tx),
 	};
 	fair_queue_add(pool->order, &(struct share){*party, body->wallet},
@@ -265,6 +266,7 @@ static struct mempool_item item_of(
 		.valid_until = entry->valid_until,
 		.local = entry->local,
 		.is_emergency = entry->is_emergency,
+		.is_urgent = entry->is_urgent,
 		.has_reset = entry->has_reset,
 	};
 }

@@ -56,6 +56,7 @@ struct mempool_item {
 	time_ms valid_until;
 	bool local;
 	bool is_emergency; /* tx_is_emergency */
+	bool is_urgent;    /* tx_is_urgent */
 	bool has_reset;    /* an operation is `reset_nodes` */
 };
 bool mempool_next(

@@ -109,6 +109,28 @@ bool tx_is_plain(const struct tx_view *tx)
 	return true;
 }
 
+bool op_is_booking(uint64_t kind)
+{
+	static const uint8_t kinds[] = {OP_RESERVE, OP_CONFIRM, OP_AMEND,
+		OP_CANCEL, OP_JOIN, OP_SPLIT, OP_REGISTER_AIRCRAFT,
+		OP_DESCRIBE_AIRCRAFT};
+
+	for (size_t i = 0; i < sizeof(kinds); i++) {
+		if (kind == kinds[i])
+			return true;
+	}
+	return false;
+}
+
+bool tx_is_urgent(const struct tx *tx)
+{
+	for (size_t i = 0; i < tx->ops_count; i++) {
+		if (!op_is_booking(tx->ops[i].kind))
+			return true;
+	}
+	return false;
+}
+
 bool tx_is_emergency(const struct tx_view *tx)
 {
 	for (size_t i = 0; i < tx->body.ops_count; i++) {

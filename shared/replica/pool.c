@@ -156,7 +156,6 @@ enum err pool_add(struct replica *replica, const struct tx_view *tx, bool local)
 	enum err err = mempool_put(replica->pool.txs, tx, &share.party, local);
 
 	replica->pool.txs_added += err == ERR_OK;
-	replica->pool.batched_added += err == ERR_OK && tx->path.size > 0;
 	return err;
 }
 
@@ -251,6 +250,7 @@ enum err pool_submit(struct replica *replica, const struct tx_view *tx,
 
 void pool_remove_block(struct replica *replica, const struct block *body)
 {
+	replica->pool.block_txs = (uint32_t)body->txs_count;
 	for (size_t i = 0; i < body->txs_count; i++) {
 		struct key wallet;
 		struct id id;

@@ -27,8 +27,9 @@ struct overdue_tx {
 
 struct replica_pool {
 	struct mempool *txs;
-	uint64_t txs_added;     /* transactions added so far */
-	uint64_t batched_added; /* those of them that share a signature */
+	uint64_t txs_added; /* transactions added so far */
+	uint32_t block_txs; /* transactions of the block that was executed last
+			     */
 	struct work_shares shares;
 
 	time_ms forward_at;      /* when to send waiting transactions again */

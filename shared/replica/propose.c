@@ -1,73 +1,72 @@
 /* replica/propose.c -- batching transactions into blocks. */
 #include "replica/propose.h"
 
+#include "consensus/entries.h"
 #include "replica/replica_state.h"
 
 enum { BUILD_UNCOMMITTED_MAX = 4 };
 
-/* ---- waiting for batch-signed transactions ----
+/* ---- waiting for the wallets of the last block ----
  *
- * libperch holds a busy wallet's requests until its last ones are answered, and
- * then sends them as a batch. So busy wallets form two convoys, which take
- * turns: each waits for the other's block. If the leader waits once for those
- * that it has just answered, they all share one block from then on, with its
- * signatures, syncs and round trips. A journal's group commit does the same
- * (max_batch_time in ext4(5)).
+ * A busy wallet sends its next requests when its last ones are answered. So
+ * busy wallets form convoys, which take turns: each waits for the block of
+ * another. If the proposer waits once for the wallets that have just been
+ * answered, they all share one block from then on, with its signatures, syncs
+ * and round trips. A journal's group commit does the same (max_batch_time in
+ * ext4(5)).
  *
- * A transaction that was signed alone ends the wait. If the wallets do not come
- * back in time, the leader tries ever more seldom. */
-
-static uint64_t batched_since(const struct replica *replica)
-{
-	return replica->pool.batched_added - replica->convoy.batched_added;
-}
+ * There is no wait after a block with one transaction, and an urgent
+ * transaction ends the wait. If the wallets do not come back in time, the
+ * proposer waits after fewer and fewer blocks. */
 
 static bool is_complete(const struct replica *replica)
 {
-	const struct convoy *convoy = &replica->convoy;
-	uint64_t batched = batched_since(replica);
+	struct mempool_item item;
+	uint64_t cursor = 0;
 
-	return batched >= convoy->expected ||
-	       batched < replica->pool.txs_added - convoy->txs_added;
+	if (mempool_count(replica->pool.txs) >= replica->convoy.expected)
+		return true;
+	while (mempool_next(replica->pool.txs, &cursor, &item)) {
+		if (item.is_urgent)
+			return true;
+	}
+	return false;
 }
 
-/* Begin the wait if this node's last block has just been committed. */
+/* Begin the wait if the newest block has just been committed. */
 static void expect_convoy(struct replica *replica)
 {
 	struct convoy *convoy = &replica->convoy;
+	uint64_t tip = chain_tip(replica->ledger.chain).height;
+	uint64_t answered = min(replica->pool.block_txs, CONVOY_TXS_MAX);
+	time_ms wait_ms = (time_ms)answered / CONVOY_TXS_PER_MS;
 
-	if (convoy->is_committed ||
-		replica->host.status.commit < convoy->height)
+	if (convoy->height == tip || replica->host.status.commit < tip)
 		return;
-	convoy->is_committed = true;
-	convoy->expected = convoy->size + batched_since(replica);
-	if (convoy->size > 0 && replica->tick.now >= convoy->pause_until)
-		convoy->until = replica->tick.now + CONVOY_WAIT_MS;
+	convoy->height = tip;
+	convoy->expected = min(
+		answered + mempool_count(replica->pool.txs), CONVOY_TXS_MAX);
+	convoy->until = wait_ms > 0 && replica->tick.now >= convoy->pause_until
+				? replica->tick.now + wait_ms
+				: 0;
 }
 
-static void note_built(struct replica *replica, uint64_t height)
+/* End the wait. `pending`: the size of the mempool before the block. */
+static void note_built(struct replica *replica, uint32_t pending)
 {
-	const struct convoy *last = &replica->convoy;
-	struct convoy next = {
-		.height = height,
-		.built_at = replica->tick.now,
-		.txs_added = replica->pool.txs_added,
-		.batched_added = replica->pool.batched_added,
-		/* If leaders take turns, the others have answered most. */
-		.size = height == last->height + 1 ? batched_since(replica) : 0,
-		.pause_ms = last->pause_ms,
-		.pause_until = last->pause_until,
-	};
+	struct convoy *convoy = &replica->convoy;
+	time_ms now = replica->tick.now;
 
-	if (last->until != 0 && replica->tick.now >= last->until) {
-		next.pause_until = replica->tick.now + last->pause_ms;
-		next.pause_ms = 2 * last->pause_ms + CONVOY_WAIT_MS;
-		if (next.pause_ms > CONVOY_PAUSE_MS_MAX)
-			next.pause_ms = CONVOY_PAUSE_MS_MAX;
-	} else if (last->until != 0 && next.size >= last->expected) {
-		next.pause_ms = 0;
+	if (convoy->until != 0 && pending >= convoy->expected) {
+		convoy->pause_ms = 0;
+	} else if (convoy->until != 0 && now >= convoy->until) {
+		convoy->pause_until = now + convoy->pause_ms;
+		convoy->pause_ms = 2 * convoy->pause_ms + CONVOY_PAUSE_MS_MIN;
+		if (convoy->pause_ms > CONVOY_PAUSE_MS_MAX)
+			convoy->pause_ms = CONVOY_PAUSE_MS_MAX;
 	}
-	replica->convoy = next;
+	convoy->built_at = now;
+	convoy->until = 0;
 }
 
 /* ---- the pipeline between distant nodes ----
@@ -90,7 +89,11 @@ static time_ms held_until(const struct replica *replica)
 {
 	if (is_pipelined(replica))
 		return replica->convoy.built_at + PIPELINE_GAP_MS;
-	return is_complete(replica) ? 0 : replica->convoy.until;
+	if (replica->host.job.type != EFFECT_PROPOSE ||
+		replica->convoy.until <= replica->tick.now ||
+		is_complete(replica))
+		return 0;
+	return replica->convoy.until;
 }
 
 time_ms replica_block_due(const struct replica *replica)
@@ -119,7 +122,7 @@ static bool should_build(const struct replica *replica)
 			       replica->host.status.commit;
 	uint32_t pending = mempool_count(replica->pool.txs);
 	bool are_many =
-		pending >= BLOCK_TXS_MAX / 4 ||
+		pending >= CONVOY_TXS_MAX ||
 		mempool_bytes_used(replica->pool.txs) >= BLOCK_BYTES_MAX / 4;
 
 	if (uncommitted == 0 &&
@@ -137,7 +140,7 @@ static bool should_build(const struct replica *replica)
 /*~ Between near nodes, only one block at a time is uncommitted, until a quarter
  * of a block waits. The transactions that arrive while a majority writes this
  * block to disk make the next block. So batches grow with the load, and a
- * single transaction never waits for others to arrive. */
+ * transaction on a quiet ledger never waits for others to arrive. */
 static bool build_block(struct replica *replica, struct engine_block *built,
 	struct replica_effects *out)
 {
@@ -166,8 +169,12 @@ static bool build_block(struct replica *replica, struct engine_block *built,
 		.wallet_txs_max = BLOCK_WALLET_TXS_MAX,
 	};
 
-	return ledger_build(
-		replica, &template, wanted->job.empty || due, built, out);
+	uint32_t pending = mempool_count(replica->pool.txs);
+	if (!ledger_build(
+		    replica, &template, wanted->job.empty || due, built, out))
+		return false;
+	note_built(replica, pending);
+	return true;
 }
 
 void propose_blocks(struct replica *replica, struct replica_effects *out)
@@ -177,8 +184,6 @@ void propose_blocks(struct replica *replica, struct replica_effects *out)
 	expect_convoy(replica);
 	while (!replica->halted && out->count < REPLICA_EFFECTS_MAX / 2 &&
 		replica->saves.block_count < SAVES_BLOCKS_MAX / 2 &&
-		build_block(replica, &built, out)) {
-		note_built(replica, built.ref.header.height);
+		build_block(replica, &built, out))
 		host_job_done(replica, &built, out);
-	}
 }

@@ -5,22 +5,21 @@
 #include "replica/replica.h"
 
 enum {
-	CONVOY_WAIT_MS = 5, /* from the last block's commit on */
+	/* The wait lasts one millisecond for so many transactions of the last
+	 * block, from its commit on. */
+	CONVOY_TXS_PER_MS = 2,
+	CONVOY_TXS_MAX = BLOCK_TXS_MAX / 4, /* so many never wait for more */
+	CONVOY_PAUSE_MS_MIN = 5,
 	CONVOY_PAUSE_MS_MAX = 1000,
 	PIPELINE_GAP_MS = 4,      /* between two blocks that are not large */
 	PIPELINE_BLOCKS_MAX = 12, /* maximum of uncommitted blocks */
 };
 
-/* The batch-signed transactions that a leader expects for its next block. */
+/* The transactions that a proposer expects for its next block. */
 struct convoy {
-	/* This node's last block, the mempool's counts when it was built, and
-	 * how many batch-signed transactions had come for it. */
-	uint64_t height, txs_added, batched_added, size;
-	time_ms built_at;
-	/* True once that block is committed. `expected` and `until` are set at
-	 * that moment. */
-	bool is_committed;
-	uint64_t expected; /* batch-signed transactions since that block */
+	time_ms built_at;  /* when this node last built a block */
+	uint64_t height;   /* the committed block after which it waits */
+	uint64_t expected; /* size of the mempool that ends the wait */
 	time_ms until;     /* the end of the wait; 0: there is none */
 	/* After a wait has timed out, no new wait begins before pause_until. */
 	time_ms pause_ms, pause_until;

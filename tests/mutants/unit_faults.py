@@ -806,7 +806,7 @@ UNIT_FAULTS = [
     ("shared/bus/zap.c", "if (!admitted)", "if (false)", "unit_zap"),
     (
         "shared/replica/propose.c",
-        "pending >= BLOCK_TXS_MAX / 4",
+        "pending >= CONVOY_TXS_MAX",
         "pending > 0",
         "unit_replica_leader",
     ),

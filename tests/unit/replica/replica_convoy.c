@@ -1,14 +1,13 @@
-/* tests/unit/replica/replica_convoy.c -- a leader waits for the batch-signed
+/* tests/unit/replica/replica_convoy.c -- a proposer waits for the
  * transactions of the wallets that it has just answered. */
 /* test: short */
 #include "replica_fixture.h"
 
-#include "ledger/signed_batch.h"
 #include "replica/propose.h"
 
 AROUND_EACH(set_up, tear_down);
 
-enum { GROUP = 4 };
+enum { GROUP = 4, WAIT_MS = GROUP / CONVOY_TXS_PER_MS };
 
 static uint64_t last_id;
 
@@ -28,29 +27,16 @@ static struct tx_builder *next_tx(enum who who)
 
 static void submit_group(enum who who)
 {
-	uint8_t bodies[GROUP][128], bytes[512];
-	struct view body[GROUP];
-	struct hash hashes[GROUP];
-	struct signed_batch batch;
-	struct tx_view tx;
+	for (size_t i = 0; i < GROUP; i++)
+		submit_tx(next_tx(who), who);
+}
 
-	for (size_t i = 0; i < GROUP; i++) {
-		body[i] = view_of(bodies[i],
-			tx_encode(bodies[i], 128, &next_tx(who)->tx));
-		hashes[i] = hash_bytes(body[i]);
-	}
-	signed_batch_sign(
-		&batch, hashes, GROUP, keys_of(who), &self.genesis->network);
-	for (size_t i = 0; i < GROUP; i++) {
-		size_t size = signed_batch_write(
-			bytes, sizeof(bytes), &batch, i, body[i]);
-		struct replica_event event = {
-			.type = REPLICA_EVENT_SUBMIT, .submit = {&tx, true}};
+static void submit_urgent(void)
+{
+	struct tx_builder *builder = next_tx(TOWER);
 
-		assert_int_equal(tx_open(&tx, view_of(bytes, size)), ERR_OK);
-		assert_int_equal(step(event), ERR_OK);
-		dispatch();
-	}
+	ADD_OP(builder, op_end_emergency, &(struct op_end_emergency){0});
+	submit_tx(builder, TOWER);
 }
 
 /* End a round of the node's loop. Return how many transactions still wait. */
@@ -65,10 +51,10 @@ static uint32_t flush(void)
 	return mempool_count(replica_mempool(self.replica));
 }
 
-static void lead_alone(void)
+static void lead_alone(const char *engine)
 {
 	self.genesis->node_count = 1;
-	open_replica("raft", MINE_NEVER);
+	open_replica(engine, MINE_NEVER);
 	start_replica();
 	self.tick.now += MINUTE;
 	step_type(REPLICA_EVENT_TIMER);
@@ -86,9 +72,9 @@ static void commit_one_of_two(void)
 	finish_writes();
 }
 
-TEST(two_wallets_share_each_block)
+static void expect_shared_blocks(const char *engine)
 {
-	lead_alone();
+	lead_alone(engine);
 	commit_one_of_two();
 	assert_int_equal(flush(), GROUP);
 	submit_group(ALICE);
@@ -102,22 +88,44 @@ TEST(two_wallets_share_each_block)
 	}
 }
 
-TEST(a_lone_transaction_never_waits)
+TEST(two_wallets_share_each_block)
 {
-	lead_alone();
+	expect_shared_blocks("raft");
+}
+
+TEST(they_do_with_bft_too)
+{
+	expect_shared_blocks("bft");
+}
+
+TEST(a_block_with_one_transaction_causes_no_wait)
+{
+	lead_alone("raft");
+	self.is_slow = true;
+	submit_tx(next_tx(ALICE), ALICE);
+	assert_int_equal(flush(), 0);
+	submit_tx(next_tx(BOB), BOB);
+	self.is_slow = false;
+	finish_writes();
+	assert_int_equal(flush(), 0);
+}
+
+TEST(an_urgent_transaction_never_waits)
+{
+	lead_alone("raft");
 	commit_one_of_two();
 	assert_int_equal(flush(), GROUP);
-	submit_tx(next_tx(TOWER), TOWER);
+	submit_urgent();
 	assert_int_equal(flush(), 0);
 }
 
 TEST(nor_one_that_came_before_the_commit)
 {
-	lead_alone();
+	lead_alone("raft");
 	self.is_slow = true;
 	submit_group(ALICE);
 	assert_int_equal(flush(), 0);
-	submit_tx(next_tx(TOWER), TOWER);
+	submit_urgent();
 	self.is_slow = false;
 	finish_writes();
 	assert_int_equal(flush(), 0);
@@ -125,11 +133,11 @@ TEST(nor_one_that_came_before_the_commit)
 
 TEST(the_wait_ends)
 {
-	lead_alone();
+	lead_alone("raft");
 	commit_one_of_two();
 	time_ms due = replica_block_due(self.replica);
 
-	assert_int_equal(due, self.tick.now + CONVOY_WAIT_MS);
+	assert_int_equal(due, self.tick.now + WAIT_MS);
 	self.tick.now = due - 1;
 	assert_int_equal(flush(), GROUP);
 	self.tick.now = due;
@@ -156,7 +164,7 @@ static time_ms waited_in(time_ms length)
 
 TEST(wallets_that_do_not_come_back_cost_little_time)
 {
-	lead_alone();
-	assert_in_range(waited_in(2000), 3 * CONVOY_WAIT_MS, 100);
-	assert_in_range(waited_in(2000), CONVOY_WAIT_MS, 2 * CONVOY_WAIT_MS);
+	lead_alone("raft");
+	assert_in_range(waited_in(2000), 3 * WAIT_MS, 100);
+	assert_in_range(waited_in(2000), WAIT_MS, 2 * WAIT_MS);
 }
