@@ -41,6 +41,9 @@ struct engine_block {
  * the engine `bft`. */
 struct engine_vote {
 	bool precommit; /* false: a prevote */
+	/* A prevote that has arrived on its signer's authenticated link. The
+	 * engine verifies its signature if it needs that. */
+	bool is_unverified;
 	struct signed_vote body;
 };
 

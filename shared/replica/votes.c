@@ -103,12 +103,20 @@ void votes_add_own(struct replica *replica, const struct signed_vote *own,
 	collect(replica, NULL, own, out);
 }
 
-/* Verify a vote that has arrived, and give it to the engine. */
-static enum err on_vote(struct replica *replica, bool precommit,
-	const struct signed_vote *body, struct replica_effects *out)
+/* Verify a vote that has arrived, and give it to the engine. `from`: the member
+ * that has sent it, or NULL. The engine itself verifies a member's own prevote.
+ */
+static enum err on_vote(struct replica *replica, const struct key *from,
+	bool precommit, const struct signed_vote *body,
+	struct replica_effects *out)
 {
 	const struct engine_ops *engine = replica->host.ops;
-	const struct engine_vote vote = {.precommit = precommit, .body = *body};
+	const struct engine_vote vote = {
+		.precommit = precommit,
+		.is_unverified = !precommit && from != NULL &&
+				 key_equal(from, &body->signer),
+		.body = *body,
+	};
 	if (!engine->needs_vote(replica->host.engine, &vote))
 		return ERR_OK;
 
@@ -118,8 +126,10 @@ static enum err on_vote(struct replica *replica, bool precommit,
 	if (!statement_counts_for(&body->statement, &voters))
 		return ERR_OK;
 
-	enum err err = vote_verify(body, tally_message_type(&vote),
-		&replica->config.genesis->network);
+	enum err err = vote.is_unverified
+			       ? ERR_OK
+			       : vote_verify(body, tally_message_type(&vote),
+					 &replica->config.genesis->network);
 	if (err != ERR_OK)
 		return err;
 	struct event event = {.type = EVENT_VOTE, .vote.vote = &vote};
@@ -143,7 +153,7 @@ enum err votes_on_precommit(struct replica *replica, const struct key *from,
 		return ERR_OK;
 	if (precommit.statement.round > 0 &&
 		tally_engine_counts(replica, precommit.statement.height))
-		return on_vote(replica, true, &precommit, out);
+		return on_vote(replica, from, true, &precommit, out);
 
 	if (!tally_collects(replica, replica->tally.precommits,
 		    precommit.statement.height))
@@ -188,7 +198,7 @@ enum err votes_on_prevote(struct replica *replica, const struct key *from,
 
 	uint64_t height = prevote.statement.height;
 	if (tally_engine_counts(replica, height))
-		return on_vote(replica, false, &prevote, out);
+		return on_vote(replica, from, false, &prevote, out);
 	if (!replica->host.ops->mines)
 		return ERR_OK; /* a vote on a block that is final here */
 	if (!tally_collects(replica, replica->tally.prevotes, height) ||
@@ -336,7 +346,7 @@ static enum err restore_prevotes(struct replica *replica,
 			.signer = by->signer,
 			.signature = by->signature,
 		};
-		err = on_vote(replica, false, &vote, out);
+		err = on_vote(replica, NULL, false, &vote, out);
 	}
 	return err;
 }

@@ -149,8 +149,10 @@ static bool propose(struct bft *b, struct effects *out)
 			.round = b->round,
 			.hash = b->valid.hash,
 		};
-		/* After a restart, the votes may be gone. Then the block is
-		 * proposed like a new one. */
+		/* After a restart, the votes may be gone, and one of the first
+		 * round may be invalid. Then the block is proposed like a new
+		 * one. */
+		bft_verify_prevotes(b);
 		if (has_prevotes(b, b->valid.round, &b->valid.hash))
 			proposal.valid_round = b->valid.round;
 		if (!add_proposal(b, &proposal))

@@ -22,6 +22,7 @@ static void init(void *state, const struct engine_config *config)
 
 	memset(b, 0, sizeof(*b));
 	b->self = config->self;
+	b->network = config->network;
 	b->chain = config->chain;
 	b->max_faulty = config->max_faulty;
 	b->election_ms = config->election_ms;

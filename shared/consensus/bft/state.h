@@ -54,7 +54,8 @@ struct bft_peer {
 
 struct bft_vote {
 	bool here;
-	bool doubled; /* the member has signed two votes in this round */
+	bool is_unverified; /* see votes.c */
+	bool doubled;       /* the member has signed two votes in this round */
 	struct vote_statement statement;
 	struct signature signature;
 };
@@ -110,6 +111,7 @@ struct bft_record {
 
 struct bft {
 	struct key self;
+	struct hash network;
 	uint8_t chain; /* see struct engine_config */
 	size_t max_faulty;
 	time_ms election_ms, heartbeat_ms;

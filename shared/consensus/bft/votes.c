@@ -4,6 +4,14 @@
  * is locked on a block votes for another one only if it sees a newer quorum of
  * prevotes for that one. So no member may hide its vote from some of the others
  * (TENDERMINT section III, "gossip communication").
+ *
+ * A prevote's signature serves only that proof, and most heights are decided
+ * in their first round without it. So a prevote of the first round counts at
+ * once if it has arrived on its signer's authenticated link, and is verified
+ * only before it is shown to another node. An invalid signature can then leave
+ * this node locked without a proof, as a power failure can. That blocks
+ * nothing: no lock is older than the first round, so the block is proposed
+ * again like a new one.
  */
 #include "consensus/bft/votes.h"
 
@@ -192,6 +200,31 @@ void bft_collect(const struct bft *b, struct effects *out,
 		effect->given.last = true;
 }
 
+static bool is_signed(const struct bft *b, const struct signed_vote *prevote)
+{
+	return vote_verify(prevote, MESSAGE_PREVOTE, &b->network) == ERR_OK;
+}
+
+void bft_verify_prevotes(struct bft *b)
+{
+	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
+		struct bft_round *round = &b->rounds[i];
+
+		for (size_t k = 0; round->height != 0 && k < b->member_count;
+			k++) {
+			struct bft_vote *vote = &round->prevotes.votes[k];
+			if (!vote->is_unverified)
+				continue;
+
+			struct engine_vote stored =
+				bft_vote_at(b, round, false, k);
+			vote->is_unverified = false;
+			vote->here = is_signed(b, &stored.body);
+			count(b, &round->prevotes);
+		}
+	}
+}
+
 bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 {
 	const struct bft *b = state;
@@ -272,7 +305,19 @@ void bft_on_vote(
 	if (!bft_is_voter(b, member) || !is_near(b, vote))
 		return;
 
-	struct bft_round *round = add_round(b, at->height, at->round);
+	struct bft_round *round = bft_find_round(b, at->height, at->round);
+	/* Two prevotes of one member may become evidence against it. */
+	bool is_second = !vote->precommit && round != NULL &&
+			 round->prevotes.votes[member].here;
+	bool defers = vote->is_unverified && !is_second &&
+		      at->round == b->first_round;
+
+	if (vote->is_unverified && !defers && !is_signed(b, &vote->body))
+		return;
+	if (is_second)
+		bft_verify_prevotes(b);
+
+	round = add_round(b, at->height, at->round);
 	if (round == NULL || !replaces(b, out, round, member, vote))
 		return;
 
@@ -281,6 +326,7 @@ void bft_on_vote(
 	bool doubled = poll->votes[member].doubled;
 	poll->votes[member] = (struct bft_vote){
 		.here = true,
+		.is_unverified = defers,
 		.doubled = doubled,
 		.statement = *at,
 		.signature = vote->body.signature,

@@ -24,6 +24,10 @@ struct engine_vote bft_vote_at(const struct bft *b,
 /* Store the votes of the quorum that agrees. */
 void bft_collect(const struct bft *b, struct effects *out,
 	const struct bft_round *round, bool precommit);
+/* Verify the prevotes that count only because of the link on which they
+ * arrived, and drop those with an invalid signature. Call this before prevotes
+ * serve as a proof for another node. */
+void bft_verify_prevotes(struct bft *b);
 bool bft_needs_vote(const void *state, const struct engine_vote *vote);
 void bft_on_vote(
 	struct bft *b, struct effects *out, const struct engine_vote *vote);

@@ -1,5 +1,6 @@
 /* tests/unit/replica/replica_verified.c -- a node of `bft` verifies a block's
- * signature when the block arrives, and not again when it is saved. */
+ * signature when the block arrives, and not again when it is saved. It verifies
+ * a prevote of the first round only if it passes the prevote on. */
 /* test: short sanitized */
 #include "replica_fixture.h"
 
@@ -11,9 +12,11 @@ AROUND_EACH(set_up, tear_down);
 static const struct keypair *proposer;
 /* The first block of the last REPLICA_EFFECT_VERIFY. */
 static struct engine_block to_verify;
+static unsigned effects_of[UINT8_MAX]; /* by type */
 
 static void record_effect(const struct replica_effect *effect)
 {
+	effects_of[effect->type]++;
 	if (effect->type == REPLICA_EFFECT_VERIFY)
 		to_verify = effect->blocks[0];
 }
@@ -21,14 +24,21 @@ static void record_effect(const struct replica_effect *effect)
 static void begin(void)
 {
 	to_verify = (struct engine_block){0};
+	memset(effects_of, 0, sizeof(effects_of));
 	chain_init(self.maker.chain, self.maker.memory.state, self.genesis,
 		CHAIN_BFT);
 	open_replica("bft", MINE_NEVER);
 	start_replica();
 
-	size_t member = bft_proposer(self.replica->host.engine, 1, 1);
-	assert_int_not_equal(member, 0);
-	proposer = node_keys((int)member);
+	const struct bft *engine = self.replica->host.engine;
+	const struct key *key =
+		&engine->members[bft_proposer(engine, 1, 1)].key;
+	int node = 0;
+
+	while (!key_equal(&node_keys(node)->key, key))
+		node++;
+	assert_int_not_equal(node, 0);
+	proposer = node_keys(node);
 }
 
 /* Return a new block for the first round of height 1. */
@@ -124,4 +134,104 @@ TEST(a_verified_signature_counts_for_no_other_block)
 	struct block_ref block = new_block();
 	propose(block.bytes);
 	assert_false(is_skipped(copy_with(new_block().bytes, block.signature)));
+}
+
+/* ---- prevotes ---- */
+
+/* Begin with four voters, and a proposal that this node has prevoted. */
+static struct vote_statement begin_voting(void)
+{
+	struct record_node *fourth = &self.genesis->nodes[3];
+
+	*fourth = self.genesis->nodes[0];
+	fourth->key = node_keys(3)->key;
+	fourth->name = view_text("fourth");
+	self.genesis->node_count = 4;
+	self.genesis->max_faulty = 1;
+	chain_fixture_close(&self.maker);
+	chain_fixture_open(&self.maker, self.genesis, &state_limits_small);
+	begin();
+
+	struct block_ref block = new_block();
+	struct vote_statement statement = statement_of(&block);
+
+	propose(block.bytes);
+	statement.round = 1;
+	assert_true(ledger_name_voters(self.replica, &statement));
+	return statement;
+}
+
+static enum err prevote(
+	int from, int by, const struct vote_statement *statement, bool is_valid)
+{
+	uint8_t bytes[PRECOMMIT_BYTES_MAX];
+	struct signed_vote vote = vote_sign(MESSAGE_PREVOTE, statement,
+		node_keys(by), &self.genesis->network);
+
+	vote.signature.bytes[0] ^= !is_valid;
+	enum err err = step_vote(REPLICA_EVENT_PREVOTE, &node_keys(from)->key,
+		view_of(bytes, vote_to_bytes(bytes, &vote)));
+	dispatch();
+	return err;
+}
+
+/* Return how many prevotes this node sends to a member that has none. */
+static unsigned prevotes_passed(void)
+{
+	uint8_t bytes[BFT_MESSAGE_BYTES_MAX];
+	struct bft_message state = {.kind = BFT_STATE, .height = 1, .round = 1};
+	size_t size = bft_message_encode(bytes, sizeof(bytes), &state);
+
+	effects_of[REPLICA_EFFECT_PREVOTE] = 0;
+	assert_int_equal(
+		step_receive(&node_keys(3)->key, view_of(bytes, size), NULL, 0),
+		ERR_OK);
+	dispatch();
+	return effects_of[REPLICA_EFFECT_PREVOTE];
+}
+
+TEST(a_members_own_prevote_counts_but_only_a_valid_one_is_passed_on)
+{
+	struct vote_statement statement = begin_voting();
+
+	assert_int_equal(prevote(1, 1, &statement, true), ERR_OK);
+	assert_int_equal(prevote(2, 2, &statement, false), ERR_OK);
+	assert_true(effects_of[REPLICA_EFFECT_PRECOMMIT] > 0);
+	assert_int_equal(prevotes_passed(), 2); /* of the nodes 0 and 1 */
+}
+
+TEST(no_member_forges_the_prevote_of_another)
+{
+	struct vote_statement statement = begin_voting();
+
+	assert_int_equal(prevote(1, 1, &statement, true), ERR_OK);
+	assert_int_equal(prevote(1, 2, &statement, false), ERR_SIGNATURE);
+	assert_int_equal(effects_of[REPLICA_EFFECT_PRECOMMIT], 0);
+}
+
+TEST(a_prevote_of_a_later_round_is_verified_at_once)
+{
+	struct vote_statement statement = begin_voting();
+	const struct bft *engine = self.replica->host.engine;
+
+	statement.round = 2;
+	(void)prevote(1, 1, &statement, false);
+	(void)prevote(2, 2, &statement, true);
+	assert_int_equal(engine->round, 1);
+	(void)prevote(1, 1, &statement, true);
+	assert_int_equal(engine->round, 2);
+}
+
+TEST(only_two_valid_prevotes_are_evidence)
+{
+	struct vote_statement one = begin_voting(), other = one;
+
+	other.hash.bytes[0] ^= 1;
+	(void)prevote(1, 1, &one, false);
+	(void)prevote(1, 1, &other, true);
+	(void)prevote(2, 2, &one, true);
+	(void)prevote(2, 2, &other, false);
+	assert_int_equal(effects_of[REPLICA_EFFECT_EVIDENCE], 0);
+	(void)prevote(2, 2, &other, true);
+	assert_int_equal(effects_of[REPLICA_EFFECT_EVIDENCE], 1);
 }

@@ -365,6 +365,29 @@ TEST(a_lost_block_returns_and_is_proposed)
 	assert_int_equal(proposals, 3);
 }
 
+/* The others would wait in vain for the quorum that the proposal claims. */
+TEST(a_lock_on_an_invalid_signature_is_proposed_like_a_new_block)
+{
+	struct engine_vote forged = vote_of(3, PREVOTE, 1, a);
+	size_t proposals = 0;
+
+	forged.is_unverified = true;
+	propose(2, 1, a);
+	finish_writes(m);
+	vote(1, PREVOTE, 1, a);
+	assert_true(member_vote(m, &forged));
+	finish_writes(m);
+	assert_int_equal(signed_in(1, PRECOMMIT), a);
+
+	net->count = 0;
+	go_to_round(3);
+	for (size_t i = 0; i < net->count; i++)
+		proposals += net->queue[i].message.kind == BFT_PROPOSAL &&
+			     net->queue[i].message.valid_round == 0 &&
+			     net->queue[i].blocks[0] == a;
+	assert_int_equal(proposals, 3);
+}
+
 /* Members say that they are ahead, and one offers a state that never comes.
  * Then it turns out that nobody is ahead. */
 TEST(a_false_state_does_not_keep_a_member_from_its_turn)
