@@ -4,13 +4,14 @@
 
 #include "contract/state/group.h"
 #include "contract/state/live.h"
+#include "contract/state/port_pool.h"
 
 size_t state_dense_parts(
 	const struct state *state, struct view out[DENSE_PARTS_MAX])
 {
 	const struct state_limits *limits = &state->limits;
 	const struct view arrays[] = {
-		view_of(state->ports, limits->ports_max * sizeof(struct port)),
+		view_of(state->port_pool, port_pool_bytes(limits)),
 		view_of(state->group_nodes,
 			group_nodes_max(limits) * sizeof(struct group_node)),
 		view_of(state->leaves,

@@ -23,7 +23,12 @@ enum refusal op_report_unusable_apply(
 	arena_touch(state->arena, pad, sizeof(*pad));
 	pad->unusable_size = (uint8_t)op->reason.size;
 	if (op->reason.size > 0) {
-		memcpy(pad->unusable, op->reason.data, op->reason.size);
+		uint8_t *reason = state->ports[where.port]
+					  .restrictions[where.pad]
+					  .unusable;
+
+		arena_touch(state->arena, reason, op->reason.size);
+		memcpy(reason, op->reason.data, op->reason.size);
 		pad->unusable_until = context->now + UNUSABLE_MS;
 	} else if (pad->unusable_until > context->now) {
 		pad->unusable_until = context->now;

@@ -44,11 +44,10 @@ enum refusal op_set_holidays_apply(
 
 	RETURN_IF_REFUSED(policy_find_port(context, op->port, &port));
 
-	struct holidays *list =
-		&policy_edit(state, port)->holidays[is_by_authority(context)];
+	struct holidays *list = policy_edit_holidays(
+		state, policy_edit(state, port), is_by_authority(context));
 
 	waiting_note_port(state, port);
-	arena_touch(state->arena, list, sizeof(*list));
 	if (!change(list, op, local_date_at(&utc, context->now).year))
 		return REFUSAL_HOLIDAY_DATE;
 	return REFUSAL_GRANTED;

@@ -15,6 +15,7 @@
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/port.h"
+#include "contract/state/port_pool.h"
 #include "contract/state/timetable.h"
 #include "gen/operations.h"
 
@@ -43,7 +44,8 @@ static bool set_times(struct port *port, const struct op_set_port *op)
 }
 
 /* Find or add a pad. Returns its index; PADS_MAX: there is no room. */
-static size_t find_or_add_pad(struct port *port, struct view name)
+static size_t find_or_add_pad(
+	struct state *state, struct port *port, struct view name)
 {
 	size_t at = 0;
 
@@ -51,7 +53,7 @@ static size_t find_or_add_pad(struct port *port, struct view name)
 		!view_equal(name_view(&port->pads[at].name), name))
 		at++;
 	if (at == port->pad_count && at < PADS_MAX) {
-		memset(&port->pads[at], 0, sizeof(port->pads[at]));
+		port_make_room(state, port, at + 1);
 		name_set(&port->pads[at].name, name);
 		port->pads[at].open = true;
 		port->pad_count++;
@@ -79,7 +81,8 @@ static void set_groups(struct port *port, const struct name names[PADS_MAX])
 	}
 }
 
-static enum refusal set_pads(struct port *port, const struct op_set_port *op)
+static enum refusal set_pads(
+	struct state *state, struct port *port, const struct op_set_port *op)
 {
 	struct name names[PADS_MAX] = {0};
 
@@ -89,7 +92,7 @@ static enum refusal set_pads(struct port *port, const struct op_set_port *op)
 		if (!is_name(op->pads[i].name) || !is_name(op->pads[i].group))
 			return REFUSAL_MALFORMED;
 		size_t known = port->pad_count;
-		size_t at = find_or_add_pad(port, op->pads[i].name);
+		size_t at = find_or_add_pad(state, port, op->pads[i].name);
 		if (at == PADS_MAX)
 			return REFUSAL_FULL;
 		if (op->pads[i].group.size > 0)
@@ -157,11 +160,15 @@ enum refusal op_set_port_apply(
 	set_u32(state, &state->effort, EFFORT_MAX);
 
 	struct port *port = &state->ports[index];
-	const struct port former = *port;
-	arena_touch(state->arena, port, sizeof(*port));
+	struct port former = *port;
+	struct pad former_pads[PADS_MAX];
+	former.pads = memcpy(
+		former_pads, port->pads, port->pad_count * sizeof(*port->pads));
+
+	port_touch(state, port);
 	if (!set_times(port, op))
 		return REFUSAL_MALFORMED;
-	RETURN_IF_REFUSED(set_pads(port, op));
+	RETURN_IF_REFUSED(set_pads(state, port, op));
 	RETURN_IF_REFUSED(fit_reservations(context, index, &former));
 	if (port->no_show != former.no_show &&
 		!tolerance_change(state, index, former.no_show))

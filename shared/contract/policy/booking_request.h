@@ -41,7 +41,6 @@ struct policy_check {
 	const struct state *state;
 	const struct port *port;
 	const struct policy *policy; /* an empty one if the port has none */
-	const struct opening_hours *openings; /* its compiled hours */
 	struct booking_request request;
 	uint32_t known; /* set of the fields in `values` */
 	int64_t values[FIELD_COUNT];

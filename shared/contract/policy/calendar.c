@@ -69,10 +69,11 @@ struct near_days {
 int64_t policy_holiday(const struct policy *policy, bool for_authority,
 	const struct local_date *date)
 {
-	enum holiday found = holidays_at(&policy->holidays[true], date);
+	enum holiday found = holidays_at(policy_holidays(policy, true), date);
 
 	if (!for_authority) {
-		enum holiday own = holidays_at(&policy->holidays[false], date);
+		enum holiday own =
+			holidays_at(policy_holidays(policy, false), date);
 		found = own > found ? own : found;
 	}
 	return found == HOLIDAY_UNKNOWN ? NO_VALUE : found == HOLIDAY_YES;
@@ -130,7 +131,7 @@ static bool is_closed(struct policy_check *check,
 int64_t policy_check_closed(struct policy_check *check,
 	const struct port_clause *clause, struct period range, time_ms *until)
 {
-	const struct opening_hours *hours = &check->openings[clause->opening];
+	const struct opening_hours *hours = clause->opening;
 	const struct local_time *local = &check->policy->local;
 	time_ms shift =
 		local_offset_minutes(local, range.from) * LOCAL_MINUTE_MS;

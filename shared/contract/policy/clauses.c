@@ -7,6 +7,7 @@
 #include "contract/state/mark.h"
 #include "contract/state/name.h"
 #include "contract/state/port.h"
+#include "contract/state/port_pool.h"
 
 /* Each party can plan a successor for all its clauses. A controller also has
  * room for a time with other prices, after which the old ones go on. */
@@ -19,51 +20,51 @@ const struct clause_limits clause_limits[CLAUSE_LISTS] = {
 _Static_assert(POLICY_ANSWER_BYTES_MAX < 65000,
 	"a policy fits into a frame, and into a record of a snapshot");
 
-/* Rules and prices take turns, so that the first ones of both lie together.
- * Hours get the last slots. */
 static void empty_lists(struct policy *policy)
 {
-	struct clause_list *rules = &policy->lists[EXPRESSION_RULE];
-	struct clause_list *prices = &policy->lists[EXPRESSION_PRICE];
-	struct clause_list *hours = &policy->lists[EXPRESSION_HOURS];
 	uint8_t slot = 0;
 
 	for (size_t use = 0; use < CLAUSE_LISTS; use++) {
 		const uint8_t *stored = clause_limits[use].stored;
+		struct clause_list *list = &policy->lists[use];
 
-		policy->lists[use].max = (uint8_t)(stored[0] + stored[1]);
+		list->max = (uint8_t)(stored[0] + stored[1]);
+		for (size_t i = 0; i < list->max; i++)
+			list->slots[i] = slot++;
 	}
-
-	for (size_t i = 0; i < CLAUSE_LIST_MAX; i++) {
-		if (i < rules->max)
-			rules->slots[i] = slot++;
-		if (i < prices->max)
-			prices->slots[i] = slot++;
-	}
-	for (size_t i = 0; i < hours->max; i++)
-		hours->slots[i] = slot++;
 	CHECK(slot == PORT_CLAUSES_MAX);
 }
 
 struct policy *policy_edit(struct state *state, uint32_t port)
 {
 	struct port *self = &state->ports[port];
-	struct policy *policy = self->policy;
 
 	mark_policy(state, port);
 	if (self->has_policy)
-		return policy;
+		return self->policy;
 
 	arena_touch(state->arena, &self->has_policy, sizeof(self->has_policy));
 	self->has_policy = true;
 	set_u32(state, &state->policy_count, state->policy_count + 1);
 
 	/* A rollback needs none of these bytes: the port had no policy. */
-	size_t first = offsetof(struct policy, usage.user_count);
-	memset((uint8_t *)policy + first, 0,
-		offsetof(struct policy, clauses) - first);
-	empty_lists(policy);
-	return policy;
+	self->policy = port_pool_take(state, sizeof(*self->policy));
+	empty_lists(self->policy);
+	return self->policy;
+}
+
+struct holidays *policy_edit_holidays(
+	struct state *state, struct policy *policy, bool by_authority)
+{
+	struct holidays **list = &policy->holidays[by_authority];
+
+	if (*list != NULL) {
+		arena_touch(state->arena, *list, sizeof(**list));
+	} else {
+		arena_touch(state->arena, list, sizeof(struct holidays *));
+		*list = port_pool_take(state, sizeof(**list));
+	}
+	return *list;
 }
 
 /* ---- lists of clauses ---- */
@@ -166,19 +167,43 @@ static void collect_fields(struct state *state, struct policy *policy)
 	set_u32(state, &policy->fields, fields);
 }
 
-/* Compile the hours in a slot, which are valid. They are kept beside it, so
- * that rules and prices need no room for hours. Their slots are the last ones.
- */
-static void put_opening(
+/* Return the clause of a slot, in order to replace it. */
+static struct port_clause *edit_slot(
 	struct state *state, struct policy *policy, uint8_t slot)
 {
-	struct port_clause *clause = &policy->clauses[slot];
+	if (policy->clauses[slot] != 0) {
+		arena_touch(state->arena, policy_slot(policy, slot),
+			sizeof(struct port_clause));
+	} else {
+		uint64_t *taken =
+			port_pool_take(state, sizeof(struct port_clause));
+
+		set_u32(state, &policy->clauses[slot],
+			(uint32_t)(taken - (uint64_t *)(void *)policy));
+	}
+	return policy_slot(policy, slot);
+}
+
+/* Copy a clause to a slot. Hours, which must be valid, are compiled into memory
+ * that the slot keeps for its later clauses. */
+static void store_clause(struct state *state, struct policy *policy,
+	uint8_t slot, const struct port_clause *clause)
+{
+	struct port_clause *stored = edit_slot(state, policy, slot);
+	struct opening_hours *opening = stored->opening;
+
+	*stored = *clause;
+	if (!clause->is_hours)
+		return;
+
+	if (opening != NULL)
+		arena_touch(state->arena, opening, sizeof(*opening));
+	else
+		opening = port_pool_take(state, sizeof(*opening));
+	stored->opening = opening;
+
 	struct view source = view_of(clause->source, clause->source_size);
 	struct opening_error error;
-
-	clause->opening = (uint8_t)(slot - (PORT_CLAUSES_MAX - PORT_HOURS_MAX));
-	struct opening_hours *opening = &policy->openings[clause->opening];
-	arena_touch(state->arena, opening, sizeof(*opening));
 	CHECK(opening_hours_parse(opening, &error, hours_split(source).open));
 }
 
@@ -200,10 +225,7 @@ bool policy_put(struct state *state, struct policy *policy,
 	list->slots[place] = slot;
 	list->count++;
 
-	arena_touch(state->arena, &policy->clauses[slot], sizeof(*clause));
-	policy->clauses[slot] = *clause;
-	if (clause->is_hours)
-		put_opening(state, policy, slot);
+	store_clause(state, policy, slot, clause);
 	collect_fields(state, policy);
 	return true;
 }
@@ -225,7 +247,7 @@ void policy_retime(struct state *state, struct policy *policy,
 	enum expression_use use, size_t place, struct period time)
 {
 	struct period *stored =
-		&policy->clauses[policy->lists[use].slots[place]].time;
+		&policy_slot(policy, policy->lists[use].slots[place])->time;
 
 	arena_touch(state->arena, stored, sizeof(*stored));
 	*stored = time;

@@ -19,6 +19,10 @@ extern const struct clause_limits clause_limits[CLAUSE_LISTS];
 /* Return a port's policy, in order to change it: an empty one if it had none.
  * The caller saves what it changes with arena_touch. */
 struct policy *policy_edit(struct state *state, uint32_t port);
+/* Return the holidays of the port or of the authority, saved for a rollback, in
+ * order to change them. */
+struct holidays *policy_edit_holidays(
+	struct state *state, struct policy *policy, bool by_authority);
 /* Read all of a clause but its expression. Refusals: UNKNOWN_PAD, MALFORMED. */
 enum refusal port_clause_read(const struct state *state, uint32_t port,
 	const struct clause *record, struct port_clause *out);

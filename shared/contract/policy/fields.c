@@ -22,7 +22,6 @@ void policy_check_begin(struct policy_check *check, const struct state *state,
 	check->state = state;
 	check->port = &state->ports[request->window.port];
 	check->policy = check->port->has_policy ? check->port->policy : &empty;
-	check->openings = check->policy->openings;
 	check->request = *request;
 	check->for_authority = false;
 	check->known = 0;

@@ -282,11 +282,9 @@ time_ms state_price_next_change(
 
 /* ---- dry runs ---- */
 
-/* True if the rule would refuse this reservation. `openings`: the compiled
- * hours that the rule refers to. Adds to *work. */
+/* True if the rule would refuse this reservation. Adds to *work. */
 static bool would_refuse(const struct state *state,
-	const struct port_clause *rule, const struct opening_hours *openings,
-	uint32_t index, size_t *work)
+	const struct port_clause *rule, uint32_t index, size_t *work)
 {
 	/* The ledger does not keep these as they were at the request. */
 	const uint32_t lost = FIELD_BIT(LEAD) | FIELDS_WEATHER;
@@ -297,7 +295,6 @@ static bool would_refuse(const struct state *state,
 	time_ms until;
 
 	policy_check_begin(&check, state, &request);
-	check.openings = openings;
 	policy_check_fill(&check, rule->expression.fields, window.start);
 	forget(&check, lost);
 
@@ -336,12 +333,13 @@ enum err state_try_rule(const struct state *state,
 		    query->is_hours ? EXPRESSION_HOURS : EXPRESSION_RULE,
 		    &opening, &fault, false))
 		return ERR_ENCODING;
+	rule.opening = &opening;
 
 	CHECK(state_port_find(state, query->port, &rank));
 	out->checked = out->next = out->reservations_count = 0;
 	while (out->next == 0 &&
 		state_timetable_next(state, rank, 0, &cursor, &found)) {
-		if (would_refuse(state, &rule, &opening,
+		if (would_refuse(state, &rule,
 			    reservation_find(state, &found.id), &work))
 			out->reservations[out->reservations_count++] = found;
 		out->checked++;
@@ -368,8 +366,8 @@ bool state_is_outside_hours(
 		port->has_policy && i < policy->lists[EXPRESSION_HOURS].count;
 		i++) {
 		if (would_refuse(state,
-			    policy_clause(policy, EXPRESSION_HOURS, i),
-			    policy->openings, index, work))
+			    policy_clause(policy, EXPRESSION_HOURS, i), index,
+			    work))
 			return true;
 	}
 	return false;

@@ -7,6 +7,7 @@
 
 #include "contract/policy/clauses.h"
 #include "contract/policy/policy.h"
+#include "contract/policy/usage.h"
 #include "contract/state/party.h"
 #include "contract/state/port.h"
 
@@ -72,10 +73,10 @@ bool record_of_policy(
 	out->suspended_weather = policy->suspended_weather;
 	out->notice = (uint64_t)policy->notice;
 
-	out->holidays_count =
-		record_of_holidays(&policy->holidays[false], out->holidays);
+	out->holidays_count = record_of_holidays(
+		policy_holidays(policy, false), out->holidays);
 	out->authority_holidays_count = record_of_holidays(
-		&policy->holidays[true], out->authority_holidays);
+		policy_holidays(policy, true), out->authority_holidays);
 	out->own_time = policy->own_time;
 	out->own_location = policy->own_location;
 	return true;
@@ -181,9 +182,14 @@ static bool add_list(struct state *state, uint32_t port,
 	return true;
 }
 
-static bool add_holidays(
-	struct holidays *list, const uint64_t *dates, size_t count)
+static bool add_holidays(struct state *state, struct policy *policy,
+	bool by_authority, const uint64_t *dates, size_t count)
 {
+	if (count == 0)
+		return true;
+
+	struct holidays *list =
+		policy_edit_holidays(state, policy, by_authority);
 	for (size_t i = 0; i < count; i++) {
 		if (!holiday_date_exists(dates[i]) ||
 			(i > 0 && dates[i] <= dates[i - 1]) ||
@@ -193,7 +199,7 @@ static bool add_holidays(
 	return true;
 }
 
-static bool add_usage(const struct state *state, struct usage *usage,
+static bool add_usage(struct state *state, struct usage *usage,
 	const struct record_usage *record)
 {
 	usage->hour.from = (time_ms)record->hour;
@@ -210,7 +216,7 @@ static bool add_usage(const struct state *state, struct usage *usage,
 		uint32_t party = table_find(&state->parties, &use->party);
 		if (party == TABLE_NONE)
 			return false;
-		usage->users[usage->user_count++] =
+		usage_users(state, usage)[usage->user_count++] =
 			(struct week_user){party, (time_ms)use->time};
 	}
 	return true;
@@ -240,11 +246,11 @@ enum err state_add_policy(struct state *state,
 	policy->own_time = record->own_time != 0;
 	policy->own_location = record->own_location != 0;
 
-	bool has_holidays = add_holidays(&policy->holidays[false],
-				    record->holidays, record->holidays_count) &&
-			    add_holidays(&policy->holidays[true],
-				    record->authority_holidays,
-				    record->authority_holidays_count);
+	bool has_holidays =
+		add_holidays(state, policy, false, record->holidays,
+			record->holidays_count) &&
+		add_holidays(state, policy, true, record->authority_holidays,
+			record->authority_holidays_count);
 
 	return has_time && has_holidays &&
 			       add_usage(state, &policy->usage, usage) &&

@@ -7,6 +7,7 @@
 #include "contract/policy/usage.h"
 
 #include "contract/policy/clauses.h"
+#include "contract/state/port_pool.h"
 
 /* Return the start of a period as a record has it, which is never negative. */
 static time_ms start_of(struct period period)
@@ -43,12 +44,23 @@ int64_t tally_of(
 	return sum;
 }
 
+struct week_user *usage_users(struct state *state, struct usage *usage)
+{
+	if (usage->users == NULL) {
+		arena_touch(state->arena, &usage->users,
+			sizeof(struct week_user *));
+		usage->users = port_pool_take(
+			state, WEEK_USERS_MAX * sizeof(*usage->users));
+	}
+	return usage->users;
+}
+
 /* Return the entry of an operator. If the table is full, the operator that has
  * used the least gives way: it is the farthest from any limit. */
 static struct week_user *user_of(
 	struct state *state, struct usage *usage, uint32_t party)
 {
-	struct week_user *user = usage->users, *least = user;
+	struct week_user *user = usage_users(state, usage), *least = user;
 	for (; user < usage->users + usage->user_count; user++) {
 		if (user->party == party)
 			return user;

@@ -15,5 +15,7 @@ int64_t tally_of(
 /* Return how long the ended reservations of an operator lasted in a week. */
 time_ms week_time_of(
 	const struct usage *usage, struct period week, uint32_t party);
+/* Return the table of a port's operators, which this creates if necessary. */
+struct week_user *usage_users(struct state *state, struct usage *usage);
 
 #endif

@@ -17,8 +17,8 @@
 #include "contract/state/node.h"
 #include "contract/state/pad.h"
 #include "contract/state/party.h"
-#include "contract/state/policy_layout.h"
 #include "contract/state/port.h"
+#include "contract/state/port_pool.h"
 #include "contract/state/restriction.h"
 #include "contract/state/room.h"
 #include "contract/state/standing.h"
@@ -60,12 +60,13 @@ static uint32_t tariffs_max(const struct state_limits *limits)
 
 size_t state_bytes(const struct state_limits *limits)
 {
-	size_t port = sizeof(struct port) + sizeof(struct policy) +
+	size_t port = sizeof(struct port) +
 		      PADS_MAX * sizeof(struct pad_restrictions) +
 		      2 * sizeof(uint32_t) + sizeof(struct freed);
 
 	return aligned(sizeof(struct state)) +
 	       aligned(limits->ports_max * port) +
+	       aligned(port_pool_bytes(limits)) +
 	       aligned(tree_bytes(limits->ports_max)) +
 	       aligned(table_bytes(sizeof(struct party), limits->parties_max)) +
 	       aligned(table_bytes(sizeof(struct party_key),
@@ -200,8 +201,7 @@ void state_clear(struct state *state)
 		arena_take(arena, limits.ports_max * sizeof(struct freed));
 	state->freed_at =
 		arena_take(arena, limits.ports_max * sizeof(uint32_t));
-	state->policies =
-		arena_take(arena, limits.ports_max * sizeof(struct policy));
+	state->port_pool = arena_take(arena, port_pool_bytes(&limits));
 	state->restrictions =
 		arena_take(arena, (size_t)limits.ports_max * PADS_MAX *
 					  sizeof(struct pad_restrictions));
@@ -242,13 +242,16 @@ static bool find_group(
 	return false;
 }
 
-static void set_unusable(struct pad *pad, const struct record_pad *record)
+static void set_unusable(
+	struct port *port, uint8_t index, const struct record_pad *record)
 {
+	struct pad *pad = &port->pads[index];
+
 	pad->unusable_until = (time_ms)record->unusable_until;
 	pad->unusable_size = (uint8_t)record->unusable.size;
 	if (record->unusable.size > 0)
-		memcpy(pad->unusable, record->unusable.data,
-			record->unusable.size);
+		memcpy(port->restrictions[index].unusable,
+			record->unusable.data, record->unusable.size);
 }
 
 static enum err add_pad(struct port *port, const struct record_pad *record)
@@ -267,7 +270,7 @@ static enum err add_pad(struct port *port, const struct record_pad *record)
 	name_set(&pad->name, record->name);
 	pad->open = record->open != 0;
 	pad->blocked = record->blocked != 0;
-	set_unusable(pad, record);
+	set_unusable(port, port->pad_count, record);
 	pad->incursions = (uint32_t)record->incursions;
 	pad->departing_until = (time_ms)record->departing_until;
 	if (record->position_count > 0)
@@ -300,6 +303,7 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 	port->version = (uint8_t)record->version;
 	port->restrictions =
 		&state->restrictions[(size_t)state->port_count * PADS_MAX];
+	port_make_room(state, port, record->pads_count);
 	for (size_t i = 0; i < record->pads_count; i++) {
 		enum err err = add_pad(port, &record->pads[i]);
 
@@ -307,13 +311,13 @@ static enum err fill_port(struct state *state, const struct record_port *record)
 			return err;
 	}
 	port->live = TABLE_NONE;
-	port->policy = &state->policies[state->port_count];
 	return ERR_OK;
 }
 
 enum err state_add_port(struct state *state, const struct record_port *record)
 {
 	uint32_t index = state->port_count, existing;
+	size_t pool_used = state->port_pool_used;
 
 	if (!room_for_port(state))
 		return ERR_FULL;
@@ -322,8 +326,10 @@ enum err state_add_port(struct state *state, const struct record_port *record)
 	/* The port's old bytes need not be saved. A rollback lowers port_count,
 	 * and then nothing reads them. */
 	enum err err = fill_port(state, record);
-	if (err != ERR_OK)
+	if (err != ERR_OK) {
+		state->port_pool_used = pool_used;
 		return err;
+	}
 
 	port_enter(state, &state->ports[index]);
 	mark_new_port(state, index);

@@ -53,9 +53,9 @@ struct port {
 	uint32_t live;        /* the set of its live reservations (live.h) */
 	uint32_t next_number; /* restriction.h */
 	uint8_t pad_count, group_count;
-	uint8_t version; /* as in record_port */
-	struct pad pads[PADS_MAX];
-	struct group groups[PADS_MAX];
+	uint8_t version;      /* as in record_port */
+	struct pad *pads;     /* port_pool.h; set_port can move them */
+	struct group *groups; /* likewise */
 	struct pad_restrictions *restrictions; /* one for each pad */
 	struct policy *policy; /* policy_layout.h; valid if has_policy */
 	struct profile profile;
@@ -127,7 +127,8 @@ struct state {
 	struct table port_names;       /* its indexes are the numbers */
 	struct table controllers;      /* the keys that control a port */
 	struct port_order *port_order; /* see port.c */
-	struct policy *policies;       /* room for each port's */
+	uint8_t *port_pool;            /* port_pool.h */
+	size_t port_pool_used;
 	struct pad_restrictions *restrictions; /* room for each pad's */
 	struct tree ports_tree;
 	struct tree locations_tree;

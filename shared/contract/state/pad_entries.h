@@ -93,17 +93,17 @@ struct pad {
 	time_ms departing_until;
 	time_ms unusable_until; /* the end of the last report or stop, or 0 */
 	uint8_t stop_count, doubt_count;
-	uint8_t unusable_size; /* 0: the report was withdrawn */
-	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* its reason */
+	uint8_t unusable_size; /* of its reason; 0: the report was withdrawn */
 };
 
-/* The large parts of a pad's stops, closures, doubts and bill. Most pads have
- * none, so these lie outside the port, in memory that is not touched until it
- * is needed. */
+/* The large parts of a pad's stops, closures, report, doubts and bill. Most
+ * pads have none, so these lie outside the port, in memory that is not touched
+ * until it is needed. */
 struct pad_restrictions {
 	struct pad_stop stops[STOPS_MAX]; /* pad.stop_count, by number */
 	uint8_t reasons[CLOSURES_MAX][RECORD_CLOSURE_REASON_BYTES_MAX];
-	struct pad_doubt doubts[DOUBTS_MAX]; /* pad.doubt_count */
+	uint8_t unusable[RECORD_PAD_UNUSABLE_BYTES_MAX]; /* pad.unusable_size */
+	struct pad_doubt doubts[DOUBTS_MAX];             /* pad.doubt_count */
 	struct pad_recalled recalled;
 };
 

@@ -1,9 +1,8 @@
 /* contract/state/policy_layout.h -- the policies of the ports, as a state keeps
  * them.
  *
- * For shared/contract only. Each port has room for a whole policy, so no port
- * can take the room of another. That memory is first used when a port sets a
- * part of its policy.
+ * For shared/contract only. A policy, and each of its large parts, is taken
+ * from the pool of port_pool.h when the port first needs it.
  */
 #ifndef PERCH_CONTRACT_STATE_POLICY_LAYOUT_H
 #define PERCH_CONTRACT_STATE_POLICY_LAYOUT_H
@@ -29,9 +28,11 @@ struct port_clause {
 	struct period time; /* when it applies */
 	uint8_t pad;        /* index, or PAD_ANY */
 	bool by_authority, is_hours;
-	uint8_t opening; /* hours: their position in policy.openings */
-	uint32_t reads;  /* the fields of `expression`, and hours_fields */
+	uint32_t reads; /* the fields of `expression`, and hours_fields */
 	struct expression expression; /* hours: their condition, if any */
+	/* Compiled hours. Only the clauses in a policy, and that of a trial,
+	 * have them. */
+	struct opening_hours *opening;
 	time_ms planned; /* the start that it was set for, if in the future */
 	struct name name, currency;
 	uint16_t source_size, text_size, text_ja_size;
@@ -58,15 +59,13 @@ struct usage {
 	struct week_user {
 		uint32_t party;
 		time_ms time;
-	} users[WEEK_USERS_MAX];
+	} * users; /* NULL, or room for WEEK_USERS_MAX */
 	uint32_t user_count;
 	time_ms week; /* start of the week */
 	struct pad_tally hour, day;
 	uint32_t outage; /* the voters that report one (readiness/outage.h) */
 };
 
-/* Every policy writes to the bytes from usage.user_count to its first clauses.
- * They lie together, so that a rule and a price take only two pages. */
 struct policy {
 	struct usage usage;
 	uint32_t fields; /* all fields that its clauses read */
@@ -75,16 +74,34 @@ struct policy {
 	struct weather weather, weather_by_hand;
 	uint64_t suspended_weather; /* as in struct policy_record */
 	time_ms notice;
-	bool own_time, own_location; /* the controller has set them last */
-	struct holidays holidays[2]; /* by `by_authority` */
-	struct port_clause clauses[PORT_CLAUSES_MAX];
-	struct opening_hours openings[PORT_HOURS_MAX];
+	bool own_time, own_location;  /* the controller has set them last */
+	struct holidays *holidays[2]; /* by `by_authority`; NULL: none */
+	/* For each slot: the distance from this policy to the slot's clause, in
+	 * words of 8 bytes; 0: the slot was never used. Pointers would make a
+	 * policy a quarter larger. */
+	uint32_t clauses[PORT_CLAUSES_MAX];
 };
+
+/* Return the clause of a slot that is in use, or was in use. */
+static inline struct port_clause *policy_slot(
+	const struct policy *policy, uint8_t slot)
+{
+	return (void *)((uint64_t *)(void *)policy + policy->clauses[slot]);
+}
 
 static inline const struct port_clause *policy_clause(
 	const struct policy *policy, enum expression_use use, size_t place)
 {
-	return &policy->clauses[policy->lists[use].slots[place]];
+	return policy_slot(policy, policy->lists[use].slots[place]);
+}
+
+static inline const struct holidays *policy_holidays(
+	const struct policy *policy, bool by_authority)
+{
+	static const struct holidays none;
+	const struct holidays *list = policy->holidays[by_authority];
+
+	return list != NULL ? list : &none;
 }
 
 #endif

@@ -300,14 +300,15 @@ void stop_remove(struct state *state, uint32_t port, uint8_t pad,
 
 /* Release 1.2.0-rc.1 marks a stop with this prefix. That stop lasts until its
  * release, even if the controller is down and the report has lapsed. */
-static bool may_be_stop_v2(const struct pad *pad, time_ms now)
+static bool may_be_stop_v2(
+	const struct pad *pad, const uint8_t *reason, time_ms now)
 {
 	static const char prefix[] = "stop: ";
 	size_t size = sizeof(prefix) - 1;
 
 	return pad_is_unusable(pad, now) ||
 	       (pad->unusable_size >= size &&
-		       memcmp(pad->unusable, prefix, size) == 0);
+		       memcmp(reason, prefix, size) == 0);
 }
 
 /* Before version 3, the staff stop a pad with `report_unusable`. A restarted
@@ -321,14 +322,15 @@ static void take_over_stops(struct state *state, struct port *port)
 {
 	for (uint8_t i = 0; i < port->pad_count; i++) {
 		struct pad *pad = &port->pads[i];
+		const uint8_t *reason = port->restrictions[i].unusable;
 
-		if (!may_be_stop_v2(pad, state->time))
+		if (!may_be_stop_v2(pad, reason, state->time))
 			continue;
 
 		const struct record_stop stop = {
 			.number = port->next_number++,
 			.key = common_key,
-			.reason = view_of(pad->unusable, pad->unusable_size),
+			.reason = view_of(reason, pad->unusable_size),
 			.since = (uint64_t)(pad->unusable_until - UNUSABLE_MS),
 		};
 		undo_charge(state, UNDO_NUMBER);

@@ -430,7 +430,7 @@ enum refusal reservation_regroup(struct state *state, uint32_t number)
 	struct group former[PADS_MAX];
 	size_t count = 0;
 
-	for (size_t i = 0; i < PADS_MAX; i++) {
+	for (size_t i = 0; i < port->pad_count; i++) {
 		struct group *group = &port->groups[i];
 
 		if (group->count + group->waiting_count > 0)

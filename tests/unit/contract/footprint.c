@@ -126,18 +126,24 @@ TEST(ports)
 {
 	begin();
 	add_ports();
-	assert_true(growth("an empty port", PORTS) <= 11100);
+	size_t port = growth("an empty port", PORTS);
+	assert_true(port <= 3600);
 
 	for (uint32_t i = 0; i < PORTS; i++) {
 		next_block(1);
 		assert_int_equal(
 			set_price(AUTHORITY, port_name(i), "p", "20 * length"),
 			REFUSAL_GRANTED);
+	}
+	assert_true(port + growth("a price", PORTS) <= 6000);
+
+	for (uint32_t i = 0; i < PORTS; i++) {
+		next_block(1);
 		assert_int_equal(
 			set_rule(AUTHORITY, port_name(i), "r", "length > 30"),
 			REFUSAL_GRANTED);
 	}
-	assert_true(growth("a rule and a price", PORTS) <= 9000);
+	assert_true(growth("a further rule", PORTS) <= 1450);
 	ledger_close();
 }
 

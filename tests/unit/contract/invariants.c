@@ -55,7 +55,7 @@ TEST(prices)
 	assert_true(port_find(f->memory.state, view_text("east"), &port));
 	struct policy *policy = f->memory.state->ports[port].policy;
 	struct port_clause *second =
-		&policy->clauses[policy->lists[EXPRESSION_PRICE].slots[1]];
+		policy_slot(policy, policy->lists[EXPRESSION_PRICE].slots[1]);
 	name_set(&second->currency, view_text("EUR"));
 	assert_int_equal(violated_state_rule(), 20);
 

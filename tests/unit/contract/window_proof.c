@@ -6,6 +6,7 @@
 #include "base/random.h"
 #include "contract/booking/reservation.h"
 #include "contract/state/live_hash.h"
+#include "contract/state/port_pool.h"
 #include "contract/state/timetable.h"
 #include "contract/window_proof.h"
 
@@ -49,6 +50,7 @@ static void open_port(void)
 	for (rank = 0; state_port_at(state, rank, &record),
 	    !view_equal(record.name, name_view(&port->name));)
 		rank++;
+	port_make_room(state, port, PADS);
 	for (uint8_t i = 0; i < PADS; i++) {
 		port->pads[i] = port->pads[0];
 		port->pads[i].group = i;
