@@ -12,8 +12,7 @@ size_t state_dense_parts(
 	const struct state_limits *limits = &state->limits;
 	const struct view arrays[] = {
 		view_of(state->port_pool, port_pool_bytes(limits)),
-		view_of(state->group_nodes,
-			group_nodes_max(limits) * sizeof(struct group_node)),
+		view_of(state->group_nodes, group_nodes_bytes(limits)),
 		view_of(state->leaves,
 			limits->reservations_max * sizeof(struct hash)),
 		view_of(state->branches,

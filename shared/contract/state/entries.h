@@ -138,19 +138,23 @@ struct terms_piece {
  * reservation, which a search need not load. That of a branch names a child. */
 struct group_entry {
 	time_ms start;
-	uint32_t index; /* the reservation's, or the child's */
+	uint32_t index; /* the reservation's index, or the child's offset */
 	union {
 		uint32_t party; /* the reservation's operator */
 		uint32_t below; /* count of reservations below the child */
 	};
 };
 
-enum { GROUP_NODE_ENTRIES = 31 }; /* a node has 512 bytes */
+enum {
+	GROUP_NODE_ENTRIES = 31, /* a node has 512 bytes */
+	GROUP_SMALL_ENTRIES = 7, /* a small node has only the first 128 */
+};
 
 struct group_node {
 	uint32_t count;
 	uint32_t next_free;
 	bool is_leaf;
+	uint8_t capacity; /* entries */
 	struct group_entry entries[GROUP_NODE_ENTRIES];
 };
 

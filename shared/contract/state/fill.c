@@ -85,7 +85,7 @@ size_t state_bytes(const struct state_limits *limits)
 		       sizeof(struct aircraft), limits->reservations_max)) +
 	       aligned(table_bytes(
 		       sizeof(struct commitment), limits->reservations_max)) +
-	       aligned(group_nodes_max(limits) * sizeof(struct group_node)) +
+	       aligned(group_nodes_bytes(limits)) +
 	       aligned(limits->reservations_max * sizeof(struct deadline)) +
 	       aligned(limits->reservations_max * sizeof(struct stored_terms)) +
 	       aligned(table_bytes(
@@ -121,9 +121,9 @@ static void lay_out_reservations(struct state *state)
 		limits->reservations_max * TERMS_PIECES_MAX);
 	table_init(&state->aircraft, arena, sizeof(struct name),
 		sizeof(struct aircraft), limits->reservations_max);
-	state->group_nodes = arena_take(
-		arena, group_nodes_max(limits) * sizeof(struct group_node));
-	state->group_node_free = TABLE_NONE;
+	state->group_nodes = arena_take(arena, group_nodes_bytes(limits));
+	state->group_node_free[false] = state->group_node_free[true] =
+		TABLE_NONE;
 	for (size_t i = 0; i < HEAPS; i++)
 		state->heaps[i] = TABLE_NONE;
 	state->deadlines = arena_take(

@@ -1,9 +1,12 @@
 /* contract/state/group.c -- keeps a pad group's reservations in a B+ tree.
  *
  * A branch has the number of reservations below each child, so an entry is
- * found by its place as well as by its start. All nodes of all groups have one
- * size and come from one pool, which therefore cannot become fragmented. The
- * shape of a tree depends on its history; the order of its entries does not.
+ * found by its place as well as by its start. The shape of a tree depends on
+ * its history; the order of its entries does not.
+ *
+ * Most roots have few entries, so a new root is a small node. All other nodes
+ * have the full size. Each size has its own list of free nodes, and the pool
+ * has room for the worst case of both.
  *
  * A change goes down once (Guibas and Sedgewick 1978): before it enters a node,
  * it makes sure that the node can take or lose one entry. A full node first
@@ -23,7 +26,13 @@ enum {
 	SHARE_MIN = 4, /* free entries for which sharing is worth its copies */
 };
 
-size_t group_nodes_max(const struct state_limits *limits)
+static size_t node_bytes(size_t capacity)
+{
+	return offsetof(struct group_node, entries) +
+	       capacity * sizeof(struct group_entry);
+}
+
+size_t group_nodes_bytes(const struct state_limits *limits)
 {
 	size_t port = limits->port_max < limits->reservations_max
 			      ? limits->port_max
@@ -32,12 +41,16 @@ size_t group_nodes_max(const struct state_limits *limits)
 
 	/* A level has at most a tenth of the entries of the one below. While a
 	 * port gets new groups, it also has its old ones. */
-	return roots + (limits->reservations_max + port) / (ENTRIES_MIN - 1);
+	size_t nodes =
+		roots + (limits->reservations_max + port) / (ENTRIES_MIN - 1);
+
+	return nodes * node_bytes(GROUP_NODE_ENTRIES) +
+	       roots * node_bytes(GROUP_SMALL_ENTRIES);
 }
 
 static struct group_node *node_at(const struct state *state, uint32_t index)
 {
-	return &state->group_nodes[index];
+	return (void *)(state->group_nodes + index);
 }
 
 /* ---- searching ---- */
@@ -153,31 +166,42 @@ static void set_number(
 	*at = value;
 }
 
-static uint32_t take_node(struct state *state, bool is_leaf)
+static uint32_t *free_list(struct state *state, uint8_t capacity)
 {
-	uint32_t index = state->group_node_free;
+	return &state->group_node_free[capacity == GROUP_SMALL_ENTRIES];
+}
+
+static uint32_t take_node(struct state *state, bool is_leaf, uint8_t capacity)
+{
+	uint32_t *list = free_list(state, capacity), index = *list;
+	size_t size = node_bytes(capacity);
 
 	if (index != TABLE_NONE) {
-		set_u32(state, &state->group_node_free,
-			node_at(state, index)->next_free);
+		set_u32(state, list, node_at(state, index)->next_free);
 		/* A rollback may put the node back into its last tree. */
-		arena_touch(state->arena, node_at(state, index),
-			sizeof(struct group_node));
+		arena_touch(state->arena, node_at(state, index), size);
 	} else {
 		index = state->group_nodes_used;
-		CHECK(index < group_nodes_max(&state->limits));
-		set_u32(state, &state->group_nodes_used, index + 1);
+		CHECK(size <= group_nodes_bytes(&state->limits) - index);
+		CHECK(size < TABLE_NONE - index);
+		set_u32(state, &state->group_nodes_used,
+			index + (uint32_t)size);
 	}
-	node_at(state, index)->count = 0;
-	node_at(state, index)->is_leaf = is_leaf;
+
+	struct group_node *node = node_at(state, index);
+	node->count = 0;
+	node->is_leaf = is_leaf;
+	node->capacity = capacity;
 	return index;
 }
 
 static void free_node(struct state *state, uint32_t index)
 {
-	set_u32(state, &node_at(state, index)->next_free,
-		state->group_node_free);
-	set_u32(state, &state->group_node_free, index);
+	struct group_node *node = node_at(state, index);
+	uint32_t *list = free_list(state, node->capacity);
+
+	set_u32(state, &node->next_free, *list);
+	set_u32(state, list, index);
 }
 
 /* Replace `removed` entries of a node, from `at` on, by `count` others. */
@@ -188,7 +212,7 @@ static void splice(const struct tree_edit *edit, struct group_node *node,
 	struct group_entry *first = node->entries + at;
 	uint32_t kept = node->count - at - removed;
 
-	CHECK(at + count + kept <= GROUP_NODE_ENTRIES);
+	CHECK(at + count + kept <= node->capacity);
 	save(edit, first, (count + kept) * sizeof(*first));
 	memmove(first + count, first + removed, kept * sizeof(*first));
 	if (count > 0)
@@ -276,7 +300,8 @@ static void relieve(
 	}
 
 	bool is_leaf = child_of(edit, parent, at)->is_leaf;
-	struct group_entry added = {.index = take_node(edit->state, is_leaf)};
+	struct group_entry added = {
+		.index = take_node(edit->state, is_leaf, GROUP_NODE_ENTRIES)};
 	splice(edit, parent, at + 1, 0, &added, 1);
 	share(edit, parent, at, GROUP_NODE_ENTRIES / 2);
 }
@@ -286,14 +311,27 @@ static struct group_node *open_root(
 	const struct tree_edit *edit, struct group *group)
 {
 	struct state *state = edit->state;
+	struct group_entry old = {.index = group->root, .below = group->count};
 
 	if (group->count == 0) {
-		set_number(edit, &group->root, take_node(state, true));
-	} else if (node_at(state, group->root)->count == GROUP_NODE_ENTRIES) {
-		struct group_entry old = {
-			.index = group->root, .below = group->count};
+		set_number(edit, &group->root,
+			take_node(state, true, GROUP_SMALL_ENTRIES));
+		return node_at(state, group->root);
+	}
 
-		set_number(edit, &group->root, take_node(state, false));
+	struct group_node *root = node_at(state, old.index);
+	if (root->count < root->capacity)
+		return root;
+
+	if (root->capacity == GROUP_SMALL_ENTRIES) {
+		set_number(edit, &group->root,
+			take_node(state, root->is_leaf, GROUP_NODE_ENTRIES));
+		splice(edit, node_at(state, group->root), 0, 0, root->entries,
+			root->count);
+		free_node(state, old.index);
+	} else {
+		set_number(edit, &group->root,
+			take_node(state, false, GROUP_SMALL_ENTRIES));
 		splice(edit, node_at(state, group->root), 0, 0, &old, 1);
 	}
 	return node_at(state, group->root);

@@ -11,8 +11,8 @@
 
 #include "contract/state/layout.h"
 
-/* Return how many nodes the groups of a state can need, in the worst case. */
-size_t group_nodes_max(const struct state_limits *limits);
+/* Return the size of the nodes of a state's groups, in the worst case. */
+size_t group_nodes_bytes(const struct state_limits *limits);
 
 /* Return the place of the first reservation that starts at or after `start`. */
 uint32_t group_place(

@@ -36,7 +36,7 @@ enum {
  * as well, except for irregular ones (timetable.h). */
 struct group {
 	struct name name;
-	uint32_t root; /* index in state->group_nodes, unless count is 0 */
+	uint32_t root; /* offset in state->group_nodes, unless count is 0 */
 	uint32_t count;
 	uint32_t cleared; /* the reservation with a clearance, or TABLE_NONE */
 	uint32_t irregular;
@@ -169,9 +169,10 @@ struct state {
 	struct table commitments, terms_pieces, tariffs;
 	struct stored_terms *terms; /* one for each entry of `reservations` */
 	struct table aircraft;
-	struct group_node *group_nodes;
-	uint32_t group_nodes_used;  /* nodes from this one on were never used */
-	uint32_t group_node_free;   /* the first free one, or TABLE_NONE */
+	uint8_t *group_nodes;
+	uint32_t group_nodes_used; /* bytes; those after them were never used */
+	/* By `is_small`: the first free node, or TABLE_NONE. */
+	uint32_t group_node_free[2];
 	struct deadline *deadlines; /* one for each entry of `reservations` */
 	uint32_t heaps[HEAPS];      /* their roots, or TABLE_NONE */
 

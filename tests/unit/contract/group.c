@@ -76,14 +76,20 @@ static void drop(uint32_t place)
 	memmove(at, at + 1, (--model.count - place) * sizeof(*at));
 }
 
-static uint32_t nodes_in_use(void)
+static size_t bytes_in_use(void)
 {
-	uint32_t count = state->group_nodes_used;
+	size_t bytes = state->group_nodes_used;
 
-	for (uint32_t at = state->group_node_free; at != TABLE_NONE;
-		at = state->group_nodes[at].next_free)
-		count--;
-	return count;
+	for (int is_small = 0; is_small < 2; is_small++) {
+		const struct group_node *node;
+
+		for (uint32_t at = state->group_node_free[is_small];
+			at != TABLE_NONE; at = node->next_free) {
+			node = (void *)(state->group_nodes + at);
+			bytes -= is_small ? 128 : 512;
+		}
+	}
+	return bytes;
 }
 
 static void compare(void)
@@ -102,8 +108,9 @@ static void compare(void)
 				group_place(state, group, at), model_place(at));
 	}
 	assert_null(group_peek(state, &reader));
-	/* This is the share of one group in group_nodes_max. */
-	assert_true(nodes_in_use() <= (model.count > 0) + model.count / 9);
+	/* This is the share of one group in group_nodes_bytes. */
+	assert_true(bytes_in_use() <= ((model.count > 0) + model.count / 9) *
+					      sizeof(struct group_node));
 }
 
 /* Make changes at random places that lead towards a count. A few starts are
@@ -141,6 +148,20 @@ TEST(random_against_model)
 	end();
 }
 
+TEST(a_root_with_few_entries_is_small)
+{
+	begin();
+	for (time_ms start = 0; start < 50; start++) {
+		add(start);
+		compare();
+		assert_int_equal(bytes_in_use(), model.count <= 7 ? 128
+						 : model.count <= 31
+							 ? 512
+							 : 128 + 2 * 512);
+	}
+	end();
+}
+
 /* A month of one busy pad: bookings come at the end, and leave at the start. */
 TEST(bookings_in_order_fill_the_nodes)
 {
@@ -153,10 +174,9 @@ TEST(bookings_in_order_fill_the_nodes)
 			drop(0);
 	}
 	compare();
-	assert_true(state->group_nodes_used * sizeof(struct group_node) <=
-		    MONTH * 20);
+	assert_true(state->group_nodes_used <= MONTH * 20);
 	group_free(state, group);
-	assert_int_equal(nodes_in_use(), 0);
+	assert_int_equal(bytes_in_use(), 0);
 	end();
 }
 
@@ -176,7 +196,6 @@ TEST(a_change_of_a_full_group_is_small)
 	compare();
 	assert_true(most <= 4096);
 	assert_true(arena_now(&memory.arena) - first <= COUNT_MAX * 400);
-	assert_true(state->group_nodes_used * sizeof(struct group_node) <=
-		    COUNT_MAX * 22);
+	assert_true(state->group_nodes_used <= COUNT_MAX * 22);
 	end();
 }
