@@ -218,6 +218,9 @@ static void make_options(struct database *database)
 	if (database->kind->open_tables_max > 0)
 		leveldb_options_set_max_open_files(database->options,
 			database->kind->open_tables_max + OTHER_FILES);
+	if (database->kind->table_bytes > 0)
+		leveldb_options_set_max_file_size(
+			database->options, database->kind->table_bytes);
 	if (database->kind->buffer_bytes > 0)
 		leveldb_options_set_write_buffer_size(
 			database->options, database->kind->buffer_bytes);

@@ -27,6 +27,9 @@ struct database_kind {
 	const char *if_dropped; /* the source of commits that were dropped */
 	/* An open table costs 100 kB to 2 MB of resident memory. 0: 1,000. */
 	int open_tables_max;
+	/* Size of new tables, at least 1 MiB. LevelDB maps an open table, so
+	 * a scan makes all of it resident. 0: 2 MiB. */
+	size_t table_bytes;
 	/* LevelDB keeps up to twice so many bytes of changes in memory. With
 	 * more, it merges its tables less often. 0: 4 MiB. */
 	size_t buffer_bytes;

@@ -25,6 +25,7 @@ const struct database_kind index_database = {
 	.if_dropped = "they are rebuilt from the block log",
 	/* Only questions about old transactions read many tables. */
 	.open_tables_max = 64,
+	.table_bytes = 1 << 20, /* remove_deleted scans all tables */
 };
 
 enum {
