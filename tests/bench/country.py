@@ -130,7 +130,7 @@ def size_gb(directory):
 def measure_memory(out, options):
     with network.running(nodes=3, ports=SMALL_PORTS, limits=network.LIMITS_MAX) as cluster:
         before = network.resident_mb(cluster)
-        network.fill(cluster, ports=options.ports)
+        network.fill(cluster, *["--prices"] * options.prices, ports=options.ports)
         after = network.resident_mb(cluster)
     out.add(
         name="port",
