@@ -11,7 +11,7 @@
  * shows it. */
 enum {
 	RESERVATION_BYTES = 320, /* with its price, indexes and hashes */
-	PORT_BYTES = 16000,      /* with its controller, a rule and a price */
+	PORT_BYTES = 9000,       /* with its controller, a rule and a price */
 	OPERATOR_BYTES = 1000,
 	REST_BYTES = 200000000, /* buffers, and the replay cache under load */
 };
