@@ -56,6 +56,7 @@ void port_make_room(struct state *state, struct port *port, size_t count)
 	size_t room = room_for(count);
 
 	CHECK(room <= PADS_MAX);
+	CHECK(port->pads != NULL || port->pad_count == 0);
 	if (port->pads != NULL && room <= room_for(port->pad_count))
 		return;
 
