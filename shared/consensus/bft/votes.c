@@ -225,6 +225,16 @@ void bft_verify_prevotes(struct bft *b)
 	}
 }
 
+/* True if this poll can still lose a vote, and with it its quorum. */
+static bool has_unverified(const struct bft *b, const struct bft_poll *poll)
+{
+	for (size_t i = 0; i < b->member_count; i++) {
+		if (poll->votes[i].is_unverified)
+			return true;
+	}
+	return false;
+}
+
 bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 {
 	const struct bft *b = state;
@@ -245,7 +255,8 @@ bool bft_needs_vote(const void *state, const struct engine_vote *vote)
 	if (known->here)
 		return !is_same(known, at) &&
 		       (!known->doubled || support(poll, member, at) > 0);
-	return !poll->has_quorum || !hash_equal(bft_agreed(poll), &at->hash);
+	return !poll->has_quorum || !hash_equal(bft_agreed(poll), &at->hash) ||
+	       has_unverified(b, poll);
 }
 
 /* True if the present proposal says that a quorum has prevoted this block in

@@ -388,6 +388,25 @@ TEST(a_lock_on_an_invalid_signature_is_proposed_like_a_new_block)
 	assert_int_equal(proposals, 3);
 }
 
+/* Otherwise member 3 could delay each height until the votes are sent again. */
+TEST(an_invalid_prevote_displaces_no_valid_one)
+{
+	struct engine_vote forged = vote_of(3, PREVOTE, 1, a);
+	struct engine_vote last = vote_of(2, PREVOTE, 1, a);
+
+	forged.is_unverified = true;
+	propose(2, 1, a);
+	finish_writes(m);
+	assert_true(member_vote(m, &forged));
+	vote(1, PREVOTE, 1, a);
+	assert_true(member_vote(m, &last));
+
+	m->now += HEARTBEAT_MS;
+	report(3, 1, 1, BFT_PREVOTED);
+	finish_writes(m);
+	assert_int_equal(signed_in(1, PRECOMMIT), a);
+}
+
 /* Members say that they are ahead, and one offers a state that never comes.
  * Then it turns out that nobody is ahead. */
 TEST(a_false_state_does_not_keep_a_member_from_its_turn)
