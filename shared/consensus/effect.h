@@ -66,7 +66,8 @@ struct engine_vote {
 	X(CENSORSHIP, "censorship",                                            \
 		"a transaction that it leaves out of its blocks")              \
 	X(ETCD, "etcd", "blocks in etcd that contradict this node's")          \
-	X(RESTORED, "restored", "blocks that this node's backup lacks")
+	X(RESTORED, "restored", "blocks that this node's backup lacks")        \
+	X(PREVOTE, "prevote", "a prevote with an invalid signature")
 
 enum engine_fault {
 #define X(name, word, text) ENGINE_FAULT_##name,

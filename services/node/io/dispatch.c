@@ -164,7 +164,8 @@ static void log_fault(struct io *io, const struct replica_effect *effect)
 			"again. Then it recovers",
 			io->config.directory,
 			(unsigned long long)effect->height);
-	else if (io->config.engine->mines)
+	else if (io->config.engine->mines ||
+		 effect->fault == ENGINE_FAULT_PREVOTE)
 		log_warn("peer", "%s: %s (%s): height %llu, block %.16s", name,
 			engine_fault_text(effect->fault),
 			engine_fault_name(effect->fault),

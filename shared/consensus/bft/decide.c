@@ -152,7 +152,7 @@ static bool propose(struct bft *b, struct effects *out)
 		/* After a restart, the votes may be gone, and one of the first
 		 * round may be invalid. Then the block is proposed like a new
 		 * one. */
-		bft_verify_prevotes(b);
+		bft_verify_prevotes(b, out);
 		if (has_prevotes(b, b->valid.round, &b->valid.hash))
 			proposal.valid_round = b->valid.round;
 		if (!add_proposal(b, &proposal))

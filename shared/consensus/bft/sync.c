@@ -136,7 +136,7 @@ static void on_state(struct bft *b, struct effects *out, size_t from,
 
 	if (message->height != height || b->begins_height)
 		return;
-	bft_verify_prevotes(b);
+	bft_verify_prevotes(b, out);
 	send_missing(b, out, from, message);
 	if (message->step == BFT_PROPOSE &&
 		bft_proposer(b, height, message->round) == b->self_at)

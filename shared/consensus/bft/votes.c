@@ -200,12 +200,22 @@ void bft_collect(const struct bft *b, struct effects *out,
 		effect->given.last = true;
 }
 
-static bool is_signed(const struct bft *b, const struct signed_vote *prevote)
+/* Verify a prevote that its signer has sent, and report an invalid one. */
+static bool is_signed(const struct bft *b, struct effects *out,
+	const struct signed_vote *prevote)
 {
-	return vote_verify(prevote, MESSAGE_PREVOTE, &b->network) == ERR_OK;
+	if (vote_verify(prevote, MESSAGE_PREVOTE, &b->network) == ERR_OK)
+		return true;
+
+	struct effect *effect = effects_add(out, EFFECT_FAULT);
+	effect->fault.from = prevote->signer;
+	effect->fault.fault = ENGINE_FAULT_PREVOTE;
+	effect->fault.height = prevote->statement.height;
+	effect->fault.hash = prevote->statement.hash;
+	return false;
 }
 
-void bft_verify_prevotes(struct bft *b)
+void bft_verify_prevotes(struct bft *b, struct effects *out)
 {
 	for (size_t i = 0; i < BFT_ROUNDS_MAX; i++) {
 		struct bft_round *round = &b->rounds[i];
@@ -219,7 +229,7 @@ void bft_verify_prevotes(struct bft *b)
 			struct engine_vote stored =
 				bft_vote_at(b, round, false, k);
 			vote->is_unverified = false;
-			vote->here = is_signed(b, &stored.body);
+			vote->here = is_signed(b, out, &stored.body);
 			count(b, &round->prevotes);
 		}
 	}
@@ -323,10 +333,10 @@ void bft_on_vote(
 	bool defers = vote->is_unverified && !is_second &&
 		      at->round == b->first_round;
 
-	if (vote->is_unverified && !defers && !is_signed(b, &vote->body))
+	if (vote->is_unverified && !defers && !is_signed(b, out, &vote->body))
 		return;
 	if (is_second)
-		bft_verify_prevotes(b);
+		bft_verify_prevotes(b, out);
 
 	round = add_round(b, at->height, at->round);
 	if (round == NULL || !replaces(b, out, round, member, vote))

@@ -27,7 +27,7 @@ void bft_collect(const struct bft *b, struct effects *out,
 /* Verify the prevotes that count only because of the link on which they
  * arrived, and drop those with an invalid signature. Call this before prevotes
  * serve as a proof for another node. */
-void bft_verify_prevotes(struct bft *b);
+void bft_verify_prevotes(struct bft *b, struct effects *out);
 bool bft_needs_vote(const void *state, const struct engine_vote *vote);
 void bft_on_vote(
 	struct bft *b, struct effects *out, const struct engine_vote *vote);

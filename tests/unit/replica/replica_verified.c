@@ -198,6 +198,7 @@ TEST(a_members_own_prevote_counts_but_only_a_valid_one_is_passed_on)
 	assert_int_equal(prevote(2, 2, &statement, false), ERR_OK);
 	assert_true(effects_of[REPLICA_EFFECT_PRECOMMIT] > 0);
 	assert_int_equal(prevotes_passed(), 2); /* of the nodes 0 and 1 */
+	assert_int_equal(effects_of[REPLICA_EFFECT_FAULT], 1);
 }
 
 TEST(no_member_forges_the_prevote_of_another)
@@ -218,6 +219,7 @@ TEST(a_prevote_of_a_later_round_is_verified_at_once)
 	(void)prevote(1, 1, &statement, false);
 	(void)prevote(2, 2, &statement, true);
 	assert_int_equal(engine->round, 1);
+	assert_int_equal(effects_of[REPLICA_EFFECT_FAULT], 1);
 	(void)prevote(1, 1, &statement, true);
 	assert_int_equal(engine->round, 2);
 }
