@@ -253,7 +253,7 @@ static const struct sim_block *rival(
 }
 
 /* Change a signature: replace the Byzantine node's own by its signature under
- * another block, and damage signatures of other nodes. */
+ * another block or by an invalid one, and damage signatures of other nodes. */
 static void change_precommit(struct sim_world *world, struct packet *packet)
 {
 	struct signed_vote precommit;
@@ -264,6 +264,13 @@ static void change_precommit(struct sim_world *world, struct packet *packet)
 	if (!key_equal(&precommit.signer,
 		    &world->setup->nodes[packet->from].key)) {
 		packet->message[world_random(world, packet->message_size)] ^= 1;
+		return;
+	}
+
+	if (packet->kind == PACKET_PREVOTE && world_chance(world, 300)) {
+		precommit.signature.bytes[0] ^= 1;
+		packet->message_size =
+			vote_to_bytes(packet->message, &precommit);
 		return;
 	}
 
