@@ -39,7 +39,8 @@ static void expect_convoy(struct replica *replica)
 	struct convoy *convoy = &replica->convoy;
 	uint64_t tip = chain_tip(replica->ledger.chain).height;
 	uint64_t answered = min(replica->pool.block_txs, CONVOY_TXS_MAX);
-	time_ms wait_ms = (time_ms)answered / CONVOY_TXS_PER_MS;
+	time_ms wait_ms =
+		(time_ms)min(answered / CONVOY_TXS_PER_MS, CONVOY_WAIT_MS_MAX);
 
 	if (convoy->height == tip || replica->host.status.commit < tip)
 		return;

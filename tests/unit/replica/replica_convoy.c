@@ -145,6 +145,17 @@ TEST(the_wait_ends)
 	assert_true(replica_block_due(self.replica) == INT64_MAX);
 }
 
+TEST(the_wait_after_a_large_block_is_short_too)
+{
+	lead_alone("raft");
+	for (int i = 0; i < 8; i++)
+		submit_group(ALICE);
+	assert_int_equal(flush(), 0);
+	submit_tx(next_tx(BOB), BOB);
+	assert_int_equal(replica_block_due(self.replica),
+		self.tick.now + CONVOY_WAIT_MS_MAX);
+}
+
 /* Another group comes during each block, and none in answer to one. */
 static time_ms waited_in(time_ms length)
 {
