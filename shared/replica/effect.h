@@ -87,7 +87,8 @@ enum replica_effect_type {
 
 	/* ---- reports ---- */
 
-	/* `block`, at `height`, was executed and is the tip. */
+	/* `block`, at `height`, was executed and is the tip. `transitions`
+	 * has its changed reservations, or is NULL. */
 	REPLICA_EFFECT_NEW_TIP,
 	/* The blocks above `height` are reverted. */
 	REPLICA_EFFECT_REVERTED,

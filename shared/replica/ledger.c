@@ -470,8 +470,8 @@ static struct transitions *clear_transitions(
 	}
 
 	struct transitions *transitions = &replica->ledger.transitions[slot];
-	struct replica_effect *reported = effect_with(out, transitions);
-	if (reported != NULL)
+	struct replica_effect *reported;
+	while ((reported = effect_with(out, transitions)) != NULL)
 		reported->transitions = NULL;
 
 	heights[slot] = height;
@@ -502,6 +502,8 @@ static void note_tip(struct replica *replica, const struct block_ref *block,
 		replica_effects_add(out, REPLICA_EFFECT_NEW_TIP);
 	effect->height = height;
 	effect->block = *block;
+	effect->transitions =
+		&replica->ledger.transitions[find_transitions(replica, height)];
 }
 
 enum err ledger_connect(struct replica *replica,
@@ -640,8 +642,8 @@ bool ledger_build(struct replica *replica,
 	return true;
 }
 
-enum err ledger_replay(
-	struct replica *replica, struct engine_block *block, struct view bytes)
+enum err ledger_replay(struct replica *replica, struct engine_block *block,
+	struct view bytes, struct transitions *transitions)
 {
 	struct signers before;
 
@@ -651,7 +653,8 @@ enum err ledger_replay(
 		!ledger_is_voter(replica, &block->ref.header.proposer))
 		err = ERR_ROLE;
 	if (err == ERR_OK)
-		err = chain_connect(replica->ledger.chain, &block->ref, NULL);
+		err = chain_connect(
+			replica->ledger.chain, &block->ref, transitions);
 	if (err != ERR_OK)
 		return err;
 

@@ -143,8 +143,8 @@ bool ledger_build(struct replica *replica,
 	const struct chain_template *template, bool may_be_empty,
 	struct engine_block *built, struct replica_effects *out);
 /* Execute a block of the log at start, and open it. */
-enum err ledger_replay(
-	struct replica *replica, struct engine_block *block, struct view bytes);
+enum err ledger_replay(struct replica *replica, struct engine_block *block,
+	struct view bytes, struct transitions *transitions);
 /* Begin to replace the state by a snapshot of `size` bytes. */
 void ledger_load_begin(
 	struct replica *replica, const struct block_ref *block, uint64_t size);

@@ -148,13 +148,14 @@ static enum err verify_signatures(struct replica *replica, struct view bytes)
 	return err;
 }
 
-static enum err execute(struct replica *replica, struct view bytes)
+static enum err execute(struct replica *replica, struct view bytes,
+	struct transitions *transitions)
 {
 	struct engine_block block;
 
 	if (!host_restore(replica))
 		return ERR_ROLE;
-	enum err err = ledger_replay(replica, &block, bytes);
+	enum err err = ledger_replay(replica, &block, bytes, transitions);
 	if (err == ERR_OK)
 		host_restore_block(replica, &block);
 	return err;
@@ -202,8 +203,8 @@ static enum restore_action on_failure(const struct replica *replica,
 							  : RESTORE_BAD_BLOCK;
 }
 
-struct restore_verdict replica_restore_block(
-	struct replica *replica, enum err err, struct view bytes)
+struct restore_verdict replica_restore_block(struct replica *replica,
+	enum err err, struct view bytes, struct transitions *transitions)
 {
 	uint64_t height = chain_tip(replica->ledger.chain).height + 1;
 
@@ -213,7 +214,7 @@ struct restore_verdict replica_restore_block(
 	if (err == ERR_OK && is_recent(replica, height))
 		err = verify_signatures(replica, bytes);
 	if (err == ERR_OK)
-		err = execute(replica, bytes);
+		err = execute(replica, bytes, transitions);
 
 	if (err != ERR_OK)
 		return verdict(

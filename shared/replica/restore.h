@@ -7,7 +7,7 @@
  *	while (verdict.action == RESTORE_LOAD)
  *		verdict = replica_restore_state(replica, newest, bytes);
  *	while (verdict.action == RESTORE_READ)
- *		verdict = replica_restore_block(replica, err, block);
+ *		verdict = replica_restore_block(replica, err, block, NULL);
  *
  * All blocks after the snapshot are executed again. Damaged data is removed if
  * the rest still shows how far this node has acknowledged blocks. The peers
@@ -80,9 +80,10 @@ MUST_CHECK struct restore_verdict replica_restore_snapshot(
 /* Load the bytes of a RESTORE_LOAD, which are as for snapshot_load_step. */
 MUST_CHECK struct restore_verdict replica_restore_state(struct replica *replica,
 	const struct stored_snapshot *snapshot, struct view bytes);
-/* Execute the block of a RESTORE_READ. `err`: the result of reading it. */
-MUST_CHECK struct restore_verdict replica_restore_block(
-	struct replica *replica, enum err err, struct view bytes);
+/* Execute the block of a RESTORE_READ. `err`: the result of reading it.
+ * `transitions` is NULL, or an empty list that gets the block's changes. */
+MUST_CHECK struct restore_verdict replica_restore_block(struct replica *replica,
+	enum err err, struct view bytes, struct transitions *transitions);
 
 /* True if the disk is from before the block in which the authority reset the
  * members to one voter. Two such nodes could continue a history that all others

@@ -212,7 +212,7 @@ static struct restore_verdict replay(
 		enum err err =
 			block_log_read(io->log, verdict.height, bytes, &size);
 		verdict = replica_restore_block(
-			io->replica, err, view_of(bytes, size));
+			io->replica, err, view_of(bytes, size), NULL);
 
 		replica_step(io->replica, &slice, &io->effects);
 		io_dispatch(io);

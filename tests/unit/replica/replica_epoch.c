@@ -375,7 +375,8 @@ static uint64_t restart(const struct disk *disk, uint64_t count)
 	open_replica("raft", MINE_NEVER);
 	while (height < count && replica_restore_block(self.replica, ERR_OK,
 					 view_of(bench.disk.blocks[height + 1],
-						 bench.disk.sizes[height + 1]))
+						 bench.disk.sizes[height + 1]),
+					 NULL)
 						 .err == ERR_OK)
 		height++;
 	return height;

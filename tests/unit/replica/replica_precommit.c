@@ -464,7 +464,8 @@ static void restart(void)
 	for (uint64_t height = 1; height <= tip; height++) {
 		assert_true(replica_block(old, height, &bytes));
 		assert_int_equal(
-			replica_restore_block(self.replica, ERR_OK, bytes).err,
+			replica_restore_block(self.replica, ERR_OK, bytes, NULL)
+				.err,
 			ERR_OK);
 	}
 	free(memory);

@@ -45,7 +45,8 @@ static enum restore_action on_block(
 	free(self.memory);
 	self.disk.tip = tip;
 	assert_int_equal(open_replica("raft", MINE_NEVER).action, RESTORE_READ);
-	return replica_restore_block(self.replica, err, block.bytes).action;
+	return replica_restore_block(self.replica, err, block.bytes, NULL)
+		.action;
 }
 
 TEST(valid_blocks_are_read_to_the_tip)
@@ -108,7 +109,8 @@ static enum restore_action on_locked(struct block_ref block, struct hash locked)
 	self.disk.tip = 1;
 	self.disk.record = view_of(record, sizeof(record));
 	assert_int_equal(open_replica("bft", MINE_NEVER).action, RESTORE_READ);
-	return replica_restore_block(self.replica, ERR_OK, block.bytes).action;
+	return replica_restore_block(self.replica, ERR_OK, block.bytes, NULL)
+		.action;
 }
 
 TEST(a_lock_shows_only_that_its_own_block_was_accepted)
@@ -218,7 +220,8 @@ TEST(a_wrong_snapshot_is_not_needed_with_the_whole_log)
 	assert_int_equal(on_snapshot(1, 1, &block, NULL), RESTORE_CLEAR);
 	assert_int_equal(on_snapshot(0, 1, &block, &block.hash), RESTORE_READ);
 	assert_int_equal(
-		replica_restore_block(self.replica, ERR_OK, block.bytes).action,
+		replica_restore_block(self.replica, ERR_OK, block.bytes, NULL)
+			.action,
 		RESTORE_DONE);
 }
 

@@ -220,9 +220,9 @@ static struct vote_statement start_with_log(const char *engine, uint64_t more)
 		block = height <= bench.count
 				? bench.blocks[height]
 				: build_as(&self.maker, LIAR, T0, true);
-		assert_int_equal(
-			replica_restore_block(self.replica, ERR_OK, block.bytes)
-				.err,
+		assert_int_equal(replica_restore_block(self.replica, ERR_OK,
+					 block.bytes, NULL)
+					 .err,
 			ERR_OK);
 	}
 	start_replica();

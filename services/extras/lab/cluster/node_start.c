@@ -156,7 +156,7 @@ static struct restore_verdict replay(
 		const struct sim_block *block =
 			disk_durable(&node->disk, verdict.height);
 		verdict = replica_restore_block(
-			node->replica, ERR_OK, block->ref.bytes);
+			node->replica, ERR_OK, block->ref.bytes, NULL);
 		block = verdict.err == ERR_OK
 				? registry_block(world, &block->ref)
 				: NULL;
