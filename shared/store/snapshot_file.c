@@ -37,7 +37,7 @@ enum {
 
 	RESERVE_PART = 50,
 	RESERVE_BYTES_MAX = 256 << 20,
-	NAMES_MAX = 256, /* a node keeps three snapshots, and two drafts */
+	NAMES_MAX = 256, /* far more than a node's snapshots and drafts */
 };
 
 static const uint64_t HEAD_NUMBER = UINT64_MAX;

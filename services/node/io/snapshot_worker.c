@@ -117,12 +117,28 @@ static int change_draft(
 	return 0;
 }
 
+/* A client that resumes at a height executes the blocks from the snapshot
+ * before it. So keep a snapshot if, without it, a client would execute more
+ * than DETOUR_MAX old blocks for each block that it has missed. The gaps then
+ * grow geometrically, and the number of snapshots is logarithmic. */
 static void prune(const struct disk *disk, const struct snapshot_job *job)
 {
-	uint64_t height = job->height;
+	enum { DETOUR_MAX = 3 };
+	uint64_t newer = job->height, older;
 
-	while ((height = snapshot_file_newest(disk, height - 1)) != 0) {
-		if (height != job->spared[0] && height != job->spared[1])
+	for (uint64_t height = snapshot_file_newest(disk, newer - 1);
+		height != 0; height = older) {
+		older = snapshot_file_newest(disk, height - 1);
+		bool is_needed =
+			height >= job->oldest &&
+			(older < job->oldest ||
+				newer - older >
+					DETOUR_MAX * (job->height - newer));
+
+		if (is_needed || height == job->spared[0] ||
+			height == job->spared[1])
+			newer = height;
+		else
 			snapshot_file_remove(disk, height);
 	}
 }

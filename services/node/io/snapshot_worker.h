@@ -24,7 +24,7 @@ enum snapshot_command {
 	SNAPSHOT_JOB_DROP,
 
 	/* ---- on named files ---- */
-	SNAPSHOT_JOB_PRUNE,  /* delete those below `height`, except `spared` */
+	SNAPSHOT_JOB_PRUNE,  /* thin out those below `height` */
 	SNAPSHOT_JOB_VERIFY, /* delete the one at `height` if it is damaged */
 };
 
@@ -35,7 +35,8 @@ struct snapshot_job {
 	uint64_t height;
 	uint64_t offset; /* KEEP, TRY: the size of the snapshot */
 	struct signature signature;
-	uint64_t spared[2];
+	/* PRUNE: keep these two, and no other one below `oldest`. */
+	uint64_t spared[2], oldest;
 	bool spares_memory; /* TRY: let the system move the state to the disk */
 
 	int error; /* -errno of a write; -ECANCELED: an earlier job has failed

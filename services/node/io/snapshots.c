@@ -155,11 +155,27 @@ void io_snapshots_command(struct io *io, enum snapshot_source source,
 	submit(snapshots, job);
 }
 
+/* Return the lowest height at which a snapshot is kept for clients. It is
+ * useless without the blocks after it, and must not take the room of blocks or
+ * of the next snapshots. */
+static uint64_t oldest_wanted(const struct io *io)
+{
+	const struct space *space = &io->space;
+	uint64_t base = block_log_base(io->log);
+
+	if (io->config.keep_blocks > 0 || space->is_low || space->is_tight ||
+		block_log_disk_space(io->log).free / 4 <
+			io->snapshots.newest_size)
+		return UINT64_MAX;
+	return space->delete_to > base ? space->delete_to : base;
+}
+
 void io_snapshots_prune(struct io *io, uint64_t before)
 {
 	struct snapshot_job *job = snapshot_job_new(SNAPSHOT_JOB_PRUNE, 0);
 
 	job->height = io->snapshot_height;
+	job->oldest = oldest_wanted(io);
 	job->spared[0] = before;
 	job->spared[1] = replica_log_base(io->replica);
 	submit(&io->snapshots, job);
@@ -247,11 +263,14 @@ enum err io_snapshots_read(struct io *io, struct state_chunk *out,
 	const struct disk *disk = &io->snapshots.worker.disk;
 	struct state_chunk chunk = {
 		.chain = query->chain,
-		.height = query->height != 0 ? query->height
-					     : snapshot_file_newest(disk,
-						       io->snapshot_height),
+		.height = query->height,
 		.offset = query->offset,
 	};
+
+	if (query->height == 0)
+		chunk.height = snapshot_file_newest(disk, io->snapshot_height);
+	else if (query->offset == 0)
+		chunk.height = snapshot_file_newest(disk, query->height);
 
 	enum err err = snapshot_file_open(file, disk, chunk.height);
 	if (err == ERR_OK) {

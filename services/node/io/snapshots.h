@@ -1,7 +1,8 @@
 /* node/io/snapshots.h -- stores a node's snapshots, and reads them for others.
  *
  * A node keeps the newest two, and the one at which its engine's log begins:
- * the engine offers that one to members that are far behind.
+ * the engine offers that one to members that are far behind. It also keeps a
+ * few older ones, for clients that resume at an earlier height.
  */
 #ifndef PERCH_NODE_IO_SNAPSHOTS_H
 #define PERCH_NODE_IO_SNAPSHOTS_H
@@ -55,8 +56,8 @@ bool io_snapshots_have_room(const struct io *io);
 struct snapshot_job *io_snapshots_take(struct io *io);
 /* Before the start, when all jobs are writes: wait until there is room. */
 void io_snapshots_wait(struct io *io);
-/* Delete all snapshots but the newest, the one `before`, and the offered one.
- */
+/* Delete the snapshots that nobody needs. The newest, the one `before`, and the
+ * offered one always stay. */
 void io_snapshots_prune(struct io *io, uint64_t before);
 
 /* Open the snapshot of a query, and read the chunk that it asks for. `out`

@@ -178,6 +178,8 @@ static enum err take_first(struct fetch *fetch, const struct state_chunk *chunk)
 {
 	struct hash hash = hash_bytes(chunk->header);
 
+	if (chunk->height < fetch->height) /* the peer has only an older one */
+		return ERR_NOT_FOUND;
 	if (!hash_equal(&hash, &fetch->hash))
 		return ERR_ROOT;
 	if (chunk->total > FETCH_BYTES_MAX || chunk->header.size == 0 ||

@@ -180,7 +180,8 @@ enum perch_err perch_ask_peers(struct perch *client, uint64_t *request);
 /* Ask one node for its status. No other node is asked instead. */
 enum perch_err perch_ask_status(
 	struct perch *client, size_t node, uint64_t *request);
-/* Ask for a part of a snapshot of the ledger's state. height 0: the newest. */
+/* Ask for a part of a snapshot of the ledger's state. With offset 0, the node
+ * chooses its newest snapshot at or below `height`. height 0: the newest. */
 enum perch_err perch_ask_state(struct perch *client, uint64_t height,
 	uint64_t offset, uint64_t *request);
 /* Like perch_ask_state, from one node. Use it for all later parts, because two
