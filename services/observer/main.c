@@ -193,7 +193,7 @@ static void show(struct observer *observer)
 	print_frame(&frame);
 }
 
-/* An observer that executes the ledger reads all blocks before --from, too. So
+/* An observer that executes the ledger begins at a snapshot before --from. So
  * its stream cannot report that this height is above the end of the chain. */
 static void check_from(struct observer *observer)
 {

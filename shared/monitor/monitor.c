@@ -114,26 +114,28 @@ static void follow(
 }
 
 /* Each download begins at another node: the last one may be at fault. */
-static void download_state(struct monitor *monitor, time_ms delay_ms)
+static void download_state(
+	struct monitor *monitor, uint64_t height_max, time_ms delay_ms)
 {
 	struct download_options options = {
 		.client = monitor->client,
 		.replay = monitor->replay,
 		.node = monitor->state_node++,
 		.delay_ms = delay_ms,
+		.height_max = height_max,
 	};
 
 	state_download_start(&monitor->download, &options);
 }
 
-/* A young ledger has no state to download: then execute it from its first
- * block. */
+/* The nodes have no state of a young ledger, or before an early height: then
+ * execute the ledger from its first block. */
 static void on_no_state(struct monitor *monitor)
 {
 	if (chain_tip(monitor->replay->chain).height == 0)
 		follow(monitor, 1, NULL);
 	else
-		download_state(monitor, DOWNLOAD_RETRY_MS);
+		download_state(monitor, 0, DOWNLOAD_RETRY_MS);
 }
 
 static void on_state(struct monitor *monitor)
@@ -159,12 +161,10 @@ void monitor_follow(struct monitor *monitor, uint64_t from)
 {
 	monitor->subscribes = !monitor->only_follows;
 	update_nodes(monitor);
-	if (monitor->replay == NULL)
+	if (monitor->replay == NULL || from == 1)
 		follow(monitor, from, NULL);
-	else if (from != 0)
-		follow(monitor, 1, NULL);
 	else
-		download_state(monitor, 0);
+		download_state(monitor, from > 0 ? from - 1 : 0, 0);
 }
 
 /* ---- events about blocks ---- */
@@ -289,7 +289,7 @@ static void on_restored(struct monitor *monitor)
 	enum err err =
 		replay_open(monitor->replay, monitor->genesis, monitor->chain);
 	CHECK(err == ERR_OK); /* monitor_execute did the same */
-	download_state(monitor, 0);
+	download_state(monitor, 0, 0);
 }
 
 /* The stream of blocks has stopped. If the nodes have deleted the next blocks,
@@ -305,7 +305,7 @@ static void on_stalled(struct monitor *monitor, enum perch_err err)
 		on_restored(monitor);
 	} else if (are_deleted && monitor->replay != NULL) {
 		if (!state_download_is_running(&monitor->download))
-			download_state(monitor, DOWNLOAD_RETRY_MS);
+			download_state(monitor, 0, DOWNLOAD_RETRY_MS);
 	} else if (err == PERCH_ERR_NOT_FOUND && monitor->model.height > 0) {
 		follow(monitor, 0, NULL);
 	}

@@ -72,7 +72,8 @@ MUST_CHECK enum err monitor_execute(
 	struct monitor *monitor, struct replay *replay);
 /* Subscribe to the nodes' messages, and follow the final blocks from this
  * height on; 0: from the newest one. A monitor that executes blocks begins
- * with a recent state then, or else with the first block of the ledger. */
+ * after the nodes' newest snapshot below that height, or else with the first
+ * block of the ledger, so it also gets blocks below `from`. */
 void monitor_follow(struct monitor *monitor, uint64_t from);
 
 /* Update the model by an event of the client library. */

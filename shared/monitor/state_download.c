@@ -213,7 +213,8 @@ static enum download_result fail_over(
 	return had_begun ? DOWNLOAD_REJECTED : DOWNLOAD_NO_NEWS;
 }
 
-/* Ask for the newest state. If the preferred node is down, another answers. */
+/* Ask for the newest state up to height_max. If the preferred node is down,
+ * another answers. */
 static enum download_result begin_attempt(struct state_download *download)
 {
 	struct perch *client = download->options.client;
@@ -223,7 +224,8 @@ static enum download_result begin_attempt(struct state_download *download)
 	if (node_count == 0)
 		return fail_over(download, ERR_UNREACHABLE);
 	perch_prefer(client, download->options.node % node_count);
-	enum err err = (enum err)perch_ask_state(client, 0, 0, &request);
+	enum err err = (enum err)perch_ask_state(
+		client, download->options.height_max, 0, &request);
 	if (err != ERR_OK)
 		return fail_over(download, err);
 
@@ -273,8 +275,8 @@ static enum download_result end_without_state(struct state_download *download)
 	return DOWNLOAD_NO_STATE;
 }
 
-/* A node that offers an old state may be at fault. So ask others, until one of
- * all these nodes must be honest, or each node has had its turn. */
+/* A node that offers a useless state may be at fault. So ask others, until one
+ * of all these nodes must be honest, or each node has had its turn. */
 static enum download_result on_old_state(
 	struct state_download *download, int node)
 {
@@ -298,15 +300,20 @@ static bool is_late(const struct state_download *download)
 		       clock_monotonic() - attempt->began_at);
 }
 
+static bool is_wanted(const struct download_options *options, uint64_t height)
+{
+	return (options->height_max == 0 || height <= options->height_max) &&
+	       (options->newer_than == NULL ||
+		       height > chain_tip(options->newer_than->chain).height);
+}
+
 static enum download_result on_chunk(
 	struct state_download *download, const struct perch_event *event)
 {
 	const struct download_options *options = &download->options;
 	struct download_attempt *attempt = &download->attempt;
 
-	if (!has_begun(attempt) && options->newer_than != NULL &&
-		event->state->height <=
-			chain_tip(options->newer_than->chain).height)
+	if (!has_begun(attempt) && !is_wanted(options, event->state->height))
 		return on_old_state(download, event->node);
 
 	enum err err =

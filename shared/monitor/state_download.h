@@ -40,6 +40,7 @@ struct download_options {
 	/* Borrowed, or NULL. A state must be newer than this replay, which may
 	 * advance during the download. */
 	const struct replay *newer_than;
+	uint64_t height_max; /* of the state; 0: no limit */
 };
 
 enum download_result {
