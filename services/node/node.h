@@ -5,7 +5,6 @@
 
 #include "gen/topic.h"
 #include "node/io/io_state.h"
-#include "node/rpc/feed_index.h"
 #include "node/rpc/latencies.h"
 #include "node/rpc/leases.h"
 #include "service/parties.h"
@@ -59,11 +58,10 @@ struct feed_waiter {
 
 /* The feeds of a chain. Each connection has one place, as for next_waiter. */
 struct feeds {
-	struct feed_index index;
 	struct feed_waiter waiters[BUS_CLIENTS_MAX];
 	struct feed_waiter *list[BUS_CLIENTS_MAX]; /* those in use */
 	size_t count;
-	uint64_t searched; /* index.next at the last search for answers */
+	uint64_t searched; /* io->feeds.next at the last search */
 	uint64_t revoked;  /* parties.revoked at that search */
 	time_ms due;       /* when the first waiter's time is over */
 };

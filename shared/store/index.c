@@ -279,6 +279,100 @@ static bool remove_deleted(struct index *index)
 	return true;
 }
 
+/* ---- feeds ---- */
+
+static struct index_key feed_key(uint32_t subject, uint64_t height)
+{
+	uint8_t bytes[16];
+
+	big_put64(bytes, subject);
+	big_put64(bytes + 8, height);
+	return index_key(INDEX_FEED, view_of(bytes, sizeof(bytes)));
+}
+
+static bool next_of_subject(struct index_walk *walk, uint32_t subject)
+{
+	return index_walk_next(walk) && big_get64(walk->key.data) == subject;
+}
+
+/* Remove a subject's records that list only deleted blocks. */
+static void trim_feed(struct index *index, uint32_t subject)
+{
+	struct index_walk walk = index_walk(index, feed_key(subject, 0));
+
+	while (next_of_subject(&walk, subject) &&
+		big_get64(walk.key.data + 8) <= index->deleted)
+		index_remove(index, index_key(INDEX_FEED, walk.key));
+	index_walk_end(&walk);
+}
+
+static int by_subject_then_height(const void *left, const void *right)
+{
+	const struct index_feed_entry *a = left, *b = right;
+
+	if (a->subject != b->subject)
+		return a->subject < b->subject ? -1 : 1;
+	return (a->height > b->height) - (a->height < b->height);
+}
+
+/* All entries of a subject share one record, so a busy subject causes no more
+ * writes than a quiet one. */
+void index_put_feeds(struct index *index, struct index_feeds extent,
+	struct index_feed_entry *entries, size_t count)
+{
+	uint8_t *value = malloc(8 * count + 16);
+	size_t size = 0;
+
+	CHECK(value != NULL);
+	if (count > 1)
+		qsort(entries, count, sizeof(*entries), by_subject_then_height);
+
+	for (size_t i = 0; i < count; i++) {
+		uint32_t subject = entries[i].subject;
+
+		big_put64(value + size, entries[i].height);
+		size += 8;
+		if (i + 1 < count && entries[i + 1].subject == subject)
+			continue;
+		if (index->deleted > 0)
+			trim_feed(index, subject);
+		index_put(index, feed_key(subject, entries[i].height),
+			view_of(value, size));
+		size = 0;
+	}
+
+	big_put64(value, extent.first);
+	big_put64(value + 8, extent.next);
+	index_put(index, index_key(INDEX_META, view_text("feeds")),
+		view_of(value, 16));
+	free(value);
+}
+
+struct index_feeds index_feeds(struct index *index)
+{
+	uint8_t value[16] = {0};
+	size_t size;
+
+	(void)index_get(index, index_key(INDEX_META, view_text("feeds")), value,
+		&size, sizeof(value));
+	return (struct index_feeds){big_get64(value), big_get64(value + 8)};
+}
+
+uint64_t index_find_feed(struct index *index, uint32_t subject, uint64_t from)
+{
+	struct index_walk walk = index_walk(index, feed_key(subject, from));
+	uint64_t found = UINT64_MAX;
+
+	if (next_of_subject(&walk, subject)) {
+		for (size_t at = walk.value.size;
+			at >= 8 && big_get64(walk.value.data + at - 8) >= from;
+			at -= 8)
+			found = big_get64(walk.value.data + at - 8);
+	}
+	index_walk_end(&walk);
+	return found;
+}
+
 /* ---- received transactions ---- */
 
 /* Add a received transaction to the table. An imported index can have a

@@ -1,5 +1,5 @@
 /* store/index.h -- a LevelDB database in DIR/index to find transactions,
- * blocks, saved peers and received transactions.
+ * blocks, feeds, saved peers and received transactions.
  *
  * The index is slightly behind the log. Transactions and blocks can be indexed
  * again from the log; everything else is only here. One thread writes, any
@@ -32,6 +32,7 @@ enum index_kind {
 	INDEX_CERTIFICATE = 'c', /* ~height -> certificate */
 	INDEX_EVIDENCE = 'e',    /* height, signer -> proof of double signing */
 	INDEX_CHANGE = 'h',      /* height -> proof of a change of members */
+	INDEX_FEED = 'f', /* subject, last height -> heights of its blocks */
 	/* A quorum's prevotes of a mined block (pow/votes.c). Only those
 	 * of the last block are stored, in a record of kind INDEX_META. */
 	INDEX_JUSTIFIED = 'j',
@@ -101,6 +102,20 @@ void index_put_extent(struct index *index, const struct index_extent *extent);
 /* Store that the blocks up to `height` are not indexed. */
 void index_put_skipped(struct index *index, uint64_t height);
 
+/* The feeds list the final blocks that concern each subject, which is a port or
+ * a company. They are complete for the heights [first, next). */
+struct index_feeds {
+	uint64_t first, next;
+};
+struct index_feed_entry {
+	uint64_t height;
+	uint32_t subject;
+};
+/* Sort and store entries, and replace the extent of the feeds. Each entry must
+ * be higher than those of all earlier calls. */
+void index_put_feeds(struct index *index, struct index_feeds extent,
+	struct index_feed_entry *entries, size_t count);
+
 /* Reads return only committed data. Any thread may call them. */
 uint64_t index_applied(struct index *index);
 uint64_t index_skipped(struct index *index);
@@ -111,6 +126,10 @@ bool index_find_tx(struct index *index, const struct key *wallet,
 	uint16_t *tx_index);
 bool index_find_block(
 	struct index *index, const struct hash *hash, uint64_t *height);
+/* Return the extent of the feeds; zeros if the index has none. */
+struct index_feeds index_feeds(struct index *index);
+/* Return the first height from `from` on in a subject's feed, or UINT64_MAX. */
+uint64_t index_find_feed(struct index *index, uint32_t subject, uint64_t from);
 /* Read the next record of a kind with few records (INDEX_PEER, INDEX_EVIDENCE),
  * or the next received transaction in order of arrival. `cursor` starts at 0.
  * Return false at the end. */

@@ -133,6 +133,9 @@ static void keep_evidence(struct io *io, const struct replica_effect *effect)
 
 static void store(struct io *io, const struct replica_effect *effect)
 {
+	if (effect->type == REPLICA_EFFECT_SNAPSHOT)
+		io_feeds_store(io);
+
 	if (effect->type == REPLICA_EFFECT_SNAPSHOT_PART)
 		io_snapshots_write(io, SOURCE_OWN, effect->height,
 			effect->offset, effect->bytes);
@@ -236,6 +239,7 @@ static void on_reset(struct io *io, uint64_t height)
 	worker_submit(io->log_writer, log_job_reset(height));
 	io->pending_resets++;
 	io->handled_final = height;
+	feed_index_start(&io->feeds, height + 1);
 	io->members_changed = true;
 	log_info("snapshot", "the state is now that of height %llu",
 		(unsigned long long)height);
@@ -257,7 +261,10 @@ static void log_rollback(struct io *io, const struct replica_effect *effect)
 /* Do what other files of the node need to know, too. */
 static void report(struct io *io, const struct replica_effect *effect)
 {
-	if (effect->type == REPLICA_EFFECT_FINAL)
+	if (effect->type == REPLICA_EFFECT_NEW_TIP)
+		feed_index_add(&io->feeds, io_ledger(io), &effect->block,
+			effect->transitions);
+	else if (effect->type == REPLICA_EFFECT_FINAL)
 		io_finalise(io, effect);
 	else if (effect->type == REPLICA_EFFECT_CERTIFIED)
 		keep_certificate(io, effect);
@@ -268,6 +275,9 @@ static void report(struct io *io, const struct replica_effect *effect)
 	else if (effect->type == REPLICA_EFFECT_REPLAY)
 		/* The process restarts, and replays the log. */
 		worker_submit(io->log_writer, log_job_discard(effect->height));
+
+	if (effect->type == REPLICA_EFFECT_FINAL)
+		io_feeds_finalise(io, effect->height);
 	io->config.on_effect(io->config.context, effect);
 }
 

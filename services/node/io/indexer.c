@@ -165,13 +165,24 @@ static void put_received(struct indexer *indexer, const struct index_job *job)
 	index_put_received(indexer->index, &wallet, &id, tx);
 }
 
+static void put_feeds(struct indexer *indexer, struct index_job *job)
+{
+	struct feed_batch *batch = (void *)job->bytes;
+
+	static_assert(offsetof(struct index_job, bytes) %
+			      alignof(struct feed_batch) ==
+		      0);
+	index_put_feeds(
+		indexer->index, batch->extent, batch->entries, batch->count);
+}
+
 bool index_job_is_urgent(const struct index_job *job)
 {
 	return job->command != INDEX_BLOCK && job->command != INDEX_PEER &&
 	       job->command != INDEX_CERTIFICATE;
 }
 
-static void put(struct indexer *indexer, const struct index_job *job)
+static void put(struct indexer *indexer, struct index_job *job)
 {
 	struct view bytes = view_of(job->bytes, job->size);
 	switch (job->command) {
@@ -184,6 +195,9 @@ static void put(struct indexer *indexer, const struct index_job *job)
 		return;
 	case INDEX_OLD:
 		put_old_blocks(indexer);
+		return;
+	case INDEX_FEED:
+		put_feeds(indexer, job);
 		return;
 	case INDEX_RECEIVED:
 		put_received(indexer, job);

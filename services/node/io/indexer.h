@@ -14,7 +14,7 @@
 /* A record to write, with its content in `bytes`. INDEX_BLOCK: a final block,
  * whose transactions are indexed, too. INDEX_PEER without bytes: remove the
  * peer. INDEX_COMMIT, without bytes: commit the index now. INDEX_SKIP: the
- * header of a fetched snapshot's block. */
+ * header of a fetched snapshot's block. INDEX_FEED: a struct feed_batch. */
 struct index_job {
 	struct index_job *next; /* next job in the sender's list */
 	enum index_kind command;
@@ -24,6 +24,12 @@ struct index_job {
 	struct key key;   /* INDEX_PEER, INDEX_EVIDENCE: node's key */
 	size_t size;
 	uint8_t bytes[];
+};
+
+struct feed_batch {
+	struct index_feeds extent; /* of the stored feeds, with this batch */
+	size_t count;
+	struct index_feed_entry entries[];
 };
 
 struct indexer {

@@ -200,24 +200,44 @@ static enum err restore_snapshot(
 	return err;
 }
 
+/* Execute a block of the log, and add it to the feeds if they lack it. */
+static struct restore_verdict replay_one(
+	struct io *io, uint64_t height, struct transitions *transitions)
+{
+	uint8_t bytes[BLOCK_BYTES_MAX];
+	bool is_stored = height < io->feeds.next;
+	struct block_ref block;
+	size_t size = 0;
+
+	transitions_rollback(transitions, (struct transitions_mark){0});
+	enum err err = block_log_read(io->log, height, bytes, &size);
+	struct restore_verdict verdict = replica_restore_block(io->replica, err,
+		view_of(bytes, size), is_stored ? NULL : transitions);
+
+	if (!is_stored &&
+		chain_tip(replica_chain(io->replica)).height == height &&
+		block_open(&block, view_of(bytes, size),
+			&io->config.genesis->network) == ERR_OK)
+		feed_index_add(&io->feeds, io_ledger(io), &block, transitions);
+	return verdict;
+}
+
 static struct restore_verdict replay(
 	struct io *io, struct restore_verdict verdict)
 {
 	static const struct replica_event slice = {
 		.type = REPLICA_EVENT_SNAPSHOT};
-	uint8_t bytes[BLOCK_BYTES_MAX];
+	struct transitions *transitions = memory_new(sizeof(*transitions));
 
+	io_feeds_start(io, find_final_height(io));
 	while (verdict.action == RESTORE_READ) {
-		size_t size = 0;
-		enum err err =
-			block_log_read(io->log, verdict.height, bytes, &size);
-		verdict = replica_restore_block(
-			io->replica, err, view_of(bytes, size), NULL);
+		verdict = replay_one(io, verdict.height, transitions);
 
 		replica_step(io->replica, &slice, &io->effects);
 		io_dispatch(io);
 		io_snapshots_wait(io);
 	}
+	memory_free(transitions, sizeof(*transitions));
 
 	if (verdict.action == RESTORE_DONE &&
 		verdict.height > io->snapshot_height)
@@ -455,6 +475,7 @@ static enum err open_all(struct io *io, char why[300])
 	if (err != ERR_OK)
 		return err;
 
+	io_feeds_confirm(io);
 	io_space_start(io);
 	start_workers(io);
 

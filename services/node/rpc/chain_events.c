@@ -119,8 +119,6 @@ static void on_final(
 		return; /* the block was already final before a restart */
 	set_recent(chain, block);
 	waiters_block(chain, block, TX_FINAL);
-	feed_index_add(&chain->feeds.index, io_ledger(chain->io), block,
-		effect->transitions);
 	publish_block(node, effect);
 	publish_final_txs(node, block);
 	publish_chain(chain, CHAIN_FINAL, effect->height, &block->hash,

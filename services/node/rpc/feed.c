@@ -11,12 +11,18 @@
 enum { ROOM = ENVELOPE_BODY_BYTES_MAX - 512 };
 _Static_assert((int)CERTIFIED_BYTES_MAX <= ROOM, "each block fits");
 
+/* A query for new blocks must not read the disk. */
+static bool has_feed(struct io *io, uint64_t from)
+{
+	return from >= io->feeds.first || from >= io_feed_first(io);
+}
+
 /* Answer with the subject's blocks, up to the first one that does not fit or
  * has no certificate here. */
 static enum err answer(
 	struct node_chain *chain, const struct feed_waiter *waiter)
 {
-	const struct feed_index *index = &chain->feeds.index;
+	const struct feed_index *index = &chain->io->feeds;
 	const struct query *query = &waiter->query;
 	struct server *server = &chain->node->server;
 	struct feed feed = {.chain = chain->number,
@@ -26,11 +32,11 @@ static enum err answer(
 	uint8_t room[ROOM + CERTIFIED_BYTES_MAX];
 	size_t used = 0, size;
 
-	if (feed.next < index->first)
-		feed.from = feed.next = index->first;
+	if (!has_feed(chain->io, feed.next))
+		feed.from = feed.next = io_feed_first(chain->io);
 
 	while (feed.from == query->feed.from && feed.next < index->next) {
-		feed.next = feed_index_find(index, waiter->subject, feed.next);
+		feed.next = io_feed_find(chain->io, waiter->subject, feed.next);
 		if (feed.next == index->next ||
 			feed.blocks_count == FEED_BLOCKS_MAX)
 			break;
@@ -60,14 +66,14 @@ static enum err answer(
 
 /* Skip the blocks that do not concern a query. True if it must go on waiting.
  */
-static bool must_wait(
-	const struct feed_index *index, struct feed_waiter *waiter, time_ms now)
+static bool must_wait(struct io *io, struct feed_waiter *waiter, time_ms now)
 {
-	if (waiter->next < index->first)
+	const struct feed_index *index = &io->feeds;
+
+	if (!has_feed(io, waiter->next))
 		return false;
 	if (waiter->next < index->next)
-		waiter->next =
-			feed_index_find(index, waiter->subject, waiter->next);
+		waiter->next = io_feed_find(io, waiter->subject, waiter->next);
 	return waiter->next >= index->next && now < waiter->until;
 }
 
@@ -86,10 +92,7 @@ enum err serve_feed(struct node_chain *chain, const struct query *query)
 	if (!feed_subject(io_ledger(chain->io), query->feed.port,
 		    query->feed.company, &waiter.subject))
 		return ERR_NOT_FOUND;
-	if (feeds->index.next == 0) /* no block has become final yet */
-		feed_index_start(
-			&feeds->index, replica_final(chain->io->replica) + 1);
-	if (!must_wait(&feeds->index, &waiter, now))
+	if (!must_wait(chain->io, &waiter, now))
 		return answer(chain, &waiter);
 
 	/* If another connection has left a query here, it has ended. */
@@ -111,17 +114,17 @@ void answer_feeds(struct node_chain *chain, time_ms now)
 	bool has_revoked = node->parties.revoked != feeds->revoked;
 	size_t count = feeds->count;
 
-	if (feeds->searched == feeds->index.next && now < feeds->due &&
+	if (feeds->searched == chain->io->feeds.next && now < feeds->due &&
 		!has_revoked)
 		return;
-	feeds->searched = feeds->index.next;
+	feeds->searched = chain->io->feeds.next;
 	feeds->revoked = node->parties.revoked;
 	feeds->due = INT64_MAX;
 	feeds->count = 0;
 
 	for (size_t i = 0; i < count; i++) {
 		struct feed_waiter *waiter = feeds->list[i];
-		bool waits = must_wait(&feeds->index, waiter, now);
+		bool waits = must_wait(chain->io, waiter, now);
 		bool is_refused = (has_revoked || !waits) &&
 				  refuse_sender(node, &waiter->query);
 

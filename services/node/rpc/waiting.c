@@ -110,7 +110,7 @@ static void answer_heartbeat(struct node_chain *chain,
 	if (is_confirmed) {
 		lease.height = replica_final(chain->io->replica);
 		lease.changed = feed_index_last(
-			&chain->feeds.index, entry->subject, lease.height);
+			&chain->io->feeds, entry->subject, lease.height);
 	}
 	send_lease(chain, &entry->query.origin, lease);
 }

@@ -1,4 +1,4 @@
-/* node/rpc/feed_index.c -- see feed_index.h. */
+/* node/io/feed_index.c -- see feed_index.h. */
 #include "feed_index.h"
 
 #include <string.h>
@@ -39,22 +39,28 @@ bool feed_subject(const struct state *state, struct view port,
 
 void feed_index_start(struct feed_index *index, uint64_t height)
 {
-	CHECK(height >= index->next);
-	index->start = index->first = index->next = height;
+	if (height > index->next)
+		index->next = height;
+	index->start = index->first = index->end = index->next;
+	index->oldest = index->count;
 }
 
-/* Note that the block at index->next concerns a subject. */
+/* Note that the block at index->end concerns a subject. */
 static void note(struct feed_index *index, uint32_t subject)
 {
 	size_t at = index->count % FEED_ENTRIES_MAX;
 
 	CHECK(subject <= FEED_EVERYBODY);
-	if (index->newest[subject] == index->next)
+	if (index->noted[subject] == index->adds)
 		return;
 
-	if (index->heights[at] >= index->first)
-		index->first = index->heights[at] + 1;
-	index->heights[at] = index->newest[subject] = index->next;
+	if (index->count - index->oldest == FEED_ENTRIES_MAX) {
+		index->oldest++;
+		if (index->heights[at] >= index->first)
+			index->first = index->heights[at] + 1;
+	}
+	index->noted[subject] = index->adds;
+	index->heights[at] = index->end;
 	index->subjects[at] = subject;
 	index->count++;
 }
@@ -231,14 +237,19 @@ static void note_changes(struct feed_index *index, const struct state *state,
 void feed_index_add(struct feed_index *index, const struct state *state,
 	const struct block_ref *block, const struct transitions *transitions)
 {
+	uint64_t height = block->header.height;
 	struct node_change change;
 	struct block body;
 	uint32_t last_port = UINT32_MAX;
 
-	if (block->header.height < index->next)
+	if (height < index->next)
 		return;
-	if (block->header.height > index->next)
-		feed_index_start(index, block->header.height);
+	if (height < index->end)
+		index->count = feed_index_seek(index, height);
+	if (height > index->end || height < index->first)
+		index->first = height;
+	index->end = height;
+	index->adds++;
 
 	enum err err = block_decode(&body, block->bytes);
 	CHECK(err == ERR_OK);
@@ -249,16 +260,35 @@ void feed_index_add(struct feed_index *index, const struct state *state,
 			&last_port);
 	if (node_change_find(&body, &change))
 		note(index, FEED_EVERYBODY);
-	index->next++;
+	index->end++;
+}
+
+void feed_index_finalise(struct feed_index *index, uint64_t height)
+{
+	if (height < index->next)
+		return;
+	if (height >= index->end) {
+		feed_index_start(index, height + 1);
+		return;
+	}
+
+	/* The ring lacks entries that `newest` has not got. */
+	if (index->first > index->next)
+		index->start =
+			index->first <= height ? index->first : height + 1;
+
+	uint64_t i = feed_index_seek(index, index->next);
+	index->next = height + 1;
+	for (uint64_t end = feed_index_seek(index, index->next); i < end; i++)
+		index->newest[index->subjects[i % FEED_ENTRIES_MAX]] =
+			index->heights[i % FEED_ENTRIES_MAX];
 }
 
 /* ---- searching ---- */
 
-/* Return the number of the first entry at this height or above. */
-static uint64_t first_entry(const struct feed_index *index, uint64_t height)
+uint64_t feed_index_seek(const struct feed_index *index, uint64_t height)
 {
-	uint64_t high = index->count;
-	uint64_t low = high > FEED_ENTRIES_MAX ? high - FEED_ENTRIES_MAX : 0;
+	uint64_t low = index->oldest, high = index->count;
 
 	while (low < high) {
 		uint64_t middle = low + (high - low) / 2;
@@ -279,7 +309,8 @@ uint64_t feed_index_find(
 		index->newest[FEED_EVERYBODY] < from)
 		return index->next;
 
-	for (uint64_t i = first_entry(index, from); i < index->count; i++) {
+	uint64_t end = feed_index_seek(index, index->next);
+	for (uint64_t i = feed_index_seek(index, from); i < end; i++) {
 		uint32_t found = index->subjects[i % FEED_ENTRIES_MAX];
 
 		if (found == subject || found == FEED_EVERYBODY)
