@@ -101,7 +101,12 @@ static bool try_opening(struct asking *asking, void *context)
 	if (asking->least == 0 || asking->least < done)
 		return port == NULL || schedule_read_window(asking, port, 0, 1,
 					       &reader->schedule);
-	return reader_reach(reader, asking, done > 0 ? done : 1);
+	if (reader_reach(reader, asking, done > 0 ? done : 1))
+		return true;
+
+	/* perch_next_change continues with a backlog that takes longer. */
+	return asking->call->error.kind == PERCH_NO_ANSWER &&
+	       call_is_late(asking->call) && reader_has_backlog(reader);
 }
 
 /* A port's feed lacks the changes of a company's keys. So with both, as with

@@ -30,7 +30,8 @@ static bool ask_page(struct asking *asking, const struct tracker *tracker,
 	uint64_t request;
 
 	if (call_is_late(asking->call))
-		return asking_postpone(asking, "its history does not end");
+		return asking_postpone(asking,
+			"the download of its history has not ended yet");
 	if (!asking_await(asking,
 		    perch_history(asking->call->client, NULL,
 			    by_company ? &tracker->company : NULL,
@@ -65,7 +66,7 @@ static bool is_same_entry(
 }
 
 /* Append the entries of a page from this index on. */
-static bool take_page(struct pages *self, struct asking *asking,
+static bool take_page(struct history_place *self, struct asking *asking,
 	const struct perch_history *page, size_t first,
 	struct entry_list *entries)
 {
@@ -79,31 +80,19 @@ static bool take_page(struct pages *self, struct asking *asking,
 	return true;
 }
 
-/* Name the fix if the time ran out while the evaluator was sending pages. */
-static bool explain_unfinished(struct asking *asking)
-{
-	if (asking->call->error.kind != PERCH_NO_ANSWER ||
-		!call_is_late(asking->call))
-		return false;
-	return asking_postpone(asking,
-		"the download of the missed changes did not end in time; "
-		"give the client a longer timeout, or begin at a later height");
-}
-
 /* A page begins with the last entry of the one before. That shows if the
  * numbers have changed, for example because the evaluator has lost its disk. */
-static bool read_entries(struct pages *self, struct asking *asking,
+static bool read_entries(struct history_place *self, struct asking *asking,
 	const struct tracker *tracker, struct entry_list *entries)
 {
 	const struct perch_history *page = NULL;
 
 	while (entries->count <= PAGES_ENTRIES_MAX) {
 		size_t repeated = self->last.sequence > 0;
-		bool has_begun = page != NULL;
 
 		if (!ask_page(asking, tracker, self->last.sequence - repeated,
 			    &page))
-			return has_begun && explain_unfinished(asking);
+			return false;
 		if (asking->evaluator != self->evaluator ||
 			page->transitions_count < repeated ||
 			(repeated > 0 && !is_same_entry(page->transitions,
@@ -127,27 +116,28 @@ static bool read_entries(struct pages *self, struct asking *asking,
 		PAGES_ENTRIES_MAX, tracker->done);
 }
 
-/* The index is needed also after a failure. */
-static bool read_and_index(struct pages *self, struct asking *asking,
-	const struct tracker *tracker, struct entry_list *entries)
+static bool index_entries(struct asking *asking, struct entry_list *entries)
 {
-	bool is_read = read_entries(self, asking, tracker, entries);
 	const char *wrong = entries_index(entries);
 
-	return wrong != NULL ? asking_reject(asking, wrong) : is_read;
+	return wrong == NULL || asking_reject(asking, wrong);
 }
 
 bool pages_read(
 	struct pages *self, struct asking *asking, struct tracker *tracker)
 {
-	return read_and_index(self, asking, tracker, &tracker->entries);
+	bool is_read =
+		read_entries(&self->place, asking, tracker, &tracker->entries);
+
+	/* The index is needed also after a failure. */
+	return index_entries(asking, &tracker->entries) && is_read;
 }
 
 /* ---- finding the place ---- */
 
 /* Find the last entry up to the block `done`. A query names no height, so this
  * is an exponential search, and then a binary one. */
-static bool find_place(struct pages *self, struct asking *asking,
+static bool find_place(struct history_place *self, struct asking *asking,
 	const struct tracker *tracker)
 {
 	const struct perch_history *page = NULL;
@@ -179,26 +169,49 @@ static bool find_place(struct pages *self, struct asking *asking,
 	return false;
 }
 
+void pages_free(struct pages *self)
+{
+	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++)
+		entries_free(&self->backlogs[i].entries);
+}
+
+/* Finish a download, and check it against what earlier proofs have shown. */
+static bool read_backlog(struct backlog *backlog, struct asking *asking,
+	const struct tracker *tracker)
+{
+	struct entry_list *entries = &backlog->entries;
+
+	if (!read_entries(&backlog->place, asking, tracker, entries) ||
+		!index_entries(asking, entries))
+		return false;
+
+	const char *wrong = entries_inherit(entries, &tracker->entries);
+	return wrong == NULL || asking_reject(asking, wrong);
+}
+
 bool pages_start(
 	struct pages *self, struct asking *asking, struct tracker *tracker)
 {
-	struct entry_list entries = {.height = tracker->done};
-	struct pages place;
+	struct history_place place;
 
 	if (!find_place(&place, asking, tracker))
 		return false;
 	place.evaluator = asking->evaluator;
 
-	bool is_read = read_and_index(&place, asking, tracker, &entries);
-	const char *wrong =
-		is_read ? entries_inherit(&entries, &tracker->entries) : NULL;
-	if (!is_read || wrong != NULL) {
-		entries_free(&entries);
-		return is_read && asking_reject(asking, wrong);
+	struct backlog *backlog = &self->backlogs[place.evaluator];
+	if (backlog->entries.count == 0)
+		*backlog = (struct backlog){place, {.height = tracker->done}};
+	if (!read_backlog(backlog, asking, tracker)) {
+		if (asking->call->error.kind != PERCH_NO_ANSWER ||
+			backlog->place.evaluator < 0)
+			entries_free(&backlog->entries);
+		return false;
 	}
 
 	entries_free(&tracker->entries);
-	tracker->entries = entries;
-	*self = place;
+	tracker->entries = backlog->entries;
+	backlog->entries = (struct entry_list){0};
+	self->place = backlog->place;
+	pages_free(self);
 	return true;
 }

@@ -28,15 +28,25 @@ struct port_names {
 void reader_init(struct change_reader *self, uint64_t done)
 {
 	self->tracker.done = done;
-	self->pages.evaluator = -1;
+	self->pages.place.evaluator = -1;
 	self->has_baseline = self->tracker.starts_empty = done == 0;
 }
 
 void reader_free(struct change_reader *self)
 {
 	tracker_free(&self->tracker);
+	pages_free(&self->pages);
 	port_tree_free(&self->tree);
 	perch_schedule_free(&self->schedule);
+}
+
+bool reader_has_backlog(const struct change_reader *self)
+{
+	size_t count = self->tracker.entries.count;
+
+	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++)
+		count += self->pages.backlogs[i].entries.count;
+	return count > 0;
 }
 
 static bool follows_network(const struct change_reader *self)
@@ -49,7 +59,7 @@ static bool follows_network(const struct change_reader *self)
 static bool reject_history(
 	struct change_reader *self, struct asking *asking, const char *wrong)
 {
-	asking->evaluator = self->pages.evaluator;
+	asking->evaluator = self->pages.place.evaluator;
 	return asking_reject(asking, wrong);
 }
 
@@ -305,7 +315,7 @@ static bool begin_round(struct change_reader *self, struct asking *asking)
 	entries_drop_delivered(&tracker->entries);
 
 	self->goal = 0;
-	if (self->pages.evaluator < 0
+	if (self->pages.place.evaluator < 0
 			? !pages_start(&self->pages, asking, tracker)
 			: !pages_read(&self->pages, asking, tracker))
 		return false;
@@ -350,7 +360,8 @@ static bool read_round(
 	if (!self->has_baseline && !read_baseline(self, asking))
 		return false;
 
-	bool can_continue = self->pages.evaluator >= 0 && self->goal >= needed;
+	bool can_continue =
+		self->pages.place.evaluator >= 0 && self->goal >= needed;
 	if ((!can_continue && !begin_round(self, asking)) ||
 		!prove_round(self, asking))
 		return false;
@@ -365,14 +376,14 @@ static bool end_try(
 	struct change_reader *self, struct asking *asking, bool is_read)
 {
 	if (!is_read && asking->call->error.kind != PERCH_NO_ANSWER)
-		self->pages.evaluator = -1;
+		self->pages.place.evaluator = -1;
 	return is_read;
 }
 
 bool reader_reach(
 	struct change_reader *self, struct asking *asking, uint64_t height)
 {
-	bool had_place = self->pages.evaluator >= 0;
+	bool had_place = self->pages.place.evaluator >= 0;
 
 	if (had_place && self->height >= height)
 		return true;
@@ -381,7 +392,7 @@ bool reader_reach(
 	/* An evaluator that has just taken over must not lose its turn for
 	 * that. */
 	bool is_read = read_round(self, asking, height);
-	if (!is_read && had_place && self->pages.evaluator < 0)
+	if (!is_read && had_place && self->pages.place.evaluator < 0)
 		is_read = read_round(self, asking, height);
 	return end_try(self, asking, is_read);
 }

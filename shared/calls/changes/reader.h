@@ -3,8 +3,8 @@
  *
  * A round reads the history up to a final block, and then proves each port that
  * may have changed. It covers all blocks up to that one, so a stream that is
- * behind needs few rounds. A try that times out keeps the ports that it has
- * proved.
+ * behind needs few rounds. A try that times out keeps the history that it has
+ * read, and the ports that it has proved.
  */
 #ifndef PERCH_CALLS_CHANGES_READER_H
 #define PERCH_CALLS_CHANGES_READER_H
@@ -30,6 +30,8 @@ struct change_reader {
 /* Prepare a zeroed reader for the changes after this block. */
 void reader_init(struct change_reader *self, uint64_t done);
 void reader_free(struct change_reader *self);
+/* True if an evaluator has sent entries. */
+bool reader_has_backlog(const struct change_reader *self);
 
 /* These are tries for evaluators_ask. The first one only reads up to a block.
  * The second also checks that block, and replaces `out` by its events. */

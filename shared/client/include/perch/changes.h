@@ -62,7 +62,8 @@ struct perch_change {
 
 struct perch_changes; /* a stream of changes */
 
-/* Open a stream. This downloads the timetables of the ports that it follows.
+/* Open a stream. This downloads the timetables of the ports that it follows,
+ * and as many of the missed changes as the time limit allows.
  * PERCH_REFUSED: there is no such port or operator, or the evaluators lack the
  * changes from that height on; with "too_large", they have too many. */
 bool perch_changes_open(struct perch_call *call,
