@@ -5,15 +5,17 @@
 
 #include <stdlib.h>
 
-#include "node/rpc/feed_index.h"
+#include "node/io/feed_index.h"
 
 static struct feed_index *feeds;
 static struct transitions *changes;
+static bool is_final_at_once;
 
 static void set_up(void)
 {
 	feeds = calloc(1, sizeof(*feeds));
 	changes = calloc(1, sizeof(*changes));
+	is_final_at_once = true;
 }
 
 static void tear_down(void)
@@ -34,6 +36,8 @@ static void add(uint64_t height, const struct transitions *transitions)
 	body.header = view_of(header, sizeof(header));
 	block.bytes = view_of(bytes, block_encode(bytes, sizeof(bytes), &body));
 	feed_index_add(feeds, NULL, &block, transitions);
+	if (is_final_at_once)
+		feed_index_finalise(feeds, height);
 }
 
 /* Add a block that changes `count` ports, from the number `first` on. */
@@ -152,4 +156,51 @@ TEST(a_block_for_everybody_is_the_last_until_a_later_one)
 	assert_int_equal(feed_index_last(feeds, 1, 4), 3);
 	/* Any block may concern an unknown subject. */
 	assert_int_equal(feed_index_last(feeds, FEED_EVERYBODY, 4), 4);
+}
+
+TEST(a_search_finds_only_final_blocks)
+{
+	add_ports(1, 0, 1);
+	is_final_at_once = false;
+	for (uint32_t height = 2; height <= 100; height++)
+		add_ports(height, height % 10, 1);
+	assert_int_equal(feed_index_find(feeds, 0, 2), 2);
+	assert_int_equal(feed_index_last(feeds, 0, 1), 1);
+
+	feed_index_finalise(feeds, 95);
+	assert_int_equal(feed_index_find(feeds, 0, 2), 10);
+	assert_int_equal(feed_index_find(feeds, 0, 91), 96);
+	assert_int_equal(feed_index_last(feeds, 0, 95), 90);
+}
+
+TEST(a_block_replaces_the_reverted_ones)
+{
+	add_ports(1, 0, 1);
+	is_final_at_once = false;
+	add_ports(2, 1, 2);
+	add_ports(3, 3, 1);
+	add_ports(2, 2, 1);
+	add_ports(3, 4, 1);
+	feed_index_finalise(feeds, 3);
+
+	assert_int_equal(feed_index_find(feeds, 1, 1), 4);
+	assert_int_equal(feed_index_find(feeds, 2, 1), 2);
+	assert_int_equal(feed_index_find(feeds, 3, 1), 4);
+	assert_int_equal(feed_index_find(feeds, 4, 1), 3);
+}
+
+TEST(a_block_that_is_overwritten_before_it_is_final_may_be_the_last)
+{
+	enum { EACH = 1000, TIP = FEED_ENTRIES_MAX / EACH + 5 };
+
+	add_ports(1, 0, 1);
+	is_final_at_once = false;
+	add_ports(2, 0, 1);
+	for (uint64_t height = 3; height <= TIP; height++)
+		add_ports(height, 1, EACH);
+
+	feed_index_finalise(feeds, 2);
+	assert_int_equal(feed_index_last(feeds, 0, 2), 2);
+	feed_index_finalise(feeds, TIP);
+	assert_in_range(feed_index_last(feeds, 0, TIP), 2, feeds->first - 1);
 }

@@ -317,6 +317,42 @@ TEST(deleted_blocks_leave_the_index)
 	index_close(&index);
 }
 
+/* Store the heights [first, next), each for the subject height % 3. */
+static void put_feeds(struct index *index, uint64_t first, uint64_t next)
+{
+	struct index_feed_entry entries[100];
+
+	for (uint64_t height = first; height < next; height++)
+		entries[height - first] = (struct index_feed_entry){
+			height, (uint32_t)(height % 3)};
+	index_put_feeds(
+		index, (struct index_feeds){1, next}, entries, next - first);
+	index_commit(index, next - 1);
+}
+
+TEST(a_feed_lists_the_blocks_that_the_log_has)
+{
+	struct index *index = must_open();
+
+	assert_int_equal(index_feeds(index).next, 0);
+	put_feeds(index, 1, 100);
+	put_feeds(index, 100, 200);
+	index_close(&index);
+	index = must_open();
+
+	assert_int_equal(index_feeds(index).next, 200);
+	for (uint64_t from = 1; from < 197; from++)
+		assert_int_equal(
+			index_find_feed(index, 0, from), (from + 2) / 3 * 3);
+	assert_int_equal(index_find_feed(index, 0, 199), UINT64_MAX);
+	assert_int_equal(index_find_feed(index, 3, 1), UINT64_MAX);
+
+	index_forget(index, 150);
+	put_feeds(index, 200, 300);
+	assert_int_equal(index_find_feed(index, 0, 1), 102);
+	index_close(&index);
+}
+
 TEST(the_first_evidence_stays)
 {
 	struct index *index = must_open();
