@@ -33,15 +33,19 @@ static void start_and_grow(void)
 	}
 }
 
+static uint64_t sent_height; /* of the last chunk */
+
 static enum err ask(uint64_t height, uint64_t offset, int client)
 {
 	struct state_query query = {.height = height, .offset = offset};
 	uint8_t room[SNAPSHOT_PIECE];
 	struct snapshot_file file;
-	struct state_chunk chunk;
+	struct state_chunk chunk = {0};
 
-	return io_snapshots_read(
+	enum err err = io_snapshots_read(
 		bench.io, &chunk, &file, room, &query, &node_keys(client)->key);
+	sent_height = chunk.height;
+	return err;
 }
 
 /* Nodes that lack the blocks before the engine's log fetch the state there. */
@@ -53,8 +57,79 @@ TEST(the_engine_offers_a_state_that_exists)
 	assert_int_equal(replica_log_base(bench.io->replica), BLOCKS + 5);
 	WORK_UNTIL(!has_snapshot(top, BLOCKS));
 	assert_int_equal(ask(BLOCKS + 5, 0, 1), ERR_OK);
-	assert_int_equal(ask(BLOCKS, 0, 1), ERR_NOT_FOUND);
+	assert_int_equal(ask(BLOCKS, 1, 1), ERR_NOT_FOUND);
+	assert_int_equal(ask(1, 0, 1), ERR_NOT_FOUND);
 	assert_int_equal(ask(0, 1 << 20, 1), ERR_NOT_FOUND);
+}
+
+TEST(a_client_finds_a_state_shortly_before_any_height)
+{
+	enum { TIP = 200 * EVERY };
+	size_t count = 0;
+
+	start_io();
+	for (uint64_t height = EVERY; height <= TIP; height += EVERY)
+		store_state(height);
+	WORK_UNTIL(worker_load(bench.io->snapshots.thread) == 0);
+
+	for (uint64_t height = 1; height <= TIP; height++) {
+		enum err err = ask(height, 0, 1);
+
+		assert_int_equal(err, sent_height > 0 ? ERR_OK : ERR_NOT_FOUND);
+		assert_in_range(
+			height - sent_height, 0, EVERY + 3 * (TIP - height));
+		count += sent_height == height;
+	}
+	assert_in_range(count, 4, 9);
+
+	bench.io->space.is_low = true;
+	store_state(TIP + EVERY);
+	WORK_UNTIL(worker_load(bench.io->snapshots.thread) == 0);
+	assert_int_equal(ask(TIP - 1, 0, 1), ERR_NOT_FOUND);
+}
+
+/* Check that the feed of the ledger's operator has the blocks from `first` on.
+ */
+static void assert_feed_from(uint64_t first)
+{
+	struct feed_query query = {
+		.company = view_of(&keys_of(ALICE)->key, sizeof(struct key))};
+	struct feed_query quiet = {
+		.company = view_of(&keys_of(BOB)->key, sizeof(struct key))};
+	uint32_t alice, bob;
+
+	until_final(BLOCKS + 2);
+	assert_true(feed_subject(io_ledger(bench.io), &query, &alice));
+	assert_true(feed_subject(io_ledger(bench.io), &quiet, &bob));
+	assert_int_equal(io_feed_first(bench.io), first);
+	for (uint64_t from = first; from <= BLOCKS + 1; from++) {
+		assert_int_equal(io_feed_find(bench.io, alice, from),
+			from > 1 ? from : 2);
+		assert_int_equal(
+			io_feed_find(bench.io, bob, from), bench.final + 1);
+	}
+}
+
+TEST(the_feeds_outlast_a_restart)
+{
+	make_snapshots();
+	start_io();
+	assert_int_equal(bench.io->snapshot_height, BLOCKS);
+	assert_feed_from(1);
+}
+
+TEST(the_feeds_of_a_longer_log_are_not_served)
+{
+	struct index *index;
+
+	make_snapshots();
+	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
+	index_put_feeds(index, (struct index_feeds){1, 2 * BLOCKS}, NULL, 0);
+	index_commit(index, index_applied(index));
+	index_close(&index);
+
+	start_io();
+	assert_feed_from(BLOCKS + 1);
 }
 
 TEST(the_newest_state_is_offered_when_many_blocks_follow_it)
@@ -88,6 +163,7 @@ TEST(a_state_stays_while_a_member_fetches_it)
 	bench.genesis->node_count = 2;
 	bench.genesis->nodes[1].role = MEMBER_LEARNER;
 	start_and_grow();
+	bench.io->space.is_tight = true; /* no snapshot is kept for clients */
 	hold = &bench.io->snapshots.hold;
 
 	assert_int_equal(ask(BLOCKS, 0, 2), ERR_OK);
