@@ -6,6 +6,7 @@ and streams of the second chain.
 
 import asyncio
 import collections
+import time
 from datetime import timedelta
 
 import pytest
@@ -29,6 +30,7 @@ from lying_evaluator import LyingEvaluator
 from perch.values import window_of
 
 TOWNS, OBSERVER = 496, 4
+SECOND = timedelta(seconds=1)
 ENTRIES_MAX = 262144  # PAGES_ENTRIES_MAX of shared/calls/changes/pages.h
 
 
@@ -196,13 +198,27 @@ def test_a_padded_history_hides_no_change(cluster, client, count, error, words):
         assert brief(take(stream, 1)) == [(made.id, "preempted", "reserve")]
 
 
-def test_a_backlog_that_outlasts_the_timeout_names_the_fix(cluster, client):
-    made = client("alice").reserve("town13", "A", next(STARTS), MINUTE)
-    displace(client("bob"), made)
-    with padding_evaluator(cluster, made, 2 * ENTRIES_MAX) as liar:
-        hasty = client("authority", liar.option[1], timeout=timedelta(seconds=5))
-        with pytest.raises(perch.NoAnswer, match="a longer timeout"):
-            hasty.changes(port="town13", height=1)
+def test_a_backlog_outlasts_the_timeout(cluster, client):
+    """The pages take 6 s, and the evaluators take turns."""
+
+    def delay(name, _):
+        if name == "history":
+            time.sleep(0.2)
+
+    alice, start = client("alice"), next(STARTS)
+    windows = [window_of(start + i * SECOND, SECOND) for i in range(30 * 64)]
+    bookings = [("reserve", dict(port="town13", pad="A", **each)) for each in windows]
+    made = [
+        each.reservation.id
+        for first in range(0, len(bookings), 64)
+        for each in alice.submit(*bookings[first : first + 64])
+    ]
+
+    with LyingEvaluator(cluster, delay) as one, LyingEvaluator(cluster, delay) as other:
+        hasty = client("alice", one.option[1], other.option[1], timeout=5 * SECOND)
+        changes = take(hasty.changes(port="town13", height=1), len(made))
+    assert [each.reservation for each in changes] == made
+    assert all(each.proved for each in changes)
 
 
 def test_a_stream_that_is_far_behind_catches_up(client):
