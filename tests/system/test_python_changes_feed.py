@@ -55,7 +55,7 @@ def test_a_stream_reads_no_blocks_of_others(world, client):
 
 
 def test_an_idle_stream_moves_on(world, client):
-    """Nodes have a feed only for recent blocks, so the stream takes the newest header."""
+    """The stream takes the newest header, so that a fallback need not read older blocks."""
 
     def has_moved():
         return any(
