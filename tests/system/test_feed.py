@@ -6,6 +6,7 @@ and what libperch and perch-controller do if nodes hide, forge or replay its blo
 
 import contextlib
 import os
+import shutil
 import signal
 
 import pytest
@@ -30,11 +31,11 @@ def heights_of(feed):
     return [lies.header_of(block)["height"] for block in blocks]
 
 
-def read_feed(link, first, **subject):
+def read_feed(link, first, chain=0, **subject):
     """Return the heights of all blocks of a feed."""
-    last, heights = link.ask("head_query", chain=0)[1]["final_height"], []
+    last, heights = link.ask("head_query", chain=chain)[1]["final_height"], []
     while first <= last:
-        _, feed = link.ask("feed_query", chain=0, from_=first, **subject)
+        _, feed = link.ask("feed_query", chain=chain, from_=first, **subject)
         assert feed["from"] == first < feed["next"], feed
         heights += heights_of(feed)
         first = feed["next"]
@@ -94,6 +95,8 @@ def test_a_node_sends_what_concerns_the_subject():
         assert read_feed(link, booked, port="naha") == [booked, asked, waits, moved_up, empty]
         assert read_feed(link, booked, port="kansai") == [elsewhere]
         assert read_feed(link, booked, company=alice.identity.key) == [booked, asked, moved_up]
+        named = [booked, asked, taken, waits, empty, foreign]
+        assert read_feed(link, booked, port="naha", operations=1) == named
         of_bob = [elsewhere, taken, waits, moved_up, foreign]
         assert read_feed(link, booked, company=bob.identity.key) == of_bob
         for unknown in {"port": "nowhere"}, {"company": bytes(32)}, {}:
@@ -136,18 +139,49 @@ def test_a_node_sends_what_concerns_the_subject():
         check_the_end_of_a_clearance(cluster, alice)
 
 
-def test_a_node_names_the_blocks_that_it_has_not_indexed():
+def lose_feeds(cluster, *names):
+    """Restart nodes without their index. They then have no feed before their last snapshot."""
+    cluster.script("stop", *names)
+    for name in names:
+        shutil.rmtree(cluster.dir / "data" / name / "index")
+    cluster.script("restart", *names)
+
+
+def test_a_node_keeps_its_feeds_or_names_the_gap():
     with Cluster(nodes=1) as cluster:
         name = cluster.json["nodes"][0]["name"]
-        booked, _ = height_of(signer.Signer(cluster, "alice"), "op_reserve", **slot("naha", 1))
-        cluster.script("stop", name)
+        cluster.set_conf(name, "keep-blocks = 8")
         cluster.script("restart", name)
-        cluster.wait_final(booked)
+        alice, ports = signer.Signer(cluster, "alice"), 7 * ["naha", "kansai", "kansai"]
+        heights = [
+            height_of(alice, "op_reserve", **slot(port, hours))[0]
+            for hours, port in enumerate(ports, 1)
+        ]
 
-        _, feed = signer.Signer(cluster, "alice").link.ask("feed_query", from_=booked, port="naha")
-        assert feed["from"] > booked or heights_of(feed) == [booked], "a silent gap"
-        _, feed = signer.Signer(cluster, "alice").link.ask("feed_query", from_=0, port="naha")
-        assert feed["from"] == feed["next"] > 0 and not feed["blocks"], feed
+        cluster.script("restart", name)
+        cluster.wait_final(heights[-1])
+        assert read_feed(signer.Signer(cluster, "alice").link, 1, port="naha") == heights[::3]
+
+        lose_feeds(cluster, name)
+        cluster.wait_final(heights[-1])
+        _, feed = signer.Signer(cluster, "alice").link.ask("feed_query", from_=1, port="naha")
+        assert feed["from"] == feed["next"] > 8 and not feed["blocks"], feed
+
+
+@pytest.mark.parametrize("options", [{}, {"engine": "bft", "max_faulty": 1}], ids=["raft", "bft"])
+def test_a_node_that_catches_up_has_the_same_feeds(options):
+    with Cluster(nodes=4, **options) as cluster, World(cluster, None, None) as world:
+        late = cluster.json["nodes"][-1]
+        cluster.script("kill", late["name"])
+        heights = [
+            world.do("alice", "op_reserve", **world.free_slot(port))[0]
+            for port in 20 * ["naha", "kansai", "kansai", "kansai", "kansai"]
+        ]
+
+        cluster.script("restart", late["name"])
+        cluster.wait_agreement()
+        feed = read_feed(world.connect(late), 1, chain=world.chain, port="naha")
+        assert feed == heights[::5]
 
 
 # ---- libperch ----
@@ -284,8 +318,7 @@ def test_a_stop_after_a_restart_of_all_nodes():
         try:
             for hours in range(1, 25):
                 last, _ = height_of(alice, "op_reserve", **slot("naha", hours))
-            cluster.script("stop", *names)
-            cluster.script("restart", *names)
+            lose_feeds(cluster, *names)
             cluster.wait_final(last)
 
             kansai = signer.Signer(cluster, "kansai", BFT)
