@@ -6,8 +6,8 @@
  * when the first of them sends it. A node that replaces another one begins
  * where an honest node has been.
  *
- * A node that has just started has no feed for the blocks before. It does not
- * count as serving then. But it is asked for the later blocks until enough
+ * A node that has fetched a state has no feed for the blocks before. It does
+ * not count as serving then. But it is asked for the later blocks until enough
  * others serve, because it may be the only honest node that sends a stop.
  *
  * A controller's queries wait for minutes, so its leases must show a node that
@@ -106,6 +106,11 @@ void perch_feed_skip(struct perch *client, uint64_t height)
 		client->feed.next = height + 1;
 }
 
+void perch_feed_operations(struct perch *client)
+{
+	client->feed.of_operations = true;
+}
+
 void perch_feed_watch(struct perch *client, int64_t since)
 {
 	client->feed.since = since;
@@ -154,7 +159,8 @@ static void ask(struct perch *client, struct conn *conn, time_ms now)
 		ENCODE(client, feed_query, .chain = client->chain,
 			.from = conn->feed.next, .port = view_text(feed->port),
 			.company = view_of(&feed->company, key_size),
-			.wait = (uint64_t)wait_ms));
+			.wait = (uint64_t)wait_ms,
+			.operations = feed->of_operations));
 
 	if (err != ERR_OK) {
 		give_up(client, conn, err, RETRY_MS, now);

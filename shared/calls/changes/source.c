@@ -25,6 +25,15 @@ void source_free(struct block_source *self)
 		digest_free(&self->queue[--self->count].digest);
 }
 
+static void read_block(const struct block_source *self, struct digest *out,
+	const struct perch_block *block)
+{
+	if (self->has_operations)
+		digest_copy(out, block);
+	else
+		digest_read(out, block);
+}
+
 static void enqueue(struct block_source *self, const struct perch_block *block)
 {
 	bool is_alone = perch_feed_is_alone(self->client);
@@ -40,7 +49,7 @@ static void enqueue(struct block_source *self, const struct perch_block *block)
 	} else {
 		digest_free(&at->digest);
 	}
-	digest_read(&at->digest, block);
+	read_block(self, &at->digest, block);
 	at->is_alone = is_alone;
 
 	if (self->count > SOURCE_QUEUE_MAX) {
@@ -131,10 +140,14 @@ static bool ask_feed(struct block_source *self)
 {
 	uint64_t from = self->position.height;
 
-	return (self->port != NULL
-			       ? perch_feed_port(self->client, self->port, from)
-			       : perch_feed_company(self->client, self->company,
-					 from)) == PERCH_OK;
+	if (self->port == NULL)
+		return perch_feed_company(self->client, self->company, from) ==
+		       PERCH_OK;
+	if (perch_feed_port(self->client, self->port, from) != PERCH_OK)
+		return false;
+	if (self->has_operations)
+		perch_feed_operations(self->client);
+	return true;
 }
 
 /* A feed is also served above the end of the chain, where only the stream of
@@ -282,7 +295,7 @@ static bool continues(struct block_source *self, struct perch_call *call,
 /* ---- the next block ---- */
 
 /* Take the next block below `covered`. If the queue has none, the last header
- * moves the position on, because nodes have a feed only for recent blocks.
+ * moves the position on, so that a fallback need not read the skipped blocks.
  * False: the nodes do not agree on the block. */
 static bool take_covered(
 	struct block_source *self, struct perch_call *call, struct digest *out)
@@ -349,7 +362,7 @@ static bool read_any_block(
 	perch_hold_stream(self->client, true);
 
 	if (has_block)
-		digest_read(out, &block);
+		read_block(self, out, &block);
 	return has_block;
 }
 
