@@ -176,7 +176,7 @@ void pages_free(struct pages *self)
 }
 
 /* Finish a download, and check it against what earlier proofs have shown. */
-static bool read_backlog(struct backlog *backlog, struct asking *asking,
+static bool read_backlog(struct history_backlog *backlog, struct asking *asking,
 	const struct tracker *tracker)
 {
 	struct entry_list *entries = &backlog->entries;
@@ -198,9 +198,10 @@ bool pages_start(
 		return false;
 	place.evaluator = asking->evaluator;
 
-	struct backlog *backlog = &self->backlogs[place.evaluator];
+	struct history_backlog *backlog = &self->backlogs[place.evaluator];
 	if (backlog->entries.count == 0)
-		*backlog = (struct backlog){place, {.height = tracker->done}};
+		*backlog = (struct history_backlog){
+			place, {.height = tracker->done}};
 	if (!read_backlog(backlog, asking, tracker)) {
 		if (asking->call->error.kind != PERCH_NO_ANSWER ||
 			backlog->place.evaluator < 0)

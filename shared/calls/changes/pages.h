@@ -23,7 +23,7 @@ struct pages {
 	struct history_place place; /* the end of the tracker's entries */
 	/* What each evaluator has sent before a try of pages_start timed out.
 	 * So a slow evaluator cannot undo the progress of another one. */
-	struct backlog {
+	struct history_backlog {
 		struct history_place place;
 		struct entry_list entries; /* none: no download has begun */
 	} backlogs[PERCH_EVALUATORS_MAX];
