@@ -3,7 +3,7 @@
  *
  * The index is a ring in memory, so a search reads no block and has a fixed
  * bound. It may name a block that does not concern a subject, but it leaves
- * none out. schemas/protocol.md, section 5, has the rule. feeds.c stores the
+ * none out. schemas/protocol.md, section 5, has the rule. feeds.h stores the
  * entries of final blocks on disk.
  *
  * A block is added when it is executed, because its changes are no longer

@@ -1,11 +1,6 @@
-/* node/io/feeds.c -- stores the feeds in the index, and searches them.
- *
- * The ring of feed_index.h has the newest blocks, and the index has the older
- * ones. The entries move there in large batches, so a block causes no write of
- * its own. A start computes the entries after the last batch again, while it
- * replays the log. The replay begins after a snapshot, so each snapshot ends a
- * batch.
- */
+/* node/io/feeds.c -- see feeds.h. */
+#include "feeds.h"
+
 #include "io_state.h"
 
 #include <stdlib.h>

@@ -172,12 +172,6 @@ MUST_CHECK enum err io_block(
 MUST_CHECK enum err io_open_block(struct io *io, uint64_t height,
 	uint8_t bytes[BLOCK_BYTES_MAX], struct block_ref *out);
 uint64_t io_first_height(const struct io *io);
-/* Return the lowest height from which this node has the feeds of all blocks. */
-uint64_t io_feed_first(struct io *io);
-/* Return the first height from `from` on that concerns a subject of
- * feed_index.h, or else the height after the last final block. `from` is not
- * below io_feed_first. */
-uint64_t io_feed_find(struct io *io, uint32_t subject, uint64_t from);
 /* Return the ledger's state after the newest block. */
 const struct state *io_ledger(const struct io *io);
 /* Fill in the members, their addresses, and whether they are up. */

@@ -9,7 +9,7 @@
 #include "gen/common.h"
 #include "ancestors.h"
 #include "backfill.h"
-#include "feed_index.h"
+#include "feeds.h"
 #include "indexer.h"
 #include "log_writer.h"
 #include "node/peers/members.h"
@@ -186,18 +186,6 @@ void io_index(struct io *io, struct index_job *job);
 void io_index_log(struct io *io, uint64_t height);
 /* Index the blocks that a REPLICA_EFFECT_FINAL makes final. */
 void io_finalise(struct io *io, const struct replica_effect *effect);
-
-/* ---- feeds.c ---- */
-
-/* Start the feeds before the log is replayed. The log's blocks up to `final`
- * are those that the index has. */
-void io_feeds_start(struct io *io, uint64_t final);
-/* Store what io_feeds_start has decided, once the log is known to be valid. */
-void io_feeds_confirm(struct io *io);
-/* Note that the blocks up to `height` are final, after io_finalise. */
-void io_feeds_finalise(struct io *io, uint64_t height);
-/* Store the entries of all final blocks. */
-void io_feeds_store(struct io *io);
 
 /* ---- members.c ---- */
 

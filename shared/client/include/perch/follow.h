@@ -37,7 +37,7 @@ void perch_unfollow(struct perch *client); /* end the stream */
  * restored from a backup, a lying one can send a lost block: its certificate
  * still holds.
  *
- * No node has a feed for old blocks: see PERCH_EVENT_FEED_STATE.
+ * The nodes may have no feed for old blocks: see PERCH_EVENT_FEED_STATE.
  * Then use perch_follow and perch_feed_skip.
  * PERCH_ERR_LENGTH: the name or the height is invalid. */
 enum perch_err perch_feed_port(
