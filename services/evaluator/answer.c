@@ -621,6 +621,49 @@ static bool may_read(
 	       viewer_reads_port(&viewer, port);
 }
 
+static struct list_position *position_of(
+	struct evaluator *evaluator, const struct origin *origin)
+{
+	return &evaluator->positions[origin->client % LIST_POSITIONS];
+}
+
+/* Replace a next_page_query by the query that it stands for. */
+static enum err continue_list(struct evaluator *evaluator, struct query *query)
+{
+	const struct list_position *position =
+		position_of(evaluator, &query->origin);
+	struct next_page_query asked;
+	enum err err = next_page_query_decode(&asked, query->body);
+
+	if (err != ERR_OK)
+		return err;
+	if (position->next.size == 0 ||
+		position->client != query->origin.client ||
+		!view_equal(asked.previous,
+			view_of(position->request, REQUEST_ID_SIZE)))
+		return ERR_NOT_FOUND;
+
+	query->type = position->next.type;
+	query->body = view_of(position->next.body, position->next.size);
+	return ERR_OK;
+}
+
+/* Send the answer in server.body. If a page follows it, store the position. */
+static void send_answer(struct evaluator *evaluator, const struct query *query,
+	enum message_type type, size_t size)
+{
+	struct list_position *position = position_of(evaluator, &query->origin);
+	union decoded_message room;
+
+	if (page_query_next(&position->next, &room, (uint8_t)query->type,
+		    query->body, view_of(evaluator->server.body, size))) {
+		position->client = query->origin.client;
+		memcpy(position->request, query->origin.request,
+			REQUEST_ID_SIZE);
+	}
+	server_answer(&evaluator->server, &query->origin, type, size);
+}
+
 static enum err serve(void *context, struct query *query)
 {
 	struct evaluator *evaluator = context;
@@ -646,6 +689,12 @@ static enum err serve(void *context, struct query *query)
 		return ERR_OK;
 	}
 
+	if (query->type == MESSAGE_NEXT_PAGE_QUERY) {
+		enum err err = continue_list(evaluator, query);
+		if (err != ERR_OK)
+			return err;
+	}
+
 	for (size_t i = 0; i < sizeof(handlers) / sizeof(handlers[0]); i++) {
 		if (handlers[i].type != query->type)
 			continue;
@@ -665,8 +714,8 @@ static enum err serve(void *context, struct query *query)
 		}
 
 		if (err == ERR_OK)
-			server_answer(server, &query->origin,
-				handlers[i].answer_type, wire_write_end(&out));
+			send_answer(evaluator, query, handlers[i].answer_type,
+				wire_write_end(&out));
 
 		/* An evaluator that has just started does not have the newest
 		 * blocks yet, which may have what it does not find. */

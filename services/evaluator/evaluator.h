@@ -13,6 +13,7 @@
 #include "archive.h"
 #include "bus/key_map.h"
 #include "client/host.h"
+#include "client/next_page.h"
 #include "gen/request.h"
 #include "lacked.h"
 #include "ledger/envelope.h"
@@ -32,6 +33,16 @@ struct copies {
 	TAILQ_HEAD(, copy) all;                  /* the oldest first */
 	size_t bytes;
 	struct key_map parties; /* the bytes of each party, as a size_t */
+};
+
+/* Where a connection continues its list, for `next_page_query`. Connections can
+ * share an entry: the one that loses its position needs another round trip. */
+enum { LIST_POSITIONS = 4096 };
+struct list_position {
+	uint32_t client;                  /* number of the connection */
+	uint8_t request[REQUEST_ID_SIZE]; /* id of the query for the last page
+					   */
+	struct page_query next;
 };
 
 /* The newest state, while the archive lacks blocks (present.c). */
@@ -85,6 +96,7 @@ struct evaluator {
 	unsigned chain_number; /* chain to execute */
 	struct archive *archive;
 	struct copies copies;
+	struct list_position positions[LIST_POSITIONS];
 	/* ERR_ROOT: a block is invalid or needs an upgrade. ERR_RESTORED: the
 	 * nodes have replaced final blocks. Then do nothing more. */
 	enum err alarm;

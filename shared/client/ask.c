@@ -53,7 +53,10 @@ static enum err ask_new(struct perch *client, int target, struct request **out,
 static enum perch_err ask_send(
 	struct perch *client, struct request *request, uint64_t *number)
 {
-	conns_send(client, request, clock_monotonic());
+	if (request->query.evaluator && !request->pinned)
+		read_ahead_send(client, request, clock_monotonic());
+	else
+		conns_send(client, request, clock_monotonic());
 	*number = request->number;
 	return PERCH_OK;
 }

@@ -20,6 +20,7 @@
 #include "client/inbox.h"
 #include "client/batcher.h"
 #include "client/members.h"
+#include "client/read_ahead.h"
 #include "client/request.h"
 #include "client/stream.h"
 #include "client/watch.h"
@@ -138,6 +139,7 @@ struct perch {
 	size_t fetch_sharers;
 	size_t sharers; /* all requests that wait for another one's answer */
 
+	struct read_ahead read_ahead;
 	struct stream stream;
 	struct client_feed feed;
 

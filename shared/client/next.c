@@ -107,6 +107,9 @@ static bool reply_handle(struct perch *client, struct conn *conn, uint64_t id,
 		now - pending->sent_at > pending->attempt_deadline - now)
 		conn_avoid(conn, now + CLIENT_BACKOFF_MAX_MS);
 
+	if (pending->query.evaluator && envelope->type != MESSAGE_REFUSED)
+		read_ahead_on_answer(client, pending, envelope, now);
+
 	if (envelope->type == MESSAGE_REFUSED) {
 		err = refused_decode(&refused, envelope->body);
 		if (err == ERR_OK)
@@ -200,6 +203,18 @@ static bool inbox_read(
 	return false;
 }
 
+/* Answer the caller's query with a page that was fetched ahead, if possible. */
+static bool fetched_page_read(
+	struct perch *client, struct perch_event *event, time_ms now)
+{
+	struct envelope page;
+	const struct request *request = read_ahead_take(client, &page, now);
+
+	return request != NULL &&
+	       reply_handle(client, &client->conns[request->node], request->id,
+		       &page, event, now);
+}
+
 /* Open the frames of an answer. In both forms, they begin with its id. */
 static enum err frames_open(const struct perch *client, const struct conn *conn,
 	struct envelope *out, const struct bus_message *message)
@@ -242,6 +257,8 @@ static bool reply_read(struct perch *client, struct conn *conn,
 			conn_on_hello(client, conn, &envelope, now);
 		return false;
 	}
+	if (read_ahead_store(&client->read_ahead, conn, id, &envelope))
+		return fetched_page_read(client, event, now);
 	if (message->frame_count == 2 &&
 		prove_share_answer(client, conn, id, message->frames[1]))
 		return inbox_read(client, event, now);
@@ -368,7 +385,8 @@ static bool receive_published(struct perch *client, struct conn *conn,
 static bool receive_event(
 	struct perch *client, struct perch_event *event, time_ms now)
 {
-	if (inbox_read(client, event, now))
+	if (inbox_read(client, event, now) ||
+		fetched_page_read(client, event, now))
 		return true;
 	for (size_t i = 0; i < client->conn_count; i++) {
 		size_t index = (client->read_next + i) % client->conn_count;

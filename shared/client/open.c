@@ -188,6 +188,7 @@ void perch_close(struct perch **closed)
 	turns_end(&client->turns);
 	free(client->requests);
 	free(client->watched);
+	read_ahead_clear(&client->read_ahead);
 	free(client->stream.buffer);
 	free(client->feed.buffer);
 	os_pages_free(client->answer, sizeof(*client->answer));

@@ -6,6 +6,7 @@
 #include "unit/fixtures/directory.h"
 #include "evaluator_fixture.h"
 
+#include "client/internal.h"
 #include "client/port_reader.h"
 #include "contract/booking/reservation.h"
 #include "contract/state/port.h"
@@ -28,6 +29,22 @@ time_ms __wrap_clock_monotonic(void);
 time_ms __wrap_clock_monotonic(void)
 {
 	return stopped_at != 0 ? stopped_at : __real_clock_monotonic();
+}
+
+static bool loses_positions; /* the evaluator, after each answer */
+
+void __real_server_answer(struct server *server, const struct origin *origin,
+	enum message_type type, size_t body_size);
+void __wrap_server_answer(struct server *server, const struct origin *origin,
+	enum message_type type, size_t body_size);
+
+void __wrap_server_answer(struct server *server, const struct origin *origin,
+	enum message_type type, size_t body_size)
+{
+	if (loses_positions)
+		scene.evaluator.positions[origin->client % LIST_POSITIONS]
+			.next.size = 0;
+	__real_server_answer(server, origin, type, body_size);
 }
 
 /* Add ports with 16 pads and long names: about 60 of them fill an answer. */
@@ -367,4 +384,173 @@ TEST(a_ports_history_has_the_diversions_from_it)
 		digits = 10 * digits +
 			 (uint64_t)net.event.history->transitions[i].sequence;
 	assert_int_equal(digits, test_protocol() >= 3 ? 1235 : 125);
+}
+
+/* ---- reading ahead ---- */
+
+enum { LONG_LIST = 64 * 60 + 5 };
+
+/* A reader of the whole ledger's history. */
+struct pager {
+	uint64_t after, request;
+	bool has_ended;
+};
+
+static void add_history(uint64_t first, uint64_t last)
+{
+	for (uint64_t height = first; height <= last; height++) {
+		struct archive *archive = scene.evaluator.archive;
+		const struct transition transition = {
+			.record = {.port = view_text(scene.names[0]),
+				.pad = view_text("a")}};
+
+		archive_put_transition(archive,
+			archive_advance(archive, height, 1),
+			&(struct header){.height = height}, &transition);
+	}
+}
+
+/* Return true if the page comes from a batch, without a query of its own. */
+static bool ask_page(struct pager *pager)
+{
+	enum perch_err err = perch_history(
+		net.client, NULL, NULL, NULL, pager->after, &pager->request);
+
+	assert_int_equal(err, PERCH_OK);
+	return net.client->read_ahead.at > 0;
+}
+
+static void take_page(struct pager *pager)
+{
+	const struct perch_history *page = net.event.history;
+
+	assert_int_equal(net.event.type, PERCH_EVENT_HISTORY);
+	for (size_t i = 0; i < page->transitions_count; i++)
+		assert_int_equal(page->transitions[i].sequence, ++pager->after);
+	pager->has_ended = !page->more;
+}
+
+static bool read_page(struct pager *pager)
+{
+	bool is_ahead = ask_page(pager);
+
+	net.event.request = 0;
+	await_answer(pager->request);
+	take_page(pager);
+	return is_ahead;
+}
+
+/* Read until a batch has further pages. */
+static void read_into_batch(struct pager *pager)
+{
+	const struct read_ahead *ahead = &net.client->read_ahead;
+
+	while (ahead->at + 2 >= ahead->count) {
+		assert_false(pager->has_ended);
+		(void)read_page(pager);
+	}
+}
+
+/* Simulate a list of 35,000 rows in pages of 20 kB. Return the number of round
+ * trips, and write the longest time that a batch has blocked the link. */
+static size_t count_batches(
+	time_ms round_trip_ms, time_ms page_ms, time_ms *longest_ms)
+{
+	size_t batches = 0, size = 0;
+
+	*longest_ms = 0;
+	for (size_t pages = 0; pages < 35000 / 64; pages += size, batches++) {
+		size = read_ahead_batch_size(size,
+			round_trip_ms + (time_ms)size * page_ms, round_trip_ms);
+		if (*longest_ms < (time_ms)size * page_ms)
+			*longest_ms = (time_ms)size * page_ms;
+	}
+	return batches;
+}
+
+TEST(a_batch_follows_the_speed_of_the_link)
+{
+	time_ms longest_ms;
+
+	/* 10 Mbit/s, and then the same over a satellite. */
+	assert_int_equal(count_batches(100, 16, &longest_ms), 20);
+	assert_in_range(count_batches(1200, 16, &longest_ms), 20, 25);
+
+	/* 1 Mbit/s and 128 kbit/s: other responses do not time out. */
+	assert_in_range(count_batches(100, 160, &longest_ms), 80, 100);
+	assert_in_range(longest_ms, 160, 1200);
+	assert_int_equal(count_batches(100, 1250, &longest_ms), 35000 / 64);
+
+	/* The link has become slow during a batch. */
+	assert_int_equal(read_ahead_batch_size(32, 40000, 100), 1);
+}
+
+TEST(a_long_list_comes_in_batches)
+{
+	struct pager pager = {};
+	size_t ahead = 0;
+
+	add_history(1, LONG_LIST);
+	while (!pager.has_ended)
+		ahead += read_page(&pager);
+	assert_int_equal(pager.after, LONG_LIST);
+	assert_true(ahead > 0);
+}
+
+/* Each `next_page_query` is refused, and the caller does not notice it. */
+TEST(the_evaluator_loses_its_position)
+{
+	struct pager pager = {};
+	size_t ahead = 0;
+
+	add_history(1, LONG_LIST);
+	loses_positions = true;
+	while (!pager.has_ended)
+		ahead += read_page(&pager);
+	loses_positions = false;
+	assert_int_equal(pager.after, LONG_LIST);
+	assert_true(ahead > 0);
+}
+
+/* The batch of the first reader has the end of the list, which then grows. */
+TEST(a_new_reader_gets_no_older_pages)
+{
+	enum { BEFORE = 64 * 5, AFTER = BEFORE + 10 };
+	struct pager first = {}, second = {};
+
+	add_history(1, BEFORE);
+	while (first.after < 64 * 3)
+		(void)read_page(&first);
+
+	add_history(BEFORE + 1, AFTER);
+	while (!second.has_ended)
+		(void)read_page(&second);
+	assert_int_equal(second.after, AFTER);
+}
+
+/* The second reader starts while the first one waits for a page of a batch. */
+TEST(two_readers_share_a_client)
+{
+	struct pager pagers[2] = {};
+
+	add_history(1, LONG_LIST);
+	read_into_batch(&pagers[0]);
+	assert_true(ask_page(&pagers[0]));
+	(void)ask_page(&pagers[1]);
+
+	while (!pagers[0].has_ended || !pagers[1].has_ended) {
+		bus_wait(scene.evaluator.bus, NULL, NULL, 0, -1, NULL, 0);
+		answer_requests(&scene.evaluator);
+		fake_network_step(&net);
+		for (struct pager *at = pagers; at < pagers + 2; at++) {
+			if (net.event.request != at->request)
+				continue;
+			take_page(at);
+			at->request = UINT64_MAX;
+			if (!at->has_ended)
+				(void)ask_page(at);
+		}
+	}
+	assert_int_equal(pagers[0].after, LONG_LIST);
+	assert_int_equal(pagers[1].after, LONG_LIST);
 }

@@ -197,7 +197,10 @@ enum perch_err perch_ask_evidence(
 	struct perch *client, size_t node, unsigned skip, uint64_t *request);
 
 /* Without an evaluator, the functions from here to perch_aircraft return
- * PERCH_ERR_CONFIG. If an answer has `more`, it is only a part of a list. */
+ * PERCH_ERR_CONFIG. If an answer has `more`, it is only a part of a list.
+ * While the caller continues an inquiry, a timetable, a history, a flight log
+ * or a statement, the client fetches the next pages ahead. Such a page can be
+ * older than its query: see its `as_of`. */
 
 /* Ask which pads are free in [start, end), and for the reservations there. pad
  * NULL: any. more: ask again from the start of the last one; some repeat. */
