@@ -127,6 +127,10 @@ bool bus_link_has_address(const struct bus_socket *socket);
 const char *bus_link_route_fault(const struct bus_socket *socket);
 /* True while the server's name is being looked up for the first time. */
 bool bus_link_is_unresolved(const struct bus_socket *socket);
+/* True if the last attempt to connect has failed at each of the server's
+ * addresses, for example with "connection refused". bus_wait reports this as a
+ * change of state. */
+bool bus_link_is_turned_away(const struct bus_socket *socket);
 /* Return how many connections of this client socket have succeeded so far. A
  * change also reveals an interruption that was too short to be seen with
  * bus_link_state. */

@@ -114,6 +114,9 @@ struct bus_socket {
 	time_ms turn_at;     /* when to try the next one; INT64_MAX: never */
 	size_t untried;      /* addresses that are left in this round */
 	bool is_turned_away; /* the kernel reports that nobody is there */
+	bool has_silent_address; /* an address has neither accepted nor refused
+				  */
+	bool was_turned_away;    /* as bus_wait has last reported it */
 };
 
 static inline bool socket_is_client(const struct bus_socket *socket)

@@ -284,6 +284,7 @@ static void try_next_address(struct bus_socket *socket, time_ms now)
 	if (name == NULL || !renew(socket))
 		return; /* until retry_at */
 	/* A refusal costs no time, and the server may only be restarting. */
+	socket->has_silent_address |= !socket->is_turned_away;
 	if (!socket->is_turned_away)
 		name_note_failure(
 			name, socket->address, now - socket->tried_at);
@@ -349,6 +350,12 @@ const char *bus_link_route_fault(const struct bus_socket *socket)
 bool bus_link_is_unresolved(const struct bus_socket *socket)
 {
 	return socket->is_unresolved;
+}
+
+bool bus_link_is_turned_away(const struct bus_socket *socket)
+{
+	return socket->is_turned_away && socket->untried == 0 &&
+	       !socket->has_silent_address;
 }
 
 uint32_t bus_link_count(const struct bus_socket *socket)

@@ -144,6 +144,9 @@ static bool serve(struct bus *bus, const struct pollfd *signalled, time_ms now)
 		link_retry(socket, now);
 		changed |= socket->link != socket->link_reported;
 		socket->link_reported = socket->link;
+		changed |= bus_link_is_turned_away(socket) &&
+			   !socket->was_turned_away;
+		socket->was_turned_away = bus_link_is_turned_away(socket);
 	}
 	return changed;
 }
