@@ -240,22 +240,67 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 	return wallet_print_call_error(wallet);
 }
 
+/* Return the part of a status about this wallet's chain, or NULL. */
+static const struct perch_chain_status *chain_status_of(
+	const struct wallet *wallet, const struct perch_event *event)
+{
+	if (event->type != PERCH_EVENT_STATUS)
+		return NULL;
+	for (size_t i = 0; i < event->status->chains_count; i++) {
+		if (event->status->chains[i].chain == wallet->network->chain)
+			return &event->status->chains[i];
+	}
+	return NULL;
+}
+
 const struct perch_chain_status *lookup_status(
 	struct wallet *wallet, size_t node)
 {
-	unsigned chain = wallet->network->chain;
 	struct perch_event event;
 	uint64_t request;
 
 	if (perch_ask_status(wallet->client, node, &request) != PERCH_OK ||
-		!wallet_wait(wallet, request, &event) ||
-		event.type != PERCH_EVENT_STATUS)
+		!wallet_wait(wallet, request, &event))
 		return NULL;
-	for (size_t i = 0; i < event.status->chains_count; i++) {
-		if (event.status->chains[i].chain == chain)
-			return &event.status->chains[i];
+	return chain_status_of(wallet, &event);
+}
+
+bool lookup_all_statuses(struct wallet *wallet, time_ms limit_ms,
+	void (*take)(void *context, size_t node,
+		const struct perch_chain_status *chain),
+	void *context)
+{
+	const time_ms limits[] = {limit_ms, wallet->timeout_ms};
+	struct perch_event event;
+	bool has_answer = false;
+	uint64_t request;
+
+	for (size_t round = 0; round < 2; round++) {
+		size_t open = 0;
+
+		perch_set_timeout(wallet->client, limits[round]);
+		for (size_t i = 0; i < wallet->network->node_count; i++)
+			open += perch_poll_status(wallet->client, i,
+					&request) == PERCH_OK;
+		perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+		while (open > 0) {
+			perch_next(wallet->client, &event, -1);
+			if (event.type == PERCH_EVENT_WAKE)
+				return false;
+			open -= event.request != 0;
+
+			const struct perch_chain_status *chain =
+				chain_status_of(wallet, &event);
+			if (chain != NULL && event.node >= 0) {
+				take(context, (size_t)event.node, chain);
+				has_answer = true;
+			}
+		}
+		if (has_answer || !perch_is_reached(wallet->client))
+			break;
 	}
-	return NULL;
+	return true;
 }
 
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event)

@@ -102,6 +102,15 @@ int lookup_pad(struct wallet *wallet, const char *port, int64_t start,
 const struct perch_chain_status *lookup_status(
 	struct wallet *wallet, size_t node);
 
+/* Ask all nodes for their status at once, and call `take` for each response
+ * about this wallet's chain. A node that refuses the connection causes no wait,
+ * and a silent node gets `limit_ms`. If the link is too slow for any response,
+ * ask again with the wallet's timeout. Return false after a signal. */
+bool lookup_all_statuses(struct wallet *wallet, time_ms limit_ms,
+	void (*take)(void *context, size_t node,
+		const struct perch_chain_status *chain),
+	void *context);
+
 /* Ask for the head of the ledger; `fresh` as in perch_ask_head. Return
  * EXIT_GRANTED, or the exit code after printing the error. */
 int lookup_head(struct wallet *wallet, bool fresh, struct perch_event *event);

@@ -17,54 +17,15 @@
 enum { STATUS_MS = 1000 };
 
 struct final_head {
-	bool has_answered;
 	uint64_t height; /* 0: no final block, or no answer */
 	struct perch_hash hash;
 };
 
-static void store_head(const struct wallet *wallet,
-	const struct perch_event *event, struct final_head *out)
+static void store_head(
+	void *heads, size_t node, const struct perch_chain_status *chain)
 {
-	if (event->type != PERCH_EVENT_STATUS || event->node < 0)
-		return;
-	for (size_t i = 0; i < event->status->chains_count; i++) {
-		const struct perch_chain_status *chain =
-			&event->status->chains[i];
-		if (chain->chain != wallet->network->chain)
-			continue;
-		out[event->node].has_answered = true;
-		out[event->node].height = chain->final_height;
-		out[event->node].hash = chain->final_hash;
-	}
-}
-
-/* Ask every node for its last final block. Return false after a signal. */
-static bool ask_all(struct wallet *wallet, struct final_head *out)
-{
-	struct perch_event event;
-	uint64_t request;
-	size_t open = 0;
-
-	for (size_t i = 0; i < wallet->network->node_count; i++)
-		open += perch_ask_status(wallet->client, i, &request) ==
-			PERCH_OK;
-	while (open > 0) {
-		perch_next(wallet->client, &event, -1);
-		if (event.type == PERCH_EVENT_WAKE)
-			return false;
-		open -= event.request != 0;
-		store_head(wallet, &event, out);
-	}
-	return true;
-}
-
-static bool has_answer(const struct final_head *heads)
-{
-	for (size_t i = 0; i < PERCH_NODES_MAX; i++) {
-		if (heads[i].has_answered)
-			return true;
-	}
-	return false;
+	((struct final_head *)heads)[node] =
+		(struct final_head){chain->final_height, chain->final_hash};
 }
 
 /* True if this node has a different block at the height of `head`. False if it
@@ -144,15 +105,9 @@ int split_check(struct wallet *wallet)
 	size_t highest = 0;
 	int code = EXIT_GRANTED;
 
-	perch_set_timeout(wallet->client, STATUS_MS);
-	if (!ask_all(wallet, heads))
+	if (!lookup_all_statuses(wallet, STATUS_MS, store_head, heads))
 		return EXIT_UNKNOWN;
-	if (!has_answer(heads) && perch_is_reached(wallet->client)) {
-		/* The link is slow: ask again, with more time. */
-		perch_set_timeout(wallet->client, wallet->timeout_ms);
-		if (!ask_all(wallet, heads))
-			return EXIT_UNKNOWN;
-	}
+
 	for (size_t i = 0; i < wallet->network->node_count; i++) {
 		if (heads[i].height > heads[highest].height)
 			highest = i;
@@ -168,7 +123,6 @@ int split_check(struct wallet *wallet)
 			is_credible(wallet, i, highest, heads[i].height))
 			code = print_split(wallet, i, highest, heads[i].height);
 	}
-	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	wallet_prefer(wallet);
 	return code;
 }

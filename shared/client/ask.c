@@ -301,6 +301,18 @@ enum perch_err perch_ask_status(
 		.zero = 0);
 }
 
+enum perch_err perch_poll_status(
+	struct perch *client, size_t node, uint64_t *request)
+{
+	enum perch_err err = perch_ask_status(client, node, request);
+
+	if (err == PERCH_OK) {
+		request_find(client, *request)->fails_if_absent = true;
+		requests_check_by(client, 0);
+	}
+	return err;
+}
+
 enum perch_err perch_ask_certificate(
 	struct perch *client, uint64_t height, uint64_t *request)
 {

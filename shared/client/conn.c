@@ -212,6 +212,7 @@ void conn_open(struct perch *client, struct conn *conn)
 	conn->in_flight_most = 0;
 	conn->settled_bytes = 0;
 	conn->hello_at = 0;
+	conn->is_turned_away = false;
 	conn->answers_left = SURPLUS_ANSWERS_MAX;
 	conn->since = clock_monotonic();
 	conn->hello_id = request_new_id(client, UINT16_MAX);
@@ -339,8 +340,12 @@ static void connecting_tick(
 	struct perch *client, struct conn *conn, time_ms now)
 {
 	enum bus_link state = bus_link_state(conn->request_socket);
+	bool is_turned_away = bus_link_is_turned_away(conn->request_socket);
 	enum err err;
 
+	if (is_turned_away && !conn->is_turned_away)
+		client->check_at = now; /* requests stop waiting for it */
+	conn->is_turned_away = is_turned_away;
 	if (now >= connect_until(conn) || state > BUS_LINK_UP ||
 		(conn->hello_at != 0 && state != BUS_LINK_UP)) {
 		const char *why = unconnected_text(conn, &err);
@@ -674,7 +679,8 @@ static bool preferred_is_connecting(
 
 	if (request->tried != 0 || request->query.evaluator ||
 		request->pinned || conn->state != PERCH_CONNECTING ||
-		conn_is_open(conn) || now >= until || conn->err != ERR_OK)
+		conn_is_open(conn) || now >= until || conn->err != ERR_OK ||
+		conn->is_turned_away)
 		return false;
 	client->check_at = earliest(client->check_at, until);
 	return true;

@@ -44,7 +44,8 @@ struct conn {
 	char why[PERCH_WHY_MAX];
 	char release[PERCH_NAME_MAX + 1];
 	struct bus_socket *request_socket;
-	bool has_moved; /* the node has another address than that socket */
+	bool has_moved;      /* the node has another address than that socket */
+	bool is_turned_away; /* bus_link_is_turned_away, while connecting */
 	uint64_t hello_id;
 	time_ms since;    /* time of the last change of state */
 	time_ms retry_at; /* PERCH_DOWN: time to connect again */

@@ -68,6 +68,15 @@ const char *perch_why_no_evaluator(const struct perch *client);
 /* For an evaluator, before perch_next: keep announcing this address. */
 struct endpoint;
 void perch_announce(struct perch *client, const struct endpoint *address);
+/* Like perch_ask_status, but the request fails as soon as the node's address
+ * refuses the connection. A slow or silent node still gets the whole timeout.
+ */
+enum perch_err perch_poll_status(
+	struct perch *client, size_t node, uint64_t *request);
+/* Ask one evaluator for its status, which has only the numbers of its disk. The
+ * answer is a PERCH_EVENT_RAW, because PERCH_EVENT_STATUS belongs to a node. */
+enum perch_err perch_ask_evaluator_status(
+	struct perch *client, unsigned evaluator, uint64_t *request);
 /* Ask one evaluator for its height, without failover. The answer is an empty
  * PERCH_EVENT_HISTORY. */
 enum perch_err perch_probe_evaluator(

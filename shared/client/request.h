@@ -60,6 +60,7 @@ struct request {
 	enum request_purpose purpose;
 	struct perch_turn *turn; /* the complete call that waits, or NULL */
 	bool is_raw;             /* see perch_ask_raw */
+	bool fails_if_absent;    /* see perch_poll_status */
 	struct encoded_query query;
 	struct failover_round round;
 	bool pinned; /* only the node with index `pin` may answer */

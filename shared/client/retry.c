@@ -173,6 +173,18 @@ static void add_due(struct perch *client, struct due_requests *due,
 	due->groups[due->count++].requests[0] = request;
 }
 
+/* True if no node listens at the address of a pinned request's node. A
+ * forwarder accepts the connection for a stopped node, and then closes it. */
+static bool is_absent(const struct perch *client, const struct request *request)
+{
+	if (request->pin < 0)
+		return true;
+
+	const struct conn *conn = &client->conns[request->pin];
+	return conn->is_turned_away ||
+	       (conn->state == PERCH_DOWN && conn->err == ERR_KEY);
+}
+
 static bool request_tick(struct perch *client, struct request *request,
 	struct due_requests *due, struct perch_event *event, time_ms now)
 {
@@ -181,6 +193,7 @@ static bool request_tick(struct perch *client, struct request *request,
 		return false;
 	}
 	if (now >= request->deadline ||
+		(request->fails_if_absent && is_absent(client, request)) ||
 		(request->sent == request->in_vain &&
 			conns_all_reject(client, request)))
 		return request_time_out(client, request, event, now);

@@ -45,7 +45,7 @@ static bool ask_nodes(
 		uint64_t request;
 		if ((nodes >> i & 1) != 0 &&
 			monitor->model.nodes[i].liveness == liveness &&
-			perch_ask_status(monitor->client, i, &request) ==
+			perch_poll_status(monitor->client, i, &request) ==
 				PERCH_OK)
 			monitor->unanswered++;
 	}

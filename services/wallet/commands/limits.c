@@ -18,13 +18,11 @@ struct limits_report {
 	uint64_t memory_short[PERCH_NODES_MAX]; /* bytes */
 };
 
-static void ask_node(
-	struct wallet *wallet, size_t node, struct limits_report *report)
+static void take_status(
+	void *context, size_t node, const struct perch_chain_status *chain)
 {
-	const struct perch_chain_status *chain = lookup_status(wallet, node);
+	struct limits_report *report = context;
 
-	if (chain == NULL)
-		return;
 	report->memory_short[node] = perch_status_number(chain, "memory_short");
 	if (report->has_answer && chain->height <= report->height)
 		return;
@@ -102,9 +100,8 @@ static int run_command(struct wallet *wallet)
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
 
-	perch_set_timeout(wallet->client, STATUS_MS);
-	for (size_t i = 0; i < wallet->network->node_count; i++)
-		ask_node(wallet, i, &report);
+	if (!lookup_all_statuses(wallet, STATUS_MS, take_status, &report))
+		return wallet_close(wallet, EXIT_UNKNOWN);
 
 	if (!report.has_answer)
 		code = wallet_print_error(wallet, EXIT_UNKNOWN, "timeout",

@@ -165,3 +165,21 @@ TEST(another_node_may_have_the_data)
 	assert_int_equal(answered(request)->type, PERCH_EVENT_FAILED);
 	assert_string_equal(net.event.failure->code, "damaged");
 }
+
+TEST(a_poll_does_not_wait_for_an_absent_node)
+{
+	enum { HOUR_MS = 3600000 };
+	uint64_t asked, polled;
+
+	/* The node comes back at another address. */
+	fake_stop(&net.nodes[2]);
+	fake_start(&net.nodes[2], &net.chain, 77);
+	perch_set_timeout(net.client, HOUR_MS);
+	assert_int_equal(perch_ask_status(net.client, 2, &asked), PERCH_OK);
+	assert_int_equal(perch_poll_status(net.client, 2, &polled), PERCH_OK);
+	await(PERCH_EVENT_FAILED);
+	assert_int_equal(net.event.request, polled);
+
+	assert_int_equal(perch_poll_status(net.client, 1, &polled), PERCH_OK);
+	assert_int_equal(answered(polled)->type, PERCH_EVENT_STATUS);
+}
