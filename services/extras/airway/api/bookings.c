@@ -81,7 +81,7 @@
 	" AND state != 9 AND stop <= min(:now, coalesce(:timeTo, :now))" \
 	" AND stop > coalesce(:timeFrom, iif(:perPage, 0, :now - 86400000))"
 
-#define LISTING(source) { \
+#define LISTING(source, ...) { \
 	.rows = ROWS(source), \
 	.filter = "reservationTimeFrom >= coalesce(:timeFrom, 0)" \
 		" AND (:timeTo IS NULL OR reservationTimeTo <= :timeTo)" \
@@ -93,6 +93,7 @@
 	.key = "dronePortReservationId", \
 	.columns = COLUMNS ", inactiveTimeFrom, inactiveTimeTo", \
 	.order = "reservationTimeFrom, dronePortId, dronePortReservationId", \
+	__VA_ARGS__ \
 }
 
 /* A pad without reservations gives a row of nulls, so a turn can end among
@@ -102,18 +103,41 @@
 	" OR instr(coalesce(dronePortName, pad), :dronePortName), pad, NULL)" \
 	" AS named FROM pads(:dronePortId) LEFT JOIN ports" \
 	" ON dronePortId = pad LIMIT -1) AS p LEFT JOIN "
-#define AT_PADS LISTING(SOURCE( \
+#define AT_PADS SOURCE( \
 	NAMED_PADS "live(p.named, coalesce(:timeFrom, 0)," \
 	" coalesce(:timeTo, 4102444800000))", "1", \
-	NAMED_PADS "notes", "ON n.pad = p.named" ENDED " WHERE 1"))
+	NAMED_PADS "notes", "ON n.pad = p.named" ENDED " WHERE 1")
 
 /* CROSS JOIN makes SQLite read its left side first. */
 #define IS_OWN " AND coalesce(:company = :reserveProviderId, 1)"
 #define MEMBERS "members AS m CROSS JOIN live(m.id)"
 
+/* The first page of the list without filters. */
+#define IN_ORDER " ORDER BY start, pad, id LIMIT :perPage"
+#define FIRST_PAGE "SELECT * FROM (" SOURCE( \
+	"live('" FIRST_KEY "' || :perPage)", "1", \
+	"(SELECT * FROM notes AS n INDEXED BY ended_in_order" \
+	" WHERE EXISTS (SELECT 1 FROM pads(coalesce(n.pad, '')))" ENDED \
+	" AND NOT EXISTS (SELECT 1 FROM live(n.id))" IN_ORDER ")", \
+	"WHERE 1") ")" IN_ORDER
+
+/* Count the rows of that list. A reservation that has ended early is listed
+ * only after its window. */
+static int64_t count_all(const struct airway_request *request)
+{
+	cJSON *row = db_row("SELECT ended - hidden - (SELECT count(*) FROM notes"
+		" WHERE state != 9 AND stop > :now) AS others FROM counts",
+		request->values);
+	int64_t count = row == NULL ? -1 : field_integer(row, "others", 0) +
+		(int64_t)state_live_count(ledger_state(request->airway));
+
+	cJSON_Delete(row);
+	return count;
+}
+
 /* A list begins at the index of the first of these filters that it has. */
 static const struct {
-	const char *filter; /* NULL: any */
+	const char *filter; /* NULL: the request has no filter */
 	struct listing listing;
 } listings[] = {
 	{"groupReservationId", LISTING(SOURCE(
@@ -126,13 +150,16 @@ static const struct {
 	{"aircraftId", LISTING(SOURCE(
 		"live('" AIRCRAFT_KEY "' || :aircraftId)", "1",
 		"notes", "WHERE aircraft = :aircraftId" ENDED))},
-	{"dronePortId", AT_PADS},
-	{"timeTo", AT_PADS},
+	{"dronePortId", LISTING(AT_PADS)},
+	{"timeTo", LISTING(AT_PADS)},
 	{"reserveProviderId", LISTING(SOURCE(
 		MEMBERS, "m.grouped = '" COMPANY_KEY "' || :reserveProviderId"
 		IS_OWN,
 		"notes", "WHERE company = :reserveProviderId" IS_OWN ENDED))},
-	{NULL, AT_PADS},
+	{"timeFrom", LISTING(AT_PADS)},
+	{"dronePortName", LISTING(AT_PADS)},
+	{NULL, LISTING(AT_PADS, .first_rows = ROWS(FIRST_PAGE),
+		.count = count_all)},
 };
 
 static const char one_booking[] =

@@ -50,16 +50,42 @@ static bool index_one(const struct airway *airway,
 	return index_under(key, company, record, is_live);
 }
 
+/* Update the table `hidden` for a reservation, which may have ended. It has the
+ * live halves that no list shows, of all operators. */
+static bool index_hidden(
+	const struct state *state, const struct record_reservation *record)
+{
+	struct record_reservation live;
+	char text[UUID_SIZE];
+
+	if (!is_added(record))
+		return true;
+
+	bool belongs = state_reservation(state, &record->id, &live) &&
+		       live.state != RESERVATION_WAITLISTED &&
+		       is_hidden(state, &live);
+	cJSON *values = cJSON_CreateObject();
+	cJSON_AddStringToObject(values, "id", uuid_write(text, &record->id));
+	bool has_run =
+		db_run(belongs ? "INSERT OR IGNORE INTO hidden VALUES (:id)"
+			       : "DELETE FROM hidden WHERE id = :id",
+			values);
+	cJSON_Delete(values);
+	return has_run;
+}
+
 static bool index_all(const struct airway *airway)
 {
 	const struct state *state = ledger_state(airway);
 	struct record_reservation record;
-	bool is_whole = db_run("DELETE FROM members", NULL);
+	bool is_whole = db_run("DELETE FROM members", NULL) &&
+			db_run("DELETE FROM hidden", NULL);
 
 	for (uint32_t cursor = 0;
 		is_whole && state_reservation_next(state, &cursor, &record);) {
 		if (record.state != RESERVATION_WAITLISTED)
-			is_whole = index_one(airway, &record, true);
+			is_whole = index_one(airway, &record, true) &&
+				   index_hidden(state, &record);
 	}
 
 	indexed_height = is_whole ? state_height(state) : UINT64_MAX;
@@ -74,7 +100,9 @@ void groups_forget(void)
 void groups_follow(const struct airway *airway)
 {
 	const struct transitions *transitions = &airway->replay.transitions;
-	uint64_t height = state_height(ledger_state(airway));
+	const struct state *state = ledger_state(airway);
+	uint64_t height = state_height(state);
+	struct record_reservation half;
 	bool is_whole = indexed_height == height - 1 &&
 			transitions->lost <= transitions->more_max;
 
@@ -86,6 +114,10 @@ void groups_follow(const struct airway *airway)
 		if (transition->from == RESERVATION_NONE || !is_live)
 			is_whole =
 				index_one(airway, &transition->record, is_live);
+
+		is_whole &= index_hidden(state, &transition->record);
+		if (half_find(state, &transition->record, &half))
+			is_whole &= index_hidden(state, &half);
 	}
 
 	indexed_height = is_whole ? height : UINT64_MAX;

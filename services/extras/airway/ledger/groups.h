@@ -8,9 +8,9 @@
 void groups_follow(const struct airway *airway);
 /* Let the next request build the index anew. */
 void groups_forget(void);
-/* Make sure that the table `members` has the present state. False: the request
- * is refused. It also has each company's reservations, under this and its id.
- */
+/* Make sure that the tables `members` and `hidden` have the present state.
+ * False: the request is refused. `members` also has each company's
+ * reservations, under this and its id. */
 #define COMPANY_KEY "company "
 bool groups_index(struct airway_request *request);
 /* Each booking reads its group, so a group of this size gets no more. Bookings

@@ -21,8 +21,9 @@ enum { STEPS_MAX = 50000, ROW_STEPS_MAX = 400 };
  * a reservation when it ends: then the note gets the columns of live(), from
  * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
  * An attempt is a transaction whose outcome is not known yet. groups.c keeps
- * `members`, fleet.c `loans`, aircraft.c `claims`, quotes.c `quotes`, and
- * describe.c `closures`. */
+ * `members` and `hidden`, fleet.c `loans`, aircraft.c `claims`, quotes.c
+ * `quotes`, and describe.c `closures`. Triggers keep `counts`, which gives the
+ * length of the list of all reservations without reading it. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
 	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
@@ -42,6 +43,10 @@ static const char schema[] =
 	" WHERE state != 9;"
 	"CREATE INDEX IF NOT EXISTS ended_of_company ON notes (company, stop)"
 	" WHERE state != 9;"
+	"CREATE INDEX IF NOT EXISTS ended_in_order ON notes (start, pad)"
+	" WHERE state != 9;"
+	"CREATE INDEX IF NOT EXISTS ended_by_stop ON notes (stop)"
+	" WHERE state != 9;"
 	"CREATE INDEX IF NOT EXISTS ended_by_age ON notes (company, changed)"
 	" WHERE state IS NOT NULL;"
 	"CREATE INDEX IF NOT EXISTS open_by_age ON notes (changed)"
@@ -50,6 +55,20 @@ static const char schema[] =
 	" tx TEXT, until, PRIMARY KEY (grouped, company, tx)) WITHOUT ROWID;"
 	"CREATE TEMP TABLE members (grouped TEXT, company TEXT, id TEXT,"
 	" PRIMARY KEY (grouped, company, id)) WITHOUT ROWID;"
+	"CREATE TEMP TABLE hidden (id TEXT PRIMARY KEY) WITHOUT ROWID;"
+	"CREATE TEMP TABLE counts AS SELECT count(*) AS ended, 0 AS hidden"
+	" FROM notes WHERE state != 9;"
+	"CREATE TEMP TRIGGER note_added AFTER INSERT ON notes"
+	" WHEN new.state != 9 BEGIN UPDATE counts SET ended = ended + 1; END;"
+	"CREATE TEMP TRIGGER note_deleted AFTER DELETE ON notes"
+	" WHEN old.state != 9 BEGIN UPDATE counts SET ended = ended - 1; END;"
+	"CREATE TEMP TRIGGER note_changed AFTER UPDATE OF state ON notes"
+	" BEGIN UPDATE counts SET ended = ended + coalesce(new.state != 9, 0)"
+	" - coalesce(old.state != 9, 0); END;"
+	"CREATE TEMP TRIGGER half_hidden AFTER INSERT ON hidden"
+	" BEGIN UPDATE counts SET hidden = hidden + 1; END;"
+	"CREATE TEMP TRIGGER half_shown AFTER DELETE ON hidden"
+	" BEGIN UPDATE counts SET hidden = hidden - 1; END;"
 	"CREATE TEMP TABLE loans (serial TEXT PRIMARY KEY, company TEXT)"
 	" WITHOUT ROWID;"
 	"CREATE INDEX temp.of_hirer ON loans (company);"

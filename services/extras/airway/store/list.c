@@ -9,6 +9,9 @@
  * A company keeps the copy of its last list for a while. If it asks for the
  * next page, the answer goes on there. So all pages together read each row
  * once, and agree with each other.
+ *
+ * If a listing has `first_rows`, its first page copies only these. The second
+ * page copies the rest, and continues after the first page's last row.
  */
 #include "list.h"
 
@@ -41,6 +44,8 @@ struct open_list {
 	 * copied. */
 	sqlite3_stmt *source;
 	int64_t steps, total;
+	bool is_partial;     /* only the first page is copied */
+	int64_t counted;     /* the number of all rows, in that case */
 	int64_t read, empty; /* rows of `source`, and those of nulls */
 	sqlite3 *copy;
 	sqlite3_stmt *insert, *sorted;
@@ -51,7 +56,7 @@ struct open_list {
 };
 
 static const struct field paging[] = {
-	{"perPage", FIELD_INTEGER, 1, 100},
+	{"perPage", FIELD_INTEGER, 1, PAGE_ROWS_MAX},
 	{"page", FIELD_INTEGER, 1, INT32_MAX},
 	{"sortOrders", FIELD_DIGITS, 0, 1},
 	{"sortColumns", FIELD_TEXT, 1, 200},
@@ -152,6 +157,41 @@ static void begin_answer(struct airway_request *request, struct open_list *list)
 	sqlite3_str_appendall(list->answer, "{\"data\":[");
 }
 
+static void open_source(struct airway_request *request, struct open_list *list)
+{
+	const struct listing *listing = list->listing;
+	char sql[SQL_MAX];
+
+	int size = snprintf(sql, SQL_MAX, "SELECT %s, * FROM (%s)",
+		listing->filter == NULL ? "1" : listing->filter,
+		list->is_partial ? listing->first_rows : listing->rows);
+	CHECK(size < SQL_MAX);
+	list->source = db_borrow(sql, request->values);
+	list->opened_at = clock_monotonic();
+}
+
+/* Begin to copy the rows that follow the first page. New rows before its last
+ * one must not shift the next pages, so these begin at a key. */
+static void open_rest(struct airway_request *request, struct open_list *list)
+{
+	const struct listing *listing = list->listing;
+
+	list->is_partial = false;
+	list->total = sqlite3_total_changes64(list->copy);
+	open_source(request, list);
+
+	sqlite3_finalize(list->sorted);
+	int code = prepare(&list->sorted, list->copy,
+		sqlite3_mprintf("SELECT %s FROM list WHERE (%s) > (SELECT %s"
+				" FROM list WHERE rowid <= %lld ORDER BY %s"
+				" LIMIT 1 OFFSET %lld) ORDER BY %s",
+			listing->columns, listing->order, listing->order,
+			(long long)list->per_page, listing->order,
+			(long long)list->per_page - 1, listing->order));
+	if (code != SQLITE_OK || list->source == NULL)
+		fail(request, code != SQLITE_OK ? code : SQLITE_CANTOPEN);
+}
+
 /* Go on with the company's last list. False: the request is not for its next
  * page.
  */
@@ -175,6 +215,8 @@ static bool reopen_list(
 	begin_answer(request, list);
 	list->position = list->first = list->end;
 	list->end += list->per_page;
+	if (list->is_partial)
+		open_rest(request, list);
 	return true;
 }
 
@@ -182,21 +224,20 @@ static void open_list(
 	struct airway_request *request, const struct listing *listing)
 {
 	struct open_list *list = calloc(1, sizeof(*list));
-	char sql[SQL_MAX];
 
 	CHECK(list != NULL);
 	begin_answer(request, list);
 	list->listing = listing;
 	list->per_page = field_integer(request->values, "perPage", 0);
 	list->question = question_of(request);
-	list->opened_at = clock_monotonic();
+	list->is_partial = listing->first_rows != NULL && list->page == 1 &&
+			   field_of(request->values, "sortColumns") == NULL;
+	if (list->is_partial)
+		list->counted = listing->count(request);
+	open_source(request, list);
 
-	int size = snprintf(sql, SQL_MAX, "SELECT %s, * FROM (%s)",
-		listing->filter == NULL ? "1" : listing->filter, listing->rows);
-	CHECK(size < SQL_MAX);
-	list->source = db_borrow(sql, request->values);
-
-	int code = list->source == NULL ? SQLITE_CANTOPEN : open_copy(list);
+	int code = list->source == NULL || list->counted < 0 ? SQLITE_CANTOPEN
+							     : open_copy(list);
 	if (code == SQLITE_OK &&
 		(code = set_order(list, request->values)) == SQLITE_ERROR)
 		airway_refuse(request, HTTP_BAD_REQUEST,
@@ -278,6 +319,9 @@ static int copy_rows(struct open_list *list)
 		list->empty + (list->listing->has_no_index ? list->read
 							   : list->total));
 	db_release(&list->source);
+	if (list->is_partial && list->total == list->per_page &&
+		list->counted > list->total)
+		list->total = list->counted;
 	list->first = (list->page - 1) * list->per_page;
 	list->end = list->page == 0 ? ROWS_MAX : list->first + list->per_page;
 	return list->first < list->total ? SQLITE_ROW : SQLITE_DONE;

@@ -4,6 +4,8 @@
 
 #include "airway/airway.h"
 
+enum { PAGE_ROWS_MAX = 100 };
+
 struct listing {
 	/* SQL. A row whose first column is null is left out: it stands for a
 	 * place that was searched in vain. */
@@ -17,6 +19,10 @@ struct listing {
 	const char *order;   /* decides where sortColumns does not */
 	/* Add the fields that SQL cannot compute. May be NULL. */
 	cJSON *(*complete)(const struct airway_request *request, cJSON *row);
+	/* Optional: SQL for only the first :perPage rows in `order`, and a
+	 * function that counts all rows without reading them; -1: an error. */
+	const char *first_rows;
+	int64_t (*count)(const struct airway_request *request);
 };
 
 /* Answer with a list, whose filters are in request->values. If that takes more

@@ -18,6 +18,7 @@
 #include "airway/ledger/ledger.h"
 #include "airway/ledger/names.h"
 #include "airway/ledger/tags.h"
+#include "list.h"
 
 /* The columns, in the order of their CREATE TABLE below. */
 enum { COLUMN_KEY, COLUMN_AFTER, COLUMN_BEFORE, COLUMN_PAD };
@@ -239,6 +240,85 @@ static void add_ids_of_aircraft(struct state_cursor *cursor, const char *uuid)
 		add_id(cursor, &cursor->reservation.id);
 }
 
+/* The first live rows of the list of all reservations, in its order. */
+struct first_rows {
+	size_t count, wanted;
+	struct row_key {
+		time_ms start;
+		char pad[PAD_ID_MAX + 1];
+		struct id id;
+	} rows[PAGE_ROWS_MAX + 1];
+};
+
+static int compare_keys(const struct row_key *a, const struct row_key *b)
+{
+	if (a->start != b->start)
+		return a->start < b->start ? -1 : 1;
+
+	int order = strcmp(a->pad, b->pad);
+	return order != 0 ? order : memcmp(&a->id, &b->id, sizeof(a->id));
+}
+
+/* Insert the row that shows this reservation, unless it is there already. */
+static void offer_row(struct first_rows *first, const struct airway *airway,
+	const struct record_reservation *record)
+{
+	const struct state *state = ledger_state(airway);
+	struct record_reservation shown = *record;
+
+	if (is_hidden(state, record))
+		CHECK(half_find(state, record, &shown));
+	if (shown.state == RESERVATION_WAITLISTED)
+		return;
+
+	struct row_key key = {
+		booking_window(state, &shown).from, .id = shown.id};
+	pad_name_of(key.pad, airway, &shown);
+
+	size_t at = first->count;
+	while (at > 0 && compare_keys(&key, &first->rows[at - 1]) < 0)
+		at--;
+	if (at > 0 && compare_keys(&key, &first->rows[at - 1]) == 0)
+		return;
+	memmove(&first->rows[at + 1], &first->rows[at],
+		(first->count - at) * sizeof(key));
+	first->rows[at] = key;
+	first->count += first->count < first->wanted;
+}
+
+/* Offer a port's first reservations, while they can be among the first rows. */
+static void offer_port(struct first_rows *first, const struct airway *airway,
+	size_t port, size_t count_max)
+{
+	struct record_reservation record;
+	uint64_t position = 0;
+
+	while (count_max-- > 0 &&
+		state_timetable_next(
+			ledger_state(airway), port, 0, &position, &record) &&
+		(first->count < first->wanted ||
+			(time_ms)record.start <=
+				first->rows[first->count - 1].start))
+		offer_row(first, airway, &record);
+}
+
+/* Take one reservation of each port first. After that, few ports have another
+ * one that starts early enough. */
+static void add_first_ids(struct state_cursor *cursor, size_t wanted)
+{
+	const struct airway *airway = cursor->table->airway;
+	struct first_rows first = {.wanted = wanted};
+
+	CHECK(wanted >= 1 && wanted <= PAGE_ROWS_MAX);
+	for (size_t i = 0; i < state_port_count(cursor->state); i++)
+		offer_port(&first, airway, i, 1);
+	for (size_t i = 0; i < state_port_count(cursor->state); i++)
+		offer_port(&first, airway, i, SIZE_MAX);
+
+	for (size_t i = 0; i < first.count; i++)
+		add_id(cursor, &first.rows[i].id);
+}
+
 static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 	int count, sqlite3_value **arguments)
 {
@@ -270,6 +350,10 @@ static int on_filter(sqlite3_vtab_cursor *base, int plan, const char *name,
 	} else if (is_live &&
 		   strncmp(key, AIRCRAFT_KEY, strlen(AIRCRAFT_KEY)) == 0) {
 		add_ids_of_aircraft(cursor, key + strlen(AIRCRAFT_KEY));
+	} else if (is_live && count == 1 &&
+		   strncmp(key, FIRST_KEY, strlen(FIRST_KEY)) == 0) {
+		add_first_ids(
+			cursor, strtoul(key + strlen(FIRST_KEY), NULL, 10));
 	} else if (strlen(key) <= PAD_ID_MAX) {
 		memcpy(cursor->place, key, strlen(key) + 1);
 		find_pad(cursor);

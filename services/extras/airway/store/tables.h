@@ -10,7 +10,10 @@
  * pad with this dronePortId, or all for NULL. live(KEY) has the live
  * reservations of a dronePortId, of AIRCRAFT_KEY and an aircraftId, or the one
  * with this UUID; NULL gives none. live(KEY, AFTER, BEFORE) may leave out
- * those that are not between these times. Return a code of SQLite. */
+ * those that are not between these times. FIRST_KEY and a number N give the
+ * first N live rows of the list of all reservations. Return a code of SQLite.
+ */
+#define FIRST_KEY "first "
 #define AIRCRAFT_KEY "aircraft "
 int tables_add(sqlite3 *db, struct airway *airway);
 

@@ -124,6 +124,46 @@ def test_each_filter_has_an_index(service):
     assert page["total"] == len(PADS) * ON_PAD + ENDED + 1
 
 
+def test_the_first_page_reads_only_its_rows(cluster, service):
+    """The list without filters has a shortcut for its first page. A list with a
+    filter that every row passes is the reference."""
+
+    def page(number, **query):
+        return bob.ok("GET", "/reserve/list", page=number, perPage=7, **query)
+
+    def ids(got):
+        return [row["dronePortReservationId"] for row in got["data"]]
+
+    def check():
+        assert page(1) == page(1, timeFrom=at(-400 * DAY))
+
+    # This instance has few notes, so its first page also has live rows.
+    other = Service(cluster, "other", "--timeout", "2m")
+    other.stop()
+    add_notes(other, 3, RELEASED, "naha", -DAY, 1000 * EPOCH)
+    add_notes(other, 2, CANCELLED, "naha", -DAY, 1000 * EPOCH)
+    add_notes(other, 2, RELEASED, "naha", DAY, 1000 * EPOCH)
+    other.start()
+    bob = Caller(other, "bob")
+
+    # A round trip has a hidden half.
+    made = bob.book(element("naha", -5, aircraftId=new_id()), element("kansai", -3, 2))
+    check()
+    bob.cancel(made.pop())
+    first, second = (page(number, timeFrom=at(-400 * DAY)) for number in (1, 2))
+    assert page(1) == first and made[0] in ids(first)
+
+    # Rows of the first page come and go, and the second page does not move.
+    made += bob.book(element("kansai.B", -5), element("kansai.C", -5))
+    bob.cancel(made.pop(0))
+    assert ids(page(2)) == ids(second)
+
+    for one in made:
+        bob.cancel(one)
+    assert page(1)["total"] == first["total"] - 1
+    other.stop()
+
+
 def test_the_next_page_goes_on(service):
     """It comes from the rows of the page before it. Any other page is new."""
     bob = Caller(service, "bob")
