@@ -744,7 +744,7 @@ paths:
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: "language of the events; default: en"}
       responses:
         "200":
-          description: all events; 5,000 at most
+          description: all events; 50,000 at most
           content:
             text/calendar:
               schema: {type: string}

@@ -20,7 +20,7 @@
 #include "web/request.h"
 #include "ical.h"
 
-enum { CALENDAR_EVENTS_MAX = 5000, TEXT_SIZE = 400, NETWORK_BYTES = 8 };
+enum { CALENDAR_EVENTS_MAX = 50000, TEXT_SIZE = 400, NETWORK_BYTES = 8 };
 
 struct calendar {
 	FILE *out;
@@ -119,22 +119,41 @@ static void write_head(const struct calendar *calendar, struct view name)
 	ical_text(calendar->out, "X-WR-CALNAME", title);
 }
 
-/* Write the events and the end. False: there are too many. */
-static bool write_events(const struct calendar *calendar,
+/* Write the operator's next row that is an event. False: there is none. */
+static bool next_event(const struct flight_index *index, const struct key *key,
+	struct flight_cursor *cursor, struct flight_row *out)
+{
+	while (flight_index_next(index, key, cursor, out)) {
+		CHECK(out->reservation.state <= RESERVATION_REVOKED);
+		if (states[out->reservation.state].status != NULL)
+			return true;
+	}
+	return false;
+}
+
+/* Counting is much cheaper than writing, so a refusal comes quickly. */
+static bool is_too_long(const struct flight_index *index, const struct key *key)
+{
+	struct flight_cursor cursor = flight_index_begin(index);
+	struct flight_row row;
+	size_t count = 0;
+
+	while (count <= CALENDAR_EVENTS_MAX &&
+		next_event(index, key, &cursor, &row))
+		count++;
+	return count > CALENDAR_EVENTS_MAX;
+}
+
+/* Write the events and the end. */
+static void write_events(const struct calendar *calendar,
 	const struct flight_index *index, const struct key *key)
 {
 	struct flight_cursor cursor = flight_index_begin(index);
 	struct flight_row row;
 	size_t count = 0;
 
-	while (flight_index_next(index, key, &cursor, &row)) {
-		CHECK(row.reservation.state <= RESERVATION_REVOKED);
-		if (states[row.reservation.state].status == NULL)
-			continue;
-		if (count++ == CALENDAR_EVENTS_MAX)
-			return false;
+	for (; next_event(index, key, &cursor, &row); count++)
 		write_event(calendar, &row);
-	}
 
 	/* A calendar must have a component (3.6). This one shows nothing. */
 	if (count == 0)
@@ -144,7 +163,6 @@ static bool write_events(const struct calendar *calendar,
 		      "END:STANDARD\r\nEND:VTIMEZONE\r\n",
 			calendar->out);
 	fputs("END:VCALENDAR\r\n", calendar->out);
-	return true;
 }
 
 static void answer(struct http_request *request, const struct key *key,
@@ -163,19 +181,14 @@ static void answer(struct http_request *request, const struct key *key,
 	hex_encode(calendar.network,
 		view_of(&web->monitor.genesis->network, NETWORK_BYTES));
 	write_head(&calendar, name);
-	bool is_whole = write_events(&calendar, web->flights, key);
+	write_events(&calendar, web->flights, key);
 	CHECK(!ferror(calendar.out));
 	int err = fclose(calendar.out);
 	CHECK(err == 0);
 
-	if (is_whole)
-		http_respond(request, HTTP_OK, "text/calendar; charset=utf-8",
-			view_of(text, size));
-	else
-		web_refuse(request, HTTP_CONFLICT, "too_long",
-			"this operator has more than %d reservations; read "
-			"them with /api/v1/flights",
-			CALENDAR_EVENTS_MAX);
+	if (http_has_room(request, size))
+		http_respond_owned(request, HTTP_OK,
+			"text/calendar; charset=utf-8", &text, size);
 	free(text);
 }
 
@@ -243,5 +256,11 @@ void serve_calendar(struct http_request *request)
 	struct key key = state_party_key(state, number);
 	bool is_known = state_party(state, &key, &party);
 	CHECK(is_known);
-	answer(request, &key, party.name, is_japanese);
+	if (is_too_long(web_of(request)->flights, &key))
+		web_refuse(request, HTTP_CONFLICT, "too_long",
+			"this operator has more than %d reservations; read "
+			"them with /api/v1/flights",
+			CALENDAR_EVENTS_MAX);
+	else
+		answer(request, &key, party.name, is_japanese);
 }
