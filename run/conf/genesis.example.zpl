@@ -8,6 +8,7 @@ perch
     time = 2026-01-01T00:00:00Z
     observers = anyone
     protocol-version = 4
+    quota = 120000
 chains
     main = raft
 limits
@@ -62,7 +63,7 @@ ports
 operators
     alice
         key = 92918ed5f25238171c9bbb54dc1f76dc41ce3573751c19151e35a7c894368ad8
-        quota = 100
+        quota = 500
     bob
         key = aa15dcc20cb33722f92403cc33273ba4b033b6e66260228fd1ae8564fcd8a814
 observers

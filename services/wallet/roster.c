@@ -32,7 +32,7 @@ enum { KEY_PIECE_MIN = 16, NAME_BYTES_MAX = 32 };
 const struct roster_role roster_roles[ROSTER_KINDS] = {
 	[ROSTER_NETWORK] = {"network", "perch",
 		.options = " engine= max-faulty= observers= time= "
-			   "approvals= protocol-version=",
+			   "approvals= quota= protocol-version=",
 		.example = "network islands"},
 	[ROSTER_AUTHORITY] = {"authority", "authority",
 		.options = PARTY_OPTIONS, .example = "authority city"},

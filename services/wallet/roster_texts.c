@@ -122,6 +122,8 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 		fprintf(file, "    max-faulty = %zu\n", trust.max_faulty);
 	if (roster_option(network, "approvals") == NULL && trust.approvals > 1)
 		fprintf(file, "    approvals = %zu\n", trust.approvals);
+	if (roster_option(network, "quota") == NULL)
+		fprintf(file, "    quota = %d\n", GENESIS_QUOTA_NEW);
 	write_options(file, roster, network);
 	fprintf(file, "chains\n    main = %s\n", trust.engine);
 

@@ -19,7 +19,8 @@
 #include "inet/endpoint.h"
 #include "ledger/block.h"
 
-enum { QUOTA_DEFAULT = 100 }; /* pad-hours */
+/* Marks an operator without the setting `quota`, until the file is read. */
+static const uint64_t QUOTA_UNSET = UINT64_MAX;
 
 /* The file that is being read, and the current position in it. */
 struct genesis_reader {
@@ -258,6 +259,10 @@ static bool read_perch_item(
 				"expected the number of Byzantine "
 				"nodes to tolerate, like 0 or 1");
 		out->max_faulty = (uint32_t)strtoul(text, NULL, 10);
+	} else if (streq(name, "quota")) {
+		if (!is_number(text, 6))
+			return refuse(reader, "expected 0 to 999999 pad-hours");
+		out->default_quota = (uint32_t)strtoul(text, NULL, 10);
 	} else if (streq(name, "protocol-version")) {
 		if (!is_number(text, 2) || strtoul(text, NULL, 10) == 0)
 			return refuse(
@@ -266,7 +271,7 @@ static bool read_perch_item(
 	} else {
 		return refuse(reader,
 			"unknown setting; expected name, time, observers, "
-			"max-faulty, approvals or protocol-version");
+			"max-faulty, approvals, quota or protocol-version");
 	}
 	return true;
 }
@@ -425,8 +430,8 @@ static bool read_party_item(
 static bool read_party(struct genesis_reader *reader, const struct zpl *entry,
 	enum party_role role)
 {
-	struct record_party party = {.role = role,
-		.quota = role == ROLE_OPERATOR ? QUOTA_DEFAULT : 0};
+	struct record_party party = {
+		.role = role, .quota = role == ROLE_OPERATOR ? QUOTA_UNSET : 0};
 	if (!read_items(reader, entry, read_party_item, &party))
 		return false;
 	if (is_missing(&party.key))
@@ -690,6 +695,11 @@ static bool read_all(struct genesis_reader *reader, const struct zpl *root)
 		out->pow.half_life_ms =
 			POW_HALF_LIFE_INTERVALS * out->pow.interval_ms;
 
+	for (size_t i = 0; i < out->party_count; i++) {
+		if (out->parties[i].quota == QUOTA_UNSET)
+			out->parties[i].quota = out->default_quota;
+	}
+
 	const char *cause = genesis_check_counts(reader->at, out);
 	if (cause == NULL && !reader->is_client)
 		cause = genesis_check_positions(reader->at, out);
@@ -711,6 +721,7 @@ static enum err read_tree(struct genesis_reader *reader, struct zpl *root)
 		.ports = LIMIT_PORTS_DEFAULT,
 		.operators = LIMIT_OPERATORS_DEFAULT,
 	};
+	out->default_quota = GENESIS_QUOTA_IMPLIED;
 	bool good = read_all(reader, root);
 	free(root);
 	return good ? ERR_OK : ERR_CONFIG;

@@ -10,6 +10,12 @@
 
 enum { GENESIS_WHY = 300 };
 
+/* The default quota of an operator, in pad-hours. The first value is part of
+ * the meaning of each file without `perch/quota`, so it must never change. A
+ * new network gets the second: 100 aircraft with 40 reservations a day each,
+ * for 30 days. */
+enum { GENESIS_QUOTA_IMPLIED = 100, GENESIS_QUOTA_NEW = 120000 };
+
 /* Load a genesis file. The names and endpoints in `out` are allocated: free
  * them with genesis_free. ERR_CONFIG: a setting is unknown, missing, duplicate
  * or malformed; `why` (GENESIS_WHY bytes) names the file, the path of the

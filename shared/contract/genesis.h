@@ -25,7 +25,8 @@ struct genesis {
 	time_ms time; /* block time of height 0 */
 	bool observers_anyone;
 	uint32_t max_faulty; /* Byzantine voters that the network tolerates */
-	uint32_t approvals;  /* authority keys that a change needs; 0 means 1 */
+	uint32_t default_quota; /* for wallets; the ledger does not read it */
+	uint32_t approvals; /* authority keys that a change needs; 0 means 1 */
 	struct pow_rules pow;
 	/* All 0, which no file gives: the capacities of the state. */
 	struct record_limits limits;

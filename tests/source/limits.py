@@ -15,9 +15,11 @@ from common import repo
 PAGE = "run/docs/reference/limits.md"
 UNITS = {"s": 1000, "minute": 60000, "hour": 3600000, "day": 86400000, "KiB": 1024, "MiB": 1 << 20}
 PHRASES = {
-    "shared/config/genesis.c": [
-        "hold {QUOTA_DEFAULT} pad-hours",
-        "for {QUOTA_DEFAULT / 2} short flights",
+    "shared/config/genesis.h": [
+        "hold {GENESIS_QUOTA_NEW} pad-hours",
+        "{GENESIS_QUOTA_NEW / 100 / 30 / 2} short flights a day",
+        "a default of {GENESIS_QUOTA_IMPLIED} pad-hours",
+        "for {GENESIS_QUOTA_IMPLIED / 2} short flights",
     ],
     "shared/contract/contract.h": [
         "from {WINDOW_MS_MIN / s} second to {WINDOW_MS_MAX / hour} hours",

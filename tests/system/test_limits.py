@@ -6,6 +6,7 @@ too small.
 # test: ci
 
 import shutil
+from pathlib import Path
 from shlex import split
 
 from cluster import BIN, Cluster, run, until
@@ -23,11 +24,12 @@ SMALL = (
 )
 
 
-def begin_again(cluster, node, lines):
-    """Start the network anew, with more lines in its genesis."""
+def begin_again(cluster, node, lines, settings=""):
+    """Start the network anew, with more lines in its genesis and in its section `perch`."""
     cluster.script("down")
-    with open(cluster.json["genesis"], "a") as file:
-        file.write(lines)
+    genesis = Path(cluster.json["genesis"])
+    text = genesis.read_text().replace("perch\n", "perch\n" + settings, 1)
+    genesis.write_text(text + lines)
     for name in (node, "evaluator"):
         shutil.rmtree(cluster.dir / "data" / name)
     cluster.run_node(node, "init")
@@ -48,7 +50,9 @@ def reserve(cluster, hours, code=0):
 def test_reaches_and_raises():
     with Cluster(nodes=1) as cluster:
         node = cluster.json["nodes"][0]["name"]
-        begin_again(cluster, node, "limits\n    reservations = 5\n    operators = 2\n")
+        begin_again(
+            cluster, node, "limits\n    reservations = 5\n    operators = 2\n", "    quota = 2\n"
+        )
         fix = "perch-wallet set-limits --operators 4"
         until(lambda: fix in cluster.log(node), 20, "the node warns")
         assert fix in cluster.try_node(node, "doctor")[1], "the doctor warns"
@@ -67,6 +71,8 @@ def test_reaches_and_raises():
         cluster.wallet("authority", "set-limits --reservations 100 --operators 10")
         cluster.wallet("authority", *enrol)
         reserve(cluster, 6)
+        row = cluster.wallet("carol", "reserve --port haneda --pad A --from +1h --for 3h", code=1)
+        assert row["receipts"][0]["quota"] == 2, "carol has the genesis' default quota"
 
         row = cluster.wallet("carol", "limits")
         assert (

@@ -152,6 +152,14 @@ def test_protocol_version():
         assert "cannot fly" in err and "cannot fly" not in out, out + err
 
 
+def test_default_quota():
+    for option, quota in ("", 120000), (" quota=500", 500):
+        with folder() as base:
+            make(base, LIST.replace("islands", "islands" + option))
+            genesis = (base / "islands/genesis.zpl").read_text()
+            assert re.findall(r"quota = (\d+)", genesis) == [str(quota)], genesis
+
+
 def test_safe_defaults():
     """No single node or key is trusted if the list has enough of them."""
     for nodes, keys, options, engine, faulty, approvals, down in (

@@ -429,6 +429,8 @@ static const char *notes(void)
 	       "max-faulty=N\n"
 	       "                              observers=anyone "
 	       "approvals=N protocol-version=N\n"
+	       "                              quota=N, the operators' default "
+	       "(120000)\n"
 	       "  node NAME HOST[:PORT]       on three TCP ports in a row, "
 	       "from 7001\n"
 	       "  evaluator NAME HOST[:PORT]  on 7100; a port needs one\n"

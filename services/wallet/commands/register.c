@@ -5,12 +5,15 @@
  * refused: the controller may be on the ledger already.
  */
 #include "wallet/location.h"
+#include "wallet/names.h"
 #include "wallet/policy.h"
 #include "wallet/profile.h"
 #include "wallet/values.h"
 #include "wallet/refused.h"
 
 #include <string.h>
+
+#include "config/genesis.h"
 
 static const struct setting own[] = {
 	{"name", "NAME",
@@ -24,8 +27,7 @@ static const struct setting own[] = {
 		NULL, true},
 	{"quota", "N",
 		"operator: how many pad-hours it may reserve at a time "
-		"(default: 100)",
-		"100"},
+		"(default: perch/quota of the genesis, or else 100)"},
 	{"pads", "LIST",
 		"port: its pads, like A/north,B/north,C. Pads of one group "
 		"(north) share an approach"},
@@ -118,6 +120,16 @@ static enum perch_role role_of(const struct wallet *wallet, const char *word)
 		"expected operator, controller, observer, authority or port");
 }
 
+static unsigned quota_of(struct wallet *wallet)
+{
+	if (wallet_text(wallet, "quota") != NULL)
+		return (unsigned)options_number(
+			&wallet->options, "quota", 0, 1000000);
+
+	const struct genesis *genesis = names_genesis(wallet);
+	return genesis != NULL ? genesis->default_quota : GENESIS_QUOTA_IMPLIED;
+}
+
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
 	enum perch_err err;
@@ -142,9 +154,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 		err = write_port(wallet, tx, &key);
 	else
 		err = perch_tx_register_party(tx, &key, name,
-			role_of(wallet, what),
-			(unsigned)options_number(
-				&wallet->options, "quota", 0, 1000000));
+			role_of(wallet, what), quota_of(wallet));
 	if (err == PERCH_OK && is_described)
 		err = is_port ? perch_tx_describe_port(tx, name,
 					profile.display_name, profile.telephone)

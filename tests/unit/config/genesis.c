@@ -244,6 +244,14 @@ TEST(default_quota)
 	assert_int_equal(load_pattern(pattern, why), ERR_OK);
 	assert_text(genesis.parties[0].name, "bob");
 	assert_int_equal(genesis.parties[0].quota, 100);
+	assert_int_equal(genesis.default_quota, 100);
+	genesis_free(&genesis);
+
+	char with_quota[512];
+	snprintf(with_quota, sizeof(with_quota), "%s    quota = 7\n", pattern);
+	assert_int_equal(load_pattern(with_quota, why), ERR_OK);
+	assert_int_equal(genesis.parties[0].quota, 7);
+	assert_int_equal(genesis.default_quota, 7);
 	genesis_free(&genesis);
 }
 
