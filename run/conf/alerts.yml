@@ -119,14 +119,34 @@ groups:
           handbook: run/docs/operating/troubleshooting.md#a-node-has-signed-two-blocks
 
       - alert: PerchDiskFull
-        expr: perch_node_disk_full == 1
+        expr: >-
+          perch_node_disk_full == 1 or perch_evaluator_disk_full == 1
+          or node_filesystem_avail_bytes{job=~"perch-.+", fstype=~"ext4|xfs|btrfs|zfs|f2fs|nfs4?"}
+          < node_filesystem_size_bytes / 10
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "The disk of {{ $labels.node }} is nearly full"
+          summary: "The disk of {{ or $labels.node $labels.evaluator $labels.instance }} is nearly full"
           description: >-
-            The node refuses new transactions, and stops when nothing is free.
-            Free some space; the node continues by itself.
+            A node refuses new transactions now, and any program stops when
+            nothing is free. Free some space, or enlarge the disk.
+          handbook: run/docs/operating/troubleshooting.md#the-disk-is-full
+
+      # The nodes' disks fill at the same rate, so PerchDiskFull can come for
+      # all of them at once.
+      - alert: PerchDiskFilling
+        expr: >-
+          perch_node_disk_free_bytes
+          < 30 * (perch_node_disk_free_bytes offset 1d - perch_node_disk_free_bytes)
+          or perch_evaluator_disk_free_bytes
+          < 30 * (perch_evaluator_disk_free_bytes offset 1d - perch_evaluator_disk_free_bytes)
+        for: 6h
+        labels: {severity: page}
+        annotations:
+          summary: "The disk of {{ or $labels.node $labels.evaluator }} will be full within 30 days"
+          description: >-
+            {{ $value | humanize }}B are free, and the estimate uses the growth of
+            the last day. Enlarge the disk, or let a node keep fewer blocks.
           handbook: run/docs/operating/troubleshooting.md#the-disk-is-full
 
       - alert: PerchBlockDamaged

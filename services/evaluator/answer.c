@@ -23,7 +23,8 @@
 enum {
 	LIST_MAX = 64,
 	REQUESTS_ROUND = 64,
-	RETRY_MS = 1000, /* suggested while blocks are missing */
+	DISK_FULL_PERCENT = 90, /* the default of a node's disk-limit */
+	RETRY_MS = 1000,        /* suggested while blocks are missing */
 };
 
 /* Wallets ask for the history of the key 0, which nobody has, to get the
@@ -537,6 +538,35 @@ static enum err on_quote(struct evaluator *evaluator, const struct query *query,
 	return ERR_OK;
 }
 
+/* The archive never deletes anything, so monitors watch its disk. */
+static enum err on_status(struct evaluator *evaluator,
+	const struct query *query, struct wire_writer *out)
+{
+	const struct disk *disk = archive_snapshots(evaluator->archive);
+	struct disk_space space;
+	(void)query;
+
+	if (disk->ops->space(disk->context, &space) != 0)
+		return ERR_IO;
+
+	struct status found = {
+		.name = view_text("evaluator"),
+		.key = evaluator->self->key,
+		.release = view_text(PERCH_RELEASE),
+		.chains = {{
+			.chain = evaluator->chain_number,
+			.numbers = {{view_text("disk_free"), space.free},
+				{view_text("disk_full"),
+					space.used_percent >=
+						DISK_FULL_PERCENT}},
+			.numbers_count = 2,
+		}},
+		.chains_count = 1,
+	};
+	status_write(out, &found);
+	return ERR_OK;
+}
+
 static const struct {
 	enum message_type type, answer_type;
 	enum err (*handle)(struct evaluator *evaluator,
@@ -561,6 +591,7 @@ static const struct {
 	{MESSAGE_QUOTE_QUERY, MESSAGE_QUOTE_ANSWER, on_quote},
 	{MESSAGE_STATEMENT_QUERY, MESSAGE_STATEMENT, charges_answer},
 	{MESSAGE_PROPOSALS_QUERY, MESSAGE_PROPOSALS, proposals_answer},
+	{MESSAGE_STATUS_QUERY, MESSAGE_STATUS, on_status},
 };
 
 /* Return what is wrong with a query that decodes, or NULL: the text of the

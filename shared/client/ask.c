@@ -427,6 +427,18 @@ enum perch_err perch_probe_evaluator(
 		MESSAGE_HISTORY, probe_of(client), request);
 }
 
+enum perch_err perch_ask_evaluator_status(
+	struct perch *client, unsigned evaluator, uint64_t *request)
+{
+	enum perch_err err =
+		ask_one_evaluator(client, evaluator, MESSAGE_STATUS_QUERY, 0,
+			ENCODE(client, status_query, .zero = 0), request);
+
+	if (err == PERCH_OK)
+		request_find(client, *request)->is_raw = true;
+	return err;
+}
+
 enum perch_err perch_probe_evaluators(struct perch *client, uint64_t *request)
 {
 	return ask(client, EVALUATOR, MESSAGE_HISTORY_QUERY, MESSAGE_HISTORY,

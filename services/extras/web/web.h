@@ -60,7 +60,10 @@ struct evaluator_probe {
 	time_ms next_at;
 	/* this server's height at the last probe, and at the one before */
 	uint64_t own_height, due_height;
-	bool is_current; /* the last answer had due_height */
+	bool is_current;       /* the last answer had due_height */
+	uint64_t disk_request; /* 0: none is open */
+	bool has_disk;         /* the last query was answered */
+	uint64_t disk_free, disk_full;
 };
 
 struct web {

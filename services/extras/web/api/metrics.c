@@ -502,19 +502,38 @@ static void put_limits(FILE *out, const struct state *state)
 
 static void put_evaluators(FILE *out, const struct web *web)
 {
-	static const struct family current = {"perch_evaluator_current",
-		"gauge",
-		"1 if the evaluator answers and has the blocks that were final "
-		"some seconds ago, otherwise 0."};
+	static const struct family families[] = {
+		{"perch_evaluator_current", "gauge",
+			"1 if the evaluator answers and has the blocks that "
+			"were final some seconds ago, otherwise 0."},
+		{"perch_evaluator_disk_free_bytes", "gauge",
+			"Free bytes on the disk of the evaluator's data "
+			"directory."},
+		{"perch_evaluator_disk_full", "gauge",
+			"1 if at least 90 % of the disk of the evaluator's "
+			"data directory is used, otherwise 0."},
+	};
 	struct perch_node_info info;
 	char label[PERCH_LABEL_SIZE];
 
-	put_family(out, &current);
-	for (unsigned i = 0; perch_evaluator_at(web->monitor.client, i, &info);
-		i++)
-		put_sample(out, current.name, web->probes[i].is_current,
-			"evaluator", perch_evaluator_label(label, &info.node),
-			NULL);
+	for (size_t f = 0; f < sizeof(families) / sizeof(families[0]); f++) {
+		put_family(out, &families[f]);
+		for (unsigned i = 0;
+			perch_evaluator_at(web->monitor.client, i, &info);
+			i++) {
+			const struct evaluator_probe *probe = &web->probes[i];
+			const double values[] = {probe->is_current,
+				(double)probe->disk_free,
+				(double)probe->disk_full};
+
+			if (f == 0 || probe->has_disk)
+				put_sample(out, families[f].name, values[f],
+					"evaluator",
+					perch_evaluator_label(
+						label, &info.node),
+					NULL);
+		}
+	}
 }
 
 /* ---- the ports ---- */

@@ -1,5 +1,6 @@
-/* web/model/probes.h -- measures whether each evaluator follows the ledger.
- * Failover hides a failed evaluator from its clients, so only this shows it. */
+/* web/model/probes.h -- measures whether each evaluator follows the ledger, and
+ * how full its disk is. Failover hides a failed evaluator from its clients, so
+ * only this shows it. */
 #ifndef PERCH_WEB_PROBES_H
 #define PERCH_WEB_PROBES_H
 

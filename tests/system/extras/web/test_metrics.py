@@ -29,6 +29,7 @@ EXPORTER = 'up{job="perch-controller"}'
 HEALTH_FILE = (
     'node_textfile_mtime_seconds{job="perch-controller",file="/dev/shm/perch-controller.prom"}'
 )
+DISK = 'node_filesystem_%s_bytes{job="perch-machine",fstype="ext4"}'
 UNREADY = 'perch_port_unready{port="kansai",cause="%s"}'
 STANDBY = 'perch_port_standby{port="kansai"}'
 READY = 'perch_ports{readiness="ready"}'
@@ -48,6 +49,9 @@ PROGRAMS = [
         None,
     ),
     ({EVALUATOR % "a": 1, EVALUATOR % "b": 0}, "PerchEvaluatorDown"),
+    ({'perch_evaluator_disk_full{evaluator="a"}': 1}, "PerchDiskFull"),
+    ({DISK % "avail": 9, DISK % "size": 100}, "PerchDiskFull"),
+    ({DISK % "avail": 11, DISK % "size": 100}, None),
     ({LANDING: 70}, "PerchLandingWaits"),
     ({EXPORTER: 1, HEALTH_FILE: 60}, "PerchControllerDown"),
     ({EXPORTER: 0}, "PerchControllerDown"),
@@ -214,6 +218,7 @@ def fire_alerts(healthy, one_lost, two_lost):
     """Each alert must fire when its cause is there, and only then."""
     path = CONF / "alerts.yml"
     used = names(path.read_text()) | {"up", "node_textfile_mtime_seconds"}
+    used |= {"node_filesystem_avail_bytes", "node_filesystem_size_bytes"}
     node = next(key for key in healthy if key.startswith("perch_node_disk_f"))
     node = node[node.index("{") :]
     waits = {"perch_node_mempool_transactions" + node: 1}
@@ -242,7 +247,7 @@ def fire_alerts(healthy, one_lost, two_lost):
     ):
         assert healthy[key] < value, key
         cases.append(({**healthy, key: value}, True, alert))
-    assert set(re.findall(r"alert: (\w+)", path.read_text())) == {
+    assert set(re.findall(r"alert: (\w+)", path.read_text())) == {"PerchDiskFilling"} | {
         alert for _, _, alert in cases if alert
     }, "an untested alert"
     promtool(
@@ -289,6 +294,27 @@ def check_daily_restarts():
         ],
     }
     rules = {"rule_files": [str(CONF / "alerts.yml")], "evaluation_interval": "1h", "tests": [test]}
+    promtool("test", "rules", "/dev/stdin", text=json.dumps(rules))
+
+
+def check_filling_disks():
+    """A disk that loses 24 bytes a day raises the alert below 720 free bytes."""
+    tests = [
+        {
+            "interval": "5m",
+            "input_series": [{"series": name, "values": f"{free}-{1 / 12:f}x400"}],
+            "promql_expr_test": [
+                {
+                    "expr": 'count(ALERTS{alertname="PerchDiskFilling",alertstate="firing"})',
+                    "eval_time": "32h",
+                    "exp_samples": samples,
+                }
+            ],
+        }
+        for name in ("perch_node_disk_free_bytes", "perch_evaluator_disk_free_bytes")
+        for free, samples in ((800, []), (700, [{"labels": "{}", "value": 1}]))
+    ]
+    rules = {"rule_files": [str(CONF / "alerts.yml")], "evaluation_interval": "1h", "tests": tests}
     promtool("test", "rules", "/dev/stdin", text=json.dumps(rules))
 
 
@@ -378,6 +404,8 @@ def test_landing_without_programs():
         alice, haneda = Signer(cluster, "alice"), Signer(cluster, "haneda")
         departure = alice.reserve("haneda", "A", 1, 60, "JA01", 1)
         until(lambda: current() == [1, 0], 20, "one evaluator is behind")
+        disk = f'perch_evaluator_disk_free_bytes{{evaluator="{addresses[0]}"}}'
+        until(lambda: web.samples().get(disk, 0) > 0, 20, "it reports its disk")
         alice.request(departure)
         until(
             lambda: (
@@ -400,6 +428,7 @@ def test_landing_without_programs():
         landing = alice.reserve("kansai", "A", 1, 280, "JA01", 2)
         cluster.script("kill", "evaluator")
         until(lambda: current() == [0, 0], 20, "the other one is dead")
+        until(lambda: disk not in web.samples(), 20, "its disk is unknown")
 
         assert LANDING not in web.samples(), "nobody has asked to land"
         assert alice.request(landing) == "granted", "the request"
@@ -418,4 +447,5 @@ def test_prometheus():
         promtool("check", "metrics", text=text)
     check_dashboard()
     check_daily_restarts()
+    check_filling_disks()
     fire_alerts(*moments)
