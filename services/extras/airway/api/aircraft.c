@@ -27,7 +27,7 @@
 #include "airway/ledger/names.h"
 #include "airway/ledger/tags.h"
 
-enum { CLAIMS_MAX = 10000 }; /* limit for one company */
+enum { CLAIMS_MAX = 60000 }; /* limit for one company */
 
 /* An id: start and end in seconds, a hash of what is reserved, the checksum. */
 enum { ID_START = 0, ID_END = 4, ID_HASH = 8, ID_CHECKSUM = 12, ID_PART = 4 };
@@ -273,8 +273,9 @@ static void store_claim(struct airway_request *request)
 		stored = db_row("REPLACE INTO claims SELECT :id, :company,"
 				" :groupReservationId, :aircraftId, :serial, "
 				":timeFrom, :timeTo"
-				" WHERE (SELECT count(*) FROM claims WHERE "
-				"company = :company) < :most RETURNING 1",
+				" WHERE coalesce((SELECT count FROM claimed"
+				" WHERE company = :company), 0) < :most"
+				" RETURNING 1",
 			request->values);
 
 	if (other != NULL && other->child != NULL)

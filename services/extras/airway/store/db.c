@@ -22,11 +22,13 @@ enum { STEPS_MAX = 50000, ROW_STEPS_MAX = 400 };
  * `state` on. `lost`: its company has neither ended it nor sent a DELETE since.
  * An attempt is a transaction whose outcome is not known yet. groups.c keeps
  * `members` and `hidden`, fleet.c `loans`, aircraft.c `claims`, quotes.c
- * `quotes`, and describe.c `closures`. Triggers keep `counts`, which gives the
- * length of the list of all reservations without reading it. */
+ * `quotes`, and describe.c `closures`. Triggers keep `counts` and `claimed`, so
+ * that no statement has to count all reservations, or a company's claims. */
 static const char schema[] =
 	"PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
-	"PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE;"
+	"PRAGMA temp_store = MEMORY;"
+	"PRAGMA recursive_triggers = ON;" /* REPLACE fires those of DELETE */
+	"BEGIN IMMEDIATE;"
 	"CREATE TABLE IF NOT EXISTS notes (id TEXT PRIMARY KEY, company TEXT,"
 	" grouped TEXT, route TEXT, created, changed, lost,"
 	" state, pad TEXT, start, stop, aircraft, serial, usage)"
@@ -86,6 +88,15 @@ static const char schema[] =
 	"stop);"
 	"CREATE INDEX IF NOT EXISTS of_company ON claims (company, stop);"
 	"CREATE INDEX IF NOT EXISTS of_group ON claims (grouped, company);"
+	"CREATE TEMP TABLE claimed (company TEXT PRIMARY KEY, count);"
+	"INSERT INTO claimed SELECT company, count(*) FROM claims"
+	" GROUP BY company;"
+	"CREATE TEMP TRIGGER claim_added AFTER INSERT ON claims"
+	" BEGIN INSERT INTO claimed VALUES (new.company, 1)"
+	" ON CONFLICT DO UPDATE SET count = count + 1; END;"
+	"CREATE TEMP TRIGGER claim_deleted AFTER DELETE ON claims"
+	" BEGIN UPDATE claimed SET count = count - 1"
+	" WHERE company = old.company; END;"
 	"CREATE TABLE IF NOT EXISTS quotes (company TEXT, number, port TEXT,"
 	" pad TEXT, start, stop, price, hourly, notice,"
 	" PRIMARY KEY (company, number)) WITHOUT ROWID;"

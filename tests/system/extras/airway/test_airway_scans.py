@@ -298,6 +298,28 @@ def test_many_reservations_of_aircraft(service):
     alice.ok("DELETE", "/aircraft/reserve/" + claim["groupReservationId"])
 
 
+def test_the_limit_of_aircraft_reservations(cluster):
+    """A repeated request takes no further place, and a cancelled one frees its place."""
+    other = Service(cluster, "claims", "--timeout", "2m")
+    other.stop()
+    with contextlib.closing(sqlite3.connect(other.database)) as db, db:
+        db.executemany(
+            "INSERT INTO claims (id, company, stop) VALUES (?, ?, ?)",
+            [(i, COMPANIES["alice"], 1000 * EPOCH) for i in range(60000 - 2)],
+        )
+    other.start()
+
+    alice = Caller(other, "alice")
+    window = {"reservationTimeFrom": at(40000), "reservationTimeTo": at(40005)}
+    claims = [{"groupReservationId": new_id(), "aircraftId": new_id(), **window} for _ in range(3)]
+    for claim in claims[0], claims[0], claims[1]:
+        alice.ok("POST", "/aircraft/reserve", claim)
+    assert "60000" in alice.refused(409, "POST", "/aircraft/reserve", claims[2])
+    alice.ok("DELETE", "/aircraft/reserve/" + claims[0]["groupReservationId"])
+    alice.ok("POST", "/aircraft/reserve", claims[2])
+    other.stop()
+
+
 def test_old_notes_go(service):
     def count(pad):
         with contextlib.closing(sqlite3.connect(service.database, 120)) as db:
