@@ -44,6 +44,9 @@ void writer_open(struct writer *writer, const char *directory,
 
 void writer_close(struct writer *writer)
 {
+	block_log_sync(writer->log);
+	block_log_save_vote(
+		writer->log, view_of(writer->vote, writer->vote_size));
 	block_log_close(&writer->log);
 	snapshot_draft_drop(&writer->draft);
 	writer->snapshots.ops->shut(writer->snapshots.context);
@@ -67,8 +70,11 @@ static void save(struct writer *writer, const struct replica_effect *effect)
 	writer->written = effect->task;
 	for (uint32_t k = 0; k < effect->block_count; k++)
 		append(writer, &effect->blocks[k].ref);
-	if (effect->message.size > 0)
-		block_log_save_vote(writer->log, effect->message);
+	if (effect->message.size > 0) {
+		CHECK(effect->message.size <= sizeof(writer->vote));
+		writer->vote_size = effect->message.size;
+		memcpy(writer->vote, effect->message.data, writer->vote_size);
+	}
 }
 
 static void add_part(struct writer *writer, const struct replica_effect *effect)

@@ -21,6 +21,9 @@ struct writer {
 
 	struct replica_effects effects;
 	uint64_t written; /* a write that is not reported yet, or 0 */
+	/* Saving a vote syncs the disk, so only the last vote is saved. */
+	uint8_t vote[LOG_VOTE_MAX];
+	size_t vote_size;
 	struct disk snapshots;
 	struct snapshot_draft draft;
 };
