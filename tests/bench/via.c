@@ -14,6 +14,16 @@
 __attribute__((visibility("default"))) int connect_via(
 	int fd, const void *to, socklen_t size) __asm__("connect");
 
+/* A server connects to itself from a bound socket (bus/proxy.h). */
+static bool is_bound(int fd)
+{
+	struct sockaddr_in own = {0};
+	socklen_t size = sizeof(own);
+
+	return getsockname(fd, (struct sockaddr *)&own, &size) == 0 &&
+	       own.sin_family == AF_INET && own.sin_addr.s_addr != INADDR_ANY;
+}
+
 int connect_via(int fd, const void *to, socklen_t size)
 {
 	static const uint8_t LOOPBACK[] = {127, 0, 0, 1};
@@ -24,7 +34,7 @@ int connect_via(int fd, const void *to, socklen_t size)
 	} copy = {0};
 	uint8_t *ip = NULL;
 
-	if (via == NULL || size > sizeof(copy))
+	if (via == NULL || size > sizeof(copy) || is_bound(fd))
 		return (int)syscall(SYS_connect, fd, to, size);
 
 	memcpy(&copy, to, size);
