@@ -24,11 +24,8 @@ set_target_properties(perch-via PROPERTIES LIBRARY_OUTPUT_DIRECTORY
 	${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_dependencies(bench perch-via)
 
-# A node's old blocks, for the benchmark of its start.
+# A node's old blocks, for the sweep and the benchmark of its start.
 bench_program(history perch_node history.c writer.c)
 
 # The contract without a network: what a block costs.
 bench_program(bench-contract perch_contract contract.c)
-
-# A city's day as a node's log, for the benchmark `catch-up`.
-bench_program(bench-day "perch_support;perch_node" day.c city.c city_write.c writer.c)

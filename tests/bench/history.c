@@ -6,6 +6,9 @@
  * cannot use these blocks. The index gets as many records as ordinary blocks
  * would have left. They are invented, and written in the order of their keys,
  * which spares LevelDB the sorting.
+ *
+ * With --blocks, the blocks are valid, and the node builds the index itself.
+ * Each block reserves a second at a port of network.py's genesis.
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -24,7 +27,8 @@
 
 enum {
 	BLOCK_MS = 1000,
-	CITY_TX_BYTES = 340, /* the log's, in the benchmark `catch-up` */
+	CITY_TX_BYTES = 340, /* a city's average transaction in the log */
+	OPERATOR_EVERY = 8,  /* --operator signs one in so many of --blocks */
 	BATCH_RECORDS = 4096,
 };
 
@@ -35,6 +39,8 @@ static struct setting settings[] = {
 		true},
 	{"operator", "FILE", "key that signs the transactions", NULL, true},
 	{"mb", "N", "size of the log (10000)", "10000"},
+	{"blocks", "N", "in place of --mb: write so many valid blocks", "0"},
+	{"other", "FILE", "with --blocks: key that signs seven of eight"},
 	{0},
 };
 
@@ -47,11 +53,15 @@ static _Noreturn void fail(const char *why)
 /* ---- the blocks ---- */
 
 static void add_tx(struct writer *writer, const struct keypair *wallet,
-	const struct hash *network, uint64_t number)
+	const struct hash *network, uint64_t number, const char *port)
 {
 	static uint8_t body[256], bytes[TX_BYTES_MAX];
-	struct op_reserve nowhere = {
-		.port = view_text("nowhere"), .pad = view_text("a")};
+	struct op_reserve reserve = {
+		.port = view_text(port),
+		.pad = view_text("a"),
+		.start = (uint64_t)writer->tick.wall + BLOCK_MS,
+		.end = (uint64_t)writer->tick.wall + 2 * BLOCK_MS,
+	};
 	struct tx tx = {
 		.wallet = wallet->key,
 		.valid_until = (uint64_t)writer->tick.wall + BLOCK_MS,
@@ -60,7 +70,7 @@ static void add_tx(struct writer *writer, const struct keypair *wallet,
 	struct tx_view view;
 
 	big_put64(tx.id.bytes, number);
-	size_t size = op_reserve_encode(body, sizeof(body), &nowhere);
+	size_t size = op_reserve_encode(body, sizeof(body), &reserve);
 	tx.ops[0] =
 		(struct op){.kind = OP_RESERVE, .body = view_of(body, size)};
 
@@ -72,24 +82,48 @@ static void add_tx(struct writer *writer, const struct keypair *wallet,
 	CHECK(err == ERR_OK);
 }
 
-/* Make blocks until there is a snapshot. The last one is nearly of now: a node
- * with old blocks distrusts its clock. */
-static void write_blocks(struct writer *writer, const struct genesis *genesis,
-	const struct keypair *wallet, uint64_t blocks)
+/* Set the clock so that the last block is nearly of now: a node with old blocks
+ * distrusts its clock. */
+static void start_chain(
+	struct writer *writer, const struct genesis *genesis, uint64_t blocks)
 {
-	uint64_t txs = 0;
-
-	writer->padded = blocks - 1;
 	writer->tick.wall = clock_wall() - (time_ms)(blocks + 1) * BLOCK_MS;
 	if (writer->tick.wall < genesis->time)
 		fail("the genesis is too young for so many blocks");
 
 	writer_run(writer, REPLICA_EVENT_START);
-	while (writer->snapshot_height == 0) {
-		writer->tick.now += BLOCK_MS;
-		writer->tick.wall += BLOCK_MS;
-		add_tx(writer, wallet, &genesis->network, ++txs);
-		writer_run(writer, REPLICA_EVENT_FLUSH);
+}
+
+static void add_block(struct writer *writer, const struct genesis *genesis,
+	const struct keypair *wallet, uint64_t number, const char *port)
+{
+	writer->tick.now += BLOCK_MS;
+	writer->tick.wall += BLOCK_MS;
+	add_tx(writer, wallet, &genesis->network, number, port);
+	writer_run(writer, REPLICA_EVENT_FLUSH);
+}
+
+/* Make padded blocks until there is a snapshot. */
+static void write_padded(struct writer *writer, const struct genesis *genesis,
+	const struct keypair *wallet, uint64_t blocks)
+{
+	writer->padded = blocks - 1;
+	start_chain(writer, genesis, blocks);
+	for (uint64_t i = 1; writer->snapshot_height == 0; i++)
+		add_block(writer, genesis, wallet, i, "nowhere");
+}
+
+static void write_valid(struct writer *writer, const struct genesis *genesis,
+	const struct keypair wallets[2], uint64_t blocks)
+{
+	start_chain(writer, genesis, blocks);
+	for (uint64_t i = 1; i < blocks; i++) {
+		char port[24];
+
+		snprintf(port, sizeof(port), "p%u",
+			(unsigned)(i / OPERATOR_EVERY % genesis->port_count));
+		add_block(writer, genesis, &wallets[i % OPERATOR_EVERY != 0], i,
+			port);
 	}
 }
 
@@ -144,7 +178,7 @@ int main(int argc, char **argv)
 {
 	static struct genesis genesis;
 	static struct writer writer;
-	struct keypair node, wallet;
+	struct keypair node, wallets[2];
 	char why[GENESIS_WHY + KEYFILE_WHY];
 	struct options given = {
 		.program = "perch-history",
@@ -169,14 +203,29 @@ int main(int argc, char **argv)
 			ERR_OK ||
 		keyfile_load(options_text(&given, "key"), NULL, &node, why) !=
 			ERR_OK ||
-		keyfile_load(options_text(&given, "operator"), NULL, &wallet,
-			why) != ERR_OK)
+		keyfile_load(options_text(&given, "operator"), NULL,
+			&wallets[0], why) != ERR_OK)
 		fail(why);
+
+	uint64_t blocks = options_number(&given, "blocks", 0, 30000000);
+	if (blocks > 0) {
+		const char *other = options_text(&given, "other");
+
+		if (other == NULL)
+			fail("--blocks needs --other");
+		if (keyfile_load(other, NULL, &wallets[1], why) != ERR_OK)
+			fail(why);
+		writer_open(&writer, plan.directory, &genesis, &node,
+			replica_limits_default.snapshot_every);
+		write_valid(&writer, &genesis, wallets, blocks);
+		writer_close(&writer);
+		return 0;
+	}
 
 	pthread_t indexer;
 	writer_open(&writer, plan.directory, &genesis, &node, plan.blocks);
 	CHECK(pthread_create(&indexer, NULL, write_records, &plan) == 0);
-	write_blocks(&writer, &genesis, &wallet, plan.blocks);
+	write_padded(&writer, &genesis, &wallets[0], plan.blocks);
 	writer_close(&writer);
 	CHECK(pthread_join(indexer, NULL) == 0);
 	end_index(plan.directory, chain_tip(replica_chain(writer.replica)));

@@ -2,12 +2,14 @@
 processor time and memory.
 """
 
+import argparse
 import contextlib
 import os
 import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 from cluster import BIN, memory_kb
 
@@ -27,6 +29,17 @@ def refuse_quick_build(programs):
     build = programs.resolve().parent
     if (build / "QUICK").exists():
         sys.exit(f"run/bench.sh: {build} is a quick build; run `run/build.sh bench` for it")
+
+
+def checkout(text):
+    """Return the path of another built checkout, as the type of an argument."""
+    if not program("perch-load", Path(text, "build/release/bin")).exists():
+        raise argparse.ArgumentTypeError(
+            f"{text} has no perch-load in build/release; name a checkout of Perch, and run "
+            "`run/build.sh bench` there"
+        )
+    refuse_quick_build(Path(text, "build/release/bin"))
+    return Path(text).resolve()
 
 
 def as_root():

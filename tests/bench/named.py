@@ -15,6 +15,9 @@ from cluster import DOUBLES, ROOT
 Benchmark = collections.namedtuple("Benchmark", "arguments text command")
 
 BENCHMARKS = {
+    "sweep": Benchmark(
+        "[PATTERN...] [OPTION...]", "the cost of each call on two ledger sizes", ["sweep.py"]
+    ),
     "country": Benchmark(
         "[PART...] [OPTION...]", "10,000 ports with 2 million reservations", ["country.py"]
     ),
@@ -34,10 +37,9 @@ BENCHMARKS = {
     "contract": Benchmark(
         "[LIVE [BLOCKS]]", "the contract's time for a block", ["perch-bench-contract"]
     ),
-    "catch-up": Benchmark("[HOURS [DIR]]", "real programs catch up with a city's day", ["day.py"]),
 }
 # These benchmarks explain their options and keep their results themselves.
-WITH_HELP = {"country", "fill", "release"}
+WITH_HELP = {"country", "fill", "release", "sweep"}
 
 
 def help_text():

@@ -124,12 +124,13 @@ def running(
     settings=(),
     peers_ms=0,
     log_mb=0,
+    blocks=0,
     directory=None,
 ):
     """Yield a cluster whose nodes are up. new-network chooses the engine: bft from
     four nodes on, and else raft. `settings` are lines for each node.
     `peers_ms` delays the messages between nodes. With `log_mb`, a single node
-    begins with so long a log."""
+    begins with so long a log, or with `blocks`, with so many valid blocks."""
     with BareCluster(programs, directory) as cluster:
         cluster.json = {
             "genesis": cluster.dir / "keys/genesis.zpl",  # perch-fill takes one folder
@@ -141,10 +142,12 @@ def running(
         new_network(cluster, limits)
         for name in cluster.json["nodes"]:
             write_conf(cluster, name, *settings)
-            if log_mb:
+            if log_mb or blocks:
                 files = "--key", key_file(cluster, name), "--data", cluster.dir / "data" / name
-                log = "--mb", log_mb, "--operator", key_file(cluster, "load0")
-                output(*command(cluster, "perch-history", *files, *log))
+                files += "--operator", key_file(cluster, "load0")
+                files += "--other", key_file(cluster, "load1"), "--genesis", cluster.json["genesis"]
+                size = ("--mb", log_mb) if log_mb else ("--blocks", blocks)
+                output(program("perch-history"), *files, *size)
             else:
                 cluster.run_node(name, "init")
         if peers_ms:

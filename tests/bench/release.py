@@ -7,23 +7,12 @@ Each side has its own nodes and controllers. The parts are:
 {ports}"""
 
 import argparse
-from pathlib import Path
 
 import machine
 import ports
 import report
 import results
 from cluster import BIN, ROOT
-
-
-def checkout(text):
-    if not machine.program("perch-load", Path(text, "build/release/bin")).exists():
-        raise argparse.ArgumentTypeError(
-            f"{text} has no perch-load in build/release; name a checkout of Perch, and run "
-            "`run/build.sh bench` there"
-        )
-    machine.refuse_quick_build(Path(text, "build/release/bin"))
-    return Path(text).resolve()
 
 
 def parse():
@@ -33,7 +22,7 @@ def parse():
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument(
-        "old", type=checkout, metavar="DIR", help="a built checkout of another release"
+        "old", type=machine.checkout, metavar="DIR", help="a built checkout of another release"
     )
     parser.add_argument(
         "--only",

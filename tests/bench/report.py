@@ -14,6 +14,7 @@ import statistics
 import sys
 from pathlib import Path
 
+import sweep_report
 from results import ROOT, lines
 
 DISTURBED = 0.05  # share of the CPUs that other programs may use
@@ -440,6 +441,8 @@ def text(directory):
             out.append(f"{word!s:<7} {value!s:>22}  {target!s:<7}  {what}")
             if detail:
                 out.append(" " * 42 + detail)
+    if sweep := lines(Path(directory, "sweep.jsonl")):
+        out.append(sweep_report.text(sweep))
     others = max(
         (row.get("others", 0) for rows in results.rows.values() for row in rows), default=0
     )
@@ -463,17 +466,18 @@ def markdown(rows):
 def with_tables(page, directory):
     """Return a page in which each table that has results is replaced."""
     results = Results(directory)
-    for heading, rows in TABLES.items():
-        rows = list(measured_rows(results, rows))
+    tables = {
+        heading: markdown(found)
+        for heading, rows in TABLES.items()
+        if (found := list(measured_rows(results, rows)))
+    }
+    if sweep := lines(Path(directory, "sweep.jsonl")):
+        tables["The sweep"] = sweep_report.markdown(sweep)
+    for heading, table in tables.items():
         before, line, after = page.partition(f"\n## {heading}\n")
         if not line:
             sys.exit("run/bench.sh: the page has no heading " + heading)
-        if rows:
-            page = (
-                before
-                + line
-                + re.sub(r"(^\|.*\n)+", lambda _: markdown(rows), after, count=1, flags=re.M)
-            )
+        page = before + line + re.sub(r"(^\|.*\n)+", lambda _: table, after, count=1, flags=re.M)
     return page
 
 

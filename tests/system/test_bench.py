@@ -15,7 +15,8 @@ import field
 import lossy_link
 import peers
 import report
-from cluster import BIN, BUILD, ROOT, run, why_no_etcd
+import sweep_report
+from cluster import BIN, BUILD, LONG, ROOT, run, why_no_etcd
 
 
 def rows_of(directory, heading):
@@ -134,6 +135,40 @@ def test_a_release_is_compared(tmp_path):
     crowd = split("--only crowd --controllers 2 --duration 1")
     out = bench("release", tmp_path, *crowd)
     assert "now 1.00 of that" in out, out
+
+
+def test_the_sweep_calls_each_interface():
+    """Only the long run has all calls."""
+    some = ["blocks", "quote", "observer: resumed after 20 blocks", "start: an evaluator"]
+    out = bench("sweep", *split("--scale 0.02 --factor 2 --rounds 1"), *([] if LONG else some))
+    assert "FAILED" not in out and "javascript: blocks" in out, out
+
+
+def sweep_remarks(**sides):
+    """Return the remarks for a call whose costs differ from the usual ones in `sides`."""
+    usual = {"client_ms": 100, "servers_ms": 50, "elapsed_ms": 150, "trips": 20, "response_kb": 1}
+    row = {"name": "a call", "factor": 10, "is_linear": False}
+    for side in "new_small", "new_large", "old_small", "old_large":
+        row[side] = usual | sides.get(side, {})
+    return list(sweep_report.cells([row], True))[1][-1]
+
+
+def test_the_sweep_marks_growth_slowness_and_failure():
+    linear = {"trips": 200, "response_kb": 10}
+    assert sweep_remarks(new_large=linear) == ""
+    assert sweep_remarks(new_large={"trips": 200}) == "GROWS: round trips"
+    assert sweep_remarks(new_large=linear | {"trips": 2000}) == "GROWS: round trips"
+    assert sweep_remarks(new_small={"client_ms": 114}) == ""
+    assert sweep_remarks(new_small={"client_ms": 116}) == "SLOWER"
+    assert sweep_remarks(new_large={"error": "timed out"}) == "FAILED (large): timed out"
+    assert sweep_remarks(old_large={"error": "413"}) == "the other build fails: 413"
+
+
+def test_the_sweep_reaches_the_manual(tmp_path):
+    row = {"name": "a call", "new_small": {"error": "a | b"}, "new_large": {"trips": 1234}}
+    (tmp_path / "sweep.jsonl").write_text(json.dumps(row))
+    page = report.with_tables((ROOT / "run/docs/internals/performance.md").read_text(), tmp_path)
+    assert "| - / 1,234 |" in page and "| FAILED (small): a / b |\n\n| column |" in page, page
 
 
 def test_a_small_country_is_measured():
