@@ -6,7 +6,6 @@ The "empty" ledger has the same ports and operators as the country, but only
 the few reservations of the load. The parts are:
 
   memory      of a port without reservations
-  inquire     `perch-wallet inquire` of a port, against a ledger of 20 such ports
   throughput  of 8 companies, against the empty ledger
   wait        the longest wait of a client under that load, while each node
               writes a snapshot and a new node fetches the whole state;
@@ -24,7 +23,6 @@ import os
 import re
 import shutil
 import socket
-import statistics
 import sys
 import time
 from pathlib import Path
@@ -38,7 +36,7 @@ import results
 from machine import until
 from pyclient import Identity, Link
 
-PARTS = ["memory", "inquire", "throughput", "wait", "backup", "ending", "start"]
+PARTS = ["memory", "throughput", "wait", "backup", "ending", "start"]
 SMALL_PORTS = 20
 # Each request is at another port. The load cancels as many reservations as it
 # makes, so that neither ledger grows.
@@ -47,7 +45,6 @@ LOAD = ("--flight", 64, "--wallets", 8, "--conflicts", "--scatter", "--live", LO
 DAYS = 30  # of reservations
 BOOKED_PER_S = 5000  # perch-fill is faster than this
 MIDDLE_MINUTE = 14 * 24 * 60
-QUERIES_PER_S = 7  # a round has so many for each of its --seconds
 
 
 def parse():
@@ -138,46 +135,6 @@ def measure_memory(out, options):
         after_mb=after,
         kb=1000 * (after - before) / (options.ports - SMALL_PORTS),
     )
-
-
-# ---- inquire ----
-
-
-def time_queries(cluster, address, reservations, count, *options):
-    """Measure the wallet's list of a port, which has so many reservations at least."""
-    words = "inquire", "p7", "--json", "--evaluator", address, *options
-    command = network.command(cluster, "perch-wallet", *words)
-    if machine.output(*command).count('"aircraft"') < reservations:
-        sys.exit(f"run/bench.sh: the evaluator lists fewer than {reservations} reservations")
-
-    meter, took = machine.Meter({"evaluator": [cluster.processes["evaluator"].pid]}), []
-    for _ in range(count):
-        begin = time.monotonic()
-        machine.output(*command)
-        took.append(1000 * (time.monotonic() - begin))
-    meter.stop()
-    return {
-        "p50_ms": statistics.median(took),
-        "evaluator_us": 1e6 * meter.used["evaluator"] / count,
-    }
-
-
-def measure_inquire(out, options, country):
-    # Whole rounds of flights give each port the same number of reservations.
-    step = 2 * len(network.PADS)
-    each = options.reservations // options.ports // step * step
-    count = QUERIES_PER_S * options.seconds
-    with (
-        ledger(SMALL_PORTS, each * SMALL_PORTS, options.prices) as small,
-        network.evaluator(small) as of_small,
-        network.evaluator(country) as of_country,
-    ):
-        for _ in range(options.rounds):
-            for name, *side in ("country", country, of_country), ("small", small, of_small):
-                out.add(
-                    name=name + "_inquire", reservations=each, **time_queries(*side, each, count)
-                )
-                out.add(name=name + "_proof", **time_queries(*side, each, count, "--prove"))
 
 
 # ---- throughput ----
@@ -469,11 +426,8 @@ def measure(directory, options):
 
     with contextlib.ExitStack() as stack:
         ledgers = {}
-        for name, reservations, users in (
-            ("country", options.reservations, PARTS[1:6]),
-            ("empty", 0, PARTS[2:6]),
-        ):
-            if set(users) & set(options.parts):
+        for name, reservations in ("country", options.reservations), ("empty", 0):
+            if set(PARTS[1:5]) & set(options.parts):
                 ledgers[name] = stack.enter_context(
                     ledger(
                         options.ports,
@@ -482,8 +436,6 @@ def measure(directory, options):
                         settings=[f"keep-blocks = {options.keep_blocks}"],
                     )
                 )
-        if "inquire" in options.parts:
-            measure_inquire(out("inquire"), options, ledgers["country"])
         for part, function in (
             ("throughput", measure_throughput),
             ("wait", measure_wait),

@@ -167,23 +167,6 @@ def start_evaluator(cluster):
     return f"{cluster.public_key('evaluator')}@{endpoint}"
 
 
-@contextlib.contextmanager
-def evaluator(cluster):
-    """Run an evaluator, and yield its address when it has all final blocks."""
-    height, where = final_height(cluster, leader(cluster)), start_evaluator(cluster)
-    inquire = command(cluster, "perch-wallet", "inquire", "p0", "--json", "--evaluator", where)
-
-    def has_all():
-        check_alive(cluster)
-        answer = json.loads(output(*inquire, check=False) or "{}")
-        return "as_of" in answer and answer["as_of"]["height"] >= height
-
-    until(has_all, "the evaluator has all blocks", pause_s=0.5)
-    settle(cluster)
-    yield where
-    cluster.stop("evaluator")
-
-
 def check_alive(cluster):
     """End the benchmark with the last lines of a process that has ended."""
     for name, process in list(cluster.processes.items()):  # a thread may start more

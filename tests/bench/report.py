@@ -124,12 +124,6 @@ def size_of(name):
     )
 
 
-def evaluator_time(query):
-    return lambda results: "; the evaluator needs {:.0f} and {:.0f} µs".format(
-        *(results.get(name + query, "evaluator_us") for name in ("country", "small"))
-    )
-
-
 def events_of_wait(results):
     seconds, fetched, joined = (
         results.get("country_wait", field) for field in ("seconds", "fetched_s", "joined_s")
@@ -369,18 +363,6 @@ TABLES = {
             "times",
             "<= 1.5",
             ratio("long_log", "short_log", "ms", "ms", log_size),
-        ),
-        (
-            "`inquire` of one port, against a ledger of 20 ports",
-            "times",
-            "<= 2",
-            ratio("country_inquire", "small_inquire", *MS, evaluator_time("_inquire")),
-        ),
-        (
-            "The same with `--prove`",
-            "times",
-            "<= 2",
-            ratio("country_proof", "small_proof", *MS, evaluator_time("_proof")),
         ),
     ],
 }
