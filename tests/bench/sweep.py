@@ -136,6 +136,7 @@ def measure_once(call, ledger, timeout_s):
     text, pattern = filled(call.template, ledger), filled(call.expects, ledger)
     count = getattr(ledger, call.count) if isinstance(call.count, str) else call.count
     pids = [process.pid for process in cluster.processes.values()]
+    live = call.adds and ledger.live_count() + call.adds(ledger)
 
     with contextlib.ExitStack() as stack:
         relay = stack.enter_context(sweep_meter.Relay(ledger.tcp_ports()))
@@ -155,6 +156,8 @@ def measure_once(call, ledger, timeout_s):
                 program, start_meter, pattern, count, call.is_stream, is_library
             )
     sweep_meter.check(output, pattern, count)
+    if call.adds and (found := ledger.live_count()) != live:
+        raise Failed(f"the ledger has {found} live reservations, not {live}")
     return costs | {"response_kb": len(output) / 1000}
 
 

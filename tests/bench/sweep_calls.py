@@ -43,6 +43,7 @@ class Call:
     is_once: bool = False  # the call cannot be repeated, or takes long
     is_linear: bool = False  # its real result grows with the ledger, but its output does not
     before: Callable = lambda ledger: None  # runs before each measurement
+    adds: Callable | None = None  # returns how many live reservations the call must add
 
     @property
     def name(self):
@@ -171,6 +172,8 @@ CALLS = [
 
     # Plans without an effect
     Call("wallet", "delay a flight, dry run", f"delay {{flight}} --by 30m {PLAN} --dry-run", "JA0"),
+    Call("wallet", "delay the fleet, dry run",
+         f"delay {{flight}} --by 30m --select fleet {PLAN} --dry-run", r"JA\d+", "fleet"),
     Call("wallet", "repeat a flight, dry run",
          f"repeat {{lone}} --until {{next_week}} {PLAN} --dry-run", "JR", 7),
     Call("wallet", "reassign a day, dry run",
@@ -205,12 +208,12 @@ CALLS = [
     # Many transactions
     Call("wallet", "delay the fleet", f"delay {{flight}} --by 30m --select fleet {PLAN}",
          r"JA\d+", "fleet", is_once=True),
-    Call("wallet", "import a schedule", f"import-schedule {{schedule}} {PLAN}", r"JN\d+", "rows",
-         is_once=True),
+    Call("wallet", "import a schedule", f"import-schedule {{schedule}} {PLAN}", "JN", is_once=True,
+         is_linear=True, adds=lambda ledger: 2 * ledger.rows),
     Call("wallet", "import ports", "import-ports {port_list}", r"new\d+", "port_count",
          who="authority", is_once=True),
     Call("wallet", "cancel-all", "cancel-all --party {rival}", ".", who="authority", is_once=True,
-         is_linear=True),
+         is_linear=True, adds=lambda ledger: -ledger.lines),
 
     # A second node
     start("learner", "a new node, with catch-up", is_once=True),

@@ -3,7 +3,7 @@
 It has one raft voter, an evaluator, perch-web and perch-airway. A ledger of size 1 has
 20 ports with prices, 2,000 live reservations and 20,000 blocks. In this order, it holds:
 
-- past reservations, one in each block, of which an eighth belong to the company;
+- past reservations at two further ports, one in each block; an eighth are the company's;
 - the flights of the next two weeks on pads a and b, of which half belong to the company;
 - a night of 2,000 blocks at either size, with 80 bookings of a small company.
 """
@@ -52,7 +52,8 @@ def running(build, scale, size, seed):
     ports, blocks = max(2, round(20 * scale)) * size, max(500, round(20000 * scale))
     night, blocks = blocks // 10, blocks * size
     past = blocks - night - blocks // 200  # the flights need fewer blocks than this leaves
-    with network.running(build.programs, nodes=1, wallets=3, ports=ports, blocks=past) as cluster:
+    with network.running(build.programs, nodes=1, wallets=3, ports=2, blocks=past) as cluster:
+        network.fill(cluster, "--prices", ports=2 + ports)
         ledger = Ledger(build, cluster, size, seed)
         ledger.fill(blocks + 2 * LAST_BLOCKS, night)
         yield ledger
@@ -64,7 +65,7 @@ class Ledger:
     def __init__(self, build, cluster, size, seed):
         self.build, self.cluster, self.size, self.dir = build, cluster, size, cluster.dir
         self.random = random.Random(seed)
-        self.ports = [f"p{i}" for i in range(cluster.json["ports"])]
+        self.ports = [f"p{i}" for i in range(2, cluster.json["ports"])]
         self.random.shuffle(self.ports)
         self.port, self.other_port = self.ports[:2]
         self.port_count, self.fleet = len(self.ports), len(self.ports) // 2
@@ -134,13 +135,10 @@ class Ledger:
             return client.submit(("reserve", fields | PRICE | more))[0].reservation
 
         with contextlib.ExitStack() as stack:
-            company, rival, small, authority = (
-                stack.enter_context(perch.Client(self.genesis, self.key(who))) for who in KEYS
+            company, rival, small = (
+                stack.enter_context(perch.Client(self.genesis, self.key(who)))
+                for who in ("company", "rival", "small")
             )
-            price = {"name": "base", "formula": "300 + 20 * length", "currency": "JPY"}
-            prices = [("set_price", {"port": port, **price}) for port in self.ports]
-            for i in range(0, len(prices), 50):
-                authority.submit(*prices[i : i + 50])
             self.flight = self.book_fleet(company, "JA", "a")
             self.book_fleet(rival, "JB", "b")
             legs = [(port, "c", time_of(start)) for port, start in self.leg(0, 0, -4 * HOUR)]
@@ -166,6 +164,10 @@ class Ledger:
                 self.last = reserve(small, self.port, self.slot(1)).id
         self.height = network.final_height(self.cluster, "node0")
         self.recent = self.height - LAST_BLOCKS + 1
+
+    def live_count(self):
+        limits = output(*self.wallet("company"), "limits", "--json")
+        return json.loads(limits)["reservations"]["taken"]
 
     def slot(self, minutes):
         """Return the start of so many minutes in which pad d is free at each port."""

@@ -177,7 +177,7 @@ class Program:
 
 def check(output, pattern, count):
     if (found := len(re.findall(pattern.encode(), output))) < count:
-        raise Failed(f"{found} of {count} matches of {pattern!r} in {output[-200:]!r}")
+        raise Failed(f"{found} of {count} matches of {pattern!r} in {output[:200]!r}")
 
 
 def run_client(program, start_meter, pattern, count, is_stream, is_library):
