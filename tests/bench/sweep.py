@@ -22,6 +22,7 @@ import machine
 import report
 import results
 import sweep_meter
+import sweep_report
 from cluster import BIN, ROOT
 from sweep_meter import Failed
 
@@ -161,31 +162,38 @@ def measure_once(call, ledger, timeout_s):
     return costs | {"response_kb": len(output) / 1000}
 
 
+def least(rounds):
+    """Return the lowest value of each cost, or the error that has ended the rounds."""
+    if "error" in rounds[-1]:
+        return rounds[-1]
+    costs = {name: min(each[name] for each in rounds) for name in rounds[0]}
+    # A heap keeps its size, so only the first round shows the memory of a server.
+    return costs | {"servers_mb": rounds[0]["servers_mb"]}
+
+
 def measure(call, ledgers, options):
-    """Return the result of a call on each ledger: the least of each cost, or an error.
-    The ledgers take turns, because the speed of a machine changes."""
-    rounds, errors = {key: [] for key in ledgers}, {}
-    for _ in range(1 if call.is_once else options.rounds):
+    """Return the row of a call. The ledgers take turns, because the speed of a machine
+    changes. A marked call gets further rounds, because the mark may be noise."""
+    rounds = {key: [] for key in ledgers}
+    row = {"name": call.name, "is_linear": call.is_linear, "factor": options.factor}
+    for number in range(1, 3 * options.rounds + 1):
         begin = time.monotonic()
         for key, ledger in ledgers.items():
+            if "error" in row.get(key, {}):
+                continue
             try:
-                if key not in errors:
-                    rounds[key].append(measure_once(call, ledger, options.timeout))
+                rounds[key].append(measure_once(call, ledger, options.timeout))
             except (Exception, SystemExit) as error:
                 if isinstance(error, SystemExit) and isinstance(error.code, int):
                     raise  # a signal; the helpers exit with a text
-                errors[key] = {"error": " ".join(str(error).split()) or repr(error)}
+                rounds[key].append({"error": " ".join(str(error).split()) or repr(error)})
                 ledger.forget_ended()
-        if time.monotonic() - begin > ROUNDS_S * len(ledgers):
+            row[key] = least(rounds[key])
+
+        is_long = time.monotonic() - begin > ROUNDS_S * len(ledgers)
+        if call.is_once or is_long or (number >= options.rounds and not sweep_report.marks(row)):
             break
-
-    def least(costs):
-        # The heap keeps its size, so only the first round shows the memory of a server.
-        return {name: min(each[name] for each in costs) for name in costs[0]} | {
-            "servers_mb": costs[0]["servers_mb"]
-        }
-
-    return {key: errors.get(key) or least(costs) for key, costs in rounds.items()}
+    return row
 
 
 def parse():
@@ -219,7 +227,7 @@ def parse():
     results.add_out_option(parser)
     options = parser.parse_args()
 
-    if options.scale < 0.02 or options.factor < 2 or options.scale * options.factor > 50:
+    if not 0.02 <= options.scale <= 50 / options.factor or options.factor < 2:
         parser.error("--scale must be at least 0.02, --factor at least 2, their product at most 50")
     for pattern in options.patterns:
         if not any(pattern in call.name for call in CALLS):
@@ -248,10 +256,9 @@ def main():
                     sweep_ledger.running(build, options.scale, size, options.seed)
                 )
 
-        common = {name: getattr(options, name) for name in ("scale", "factor", "seed")}
-        out = results.Writer(directory, "sweep", common)
+        out = results.Writer(directory, "sweep", {"scale": options.scale, "seed": options.seed})
         for call in options.calls:
-            out.add(name=call.name, is_linear=call.is_linear, **measure(call, ledgers, options))
+            out.add(**measure(call, ledgers, options))
         print(report.text(directory))
         rows = results.lines(out.path)
     return int(any("error" in row[key] for row in rows for key in ("new_small", "new_large")))

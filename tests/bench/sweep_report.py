@@ -60,18 +60,23 @@ def cells(rows, has_other):
     for row in rows:
         sizes = {size: row["new_" + size] for size in ("small", "large")}
         line = [" / ".join(short(each.get(name)) for each in sizes.values()) for name in COLUMNS]
-        marks = [f"FAILED ({size}): {c['error']}" for size, c in sizes.items() if "error" in c]
-        if marks:
-            yield [row["name"], *line, *["-"] * (1 + has_other), marks[0]]
+        notes = [f"FAILED ({size}): {c['error']}" for size, c in sizes.items() if "error" in c]
+        if notes:
+            yield [row["name"], *line, *["-"] * (1 + has_other), notes[0]]
             continue
         cpu, response, faster = growth(row)
         line.append(f"{cpu:.1f} ({response:.1f})")
-        marks = ["GROWS: " + ", ".join(faster)] * bool(faster)
+        notes = ["GROWS: " + ", ".join(faster)] * bool(faster)
         if has_other:
             ratios, mark = comparison(row)
             line.append(ratios)
-            marks += [mark] * bool(mark)
-        yield [row["name"], *line, "; ".join(marks)]
+            notes += [mark] * bool(mark)
+        yield [row["name"], *line, "; ".join(notes)]
+
+
+def marks(row):
+    """Return the remarks about one call."""
+    return list(cells([row], "old_small" in row))[1][-1]
 
 
 def text(rows):

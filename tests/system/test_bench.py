@@ -150,7 +150,7 @@ def sweep_remarks(**sides):
     row = {"name": "a call", "factor": 10, "is_linear": False}
     for side in "new_small", "new_large", "old_small", "old_large":
         row[side] = usual | sides.get(side, {})
-    return list(sweep_report.cells([row], True))[1][-1]
+    return sweep_report.marks(row)
 
 
 def test_the_sweep_marks_growth_slowness_and_failure():
