@@ -200,10 +200,10 @@ CALLS = [
     # The node
     Call("node", "first backup", "backup {dir}/backup", "", is_linear=True, before=delete_backup),
     Call("node", "doctor", "doctor", "."),
+    *map(restarted, RESUMED),
     start("node0", "a node"),
     start("node0", "a node after a crash", is_killed=True),
     start("node0", "a node without its index", is_once=True, deleting="index"),
-    *map(restarted, RESUMED),
 
     # Many transactions
     Call("wallet", "delay the fleet", f"delay {{flight}} --by 30m --select fleet {PLAN}",
