@@ -110,14 +110,14 @@ int main(int argc, char **argv)
 		verb++;
 	if (argc < 8 || VERBS[verb].name == nullptr)
 		return 2;
-	number = atoll(argv[7]);
+	number = strtoll(argv[7], nullptr, 10);
 	text = argv[8];
 
 	bool is_ok = perch_connect(&call, argv[1], argv[2], argv[3]) &&
 		     perch_read_port(&call, argv[4], &schedule) &&
 		     puts("ready") >= 0 && fflush(stdout) == 0 &&
 		     getchar() == '\n';
-	for (int i = 0; is_ok && i < atoi(argv[6]); i++)
+	for (int i = 0; is_ok && i < strtol(argv[6], nullptr, 10); i++)
 		is_ok = VERBS[verb].run(i) && puts("ok") >= 0;
 
 	if (!is_ok)
