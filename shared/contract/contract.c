@@ -86,6 +86,12 @@ void contract_begin(struct state *state, uint64_t height, time_ms now,
 	state->undo = 0;
 }
 
+void contract_renew_trial(struct state *state, arena_mark begun)
+{
+	set_u32(state, &state->lines, 0);
+	state->undo = arena_now(state->arena) - begun;
+}
+
 /* ---- transactions ---- */
 
 /* A savepoint within a block, to which the state can be rolled back. */

@@ -104,6 +104,10 @@ void transitions_rollback(
 enum { TIME_EFFECTS_MAX = 512 };
 void contract_begin(struct state *state, uint64_t height, time_ms now,
 	struct transitions *transitions);
+/* Only for a dry run of transactions that would be in different blocks: give
+ * the next one the room of a new block, less the undo journal's use since
+ * `begun`. */
+void contract_renew_trial(struct state *state, arena_mark begun);
 
 /*
  * Execute one transaction, whose signature was verified, and write its receipt.

@@ -265,6 +265,7 @@ enum err plan_try(struct plan_trial *out, struct plan *plan,
 	size_t work_max)
 {
 	struct tx_view tx = dry_tx(state, signer, id);
+	arena_mark begun = arena_now(state_arena(state));
 
 	out->work = 0;
 	out->cost = (struct plan_cost){0};
@@ -276,6 +277,7 @@ enum err plan_try(struct plan_trial *out, struct plan *plan,
 		out->refused_tx++) {
 		tx.hash = hash_bytes(view_of(&tx.body.id, ID_SIZE));
 		memcpy(&tx.body.id, &tx.hash, ID_SIZE);
+		contract_renew_trial(state, begun);
 
 		enum err err = out->work > work_max
 				       ? ERR_FULL
