@@ -377,13 +377,14 @@ static void connect_pair(struct plan_draft *draft, struct half *before,
 static const struct half *find_lost_leg(
 	struct plan_draft *draft, const struct half *take_off)
 {
+	struct halves all = index_of_aircraft(draft, take_off->aircraft);
 	const struct half *first = NULL;
 
-	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 1);
-		i++) {
-		const struct half *half = &draft->halves[i];
+	for (size_t i = 0; i < all.count; i++) {
+		const struct half *half = all.items[i];
 
-		if (half->row->record.state > PERCH_CANCELLED &&
+		if (half->row != NULL &&
+			half->row->record.state > PERCH_CANCELLED &&
 			half->movement == PERCH_DEPARTURE &&
 			half->old.start < (first != NULL ? first : take_off)
 						  ->want.start &&
@@ -491,22 +492,39 @@ void connect_booked(struct plan_draft *draft, const char *aircraft)
 	free(day.items);
 }
 
+/* Mark an aircraft in one of its halves. False: it was marked before. */
+static bool visit(struct plan_draft *draft, const char *aircraft)
+{
+	struct halves all = index_of_aircraft(draft, aircraft);
+
+	for (size_t i = 0; i < all.count; i++) {
+		struct half *half = all.items[i];
+		bool is_new = strcmp(half->aircraft, aircraft) == 0;
+
+		if (is_new ||
+			(half->row != NULL && strcmp(half->row->record.aircraft,
+						      aircraft) == 0)) {
+			bool was_visited = half->is_visited[is_new];
+
+			half->is_visited[is_new] = true;
+			return !was_visited;
+		}
+	}
+	return false;
+}
+
 void connect_flights(struct plan_draft *draft)
 {
 	const char **fleet = NULL;
 	size_t count = 0;
 
-	for (size_t i = 0;
-		i < 2 * draft->open.count && draft_spend(draft, count); i++) {
+	for (size_t i = 0; i < 2 * draft->open.count; i++) {
 		const struct half *half = draft->open.items[i / 2];
 		const char *aircraft = i % 2 == 1 && half->row != NULL
 					       ? half->row->record.aircraft
 					       : half->aircraft;
-		size_t at = 0;
 
-		while (at < count && strcmp(fleet[at], aircraft) != 0)
-			at++;
-		if (at == count)
+		if (visit(draft, aircraft))
 			*APPEND(fleet, count) = aircraft;
 	}
 

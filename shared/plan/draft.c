@@ -60,10 +60,12 @@ void draft_open(struct plan_draft *draft)
 	}
 	for (size_t i = 0; i < draft->half_count; i++)
 		draft->halves[i].pair = find_pair(draft, &draft->halves[i]);
+	index_aircraft(draft);
 }
 
 void draft_close(struct plan_draft *draft)
 {
+	index_free(draft);
 	free(draft->halves);
 	free(draft->open.items);
 	free(draft->noted.items);
@@ -174,21 +176,46 @@ static int as_wanted(const void *a, const void *b)
 		*(struct half *const *)a, *(struct half *const *)b, false);
 }
 
+/* True if the fleet's known flights include one of this aircraft after all that
+ * the plan changes. Its later flights cannot be their neighbours then. */
+static bool has_later_flight(const struct plan_draft *draft,
+	const struct halves *all, const char *aircraft)
+{
+	time_ms changed = 0, unchanged = 0;
+
+	for (size_t i = 0; i < all->count; i++) {
+		const struct half *half = all->items[i];
+
+		if (strcmp(half->aircraft, aircraft) != 0)
+			continue;
+		if (half->is_open)
+			changed = latest_of(changed,
+				latest_of(half->old.end, half->want.end));
+		else if (half_is_take_off(half) &&
+			 half_live_pair(half) != NULL &&
+			 half->pair->old.start < draft->fleet_until)
+			unchanged = latest_of(unchanged, half->old.start);
+	}
+	return changed != 0 && unchanged > changed;
+}
+
 struct halves draft_day(
 	struct plan_draft *draft, const char *aircraft, bool is_old)
 {
-	size_t count = is_old ? draft->facts->row_count : draft->half_count;
-	struct halves day = {0};
+	struct halves all = index_of_aircraft(draft, aircraft), day = {0};
 
-	if (aircraft[0] == '\0' || !draft_spend(draft, count) ||
-		!need_flights(draft, PLAN_NEED_FLIGHTS, aircraft, draft->now))
+	if (aircraft[0] == '\0' ||
+		(!has_later_flight(draft, &all, aircraft) &&
+			!need_flights(draft, PLAN_NEED_FLIGHTS, aircraft,
+				draft->now)))
 		return day;
-	for (size_t i = 0; i < count; i++) {
-		struct half *half = &draft->halves[i];
+	for (size_t i = 0; i < all.count; i++) {
+		struct half *half = all.items[i];
 
-		if (strcmp(aircraft, is_old ? half->row->record.aircraft
-					    : half->aircraft) == 0 &&
-			half_is_live(half) && (is_old || !half->is_gone))
+		if ((is_old ? half->row != NULL : !half->is_gone) &&
+			strcmp(aircraft, is_old ? half->row->record.aircraft
+						: half->aircraft) == 0 &&
+			half_is_live(half))
 			halves_add(&day, half);
 	}
 
@@ -320,24 +347,50 @@ bool need_timetable(struct plan_draft *draft, const struct known_port *port,
 
 /* The period has whole days, so that it stays the same while facts are fetched.
  */
-bool need_flights(struct plan_draft *draft, enum plan_need_kind kind,
-	const char *aircraft, time_ms from)
+static struct period period_from(const struct plan_draft *draft, time_ms from)
 {
 	time_ms first =
 		latest_of(earlier_of(from, draft->now) - LOCAL_DAY_MS, 0);
 	time_ms last = draft->now + HORIZON_MS + LOCAL_DAY_MS;
-	struct plan_need need = {kind, .period = {first - first % LOCAL_DAY_MS,
-					       last - last % LOCAL_DAY_MS}};
+
+	return (struct period){
+		first - first % LOCAL_DAY_MS, last - last % LOCAL_DAY_MS};
+}
+
+bool need_flights(struct plan_draft *draft, enum plan_need_kind kind,
+	const char *aircraft, time_ms from)
+{
+	struct plan_need need = {kind, .period = period_from(draft, from)};
 
 	SET_TEXT(need.name, aircraft);
 	return require(draft, &need);
 }
 
+bool need_fleet(struct plan_draft *draft, time_ms from, time_ms until)
+{
+	struct period time = period_from(draft, from);
+
+	draft->fleet_until = time.until = earlier_of(time.until, until);
+	return require(
+		draft, &(struct plan_need){PLAN_NEED_FLIGHTS, .period = time});
+}
+
+bool need_log(struct plan_draft *draft, struct period time)
+{
+	return time.from >= time.until ||
+	       require(draft,
+		       &(struct plan_need){PLAN_NEED_LOG, .period = time});
+}
+
 bool need_history(struct plan_draft *draft, const struct half *half)
 {
-	if (!half->row->is_history_done)
-		list_need(draft, &(struct plan_need){PLAN_NEED_HISTORY,
-					 .id = half->row->record.id});
+	struct half *own = &draft->halves[half->row - draft->facts->rows];
+	struct plan *plan = draft->plan;
+
+	if (!half->row->is_history_done && !own->has_asked_history)
+		*APPEND(plan->needs, plan->need_count) = (struct plan_need){
+			PLAN_NEED_HISTORY, .id = half->row->record.id};
+	own->has_asked_history = true;
 	return half->row->is_history_done;
 }
 

@@ -517,4 +517,6 @@ void edit_flights(struct plan_draft *draft)
 		(void)add_flight(draft, &request->flights[i]);
 	if (request->action <= PLAN_REBOOK)
 		book_wishes(draft);
+	if (!draft_is_stuck(draft))
+		index_aircraft(draft);
 }

@@ -72,6 +72,7 @@ static struct known_port *put_port(struct plan_facts *facts, const char *name)
 	CHECK(port != NULL);
 	SET_TEXT(port->record.name, name);
 	SET_TEXT(port->title, name);
+	port->number = facts->port_count;
 	*APPEND(facts->ports, facts->port_count) = port;
 	return port;
 }
@@ -303,6 +304,14 @@ void plan_add_own(struct plan_facts *facts,
 	row->port = put_port(facts, reservation->port);
 	if (own_ms > 0)
 		row->own_ms = own_ms;
+}
+
+const struct perch_reservation *plan_find_own(
+	const struct plan_facts *facts, const struct perch_id *id)
+{
+	const struct known_row *row = known_find_row(facts, id);
+
+	return row != NULL && row->record.version != 0 ? &row->record : NULL;
 }
 
 /* Only an unidentified landing is still live when its pad is vacated. */

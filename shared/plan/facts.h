@@ -17,9 +17,10 @@ enum plan_need_kind {
 	 * the reservations whose aircraft is on a pad. Add those of the company
 	 * also with plan_add_own, unless you have done so before. */
 	PLAN_NEED_TIMETABLE,
-	/* The company's live reservations for the aircraft `name`, or for all
-	 * aircraft if that is empty. Include those that have ended and start in
-	 * `period`, as far as they are at hand. */
+	/* The company's live reservations that start before the end of
+	 * `period`, for the aircraft `name`, or for all aircraft if that is
+	 * empty. Include those that have ended and start in `period`, as far as
+	 * they are at hand. */
 	PLAN_NEED_FLIGHTS,
 	/* The same lines of the evaluator's flight log, for `period`. */
 	PLAN_NEED_LOG,
@@ -62,6 +63,10 @@ void plan_add_closed(struct plan_facts *facts, const char *port,
  * if the caller has followed it since its booking; else 0. */
 void plan_add_own(struct plan_facts *facts,
 	const struct perch_reservation *reservation, time_ms own_ms);
+/* Return the record that plan_add_own has added, or NULL. It is valid until the
+ * next fact is added. */
+const struct perch_reservation *plan_find_own(
+	const struct plan_facts *facts, const struct perch_id *id);
 /* Add a line of the company's flight log. A line lacks the version and the
  * flags, so it never replaces what plan_add_own has added. */
 void plan_add_line(

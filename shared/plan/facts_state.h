@@ -37,7 +37,8 @@ struct known_block {
 };
 
 struct known_port {
-	bool exists; /* false: only the record's name is known */
+	size_t number; /* its position in the facts */
+	bool exists;   /* false: only the record's name is known */
 	struct perch_port record;
 	struct local_time clock;
 	char title[PLAN_DETAIL_SIZE];

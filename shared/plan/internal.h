@@ -36,6 +36,7 @@ struct half {
 	bool is_edited; /* the request books, moves or reassigns it */
 	bool is_gone;   /* the plan cancels it */
 	bool is_marked; /* selected, or matched with a wish */
+	bool has_asked_history;
 	bool is_relied; /* a stage has asked for its record */
 	bool has_fixed_pad, has_fixed_end;
 	const char *taker; /* the aircraft that a resumed swap names */
@@ -43,6 +44,7 @@ struct half {
 
 	/* connect.c: the halves of the aircraft's flights before and after. */
 	struct half *old_neighbour, *neighbour;
+	bool is_visited[2];   /* marks its aircraft before and after the plan */
 	struct half *partner; /* the neighbour, if both need one pad */
 
 	bool is_held;       /* a landing lasts until its partner's start */
@@ -77,6 +79,20 @@ struct flight_copy {
 	time_ms delay_ms; /* its model was moved by so much */
 };
 
+/* The halves of each aircraft, in a hash table. All arrays are owned. */
+struct aircraft_index {
+	struct half **halves; /* bucket by bucket */
+	size_t *starts;       /* bucket_count + 1 positions in `halves` */
+	size_t bucket_count;
+};
+
+/* The open halves of one port, in order of their wanted starts. */
+struct port_halves {
+	struct halves list;
+	/* No time of a half is further before or after its wanted start. */
+	time_ms before_ms, after_ms;
+};
+
 struct plan_draft {
 	struct plan *plan;
 	const struct plan_facts *facts;
@@ -89,6 +105,10 @@ struct plan_draft {
 	size_t half_count;
 	struct halves open;
 	struct halves noted; /* the subject and the other half of each note */
+	struct aircraft_index by_aircraft;
+	struct port_halves *by_port; /* as in the facts; NULL: no index yet */
+	/* The company's flights are known up to this time; 0: not asked for. */
+	time_ms fleet_until;
 	bool is_too_large;
 	bool is_malformed; /* a port, a pad or a value is wrong */
 	bool is_reordered; /* a flight gets another neighbour */
@@ -116,6 +136,10 @@ bool need_timetable(struct plan_draft *draft, const struct known_port *port,
 	time_ms from, time_ms until);
 bool need_flights(struct plan_draft *draft, enum plan_need_kind kind,
 	const char *aircraft, time_ms from);
+/* The same for the company's flights that start before `until`. */
+bool need_fleet(struct plan_draft *draft, time_ms from, time_ms until);
+/* The same for the company's log of a period. */
+bool need_log(struct plan_draft *draft, struct period time);
 bool need_history(struct plan_draft *draft, const struct half *half);
 /* The same for a half's port, version and flags. */
 bool need_record(struct plan_draft *draft, const struct half *half);
@@ -146,6 +170,20 @@ void halves_sort(
 	struct halves *list, int (*compare)(const void *, const void *));
 /* Compare by wanted start. Ties do not depend on the order of the facts. */
 int halves_by_start(const void *a, const void *b);
+
+/* ---- index.c ---- */
+
+/* Build an index again, after halves have got other aircraft or other times. */
+void index_aircraft(struct plan_draft *draft);
+void index_ports(struct plan_draft *draft);
+void index_free(struct plan_draft *draft);
+/* These return a borrowed list, which can have further halves, and count it as
+ * work. The first has the halves that have an aircraft before or after the
+ * plan. The second has the open halves of a port that overlap a period, as
+ * booked, as wanted, or between the two. */
+struct halves index_of_aircraft(struct plan_draft *draft, const char *aircraft);
+struct halves index_near(struct plan_draft *draft,
+	const struct known_port *port, time_ms from, time_ms until);
 
 /* ---- half.c ---- */
 

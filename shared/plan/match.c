@@ -11,6 +11,7 @@ struct flight_key {
 	const struct known_port *from, *to;
 	time_ms start;
 	struct half *take_off; /* a wish has it after its match */
+	time_ms reach_ms;      /* of a copy: see reach_of */
 };
 
 struct flight_matcher {
@@ -445,6 +446,74 @@ static void run_passes(struct flight_matcher *self)
 	run_pass(self, match_lost);
 }
 
+/* Return how far from a wish the flight of another aircraft can be that stands
+ * for it. The successor of a cancelled flight is near that flight. */
+static time_ms reach_of(struct plan_draft *draft, const struct flight_key *wish)
+{
+	struct halves own = index_of_aircraft(draft, wish->aircraft);
+
+	for (size_t i = 0; i < own.count; i++) {
+		const struct half *half = own.items[i];
+
+		if (half->row->record.state == PERCH_CANCELLED &&
+			half->port == wish->from &&
+			llabs(half->old.start - wish->start) < PLAN_WAIT_MS)
+			return 2 * LOCAL_DAY_MS;
+	}
+	return LOCAL_DAY_MS;
+}
+
+/* Ask for the landing of a take-off that may stand for a copy. */
+static void need_landing(struct flight_matcher *self, const struct half *half)
+{
+	for (size_t i = 0;
+		i < self->wished_count && draft_spend(self->draft, 1); i++) {
+		const struct flight_key *wish = &self->wished[i];
+
+		if (half->port == wish->from &&
+			llabs(half->old.start - wish->start) <=
+				wish->reach_ms &&
+			(half->row->record.version != 1 ||
+				wish->reach_ms > LOCAL_DAY_MS)) {
+			(void)need_half(self->draft, &half->row->record.pair);
+			return;
+		}
+	}
+}
+
+/* A copy can have got another aircraft, but it keeps its ports. So a repeat
+ * needs only the flights of its own aircraft, the timetables around its
+ * take-offs, and the log of those flights around them that have left. */
+static void need_copies(struct flight_matcher *self, time_ms from)
+{
+	struct plan_draft *draft = self->draft;
+	struct period left = {INT64_MAX,
+		draft->now - draft->now % LOCAL_HOUR_MS + 2 * LOCAL_HOUR_MS};
+
+	for (size_t i = 0; i < self->wished_count; i++) {
+		struct flight_key *wish = &self->wished[i];
+
+		(void)need_flights(
+			draft, PLAN_NEED_FLIGHTS, wish->aircraft, from);
+		(void)need_flights(draft, PLAN_NEED_LOG, wish->aircraft, from);
+		wish->reach_ms = reach_of(draft, wish);
+		for (time_ms day = wish->start - wish->reach_ms;
+			day < wish->start + wish->reach_ms; day += LOCAL_DAY_MS)
+			(void)need_timetable(
+				draft, wish->from, day, day + LOCAL_DAY_MS + 1);
+		left.from = earlier_of(left.from, wish->start - wish->reach_ms);
+	}
+	(void)need_log(draft, left);
+
+	for (size_t i = 0; i < draft->facts->row_count; i++) {
+		const struct half *half = &draft->halves[i];
+
+		if (half->movement == PERCH_DEPARTURE && half->pair == NULL &&
+			half->row->record.has_pair)
+			need_landing(self, half);
+	}
+}
+
 void match_flights(struct plan_draft *draft, struct half **booked)
 {
 	const struct plan *plan = draft->plan;
@@ -462,8 +531,13 @@ void match_flights(struct plan_draft *draft, struct half **booked)
 		from = earlier_of(from, wish->halves[0].start);
 	}
 
-	bool has_flights = need_flights(draft, PLAN_NEED_FLIGHTS, "", from);
-	if (need_flights(draft, PLAN_NEED_LOG, "", from) && has_flights) {
+	if (draft->request->action == PLAN_REPEAT) {
+		need_copies(&self, from);
+	} else {
+		(void)need_flights(draft, PLAN_NEED_FLIGHTS, "", from);
+		(void)need_flights(draft, PLAN_NEED_LOG, "", from);
+	}
+	if (!draft_is_stuck(draft)) {
 		list_booked(&self, from - LOCAL_DAY_MS);
 		run_passes(&self);
 	}

@@ -17,9 +17,8 @@ enum cut_level { KEEPS_STOPS, KEEPS_FLIGHTS, KEEPS_SLOTS, CUT_LEVELS };
 
 struct tx_cutter {
 	struct plan_draft *draft;
-	struct halves booked; /* the open halves that can be in the way */
-	struct halves tx;     /* the halves of the present transaction */
-	struct halves aside;  /* later flights that must step aside for them */
+	struct halves tx;    /* the halves of the present transaction */
+	struct halves aside; /* later flights that must step aside for them */
 	bool has_stand_in; /* a transaction leaves a flight with the stand-in */
 	bool has_gap;      /* a transaction leaves a flight or a stop in two */
 	struct half *stuck; /* no order of operations changes this half */
@@ -117,9 +116,37 @@ static void put_aside(struct tx_cutter *self, struct half *first)
 	halves_add(&self->aside, first);
 }
 
+/* A half that only follows comes with its neighbour. */
+static int by_turn(const void *a, const void *b)
+{
+	int order = follows(*(struct half *const *)a) -
+		    follows(*(struct half *const *)b);
+
+	return order != 0 ? order : steps_by_direction(a, b);
+}
+
+/* Take those of some halves that must change before a half can use `way`. */
+static void take_blockers(struct tx_cutter *self, const struct half *half,
+	struct pad_time way, struct halves others, enum cut_level level)
+{
+	for (size_t i = 0; i < others.count; i++) {
+		struct half *other = others.items[i];
+
+		if (other->row == NULL || other->is_in_tx ||
+			!is_pending(other) || !steps_wait_for(half, way, other))
+			continue;
+		if (level > KEEPS_STOPS &&
+			steps_pass(self->draft, half, way, other))
+			put_aside(self, half_first(other));
+		else
+			take(self, other);
+	}
+}
+
 static void take_ties(
 	struct tx_cutter *self, struct half *half, enum cut_level level)
 {
+	struct plan_draft *draft = self->draft;
 	struct half *around[] = {
 		half->neighbour, half->old_neighbour, half->partner};
 	struct pad_time way = half->want;
@@ -142,19 +169,30 @@ static void take_ties(
 			earlier_of(way.start, half->at.start),
 			latest_of(way.end, half->at.end)};
 
-	if (half->is_gone || !draft_spend(self->draft, self->booked.count))
+	if (half->is_gone)
 		return;
-	for (size_t i = 0; i < self->booked.count; i++) {
-		struct half *other = self->booked.items[i];
 
-		if (other->is_in_tx || !steps_wait_for(half, way, other))
-			continue;
-		if (level > KEEPS_STOPS &&
-			steps_pass(self->draft, half, way, other))
-			put_aside(self, half_first(other));
-		else
-			take(self, other);
+	/* A stand-in is in no index, and steps aside in the order of turns. */
+	if (draft->request->action == PLAN_REASSIGN) {
+		if (draft_spend(draft, draft->open.count))
+			take_blockers(self, half, way, draft->open, level);
+		return;
 	}
+
+	time_ms gap = port_buffers(half->port);
+	size_t count = self->tx.count;
+	take_blockers(self, half, way,
+		index_near(draft, half->port, way.start - gap, way.end + gap),
+		level);
+	take_blockers(self, half, way, index_of_aircraft(draft, half->aircraft),
+		level);
+	take_blockers(self, half, way,
+		(struct halves){&half->pair, half->pair != NULL}, level);
+
+	/* The order of the facts must not matter. */
+	halves_sort(&(struct halves){self->tx.items + count,
+			    self->tx.count - count},
+		by_turn);
 }
 
 /* Add a half with all that it depends on. False: the transaction has no room.
@@ -185,12 +223,12 @@ static void bridge(struct tx_cutter *self, struct half *landing)
 	struct pad_time time = {landing->at.pad, landing->goal.start,
 		stop_end(&landing->port->record, landing->partner->goal.start)};
 
-	for (size_t i = 0; i < draft->open.count && draft_spend(draft, 1);
-		i++) {
-		struct half *other = draft->open.items[i];
+	time_ms gap = port_buffers(landing->port);
+	struct halves near = index_near(
+		draft, landing->port, time.start - gap, time.end + gap);
+	for (size_t i = 0; i < near.count; i++)
+		near.items[i]->kept = near.items[i]->goal;
 
-		other->kept = other->goal;
-	}
 	if (time.end - time.start < landing->old.end - landing->old.start ||
 		time.end - time.start > WINDOW_MS_MAX ||
 		pads_free(draft, &(struct pad_question){landing, time.start,
@@ -209,7 +247,7 @@ static bool is_left_behind(const struct half *half)
 
 static void finish_tx(struct tx_cutter *self)
 {
-	size_t count = self->tx.count, kept = 0;
+	size_t count = self->tx.count;
 
 	for (size_t i = 0; i < count; i++) {
 		struct half *half = self->tx.items[i];
@@ -235,11 +273,6 @@ static void finish_tx(struct tx_cutter *self)
 		self->has_stand_in |= !self->aside.items[i]->is_in_tx;
 	self->aside.count = 0;
 	drop_from(self, 0);
-	for (size_t i = 0; i < self->booked.count; i++) {
-		if (is_pending(self->booked.items[i]))
-			self->booked.items[kept++] = self->booked.items[i];
-	}
-	self->booked.count = kept;
 }
 
 /* Add the pending halves in their order, up to the first that has no room. */
@@ -258,15 +291,6 @@ static void fill_tx(struct tx_cutter *self, const struct halves *order,
 	}
 }
 
-/* A half that only follows comes with its neighbour. */
-static int by_turn(const void *a, const void *b)
-{
-	int order = follows(*(struct half *const *)a) -
-		    follows(*(struct half *const *)b);
-
-	return order != 0 ? order : steps_by_direction(a, b);
-}
-
 void order_steps(struct plan_draft *draft)
 {
 	struct tx_cutter self = {draft};
@@ -278,8 +302,6 @@ void order_steps(struct plan_draft *draft)
 	for (size_t i = 0; i < open->count; i++) {
 		struct half *half = open->items[i];
 
-		if (half->row != NULL && is_pending(half))
-			halves_add(&self.booked, half);
 		if (half->row == NULL && half_first(half)->twin != NULL &&
 			half->port->record.hold > 0)
 			draft_note(draft, PLAN_WARNING, NOTE_UNCONFIRMED, half,
@@ -314,7 +336,6 @@ void order_steps(struct plan_draft *draft)
 	} else if (self.has_gap) {
 		draft_note(draft, PLAN_WARNING, NOTE_TWO_STEPS, NULL, NULL);
 	}
-	free(self.booked.items);
 	free(self.tx.items);
 	free(self.aside.items);
 }

@@ -117,11 +117,15 @@ static unsigned find_unwanted(
 	unsigned pads = 0;
 
 	if (draft->request->action == PLAN_BOOK ||
-		draft->request->action == PLAN_REPEAT ||
-		!draft_spend(draft, draft->open.count / 2))
+		draft->request->action == PLAN_REPEAT)
 		return 0;
-	for (size_t i = 0; i < draft->open.count; i++) {
-		const struct half *other = draft->open.items[i];
+
+	time_ms gap = port_buffers(stay->port);
+	struct halves near = index_near(draft, stay->port,
+		earlier_of(stay->want.start, last->want.start) - gap,
+		latest_of(stay->want.end, last->want.end) + gap);
+	for (size_t i = 0; i < near.count; i++) {
+		const struct half *other = near.items[i];
 
 		if (other->row == NULL || other->port != stay->port ||
 			other == stay || other == last || other->is_gone)
@@ -142,6 +146,8 @@ static unsigned find_unwanted(
 static void open_stay(
 	struct plan_draft *draft, struct half *half, size_t flight)
 {
+	if (!need_flights(draft, PLAN_NEED_FLIGHTS, half->aircraft, draft->now))
+		return;
 	connect_booked(draft, half->aircraft);
 
 	struct half *other = half->old_neighbour;
@@ -174,20 +180,28 @@ static void clear_way(struct plan_draft *draft, struct half *stay)
 	if (pad == NO_PAD ||
 		(find_free(draft, stay,
 			 &(struct pad_question){.pads = 1u << pad}) != 0 &&
-			!find_visitor(draft, last, &question)) ||
-		!need_flights(draft, PLAN_NEED_FLIGHTS, "", draft->now))
+			!find_visitor(draft, last, &question)))
 		return;
 
+	const struct known_port *port = stay->port;
 	time_ms from =
 		last->waits_from != 0 ? last->waits_from : last->want.start;
-	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 1);
-		i++) {
-		struct half *other = &draft->halves[i];
+	time_ms first = earlier_of(from, stay->want.start) - port_buffers(port),
+		until = latest_of(stay->want.end, last->want.end) +
+			port_buffers(port);
+	if (!need_timetable(draft, port, first, until))
+		return;
 
-		if (other->port == stay->port && !other->is_open &&
+	for (size_t i = known_seek(port, first - port->longest_ms);
+		i < port->taken_count && port->taken[i].start < until &&
+		draft_spend(draft, 4);
+		i++) {
+		struct half *other = draft_find(draft, &port->taken[i].id);
+
+		if (other != NULL && other->port == port && !other->is_open &&
 			half_is_live(other) && other->aircraft[0] != '\0' &&
 			other->old.pad != NO_PAD &&
-			(stay->port->groups[pad] >> other->old.pad & 1) != 0 &&
+			(port->groups[pad] >> other->old.pad & 1) != 0 &&
 			(overlaps(other, stay->want.start, stay->want.end) ||
 				overlaps(other, from, last->want.end)))
 			open_stay(draft, other, last->flight);
@@ -379,6 +393,7 @@ void choose_pads(struct plan_draft *draft)
 	struct halves *open = &draft->open;
 	size_t count = open->count;
 
+	index_ports(draft);
 	for (size_t i = 0; i < count; i++)
 		find_wait(draft, open->items[i]);
 	for (size_t i = 0; i < count; i++) {
@@ -388,6 +403,7 @@ void choose_pads(struct plan_draft *draft)
 	}
 
 	halves_sort(open, halves_by_start);
+	index_ports(draft);
 	for (size_t k = 0; k < sizeof(passes) / sizeof(*passes); k++) {
 		for (size_t i = 0; i < open->count && !draft->is_too_large;
 			i++) {

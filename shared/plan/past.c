@@ -31,14 +31,15 @@ static bool was_turnaround(struct plan_draft *draft, const struct half *landing,
 		return true;
 	if (window->end - window->start <= assumed_ms || aircraft[0] == '\0' ||
 		!need_flights(
-			draft, PLAN_NEED_LOG, aircraft, landing->old.start) ||
-		!draft_spend(draft, draft->facts->row_count))
+			draft, PLAN_NEED_LOG, aircraft, landing->old.start))
 		return false;
 
-	for (size_t i = 0; i < draft->facts->row_count; i++) {
-		const struct half *other = &draft->halves[i];
+	struct halves all = index_of_aircraft(draft, aircraft);
+	for (size_t i = 0; i < all.count; i++) {
+		const struct half *other = all.items[i];
 
-		if (other->port == landing->port && half_is_take_off(other) &&
+		if (other->row != NULL && other->port == landing->port &&
+			half_is_take_off(other) &&
 			other->old.start > window->start - LOCAL_DAY_MS / 2 &&
 			other->old.start < window->end + LOCAL_DAY_MS &&
 			strcmp(other->row->record.aircraft, aircraft) == 0 &&
@@ -237,14 +238,13 @@ static bool is_flown(const struct half *half)
 const struct half *past_last_landing(
 	struct plan_draft *draft, const char *aircraft)
 {
+	struct halves all = index_of_aircraft(draft, aircraft);
 	const struct half *last = NULL;
 
-	if (aircraft[0] == '\0' || !draft_spend(draft, draft->facts->row_count))
-		return NULL;
-	for (size_t i = 0; i < draft->facts->row_count; i++) {
-		const struct half *half = &draft->halves[i];
+	for (size_t i = 0; i < all.count; i++) {
+		const struct half *half = all.items[i];
 
-		if (is_flown(half) &&
+		if (half->row != NULL && is_flown(half) &&
 			half->old.start > draft->now - LOCAL_DAY_MS &&
 			(last == NULL || half->old.start > last->old.start) &&
 			strcmp(half->aircraft, aircraft) == 0)

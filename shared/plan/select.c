@@ -173,9 +173,9 @@ static void add_series(
 	if (!need_record(draft, model))
 		return;
 
-	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 2);
-		i++) {
-		struct half *half = &draft->halves[i];
+	struct halves all = index_of_aircraft(draft, model->aircraft);
+	for (size_t i = 0; i < all.count; i++) {
+		struct half *half = all.items[i];
 
 		if (days_after(half, model) > 0 &&
 			past_is_same_route(half, model) &&
@@ -200,6 +200,31 @@ static void add_series(
 
 /* ---- the selection ---- */
 
+/* A working day, its last flight and that flight's windows take less than this.
+ */
+#define FLEET_DAY_MS (4 * LOCAL_DAY_MS)
+
+/* True if the facts have the flights among which the request selects. */
+static bool need_selection(struct plan_draft *draft, const struct half *named)
+{
+	const struct plan_request *request = draft->request;
+	bool is_fleet = request->scope == PLAN_FLEET;
+	const char *aircraft = is_fleet ? "" : named->aircraft;
+	time_ms from = named->old.start;
+
+	if (!is_fleet && aircraft[0] == '\0')
+		return true;
+	if (request->action == PLAN_REPEAT || request->action == PLAN_REBOOK ||
+		request->is_series)
+		(void)need_flights(draft, PLAN_NEED_LOG, aircraft, from);
+	else if (is_fleet && request->selected_count == 1 &&
+		 (request->action == PLAN_DELAY ||
+			 request->action == PLAN_CANCEL))
+		return need_fleet(draft, from,
+			latest_of(from, draft->now) + FLEET_DAY_MS);
+	return need_flights(draft, PLAN_NEED_FLIGHTS, aircraft, from);
+}
+
 /* Return the half with which a named flight begins, or NULL. */
 static struct half *find_named(
 	struct plan_draft *draft, const struct plan_selected *selected)
@@ -214,18 +239,8 @@ static struct half *find_named(
 	if (half == NULL)
 		return NULL;
 
-	const char *aircraft =
-		request->scope == PLAN_FLEET ? "" : half->aircraft;
-	if (request->scope == PLAN_FLEET || aircraft[0] != '\0') {
-		time_ms from = half->old.start;
-
-		if (request->action == PLAN_REPEAT ||
-			request->action == PLAN_REBOOK || request->is_series)
-			(void)need_flights(
-				draft, PLAN_NEED_LOG, aircraft, from);
-		if (!need_flights(draft, PLAN_NEED_FLIGHTS, aircraft, from))
-			return NULL;
-	}
+	if (!need_selection(draft, half))
+		return NULL;
 	if (half->row->record.has_pair)
 		(void)need_half(draft, &half->row->record.pair);
 

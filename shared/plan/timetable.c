@@ -156,7 +156,8 @@ void pads_explain(struct plan_draft *draft, struct plan_note *note,
 struct window_walk {
 	const struct half *half; /* is left out, with its partner */
 	struct period time;
-	size_t taken, open;
+	size_t taken;
+	struct halves open; /* those that are left */
 	struct known_block placed;
 };
 
@@ -165,7 +166,8 @@ static struct window_walk walk_begin(struct plan_draft *draft,
 {
 	(void)need_timetable(draft, half->port, from, until);
 	return (struct window_walk){half, {from, until},
-		known_seek(half->port, from - half->port->longest_ms)};
+		known_seek(half->port, from - half->port->longest_ms),
+		index_near(draft, half->port, from, until)};
 }
 
 static const struct known_block *walk_next(
@@ -185,11 +187,10 @@ static const struct known_block *walk_next(
 			return block;
 	}
 
-	if (walk->open == 0 && !draft_spend(draft, draft->open.count / 2))
-		return NULL;
-	while (walk->open < draft->open.count) {
-		const struct half *own = draft->open.items[walk->open++];
+	while (walk->open.count > 0) {
+		const struct half *own = *walk->open.items++;
 
+		walk->open.count--;
 		if (own->port != port || own->kept.start >= walk->time.until ||
 			own->kept.end <= walk->time.from || !own->is_placed ||
 			own == walk->half || own == walk->half->partner)

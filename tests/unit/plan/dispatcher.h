@@ -224,15 +224,16 @@ static void fetch(
 			(need->kind == PLAN_NEED_FLIGHTS ||
 				need->kind == PLAN_NEED_LOG) &&
 			(need->name[0] == '\0' ||
-				strcmp(need->name, now->aircraft) == 0);
+				strcmp(need->name, now->aircraft) == 0) &&
+			now->start < need->period.until;
 		bool is_in_timetable =
-			is_wallet && need->kind == PLAN_NEED_TIMETABLE &&
+			need->kind == PLAN_NEED_TIMETABLE &&
 			strcmp(need->name, now->port) == 0 &&
 			now->state < PERCH_WAITLISTED &&
 			now->start < need->period.until &&
 			(now->end > need->period.from || stop_is_on_pad(now));
 
-		if (is_in_timetable)
+		if (is_in_timetable && is_wallet)
 			plan_add_taken(facts, now, "alice");
 		if (is_listed && (is_wallet || need->kind == PLAN_NEED_LOG))
 			add_log_line(facts, one);

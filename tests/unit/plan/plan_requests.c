@@ -762,3 +762,50 @@ TEST(a_plan_has_a_limit_of_work)
 		plan_make(&plan, facts, &request, f->now, work), ERR_OK);
 	plan_facts_free(&facts);
 }
+
+/* Return the work of a fleet's delay. Each aircraft flies once a day. */
+static size_t delay_fleet(size_t count)
+{
+	static struct plan_wish wishes[PLAN_FLIGHTS_MAX];
+	enum { DAYS = 7 };
+
+	dispatcher_open(0);
+	for (size_t i = 0; i < DAYS * count; i++) {
+		time_ms start = MONDAY + 7 * HOUR +
+				(time_ms)(i / count) * 24 * HOUR +
+				(time_ms)(i % count) * MINUTE;
+
+		wishes[i] = (struct plan_wish){
+			.halves = {{"haneda", "A", start, MINUTE / 2},
+				{"kansai", "A", start + 10 * MINUTE,
+					MINUTE / 2}}};
+		snprintf(
+			wishes[i].aircraft, PLAN_NAME_SIZE, "JA%zu", i % count);
+	}
+	struct plan_request request = {
+		PLAN_BOOK, wishes, DAYS * count, .is_carried = true};
+	struct plan_facts *facts = make_plan(&plan, &request, false);
+	plan_facts_free(&facts);
+	for (size_t tx = 0; tx < plan.tx_count; tx++)
+		dispatcher_send(tx);
+
+	request = (struct plan_request){PLAN_DELAY,
+		.selected = &(struct plan_selected){archive.bookings[0].now.id},
+		.selected_count = 1, .scope = PLAN_FLEET, .by_ms = 20 * MINUTE,
+		.is_carried = true};
+	facts = make_plan(&plan, &request, false);
+	assert_int_equal(plan.step_count, 2 * count);
+	assert_int_equal(plan.obstacle_count + trial.refusal.code, 0);
+	assert_true(facts->row_count < archive.count);
+	plan_facts_free(&facts);
+	return plan.work;
+}
+
+/* The larger delay has more changes than one block can hold. */
+TEST(a_fleet_is_planned_in_linear_work)
+{
+	size_t few = delay_fleet(28), many = delay_fleet(280);
+
+	print_message("work: %zu and %zu\n", few, many);
+	assert_true(many < 12 * few);
+}

@@ -7,6 +7,7 @@
 #include "plan/ledger.h"
 
 enum { WORK_ROW = 300 }; /* reading a reservation, and adding it as a fact */
+enum { WORK_SKIPPED = 100 }; /* only reading it */
 
 static bool is_own(const struct fact_sources *from, const struct perch_key *key)
 {
@@ -59,7 +60,7 @@ size_t gather_ended(struct plan_facts *facts, const struct fact_sources *from)
 }
 
 static size_t add_fleet(struct plan_facts *facts,
-	const struct fact_sources *from, size_t work_max)
+	const struct fact_sources *from, time_ms until, size_t work_max)
 {
 	struct flight_cursor cursor = flight_index_begin(from->flights);
 	struct flight_row row;
@@ -67,8 +68,11 @@ static size_t add_fleet(struct plan_facts *facts,
 
 	while (work <= work_max && flight_index_next(from->flights,
 					   &from->company, &cursor, &row)) {
-		add_row(facts, &row);
-		work += WORK_ROW;
+		bool is_needed = row.reservation.start < until;
+
+		if (is_needed)
+			add_row(facts, &row);
+		work += is_needed ? WORK_ROW : WORK_SKIPPED;
 	}
 	return work;
 }
@@ -199,9 +203,11 @@ size_t gather_facts(struct plan_facts *facts, const struct fact_sources *from,
 			facts, from->state, need, from->is_japanese);
 		break;
 	case PLAN_NEED_FLIGHTS:
-		work = need->name[0] == '\0' ? add_fleet(facts, from, work_max)
-					     : add_aircraft(facts, from,
-						       need->name, work_max);
+		work = need->name[0] == '\0'
+			       ? add_fleet(facts, from, need->period.until,
+					 work_max)
+			       : add_aircraft(
+					 facts, from, need->name, work_max);
 		break;
 	case PLAN_NEED_LOG:
 		work = add_log(facts, from, need);
