@@ -35,6 +35,7 @@ struct plan_attempt {
 	struct fact_sources sources;
 	time_ms now;
 	bool is_long;
+	bool has_too_many; /* flights, so a long turn does not help */
 	size_t work, rounds;
 
 	struct plan_facts *facts; /* owned */
@@ -64,6 +65,8 @@ static enum err make(struct plan_attempt *self)
 
 		enum err err = plan_make(plan, self->facts,
 			&self->body->request, self->now, work_left(self));
+		self->has_too_many =
+			err == ERR_FULL && plan->work <= work_left(self);
 		self->work += plan->work;
 		if (err != ERR_NOT_FOUND)
 			return err;
@@ -295,6 +298,11 @@ static void serve_plan(struct http_request *request)
 		web_answer(request, json);
 	else if (err == ERR_NOT_FOUND)
 		ask_evaluator(request);
+	else if (self.has_too_many)
+		web_refuse(request, HTTP_CONTENT_TOO_LARGE, "too_large",
+			"the plan has more than %d flights; plan fewer "
+			"flights or days at a time",
+			PLAN_FLIGHTS_MAX);
 	else if (err == ERR_FULL && !self.is_long)
 		await_long_turn(request);
 	else if (err == ERR_FULL)
