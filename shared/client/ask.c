@@ -53,11 +53,15 @@ static enum err ask_new(struct perch *client, int target, struct request **out,
 static enum perch_err ask_send(
 	struct perch *client, struct request *request, uint64_t *number)
 {
+	*number = request->number;
+	if (client->call_memory.holds_queries) {
+		requests_check_by(client, 0);
+		return PERCH_OK;
+	}
 	if (request->query.evaluator && !request->pinned)
 		read_ahead_send(client, request, clock_monotonic());
 	else
 		conns_send(client, request, clock_monotonic());
-	*number = request->number;
 	return PERCH_OK;
 }
 

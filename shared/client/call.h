@@ -76,6 +76,8 @@ struct call_memory {
 	/* If the nodes do not admit the key, a call keeps trying and ends with
 	 * PERCH_NO_ANSWER, because the key may be enrolled meanwhile. */
 	bool awaits_enrolment;
+	/* New queries are sent together when the client next waits. */
+	bool holds_queries;
 };
 struct call_memory *call_memory(const struct perch_call *call);
 void call_note_height(struct perch_call *call, uint64_t height);
