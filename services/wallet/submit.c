@@ -204,7 +204,7 @@ struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx)
 
 struct result wallet_simulate_now(struct wallet *wallet, struct perch_tx *tx)
 {
-	if (!tx_simulate(wallet_call(wallet), tx, &wallet->receipt))
+	if (!tx_simulate(wallet_call(wallet), 0, tx, &wallet->receipt))
 		return unsent_result(wallet, tx);
 	return protocol_explain(
 		wallet, refused_result_of(wallet, tx, &wallet->receipt.status));
@@ -232,6 +232,13 @@ struct result wallet_send(struct wallet *wallet, struct perch_tx *tx)
 
 	wallet_extend_validity(wallet, tx);
 	return send_with(wallet, tx, (struct tx_options){wallet->wait},
+		wallet->tx_timeout_ms);
+}
+
+struct result wallet_send_again(struct wallet *wallet, struct perch_tx *tx)
+{
+	return send_with(wallet, tx,
+		(struct tx_options){wallet->wait, .was_sent = true},
 		wallet->tx_timeout_ms);
 }
 

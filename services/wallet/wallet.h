@@ -197,6 +197,8 @@ void wallet_extend_validity(const struct wallet *wallet, struct perch_tx *tx);
  * run, simulate it. The result is valid until the next transaction or dry run.
  */
 struct result wallet_send(struct wallet *wallet, struct perch_tx *tx);
+/* The same for a transaction that a node may have received before. */
+struct result wallet_send_again(struct wallet *wallet, struct perch_tx *tx);
 /* Ask the evaluator for the result that a transaction would get now. */
 struct result wallet_simulate(struct wallet *wallet, struct perch_tx *tx);
 /* The same, without waiting until the evaluator has the final blocks. */

@@ -1,16 +1,61 @@
-/* calls/fetch.c -- see fetch.h. */
+/* calls/fetch.c -- fetches the facts that have no proof. See fetch.h.
+ *
+ * Each response can add queries to the same pipeline, such as the one for the
+ * next page. So all lists advance together, and a long list is split by time
+ * into several.
+ */
 #include "calls/fetch.h"
 
-#include <stdlib.h>
-#include <string.h>
-
-#include "base/check.h"
-#include "calls/schedule.h"
+#include "calls/pipeline.h"
 #include "contract/contract.h"
-#include "po/po.h"
+#include "plan/grow.h"
 
 enum { PAGES_MAX = 4096 }; /* pages of one list */
-enum { TRIES_MAX = 8 };
+enum { PARTS_MAX = 16 };   /* one page splits its list into so many */
+
+struct fact_query {
+	enum {
+		ASK_PORT,
+		ASK_POLICY,
+		ASK_WEEK,
+		ASK_TIMETABLE,
+		ASK_LOG,
+		ASK_RESERVATION,
+		ASK_HISTORY,
+	} kind;
+	struct fetched_port *port;
+	struct period period; /* of a timetable: the part that is left */
+	size_t pages;
+
+	time_ms last_start; /* on the timetable's last page; 0: there is none */
+	bool is_stalled;    /* it must continue without other queries */
+
+	struct log_search *log;
+	uint8_t cursor[32];
+	size_t cursor_size;
+
+	struct history_cursor history;
+	struct perch_id id;
+	struct perch_reservation record; /* after the last change so far */
+};
+
+/* The flight log that a need reads. */
+struct log_search {
+	const struct plan_need *need;
+	time_ms from;   /* the log is read back to this time */
+	bool has_flown; /* older lines cannot say where the aircraft is */
+};
+
+/* The state of one call of this file. All arrays are owned. */
+struct fetching {
+	struct fetcher *fetcher;
+	struct pipeline pipeline; /* its count is that of `queries` */
+	struct fact_query *queries, *stalled;
+	struct perch_logged_flight *live; /* the lines of live reservations */
+	struct perch_reservation *taken;  /* from the pages of timetables */
+	size_t stalled_count, live_count, taken_count;
+	bool is_alone; /* a stalled list is being read */
+};
 
 void fetch_open(struct fetcher *self, struct perch_call *call,
 	struct own_company *company, struct reported_head head)
@@ -25,30 +70,51 @@ void fetch_close(struct fetcher *self)
 		struct fetched_port *port = self->ports;
 
 		self->ports = port->next;
+		free(port->read);
 		free(port);
 	}
-	if (self->facts != NULL)
-		plan_facts_free(&self->facts);
+	plan_facts_free(&self->facts);
 	perch_schedule_free(&self->window);
 }
 
-/* Wait for a query that has returned `err`. False: it has no answer, or the
- * thing does not exist. */
-static bool fetch_await(struct fetcher *self, enum perch_err err,
-	const uint64_t *request, struct perch_event *event)
+static void add_query(struct fetching *self, struct fact_query query)
 {
-	bool has_answer = call_await(self->call, err, request, event);
-
-	call_renew(self->call);
-	self->has_failed |= !has_answer && event->err != PERCH_ERR_NOT_FOUND;
-	return has_answer;
+	*APPEND(self->queries, self->pipeline.count) = query;
 }
 
-static void fail_endless(struct fetcher *self)
+static bool add_next_page(struct fetching *self, struct fact_query *query)
 {
-	self->has_failed = true;
-	call_fail(self->call, PERCH_NO_ANSWER, "behind",
-		"the evaluator's list does not end; use another evaluator");
+	if (++query->pages == PAGES_MAX)
+		return call_fail(self->fetcher->call, PERCH_NO_ANSWER, "behind",
+			"the evaluator's list does not end; use another "
+			"evaluator");
+	add_query(self, *query);
+	return true;
+}
+
+/* The last page has covered the time `page`. Give the rest of its list to
+ * queries that should need one page each, and leave the first part in `query`.
+ */
+static void split_list(
+	struct fetching *self, struct fact_query *query, struct period page)
+{
+	struct fact_query part = {query->kind, query->port, query->period,
+		query->pages, .log = query->log};
+
+	if (page.from < query->period.from || page.from >= page.until ||
+		page.until >= query->period.until ||
+		self->pipeline.count >= PAGES_MAX)
+		return;
+
+	time_ms rest = query->period.until - page.until;
+	time_ms count = earlier_of(
+		rest / ((page.until - page.from) * 3 / 4 + 1) + 1, PARTS_MAX);
+	for (time_ms i = count - 1; i > 0; i--) {
+		part.period.until = query->period.until;
+		part.period.from = query->period.until =
+			page.until + rest / count * i;
+		add_query(self, part);
+	}
 }
 
 /* Call this for each answer that lists records without a proof. */
@@ -60,13 +126,14 @@ static void note_list(struct fetcher *self, const struct perch_event *event,
 			true, as_of->height, event->evaluator};
 }
 
-static bool is_own(
-	const struct fetcher *self, const struct perch_reservation *r)
+/* ---- ports ---- */
+
+static void ask_for_port(struct fetching *self, struct fetched_port *port)
 {
-	return company_has_key(self->company, &r->operator_key);
+	add_query(self, (struct fact_query){ASK_PORT, port});
+	add_query(self, (struct fact_query){ASK_POLICY, port});
 }
 
-/* Return NULL if the port was not fetched. */
 static struct fetched_port *find_port(
 	const struct fetcher *self, const char *name)
 {
@@ -77,50 +144,25 @@ static struct fetched_port *find_port(
 	return at;
 }
 
-static uint64_t hourly_of(const struct perch_reservation *r, bool is_alternate)
+/* Return a port's entry. A new entry is filled when the pipeline runs. */
+static struct fetched_port *want_port(struct fetching *self, const char *name)
 {
-	const struct perch_terms *terms = r->terms;
+	struct fetched_port *port = find_port(self->fetcher, name);
 
-	if (r->terms_count == 0)
-		return 0;
-	if (is_alternate)
-		return terms->alternate_count > 0 ? terms->alternate->hourly
-						  : 0;
-	return terms->rate_count > 0 ? terms->rate->hourly : 0;
+	if (port != NULL)
+		return port;
+	port = calloc(1, sizeof(*port));
+	CHECK(port != NULL && strlen(name) <= PERCH_NAME_MAX);
+	memcpy(port->port.record.name, name, strlen(name));
+	port->next = self->fetcher->ports;
+	self->fetcher->ports = port;
+	ask_for_port(self, port);
+	return port;
 }
 
-static void add_own(struct fetcher *self, const struct perch_reservation *r)
+static bool port_exists(const struct fetched_port *port)
 {
-	struct fetched_port *at = find_port(self, r->port);
-
-	plan_add_own(self->facts, r, 0);
-	for (size_t i = 0; i < 2 && at != NULL && r->state < PERCH_WAITLISTED;
-		i++) {
-		if (hourly_of(r, i == 1) > at->claimed[i].hourly)
-			at->claimed[i] = (struct claimed_rate){
-				hourly_of(r, i == 1), r->start};
-	}
-}
-
-/* ---- ports ---- */
-
-/* The page is valid until the next request. NULL: there is none. */
-static const struct perch_timetable *ask_timetable(
-	struct fetcher *self, const char *port, time_ms from)
-{
-	struct perch_event event;
-	uint64_t request;
-
-	if (self->has_failed)
-		return NULL;
-
-	/* libperch rejects a name that no port can have. */
-	enum perch_err err =
-		perch_timetable(self->call->client, port, from, &request);
-	if (err != PERCH_OK || !fetch_await(self, err, &request, &event))
-		return NULL;
-	note_list(self, &event, &event.timetable->as_of);
-	return event.timetable;
+	return port->has_record && port->has_policy;
 }
 
 static bool depends_on_pad(const struct perch_clause *clauses, size_t count)
@@ -133,48 +175,34 @@ static bool depends_on_pad(const struct perch_clause *clauses, size_t count)
 	return false;
 }
 
-/* Write all but `next`. False: there is no such port, or has_failed. */
-static bool read_port(
-	struct fetcher *self, struct fetched_port *out, const char *name)
+static void take_port(struct fetcher *self, struct fetched_port *port,
+	const struct perch_event *event)
 {
-	struct perch_event event;
-	uint64_t request;
+	if (event->type == PERCH_EVENT_TIMETABLE) {
+		const struct perch_port *record = &event->timetable->port;
 
-	const struct perch_timetable *empty =
-		ask_timetable(self, name, perch_now() + HORIZON_MS);
-	if (empty == NULL)
-		return false;
-	struct fetched_port found = {{empty->port}, .next = out->next};
-	if (!fetch_await(self,
-		    perch_ask_policy(self->call->client, name, &request),
-		    &request, &event))
-		return false;
+		note_list(self, event, &event->timetable->as_of);
+		port->has_record =
+			strcmp(record->name, port->port.record.name) == 0;
+		if (port->has_record)
+			port->port.record = *record;
+	} else {
+		const struct perch_policy *policy = &event->policy->policy;
 
-	const struct perch_policy *policy = &event.policy->policy;
-	found.port.clock = policy_local_time(policy);
-	found.lacks_clock = !policy->has_local_time;
-	found.lacks_week = policy->hours_count + policy->rules_count > 0;
-	found.has_pad_rules =
-		depends_on_pad(policy->hours, policy->hours_count) ||
-		depends_on_pad(policy->rules, policy->rules_count);
-	self->has_rules |= found.lacks_week;
-	plan_add_port(self->facts, &found.port.record, &found.port.clock, NULL);
-	*out = found;
-	return true;
-}
+		port->has_policy = true;
+		port->port.clock = policy_local_time(policy);
+		port->lacks_clock = !policy->has_local_time;
+		port->lacks_week =
+			policy->hours_count + policy->rules_count > 0;
+		port->has_pad_rules =
+			depends_on_pad(policy->hours, policy->hours_count) ||
+			depends_on_pad(policy->rules, policy->rules_count);
+		self->has_rules |= port->lacks_week;
+	}
 
-struct fetched_port *fetch_port(struct fetcher *self, const char *name)
-{
-	CALL_SCOPE(self->call);
-	struct fetched_port *known = find_port(self, name);
-	struct fetched_port found = {.next = self->ports};
-
-	if (known != NULL || !read_port(self, &found, name))
-		return known;
-	self->ports = malloc(sizeof(found));
-	CHECK(self->ports != NULL);
-	*self->ports = found;
-	return self->ports;
+	if (port_exists(port))
+		plan_add_port(self->facts, &port->port.record,
+			&port->port.clock, NULL);
 }
 
 /* Add the times between a pad's open periods. */
@@ -209,233 +237,500 @@ void fetch_add_week(struct plan_facts *facts, const struct perch_week *week,
 		add_closed(facts, week, port->name, port->pads[i].name);
 }
 
-/* Only a dry run finds the closed times after this week. */
-static void read_week(struct fetcher *self, const struct perch_port *port)
-{
-	struct perch_event event;
-	uint64_t request;
-	enum perch_err err =
-		perch_ask_week(self->call->client, port->name, &request);
-
-	if (fetch_await(self, err, &request, &event))
-		fetch_add_week(self->facts, event.week, port);
-}
-
-static void read_timetable(struct fetcher *self, const struct plan_need *need)
-{
-	struct fetched_port *port = fetch_port(self, need->name);
-	/* A reservation's exact start would continue an earlier list. */
-	time_ms from = need->period.from > 0 ? need->period.from - 1 : 0;
-
-	if (port != NULL && port->lacks_week) {
-		port->lacks_week = false;
-		read_week(self, &port->port.record);
-	}
-
-	for (size_t pages = 0; port != NULL && pages < PAGES_MAX; pages++) {
-		const struct perch_timetable *page =
-			ask_timetable(self, need->name, from);
-		if (page == NULL)
-			break;
-
-		for (size_t i = 0; i < page->reservations_count; i++) {
-			const struct perch_reservation *r =
-				&page->reservations[i];
-
-			plan_add_taken(self->facts, r, "");
-			if (is_own(self, r))
-				add_own(self, r);
-			from = r->start;
-		}
-		if (!page->more || from >= need->period.until)
-			return;
-	}
-	if (port != NULL && !self->has_failed)
-		fail_endless(self);
-}
-
 /* ---- reservations ---- */
 
-bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
-	const struct perch_id *id)
+static void add_own(struct fetching *self, const struct perch_reservation *r)
 {
-	CALL_SCOPE(self->call);
-	struct history_reader history = {.reservation = id};
-	const struct perch_transition *change;
+	if (!company_has_key(self->fetcher->company, &r->operator_key))
+		return;
 
-	if (self->has_failed)
-		return false;
-	*out = (struct perch_reservation){0};
-	while ((change = history_reader_next(self->call, &history)) != NULL)
-		*out = change->reservation;
-	self->has_failed = !history_is_answered(&history);
-	if (self->has_failed)
-		return false;
-	note_list(self, &history.event, &history.event.history->as_of);
-	return history.cursor.after > 0 && out->state != 0 && is_own(self, out);
+	struct fetched_port *at = want_port(self, r->port);
+	plan_add_own(self->fetcher->facts, r, 0);
+	for (size_t i = 0; i < 2 && r->state < PERCH_WAITLISTED; i++) {
+		if (fetch_hourly(r, i == 1) > at->claimed[i].hourly)
+			at->claimed[i] = (struct claimed_rate){
+				fetch_hourly(r, i == 1), r->start};
+	}
 }
 
-static void read_reservation(struct fetcher *self, const struct perch_id *id)
+/* Return the first time from this one on that no page has covered. */
+static time_ms first_unread(const struct fetched_port *port, time_ms time)
 {
-	struct perch_reservation found;
+	for (size_t i = 0; i < port->read_count;) {
+		struct period read = port->read[i++];
 
-	if (fetch_reservation(self, &found, id) &&
-		fetch_port(self, found.port) != NULL)
-		add_own(self, &found);
+		if (read.from <= time && time < read.until) {
+			time = read.until;
+			i = 0;
+		}
+	}
+	return time;
+}
+
+static enum perch_err ask_timetable(
+	struct perch *client, struct fact_query *query, uint64_t *request)
+{
+	time_ms from = first_unread(query->port, query->period.from);
+
+	if (from >= query->period.until)
+		return PERCH_OK;
+
+	/* Only a reservation's exact start continues the evaluator's list. */
+	if (query->last_start == 0 || from > query->period.from)
+		query->last_start = from > 0 ? from - 1 : 0;
+	query->period.from = from;
+	return perch_timetable(client, query->port->port.record.name,
+		query->last_start, request);
+}
+
+/* The evaluator stores one position for a connection. Without that position, a
+ * list cannot get past a whole page of reservations that overlap. */
+static bool take_timetable(struct fetching *self, struct fact_query *query,
+	const struct perch_timetable *page)
+{
+	struct fetched_port *port = query->port;
+	struct period *left = &query->period;
+
+	for (size_t i = 0; i < page->reservations_count; i++) {
+		const struct perch_reservation *r = &page->reservations[i];
+
+		*APPEND(self->taken, self->taken_count) = *r;
+		add_own(self, r);
+		query->last_start = r->start;
+	}
+
+	time_ms until = page->more ? query->last_start : INT64_MAX;
+	if (until > left->from) {
+		struct period read = {left->from, until};
+
+		*APPEND(port->read, port->read_count) = read;
+		if (page->more && page->reservations[0].start > read.from)
+			read.from = page->reservations[0].start;
+		split_list(self, query, read);
+		left->from = until;
+	} else if (!self->is_alone) {
+		*APPEND(self->stalled, self->stalled_count) = *query;
+		return true;
+	}
+	return left->from >= left->until || add_next_page(self, query);
 }
 
 /* A gap since the booking can hide a move. The planner then gets no history, so
  * that it does not book the flight again. */
-static void read_history(struct fetcher *self, const struct perch_id *id)
+static bool take_history(struct fetching *self, struct fact_query *query,
+	const struct perch_event *event)
 {
-	struct history_reader history = {.reservation = id};
-	const struct perch_transition *change;
+	const struct perch_history *page = event->history;
+	uint64_t gap_end = 0;
 
-	while ((change = history_reader_next(self->call, &history)) != NULL) {
-		const struct perch_history *page = history.event.history;
+	if (!history_begin_page(&query->history, event->evaluator))
+		return add_next_page(self, query);
+	if (page->gaps_count > 0 &&
+		!page->gaps[page->gaps_count - 1].is_restore)
+		gap_end = page->gaps[page->gaps_count - 1].last + 1;
 
-		if (page->gaps_count == 0 ||
-			page->gaps[page->gaps_count - 1].is_restore ||
-			page->gaps[page->gaps_count - 1].last <
-				change->reservation.height)
-			plan_add_change(self->facts, change);
+	for (size_t i = 0; i < page->transitions_count; i++) {
+		const struct perch_transition *change = &page->transitions[i];
+
+		if (!history_advance(&query->history, change))
+			continue;
+		query->record = change->reservation;
+		if (query->kind == ASK_HISTORY &&
+			change->reservation.height >= gap_end)
+			plan_add_change(self->fetcher->facts, change);
 	}
-	self->has_failed |= !history_is_answered(&history);
+	if (page->more && page->transitions_count > 0)
+		return add_next_page(self, query);
+
+	if (query->kind == ASK_RESERVATION) {
+		note_list(self->fetcher, event, &page->as_of);
+		if (query->record.state != 0)
+			add_own(self, &query->record);
+	}
+	return true;
 }
 
 /* ---- the flight log ---- */
 
-/* The log's lines of live reservations. */
-struct live_lines {
-	struct perch_logged_flight *all;
-	size_t count;
-	bool has_flown; /* older lines cannot say where the aircraft is */
-};
-
-static void take_page(struct fetcher *self, struct live_lines *live,
-	const struct perch_flight_log *page, bool is_of_company)
+static enum perch_err ask_log(const struct fetcher *self,
+	const struct fact_query *query, uint64_t *request)
 {
-	live->all = reallocarray(live->all,
-		live->count + page->flights_count + 1, sizeof(*live->all));
-	CHECK(live->all != NULL);
+	struct perch_key company = company_key(self->company);
+	const char *aircraft = query->log->need->name;
+	bool is_of_company = aircraft[0] == '\0';
+
+	return perch_ask_flight_log(self->call->client,
+		is_of_company ? &company : NULL,
+		is_of_company ? NULL : aircraft, NULL,
+		query->period.from > 0 ? query->period.from : 0,
+		query->period.until,
+		(struct perch_bytes){query->cursor, query->cursor_size},
+		request);
+}
+
+static bool take_log(struct fetching *self, struct fact_query *query,
+	const struct perch_flight_log *page)
+{
+	const struct plan_need *need = query->log->need;
 
 	for (size_t i = 0; i < page->flights_count; i++) {
 		const struct perch_logged_flight *line = &page->flights[i];
 
-		live->has_flown |= line->landed != 0 || line->departed != 0;
-		if (line->state >= PERCH_HELD && line->state < PERCH_WAITLISTED)
-			live->all[live->count++] = *line;
+		query->log->has_flown |=
+			line->landed != 0 || line->departed != 0;
+		if (need->kind == PLAN_NEED_FLIGHTS &&
+			line->state >= PERCH_HELD &&
+			line->state < PERCH_WAITLISTED)
+			*APPEND(self->live, self->live_count) = *line;
 		if (line->has_reservation &&
-			(is_of_company || company_has_key(self->company,
-						  &line->operator_key)))
-			plan_add_line(self->facts, line);
+			(need->name[0] == '\0' ||
+				company_has_key(self->fetcher->company,
+					&line->operator_key)))
+			plan_add_line(self->fetcher->facts, line);
 	}
+
+	query->cursor_size = page->next.size;
+	if (query->cursor_size == 0)
+		return true;
+	memcpy(query->cursor, page->next.data, page->next.size);
+	if (page->flights_count > 0)
+		split_list(self, query,
+			(struct period){page->flights[0].listed,
+				page->flights[page->flights_count - 1].listed});
+	return add_next_page(self, query);
 }
 
-/* `aircraft` is empty for the company's log. */
-static void read_log(struct fetcher *self, struct live_lines *live,
-	const char *aircraft, struct period time)
+/* ---- the pipeline ---- */
+
+static enum perch_err on_ask(
+	void *context, size_t index, struct pipeline_query *out)
 {
-	struct perch_key company = company_key(self->company);
-	bool is_of_company = aircraft[0] == '\0';
-	uint8_t cursor[32];
-	struct perch_bytes next = {cursor, 0};
-	struct perch_event event;
-	uint64_t request;
+	struct fetching *self = context;
+	struct fact_query *query = &self->queries[index];
+	struct perch *client = self->fetcher->call->client;
+	const char *port =
+		query->port != NULL ? query->port->port.record.name : NULL;
+	enum perch_err err = PERCH_OK;
 
-	for (size_t pages = 0; pages < PAGES_MAX && !self->has_failed;
-		pages++) {
-		enum perch_err err = perch_ask_flight_log(self->call->client,
-			is_of_company ? &company : NULL,
-			is_of_company ? NULL : aircraft, NULL,
-			time.from > 0 ? time.from : 0, time.until, next,
-			&request);
-		if (!fetch_await(self, err, &request, &event))
-			return;
-
-		note_list(self, &event, &event.flight_log->as_of);
-		take_page(self, live, event.flight_log, is_of_company);
-		next.size = event.flight_log->next.size;
-		if (next.size == 0)
-			return;
-		memcpy(cursor, event.flight_log->next.data, next.size);
+	out->response_bytes =
+		query->kind == ASK_TIMETABLE || query->kind == ASK_LOG
+			? PIPELINE_PAGE_BYTES
+			: PIPELINE_PORT_BYTES;
+	switch (query->kind) {
+	case ASK_PORT:
+		err = perch_timetable(
+			client, port, perch_now() + HORIZON_MS, &out->request);
+		break;
+	case ASK_POLICY:
+		err = perch_ask_policy(client, port, &out->request);
+		break;
+	case ASK_WEEK:
+		return perch_ask_week(client, port, &out->request);
+	case ASK_TIMETABLE:
+		err = ask_timetable(client, query, &out->request);
+		break;
+	case ASK_LOG:
+		return ask_log(self->fetcher, query, &out->request);
+	case ASK_RESERVATION:
+	case ASK_HISTORY:
+		return perch_history(client, &query->id, NULL, NULL,
+			query->history.after, &out->request);
 	}
-	if (!self->has_failed)
-		fail_endless(self);
+	/* libperch rejects a name that no port can have. */
+	return err == PERCH_ERR_LENGTH ? PERCH_OK : err;
+}
+
+static bool on_response(
+	void *context, size_t index, const struct perch_event *event)
+{
+	struct fetching *self = context;
+	struct fetcher *fetcher = self->fetcher;
+	/* A new query can move the array. */
+	struct fact_query query = self->queries[index];
+
+	if (event->failure != NULL)
+		return event->err == PERCH_ERR_NOT_FOUND &&
+		       query.kind <= ASK_LOG;
+
+	switch (query.kind) {
+	case ASK_PORT:
+	case ASK_POLICY:
+		take_port(fetcher, query.port, event);
+		break;
+	case ASK_WEEK:
+		fetch_add_week(
+			fetcher->facts, event->week, &query.port->port.record);
+		break;
+	case ASK_TIMETABLE:
+		note_list(fetcher, event, &event->timetable->as_of);
+		return take_timetable(self, &query, event->timetable);
+	case ASK_LOG:
+		note_list(fetcher, event, &event->flight_log->as_of);
+		return take_log(self, &query, event->flight_log);
+	case ASK_RESERVATION:
+	case ASK_HISTORY:
+		return take_history(self, &query, event);
+	}
+	return true;
+}
+
+static void run_pipeline(struct fetching *self)
+{
+	struct fetcher *fetcher = self->fetcher;
+
+	self->pipeline = (struct pipeline){
+		self->pipeline.count, on_ask, on_response, self};
+	fetcher->has_failed = fetcher->has_failed ||
+			      !pipeline_run(fetcher->call, &self->pipeline);
+	self->pipeline.count = 0;
+}
+
+/* Send the added queries, and those that follow from their responses. */
+static void run_queries(struct fetching *self)
+{
+	run_pipeline(self);
+
+	self->is_alone = true;
+	while (self->stalled_count > 0) {
+		add_query(self, self->stalled[--self->stalled_count]);
+		run_pipeline(self);
+	}
+	self->is_alone = false;
+}
+
+static int by_start(const void *first, const void *second)
+{
+	const struct perch_reservation *a = first, *b = second;
+
+	if (a->start != b->start)
+		return a->start < b->start ? -1 : 1;
+	return memcmp(&a->id, &b->id, sizeof(a->id));
+}
+
+/* Pages arrive in any order, but the facts insert quickly only at the end. */
+static void finish(struct fetching *self)
+{
+	run_queries(self);
+	if (self->taken_count > 1)
+		qsort(self->taken, self->taken_count, sizeof(*self->taken),
+			by_start);
+	for (size_t i = 0; i < self->taken_count; i++)
+		plan_add_taken(self->fetcher->facts, &self->taken[i], "");
+
+	free(self->queries);
+	free(self->stalled);
+	free(self->live);
+	free(self->taken);
+}
+
+/* ---- needs ---- */
+
+/* True if a need for flights also reads the lines of this need for a log. */
+static bool is_with_flights(const struct plan_need *log,
+	const struct plan_need *needs, size_t count)
+{
+	for (const struct plan_need *at = needs; at < needs + count; at++) {
+		if (at->kind == PLAN_NEED_FLIGHTS &&
+			strcmp(at->name, log->name) == 0 &&
+			at->period.from <= log->period.from &&
+			log->period.until <= at->period.until)
+			return true;
+	}
+	return false;
+}
+
+static void add_need(struct fetching *self, struct log_search *log)
+{
+	const struct plan_need *need = log->need;
+	struct fact_query query = {
+		ASK_LOG, .period = need->period, .log = log, .id = need->id};
+
+	switch (need->kind) {
+	case PLAN_NEED_PORT:
+		(void)want_port(self, need->name);
+		return;
+	case PLAN_NEED_TIMETABLE:
+		query.kind = ASK_TIMETABLE;
+		query.port = want_port(self, need->name);
+		/* Only a dry run finds the closed times after this week. */
+		if (query.port->lacks_week)
+			add_query(self,
+				(struct fact_query){ASK_WEEK, query.port});
+		query.port->lacks_week = false;
+		break;
+	case PLAN_NEED_FLIGHTS:
+		query.period.from = log->from = earlier_of(
+			need->period.from, perch_now() - LOCAL_DAY_MS);
+		break;
+	case PLAN_NEED_LOG:
+		break;
+	case PLAN_NEED_RESERVATION:
+		query.kind = ASK_RESERVATION;
+		break;
+	case PLAN_NEED_HISTORY:
+		query.kind = ASK_HISTORY;
+		break;
+	}
+	add_query(self, query);
 }
 
 /* An aircraft can rest in its dock for months, so read its log back to its last
  * movement. A whole fleet's docks are in the timetables of their ports. */
-static void find_live(struct fetcher *self, struct live_lines *live,
-	const char *aircraft, time_ms from)
+static void read_lists(
+	struct fetching *self, const struct plan_need *needs, size_t count)
 {
-	time_ms now = perch_now();
-	struct period time = {earlier_of(from, now - LOCAL_DAY_MS),
-		now + HORIZON_MS + LOCAL_DAY_MS};
+	struct log_search *logs = calloc(count + 1, sizeof(*logs));
 
-	read_log(self, live, aircraft, time);
-	for (int64_t days = 8;
-		days <= 512 && aircraft[0] != '\0' && !live->has_flown;
-		days *= 8) {
-		time = (struct period){
-			time.from - days * LOCAL_DAY_MS, time.from};
-		read_log(self, live, aircraft, time);
+	CHECK(logs != NULL);
+	for (size_t i = 0; i < count; i++) {
+		logs[i].need = &needs[i];
+		if (needs[i].kind != PLAN_NEED_LOG ||
+			!is_with_flights(&needs[i], needs, count))
+			add_need(self, &logs[i]);
 	}
+	run_queries(self);
+
+	for (int64_t days = 8; days <= 512; days *= 8) {
+		for (struct log_search *log = logs; log < logs + count; log++) {
+			time_ms until = log->from;
+
+			if (log->need->kind != PLAN_NEED_FLIGHTS ||
+				log->need->name[0] == '\0' || log->has_flown)
+				continue;
+			log->from -= days * LOCAL_DAY_MS;
+			add_query(self, (struct fact_query){ASK_LOG,
+						.period = {log->from, until},
+						.log = log});
+		}
+		run_queries(self);
+	}
+	free(logs);
 }
 
-/* Add the reservations of a page that have a line from `first` on, and clear
- * the state of those lines. A line may name a key that was replaced. */
-static void match_page(struct fetcher *self, struct live_lines *live,
-	size_t first, const struct perch_timetable *page)
+static int by_port(const void *first, const void *second)
 {
-	for (size_t i = 0; i < page->reservations_count; i++) {
-		const struct perch_reservation *r = &page->reservations[i];
+	const struct perch_logged_flight *a = first, *b = second;
+	int order = strcmp(a->port, b->port);
 
-		for (size_t k = first; k < live->count; k++) {
-			if (memcmp(&live->all[k].reservation, &r->id,
-				    sizeof(r->id)) != 0)
-				continue;
-			live->all[k].state = 0;
-			if (is_own(self, r))
-				add_own(self, r);
-			break;
-		}
-	}
+	return order != 0 ? order
+			  : (a->start > b->start) - (a->start < b->start);
 }
 
 /* A line lacks the version, the flags and the prices. A page of its port's
- * timetable has them, and usually those of many later lines. */
-static void read_flights(struct fetcher *self, const struct plan_need *need)
+ * timetable has them, and those of up to 63 later lines. So ask for the pages
+ * of distant lines first, and then for the lines that those pages have missed.
+ */
+static void read_records(struct fetching *self)
 {
-	struct live_lines live = {0};
+	static const size_t strides[] = {56, 7, 1};
+	struct fetcher *fetcher = self->fetcher;
 
-	find_live(self, &live, need->name, need->period.from);
-	for (size_t i = 0; i < live.count; i++) {
-		const struct perch_logged_flight *line = &live.all[i];
-		if (line->state == 0 || fetch_port(self, line->port) == NULL)
-			continue;
+	if (self->live_count > 1)
+		qsort(self->live, self->live_count, sizeof(*self->live),
+			by_port);
 
-		const struct perch_timetable *page =
-			ask_timetable(self, line->port, line->end - 1);
-		if (page != NULL)
-			match_page(self, &live, i, page);
-		if (line->state != 0)
-			read_reservation(self, &line->reservation);
+	for (size_t k = 0; k < sizeof(strides) / sizeof(*strides); k++) {
+		struct fetched_port *port = NULL;
+
+		for (size_t i = 0, unread = 0; i < self->live_count; i++) {
+			const struct perch_logged_flight *line = &self->live[i];
+
+			if (i == 0 || strcmp(line->port, line[-1].port) != 0) {
+				port = want_port(self, line->port);
+				unread = 0;
+			}
+			if (first_unread(port, line->start) == line->start &&
+				unread++ % strides[k] == 0)
+				add_query(self,
+					(struct fact_query){ASK_TIMETABLE, port,
+						{line->start,
+							line->start + 1}});
+		}
+		run_queries(self);
 	}
-	free(live.all);
+
+	/* A reservation can have changed since its line was listed. */
+	for (size_t i = 0; i < self->live_count; i++) {
+		const struct perch_logged_flight *line = &self->live[i];
+
+		if (company_has_key(fetcher->company, &line->operator_key) &&
+			plan_find_own(fetcher->facts, &line->reservation) ==
+				NULL)
+			add_query(self, (struct fact_query){ASK_RESERVATION,
+						.id = line->reservation});
+	}
+}
+
+void fetch_needs(
+	struct fetcher *self, const struct plan_need *needs, size_t count)
+{
+	struct fetching fetching = {self};
+
+	read_lists(&fetching, needs, count);
+	read_records(&fetching);
+	finish(&fetching);
+
+	for (size_t i = 0; i < count; i++) {
+		struct plan_need need = needs[i];
+
+		plan_need_done(self->facts, &need);
+		if (need.kind != PLAN_NEED_FLIGHTS)
+			continue;
+		need.kind = PLAN_NEED_LOG;
+		plan_need_done(self->facts, &need);
+	}
+}
+
+struct fetched_port *fetch_port(struct fetcher *self, const char *name)
+{
+	struct fetching fetching = {self};
+	struct fetched_port *port = want_port(&fetching, name);
+
+	finish(&fetching);
+	return port_exists(port) ? port : NULL;
+}
+
+void fetch_restart(struct fetcher *self)
+{
+	struct fetching fetching = {self};
+
+	plan_facts_free(&self->facts);
+	self->facts = plan_facts_new();
+	self->has_aircraft = false;
+	for (struct fetched_port *at = self->ports; at != NULL; at = at->next) {
+		*at = (struct fetched_port){
+			at->port, .read = at->read, .next = at->next};
+		ask_for_port(&fetching, at);
+	}
+	finish(&fetching);
+}
+
+size_t fetch_live_lines(struct fetcher *self, struct perch_logged_flight **out,
+	const char *aircraft, time_ms from)
+{
+	struct plan_need need = {PLAN_NEED_FLIGHTS,
+		.period = {from, perch_now() + HORIZON_MS + LOCAL_DAY_MS}};
+	struct fetching fetching = {self};
+
+	CHECK(strlen(aircraft) < sizeof(need.name));
+	memcpy(need.name, aircraft, strlen(aircraft));
+	read_lists(&fetching, &need, 1);
+
+	*out = fetching.live;
+	fetching.live = NULL;
+	finish(&fetching);
+	return fetching.live_count;
 }
 
 bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 	const char *aircraft, time_ms time)
 {
-	CALL_SCOPE(self->call);
-	struct perch_logged_flight last = {0};
-	struct live_lines live = {0};
+	struct perch_logged_flight *live, last = {0};
+	size_t count = fetch_live_lines(self, &live, aircraft, time);
 	time_ms latest = 0;
 
-	find_live(self, &live, aircraft, time);
-	for (size_t i = 0; i < live.count; i++) {
-		const struct perch_logged_flight *line = &live.all[i];
+	for (size_t i = 0; i < count; i++) {
+		const struct perch_logged_flight *line = &live[i];
 		/* An aircraft can land before its window. */
 		time_ms begin = line->landed != 0 ? line->landed : line->start;
 
@@ -446,171 +741,17 @@ bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 			last = *line;
 		}
 	}
-	free(live.all);
-
-	return (last.movement == PERCH_ARRIVAL || last.landed != 0) &&
-	       fetch_reservation(self, out, &last.reservation);
-}
-
-void fetch_need(struct fetcher *self, const struct plan_need *need)
-{
-	CALL_SCOPE(self->call);
-	struct live_lines unused = {0};
-
-	switch (need->kind) {
-	case PLAN_NEED_PORT:
-		(void)fetch_port(self, need->name);
-		break;
-	case PLAN_NEED_TIMETABLE:
-		read_timetable(self, need);
-		break;
-	case PLAN_NEED_FLIGHTS:
-		read_flights(self, need);
-		break;
-	case PLAN_NEED_LOG:
-		read_log(self, &unused, need->name, need->period);
-		free(unused.all);
-		break;
-	case PLAN_NEED_RESERVATION:
-		read_reservation(self, &need->id);
-		break;
-	case PLAN_NEED_HISTORY:
-		read_history(self, &need->id);
-		break;
-	}
-	plan_need_done(self->facts, need);
-}
-
-/* ---- proofs ---- */
-
-/* These times decide where a landing ends. */
-static bool has_same_times(
-	const struct perch_port *a, const struct perch_port *b)
-{
-	return a->lead == b->lead && a->before == b->before &&
-	       a->after == b->after && a->duration == b->duration;
-}
-
-bool fetch_reject(struct fetcher *self)
-{
-	return asking_reject(&(struct asking){self->call},
-		"reservations that do not match their proof");
-}
-
-static bool prove_window(
-	struct fetcher *self, const char *port, struct period time)
-{
-	struct fetched_port *at = fetch_port(self, port);
-	const struct perch_schedule *window = &self->window;
-
-	if (at == NULL)
-		return !self->has_failed && fetch_reject(self);
-
-	bool is_proved =
-		schedule_ask_window(self->call, self->head.final_height, port,
-			time.from, time.until, &self->window);
-	self->proof = (struct fetch_source){
-		is_proved, window->proof.height, window->evaluator};
-
-	/* The evaluator has listed a reservation at this port and time. So if
-	 * the port is unknown, or the query is invalid, the evaluator has
-	 * invented that reservation. */
-	if (!is_proved)
-		return (self->call->error.kind == PERCH_INVALID ||
-			       call_is_refused(self->call, "not_found")) &&
-		       fetch_reject(self);
-	if (!has_same_times(&at->port.record, &window->proof.port))
-		return fetch_reject(self);
-
-	for (size_t i = 0; i < window->count; i++) {
-		const struct perch_reservation *r = &window->reservations[i];
-
-		if (!is_own(self, r))
-			continue;
-		plan_add_proved(self->facts, r, &window->proof.port);
-		if (hourly_of(r, false) > at->hourly)
-			at->hourly = hourly_of(r, false);
-		if (hourly_of(r, true) > at->alternate_hourly)
-			at->alternate_hourly = hourly_of(r, true);
-	}
-	return true;
-}
-
-/* A proof shows the day before its window anyway. So one proof serves all legs
- * of a day at a port. */
-bool fetch_proofs(struct fetcher *self, const struct plan *plan)
-{
-	for (size_t i = 0; i < plan->unproved_count; i++) {
-		const struct plan_window *first = &plan->unproved[i];
-		struct period time = {first->start, first->start + 1};
-
-		if (plan_has_proved(self->facts, &first->id))
-			continue;
-		for (size_t k = i; k < plan->unproved_count; k++) {
-			const struct plan_window *other = &plan->unproved[k];
-
-			if (strcmp(other->port, first->port) == 0 &&
-				other->start >= time.until &&
-				other->start < time.from + LOCAL_DAY_MS)
-				time.until = other->start + 1;
-		}
-
-		if (!prove_window(self, first->port, time))
-			return false;
-		if (!plan_has_proved(self->facts, &first->id))
-			return fetch_reject(self);
-	}
-	return true;
-}
-
-void fetch_rates(struct fetcher *self, struct fetched_port *port)
-{
-	for (size_t i = 0; i < 2; i++) {
-		struct claimed_rate claim = port->claimed[i];
-
-		port->claimed[i].hourly = 0;
-		if (claim.hourly >
-			(i == 0 ? port->hourly : port->alternate_hourly))
-			(void)prove_window(self, port->port.record.name,
-				(struct period){claim.start, claim.start + 1});
-	}
-}
-
-/* ---- another try ---- */
-
-static void restart(struct fetcher *self)
-{
-	plan_facts_free(&self->facts);
-	self->facts = plan_facts_new();
-	self->has_aircraft = false;
-	for (struct fetched_port *at = self->ports; at != NULL; at = at->next)
-		(void)read_port(self, at, at->port.record.name);
-}
-
-bool fetch_retry(struct fetcher *self)
-{
-	struct perch_call *call = self->call;
-	CALL_SCOPE(call);
-	const struct fetch_source list = self->list, proof = self->proof;
-	struct perch_node_info other;
-
-	if (proof.is_known && proof.height > list.height)
-		call_fail(call, PERCH_NO_ANSWER, "busy",
-			N_("the timetable changed while it was being verified; "
-			   "try again"));
-	else if (!perch_evaluator_at(call->client, ++self->failures, &other))
-		return false;
-	if (++self->tries == TRIES_MAX)
+	free(live);
+	if (last.movement != PERCH_ARRIVAL && last.landed == 0)
 		return false;
 
-	/* Switch away from the evaluator that gave the list, unless the proof
-	 * has done so already. */
-	if (!proof.is_known || proof.evaluator == list.evaluator)
-		(void)perch_switch_evaluator(call->client);
-	self->list = self->proof = (struct fetch_source){0};
-
-	(void)history_catch_up(call, &self->head);
-	call_renew(call);
-	restart(self);
-	return true;
+	fetch_needs(self,
+		&(struct plan_need){
+			PLAN_NEED_RESERVATION, .id = last.reservation},
+		1);
+	const struct perch_reservation *found =
+		plan_find_own(self->facts, &last.reservation);
+	if (found != NULL)
+		*out = *found;
+	return found != NULL;
 }

@@ -1,8 +1,8 @@
 /* calls/fetch.h -- fetch the planner's facts from an evaluator.
  *
- * Only one query is open at a time, so a rate limit delays a large plan, and
- * does not refuse it. Each query has the call's time limit. Only fetch_proofs
- * and fetch_rates verify an answer.
+ * Independent queries share a round trip (pipeline.h), and no page of a
+ * timetable is fetched twice. Only fetch_proofs and fetch_rates verify an
+ * answer.
  */
 #ifndef PERCH_CALLS_FETCH_H
 #define PERCH_CALLS_FETCH_H
@@ -16,6 +16,7 @@
 
 struct fetched_port {
 	struct schedule_port port;
+	bool has_record, has_policy; /* it exists if both have arrived */
 	bool lacks_clock;
 	bool has_pad_rules; /* its hours or rules can differ between pads */
 	bool lacks_week;    /* its closed times are not fetched yet */
@@ -28,6 +29,8 @@ struct fetched_port {
 		uint64_t hourly;
 		time_ms start;
 	} claimed[2];
+	struct period *read; /* the times that pages have covered; owned */
+	size_t read_count;
 	struct fetched_port *next;
 };
 
@@ -59,31 +62,39 @@ void fetch_open(struct fetcher *self, struct perch_call *call,
 	struct own_company *company, struct reported_head head);
 void fetch_close(struct fetcher *self);
 
-/* Add the facts of a need, or set has_failed. */
-void fetch_need(struct fetcher *self, const struct plan_need *need);
+/* Add the facts of some needs, or set has_failed. */
+void fetch_needs(
+	struct fetcher *self, const struct plan_need *needs, size_t count);
+/* Drop all facts, and read the ports again. The ports' addresses stay. */
+void fetch_restart(struct fetcher *self);
 /* Add the times of a week at which the port's pads are closed. */
 void fetch_add_week(struct plan_facts *facts, const struct perch_week *week,
 	const struct perch_port *port);
 /* Return a port, which is fetched once. NULL: there is none, or has_failed. */
 struct fetched_port *fetch_port(struct fetcher *self, const char *name);
+/* List the flight log's lines of live reservations: those of an aircraft, or
+ * with "" those of the company. Return their number. The caller frees *out. */
+size_t fetch_live_lines(struct fetcher *self, struct perch_logged_flight **out,
+	const char *aircraft, time_ms from);
 /* Find the company's landing that is an aircraft's last movement before `time`.
  */
 bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 	const char *aircraft, time_ms time);
-/* Read a reservation of the company, live or ended. False: there is none, or
- * has_failed. */
-bool fetch_reservation(struct fetcher *self, struct perch_reservation *out,
-	const struct perch_id *id);
 
-/* Prove the windows of plan.unproved, and add the company's records there. The
- * error is PERCH_UNPROVED also if the proofs lack one of those reservations. */
-bool fetch_proofs(struct fetcher *self, const struct plan *plan);
+/* ---- fetch_proofs.c ---- */
+
+/* Return a reservation's rate of overstay at its pad, or at its alternate. */
+uint64_t fetch_hourly(const struct perch_reservation *r, bool is_alternate);
+/* Sort and prove some windows, and add the company's records there. The error
+ * is PERCH_UNPROVED also if the proofs lack one of those reservations. */
+bool fetch_proofs(
+	struct fetcher *self, struct plan_window *windows, size_t count);
 /* Fail with PERCH_UNPROVED, because a list contradicts its proof. */
 bool fetch_reject(struct fetcher *self);
-/* After PERCH_UNPROVED, drop all facts, turn to the next evaluator, read the
- * ports again, and return true. The ports' addresses stay. Each evaluator may
- * fail once. If a block has come between the lists and their proof, that is no
- * failure, and the error after too many tries is "busy". */
+/* After PERCH_UNPROVED, turn to the next evaluator, call fetch_restart, and
+ * return true. Each evaluator may fail once. If a block has come between the
+ * lists and their proof, that is no failure, and the error after too many tries
+ * is "busy". */
 bool fetch_retry(struct fetcher *self);
 /* Raise a port's two rates as far as the evaluator can prove them. */
 void fetch_rates(struct fetcher *self, struct fetched_port *port);

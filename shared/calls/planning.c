@@ -5,21 +5,25 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "calls/pipeline.h"
 #include "calls/transaction.h"
 #include "client/call.h"
 #include "contract/contract.h"
+#include "plan/grow.h"
 #include "po/po.h"
 
 #define WORK_MAX ((size_t)4000000000) /* about 20 s */
 
 /* A dry run names only the first refusal of a transaction. */
 enum { TRIES_MAX = 1000 };
+enum { OUTCOME_BYTES = 600 }; /* an operation's part of the largest receipt */
 
 void planning_open(struct planning *self, const struct perch_call *call,
 	struct own_company *company, struct reported_head head)
 {
 	planning_close(self);
 	self->call = (struct perch_call){call->client, call->timeout_ms};
+	self->least_height = 0;
 	fetch_open(&self->fetch, &self->call, company, head);
 }
 
@@ -33,21 +37,28 @@ void planning_close(struct planning *self)
 
 /* ---- the plan ---- */
 
-/* Only an aircraft's own log finds a dock in which it has rested for months. */
+/* Only an aircraft's own log finds a dock in which it has rested for months.
+ * The company's log has the later flights. */
 static void fetch_aircraft(struct planning *self)
 {
 	const struct plan_wish *rows = self->request.flights;
-	struct plan_need need = {PLAN_NEED_FLIGHTS, .period = {perch_now()}};
+	struct plan_need *needs = NULL;
+	size_t count = 0;
 
 	for (size_t i = 0; i < self->request.flight_count; i++) {
-		size_t first = 0;
+		size_t at = 0;
 
-		while (strcmp(rows[first].aircraft, rows[i].aircraft) != 0)
-			first++;
-		memcpy(need.name, rows[i].aircraft, sizeof(need.name));
-		if (first == i)
-			fetch_need(&self->fetch, &need);
+		while (at < count &&
+			strcmp(needs[at].name, rows[i].aircraft) != 0)
+			at++;
+		if (at < count)
+			continue;
+		*APPEND(needs, count) = (struct plan_need){
+			PLAN_NEED_FLIGHTS, .period = {self->now, self->now}};
+		memcpy(needs[at].name, rows[i].aircraft, PLAN_NAME_SIZE);
 	}
+	fetch_needs(&self->fetch, needs, count);
+	free(needs);
 }
 
 /* Plan with the facts that the planner asks for. */
@@ -64,9 +75,7 @@ static enum err make_unproved(struct planning *self)
 	while (err == ERR_NOT_FOUND && !fetch->has_failed) {
 		err = plan_make(plan, fetch->facts, &self->request, self->now,
 			WORK_MAX);
-		for (size_t i = 0; i < plan->need_count && !fetch->has_failed;
-			i++)
-			fetch_need(fetch, &plan->needs[i]);
+		fetch_needs(fetch, plan->needs, plan->need_count);
 	}
 	return err;
 }
@@ -92,7 +101,8 @@ static bool make_proved(struct planning *self, enum plan_verdict *verdict)
 			       call_fail_with(&self->call, (enum perch_err)err);
 		if (self->plan.unproved_count == 0)
 			break;
-		if (!fetch_proofs(&self->fetch, &self->plan))
+		if (!fetch_proofs(&self->fetch, self->plan.unproved,
+			    self->plan.unproved_count))
 			return false;
 	}
 
@@ -139,11 +149,20 @@ const struct plan_note *planning_obstacle(
 	return NULL;
 }
 
-bool planning_write(struct planning *self, struct perch_tx *out, size_t tx,
-	bool takes_any_price)
+static enum perch_err write_steps(const struct planning *self,
+	struct perch_tx *out, struct plan_tx steps, bool takes_any_price)
 {
+	struct plan part = self->plan;
+
+	part.txs = &steps;
 	perch_tx_start(out, PERCH_ALL);
-	enum perch_err err = plan_write(out, &self->plan, tx, takes_any_price);
+	return plan_write(out, &part, 0, takes_any_price);
+}
+
+bool planning_write(struct planning *self, struct perch_tx *out,
+	struct plan_tx steps, bool takes_any_price)
+{
+	enum perch_err err = write_steps(self, out, steps, takes_any_price);
 
 	return err == PERCH_OK ||
 	       call_fail(&self->call, PERCH_INVALID, perch_err_name(err), "%s",
@@ -152,24 +171,97 @@ bool planning_write(struct planning *self, struct perch_tx *out, size_t tx,
 
 /* ---- dry runs ---- */
 
-bool planning_simulate(struct planning *self, size_t tx)
+static void take_dry_run(struct planning *self, struct plan_tx steps,
+	const struct perch_tx_status *status)
 {
-	struct tried_step *tried = &self->tried[self->plan.txs[tx].first];
-	const struct perch_tx_status *status = &self->receipt.status;
-
-	if (!planning_write(self, &self->tx, tx, true) ||
-		!tx_simulate(&self->call, &self->tx, &self->receipt))
-		return false;
-
-	size_t count = self->tx.op_count, refused = tx_find_refused(status);
+	struct tried_step *tried = &self->tried[steps.first];
+	size_t refused = tx_find_refused(status);
 	bool is_granted = status->code == 0 && refused == status->op_count;
 
-	for (size_t i = 0; i < count && i < status->op_count; i++) {
-		tried[i].outcome = status->ops[i];
+	for (size_t i = 0; i < steps.count; i++) {
+		if (i < status->op_count)
+			tried[i].outcome = status->ops[i];
+		tried[i].outcome.details = (struct perch_bytes){0};
+		tried[i].is_tried = true;
 		tried[i].is_granted = is_granted;
 	}
 	if (!is_granted)
-		tried[refused < count ? refused : 0].is_refused = true;
+		tried[refused < steps.count ? refused : 0].is_refused = true;
+}
+
+/* An evaluator executes a block a moment after the nodes. On a fast link, a dry
+ * run that came too early would be sent several times, so learn that delay. */
+static bool simulate_current(struct planning *self)
+{
+	struct perch_call *call = &self->call;
+	CALL_SCOPE(call);
+
+	if (!call_pause(call, self->lag_ms) ||
+		!tx_simulate(call, 0, &self->tx, &self->receipt))
+		return false;
+	if (self->receipt.status.as_of >= self->least_height) {
+		self->lag_ms -= self->lag_ms / 8;
+		return true;
+	}
+
+	self->lag_ms = earlier_of(2 * self->lag_ms + 2, CALL_PAUSE_MS);
+	return call_pause(call, self->lag_ms) &&
+	       tx_simulate(call, self->least_height, &self->tx, &self->receipt);
+}
+
+bool planning_simulate(
+	struct planning *self, struct plan_tx steps, bool takes_any_price)
+{
+	if (!planning_write(self, &self->tx, steps, takes_any_price) ||
+		!simulate_current(self))
+		return false;
+	take_dry_run(self, steps, &self->receipt.status);
+	return true;
+}
+
+static enum perch_err ask_dry_run(
+	void *context, size_t tx, struct pipeline_query *out)
+{
+	struct planning *self = context;
+	struct plan_tx steps = self->plan.txs[tx];
+
+	out->response_bytes += steps.count * OUTCOME_BYTES;
+	if (write_steps(self, &self->tx, steps, true) == PERCH_OK)
+		(void)perch_simulate(
+			self->call.client, &self->tx, &out->request);
+	return PERCH_OK;
+}
+
+static bool on_dry_run(
+	void *context, size_t tx, const struct perch_event *event)
+{
+	struct planning *self = context;
+	struct plan_tx steps = self->plan.txs[tx];
+
+	if (event->failure == NULL &&
+		(event->tx_status->code != 0 ||
+			event->tx_status->op_count == steps.count))
+		take_dry_run(self, steps, event->tx_status);
+	return true;
+}
+
+/* Make the dry runs of all transactions. The pipeline leaves each failure to
+ * planning_simulate, which reports it or tries another evaluator. */
+static bool simulate_all(struct planning *self)
+{
+	const struct plan *plan = &self->plan;
+
+	if (plan->tx_count > 1 &&
+		!pipeline_run(
+			&self->call, &(struct pipeline){plan->tx_count,
+					     ask_dry_run, on_dry_run, self}))
+		return false;
+
+	for (size_t tx = 0; tx < plan->tx_count; tx++) {
+		if (!self->tried[plan->txs[tx].first].is_tried &&
+			!planning_simulate(self, plan->txs[tx], true))
+			return false;
+	}
 	return true;
 }
 
@@ -228,9 +320,9 @@ bool planning_try(struct planning *self)
 	for (size_t tries = 1; plan->obstacle_count == 0; tries++) {
 		bool can_avoid = false;
 
+		if (!simulate_all(self))
+			return false;
 		for (size_t tx = 0; tx < plan->tx_count; tx++) {
-			if (!planning_simulate(self, tx))
-				return false;
 			size_t step = planning_refused_step(self, tx);
 			if (step == SIZE_MAX)
 				continue;
@@ -252,27 +344,59 @@ bool planning_try(struct planning *self)
 
 /* ---- quotes ---- */
 
-bool planning_quote_tx(struct planning *self, size_t tx)
+struct quoting {
+	struct planning *planning;
+	size_t first; /* the position of the first step */
+};
+
+/* A landing is written after its take-off, so that it has its pair's number. */
+static enum perch_err ask_quote(
+	void *context, size_t index, struct pipeline_query *out)
 {
-	size_t first = self->plan.txs[tx].first;
+	const struct quoting *quoting = context;
+	struct planning *self = quoting->planning;
+	struct perch_key wallet = perch_self(self->call.client);
+	size_t at = quoting->first + index;
+	const struct plan_step *step = &self->plan.steps[at];
 
-	if (!planning_write(self, &self->tx, tx, true))
+	if (step->kind != PERCH_OP_RESERVE && step->kind != PERCH_OP_AMEND &&
+		step->kind != PERCH_OP_EXTEND)
+		return PERCH_OK;
+
+	size_t before = step->kind == PERCH_OP_RESERVE &&
+			step->after.movement == PERCH_ARRIVAL;
+	enum perch_err err = write_steps(self, &self->tx,
+		(struct plan_tx){at - before, 1 + before}, true);
+	return err != PERCH_OK ? err
+			       : perch_ask_quote(self->call.client, &wallet,
+					 &self->tx, before, &out->request);
+}
+
+static bool on_quote(
+	void *context, size_t index, const struct perch_event *event)
+{
+	const struct quoting *quoting = context;
+	struct planning *self = quoting->planning;
+	struct plan_step *step = &self->plan.steps[quoting->first + index];
+	struct tried_step *tried = &self->tried[quoting->first + index];
+
+	if (event->failure != NULL)
 		return false;
-	for (size_t i = 0; i < self->tx.op_count; i++) {
-		struct plan_step *step = &self->plan.steps[first + i];
-		struct tried_step *tried = &self->tried[first + i];
-
-		if (step->kind != PERCH_OP_RESERVE &&
-			step->kind != PERCH_OP_AMEND &&
-			step->kind != PERCH_OP_EXTEND)
-			continue;
-		if (!perch_read_quote(&self->call, &self->tx, i, &tried->quote))
-			return false;
-		plan_set_price(step, &tried->quote,
-			tried->is_granted ? &tried->outcome : NULL);
-		tried->quote.price = step->price.price;
-	}
+	tried->quote = event->quote->quote_count > 0
+			       ? event->quote->quote[0]
+			       : (struct perch_outcome){0};
+	tried->quote.details = (struct perch_bytes){0};
+	plan_set_price(step, &tried->quote,
+		tried->is_granted ? &tried->outcome : NULL);
+	tried->quote.price = step->price.price;
 	return true;
+}
+
+bool planning_quote_steps(struct planning *self, struct plan_tx steps)
+{
+	return pipeline_run(&self->call,
+		&(struct pipeline){steps.count, ask_quote, on_quote,
+			&(struct quoting){self, steps.first}});
 }
 
 /* ---- the quota and the cost ---- */
@@ -328,12 +452,10 @@ static bool count_quota(struct planning *self)
 
 bool planning_quote(struct planning *self)
 {
-	if (!count_quota(self))
+	if (!count_quota(self) ||
+		!planning_quote_steps(
+			self, (struct plan_tx){0, self->plan.step_count}))
 		return false;
-	for (size_t tx = 0; tx < self->plan.tx_count; tx++) {
-		if (!planning_quote_tx(self, tx))
-			return false;
-	}
 
 	return plan_cost(&self->cost, &self->plan, self->fetch.facts,
 		       self->now) == ERR_OK ||

@@ -4,7 +4,8 @@
  *
  * An evaluator tries one transaction at a time, on the present state. So a
  * transaction that depends on earlier ones gets only quotes at first. Each
- * transaction has another dry run just before it is signed.
+ * transaction has another dry run just before it is signed, and new quotes only
+ * if its prices may have changed.
  */
 #ifndef PERCH_CALLS_PLANNING_H
 #define PERCH_CALLS_PLANNING_H
@@ -16,7 +17,7 @@
 /* The evaluator's answers about a step. */
 struct tried_step {
 	struct perch_outcome outcome, quote;
-	bool is_granted;
+	bool is_tried, is_granted;
 	bool is_refused; /* and no earlier transaction can change that */
 };
 
@@ -39,9 +40,11 @@ struct planning {
 	struct tried_step *tried; /* for each step */
 	struct plan_cost cost;
 	struct quota_need quota;
-	int64_t leeway; /* the cost may still rise by this amount */
+	int64_t leeway;        /* the cost may still rise by this amount */
+	uint64_t least_height; /* a dry run must be of this block, or later */
+	time_ms lag_ms;        /* the evaluator needs so long to reach it */
 
-	struct perch_tx tx; /* the last one that was tried or prepared */
+	struct perch_tx tx;           /* the last one that was tried */
 	struct perch_receipt receipt; /* of the last dry run */
 };
 
@@ -67,13 +70,15 @@ const struct plan_note *planning_obstacle(
 	const struct planning *self, enum plan_note_kind kind);
 /* Return the first refused step of a transaction, or SIZE_MAX. */
 size_t planning_refused_step(const struct planning *self, size_t tx);
-/* Write a transaction. PERCH_INVALID: it has an invalid value. */
-bool planning_write(struct planning *self, struct perch_tx *out, size_t tx,
-	bool takes_any_price);
-/* Make a transaction's dry run. A refusal in self->receipt is no error. */
-bool planning_simulate(struct planning *self, size_t tx);
-/* Renew the prices of a transaction. */
-bool planning_quote_tx(struct planning *self, size_t tx);
+/* Write some steps as a transaction. PERCH_INVALID: it has an invalid value. */
+bool planning_write(struct planning *self, struct perch_tx *out,
+	struct plan_tx steps, bool takes_any_price);
+/* Make the dry run of such a transaction. A refusal in self->receipt is no
+ * error. */
+bool planning_simulate(
+	struct planning *self, struct plan_tx steps, bool takes_any_price);
+/* Renew the prices of some steps. */
+bool planning_quote_steps(struct planning *self, struct plan_tx steps);
 
 /* ---- planning_limits.c ---- */
 
@@ -88,12 +93,15 @@ enum quote_verdict planning_check_limits(struct planning *self, bool asks);
 bool planning_needs_consent(const struct planning *self);
 
 enum planning_readiness {
-	PLANNING_READY,   /* self->tx can be signed now */
+	PLANNING_READY,   /* it can be written and signed now */
 	PLANNING_REFUSED, /* see self->receipt */
 	PLANNING_RISEN,   /* its terms are worse than the user has agreed to */
 	PLANNING_FAILED,  /* see self->call.error */
 };
-/* Check a transaction again, after those before it are final. */
-enum planning_readiness planning_prepare(struct planning *self, size_t tx);
+/* Check a transaction again, after those before it are final. One dry run can
+ * also check the next ones, up to *count in all. *count becomes the number of
+ * transactions that the result is about, and is 1 for a refusal or a rise. */
+enum planning_readiness planning_prepare(
+	struct planning *self, size_t tx, size_t *count);
 
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "client/call.h"
 
 /* ---- amounts ---- */
 
@@ -112,20 +113,27 @@ static enum quote_verdict check_terms(struct planning *self, size_t index)
 		limits->has_max_hourly
 			? NULL
 			: fetch_port(&self->fetch, step->after.port);
-	if (port != NULL && signs_alternate)
-		fetch_rates(&self->fetch, port);
-	if (!signs_rates(step) ||
-		(port != NULL && quote.hourly <= port->hourly))
+	if (!signs_rates(step))
 		quote.hourly = 0;
-	if (!signs_alternate ||
-		(port != NULL &&
-			quote.alternate_hourly <= port->alternate_hourly))
+	if (!signs_alternate)
 		quote.alternate_hourly = 0;
 
 	/* The rate of the price limit is for a slot, without its turnaround. */
 	if (port != NULL && step->holds_stop)
 		quote.end = earlier_of(
 			quote.end, quote.start + port->port.record.duration);
+
+	/* A rate's proof takes a round trip, so ask only if it matters. */
+	enum quote_verdict verdict = quotes_check(limits, &quote, 0);
+	if (port == NULL || verdict == QUOTE_AGREED)
+		return verdict;
+
+	if (signs_alternate)
+		fetch_rates(&self->fetch, port);
+	if (quote.hourly <= port->hourly)
+		quote.hourly = 0;
+	if (quote.alternate_hourly <= port->alternate_hourly)
+		quote.alternate_hourly = 0;
 	return quotes_check(limits, &quote, 0);
 }
 
@@ -180,23 +188,49 @@ static bool is_worse(
 	       next->alternate_hourly > old->alternate_hourly;
 }
 
-/* A price can depend on the traffic, which earlier transactions have raised. */
-enum planning_readiness planning_prepare(struct planning *self, size_t tx)
+/* True if the time may change the cost of these steps before they are final. */
+static bool has_late_step(const struct planning *self, struct plan_tx steps)
 {
-	struct plan_tx steps = self->plan.txs[tx];
+	time_ms soon = perch_now() + PERCH_VALID_MS;
+
+	for (size_t i = steps.first; i < steps.first + steps.count; i++) {
+		if (plan_is_late(&self->plan.steps[i], self->fetch.facts, soon))
+			return true;
+	}
+	return false;
+}
+
+/* Make a dry run with the limits that the steps would sign. */
+static enum planning_readiness try_limits(
+	struct planning *self, struct plan_tx steps)
+{
+	if (!planning_simulate(self, steps, false))
+		return PLANNING_FAILED;
+
+	/* The ledger checks no limit for time that a window keeps. */
+	for (size_t i = steps.first; i < steps.first + steps.count; i++) {
+		const struct tried_step *tried = &self->tried[i];
+
+		if (!tried->is_granted)
+			return PLANNING_REFUSED;
+		if (tried->outcome.price > self->plan.steps[i].price.price)
+			return PLANNING_RISEN;
+	}
+	return PLANNING_READY;
+}
+
+/* Give the steps their present prices, and take any rise from the leeway. */
+static enum planning_readiness renew_prices(struct planning *self,
+	struct plan_tx steps, const struct plan_price *old)
+{
 	struct plan_cost agreed = planning_charge(self, steps, self->now);
 	int64_t excess = alternates_excess(self, steps);
-	struct plan_price old[PERCH_OPS_MAX];
 
-	for (size_t i = 0; i < steps.count; i++)
-		old[i] = self->plan.steps[steps.first + i].price;
-	if (!history_catch_up(&self->call, &self->fetch.head) ||
-		!planning_simulate(self, tx))
+	if (!planning_simulate(self, steps, true))
 		return PLANNING_FAILED;
-	if (!self->tried[steps.first].is_granted ||
-		self->receipt.status.code != 0)
+	if (!self->tried[steps.first].is_granted)
 		return PLANNING_REFUSED;
-	if (!planning_quote_tx(self, tx))
+	if (!planning_quote_steps(self, steps))
 		return PLANNING_FAILED;
 
 	for (size_t i = 0; i < steps.count; i++) {
@@ -207,9 +241,69 @@ enum planning_readiness planning_prepare(struct planning *self, size_t tx)
 	subtract(&rise, &agreed);
 	self->leeway -=
 		sum_of_rises(&rise) + alternates_excess(self, steps) - excess;
-	if (self->leeway < 0)
-		return PLANNING_RISEN;
+	return self->leeway < 0 ? PLANNING_RISEN : PLANNING_READY;
+}
 
-	return planning_write(self, &self->tx, tx, false) ? PLANNING_READY
-							  : PLANNING_FAILED;
+/* A price can depend on the traffic, which earlier transactions have raised. A
+ * quote lacks the effects of the transactions that are joined with its own, so
+ * their new limits need one more dry run. */
+static enum planning_readiness prepare_steps(
+	struct planning *self, struct plan_tx steps, bool is_joined)
+{
+	enum planning_readiness readiness = has_late_step(self, steps)
+						    ? PLANNING_RISEN
+						    : try_limits(self, steps);
+	struct plan_price old[PERCH_OPS_MAX];
+	int64_t leeway = self->leeway;
+
+	if (readiness == PLANNING_READY || readiness == PLANNING_FAILED)
+		return readiness;
+
+	for (size_t i = 0; i < steps.count; i++)
+		old[i] = self->plan.steps[steps.first + i].price;
+	readiness = renew_prices(self, steps, old);
+	if (readiness == PLANNING_READY && is_joined)
+		readiness = try_limits(self, steps);
+	if (readiness == PLANNING_READY)
+		return readiness;
+
+	for (size_t i = 0; i < steps.count; i++)
+		self->plan.steps[steps.first + i].price = old[i];
+	self->leeway = leeway;
+	return readiness;
+}
+
+/* Return the steps of as many of *count transactions as one dry run holds. */
+static struct plan_tx join(const struct plan *plan, size_t tx, size_t *count)
+{
+	struct plan_tx steps = plan->txs[tx];
+	size_t joined = 1;
+
+	while (joined < *count && tx + joined < plan->tx_count &&
+		steps.count + plan->txs[tx + joined].count <= PERCH_OPS_MAX)
+		steps.count += plan->txs[tx + joined++].count;
+	*count = joined;
+	return steps;
+}
+
+enum planning_readiness planning_prepare(
+	struct planning *self, size_t tx, size_t *count)
+{
+	/* The user may have taken long to agree. Later, the receipt of the last
+	 * transaction has a recent height. */
+	if (tx == 0 && !history_catch_up(&self->call, &self->fetch.head))
+		return PLANNING_FAILED;
+	if (tx > 0)
+		self->least_height = self->fetch.head.final_height =
+			call_memory(&self->call)->final_height;
+
+	for (;; *count /= 2) {
+		struct plan_tx steps = join(&self->plan, tx, count);
+		enum planning_readiness readiness =
+			prepare_steps(self, steps, *count > 1);
+
+		if (*count == 1 || readiness == PLANNING_READY ||
+			readiness == PLANNING_FAILED)
+			return readiness;
+	}
 }

@@ -274,6 +274,37 @@ static bool finish_long_window(struct asking *asking,
 	return is_proved;
 }
 
+static bool needs_pages(const struct perch_window *window)
+{
+	return window->count > 0 && window->count < window->shown;
+}
+
+static bool take_window(struct asking *asking, const char *port, int64_t start,
+	int64_t end, const struct perch_window *window,
+	struct perch_schedule *out)
+{
+	if (!take_proof(asking, port, &window->proof, out))
+		return false;
+	out->is_whole = false;
+	out->count = 0;
+	for (size_t i = 0; i < window->count; i++)
+		append(out, &window->reservations[i]);
+
+	if (needs_pages(window))
+		return finish_long_window(asking, window, start, end, out);
+	return finish(asking, out,
+		perch_window_check(window, port, start, end, out->reservations,
+			out->count));
+}
+
+bool schedule_take_window(struct asking *asking, const char *port,
+	int64_t start, int64_t end, const struct perch_window *window,
+	struct perch_schedule *out)
+{
+	return !needs_pages(window) &&
+	       take_window(asking, port, start, end, window, out);
+}
+
 bool schedule_read_window(struct asking *asking, const char *port,
 	int64_t start, int64_t end, struct perch_schedule *out)
 {
@@ -290,20 +321,7 @@ bool schedule_read_window(struct asking *asking, const char *port,
 			    call->client, port, start, end, &request),
 		    &request, &event))
 		return explain_refusal(asking, port);
-
-	const struct perch_window *window = event.window;
-	if (!take_proof(asking, port, &window->proof, out))
-		return false;
-	out->is_whole = false;
-	out->count = 0;
-	for (size_t i = 0; i < window->count; i++)
-		append(out, &window->reservations[i]);
-
-	if (window->count > 0 && window->count < window->shown)
-		return finish_long_window(asking, window, start, end, out);
-	return finish(asking, out,
-		perch_window_check(window, port, start, end, out->reservations,
-			out->count));
+	return take_window(asking, port, start, end, event.window, out);
 }
 
 bool schedule_read_port(

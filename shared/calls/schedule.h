@@ -11,6 +11,11 @@
 
 bool schedule_read_window(struct asking *asking, const char *port,
 	int64_t start, int64_t end, struct perch_schedule *out);
+/* Verify the response to a perch_prove_window that the caller has sent. This
+ * does not wait, so it also returns false if the window needs more pages. */
+bool schedule_take_window(struct asking *asking, const char *port,
+	int64_t start, int64_t end, const struct perch_window *window,
+	struct perch_schedule *out);
 bool schedule_read_port(
 	struct asking *asking, const char *port, struct perch_schedule *out);
 

@@ -372,26 +372,20 @@ static bool simulate(struct asking *asking, void *context)
 	return true;
 }
 
-static bool simulate_from(struct perch_call *call, uint64_t least,
-	struct perch_tx *tx, struct perch_receipt *out)
+bool tx_simulate(struct perch_call *call, uint64_t least, struct perch_tx *tx,
+	struct perch_receipt *out)
 {
+	CALL_SCOPE(call);
 	struct sending self;
 
 	begin(&self, tx, out, "the transaction", true);
 	return evaluators_ask(call, least, simulate, &self);
 }
 
-bool tx_simulate(
-	struct perch_call *call, struct perch_tx *tx, struct perch_receipt *out)
-{
-	CALL_SCOPE(call);
-	return simulate_from(call, 0, tx, out);
-}
-
 bool perch_try(
 	struct perch_call *call, struct perch_tx *tx, struct perch_receipt *out)
 {
 	CALL_SCOPE(call);
-	return simulate_from(call, call_memory(call)->final_height, tx, out) &&
+	return tx_simulate(call, call_memory(call)->final_height, tx, out) &&
 	       tx_check_receipt(call, tx, &out->status);
 }

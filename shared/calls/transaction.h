@@ -30,8 +30,9 @@ struct tx_options {
  * the nodes have reported. call->file is not used. */
 enum tx_fate tx_send(struct perch_call *call, struct perch_tx *tx,
 	struct tx_options options, struct perch_receipt *out);
-/* Like perch_try, but a refusal is no error, and any height suffices. */
-bool tx_simulate(struct perch_call *call, struct perch_tx *tx,
+/* Like perch_try, but a refusal is no error, and any height from `least` on
+ * suffices. */
+bool tx_simulate(struct perch_call *call, uint64_t least, struct perch_tx *tx,
 	struct perch_receipt *out);
 
 /* True if no final block up to status->as_of_time has the transaction. */

@@ -140,6 +140,11 @@ struct plan_cost {
 MUST_CHECK enum err plan_cost(struct plan_cost *out, const struct plan *plan,
 	const struct plan_facts *facts, time_ms now);
 
+/* True if a step can have a fee at this time, because it changes or cancels a
+ * flight within its notice. Otherwise its cost does not depend on the time. */
+bool plan_is_late(const struct plan_step *step, const struct plan_facts *facts,
+	time_ms time);
+
 /* What a step newly signs for its alternate. */
 struct plan_alternate {
 	/* A diversion can raise the bill by this much more than plan_cost says.

@@ -337,6 +337,25 @@ enum err plan_cost(struct plan_cost *out, const struct plan *plan,
 	return ERR_OK;
 }
 
+static bool is_within_notice(
+	const struct known_row *row, time_ms start, time_ms time)
+{
+	return row != NULL && has_rate(&row->record) &&
+	       earlier_of(start, row->record.start) <
+		       time + row->record.terms->rate->notice;
+}
+
+bool plan_is_late(const struct plan_step *step, const struct plan_facts *facts,
+	time_ms time)
+{
+	return step->kind != PERCH_OP_RESERVE &&
+	       (step->price.forfeit > 0 ||
+		       is_within_notice(known_find_row(facts, &step->before.id),
+			       step->before.start, time) ||
+		       is_within_notice(known_find_row(facts, &step->other),
+			       INT64_MAX, time));
+}
+
 static uint64_t surplus(uint64_t a, uint64_t b)
 {
 	return a > b ? a - b : 0;

@@ -15,7 +15,8 @@ enum { CTRL_Z = 0x1a, QUOTED_BYTES_MAX = 60 };
 
 static bool is_reporting(const struct sheet *self)
 {
-	return self->reported_max == 0 || self->mistakes < self->reported_max;
+	return self->on_mistake != NULL &&
+	       (self->reported_max == 0 || self->mistakes < self->reported_max);
 }
 
 void sheet_mistake(struct sheet *self, size_t column, const char *format, ...)

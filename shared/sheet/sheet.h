@@ -27,7 +27,8 @@ struct sheet {
 	/* The caller sets these, and zeroes the others. */
 	bool is_japanese;
 	size_t reported_max; /* later mistakes are only counted; 0: no limit */
-	/* `heading` is "" for a whole row. `text` has no hidden character. */
+	/* `heading` is "" for a whole row. `text` has no hidden character.
+	 * NULL: mistakes are only counted. */
 	void (*on_mistake)(void *context, size_t row, const char *heading,
 		const char *text);
 	void *context;

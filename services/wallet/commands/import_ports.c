@@ -3,25 +3,34 @@
  *
  * One transaction has a port with its controller, location, clock and names. So
  * a port that exists is complete, and a second run only compares it.
+ *
+ * The file is read twice. The first reader runs ahead, so that the queries of
+ * many rows share their round trips. The second one reports in order of rows.
  */
 #include "wallet/import/import.h"
 
 #include <math.h>
+#include <search.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "calls/pipeline.h"
 #include "client/history.h"
 #include "config/duration.h"
 #include "contract/contract.h"
+#include "plan/grow.h"
 #include "service/memory.h"
 #include "sheet/coordinates.h"
 #include "wallet/location.h"
 #include "wallet/policy.h"
 #include "wallet/profile.h"
+#include "wallet/refused.h"
 #include "wallet/zone.h"
 #include "wire/wire.h"
 
 enum { ROWS_MAX = 10000, FILE_BYTES_MAX = 4 << 20 };
+enum { ROWS_AHEAD = 512 };
 enum { PADS_TEXT_SIZE = PERCH_PADS_MAX * 2 * (PERCH_NAME_MAX + 1) };
 enum {
 	NAME,
@@ -71,16 +80,80 @@ struct port_row {
 	bool has_location, has_zone;
 	double location[2];
 	struct zone zone;
-	bool is_new, has_new_controller;
+	bool is_wrong, is_new, has_new_controller;
+	bool awaits_keys; /* more keys of the authority must sign it */
+};
+
+/* The evaluator's responses about a row. */
+struct row_facts {
+	bool is_granted; /* in its dry run; else see the next two */
+	char reason[PERCH_NAME_MAX + 1], text[PERCH_ERROR_TEXT_SIZE];
+
+	bool exists; /* a port has the row's name; the rest is about that port
+		      */
+	struct perch_port port;
+	bool has_location;
+	struct perch_location location;
+	struct perch_profile profile;
+	char zone_differs[64]; /* the first such time, or empty */
+};
+
+struct port_import {
+	struct import import;
+	struct port_row *rows;
+	size_t count;
+
+	/* Trees of search.h: the first row with each name, and each key. */
+	void *by_name, *by_controller;
+	struct known_zone {
+		char name[SHEET_CELL_SIZE];
+		struct zone zone;
+	} * zones;
+	size_t zone_count;
+
+	size_t first; /* `facts` are those of the rows from this one on */
+	struct row_facts facts[ROWS_AHEAD];
+	enum { ASK_PARTY, ASK_DRY_RUN, ASK_PORT, ASK_POLICY, ASK_PROFILE } step;
+	struct perch_tx tx;
 };
 
 /* ---- cells ---- */
 
+static int by_name(const void *first, const void *second)
+{
+	const struct port_row *a = first, *b = second;
+
+	return strcasecmp(a->port.name, b->port.name);
+}
+
+static int by_controller(const void *first, const void *second)
+{
+	const struct port_row *a = first, *b = second;
+
+	return memcmp(&a->port.controller, &b->port.controller,
+		sizeof(a->port.controller));
+}
+
+/* Report if an earlier row has the same value in this column. */
+static void check_unique(struct sheet *sheet, size_t column,
+	const struct port_row *row, void **tree)
+{
+	const struct port_row *const *first =
+		tsearch(row, tree, column == NAME ? by_name : by_controller);
+
+	CHECK(first != NULL);
+	if (*first != row)
+		sheet_mistake(sheet, column,
+			N_("row %zu has the same value; each port "
+			   "needs its own"),
+			(*first)->row);
+}
+
 static void read_identity(
-	struct sheet *sheet, struct port_row *rows, size_t index)
+	struct port_import *self, struct sheet *sheet, struct port_row *row)
 {
 	const char *name = sheet->cells[NAME], *key = sheet->cells[CONTROLLER];
-	struct perch_port *port = &rows[index].port;
+	struct perch_port *port = &row->port;
 	bool has_key = wallet_parse_key(&port->controller, key);
 
 	if (import_is_name(name))
@@ -95,22 +168,10 @@ static void read_identity(
 			N_("expected the public key of the port's controller: "
 			   "64 hex digits"));
 
-	size_t twins[2] = {0};
-	for (size_t i = index; i-- > 0;) {
-		if (name[0] != '\0' && strcasecmp(rows[i].port.name, name) == 0)
-			twins[NAME] = rows[i].row;
-		if (has_key &&
-			memcmp(&rows[i].port.controller, &port->controller,
-				sizeof(port->controller)) == 0)
-			twins[CONTROLLER] = rows[i].row;
-	}
-	for (size_t i = NAME; i <= CONTROLLER; i++) {
-		if (twins[i] != 0)
-			sheet_mistake(sheet, i,
-				N_("row %zu has the same value; each port "
-				   "needs its own"),
-				twins[i]);
-	}
+	if (port->name[0] != '\0')
+		check_unique(sheet, NAME, row, &self->by_name);
+	if (has_key)
+		check_unique(sheet, CONTROLLER, row, &self->by_controller);
 }
 
 static void read_pads(struct sheet *sheet, struct perch_port *port)
@@ -183,18 +244,36 @@ static void read_location(struct sheet *sheet, struct port_row *row)
 		(has_whole || has_parts) && sheet->mistakes == before;
 }
 
+/* Reading a zone tries each day of 20 years, so each name is read once. */
+static bool find_zone(
+	struct port_import *self, struct zone *out, const char *name)
+{
+	for (size_t i = 0; i < self->zone_count; i++) {
+		if (strcmp(self->zones[i].name, name) == 0) {
+			*out = self->zones[i].zone;
+			return true;
+		}
+	}
+
+	/* A file of a stranger must not name a path of this machine. */
+	if (strchr("/:", name[0]) != NULL || strstr(name, "..") != NULL ||
+		!zone_read(out, name))
+		return false;
+
+	struct known_zone *known = APPEND(self->zones, self->zone_count);
+	memcpy(known->name, name, strlen(name));
+	known->zone = *out;
+	return true;
+}
+
 /* Nobody reads a warning among a thousand rows, so a wrong sign is a mistake.
  */
-static void read_zone(struct import *import, struct port_row *row)
+static void read_zone(
+	struct port_import *self, struct sheet *sheet, struct port_row *row)
 {
-	struct sheet *sheet = &import->sheet;
-
 	if (sheet->cells[ZONE][0] == '\0')
 		return;
-	/* A file of a stranger must not name a path of this machine. */
-	row->has_zone = strchr("/:", sheet->cells[ZONE][0]) == NULL &&
-			strstr(sheet->cells[ZONE], "..") == NULL &&
-			zone_read(&row->zone, sheet->cells[ZONE]);
+	row->has_zone = find_zone(self, &row->zone, sheet->cells[ZONE]);
 	if (!row->has_zone)
 		sheet_refuse(sheet, ZONE,
 			N_("this machine has no such zone; give one like "
@@ -205,8 +284,8 @@ static void read_zone(struct import *import, struct port_row *row)
 			sheet->cells[LOCATION][0] != '\0' ? LOCATION
 							  : LONGITUDE,
 			"%s",
-			location_misfit_text(import->wallet, row->location[1],
-				row->zone.offset));
+			location_misfit_text(self->import.wallet,
+				row->location[1], row->zone.offset));
 }
 
 static void read_profile(struct sheet *sheet, struct perch_profile *out)
@@ -246,7 +325,28 @@ static void read_times(struct sheet *sheet, struct perch_port *port)
 	}
 }
 
-/* ---- the ledger ---- */
+static void read_row(
+	struct port_import *self, struct sheet *sheet, struct port_row *row)
+{
+	row->row = sheet->row;
+	row->port.pads_count = 0;
+	read_identity(self, sheet, row);
+	read_pads(sheet, &row->port);
+	read_location(sheet, row);
+	check_datum(sheet);
+	read_zone(self, sheet, row);
+	read_profile(sheet, &row->profile);
+	read_times(sheet, &row->port);
+	row->is_wrong = sheet->is_row_wrong;
+}
+
+/* ---- queries ---- */
+
+static bool has_profile(const struct port_row *row)
+{
+	return row->profile.display_name[0] != '\0' ||
+	       row->profile.telephone[0] != '\0';
+}
 
 static void write_port(struct perch_tx *tx, const struct port_row *row)
 {
@@ -264,10 +364,141 @@ static void write_port(struct perch_tx *tx, const struct port_row *row)
 	if (row->has_zone)
 		CHECK(perch_tx_set_local_time(tx, name, row->zone.offset,
 			      row->zone.changes, row->zone.count) == PERCH_OK);
-	if (profile->display_name[0] != '\0' || profile->telephone[0] != '\0')
+	if (has_profile(row))
 		CHECK(perch_tx_describe_port(tx, name, profile->display_name,
 			      profile->telephone) == PERCH_OK);
 }
+
+static enum perch_err on_ask(
+	void *context, size_t index, struct pipeline_query *out)
+{
+	struct port_import *self = context;
+	struct perch *client = self->import.wallet->client;
+	const struct port_row *row = &self->rows[self->first + index];
+	const struct row_facts *facts = &self->facts[index];
+	const char *name = row->port.name;
+
+	if (row->is_wrong || facts->is_granted)
+		return PERCH_OK;
+	if (self->step >= ASK_PORT)
+		out->response_bytes = self->step == ASK_PORT
+					      ? PIPELINE_PAGE_BYTES
+					      : PIPELINE_PORT_BYTES;
+
+	switch (self->step) {
+	case ASK_PARTY:
+		return perch_ask_party(
+			client, &row->port.controller, &out->request);
+	case ASK_DRY_RUN:
+		write_port(&self->tx, row);
+		return perch_simulate(client, &self->tx, &out->request);
+	case ASK_PORT:
+		return perch_ports_after(client, name, 0, &out->request);
+	case ASK_POLICY:
+		if (facts->exists && row->has_zone)
+			return perch_ask_policy(client, name, &out->request);
+		break;
+	case ASK_PROFILE:
+		if (facts->exists && has_profile(row))
+			return perch_ask_profiles(
+				client, name, 0, &out->request);
+		break;
+	}
+	return PERCH_OK;
+}
+
+static void take_dry_run(struct port_import *self, struct row_facts *facts,
+	const struct port_row *row, const struct perch_tx_status *status)
+{
+	import_require(&self->import, status->has_receipt);
+	write_port(&self->tx, row);
+
+	struct result result =
+		refused_result_of(self->import.wallet, &self->tx, status);
+	facts->is_granted = result.exit_code == EXIT_GRANTED;
+	if (facts->is_granted)
+		return;
+	snprintf(facts->reason, sizeof(facts->reason), "%s", result.reason);
+	snprintf(facts->text, sizeof(facts->text), "%s", result.text);
+}
+
+static void take_port(struct row_facts *facts, const struct port_row *row,
+	const struct perch_ports *ports)
+{
+	facts->exists = ports->ports_count > 0 &&
+			strcmp(ports->ports[0].name, row->port.name) == 0;
+	if (!facts->exists)
+		return;
+
+	const struct perch_location *at = location_of_first(ports);
+	facts->port = ports->ports[0];
+	facts->has_location = at != NULL;
+	if (at != NULL)
+		facts->location = *at;
+}
+
+static void take_policy(struct row_facts *facts, const struct port_row *row,
+	const struct perch_policy *policy)
+{
+	struct local_time clock = policy_local_time(policy);
+	time_ms at = zone_first_difference(&row->zone, &clock, perch_now());
+
+	if (at != INT64_MAX)
+		(void)policy_format_time(facts->zone_differs, policy, at);
+}
+
+static bool on_response(
+	void *context, size_t index, const struct perch_event *event)
+{
+	struct port_import *self = context;
+	struct port_row *row = &self->rows[self->first + index];
+	struct row_facts *facts = &self->facts[index];
+	const struct perch_profile *profile;
+
+	if (event->failure != NULL)
+		return false;
+
+	switch (self->step) {
+	case ASK_PARTY:
+		row->has_new_controller = !event->party->has_party;
+		break;
+	case ASK_DRY_RUN:
+		take_dry_run(self, facts, row, event->tx_status);
+		break;
+	case ASK_PORT:
+		take_port(facts, row, event->ports);
+		break;
+	case ASK_POLICY:
+		take_policy(facts, row, &event->policy->policy);
+		break;
+	case ASK_PROFILE:
+		profile = profiles_find(event->profiles, row->port.name);
+		if (profile != NULL)
+			facts->profile = *profile;
+		break;
+	}
+	return true;
+}
+
+/* Fetch the facts of the rows from self->first on, or exit. */
+static void fetch_facts(struct port_import *self)
+{
+	struct wallet *wallet = self->import.wallet;
+	const struct pipeline pipeline = {
+		self->count - self->first, on_ask, on_response, self};
+
+	memset(self->facts, 0, pipeline.count * sizeof(*self->facts));
+	for (self->step = ASK_PARTY; self->step <= ASK_PROFILE; self->step++) {
+		if (pipeline_run(wallet_call(wallet), &pipeline))
+			continue;
+		import_require(&self->import,
+			wallet->call.error.kind != PERCH_INTERRUPTED);
+		exit(import_close(
+			&self->import, wallet_print_call_error(wallet)));
+	}
+}
+
+/* ---- reports ---- */
 
 /* Warn that a cell differs from the ledger. An empty cell states nothing. */
 static void warn_of_cell(const struct import *import, size_t column,
@@ -363,23 +594,10 @@ static void compare_location(const struct import *import,
 		warn_of_cell(import, LOCATION, whole, "set-port --at");
 }
 
-static void compare_zone(struct import *import, const struct port_row *row)
+static void warn_of_zone(const struct import *import,
+	const struct port_row *row, const char *from)
 {
-	struct perch_event event;
-	uint64_t request;
-	char from[64], text[SHEET_CELL_SIZE + 600];
-
-	if (!row->has_zone || !import_await(import,
-				      perch_ask_policy(import->wallet->client,
-					      row->port.name, &request),
-				      &request, &event))
-		return;
-
-	const struct perch_policy *policy = &event.policy->policy;
-	struct local_time clock = policy_local_time(policy);
-	time_ms at = zone_first_difference(&row->zone, &clock, perch_now());
-	if (at == INT64_MAX)
-		return;
+	char text[SHEET_CELL_SIZE + 600];
 
 	snprintf(text, sizeof(text),
 		wallet_localize(import->wallet,
@@ -388,26 +606,13 @@ static void compare_zone(struct import *import, const struct port_row *row)
 			"are up to date, run `set-local-time --port=%s "
 			"--zone=%s`, and ask the operators to check their "
 			"flights: bookings keep their time in UTC"),
-		policy_format_time(from, policy, at), row->port.name,
-		import->sheet.cells[ZONE]);
+		from, row->port.name, import->sheet.cells[ZONE]);
 	import_warn(import, text);
 }
 
-static void compare_profile(struct import *import, const struct port_row *row)
+static void compare_profile(const struct import *import,
+	const struct perch_profile *listed, const struct perch_profile *found)
 {
-	static const struct perch_profile none;
-	const struct perch_profile *listed = &row->profile;
-
-	if (listed->display_name[0] == '\0' && listed->telephone[0] == '\0')
-		return;
-	const struct perch_profiles *profiles =
-		profiles_ask(import->wallet, row->port.name, 0);
-	import_require(import, profiles != NULL);
-	const struct perch_profile *found =
-		profiles_find(profiles, row->port.name);
-	if (found == NULL)
-		found = &none;
-
 	if (strcmp(listed->display_name, found->display_name) != 0)
 		warn_of_cell(import, DISPLAY_NAME, found->display_name,
 			"describe-port");
@@ -416,39 +621,27 @@ static void compare_profile(struct import *import, const struct port_row *row)
 			import, TELEPHONE, found->telephone, "describe-port");
 }
 
-/* Return true, after printing it, if a port has the row's name. */
-static bool report_existing(struct import *import, const struct port_row *row)
+static void report_existing(struct import *import, const struct port_row *row,
+	const struct row_facts *facts)
 {
-	const struct wallet *wallet = import->wallet;
-	struct perch_event event;
-	uint64_t request;
-
-	if (!import_await(import,
-		    perch_ports_after(
-			    wallet->client, row->port.name, 0, &request),
-		    &request, &event) ||
-		event.ports->ports_count == 0 ||
-		strcmp(event.ports->ports[0].name, row->port.name) != 0)
-		return false;
-
-	if (memcmp(&event.ports->ports[0].controller, &row->port.controller,
+	if (memcmp(&facts->port.controller, &row->port.controller,
 		    sizeof(row->port.controller)) != 0) {
 		sheet_refuse(&import->sheet, NAME,
 			N_("a port with another controller has this name; "
 			   "choose another name, or give its present key"));
-		return true;
+		return;
 	}
 	import->existing++;
 	import_print(import, "existing",
-		wallet_localize(wallet, "already registered"));
+		wallet_localize(import->wallet, "already registered"));
 
-	compare_pads(import, &row->port, &event.ports->ports[0]);
-	compare_times(import, &row->port, &event.ports->ports[0]);
-	compare_location(import, row, location_of_first(event.ports));
-	/* These send queries, which end the life of `event`. */
-	compare_zone(import, row);
-	compare_profile(import, row);
-	return true;
+	compare_pads(import, &row->port, &facts->port);
+	compare_times(import, &row->port, &facts->port);
+	compare_location(
+		import, row, facts->has_location ? &facts->location : NULL);
+	if (facts->zone_differs[0] != '\0')
+		warn_of_zone(import, row, facts->zone_differs);
+	compare_profile(import, &row->profile, &facts->profile);
 }
 
 static void print_port(const struct import *import, const struct port_row *row)
@@ -467,108 +660,133 @@ static void print_port(const struct import *import, const struct port_row *row)
 	import_print(import, "planned", text);
 }
 
-static bool is_reason(const struct result *result, enum refusal code)
+static bool is_reason(const char *reason, enum refusal code)
 {
-	return strcmp(result->reason, perch_refusal_name(code)) == 0;
+	return strcmp(reason, perch_refusal_name(code)) == 0;
 }
 
-static void try_port(struct import *import, struct port_row *row)
+static void report_dry_run(struct import *import, struct port_row *row,
+	const struct row_facts *facts)
 {
 	struct sheet *sheet = &import->sheet;
-	struct perch_event event;
-	struct perch_tx tx;
-	uint64_t request;
+	const char *reason = facts->reason;
 
-	row->has_new_controller =
-		!import_await(import,
-			perch_ask_party(import->wallet->client,
-				&row->port.controller, &request),
-			&request, &event) ||
-		!event.party->has_party;
-	write_port(&tx, row);
-
-	struct result result = import_simulate(import, &tx);
-	row->is_new = result.exit_code == EXIT_GRANTED ||
-		      is_reason(&result, REFUSAL_APPROVALS) ||
-		      is_reason(&result, REFUSAL_PROPOSALS);
+	row->awaits_keys = is_reason(reason, REFUSAL_APPROVALS) ||
+			   is_reason(reason, REFUSAL_PROPOSALS);
+	row->is_new = facts->is_granted || row->awaits_keys;
 	import->planned += row->is_new;
 	if (row->is_new)
 		print_port(import, row);
-	else if (is_reason(&result, REFUSAL_EXISTS) ||
-		 is_reason(&result, REFUSAL_NOT_CONTROLLER) ||
-		 is_reason(&result, REFUSAL_KEY_RETIRED))
+	else if (is_reason(reason, REFUSAL_EXISTS) ||
+		 is_reason(reason, REFUSAL_NOT_CONTROLLER) ||
+		 is_reason(reason, REFUSAL_KEY_RETIRED))
 		sheet_mistake(sheet, CONTROLLER,
 			N_("another port or party has used this key; give the "
 			   "port a new key"));
 	else
 		sheet_mistake(sheet,
-			is_reason(&result, REFUSAL_NAME_TAKEN)
-				? NAME
-				: SHEET_NO_COLUMN,
-			"%s", result.text);
+			is_reason(reason, REFUSAL_NAME_TAKEN) ? NAME
+							      : SHEET_NO_COLUMN,
+			"%s", facts->text);
 }
 
-static size_t read_rows(struct import *import, struct port_row *rows)
+static void read_rows(struct port_import *self)
 {
-	struct sheet *sheet = &import->sheet;
-	size_t count = 0;
+	static struct sheet ahead;
+	struct import *import = &self->import;
 
-	sheet_open(sheet, import->bytes, columns, ROWS_MAX);
-	for (; sheet_next(sheet); count++) {
-		struct port_row *row = &rows[count];
+	sheet_open(&ahead, import->bytes, columns, ROWS_MAX);
+	sheet_open(&import->sheet, import->bytes, columns, ROWS_MAX);
+	for (size_t i = 0; sheet_next(&import->sheet); i++) {
+		if (i == self->count) {
+			self->first = i;
+			while (self->count < i + ROWS_AHEAD &&
+				sheet_next(&ahead))
+				read_row(self, &ahead,
+					&self->rows[self->count++]);
+			fetch_facts(self);
+		}
 
-		row->row = sheet->row;
-		read_identity(sheet, rows, count);
-		read_pads(sheet, &row->port);
-		read_location(sheet, row);
-		check_datum(sheet);
-		read_zone(import, row);
-		read_profile(sheet, &row->profile);
-		read_times(sheet, &row->port);
-		if (!sheet->is_row_wrong && !report_existing(import, row))
-			try_port(import, row);
+		struct port_row *row = &self->rows[i];
+		const struct row_facts *facts = &self->facts[i - self->first];
+		if (row->is_wrong)
+			read_row(self, &import->sheet, row);
+		else if (facts->exists)
+			report_existing(import, row, facts);
+		else
+			report_dry_run(import, row, facts);
 	}
-	return count;
 }
+
+/* ---- registering ---- */
+
+struct registering {
+	struct import *import;
+	size_t rows[IMPORT_BATCH_MAX]; /* of the batch's transactions */
+	bool has_proposed;
+};
 
 /* A row that waits for more keys of the authority does not stop the others. */
-static int register_rows(
-	struct import *import, const struct port_row *rows, size_t count)
+static int on_result(void *context, size_t index, const struct result *result)
 {
+	struct registering *self = context;
+
+	self->import->sheet.row = self->rows[index];
+	if (result->exit_code == EXIT_GRANTED ||
+		!is_reason(result->reason, REFUSAL_APPROVALS)) {
+		(void)import_report(self->import, result);
+		return result->exit_code;
+	}
+	import_print(self->import, "proposed", result->text);
+	self->has_proposed = true;
+	return EXIT_GRANTED;
+}
+
+/* A key may have only a few proposals, so each proposal ends its batch. */
+static int register_rows(struct port_import *self)
+{
+	static struct import_batch batch;
+	struct registering registering = {&self->import};
+	size_t left = self->import.planned;
 	int code = EXIT_GRANTED;
 
-	for (size_t i = 0; i < count; i++) {
-		struct perch_tx tx;
-
-		if (!rows[i].is_new)
+	for (const struct port_row *row = self->rows;
+		left > 0 && code == EXIT_GRANTED; row++) {
+		if (!row->is_new)
 			continue;
-		import->sheet.row = rows[i].row;
-		write_port(&tx, &rows[i]);
-
-		struct result result = wallet_send(import->wallet, &tx);
-		if (is_reason(&result, REFUSAL_APPROVALS)) {
-			import_print(import, "proposed", result.text);
-			code = EXIT_REFUSED;
-		} else if (import_report(import, &result) != EXIT_GRANTED) {
-			return result.exit_code;
-		}
+		registering.rows[batch.count] = row->row;
+		write_port(&batch.txs[batch.count++], row);
+		if (--left > 0 && batch.count < IMPORT_BATCH_MAX &&
+			!row->awaits_keys)
+			continue;
+		code = import_send(
+			&self->import, &batch, on_result, &registering);
+		batch.count = 0;
 	}
-	return code;
+	return code == EXIT_GRANTED && registering.has_proposed ? EXIT_REFUSED
+								: code;
+}
+
+static void keep_row(void *)
+{
 }
 
 static int run_command(struct wallet *wallet)
 {
-	static struct import import;
+	static struct port_import self;
 	int code = EXIT_GRANTED;
 
-	import_open(&import, wallet, FILE_BYTES_MAX);
-	struct port_row *rows = memory_new(ROWS_MAX * sizeof(*rows));
-	size_t count = read_rows(&import, rows);
+	import_open(&self.import, wallet, FILE_BYTES_MAX);
+	self.rows = memory_new(ROWS_MAX * sizeof(*self.rows));
+	read_rows(&self);
+	if (self.import.sheet.mistakes == 0 && !wallet->is_dry_run)
+		code = register_rows(&self);
 
-	if (import.sheet.mistakes == 0 && !wallet->is_dry_run)
-		code = register_rows(&import, rows, count);
-	memory_free(rows, ROWS_MAX * sizeof(*rows));
-	return import_close(&import, code);
+	tdestroy(self.by_name, keep_row);
+	tdestroy(self.by_controller, keep_row);
+	free(self.zones);
+	memory_free(self.rows, ROWS_MAX * sizeof(*self.rows));
+	return import_close(&self.import, code);
 }
 
 const struct command command_import_ports = {

@@ -3,7 +3,7 @@
  */
 #include "wallet/import/flights.h"
 
-#include <string.h>
+#include "plan/grow.h"
 
 static const struct setting own[] = {
 	SETTING_IMPORT_DRY_RUN,
@@ -45,8 +45,7 @@ static const struct schedule_port *on_port(void *context, const char *name)
 {
 	struct flight_import *self = context;
 	struct fetcher *fetch = &self->planning.fetch;
-	const struct fetched_port *newest = fetch->ports;
-	const struct fetched_port *found =
+	struct fetched_port *found =
 		import_is_name(name) ? fetch_port(fetch, name) : NULL;
 	char text[300];
 
@@ -54,7 +53,8 @@ static const struct schedule_port *on_port(void *context, const char *name)
 	if (found == NULL)
 		return NULL;
 
-	if (found->lacks_clock && fetch->ports != newest) {
+	if (found->lacks_clock) {
+		found->lacks_clock = false; /* one warning is enough */
 		snprintf(text, sizeof(text),
 			wallet_localize(self->import.wallet,
 				"%s has no local time, so its "
@@ -63,6 +63,40 @@ static const struct schedule_port *on_port(void *context, const char *name)
 		import_warn(&self->import, text);
 	}
 	return &found->port;
+}
+
+struct port_names {
+	struct plan_need *needs;
+	size_t count;
+};
+
+static const struct schedule_port *on_name(void *context, const char *name)
+{
+	struct port_names *names = context;
+
+	for (size_t i = 0; i < names->count; i++) {
+		if (strcmp(names->needs[i].name, name) == 0)
+			return NULL;
+	}
+	if (import_is_name(name)) {
+		struct plan_need *need = APPEND(names->needs, names->count);
+
+		need->kind = PLAN_NEED_PORT;
+		memcpy(need->name, name, strlen(name));
+	}
+	return NULL;
+}
+
+/* Read the file once for its names of ports, and fetch those ports together. */
+static void fetch_ports(struct flight_import *self, struct schedule *schedule)
+{
+	struct port_names names = {};
+	struct sheet sheet = {.context = &names};
+
+	schedule->find_port = on_name;
+	schedule_read(schedule, &sheet, self->import.bytes);
+	fetch_needs(&self->planning.fetch, names.needs, names.count);
+	free(names.needs);
 }
 
 static struct plan_wish wish_of(const struct schedule_flight *row)
@@ -87,6 +121,7 @@ static void read_rows(struct flight_import *self)
 	static struct schedule schedule;
 	static struct plan_wish wishes[SCHEDULE_FLIGHTS_MAX];
 
+	fetch_ports(self, &schedule);
 	schedule.find_port = on_port;
 	schedule_read(&schedule, &self->import.sheet, self->import.bytes);
 	for (size_t i = 0; i < schedule.count; i++)
@@ -107,28 +142,56 @@ static bool ends_row(const struct plan *plan, size_t step)
 	return true;
 }
 
-static int book(struct flight_import *self, size_t tx)
+struct booking {
+	struct flight_import *import;
+	size_t tx; /* the first transaction of the batch */
+};
+
+static int on_result(void *context, size_t index, const struct result *result)
 {
+	const struct booking *booking = context;
+	struct flight_import *self = booking->import;
 	const struct plan *plan = &self->planning.plan;
-	struct plan_tx steps = plan->txs[tx];
-	struct result result = planning_send(&self->planning, tx);
+	struct plan_tx steps = plan->txs[booking->tx + index];
 
 	for (size_t i = steps.first; i < steps.first + steps.count; i++) {
 		bool is_row = flights_select_row(self, plan->steps[i].flight);
 
-		if (result.exit_code != EXIT_GRANTED)
-			return import_report(&self->import, &result);
+		if (result->exit_code != EXIT_GRANTED)
+			return import_report(&self->import, result);
 		if (is_row && ends_row(plan, i))
-			import_report(&self->import, &result);
+			import_report(&self->import, result);
 	}
 	return EXIT_GRANTED;
+}
+
+static int book(struct flight_import *self)
+{
+	static struct import_batch batch;
+	struct planning *planning = &self->planning;
+	struct booking booking = {self};
+	int code = EXIT_GRANTED;
+
+	while (booking.tx < planning->plan.tx_count && code == EXIT_GRANTED) {
+		batch.count = IMPORT_BATCH_MAX;
+		struct result result =
+			planning_check(planning, booking.tx, &batch.count);
+		if (result.exit_code != EXIT_GRANTED)
+			return on_result(&booking, 0, &result);
+
+		for (size_t i = 0; i < batch.count; i++)
+			planning_write_checked(
+				planning, &batch.txs[i], booking.tx + i);
+		code = import_send(&self->import, &batch, on_result, &booking);
+		booking.tx += batch.count;
+	}
+	return code;
 }
 
 static int import_rows(struct flight_import *self)
 {
 	struct planning *planning = &self->planning;
 	const struct wallet *wallet = planning_wallet(planning);
-	int code = EXIT_GRANTED;
 
 	/* Without its wrong rows, an aircraft's day would have false gaps. */
 	read_rows(self);
@@ -146,11 +209,7 @@ static int import_rows(struct flight_import *self)
 	const char *why = planning_agree(planning);
 	if (why != NULL)
 		return wallet_print_error(wallet, EXIT_REFUSED, "price", why);
-	for (size_t tx = 0; tx < planning->plan.tx_count &&
-			    code == EXIT_GRANTED && !wallet->is_dry_run;
-		tx++)
-		code = book(self, tx);
-	return code;
+	return wallet->is_dry_run ? EXIT_GRANTED : book(self);
 }
 
 static int run_command(struct wallet *wallet)

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "calls/pipeline.h"
 #include "service/output.h"
-#include "wallet/refused.h"
 
 bool import_is_name(const char *text)
 {
@@ -119,31 +119,72 @@ void import_require(struct import *self, bool is_answered)
 				"continue"))));
 }
 
-void import_catch_up(struct import *self)
+/* ---- transactions ---- */
+
+struct batch_sending {
+	struct wallet *wallet;
+	struct import_batch *batch;
+	bool is_granted[IMPORT_BATCH_MAX];
+};
+
+static enum perch_err on_submit(
+	void *context, size_t index, struct pipeline_query *out)
 {
-	import_require(self, wallet_catch_up(self->wallet));
+	const struct batch_sending *self = context;
+	struct perch_tx *tx = &self->batch->txs[index];
+
+	wallet_extend_validity(self->wallet, tx);
+	return perch_submit(
+		self->wallet->client, tx, PERCH_FINAL, &out->request);
 }
 
-bool import_await(struct import *self, enum perch_err err,
-	const uint64_t *request, struct perch_event *event)
+static bool on_status(
+	void *context, size_t index, const struct perch_event *event)
 {
-	import_require(self,
-		err == PERCH_OK && wallet_wait(self->wallet, *request, event));
-	if (event->failure != NULL && event->err != PERCH_ERR_NOT_FOUND)
-		exit(import_close(
-			self, wallet_print_failure(self->wallet, event)));
-	return event->failure == NULL;
+	struct batch_sending *self = context;
+	const struct perch_tx_status *status = event->tx_status;
+
+	if (event->failure != NULL || status->status != PERCH_FINAL ||
+		!status->proved)
+		return true;
+	call_note_height(&self->wallet->call, status->height);
+	self->is_granted[index] = status->has_receipt && status->code == 0 &&
+				  tx_find_refused(status) == status->op_count;
+	return true;
 }
 
-struct result import_simulate(struct import *self, struct perch_tx *tx)
+/* The ledger executes a transaction only once. So one without a granted receipt
+ * is sent again by itself, which finds and explains its outcome. */
+int import_send(struct import *self, struct import_batch *batch,
+	int (*report)(void *context, size_t index, const struct result *result),
+	void *context)
 {
-	struct perch_event event;
-	uint64_t request;
-	enum perch_err err = perch_simulate(self->wallet->client, tx, &request);
+	struct wallet *wallet = self->wallet;
+	struct batch_sending sending = {wallet, batch};
+	struct result result;
+	int code = EXIT_GRANTED;
 
-	import_require(self, import_await(self, err, &request, &event) &&
-				     event.tx_status->has_receipt);
-	return refused_result_of(self->wallet, tx, event.tx_status);
+	if (batch->count == 1) {
+		result = wallet_send(wallet, batch->txs);
+		return report(context, 0, &result);
+	}
+
+	(void)pipeline_run(wallet_call_within(wallet, wallet->tx_timeout_ms),
+		&(struct pipeline){
+			batch->count, on_submit, on_status, &sending});
+	for (size_t i = 0; i < batch->count; i++) {
+		result = (struct result){batch->txs[i].id, PERCH_FINAL};
+		if (sending.is_granted[i])
+			(void)report(context, i, &result);
+	}
+
+	for (size_t i = 0; i < batch->count && code == EXIT_GRANTED; i++) {
+		if (sending.is_granted[i])
+			continue;
+		result = wallet_send_again(wallet, &batch->txs[i]);
+		code = report(context, i, &result);
+	}
+	return code;
 }
 
 /* ---- start and end ---- */
@@ -178,7 +219,8 @@ void import_open(struct import *self, struct wallet *wallet, size_t bytes_max)
 	 */
 	wallet->wait = PERCH_FINAL;
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	import_catch_up(self);
+	/* An older response could lack a row that was just imported. */
+	import_require(self, wallet_catch_up(wallet));
 }
 
 int import_close(struct import *self, int code)

@@ -1,8 +1,8 @@
 /* wallet/import/import.h -- the steps that the imports of CSV files share.
  *
  * An import checks all rows, and sends nothing if one has a mistake. Then it
- * sends a transaction for each new row. It keeps no state of its own: a second
- * run asks the ledger which rows exist.
+ * sends a transaction for each new row, many at a time. It keeps no state of
+ * its own: a second run asks the ledger which rows exist.
  */
 #ifndef PERCH_WALLET_IMPORT_IMPORT_H
 #define PERCH_WALLET_IMPORT_IMPORT_H
@@ -37,15 +37,19 @@ bool import_is_name(const char *text);
 
 /* Exit with EXIT_UNKNOWN unless a query was answered. */
 void import_require(struct import *self, bool is_answered);
-/* Wait until the evaluator has all final blocks, or exit: an older answer
- * could lack a row that was just imported. */
-void import_catch_up(struct import *self);
-/* Wait for a query that has returned `err`. Return false if the thing does not
- * exist, and exit without an answer. */
-bool import_await(struct import *self, enum perch_err err,
-	const uint64_t *request, struct perch_event *event);
-/* Ask what a transaction would get, or exit. The result has a receipt. */
-struct result import_simulate(struct import *self, struct perch_tx *tx);
+
+enum { IMPORT_BATCH_MAX = 64 };
+/* Transactions that are sent together. This is too large for the stack. */
+struct import_batch {
+	size_t count;
+	struct perch_tx txs[IMPORT_BATCH_MAX];
+};
+/* Send a batch, and wait until it is final. `report` prints the result of each
+ * granted transaction, and then those of the others while it returns
+ * EXIT_GRANTED. Return its last exit code. */
+int import_send(struct import *self, struct import_batch *batch,
+	int (*report)(void *context, size_t index, const struct result *result),
+	void *context);
 
 /* Print a line about the row. `text` is translated, and `event` is for JSON. */
 void import_print(

@@ -109,25 +109,42 @@ static struct result last_dry_run(struct planning *self)
 
 struct result planning_dry_run(struct planning *self, size_t tx)
 {
-	return planning_simulate(self, tx) ? last_dry_run(self)
-					   : unanswered(planning_wallet(self));
+	return planning_simulate(self, self->plan.txs[tx], true)
+		       ? last_dry_run(self)
+		       : unanswered(planning_wallet(self));
 }
 
-struct result planning_send(struct planning *self, size_t tx)
+struct result planning_check(struct planning *self, size_t tx, size_t *count)
 {
-	struct wallet *wallet = planning_wallet(self);
-
-	switch (planning_prepare(self, tx)) {
+	switch (planning_prepare(self, tx, count)) {
 	case PLANNING_READY:
 		break;
 	case PLANNING_REFUSED:
 		return last_dry_run(self);
 	case PLANNING_RISEN:
-		return price_has_risen(wallet);
+		return price_has_risen(planning_wallet(self));
 	case PLANNING_FAILED:
 		planning_check_values(self);
-		return unanswered(wallet);
+		return unanswered(planning_wallet(self));
 	}
+	return (struct result){.exit_code = EXIT_GRANTED};
+}
+
+void planning_write_checked(
+	struct planning *self, struct perch_tx *out, size_t tx)
+{
+	if (!planning_write(self, out, self->plan.txs[tx], false))
+		planning_check_values(self);
+}
+
+struct result planning_send(struct planning *self, size_t tx)
+{
+	struct wallet *wallet = planning_wallet(self);
+	struct result result = planning_check(self, tx, &(size_t){1});
+
+	if (result.exit_code != EXIT_GRANTED)
+		return result;
+	planning_write_checked(self, &self->tx, tx);
 
 	/* The evaluator has only final blocks. */
 	wallet->wait = PERCH_FINAL;

@@ -53,6 +53,11 @@ struct result planning_dry_run(struct planning *self, size_t tx);
 /* Compare the cost with self->limits, or ask the user. Return why the plan must
  * not be signed, or NULL. */
 const char *planning_agree(struct planning *self);
+/* Call planning_prepare. EXIT_GRANTED: the transactions may be signed. */
+struct result planning_check(struct planning *self, size_t tx, size_t *count);
+/* Write such a transaction. Exit if it has an invalid value. */
+void planning_write_checked(
+	struct planning *self, struct perch_tx *out, size_t tx);
 /* Check a transaction again, send it, and wait until it is final. */
 struct result planning_send(struct planning *self, size_t tx);
 

@@ -127,7 +127,8 @@ static int take_plan(struct single *self)
 
 	self->is_planned = plan->tx_count == 1 && !is_outdated(self) &&
 			   (plan->obstacle_count == 0 || plan->is_refusable);
-	if (self->is_planned && !planning_write(planning, &self->tx, 0, false))
+	if (self->is_planned && !planning_write(planning, &self->tx,
+					planning->plan.txs[0], false))
 		return planning_fail(planning);
 	if (planning->request.action == PLAN_CANCEL)
 		return EXIT_GRANTED;

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/check.h"
+
 bool unfinished_has(const struct plan *plan, size_t tx, size_t flight)
 {
 	if (tx == plan->tx_count)
@@ -72,20 +74,41 @@ int unfinished_save(const struct unfinished *self,
 	return error;
 }
 
-/* The last transaction may have been granted without an answer. */
-static bool is_done(struct planning *planning, const struct plan_selected *line)
+static bool is_done(
+	const struct planning *planning, const struct plan_selected *line)
 {
 	const struct plan_request *request = &planning->request;
-	struct perch_reservation now;
+	const struct perch_reservation *now =
+		plan_find_own(planning->fetch.facts, &line->id);
 
-	if (!fetch_reservation(&planning->fetch, &now, &line->id))
-		return false;
-	return now.state >= PERCH_RELEASED ||
-	       (line->start != 0 && now.start != line->start) ||
-	       (request->action == PLAN_REASSIGN &&
-		       strcmp(now.aircraft, request->swaps
-						    ? line->aircraft
-						    : request->aircraft) == 0);
+	return now != NULL &&
+	       (now->state >= PERCH_RELEASED ||
+		       (line->start != 0 && now->start != line->start) ||
+		       (request->action == PLAN_REASSIGN &&
+			       strcmp(now->aircraft,
+				       request->swaps
+					       ? line->aircraft
+					       : request->aircraft) == 0));
+}
+
+/* The last transaction may have been granted without an answer. */
+static void drop_done(struct unfinished *self, struct planning *planning)
+{
+	size_t count = planning->request.selected_count, kept = 0;
+	struct plan_need *needs = calloc(count + 1, sizeof(*needs));
+
+	CHECK(needs != NULL);
+	for (size_t i = 0; i < count; i++)
+		needs[i] = (struct plan_need){
+			PLAN_NEED_RESERVATION, .id = self->left[i].id};
+	fetch_needs(&planning->fetch, needs, count);
+	free(needs);
+
+	for (size_t i = 0; i < count; i++) {
+		if (!is_done(planning, &self->left[i]))
+			self->left[kept++] = self->left[i];
+	}
+	planning->request.selected_count = kept;
 }
 
 /* False: the file is damaged, or has another heading. */
@@ -111,7 +134,7 @@ static bool read_lines(
 		next->start = strtoll(start + 1, &start, 10);
 		if (sscanf(start, "%32s", next->aircraft) != 1)
 			next->aircraft[0] = '\0';
-		*count += !is_done(planning, next);
+		++*count;
 	}
 	return !ferror(file);
 }
@@ -145,6 +168,7 @@ void unfinished_load(struct unfinished *self, struct planning *planning)
 			"run that command again, or remove this file to leave "
 			"the flights as they are");
 
+	drop_done(self, planning);
 	request->selected = self->left;
 	request->scope = PLAN_FLIGHT;
 	request->is_series = false;
