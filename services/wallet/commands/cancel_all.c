@@ -4,12 +4,11 @@
  * Unlike `terminate`, `cancel` is refused for a flight that has begun since the
  * evaluator has listed it.
  */
-#include <string.h>
-
+#include "calls/fetch.h"
 #include "contract/contract.h"
 #include "contract/field_flight.h"
 #include "contract/suspension.h"
-#include "wallet/policy.h"
+#include "plan/grow.h"
 #include "wallet/lookup.h"
 
 static const struct setting own[] = {
@@ -17,97 +16,136 @@ static const struct setting own[] = {
 	{0},
 };
 
-/* The other half of each cancellation in the transaction, or its own id. */
-static struct perch_id halves[PERCH_OPS_MAX];
+/* The reservations to cancel, in an order that is the same for each key of the
+ * authority. */
+struct cancellations {
+	struct plan_window *windows; /* owned */
+	size_t count;
+};
 
-/* A line's own `pair` stays after a `split`. */
-static bool ends_with_half(const struct perch_tx *tx, const struct perch_id *id)
+static int by_start(const void *first, const void *second)
 {
-	for (size_t i = 0; i < tx->op_count; i++) {
-		if (memcmp(&halves[i], id, sizeof(*id)) == 0)
-			return true;
+	const struct plan_window *a = first, *b = second;
+
+	if (a->start != b->start)
+		return a->start < b->start ? -1 : 1;
+	return memcmp(&a->id, &b->id, sizeof(a->id));
+}
+
+/* Prove the reservations that the operator's flight log lists as unused. */
+static bool prove_listed(struct cancellations *list, struct fetcher *fetch)
+{
+	struct perch_logged_flight *lines;
+	size_t count = fetch_live_lines(fetch, &lines, "", perch_now());
+
+	list->count = 0;
+	for (size_t i = 0; i < count; i++) {
+		if (lines[i].state > PERCH_CONFIRMED)
+			continue;
+
+		struct plan_window *window = APPEND(list->windows, list->count);
+		window->id = lines[i].reservation;
+		window->start = lines[i].start;
+		memcpy(window->port, lines[i].port, sizeof(window->port));
 	}
-	return false;
+	free(lines);
+	return !fetch->has_failed &&
+	       fetch_proofs(fetch, list->windows, list->count);
 }
 
-/* Add a cancellation, unless the aircraft may be flying. A flight's landing
- * ends with its take-off. Return an exit code. */
-static int add_line(struct wallet *wallet, struct perch_tx *tx,
-	const struct perch_logged_flight *line, const struct perch_key *party)
+/* False if the aircraft may be flying. A landing ends with its take-off. */
+static bool may_cancel(const struct perch_reservation *proved)
 {
-	struct perch_reservation found;
-
-	if ((line->state != PERCH_HELD && line->state != PERCH_CONFIRMED) ||
-		ends_with_half(tx, &line->reservation))
-		return EXIT_GRANTED;
-
-	int code = lookup_proved(
-		wallet, &line->reservation, &found, PROVED_CURRENT);
-	if (code != EXIT_GRANTED || found.state >= PERCH_WAITLISTED ||
-		memcmp(&found.operator_key, party, sizeof(*party)) != 0 ||
-		reservation_may_be_flying(found.state, found.flags) ||
-		field_flight_is_due(found.state, found.movement, found.has_pair,
-			found.start - perch_now()) ||
-		(found.has_pair && found.movement == PERCH_ARRIVAL))
-		return code;
-
-	halves[tx->op_count] = found.has_pair ? found.pair : found.id;
-	return perch_tx_cancel(tx, &found.id) == PERCH_OK ? EXIT_GRANTED
-							  : EXIT_USAGE;
+	return proved != NULL && proved->state < PERCH_WAITLISTED &&
+	       !reservation_may_be_flying(proved->state, proved->flags) &&
+	       !field_flight_is_due(proved->state, proved->movement,
+		       proved->has_pair, proved->start - perch_now()) &&
+	       !(proved->has_pair && proved->movement == PERCH_ARRIVAL);
 }
 
-/* Read the operator's flight log until the transaction is full. */
-static int add_log(struct wallet *wallet, struct perch_tx *tx,
-	const struct perch_key *party)
+/* False: wallet->call has the error. */
+static bool list_cancellations(struct cancellations *list,
+	struct wallet *wallet, struct perch_key party)
 {
-	static struct perch_flight_log page;
-	int64_t now = perch_now();
-	uint8_t cursor[32];
-	struct perch_bytes next = {cursor, 0};
-	struct perch_event event;
-	uint64_t request;
+	struct own_company company = {party, .has_own_key = true};
+	struct perch_call *call = wallet_call(wallet);
+	struct fetcher fetch;
+	size_t kept = 0;
+	bool is_proved;
 
-	do {
-		enum perch_err err = perch_ask_flight_log(wallet->client, party,
-			NULL, NULL, now - LOCAL_DAY_MS,
-			now + HORIZON_MS + LOCAL_DAY_MS, next, &request);
-		int code = policy_await(wallet, err, &request, &event);
-		if (code != EXIT_GRANTED)
-			return code;
+	fetch_open(&fetch, call, &company, wallet->head);
+	do
+		is_proved = prove_listed(list, &fetch);
+	while (!is_proved && call->error.kind == PERCH_UNPROVED &&
+		fetch_retry(&fetch));
 
-		/* The next request overwrites the client's copy. */
-		page = *event.flight_log;
-		next.size = page.next.size;
-		if (next.size > 0)
-			memcpy(cursor, page.next.data, next.size);
+	for (size_t i = 0; is_proved && i < list->count; i++) {
+		if (may_cancel(
+			    plan_find_own(fetch.facts, &list->windows[i].id)))
+			list->windows[kept++] = list->windows[i];
+	}
+	list->count = kept;
+	if (kept > 1)
+		qsort(list->windows, kept, sizeof(*list->windows), by_start);
+	fetch_close(&fetch);
+	return is_proved;
+}
 
-		for (size_t i = 0; i < page.flights_count; i++) {
-			code = add_line(wallet, tx, &page.flights[i], party);
-			if (code != EXIT_GRANTED ||
-				tx->op_count == PERCH_OPS_MAX)
-				return code;
+static bool awaits_keys(const struct result *result)
+{
+	return strcmp(result->reason, perch_refusal_name(REFUSAL_APPROVALS)) ==
+		       0 ||
+	       strcmp(result->reason, perch_refusal_name(REFUSAL_PROPOSALS)) ==
+		       0;
+}
+
+/* A flight that has begun meanwhile does not stop the later transactions. */
+static int send_all(struct wallet *wallet, const struct cancellations *list)
+{
+	static struct perch_tx tx;
+	int code = EXIT_GRANTED;
+
+	for (size_t next = 0;;) {
+		perch_tx_start(&tx, PERCH_EACH);
+		while (next < list->count && tx.op_count < PERCH_OPS_MAX)
+			CHECK(perch_tx_cancel(&tx, &list->windows[next++].id) ==
+				PERCH_OK);
+
+		struct result result = wallet_send(wallet, &tx);
+		bool goes_on = result.tx_status != NULL
+				       ? result.tx_status->code == 0 &&
+						 !awaits_keys(&result)
+				       : result.status >= wallet->wait;
+		if (next == list->count || !goes_on) {
+			int last = wallet_finish(wallet, &tx, &result);
+
+			return last != EXIT_GRANTED ? last : code;
 		}
-	} while (next.size > 0);
-	return EXIT_GRANTED;
+		if (wallet_print_result(wallet, &result) != EXIT_GRANTED &&
+			result.tx_status != NULL)
+			code = EXIT_REFUSED;
+	}
 }
 
-static int write_tx(struct wallet *wallet, struct perch_tx *tx)
+static int run_command(struct wallet *wallet)
 {
 	struct perch_key party = wallet_key(wallet, "party");
+	struct cancellations list = {};
+	int code;
 
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
-	wallet_await_evaluator(wallet);
-	perch_tx_start(tx, PERCH_EACH);
-
-	int code = add_log(wallet, tx, &party);
-	if (code == EXIT_GRANTED && tx->op_count == 0)
-		return wallet_print_not_found(
-			wallet, wallet_localize(wallet,
+	if (!wallet_catch_up(wallet) ||
+		!list_cancellations(&list, wallet, party))
+		code = wallet_close(wallet, wallet_print_call_error(wallet));
+	else if (list.count == 0)
+		code = wallet_close(wallet,
+			wallet_print_not_found(wallet,
+				wallet_localize(wallet,
 					"this operator has no reservation that "
-					"can be cancelled"));
-	if (tx->op_count == PERCH_OPS_MAX)
-		wallet->granted = wallet_localize(wallet,
-			"cancelled, but more may be left; repeat the command");
+					"can be cancelled")));
+	else
+		code = send_all(wallet, &list);
+	free(list.windows);
 	return code;
 }
 
@@ -115,8 +153,9 @@ const struct command command_cancel_all = {
 	.name = "cancel-all",
 	.group = GROUP_AUTHORITY,
 	.summary = "free the slots of an operator that has left",
-	.doc = "Cancel an operator's held and confirmed reservations, up to 64 "
-	       "flights at a time. An aircraft that is in the air or on a pad "
+	.doc = "Cancel an operator's held and confirmed reservations, in "
+	       "transactions of 64 flights. An aircraft that is in the air or "
+	       "on a pad "
 	       "keeps its reservation, and so does one that may come from a "
 	       "field within 30 minutes. Suspend the operator first, so that "
 	       "each key of the authority signs the same list. This needs an "
@@ -125,5 +164,5 @@ const struct command command_cancel_all = {
 		    "authority.conf",
 	.settings = own,
 	.granted = N_("cancelled"),
-	.write_tx = write_tx,
+	.run = run_command,
 };
