@@ -13,7 +13,7 @@
 #include "sheet/sheet.h"
 #include "wire/aircraft_id.h"
 
-enum { SCHEDULE_FLIGHTS_MAX = 2000, SCHEDULE_BYTES_MAX = 128 << 10 };
+enum { SCHEDULE_FLIGHTS_MAX = 2000, SCHEDULE_BYTES_MAX = 1 << 20 };
 
 /* The column of a landing follows that of its take-off. */
 enum schedule_column {

@@ -423,7 +423,7 @@ paths:
       description: >-
         The planner of the wallet and the desk chooses pads and times, and a dry run finds the prices.
         Nothing changes until you sign the transactions. The answer has no proof, and is no promise.
-        The body has up to 512 KiB; its type can also be `application/octet-stream`. An unknown field is an error.
+        The body has up to 1 MiB; its type can also be `application/octet-stream`. An unknown field is an error.
         A request that takes too much work gets 413 with the error `too_large`: split it.
         In a closed network, the token must be one of that operator, of the authority or of an observer.
       parameters:
@@ -473,7 +473,7 @@ paths:
     post:
       summary: The flights and the mistakes of a schedule in CSV
       description: >-
-        The body is a file of up to 128 KiB in the format of run/docs/reference/files.md. Nothing is booked or stored,
+        The body is a file of up to 1 MiB in the format of run/docs/reference/files.md. Nothing is booked or stored,
         and the answer does not say whether the slots are free.
       parameters:
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the mistakes}

@@ -10,7 +10,8 @@
 #include "plan/request.h"
 
 enum {
-	PLAN_BODY_BYTES_MAX = 512 << 10,
+	PLAN_BODY_BYTES_MAX = 1
+			      << 20, /* the longest names in each flight fit */
 	PLAN_SELECTED_MAX = 2 * PLAN_FLIGHTS_MAX,
 };
 

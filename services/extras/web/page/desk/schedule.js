@@ -9,7 +9,7 @@ import {say, settings} from "../common/words.js";
  * @typedef {{row: number, column: string, text: string}} Mistake
  */
 
-const KIB_MAX = 128; // SCHEDULE_BYTES_MAX of shared/sheet/schedule.h
+const KIB_MAX = 1024; // SCHEDULE_BYTES_MAX of shared/sheet/schedule.h
 const UPLOAD_MS = 30000;
 
 /**
