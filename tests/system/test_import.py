@@ -237,6 +237,53 @@ def test_closed_nights_are_found_after_the_coming_week(cluster):
     cluster.wallet(*hours, "--remove")
 
 
+class QuotesTogether(LyingEvaluator):
+    """Answers no quote until it has been asked for `count` of them."""
+
+    def __init__(self, cluster, count):
+        super().__init__(cluster)
+        self.count, self.held = count, []
+
+    def forward(self, *query):
+        if self.heard[-1][0] != "quote_query":
+            super().forward(*query)
+            return
+        self.held.append(query)
+        if len(self.held) == self.count:
+            for each in self.held:
+                super().forward(*each)
+
+
+def test_many_rows_are_quoted_together_and_freed_in_one_run(cluster):
+    party = cluster.new_wallet("bulk")
+    cluster.wallet("authority", "register operator --name bulk --quota 1000 --party", party)
+    day = time.strftime("%Y-%m-%d", time.gmtime(time.time() + 20 * 86400))
+    legs = [f"JM{i} haneda {i // 6}:{i % 6}0 kansai {i // 6}:{i % 6}6" for i in range(70)]
+    command = *schedule(cluster, *legs, day=day), *CAP
+
+    with QuotesTogether(cluster, 140) as evaluator:
+        made = run(cluster, *command, *evaluator.option, party="bulk")
+    assert rows(made, "imported") == list(range(2, 72))
+    assert len({line["id"] for line in made["imported"]}) == 70
+    assert len(evaluator.held) == 140
+    assert len(run(cluster, *command, party="bulk")["existing"]) == 70
+
+    freed = run(cluster, "cancel-all", "--party", party, party="authority")
+    assert [len(line["receipts"]) for line in freed["granted"]] == [64, 6]
+    assert "not_found" in run(cluster, "cancel-all", "--party", party, party="authority", code=1)
+
+
+def test_a_schedule_has_a_limit_of_bytes(cluster):
+    command = schedule(cluster, "JSIZE haneda 20:00 kansai 20:15")
+    text = command[1].read_text()
+    command[1].write_text(text.ljust(1 << 20, "\n"))
+    assert rows(run(cluster, *command, "--dry-run", *CAP), "planned") == [2]
+
+    command[1].write_text(text.ljust((1 << 20) + 1, "\n"))
+    code, _, err = cluster.try_wallet("alice", *command)
+    assert code == 2 and "more than 1024 KiB; split it" in err
+
+
 def test_ports_are_registered_once(cluster):
     pier, dallas = cluster.new_wallet("pier"), cluster.new_wallet("dallas")
     file = cluster.dir / "ports.csv"
@@ -318,6 +365,8 @@ def test_the_server_reads_a_schedule(cluster):
         **{"to": "naha", "to_pad": "A", "arrival": 1799021400000},
     }
     assert [(one["row"], one["column"]) for one in read["mistakes"]] == [(2002, "")]
+
+    assert len(post("JA1,2027-01-04,naha,9:00,naha,9:10,,A".ljust(1_000_000, "\n"))["flights"]) == 1
 
     read = post("JA1,2027-01-04,Naha,9:00,naha,9:10,,Z\n" * 501)
     assert read["more"] and len(read["mistakes"]) == 1000 and not read["flights"]
