@@ -71,45 +71,10 @@ void draft_close(struct plan_draft *draft)
 	free(draft->noted.items);
 }
 
-bool draft_spend(struct plan_draft *draft, size_t work)
-{
-	draft->plan->work += work;
-	draft->is_too_large |= draft->plan->work > draft->work_max;
-	return !draft->is_too_large;
-}
-
 bool draft_is_stuck(const struct plan_draft *draft)
 {
 	return draft->is_too_large || draft->is_malformed ||
 	       draft->plan->need_count > 0;
-}
-
-void halves_add(struct halves *list, struct half *half)
-{
-	*APPEND(list->items, list->count) = half;
-}
-
-void halves_sort(
-	struct halves *list, int (*compare)(const void *, const void *))
-{
-	if (list->count > 1)
-		qsort(list->items, list->count, sizeof(*list->items), compare);
-}
-
-int halves_by_start(const void *a, const void *b)
-{
-	const struct half *one = *(struct half *const *)a,
-			  *other = *(struct half *const *)b;
-	int by_aircraft = strcmp(one->aircraft, other->aircraft);
-
-	if (one->want.start != other->want.start)
-		return one->want.start < other->want.start ? -1 : 1;
-	if (by_aircraft != 0)
-		return by_aircraft;
-	if (one->row != NULL && other->row != NULL)
-		return memcmp(
-			&one->row->record.id, &other->row->record.id, ID_SIZE);
-	return (one > other) - (one < other);
 }
 
 void draft_touch(struct plan_draft *draft, struct half *half, size_t flight)

@@ -1,4 +1,4 @@
-/* plan/half.c -- questions about one half of a flight, or one port. */
+/* plan/half.c -- questions about the halves of flights, or about one port. */
 #include "plan/internal.h"
 
 struct plan_window half_window(const struct half *half, struct pad_time time)
@@ -151,6 +151,36 @@ time_ms half_first_end(
 		return time->end;
 	return earlier_of(
 		time->end, latest_of(now + 1, time->start + take_off_ms));
+}
+
+/* ---- lists ---- */
+
+void halves_add(struct halves *list, struct half *half)
+{
+	*APPEND(list->items, list->count) = half;
+}
+
+void halves_sort(
+	struct halves *list, int (*compare)(const void *, const void *))
+{
+	if (list->count > 1)
+		qsort(list->items, list->count, sizeof(*list->items), compare);
+}
+
+int halves_by_start(const void *a, const void *b)
+{
+	const struct half *one = *(struct half *const *)a,
+			  *other = *(struct half *const *)b;
+	int by_aircraft = strcmp(one->aircraft, other->aircraft);
+
+	if (one->want.start != other->want.start)
+		return one->want.start < other->want.start ? -1 : 1;
+	if (by_aircraft != 0)
+		return by_aircraft;
+	if (one->row != NULL && other->row != NULL)
+		return memcmp(
+			&one->row->record.id, &other->row->record.id, ID_SIZE);
+	return (one > other) - (one < other);
 }
 
 /* ---- ports ---- */

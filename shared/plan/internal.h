@@ -125,8 +125,14 @@ struct plan_draft {
 
 void draft_open(struct plan_draft *draft);
 void draft_close(struct plan_draft *draft);
+
 /* Count work. False: there was too much, so the caller should stop. */
-bool draft_spend(struct plan_draft *draft, size_t work);
+static inline bool draft_spend(struct plan_draft *draft, size_t work)
+{
+	draft->plan->work += work;
+	draft->is_too_large |= draft->plan->work > draft->work_max;
+	return !draft->is_too_large;
+}
 
 /* True if no further stage can run. */
 bool draft_is_stuck(const struct plan_draft *draft);
@@ -165,11 +171,6 @@ void draft_touch(struct plan_draft *draft, struct half *half, size_t flight);
  * as wanted. */
 struct halves draft_day(
 	struct plan_draft *draft, const char *aircraft, bool is_old);
-void halves_add(struct halves *list, struct half *half);
-void halves_sort(
-	struct halves *list, int (*compare)(const void *, const void *));
-/* Compare by wanted start. Ties do not depend on the order of the facts. */
-int halves_by_start(const void *a, const void *b);
 
 /* ---- index.c ---- */
 
@@ -186,6 +187,12 @@ struct halves index_near(struct plan_draft *draft,
 	const struct known_port *port, time_ms from, time_ms until);
 
 /* ---- half.c ---- */
+
+void halves_add(struct halves *list, struct half *half);
+void halves_sort(
+	struct halves *list, int (*compare)(const void *, const void *));
+/* Compare by wanted start. Ties do not depend on the order of the facts. */
+int halves_by_start(const void *a, const void *b);
 
 struct plan_window half_window(const struct half *half, struct pad_time time);
 /* Return the take-off of a flight, or the half itself if there is none. */
