@@ -274,7 +274,7 @@ def test_many_rows_are_quoted_together_and_freed_in_one_run(cluster):
 
 
 def test_a_schedule_has_a_limit_of_bytes(cluster):
-    command = schedule(cluster, "JSIZE haneda 20:00 kansai 20:15")
+    command = schedule(cluster, "JSIZE haneda 03:07 kansai 03:22")
     text = command[1].read_text()
     command[1].write_text(text.ljust(1 << 20, "\n"))
     assert rows(run(cluster, *command, "--dry-run", *CAP), "planned") == [2]
