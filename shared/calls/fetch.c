@@ -239,6 +239,18 @@ void fetch_add_week(struct plan_facts *facts, const struct perch_week *week,
 
 /* ---- reservations ---- */
 
+uint64_t fetch_hourly(const struct perch_reservation *r, bool is_alternate)
+{
+	const struct perch_terms *terms = r->terms;
+
+	if (r->terms_count == 0)
+		return 0;
+	if (is_alternate)
+		return terms->alternate_count > 0 ? terms->alternate->hourly
+						  : 0;
+	return terms->rate_count > 0 ? terms->rate->hourly : 0;
+}
+
 static void add_own(struct fetching *self, const struct perch_reservation *r)
 {
 	if (!company_has_key(self->fetcher->company, &r->operator_key))
@@ -408,8 +420,9 @@ static enum perch_err on_ask(
 	struct fetching *self = context;
 	struct fact_query *query = &self->queries[index];
 	struct perch *client = self->fetcher->call->client;
-	const char *port =
-		query->port != NULL ? query->port->port.record.name : NULL;
+	const char *port = query->kind <= ASK_TIMETABLE
+				   ? query->port->port.record.name
+				   : NULL;
 	enum perch_err err = PERCH_OK;
 
 	out->response_bytes =

@@ -80,11 +80,11 @@ size_t fetch_live_lines(struct fetcher *self, struct perch_logged_flight **out,
  */
 bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,
 	const char *aircraft, time_ms time);
+/* Return a reservation's rate of overstay at its pad, or at its alternate. */
+uint64_t fetch_hourly(const struct perch_reservation *r, bool is_alternate);
 
 /* ---- fetch_proofs.c ---- */
 
-/* Return a reservation's rate of overstay at its pad, or at its alternate. */
-uint64_t fetch_hourly(const struct perch_reservation *r, bool is_alternate);
 /* Sort and prove some windows, and add the company's records there. The error
  * is PERCH_UNPROVED also if the proofs lack one of those reservations. */
 bool fetch_proofs(

@@ -9,18 +9,6 @@
 
 enum { TRIES_MAX = 8 };
 
-uint64_t fetch_hourly(const struct perch_reservation *r, bool is_alternate)
-{
-	const struct perch_terms *terms = r->terms;
-
-	if (r->terms_count == 0)
-		return 0;
-	if (is_alternate)
-		return terms->alternate_count > 0 ? terms->alternate->hourly
-						  : 0;
-	return terms->rate_count > 0 ? terms->rate->hourly : 0;
-}
-
 /* These times decide where a landing ends. */
 static bool has_same_times(
 	const struct perch_port *a, const struct perch_port *b)

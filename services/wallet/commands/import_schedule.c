@@ -65,14 +65,14 @@ static const struct schedule_port *on_port(void *context, const char *name)
 	return &found->port;
 }
 
-struct port_names {
+struct named_ports {
 	struct plan_need *needs;
 	size_t count;
 };
 
 static const struct schedule_port *on_name(void *context, const char *name)
 {
-	struct port_names *names = context;
+	struct named_ports *names = context;
 
 	for (size_t i = 0; i < names->count; i++) {
 		if (strcmp(names->needs[i].name, name) == 0)
@@ -90,7 +90,7 @@ static const struct schedule_port *on_name(void *context, const char *name)
 /* Read the file once for its names of ports, and fetch those ports together. */
 static void fetch_ports(struct flight_import *self, struct schedule *schedule)
 {
-	struct port_names names = {};
+	struct named_ports names = {};
 	struct sheet sheet = {.context = &names};
 
 	schedule->find_port = on_name;
@@ -142,14 +142,14 @@ static bool ends_row(const struct plan *plan, size_t step)
 	return true;
 }
 
-struct booking {
+struct row_booking {
 	struct flight_import *import;
 	size_t tx; /* the first transaction of the batch */
 };
 
 static int on_result(void *context, size_t index, const struct result *result)
 {
-	const struct booking *booking = context;
+	const struct row_booking *booking = context;
 	struct flight_import *self = booking->import;
 	const struct plan *plan = &self->planning.plan;
 	struct plan_tx steps = plan->txs[booking->tx + index];
@@ -169,7 +169,7 @@ static int book(struct flight_import *self)
 {
 	static struct import_batch batch;
 	struct planning *planning = &self->planning;
-	struct booking booking = {self};
+	struct row_booking booking = {self};
 	int code = EXIT_GRANTED;
 
 	while (booking.tx < planning->plan.tx_count && code == EXIT_GRANTED) {
