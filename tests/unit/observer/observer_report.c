@@ -90,7 +90,7 @@ static struct perch_event *add_event(enum perch_event_type type, size_t node)
 	return event;
 }
 
-enum perch_err perch_ask_status(
+enum perch_err perch_poll_status(
 	struct perch *client, size_t node, uint64_t *request)
 {
 	uint64_t silent = scene.unreached |
