@@ -106,6 +106,12 @@ enum perch_err perch_poll_status(
 	return PERCH_OK;
 }
 
+enum perch_err perch_ask_status(
+	struct perch *client, size_t node, uint64_t *request)
+{
+	return perch_poll_status(client, node, request);
+}
+
 enum perch_err perch_ask_evidence(
 	struct perch *client, size_t node, unsigned skip, uint64_t *request)
 {
