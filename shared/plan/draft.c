@@ -164,19 +164,29 @@ static bool has_later_flight(const struct plan_draft *draft,
 	return changed != 0 && unchanged > changed;
 }
 
+/* A page of a timetable can have a landing after the fleet's known flights,
+ * without its take-off. That landing is not under way. */
+static bool is_stray(const struct plan_draft *draft, const struct half *half)
+{
+	return half->row != NULL && half->row->record.has_pair &&
+	       half->pair == NULL && half->old.start >= draft->fleet_until;
+}
+
 struct halves draft_day(
 	struct plan_draft *draft, const char *aircraft, bool is_old)
 {
 	struct halves all = index_of_aircraft(draft, aircraft), day = {0};
+	bool is_partial = has_later_flight(draft, &all, aircraft);
 
 	if (aircraft[0] == '\0' ||
-		(!has_later_flight(draft, &all, aircraft) &&
-			!need_flights(draft, PLAN_NEED_FLIGHTS, aircraft,
-				draft->now)))
+		(!is_partial && !need_flights(draft, PLAN_NEED_FLIGHTS,
+					aircraft, draft->now)))
 		return day;
 	for (size_t i = 0; i < all.count; i++) {
 		struct half *half = all.items[i];
 
+		if (is_partial && is_stray(draft, half))
+			continue;
 		if ((is_old ? half->row != NULL : !half->is_gone) &&
 			strcmp(aircraft, is_old ? half->row->record.aircraft
 						: half->aircraft) == 0 &&

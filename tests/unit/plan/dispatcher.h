@@ -1,10 +1,10 @@
 /* tests/unit/plan/dispatcher.h -- plan alice's requests, and execute them on
  * the real contract.
  *
- * Each request is planned twice: with the facts of a server that has the state,
- * and with those of a wallet that has an evaluator. Both must give one plan,
- * the check before signing must accept it, and the ledger must grant it at its
- * stated cost.
+ * Each request is planned three times: with all of alice's reservations, with
+ * the facts that a server reads from its state, and with those that a wallet
+ * gets from an evaluator. All must give one plan, the check before signing must
+ * accept it, and the ledger must grant it at its stated cost.
  */
 #ifndef PERCH_TESTS_UNIT_PLAN_DISPATCHER_H
 #define PERCH_TESTS_UNIT_PLAN_DISPATCHER_H
@@ -226,11 +226,14 @@ static void fetch(
 			(need->name[0] == '\0' ||
 				strcmp(need->name, now->aircraft) == 0) &&
 			now->start < need->period.until;
+		/* A wallet's page goes on after the period, so it can have a
+		 * later landing without its take-off. */
 		bool is_in_timetable =
 			need->kind == PLAN_NEED_TIMETABLE &&
 			strcmp(need->name, now->port) == 0 &&
 			now->state < PERCH_WAITLISTED &&
-			now->start < need->period.until &&
+			(now->start < need->period.until ||
+				(is_wallet && i % 3 == 0)) &&
 			(now->end > need->period.from || stop_is_on_pad(now));
 
 		if (is_in_timetable && is_wallet)
@@ -273,11 +276,10 @@ static bool prove(struct plan_facts *facts, const struct plan *made)
 static void (*lie)(struct plan_facts *facts);
 
 /* Go round the loop of plan.h. Return the facts, which the caller frees. */
-static struct plan_facts *make_plan(
+static struct plan_facts *make_plan_from(struct plan_facts *facts,
 	struct plan *out, const struct plan_request *request, bool is_wallet)
 {
 	struct state *state = f->memory.state;
-	struct plan_facts *facts = plan_facts_new();
 
 	for (size_t round = 0;; round++) {
 		enum err err = plan_make(out, facts, request, f->now, SIZE_MAX);
@@ -305,6 +307,23 @@ static struct plan_facts *make_plan(
 				&trial.refusal))
 			return facts;
 	}
+}
+
+static struct plan_facts *make_plan(
+	struct plan *out, const struct plan_request *request, bool is_wallet)
+{
+	return make_plan_from(plan_facts_new(), out, request, is_wallet);
+}
+
+static struct plan_facts *all_flights(void)
+{
+	struct plan_facts *facts = plan_facts_new();
+	struct plan_need need = {PLAN_NEED_FLIGHTS, .period = {0, INT64_MAX}};
+
+	fetch(facts, &need, false);
+	need.kind = PLAN_NEED_LOG;
+	fetch(facts, &need, false);
+	return facts;
 }
 
 /* Return a plan's notes and steps as lines, which the caller frees. */
@@ -447,15 +466,20 @@ static void expect_within_bounds(
 static bool dispatcher_plan(const struct plan_request *request)
 {
 	go_to(f->now);
-	struct plan_facts *facts = make_plan(&plan, request, false);
+	struct plan_facts *facts =
+		make_plan_from(all_flights(), &plan, request, false);
 	free(last_lines);
 	last_lines = plan_lines(&plan, facts);
-	plan_facts_free(&facts);
 
-	facts = make_plan(&plan, request, true);
-	char *lines = plan_lines(&plan, facts);
-	EXPECT(strcmp(lines, last_lines) == 0, "a wallet plans:\n%s", lines);
-	free(lines);
+	for (int is_wallet = 0; is_wallet < 2; is_wallet++) {
+		plan_facts_free(&facts);
+		facts = make_plan(&plan, request, is_wallet);
+
+		char *lines = plan_lines(&plan, facts);
+		EXPECT(strcmp(lines, last_lines) == 0, "a %s plans:\n%s",
+			is_wallet ? "wallet" : "server", lines);
+		free(lines);
+	}
 	EXPECT(plan_check_proved(&plan, facts, request) != PLAN_CONTRADICTED,
 		"true facts contradict each other");
 

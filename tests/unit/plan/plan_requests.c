@@ -19,7 +19,8 @@ static const char *const ports[] = {
 static const char *const pads[] = {"A", "B", "C"};
 
 static struct random dice;
-static time_ms gap_ms; /* each port's buffers */
+static time_ms gap_ms;   /* each port's buffers */
+static size_t day_count; /* random times are spread over so many days */
 static const struct perch_reservation *day[BOOKINGS_MAX];
 static size_t signed_plans[PLAN_REASSIGN + 1], movements;
 
@@ -142,8 +143,10 @@ static void check_flights(void)
 
 static time_ms some_time(void)
 {
-	return (f->now / MINUTE + 2 + below(below(5) == 0 ? 2000 : 300)) *
-	       MINUTE;
+	time_ms minutes = 2 + below(below(5) == 0 ? 2000 : 300);
+
+	return (f->now / MINUTE + minutes) * MINUTE +
+	       (day_count > 1 ? below(day_count) * DAY_MS : 0);
 }
 
 static const struct perch_reservation *some_booking(bool is_live)
@@ -318,6 +321,7 @@ static void open_day(uint64_t seed)
 {
 	random_seed(&dice, seed);
 	gap_ms = below(3) * MINUTE;
+	day_count = 1;
 	dispatcher_open(gap_ms / 2);
 	memset(gaps, 0, sizeof(gaps));
 	assert_int_equal(
@@ -370,6 +374,43 @@ TEST(random_plans_are_granted_and_can_be_flown)
 		assert_true(signed_plans[i] > 0);
 	}
 	assert_true(movements > 0);
+}
+
+/* These requests read only a part of the company's flights. */
+static void plan_from_a_part(void)
+{
+	static const enum plan_action actions[] = {
+		PLAN_DELAY, PLAN_DELAY, PLAN_CANCEL, PLAN_REPEAT};
+	const struct perch_reservation *named = some_booking(true);
+	struct plan_request request = {actions[below(4)], .selected_count = 1};
+
+	if (named == NULL)
+		return;
+	request.selected = &(struct plan_selected){named->id};
+	some_options(&request);
+	request.is_series = false;
+	request.by_ms += below(3) == 0 ? below(6) * DAY_MS : 0;
+	request.last_date = MONDAY + below(day_count) * DAY_MS;
+	if (request.action != PLAN_REPEAT)
+		request.scope = PLAN_FLEET;
+	(void)dispatcher_plan(&request);
+}
+
+TEST(a_part_of_the_flights_gives_the_same_plan_as_all)
+{
+	for (uint64_t seed = 0; seed < seed_count(60) / 4; seed++) {
+		open_day(seed);
+		vary_ports();
+		day_count = 9;
+
+		for (int i = 0; i < 2 * REQUESTS; i++) {
+			snprintf(test_place, sizeof(test_place),
+				"seed %d, request %d", (int)seed, i);
+			disturb();
+			make_request();
+			plan_from_a_part();
+		}
+	}
 }
 
 /* ---- several transactions ---- */
