@@ -4,8 +4,8 @@
  * One transaction has a port with its controller, location, clock and names. So
  * a port that exists is complete, and a second run only compares it.
  *
- * The file is read twice. The first reader runs ahead, so that the queries of
- * many rows share their round trips. The second one reports in order of rows.
+ * The file is read twice: first for the queries of all rows, which share their
+ * round trips, and then to report in order of rows.
  */
 #include "wallet/import/import.h"
 
@@ -30,7 +30,6 @@
 #include "wire/wire.h"
 
 enum { ROWS_MAX = 10000, FILE_BYTES_MAX = 4 << 20 };
-enum { ROWS_AHEAD = 512 };
 enum { PADS_TEXT_SIZE = PERCH_PADS_MAX * 2 * (PERCH_NAME_MAX + 1) };
 enum {
 	NAME,
@@ -73,17 +72,6 @@ static const struct sheet_column columns[] = {
 
 static const struct setting own[] = {SETTING_IMPORT_DRY_RUN, {0}};
 
-struct port_row {
-	size_t row;
-	struct perch_port port;
-	struct perch_profile profile;
-	bool has_location, has_zone;
-	double location[2];
-	struct zone zone;
-	bool is_wrong, is_new, has_new_controller;
-	bool awaits_keys; /* more keys of the authority must sign it */
-};
-
 /* The evaluator's responses about a row. */
 struct row_facts {
 	bool is_granted; /* in its dry run; else see the next two */
@@ -96,6 +84,18 @@ struct row_facts {
 	struct perch_location location;
 	struct perch_profile profile;
 	char zone_differs[64]; /* the first such time, or empty */
+};
+
+struct port_row {
+	size_t row;
+	struct perch_port port;
+	struct perch_profile profile;
+	bool has_location, has_zone;
+	double location[2];
+	struct zone zone;
+	bool is_wrong, is_new, has_new_controller;
+	bool awaits_keys; /* more keys of the authority must sign it */
+	struct row_facts facts;
 };
 
 struct port_import {
@@ -111,8 +111,6 @@ struct port_import {
 	} * zones;
 	size_t zone_count;
 
-	size_t first; /* `facts` are those of the rows from this one on */
-	struct row_facts facts[ROWS_AHEAD];
 	enum { ASK_PARTY, ASK_DRY_RUN, ASK_PORT, ASK_POLICY, ASK_PROFILE } step;
 	struct perch_tx tx;
 };
@@ -374,8 +372,8 @@ static enum perch_err on_ask(
 {
 	struct port_import *self = context;
 	struct perch *client = self->import.wallet->client;
-	const struct port_row *row = &self->rows[self->first + index];
-	const struct row_facts *facts = &self->facts[index];
+	const struct port_row *row = &self->rows[index];
+	const struct row_facts *facts = &row->facts;
 	const char *name = row->port.name;
 
 	if (row->is_wrong || facts->is_granted)
@@ -451,8 +449,8 @@ static bool on_response(
 	void *context, size_t index, const struct perch_event *event)
 {
 	struct port_import *self = context;
-	struct port_row *row = &self->rows[self->first + index];
-	struct row_facts *facts = &self->facts[index];
+	struct port_row *row = &self->rows[index];
+	struct row_facts *facts = &row->facts;
 	const struct perch_profile *profile;
 
 	if (event->failure != NULL)
@@ -480,14 +478,13 @@ static bool on_response(
 	return true;
 }
 
-/* Fetch the facts of the rows from self->first on, or exit. */
+/* Fetch the facts of all rows, or exit. */
 static void fetch_facts(struct port_import *self)
 {
 	struct wallet *wallet = self->import.wallet;
 	const struct pipeline pipeline = {
-		self->count - self->first, on_ask, on_response, self};
+		self->count, on_ask, on_response, self};
 
-	memset(self->facts, 0, pipeline.count * sizeof(*self->facts));
 	for (self->step = ASK_PARTY; self->step <= ASK_PROFILE; self->step++) {
 		if (pipeline_run(wallet_call(wallet), &pipeline))
 			continue;
@@ -692,29 +689,23 @@ static void report_dry_run(struct import *import, struct port_row *row,
 
 static void read_rows(struct port_import *self)
 {
-	static struct sheet ahead;
+	static struct sheet silent;
 	struct import *import = &self->import;
 
-	sheet_open(&ahead, import->bytes, columns, ROWS_MAX);
-	sheet_open(&import->sheet, import->bytes, columns, ROWS_MAX);
-	for (size_t i = 0; sheet_next(&import->sheet); i++) {
-		if (i == self->count) {
-			self->first = i;
-			while (self->count < i + ROWS_AHEAD &&
-				sheet_next(&ahead))
-				read_row(self, &ahead,
-					&self->rows[self->count++]);
-			fetch_facts(self);
-		}
+	sheet_open(&silent, import->bytes, columns, ROWS_MAX);
+	while (sheet_next(&silent))
+		read_row(self, &silent, &self->rows[self->count++]);
+	fetch_facts(self);
 
-		struct port_row *row = &self->rows[i];
-		const struct row_facts *facts = &self->facts[i - self->first];
+	sheet_open(&import->sheet, import->bytes, columns, ROWS_MAX);
+	for (struct port_row *row = self->rows; sheet_next(&import->sheet);
+		row++) {
 		if (row->is_wrong)
 			read_row(self, &import->sheet, row);
-		else if (facts->exists)
-			report_existing(import, row, facts);
+		else if (row->facts.exists)
+			report_existing(import, row, &row->facts);
 		else
-			report_dry_run(import, row, facts);
+			report_dry_run(import, row, &row->facts);
 	}
 }
 
