@@ -269,7 +269,7 @@ def test_many_rows_are_quoted_together_and_freed_in_one_run(cluster):
     assert len(run(cluster, *command, party="bulk")["existing"]) == 70
 
     freed = run(cluster, "cancel-all", "--party", party, party="authority")
-    assert [len(line["receipts"]) for line in freed["granted"]] == [64, 6]
+    assert [len(line["receipts"]) for line in freed["granted"]] == [70]
     assert "not_found" in run(cluster, "cancel-all", "--party", party, party="authority", code=1)
 
 

@@ -91,19 +91,14 @@ static bool list_cancellations(struct cancellations *list,
 	return is_proved;
 }
 
-static bool awaits_keys(const struct result *result)
-{
-	return strcmp(result->reason, perch_refusal_name(REFUSAL_APPROVALS)) ==
-		       0 ||
-	       strcmp(result->reason, perch_refusal_name(REFUSAL_PROPOSALS)) ==
-		       0;
-}
-
-/* A flight that has begun meanwhile does not stop the later transactions. */
+/* Stop at the first transaction that is not granted. With --json, print one
+ * result, which also has the receipts of the earlier transactions. */
 static int send_all(struct wallet *wallet, const struct cancellations *list)
 {
 	static struct perch_tx tx;
-	int code = EXIT_GRANTED;
+	struct perch_outcome *earlier = NULL;
+	size_t count = 0;
+	struct result result;
 
 	for (size_t next = 0;;) {
 		perch_tx_start(&tx, PERCH_EACH);
@@ -111,20 +106,23 @@ static int send_all(struct wallet *wallet, const struct cancellations *list)
 			CHECK(perch_tx_cancel(&tx, &list->windows[next++].id) ==
 				PERCH_OK);
 
-		struct result result = wallet_send(wallet, &tx);
-		bool goes_on = result.tx_status != NULL
-				       ? result.tx_status->code == 0 &&
-						 !awaits_keys(&result)
-				       : result.status >= wallet->wait;
-		if (next == list->count || !goes_on) {
-			int last = wallet_finish(wallet, &tx, &result);
-
-			return last != EXIT_GRANTED ? last : code;
-		}
-		if (wallet_print_result(wallet, &result) != EXIT_GRANTED &&
-			result.tx_status != NULL)
-			code = EXIT_REFUSED;
+		result = wallet_send(wallet, &tx);
+		const struct perch_tx_status *status = result.tx_status;
+		if (next == list->count ||
+			(status != NULL ? result.exit_code != EXIT_GRANTED
+					: result.status < wallet->wait))
+			break;
+		for (size_t i = 0; status != NULL && i < status->op_count; i++)
+			*APPEND(earlier, count) = status->ops[i];
+		if (!wallet->json)
+			(void)wallet_print_result(wallet, &result);
 	}
+
+	result.earlier = earlier;
+	result.earlier_count = count;
+	int code = wallet_finish(wallet, &tx, &result);
+	free(earlier);
+	return code;
 }
 
 static int run_command(struct wallet *wallet)

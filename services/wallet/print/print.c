@@ -222,6 +222,8 @@ static void json_receipts(const struct wallet *wallet, struct json *json,
 			      result->exit_code == EXIT_GRANTED && count > 2;
 
 	json_array(json, "receipts");
+	for (size_t i = 0; i < result->earlier_count; i++)
+		wallet_json_outcome(wallet, json, &result->earlier[i]);
 	for (size_t i = 0; i < (has_turnaround ? 2 : count); i++)
 		wallet_json_outcome(wallet, json,
 			&status->ops[(result->first_op + i) % count]);

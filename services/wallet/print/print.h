@@ -27,6 +27,10 @@ struct result {
 	bool not_sent; /* no node has the transaction */
 	/* The quote that each operation has signed (quote.h), or NULL. */
 	const struct perch_outcome *quotes;
+	/* JSON first lists these receipts of the command's other transactions.
+	 */
+	const struct perch_outcome *earlier;
+	size_t earlier_count;
 	size_t first_op; /* JSON lists the receipts before this one last */
 	bool is_flight;  /* its halves are at first_op; others are a turnaround
 			  */
