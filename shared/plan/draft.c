@@ -303,9 +303,9 @@ const struct known_port *need_port(struct plan_draft *draft, const char *name)
 bool need_timetable(struct plan_draft *draft, const struct known_port *port,
 	time_ms from, time_ms until)
 {
-	/* A longer window is refused anyway. */
+	/* An aircraft can wait for days, but nothing is booked so far ahead. */
 	from = latest_of(from, 0);
-	until = earlier_of(until, from + NEED_MS_MAX - READ_AHEAD_MS);
+	until = earlier_of(until, from + HORIZON_MS + LOCAL_DAY_MS);
 	(void)draft_spend(draft, port->covered_count);
 	for (size_t i = 0; i < port->covered_count; i++) {
 		if (port->covered[i].from <= from &&

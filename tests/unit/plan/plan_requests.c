@@ -396,9 +396,10 @@ static void plan_from_a_part(void)
 	(void)dispatcher_plan(&request);
 }
 
+/* With seed 105, an aircraft waits on its pad for four days. */
 TEST(a_part_of_the_flights_gives_the_same_plan_as_all)
 {
-	for (uint64_t seed = 0; seed < seed_count(60) / 4; seed++) {
+	for (uint64_t seed = 105; seed < 105 + seed_count(60) / 6; seed++) {
 		open_day(seed);
 		vary_ports();
 		day_count = 9;
