@@ -75,6 +75,13 @@ struct halves index_of_aircraft(struct plan_draft *draft, const char *aircraft)
 
 /* ---- ports ---- */
 
+/* The open halves of one port, in order of their wanted starts. */
+struct port_halves {
+	struct halves list;
+	/* No time of a half is further before or after its wanted start. */
+	time_ms before_ms, after_ms;
+};
+
 static void free_ports(struct plan_draft *draft)
 {
 	for (size_t i = 0;

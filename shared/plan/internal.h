@@ -86,13 +86,6 @@ struct aircraft_index {
 	size_t bucket_count;
 };
 
-/* The open halves of one port, in order of their wanted starts. */
-struct port_halves {
-	struct halves list;
-	/* No time of a half is further before or after its wanted start. */
-	time_ms before_ms, after_ms;
-};
-
 struct plan_draft {
 	struct plan *plan;
 	const struct plan_facts *facts;
