@@ -804,12 +804,7 @@ UNIT_FAULTS = [
     # These comments begin with /*~, and run/docs/internals/architecture.md lists them.
     ("shared/wire/wire.c", "reader->at = reader->end;", "", "unit_wire"),
     ("shared/bus/zap.c", "if (!admitted)", "if (false)", "unit_zap"),
-    (
-        "shared/replica/propose.c",
-        "pending >= CONVOY_TXS_MAX",
-        "pending > 0",
-        "unit_replica_leader",
-    ),
+    ("shared/replica/propose.c", "pending >= CONVOY_TXS_MAX", "pending > 0", "unit_replica_leader"),
     ("shared/consensus/raft/leader.c", "|| height < r->term_start", "", "unit_raft_leader"),
     (
         "services/node/io/dispatch.c",
