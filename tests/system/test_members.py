@@ -169,7 +169,7 @@ def test_would_stop_the_network():
     """The wallet does not send a change that would stop the network, because
     nobody could take it back."""
     with Cluster(nodes=3) as cluster:
-        first, second, _ = (n["name"] for n in cluster.json["nodes"])
+        first, second, third = (n["name"] for n in cluster.json["nodes"])
 
         def refused(change, words):
             answer = change("--timeout", "2s", code=1)
@@ -211,6 +211,8 @@ def test_would_stop_the_network():
         answer = cluster.wallet("authority", "set-weight", second, "2", code=1)
         assert answer["receipts"][0]["code"] == "one_vote", answer
         cluster.script("kill", first)
+        lost = f"lost the connection to {first}"
+        until(lambda: lost in cluster.log(second) and lost in cluster.log(third), 10, lost)
         refused(partial(cluster.wallet, "authority", "set-weight", first, "9"), "2 of 11 votes")
         refused(
             partial(
