@@ -145,8 +145,8 @@ groups:
         annotations:
           summary: "The disk of {{ or $labels.node $labels.evaluator }} will be full within 30 days"
           description: >-
-            {{ $value | humanize }}B are free, and the estimate uses the growth of
-            the last day. Enlarge the disk, or let a node keep fewer blocks.
+            {{ $value | humanize }} bytes are free, and the estimate uses the growth
+            of the last day. Enlarge the disk, or let a node keep fewer blocks.
           handbook: run/docs/operating/troubleshooting.md#the-disk-is-full
 
       - alert: PerchBlockDamaged

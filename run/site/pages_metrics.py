@@ -24,7 +24,7 @@ LABELS = (
     ("block_final_seconds", "chain le"),
     ("forks_total", "chain"),
     ("limit(_taken)?", "of"),
-    ("evaluator_current", "evaluator"),
+    (r"evaluator_(current|disk_\w+)", "evaluator"),
     ("ports", "readiness"),
     ("port_unready", "port cause"),
     (r"(landing_wait_seconds|port_\w+)", "port"),
@@ -71,7 +71,7 @@ def metrics_page(alerts):
 
 def alerts_page(alerts):
     def text(template):
-        named = re.sub(r"\{\{ *\$(?:labels\.)?(\w+).*?\}\}", lambda m: m[1].upper(), template)
+        named = re.sub(r"\{\{ *(?:or )?\$(?:labels\.)?(\w+).*?\}\}", lambda m: m[1].upper(), template)
         return link_pages(escape(named), REFERENCE)
 
     yield (
