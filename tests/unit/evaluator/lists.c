@@ -47,6 +47,24 @@ void __wrap_server_answer(struct server *server, const struct origin *origin,
 	__real_server_answer(server, origin, type, body_size);
 }
 
+static size_t history_queries; /* that the evaluator has received */
+
+__typeof__(server_work) __real_server_work, __wrap_server_work;
+static enum err (*serve)(void *context, struct query *query);
+
+static enum err serve_and_count(void *context, struct query *query)
+{
+	history_queries += query->type == MESSAGE_HISTORY_QUERY;
+	return serve(context, query);
+}
+
+bool __wrap_server_work(struct server *server, size_t max,
+	enum err (*handler)(void *context, struct query *query), void *context)
+{
+	serve = handler;
+	return __real_server_work(server, max, serve_and_count, context);
+}
+
 /* Add ports with 16 pads and long names: about 60 of them fill an answer. */
 static void add_large_ports(struct genesis *genesis)
 {
@@ -75,6 +93,7 @@ static void setup(void)
 
 	net_setup();
 	memset(&scene, 0, sizeof(scene));
+	history_queries = 0;
 	scene.genesis = genesis_new();
 	scene.genesis->network = net.chain.network;
 	scene.genesis->observers_anyone = true;
@@ -388,7 +407,7 @@ TEST(a_ports_history_has_the_diversions_from_it)
 
 /* ---- reading ahead ---- */
 
-enum { LONG_LIST = 64 * 60 + 5 };
+enum { LONG_LIST_PAGES = 61, LONG_LIST = 64 * (LONG_LIST_PAGES - 1) + 5 };
 
 /* A reader of the whole ledger's history. */
 struct pager {
@@ -410,7 +429,7 @@ static void add_history(uint64_t first, uint64_t last)
 	}
 }
 
-/* Return true if the page comes from a batch, without a query of its own. */
+/* Return true if the query waits for a page of a batch. */
 static bool ask_page(struct pager *pager)
 {
 	enum perch_err err = perch_history(
@@ -430,6 +449,7 @@ static void take_page(struct pager *pager)
 	pager->has_ended = !page->more;
 }
 
+/* Return true if the query has waited for a page of a batch. */
 static bool read_page(struct pager *pager)
 {
 	bool is_ahead = ask_page(pager);
@@ -495,9 +515,11 @@ TEST(a_long_list_comes_in_batches)
 		ahead += read_page(&pager);
 	assert_int_equal(pager.after, LONG_LIST);
 	assert_true(ahead > 0);
+	assert_true(history_queries < LONG_LIST_PAGES);
 }
 
-/* Each `next_page_query` is refused, and the caller does not notice it. */
+/* Each `next_page_query` is refused, so the client sends the query of each
+ * page. The caller does not notice it. */
 TEST(the_evaluator_loses_its_position)
 {
 	struct pager pager = {};
@@ -510,6 +532,7 @@ TEST(the_evaluator_loses_its_position)
 	loses_positions = false;
 	assert_int_equal(pager.after, LONG_LIST);
 	assert_true(ahead > 0);
+	assert_true(history_queries >= LONG_LIST_PAGES);
 }
 
 /* The batch of the first reader has the end of the list, which then grows. */
