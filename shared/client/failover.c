@@ -179,6 +179,13 @@ bool failover_on_answer(
 
 	advance_due_height(self, now);
 	if (height < self->due_height && !is_copy) {
+		/* A stored page may have aged in this client. Only a new answer
+		 * shows whether the evaluator lags. */
+		if (request->round.was_read_ahead) {
+			request->round.was_read_ahead = false;
+			request_requeue(client, request, now);
+			return true;
+		}
 		if (ask_another(client, request, RANK_OUTDATED + height, now))
 			return true;
 		/* No evaluator has that block: a node may have lied. */

@@ -33,10 +33,11 @@ struct failover_round {
 	unsigned failed; /* those (bits) that gave no good answer */
 	unsigned best;   /* the failed one with the highest rank */
 	uint64_t best_rank;
+	bool was_read_ahead; /* the answer may be older than the query */
 };
 
 /* Handle a refusal of any request, or ERR_TIMEOUT for a late answer. Return
- * true if the request was queued for another evaluator. */
+ * true if the request was queued again. */
 bool failover_on_refusal(struct perch *client, struct request *request,
 	enum err err, time_ms now);
 /* The same for a valid answer, which is in client->answer. */

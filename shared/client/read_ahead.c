@@ -221,6 +221,8 @@ struct request *read_ahead_take(
 		return NULL;
 	}
 
+	request->round.was_read_ahead = true;
+
 	/* The event points into the body, which must outlast the batch. */
 	*out = (struct envelope){.type = page->type,
 		.body = inbox_start(&client->inbox,

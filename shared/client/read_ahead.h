@@ -4,8 +4,9 @@
  * The caller asks for one page at a time. When a query continues the last list,
  * the client sends a batch: that query, followed by several `next_page_query`.
  * Their responses then answer the caller's next queries without a round trip,
- * and are verified like any other response. If a page is missing or refused,
- * the caller's query is sent as usual, so only speed depends on this module.
+ * and are verified like any other response. If a page is missing, refused or
+ * outdated (failover.h), the caller's query is sent as usual, so only speed
+ * depends on this module.
  *
  * The client reads ahead in one list at a time.
  */

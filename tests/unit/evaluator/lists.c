@@ -65,6 +65,18 @@ bool __wrap_server_work(struct server *server, size_t max,
 	return __real_server_work(server, max, serve_and_count, context);
 }
 
+static uint64_t newest_height; /* that the evaluator's answers report */
+
+__typeof__(as_of_newest) __real_as_of_newest, __wrap_as_of_newest;
+
+struct as_of __wrap_as_of_newest(const struct evaluator *evaluator)
+{
+	struct as_of as_of = __real_as_of_newest(evaluator);
+
+	as_of.height += newest_height;
+	return as_of;
+}
+
 /* Add ports with 16 pads and long names: about 60 of them fill an answer. */
 static void add_large_ports(struct genesis *genesis)
 {
@@ -93,7 +105,8 @@ static void setup(void)
 
 	net_setup();
 	memset(&scene, 0, sizeof(scene));
-	history_queries = 0;
+	history_queries = newest_height = 0;
+	stopped_at = 0;
 	scene.genesis = genesis_new();
 	scene.genesis->network = net.chain.network;
 	scene.genesis->observers_anyone = true;
@@ -533,6 +546,44 @@ TEST(the_evaluator_loses_its_position)
 	assert_int_equal(pager.after, LONG_LIST);
 	assert_true(ahead > 0);
 	assert_true(history_queries >= LONG_LIST_PAGES);
+}
+
+/* Blocks become final while the caller pauses. The stored pages are outdated
+ * then, but their evaluator is not. */
+TEST(an_outdated_stored_page_causes_no_failover)
+{
+	struct perch_node both[2] = {net.config_evaluator};
+	struct pager pager = {};
+
+	memcpy(&both[1].key, &net.evaluator.pair.key, sizeof(both[1].key));
+	strcpy(both[1].request, net.evaluator.request_at);
+	net.config.evaluator = both;
+	net.config.evaluator_count = 2;
+	perch_close(&net.client);
+	fake_network_open(&net);
+
+	const struct read_ahead *ahead = &net.client->read_ahead;
+	add_history(1, LONG_LIST);
+	read_into_batch(&pager);
+	while (ahead->pages[ahead->at + 1].body.data == NULL) {
+		bus_wait(scene.evaluator.bus, NULL, NULL, 0, -1, NULL, 0);
+		answer_requests(&scene.evaluator);
+		fake_network_step(&net);
+	}
+
+	newest_height = 9;
+	perch_note_height(net.client, newest_height);
+	stopped_at = clock_monotonic() + 1000;
+	perch_note_height(net.client, newest_height); /* it is due now */
+	stopped_at = 0;
+	assert_true(read_page(&pager));
+	assert_int_equal(net.event.history->as_of.height, 9);
+	while (!pager.has_ended)
+		(void)read_page(&pager);
+
+	assert_int_equal(
+		net.evaluator.request_counts[MESSAGE_HISTORY_QUERY], 0);
+	assert_int_equal(net.client->failover.final_height, 9);
 }
 
 /* The batch of the first reader has the end of the list, which then grows. */
