@@ -11,7 +11,7 @@
  * once, and agree with each other.
  *
  * If a listing has `first_rows`, its first page copies only these. The second
- * page copies the rest, and continues after the first page's last row.
+ * page copies the rest, and leaves out the rows of the first page.
  */
 #include "list.h"
 
@@ -170,8 +170,8 @@ static void open_source(struct airway_request *request, struct open_list *list)
 	list->opened_at = clock_monotonic();
 }
 
-/* Begin to copy the rows that follow the first page. New rows before its last
- * one must not shift the next pages, so these begin at a key. */
+/* Begin to copy the rows that the first page did not have. The next pages have
+ * all of them, even a row that now sorts before the first page's last one. */
 static void open_rest(struct airway_request *request, struct open_list *list)
 {
 	const struct listing *listing = list->listing;
@@ -182,12 +182,10 @@ static void open_rest(struct airway_request *request, struct open_list *list)
 
 	sqlite3_finalize(list->sorted);
 	int code = prepare(&list->sorted, list->copy,
-		sqlite3_mprintf("SELECT %s FROM list WHERE (%s) > (SELECT %s"
-				" FROM list WHERE rowid <= %lld ORDER BY %s"
-				" LIMIT 1 OFFSET %lld) ORDER BY %s",
-			listing->columns, listing->order, listing->order,
-			(long long)list->per_page, listing->order,
-			(long long)list->per_page - 1, listing->order));
+		sqlite3_mprintf("SELECT %s FROM list INDEXED BY sorted"
+				" WHERE rowid > %lld ORDER BY %s",
+			listing->columns, (long long)list->per_page,
+			listing->order));
 	if (code != SQLITE_OK || list->source == NULL)
 		fail(request, code != SQLITE_OK ? code : SQLITE_CANTOPEN);
 }

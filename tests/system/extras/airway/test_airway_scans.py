@@ -150,17 +150,20 @@ def test_the_first_page_reads_only_its_rows(cluster, service):
     made = bob.book(element("naha", -5, aircraftId=new_id()), element("kansai", -3, 2))
     check()
     bob.cancel(made.pop())
+    made += bob.book(element("kansai.B", 20 * DAY))
     first, second = (page(number, timeFrom=at(-400 * DAY)) for number in (1, 2))
     assert page(1) == first and made[0] in ids(first)
 
-    # Rows of the first page come and go, and the second page does not move.
-    made += bob.book(element("kansai.B", -5), element("kansai.C", -5))
+    # One row of the first page ends, and a later row moves before its last one.
+    # The second page has the moved row, and then all rows that it had before.
     bob.cancel(made.pop(0))
-    assert ids(page(2)) == ids(second)
+    window = {"reservationTimeFrom": at(-5), "reservationTimeTo": at(-4)}
+    bob.ok("PUT", "/reserve", {"dronePortReservationId": made[0], **window})
+    assert ids(page(2)) == [made[0], *ids(second)[:-1]]
 
     for one in made:
         bob.cancel(one)
-    assert page(1)["total"] == first["total"] - 1
+    assert page(1)["total"] == first["total"] - 2
     other.stop()
 
 
