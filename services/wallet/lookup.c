@@ -282,7 +282,6 @@ bool lookup_all_statuses(struct wallet *wallet, time_ms limit_ms,
 		for (size_t i = 0; i < wallet->network->node_count; i++)
 			open += perch_poll_status(wallet->client, i,
 					&request) == PERCH_OK;
-		perch_set_timeout(wallet->client, wallet->timeout_ms);
 
 		while (open > 0) {
 			perch_next(wallet->client, &event, -1);

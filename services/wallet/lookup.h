@@ -105,7 +105,8 @@ const struct perch_chain_status *lookup_status(
 /* Ask all nodes for their status at once, and call `take` for each response
  * about this wallet's chain. A node that refuses the connection causes no wait,
  * and a silent node gets `limit_ms`. If the link is too slow for any response,
- * ask again with the wallet's timeout. Return false after a signal. */
+ * ask again with the wallet's timeout. The client keeps the last of these two
+ * timeouts for its next requests. Return false after a signal. */
 bool lookup_all_statuses(struct wallet *wallet, time_ms limit_ms,
 	void (*take)(void *context, size_t node,
 		const struct perch_chain_status *chain),

@@ -123,6 +123,7 @@ int split_check(struct wallet *wallet)
 			is_credible(wallet, i, highest, heads[i].height))
 			code = print_split(wallet, i, highest, heads[i].height);
 	}
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
 	wallet_prefer(wallet);
 	return code;
 }

@@ -680,6 +680,34 @@ TEST(a_split_history)
 	free(other);
 }
 
+/* The node with the highest block reports its status, and then sends no block.
+ * The check ends before the client would try another node. */
+TEST(a_silent_node_ends_the_check_for_a_split)
+{
+	struct fake *nodes = fixture.net.nodes;
+	struct fake_chain *shorter = malloc(sizeof(*shorter));
+
+	fake_chain_add(&fixture.net.chain, (struct view){0});
+	*shorter = fixture.net.chain;
+	nodes[2].chain = shorter;
+	fake_chain_add(&fixture.net.chain, (struct view){0});
+
+	pid_t child =
+		start("status 11220000000000000000000000000000 --config %C");
+	while (nodes[0].request_counts[MESSAGE_BLOCKS_QUERY] == 0) {
+		nodes[0].mute =
+			nodes[0].request_counts[MESSAGE_STATUS_QUERY] > 0;
+		fake_network_step(&fixture.net);
+	}
+	nodes[0].mute = false;
+
+	assert_int_equal(finish(child), 0);
+	for (size_t i = 1; i < FAKE_NODES; i++)
+		assert_int_equal(
+			nodes[i].request_counts[MESSAGE_BLOCKS_QUERY], 0);
+	free(shorter);
+}
+
 TEST(reading_without_a_key)
 {
 	char args[512], hex[65];
