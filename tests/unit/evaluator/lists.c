@@ -556,7 +556,8 @@ TEST(an_outdated_stored_page_causes_no_failover)
 	struct pager pager = {};
 
 	memcpy(&both[1].key, &net.evaluator.pair.key, sizeof(both[1].key));
-	strcpy(both[1].request, net.evaluator.request_at);
+	memcpy(both[1].request, net.evaluator.request_at,
+		sizeof(net.evaluator.request_at));
 	net.config.evaluator = both;
 	net.config.evaluator_count = 2;
 	perch_close(&net.client);
