@@ -106,11 +106,6 @@ void perch_feed_skip(struct perch *client, uint64_t height)
 		client->feed.next = height + 1;
 }
 
-void perch_feed_operations(struct perch *client)
-{
-	client->feed.of_operations = true;
-}
-
 void perch_feed_watch(struct perch *client, int64_t since)
 {
 	client->feed.since = since;
@@ -159,8 +154,7 @@ static void ask(struct perch *client, struct conn *conn, time_ms now)
 		ENCODE(client, feed_query, .chain = client->chain,
 			.from = conn->feed.next, .port = view_text(feed->port),
 			.company = view_of(&feed->company, key_size),
-			.wait = (uint64_t)wait_ms,
-			.operations = feed->of_operations));
+			.wait = (uint64_t)wait_ms));
 
 	if (err != ERR_OK) {
 		give_up(client, conn, err, RETRY_MS, now);

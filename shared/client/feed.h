@@ -19,7 +19,6 @@ struct client_feed {
 	bool on;
 	char port[PERCH_NAME_MAX + 1]; /* empty: the feed is a company's */
 	struct key company;
-	bool of_operations; /* see perch_feed_operations */
 	uint64_t next; /* an honest node has covered the blocks below this */
 	/* see perch_feed_watch; `since` 0: it was not called */
 	time_ms since;

@@ -160,9 +160,6 @@ bool perch_is_fetching(const struct perch *client);
  * restored from a backup. */
 bool perch_is_rolled_back(const struct perch *client);
 
-/* Call this right after perch_feed_port, to get the blocks with an operation or
- * an outcome that names the port. */
-void perch_feed_operations(struct perch *client);
 /* Call this after perch_feed_port. A block before the time `since`, which a
  * restore may have lost, then comes again when enough nodes have sent it to
  * include an honest one. Until then, perch_feed_is_alone is true after it. */

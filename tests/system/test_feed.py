@@ -95,8 +95,6 @@ def test_a_node_sends_what_concerns_the_subject():
         assert read_feed(link, booked, port="naha") == [booked, asked, waits, moved_up, empty]
         assert read_feed(link, booked, port="kansai") == [elsewhere]
         assert read_feed(link, booked, company=alice.identity.key) == [booked, asked, moved_up]
-        named = [booked, asked, taken, waits, empty, foreign]
-        assert read_feed(link, booked, port="naha", operations=1) == named
         of_bob = [elsewhere, taken, waits, moved_up, foreign]
         assert read_feed(link, booked, company=bob.identity.key) == of_bob
         for unknown in {"port": "nowhere"}, {"company": bytes(32)}, {}:

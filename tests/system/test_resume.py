@@ -67,10 +67,11 @@ def watch(world, name, *words):
     return cluster.log(name).splitlines()
 
 
-def test_watch_reads_only_the_blocks_of_its_port(world):
+def test_watch_reads_all_blocks_for_a_port(world):
+    """Only consecutive blocks prove that no operation is missing."""
     wanted = [line for line in watch(world, "whole") if " naha " in line]
     assert len(wanted) == 12
 
     with world.conduct(gates := Listens(), gates):
         assert watch(world, "port", "--port", "naha") == wanted
-    assert not gates.firsts
+    assert min(gates.firsts) == 1

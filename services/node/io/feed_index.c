@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "client/block_reader.h"
 #include "contract/governance/node_change.h"
 #include "contract/keys.h"
 #include "contract/refusal.h"
@@ -23,20 +22,16 @@ static bool find_company(
 	return true;
 }
 
-bool feed_subject(const struct state *state, const struct feed_query *query,
-	uint32_t *out)
+bool feed_subject(const struct state *state, struct view port,
+	struct view company, uint32_t *out)
 {
 	struct key key;
 
-	if (query->port.size > 0) {
-		if (!state_port_number(state, query->port, out))
-			return false;
-		*out += query->operations != 0 ? FEED_OPERATIONS : 0;
-		return true;
-	}
-	if (query->company.size != sizeof(key))
+	if (port.size > 0)
+		return state_port_number(state, port, out);
+	if (company.size != sizeof(key))
 		return false;
-	memcpy(&key, query->company.data, sizeof(key));
+	memcpy(&key, company.data, sizeof(key));
 	return find_company(state, &key, out);
 }
 
@@ -239,32 +234,6 @@ static void note_changes(struct feed_index *index, const struct state *state,
 	}
 }
 
-static void note_name(
-	struct feed_index *index, const struct state *state, const char *name)
-{
-	uint32_t port;
-
-	if (name[0] != '\0' && state_port_number(state, view_text(name), &port))
-		note(index, FEED_OPERATIONS + port);
-}
-
-/* Note the ports that a client finds in the operations and their outcomes. */
-static void note_operations(
-	struct feed_index *index, const struct state *state, struct view bytes)
-{
-	struct perch_outcome outcome;
-	struct block_reader reader;
-	struct perch_op op;
-
-	block_reader_start(&reader,
-		&(struct perch_block){.bytes = bytes.data, .size = bytes.size});
-	while (block_reader_next(&reader, &op, &outcome)) {
-		note_name(index, state, op.port);
-		if (strcmp(op.port, outcome.port) != 0)
-			note_name(index, state, outcome.port);
-	}
-}
-
 void feed_index_add(struct feed_index *index, const struct state *state,
 	const struct block_ref *block, const struct transitions *transitions)
 {
@@ -289,7 +258,6 @@ void feed_index_add(struct feed_index *index, const struct state *state,
 	for (size_t i = 0; i < body.txs_count; i++)
 		note_tx(index, state, body.txs[i], body.receipts[i],
 			&last_port);
-	note_operations(index, state, block->bytes);
 	if (node_change_find(&body, &change))
 		note(index, FEED_EVERYBODY);
 	index->end++;

@@ -15,14 +15,11 @@
 
 #include "contract/contract.h"
 #include "contract/state/tree.h"
-#include "gen/request.h"
 
-/* A subject is a port's number, FEED_PARTIES plus a party's number, or
- * FEED_OPERATIONS plus the number of a port that an operation names. */
+/* A subject is a port's number, or FEED_PARTIES plus a party's number. */
 enum {
 	FEED_PARTIES = TREE_LEAVES_MAX,
-	FEED_OPERATIONS = 2 * TREE_LEAVES_MAX,
-	FEED_EVERYBODY = 3 * TREE_LEAVES_MAX,
+	FEED_EVERYBODY = 2 * TREE_LEAVES_MAX,
 	FEED_ENTRIES_MAX = 131072,
 };
 
@@ -52,9 +49,10 @@ void feed_index_finalise(struct feed_index *index, uint64_t height);
 
 /* Return the number of the first entry at this height or above. */
 uint64_t feed_index_seek(const struct feed_index *index, uint64_t height);
-/* Find the subject of a query. False: the state has no such port or key. */
-bool feed_subject(const struct state *state, const struct feed_query *query,
-	uint32_t *out);
+/* Find the subject of a port or, if `port` is empty, of a company's key. False:
+ * the state has none. */
+bool feed_subject(const struct state *state, struct view port,
+	struct view company, uint32_t *out);
 /* Return the first height from `from` on that concerns a subject, or else
  * index->next. `from` is not below index->first. */
 uint64_t feed_index_find(

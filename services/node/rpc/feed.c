@@ -89,7 +89,8 @@ enum err serve_feed(struct node_chain *chain, const struct query *query)
 		.query = *query,
 	};
 
-	if (!feed_subject(io_ledger(chain->io), &query->feed, &waiter.subject))
+	if (!feed_subject(io_ledger(chain->io), query->feed.port,
+		    query->feed.company, &waiter.subject))
 		return ERR_NOT_FOUND;
 	if (!must_wait(chain->io, &waiter, now))
 		return answer(chain, &waiter);

@@ -2,17 +2,14 @@
  * block, and its result. With --json, a line for the block follows.
  *
  * The blocks are verified, and come in order without gaps. One reachable node
- * is enough. If only the operations at a port are printed, the nodes select the
- * blocks.
+ * is enough.
  */
 #include "wallet/wallet.h"
 
 #include <inttypes.h>
-#include <perch/reading.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "calls/changes/source.h"
 #include "contract/contract.h"
 #include "monitor/describe.h"
 #include "wallet/names.h"
@@ -25,7 +22,7 @@ static const struct setting own[] = {
 	{0},
 };
 
-enum { FINAL_IDS_MAX = 4096, HEIGHT_MS = 2000, RETRY_MS = 1000 };
+enum { FINAL_IDS_MAX = 4096 };
 
 /* This wallet's newest final transactions. A node's message about an earlier
  * step can arrive after the final block, and must not be printed then. */
@@ -216,57 +213,6 @@ static void skip(void *context)
 		perch_skip(wallet->client);
 }
 
-/* Print the source's next block, or a new cause of an outage. False: a signal
- * has come. */
-static bool print_next(struct wallet *wallet, struct block_source *source,
-	struct perch_error *last)
-{
-	struct perch_call *call = wallet_call(wallet);
-	const struct perch_error *error = &call->error;
-	struct digest digest = {0};
-	CALL_SCOPE(call);
-
-	source_enter(source, call);
-	bool has_block = source_next(source, call, &digest);
-	source_leave(source);
-	if (has_block) {
-		print_block(wallet, &digest.block);
-		digest_free(&digest);
-		last->code[0] = '\0';
-		return true;
-	}
-
-	if (error->kind == PERCH_INTERRUPTED)
-		return false;
-	if (strcmp(error->code, "idle") == 0)
-		return true;
-	if (strcmp(error->code, last->code) != 0)
-		fprintf(stderr, "%s: %s: %s\n", wallet->program, error->code,
-			wallet->japanese ? error->text_ja : error->text);
-	*last = *error;
-	return call_pause(call, RETRY_MS);
-}
-
-/* Follow the blocks with an operation at a port. False: too few nodes answer
- * for that. */
-static bool watch_port(struct wallet *wallet, const char *port, uint64_t height)
-{
-	static struct block_source source;
-	struct perch_error last = {0};
-	uint64_t final;
-
-	if (!perch_read_height(wallet_call_within(wallet, HEIGHT_MS), &final))
-		return wallet->call.error.kind == PERCH_INTERRUPTED;
-
-	source.position.height = height > 0 ? height : final + 1;
-	source.port = port;
-	source.has_operations = true;
-	while (!ferror(stdout) && print_next(wallet, &source, &last))
-		continue;
-	source_free(&source);
-	return true;
-}
-
 static int run_command(struct wallet *wallet)
 {
 	struct perch_event event;
@@ -279,17 +225,10 @@ static int run_command(struct wallet *wallet)
 	wallet_open(wallet, NEED_NODES);
 	names_check_filter(wallet);
 	output_on_blocked(skip, wallet);
-	steps = wallet->wait == PERCH_ORDERED;
-
-	/* --json prints a line for every block, and a step of a transaction is
-	 * left out once its block is final. So both need all blocks. */
-	const char *port = wallet_text(wallet, "port");
-	if (port != NULL && !wallet->json && !steps &&
-		watch_port(wallet, port, height))
-		return wallet_close(wallet, EXIT_GRANTED);
-
 	if (perch_follow(wallet->client, height, NULL) != PERCH_OK)
 		return wallet_close(wallet, EXIT_USAGE);
+
+	steps = wallet->wait == PERCH_ORDERED;
 	if (steps && wallet_text(wallet, "node") != NULL)
 		node = wallet_node(wallet, wallet_text(wallet, "node"));
 	if (steps)

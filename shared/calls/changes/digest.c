@@ -68,19 +68,8 @@ void digest_read(struct digest *out, const struct perch_block *block)
 	}
 }
 
-void digest_copy(struct digest *out, const struct perch_block *block)
-{
-	uint8_t *bytes = malloc(block->size);
-
-	CHECK(bytes != NULL);
-	digest_read(out, block);
-	out->block = *block;
-	out->block.bytes = memcpy(bytes, block->bytes, block->size);
-}
-
 void digest_free(struct digest *self)
 {
-	free((void *)self->block.bytes);
 	free(self->ops);
 	*self = (struct digest){0};
 }

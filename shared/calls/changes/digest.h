@@ -35,13 +35,9 @@ struct digest {
 	bool has_kind[UINT8_MAX + 1];
 	size_t count;
 	struct digest_op *ops;
-	/* A copy for a reader that needs the whole block, or zeros. */
-	struct perch_block block;
 };
 
 void digest_read(struct digest *out, const struct perch_block *block);
-/* Like digest_read, and also copy the block. */
-void digest_copy(struct digest *out, const struct perch_block *block);
 void digest_free(struct digest *self);
 
 #endif

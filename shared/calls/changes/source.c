@@ -25,15 +25,6 @@ void source_free(struct block_source *self)
 		digest_free(&self->queue[--self->count].digest);
 }
 
-static void read_block(const struct block_source *self, struct digest *out,
-	const struct perch_block *block)
-{
-	if (self->has_operations)
-		digest_copy(out, block);
-	else
-		digest_read(out, block);
-}
-
 static void enqueue(struct block_source *self, const struct perch_block *block)
 {
 	bool is_alone = perch_feed_is_alone(self->client);
@@ -49,7 +40,7 @@ static void enqueue(struct block_source *self, const struct perch_block *block)
 	} else {
 		digest_free(&at->digest);
 	}
-	read_block(self, &at->digest, block);
+	digest_read(&at->digest, block);
 	at->is_alone = is_alone;
 
 	if (self->count > SOURCE_QUEUE_MAX) {
@@ -140,14 +131,10 @@ static bool ask_feed(struct block_source *self)
 {
 	uint64_t from = self->position.height;
 
-	if (self->port == NULL)
-		return perch_feed_company(self->client, self->company, from) ==
-		       PERCH_OK;
-	if (perch_feed_port(self->client, self->port, from) != PERCH_OK)
-		return false;
-	if (self->has_operations)
-		perch_feed_operations(self->client);
-	return true;
+	return (self->port != NULL
+			       ? perch_feed_port(self->client, self->port, from)
+			       : perch_feed_company(self->client, self->company,
+					 from)) == PERCH_OK;
 }
 
 /* A feed is also served above the end of the chain, where only the stream of
@@ -362,7 +349,7 @@ static bool read_any_block(
 	perch_hold_stream(self->client, true);
 
 	if (has_block)
-		read_block(self, out, &block);
+		digest_read(out, &block);
 	return has_block;
 }
 

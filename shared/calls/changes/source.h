@@ -19,14 +19,12 @@
 /* Half of the blocks that the feed remembers: see FEED_SEEN_MAX. */
 enum { SOURCE_QUEUE_MAX = 128 };
 
-/* Zero this, and set the first four members. */
+/* Zero this, and set the first three members. */
 struct block_source {
 	struct perch_stream position;
 	/* The subject of the feed. Both NULL: read all blocks. */
 	const char *port;
 	const struct perch_key *company;
-	/* Follow the operations that name the port, and copy their blocks. */
-	bool has_operations;
 
 	struct perch *client;
 	enum {

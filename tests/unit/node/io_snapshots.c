@@ -92,15 +92,13 @@ TEST(a_client_finds_a_state_shortly_before_any_height)
  */
 static void assert_feed_from(uint64_t first)
 {
-	struct feed_query query = {
-		.company = view_of(&keys_of(ALICE)->key, sizeof(struct key))};
-	struct feed_query quiet = {
-		.company = view_of(&keys_of(BOB)->key, sizeof(struct key))};
 	uint32_t alice, bob;
 
 	until_final(BLOCKS + 2);
-	assert_true(feed_subject(io_ledger(bench.io), &query, &alice));
-	assert_true(feed_subject(io_ledger(bench.io), &quiet, &bob));
+	assert_true(feed_subject(io_ledger(bench.io), view_text(""),
+		view_of(&keys_of(ALICE)->key, sizeof(struct key)), &alice));
+	assert_true(feed_subject(io_ledger(bench.io), view_text(""),
+		view_of(&keys_of(BOB)->key, sizeof(struct key)), &bob));
 	assert_int_equal(io_feed_first(bench.io), first);
 	for (uint64_t from = first; from <= BLOCKS + 1; from++) {
 		assert_int_equal(io_feed_find(bench.io, alice, from),
