@@ -108,7 +108,7 @@ static void on_kept(struct io *io, const struct snapshot_job *job)
 	if (io_compact(io, before))
 		move_log_base(io, before);
 	mend_offer(io);
-	io_snapshots_prune(io, before);
+	io_snapshots_prune(io, before, io_space_oldest_snapshot(io));
 }
 
 static void on_damaged(struct io *io, uint64_t height)

@@ -37,6 +37,7 @@ enum err io_snapshots_open(struct io *io, char why[200])
 	worker->directory = io->config.directory;
 	worker->genesis = io->config.genesis;
 	worker->limits = &replica_limits_default;
+	snapshots->may_have_older = true;
 	snapshot_worker_start(&snapshots->thread, io->config.bus, worker);
 	return ERR_OK;
 }
@@ -155,27 +156,12 @@ void io_snapshots_command(struct io *io, enum snapshot_source source,
 	submit(snapshots, job);
 }
 
-/* Return the lowest height at which a snapshot is kept for clients. It is
- * useless without the blocks after it, and must not take the room of blocks or
- * of the next snapshots. */
-static uint64_t oldest_wanted(const struct io *io)
-{
-	const struct space *space = &io->space;
-	uint64_t base = block_log_base(io->log);
-
-	if (io->config.keep_blocks > 0 || space->is_low || space->is_tight ||
-		block_log_disk_space(io->log).free / 4 <
-			io->snapshots.newest_size)
-		return UINT64_MAX;
-	return space->delete_to > base ? space->delete_to : base;
-}
-
-void io_snapshots_prune(struct io *io, uint64_t before)
+void io_snapshots_prune(struct io *io, uint64_t before, uint64_t oldest)
 {
 	struct snapshot_job *job = snapshot_job_new(SNAPSHOT_JOB_PRUNE, 0);
 
 	job->height = io->snapshot_height;
-	job->oldest = oldest_wanted(io);
+	job->oldest = oldest;
 	job->spared[0] = before;
 	job->spared[1] = replica_log_base(io->replica);
 	submit(&io->snapshots, job);
@@ -193,6 +179,8 @@ static void count_finished(struct io *io, const struct snapshot_job *job)
 	io->snapshots.backlog -= job->room;
 	if (job->command == SNAPSHOT_JOB_VERIFY)
 		io->snapshots.verifies = false;
+	if (job->command == SNAPSHOT_JOB_PRUNE)
+		io->snapshots.may_have_older = job->oldest != UINT64_MAX;
 	if (job->error != 0 && job->error != -ECANCELED)
 		fail(io, job->source, job->height, strerror(-job->error));
 }

@@ -35,7 +35,8 @@ struct io_snapshots {
 	uint64_t newest_size; /* bytes of the newest snapshot */
 	time_ms slice_at;     /* no slice is written before this time */
 	struct snapshot_hold hold;
-	bool verifies; /* a SNAPSHOT_JOB_VERIFY is pending */
+	bool verifies;       /* a SNAPSHOT_JOB_VERIFY is pending */
+	bool may_have_older; /* snapshots that only clients need */
 };
 
 /* Open the directory, and start the worker. Errors: see directory_lock. */
@@ -57,8 +58,8 @@ struct snapshot_job *io_snapshots_take(struct io *io);
 /* Before the start, when all jobs are writes: wait until there is room. */
 void io_snapshots_wait(struct io *io);
 /* Delete the snapshots that nobody needs. The newest, the one `before`, and the
- * offered one always stay. */
-void io_snapshots_prune(struct io *io, uint64_t before);
+ * offered one always stay. No other one below `oldest` stays. */
+void io_snapshots_prune(struct io *io, uint64_t before, uint64_t oldest);
 
 /* Open the snapshot of a query, and read the chunk that it asks for. `out`
  * borrows from `file`, which is closed again, and from `room`. `client` is the

@@ -143,13 +143,28 @@ static uint64_t last_without_room(const struct io *io)
 	return block_log_surplus(io->log, excess < used ? used - excess : 0);
 }
 
-/* Return up to which of the blocks below `height` the default deletes. */
+uint64_t io_space_oldest_snapshot(const struct io *io)
+{
+	const struct space *space = &io->space;
+	uint64_t base = block_log_base(io->log);
+
+	if (io->config.keep_blocks > 0 || space->is_low || space->is_tight ||
+		block_log_disk_space(io->log).free / 4 <
+			io->snapshots.newest_size ||
+		(space->keeps_records && space->log_max > 0 &&
+			last_without_room(io) > base))
+		return UINT64_MAX;
+	return space->delete_to > base ? space->delete_to : base;
+}
+
+/* Return up to which of the blocks below `height` the default deletes. Young
+ * blocks stay until the snapshots for clients have been deleted. */
 static uint64_t spare_records(struct io *io, uint64_t height)
 {
 	uint64_t old = last_older(io, RECORDS_MS, height);
 	uint64_t forced = last_without_room(io);
 
-	if (old >= height || old >= forced)
+	if (old >= height || old >= forced || io->snapshots.may_have_older)
 		return old;
 	log_warn("disk",
 		"the disk of %s is too small for the blocks of 24 months, "
@@ -347,6 +362,19 @@ static void check_tight(struct io *io, int used_percent, time_ms now)
 	}
 }
 
+/* A node that refuses transactions may never store its next snapshot, so it
+ * must not wait for that. */
+static void drop_older_snapshots(struct io *io)
+{
+	const struct disk *disk = &io->snapshots.worker.disk;
+
+	if (io->snapshots.may_have_older && io->snapshot_height > 0 &&
+		io_space_oldest_snapshot(io) == UINT64_MAX)
+		io_snapshots_prune(io,
+			snapshot_file_newest(disk, io->snapshot_height - 1),
+			UINT64_MAX);
+}
+
 /* Refuse new transactions while the disk is nearly full. A full disk ends this
  * process, and the network then lacks this node's vote. Blocks that other nodes
  * order are still written. */
@@ -378,4 +406,5 @@ void io_space_work(struct io *io, time_ms now)
 	io->space.backup_age =
 		last_backup_age(io->config.directory, clock_wall());
 	check_tight(io, used, now);
+	drop_older_snapshots(io);
 }

@@ -50,6 +50,10 @@ void io_space_start(struct io *io);
 /* Return up to which height blocks are too many for that space, but at most
  * `height`. */
 uint64_t io_space_surplus(struct io *io, uint64_t height);
+/* Return the lowest height at which a snapshot is kept for clients, or
+ * UINT64_MAX for none. Such a snapshot is useless without the blocks after it,
+ * and must not take the room of blocks or of the next snapshots. */
+uint64_t io_space_oldest_snapshot(const struct io *io);
 /* True if this node would keep one more file of blocks before its oldest one.
  */
 bool io_space_wants_older(struct io *io);

@@ -5,6 +5,8 @@
 
 #include <sys/statvfs.h>
 
+#include "unit/fixtures/snapshot_fixture.h"
+
 static uint64_t disk_size = 1 << 30, free_percent = 50;
 
 /* Replace libc's fstatvfs in this program: a disk as the test says. */
@@ -97,6 +99,53 @@ TEST(old_blocks_are_deleted)
 		work();
 		assert_true(index_find_extent(bench.io->index, &extent));
 	} while (extent.since != oldest.header.time - 1);
+}
+
+/* Store three states. Only clients need the one at height 30. */
+static void make_older_state(void)
+{
+	store_state(30);
+	make_states(36, 37);
+	WORK_UNTIL(worker_load(bench.io->snapshots.thread) == 0);
+	assert_true(has_snapshot(top, 30));
+}
+
+/* A node that refuses transactions may never store another state. */
+TEST(a_full_disk_loses_its_older_states_at_once)
+{
+	bench.disk_percent = 90;
+	start_io();
+	make_older_state();
+
+	free_percent = 5;
+	WORK_UNTIL(!bench.io->snapshots.may_have_older);
+	free_percent = 50;
+	assert_false(has_snapshot(top, 30));
+	assert_true(has_snapshot(top, 36) && has_snapshot(top, 37));
+}
+
+/* Without disk-limit, only a new state makes the node check its disk. */
+TEST(older_states_go_before_young_blocks)
+{
+	make_ledger();
+	make_segments_small();
+	bench.keep_bytes = KEEP_DEFAULT;
+	start_io();
+	until_final(BLOCKS + 2);
+	bench.io->space.log_max = SMALL_SEGMENT;
+	make_older_state();
+
+	disk_size *= 100; /* so that a state still fits */
+	free_percent = 2;
+	store_state(38);
+	assert_false(bench.io->space.has_pruned);
+	WORK_UNTIL(worker_load(bench.io->snapshots.thread) == 0);
+	assert_false(has_snapshot(top, 30));
+
+	store_state(BLOCKS);
+	disk_size /= 100;
+	free_percent = 50;
+	assert_true(bench.io->space.has_pruned);
 }
 
 TEST(the_default_limit)
