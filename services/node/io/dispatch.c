@@ -240,6 +240,7 @@ static void on_reset(struct io *io, uint64_t height)
 	io->pending_resets++;
 	io->handled_final = height;
 	feed_index_start(&io->feeds, height + 1);
+	io->stored_feeds.first = io->stored_feeds.next; /* drop the old feeds */
 	io->members_changed = true;
 	log_info("snapshot", "the state is now that of height %llu",
 		(unsigned long long)height);

@@ -116,18 +116,49 @@ TEST(the_feeds_outlast_a_restart)
 	assert_feed_from(1);
 }
 
-TEST(the_feeds_of_a_longer_log_are_not_served)
+static void start_with_feeds_below(uint64_t next)
 {
 	struct index *index;
 
 	make_snapshots();
 	assert_int_equal(index_open(&index, top, bench.why), ERR_OK);
-	index_put_feeds(index, (struct index_feeds){1, 2 * BLOCKS}, NULL, 0);
+	index_put_feeds(index, (struct index_feeds){1, next}, NULL, 0);
 	index_commit(index, index_applied(index));
 	index_close(&index);
+	start_io();
+}
+
+TEST(the_feeds_of_a_longer_log_are_not_served)
+{
+	start_with_feeds_below(2 * BLOCKS);
+	assert_feed_from(BLOCKS + 1);
+}
+
+/* The node crashed after it had stored a snapshot, but not the feeds. */
+TEST(blocks_whose_entries_are_lost_are_in_every_feed)
+{
+	enum { LOST = BLOCKS - EVERY + 1, QUIET = FEED_EVERYBODY - 1 };
+
+	start_with_feeds_below(LOST);
+	until_final(BLOCKS + 2);
+	WORK_UNTIL(io_feed_first(bench.io) == 1);
+	assert_int_equal(io_feed_find(bench.io, QUIET, 2), LOST);
+	for (uint64_t from = LOST; from <= BLOCKS; from++)
+		assert_int_equal(io_feed_find(bench.io, QUIET, from), from);
+	assert_int_equal(
+		io_feed_find(bench.io, QUIET, BLOCKS + 1), bench.final + 1);
+}
+
+TEST(the_feeds_begin_after_a_long_gap)
+{
+	enum { FAR = 20000 };
 
 	start_io();
-	assert_feed_from(BLOCKS + 1);
+	until_final(1);
+	io_feeds_store(bench.io);
+	io_feeds_finalise(bench.io, FAR);
+	WORK_UNTIL(index_feeds(bench.io->index).next == FAR + 1);
+	assert_int_equal(io_feed_first(bench.io), FAR + 1);
 }
 
 TEST(the_newest_state_is_offered_when_many_blocks_follow_it)
