@@ -221,6 +221,15 @@ def test_a_backlog_outlasts_the_timeout(cluster, client):
     assert all(each.proved for each in changes)
 
 
+def test_a_backlog_is_read_ahead(cluster, client):
+    made = book_many(client("alice"), "town14", next(STARTS) + 400 * HOUR, 8 * 64)
+    with LyingEvaluator(cluster) as spy:
+        stream = client("alice", spy.option[1]).changes(port="town14", height=1)
+        changes = take(stream, len(made))
+    assert [each.reservation for each in changes] == [each.id for each in made]
+    assert "next_page_query" in dict(spy.heard)
+
+
 def test_a_stream_that_is_far_behind_catches_up(client):
     alice, bob, start = client("alice"), client("bob"), next(STARTS)
     older = alice.reserve("town9", "A", start, MINUTE)

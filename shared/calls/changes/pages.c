@@ -80,16 +80,16 @@ static bool take_page(struct history_place *self, struct asking *asking,
 	return true;
 }
 
-/* A page begins with the last entry of the one before. That shows if the
- * numbers have changed, for example because the evaluator has lost its disk. */
+/* The first page begins with the last entry that was read. That shows if the
+ * numbers have changed, for example because the evaluator has lost its disk.
+ * Later pages do not overlap, so that the client can read them ahead. */
 static bool read_entries(struct history_place *self, struct asking *asking,
 	const struct tracker *tracker, struct entry_list *entries)
 {
 	const struct perch_history *page = NULL;
 
-	while (entries->count <= PAGES_ENTRIES_MAX) {
-		size_t repeated = self->last.sequence > 0;
-
+	for (size_t repeated = self->last.sequence > 0;
+		entries->count <= PAGES_ENTRIES_MAX; repeated = 0) {
 		if (!ask_page(asking, tracker, self->last.sequence - repeated,
 			    &page))
 			return false;
