@@ -175,6 +175,27 @@ void pages_free(struct pages *self)
 		entries_free(&self->backlogs[i].entries);
 }
 
+void pages_trim(struct pages *self)
+{
+	for (;;) {
+		struct entry_list *smallest = NULL;
+		size_t sum = 0;
+
+		for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++) {
+			struct entry_list *each = &self->backlogs[i].entries;
+
+			sum += each->count;
+			if (each->count > 0 &&
+				(smallest == NULL ||
+					each->count < smallest->count))
+				smallest = each;
+		}
+		if (sum <= 2 * PAGES_ENTRIES_MAX)
+			return;
+		entries_free(smallest);
+	}
+}
+
 /* Finish a download, and check it against what earlier proofs have shown. */
 static bool read_backlog(struct history_backlog *backlog, struct asking *asking,
 	const struct tracker *tracker)
@@ -206,6 +227,7 @@ bool pages_start(
 		if (asking->call->error.kind != PERCH_NO_ANSWER ||
 			backlog->place.evaluator < 0)
 			entries_free(&backlog->entries);
+		pages_trim(self);
 		return false;
 	}
 

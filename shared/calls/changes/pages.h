@@ -30,6 +30,10 @@ struct pages {
 };
 
 void pages_free(struct pages *self);
+/* Discard the smallest backlogs until the others have 2 * PAGES_ENTRIES_MAX
+ * entries at most. The two largest always stay, so one faulty evaluator cannot
+ * keep all others from finishing. */
+void pages_trim(struct pages *self);
 
 /* Like asking_is_current. Also refuse an evaluator of another chain. */
 bool pages_is_current(struct asking *asking, const struct perch_as_of *as_of);

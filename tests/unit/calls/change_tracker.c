@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "calls/changes/tracker.h"
+#include "calls/changes/pages.h"
 
 enum { START = 10 };
 
@@ -215,4 +215,24 @@ TEST(a_company_keeps_its_reservations_under_a_new_key)
 	assert_int_equal(tracker.company.bytes[0], 2);
 	assert_true(tracker_has_key(&tracker, &ops[1].key));
 	assert_false(tracker_has_key(&tracker, &ops[2].key));
+}
+
+/* ---- backlogs ---- */
+
+TEST(the_smallest_backlogs_are_discarded_above_the_limit)
+{
+	static struct pages pages;
+
+	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++)
+		pages.backlogs[i].entries.count = 1000;
+	pages_trim(&pages);
+	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++) {
+		assert_int_equal(pages.backlogs[i].entries.count, 1000);
+		pages.backlogs[i].entries.count = PAGES_ENTRIES_MAX - i;
+	}
+
+	pages_trim(&pages);
+	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++)
+		assert_int_equal(pages.backlogs[i].entries.count,
+			i < 2 ? PAGES_ENTRIES_MAX - i : 0);
 }
