@@ -6,6 +6,7 @@ and streams of the second chain.
 
 import asyncio
 import collections
+import threading
 import time
 from datetime import timedelta
 
@@ -88,6 +89,31 @@ def test_the_authority_and_observers_follow_the_whole_network(cluster, client):
     for first in 0, 1, 3:
         resumed = client("authority").changes(height=events[first].height)
         assert brief(take(resumed, 4 - first)) == brief(events[first:])
+
+
+def test_a_false_subject_does_not_outlast_a_stalled_opening(cluster, client):
+    """The evaluator reports Bob as an observer, and stalls after a page of the whole network."""
+    histories, is_open = [], threading.Event()
+
+    def stalls(name, fields):
+        if name == "party":
+            fields["role"] = OBSERVER
+        if name == "history":
+            histories.append(fields)
+            fields["more"] = 1
+            if len(histories) > 2:
+                is_open.wait(30)
+
+    for name in "alice", "alice", "bob":
+        client(name).reserve("town5", "A", next(STARTS), MINUTE)
+    expected = take(client("bob").changes(height=1), 1)
+
+    with LyingEvaluator(cluster, stalls) as liar:
+        hasty = client("bob", liar.option[1], evaluator_of(cluster), timeout=3 * SECOND)
+        stream = hasty.changes(height=1)
+        is_open.set()
+    assert len(histories) > 2
+    assert take(stream, 1) == expected
 
 
 def test_an_unknown_key_follows_nothing(cluster, client):

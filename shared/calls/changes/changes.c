@@ -16,6 +16,14 @@
 
 struct perch_changes {
 	uint64_t first; /* height of the first block */
+	/* The caller's configuration, which points to the next two members. */
+	struct perch_changes_config config;
+	char port[PERCH_NAME_MAX + 1];
+	struct perch_key company;
+	/* Not 0: the opening at this final height has timed out in a backlog.
+	 * perch_next_change finishes it before it reads a block. */
+	uint64_t opening_at;
+
 	struct block_source source;
 	struct change_reader reader;
 
@@ -31,11 +39,6 @@ struct perch_changes {
 };
 
 /* ---- opening a stream ---- */
-
-struct open_request {
-	struct perch_changes *changes;
-	const struct perch_changes_config *config;
-};
 
 static void take_company(struct tracker *tracker, const struct perch_key *key,
 	const struct perch_party_info *party)
@@ -83,19 +86,29 @@ static bool read_subject(struct tracker *tracker, struct asking *asking,
 	return true;
 }
 
-/* Each try begins anew, so that a false subject does not outlast it. */
+static bool has_same_keys(const struct tracker *a, const struct tracker *b)
+{
+	return a->key_count == b->key_count &&
+	       (a->key_count == 0 ||
+		       memcmp(a->keys, b->keys,
+			       a->key_count * sizeof(*a->keys)) == 0);
+}
+
+/* Each try reads the subject, so that a false subject does not outlast it. */
 static bool try_opening(struct asking *asking, void *context)
 {
-	const struct open_request *opening = context;
-	struct change_reader *reader = &opening->changes->reader;
-	uint64_t done = opening->changes->first - 1;
-	const char *port = opening->config->port;
+	struct perch_changes *self = context;
+	struct change_reader *reader = &self->reader;
+	uint64_t done = self->first - 1;
+	const char *port = self->config.port;
+	struct tracker subject = {0};
 
-	reader_free(reader);
-	*reader = (struct change_reader){0};
-	reader_init(reader, done);
-	if (!read_subject(&reader->tracker, asking, opening->config))
+	if (!read_subject(&subject, asking, &self->config))
 		return false;
+	if (self->opening_at > 0 && has_same_keys(&subject, &reader->tracker))
+		tracker_free(&subject);
+	else
+		reader_restart(reader, subject, done);
 
 	/* No block can prove the genesis, or a height that the chain lacks. */
 	if (asking->least == 0 || asking->least < done)
@@ -104,9 +117,12 @@ static bool try_opening(struct asking *asking, void *context)
 	if (reader_reach(reader, asking, done > 0 ? done : 1))
 		return true;
 
-	/* perch_next_change continues with a backlog that takes longer. */
-	return asking->call->error.kind == PERCH_NO_ANSWER &&
-	       call_is_late(asking->call) && reader_has_backlog(reader);
+	if (self->opening_at > 0 ||
+		asking->call->error.kind != PERCH_NO_ANSWER ||
+		!call_is_late(asking->call) || !reader_has_backlog(reader))
+		return false;
+	self->opening_at = asking->least;
+	return true;
 }
 
 /* A port's feed lacks the changes of a company's keys. So with both, as with
@@ -142,13 +158,21 @@ bool perch_changes_open(struct perch_call *call,
 	struct perch_changes *self = calloc(1, sizeof(*self));
 	CHECK(self != NULL);
 	self->first = config->height > 0 ? config->height : height + 1;
-	if (!evaluators_ask(call, height, try_opening,
-		    &(struct open_request){self, config})) {
+	self->config = *config;
+	if (config->port != NULL)
+		self->config.port =
+			memcpy(self->port, config->port, strlen(config->port));
+	if (config->company != NULL) {
+		self->company = *config->company;
+		self->config.company = &self->company;
+	}
+	if (!evaluators_ask(call, height, try_opening, self)) {
 		perch_changes_close(&self);
 		return false;
 	}
 
-	choose_feed(self);
+	if (self->opening_at == 0)
+		choose_feed(self);
 	*out = self;
 	return true;
 }
@@ -181,7 +205,9 @@ static bool try_block(struct asking *asking, void *context)
 	struct perch_changes *self = context;
 	struct perch_error *error = &asking->call->error;
 
-	if (reader_deliver(&self->reader, asking, &self->block, &self->events))
+	if (self->opening_at > 0 ? try_opening(asking, self)
+				 : reader_deliver(&self->reader, asking,
+					   &self->block, &self->events))
 		return true;
 	if (asking->evaluator < 0 ||
 		(error->kind != PERCH_REFUSED && error->kind != PERCH_UNPROVED))
@@ -194,13 +220,15 @@ static bool try_block(struct asking *asking, void *context)
 	return false;
 }
 
-static bool verify_block(struct perch_call *call, struct perch_changes *self)
+/* Verify the block at this height, or finish the opening. */
+static bool verify(
+	struct perch_call *call, struct perch_changes *self, uint64_t height)
 {
 	self->failed = 0;
 	self->failure.kind = PERCH_NO_ERROR;
 	self->events.count = self->taken = 0;
 	call_renew(call);
-	if (evaluators_ask(call, self->block.height, try_block, self)) {
+	if (evaluators_ask(call, height, try_block, self)) {
 		digest_free(&self->block);
 		return true;
 	}
@@ -235,9 +263,20 @@ static bool read_events(struct perch_call *call, struct perch_changes *self)
 				"no reservation has changed");
 		call->deadline = deadline;
 		if ((self->block.height == 0 && !take_block(call, self)) ||
-			!verify_block(call, self))
+			!verify(call, self, self->block.height))
 			return false;
 	} while (!perch_has_change(self));
+	return true;
+}
+
+static bool finish_opening(struct perch_call *call, struct perch_changes *self)
+{
+	CALL_SCOPE(call);
+
+	if (!verify(call, self, self->opening_at))
+		return false;
+	self->opening_at = 0;
+	choose_feed(self);
 	return true;
 }
 
@@ -249,6 +288,8 @@ bool perch_has_change(const struct perch_changes *changes)
 bool perch_next_change(struct perch_call *call, struct perch_changes *changes,
 	struct perch_change *out)
 {
+	if (changes->opening_at > 0 && !finish_opening(call, changes))
+		return false;
 	if (!perch_has_change(changes)) {
 		CALL_SCOPE(call);
 

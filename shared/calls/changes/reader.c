@@ -25,8 +25,14 @@ struct port_names {
 	char items[64][PERCH_NAME_MAX + 1];
 };
 
-void reader_init(struct change_reader *self, uint64_t done)
+void reader_restart(
+	struct change_reader *self, struct tracker subject, uint64_t done)
 {
+	struct pages pages = self->pages;
+
+	self->pages = (struct pages){0};
+	reader_free(self);
+	*self = (struct change_reader){.tracker = subject, .pages = pages};
 	self->tracker.done = done;
 	self->pages.place.evaluator = -1;
 	self->has_baseline = self->tracker.starts_empty = done == 0;

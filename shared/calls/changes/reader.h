@@ -27,8 +27,11 @@ struct change_reader {
 	struct perch_schedule schedule; /* the last proof */
 };
 
-/* Prepare a zeroed reader for the changes after this block. */
-void reader_init(struct change_reader *self, uint64_t done);
+/* Prepare a zeroed or used reader for a subject's changes after this block. The
+ * reader takes the subject's memory. It keeps only the backlogs, because each
+ * of them has the subject that its own evaluator has sent. */
+void reader_restart(
+	struct change_reader *self, struct tracker subject, uint64_t done);
 void reader_free(struct change_reader *self);
 /* True if an evaluator has sent entries. */
 bool reader_has_backlog(const struct change_reader *self);
