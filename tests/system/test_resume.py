@@ -10,6 +10,7 @@ from conformance_world import World
 from gate import Conduct
 
 EVERY = 20  # blocks between two snapshots
+DEFAULT_EVERY = 2000  # the same without keep-blocks
 
 
 class Listens(Conduct):
@@ -75,3 +76,30 @@ def test_watch_reads_all_blocks_for_a_port(world):
     with world.conduct(gates := Listens(), gates):
         assert watch(world, "port", "--port", "naha") == wanted
     assert min(gates.firsts) == 1
+
+
+def grow(world, keep_blocks, height):
+    """Restart the nodes with this setting, and add blocks until they store this snapshot."""
+    cluster, slot = world.cluster, world.free_slot()
+    for name in world.names:
+        cluster.set_conf(name, f"keep-blocks = {keep_blocks}")
+    cluster.script("restart", *world.names)
+
+    world.link = world.connect(cluster.json["nodes"][1])
+    while world.last <= height:
+        world.last, _ = world.do("alice", "op_reserve", **slot)
+    for name in world.names:
+        folder = cluster.dir / "data" / name / "snapshots"
+        until(lambda at=folder: any(at.glob(f"{height:016}.*")), 30, f"snapshot {height}")
+
+
+@pytest.mark.long  # it makes 2,000 blocks
+def test_the_observer_resumes_from_an_older_snapshot(world):
+    """By default, a node keeps the snapshot at 900 beside those at 1,800 and 2,000."""
+    grow(world, 900, 1800)
+    grow(world, 0, DEFAULT_EVERY)
+
+    expected = [row for row in observe(world, 2) if row["height"] >= 905]
+    with world.conduct(gates := Listens(), gates):
+        assert observe(world, 905) == expected
+    assert min(gates.firsts) == 901
