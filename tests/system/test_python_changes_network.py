@@ -6,7 +6,6 @@ and streams of the second chain.
 
 import asyncio
 import collections
-import threading
 import time
 from datetime import timedelta
 
@@ -92,27 +91,25 @@ def test_the_authority_and_observers_follow_the_whole_network(cluster, client):
 
 
 def test_a_false_subject_does_not_outlast_a_stalled_opening(cluster, client):
-    """The evaluator reports Bob as an observer, and stalls after a page of the whole network."""
-    histories, is_open = [], threading.Event()
+    """The evaluator reports Bob as an observer, and sends the network's history slowly."""
 
     def stalls(name, fields):
-        if name == "party":
+        if name == "party_info":
             fields["role"] = OBSERVER
         if name == "history":
-            histories.append(fields)
-            fields["more"] = 1
-            if len(histories) > 2:
-                is_open.wait(30)
+            fields.update(transitions=fields["transitions"][:2], more=1)
+            time.sleep(0.2)
 
-    for name in "alice", "alice", "bob":
-        client(name).reserve("town5", "A", next(STARTS), MINUTE)
+    def refuses(name, _):
+        return "type" if name == "next_page_query" else None
+
+    book_many(client("alice"), "town5", next(STARTS), 40)
+    client("bob").reserve("town6", "A", next(STARTS), MINUTE)
     expected = take(client("bob").changes(height=1), 1)
 
-    with LyingEvaluator(cluster, stalls) as liar:
+    with LyingEvaluator(cluster, stalls, refuses) as liar:
         hasty = client("bob", liar.option[1], evaluator_of(cluster), timeout=3 * SECOND)
         stream = hasty.changes(height=1)
-        is_open.set()
-    assert len(histories) > 2
     assert take(stream, 1) == expected
 
 
