@@ -33,14 +33,26 @@ static bool is_complete(const struct replica *replica)
 	return false;
 }
 
+/* Return how long to wait for so many transactions. Independent transactions
+ * can fill a wait, too, and each block would then be larger than the last. So
+ * only a network whose blocks take long waits long. */
+static time_ms wait_for(const struct replica *replica, uint64_t answered)
+{
+	uint64_t executed_at = max((uint64_t)replica->convoy.built_at,
+		(uint64_t)replica->pool.block_at);
+	uint64_t commit_ms = (uint64_t)replica->tick.now - executed_at;
+
+	return (time_ms)min(
+		answered / CONVOY_TXS_PER_MS, CONVOY_WAIT_MS + 2 * commit_ms);
+}
+
 /* Begin the wait if the newest block has just been committed. */
 static void expect_convoy(struct replica *replica)
 {
 	struct convoy *convoy = &replica->convoy;
 	uint64_t tip = chain_tip(replica->ledger.chain).height;
 	uint64_t answered = min(replica->pool.block_txs, CONVOY_TXS_MAX);
-	time_ms wait_ms =
-		(time_ms)min(answered / CONVOY_TXS_PER_MS, CONVOY_WAIT_MS_MAX);
+	time_ms wait_ms = wait_for(replica, answered);
 
 	if (convoy->height == tip || replica->host.status.commit < tip)
 		return;

@@ -8,7 +8,7 @@ enum {
 	/* The wait lasts one millisecond for so many transactions of the last
 	 * block, from its commit on. */
 	CONVOY_TXS_PER_MS = 2,
-	CONVOY_WAIT_MS_MAX = 5,
+	CONVOY_WAIT_MS = 5, /* its limit, plus twice the time of that commit */
 	CONVOY_TXS_MAX = BLOCK_TXS_MAX / 4, /* so many never wait for more */
 	CONVOY_PAUSE_MS_MIN = 5,
 	CONVOY_PAUSE_MS_MAX = 1000,

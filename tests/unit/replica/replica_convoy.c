@@ -145,7 +145,7 @@ TEST(the_wait_ends)
 	assert_true(replica_block_due(self.replica) == INT64_MAX);
 }
 
-TEST(the_wait_after_a_large_block_is_short_too)
+TEST(the_wait_after_a_fast_block_is_short)
 {
 	lead_alone("raft");
 	for (int i = 0; i < 8; i++)
@@ -153,7 +153,21 @@ TEST(the_wait_after_a_large_block_is_short_too)
 	assert_int_equal(flush(), 0);
 	submit_tx(next_tx(BOB), BOB);
 	assert_int_equal(replica_block_due(self.replica),
-		self.tick.now + CONVOY_WAIT_MS_MAX);
+		self.tick.now + CONVOY_WAIT_MS);
+}
+
+TEST(the_wait_after_a_slow_block_is_longer)
+{
+	lead_alone("raft");
+	self.is_slow = true;
+	for (int i = 0; i < 8; i++)
+		submit_group(ALICE);
+	assert_int_equal(flush(), 0);
+	self.tick.now += 3;
+	finish_writes();
+	submit_tx(next_tx(BOB), BOB);
+	assert_int_equal(replica_block_due(self.replica),
+		self.tick.now + CONVOY_WAIT_MS + 2 * 3);
 }
 
 /* Another group comes during each block, and none in answer to one. */
