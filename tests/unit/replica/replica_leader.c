@@ -32,7 +32,7 @@ static void record_effect(const struct replica_effect *effect)
 	bench.questions += effect->type == REPLICA_EFFECT_PRECOMMIT_QUERY;
 	bench.signs += effect->type == REPLICA_EFFECT_SIGN;
 
-	if (effect->transitions != NULL)
+	if (effect->type == REPLICA_EFFECT_FINAL && effect->transitions != NULL)
 		bench.transitions += effect->transitions->count;
 	if (effect->type == REPLICA_EFFECT_SAVE && effect->block_count > 0)
 		bench.saved_to = effect->blocks[effect->block_count - 1]
