@@ -18,7 +18,7 @@ PHRASES = {
     "shared/config/genesis.h": [
         "hold {GENESIS_QUOTA_NEW} pad-hours",
         "{GENESIS_QUOTA_NEW / 100 / 30 / 2} short flights a day",
-        "a default of {GENESIS_QUOTA_IMPLIED} pad-hours",
+        "the default quota is {GENESIS_QUOTA_IMPLIED} pad-hours",
         "for {GENESIS_QUOTA_IMPLIED / 2} short flights",
     ],
     "shared/contract/contract.h": [
@@ -105,7 +105,7 @@ PHRASES = {
         "to `perch-airway` | {IDLE_S} seconds",
         "| {BODY_MAX / KiB} KiB; a port's description {PORT_BODY_MAX / MiB} MiB",
     ],
-    "services/extras/airway/api/aircraft.c": ["have {CLAIMS_MAX} reservations of aircraft"],
+    "services/extras/airway/api/aircraft.c": ["up to {CLAIMS_MAX} aircraft reservations"],
     "services/wallet/roster.h": ["`new-network` | {ROSTER_BYTES_MAX / KiB} KiB"],
     "services/extras/fly/pilot/autopilot/mission.h": ["| {MISSION_ITEMS_MAX} items"],
     "services/extras/fly/pilot/autopilot/aircraft.h": ["items, {MISSION_LEGS_MAX} legs"],
