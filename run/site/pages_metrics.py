@@ -71,7 +71,9 @@ def metrics_page(alerts):
 
 def alerts_page(alerts):
     def text(template):
-        named = re.sub(r"\{\{ *(?:or )?\$(?:labels\.)?(\w+).*?\}\}", lambda m: m[1].upper(), template)
+        named = re.sub(
+            r"\{\{ *(?:or )?\$(?:labels\.)?(\w+).*?\}\}", lambda m: m[1].upper(), template
+        )
         return link_pages(escape(named), REFERENCE)
 
     yield (
