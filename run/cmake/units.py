@@ -38,7 +38,7 @@ FILES_MAX = 24  # a larger unit saves little more, and leaves other cores idle
 C_LIBRARY = ctypes.CDLL(None)
 
 COMMENT_OR_TEXT = re.compile(r"""/\*.*?\*/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'""", re.S)
-FUNCTION_BODY = re.compile(r"\n\{\n.*?\n\}", re.S)
+FUNCTION_BODY = re.compile(r"\n\{(?=\n).*?\n\}", re.S)
 DIRECTIVE = re.compile(r"\n#(?:.*\\\n)*.*")
 FUNCTION_POINTER = re.compile(r"\(\*(?:const )?(\w+)(?:\[\w*\])?\)")
 BRACKETS = re.compile(r"\{[^{}]*\}|\([^()]*\)|\[[^][]*\]|__attribute__")
