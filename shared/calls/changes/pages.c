@@ -169,7 +169,7 @@ static bool find_place(struct history_place *self, struct asking *asking,
 	return false;
 }
 
-void pages_free(struct pages *self)
+void pages_drop_backlogs(struct pages *self)
 {
 	for (size_t i = 0; i < PERCH_EVALUATORS_MAX; i++)
 		entries_free(&self->backlogs[i].entries);
@@ -235,6 +235,6 @@ bool pages_start(
 	tracker->entries = backlog->entries;
 	backlog->entries = (struct entry_list){0};
 	self->place = backlog->place;
-	pages_free(self);
+	pages_drop_backlogs(self);
 	return true;
 }

@@ -29,7 +29,7 @@ struct pages {
 	} backlogs[PERCH_EVALUATORS_MAX];
 };
 
-void pages_free(struct pages *self);
+void pages_drop_backlogs(struct pages *self);
 /* Discard the smallest backlogs until the others have 2 * PAGES_ENTRIES_MAX
  * entries at most. The two largest always stay, so one faulty evaluator cannot
  * keep all others from finishing. */

@@ -41,7 +41,7 @@ void reader_restart(
 void reader_free(struct change_reader *self)
 {
 	tracker_free(&self->tracker);
-	pages_free(&self->pages);
+	pages_drop_backlogs(&self->pages);
 	port_tree_free(&self->tree);
 	perch_schedule_free(&self->schedule);
 }
