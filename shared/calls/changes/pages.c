@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "base/check.h"
 #include "client/history.h"
 
 static const uint64_t sequence_max = (UINT64_C(1) << 53) - 1;
@@ -93,6 +94,7 @@ static bool read_entries(struct history_place *self, struct asking *asking,
 		if (!ask_page(asking, tracker, self->last.sequence - repeated,
 			    &page))
 			return false;
+		CHECK(page != NULL);
 		if (asking->evaluator != self->evaluator ||
 			page->transitions_count < repeated ||
 			(repeated > 0 && !is_same_entry(page->transitions,
