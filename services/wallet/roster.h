@@ -126,8 +126,6 @@ __attribute__((format(printf, 2, 3))) bool roster_refuse(
 
 /* ---- roster_texts.c: call these when every party has its key ---- */
 
-/* Return the protocol version that the network starts with. */
-unsigned roster_version(const struct roster *roster);
 /* Write the genesis. Its time is `now`, unless the list has one. */
 void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now);
 /* Read this genesis as every program will, and get the network id. */

@@ -6,6 +6,7 @@
  */
 #include "roster.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "ledger/vote.h"
@@ -153,7 +154,9 @@ void roster_write_faults(FILE *file, const struct roster *roster)
 
 void roster_warn_of_version(FILE *file, const struct roster *roster)
 {
-	unsigned version = roster_version(roster);
+	const char *text = roster_option(&roster->network, "protocol-version");
+	unsigned version = text != NULL ? (unsigned)strtoul(text, NULL, 10)
+					: PROTOCOL_NEWEST;
 
 	if (version < PROTOCOL_NEWEST)
 		fprintf(file,

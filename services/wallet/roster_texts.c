@@ -60,41 +60,12 @@ static const struct roster_pad *locating_pad(
 		       : NULL;
 }
 
-unsigned roster_version(const struct roster *roster)
-{
-	const char *text = roster_option(&roster->network, "protocol-version");
-
-	return text != NULL ? (unsigned)strtoul(text, NULL, 10)
-			    : PROTOCOL_NEWEST;
-}
-
-/* Write an entry's quota, or the default. Programs that only support protocol
- * versions up to 3 refuse `perch/quota`, so a genesis of such a version has the
- * default at each operator. */
-static void write_quota(FILE *file, const struct roster *roster,
-	const struct roster_entry *entry, const char *indent)
-{
-	enum roster_kind kind_with_default =
-		roster_version(roster) > 3 ? ROSTER_NETWORK : ROSTER_OPERATOR;
-	const char *quota = entry->kind == ROSTER_OPERATOR
-				    ? roster_option(entry, "quota")
-				    : NULL;
-
-	if (quota == NULL && entry->kind == kind_with_default)
-		quota = roster_option(&roster->network, "quota");
-	if (quota != NULL)
-		fprintf(file, "    %squota = %s\n", indent, quota);
-	else if (entry->kind == kind_with_default)
-		fprintf(file, "    %squota = %d\n", indent, GENESIS_QUOTA_NEW);
-}
-
 /* Write the options that belong to the genesis. */
 static void write_options(FILE *file, const struct roster *roster,
 	const struct roster_entry *entry)
 {
 	const char *indent = entry->kind == ROSTER_NETWORK ? "" : "    ";
 
-	write_quota(file, roster, entry, indent);
 	for (size_t i = 0; i < entry->option_count; i++) {
 		const char *name = entry->options[i].name;
 		const char *value = entry->options[i].value;
@@ -109,8 +80,7 @@ static void write_options(FILE *file, const struct roster *roster,
 				first, value, value + first + 1);
 		else if (strcmp(name, "key") != 0 && strcmp(name, "on") != 0 &&
 			 strcmp(name, "driver") != 0 &&
-			 strcmp(name, "engine") != 0 &&
-			 strcmp(name, "quota") != 0)
+			 strcmp(name, "engine") != 0)
 			fprintf(file, "    %s%s = %s\n", indent, name, value);
 	}
 }
@@ -152,6 +122,8 @@ void roster_write_genesis(FILE *file, const struct roster *roster, time_ms now)
 		fprintf(file, "    max-faulty = %zu\n", trust.max_faulty);
 	if (roster_option(network, "approvals") == NULL && trust.approvals > 1)
 		fprintf(file, "    approvals = %zu\n", trust.approvals);
+	if (roster_option(network, "quota") == NULL)
+		fprintf(file, "    quota = %d\n", GENESIS_QUOTA_NEW);
 	write_options(file, roster, network);
 	fprintf(file, "chains\n    main = %s\n", trust.engine);
 

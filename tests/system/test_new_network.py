@@ -160,17 +160,6 @@ def test_default_quota():
             assert re.findall(r"quota = (\d+)", genesis) == [str(quota)], genesis
 
 
-def test_quota_of_an_older_version():
-    """Programs of earlier releases refuse `perch/quota`, so each operator gets the default."""
-    for option, quota in ("", "120000"), (" quota=500", "500"):
-        with folder() as base:
-            text = LIST.replace("islands", "islands protocol-version=3" + option)
-            make(base, text + "operator alice\noperator bob quota=7\n")
-            genesis = (base / "islands/genesis.zpl").read_text()
-            found = re.findall(r"( +)quota = (\d+)", genesis)
-            assert found == [(8 * " ", quota), (8 * " ", "7")], genesis
-
-
 def test_safe_defaults():
     """No single node or key is trusted if the list has enough of them."""
     for nodes, keys, options, engine, faulty, approvals, down in (
