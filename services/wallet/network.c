@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "base/windows.h"
 #include "client/call.h"
 #include "client/host.h"
 #include "config/secret.h"

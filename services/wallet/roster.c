@@ -10,7 +10,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "config/engine_names.h"
 #include "consensus/member.h"
 #include "crypto/crypto.h"
@@ -733,9 +733,9 @@ bool roster_read(
 	roster->is_japanese = is_japanese;
 	roster->network = (struct roster_entry){0};
 	roster->line = roster->count = roster->pad_count = 0;
-	if (windows_is_utf16(view_of(text, size)))
-		return roster_refuse(roster, "%s", TEXT(roster, WINDOWS_UTF16));
-	size = windows_clean(text, size);
+	if (!text_file_clean(text, &size))
+		return roster_refuse(
+			roster, "%s", TEXT(roster, TEXT_FILE_NOT_UTF8));
 	text[size] = '\n';
 
 	for (char *line = text, *end; line < text + size; line = end + 1) {

@@ -116,11 +116,6 @@ bool wallet_parse_key(struct perch_key *out, const char *text);
 /* Read a setting that is a public key. Exit if it is malformed. */
 struct perch_key wallet_key(struct wallet *wallet, const char *name);
 
-/* WINDOWS_UTF16, which has a shorter translation here. */
-#define WALLET_UTF16                                                           \
-	NC_("wallet", "this is UTF-16, which PowerShell's > writes; convert "  \
-		      "it: iconv -f UTF-16 -t UTF-8")
-
 /* ---- time.c ---- */
 
 /* Return a time setting in milliseconds UTC, or -1 if it is not given. Accepts

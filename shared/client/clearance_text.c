@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/base45.h"
+#include "base/text_file.h"
 
 /* The length of the longest file's text: the last byte alone has 2 letters. */
 enum { TEXT_MAX = PERCH_CLEARANCE_BYTES_MAX / 2 * 3 + 2 };
@@ -54,10 +55,12 @@ static struct view skip(struct view text, const char *start)
 struct view clearance_text_read(
 	uint8_t room[PERCH_CLEARANCE_BYTES_MAX], struct view given)
 {
-	given = skip(
-		given, "\xef\xbb\xbf");  /* the byte order mark of Windows */
-	given = skip(given, "QR-Code:"); /* printed by zbarimg */
-	if (given.size == 0 || given.data[0] >= 0x80)
+	struct view text = given;
+
+	if (!text_file_decode(&text))
 		return given;
-	return view_of(room, read_base45(room, given));
+	text = skip(text, "QR-Code:"); /* printed by zbarimg */
+	if (text.size > 0 && text.data[0] >= 0x80)
+		return given;
+	return view_of(room, read_base45(room, text));
 }

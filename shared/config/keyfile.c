@@ -13,7 +13,7 @@
 
 #include "base/check.h"
 #include "base/hex.h"
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "config/secret.h"
 #include "disk/directory.h"
 #include "os/retry.h"
@@ -227,13 +227,10 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 
 	if (err != ERR_OK)
 		return err;
-	if (windows_is_utf16(view_of(text, (size_t)size)))
-		return fail(ERR_ENCODING, why, path, WINDOWS_UTF16);
-	if (memchr(text, '\0', (size_t)size) != NULL)
-		return fail(ERR_ENCODING, why, path,
-			"not a key file: it contains binary data; use a file "
-			"from perch-wallet key new");
-	end_lines(text, windows_clean(text, (size_t)size));
+	size_t kept = (size_t)size;
+	if (!text_file_clean(text, &kept))
+		return fail(ERR_ENCODING, why, path, TEXT_FILE_NOT_UTF8);
+	end_lines(text, kept);
 	return ERR_OK;
 }
 

@@ -7,7 +7,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "inet/endpoint.h"
 #include "os/platform.h"
 
@@ -68,11 +68,10 @@ static size_t read_line(FILE *file, char *out, size_t size)
 enum err secret_read(FILE *file, char *out, size_t size)
 {
 	size_t used = read_line(file, out, size - 1);
-	bool is_utf16 = windows_is_utf16(view_of(out, used));
-	out[windows_clean(out, used)] = '\0';
-	out[strcspn(out, "\n")] = '\0';
-	if (is_utf16)
+	if (!text_file_clean(out, &used))
 		return ERR_ENCODING;
+	out[used] = '\0';
+	out[strcspn(out, "\n")] = '\0';
 	return used == 0 ? ERR_NOT_FOUND : ERR_OK;
 }
 
@@ -84,7 +83,7 @@ const char *secret_read_file(const char *path, char *out, size_t size)
 
 	const char *why = secret_check_fd(fileno(file));
 	if (why == NULL && secret_read(file, out, size) == ERR_ENCODING)
-		why = WINDOWS_UTF16;
+		why = TEXT_FILE_NOT_UTF8;
 	fclose(file);
 
 	if (why != NULL)

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "crypto/crypto.h"
 #include "os/retry.h"
 
@@ -199,11 +199,11 @@ static const char *check_tree(const struct zpl *item, char path[PATH_BYTES])
 /* Return why this is not the text of a genesis, or NULL. */
 static const char *check_encoding(char *bytes, size_t size)
 {
-	if (windows_is_utf16(view_of(bytes, size)))
-		return WINDOWS_UTF16;
-	if (strlen(bytes) != size)
-		return "not a text file: it contains a NUL byte";
-	return windows_clean(bytes, size) == size ? NULL : WINDOWS_BYTES;
+	size_t kept = size;
+
+	if (!text_file_clean(bytes, &kept))
+		return TEXT_FILE_NOT_UTF8;
+	return kept == size ? NULL : WINDOWS_BYTES;
 }
 
 static enum err parse(

@@ -14,7 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "service/path.h"
 
 enum { COMMAND_BYTES = 1024, WORDS_MAX = 16, FIRST_LINE_BYTES = 256 };
@@ -163,12 +163,11 @@ const char *child_windows_fault(const char *command, const char *settings)
 	if (file != NULL)
 		fclose(file);
 
-	size_t size = strlen(line);
-	if (windows_is_utf16(view_of(line, size)))
-		return "is UTF-16 (first use iconv -f UTF-16)";
-
+	size_t size = strlen(line), kept = size;
 	bool is_marked = line[0] != '#';
-	if (windows_clean(line, size) == size || strncmp(line, "#!", 2) != 0)
+	if (!text_file_clean(line, &kept))
+		return "is not UTF-8 (for UTF-16, first use iconv -f UTF-16)";
+	if (kept == size || strncmp(line, "#!", 2) != 0)
 		return NULL;
 	return is_marked ? "begins with a byte order mark"
 			 : "has the line ends of Windows (CR LF)";

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "po/po.h"
 #include "service/log.h"
 #include "service/nearest.h"
@@ -277,13 +277,13 @@ static void read_text(
 	if (ferror(file))
 		refuse_file(parser, NULL, strerror(errno));
 	fclose(file);
-	if (windows_is_utf16(view_of(text, size)))
-		refuse_file(parser, NULL, WINDOWS_UTF16);
-	if (size == FILE_SIZE_MAX || memchr(text, '\0', size) != NULL)
+	if (size == FILE_SIZE_MAX)
 		refuse_file(parser, NULL,
 			"not a text file of at most 64 KiB; check the path of "
 			"--config");
-	text[windows_clean(text, size)] = '\0';
+	if (!text_file_clean(text, &size))
+		refuse_file(parser, NULL, TEXT_FILE_NOT_UTF8);
+	text[size] = '\0';
 }
 
 /* Parse text as ZPL. czmq prints the number of a wrong line to standard output,

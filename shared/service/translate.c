@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "po/po.h"
 
 /* The sentences with which other files refuse a setting. */
@@ -20,7 +20,7 @@ static const char *const sentences[] = {
 	N_("the next line is indented; remove its leading spaces"),
 	N_("not a text file of at most 64 KiB; check the path of --config"),
 	N_("not ZPL: each line is \"name = value\", without spaces before it"),
-	WINDOWS_UTF16,
+	TEXT_FILE_NOT_UTF8,
 	NC_("strerror", "No such file or directory"),
 	NC_("strerror", "Permission denied"),
 	NC_("strerror", "Is a directory"),

@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "wire/wire.h"
 
-enum { CTRL_Z = 0x1a, QUOTED_BYTES_MAX = 60 };
+enum { QUOTED_BYTES_MAX = 60 };
 
 /* ---- mistakes ---- */
 
@@ -260,15 +260,13 @@ void sheet_open(struct sheet *self, struct view bytes,
 
 	/* XLSX and ODS are ZIP archives, and XLS is a compound file. */
 	if (take(&bytes, "PK\3\4") || take(&bytes, "\xd0\xcf\x11\xe0") ||
-		windows_is_utf16(bytes)) {
+		!text_file_decode(&bytes)) {
 		sheet_mistake(self, SHEET_NO_COLUMN,
-			N_("the file is a workbook or UTF-16; save it as \"CSV "
-			   "UTF-8\""));
+			N_("the file is not UTF-8 text, but for example a "
+			   "workbook or UTF-16; save it as \"CSV UTF-8\""));
 		return;
 	}
 
-	(void)take(&bytes, "\xef\xbb\xbf");
-	bytes.size -= bytes.size > 0 && bytes.data[bytes.size - 1] == CTRL_Z;
 	self->separator = find_separator(bytes);
 	/* Excel does not show this line as a row. */
 	if (take(&bytes, "sep=,") || take(&bytes, "sep=;"))

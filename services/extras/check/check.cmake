@@ -4,7 +4,7 @@ set(VERIFIER_WASM ${PROJECT_BINARY_DIR}/share/perch/verifier.wasm)
 set(CHECK_HTML ${PROJECT_BINARY_DIR}/share/perch/check.html)
 
 set(verifier_sources
-	base/base45 base/check base/err base/hex base/view base/windows
+	base/base45 base/check base/err base/hex base/view base/text_file
 	client/clearance client/clearance_text client/convert client/history
 	client/members client/start
 	config/duration config/engine_names config/genesis config/genesis_check

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/windows.h"
+#include "base/text_file.h"
 
 /* The text of a QR code has up to twice the bytes of a clearance file. */
 enum { INPUT_MAX = 3 * PERCH_CLEARANCE_BYTES_MAX };
@@ -42,13 +42,15 @@ static unsigned movement_of(const struct wallet *wallet)
 	wallet_refuse(wallet, "--movement", "expected departure or arrival");
 }
 
-/* True if a Windows program has converted the text of a QR code to UTF-16. A
- * clearance file begins with an array of msgpack. Only the first character
- * counts, because a file that was read as text may have any bytes later. */
-static bool is_utf16(struct view given)
+/* True if the input is neither a clearance file, which begins with an array of
+ * msgpack, nor text. Only the first character counts, because a file that was
+ * read as text may have any bytes later. */
+static bool has_wrong_encoding(struct view given)
 {
+	struct view start = view_of(given.data, 2);
+
 	return given.size >= 2 && (given.data[0] & 0xf0) != 0x90 &&
-	       windows_is_utf16(view_of(given.data, 2));
+	       !text_file_decode(&start);
 }
 
 static int run_command(struct wallet *wallet)
@@ -84,8 +86,8 @@ static int run_command(struct wallet *wallet)
 	/* A longer file fails the check all the same. */
 	size_t size = wallet_read_file(
 		wallet, wallet->options.args[0], bytes, INPUT_MAX);
-	if (is_utf16(view_of(bytes, size)))
-		wallet_refuse(wallet, wallet->options.args[0], WALLET_UTF16);
+	if (has_wrong_encoding(view_of(bytes, size)))
+		wallet_refuse(wallet, wallet->options.args[0], TEXT_FILE_NOT_UTF8);
 	enum perch_verdict verdict = perch_clearance_check(
 		&network, bytes, size, &expected, &clearance);
 	bool proved = verdict == PERCH_VERDICT_VALID ||

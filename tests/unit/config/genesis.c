@@ -686,7 +686,7 @@ TEST(files_that_are_not_there)
 	assert_int_equal(load_bytes(view_of(NULL, 0), why), ERR_CONFIG);
 	assert_non_null(strstr(why, "perch: this section is missing"));
 	assert_int_equal(load_bytes(view_of("perch\0x", 7), why), ERR_CONFIG);
-	assert_non_null(strstr(why, "NUL byte"));
+	assert_non_null(strstr(why, "not UTF-8 text"));
 	assert_int_equal(
 		load_bytes(view_of("\xff\xfep\0e\0", 6), why), ERR_CONFIG);
 	assert_non_null(strstr(why, "UTF-16"));

@@ -136,7 +136,7 @@ TEST(verify)
 	path_in(big, "utf16");
 	write_file(big, "\xff\xfeJ", 4);
 	snprintf(args, sizeof(args), "verify %s --genesis %%G", big);
-	assert_err(args, 2, "this is UTF-16");
+	assert_err(args, 2, "iconv -f UTF-16");
 	/* A clearance file may have the bytes of a line end in UTF-16. */
 	write_file(big, "\x99\x01\r\0\n\0", 6);
 	assert_out(args, 1, "the text of its QR code");

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/windows.h"
+#include "base/text_file.h"
 #include "config/secret.h"
 #include "controller/io/marks.h"
 #include "crypto/crypto.h"
@@ -221,8 +221,10 @@ static enum err read_text(struct view *out, char why[ZPL_WHY],
 			path);
 		return ERR_CONFIG;
 	}
-	out->size = windows_clean((char *)out->data, out->size);
-	return ERR_OK;
+	if (text_file_clean((char *)out->data, &out->size))
+		return ERR_OK;
+	snprintf(why, ZPL_WHY, "%.120s: %s", path, TEXT_FILE_NOT_UTF8);
+	return ERR_CONFIG;
 }
 
 /* Read the file. Return true if the list was replaced. */

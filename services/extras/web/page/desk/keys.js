@@ -117,11 +117,7 @@ export const importKey = (ledger, text) =>
       new RegExp(`^${name} ([0-9a-f]{64})\\r?$`, "m").exec(text)?.[1] ?? "";
     if (/^sealed /m.test(text))
       throw failure("passphrase", "the key file has a passphrase");
-    if (
-      !/^\uFEFF?perch-key 1\r?$/m.test(text) ||
-      !line("public") ||
-      !line("seed")
-    )
+    if (!/^perch-key 1\r?$/m.test(text) || !line("public") || !line("seed"))
       throw failure("key_file", "this is no key file of Perch");
 
     const publicKey = unhex(line("public"));
