@@ -53,7 +53,6 @@ core        program:pkg-config          pkg-config             pkgconf-pkg-confi
 core        python:3.10                 python3                python3              python
 core        program:ss                  iproute2               iproute              iproute2
 core        header:zmq.h                libzmq3-dev            zeromq-devel         zeromq
-core        header:czmq.h               libczmq-dev            czmq-devel           czmq
 core        header:sodium.h             libsodium-dev          libsodium-devel      libsodium
 core        header:msgpack.h            libmsgpack-dev         msgpack-devel        msgpack-c
 core        header:leveldb/c.h          libleveldb-dev         leveldb-devel        leveldb
@@ -71,6 +70,7 @@ qr          header:qrencode.h           libqrencode-dev        qrencode-devel   
 qr          header:png.h                libpng-dev             libpng-devel         libpng
 speed       header:lib25519.h           lib25519-dev           -                    -
 tests       header:cmocka.h             libcmocka-dev          libcmocka-devel      cmocka
+tests       header:czmq.h               libczmq-dev            czmq-devel           czmq
 tests       module:pytest               python3-pytest         python3-pytest       python-pytest
 examples    module:zmq                  python3-zmq            python3-zmq          python-pyzmq
 examples    module:msgpack              python3-msgpack        python3-msgpack      python-msgpack

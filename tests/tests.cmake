@@ -83,6 +83,10 @@ function(unit_program name file)
 		PERCH_SOURCE="${PROJECT_SOURCE_DIR}"
 		PERCH_BIN="${PERCH_BIN}")
 
+	if(name STREQUAL "unit_zpl")
+		target_link_libraries(${name} PkgConfig::CZMQ)
+	endif()
+
 	string(REPLACE "/" ";" folders ${path})
 	foreach(folder ${folders})
 		if(TARGET perch_${folder})

@@ -1,8 +1,9 @@
 /* base/text_file.h -- the one place where a file's bytes become text.
  *
- * Perch reads UTF-8, and neither detects nor converts another encoding. Notepad,
- * Excel and PowerShell begin a text with a byte order mark, end its lines with
- * CR LF, and may append Ctrl-Z. These bytes are not part of the text.
+ * Perch reads UTF-8, and neither detects nor converts another encoding.
+ * Notepad, Excel and PowerShell begin a text with a byte order mark, end its
+ * lines with CR LF, and may append Ctrl-Z. These bytes are not part of the
+ * text.
  *
  * Each reader validates only the values that it uses. So a comment or an
  * ignored column may be in Shift JIS.

@@ -66,7 +66,7 @@ struct zpl_reader {
 
 static char *after_spaces(char *text)
 {
-	return text + strspn(text, " ");
+	return text + strspn(text, " \t");
 }
 
 static bool is_end(char *text)
@@ -86,27 +86,46 @@ static const char *read_value(const char **out, char *text)
 		return NULL;
 	text = after_spaces(text);
 	if (*text != '=')
-		return "syntax error; expected \"name\" or \"name = value\"";
+		return N_("syntax error; expected \"name = value\"");
 	text = after_spaces(text + 1);
 	if (*text == '#' && text[-1] == ' ') /* czmq takes it for the value */
-		return "a value is missing before the comment";
+		return N_("a value is missing before the comment");
 
 	if (*text == '"' || *text == '\'') {
 		end = strchr(text + 1, *text);
 		if (end == NULL)
-			return "a quotation mark is not closed";
+			return N_("a quotation mark is not closed");
 		if (!is_end(end + 1))
-			return "unexpected text after the value; put a value "
-			       "with spaces in double quotes";
+			return N_(
+				"unexpected text after the value; put a value "
+				"with spaces in double quotes");
 		text++;
 	} else {
 		end = text + strcspn(text, "#");
-		while (end > text && end[-1] == ' ')
+		while (end > text && (end[-1] == ' ' || end[-1] == '\t'))
 			end--;
 	}
 	*end = '\0';
 	*out = text;
 	return NULL;
+}
+
+const char *zpl_read_setting(struct zpl *out, char *line)
+{
+	char *end = line + strspn(line, NAME_BYTES);
+
+	*out = (struct zpl){0};
+	if (is_end(line))
+		return NULL;
+	if (after_spaces(line) != line)
+		return N_("the line is indented; remove its leading spaces");
+	if (end == line)
+		return N_("a name may contain only a-z A-Z 0-9 _ -");
+
+	const char *wrong = read_value(&out->value, end);
+	*end = '\0';
+	out->name = line;
+	return wrong;
 }
 
 /* Add a line's setting to the tree. Return the error, or NULL. */
@@ -127,13 +146,8 @@ static const char *read_line(struct zpl_reader *reader, char *line)
 	if (level >= DEPTH_MAX)
 		return "nested too deep; the limit is 8 levels";
 
-	char *name = line + indent, *end = name + strspn(name, NAME_BYTES);
-	if (end == name)
-		return "a name may contain only a-z A-Z 0-9 _ -";
 	struct zpl *item = reader->unused++;
-	const char *wrong = read_value(&item->value, end);
-	*end = '\0';
-	item->name = name;
+	const char *wrong = zpl_read_setting(item, line + indent);
 
 	*reader->ends[level] = item;
 	reader->ends[level] = &item->next;

@@ -30,6 +30,11 @@ MUST_CHECK enum err zpl_read(struct view *out, const char *path, char *why);
 MUST_CHECK enum err zpl_parse(struct zpl **out, struct hash *hash,
 	const char *path, struct view text, char *why);
 
+/* Read one line of a file without sections, and cut it into a name and a value.
+ * out->name is NULL for a comment or an empty line. Return the error, in
+ * English, or NULL. */
+MUST_CHECK const char *zpl_read_setting(struct zpl *out, char *line);
+
 /* Return the setting of this name right below `parent`, or NULL. */
 const struct zpl *zpl_find(const struct zpl *parent, const char *name);
 

@@ -1,10 +1,11 @@
-/* service/options.c -- argp reads the command line, zconfig the config file. */
+/* service/options.c -- read the command line with argp, then the config file.
+ */
 #include "service/options.h"
 
 #include <argp.h>
-#include <czmq.h>
 #include <errno.h>
 #include <getopt.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,7 @@
 
 #include "base/check.h"
 #include "base/text_file.h"
+#include "config/zpl.h"
 #include "po/po.h"
 #include "service/log.h"
 #include "service/nearest.h"
@@ -26,6 +28,7 @@ enum { FILE_SIZE_MAX = 64 << 10 };
 struct options_parser {
 	struct options *options;
 	bool written[SETTINGS_MAX]; /* set in the config file */
+	char place[PATH_MAX + 32];  /* the config file, and the line in it */
 };
 
 static size_t count_settings(const struct options *options)
@@ -157,7 +160,7 @@ static _Noreturn void refuse_file(
 	const struct options_parser *parser, const char *name, const char *why)
 {
 	fprintf(stderr, "%s: %s: %s%s%s", parser->options->program,
-		parser->options->config, name == NULL ? "" : name,
+		parser->place, name == NULL ? "" : name,
 		name == NULL ? "" : ": ", translate_text(why));
 	end_with(parser->options);
 }
@@ -238,18 +241,14 @@ static void keep_from_file(const char *config, struct setting *setting,
 	free(path);
 }
 
-static void take_setting(struct options_parser *parser, zconfig_t *item)
+static void take_setting(struct options_parser *parser, const struct zpl *item)
 {
-	struct setting *setting = find(parser->options, zconfig_name(item));
+	struct setting *setting = find(parser->options, item->name);
 
-	if (setting == NULL && is_of_other(parser->options, zconfig_name(item)))
+	if (setting == NULL && is_of_other(parser->options, item->name))
 		return;
 	if (setting == NULL)
-		refuse_key(parser->options, parser->options->config,
-			zconfig_name(item));
-	if (zconfig_child(item) != NULL)
-		refuse_file(parser, setting->name,
-			"the next line is indented; remove its leading spaces");
+		refuse_key(parser->options, parser->place, item->name);
 
 	size_t index = (size_t)(setting - parser->options->settings);
 	bool again = parser->written[index];
@@ -260,13 +259,9 @@ static void take_setting(struct options_parser *parser, zconfig_t *item)
 
 	if (setting->given)
 		return; /* the command line has priority */
-	const char *value = zconfig_value(item);
-	keep_from_file(
-		parser->options->config, setting, value ? value : "", again);
+	keep_from_file(parser->options->config, setting, item->value, again);
 }
 
-/* Read the whole config file. zconfig_load is not used, because it leaves a
- * file open that it cannot parse. */
 static void read_text(
 	const struct options_parser *parser, char text[FILE_SIZE_MAX])
 {
@@ -286,35 +281,28 @@ static void read_text(
 	text[size] = '\0';
 }
 
-/* Parse text as ZPL. czmq prints the number of a wrong line to standard output,
- * which is for results only. So that output goes to standard error. */
-static zconfig_t *parse_quietly(const char *text)
-{
-	fflush(stdout);
-	int saved = dup(STDOUT_FILENO);
-	CHECK(saved >= 0 && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0);
-	zconfig_t *root = zconfig_str_load(text);
-	fflush(stdout);
-	CHECK(dup2(saved, STDOUT_FILENO) >= 0);
-	close(saved);
-	return root;
-}
-
 /* Read the config file. Its values are never freed, like those of the command
  * line. */
 static void read_file(struct options_parser *parser)
 {
-	char text[FILE_SIZE_MAX];
+	const char *path = parser->options->config;
+	char text[FILE_SIZE_MAX], *rest = text;
+
+	snprintf(parser->place, sizeof(parser->place), "%s", path);
 	read_text(parser, text);
-	zconfig_t *root = parse_quietly(text);
-	if (root == NULL)
-		refuse_file(parser, NULL,
-			"not ZPL: each line is \"name = value\", without "
-			"spaces before it");
-	for (zconfig_t *item = zconfig_child(root); item != NULL;
-		item = zconfig_next(item))
-		take_setting(parser, item);
-	zconfig_destroy(&root);
+	for (size_t line = 1; rest != NULL; line++) {
+		struct zpl item;
+		const char *wrong =
+			zpl_read_setting(&item, strsep(&rest, "\n"));
+
+		snprintf(parser->place, sizeof(parser->place), "%s:%zu", path,
+			line);
+		if (wrong != NULL)
+			refuse_file(
+				parser, NULL, po_text(uses_japanese(), wrong));
+		if (item.name != NULL)
+			take_setting(parser, &item);
+	}
 }
 
 /* ---- command line and config file ---- */

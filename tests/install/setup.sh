@@ -207,7 +207,7 @@ for program in sudo doas; do
 	but lib25519-dev >"$m/offered"
 	touch "$m/no-lists"
 	setup programs 0
-	says "libczmq-dev.*libmicrohttpd-dev.*password for $program"
+	says "libsodium-dev.*libmicrohttpd-dev.*password for $program"
 	[ "$(grep -c password "$m/out")" = 1 ] || fail "it asks twice"
 
 	user
@@ -288,11 +288,11 @@ user sudo
 setup "" 0
 never_says .
 
-linux $(but libczmq-dev libpng-dev)
+linux $(but libsodium-dev libpng-dev)
 user sudo
 setup programs 1
-says "lacks.*czmq.h.*optional.*png.h" "not tried" containers.md \
-	"dnf install czmq-devel libpng-devel" "pacman -S --needed czmq libpng"
+says "lacks.*sodium.h.*optional.*png.h" "not tried" containers.md \
+	"dnf install libsodium-devel libpng-devel" "pacman -S --needed libsodium libpng"
 never_says password
 
 linux $(but libmicrohttpd-dev)

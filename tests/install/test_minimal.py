@@ -24,13 +24,13 @@ SOURCE, PREFIX, FORBIDDEN, BUILD, INSTALLED = (
 MODULES = PREFIX / "lib/pkgconfig"
 
 CACHE = dict(re.findall(r"^([\w-]+):\w+=(.*)", (MAIN_BUILD / "CMakeCache.txt").read_text(), re.M))
-REQUIRED = "ZeroMQ", "CZMQ", "libsodium"  # CMake finds these through pkg-config
+REQUIRED = "ZeroMQ", "libsodium"  # CMake finds these through pkg-config
 REQUIRED_FILES = {"msgpack-c": "msgpack*", "LevelDB": "leveldb"}  # with their headers
 # The first package that each optional part needs
 CORE_PACKAGES = ["libqrencode-dev", "libcurl4-openssl-dev", "libssl-dev", "libcmocka-dev"]
 EXTRA_PACKAGES = ["libmicrohttpd-dev", "libmosquitto-dev", "libcjose-dev"]
 PROGRAMS = ["perch-controller", "perch-evaluator", "perch-node", "perch-observer", "perch-wallet"]
-LINKED = re.compile(r"lib(zmq|czmq|sodium|leveldb|c|m)\.so|ld-linux")
+LINKED = re.compile(r"lib(zmq|sodium|leveldb|c|m)\.so|ld-linux")
 
 
 def output(*command, code=0, **more):

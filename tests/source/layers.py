@@ -42,7 +42,7 @@ OUTSIDE = {
     "openssl/": ("shared/crypto", "shared/consensus", "services/extras/airway"),
     "leveldb/": ("shared/store",),
     "zmq.h": ("shared/bus", "schemas/observers"),
-    "czmq.h": ("shared/service", "tests/unit/config/zpl.c"),
+    "czmq.h": ("tests/unit/config/zpl.c",),
     "msgpack.h": ("shared/wire", "shared/binding"),
     "qrencode.h": ("services/wallet",),
     "png.h": ("services/wallet",),

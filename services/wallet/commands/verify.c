@@ -87,7 +87,8 @@ static int run_command(struct wallet *wallet)
 	size_t size = wallet_read_file(
 		wallet, wallet->options.args[0], bytes, INPUT_MAX);
 	if (has_wrong_encoding(view_of(bytes, size)))
-		wallet_refuse(wallet, wallet->options.args[0], TEXT_FILE_NOT_UTF8);
+		wallet_refuse(
+			wallet, wallet->options.args[0], TEXT_FILE_NOT_UTF8);
 	enum perch_verdict verdict = perch_clearance_check(
 		&network, bytes, size, &expected, &clearance);
 	bool proved = verdict == PERCH_VERDICT_VALID ||

@@ -164,6 +164,9 @@ TEST(file)
 	assert_string_equal(got.error, "");
 	assert_string_equal(
 		got.out, "/var/lib/perch /blue sky.key 1000 raft 1\n");
+	/* A tab counts as a space, except inside a value. */
+	got = run_file("  #\ta\n\t\ndata\t=\t/d\t# b\nkey = /k\tl\t\n", "");
+	assert_string_equal(got.out, "/d /k\tl 500 raft 0\n");
 	/* The command line overrides the file. */
 	got = run_file(
 		"data = /d\nkey = k\nelection = 1\n", "--election 20 --key l");
@@ -336,18 +339,19 @@ TEST(wrong_file)
 	static const struct mistake cases[] = {
 		{"datta = d\n",
 			"unknown setting \"datta\"; did you mean \"data\"?"},
-		{"elektion = 5\n", "did you mean \"election\"?"},
+		{"\nelektion = 5\n", ":2: unknown setting \"elektion\"; did "
+				     "you mean \"election\"?"},
 		{"zzzzzzzzz = 5\n", "unknown setting \"zzzzzzzzz\" (see"},
-		{"data\n    key = k\n", "data: the next line is indented"},
+		{"data\n    key = k\n", ":2: the line is indented"},
 		{"dat\n    key = k\n", "unknown setting \"dat\"; did"},
-		{"data = d\ndata = d\n", "data: given twice"},
+		{"data = d\ndata = d\n", ":2: data: given twice"},
 		{"config = x\n", "unknown setting \"config\""},
-		{"data d\n", "not ZPL"},
+		{"# a\r\n\r\ndata: d\r\n", ":3: syntax error"},
 		{"\xff\xfe"
 		 "d",
 			"iconv -f UTF-16"},
-		{"data = \"d\n", "not ZPL"},
-		{"  data = d\n", "not ZPL"},
+		{"data = \"d\n", ":1: a quotation mark is not closed"},
+		{"  data = d\n", ":1: the line is indented"},
 		{"", "--data --key: missing"},
 		{"data =\nkey = k\n", "--data: missing"},
 		{"data = d\nkey = k\njson = maybe\n", "json: expected 1 or 0"},
