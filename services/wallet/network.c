@@ -49,7 +49,6 @@ static const char *ask_passphrase(const struct wallet *wallet)
 {
 	static char passphrase[PASSPHRASE_MAX];
 	struct termios echo_on, echo_off;
-	enum err err;
 
 	if (!isatty(STDIN_FILENO) || tcgetattr(STDIN_FILENO, &echo_on) != 0)
 		return NULL;
@@ -57,10 +56,12 @@ static const char *ask_passphrase(const struct wallet *wallet)
 	echo_off.c_lflag &= ~(tcflag_t)ECHO;
 	fprintf(stderr, "%s ", wallet_localize(wallet, "passphrase:"));
 	tcsetattr(STDIN_FILENO, TCSAFLUSH, &echo_off);
-	err = secret_read(stdin, passphrase, sizeof(passphrase));
+	const char *why = secret_read(stdin, passphrase, sizeof(passphrase));
 	tcsetattr(STDIN_FILENO, TCSAFLUSH, &echo_on);
 	fprintf(stderr, "\n");
-	return err == ERR_OK ? passphrase : NULL;
+	if (why != NULL)
+		refuse(wallet, wallet_localize(wallet, why));
+	return passphrase;
 }
 
 void wallet_seed(

@@ -2,14 +2,17 @@
 #include "config/secret.h"
 
 #include <errno.h>
+#include <sodium.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/check.h"
 #include "base/text_file.h"
 #include "inet/endpoint.h"
 #include "os/platform.h"
+#include "wire/wire.h"
 
 /* ---- permissions ---- */
 
@@ -55,24 +58,33 @@ const char *secret_check_file(const char *path)
 
 /* ---- reading ---- */
 
-/* fgets does not tell how much it has read if there is a NUL. */
-static size_t read_line(FILE *file, char *out, size_t size)
+const char *secret_read(FILE *file, char *out, size_t size)
 {
+	char line[SECRET_BYTES_MAX + sizeof("BOM\r\n")];
+	const char *why = NULL;
 	size_t used = 0;
-	int c = 0;
-	while (used < size && c != '\n' && (c = getc(file)) != EOF)
-		out[used++] = (char)c;
-	return used;
-}
 
-enum err secret_read(FILE *file, char *out, size_t size)
-{
-	size_t used = read_line(file, out, size - 1);
-	if (!text_file_clean(out, &used))
-		return ERR_ENCODING;
-	out[used] = '\0';
-	out[strcspn(out, "\n")] = '\0';
-	return used == 0 ? ERR_NOT_FOUND : ERR_OK;
+	CHECK(size <= SECRET_BYTES_MAX);
+	/* fgets does not tell how much it has read if there is a NUL. */
+	for (int c = 0; used < sizeof(line) - 1 && c != '\n' &&
+			(c = getc(file)) != EOF;)
+		line[used++] = (char)c;
+
+	bool is_text = text_file_clean(line, &used);
+	line[used] = '\0';
+	used = strcspn(line, "\r\n");
+
+	/* Random bytes would end at the first one that looks like a line end.
+	 */
+	if (is_text && used >= size)
+		why = N_("the passphrase or password is too long; the limit is "
+			 "255 bytes, or 4095 for MQTT");
+	else if (!is_text || !text_is_utf8(view_of(line, used)))
+		why = TEXT_FILE_NOT_UTF8;
+	else
+		snprintf(out, size, "%.*s", (int)used, line);
+	sodium_memzero(line, sizeof(line));
+	return why;
 }
 
 const char *secret_read_file(const char *path, char *out, size_t size)
@@ -82,13 +94,12 @@ const char *secret_read_file(const char *path, char *out, size_t size)
 		return strerror(errno);
 
 	const char *why = secret_check_fd(fileno(file));
-	if (why == NULL && secret_read(file, out, size) == ERR_ENCODING)
-		why = TEXT_FILE_NOT_UTF8;
+	if (why == NULL)
+		why = secret_read(file, out, size);
 	fclose(file);
 
 	if (why != NULL)
 		return why;
-	out[strcspn(out, "\r")] = '\0';
 	if (out[0] == '\0')
 		return N_("the first line is empty; write the passphrase or "
 			  "password there");

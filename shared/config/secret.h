@@ -12,15 +12,16 @@
 
 #include "base/err.h"
 
+enum { SECRET_BYTES_MAX = 4096 };
+
 /* Check that no other user has access to an open file. */
 MUST_CHECK const char *secret_check_fd(int fd);
 /* The same for a path. */
 MUST_CHECK const char *secret_check_file(const char *path);
 
-/* Read the first line, without its end and what Windows adds. Of a longer line,
- * only the first size - 1 bytes count. ERR_NOT_FOUND: there is no line;
- * ERR_ENCODING: UTF-16, of which C would take the first letter alone. */
-MUST_CHECK enum err secret_read(FILE *file, char *out, size_t size);
+/* Read the first line, without its end. It must be UTF-8, and shorter than
+ * `size`, which is at most SECRET_BYTES_MAX. */
+MUST_CHECK const char *secret_read(FILE *file, char *out, size_t size);
 /* Check a file like secret_check_file, and read its first line, which must not
  * be empty. */
 MUST_CHECK const char *secret_read_file(

@@ -25,7 +25,7 @@ enum {
 	CHECK_MS = 60000,
 	QUOTA_PERCENT = 75,
 	REVISIONS_MAX = 100000, /* changes without a compaction */
-	PASSWORD_MAX = 200,
+	PASSWORD_MAX = 256,
 };
 
 struct call {

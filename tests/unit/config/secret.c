@@ -36,6 +36,37 @@ TEST(a_secret_is_read_only_from_a_private_file)
 	close(fd);
 }
 
+TEST(a_secret_is_never_cut)
+{
+	static const struct {
+		const char *text, *secret, *why;
+	} cases[] = {
+		{"1234567", "1234567", NULL},
+		{"\xef\xbb\xbf"
+		 "1234567\r\n",
+			"1234567", NULL},
+		{"12345678", NULL, "too long"},
+		{"12345\xe3\x83\x89\n", NULL, "too long"},
+		{"\x9c\xd1\n\x07\xf3", NULL, "not UTF-8"},
+		{"\xff\xfe\n\x4e", NULL, "not UTF-8"},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char *text = strdup(cases[i].text), secret[8];
+		FILE *file = fmemopen(text, strlen(text), "r");
+		const char *why = secret_read(file, secret, sizeof(secret));
+
+		if (cases[i].why == NULL) {
+			assert_null(why);
+			assert_string_equal(secret, cases[i].secret);
+		} else {
+			assert_non_null(strstr(why, cases[i].why));
+		}
+		fclose(file);
+		free(text);
+	}
+}
+
 /* As with --passphrase-file <(pass show perch). */
 TEST(a_secret_can_come_through_a_pipe)
 {
