@@ -29,7 +29,7 @@ enum {
 static enum err fail(
 	enum err err, char *why, const char *path, const char *cause)
 {
-	snprintf(why, KEYFILE_WHY, "%.200s: %s", path, cause);
+	snprintf(why, KEYFILE_WHY, "%.140s: %s", path, cause);
 	return err;
 }
 
@@ -234,6 +234,19 @@ static enum err read_text(const char *path, char text[FILE_MAX], char *why)
 	return ERR_OK;
 }
 
+/* The bytes of a passphrase are not normalised, so that every key file opens
+ * with the bytes that encrypted it. */
+static const char *wrong_passphrase(const char *passphrase)
+{
+	for (const char *at = passphrase; *at != '\0'; at++) {
+		if ((unsigned char)*at >= 0x80)
+			return "wrong passphrase. Accents and voiced kana have "
+			       "two Unicode forms that look the same; try the "
+			       "other one, from uconv -x nfc or uconv -x nfd";
+	}
+	return "wrong passphrase";
+}
+
 static enum err parse(const char *path, const char *text,
 	const char *passphrase, struct key *key, uint8_t seed[SEED_SIZE],
 	char *why)
@@ -266,7 +279,8 @@ static enum err parse(const char *path, const char *text,
 		return fail(ERR_PASSPHRASE, why, path,
 			"needs its passphrase: set PERCH_PASSPHRASE");
 	if (!decrypt_seed(seed, &encrypted, passphrase))
-		return fail(ERR_PASSPHRASE, why, path, "wrong passphrase");
+		return fail(ERR_PASSPHRASE, why, path,
+			wrong_passphrase(passphrase));
 	return ERR_OK;
 }
 

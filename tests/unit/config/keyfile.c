@@ -155,6 +155,12 @@ TEST(a_passphrase_is_needed)
 	assert_int_equal(keyfile_load(file("e"), "open barley", &got, why),
 		ERR_PASSPHRASE);
 	assert_non_null(strstr(why, "wrong"));
+	assert_null(strstr(why, "Unicode"));
+	assert_int_equal(
+		keyfile_load(file("e"), "ouvre-toi, sésame", &got, why),
+		ERR_PASSPHRASE);
+	assert_non_null(strstr(why, "two Unicode forms"));
+	assert_non_null(strstr(why, "uconv -x nfd"));
 	assert_int_equal(
 		keyfile_load(file("e"), "open sesame", &got, why), ERR_OK);
 	assert_pair(&got, &pair);
