@@ -18,6 +18,7 @@
 #include "service/log.h"
 #include "service/nearest.h"
 #include "service/path.h"
+#include "service/process.h"
 #include "service/translate.h"
 #include "text/number.h"
 
@@ -404,6 +405,7 @@ void options_read(struct options *options, int argc, char **argv)
 	char doc[8192];
 	size_t count = count_settings(options);
 
+	streams_open();
 	options->config = NULL;
 	for (size_t i = 0; i < count; i++) {
 		options->settings[i].given = false;

@@ -3,6 +3,7 @@
 #include "service/process.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stddef.h>
 #include <stdlib.h>
@@ -37,6 +38,15 @@ void limits_set(void)
 		log_warn("limits",
 			"cannot disable core dumps, so a crash may write keys "
 			"into a core file; set ulimit -c 0");
+}
+
+void streams_open(void)
+{
+	/* open() returns the lowest free descriptor. */
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+		if (fcntl(fd, F_GETFD) < 0)
+			CHECK(open("/dev/null", O_RDWR) == fd);
+	}
 }
 
 static int open_signals(bool with_hangup)

@@ -10,6 +10,11 @@
  * contain keys. */
 void limits_set(void);
 
+/* Open /dev/null for each standard stream that is closed. Otherwise the next
+ * file or socket would get its descriptor, and the program would print into
+ * that. options_read() calls this. */
+void streams_open(void);
+
 /* Block SIGINT and SIGTERM in every thread, and return a descriptor that is
  * readable when one has arrived. SIGPIPE is ignored. Call this before any
  * thread starts. */

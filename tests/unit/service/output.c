@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "service/output.h"
+#include "service/process.h"
 
 enum { LINES = 10000, LATE = 3 };
 
@@ -113,4 +114,20 @@ TEST(no_reader)
 	assert_int_equal(waitpid(child, &status, 0), child);
 	assert_true(WIFEXITED(status));
 	assert_int_equal(WEXITSTATUS(status), 0);
+}
+
+TEST(a_file_never_gets_the_descriptor_of_a_closed_stream)
+{
+	int status = 0;
+	pid_t child = fork();
+
+	if (child == 0) {
+		close(STDIN_FILENO);
+		close(STDERR_FILENO);
+		streams_open();
+		_exit(dup(STDOUT_FILENO) <= STDERR_FILENO ||
+			write(STDERR_FILENO, "x", 1) != 1);
+	}
+	assert_int_equal(waitpid(child, &status, 0), child);
+	assert_int_equal(status, 0);
 }
