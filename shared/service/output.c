@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,45 +20,91 @@
 #include "wire/wire.h"
 
 /* PART_BYTES: a pipe that is ready for writing takes this much without
- * blocking. */
-enum { LINE_BYTES_MAX = 1024, PART_BYTES = 4096, BLOCKED_MS = 100 };
+ * blocking. After a signal, the reader gets WAITS_MAX * BLOCKED_MS more. */
+enum {
+	LINE_BYTES_MAX = 1024,
+	PART_BYTES = 4096,
+	BLOCKED_MS = 100,
+	WAITS_MAX = 10,
+};
 
-static struct {
-	void (*act)(void *context);
+struct guarded_stream {
+	int fd;
+	int waits; /* since a signal has arrived, without any progress */
+	bool was_given_up;
+	void (*on_blocked)(void *context);
 	void *context;
-} on_blocked;
+};
+
+static struct guarded_stream guarded_out = {.fd = STDOUT_FILENO},
+			     guarded_errors = {.fd = STDERR_FILENO};
+
+static _Atomic bool was_signal_taken;
+
+void output_note_signal(void)
+{
+	was_signal_taken = true;
+}
+
+static bool has_signal_arrived(void)
+{
+	sigset_t pending;
+
+	CHECK(sigpending(&pending) == 0);
+	return was_signal_taken || sigismember(&pending, SIGINT) == 1 ||
+	       sigismember(&pending, SIGTERM) == 1;
+}
 
 /* Write function for fopencookie, which requires 0 on an error. */
 static ssize_t write_parts(void *cookie, const char *bytes, size_t size)
 {
+	struct guarded_stream *stream = cookie;
 	size_t done = 0;
 
-	(void)cookie;
-	while (done < size) {
-		struct pollfd out = {STDOUT_FILENO, POLLOUT, 0};
+	while (done < size && !stream->was_given_up) {
+		struct pollfd out = {stream->fd, POLLOUT, 0};
 		size_t part =
 			size - done < PART_BYTES ? size - done : PART_BYTES;
 		if (poll(&out, 1, BLOCKED_MS) <= 0) {
-			on_blocked.act(on_blocked.context);
+			if (has_signal_arrived())
+				stream->was_given_up =
+					++stream->waits == WAITS_MAX;
+			else if (stream->on_blocked != NULL)
+				stream->on_blocked(stream->context);
 			continue;
 		}
-		ssize_t written = write(STDOUT_FILENO, bytes + done, part);
+		ssize_t written = write(stream->fd, bytes + done, part);
 		if (written < 0 && errno != EINTR)
 			return 0;
 		done += written < 0 ? 0 : (size_t)written;
+		stream->waits = 0;
 	}
-	return (ssize_t)size;
+	return done == size ? (ssize_t)size : 0;
+}
+
+/* Return the replacement for a standard stream, unless it has one already. */
+static FILE *guard(FILE *file, struct guarded_stream *stream, int buffering)
+{
+	if (fileno(file) != stream->fd)
+		return file;
+	fflush(file);
+	file = fopencookie(
+		stream, "w", (cookie_io_functions_t){.write = write_parts});
+	CHECK(file != NULL && setvbuf(file, NULL, buffering, BUFSIZ) == 0);
+	return file;
+}
+
+void output_guard(void)
+{
+	stdout = guard(
+		stdout, &guarded_out, isatty(STDOUT_FILENO) ? _IOLBF : _IOFBF);
+	stderr = guard(stderr, &guarded_errors, _IONBF);
 }
 
 void output_on_blocked(void (*act)(void *context), void *context)
 {
-	FILE *file = fopencookie(
-		NULL, "w", (cookie_io_functions_t){.write = write_parts});
-
-	CHECK(file != NULL);
-	on_blocked.act = act;
-	on_blocked.context = context;
-	stdout = file;
+	guarded_out.on_blocked = act;
+	guarded_out.context = context;
 }
 
 static struct {
@@ -124,8 +171,12 @@ bool output_flush(const char *program)
 		return true;
 	if (poll(&reader, 1, 0) == 1 && (reader.revents & POLLERR) != 0)
 		return true;
-	fprintf(stderr, "%s: %s\n", program,
-		po_text(uses_japanese(), "not everything could be written to "
-					 "standard output; is the disk full?"));
+	const char *why =
+		guarded_out.was_given_up
+			? N_("the output is incomplete, because the program "
+			     "was interrupted while nobody read it")
+			: N_("not everything could be written to standard "
+			     "output; is the disk full?");
+	fprintf(stderr, "%s: %s\n", program, po_text(uses_japanese(), why));
 	return false;
 }

@@ -9,8 +9,14 @@
  * output was lost; an error message is on standard error. */
 bool output_flush(const char *program);
 
-/* Call `act` every 100 ms while standard output is blocked. Call this before
- * the first line is printed. */
+/* Keep a reader that hangs from keeping this program alive: after SIGINT or
+ * SIGTERM, writes to a standard stream fail once it has been blocked for 1 s.
+ * signals_open() calls this. */
+void output_guard(void);
+/* Record a signal that has been taken, and so is not pending any more. */
+void output_note_signal(void);
+
+/* Call `act` every 100 ms while the guarded standard output is blocked. */
 void output_on_blocked(void (*act)(void *context), void *context);
 
 /* From now on, write standard output in a thread, because this program's work

@@ -19,6 +19,7 @@
 #include "base/check.h"
 #include "bus/bus.h"
 #include "service/log.h"
+#include "service/output.h"
 
 void limits_set(void)
 {
@@ -61,6 +62,7 @@ static int open_signals(bool with_hangup)
 	CHECK(signal(SIGPIPE, SIG_IGN) != SIG_ERR);
 	int fd = signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC);
 	CHECK(fd >= 0);
+	output_guard();
 	return fd;
 }
 
@@ -93,7 +95,10 @@ int signals_take(int fd)
 {
 	struct signalfd_siginfo info;
 	ssize_t size = read(fd, &info, sizeof(info));
-	return size == sizeof(info) ? (int)info.ssi_signo : 0;
+	if (size != sizeof(info))
+		return 0;
+	output_note_signal();
+	return (int)info.ssi_signo;
 }
 
 void systemd_ready(void)

@@ -34,6 +34,7 @@ static _Noreturn void write_all(int out, int begin)
 	struct writer writer = {.begin = begin};
 
 	dup2(out, STDOUT_FILENO);
+	output_guard();
 	output_on_blocked(wait_once, &writer);
 	for (int i = 0; i < LINES; i++)
 		printf("%s", line);
@@ -130,4 +131,35 @@ TEST(a_file_never_gets_the_descriptor_of_a_closed_stream)
 	}
 	assert_int_equal(waitpid(child, &status, 0), child);
 	assert_int_equal(status, 0);
+}
+
+static void interrupt(void *context)
+{
+	kill(getpid(), *(int *)context);
+}
+
+/* Both streams go into one full pipe, as with `2>&1 | less`. */
+TEST(a_signal_ends_a_program_whose_reader_hangs)
+{
+	int signals[] = {SIGINT, SIGTERM}, out[2], status = 0;
+
+	assert_int_equal(pipe(out), 0);
+	for (size_t i = 0; i < 2; i++) {
+		if (fork() != 0)
+			continue;
+		alarm(60);
+		dup2(out[1], STDOUT_FILENO);
+		dup2(out[1], STDERR_FILENO);
+		int fd = signals_open();
+		output_on_blocked(interrupt, &signals[i]);
+		for (int j = 0; j < LINES; j++)
+			printf("%s", line);
+		_exit(signals_take(fd) != signals[i] || output_flush("test"));
+	}
+	for (size_t i = 0; i < 2; i++) {
+		assert_true(wait(&status) > 0);
+		assert_int_equal(status, 0);
+	}
+	close(out[0]);
+	close(out[1]);
 }
