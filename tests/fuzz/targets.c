@@ -243,6 +243,7 @@ const struct fuzz_target fuzz_core[] = {
 	{"expression", fuzz_expression},
 	{"opening_hours", fuzz_opening_hours},
 	{"roster", fuzz_roster},
+	{"zpl", fuzz_zpl},
 	{"sheet", fuzz_sheet},
 	{"aircraft_id", fuzz_aircraft_id},
 	{"binding", fuzz_binding},

@@ -56,6 +56,8 @@ void fuzz_opening_hours(struct view bytes);
 /* roster.c: a list is refused at one of its lines, without its secrets, or
  * gives valid files. */
 void fuzz_roster(struct view bytes);
+/* zpl.c: each line of a valid tree is a valid setting. */
+void fuzz_zpl(struct view bytes);
 /* sheet.c: a file gives possible flights and places, or printable mistakes. */
 void fuzz_sheet(struct view bytes);
 
