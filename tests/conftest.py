@@ -20,6 +20,9 @@ from cluster import EXTRAS, LONG, Cluster  # noqa: E402
 
 SKIPPED = 77  # the exit code that CTest reports as skipped
 
+# No test may read the wallet settings of the user who runs it.
+os.environ["PERCH_CONFIG"] = os.devnull
+
 
 @pytest.fixture(scope="module")
 def cluster():

@@ -151,6 +151,8 @@ function(marked_test name)
 	list_guards(${name} ${level} ${the_MARKERS})
 
 	string(REGEX MATCH "^[a-z]+" kind ${name})
+	# No test may read the wallet settings of the user who runs it.
+	list(PREPEND the_ENVIRONMENT PERCH_CONFIG=/dev/null)
 	set_tests_properties(${name} PROPERTIES LABELS "${kind};${labels}"
 		SKIP_RETURN_CODE 77 ENVIRONMENT "${the_ENVIRONMENT}")
 	schedule(${name} ${the_MARKERS})

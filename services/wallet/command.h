@@ -35,6 +35,10 @@ struct command {
 	/* Settings of this command, ended by an empty entry, or NULL. The
 	 * common settings are added. */
 	const struct setting *settings;
+	/* Returns true if this command line must not use PERCH_CONFIG or the
+	 * user's settings file. NULL: only --config and --genesis prevent it.
+	 */
+	bool (*ignores_default_config)(const struct wallet *wallet);
 	/* Sentence to print when the transaction is granted. */
 	const char *granted;
 	/* True: one granted operation is enough. (Cancelling one half of a pair

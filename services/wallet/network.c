@@ -95,10 +95,7 @@ static bool wants_no_evaluator(const struct wallet *wallet)
 
 static void check_needs(const struct wallet *wallet, unsigned needs)
 {
-	if (wallet_text(wallet, "genesis") == NULL)
-		wallet_refuse(wallet, "--genesis",
-			"missing; give the network's genesis file, or "
-			"--config");
+	wallet_check_genesis(wallet);
 
 	if ((needs & NEED_EVALUATOR) && wants_no_evaluator(wallet))
 		wallet_refuse(wallet, "--evaluator",

@@ -4,9 +4,12 @@
 #include "wallet.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "config/duration.h"
@@ -131,6 +134,79 @@ static void count_words(struct options *options, const char *words)
 	}
 }
 
+/* Return the path of the user's own settings file, which may not exist, or NULL
+ * without a home directory. The XDG specification ignores a relative path. */
+static const char *user_config(void)
+{
+	static char path[PATH_MAX];
+	const char *base = getenv("XDG_CONFIG_HOME"), *folder = "";
+
+	if (base == NULL || base[0] != '/') {
+		base = getenv("HOME");
+		folder = "/.config";
+	}
+	if (base == NULL || base[0] != '/')
+		return NULL;
+	snprintf(path, sizeof(path), "%s%s/perch/wallet.conf", base, folder);
+	return path;
+}
+
+/* Return the settings file for a command line without --config, or NULL. */
+static const char *default_config(const struct wallet *wallet)
+{
+	const struct command *command = wallet->command;
+	const char *path = getenv("PERCH_CONFIG");
+	struct stat status;
+
+	/* The default file may have the key and nodes of another network. */
+	if (options_was_given(&wallet->options, "genesis") ||
+		(command->ignores_default_config != NULL &&
+			command->ignores_default_config(wallet)))
+		return NULL;
+
+	if (path == NULL || path[0] == '\0') {
+		path = user_config();
+		/* With lstat, a broken link is reported and not ignored. */
+		return path != NULL && lstat(path, &status) == 0 ? path : NULL;
+	}
+
+	if (stat(path, &status) == 0 && S_ISDIR(status.st_mode))
+		errno = EISDIR;
+	else if (access(path, R_OK) == 0)
+		return path;
+
+	const char *cause = strerror(errno);
+	fprintf(stderr,
+		wallet_localize(wallet,
+			"%s: PERCH_CONFIG=%s: %s; set this variable to the "
+			"path of a wallet's settings file, or unset it\n"),
+		wallet->program, path, translate_text(cause));
+	exit(EXIT_USAGE);
+}
+
+void wallet_check_genesis(const struct wallet *wallet)
+{
+	const char *config = wallet->options.config, *own = user_config();
+	char why[PATH_MAX + 512];
+
+	if (wallet_text(wallet, "genesis") != NULL)
+		return;
+	if (config != NULL)
+		snprintf(why, sizeof(why),
+			wallet_localize(wallet,
+				"missing; give the network's genesis file "
+				"here, or in the settings file %s"),
+			config);
+	else
+		snprintf(why, sizeof(why),
+			wallet_localize(wallet,
+				"missing, and no settings file was found; give "
+				"--config FILE, set PERCH_CONFIG=FILE, or "
+				"create %s"),
+			own != NULL ? own : "~/.config/perch/wallet.conf");
+	wallet_refuse(wallet, "--genesis", why);
+}
+
 void wallet_read(struct wallet *wallet, int argc, char **argv)
 {
 	const struct command *command = wallet->command;
@@ -141,6 +217,12 @@ void wallet_read(struct wallet *wallet, int argc, char **argv)
 		.examples = command->examples,
 		.settings = wallet->settings,
 		.has_config = true,
+		.config_note = command->ignores_default_config != NULL
+				       ? NULL
+				       : " (default, unless --genesis is "
+					 "given: the file "
+					 "in PERCH_CONFIG, or else "
+					 "~/.config/perch/wallet.conf)",
 		.reads_any_file = true,
 		.args_doc = command->words,
 	};
@@ -151,7 +233,12 @@ void wallet_read(struct wallet *wallet, int argc, char **argv)
 	wallet->japanese = uses_japanese();
 	add(wallet, command->settings);
 	add(wallet, common);
-	options_read(&wallet->options, argc, argv);
+
+	options_read_arguments(&wallet->options, argc, argv);
+	if (wallet->options.config == NULL)
+		wallet->options.config = default_config(wallet);
+	options_read_config(&wallet->options);
+
 	wallet->japanese = options_japanese(&wallet->options);
 	wallet->json = options_flag(&wallet->options, "json");
 	wallet->wait = read_wait(wallet);

@@ -67,6 +67,8 @@ struct wallet {
 /* Read the command line and the config file, with the settings of
  * wallet->command. Exit if a setting is wrong. */
 void wallet_read(struct wallet *wallet, int argc, char **argv);
+/* Exit if no genesis is set, and print where the settings are looked for. */
+void wallet_check_genesis(const struct wallet *wallet);
 /* True if this is a common option without a value, like "json". */
 bool wallet_is_flag(const char *name);
 /* Return the text of a setting, or NULL if it is not given or empty. */

@@ -398,14 +398,18 @@ static void check_option_names(const struct options *options,
 	}
 }
 
-void options_read(struct options *options, int argc, char **argv)
+void options_read_arguments(struct options *options, int argc, char **argv)
 {
 	struct argp_option table[SETTINGS_MAX + 2] = {0};
 	struct options_parser parser = {.options = options};
-	char doc[8192];
+	char doc[8192], config_doc[512];
 	size_t count = count_settings(options);
 
 	streams_open();
+	snprintf(config_doc, sizeof(config_doc),
+		"read settings from FILE, with \"option = value\" in each "
+		"line; the command line has priority%s",
+		options->config_note != NULL ? options->config_note : "");
 	options->config = NULL;
 	for (size_t i = 0; i < count; i++) {
 		options->settings[i].given = false;
@@ -421,9 +425,7 @@ void options_read(struct options *options, int argc, char **argv)
 		table[count].name = "config";
 		table[count].key = KEY_CONFIG;
 		table[count].arg = "FILE";
-		table[count].doc = "read settings from FILE, with \"option = "
-				   "value\" in each line; the command line "
-				   "has priority";
+		table[count].doc = config_doc;
 	}
 
 	snprintf(doc, sizeof(doc), "%s\v%s%s", options->doc,
@@ -441,10 +443,21 @@ void options_read(struct options *options, int argc, char **argv)
 	argc = join_optional(options, argc, argv);
 	check_option_names(options, table, argc, argv);
 	argp_parse(&argp, argc, argv, 0, NULL, &parser);
+}
+
+void options_read_config(struct options *options)
+{
+	struct options_parser parser = {.options = options};
 
 	if (options->config != NULL)
 		read_file(&parser);
 	check_required(options);
+}
+
+void options_read(struct options *options, int argc, char **argv)
+{
+	options_read_arguments(options, argc, argv);
+	options_read_config(options);
 }
 
 const char *options_text(const struct options *options, const char *name)

@@ -38,7 +38,8 @@ struct options {
 	struct setting *settings; /* ends with an entry whose name is NULL */
 	/* What this build lacks, or NULL. It may explain an unknown setting. */
 	const char *lacks;
-	bool has_config; /* the program has the option --config FILE */
+	bool has_config;         /* the program has the option --config FILE */
+	const char *config_note; /* appended to its help text, or NULL */
 	/* FILE may be that of another program: ignore the settings that only
 	 * others have in their files. */
 	bool reads_any_file;
@@ -54,6 +55,10 @@ struct options {
  * --version are printed and end the program. An error is printed and ends it
  * with EXIT_USAGE. */
 void options_read(struct options *options, int argc, char **argv);
+/* The two steps of options_read. A program that has a default config file sets
+ * `config` between them. */
+void options_read_arguments(struct options *options, int argc, char **argv);
+void options_read_config(struct options *options);
 
 /* Return the value of a setting. CHECKs that the table has this name. */
 const char *options_text(const struct options *options, const char *name);

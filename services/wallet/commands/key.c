@@ -70,12 +70,22 @@ static int run_command(struct wallet *wallet)
 	return EXIT_GRANTED;
 }
 
+/* The default settings have the path and the passphrase of another key. */
+static bool is_about_other_key(const struct wallet *wallet)
+{
+	const struct options *options = &wallet->options;
+
+	return options->arg_count != 1 ||
+	       strcmp(options->args[0], "show") != 0 ||
+	       options_was_given(options, "key");
+}
+
 const struct command command_key = {
 	.name = "key",
 	.group = GROUP_KEYS,
 	.summary = "create a key file, or print its public key",
 	.doc = "new: create a key file. show: print the public key of a key "
-	       "file.\n"
+	       "file; by default, of the key in the wallet's settings.\n"
 	       "The authority enrols the public key. The file has the secret "
 	       "key, which signs: keep it safe.",
 	.words = "new|show [FILE]",
@@ -84,5 +94,6 @@ const struct command command_key = {
 		    "secret\n"
 		    "  perch-wallet key show --key alice.key --json",
 	.settings = own,
+	.ignores_default_config = is_about_other_key,
 	.run = run_command,
 };

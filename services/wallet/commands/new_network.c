@@ -456,6 +456,12 @@ static const char *notes(void)
 	       "  on=MACHINE           its folder (default: its name)\n\n";
 }
 
+/* The default settings must not supply the passphrase of the new keys. */
+static bool always(const struct wallet *)
+{
+	return true;
+}
+
 const struct command command_new_network = {
 	.name = "new-network",
 	.group = GROUP_KEYS,
@@ -478,5 +484,6 @@ const struct command command_new_network = {
 		    "  operator   alice\n"
 		    "  authority  city",
 	.settings = own,
+	.ignores_default_config = always,
 	.run = run_command,
 };

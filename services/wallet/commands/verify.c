@@ -61,9 +61,7 @@ static int run_command(struct wallet *wallet)
 	struct perch_clearance clearance;
 	char why[PERCH_WHY_MAX];
 
-	if (wallet_text(wallet, "genesis") == NULL)
-		wallet_refuse(wallet, "--genesis",
-			"missing; give the network's genesis file");
+	wallet_check_genesis(wallet);
 	expected = (struct perch_expected){
 		.port = wallet_text(wallet, "port"),
 		.pad = wallet_text(wallet, "pad"),

@@ -197,6 +197,7 @@ static void setup(void)
 	unsetenv("LC_MESSAGES");
 	setenv("LANG", "C.UTF-8", 1);
 	setenv("TZ", "JST-9", 1);
+	setenv("PERCH_CONFIG", "/dev/null", 1);
 	fake_network_start(&fixture.net);
 	snprintf(fixture.dir, sizeof(fixture.dir), "/tmp/perch-wallet-XXXXXX");
 	assert_non_null(mkdtemp(fixture.dir));
