@@ -22,16 +22,18 @@ bool staff_has_key(struct wallet *wallet)
 void staff_write_stop(struct wallet *wallet, struct perch_tx *tx,
 	const struct perch_reservation *reservation, const char *reason)
 {
-	static char text[600];
+	char *text;
 
 	perch_tx_start(tx, PERCH_ALL);
 	CHECK(perch_tx_stop_pad(tx, reservation->port, reservation->pad,
 		      reason) == PERCH_OK);
-	snprintf(text, sizeof(text),
-		wallet_localize(wallet,
-			"the pad is stopped; call the pilot. When it is safe "
-			"again, run: perch-wallet release-pad --port %s --pad "
-			"%s"),
-		reservation->port, reservation->pad);
+	CHECK(asprintf(&text,
+		      wallet_localize(wallet, "the pad is stopped; call the "
+					      "pilot. When it is safe "
+					      "again, run: perch-wallet "
+					      "release-pad --port %s --pad "
+					      "%s"),
+		      reservation->port,
+		      wallet_with_settings(wallet, reservation->pad)) > 0);
 	wallet->granted = text;
 }

@@ -64,12 +64,12 @@ void uncleared_print_text(const struct wallet *wallet, const char *text,
 		printf(wallet_localize(wallet,
 			       "  To land elsewhere, choose from: "
 			       "perch-wallet places %s\n"),
-			id);
+			wallet_with_settings(wallet, id));
 	else if ((r->flags & PERCH_AIRBORNE) != 0)
 		printf(wallet_localize(wallet,
 			       "  If the aircraft is in the air and cannot "
 			       "wait: perch-wallet emergency %s\n"),
-			id);
+			wallet_with_settings(wallet, id));
 	fflush(stdout);
 }
 

@@ -48,7 +48,8 @@ static void print_step(const struct fly *fly, const struct pilot_action *action,
 				       "If the aircraft is "
 				       "still in the air: perch-wallet "
 				       "request-clearance %s\n"),
-				perch_hex(hex, &r->id, sizeof(r->id)));
+				wallet_with_settings(wallet,
+					perch_hex(hex, &r->id, sizeof(r->id))));
 		fflush(stdout);
 		return;
 	}
@@ -148,7 +149,8 @@ static void print_stop(const struct fly *fly, const struct pilot_action *action)
 
 	perch_hex(hex, id, sizeof(*id));
 	if (!wallet->json) {
-		printf("%s\n  perch-wallet request-clearance %s\n", text, hex);
+		printf("%s\n  perch-wallet request-clearance %s\n", text,
+			wallet_with_settings(wallet, hex));
 		fflush(stdout);
 		return;
 	}
@@ -190,7 +192,7 @@ static void print_places(
 			wallet_localize(wallet,
 				"The aircraft keeps its pad, and waits. To "
 				"divert it, run:"));
-		diversion_print_command(list, places->choice);
+		diversion_print_command(wallet, list, places->choice);
 	}
 	fflush(stdout);
 }
@@ -282,7 +284,8 @@ void fly_show(const struct fly *fly, const struct pilot_action *action)
 						"flown: perch-wallet %s %s\n"),
 			(r->flags & PERCH_AIRBORNE) != 0 ? "end-flight"
 							 : "cancel",
-			perch_hex(hex, &r->id, sizeof(r->id)));
+			wallet_with_settings(
+				wallet, perch_hex(hex, &r->id, sizeof(r->id))));
 		break;
 	case PILOT_SHOW_TURNAROUND:
 		print_turnaround(wallet, r, action->until);

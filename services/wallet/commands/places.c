@@ -17,7 +17,7 @@ static void print_advice(
 	}
 
 	output_line("%s", wallet_localize(wallet, "To take the best place:"));
-	diversion_print_command(list, best);
+	diversion_print_command(wallet, list, best);
 }
 
 static int run_command(struct wallet *wallet)

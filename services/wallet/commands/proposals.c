@@ -43,14 +43,16 @@ static void print_proposal(const struct wallet *wallet,
 	if (proposal_copy(&copy, proposal))
 		printf("  %s perch-wallet approve %s\n",
 			wallet_localize(wallet, "to agree:"),
-			perch_hex(
-				hex, &proposal->hash, sizeof(proposal->hash)));
+			wallet_with_settings(
+				wallet, perch_hex(hex, &proposal->hash,
+						sizeof(proposal->hash))));
 	else
 		puts(wallet_localize(wallet, "  to agree, run the same command "
 					     "as the first key did"));
 	printf("  %s perch-wallet withdraw %s\n",
 		wallet_localize(wallet, "to take back your approval:"),
-		perch_hex(hex, &proposal->hash, sizeof(proposal->hash)));
+		wallet_with_settings(wallet, perch_hex(hex, &proposal->hash,
+						     sizeof(proposal->hash))));
 }
 
 static void json_proposal(

@@ -36,7 +36,7 @@ static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 				"The emergency goes on. If its aircraft does "
 				"not come, "
 				"run: perch-wallet end-emergency %s\n"),
-			wallet->options.args[0]);
+			wallet_with_settings(wallet, wallet->options.args[0]));
 
 	/* The stop must hold even if the contingent window is over already. */
 	bool has_window =

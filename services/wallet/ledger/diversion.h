@@ -23,7 +23,7 @@ void diversion_print(const struct wallet *wallet, const struct place_list *list,
 void diversion_print_list(
 	const struct wallet *wallet, const struct place_list *list);
 /* Print the command that takes a free place. */
-void diversion_print_command(
+void diversion_print_command(const struct wallet *wallet,
 	const struct place_list *list, const struct landing_place *place);
 
 #endif

@@ -274,7 +274,7 @@ static bool explain_stop(const struct planning *planning, size_t refused)
 			wallet_localize(wallet,
 				"another pad is free for the whole stop:"),
 			perch_hex(hex, &note->landing, sizeof(note->landing)),
-			note->free_pad);
+			wallet_with_settings(wallet, note->free_pad));
 	return true;
 }
 

@@ -107,7 +107,7 @@ void diversion_print_list(
 	}
 }
 
-void diversion_print_command(
+void diversion_print_command(const struct wallet *wallet,
 	const struct place_list *list, const struct landing_place *place)
 {
 	char id[2 * ID_SIZE + 1], limits[96] = "";
@@ -119,5 +119,6 @@ void diversion_print_command(
 			place->price.hourly);
 	output_line("  perch-wallet go-around %s --to %s/%s%s",
 		perch_hex(id, &list->question.landing.id, ID_SIZE),
-		place->port->name, place->pad, limits);
+		place->port->name, place->pad,
+		wallet_with_settings(wallet, limits));
 }

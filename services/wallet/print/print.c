@@ -416,31 +416,51 @@ static void print_receipt(
 }
 
 /* Print an option for a shell: in quotes, unless it has only usual letters. */
-static void print_option(const char *name, const char *value)
+static void print_option(FILE *file, const char *name, const char *value)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyz"
 				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 				    "0123456789_-./:@%+=,";
 
-	fprintf(stderr, " --%s ", name);
+	fprintf(file, " --%s ", name);
 	if (value[0] != '\0' && value[strspn(value, plain)] == '\0') {
-		fputs(value, stderr);
+		fputs(value, file);
 		return;
 	}
-	fputc('\'', stderr);
+	fputc('\'', file);
 	for (; *value != '\0'; value++)
-		fputs(*value == '\'' ? "'\\''" : (char[2]){*value}, stderr);
-	fputc('\'', stderr);
+		fputs(*value == '\'' ? "'\\''" : (char[2]){*value}, file);
+	fputc('\'', file);
 }
 
-/* Print a command that asks for the transaction, with all options of this one
- * that say whom to ask, and about which wallet. */
-static void print_unknown(
-	const struct wallet *wallet, const struct result *result)
+const char *wallet_with_settings(const struct wallet *wallet, const char *words)
 {
 	static const char *const same[] = {"genesis", "key", "passphrase-file",
 		"node", "evaluator", "chain"};
+	static char *text;
 	const struct options *options = &wallet->options;
+	size_t size;
+
+	free(text);
+	FILE *file = open_memstream(&text, &size);
+	CHECK(file != NULL);
+
+	fputs(words, file);
+	if (options->config != NULL)
+		print_option(file, "config", options->config);
+	for (size_t i = 0; i < sizeof(same) / sizeof(same[0]); i++) {
+		if (options_was_given(options, same[i]))
+			print_option(
+				file, same[i], options_text(options, same[i]));
+	}
+	CHECK(fclose(file) == 0);
+	return text;
+}
+
+/* Print why the outcome is unknown, and a command that asks again. */
+static void print_unknown(
+	const struct wallet *wallet, const struct result *result)
+{
 	char hex[33], when[64];
 
 	if (result->not_sent) {
@@ -466,16 +486,10 @@ static void print_unknown(
 				"the transaction has expired: if no "
 				"block has it by now, none will"));
 
-	fprintf(stderr, "%s: perch-wallet status %s",
+	fprintf(stderr, "%s: perch-wallet status %s\n",
 		wallet_localize(wallet, "ask again"),
-		perch_hex(hex, &result->id, sizeof(result->id)));
-	if (options->config != NULL)
-		print_option("config", options->config);
-	for (size_t i = 0; i < sizeof(same) / sizeof(same[0]); i++) {
-		if (options_was_given(options, same[i]))
-			print_option(same[i], options_text(options, same[i]));
-	}
-	fputc('\n', stderr);
+		wallet_with_settings(wallet,
+			perch_hex(hex, &result->id, sizeof(result->id))));
 }
 
 int wallet_print_result(const struct wallet *wallet, const struct result *plain)

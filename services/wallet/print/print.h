@@ -88,4 +88,10 @@ void wallet_print_reservation(
 void wallet_print_transition(
 	const struct wallet *wallet, const struct perch_transition *transition);
 
+/* Return the last words of a suggested command, followed by the options that
+ * select this wallet's network and key. Without them, the command could run
+ * with the default settings of another party. Valid until the next call. */
+const char *wallet_with_settings(
+	const struct wallet *wallet, const char *words);
+
 #endif
