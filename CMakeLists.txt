@@ -130,6 +130,7 @@ perch_program(services/controller perch_monitor perch_port perch_geo)
 
 # run/cluster.sh cuts links and makes load with these two, which are not installed.
 add_executable(perch-relay run/cluster/relay.c)
+target_link_libraries(perch-relay perch_service)
 add_executable(perch-traffic run/cluster/traffic.c)
 target_link_libraries(perch-traffic perch_client perch_service)
 

@@ -32,6 +32,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "service/options.h"
+
 enum {
 	LINKS_MAX = 16 * 15,
 	CONNS_MAX = 2048,
@@ -379,17 +381,20 @@ static int open_signals(void)
 int main(int argc, char **argv)
 {
 	struct signalfd_siginfo info;
+	struct options options = {
+		.program = "perch-relay",
+		.doc = "Cut or delay the links of a demo cluster, as the files "
+		       "DIR/links and DIR/rules specify. The launcher's option "
+		       "--chaos starts this program.",
+		.settings = (struct setting[]){{0}},
+		.args_doc = "DIR",
+		.args_min = 1,
+		.args_max = 1,
+	};
 
-	if (argc != 2 || argv[1][0] == '-') {
-		fprintf(stderr,
-			"usage: perch-relay DIR\nCut or delay the links of a "
-			"demo cluster, as the files DIR/links and "
-			"DIR/rules\nspecify. run/cluster.sh --chaos starts "
-			"this program.\n");
-		return 2;
-	}
-	if (chdir(argv[1]) != 0)
-		fail(argv[1]);
+	options_read(&options, argc, argv);
+	if (chdir(options.args[0]) != 0)
+		fail(options.args[0]);
 
 	items[0] = (struct pollfd){open_signals(), POLLIN, 0};
 	read_links();
