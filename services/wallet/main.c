@@ -72,13 +72,12 @@ static const struct command *find(const char *name)
 	return NULL;
 }
 
-/* Return the index in argv of the command, like `reserve`, or argc if there is
- * none. Options may stand before the command. */
-static int find_command_index(int argc, char **argv)
+/* Return the index in argv of the next command, like `reserve`, or of a request
+ * like --help; argc if there is none. Options may stand before the command. */
+static int find_command_index(int argc, char **argv, int at)
 {
-	int at = 1;
-
-	while (at < argc && strncmp(argv[at], "--", 2) == 0) {
+	while (at < argc && strncmp(argv[at], "--", 2) == 0 &&
+		options_request_of(argv[at]) == OPTIONS_RUN) {
 		bool whole = strchr(argv[at], '=') != NULL ||
 			     wallet_is_flag(argv[at] + 2);
 
@@ -94,21 +93,8 @@ static void print_version(void)
 		PROTOCOL_NEWEST);
 }
 
-/* Handle a command line without a command: --help, --version, or a mistake.
- * Return the exit code. */
-static int without_command(int argc, char **argv)
+static int refuse_without_command(int argc, char **argv)
 {
-	for (int i = 1; i < argc; i++) {
-		if (strcmp(argv[i], "--help") == 0) {
-			help(stdout);
-			return 0;
-		}
-		if (strcmp(argv[i], "--version") == 0) {
-			print_version();
-			return 0;
-		}
-	}
-
 	if (argc == 1) {
 		help(stderr);
 		return EXIT_USAGE;
@@ -161,13 +147,11 @@ static int run_program(const struct command *command, char **argv)
 	return EXIT_USAGE;
 }
 
-int main(int argc, char **argv)
+/* Run the command whose name is argv[at]. */
+static int run(int argc, char **argv, int at)
 {
-	int at = find_command_index(argc, argv);
-
-	if (at == argc)
-		return without_command(argc, argv);
 	const struct command *command = find(argv[at]);
+
 	if (command == NULL)
 		return refuse_command(argv[at]);
 
@@ -175,4 +159,35 @@ int main(int argc, char **argv)
 	memmove(argv + at, argv + at + 1, (size_t)(argc - at) * sizeof(*argv));
 	return command->program != NULL ? run_program(command, argv)
 					: command_run(command, argc - 1, argv);
+}
+
+/* Print the help of the command that follows argv[at], or else the wallet's. */
+static int run_help(int argc, char **argv, int at)
+{
+	static char option[] = "--help";
+
+	at = find_command_index(argc, argv, at + 1);
+	if (at < argc && options_request_of(argv[at]) == OPTIONS_RUN)
+		return run(3, (char *[]){argv[0], argv[at], option, NULL}, 1);
+	help(stdout);
+	return 0;
+}
+
+int main(int argc, char **argv)
+{
+	int at = find_command_index(argc, argv, 1);
+
+	if (at == argc)
+		return refuse_without_command(argc, argv);
+
+	switch (options_request_of(argv[at])) {
+	case OPTIONS_HELP:
+		return run_help(argc, argv, at);
+	case OPTIONS_VERSION:
+		print_version();
+		return 0;
+	case OPTIONS_RUN:
+		break;
+	}
+	return run(argc, argv, at);
 }

@@ -3,6 +3,7 @@
 #include "service/options.h"
 
 #include <argp.h>
+#include <ctype.h>
 #include <errno.h>
 #include <getopt.h>
 #include <limits.h>
@@ -107,6 +108,8 @@ static error_t on_option(int key, char *text, struct argp_state *state)
 {
 	struct options_parser *parser = state->input;
 
+	if (key == 'h')
+		argp_state_help(state, state->out_stream, ARGP_HELP_STD_HELP);
 	if (key == KEY_CONFIG) {
 		parser->options->config = text;
 		return 0;
@@ -314,6 +317,55 @@ static void version(FILE *stream, struct argp_state *state)
 	fprintf(stream, "perch %s\n", PERCH_RELEASE);
 }
 
+enum options_request options_request_of(const char *word)
+{
+	static const struct {
+		const char *word;
+		enum options_request request;
+	} words[] = {
+		{"help", OPTIONS_HELP},
+		{"--help", OPTIONS_HELP},
+		{"-h", OPTIONS_HELP},
+		{"-?", OPTIONS_HELP},
+		{"version", OPTIONS_VERSION},
+		{"--version", OPTIONS_VERSION},
+		{"-V", OPTIONS_VERSION},
+	};
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+		if (strcmp(words[i].word, word) == 0)
+			return words[i].request;
+	}
+	return OPTIONS_RUN;
+}
+
+/* True for a subcommand whose first argument is a value, like PORT. A port or a
+ * file may be named "help". */
+static bool begins_with_value(const struct options *options)
+{
+	const char *names = options->args_doc;
+
+	return strchr(options->program, ' ') != NULL && names != NULL &&
+	       isupper((unsigned char)names[names[0] == '[']);
+}
+
+/* Turn "help [COMMAND]" and a single "version" into their options. Return the
+ * new number of words. Only the first word counts, so that a missing pair of
+ * quotes, as in --reason need help, remains an error. */
+static int replace_request(const struct options *options, int argc, char **argv)
+{
+	static char help[] = "--help", release[] = "--version";
+
+	if (argc < 2 || begins_with_value(options))
+		return argc;
+
+	enum options_request request = options_request_of(argv[1]);
+	if (request == OPTIONS_RUN || (request == OPTIONS_VERSION && argc > 2))
+		return argc;
+	argv[1] = request == OPTIONS_HELP ? help : release;
+	return 2;
+}
+
 /* Report all missing settings in one line. */
 static void check_required(const struct options *options)
 {
@@ -400,7 +452,7 @@ static void check_option_names(const struct options *options,
 
 void options_read_arguments(struct options *options, int argc, char **argv)
 {
-	struct argp_option table[SETTINGS_MAX + 2] = {0};
+	struct argp_option table[SETTINGS_MAX + 3] = {0};
 	struct options_parser parser = {.options = options};
 	char doc[8192], config_doc[512];
 	size_t count = count_settings(options);
@@ -425,8 +477,9 @@ void options_read_arguments(struct options *options, int argc, char **argv)
 		table[count].name = "config";
 		table[count].key = KEY_CONFIG;
 		table[count].arg = "FILE";
-		table[count].doc = config_doc;
+		table[count++].doc = config_doc;
 	}
+	table[count] = (struct argp_option){.key = 'h', .flags = OPTION_HIDDEN};
 
 	snprintf(doc, sizeof(doc), "%s\v%s%s", options->doc,
 		options->notes != NULL ? options->notes : "",
@@ -440,6 +493,7 @@ void options_read_arguments(struct options *options, int argc, char **argv)
 
 	argp_program_version_hook = version;
 	argp_err_exit_status = EXIT_USAGE;
+	argc = replace_request(options, argc, argv);
 	argc = join_optional(options, argc, argv);
 	check_option_names(options, table, argc, argv);
 	argp_parse(&argp, argc, argv, 0, NULL, &parser);

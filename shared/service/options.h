@@ -51,9 +51,13 @@ struct options {
 	size_t arg_count;                   /* out: number of arguments */
 };
 
-/* Fill the settings from the command line and the config file. --help and
- * --version are printed and end the program. An error is printed and ends it
- * with EXIT_USAGE. */
+/* What a word like -h, help or version requests. */
+enum options_request { OPTIONS_RUN, OPTIONS_HELP, OPTIONS_VERSION };
+enum options_request options_request_of(const char *word);
+
+/* Fill the settings from the command line and the config file. A request for
+ * help or the version is printed and ends the program. An error is printed and
+ * ends it with EXIT_USAGE. */
 void options_read(struct options *options, int argc, char **argv);
 /* The two steps of options_read. A program that has a default config file sets
  * `config` between them. */

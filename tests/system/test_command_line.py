@@ -1,5 +1,5 @@
-"""tests/system/test_command_line.py -- where the wallet finds its settings. No test
-needs a running network.
+"""tests/system/test_command_line.py -- where the wallet finds its settings, and the ways
+to request help. No test needs a running network.
 """
 
 # test: ci sanitized seconds=5
@@ -35,7 +35,7 @@ def keys(tmp_path):
 
 
 def wallet(line, **variables):
-    return run(WALLET, *split(line), env=os.environ | variables)
+    return run(WALLET, *split(line), env=os.environ | {"LC_ALL": "C"} | variables)
 
 
 def key_of(line, **variables):
@@ -86,3 +86,39 @@ def test_errors(keys, tmp_path):
     ):
         code, _, err = wallet(line, **variables)
         assert code == 2 and all(word in err for word in words), (line, err)
+
+
+def test_help_and_version_of_every_program():
+    names = "node evaluator controller observer wallet web airway fly notify ports fleet relay"
+    for program in filter(os.path.exists, (BIN / f"perch-{name}" for name in names.split())):
+        for option, others in ("--help", ["-h", "help"]), ("--version", ["-V", "version"]):
+            expected = run(program, option)
+            assert expected[0] == 0 and expected[1], program
+            assert all(run(program, word) == expected for word in others), (program, option)
+    assert run(BIN / "perch-node", "help", "backup") == run(BIN / "perch-node", "--help")
+
+
+def test_help_of_a_command():
+    for usage, lines in (
+        ("COMMAND", ["help help", "help version", "--json -h", "--config a.conf help"]),
+        ("reserve", ["help reserve", "-h reserve", "reserve help", "reserve --pad A -h"]),
+        ("key", ["help key new", "key new -h", "key help"]),
+        ("inquire", ["help inquiry", "--help --json inquire"]),
+    ):
+        for line in lines:
+            code, out, _ = wallet(line)
+            assert code == 0 and out.startswith(f"Usage: perch-wallet {usage} "), line
+
+
+def test_values_are_no_request_for_help():
+    for line, error in (
+        ("--config -h inquire", "-h: No such file"),
+        ("inquire --config -h", "-h: No such file"),
+        ("inquire help", "--genesis: missing"),
+        ("inquire -- -h", "--genesis: missing"),
+        ("close-pad --port a --reason need help", "help: unexpected argument"),
+        ("upgrade version 3", "version: unexpected argument"),
+        ("help reserv", 'did you mean "reserve"'),
+    ):
+        code, _, err = wallet(line)
+        assert code == 2 and error in err, (line, err)
