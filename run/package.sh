@@ -91,7 +91,7 @@ manuals() {
 	manual perch-airway "port service of the drone airways"
 	manual perch-wallet "reserve and manage landing pads"
 	$emulator "$PERCH_BUILD/bin/perch-wallet" --help |
-		sed -n 's/^  \([a-z][a-z-]*\)   *\(.*\)/\1 \2/p' |
+		sed -n 's/^  \([a-z][a-z-]*\)   *\(.*\)/\1 \2/p' | sort -u -k1,1 |
 		while read -r command summary; do
 			manual "perch-wallet $command" "$summary"
 		done

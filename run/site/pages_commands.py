@@ -92,11 +92,13 @@ def wallet_page(program):
     usage, purpose = text[: groups[0].start()].split("\n", 1)
     yield fenced(usage.removeprefix("Usage: "))
     yield from blocks(purpose + text[groups[-1].end() :])
-    yield "## Common options"
-    yield option_list(common)
-    for title, rows in names.items():
+    for index, (title, rows) in enumerate(names.items()):
         yield f"## {title}"
         yield table(("command", "purpose"), ((f"[{n}](#{n})", prose(t)) for n, t in rows))
+        if index == 0:  # the common commands, which their own groups describe
+            yield "## Common options"
+            yield option_list(common)
+            continue
         for name, _ in rows:
             yield from wallet_command(name, helps[name], common)
 

@@ -24,11 +24,26 @@ static const char *const groups[COMMAND_GROUPS] = {
 	[GROUP_KEYS] = "Keys, and a new network",
 };
 
+/* The help begins with these commands, in this order. */
+static const char *const most_used[] = {"inquire", "reserve", "pair", "history",
+	"amend", "cancel", "status", "fly", "clearance", "verify"};
+
 static const char examples[] =
-	"  perch-wallet key new --out alice.key\n"
-	"  perch-wallet reserve --port haneda --pad A --from +10m --for 5m \\\n"
-	"      --config alice.conf\n"
-	"  perch-wallet status 5f0c... --config alice.conf --json\n";
+	"  export PERCH_CONFIG=$PWD/alice.conf\n"
+	"  perch-wallet inquire haneda\n"
+	"  perch-wallet reserve --port haneda --pad A --from +10m --for 5m\n"
+	"  perch-wallet status 5f0c... --json --config bob.conf\n";
+
+static const struct command *find(const char *name)
+{
+	for (size_t i = 0; commands[i] != NULL; i++) {
+		if (strcmp(commands[i]->name, name) == 0 ||
+			(commands[i]->alias != NULL &&
+				strcmp(commands[i]->alias, name) == 0))
+			return commands[i];
+	}
+	return NULL;
+}
 
 static void print_command(FILE *file, const struct command *command)
 {
@@ -42,10 +57,12 @@ static void help(FILE *file)
 {
 	fprintf(file, "Usage: perch-wallet COMMAND [OPTION...]\n"
 		      "Manage keys, and send signed transactions and queries "
-		      "to a Perch network.\n\n");
+		      "to a Perch network.\n\nCommon commands:\n");
+	for (size_t i = 0; i < sizeof(most_used) / sizeof(most_used[0]); i++)
+		print_command(file, find(most_used[i]));
 
 	for (int group = 0; group < COMMAND_GROUPS; group++) {
-		fprintf(file, "%s%s:\n", group == 0 ? "" : "\n", groups[group]);
+		fprintf(file, "\n%s:\n", groups[group]);
 		for (size_t i = 0; commands[i] != NULL; i++) {
 			if (commands[i]->group == (enum command_group)group)
 				print_command(file, commands[i]);
@@ -53,23 +70,16 @@ static void help(FILE *file)
 	}
 
 	fprintf(file,
-		"\nRun `perch-wallet COMMAND --help` for the options of a "
+		"\nRun `perch-wallet help COMMAND` for the options of a "
 		"command.\n\n"
+		"The settings come from --config FILE, or else from the file "
+		"in PERCH_CONFIG,\n"
+		"or else from ~/.config/perch/wallet.conf. --genesis disables "
+		"both defaults.\n\n"
 		"Exit code: 0 granted or done, 1 refused or not found, 2 wrong "
 		"usage,\n3 no answer or outcome unknown.\n\n"
 		"Examples:\n%s",
 		examples);
-}
-
-static const struct command *find(const char *name)
-{
-	for (size_t i = 0; commands[i] != NULL; i++) {
-		if (strcmp(commands[i]->name, name) == 0 ||
-			(commands[i]->alias != NULL &&
-				strcmp(commands[i]->alias, name) == 0))
-			return commands[i];
-	}
-	return NULL;
 }
 
 /* Return the index in argv of the next command, like `reserve`, or of a request

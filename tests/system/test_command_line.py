@@ -6,6 +6,7 @@ to request help. No test needs a running network.
 
 import json
 import os
+import re
 from shlex import split
 
 import pytest
@@ -96,6 +97,12 @@ def test_help_and_version_of_every_program():
             assert expected[0] == 0 and expected[1], program
             assert all(run(program, word) == expected for word in others), (program, option)
     assert run(BIN / "perch-node", "help", "backup") == run(BIN / "perch-node", "--help")
+
+
+def test_help_begins_with_ten_commands():
+    _, first, rest = wallet("help")[1].split("\n\n", 2)
+    common = re.findall(r"(?m)^  .*", first)
+    assert len(set(common)) == 10 and set(common) < set(rest.splitlines())
 
 
 def test_help_of_a_command():

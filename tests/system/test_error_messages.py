@@ -135,7 +135,7 @@ def test_settings():
             path = BIN / f"perch-{program}"
             help_text([path])
             check(0, ["perch 2."], [path, "--version"])
-        for command in re.findall(r"^  ([a-z-]+) +\S", help_text([WALLET]), re.M):
+        for command in set(re.findall(r"^  ([a-z-]+)  +\S", help_text([WALLET]), re.M)):
             if command != "perch-wallet":
                 help_text([WALLET, command])
     scripts()
