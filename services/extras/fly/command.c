@@ -523,16 +523,13 @@ const struct command fly_command = {
 	       "ground station shows the answers. This never arms or disarms "
 	       "the aircraft. If the key is a device, it must stay valid for "
 	       "an hour after the landing's window.",
-	.examples = "  perch-wallet fly --from haneda --to kansai --config "
-		    "alice.conf\n"
-		    "  perch-wallet fly --to kansai --divert 30s --config "
-		    "alice.conf\n"
-		    "  perch-wallet fly --clearance-out landing.clearance "
-		    "--json \\\n"
-		    "      --config alice.conf\n"
-		    "  perch-wallet fly --mavlink 127.0.0.1:14551 --aircraft "
-		    "JA01 \\\n"
-		    "      --again --config alice.conf",
+	.examples =
+		"  perch-wallet fly --from haneda --to kansai\n"
+		"  perch-wallet fly --to kansai --divert 30s\n"
+		"  perch-wallet fly --clearance-out landing.clearance --json\n"
+		"  perch-wallet fly --mavlink 127.0.0.1:14551 --aircraft JA01 "
+		"\\\n"
+		"      --again",
 	.settings = own,
 	.run = run_command,
 };

@@ -35,7 +35,7 @@ const struct command command_abort = {
 	       "command to ask again. The command always waits for a final "
 	       "block.",
 	.words = "ID",
-	.examples = "  perch-wallet abort 5f0c... --config alice.conf",
+	.examples = "  perch-wallet abort 5f0c...",
 	.granted = N_("aborted; the slot stays"),
 	.run = run_command,
 };

@@ -162,10 +162,8 @@ const struct command command_add_device = {
 	       "asked. The company's own key or a device with the role manage "
 	       "must sign this.",
 	.words = "REQUEST",
-	.examples = "  perch-wallet add-device 77a0...Dock%203 --role fly "
-		    "--config alice.conf\n"
-		    "  perch-wallet add-device \"Dock 3\" --until +720h "
-		    "--config alice.conf",
+	.examples = "  perch-wallet add-device 77a0...Dock%203 --role fly\n"
+		    "  perch-wallet add-device \"Dock 3\" --until +720h",
 	.settings = own,
 	.granted = N_("the device signs for the company"),
 	.run = run_command,

@@ -84,8 +84,7 @@ const struct command command_amend = {
 	       "next take-off to its new pad. If the ledger refuses, the "
 	       "reservation stays as it was. ID is the id of the reservation.",
 	.words = "ID",
-	.examples = "  perch-wallet amend 5f0c... --from +20m --config "
-		    "alice.conf",
+	.examples = "  perch-wallet amend 5f0c... --from +20m",
 	.settings = own,
 	.granted = N_("amended"),
 	.run = run_command,

@@ -145,9 +145,8 @@ const struct command command_cancel = {
 	       "cost; the limits and the options for pads and nights apply "
 	       "only then. See also `abort` and `end-flight`.",
 	.words = "ID",
-	.examples = "  perch-wallet cancel 5f0c... --config alice.conf\n"
-		    "  perch-wallet cancel 5f0c... --later-days --config "
-		    "alice.conf",
+	.examples = "  perch-wallet cancel 5f0c...\n"
+		    "  perch-wallet cancel 5f0c... --later-days",
 	.granted = N_("cancelled"),
 	.one_is_enough = true,
 	.settings = own,

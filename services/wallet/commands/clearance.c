@@ -327,10 +327,8 @@ const struct command command_clearance = {
 	       "of the reservation, or of this wallet's transaction that the "
 	       "file shall prove.",
 	.words = "ID",
-	.examples = "  perch-wallet clearance 5f0c... --out landing.clearance "
-		    "--config alice.conf\n"
-		    "  perch-wallet clearance 5f0c... --qr landing.png "
-		    "--config alice.conf",
+	.examples = "  perch-wallet clearance 5f0c... --out landing.clearance\n"
+		    "  perch-wallet clearance 5f0c... --qr landing.png",
 	.settings = own,
 	.run = run_command,
 };

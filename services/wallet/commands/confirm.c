@@ -27,7 +27,7 @@ const struct command command_confirm = {
 	       "you confirm it within that time. ID is the id of the "
 	       "reservation.",
 	.words = "ID",
-	.examples = "  perch-wallet confirm 5f0c... --config alice.conf",
+	.examples = "  perch-wallet confirm 5f0c...",
 	.granted = N_("reserved"),
 	.write_tx = write_tx,
 };

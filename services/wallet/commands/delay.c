@@ -41,8 +41,7 @@ const struct command command_delay = {
 	       "command is interrupted, run it again: it then moves only the "
 	       "flights that are left.",
 	.words = "ID",
-	.examples = "  perch-wallet delay 5f0c... --by 30m --select day "
-		    "--config alice.conf",
+	.examples = "  perch-wallet delay 5f0c... --by 30m --select day",
 	.settings = own,
 	.run = run_command,
 };

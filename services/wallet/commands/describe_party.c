@@ -42,7 +42,7 @@ const struct command command_describe_party = {
 	       "operator or the authority must sign this.",
 	.examples = "  perch-wallet describe-party --display-name 'Alice Air "
 		    "Cargo' \\\n"
-		    "      --telephone 03-0000-0000 --config alice.conf",
+		    "      --telephone 03-0000-0000",
 	.settings = own,
 	.granted = N_("the party is set"),
 	.write_tx = write_tx,

@@ -106,8 +106,7 @@ const struct command command_emergency = {
 	       "the emergency stands. `places` lists "
 	       "the pads nearby.",
 	.words = "ID",
-	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A "
-		    "--config alice.conf",
+	.examples = "  perch-wallet emergency 5f0c... --port haneda --pad A",
 	.settings = own,
 	.run = run_command,
 };

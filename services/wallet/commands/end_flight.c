@@ -44,7 +44,7 @@ const struct command command_end_flight = {
 	       "`abort` it first. The command is refused if the landing "
 	       "changes after it began, for example by an emergency.",
 	.words = "ID",
-	.examples = "  perch-wallet end-flight 5f0c... --config alice.conf",
+	.examples = "  perch-wallet end-flight 5f0c...",
 	.settings = own,
 	.granted = N_("the flight has ended"),
 	.run = run_command,

@@ -30,8 +30,7 @@ const struct command command_extend = {
 	       "new end. This also works after the window has begun, and while "
 	       "the aircraft is on the pad. ID is the id of the reservation.",
 	.words = "ID",
-	.examples = "  perch-wallet extend 5f0c... --until +20m --config "
-		    "alice.conf",
+	.examples = "  perch-wallet extend 5f0c... --until +20m",
 	.settings = own,
 	.granted = N_("extended"),
 	.has_price = true,

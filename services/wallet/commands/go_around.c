@@ -266,11 +266,9 @@ const struct command command_go_around = {
 	       "port's staff sign the command, it moves nothing, and stops the "
 	       "landing's pad until they run `release-pad`.",
 	.words = "ID",
-	.examples = "  perch-wallet go-around 5f0c... --to haneda/B --config "
-		    "alice.conf\n"
+	.examples = "  perch-wallet go-around 5f0c... --to haneda/B\n"
 		    "  perch-wallet go-around 5f0c... --port haneda --pad B "
-		    "--from +2m --for 5m \\\n"
-		    "      --config alice.conf",
+		    "--from +2m --for 5m",
 	.settings = own,
 	.granted = N_("the aircraft has a slot to land in; request a clearance "
 		      "again"),

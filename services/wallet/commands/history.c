@@ -174,12 +174,10 @@ const struct command command_history = {
 	       "--at CLEARED` checks that without a network. The exit code is "
 	       "3 if the log may lack lines.",
 	.words = "[ID]",
-	.examples = "  perch-wallet history --config alice.conf\n"
-		    "  perch-wallet history --port haneda --json --config "
-		    "alice.conf\n"
+	.examples = "  perch-wallet history\n"
+		    "  perch-wallet history --port haneda --json\n"
 		    "  perch-wallet history --csv --aircraft JA001P \\\n"
-		    "      --from 2027-01-01 --to 2027-03-31 --config "
-		    "alice.conf >flights.csv",
+		    "      --from 2027-01-01 --to 2027-03-31 >flights.csv",
 	.settings = own,
 	.run = run_command,
 };

@@ -747,10 +747,9 @@ const struct command command_inquire = {
 	       "reservations in the way. With --aircraft, show which operator "
 	       "owns an aircraft.",
 	.words = "[PORT]",
-	.examples = "  perch-wallet inquire --config alice.conf\n"
-		    "  perch-wallet inquire haneda --config alice.conf\n"
-		    "  perch-wallet inquire --port haneda --from +10m --for 5m "
-		    "--config alice.conf",
+	.examples = "  perch-wallet inquire\n"
+		    "  perch-wallet inquire haneda\n"
+		    "  perch-wallet inquire --port haneda --from +10m --for 5m",
 	.settings = own,
 	.run = run_command,
 };

@@ -19,7 +19,7 @@ const struct command command_join = {
 	       "the take-off, the other ends, too. The earlier reservation is "
 	       "the take-off. Give the two ids in either order.",
 	.words = "ID ID",
-	.examples = "  perch-wallet join 5f0c... 91be... --config alice.conf",
+	.examples = "  perch-wallet join 5f0c... 91be...",
 	.granted = N_("joined"),
 	.write_tx = write_tx,
 };

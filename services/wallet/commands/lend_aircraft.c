@@ -37,10 +37,8 @@ const struct command command_lend_aircraft = {
 	       "cancelled, except while it is in the air or on a pad.",
 	.words = "SERIAL",
 	.examples = "  perch-wallet lend-aircraft 1581F4BND223Q00A --party "
-		    "b1c4... \\\n"
-		    "      --config alice.conf\n"
-		    "  perch-wallet lend-aircraft 1581F4BND223Q00A --end "
-		    "--config alice.conf",
+		    "b1c4...\n"
+		    "  perch-wallet lend-aircraft 1581F4BND223Q00A --end",
 	.settings = own,
 	.granted = N_("done"),
 	.write_tx = write_tx,

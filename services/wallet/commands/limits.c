@@ -122,6 +122,6 @@ const struct command command_limits = {
 	       "network has, and how many it may have. Name each node that has "
 	       "too little memory for these limits. The authority raises them "
 	       "with set-limits.",
-	.examples = "  perch-wallet limits --config alice.conf",
+	.examples = "  perch-wallet limits",
 	.run = run_command,
 };

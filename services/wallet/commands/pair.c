@@ -123,10 +123,9 @@ const struct command command_pair = {
 	       "aircraft's next leg starts on the pad of the aircraft's last "
 	       "landing, and that pad is booked for the turnaround between the "
 	       "legs.",
-	.examples = "  perch-wallet pair --port haneda --pad A --from +10m "
-		    "\\\n"
+	.examples = "  perch-wallet pair --port haneda --pad A --from +10m \\\n"
 		    "      --to-port kansai --to-pad B --arrive +70m \\\n"
-		    "      --aircraft JA01XY --config alice.conf",
+		    "      --aircraft JA01XY",
 	.settings = own,
 	.granted = N_("both reserved"),
 	.run = run_command,

@@ -56,6 +56,6 @@ const struct command command_places = {
 	       "needs the evaluator, and the answer has no proof. The operator "
 	       "or the destination's port can ask; the role `fly` suffices.",
 	.words = "ID",
-	.examples = "  perch-wallet places 5f0c... --config alice.conf",
+	.examples = "  perch-wallet places 5f0c...",
 	.run = run_command,
 };

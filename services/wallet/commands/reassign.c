@@ -43,8 +43,7 @@ const struct command command_reassign = {
 	       "shows how the cost of the turnarounds changes.",
 	.words = "ID",
 	.examples = "  perch-wallet reassign 5f0c... --aircraft JA02XY "
-		    "--select day \\\n"
-		    "      --config alice.conf",
+		    "--select day",
 	.settings = own,
 	.run = run_command,
 };

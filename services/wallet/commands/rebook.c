@@ -21,7 +21,7 @@ const struct command command_rebook = {
 	       "take-off or landing. The wallet first shows the cost and the "
 	       "times.",
 	.words = "ID",
-	.examples = "  perch-wallet rebook 5f0c... --config alice.conf",
+	.examples = "  perch-wallet rebook 5f0c...",
 	.settings = own,
 	.run = run_command,
 };

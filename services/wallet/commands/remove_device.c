@@ -36,8 +36,7 @@ const struct command command_remove_device = {
 	       "a "
 	       "device with the role manage must sign this.",
 	.words = "DEVICE",
-	.examples = "  perch-wallet remove-device \"Aiko's phone\" --config "
-		    "alice.conf",
+	.examples = "  perch-wallet remove-device \"Aiko's phone\"",
 	.granted = N_("the device is removed. If it was an operator's, its "
 		      "open requests to take off stay until `perch-wallet "
 		      "abort`"),

@@ -19,7 +19,7 @@ const struct command command_renew_calendar = {
 	       "devices stop working, and "
 	       "the desk shows new ones. The company's own key or a device "
 	       "with the role manage must sign this.",
-	.examples = "  perch-wallet renew-calendar --config alice.conf",
+	.examples = "  perch-wallet renew-calendar",
 	.granted = N_("the calendar has a new address; the desk shows it"),
 	.write_tx = write_tx,
 };

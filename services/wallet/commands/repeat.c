@@ -78,7 +78,7 @@ const struct command command_repeat = {
 	.words = "ID",
 	.examples =
 		"  perch-wallet repeat 5f0c... --select day --on mon-fri \\\n"
-		"      --until 2027-01-29 --config alice.conf",
+		"      --until 2027-01-29",
 	.settings = own,
 	.run = run_command,
 };

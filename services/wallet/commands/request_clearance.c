@@ -169,8 +169,7 @@ const struct command command_request_clearance = {
 	       "`perch-wallet status ID` shows the answer, or why there is "
 	       "none.",
 	.words = "ID",
-	.examples =
-		"  perch-wallet request-clearance 5f0c... --config alice.conf",
+	.examples = "  perch-wallet request-clearance 5f0c...",
 	.settings = own,
 	.granted = N_("clearance requested; wait for the port's answer"),
 	.run = run_command,

@@ -32,7 +32,7 @@ const struct command command_reservation = {
 	.doc = "Reserve the first free pad of a port, as soon as the port's "
 	       "lead time allows, for the port's default duration.",
 	.words = "[PORT]",
-	.examples = "  perch-wallet reservation haneda --config alice.conf",
+	.examples = "  perch-wallet reservation haneda",
 	.settings = own,
 	.granted = N_("reserved"),
 	.has_price = true,

@@ -206,11 +206,10 @@ const struct command command_reserve = {
 	       "taken, the answer lists the reservations in the way and the "
 	       "next free slots.",
 	.examples = "  perch-wallet reserve --port haneda --pad A --from +10m "
-		    "--for 5m \\\n"
-		    "      --config alice.conf\n"
+		    "--for 5m\n"
 		    "  perch-wallet reserve --port haneda --from "
 		    "2026-01-31T08:30:00Z \\\n"
-		    "      --aircraft JA01XY --config alice.conf",
+		    "      --aircraft JA01XY",
 	.settings = own,
 	.granted = N_("reserved"),
 	.run = run_command,

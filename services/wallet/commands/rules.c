@@ -200,6 +200,6 @@ const struct command command_rules = {
 	       "--help` explains the expressions.",
 	.words = "[PORT]",
 	.settings = own,
-	.examples = "  perch-wallet rules haneda --config alice.conf",
+	.examples = "  perch-wallet rules haneda",
 	.run = run_command,
 };

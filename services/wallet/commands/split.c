@@ -16,7 +16,7 @@ const struct command command_split = {
 	       "can cancel one half, and join the other with a new one. Give "
 	       "the id of either half.",
 	.words = "ID",
-	.examples = "  perch-wallet split 5f0c... --config alice.conf",
+	.examples = "  perch-wallet split 5f0c...",
 	.granted = N_("split"),
 	.write_tx = write_tx,
 };

@@ -83,7 +83,7 @@ const struct command command_status = {
 	       "is 1 if two nodes have different final blocks at one height: "
 	       "then no outcome is reliable.",
 	.words = "ID",
-	.examples = "  perch-wallet status 5f0c... --config alice.conf",
+	.examples = "  perch-wallet status 5f0c...",
 	.settings = own,
 	.run = run_command,
 };

@@ -268,10 +268,9 @@ const struct command command_watch = {
 	       "with a line that has its height and hash. With --wait ordered, "
 	       "also print this wallet's transactions before they are final: "
 	       "as ordered, and again as reverted if their block is reverted.",
-	.examples =
-		"  perch-wallet watch --config alice.conf\n"
-		"  perch-wallet watch --height 1 --json --config alice.conf\n"
-		"  perch-wallet watch --wait ordered --config alice.conf",
+	.examples = "  perch-wallet watch\n"
+		    "  perch-wallet watch --height 1 --json\n"
+		    "  perch-wallet watch --wait ordered",
 	.settings = own,
 	.run = run_command,
 };
