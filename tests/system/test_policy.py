@@ -409,7 +409,7 @@ def test_every_command_needs_votes(cluster):
         ),
     ):
         one = proposed(cluster, *command)
-        assert "approve " + one["hash"] in text(cluster, "bob", "proposals"), one
+        assert f"approve {one['hash']} --config " in text(cluster, "bob", "proposals"), one
         cluster.wallet("second", "approve", one["hash"])
         cluster.wallet("second", "approve", one["hash"], code=1)
     assert (
