@@ -155,6 +155,9 @@ def follow(path, language, program_count, skipped=(), sequel=""):
             # execute() has the programs of this build, and needs no export.
             if command.startswith((EXPORT, *skipped)):
                 continue
+            if command.startswith("export PERCH_CONFIG="):
+                os.environ["PERCH_CONFIG"] = command.partition("=")[2]
+                continue
             command = " ".join(ids.get(w, w) for w in command.split(" "))
             command = command.replace("/usr/bin/python3", sys.executable)
             if "pip install" in command:  # without PyPI, and not in the source
