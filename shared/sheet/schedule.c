@@ -15,17 +15,38 @@
 #define OVERNIGHT_MS_MAX (6 * LOCAL_HOUR_MS)
 
 static const struct sheet_column columns[] = {
-	[SCHEDULE_AIRCRAFT] = {"aircraft", true},
-	[SCHEDULE_DATE] = {"date", true},
-	[SCHEDULE_FROM] = {"from", true},
-	[SCHEDULE_TO] = {"to", true},
-	[SCHEDULE_DEPARTURE] = {"departure", true},
-	[SCHEDULE_ARRIVAL] = {"arrival", true},
-	[SCHEDULE_FROM_PAD] = {"from_pad"},
-	[SCHEDULE_TO_PAD] = {"to_pad"},
-	[SCHEDULE_SLOT] = {"slot"},
-	[SCHEDULE_ALTERNATE] = {"alternate"},
-	[SCHEDULE_ALTERNATE_PAD] = {"alternate_pad"},
+	[SCHEDULE_AIRCRAFT] = {"aircraft",
+		N_("aircraft id, aircraft serial, serial, serial number, "
+		   "serial no, registration, tail number, drone, drone id"),
+		true},
+	[SCHEDULE_DATE] = {"date", N_("day, flight date, departure date"), true,
+		.digits_min = 3},
+	[SCHEDULE_FROM] = {"from",
+		N_("from port, origin, origin port, departure port"), true},
+	[SCHEDULE_TO] = {"to",
+		N_("to port, destination, destination port, dest, arrival "
+		   "port"),
+		true},
+	[SCHEDULE_DEPARTURE] = {"departure",
+		N_("departure time, departure (local), departs, dep, dep time, "
+		   "take-off, take-off time, STD, ETD"),
+		true, .digits_min = 1},
+	[SCHEDULE_ARRIVAL] = {"arrival",
+		N_("arrival time, arrival (local), arrives, arr, arr time, "
+		   "landing, landing time, STA, ETA"),
+		true, .digits_min = 1},
+	[SCHEDULE_FROM_PAD] = {"from_pad",
+		N_("departure pad, dep pad, take-off pad, origin pad")},
+	[SCHEDULE_TO_PAD] = {"to_pad",
+		N_("arrival pad, arr pad, landing pad, destination pad")},
+	[SCHEDULE_SLOT] = {"slot",
+		N_("slot (min), slot (mins), slot (minutes), slot length, slot "
+		   "length (min), slot duration, slot duration (min)")},
+	[SCHEDULE_ALTERNATE] = {"alternate",
+		N_("alternate port, alternative, alternative port, alt port, "
+		   "diversion port")},
+	[SCHEDULE_ALTERNATE_PAD] = {"alternate_pad",
+		N_("alternative pad, alt pad, diversion pad")},
 	{0},
 };
 

@@ -11,6 +11,8 @@
 
 enum { QUOTED_BYTES_MAX = 60 };
 
+enum { HEADINGS_ROW_MAX = 100 };
+
 /* ---- mistakes ---- */
 
 static bool is_reporting(const struct sheet *self)
@@ -40,16 +42,57 @@ void sheet_mistake(struct sheet *self, size_t column, const char *format, ...)
 		text);
 }
 
-void sheet_refuse(struct sheet *self, size_t column, const char *why)
+/* Shorten a cell for a message. */
+static const char *quote(char out[SHEET_QUOTE_SIZE], const char *cell)
 {
-	const char *cell = self->cells[column];
 	size_t size = strnlen(cell, QUOTED_BYTES_MAX);
 
 	while ((cell[size] & 0xc0) == 0x80)
 		size--;
-	sheet_mistake(self, column, "\"%.*s%s\": %s", (int)size, cell,
-		cell[size] != '\0' ? "..." : "",
+	snprintf(out, SHEET_QUOTE_SIZE, "%.*s%s", (int)size, cell,
+		cell[size] != '\0' ? "..." : "");
+	text_make_plain(out);
+	return out;
+}
+
+void sheet_refuse(struct sheet *self, size_t column, const char *why)
+{
+	char cell[SHEET_QUOTE_SIZE];
+
+	sheet_mistake(self, column, "\"%s\": %s",
+		quote(cell, self->cells[column]),
 		po_text(self->is_japanese && is_reporting(self), why));
+}
+
+const char *sheet_ignored_text(
+	char out[SHEET_CELL_SIZE], const struct sheet *self, size_t index)
+{
+	const char *heading = self->file_columns[index].heading;
+
+	snprintf(out, SHEET_CELL_SIZE,
+		heading[0] != '\0' ? po_text(self->is_japanese,
+					     "column %zu, \"%s\", is ignored")
+				   : po_text(self->is_japanese,
+					     "column %zu is ignored, because "
+					     "it has no readable heading"),
+		index + 1, heading);
+	return out;
+}
+
+/* List the headings of the required columns whose cell is empty. */
+static const char *list_empty(
+	char out[SHEET_CELL_SIZE], const struct sheet *self)
+{
+	size_t used = 0;
+
+	out[0] = '\0';
+	for (size_t i = 0; self->columns[i].heading != NULL; i++) {
+		if (self->columns[i].is_required && self->cells[i][0] == '\0')
+			used += (size_t)snprintf(out + used,
+				SHEET_CELL_SIZE - used, "%s%s",
+				used > 0 ? ", " : "", self->columns[i].heading);
+	}
+	return out;
 }
 
 /* ---- cells ---- */
@@ -126,10 +169,12 @@ static const char *clean_cell(
 	out[0] = '\0';
 	if (raw->size == SHEET_CELL_SIZE)
 		return N_("the cell is too long; shorten it");
-	if (!text_is_utf8(view_of(raw->bytes, raw->size)) ||
-		memchr(raw->bytes, '\0', raw->size) != NULL)
+	if (!text_is_utf8(view_of(raw->bytes, raw->size)))
 		return N_("the cell is not UTF-8; save the file as \"CSV "
 			  "UTF-8\"");
+	if (memchr(raw->bytes, '\0', raw->size) != NULL)
+		return N_("the cell contains an invisible NUL character; type "
+			  "its text again");
 
 	for (size_t at = 0; at < raw->size;) {
 		struct character next =
@@ -153,31 +198,80 @@ static const char *clean_cell(
 	return NULL;
 }
 
+/* Read a row into self->cells, and why a cell has no text into `faults`. Return
+ * false if the row has no value in a known column. */
+static bool read_cells(struct sheet *self, const char **faults)
+{
+	const struct sheet_column *columns = self->columns;
+	size_t position = 0, last = 0; /* the last position with a value */
+	bool has_value = false;
+	struct raw_cell raw;
+
+	for (size_t i = 0; columns[i].heading != NULL; i++)
+		self->cells[i][0] = '\0';
+	do {
+		size_t i = 0;
+
+		if (!read_cell(self, &raw))
+			return false;
+		position++;
+		if (raw.size == 0)
+			continue;
+		last = position;
+
+		while (columns[i].heading != NULL &&
+			self->positions[i] != position)
+			i++;
+		if (columns[i].heading != NULL) {
+			faults[i] = clean_cell(
+				self->cells[i], &raw, columns[i].is_verbatim);
+			has_value |=
+				faults[i] != NULL || self->cells[i][0] != '\0';
+		} else if (position <= self->width &&
+			   position <= SHEET_WIDTH_MAX) {
+			self->file_columns[position - 1].is_ignored = true;
+		}
+	} while (!raw.ends_row);
+
+	if (last > self->width)
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("the row has more cells than there are headings; "
+			   "put a text that contains the separator in "
+			   "quotation marks"));
+	else if (last > SHEET_WIDTH_MAX)
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("a file has %d columns at most; remove the columns "
+			   "that are not imported"),
+			SHEET_WIDTH_MAX);
+	return has_value;
+}
+
 /* ---- headings ---- */
 
-/* Return the separator that the first line with a text has most often. */
-static char find_separator(struct view bytes)
+/* Copy a heading, up to a character of `ends`, in the form that is compared: in
+ * small letters, without spaces and punctuation. Return where it has ended. A
+ * word in brackets stays, because "departure (UTC)" is not "departure". */
+static const char *fold_heading(
+	char out[SHEET_CELL_SIZE], const char *text, const char *ends)
 {
-	size_t commas = 0, semicolons = 0, tabs = 0;
-	bool is_quoted = false, has_text = false;
-
-	for (size_t i = 0; i < bytes.size; i++) {
-		uint8_t c = bytes.data[i];
-
-		is_quoted ^= c == '"';
-		if (is_quoted)
-			continue;
-		if (has_text && (c == '\r' || c == '\n'))
-			break;
-		has_text |= c > ' ';
-		commas += c == ',';
-		semicolons += c == ';';
-		tabs += c == '\t';
+	for (; strchr(ends, *text) == NULL; text++) {
+		if (strchr(" _-./:*()[]", *text) == NULL)
+			*out++ = (char)tolower((uint8_t)*text);
 	}
+	*out = '\0';
+	return text;
+}
 
-	if (tabs > commas && tabs > semicolons)
-		return '\t';
-	return semicolons > commas ? ';' : ',';
+static bool is_listed(const char *folded, const char *list)
+{
+	char entry[SHEET_CELL_SIZE];
+
+	do {
+		list = fold_heading(entry, list, ",");
+		if (strcmp(entry, folded) == 0)
+			return true;
+	} while (*list++ != '\0');
+	return false;
 }
 
 /* True if a letter is added or missing, or two are swapped. A replaced letter
@@ -194,61 +288,216 @@ static bool is_slip(const char *typed, const char *heading)
 		       strcmp(typed + 2, heading + 2) == 0);
 }
 
-/* Note the position of a heading. `slips`: for each column, the position of a
- * heading that looks like a slip for its own. */
-static void match_heading(struct sheet *self, size_t *slips, char *text)
+/* A column's own heading takes precedence over its synonyms. */
+enum likeness { UNLIKE, SLIP, SYNONYM, SAME };
+
+/* How well a row serves as the headings. */
+struct headings {
+	const char *japanese[SHEET_COLUMNS_MAX]; /* the synonyms */
+	struct match {
+		enum likeness likeness;
+		size_t position, rival; /* from 1; the rival is equally alike */
+	} matches[SHEET_COLUMNS_MAX];
+};
+
+static enum likeness compare_heading(const char *folded,
+	const struct sheet_column *column, const char *japanese)
 {
-	for (char *at = text; *at != '\0'; at++)
-		*at = (char)(*at == ' ' || *at == '-' ? '_'
-						      : tolower((uint8_t)*at));
+	char own[SHEET_CELL_SIZE];
 
-	for (size_t i = 0; self->columns[i].heading != NULL; i++) {
-		bool is_same = strcmp(text, self->columns[i].heading) == 0;
+	(void)fold_heading(own, column->heading, "");
+	if (strcmp(folded, own) == 0)
+		return SAME;
+	if (column->synonyms != NULL && (is_listed(folded, column->synonyms) ||
+						is_listed(folded, japanese)))
+		return SYNONYM;
+	return is_slip(folded, own) ? SLIP : UNLIKE;
+}
 
-		if (is_same && self->positions[i] != 0)
-			sheet_mistake(self, i,
-				N_("two columns have this heading; remove "
-				   "one"));
-		else if (is_same)
-			self->positions[i] = self->width;
-		else if (is_slip(text, self->columns[i].heading))
-			slips[i] = self->width;
+static void match_heading(struct sheet *self, struct headings *headings,
+	const struct raw_cell *raw)
+{
+	struct sheet_file_column *column = &self->file_columns[self->width - 1];
+	char text[SHEET_CELL_SIZE], folded[SHEET_CELL_SIZE];
+
+	column->is_ignored =
+		clean_cell(text, raw, false) != NULL || text[0] != '\0';
+	(void)quote(column->heading, text);
+	(void)fold_heading(folded, text, "");
+
+	for (size_t i = 0;
+		folded[0] != '\0' && self->columns[i].heading != NULL; i++) {
+		struct match *match = &headings->matches[i];
+		enum likeness likeness = compare_heading(
+			folded, &self->columns[i], headings->japanese[i]);
+
+		if (likeness > match->likeness)
+			*match = (struct match){likeness, self->width};
+		else if (likeness == match->likeness && likeness >= SYNONYM)
+			match->rival = self->width;
 	}
+}
+
+/* Read the next row as headings. Return how many of the columns it has. */
+static size_t match_row(struct sheet *self, struct headings *headings)
+{
+	struct raw_cell raw;
+	size_t count = 0;
+
+	memset(headings->matches, 0, sizeof(headings->matches));
+	memset(self->file_columns, 0, sizeof(self->file_columns));
+	self->width = 0;
+	do {
+		if (!read_cell(self, &raw))
+			return 0;
+		if (++self->width <= SHEET_WIDTH_MAX)
+			match_heading(self, headings, &raw);
+	} while (!raw.ends_row);
+
+	for (size_t i = 0; i < SHEET_COLUMNS_MAX; i++)
+		count += headings->matches[i].likeness >= SYNONYM;
+	return count;
+}
+
+static bool has_required(
+	const struct sheet *self, const struct headings *headings)
+{
+	for (size_t i = 0; self->columns[i].heading != NULL; i++) {
+		if (self->columns[i].is_required &&
+			headings->matches[i].likeness < SYNONYM)
+			return false;
+	}
+	return true;
+}
+
+/* Find the separator and the row of the headings: the first row with all
+ * required columns, or else the row with the most columns, at least two. Return
+ * the bytes from that row on. */
+static struct view find_headings(struct sheet *self, struct headings *headings)
+{
+	struct sheet trial = {.columns = self->columns};
+	struct view found = {0};
+	size_t best = 1;
+
+	for (const char *separator = ",;\t"; *separator != '\0'; separator++) {
+		trial.separator = *separator;
+		trial.rest = self->rest;
+		for (size_t row = 1;
+			row <= HEADINGS_ROW_MAX && trial.rest.size > 0; row++) {
+			struct view start = trial.rest;
+			size_t count = match_row(&trial, headings);
+			bool is_complete =
+				count > 0 && has_required(self, headings);
+
+			if (count <= best && !is_complete)
+				continue;
+			best = count;
+			found = start;
+			self->separator = *separator;
+			self->headings_row = row;
+			if (is_complete)
+				return found;
+		}
+	}
+	return found;
+}
+
+static void take_match(
+	struct sheet *self, size_t column, const struct match *match)
+{
+	if (match->likeness == UNLIKE) {
+		if (self->columns[column].is_required)
+			sheet_mistake(self, column,
+				N_("no column has this heading; add the "
+				   "column, or give it this heading"));
+		return;
+	}
+
+	self->positions[column] = match->position;
+	self->file_columns[match->position - 1].is_ignored = false;
+	if (match->likeness == SLIP) {
+		sheet_mistake(self, column,
+			N_("column %zu has almost this heading; correct the "
+			   "spelling, or rename that column"),
+			match->position);
+	} else if (match->rival != 0) {
+		self->file_columns[match->rival - 1].is_ignored = false;
+		sheet_mistake(self, column,
+			N_("the headings of columns %zu and %zu both mean "
+			   "this; rename or remove one"),
+			match->position, match->rival);
+	}
+}
+
+/* Sorting a whole sheet moves rows above its headings. */
+static void check_titles(struct sheet *self, struct view titles)
+{
+	struct sheet above = *self;
+
+	above.on_mistake = NULL;
+	above.rest = titles;
+	for (self->row = 1; above.rest.size > 0; self->row++) {
+		bool is_data = read_cells(
+			&above, (const char *[SHEET_COLUMNS_MAX]){0});
+
+		for (size_t i = 0; self->columns[i].heading != NULL; i++) {
+			size_t digits = 0;
+
+			for (const char *at = above.cells[i]; *at != '\0'; at++)
+				digits += isdigit((uint8_t)*at) != 0;
+			is_data &= digits >= self->columns[i].digits_min;
+		}
+		if (is_data)
+			sheet_mistake(self, SHEET_NO_COLUMN,
+				N_("this row has data, but is above the "
+				   "headings in row %zu; move it below them"),
+				self->headings_row);
+	}
+}
+
+static void refuse_headless(struct sheet *self)
+{
+	char list[SHEET_CELL_SIZE];
+
+	if (self->rest.size == 0)
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("the file is empty; save the sheet again"));
+	else if (!text_is_utf8(self->rest))
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("the file has no known headings, and is not UTF-8; "
+			   "save it as \"CSV UTF-8\""));
+	else
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("none of the first %d rows has the headings %s; add "
+			   "them, separated by commas, semicolons or tabs"),
+			HEADINGS_ROW_MAX, list_empty(list, self));
 }
 
 static void read_headings(struct sheet *self)
 {
-	size_t slips[SHEET_COLUMNS_MAX] = {0};
-	char text[SHEET_CELL_SIZE];
-	struct raw_cell raw;
-	bool has_text = false;
+	const struct sheet_column *columns = self->columns;
+	struct headings headings;
 
-	do {
-		if (!read_cell(self, &raw))
-			return;
-		self->width++;
-		has_text |= raw.size > 0;
-		if (raw.size > 0 && clean_cell(text, &raw, false) == NULL)
-			match_heading(self, slips, text);
-		if (raw.ends_row && !has_text && self->rest.size > 0) {
-			self->row++;
-			self->width = 0;
-		}
-	} while (!raw.ends_row || self->width == 0);
-
-	for (size_t i = 0; self->columns[i].heading != NULL; i++) {
-		if (self->positions[i] == 0 && slips[i] != 0)
-			sheet_mistake(self, i,
-				N_("column %zu has almost this heading; "
-				   "correct the spelling, or rename that "
-				   "column"),
-				slips[i]);
-		else if (self->positions[i] == 0 &&
-			 self->columns[i].is_required)
-			sheet_mistake(self, i,
-				N_("no column has this heading; add it to the "
-				   "first row"));
+	for (size_t i = 0; columns[i].heading != NULL; i++) {
+		if (columns[i].synonyms != NULL)
+			headings.japanese[i] =
+				po_text(true, columns[i].synonyms);
 	}
+	struct view table = find_headings(self, &headings);
+	if (table.size == 0) {
+		refuse_headless(self);
+		return;
+	}
+
+	struct view titles =
+		view_of(self->rest.data, self->rest.size - table.size);
+	self->rest = table;
+	self->row = self->headings_row;
+	(void)match_row(self, &headings);
+	for (size_t i = 0; columns[i].heading != NULL; i++)
+		take_match(self, i, &headings.matches[i]);
+	if (self->mistakes == 0)
+		check_titles(self, titles);
 }
 
 void sheet_open(struct sheet *self, struct view bytes,
@@ -267,7 +516,6 @@ void sheet_open(struct sheet *self, struct view bytes,
 		return;
 	}
 
-	self->separator = find_separator(bytes);
 	/* Excel does not show this line as a row. */
 	if (take(&bytes, "sep=,") || take(&bytes, "sep=;"))
 		(void)take_line_end(&bytes);
@@ -280,39 +528,26 @@ void sheet_open(struct sheet *self, struct view bytes,
 
 /* ---- rows ---- */
 
-/* Return false if the row has no value in a known column. */
-static bool read_row(struct sheet *self)
+/* Report empty cells. Return false if the row is something else than data, like
+ * a total, so that its cells would only give misleading mistakes. */
+static bool check_required(struct sheet *self, const char *const *faults)
 {
 	const struct sheet_column *columns = self->columns;
-	const char *faults[SHEET_COLUMNS_MAX] = {0};
-	bool has_value = false, is_too_wide = false;
-	struct raw_cell raw;
-	size_t position = 0;
+	char list[SHEET_CELL_SIZE];
+	size_t filled = 0;
 
 	for (size_t i = 0; columns[i].heading != NULL; i++)
-		self->cells[i][0] = '\0';
-	do {
-		if (!read_cell(self, &raw))
-			return false;
-		position++;
-		is_too_wide |= position > self->width && raw.size > 0;
-		for (size_t i = 0; columns[i].heading != NULL; i++) {
-			if (self->positions[i] != position)
-				continue;
-			faults[i] = clean_cell(
-				self->cells[i], &raw, columns[i].is_verbatim);
-			has_value |=
-				faults[i] != NULL || self->cells[i][0] != '\0';
-		}
-	} while (!raw.ends_row);
-
-	if (is_too_wide)
+		filled += columns[i].is_required &&
+			  (self->cells[i][0] != '\0' || faults[i] != NULL);
+	if (filled <= 1) {
 		sheet_mistake(self, SHEET_NO_COLUMN,
-			N_("the row has more cells than there are headings; "
-			   "put "
-			   "a text that contains the separator in quotation "
-			   "marks"));
-	for (size_t i = 0; has_value && columns[i].heading != NULL; i++) {
+			N_("the row has no %s; fill them in, or remove the row "
+			   "if it has totals, units or a note"),
+			list_empty(list, self));
+		return false;
+	}
+
+	for (size_t i = 0; columns[i].heading != NULL; i++) {
 		if (faults[i] != NULL)
 			sheet_mistake(self, i, "%s",
 				po_text(self->is_japanese && is_reporting(self),
@@ -321,22 +556,26 @@ static bool read_row(struct sheet *self)
 			sheet_mistake(
 				self, i, N_("the cell is empty; fill it in"));
 	}
-	return has_value;
+	return true;
 }
 
 bool sheet_next(struct sheet *self)
 {
 	while (self->rest.size > 0) {
+		const char *faults[SHEET_COLUMNS_MAX] = {0};
+
 		self->row++;
 		self->is_row_wrong = false;
-		if (!read_row(self))
+		if (!read_cells(self, faults))
 			continue;
-		if (self->rows_read++ < self->rows_max)
+		if (self->rows_read++ >= self->rows_max) {
+			sheet_mistake(self, SHEET_NO_COLUMN,
+				N_("a file has %d rows at most; split it"),
+				(int)self->rows_max);
+			self->rest.size = 0;
+		} else if (check_required(self, faults)) {
 			return true;
-		sheet_mistake(self, SHEET_NO_COLUMN,
-			N_("a file has %d rows at most; split it"),
-			(int)self->rows_max);
-		self->rest.size = 0;
+		}
 	}
 
 	if (self->rows_read == 0 && self->mistakes == 0)

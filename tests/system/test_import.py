@@ -288,7 +288,7 @@ def test_ports_are_registered_once(cluster):
     pier, dallas = cluster.new_wallet("pier"), cluster.new_wallet("dallas")
     file = cluster.dir / "ports.csv"
     good = (
-        "Name;Controller;Pads;Latitude;Longitude;Zone;Display name;after;datum;platform\r\n"
+        "Name;Controller;Pads;Latitude;Longitude;Time zone;Display name;after;datum;platform\r\n"
         f"pier;{pier};A/n, B/n C;353312N;1394652E;Asia/Tokyo;第１桟橋;30s;JGD2011;7\r\n"
         f"dallas;{dallas};A;32,9;-97,04;America/Chicago\r\n"
     )
@@ -305,7 +305,11 @@ def test_ports_are_registered_once(cluster):
     columns = "after controller datum latitude name pads zone".split()
     expected = ["3 longitude", *("4 " + name for name in columns), "5 name", "6 controller"]
     assert mistakes(load(wrong, code=1)) == expected
-    assert "35.553333,139.781111  UTC+09:00" in load(good, "--dry-run")["planned"][0]["text"]
+    dry = load("Our ports\r\n" + good, "--dry-run")
+    assert "35.553333,139.781111  UTC+09:00" in dry["planned"][0]["text"]
+    assert [(one["row"], one["position"], one["column"]) for one in dry["ignored"]] == [
+        (2, 10, "platform")
+    ]
 
     assert rows(load(good), "imported") == [2, 3]
     again = load(good.replace("32,9", "32,8"))

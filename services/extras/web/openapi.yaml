@@ -487,7 +487,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, mistakes, more, flights]
+                required: [as_of, mistakes, more, ignored, flights]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   mistakes:
@@ -501,6 +501,17 @@ paths:
                         column: {type: string, description: "the heading; empty: the whole row or file"}
                         text: {type: string, description: "what is wrong, in the language of `lang`"}
                   more: {type: boolean, description: "the file has more than these 1,000 mistakes"}
+                  ignored:
+                    type: array
+                    description: the columns that were not read; show them to the user before signing
+                    items:
+                      type: object
+                      required: [row, position, column, text]
+                      properties:
+                        row: {type: integer, description: number of the row with the headings}
+                        position: {type: integer, description: "number of the column, from 1"}
+                        column: {type: string, description: "the heading in the file, shortened to 60 bytes; empty: the column has none"}
+                        text: {type: string, description: "a warning, in the language of `lang`"}
                   flights:
                     type: array
                     description: the rows without a mistake, in order of departure

@@ -51,16 +51,23 @@ enum {
 };
 
 static const struct sheet_column columns[] = {
-	[NAME] = {"name", true},
-	[CONTROLLER] = {"controller", true},
-	[PADS] = {"pads", true},
-	[LATITUDE] = {"latitude"},
-	[LONGITUDE] = {"longitude"},
-	[LOCATION] = {"location"},
-	[DATUM] = {"datum"},
-	[ZONE] = {"zone"},
-	[DISPLAY_NAME] = {"display_name", .is_verbatim = true},
-	[TELEPHONE] = {"telephone"},
+	[NAME] = {"name", N_("port, port name, port id, unique name"), true},
+	[CONTROLLER] = {"controller",
+		N_("controller key, controller public key, public key"), true,
+		.digits_min = 16},
+	[PADS] = {"pads", N_("pad, pad names"), true},
+	[LATITUDE] = {"latitude",
+		N_("lat, latitude (deg), latitude (degrees)")},
+	[LONGITUDE] = {"longitude",
+		N_("lon, lng, long, longitude (deg), longitude (degrees)")},
+	[LOCATION] = {"location",
+		N_("coordinates, lat/lon, lat/long, lat/lng")},
+	[DATUM] = {"datum", N_("geodetic datum")},
+	[ZONE] = {"zone", N_("time zone, tz, UTC offset")},
+	[DISPLAY_NAME] = {"display_name", N_("displayed name"),
+		.is_verbatim = true},
+	[TELEPHONE] = {"telephone",
+		N_("telephone number, phone, phone number, tel")},
 	[LEAD] = {"lead"},
 	[BEFORE] = {"before"},
 	[AFTER] = {"after"},
@@ -692,12 +699,14 @@ static void read_rows(struct port_import *self)
 	static struct sheet silent;
 	struct import *import = &self->import;
 
+	silent.is_japanese = import->sheet.is_japanese;
 	sheet_open(&silent, import->bytes, columns, ROWS_MAX);
 	while (sheet_next(&silent))
 		read_row(self, &silent, &self->rows[self->count++]);
 	fetch_facts(self);
 
 	sheet_open(&import->sheet, import->bytes, columns, ROWS_MAX);
+	import_list_ignored(import, &silent);
 	for (struct port_row *row = self->rows; sheet_next(&import->sheet);
 		row++) {
 		if (row->is_wrong)

@@ -124,6 +124,7 @@ static void read_rows(struct flight_import *self)
 	fetch_ports(self, &schedule);
 	schedule.find_port = on_port;
 	schedule_read(&schedule, &self->import.sheet, self->import.bytes);
+	import_list_ignored(&self->import, &self->import.sheet);
 	for (size_t i = 0; i < schedule.count; i++)
 		wishes[i] = wish_of(&schedule.flights[i]);
 	self->planning.request.flights = wishes;

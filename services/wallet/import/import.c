@@ -77,6 +77,31 @@ void import_warn(const struct import *self, const char *text)
 			self->sheet.row, text);
 }
 
+void import_list_ignored(const struct import *self, const struct sheet *sheet)
+{
+	char text[SHEET_CELL_SIZE];
+
+	for (size_t i = 0; i < SHEET_WIDTH_MAX; i++) {
+		if (!sheet->file_columns[i].is_ignored)
+			continue;
+		sheet_ignored_text(text, sheet, i);
+		if (self->wallet->json) {
+			struct json json =
+				row_json("ignored", sheet->headings_row, text);
+
+			json_text(&json, "column",
+				sheet->file_columns[i].heading);
+			json_number(&json, "position", (int64_t)i + 1);
+			wallet_json_print(&json);
+		} else {
+			fprintf(stderr,
+				wallet_localize(self->wallet,
+					"warning for row %zu: %s\n"),
+				sheet->headings_row, text);
+		}
+	}
+}
+
 int import_report(struct import *self, const struct result *result)
 {
 	const struct wallet *wallet = self->wallet;

@@ -55,6 +55,8 @@ int import_send(struct import *self, struct import_batch *batch,
 void import_print(
 	const struct import *self, const char *event, const char *text);
 void import_warn(const struct import *self, const char *text);
+/* Warn of the ignored columns of a sheet that has been read to its end. */
+void import_list_ignored(const struct import *self, const struct sheet *sheet);
 /* Print the result of a row's transaction, and return its exit code. */
 int import_report(struct import *self, const struct result *result);
 

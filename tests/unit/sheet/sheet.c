@@ -12,9 +12,11 @@
 #include "sheet/schedule.h"
 
 #define HEADINGS "aircraft,date,from,departure,to,arrival"
+#define ROW "JA1,46391,u,9:05,u,12:30"
 #define COUNT_OF(cases) (sizeof(cases) / sizeof((cases)[0]))
 
 static struct schedule schedule;
+static struct sheet sheet;
 static char found[1024];
 
 /* "b" has Berlin's clock of 2027, and "u" has UTC. */
@@ -53,9 +55,9 @@ static void on_mistake(
 static const char *outcome_of(const char *text)
 {
 	const struct schedule_half *halves = schedule.flights[0].halves;
-	struct sheet sheet = {.on_mistake = on_mistake};
 	char leaves[32], lands[32];
 
+	sheet = (struct sheet){.on_mistake = on_mistake};
 	found[0] = '\0';
 	schedule.find_port = on_port;
 	schedule_read(&schedule, &sheet, view_text(text));
@@ -190,10 +192,48 @@ TEST(forms_of_files)
 		{HEADINGS "\nJA1,46391,u,9:05,u,\"12:30\n\n", "2:"},
 		{HEADINGS "\n", "1:"},
 		{"PK\3\4", "1:"},
+		{"", "1:"},
+		{ROW, "1:"},
+		{"aircraft|date|from|departure|to|arrival\n" ROW, "1:"},
+		/* titles, and rows that are no flights */
+		{"Flights of week 2,,,,,\n,,,,,\n" HEADINGS "\n" ROW, USUAL},
+		{"Week 2, from, to, draft 3\n\"Goto\" Air\n"
+		 "aircraft;date;from;departure;to;arrival\nJA1;46391;u;9:05;u;"
+		 "12:30",
+			USUAL},
+		{"Title\n\naircraft,date,from,departure,arrival\n", "3:to"},
+		{"Title\n" ROW "\n" HEADINGS "\n" ROW, "2:"},
+		{HEADINGS ",slot\n,,,,,,min\n" ROW "\nTotal,,,,,,5", "2: 4:"},
+		/* synonyms */
+		{"Serial No.,Flight Date,Origin,Take-off,Destination,ETA\n" ROW,
+			USUAL},
+		{"機体,日付,出発地,離陸,到着地,着陸時刻\n" ROW, USUAL},
+		{"serial,registration,date,from,departure,to,arrival\n",
+			"1:aircraft"},
+		{"aircraft,date,from,departure (UTC),to,arrival\n",
+			"1:departure"},
 	};
 
 	for (size_t i = 0; i < COUNT_OF(cases); i++)
 		assert_string_equal(outcome_of(cases[i][0]), cases[i][1]);
+}
+
+TEST(each_column_is_read_or_listed)
+{
+	assert_string_equal(
+		outcome_of(
+			HEADINGS ",arrival_pad,slot (min),Alternate "
+				 "Port,Notes,,,serial\n" ROW ",A,20,b,,x,,JA2"),
+		USUAL);
+	assert_string_equal(schedule.flights[0].aircraft.text, "JA1");
+	assert_string_equal(schedule.flights[0].halves[1].pad, "A");
+	assert_int_equal(schedule.flights[0].slot_ms, 20 * 60000);
+	assert_string_equal(schedule.flights[0].alternate.port, "b");
+
+	for (size_t i = 0; i < SHEET_WIDTH_MAX; i++)
+		assert_int_equal(sheet.file_columns[i].is_ignored,
+			i == 9 || i == 10 || i == 12);
+	assert_string_equal(sheet.file_columns[9].heading, "Notes");
 }
 
 TEST(every_mistake_has_its_place)

@@ -64,6 +64,24 @@ static void put_flight(struct json *json, const struct schedule_flight *flight)
 	json_end(json);
 }
 
+static void put_ignored(struct json *json, const struct sheet *sheet)
+{
+	char text[SHEET_CELL_SIZE];
+
+	json_array(json, "ignored");
+	for (size_t i = 0; i < SHEET_WIDTH_MAX; i++) {
+		if (!sheet->file_columns[i].is_ignored)
+			continue;
+		json_object(json, NULL);
+		json_number(json, "row", (int64_t)sheet->headings_row);
+		json_number(json, "position", (int64_t)i + 1);
+		json_text(json, "column", sheet->file_columns[i].heading);
+		json_text(json, "text", sheet_ignored_text(text, sheet, i));
+		json_end(json);
+	}
+	json_end(json);
+}
+
 static void serve_schedule(struct http_request *request)
 {
 	static struct schedule schedule;
@@ -83,6 +101,7 @@ static void serve_schedule(struct http_request *request)
 	schedule_read(&schedule, &sheet, request->body);
 	json_end(json);
 	json_bool(json, "more", sheet.mistakes > ANSWER_MISTAKES_MAX);
+	put_ignored(json, &sheet);
 
 	json_array(json, "flights");
 	for (size_t i = 0; i < schedule.count; i++)

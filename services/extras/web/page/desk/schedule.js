@@ -14,17 +14,18 @@ const UPLOAD_MS = 30000;
 
 /**
  * Return the rows without a mistake in order of departure, and the mistakes in
- * order of row. Throw if the server does not answer.
+ * order of row. `ignored` has a warning for each column that was not read. Throw if
+ * the server does not answer.
  * @param {Uint8Array<ArrayBuffer>} bytes
- * @returns {Promise<{flights: PlanWish[], mistakes: Mistake[]}>}
+ * @returns {Promise<{flights: PlanWish[], mistakes: Mistake[], ignored: string[]}>}
  */
 export async function readSchedule(bytes) {
   if (bytes.length > KIB_MAX * 1024) {
     const text = say("the file has more than {0} KiB; split it", KIB_MAX);
-    return {flights: [], mistakes: [{row: 1, column: "", text}]};
+    return {flights: [], mistakes: [{row: 1, column: "", text}], ignored: []};
   }
 
-  const {flights, mistakes, more} = await post(
+  const {flights, mistakes, more, ignored} = await post(
     `schedule?lang=${settings.language}`,
     bytes,
     UPLOAD_MS,
@@ -58,5 +59,6 @@ export async function readSchedule(bytes) {
       alternate_pad: one.alternate_pad,
     })),
     mistakes,
+    ignored: ignored.map(({row, text}) => say("Row {0}: {1}", row, text)),
   };
 }

@@ -383,6 +383,7 @@ export function openReview(
       effects && request ? costShape(offer.cost, isBooking) : [];
     const dangers = riskTexts("bad");
     const warnings = [
+      ...(offer.warnings ?? []),
       ...noteTexts(offer, "skipped"),
       ...riskTexts("warn"),
       ...noteTexts(offer, "warning"),

@@ -136,15 +136,19 @@ export function importTask(desk, file, ask) {
     bytes = file.arrayBuffer();
 
   async function plan() {
-    const {flights, mistakes} = await readSchedule(new Uint8Array(await bytes));
-    if (mistakes.length === 0) return askPlanner(desk, {...request, flights});
-    return emptyOffer(
-      ...mistakes.map(({row, column, text}) =>
-        column
-          ? say("Row {0}, column {1}: {2}", row, column, text)
-          : say("Row {0}: {1}", row, text),
-      ),
+    const {flights, mistakes, ignored} = await readSchedule(
+      new Uint8Array(await bytes),
     );
+    const texts = mistakes.map(({row, column, text}) =>
+      column
+        ? say("Row {0}, column {1}: {2}", row, column, text)
+        : say("Row {0}: {1}", row, text),
+    );
+    const offer =
+      texts.length > 0
+        ? emptyOffer(...texts)
+        : await askPlanner(desk, {...request, flights});
+    return {...offer, warnings: ignored};
   }
 
   /** @param {Offer} offer */

@@ -32,7 +32,8 @@ import {checkPlan} from "./check.js";
  * A plan with its request. `ops` has the checked operations of each transaction, and
  * is empty unless they may be signed. `seen`: the flights at the time of the check.
  * @typedef {Partial<Plan> & {request?: Request, ops: EncodedOp[][], seen?: Flight[],
- *   refused?: Refusal | null, risks: (Risk & {leg: Leg})[], mistakes?: string[]}} Offer
+ *   refused?: Refusal | null, risks: (Risk & {leg: Leg})[], mistakes?: string[],
+ *   warnings?: string[]}} Offer
  */
 
 const PLAN_MS = 30000; // a large plan can wait for its client's turn
