@@ -68,13 +68,15 @@ static void read_aircraft(struct sheet *sheet, struct aircraft_id *out)
 }
 
 /* Return 0 if the row has no valid date. */
-static time_ms read_date(struct sheet *sheet)
+static time_ms read_date(struct schedule *self, struct sheet *sheet)
 {
-	const char *text = sheet->cells[SCHEDULE_DATE];
+	char text[SHEET_CELL_SIZE];
 	time_ms date = 0;
-	const char *why =
-		text[0] != '\0' ? sheet_date_parse(&date, text) : NULL;
+	const char *why = sheet_dates_rewrite(
+		&self->dates, text, sheet->cells[SCHEDULE_DATE]);
 
+	if (why == NULL && text[0] != '\0')
+		why = sheet_date_parse(&date, text);
 	if (why != NULL)
 		sheet_refuse(sheet, SCHEDULE_DATE, why);
 	return why == NULL ? date : 0;
@@ -160,12 +162,13 @@ static bool is_overnight(const struct written_time *time, time_ms date,
 }
 
 /* Read the take-off (0) or the landing (1). Its start stays 0 if unknown. */
-static void read_half(const struct schedule *self, struct sheet *sheet,
+static void read_half(struct schedule *self, struct sheet *sheet,
 	struct schedule_flight *flight, size_t i, time_ms date)
 {
 	const struct schedule_port *port =
 		read_port(self, sheet, SCHEDULE_FROM + i);
-	const char *text = sheet->cells[SCHEDULE_DEPARTURE + i];
+	const char *cell = sheet->cells[SCHEDULE_DEPARTURE + i];
+	char text[SHEET_CELL_SIZE];
 	struct schedule_half *half = &flight->halves[i];
 	struct written_time time;
 
@@ -173,10 +176,12 @@ static void read_half(const struct schedule *self, struct sheet *sheet,
 		memcpy(half->port, port->record.name, sizeof(half->port));
 		read_pad(sheet, half, SCHEDULE_FROM_PAD + i, &port->record);
 	}
-	if (text[0] == '\0')
+	if (cell[0] == '\0')
 		return;
 
-	const char *why = sheet_time_parse(&time, text);
+	const char *why = sheet_dates_rewrite(&self->dates, text, cell);
+	if (why == NULL)
+		why = sheet_time_parse(&time, text);
 	if (why == NULL && port != NULL && date != 0) {
 		if (i == 1 && is_overnight(&time, date, flight->halves[0].start,
 				      &port->clock))
@@ -210,12 +215,12 @@ static void read_alternate(const struct schedule *self, struct sheet *sheet,
 
 /* ---- flights ---- */
 
-static void read_flight(const struct schedule *self, struct sheet *sheet,
-	struct schedule_flight *out)
+static void read_flight(
+	struct schedule *self, struct sheet *sheet, struct schedule_flight *out)
 {
 	*out = (struct schedule_flight){.row = sheet->row};
 	read_aircraft(sheet, &out->aircraft);
-	time_ms date = read_date(sheet);
+	time_ms date = read_date(self, sheet);
 	out->slot_ms = read_slot(sheet);
 	read_half(self, sheet, out, 0, date);
 	read_half(self, sheet, out, 1, date);
@@ -259,10 +264,24 @@ static int by_departure(const void *left, const void *right)
 	return (a->row > b->row) - (a->row < b->row);
 }
 
+static void learn_dates(struct sheet_dates *dates, struct view bytes)
+{
+	struct sheet sheet = {};
+
+	*dates = (struct sheet_dates){dates->chosen};
+	sheet_open(&sheet, bytes, columns, SCHEDULE_FLIGHTS_MAX);
+	while (sheet_next(&sheet)) {
+		sheet_dates_learn(dates, sheet.cells[SCHEDULE_DATE]);
+		sheet_dates_learn(dates, sheet.cells[SCHEDULE_DEPARTURE]);
+		sheet_dates_learn(dates, sheet.cells[SCHEDULE_ARRIVAL]);
+	}
+}
+
 void schedule_read(
 	struct schedule *self, struct sheet *sheet, struct view bytes)
 {
 	self->count = 0;
+	learn_dates(&self->dates, bytes);
 	sheet_open(sheet, bytes, columns, SCHEDULE_FLIGHTS_MAX);
 	while (sheet_next(sheet)) {
 		read_flight(self, sheet, &self->flights[self->count]);

@@ -10,7 +10,7 @@
 
 #include "client/schedule_port.h"
 #include "contract/policy/local_time.h"
-#include "sheet/sheet.h"
+#include "sheet/dates.h"
 #include "wire/aircraft_id.h"
 
 enum { SCHEDULE_FLIGHTS_MAX = 2000, SCHEDULE_BYTES_MAX = 1 << 20 };
@@ -47,6 +47,7 @@ struct schedule {
 	 * `context` is the sheet's. */
 	const struct schedule_port *(*find_port)(
 		void *context, const char *name);
+	struct sheet_dates dates; /* the caller sets `chosen` */
 	size_t count;
 	struct schedule_flight flights[SCHEDULE_FLIGHTS_MAX];
 };

@@ -26,7 +26,6 @@ static bool is_in_century(time_ms date)
 const char *sheet_date_parse(time_ms *out, const char *text)
 {
 	struct written_time midnight;
-	int64_t number;
 
 	if (sheet_time_parse(&midnight, text) == NULL && midnight.has_date &&
 		midnight.of_day == 0 && !midnight.has_offset) {
@@ -35,11 +34,8 @@ const char *sheet_date_parse(time_ms *out, const char *text)
 	}
 	if (written_date_parse(out, text) && is_in_century(*out))
 		return NULL;
-
-	if (scan_digits(&text, &number, 1, 2) && *text == '/')
-		return N_("the order of day and month is not clear; give the "
-			  "column the format YYYY-MM-DD");
-	return N_("expected a date that exists, like 2027-01-31");
+	return N_("expected a day from 2000 to 2099, with its year and without "
+		  "a time, like 2027-01-31 or 31 Jan 2027");
 }
 
 /* Parse a number of days, which is a time that has lost its format. */

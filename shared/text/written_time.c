@@ -12,6 +12,9 @@
 #define NICHI "\u65e5"
 #define JI "\u6642"
 #define FUN "\u5206"
+/* Japanese for AM and PM, which precede the time. */
+#define GOZEN "\u5348\u524d"
+#define GOGO "\u5348\u5f8c"
 
 /* ---- dates ---- */
 
@@ -141,8 +144,25 @@ struct clock_digits {
 	bool has_seconds;
 };
 
-/* Take 9:05, 9:05:30 or 0905, which a spreadsheet shortens to 905. Without a
- * date before it, 090530 could itself be a date. */
+/* Take AM or PM. Return the hour at which that half of the day begins, or -1.
+ */
+static int64_t scan_half_of_day(const char **text)
+{
+	const char *at = *text;
+
+	/* Java and JavaScript may print a narrow space here. */
+	if (!scan_text(&at, "\u202f"))
+		scan_spaces(&at);
+	bool is_pm = scan_text(&at, "PM") || scan_text(&at, "P.M.");
+	if (!is_pm && !scan_text(&at, "AM") && !scan_text(&at, "A.M."))
+		return -1;
+
+	*text = at;
+	return is_pm ? 12 : 0;
+}
+
+/* Take 9:05, 9:05:30, the 9 of 9 AM, or 0905, which a spreadsheet shortens to
+ * 905. Without a date before it, 090530 could itself be a date. */
 static bool scan_clock(const char **at, struct clock_digits *out, bool has_date)
 {
 	int64_t packed;
@@ -160,6 +180,8 @@ static bool scan_clock(const char **at, struct clock_digits *out, bool has_date)
 
 	if (!scan_digits(at, &out->hour, 1, 2))
 		return false;
+	if (scan_half_of_day(&(const char *){*at}) >= 0)
+		return true;
 	if (scan_text(at, JI)) {
 		if (scan_digits(at, &out->minute, 1, 2))
 			(void)scan_text(at, FUN);
@@ -183,22 +205,6 @@ static time_ms scan_milliseconds(const char **at)
 	for (size_t i = 1; i <= 3; i++)
 		ms = ms * 10 + (i <= count ? mark[i] - '0' : 0);
 	return ms;
-}
-
-/* Take AM or PM, if the hour allows it. Return the hour of the day. */
-static int64_t scan_half_of_day(const char **text, int64_t hour)
-{
-	const char *at = *text;
-
-	/* Java and JavaScript may print a narrow space here. */
-	if (!scan_text(&at, "\u202f"))
-		scan_spaces(&at);
-	bool is_pm = scan_text(&at, "PM");
-	if (hour > 12 || !(is_pm || scan_text(&at, "AM")))
-		return hour;
-
-	*text = at;
-	return hour % 12 + (is_pm ? 12 : 0);
 }
 
 /* Take the wallet's " JST (08:30:00Z)". An abbreviation can stand for several
@@ -233,11 +239,25 @@ bool written_time_scan(const char **text, struct written_time *out)
 	if (time.has_date && !is_iso)
 		scan_spaces(&at);
 
+	int64_t half = scan_text(&at, GOGO)    ? 12
+		       : scan_text(&at, GOZEN) ? 0
+					       : -1;
+	if (half >= 0)
+		scan_spaces(&at);
 	if (!scan_clock(&at, &clock, time.has_date) || clock.hour >= 48 ||
 		clock.minute >= 60 || clock.second >= 60)
 		return false;
 	time_ms ms = clock.has_seconds ? scan_milliseconds(&at) : 0;
-	int64_t minute = scan_half_of_day(&at, clock.hour) * 60 + clock.minute;
+
+	/* In Japan, 12:30 "before noon" may mean 00:30 or 12:30. */
+	if (half == 0 && clock.hour == 12)
+		return false;
+	if (half < 0)
+		half = scan_half_of_day(&at);
+	if (half >= 0 && clock.hour > 12)
+		return false;
+	int64_t hour = half >= 0 ? clock.hour % 12 + half : clock.hour;
+	int64_t minute = hour * 60 + clock.minute;
 	time.of_day = (minute * 60 + clock.second) * 1000 + ms;
 
 	/* The wallet's own "2027-01-04 09:00 -05:00" is no period. */

@@ -91,7 +91,8 @@ void fuzz_sheet(struct view bytes)
 {
 	char table[] = "aircraft,date,from,departure,to,arrival,to_pad,slot\n"
 		       "JA1,2027-03-28,b,01:30:00.5 AM,b,03:30+02:00,A,2.5\n"
-		       "\"JA1\",28.3.2027,b,46474.37847,b,24:10,,\n";
+		       "\"JA1\",28.3.2027,b,46474.37847,b,24:10,,\n"
+		       "2.0,3/29/27,b,Mon 29-Mar-27 9 AM,b,10:00,,\n";
 	char places[3][64] = {"353312.5N 13946E", "51°28'39\", -0°27.5'"};
 	double at[2];
 

@@ -273,6 +273,16 @@ def test_many_rows_are_quoted_together_and_freed_in_one_run(cluster):
     assert "not_found" in run(cluster, "cancel-all", "--party", party, party="authority", code=1)
 
 
+def test_an_ambiguous_date_needs_its_order(cluster):
+    date = time.gmtime(time.time() + 25 * 86400)
+    day = schedule(cluster, "JH1 haneda 03:07 haneda 03:22", day="1/2/2027")
+    assert "--date-order" in run(cluster, *day, code=1)["mistake"][0]["text"]
+
+    day = schedule(cluster, "JH1 haneda 03:07 haneda 03:22", day=time.strftime("%m.%d.%y", date))
+    [planned] = run(cluster, *day, "--dry-run", "--date-order=mdy")["planned"]
+    assert time.strftime("%FT03:07", date) in planned["text"]
+
+
 def test_a_schedule_has_a_limit_of_bytes(cluster):
     command = schedule(cluster, "JSIZE haneda 03:07 kansai 03:22")
     text = command[1].read_text()

@@ -477,6 +477,7 @@ paths:
         and the answer does not say whether the slots are free.
       parameters:
         - {name: lang, in: query, schema: {type: string, enum: [en, ja]}, description: language of the mistakes}
+        - {name: date_order, in: query, schema: {type: string, enum: [dmy, mdy, ymd]}, description: "the order of day, month and year in dates like 1/4/27; default: the only order that fits all dates of the file"}
       requestBody:
         required: true
         content: {application/octet-stream: {}}
@@ -487,7 +488,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, mistakes, more, ignored, flights]
+                required: [as_of, mistakes, more, needs_date_order, ignored, flights]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   mistakes:
@@ -501,6 +502,7 @@ paths:
                         column: {type: string, description: "the heading; empty: the whole row or file"}
                         text: {type: string, description: "what is wrong, in the language of `lang`"}
                   more: {type: boolean, description: "the file has more than these 1,000 mistakes"}
+                  needs_date_order: {type: boolean, description: "a date is ambiguous; repeat the request with `date_order`"}
                   ignored:
                     type: array
                     description: the columns that were not read; show them to the user before signing

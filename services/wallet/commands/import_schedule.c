@@ -12,6 +12,10 @@ static const struct setting own[] = {
 		"change, keep the flight, or add the row as a further flight "
 		"(default: keep, but another departure, port or aircraft is a "
 		"mistake); add also books a cancelled flight again"},
+	{"date-order", "ORDER",
+		"the order of day, month and year in dates like 1/4/27: dmy, "
+		"mdy or ymd (default: the only order that fits all dates of "
+		"the file)"},
 	SETTINGS_STOPS,
 	{"max-price", "AMOUNT",
 		"pay at most this for all new flights together, like 5000JPY; "
@@ -39,6 +43,17 @@ static enum plan_changes read_changes(const struct wallet *wallet)
 		wallet_refuse_value(
 			wallet, "changed", N_("expected apply, keep or add"));
 	return PLAN_ADD;
+}
+
+static enum sheet_date_order read_date_order(const struct wallet *wallet)
+{
+	const char *text = wallet_text(wallet, "date-order");
+	enum sheet_date_order order = SHEET_ANY_ORDER;
+
+	if (text != NULL && !sheet_date_order_parse(&order, text))
+		wallet_refuse_value(
+			wallet, "date-order", N_("expected dmy, mdy or ymd"));
+	return order;
 }
 
 static const struct schedule_port *on_port(void *context, const char *name)
@@ -121,6 +136,7 @@ static void read_rows(struct flight_import *self)
 	static struct schedule schedule;
 	static struct plan_wish wishes[SCHEDULE_FLIGHTS_MAX];
 
+	schedule.dates.chosen = self->date_order;
 	fetch_ports(self, &schedule);
 	schedule.find_port = on_port;
 	schedule_read(&schedule, &self->import.sheet, self->import.bytes);
@@ -221,6 +237,7 @@ static int run_command(struct wallet *wallet)
 		{PLAN_IMPORT, .changes = read_changes(wallet),
 			.is_one_by_one = true},
 		.limits = quotes_read(wallet)};
+	self.date_order = read_date_order(wallet);
 	planning_read_stops(&self.planning);
 	import_open(&self.import, wallet, SCHEDULE_BYTES_MAX);
 

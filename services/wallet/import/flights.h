@@ -9,6 +9,7 @@
 struct flight_import {
 	struct import import; /* first, because it is the sheet's context */
 	struct planning planning;
+	enum sheet_date_order date_order;
 };
 
 /* Let the next messages be about the row of a flight, if it has a row. Return

@@ -85,6 +85,10 @@ TEST(forms_of_dates_and_times)
 		"2027-01-04,b,2027-01-04 10:05:00 CET (09:05:00Z),b,2027-01-04 "
 		"13:30:00 +01 (12:30:00Z)",
 		"20270104,u,0905,u,1230",
+		"4 Jan 2027,u,9:05 a.m.,u,12:30 P.M.",
+		"\"Monday, January 4th, 2027\",u,午前9時05分,u,午後 0:30",
+		"04-JAN-27 12:00:00 AM,u,\"Jan 4, 2027, 9:05 AM\",u,4. 1. 27 "
+		"12:30",
 		"2027-01-04,u,905,u,1230Z",
 		"2027-01-04,b,10:05+0100,b,13:30 +01",
 		"2027-01-04,b,09:05Z,b,2027-01-04 12:30:00Z",
@@ -121,6 +125,9 @@ TEST(midnight_summer_time_and_ambiguity)
 			"01-05T00:10:00Z 01-05T00:30:00Z"},
 		{"2027-01-04,u,23:50,u,12:10 AM",
 			"01-04T23:50:00Z 01-05T00:10:00Z"},
+		{"2027-01-04,u,12am,u,1 PM", "01-04T00:00:00Z 01-04T13:00:00Z"},
+		{"2027-01-04,u,午前12:30,u,午後13:00", "2:departure 2:arrival"},
+		{"2027-01-04,u,9,u,4 Jan 27:05", "2:departure 2:arrival"},
 		{"2027-01-04,u,12:50,u,1:10", "2:arrival"},
 		{"2027-03-26,b,09:00,u,08:20",
 			"03-26T08:00:00Z 03-26T08:20:00Z"},
@@ -155,6 +162,60 @@ TEST(midnight_summer_time_and_ambiguity)
 
 	for (size_t i = 0; i < COUNT_OF(cases); i++)
 		assert_string_equal(row_of(cases[i][0]), cases[i][1]);
+}
+
+TEST(the_order_of_a_date_follows_from_the_file)
+{
+	static const struct {
+		const char *first, *second;
+		enum sheet_date_order chosen;
+		const char *
+			expected; /* the first date, or a part of its mistake */
+	} cases[] = {
+		{"1/14/2027", "", SHEET_ANY_ORDER, "2027-01-14"},
+		{"14-01-2027", "", SHEET_ANY_ORDER, "2027-01-14"},
+		{"2/2/2027", "", SHEET_ANY_ORDER, "2027-02-02"},
+		{"2/1/2027", "1/14/2027 9:05", SHEET_ANY_ORDER, "2027-02-01"},
+		{"2/1/2027", "14/1/2027", SHEET_ANY_ORDER, "2027-01-02"},
+		{"2/1/2027", "14.1.2027", SHEET_ANY_ORDER, "--date-order"},
+		{"2/1/2027", "2027/1/14", SHEET_ANY_ORDER, "--date-order"},
+		{"2/1/2027", "14/Jan/2027", SHEET_ANY_ORDER, "--date-order"},
+		{"2/1/2027", "", SHEET_MDY, "2027-02-01"},
+		{"2/1/2027", "", SHEET_DMY, "2027-01-02"},
+		{"2027/2/1", "", SHEET_DMY, "2027-02-01"},
+		{"14/1/2027", "", SHEET_MDY, "chosen order"},
+		{"14/1/2027", "1/15/2027", SHEET_ANY_ORDER, "earlier date"},
+		{"2.1.2027", "1/14/2027", SHEET_ANY_ORDER, "2027-01-02"},
+		{"2.1.2027", "1.14.2027", SHEET_ANY_ORDER, "2027-02-01"},
+		{"14/01/27", "", SHEET_ANY_ORDER, "2027-01-14"},
+		{"27/01/14", "", SHEET_ANY_ORDER, "2027-01-14"},
+		{"27.01.25", "", SHEET_ANY_ORDER, "--date-order"},
+		{"27/01/25", "27/02/01", SHEET_ANY_ORDER, "2027-01-25"},
+		{"25-Jan-27", "", SHEET_YMD, "2027-01-25"},
+		{"Sat 2/1/2027", "", SHEET_ANY_ORDER, "2027-01-02"},
+		{"Fri 14 Jan 2027", "", SHEET_ANY_ORDER, "weekday"},
+		{"2/30/2027", "", SHEET_ANY_ORDER, "does not exist"},
+		{"Jan Feb 2027", "", SHEET_ANY_ORDER, "does not exist"},
+	};
+	char text[SHEET_CELL_SIZE];
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++) {
+		struct sheet_dates dates = {cases[i].chosen};
+
+		sheet_dates_learn(&dates, cases[i].second);
+		sheet_dates_learn(&dates, cases[i].first);
+		const char *why =
+			sheet_dates_rewrite(&dates, text, cases[i].first);
+		if (strstr(why != NULL ? why : text, cases[i].expected) == NULL)
+			fail_msg("%s: %s", cases[i].first,
+				why != NULL ? why : text);
+		assert_int_equal(
+			dates.needs_order, cases[i].expected[0] == '-');
+	}
+	assert_string_equal(
+		outcome_of(HEADINGS "\nJA1,1/4/2027,u,9:05,u,12:30\nJA1,1/14/"
+				    "2027,u,9:05,u,12:30"),
+		USUAL);
 }
 
 #define ALTERNATE HEADINGS ",alternate,alternate_pad\nJA1,46391,u,9:05,u,12:30,"

@@ -82,6 +82,19 @@ static void put_ignored(struct json *json, const struct sheet *sheet)
 	json_end(json);
 }
 
+static bool read_date_order(
+	struct http_request *request, enum sheet_date_order *out)
+{
+	const char *text = http_parameter(request, "date_order");
+
+	*out = SHEET_ANY_ORDER;
+	if (text == NULL || sheet_date_order_parse(out, text))
+		return true;
+	web_refuse(request, HTTP_BAD_REQUEST, "parameter",
+		"date_order: expected dmy, mdy or ymd");
+	return false;
+}
+
 static void serve_schedule(struct http_request *request)
 {
 	static struct schedule schedule;
@@ -93,6 +106,7 @@ static void serve_schedule(struct http_request *request)
 
 	if (!web_has_bytes(request) ||
 		!web_language(request, &sheet.is_japanese) ||
+		!read_date_order(request, &schedule.dates.chosen) ||
 		!put_as_of(request, json))
 		return;
 
@@ -101,6 +115,7 @@ static void serve_schedule(struct http_request *request)
 	schedule_read(&schedule, &sheet, request->body);
 	json_end(json);
 	json_bool(json, "more", sheet.mistakes > ANSWER_MISTAKES_MAX);
+	json_bool(json, "needs_date_order", schedule.dates.needs_order);
 	put_ignored(json, &sheet);
 
 	json_array(json, "flights");

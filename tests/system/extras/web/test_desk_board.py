@@ -391,6 +391,15 @@ def a_file_is_booked_once(board, path, flights):
     board.offers("Row 3, column departure")
     assert not board.read("#side .sign")
 
+    path.write_text(
+        "Week 2\nserial,date,from,departure,to,arrival,pilot\nJA1,1/2/27,naha,9h,naha,9h"
+    )
+    board.upload(path)
+    board.offers("Choose the order of day, month and year")
+    board.press("[name=mdy]")
+    board.offers("Row 3, column departure")
+    board.offers('Row 2: column 7, "pilot", is ignored')
+
     board.actions = 0
     board.upload(schedule(path, flights))
     board.offers("New flights: 40.")

@@ -17,16 +17,18 @@ const UPLOAD_MS = 30000;
  * order of row. `ignored` has a warning for each column that was not read. Throw if
  * the server does not answer.
  * @param {Uint8Array<ArrayBuffer>} bytes
- * @returns {Promise<{flights: PlanWish[], mistakes: Mistake[], ignored: string[]}>}
+ * @param {string} dateOrder "dmy", "mdy", "ymd", or "" if the user has not chosen
+ * @returns {Promise<{flights: PlanWish[], mistakes: Mistake[], ignored: string[],
+ *   needsDateOrder?: boolean}>}
  */
-export async function readSchedule(bytes) {
+export async function readSchedule(bytes, dateOrder) {
   if (bytes.length > KIB_MAX * 1024) {
     const text = say("the file has more than {0} KiB; split it", KIB_MAX);
     return {flights: [], mistakes: [{row: 1, column: "", text}], ignored: []};
   }
 
-  const {flights, mistakes, more, ignored} = await post(
-    `schedule?lang=${settings.language}`,
+  const {flights, mistakes, more, ignored, needs_date_order} = await post(
+    `schedule?lang=${settings.language}${dateOrder && `&date_order=${dateOrder}`}`,
     bytes,
     UPLOAD_MS,
   );
@@ -59,6 +61,7 @@ export async function readSchedule(bytes) {
       alternate_pad: one.alternate_pad,
     })),
     mistakes,
+    needsDateOrder: needs_date_order,
     ignored: ignored.map(({row, text}) => say("Row {0}: {1}", row, text)),
   };
 }

@@ -134,11 +134,22 @@ export function importTask(desk, file, ask) {
   const request = boardRequest("import"),
     edit = editorOf(request, ask),
     bytes = file.arrayBuffer();
+  let dateOrder = "",
+    offersDateOrder = false;
 
   async function plan() {
-    const {flights, mistakes, ignored} = await readSchedule(
+    const {flights, mistakes, ignored, needsDateOrder} = await readSchedule(
       new Uint8Array(await bytes),
+      dateOrder,
     );
+    offersDateOrder ||= needsDateOrder;
+    if (needsDateOrder)
+      return emptyOffer(
+        say(
+          "The dates in this file are ambiguous. Choose the order of day, month and year.",
+        ),
+      );
+
     const texts = mistakes.map(({row, column, text}) =>
       column
         ? say("Row {0}, column {1}: {2}", row, column, text)
@@ -155,6 +166,19 @@ export function importTask(desk, file, ask) {
   function fields(offer) {
     const changed = countOf(offer, "changed", "differs");
     return [
+      offersDateOrder &&
+        choiceShape(
+          {
+            dmy: say("Day/month/year"),
+            mdy: say("Month/day/year"),
+            ymd: say("Year/month/day"),
+          },
+          dateOrder,
+          (name) => {
+            dateOrder = name;
+            ask();
+          },
+        ),
       offer.flights.length > 0 &&
         el(
           "p",
