@@ -8,6 +8,7 @@
 
 #include "contract/contract.h"
 #include "po/po.h"
+#include "sheet/names.h"
 #include "sheet/times.h"
 #include "text/scan.h"
 
@@ -54,14 +55,12 @@ static const struct sheet_column columns[] = {
 
 static void read_aircraft(struct sheet *sheet, struct aircraft_id *out)
 {
-	const char *text = sheet->cells[SCHEDULE_AIRCRAFT];
+	char *text = sheet->cells[SCHEDULE_AIRCRAFT];
+	const char *why = sheet_restore_digits(text);
 	enum err err = aircraft_id_read(out, view_text(text));
 
-	if (strstr(text, "E+") != NULL)
-		sheet_refuse(sheet, SCHEDULE_AIRCRAFT,
-			N_("the spreadsheet has rounded this as a number; "
-			   "format "
-			   "the column as text, and type it again"));
+	if (why != NULL)
+		sheet_refuse(sheet, SCHEDULE_AIRCRAFT, why);
 	else if (err != ERR_OK)
 		sheet_refuse(sheet, SCHEDULE_AIRCRAFT,
 			aircraft_id_advice(err, sheet->is_japanese));

@@ -11,6 +11,7 @@
 #include "config/duration.h"
 #include "fuzz/targets.h"
 #include "sheet/coordinates.h"
+#include "sheet/names.h"
 #include "sheet/schedule.h"
 #include "text/number.h"
 #include "wire/wire.h"
@@ -106,6 +107,10 @@ void fuzz_sheet(struct view bytes)
 	for (size_t i = 0; i < bytes.size && i + 1 < sizeof(places[2]); i++)
 		places[2][i] = (char)bytes.data[i];
 	for (size_t i = 0; i < 3; i++) {
+		char pads[SHEET_CELL_SIZE];
+
+		if (sheet_split_pads(pads, &(bool){}, places[i]) == NULL)
+			CHECK(strpbrk(pads, " ;") == NULL);
 		if (coordinates_parse(at, places[i]))
 			CHECK(fabs(at[0]) <= 90 && fabs(at[1]) <= 180);
 		if (coordinate_parse(at, places[i], AXIS_LATITUDE))

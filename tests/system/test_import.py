@@ -316,7 +316,10 @@ def test_ports_are_registered_once(cluster):
     expected = ["3 longitude", *("4 " + name for name in columns), "5 name", "6 controller"]
     assert mistakes(load(wrong, code=1)) == expected
     dry = load("Our ports\r\n" + good, "--dry-run")
-    assert "35.553333,139.781111  UTC+09:00" in dry["planned"][0]["text"]
+    assert dry["planned"][0]["text"] == (
+        "pier  35.553333,139.781111  UTC+09:00  pads (3): A/n, B/n, C  第１桟橋"
+        "  after=30s  duration=5m"
+    )
     assert [(one["row"], one["position"], one["column"]) for one in dry["ignored"]] == [
         (2, 10, "platform")
     ]

@@ -22,6 +22,7 @@
 #include "plan/grow.h"
 #include "service/memory.h"
 #include "sheet/coordinates.h"
+#include "sheet/names.h"
 #include "wallet/location.h"
 #include "wallet/policy.h"
 #include "wallet/profile.h"
@@ -30,7 +31,7 @@
 #include "wire/wire.h"
 
 enum { ROWS_MAX = 10000, FILE_BYTES_MAX = 4 << 20 };
-enum { PADS_TEXT_SIZE = PERCH_PADS_MAX * 2 * (PERCH_NAME_MAX + 1) };
+enum { PADS_TEXT_SIZE = PERCH_PADS_MAX * (2 * PERCH_NAME_MAX + 3) };
 enum {
 	NAME,
 	CONTROLLER,
@@ -97,7 +98,7 @@ struct port_row {
 	size_t row;
 	struct perch_port port;
 	struct perch_profile profile;
-	bool has_location, has_zone;
+	bool has_location, has_zone, has_doubtful_pads;
 	double location[2];
 	struct zone zone;
 	bool is_wrong, is_new, has_new_controller;
@@ -179,16 +180,16 @@ static void read_identity(
 		check_unique(sheet, CONTROLLER, row, &self->by_controller);
 }
 
-static void read_pads(struct sheet *sheet, struct perch_port *port)
+static void read_pads(struct sheet *sheet, struct port_row *row)
 {
-	char list[SHEET_CELL_SIZE] = "";
-	size_t size = 0;
+	struct perch_port *port = &row->port;
+	char list[SHEET_CELL_SIZE];
+	const char *why = sheet_split_pads(
+		list, &row->has_doubtful_pads, sheet->cells[PADS]);
 
-	for (const char *at = sheet->cells[PADS]; *at != '\0'; at++) {
-		if (strchr(" ,;", *at) == NULL)
-			list[size++] = *at;
-		else if (size > 0 && list[size - 1] != ',')
-			list[size++] = ',';
+	if (why != NULL) {
+		sheet_refuse(sheet, PADS, why);
+		return;
 	}
 
 	bool is_valid = wallet_parse_pads(port, list) && port->pads_count > 0;
@@ -201,8 +202,9 @@ static void read_pads(struct sheet *sheet, struct perch_port *port)
 	}
 	if (!is_valid && sheet->cells[PADS][0] != '\0')
 		sheet_refuse(sheet, PADS,
-			N_("expected 1 to 16 different pads, like A/north "
-			   "B/north C"));
+			N_("expected 1 to 16 different pads, like "
+			   "A/north,B/north,C; a name is 1 to 32 letters, "
+			   "digits, _ or -"));
 }
 
 /* JGD2011 and JGD2024 agree with WGS 84. The Tokyo datum is 465 m off. */
@@ -305,7 +307,11 @@ static void read_profile(struct sheet *sheet, struct perch_profile *out)
 		sheet_refuse(sheet, DISPLAY_NAME,
 			N_("expected one line of at most 128 bytes, without "
 			   "invisible characters"));
-	if (number[0] != '\0' && !profile_parse_telephone(number, out))
+
+	const char *why = sheet_restore_digits(sheet->cells[TELEPHONE]);
+	if (why != NULL)
+		sheet_refuse(sheet, TELEPHONE, why);
+	else if (number[0] != '\0' && !profile_parse_telephone(number, out))
 		sheet_refuse(sheet, TELEPHONE,
 			N_("expected 3 to 15 digits in at most 24 characters, "
 			   "like +81-3-0000-0000"));
@@ -336,7 +342,7 @@ static void read_row(
 	row->row = sheet->row;
 	row->port.pads_count = 0;
 	read_identity(self, sheet, row);
-	read_pads(sheet, &row->port);
+	read_pads(sheet, row);
 	read_location(sheet, row);
 	check_datum(sheet);
 	read_zone(self, sheet, row);
@@ -533,25 +539,34 @@ static bool has_pad(const struct perch_port *port, const struct perch_pad *pad)
 	return found != NULL && strcmp(group_of(found), group_of(pad)) == 0;
 }
 
-static void compare_pads(const struct import *import,
-	const struct perch_port *listed, const struct perch_port *port)
+static const char *format_pads(char out[PADS_TEXT_SIZE],
+	const struct perch_port *port, const char *separator)
 {
-	bool is_same = listed->pads_count == port->pads_count;
-	char list[PADS_TEXT_SIZE] = "";
 	size_t used = 0;
 
+	out[0] = '\0';
 	for (size_t i = 0; i < port->pads_count; i++) {
 		const struct perch_pad *pad = &port->pads[i];
 		bool has_group = strcmp(group_of(pad), pad->name) != 0;
 
-		is_same &= has_pad(listed, pad);
-		used += (size_t)snprintf(list + used, sizeof(list) - used,
-			"%s%s%s%s", i > 0 ? " " : "", pad->name,
+		used += (size_t)snprintf(out + used, PADS_TEXT_SIZE - used,
+			"%s%s%s%s", i > 0 ? separator : "", pad->name,
 			has_group ? "/" : "", has_group ? pad->group : "");
 	}
+	return out;
+}
 
+static void compare_pads(const struct import *import,
+	const struct perch_port *listed, const struct perch_port *port)
+{
+	bool is_same = listed->pads_count == port->pads_count;
+	char list[PADS_TEXT_SIZE];
+
+	for (size_t i = 0; i < port->pads_count; i++)
+		is_same &= has_pad(listed, &port->pads[i]);
 	if (!is_same)
-		warn_of_cell(import, PADS, list, "set-port");
+		warn_of_cell(
+			import, PADS, format_pads(list, port, " "), "set-port");
 }
 
 static void compare_times(const struct import *import,
@@ -648,20 +663,47 @@ static void report_existing(struct import *import, const struct port_row *row,
 	compare_profile(import, &row->profile, &facts->profile);
 }
 
+/* Print the values that will be stored, not the cells. */
 static void print_port(const struct import *import, const struct port_row *row)
 {
-	char place[64], offset[16], text[SHEET_CELL_SIZE + 300];
+	const struct perch_port *port = &row->port;
+	const char *names[] = {
+		row->profile.display_name, row->profile.telephone};
+	const int64_t times[] = {port->lead, port->before, port->after,
+		port->duration, port->hold, port->no_show};
+	char part[64], pads[PADS_TEXT_SIZE], text[PADS_TEXT_SIZE + 800];
+	FILE *out = fmemopen(text, sizeof(text), "w");
 
-	snprintf(place, sizeof(place), "%.6f,%.6f", row->location[0],
+	CHECK(out != NULL);
+	snprintf(part, sizeof(part), "%.6f,%.6f", row->location[0],
 		row->location[1]);
-	snprintf(text, sizeof(text), "%s  %s  UTC%s  %s  %s", row->port.name,
+	fprintf(out, "%s  %s  ", port->name,
 		row->has_location
-			? place
-			: wallet_localize(import->wallet, "no location"),
-		row->has_zone ? policy_format_offset(offset, row->zone.offset)
-			      : "",
-		import->sheet.cells[PADS], row->profile.display_name);
+			? part
+			: wallet_localize(import->wallet, "no location"));
+	fprintf(out, "UTC%s  ",
+		row->has_zone ? policy_format_offset(part, row->zone.offset)
+			      : "");
+	fprintf(out, wallet_localize(import->wallet, "pads (%zu): %s"),
+		port->pads_count, format_pads(pads, port, ", "));
+	for (size_t i = 0; i < 2; i++) {
+		if (names[i][0] != '\0')
+			fprintf(out, "  %s", names[i]);
+	}
+	for (size_t i = LEAD; i <= NO_SHOW; i++) {
+		if (times[i - LEAD] != 0)
+			fprintf(out, "  %s=%s", columns[i].heading,
+				duration_format(part, times[i - LEAD]));
+	}
+	fclose(out);
+
 	import_print(import, "planned", text);
+	if (row->has_doubtful_pads)
+		import_warn(import,
+			wallet_localize(import->wallet,
+				"each word in the column pads is a separate "
+				"pad; put commas between pads, and write a "
+				"name of several words like Main-roof"));
 }
 
 static bool is_reason(const char *reason, enum refusal code)

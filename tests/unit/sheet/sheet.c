@@ -9,6 +9,7 @@
 
 #include "config/duration.h"
 #include "sheet/coordinates.h"
+#include "sheet/names.h"
 #include "sheet/schedule.h"
 
 #define HEADINGS "aircraft,date,from,departure,to,arrival"
@@ -311,6 +312,70 @@ TEST(every_mistake_has_its_place)
 	assert_int_equal(schedule.flights[0].row, 6);
 	assert_int_equal(schedule.flights[1].slot_ms, 150000);
 	assert_string_equal(schedule.flights[1].halves[1].pad, "A");
+}
+
+TEST(serial_numbers_that_became_numbers)
+{
+	/* NULL: the cell is refused. */
+	static const char *const cases[][2] = {
+		{"1581234567.0", "1581234567"},
+		{"1581234567,00", "1581234567"},
+		{"1581E123", "1581E123"},
+		{"1581E-123", "1581E123"},
+		{"1581.2345", "15812345"},
+		{"JA1.0", "JA10"},
+		{"15812345678901234567", "15812345678901234567"},
+		{"1581234567890120000-0", "15812345678901200000"},
+		{"15812345678901200000", NULL},
+		{"9581234567890124.0", NULL},
+		{"123.000", NULL},
+		{"1.58E+09", NULL},
+		{"1,58e+09", NULL},
+		{"1.58E9", NULL},
+		{"1.23E-05", NULL},
+		{"2E+09", NULL},
+	};
+	char text[256];
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++) {
+		snprintf(text, sizeof(text),
+			HEADINGS "\n\"%s\",46391,u,9:05,u,12:30", cases[i][0]);
+		assert_string_equal(outcome_of(text),
+			cases[i][1] != NULL ? USUAL : "2:aircraft");
+		if (cases[i][1] != NULL)
+			assert_string_equal(
+				schedule.flights[0].aircraft.text, cases[i][1]);
+	}
+}
+
+TEST(lists_of_pads)
+{
+	/* "": the cell is refused. "?": it causes a warning. */
+	static const char *const cases[][2] = {
+		{"A/north B/north C", "A/north,B/north,C"},
+		{", A/n, B/n  C ;", "A/n,B/n,C"},
+		{"north , south; P1 P2", "north,south,P1,P2"},
+		{"pad", "pad"},
+		{"pad1 pad2", "pad1,pad2"},
+		{"north south", "north,south?"},
+		{"Roof A", "Roof,A?"},
+		{"North pad, South deck", ""},
+		{"Main roof, B", ""},
+		{"North pad", ""},
+		{"Pad 1", ""},
+		{"A pad/roof", ""},
+		{"A and B", ""},
+	};
+	char list[SHEET_CELL_SIZE], text[SHEET_CELL_SIZE + 1];
+	bool is_doubtful;
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++) {
+		text[0] = '\0';
+		if (sheet_split_pads(list, &is_doubtful, cases[i][0]) == NULL)
+			snprintf(text, sizeof(text), "%s%s", list,
+				is_doubtful ? "?" : "");
+		assert_string_equal(text, cases[i][1]);
+	}
 }
 
 TEST(coordinates)

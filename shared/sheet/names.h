@@ -1,0 +1,19 @@
+/* sheet/names.h -- identifiers in cells, where a misreading gives another valid
+ * identifier. Each function returns NULL, or the cause and the fix of a
+ * mistake, not yet translated.
+ */
+#ifndef PERCH_SHEET_NAMES_H
+#define PERCH_SHEET_NAMES_H
+
+#include "sheet/sheet.h"
+
+/* Restore a serial or telephone number that a program has written as a decimal
+ * number, like 1581234567.0. The cell changes only on success. */
+const char *sheet_restore_digits(char *cell);
+
+/* Write a list of pads with only commas between them. `is_doubtful`: a space
+ * was read as a separator, although it might be part of a name. */
+const char *sheet_split_pads(
+	char out[SHEET_CELL_SIZE], bool *is_doubtful, const char *cell);
+
+#endif
