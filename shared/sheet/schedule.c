@@ -5,12 +5,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "contract/contract.h"
 #include "po/po.h"
 #include "sheet/names.h"
 #include "sheet/times.h"
-#include "text/scan.h"
+#include "text/number.h"
 
 /* 23:50 to 00:10 crosses midnight, but 12:50 to 1:10 is a slip. */
 #define OVERNIGHT_MS_MAX (6 * LOCAL_HOUR_MS)
@@ -83,17 +84,21 @@ static time_ms read_date(struct schedule *self, struct sheet *sheet)
 
 static time_ms read_slot(struct sheet *sheet)
 {
-	const char *at = sheet->cells[SCHEDULE_SLOT];
-	int64_t minutes = 0;
-	double fraction = 0;
+	char text[SHEET_CELL_SIZE];
+	char *comma = strchr(
+		memcpy(text, sheet->cells[SCHEDULE_SLOT], sizeof(text)), ',');
+	double minutes = 0;
+	time_ms slot = 0;
 
-	if (*at == '\0')
+	if (text[0] == '\0')
 		return 0;
-	if (scan_digits(&at, &minutes, 1, 4))
-		(void)scan_fraction(&at, &fraction, ".,");
+	if (comma != NULL)
+		*comma = '.';
 
-	time_ms slot = (minutes * 60 + (int64_t)(fraction * 60 + 0.5)) * 1000;
-	if (*at != '\0' || slot < WINDOW_MS_MIN || slot > WINDOW_MS_MAX)
+	if (!number_is_hexadecimal(text) && number_parse(&minutes, text) &&
+		minutes > 0 && minutes <= WINDOW_MS_MAX)
+		slot = (time_ms)(minutes * 60 + 0.5) * 1000;
+	if (slot < WINDOW_MS_MIN || slot > WINDOW_MS_MAX)
 		sheet_refuse(sheet, SCHEDULE_SLOT,
 			N_("expected minutes, like 5, and 1440 at most"));
 	return slot;
@@ -110,17 +115,16 @@ static const struct schedule_port *read_port(
 		return NULL;
 	const struct schedule_port *port =
 		fits ? self->find_port(sheet->context, name) : NULL;
-	if (port != NULL)
-		return port;
-
 	for (size_t i = 0; fits && name[i] != '\0'; i++)
 		small[i] = (char)tolower((uint8_t)name[i]);
-	sheet_refuse(sheet, column,
-		fits && self->find_port(sheet->context, small) != NULL
-			? N_("no port has this name; write it in small letters")
-			: N_("no port has this name; give the port's unique "
-			     "name, not its display name"));
-	return NULL;
+	if (port == NULL && fits)
+		port = self->find_port(sheet->context, small);
+
+	if (port == NULL)
+		sheet_refuse(sheet, column,
+			N_("no port has this name; give the port's unique "
+			   "name, not its display name"));
+	return port;
 }
 
 static void read_pad(struct sheet *sheet, struct schedule_half *half,
@@ -128,12 +132,16 @@ static void read_pad(struct sheet *sheet, struct schedule_half *half,
 {
 	const char *name = sheet->cells[column];
 	char list[PERCH_PADS_MAX * (PERCH_NAME_MAX + 2)] = "";
-	size_t used = 0;
+	size_t used = 0, alike = 0;
 
 	if (name[0] == '\0')
 		return;
+	/* Two pads may differ only in their letter case. */
+	for (size_t i = 0; i < port->pads_count; i++)
+		alike += strcasecmp(port->pads[i].name, name) == 0;
 	for (size_t i = 0; i < port->pads_count; i++) {
-		if (strcmp(port->pads[i].name, name) == 0) {
+		if ((alike == 1 ? strcasecmp : strcmp)(
+			    port->pads[i].name, name) == 0) {
 			memcpy(half->pad, port->pads[i].name,
 				sizeof(half->pad));
 			return;

@@ -385,6 +385,6 @@ def test_the_server_reads_a_schedule(cluster):
 
     assert len(post("JA1,2027-01-04,naha,9:00,naha,9:10,,A".ljust(1_000_000, "\n"))["flights"]) == 1
 
-    read = post("JA1,2027-01-04,Naha,9:00,naha,9:10,,Z\n" * 501)
+    read = post("JA1,2027-01-04,Nara,9:00,naha,9:10,,Z\n" * 501)
     assert read["more"] and len(read["mistakes"]) == 1000 and not read["flights"]
-    assert "小文字" in read["mistakes"][0]["text"]
+    assert "ポート" in read["mistakes"][0]["text"]

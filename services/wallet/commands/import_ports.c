@@ -237,6 +237,15 @@ static void read_location(struct sheet *sheet, struct port_row *row)
 		sheet_refuse(sheet, LOCATION,
 			N_("a location is LATITUDE,LONGITUDE in degrees, like "
 			   "35.5494,139.7798"));
+	if (has_parts && (sheet->cells[LATITUDE][0] == '\0' ||
+				 sheet->cells[LONGITUDE][0] == '\0')) {
+		sheet_mistake(sheet,
+			sheet->cells[LATITUDE][0] == '\0' ? LATITUDE
+							  : LONGITUDE,
+			N_("the other coordinate is given, but this one is "
+			   "missing; give both or neither"));
+		has_parts = false;
+	}
 	if (has_parts && !coordinate_parse(&row->location[0],
 				 sheet->cells[LATITUDE], AXIS_LATITUDE))
 		sheet_refuse(sheet, LATITUDE,

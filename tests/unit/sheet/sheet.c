@@ -283,9 +283,9 @@ TEST(forms_of_files)
 TEST(each_column_is_read_or_listed)
 {
 	assert_string_equal(
-		outcome_of(
-			HEADINGS ",arrival_pad,slot (min),Alternate "
-				 "Port,Notes,,,serial\n" ROW ",A,20,b,,x,,JA2"),
+		outcome_of(HEADINGS ",arrival_pad,slot (min),Alternate "
+				    "Port,Notes,,,serial\n" ROW
+				    ",a,2.0E+01,B,,x,,JA2"),
 		USUAL);
 	assert_string_equal(schedule.flights[0].aircraft.text, "JA1");
 	assert_string_equal(schedule.flights[0].halves[1].pad, "A");
@@ -304,7 +304,7 @@ TEST(every_mistake_has_its_place)
 						"ja-1,46391,u,10:00,u,10:10,A,"
 						"2.5,\"two\n\"\"lines\"\",\"\n"
 						"\n"
-						"1.58E+19,46391,U,,u,9:00,B,0\n"
+						"1.58E+19,46391,X,,u,9:00,B,0\n"
 						"JA1,46391,u,10:12,u,10:30\n"
 						"JA1,46391,u,9:40,u,9:55\n"),
 		"4:departure 4:aircraft 4:slot 4:from 4:to_pad 5:departure");
