@@ -248,30 +248,18 @@ static bool read_cells(struct sheet *self, const char **faults)
 
 /* ---- headings ---- */
 
-/* Copy a heading, up to a character of `ends`, in the form that is compared: in
- * small letters, without spaces and punctuation. Return where it has ended. A
- * word in brackets stays, because "departure (UTC)" is not "departure". */
-static const char *fold_heading(
-	char out[SHEET_CELL_SIZE], const char *text, const char *ends)
+/* Convert a heading to the form that is compared: small letters, without spaces
+ * and punctuation. A word in brackets stays, because "departure (UTC)" is not
+ * "departure". */
+static void fold_heading(char *text)
 {
-	for (; strchr(ends, *text) == NULL; text++) {
+	char *out = text;
+
+	for (; *text != '\0'; text++) {
 		if (strchr(" _-./:*()[]", *text) == NULL)
 			*out++ = (char)tolower((uint8_t)*text);
 	}
 	*out = '\0';
-	return text;
-}
-
-static bool is_listed(const char *folded, const char *list)
-{
-	char entry[SHEET_CELL_SIZE];
-
-	do {
-		list = fold_heading(entry, list, ",");
-		if (strcmp(entry, folded) == 0)
-			return true;
-	} while (*list++ != '\0');
-	return false;
 }
 
 /* True if a letter is added or missing, or two are swapped. A replaced letter
@@ -293,43 +281,59 @@ enum likeness { UNLIKE, SLIP, SYNONYM, SAME };
 
 /* How well a row serves as the headings. */
 struct headings {
-	const char *japanese[SHEET_COLUMNS_MAX]; /* the synonyms */
+	/* Folded. Each synonym has a comma before and after it. */
+	struct spellings {
+		char own[SHEET_QUOTE_SIZE], synonyms[SHEET_CELL_SIZE];
+	} spellings[SHEET_COLUMNS_MAX];
 	struct match {
 		enum likeness likeness;
 		size_t position, rival; /* from 1; the rival is equally alike */
 	} matches[SHEET_COLUMNS_MAX];
 };
 
-static enum likeness compare_heading(const char *folded,
-	const struct sheet_column *column, const char *japanese)
+static void fold_spellings(
+	struct spellings *out, const struct sheet_column *column)
 {
-	char own[SHEET_CELL_SIZE];
+	const char *list = column->synonyms != NULL ? column->synonyms : "";
 
-	(void)fold_heading(own, column->heading, "");
-	if (strcmp(folded, own) == 0)
+	snprintf(out->own, sizeof(out->own), "%s", column->heading);
+	snprintf(out->synonyms, sizeof(out->synonyms), ",%s,%s,", list,
+		po_text(list[0] != '\0', list));
+	fold_heading(out->own);
+	fold_heading(out->synonyms);
+}
+
+static enum likeness compare_heading(
+	const char *folded, const struct spellings *spellings)
+{
+	size_t size = strlen(folded);
+
+	if (strcmp(folded, spellings->own) == 0)
 		return SAME;
-	if (column->synonyms != NULL && (is_listed(folded, column->synonyms) ||
-						is_listed(folded, japanese)))
-		return SYNONYM;
-	return is_slip(folded, own) ? SLIP : UNLIKE;
+	for (const char *at = strstr(spellings->synonyms, folded); at != NULL;
+		at = strstr(at + 1, folded)) {
+		if (strcspn(at, ",") == size && at[-1] == ',')
+			return SYNONYM;
+	}
+	return is_slip(folded, spellings->own) ? SLIP : UNLIKE;
 }
 
 static void match_heading(struct sheet *self, struct headings *headings,
 	const struct raw_cell *raw)
 {
 	struct sheet_file_column *column = &self->file_columns[self->width - 1];
-	char text[SHEET_CELL_SIZE], folded[SHEET_CELL_SIZE];
+	char text[SHEET_CELL_SIZE];
 
 	column->is_ignored =
 		clean_cell(text, raw, false) != NULL || text[0] != '\0';
 	(void)quote(column->heading, text);
-	(void)fold_heading(folded, text, "");
+	fold_heading(text);
 
-	for (size_t i = 0;
-		folded[0] != '\0' && self->columns[i].heading != NULL; i++) {
+	for (size_t i = 0; text[0] != '\0' && self->columns[i].heading != NULL;
+		i++) {
 		struct match *match = &headings->matches[i];
-		enum likeness likeness = compare_heading(
-			folded, &self->columns[i], headings->japanese[i]);
+		enum likeness likeness =
+			compare_heading(text, &headings->spellings[i]);
 
 		if (likeness > match->likeness)
 			*match = (struct match){likeness, self->width};
@@ -458,11 +462,21 @@ static void check_titles(struct sheet *self, struct view titles)
 static void refuse_headless(struct sheet *self)
 {
 	char list[SHEET_CELL_SIZE];
+	struct view bytes = self->rest;
+	struct raw_cell raw;
 
-	if (self->rest.size == 0)
+	/* An open quotation mark hides the headings. read_cell reports it. */
+	self->separator = ',';
+	for (; self->rest.size > 0; self->row += raw.ends_row) {
+		if (!read_cell(self, &raw))
+			return;
+	}
+
+	self->row = 1;
+	if (bytes.size == 0)
 		sheet_mistake(self, SHEET_NO_COLUMN,
 			N_("the file is empty; save the sheet again"));
-	else if (!text_is_utf8(self->rest))
+	else if (!text_is_utf8(bytes))
 		sheet_mistake(self, SHEET_NO_COLUMN,
 			N_("the file has no known headings, and is not UTF-8; "
 			   "save it as \"CSV UTF-8\""));
@@ -478,11 +492,8 @@ static void read_headings(struct sheet *self)
 	const struct sheet_column *columns = self->columns;
 	struct headings headings;
 
-	for (size_t i = 0; columns[i].heading != NULL; i++) {
-		if (columns[i].synonyms != NULL)
-			headings.japanese[i] =
-				po_text(true, columns[i].synonyms);
-	}
+	for (size_t i = 0; columns[i].heading != NULL; i++)
+		fold_spellings(&headings.spellings[i], &columns[i]);
 	struct view table = find_headings(self, &headings);
 	if (table.size == 0) {
 		refuse_headless(self);
@@ -535,14 +546,26 @@ static bool check_required(struct sheet *self, const char *const *faults)
 	const struct sheet_column *columns = self->columns;
 	char list[SHEET_CELL_SIZE];
 	size_t filled = 0;
+	bool has_headings = true;
 
-	for (size_t i = 0; columns[i].heading != NULL; i++)
-		filled += columns[i].is_required &&
-			  (self->cells[i][0] != '\0' || faults[i] != NULL);
+	for (size_t i = 0; columns[i].heading != NULL; i++) {
+		if (!columns[i].is_required)
+			continue;
+		filled += self->cells[i][0] != '\0' || faults[i] != NULL;
+		has_headings &=
+			strcmp(self->cells[i],
+				self->file_columns[self->positions[i] - 1]
+					.heading) == 0;
+	}
+	if (has_headings) {
+		sheet_mistake(self, SHEET_NO_COLUMN,
+			N_("the row repeats the headings; remove it"));
+		return false;
+	}
 	if (filled <= 1) {
 		sheet_mistake(self, SHEET_NO_COLUMN,
-			N_("the row has no %s; fill them in, or remove the row "
-			   "if it has totals, units or a note"),
+			N_("the cells %s are empty; fill them in, or remove "
+			   "the row if it has totals, units or a note"),
 			list_empty(list, self));
 		return false;
 	}

@@ -102,14 +102,17 @@ static const struct schedule_port *on_name(void *context, const char *name)
 	return NULL;
 }
 
-/* Read the file once for its names of ports, and fetch those ports together. */
+/* Read the file once for its ignored columns and its names of ports, and fetch
+ * those ports together. */
 static void fetch_ports(struct flight_import *self, struct schedule *schedule)
 {
 	struct named_ports names = {};
-	struct sheet sheet = {.context = &names};
+	struct sheet sheet = {.is_japanese = self->import.sheet.is_japanese,
+		.context = &names};
 
 	schedule->find_port = on_name;
 	schedule_read(schedule, &sheet, self->import.bytes);
+	import_list_ignored(&self->import, &sheet);
 	fetch_needs(&self->planning.fetch, names.needs, names.count);
 	free(names.needs);
 }
@@ -140,7 +143,6 @@ static void read_rows(struct flight_import *self)
 	fetch_ports(self, &schedule);
 	schedule.find_port = on_port;
 	schedule_read(&schedule, &self->import.sheet, self->import.bytes);
-	import_list_ignored(&self->import, &self->import.sheet);
 	for (size_t i = 0; i < schedule.count; i++)
 		wishes[i] = wish_of(&schedule.flights[i]);
 	self->planning.request.flights = wishes;

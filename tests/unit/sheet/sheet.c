@@ -256,6 +256,7 @@ TEST(forms_of_files)
 		{"PK\3\4", "1:"},
 		{"", "1:"},
 		{ROW, "1:"},
+		{"Title\n\"Week 2\n" HEADINGS "\n" ROW, "2:"},
 		{"aircraft|date|from|departure|to|arrival\n" ROW, "1:"},
 		/* titles, and rows that are no flights */
 		{"Flights of week 2,,,,,\n,,,,,\n" HEADINGS "\n" ROW, USUAL},
@@ -266,6 +267,7 @@ TEST(forms_of_files)
 		{"Title\n\naircraft,date,from,departure,arrival\n", "3:to"},
 		{"Title\n" ROW "\n" HEADINGS "\n" ROW, "2:"},
 		{HEADINGS ",slot\n,,,,,,min\n" ROW "\nTotal,,,,,,5", "2: 4:"},
+		{HEADINGS "\n" ROW "\n" HEADINGS, "3:"},
 		/* synonyms */
 		{"Serial No.,Flight Date,Origin,Take-off,Destination,ETA\n" ROW,
 			USUAL},
