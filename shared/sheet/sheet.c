@@ -11,7 +11,7 @@
 
 enum { QUOTED_BYTES_MAX = 60 };
 
-enum { HEADINGS_ROW_MAX = 100 };
+enum { HEADINGS_ROW_MAX = 20 };
 
 /* ---- mistakes ---- */
 
@@ -285,7 +285,7 @@ struct headings {
 	struct spellings {
 		char own[SHEET_QUOTE_SIZE], synonyms[SHEET_CELL_SIZE];
 	} spellings[SHEET_COLUMNS_MAX];
-	struct match {
+	struct heading_match {
 		enum likeness likeness;
 		size_t position, rival; /* from 1; the rival is equally alike */
 	} matches[SHEET_COLUMNS_MAX];
@@ -303,18 +303,15 @@ static void fold_spellings(
 	fold_heading(out->synonyms);
 }
 
-static enum likeness compare_heading(
-	const char *folded, const struct spellings *spellings)
+/* `entry` is the folded heading between two commas. */
+static enum likeness compare_heading(const char *folded, const char *entry,
+	const struct spellings *spellings)
 {
-	size_t size = strlen(folded);
-
 	if (strcmp(folded, spellings->own) == 0)
 		return SAME;
-	for (const char *at = strstr(spellings->synonyms, folded); at != NULL;
-		at = strstr(at + 1, folded)) {
-		if (strcspn(at, ",") == size && at[-1] == ',')
-			return SYNONYM;
-	}
+	if (strchr(folded, ',') == NULL &&
+		strstr(spellings->synonyms, entry) != NULL)
+		return SYNONYM;
 	return is_slip(folded, spellings->own) ? SLIP : UNLIKE;
 }
 
@@ -322,21 +319,22 @@ static void match_heading(struct sheet *self, struct headings *headings,
 	const struct raw_cell *raw)
 {
 	struct sheet_file_column *column = &self->file_columns[self->width - 1];
-	char text[SHEET_CELL_SIZE];
+	char text[SHEET_CELL_SIZE], entry[SHEET_CELL_SIZE + 2];
 
 	column->is_ignored =
 		clean_cell(text, raw, false) != NULL || text[0] != '\0';
 	(void)quote(column->heading, text);
 	fold_heading(text);
+	snprintf(entry, sizeof(entry), ",%s,", text);
 
 	for (size_t i = 0; text[0] != '\0' && self->columns[i].heading != NULL;
 		i++) {
-		struct match *match = &headings->matches[i];
+		struct heading_match *match = &headings->matches[i];
 		enum likeness likeness =
-			compare_heading(text, &headings->spellings[i]);
+			compare_heading(text, entry, &headings->spellings[i]);
 
 		if (likeness > match->likeness)
-			*match = (struct match){likeness, self->width};
+			*match = (struct heading_match){likeness, self->width};
 		else if (likeness == match->likeness && likeness >= SYNONYM)
 			match->rival = self->width;
 	}
@@ -407,7 +405,7 @@ static struct view find_headings(struct sheet *self, struct headings *headings)
 }
 
 static void take_match(
-	struct sheet *self, size_t column, const struct match *match)
+	struct sheet *self, size_t column, const struct heading_match *match)
 {
 	if (match->likeness == UNLIKE) {
 		if (self->columns[column].is_required)
