@@ -172,9 +172,6 @@ static const char *clean_cell(
 	if (!text_is_utf8(view_of(raw->bytes, raw->size)))
 		return N_("the cell is not UTF-8; save the file as \"CSV "
 			  "UTF-8\"");
-	if (memchr(raw->bytes, '\0', raw->size) != NULL)
-		return N_("the cell contains an invisible NUL character; type "
-			  "its text again");
 
 	for (size_t at = 0; at < raw->size;) {
 		struct character next =
@@ -520,8 +517,9 @@ void sheet_open(struct sheet *self, struct view bytes,
 	if (take(&bytes, "PK\3\4") || take(&bytes, "\xd0\xcf\x11\xe0") ||
 		!text_file_decode(&bytes)) {
 		sheet_mistake(self, SHEET_NO_COLUMN,
-			N_("the file is not UTF-8 text, but for example a "
-			   "workbook or UTF-16; save it as \"CSV UTF-8\""));
+			N_("the file is a workbook, is UTF-16, or contains a "
+			   "NUL "
+			   "character; save it as \"CSV UTF-8\""));
 		return;
 	}
 
