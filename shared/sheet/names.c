@@ -55,43 +55,30 @@ const char *sheet_restore_digits(char *cell)
 	return NULL;
 }
 
-/* True for "North" and "pad", but not for "A", "P12" or "A/north". */
-static bool is_word(const char *text, size_t size)
+/* True for "North" and "pad/roof", but not for "A/north" or "P12". */
+static bool is_word(const char *text)
 {
-	for (size_t i = 0; i < size; i++) {
-		if (!isalpha((uint8_t)text[i]))
-			return false;
-	}
-	return size >= 3;
+	size_t size = 0;
+
+	while (isalpha((uint8_t)text[size]))
+		size++;
+	return size >= 3 && strchr(" ,;/", text[size]) != NULL;
 }
 
-/* True for a word that is only ever a part of a name or of a sentence. */
-static bool is_common_word(const char *text)
+const char *sheet_split_pads(char out[SHEET_CELL_SIZE], const char *cell)
 {
-	return (scan_text(&text, "pad") || scan_text(&text, "helipad") ||
-		       scan_text(&text, "deck") || scan_text(&text, "and")) &&
-	       strchr(" /", *text) != NULL;
-}
-
-const char *sheet_split_pads(
-	char out[SHEET_CELL_SIZE], bool *is_doubtful, const char *cell)
-{
-	bool has_commas = strpbrk(cell, ",;") != NULL, follows_space = false;
 	const char *at = cell + strspn(cell, " ,;");
+	bool follows_space = false;
 
-	*is_doubtful = false;
 	while (*at != '\0') {
 		size_t size = strcspn(at, " ,;"),
 		       gap = strspn(at + size, " ,;");
 		bool precedes_space = gap > 0 && gap == strspn(at + size, " ");
 
-		if (follows_space || precedes_space) {
-			*is_doubtful |= is_word(at, size);
-			if (is_common_word(at) || (has_commas && *is_doubtful))
-				return N_("the name of a pad cannot contain a "
-					  "space; write it like North-pad, and "
-					  "put a comma between pads");
-		}
+		if ((follows_space || precedes_space) && is_word(at))
+			return N_("the name of a pad cannot contain a "
+				  "space; write it like North-pad, and "
+				  "put a comma between pads");
 		memcpy(out, at, size);
 		out += size;
 		at += size + gap;

@@ -11,9 +11,8 @@
  * number, like 1581234567.0. The cell changes only on success. */
 const char *sheet_restore_digits(char *cell);
 
-/* Write a list of pads with only commas between them. `is_doubtful`: a space
- * was read as a separator, although it might be part of a name. */
-const char *sheet_split_pads(
-	char out[SHEET_CELL_SIZE], bool *is_doubtful, const char *cell);
+/* Write a list of pads with only commas between them. A space beside a word is
+ * a mistake, because it may be meant as a part of one name. */
+const char *sheet_split_pads(char out[SHEET_CELL_SIZE], const char *cell);
 
 #endif

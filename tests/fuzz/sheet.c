@@ -109,7 +109,7 @@ void fuzz_sheet(struct view bytes)
 	for (size_t i = 0; i < 3; i++) {
 		char pads[SHEET_CELL_SIZE];
 
-		if (sheet_split_pads(pads, &(bool){}, places[i]) == NULL)
+		if (sheet_split_pads(pads, places[i]) == NULL)
 			CHECK(strpbrk(pads, " ;") == NULL);
 		if (coordinates_parse(at, places[i]))
 			CHECK(fabs(at[0]) <= 90 && fabs(at[1]) <= 180);

@@ -98,7 +98,7 @@ struct port_row {
 	size_t row;
 	struct perch_port port;
 	struct perch_profile profile;
-	bool has_location, has_zone, has_doubtful_pads;
+	bool has_location, has_zone;
 	double location[2];
 	struct zone zone;
 	bool is_wrong, is_new, has_new_controller;
@@ -180,12 +180,10 @@ static void read_identity(
 		check_unique(sheet, CONTROLLER, row, &self->by_controller);
 }
 
-static void read_pads(struct sheet *sheet, struct port_row *row)
+static void read_pads(struct sheet *sheet, struct perch_port *port)
 {
-	struct perch_port *port = &row->port;
 	char list[SHEET_CELL_SIZE];
-	const char *why = sheet_split_pads(
-		list, &row->has_doubtful_pads, sheet->cells[PADS]);
+	const char *why = sheet_split_pads(list, sheet->cells[PADS]);
 
 	if (why != NULL) {
 		sheet_refuse(sheet, PADS, why);
@@ -351,7 +349,7 @@ static void read_row(
 	row->row = sheet->row;
 	row->port.pads_count = 0;
 	read_identity(self, sheet, row);
-	read_pads(sheet, row);
+	read_pads(sheet, &row->port);
 	read_location(sheet, row);
 	check_datum(sheet);
 	read_zone(self, sheet, row);
@@ -707,12 +705,6 @@ static void print_port(const struct import *import, const struct port_row *row)
 	fclose(out);
 
 	import_print(import, "planned", text);
-	if (row->has_doubtful_pads)
-		import_warn(import,
-			wallet_localize(import->wallet,
-				"each word in the column pads is a separate "
-				"pad; put commas between pads, and write a "
-				"name of several words like Main-roof"));
 }
 
 static bool is_reason(const char *reason, enum refusal code)

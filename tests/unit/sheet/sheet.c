@@ -352,15 +352,15 @@ TEST(serial_numbers_that_became_numbers)
 
 TEST(lists_of_pads)
 {
-	/* "": the cell is refused. "?": it causes a warning. */
+	/* "": the cell is refused. */
 	static const char *const cases[][2] = {
 		{"A/north B/north C", "A/north,B/north,C"},
 		{", A/n, B/n  C ;", "A/n,B/n,C"},
 		{"north , south; P1 P2", "north,south,P1,P2"},
 		{"pad", "pad"},
 		{"pad1 pad2", "pad1,pad2"},
-		{"north south", "north,south?"},
-		{"Roof A", "Roof,A?"},
+		{"north south", ""},
+		{"Roof A", ""},
 		{"North pad, South deck", ""},
 		{"Main roof, B", ""},
 		{"North pad", ""},
@@ -368,15 +368,11 @@ TEST(lists_of_pads)
 		{"A pad/roof", ""},
 		{"A and B", ""},
 	};
-	char list[SHEET_CELL_SIZE], text[SHEET_CELL_SIZE + 1];
-	bool is_doubtful;
+	char list[SHEET_CELL_SIZE];
 
 	for (size_t i = 0; i < COUNT_OF(cases); i++) {
-		text[0] = '\0';
-		if (sheet_split_pads(list, &is_doubtful, cases[i][0]) == NULL)
-			snprintf(text, sizeof(text), "%s%s", list,
-				is_doubtful ? "?" : "");
-		assert_string_equal(text, cases[i][1]);
+		const char *why = sheet_split_pads(list, cases[i][0]);
+		assert_string_equal(why == NULL ? list : "", cases[i][1]);
 	}
 }
 
