@@ -387,8 +387,10 @@ static void check_room(struct etcd_client *etcd)
 			size * 100 / quota);
 	else if (revision - compacted > REVISIONS_MAX)
 		log_warn("etcd",
-			"etcd keeps all old values, and will be full some day. "
-			"Start it with --auto-compaction-retention=5m");
+			"etcd stores %.0f old revisions, which can fill its "
+			"quota. Start it with --auto-compaction-retention=5m, "
+			"or with a shorter period if that is already set",
+			revision - compacted);
 }
 
 /* ---- the thread ---- */
