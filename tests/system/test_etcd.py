@@ -113,6 +113,15 @@ def asks_for_passwords(cluster):
             says(cluster, fault)
 
 
+def toggles_authentication(cluster, watched):
+    """The nodes have a user and a token, and need no restart."""
+    token = call(cluster, "auth/authenticate", name="root", password="secret")["token"]
+    call(cluster, "auth/disable", token)
+    wait_finals(watched, RATE)
+    call(cluster, "auth/enable")
+    wait_finals(watched, RATE)
+
+
 def takes_jwts(cluster):
     """Let etcd give JWTs. Each change of its users makes them all invalid."""
     key = cluster.base / "jwt.key"
@@ -171,11 +180,12 @@ def test_survives():
             wait_finals(watched, RATE)
             asks_for_passwords(cluster)
             wait_finals(watched, RATE)
+            toggles_authentication(cluster, watched)
             takes_jwts(cluster)
             for name in "first", "second":
                 wait_finals(watched, RATE)
                 gets_a_user(cluster, name)
-            wait_finals(watched, RATE)
+            toggles_authentication(cluster, watched)
         final = finals(watched)
         cluster.expect_all([row for _, row in final])
         cluster.wait_agreement()

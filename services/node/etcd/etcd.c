@@ -48,7 +48,7 @@ struct etcd_client {
 	/* Only the thread uses the following members. */
 	char prefix[ETCD_PREFIX_MAX];
 	char password[PASSWORD_MAX];
-	char *token;    /* proves who this node is; NULL: none yet */
+	char *token;    /* NULL until etcd requires authentication */
 	uint64_t lease; /* lease of this leader; 0: no leader */
 	time_ms lease_at;
 	bool has_changed; /* etcd may have changed since the last answer */
@@ -155,39 +155,39 @@ static cJSON *parse(struct etcd_client *etcd)
 	return json;
 }
 
-/* True if etcd takes the token no longer. It has expired, or it is a JWT from
- * before a change of any user or role, for which the status is not 401. */
-static bool is_token_old(const struct etcd_client *etcd, long status)
+/* True if etcd requires a new token. The request had none, or the token has
+ * expired, or it is a JWT from before a change of any user or role. Only the
+ * second case has the status 401. */
+static bool needs_token(const struct etcd_client *etcd, long status)
 {
-	return etcd->token != NULL &&
-	       (status == 401 || strstr(etcd->answer.bytes,
-					 "revision of auth store") != NULL);
+	const char *text = etcd->answer.bytes;
+
+	return etcd->config.user != NULL &&
+	       (status == 401 || strstr(text, "user name is empty") != NULL ||
+		       strstr(text, "revision of auth store") != NULL);
 }
 
 /* Return etcd's answer, which the caller deletes, or NULL. */
 static cJSON *post(struct etcd_client *etcd, const char *path, const char *body)
 {
-	long status = 0;
-	for (int tries = 0; tries < 2; tries++) {
-		if (etcd->config.user != NULL && etcd->token == NULL &&
-			!log_in(etcd))
-			return NULL;
+	long status = http_request(
+		etcd->http, path, body, etcd->token, &etcd->answer);
 
+	if (status != 200 && needs_token(etcd, status)) {
+		if (!log_in(etcd))
+			return NULL;
 		status = http_request(
 			etcd->http, path, body, etcd->token, &etcd->answer);
-		if (status == 200)
-			return parse(etcd);
-
-		if (!is_token_old(etcd, status))
-			break;
-		free(etcd->token);
-		etcd->token = NULL;
 	}
+	if (status == 200)
+		return parse(etcd);
 
 	report(etcd, status);
 	return NULL;
 }
 
+/* Replace the token. While etcd's authentication is disabled, it refuses both
+ * logins and old tokens, so that case succeeds without a token. */
 static bool log_in(struct etcd_client *etcd)
 {
 	cJSON *body = cJSON_CreateObject();
@@ -202,15 +202,18 @@ static bool log_in(struct etcd_client *etcd)
 	cJSON *answer = cJSON_Parse(etcd->answer.bytes);
 	const char *token =
 		cJSON_GetStringValue(cJSON_GetObjectItem(answer, "token"));
-	if (status == 200 && token != NULL)
-		etcd->token = strdup(token);
-	else
+	free(etcd->token);
+	etcd->token = status == 200 && token != NULL ? strdup(token) : NULL;
+	bool may_retry = etcd->token != NULL ||
+			 strstr(etcd->answer.bytes,
+				 "authentication is not enabled") != NULL;
+	if (!may_retry)
 		report(etcd, status);
 
 	cJSON_Delete(answer);
 	cJSON_Delete(body);
 	free(text);
-	return etcd->token != NULL;
+	return may_retry;
 }
 
 /* ---- leading: a key with a lease ---- */
