@@ -199,7 +199,7 @@ class LyingEtcd(http.server.ThreadingHTTPServer):
     daemon_threads = True
 
     def __init__(self, port, etcd_port):
-        self.lie, self.lies = None, 0
+        self.lie, self.lies, self.watches = None, 0, 0
         self.etcd = f"http://127.0.0.1:{etcd_port}"
         super().__init__(("127.0.0.1", port), LyingEtcd.Handler)
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -210,9 +210,10 @@ class LyingEtcd(http.server.ThreadingHTTPServer):
 
         def do_POST(self):
             body = self.rfile.read(int(self.headers["Content-Length"]))
+            self.server.watches += self.path == "/v3/watch"
             lie = self.path == "/v3/kv/txn" and self.server.lie
             try:
-                with urllib.request.urlopen(self.server.etcd + self.path, body, 20) as answer:
+                with urllib.request.urlopen(self.server.etcd + self.path, body, 60) as answer:
                     if lie:
                         status, text = lie(answer.read())
                         self.server.lies += 1
@@ -415,6 +416,25 @@ def start_member(cluster, number):
         "--initial-cluster",
         ",".join(f"{i}={url}" for i, url in enumerate(peer)),
     )
+
+
+def test_watch_leaves_a_silent_member():
+    """Two relays to one etcd stand for two members. The first one stops without
+    closing its connections."""
+    cluster = Cluster(nodes=1)
+    etcd = cluster.first_port + 30
+    urls = [f"http://127.0.0.1:{etcd + i}" for i in (2, 3)]
+    cluster.options += ["--engine", "etcd", "--etcd", " ".join(urls)]
+    with LyingEtcd(etcd + 2, etcd) as first, LyingEtcd(etcd + 3, etcd) as second:
+        try:
+            with lone_etcd(etcd), cluster:
+                until(lambda: first.watches, 20, "the node watches")
+                first.shutdown()  # it accepts no further request
+                until(lambda: second.watches, 20, "the watch moves")
+                assert "so this node uses " + urls[1] in cluster.log("the_leader_node")
+        finally:
+            first.shutdown()
+            second.shutdown()
 
 
 @pytest.mark.long

@@ -8,10 +8,14 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "service/log.h"
 
 enum {
 	CONNECT_MS = 1000,
 	REQUEST_MS = 3000,
+	/* A firewall or a load balancer can drop an idle connection without
+	 * closing it, so a watch is replaced after this time without data. */
+	WATCH_IDLE_MS = 30000,
 	ENDPOINTS_MAX = 16,
 	URL_MAX = 400,
 	ANSWER_MAX = 4 << 20,
@@ -50,6 +54,7 @@ struct http {
 	struct curl_slist *watch_headers;
 	char *watch_body;
 	bool is_watching, has_data;
+	time_ms watch_until;
 	size_t count, current;
 	char endpoints[ENDPOINTS_MAX][URL_MAX];
 };
@@ -247,14 +252,18 @@ long http_request(struct http *http, const char *path, const char *body,
 			http->curl.easy_getinfo(
 				curl, CURLINFO_RESPONSE_CODE, &status);
 		/* 5xx: this member has lost the others. */
-		if (status != 0 && status < 500)
+		if (status != 0 && status < 500) {
+			if (tries > 0)
+				log_warn("etcd",
+					"a member failed (%.300s), so this "
+					"node uses %s",
+					why, http->endpoints[http->current]);
 			break;
+		}
 
-		snprintf(why, sizeof(why), "%s: %s",
-			http->endpoints[http->current],
+		snprintf(why, sizeof(why), "%s: %s", http_skip(http),
 			code == CURLE_OK ? answer->bytes
 					 : http->curl.easy_strerror(code));
-		http->current = (http->current + 1) % http->count;
 		status = 0;
 	}
 
@@ -271,6 +280,9 @@ long http_request(struct http *http, const char *path, const char *body,
 const char *http_skip(struct http *http)
 {
 	const char *address = http->endpoints[http->current];
+
+	/* A member without power or network does not close the watch. */
+	end_watch(http);
 	http->current = (http->current + 1) % http->count;
 	return address;
 }
@@ -283,6 +295,7 @@ static size_t on_data(char *bytes, size_t one, size_t size, void *context)
 	struct http *http = context;
 	(void)one;
 	http->has_data = true;
+	http->watch_until = clock_monotonic() + WATCH_IDLE_MS;
 	return memmem(bytes, size, canceled, strlen(canceled)) == NULL ? size
 								       : 0;
 }
@@ -290,9 +303,11 @@ static size_t on_data(char *bytes, size_t one, size_t size, void *context)
 void http_watch(struct http *http, const char *path, const char *body,
 	const char *token)
 {
-	if (http->is_watching)
+	if (http->is_watching && clock_monotonic() < http->watch_until)
 		return;
 
+	end_watch(http);
+	http->watch_until = clock_monotonic() + WATCH_IDLE_MS;
 	free(http->watch_body);
 	http->watch_body = strdup(body);
 	CHECK(http->watch_body != NULL);

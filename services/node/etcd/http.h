@@ -40,8 +40,8 @@ void http_close(struct http **http);
 long http_request(struct http *http, const char *path, const char *body,
 	const char *token, struct http_text *answer);
 
-/* Ask another member next time, because the last answer was of no use. Return
- * the address that it came from. */
+/* Move the requests and the watch to the next member, because the last response
+ * was of no use. Return the address that it came from. */
 const char *http_skip(struct http *http);
 
 /* Begin a request whose answer does not end, unless one is under way. */
