@@ -37,6 +37,8 @@ enum {
 	WAIT_MS = 1000, /* the library checks the keep-alive time this often */
 	REFUSED_TOPIC = 0x80, /* MQTT 3.1.1 §3.9.3 */
 	WHY_SIZE = 200,
+	/* AWS IoT Core closes the connection if one SUBSCRIBE has more. */
+	PACKET_TOPICS_MAX = 8,
 };
 
 struct broker {
@@ -56,8 +58,12 @@ struct broker {
 	/* The lock also guards these. */
 	char followed[BROKER_PLACES][BROKER_TOPIC_SIZE];
 	bool is_accepted; /* the broker has accepted this connection */
+	int followed_ids[BROKER_PLACES]; /* of their SUBSCRIBE packets, or 0 */
+	/* Packets with `topics` that have no SUBACK yet. Until there is none,
+	 * messages stay in the queue: the caller could not reply to them. */
+	size_t unacknowledged;
 	/* Only the thread uses these. */
-	int subscription; /* id of the packet with `topics` */
+	int *topic_ids; /* at the first topic of each such packet, its id */
 	unsigned sessions;
 	char why[WHY_SIZE], logged[WHY_SIZE]; /* why the link has failed */
 };
@@ -77,34 +83,70 @@ static void on_connect(struct mosquitto *client, void *self, int code)
 	b->is_accepted = true;
 	for (size_t i = 0; i < BROKER_PLACES; i++) {
 		if (b->followed[i][0] != '\0')
-			mosquitto_subscribe(client, NULL, b->followed[i], 1);
+			mosquitto_subscribe(
+				client, &b->followed_ids[i], b->followed[i], 1);
+	}
+
+	for (size_t i = 0; i < b->topic_count; i += PACKET_TOPICS_MAX) {
+		size_t left = b->topic_count - i;
+
+		mosquitto_subscribe_multiple(client, &b->topic_ids[i],
+			left < PACKET_TOPICS_MAX ? (int)left
+						 : PACKET_TOPICS_MAX,
+			b->topics + i, 1, 0, NULL);
+		b->unacknowledged++;
 	}
 	pthread_mutex_unlock(&b->lock);
+}
 
-	mosquitto_subscribe_multiple(client, &b->subscription,
-		(int)b->topic_count, b->topics, 1, 0, NULL);
+/* Let broker_next return messages again. The caller has the lock. */
+static void release_queue(struct broker *b)
+{
+	b->unacknowledged = 0;
+	if (b->count > 0)
+		eventfd_write(b->fd, 1);
+}
+
+static void check_granted(const char *topic, int granted)
+{
+	if (granted == REFUSED_TOPIC)
+		log_warn("mqtt",
+			"the broker refuses the topic %s; give mqtt-user read "
+			"access to it in the broker's ACL, and check the "
+			"broker's limit of subscriptions per connection",
+			topic);
 }
 
 static void on_subscribe(struct mosquitto *client, void *self, int id,
 	int count, const int *granted)
 {
 	struct broker *b = self;
+	size_t first = 0;
 	(void)client;
-	if (id != b->subscription)
-		return;
 
-	b->subscription = 0;
-	for (size_t i = 0; i < (size_t)count && i < b->topic_count; i++) {
-		if (granted[i] == REFUSED_TOPIC)
-			log_warn("mqtt",
-				"the broker refuses the topic %s; give "
-				"mqtt-user read access to it in the broker's "
-				"ACL",
-				b->topics[i]);
+	pthread_mutex_lock(&b->lock);
+	for (size_t i = 0; i < BROKER_PLACES; i++) {
+		if (b->followed_ids[i] == id && count > 0) {
+			check_granted(b->followed[i], granted[0]);
+			b->followed_ids[i] = 0;
+		}
 	}
-	log_info("mqtt", "connected to %s", b->address);
-	b->logged[0] = '\0';
-	b->session = ++b->sessions;
+
+	while (first < b->topic_count && b->topic_ids[first] != id)
+		first += PACKET_TOPICS_MAX;
+	for (size_t i = 0; i < (size_t)count && first + i < b->topic_count; i++)
+		check_granted(b->topics[first + i], granted[i]);
+
+	if (first < b->topic_count && b->unacknowledged > 0) {
+		b->topic_ids[first] = 0;
+		if (--b->unacknowledged == 0) {
+			log_info("mqtt", "connected to %s", b->address);
+			b->logged[0] = '\0';
+			b->session = ++b->sessions;
+			release_queue(b);
+		}
+	}
+	pthread_mutex_unlock(&b->lock);
 }
 
 /* Only the library's log says why TLS has failed. */
@@ -138,7 +180,8 @@ static void on_message(struct mosquitto *client, void *self,
 		dropped = b->queue[b->first];
 		b->first = (b->first + 1) % BROKER_QUEUE_MAX;
 		b->count--;
-		b->session = ++b->sessions;
+		if (b->unacknowledged == 0)
+			b->session = ++b->sessions;
 	}
 	b->queue[(b->first + b->count++) % BROKER_QUEUE_MAX] = copy;
 	if (b->count == 1)
@@ -212,8 +255,9 @@ static void *run(void *self)
 
 		pthread_mutex_lock(&b->lock);
 		b->is_accepted = false;
-		pthread_mutex_unlock(&b->lock);
 		b->session = 0;
+		release_queue(b);
+		pthread_mutex_unlock(&b->lock);
 		if (b->shall_end)
 			break;
 		log_failure(b, code);
@@ -353,8 +397,10 @@ struct broker *broker_open(const struct broker_setup *setup)
 	mosquitto_lib_init();
 	b->client = mosquitto_new(id, true, b);
 	b->topics = calloc(setup->topic_count, sizeof(*b->topics));
+	b->topic_ids = calloc(setup->topic_count, sizeof(*b->topic_ids));
 	b->fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	CHECK(b->client != NULL && b->topics != NULL && b->fd >= 0);
+	CHECK(b->client != NULL && b->topics != NULL && b->topic_ids != NULL &&
+		b->fd >= 0);
 
 	for (; b->topic_count < setup->topic_count; b->topic_count++) {
 		const char *topic = setup->topics[b->topic_count];
@@ -407,6 +453,7 @@ void broker_close(struct broker **broker)
 	for (size_t i = 0; i < b->topic_count; i++)
 		free(b->topics[i]);
 	free(b->topics);
+	free(b->topic_ids);
 	close(b->fd);
 	free(b);
 }
@@ -429,7 +476,9 @@ bool broker_next(struct broker *b, struct broker_message *out)
 	b->taken = (struct mosquitto_message){0};
 
 	pthread_mutex_lock(&b->lock);
-	if (b->count > 0) {
+	if (b->unacknowledged > 0) {
+		eventfd_read(b->fd, &signals);
+	} else if (b->count > 0) {
 		b->taken = b->queue[b->first];
 		b->first = (b->first + 1) % BROKER_QUEUE_MAX;
 		if (--b->count == 0)
@@ -459,8 +508,10 @@ void broker_follow(struct broker *b, size_t place, const char *topic)
 		copies += strcmp(b->followed[i], old) == 0;
 	if (b->is_accepted && old[0] != '\0' && copies == 1)
 		(void)mosquitto_unsubscribe(b->client, NULL, old);
+	b->followed_ids[place] = 0;
 	if (b->is_accepted && topic[0] != '\0')
-		(void)mosquitto_subscribe(b->client, NULL, topic, 1);
+		(void)mosquitto_subscribe(
+			b->client, &b->followed_ids[place], topic, 1);
 	snprintf(old, BROKER_TOPIC_SIZE, "%s", topic);
 	pthread_mutex_unlock(&b->lock);
 }
