@@ -189,6 +189,31 @@ void http_respond_owned(struct http_request *request, unsigned status,
 	*text = NULL;
 }
 
+struct tag_search {
+	const char *tag; /* with its quotes */
+	bool is_found;
+};
+
+/* RFC 9110 §13.1.2: If-None-Match is "*" or a list of tags, and the comparison
+ * ignores the prefix W/, which nginx adds when it compresses. Apache appends
+ * -gzip or -br inside the quotes instead. A tag contains no quote, so a search
+ * finds the same as a parser. */
+static enum MHD_Result on_condition(
+	void *context, enum MHD_ValueKind, const char *name, const char *value)
+{
+	struct tag_search *search = context;
+	size_t size = strlen(search->tag) - 1; /* without the closing quote */
+
+	if (value == NULL || strcasecmp(name, "If-None-Match") != 0)
+		return MHD_YES;
+
+	const char *at = memmem(value, strlen(value), search->tag, size);
+	search->is_found |=
+		strcmp(value, "*") == 0 ||
+		(at != NULL && (at[size] == '"' || at[size] == '-'));
+	return MHD_YES;
+}
+
 static void respond_tagged(struct http_request *request, const char *type,
 	struct view bytes, const struct hash *hash,
 	enum MHD_ResponseMemoryMode mode)
@@ -197,8 +222,10 @@ static void respond_tagged(struct http_request *request, const char *type,
 	hex_encode(tag + 1, view_of(hash, sizeof(*hash)));
 	memcpy(tag + 1 + 2 * HASH_SIZE, "\"", 2);
 
-	const char *had = http_header(request, "If-None-Match");
-	bool is_same = had != NULL && strcmp(had, tag) == 0;
+	struct tag_search search = {tag};
+	MHD_get_connection_values(request->connection->handle, MHD_HEADER_KIND,
+		on_condition, &search);
+	bool is_same = search.is_found;
 	size_t copied =
 		mode == MHD_RESPMEM_MUST_COPY && !is_same ? bytes.size : 0;
 	if (!http_has_room(request, copied))

@@ -212,3 +212,13 @@ def test_files_are_compressed(site):
         if path != "/service_worker.js":
             assert fetch(site, path, "gzip", packed["ETag"])[0] == 304, path
             assert fetch(site, path, "identity", packed["ETag"])[0] == 200, path
+
+
+def test_tags_that_proxies_have_changed(site):
+    tag = fetch(site, "/desk/", "")[1]["ETag"]
+    for status, conditions in {
+        304: ("W/" + tag, f'"a", W/"b",{tag} , "c"', "*", tag[:-1] + '-gzip"'),
+        200: ('"*"', tag[:-1] + '0"', tag[:-2] + '"', '"0' + tag[1:], tag[:-1], "W/"),
+    }.items():
+        for condition in conditions:
+            assert fetch(site, "/desk/", "", condition)[0] == status, condition
