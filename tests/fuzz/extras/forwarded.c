@@ -31,6 +31,7 @@ static void check_text(const struct proxies *proxies, struct view text)
 	CHECK(ip_equal(proxies_client(proxies, client, text), client));
 	CHECK(ip_equal(client_of(proxies, text, ", 192.0.2.7"), client));
 	CHECK(ip_equal(client_of(proxies, text, ",192.0.2.7,\t::1"), client));
+	CHECK(ip_equal(client_of(proxies, text, ",192.0.2.7:80"), client));
 	CHECK(ip_equal(client_of(proxies, text, ", unknown"), proxy));
 }
 

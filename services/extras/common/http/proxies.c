@@ -1,6 +1,8 @@
 /* http/proxies.c -- see proxies.h. */
 #include "http/proxies.h"
 
+#include "inet/endpoint.h"
+
 bool proxies_parse(struct proxies *out, const char *text)
 {
 	struct proxies proxies = {.count = 0};
@@ -32,6 +34,25 @@ static bool is_separator(uint8_t byte)
 	return byte == ',' || byte == ' ' || byte == '\t';
 }
 
+/* Read an address. Some proxies, such as Azure Application Gateway, append the
+ * client's port: 192.0.2.1:5678 or [2001:db8::1]:5678. */
+static bool parse_client(struct ip *out, struct view text)
+{
+	struct endpoint endpoint;
+
+	if (text.size > 2 && text.data[0] == '[' &&
+		text.data[text.size - 1] == ']')
+		return ip_parse(out, view_of(text.data + 1, text.size - 2));
+	if (ip_parse(out, text))
+		return true;
+
+	if (endpoint_parse_bare(&endpoint, text, ENDPOINT_CONNECT) != NULL ||
+		endpoint_has_name(&endpoint))
+		return false;
+	*out = endpoint.ip;
+	return true;
+}
+
 struct ip proxies_client(
 	const struct proxies *proxies, struct ip peer, struct view forwarded)
 {
@@ -47,7 +68,7 @@ struct ip proxies_client(
 			start--;
 
 		if (start == end ||
-			!ip_parse(&before,
+			!parse_client(&before,
 				view_of(forwarded.data + start, end - start)))
 			break;
 		peer = before;
