@@ -18,6 +18,7 @@
 #include "clock/clock.h"
 #include "text/json.h"
 #include "service/printer.h"
+#include "service/progress_line.h"
 
 enum { LINE_MAX_BYTES = 1024, GUARDS = 64, GUARD_LINES = 20, GUARD_MS = 10000 };
 
@@ -52,6 +53,7 @@ void log_flush(void)
 static ssize_t put_line(void *cookie, const char *text, size_t size)
 {
 	(void)cookie;
+	progress_line_hide();
 	(void)printer_put(logger.printer, text, size);
 	return (ssize_t)size;
 }
