@@ -18,6 +18,7 @@
 #include "base/check.h"
 #include "clock/clock.h"
 #include "service/log.h"
+#include "service/progress_line.h"
 #include "store/block_log.h"
 #include "store/log_format.h"
 
@@ -225,6 +226,8 @@ static bool check_blocks(struct filling *self)
 
 	start_pass(self);
 	while (self->tip.height < self->gap.blocks.last) {
+		progress_line_blocks("verifying the backups", self->tip.height,
+			self->gap.blocks.last);
 		if (!read_block(self, &bytes))
 			return false;
 		if (self->tip.height % STOP_BLOCKS == 0)
@@ -294,6 +297,8 @@ static bool execute_blocks(struct filling *self)
 
 	start_pass(self);
 	while (self->tip.height < gap->blocks.last) {
+		progress_line_blocks(
+			"filling the gap", self->tip.height, gap->blocks.last);
 		while (signatures_are_behind(evaluator))
 			bus_wait(evaluator->bus, NULL, NULL, 0, -1, NULL,
 				SIGNATURES_MS);

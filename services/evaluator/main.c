@@ -16,6 +16,7 @@
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
+#include "service/progress_line.h"
 
 enum { SAVE_MS = 1000, BEHIND_MS = 5, ALARM_CODE = 1 };
 
@@ -213,6 +214,9 @@ static void on_event(
 	struct evaluator *evaluator, const struct perch_event *event)
 {
 	admission_log(evaluator->client, event);
+	if (event->type == PERCH_EVENT_BLOCK)
+		progress_line_blocks("catching up", event->block->height,
+			event->block->final_height);
 	if (event->type == PERCH_EVENT_BLOCK && evaluator->alarm == ERR_OK)
 		execute_block(evaluator,
 			view_of(event->block->bytes, event->block->size));
@@ -321,6 +325,8 @@ int main(int argc, char **argv)
 
 	options_read(&options, argc, argv);
 	options_start_log(&options);
+	if (!options_flag(&options, "json"))
+		progress_line_start();
 	limits_set();
 	crypto_start();
 

@@ -18,6 +18,7 @@
 #include "node/doctor/doctor_state.h"
 #include "node/io/last_backup.h"
 #include "ledger/block.h"
+#include "service/progress_line.h"
 #include "store/backup.h"
 #include "store/file_user.h"
 
@@ -241,11 +242,13 @@ static int copy_chain(struct survey *survey, size_t index, const char *to)
 	 * were asked before this, because their answers have a time limit. */
 	(void)setpriority(PRIO_PROCESS, 0, 19);
 
+	progress_line_show_reading("copying and verifying the backup");
 	/* A node can report a block a moment before its disk has it. */
 	enum err err = backup_make(&blocks, from, to, clock_wall(), why);
 	if (err == ERR_OK && has_newest && blocks.tip < newest.height &&
 		blocks.aside == 0)
 		err = backup_make(&blocks, from, to, clock_wall(), why);
+	progress_line_end();
 	file_user_service(); /* backup_make has ended that */
 	if (err != ERR_OK) {
 		fprintf(stderr, "perch-node: %s\n", why);
@@ -297,7 +300,10 @@ static bool check_copy(const struct survey *survey, size_t index)
 	struct newest newest = find_newest(survey, config->chains[index]);
 	struct backup_blocks blocks;
 	char why[BACKUP_WHY];
+
+	progress_line_show_reading("verifying the copy");
 	enum err err = backup_verify(&blocks, directory, why);
+	progress_line_end();
 
 	/* block_log_restore reports the other errors. */
 	if (err == ERR_DAMAGED)

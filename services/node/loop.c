@@ -8,6 +8,7 @@
 
 #include "clock/clock.h"
 #include "service/log.h"
+#include "service/progress_line.h"
 
 /* Periodic work has no timer of its own: it is done in the next round. By
  * default, an idle leader's heartbeats start one every 250 ms, so ROUND_MS_MAX
@@ -17,6 +18,7 @@ enum { ROUND_MS_MAX = 300, SWEEP_MS = 1000, TRANSFER_MS = 300 };
  * that the removal is final, and clients change to another node. And a node
  * that was too busy to read its peers learns if it is a member again. */
 enum { REMOVED_MS = 3000 };
+enum { OLD_BLOCK_MS = 10000 };
 
 static void log_role(struct node_chain *chain)
 {
@@ -105,6 +107,22 @@ static void sweep(struct node_chain *chain)
 	waiters_sweep(chain, (time_ms)searched_blocks(chain).until);
 }
 
+/* Only the engine has the height of the other nodes. So the node counts as
+ * catching up while it executes blocks that are more than OLD_BLOCK_MS old. */
+static void show_catch_up(const struct node *node, uint64_t *last_height)
+{
+	const struct state *ledger = io_ledger(node->chains[0].io);
+	uint64_t height = state_height(ledger);
+
+	if (height > *last_height &&
+		state_time(ledger) < clock_wall() - OLD_BLOCK_MS)
+		progress_line_show(
+			"catching up: block %llu", (unsigned long long)height);
+	else
+		progress_line_end();
+	*last_height = height;
+}
+
 /* Admit the clients whose keys are valid on the ledger, and no others. Return
  * true if work is left. */
 static bool update_keys(struct node *node)
@@ -136,6 +154,7 @@ int node_run(struct node *node, int signal_fd)
 {
 	bool stop = false, more = true;
 	time_ms sweep_at = 0, removed_since = 0, leave_at = INT64_MAX;
+	uint64_t height = state_height(io_ledger(node->chains[0].io));
 
 	/* This can take seconds, so it comes before the engines' timers run. */
 	while (update_keys(node))
@@ -171,6 +190,7 @@ int node_run(struct node *node, int signal_fd)
 		server_flush(&node->server);
 		if (now >= sweep_at) {
 			server_log_refused(node->bus);
+			show_catch_up(node, &height);
 			sweep_at = now + SWEEP_MS;
 		}
 

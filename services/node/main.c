@@ -24,6 +24,7 @@
 #include "service/log.h"
 #include "service/options.h"
 #include "service/process.h"
+#include "service/progress_line.h"
 
 static struct setting settings[] = {
 	{"genesis", "FILE", "genesis file, which defines the network", NULL,
@@ -637,6 +638,8 @@ static int run_arguments(struct genesis *genesis)
 		return EXIT_USAGE;
 	}
 
+	if (!options_flag(&options, "json"))
+		progress_line_start();
 	return is_backup ? run_backup(genesis, options.args[1])
 			 : run_command(genesis, word);
 }
@@ -655,6 +658,8 @@ int main(int argc, char **argv)
 		return run_arguments(&genesis);
 
 	options_start_log(&options);
+	if (!options_flag(&options, "json"))
+		progress_line_start();
 	limits_set();
 	/* restart_process() changes the process name to "exe". Set the usual
 	 * name, so that the process can be found. */

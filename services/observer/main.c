@@ -15,6 +15,7 @@
 #include "service/options.h"
 #include "service/output.h"
 #include "service/process.h"
+#include "service/progress_line.h"
 
 enum { DRAW_MS = 200, LINES_MS = 1000, STATUS_MS = 1000, EXIT_SILENCE = 3 };
 
@@ -217,6 +218,9 @@ static void take_event(
 	struct monitor *monitor = &observer->monitor;
 	const struct perch_network *network = perch_network_of(monitor->client);
 	monitor_event(monitor, event);
+	if (event->type == PERCH_EVENT_BLOCK)
+		progress_line_blocks("catching up", event->block->height,
+			event->block->final_height);
 	if (options_text(&options, "from") != NULL)
 		check_from(observer);
 	if (event->type == PERCH_EVENT_BLOCK && observer->print_from == 0)
@@ -250,6 +254,8 @@ static void run(struct observer *observer, int64_t seconds)
 		seconds == 0 ? INT64_MAX : clock_monotonic() + 1000 * seconds;
 
 	output_on_blocked(skip, observer);
+	if (observer->json_events == 0 && !observer->screen)
+		progress_line_start();
 	if (options_text(&options, "from") != NULL)
 		observer->print_from =
 			options_number(&options, "from", 1, INT64_MAX);

@@ -18,6 +18,7 @@ enum {
 	ROWS_MIN = 4, /* lines for the last events */
 	ALARM_ROWS = 4,
 	PADS_MIN = 6,
+	BEHIND_BLOCKS = 200, /* a smaller lag is normal under load */
 	LABEL_MAX = 20,
 	TICK_MIN = 10,
 	CELLS_MIN = 20,    /* minimum width of the timetable's bars */
@@ -88,6 +89,12 @@ static void draw_head(
 	if (!frame->chains_only)
 		pieces_add(&pieces, 3, PLAIN, "  %.1f tx/s",
 			model_rate(model, now));
+	if (model->height > 0 &&
+		model->confirmed > model->height + BEHIND_BLOCKS)
+		pieces_add(&pieces, 0, BOLD,
+			"  catching up: block %llu of %llu",
+			(unsigned long long)model->height,
+			(unsigned long long)model->confirmed);
 	add_topology(&pieces, frame, model);
 	if (frame->directory != NULL)
 		pieces_add(&pieces, 2, PLAIN, "  %s", frame->directory);

@@ -19,6 +19,7 @@
 #include "replica/restore.h"
 #include "service/log.h"
 #include "service/memory.h"
+#include "service/progress_line.h"
 #include "contradiction.h"
 
 enum {
@@ -231,6 +232,8 @@ static struct restore_verdict replay(
 
 	io_feeds_start(io, find_final_height(io));
 	while (verdict.action == RESTORE_READ) {
+		progress_line_blocks("replaying the log", verdict.height,
+			block_log_tip(io->log));
 		verdict = replay_one(io, verdict.height, transitions);
 
 		replica_step(io->replica, &slice, &io->effects);
@@ -238,6 +241,7 @@ static struct restore_verdict replay(
 		io_snapshots_wait(io);
 	}
 	memory_free(transitions, sizeof(*transitions));
+	progress_line_end();
 
 	if (verdict.action == RESTORE_DONE &&
 		verdict.height > io->snapshot_height)
