@@ -21,6 +21,7 @@
 #include "contract/contract.h"
 #include "plan/grow.h"
 #include "service/memory.h"
+#include "service/progress_line.h"
 #include "sheet/coordinates.h"
 #include "sheet/names.h"
 #include "wallet/location.h"
@@ -475,6 +476,9 @@ static bool on_response(
 
 	if (event->failure != NULL)
 		return false;
+	progress_line_show(wallet_localize(self->import.wallet,
+				   "checking the rows: step %d of %d, row %zu"),
+		self->step + 1, ASK_PROFILE + 1, row->row);
 
 	switch (self->step) {
 	case ASK_PARTY:

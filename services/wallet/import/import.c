@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "calls/pipeline.h"
 #include "service/output.h"
+#include "service/progress_line.h"
 
 bool import_is_name(const char *text)
 {
@@ -189,6 +190,9 @@ int import_send(struct import *self, struct import_batch *batch,
 	struct result result;
 	int code = EXIT_GRANTED;
 
+	progress_line_show(
+		wallet_localize(wallet, "importing: %zu of %zu rows"),
+		self->imported, self->planned);
 	if (batch->count == 1) {
 		result = wallet_send(wallet, batch->txs);
 		return report(context, 0, &result);
@@ -244,6 +248,9 @@ void import_open(struct import *self, struct wallet *wallet, size_t bytes_max)
 	 */
 	wallet->wait = PERCH_FINAL;
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	if (!wallet->json)
+		progress_line_start();
+	progress_line_show("%s", wallet_localize(wallet, "checking the rows"));
 	/* An older response could lack a row that was just imported. */
 	import_require(self, wallet_catch_up(wallet));
 }
@@ -253,6 +260,7 @@ int import_close(struct import *self, int code)
 	struct wallet *wallet = self->wallet;
 	size_t mistakes = self->sheet.mistakes;
 
+	progress_line_end();
 	if (wallet->json) {
 		struct json json = wallet_json();
 
