@@ -44,6 +44,12 @@ static struct setting settings[] = {
 	{"json", NULL, "print all events as JSON lines"},
 	{"directory", "DIR",
 		"directory of a demo cluster, to display in the terminal view"},
+	{"launcher", "COMMAND",
+		"launcher of a demo cluster, to display in the terminal view",
+		"perch-cluster"},
+	{"hint", "COMMAND",
+		"shell command that sets PERCH_CONFIG, to display in the "
+		"terminal view"},
 	{"page", "ADDRESS",
 		"address of the network's web page, to display in the terminal "
 		"view"},
@@ -182,6 +188,8 @@ static void show(struct observer *observer)
 	screen_size(&frame.columns, &frame.rows);
 	frame.chains_only = observer->chains_only;
 	frame.directory = options_text(&options, "directory");
+	frame.launcher = options_text(&options, "launcher");
+	frame.hint = options_text(&options, "hint");
 	frame.page = options_text(&options, "page");
 	frame.desk = options_text(&options, "desk");
 	frame.publisher = options_text(&options, "publisher");

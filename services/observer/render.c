@@ -103,8 +103,13 @@ static void draw_head(
 
 	draw_address(frame, frame->desk, "book a flight");
 	draw_address(frame, frame->page, "the same in the browser");
-	draw_address(frame, frame->publisher,
-		"subscribe; key: run/cluster.sh publisher");
+	draw_address(frame, frame->hint, "for perch-wallet");
+	if (frame->publisher != NULL) {
+		char purpose[RENDER_LINE_BYTES];
+		snprintf(purpose, sizeof(purpose),
+			"subscribe; key: %s publisher", frame->launcher);
+		draw_address(frame, frame->publisher, purpose);
+	}
 
 	if (model->alarms > 0) {
 		char alarm[ALARM_SIZE + 8];

@@ -24,6 +24,8 @@ struct frame {
 	const char *page;      /* address of the web page, or NULL */
 	const char *desk;      /* address of the booking desk, or NULL */
 	const char *publisher; /* address for subscribers, or NULL */
+	const char *launcher;  /* the command that has started a demo */
+	const char *hint;      /* a command for a second terminal, or NULL */
 	/* written by render() */
 	unsigned count;
 	char lines[RENDER_ROWS_MAX][RENDER_LINE_BYTES];
