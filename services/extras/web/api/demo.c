@@ -89,7 +89,7 @@ static void serve_demo(struct http_request *request)
 	if (!has_token(request))
 		web_refuse(request, HTTP_FORBIDDEN, "role",
 			"only a demo cluster can be changed here, with the "
-			"address that run/cluster.sh has printed");
+			"address that the launcher has printed");
 	else if (names < 0)
 		web_refuse(request, HTTP_NOT_FOUND, "not_found",
 			"unknown command; expected cut, heal, key, kill, stop "
