@@ -80,7 +80,7 @@ class Byzantine(Identity):
         chain = self.ask(self.others[0], "status_query", START_S)["chains"][0]["chain"]
         self.claim, self.rounds = LIES[ENGINES[chain]]
         subprocess.run(
-            [ROOT / "run/cluster.sh", "kill", name, "--dir", directory],
+            [Path(directory, "control").absolute(), "kill", name],
             check=True,
             stdout=subprocess.DEVNULL,
         )

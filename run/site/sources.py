@@ -55,21 +55,31 @@ def with_site_links(page):
     return LINK.sub(moved, page.read_text(encoding="utf-8"))
 
 
-def collect(folder):
-    """Copy every file that links lead to from the first page."""
-    todo = [DOCS / "README.md"]
+def reachable(files: list[Path]) -> list[Path]:
+    """Return these files, and all files and folders that links lead to from them."""
+    found, todo = set(), list(files)
     while todo:
         file = todo.pop()
-        copy = folder / place_of(file)
-        if copy.exists() or not file.exists():  # MkDocs reports a missing one
-            continue
+        if file not in found and file.exists():  # MkDocs reports a missing one
+            found.add(file)
+            todo += targets(file) if file.suffix == ".md" else []
+    return sorted(found)
 
+
+def listing(folder: Path) -> str:
+    """Return the text that stands for a folder without a README."""
+    return "\n".join([f"{folder.relative_to(ROOT)}:", *sorted(os.listdir(folder)), ""])
+
+
+def collect(folder):
+    """Copy every file that links lead to from the first page."""
+    for file in reachable([DOCS / "README.md"]):
+        copy = folder / place_of(file)
         copy.parent.mkdir(parents=True, exist_ok=True)
         if file.is_dir():
-            copy.write_text("\n".join([f"{file.relative_to(ROOT)}:", *sorted(os.listdir(file))]))
+            copy.write_text(listing(file))
         elif file.suffix == ".md":
             copy.write_text(with_site_links(file), encoding="utf-8")
-            todo += targets(file)
         else:
             shutil.copyfile(file, copy)
 
