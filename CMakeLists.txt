@@ -128,11 +128,12 @@ perch_program(services/observer perch_monitor)
 perch_program(services/wallet perch_monitor perch_plan perch_sheet perch_consensus)
 perch_program(services/controller perch_monitor perch_port perch_geo)
 
-# run/cluster.sh cuts links and makes load with these two, which are not installed.
+# The launcher cuts links and makes load with these two.
 add_executable(perch-relay run/cluster/relay.c)
 target_link_libraries(perch-relay perch_service)
 add_executable(perch-traffic run/cluster/traffic.c)
 target_link_libraries(perch-traffic perch_client perch_service)
+include(run/cmake/launcher.cmake)
 
 add_custom_target(demo)
 add_dependencies(demo perch perch-node perch-evaluator perch-observer perch-wallet

@@ -15,14 +15,41 @@ from pathlib import Path
 
 import signals
 from console import Failure, complain, show
+from installation import BIN, IS_INSTALLED, LAUNCHER
 from options import Options, parse
+
+
+def help_text(command: str = "help") -> str:
+    """Return the help for a command. In help.txt, a line like "# cut heal" names
+    the commands to which the following lines apply. `help` shows all lines."""
+    lines, commands = [], []
+    for line in Path(__file__).with_name("help.txt").read_text().splitlines():
+        if line.startswith("#"):
+            commands = line.split()
+        elif command in ("help", *commands):
+            lines.append(line)
+        elif not lines and line.startswith(f"  {command} "):  # its row in the list
+            words, _, purpose = line.strip().partition("  ")
+            purpose = purpose.strip()
+            lines += [
+                f"Usage: {{launcher}} {words} [OPTION...]",
+                f"{purpose[0].upper()}{purpose[1:]}.",
+            ]
+
+    # The manual page has this text, so it shows no user's own folder.
+    state = "~/.local/state/perch" if IS_INSTALLED else "build"
+    return "\n".join(lines).format(launcher=LAUNCHER, state=state)
 
 
 def dispatch(options: Options) -> int:
     """Run the command, and return its exit code."""
     if options.command == "help":
-        show(Path(__file__).with_name("help.txt").read_text().rstrip())
+        show(help_text(*options.words))
         return 0
+    if options.command == "version":
+        from programs import run
+
+        return 0 if run([BIN / "perch-wallet", "--version"]) else 1
     if options.command == "demo":
         from demo import demo
 

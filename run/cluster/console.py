@@ -3,6 +3,8 @@
 import contextlib
 import os
 
+from installation import LAUNCHER
+
 quiet = False  # --json: standard output has no lines for people
 
 
@@ -18,7 +20,7 @@ class UsageError(Failure):
     code = 2
 
     def __init__(self, text: str) -> None:
-        super().__init__(f"{text}; see run/cluster.sh --help")
+        super().__init__(f"{text}; see {LAUNCHER} --help")
 
 
 def show(text: str, descriptor: int = 1) -> None:
@@ -43,4 +45,4 @@ def warn(text: str) -> None:
 
 def complain(text: str) -> None:
     """Print an error of the launcher itself."""
-    warn(f"run/cluster.sh: {text}")
+    warn(f"{LAUNCHER}: {text}")

@@ -12,26 +12,18 @@ from pathlib import Path
 import processes
 import signals
 from console import Failure, complain, say
+from installation import BIN, CHECKER, LAUNCHER, MAY_BUILD, ROOT, VERIFIER, state_folder
 from layout import FLEETS, Cluster, load, locked, read
 from lookup import find_leader, observer, publisher
 from options import Options
-from programs import (
-    BIN,
-    CHECKER,
-    NO_STDOUT,
-    ROOT,
-    STDERR_TO_STDOUT,
-    VERIFIER,
-    capture,
-    spawn,
-    spawn_daemon,
-)
+from programs import NO_STDOUT, STDERR_TO_STDOUT, capture, spawn, spawn_daemon
 from regions import AIRCRAFT, COMPANIES
 from settings import DEMO_BITS
 from up import (
     BUILD,
     await_ready,
     build,
+    export_line,
     lack,
     needs_all_programs,
     prepare,
@@ -44,7 +36,7 @@ PRICES = {"fukue": "300 + 10 * length", "kansai": "500 + 20 * length"}
 ISLAND_PRICE = "200 + 5 * length"
 # Only pad C of these ports closes at night, because a demo runs at any hour.
 PORTS_WITH_HOURS = ("kabashima", "kansai")
-LINK = ROOT / "build/demo"  # the README's commands find the demo's files there
+LINK = state_folder() / "demo"  # the manual's commands find the demo's files there
 
 
 def first_commands(cluster: Cluster) -> Iterator[tuple[str, ...]]:
@@ -144,10 +136,11 @@ def let_first_node_lead(cluster: Cluster) -> None:
 
 @contextlib.contextmanager
 def linked(cluster: Cluster) -> Iterator[None]:
-    """Let LINK point to the newest demo of this checkout's own programs. A demo
+    """Let LINK point to the newest demo of the launcher's own programs. A demo
     runs without it, too."""
     if not os.environ.get("PERCH_BIN"):
         try:
+            LINK.parent.mkdir(parents=True, exist_ok=True)
             if LINK.is_symlink():
                 LINK.unlink()
             LINK.symlink_to(cluster.dir)
@@ -167,14 +160,14 @@ def print_choices(cluster: Cluster, options: Options) -> None:
         say("compare: a leader orders the chain main, and the other nodes mine the chain side")
     if cluster.engine not in ("pow", "bft"):
         other = "mesh" if options.topology == "star" else "star"
-        say(f"topology: {options.topology}; also try run/cluster.sh --topology {other}")
+        say(f"topology: {options.topology}; also try {LAUNCHER} --topology {other}")
 
 
 @contextlib.contextmanager
 def building_checker(cluster: Cluster) -> Iterator[None]:
     """Build the offline checker while the demo runs. The desk links to it only
     from a clearance, and perch-web serves it without a restart."""
-    if os.environ.get("PERCH_BIN") or not VERIFIER.is_file():
+    if not MAY_BUILD or not VERIFIER.is_file():
         yield
         return
 
@@ -195,11 +188,16 @@ def watch(cluster: Cluster, options: Options) -> None:
     """Run the observer until it ends, or a signal comes. Meanwhile, collect the
     processes that other commands stop, so that none stays a zombie."""
     seconds = options.seconds
+    directory = LINK if LINK.resolve() == cluster.dir else cluster.dir
     view = spawn(
         [
             *observer(cluster),
             "--directory",
-            LINK.relative_to(ROOT) if LINK.resolve() == cluster.dir else cluster.dir,
+            str(directory).removeprefix(f"{ROOT}/"),
+            "--launcher",
+            LAUNCHER,
+            "--hint",
+            export_line(directory),
             "--publisher",
             publisher(cluster)["publish"],
             *(["--seconds", str(seconds)] if seconds else []),
@@ -236,7 +234,7 @@ def demo(options: Options) -> int:
             cleanup.callback(shutil.rmtree, options.dir, ignore_errors=True)
         build("programs" if needs_all_programs(options) else "demo", "desk")
         if why := lack("perch-fleet", "PERCH_EXTRAS"):
-            raise Failure(f"{why}, or start a cluster without the demo: run/cluster.sh up")
+            raise Failure(f"{why}, or start a cluster without the demo: {LAUNCHER} up")
         add_defaults(options)
         is_new = load(Path(options.dir), options) is None
 

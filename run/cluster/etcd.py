@@ -11,6 +11,7 @@ from typing import NamedTuple
 from urllib.parse import urlsplit
 
 import signals
+from installation import ROOT, shown
 from programs import json_object
 
 REQUEST_S = 3  # the timeout of a node
@@ -18,7 +19,7 @@ START_S = 5  # time for an etcd that is starting
 READ_KEY = '{"key": "cGVyY2gv"}'  # perch/ in base64
 NO_ACCESS = (
     "The nodes of this script have no user and no certificates; use "
-    "--etcd new, or see run/docs/operating/consensus.md"
+    f"--etcd new, or see {shown(ROOT / 'run/docs/operating/consensus.md')}"
 )
 
 

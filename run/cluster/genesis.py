@@ -9,9 +9,10 @@ import shutil
 import time
 
 from console import Failure
+from installation import BIN
 from layout import MARK, OPERATORS, Cluster, read, write
 from options import Options
-from programs import BIN, capture, json_object, run
+from programs import capture, json_object, run
 
 FOLDERS = ("keys", "conf", "data", "wallets", "logs", "pids")
 

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from console import Failure
+from installation import LAUNCHER
 from options import ENGINES, Options
 from regions import AIRPORTS, ISLANDS
 from signals import attempts
@@ -142,7 +143,7 @@ def load(directory: Path, options: Options) -> Cluster | None:
         raise Failure(
             f"{path} is damaged, or from another release, whose "
             "ledger this one cannot read; nothing was changed. Stop "
-            "its programs with run/cluster.sh down"
+            f"its programs with {LAUNCHER} down"
             f"{dir_option(directory)}, and use another --dir"
         )
 
@@ -224,5 +225,5 @@ def locked(directory: Path, seconds: float = 60) -> Iterator[None]:
         ) from None
     with file:
         if not try_lock(file.fileno(), seconds):
-            raise Failure(f"another run/cluster.sh works in {directory}; wait for it")
+            raise Failure(f"another {LAUNCHER} works in {directory}; wait for it")
         yield

@@ -11,6 +11,7 @@ import signal
 
 import processes
 from console import Failure
+from installation import LAUNCHER
 from layout import Cluster, dir_option, read, write, writing
 from signals import attempts
 
@@ -95,8 +96,7 @@ def apply(cluster: Cluster, wanted: list[Rule]) -> None:
     relay = processes.find(cluster, "relay")
     if not relay:
         raise Failure(
-            "the relay, which cuts the links, does not run; start it "
-            "with run/cluster.sh restart relay"
+            f"the relay, which cuts the links, does not run; start it with {LAUNCHER} restart relay"
         )
 
     path = cluster.dir / "relay/rules"

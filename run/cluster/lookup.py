@@ -6,10 +6,11 @@ import os
 from pathlib import Path
 
 from console import Failure, UsageError, show
+from installation import BIN, LAUNCHER
 from layout import MARK, OPERATORS, Cluster, dir_option, load
 from options import Options
 from processes import STOP_S, find, proc
-from programs import BIN, Command, ask
+from programs import Command, ask
 from signals import attempts
 
 LEADERLESS_ROLES = ("miner", "voter")  # those of pow and bft
@@ -34,7 +35,7 @@ def only_running_cluster() -> str:
     found = running_clusters()
     if not found:
         raise Failure(
-            "no cluster runs; start one with run/cluster.sh, or name a stopped one with --dir DIR"
+            f"no cluster runs; start one with {LAUNCHER}, or name a stopped one with --dir DIR"
         )
     if len(found) > 1:
         choices = " or".join(map(dir_option, found))
@@ -44,7 +45,7 @@ def only_running_cluster() -> str:
 
 def no_cluster(directory: Path) -> Failure:
     return Failure(
-        f"{directory} holds no cluster; start one with run/cluster.sh up" + dir_option(directory)
+        f"{directory} holds no cluster; start one with {LAUNCHER} up" + dir_option(directory)
     )
 
 
@@ -80,7 +81,7 @@ def publisher(cluster: Cluster, name: str = "") -> dict:
         raise UsageError(f"publisher needs one of {', '.join(cluster.nodes)}")
     name = name or next((each for each in reversed(cluster.nodes) if find(cluster, each)), "")
     if not name:
-        raise Failure("no node runs; start them with run/cluster.sh restart all")
+        raise Failure(f"no node runs; start them with {LAUNCHER} restart all")
     nodes = json.loads((cluster.dir / "cluster.json").read_bytes())["nodes"]
     return nodes[cluster.nodes.index(name)]
 
@@ -114,4 +115,4 @@ def find_leader(cluster: Cluster) -> str:
         leaders = [node["name"] for node in nodes if node["role"] == "leader"]
         if len(leaders) == 1:
             return leaders[0]
-    raise Failure("no node leads; run/cluster.sh status has the reason")
+    raise Failure(f"no node leads; {LAUNCHER} status has the reason")

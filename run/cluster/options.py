@@ -7,6 +7,7 @@ import console
 from console import UsageError
 
 ENGINES = ("raft", "pow", "bft", "etcd", "compare")
+COMMANDS = ("up status down kill stop restart cut delay heal key publisher help version").split()
 
 
 class Options:
@@ -131,7 +132,7 @@ def check_words(options: Options) -> None:
     """Raise UsageError unless the command exists, and has the right number of
     words."""
     command, words = options.command, options.words
-    if command in ("up", "status", "down"):
+    if command in ("up", "status", "down", "version"):
         if words:
             raise UsageError(f"{command} takes no name")
     elif command in ("kill", "stop", "restart"):
@@ -154,6 +155,11 @@ def check_words(options: Options) -> None:
     elif command == "heal":
         if words:
             raise UsageError("heal takes no name: it heals everything")
+    elif command == "help":
+        if len(words) > 1:
+            raise UsageError("help takes one command at most")
+        if words and words[0] not in COMMANDS:
+            raise UsageError(f"no such command: {words[0]}")
     else:
         raise UsageError(f"no such command: {command}")
 
@@ -166,8 +172,11 @@ def parse(arguments: list[str]) -> Options:
     for argument in rest:
         attribute = argument.removeprefix("--").replace("-", "_")
         if argument in ("--help", "-h"):
-            options.command = "help"
-            return options
+            words = ["help", *(word for word in words[:1] if word in COMMANDS)]
+            break
+        if argument in ("--version", "-V"):
+            words = ["version"]
+            break
         if argument in FLAGS:
             setattr(options, attribute, True)
         elif argument in READERS:

@@ -14,6 +14,7 @@ import ssl
 import sys
 
 from console import Failure, say
+from installation import how_to_install
 from layout import Cluster, page_address, read, setting, write
 from options import Options
 from programs import NO_STDERR, capture
@@ -113,4 +114,4 @@ def print_address(cluster: Cluster) -> None:
     try:
         say("\n".join(qr_lines(address)))
     except OSError:
-        say("  no QR code: libqrencode is missing; run/setup.sh installs it")
+        say(f"  no QR code: libqrencode is missing; {how_to_install('libqrencode4', 'programs')}")

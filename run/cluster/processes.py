@@ -13,8 +13,9 @@ from pathlib import Path
 
 import signals
 from console import complain
+from installation import BIN, HELPERS
 from layout import FLEETS, PILOTS, Cluster, Files, page_address, setting, write, writing
-from programs import BIN, Command, spawn_daemon
+from programs import Command, spawn_daemon
 
 READY_S = 60  # timeout for a new cluster to accept transactions
 STOP_S = 10  # timeout for a process to stop; then it is killed
@@ -109,14 +110,14 @@ def command_of(cluster: Cluster, name: str) -> Command:
     if name in PILOTS:
         return [BIN / "perch-wallet", "fly", *config]
     if name in FLEETS:
-        return [BIN / "perch-fleet", *config]
+        return [HELPERS / "perch-fleet", *config]
     if name == "traffic":
         seed = int.from_bytes(os.urandom(2), "big")
-        return [BIN / "perch-traffic", "--seed", str(seed), *config]
+        return [HELPERS / "perch-traffic", "--seed", str(seed), *config]
     if name == "docks":
         return [BIN / "perch-ports", *config]
     if name == "relay":
-        return [BIN / "perch-relay", f"{cluster.dir}/relay/"]
+        return [HELPERS / "perch-relay", f"{cluster.dir}/relay/"]
     if name == "broker":
         return [cluster.dir / "mqtt/perch-broker", "-c", cluster.conf(name)]
     if name == "tls":

@@ -1,4 +1,4 @@
-"""run/cluster/programs.py -- finds and runs other programs.
+"""run/cluster/programs.py -- runs other programs.
 
 The module subprocess would pass the signals that signals.py holds back on to
 the children, still blocked. posix_spawn can unblock them.
@@ -12,12 +12,7 @@ from pathlib import Path
 
 import signals
 from console import Failure
-
-ROOT = Path(__file__).resolve().parents[2]
-SCRIPT = ROOT / "run/cluster.sh"
-BIN = Path(os.environ.get("PERCH_BIN") or ROOT / "build/release/bin").absolute()
-VERIFIER = BIN.resolve().parent / "share/perch/verifier.wasm"
-CHECKER = VERIFIER.with_name("check.html")
+from installation import IS_INSTALLED
 
 Command = Sequence[str | Path]
 # Python ignores these signals, and its children must not.
@@ -41,9 +36,10 @@ def spawn(command: Command, *redirections: tuple) -> int:
             setsigdef=DEFAULTS,
         )
     except OSError as error:
-        raise Failure(
-            f"cannot run {command[0]}: {error.strerror}; get it with run/setup.sh and run/build.sh"
-        ) from None
+        package = "iproute2" if command[0] == "ss" else "perch"
+        fix = "get it with run/setup.sh and run/build.sh"
+        fix = f"install the package {package}" if IS_INSTALLED else fix
+        raise Failure(f"cannot run {command[0]}: {error.strerror}; {fix}") from None
 
 
 def spawn_daemon(command: Command, log: int) -> int:

@@ -6,6 +6,7 @@ import os
 import shutil
 
 from console import Failure
+from installation import how_to_install
 from layout import Cluster, write
 from programs import NO_STDERR, capture
 from tcp import free_ports
@@ -33,7 +34,7 @@ def prepare_etcd(cluster: Cluster) -> str:
     program = shutil.which("etcd")
     if not program:
         raise Failure(
-            "there is no etcd; run/setup.sh etcd installs it. Or "
+            f"there is no etcd; {how_to_install('etcd-server', 'etcd')}. Or "
             "give the address of one with --etcd"
         )
 
@@ -47,7 +48,7 @@ def prepare_etcd(cluster: Cluster) -> str:
 def prepare_broker(cluster: Cluster) -> None:
     program = shutil.which("mosquitto") or shutil.which("mosquitto", path="/usr/sbin")
     if not program:
-        raise Failure("there is no mosquitto; run/setup.sh docks installs it")
+        raise Failure(f"there is no mosquitto; {how_to_install('mosquitto', 'docks')}")
     port = prepare(cluster, "mqtt", "perch-broker", program)
     write(
         cluster.conf("broker"),

@@ -11,9 +11,9 @@ import links
 from airway import write_airway
 from docks import Docks
 from genesis import address, public_key
+from installation import BIN, SCRIPT, VERIFIER
 from layout import FLEETS, OPERATORS, PILOTS, SERVICES, Cluster, page_address, read, setting, write
 from options import Options
-from programs import BIN, SCRIPT, VERIFIER
 from regions import AIRCRAFT, COMPANIES
 from servers import prepare_etcd
 

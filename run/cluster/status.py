@@ -6,6 +6,7 @@ import json
 import links
 import processes
 from console import show, warn
+from installation import LAUNCHER, ROOT, shown
 from layout import Cluster, dir_option
 from lookup import LEADERLESS_ROLES, find_directory, observer, open_cluster
 from options import Options
@@ -39,12 +40,12 @@ def problems(cluster: Cluster, roles: dict[str, str], where: str) -> list[str]:
     ]
     if ended:
         names = "all" if ended == everyone else " ".join(ended)
-        found.append(f"not running: {names}; start with: run/cluster.sh restart {names}{where}")
+        found.append(f"not running: {names}; start with: {LAUNCHER} restart {names}{where}")
     if silent:
         names = " ".join(silent)
-        found.append(f"no answer: {names}; if it stays so: run/cluster.sh restart {names}{where}")
+        found.append(f"no answer: {names}; if it stays so: {LAUNCHER} restart {names}{where}")
     if links.rules(cluster):
-        found.append(f"links are cut or slow; repair them with: run/cluster.sh heal{where}")
+        found.append(f"links are cut or slow; repair them with: {LAUNCHER} heal{where}")
     return found
 
 
@@ -68,7 +69,7 @@ def status(options: Options) -> int:
 
     found = problems(cluster, roles, dir_option(options.dir) if options.dir else "")
     if not found and code != 0:
-        found = ["run/docs/operating/troubleshooting.md has the fix"]
+        found = [f"{shown(ROOT / 'run/docs/operating/troubleshooting.md')} has the fix"]
     if not found and not {"leader", *LEADERLESS_ROLES} & {*roles.values()}:
         found = ["no node leads yet; the nodes elect one within seconds"]
 

@@ -5,8 +5,9 @@ import random
 from collections.abc import Container, Iterator
 
 from console import Failure, UsageError
+from installation import SCRIPT
 from layout import try_lock
-from programs import SCRIPT, capture
+from programs import capture
 
 # The ports are below those that the kernel uses for outgoing connections, and
 # above those of the tests.

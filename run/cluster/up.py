@@ -14,10 +14,33 @@ import signals
 import tcp
 from console import Failure, UsageError, complain, say, warn
 from genesis import describe, first_protocol, make_cluster, newest_protocol
-from layout import FLEETS, Cluster, dir_option, load, locked, port_count, read, setting, writing
+from installation import (
+    BIN,
+    CHECKER,
+    HELPERS,
+    IS_INSTALLED,
+    LAUNCHER,
+    MAY_BUILD,
+    ROOT,
+    shown,
+    state_folder,
+    typed,
+)
+from layout import (
+    FLEETS,
+    Cluster,
+    Files,
+    dir_option,
+    load,
+    locked,
+    port_count,
+    read,
+    setting,
+    writing,
+)
 from lookup import answering_nodes, publisher
 from options import Options
-from programs import BIN, CHECKER, NO_STDERR, ROOT, STDOUT_TO_STDERR, ask, capture, run
+from programs import NO_STDERR, STDOUT_TO_STDERR, ask, capture, run
 from settings import write_settings
 
 DEFAULT_NODES = 5
@@ -25,7 +48,7 @@ BUILD = ROOT / "run/build.sh", "programs"
 
 
 def build(programs: str | None, verifier: str | None) -> None:
-    """Build these two targets, unless PERCH_BIN names programs. One call of apt
+    """Build these two targets, if this is a source tree without PERCH_BIN. One call of apt
     installs all packages first, so that nobody waits for a question for the password.
     """
 
@@ -33,7 +56,7 @@ def build(programs: str | None, verifier: str | None) -> None:
         say(title)
         return run(command, STDOUT_TO_STDERR)  # it prints cause and fix
 
-    if os.environ.get("PERCH_BIN") or not (programs or verifier):
+    if not MAY_BUILD or not (programs or verifier):
         return
     setup, packages = ROOT / "run/setup.sh", "demo" if verifier else "programs"
     if not step("setup: the libraries and tools that Perch needs", setup, packages) and programs:
@@ -57,7 +80,7 @@ def needs_all_programs(options: Options) -> bool:
 
 def lack(program: str, option: str) -> str | None:
     """Return the cause and the fix if an optional program was not built."""
-    if os.access(BIN / program, os.X_OK):
+    if any(os.access(folder / program, os.X_OK) for folder in (BIN, HELPERS)):
         return None
     if not (BIN / "perch-fly").exists():
         return f"{program} was not built into {BIN}; build with -DPERCH_EXTRAS=ON"
@@ -125,7 +148,7 @@ def check_can_continue(cluster: Cluster, options: Options) -> None:
         )
     if any(processes.find(cluster, name) for name in cluster.everyone()):
         raise Failure(
-            f"{cluster.dir} is up already; first: run/cluster.sh down{dir_option(cluster.dir)}"
+            f"{cluster.dir} is up already; first: {LAUNCHER} down{dir_option(cluster.dir)}"
         )
     tcp.check_free(cluster.tcp_ports)
 
@@ -150,9 +173,7 @@ def check_etcd(existing: Cluster | None, options: Options) -> None:
 def prepare(options: Options, locks: contextlib.ExitStack) -> Cluster:
     """Lock the directory, and write the files of its cluster. The caller keeps
     the locks until the processes listen."""
-    if not options.dir:
-        raise UsageError("--dir is missing")
-    directory = Path(os.path.realpath(options.dir))
+    directory = Path(os.path.realpath(options.dir or state_folder() / "cluster"))
     if {'"', "\n"} & set(str(directory)):
         raise UsageError(
             f"{directory}: a path in a file of settings cannot "
@@ -264,20 +285,19 @@ def start_clients(cluster: Cluster) -> None:
         raise Failure(f"perch-{ended} has ended; the cause is in the lines above")
 
 
-def typed(program: str) -> str:
-    """Return a program as people type it: by its name if the PATH has it."""
-    if shutil.which(program) == str(BIN / program):
-        return program
-    return shlex.quote(str(BIN / program).removeprefix(f"{ROOT}/"))
+def export_line(directory: Path) -> str:
+    """Return the shell command after which perch-wallet acts as alice."""
+    return f"export PERCH_CONFIG={shlex.quote(str(Files(directory).wallet('alice')))}"
 
 
 def print_next_steps(cluster: Cluster, options: Options) -> None:
     """Name what people do with a running cluster."""
     node = cluster.nodes[0] if cluster.engine in ("pow", "bft") else "leader"
     chaos = f"cut {node} all, heal, " if options.chaos else ""
-    say(f"  run/cluster.sh kill {node}, restart all, {chaos}status")
+    say(f"  {LAUNCHER} kill {node}, restart all, {chaos}status")
     address = publisher(cluster)["publish"]
-    say(f"  schemas/observers/subscriber.py $(run/cluster.sh publisher)   blocks from {address}")
+    subscriber = shown(ROOT / "schemas/observers/subscriber.py")
+    say(f"  {subscriber} $({LAUNCHER} publisher)   blocks from {address}")
     if options.web:
         page = setting(cluster, "observer", "page")
         say(f"  {page}   the same in the browser")
@@ -285,17 +305,19 @@ def print_next_steps(cluster: Cluster, options: Options) -> None:
             say(f"  {desk}   book a flight there")
             say(f"  {page.partition('#')[0]}check   check its clearance, also offline")
         else:
-            say("  no booking desk yet: run/verifier.sh builds what it lacks")
+            again = " in Perch's source tree; then install again" if IS_INSTALLED else ""
+            say(f"  no booking desk yet: run/verifier.sh builds what it lacks{again}")
     if options.airway:
         say(f"  {airway.first_call(cluster)}")
+    say(f"  {export_line(cluster.dir)}")
     limit = " --max-price 1000JPY" if options.command == "demo" else ""
     say(
-        f"  {typed('perch-wallet')} reserve --port {min(cluster.ports)} --pad A --from "
-        f"+10m --for 5m{limit} --config {shlex.quote(str(cluster.wallet('alice')))}"
+        f"  {typed(BIN / 'perch-wallet')} reserve --port {min(cluster.ports)} --pad A --from "
+        f"+10m --for 5m{limit}"
     )
     if cluster.conf("docks").is_file():
         say(
-            f"  {typed('perch-ports')} --device {min(cluster.ports)}-A --fault rain "
+            f"  {typed(BIN / 'perch-ports')} --device {min(cluster.ports)}-A --fault rain "
             f"--config {shlex.quote(str(cluster.conf('docks')))}"
         )
     if options.phone:

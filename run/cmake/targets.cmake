@@ -54,3 +54,18 @@ ${rows}\tNULL,
 " @ONLY)
 	target_sources(${target} PRIVATE ${GEN}/${table}.c)
 endfunction()
+
+# perch_install_link(LINK TARGET COMPONENT): install a relative symbolic link, so
+# that an installation can move. Both paths are destinations as for install().
+function(perch_install_link link target component)
+	cmake_path(GET link PARENT_PATH folder)
+	cmake_path(GET link FILENAME name)
+	cmake_path(ABSOLUTE_PATH folder BASE_DIRECTORY ${CMAKE_INSTALL_PREFIX}
+		OUTPUT_VARIABLE base)
+	cmake_path(ABSOLUTE_PATH target BASE_DIRECTORY ${CMAKE_INSTALL_PREFIX})
+	cmake_path(RELATIVE_PATH target BASE_DIRECTORY ${base})
+	file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/links)
+	file(CREATE_LINK ${target} ${PROJECT_BINARY_DIR}/links/${name} SYMBOLIC)
+	install(FILES ${PROJECT_BINARY_DIR}/links/${name} DESTINATION ${folder}
+		COMPONENT ${component})
+endfunction()

@@ -128,7 +128,8 @@ def core_needs_only_the_prefix():
     output("cmake", "--install", BUILD, "--prefix", INSTALLED)
     shutil.rmtree(BUILD)
 
-    programs = sorted((INSTALLED / "bin").iterdir())
+    assert "Usage: " in output(INSTALLED / "bin/perch-cluster", "--help")
+    programs = sorted(path for path in (INSTALLED / "bin").iterdir() if not path.is_symlink())
     assert [path.name for path in programs] == PROGRAMS, str(programs)
     for path in [*programs, INSTALLED / "lib/libperch.so"]:
         needed = re.findall(r"\(NEEDED\).*\[(.*)\]", output("readelf", "-d", path))

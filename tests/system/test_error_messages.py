@@ -572,7 +572,7 @@ def test_launcher():
             (["no such command"], ["fly"]),
             (["--nodes 0", "1 to 16"], ["up", "--nodes", "0"]),
             (["--nodes needs a value"], ["up", "--nodes"]),
-            (["--dir is missing"], ["up"]),
+            (["no such command: fly"], ["help", "fly"]),
             (["--engine coin"], ["up", "--engine", "coin"]),
             (["--mine now"], ["up", "--mine", "now"]),
             (["--interval 2"], ["up", "--interval", "2"]),

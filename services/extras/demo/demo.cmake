@@ -7,6 +7,7 @@ add_executable(perch-fleet ${demo}/fleet/main.c ${demo}/fleet/ledger.c
 target_link_libraries(perch-fleet perch_plan perch_service perch_mavlink)
 add_dependencies(programs perch-fleet)
 add_dependencies(demo perch-fleet)
+install(TARGETS perch-fleet DESTINATION ${PERCH_HELPERS} COMPONENT programs)
 
 if(NOT HAS_MQTT)
 	return()
@@ -18,3 +19,4 @@ target_link_libraries(perch_ports PUBLIC perch_mqtt)
 add_executable(perch-ports ${demo}/ports/main.c)
 target_link_libraries(perch-ports perch_ports)
 add_dependencies(programs perch-ports)
+install(TARGETS perch-ports RUNTIME COMPONENT programs) # people inject faults with it
