@@ -19,6 +19,10 @@
 # - A member withdraws its offer before it runs. So no second genesis can be
 #   written while one member has its volume.
 set -eu
+case ${1:-} in
+--help | -h | help) exec sed '1d;/^[^#]/,$d;s/^# \{0,1\}//' "$0" ;;
+--version | -V | version) exec perch-wallet --version ;;
+esac
 cd /var/lib/perch
 kind=${PERCH_MEMBER%% *} name=${PERCH_MEMBER##* }
 case $kind in
