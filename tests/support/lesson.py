@@ -12,12 +12,12 @@ import tempfile
 from cluster import BIN, ROOT, SCRIPT, reserve_ports, run, until
 
 PROGRAMS = {
-    "run/cluster.sh": SCRIPT,
+    "perch-cluster": SCRIPT,
     "perch-wallet": BIN / "perch-wallet",
     "/usr/bin/python3": sys.executable,
 }
 # A command, its output, and the picture that follows its block.
-STEP = r"(?m)^\$ (?!export)(.*)\n((?:[^$`].*\n)*)(?:```\n\n!\[.*/(.*\.png)\))?"
+STEP = r"(?m)^\$ (.*)\n((?:[^$`].*\n)*)(?:```\n\n!\[.*/(.*\.png)\))?"
 COMMAND_S = 90
 
 
@@ -52,7 +52,9 @@ def give_lesson(after=lambda printed, picture: None):
     with contextlib.ExitStack() as cleanup:
         base = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="perch-test-"))
         attack = cleanup.enter_context(contextlib.ExitStack())
-        steps = re.findall(STEP, text.replace("/tmp/", base + "/"))
+        steps = re.findall(
+            STEP, text.replace("/tmp/", base + "/").replace("/usr/share/doc/perch/", "")
+        )
         assert len(steps) > 15, "the lesson has lost its sessions"
 
         for command, shown, picture in steps:

@@ -57,6 +57,12 @@ def read(path):
     return (ROOT / path).read_text(encoding="utf-8")
 
 
+def in_source_tree(text):
+    """Replace the names of the package, as the index of the tutorials explains."""
+    text = text.replace("perch-cluster", "run/cluster.sh").replace("/usr/share/doc/perch/", "")
+    return text.replace("~/.local/state/perch", "build")
+
+
 def commands(text):
     """Return (command, output) for each command of the text."""
     sessions = "".join(re.findall(r"(?s)```console\n(.*?)```", text))
@@ -144,7 +150,7 @@ def follow(path, language, program_count, skipped=(), sequel=""):
     base = tempfile.mkdtemp(prefix="perch-test-")
     folder = Path(base, "perch")
     first_port, reserved = reserve_ports()
-    text = (read(path) + sequel).replace(FOLDER, str(folder))
+    text = in_source_tree(read(path) + sequel).replace(FOLDER, str(folder))
     assert len(commands(text)) > 5 and len(programs(text)) == program_count, (
         f"{path} has lost its sessions"
     )
@@ -321,5 +327,6 @@ def test_both_show_the_same():
 def test_the_first_page_has_the_steps_of_the_readme():
     """So the README's test also covers the commands that need the demo."""
     steps = [re.sub(r" +# .*", "", command) for command, _ in commands(read("README.md"))]
-    blocks = re.findall(r"(?s)```sh\n(.*?)```", read("run/docs/tutorials/start.md"))
+    page = in_source_tree(read("run/docs/tutorials/start.md"))
+    blocks = re.findall(r"(?s)```sh\n(.*?)```", page)[1:]  # the package's test runs the first
     assert set("".join(blocks).splitlines()) - set(steps) == {"run/cluster.sh"}
