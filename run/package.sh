@@ -70,55 +70,70 @@ left_out=$(sed -n 's/^PERCH_LEFT_OUT:INTERNAL=//p' "$PERCH_BUILD/CMakeCache.txt"
 place=$PERCH_BUILD/package
 debian=$place/perch/debian
 
-# manual "PROGRAM [COMMAND]" SENTENCE: make a manual page from the --help text.
+# manual "PROGRAM [COMMAND]" SENTENCE [SECTION]: make a manual page from the --help
+# text.
 manual() {
-	page=$(echo "$1" | tr ' ' -)
-	help2man --no-info --name="$2" "$emulator $PERCH_BUILD/bin/$1" |
-		sed "s/^\.TH [^ ]*/.TH $page/" >"$debian/$page.1"
-	echo "debian/$page.1" >>"$debian/perch.manpages"
+	page=$(echo "$1" | tr ' ' -) section=${3:-1}
+	help2man --no-info --name="$2" --section="$section" --source="Perch $version" \
+		--version-string="$version" "$(command_of "$1")" >"$place/page"
+	sed "s/^[.]TH [^\"]*/.TH $page /; /^[.]SH NAME/{n;s/^$1/$page/}" "$place/page" \
+		>"$debian/$page.$section"
+	echo "debian/$page.$section" >>"$debian/perch.manpages"
 }
 
-manuals() {
-	help2man --no-info --section=8 --version-string="$version" \
-		--name="give a service of Perch its files" \
-		run/package/perch-setup >"$debian/perch-setup.8"
-	echo debian/perch-setup.8 >>"$debian/perch.manpages"
-	manual perch-node "node of a Perch network"
-	manual perch-evaluator "evaluator of a Perch network"
-	manual perch-controller "controller of a drone port"
-	manual perch-observer "show the state of a Perch network"
-	manual perch-web "web page and API of a Perch network"
-	manual perch-airway "port service of the drone airways"
-	manual perch-wallet "reserve and manage landing pads"
-	$emulator "$PERCH_BUILD/bin/perch-wallet" --help |
+# command_of "PROGRAM [COMMAND]": print the words that run an installed program.
+command_of() {
+	case $1 in
+	perch-cluster | perch-setup) echo "$1" ;;
+	*) echo "${emulator:+$emulator $PERCH_BUILD/bin/}$1" ;;
+	esac
+}
+
+# program NAME SENTENCE [SECTION]: make a program's manual page and completion.
+program() {
+	manual "$@"
+	# shellcheck disable=SC2046
+	"$(run/python.sh)" run/package/completion.py "$debian/completion" "$1" $(command_of "$1")
+}
+
+# The scripts' help depends on how they are installed, so a first installation
+# provides the programs.
+describe_programs() (
+	DESTDIR=$place/first cmake --install "$PERCH_BUILD" --component programs \
+		--prefix /usr >/dev/null
+	install run/package/perch-setup "$place/first/usr/bin"
+	PATH=$place/first/usr/bin:$PATH
+
+	program perch-setup "give a service of Perch its files" 8
+	program perch-cluster "run a Perch network on this machine"
+	program perch-node "node of a Perch network"
+	program perch-evaluator "evaluator of a Perch network"
+	program perch-controller "controller of a drone port"
+	program perch-observer "show the state of a Perch network"
+	program perch-web "web page and API of a Perch network"
+	program perch-airway "port service of the drone airways"
+	program perch-ports "simulate docks and ports behind an MQTT broker"
+	program perch-fly "the program behind perch-wallet fly"
+	program perch-notify "the program behind perch-wallet notify"
+	program perch-wallet "reserve and manage landing pads"
+	$(command_of perch-wallet) --help |
 		sed -n 's/^  \([a-z][a-z-]*\)   *\(.*\)/\1 \2/p' | sort -u -k1,1 |
 		while read -r command summary; do
 			manual "perch-wallet $command" "$summary"
 		done
-	for command in fly notify; do
-		echo "usr/share/man/man1/perch-wallet-$command.1" \
-			"usr/share/man/man1/perch-$command.1"
-	done >"$debian/perch.links"
-}
+	rm -r "$place/first" "$place/page"
+)
 
 rm -rf "$place"
 mkdir -p "$debian"
-cp -r run/package/* run/conf schemas \
-	services/controller/drivers/program/pads.py "$debian"
-rm -rf "$debian"/schemas/*/node_modules "$debian"/schemas/*/__pycache__ \
-	"$debian"/schemas/python/*/__pycache__ "$debian"/schemas/python/build \
-	"$debian"/schemas/python/*.egg-info "$debian"/schemas/python/LICENSE
-# Documents keep their paths, by which error messages name them.
-mkdir "$debian/docs"
-find run/docs schemas/*.md \( -name '*.md' -o -name '*.png' -o -name '*.svg' \) \
-	-exec cp --parents -t "$debian/docs" {} +
+cp -r run/package/* run/conf services/controller/drivers/program/pads.py "$debian"
 cp services/extras/airway/openapi.yaml "$debian/airway.yaml"
 sed -s '$G' "$PERCH_BUILD/share/perch/check.licences" \
 	services/extras/web/page/coast/LICENSE.txt >"$debian/copyright"
 tar -czf "$place/perch_${version}_lgpl-sources.tar.gz" -C "$PERCH_BUILD/wasm" \
 	qrencode/source zbar/source
 cp run/CHANGELOG.md "$place/perch" # dh_installchangelogs finds it there
-manuals
+describe_programs
 cat >"$debian/changelog" <<END
 perch ($version-1) stable; urgency=medium
 
