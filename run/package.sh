@@ -75,25 +75,16 @@ debian=$place/perch/debian
 manual() {
 	page=$(echo "$1" | tr ' ' -) section=${3:-1}
 	help2man --no-info --name="$2" --section="$section" --source="Perch $version" \
-		--version-string="$version" "$(command_of "$1")" >"$place/page"
+		--version-string="$version" "$1" >"$place/page"
 	sed "s/^[.]TH [^\"]*/.TH $page /; /^[.]SH NAME/{n;s/^$1/$page/}" "$place/page" \
 		>"$debian/$page.$section"
 	echo "debian/$page.$section" >>"$debian/perch.manpages"
 }
 
-# command_of "PROGRAM [COMMAND]": print the words that run an installed program.
-command_of() {
-	case $1 in
-	perch-cluster | perch-setup) echo "$1" ;;
-	*) echo "${emulator:+$emulator $PERCH_BUILD/bin/}$1" ;;
-	esac
-}
-
 # program NAME SENTENCE [SECTION]: make a program's manual page and completion.
 program() {
 	manual "$@"
-	# shellcheck disable=SC2046
-	"$(run/python.sh)" run/package/completion.py "$debian/completion" "$1" $(command_of "$1")
+	"$(run/python.sh)" run/package/completion.py "$debian/completion" "$1"
 }
 
 # The scripts' help depends on how they are installed, so a first installation
@@ -101,6 +92,8 @@ program() {
 describe_programs() (
 	DESTDIR=$place/first cmake --install "$PERCH_BUILD" --component programs \
 		--prefix /usr >/dev/null
+	[ -z "$emulator" ] ||
+		find "$place/first/usr/bin" -type f -exec cp run/package/emulate {} ';'
 	install run/package/perch-setup "$place/first/usr/bin"
 	PATH=$place/first/usr/bin:$PATH
 
@@ -116,7 +109,7 @@ describe_programs() (
 	program perch-fly "the program behind perch-wallet fly"
 	program perch-notify "the program behind perch-wallet notify"
 	program perch-wallet "reserve and manage landing pads"
-	$(command_of perch-wallet) --help |
+	perch-wallet --help |
 		sed -n 's/^  \([a-z][a-z-]*\)   *\(.*\)/\1 \2/p' | sort -u -k1,1 |
 		while read -r command summary; do
 			manual "perch-wallet $command" "$summary"

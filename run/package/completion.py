@@ -1,9 +1,9 @@
 """run/package/completion.py -- writes a program's completion for bash and zsh.
 
-    completion.py FOLDER NAME COMMAND...
+    completion.py FOLDER NAME
 
-COMMAND runs the program NAME. The completion is made from its --help, which the
-program prints from its table of options. FOLDER gets bash/NAME and zsh/_NAME.
+The completion is made from the --help of the program NAME, which the program
+prints from its table of options. FOLDER gets bash/NAME and zsh/_NAME.
 """
 
 import os
@@ -92,11 +92,11 @@ def bash_case(command: str, shown: Help) -> str:
 
 
 def zsh_case(command: str, shown: Help) -> str:
-    specs = [": : "] if command else []
+    specs = [": :()"] if command else []
     if shown.words:
         words = "{_describe command commands}" if shown.commands else f"({' '.join(shown.words)})"
         specs.append(f": :{words}")
-    specs.append("*: :_files" if shown.takes_files else "*: : ")
+    specs.append("*: :_files" if shown.takes_files else "*: :()")
     for name, values, purpose in shown.options:
         described = "[" + re.sub(r"[][\\:]", r"\\\g<0>", purpose) + "]"
         if values is None:
@@ -107,9 +107,9 @@ def zsh_case(command: str, shown: Help) -> str:
     return f"{quote(command)}) _arguments {' '.join(map(quote, specs))} ;;"
 
 
-def main(folder: str, name: str, *program: str) -> None:
-    top = read_help(*program)
-    helps = {command: read_help(*program, command) for command in top.commands.keys() - {"help"}}
+def main(folder: str, name: str) -> None:
+    top = read_help(name)
+    helps = {command: read_help(name, command) for command in top.commands.keys() - {"help"}}
     top = top._replace(words=top.words or [*top.commands], takes_files=False)
     helps = sorted({**helps, "": top, "help": top._replace(options=[])}.items())
 
@@ -126,4 +126,4 @@ def main(folder: str, name: str, *program: str) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(*sys.argv[1:]) if len(sys.argv) > 3 else __doc__)
+    sys.exit(main(*sys.argv[1:]) if len(sys.argv) == 3 else __doc__)
