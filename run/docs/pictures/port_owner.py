@@ -106,7 +106,9 @@ def follow(text, driver):
 
 def main():
     text = (ROOT / "run/docs/tutorials/port-owner.md").read_text()
+    text = text.replace("perch-cluster", "run/cluster.sh")
     with tempfile.TemporaryDirectory() as base, browser() as driver:
+        os.environ["PERCH_CONFIG"] = f"{base}/perch/wallets/haneda.conf"
         try:
             follow(text.replace("/tmp/perch", f"{base}/perch"), driver)
         finally:
