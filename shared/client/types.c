@@ -6,6 +6,7 @@
 #include <sodium.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "base/hex.h"
 #include "client/internal.h"
 #include "client/start.h"
@@ -97,7 +98,18 @@ char *perch_hex(char *out, const void *bytes, size_t size)
 
 enum perch_err perch_unhex(void *out, size_t size, const char *text)
 {
-	return (enum perch_err)hex_decode(out, size, text);
+	if (strspn(text, "0123456789abcdefABCDEF") != 2 * size ||
+		text[2 * size] != '\0')
+		return PERCH_ERR_ENCODING;
+
+	/* hex_decode also reads stored formats, which have lower case only.
+	 * The bit 32 is set in each digit and lower-case letter. */
+	for (uint8_t *byte = out; *text != '\0'; text += 2) {
+		char pair[] = {text[0] | 32, text[1] | 32, '\0'};
+
+		CHECK(hex_decode(byte++, 1, pair) == ERR_OK);
+	}
+	return PERCH_OK;
 }
 
 enum perch_err perch_aircraft_id(char out[PERCH_NAME_MAX + 1], const char *text)

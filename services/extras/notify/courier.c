@@ -149,7 +149,7 @@ static void start(struct courier *courier, struct outbox *outbox, time_ms now)
 
 	outbox_read(outbox, &courier->message, courier->attempt.sequence);
 	if (courier->skipped != NULL &&
-		strcmp(courier->skipped, message->id) == 0) {
+		strcasecmp(courier->skipped, message->id) == 0) {
 		log_warn("notify", "skipped %s: %s", message->id,
 			message->json[0]);
 		drop_message(courier, outbox);

@@ -253,7 +253,9 @@ export function createPilot(root, desk) {
 
   return {
     show({reservation = ""}) {
-      given = /^[0-9a-f]{32}$/.test(reservation) ? reservation : "";
+      given = /^[0-9a-f]{32}$/i.test(reservation)
+        ? reservation.toLowerCase()
+        : "";
       visit = visitOf(given);
       visit.isShown = true;
       timer = given ? setInterval(draw, DRAW_MS) : 0;
