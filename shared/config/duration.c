@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "text/number.h"
+#include "text/scan.h"
 #include "text/written_time.h"
 
 enum { DIGITS_MAX = 12 };
@@ -15,30 +16,49 @@ enum { DIGITS_MAX = 12 };
 #define DAY_MS INT64_C(86400000)
 #define DURATION_MAX_MS (366 * DAY_MS)
 
-/* Take a unit, and return its length, or 0. Capitals are refused: 1M may be a
- * month. */
-static time_ms scan_unit(const char **at)
+/* The genesis has only the symbols. Words are in any letter case, and a word
+ * comes before the words with which it begins. */
+static const struct unit {
+	const char *symbol;
+	time_ms ms;
+	const char *words[4];
+} units[] = {
+	{"ms", 1, {"millisecond", "msec"}},
+	{"s", 1000, {"second", "sec", "\u79d2"}},
+	{"m", 60 * 1000, {"minute", "min", "\u5206"}},
+	{"h", 60 * 60 * 1000, {"hour", "hr", "\u6642\u9593"}},
+	{"d", DAY_MS, {"day", "\u65e5"}},
+};
+enum { UNITS = sizeof(units) / sizeof(units[0]) };
+
+/* Take a unit's symbol, and return its length, or 0. Capitals are refused: 1M
+ * may be a month. */
+static time_ms scan_symbol(const char **at)
 {
-	static const struct {
-		const char *name;
-		time_ms ms;
-	} units[] = {
-		{"ms", 1},
-		{"s", 1000},
-		{"m", 60 * 1000},
-		{"h", 60 * 60 * 1000},
-		{"d", DAY_MS},
-	};
+	for (const struct unit *unit = units; unit < units + UNITS; unit++) {
+		size_t size = strlen(unit->symbol);
 
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		size_t size = strlen(units[i].name);
-
-		if (strncmp(*at, units[i].name, size) == 0) {
+		if (strncmp(*at, unit->symbol, size) == 0) {
 			*at += size;
-			return units[i].ms;
+			return unit->ms;
 		}
 	}
 	return 0;
+}
+
+/* The same for a symbol or a word, which may follow spaces. */
+static time_ms scan_unit(const char **at)
+{
+	scan_spaces(at);
+	for (const struct unit *unit = units; unit < units + UNITS; unit++) {
+		for (size_t i = 0; unit->words[i] != NULL; i++) {
+			if (scan_text(at, unit->words[i])) {
+				(void)scan_text(at, "s");
+				return unit->ms;
+			}
+		}
+	}
+	return scan_symbol(at);
 }
 
 enum err duration_parse(const char *text, time_ms *out)
@@ -47,6 +67,8 @@ enum err duration_parse(const char *text, time_ms *out)
 	double total = 0, count;
 
 	do {
+		if (last_unit != INT64_MAX)
+			scan_spaces(&text);
 		if (strspn(text, "0123456789.") == 0 ||
 			number_is_hexadecimal(text) ||
 			!number_scan(&text, &count))
@@ -73,7 +95,7 @@ enum err duration_parse_plain(const char *text, time_ms *out)
 	if (digits == 0 || digits > DIGITS_MAX)
 		return ERR_ENCODING;
 
-	time_ms count = strtoll(text, NULL, 10), unit = scan_unit(&at);
+	time_ms count = strtoll(text, NULL, 10), unit = scan_symbol(&at);
 	if (*at != '\0' || count > (unit == 0 ? 0 : DURATION_MAX_MS / unit))
 		return ERR_ENCODING;
 	*out = count * unit;
