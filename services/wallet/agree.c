@@ -97,10 +97,8 @@ static const char *option_of(const struct wallet *wallet, const char *field)
 static bool is_relative(const struct wallet *wallet, const char *field)
 {
 	const char *option = option_of(wallet, field);
-	const char *text = option == NULL ? NULL : wallet_text(wallet, option);
 
-	return text != NULL &&
-	       (text[0] == '+' || text[0] == '-' || strcmp(text, "now") == 0);
+	return option != NULL && wallet_time_is_relative(wallet, option);
 }
 
 struct comparison {

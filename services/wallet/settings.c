@@ -260,6 +260,11 @@ int64_t wallet_duration(const struct wallet *wallet, const char *name)
 
 	if (text == NULL)
 		return -1;
+
+	/* Where a setting has an old value, +5m could mean "5m more". */
+	if (text[0] == '+' && strcmp(name, "for") == 0 &&
+		strcmp(wallet->command->name, "amend") != 0)
+		text++;
 	if (duration_parse(text, &out) != ERR_OK)
 		wallet_refuse_value(wallet, name,
 			N_("expected a duration with its unit, like 90s, 5m or "

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <time.h>
 
 #include "config/duration.h"
@@ -14,6 +15,9 @@
 #include "zone.h"
 
 enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
+/* The ledger refuses a start before the time of the transaction's block. This
+ * is the default of --timeout, within which that block is expected. */
+enum { START_DELAY_MS = 10000 };
 
 /* Refuse a setting because of what is wrong with it, and name the two times
  * that the user can type instead. `format` is strftime's. */
@@ -84,10 +88,14 @@ static _Noreturn void refuse_skipped(const struct wallet *wallet,
 		"%Y-%m-%dT%H:%M", &last, &next);
 }
 
-/* Return the moment at which the local clocks show a time. `shown` is that time
- * as if it were UTC. Exit if there is no such moment, or two. */
-static time_t find_moment(
-	const struct wallet *wallet, const char *name, time_t shown)
+/* The moments at which the local clocks show a time. They are equal unless the
+ * clocks skip that time (early > late), or show it twice (early < late). */
+struct moments {
+	time_t early, late;
+};
+
+/* `shown` is the local time as if it were UTC. */
+static struct moments moments_of(time_t shown)
 {
 	/* The clocks may change on that day. So try the offset of the day
 	 * before, and that of the day after. */
@@ -95,19 +103,33 @@ static time_t find_moment(
 	time_t late = shown - offset_at(shown + DAY);
 	bool early_fits = early + offset_at(early) == shown;
 	bool late_fits = late + offset_at(late) == shown;
+
+	if (early_fits != late_fits)
+		early = late = early_fits ? early : late;
+	return (struct moments){early, late};
+}
+
+/* Return the moment at which the local clocks show a time, which is given as if
+ * it were UTC. Exit if there is no such moment, or two. */
+static time_ms find_moment(
+	const struct wallet *wallet, const char *name, time_ms shown)
+{
+	zone_require_local(wallet);
+
+	struct moments at = moments_of((time_t)(shown / 1000));
 	struct tm first, second;
 
-	if (!early_fits && !late_fits)
-		refuse_skipped(wallet, name, late, early);
-	if (early_fits && late_fits && early != late) {
-		gmtime_r(&early, &first);
-		gmtime_r(&late, &second);
+	if (at.early > at.late)
+		refuse_skipped(wallet, name, at.late, at.early);
+	if (at.early < at.late) {
+		gmtime_r(&at.early, &first);
+		gmtime_r(&at.late, &second);
 		refuse(wallet, name,
 			N_("the clocks here show this time twice, because they "
 			   "are put back"),
 			"%Y-%m-%dT%H:%M:%SZ", &first, &second);
 	}
-	return early_fits ? early : late;
+	return (time_ms)at.early * 1000 + shown % 1000;
 }
 
 /* Parse a local time like 2026-01-31T08:30. */
@@ -120,11 +142,7 @@ static bool read_local(const struct wallet *wallet, const char *name,
 		typed.date == 0 || typed.of_day >= LOCAL_DAY_MS)
 		return false;
 
-	time_ms shown = typed.date + typed.of_day;
-	zone_require_local(wallet);
-	*out = (time_ms)find_moment(wallet, name, (time_t)(shown / 1000)) *
-		       1000 +
-	       shown % 1000;
+	*out = find_moment(wallet, name, typed.date + typed.of_day);
 	return true;
 }
 
@@ -148,6 +166,138 @@ static bool read_printed(const char *text, time_ms *out)
 	return false;
 }
 
+/* ---- times without a date or a sign ---- */
+
+enum direction { PAST = -1, EITHER, FUTURE };
+
+/* Return on which side of the present the times of an option are. */
+static enum direction direction_of(const char *name)
+{
+	if (strcmp(name, "at") == 0)
+		return EITHER;
+	return strstr(name, "since") != NULL || strcmp(name, "measured") == 0
+		       ? PAST
+		       : FUTURE;
+}
+
+/* True if this option ends a period for which --from is given, too. */
+static bool follows_from(const struct wallet *wallet, const char *name)
+{
+	if (strcmp(name, "until") != 0 && strcmp(name, "arrive") != 0)
+		return false;
+	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
+		if (strcmp(s->name, "from") == 0)
+			return wallet_text(wallet, "from") != NULL;
+	}
+	return false;
+}
+
+/* Return the first moment after `base` that has this time of day, or with PAST
+ * the last one up to `base`. */
+static time_ms find_day(const struct wallet *wallet, const char *name,
+	const struct written_time *typed, time_ms base)
+{
+	enum direction direction = direction_of(name);
+	time_ms shown = (base / LOCAL_DAY_MS - 2 * direction) * LOCAL_DAY_MS +
+			typed->of_day;
+
+	for (;; shown += direction * LOCAL_DAY_MS) {
+		time_ms fixed = shown - typed->offset_minutes * 60000;
+		struct moments at =
+			typed->has_offset
+				? (struct moments){fixed / 1000, fixed / 1000}
+				: moments_of(shown / 1000);
+
+		if ((at.early > base / 1000) == (direction == FUTURE) ||
+			(at.late > base / 1000) == (direction == FUTURE))
+			return typed->has_offset
+				       ? fixed
+				       : find_moment(wallet, name, shown);
+	}
+}
+
+/* Print which moment an option means, once. */
+static void print_meaning(
+	const struct wallet *wallet, const char *name, time_ms time)
+{
+	static bool is_printed[WALLET_SETTINGS_MAX];
+	size_t i = 0;
+	char text[64];
+
+	while (strcmp(wallet->settings[i].name, name) != 0)
+		i++;
+	if (!is_printed[i])
+		fprintf(stderr,
+			wallet_localize(wallet, "%s: --%s %s means %s\n"),
+			wallet->program, name, wallet_text(wallet, name),
+			wallet_format_time(text, time));
+	is_printed[i] = true;
+}
+
+/* Parse a time of day like 21:00, or a duration like 30min. Digits alone, like
+ * 2027 or 600, could also be a year or seconds. */
+static bool read_short(const struct wallet *wallet, const char *name,
+	const char *text, time_ms *out)
+{
+	/* A command may read an option again after that time has passed. */
+	static time_ms started_at;
+	enum direction direction = direction_of(name);
+	struct written_time typed;
+	time_ms length;
+
+	if (started_at == 0)
+		started_at = perch_now();
+	if (text[strspn(text, "0123456789")] == '\0')
+		return false;
+
+	bool is_duration = duration_parse(text, &length) == ERR_OK;
+	if (!is_duration &&
+		(!written_time_parse(&typed, text) || typed.has_date ||
+			typed.may_be_period || typed.of_day >= LOCAL_DAY_MS))
+		return false;
+	if (direction == EITHER)
+		wallet_refuse_value(wallet, name,
+			N_("this could be in the past or in the future; give "
+			   "a date or a sign, like 2026-01-31T08:30 or -10m"));
+	if (is_duration && follows_from(wallet, name))
+		wallet_refuse_value(wallet, name,
+			N_("this could count from now or from --from; give a "
+			   "time like 21:00, or like +30m to count from now"));
+
+	*out = is_duration ? perch_now() + direction * length
+			   : find_day(wallet, name, &typed,
+				     follows_from(wallet, name)
+					     ? wallet_time(wallet, "from")
+					     : started_at);
+	print_meaning(wallet, name, *out);
+	return true;
+}
+
+/* ---- all forms ---- */
+
+bool wallet_is_now(const struct wallet *wallet, const char *name)
+{
+	const char *text = wallet_text(wallet, name);
+
+	return text != NULL && strcasecmp(text, "now") == 0;
+}
+
+bool wallet_time_is_relative(const struct wallet *wallet, const char *name)
+{
+	const char *text = wallet_text(wallet, name);
+	time_ms length;
+
+	return text != NULL && (text[0] == '+' || text[0] == '-' ||
+				       wallet_is_now(wallet, name) ||
+				       duration_parse(text, &length) == ERR_OK);
+}
+
+int64_t wallet_start(const struct wallet *wallet, const char *name)
+{
+	return wallet_time(wallet, name) +
+	       (wallet_is_now(wallet, name) ? START_DELAY_MS : 0);
+}
+
 int64_t wallet_time(const struct wallet *wallet, const char *name)
 {
 	const char *text = wallet_text(wallet, name);
@@ -155,7 +305,7 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 
 	if (text == NULL)
 		return -1;
-	if (strcmp(text, "now") == 0)
+	if (wallet_is_now(wallet, name))
 		return perch_now();
 	if (text[0] == '+' && duration_parse(text + 1, &out) == ERR_OK)
 		return perch_now() + out;
@@ -164,7 +314,8 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 		return perch_now() - out;
 	check_day(wallet, name, text);
 	if (rfc3339_parse(text, &out) == ERR_OK || read_printed(text, &out) ||
-		read_local(wallet, name, text, &out))
+		read_local(wallet, name, text, &out) ||
+		read_short(wallet, name, text, &out))
 		return out;
 
 	struct tm typed = {0};
@@ -173,6 +324,6 @@ int64_t wallet_time(const struct wallet *wallet, const char *name)
 		wallet_refuse_value(wallet, name,
 			N_("the time must be before the year 2100"));
 	wallet_refuse_value(wallet, name,
-		N_("expected a time like +10m, 2026-01-31T08:30 (local time) "
-		   "or 2026-01-31T08:30:00Z"));
+		N_("expected a time like now, +10m, 21:00, 2026-01-31T08:30 "
+		   "(local time) or 2026-01-31T08:30:00Z"));
 }

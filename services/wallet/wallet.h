@@ -121,9 +121,16 @@ struct perch_key wallet_key(struct wallet *wallet, const char *name);
 /* ---- time.c ---- */
 
 /* Return a time setting in milliseconds UTC, or -1 if it is not given. Accepts
- * now, +10m, -10m, 2026-01-31T08:30 (local time) and 2026-01-31T08:30:00Z. Exit
- * on anything else, and on a local time that does not exist or exists twice. */
+ * the forms of run/docs/reference/values.md, like now, +10m, 21:00 and
+ * 2026-01-31T08:30. Exit on anything else, and on a local time that does not
+ * exist or exists twice. */
 int64_t wallet_time(const struct wallet *wallet, const char *name);
+/* The same for the start of a window: "now" is a start that the ledger can
+ * still grant when the transaction arrives. */
+int64_t wallet_start(const struct wallet *wallet, const char *name);
+bool wallet_is_now(const struct wallet *wallet, const char *name);
+/* True if a time setting counts from the present, like now or +10m. */
+bool wallet_time_is_relative(const struct wallet *wallet, const char *name);
 
 /* ---- network.c ---- */
 

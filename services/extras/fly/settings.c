@@ -86,7 +86,6 @@ static void read_mission_settings(
 	const struct wallet *wallet, struct pilot_settings *settings)
 {
 	const struct options *options = &wallet->options;
-	const char *depart = wallet_text(wallet, "depart");
 
 	if (options_flag(options, "allow-gaps") ||
 		options_flag(options, "free-nights") ||
@@ -104,7 +103,7 @@ static void read_mission_settings(
 	settings->window_ms = wallet_duration(wallet, "for");
 
 	settings->has_departure = options_was_given(options, "depart");
-	if (depart != NULL && depart[0] == '+')
+	if (wallet_time_is_relative(wallet, "depart"))
 		settings->depart_in_ms =
 			wallet_time(wallet, "depart") - perch_now();
 	else

@@ -27,7 +27,7 @@ static int run_command(struct wallet *wallet)
 	struct perch_reservation old;
 	int code;
 	struct perch_id id = wallet_id(wallet, wallet->options.args[0]);
-	int64_t start = wallet_time(wallet, "from");
+	int64_t start = wallet_start(wallet, "from");
 	int64_t duration = wallet_duration(wallet, "for");
 	const char *pad = wallet_text(wallet, "pad");
 

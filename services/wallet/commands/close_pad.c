@@ -54,6 +54,14 @@ static int64_t or_zero(int64_t time)
 	return time < 0 ? 0 : time;
 }
 
+/* Return --from, or 0 for a closure that begins at once. */
+static int64_t read_from(const struct wallet *wallet)
+{
+	return wallet_is_now(wallet, "from")
+		       ? 0
+		       : or_zero(wallet_time(wallet, "from"));
+}
+
 static void write_closure(
 	struct wallet *wallet, struct perch_tx *tx, int64_t until)
 {
@@ -61,8 +69,8 @@ static void write_closure(
 
 	(void)restrictions_number(wallet, &number);
 	struct perch_close_pad closure = {wallet_text(wallet, "port"),
-		restrictions_pad(wallet), or_zero(wallet_time(wallet, "from")),
-		until, wallet_text(wallet, "reason"), (unsigned)number};
+		restrictions_pad(wallet), read_from(wallet), until,
+		wallet_text(wallet, "reason"), (unsigned)number};
 
 	perch_tx_start(tx, PERCH_ALL);
 	if (perch_tx_close_pad(tx, &closure) != PERCH_OK)
@@ -218,7 +226,7 @@ static int close_and_ask(struct wallet *wallet, struct perch_tx *endless)
 
 static int submit(struct wallet *wallet, struct perch_tx *tx)
 {
-	int64_t from = or_zero(wallet_time(wallet, "from"));
+	int64_t from = read_from(wallet);
 
 	if (wallet_text(wallet, "until") != NULL ||
 		options_was_given(&wallet->options, "number") ||

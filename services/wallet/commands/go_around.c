@@ -57,7 +57,7 @@ static void check_window(
 
 static void read_window(struct wallet *wallet, struct perch_place *op)
 {
-	int64_t start = wallet_time(wallet, "from");
+	int64_t start = wallet_start(wallet, "from");
 	int64_t length_ms = wallet_duration(wallet, "for");
 
 	op->port = wallet_text(wallet, "port");

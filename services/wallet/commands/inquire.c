@@ -705,7 +705,7 @@ static int run_command(struct wallet *wallet)
 	int64_t start;
 	int code;
 
-	start = wallet_time(wallet, "from");
+	start = wallet_start(wallet, "from");
 	if (wallet_duration(wallet, "for") <= 0)
 		wallet_refuse(
 			wallet, "--for", "the duration must be longer than 0s");

@@ -80,7 +80,7 @@ static struct plan_wish read_wish(const struct wallet *wallet)
 			wallet, half->port, i == 0 ? "port" : "to-port");
 		planning_read_name(
 			wallet, half->pad, i == 0 ? "pad" : "to-pad");
-		half->start = wallet_time(wallet, i == 0 ? "from" : "arrive");
+		half->start = wallet_start(wallet, i == 0 ? "from" : "arrive");
 		half->length_ms = wallet_duration(wallet, "for");
 	}
 	return wish;

@@ -18,8 +18,8 @@ static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"pad", "NAME", "name of the pad (default: the first free one)"},
 	{"from", "TIME",
-		"start of the window: +10m or 2026-01-31T08:30:00Z (default: "
-		"+1m)",
+		"start of the window: now, +10m, 21:00 or 2026-01-31T08:30:00Z "
+		"(default: +1m)",
 		"+1m"},
 	{"for", "DURATION", "length of the window, up to 24h (default: 5m)",
 		"5m"},
@@ -184,7 +184,7 @@ static int run_command(struct wallet *wallet)
 	encrypt_details(wallet, &want);
 	want.alternate_port = alternate.port;
 	want.alternate_pad = alternate.pad;
-	want.start = wallet_time(wallet, "from");
+	want.start = wallet_start(wallet, "from");
 	want.end = want.start + wallet_duration(wallet, "for");
 	wallet_open(wallet,
 		NEED_NODES | NEED_KEY |
