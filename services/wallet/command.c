@@ -21,8 +21,7 @@ static int write_and_submit(struct wallet *wallet)
 	if (code != EXIT_GRANTED)
 		return wallet->client == NULL ? code
 					      : wallet_close(wallet, code);
-	if (wallet->client == NULL)
-		wallet_open(wallet, NEED_NODES | NEED_KEY);
+	wallet_open(wallet, NEED_NODES | NEED_KEY);
 	if (wallet->command->submit != NULL)
 		return wallet->command->submit(wallet, &tx);
 	return wallet->command->has_price ? quotes_submit(wallet, &tx)

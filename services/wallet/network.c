@@ -166,7 +166,7 @@ void wallet_select_chain(
 	wallet_refuse(wallet, "--chain", why);
 }
 
-void wallet_open(struct wallet *wallet, unsigned needs)
+static void open_client(struct wallet *wallet, unsigned needs)
 {
 	static struct perch_network network;
 	struct perch_config config = {.prove = true};
@@ -175,7 +175,6 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	char why[PERCH_WHY_MAX];
 
 	wallet->has_key = wallet_text(wallet, "key") != NULL;
-	needs |= wallet->is_dry_run ? NEED_EVALUATOR : 0u;
 	wallet_read_genesis(wallet, &network, needs);
 	wallet_select_chain(wallet, &network);
 	if (!wallet->has_key && !network.observers_anyone)
@@ -209,6 +208,14 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 	wallet->company.self = perch_self(wallet->client);
 	perch_wake_on(wallet->client, wallet->signals);
 	wallet_prefer(wallet);
+}
+
+void wallet_open(struct wallet *wallet, unsigned needs)
+{
+	needs |= wallet->is_dry_run ? NEED_EVALUATOR : 0u;
+	check_needs(wallet, needs);
+	if (wallet->client == NULL)
+		open_client(wallet, needs);
 
 	/* If the nodes are silent, the command's first query reports that. */
 	if ((needs & NEED_EVALUATOR) && !wallet_has_evaluator(wallet) &&

@@ -365,14 +365,3 @@ const char *wallet_aircraft(const struct wallet *wallet, const char *text)
 			aircraft_id_advice(err, wallet->japanese));
 	return id.text;
 }
-
-struct perch_id wallet_id(const struct wallet *wallet, const char *text)
-{
-	struct perch_id id;
-
-	if (perch_unhex(&id, sizeof(id), text) != PERCH_OK)
-		wallet_refuse(wallet, text,
-			"an id is 32 hex digits; copy the whole id, for "
-			"example from `perch-wallet history`");
-	return id;
-}

@@ -76,8 +76,6 @@ const char *wallet_text(const struct wallet *wallet, const char *name);
 /* Return a duration setting ("5m") in milliseconds, or -1 if it is not given.
  * Exit if it is malformed. */
 int64_t wallet_duration(const struct wallet *wallet, const char *name);
-/* Parse an id of 32 hex digits. Exit if it is malformed. */
-struct perch_id wallet_id(const struct wallet *wallet, const char *text);
 /* Convert an aircraft's id to the ledger's form; NULL stays NULL. The
  * result is valid until the next call. Exit if it is no id. */
 const char *wallet_aircraft(const struct wallet *wallet, const char *text);
@@ -145,7 +143,7 @@ enum need {
  * one of these needs is missing. */
 void wallet_read_genesis(
 	const struct wallet *wallet, struct perch_network *out, unsigned needs);
-/* Do that, and connect to the network. */
+/* Do that, and connect to the network. A second call only checks its needs. */
 void wallet_open(struct wallet *wallet, unsigned needs);
 /* Use the chain of the setting "chain". Exit if the genesis lacks it. */
 void wallet_select_chain(
@@ -184,6 +182,13 @@ void wallet_seed(
 /* Return the passphrase from --passphrase-file or else from PERCH_PASSPHRASE;
  * NULL if neither is set. The text stays valid until the program ends. */
 const char *wallet_passphrase(const struct wallet *wallet);
+
+/* ---- ids.c ---- */
+
+/* Parse an argument that is an id, or the prefix of the id of an own
+ * reservation. For a prefix, connect, and replace the argument by the whole id.
+ * Exit if it is malformed, unknown or ambiguous. */
+struct perch_id wallet_id(struct wallet *wallet, const char *text);
 
 /* ---- submit.c ---- */
 

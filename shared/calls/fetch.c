@@ -54,7 +54,8 @@ struct fetching {
 	struct perch_logged_flight *live; /* the lines of live reservations */
 	struct perch_reservation *taken;  /* from the pages of timetables */
 	size_t stalled_count, live_count, taken_count;
-	bool is_alone; /* a stalled list is being read */
+	bool is_alone;  /* a stalled list is being read */
+	bool keeps_all; /* `live` gets the lines of all reservations */
 };
 
 void fetch_open(struct fetcher *self, struct perch_call *call,
@@ -390,9 +391,10 @@ static bool take_log(struct fetching *self, struct fact_query *query,
 
 		query->log->has_flown |=
 			line->landed != 0 || line->departed != 0;
-		if (need->kind == PLAN_NEED_FLIGHTS &&
-			line->state >= PERCH_HELD &&
-			line->state < PERCH_WAITLISTED)
+		if (self->keeps_all ? line->has_reservation
+				    : need->kind == PLAN_NEED_FLIGHTS &&
+					      line->state >= PERCH_HELD &&
+					      line->state < PERCH_WAITLISTED)
 			*APPEND(self->live, self->live_count) = *line;
 		if (line->has_reservation &&
 			(need->name[0] == '\0' ||
@@ -718,21 +720,35 @@ void fetch_restart(struct fetcher *self)
 	finish(&fetching);
 }
 
+static size_t read_lines(struct fetching *self,
+	struct perch_logged_flight **out, const struct plan_need *need)
+{
+	read_lists(self, need, 1);
+	*out = self->live;
+	self->live = NULL;
+	finish(self);
+	return self->live_count;
+}
+
 size_t fetch_live_lines(struct fetcher *self, struct perch_logged_flight **out,
 	const char *aircraft, time_ms from)
 {
 	struct plan_need need = {PLAN_NEED_FLIGHTS,
 		.period = {from, perch_now() + HORIZON_MS + LOCAL_DAY_MS}};
-	struct fetching fetching = {self};
 
 	CHECK(strlen(aircraft) < sizeof(need.name));
 	memcpy(need.name, aircraft, strlen(aircraft));
-	read_lists(&fetching, &need, 1);
+	return read_lines(&(struct fetching){self}, out, &need);
+}
 
-	*out = fetching.live;
-	fetching.live = NULL;
-	finish(&fetching);
-	return fetching.live_count;
+size_t fetch_all_lines(
+	struct fetcher *self, struct perch_logged_flight **out, time_ms from)
+{
+	struct plan_need need = {PLAN_NEED_LOG,
+		.period = {from, perch_now() + HORIZON_MS + LOCAL_DAY_MS}};
+
+	return read_lines(
+		&(struct fetching){self, .keeps_all = true}, out, &need);
 }
 
 bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,

@@ -76,6 +76,10 @@ struct fetched_port *fetch_port(struct fetcher *self, const char *name);
  * with "" those of the company. Return their number. The caller frees *out. */
 size_t fetch_live_lines(struct fetcher *self, struct perch_logged_flight **out,
 	const char *aircraft, time_ms from);
+/* The same for all of the company's reservations that start at `from` or later,
+ * also waitlisted and ended ones. */
+size_t fetch_all_lines(
+	struct fetcher *self, struct perch_logged_flight **out, time_ms from);
 /* Find the company's landing that is an aircraft's last movement before `time`.
  */
 bool fetch_last_landing(struct fetcher *self, struct perch_reservation *out,

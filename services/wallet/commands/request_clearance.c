@@ -64,7 +64,7 @@ static enum perch_movement read_movement(const struct wallet *wallet)
 	return PERCH_DEPARTURE;
 }
 
-static struct sighting read_stated(const struct wallet *wallet)
+static struct sighting read_stated(struct wallet *wallet)
 {
 	struct sighting seen = {
 		.reservation.id = wallet_id(wallet, wallet->options.args[0])};

@@ -50,10 +50,10 @@ static int run_command(struct wallet *wallet)
 	bool has_owner = wallet_text(wallet, "wallet") != NULL, found = false;
 	int code;
 
+	wallet_open(wallet, NEED_NODES | NEED_EVERY_NODE);
 	id = wallet_id(wallet, wallet->options.args[0]);
 	if (has_owner)
 		owner = wallet_key(wallet, "wallet");
-	wallet_open(wallet, NEED_NODES | NEED_EVERY_NODE);
 	code = split_check(wallet);
 	if (code != EXIT_GRANTED)
 		return wallet_close(wallet, code);
