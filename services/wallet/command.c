@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "names.h"
 #include "quote.h"
 #include "service/output.h"
 #include "service/process.h"
@@ -28,10 +29,24 @@ static int write_and_submit(struct wallet *wallet)
 					  : wallet_submit(wallet, &tx);
 }
 
+static struct wallet running;
+
+static int run_once(void)
+{
+	int code = running.command->run != NULL ? running.command->run(&running)
+						: write_and_submit(&running);
+
+	return output_flush(running.program) ? code : EXIT_UNKNOWN;
+}
+
+static int run_again(void)
+{
+	running.repeat = NULL;
+	return run_once();
+}
+
 int command_run(const struct command *command, int argc, char **argv)
 {
-	static struct wallet wallet;
-
 	if (argc > WORDS_MAX) {
 		fprintf(stderr,
 			"perch-wallet: too many arguments; give at most 255\n");
@@ -39,14 +54,14 @@ int command_run(const struct command *command, int argc, char **argv)
 	}
 
 	limits_set();
-	wallet.command = command;
-	snprintf(wallet.program, sizeof(wallet.program), "perch-wallet %s",
+	running.command = command;
+	snprintf(running.program, sizeof(running.program), "perch-wallet %s",
 		command->name);
-	argv[0] = wallet.program;
-	wallet_read(&wallet, argc, argv);
-	zone_check_local(&wallet);
+	argv[0] = running.program;
+	wallet_read(&running, argc, argv);
+	zone_check_local(&running);
 
-	int code = command->run != NULL ? command->run(&wallet)
-					: write_and_submit(&wallet);
-	return output_flush(wallet.program) ? code : EXIT_UNKNOWN;
+	running.repeat = run_again;
+	names_prepare(&running);
+	return run_once();
 }

@@ -2,6 +2,10 @@
  *
  * A refusal does not say which name is unknown. So each name on the command
  * line is looked up, and the first unknown one gets the hint.
+ *
+ * An exact name must cost no query. So the letter case of a port or pad is
+ * corrected before the command only if the genesis suggests that it is wrong.
+ * Any other name is corrected after its refusal, and the command runs again.
  */
 #include "names.h"
 
@@ -76,6 +80,20 @@ static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
 	return true;
 }
 
+/* Offer the known names that are nearest to the typed one. Return false if they
+ * come from an outdated state. */
+static bool search(const struct wallet *wallet, struct nearest *nearest,
+	struct names_query query)
+{
+	query.typed = view_of(
+		nearest->typed, strnlen(nearest->typed, NEAREST_NAME_MAX));
+	if (ask_evaluator(wallet, nearest, &query))
+		return true;
+	if (names_state(wallet) != NULL)
+		known_names_offer(nearest, names_state(wallet), &query);
+	return names_state_is_current();
+}
+
 /* Search for a typed name, and write the hint if it is unknown. `kind`: the
  * word for it in the hint. Return true if there is a hint. */
 static bool hint_name(const struct wallet *wallet, const char *name,
@@ -86,65 +104,221 @@ static bool hint_name(const struct wallet *wallet, const char *name,
 
 	if (name[0] == '\0')
 		return false;
-	query.typed = view_of(name, strnlen(name, NEAREST_NAME_MAX));
-	if (!ask_evaluator(wallet, &nearest, &query) &&
-		names_state(wallet) != NULL)
-		known_names_offer(&nearest, names_state(wallet), &query);
+	(void)search(wallet, &nearest, query);
 	return write_hint(wallet, &nearest, kind);
+}
+
+/* ---- letter case ---- */
+
+/* Return the known name that differs from an unknown one only in letter case,
+ * or NULL. Exit if there are several. */
+static const char *other_case(
+	const struct wallet *wallet, const struct nearest *nearest)
+{
+	const struct nearest_name *names = nearest->names;
+	char why[400];
+
+	if (nearest->is_known || nearest->count == 0 || names[0].distance > 0)
+		return NULL;
+	if (nearest->count == 1 || names[1].distance > 0)
+		return names[0].text;
+
+	snprintf(why, sizeof(why),
+		wallet_localize(wallet,
+			"both \"%s\" and \"%s\" exist; type the exact name"),
+		names[0].text, names[1].text);
+	wallet_refuse(wallet, nearest->typed, why);
 }
 
 /* ---- ports and pads ---- */
 
-static bool hint_place(
-	const struct wallet *wallet, const char *port, const char *pad)
-{
-	struct names_query ports = {NAME_OF_PORT};
-	struct names_query pads = {NAME_OF_PAD, .port = view_text(port)};
+/* A name within a setting or an argument. */
+struct typed_name {
+	const char *at;
+	char text[NEAREST_NAME_MAX + 1];
+};
 
-	return port[0] != '\0' &&
-	       (hint_name(wallet, port, N_("port"), ports) ||
-		       hint_name(wallet, pad, N_("pad"), pads));
+struct typed_place {
+	struct typed_name port, pad;
+};
+
+struct typed_places {
+	struct typed_place all[WALLET_SETTINGS_MAX];
+	size_t count;
+};
+
+static bool is_corrected; /* check_name has changed a name */
+
+static struct typed_name name_at(const char *at, size_t size)
+{
+	struct typed_name name = {at};
+
+	snprintf(name.text, sizeof(name.text), "%.*s", (int)size, at);
+	return name;
 }
 
-/* Look for --pad at the port of the reservation that the command changes. */
-static bool hint_own_pad(const struct wallet *wallet)
+/* Add a PORT and its pad, or a PORT/PAD. */
+static void add_place(
+	struct typed_places *list, const char *port, const char *pad)
 {
-	struct id id = {{0}};
-	struct names_query query = {
-		NAME_OF_PAD, .reservation = view_of(&id, sizeof(id))};
+	size_t size = strcspn(port, "/");
 
-	return typed(wallet, "port")[0] == '\0' &&
-	       perch_unhex(&id, sizeof(id), typed_word(wallet, "ID", "")) ==
-		       PERCH_OK &&
-	       hint_name(wallet, typed(wallet, "pad"), N_("pad"), query);
+	if (port[size] == '/')
+		pad = port + size + 1;
+	if (size > 0 || pad[0] != '\0')
+		list->all[list->count++] = (struct typed_place){
+			name_at(port, size), name_at(pad, strlen(pad))};
+}
+
+/* List the existing ports and pads that the command names. A pad without a port
+ * is one at the port of the reservation that the command changes. */
+static void list_places(const struct wallet *wallet, struct typed_places *list)
+{
+	const char *command = wallet->command->name;
+	bool is_fly = strcmp(command, "fly") == 0;
+	const char *port_option = is_fly                             ? "from"
+				  : strcmp(command, "set-port") == 0 ? "name"
+								     : "port";
+	const char *to_port = typed(wallet, is_fly ? "to" : "to-port");
+
+	list->count = 0;
+	add_place(list, typed_word(wallet, "PORT", typed(wallet, port_option)),
+		typed(wallet, "pad"));
+	if (to_port[0] != '\0')
+		add_place(list, to_port, typed(wallet, "to-pad"));
+	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
+		if (s->argument != NULL && strcmp(s->argument, "PLACE") == 0)
+			add_place(list, typed(wallet, s->name), "");
+	}
+}
+
+/* Like hint_name. With `corrects`, first give the name the letter case that it
+ * has on the ledger. This keeps its length, so it is overwritten where it is:
+ * in argv, or in the copy of a line of the settings file. */
+static bool check_name(const struct wallet *wallet, struct typed_name *name,
+	struct names_query query, bool corrects)
+{
+	struct nearest nearest = {.typed = name->text};
+
+	if (name->text[0] == '\0')
+		return false;
+
+	const char *known = search(wallet, &nearest, query) && corrects
+				    ? other_case(wallet, &nearest)
+				    : NULL;
+	if (known == NULL)
+		return write_hint(wallet, &nearest,
+			query.kind == NAME_OF_PORT ? N_("port") : N_("pad"));
+
+	memcpy((char *)(uintptr_t)name->at, known, strlen(name->text));
+	memcpy(name->text, known, strlen(name->text));
+	is_corrected = true;
+	return false;
+}
+
+/* Return true if there is a hint for one of the command's ports or pads. */
+static bool check_places(const struct wallet *wallet, bool corrects)
+{
+	struct typed_places list;
+	struct id id;
+	bool has_id = perch_unhex(&id, sizeof(id),
+			      typed_word(wallet, "ID", "")) == PERCH_OK;
+
+	list_places(wallet, &list);
+	for (struct typed_place *at = list.all; at < list.all + list.count;
+		at++) {
+		if (check_name(wallet, &at->port,
+			    (struct names_query){NAME_OF_PORT}, corrects))
+			return true;
+
+		struct names_query pads = {NAME_OF_PAD,
+			.port = view_text(at->port.text),
+			.reservation = view_of(&id, has_id ? sizeof(id) : 0)};
+		if ((pads.port.size > 0 || has_id) &&
+			check_name(wallet, &at->pad, pads, corrects))
+			return true;
+	}
+	return false;
 }
 
 static bool hint_places(const struct wallet *wallet)
 {
-	if (hint_place(wallet,
-		    typed_word(wallet, "PORT", typed(wallet, "port")),
-		    typed(wallet, "pad")) ||
-		hint_place(wallet, typed(wallet, "to-port"),
-			typed(wallet, "to-pad")))
-		return true;
+	return check_places(wallet, wallet->repeat != NULL);
+}
 
-	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
-		if (s->argument == NULL || s->value == NULL)
+/* How a typed name compares with those of the genesis, the best first. */
+enum genesis_match { MATCH_EXACT, MATCH_NONE, MATCH_OTHER_CASE };
+
+static enum genesis_match match_of(const struct nearest *nearest)
+{
+	return nearest->is_known || nearest->typed[0] == '\0' ? MATCH_EXACT
+	       : nearest->count > 0 && nearest->names[0].distance == 0
+		       ? MATCH_OTHER_CASE
+		       : MATCH_NONE;
+}
+
+static enum genesis_match match_place(
+	const struct genesis *genesis, const struct typed_place *place)
+{
+	struct nearest port = {place->port.text, .only_slips = true};
+	struct nearest pad = {place->pad.text, .only_slips = true};
+
+	for (size_t i = 0; i < genesis->port_count; i++) {
+		const struct record_port *known = &genesis->ports[i];
+
+		nearest_offer(&port, known->name);
+		if (!port.is_known)
 			continue;
-
-		struct wallet_place place = {"", ""};
-		if (strcmp(s->argument, "PLACE") == 0)
-			place = wallet_place(wallet, s->name);
-		else if (strcmp(s->argument, "PORT") == 0 ||
-			 (strcmp(s->name, "name") == 0 &&
-				 strcmp(wallet->command->name, "set-port") ==
-					 0))
-			snprintf(
-				place.port, sizeof(place.port), "%s", s->value);
-		if (hint_place(wallet, place.port, place.pad))
-			return true;
+		for (size_t j = 0; j < known->pads_count; j++)
+			nearest_offer(&pad, known->pads[j].name);
+		return match_of(&pad);
 	}
-	return hint_own_pad(wallet);
+	return match_of(&port);
+}
+
+/* Return the worst match of the command's places. This sends nothing. */
+static enum genesis_match match_places(const struct wallet *wallet)
+{
+	enum genesis_match worst = MATCH_EXACT;
+	struct typed_places list;
+
+	list_places(wallet, &list);
+	for (size_t i = 0; i < list.count; i++) {
+		const struct genesis *genesis = names_genesis(wallet);
+		enum genesis_match match =
+			genesis == NULL ? MATCH_NONE
+					: match_place(genesis, &list.all[i]);
+
+		worst = match > worst ? match : worst;
+	}
+	return worst;
+}
+
+/* Look the places up, and correct them. Return true if there is a hint. */
+static bool correct_places(struct wallet *wallet)
+{
+	wallet_open(wallet, NEED_NODES);
+	perch_set_timeout(wallet->client, NAMES_MS);
+	bool has_hint = check_places(wallet, true);
+	perch_set_timeout(wallet->client, wallet->timeout_ms);
+
+	is_corrected = false;
+	wallet->repeat = NULL;
+	return has_hint;
+}
+
+void names_prepare(struct wallet *wallet)
+{
+	/* `verify` works without a network. */
+	if (strcmp(wallet->command->name, "verify") != 0 &&
+		match_places(wallet) == MATCH_OTHER_CASE)
+		(void)correct_places(wallet);
+}
+
+bool names_correct(struct wallet *wallet)
+{
+	wallet->repeat = NULL;
+	return match_places(wallet) != MATCH_EXACT && correct_places(wallet);
 }
 
 /* ---- rules, parties and aircraft ---- */
@@ -234,6 +408,8 @@ static const char *find_hint(const struct wallet *wallet, const char *code)
 	} kinds[] = {
 		{"not_found", hint_places},
 		{"unknown_pad", hint_places},
+		{"no_place", hint_places},
+		{"moved", hint_places},
 		{"unknown_rule", hint_clause},
 		{"unknown_party", hint_party},
 		{"unregistered", hint_aircraft},
@@ -251,6 +427,20 @@ static const char *find_hint(const struct wallet *wallet, const char *code)
 	return has_hint ? hint : "";
 }
 
+static void repeat_if_corrected(const struct wallet *wallet)
+{
+	if (is_corrected) {
+		is_corrected = false;
+		exit(wallet->repeat());
+	}
+}
+
+void names_repeat(const struct wallet *wallet, const char *code)
+{
+	(void)find_hint(wallet, code);
+	repeat_if_corrected(wallet);
+}
+
 struct result names_add_hint(const struct wallet *wallet, struct result result)
 {
 	static struct perch_tx_status tx_status;
@@ -265,8 +455,10 @@ struct result names_add_hint(const struct wallet *wallet, struct result result)
 	snprintf(reason, sizeof(reason), "%s", result.reason);
 	snprintf(text, sizeof(text), "%s", result.text);
 
-	/* The usual advice for `role` is wrong for a key that has ended. */
 	const char *more = find_hint(wallet, reason);
+	repeat_if_corrected(wallet);
+
+	/* The usual advice for `role` is wrong for a key that has ended. */
 	size_t size = more[0] != '\0' && strcmp(reason, "role") == 0
 			      ? 0
 			      : strlen(text);
@@ -276,51 +468,84 @@ struct result names_add_hint(const struct wallet *wallet, struct result result)
 	return result;
 }
 
-void names_check_filter(const struct wallet *wallet)
+void names_check_filter(struct wallet *wallet)
 {
-	const char *port = typed(wallet, "port");
-	const struct genesis *genesis =
-		port[0] == '\0' ? NULL : names_genesis(wallet);
-
-	if (genesis == NULL)
-		return;
-	for (size_t i = 0; i < genesis->port_count; i++) {
-		if (view_equal(genesis->ports[i].name, view_text(port)))
-			return;
-	}
-
-	if (find_hint(wallet, "not_found")[0] != '\0')
+	if (names_correct(wallet))
 		fprintf(stderr, "%s: --port: %s%s\n", wallet->program,
 			wallet_localize(wallet, "the output may stay empty"),
 			hint);
 }
 
-/* Exit because the setting `name` is no key. If it is near the name of a party
- * in the genesis, print that party's key. */
-static _Noreturn void refuse_key(const struct wallet *wallet, const char *name)
+/* ---- parties ---- */
+
+bool names_find_party(
+	struct wallet *wallet, const char *name, struct record_party *out)
 {
-	const struct genesis *genesis = names_genesis(wallet);
-	struct nearest nearest = {.typed = typed(wallet, name)};
-	size_t count = genesis == NULL ? 0 : genesis->party_count;
-	char hex[2 * KEY_SIZE + 1], text[300];
+	struct nearest nearest = {.typed = name};
 
-	for (size_t i = 0; i < count; i++)
-		nearest_offer(&nearest, genesis->parties[i].name);
+	wallet_open(wallet, NEED_NODES);
+	const struct state *state = names_state(wallet);
+	uint32_t count =
+		names_state_is_current() ? state_party_count(state) : 0;
 
-	for (size_t i = 0; nearest_is_close(&nearest) && i < count; i++) {
-		const struct record_party *party = &genesis->parties[i];
+	for (uint32_t i = 0; i < count; i++) {
+		struct key key = state_party_key(state, i);
 
-		if (!view_equal(party->name, view_text(nearest.names[0].text)))
-			continue;
-		snprintf(text, sizeof(text),
-			wallet_localize(wallet,
-				"a key is 64 hex digits; in the "
-				"genesis, \"%s\" has the key %s"),
-			nearest.names[0].text,
-			perch_hex(hex, &party->key, KEY_SIZE));
-		wallet_refuse_option(wallet, name, text);
+		if (state_party(state, &key, out))
+			nearest_offer(&nearest, out->name);
 	}
-	wallet_refuse_option(wallet, name, N_("a key is 64 hex digits"));
+
+	const char *known =
+		nearest.is_known ? name : other_case(wallet, &nearest);
+	size_t matches = 0;
+	for (uint32_t i = 0; known != NULL && i < count; i++) {
+		struct key key = state_party_key(state, i);
+		struct record_party party;
+
+		if (state_party(state, &key, &party) &&
+			view_equal(party.name, view_text(known))) {
+			*out = party;
+			matches++;
+		}
+	}
+
+	/* Old protocol versions permit this. */
+	if (matches > 1)
+		wallet_refuse(wallet, name,
+			"several parties have this name; give the party's key");
+	if (matches == 1)
+		return true;
+
+	if (!write_hint(wallet, &nearest, N_("party")))
+		snprintf(hint, sizeof(hint), "%s",
+			wallet_localize(wallet,
+				". A party's name is not enough here, because "
+				"the nodes' state is too large or too slow to "
+				"download"));
+	return false;
+}
+
+/* Return the key of the party that a setting names, or exit. */
+static struct perch_key read_party(struct wallet *wallet, const char *name)
+{
+	const char *text = typed(wallet, name);
+	struct record_party party;
+	struct perch_key key;
+	char why[sizeof(hint) + 100];
+
+	if (strlen(text) > PERCH_NAME_MAX ||
+		(strcmp(name, "party") != 0 && strcmp(name, "wallet") != 0))
+		wallet_refuse_option(
+			wallet, name, N_("a key is 64 hex digits"));
+
+	if (!names_find_party(wallet, text, &party)) {
+		snprintf(why, sizeof(why), "%s%s",
+			wallet_localize(wallet, "a key is 64 hex digits"),
+			hint);
+		wallet_refuse_option(wallet, name, why);
+	}
+	memcpy(&key, &party.key, sizeof(key));
+	return key;
 }
 
 /* Exit because the setting `name` has the form of a key, but is none. */
@@ -329,8 +554,7 @@ static _Noreturn void refuse_point(struct wallet *wallet, const char *name)
 	const char *slip = "";
 
 	if (strcmp(name, "party") == 0) {
-		if (wallet->client == NULL)
-			wallet_open(wallet, NEED_NODES);
+		wallet_open(wallet, NEED_NODES);
 		slip = find_hint(wallet, "unknown_party");
 	}
 
@@ -362,7 +586,7 @@ struct perch_key wallet_key(struct wallet *wallet, const char *name)
 	struct perch_key key;
 
 	if (perch_unhex(&key, sizeof(key), text) != PERCH_OK)
-		refuse_key(wallet, name);
+		return read_party(wallet, name);
 	if (!wallet_parse_key(&key, text))
 		refuse_point(wallet, name);
 	return key;

@@ -1,7 +1,7 @@
 /* wallet/names.h -- answer an unknown name with the nearest known ones.
  *
- * The names come from the evaluator, or else from the nodes' state. They only
- * add to a message: the wallet never replaces a name that the user has typed.
+ * The names come from the evaluator, or else from the nodes' state. The wallet
+ * changes only the letter case of a typed name, and only if no name is exact.
  */
 #ifndef PERCH_WALLET_NAMES_H
 #define PERCH_WALLET_NAMES_H
@@ -11,10 +11,23 @@
 
 /* If a result is a refusal for an unknown name, add the nearest ones to its
  * text. This may send requests, which ends the life of earlier answers. So the
- * new result points to copies, which are valid until the next call. */
+ * new result points to copies, which are valid until the next call. If
+ * a name only has the wrong letter case, call wallet->repeat and exit. */
 struct result names_add_hint(const struct wallet *wallet, struct result result);
-/* Warn if --port, which only selects what is printed, names no port. */
-void names_check_filter(const struct wallet *wallet);
+/* Only the last step, for a command that prints more before its refusal. */
+void names_repeat(const struct wallet *wallet, const char *code);
+/* Before a command: connect, and correct its ports and pads, if the genesis has
+ * one of them in another letter case. */
+void names_prepare(struct wallet *wallet);
+/* The same for all names that the genesis lacks. This is for a command that
+ * cannot run again, or gets no refusal. Return true if a name is unknown. */
+bool names_correct(struct wallet *wallet);
+/* Do that, and warn if --port, which selects what is printed, is unknown. */
+void names_check_filter(struct wallet *wallet);
+/* Connect, and find a party in the nodes' state by its name in any letter case.
+ */
+bool names_find_party(
+	struct wallet *wallet, const char *name, struct record_party *out);
 
 /* ---- names_state.c ---- */
 
@@ -25,5 +38,7 @@ const struct genesis *names_genesis(const struct wallet *wallet);
  * large. */
 enum { NAMES_MS = 2000 };
 const struct state *names_state(const struct wallet *wallet);
+/* True if that state has all blocks that a node has reported as final. */
+bool names_state_is_current(void);
 
 #endif

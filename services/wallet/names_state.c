@@ -1,8 +1,10 @@
 /* wallet/names_state.c -- get the ledger's state from the nodes, which answer
- * no query for names. This happens once at most, after a refusal, and only if
+ * no query for names. This happens once at most: for the name of a party, or if
  * no evaluator answers.
  */
 #include "names.h"
+
+#include <sys/stat.h>
 
 #include "clock/clock.h"
 #include "config/genesis.h"
@@ -11,14 +13,19 @@
 /* A hint is not worth the download of a larger state. */
 enum { STATE_BYTES_MAX = 4 << 20 };
 
+static bool is_current;
+
 const struct genesis *names_genesis(const struct wallet *wallet)
 {
 	static struct genesis genesis;
 	static bool is_loaded;
 	const char *path = wallet_text(wallet, "genesis");
 	char why[GENESIS_WHY];
+	struct stat file;
 
-	if (!is_loaded && path != NULL)
+	/* A pipe can be read only once, and wallet_open needs its text. */
+	if (!is_loaded && path != NULL && stat(path, &file) == 0 &&
+		S_ISREG(file.st_mode))
 		is_loaded =
 			genesis_load_as_client(&genesis, path, why) == ERR_OK;
 	return is_loaded ? &genesis : NULL;
@@ -113,7 +120,13 @@ static const struct state *fetch_state(const struct wallet *wallet)
 		    wallet->client, (size_t)event.node, &replay, until) ||
 		!execute_blocks(wallet->client, &replay, height, until))
 		return NULL;
+	is_current = chain_tip(replay.chain).height >= height;
 	return replay.state;
+}
+
+bool names_state_is_current(void)
+{
+	return is_current;
 }
 
 const struct state *names_state(const struct wallet *wallet)

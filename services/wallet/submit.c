@@ -118,14 +118,30 @@ static struct result unknown_result(
 	return result;
 }
 
+/* True if a final block has refused the whole transaction. */
+static bool has_no_effect(
+	const struct perch_tx *tx, const struct perch_tx_status *status)
+{
+	size_t refused = 0;
+
+	for (size_t i = 0; i < status->op_count; i++)
+		refused += status->ops[i].code != 0;
+	return status->status == PERCH_FINAL && refused > 0 &&
+	       (tx->mode == PERCH_ALL || refused == tx->op_count);
+}
+
 static struct result send_with(struct wallet *wallet, struct perch_tx *tx,
 	struct tx_options options, int64_t limit_ms)
 {
 	options.grace_ms = QUERY_AGAIN_MS;
 	options.decision_ms = wallet->is_urgent ? 0 : DECIDE_MS;
 
-	switch (tx_send(wallet_call_within(wallet, limit_ms), tx, options,
-		&wallet->receipt)) {
+	enum tx_fate fate = tx_send(wallet_call_within(wallet, limit_ms), tx,
+		options, &wallet->receipt);
+	if (fate != TX_REACHED || !has_no_effect(tx, &wallet->receipt.status))
+		wallet->repeat = NULL;
+
+	switch (fate) {
 	case TX_REACHED:
 		return protocol_explain(wallet,
 			answered_result(wallet, tx, &wallet->receipt.status));

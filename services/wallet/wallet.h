@@ -60,6 +60,8 @@ struct wallet {
 	/* Sentence to print when the transaction is granted, in the user's
 	 * language; NULL: that of the command. */
 	const char *granted;
+	/* Runs the command again. NULL: it may have changed the ledger. */
+	int (*repeat)(void);
 };
 
 /* ---- settings.c ---- */
@@ -113,7 +115,8 @@ _Noreturn void wallet_refuse_value(
 struct own_company *wallet_company(struct wallet *wallet);
 /* Return false if a text is no public key. */
 bool wallet_parse_key(struct perch_key *out, const char *text);
-/* Read a setting that is a public key. Exit if it is malformed. */
+/* Read a setting that is a public key. --party and --wallet can also be a
+ * party's name, for which this connects. Exit if it is neither. */
 struct perch_key wallet_key(struct wallet *wallet, const char *name);
 
 /* ---- time.c ---- */

@@ -10,6 +10,7 @@
 #include "fly/fly.h"
 #include "wallet/ledger/single.h"
 #include "wallet/print/clearance_file.h"
+#include "wallet/names.h"
 #include "wallet/policy.h"
 #include "wallet/protocol.h"
 
@@ -487,6 +488,7 @@ static int run_command(struct wallet *wallet)
 	if (path != NULL)
 		clearance_check_path(wallet, path);
 	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	(void)names_correct(wallet);
 	const char *advice = protocol_advice(wallet);
 	if (advice != NULL)
 		return wallet_close(

@@ -102,8 +102,6 @@ static void read_settings(
 		wallet_refuse_value(wallet, port != NULL ? "port" : "company",
 			N_("the ledger has no such operator or port; give its "
 			   "unique name"));
-	if (port != NULL)
-		snprintf(notifier->news.port, NEWS_NAME_SIZE, "%s", port);
 
 	notifier->courier = (struct courier){
 		.program = wallet_text(wallet, "receiver"),
@@ -151,6 +149,30 @@ static void open_outbox(struct notifier *notifier, const struct wallet *wallet)
 		log_warn("notify", "%s", why);
 }
 
+/* Give the reader's name the letter case that it has on the ledger. */
+static void correct_reader(struct notifier *notifier, struct wallet *wallet)
+{
+	static char company[NEWS_NAME_SIZE];
+	const char *typed = notifier->options.reader;
+	struct record_party party;
+
+	if (notifier->options.is_port) {
+		(void)names_correct(wallet);
+		snprintf(notifier->news.port, NEWS_NAME_SIZE, "%s", typed);
+		return;
+	}
+
+	for (size_t i = 0; i < notifier->genesis->party_count; i++) {
+		if (view_equal(notifier->genesis->parties[i].name,
+			    view_text(typed)))
+			return;
+	}
+	if (names_find_party(wallet, typed, &party)) {
+		memcpy(company, party.name.data, party.name.size);
+		notifier->options.reader = company;
+	}
+}
+
 static int run_command(struct wallet *wallet)
 {
 	static struct notifier notifier;
@@ -168,6 +190,7 @@ static int run_command(struct wallet *wallet)
 		wallet_refuse_option(wallet, "genesis",
 			N_("cannot read it a second time; give a file, not a "
 			   "pipe"));
+	correct_reader(&notifier, wallet);
 	open_outbox(&notifier, wallet);
 	systemd_ready();
 

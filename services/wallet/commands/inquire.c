@@ -713,6 +713,7 @@ static int run_command(struct wallet *wallet)
 	if (wallet->options.arg_count == 1)
 		port = wallet->options.args[0];
 	reader.port = port;
+	reader.request = 0; /* of a run before a name was corrected */
 	if (proved && port == NULL)
 		wallet_refuse(wallet, "--prove",
 			"only a port's list of reservations can be proved; "

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "contract/contract.h"
+#include "wallet/names.h"
 #include "wallet/values.h"
 
 static enum plan_scope read_scope(const struct wallet *wallet)
@@ -28,9 +29,10 @@ static int print_obstacle(struct planning *self)
 	const struct plan_note *note = self->plan.notes;
 	char text[PLANNING_TEXT_SIZE];
 
-	planning_print(self, false);
 	while (note->level != PLAN_OBSTACLE || note->is_repeated)
 		note++;
+	names_repeat(planning_wallet(self), plan_note_word(note->kind));
+	planning_print(self, false);
 	return wallet_print_error(planning_wallet(self), EXIT_REFUSED,
 		plan_note_word(note->kind),
 		planning_note_text(self, text, note));
