@@ -1,10 +1,11 @@
-"""tests/system/test_names.py -- an unknown name is answered with the nearest known
-ones, and an unknown time zone is refused.
+"""tests/system/test_names.py -- ids, names and times as users type them. An unknown
+name is answered with the nearest known ones, and an unknown time zone is refused.
 """
 
 # test: ci
 
 import datetime
+import json
 import os
 import re
 from shlex import split
@@ -12,6 +13,7 @@ from shlex import split
 from nacl.bindings import crypto_core_ed25519_is_valid_point
 
 from cluster import BIN, EXTRAS, Cluster, run
+from lying_evaluator import LyingEvaluator
 
 DAY = datetime.date.today() + datetime.timedelta(days=3)
 NO_DATABASE = {"TZDIR": "/nonexistent"}
@@ -33,7 +35,7 @@ def unknown_names(cluster, *more):
     def refused(who, meant, *command):
         says(cluster, who, 1, f'did you mean "{meant}"?', *command, *more)
 
-    refused("alice", "haneda", "reserve", "--port", "Haneda", "--pad", "A")
+    refused("alice", "haneda", "reserve", "--port", "Hanedo", "--pad", "A")
     refused("alice", "chubu", "reserve", "--port", "chuub", "--pad", "A")
     refused("alice", "north", "reserve", "--port", "chubu", "--pad", "nort")
     refused("alice", "naha", *split("reserve --port haneda --pad A --from +9h --alternate nahe/A"))
@@ -54,10 +56,10 @@ def unknown_names(cluster, *more):
     )
 
 
-def controller(cluster):
+def controller(cluster, name="chubu"):
     """Enrol a new controller, and return its key."""
-    key = cluster.wallet("alice", "key new --out", cluster.base / "new.key")["key"]
-    cluster.wallet("authority", f"register controller --name chubu --party {key}")
+    key = cluster.wallet("alice", "key new --out", cluster.base / f"{name}.key")["key"]
+    cluster.wallet("authority", f"register controller --name {name} --party {key}")
     return key
 
 
@@ -81,23 +83,135 @@ def names(cluster):
     ]
     says(cluster, "alice", 1, 'nearest names: "A"', "amend", made, "--pad", "Q", "--from", "+2h")
     for command in (
-        ["reserve", "--port", "Haneda"],
-        ["inquire", "Haneda"],
-        ["rules", "Haneda"],
-        ["history", "--port", "Haneda"],
-        ["statement", "--port", "Haneda", "--month", "2027-01"],
-        ["inquire", "Haneda", "--json"],
-        *([["fly", "--from", "naha", "--to", "Haneda"]] if EXTRAS else []),
+        ["reserve", "--port", "Hanedo"],
+        ["inquire", "Hanedo"],
+        ["rules", "Hanedo"],
+        ["history", "--port", "Hanedo"],
+        ["statement", "--port", "Hanedo", "--month", "2027-01"],
+        ["inquire", "Hanedo", "--json"],
+        *([["fly", "--from", "naha", "--to", "Hanedo"]] if EXTRAS else []),
     ):
         says(cluster, "alice", 1, "did you mean", *command)
-    says(cluster, "alice", 1, '"haneda" のことですか', "inquire", "Haneda", "--lang", "ja")
-    says(cluster, "alice", 2, cluster.key, "history", "--wallet", "Bob")
+    says(cluster, "alice", 1, '"haneda" のことですか', "inquire", "Hanedo", "--lang", "ja")
+    says(cluster, "alice", 2, 'did you mean "bob"?', "history", "--wallet", "Bobb")
     says(cluster, "alice", 2, 'did you mean "reserve"?', "reserv")
     assert "did you mean" not in says(cluster, "naha", 2, "", "set-price", "--hours"), (
         "--port is too far from it"
     )
     node = cluster.json["nodes"][0]["name"]
     says(cluster, "alice", 2, f'did you mean "{node}"?', "inquire", "--node", node[:-1])
+
+
+def reserve(cluster, words, *more, who="alice"):
+    return cluster.wallet(who, f"reserve {words}", *more)["receipts"][0]
+
+
+def letter_case(cluster):
+    # The genesis has kansai, but not chubu.
+    for hour, (port, pad) in enumerate([("kansai", "C"), ("chubu", "north")]):
+        place = f"--port {port.upper()} --pad {pad.swapcase()}"
+        for more in (["--from", f"+{hour}1h"], ["--from", f"+{hour}2h", "--evaluator", ""]):
+            made = reserve(cluster, place, *more)
+            assert (made["port"], made["pad"]) == (port, pad)
+        assert cluster.wallet("alice", f"inquire {place} --prove")["port"] == port
+        cluster.wallet("authority", f"set-port --name {port.upper()} --lead 0s")
+
+    rows = cluster.wallet_rows("alice", f"delay {made['reservation']} --by 1hour --pad SOUTH")
+    assert "SOUTH" not in json.dumps(rows), "the refused plan is not printed"
+    assert cluster.wallet("alice", "inquire --party BOB")["party"] == cluster.key
+
+    with LyingEvaluator(cluster) as evaluator:
+        reserve(cluster, "--port chubu --pad north --from +40h", *evaluator.option)
+    assert "names_query" not in dict(evaluator.heard)
+
+    controller(cluster, "twin")
+    cluster.wallet("authority", "register port --name Kansai --pads x --party Twin")
+    assert reserve(cluster, "--port Kansai --pad X")["port"] == "Kansai"
+    says(cluster, "alice", 2, 'both "Kansai" and "kansai"', "reserve", "--port", "KANSAI")
+
+
+def prefixes(cluster):
+    def listed(*more):
+        rows = cluster.wallet("bob", "reservations", *more)["reservations"]
+        return [(row["reservation"], row["state"]) for row in rows]
+
+    assert listed() == []
+    slot = "--port naha --pad A --queue --from"
+    late, early, waiting = (
+        reserve(cluster, f"{slot} {DAY}T{time}Z", who="bob")["reservation"]
+        for time in ("06:00", "04:00", "06:01")
+    )
+    whole = [(early, "confirmed"), (late, "confirmed"), (waiting, "waitlisted")]
+    assert listed() == whole
+    says(cluster, "bob", 0, early, "status", early[:4].upper() + "...")
+    says(cluster, "bob", 2, "the first 8", "cancel", early[:7])
+    says(cluster, "bob", 1, "all 32 digits", "cancel", waiting[:8])
+    says(cluster, "alice", 1, "none of your company's", "cancel", early[:8])
+    says(cluster, "authority", 2, "needs all of them", "revoke", early[:8])
+
+    def with_log(change):
+        return LyingEvaluator(
+            cluster, lambda name, fields: name == "flight_log" and change(fields["flights"])
+        )
+
+    # A live reservation can be older than the part of the log that is read first.
+    changes = iter([{"state": 0}])
+    with with_log(lambda lines: lines[0].update(next(changes, {}))) as evaluator:
+        assert listed(*evaluator.option) == whole
+
+    # A false list leads to no signature: with an invented id, or another operator's.
+    twin = early[:8] + "0" * 24
+    other = reserve(cluster, f"{slot} {DAY}T08:00Z")
+    for index, words, typed, line in (
+        (2, twin, twin, {"reservation": bytes.fromhex(twin)}),
+        (0, "proves", twin, {"reservation": bytes.fromhex(twin)}),
+        (
+            0,
+            "proves",
+            other["reservation"],
+            {"reservation": bytes.fromhex(other["reservation"]), "start": other["start"]},
+        ),
+    ):
+        with with_log(lambda lines, i=index, line=line: lines[i].update(line)) as evaluator:
+            code = 3 if words == "proves" else 1
+            text = says(cluster, "bob", code, words, "cancel", typed[:8], *evaluator.option)
+        assert "transaction" not in text
+
+    cluster.wallet("bob", "cancel", early[:8])
+    assert listed() == whole[1:]
+
+
+def times(cluster):
+    # These zones have about noon now, and change their clocks in the next night.
+    now = datetime.datetime.now(datetime.UTC)
+    west = now.hour - 12
+    today, tomorrow = now.date(), now.date() + datetime.timedelta(1)
+    day = tomorrow.timetuple().tm_yday - 1
+    fixed = f"AAA{west}"
+    forward = f"AAA{west}BBB,{day}/2,{(day + 100) % 365}"
+    back = f"AAA{west + 1}BBB,{(day + 265) % 365},{day}/3"
+
+    for zone, text, code, words in (
+        (fixed, "21:00", 0, f"means {today} 21:00:00"),
+        (fixed, "9:00 AM", 0, f"means {tomorrow} 09:00:00"),
+        (fixed, "30 min", 0, f"means {today}"),
+        (fixed, "2100", 2, "expected a time like"),
+        (forward, "3:30", 0, f"means {tomorrow} 03:30:00 BBB"),
+        (forward, "2:30", 2, "the clocks here skip it"),
+        (back, "2:30", 2, "show this time twice"),
+    ):
+        says(cluster, "alice", code, words, "inquire", "naha", "--from", text, TZ=zone)
+
+    yesterday = today - datetime.timedelta(1)
+    close = f"close-pad --port haneda --pad A --from {DAY}T22:00 --until 6:00"
+    for code, words, command in (
+        (0, f"means {yesterday} 21:00:00", "end-devices --party bob --since 21:00"),
+        (2, "past or in the future", "set-time --at 21:00"),
+        (0, f"means {DAY + datetime.timedelta(1)} 06:00:00", close),
+        (0, "closed", "close-pad --port Kansai --pad x --from now --until +1min --reason ice"),
+    ):
+        says(cluster, "authority", code, words, *split(command), TZ=fixed)
+    reserve(cluster, "--port haneda --from now --for 90sec")
 
 
 def zones(cluster):
@@ -146,6 +260,9 @@ def test_typing():
         names(cluster)
         zones(cluster)
         unknown_names(cluster, "--evaluator", "")
+        letter_case(cluster)
+        prefixes(cluster)
+        times(cluster)
 
         # The node makes snapshots, from which the names come then.
         node = cluster.json["nodes"][0]["name"]
