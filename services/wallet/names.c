@@ -58,9 +58,10 @@ static bool write_hint(const struct wallet *wallet,
 	return true;
 }
 
-/* Offer the names of the evaluator's answer. Return false if there is none. */
+/* Offer the names of the evaluator's answer, and write its height. Return false
+ * if there is none. */
 static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
-	const struct names_query *query)
+	const struct names_query *query, uint64_t *height)
 {
 	struct perch_event event;
 	uint64_t request;
@@ -71,6 +72,7 @@ static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
 		event.type != PERCH_EVENT_NAMES)
 		return false;
 
+	*height = event.names->as_of.height;
 	for (size_t i = 0; i < event.names->names_count; i++) {
 		struct view name = view_text(event.names->names[i].text);
 
@@ -81,14 +83,17 @@ static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
 }
 
 /* Offer the known names that are nearest to the typed one. Return false if they
- * come from an outdated state. */
+ * come from an outdated state, or from an evaluator below the height `least`.
+ */
 static bool search(const struct wallet *wallet, struct nearest *nearest,
-	struct names_query query)
+	struct names_query query, uint64_t least)
 {
+	uint64_t height;
+
 	query.typed = view_of(
 		nearest->typed, strnlen(nearest->typed, NEAREST_NAME_MAX));
-	if (ask_evaluator(wallet, nearest, &query))
-		return true;
+	if (ask_evaluator(wallet, nearest, &query, &height))
+		return height >= least;
 	if (names_state(wallet) != NULL)
 		known_names_offer(nearest, names_state(wallet), &query);
 	return names_state_is_current();
@@ -104,11 +109,32 @@ static bool hint_name(const struct wallet *wallet, const char *name,
 
 	if (name[0] == '\0')
 		return false;
-	(void)search(wallet, &nearest, query);
+	(void)search(wallet, &nearest, query, 0);
 	return write_hint(wallet, &nearest, kind);
 }
 
 /* ---- letter case ---- */
+
+static bool has_other_case(const struct nearest *nearest)
+{
+	return !nearest->is_known && nearest->count > 0 &&
+	       nearest->names[0].distance == 0;
+}
+
+/* An evaluator that is behind may lack the exact name. So search again after it
+ * has the final blocks. Return false if it has not. */
+static bool search_current(const struct wallet *wallet, struct nearest *nearest,
+	struct names_query query)
+{
+	struct perch_call call = {
+		.client = wallet->client, .timeout_ms = NAMES_MS};
+	struct reported_head head = {.final_height = UINT64_MAX};
+
+	if (wallet_has_evaluator(wallet))
+		(void)history_catch_up(&call, &head);
+	*nearest = (struct nearest){.typed = nearest->typed};
+	return search(wallet, nearest, query, head.final_height);
+}
 
 /* Return the known name that differs from an unknown one only in letter case,
  * or NULL. Exit if there are several. */
@@ -118,7 +144,7 @@ static const char *other_case(
 	const struct nearest_name *names = nearest->names;
 	char why[400];
 
-	if (nearest->is_known || nearest->count == 0 || names[0].distance > 0)
+	if (!has_other_case(nearest))
 		return NULL;
 	if (nearest->count == 1 || names[1].distance > 0)
 		return names[0].text;
@@ -203,9 +229,11 @@ static bool check_name(const struct wallet *wallet, struct typed_name *name,
 	if (name->text[0] == '\0')
 		return false;
 
-	const char *known = search(wallet, &nearest, query) && corrects
-				    ? other_case(wallet, &nearest)
-				    : NULL;
+	const char *known = NULL;
+	(void)search(wallet, &nearest, query, 0);
+	if (corrects && has_other_case(&nearest) &&
+		search_current(wallet, &nearest, query))
+		known = other_case(wallet, &nearest);
 	if (known == NULL)
 		return write_hint(wallet, &nearest,
 			query.kind == NAME_OF_PORT ? N_("port") : N_("pad"));
@@ -252,9 +280,8 @@ enum genesis_match { MATCH_EXACT, MATCH_NONE, MATCH_OTHER_CASE };
 static enum genesis_match match_of(const struct nearest *nearest)
 {
 	return nearest->is_known || nearest->typed[0] == '\0' ? MATCH_EXACT
-	       : nearest->count > 0 && nearest->names[0].distance == 0
-		       ? MATCH_OTHER_CASE
-		       : MATCH_NONE;
+	       : has_other_case(nearest)                      ? MATCH_OTHER_CASE
+							      : MATCH_NONE;
 }
 
 static enum genesis_match match_place(
@@ -307,10 +334,24 @@ static bool correct_places(struct wallet *wallet)
 	return has_hint;
 }
 
+static bool has_capitals(const char *text)
+{
+	return strpbrk(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != NULL;
+}
+
+/* Reading a large genesis again takes time, and a port in lower case is usually
+ * exact. But the ledger grants a go-around to an unknown pad, and keeps the old
+ * slot. `verify` works without a network. */
 void names_prepare(struct wallet *wallet)
 {
-	/* `verify` works without a network. */
-	if (strcmp(wallet->command->name, "verify") != 0 &&
+	const char *command = wallet->command->name;
+	bool is_worth_it = strcmp(command, "go-around") == 0;
+	struct typed_places list;
+
+	list_places(wallet, &list);
+	for (size_t i = 0; i < list.count; i++)
+		is_worth_it |= has_capitals(list.all[i].port.text);
+	if (is_worth_it && strcmp(command, "verify") != 0 &&
 		match_places(wallet) == MATCH_OTHER_CASE)
 		(void)correct_places(wallet);
 }

@@ -16,8 +16,8 @@
 struct result names_add_hint(const struct wallet *wallet, struct result result);
 /* Only the last step, for a command that prints more before its refusal. */
 void names_repeat(const struct wallet *wallet, const char *code);
-/* Before a command: connect, and correct its ports and pads, if the genesis has
- * one of them in another letter case. */
+/* Before a command: connect, and correct its ports and pads, if the genesis
+ * suggests that their letter case is wrong. */
 void names_prepare(struct wallet *wallet);
 /* The same for all names that the genesis lacks. This is for a command that
  * cannot run again, or gets no refusal. Return true if a name is unknown. */

@@ -127,6 +127,14 @@ def letter_case(cluster):
     controller(cluster, "twin")
     cluster.wallet("authority", "register port --name Kansai --pads x --party Twin")
     assert reserve(cluster, "--port Kansai --pad X")["port"] == "Kansai"
+
+    def lag(name, fields):
+        if name == "name_hints":
+            fields.update(as_of={**fields["as_of"], "height": 1}, names=[{"text": "kansai"}])
+
+    with LyingEvaluator(cluster, lag) as slow:
+        made = reserve(cluster, "--port Kansai --pad x --from +1h", *slow.option)
+    assert made["port"] == "Kansai"
     says(cluster, "alice", 2, 'both "Kansai" and "kansai"', "reserve", "--port", "KANSAI")
 
 
