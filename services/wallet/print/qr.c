@@ -10,6 +10,7 @@
 #include <png.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
+#include <unistd.h>
 
 #include "base/base45.h"
 #include "base/check.h"
@@ -81,10 +82,12 @@ static int draw_if_it_fits(
 	const struct wallet *wallet, FILE *file, const QRcode *code)
 {
 	int columns = width_of(code), rows = (columns + 1) / 2 + LINES_AFTER;
+	/* After output_guard(), the standard streams have no fileno(). */
+	int fd = file == stdout ? STDOUT_FILENO : STDERR_FILENO;
 	struct winsize size;
 	char text[512];
 
-	if (ioctl(fileno(file), TIOCGWINSZ, &size) != 0 || size.ws_col == 0 ||
+	if (ioctl(fd, TIOCGWINSZ, &size) != 0 || size.ws_col == 0 ||
 		(size.ws_col >= columns && size.ws_row >= rows)) {
 		draw(file, code);
 		return EXIT_GRANTED;
