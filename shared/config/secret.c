@@ -72,15 +72,22 @@ const char *secret_read(FILE *file, char *out, size_t size)
 
 	bool is_text = text_file_clean(line, &used);
 	line[used] = '\0';
-	used = strcspn(line, "\r\n");
+	used = strcspn(line, "\n");
 
-	/* Random bytes would end at the first one that looks like a line end.
-	 */
-	if (is_text && used >= size)
-		why = N_("the passphrase or password is too long; the limit is "
-			 "255 bytes, or 4095 for MQTT");
-	else if (!is_text || !text_is_utf8(view_of(line, used)))
+	/* Random bytes may contain a line end by chance. */
+	bool is_cut = memchr(line, '\r', used) != NULL ||
+		      (!text_is_utf8(view_of(line, used)) &&
+			      !isatty(fileno(file)) && getc(file) != EOF);
+	if (!is_text)
 		why = TEXT_FILE_NOT_UTF8;
+	else if (used >= size)
+		why = N_("the passphrase or password is longer than 255 bytes "
+			 "(for MQTT, 4095). If a key is already encrypted with "
+			 "this file, its passphrase is the first 255 bytes");
+	else if (is_cut)
+		why = N_("the passphrase or password contains a line end; keep "
+			 "only the bytes before the first CR or LF, or choose "
+			 "one line of text");
 	else
 		snprintf(out, size, "%.*s", (int)used, line);
 	sodium_memzero(line, sizeof(line));

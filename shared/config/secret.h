@@ -19,8 +19,8 @@ MUST_CHECK const char *secret_check_fd(int fd);
 /* The same for a path. */
 MUST_CHECK const char *secret_check_file(const char *path);
 
-/* Read the first line, without its end. It must be UTF-8, and shorter than
- * `size`, which is at most SECRET_BYTES_MAX. */
+/* Read the first line, without its end. It must be shorter than `size`, which
+ * is at most SECRET_BYTES_MAX. */
 MUST_CHECK const char *secret_read(FILE *file, char *out, size_t size);
 /* Check a file like secret_check_file, and read its first line, which must not
  * be empty. */
