@@ -172,7 +172,7 @@ bool output_flush(const char *program)
 	if (poll(&reader, 1, 0) == 1 && (reader.revents & POLLERR) != 0)
 		return true;
 	const char *why =
-		guarded_out.was_given_up
+		has_signal_arrived()
 			? N_("the output is incomplete, because the program "
 			     "was interrupted while nobody read it")
 			: N_("not everything could be written to standard "
