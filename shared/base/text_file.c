@@ -33,9 +33,12 @@ bool text_file_clean(char *text, size_t *size)
 	if (!text_file_decode(&from))
 		return false;
 	*size = 0;
-	for (size_t i = 0; i < from.size; i++) {
-		bool ends_line = i + 1 == from.size || from.data[i + 1] == '\n';
-		if (from.data[i] != '\r' || !ends_line)
+	for (size_t i = 0; i <= from.size; i++) {
+		bool ends_line = i == from.size || from.data[i] == '\n';
+
+		while (ends_line && *size > 0 && text[*size - 1] == '\r')
+			(*size)--;
+		if (i < from.size)
 			text[(*size)++] = (char)from.data[i];
 	}
 	return true;

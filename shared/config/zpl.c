@@ -88,7 +88,7 @@ static const char *read_value(const char **out, char *text)
 	if (*text != '=')
 		return N_("syntax error; expected \"name = value\"");
 	text = after_spaces(text + 1);
-	if (*text == '#' && text[-1] == ' ') /* czmq takes it for the value */
+	if (*text == '#' && text[-1] != '=') /* czmq takes it for the value */
 		return N_("a value is missing before the comment");
 
 	if (*text == '"' || *text == '\'') {

@@ -178,7 +178,7 @@ TEST(file)
 	assert_string_equal(got.error, "");
 	assert_string_equal(got.out, "/d /k 500 raft 1\n");
 	/* Another program has appended a line end after Ctrl-Z. */
-	got = run_file("data = /d\r\nkey = \"/k\"\r\n\x1a\r\n", "");
+	got = run_file("data = /d\r\r\nkey = \"/k\"\r\n\x1a\r\n", "");
 	assert_string_equal(got.error, "");
 	assert_string_equal(got.out, "/d /k 500 raft 0\n");
 }
