@@ -123,8 +123,7 @@ def no_such_option(argument: str) -> UsageError:
 
     name = argument.partition("=")[0]
     near = get_close_matches(RENAMED.get(name, name), [*FLAGS, *READERS], n=1, cutoff=0.7)
-    value = " VALUE" if near and near[0] in READERS else ""
-    fix = f"; use {near[0]}{value}" if near else ""
+    fix = f"; use {near[0]}" if near else ""
     return UsageError(f"no such option: {argument}{fix}")
 
 
@@ -170,7 +169,8 @@ def parse(arguments: list[str]) -> Options:
     words = []
     rest = iter(arguments)
     for argument in rest:
-        attribute = argument.removeprefix("--").replace("-", "_")
+        name, sign, attached = argument.partition("=")
+        attribute = name.removeprefix("--").replace("-", "_")
         if argument in ("--help", "-h"):
             words = ["help", *(word for word in words[:1] if word in COMMANDS)]
             break
@@ -179,11 +179,11 @@ def parse(arguments: list[str]) -> Options:
             break
         if argument in FLAGS:
             setattr(options, attribute, True)
-        elif argument in READERS:
-            text = next(rest, None)
+        elif name in READERS:
+            text = attached if sign else next(rest, None)
             if text is None:
                 raise UsageError(f"{argument} needs a value")
-            value = READERS[argument](argument, text)
+            value = READERS[name](name, text)
             if value != "":
                 setattr(options, attribute, value)
         elif argument.startswith("-"):

@@ -579,7 +579,7 @@ def test_launcher():
             (["--topology"], ["up", "--topology", "ring"]),
             (["no such option"], ["up", "--colour", "red"]),
             (["no such option: --colour"], ["--colour"]),
-            (["use --nodes VALUE"], ["up", "--nodes=3"]),
+            (["--nodes 99"], ["up", "--nodes=99"]),
             (["use --max-faulty"], ["up", "--liars", "1"]),
             (["use --chaos"], ["up", "--cuttable"]),
             (["double quote"], ["up", "--dir", cluster.base / 'a"b']),
