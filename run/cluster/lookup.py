@@ -35,7 +35,8 @@ def only_running_cluster() -> str:
     found = running_clusters()
     if not found:
         raise Failure(
-            f"no cluster runs; start one with {LAUNCHER}, or name a stopped one with --dir DIR"
+            f"no cluster runs; start or continue one with {LAUNCHER} up, "
+            "or name a stopped one with --dir DIR"
         )
     if len(found) > 1:
         choices = " or".join(map(dir_option, found))
