@@ -23,12 +23,18 @@ WHOLE = (
     "run/compare/byzantine.py",
     *(f"tests/support/{name}.py" for name in ("pyclient", "keys", "messages")),
 )
-LEFT_BY_TOOLS = "__pycache__", "node_modules", "build", "dist", "*.egg-info", "*.key", "*.pem"
+LEFT_BY_TOOLS = ".*", "__pycache__", "node_modules", "build", "dist", "*.egg-info", "*.key", "*.pem"
 
 
 def is_source(file: Path) -> bool:
+    """The copy is public, so it leaves out each file that is more private than the README."""
     parts = file.relative_to(ROOT).parts
-    return file.is_file() and not any(Path(p).match(left) for p in parts for left in LEFT_BY_TOOLS)
+    public = (ROOT / "README.md").stat().st_mode & 0o044
+    return (
+        file.is_file()
+        and file.stat().st_mode & public == public
+        and not any(Path(part).match(left) for part in parts for left in LEFT_BY_TOOLS)
+    )
 
 
 def main(folder: Path) -> None:
