@@ -310,6 +310,7 @@ static bool execute_blocks(struct filling *self)
 			return false;
 	}
 
+	progress_line_end();
 	mark_all(evaluator);
 	stored_sweep(evaluator->archive);
 	return true;
