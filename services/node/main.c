@@ -620,6 +620,8 @@ static int run_arguments(struct genesis *genesis)
 		return EXIT_USAGE;
 	}
 
+	if (!is_doctor && !options_flag(&options, "json"))
+		progress_line_start();
 	/* Root's backup stays root's: only root may reach its directory. */
 	if (is_doctor)
 		package_user_become(path);
@@ -638,8 +640,6 @@ static int run_arguments(struct genesis *genesis)
 		return EXIT_USAGE;
 	}
 
-	if (!options_flag(&options, "json"))
-		progress_line_start();
 	return is_backup ? run_backup(genesis, options.args[1])
 			 : run_command(genesis, word);
 }

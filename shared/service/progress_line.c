@@ -19,11 +19,13 @@
 
 #include "base/check.h"
 #include "clock/clock.h"
+#include "service/output.h"
 
 enum { QUIET_MS = 1000, DRAW_MS = 250, TEXT_SIZE = 200 };
 
 static struct {
-	int fd;                /* the terminal; -1: the line is disabled */
+	int io_fd; /* opened early, because a backup changes its user */
+	int fd;    /* the terminal; -1: the line is disabled */
 	pthread_mutex_t lock;  /* protects everything below */
 	char text[TEXT_SIZE];  /* empty: no work is in progress */
 	long long read_before; /* for progress_line_show_reading; else -1 */
@@ -35,15 +37,11 @@ static struct {
 /* Return how many bytes this process has read, or -1. */
 static long long bytes_read(void)
 {
-	FILE *file = fopen("/proc/self/io", "re");
 	char first[40] = "";
 
-	if (file == NULL)
-		return -1;
-	bool has_count = fgets(first, sizeof(first), file) != NULL &&
-			 strncmp(first, "rchar:", 6) == 0;
-	fclose(file);
-	return has_count ? strtoll(first + 6, NULL, 10) : -1;
+	return pread(line.io_fd, first, sizeof(first) - 1, 0) > 0
+		       ? strtoll(first + strlen("rchar:"), NULL, 10)
+		       : -1;
 }
 
 /* The caller has the lock. A text that is too wide is cut, not wrapped. */
@@ -137,6 +135,10 @@ void progress_line_start(void)
 		(line.fd = open("/dev/tty", flags)) < 0)
 		return;
 
+	line.io_fd = open("/proc/self/io", O_RDONLY | O_CLOEXEC);
+
+	/* The guard must be below the streams that erase. */
+	output_guard();
 	/* A pipe can lead to the terminal, as with tee. */
 	if (isatty(STDOUT_FILENO) ||
 		(fstat(STDOUT_FILENO, &out) == 0 && S_ISFIFO(out.st_mode)))
