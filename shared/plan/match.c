@@ -1,10 +1,16 @@
 /* plan/match.c -- find the wished flights that were booked before.
  *
- * The ledger has no row numbers, so a flight is known by its aircraft, ports
- * and departure. The passes go from certain matches to likely ones, and each
- * booked flight stands for one wish at most.
+ * The ledger has no row numbers, so a wish identifies its flight by the
+ * aircraft, ports and departure that the flight has, or had at any time. The
+ * passes go from certain matches to likely ones, and each booked flight stands
+ * for one wish at most.
  */
 #include "plan/internal.h"
+
+/* An import reads the histories of so many flown flights, and of so many
+ * dropped flights, that are far from every row. Their number has no other
+ * bound, whereas a quota limits the live flights. */
+enum { DISTANT_ENDED_MAX = 200 };
 
 struct flight_key {
 	const char *aircraft;
@@ -12,12 +18,18 @@ struct flight_key {
 	time_ms start;
 	struct half *take_off; /* a wish has it after its match */
 	time_ms reach_ms;      /* of a copy: see reach_of */
+
+	struct flight_key *flight; /* the flight that a wish has claimed */
+	bool was_dropped;          /* a dropped flight is equal to this wish */
+	bool is_traced;            /* this flight's history is compared */
+	size_t search; /* the last search that visited this flight */
 };
 
 struct flight_matcher {
 	struct plan_draft *draft;
 	struct flight_key *wished, *booked;
 	size_t wished_count, booked_count;
+	size_t search; /* from 1; it changes whenever the claims do */
 };
 
 static bool has_route(const struct flight_key *a, const struct flight_key *b)
@@ -101,6 +113,144 @@ static void set_changed(struct flight_matcher *self, size_t flight,
 		NOTE_DIFFERS, flight, shown);
 }
 
+/* ---- flights that have changed since their booking ---- */
+
+static bool is_nearby(
+	const struct flight_key *wish, const struct flight_key *booked)
+{
+	if (half_is_dropped(booked->take_off))
+		return distance(wish, booked) < PLAN_WAIT_MS &&
+		       has_aircraft(wish, booked);
+	return distance(wish, booked) <= LOCAL_DAY_MS ||
+	       (!has_left(booked->take_off) && has_aircraft(wish, booked));
+}
+
+/* True if a flight has had the aircraft, the ports and the departure of a wish.
+ * A copy may also have been booked before its model was delayed. */
+static bool was_equal(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	const struct flight_key *wish = &self->wished[flight];
+	const struct known_row *row = booked->take_off->row;
+	time_ms delay_ms = self->draft->copies[flight].delay_ms;
+
+	if (!has_route(wish, booked))
+		return false;
+	for (size_t i = 0; i < row->change_count; i++) {
+		const struct known_change *then = &row->changes[i];
+
+		if ((then->start == wish->start ||
+			    (i == 0 && then->start == wish->start - delay_ms &&
+				    distance(wish, booked) < PLAN_WAIT_MS)) &&
+			strcmp(then->aircraft, wish->aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Ask for the histories of a whole route in one round, not link by link. */
+static void need_route(
+	struct flight_matcher *self, const struct flight_key *route)
+{
+	for (size_t i = 0; i < self->wished_count; i++) {
+		const struct flight_key *other = self->wished[i].flight;
+
+		if (other != NULL && has_route(other, route) &&
+			half_is_live(other->take_off) &&
+			other->take_off->row->record.version != 1)
+			(void)need_history(self->draft, other->take_off);
+	}
+}
+
+/* Give a flight to a wish that it was equal to. If that wish has claimed
+ * another flight, the other flight must find a wish in turn: this is the
+ * augmenting path of a bipartite matching. For example, each flight of a
+ * shuttle that is delayed by its own interval is equal to the next row, so the
+ * path leads from the last flight to the first row. */
+static bool claim_former(struct flight_matcher *self, struct flight_key *booked)
+{
+	struct plan_draft *draft = self->draft;
+	struct half *take_off = booked->take_off;
+
+	booked->search = self->search;
+	if (take_off->row->record.version == 1 ||
+		!draft_spend(draft, self->wished_count))
+		return false;
+	if (!need_history(draft, take_off)) {
+		need_route(self, booked);
+		return false;
+	}
+
+	for (size_t i = 0; i < self->wished_count; i++) {
+		struct flight_key *wish = &self->wished[i];
+
+		if (!was_equal(self, i, booked))
+			continue;
+		if (wish->take_off == NULL && !half_is_dropped(take_off)) {
+			set_match(self, i, take_off,
+				has_left(take_off) ? PLAN_FLOWN : PLAN_MOVED);
+			draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED, i,
+				take_off);
+		} else if (wish->flight == NULL ||
+			   wish->flight->search == self->search ||
+			   !claim_former(self, wish->flight)) {
+			continue;
+		}
+		wish->flight = booked;
+		take_off->is_marked = true;
+		return true;
+	}
+	return false;
+}
+
+/* True if a flight may belong to a wish without a match. A repeat has read only
+ * the nearby flights: see need_copies. */
+static bool is_candidate(struct flight_matcher *self,
+	const struct flight_key *booked, size_t *distant_count)
+{
+	bool is_dropped = half_is_dropped(booked->take_off), is_wanted = false;
+
+	for (size_t i = 0; i < self->wished_count; i++) {
+		const struct flight_key *wish = &self->wished[i];
+
+		if (wish->take_off != NULL || !has_route(wish, booked) ||
+			(is_dropped && wish->was_dropped))
+			continue;
+		if (is_nearby(wish, booked))
+			return true;
+		is_wanted = self->draft->request->action == PLAN_IMPORT;
+	}
+	return is_wanted && (half_is_live(booked->take_off) ||
+				    (*distant_count)++ < DISTANT_ENDED_MAX);
+}
+
+/* Compare the histories of the dropped flights, or those of the other flights,
+ * with the wishes. The latest flights come first. */
+static void match_former(struct flight_matcher *self, bool is_dropped)
+{
+	struct plan_draft *draft = self->draft;
+	size_t distant_count = 0;
+
+	for (size_t i = self->booked_count; i-- > 0;) {
+		struct flight_key *booked = &self->booked[i];
+		struct half *take_off = booked->take_off;
+
+		if (take_off->is_marked || take_off->row->record.version == 1 ||
+			half_is_dropped(take_off) != is_dropped ||
+			!draft_spend(draft, self->wished_count / 2) ||
+			!is_candidate(self, booked, &distant_count))
+			continue;
+
+		booked->is_traced = true;
+		/* This draft will be thrown away, and one need for the flight
+		 * is enough. */
+		if (!need_history(draft, take_off))
+			take_off->is_marked = true;
+		else if (claim_former(self, booked))
+			self->search++;
+	}
+}
+
 /* ---- the passes: each looks at a wish and a flight that have no match yet
  * ---- */
 
@@ -111,9 +261,12 @@ static void match_present(struct flight_matcher *self, size_t flight,
 	struct half *take_off = booked->take_off;
 	const struct half *changed = NULL;
 
-	if (!is_equal(&self->wished[flight], booked) ||
-		half_is_dropped(take_off))
+	if (!is_equal(&self->wished[flight], booked))
 		return;
+	if (half_is_dropped(take_off)) {
+		self->wished[flight].was_dropped = true;
+		return;
+	}
 	if (draft->request->action == PLAN_IMPORT && !has_left(take_off))
 		changed = find_difference(
 			draft, &draft->plan->flights[flight].wish, take_off);
@@ -122,43 +275,6 @@ static void match_present(struct flight_matcher *self, size_t flight,
 	else
 		set_match(self, flight, take_off,
 			has_left(take_off) ? PLAN_FLOWN : PLAN_SAME);
-}
-
-static bool may_have_moved(
-	const struct flight_key *wish, const struct flight_key *booked)
-{
-	const struct half *take_off = booked->take_off;
-
-	return has_route(wish, booked) && take_off->row->record.version != 1 &&
-	       !half_is_dropped(take_off) &&
-	       (distance(wish, booked) <= LOCAL_DAY_MS ||
-		       (!has_left(take_off) && has_aircraft(wish, booked)));
-}
-
-static void match_former(struct flight_matcher *self, size_t flight,
-	const struct flight_key *booked)
-{
-	const struct flight_key *wish = &self->wished[flight];
-	const struct known_row *row = booked->take_off->row;
-
-	if (!may_have_moved(wish, booked))
-		return;
-	/* This draft will be thrown away, and one need for the flight is
-	 * enough. */
-	booked->take_off->is_marked =
-		!need_history(self->draft, booked->take_off);
-
-	for (size_t i = 0; i < row->change_count && draft_spend(self->draft, 1);
-		i++) {
-		if (row->changes[i].start != wish->start ||
-			strcmp(row->changes[i].aircraft, wish->aircraft) != 0)
-			continue;
-		set_match(self, flight, booked->take_off,
-			has_left(booked->take_off) ? PLAN_FLOWN : PLAN_MOVED);
-		draft_note_wish(self->draft, PLAN_WARNING, NOTE_WAS_MOVED,
-			flight, booked->take_off);
-		return;
-	}
 }
 
 /* The copies of a flight were booked before that flight was delayed. */
@@ -183,56 +299,32 @@ static void match_undelayed(struct flight_matcher *self, size_t flight,
 			self, flight, booked->take_off, booked->take_off, true);
 }
 
-/* A shuttle that is delayed by its own interval seems to have lost its first
- * flight, and to have a new last one. Each flight has the time of the next. */
-static void match_shifted(struct flight_matcher *self, size_t flight,
-	const struct flight_key *booked)
+static bool is_cancelled(const struct half *take_off)
 {
-	struct plan_draft *draft = self->draft;
-	struct flight_key former = *booked;
-	const struct flight_key *wish = &self->wished[flight];
-
-	if (!may_have_moved(wish, booked) || !has_aircraft(wish, booked) ||
-		distance(wish, booked) >= PLAN_WAIT_MS)
-		return;
-	for (size_t steps = 0; steps < self->booked_count &&
-			       draft_spend(draft, self->booked_count);
-		steps++) {
-		const struct half *moved = former.take_off;
-
-		former.start = past_first_start(draft, moved);
-		if (former.start == wish->start ||
-			former.start ==
-				wish->start - draft->copies[flight].delay_ms) {
-			set_match(self, flight, booked->take_off, PLAN_MOVED);
-			draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED,
-				flight, moved);
-			return;
-		}
-		for (size_t i = 0; i < self->booked_count; i++) {
-			if (self->booked[i].take_off->is_marked &&
-				is_equal(&former, &self->booked[i]))
-				former.take_off = self->booked[i].take_off;
-		}
-		if (former.take_off == moved)
-			return;
-	}
+	return take_off->row->record.state == PERCH_CANCELLED &&
+	       take_off->pair->row->record.state == PERCH_CANCELLED;
 }
 
-/* An import that gives a flight another aircraft and another alternate cancels
- * it, and books its successor in the same block. */
-static const struct flight_key *find_successor(
+/* Return the flight that has replaced a dropped flight, or NULL. `rebook`
+ * replaces a lost flight. An import that gives a flight another aircraft and
+ * another alternate cancels it, and books its successor in the same block. */
+static struct half *find_successor(
 	struct flight_matcher *self, const struct flight_key *dropped)
 {
 	struct plan_draft *draft = self->draft;
 
+	if (!is_cancelled(dropped->take_off))
+		return draft->request->action == PLAN_IMPORT &&
+				       draft->request->changes != PLAN_ADD
+			       ? past_successor(draft, dropped->take_off)
+			       : NULL;
+
 	for (size_t i = 0; i < self->booked_count && draft_spend(draft, 1);
 		i++) {
 		const struct flight_key *other = &self->booked[i];
-		const struct half *take_off = other->take_off;
+		struct half *take_off = other->take_off;
 
-		if (dropped->take_off->row->record.state == PERCH_CANCELLED &&
-			has_route(other, dropped) &&
+		if (has_route(other, dropped) &&
 			!has_aircraft(other, dropped) &&
 			distance(other, dropped) < PLAN_WAIT_MS &&
 			!take_off->is_marked && !half_is_dropped(take_off) &&
@@ -240,7 +332,7 @@ static const struct flight_key *find_successor(
 			take_off->row->record.height ==
 				past_end_height(draft, dropped->take_off) &&
 			past_first_start(draft, take_off) == dropped->start)
-			return other;
+			return take_off;
 	}
 	return NULL;
 }
@@ -248,15 +340,10 @@ static const struct flight_key *find_successor(
 static bool was_dropped(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
-	const struct flight_key *wish = &self->wished[flight];
-
-	return has_route(wish, booked) &&
-	       distance(wish, booked) < PLAN_WAIT_MS &&
-	       has_aircraft(wish, booked) &&
-	       half_is_dropped(booked->take_off) &&
-	       (wish->start == booked->start ||
-		       wish->start ==
-			       past_first_start(self->draft, booked->take_off));
+	return (is_equal(&self->wished[flight], booked) ||
+		       (booked->is_traced &&
+			       was_equal(self, flight, booked))) &&
+	       half_is_dropped(booked->take_off);
 }
 
 static void match_dropped(struct flight_matcher *self, size_t flight,
@@ -267,11 +354,12 @@ static void match_dropped(struct flight_matcher *self, size_t flight,
 	if (!was_dropped(self, flight, booked))
 		return;
 
-	const struct flight_key *successor = find_successor(self, booked);
-	if (successor != NULL) {
-		set_match(self, flight, successor->take_off, PLAN_MOVED);
-		draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED, flight,
-			successor->take_off);
+	struct half *successor = find_successor(self, booked);
+	if (successor != NULL && !successor->is_marked &&
+		!half_is_dropped(successor)) {
+		set_match(self, flight, successor, PLAN_MOVED);
+		draft_note_wish(
+			draft, PLAN_WARNING, NOTE_WAS_MOVED, flight, successor);
 	} else if (self->wished[flight].start <= draft->now) {
 		set_match(self, flight, booked->take_off, PLAN_MISSED);
 	}
@@ -341,9 +429,9 @@ static void match_unknown(struct flight_matcher *self, size_t flight,
 {
 	const struct flight_key *wish = &self->wished[flight];
 
-	if (!may_have_moved(wish, booked) ||
-		booked->take_off->row->change_count > 0 ||
-		has_left(booked->take_off) || !has_aircraft(wish, booked) ||
+	if (!booked->is_traced || booked->take_off->row->change_count > 0 ||
+		!half_is_live(booked->take_off) || !has_route(wish, booked) ||
+		!has_aircraft(wish, booked) ||
 		distance(wish, booked) >= LOCAL_DAY_MS)
 		return;
 	set_match(self, flight, booked->take_off, PLAN_LEFT_OUT);
@@ -351,27 +439,23 @@ static void match_unknown(struct flight_matcher *self, size_t flight,
 		booked->take_off);
 }
 
-static bool is_cancelled(const struct half *take_off)
+/* A file that is imported again must not undo a cancellation. */
+static void match_cancelled(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
 {
-	return take_off->row->record.state == PERCH_CANCELLED &&
-	       take_off->pair->row->record.state == PERCH_CANCELLED;
+	if (!was_dropped(self, flight, booked) ||
+		!is_cancelled(booked->take_off))
+		return;
+	set_match(self, flight, booked->take_off, PLAN_LEFT_OUT);
+	draft_note_wish(
+		self->draft, PLAN_WARNING, NOTE_WAS_CANCELLED, flight, NULL);
 }
 
-/* A file that is imported again must not undo a cancellation. */
 static void match_lost(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
-	const struct plan_request *request = self->draft->request;
-
 	if (!was_dropped(self, flight, booked))
 		return;
-	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD &&
-		is_cancelled(booked->take_off)) {
-		set_match(self, flight, booked->take_off, PLAN_LEFT_OUT);
-		draft_note_wish(self->draft, PLAN_WARNING, NOTE_WAS_CANCELLED,
-			flight, NULL);
-		return;
-	}
 	set_match(self, flight, booked->take_off, PLAN_NEW);
 	draft_note_wish(
 		self->draft, PLAN_WARNING, NOTE_WAS_DROPPED, flight, NULL);
@@ -382,7 +466,7 @@ static void run_pass(
 					     size_t, const struct flight_key *))
 {
 	for (size_t i = 0; i < self->wished_count; i++) {
-		const struct flight_key *wish = &self->wished[i];
+		struct flight_key *wish = &self->wished[i];
 
 		if (wish->take_off != NULL ||
 			!draft_spend(self->draft, self->booked_count / 2))
@@ -391,6 +475,8 @@ static void run_pass(
 			k < self->booked_count && wish->take_off == NULL; k++) {
 			if (!self->booked[k].take_off->is_marked)
 				match(self, i, &self->booked[k]);
+			if (wish->take_off != NULL)
+				wish->flight = &self->booked[k];
 		}
 	}
 }
@@ -433,8 +519,8 @@ static void run_passes(struct flight_matcher *self)
 	if (request->action == PLAN_REPEAT)
 		run_pass(self, match_undelayed);
 	run_pass(self, match_present);
-	run_pass(self, match_former);
-	run_pass(self, match_shifted);
+	match_former(self, false);
+	match_former(self, true);
 	run_pass(self, match_dropped);
 
 	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD) {
@@ -443,6 +529,8 @@ static void run_passes(struct flight_matcher *self)
 	}
 	if (request->changes != PLAN_ADD)
 		run_pass(self, match_unknown);
+	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD)
+		run_pass(self, match_cancelled);
 	run_pass(self, match_lost);
 }
 
@@ -517,7 +605,7 @@ static void need_copies(struct flight_matcher *self, time_ms from)
 void match_flights(struct plan_draft *draft, struct half **booked)
 {
 	const struct plan *plan = draft->plan;
-	struct flight_matcher self = {draft};
+	struct flight_matcher self = {draft, .search = 1};
 	time_ms from = draft->now;
 
 	for (size_t i = 0; i < plan->flight_count; i++) {
@@ -529,6 +617,11 @@ void match_flights(struct plan_draft *draft, struct half **booked)
 			known_find_port(draft->facts, wish->halves[1].port),
 			wish->halves[0].start};
 		from = earlier_of(from, wish->halves[0].start);
+		/* The flight of a coming row may have flown two days early. */
+		if (draft->request->action == PLAN_IMPORT &&
+			wish->halves[0].start > draft->now)
+			from = earlier_of(
+				from, wish->halves[0].start - LOCAL_DAY_MS);
 	}
 
 	if (draft->request->action == PLAN_REPEAT) {

@@ -177,6 +177,20 @@ static bool had_same_route(struct plan_draft *draft, const struct half *half,
 		       strcmp(row->changes[0].aircraft, other->aircraft) == 0);
 }
 
+/* True if a half starts in a period, or is live and was booked for it. */
+static bool started_in(
+	struct plan_draft *draft, const struct half *half, struct period time)
+{
+	const struct known_row *row = half->row;
+
+	if (half->old.start >= time.from && half->old.start <= time.until)
+		return true;
+	return half_is_live(half) && row->record.version != 1 &&
+	       need_history(draft, half) && row->change_count > 0 &&
+	       row->changes[0].start >= time.from &&
+	       row->changes[0].start <= time.until;
+}
+
 static int by_booking(const void *a, const void *b)
 {
 	uint64_t one = (*(struct half *const *)a)->row->record.height,
@@ -192,16 +206,18 @@ struct half *past_successor(
 {
 	struct halves peers = {0};
 	struct half *last = NULL;
-	time_ms from = dropped->old.start - LOCAL_DAY_MS / 2;
+	struct period time = {dropped->old.start - LOCAL_DAY_MS / 2,
+		dropped->old.start + PLAN_WAIT_MS};
 
-	if (!need_flights(draft, PLAN_NEED_FLIGHTS, "", from))
+	if (!need_flights(draft, PLAN_NEED_FLIGHTS, "", time.from))
 		return NULL;
 	for (size_t i = 0; i < draft->facts->row_count && draft_spend(draft, 1);
 		i++) {
 		struct half *half = &draft->halves[i];
 
-		if (half->old.start >= from &&
-			half->old.start <= dropped->old.start + PLAN_WAIT_MS &&
+		if (half->port == dropped->port &&
+			half->movement == dropped->movement &&
+			started_in(draft, half, time) &&
 			had_same_route(draft, half, dropped))
 			halves_add(&peers, half);
 	}
