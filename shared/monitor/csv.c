@@ -6,13 +6,18 @@
 
 #include "config/duration.h"
 
+void csv_begin(FILE *out, const char *headings)
+{
+	fprintf(out, "\ufeff%s\r\n", headings);
+}
+
 /* Spreadsheets for Japanese also take the signs of full width. */
 static bool is_formula(const char *text)
 {
 	static const char *const signs[] = {
 		"=", "+", "-", "@", "\uff1d", "\uff0b", "\uff0d", "\uff20"};
 
-	text += strspn(text, " \"\t\r");
+	text += strspn(text, " \"\t\r\n");
 	for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++) {
 		if (strncmp(text, signs[i], strlen(signs[i])) == 0)
 			return true;

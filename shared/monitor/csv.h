@@ -5,6 +5,10 @@
 #include <stdint.h>
 #include <stdio.h>
 
+/* Begin a file with its headings, which are separated by commas. A byte order
+ * mark precedes them, because Excel otherwise assumes the encoding of the
+ * system, such as Shift_JIS. */
+void csv_begin(FILE *out, const char *headings);
 /* Write a text as a cell, and a comma. The cell never becomes a formula. */
 void csv_cell(FILE *out, const char *text);
 /* Format a time like 2027-01-31T09:05:00, as a clock shows it that is `offset`

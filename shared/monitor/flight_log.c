@@ -26,7 +26,7 @@ static const char header[] =
 	"reservation,pair,operator,clearance_transaction,transaction,signer,"
 	"height,note,booked_by,booked_by_label,requested_by,"
 	"requested_by_label,start_clock,end_clock,departed_clock,landed_clock,"
-	"flight_seconds\r\n";
+	"flight_seconds";
 enum { NOTE_COLUMN = 25, PLACE_SIZE = 32 };
 
 /* ---- cells ---- */
@@ -233,7 +233,7 @@ bool flight_log_take(struct flight_log_reader *reader,
 	FILE *out)
 {
 	if (reader->place.size == 0)
-		fputs(header, out);
+		csv_begin(out, header);
 
 	for (size_t i = 0; i < part->flights_count; i++) {
 		const struct perch_logged_flight *line = &part->flights[i];

@@ -17,7 +17,7 @@ enum { PLACE_SIZE = 40 };
 static const char header[] =
 	"start,end,port,pad,operator_name,aircraft,state,payment,price,"
 	"currency,reservation,operator,transaction,height,kind,reason,seconds,"
-	"signed,evidence,signer,start_clock,end_clock\r\n";
+	"signed,evidence,signer,start_clock,end_clock";
 
 /* ---- lines ---- */
 
@@ -192,7 +192,7 @@ bool statement_take(struct statement_reader *reader,
 	const struct perch_statement *part, FILE *out)
 {
 	if (out != NULL && reader->place.size == 0)
-		fputs(header, out);
+		csv_begin(out, header);
 	for (size_t i = 0; out != NULL && i < part->charges_count; i++)
 		write_line(out, &part->charges[i], &part->signers[i]);
 

@@ -22,7 +22,7 @@ def program(name, *words):
 
 def ask(*words):
     """Return the lines of the wallet's answer: objects, or those of a CSV."""
-    out = program("wallet", *words, "--config", "wallets/alice.conf")
+    out = program("wallet", *words, "--config", "wallets/alice.conf").removeprefix("\ufeff")
     return [line if "--csv" in words else json.loads(line) for line in out.splitlines()]
 
 

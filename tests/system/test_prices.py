@@ -3,7 +3,6 @@
 # test: ci
 
 import contextlib
-import csv
 import datetime
 import json
 import os
@@ -15,6 +14,7 @@ from shlex import split
 import pytest
 
 from cluster import BIN, DOUBLES, EXTRAS, Cluster, run, set_line, until
+from flight_logs import csv_rows
 from heartbeats import beating
 from lying_evaluator import LyingEvaluator
 from many_ports import register
@@ -56,7 +56,7 @@ def test_dates_are_local(cluster):
         cluster.wallet(*set_zone, "--zone=+00:00")
 
         ask = "bob", "statement", "--month", DAY[:7], "--port", port
-        (line,) = csv.DictReader(text(cluster, *ask, "--csv").splitlines())
+        (line,) = csv_rows(text(cluster, *ask, "--csv"))
         assert line["start"] == start and line["end"].endswith(zone), line
         for name in "start", "end":
             assert line[name + "_clock"] == line[name][:19], line
@@ -413,7 +413,7 @@ def test_a_disputed_line_has_its_own_sum(cluster):
     assert "and 10 JPY disputed" in shown and line["evidence"] in shown, shown
     cells = [
         (row["payment"], row["price"], row["evidence"])
-        for row in csv.DictReader(text(cluster, *ask, "--csv").splitlines())
+        for row in csv_rows(text(cluster, *ask, "--csv"))
         if row["evidence"]
     ]
     assert cells == [("disputed", "10", line["evidence"])]

@@ -695,7 +695,7 @@ paths:
         - {name: partial, in: query, schema: {type: integer, maximum: 1}, description: "1: send the file although the evaluator lacks blocks; its name then ends with -partial.csv"}
       responses: &download
         "200":
-          description: the whole file (RFC 4180), with Content-Length; 24 MiB at most
+          description: the whole file (RFC 4180) in UTF-8 with a byte order mark, with Content-Length; 24 MiB at most
           content:
             text/csv:
               schema: {type: string}

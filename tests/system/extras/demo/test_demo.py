@@ -9,7 +9,6 @@ temporary file is left behind.
 # test: guards=run/cluster,run/cluster.sh,services/extras/demo,services/observer
 
 import contextlib
-import csv
 import json
 import os
 import pty
@@ -29,6 +28,7 @@ from pathlib import Path
 import pytest
 
 from cluster import BIN, ROOT, SCRIPT, Cluster, processes, run, until
+from flight_logs import csv_rows
 
 NAMES = ["the_leader_node", "the_blue_sky", "white_noise", "yellow_submarine", "green_planet"]
 
@@ -142,7 +142,7 @@ def serving_the_shuttle(directory):
         return out
 
     def log():
-        return list(csv.DictReader(wallet("history", "--csv", "--aircraft", "MEDIC4").splitlines()))
+        return csv_rows(wallet("history", "--csv", "--aircraft", "MEDIC4"))
 
     ready_at = time.time()
     take_off, landing = until(
@@ -180,7 +180,7 @@ def test_the_island_service():
         return out
 
     def log():
-        rows = csv.DictReader(wallet("history", "--csv", "--aircraft", "PARCEL4").splitlines())
+        rows = csv_rows(wallet("history", "--csv", "--aircraft", "PARCEL4"))
         return {row["reservation"]: row for row in rows}
 
     def minutes(first, second):
@@ -237,8 +237,7 @@ def test_a_closed_port_shows_a_diversion():
             return out
 
         def log():
-            rows = wallet("bob", "history --csv --aircraft MEDIC4").splitlines()
-            return list(csv.DictReader(rows))
+            return csv_rows(wallet("bob", "history --csv --aircraft MEDIC4"))
 
         _, landing = until(
             lambda: (rows := log()) and rows[0]["departed"] and rows, 60, "the take-off"
@@ -265,7 +264,7 @@ def test_an_aircraft_that_was_sent_around_and_forgotten_lands():
             return out
 
         def log():
-            return list(csv.DictReader(wallet("history --csv --aircraft MEDIC4").splitlines()))
+            return csv_rows(wallet("history --csv --aircraft MEDIC4"))
 
         _, landing = until(
             lambda: (rows := log()) and rows[0]["departed"] and rows, 60, "the take-off"

@@ -7,7 +7,6 @@ Each example in turn replaces a port of the demo, lands the shuttle, and lets it
 # test: ci seconds=110 needs=web,airway
 # test: guards=shared/port,shared/binding,schemas/examples
 
-import csv
 import os
 import signal
 import subprocess
@@ -20,6 +19,7 @@ from test_demo import Demo
 
 import packages
 from cluster import BIN, ROOT, SCRIPT, run, until
+from flight_logs import csv_rows
 
 EXAMPLES = ROOT / "schemas/examples"
 
@@ -58,7 +58,7 @@ def test_each_example_lands_the_shuttle(commands):
         return out
 
     def log():
-        return list(csv.DictReader(wallet("history", "--csv", "--aircraft", "MEDIC4").splitlines()))
+        return csv_rows(wallet("history", "--csv", "--aircraft", "MEDIC4"))
 
     def await_take_off(number):
         """Return the landing of that flight."""

@@ -118,6 +118,7 @@ def the_wallets_bytes(cluster, port):
         ).stdout
         status, headers, body = get(port, path)
         assert status == 200 and body == printed, (path, body, printed)
+        assert body.startswith(b"\xef\xbb\xbfsta"), "Excel needs the byte order mark"
         assert body.count(b",'-1-1,") == MANY + 1, body
         assert (
             int(headers["Content-Length"]) == len(body) and headers.get_filename() == name + ".csv"
