@@ -242,6 +242,7 @@ const struct fuzz_target fuzz_core[] = {
 	{"etcd", fuzz_etcd},
 	{"expression", fuzz_expression},
 	{"opening_hours", fuzz_opening_hours},
+	{"date_list", fuzz_date_list},
 	{"roster", fuzz_roster},
 	{"zpl", fuzz_zpl},
 	{"sheet", fuzz_sheet},

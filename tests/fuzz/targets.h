@@ -50,6 +50,9 @@ void fuzz_etcd(struct view bytes);
  * that the check finds is real. Any operation gives a printable line. */
 void fuzz_expression(struct view bytes);
 void fuzz_op_text(struct view bytes);
+/* date_list.c: a text is refused at a place inside it, or its dates exist. */
+void fuzz_date_list(struct view bytes);
+
 /* opening_hours.c: a text is refused at a place inside it, or its windows agree
  * with their minutes. */
 void fuzz_opening_hours(struct view bytes);

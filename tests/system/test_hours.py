@@ -110,6 +110,9 @@ def test_holidays_are_dates(cluster):
         "a warning"
     )
 
+    said = text(cluster, *holidays, "--add", f"{day.year}-12-31 01-01")
+    assert f"added: {day.year}-12-31 {day.year + 1}-01-01" in said, said
+
 
 def test_the_authority_signs_the_location(cluster):
     rule = split(

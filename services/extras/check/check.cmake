@@ -16,7 +16,8 @@ set(verifier_sources
 	ledger/block ledger/envelope ledger/signed_batch ledger/tx ledger/vote
 	plan/bounds/matching plan/bounds/prices plan/bounds/read plan/bounds/rules
 	plan/bounds/select plan/bounds/stops plan/landing_pad plan/locked
-	plan/stop plan/uncleared po/po text/json wire/aircraft_id wire/text wire/wire)
+	plan/stop plan/uncleared po/po text/date_list text/json text/scan
+	text/written_time wire/aircraft_id wire/text wire/wire)
 list(TRANSFORM verifier_sources REPLACE ".+" "${PROJECT_SOURCE_DIR}/shared/\\0.c")
 list(APPEND verifier_sources ${PROJECT_SOURCE_DIR}/services/wallet/print/qr_code.c
 	${CMAKE_CURRENT_LIST_DIR}/lines.c ${CMAKE_CURRENT_LIST_DIR}/plan_case.c

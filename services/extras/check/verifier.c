@@ -22,6 +22,7 @@
 #include "plan/locked.h"
 #include "plan_case.h"
 #include "po/po.h"
+#include "text/date_list.h"
 #include "text/json.h"
 #include "wait_case.h"
 #include "wallet/print/qr_code.h"
@@ -450,6 +451,20 @@ EXPORT(aircraft_id)(const uint8_t *text, size_t size, const char *language)
 		return fail_with(
 			err, aircraft_id_advice(err, is_japanese(language)));
 	return answer_text(view_text(id.text));
+}
+
+EXPORT(read_dates)(const char *text, const char *language)
+{
+	struct date_list list;
+
+	if (!date_list_read(&list, text, DATE_LIST_MAX, is_japanese(language)))
+		return fail_with(ERR_ENCODING, list.why);
+	begin();
+	json_array(&json, "dates");
+	for (size_t i = 0; i < list.count; i++)
+		json_number(&json, NULL, list.dates[i]);
+	json_end(&json);
+	return finish();
 }
 
 EXPORT(sentence_of)(const char *word, const char *language, const char *facts)

@@ -4,84 +4,67 @@
 #include "wallet/policy.h"
 
 #include <stdio.h>
-#include <string.h>
 
-#include "contract/policy/holidays.h"
-#include "text/written_time.h"
+#include "base/check.h"
+#include "text/date_list.h"
 #include "wallet/values.h"
 
 static const struct setting own[] = {
 	{"port", "NAME", "name of the port", NULL, true},
 	{"add", "DATES",
-		"up to 64 holidays, like '2027-01-01 2027-01-11'; a date "
-		"without a year takes the year of the previous date"},
+		"up to 64 holidays, like '2027-11-23 12-29..01-03'; a date "
+		"without a year is the next such day after the previous date"},
 	{"remove", "DATES",
 		"up to 64 dates to remove from the holidays, written as for "
 		"--add"},
 	{0},
 };
 
-/* Return the date of a word, like 20270101, or 0. `before`: the date before. */
-static unsigned date_of(const char *word, size_t size, unsigned before)
-{
-	static const struct local_time utc = {.is_set = false};
-	char text[32];
-	time_ms midnight;
-
-	if (size == strlen("01-31"))
-		snprintf(text, sizeof(text), "%u-%.5s", before / 10000, word);
-	else
-		snprintf(text, sizeof(text), "%.*s", (int)size, word);
-	if (!written_date_parse(&midnight, text))
-		return 0;
-
-	struct local_date day = local_date_at(&utc, midnight);
-	unsigned date =
-		(unsigned)(day.year * 10000 + day.month * 100 + day.day);
-	return holiday_date_exists(date) ? date : 0;
-}
-
-/* Read the dates of an option, and return how many. Exit if one is wrong. */
-static size_t read_dates(const struct wallet *wallet, const char *option,
-	unsigned out[PERCH_HOLIDAYS_AT_ONCE_MAX])
+/* Read the dates of an option. Exit if one is wrong. */
+static void read_dates(
+	const struct wallet *wallet, const char *option, struct date_list *out)
 {
 	const char *text = policy_expression(wallet, option + 2);
-	size_t count = 0;
 
-	for (size_t at = 0, size; text != NULL; at += size, count++) {
-		at += strspn(text + at, " ,");
-		size = strcspn(text + at, " ,");
-		if (size == 0)
-			break;
+	if (!date_list_read(out, text != NULL ? text : "",
+		    PERCH_HOLIDAYS_AT_ONCE_MAX, wallet->japanese))
+		policy_refuse_at(wallet, option, out->why, text,
+			(struct text_span){(uint16_t)out->wrong_at,
+				(uint16_t)out->wrong_size});
+}
 
-		unsigned date = date_of(
-			text + at, size, count > 0 ? out[count - 1] : 0);
-		if (date == 0 || count == PERCH_HOLIDAYS_AT_ONCE_MAX)
-			policy_refuse_at(wallet, option,
-				wallet_localize(wallet,
-					"expected up to 64 valid "
-					"dates, like 2027-01-01 01-11"),
-				text,
-				(struct text_span){
-					(uint16_t)at, (uint16_t)size});
-		out[count] = date;
-	}
-	return count;
+static void write_dates(
+	FILE *out, const char *title, const struct date_list *list)
+{
+	if (list->count > 0)
+		fprintf(out, "; %s", title);
+	for (const unsigned *date = list->dates;
+		date < list->dates + list->count; date++)
+		fprintf(out, " %u-%02u-%02u", *date / 10000, *date / 100 % 100,
+			*date % 100);
 }
 
 static int write_tx(struct wallet *wallet, struct perch_tx *tx)
 {
-	unsigned added[PERCH_HOLIDAYS_AT_ONCE_MAX];
-	unsigned removed[PERCH_HOLIDAYS_AT_ONCE_MAX];
-	size_t added_count = read_dates(wallet, "--add", added);
-	size_t removed_count = read_dates(wallet, "--remove", removed);
+	static char granted[2048];
+	struct date_list added, removed;
 
-	if (added_count + removed_count == 0)
+	read_dates(wallet, "--add", &added);
+	read_dates(wallet, "--remove", &removed);
+	if (added.count + removed.count == 0)
 		wallet_refuse(wallet, "--add --remove",
 			"no date is given; write one like 2027-01-01");
-	if (perch_tx_set_holidays(tx, wallet_text(wallet, "port"), added,
-		    added_count, removed, removed_count) != PERCH_OK)
+	if (perch_tx_set_holidays(tx, wallet_text(wallet, "port"), added.dates,
+		    added.count, removed.dates, removed.count) != PERCH_OK)
 		wallet_refuse_values(wallet, "--port");
+
+	FILE *out = fmemopen(granted, sizeof(granted), "w");
+	CHECK(out != NULL);
+	fputs(wallet_localize(wallet, "the holidays are changed"), out);
+	write_dates(out, wallet_localize(wallet, "added:"), &added);
+	write_dates(out, wallet_localize(wallet, "removed:"), &removed);
+	fclose(out);
+	wallet->granted = granted;
 	return EXIT_GRANTED;
 }
 
@@ -104,6 +87,5 @@ const struct command command_set_holidays = {
 		    "2027-02-23 \\\n"
 		    "      --config haneda.conf",
 	.settings = own,
-	.granted = N_("the holidays are changed"),
 	.write_tx = write_tx,
 };

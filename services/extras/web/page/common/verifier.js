@@ -395,6 +395,15 @@ export async function loadVerifier(wasm) {
       call("aircraft_id", toBytes(text), String(language)).text,
 
     /**
+     * Read a list of holidays, and return its dates as numbers like 20270101.
+     * @param {string} text
+     * @param {string} [language]
+     * @returns {number[]}
+     */
+    readDates: (text, language = "en") =>
+      call("read_dates", String(text), String(language)).dates,
+
+    /**
      * Return the sentence of a refusal or an error; "" for an unknown word.
      * @param {string} word
      * @param {string} [language]

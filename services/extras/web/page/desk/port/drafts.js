@@ -1,7 +1,14 @@
 // A draft is the content of the form for hours, a price or the holidays. Each
 // kind has fields, and gives one operation.
 import {el} from "../../common/dom.js";
-import {NC_, N_, say, sayWord, translate} from "../../common/words.js";
+import {
+  NC_,
+  N_,
+  say,
+  sayWord,
+  settings,
+  translate,
+} from "../../common/words.js";
 import {clockOf, length} from "../local.js";
 import {operation} from "../wire.js";
 import {
@@ -10,7 +17,6 @@ import {
   HOLIDAY,
   dateNumber,
   findSlip,
-  isDate,
   readHours,
   readPrice,
   readTime,
@@ -31,6 +37,7 @@ import {dayName, laterStart, timeText} from "./sentences.js";
 /** @import {OperationFields} from "#messages" */
 /** @import {Clause, Policy} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
+/** @import {Verifier} from "../../common/verifier.js" */
 /** @import {PortView} from "../port.js" */
 /** @import {Hours} from "./notation.js" */
 /** @import {Inputs, Reading} from "./parts.js" */
@@ -269,30 +276,23 @@ function readExpression(draft) {
 /**
  * @param {string} port
  * @param {Draft} draft
+ * @param {Verifier} verifier
  * @returns {Reading}
  */
-function readHolidays(port, draft) {
-  const dates = [
-    ...new Set(draft.dates.normalize("NFKC").match(/[^\s,\u3001]+/g)),
-  ];
-  const wrong = dates.find((date) => !isDate(date));
-  if (wrong)
-    return problem(
-      "dates",
-      say("“{0}” is not a valid date. Write it like 2027-01-01.", wrong),
+function readHolidays(port, draft, verifier) {
+  let dates;
+  try {
+    dates = verifier.readDates(
+      draft.dates.normalize("NFKC"),
+      settings.language,
     );
+  } catch (error) {
+    return problem("dates", error.message);
+  }
 
-  /**
-   * @param {string[]} these
-   * @param {string[]} others
-   */
-  const only = (these, others) =>
-    these
-      .filter((date) => !others.includes(date))
-      .sort()
-      .map(dateNumber);
-  const added = only(dates, draft.old),
-    removed = only(draft.old, dates);
+  const old = draft.old.map(dateNumber);
+  const added = dates.filter((date) => !old.includes(date)).sort(),
+    removed = old.filter((date) => !dates.includes(date));
   if (added.length + removed.length === 0)
     return problem(null, say("Add or remove a date."));
   if (Math.max(added.length, removed.length) > DATES_MAX)
@@ -350,10 +350,11 @@ function priceOps(common, draft, formula) {
 /**
  * @param {string} port
  * @param {Draft} draft
+ * @param {Verifier} verifier
  * @returns {Reading}
  */
-export function readDraft(port, draft) {
-  if (draft.kind === "holidays") return readHolidays(port, draft);
+export function readDraft(port, draft, verifier) {
+  if (draft.kind === "holidays") return readHolidays(port, draft, verifier);
 
   const {kind, pad, from, until} = draft,
     name = draft.name.trim();
@@ -620,7 +621,7 @@ export function draftFields(draft, context) {
   const clock = clockOf(context.port);
   if (draft.kind === "holidays")
     return [
-      field(N_("Dates, like 2027-01-01"), inputs.area("dates")),
+      field(N_("Dates, like 2027-11-23 12-29..01-03"), inputs.area("dates")),
       el(
         "p",
         {class: "note"},

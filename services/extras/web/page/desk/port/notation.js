@@ -280,12 +280,3 @@ export const dateNumber = (date) => Number(date.replaceAll("-", ""));
  */
 export const dateText = (number) =>
   String(number).replace(/(\d\d)(\d\d)$/, "-$1-$2");
-
-/**
- * @param {string} text
- * @returns {boolean}
- */
-export function isDate(text) {
-  const time = /^20\d\d-\d\d-\d\d$/.test(text) ? Date.parse(text) : NaN;
-  return time > 0 && new Date(time).toISOString().startsWith(text);
-}

@@ -519,7 +519,9 @@ export function createPolicy(view) {
   /** @param {Port} port */
   function shape({pads: all, duration}) {
     const pads = all.map(({name}) => name);
-    const {ops = null, problem: found} = draft ? readDraft(port, draft) : {};
+    const {ops = null, problem: found} = draft
+      ? readDraft(port, draft, desk.ledger.loaded())
+      : {};
     slot.pad = draft?.pad || slot.pad || pads[0];
     slot.length ||= String(duration);
 
