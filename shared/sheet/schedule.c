@@ -31,14 +31,15 @@ static const struct sheet_column columns[] = {
 		true},
 	[SCHEDULE_DEPARTURE] = {"departure",
 		N_("departure time, departure (local), departs, dep, dep time, "
-		   "take-off, take-off time, STD, ETD"),
+		   "take-off, take-off time, T/O, T/O time, STD, ETD"),
 		true, .digits_min = 1},
 	[SCHEDULE_ARRIVAL] = {"arrival",
 		N_("arrival time, arrival (local), arrives, arr, arr time, "
 		   "landing, landing time, STA, ETA"),
 		true, .digits_min = 1},
 	[SCHEDULE_FROM_PAD] = {"from_pad",
-		N_("departure pad, dep pad, take-off pad, origin pad")},
+		N_("departure pad, dep pad, take-off pad, T/O pad, origin "
+		   "pad")},
 	[SCHEDULE_TO_PAD] = {"to_pad",
 		N_("arrival pad, arr pad, landing pad, destination pad")},
 	[SCHEDULE_SLOT] = {"slot",

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/text_file.h"
 #include "wire/wire.h"
@@ -247,13 +248,16 @@ static bool read_cells(struct sheet *self, const char **faults)
 
 /* Convert a heading to the form that is compared: small letters, without spaces
  * and punctuation. A word in brackets stays, because "departure (UTC)" is not
- * "departure". */
+ * "departure". A slash stays, because "T/O" (take-off) is not "to". */
 static void fold_heading(char *text)
 {
 	char *out = text;
 
+	if (strncasecmp(text, "T.O", 3) == 0 ||
+		strncasecmp(text, "T-O", 3) == 0)
+		text[1] = '/';
 	for (; *text != '\0'; text++) {
-		if (strchr(" _-./:*()[]", *text) == NULL)
+		if (strchr(" _-.:*()[]", *text) == NULL)
 			*out++ = (char)tolower((uint8_t)*text);
 	}
 	*out = '\0';
@@ -317,6 +321,8 @@ static void match_heading(struct sheet *self, struct headings *headings,
 {
 	struct sheet_file_column *column = &self->file_columns[self->width - 1];
 	char text[SHEET_CELL_SIZE], entry[SHEET_CELL_SIZE + 2];
+	enum likeness found[SHEET_COLUMNS_MAX] = {};
+	bool is_known = false;
 
 	column->is_ignored =
 		clean_cell(text, raw, false) != NULL || text[0] != '\0';
@@ -326,10 +332,17 @@ static void match_heading(struct sheet *self, struct headings *headings,
 
 	for (size_t i = 0; text[0] != '\0' && self->columns[i].heading != NULL;
 		i++) {
-		struct heading_match *match = &headings->matches[i];
-		enum likeness likeness =
+		found[i] =
 			compare_heading(text, entry, &headings->spellings[i]);
+		is_known |= found[i] > SLIP;
+	}
+	for (size_t i = 0; i < SHEET_COLUMNS_MAX; i++) {
+		struct heading_match *match = &headings->matches[i];
+		enum likeness likeness = found[i];
 
+		/* "T/O pad" is not a typing error for "to pad". */
+		if (likeness == SLIP && is_known)
+			continue;
 		if (likeness > match->likeness)
 			*match = (struct heading_match){likeness, self->width};
 		else if (likeness == match->likeness && likeness >= SYNONYM)

@@ -62,8 +62,8 @@ static const struct sheet_column columns[] = {
 		N_("lat, latitude (deg), latitude (degrees)")},
 	[LONGITUDE] = {"longitude",
 		N_("lon, lng, long, longitude (deg), longitude (degrees)")},
-	[LOCATION] = {"location",
-		N_("coordinates, lat/lon, lat/long, lat/lng")},
+	[LOCATION] = {"location", N_("coordinates, lat/lon, lat/long, lat/lng, "
+				     "lat lon, lat long, lat lng")},
 	[DATUM] = {"datum", N_("geodetic datum")},
 	[ZONE] = {"zone", N_("time zone, tz, UTC offset")},
 	[DISPLAY_NAME] = {"display_name", N_("displayed name"),

@@ -282,6 +282,21 @@ TEST(forms_of_files)
 		assert_string_equal(outcome_of(cases[i][0]), cases[i][1]);
 }
 
+TEST(t_o_means_take_off)
+{
+	static const char *const files[] = {
+		HEADINGS ",T/O pad\n" ROW ",A",
+		HEADINGS ",T.O. Pad\n" ROW ",A",
+		"aircraft,date,from,T/O,destination,arrival,t-o pad\n" ROW ",A",
+	};
+
+	for (size_t i = 0; i < COUNT_OF(files); i++) {
+		assert_string_equal(outcome_of(files[i]), USUAL);
+		assert_string_equal(schedule.flights[0].halves[0].pad, "A");
+		assert_string_equal(schedule.flights[0].halves[1].pad, "");
+	}
+}
+
 TEST(each_column_is_read_or_listed)
 {
 	assert_string_equal(
