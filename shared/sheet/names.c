@@ -1,13 +1,15 @@
 /* sheet/names.c -- see names.h. */
 #include "sheet/names.h"
 
-#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "po/po.h"
 #include "text/scan.h"
 
 #define DIGITS "0123456789"
+#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+#define GAP " ,;"
 
 /* A spreadsheet keeps 15 digits of a number, and writes zeros for the others.
  */
@@ -58,33 +60,76 @@ const char *sheet_restore_digits(char *cell)
 /* True for "North" and "pad/roof", but not for "A/north" or "P12". */
 static bool is_word(const char *text)
 {
-	size_t size = 0;
+	size_t size = strspn(text, LETTERS);
 
-	while (isalpha((uint8_t)text[size]))
-		size++;
-	return size >= 3 && strchr(" ,;/", text[size]) != NULL;
+	return size >= 3 && strchr(GAP "/", text[size]) != NULL;
+}
+
+static bool has_group(const char *pad)
+{
+	return pad[strcspn(pad, GAP "/")] == '/';
+}
+
+/* True if a space between these two pads may be meant as a part of one name. */
+static bool may_be_one_pad(const char *left, const char *right)
+{
+	if (has_group(left))
+		return is_word(right) && !has_group(right);
+	return is_word(left) || is_word(right);
+}
+
+/* True for "1-4", "P1 - P4" and "A-D", but not for "A-1" or "2-1". */
+static bool is_range(const char *cell)
+{
+	size_t prefix = strspn(cell, LETTERS),
+	       digits = strspn(cell + prefix, DIGITS);
+	const char *last = cell + prefix + digits;
+
+	scan_spaces(&last);
+	if (!scan_minus(&last) && !scan_text(&last, "~") &&
+		!scan_text(&last, "\u2013") && !scan_text(&last, "\u301c"))
+		return false;
+	scan_spaces(&last);
+
+	if (digits == 0)
+		return prefix == 1 && has_only(last, LETTERS) &&
+		       last[1] == '\0' && cell[0] < last[0];
+	if (strncmp(cell, last, prefix) != 0 ||
+		!has_only(last + prefix, DIGITS))
+		return false;
+	return strtoul(cell + prefix, NULL, 10) <
+	       strtoul(last + prefix, NULL, 10);
 }
 
 const char *sheet_split_pads(char out[SHEET_CELL_SIZE], const char *cell)
 {
-	const char *at = cell + strspn(cell, " ,;");
-	bool follows_space = false;
+	const char *at = cell + strspn(cell, GAP);
+	bool has_comma = false, has_space = false;
+
+	if (is_range(cell))
+		return N_("this looks like a range of pads; list each pad, "
+			  "like 1,2,3,4, or add a comma at the end if this is "
+			  "the name of one pad");
 
 	while (*at != '\0') {
-		size_t size = strcspn(at, " ,;"),
-		       gap = strspn(at + size, " ,;");
-		bool precedes_space = gap > 0 && gap == strspn(at + size, " ");
+		size_t size = strcspn(at, GAP), gap = strspn(at + size, GAP);
+		const char *next = at + size + gap;
 
-		if ((follows_space || precedes_space) && is_word(at))
+		memcpy(out, at, size);
+		out += size;
+		if (*next == '\0')
+			break;
+
+		bool is_space = gap == strspn(at + size, " ");
+		has_space |= is_space;
+		has_comma |= !is_space;
+		if ((has_space && has_comma) ||
+			(is_space && may_be_one_pad(at, next)))
 			return N_("the name of a pad cannot contain a "
 				  "space; write it like North-pad, and "
 				  "put a comma between pads");
-		memcpy(out, at, size);
-		out += size;
-		at += size + gap;
-		if (*at != '\0')
-			*out++ = ',';
-		follows_space = precedes_space;
+		*out++ = ',';
+		at = next;
 	}
 	*out = '\0';
 	return NULL;

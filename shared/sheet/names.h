@@ -11,8 +11,9 @@
  * number, like 1581234567.0. The cell changes only on success. */
 const char *sheet_restore_digits(char *cell);
 
-/* Write a list of pads with only commas between them. A space beside a word is
- * a mistake, because it may be meant as a part of one name. */
+/* Write a list of pads with only commas between them. A space is a mistake
+ * where it may be meant as a part of one name: beside a word, or in a list that
+ * also has commas. A range like 1-4 is a mistake, too. */
 const char *sheet_split_pads(char out[SHEET_CELL_SIZE], const char *cell);
 
 #endif

@@ -299,7 +299,7 @@ def test_ports_are_registered_once(cluster):
     file = cluster.dir / "ports.csv"
     good = (
         "Name;Controller;Pads;Latitude;Longitude;Time zone;Display name;after;datum;platform\r\n"
-        f"pier;{pier};A/n, B/n C;353312N;1394652E;Asia/Tokyo;第１桟橋;30s;JGD2011;7\r\n"
+        f"pier;{pier};A/n B/n C;353312N;1394652E;Asia/Tokyo;第１桟橋;30s;JGD2011;7\r\n"
         f"dallas;{dallas};A;32,9;-97,04;America/Chicago\r\n"
     )
 
