@@ -18,10 +18,12 @@
 
 static const struct sheet_column columns[] = {
 	[SCHEDULE_AIRCRAFT] = {"aircraft",
-		N_("aircraft id, aircraft serial, serial, serial number, "
-		   "serial no, registration, tail number, drone, drone id"),
+		N_("aircraft id, aircraft serial, aircraft serial number, "
+		   "serial number, registration, tail number, drone id, UAV "
+		   "id, serial?, serial no?, S/N?, SN?, reg?, drone?, UAV?, "
+		   "UAS?, A/C?, vehicle?"),
 		true},
-	[SCHEDULE_DATE] = {"date", N_("day, flight date, departure date"), true,
+	[SCHEDULE_DATE] = {"date", N_("flight date, departure date"), true,
 		.digits_min = 3},
 	[SCHEDULE_FROM] = {"from",
 		N_("from port, origin, origin port, departure port"), true},
@@ -46,7 +48,7 @@ static const struct sheet_column columns[] = {
 		N_("slot (min), slot (mins), slot (minutes), slot length, slot "
 		   "length (min), slot duration, slot duration (min)")},
 	[SCHEDULE_ALTERNATE] = {"alternate",
-		N_("alternate port, alternative, alternative port, alt port, "
+		N_("alternate port, alternative port, alt port, "
 		   "diversion port")},
 	[SCHEDULE_ALTERNATE_PAD] = {"alternate_pad",
 		N_("alternative pad, alt pad, diversion pad")},

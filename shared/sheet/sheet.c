@@ -289,6 +289,7 @@ struct headings {
 	struct heading_match {
 		enum likeness likeness;
 		size_t position, rival; /* from 1; the rival is equally alike */
+		bool is_vague;          /* the synonym is marked with "?" */
 	} matches[SHEET_COLUMNS_MAX];
 };
 
@@ -304,14 +305,28 @@ static void fold_spellings(
 	fold_heading(out->synonyms);
 }
 
-/* `entry` is the folded heading between two commas. */
-static enum likeness compare_heading(const char *folded, const char *entry,
-	const struct spellings *spellings)
+static bool is_listed(
+	const char *folded, const char *mark, const struct spellings *spellings)
+{
+	size_t size = strlen(folded);
+
+	for (const char *at = spellings->synonyms;
+		(at = strchr(at, ',')) != NULL;) {
+		at++;
+		if (strncmp(at, folded, size) == 0 &&
+			strncmp(at + size, mark, strlen(mark)) == 0)
+			return strpbrk(folded, ",?") == NULL;
+	}
+	return false;
+}
+
+static enum likeness compare_heading(
+	const char *folded, const struct spellings *spellings)
 {
 	if (strcmp(folded, spellings->own) == 0)
 		return SAME;
-	if (strchr(folded, ',') == NULL &&
-		strstr(spellings->synonyms, entry) != NULL)
+	if (is_listed(folded, ",", spellings) ||
+		is_listed(folded, "?,", spellings))
 		return SYNONYM;
 	return is_slip(folded, spellings->own) ? SLIP : UNLIKE;
 }
@@ -320,7 +335,7 @@ static void match_heading(struct sheet *self, struct headings *headings,
 	const struct raw_cell *raw)
 {
 	struct sheet_file_column *column = &self->file_columns[self->width - 1];
-	char text[SHEET_CELL_SIZE], entry[SHEET_CELL_SIZE + 2];
+	char text[SHEET_CELL_SIZE];
 	enum likeness found[SHEET_COLUMNS_MAX] = {};
 	bool is_known = false;
 
@@ -328,12 +343,10 @@ static void match_heading(struct sheet *self, struct headings *headings,
 		clean_cell(text, raw, false) != NULL || text[0] != '\0';
 	(void)quote(column->heading, text);
 	fold_heading(text);
-	snprintf(entry, sizeof(entry), ",%s,", text);
 
 	for (size_t i = 0; text[0] != '\0' && self->columns[i].heading != NULL;
 		i++) {
-		found[i] =
-			compare_heading(text, entry, &headings->spellings[i]);
+		found[i] = compare_heading(text, &headings->spellings[i]);
 		is_known |= found[i] > SLIP;
 	}
 	for (size_t i = 0; i < SHEET_COLUMNS_MAX; i++) {
@@ -344,7 +357,9 @@ static void match_heading(struct sheet *self, struct headings *headings,
 		if (likeness == SLIP && is_known)
 			continue;
 		if (likeness > match->likeness)
-			*match = (struct heading_match){likeness, self->width};
+			*match = (struct heading_match){likeness, self->width,
+				.is_vague = is_listed(
+					text, "?,", &headings->spellings[i])};
 		else if (likeness == match->likeness && likeness >= SYNONYM)
 			match->rival = self->width;
 	}
@@ -438,6 +453,11 @@ static void take_match(
 			N_("the headings of columns %zu and %zu both mean "
 			   "this; rename or remove one"),
 			match->position, match->rival);
+	} else if (match->is_vague) {
+		sheet_mistake(self, column,
+			N_("the heading of column %zu is ambiguous; give this "
+			   "heading to the column that contains this field"),
+			match->position);
 	}
 }
 

@@ -21,7 +21,10 @@ enum { SHEET_WIDTH_MAX = 256, SHEET_QUOTE_SIZE = 64 };
 struct sheet_column {
 	const char *heading; /* small letters and _ */
 	/* Other headings, separated by ", ". Mark the list with N_: its
-	 * translation lists the Japanese headings, which are always read. */
+	 * translation lists the Japanese headings, which are always read. A
+	 * heading that often means something else ends with "?". It is never
+	 * read, but conflicts with any other synonym in the file. Only a
+	 * required column may have such headings. */
 	const char *synonyms;
 	bool is_required;
 	bool is_verbatim; /* full-width characters do not become ASCII */

@@ -53,7 +53,7 @@ enum {
 };
 
 static const struct sheet_column columns[] = {
-	[NAME] = {"name", N_("port, port name, port id, unique name"), true},
+	[NAME] = {"name", N_("port, port name, unique name, port id?"), true},
 	[CONTROLLER] = {"controller",
 		N_("controller key, controller public key, public key"), true,
 		.digits_min = 16},

@@ -12,7 +12,8 @@
 #include "sheet/names.h"
 #include "sheet/schedule.h"
 
-#define HEADINGS "aircraft,date,from,departure,to,arrival"
+#define OTHER_HEADINGS "date,from,departure,to,arrival"
+#define HEADINGS "aircraft," OTHER_HEADINGS
 #define ROW "JA1,46391,u,9:05,u,12:30"
 #define COUNT_OF(cases) (sizeof(cases) / sizeof((cases)[0]))
 
@@ -269,9 +270,21 @@ TEST(forms_of_files)
 		{HEADINGS ",slot\n,,,,,,min\n" ROW "\nTotal,,,,,,5", "2: 4:"},
 		{HEADINGS "\n" ROW "\n" HEADINGS, "3:"},
 		/* synonyms */
-		{"Serial No.,Flight Date,Origin,Take-off,Destination,ETA\n" ROW,
+		{"Serial number,Flight "
+		 "Date,Origin,Take-off,Destination,ETA\n" ROW,
 			USUAL},
 		{"機体,日付,出発地,離陸,到着地,着陸時刻\n" ROW, USUAL},
+		{"機体,日付,出発地,出発,到着地,到着\n" ROW, USUAL},
+		{"Day,aircraft,flight date,from,departure,to,arrival\nMon," ROW,
+			USUAL},
+		{HEADINGS ",alternative,代替,枠\n" ROW ",by truck,x,x", USUAL},
+		{"Serial No.," HEADINGS "\n1," ROW, USUAL},
+		{"Serial No.,UAV," OTHER_HEADINGS "\n1," ROW, "1:aircraft"},
+		{"Serial number,UAV," OTHER_HEADINGS "\n1," ROW, "1:aircraft"},
+		{"Serial No.,Unit," OTHER_HEADINGS "\n1," ROW, "1:aircraft"},
+		{"Drone,S/N," OTHER_HEADINGS "\nM350," ROW, "1:aircraft"},
+		{"機体,シリアルNo.," OTHER_HEADINGS "\nM350," ROW,
+			"1:aircraft"},
 		{"serial,registration,date,from,departure,to,arrival\n",
 			"1:aircraft"},
 		{"aircraft,date,from,departure (UTC),to,arrival\n",
