@@ -429,6 +429,20 @@ static struct view find_headings(struct sheet *self, struct headings *headings)
 	return found;
 }
 
+static bool is_replaced(const struct sheet *self,
+	const struct headings *headings, size_t column)
+{
+	unsigned others = self->columns[column].replaced_by, present = 0;
+
+	for (size_t i = 0; i < SHEET_COLUMNS_MAX; i++) {
+		if (headings->matches[i].likeness == SAME ||
+			(i < column && self->positions[i] != 0))
+			present |= 1u << i;
+	}
+	return headings->matches[column].likeness == SYNONYM && others != 0 &&
+	       (present & others) == others;
+}
+
 static void take_match(
 	struct sheet *self, size_t column, const struct heading_match *match)
 {
@@ -533,8 +547,10 @@ static void read_headings(struct sheet *self)
 	self->rest = table;
 	self->row = self->headings_row;
 	(void)match_row(self, &headings);
-	for (size_t i = 0; columns[i].heading != NULL; i++)
-		take_match(self, i, &headings.matches[i]);
+	for (size_t i = 0; columns[i].heading != NULL; i++) {
+		if (!is_replaced(self, &headings, i))
+			take_match(self, i, &headings.matches[i]);
+	}
 	if (self->mistakes == 0)
 		check_titles(self, titles);
 }

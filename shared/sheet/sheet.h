@@ -31,6 +31,10 @@ struct sheet_column {
 	/* A row above the headings is data, not a title, if it has at least so
 	 * many digits in each column. */
 	size_t digits_min;
+	/* A bit for each of the columns that together have the same value. If
+	 * the file has them all, a synonym of this column is ignored. Between
+	 * synonyms, the earlier columns take precedence. */
+	unsigned replaced_by;
 };
 
 struct sheet {

@@ -328,6 +328,33 @@ TEST(each_column_is_read_or_listed)
 	assert_string_equal(sheet.file_columns[9].heading, "Notes");
 }
 
+TEST(a_synonym_is_ignored_if_other_columns_have_its_value)
+{
+	static const struct sheet_column columns[] = {
+		{"latitude", "lat", .replaced_by = 4},
+		{"longitude", "lon", .replaced_by = 4},
+		{"location", "coordinates", .replaced_by = 1 | 2},
+		{0},
+	};
+	/* "-": the column is ignored. */
+	static const char *const cases[][2] = {
+		{"latitude,longitude,coordinates", "++-"},
+		{"coordinates,lat,lon", "-++"},
+		{"lat,lon,location", "--+"},
+		{"latitude,longitude,location", "+++"},
+		{"latitude,note,coordinates", "+-+"},
+	};
+
+	for (size_t i = 0; i < COUNT_OF(cases); i++) {
+		sheet = (struct sheet){};
+		sheet_open(&sheet, view_text(cases[i][0]), columns, 1);
+		assert_int_equal(sheet.mistakes, 0);
+		for (size_t k = 0; k < 3; k++)
+			assert_int_equal(sheet.file_columns[k].is_ignored,
+				cases[i][1][k] == '-');
+	}
+}
+
 TEST(every_mistake_has_its_place)
 {
 	assert_string_equal(outcome_of(HEADINGS ",to_pad,slot,note\n"
