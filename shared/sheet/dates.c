@@ -147,6 +147,14 @@ static bool is_universal(const struct date_text *text)
 	return text->has_month_name || text->parts[0].digits == 4;
 }
 
+bool sheet_has_date_and_time(const char *cell)
+{
+	struct date_text text;
+
+	return scan_date(&text, cell) &&
+	       strpbrk(text.rest, "0123456789") != NULL;
+}
+
 /* ---- a file ---- */
 
 void sheet_dates_learn(struct sheet_dates *self, const char *cell)

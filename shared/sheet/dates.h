@@ -23,6 +23,10 @@ struct sheet_dates {
 /* Parse "dmy", "mdy" or "ymd". */
 bool sheet_date_order_parse(enum sheet_date_order *out, const char *text);
 
+/* True if the cell has a date and then a time. A time like 09.00.00 has the
+ * form of a date, so pass a cell of times to the next functions only then. */
+bool sheet_has_date_and_time(const char *cell);
+
 void sheet_dates_learn(struct sheet_dates *self, const char *cell);
 /* Copy a cell. If it begins with a date, write that as YYYY-MM-DD. Return NULL,
  * or the cause and the fix of a mistake, not yet translated. */

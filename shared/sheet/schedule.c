@@ -189,9 +189,11 @@ static void read_half(struct schedule *self, struct sheet *sheet,
 	if (cell[0] == '\0')
 		return;
 
-	const char *why = sheet_dates_rewrite(&self->dates, text, cell);
+	bool has_date = sheet_has_date_and_time(cell);
+	const char *why =
+		has_date ? sheet_dates_rewrite(&self->dates, text, cell) : NULL;
 	if (why == NULL)
-		why = sheet_time_parse(&time, text);
+		why = sheet_time_parse(&time, has_date ? text : cell);
 	if (why == NULL && port != NULL && date != 0) {
 		if (i == 1 && is_overnight(&time, date, flight->halves[0].start,
 				      &port->clock))
@@ -282,8 +284,11 @@ static void learn_dates(struct sheet_dates *dates, struct view bytes)
 	sheet_open(&sheet, bytes, columns, SCHEDULE_FLIGHTS_MAX);
 	while (sheet_next(&sheet)) {
 		sheet_dates_learn(dates, sheet.cells[SCHEDULE_DATE]);
-		sheet_dates_learn(dates, sheet.cells[SCHEDULE_DEPARTURE]);
-		sheet_dates_learn(dates, sheet.cells[SCHEDULE_ARRIVAL]);
+		for (size_t i = SCHEDULE_DEPARTURE; i <= SCHEDULE_ARRIVAL;
+			i++) {
+			if (sheet_has_date_and_time(sheet.cells[i]))
+				sheet_dates_learn(dates, sheet.cells[i]);
+		}
 	}
 }
 

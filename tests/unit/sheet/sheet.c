@@ -19,7 +19,7 @@
 
 static struct schedule schedule;
 static struct sheet sheet;
-static char found[1024];
+static char found[1024], last_mistake[1024];
 
 /* "b" has Berlin's clock of 2027, and "u" has UTC. */
 static const struct schedule_port *on_port(void *context, const char *name)
@@ -48,6 +48,7 @@ static void on_mistake(
 
 	(void)context;
 	assert_true(text[0] != '\0');
+	snprintf(last_mistake, sizeof(last_mistake), "%s", text);
 	snprintf(found + used, sizeof(found) - used, "%s%zu:%s",
 		used > 0 ? " " : "", row, heading);
 }
@@ -164,6 +165,16 @@ TEST(midnight_summer_time_and_ambiguity)
 
 	for (size_t i = 0; i < COUNT_OF(cases); i++)
 		assert_string_equal(row_of(cases[i][0]), cases[i][1]);
+}
+
+TEST(a_time_with_dots_is_not_a_date)
+{
+	assert_string_equal(
+		row_of("2027-01-04,u,09.00.00,u,12:30"), "2:departure");
+	assert_non_null(strstr(last_mistake, "expected a time"));
+	assert_string_equal(
+		row_of("2027-01-04,u,2027-02-30 9:00,u,12:30"), "2:departure");
+	assert_non_null(strstr(last_mistake, "does not exist"));
 }
 
 TEST(the_order_of_a_date_follows_from_the_file)
