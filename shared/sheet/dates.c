@@ -80,13 +80,40 @@ static bool scan_part(const char **at, struct date_part *out)
 	return true;
 }
 
+/* Take a weekday in English or Japanese, in brackets or as a word. Return its
+ * number from 1, or 0. */
+static int64_t scan_weekday(const char **text)
+{
+	static const char *const names[] = {"Monday", "Tuesday", "Wednesday",
+		"Thursday", "Friday", "Saturday", "Sunday", NULL};
+	static const char *const japanese[] = {"\u6708", "\u706b", "\u6c34",
+		"\u6728", "\u91d1", "\u571f", "\u65e5"};
+	const char *at = *text;
+
+	scan_spaces(&at);
+	bool has_bracket = scan_text(&at, "(");
+	int64_t weekday = scan_name(&at, names);
+	for (int64_t i = 0; weekday == 0 && i < 7; i++) {
+		if (scan_text(&at, japanese[i]))
+			weekday = i + 1;
+	}
+	/* The Japanese suffix "-yobi", or its short form "-yo". */
+	(void)(scan_text(&at, "\u66dc\u65e5") || scan_text(&at, "\u66dc"));
+
+	if (weekday == 0 || (has_bracket && !scan_text(&at, ")")))
+		return 0;
+	*text = at;
+	return weekday;
+}
+
 static bool scan_date(struct date_text *out, const char *at)
 {
-	static const char *const weekdays[] = {"Monday", "Tuesday", "Wednesday",
-		"Thursday", "Friday", "Saturday", "Sunday", NULL};
+	/* The Japanese signs that follow the year, the month and the day. */
+	static const char *const units[] = {"\u5e74", "\u6708", "\u65e5"};
+	size_t units_count = 0;
 	char marks[3];
 
-	*out = (struct date_text){.weekday = scan_name(&at, weekdays)};
+	*out = (struct date_text){.weekday = scan_weekday(&at)};
 	for (size_t i = 0; i < 3; i++) {
 		marks[i] = *at;
 		if (i > 0 || out->weekday != 0)
@@ -94,13 +121,17 @@ static bool scan_date(struct date_text *out, const char *at)
 		if (!scan_part(&at, &out->parts[i]))
 			return false;
 		out->has_month_name |= out->parts[i].digits == 0;
+		if (units_count == i && out->parts[0].digits == 4)
+			units_count += scan_text(&at, units[i]);
 	}
+	if (out->weekday == 0)
+		out->weekday = scan_weekday(&at);
 	out->rest = at + (at[0] == ',' && at[1] == ' ');
 
 	/* In "1/14 0905" and "14 Jan 21:05", the third part is a time. */
-	if (strchr(" T", *out->rest) == NULL)
+	if (strchr(" T", *out->rest) == NULL && at[-1] != ')')
 		return false;
-	if (out->has_month_name)
+	if (out->has_month_name || units_count == 3)
 		return true;
 	out->separator = strcspn(SEPARATORS, (char[]){marks[1], '\0'});
 	return marks[1] == marks[2] && out->separator < strlen(SEPARATORS);
@@ -198,10 +229,12 @@ const char *sheet_dates_rewrite(
 	}
 
 	unsigned found = find_orders(&text), left = narrow(self, &text, found);
+	struct date_text without_weekday = text;
+	without_weekday.weekday = 0;
 	if (found == 0)
-		return text.weekday != 0
-			       ? N_("no such date falls on this weekday; "
-				    "correct one of them")
+		return find_orders(&without_weekday) != 0
+			       ? N_("the weekday does not match the date; "
+				    "correct the weekday or the date")
 			       : N_("this date does not exist, or its year is "
 				    "out of range; write it like 2027-01-31");
 	if (left == 0)
@@ -226,6 +259,7 @@ const char *sheet_dates_rewrite(
 		}
 		memcpy(iso, other, sizeof(iso));
 	}
-	snprintf(out, SHEET_CELL_SIZE, "%s%s", iso, text.rest);
+	snprintf(out, SHEET_CELL_SIZE, "%s%s%s", iso,
+		strchr(" T", text.rest[0]) != NULL ? "" : " ", text.rest);
 	return NULL;
 }

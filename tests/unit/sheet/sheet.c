@@ -87,6 +87,9 @@ TEST(forms_of_dates_and_times)
 		"2027-01-04,u,09:05,u,12:30",
 		"2027-01-04,b,2027-01-04 10:05:00 CET (09:05:00Z),b,2027-01-04 "
 		"13:30:00 +01 (12:30:00Z)",
+		"2027/1/4(月),u,2027/1/4（月）9:05,u,2027年1月4日12:30",
+		"2027年1月4日(月),u,2027年1月4日 月曜日 9:05,u,4.1.2027 (Mon) "
+		"12:30",
 		"20270104,u,0905,u,1230",
 		"4 Jan 2027,u,9:05 a.m.,u,12:30 P.M.",
 		"\"Monday, January 4th, 2027\",u,午前9時05分,u,午後 0:30",
@@ -207,6 +210,9 @@ TEST(the_order_of_a_date_follows_from_the_file)
 		{"25-Jan-27", "", SHEET_YMD, "2027-01-25"},
 		{"Sat 2/1/2027", "", SHEET_ANY_ORDER, "2027-01-02"},
 		{"Fri 14 Jan 2027", "", SHEET_ANY_ORDER, "weekday"},
+		{"2027/1/14(金)", "", SHEET_ANY_ORDER, "weekday"},
+		{"2027年1月14日(日)", "", SHEET_ANY_ORDER, "weekday"},
+		{"2027年2月30日(火)", "", SHEET_ANY_ORDER, "does not exist"},
 		{"2/30/2027", "", SHEET_ANY_ORDER, "does not exist"},
 		{"Jan Feb 2027", "", SHEET_ANY_ORDER, "does not exist"},
 	};
