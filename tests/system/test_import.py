@@ -334,7 +334,7 @@ def test_ports_are_registered_once(cluster):
     changed = f"name;controller;{';'.join(cells)}\npier;{pier};{';'.join(cells.values())}\n"
     said = dict(each["text"].split(": ", 1) for each in load(changed, "--dry-run")["warning"])
     assert said.keys() == cells.keys()
-    assert '"A/n B/n C"' in said["pads"] and '"30s"' in said["after"]
+    assert '"A/n, B/n, C"' in said["pads"] and '"30s"' in said["after"]
     assert "set-local-time --port=pier --zone=+0800" in said["zone"]
     # Regina has the winter time of Chicago all year.
     assert rows(load(good.replace("Chicago", "Regina")), "warning") == [3]

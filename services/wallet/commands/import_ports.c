@@ -553,8 +553,8 @@ static bool has_pad(const struct perch_port *port, const struct perch_pad *pad)
 	return found != NULL && strcmp(group_of(found), group_of(pad)) == 0;
 }
 
-static const char *format_pads(char out[PADS_TEXT_SIZE],
-	const struct perch_port *port, const char *separator)
+static const char *format_pads(
+	char out[PADS_TEXT_SIZE], const struct perch_port *port)
 {
 	size_t used = 0;
 
@@ -564,7 +564,7 @@ static const char *format_pads(char out[PADS_TEXT_SIZE],
 		bool has_group = strcmp(group_of(pad), pad->name) != 0;
 
 		used += (size_t)snprintf(out + used, PADS_TEXT_SIZE - used,
-			"%s%s%s%s", i > 0 ? separator : "", pad->name,
+			"%s%s%s%s", i > 0 ? ", " : "", pad->name,
 			has_group ? "/" : "", has_group ? pad->group : "");
 	}
 	return out;
@@ -579,8 +579,7 @@ static void compare_pads(const struct import *import,
 	for (size_t i = 0; i < port->pads_count; i++)
 		is_same &= has_pad(listed, &port->pads[i]);
 	if (!is_same)
-		warn_of_cell(
-			import, PADS, format_pads(list, port, " "), "set-port");
+		warn_of_cell(import, PADS, format_pads(list, port), "set-port");
 }
 
 static void compare_times(const struct import *import,
@@ -699,7 +698,7 @@ static void print_port(const struct import *import, const struct port_row *row)
 		row->has_zone ? policy_format_offset(part, row->zone.offset)
 			      : "");
 	fprintf(out, wallet_localize(import->wallet, "pads (%zu): %s"),
-		port->pads_count, format_pads(pads, port, ", "));
+		port->pads_count, format_pads(pads, port));
 	for (size_t i = 0; i < 2; i++) {
 		if (names[i][0] != '\0')
 			fprintf(out, "  %s", names[i]);
