@@ -49,8 +49,9 @@ const char *sheet_restore_digits(char *cell)
 			  "format the column as text, and type it again");
 	/* 123.000 may be a hundred and twenty-three thousand. */
 	if (has_zeros && decimals > 2)
-		return N_("the zeros may be decimals that a spreadsheet has "
-			  "added; write only the digits that belong to it");
+		return N_("the trailing zeros may be decimal places that a "
+			  "spreadsheet has added; write the number without the "
+			  "added zeros");
 
 	if (has_zeros)
 		cell[digits] = '\0';

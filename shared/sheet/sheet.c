@@ -464,8 +464,8 @@ static void take_match(
 	} else if (match->rival != 0) {
 		self->file_columns[match->rival - 1].is_ignored = false;
 		sheet_mistake(self, column,
-			N_("the headings of columns %zu and %zu both mean "
-			   "this; rename or remove one"),
+			N_("the headings of columns %zu and %zu refer to the "
+			   "same field; rename or remove one of the columns"),
 			match->position, match->rival);
 	} else if (match->is_vague) {
 		sheet_mistake(self, column,
