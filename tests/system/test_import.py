@@ -323,6 +323,8 @@ def test_ports_are_registered_once(cluster):
     assert [(one["row"], one["position"], one["column"]) for one in dry["ignored"]] == [
         (2, 10, "platform")
     ]
+    dry = load(good.replace("platform", "coordinates"), "--dry-run")
+    assert [one["column"] for one in dry["ignored"]] == ["coordinates"]
 
     assert rows(load(good), "imported") == [2, 3]
     again = load(good.replace("32,9", "32,8"))
