@@ -355,13 +355,19 @@ static void match_dropped(struct flight_matcher *self, size_t flight,
 		return;
 
 	struct half *successor = find_successor(self, booked);
-	if (successor != NULL && !successor->is_marked &&
-		!half_is_dropped(successor)) {
+	bool is_free = successor != NULL && !successor->is_marked &&
+		       !half_is_dropped(successor);
+
+	/* The ledger does not link the two flights. A flight that was booked
+	 * for another departure may be a further flight. */
+	if (is_free && past_first_start(draft, successor) == booked->start) {
 		set_match(self, flight, successor, PLAN_MOVED);
 		draft_note_wish(
 			draft, PLAN_WARNING, NOTE_WAS_MOVED, flight, successor);
 	} else if (self->wished[flight].start <= draft->now) {
 		set_match(self, flight, booked->take_off, PLAN_MISSED);
+	} else if (is_free) {
+		set_changed(self, flight, successor, successor, false);
 	}
 }
 
