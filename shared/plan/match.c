@@ -186,18 +186,13 @@ static bool claim_former(struct flight_matcher *self, struct flight_key *booked)
 
 		if (!was_equal(self, i, booked))
 			continue;
-		if (wish->take_off == NULL && !half_is_dropped(take_off)) {
-			set_match(self, i, take_off,
-				has_left(take_off) ? PLAN_FLOWN : PLAN_MOVED);
-			draft_note_wish(draft, PLAN_WARNING, NOTE_WAS_MOVED, i,
-				take_off);
-		} else if (wish->flight == NULL ||
-			   wish->flight->search == self->search ||
-			   !claim_former(self, wish->flight)) {
+		if (wish->flight == NULL
+				? half_is_dropped(take_off)
+				: wish->flight->search == self->search ||
+					  !claim_former(self, wish->flight))
 			continue;
-		}
+		set_match(self, i, take_off, PLAN_MOVED);
 		wish->flight = booked;
-		take_off->is_marked = true;
 		return true;
 	}
 	return false;
@@ -251,30 +246,55 @@ static void match_former(struct flight_matcher *self, bool is_dropped)
 	}
 }
 
+/* Leave a wish to the later passes. */
+static void clear_match(struct flight_matcher *self, size_t flight)
+{
+	self->wished[flight].take_off = NULL;
+	self->wished[flight].flight = NULL;
+	self->draft->plan->flights[flight].status = PLAN_NEW;
+}
+
+/* Set the final status of a match, and add its note. This must follow
+ * match_former, which can give a wish another flight. */
+static void report_match(struct flight_matcher *self, size_t flight)
+{
+	struct plan_draft *draft = self->draft;
+	struct plan_flight *planned = &draft->plan->flights[flight];
+	struct half *take_off = self->wished[flight].take_off;
+	const struct half *changed = NULL;
+
+	if (half_is_dropped(take_off)) {
+		take_off->is_marked = false;
+		clear_match(self, flight);
+		return;
+	}
+	if (planned->status == PLAN_MOVED)
+		draft_note_wish(
+			draft, PLAN_WARNING, NOTE_WAS_MOVED, flight, take_off);
+
+	if (planned->status == PLAN_DIFFERS)
+		changed = take_off;
+	else if (has_left(take_off))
+		planned->status = PLAN_FLOWN;
+	else if (planned->status == PLAN_SAME &&
+		 draft->request->action == PLAN_IMPORT)
+		changed = find_difference(draft, &planned->wish, take_off);
+	if (changed != NULL)
+		set_changed(self, flight, take_off, changed, true);
+}
+
 /* ---- the passes: each looks at a wish and a flight that have no match yet
  * ---- */
 
 static void match_present(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
-	struct plan_draft *draft = self->draft;
-	struct half *take_off = booked->take_off;
-	const struct half *changed = NULL;
-
 	if (!is_equal(&self->wished[flight], booked))
 		return;
-	if (half_is_dropped(take_off)) {
+	if (half_is_dropped(booked->take_off))
 		self->wished[flight].was_dropped = true;
-		return;
-	}
-	if (draft->request->action == PLAN_IMPORT && !has_left(take_off))
-		changed = find_difference(
-			draft, &draft->plan->flights[flight].wish, take_off);
-	if (changed != NULL)
-		set_changed(self, flight, take_off, changed, true);
 	else
-		set_match(self, flight, take_off,
-			has_left(take_off) ? PLAN_FLOWN : PLAN_SAME);
+		set_match(self, flight, booked->take_off, PLAN_SAME);
 }
 
 /* The copies of a flight were booked before that flight was delayed. */
@@ -295,8 +315,7 @@ static void match_undelayed(struct flight_matcher *self, size_t flight,
 	wish.start -= (model->old.start - then) % LOCAL_DAY_MS;
 	if (wish.start != self->wished[flight].start &&
 		is_equal(&wish, booked) && !half_is_dropped(booked->take_off))
-		set_changed(
-			self, flight, booked->take_off, booked->take_off, true);
+		set_match(self, flight, booked->take_off, PLAN_DIFFERS);
 }
 
 static bool is_cancelled(const struct half *take_off)
@@ -527,6 +546,10 @@ static void run_passes(struct flight_matcher *self)
 	run_pass(self, match_present);
 	match_former(self, false);
 	match_former(self, true);
+	for (size_t i = 0; i < self->wished_count; i++) {
+		if (self->wished[i].flight != NULL)
+			report_match(self, i);
+	}
 	run_pass(self, match_dropped);
 
 	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD) {
