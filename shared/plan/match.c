@@ -20,9 +20,9 @@ struct flight_key {
 	time_ms reach_ms;      /* of a copy: see reach_of */
 
 	struct flight_key *flight; /* the flight that a wish has claimed */
-	bool was_dropped;          /* a dropped flight is equal to this wish */
-	bool is_traced;            /* this flight's history is compared */
-	size_t search; /* the last search that visited this flight */
+	bool was_cancelled; /* a cancelled flight is equal to this wish */
+	bool is_traced;     /* this flight's history is compared */
+	size_t search;      /* the last search that visited this flight */
 };
 
 struct flight_matcher {
@@ -63,6 +63,12 @@ static void set_match(struct flight_matcher *self, size_t flight,
 static bool has_left(const struct half *take_off)
 {
 	return !half_is_live(take_off) && !half_is_dropped(take_off);
+}
+
+static bool is_cancelled(const struct half *take_off)
+{
+	return take_off->row->record.state == PERCH_CANCELLED &&
+	       take_off->pair->row->record.state == PERCH_CANCELLED;
 }
 
 /* The flight has another time, pad, length or alternate than its row asks for.
@@ -209,7 +215,7 @@ static bool is_candidate(struct flight_matcher *self,
 		const struct flight_key *wish = &self->wished[i];
 
 		if (wish->take_off != NULL || !has_route(wish, booked) ||
-			(is_dropped && wish->was_dropped))
+			(is_dropped && wish->was_cancelled))
 			continue;
 		if (is_nearby(wish, booked))
 			return true;
@@ -292,7 +298,8 @@ static void match_present(struct flight_matcher *self, size_t flight,
 	if (!is_equal(&self->wished[flight], booked))
 		return;
 	if (half_is_dropped(booked->take_off))
-		self->wished[flight].was_dropped = true;
+		self->wished[flight].was_cancelled |=
+			is_cancelled(booked->take_off);
 	else
 		set_match(self, flight, booked->take_off, PLAN_SAME);
 }
@@ -316,12 +323,6 @@ static void match_undelayed(struct flight_matcher *self, size_t flight,
 	if (wish.start != self->wished[flight].start &&
 		is_equal(&wish, booked) && !half_is_dropped(booked->take_off))
 		set_match(self, flight, booked->take_off, PLAN_DIFFERS);
-}
-
-static bool is_cancelled(const struct half *take_off)
-{
-	return take_off->row->record.state == PERCH_CANCELLED &&
-	       take_off->pair->row->record.state == PERCH_CANCELLED;
 }
 
 /* Return the flight that has replaced a dropped flight, or NULL. `rebook`
@@ -465,22 +466,34 @@ static void match_unknown(struct flight_matcher *self, size_t flight,
 }
 
 /* A file that is imported again must not undo a cancellation. */
-static void match_cancelled(struct flight_matcher *self, size_t flight,
-	const struct flight_key *booked)
+static void set_cancelled(
+	struct flight_matcher *self, size_t flight, struct half *take_off)
 {
-	if (!was_dropped(self, flight, booked) ||
-		!is_cancelled(booked->take_off))
-		return;
-	set_match(self, flight, booked->take_off, PLAN_LEFT_OUT);
+	set_match(self, flight, take_off, PLAN_LEFT_OUT);
 	draft_note_wish(
 		self->draft, PLAN_WARNING, NOTE_WAS_CANCELLED, flight, NULL);
 }
 
+static void match_cancelled(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked)
+{
+	if (was_dropped(self, flight, booked) && is_cancelled(booked->take_off))
+		set_cancelled(self, flight, booked->take_off);
+}
+
+/* A lost flight is booked again, unless its replacement was cancelled. */
 static void match_lost(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
 	if (!was_dropped(self, flight, booked))
 		return;
+
+	struct half *successor = find_successor(self, booked);
+	if (successor != NULL && !successor->is_marked &&
+		is_cancelled(successor)) {
+		set_cancelled(self, flight, successor);
+		return;
+	}
 	set_match(self, flight, booked->take_off, PLAN_NEW);
 	draft_note_wish(
 		self->draft, PLAN_WARNING, NOTE_WAS_DROPPED, flight, NULL);

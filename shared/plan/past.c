@@ -177,7 +177,8 @@ static bool had_same_route(struct plan_draft *draft, const struct half *half,
 		       strcmp(row->changes[0].aircraft, other->aircraft) == 0);
 }
 
-/* True if a half starts in a period, or is live and was booked for it. */
+/* True if a half starts in a period, or was booked for it. Nothing limits the
+ * number of ended halves, so this asks for none of their histories. */
 static bool started_in(
 	struct plan_draft *draft, const struct half *half, struct period time)
 {
@@ -185,9 +186,9 @@ static bool started_in(
 
 	if (half->old.start >= time.from && half->old.start <= time.until)
 		return true;
-	return half_is_live(half) && row->record.version != 1 &&
-	       need_history(draft, half) && row->change_count > 0 &&
-	       row->changes[0].start >= time.from &&
+	return (half_is_live(half) || half->has_asked_history) &&
+	       row->record.version != 1 && need_history(draft, half) &&
+	       row->change_count > 0 && row->changes[0].start >= time.from &&
 	       row->changes[0].start <= time.until;
 }
 
