@@ -260,6 +260,41 @@ static void clear_match(struct flight_matcher *self, size_t flight)
 	self->draft->plan->flights[flight].status = PLAN_NEW;
 }
 
+/* A flight can be equal to one row, and have been equal to another row that has
+ * no match. Either row can be the new one, so the user chooses. PLAN_APPLY
+ * moves the flight back, which leaves the first row without a flight. */
+static void match_contested(struct flight_matcher *self)
+{
+	struct plan_draft *draft = self->draft;
+	const struct plan_flight *planned = draft->plan->flights;
+	size_t distant_count = 0;
+
+	for (size_t holder = self->wished_count; holder-- > 0;) {
+		const struct flight_key *booked = self->wished[holder].flight;
+
+		if (planned[holder].status != PLAN_SAME ||
+			booked->take_off->row->record.version == 1 ||
+			!draft_spend(draft, self->wished_count / 2) ||
+			!is_candidate(self, booked, &distant_count) ||
+			!need_history(draft, booked->take_off))
+			continue;
+
+		for (size_t i = 0; i < self->wished_count; i++) {
+			const struct flight_key *wish = &self->wished[i];
+
+			if (wish->take_off != NULL || wish->was_cancelled ||
+				is_equal(wish, booked) ||
+				!was_equal(self, i, booked))
+				continue;
+			set_changed(self, i, booked->take_off, booked->take_off,
+				false);
+			if (planned[i].status == PLAN_CHANGED)
+				clear_match(self, holder);
+			break;
+		}
+	}
+}
+
 /* Set the final status of a match, and add its note. This must follow
  * match_former, which can give a wish another flight. */
 static void report_match(struct flight_matcher *self, size_t flight)
@@ -559,6 +594,8 @@ static void run_passes(struct flight_matcher *self)
 	run_pass(self, match_present);
 	match_former(self, false);
 	match_former(self, true);
+	if (request->action == PLAN_IMPORT && request->changes != PLAN_ADD)
+		match_contested(self);
 	for (size_t i = 0; i < self->wished_count; i++) {
 		if (self->wished[i].flight != NULL)
 			report_match(self, i);
