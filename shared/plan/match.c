@@ -131,24 +131,40 @@ static bool is_nearby(
 	       (!has_left(booked->take_off) && has_aircraft(wish, booked));
 }
 
-/* True if a flight has had the aircraft, the ports and the departure of a wish.
- * A copy may also have been booked before its model was delayed. */
+/* Return how many entries of a flight's history are compared with the wishes.
+ * PLAN_ADD compares only the original booking. */
+static size_t count_states(
+	const struct flight_matcher *self, const struct flight_key *booked)
+{
+	size_t count = booked->take_off->row->change_count;
+
+	return self->draft->request->changes == PLAN_ADD && count > 0 ? 1
+								      : count;
+}
+
+/* True if an entry of a flight's history has the aircraft, the ports and the
+ * departure of a wish. A copy may also have been booked before its model was
+ * delayed. */
+static bool was_equal_at(struct flight_matcher *self, size_t flight,
+	const struct flight_key *booked, size_t state)
+{
+	const struct flight_key *wish = &self->wished[flight];
+	const struct known_change *then =
+		&booked->take_off->row->changes[state];
+	time_ms delay_ms = self->draft->copies[flight].delay_ms;
+
+	return has_route(wish, booked) &&
+	       (then->start == wish->start ||
+		       (state == 0 && then->start == wish->start - delay_ms &&
+			       distance(wish, booked) < PLAN_WAIT_MS)) &&
+	       strcmp(then->aircraft, wish->aircraft) == 0;
+}
+
 static bool was_equal(struct flight_matcher *self, size_t flight,
 	const struct flight_key *booked)
 {
-	const struct flight_key *wish = &self->wished[flight];
-	const struct known_row *row = booked->take_off->row;
-	time_ms delay_ms = self->draft->copies[flight].delay_ms;
-
-	if (!has_route(wish, booked))
-		return false;
-	for (size_t i = 0; i < row->change_count; i++) {
-		const struct known_change *then = &row->changes[i];
-
-		if ((then->start == wish->start ||
-			    (i == 0 && then->start == wish->start - delay_ms &&
-				    distance(wish, booked) < PLAN_WAIT_MS)) &&
-			strcmp(then->aircraft, wish->aircraft) == 0)
+	for (size_t state = 0; state < count_states(self, booked); state++) {
+		if (was_equal_at(self, flight, booked, state))
 			return true;
 	}
 	return false;
@@ -187,19 +203,24 @@ static bool claim_former(struct flight_matcher *self, struct flight_key *booked)
 		return false;
 	}
 
-	for (size_t i = 0; i < self->wished_count; i++) {
-		struct flight_key *wish = &self->wished[i];
+	/* The wish of the original booking comes first. */
+	for (size_t state = 0; state < count_states(self, booked); state++) {
+		for (size_t i = 0; i < self->wished_count; i++) {
+			struct flight_key *wish = &self->wished[i];
 
-		if (!was_equal(self, i, booked))
-			continue;
-		if (wish->flight == NULL
-				? half_is_dropped(take_off)
-				: wish->flight->search == self->search ||
-					  !claim_former(self, wish->flight))
-			continue;
-		set_match(self, i, take_off, PLAN_MOVED);
-		wish->flight = booked;
-		return true;
+			if (!was_equal_at(self, i, booked, state))
+				continue;
+			if (wish->flight == NULL
+					? half_is_dropped(take_off)
+					: wish->flight->search ==
+							  self->search ||
+						  !claim_former(
+							  self, wish->flight))
+				continue;
+			set_match(self, i, take_off, PLAN_MOVED);
+			wish->flight = booked;
+			return true;
+		}
 	}
 	return false;
 }
