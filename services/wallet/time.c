@@ -11,7 +11,7 @@
 #include <time.h>
 
 #include "config/duration.h"
-#include "text/written_time.h"
+#include "day.h"
 #include "zone.h"
 
 enum { DAY = 24 * 60 * 60, FORMATTED_MAX = 32 };
@@ -56,27 +56,18 @@ static void check_day(
 		&next);
 }
 
-/* Return how far the local clocks are ahead of UTC, in seconds. */
-static time_t offset_at(time_t moment)
-{
-	struct tm here;
-
-	localtime_r(&moment, &here);
-	return here.tm_gmtoff;
-}
-
 /* Refuse a time that the local clocks skip between two moments, at which they
  * have different offsets. */
 static _Noreturn void refuse_skipped(const struct wallet *wallet,
 	const char *name, time_t before, time_t after)
 {
-	time_t offset = offset_at(before);
+	time_t offset = day_offset_at(before);
 	struct tm last, next;
 
 	while (after - before > 1) {
 		time_t middle = before + (after - before) / 2;
 
-		if (offset_at(middle) == offset)
+		if (day_offset_at(middle) == offset)
 			before = middle;
 		else
 			after = middle;
@@ -88,27 +79,6 @@ static _Noreturn void refuse_skipped(const struct wallet *wallet,
 		"%Y-%m-%dT%H:%M", &last, &next);
 }
 
-/* The moments at which the local clocks show a time. They are equal unless the
- * clocks skip that time (early > late), or show it twice (early < late). */
-struct moments {
-	time_t early, late;
-};
-
-/* `shown` is the local time as if it were UTC. */
-static struct moments moments_of(time_t shown)
-{
-	/* The clocks may change on that day. So try the offset of the day
-	 * before, and that of the day after. */
-	time_t early = shown - offset_at(shown - DAY);
-	time_t late = shown - offset_at(shown + DAY);
-	bool early_fits = early + offset_at(early) == shown;
-	bool late_fits = late + offset_at(late) == shown;
-
-	if (early_fits != late_fits)
-		early = late = early_fits ? early : late;
-	return (struct moments){early, late};
-}
-
 /* Return the moment at which the local clocks show a time, which is given as if
  * it were UTC. Exit if there is no such moment, or two. */
 static time_ms find_moment(
@@ -116,7 +86,7 @@ static time_ms find_moment(
 {
 	zone_require_local(wallet);
 
-	struct moments at = moments_of((time_t)(shown / 1000));
+	struct moments at = day_moments_of((time_t)(shown / 1000));
 	struct tm first, second;
 
 	if (at.early > at.late)
@@ -159,7 +129,7 @@ static bool read_printed(const char *text, time_ms *out)
 
 	time_t shown = (time_t)((typed.date + typed.of_day) / 1000);
 	for (time_t near = shown - DAY; near <= shown + DAY; near += DAY) {
-		*out = (time_ms)(shown - offset_at(near)) * 1000;
+		*out = (time_ms)(shown - day_offset_at(near)) * 1000;
 		if (strcmp(wallet_format_time(printed, *out), text) == 0)
 			return true;
 	}
@@ -168,52 +138,98 @@ static bool read_printed(const char *text, time_ms *out)
 
 /* ---- times without a date or a sign ---- */
 
-enum direction { PAST = -1, EITHER, FUTURE };
-
-/* Return on which side of the present the times of an option are. */
-static enum direction direction_of(const char *name)
+static bool is_end(const char *name)
 {
-	if (strcmp(name, "at") == 0)
-		return EITHER;
-	return strstr(name, "since") != NULL || strcmp(name, "measured") == 0
-		       ? PAST
-		       : FUTURE;
+	return strcmp(name, "until") == 0 || strcmp(name, "arrive") == 0;
 }
 
-/* True if this option ends a period for which --from is given, too. */
-static bool follows_from(const struct wallet *wallet, const char *name)
+/* True if the command has a --from that is not the present. */
+static bool starts_later(const struct wallet *wallet)
 {
-	if (strcmp(name, "until") != 0 && strcmp(name, "arrive") != 0)
-		return false;
 	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
 		if (strcmp(s->name, "from") == 0)
-			return wallet_text(wallet, "from") != NULL;
+			return wallet_text(wallet, "from") != NULL &&
+			       !wallet_is_now(wallet, "from");
 	}
 	return false;
 }
 
-/* Return the first moment after `base` that has this time of day, or with PAST
- * the last one up to `base`. */
-static time_ms find_day(const struct wallet *wallet, const char *name,
-	const struct written_time *typed, time_ms base)
+static enum day_rule rule_of(const struct wallet *wallet, const char *name)
 {
-	enum direction direction = direction_of(name);
-	time_ms shown = (base / LOCAL_DAY_MS - 2 * direction) * LOCAL_DAY_MS +
-			typed->of_day;
+	if (is_end(name))
+		return starts_later(wallet) ? DAY_LATER_END : DAY_END;
+	return strstr(name, "since") != NULL || strcmp(name, "measured") == 0
+		       ? DAY_LAST
+		       : DAY_NEXT;
+}
 
-	for (;; shown += direction * LOCAL_DAY_MS) {
-		time_ms fixed = shown - typed->offset_minutes * 60000;
-		struct moments at =
-			typed->has_offset
-				? (struct moments){fixed / 1000, fixed / 1000}
-				: moments_of(shown / 1000);
+/* True for `amend` and `extend`, whose reservation may be on any day. */
+static bool changes_reservation(const struct wallet *wallet)
+{
+	return wallet->command->group == GROUP_RESERVE &&
+	       wallet->command->words != NULL;
+}
 
-		if ((at.early > base / 1000) == (direction == FUTURE) ||
-			(at.late > base / 1000) == (direction == FUTURE))
-			return typed->has_offset
-				       ? fixed
-				       : find_moment(wallet, name, shown);
-	}
+/* Digits alone, like 2027 or 600, could also be a year or seconds. */
+static bool has_only_digits(const char *text)
+{
+	return text[strspn(text, "0123456789")] == '\0';
+}
+
+static bool parse_time_of_day(struct written_time *out, const char *text)
+{
+	return !has_only_digits(text) && written_time_parse(out, text) &&
+	       !out->has_date && !out->may_be_period &&
+	       out->of_day < LOCAL_DAY_MS;
+}
+
+static struct day_choice choose_day(const struct wallet *wallet,
+	const char *name, const struct written_time *typed)
+{
+	/* A command may read an option again after that time has passed. */
+	static time_ms started_at;
+	enum day_rule rule = rule_of(wallet, name);
+
+	if (started_at == 0)
+		started_at = perch_now();
+	if (!typed->has_offset)
+		zone_require_local(wallet);
+	return day_choose(typed, rule,
+		rule == DAY_LATER_END ? wallet_time(wallet, "from")
+				      : started_at);
+}
+
+/* Return the moment of a time of day other than the current minute. Exit if its
+ * day is in doubt. */
+static time_ms find_day(const struct wallet *wallet, const char *name,
+	const struct written_time *typed)
+{
+	struct day_choice choice = choose_day(wallet, name, typed);
+	time_ms time = typed->has_offset
+			       ? choice.shown - typed->offset_minutes * 60000
+			       : find_moment(wallet, name, choice.shown);
+	char full[FORMATTED_MAX], why[400];
+
+	if (choice.verdict == DAY_IS_CLEAR)
+		return time;
+
+	offset_format(full, time, (int)((choice.shown - time) / 60000));
+	snprintf(why, sizeof(why),
+		is_end(name)
+			? wallet_localize(wallet,
+				  "this end is before the start, or more than "
+				  "12 hours after it; correct the time, or "
+				  "give "
+				  "the date, like %s")
+		: rule_of(wallet, name) == DAY_LAST
+			? wallet_localize(wallet, "this time is in the coming "
+						  "hour; give `now`, "
+						  "or the date, like %s")
+			: wallet_localize(wallet,
+				  "this time has passed within the last hour; "
+				  "give `now`, or the date, like %s"),
+		full);
+	wallet_refuse_value(wallet, name, why);
 }
 
 /* Print which moment an option means, once. */
@@ -234,41 +250,41 @@ static void print_meaning(
 	is_printed[i] = true;
 }
 
-/* Parse a time of day like 21:00, or a duration like 30min. Digits alone, like
- * 2027 or 600, could also be a year or seconds. */
+/* Parse a time of day like 21:00, or a duration like 30min. */
 static bool read_short(const struct wallet *wallet, const char *name,
 	const char *text, time_ms *out)
 {
-	/* A command may read an option again after that time has passed. */
-	static time_ms started_at;
-	enum direction direction = direction_of(name);
 	struct written_time typed;
 	time_ms length;
+	bool is_duration = !has_only_digits(text) &&
+			   duration_parse(text, &length) == ERR_OK;
 
-	if (started_at == 0)
-		started_at = perch_now();
-	if (text[strspn(text, "0123456789")] == '\0')
+	if (!is_duration && !parse_time_of_day(&typed, text))
 		return false;
 
-	bool is_duration = duration_parse(text, &length) == ERR_OK;
-	if (!is_duration &&
-		(!written_time_parse(&typed, text) || typed.has_date ||
-			typed.may_be_period || typed.of_day >= LOCAL_DAY_MS))
-		return false;
-	if (direction == EITHER)
+	enum day_rule rule = rule_of(wallet, name);
+	if (strcmp(name, "at") == 0)
 		wallet_refuse_value(wallet, name,
 			N_("this could be in the past or in the future; give "
 			   "a date or a sign, like 2026-01-31T08:30 or -10m"));
-	if (is_duration && follows_from(wallet, name))
+	if (changes_reservation(wallet))
+		wallet_refuse_value(wallet, name,
+			N_("this could refer to the present or to the "
+			   "reservation; give the date, like 2026-01-31T20:30, "
+			   "or a sign, like +30m, to count from now"));
+	if (is_duration && strstr(text, "\u65e5") != NULL)
+		wallet_refuse_value(wallet, name,
+			N_("this could be a day of the month or a number of "
+			   "days; give a date or a sign, like "
+			   "2026-01-15T08:30, "
+			   "+15d or -15d"));
+	if (is_duration && rule == DAY_LATER_END)
 		wallet_refuse_value(wallet, name,
 			N_("this could count from now or from --from; give a "
 			   "time like 21:00, or like +30m to count from now"));
 
-	*out = is_duration ? perch_now() + direction * length
-			   : find_day(wallet, name, &typed,
-				     follows_from(wallet, name)
-					     ? wallet_time(wallet, "from")
-					     : started_at);
+	*out = is_duration ? perch_now() + (rule == DAY_LAST ? -length : length)
+			   : find_day(wallet, name, &typed);
 	print_meaning(wallet, name, *out);
 	return true;
 }
@@ -278,8 +294,15 @@ static bool read_short(const struct wallet *wallet, const char *name,
 bool wallet_is_now(const struct wallet *wallet, const char *name)
 {
 	const char *text = wallet_text(wallet, name);
+	struct written_time typed;
 
-	return text != NULL && strcasecmp(text, "now") == 0;
+	return text != NULL &&
+	       (strcasecmp(text, "now") == 0 ||
+		       (strcmp(name, "at") != 0 &&
+			       !changes_reservation(wallet) &&
+			       parse_time_of_day(&typed, text) &&
+			       choose_day(wallet, name, &typed).verdict ==
+				       DAY_IS_NOW));
 }
 
 bool wallet_time_is_relative(const struct wallet *wallet, const char *name)

@@ -29,7 +29,7 @@ CONTRACT = [
 ]
 # The layers of services/wallet, from the bottom. The lowest has these files.
 WALLET_BASE = re.compile(
-    r"services/wallet/(print/text|settings|values|time|zone|network|names\w*|device_record)\.c"
+    r"services/wallet/(print/text|settings|values|time|day|zone|network|names\w*|device_record)\.c"
 )
 WALLET = ["services/wallet" + room for room in ("/print", "", "/ledger", "/import", "/commands")]
 
