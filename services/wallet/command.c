@@ -39,9 +39,13 @@ static int run_once(void)
 	return output_flush(running.program) ? code : EXIT_UNKNOWN;
 }
 
+/* A stop's port and pad are corrected one after the other. */
 static int run_again(void)
 {
-	running.repeat = NULL;
+	static unsigned repeats;
+
+	if (++repeats == 2)
+		running.repeat = NULL;
 	return run_once();
 }
 

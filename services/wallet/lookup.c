@@ -161,7 +161,8 @@ bool lookup_quickly(struct wallet *wallet, const struct perch_id *id,
 	struct reservation_query query = {id, PROVE_NOTHING};
 
 	*out = (struct perch_reservation){0};
-	return reservation_ask_quickly(
+	return !wallet_evaluator_is_silent &&
+	       reservation_ask_quickly(
 		       wallet_call(wallet), &query, limit_ms, out) &&
 	       out->state != PERCH_NONE;
 }

@@ -6,6 +6,7 @@
  * An exact name must cost no query. So the letter case of a port or pad is
  * corrected before the command only if the genesis suggests that it is wrong.
  * Any other name is corrected after its refusal, and the command runs again.
+ * If the evaluator is silent, the names come from the nodes' state.
  */
 #include "names.h"
 
@@ -20,6 +21,25 @@
 #include "wire/wire.h"
 
 static char hint[NEAREST_TEXT_SIZE + 160];
+
+static bool is_stop(const struct wallet *wallet)
+{
+	return strcmp(wallet->command->name, "stop-pad") == 0;
+}
+
+static bool uses_evaluator(const struct wallet *wallet)
+{
+	return !is_stop(wallet) && wallet_has_evaluator(wallet);
+}
+
+/* Return how long a query for names may wait for the evaluator. */
+static time_ms evaluator_ms(const struct wallet *wallet)
+{
+	time_ms limit =
+		wallet->command->group == GROUP_FLY ? NAMES_MS / 2 : NAMES_MS;
+
+	return wallet->timeout_ms < limit ? wallet->timeout_ms : limit;
+}
 
 /* Return a setting that not every command has, or "". */
 static const char *typed(const struct wallet *wallet, const char *name)
@@ -63,13 +83,21 @@ static bool write_hint(const struct wallet *wallet,
 static bool ask_evaluator(const struct wallet *wallet, struct nearest *nearest,
 	const struct names_query *query, uint64_t *height)
 {
-	struct perch_event event;
+	struct perch_event event = {0};
 	uint64_t request;
 
-	if (!wallet_has_evaluator(wallet) ||
-		perch_ask_names(wallet->client, query, &request) != PERCH_OK ||
-		perch_wait(wallet->client, request, &event) != PERCH_OK ||
-		event.type != PERCH_EVENT_NAMES)
+	if (!uses_evaluator(wallet))
+		return false;
+
+	perch_set_timeout(wallet->client, evaluator_ms(wallet));
+	bool is_answered =
+		perch_ask_names(wallet->client, query, &request) == PERCH_OK &&
+		perch_wait(wallet->client, request, &event) == PERCH_OK &&
+		event.type == PERCH_EVENT_NAMES;
+	perch_set_timeout(wallet->client, NAMES_MS);
+	wallet_evaluator_is_silent = event.err == PERCH_ERR_TIMEOUT ||
+				     event.err == PERCH_ERR_UNREACHABLE;
+	if (!is_answered)
 		return false;
 
 	*height = event.names->as_of.height;
@@ -127,11 +155,13 @@ static bool search_current(const struct wallet *wallet, struct nearest *nearest,
 	struct names_query query)
 {
 	struct perch_call call = {
-		.client = wallet->client, .timeout_ms = NAMES_MS};
+		.client = wallet->client, .timeout_ms = evaluator_ms(wallet)};
 	struct reported_head head = {.final_height = UINT64_MAX};
 
-	if (wallet_has_evaluator(wallet))
-		(void)history_catch_up(&call, &head);
+	if (uses_evaluator(wallet) && !history_catch_up(&call, &head))
+		wallet_evaluator_is_silent =
+			call.error.kind == PERCH_NO_ANSWER &&
+			strcmp(call.error.code, "behind") != 0;
 	*nearest = (struct nearest){.typed = nearest->typed};
 	return search(wallet, nearest, query, head.final_height);
 }
@@ -213,14 +243,24 @@ static void list_places(const struct wallet *wallet, struct typed_places *list)
 	if (to_port[0] != '\0')
 		add_place(list, to_port, typed(wallet, "to-pad"));
 	for (const struct setting *s = wallet->settings; s->name != NULL; s++) {
-		if (s->argument != NULL && strcmp(s->argument, "PLACE") == 0)
+		if (s->argument != NULL &&
+			(strcmp(s->argument, "PLACE") == 0 ||
+				strcmp(s->argument, "PORT/PAD") == 0))
 			add_place(list, typed(wallet, s->name), "");
 	}
 }
 
+/* Another letter case keeps a name's length, so the name is overwritten where
+ * it is: in argv, or in the copy of a line of the settings file. */
+static void correct_name(struct typed_name *name, const char *known)
+{
+	memcpy((char *)(uintptr_t)name->at, known, strlen(name->text));
+	memcpy(name->text, known, strlen(name->text));
+	is_corrected = true;
+}
+
 /* Like hint_name. With `corrects`, first give the name the letter case that it
- * has on the ledger. This keeps its length, so it is overwritten where it is:
- * in argv, or in the copy of a line of the settings file. */
+ * has on the ledger. */
 static bool check_name(const struct wallet *wallet, struct typed_name *name,
 	struct names_query query, bool corrects)
 {
@@ -238,9 +278,7 @@ static bool check_name(const struct wallet *wallet, struct typed_name *name,
 		return write_hint(wallet, &nearest,
 			query.kind == NAME_OF_PORT ? N_("port") : N_("pad"));
 
-	memcpy((char *)(uintptr_t)name->at, known, strlen(name->text));
-	memcpy(name->text, known, strlen(name->text));
-	is_corrected = true;
+	correct_name(name, known);
 	return false;
 }
 
@@ -269,11 +307,6 @@ static bool check_places(const struct wallet *wallet, bool corrects)
 	return false;
 }
 
-static bool hint_places(const struct wallet *wallet)
-{
-	return check_places(wallet, wallet->repeat != NULL);
-}
-
 /* How a typed name compares with those of the genesis, the best first. */
 enum genesis_match { MATCH_EXACT, MATCH_NONE, MATCH_OTHER_CASE };
 
@@ -284,23 +317,53 @@ static enum genesis_match match_of(const struct nearest *nearest)
 							      : MATCH_NONE;
 }
 
-static enum genesis_match match_place(
-	const struct genesis *genesis, const struct typed_place *place)
+/* Search the genesis for a place's port, and if that is exact, for its pad.
+ * Return the name that `out` is about. */
+static struct typed_name *search_genesis(struct nearest *out,
+	const struct genesis *genesis, struct typed_place *place)
 {
-	struct nearest port = {place->port.text, .only_slips = true};
-	struct nearest pad = {place->pad.text, .only_slips = true};
-
+	*out = (struct nearest){place->port.text, .only_slips = true};
 	for (size_t i = 0; i < genesis->port_count; i++) {
 		const struct record_port *known = &genesis->ports[i];
 
-		nearest_offer(&port, known->name);
-		if (!port.is_known)
+		nearest_offer(out, known->name);
+		if (!out->is_known)
 			continue;
+		*out = (struct nearest){place->pad.text, .only_slips = true};
 		for (size_t j = 0; j < known->pads_count; j++)
-			nearest_offer(&pad, known->pads[j].name);
-		return match_of(&pad);
+			nearest_offer(out, known->pads[j].name);
+		return &place->pad;
 	}
-	return match_of(&port);
+	return &place->port;
+}
+
+/* A stop must not wait for a search. The genesis alone could replace the exact
+ * name of a newer pad, but the ledger has just refused the typed place. That
+ * shows only that one name is wrong, so each refusal corrects only one. */
+static bool correct_stop(const struct wallet *wallet)
+{
+	const struct genesis *genesis = names_genesis(wallet);
+	struct typed_places list;
+	struct nearest nearest;
+
+	list_places(wallet, &list);
+	if (genesis == NULL || list.count == 0)
+		return false;
+
+	struct typed_name *name = search_genesis(&nearest, genesis, list.all);
+	const char *known = other_case(wallet, &nearest);
+	if (known != NULL)
+		correct_name(name, known);
+	return known != NULL;
+}
+
+static bool hint_places(const struct wallet *wallet)
+{
+	bool corrects = wallet->repeat != NULL;
+
+	if (corrects && is_stop(wallet) && correct_stop(wallet))
+		return false;
+	return check_places(wallet, corrects);
 }
 
 /* Return the worst match of the command's places. This sends nothing. */
@@ -312,11 +375,13 @@ static enum genesis_match match_places(const struct wallet *wallet)
 	list_places(wallet, &list);
 	for (size_t i = 0; i < list.count; i++) {
 		const struct genesis *genesis = names_genesis(wallet);
-		enum genesis_match match =
-			genesis == NULL ? MATCH_NONE
-					: match_place(genesis, &list.all[i]);
+		struct nearest nearest;
 
-		worst = match > worst ? match : worst;
+		if (genesis == NULL)
+			return MATCH_NONE;
+		(void)search_genesis(&nearest, genesis, &list.all[i]);
+		if (match_of(&nearest) > worst)
+			worst = match_of(&nearest);
 	}
 	return worst;
 }
@@ -341,12 +406,18 @@ static bool has_capitals(const char *text)
 
 /* Reading a large genesis again takes time, and a port in lower case is usually
  * exact. But the ledger grants a go-around to an unknown pad, and keeps the old
- * slot. `verify` works without a network. */
+ * slot; an emergency would wait for the evaluator twice. `verify` works without
+ * a network. */
 void names_prepare(struct wallet *wallet)
 {
 	const char *command = wallet->command->name;
-	bool is_worth_it = strcmp(command, "go-around") == 0;
+	bool is_worth_it = strcmp(command, "go-around") == 0 ||
+			   strcmp(command, "emergency") == 0;
 	struct typed_places list;
+
+	/* correct_stop is quicker, but it needs a final refusal. */
+	if (is_stop(wallet) && wallet->wait == PERCH_FINAL)
+		return;
 
 	list_places(wallet, &list);
 	for (size_t i = 0; i < list.count; i++)
@@ -359,7 +430,12 @@ void names_prepare(struct wallet *wallet)
 bool names_correct(struct wallet *wallet)
 {
 	wallet->repeat = NULL;
-	return match_places(wallet) != MATCH_EXACT && correct_places(wallet);
+	bool has_hint =
+		match_places(wallet) != MATCH_EXACT && correct_places(wallet);
+
+	/* These commands can run for days, and the evaluator may return. */
+	wallet_evaluator_is_silent = false;
+	return has_hint;
 }
 
 /* ---- rules, parties and aircraft ---- */
@@ -410,7 +486,8 @@ static bool hint_own_key(const struct wallet *wallet)
 	uint64_t request;
 	char when[64];
 
-	if (perch_ask_party(wallet->client, NULL, &request) != PERCH_OK ||
+	if (!uses_evaluator(wallet) ||
+		perch_ask_party(wallet->client, NULL, &request) != PERCH_OK ||
 		perch_wait(wallet->client, request, &event) != PERCH_OK ||
 		event.type != PERCH_EVENT_PARTY)
 		return false;

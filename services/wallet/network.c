@@ -224,9 +224,12 @@ void wallet_open(struct wallet *wallet, unsigned needs)
 			perch_why_no_evaluator(wallet->client));
 }
 
+bool wallet_evaluator_is_silent;
+
 bool wallet_has_evaluator(const struct wallet *wallet)
 {
-	return perch_await_evaluators(wallet->client);
+	return !wallet_evaluator_is_silent &&
+	       perch_await_evaluators(wallet->client);
 }
 
 struct perch_call *wallet_call_within(struct wallet *wallet, int64_t limit_ms)

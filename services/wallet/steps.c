@@ -77,7 +77,8 @@ struct exchange *step_begin(struct wallet *wallet)
 {
 	static struct exchange exchange;
 
-	exchange = (struct exchange){wallet_call(wallet), send_step, wallet};
+	exchange = (struct exchange){wallet_call(wallet), send_step, wallet,
+		.skips_evaluator = wallet_evaluator_is_silent};
 	return &exchange;
 }
 

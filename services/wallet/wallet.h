@@ -129,6 +129,7 @@ int64_t wallet_time(const struct wallet *wallet, const char *name);
 /* The same for the start of a window: "now" is a start that the ledger can
  * still grant when the transaction arrives. */
 int64_t wallet_start(const struct wallet *wallet, const char *name);
+/* True for `now`, and for a time of day that means the same. */
 bool wallet_is_now(const struct wallet *wallet, const char *name);
 /* True if a time setting counts from the present, like now or +10m. */
 bool wallet_time_is_relative(const struct wallet *wallet, const char *name);
@@ -173,7 +174,10 @@ bool wallet_wait(
 bool wallet_await_evaluator(struct wallet *wallet);
 /* The same for up to --timeout. */
 bool wallet_catch_up(struct wallet *wallet);
-/* True if the settings or nodes name an evaluator. The first call may wait. */
+/* True after the evaluator has not answered a query for names in time. */
+extern bool wallet_evaluator_is_silent;
+/* True if the settings or nodes name an evaluator, and it is not silent. The
+ * first call may wait. */
 bool wallet_has_evaluator(const struct wallet *wallet);
 /* Disconnect, and return `code`. Print a warning if the list of the network's
  * current nodes could not be saved. */

@@ -11,8 +11,13 @@ bool exchange_read(struct exchange *self, const struct perch_id *id,
 	time_ms limit_ms, struct perch_reservation *out)
 {
 	struct reservation_query query = {id, PROVE_ALL};
-	bool is_read =
-		reservation_ask_quickly(self->call, &query, limit_ms, out);
+	bool is_read = false;
+
+	if (self->skips_evaluator)
+		(void)ledger_time_read(self->call, &query.ledger_time);
+	else
+		is_read = reservation_ask_quickly(
+			self->call, &query, limit_ms, out);
 
 	self->ledger_time = query.ledger_time;
 	return is_read;

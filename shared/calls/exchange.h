@@ -31,6 +31,7 @@ struct exchange {
 	const struct perch_tx_status *(*send)(
 		struct exchange *self, struct perch_tx *tx, bool needs_receipt);
 	void *context;
+	bool skips_evaluator; /* it has been silent, so exchange_read fails */
 
 	unsigned sent; /* number of transactions before the present one */
 	/* The transaction whose outcome is the step's result, from 1 on. 0: the

@@ -1,8 +1,8 @@
 /* wallet/commands/stop_pad.c -- `stop-pad`: stop all movements on a pad until
  * `release-pad`.
  *
- * Its user is in a hurry, so the command asks no evaluator, and refuses no
- * reason.
+ * Its user is in a hurry, so the command asks no evaluator, not even to correct
+ * a name, and refuses no reason.
  */
 #include "wallet/restrictions.h"
 #include "wallet/values.h"

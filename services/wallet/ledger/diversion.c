@@ -13,13 +13,26 @@ bool diversion_read(struct wallet *wallet, struct place_list *out,
 		wallet_call(wallet), out, &question, landing, false);
 }
 
+static int print_silence(const struct wallet *wallet)
+{
+	return wallet_print_error(wallet, EXIT_UNKNOWN, "timeout",
+		wallet_localize(wallet,
+			"the evaluator does not answer, and nothing was sent; "
+			"`go-around` and `emergency` work without it if you "
+			"give "
+			"--port and --pad"));
+}
+
 int diversion_list(struct wallet *wallet, struct place_list *out,
 	const struct perch_id *id, const struct wallet_place *only)
 {
 	struct place_question question = {.is_japanese = wallet->japanese};
 	struct perch_reservation named;
-	int code = lookup_reservation(wallet, id, &named, NULL);
 
+	if (wallet_evaluator_is_silent)
+		return print_silence(wallet);
+
+	int code = lookup_reservation(wallet, id, &named, NULL);
 	if (code != EXIT_GRANTED)
 		return code;
 
@@ -33,10 +46,5 @@ int diversion_list(struct wallet *wallet, struct place_list *out,
 		return EXIT_GRANTED;
 	if (call->error.kind != PERCH_NO_ANSWER)
 		return wallet_print_call_error(wallet);
-	return wallet_print_error(wallet, EXIT_UNKNOWN, "timeout",
-		wallet_localize(wallet,
-			"the evaluator does not answer, and nothing was sent; "
-			"`go-around` and `emergency` work without it if you "
-			"give "
-			"--port and --pad"));
+	return print_silence(wallet);
 }
