@@ -15,7 +15,8 @@ enum { ID_DIGITS = 32, QUERY_DIGITS_MIN = 4, SIGNING_DIGITS_MIN = 8 };
 
 static bool only_reads(const struct wallet *wallet)
 {
-	return wallet->command->group == GROUP_ASK;
+	return wallet->command->group == GROUP_ASK ||
+	       strcmp(wallet->command->name, "places") == 0;
 }
 
 /* Copy the digits of a prefix like 5f0c12ab or 5f0c12ab..., or exit. */

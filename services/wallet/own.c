@@ -1,12 +1,13 @@
 /* wallet/own.c -- see own.h. */
 #include "own.h"
 
+#include <stdio.h>
 #include <strings.h>
 
 #include "client/call.h"
 #include "plan/grow.h"
 
-enum { RECENT_DAYS = 2 };
+enum { RECENT_DAYS = 2, IN_FLIGHT_MS = 2000 };
 
 static bool is_open(const struct perch_logged_flight *line)
 {
@@ -33,7 +34,11 @@ static bool is_complete(struct own_list *self)
 	self->fetch.has_failed =
 		!call_await(call, perch_ask_party(call->client, NULL, &request),
 			&request, &event);
-	return self->fetch.has_failed || hours >= event.party->live;
+	if (self->fetch.has_failed)
+		return true;
+
+	self->role = event.party->role;
+	return hours >= event.party->live;
 }
 
 /* Read the log back only as far as the oldest live reservation. */
@@ -99,24 +104,54 @@ static bool prove_lines(struct own_list *self)
 	return is_proved;
 }
 
-int own_list_read(struct own_list *self, struct wallet *wallet,
+static bool read_list(struct own_list *self, struct wallet *wallet,
 	const char *prefix, bool proves)
 {
-	*self = (struct own_list){0};
-	wallet_open(wallet, NEED_NODES | NEED_KEY | NEED_EVALUATOR);
+	/* The crew of a flight must learn soon that it needs the whole id. */
+	time_ms limit_ms = wallet->command->group == GROUP_FLY &&
+					   wallet->timeout_ms > IN_FLIGHT_MS
+				   ? IN_FLIGHT_MS
+				   : wallet->timeout_ms;
+
+	if (!history_await_height(wallet_call_within(wallet, limit_ms), 0))
+		return false;
 	wallet_await_evaluator(wallet);
-	fetch_open(&self->fetch, wallet_call(wallet), wallet_company(wallet),
-		wallet->head);
+	fetch_open(&self->fetch, wallet_call_within(wallet, limit_ms),
+		wallet_company(wallet), wallet->head);
 
 	while (read_lines(self)) {
 		select_lines(self, prefix);
 		if (!proves || prove_lines(self))
-			return EXIT_GRANTED;
+			return true;
 		if (wallet->call.error.kind != PERCH_UNPROVED ||
 			!fetch_retry(&self->fetch))
 			break;
 	}
-	return wallet_print_call_error(wallet);
+	return false;
+}
+
+int own_list_read(struct own_list *self, struct wallet *wallet,
+	const char *prefix, bool proves)
+{
+	char text[400];
+
+	*self = (struct own_list){0};
+	wallet_open(wallet,
+		NEED_NODES | NEED_KEY | (prefix == NULL ? NEED_EVALUATOR : 0u));
+	bool can_ask = prefix == NULL || wallet_has_evaluator(wallet);
+	if (can_ask && read_list(self, wallet, prefix, proves))
+		return EXIT_GRANTED;
+	if (can_ask &&
+		(prefix == NULL || wallet->call.error.kind != PERCH_NO_ANSWER))
+		return wallet_print_call_error(wallet);
+
+	snprintf(text, sizeof(text),
+		wallet_localize(wallet,
+			"%s: no evaluator has completed this prefix in time, "
+			"so nothing was sent; give the whole id of 32 digits, "
+			"which needs no lookup"),
+		prefix);
+	return wallet_print_error(wallet, EXIT_UNKNOWN, "whole_id", text);
 }
 
 void own_list_close(struct own_list *self)

@@ -13,6 +13,7 @@ struct own_list {
 	struct fetcher fetch;
 	struct perch_logged_flight *lines; /* in order of start */
 	size_t count;
+	unsigned role; /* of the company, like PERCH_ROLE_OPERATOR */
 };
 
 /* Connect, and list the live and waitlisted reservations. With a `prefix` of

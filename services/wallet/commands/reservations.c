@@ -49,6 +49,11 @@ static void print_list(const struct wallet *wallet, const struct own_list *list)
 
 	if (wallet->json)
 		wallet_json_print(&json);
+	else if (list->count == 0 && list->role > PERCH_ROLE_OPERATOR)
+		puts(wallet_localize(wallet,
+			"this key belongs to no operator; to list the "
+			"reservations at a port, run `perch-wallet "
+			"inquire PORT`"));
 	else if (list->count == 0)
 		puts(wallet_localize(wallet, "you have no live reservations"));
 }
