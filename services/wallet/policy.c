@@ -233,6 +233,8 @@ static void warn_of_weather(const struct wallet *wallet,
 int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	const char *option, unsigned needs)
 {
+	/* The command runs again after a name is corrected. */
+	static bool has_warned_of_share, has_warned_of_port;
 	const struct perch_policy_answer *answer = NULL;
 
 	change->port = wallet_text(wallet, "port");
@@ -241,7 +243,9 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 	if (change->expression != NULL && change->use != EXPRESSION_HOURS)
 		change->fields = policy_parse(
 			wallet, option, change->expression, change->use, true);
-	warn_of_share(wallet, change);
+	if (!has_warned_of_share)
+		warn_of_share(wallet, change);
+	has_warned_of_share = true;
 	wallet_open(wallet, needs);
 
 	int code = EXIT_GRANTED;
@@ -268,7 +272,8 @@ int policy_prepare(struct wallet *wallet, struct clause_change *change,
 
 	if (policy != NULL && policy->has_local_time)
 		change->clock = policy_local_time(policy);
-	if (policy != NULL) {
+	if (policy != NULL && !has_warned_of_port) {
+		has_warned_of_port = true;
 		warn(wallet, policy, change);
 		warn_of_weather(wallet, policy, change);
 	}
