@@ -116,6 +116,10 @@ def letter_case(cluster):
         assert cluster.wallet("alice", f"inquire {place} --prove")["port"] == port
         cluster.wallet("authority", f"set-port --name {port.upper()} --lead 0s")
 
+    hours = split("set-hours --port haneda --pad a --open 00:00-23:59")
+    assert says(cluster, "haneda", 0, "", *hours).count("has no local time") == 1
+    cluster.wallet("haneda", "set-hours --port haneda --pad A --remove")
+
     rows = cluster.wallet_rows("alice", f"delay {made['reservation']} --by 1hour --pad SOUTH")
     assert "SOUTH" not in json.dumps(rows), "the refused plan is not printed"
     assert cluster.wallet("alice", "inquire --party BOB")["party"] == cluster.key
@@ -152,6 +156,9 @@ def prefixes(cluster):
     whole = [(early, "confirmed"), (late, "confirmed"), (waiting, "waitlisted")]
     assert listed() == whole
     says(cluster, "bob", 0, early, "status", early[:4].upper() + "...")
+    assert "digits" not in "".join(cluster.try_wallet("bob", "places", early[:4])[1:])
+    for who in "authority", "naha":
+        says(cluster, who, 0, "inquire PORT", "reservations")
     says(cluster, "bob", 2, "the first 8", "cancel", early[:7])
     says(cluster, "bob", 1, "all 32 digits", "cancel", waiting[:8])
     says(cluster, "alice", 1, "none of your company's", "cancel", early[:8])
@@ -203,6 +210,8 @@ def times(cluster):
         (fixed, "21:00", 0, f"means {today} 21:00:00"),
         (fixed, "9:00 AM", 0, f"means {tomorrow} 09:00:00"),
         (fixed, "30 min", 0, f"means {today}"),
+        (fixed, "15日", 2, "a day of the month"),
+        (fixed, "+15日", 0, ""),
         (fixed, "2100", 2, "expected a time like"),
         (forward, "3:30", 0, f"means {tomorrow} 03:30:00 BBB"),
         (forward, "2:30", 2, "the clocks here skip it"),
@@ -216,10 +225,67 @@ def times(cluster):
         (0, f"means {yesterday} 21:00:00", "end-devices --party bob --since 21:00"),
         (2, "past or in the future", "set-time --at 21:00"),
         (0, f"means {DAY + datetime.timedelta(1)} 06:00:00", close),
-        (0, "closed", "close-pad --port Kansai --pad x --from now --until +1min --reason ice"),
+        (0, "closed", "close-pad --port Kansai --pad x --from now --until 1min --reason ice"),
     ):
         says(cluster, "authority", code, words, *split(command), TZ=fixed)
-    reserve(cluster, "--port haneda --from now --for 90sec")
+    made = reserve(cluster, "--port haneda --from now --for 90sec")["reservation"]
+
+    passed, coming = (f"{now + datetime.timedelta(minutes=m):%H:%M}Z" for m in (-5, 30))
+    for words, command in (
+        ("give `now`, or the date", f"reserve --port naha --from {passed}"),
+        ("in the coming hour", f"end-devices --party bob --since {coming}"),
+        ("more than 12 hours", "pair --port naha --to-port haneda --from 22:00 --arrive 22:00"),
+        ("from now or from --from", "pair --port naha --to-port haneda --from 2h --arrive 3h"),
+        ("or to the reservation", f"amend {made} --from 20:30"),
+        ("or to the reservation", f"extend {made} --until 20:30"),
+        ("or to the reservation", f"extend {made} --until 30min"),
+    ):
+        says(cluster, "alice", 2, words, *split(command), TZ=fixed)
+
+    # The current minute is `now`.
+    now = datetime.datetime.now(datetime.UTC)
+    close = f"close-pad --port naha --pad A --from {now:%H:%M}Z --until 1min --reason ice"
+    code, out, err = cluster.try_wallet("authority", close)
+    if datetime.datetime.now(datetime.UTC).minute == now.minute:
+        assert code == 0 and "--from" not in err, (out, err)
+        says(cluster, "alice", 1, "closed", *split("reserve --port naha --pad A --from +20s"))
+
+
+class HungEvaluator(LyingEvaluator):
+    def forward(self, client, request, envelope):
+        if self.open(envelope)[0] == "hello":
+            super().forward(client, request, envelope)
+
+
+def queries(evaluator):
+    return [name for name, _ in evaluator.heard if name != "hello"]
+
+
+def urgent_commands(cluster):
+    # The exact name of a new pad wins over the genesis, also after a wrong port.
+    cluster.wallet("authority", "set-port --name haneda --pads A,B,b")
+    with LyingEvaluator(cluster) as evaluator:
+        for typed, pad in ("a", "A"), ("b", "b"):
+            cluster.wallet("haneda", f"stop-pad --port HANEDA --pad {typed}", *evaluator.option)
+            cluster.wallet("haneda", f"release-pad --port haneda --pad {pad}")
+        key = "--key", cluster.base / "chubu.key"
+        cluster.wallet("alice", "stop-pad --port Chubu --pad NORTH", *key, *evaluator.option)
+    assert queries(evaluator) == []
+
+    made = reserve(cluster, "--port kansai --pad C --from +50h")["reservation"]
+    with LyingEvaluator(cluster) as evaluator:
+        cluster.try_wallet("alice", f"go-around {made} --to kansai/b", *evaluator.option)
+    assert "names_query" in queries(evaluator)
+
+    for words, command in (
+        ("grounded", f"emergency {made} --port HANEDA --pad a"),
+        ("", f"go-around {made} --port HANEDA --pad a"),
+        ("give --port and --pad", f"go-around {made} --to HANEDA/a"),
+        ("nothing was sent; give the whole id", f"abort {made[:8]}"),
+    ):
+        with HungEvaluator(cluster) as evaluator:
+            _, out, err = cluster.try_wallet("alice", command, *evaluator.option)
+        assert words in out + err and len(queries(evaluator)) <= 1, (out, err)
 
 
 def zones(cluster):
@@ -271,6 +337,7 @@ def test_typing():
         letter_case(cluster)
         prefixes(cluster)
         times(cluster)
+        urgent_commands(cluster)
 
         # The node makes snapshots, from which the names come then.
         node = cluster.json["nodes"][0]["name"]
