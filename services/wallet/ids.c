@@ -41,7 +41,7 @@ static void read_prefix(
 		snprintf(why, sizeof(why),
 			wallet_localize(wallet,
 				"an id is 32 hex digits; give at least the "
-				"first %zu, from `perch-wallet reservations`"),
+				"first %zu, from `perch-wallet list`"),
 			least);
 		wallet_refuse(wallet, text, why);
 	}
@@ -97,7 +97,7 @@ static int check_matches(const struct wallet *wallet,
 		return print_candidates(wallet, list, prefix, "not_found",
 			N_("none of your company's live reservations, or those "
 			   "of the last two days, has this prefix; see "
-			   "`perch-wallet reservations`. For a transaction or "
+			   "`perch-wallet list`. For a transaction or "
 			   "any other reservation, give all 32 digits"));
 	if (list->count > 1)
 		return print_candidates(wallet, list, prefix, "several",

@@ -25,9 +25,8 @@ static const char *const groups[COMMAND_GROUPS] = {
 };
 
 /* The help begins with these commands, in this order. */
-static const char *const most_used[] = {"inquire", "reserve", "pair",
-	"reservations", "amend", "cancel", "status", "fly", "clearance",
-	"verify"};
+static const char *const most_used[] = {"inquire", "reserve", "pair", "list",
+	"amend", "cancel", "status", "fly", "clearance", "verify"};
 
 static const char examples[] =
 	"  export PERCH_CONFIG=$PWD/alice.conf\n"

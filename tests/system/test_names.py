@@ -144,7 +144,7 @@ def letter_case(cluster):
 
 def prefixes(cluster):
     def listed(*more):
-        rows = cluster.wallet("bob", "reservations", *more)["reservations"]
+        rows = cluster.wallet("bob", "list", *more)["reservations"]
         return [(row["reservation"], row["state"]) for row in rows]
 
     assert listed() == []
@@ -158,7 +158,7 @@ def prefixes(cluster):
     says(cluster, "bob", 0, early, "status", early[:4].upper() + "...")
     assert "digits" not in "".join(cluster.try_wallet("bob", "places", early[:4])[1:])
     for who in "authority", "naha":
-        says(cluster, who, 0, "inquire PORT", "reservations")
+        says(cluster, who, 0, "inquire PORT", "list")
     says(cluster, "bob", 2, "the first 8", "cancel", early[:7])
     says(cluster, "bob", 1, "all 32 digits", "cancel", waiting[:8])
     says(cluster, "alice", 1, "none of your company's", "cancel", early[:8])

@@ -1,4 +1,4 @@
-/* wallet/commands/reservations.c -- `reservations`: list the live reservations
+/* wallet/commands/list.c -- `list`: list the live reservations
  * of the wallet's company.
  */
 #include "wallet/own.h"
@@ -71,8 +71,8 @@ static int run_command(struct wallet *wallet)
 	return wallet_close(wallet, code);
 }
 
-const struct command command_reservations = {
-	.name = "reservations",
+const struct command command_list = {
+	.name = "list",
 	.group = GROUP_ASK,
 	.summary = "list your live reservations",
 	.doc = "List the live reservations of your company in order of start, "
@@ -80,6 +80,6 @@ const struct command command_reservations = {
 	       "a slot is verified with a proof from the ledger. Nothing "
 	       "proves that the evaluator has listed all of them. In other "
 	       "commands, the first 8 digits of an id are enough.",
-	.examples = "  perch-wallet reservations --config alice.conf",
+	.examples = "  perch-wallet list",
 	.run = run_command,
 };
