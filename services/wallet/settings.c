@@ -195,7 +195,7 @@ void wallet_check_genesis(const struct wallet *wallet)
 		snprintf(why, sizeof(why),
 			wallet_localize(wallet,
 				"missing; give the network's genesis file "
-				"here, or in the settings file %s"),
+				"with --genesis, or in the settings file %s"),
 			config);
 	else
 		snprintf(why, sizeof(why),

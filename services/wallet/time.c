@@ -280,8 +280,9 @@ static bool read_short(const struct wallet *wallet, const char *name,
 			   "+15d or -15d"));
 	if (is_duration && rule == DAY_LATER_END)
 		wallet_refuse_value(wallet, name,
-			N_("this could count from now or from --from; give a "
-			   "time like 21:00, or like +30m to count from now"));
+			N_("this duration could be relative to now or to "
+			   "--from; give a time like 21:00, or write +30m for "
+			   "30 minutes from now"));
 
 	*out = is_duration ? perch_now() + (rule == DAY_LAST ? -length : length)
 			   : find_day(wallet, name, &typed);

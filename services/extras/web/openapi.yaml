@@ -1193,8 +1193,8 @@ components:
               as_of_time: {type: integer, description: "status unknown: the transaction is in no block up to this time"}
               since: {type: integer, description: "status unknown: an older block may have it, because no node that answers has all of them. 1: none has it; if its valid_until is not after as_of_time, it cannot take effect any more. 0: not known"}
   schemas:
-    Hash: {type: string, pattern: "^[0-9a-fA-F]{64}$", description: Responses have lower case only.}
-    Id: {type: string, pattern: "^[0-9a-fA-F]{32}$", description: Responses have lower case only.}
+    Hash: {type: string, pattern: "^[0-9a-fA-F]{64}$", description: A request may use either letter case. Responses always use lower case.}
+    Id: {type: string, pattern: "^[0-9a-fA-F]{32}$", description: A request may use either letter case. Responses always use lower case.}
     Chain: {type: string, description: "the name that the genesis gives to the chain, such as main"}
     Engine: {type: string, enum: [raft, pow, bft, etcd, unknown], description: "makes the blocks; can change while the ledger runs"}
     State: {type: string, enum: [none, held, confirmed, cleared, occupied, overstay, contingent, waitlisted, released, cancelled, expired, no_show, preempted, revoked]}
