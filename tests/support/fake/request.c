@@ -761,6 +761,7 @@ void fake_answer_request(struct fake *fake, const struct bus_message *to,
 		{MESSAGE_WINDOW_QUERY, .answer = on_unknown},
 		{MESSAGE_POLICY_QUERY, .answer = on_unknown},
 		{MESSAGE_PARTY_QUERY, .answer = on_unknown},
+		{MESSAGE_NAMES_QUERY, .answer = on_unknown},
 		{MESSAGE_HEARTBEAT, .answer = fake->lease == NULL
 						      ? on_unknown
 						      : on_heartbeat},
