@@ -73,10 +73,11 @@ def the_advice_for_a_taken_stop_works(cluster):
     code, _, err = cluster.try_wallet(*onward, *CAP)
     assert code == 1 and "free for the whole stop" in err, err
 
-    advice = err.split()[-4:]
+    advice = split(err.rpartition("perch-wallet ")[2])
+    pad = advice[advice.index("--pad") + 1]
     cluster.wallet("alice", *advice, *CAP)
     cluster.wallet(*onward, *CAP)
-    expect_stop(cluster, "JA3", advice[-1] + " 16:15-16:59", advice[-1] + " 17:00-17:05")
+    expect_stop(cluster, "JA3", pad + " 16:15-16:59", pad + " 17:00-17:05")
 
 
 def fly(cluster, aircraft, name, *words):
