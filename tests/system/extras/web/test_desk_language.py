@@ -24,7 +24,7 @@ return texts.filter(Boolean);
 SAME = re.compile(
     r"Perch|OpenStreetMap( contributors)?|iCalendar|alice|bob|haneda|kansai|naha|the_\w+|raft|demo"
     r"|aircraft, date, from, departure, to, arrival|\b[0-9a-f]{4,}\b"
-    r"|(perch-wallet|run/cluster.sh) [ -~]+"
+    r"|(perch-wallet|--topology) [ -~]+"
 )
 FOREIGN = {"ja": re.compile(r"[A-Za-z][a-z]{2}"), "en": re.compile("[\u3040-\u9fff]")}
 

@@ -78,7 +78,7 @@ export function topologyText(state, isDemo) {
   // Without a leader, the nodes form a mesh with either setting.
   if (!isDemo || !["raft", "etcd"].includes(state.network.engine)) return text;
   const option = "--topology " + (shape === STAR ? "mesh" : "star");
-  return text + " " + say("Also try {0}.", option);
+  return text + " " + say("Also try the demo with {0}.", option);
 }
 
 // ---- the picture ----
