@@ -63,11 +63,11 @@ const char *secret_read(FILE *file, char *out, size_t size)
 	char line[SECRET_BYTES_MAX + sizeof("BOM\r\n")];
 	const char *why = NULL;
 	size_t used = 0;
+	int c = 0;
 
 	CHECK(size <= SECRET_BYTES_MAX);
 	/* fgets does not tell how much it has read if there is a NUL. */
-	for (int c = 0; used < sizeof(line) - 1 && c != '\n' &&
-			(c = getc(file)) != EOF;)
+	while (used < sizeof(line) - 1 && c != '\n' && (c = getc(file)) != EOF)
 		line[used++] = (char)c;
 
 	bool is_text = text_file_clean(line, &used);
@@ -76,7 +76,7 @@ const char *secret_read(FILE *file, char *out, size_t size)
 
 	/* Random bytes may contain a line end by chance. */
 	bool is_cut = memchr(line, '\r', used) != NULL ||
-		      (!text_is_utf8(view_of(line, used)) &&
+		      (c == '\n' && !text_is_utf8(view_of(line, used)) &&
 			      !isatty(fileno(file)) && getc(file) != EOF);
 	if (!is_text)
 		why = TEXT_FILE_NOT_UTF8;
