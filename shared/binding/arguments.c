@@ -10,7 +10,7 @@
 #include "wire/wire.h"
 
 enum { QUOTED_MAX = 80, FILE_PATH_MAX = 4095 };
-static const int64_t time_max = (INT64_C(1) << 53) - 1;
+static constexpr int64_t time_max = (INT64_C(1) << 53) - 1;
 
 /* ---- errors ---- */
 
