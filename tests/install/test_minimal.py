@@ -30,7 +30,7 @@ REQUIRED_FILES = {"msgpack-c": "msgpack*", "LevelDB": "leveldb"}  # with their h
 CORE_PACKAGES = ["libqrencode-dev", "libcurl4-openssl-dev", "libssl-dev", "libcmocka-dev"]
 EXTRA_PACKAGES = ["libmicrohttpd-dev", "libmosquitto-dev", "libcjose-dev"]
 PROGRAMS = ["perch-controller", "perch-evaluator", "perch-node", "perch-observer", "perch-wallet"]
-LINKED = re.compile(r"lib(zmq|sodium|leveldb|c|m)\.so|ld-linux")
+LINKED = re.compile(r"lib(zmq|sodium|msgpack-?c|leveldb|c|m)\.so|ld-linux")
 
 
 def output(*command, code=0, **more):
