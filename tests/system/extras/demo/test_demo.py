@@ -422,7 +422,8 @@ def test_paths_with_spaces():
             env={**os.environ, "PERCH_BIN": BIN, "PYTHONHOME": cluster.base},
         )
         assert code == 0, out + err
-        assert shlex.split(out.splitlines()[-1])[-1] == str(cluster.wallet_conf("alice")), out
+        export = shlex.split(out.splitlines()[-2])
+        assert export == ["export", f"PERCH_CONFIG={cluster.wallet_conf('alice')}"], out
         code, out, err = run(cluster.dir / "control", "down")
         assert code == 0 and not processes(cluster.dir), out + err
         assert list(os.walk(copy)) == before
