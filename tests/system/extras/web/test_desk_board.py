@@ -392,7 +392,7 @@ def a_file_is_booked_once(board, path, flights):
     assert not board.read("#side .sign")
 
     path.write_text(
-        "Week 2\nserial,date,from,departure,to,arrival,pilot\nJA1,1/2/27,naha,9h,naha,9h"
+        "Week 2\nregistration,date,from,departure,to,arrival,pilot\nJA1,1/2/27,naha,9h,naha,9h"
     )
     board.upload(path)
     board.offers("Choose the order of day, month and year")
