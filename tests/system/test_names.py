@@ -235,7 +235,7 @@ def times(cluster):
         ("give `now`, or the date", f"reserve --port naha --from {passed}"),
         ("in the coming hour", f"end-devices --party bob --since {coming}"),
         ("more than 12 hours", "pair --port naha --to-port haneda --from 22:00 --arrive 22:00"),
-        ("from now or from --from", "pair --port naha --to-port haneda --from 2h --arrive 3h"),
+        ("to now or to --from", "pair --port naha --to-port haneda --from 2h --arrive 3h"),
         ("or to the reservation", f"amend {made} --from 20:30"),
         ("or to the reservation", f"extend {made} --until 20:30"),
         ("or to the reservation", f"extend {made} --until 30min"),
