@@ -30,7 +30,7 @@ REQUIRED_FILES = {"msgpack-c": "msgpack*", "LevelDB": "leveldb"}  # with their h
 CORE_PACKAGES = ["libqrencode-dev", "libcurl4-openssl-dev", "libssl-dev", "libcmocka-dev"]
 EXTRA_PACKAGES = ["libmicrohttpd-dev", "libmosquitto-dev", "libcjose-dev"]
 PROGRAMS = ["perch-controller", "perch-evaluator", "perch-node", "perch-observer", "perch-wallet"]
-LINKED = re.compile(r"lib(zmq|sodium|msgpack-?c|leveldb|c|m)\.so|ld-linux")
+LINKED = re.compile(r"lib(zmq|sodium|leveldb|c|m)\.so|ld-linux")
 
 
 def output(*command, code=0, **more):
@@ -133,6 +133,8 @@ def core_needs_only_the_prefix():
     assert [path.name for path in programs] == PROGRAMS, str(programs)
     for path in [*programs, INSTALLED / "lib/libperch.so"]:
         needed = re.findall(r"\(NEEDED\).*\[(.*)\]", output("readelf", "-d", path))
+        if path.name == "libperch.so":  # the calls for the bindings use msgpack-c's functions
+            needed = [name for name in needed if not name.startswith("libmsgpack")]
         assert all(map(LINKED.match, needed)), f"{path.name} needs {needed}"
         assert ("leveldb" in str(needed)) == (path.name in ("perch-node", "perch-evaluator"))
         assert f"=> {PREFIX}/lib/libzmq" in output("ldd", path), (
