@@ -102,13 +102,8 @@ enum perch_err perch_unhex(void *out, size_t size, const char *text)
 		text[2 * size] != '\0')
 		return PERCH_ERR_ENCODING;
 
-	/* hex_decode also reads stored formats, which have lower case only.
-	 * The bit 32 is set in each digit and lower-case letter. */
-	for (uint8_t *byte = out; *text != '\0'; text += 2) {
-		char pair[] = {text[0] | 32, text[1] | 32, '\0'};
-
-		CHECK(hex_decode(byte++, 1, pair) == ERR_OK);
-	}
+	/* hex_decode reads stored formats, which have only lower case. */
+	CHECK(sodium_hex2bin(out, size, text, 2 * size, NULL, NULL, NULL) == 0);
 	return PERCH_OK;
 }
 
