@@ -434,7 +434,7 @@ static enum err sim_clear(
 	if (movement->is_arrival)
 		(void)world_prepare(
 			&sim->image.world, sim->pads[pad], movement, sim->now);
-	world_clear(&sim->image.world, sim->pads[pad], movement);
+	world_clear(&sim->image.world, sim->pads[pad], movement, sim->now);
 	return unlock_world(sim) ? ERR_OK : ERR_UNREACHABLE;
 }
 

@@ -419,7 +419,8 @@ void world_forget_elsewhere(struct world *world, int pad, const char *name)
 /* Clear a drone for a movement, unless the movement has already begun. A drone
  * that is cleared to land is in the air. If the simulation does not have it
  * there, it has left from a port with another driver. */
-void world_clear(struct world *world, int pad, const struct movement *movement)
+void world_clear(struct world *world, int pad, const struct movement *movement,
+	time_ms now)
 {
 	struct world_pad *p = &world->pads[pad];
 	struct drone *drone = find(world, movement->aircraft);
@@ -435,6 +436,15 @@ void world_clear(struct world *world, int pad, const struct movement *movement)
 		(drone->phase == DRONE_STARTING ||
 			drone->phase == DRONE_LANDING))
 		return;
+
+	/* A port renews an emergency's clearance before its last seconds begin.
+	 * A late drone would wait for ever, so it keeps the earlier end. */
+	if (movement->is_arrival && p->is_arrival && now < p->cleared_until &&
+		p->cleared_until < movement->until &&
+		is_late(world, movement->aircraft) &&
+		strcmp(p->cleared, movement->aircraft) == 0)
+		return;
+
 	copy_name(p->cleared, movement->aircraft);
 	p->is_arrival = movement->is_arrival;
 	p->cleared_until = movement->until;

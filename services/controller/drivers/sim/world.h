@@ -86,7 +86,8 @@ void world_pad_state(
  * the movement begins. */
 enum err world_prepare(struct world *world, int pad,
 	const struct movement *movement, time_ms now);
-void world_clear(struct world *world, int pad, const struct movement *movement);
+void world_clear(struct world *world, int pad, const struct movement *movement,
+	time_ms now);
 void world_abort(struct world *world, int pad, time_ms now);
 void world_close(struct world *world, int pad, time_ms now);
 /* Remove the drones that another controller of this port may have moved: those

@@ -439,14 +439,14 @@ TEST(random_faults)
 	away = world_pad(&world, "naha", "A");
 	assert_int_equal(world_prepare(&world, home, &movement, 0), ERR_OK);
 	world.permille[FAULT_STUCK] = 1000;
-	world_clear(&world, home, &movement);
+	world_clear(&world, home, &movement, now);
 	world_step(&world, now);
 	world_step(&world, now += LONG_MS);
 	world_pad_state(&world, home, now, &seen);
 	assert_int_equal(seen.is, PAD_OCCUPIED);
 	world.permille[FAULT_STUCK] = 0;
 	world_step(&world, now += 2 * LONG_MS); /* the fault has ended */
-	world_clear(&world, home, &movement);
+	world_clear(&world, home, &movement, now);
 	world_step(&world, now);
 	world_step(&world, now += 11 * LONG_MS);
 	world_pad_state(&world, home, now, &seen);
@@ -454,7 +454,7 @@ TEST(random_faults)
 	world.permille[FAULT_INTRUDER] = 1000;
 	movement.is_arrival = true;
 	assert_int_equal(world_prepare(&world, away, &movement, now), ERR_OK);
-	world_clear(&world, away, &movement);
+	world_clear(&world, away, &movement, now);
 	world_step(&world, now);
 	world_step(&world, now += LONG_MS);
 	world_pad_state(&world, away, now, &seen);
@@ -478,7 +478,7 @@ TEST(a_late_drone_starts_at_the_end_of_its_clearance)
 
 		assert_int_equal(
 			world_prepare(&world, pads[i], movement, 0), ERR_OK);
-		world_clear(&world, pads[i], movement);
+		world_clear(&world, pads[i], movement, 0);
 	}
 
 	for (time_ms now = 0; now < late.until; now += SECOND) {
@@ -493,6 +493,29 @@ TEST(a_late_drone_starts_at_the_end_of_its_clearance)
 	assert_int_equal(seen[0].is, PAD_EMPTY);
 }
 
+/* The port renews the clearance whenever half of its time is over. */
+TEST(a_late_drone_lands_in_an_emergency)
+{
+	static struct world world;
+	struct movement landing = {.aircraft = "JU01", .is_arrival = true};
+	struct pad_state seen = {};
+
+	world_start(&world, 1, WORLD_SPEED_MAX);
+	memcpy(world.late, "JU", 2);
+	int pad = world_pad(&world, "naha", "A");
+
+	time_ms now = 0;
+	for (; now < 600 * SECOND && seen.is != PAD_OCCUPIED; now += 20) {
+		if (now % (60 * SECOND) == 0) {
+			landing.until = now + 120 * SECOND;
+			world_clear(&world, pad, &landing, now);
+		}
+		world_step(&world, now);
+		world_pad_state(&world, pad, now, &seen);
+	}
+	assert_in_range(now, 105 * SECOND, 106 * SECOND);
+}
+
 /* Clear a drone to land, and check that it does. */
 static void lands_in(struct world *world, int pad, const char *name, time_ms at)
 {
@@ -504,7 +527,7 @@ static void lands_in(struct world *world, int pad, const char *name, time_ms at)
 	world_step(world, at);
 	world_pad_state(world, pad, at, &seen);
 	assert_int_equal(seen.is, PAD_EMPTY); /* the drone is not cleared */
-	world_clear(world, pad, &movement);
+	world_clear(world, pad, &movement, at);
 	world_step(world, at);
 	world_step(world, at + 50);
 	world_pad_state(world, pad, at + 50, &seen);
@@ -533,7 +556,7 @@ TEST(flights_to_and_from_other_drivers)
 			world_prepare(&world, haneda, &movement, now + SECOND),
 			ERR_OK);
 		world_step(&world, now + 2 * SECOND);
-		world_clear(&world, haneda, &movement);
+		world_clear(&world, haneda, &movement, now + 2 * SECOND);
 		world_step(&world, now + 2 * SECOND);
 		world_step(&world, now + 3 * SECOND);
 	}
@@ -574,7 +597,7 @@ TEST(a_port_is_replaced_and_returns)
 	world_forget_elsewhere(&world, naha, "JA1");
 	lands_in(&world, naha, "JA1", LONG_MS);
 	rolls_out(&world, naha, "JA3", LONG_MS + SECOND);
-	world_clear(&world, naha, &third);
+	world_clear(&world, naha, &third, LONG_MS + SECOND);
 	world_step(&world, LONG_MS + 2 * SECOND);
 
 	world_forget(&world, "haneda", 2 * LONG_MS);
