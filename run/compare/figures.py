@@ -51,7 +51,7 @@ KEYS = [
     ("block_messages", "1/block", "messages between nodes", "ノード間メッセージ"),
     ("hashes", "1/tx", "hashes spent", "消費ハッシュ"),
     ("block_hashes", "1/block", "hashes spent", "消費ハッシュ"),
-    ("forks", "", "blocks beside another one", "分岐ブロック"),
+    ("forks", "", "forks", "フォーク"),
     ("reorganisations", "", "reorganisations of a node", "再編成"),
     ("deepest", "blocks", "deepest reorganisation", "最も深い再編成"),
     ("reverted", "tx", "told ordered, then reverted", "取り消しの通知"),

@@ -21,17 +21,6 @@ static bool was_down(
 	return false;
 }
 
-/* Two chains have different blocks at every height after a fork. Only the first
- * such height is news. */
-static bool is_new_fork(
-	const struct model *model, const struct happening *happening)
-{
-	uint64_t below = happening->height - 1;
-	const struct rivals *rivals =
-		&model->rivals[happening->chain][below % MODEL_HEIGHTS_MAX];
-	return rivals->height != below || rivals->count < 2;
-}
-
 static bool is_important(
 	const struct model *model, uint64_t oldest, uint64_t number)
 {
@@ -39,7 +28,6 @@ static bool is_important(
 		&model->happenings[number % MODEL_HAPPENINGS_MAX];
 	switch (happening->kind) {
 	case HAPPENED_FORK:
-		return is_new_fork(model, happening);
 	case HAPPENED_REORGANISATION:
 	case HAPPENED_ENGINE:
 		return true;

@@ -26,6 +26,8 @@ struct rivals {
 	uint64_t height; /* 0: unused entry */
 	size_t count;
 	struct perch_hash blocks[MODEL_RIVALS_MAX];
+	struct perch_hash parents[MODEL_RIVALS_MAX];
+	bool has_parent[MODEL_RIVALS_MAX];
 	struct perch_key proposers[MODEL_RIVALS_MAX]; /* zeros: not known */
 	bool is_reverted[MODEL_RIVALS_MAX];           /* by at least one node */
 };

@@ -1,39 +1,14 @@
 /* monitor/fork.c -- detect forks and reorganisations.
  *
- * A fork is a second block of one height, on the same node or another one. In a
- * reorganisation, a node replaces its last blocks by other ones. The observer
- * reports this when the first new block comes. If the node's messages were
- * lost, its next status shows the change, because a status lists the last
- * blocks.
+ * A fork is a second block with the same parent, on the same node or another
+ * one. So a branch is one fork, whatever its length. In a reorganisation, a
+ * node replaces its last blocks by other ones. The observer reports this when
+ * the first new block comes. If the node's messages were lost, its next status
+ * shows the change, because a status lists the last blocks.
  */
 #include "monitor/fork.h"
 
 /* ---- forks ---- */
-
-/* True if the newest of these blocks begins a branch. Two branches have
- * different blocks at every later height, too. */
-static bool begins_branch(
-	const struct model *model, unsigned chain, const struct rivals *rivals)
-{
-	uint64_t height = rivals->height - 1;
-	const struct rivals *below =
-		&model->rivals[chain][height % MODEL_HEIGHTS_MAX];
-
-	return below->height != height || below->count < rivals->count;
-}
-
-static void report_fork(struct model *model, unsigned chain, size_t node,
-	const struct rivals *rivals, int64_t now)
-{
-	const struct perch_hash *hash = &rivals->blocks[rivals->count - 1];
-	struct happening *fork =
-		model_happening(model, HAPPENED_FORK, node, now);
-	model->totals[chain].forks += begins_branch(model, chain, rivals);
-	fork->chain = chain;
-	fork->height = rivals->height;
-	fork->hash = *hash;
-	fork->other = rivals->blocks[0];
-}
 
 /* Return the entry of a height, or NULL if a later height uses it. */
 static struct rivals *rivals_at(
@@ -59,16 +34,38 @@ static size_t find_rival(
 }
 
 void fork_add_block(struct model *model, unsigned chain, size_t node,
-	uint64_t height, const struct perch_hash *hash, int64_t now)
+	uint64_t height, const struct perch_hash *hash,
+	const struct perch_hash *parent, int64_t now)
 {
 	struct rivals *rivals = rivals_at(model, chain, height);
-	if (rivals == NULL || find_rival(rivals, hash) < rivals->count)
+	if (rivals == NULL)
 		return;
-	if (rivals->count == MODEL_RIVALS_MAX)
-		return; /* array full; this fork was reported already */
-	rivals->blocks[rivals->count++] = *hash;
-	if (rivals->count > 1)
-		report_fork(model, chain, node, rivals, now);
+
+	size_t own = find_rival(rivals, hash);
+	if (own == MODEL_RIVALS_MAX)
+		return; /* the array is full */
+	if (own == rivals->count)
+		rivals->blocks[rivals->count++] = *hash;
+	if (parent == NULL || rivals->has_parent[own])
+		return;
+
+	size_t sibling = 0;
+	while (sibling < rivals->count &&
+		!(rivals->has_parent[sibling] &&
+			same_hash(&rivals->parents[sibling], parent)))
+		sibling++;
+	rivals->parents[own] = *parent;
+	rivals->has_parent[own] = true;
+	if (sibling == rivals->count)
+		return;
+
+	struct happening *fork =
+		model_happening(model, HAPPENED_FORK, node, now);
+	fork->chain = chain;
+	fork->height = height;
+	fork->hash = *hash;
+	fork->other = rivals->blocks[sibling];
+	model->totals[chain].forks++;
 }
 
 void fork_set_proposer(struct model *model, unsigned chain, uint64_t height,

@@ -6,10 +6,11 @@
 
 #include "monitor/model.h"
 
-/* Record that a node has this block. Report a fork if it is not the first block
- * of its height. */
+/* Record that a node has this block. Report a fork if another block has the
+ * same parent. `parent` is NULL if the node has not reported it. */
 void fork_add_block(struct model *model, unsigned chain, size_t node,
-	uint64_t height, const struct perch_hash *hash, int64_t now);
+	uint64_t height, const struct perch_hash *hash,
+	const struct perch_hash *parent, int64_t now);
 /* Record which node proposed a block. */
 void fork_set_proposer(struct model *model, unsigned chain, uint64_t height,
 	const struct perch_hash *hash, const struct perch_key *proposer);

@@ -90,7 +90,7 @@ struct observed_node {
  * are set. */
 struct happening {
 	enum happening_kind {
-		HAPPENED_FORK,           /* a second block of one height */
+		HAPPENED_FORK,           /* a second block with one parent */
 		HAPPENED_REORGANISATION, /* a node has replaced blocks */
 		HAPPENED_NODE,           /* a node came up or went down */
 		HAPPENED_ROLE,           /* a node has a new role */

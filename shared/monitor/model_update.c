@@ -139,8 +139,8 @@ static void find_reverted(struct model *model, size_t node,
 		const struct perch_hash *reported =
 			&status->recent[height - first];
 
-		fork_add_block(
-			model, status->chain, node, height, reported, now);
+		fork_add_block(model, status->chain, node, height, reported,
+			height > first ? reported - 1 : NULL, now);
 		if (differs == 0 && stored != NULL &&
 			!same_hash(stored, reported))
 			differs = height;
@@ -283,7 +283,7 @@ bool model_chain(struct model *model, size_t node,
 	switch (hint->event) {
 	case CONNECTED:
 		fork_add_block(model, hint->chain, node, hint->height,
-			&hint->hash, now);
+			&hint->hash, &hint->parent, now);
 		fork_connect_block(model, hint->chain, node, &hint->hash, now);
 		observed_chain_put(observed_chain, hint->height, &hint->hash);
 		break;

@@ -64,11 +64,13 @@ static bool send_status(size_t node, uint64_t height, uint64_t root)
 static bool send_hint(
 	size_t node, unsigned event, uint64_t height, uint64_t number)
 {
+	const struct perch_hash *parent =
+		observed_chain_block(&model.nodes[node].chains[0], height - 1);
 	struct perch_chain_hint hint = {
 		.event = event,
 		.height = height,
 		.hash = hash(number),
-		.parent = hash(number - 1),
+		.parent = parent != NULL ? *parent : hash(height - 1),
 	};
 	return model_chain(&model, node, &hint, NOW);
 }
@@ -163,7 +165,7 @@ TEST(a_reorganisation_is_reported_once)
 	/* The model has one fork of three blocks, and one reorganisation. */
 	assert_int_equal(model.totals[0].forks, 1);
 	assert_int_equal(model.totals[0].reverted, 3);
-	assert_int_equal(model.happening_count, 5);
+	assert_int_equal(model.happening_count, 3);
 	const struct happening *event = &model.happenings[2];
 	struct perch_hash left = hash(8), joined = hash(108);
 	assert_int_equal(event->kind, HAPPENED_REORGANISATION);
@@ -178,7 +180,7 @@ TEST(a_reorganisation_is_reported_once)
 	for (size_t i = 0; i < reported.chains[0].recent_count; i++)
 		reported.chains[0].recent[i] = hash(109 + i);
 	assert_true(model_status(&model, 0, &reported, NOW));
-	assert_int_equal(model.happening_count, 5);
+	assert_int_equal(model.happening_count, 3);
 }
 
 /* The node's messages about a reorganisation were lost. The model detects it in
@@ -292,11 +294,47 @@ TEST(a_block_that_two_nodes_revert_counts_once)
 	assert_int_equal(model.totals[0].forks, 1);
 	assert_int_equal(model.totals[0].reverted, 1);
 
-	/* A third branch, which begins above the first fork. */
+	/* The first two nodes fork again, and the third extends the old branch.
+	 */
 	assert_true(send_hint(0, 1, 11, 111));
 	assert_true(send_hint(1, 1, 11, 211));
 	assert_true(send_hint(2, 1, 11, 311));
 	assert_int_equal(model.totals[0].forks, 2);
+}
+
+/* Two nodes are cut off, and mine slowly. The third has short forks. */
+TEST(each_branch_is_one_fork_whatever_its_length)
+{
+	for (size_t node = 0; node < 3; node++)
+		assert_true(send_status(node, 10, 1));
+	for (uint64_t height = 11; height <= 100; height++) {
+		if (height % 30 == 0) {
+			assert_true(send_hint(0, 1, height, 9000 + height));
+			assert_true(send_hint(0, 2, height, 9000 + height));
+		}
+		assert_true(send_hint(0, 1, height, height));
+	}
+	for (uint64_t height = 11; height <= 95; height++) {
+		assert_true(send_hint(1, 1, height, 1000 + height));
+		assert_true(send_hint(2, 1, height, 2000 + height));
+	}
+
+	/* Three nodes came up, and there were three reorganisations. */
+	assert_int_equal(model.totals[0].forks, 3 + 2);
+	assert_int_equal(model.happening_count, 3 + 3 + 5);
+}
+
+/* A status does not name the parent of its oldest block. */
+TEST(a_gap_in_the_reports_is_no_fork)
+{
+	struct perch_node_status reported = status(30, 1);
+
+	assert_true(send_status(0, 30, 1));
+	reported.chains[0].final_height = 0;
+	for (size_t i = 0; i < 4; i++)
+		reported.chains[0].recent[i] = hash(127 + i);
+	assert_true(model_status(&model, 1, &reported, NOW));
+	assert_int_equal(model.totals[0].forks, 0);
 }
 
 static void report_hashes(size_t node, uint64_t hashes)
@@ -339,6 +377,7 @@ TEST(blocks_have_proposers)
 	struct perch_hash rival = hash(1234);
 	assert_true(model_block(&model, &block, 0, 0));
 	assert_true(send_hint(2, 1, 9, 1234));
+	assert_true(send_hint(1, 1, 9, 9));
 	assert_int_equal(model.totals[0].forks, 1);
 	assert_proposer(9, 9, 1);
 	assert_proposer(9, 1234, -1);

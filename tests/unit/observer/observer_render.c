@@ -150,6 +150,7 @@ TEST(a_fork_is_seen_at_its_height)
 	struct perch_chain_hint other = {.event = 1, .height = 20};
 
 	memset(&other.hash, 0xfe, 32);
+	memset(&other.parent, 19, 32);
 	assert_true(model_chain(&model, 3, &back, NOW));
 	assert_true(model_chain(&model, 3, &other, NOW));
 	draw(NOW);
@@ -317,6 +318,7 @@ TEST(important_events_stay)
 			struct perch_chain_hint hint = {
 				.event = 1, .height = height};
 			memset(&hint.hash, (int)(height + 64 * node), 32);
+			hint.parent = model.nodes[node].chains[0].hash;
 			assert_true(model_chain(&model, node, &hint, NOW));
 		}
 	}
