@@ -150,15 +150,18 @@ def cluster(*words):
     subprocess.run([ROOT / "run/cluster.sh", *words], check=True)
 
 
-def has_long_chain(driver):
+def mined_heights(driver):
     mined = driver.page_source.partition('id="other-picture"')[2]
-    heights = re.findall(r'class="height"[^>]*>(\d+)<', mined)
-    return any(int(height) >= 40 for height in heights)
+    return [int(height) for height in re.findall(r'class="height"[^>]*>(\d+)<', mined)]
+
+
+def has_long_chain(driver):
+    return max(mined_heights(driver), default=0) >= 40
 
 
 def has_long_fork(driver):
-    fork = re.search(r"Fork from block (\d+) to (\d+)", driver.page_source)
-    return fork and int(fork[2]) - int(fork[1]) >= 4
+    fork = re.search(r"Fork at block (\d+)<", driver.page_source)
+    return fork and max(mined_heights(driver)) - int(fork[1]) >= 6
 
 
 def photograph(address, base):

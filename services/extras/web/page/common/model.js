@@ -2,6 +2,7 @@
 //
 // A state is made of maps and lists whose items are never changed, only
 // replaced. So a copy is cheap, and history.js can compute any past moment.
+import {addNews} from "./news.js";
 /**
  * @import {Block, Change, Happening, Operation, Port, Recent, RecentBlock,
  *   Reservation, Skipped} from "#openapi"
@@ -9,6 +10,7 @@
 /** @import {Type} from "../desk/codec.mjs" */
 /** @import {Answer} from "./answers.d.ts" */
 /** @import {HappeningType, NodeReport, ServerEvent, Status} from "./feed.js" */
+/** @import {News} from "./news.js" */
 /** @import {LoadedPorts, LoadedView, Search} from "./view.js" */
 
 /**
@@ -30,11 +32,6 @@
  * @typedef {Partial<Omit<Reservation, keyof Operation>> & Operation & {key:
  *   string, time: number, height: number, flies_to?: string, device?: string
  *   | null}} Traffic
- */
-
-/**
- * @typedef {Happening & {kind: string, at: number, top: number, key?: string,
- *   losers?: string[], namesChain?: boolean}} News
  */
 
 /**
@@ -128,7 +125,6 @@
 const BLOCKS_MAX = 300; // heights below the newest one that are kept
 const DETAILS_MAX = 300; // verified blocks with their transactions
 const TRAFFIC_MAX = 150;
-const NEWS_MAX = 60;
 const RATE_MS = 10000;
 const ENDED = new Set([
   "none",
@@ -588,69 +584,11 @@ function takeStatus(state, data) {
 }
 
 /**
- * A fork is one item of news, from its first block until the nodes of the
- * weaker branch have replaced their blocks.
- * @param {News} had
- * @param {News} item
- */
-function belongs(had, item) {
-  if (had.kind !== "fork" || had.chain !== item.chain) return false;
-  if (item.kind === "fork")
-    return (
-      !had.losers && item.height >= had.height && item.height <= had.top + 2
-    );
-  return (
-    item.kind === "reorganisation" &&
-    item.above >= had.height - 1 &&
-    item.above < had.top
-  );
-}
-
-/**
- * Return the item `had` after more news about it. A node that replaces only the
- * upper blocks stays on its side of the fork.
- * @param {News} had
- * @param {News} item
- */
-function merge(had, item) {
-  if (item.kind === "fork")
-    return {...had, top: Math.max(had.top, item.height)};
-  if (item.above >= had.height) return had;
-  return {
-    ...had,
-    depth: Math.max(had.depth ?? 0, item.depth),
-    losers: [...new Set([...(had.losers ?? []), item.node])],
-  };
-}
-
-/**
  * @param {NetworkState} state
  * @param {Stamped<[HappeningType, Happening]>} event
  */
 function takeNews(state, event) {
-  /** @type {News} */
-  const item = {
-    ...event.data,
-    kind: event.type,
-    at: event.at,
-    top: event.data.height,
-    namesChain: hasTwoChains(state) && "chain" in event.data,
-  };
-  item.key = [item.kind, item.time, item.node, item.number].join();
-  // The first connection to a node is no news.
-  const isFirst =
-    item.kind === "node" &&
-    item.up &&
-    !state.news.some((had) => had.kind === "node" && had.node === item.node);
-  if (isFirst || (item.kind === "role" && item.role !== "leader")) return;
-  if (state.news.some((had) => had.key === item.key)) return;
-  const same = state.news.find((had) => belongs(had, item));
-  if (!same) {
-    state.news = [item, ...state.news].slice(0, NEWS_MAX);
-    return;
-  }
-  const merged = merge(same, item);
-  state.news = state.news.map((had) => (had === same ? merged : had));
+  state.news = addNews(state.news, event, hasTwoChains(state));
 }
 
 /**

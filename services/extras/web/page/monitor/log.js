@@ -6,16 +6,24 @@ import {actorName, kindText, signerText} from "./operations.js";
 import {portName} from "../common/names.js";
 import {clock, money, number, ruleText, say, span} from "../common/words.js";
 /** @import {Child} from "../common/dom.js" */
-/** @import {NetworkState, News, Traffic} from "../common/model.js" */
+/** @import {NetworkState, Traffic} from "../common/model.js" */
+/** @import {News} from "../common/news.js" */
 /** @import {Refusals} from "./sheet.js" */
 
 const ROWS_MAX = 40;
 
-/** @param {number} depth */
-const gaveUp = (depth) =>
-  depth === 1
-    ? say("healed, 1 block given up by", number(depth))
-    : say("healed, {0} blocks given up by", number(depth));
+/** @param {Partial<News>} fork */
+function forkText({height, depth}) {
+  if (!depth) return say("Fork at block {0}", number(height));
+  return depth === 1
+    ? say("Fork at block {0} – healed, 1 block reverted by", number(height))
+    : say(
+        "Fork from block {0} to {1} – healed, {2} blocks reverted by",
+        number(height),
+        number(height + depth - 1),
+        number(depth),
+      );
+}
 
 /**
  * @param {Partial<News>} item
@@ -28,17 +36,7 @@ export const newsText = (item) =>
 function happeningText(item) {
   switch (item.kind) {
     case "fork":
-      return (
-        (item.top === item.height
-          ? say("Fork at block {0}", number(item.height))
-          : say(
-              "Fork from block {0} to {1}",
-              number(item.height),
-              number(item.top),
-            )) + (item.losers ? " – " + gaveUp(item.depth) : "")
-      );
-    case "reorganisation":
-      return gaveUp(item.depth);
+      return forkText(item);
     case "role":
       return say("{0} was elected leader (term {1})", item.node, item.term);
     case "engine":

@@ -3,7 +3,7 @@
 import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {clock, say} from "../common/words.js";
-/** @import {News} from "../common/model.js" */
+/** @import {News} from "../common/news.js" */
 /** @import {EventHistory} from "./history.js" */
 
 const LATE_MS = 300; // so near to the present is live again
