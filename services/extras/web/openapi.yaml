@@ -25,6 +25,10 @@ info:
     Each client has a rate limit. Requests above it wait, and any of
     them can get 503 with the error `busy`: ask again after `Retry-After`.
 
+    After its start, and whenever it has fallen behind the nodes, the server
+    first catches up. Until then, each path that reads the state answers 503
+    with the error `behind`, instead of the state of an old block.
+
     To keep a copy without gaps, read `/api/v1/reservations`, and then
     `/api/v1/events?from=H`, with H one more than `as_of.height` of the first
     answer. Read the reservations again after a block whose `changes_left_out`
@@ -1047,7 +1051,7 @@ components:
               next_engine_from: {type: integer, description: "height of the first block of `next_engine`, or 0"}
               chains: {type: array, items: {$ref: "#/components/schemas/ChainTotals"}, description: "each chain of the genesis; a network that compares engines has a second, mined one"}
               height: {type: integer, description: newest verified block}
-              stale: {type: boolean, description: "true: the server currently gets no blocks, so the data may be out of date"}
+              stale: {type: boolean, description: "true: the server receives no blocks or is catching up, so the data may be out of date"}
               now: {type: integer, description: the server's clock}
               ahead: {type: integer, description: "milliseconds by which the ledger's time is ahead of the clock, if transactions expire because of it; else 0"}
               replay_cache_full: {type: integer, description: "used part of the ledger's replay cache, in percent, from about half on; else 0"}
@@ -1216,7 +1220,7 @@ components:
         height: {type: integer, description: height of the block}
         hash: {$ref: "#/components/schemas/Hash", description: hash of the block}
         time: {type: integer, description: "time of the block, in ms since 1970"}
-        stale: {type: boolean, description: "true: the server currently gets no blocks, so the data may be out of date"}
+        stale: {type: boolean, description: "true: the server receives no blocks or is catching up, so the data may be out of date"}
     Profile:
       type: object
       required: [name, display_name, telephone]
@@ -1937,9 +1941,9 @@ components:
         role: {type: string, description: "event `role`: the node's new role"}
         term: {type: integer, description: "election term; with `bft`, the voting round"}
         chain: {$ref: "#/components/schemas/Chain", description: name of the chain}
-        height: {type: integer, description: of a fork}
+        height: {type: integer, description: "event `fork`: height of the first block of a new branch"}
         hash: {$ref: "#/components/schemas/Hash", description: "event `fork`: hash of the new block"}
-        beside: {$ref: "#/components/schemas/Hash", description: "event `fork`: hash of the other block at that height"}
+        beside: {$ref: "#/components/schemas/Hash", description: "event `fork`: hash of an earlier block with the same parent"}
         above: {type: integer, description: height below the reverted blocks}
         depth: {type: integer, description: number of reverted blocks}
         left: {$ref: "#/components/schemas/Hash", description: "event `reorganisation`: a block hash of the abandoned branch"}

@@ -58,7 +58,7 @@ void describe_as_of(struct json *json, const struct web *web)
 	json_number(json, "height", (int64_t)tip.height);
 	json_hex(json, "hash", view_of(&tip.hash, sizeof(tip.hash)));
 	json_number(json, "time", tip.time);
-	json_bool(json, "stale", web->monitor.model.is_stale);
+	json_bool(json, "stale", web_is_stale(web));
 	json_end(json);
 }
 
@@ -66,11 +66,10 @@ bool put_as_of(struct http_request *request, struct json *json)
 {
 	const struct web *web = web_of(request);
 
-	if (web->monitor.model.is_stale &&
-		chain_tip(web->replay.chain).height == 0) {
+	if (freshness_is_behind(&web->freshness, &web->monitor)) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
-			"no block has come from the nodes yet; ask again in a "
-			"second");
+			"this server has not received the newest blocks from "
+			"the nodes yet; try again in a second");
 		return false;
 	}
 	describe_as_of(json, web);

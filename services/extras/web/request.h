@@ -69,8 +69,8 @@ bool web_has_bytes(struct http_request *request);
 struct json *json_start(void);
 /* Answer with the object that json_start has begun, which is still open. */
 void web_answer(struct http_request *request, struct json *json);
-/* Add the block from whose state the answer is read. If there is no state yet,
- * answer with 503 and return false. */
+/* Add the block from whose state the answer is read. If the server is catching
+ * up, answer with 503 and return false. */
 bool put_as_of(struct http_request *request, struct json *json);
 /* The same without a request, once there is a state. */
 void describe_as_of(struct json *json, const struct web *web);

@@ -127,4 +127,11 @@ struct web {
 	struct metrics metrics;
 };
 
+/* Return true if the state may be out of date. */
+static inline bool web_is_stale(const struct web *web)
+{
+	return web->monitor.model.is_stale ||
+	       freshness_is_behind(&web->freshness, &web->monitor);
+}
+
 #endif

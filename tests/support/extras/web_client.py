@@ -74,9 +74,10 @@ class Web:
 
     def is_ready(self):
         try:
-            return self.ask("GET", "/api/v1/ports")[0] == 200
+            status, self.first_answer = self.ask("GET", "/api/v1/ports")
         except OSError:
             return False
+        return status == 200
 
     def ask(self, method, path, body=None, headers=()):
         """Send a request. Return the status and the object of the answer, after

@@ -119,7 +119,7 @@ static void serve_status(struct http_request *request)
 	put_engine(json, &model->engines[web->monitor.chain]);
 	put_totals(json, model);
 	json_number(json, "height", (int64_t)web->blocks.height);
-	json_bool(json, "stale", model->is_stale);
+	json_bool(json, "stale", web_is_stale(web));
 	json_number(json, "now", clock_wall());
 	json_number(json, "ahead", model_ahead(model, clock_wall()));
 	json_number(json, "replay_cache_full", model_replay_cache_full(model));

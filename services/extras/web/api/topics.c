@@ -210,7 +210,7 @@ static void push(struct topic_reader *reader)
 	uint64_t begun_us = clock_monotonic_us();
 	struct quorum quorum = monitor_quorum(monitor);
 	bool is_working =
-		!monitor->model.is_stale && quorum.up >= quorum.needed;
+		!web_is_stale(reader->web) && quorum.up >= quorum.needed;
 
 	if (!reader->is_due &&
 		(needs_heartbeat || is_working != reader->was_working))

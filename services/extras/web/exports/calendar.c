@@ -240,7 +240,7 @@ void serve_calendar(struct http_request *request)
 		return;
 	if (!web_language(request, &is_japanese))
 		return;
-	if (web_of(request)->monitor.model.is_stale) {
+	if (web_is_stale(web_of(request))) {
 		web_refuse(request, HTTP_SERVICE_UNAVAILABLE, "behind",
 			"this server lacks the newest blocks; ask again later");
 		return;

@@ -23,8 +23,11 @@ void freshness_update(
 {
 	uint64_t height = chain_tip(monitor->replay->chain).height;
 	uint64_t final = monitor_final_height(monitor);
+	struct quorum quorum = monitor_quorum(monitor);
 	time_ms now = clock_monotonic();
 
+	if (quorum.up < quorum.needed)
+		freshness->without_quorum_at = now;
 	if (!is_informed(monitor))
 		return;
 	if (height >= final)
@@ -45,4 +48,16 @@ double freshness_age(
 	if (fresh_at == 0 || (is_empty && freshness->wanted > 0))
 		return INFINITY;
 	return (double)(clock_monotonic() - fresh_at) / 1000;
+}
+
+bool freshness_is_behind(
+	const struct freshness *freshness, const struct monitor *monitor)
+{
+	uint64_t height = chain_tip(monitor->replay->chain).height;
+
+	if (height == 0 || freshness->fresh_at == 0)
+		return true;
+	return height < freshness->wanted &&
+	       (freshness->fresh_at <= freshness->without_quorum_at ||
+		       freshness_age(freshness, monitor) > FRESH_S);
 }

@@ -11,6 +11,9 @@ enum { FRESH_S = 10 }; /* an older state is unhealthy */
 struct freshness {
 	time_ms fresh_at, wanted_at;
 	uint64_t wanted;
+	/* The last time when too few voters were up to make a block final. The
+	 * running nodes may then have lacked blocks themselves. */
+	time_ms without_quorum_at;
 };
 
 /* Call this after each event of the monitor. */
@@ -18,6 +21,11 @@ void freshness_update(
 	struct freshness *freshness, const struct monitor *monitor);
 /* Return the age of the state in seconds. INFINITY: there is no state yet. */
 double freshness_age(
+	const struct freshness *freshness, const struct monitor *monitor);
+/* Return true if there is no state yet, or if the server is catching up: it
+ * lacks final blocks after its start, after an outage of the network, or for
+ * more than FRESH_S. The state then shows the past, and must not be served. */
+bool freshness_is_behind(
 	const struct freshness *freshness, const struct monitor *monitor);
 
 #endif

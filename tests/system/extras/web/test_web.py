@@ -192,6 +192,7 @@ def no_gaps(cluster, web):
                     last = height
             cluster.stop("web")
             web.__init__(cluster)
+            assert web.first_answer["as_of"]["height"] >= last, "it answers from the past"
         with Events(web) as events:
             height, block = events.next()
         assert events.id == f"{height}-{block['hash'][:16]}"
