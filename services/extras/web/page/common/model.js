@@ -3,6 +3,7 @@
 // A state is made of maps and lists whose items are never changed, only
 // replaced. So a copy is cheap, and history.js can compute any past moment.
 import {addNews} from "./news.js";
+import {addBlockSteps, addChangeSteps} from "./movements.js";
 /**
  * @import {Block, Change, Happening, Operation, Port, Recent, RecentBlock,
  *   Reservation, Skipped} from "#openapi"
@@ -11,6 +12,7 @@ import {addNews} from "./news.js";
 /** @import {Answer} from "./answers.d.ts" */
 /** @import {HappeningType, NodeReport, ServerEvent, Status} from "./feed.js" */
 /** @import {News} from "./news.js" */
+/** @import {Step} from "./movements.js" */
 /** @import {LoadedPorts, LoadedView, Search} from "./view.js" */
 
 /**
@@ -80,6 +82,8 @@ import {addNews} from "./news.js";
  *   by id
  * @property {Map<string, {port: string, time: number}>} flights departures, by
  *   their arrival
+ * @property {Map<string, Step[]>} steps of the movements, by reservation
+ * @property {number} stepsFrom no step is missing from this height on
  * @property {Map<string, ForbiddenRule[]>} forbidden by port: its rules that
  *   forbid a time soon
  * @property {Proposals} proposals they wait for more keys
@@ -100,7 +104,7 @@ import {addNews} from "./news.js";
  * @typedef {ServerEvent | ["start", Start] | ["view", LoadedView] | ["ports",
  *   LoadedPorts] | ["changes", Changes] | ["network", Status] | ["blocks",
  *   Answer<"blocks">] | ["forbidden", ForbiddenTimes] | ["proposals",
- *   Proposals]} ModelEvent
+ *   Proposals] | ["past", Changes["changes"]]} ModelEvent
  */
 
 /**
@@ -167,6 +171,8 @@ export function emptyState() {
     verifiedHash: null,
     reservations: new Map(),
     flights: new Map(),
+    steps: new Map(),
+    stepsFrom: 1,
     forbidden: new Map(),
     proposals: {needed: 1, proposals: []},
     traffic: [],
@@ -390,6 +396,7 @@ function takeBlockChanges(state, block) {
  * @param {Changes} changes
  */
 function takeChanges(state, {height, changes}) {
+  addChangeSteps(state, changes);
   changes
     .filter((change) => change.height > state.view.height)
     .forEach((change) => takeChange(state, change, change.time));
@@ -480,6 +487,9 @@ function takeSkipped(state, {height, txs, parent, blocks}) {
  */
 function takeOldBlocks(state, blocks) {
   for (const block of [...blocks].reverse()) {
+    addBlockSteps(state, block);
+    if (block.height === state.stepsFrom - 1 && isWhole(block))
+      state.stepsFrom--;
     if (state.details.has(block.height)) continue;
     addFinal(state, block, 0);
     (block.changes ?? [])
@@ -503,6 +513,9 @@ function takeOldBlocks(state, blocks) {
  */
 function takeBlock(state, block) {
   addFinal(state, block, state.at);
+  addBlockSteps(state, block);
+  if (block.height > state.verified + 1 || !isWhole(block))
+    state.stepsFrom = block.height + 1;
   state.verified = block.height;
   state.verifiedHash = short(block.hash);
   state.traffic = [...operations(state, block), ...state.traffic].slice(
@@ -534,6 +547,8 @@ function takePorts(state, {ports, search = {}, found, total}) {
  * @param {LoadedView} view
  */
 function takeView(state, {ports, reservations}) {
+  if (ports.ports.some(({name}) => !state.view.names.has(name)))
+    state.stepsFrom = reservations.as_of.height + 1;
   state.view = {
     horizon: reservations.horizon ?? Infinity,
     height: reservations.as_of.height,
@@ -624,6 +639,7 @@ function takeStart(state, {status, ports, reservations}) {
   state.network = network;
   takeView(state, {ports, reservations});
   state.verified = reservations.as_of.height;
+  state.stepsFrom = state.verified + 1;
   const had = state.nodes;
   state.nodes = new Map();
   nodes.forEach((node) => {
@@ -651,6 +667,8 @@ export function apply(state, event) {
       return takePorts(state, event.data);
     case "changes":
       return takeChanges(state, event.data);
+    case "past":
+      return addChangeSteps(state, event.data);
     case "skipped":
       return takeSkipped(state, event.data);
     case "network":

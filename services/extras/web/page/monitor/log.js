@@ -127,10 +127,12 @@ const rowText = (d) =>
     .join(" ");
 
 /**
- * @param {Traffic} d
+ * @param {Pick<Traffic, "rule" | "code">} op a refused operation
  * @param {Refusals} refusals
+ * @returns {string}
  */
-const reason = (d, refusals) => (d.rule ? ruleText(d.rule) : refusals(d.code));
+export const refusalText = ({rule, code}, refusals) =>
+  rule ? ruleText(rule) : refusals(code);
 
 /**
  * @param {HTMLElement} list
@@ -149,7 +151,7 @@ export function drawTraffic(list, state, refusals, onChoose) {
     list,
     orNote(
       rows.map((op) => {
-        const why = op.code === "granted" ? null : reason(op, refusals);
+        const why = op.code === "granted" ? null : refusalText(op, refusals);
         return el(
           "li",
           {

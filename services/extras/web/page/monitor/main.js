@@ -18,6 +18,7 @@ import {
   otherChain,
   recentRate,
 } from "../common/model.js";
+import {drawMovements, loadPastChanges} from "./movement_list.js";
 import {drawNetwork, drawScores, split, topologyText} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
@@ -162,6 +163,15 @@ function takeView({ports: {search: answered, ports}}) {
   draw(true);
 }
 
+/** @param {LoadedView} view its ports have just been loaded */
+function takePastMovements({ports: {ports}, reservations: {as_of}}) {
+  if (ports.length === 0 || live.stepsFrom <= as_of.height) return;
+  loadPastChanges(ports, as_of.height).then(
+    (changes) => take("past", changes),
+    () => {}, // the list says from which block on it is complete
+  );
+}
+
 /** @param {Status} status */
 function engineText({engine, next_engine: next, next_engine_from: from}) {
   return next
@@ -230,6 +240,7 @@ function drawSlowly(state, time) {
   drawNetwork(picture("links"), state, allowed);
   find("topology").textContent = topologyText(state, isDemo());
   drawScores(find("scores"), state, allowed);
+  drawMovements(find("movements"), state, time, refusals);
   drawNews(find("news"), state, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals, (op) =>
     showOperation(op, refusals),
@@ -270,7 +281,8 @@ function drawNow() {
   find("engine").textContent = state.network && engineText(state.network);
   setMarks([...state.nodes.keys()]);
   allowDemo(state.network, past === null);
-  document.querySelector(".demo").hidden = !isDemo();
+  for (const part of document.querySelectorAll("#nodes > :is(div, p).demo"))
+    part.toggleAttribute("hidden", !isDemo());
   drawFigures(state);
   drawComparison(state);
   drawChain(state);
@@ -354,4 +366,5 @@ const look = follow((...event) => {
   take(...event);
   takePolicy(...event);
   if (type === "view") takeView(data);
+  if (type === "view" || type === "start") takePastMovements(data);
 }, takeLink);
