@@ -1,6 +1,7 @@
 // Commands of a demo cluster: cut links, kill nodes, and undo both. They work
 // only with the token from the address that run/cluster.sh prints.
 import {control} from "../common/api.js";
+import {errorText} from "./server_text.js";
 import {say} from "../common/words.js";
 /** @import {Status} from "../common/feed.js" */
 /** @import {Text} from "../common/words.js" */
@@ -62,7 +63,10 @@ export function run(command, a = "", b = "") {
       );
       timer = setTimeout(() => tell(null, false), NOTICE_MS);
     })
-    .catch((error) => tell(() => error.message, true));
+    .catch((error) => {
+      tell(() => say("The command has failed. {0}", errorText(error)), true);
+      timer = setTimeout(() => tell(null, false), 2 * NOTICE_MS);
+    });
 }
 
 // The commands for nodes.js. A demo cluster heals only all links at once.

@@ -1,9 +1,10 @@
 // The log: forks, elections and alarms stay at the top, and transactions pass
-// below. The list of transactions stands still while somebody points at it.
+// below. The list of transactions pauses while the viewer chooses a row.
 import {classes, el, fill} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {actorName, kindText, signerText} from "./operations.js";
 import {portName} from "../common/names.js";
+import {serverText} from "./server_text.js";
 import {clock, money, number, ruleText, say, span} from "../common/words.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {NetworkState, Traffic} from "../common/model.js" */
@@ -11,6 +12,9 @@ import {clock, money, number, ruleText, say, span} from "../common/words.js";
 /** @import {Refusals} from "./sheet.js" */
 
 const ROWS_MAX = 40;
+const PAUSE_MS = 3000; // after the last movement of the pointer, or the last key
+
+let pausedUntil = 0;
 
 /** @param {Partial<News>} fork */
 function forkText({height, depth}) {
@@ -48,9 +52,9 @@ function happeningText(item) {
     case "node":
       return item.up
         ? say("{0} is up", item.node)
-        : say("{0} is down: {1}", item.node, item.why ?? "");
+        : say("{0} is down: {1}", item.node, serverText(item.why));
     default:
-      return say("Alarm: {0}", item.text);
+      return say("Alarm: {0}", serverText(item.text));
   }
 }
 
@@ -73,8 +77,8 @@ const orNote = (rows, note) =>
   rows.length > 0 ? rows : el("li", {class: "empty"}, note);
 
 /**
- * onMoment(time): show the past moment of an item. text(item) and when(item)
- * return its sentence and its time. none: the note of an empty list.
+ * onMoment(time): show the past moment of an item that has an `at`. text(item)
+ * and when(item) return its sentence and its time. none: the note of an empty list.
  * @template {Partial<News>} Item
  * @param {HTMLElement} list
  * @param {{news: Item[]}} state
@@ -100,11 +104,13 @@ export function drawNews(
         class: classes(item.kind, item.kind === "node" && !item.up && "bad"),
       },
       el("time", {}, when(item)),
-      el(
-        "button",
-        {title: say("Show this moment"), onclick: () => onMoment(item.at)},
-        text(item),
-      ),
+      item.at === undefined
+        ? el("span", {class: "text"}, text(item))
+        : el(
+            "button",
+            {title: say("Show this moment"), onclick: () => onMoment(item.at)},
+            text(item),
+          ),
       el("span", {class: "chips"}, concerned(item).map(chip)),
     );
 
@@ -118,6 +124,7 @@ const rowText = (d) =>
     kindText(d),
     portName(d.port),
     d.pad,
+    d.aircraft,
     d.name,
     d.start && span(d.start, d.end),
     d.price !== undefined && `(${money(d)})`,
@@ -141,7 +148,11 @@ export const refusalText = ({rule, code}, refusals) =>
  * @param {(op: Traffic) => void} onChoose
  */
 export function drawTraffic(list, state, refusals, onChoose) {
-  if (list.matches(":hover") || list.contains(document.activeElement)) return;
+  list.onpointermove = list.onkeydown = () => {
+    pausedUntil = performance.now() + PAUSE_MS;
+  };
+  if (performance.now() < pausedUntil) return;
+
   const only = document.querySelector("#only-refused").matches(":checked");
   const rows = state.traffic
     .filter((d) => !only || d.code !== "granted")

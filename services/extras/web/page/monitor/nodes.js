@@ -3,6 +3,7 @@
 import {classes, el, fill, set} from "../common/dom.js";
 import {markOf} from "./marks.js";
 import {trouble} from "../common/model.js";
+import {serverText} from "./server_text.js";
 import {N_, clock, metric, number, say, sayWord} from "../common/words.js";
 /** @import {Child} from "../common/dom.js" */
 /** @import {NetworkState, NodeState} from "../common/model.js" */
@@ -382,7 +383,12 @@ export function drawScores(list, state, commands, more = () => ({})) {
   fill(
     list,
     nodes.map((node) => {
-      const {look, button, status, reason = !node.up && node.why} = more(node);
+      const {
+        look,
+        button,
+        status,
+        reason = !node.up && serverText(node.why),
+      } = more(node);
       return el(
         "li",
         {

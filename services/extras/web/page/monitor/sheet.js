@@ -1,11 +1,12 @@
 // Explanations of what somebody clicks: a block, an operation, a reservation,
 // a forbidden time, a port.
-import {get, reason} from "../common/api.js";
+import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
 import {ancestors} from "../common/model.js";
 import {actorName, kindText, signerText} from "./operations.js";
+import {errorText} from "./server_text.js";
 import {dial, operatorName, portName, profileOf} from "../common/names.js";
 import {
   NC_,
@@ -496,11 +497,7 @@ export function showPort(port) {
           ],
         ]),
       ),
-    (error) =>
-      fill(
-        body,
-        el("p", {}, reason(error) || say("The server does not answer.")),
-      ),
+    (error) => fill(body, el("p", {}, errorText(error))),
   );
 }
 
