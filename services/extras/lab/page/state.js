@@ -218,7 +218,7 @@ export function verdict(view) {
     if (!largest.includes(node.node))
       Object.assign(node, {role: null, why: "alone"});
   }
-  const {mood, text} = summary(state, null);
+  const {mood, text} = summary(state);
   const lying = view.nodes.filter((node) => node.lie).map((node) => node.node);
   return lying.length === 0
     ? {mood, text}

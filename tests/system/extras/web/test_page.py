@@ -1,6 +1,6 @@
 """tests/system/extras/web/test_page.py -- the web page in a browser: a fork that heals, a
-refusal, the past, a server that comes back, and the accessibility rules of
-axe-core.
+refusal, the past, a server that stops and comes back, and the accessibility rules
+of axe-core.
 """
 
 # test: ci seconds=150 needs=web
@@ -75,12 +75,12 @@ Promise.all(["common/model", "monitor/summary", "monitor/log"].map((name) => imp
         state.network = {engine: "raft", final: {signatures_needed: 1}};
         state.nodes.set("a", {node: "a", up: true, role: "voter", links: [],
             numbers: {}});
-        const before = summary(state, null).text;
+        const before = summary(state).text;
         apply(state, {type: "engine", at: 0, data: {engine: "bft", from: 6}});
-        const after = summary(state, null).text;
+        const after = summary(state).text;
         state.nodes.get("a").numbers.lost_packets = 1280;
         done([before, after, newsText(state.news[0]),
-              summary(state, null).text]);
+              summary(state).text]);
     });
 """
 
@@ -111,12 +111,32 @@ def refusal_is_explained(cluster, page):
     assert not page.read("#sheet[open]"), "a real click closes the sheet"
 
 
+def transactions_continue(cluster, page):
+    """The closed sheet has returned the focus to a row of the list."""
+    page.driver.execute_script("document.querySelector('#traffic button').focus()")
+    cluster.wallet("alice", "reserve --port naha --from +1h")
+    page.sees("#traffic", "naha")
+
+
+def skip_link_keeps_the_token(page):
+    before = page.driver.current_url
+    page.driver.execute_script("document.querySelector('.skip').click()")
+    assert page.driver.current_url == before
+    assert page.read("#chain:focus")
+
+
 def past_is_drawn(page):
     """A click on the fork in the log shows the moment when it began."""
-    page.click("#news .fork:last-of-type button")
+    page.click("#news .fork button")
     page.sees("#state", "You see the past")
     page.click("#live")
     page.sees("#state", "All 3 nodes")
+
+
+def earlier_news_have_no_moment(page):
+    """A page that was just opened cannot show the moment of the first fork."""
+    page.sees("#news .fork", "Fork")
+    assert not page.read("#news .fork:last-of-type button")
 
 
 FOLLOW = """
@@ -173,13 +193,58 @@ def worker_does_not_load(page):
     page.driver.refresh()
 
 
-def server_returns(cluster, page):
-    """The page says that the server is gone, and continues with the next
-    one."""
-    cluster.script("stop", "web")
+WARNING_IS_IN_VIEW = """
+scrollTo(0, 1000);
+const warning = document.querySelector("#stale");
+const {x, y, width, height} = warning.getBoundingClientRect();
+return scrollY > 0 && document.elementFromPoint(x + width / 2, y + height / 2) === warning;
+"""
+TIMES = """
+return [Number(document.querySelector("#moment").max),
+    document.querySelector("#pads").innerHTML + document.querySelector("#clock").textContent];
+"""
+
+
+def panels_are_stale(page):
+    """Each panel and the footer have a warning, and no picture follows the clock."""
     page.sees("#state", "The server does not answer")
+    until(lambda: page.read("#live") != ["Live"], 10, "the footer does not say Live")
+    assert not page.read("main > section:not([data-stale^='Stale: last data at'])")
+
+    began, before = page.driver.execute_script(TIMES)
+    until(lambda: page.driver.execute_script(TIMES)[0] > began + 2000, 20, "later drawings")
+    assert page.driver.execute_script(TIMES)[1] == before
+
+    phone = {"width": 390, "height": 664, "deviceScaleFactor": 1, "mobile": True}
+    page.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", phone)
+    page.sees("#stale", "last data at " + page.read("#clock")[0])
+    assert page.driver.execute_script(WARNING_IS_IN_VIEW)
+    page.driver.execute_cdp_cmd("Emulation.clearDeviceMetricsOverride", {})
+
+
+def server_returns(cluster, page):
+    """The page keeps its last data while the server is gone, and while the next
+    server has no state. Then the page continues."""
+    page.sees("#pads .slot", "alice")
+    cluster.script("stop", "all")
+    panels_are_stale(page)
+    page.click("#split")
+    page.sees("#notice.bad", "The server does not answer")
+
     cluster.script("restart", "web")
+    page.sees("#state", "Status unknown. The server has not caught up")
+    page.sees("#pads .slot", "alice")
+
+    cluster.script("restart", "all")
     page.sees("#state", "All 3 nodes", 60)
+    assert page.read("#live") == ["Live"] and not page.read("[data-stale]")
+
+
+def reason_is_translated(page):
+    page.click("#scores li:last-child .life")
+    page.click("#language")
+    page.sees("#scores .reason", "ください")
+    page.sees("#news .node.bad", "ください")
 
 
 def miners():
@@ -194,10 +259,14 @@ def test_page():
         view.sees("#engine", "pow")
         fork_heals(view)
         refusal_is_explained(cluster, view)
+        transactions_continue(cluster, view)
+        skip_link_keeps_the_token(view)
         past_is_drawn(view)
         tabs_share_a_stream(view)
         worker_does_not_load(view)
+        earlier_news_have_no_moment(view)
         server_returns(cluster, view)
+        reason_is_translated(view)
         errors = [
             row
             for row in driver.get_log("browser")
@@ -246,4 +315,7 @@ def test_accessibility():
         view = Page(driver, address(cluster))
         fork_heals(view)
         refusal_is_explained(cluster, view)
+        is_accessible(view)
+        cluster.script("stop", "web")
+        view.sees("#stale", "Stale")
         is_accessible(view)

@@ -26,10 +26,11 @@ import {API, get, reason} from "./api.js";
 /**
  * A message to the tabs: an event of the server, or
  *   start    the next events belong to a new stream; load the state again
- *   link     null while the connection is good, else the reason; "": no answer
+ *   link     null while the data is current, else the reason and the code of
+ *            the error; "": no answer
  *   network  the network's status, without its nodes
- * @typedef {ServerEvent | ["start", undefined?] | ["link", string | null] |
- *   ["network", Status]} FeedMessage
+ * @typedef {ServerEvent | ["start", undefined?] | ["link", string | null,
+ *   string?] | ["network", Status]} FeedMessage
  */
 
 /** @type {ServerEvent[0][]} */
@@ -78,6 +79,18 @@ let awakeAt = Date.now();
  */
 const send = (message) => tabs.forEach((tab) => tab.postMessage(message));
 
+/**
+ * Return whether neither the server nor a node has a final block.
+ * @param {Answer<"status">} status
+ * @returns {boolean}
+ */
+export const hasNoBlocks = ({height, stale, nodes: reports, chain}) =>
+  height === 0 &&
+  stale &&
+  !reports
+    .flatMap((node) => node.chains)
+    .some((each) => each.chain === chain && each.final_height > 0);
+
 /** @param {ServerEvent} message */
 function take(message) {
   const [type, data] = message;
@@ -108,7 +121,11 @@ function reopen() {
 
 /** @param {Failure} [error] */
 const report = (error) =>
-  send(error?.code === "sign_in" ? ["closed"] : ["link", reason(error)]);
+  send(
+    error?.code === "sign_in"
+      ? ["closed"]
+      : ["link", reason(error), error?.code],
+  );
 
 /** @param {Failure} [error] */
 function restart(error) {
@@ -173,6 +190,8 @@ async function check() {
   checkAt = Date.now() + CHECK_MS;
   try {
     const status = await get("status");
+    // Only a request for the state fails while the server is catching up.
+    if (status.stale && !hasNoBlocks(status)) await get("ports", {limit: 1});
     if (own !== source) return;
     if (
       status.network.id !== network ||
@@ -188,7 +207,7 @@ async function check() {
     send(["network", rest]);
     send(["link", null]);
   } catch (error) {
-    report(error);
+    if (own === source) report(error);
   }
 }
 

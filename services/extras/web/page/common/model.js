@@ -63,6 +63,7 @@ import {addBlockSteps, addChangeSteps} from "./movements.js";
 
 /**
  * @typedef {object} NetworkState
+ * @property {Outage | null} outage if set, all other fields are stale
  * @property {number} at arrival of the last event, by this machine's clock
  * @property {Status | null} network
  * @property {Port[]} ports those that are shown
@@ -91,6 +92,11 @@ import {addBlockSteps, addChangeSteps} from "./movements.js";
  * @property {News[]} news forks, elections and so on, newest first
  */
 
+/**
+ * Why the page has no current data. `since`: arrival of the last data, or 0.
+ * @typedef {{code?: string, message: string, since: number}} Outage
+ */
+
 /** @typedef {LoadedView & {status: Answer<"status">}} Start */
 
 /**
@@ -104,7 +110,8 @@ import {addBlockSteps, addChangeSteps} from "./movements.js";
  * @typedef {ServerEvent | ["start", Start] | ["view", LoadedView] | ["ports",
  *   LoadedPorts] | ["changes", Changes] | ["network", Status] | ["blocks",
  *   Answer<"blocks">] | ["forbidden", ForbiddenTimes] | ["proposals",
- *   Proposals] | ["past", Changes["changes"]]} ModelEvent
+ *   Proposals] | ["past", Changes["changes"]] | ["outage", Outage | null]}
+ *   ModelEvent
  */
 
 /**
@@ -149,6 +156,7 @@ export const short = (hash) => hash.slice(0, 10);
 /** @returns {NetworkState} */
 export function emptyState() {
   return {
+    outage: null,
     at: 0,
     network: null,
     ports: [],
@@ -673,6 +681,9 @@ export function apply(state, event) {
       return takeSkipped(state, event.data);
     case "network":
       state.network = event.data;
+      return undefined;
+    case "outage":
+      state.outage = event.data;
       return undefined;
     case "status":
       return takeStatus(state, event.data);

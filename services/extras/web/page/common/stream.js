@@ -25,7 +25,7 @@ const EMPTY = {
 // The workers that all tabs share. Change a name with the worker's messages: an
 // old tab and its worker may be open while the server gets a new release.
 const WORKERS = {
-  feed: {name: "perch-feed-3", join: feed.join},
+  feed: {name: "perch-feed-4", join: feed.join},
   topics: {name: "perch-topics-1", join: topics.join},
 };
 // The server's policy admits one maker of script addresses. This one takes its
@@ -159,16 +159,19 @@ export function listenAlone(path, takers, signal) {
 
 /**
  * @param {ReturnType<typeof createView>} view
+ * @param {boolean} hadBlocks
  * @returns {Promise<Start>}
  */
-async function loadState(view) {
+async function loadState(view, hadBlocks) {
   const status = await get("status");
-  // A new network has nodes, but no final block yet.
+  // A new network has nodes, but no final block yet. A restarted server that
+  // reaches no node looks the same, and must not replace the tab's last data.
+  const isNew =
+    feed.hasNoBlocks(status) &&
+    (!hadBlocks || status.nodes.some((node) => node.up));
   return {
     status,
-    ...(status.height === 0 && status.stale
-      ? {ports: EMPTY, reservations: EMPTY}
-      : await view.get()),
+    ...(isNew ? {ports: EMPTY, reservations: EMPTY} : await view.get()),
   };
 }
 
@@ -183,7 +186,7 @@ const getOldBlocks = (height, limit) =>
  * Follow the ledger. Return the function `look` of view.js.
  * @param {(...event: ModelEvent) => void} onEvent
  * @param {(why: string | null, code?: string) => void} onLink gets null while
- *   the connection is good, else the reason; "" if the server does not answer
+ *   the data is current, else the reason; "" if the server does not answer
  * @returns {(search: Search) => void}
  */
 export function follow(onEvent, onLink) {
@@ -195,11 +198,11 @@ export function follow(onEvent, onLink) {
 
   /** @param {[...FeedMessage]} message */
   function take(...message) {
-    const [type, data] = message;
+    const [type, data, code] = message;
     if (type === "start") load();
     else if (type === "link") {
       if (early && data === null) early.push(message);
-      else onLink(data);
+      else onLink(data, code);
     } else if (early) early.push(message);
     else if ((type !== "block" && type !== "skipped") || data.height > height)
       pass(...message);
@@ -216,7 +219,7 @@ export function follow(onEvent, onLink) {
     early = [];
     for (let state = null; !state;) {
       try {
-        state = await loadState(view);
+        state = await loadState(view, height > 0);
       } catch (error) {
         onLink(reason(error), error.code);
         await wait(AGAIN_MS);

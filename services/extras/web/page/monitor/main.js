@@ -4,7 +4,7 @@ import {loadRefusals, setSignIn} from "../common/api.js";
 import {createChain, describeChain, labelChain} from "./chain.js";
 import {drawTotals, meaning} from "./compare.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
-import {onResize} from "../common/dom.js";
+import {fill, onResize, set} from "../common/dom.js";
 import {describeFleet, drawFleet} from "./fleet.js";
 import {createHistory} from "./history.js";
 import {drawNews, drawTraffic, newsText} from "./log.js";
@@ -23,6 +23,7 @@ import {drawNetwork, drawScores, split, topologyText} from "./nodes.js";
 import {followPolicy} from "./policy.js";
 import {drawProposals} from "./proposals.js";
 import {createSearch} from "../common/search.js";
+import {serverText} from "./server_text.js";
 import {offerUpdates} from "../common/updates.js";
 import {
   showBlock,
@@ -38,8 +39,9 @@ import {drawTimetable, explainTimetable} from "../common/timetable.js";
 import {isLarge} from "../common/view.js";
 import {learn, profileOf, watchNames} from "../common/names.js";
 import {
-  N_,
   change,
+  clock,
+  date,
   duration,
   number,
   say,
@@ -54,6 +56,8 @@ import {
 const OPERATORS_MAX = 256; // whose names are loaded ahead
 const SLOW_MS = 300; // time between two drawings of texts and timetables
 const REST = 10; // after a slow drawing, the page rests so many times as long
+const LATE_MS = 2000; // news that arrive later show another moment
+const DATE_MS = 12 * 3600 * 1000; // an older time needs its date
 const GROUP_MS = 100; // the server sends news that often: they are one step
 
 /** @param {string} name */
@@ -63,8 +67,7 @@ const picture = (name) =>
   /** @type {SVGSVGElement} */ (/** @type {Element} */ (find(name)));
 const live = emptyState();
 const history = createHistory();
-/** @type {string | null} */
-let link = null; // why there is no connection; null: there is one, or it begins
+let skew = 0; // how far this machine's clock is ahead of the server's
 /** @type {Answer<"refusals">} */
 let sentences = {};
 let shown = live;
@@ -93,6 +96,8 @@ function take(...[type, data]) {
     live,
     /** @type {Stamped<ModelEvent>} */ ({type, data, at}),
   );
+  if (type === "network") skew = at - data.now;
+  else if (type === "start") skew = at - data.status.now;
   const newest = live.news[0];
   apply(live, event);
   history.add(event);
@@ -108,7 +113,11 @@ function take(...[type, data]) {
  */
 function takeLink(why, code) {
   const isClosed = code === "sign_in";
-  link = isClosed ? N_("This network is closed") : why;
+  const {outage} = live;
+  if (why !== (outage?.message ?? null) || code !== outage?.code) {
+    const since = outage?.since ?? live.at;
+    take("outage", why === null ? null : {code, message: why, since});
+  }
   find("closed").hidden = !isClosed;
   for (const part of ["main", "#timeline", ".skip"])
     document.querySelector(part).hidden = isClosed;
@@ -120,7 +129,7 @@ function takeLink(why, code) {
       },
       () => {},
     );
-  draw();
+  draw(Boolean(outage) !== Boolean(live.outage));
 }
 
 // ---- pictures ----
@@ -225,6 +234,30 @@ function drawComparison(state) {
 }
 
 /**
+ * Mark each panel as stale. The footer stays in view, so it has the warning, too.
+ * @param {NetworkState} state
+ */
+function drawOutage({outage}) {
+  const since = outage?.since;
+  const when =
+    Date.now() - since < DATE_MS ? clock(since, true) : date(since ?? 0);
+  const text = since
+    ? say("Stale: last data at {0}", when)
+    : say("No data yet");
+  for (const panel of document.querySelectorAll("main > section, #proposals"))
+    set(/** @type {HTMLElement} */ (panel), {"data-stale": outage && text});
+  fill(find("stale"), outage && say("Status unknown.") + " " + text);
+}
+
+/**
+ * The page has the moment of an item only if it has received the item at once.
+ * The server repeats older items at the start of each stream.
+ * @param {NetworkState["news"][number]} item
+ */
+const hasMoment = ({at, time}) =>
+  at >= history.begin() && at - skew - time < LATE_MS;
+
+/**
  * Draw what changes a few times a second at most.
  * @param {NetworkState} state
  * @param {number} time
@@ -241,7 +274,10 @@ function drawSlowly(state, time) {
   find("topology").textContent = topologyText(state, isDemo());
   drawScores(find("scores"), state, allowed);
   drawMovements(find("movements"), state, time, refusals);
-  drawNews(find("news"), state, (at) => timeline.show(at));
+  const news = state.news.map((item) =>
+    hasMoment(item) ? item : {...item, at: undefined},
+  );
+  drawNews(find("news"), {news}, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals, (op) =>
     showOperation(op, refusals),
   );
@@ -264,31 +300,36 @@ function drawSlowly(state, time) {
     state,
     (block) => showBlock(state, block, refusals),
   );
-  timeline.draw(live.news);
+  timeline.draw(live.news.filter(hasMoment), live.outage);
 }
 
 function drawNow() {
   const past = timeline.now();
   const state = (shown = past === null ? live : history.at(past));
-  const {mood, text} = summary(state, past === null ? link && say(link) : null);
+  const {mood, text} = summary(state);
   find("state").textContent =
     past === null ? text : say("You see the past: {0}", text);
   document.title = mood === "good" ? "Perch" : `${text} – Perch`;
   find("state").dataset.mood = past === null ? mood : "past";
   find("alarm").hidden = !state.network?.alarms;
-  find("alarm").textContent = say("Alarm: {0}", state.network?.alarm);
+  find("alarm").textContent = say(
+    "Alarm: {0}",
+    serverText(state.network?.alarm),
+  );
   find("network").textContent = state.network?.network.name ?? "";
   find("engine").textContent = state.network && engineText(state.network);
   setMarks([...state.nodes.keys()]);
-  allowDemo(state.network, past === null);
+  allowDemo(state.network, past === null && !state.outage);
   for (const part of document.querySelectorAll("#nodes > :is(div, p).demo"))
     part.toggleAttribute("hidden", !isDemo());
+  drawOutage(state);
   drawFigures(state);
   drawComparison(state);
   drawChain(state);
   if (performance.now() > slowAt) {
     const begin = performance.now();
-    drawSlowly(state, past ?? Date.now());
+    // Without new data, time stands still: no clearance counts down.
+    drawSlowly(state, state.outage?.since || (past ?? Date.now()));
     slowAt = begin + Math.max(SLOW_MS, REST * (performance.now() - begin));
   }
 }
@@ -340,6 +381,11 @@ find("utc").onclick = () => {
   translate();
 };
 find("desk").setAttribute("href", deskAddress);
+// The address keeps its fragment, which has the demo's token.
+document.querySelector(".skip").addEventListener("click", (event) => {
+  event.preventDefault();
+  find("chain").focus();
+});
 find("only-refused").onchange = () => draw(true);
 find("pads").addEventListener("focusin", explainPads);
 find("pads").addEventListener("scroll", () => draw(true));

@@ -1,6 +1,7 @@
 // The one sentence at the top: whether the network works, and if not, why.
 import {branches, trouble} from "../common/model.js";
 import {links} from "./nodes.js";
+import {errorText} from "./server_text.js";
 import {duration, number, say} from "../common/words.js";
 /** @import {NetworkState} from "../common/model.js" */
 
@@ -23,15 +24,15 @@ function countBranches(state) {
 
 /**
  * @param {NetworkState} state
- * @param {string | null} link why there is no connection to the server; null:
- *   there is one
  * @returns {{mood: "good" | "warn" | "bad" | "wait", text: string}}
  */
-export function summary(state, link) {
-  if (link !== null)
+export function summary(state) {
+  if (state.outage?.code === "sign_in")
+    return {mood: "bad", text: say("This network is closed")};
+  if (state.outage)
     return {
       mood: "bad",
-      text: link || say("The server does not answer. Trying again…"),
+      text: say("Status unknown. {0} Trying again…", errorText(state.outage)),
     };
   if (!state.network) return {mood: "wait", text: say("Connecting…")};
   const nodes = [...state.nodes.values()];

@@ -107,8 +107,11 @@ export function createTimeline(root, history, onChange) {
     show,
     isLive: () => past === null,
     isMoving: () => past === null || playing !== null,
-    /** @param {News[]} news */
-    draw(news) {
+    /**
+     * @param {News[]} news
+     * @param {import("../common/model.js").Outage | null} outage
+     */
+    draw(news, outage) {
       const time = now();
       if (time !== null && time >= Date.now() - LATE_MS) show(null);
       const end = Date.now(),
@@ -120,7 +123,7 @@ export function createTimeline(root, history, onChange) {
       moment.setAttribute("aria-label", say("Moment"));
       root.setAttribute("aria-label", say("Time line"));
       root.classList.toggle("past", time !== null);
-      find("clock").textContent = clock(time ?? end, true);
+      find("clock").textContent = clock(time ?? (outage?.since || end), true);
       const stops = time === null || playing !== null;
       find("play").textContent = stops ? "❚❚" : "▶";
       find("play").setAttribute(
@@ -129,8 +132,8 @@ export function createTimeline(root, history, onChange) {
       );
       find("back").setAttribute("aria-label", say("One step back"));
       find("forward").setAttribute("aria-label", say("One step forward"));
-      find("live").textContent =
-        time === null ? say("Live") : say("Back to live");
+      const present = outage ? say("Offline") : say("Live");
+      find("live").textContent = time === null ? present : say("Back to live");
       find("live").toggleAttribute("disabled", time === null);
       root.title = say("Space: pause. ← →: step. L: live.");
       drawMarks(news, begin, end);
