@@ -279,7 +279,8 @@ def test_an_aircraft_that_was_sent_around_and_forgotten_lands():
 
 OUT_OF_VIEW = """
 const end = document.querySelector("footer").getBoundingClientRect().top;
-return ["#about", "#desk", "#chain", "#links", "#map"].filter((selector) => {
+const parts = ["#about", "#desk", "#chain", "#links", "#scores", "#map", "#movements"];
+return parts.filter((selector) => {
     const {height, bottom, right} = document.querySelector(selector).getBoundingClientRect();
     return height === 0 || bottom > end || right > innerWidth;
 });
@@ -290,16 +291,21 @@ return ["#about", "#desk", "#chain", "#links", "#map"].filter((selector) => {
     "all guards=services/extras/web/page/index.html,services/extras/web/page/common/page.css"
 )
 def test_the_first_screen():
-    """A laptop shows the chain and the whole map. Both names of a port find it."""
+    """A laptop shows the chain, the nodes, the whole map and the movements, also those from
+    before the page was opened. Both names of a port find it."""
     from browser import Page, browser  # without Selenium, this skips the test
 
     with Demo(terminal=False) as demo, browser() as driver:
-        size = {"width": 1440, "height": 900, "deviceScaleFactor": 1, "mobile": False}
+        size = {"width": 1280, "height": 800, "deviceScaleFactor": 1, "mobile": False}
         driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
         page = Page(driver, demo.wait_for(r"(http://[^/]+/#\S+)\s", 120)[1])
         page.sees("#map .label", "Fukue")
         page.sees("#other-totals", "side")
         page.sees("#fleet", "PARCEL1")
+        page.sees("#movements li li", "took off #", 120)
+        driver.refresh()
+        for step in "requested #", "cleared #", "took off #":
+            page.sees("#movements li li", step, 10)
         for word in "reserved", "予約":
             page.sees("#states", word)
             assert driver.execute_script(OUT_OF_VIEW) == []
