@@ -172,10 +172,16 @@ function takeView({ports: {search: answered, ports}}) {
   draw(true);
 }
 
-/** @param {LoadedView} view its ports have just been loaded */
-function takePastMovements({ports: {ports}, reservations: {as_of}}) {
-  if (ports.length === 0 || live.stepsFrom <= as_of.height) return;
-  loadPastChanges(ports, as_of.height).then(
+/**
+ * A load of the reservations skips the changes that led to them.
+ * @param {LoadedView} view
+ * @param {NetworkState["view"] | null} before null: the stream has begun anew
+ */
+function takePastMovements({ports: {ports}, reservations: {as_of}}, before) {
+  const isSame = ports.every(({name}) => before?.names.has(name));
+  const first = isSame && before ? before.height + 1 : 1;
+  if (ports.length === 0 || first > as_of.height) return;
+  loadPastChanges(ports, first, as_of.height).then(
     (changes) => take("past", changes),
     () => {}, // the list says from which block on it is complete
   );
@@ -409,8 +415,9 @@ const takePolicy = followPolicy((...event) => {
 });
 const look = follow((...event) => {
   const [type, data] = event;
+  const before = type === "start" ? null : live.view;
   take(...event);
   takePolicy(...event);
   if (type === "view") takeView(data);
-  if (type === "view" || type === "start") takePastMovements(data);
+  if (type === "view" || type === "start") takePastMovements(data, before);
 }, takeLink);

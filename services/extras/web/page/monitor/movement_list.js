@@ -12,8 +12,8 @@ import {refusalText} from "./log.js";
 /** @import {Movement, Step} from "../common/movements.js" */
 /** @import {Refusals} from "./sheet.js" */
 
-const REACHES = [1000, 100, 10]; // blocks before the page was opened
-const AHEAD_MS = 5 * 60 * 1000; // a later slot has had no clearance yet
+const REACHES = [1000, 100, 10]; // blocks before the newest one
+const AHEAD_MS = 60 * 1000; // a later slot has had no clearance yet
 
 const STEPS = {
   requested: NC_("step", "requested"),
@@ -59,14 +59,15 @@ const PLACES = {
  * Return the recent changes at some ports. The server refuses a list that is too
  * long, so a busy network has a shorter past.
  * @param {Port[]} ports
+ * @param {number} first height of the first block that is needed
  * @param {number} height of the newest block
  * @returns {Promise<Changes["changes"]>}
  */
-export async function loadPastChanges(ports, height) {
+export async function loadPastChanges(ports, first, height) {
   for (const reach of REACHES) {
     const {complete, changes} = await get("changes", {
       ...named(ports),
-      from: Math.max(1, height - reach),
+      from: Math.max(first, height - reach),
       to: Date.now() + AHEAD_MS,
     });
     if (complete) return changes;
