@@ -39,6 +39,7 @@ struct half {
 	bool has_asked_history;
 	bool is_relied; /* a stage has asked for its record */
 	bool has_fixed_pad, has_fixed_end;
+	bool is_stranded;  /* the lost legs that lead to it are left out */
 	const char *taker; /* the aircraft that a resumed swap names */
 	int usual_pad;     /* people expect the aircraft there */
 

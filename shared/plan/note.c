@@ -74,6 +74,10 @@ static const char *const texts[] = {
 	[NOTE_NO_ROOM] =
 		N_("Left out: no pads are free between the aircraft's other "
 		   "legs. Delay its later legs, and book again."),
+	[NOTE_DELAY] =
+		N_("To make room, delay the aircraft's later legs, so "
+		   "that the next take-off is at {0}. Then book the lost "
+		   "flights again."),
 	[NOTE_TOO_FAR] =
 		N_("A flight that is not confirmed, or whose two slots "
 		   "overlap, moves by less than a day at a time."),

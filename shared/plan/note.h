@@ -55,6 +55,7 @@ struct plan_window {
 	X(DISPLACES, "displaces")                                              \
 	X(UNCONFIRMED, "unconfirmed")                                          \
 	X(NO_ROOM, "no_room")                                                  \
+	X(DELAY, "delay") /* `subject` makes room if it moves to `other` */    \
 	X(TOO_FAR, "too_far")                                                  \
 	X(TAKEN, "slot_taken")                                                 \
 	X(CLOSED, "pad_closed")                                                \

@@ -23,6 +23,7 @@ struct trip_search {
 	struct trip_leg *legs;
 	size_t count;
 	const struct half *before, *after; /* around the trip, or NULL */
+	struct half *barrier; /* the trip cannot come after this take-off */
 };
 
 static void set_start(const struct trip_leg *leg, time_ms start)
@@ -186,8 +187,10 @@ static bool suits(const struct trip_search *self, bool is_wished)
 		return true;
 	if (before == NULL)
 		return after == NULL || after->port == first->port ||
-		       request->action == PLAN_REBOOK ||
-		       self->legs[0].wished > self->draft->now;
+		       (request->action == PLAN_REBOOK
+				       ? after->row != NULL
+				       : self->legs[0].wished >
+						 self->draft->now);
 	if (is_wished)
 		return before->port == first->port ||
 		       !half_is_landing(before) ||
@@ -198,6 +201,33 @@ static bool suits(const struct trip_search *self, bool is_wished)
 			       after->want.start));
 }
 
+/* True if the aircraft cannot get to the take-off that ends this pause without
+ * the lost trip, or without an earlier one that is left out. A later pause
+ * would then follow a flight that cannot be flown, and pay for its turnaround.
+ */
+static bool is_barrier(const struct trip_search *self)
+{
+	struct plan_draft *draft = self->draft;
+	const struct plan_request *request = draft->request;
+	const struct trip_leg *leg = &self->legs[0];
+	const struct half *after = self->after, *landed = self->before;
+
+	if (request->action != PLAN_REBOOK || request->is_carried ||
+		request->allows_jumps || !half_is_take_off(after) ||
+		after->row == NULL)
+		return false;
+	if (after->is_stranded &&
+		!port_is_night(after->port, after->want.start, leg->wished))
+		return true;
+
+	if (landed == NULL)
+		landed = past_last_landing(draft, after->aircraft);
+	return after->want.start > leg->wished &&
+	       after->port != leg->first->port &&
+	       (landed == NULL || landed->port != after->port) &&
+	       need_record(draft, after) && half_can_change(after);
+}
+
 /* Try each pause in the aircraft's day, from the wished time on. */
 static bool fit_trip(
 	struct trip_search *self, const struct halves *day, bool is_strict)
@@ -205,13 +235,16 @@ static bool fit_trip(
 	time_ms wished = self->legs[0].wished;
 	bool is_wished = true;
 
-	for (size_t i = 0;
-		i <= day->count && draft_spend(self->draft, self->count); i++) {
-		const struct half *after =
-			i < day->count ? day->items[i] : NULL;
+	self->barrier = NULL;
+	for (size_t i = 0; i <= day->count && self->barrier == NULL &&
+			   draft_spend(self->draft, self->count);
+		i++) {
+		struct half *after = i < day->count ? day->items[i] : NULL;
 
 		self->before = i > 0 ? day->items[i - 1] : NULL;
 		self->after = after;
+		if (is_barrier(self))
+			self->barrier = after;
 		if (after != NULL &&
 			(half_is_landing(after) ||
 				after->want.start <=
@@ -329,6 +362,56 @@ static void note_delay(const struct trip_search *self)
 				late != NULL ? late : legs[0].first, NULL));
 }
 
+/* Return by how much a take-off must be delayed for the trip to fit before it,
+ * or 0. The stop before that take-off keeps its length. */
+static time_ms find_delay(struct trip_search *self, const struct half *before,
+	const struct half *next)
+{
+	const struct trip_leg *leg = &self->legs[self->count - 1];
+
+	self->before = before;
+	self->after = NULL;
+	set_start(&self->legs[0], self->legs[0].wished);
+	if (!fit_between(self))
+		return 0;
+
+	time_ms by_ms = latest_of(leg->first->want.start - leg->wished,
+		leg->last->want.end + port_buffers(leg->last->port) -
+			next->want.start);
+	return (by_ms + LOCAL_MINUTE_MS - 1) / LOCAL_MINUTE_MS *
+	       LOCAL_MINUTE_MS;
+}
+
+/* Propose to delay the later legs of a lost trip's working day. */
+static void propose_delay(struct trip_search *self, const struct halves *day)
+{
+	struct plan_draft *draft = self->draft;
+	time_ms wished = self->legs[0].wished;
+	size_t i = 0;
+
+	while (i < day->count && (!half_is_take_off(day->items[i]) ||
+					 day->items[i]->want.start <= wished))
+		i++;
+
+	const struct half *next = i < day->count ? day->items[i] : NULL;
+	if (next == NULL || next->row == NULL || !need_record(draft, next) ||
+		!half_can_change(next))
+		return;
+
+	time_ms by_ms =
+		find_delay(self, i > 0 ? day->items[i - 1] : NULL, next);
+	if (by_ms <= 0 ||
+		port_is_night(next->port, self->legs[self->count - 1].wished,
+			next->want.start + by_ms))
+		return;
+
+	struct plan_note *note =
+		draft_note(draft, PLAN_WARNING, NOTE_DELAY, NULL, NULL);
+	note->flight = self->legs[self->count - 1].first->flight;
+	note->subject = note->other = half_window(next, next->want);
+	note->other.start = note->other.end = next->want.start + by_ms;
+}
+
 /* Without free times, a booking keeps its wish, which then shows the obstacle.
  */
 static void give_up(struct trip_search *self)
@@ -420,6 +503,11 @@ static void search_trip(struct plan_draft *draft, size_t from)
 		note_delay(&self);
 	} else {
 		give_up(&self);
+		if (draft->request->action == PLAN_REBOOK &&
+			(self.barrier == NULL || !self.barrier->is_stranded))
+			propose_delay(&self, &day);
+		if (self.barrier != NULL)
+			self.barrier->is_stranded = true;
 	}
 	free(self.legs);
 	free(day.items);

@@ -5,7 +5,7 @@
 
 #include "dispatcher.h"
 
-enum { WORDS_MAX = 48, ROWS_MAX = 16 };
+enum { WORDS_MAX = 80, ROWS_MAX = 16 };
 
 AROUND_EACH(ledger_open, ledger_close);
 
@@ -349,7 +349,7 @@ static void run_line(const char *rest)
 TEST(each_scene_has_its_result)
 {
 	FILE *file = fopen(PERCH_SOURCE "/tests/unit/plan/scenes.txt", "r");
-	char line[256], whole[256];
+	char line[512], whole[512];
 
 	assert_non_null(file);
 	for (int number = 1; fgets(line, sizeof(line), file) != NULL;
