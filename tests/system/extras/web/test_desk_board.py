@@ -80,6 +80,7 @@ CUT = """
 return [...document.querySelectorAll("[data-bar] b")]
     .filter((route) => route.scrollWidth > route.clientWidth).map((route) => route.textContent);
 """
+HAS_ALARM = "return document.querySelector('#alarm > *').checkVisibility()"
 IS_ON_TOP = """
 const element = document.querySelector(arguments[0]);
 const {left, bottom} = element.getBoundingClientRect();
@@ -261,7 +262,7 @@ def a_closure_is_mended(cluster, board, rows, is_accessible):
         board.sees("#lost", text)
     board.sees("#alerts [data-risk=elsewhere]", "The aircraft lands at kansai")
     board.has(bar(rows[-2]) + ".bad")
-    assert not board.read("#notices .bad"), "a notice repeats the board"
+    assert not board.run(HAS_ALARM), "an alarm repeats the board"
     is_accessible(board)
 
     board.press("[name=again]")
@@ -617,7 +618,7 @@ def an_aircraft_without_a_pad_comes_first(cluster, board, landing):
     assert row["pad"] == "A"
     assert row["start"] < board.run("return Date.now()"), "a fast clock has chosen the window"
     board.run("Date.now = wall")
-    assert not board.read("#notices .bad")
+    assert not board.read("#notices .bad, #alarm *")
 
 
 def a_port_sees_the_aircraft_and_moves_none(cluster, board, landing):
@@ -643,7 +644,7 @@ def an_ended_flight_is_not_in_the_air(cluster, board, landing):
     board.become("alice")
     board.go("flights?flight=" + landing)
     board.has(".flight[data-state=given_up] .fly")
-    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #notices .bad")
+    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #alarm *")
 
 
 def test_a_flight_loses_its_pad():

@@ -16,7 +16,9 @@ from cluster import Cluster, until
 from desk_tab import SETBACK, Tab
 
 HOSTILE = "<img src=x onerror=alert(1)>"
-DAY, LATER = (time.strftime("%Y-%m-%d", time.gmtime(time.time() + days * 86400)) for days in (3, 6))
+DAY, LATER, NEXT = (
+    time.strftime("%F", time.gmtime(time.time() + days * 86400)) for days in (3, 6, 7)
+)
 
 LIMITS = """
 import("/desk/wire.js").then(({openTx}) => arguments[0](openTx(sent).ops.map(
@@ -211,7 +213,7 @@ def a_wrong_clock_is_named(tab):
 
 
 def setbacks_are_told(cluster, tab):
-    """At once in any view, or else when the desk is opened again; and once."""
+    """At once in any view, also when the desk is opened again, until they are dismissed."""
     ids = [
         book(cluster, at(hour + ":00"), at(hour + ":30"), "JA" + hour)[1][0]
         for hour in ("16", "18")
@@ -219,7 +221,7 @@ def setbacks_are_told(cluster, tab):
     tab.choose(ids[1])
     tab.go("book")
     cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('16:00')} --tier 3")
-    tab.sees("#notices .bad.can-wait", "16:00 (UTC+9): Displaced")
+    tab.sees("#alarm .warn", "16:00 (UTC+9): Displaced")
     tab.sounds(SETBACK)
 
     page = tab.driver.current_url
@@ -230,15 +232,63 @@ def setbacks_are_told(cluster, tab):
         HOSTILE,
     )
     tab.driver.get(page)
-    tab.sees("#notices .bad", "18:00 (UTC+9): Revoked. haneda, pad A is closed until")
-    assert len(tab.read("#notices .bad")) == 1, tab.read("#notices")
-    tab.go("flights")
+    tab.sees("#alarm", "More flights are lost or changed (1)")
+    tab.looks("alarm")
+    tab.press("#alarm a")
     tab.sees("#lost", HOSTILE)
-    assert not tab.read("#notices .bad"), "a notice repeats the board"
-    tab.choose(ids[0])
     tab.has(f'[data-flight="{ids[0]}"][data-state=preempted]')
     tab.looks("flights")
-    tab.close_notices()
+
+    tab.press(".flight [name=dismiss]")
+    tab.sees("#lost", "Lost flights: 1.")
+    tab.go("book")
+    tab.reload()
+    tab.sees("#alarm", "18:00 (UTC+9): Revoked. haneda, pad A is closed until")
+    tab.press("#alarm [name=dismiss]")
+    assert not tab.read("#alarm *")
+
+
+def a_lost_loop_is_booked_again(cluster, tab):
+    """Its first destination closes. Afterwards, a browser that has stored nothing shows no alarm."""
+
+    def leg(origin, goal, start, arrive, day=LATER):
+        return cluster.wallet(
+            "alice",
+            f"pair --port {origin} --pad A --from {at(start, day)} --to-port {goal} --to-pad A "
+            f"--arrive {at(arrive, day)} --aircraft JA30 --max-price 5000JPY",
+        )
+
+    leg("haneda", "naha", "15:00", "15:15")
+    leg("naha", "kansai", "15:30", "15:45")
+    leg("kansai", "haneda", "16:00", "16:15")
+    times = f"--from {at('15:00', LATER)} --until {at('17:00', LATER)}"
+    cluster.wallet("naha", f"close-pad --port naha --pad A {times} --reason wind")
+    tab.awaits(leg("haneda", "naha", "09:00", "09:15", NEXT))
+    tab.go("flights")
+    tab.sees("#lost", "Lost flights: 2.")
+
+    tab.press("#lost [name=again]")
+    tab.sees("#side [name=delay]", "Delay the later legs by 1 h 45 min")
+    assert not tab.read("#side .sign")
+    tab.looks("delay-offer")
+    tab.press("#side [name=delay]")
+    tab.sees(".change .sentences", "17:45")
+    tab.looks("delay")
+    tab.press(".change .sign")
+    until(lambda: not tab.read(".change, #job"), 20, "the form closes")
+    tab.press("#lost [name=again]")
+    tab.sees("#side .sentences", "New flights: 2.")
+    tab.sees("#side .sentences", "haneda A 16:45")
+    tab.looks("rebook")
+    tab.press("#side .sign")
+    until(lambda: not tab.read("#lost, #job"), 20, "no flight is lost")
+
+    tab.go("book")
+    tab.run("localStorage.clear()")
+    tab.reload()
+    tab.sees("#alarm", "JA16")  # only the two dismissed losses are back
+    tab.sees("#alarm", "More flights are lost or changed (1)")
+    assert not tab.read("#notices .bad")
 
 
 def files_are_saved(tab, cancelled):
@@ -282,5 +332,6 @@ def test_desk_flights():
         a_wrong_clock_is_named(tab)
         setbacks_are_told(cluster, tab)
         files_are_saved(tab, cancelled)
+        a_lost_loop_is_booked_again(cluster, tab)
         assert not tab.read("main img"), "texts stay texts"
         tab.check_console()

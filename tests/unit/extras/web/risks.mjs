@@ -2,19 +2,8 @@
 //
 // test: ci
 import assert from "node:assert/strict";
-import {readFileSync} from "node:fs";
 import test from "node:test";
-
-// The desk's imports need a page. So a module gets what it uses here as globals.
-function load(name, globals) {
-  const path = `../../../../services/extras/web/page/desk/${name}.js`;
-  const source = readFileSync(new URL(path, import.meta.url), "utf8");
-  Object.assign(globalThis, globals);
-  return import(
-    "data:text/javascript," +
-      encodeURIComponent(source.replace(/^import [^;]*;/gm, ""))
-  );
-}
+import {load} from "../../../support/extras/desk_module.mjs";
 
 const HOUR = 3600000;
 const [first, never] = [(text) => text, () => false];

@@ -27,10 +27,9 @@ function lastClosure(pad, start, end) {
  * that has begun, the present counts.
  * @param {Port | undefined} port
  * @param {{pad?: string, start?: number, end?: number}} slot
- * @param {"moment" | "fullMoment"} [form] of the time
  * @returns {string}
  */
-export function closedText(port, {pad, start, end}, form = "moment") {
+export function closedText(port, {pad, start, end}) {
   if (!port) return "";
   const now = Date.now();
   const closures = port.pads.map((one) =>
@@ -47,7 +46,7 @@ export function closedText(port, {pad, start, end}, form = "moment") {
     until = Math.ceil(closure.until / MINUTE) * MINUTE;
   const text =
     until < NO_END
-      ? say("{0} is closed until {1}.", place, clockOf(port.name)[form](until))
+      ? say("{0} is closed until {1}.", place, clockOf(port.name).moment(until))
       : say("{0} is closed until further notice.", place);
   return closure.reason
     ? `${text} ${say("Reason: {0}.", isolated(closure.reason))}`

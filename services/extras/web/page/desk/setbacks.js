@@ -1,41 +1,34 @@
-// Tell an operator that a flight was displaced, moved or otherwise lost: at once,
-// or when the desk is opened again. A setback that the board shows gets no notice.
-//
-// The browser stores which setbacks a visible page has told, and which flights
-// were live. So it also notices a flight that the server no longer lists.
-import {loadPort} from "../common/api.js";
+// A setback is a change of a flight that its operator has not asked for. This file
+// decides which setbacks still need the dispatcher, and has the words for them.
 import {isolated, portName} from "../common/names.js";
-import {N_, say, sayStored, sayWord, storedText} from "../common/words.js";
+import {N_, isVacated, say, sayWord} from "../common/words.js";
 import {isGivenUp} from "./airborne.js";
 import {closedText} from "./closed.js";
 import {isLive} from "./flight_list.js";
-import {clockOf, DAY, HOUR, loadClock} from "./local.js";
-import {recall, remember} from "./memory.js";
-import {followPorts} from "./port_list.js";
+import {isNight, isUnfinished} from "./legs.js";
+import {HOUR, clockOf} from "./local.js";
 import {unansweredText} from "./readiness.js";
-import {signal} from "./signals.js";
 /** @import {FlightChange, Port} from "#openapi" */
-/** @import {StoredText, Text} from "../common/words.js" */
-/** @import {Flight, FlightList, Row} from "./flight_list.js" */
-/** @import {Desk} from "./main.js" */
+/** @import {Flight, Row} from "./flight_list.js" */
 
 /**
- * @typedef {{id: string, route: StoredText, port: string, start: number, end:
- *   number}} Brief
+ * @typedef {object} Circumstances
+ * @property {Set<string>} dismissed the results of setbackKey() that the user has dismissed
+ * @property {number} now
+ * @property {(lost: Flight) => number} reopensAt the end of the closure of the whole
+ *   port that has cost this flight; 0: none
  */
-
-/** @typedef {{brief: Brief, leg?: Row, key?: string}} News */
-
-const NOTICES_MAX = 2; // at one time; one more counts the others
-const OPEN_MAX = 16; // more notices than the page holds
-const LIVE_MAX = 500; // so many of the next flights are stored
 
 /**
  * Return a lost flight's slot at the port that has closed, and that port as it is now.
- * watchSetbacks() sets this.
  * @type {(row: Row) => [Port?, Row?]}
  */
 let closedSlotOf = () => [];
+
+/** @param {typeof closedSlotOf} find */
+export function explainClosures(find) {
+  closedSlotOf = find;
+}
 
 /**
  * @param {Row[]} legs
@@ -82,6 +75,150 @@ export const hitLeg = ({legs}) =>
         Number(isLive(a)) - Number(isLive(b)),
     )[0];
 
+/**
+ * Like hitLeg(), but undefined after a later change, such as a new clearance. A move
+ * lasts as long as its slot.
+ * @param {Flight} flight
+ * @returns {Row | undefined}
+ */
+export function currentHit(flight) {
+  const hit = hitLeg(flight);
+  return hit && (hit.setback.height === hit.change.height || hit.setback.moved)
+    ? hit
+    : undefined;
+}
+
+/**
+ * Return a text that identifies the newest setback of a flight.
+ * @param {Flight} flight
+ * @returns {string}
+ */
+export const setbackKey = (flight) =>
+  `${flight.id} ${hitLeg(flight).setback.height}`;
+
+/**
+ * Red means "act now": from an hour before the take-off until the flight's end.
+ * @param {Flight} flight
+ * @param {number} now
+ * @returns {boolean}
+ */
+export const isUrgent = ({legs}, now) =>
+  legs.some((leg) => leg.airborne && isUnfinished(leg)) ||
+  (legs[0].start < now + HOUR &&
+    (now < legs.at(-1).end || legs.some(isUnfinished)));
+
+// ---- lost flights, and their rebookings ----
+
+/**
+ * True if a setback has ended a flight before its landing.
+ * @param {Flight} flight
+ * @returns {boolean}
+ */
+export function isLost(flight) {
+  const hit = hitLeg(flight),
+    last = flight.legs.at(-1);
+  return (
+    Boolean(hit) &&
+    !isLive({state: hit.setback.to}) &&
+    !flight.legs.some(isUnfinished) &&
+    !(last.state === "released" || isVacated(last) || isGivenUp(last))
+  );
+}
+
+/**
+ * True if a flight has the aircraft and the ports of a lost flight, or may have been
+ * booked with them before it got a spare aircraft or went to its alternate.
+ * @param {Flight} flight
+ * @param {Flight} lost
+ */
+function hasRouteOf({legs}, lost) {
+  const [first, last] = [legs[0], legs.at(-1)],
+    [oldFirst, oldLast] = [lost.legs[0], lost.legs.at(-1)];
+  const isDiverted =
+    Boolean(last.setback?.moved) ||
+    (first.cleared_in > 0 && last.granted_in > first.cleared_in);
+  return (
+    legs.length === lost.legs.length &&
+    first.port === oldFirst.port &&
+    (first.aircraft === oldFirst.aircraft || first.reassigned_in > 0) &&
+    (last.port === oldLast.port ||
+      (last.port === oldLast.alternate_port && isDiverted))
+  );
+}
+
+/**
+ * True if a take-off is on a later working day than a time.
+ * @param {Row} takeOff
+ * @param {number} start
+ */
+function isOnLaterDay(takeOff, start) {
+  const {date} = clockOf(takeOff.port);
+  return isNight({start}, takeOff) && date(start) !== date(takeOff.start);
+}
+
+/**
+ * True if a flight can be the rebooking of a lost flight; the ledger does not link the
+ * two. It was booked after the loss, on the same route and for the same working day.
+ * A later day counts only if no earlier one is possible, and if the flight does not
+ * repeat one of the lost flight's day.
+ * @param {Flight} flight
+ * @param {Flight} lost
+ * @param {Flight[]} flights
+ * @param {Circumstances} circumstances
+ */
+function canReplace(flight, lost, flights, {now, reopensAt}) {
+  const [takeOff] = flight.legs,
+    [old] = lost.legs;
+  if (
+    !hasRouteOf(flight, lost) ||
+    takeOff.booked_in <= hitLeg(lost).setback.height ||
+    isOnLaterDay(old, takeOff.start)
+  )
+    return false;
+  if (!isOnLaterDay(takeOff, old.start)) return true;
+  if (isOnLaterDay(takeOff, Math.max(now, reopensAt(lost)))) return false;
+
+  const {date, time} = clockOf(old.port);
+  return !flights.some(
+    (model) =>
+      hasRouteOf(model, lost) &&
+      date(model.legs[0].start) === date(old.start) &&
+      time(model.legs[0].start) === time(takeOff.start),
+  );
+}
+
+/**
+ * Return the flights whose setbacks are not settled. The user can dismiss any setback.
+ * A loss is also settled by its rebooking, even if that is cancelled or lost in turn.
+ * Each rebooking settles one loss: as in the planner, the nearest one before it.
+ * @param {Flight[]} flights all of the operator, in order of start
+ * @param {Circumstances} circumstances
+ * @returns {Flight[]}
+ */
+export function unsettledFlights(flights, circumstances) {
+  const hit = flights.filter(
+    (one) => currentHit(one) && !circumstances.dismissed.has(setbackKey(one)),
+  );
+  const lost = new Set(hit.filter(isLost));
+  const since = Math.min(...[...lost].map((one) => hitLeg(one).setback.height));
+  const booked = flights
+    .filter(({legs}) => legs[0].booked_in > since)
+    .sort((a, b) => a.legs[0].booked_in - b.legs[0].booked_in);
+
+  for (const flight of booked) {
+    const replaced = [...lost].filter((one) =>
+      canReplace(flight, one, flights, circumstances),
+    );
+    lost.delete(
+      replaced.findLast(({legs}) => legs[0].start <= flight.legs[0].start) ??
+        replaced[0],
+    );
+  }
+  return hit.filter((one) => lost.has(one) || one.legs.some(isUnfinished));
+}
+
+// ---- words ----
+
 const SETBACKS = {
   preempted: N_("Displaced by a flight of higher priority. Book another time."),
   closed: N_("Revoked, because a pad was closed. Book another time or pad."),
@@ -121,18 +258,16 @@ const closureText = ({closed_port: port, reason}) =>
 /**
  * Describe a setback by the slot that it has hit, wherever the leg is now.
  * @param {Row} row
- * @param {"span" | "fullSpan"} [form] of its times
  * @returns {string}
  */
-export function setbackText(row, form = "span") {
+export function setbackText(row) {
   if (row.withdrawn) return say("Ended after its clearance was withdrawn.");
   if (row.unanswered) return unansweredText(row);
 
   const {setback} = row,
     {port, pad, start, end} = setback;
   const [closed, slot] = isClosedOut(row) ? closedSlotOf(row) : [];
-  const closure =
-    slot && closedText(closed, slot, form === "span" ? "moment" : "fullMoment");
+  const closure = slot && closedText(closed, slot);
   if (closure) return `${say("Revoked.")} ${closure}`;
 
   const text = sayWord(
@@ -140,7 +275,7 @@ export function setbackText(row, form = "span") {
     setbackWord(setback),
     portName(port),
     pad,
-    clockOf(port)[form](start, end),
+    clockOf(port).span(start, end),
   );
   return setback.reason ? `${text} ${closureText(setback)}` : text;
 }
@@ -154,194 +289,3 @@ export const portsToCall = ({setback}) =>
   ["contingent", "unblocked", "emergency_ended"].includes(setbackWord(setback))
     ? [setback.port]
     : [];
-
-/**
- * True if the pilot's view follows this landing, and so has the news as its head.
- * @param {News} news
- * @param {FlightList} list
- */
-const isFlown = ({leg}, list) =>
-  leg?.airborne &&
-  list.flightOf(leg.reservation).legs.find(isLive) === leg &&
-  location.hash === "#pilot?reservation=" + leg.reservation;
-
-/**
- * Red means "act now": from an hour before the take-off until the flight's end.
- * @param {News} news
- * @param {number} now
- */
-const isUrgent = ({brief: {start, end}, leg}, now) =>
-  leg?.airborne || (start < now + HOUR && (now < end || (leg && isLive(leg))));
-
-/** @param {News} news */
-const newsText = ({brief: {route, port, start}, leg}) =>
-  [leg?.aircraft, sayStored(route), clockOf(port).fullMoment(start)]
-    .filter(Boolean)
-    .join(", ") +
-  ": " +
-  (leg
-    ? setbackText(leg, "fullSpan")
-    : say(
-        "This flight is no longer listed, and the reason is unknown. See the flight log.",
-      ));
-
-/**
- * @param {Desk} desk
- * @param {FlightList} list
- * @param {() => void} drawBoard calls setShown() if the board is visible
- */
-export function watchSetbacks(desk, list, drawBoard) {
-  const name = "flights " + desk.party.key.hex;
-  /** @type {{told: string[], live: Brief[]}} */
-  const stored = JSON.parse(recall("localStorage", name)) ?? {
-    told: [],
-    live: [],
-  };
-  const told = new Set(stored.told); // "id height"
-  let {live} = stored;
-  /** @type {Flight[] | null} */
-  let checked = null;
-  /** @type {Set<string>} */
-  let shown = new Set(); // the ids of the flights whose setbacks the board shows
-  /** @type {{news: News[], close: () => void}[]} */
-  let notices = [];
-  const closed = followPorts(desk, drawBoard);
-  closedSlotOf = ({reservation, setback: {closed_port: name}}) => [
-    closed.ports.get(name),
-    list.flightOf(reservation)?.legs.findLast(({port}) => port === name),
-  ];
-
-  /** @param {Flight} flight */
-  const briefOf = ({id, legs}) => ({
-    id,
-    route: storedText(() => routeOf(legs)),
-    port: legs[0].port,
-    start: legs[0].start,
-    end: legs.at(-1).end,
-  });
-
-  /**
-   * @param {News[]} news
-   * @param {Text} text
-   * @param {string[]} [ports]
-   */
-  function notify(news, text, ports) {
-    const isRed = news.some((one) => isUrgent(one, desk.now()));
-    notices = [
-      ...notices.slice(-OPEN_MAX),
-      {news, close: desk.notify(text, isRed ? "bad" : "bad can-wait", ports)},
-    ];
-  }
-
-  /**
-   * A notice is written once, so it waits for the closure's end.
-   * @param {string} port
-   */
-  async function loadClosed(port) {
-    const [record] = await Promise.all([loadPort(port), loadClock(port)]);
-    if (record) closed.ports.set(port, record);
-  }
-
-  /** @param {News[]} all */
-  async function tell(all) {
-    if (all.length === 0) return;
-    drawBoard();
-    const news = all.filter(
-      (one) => !shown.has(one.brief.id) && !isFlown(one, list),
-    );
-    const first = news.slice(0, NOTICES_MAX),
-      rest = news.slice(NOTICES_MAX);
-    await Promise.allSettled(
-      first.flatMap(({brief, leg}) => [
-        ...[brief, leg ?? brief].map(({port}) => loadClock(port)),
-        leg && isClosedOut(leg) && loadClosed(leg.setback.closed_port),
-      ]),
-    );
-
-    signal("setback");
-    for (const one of first)
-      notify([one], () => newsText(one), one.leg && portsToCall(one.leg));
-    if (rest.length > 0)
-      notify(rest, () =>
-        say(
-          "More flights are lost or changed ({0}). See My flights.",
-          rest.length,
-        ),
-      );
-  }
-
-  /**
-   * Close the notices that the board repeats.
-   * @param {Flight[]} flights
-   */
-  function setShown(flights) {
-    shown = new Set(flights.map(({id}) => id));
-    closeOld();
-  }
-
-  // The notice of a lost slot would mislead a pilot who has another slot by now.
-  function closeOld() {
-    const old = notices.filter(({news}) =>
-      news.every(
-        ({brief, leg, key}) =>
-          shown.has(brief.id) || (leg?.airborne && !told.has(key)),
-      ),
-    );
-    notices = notices.filter((one) => !old.includes(one));
-    old.forEach(({close}) => close());
-  }
-
-  /** @param {Flight[]} flights */
-  function findNews(flights) {
-    const now = Date.now();
-    const listed = new Set(
-      flights.flatMap(({legs}) => legs.map((leg) => leg.reservation)),
-    );
-    const hits = flights
-      .filter(hitLeg)
-      .map((flight) => ({brief: briefOf(flight), leg: hitLeg(flight)}))
-      .filter(({brief}) => brief.end > now - DAY)
-      .map((hit) => ({
-        ...hit,
-        key: `${hit.leg.reservation} ${hit.leg.setback.height}`,
-      }));
-    closed.need(
-      hits
-        .filter(({leg}) => isClosedOut(leg))
-        .map(({leg}) => leg.setback.closed_port),
-    );
-    const gone = live.filter(
-      ({id, end}) => list.isComplete && end > now && !listed.has(id),
-    );
-
-    const news = [
-      ...hits.filter(({key}) => !told.has(key)),
-      ...gone.map((brief) => ({brief})),
-    ];
-    told.clear();
-    hits.forEach(({key}) => told.add(key));
-    live = flights
-      .filter(({legs}) => legs.some(isLive))
-      .slice(0, LIVE_MAX)
-      .map((flight) => ({
-        ...briefOf(flight),
-        id: flight.legs.findLast(isLive).reservation,
-      }));
-    return news;
-  }
-
-  // Nobody reads a hidden tab, and it may be closed unseen.
-  function save() {
-    if (checked && !document.hidden)
-      remember("localStorage", name, JSON.stringify({told: [...told], live}));
-  }
-
-  document.addEventListener("visibilitychange", save);
-  list.watch(() => {
-    if (list.flights === checked) return;
-    checked = list.flights;
-    tell(findNews(checked)).then(closeOld);
-    save();
-  });
-  return {setShown};
-}

@@ -1,11 +1,13 @@
 // The flights that need the dispatcher, each with a button that shows its card.
 import {classes, el} from "../../common/dom.js";
-import {number, say} from "../../common/words.js";
+import {groupBy} from "../../common/lists.js";
+import {N_, number, say} from "../../common/words.js";
 import {callShape} from "../call.js";
 import {isUnfinished} from "../legs.js";
 import {clockOf} from "../local.js";
 import {button} from "../plan/forms.js";
-import {needsAttention, riskClass} from "./risks.js";
+import {hitLeg, isLost, isUrgent, setbackText} from "../setbacks.js";
+import {needsAttention, riskClass, setbackRisk} from "./risks.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Flight} from "../flight_list.js" */
 /** @import {Clock} from "../local.js" */
@@ -14,7 +16,8 @@ import {needsAttention, riskClass} from "./risks.js";
 /** @typedef {{flight: Flight, risk: Risk}} Alert */
 /** @typedef {{clock: Clock, pick: (id: string) => void}} Board */
 
-export const ALERTS_MAX = 50;
+const ALERTS_MAX = 50;
+const NAMED_MAX = 3; // aircraft, and reasons, that the banner of lost flights names
 
 /** @param {Risk} risk */
 const rank = ({word, mood}) =>
@@ -78,6 +81,87 @@ export const alertsShape = (id, title, alerts, board) =>
       alerts.slice(0, ALERTS_MAX).map((one) => alertShape(one, board)),
     ),
   ];
+
+/**
+ * @param {Flight[]} flights
+ * @param {(flights: Flight[]) => void} dismiss
+ * @returns {Child}
+ */
+export const dismissShape = (flights, dismiss) =>
+  button(
+    "dismiss",
+    flights.length > 1 ? say("Dismiss all") : say("Dismiss"),
+    () => dismiss(flights),
+  );
+
+/**
+ * @param {Flight[]} lost
+ * @param {Board} board
+ * @param {Child} buttons
+ */
+function lostShape(lost, {pick}, buttons) {
+  const isRed = lost.some((one) => isUrgent(one, Date.now()));
+  const reasons = new Set(lost.map((one) => setbackText(hitLeg(one))));
+  return el(
+    "div",
+    {
+      key: "lost",
+      id: "lost",
+      class: classes("message banner", isRed ? "bad" : "warn"),
+    },
+    el(
+      "p",
+      {},
+      el("strong", {}, say("Lost flights: {0}.", number(lost.length))),
+      " ",
+      [...groupBy(lost, ({legs}) => legs[0].aircraft)]
+        .slice(0, NAMED_MAX)
+        .map(([aircraft, [{id}]]) => [
+          button("show", aircraft ?? say("No aircraft"), () => pick(id), {
+            key: id,
+            class: "link",
+          }),
+          " ",
+        ]),
+      [...reasons].slice(-NAMED_MAX).join(" "),
+    ),
+    buttons,
+  );
+}
+
+/**
+ * Describe the banners for unsettled setbacks: changed flights, then lost flights.
+ * @param {Flight[]} flights
+ * @param {Board & {again: Child, dismiss: (flights: Flight[]) => void}} board
+ * @returns {Child}
+ */
+export function setbacksShape(flights, board) {
+  const lost = flights.filter(isLost),
+    changed = flights.filter((one) => !isLost(one));
+  return [
+    changed.length > 0 &&
+      el(
+        "div",
+        {key: "changed", class: "message warn banner"},
+        el(
+          "div",
+          {class: "stack"},
+          alertsShape(
+            "changed",
+            N_("Changed by others: {0}"),
+            changed.map((flight) => ({
+              flight,
+              risk: setbackRisk(hitLeg(flight)),
+            })),
+            board,
+          ),
+        ),
+        dismissShape(changed, board.dismiss),
+      ),
+    lost.length > 0 &&
+      lostShape(lost, board, [board.again, dismissShape(lost, board.dismiss)]),
+  ];
+}
 
 /**
  * Describe a risk for the flight's card.

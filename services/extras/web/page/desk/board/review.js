@@ -41,6 +41,7 @@ import {purposesOf} from "./rest.js";
  * @property {Request} [request] the board marks its selection
  * @property {(offer: Offer) => Child} fields
  * @property {() => Promise<Offer>} plan
+ * @property {(note: PlanNote) => Child} [remedy] a button for a warning
  * @property {string} [action] the button of the flight's card below which it appears
  * @property {boolean} [isRest] it takes the place of a job that has stopped
  */
@@ -399,6 +400,7 @@ export function openReview(
         ),
       textsShape("risks", "bad", dangers),
       textsShape("warnings", "warn", warnings),
+      task.remedy && offer.notes.map(task.remedy),
       obstacles.length === 0 &&
         textsShape("notes", "", noteTexts(offer, "remark")),
       isAsking &&

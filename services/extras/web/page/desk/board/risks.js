@@ -17,10 +17,10 @@ import {
   isUnfinished,
   ownLength,
 } from "../legs.js";
-import {DAY, HOUR, clockOf} from "../local.js";
+import {HOUR, clockOf} from "../local.js";
 import {endsTooSoon, tooSoonText} from "../party.js";
 import {isUnready, readinessText} from "../readiness.js";
-import {hitLeg, portsToCall, setbackText} from "../setbacks.js";
+import {currentHit, hitLeg, portsToCall, setbackText} from "../setbacks.js";
 import {speedWarning} from "../speed.js";
 import {canTakeOff} from "../start.js";
 import {stoppedText} from "../stops.js";
@@ -33,8 +33,6 @@ import {stoppedText} from "../stops.js";
  * "bad": the flight cannot go as it is booked. `ports`: those that the text says to call.
  * @typedef {{word: string, mood: "bad" | "warn", text: string, ports?: string[]}} Risk
  */
-
-const MISSED_MS = 12 * HOUR; // a lost flight is offered again for so long
 
 const REQUESTS = {
   asked_start: N_(
@@ -63,30 +61,13 @@ export const isDropped = ({legs}) =>
   );
 
 /**
- * Return the flights of one aircraft that were revoked, displaced or missed, and not booked
- * again. A flight that was booked afterwards, on the same route and within a day,
- * stands for one of them.
- * @param {Flight[]} flights in order of start
- * @returns {Flight[]}
+ * @param {Row} hit a leg with a setback
+ * @returns {Risk}
  */
-export function lostFlights(flights) {
-  const spare = new Set(flights);
-  return flights.filter((flight) => {
-    const {legs} = flight,
-      hit = isDropped(flight) && legs.length === 2 && hitLeg(flight);
-    if (!hit || !["revoked", "preempted", "no_show"].includes(hit.state))
-      return false;
-    const successor = [...spare].find(
-      ({legs: [takeOff, landing]}) =>
-        takeOff.booked_in > hit.setback.height &&
-        takeOff.port === legs[0].port &&
-        landing?.port === legs[1].port &&
-        Math.abs(takeOff.start - Math.max(legs[0].start, hit.setback.time)) <
-          DAY,
-    );
-    return !spare.delete(successor) && legs[0].start > Date.now() - MISSED_MS;
-  });
-}
+export const setbackRisk = (hit) => ({
+  ...bad("setback", setbackText(hit)),
+  ports: portsToCall(hit),
+});
 
 /**
  * A dispatcher must see what can start an aircraft, whichever device has asked.
@@ -387,18 +368,14 @@ export function risksOf(flight, {flights, ports, party}) {
   const {legs} = flight,
     [first] = legs,
     last = legs.at(-1),
-    hit = hitLeg(flight),
+    hit = currentHit(flight),
     at = flights.indexOf(flight);
   const isAhead = isPlanned(first) && first.movement === "departure";
   const next = flights.find((one, i) => i > at && isUnfinished(one.legs[0]))
     ?.legs[0];
 
   return [
-    hit &&
-      (hit.setback.height === hit.change.height || hit.setback.moved) && {
-        ...bad("setback", setbackText(hit)),
-        ports: portsToCall(hit),
-      },
+    hit && setbackRisk(hit),
     ...legs.filter(isUnfinished).flatMap((leg) => legRisks(leg, first, ports)),
     isAhead && first.aircraft && stopRisk(flights.slice(0, at), first, ports),
     withNoShowAdvice(readinessRisk(legs, ports), first),

@@ -4,7 +4,7 @@ import {el} from "../../common/dom.js";
 import {number, say, settings} from "../../common/words.js";
 import {flightList} from "../flight_list.js";
 import {isNight} from "../legs.js";
-import {DAY, clockOf} from "../local.js";
+import {DAY, HOUR, clockOf, length} from "../local.js";
 import {askPlanner, emptyOffer} from "../plan/ask.js";
 import {
   boardRequest,
@@ -18,9 +18,9 @@ import {
   stopsShape,
 } from "../plan/forms.js";
 import {readSchedule} from "../schedule.js";
-import {hitLeg, routeOf, setbackText} from "../setbacks.js";
-import {isDropped, lostFlights} from "./risks.js";
-/** @import {PlanFlight} from "#openapi" */
+import {routeOf} from "../setbacks.js";
+import {isDropped} from "./risks.js";
+/** @import {PlanFlight, PlanNote} from "#openapi" */
 /** @import {Flight, FlightList} from "../flight_list.js" */
 /** @import {Desk} from "../main.js" */
 /** @import {Offer} from "../plan/ask.js" */
@@ -29,6 +29,7 @@ import {isDropped, lostFlights} from "./risks.js";
 
 const HORIZON_MS = 30 * DAY; // the ledger grants nothing later
 const SERIES_MS = 28 * DAY; // by default, a series has four weeks
+const MISSED_MS = 12 * HOUR; // an older loss is not selected by default
 const MONDAY = Date.UTC(2024, 0, 1);
 const MONDAY_TO_FRIDAY = 0b11111;
 
@@ -210,18 +211,49 @@ export function importTask(desk, file, ask) {
 // ---- cancelled and lost flights ----
 
 /**
+ * It opens the form that delays a flight and the rest of its day.
+ * @typedef {(id: string, ms: number) => void} Delay
+ */
+
+/**
+ * Describe the button for the planner's proposal to delay the later legs.
+ * @param {Desk} desk
+ * @param {PlanNote} note
+ * @param {Delay} delay
+ */
+function delayShape(desk, {word, subject, other}, delay) {
+  const flight =
+    word === "delay" && flightList(desk).flightOf(subject.reservation);
+  if (!flight) return null;
+
+  const ms = other.start - subject.start;
+  return el(
+    "p",
+    {},
+    button(
+      "delay",
+      say("Delay the later legs by {0}", length(ms)),
+      () => delay(flight.id, ms),
+      {class: "primary"},
+    ),
+  );
+}
+
+/**
  * @param {Desk} desk
  * @param {Flight} flight
+ * @param {Delay} delay
  * @param {() => void} ask
  * @returns {Task}
  */
-export function rebookTask(desk, flight, ask) {
+export function rebookTask(desk, flight, delay, ask) {
   const request = boardRequest("rebook", flight, "flight"),
     edit = editorOf(request, ask);
   return {
     title: () => say("Book again"),
     request,
     plan: () => askPlanner(desk, request),
+    remedy: (note) => delayShape(desk, note, delay),
     fields: (offer) => [
       scopeShape(request, edit),
       seriesShape(request, edit),
@@ -231,19 +263,30 @@ export function rebookTask(desk, flight, ask) {
 }
 
 /**
- * Return the lost flights as trips: legs of one aircraft that follow each other.
+ * True for a lost flight that the planner can book again.
+ * @param {Flight} flight
+ * @returns {boolean}
+ */
+export const isRebookable = (flight) =>
+  flight.legs.length === 2 && isDropped(flight);
+
+/**
+ * Return lost flights as trips: legs of one aircraft that follow each other.
  * @param {FlightList} list
+ * @param {Flight[]} unsettled
  * @returns {Flight[][]}
  */
-export function lostTrips(list) {
+function lostTrips(list, unsettled) {
+  const lost = new Set(unsettled.filter(isRebookable));
   /** @type {Flight[][]} */
   const trips = [];
-  for (const flights of fleetOf(list).map(list.ofAircraft)) {
-    const lost = new Set(lostFlights(flights));
-    const day = flights.filter((one) => lost.has(one) || !isDropped(one));
+  for (const aircraft of new Set([...lost].map(({legs}) => legs[0].aircraft))) {
+    const day = list
+      .ofAircraft(aircraft)
+      .filter((one) => lost.has(one) || !isDropped(one));
     day.forEach((flight, i) => {
       if (!lost.has(flight)) return;
-      const landing = lost.has(day[i - 1]) && day[i - 1].legs[1],
+      const landing = aircraft && lost.has(day[i - 1]) && day[i - 1].legs[1],
         [takeOff] = flight.legs;
       if (
         landing &&
@@ -258,28 +301,25 @@ export function lostTrips(list) {
 }
 
 /**
- * Return the different reasons for which flights were lost.
- * @param {Flight[]} flights
- * @returns {string[]}
- */
-export const reasonsOf = (flights) => [
-  ...new Set(flights.map((flight) => setbackText(hitLeg(flight)))),
-];
-
-/**
  * @param {Desk} desk
+ * @param {() => Flight[]} unsettled
+ * @param {Delay} delay
  * @param {() => void} ask
  * @returns {Task}
  */
-export function againTask(desk, ask) {
+export function againTask(desk, unsettled, delay, ask) {
   const list = flightList(desk),
-    request = boardRequest("rebook");
-  /** @type {Set<string>} */
-  const unwanted = new Set(); // by the id of a trip's first flight
+    request = boardRequest("rebook"),
+    trips = () => lostTrips(list, unsettled());
+  /** @type {Map<string, boolean>} */
+  const ticks = new Map(); // by the id of a trip's first flight
+  /** @param {Flight[]} trip */
+  const isWanted = ([{id, legs}]) =>
+    ticks.get(id) ?? legs[0].start > Date.now() - MISSED_MS;
 
   async function plan() {
-    request.selected = lostTrips(list)
-      .filter(([{id}]) => !unwanted.has(id))
+    request.selected = trips()
+      .filter(isWanted)
       .flat()
       .map(({id}) => ({reservation: id}));
     return request.selected.length > 0
@@ -301,14 +341,16 @@ export function againTask(desk, ask) {
         el(
           "b",
           {},
-          `${first.aircraft}, ${clockOf(first.port).moment(first.start)}`,
+          [first.aircraft, clockOf(first.port).moment(first.start)]
+            .filter(Boolean)
+            .join(", "),
         ),
         el("br"),
         routeOf([first, ...trip.map(({legs}) => legs[1])]),
       ],
-      !unwanted.has(id),
-      (isWanted) => {
-        unwanted[isWanted ? "delete" : "add"](id);
+      isWanted(trip),
+      (isTicked) => {
+        ticks.set(id, isTicked);
         ask();
       },
     );
@@ -318,8 +360,9 @@ export function againTask(desk, ask) {
     title: () => say("Book again"),
     request,
     plan,
+    remedy: (note) => delayShape(desk, note, delay),
     fields: (shown) => [
-      el("div", {class: "stack long"}, lostTrips(list).map(tripShape)),
+      el("div", {class: "stack long"}, trips().map(tripShape)),
       stopsShape(request, editorOf(request, ask), shown),
     ],
   };
