@@ -5,7 +5,14 @@ import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
 import {NC_, N_, number, say, sayStored} from "../common/words.js";
 import {isInAir} from "./airborne.js";
-import {ALERTS_MAX, alertsOf, alertsShape, riskShape} from "./board/alerts.js";
+import {watchSetbacks} from "./alarms.js";
+import {
+  alertsOf,
+  alertsShape,
+  dismissShape,
+  riskShape,
+  setbacksShape,
+} from "./board/alerts.js";
 import {CARD_TASKS, confirmTask, reassignTask} from "./board/changes.js";
 import {addFleetSentences, openFleet} from "./board/fleet.js";
 import {openJobs} from "./board/job.js";
@@ -17,8 +24,7 @@ import {
   againTask,
   fleetOf,
   importTask,
-  lostTrips,
-  reasonsOf,
+  isRebookable,
   rebookTask,
   repeatTask,
 } from "./board/tasks.js";
@@ -33,14 +39,12 @@ import {
   isPlanned,
   isUnfinished,
 } from "./legs.js";
-import {HOUR, clockOf, ownClock} from "./local.js";
-import {recall, remember} from "./memory.js";
+import {clockOf, ownClock} from "./local.js";
 import {may} from "./party.js";
 import {knownOf} from "./plan/ask.js";
 import {selectionOf} from "./plan/check.js";
 import {button} from "./plan/forms.js";
 import {followPorts} from "./port_list.js";
-import {hitLeg, watchSetbacks} from "./setbacks.js";
 import {errorText} from "./signing.js";
 import {createTimeline, daysShape} from "./timeline.js";
 import {createUrgent} from "./urgent.js";
@@ -67,7 +71,6 @@ import {createUrgent} from "./urgent.js";
  */
 
 const TICK_MS = 10000; // the line for now moves
-const NAMED_MAX = 3; // aircraft that the banner of lost flights names
 const URGENT = ["setback", "contingent", "late", "pad"]; // risks that urgent.js shows
 const MORNING = "09:00"; // the first take-off that is proposed for another day
 const COLUMNS = "aircraft, date, from, departure, to, arrival";
@@ -108,7 +111,7 @@ export function createBoard(root, desk) {
     known = followPorts(desk, drawSoon),
     jobs = openJobs(desk, draw, () => !root.hidden),
     urgent = createUrgent(root, desk, draw),
-    setbacks = watchSetbacks(desk, list, draw);
+    setbacks = watchSetbacks(desk, draw);
   const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
   // Until the user chooses them, the board follows today and its next flight.
   /** @type {{date?: string, id?: string}} */
@@ -122,7 +125,6 @@ export function createBoard(root, desk) {
     linked = "",
     isRaised = false; // on a narrow screen, the side lies over the board
 
-  const hiddenName = "lost " + desk.party.key.hex; // the last loss that the user has closed
   const mayBook = () => may(desk.party, "book");
   const isBusy = () => panel?.isBusy();
   const openAction = () => panel?.task?.action;
@@ -338,28 +340,19 @@ export function createBoard(root, desk) {
         );
   }
 
+  /** @type {(id: string, ms: number) => void} */
+  const onDelay = (id, ms) => onShift(id, ms, false);
+
   const againShape = () =>
     button(
       "again",
       say("Book again"),
-      () => openTask((ask) => againTask(desk, ask)),
+      () =>
+        openTask((ask) => againTask(desk, setbacks.unsettled, onDelay, ask)),
       {class: "primary"},
     );
 
-  /** @param {Flight[]} lost */
-  const newestOf = (lost) =>
-    Math.max(0, ...lost.map((one) => hitLeg(one).setback.height));
-
-  /** Return the lost flights, unless the user has closed their banner. */
-  function lostNews() {
-    const lost = lostTrips(list).flat();
-    return newestOf(lost) > Number(recall("localStorage", hiddenName))
-      ? lost
-      : [];
-  }
-
-  /** @param {Flight[]} lost */
-  function bannersShape(lost) {
+  function bannersShape() {
     const held = flights().filter(({legs}) => legs[0].state === "held");
     return [
       list.problem &&
@@ -376,32 +369,6 @@ export function createBoard(root, desk) {
           ),
         ),
       jobs.current() && jobShape(jobs.current()),
-      lost.length > 0 &&
-        bannerShape(
-          "lost",
-          lost.some(({legs}) => legs[0].start < Date.now() + HOUR)
-            ? "bad"
-            : "warn",
-          [
-            el("strong", {}, say("Lost flights: {0}.", number(lost.length))),
-            " ",
-            [...groupBy(lost, ({legs}) => legs[0].aircraft)]
-              .slice(0, NAMED_MAX)
-              .map(([aircraft, [{id}]]) => [
-                button("show", aircraft, () => onPick(id), {
-                  key: id,
-                  class: "link",
-                }),
-                " ",
-              ]),
-            reasonsOf(lost).join(" "),
-          ],
-          mayBook() && againShape(),
-          closeShape("hide", () => {
-            remember("localStorage", hiddenName, String(newestOf(lost)));
-            draw();
-          }),
-        ),
       held.length > 0 &&
         bannerShape(
           "held",
@@ -531,11 +498,14 @@ export function createBoard(root, desk) {
       [{aircraft}] = legs;
     if (!mayBook()) return null;
     if (isDropped(flight))
-      return lostTrips(list).flat().includes(flight)
-        ? againShape()
+      return setbacks.unsettled().includes(flight)
+        ? [
+            isRebookable(flight) && againShape(),
+            dismissShape([flight], setbacks.dismiss),
+          ]
         : legs.length === 2 &&
             button("again", say("Book again"), () =>
-              openTask((ask) => rebookTask(desk, flight, ask)),
+              openTask((ask) => rebookTask(desk, flight, onDelay, ask)),
             );
     if (!aircraft) return null;
     return [
@@ -686,12 +656,13 @@ export function createBoard(root, desk) {
       closePanel();
 
     const risks = watch(shown),
-      lost = lostNews();
+      unsettled = setbacks
+        .unsettled()
+        .filter(({legs}) => !legs.some(urgent.has));
     const alerts = alertsOf(risks).filter(
       ({flight, risk}) =>
         !flight.legs.some(urgent.has) || !URGENT.includes(risk.word),
     );
-    const changed = alerts.filter(({risk}) => risk.word === "setback");
     const tracks = tracksOf(range, risks),
       board = {clock: clock(), pick: onPick};
     const picture =
@@ -711,18 +682,12 @@ export function createBoard(root, desk) {
       el(
         "div",
         {key: "banners", id: "banners", class: "stack", role: "status"},
-        changed.length > 0 &&
-          el(
-            "div",
-            {key: "changed", class: "message warn stack"},
-            alertsShape(
-              "changed",
-              N_("Changed by others: {0}"),
-              changed,
-              board,
-            ),
-          ),
-        bannersShape(lost),
+        setbacksShape(unsettled, {
+          ...board,
+          again: mayBook() && unsettled.some(isRebookable) && againShape(),
+          dismiss: setbacks.dismiss,
+        }),
+        bannersShape(),
       ),
       el(
         "section",
@@ -778,12 +743,6 @@ export function createBoard(root, desk) {
       ),
     );
     timeline.drawn();
-    list.needClocks(lost.map(({legs}) => legs[0]));
-    setbacks.setShown([
-      ...lost,
-      ...changed.slice(0, ALERTS_MAX).map(({flight}) => flight),
-      ...[...risks.keys()].filter(({legs}) => legs.some(urgent.has)),
-    ]);
   }
 
   // Answers come in bursts, and one drawing serves them all.
@@ -829,7 +788,6 @@ export function createBoard(root, desk) {
       clearInterval(timer);
       timer = 0;
       known.need([]);
-      setbacks.setShown([]);
       // A new language hides the view, and shows it again at once.
       queueMicrotask(() => {
         if (!timer && openAction() && !isBusy()) closePanel();
