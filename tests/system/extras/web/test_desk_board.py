@@ -76,6 +76,17 @@ window.fetch = async (address, options) => {
     return new Response(JSON.stringify(await answer.json(), halve), answer);
 };
 """
+# Write a file of the browser's own file system, and let the file dialog return its handle.
+SAVE = """
+const [text, done] = arguments;
+navigator.storage.getDirectory().then(async (folder) => {
+    const handle = await folder.getFileHandle("day.csv", {create: true});
+    const stream = await handle.createWritable();
+    await stream.write(text);
+    await stream.close();
+    window.showOpenFilePicker = async () => [handle];
+}).then(done);
+"""
 CUT = """
 return [...document.querySelectorAll("[data-bar] b")]
     .filter((route) => route.scrollWidth > route.clientWidth).map((route) => route.textContent);
@@ -389,8 +400,15 @@ def test_a_day_by_hand():
 def a_file_is_booked_once(board, path, flights):
     path.write_text(schedule(path, flights).read_text().replace("09:10:00", "9h"))
     board.upload(path)
-    board.offers("Row 3, column departure")
+    board.offers("Row 3, column departure", "Choose the file again")
     assert not board.read("#side .sign")
+
+    board.driver.execute_async_script(SAVE, path.read_text())
+    board.press("[name=plan]")
+    board.offers("Row 3, column departure", "Plan again")
+    board.driver.execute_async_script(SAVE, schedule(path, flights).read_text())
+    board.press("[name=plan]")
+    board.offers("New flights: 40.")
 
     path.write_text(
         "Week 2\nregistration,date,from,departure,to,arrival,pilot\nJA1,1/2/27,naha,9h,naha,9h"

@@ -42,6 +42,7 @@ import {purposesOf} from "./rest.js";
  * @property {(offer: Offer) => Child} fields
  * @property {() => Promise<Offer>} plan
  * @property {(note: PlanNote) => Child} [remedy] a button for a warning
+ * @property {() => Child} [retry] it takes the place of "Plan again" after an obstacle
  * @property {string} [action] the button of the flight's card below which it appears
  * @property {boolean} [isRest] it takes the place of a job that has stopped
  */
@@ -396,7 +397,8 @@ export function openReview(
         el(
           "p",
           {},
-          el("button", {name: "plan", onclick: ask}, say("Plan again")),
+          task.retry?.() ||
+            el("button", {name: "plan", onclick: ask}, say("Plan again")),
         ),
       textsShape("risks", "bad", dangers),
       textsShape("warnings", "warn", warnings),

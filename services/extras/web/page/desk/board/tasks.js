@@ -127,20 +127,30 @@ export function repeatTask(desk, flight, ask) {
 
 /**
  * @param {Desk} desk
- * @param {File} file
+ * @param {File | FileSystemFileHandle} file a handle is read for each plan
+ * @param {() => void} chooseAgain
  * @param {() => void} ask
  * @returns {Task}
  */
-export function importTask(desk, file, ask) {
+export function importTask(desk, file, chooseAgain, ask) {
   const request = boardRequest("import"),
     edit = editorOf(request, ask),
-    bytes = file.arrayBuffer();
+    isHandle = "getFile" in file;
+  const snapshot = !isHandle && file.arrayBuffer();
   let dateOrder = "",
     offersDateOrder = false;
 
   async function plan() {
+    const bytes = await (
+      isHandle ? file.getFile().then((one) => one.arrayBuffer()) : snapshot
+    ).catch(/** @returns {null} */ () => null);
+    if (!bytes)
+      return emptyOffer(
+        say("The browser cannot read {0}. Import the file again.", file.name),
+      );
+
     const {flights, mistakes, ignored, needsDateOrder} = await readSchedule(
-      new Uint8Array(await bytes),
+      new Uint8Array(bytes),
       dateOrder,
     );
     offersDateOrder ||= needsDateOrder;
@@ -205,7 +215,13 @@ export function importTask(desk, file, ask) {
     ];
   }
 
-  return {title: () => say("Import {0}", file.name), plan, fields};
+  return {
+    title: () => say("Import {0}", file.name),
+    plan,
+    fields,
+    retry: () =>
+      !isHandle && button("plan", say("Choose the file again"), chooseAgain),
+  };
 }
 
 // ---- cancelled and lost flights ----
