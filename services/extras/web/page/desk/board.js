@@ -29,6 +29,7 @@ import {
   repeatTask,
 } from "./board/tasks.js";
 import {tripTask} from "./board/trip.js";
+import {chooseFile} from "./files.js";
 import {cardShape} from "./flight_card.js";
 import {actionsOf, addChangeSentences} from "./flight_change.js";
 import {flightList} from "./flight_list.js";
@@ -385,6 +386,14 @@ export function createBoard(root, desk) {
     ];
   }
 
+  const chooseSchedule = () =>
+    chooseFile(root.querySelector("#schedule"), openImport);
+
+  /** @param {File | FileSystemFileHandle} file */
+  function openImport(file) {
+    openTask((ask) => importTask(desk, file, chooseSchedule, ask));
+  }
+
   const toolsShape = () =>
     el(
       "div",
@@ -400,12 +409,7 @@ export function createBoard(root, desk) {
             "[name=ids]",
           );
       }),
-      button(
-        "import",
-        say("Import CSV"),
-        () => root.querySelector("#schedule").click(),
-        {title: COLUMNS},
-      ),
+      button("import", say("Import CSV"), chooseSchedule, {title: COLUMNS}),
       el("input", {
         id: "schedule",
         type: "file",
@@ -413,7 +417,7 @@ export function createBoard(root, desk) {
         hidden: true,
         onchange({target}) {
           const [file] = target.files;
-          if (file) openTask((ask) => importTask(desk, file, ask));
+          if (file) openImport(file);
           target.value = ""; // the corrected file has the same name
         },
       }),
