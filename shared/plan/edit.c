@@ -344,6 +344,16 @@ static void rebook_flights(struct plan_draft *draft, const struct halves *lost)
 		if (half_is_dropped(last))
 			continue;
 
+		struct flight_copy *copy =
+			&draft->copies[plan->flight_count - 1];
+		copy->successor_start = past_first_start(draft, last);
+		if (!copy->is_rebooked &&
+			port_is_night(last->port,
+				latest_of(wish.halves[0].start, draft->now),
+				copy->successor_start))
+			continue;
+
+		copy->is_rebooked = true;
 		plan->flights[plan->flight_count - 1].status = PLAN_MOVED;
 		show_booked(&plan->flights[plan->flight_count - 1], last);
 		draft_note_wish(draft, PLAN_WARNING, NOTE_REBOOKED,

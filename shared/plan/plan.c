@@ -303,6 +303,41 @@ static enum err skip_days(const struct plan_draft *draft)
 	return err;
 }
 
+static bool has_delay_note(const struct plan *plan, const char *aircraft)
+{
+	for (size_t i = 0; i < plan->note_count; i++) {
+		if (plan->notes[i].kind == NOTE_DELAY &&
+			strcmp(plan->notes[i].subject.aircraft, aircraft) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The next day's flight on the route of a lost flight is its rebooking only if
+ * no earlier day has room. Plan again without each such lost flight. */
+static enum err skip_rebooked(const struct plan_draft *draft)
+{
+	const struct plan *plan = draft->plan;
+	bool has_found = false;
+
+	for (size_t i = 0; i < plan->flight_count; i++) {
+		const struct plan_wish *wish = &plan->flights[i].wish;
+		struct flight_copy *copy = &draft->copies[i];
+
+		if (copy->successor_start == 0 || copy->is_rebooked)
+			continue;
+		copy->is_rebooked =
+			plan->flights[i].status == PLAN_NEW
+				? !port_is_night(known_find_port(draft->facts,
+							 wish->halves[0].port),
+					  wish->halves[0].start,
+					  copy->successor_start)
+				: !has_delay_note(plan, wish->aircraft);
+		has_found |= copy->is_rebooked;
+	}
+	return has_found ? run_stages(*draft) : ERR_OK;
+}
+
 /* Return by how much more a plan must be delayed to pass each closed port. */
 static time_ms wait_for_ports(const struct plan *plan)
 {
@@ -372,6 +407,8 @@ enum err plan_make(struct plan *out, const struct plan_facts *facts,
 	if (err == ERR_OK && request->action == PLAN_REPEAT &&
 		request->skips_days)
 		err = skip_days(&draft);
+	if (err == ERR_OK && request->action == PLAN_REBOOK)
+		err = skip_rebooked(&draft);
 	if (err == ERR_OK && request->action == PLAN_DELAY &&
 		out->obstacle_count > 0 && out->flight_count > 0 &&
 		request->selected[0].start == 0)
