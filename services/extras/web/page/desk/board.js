@@ -342,7 +342,10 @@ export function createBoard(root, desk) {
   }
 
   /** @type {(id: string, ms: number) => void} */
-  const onDelay = (id, ms) => onShift(id, ms, false);
+  function onDelay(id, ms) {
+    onPick(id);
+    onShift(id, ms, false);
+  }
 
   const againShape = () =>
     button(
@@ -387,7 +390,10 @@ export function createBoard(root, desk) {
   }
 
   const chooseSchedule = () =>
-    chooseFile(root.querySelector("#schedule"), openImport);
+    chooseFile(
+      /** @type {HTMLInputElement} */ (root.querySelector("#schedule")),
+      openImport,
+    );
 
   /** @param {File | FileSystemFileHandle} file */
   function openImport(file) {
