@@ -91,7 +91,7 @@ CUT = """
 return [...document.querySelectorAll("[data-bar] b")]
     .filter((route) => route.scrollWidth > route.clientWidth).map((route) => route.textContent);
 """
-HAS_ALARM = "return document.querySelector('#alarm > *').checkVisibility()"
+HAS_ALARM = "return document.querySelector('#setback > *').checkVisibility()"
 IS_ON_TOP = """
 const element = document.querySelector(arguments[0]);
 const {left, bottom} = element.getBoundingClientRect();
@@ -178,7 +178,7 @@ def forty_flights_take_few_actions(board, is_accessible):
         board.has("[name=rounds]")
         if aircraft == FLEET[0]:
             board.enter("[name=rounds]", "4")
-    board.offers("New flights: 40.")
+    board.offers("You book 40 flights.")
     board.check_looks(is_accessible, "board-plan")
     check_price_in_view(board)
     [limits] = board.read(".effect .limits")
@@ -200,10 +200,10 @@ def a_drag_delays_the_fleet(board, rows):
     pixels = round(element.rect["width"] * 20 / 7)
     ActionChains(board.driver).drag_and_drop_by_offset(element, pixels, 0).perform()
     board.press("[name=fleet]")
-    board.offers("Moved flights: 40.")
+    board.offers("40 flights move to another time.")
     assert len(board.read(".item.marked")) == 40
     board.run(LAG)
-    moved = board.sign("Moved flights: 40.", "No change in price")
+    moved = board.sign("40 flights move to another time.", "No change in price")
     assert shifts(rows, moved) == [20] * 80 and board.actions <= 4
     check_turnarounds(moved, MINUTE)
     return moved
@@ -212,7 +212,7 @@ def a_drag_delays_the_fleet(board, rows):
 def each_step_leaves_whole_flights(board, rows):
     """The page is reloaded when the answer to the first step is lost."""
     delay(board, rows[0], -20, "fleet")
-    board.offers("Moved flights: 40.")
+    board.offers("40 flights move to another time.")
     [limits] = board.read(".effect .limits")
     interrupt(board, after=0, is_sent=True)
     prices = signed_prices(board)
@@ -240,7 +240,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 2).key_up(
         Keys.SHIFT
     ).perform()
-    board.offers("bob has naha, pad A", "are free with")
+    board.offers("bob has naha, pad A", "when the pads are free")
     assert not board.read("#side .sign")
 
     cluster.wallet("bob", "cancel", taken)
@@ -249,7 +249,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     ActionChains(board.driver).key_down(Keys.SHIFT).send_keys(Keys.RIGHT * 12).key_up(
         Keys.SHIFT
     ).perform()
-    board.offers("Moved flights: 1.", "a pad or its time: 1.")
+    board.offers("1 flight moves to another time.", "1 flight keeps its pad for a longer")
 
     # The ledger changes while the user reads. The landing then gets another pad.
     bob_takes(cluster, "kansai", rows[-1]["pad"], rows[-1]["start"] + 60 * MINUTE)
@@ -257,7 +257,7 @@ def keys_delay_around_another_company(cluster, board, rows):
     board.tab_to(SIGN)
     board.offers("Nothing was sent", "bob has kansai")
     board.tab_to("[name=plan]")
-    moved = board.sign("Moved flights: 1.", f"in place of {rows[-1]['pad']}")
+    moved = board.sign("1 flight moves to another time.", f"in place of {rows[-1]['pad']}")
     assert shifts(rows, moved) == [0] * 78 + [60] * 2
     check_turnarounds(moved, MINUTE)
     return moved
@@ -277,7 +277,7 @@ def a_closure_is_mended(cluster, board, rows, is_accessible):
     is_accessible(board)
 
     board.press("[name=again]")
-    mended = board.sign("New flights: 1.", "naha is closed until", reopens)
+    mended = board.sign("You book 1 flight.", "naha is closed until", reopens)
     assert mended[-3]["start"] == landing["start"] + 10 * MINUTE
     check_turnarounds(mended, MINUTE)
     until(lambda: not board.read("#lost, #alerts"), 20, "nothing needs attention")
@@ -299,7 +299,7 @@ def a_route_is_repeated(cluster, board, rows):
     cluster.wallet("authority", f"set-party --party {cluster.public_key('alice')} --quota 1000")
     board.rows()
     board.press("[name=plan]")
-    booked = board.sign(f"New flights: {len(days)}.")
+    booked = board.sign(f"You book {len(days)} flights.")
     added = [row for row in booked if row["start"] > NINE + 900 * MINUTE]
     assert [time.gmtime(row["start"] / 1000) for row in added[::2]] == days
     assert len(days) >= 20 - IS_LATE and board.actions <= 6
@@ -318,13 +318,15 @@ def a_series_is_moved_and_cancelled(board, series):
 
     select("move")
     board.enter(".change [name=time]", "09:30")
-    moved = sign(f"Moved flights: {len(series) // 2}.")
+    moved = sign(f"{len(series) // 2} flights move to another time.")
     assert set(shifts(series, moved)) == {30} and board.actions <= 5
 
     select("cancel")
     assert not sign(f"{price_of(moved):,} JPY less") and board.actions <= 5
     board.press(".flight [name=again]")
-    assert [row["start"] for row in sign("New flights: 1.")] == [row["start"] for row in moved[:2]]
+    assert [row["start"] for row in sign("You book 1 flight.")] == [
+        row["start"] for row in moved[:2]
+    ]
 
 
 def a_spare_takes_over_six_legs(board, rows, is_accessible):
@@ -334,7 +336,7 @@ def a_spare_takes_over_six_legs(board, rows, is_accessible):
     board.enter("[name=spare]", "ja0")
     board.offers("JA2 → JA0")
     board.check_looks(is_accessible, "board-spare")
-    taken = board.sign("Flights with another aircraft: 6.")[:12]
+    taken = board.sign("6 flights get another aircraft.")[:12]
     assert shifts(rows[20:32], taken) == [0] * 12 and board.actions <= 5
 
 
@@ -370,9 +372,9 @@ def a_return_starts_where_the_aircraft_is(cluster, board, rows):
     board.enter("#side [name=travel]", "7")
     board.offers("5.8 km in 7 min needs 50 km/h")
     board.enter("#side [name=travel]", "")
-    board.sign("New flights: 1.")
+    board.sign("You book 1 flight.")
     board.press("[name=confirm-all]")
-    *_, before, take_off, landing = board.sign("Flights to confirm: 1.")
+    *_, before, take_off, landing = board.sign("You confirm 1 flight.")
     check_turnarounds([before, take_off, landing], MINUTE)
     assert (landing["port"], landing["start"] - take_off["start"]) == ("naha", 13 * MINUTE)
 
@@ -408,7 +410,7 @@ def a_file_is_booked_once(board, path, flights):
     board.offers("Row 3, column departure", "Plan again")
     board.driver.execute_async_script(SAVE, schedule(path, flights).read_text())
     board.press("[name=plan]")
-    board.offers("New flights: 40.")
+    board.offers("You book 40 flights.")
 
     path.write_text(
         "Week 2\nregistration,date,from,departure,to,arrival,pilot\nJA1,1/2/27,naha,9h,naha,9h"
@@ -421,7 +423,7 @@ def a_file_is_booked_once(board, path, flights):
 
     board.actions = 0
     board.upload(schedule(path, flights))
-    board.offers("New flights: 40.")
+    board.offers("You book 40 flights.")
     interrupt(board, after=1, is_sent=False)
     board.sees("#job", "1 of 2")
     assert len(board.rows()) == 64 and board.actions <= 3
@@ -442,7 +444,7 @@ def a_corrected_file_is_applied(board, path, flights, rows):
     board.upload(schedule(path, [*others, (*last, arrival + MINUTE)]))
     board.offers("0 new, 1 changed, 39 the same")
     board.press("[name=apply]")
-    moved = board.sign("Moved flights: 1.")
+    moved = board.sign("1 flight moves to another time.")
     assert shifts(rows, moved) == [0] * 79 + [1]
     return moved
 
@@ -450,7 +452,7 @@ def a_corrected_file_is_applied(board, path, flights, rows):
 def a_refused_step_is_planned_again(cluster, board, rows):
     """The price rises after the first step."""
     delay(board, rows[0], 20, "fleet")
-    board.offers("Moved flights: 40.")
+    board.offers("40 flights move to another time.")
     interrupt(board, after=1, is_sent=False)
     check_turnarounds(board.rows())
     set_price(cluster, "500")
@@ -528,7 +530,7 @@ def a_parked_aircraft_starts_from_its_dock(cluster, board):
     board.enter("#side [name=travel]", "12.5")
     board.offers("JA3: enter a day, whole minutes")
     board.enter("#side [name=travel]", "")
-    assert board.sign("New flights: 1.")[-2]["pad"] == "C"
+    assert board.sign("You book 1 flight.")[-2]["pad"] == "C"
 
 
 def take_off_for_two_legs(cluster, board):
@@ -586,7 +588,7 @@ def a_risen_fee_is_confirmed_again(board, rows):
 def a_colleagues_delay_is_not_doubled(cluster, board, rows):
     """The delay begins at the flight in the air, which itself never moves."""
     delay(board, rows_of(cluster, state="released")[-1], 5)
-    board.offers("Moved flights: 1.")
+    board.offers("1 flight moves to another time.")
     for row in rows[2], rows[1]:
         words = "--from", iso(row["start"] + 5 * MINUTE), "--for", "2m", "--max-price", "9000"
         cluster.wallet("alice", f"amend {row['reservation']}", *words)
@@ -636,7 +638,7 @@ def an_aircraft_without_a_pad_comes_first(cluster, board, landing):
     assert row["pad"] == "A"
     assert row["start"] < board.run("return Date.now()"), "a fast clock has chosen the window"
     board.run("Date.now = wall")
-    assert not board.read("#notices .bad, #alarm *")
+    assert not board.read("#notices .bad, #setback *")
 
 
 def a_port_sees_the_aircraft_and_moves_none(cluster, board, landing):
@@ -662,7 +664,7 @@ def an_ended_flight_is_not_in_the_air(cluster, board, landing):
     board.become("alice")
     board.go("flights?flight=" + landing)
     board.has(".flight[data-state=given_up] .fly")
-    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #alarm *")
+    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #setback *")
 
 
 def test_a_flight_loses_its_pad():

@@ -60,17 +60,17 @@ def book_and_delay(cluster, path):
         alice = Board(driver, cluster)
         day = [leg for one in zip(FLEET, ROUTES) for leg in shuttle(*one, start)]
         alice.upload(schedule(path, day))
-        booked = alice.sign("New flights: 40.")
+        booked = alice.sign("You book 40 flights.")
 
         bob = Board(driver, cluster, "bob")
         bob.upload(schedule(path, shuttle("JA9", ("naha", "kansai"), start)))
-        bobs = bob.sign("New flights: 8.")
+        bobs = bob.sign("You book 8 flights.")
 
         alice = Board(driver, cluster)
         alice.press(".flight [name=move]")
         alice.enter("[name=minutes]", str(DELAY_MINUTES))
         alice.press("[name=fleet]")
-        rows = alice.sign("Moved flights: 40.")
+        rows = alice.sign("40 flights move to another time.")
     assert {new["start"] - old["start"] for old, new in zip(booked, rows)} == {
         DELAY_MINUTES * MINUTE
     }

@@ -130,11 +130,11 @@ def only_a_block_says_reserved(tab, first, landing):
         tab.has(f".flight[data-state={state}]")
 
     tab.press("[name=cancel]")
-    tab.sees(".change .sentences", "Cancelled flights: 1.")
-    assert "slot is unverified" not in tab.read(".change .sentences")[0], "a doubt"
+    tab.sees(".change .sentences", "You cancel 1 flight.")
+    assert "no proof" not in tab.read(".change .sentences")[0], "a doubt"
     tab.lists({first: {"state": "waitlisted", "pad": "B"}})
     tab.press(".outdated button")
-    tab.sees(".change .sentences", "slot is unverified: 1")
+    tab.sees(".change .sentences", "time and pad for 1 of these slots")
     tab.press("[name=cancel]")
     tab.lists({})
     tab.has(".flight[data-state=confirmed]")
@@ -221,7 +221,7 @@ def setbacks_are_told(cluster, tab):
     tab.choose(ids[1])
     tab.go("book")
     cluster.wallet("bob", f"reserve --port haneda --pad A --from {at('16:00')} --tier 3")
-    tab.sees("#alarm .warn", "16:00 (UTC+9): Displaced")
+    tab.sees("#setback .warn", "16:00 (UTC+9): Displaced")
     tab.sounds(SETBACK)
 
     page = tab.driver.current_url
@@ -232,9 +232,9 @@ def setbacks_are_told(cluster, tab):
         HOSTILE,
     )
     tab.driver.get(page)
-    tab.sees("#alarm", "More flights are lost or changed (1)")
+    tab.sees("#setback", "More flights are lost or changed (1)")
     tab.looks("alarm")
-    tab.press("#alarm a")
+    tab.press("#setback a")
     tab.sees("#lost", HOSTILE)
     tab.has(f'[data-flight="{ids[0]}"][data-state=preempted]')
     tab.looks("flights")
@@ -243,9 +243,9 @@ def setbacks_are_told(cluster, tab):
     tab.sees("#lost", "Lost flights: 1.")
     tab.go("book")
     tab.reload()
-    tab.sees("#alarm", "18:00 (UTC+9): Revoked. haneda, pad A is closed until")
-    tab.press("#alarm [name=dismiss]")
-    assert not tab.read("#alarm *")
+    tab.sees("#setback", "18:00 (UTC+9): Revoked. haneda, pad A is closed until 19:00.")
+    tab.press("#setback [name=dismiss]")
+    assert not tab.read("#setback *")
 
 
 def a_lost_loop_is_booked_again(cluster, tab):
@@ -270,15 +270,14 @@ def a_lost_loop_is_booked_again(cluster, tab):
     tab.press("#lost [name=again]")
     tab.sees("#side [name=delay]", "Delay the later legs by 1 h 45 min")
     assert not tab.read("#side .sign")
-    tab.looks("delay-offer")
     tab.press("#side [name=delay]")
     tab.sees(".change .sentences", "17:45")
-    tab.looks("delay")
     tab.press(".change .sign")
     until(lambda: not tab.read(".change, #job"), 20, "the form closes")
     tab.press("#lost [name=again]")
-    tab.sees("#side .sentences", "New flights: 2.")
+    tab.sees("#side .sentences", "You book 2 flights.")
     tab.sees("#side .sentences", "haneda A 16:45")
+    assert "".join(tab.read("#side :is(.remarks, .effect)")).count("UTC+9") == 1, "a repeated zone"
     tab.looks("rebook")
     tab.press("#side .sign")
     until(lambda: not tab.read("#lost, #job"), 20, "no flight is lost")
@@ -286,8 +285,8 @@ def a_lost_loop_is_booked_again(cluster, tab):
     tab.go("book")
     tab.run("localStorage.clear()")
     tab.reload()
-    tab.sees("#alarm", "JA16")  # only the two dismissed losses are back
-    tab.sees("#alarm", "More flights are lost or changed (1)")
+    tab.sees("#setback", "JA16")  # only the two dismissed losses are back
+    tab.sees("#setback", "More flights are lost or changed (1)")
     assert not tab.read("#notices .bad")
 
 

@@ -88,7 +88,7 @@ def the_pilots_view(desk, flight):
 def a_notice_and_the_other_views(cluster, desk):
     desk.go("devices")
     cluster.wallet("kansai", "close-pad --port kansai --all-pads --reason 1234")
-    desk.has("#alarm .message")
+    desk.has("#setback .message")
     nothing_stays_behind(desk)
     for view, ready in ("statement", ".statement"), ("flights", "#lost"), ("keys", "[data-key]"):
         desk.go(view)

@@ -71,6 +71,8 @@ def the_hold_follows_its_leg(cluster, desk):
     expect_stop(cluster, "JA1", "B 10:15-10:59", "B 11:00-11:05")
 
     change(desk, 0, "move")
+    desk.sees(".flight[data-state=confirmed] .details", "The server reports a price of")
+    assert desk.read(".flight .price") == ["free", ""], "the card has only proved prices"
     desk.enter(".change [name=time]", "10:05")
     shows(desk, ".change [name=pad1]", "A")
     desk.enter(".change [name=pad1]", "A")

@@ -49,10 +49,3 @@ export const unverifiedShape = () => [
     say("unverified"),
   ),
 ];
-
-/**
- * Return a text with that mark, for a place that takes no elements.
- * @param {string} text
- * @returns {string}
- */
-export const unverifiedText = (text) => `${text} (${say("unverified")})`;

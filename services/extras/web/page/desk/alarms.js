@@ -72,7 +72,7 @@ function alarmShape(flight, {isRed, more, dismiss}) {
           .join(", "),
       ),
       ": ",
-      setbackText(hit),
+      clockOf(port).withoutDay(setbackText(hit), start),
       callShape(portsToCall(hit)),
       more > 0 && [
         " ",
@@ -98,7 +98,7 @@ export function watchSetbacks(desk, drawBoard) {
     name = "dismissed " + desk.party.key.hex,
     closed = followPorts(desk, drawAll),
     root = Object.assign(document.createElement("div"), {
-      id: "alarm",
+      id: "setback",
       ariaLive: "polite",
     });
   /** @type {Set<string> | null} */

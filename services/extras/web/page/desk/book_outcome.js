@@ -103,6 +103,8 @@ export function bookedShape(entry, seen, desk, again) {
   const made = ops.filter((_, i) => entry.ops[i].name === "reserve");
   const isFirm = made.every((op) => hasState(op, "confirmed"));
   const {aircraft} = entry.ops.find(({name}) => name === "reserve").fields;
+  const [{details: first}] = ops,
+    clock = clockOf(first.port);
   /**
    * @param {string} name
    * @param {Child} text
@@ -120,11 +122,14 @@ export function bookedShape(entry, seen, desk, again) {
     el(
       "dl",
       {class: "facts"},
+      fact(say("Day"), clock.withZone(clock.day(first.start), first.start)),
       ops.map(({details: {port, pad, start, end}}, i) =>
         fact(sayWord(LEGS, entry.ops[i].fields.movement ?? "stop"), [
           el("b", {}, say("{0}, pad {1}", portName(port), pad)),
           el("br"),
-          clockOf(port).span(start, end),
+          clock.date(first.start) === clockOf(port).date(start)
+            ? clock.withoutDay(clockOf(port).span(start, end), first.start)
+            : clockOf(port).fullSpan(start, end),
         ]),
       ),
       aircraft && fact(say("Aircraft"), aircraft),

@@ -1,6 +1,6 @@
 // One flight or single slot: its state, what a block proves of it, and the buttons
 // that change it.
-import {detailsShape, unverifiedText} from "../common/details.js";
+import {detailsShape} from "../common/details.js";
 import {classes, el} from "../common/dom.js";
 import {portName} from "../common/names.js";
 import {NC_, N_, isParked, isVacated, say, sayWord} from "../common/words.js";
@@ -12,7 +12,7 @@ import {isUnfinished} from "./legs.js";
 import {DAY, amount, clockOf} from "./local.js";
 import {routeOf} from "./setbacks.js";
 /** @import {Child} from "../common/dom.js" */
-/** @import {Flight, FlightList, Proof, Row} from "./flight_list.js" */
+/** @import {Flight, FlightList, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Party} from "./party.js" */
 
@@ -81,15 +81,9 @@ function stateOf(flight, list) {
   return live.length > 0 ? "unverified" : "ended";
 }
 
-/**
- * @param {Row} leg
- * @param {Proof | null | undefined} proof
- */
-function priceText(leg, proof) {
-  const {price = 0, currency} = proof?.price ?? leg.terms ?? {};
-  const text = price > 0 ? amount(price, currency) : say(NC_("price", "free"));
-  return proof?.price ? text : proof === undefined ? "" : unverifiedText(text);
-}
+/** @param {{price?: number, currency?: string}} [terms] */
+const priceText = ({price = 0, currency} = {}) =>
+  price > 0 ? amount(price, currency) : say(NC_("price", "free"));
 
 /**
  * Return a leg's day, and its zone if the viewer's differs.
@@ -107,7 +101,8 @@ const dayText = ({port, start}) =>
 function legShape(leg, flight, list) {
   const {port, pad, start, end} = leg,
     clock = clockOf(port),
-    [first] = flight.legs;
+    [first] = flight.legs,
+    proved = isUnfinished(leg) && list.proofOf(leg, flight)?.price;
   const isPlain =
     clock.offset(start) === clock.offset(end) && end - start < DAY / 2;
   return el(
@@ -126,11 +121,7 @@ function legShape(leg, flight, list) {
             ]
           : clock.span(start, end)),
     ),
-    el(
-      "span",
-      {class: "price"},
-      isUnfinished(leg) && priceText(leg, list.proofOf(leg, flight)),
-    ),
+    el("span", {class: "price"}, proved && priceText(proved)),
   );
 }
 
@@ -176,13 +167,31 @@ function sourceShape(party, flight, list) {
       flight.legs.map((leg) =>
         el("p", {}, `${movementText(leg.movement)}: ${leg.reservation}`),
       ),
+      flight.legs
+        .filter(
+          (leg) =>
+            isUnfinished(leg) &&
+            leg.terms?.price > 0 &&
+            !list.proofOf(leg, flight)?.price,
+        )
+        .map((leg) =>
+          el(
+            "p",
+            {},
+            say(
+              "The server reports a price of {0} at {1}. No single block proves that price.",
+              priceText(leg.terms),
+              portName(leg.port),
+            ),
+          ),
+        ),
       stateOf(flight, list) === "unverified" &&
         el(
           "p",
           {},
           say(
-            "The server lists this, but has no block that proves this time and " +
-              "pad. That is usual after a waiting list, a diversion, an early " +
+            "The server lists this flight, but has no block that proves its time " +
+              "and pad. That is usual after a waiting list, a diversion, an early " +
               "start or a new key, and for old blocks.",
           ),
         ),

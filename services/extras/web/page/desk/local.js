@@ -123,9 +123,21 @@ function textsOf({offset, date, time, day, zone}) {
       : `${partText([start])} – ${partText([end])}`;
   }
 
+  /**
+   * Return a text without the date and zone of a time, for a place that has just shown them.
+   * @param {string} text
+   * @param {number} ms
+   */
+  const withoutDay = (text, ms) =>
+    (neededZone(ms) ? text.replaceAll(` (${zone(ms)})`, "") : text).replaceAll(
+      `${day(ms)}, `,
+      "",
+    );
+
   return {
     neededZone,
     withZone,
+    withoutDay,
     /** @type {(ms: number) => string} */
     moment: (ms) => write([ms], false),
     /** @type {(ms: number) => string} */

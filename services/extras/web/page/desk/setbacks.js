@@ -222,11 +222,13 @@ export function unsettledFlights(flights, circumstances) {
 const SETBACKS = {
   preempted: N_("Displaced by a flight of higher priority. Book another time."),
   closed: N_("Revoked, because a pad was closed. Book another time or pad."),
-  revoked: N_("Revoked by the port or the authority."),
-  terminated: N_("Ended by the authority."),
-  cancelled: N_("Ended, and not by you. Ask the authority why."),
-  expired: N_("Expired before it was confirmed or used."),
-  no_show: N_("Ended, because it was not used in time."),
+  revoked: N_("The port or the authority has revoked the slot."),
+  terminated: N_("The authority has ended the flight."),
+  cancelled: N_(
+    "Another party has ended the flight. Ask the authority for the reason.",
+  ),
+  expired: N_("The slot expired before it was confirmed or used."),
+  no_show: N_("The slot has ended, because it was not used in time."),
   moved: N_("Moved to {0}, pad {1}: {2}."),
   withdrawn: N_("The clearance at {0} is revoked. Do not use it."),
   contingent: N_(
@@ -236,9 +238,9 @@ const SETBACKS = {
     "{0} no longer keeps its pad free for this aircraft. Call the port.",
   ),
   emergency_ended: N_(
-    "The emergency at {0} was ended, and not by you. If the aircraft is in the air, declare it again, and call the port.",
+    "Another party has ended the emergency at {0}. If the aircraft is in the air, declare the emergency again, and call the port.",
   ),
-  changed: N_("The port or the authority has changed it."),
+  changed: N_("The port or the authority has changed the slot."),
 };
 
 /** @param {Row} row */
@@ -261,7 +263,8 @@ const closureText = ({closed_port: port, reason}) =>
  * @returns {string}
  */
 export function setbackText(row) {
-  if (row.withdrawn) return say("Ended after its clearance was withdrawn.");
+  if (row.withdrawn)
+    return say("The slot ended after its clearance was withdrawn.");
   if (row.unanswered) return unansweredText(row);
 
   const {setback} = row,

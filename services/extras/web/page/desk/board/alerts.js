@@ -61,7 +61,7 @@ function alertShape({flight, risk}, {clock, pick}) {
       {class: "link"},
     ),
     " ",
-    plain(risk.text),
+    plain(clockOf(port).withoutDay(risk.text, start)),
   );
 }
 
@@ -164,7 +164,7 @@ export function setbacksShape(flights, board) {
 }
 
 /**
- * Describe a risk for the flight's card.
+ * Describe a risk for the flight's card, whose head has the date and the zone.
  * @param {Risk} risk
  * @param {Flight} flight
  * @returns {Child}
@@ -176,6 +176,6 @@ export const riskShape = (risk, flight) =>
       class: classes("message", riskClass(risk, flight)),
       "data-risk": risk.word,
     },
-    risk.text,
+    clockOf(flight.legs[0].port).withoutDay(risk.text, flight.legs[0].start),
     risk.ports && callShape(risk.ports),
   );

@@ -192,7 +192,7 @@ const remediesShape = (desk, {request, notes, better_ms: ms}, first, shift) => [
             clockOf(first.port).moment(first.start + ms),
           )
         : say(
-            "The pads are free with {0}: take that",
+            "Move by {0}, when the pads are free",
             (ms < 0 ? "−" : "+") + length(Math.abs(ms)),
           ),
       () => shift(ms),

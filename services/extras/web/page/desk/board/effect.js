@@ -19,7 +19,28 @@ import {hex} from "../wire.js";
  * @typedef {OperationFields & {flight: string, old?: Row, names: string[]}} Effect
  */
 
-const STOPS = N_("Other changes of a pad or its time: {0}.");
+// The sentences for one flight and for several, in the order in which they are shown.
+const COUNTS = {
+  reserve: [N_("You book 1 flight."), N_("You book {0} flights.")],
+  cancel: [N_("You cancel 1 flight."), N_("You cancel {0} flights.")],
+  confirm: [N_("You confirm 1 flight."), N_("You confirm {0} flights.")],
+  reassign: [
+    N_("1 flight gets another aircraft."),
+    N_("{0} flights get another aircraft."),
+  ],
+  time: [
+    N_("1 flight moves to another time."),
+    N_("{0} flights move to another time."),
+  ],
+  pad: [
+    N_("1 flight moves to another pad."),
+    N_("{0} flights move to another pad."),
+  ],
+  length: [
+    N_("1 flight keeps its pad for a longer or shorter time."),
+    N_("{0} flights keep their pads for a longer or shorter time."),
+  ],
+};
 const LIMITS = /** @type {const} */ ([
   "price_max",
   "hourly_max",
@@ -132,17 +153,33 @@ function windowShape({port, pad, start, end, old, names}) {
   );
 }
 
-/** @param {Effect[]} halves */
-function flightShape(halves) {
-  const [{aircraft, port, start, old, names}] = halves;
-  const alternate = halves.findLast((half) => half.alternate_port),
-    tier = Math.max(...halves.map((half) => half.tier ?? 0));
+/**
+ * Return a flight's day, and its zones if the viewer's differs.
+ * @param {Effect[]} halves
+ */
+function dayText(halves) {
+  const [{port, start}] = halves;
   const zones = new Set(
     halves.map((half) => clockOf(half.port).zone(half.start)),
   );
   const hasZone = halves.some((half) =>
     clockOf(half.port).neededZone(half.start),
   );
+  return (
+    clockOf(port).day(start) + (hasZone ? ` (${[...zones].join(" → ")})` : "")
+  );
+}
+
+/**
+ * Only the first flight of a day names that day.
+ * @param {Effect[]} halves
+ * @param {Effect[]} [previous]
+ */
+function flightShape(halves, previous) {
+  const [{aircraft, old, names}] = halves;
+  const alternate = halves.findLast((half) => half.alternate_port),
+    tier = Math.max(...halves.map((half) => half.tier ?? 0));
+  const isNewDay = !previous || dayText(previous) !== dayText(halves);
   return el(
     "li",
     {},
@@ -153,8 +190,7 @@ function flightShape(halves) {
         old?.aircraft && old.aircraft !== aircraft
           ? `${old.aircraft} → ${aircraft}`
           : aircraft,
-        clockOf(port).day(start) +
-          (hasZone ? ` (${[...zones].join(" → ")})` : ""),
+        isNewDay && dayText(halves),
         names.includes("cancel") && say("Cancel"),
         !old && limitText(halves),
       ]
@@ -185,16 +221,14 @@ function flightShape(halves) {
 }
 
 /** @param {Effect[]} halves */
-function countText(halves) {
+function kindOf(halves) {
   const [{names}] = halves;
-  if (names.includes("reserve")) return N_("New flights: {0}.");
-  if (names.includes("cancel")) return N_("Cancelled flights: {0}.");
-  if (names.includes("confirm")) return N_("Flights to confirm: {0}.");
-  if (names.includes("reassign"))
-    return N_("Flights with another aircraft: {0}.");
-  return halves.some(({old, start}) => old.start !== start)
-    ? N_("Moved flights: {0}.")
-    : STOPS;
+  const kind = ["reserve", "cancel", "confirm", "reassign"].find((name) =>
+    names.includes(name),
+  );
+  if (kind) return kind;
+  if (halves.some(({old, start}) => old.start !== start)) return "time";
+  return halves.some(({old, pad}) => old.pad !== pad) ? "pad" : "length";
 }
 
 /**
@@ -207,9 +241,11 @@ export function effectShape(flights, list) {
   const priced = effects.filter((one) =>
     LIMITS.some((limit) => one[limit] > 0),
   );
-  const counts = [...groupBy(flights, countText)].sort(
-    ([a], [b]) => Number(a === STOPS) - Number(b === STOPS),
-  );
+  const kinds = groupBy(flights, kindOf);
+  const counts = Object.entries(COUNTS).flatMap(([kind, [one, many]]) => {
+    const count = kinds.get(kind)?.length;
+    return count ? [say(count === 1 ? one : many, number(count))] : [];
+  });
   const doubts = effects.filter(
     ({old}) => old && !list.proofOf(old, {legs: [old]}),
   );
@@ -217,15 +253,11 @@ export function effectShape(flights, list) {
   return el(
     "div",
     {class: "sentences effect"},
-    el(
-      "p",
-      {},
-      counts.map(([text, own]) => say(text, number(own.length))).join(" "),
-    ),
+    el("p", {}, counts.join(" ")),
     el(
       "ul",
       {tabindex: 0, "aria-label": say("You sign this")},
-      flights.map(flightShape),
+      flights.map((halves, i) => flightShape(halves, flights[i - 1])),
     ),
     priced.length > 0 &&
       el(
@@ -240,7 +272,7 @@ export function effectShape(flights, list) {
         "p",
         {},
         say(
-          "Reservations whose present slot is unverified: {0}.",
+          "This browser has no proof of the current time and pad for {0} of these slots.",
           number(doubts.length),
         ),
       ),

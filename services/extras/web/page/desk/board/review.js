@@ -7,7 +7,7 @@ import {number, say, settings} from "../../common/words.js";
 import {callShape} from "../call.js";
 import {feesOf, hasRisen, simulateSeries} from "../dry_run.js";
 import {flightList, isLive} from "../flight_list.js";
-import {HOUR} from "../local.js";
+import {HOUR, clockOf} from "../local.js";
 import {emptyOffer, refusalOf, sumCosts} from "../plan/ask.js";
 import {
   about,
@@ -127,7 +127,7 @@ const noteTexts = ({notes, flights}, ...levels) =>
       return [
         note.level === "skipped" ? say("Skipped: {0}", placed) : placed,
         note.flight_count > 1 &&
-          " " + say("Flights with this cause: {0}.", number(note.flight_count)),
+          " " + say("This applies to {0} flights.", number(note.flight_count)),
         noteCallShape(note),
       ];
     });
@@ -233,17 +233,36 @@ function isOutdated({effects, seen}, flights) {
 }
 
 /**
+ * The form or the list of flights names the day of a plan that has only one. Return a
+ * function that removes that day from a remark.
+ * @param {Offer} offer
+ * @returns {(text: Child) => Child}
+ */
+function dayRemover({flights}) {
+  const takeOffs = flights.map(({wish}) => wish.halves[0]),
+    [first] = takeOffs;
+  const {date, withoutDay} = clockOf(first?.port);
+  const isOneDay =
+    first && takeOffs.every(({start}) => date(start) === date(first.start));
+  return (text) =>
+    isOneDay && typeof text === "string" ? withoutDay(text, first.start) : text;
+}
+
+/**
+ * @param {Offer} offer
  * @param {string} name
  * @param {string} mood
  * @param {Child[]} texts
  */
-const textsShape = (name, mood, texts) =>
-  texts.length > 0 &&
-  el(
+function textsShape(offer, name, mood, texts) {
+  if (texts.length === 0) return null;
+  const shorten = dayRemover(offer);
+  return el(
     "ul",
     {key: name, class: classes(name, "message", mood)},
-    texts.map((text) => el("li", {}, text)),
+    texts.map((text) => el("li", {}, [text].flat().map(shorten))),
   );
+}
 
 /**
  * Describe the price, which stays in view with the button that signs. The warnings can
@@ -360,11 +379,8 @@ export function openReview(
             redraw();
           },
         },
-        el(
-          "summary",
-          {class: "note"},
-          say("All operations (transactions: {0})", ops.length),
-        ),
+        el("summary", {class: "note"}, say("Details")),
+        el("p", {}, say("Number of transactions: {0}.", ops.length)),
         showsAll && sentencesShape(ops.flat().map(openOperation)),
       ),
     ];
@@ -392,7 +408,7 @@ export function openReview(
     ];
     const remarks = [
       fee,
-      textsShape("obstacles", "bad", obstacles),
+      textsShape(offer, "obstacles", "bad", obstacles),
       obstacles.length > 0 &&
         el(
           "p",
@@ -400,11 +416,11 @@ export function openReview(
           task.retry?.() ||
             el("button", {name: "plan", onclick: ask}, say("Plan again")),
         ),
-      textsShape("risks", "bad", dangers),
-      textsShape("warnings", "warn", warnings),
+      textsShape(offer, "risks", "bad", dangers),
+      textsShape(offer, "warnings", "warn", warnings),
       task.remedy && offer.notes.map(task.remedy),
       obstacles.length === 0 &&
-        textsShape("notes", "", noteTexts(offer, "remark")),
+        textsShape(offer, "notes", "", noteTexts(offer, "remark")),
       isAsking &&
         !effects &&
         el("p", {class: "note"}, say("Asking for the price…")),

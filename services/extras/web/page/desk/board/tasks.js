@@ -116,7 +116,7 @@ export function repeatTask(desk, flight, ask) {
           "p",
           {},
           say(
-            "Booked already, and left out: {0} of {1}.",
+            "The plan leaves out {0} of {1} flights, which you have already booked.",
             number(bookedCount(offer)),
             number(offer.flights.length),
           ),
@@ -146,7 +146,9 @@ export function importTask(desk, file, chooseAgain, ask) {
     ).catch(/** @returns {null} */ () => null);
     if (!bytes)
       return emptyOffer(
-        say("The browser cannot read {0}. Import the file again.", file.name),
+        say(
+          "The browser cannot read this file. Choose it again, or another one.",
+        ),
       );
 
     const {flights, mistakes, ignored, needsDateOrder} = await readSchedule(

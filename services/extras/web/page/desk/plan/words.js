@@ -20,7 +20,7 @@ export const about = (leg, text) =>
   leg
     ? [leg.aircraft, portName(leg.port), clockOf(leg.port).moment(leg.start)]
         .filter(Boolean)
-        .join(", ") + `: ${text}`
+        .join(", ") + `: ${clockOf(leg.port).withoutDay(text, leg.start)}`
     : text;
 
 /**
@@ -87,7 +87,7 @@ export function costShape(cost, isBooking) {
         "p",
         {key: "fee", class: "fee message warn"},
         say(
-          "Of the old price, a fee of {0} stays due, because you give time back late. The figure above already counts this estimate, which grows with time.",
+          "You pay a fee of {0}, because this change is within the port's notice period. The total includes this fee, which is an estimate and rises with time.",
           due.join(" + "),
         ),
       ),
