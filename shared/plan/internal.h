@@ -8,6 +8,7 @@
 #ifndef PERCH_PLAN_INTERNAL_H
 #define PERCH_PLAN_INTERNAL_H
 
+#include "plan/copy.h"
 #include "plan/facts_state.h"
 #include "plan/stop.h"
 
@@ -69,20 +70,6 @@ struct half {
 struct halves {
 	struct half **items;
 	size_t count;
-};
-
-/* A flight of PLAN_REPEAT or PLAN_REBOOK. */
-struct flight_copy {
-	const struct half *model;
-	size_t day; /* the position of its aircraft's first flight of that day
-		     */
-	bool is_skipped;  /* for that first flight: the day is left out */
-	time_ms delay_ms; /* its model was moved by so much */
-
-	/* PLAN_REBOOK: the start of a flight on a later day that may be its
-	 * rebooking, or 0. `is_rebooked`: no earlier day has room, so it is. */
-	time_ms successor_start;
-	bool is_rebooked;
 };
 
 /* The halves of each aircraft, in a hash table. All arrays are owned. */
