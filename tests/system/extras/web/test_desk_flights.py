@@ -249,7 +249,7 @@ def setbacks_are_told(cluster, tab):
 
 
 def a_lost_loop_is_booked_again(cluster, tab):
-    """Its first destination closes. Afterwards, a browser that has stored nothing shows no alarm."""
+    """Its first destination closes. Afterwards, a browser without stored data shows no alarm."""
 
     def leg(origin, goal, start, arrive, day=LATER):
         return cluster.wallet(
