@@ -91,7 +91,7 @@ CUT = """
 return [...document.querySelectorAll("[data-bar] b")]
     .filter((route) => route.scrollWidth > route.clientWidth).map((route) => route.textContent);
 """
-HAS_ALARM = "return document.querySelector('#setback > *').checkVisibility()"
+HAS_ALARM = "return document.querySelector('#setback > *')?.checkVisibility()"
 IS_ON_TOP = """
 const element = document.querySelector(arguments[0]);
 const {left, bottom} = element.getBoundingClientRect();
@@ -638,7 +638,7 @@ def an_aircraft_without_a_pad_comes_first(cluster, board, landing):
     assert row["pad"] == "A"
     assert row["start"] < board.run("return Date.now()"), "a fast clock has chosen the window"
     board.run("Date.now = wall")
-    assert not board.read("#notices .bad, #setback *")
+    assert not board.read("#notices .bad, #changed") and not board.run(HAS_ALARM)
 
 
 def a_port_sees_the_aircraft_and_moves_none(cluster, board, landing):
@@ -664,7 +664,8 @@ def an_ended_flight_is_not_in_the_air(cluster, board, landing):
     board.become("alice")
     board.go("flights?flight=" + landing)
     board.has(".flight[data-state=given_up] .fly")
-    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #setback *")
+    assert not board.read("[data-landing], [name=divert], .flight [data-risk], #changed")
+    board.sees("#lost", "Lost flights: 1.")  # only its next leg
 
 
 def test_a_flight_loses_its_pad():
