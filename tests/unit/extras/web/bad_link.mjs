@@ -10,8 +10,8 @@ import {runInNewContext} from "node:vm";
 const PAGE = new URL("../../../../services/extras/web/page/", import.meta.url);
 const settle = () => new Promise(setImmediate);
 
-// Run a module with `fakes` for its imports. pass(ms) moves its clock.
-function load(path, fakes) {
+// Run modules with `fakes` for their other imports. pass(ms) moves their clock.
+function load(paths, fakes) {
   const timers = new Set();
   let now = 0;
   const module = {
@@ -29,7 +29,10 @@ function load(path, fakes) {
       }
     },
   };
-  const source = readFileSync(new URL(path, PAGE), "utf8");
+  const source = [paths]
+    .flat()
+    .map((path) => readFileSync(new URL(path, PAGE), "utf8"))
+    .join("");
   const outside = /^import [^;]*;|^export |, import\.meta\.url/gm;
   runInNewContext(source.replace(outside, ""), module);
   return module;
@@ -144,7 +147,7 @@ function openLanding() {
   let note, follower;
   const now = () => page.Date.now();
   const since = ({wall}) => now() - wall;
-  const page = load("desk/clearance.js", {
+  const page = load(["desk/requests.js", "desk/clearance.js"], {
     AbortController,
     navigator: {onLine: true},
     DAY: 86400000,

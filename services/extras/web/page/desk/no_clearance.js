@@ -8,8 +8,9 @@ import {stoppedText} from "./stops.js";
 import {refusals, states} from "./wire.js";
 /** @import {Lock, Pad, Port, Reservation} from "#openapi" */
 /** @import {Scope, Value, Verifier} from "../common/verifier.js" */
-/** @import {ClearanceRequest, Verdict} from "./clearance.js" */
+/** @import {Verdict} from "./clearance.js" */
 /** @import {OpOutcome, Row} from "./flight_list.js" */
+/** @import {ClearanceRequest} from "./requests.js" */
 /** @import {FlightAnswer} from "./start.js" */
 
 /**

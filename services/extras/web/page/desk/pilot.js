@@ -2,11 +2,7 @@
 // second, pilot/phase.js decides what that means, and pilot/page.js draws it.
 import {fill} from "../common/dom.js";
 import {watchNames} from "../common/names.js";
-import {
-  followClearance,
-  TAKE_OFF_VALID_MS,
-  watchRequests,
-} from "./clearance.js";
+import {followClearance} from "./clearance.js";
 import {flightList, isLive} from "./flight_list.js";
 import {addPilotSentences} from "./pilot/actions.js";
 import {failedShape} from "./pilot/head.js";
@@ -16,6 +12,7 @@ import {isFlying, landingOf, phaseOf} from "./pilot/phase.js";
 import {findElsewhere, nextFlight} from "./pilot/steps.js";
 import {isOverdue} from "./pilot/urgent.js";
 import {createPlaces} from "./places.js";
+import {TAKE_OFF_VALID_MS, watchRequests} from "./requests.js";
 import {createAnnouncer, enableSignals} from "./signals.js";
 import {createSigner} from "./signing.js";
 /** @import {Verifier} from "../common/verifier.js" */

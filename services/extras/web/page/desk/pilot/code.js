@@ -5,9 +5,9 @@ import {copyText, saveFile} from "../files.js";
 import {qrPath, qrShape} from "../qr.js";
 import {unhex} from "../wire.js";
 /** @import {Child} from "../../common/dom.js" */
-/** @import {Code} from "../clearance.js" */
 /** @import {Scene} from "../pilot.js" */
 /** @import {QrPath} from "../qr.js" */
+/** @import {Code} from "../requests.js" */
 
 const QR_PIXELS_MIN = 200; // rather than a smaller code, a phone scrolls
 const PHONE_PIXELS = 700; // pilot.css has another layout below this width

@@ -3,9 +3,9 @@
 import {classes, el} from "../../common/dom.js";
 import {N_, say, sayWord} from "../../common/words.js";
 import {callShape} from "../call.js";
-import {MOVEMENTS, withdrawRequest} from "../clearance.js";
 import {loadClock} from "../local.js";
 import {placeOutcome} from "../places.js";
+import {MOVEMENTS, withdrawRequest} from "../requests.js";
 import {errorText, sentencesShape} from "../signing.js";
 import {hex, operation} from "../wire.js";
 import {
