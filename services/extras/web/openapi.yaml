@@ -271,7 +271,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [as_of, age, now, started, uptime, flight, take_offs, destination, starts_known_from]
+                required: [as_of, age, now, started, uptime, flight, other, take_offs, destination, starts_known_from]
                 properties:
                   as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
                   age: {type: integer, nullable: true, description: "the answer includes all blocks that were final so many ms ago; null: not known"}
@@ -279,11 +279,14 @@ paths:
                   started: {type: integer, description: "the server's clock when it started; `uptime` of two answers can be compared if this is the same"}
                   uptime: {type: integer, description: "ms since the server started, by a monotonic clock"}
                   flight: {$ref: "#/components/schemas/Flight", description: the reservation}
+                  other:
+                    description: "the other half of its flight; null: there is none, or this is a landing whose take-off has ended"
+                    oneOf: [{$ref: "#/components/schemas/Flight"}, {type: object, nullable: true, enum: [null]}]
                   starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
                   destination:
                     type: object
                     nullable: true
-                    description: "the port where this flight lands; null: there is none, or the reservation has ended"
+                    description: "the port where this flight lands; null: there is none, or the flight has ended"
                     required: [port, readiness, must_wait]
                     properties:
                       port: {type: string, description: name of the port}

@@ -38,19 +38,22 @@ struct flight_reader {
 
 /* ---- blocks ---- */
 
-/* If this block has a request or a clearance of the reader's reservation, push
- * that at once, and ask a node for the block's certificate. */
+/* If this block changes the reader's reservation, push that at once. For a
+ * request or a clearance, also ask a node for the block's certificate. */
 static void take_block(struct flight_reader *reader, uint64_t height)
 {
 	struct web *web = reader->web;
 	struct flight_row row;
 
-	if (!flight_index_find(web->flights, &reader->id, &row) ||
-		(row.past.asked != height && row.past.cleared != height))
+	if (!flight_index_find(web->flights, &reader->id, &row))
 		return;
-	reader->push_at = 0;
 
-	if (reader->question != 0 ||
+	bool needs_proof =
+		row.past.asked == height || row.past.cleared == height;
+	if (needs_proof || row.past.last.height == height)
+		reader->push_at = 0;
+
+	if (!needs_proof || reader->question != 0 ||
 		!outlet_is_admitted(&reader->outlet, CONCURRENCY_QUESTION))
 		return;
 	if (perch_ask_certified(web->monitor.client, height,

@@ -248,6 +248,20 @@ static void put_take_offs(struct json *json, const struct web *web,
 	json_end(json);
 }
 
+/* Find the other half of a row's flight. A landing loses its `pair` when its
+ * take-off ends, but the ended take-off still names the landing. */
+static bool find_other(const struct web *web,
+	const struct perch_reservation *leg, struct flight_row *out)
+{
+	const struct perch_reservation *other = &out->reservation;
+
+	if (!leg->has_pair || !flight_index_find(web->flights,
+				      (const struct id *)&leg->pair, out))
+		return false;
+	return other->has_pair ? memcmp(&other->pair, &leg->id, ID_SIZE) == 0
+			       : leg->state >= PERCH_RELEASED;
+}
+
 static void put_destination(
 	struct json *json, struct web *web, const struct perch_reservation *leg)
 {
@@ -322,9 +336,20 @@ void flights_describe_times(struct json *json, struct web *web)
 void flights_describe_facts(
 	struct json *json, struct web *web, const struct flight_row *row)
 {
+	const struct perch_reservation *leg = &row->reservation;
+	struct flight_row other;
+	bool has_other = find_other(web, leg, &other);
+
 	put_row(json, "flight", web, row);
-	put_take_offs(json, web, &row->reservation);
-	put_destination(json, web, &row->reservation);
+	if (has_other)
+		put_row(json, "other", web, &other);
+	else
+		json_null(json, "other");
+
+	put_take_offs(json, web, leg);
+	put_destination(json, web,
+		has_other && leg->state >= PERCH_RELEASED ? &other.reservation
+							  : leg);
 	json_number(json, "starts_known_from",
 		flight_index_starts_known_from(web->flights));
 }

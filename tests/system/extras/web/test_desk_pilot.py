@@ -51,6 +51,18 @@ window.fetch = (address, options) => {
   return new Promise(() => {});
 };
 """
+# Collect each text that the page shows in `texts`, also one that lasts for a single drawing.
+OBSERVE = """
+window.observer?.disconnect();
+window.texts = [];
+const note = () => {
+  const text = document.querySelector("main").innerText;
+  if (text !== texts.at(-1)) texts.push(text);
+};
+window.observer = new MutationObserver(note);
+observer.observe(document.body, {subtree: true, childList: true, characterData: true});
+note();
+"""
 # The aircraft obeys each order at once.
 PADS = """
 import sys
@@ -284,6 +296,27 @@ def test_moves(phone):
     assert call(phone, "pilot/moves", "isMeant", taps) == [True, True, False]
 
 
+def test_halves(phone):
+    gone = ended(OFF, "departed")
+    # The answer's row and its other half, the list, the last drawing; then the rows and the id.
+    cases = [
+        (OFF, LAND, [], [], [OFF, LAND], "1"),
+        (LAND, OFF, [], [], [OFF, LAND], "1"),
+        (gone, AIR, [OFF, LAND], [], [gone, AIR], "2"),  # the list is behind
+        (AIR, None, [OFF, LAND], [gone, AIR], [gone, AIR], "2"),
+        (AIR, None, [OFF, LAND], [], [AIR], "2"),
+        (OFF, LAND, [gone, AIR], [], [OFF, LAND], "2"),  # the list is ahead
+        (LAND, OFF, [gone, AIR], [], [gone, LAND], "2"),
+        (AIR, None, [AIR], [gone, AIR], [AIR], "2"),  # the server has restarted
+    ]
+    for row, other, listed, drawn, legs, followed in cases:
+        answer = {"flight": row, "other": other}
+        assert call(phone, "pilot/halves", "legsOf", [[answer, listed, drawn]]) == [legs]
+        assert call(phone, "pilot/halves", "halfToFollow", [[legs, listed, None]]) == [followed]
+    choices = [[OFF, LAND], [], "2"], [[gone, AIR], [], "1"], [[AIR], [], "1"]
+    assert call(phone, "pilot/halves", "halfToFollow", choices) == ["2", "2", "2"]
+
+
 # ---- the list of places ----
 
 
@@ -414,6 +447,16 @@ def vacate(phone, port="naha"):
         phone.signers[port].do("op_vacated", port=port, pad="A", time=now_ms(), by_person=1)[0]
         == "granted"
     )
+
+
+def a_take_off_leads_to_in_flight(phone):
+    phone.sees("#request .sign", "Ask to take off")
+    phone.run(OBSERVE)
+    phone.press("#request .sign")
+    phone.sees("[data-phase=flying]", "bound for kansai, pad A", 60)
+    shown = "\n".join(phone.run("return texts"))
+    for text in "no landing booked", "Taken off", "No connection", "position is not known":
+        assert text not in shown, shown
 
 
 def overtake_a_go_around(phone):
@@ -565,9 +608,7 @@ def test_two_taps_divert(phone):
     assert alice.do("op_join", first=first, second=second)[0] == "granted"
     landing = second.hex()
     phone.go("pilot?reservation=" + landing)
-    phone.sees("#request .sign", "Ask to take off")
-    phone.press("#request .sign")
-    phone.sees("[data-phase=flying]", "bound for kansai, pad A", 60)
+    a_take_off_leads_to_in_flight(phone)
 
     cluster.wallet("alice", "go-around --port kansai --pad B", landing)
     phone.sees(".red[data-phase=moved]", "Fly to kansai, pad B")

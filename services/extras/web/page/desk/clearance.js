@@ -204,6 +204,9 @@ function latest(changed) {
 /**
  * Follow a reservation until stop(). changed(): the verdict may be another one. It
  * also changes with time alone. Return
+ *   id()            the followed reservation
+ *   turn(id)        follow another reservation. If that is the flight's other half, the
+ *                   last answer stays valid, so the page has no moment without one
  *   verdict(other)  other: the flight's other half, if it is live
  *   renew()         keep an open request young, or its window, while its pilot watches
  *   troubleOf(landing) why its pad cannot be used, as a verdict, if that is known
@@ -215,7 +218,8 @@ function latest(changed) {
  *   destination()   the port of the landing and its readiness, if the server answers
  *   mayAsk()        the ledger takes a request, and has none of ours that counts
  *   mayRecall(row)  the pilot can still say that a reported landing has not taken place
- *   row()           the server's last word, however old, or undefined
+ *   answer()        the server's last answer, however old, or null
+ *   isMissing()     the server has reported since then that it has no such reservation
  *   now()           the best guess of the ledger's time
  *   earlierNow()    the earlier one of this device's time and the server's
  * @param {Desk} desk
@@ -243,6 +247,8 @@ export function followClearance(desk, id, changed) {
   let watched = null; // the last time that the page showed a request that counts
   /** @type {Awaited<ReturnType<typeof prove>>} */
   let shown = null; // the last proof that was green
+  /** @type {AbortController} */
+  let listening;
 
   /** @param {Heard} answer */
   function take(answer) {
@@ -334,6 +340,7 @@ export function followClearance(desk, id, changed) {
     if (!isOwnRequest(row, request)) return {reason: "other_request"};
     if (request.isOver) return {reason: "over"};
     const key = [
+      id,
       request.height,
       request.time, // heights repeat after a restore
       row.cleared_in,
@@ -455,7 +462,7 @@ export function followClearance(desk, id, changed) {
     refreshPorts([row.port, other?.port ?? row.port]);
     const refusal =
       row.uncleared_in > 0 &&
-      refusalOf(`${row.uncleared_in} ${row.nonce}`, () =>
+      refusalOf(`${id} ${row.uncleared_in} ${row.nonce}`, () =>
         findRefusal(desk, row),
       );
     const {destination} = heard;
@@ -561,14 +568,34 @@ export function followClearance(desk, id, changed) {
     );
   }
 
-  const listening = new AbortController();
-  listening.signal.addEventListener("abort", () => known.need([]));
-  followAnswers(desk, id, {
-    signal: listening.signal,
-    take,
-    sleep,
-    fail: ({code}) => (missing = code === "not_found"),
-  });
+  function listen() {
+    listening = new AbortController();
+    followAnswers(desk, id, {
+      signal: listening.signal,
+      take,
+      sleep,
+      fail: ({code}) => (missing = code === "not_found"),
+    });
+  }
+
+  /** @param {string} next */
+  function turn(next) {
+    const {flight, other} = heard ?? {};
+    heard =
+      other?.reservation === next
+        ? {...heard, flight: other, other: missing ? null : flight}
+        : null;
+    [id, missing, watched, shown] = [next, false, null, null];
+    listening.abort();
+    listen();
+  }
+
+  function stop() {
+    listening.abort();
+    known.need([]);
+  }
+
+  listen();
   desk.outbox.ready.then(() => (hasOutbox = true));
 
   // A sleep since the last answer looks like a wrong clock, and must count.
@@ -579,6 +606,8 @@ export function followClearance(desk, id, changed) {
   const earlierNow = () => Math.min(Date.now(), heard.now + since(heard.came));
 
   return {
+    id: () => id,
+    turn,
     verdict,
     renew,
     troubleOf,
@@ -589,10 +618,11 @@ export function followClearance(desk, id, changed) {
     starts,
     isFresh: () => isFresh(NO_START_MS),
     now,
-    row: () => heard?.flight,
+    answer: () => heard,
+    isMissing: () => missing,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     destination: () => (isHeard() ? heard.destination : null),
     earlierNow,
-    stop: () => listening.abort(),
+    stop,
   };
 }

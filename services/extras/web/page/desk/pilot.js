@@ -5,9 +5,10 @@ import {watchNames} from "../common/names.js";
 import {followClearance} from "./clearance.js";
 import {flightList, isLive} from "./flight_list.js";
 import {addPilotSentences} from "./pilot/actions.js";
+import {halfToFollow, legsOf} from "./pilot/halves.js";
 import {failedShape} from "./pilot/head.js";
 import {checkMove} from "./pilot/moves.js";
-import {choicesShape, flightShape, nextLeg} from "./pilot/page.js";
+import {choicesShape, flightShape} from "./pilot/page.js";
 import {isFlying, landingOf, phaseOf} from "./pilot/phase.js";
 import {findElsewhere, nextFlight} from "./pilot/steps.js";
 import {isOverdue} from "./pilot/urgent.js";
@@ -16,7 +17,7 @@ import {TAKE_OFF_VALID_MS, watchRequests} from "./requests.js";
 import {createAnnouncer, enableSignals} from "./signals.js";
 import {createSigner} from "./signing.js";
 /** @import {Verifier} from "../common/verifier.js" */
-/** @import {Flight, FlightList} from "./flight_list.js" */
+/** @import {FlightList, Row} from "./flight_list.js" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
 /** @import {Phase, Situation} from "./pilot/phase.js" */
@@ -38,6 +39,7 @@ import {createSigner} from "./signing.js";
  * @property {boolean} isShown
  * @property {{subject: string, at: number, isInAir?: boolean} | null} shown the phase
  *   and the landing's pad, since when, and whether the pilot has denied a landing
+ * @property {Row[]} legs the rows of the last drawing
  * @property {string | null} chosen the half that the pilot has picked
  * @property {string | null} asking the action whose dialog is open
  * @property {number} [seenVersion] the landing's version when that dialog opened
@@ -53,7 +55,7 @@ import {createSigner} from "./signing.js";
  * @property {Desk} desk
  * @property {FlightList} list
  * @property {Visit} visit
- * @property {ReturnType<typeof followClearance> & {id: string}} followed
+ * @property {ReturnType<typeof followClearance>} followed
  * @property {Verifier} verifier
  * @property {() => void} draw
  * @property {Situation} situation
@@ -67,6 +69,7 @@ const HIDDEN = {
   isShown: false,
   shown: null,
   done: null,
+  legs: [],
   chosen: null,
   asking: null,
   movement: null,
@@ -83,16 +86,12 @@ const SIGNALS = {
 
 /**
  * @param {Pick<Scene, "list" | "visit" | "followed">} scene
- * @param {Flight} [flight]
  * @returns {Situation}
  */
-function situationOf({list, visit, followed}, flight) {
-  const {id} = followed,
-    row = followed.row();
-  // The followed row is newer than the list's.
-  const legs = (flight?.legs ?? (row ? [row] : [])).map(
-    (leg) => (leg.reservation === id && row) || leg,
-  );
+function situationOf({list, visit, followed}) {
+  const id = followed.id(),
+    row = followed.answer()?.flight,
+    {legs} = visit;
   const landing = landingOf({legs}),
     starts = followed.starts(legs);
   const trouble =
@@ -165,12 +164,18 @@ export function createPilot(root, desk) {
     return visits.get(id);
   }
 
-  /** @param {string} id */
-  function follow(id) {
-    if (followed?.id === id) return;
-    followed?.stop();
-    if (!id) announce = createAnnouncer();
-    followed = id && {id, ...followClearance(desk, id, draw)};
+  // Follow the half that the pilot needs, and note the flight's rows.
+  function follow() {
+    const listed = list.flightOf(given)?.legs ?? [];
+    const findLegs = () => legsOf(followed?.answer(), listed, visit.legs);
+    // A server that has restarted may not have the take-off that has ended.
+    const legs = followed?.isMissing() ? listed : findLegs();
+    const id = halfToFollow(legs, listed, visit.chosen) ?? given;
+
+    followed ??= followClearance(desk, id, draw);
+    if (followed.id() !== id) followed.turn(id);
+    visit.legs = findLegs();
+    given = legs.findLast(isLive)?.reservation ?? given;
   }
 
   // A locked screen shows no clearance. The browser ends the lock with each hiding.
@@ -185,19 +190,10 @@ export function createPilot(root, desk) {
   }
 
   function drawFlight() {
-    const flight = list.flightOf(given);
-    // A server that starts again does not list a take-off that has ended.
-    given = flight?.legs.findLast(isLive)?.reservation ?? given;
-    if (
-      flight?.legs.some(
-        (leg) => leg.reservation === visit.chosen && leg.state === "released",
-      )
-    )
-      visit.chosen = null;
-    follow(visit.chosen ?? (flight ? nextLeg(flight).reservation : given));
+    follow();
     followed.renew();
 
-    const situation = situationOf({list, visit, followed}, flight),
+    const situation = situationOf({list, visit, followed}),
       phase = phaseOf(situation);
     const {id, row, legs, starts} = situation;
     const subject = [phase.phase, legs.at(-1)?.port, legs.at(-1)?.pad].join();
@@ -261,9 +257,10 @@ export function createPilot(root, desk) {
     },
     hide() {
       clearInterval(timer);
-      follow(null);
+      followed?.stop();
+      announce = createAnnouncer();
       Object.assign(visit, HIDDEN);
-      given = visit = null;
+      given = visit = followed = null;
       stayAwake();
       fill(root);
     },

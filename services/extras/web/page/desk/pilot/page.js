@@ -11,6 +11,7 @@ import {isUnready, readinessText} from "../readiness.js";
 import {routeOf} from "../setbacks.js";
 import {isMuted} from "../signals.js";
 import {codeShape} from "./code.js";
+import {nextLeg} from "./halves.js";
 import {headShape} from "./head.js";
 import {stepsShape} from "./steps.js";
 import {
@@ -25,16 +26,6 @@ import {
 /** @import {Scene} from "../pilot.js" */
 
 const CHOICES_MAX = 20;
-
-/**
- * Return the half of a flight that the pilot needs next.
- * @param {Flight} flight
- * @returns {Row}
- */
-export const nextLeg = ({legs}) =>
-  legs.find(
-    (leg) => isLive(leg) && (leg.state !== "contingent" || leg === legs.at(-1)),
-  ) ?? legs.at(-1);
 
 /**
  * A tab has room for the end or for the zone. The last tab names a zone that both have.
@@ -163,7 +154,7 @@ const hasEnded = ({legs}) => Boolean(isGivenUp(legs.at(-1)));
 
 /** @param {Flight} flight */
 function choiceShape(flight) {
-  const {movement, port, start, end, aircraft} = nextLeg(flight);
+  const {movement, port, start, end, aircraft} = nextLeg(flight.legs);
   return el(
     "li",
     {key: flight.id},
