@@ -17,6 +17,7 @@ from cluster import BIN, Cluster, until
 from desk import Desk
 from desk_tab import Tab
 from pyclient import now_ms
+from signer import Signer
 
 CALL = """
 const [module, name, cases, done] = arguments;
@@ -62,6 +63,18 @@ const note = () => {
 window.observer = new MutationObserver(note);
 observer.observe(document.body, {subtree: true, childList: true, characterData: true});
 note();
+"""
+# Play a server that answers each request about a reservation with this status and body.
+ANSWER = """
+const [status, body] = arguments;
+window.honestFetch ??= window.fetch;
+window.played = 0;
+window.fetch = async (address, options) => {
+  if (!status || !/flights\\/\\w+$/.test(address)) return honestFetch(address, options);
+  const times = {started: 1, uptime: Math.round(performance.now()), now: Date.now(), age: null};
+  played++;
+  return Response.json({...body, ...times}, {status});
+};
 """
 # The aircraft obeys each order at once.
 PADS = """
@@ -239,8 +252,15 @@ PHASES = {
         case("state", ended({**LAND, "state": "contingent"}, "cancel"))
     ],
     "red terminated maybe terminated no": [case("state", changed(AIR, "revoked", "terminate"))],
-    "amber unheard bound unknown may_on_ground around emergency": [case("unheard", FINAL)],
-    "amber unheard unknown unknown may abort around emergency": [case("unheard")],
+    "amber unknown bound unknown may_on_ground around emergency": [
+        case("unheard", FINAL),
+        case("behind", AIR, mayStart=True),
+    ],
+    "amber unknown bound missing may_on_ground around emergency": [
+        case("unknown", AIR, mayStart=True),
+        case("unknown", LOST, mayStart=True),
+    ],
+    "amber unknown unknown unknown may abort around emergency": [case("unheard")],
 }
 
 
@@ -459,6 +479,26 @@ def a_take_off_leads_to_in_flight(phone):
         assert text not in shown, shown
 
 
+def a_restart_never_shows_the_past(phone, past):
+    """`past` is an answer about the landing from before the take-off."""
+    cluster = phone.cluster
+    phone.run(OBSERVE)
+    cluster.script("stop", "all")
+    phone.shows("unheard", "Status unknown")
+    for answer in (503, {"error": "behind", "text": ""}), (200, past):
+        phone.run(ANSWER, *answer)
+        until(lambda: phone.run("return played") > 2, 20, "the page has the answer")
+        phone.shows("behind", "Status unknownLast known: JA01 is in the air")
+
+    phone.run(ANSWER, 0)
+    cluster.script("restart", "all")
+    phone.signers = {name: Signer(cluster, name) for name in phone.signers}
+    phone.sees(".blue[data-phase=flying]", "In flight", 60)
+    for text in phone.run("return texts"):
+        assert "In flight" in text or "Status unknown" in text, text
+        assert "no longer listed" not in text and "no record" not in text, text
+
+
 def overtake_a_go_around(phone):
     phone.run(DELAY_NEXT)
     for button in "[name=around]", "dialog .sign", "dialog .back":
@@ -608,7 +648,9 @@ def test_two_taps_divert(phone):
     assert alice.do("op_join", first=first, second=second)[0] == "granted"
     landing = second.hex()
     phone.go("pilot?reservation=" + landing)
+    past = phone.get("flights/" + landing)
     a_take_off_leads_to_in_flight(phone)
+    a_restart_never_shows_the_past(phone, past)
 
     cluster.wallet("alice", "go-around --port kansai --pad B", landing)
     phone.sees(".red[data-phase=moved]", "Fly to kansai, pad B")

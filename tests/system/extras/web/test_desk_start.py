@@ -364,6 +364,11 @@ def a_terminated_take_off_stays_amber(tab):
         until(has_snapshot, 60, "a snapshot")
         cluster.script("restart", "web")
         tab.shows("unasked", "The server has restarted")
+        tab.go("pilot?reservation=" + first)
+        tab.shows("unknown", "It has ended, or the address is wrong")
+    shot(tab, "missing")
+    tab.press("#choose")
+    tab.has(".choices")
 
 
 def test_desk_start():

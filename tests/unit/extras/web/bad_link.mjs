@@ -139,6 +139,48 @@ test("a failed load keeps a pad's warning, and is repeated", async () => {
   assert.equal(ports.get("a"), port);
 });
 
+test("an answer from an older block counts only after a restore", async () => {
+  const seen = [];
+  let block;
+  const page = load("desk/answers.js", {
+    get: async () => ({
+      flight: {reservation: "r"},
+      as_of: {height: block.height},
+      age: block.age,
+      started: block.started,
+      uptime: page.Date.now(),
+      now: page.Date.now(),
+    }),
+    wait: (ms) => new Promise((done) => page.setTimeout(done, ms)),
+    failure: (code) => ({code}),
+    listenAlone() {},
+  });
+  // Each call follows the reservation anew, as a page does after a sleep.
+  async function hear(height, age, started, ms) {
+    const stop = new AbortController();
+    block = {height, age, started};
+    seen.length = 0;
+    page.followAwake({ledger: {renewMembers: async () => {}}}, "r", {
+      signal: stop.signal,
+      take: ({as_of}) => seen.push(as_of.height),
+      fail: ({code}) => seen.push(code),
+    });
+    await page.pass(ms);
+    stop.abort();
+    return [...new Set(seen)];
+  }
+
+  assert.deepEqual(await hear(20, 0, 1, 1000), [20]);
+  assert.deepEqual(await hear(19, 0, 2, 2000), ["behind"]);
+  assert.deepEqual(await hear(5, null, 3, 20000), ["behind"]);
+  assert.deepEqual(await hear(5, 60000, 3, 1000), ["behind"]);
+  assert.deepEqual(await hear(20, null, 3, 1000), [20]);
+
+  // The nodes confirm the lower block.
+  assert.deepEqual(await hear(9, 0, 4, 1000), [9]);
+  assert.deepEqual(await hear(8, null, 5, 1000), ["behind"]);
+});
+
 // A landing's page. Its request is granted in block 10, and cleared in block 11.
 function openLanding() {
   const stored = {};
@@ -146,33 +188,31 @@ function openLanding() {
   const fields = {...place, movement: 2};
   let note, follower;
   const now = () => page.Date.now();
-  const since = ({wall}) => now() - wall;
-  const page = load(["desk/requests.js", "desk/clearance.js"], {
-    AbortController,
-    navigator: {onLine: true},
-    DAY: 86400000,
-    VALID_MS: 120000,
-    CLOCK_MS: 5000,
-    HOUR: 0,
-    RENEWAL_NOTE: "renewal",
-    hex: String,
-    unhex: String,
-    moment: () => ({wall: now()}),
-    since,
-    steadySince: since,
-    recall: (_, name) => stored[name] ?? null,
-    remember: (_, name, text) => (stored[name] = text),
-    followAnswers: (_, id, given) => (follower = given),
-    followPorts: () => ({need() {}, ports: new Map()}),
-    padTrouble: () => null,
-    owns: () => true,
-    causeOf: () => "granted",
-    canTakeOff: () => false,
-    signedTakeOffs: () => [],
-    possibleStarts: () => [],
-    whyFailed: () => null,
-    whyWaiting: () => ({reason: "waiting"}),
-  });
+  const page = load(
+    ["desk/answers.js", "desk/requests.js", "desk/clearance.js"],
+    {
+      AbortController,
+      navigator: {onLine: true},
+      DAY: 86400000,
+      VALID_MS: 120000,
+      CLOCK_MS: 5000,
+      HOUR: 0,
+      RENEWAL_NOTE: "renewal",
+      hex: String,
+      unhex: String,
+      recall: (_, name) => stored[name] ?? null,
+      remember: (_, name, text) => (stored[name] = text),
+      followPorts: () => ({need() {}, ports: new Map()}),
+      padTrouble: () => null,
+      owns: () => true,
+      causeOf: () => "granted",
+      canTakeOff: () => false,
+      signedTakeOffs: () => [],
+      possibleStarts: () => [],
+      whyFailed: () => null,
+      whyWaiting: () => ({reason: "waiting"}),
+    },
+  );
   const verifier = {
     makeClearance: (time) => time,
     checkClearance: (time) => ({
@@ -201,6 +241,7 @@ function openLanding() {
       block: async () => ({time: now(), certified: now()}),
     },
   };
+  page.followAnswers = (_, id, given) => (follower = given);
   page.watchRequests(desk, {watch() {}});
   const followed = page.followClearance(desk, "r", () => {});
   const row = {...place, movement: "arrival", reassigned_in: 0, start: 0};

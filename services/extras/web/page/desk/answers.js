@@ -8,7 +8,7 @@
 //
 // While only the times of an answer change, the server pushes only these.
 // Without a stream, the requests alone bring the answers.
-import {get, wait} from "../common/api.js";
+import {failure, get, wait} from "../common/api.js";
 import {listenAlone} from "../common/stream.js";
 import {flightList} from "./flight_list.js";
 import {unhex} from "./wire.js";
@@ -37,7 +37,8 @@ import {unhex} from "./wire.js";
  * @typedef {object} Follower
  * @property {AbortSignal} signal ends all this
  * @property {(answer: Heard) => void} take gets an answer that is the newest
- * @property {(error: Failure) => void} fail a request has failed
+ * @property {(error: Failure) => void} fail a request has failed. The code "behind"
+ *   also stands for an answer from an older block than an earlier answer
  * @property {() => void} sleep the page may miss answers from now on
  */
 
@@ -46,6 +47,7 @@ const PUSHED_ASK_MS = 3000; // the same while the stream brings the answers
 const PUSHED_MS = 1000; // the stream does that if its last one is so recent
 const LATE_MS = 2500; // and was no older when it came
 const TRIPS_MAX = 8; // the fastest of these gives the best bound
+const SPREAD_MS = 5000; // by then, a majority of the nodes has a final block
 const DRIFT = 0.01; // the two clocks' speeds differ by less
 
 // ---- time ----
@@ -93,6 +95,36 @@ export const madeAfter = (trips, {started, uptime}) =>
     .filter((made) => since(made) >= 0)
     .sort((a, b) => since(a) - since(b))[0];
 
+// ---- blocks ----
+
+/**
+ * True if the nodes have confirmed a state below a block, well after this browser had
+ * seen that block. They were restored from a backup that lacks it.
+ * @param {{height?: number, proved?: Moment}} block
+ * @param {Heard} answer
+ * @returns {boolean}
+ */
+export const isUndone = ({height, proved}, {as_of, age, made}) =>
+  Boolean(proved) &&
+  as_of.height < height &&
+  Number.isFinite(age) &&
+  since(proved) > Math.max(age, 0) + since(made) + SPREAD_MS;
+
+// The newest block of all answers to this tab. Another network reloads the tab.
+/** @type {{height: number, proved?: Moment}} */
+let tip = {height: 0};
+
+/**
+ * Note an answer's block. Return false if the answer shows the past.
+ * @param {Heard} answer
+ */
+function advance(answer) {
+  const {height} = answer.as_of;
+  if (height > tip.height || isUndone(tip, answer))
+    tip = {height, proved: answer.came};
+  return height === tip.height;
+}
+
 // ---- answers ----
 
 /**
@@ -130,8 +162,12 @@ async function followAwake(desk, id, {signal, take, fail}) {
     )
       return false;
     newest = answer;
-    take({...answer, made, came: moment()});
-    return true;
+
+    const heard = {...answer, made, came: moment()};
+    const isCurrent = advance(heard);
+    if (isCurrent) take(heard);
+    else fail(failure("behind", ""));
+    return isCurrent;
   }
 
   async function ask() {

@@ -13,7 +13,13 @@
 //   in which the clearance is neither used nor revoked. No certificate proves that.
 //   answers.js bounds the age of what the server says.
 import {isInAir} from "./airborne.js";
-import {followAnswers, moment, since, steadySince} from "./answers.js";
+import {
+  followAnswers,
+  isUndone,
+  moment,
+  since,
+  steadySince,
+} from "./answers.js";
 import {outcomesOf} from "./flight_list.js";
 import {HOUR} from "./local.js";
 import {
@@ -32,7 +38,6 @@ import {
   isLost,
   isOwnRequest,
   isPast,
-  isUndone,
   lacksEmergency,
   MOVEMENTS,
   RENEW_MS,
@@ -82,7 +87,14 @@ const AGAIN_MS = 2000; // after a failure
 const REQUEST_MS = 120000; // a port answers no older request to take off
 const LAST_MS = 30000; // in a window's last seconds, a request to land extends it
 // With these reasons, the page has no word against a clearance that it has verified.
-const DOUBTS = ["unheard", "unconfirmed", "cut_off", "clock", "checking"];
+const DOUBTS = [
+  "unheard",
+  "behind",
+  "unconfirmed",
+  "cut_off",
+  "clock",
+  "checking",
+];
 
 /**
  * True if an aircraft in the air has too little of its window left. It asks for the
@@ -236,8 +248,8 @@ export function followClearance(desk, id, changed) {
   let heard = null; // the newest answer
   let isVoid = false; // the page has slept since then
   let firstAt = 0; // the first answer after a sleep only starts a confirmation
-  let missing = false,
-    hasOutbox = false;
+  let problem = ""; // the code of the last failure since that answer
+  let hasOutbox = false;
   /** @type {Port[]} */
   let ports = [];
   const known = followPorts(desk, changed);
@@ -254,7 +266,7 @@ export function followClearance(desk, id, changed) {
   function take(answer) {
     const request = requestOf(id);
     if (!isHeard()) firstAt = performance.now();
-    [heard, isVoid, missing] = [answer, false, false];
+    [heard, isVoid, problem] = [answer, false, ""];
     if (
       request &&
       (isPast(answer.flight, request, answer.as_of.height) ||
@@ -290,12 +302,13 @@ export function followClearance(desk, id, changed) {
     Math.max(Date.now() - heard.now - steadySince(heard.made), 0) ||
     Math.min(Date.now() - earliest(), 0);
 
+  const isMissing = () => problem === "not_found";
   const isHeard = () =>
     heard && !isVoid && navigator.onLine && since(heard.made) < CLEARED_MS;
   /** @param {number} ms */
   const isFresh = (ms) =>
     Boolean(
-      !missing &&
+      !isMissing() &&
       hasOutbox &&
       isHeard() &&
       desk.isOnline &&
@@ -316,8 +329,9 @@ export function followClearance(desk, id, changed) {
 
   /** @returns {Verdict} */
   function whyUnsure() {
-    if (missing) return {reason: "unknown"};
-    if (!isHeard()) return {reason: "unheard"};
+    if (isMissing()) return {reason: "unknown"};
+    if (!isHeard())
+      return {reason: problem === "behind" ? "behind" : "unheard"};
     if (Math.abs(clockError()) > CLOCK_MS)
       return {reason: "clock", error: clockError()};
     if (!owns(desk.party, heard.flight)) return {reason: "not_own"};
@@ -404,7 +418,8 @@ export function followClearance(desk, id, changed) {
   function refreshPorts(names) {
     names.forEach((name) => portNames.add(name));
     known.need([...portNames]);
-    ports = [...known.ports.values()];
+    // A server that is behind can list a closure or a stop that has ended.
+    if (problem !== "behind") ports = [...known.ports.values()];
   }
 
   /** @param {Row} landing */
@@ -574,7 +589,7 @@ export function followClearance(desk, id, changed) {
       signal: listening.signal,
       take,
       sleep,
-      fail: ({code}) => (missing = code === "not_found"),
+      fail: ({code}) => (problem = code),
     });
   }
 
@@ -583,9 +598,9 @@ export function followClearance(desk, id, changed) {
     const {flight, other} = heard ?? {};
     heard =
       other?.reservation === next
-        ? {...heard, flight: other, other: missing ? null : flight}
+        ? {...heard, flight: other, other: isMissing() ? null : flight}
         : null;
-    [id, missing, watched, shown] = [next, false, null, null];
+    [id, problem, watched, shown] = [next, "", null, null];
     listening.abort();
     listen();
   }
@@ -619,7 +634,7 @@ export function followClearance(desk, id, changed) {
     isFresh: () => isFresh(NO_START_MS),
     now,
     answer: () => heard,
-    isMissing: () => missing,
+    isMissing,
     hasRestarted: () => Boolean(heard) && !hasAllStarts(heard),
     destination: () => (isHeard() ? heard.destination : null),
     earlierNow,

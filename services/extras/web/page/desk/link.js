@@ -167,8 +167,8 @@ export function followLink(emit) {
         : isWorking
           ? null
           : N_(
-              "Too much of the network is out of reach. What you see may be old, " +
-                "and nothing can be booked or cleared.",
+              "The server is catching up, or cannot reach enough of the network. " +
+                "What you see may be old, and nothing can be booked or cleared.",
             ));
     if (now === problem) return;
     problem = now;

@@ -10,13 +10,12 @@ import {noteTakeOff} from "./start.js";
 import {hex, operation, states, unhex, VALID_MS} from "./wire.js";
 /** @import {Operations} from "#messages" */
 /** @import {Clearance} from "../common/verifier.js" */
-/** @import {Heard, Moment} from "./answers.js" */
+/** @import {Moment} from "./answers.js" */
 /** @import {FlightList, Row} from "./flight_list.js" */
 /** @import {Desk} from "./main.js" */
 /** @import {Entry, EntryState} from "./outbox.js" */
 
 const RETRY_MS = 2000; // after a failure
-const SPREAD_MS = 5000; // by then, a majority of the nodes has a final block
 export const TAKE_OFF_VALID_MS = 10000; // then an unsent request to take off expires
 export const RENEW_MS = 20000;
 /** @type {Record<string, number>} */
@@ -201,18 +200,6 @@ export const isPast = (row, request, height = row.asked_in) =>
     row.reassigned_in > request.height ||
     (row.state !== "cleared" &&
       (row.asked === 0 || !isOwnRequest(row, request))));
-
-/**
- * True if the nodes have confirmed a state below the block of a request or a clearance,
- * well after that block was final. They were restored from a backup that lacks it.
- * @param {ClearanceRequest | Code} granted
- * @param {Heard} answer
- */
-export const isUndone = ({height, proved}, {as_of, age, made}) =>
-  Boolean(proved) &&
-  as_of.height < height &&
-  Number.isFinite(age) &&
-  since(proved) > Math.max(age, 0) + since(made) + SPREAD_MS;
 
 /**
  * @param {string} id

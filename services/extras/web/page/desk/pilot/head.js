@@ -16,7 +16,6 @@ import {startText, whyText} from "./reasons.js";
 
 const HEADS = {
   unknown: N_("Status unknown"),
-  unheard: N_("No connection"),
   unbooked: N_("Not booked yet"),
   early: N_("Before take-off"),
   ready: N_("Ready to ask"),
@@ -65,6 +64,7 @@ const WHERE = {
 // {0} is the landing's port, and {1} its pad. In `early`, {0} is a time.
 const STEPS = {
   unknown: N_("Do not begin a take-off or landing. In the air, call the port."),
+  missing: N_("Choose your flight from the list. In the air, call the port."),
   unbooked: N_("Open My flights."),
   early: N_("Your slot begins at {0}. Ask to take off shortly before."),
   ready: N_("Ask to take off when nobody is near it."),

@@ -70,6 +70,7 @@ const COLOURS = {
 // Groups of a verdict's reasons.
 const UNSURE = [
   "unheard",
+  "behind",
   "unconfirmed",
   "cut_off",
   "clock",
@@ -205,7 +206,7 @@ function findPhase(situation) {
     verdict: {reason},
   } = situation;
   if (reason === "cleared") return "cleared";
-  if (!row) return "unknown";
+  if (!row || reason === "unknown") return "unknown";
   if (hasEnded(row)) return endedPhase(row);
   if (hasLanded(row)) return row.state === "overstay" ? "overstay" : "landed";
   if (row.state === "held" || row.state === "waitlisted") return "unbooked";
@@ -388,12 +389,12 @@ export function phaseOf(situation) {
     isUnsure: UNSURE.includes(reason),
   };
   const isVeiled = found.isUnsure && COLOURS[phase] !== "red";
-  const doubt = reason === "unheard" ? "unheard" : "unknown";
-  const step = isVeiled ? "unknown" : findStep(phase, situation);
+  const doubt = reason === "unknown" ? "missing" : "unknown";
+  const step = isVeiled ? doubt : findStep(phase, situation);
   return {
     ...found,
     colour: findColour(found, situation),
-    head: isVeiled ? doubt : findHead(phase, situation),
+    head: isVeiled ? "unknown" : findHead(phase, situation),
     step: situation.mayStart && APPROACHES.includes(step) ? "stay_clear" : step,
     start: findStart(situation),
     ...findButtons(found, situation),

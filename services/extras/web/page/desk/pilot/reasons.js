@@ -18,9 +18,12 @@ import {landingOf} from "./phase.js";
 
 const REASONS = {
   unheard: N_("No answer from the server in the last 5 seconds."),
+  behind: N_("The server is catching up with the network."),
   unconfirmed: N_("Checking that this page is up to date…"),
   cut_off: N_("The network does not confirm that this page is up to date."),
-  unknown: N_("This reservation was not found. It may have ended."),
+  unknown: N_(
+    "The server has no record of this reservation. It has ended, or the address is wrong.",
+  ),
   not_own: N_("This reservation belongs to another operator."),
   checking: N_("Verifying the port's answer…"),
   unproved: N_(

@@ -395,6 +395,12 @@ export function stepsShape(scene) {
           requestShape(scene),
     !trouble && places,
     !row?.disputed && down,
+    followed.isMissing() &&
+      el(
+        "a",
+        {key: "list", id: "choose", class: "button primary", href: "#pilot"},
+        say("Choose a flight"),
+      ),
     next &&
       el(
         "a",
