@@ -287,11 +287,20 @@ paths:
                     type: object
                     nullable: true
                     description: "the port where this flight lands; null: there is none, or the flight has ended"
-                    required: [port, readiness, must_wait]
+                    required: [port, readiness, must_wait, emergency]
                     properties:
                       port: {type: string, description: name of the port}
                       readiness: {$ref: "#/components/schemas/Readiness", description: whether it can land an aircraft}
                       must_wait: {type: boolean, description: "the take-off waits: neither this port nor an alternate is ready"}
+                      emergency:
+                        type: object
+                        nullable: true
+                        description: "another aircraft has an emergency in the landing's pad group, or stands on its pad after an unplanned landing; null: there is none, or the landing is due more than an hour after that aircraft's window"
+                        required: [pad, landed, overlaps]
+                        properties:
+                          pad: {type: string, description: name of the pad where this flight is to land}
+                          landed: {type: boolean, description: the other aircraft stands on that pad}
+                          overlaps: {type: boolean, description: "this flight has asked to land, or is due before the other aircraft's window ends"}
                   take_offs:
                     type: array
                     description: up to 16 reservations for which a port may start this aircraft, because a request is open or a cleared take-off is not reported yet

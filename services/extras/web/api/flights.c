@@ -14,6 +14,7 @@
 #include "contract/keys.h"
 #include "contract/readiness/lease_book.h"
 #include "web/gzip.h"
+#include "web/model/emergency_ahead.h"
 #include "web/request.h"
 
 enum { ANSWER_ROWS_MAX = 500, TAKE_OFFS_MAX = 16 };
@@ -262,6 +263,25 @@ static bool find_other(const struct web *web,
 			       : leg->state >= PERCH_RELEASED;
 }
 
+static void put_emergency(
+	struct json *json, const struct state *state, const struct id *leg)
+{
+	struct emergency_ahead emergency;
+	char pad[PERCH_NAME_MAX + 1];
+
+	if (!emergency_ahead_find(state, leg, clock_wall(), &emergency)) {
+		json_null(json, "emergency");
+		return;
+	}
+	convert_text(pad, sizeof(pad), emergency.pad);
+
+	json_object(json, "emergency");
+	json_text(json, "pad", pad);
+	json_bool(json, "landed", emergency.has_landed);
+	json_bool(json, "overlaps", emergency.overlaps);
+	json_end(json);
+}
+
 static void put_destination(
 	struct json *json, struct web *web, const struct perch_reservation *leg)
 {
@@ -295,6 +315,7 @@ static void put_destination(
 	json_text(json, "readiness", readiness_name(states[0]));
 	json_bool(json, "must_wait",
 		readiness_grounds(readiness_of_flight(states[0], states[1])));
+	put_emergency(json, state, &id);
 	json_end(json);
 }
 

@@ -141,6 +141,7 @@ MAYDAY = {**AIR, "state": "contingent", "emergency": True, "asked": 1}
 DOWN = changed(LAND, "occupied", "landed")
 UNSURE = {**DOWN, "unidentified": True}
 STOPPED, CLOSED = {"reason": "stopped"}, {"reason": "closed"}
+AHEAD = {"reason": "emergency_ahead"}
 
 # Colour, head, where, step, start and buttons; then the situations that give them.
 PHASES = {
@@ -163,6 +164,11 @@ PHASES = {
         case("unasked", AIR),
         case("unasked", AIR, trouble=CLOSED, isBarred=False),
     ],
+    "amber ready ground call_first no": [case("unasked", OFF, LAND, emergency=AHEAD)],
+    "amber waiting ground abort_or_call may abort emergency": [
+        case("asked", ASKED, LAND, stage="asked", emergency=AHEAD)
+    ],
+    "amber flying bound call_or_divert - around emergency": [case("unasked", AIR, emergency=AHEAD)],
     "blue holding bound holding - around emergency": [
         case("asked", {**AIR, "asked": 1}),
         case("locked", {**AIR, "asked": 1}),
@@ -183,7 +189,10 @@ PHASES = {
     ],
     "grey stopped ground stopped no abort": [case("stopped", OFF, LAND)],
     "red stopped air no_pad - emergency": [case("unasked", AIR, trouble=STOPPED, isBarred=True)],
-    "red no_pad air no_pad - emergency": [case("unasked", AIR, trouble=CLOSED, isBarred=True)],
+    "red no_pad air no_pad - emergency": [
+        case("unasked", AIR, trouble=CLOSED, isBarred=True),
+        case("locked", {**AIR, "asked": 1}, emergency=AHEAD, trouble=AHEAD, isBarred=True),
+    ],
     "red overstay air ask_or_choose - emergency": [
         case("state", LOST),
         case("state", changed(AIR, "contingent", "go_around", end=100)),
@@ -438,7 +447,8 @@ def control(cluster, port, on_a):
     )
 
 
-def join(phone):
+@pytest.fixture(scope="module")
+def joined(phone):
     phone.go("keys?company=alice")
     phone.enter("#join [name=label]", "pilot")
     phone.press("#join button")
@@ -446,6 +456,16 @@ def join(phone):
     link = phone.run("return document.querySelector('.join-request .link input').value")
     phone.cluster.wallet("alice", "add-device --role fly --until never --label pilot", link)
     phone.has("#view-pilot:not([hidden])")
+
+
+def open_flight(phone, aircraft, take_off, landing):
+    """Book a flight, and open it. Return the ids of its halves."""
+    alice = phone.signers["alice"]
+    first, second = alice.reserve(*take_off, aircraft, 1), alice.reserve(*landing, aircraft, 2)
+    assert alice.do("op_join", first=first, second=second)[0] == "granted"
+    phone.go("pilot?reservation=" + second.hex())
+    phone.sees("#verdict", aircraft)
+    return first.hex(), second.hex()
 
 
 def tap(phone, selector):
@@ -637,17 +657,61 @@ def only_a_pilot_who_insists_opens_a_pad(phone, landing):
     phone.sees("[data-phase=finished]", "JA02 has landed at kansai, pad A, and has since left")
 
 
+@pytest.mark.usefixtures("joined")
+def test_an_emergency_takes_the_pad(phone):
+    """The test is the controller. All flights are bound for kansai, pad C."""
+    alice, bob = phone.signers["alice"], phone.signers["bob"]
+    warning = "emergency has priority at kansai, pad C"
+    first, landing = open_flight(phone, "JA21", ("haneda", "B", 2, 90), ("kansai", "C", 300, 500))
+    phone.report("op_departed", phone.clear(phone.ask(first)))
+    phone.has(".blue[data-phase=flying]")
+
+    bobs = bob.reserve("naha", "A", 600, 900, "JA22", 2).hex()
+    assert phone.request("bob", bobs) == "granted"
+    phone.do("bob", "op_declare_emergency", bobs, port="kansai", pad="C")
+    phone.sees(".red[data-phase=no_pad]", warning)
+    phone.has('.steps [data-place="kansai/B"][data-status=free]')
+    emergency = phone.clear(phone.row(bobs, emergency=True))
+    shot(phone, "emergency-ahead")
+
+    # This landing is due after the emergency's window, but the other aircraft may stay.
+    later, last = open_flight(phone, "JA23", ("naha", "A", 2, 90), ("kansai", "C", 1500, 1800))
+    phone.sees(".amber[data-phase=ready]", warning)
+    phone.sees("#verdict .step", "before you take off")
+    shot(phone, "emergency-at-destination")
+    cleared = phone.clear(phone.ask(later))
+    phone.sees("#view-pilot:has(.cleared) #destination", warning)
+    shot(phone, "emergency-cleared")
+    phone.report("op_departed", cleared)
+    phone.sees(".amber[data-phase=flying]", warning)
+    assert alice.end_flight(bytes.fromhex(last)) == "granted"
+
+    # A take-off without a pair flies to its aircraft's next landing.
+    slots = ("naha", "A", 200, 300, "JA24", 1), ("kansai", "C", 2400, 2700, "JA24", 2)
+    single = [alice.reserve(*slot).hex() for slot in slots]
+    phone.row(single[1])
+    found = phone.get("flights/" + single[0])["destination"]["emergency"]
+    assert found == {"pad": "C", "landed": False, "overlaps": False}
+    assert phone.get("flights/" + bobs)["destination"]["emergency"] is None, "it is its own"
+    for slot in single:
+        phone.do("alice", "op_cancel", slot)
+
+    phone.go("pilot?reservation=" + landing)
+    phone.sees(".red[data-phase=no_pad]", warning)
+    phone.report("op_landed", emergency)
+    phone.sees(".red[data-phase=no_pad]", "has made an unplanned landing at kansai, pad C")
+    phone.cluster.wallet("kansai", "vacated --port kansai --pad C")
+    phone.has(".blue[data-phase=flying]")
+    assert alice.end_flight(bytes.fromhex(landing)) == "granted"
+
+
+@pytest.mark.usefixtures("joined")
 def test_two_taps_divert(phone):
     """The destination is stopped, and then closed. Only the pilot's taps move the landing."""
-    cluster, alice = phone.cluster, phone.signers["alice"]
+    cluster = phone.cluster
     control(cluster, "haneda", "occupied JA01")
     control(cluster, "kansai", "empty")
-    join(phone)
-    first = alice.reserve("haneda", "A", 2, 600, "JA01", 1)
-    second = alice.reserve("kansai", "A", 900, 1200, "JA01", 2)
-    assert alice.do("op_join", first=first, second=second)[0] == "granted"
-    landing = second.hex()
-    phone.go("pilot?reservation=" + landing)
+    _, landing = open_flight(phone, "JA01", ("haneda", "A", 2, 600), ("kansai", "A", 900, 1200))
     past = phone.get("flights/" + landing)
     a_take_off_leads_to_in_flight(phone)
     a_restart_never_shows_the_past(phone, past)

@@ -72,6 +72,7 @@ import {hex, states, unhex} from "./wire.js";
  * @property {string} [text] why that pad is closed or unusable, or the sentence for its stop
  * @property {number} [until] when the report for that pad's lock is due
  * @property {boolean} [isBlocked] that pad is blocked, too
+ * @property {boolean} [overlaps] an emergency has that pad when the landing is due
  * @property {Lock} [lock] that pad's lock, which is in the way
  * @property {string} [code] why the request was refused
  * @property {string} [operation] the name of its refused operation

@@ -192,6 +192,18 @@ export const landingTrouble = (verifier, landing, ports, now) =>
   explain(verifier, {row: landing, ports, now}, "landing");
 
 /**
+ * Return the emergency of another aircraft on the pad where a flight is to land.
+ * @param {FlightAnswer["destination"]} [destination]
+ * @returns {Verdict | null}
+ */
+export function emergencyAhead(destination) {
+  if (!destination?.emergency) return null;
+  const {pad, landed, overlaps} = destination.emergency;
+  const reason = landed ? "emergency_landed" : "emergency_ahead";
+  return {reason, port: destination.port, pad, overlaps};
+}
+
+/**
  * Explain an open request.
  * @param {Verifier} verifier
  * @param {Wait} wait

@@ -4,6 +4,7 @@ import {fill} from "../common/dom.js";
 import {watchNames} from "../common/names.js";
 import {followClearance} from "./clearance.js";
 import {flightList, isLive} from "./flight_list.js";
+import {emergencyAhead} from "./no_clearance.js";
 import {addPilotSentences} from "./pilot/actions.js";
 import {halfToFollow, legsOf} from "./pilot/halves.js";
 import {failedShape} from "./pilot/head.js";
@@ -85,6 +86,20 @@ const SIGNALS = {
 };
 
 /**
+ * Return why a landing's pad cannot be used. A cause that bars the landing comes first.
+ * @param {Pick<Scene, "visit" | "followed">} scene
+ * @param {Row | undefined} landing
+ * @param {Situation["emergency"]} emergency
+ * @returns {Pick<Situation, "trouble" | "isBarred">}
+ */
+function findTrouble({visit, followed}, landing, emergency) {
+  if (!landing || !(visit.asking || isFlying(landing))) return {};
+  const trouble = followed.troubleOf(landing);
+  if (trouble && followed.isBarred(landing)) return {trouble, isBarred: true};
+  return emergency?.overlaps ? {trouble: emergency, isBarred: true} : {trouble};
+}
+
+/**
  * @param {Pick<Scene, "list" | "visit" | "followed">} scene
  * @returns {Situation}
  */
@@ -94,10 +109,7 @@ function situationOf({list, visit, followed}) {
     {legs} = visit;
   const landing = landingOf({legs}),
     starts = followed.starts(legs);
-  const trouble =
-    landing &&
-    (visit.asking || isFlying(landing)) &&
-    followed.troubleOf(landing);
+  const emergency = emergencyAhead(followed.answer()?.destination);
 
   // A request counts from the tap on, while it is still being signed and stored.
   const isAsking =
@@ -119,8 +131,8 @@ function situationOf({list, visit, followed}) {
       starts.length > 0 ||
       isAsking,
     now: followed.now(),
-    trouble,
-    isBarred: trouble && followed.isBarred(landing),
+    emergency,
+    ...findTrouble({visit, followed}, landing, emergency),
     isMoved: checkMove(landing) && !isDiverting,
     mayRecall: followed.mayRecall(row),
     isDenied: visit.shown?.isInAir,

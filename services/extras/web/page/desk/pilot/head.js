@@ -7,8 +7,8 @@ import {N_, countdown, say, sayWord} from "../../common/words.js";
 import {callShape} from "../call.js";
 import {isLive} from "../flight_list.js";
 import {clockOf, HOUR, length, MINUTE} from "../local.js";
-import {landingOf} from "./phase.js";
-import {startText, whyText} from "./reasons.js";
+import {isWarned, landingOf} from "./phase.js";
+import {startText, troubleText, whyText} from "./reasons.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Clearance} from "../../common/verifier.js" */
 /** @import {Row} from "../flight_list.js" */
@@ -70,6 +70,11 @@ const STEPS = {
   ready: N_("Ask to take off when nobody is near it."),
   slot: N_("Ask for the clearance when you are ready."),
   waiting: N_("Wait for green."),
+  call_first: N_("Call that port before you take off, or move the landing."),
+  abort_or_call: N_(
+    "Abort the take-off, unless that port can take your landing.",
+  ),
+  call_or_divert: N_("Call that port, or divert."),
   ask_again: N_("Ask again when you are ready."),
   take_off: N_("Take off now. Time left:"),
   land: N_("Land now. Time left:"),
@@ -204,7 +209,7 @@ function remarkShape({situation, followed, phase: {phase, start}}) {
 export function headShape(scene) {
   const {
     situation,
-    phase: {phase, colour, head},
+    phase: {phase, colour, head, isUnsure},
   } = scene;
   const {verdict, row, mayStart} = situation,
     {left, reason} = verdict;
@@ -242,6 +247,9 @@ export function headShape(scene) {
         row.emergency &&
         el("p", {key: "emergency"}, el("b", {}, say("Emergency declared"))),
       why && el("p", {key: "why"}, why, phase === "moved" && unverifiedShape()),
+      isWarned(phase, situation) &&
+        !isUnsure &&
+        el("p", {key: "ahead", id: "ahead"}, troubleText(situation.emergency)),
       el("p", {key: "step", class: "step"}, stepText(scene)),
       !isCleared && remarkShape(scene),
       callShape([mustCall && row.port, verdict.readiness && verdict.port]),

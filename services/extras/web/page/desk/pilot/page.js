@@ -10,9 +10,11 @@ import {clockOf} from "../local.js";
 import {isUnready, readinessText} from "../readiness.js";
 import {routeOf} from "../setbacks.js";
 import {isMuted} from "../signals.js";
+import {canTakeOff} from "../start.js";
 import {codeShape} from "./code.js";
 import {nextLeg} from "./halves.js";
 import {headShape} from "./head.js";
+import {troubleText} from "./reasons.js";
 import {stepsShape} from "./steps.js";
 import {
   callsShape,
@@ -97,28 +99,41 @@ const topShape = (scene) =>
   );
 
 /**
- * Warn of the destination, unless the verdict does that. The warning comes after
- * the buttons, so it cannot move one under a finger.
+ * Return a warning about the destination, unless the head has it.
  * @param {Scene} scene
+ * @returns {{text: string, mood: string} | null}
  */
-function destinationShape({followed, situation: {verdict, row}}) {
+function findWarning({followed, situation: {verdict, row, emergency}}) {
   const {port, readiness = "ready"} = followed.destination() ?? {};
+  if (emergency && verdict.reason === "cleared" && canTakeOff(row))
+    return {text: troubleText(emergency), mood: "bad"};
+
   const matters = isUnready(readiness)
     ? !(verdict.readiness && verdict.port === port) &&
       !hasLanded(row) &&
       !isGivenUp(row)
     : readiness === "unknown" && row.state === "confirmed" && !row.airborne;
+  const mood = isUnready(readiness) ? "bad" : "warn";
+  return matters ? {text: readinessText(port, readiness), mood} : null;
+}
+
+/**
+ * The warning comes after the buttons, so it cannot move one under a finger.
+ * @param {Scene} scene
+ */
+function destinationShape(scene) {
+  const warning = findWarning(scene);
   return (
-    matters &&
+    warning &&
     el(
       "p",
       {
         key: "destination",
         id: "destination",
-        class: classes("message", isUnready(readiness) ? "bad" : "warn"),
+        class: classes("message", warning.mood),
         role: "status",
       },
-      readinessText(port, readiness),
+      warning.text,
     )
   );
 }

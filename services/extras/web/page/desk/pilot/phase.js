@@ -23,6 +23,7 @@ import {takeOffsOf} from "./actions.js";
  * @property {number} now the ledger's time
  * @property {Verdict} [trouble] why the last live leg's pad cannot be used
  * @property {boolean} [isBarred] that pad cannot be used when the landing is due, either
+ * @property {Verdict} [emergency] another aircraft's emergency has the landing's pad
  * @property {boolean} [isMoved] the pilot has not yet accepted the landing's place
  * @property {Row} [elsewhere] another flight has the aircraft in the air, or on another pad
  * @property {boolean} [mayRecall] the pilot can still deny the reported landing
@@ -123,6 +124,16 @@ export const needsPlaces = (phase, {reason}) =>
   phase === "no_pad" ||
   (phase === "holding" &&
     ![...UNDER_WAY, ...UNSURE, "early", "not_left", "locked"].includes(reason));
+
+/**
+ * True if the head warns of another aircraft's emergency at the destination. The ledger
+ * still clears the take-off, so the pilot must decide.
+ * @param {Phase["phase"]} phase
+ * @param {Pick<Situation, "emergency">} situation
+ * @returns {boolean}
+ */
+export const isWarned = (phase, {emergency}) =>
+  Boolean(emergency) && ["ready", "slot", "waiting", "flying"].includes(phase);
 
 /** @param {Row} row */
 const hasEnded = (row) => !isLive(row) || isGivenUp(row);
@@ -252,10 +263,13 @@ function findWhere(phase, situation) {
  * @param {Phase["phase"]} phase
  * @param {Situation} situation
  */
-function findStep(
-  phase,
-  {row, legs, verdict, now, trouble, mayRecall, hasNext},
-) {
+function findStep(phase, situation) {
+  const {row, legs, verdict, now, trouble, mayRecall, hasNext} = situation;
+  if (isWarned(phase, situation)) {
+    if (phase === "flying") return "call_or_divert";
+    return phase === "waiting" ? "abort_or_call" : "call_first";
+  }
+
   switch (phase) {
     case "cleared":
       if (verdict.left < LATE_MS) return "late";
@@ -310,8 +324,9 @@ function findStart({row, verdict, starts, mayStart}) {
  * @param {Pick<Phase, "phase" | "isUnsure">} found
  * @param {Situation} situation
  */
-function findColour({phase, isUnsure}, {row, starts, mayStart}) {
-  const colour = COLOURS[phase];
+function findColour({phase, isUnsure}, situation) {
+  const {row, starts, mayStart} = situation;
+  const colour = isWarned(phase, situation) ? "amber" : COLOURS[phase];
   const isKept =
     colour === "green" ||
     (colour === "red" && isFlying(row) && starts.length === 0);

@@ -93,6 +93,12 @@ const REASONS = {
     "The staff of {0} report {2} on pad {1}. No landing is cleared until it has left. Call the port.",
   ),
   closed: N_("{0}, pad {1} is closed."),
+  emergency_ahead: N_(
+    "Another aircraft's emergency has priority at {0}, pad {1}.",
+  ),
+  emergency_landed: N_(
+    "Another aircraft has made an unplanned landing at {0}, pad {1}.",
+  ),
   port_refused: N_("The port's clearance was refused. {0}"),
   unready: N_("{0} Your request stays open; call the port."),
   destination: N_("The take-off waits for its destination. {0}"),
@@ -120,13 +126,14 @@ const REFUSALS = {
   ),
 };
 
-// A lock in the way: {0} is its pad, and {1} a time.
+// A lock in the way: {0} is its pad, and {1} a time. The port renews the clearance of
+// an emergency until it has landed, so the end of a landing's lock promises nothing.
 const LOCKS = {
   departure: N_(
     "Another flight is cleared to take off from pad {0}, until {1}. Your request stays open.",
   ),
   arrival: N_(
-    "Another flight is cleared to land on pad {0}, until {1}. Your request stays open.",
+    "Another flight is cleared to land on pad {0}. Your request stays open.",
   ),
   withdrawn: N_(
     "An earlier flight may still be moving at pad {0}. The port should be free by about {1}. Your request stays open.",
