@@ -672,12 +672,14 @@ def test_an_emergency_takes_the_pad(phone):
     phone.sees(".red[data-phase=no_pad]", warning)
     phone.has('.steps [data-place="kansai/B"][data-status=free]')
     emergency = phone.clear(phone.row(bobs, emergency=True))
+    phone.sees('[data-place="kansai/C"][data-status=locked]', "another aircraft may be moving")
+    assert "from" not in phone.read('[data-place="kansai/C"]')[0], "that time would move"
     shot(phone, "emergency-ahead")
 
     # This landing is due after the emergency's window, but the other aircraft may stay.
     later, last = open_flight(phone, "JA23", ("naha", "A", 2, 90), ("kansai", "C", 1500, 1800))
     phone.sees(".amber[data-phase=ready]", warning)
-    phone.sees("#verdict .step", "before you take off")
+    phone.sees("#verdict .step", "Call kansai before you take off")
     shot(phone, "emergency-at-destination")
     cleared = phone.clear(phone.ask(later))
     phone.sees("#view-pilot:has(.cleared) #destination", warning)

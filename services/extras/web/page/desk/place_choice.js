@@ -85,6 +85,17 @@ export const atPresent = (place) => ({
   start: undefined,
 });
 
+/**
+ * Return the row of a pad that an emergency has. The list offers a slot after the
+ * emergency's clearance, but the port renews that clearance until the landing.
+ * @param {Place} place
+ * @returns {Place}
+ */
+export const asTaken = (place) =>
+  place.status === "free"
+    ? {...place, status: "locked", is_best: false, start: undefined}
+    : place;
+
 /** @param {string} [status] */
 const isOut = (status) => ["unusable", "stopped", "closed"].includes(status);
 

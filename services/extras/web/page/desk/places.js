@@ -10,6 +10,7 @@ import {N_, number, say, sayWord, settings} from "../common/words.js";
 import {amount, clockOf, DAY, loadClock, MINUTE} from "./local.js";
 import {
   aroundFields,
+  asTaken,
   atPresent,
   emergencyFields,
   isClosedPad,
@@ -43,6 +44,7 @@ import {openOperation, operation, states, unhex, VALID_MS} from "./wire.js";
  *   choice: for a list that opens by itself
  * @property {Child} [warning] about the present pad, while no other is chosen
  * @property {boolean} [isClosed] the present pad is closed, whatever the list says
+ * @property {boolean} [isTaken] another aircraft's emergency has the present pad
  * @property {EncodedOp[]} [more] further operations of the transaction
  * @property {() => number} [now] the ledger's time
  * @property {boolean} [isPilot] a go-around outlasts a clearance that overtakes it
@@ -551,17 +553,18 @@ export function createPlaces(desk, redraw) {
   }
 
   /**
+   * @param {Place[]} places
    * @param {Choice} choice
    * @param {PlacesOptions} options
    */
-  function troubleShape(choice, options) {
+  function troubleShape(places, choice, options) {
     const {landing, chosen, listed, isClosed} = choice;
     const target = chosen ?? landing;
     const isFull =
       !options.isEmergency &&
       !chosen &&
       listed &&
-      placesOf(showing).every(({status}) => status !== "free") &&
+      places.every(({status}) => status !== "free") &&
       listed.status !== "unknown";
     const content =
       (isFull &&
@@ -645,7 +648,9 @@ export function createPlaces(desk, redraw) {
    */
   function shape(landing, options = {}) {
     refresh(landing, options);
-    const places = placesOf(showing);
+    const places = placesOf(showing).map((place) =>
+      options.isTaken && isSamePad(place, landing) ? asTaken(place) : place,
+    );
     const {chosen, insisted, hasFailed, askedAt} = showing;
     const target = chosen ?? landing;
     const listed = places.find((place) => isSamePad(place, target));
@@ -665,7 +670,10 @@ export function createPlaces(desk, redraw) {
       "div",
       {key: "places", class: "places"},
       listShape(places, landing, options),
-      !isWaiting && [troubleShape(choice, options), signShape(choice, options)],
+      !isWaiting && [
+        troubleShape(places, choice, options),
+        signShape(choice, options),
+      ],
     );
   }
 

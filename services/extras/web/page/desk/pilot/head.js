@@ -70,11 +70,9 @@ const STEPS = {
   ready: N_("Ask to take off when nobody is near it."),
   slot: N_("Ask for the clearance when you are ready."),
   waiting: N_("Wait for green."),
-  call_first: N_("Call that port before you take off, or move the landing."),
-  abort_or_call: N_(
-    "Abort the take-off, unless that port can take your landing.",
-  ),
-  call_or_divert: N_("Call that port, or divert."),
+  call_first: N_("Call {0} before you take off, or move the landing."),
+  abort_or_call: N_("Abort the take-off, unless {0} can take your landing."),
+  call_or_divert: N_("Call {0}, or divert."),
   ask_again: N_("Ask again when you are ready."),
   take_off: N_("Take off now. Time left:"),
   land: N_("Land now. Time left:"),
@@ -173,7 +171,7 @@ function whereShape({
 /** @param {Scene} scene */
 function stepText({situation, phase: {step}}) {
   const {row} = situation,
-    {port, pad} = landingOf(situation) ?? {};
+    {port, pad} = situation.emergency ?? landingOf(situation) ?? {};
   return step === "early"
     ? say(STEPS.early, clockOf(row.port).moment(row.start))
     : sayWord(STEPS, step, portName(port), pad);

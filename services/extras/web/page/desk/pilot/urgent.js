@@ -365,6 +365,7 @@ export function placesShape(scene, name) {
       isPilot: true,
       mustChoose: !visit.asking,
       isClosed: reason === "closed",
+      isTaken: situation.emergency?.overlaps,
       more: isEmergency ? abortOps(situation) : [],
       warning: isEmergency &&
         reason === "stopped" && [
