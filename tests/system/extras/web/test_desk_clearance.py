@@ -9,6 +9,7 @@ between browser and server plays the mobile network.
 # test: guards=services/extras/web/page/desk,services/extras/web/page/common
 
 import contextlib
+import itertools
 import json
 import os
 import signal
@@ -24,22 +25,7 @@ from slow_link import WebRelay
 
 from selenium.webdriver import Keys
 
-# Scroll through the page. Return the classes of the elements under the notices.
-COVERED = """
-const found = new Set();
-for (let y = 0; y < document.body.scrollHeight; y += 20) {
-    scrollTo(0, y);
-    const over = document.querySelector("#notices .bad").getBoundingClientRect();
-    for (const element of document.querySelectorAll(arguments[0])) {
-        const {top, bottom, left, right} = element.getBoundingClientRect();
-        if (top < over.bottom && over.top < bottom &&
-            left < over.right && over.left < right && document.elementFromPoint(
-                Math.max(left, over.left) + 8, Math.max(top, over.top) + 1)?.closest("#notices"))
-            found.add(element.classList.value);
-    }
-}
-return [...found];
-"""
+SCREENS = (390, 664), (1280, 800)
 # Return the texts of the pilot's elements that are not wholly on the screen.
 OFF_SCREEN = """
 scrollTo(0, 0);
@@ -47,7 +33,8 @@ return [...document.querySelectorAll("#view-pilot :is(#verdict, .qr, b, button, 
     .filter((element) => {
         const {bottom, right} = element.getBoundingClientRect();
         const bar = document.querySelector("div.urgent");
-        return bottom > innerHeight - (bar.contains(element) ? 0 : bar.clientHeight) ||
+        const isCovered = getComputedStyle(bar).position === "fixed" && !bar.contains(element);
+        return bottom > innerHeight - (isCovered ? bar.clientHeight : 0) ||
             right > innerWidth;
     }).map((element) => element.textContent || "code");
 """
@@ -94,13 +81,17 @@ def book_soon(cluster, aircraft, pad):
     raise AssertionError("no flight can be booked")
 
 
-def fits_a_phone(tab, name):
-    for language in "ja", "en":
-        tab.look(390, language=language, height=664)
+def fits_the_screen(tab, name):
+    for (width, height), language in itertools.product(SCREENS, ("ja", "en")):
+        tab.look(width, dark=language == "ja", language=language, height=height)
         until(lambda: tab.run(OFF_SCREEN) == [], 10, f"{name} fits, but {tab.run(OFF_SCREEN)}")
         if shots := os.environ.get("PERCH_SHOTS"):
-            tab.driver.save_screenshot(f"{shots}/phone-{name}-{language}.png")
+            tab.driver.save_screenshot(f"{shots}/fits-{name}-{width}-{language}.png")
     tab.look()
+
+
+def shown_text(tab):
+    return tab.run("return document.querySelector('main').innerText")
 
 
 def a_reload_keeps_the_request(tab, first):
@@ -111,13 +102,14 @@ def a_reload_keeps_the_request(tab, first):
     tab.shows("unasked", "Not cleared")
     tab.sounds(CALM)
     tab.looks("pilot-unasked")
-    fits_a_phone(tab, "unasked")
+    fits_the_screen(tab, "unasked")
     tab.fault(lost="answer", steady=-7200000)
     tab.reload()
     tab.tab_to("#request .sign")
     row = tab.asked(first)
     tab.reload_without_fault()
-    tab.press("#outbox [data-state=granted] button")
+    tab.has("#verdict:is([data-reason=asked], [data-reason=silent], [data-reason=early])")
+    assert not tab.read("#outbox li"), "the verdict has the outcome"
     assert not tab.run("return reasons.has('cleared')"), "nobody has answered"
     cleared = tab.clear(row)
     tab.shows("cleared", "Cleared to take off")
@@ -134,13 +126,12 @@ def the_wallet_accepts_all_three_forms(cluster, tab):
     tab.look(390, dark=True, height=664)
     text = tab.scan(".qr")
     tab.looks("pilot-cleared")
-    fits_a_phone(tab, "cleared")
+    fits_the_screen(tab, "cleared")
     tab.press("#copy")
-    tab.sees("#notices", "Copied")
+    tab.sees("#remark", "Copied")
     assert text == tab.driver.execute_async_script(
         "navigator.clipboard.readText().then(arguments[0])"
     ), "the same text"
-    tab.close_notices()
 
     copied = cluster.base / "code.txt"
     copied.write_text(text)
@@ -168,25 +159,25 @@ def stopped(cluster, *names):
             os.kill(cluster.pid(name), signal.SIGCONT)
 
 
-def renew(tab, row):
-    """Return a new clearance, so that a slow machine has time for each step."""
-    tab.do(row["port"], "op_revoke", row["reservation"])
-    tab.shows("revoked", "Stay clear")
+def only_the_current_clearance_is_shown(cluster, tab, row):
+    """A stop withdraws the clearance, and another flight is lost meanwhile. Return the next
+    clearance, so that a slow machine has time for each step."""
+    haneda, place = tab.signers["haneda"], {"port": "haneda", "pad": row["pad"]}
+    other = tab.signers["alice"].reserve("naha", "A", 3000, 3300, "JA16", 2).hex()
+    cluster.wallet("authority", "terminate", other, "--reason", "a test")
+    assert haneda.do("op_stop_pad", **place, reason="a child")[0] == "granted"
+    tab.shows("stopped", "Stay clear")
     assert not tab.read(".qr, #copy, #save"), "the code is gone"
-    tab.sees("#notices .bad:not(.can-wait)", "is revoked. Do not use it")
+
+    (stop,) = haneda.pad(**place)["stops"]
+    assert haneda.do("op_release_stop", **place, number=stop["number"])[0] == "granted"
+    tab.shows("was_stopped")
     row = renewed(tab, row)
     tab.has(".qr")
-    notices_cover_nothing(tab)
-    tab.close_notices()
+    text = shown_text(tab)
+    assert not any(old in text for old in ("revoked", "stopped", "JA16")), text
+    fits_the_screen(tab, "cleared-again")
     return row
-
-
-def notices_cover_nothing(tab):
-    """A bad one stays until it is closed, and a pilot has no time for that."""
-    for width in 390, 1280:
-        tab.look(width)
-        found = tab.run(COVERED, "#verdict, .urgent button, .qr")
-        assert found == [], f"at {width} pixels, a notice covers {found}"
 
 
 def doubt_is_not_cleared(cluster, tab):
@@ -205,7 +196,7 @@ def doubt_is_not_cleared(cluster, tab):
         tab.shows("unheard", "Stay clear")
         tab.has(".unconfirmed .qr")
         tab.sees("#unconfirmed", "Not confirmed")
-        fits_a_phone(tab, "unconfirmed")
+        fits_the_screen(tab, "unconfirmed")
         tab.fault(steady=CLEARANCE_MS)
         until(lambda: not tab.read(".qr"), 10, "the code expires")
         tab.fault()
@@ -249,14 +240,13 @@ def a_slow_link_stays_green(tab, relay, row):
     revoked = now_ms()
     tab.shows("revoked")
     assert green_share(tab, revoked + 5000, revoked + 6000) == 0
-    tab.sees("#notices .bad", "is revoked")  # its signal comes before that of green
 
     tab.fault(hang="certified")
+    tab.run("tones.length = 0")
     tab.clear(tab.ask(row["reservation"]))
     tab.shows("cleared")
-    tab.sounds(GREEN)
+    until(lambda: set(GREEN) <= set(tab.run("return tones")), 20, "green has sounded")
     tab.fault(hang="v1/flights/")  # only pushed messages confirm it
-    tab.close_notices()
     begin = now_ms()
 
     def has_stayed_green():
@@ -340,7 +330,6 @@ def a_revoked_clearance_never_returns(tab, cleared):
     tab.shows("over")
     assert not tab.run("return reasons.has('cleared')"), "after a reload"
     tab.fault()
-    tab.close_notices()
 
 
 def no_other_clearance_will_do(tab, old, landing):
@@ -386,7 +375,6 @@ def slow_clocks_prolong_nothing(tab, cleared):
     tab.run("database.close()")  # as a browser does while a page sleeps
     tab.clear(tab.ask(cleared["reservation"]))
     tab.shows("cleared")
-    tab.close_notices()
 
 
 def an_emergency_needs_no_right_clock(tab, first, landing):
@@ -423,6 +411,19 @@ def no_other_aircraft_is_started(tab):
     tab.shows("refused", "aircraft")
     tab.fault()
     tab.row(slot, asked=0)
+
+
+def a_failure_to_send_is_shown(tab):
+    """The disk is full, so a request to take off cannot be stored."""
+    slot = tab.signers["alice"].reserve("naha", "A", 9000, 9600, "JA17", 1).hex()
+    tab.go("pilot?reservation=" + slot)
+    tab.sees("#request .sentences", "JA17")
+    tab.fault(full=True)
+    tab.press("#request .sign")
+    tab.sees("#done .bad", "Nothing was sent")
+    tab.fault()
+    tab.ask(slot)
+    assert tab.read("#done") == [""]
 
 
 def a_pilot_can_always_ask_to_land(tab):
@@ -576,9 +577,10 @@ def an_emergency_is_valid_after_a_sleep(cluster, tab, slot):
     tab.reload_without_fault()
 
 
-def a_late_answer_stays_with_its_flight(tab, landing):
+def a_late_answer_stays_with_its_flight(tab, slot, landing):
     """The pilot turns to another flight while an emergency is on its way."""
     tab.has("[data-phase=emergency]")
+    version = tab.row(slot)["version"]
     tab.fault(lost="request")
     for button in "[name=more]", "dialog [name=around]", "dialog .sign", "dialog .back":
         tab.press(button)
@@ -592,10 +594,12 @@ def a_late_answer_stays_with_its_flight(tab, landing):
     tab.press("[name=emergency]")
     tab.sees("dialog .sentences", landing[:8])
     tab.fault()
-    tab.sees("#outbox [data-state=granted]", "haneda, pad A")
-    assert tab.read("#done") == [""]
+    until(lambda: tab.row(slot)["version"] > version, 20, "the late emergency arrives")
+    assert tab.read("#done") == [""] and "haneda, pad A" not in tab.read("#outbox")[0]
     tab.press("dialog .sign")
     tab.sees("#done", "You have kansai, pad A")
+    tab.go("flights")
+    tab.sees("#outbox [data-state=granted]", "haneda, pad A")
 
 
 def test_desk_clearance():
@@ -612,7 +616,7 @@ def test_desk_clearance():
         first, landing = book_soon(cluster, "JA07", "B")
         cleared = a_reload_keeps_the_request(tab, first)
         the_wallet_accepts_all_three_forms(cluster, tab)
-        cleared = renew(tab, cleared)
+        cleared = only_the_current_clearance_is_shown(cluster, tab, cleared)
         doubt_is_not_cleared(cluster, tab)
         a_slow_link_stays_green(tab, relay, cleared)
         a_late_confirmation_is_not_fresh(tab)
@@ -624,6 +628,7 @@ def test_desk_clearance():
         slow_clocks_prolong_nothing(tab, cleared)
         an_emergency_needs_no_right_clock(tab, first, landing)
         no_other_aircraft_is_started(tab)
+        a_failure_to_send_is_shown(tab)
         a_pilot_can_always_ask_to_land(tab)
         an_unusable_pad_is_named(tab)
         a_waiting_pilot_renews_the_request(tab)
@@ -631,5 +636,5 @@ def test_desk_clearance():
         slot = a_go_around_ends_the_clearance_at_once(tab)
         an_emergency_is_valid_after_a_sleep(cluster, tab, slot)
         only_the_pilot_opens_a_closed_pad(tab)
-        a_late_answer_stays_with_its_flight(tab, landing)
+        a_late_answer_stays_with_its_flight(tab, slot, landing)
         tab.check_console()

@@ -346,6 +346,25 @@ def test_halves(phone):
     assert call(phone, "pilot/halves", "halfToFollow", choices) == ["2", "2", "2"]
 
 
+def test_late_transactions(phone):
+    """The flight's last change was at the time 50."""
+    legs = [{"reservation": "01", "change": {"time": 50}}]
+    cases = [
+        ("declare_emergency", 1, "waiting", 0, True),
+        ("declare_emergency", 2, "waiting", 0, False),  # another flight
+        ("amend", 1, "waiting", 0, False),  # the dispatcher's
+        ("request_clearance", 1, "waiting", 60, True),
+        ("request_clearance", 1, "lapsed", 60, False),
+        ("go_around", 1, "granted", 60, False),
+        ("go_around", 1, "refused", 60, True),
+        ("go_around", 1, "refused", 40, False),
+    ]
+    for name, byte, state, at, is_shown in cases:
+        ops = [{"name": name, "fields": {"reservation": [byte]}}]
+        values = {"ops": ops, "state": state, "at": at, "skew": 0}, {"id": "01", "legs": legs}
+        assert call(phone, "pilot/actions", "concernsPilot", [values]) == [is_shown], values
+
+
 # ---- the list of places ----
 
 
@@ -589,7 +608,6 @@ def an_emergency_is_green_only_with_a_clearance(phone, landing):
     phone.fault()
     phone.clear(renewed)
     phone.shows("cleared")
-    phone.close_notices()
 
 
 def staff_end_an_emergency(phone, landing):
@@ -744,7 +762,7 @@ def test_two_taps_divert(phone):
     phone.sees(".red[data-phase=no_pad]", "pad B is closed: \u2068ice")
     phone.sees('[data-place="kansai/B"][data-status=closed]', "ice")
     phone.is_accessible(phone)
-    assert not phone.read("#notices .bad, #request"), "a notice or an early request is in vain"
+    assert not phone.read("#request"), "an early request is in vain"
     tap(phone, ".places .best")
     tap(phone, ".places .sign")
 

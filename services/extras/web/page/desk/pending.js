@@ -20,12 +20,16 @@ const MOODS = {
   waiting: "warn",
 };
 
-/** @param {Entry} entry */
-const isOpen = ({state}) => state === "sending" || state === "waiting";
+/**
+ * @param {Entry} entry
+ * @returns {boolean}
+ */
+export const isOpen = ({state}) => state === "sending" || state === "waiting";
 
 /**
  * Return
  *   draw()
+ *   limit(matters): show only the entries that pass this test; null: all
  *   settle(entry, isSeen): a signer has got an outcome; isSeen: its view shows it
  * @param {HTMLElement} root
  * @param {Desk} desk
@@ -34,6 +38,8 @@ export function createPending(root, desk) {
   const openedAt = Date.now();
   /** @type {Set<string>} */
   const shown = new Set(); // ids
+  /** @type {((entry: Entry) => boolean) | null} */
+  let matters = null;
   const entries = () => desk.outbox.entries(desk.party.key.hex);
 
   /** @param {string} id */
@@ -73,7 +79,9 @@ export function createPending(root, desk) {
     );
 
   function draw() {
-    const list = entries().filter(({id}) => shown.has(id));
+    const list = entries().filter(
+      (entry) => shown.has(entry.id) && (!matters || matters(entry)),
+    );
     fill(root, list.length > 0 && el("ul", {}, list.map(entryShape)));
   }
 
@@ -104,6 +112,11 @@ export function createPending(root, desk) {
   desk.on("minute", draw);
   return {
     draw,
+    /** @param {typeof matters} test */
+    limit(test) {
+      matters = test;
+      draw();
+    },
     /**
      * @param {Entry} entry
      * @param {boolean} isSeen

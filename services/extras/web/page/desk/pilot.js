@@ -5,7 +5,7 @@ import {watchNames} from "../common/names.js";
 import {followClearance} from "./clearance.js";
 import {flightList, isLive} from "./flight_list.js";
 import {emergencyAhead} from "./no_clearance.js";
-import {addPilotSentences} from "./pilot/actions.js";
+import {addPilotSentences, concernsPilot} from "./pilot/actions.js";
 import {halfToFollow, legsOf} from "./pilot/halves.js";
 import {failedShape} from "./pilot/head.js";
 import {checkMove} from "./pilot/moves.js";
@@ -18,6 +18,7 @@ import {TAKE_OFF_VALID_MS, watchRequests} from "./requests.js";
 import {createAnnouncer, enableSignals} from "./signals.js";
 import {createSigner} from "./signing.js";
 /** @import {Verifier} from "../common/verifier.js" */
+/** @import {Text} from "../common/words.js" */
 /** @import {FlightList, Row} from "./flight_list.js" */
 /** @import {Desk, View} from "./main.js" */
 /** @import {Entry} from "./outbox.js" */
@@ -29,11 +30,14 @@ import {createSigner} from "./signing.js";
  * The state of one address. So a late answer neither blocks another flight, nor
  * appears there.
  * @typedef {object} Visit
+ * @property {Desk} desk its notices go to `remark`, because the view hides the frame's
  * @property {Record<string, Signer>} signers
  * @property {number[]} aborts the times of the taps without an answer
  * @property {number} [askedAt] the time of the last request to take off
  * @property {string} [aircraft] the aircraft that the pilot expects
  * @property {Entry | null} done the entry of its last action
+ * @property {{text: Text, isBad: boolean, at: number} | null} remark the result of a tap
+ *   that has made no entry
  * @property {Entry} [grounded] the last emergency that was refused with `grounded`
  * @property {ReturnType<typeof createPlaces>} places
  * @property {number} [signedAt] the time of the last confirmed action
@@ -53,7 +57,7 @@ import {createSigner} from "./signing.js";
  * All that one drawing needs.
  * @typedef {object} Scene
  * @property {HTMLElement} root
- * @property {Desk} desk
+ * @property {Desk} desk that of the visit
  * @property {FlightList} list
  * @property {Visit} visit
  * @property {ReturnType<typeof followClearance>} followed
@@ -70,6 +74,7 @@ const HIDDEN = {
   isShown: false,
   shown: null,
   done: null,
+  remark: null,
   legs: [],
   chosen: null,
   asking: null,
@@ -164,16 +169,35 @@ export function createPilot(root, desk) {
   /** @param {string} id */
   function visitOf(id) {
     if (!visits.has(id)) {
+      /** @type {Desk} */
+      const own = Object.assign(Object.create(desk), {
+        notify: remarkOn.bind(null, id),
+      });
       visits.set(id, {
         ...HIDDEN,
-        places: createPlaces(desk, draw),
+        desk: own,
+        places: createPlaces(own, draw),
         aborts: [],
         signers: Object.fromEntries(
-          SIGNERS.map((name) => [name, createSigner(desk, draw)]),
+          SIGNERS.map((name) => [name, createSigner(own, draw)]),
         ),
       });
     }
     return visits.get(id);
+  }
+
+  /**
+   * @param {string} id
+   * @param {Text} text
+   * @param {string} [mood]
+   */
+  function remarkOn(id, text, mood) {
+    visits.get(id).remark = {
+      text,
+      isBad: mood === "bad",
+      at: performance.now(),
+    };
+    draw();
   }
 
   // Follow the half that the pilot needs, and note the flight's rows.
@@ -215,6 +239,7 @@ export function createPilot(root, desk) {
       if (phase.colour === "red") scrollTo(0, 0);
     }
 
+    desk.pending.limit((entry) => concernsPilot(entry, situation));
     list.needClocks([...legs, ...starts.filter(({port}) => port)]);
     announce(
       SIGNALS[phase.colour],
@@ -225,7 +250,7 @@ export function createPilot(root, desk) {
       root,
       flightShape({
         root,
-        desk,
+        desk: visit.desk,
         list,
         visit,
         followed,
@@ -263,12 +288,14 @@ export function createPilot(root, desk) {
         : "";
       visit = visitOf(given);
       visit.isShown = true;
+      desk.pending.limit(() => false);
       timer = given ? setInterval(draw, DRAW_MS) : 0;
       stayAwake();
       draw();
     },
     hide() {
       clearInterval(timer);
+      desk.pending.limit(null);
       followed?.stop();
       announce = createAnnouncer();
       Object.assign(visit, HIDDEN);

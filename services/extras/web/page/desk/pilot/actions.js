@@ -4,6 +4,7 @@ import {N_, say, sayWord} from "../../common/words.js";
 import {legText} from "../flight_change.js";
 import {isLive, outcomesOf} from "../flight_list.js";
 import {clockOf} from "../local.js";
+import {isOpen} from "../pending.js";
 import {isSamePad} from "../place_choice.js";
 import {placeOutcome} from "../places.js";
 import {addSentences, idSentence, idText, outcomeText} from "../signing.js";
@@ -18,6 +19,12 @@ import {hex, operation, unhex} from "../wire.js";
 /** @typedef {Partial<Row> & {reservation: string}} TakeOff */
 
 const ABORTS_MAX = 32; // in one transaction
+const URGENT = [
+  "abort_take_off",
+  "go_around",
+  "declare_emergency",
+  "end_flight",
+];
 
 /** @param {TakeOff} row */
 const isWaitingToStart = (row) =>
@@ -64,6 +71,31 @@ export const endOps = ({id, legs}, version) => [
     version,
   }),
 ];
+
+/**
+ * True if the pilot's view shows a late transaction. It must be a pilot's action for
+ * this flight, whose outcome the rows do not show: it is open, or it has failed and the
+ * flight has not changed since. The verdict explains a request that has failed.
+ * @param {Entry} entry
+ * @param {Pick<Situation, "id" | "legs">} situation
+ * @returns {boolean}
+ */
+export function concernsPilot(entry, {id, legs}) {
+  const ids = [id, ...legs.map((leg) => leg.reservation)];
+  /** @param {string[]} names */
+  const has = (names) =>
+    entry.ops.some(
+      ({name, fields}) =>
+        names.includes(name) && ids.includes(hex(fields.reservation)),
+    );
+
+  if (isOpen(entry)) return has([...URGENT, "request_clearance"]);
+  return (
+    entry.state !== "granted" &&
+    has(URGENT) &&
+    !legs.some(({change}) => change?.time > entry.at + entry.skew)
+  );
+}
 
 // ---- words ----
 

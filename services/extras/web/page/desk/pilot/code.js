@@ -9,6 +9,7 @@ import {unhex} from "../wire.js";
 /** @import {QrPath} from "../qr.js" */
 /** @import {Code} from "../requests.js" */
 
+const REMARK_MS = 4000; // so long does the result of copying stay
 const QR_PIXELS_MIN = 200; // rather than a smaller code, a phone scrolls
 const PHONE_PIXELS = 700; // pilot.css has another layout below this width
 // The room for the code's label and buttons, beside it or below it.
@@ -16,11 +17,11 @@ const BESIDE_PIXELS = 96;
 const BELOW_PIXELS = 100;
 const GAPS_PIXELS = 12; // above and below the code
 
-/** @type {{file?: string, path?: QrPath}} */
+/** @type {{file?: string, path?: QrPath, problem?: Error}} */
 let drawn = {}; // the last QR code; it has no path if the file is too large
 
 /**
- * Return the width for a code. On a phone, it fits the rest of the screen.
+ * Return the width for a code that fits the rest of the screen.
  * @param {HTMLElement} root
  */
 function qrRoom(root) {
@@ -30,8 +31,11 @@ function qrRoom(root) {
   const bar = root.querySelector("div.urgent")?.clientHeight ?? 0;
   if (!above) return QR_PIXELS_MIN;
   const {clientWidth, clientHeight} = document.documentElement;
-  const {width, bottom} = above.getBoundingClientRect();
-  if (clientWidth >= PHONE_PIXELS) return width;
+  const {width, top, bottom} = above.getBoundingClientRect();
+  if (clientWidth >= PHONE_PIXELS) {
+    const beside = clientHeight - top - scrollY - BELOW_PIXELS;
+    return Math.max(Math.min(width, beside), QR_PIXELS_MIN);
+  }
 
   const height =
     clientHeight - bottom - scrollY - calls - warning - bar - GAPS_PIXELS;
@@ -47,16 +51,18 @@ function qrRoom(root) {
  * @param {Code} code
  * @returns {Child}
  */
-export function codeShape({root, desk, verifier, phase}, code) {
+export function codeShape({root, desk, visit, verifier, phase}, code) {
   const isConfirmed = phase.phase === "cleared";
   if (drawn.file !== code.file) {
     drawn = {file: code.file};
     try {
       drawn.path = qrPath(verifier, verifier.clearanceText(unhex(code.file)));
     } catch (error) {
-      desk.notify(() => error.message, "warn");
+      drawn.problem = error;
     }
   }
+  const {text, isBad, at} = visit.remark ?? {};
+  const remark = !isBad && performance.now() - at < REMARK_MS && text();
   const name = `${code.aircraft}-${code.port}-${code.height}.clearance`;
   return el(
     "div",
@@ -86,6 +92,11 @@ export function codeShape({root, desk, verifier, phase}, code) {
         "a",
         {class: "button", href: "../check", target: "_blank"},
         say("Open the checker"),
+      ),
+      el(
+        "small",
+        {id: "remark", role: "status"},
+        remark || drawn.problem?.message,
       ),
     ),
   );

@@ -147,6 +147,7 @@ function signRequestShape(scene, name, named, label) {
     onSign: () =>
       Object.assign(visit, {
         done: null,
+        remark: null,
         askedAt: isTakeOff ? performance.now() : NaN,
       }),
     isStale:

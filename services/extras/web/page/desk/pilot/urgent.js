@@ -83,7 +83,7 @@ async function abort(scene) {
     isSeparate: true,
   });
   visit.aborts.push(at);
-  visit.done = null;
+  visit.done = visit.remark = null;
   withdraw(scene, takeOffsOf(situation));
   draw();
 
@@ -179,8 +179,9 @@ export const urgentShape = (scene) =>
  * @returns {[boolean, string]}
  */
 function newsOf({desk, visit, situation}) {
-  const {done, aborts} = visit,
+  const {done, aborts, remark} = visit,
     {row, legs, starts} = situation;
+  if (remark?.isBad) return [true, remark.text()];
   if (!done) {
     const isLate =
       performance.now() > aborts[0] + UNSENT_MS ||
@@ -204,10 +205,13 @@ function newsOf({desk, visit, situation}) {
       ),
     ];
 
-  // An outcome must not name a pad that the landing has left since.
+  // After a later change, the head has the flight's state. A refusal stays, because
+  // the pilot may still need that action.
   const grants = grantsOf(done);
   const isOld =
-    grants.some(isPlacing) && legs.at(-1)?.change?.height > done.height;
+    grants.length > 0 &&
+    done !== visit.grounded &&
+    legs.some(({change}) => change?.height > done.height);
   const isMissed =
     grants.some(isPlacing) &&
     isPlacing(done.ops[0]) &&
@@ -328,7 +332,11 @@ function signOptions(scene, name) {
       if (name === "emergency")
         withdrawGoArounds(scene, landingOf(situation)?.reservation ?? id);
       withdraw(scene, [{reservation: id}, ...legs, ...takeOffsOf(situation)]);
-      Object.assign(visit, {done: null, signedAt: performance.now()});
+      Object.assign(visit, {
+        done: null,
+        remark: null,
+        signedAt: performance.now(),
+      });
     },
     /** @param {Entry} entry */
     onSettled(entry) {
