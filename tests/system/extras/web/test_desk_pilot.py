@@ -778,3 +778,18 @@ def test_two_taps_divert(phone):
     staff_end_an_emergency(phone, landing)
     only_a_pilot_who_insists_opens_a_pad(phone, landing)
     phone.check_console()
+
+
+@pytest.mark.usefixtures("joined")
+def test_the_list_says_that_it_has_more_flights(phone):
+    phone.go("pilot")
+    for i in range(21):
+        start = 86400 + 900 * i
+        phone.signers["alice"].reserve("haneda", "B", start, start + 300, f"JA{50 + i}", 1)
+    phone.sees("#more-flights", "The list shows 20 of")
+    assert len(phone.read(".choices li")) == 20
+    phone.is_accessible(phone)
+    shot(phone, "list")
+    phone.press("#more-flights button")
+    phone.sees(".choices", "JA70")
+    assert not phone.read("#more-flights")

@@ -51,6 +51,7 @@ import {createSigner} from "./signing.js";
  * @property {boolean} [isOnGround] the pilot has confirmed that, to end the flight
  * @property {string | null} movement the pilot's choice in a slot for any movement
  * @property {string} typed the aircraft for a slot that names none
+ * @property {number} pages how many pages of the list of flights are shown
  */
 
 /**
@@ -80,6 +81,7 @@ const HIDDEN = {
   asking: null,
   movement: null,
   typed: "",
+  pages: 1,
 };
 /** @type {Record<string, Signal>} */
 const SIGNALS = {
@@ -266,7 +268,7 @@ export function createPilot(root, desk) {
   function draw() {
     try {
       if (given) drawFlight();
-      else if (given === "") fill(root, choicesShape(list));
+      else if (given === "") fill(root, choicesShape({list, visit, draw}));
     } catch (error) {
       fill(root, failedShape());
       announce("amber", "", performance.now());

@@ -1,7 +1,7 @@
 // The layout of the pilot's view: one flight, or the choice of a flight.
 import {classes, el} from "../../common/dom.js";
 import {portName} from "../../common/names.js";
-import {say} from "../../common/words.js";
+import {number, say} from "../../common/words.js";
 import {isGivenUp} from "../airborne.js";
 import {movementText} from "../flight_change.js";
 import {isLive, pilotAddress} from "../flight_list.js";
@@ -24,10 +24,10 @@ import {
   urgentShape,
 } from "./urgent.js";
 /** @import {Child} from "../../common/dom.js" */
-/** @import {Flight, FlightList, Row} from "../flight_list.js" */
+/** @import {Flight, Row} from "../flight_list.js" */
 /** @import {Scene} from "../pilot.js" */
 
-const CHOICES_MAX = 20;
+const CHOICES_STEP = 20; // each tap on the button lists so many more flights
 
 /**
  * A tab has room for the end or for the zone. The last tab names a zone that both have.
@@ -190,14 +190,18 @@ function choiceShape(flight) {
 
 /**
  * A flight that was ended still takes an emergency, so it is listed last.
- * @param {FlightList} list
+ * @param {Pick<Scene, "list" | "visit" | "draw">} scene
  * @returns {Child}
  */
-export function choicesShape(list) {
-  const flights = (list.flights ?? [])
+export function choicesShape({list, visit, draw}) {
+  const all = (list.flights ?? [])
     .filter(({legs}) => legs.some(isLive))
-    .slice(0, CHOICES_MAX)
     .sort((a, b) => Number(hasEnded(a)) - Number(hasEnded(b)));
+  const flights = all.slice(0, visit.pages * CHOICES_STEP);
+  const onclick = () => {
+    visit.pages++;
+    draw();
+  };
   flights.forEach(({legs}) => list.needClocks(legs));
   return el(
     "section",
@@ -210,5 +214,16 @@ export function choicesShape(list) {
           list.flights ? say("You have no flight.") : say("Loading…"),
         )
       : el("ul", {class: "choices stack"}, flights.map(choiceShape)),
+    flights.length < all.length &&
+      el(
+        "p",
+        {key: "more", id: "more-flights", class: "bar"},
+        say(
+          "The list shows {0} of {1} flights.",
+          number(flights.length),
+          number(all.length),
+        ),
+        el("button", {onclick}, say("Show more flights")),
+      ),
   );
 }
