@@ -164,7 +164,8 @@ def only_the_current_clearance_is_shown(cluster, tab, row):
     clearance, so that a slow machine has time for each step."""
     haneda, place = tab.signers["haneda"], {"port": "haneda", "pad": row["pad"]}
     other = tab.signers["alice"].reserve("naha", "A", 3000, 3300, "JA16", 2).hex()
-    cluster.wallet("authority", "terminate", other, "--reason", "a test")
+    cluster.wallet("bob", "reserve --port naha --pad A --from +51m --for 2m --tier 3")
+    tab.row(other, state="preempted")
     assert haneda.do("op_stop_pad", **place, reason="a child")[0] == "granted"
     tab.shows("stopped", "Stay clear")
     assert not tab.read(".qr, #copy, #save"), "the code is gone"
@@ -418,7 +419,8 @@ def a_failure_to_send_is_shown(tab):
     slot = tab.signers["alice"].reserve("naha", "A", 9000, 9600, "JA17", 1).hex()
     tab.go("pilot?reservation=" + slot)
     tab.sees("#request .sentences", "JA17")
-    tab.fault(full=True)
+    tab.fault(full=True, row={"stranded": True})
+    tab.shows("unasked", "The landing after this take-off was taken away")
     tab.press("#request .sign")
     tab.sees("#done .bad", "Nothing was sent")
     tab.fault()

@@ -168,6 +168,10 @@ PHASES = {
     "amber waiting ground abort_or_call may abort emergency": [
         case("asked", ASKED, LAND, stage="asked", emergency=AHEAD)
     ],
+    "amber holding expected call_or_divert no around emergency": [
+        case("locked", {**LAND, "asked": 1, "start": 0}, emergency=AHEAD)
+    ],
+    "amber stopped ground stopped no abort": [case("stopped", OFF, LAND, emergency=AHEAD)],
     "amber flying bound call_or_divert - around emergency": [case("unasked", AIR, emergency=AHEAD)],
     "blue holding bound holding - around emergency": [
         case("asked", {**AIR, "asked": 1}),
@@ -620,6 +624,7 @@ def staff_end_an_emergency(phone, landing):
     phone.driver.close()
     phone.front().row(landing, emergency=False)
     phone.has("[data-phase=no_pad] ~ .urgent [name=emergency]")
+    phone.sees("#verdict", "If the aircraft is in the air, declare")
 
 
 def an_emergency_outlasts_an_earlier_go_around(phone):

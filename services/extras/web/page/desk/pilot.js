@@ -70,7 +70,7 @@ import {createSigner} from "./signing.js";
 
 const DRAW_MS = 100;
 const SIGNERS = ["request", "leave", "end", "inAir"];
-/** @type {Omit<Visit, "signers" | "places" | "aborts">} */
+/** @type {Omit<Visit, "desk" | "signers" | "places" | "aborts">} */
 const HIDDEN = {
   isShown: false,
   shown: null,

@@ -133,7 +133,8 @@ export const needsPlaces = (phase, {reason}) =>
  * @returns {boolean}
  */
 export const isWarned = (phase, {emergency}) =>
-  Boolean(emergency) && ["ready", "slot", "waiting", "flying"].includes(phase);
+  Boolean(emergency) &&
+  ["ready", "slot", "waiting", "flying", "holding"].includes(phase);
 
 /** @param {Row} row */
 const hasEnded = (row) => !isLive(row) || isGivenUp(row);
@@ -265,8 +266,8 @@ function findWhere(phase, situation) {
  */
 function findStep(phase, situation) {
   const {row, legs, verdict, now, trouble, mayRecall, hasNext} = situation;
-  if (isWarned(phase, situation)) {
-    if (phase === "flying") return "call_or_divert";
+  if (isWarned(phase, situation) && verdict.reason !== "stopped") {
+    if (phase === "flying" || phase === "holding") return "call_or_divert";
     return phase === "waiting" ? "abort_or_call" : "call_first";
   }
 

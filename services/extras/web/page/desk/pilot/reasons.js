@@ -184,7 +184,10 @@ function stateText(row) {
   if (row.state === "waitlisted")
     return say("You are on the waiting list, and have no pad.");
   if (isParked(row)) return say("It is parked.");
-  return !isLive(row) && row.setback?.to === row.state && setbackText(row);
+
+  const {state, setback, change} = row;
+  const isCurrent = !isLive(row) || setback?.height === change?.height;
+  return isCurrent && setback?.to === state && setbackText(row);
 }
 
 /**
@@ -195,7 +198,7 @@ function stateText(row) {
 function reasonText(desk, verdict, row) {
   const {reason, port, code, error, refusal} = verdict;
   if (reason === "clock") return clockText(error);
-  if (reason === "unasked") return "";
+  if (reason === "unasked") return row.stranded ? say(REASONS.stranded) : "";
   if (reason === "state") return stateText(row);
   if (reason === "locked") return lockText(verdict);
   if (verdict.pad) return troubleText(verdict);
