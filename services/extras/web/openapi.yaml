@@ -280,7 +280,7 @@ paths:
                   uptime: {type: integer, description: "ms since the server started, by a monotonic clock"}
                   flight: {$ref: "#/components/schemas/Flight", description: the reservation}
                   other:
-                    description: "the other half of its flight; null: there is none, or this is a landing whose take-off has ended"
+                    description: "the other half of its flight; null: there is none, or the server no longer has that ended half"
                     oneOf: [{$ref: "#/components/schemas/Flight"}, {type: object, nullable: true, enum: [null]}]
                   starts_known_from: {type: integer, description: "before this time, `take_offs` may lack a take-off that was cleared before the server started"}
                   destination:

@@ -13,7 +13,8 @@ CLEARANCE_MS = 290000
 GREEN, AMBER, CALM, SETBACK = [660, 990], [1400] * 4, [440], [990, 740, 520]  # Hz
 # It runs before the page's scripts, and again after a reload.
 #   fault.row          fields that replace those of the pilot's row
-#   fault.list         the same for the list, by reservation; null drops a row
+#   fault.list         the same for the list, by reservation; null drops a row, also as
+#                      the other half of the pilot's row
 #   fault.lost         POST /transactions loses its "request" or its "answer"
 #   fault.wall, steady ms that are added to the device's clocks
 #   fault.full         the disk takes nothing
@@ -56,6 +57,8 @@ IDBDatabase.prototype.transaction = function (table, mode, options) {
         throw new DOMException("full", "QuotaExceededError");
     return transaction.call(this, table, mode, options);
 };
+const falsify = (honest) => ({...honest, flight: {...honest.flight, ...fault.row},
+    other: fault.list?.[honest.other?.reservation] === null ? null : honest.other});
 const {addEventListener: listen} = EventSource.prototype;
 EventSource.prototype.addEventListener = function (type, take) {
     if (type !== "flight" && type !== "times")
@@ -66,11 +69,11 @@ EventSource.prototype.addEventListener = function (type, take) {
         const honest = this.honest = {...this.honest, ...JSON.parse(event.data)};
         const wasFaulty = this.isFaulty;
         window.pushed = honest.flight;
-        this.isFaulty = fault.hold || fault.row;
+        this.isFaulty = fault.hold || fault.row || fault.list;
         if (fault.hold)
             held.push([Date.now(), () => take(event)]);
-        else if (fault.row || wasFaulty)
-            this.takeWhole({...honest, flight: {...honest.flight, ...fault.row}});
+        else if (this.isFaulty || wasFaulty)
+            this.takeWhole(falsify(honest));
         else
             take(event);
     });
@@ -93,10 +96,9 @@ window.fetch = async (address, options) => {
         window.sent = options.body;
     if (isSent && lost)
         throw new TypeError("lost");
-    if (!row || !/flights\\/\\w+$/.test(address))
+    if (!(row || list) || !/flights\\/\\w+$/.test(address))
         return answer;
-    const honest = await answer.json();
-    return Response.json({...honest, flight: {...honest.flight, ...row}});
+    return Response.json(falsify(await answer.json()));
 };
 """
 READ_QR = """

@@ -249,8 +249,8 @@ static void put_take_offs(struct json *json, const struct web *web,
 	json_end(json);
 }
 
-/* Find the other half of a row's flight. A landing loses its `pair` when its
- * take-off ends, but the ended take-off still names the landing. */
+/* Find the other half of a row's flight. Both halves name each other, but an
+ * ended half may name the other one alone. */
 static bool find_other(const struct web *web,
 	const struct perch_reservation *leg, struct flight_row *out)
 {

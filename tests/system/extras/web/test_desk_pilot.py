@@ -331,22 +331,22 @@ def test_moves(phone):
 
 def test_halves(phone):
     gone = ended(OFF, "departed")
-    # The answer's row and its other half, the list, the last drawing; then the rows and the id.
+    detached = {**LEFT, "state": "contingent"}
+    # The answer's row and its other half, and the list; then the rows and the id to follow.
     cases = [
-        (OFF, LAND, [], [], [OFF, LAND], "1"),
-        (LAND, OFF, [], [], [OFF, LAND], "1"),
-        (gone, AIR, [OFF, LAND], [], [gone, AIR], "2"),  # the list is behind
-        (AIR, None, [OFF, LAND], [gone, AIR], [gone, AIR], "2"),
-        (AIR, None, [OFF, LAND], [], [AIR], "2"),
-        (OFF, LAND, [gone, AIR], [], [OFF, LAND], "2"),  # the list is ahead
-        (LAND, OFF, [gone, AIR], [], [gone, LAND], "2"),
-        (AIR, None, [AIR], [gone, AIR], [AIR], "2"),  # the server has restarted
+        (OFF, LAND, [], [OFF, LAND], "1"),
+        (LAND, OFF, [], [OFF, LAND], "1"),
+        (gone, AIR, [OFF, LAND], [gone, AIR], "2"),  # the list is behind
+        (AIR, None, [OFF, LAND], [AIR], "2"),
+        (OFF, LAND, [gone, AIR], [OFF, LAND], "2"),  # the list is ahead
+        (LAND, OFF, [gone, AIR], [gone, LAND], "2"),
+        (detached, None, [OFF, LAND], [detached], "2"),
     ]
-    for row, other, listed, drawn, legs, followed in cases:
+    for row, other, listed, legs, followed in cases:
         answer = {"flight": row, "other": other}
-        assert call(phone, "pilot/halves", "legsOf", [[answer, listed, drawn]]) == [legs]
-        assert call(phone, "pilot/halves", "halfToFollow", [[legs, listed, None]]) == [followed]
-    choices = [[OFF, LAND], [], "2"], [[gone, AIR], [], "1"], [[AIR], [], "1"]
+        assert call(phone, "pilot/halves", "legsOf", [[answer, listed]]) == [legs]
+        assert call(phone, "pilot/halves", "halfToFollow", [[legs, listed, "2"]]) == [followed]
+    choices = [[OFF, LAND], [], "2", "2"], [[gone, AIR], [], "2", "1"], [[AIR], [], "2", "1"]
     assert call(phone, "pilot/halves", "halfToFollow", choices) == ["2", "2", "2"]
 
 

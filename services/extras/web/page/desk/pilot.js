@@ -44,7 +44,6 @@ import {createSigner} from "./signing.js";
  * @property {boolean} isShown
  * @property {{subject: string, at: number, isInAir?: boolean} | null} shown the phase
  *   and the landing's pad, since when, and whether the pilot has denied a landing
- * @property {Row[]} legs the rows of the last drawing
  * @property {string | null} chosen the half that the pilot has picked
  * @property {string | null} asking the action whose dialog is open
  * @property {number} [seenVersion] the landing's version when that dialog opened
@@ -76,7 +75,6 @@ const HIDDEN = {
   shown: null,
   done: null,
   remark: null,
-  legs: [],
   chosen: null,
   asking: null,
   movement: null,
@@ -108,12 +106,12 @@ function findTrouble({visit, followed}, landing, emergency) {
 
 /**
  * @param {Pick<Scene, "list" | "visit" | "followed">} scene
+ * @param {Row[]} legs
  * @returns {Situation}
  */
-function situationOf({list, visit, followed}) {
+function situationOf({list, visit, followed}, legs) {
   const id = followed.id(),
-    row = followed.answer()?.flight,
-    {legs} = visit;
+    row = followed.answer()?.flight;
   const landing = landingOf({legs}),
     starts = followed.starts(legs);
   const emergency = emergencyAhead(followed.answer()?.destination);
@@ -202,18 +200,21 @@ export function createPilot(root, desk) {
     draw();
   }
 
-  // Follow the half that the pilot needs, and note the flight's rows.
+  // Follow the half that the pilot needs, and return the flight's rows.
   function follow() {
     const listed = list.flightOf(given)?.legs ?? [];
-    const findLegs = () => legsOf(followed?.answer(), listed, visit.legs);
     // A server that has restarted may not have the take-off that has ended.
-    const legs = followed?.isMissing() ? listed : findLegs();
-    const id = halfToFollow(legs, listed, visit.chosen) ?? given;
+    const legs = legsOf(
+      followed?.isMissing() ? null : followed?.answer(),
+      listed,
+    );
+    const id = halfToFollow(legs, listed, given, visit.chosen);
+    if (legs.some((leg) => leg.reservation === given))
+      given = (legs.findLast(isLive) ?? legs.at(-1)).reservation;
 
     followed ??= followClearance(desk, id, draw);
     if (followed.id() !== id) followed.turn(id);
-    visit.legs = findLegs();
-    given = legs.findLast(isLive)?.reservation ?? given;
+    return legsOf(followed.answer(), listed);
   }
 
   // A locked screen shows no clearance. The browser ends the lock with each hiding.
@@ -228,12 +229,12 @@ export function createPilot(root, desk) {
   }
 
   function drawFlight() {
-    follow();
+    const legs = follow();
     followed.renew();
 
-    const situation = situationOf({list, visit, followed}),
+    const situation = situationOf({list, visit, followed}, legs),
       phase = phaseOf(situation);
-    const {id, row, legs, starts} = situation;
+    const {id, row, starts} = situation;
     const subject = [phase.phase, legs.at(-1)?.port, legs.at(-1)?.pad].join();
     if (visit.shown?.subject !== subject) {
       visit.shown = {subject, at: performance.now()};

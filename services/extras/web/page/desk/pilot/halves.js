@@ -17,16 +17,14 @@ const findEnded = (rows, leg) =>
  * Return the rows of a flight, with the take-off first.
  * @param {Pick<FlightAnswer, "flight" | "other"> | null} answer
  * @param {Row[]} listed the flight's rows in the operator's list
- * @param {Row[]} [drawn] the last result. A landing's answer lacks an ended take-off,
- *   which the list may still show as live
  * @returns {Row[]}
  */
-export function legsOf(answer, listed, drawn = []) {
+export function legsOf(answer, listed) {
   if (!answer) return listed;
   const {flight: row, other} = answer;
   const named =
     other ?? listed.find((leg) => leg.reservation !== row.reservation);
-  const half = findEnded(listed, named) ?? other ?? findEnded(drawn, named);
+  const half = findEnded(listed, named) ?? other;
   if (!half) return [row];
   return half.movement === "departure" ? [half, row] : [row, half];
 }
@@ -45,13 +43,16 @@ export const nextLeg = (legs) =>
  * Return the id of the half to follow: the pilot's choice until that half is used.
  * @param {Row[]} legs
  * @param {Row[]} listed
+ * @param {string} given the flight's last half. The ledger detaches an unreported
+ *   take-off from it when the aircraft is known to fly
  * @param {string | null} chosen
- * @returns {string | undefined}
+ * @returns {string}
  */
-export function halfToFollow(legs, listed, chosen) {
+export function halfToFollow(legs, listed, given, chosen) {
+  if (legs.every((leg) => leg.reservation !== given)) return given;
   const newest = legs.map((leg) => findEnded(listed, leg) ?? leg);
   const choice = newest.find(
     ({reservation, state}) => reservation === chosen && state !== "released",
   );
-  return (choice ?? nextLeg(newest))?.reservation;
+  return (choice ?? nextLeg(newest)).reservation;
 }
