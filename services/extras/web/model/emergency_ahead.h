@@ -17,7 +17,7 @@ struct emergency_ahead {
 };
 
 /* `leg`: a live half of the flight. Return false if nothing is in its way. */
-bool emergency_ahead_find(const struct state *state,
-	const struct id *leg, time_ms now, struct emergency_ahead *out);
+bool emergency_ahead_find(const struct state *state, const struct id *leg,
+	time_ms now, struct emergency_ahead *out);
 
 #endif
