@@ -482,18 +482,22 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     desk.sees("[data-pad=B] .stopped", "Stopped by \u2068ben\u2069 since")
     assert not desk.read("[data-task=release]"), "a colleague's stop has a release"
 
-    # No reason keeps a pad from stopping: this one is cleaned and cut.
-    desk.press("[data-pad=B] .pad")
-    desk.enter("[name=reason]", "\u200b" + 22 * "人")
+    # The draft of a closure goes into no stop, and into no later form.
+    desk.press("[data-task=close-all]")
+    desk.enter("[name=reason]", "wind")
+    desk.press("[data-task=close-all]")
+    assert desk.run("return document.querySelector('[name=reason]').value") == ""
+    desk.press("[data-pad=C] .pad")
+    desk.enter("[name=reason]", "ice")
     desk.press("[data-pad=B] [data-task=stop]")
     desk.sees("[data-pad=B] .stopped", "Stopped by you since")
-    assert stops() == ["a light", 21 * "人"]
+    assert stops() == ["a light", "keep clear"]
     desk.press("[data-task=release]")
     until(lambda: len(desk.read(".stopped")) == 1, 20, "one stop is gone")
     desk.sees("#port-pads [data-pad=B] .badge", "stopped")
     assert stops() == ["a light"]
 
-    desk.press("[data-pad=B] .pad")  # a hidden reason is not used
+    desk.press("#port-task .dismiss")
     desk.press("[data-task=stop-all]")
     desk.sees("#port-whole .stopped", "Pads A, B, C are stopped by you")
     assert (stops(0), stops()) == (["keep clear"], ["a light", "keep clear"])

@@ -23,6 +23,7 @@ import {PLACE} from "./standing.js";
  * @property {string} kind a key of TASKS
  * @property {string} pad
  * @property {string} aircraft
+ * @property {number} [key] each opening has a new one, so no earlier tick is shown
  * @property {Lock} [lock]
  * @property {Reservation} [emergency]
  * @property {boolean} [isSure] the user has ticked what the report vouches for
@@ -145,6 +146,7 @@ export function createLocks(view, padForms) {
   let task = null;
   /** @type {LockReport | null} */
   let report = null; // the outcome of the last task
+  let openings = 0;
 
   /** @param {LockReport | null} outcome */
   function end(outcome) {
@@ -181,7 +183,8 @@ export function createLocks(view, padForms) {
         "aria-disabled": signer.isBusy(),
         onclick() {
           if (signer.isBusy()) return;
-          [task, report] = [{...next, seenAt: Math.round(desk.now())}, null];
+          task = {...next, key: ++openings, seenAt: Math.round(desk.now())};
+          report = null;
           view.focus("#lock-task h4");
         },
       },
@@ -325,7 +328,7 @@ export function createLocks(view, padForms) {
     const {kind, pad, aircraft, isSure, moved} = task;
     return el(
       "div",
-      {id: "lock-task", key: ["task", kind, pad, aircraft].join(" ")},
+      {id: "lock-task", key: "task " + task.key},
       form(
         "lock",
         el(

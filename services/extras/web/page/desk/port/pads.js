@@ -27,7 +27,6 @@ import {
   periodProblem,
   problem,
   problemShape,
-  REASON_BYTES,
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
 import {FOR_EVER, periodText, whereText} from "./sentences.js";
@@ -56,6 +55,7 @@ import {trafficOf} from "./traffic.js";
  * @property {number} [hours] the end follows the start by so many hours, until
  *   the user types one
  * @property {string} reason
+ * @property {number} key each opening has a new one, so no field keeps an earlier entry
  * @property {number} edition a new one resets the field `until`
  */
 
@@ -64,6 +64,7 @@ import {trafficOf} from "./traffic.js";
 /** @typedef {{mood: string, text: () => string}} TaskReport */
 
 export const REPORT_VALID_MS = 30000; // a late report could end the next aircraft's stay
+const REASON_BYTES = 64;
 const USUAL_HOURS = [1, 3, 24];
 const DEFAULT_HOURS = 3; // a closure without an end revokes all later days, too
 const QUARTER = 15 * MINUTE; // more than the notice that a planned closure needs
@@ -250,14 +251,12 @@ export function createPads(view, controllerState) {
   let task = null;
   /** @type {TaskReport | null} */
   let report = null; // the outcome of the last task
-  let isFinishing = false;
+  let isFinishing = false,
+    openings = 0;
   /** @type {string | null} */
   let opened = null; // the pad whose actions are shown
-  const stops = createStops(
-    view,
-    (pad, stop) => button("override", {kind: "override", pad, stop}),
-    // A reason is public, so a stop takes it only while its field is shown.
-    () => task?.reason ?? "",
+  const stops = createStops(view, (pad, stop) =>
+    button("override", {kind: "override", pad, stop}),
   );
 
   const isBusy = () => isFinishing || signer.isBusy();
@@ -283,6 +282,7 @@ export function createPads(view, controllerState) {
       until: 0,
       reason: "",
       aircraft: "",
+      key: ++openings,
       edition: 0,
       ...next,
     };
@@ -781,7 +781,7 @@ export function createPads(view, controllerState) {
     } = readTask(port, task, now, desk.ledger.loaded());
     return el(
       "div",
-      {id: "port-task", key: ["task", task.kind, task.stop?.number].join(" ")},
+      {id: "port-task", key: "task " + task.key},
       form(
         "task",
         el(

@@ -26,8 +26,6 @@ import {say} from "../../common/words.js";
  * @typedef {ReturnType<typeof bind<Values>>} Inputs
  */
 
-export const REASON_BYTES = 64; // of a stop or a closure
-
 /**
  * @param {string} text
  * @returns {number}

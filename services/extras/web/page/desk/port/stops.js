@@ -11,13 +11,7 @@ import {may} from "../party.js";
 import {outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
 import {ownRecords, sharedRecords} from "./closures.js";
-import {
-  byteCount,
-  errorText,
-  hasHidden,
-  oneLine,
-  REASON_BYTES,
-} from "./parts.js";
+import {errorText} from "./parts.js";
 /** @import {Pad, Stop} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Party} from "../party.js" */
@@ -44,23 +38,11 @@ export function holderText(party, {key}) {
 }
 
 /**
- * Return a reason that the ledger takes. No typing mistake may keep a pad from stopping.
- * @param {string} typed
- * @returns {string}
- */
-function usableReason(typed) {
-  const letters = [...oneLine(typed)].filter((one) => !hasHidden(one));
-  while (byteCount(letters.join("")) > REASON_BYTES) letters.pop();
-  return oneLine(letters.join("")) || say("keep clear");
-}
-
-/**
  * In all functions, the pad "" means all pads.
  * @param {PortView} view
  * @param {(pad: string, stop: Stop) => Child} overrideButton
- * @param {() => string} typedReason
  */
-export function createStops(view, overrideButton, typedReason) {
+export function createStops(view, overrideButton) {
   const {desk, port, redraw} = view;
   /** @type {Map<string, TaskReport>} */
   const progress = new Map(); // of this page's last stop or release, by pad
@@ -111,7 +93,7 @@ export function createStops(view, overrideButton, typedReason) {
 
   /** @param {string} pad */
   function stop(pad) {
-    const reason = usableReason(typedReason());
+    const reason = say("keep clear");
     return send(pad, operation("stop_pad", {port, pad, reason}), {
       waiting: N_(
         "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
