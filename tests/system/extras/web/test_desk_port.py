@@ -505,6 +505,17 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     desk.press("[data-task=release-all]")
     until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
 
+    # The joint release leaves the earlier stop of one pad.
+    desk.press("[data-pad=A] [data-task=stop]")
+    desk.has("[data-pad=A] .stopped")
+    desk.press("[data-task=stop-all]")
+    desk.sees("#port-whole .stopped", "Pads B, C are stopped by you")
+    desk.press("[data-task=release-all]")
+    until(lambda: not desk.read("#port-whole .stopped"), 20, "the joint stop is gone")
+    assert [stops(pad) for pad in range(3)] == [["keep clear"], ["a light"], []]
+    desk.press("[data-task=release]")
+    until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
+
     # An override does not end the colleague's later stop.
     desk.press("[data-task=override]")
     desk.press("[name=sure]")

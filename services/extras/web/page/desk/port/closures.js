@@ -1,12 +1,10 @@
 // Closures of one pad or of a whole port: the rounds in which the ledger handles
-// them, and the records that several pads share. Nothing here has a DOM.
-import {groupBy} from "../../common/lists.js";
+// them. Nothing here has a DOM.
 import {number, say} from "../../common/words.js";
 import {isWholeClosure} from "../signing.js";
 import {operation} from "../wire.js";
 import {periodText, whereText} from "./sentences.js";
 /** @import {OperationFields} from "#messages" */
-/** @import {Pad} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
 /** @import {EncodedOp} from "../wire.js" */
 
@@ -66,42 +64,4 @@ export function closedText(fields, {ended, diverted, left, isFinished}) {
         where,
         ...counts,
       );
-}
-
-/**
- * Return the stops or closures that several pads have, each once. Different closures
- * from before protocol version 3 can share a number, and one button would end them all.
- * @template {{number: number}} Kept
- * @param {Pad[]} pads
- * @param {(pad: Pad) => Kept[]} recordsOf
- * @returns {{pads: string[], record: Kept}[]}
- */
-export function sharedRecords(pads, recordsOf) {
-  const all = pads.flatMap((pad) =>
-    recordsOf(pad).map((record) => ({pad, record})),
-  );
-  /** @param {typeof all} group */
-  const isOne = (group) =>
-    new Set(group.map(({record}) => JSON.stringify(record))).size === 1;
-  return [...groupBy(all, ({record}) => record.number).values()]
-    .filter((group) => group.length > 1 && isOne(group))
-    .map((group) => ({
-      pads: group.map(({pad}) => pad.name),
-      record: group[0].record,
-    }));
-}
-
-/**
- * Return the stops or closures of a pad that are not among sharedRecords().
- * @template {{number: number}} Kept
- * @param {Pad} pad
- * @param {Pad[]} pads
- * @param {(pad: Pad) => Kept[]} recordsOf
- * @returns {Kept[]}
- */
-export function ownRecords(pad, pads, recordsOf) {
-  const shared = sharedRecords(pads, recordsOf).map(
-    ({record}) => record.number,
-  );
-  return recordsOf(pad).filter(({number}) => !shared.includes(number));
 }

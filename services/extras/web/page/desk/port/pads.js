@@ -7,12 +7,7 @@ import {NC_, N_, isStopped, number, say, sayWord} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, outcomeText, outdatedShape} from "../signing.js";
 import {operation} from "../wire.js";
-import {
-  closedText,
-  finishClosure,
-  ownRecords,
-  sharedRecords,
-} from "./closures.js";
+import {closedText, finishClosure} from "./closures.js";
 import {isOver, nextText} from "./movements.js";
 import {
   bind,
@@ -29,7 +24,8 @@ import {
   problemShape,
 } from "./parts.js";
 import {affectedShape, createPreview, refusalShape} from "./preview.js";
-import {FOR_EVER, periodText, whereText} from "./sentences.js";
+import {ownRecords, sharedClosures} from "./records.js";
+import {FOR_EVER, listText, periodText, whereText} from "./sentences.js";
 import {PLACE, placedFields, readPlaced, standingShape} from "./standing.js";
 import {createStops, holderText, RELEASE_VALID_MS} from "./stops.js";
 import {trafficOf} from "./traffic.js";
@@ -47,6 +43,7 @@ import {trafficOf} from "./traffic.js";
  * @property {string} pad "": all pads
  * @property {Closure} [closure] the one to finish or end; none: that of the genesis
  * @property {Stop} [stop] the one to override
+ * @property {string[]} [targets] the pads that the override names; "": all pads
  * @property {boolean} [isSure] the user has confirmed that override
  * @property {string} aircraft the one that stands on the pad, as typed
  * @property {string} when "now" or "planned"
@@ -116,14 +113,14 @@ function readTask(port, task, now, verifier) {
     return {ops: [operation("vacated", {port, pad, time: now, by_person: 1})]};
   if (kind === "override")
     return {
-      ops: [
+      ops: task.targets.map((target) =>
         operation("release_stop", {
           port,
-          pad,
+          pad: target,
           number: stop.number,
           override: 1,
         }),
-      ],
+      ),
     };
   if (kind === "open" || kind === "finish") {
     const ops = [
@@ -255,8 +252,8 @@ export function createPads(view, controllerState) {
     openings = 0;
   /** @type {string | null} */
   let opened = null; // the pad whose actions are shown
-  const stops = createStops(view, (pad, stop) =>
-    button("override", {kind: "override", pad, stop}),
+  const stops = createStops(view, (pad, stop, targets) =>
+    button("override", {kind: "override", pad, stop, targets}),
   );
 
   const isBusy = () => isFinishing || signer.isBusy();
@@ -319,7 +316,7 @@ export function createPads(view, controllerState) {
   /** @param {Entry} entry */
   async function onSettled(entry) {
     const [{name, fields}] = entry.ops,
-      where = () => whereText(fields);
+      where = () => listText(entry.ops.map((op) => whereText(op.fields)));
     if (entry.state !== "granted")
       return end({mood: "bad", text: () => outcomeText(entry, desk)});
     if (name === "vacated")
@@ -559,7 +556,8 @@ export function createPads(view, controllerState) {
   function footShape(pad, day) {
     const {name} = pad,
       isOpened = opened === name,
-      others = isOpened ? [] : day.port.pads;
+      others = isOpened ? [] : day.port.pads,
+      shared = sharedClosures(others, shownClosures);
     const isClosing = task?.pad === name && task.kind === "close";
     const actions = [
       !isClosing &&
@@ -572,7 +570,7 @@ export function createPads(view, controllerState) {
     ];
     return [
       stops.padShape(pad, others),
-      ownRecords(pad, others, shownClosures).map((closure) =>
+      ownRecords(name, shownClosures(pad), shared).map((closure) =>
         closureShape([name], closure, day),
       ),
       standingShape(port, pad),
@@ -602,7 +600,7 @@ export function createPads(view, controllerState) {
       "div",
       {key: "whole", id: "port-whole", class: "stack"},
       stops.wholeShape(day.port.pads),
-      sharedRecords(day.port.pads, shownClosures).map(({pads, record}) =>
+      sharedClosures(day.port.pads, shownClosures).map(({pads, record}) =>
         closureShape(pads, record, day),
       ),
       task?.pad === "" && formShape(day),

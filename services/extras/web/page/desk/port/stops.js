@@ -10,8 +10,8 @@ import {clockOf} from "../local.js";
 import {may} from "../party.js";
 import {outcomeText} from "../signing.js";
 import {operation} from "../wire.js";
-import {ownRecords, sharedRecords} from "./closures.js";
 import {errorText} from "./parts.js";
+import {ownRecords, sharedStops} from "./records.js";
 /** @import {Pad, Stop} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Party} from "../party.js" */
@@ -40,7 +40,7 @@ export function holderText(party, {key}) {
 /**
  * In all functions, the pad "" means all pads.
  * @param {PortView} view
- * @param {(pad: string, stop: Stop) => Child} overrideButton
+ * @param {(pad: string, stop: Stop, targets: string[]) => Child} overrideButton
  */
 export function createStops(view, overrideButton) {
   const {desk, port, redraw} = view;
@@ -60,15 +60,15 @@ export function createStops(view, overrideButton) {
   }
 
   /**
-   * Send one operation. The pad's row shows `waiting` meanwhile, and then any failure.
+   * Send one transaction. The pad's row shows `waiting` meanwhile, and then any failure.
    * @param {string} pad
-   * @param {Parameters<typeof desk.outbox.send>[1][number]} op
+   * @param {Parameters<typeof desk.outbox.send>[1]} ops
    * @param {{waiting: string, failed: string, validMs?: number}} options
    */
-  async function send(pad, op, {waiting, failed, validMs}) {
+  async function send(pad, ops, {waiting, failed, validMs}) {
     show(pad, {mood: "warn", text: () => say(waiting)});
     try {
-      const entry = await desk.outbox.send(desk.party.key, [op], {
+      const entry = await desk.outbox.send(desk.party.key, ops, {
         isUrgent: true,
         isSeparate: true,
         validMs,
@@ -94,7 +94,7 @@ export function createStops(view, overrideButton) {
   /** @param {string} pad */
   function stop(pad) {
     const reason = say("keep clear");
-    return send(pad, operation("stop_pad", {port, pad, reason}), {
+    return send(pad, [operation("stop_pad", {port, pad, reason})], {
       waiting: N_(
         "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
       ),
@@ -105,13 +105,18 @@ export function createStops(view, overrideButton) {
   /**
    * @param {string} pad
    * @param {Stop} record
+   * @param {string[]} targets
    */
-  const release = (pad, {number}) =>
-    send(pad, operation("release_stop", {port, pad, number}), {
+  function release(pad, {number}, targets) {
+    const ops = targets.map((target) =>
+      operation("release_stop", {port, pad: target, number}),
+    );
+    return send(pad, ops, {
       waiting: N_("The release is not confirmed yet."),
       failed: N_("The stop is not released. {0}"),
       validMs: RELEASE_VALID_MS,
     });
+  }
 
   /**
    * Call this at each drawing, before the rows.
@@ -132,8 +137,9 @@ export function createStops(view, overrideButton) {
   /**
    * @param {string} pad
    * @param {Stop} record
+   * @param {string[]} targets
    */
-  function releaseButton(pad, record) {
+  function releaseButton(pad, record, targets) {
     const isReady =
       performance.now() - movedAt >= READ_MS &&
       progress.get(pad)?.mood !== "warn";
@@ -144,7 +150,7 @@ export function createStops(view, overrideButton) {
         key: "release",
         "data-task": pad ? "release" : "release-all",
         "aria-disabled": !isReady,
-        onclick: ({detail}) => isReady && detail <= 1 && release(pad, record),
+        onclick: ({detail}) => isReady && detail <= 1 && release(pad, record, targets),
       },
       pad
         ? say("Release my stop of {0}", pad)
@@ -155,8 +161,9 @@ export function createStops(view, overrideButton) {
   /**
    * @param {string[]} pads
    * @param {Stop} record
+   * @param {string[]} targets the pads that its release names
    */
-  function recordShape(pads, record) {
+  function recordShape(pads, record, targets) {
     const {party} = desk,
       pad = pads.length > 1 ? "" : pads[0];
     const facts = [
@@ -167,7 +174,7 @@ export function createStops(view, overrideButton) {
     return el(
       "div",
       {
-        key: "stop " + record.number,
+        key: ["stop", record.number, pads].join(" "),
         class: "row closure stopped",
         "data-stop": record.number,
       },
@@ -187,9 +194,9 @@ export function createStops(view, overrideButton) {
         ),
       ),
       record.key === party.key.hex
-        ? releaseButton(pad, record)
+        ? releaseButton(pad, record, targets)
         : may(party, "manage")
-          ? overrideButton(pad, record)
+          ? overrideButton(pad, record, targets)
           : el("small", {}, say("Only its owner or a manager can end it.")),
     );
   }
@@ -235,19 +242,19 @@ export function createStops(view, overrideButton) {
      * @param {Pad[]} pads leave out the stops that several of these have
      */
     padShape(pad, pads) {
-      const records = ownRecords(pad, pads, ({stops}) => stops);
+      const records = ownRecords(pad.name, pad.stops, sharedStops(pads));
       return [
         progressShape(pad.name),
-        records.map((record) => recordShape([pad.name], record)),
+        records.map((record) => recordShape([pad.name], record, [pad.name])),
         records.length > 0 && watchShape(),
       ];
     },
     /** @param {Pad[]} pads */
     wholeShape(pads) {
-      const shared = sharedRecords(pads, ({stops}) => stops);
+      const shared = sharedStops(pads);
       return [
         progressShape(""),
-        shared.map((one) => recordShape(one.pads, one.record)),
+        shared.map((one) => recordShape(one.pads, one.record, one.targets)),
         shared.length > 0 && watchShape(),
       ];
     },
