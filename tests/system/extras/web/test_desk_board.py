@@ -648,7 +648,7 @@ def a_port_sees_the_aircraft_and_moves_none(cluster, board, landing):
     board.sees("#urgent", "Ice")
     cluster.wallet("alice", "emergency", landing)
     board.sees("#urgent [data-distress=emergency]", "Only its operator can send it elsewhere")
-    board.press("[data-pad=A] [data-task=stop]")
+    board.press("[data-task=stop][value=A]")
     board.sees("#urgent", "kansai, pad A is stopped since")
     assert not board.read("#urgent button")
     assert fetch(cluster, "ports?prefix=kansai")["ports"][0]["without_pad"] == [landing]

@@ -463,7 +463,7 @@ def test_a_closure_has_an_end(desk, is_accessible):
     assert desk.read(row_of("A") + ".closed") and not desk.read(row_of("B") + ".closed")
     desk.press("[data-task=open]")
     sign(desk, "of pad A of kansai")
-    desk.sees("#port-pads [data-pad=A] .badge", "state unknown")
+    desk.sees("#port-pads [data-pad=A] .badge", "status unknown")
     assert not desk.read(row_of("A") + ".closed")
 
 
@@ -489,7 +489,7 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     assert desk.run("return document.querySelector('[name=reason]').value") == ""
     desk.press("[data-pad=C] .pad")
     desk.enter("[name=reason]", "ice")
-    desk.press("[data-pad=B] [data-task=stop]")
+    desk.press("[data-task=stop][value=B]")
     desk.sees("[data-pad=B] .stopped", "Stopped by you since")
     assert stops() == ["a light", "keep clear"]
     desk.press("[data-task=release]")
@@ -506,7 +506,7 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
 
     # The joint release leaves the earlier stop of one pad.
-    desk.press("[data-pad=A] [data-task=stop]")
+    desk.press("[data-task=stop][value=A]")
     desk.has("[data-pad=A] .stopped")
     desk.press("[data-task=stop-all]")
     desk.sees("#port-whole .stopped", "Pads B, C are stopped by you")
@@ -860,12 +860,12 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     web.refuses(404, "GET", "/api/v1/controllers/none")
 
     # The controller's state still arrives, but changes of the ledger may not.
-    for is_online, badge in ("false", "state unknown"), ("true", "free"):
+    for is_online, badge in ("false", "status unknown"), ("true", "free"):
         desk.run(ONLINE % is_online)
         shows("alive", badge)
 
     desk.run("window.honest = fetch; window.fetch = () => Promise.reject(new TypeError())")
-    shows("unknown", "state unknown")
+    shows("unknown", "status unknown")
     cluster.processes["controller"].kill()
     desk.run("window.fetch = honest")
 
@@ -877,7 +877,7 @@ def test_a_dead_controller_is_not_in_service(cluster, web, desk, is_accessible):
     assert alice.request(made["reservation"]) == "granted"
     alice.close()
     desk.press(row_of("B") + ".warn[title*='asked to land']")
-    desk.press("[data-pad=A] [data-task=stop]")
+    desk.press("[data-task=stop][value=A]")
     desk.has(".stopped")
     desk.check_looks(is_accessible, "port-request")
     desk.press("#port-board [name=day-before]")

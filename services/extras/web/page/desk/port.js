@@ -5,16 +5,18 @@ import {el, fill} from "../common/dom.js";
 import {fullName, watchNames} from "../common/names.js";
 import {N_, say} from "../common/words.js";
 import {watchTopics} from "./link.js";
-import {DAY, MINUTE, loadClock} from "./local.js";
+import {DAY, MINUTE, clockOf, loadClock} from "./local.js";
 import {createBoard} from "./port/board.js";
 import {createController} from "./port/controller.js";
 import {createLoader} from "./port/loader.js";
 import {createLocks} from "./port/locks.js";
 import {requestsShape} from "./port/movements.js";
 import {createPads} from "./port/pads.js";
-import {choice, errorText, message} from "./port/parts.js";
+import {choice, message} from "./port/parts.js";
 import {createPolicy} from "./port/policy.js";
+import {createStopBar} from "./port/stop_bar.js";
 import {aged, knownPart} from "./port/traffic.js";
+import {unknownShape} from "./stale.js";
 import {createUrgent} from "./urgent.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Period} from "../common/api.js" */
@@ -31,6 +33,7 @@ import {createUrgent} from "./urgent.js";
  *   day is shown
  * @property {number} comingUntil `coming` lacks reservations that start then or later
  * @property {number} askedAt
+ * @property {boolean} [isStale] the view may have missed a change since then
  * @property {number} gaps the view's count of gaps at that time
  */
 
@@ -82,11 +85,18 @@ export function createPort(root, desk) {
   const board = createBoard(root, view, pads);
   const locks = createLocks(view, pads);
   const urgent = createUrgent(root, desk, redraw);
+  const drawStopBar = port && createStopBar(desk, {
+    progressOf: pads.stops.progressOf,
+    stop(pad) {
+      if (tab !== "day") desk.go("port"); // the pad's row shows the outcome
+      return pads.stops.stop(pad);
+    },
+  });
   const parts = [loader, controller, board, pads, policy];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
   /** @type {PortDay | null} */
-  let day = null; // the last answer
+  let day = null; // the last answer, as far as it is still known
   let gaps = 0; // how often the view may have missed a change
 
   /**
@@ -121,15 +131,12 @@ export function createPort(root, desk) {
     };
   }
 
-  /**
-   * @param {boolean} isCurrent
-   * @param {boolean} isFollowed
-   */
-  const dayShape = (isCurrent, isFollowed) => [
-    board.shape(aged(day, isFollowed, Date.now()), isCurrent),
+  /** @param {boolean} isCurrent */
+  const dayShape = (isCurrent) => [
+    board.shape(day, isCurrent),
     // Locks and requests come and go, so no button that signs may stand below them.
     locks.shape(day),
-    requestsShape(day.coming),
+    requestsShape(day),
   ];
 
   function shape() {
@@ -139,12 +146,21 @@ export function createPort(root, desk) {
     );
     day = data ?? day;
     const isFollowed = !error && desk.isOnline && day?.gaps === gaps;
+    day &&= aged(day, isFollowed, Date.now());
     if (day) urgent.update(day.coming, new Map([[port, day.port]]));
+
+    const unknown = unknownShape(desk, error, [
+      day && [
+        say("The last data are from {0}.", clockOf(port).moment(day.askedAt)),
+        " ",
+      ],
+      say("You can still send a stop."),
+    ]);
 
     return el(
       "div",
       {class: "stack port"},
-      urgent.shape(),
+      urgent.shape(day?.isStale),
       el(
         "div",
         {class: "bar title"},
@@ -156,18 +172,14 @@ export function createPort(root, desk) {
       ),
       el(
         "div",
-        {class: error ? null : "unseen", role: "alert"},
-        error &&
-          message(
-            "bad",
-            errorText(error),
-            day && " " + say("What you see may be old."),
-          ),
+        {class: unknown ? null : "unseen", role: "alert"},
+        unknown,
       ),
-      day &&
-        (tab === "policy"
-          ? policy.shape(day.port)
-          : dayShape(isCurrent, isFollowed)),
+      !day
+        ? pads.stops.reportsShape()
+        : tab === "policy"
+          ? policy.shape(day)
+          : dayShape(isCurrent),
     );
   }
 
@@ -186,6 +198,7 @@ export function createPort(root, desk) {
             ),
       );
     board.drawn();
+    if (port) drawStopBar(tab ? day : null);
   }
 
   const renew = () => parts.forEach((part) => part.renew());
@@ -196,6 +209,10 @@ export function createPort(root, desk) {
     redraw();
   });
   watchNames(redraw);
+  // The Stop buttons also follow the language while another view is shown.
+  new MutationObserver(redraw).observe(document.documentElement, {
+    attributeFilter: ["lang"],
+  });
   desk.on("party", redraw);
   desk.outbox.watch(redraw);
   setInterval(renew, MINUTE); // closures and days begin and end without a block
@@ -204,6 +221,7 @@ export function createPort(root, desk) {
     controller.renew();
     redraw();
   }, TICK_MS);
+  redraw();
 
   return {
     show(parameters) {
@@ -214,6 +232,7 @@ export function createPort(root, desk) {
       tab = null;
       gaps++;
       parts.forEach((part) => part.stop());
+      redraw();
     },
   };
 }

@@ -9,6 +9,7 @@ import {callShape} from "./call.js";
 import {landingTrouble} from "./no_clearance.js";
 import {createPlaces, placeOutcome} from "./places.js";
 import {button} from "./plan/forms.js";
+import {lastKnownShape} from "./stale.js";
 /** @import {Port} from "#openapi" */
 /** @import {Child} from "../common/dom.js" */
 /** @import {Arrival} from "./airborne.js" */
@@ -73,8 +74,9 @@ function factsText(card) {
 /**
  * @param {Card} card
  * @param {boolean} isPort
+ * @param {boolean} isStale
  */
-function headShape(card, isPort) {
+function headShape(card, isPort, isStale) {
   const {row, distress, isFlying} = card,
     name = row.aircraft || say("An aircraft");
   return el(
@@ -83,6 +85,7 @@ function headShape(card, isPort) {
     el(
       "h2",
       {tabindex: -1},
+      lastKnownShape(isStale),
       distress ? sayWord(TITLES, distress, name) : name,
       isPort && [" ", el("small", {}, operatorName(row.operator))],
     ),
@@ -125,7 +128,7 @@ const outcomeShape = ({isAsChosen, text}) =>
 /**
  * Return
  *   update(rows, ports)  call it before shape(), with all landings in the air
- *   shape()
+ *   shape(isStale)       an alarm stays while the status is unknown, with a mark
  *   open(row)            show the places of any aircraft in the air
  *   has(row)             true if the landing is shown as needing help
  * @param {HTMLElement} root
@@ -230,8 +233,11 @@ export function createUrgent(root, desk, redraw) {
         }),
     );
 
-  /** @param {Card} card */
-  function cardShape(card) {
+  /**
+   * @param {Card} card
+   * @param {boolean} isStale
+   */
+  function cardShape(card, isStale) {
     const {row, distress, isOpen, outcome} = card;
     return el(
       "div",
@@ -241,7 +247,7 @@ export function createUrgent(root, desk, redraw) {
         "data-landing": row.reservation,
         "data-distress": distress,
       },
-      el("div", {class: "bar"}, headShape(card, isPort), buttonsShape(card)),
+      el("div", {class: "bar"}, headShape(card, isPort, isStale), buttonsShape(card)),
       outcome && outcomeShape(outcome()),
       isOpen
         ? el(
@@ -265,12 +271,12 @@ export function createUrgent(root, desk, redraw) {
 
   return {
     update,
-    /** @returns {Child} */
-    shape: () =>
+    /** @type {(isStale: boolean) => Child} */
+    shape: (isStale) =>
       el(
         "div",
         {key: "urgent", id: "urgent", class: "stack", "aria-live": "assertive"},
-        [...cards.values()].map(cardShape),
+        [...cards.values()].map((card) => cardShape(card, isStale)),
       ),
     /** @param {Arrival} row */
     open: (row) => show(cardOf(row), {isOpen: true}),

@@ -4,6 +4,7 @@ import {get} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {NC_, N_, say, sayWord} from "../../common/words.js";
 import {DAY, HOUR, clockOf} from "../local.js";
+import {lastKnownShape} from "../stale.js";
 import {createTimeline, daysShape, rangeAround} from "../timeline.js";
 import {createLoader} from "./loader.js";
 import {barOf, movementShape} from "./movements.js";
@@ -126,7 +127,7 @@ export function createBoard(root, {port, redraw}, pads) {
   }
 
   /**
-   * The filter hides no row, because each pad needs its button to stop.
+   * The filter hides no row, because each pad needs its state and its actions.
    * @param {Pad} pad
    * @param {PortDay} day
    * @param {Rules} rules
@@ -158,7 +159,7 @@ export function createBoard(root, {port, redraw}, pads) {
         ...bandsOf(
           "closed",
           say(NC_("pad", "closed")),
-          pad.open ? pads.closures(pad) : [always],
+          day.isStale ? [] : pad.open ? pads.closures(pad) : [always],
         ),
         ...bandsOf("unknown", say("not shown"), unknown),
         ...bandsOf("stay", "", taken),
@@ -305,7 +306,7 @@ export function createBoard(root, {port, redraw}, pads) {
       loadHours(port, period),
     );
     const rules = (loaded.isCurrent && loaded.data) || [];
-    pads.follow(day.port.pads);
+    pads.follow(day);
     const tracks = day.port.pads.map((pad) => trackOf(pad, day, rules));
     const chosen = day.movements.find((one) => one.reservation === selected);
 
@@ -324,7 +325,7 @@ export function createBoard(root, {port, redraw}, pads) {
       pager(day, isCurrent),
       el(
         "div",
-        {key: "picture", id: "port-pads", "aria-busy": !isCurrent},
+        {key: "picture", id: "port-pads", "aria-busy": !isCurrent || Boolean(day.isStale)},
         timeline.shape({
           label,
           clock,
@@ -338,7 +339,7 @@ export function createBoard(root, {port, redraw}, pads) {
         "div",
         {key: "chosen", id: "port-movement", role: "status"},
         chosen
-          ? movementShape(chosen)
+          ? [lastKnownShape(day.isStale), movementShape(chosen)]
           : day.movements.length === 0 &&
               day.comingUntil > 0 &&
               el("p", {}, say("No movements.")),

@@ -7,6 +7,7 @@ import {N_, say, sayWord} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {may} from "../party.js";
 import {causeOf, createSigner, outcomeText, outdatedShape} from "../signing.js";
+import {lastKnownShape} from "../stale.js";
 import {operation, unhex} from "../wire.js";
 import {movementShape} from "./movements.js";
 import {REPORT_VALID_MS} from "./pads.js";
@@ -400,7 +401,7 @@ export function createLocks(view, padForms) {
       el(
         "section",
         {key: "locks", id: "port-locks", class: "stack"},
-        el("h3", {tabindex: -1}, say("Locks and emergencies")),
+        el("h3", {tabindex: -1}, lastKnownShape(day.isStale), say("Locks and emergencies")),
         task &&
           (signer.isBusy() || !isGone(task, day)
             ? taskShape()

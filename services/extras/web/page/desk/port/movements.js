@@ -11,10 +11,12 @@ import {
 import {isGivenUp} from "../airborne.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {unansweredText} from "../readiness.js";
+import {lastKnownShape} from "../stale.js";
 import {operatorText} from "./parts.js";
 import {isOnPad} from "./traffic.js";
 /** @import {Reservation} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
+/** @import {PortDay} from "../port.js" */
 /** @import {Bar} from "../timeline.js" */
 
 /** @type {Record<string, string>} */
@@ -191,17 +193,17 @@ export const movementShape = (one) =>
 
 /**
  * Describe the open requests for a clearance, the oldest first.
- * @param {Reservation[]} next the port's next reservations
+ * @param {PortDay} day
  * @returns {Child}
  */
-export function requestsShape(next) {
-  const waiting = next.filter(isWaiting).sort((a, b) => a.asked - b.asked);
+export function requestsShape({coming, isStale}) {
+  const waiting = coming.filter(isWaiting).sort((a, b) => a.asked - b.asked);
   return (
     waiting.length > 0 &&
     el(
       "section",
       {key: "requests", id: "port-requests", class: "stack"},
-      el("h3", {}, say("Waiting for a clearance ({0})", waiting.length)),
+      el("h3", {}, lastKnownShape(isStale), say("Waiting for a clearance ({0})", waiting.length)),
       el(
         "ul",
         {class: "rows"},

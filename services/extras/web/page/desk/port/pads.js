@@ -6,6 +6,7 @@ import {isolated} from "../../common/names.js";
 import {NC_, N_, isStopped, number, say, sayWord} from "../../common/words.js";
 import {HOUR, MINUTE, clockOf, length} from "../local.js";
 import {createSigner, outcomeText, outdatedShape} from "../signing.js";
+import {lastKnownShape} from "../stale.js";
 import {operation} from "../wire.js";
 import {closedText, finishClosure} from "./closures.js";
 import {isOver, nextText} from "./movements.js";
@@ -185,7 +186,7 @@ const TRAFFIC = {
   nearby: {mood: "warn", text: NC_("pad", "traffic nearby")},
   waiting: {mood: "warn", text: NC_("pad", "may be occupied")},
   free: {mood: "", text: NC_("pad", "free")},
-  unknown: {mood: "warn", text: N_("state unknown")},
+  unknown: {mood: "warn", text: N_("status unknown")},
 };
 
 const TASKS = {
@@ -402,6 +403,7 @@ export function createPads(view, controllerState) {
       el(
         "p",
         {},
+        lastKnownShape(day.isStale),
         !pad && [say("Pads {0}:", pads.join(", ")), " "],
         isOthers
           ? say(
@@ -458,6 +460,7 @@ export function createPads(view, controllerState) {
    */
   function troubleOf(pad, closures, day) {
     if (isUnsettled(pad.name)) return ["warn", say("change not verified yet")];
+    if (day.isStale) return ["warn", say("status unknown")];
     if (isStopped(pad)) return ["bad", say(NC_("pad", "stopped"))];
     if (day.unfinished.some((one) => one.pad === pad.name))
       return ["bad", say("closure unfinished")];
@@ -475,7 +478,7 @@ export function createPads(view, controllerState) {
     if (controllerState() === "unready") return ["bad", say("not ready")];
     return controllerState() === "alive"
       ? null
-      : ["warn", say("state unknown")];
+      : ["warn", say("status unknown")];
   }
 
   /** @param {Pad} pad */
@@ -522,8 +525,7 @@ export function createPads(view, controllerState) {
           : say("Nothing booked before {0}", clockOf(port).moment(until))),
     ];
 
-    return [
-      el(
+    return el(
         "button",
         {
           type: "button",
@@ -541,10 +543,8 @@ export function createPads(view, controllerState) {
             (!isComing || aircraft !== next.aircraft) &&
             el("span", {class: "cut"}, aircraft),
         ),
-        lines.map((line) => line && el("small", {}, line)),
-      ),
-      stops.buttonShape(pad.name),
-    ];
+        lines.map((line) => line && el("small", {}, day.isStale ? say("Last known: {0}", line) : line)),
+      );
   }
 
   /**
@@ -569,11 +569,11 @@ export function createPads(view, controllerState) {
       isOpened && button("place", {kind: "place", pad: name}),
     ];
     return [
-      stops.padShape(pad, others),
+      stops.padShape(pad, others, day.isStale),
       ownRecords(name, shownClosures(pad), shared).map((closure) =>
         closureShape([name], closure, day),
       ),
-      standingShape(port, pad),
+      standingShape(port, pad, day.isStale),
       (isClosing || task?.pad !== name) &&
         actions.some(Boolean) &&
         el("div", {key: "actions", class: "row"}, actions),
@@ -587,7 +587,6 @@ export function createPads(view, controllerState) {
     el(
       "div",
       {key: "tools", id: "port-tools", class: "choice"},
-      stops.buttonShape(""),
       button("close", {kind: "close", pad: ""}),
     );
 
@@ -599,7 +598,7 @@ export function createPads(view, controllerState) {
     el(
       "div",
       {key: "whole", id: "port-whole", class: "stack"},
-      stops.wholeShape(day.port.pads),
+      stops.wholeShape(day),
       sharedClosures(day.port.pads, shownClosures).map(({pads, record}) =>
         closureShape(pads, record, day),
       ),
@@ -843,8 +842,9 @@ export function createPads(view, controllerState) {
     trafficAt,
     headShape,
     footShape,
-    /** @param {Pad[]} pads */
-    follow: (pads) => stops.follow(pads, opened),
+    stops,
+    /** @param {PortDay} day */
+    follow: (day) => stops.follow(day, opened),
     toolsShape,
     wholeShape,
   };

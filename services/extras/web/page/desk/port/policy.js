@@ -6,6 +6,7 @@ import {N_, ownerWords, say, sayWord} from "../../common/words.js";
 import {DAY, MINUTE, length} from "../local.js";
 import {may} from "../party.js";
 import {createSigner, outcomeText, outdatedShape} from "../signing.js";
+import {lastKnownShape} from "../stale.js";
 import {
   draftFields,
   draftOf,
@@ -31,9 +32,9 @@ import {
   whereText,
 } from "./sentences.js";
 import {weekShape} from "./week.js";
-/** @import {Clause, Policy, Port, Week} from "#openapi" */
+/** @import {Clause, Policy, Week} from "#openapi" */
 /** @import {Entry} from "../outbox.js" */
-/** @import {PortView} from "../port.js" */
+/** @import {PortDay, PortView} from "../port.js" */
 /** @import {EncodedOp} from "../wire.js" */
 /** @import {Draft} from "./drafts.js" */
 /** @import {Loaded} from "./loader.js" */
@@ -279,12 +280,15 @@ export function createPolicy(view) {
     );
   }
 
-  /** @param {Policy} policy */
-  const settingsShape = (policy) =>
+  /**
+   * @param {Policy} policy
+   * @param {boolean} isStale
+   */
+  const settingsShape = (policy, isStale) =>
     el(
       "section",
       {id: "port-settings", key: "settings", class: "stack"},
-      el("h3", {tabindex: -1}, say("Present settings")),
+      el("h3", {tabindex: -1}, lastKnownShape(isStale), say("Present settings")),
       listShape("hours", policy.hours, policy),
       listShape("price", policy.prices, policy),
       el(
@@ -516,8 +520,8 @@ export function createPolicy(view) {
     );
   }
 
-  /** @param {Port} port */
-  function shape({pads: all, duration}) {
+  /** @param {PortDay} day */
+  function shape({port: {pads: all, duration}, isStale}) {
     const pads = all.map(({name}) => name);
     const {ops = null, problem: found} = draft
       ? readDraft(port, draft, desk.ledger.loaded())
@@ -561,7 +565,7 @@ export function createPolicy(view) {
               port,
             ),
           ),
-        draft ? draftShape(pads, found) : settingsShape(present.policy),
+        draft ? draftShape(pads, found) : settingsShape(present.policy, isStale),
         el(
           "div",
           {

@@ -3,6 +3,7 @@
 import {el} from "../../common/dom.js";
 import {N_, say, settings} from "../../common/words.js";
 import {clockOf} from "../local.js";
+import {lastKnownShape} from "../stale.js";
 import {operation} from "../wire.js";
 import {bind, field, message, problem} from "./parts.js";
 /** @import {Pad} from "#openapi" */
@@ -56,15 +57,17 @@ export const placedFields = (task, {lock}, redraw, wrong) => [
  * Say why a person's report keeps landings away from a pad, and what ends that.
  * @param {string} port
  * @param {Pad} pad
+ * @param {boolean} isStale
  * @returns {Child}
  */
-export function standingShape(port, {standing}) {
+export function standingShape(port, {standing}, isStale) {
   if (!standing?.by_person) return null;
 
   const time = clockOf(port).moment(standing.time);
   return el(
     "p",
     {key: "standing", class: "standing"},
+    lastKnownShape(isStale),
     standing.aircraft
       ? say("The staff reported {0} on this pad: {1}.", standing.aircraft, time)
       : say("The staff reported an aircraft on this pad: {0}.", time),

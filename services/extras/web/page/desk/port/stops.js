@@ -2,21 +2,31 @@
 // factory has a padlock: a pad is in service only when all have been released.
 //
 // A stop has no form and no signer, because nothing may delay or disable it. Its
+// button is in a bar of its own (stop_bar.js), and never becomes a release. Its
 // owner releases it with one tap. pads.js has the form that overrides a colleague's.
 import {el} from "../../common/dom.js";
 import {isolated} from "../../common/names.js";
-import {N_, say} from "../../common/words.js";
+import {NC_, N_, say} from "../../common/words.js";
 import {clockOf} from "../local.js";
 import {may} from "../party.js";
 import {outcomeText} from "../signing.js";
+import {lastKnownShape} from "../stale.js";
 import {operation} from "../wire.js";
 import {errorText} from "./parts.js";
 import {ownRecords, sharedStops} from "./records.js";
 /** @import {Pad, Stop} from "#openapi" */
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Party} from "../party.js" */
-/** @import {PortView} from "../port.js" */
+/** @import {PortDay, PortView} from "../port.js" */
 /** @import {TaskReport} from "./pads.js" */
+
+/**
+ * @typedef {object} Mark
+ * @property {string} [word] a marked text for the Stop button
+ * @property {number} [grantedAt] the report lasts until the view has a later state
+ */
+
+/** @typedef {TaskReport & Mark} Progress */
 
 // A late release could arrive when an aircraft waits, and nobody looks at the pad.
 export const RELEASE_VALID_MS = 30000;
@@ -44,50 +54,57 @@ export function holderText(party, {key}) {
  */
 export function createStops(view, overrideButton) {
   const {desk, port, redraw} = view;
-  /** @type {Map<string, TaskReport>} */
+  /** @type {Map<string, Progress>} */
   const progress = new Map(); // of this page's last stop or release, by pad
   let layout = "",
     movedAt = -Infinity;
 
   /**
    * @param {string} pad
-   * @param {TaskReport | null} report
+   * @param {Progress} report
    */
   function show(pad, report) {
-    if (report) progress.set(pad, report);
-    else progress.delete(pad);
+    progress.set(pad, report);
     redraw();
   }
 
   /**
-   * Send one transaction. The pad's row shows `waiting` meanwhile, and then any failure.
+   * Send one transaction. The pad's row shows `waiting` meanwhile, and then the outcome.
    * @param {string} pad
    * @param {Parameters<typeof desk.outbox.send>[1]} ops
-   * @param {{waiting: string, failed: string, validMs?: number}} options
+   * @param {{waiting: string, granted: string, failed: string, validMs?: number}} options
    */
-  async function send(pad, ops, {waiting, failed, validMs}) {
-    show(pad, {mood: "warn", text: () => say(waiting)});
+  async function send(pad, ops, {waiting, granted, failed, validMs}) {
+    const isStop = !validMs;
+    /** @param {() => string} text */
+    const fail = (text) =>
+      show(pad, {mood: "bad", text, word: isStop && NC_("stop", "failed")});
+
+    show(pad, {
+      mood: "warn",
+      text: () => say(waiting),
+      word: isStop && NC_("stop", "unconfirmed"),
+    });
     try {
       const entry = await desk.outbox.send(desk.party.key, ops, {
         isUrgent: true,
         isSeparate: true,
         validMs,
-        ...(!validMs && {now: desk.now()}), // a wrong clock must not defeat a stop
+        ...(isStop && {now: desk.now()}), // a wrong clock must not defeat a stop
       });
       const isGranted = entry.state === "granted";
       desk.pending.settle(entry, isGranted);
-      show(
-        pad,
-        isGranted
-          ? null
-          : {mood: "bad", text: () => say(failed, outcomeText(entry, desk))},
-      );
+      if (isGranted)
+        show(pad, {
+          mood: "",
+          text: () => say(granted),
+          word: isStop && NC_("stop", "confirmed"),
+          grantedAt: Date.now(),
+        });
+      else fail(() => say(failed, outcomeText(entry, desk)));
       view.renew();
     } catch (error) {
-      show(pad, {
-        mood: "bad",
-        text: () => say("Nothing was sent. {0}", errorText(error)),
-      });
+      fail(() => say("Nothing was sent. {0}", errorText(error)));
     }
   }
 
@@ -98,6 +115,7 @@ export function createStops(view, overrideButton) {
       waiting: N_(
         "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
       ),
+      granted: N_("The stop is confirmed."),
       failed: N_("The pad is not stopped. {0}"),
     });
   }
@@ -113,6 +131,7 @@ export function createStops(view, overrideButton) {
     );
     return send(pad, ops, {
       waiting: N_("The release is not confirmed yet."),
+      granted: N_("The release is confirmed."),
       failed: N_("The stop is not released. {0}"),
       validMs: RELEASE_VALID_MS,
     });
@@ -120,10 +139,13 @@ export function createStops(view, overrideButton) {
 
   /**
    * Call this at each drawing, before the rows.
-   * @param {Pad[]} pads
+   * @param {PortDay} day
    * @param {string | null} opened the pad whose actions are shown
    */
-  function follow(pads, opened) {
+  function follow({port: {pads}, askedAt}, opened) {
+    for (const [pad, {grantedAt}] of progress)
+      if (grantedAt < askedAt) progress.delete(pad);
+
     const present = JSON.stringify([
       opened,
       [...progress.keys()],
@@ -162,8 +184,9 @@ export function createStops(view, overrideButton) {
    * @param {string[]} pads
    * @param {Stop} record
    * @param {string[]} targets the pads that its release names
+   * @param {boolean} isStale
    */
-  function recordShape(pads, record, targets) {
+  function recordShape(pads, record, targets, isStale) {
     const {party} = desk,
       pad = pads.length > 1 ? "" : pads[0];
     const facts = [
@@ -181,6 +204,7 @@ export function createStops(view, overrideButton) {
       el(
         "p",
         {role: "alert"},
+        lastKnownShape(isStale),
         el(
           "b",
           {},
@@ -207,7 +231,7 @@ export function createStops(view, overrideButton) {
     el(
       "p",
       {
-        key: "stopping",
+        key: "stopping " + pad,
         role: "alert",
         class: "stopping message " + progress.get(pad).mood,
       },
@@ -225,36 +249,30 @@ export function createStops(view, overrideButton) {
 
   return {
     follow,
+    stop,
     /** @param {string} pad */
-    buttonShape: (pad) =>
-      el(
-        "button",
-        {
-          type: "button",
-          key: "stop",
-          "data-task": pad ? "stop" : "stop-all",
-          onclick: () => stop(pad),
-        },
-        pad ? say("Stop {0}", pad) : say("Stop all pads"),
-      ),
+    progressOf: (pad) => progress.get(pad),
+    // Without a day, there are no rows for the reports.
+    reportsShape: () => [...progress.keys()].map(progressShape),
     /**
      * @param {Pad} pad
      * @param {Pad[]} pads leave out the stops that several of these have
+     * @param {boolean} isStale
      */
-    padShape(pad, pads) {
+    padShape(pad, pads, isStale) {
       const records = ownRecords(pad.name, pad.stops, sharedStops(pads));
       return [
         progressShape(pad.name),
-        records.map((record) => recordShape([pad.name], record, [pad.name])),
+        records.map((record) => recordShape([pad.name], record, [pad.name], isStale)),
         records.length > 0 && watchShape(),
       ];
     },
-    /** @param {Pad[]} pads */
-    wholeShape(pads) {
+    /** @param {PortDay} day */
+    wholeShape({port: {pads}, isStale}) {
       const shared = sharedStops(pads);
       return [
         progressShape(""),
-        shared.map((one) => recordShape(one.pads, one.record, one.targets)),
+        shared.map((one) => recordShape(one.pads, one.record, one.targets, isStale)),
         shared.length > 0 && watchShape(),
       ];
     },

@@ -119,14 +119,14 @@ export function trafficOf(pad, pads, coming, until, now) {
  * @param {Day} day
  * @param {boolean} isFollowed since the request, the page has missed no change
  * @param {number} now
- * @returns {Day}
+ * @returns {Day & {isStale?: boolean}}
  */
 export function aged(day, isFollowed, now) {
   const {askedAt, known} = day;
   if (isFollowed && Math.abs(now - askedAt) < FRESH_MS) return day;
 
   const until = Math.max(known.from, Math.min(known.until, askedAt, now));
-  return {...day, known: {from: known.from, until}, comingUntil: 0};
+  return {...day, known: {from: known.from, until}, comingUntil: 0, isStale: true};
 }
 
 /**
