@@ -110,7 +110,7 @@ def wait_closed(web, names):
 def close_port(desk, concerned):
     desk.press("[data-task=close-all]")
     desk.enter("[name=reason]", "wind")
-    desk.sees(".affected", f"Reservations concerned: {concerned}")
+    desk.sees(".affected", f"This affects {concerned} reservations.")
     desk.sees(".sentences", "Close all pads of kansai from now until")
 
 
@@ -218,17 +218,17 @@ def test_a_port_closes_with_one_signature(cluster, web, desk):
 
     close_port(desk, 15)
     desk.press("button.sign")
-    desk.sees("#port-report", "flights: 15.")
+    desk.sees("#port-report", "15 reservations were revoked")
     assert desk.run("return [actions, sent.size]") == [3, 1]
     wait_closed(web, PADS)
     wind = get(web, "ports?prefix=kansai")["ports"][0]["pads"][0]["closures"][0]
-    desk.sees("#port-whole [data-closure]", f"Closure {wind['number']}: from")
+    desk.sees(f"#port-whole [data-closure='{wind['number']}']", "Closed from")
     assert len(desk.read("#port-pads [data-closure]")) == 2, "the rows have only their repairs"
     assert wind["reason"] == "wind" and len(desk.read("#port-whole [data-closure]")) == 1
 
     desk.press("[data-task=open-all]")
     desk.press("button.sign")
-    desk.sees("#port-report", "is ended")
+    desk.sees("#port-report", "You have ended")
     assert desk.run("return [actions, sent.size]") == [3 + 2, 1 + 1]
     wait_closed(web, "OP")
 
@@ -245,7 +245,8 @@ def test_a_busy_port_closes_in_rounds(cluster, web, desk, is_accessible):
     close_port(desk, sum(counts))
     desk.check_looks(is_accessible, "port-whole")
     desk.press("button.sign")
-    desk.sees("#port-report", f"flights: {sum(counts)}. Moved: 0. Staying: 0.")
+    desk.sees("#port-report", f"{sum(counts)} reservations were revoked")
+    assert desk.read("#port-report")[0].endswith("of their flights."), "none has moved or stayed"
 
     cluster.wallet("kansai", "open-pad --port kansai --all-pads")
     wait_closed(web, "")

@@ -415,7 +415,7 @@ def test_busy_pad_is_closed_wholly(cluster, web, desk, is_accessible):
         "the keyboard reaches the button",
     )
     type_keys(desk, Keys.ENTER)
-    desk.sees("#port-report", "flights: 600. Moved: 2.")
+    desk.sees("#port-report", "600 reservations were revoked, with the rest of their flights. 2 ")
     until(
         lambda: [one["pad"] for one in live(web, "kansai")] == ["B", "B"], 10, "only bob's are left"
     )
@@ -452,12 +452,12 @@ def test_a_closure_has_an_end(desk, is_accessible):
     desk.enter("[name=reason]", "ice")
     desk.press("[data-choice=planned]")
     desk.enter("[name=from]", date_of(0) + "T17:30")
-    desk.sees(".sentences", ", 18:30 (")  # the end follows the start
+    desk.sees(".sentences", ", 17:30 until 18:30")  # the end follows the start
     desk.enter("[name=until]", date_of(0) + "T19:45")
     desk.enter("[name=from]", date_of(0) + "T17:30")
-    desk.sees(".sentences", ", 19:45 (")  # unless it was typed
+    desk.sees(".sentences", "until 19:45")  # unless it was typed
     desk.press("[data-hours='3']")
-    desk.sees(".sentences", ", 20:30 (")
+    desk.sees(".sentences", "until 20:30")
     desk.sees("[data-effect=revoked]", "18:00–18:05")
     desk.check_looks(is_accessible, "port-day")
     assert desk.read(row_of("A") + ".closed") and not desk.read(row_of("B") + ".closed")
@@ -527,7 +527,7 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     desk.press("[name=sure]")
     is_accessible(desk)
     sign(desk, "Override the stop")
-    desk.sees("#port-report", "is ended")
+    desk.sees("#port-report", "You have ended")
     until(lambda: not desk.read(".stopped"), 20, "the stop is gone")
     assert stops() == []
     ben.close()
@@ -542,7 +542,7 @@ def test_half_a_closure_is_not_closed(cluster, web, desk):
     desk.press("[data-task=finish]")
     until(lambda: len(desk.read("[data-effect=revoked]")) == 4, 20, "four are left")
     desk.press("button.sign")
-    desk.sees("#port-report", "flights: 4.")
+    desk.sees("#port-report", "4 reservations were revoked")
     desk.has("[data-task=unplan]")
     until(lambda: not desk.read(".half"), 20, "the closure is finished")
 
@@ -565,7 +565,7 @@ def test_lies_are_neither_signed_unseen_nor_repeated(cluster, web, desk):
         "#port-report"
     ) == [""], "nothing says closed"
     desk.run("window.holds = false")
-    desk.sees("#port-report", "Closed: pad C")
+    desk.sees("#port-report", "You have closed pad C")
 
     desk.press("[data-choice=policy]")
     draft(desk, "price", "edit")
@@ -601,7 +601,7 @@ def test_a_plan_without_a_currency_is_edited(cluster, web, desk):
     desk.look()
 
     desk.enter("[name=from]", date_of(3) + "T00:00")
-    desk.sees(".namesakes", "A later start does not put off the plan")
+    desk.sees(".namesakes", "A later start does not postpone the planned setting")
     sign(desk, "123,456")
     desk.sees("#port-set", "The price is set")
     until(
@@ -651,7 +651,7 @@ def test_a_colleagues_change_stays(cluster, web, desk):
     until(lambda: len(pad()["closures"]) == 2, 20, "a second closure")
     later = pad()["closures"][1]
     desk.press("button.sign")
-    desk.sees("#port-report", "is ended")
+    desk.sees("#port-report", "You have ended")
     until(lambda: pad()["closures"] == [later], 20, "only the later closure remains")
     desk.reload()
 

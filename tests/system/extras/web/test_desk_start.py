@@ -228,7 +228,7 @@ def staff_report_a_parked_aircraft_gone(tab, port):
     port.press("[data-pad=A] [data-task=vacate]")
     shot(port, "vacate")
     port.press("#port-task .sign")
-    port.sees("#port-report", "Reported empty")
+    port.sees("#port-report", "as empty")
     tab.front().row(slot, state="released")
 
 

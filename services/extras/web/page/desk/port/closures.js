@@ -1,6 +1,6 @@
 // Closures of one pad or of a whole port: the rounds in which the ledger handles
 // them. Nothing here has a DOM.
-import {number, say} from "../../common/words.js";
+import {N_, number, say} from "../../common/words.js";
 import {isWholeClosure} from "../signing.js";
 import {operation} from "../wire.js";
 import {periodText, whereText} from "./sentences.js";
@@ -43,25 +43,39 @@ export async function finishClosure(first, send, onProgress) {
 }
 
 /**
+ * Return the sentence for a number of reservations, or nothing for none.
+ * @param {number} count
+ * @param {string} one a marked text
+ * @param {string} many a marked text for the count
+ */
+const countText = (count, one, many) =>
+  count > 0 && say(count === 1 ? one : many, number(count));
+
+/**
  * @param {OperationFields} fields of `close_pad`
  * @param {ClosureSums} sums
  * @returns {string}
  */
-export function closedText(fields, {ended, diverted, left, isFinished}) {
-  const where = whereText(fields),
-    counts = [ended, diverted, left].map(number);
-  return isFinished
-    ? say(
-        "Closed: {0}, {1}. Reservations revoked, with the other halves of " +
-          "their flights: {2}. Moved: {3}. Staying: {4}.",
-        where,
-        periodText(fields),
-        ...counts,
-      )
-    : say(
-        "The closure of {0} is not finished: {3} reservations are still in " +
-          "it (revoked: {1}, moved: {2}). Use “Finish closing”.",
-        where,
-        ...counts,
-      );
-}
+export const closedText = (fields, {ended, diverted, left, isFinished}) =>
+  [
+    isFinished
+      ? say("You have closed {0} {1}.", whereText(fields), periodText(fields))
+      : say("The closure of {0} is not finished. Press “Finish closing”.", whereText(fields)),
+    countText(
+      ended,
+      N_("1 reservation was revoked, with the rest of its flight."),
+      N_("{0} reservations were revoked, with the rest of their flights."),
+    ),
+    countText(
+      diverted,
+      N_("1 reservation has moved to its alternate."),
+      N_("{0} reservations have moved to their alternates."),
+    ),
+    countText(
+      left,
+      N_("1 reservation remains during the closure."),
+      N_("{0} reservations remain during the closure."),
+    ),
+  ]
+    .filter(Boolean)
+    .join(" ");

@@ -193,7 +193,7 @@ const TASKS = {
   close: N_("Close {0}…"),
   open: N_("End this closure of {0}…"),
   serve: N_("Open {0}…"),
-  unplan: N_("Call off the closure of {0}…"),
+  unplan: N_("Cancel the closure of {0}…"),
   finish: N_("Finish closing {0}…"),
   override: N_("Override…"),
   place: PLACE,
@@ -203,7 +203,7 @@ const TASKS = {
 const JOINT_TASKS = {
   close: N_("Close the whole port…"),
   open: N_("End this closure of all these pads…"),
-  unplan: N_("Call off this closure of all these pads…"),
+  unplan: N_("Cancel this closure of all these pads…"),
   finish: N_("Finish closing these pads…"),
   override: N_("Override…"),
 };
@@ -323,22 +323,22 @@ export function createPads(view, controllerState) {
     if (name === "vacated")
       return end({
         mood: "good",
-        text: () => say("Reported empty: {0}.", where()),
+        text: () => say("You have reported {0} as empty.", where()),
       });
     if (name === "placed")
       return end({
         mood: "good",
-        text: () => say("Reported as occupied: {0}.", where()),
+        text: () => say("You have reported {0} as occupied.", where()),
       });
     if (name === "release_stop")
       return end({
         mood: "good",
-        text: () => say("This stop of {0} is ended.", where()),
+        text: () => say("You have ended the stop of {0}.", where()),
       });
     if (name === "open_pad")
       return end({
         mood: "good",
-        text: () => say("This closure of {0} is ended.", where()),
+        text: () => say("You have ended the closure of {0}.", where()),
       });
 
     isFinishing = true;
@@ -347,7 +347,7 @@ export function createPads(view, controllerState) {
         mood: "warn",
         text: () =>
           say(
-            "Still at work on {0}: {1} reservations are left. Keep this page open.",
+            "Closing {0}. Keep this page open. Reservations still to handle: {1}.",
             where(),
             number(left),
           ),
@@ -388,7 +388,7 @@ export function createPads(view, controllerState) {
   function closureShape(pads, closure, day) {
     const {by_authority: isOthers, planned, from, until, reason} = closure;
     const pad = pads.length > 1 ? "" : pads[0];
-    const facts = [closure.number, periodText({port, from, until}, "moment")];
+    const period = periodText({port, from, until});
     const isHalf = day.unfinished.some(
       (one) => pads.includes(one.pad) && one.number === closure.number,
     );
@@ -406,11 +406,8 @@ export function createPads(view, controllerState) {
         lastKnownShape(day.isStale),
         !pad && [say("Pads {0}:", pads.join(", ")), " "],
         isOthers
-          ? say(
-              "Closure {0} of the authority, which only it can end: {1}.",
-              ...facts,
-            )
-          : say("Closure {0}: {1}.", ...facts),
+          ? say("Closed by the authority {0}. Only the authority can end this closure.", period)
+          : say("Closed {0}.", period),
         reason && [" ", say("Reason: “{0}”.", isolated(reason))],
         isHalf &&
           el(
@@ -418,8 +415,7 @@ export function createPads(view, controllerState) {
             {class: "half"},
             " ",
             say(
-              "Some reservations still lie within the closure, and their operators " +
-                "have not been told.",
+              "Some reservations remain during the closure, and their operators have not been notified.",
             ),
           ),
       ),
@@ -704,9 +700,9 @@ export function createPads(view, controllerState) {
           : isRefused
             ? refusalShape(desk, data)
             : !data
-              ? el("p", {class: "note"}, say("Trying the change…"))
+              ? el("p", {class: "note"}, say("Checking the change…"))
               : isClosure &&
-                affectedShape(data, say("No reservation lies in this time.")),
+                affectedShape(data, say("No reservation is affected.")),
       ),
       ops &&
         !isRefused &&

@@ -438,7 +438,7 @@ export function createPolicy(view) {
       return message("bad", say("There is no preview. {0}", errorText(error)));
     return data?.code === "granted"
       ? sign
-      : !isCurrent && el("p", {class: "note"}, say("Trying the change…"));
+      : !isCurrent && el("p", {class: "note"}, say("Checking the change…"));
   }
 
   /**
@@ -453,8 +453,7 @@ export function createPolicy(view) {
       ...(isPutOff
         ? [
             say(
-              "A later start does not put off the plan that you edit: until then, " +
-                "it applies as before.",
+              "A later start does not postpone the planned setting that you are editing. That setting still applies until the new start.",
             ),
           ]
         : []),
@@ -476,10 +475,10 @@ export function createPolicy(view) {
             "p",
             {class: "affected"},
             say(
-              "Reservations that exist keep their price, unless their operator moves them.",
+              "Existing reservations keep their price, unless their operator moves them.",
             ),
           )
-        : affectedShape(data, say("No reservation lies outside the hours.")),
+        : affectedShape(data, say("No reservation is outside these hours.")),
     );
   }
 

@@ -231,29 +231,38 @@ const EFFECTS = {
 const effectText = ({effect, pair}) =>
   sayWord(EFFECTS, effect === "revoked" && pair ? "flight" : effect);
 
-/** @param {Affected[]} list */
-const reservationsShape = (list) =>
-  el(
-    "ul",
-    {class: "rows"},
-    list.map((one) =>
-      el(
-        "li",
-        {key: one.reservation, "data-effect": one.effect},
-        listText([operatorText(one), one.aircraft].filter(Boolean)),
-        ": ",
-        el("b", {}, effectText(one)),
-        el(
-          "small",
-          {},
-          listText([
-            clockOf(one.port).span(one.start, one.end),
-            say("Pad {0}", one.pad),
-          ]),
-        ),
-      ),
+/** @param {Affected} one */
+function reservationShape(one) {
+  const {time} = clockOf(one.port);
+  return el(
+    "li",
+    {key: one.reservation, "data-effect": one.effect},
+    listText([operatorText(one), one.aircraft].filter(Boolean)),
+    ": ",
+    el("b", {}, effectText(one)),
+    el(
+      "small",
+      {},
+      listText([`${time(one.start)}–${time(one.end)}`, say("Pad {0}", one.pad)]),
     ),
   );
+}
+
+/** @param {Affected} one */
+function dayText({port, start}) {
+  const {day, withZone} = clockOf(port);
+  return withZone(day(start), start);
+}
+
+/**
+ * Describe a list for each day, so the date and the zone appear once.
+ * @param {Affected[]} list
+ */
+const reservationsShape = (list) =>
+  [...groupBy(list, dayText)].map(([day, own]) => [
+    el("p", {class: "note"}, day),
+    el("ul", {class: "rows"}, own.map(reservationShape)),
+  ]);
 
 /** @param {Affected[]} affected */
 function sumsShape(affected) {
@@ -305,7 +314,9 @@ export const affectedShape = ({affected, complete}, none) =>
           el(
             "b",
             {},
-            say("Reservations concerned: {0}", number(affected.length)),
+            affected.length === 1
+              ? say("This affects 1 reservation.")
+              : say("This affects {0} reservations.", number(affected.length)),
           ),
         ),
         !complete &&

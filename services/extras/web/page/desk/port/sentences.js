@@ -64,22 +64,33 @@ const signedWhere = (place) => whereText(place, signedName);
 export const laterStart = ({from}) => (from > Date.now() ? from : 0);
 
 /**
- * from 0: at once. until 0: no end.
+ * from 0: at once. until 0: no end. The text names each date and zone once.
  * @param {Partial<Period> & {port?: string}} period
- * @param {"moment" | "fullMoment"} [form] of its times
  * @returns {string}
  */
-export function periodText({port, from, until}, form = "fullMoment") {
-  const clock = clockOf(port);
+export function periodText({port, from, until}) {
+  const clock = clockOf(port),
+    end = until < FOR_EVER ? until : 0;
+  const hasTwoZones = from && end && clock.zone(from) !== clock.zone(end);
   /** @param {number} time */
-  const moment = (time) =>
+  const dated = (time) =>
     Math.abs(time - Date.now()) < NEAR_MS
-      ? clock[form](time)
-      : `${clock.date(time)} ${clock.time(time)} (${clock.zone(time)})`;
-  const start = from ? say("from {0}", moment(from)) : say("from now");
-  return until && until < FOR_EVER
-    ? say("{0} until {1}", start, moment(until))
-    : say("{0} until further notice", start);
+      ? `${clock.day(time)}, ${clock.time(time)}`
+      : `${clock.date(time)} ${clock.time(time)}`;
+  /**
+   * @param {string} text
+   * @param {number} time
+   */
+  const zoned = (text, time) =>
+    hasTwoZones ? `${text} (${clock.zone(time)})` : clock.withZone(text, time);
+
+  const start = from
+    ? say("from {0}", end && !hasTwoZones ? dated(from) : zoned(dated(from), from))
+    : say("from now");
+  if (!end) return say("{0} until further notice", start);
+
+  const isSameDay = from && clock.date(from) === clock.date(end);
+  return say("{0} until {1}", start, zoned(isSameDay ? clock.time(end) : dated(end), end));
 }
 
 const EVENT_NAMES = {
@@ -201,11 +212,11 @@ addSentences({
       ? say("Finish closing {0}.", signedWhere(op))
       : say("Close {0} {1}.", signedWhere(op), periodText(op)),
     ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
-    say("Flights in that time move to their alternates, or end for good."),
+    say("Flights during the closure move to their alternates, or are revoked permanently."),
     closureSentence(op),
     {
       detail: say(
-        "If some flights are left, the desk signs this again until all are done.",
+        "If one transaction cannot handle all flights, the desk signs further transactions.",
       ),
     },
     say(

@@ -113,7 +113,7 @@ export function createStops(view, overrideButton) {
     const reason = say("keep clear");
     return send(pad, [operation("stop_pad", {port, pad, reason})], {
       waiting: N_(
-        "The stop is not confirmed yet. If this stays, stop the pad's device by hand.",
+        "The stop is not confirmed yet. If this message stays, stop the pad's device by hand.",
       ),
       granted: N_("The stop is confirmed."),
       failed: N_("The pad is not stopped. {0}"),
@@ -243,7 +243,7 @@ export function createStops(view, overrideButton) {
       "p",
       {key: "watch", class: "note"},
       say(
-        "Watch the pad: a controller that is cut off does not obey. After the last release, an aircraft that waits can land at once.",
+        "Watch the pad, because a disconnected controller does not receive the stop. After the last release, a waiting aircraft can land at once.",
       ),
     );
 
