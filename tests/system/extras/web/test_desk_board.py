@@ -189,8 +189,13 @@ def forty_flights_take_few_actions(board, is_accessible):
     assert (rows[0]["start"], rows[1]["start"]) == (NINE, NINE + 7 * MINUTE), "5.8 km at 60 km/h"
     assert f"at most {price_of(rows):,} JPY" in limits
     assert not board.read("#alerts")
+    assert board.read(bar(rows[0])) == ["09:00"], "the whole day has no room for the routes"
+    for _ in range(3):
+        board.press("[title='Show fewer hours']")
     assert board.read(bar(rows[0])) == ["kansai → haneda 09:00 planned"]
     assert board.run(CUT) == []
+    for _ in range(3):
+        board.press("[title='Show more hours']")
     return rows
 
 

@@ -1,9 +1,9 @@
-// The view "My flights": a day with a row for each aircraft. Beside it is the chosen
+// The view "My flights": a day or a week with a row for each aircraft. Beside it is the chosen
 // flight, or a task that changes many flights (board/README.md).
 import {classes, el, fill} from "../common/dom.js";
 import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
-import {NC_, N_, number, say, sayStored} from "../common/words.js";
+import {N_, number, say, sayStored} from "../common/words.js";
 import {isInAir} from "./airborne.js";
 import {watchSetbacks} from "./alarms.js";
 import {
@@ -16,10 +16,11 @@ import {
 import {CARD_TASKS, confirmTask, reassignTask} from "./board/changes.js";
 import {addFleetSentences, openFleet} from "./board/fleet.js";
 import {openJobs} from "./board/job.js";
-import {axisOf, bandsOf, barOf, isWithin} from "./board/picture.js";
+import {createNavigation} from "./board/navigation.js";
+import {tracksOf} from "./board/picture.js";
 import {restTask} from "./board/rest.js";
 import {openReview} from "./board/review.js";
-import {isDropped, needsAttention, risksOf} from "./board/risks.js";
+import {isDropped, risksOf} from "./board/risks.js";
 import {
   againTask,
   fleetOf,
@@ -33,23 +34,15 @@ import {chooseFile} from "./files.js";
 import {cardShape} from "./flight_card.js";
 import {actionsOf, addChangeSentences} from "./flight_change.js";
 import {flightList} from "./flight_list.js";
-import {
-  hasLanded,
-  isLanding,
-  isOnPad,
-  isPlanned,
-  isUnfinished,
-} from "./legs.js";
-import {clockOf, ownClock} from "./local.js";
+import {hasLanded, isLanding, isPlanned, isUnfinished} from "./legs.js";
+import {clockOf} from "./local.js";
 import {may} from "./party.js";
 import {knownOf} from "./plan/ask.js";
 import {selectionOf} from "./plan/check.js";
 import {button} from "./plan/forms.js";
 import {followPorts} from "./port_list.js";
-import {errorText} from "./signing.js";
-import {createTimeline, daysShape} from "./timeline.js";
+import {lastKnownShape, unknownShape} from "./stale.js";
 import {createUrgent} from "./urgent.js";
-/** @import {Period} from "../common/api.js" */
 /** @import {Child} from "../common/dom.js" */
 /** @import {Effect} from "./board/effect.js" */
 /** @import {Job} from "./board/job.js" */
@@ -113,10 +106,15 @@ export function createBoard(root, desk) {
     jobs = openJobs(desk, draw, () => !root.hidden),
     urgent = createUrgent(root, desk, draw),
     setbacks = watchSetbacks(desk, draw);
-  const timeline = createTimeline(root, {redraw: draw, onPick, onShift});
-  // Until the user chooses them, the board follows today and its next flight.
-  /** @type {{date?: string, id?: string}} */
-  const chosen = {};
+  const drafts = () => panel?.effects?.() ?? [];
+  const navigation = createNavigation(root, list, {
+    redraw: draw,
+    drafts,
+    leaveFlight,
+    onPick,
+    onShift,
+  });
+  const {chosen, clock, day, showDay} = navigation;
   /** @type {Panel | null} */
   let panel = null;
   /** @type {Flight | undefined} */
@@ -129,44 +127,10 @@ export function createBoard(root, desk) {
   const mayBook = () => may(desk.party, "book");
   const isBusy = () => panel?.isBusy();
   const openAction = () => panel?.task?.action;
-  const drafts = () => panel?.effects?.() ?? [];
+  const isStale = () => !desk.isOnline || Boolean(list.problem);
   const flights = () => list.flights ?? [];
   const fleet = () =>
     [...new Set([...desk.party.aircraft, ...fleetOf(list)])].sort();
-
-  /** The board has the clock of its first flight's port. */
-  function clock() {
-    const port = flights()[0]?.legs[0].port ?? drafts()[0]?.[0].port;
-    return port ? clockOf(port) : ownClock();
-  }
-
-  /** @param {Period} period */
-  const flightsIn = (period) =>
-    flights().filter(({legs}) => isWithin(legs, period));
-
-  /** @param {Flight[]} among */
-  const nextOf = (among) =>
-    among.find(
-      ({legs}) => isUnfinished(legs.at(-1)) && !isOnPad(legs.at(-1)),
-    ) ?? among.findLast(({legs}) => legs.some(isUnfinished));
-
-  /** Return the day that is shown. If today has no flight, it is the next one's. */
-  function day() {
-    const {at, dayOf} = clock(),
-      today = dayOf(Date.now());
-    if (chosen.date) return dayOf(at(chosen.date, "12:00"));
-    const flight =
-      list.flightOf(chosen.id) ?? nextOf(flightsIn(today)) ?? nextOf(flights());
-    const start = flight?.legs[0].start ?? Date.now();
-    return chosen.id || start > today.from ? dayOf(start) : today;
-  }
-
-  const axis = () =>
-    axisOf(
-      day(),
-      [...flights().map(({legs}) => legs), ...drafts()],
-      list.flightOf(chosen.id)?.legs[0].start,
-    );
 
   // ---- the user's choices ----
 
@@ -204,7 +168,8 @@ export function createBoard(root, desk) {
       redraw: draw,
       onSigned: () => setPanel(null),
       onOffer(effects) {
-        const {from, until} = day();
+        const {day: first, week = [first]} = navigation.view(),
+          [{from}, {until}] = [first, week.at(-1)];
         const starts = effects
           .filter(([{old}]) => !old)
           .map(([{start}]) => start);
@@ -239,24 +204,16 @@ export function createBoard(root, desk) {
     else if (!isBusy()) setPanel(null, focus);
   }
 
-  /** @param {number} ms */
-  function showDay(ms) {
+  function leaveFlight() {
     if (openAction() && !isBusy()) closePanel();
-    Object.assign(chosen, {
-      date: clock().date(ms),
-      id: openAction() && chosen.id,
-    });
-    draw();
+    isRaised &&= Boolean(panel);
+    return !openAction();
   }
 
   /** @param {string} id */
   function onPick(id) {
     if (isBusy()) return;
-    const isHere = flightsIn(axis()).some((one) => one.id === id);
-    Object.assign(chosen, {
-      id,
-      date: isHere ? clock().date(day().from) : undefined,
-    });
+    navigation.choose(id);
     isRaised = true;
     setPanel(null);
   }
@@ -359,9 +316,11 @@ export function createBoard(root, desk) {
   function bannersShape() {
     const held = flights().filter(({legs}) => legs[0].state === "held");
     return [
-      list.problem &&
-        desk.isOnline &&
-        bannerShape("list-problem", "bad", errorText(list.problem)),
+      unknownShape(
+        desk,
+        list.problem,
+        say("Flights may have changed since this page last received data."),
+      ),
       list.flights &&
         !list.isComplete &&
         bannerShape(
@@ -460,43 +419,6 @@ export function createBoard(root, desk) {
           )
         : [],
     );
-  }
-
-  /**
-   * @param {Period} range
-   * @param {Map<Flight, Risk[]>} risks
-   */
-  function tracksOf(range, risks) {
-    // A flight before the axis can still hold its pad.
-    const own = groupBy(
-      flights().filter(
-        (one) =>
-          isWithin(one.legs, range) ||
-          (!isDropped(one) && isWithin(one.legs.slice(-1), range)),
-      ),
-      ({legs}) => legs[0].aircraft ?? "",
-    );
-    const marked = markedFlights();
-    const planned = groupBy(
-      drafts().filter((halves) => isWithin(halves, range)),
-      ([{aircraft}]) => aircraft ?? "",
-    );
-    return [
-      ...new Set([...desk.party.aircraft, ...own.keys(), ...planned.keys()]),
-    ]
-      .sort(new Intl.Collator("en", {numeric: true}).compare)
-      .map((aircraft) => ({
-        name: aircraft || say("No aircraft"),
-        head: aircraft ? headShape(aircraft) : undefined,
-        bars: (own.get(aircraft) ?? [])
-          .filter(({legs}) => isWithin(legs, range))
-          .map((one) => ({
-            ...barOf(one, risks.get(one).filter(needsAttention), mayBook()),
-            ...(one.legs.some(urgent.has) && {mood: "bad"}),
-            isMarked: marked.has(one),
-          })),
-        bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
-      }));
   }
 
   /**
@@ -654,10 +576,8 @@ export function createBoard(root, desk) {
     clearTimeout(soon);
     soon = 0;
     if (!timer) return;
-    const period = day(),
-      range = axis(),
-      shown = flightsIn(range);
-    selected = list.flightOf(chosen.id) ?? nextOf(shown);
+    const view = navigation.view();
+    selected = view.selected;
     const actions =
       selected && selected.id === chosen.id && mayBook()
         ? actionsOf(selected)
@@ -665,7 +585,7 @@ export function createBoard(root, desk) {
     if (openAction() && !actions.includes(openAction()) && !isBusy())
       closePanel();
 
-    const risks = watch(shown),
+    const risks = watch(view.inRange),
       unsettled = setbacks
         .unsettled()
         .filter(({legs}) => !legs.some(urgent.has));
@@ -673,22 +593,24 @@ export function createBoard(root, desk) {
       ({flight, risk}) =>
         !flight.legs.some(urgent.has) || !URGENT.includes(risk.word),
     );
-    const tracks = tracksOf(range, risks),
-      board = {clock: clock(), pick: onPick};
-    const picture =
-      tracks.length > 0 &&
-      timeline.shape({
-        label: say(NC_("heading", "My flights")),
-        clock: clock(),
-        day: period,
-        range,
-        tracks,
-        selected: selected?.id,
-      });
+    const tracks = tracksOf(view.range, {
+      fleet: desk.party.aircraft.filter((aircraft) =>
+        view.matches([{aircraft}]),
+      ),
+      flights: view.found,
+      drafts: drafts(),
+      risks,
+      marked: markedFlights(),
+      isUrgent: ({legs}) => legs.some(urgent.has),
+      headShape,
+      mayBook: mayBook(),
+      isStale: isStale(),
+    });
+    const board = {clock: clock(), pick: onPick, isStale: isStale()};
 
     fill(
       root,
-      urgent.shape(),
+      urgent.shape(isStale()),
       el(
         "div",
         {key: "banners", id: "banners", class: "stack", role: "status"},
@@ -705,28 +627,21 @@ export function createBoard(root, desk) {
         el(
           "div",
           {key: "title", class: "bar"},
-          el(
-            "h2",
-            {},
-            clock().day(period.from),
-            " ",
-            el("small", {}, clock().neededZone(period.from)),
-          ),
-          daysShape(clock(), period, showDay),
-          timeline.zoomShape(),
+          navigation.controlsShape(view),
           mayBook() && toolsShape(),
         ),
-        shown.length === 0 &&
+        view.shown.length === 0 &&
+          !isStale() &&
           el(
             "p",
-            {class: "empty"},
-            list.flights
-              ? say("You have no flight on this day.")
-              : say("Loading…"),
+            {class: "empty", role: "status"},
+            list.flights ? navigation.emptyText() : say("Loading…"),
             " ",
-            mayBook() && el("a", {href: "#book"}, say("Book one.")),
+            mayBook() &&
+              !navigation.isSearching() &&
+              el("a", {href: "#book"}, say("Book one.")),
           ),
-        picture,
+        navigation.pictureShape(view, tracks),
       ),
       el(
         "div",
@@ -738,6 +653,9 @@ export function createBoard(root, desk) {
             class: classes(isRaised && "raised"),
             onkeydown: leaveSide,
           },
+          selected &&
+            isStale() &&
+            el("p", {key: "stale"}, lastKnownShape(true)),
           sideShape(risks),
         ),
         el(
@@ -752,7 +670,7 @@ export function createBoard(root, desk) {
         ),
       ),
     );
-    timeline.drawn();
+    navigation.drawn();
   }
 
   // Answers come in bursts, and one drawing serves them all.

@@ -85,13 +85,15 @@ export function createPort(root, desk) {
   const board = createBoard(root, view, pads);
   const locks = createLocks(view, pads);
   const urgent = createUrgent(root, desk, redraw);
-  const drawStopBar = port && createStopBar(desk, {
-    progressOf: pads.stops.progressOf,
-    stop(pad) {
-      if (tab !== "day") desk.go("port"); // the pad's row shows the outcome
-      return pads.stops.stop(pad);
-    },
-  });
+  const drawStopBar =
+    port &&
+    createStopBar(desk, {
+      progressOf: pads.stops.progressOf,
+      stop(pad) {
+        if (tab !== "day") desk.go("port"); // the pad's row shows the outcome
+        return pads.stops.stop(pad);
+      },
+    });
   const parts = [loader, controller, board, pads, policy];
   /** @type {string | null} */
   let tab = null; // null: the view is hidden. A closure still goes on.
@@ -170,11 +172,7 @@ export function createPort(root, desk) {
           desk.go("port", {tab: next}),
         ),
       ),
-      el(
-        "div",
-        {class: unknown ? null : "unseen", role: "alert"},
-        unknown,
-      ),
+      el("div", {class: unknown ? null : "unseen", role: "alert"}, unknown),
       !day
         ? pads.stops.reportsShape()
         : tab === "policy"

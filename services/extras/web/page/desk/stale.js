@@ -19,7 +19,12 @@ export const unknownShape = ({isOnline}, error, advice) =>
     "p",
     {key: "unknown", class: "message warn status-unknown"},
     el("strong", {}, say("Status unknown.")),
-    isOnline && [" ", errorText(error)],
+    isOnline && [
+      " ",
+      error.code === "behind"
+        ? say("The server is catching up with the network.")
+        : errorText(error),
+    ],
     " ",
     advice,
   );

@@ -1,14 +1,17 @@
-// A day as rows of bars, with a line for now. On a phone it is an agenda. An
+// A day as rows of bars, or a week as rows of days. On a phone both are an agenda. An
 // operator's board has a row for each aircraft, and a port's one for each pad.
 //
 // All bars together are one stop of the Tab key. The arrow keys move between them.
 import {classes, el} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {columns} from "../common/names.js";
+import {groupBy} from "../common/lists.js";
 import {say} from "../common/words.js";
-import {HOUR, MINUTE, length} from "./local.js";
+import {marksOf, placeCards, sideOf} from "./axis.js";
+import {DAY, HOUR, MINUTE, length} from "./local.js";
 /** @import {Period} from "../common/api.js" */
 /** @import {Attributes, Child} from "../common/dom.js" */
+/** @import {Place, Side} from "./axis.js" */
 /** @import {Clock} from "./local.js" */
 
 /**
@@ -20,8 +23,8 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @property {string} title for the agenda and the tooltip, like "fukue → naru"
  * @property {string} state in words
  * @property {string} [text] shown inside, if there is room
- * @property {{state: string, until: number}} [card] it shows the title and this short
- *   state. It lasts until that time, or longer if its text needs the room
+ * @property {string} [card] a short state. The bar is a card that shows it and the title,
+ *   and is longer than the bar if these need the room
  * @property {string} [mood] "active", "done", "warn", "bad" or "dropped"; each has a sign
  * @property {boolean} [canShift]
  * @property {boolean} [isMarked] it is part of a selection
@@ -34,6 +37,7 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @property {number} start
  * @property {number} end
  * @property {string} [text]
+ * @property {string} [bar] the id of the card to which it belongs
  */
 
 /**
@@ -51,77 +55,28 @@ import {HOUR, MINUTE, length} from "./local.js";
  * @property {string} label
  * @property {Clock} clock
  * @property {Period} day
- * @property {Period} [range] of the axis; by default, it follows from the tracks
+ * @property {Period} range of the axis
+ * @property {Period[]} [week] its days take the place of the axis
+ * @property {number} [room] the axis fits into so many rem until the user zooms in, and
+ *   the bars are cards. Without it, the axis is as wide as the bars need
  * @property {Track[]} tracks
  * @property {string | null} [selected] the id of a bar
  */
 
 const PHONE = matchMedia("(max-width: 699px)");
-const SPAN_MIN_MS = 2 * HOUR;
 const BAR_PIXELS = 26; // the least width of a usual bar
 const COLUMN_PIXELS = 7.6; // of a card's text
-const CARD_PIXELS = 30; // around that text
-const ROOM_MIN_MS = 5 * MINUTE; // closer cards do not stretch the axis further
+const CARD_PIXELS = 26; // around that text
+const TIME_COLUMNS = 7; // a card's time and sign
+const TIME_PIXELS = 40; // of a time on the axis
+const DATE_PIXELS = 100;
 const REM_PIXELS = 15; // the size of the font for which these pixels hold
-const MARK_PIXELS = 80; // the least distance of the axis' marks
-const MARKS_MS = [5, 10, 15, 30, 60, 120, 180].map((n) => n * MINUTE);
 const DRAG_PIXELS = 5; // a shorter drag is a click
 const SHIFT_MS = 5 * MINUTE;
 const ZOOM_MAX = 16;
 
 /**
- * Return an axis around some times, in half hours. It does not begin before the
- * bounds, but can end after them.
- * @param {number[]} times
- * @param {Period} bounds
- * @returns {Period}
- */
-export function rangeAround(times, bounds) {
-  const step = HOUR / 2;
-  /** @param {number} ms */
-  const floor = (ms) => ms - ((ms - bounds.from) % step);
-  const from = floor(Math.max(bounds.from, Math.min(...times) - 5 * MINUTE));
-  const last = Math.min(bounds.until, Math.max(...times) + 10 * MINUTE);
-  return {from, until: Math.max(from + SPAN_MIN_MS, floor(last) + step)};
-}
-
-/**
- * Return the part of the day that has bars, drafts or a closure's start, in half hours.
- * @param {Picture} picture
- * @returns {Period}
- */
-function rangeOf({day, tracks}) {
-  const items = tracks.flatMap(({bars, bands}) => [
-    ...bars,
-    ...bands.filter(({kind}) => kind.startsWith("draft")),
-  ]);
-  const times = items.flatMap(({start, end}) => [start, end]);
-  if (times.length === 0) return day;
-  if (day.from <= Date.now() && Date.now() < day.until) times.push(Date.now());
-  for (const {kind, start} of tracks.flatMap(({bands}) => bands))
-    if (kind === "closed" && day.from < start && start < day.until)
-      times.push(start);
-  return rangeAround(times, {from: day.from, until: day.until + HOUR});
-}
-
-/** @param {Bar} bar */
-const isThin = ({mood}) => Boolean(mood?.includes("dropped"));
-
-/** @param {Bar} bar */
-const titlePixels = ({title}) => CARD_PIXELS + COLUMN_PIXELS * columns(title);
-
-/**
- * Return the time from a bar's start to that of the next bar in its lane.
- * @param {Bar[]} bars
- * @param {number} i
- */
-const roomOf = (bars, i) =>
-  (bars.find((one, j) => j > i && isThin(one) === isThin(bars[i]))?.start ??
-    Infinity) - bars[i].start;
-
-/**
- * Return the width in which a bar of the median length can be hit, and each card has
- * room for its title.
+ * Return the width in which a bar of the median length can be hit.
  * @param {Track[]} tracks
  * @param {Period} range
  */
@@ -130,36 +85,29 @@ function pixelsFor(tracks, {from, until}) {
     .flatMap(({bars}) => bars.map(({start, end}) => end - start))
     .sort((a, b) => a - b);
   const median = Math.max(2 * MINUTE, lengths[lengths.length >> 1] ?? HOUR);
-  const cards = tracks.flatMap(({bars}) =>
-    bars.map((bar, i) =>
-      bar.card && roomOf(bars, i) >= ROOM_MIN_MS
-        ? titlePixels(bar) / roomOf(bars, i)
-        : 0,
-    ),
-  );
-  return Math.max(BAR_PIXELS / median, ...cards) * (until - from);
+  return (BAR_PIXELS * (until - from)) / median;
 }
 
 /**
- * Return a range that goes on until the titles of its last cards end, and its width.
- * @param {Track[]} tracks
- * @param {Period} range
- * @param {number} usual the pixels that the range has at least
- * @returns {Period & {pixels: number}}
+ * Return the width that a card needs for its title, and for its time and state.
+ * @param {Bar} bar
  */
-function withTail(tracks, {from, until}, usual) {
-  const needed = pixelsFor(tracks, {from, until});
-  const scale = Math.max(needed, usual) / (until - from);
-  const ends = tracks
-    .flatMap(({bars}) => bars.filter(({card}) => card))
-    .map((bar) => bar.start + titlePixels(bar) / scale);
-  const end = Math.max(until, ...ends);
-  return {
-    from,
-    until: end,
-    pixels: end > until ? scale * (end - from) : needed,
-  };
-}
+const textPixels = ({title, card}) =>
+  CARD_PIXELS +
+  COLUMN_PIXELS * Math.max(columns(title), TIME_COLUMNS + columns(card));
+
+/**
+ * @param {Clock} clock
+ * @param {number} ms
+ */
+const shortTime = (clock, ms) => clock.time(ms).slice(0, 5);
+
+/**
+ * @param {Clock} clock
+ * @param {Bar} bar
+ */
+const labelOf = (clock, {start, title, state}) =>
+  `${shortTime(clock, start)} ${title}: ${state}`;
 
 /** @param {Track} track */
 const rowOf = ({name, attributes}) => ({
@@ -212,9 +160,12 @@ function barAt(tracks, bar, key) {
  * @param {Clock} clock
  * @param {Period} day
  * @param {(ms: number) => void} pick
+ * @param {boolean} [isWeek] the arrows go to the week before and after
  * @returns {Child}
  */
-export function daysShape(clock, {from, until}, pick) {
+export function daysShape(clock, {from}, pick, isWeek) {
+  const noon = from + DAY / 2,
+    step = isWeek ? 7 * DAY : DAY;
   /**
    * @param {string} name
    * @param {string} label
@@ -226,7 +177,12 @@ export function daysShape(clock, {from, until}, pick) {
   return el(
     "div",
     {key: "days", class: "choice day-choice"},
-    arrow("day-before", say("The day before"), "‹", from - 1),
+    arrow(
+      "day-before",
+      isWeek ? say("The week before") : say("The day before"),
+      "‹",
+      noon - step,
+    ),
     el("input", {
       name: "day",
       type: "date",
@@ -238,7 +194,12 @@ export function daysShape(clock, {from, until}, pick) {
         if (ms > 0) pick(ms);
       },
     }),
-    arrow("day-after", say("The day after"), "›", until),
+    arrow(
+      "day-after",
+      isWeek ? say("The week after") : say("The day after"),
+      "›",
+      noon + step,
+    ),
     el(
       "button",
       {name: "today", onclick: () => pick(Date.now())},
@@ -249,16 +210,23 @@ export function daysShape(clock, {from, until}, pick) {
 
 /**
  * onPick(id): the user has chosen a bar. onShift(id, ms, isStep): the user has
- * dragged it, or has moved it one step further with a key. Return
+ * dragged it, or has moved it one step further with a key. onDay(ms): the user has
+ * chosen a day of the week. Return
  *   shape(picture)
  *   zoomShape(): two buttons
+ *   offScreen(): the ids of the cards that are scrolled out of view, by side
+ *   reveal(id): scroll to a bar, and focus it
  *   drawn(): call it after each fill(). It also gives each field of `root` its
  *     `data-value`, unless the user is in that field
  * @param {HTMLElement} root contains the time line
  * @param {{redraw: () => void, onPick: (id: string) => void, onShift?: (id:
- *   string, ms: number, isStep: boolean) => void}} options
+ *   string, ms: number, isStep: boolean) => void, onDay?: (ms: number) => void,
+ *   onScroll?: () => void}} options
  */
-export function createTimeline(root, {redraw, onPick, onShift}) {
+export function createTimeline(
+  root,
+  {redraw, onPick, onShift, onDay, onScroll},
+) {
   let zoom = 1,
     least = 0; // the width in pixels that the bars need
   /** @type {{id: string, ms: number} | null} */
@@ -267,6 +235,10 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
   let focused = null;
   let subject = "", // the picture scrolls when this changes
     scrolled = "";
+  // The cards of the chart by row, in fractions of that row. Measuring each card would
+  // make the browser lay out the rows that are out of view.
+  /** @type {Map<string, {id: string, left: number, right: number, middle: number}[]>} */
+  const layout = new Map();
 
   /** @param {string} id */
   const find = (id) => root.querySelector(`[data-bar="${CSS.escape(id)}"]`);
@@ -336,41 +308,57 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
 
   /**
    * @param {Picture} picture
-   * @param {Period} range
+   * @param {number} pixels the width of the axis
    * @param {Track} track
    */
-  function trackShape(picture, range, track) {
-    const {name, head, bars, bands} = track;
+  function trackShape(picture, pixels, track) {
+    const {name, head, bars, bands} = track,
+      {range, room, clock} = picture;
     const percent = percentOf(range.from, range.until);
     const dragged = bars.find(({id}) => id === drag?.id);
-    /** @param {Bar | Band} item */
-    function styleOf({start, end}) {
+    const {places, lanes, isDense} = placeCards(
+      room ? bars.map((bar) => ({...bar, textPixels: textPixels(bar)})) : [],
+      range,
+      pixels,
+    );
+    const laneOf = new Map(places.map(({lane}, i) => [bars[i].id, lane]));
+    /**
+     * @param {Bar | Band} item
+     * @param {string} [id] of the card in whose lane it lies
+     */
+    function styleOf({start, end}, id) {
       const shift = dragged && start >= dragged.start ? drag.ms : 0;
       const left = Math.max(0, percent(start + shift));
       const right = Math.min(100, percent(end + shift));
-      return {left: left + "%", width: Math.max(0, right - left) + "%"};
+      return {
+        left: left + "%",
+        width: Math.max(0, right - left) + "%",
+        "--lane": laneOf.get(id)?.toString(),
+      };
     }
     /**
      * @param {Bar} bar
-     * @param {number} room
+     * @param {Place} place
      * @param {string} time
      */
-    function cardShape(bar, room, time) {
-      const {start, end, title, card} = bar;
-      const from = Math.max(start, range.from),
-        width = Math.max(1, Math.min(end, range.until) - from);
-      /** @param {number} ms */
-      const share = (ms) =>
-        (100 * (Math.min(ms, range.until + HOUR) - from)) / width + "%";
+    function cardShape(bar, {left, width}, time) {
+      const start = (pixels * Math.max(0, percent(bar.start))) / 100;
       return el(
         "span",
         {
           class: "card",
-          style: {"--own": share(card.until), "--room": share(start + room)},
+          style: {
+            left: (left - start) / REM_PIXELS + "rem",
+            width: width / REM_PIXELS + "rem",
+          },
         },
-        el("b", {}, title),
-        " ",
-        el("small", {}, el("time", {}, time), " ", card.state),
+        isDense && bar !== dragged
+          ? el("time", {}, time)
+          : [
+              el("b", {}, bar.title),
+              " ",
+              el("small", {}, el("time", {}, time), " ", bar.card),
+            ],
       );
     }
     /**
@@ -378,43 +366,59 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
      * @param {number} i
      */
     function barShape(bar, i) {
-      const time = picture.clock.time(bar.start).slice(0, 5);
-      const title = `${time} ${bar.title}: ${bar.state}`;
+      const title = labelOf(clock, bar);
       const caption =
         bar === dragged
           ? (drag.ms < 0 ? "−" : "+") + length(Math.abs(drag.ms))
-          : time;
+          : shortTime(clock, bar.start);
       return el(
         "button",
         {
           ...buttonOf(picture, bar),
           title,
-          "aria-label": bar.card ? null : title,
+          "aria-label": room && !isDense ? null : title,
           "data-time": caption,
-          style: styleOf(bar),
+          "data-dragged": bar === dragged,
+          style: styleOf(bar, bar.id),
           onpointerdown(event) {
             if (bar.canShift && event.button === 0)
               beginDrag(event, bar.id, range);
           },
         },
-        bar.card
-          ? cardShape(bar, roomOf(bars, i), caption)
+        room
+          ? cardShape(bar, places[i], caption)
           : bar.text && el("span", {}, bar.text),
       );
     }
 
+    layout.set(
+      name,
+      places.map((place, i) => ({
+        id: bars[i].id,
+        left: place.left / pixels,
+        right: (place.left + place.width) / pixels,
+        middle: (place.lane + 0.5) / lanes,
+      })),
+    );
     return el(
       "div",
       rowOf(track),
       el("div", {class: "head"}, head ?? el("b", {}, name)),
       el(
         "div",
-        {class: "items"},
+        {
+          class: classes("items", isDense && "dense"),
+          style: {"--lanes": String(lanes || 1)},
+        },
         bars.map(barShape),
         bands
           .filter(({start, end}) => start < range.until && end > range.from)
           .map((band) =>
-            el("i", {class: band.kind, style: styleOf(band)}, band.text),
+            el(
+              "i",
+              {class: band.kind, style: styleOf(band, band.bar)},
+              band.text,
+            ),
           ),
       ),
       footShape(track),
@@ -423,26 +427,22 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
 
   /** @param {Picture} picture */
   function chartShape(picture) {
-    const {clock, tracks, day} = picture,
-      axis = picture.range ?? rangeOf(picture),
-      range = withTail(tracks, axis, innerWidth / 2),
-      span = range.until - range.from;
-    least = range.pixels;
-    const pixels = Math.max(
-      innerWidth / 2,
-      zoom * Math.max(least, innerWidth / 2),
-    );
-    const step =
-      MARKS_MS.find((ms) => (pixels * ms) / span >= MARK_PIXELS) ?? 6 * HOUR;
-    const marks = [];
-    const first = day.from + Math.ceil((range.from - day.from) / step) * step;
-    for (let at = first; at <= axis.until - step / 2; at += step)
-      marks.push(at);
+    const {clock, tracks, day, range, room} = picture;
+    least = room ? 0 : pixelsFor(tracks, range);
+    const usual = room ? room * REM_PIXELS : innerWidth / 2,
+      pixels = Math.max(usual, zoom * Math.max(least, usual));
+    const marks = marksOf(clock, range, room ? pixels : pixels / 2);
+    const msPerPixel = (range.until - range.from) / pixels;
+    const dates = [day.from, day.until].filter((ms) => ms > range.from);
+    /** @param {number} ms */
+    const hasRoom = (ms) =>
+      ms + TIME_PIXELS * msPerPixel <= range.until &&
+      !dates.some((at) => at < ms && ms < at + DATE_PIXELS * msPerPixel);
     /** @param {number} ms */
     const markShape = (ms) =>
-      ms > range.from && [day.from, day.until].includes(ms)
+      dates.includes(ms)
         ? el("span", {class: "date", style: styleAt(ms)}, clock.day(ms))
-        : el("span", {style: styleAt(ms)}, clock.time(ms));
+        : el("span", {style: styleAt(ms)}, hasRoom(ms) && clock.time(ms));
     /** @param {number} ms */
     const styleAt = (ms) => ({
       left: percentOf(range.from, range.until)(ms) + "%",
@@ -468,22 +468,82 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         "div",
         {class: "rules"},
         marks.map((at) => el("i", {style: styleAt(at)})),
-        axis.until < range.until &&
-          el("i", {key: "tail", class: "tail", style: styleAt(axis.until)}),
         range.from <= Date.now() &&
           Date.now() < range.until &&
           el("i", {key: "now", class: "present", style: styleAt(Date.now())}),
       ),
-      tracks.map((track) => trackShape(picture, range, track)),
+      tracks.map((track) => trackShape(picture, pixels, track)),
+    );
+  }
+
+  /**
+   * A bar has the same size here, however short it is.
+   * @param {Picture} picture
+   */
+  function weekShape(picture) {
+    const {clock, tracks, week} = picture;
+    /** @param {Bar | Band} item */
+    const columnOf = ({start}) => week.findIndex(({until}) => start < until);
+    /** @param {Bar | Band} item */
+    const chipShape = (item) =>
+      "id" in item
+        ? el(
+            "button",
+            {
+              ...buttonOf(picture, item),
+              title: labelOf(clock, item),
+              "aria-label": `${clock.day(item.start)} ${labelOf(clock, item)}`,
+            },
+            shortTime(clock, item.start),
+          )
+        : el("i", {class: "draft"}, shortTime(clock, item.start));
+    /** @param {Track} track */
+    function rowShape(track) {
+      const drafts = track.bands.filter(({kind}) => kind.startsWith("draft"));
+      const byDay = groupBy(
+        [...track.bars, ...drafts].sort((a, b) => a.start - b.start),
+        columnOf,
+      );
+      return el(
+        "div",
+        rowOf(track),
+        el("div", {class: "head"}, track.head ?? el("b", {}, track.name)),
+        week.map((_, i) =>
+          el("div", {class: "cell"}, byDay.get(i)?.map(chipShape)),
+        ),
+      );
+    }
+
+    return el(
+      "div",
+      {key: "week", class: "week-grid"},
+      el(
+        "div",
+        {class: "scale"},
+        el("div", {class: "head"}),
+        week.map(({from, until}) =>
+          el(
+            "button",
+            {
+              class: classes(
+                from <= Date.now() && Date.now() < until && "today",
+              ),
+              onclick: () => onDay(from),
+            },
+            clock.day(from),
+          ),
+        ),
+      ),
+      tracks.map(rowShape),
     );
   }
 
   /** @param {Picture} picture */
   function agendaShape(picture) {
-    const {clock, tracks, day, range = day} = picture,
+    const {clock, tracks, day, range, week} = picture,
       now = Date.now();
     /** @param {number} ms */
-    const timeShape = (ms) => el("time", {}, clock.time(ms).slice(0, 5));
+    const timeShape = (ms) => el("time", {}, shortTime(clock, ms));
     const lines = inOrder(tracks).map(({track, bar}) => ({
       at: bar.start,
       shape: el(
@@ -491,13 +551,18 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         buttonOf(picture, bar),
         timeShape(bar.start),
         el("b", {}, bar.title),
-        el("small", {}, `${track.name} · ${bar.card?.state ?? bar.state}`),
+        el("small", {}, `${track.name} · ${bar.card ?? bar.state}`),
       ),
     }));
-    const dates = [day.from, day.until]
-      .filter((at) => lines.at(-1)?.at >= at)
-      .filter((at) => at === day.until || lines[0].at < at)
-      .map((at) => ({at, shape: el("p", {class: "date"}, clock.day(at))}));
+    const midnights = week
+      ? week.map(({from}) => from)
+      : [day.from, day.until]
+          .filter((at) => lines.at(-1)?.at >= at)
+          .filter((at) => at === day.until || lines[0].at < at);
+    const dates = midnights.map((at) => ({
+      at,
+      shape: el("p", {class: "date"}, clock.day(at)),
+    }));
     if (range.from <= now && now < range.until && lines.length > 0)
       lines.push({at: now, shape: el("p", {class: "present"}, timeShape(now))});
     const shapes = [...dates, ...lines]
@@ -533,7 +598,15 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     const {tracks, selected, day, label} = picture;
     const ids = tracks.flatMap(({bars}) => bars.map(({id}) => id));
     focused = [focused, selected].find((id) => ids.includes(id)) ?? ids[0];
-    subject = [day.from, zoom, selected, PHONE.matches, !focused].join();
+    layout.clear();
+    subject = [
+      day.from,
+      picture.week?.length,
+      zoom,
+      selected,
+      PHONE.matches,
+      !focused,
+    ].join();
     return el(
       "div",
       {
@@ -542,9 +615,42 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
         role: "group",
         "aria-label": label,
         tabindex: focused ? null : 0,
+        onscroll: onScroll,
       },
-      PHONE.matches ? agendaShape(picture) : chartShape(picture),
+      PHONE.matches
+        ? agendaShape(picture)
+        : picture.week
+          ? weekShape(picture)
+          : chartShape(picture),
     );
+  }
+
+  /**
+   * Return the part of the frame that its headings do not cover.
+   * @param {Element} frame
+   */
+  function viewOf(frame) {
+    const {left, right, top, bottom} = frame.getBoundingClientRect();
+    const head = frame.querySelector(".scale .head")?.clientWidth ?? 0,
+      scale = frame.querySelector(".scale, .heads").getBoundingClientRect();
+    return {left: left + head, right, top: Math.max(top, scale.bottom), bottom};
+  }
+
+  /**
+   * scrollIntoView() would also scroll the page.
+   * @param {Element} frame
+   * @param {Element} element
+   */
+  function scrollTo(frame, element) {
+    const view = viewOf(frame),
+      item = (
+        element.querySelector(".card") ?? element
+      ).getBoundingClientRect();
+    if (item.left < view.left || item.right > view.right)
+      frame.scrollLeft += item.left - view.left - (view.right - view.left) / 4;
+    const isLine = element.matches(".chart .present");
+    if (!isLine && (item.top < view.top || item.bottom > view.bottom))
+      frame.scrollTop += item.top - view.top - (view.bottom - view.top) / 4;
   }
 
   function drawn() {
@@ -554,21 +660,56 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     if (!frame || scrolled === subject) return;
     scrolled = subject;
 
-    // scrollIntoView() would also scroll the page.
-    const chosen = frame.querySelector("[aria-current]");
-    const item = (
-      chosen?.querySelector(".card") ??
-      chosen ??
-      frame.querySelector(".present")
-    )?.getBoundingClientRect();
-    const {left, right, top, bottom, width, height} =
-      frame.getBoundingClientRect();
-    if (!item) return;
-    const head = frame.querySelector(".scale .head")?.clientWidth ?? 0;
-    if (item.left < left + head || item.right > right)
-      frame.scrollLeft += item.left - left - head - (width - head) / 4;
-    if ((chosen || PHONE.matches) && (item.top < top || item.bottom > bottom))
-      frame.scrollTop += item.top - top - height / 3;
+    const target =
+      frame.querySelector("[aria-current]") ?? frame.querySelector(".present");
+    if (target) scrollTo(frame, target);
+  }
+
+  /** @param {string} id */
+  function reveal(id) {
+    focused = id;
+    redraw();
+    if (!find(id)) return;
+    scrollTo(root.querySelector(".time-line"), find(id));
+    find(id).focus({preventScroll: true});
+  }
+
+  /** @param {Element} frame */
+  const cardBoxes = (frame) =>
+    [...frame.querySelectorAll(".strip")].flatMap((row) => {
+      const {x, y, width, height} = row.children[1].getBoundingClientRect();
+      return layout
+        .get(row.getAttribute("aria-label"))
+        .map(({id, left, right, middle}) => ({
+          id,
+          left: x + left * width,
+          right: x + right * width,
+          top: y + middle * height,
+          bottom: y + middle * height,
+        }));
+    });
+
+  /** @param {Element} frame */
+  const buttonBoxes = (frame) =>
+    [...frame.querySelectorAll("[data-bar]")].map((button) => {
+      const {left, right, top, bottom} = button.getBoundingClientRect();
+      return {id: button.getAttribute("data-bar"), left, right, top, bottom};
+    });
+
+  /** @returns {Map<Side | null, {id: string}[]>} */
+  function offScreen() {
+    const frame = root.querySelector(".time-line");
+    if (!frame) return new Map();
+    const view = viewOf(frame);
+    /** @type {Partial<Record<Side, Side>>} */
+    const inTime = PHONE.matches ? {above: "earlier", below: "later"} : {};
+    return groupBy(
+      layout.size > 0 ? cardBoxes(frame) : buttonBoxes(frame),
+      (box) => {
+        const side = sideOf(box, view);
+        return inTime[side] ?? side;
+      },
+    );
   }
 
   /**
@@ -606,5 +747,5 @@ export function createTimeline(root, {redraw, onPick, onShift}) {
     );
 
   PHONE.addEventListener("change", redraw);
-  return {shape, zoomShape, drawn};
+  return {shape, zoomShape, drawn, offScreen, reveal};
 }

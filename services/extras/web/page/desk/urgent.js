@@ -247,7 +247,12 @@ export function createUrgent(root, desk, redraw) {
         "data-landing": row.reservation,
         "data-distress": distress,
       },
-      el("div", {class: "bar"}, headShape(card, isPort, isStale), buttonsShape(card)),
+      el(
+        "div",
+        {class: "bar"},
+        headShape(card, isPort, isStale),
+        buttonsShape(card),
+      ),
       outcome && outcomeShape(outcome()),
       isOpen
         ? el(

@@ -7,6 +7,7 @@ import {isUnfinished} from "../legs.js";
 import {clockOf} from "../local.js";
 import {button} from "../plan/forms.js";
 import {hitLeg, isLost, isUrgent, setbackText} from "../setbacks.js";
+import {lastKnownShape} from "../stale.js";
 import {needsAttention, riskClass, setbackRisk} from "./risks.js";
 /** @import {Child} from "../../common/dom.js" */
 /** @import {Flight} from "../flight_list.js" */
@@ -14,7 +15,7 @@ import {needsAttention, riskClass, setbackRisk} from "./risks.js";
 /** @import {Risk} from "./risks.js" */
 
 /** @typedef {{flight: Flight, risk: Risk}} Alert */
-/** @typedef {{clock: Clock, pick: (id: string) => void}} Board */
+/** @typedef {{clock: Clock, pick: (id: string) => void, isStale: boolean}} Board */
 
 const ALERTS_MAX = 50;
 const NAMED_MAX = 3; // aircraft, and reasons, that the banner of lost flights names
@@ -74,7 +75,12 @@ function alertShape({flight, risk}, {clock, pick}) {
  */
 export const alertsShape = (id, title, alerts, board) =>
   alerts.length > 0 && [
-    el("h2", {}, say(title, number(alerts.length))),
+    el(
+      "h2",
+      {},
+      lastKnownShape(board.isStale),
+      say(title, number(alerts.length)),
+    ),
     el(
       "ul",
       {id, class: "alerts"},

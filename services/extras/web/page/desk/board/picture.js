@@ -1,60 +1,18 @@
-// An aircraft's day as a row of the time line.
+// An aircraft's flights as a row of the time line.
+import {groupBy} from "../../common/lists.js";
 import {portName} from "../../common/names.js";
+import {say} from "../../common/words.js";
 import {isGivenUp} from "../airborne.js";
 import {flightStateText, listedState} from "../flight_card.js";
 import {isOnPad, isPlanned, isUnfinished} from "../legs.js";
-import {DAY, HOUR} from "../local.js";
-import {rangeAround} from "../timeline.js";
-import {isDropped, riskClass} from "./risks.js";
+import {isWithin, spanOf} from "./period.js";
+import {isDropped, needsAttention, riskClass} from "./risks.js";
 /** @import {Period} from "../../common/api.js" */
+/** @import {Child} from "../../common/dom.js" */
 /** @import {Flight} from "../flight_list.js" */
-/** @import {Band, Bar} from "../timeline.js" */
+/** @import {Band, Bar, Track} from "../timeline.js" */
 /** @import {Effect} from "./effect.js" */
 /** @import {Risk} from "./risks.js" */
-
-/**
- * A flight lasts from the start of its take-off to that of its landing.
- * @param {{start?: number, end?: number}[]} legs
- */
-const spanOf = ([first, second]) => ({
-  start: first.start,
-  end: Math.max(first.start, second?.start ?? first.end),
-});
-
-/**
- * True if a part of a flight lies in a period.
- * @param {{start?: number, end?: number}[]} legs
- * @param {Period} period
- * @returns {boolean}
- */
-export const isWithin = (legs, {from, until}) =>
-  legs[0].start < until && (legs[0].start >= from || spanOf(legs).end > from);
-
-/**
- * Return the axis for a day's flights, and for the next hour if the day is today. The
- * axis can pass either midnight, so the board must draw the flights of other days, too.
- * @param {Period} day
- * @param {{start?: number, end?: number}[][]} flights of all days
- * @param {number} [chosen] the start of the chosen flight
- * @returns {Period}
- */
-export function axisOf(day, flights, chosen) {
-  const now = Date.now();
-  const times = flights
-    .filter((legs) => isWithin(legs, day))
-    .map(spanOf)
-    .flatMap(({start, end}) => [start, start + HOUR / 3, end]);
-  if (times.length === 0) return day;
-  if (day.from <= now && now < day.until) times.push(now, now + HOUR);
-  const {from, until} = rangeAround(times, {
-    from: day.from - HOUR,
-    until: day.until + HOUR,
-  });
-  if (!(until - HOUR / 2 < chosen && chosen < day.until + DAY / 2))
-    return {from, until};
-  // A chosen flight near the end needs room for its card, and for a delay.
-  return {from, until: rangeAround([chosen], {from, until: Infinity}).until};
-}
 
 /**
  * @param {Flight} flight
@@ -75,17 +33,14 @@ function moodOf(flight, risks) {
  * @param {boolean} mayBook
  * @returns {Bar}
  */
-export const barOf = (flight, risks, mayBook) => ({
+const barOf = (flight, risks, mayBook) => ({
   id: flight.id,
   ...spanOf(flight.legs),
   title: flight.legs.map(({port}) => portName(port)).join(" → "),
   state: [flightStateText(listedState(flight)), risks[0]?.text]
     .filter(Boolean)
     .join(" · "),
-  card: {
-    state: flightStateText(listedState(flight)),
-    until: isDropped(flight) ? spanOf(flight.legs).end : flight.legs.at(-1).end,
-  },
+  card: flightStateText(listedState(flight)),
   mood: moodOf(flight, risks),
   canShift:
     mayBook && Boolean(flight.legs[0].aircraft) && flight.legs.every(isPlanned),
@@ -107,17 +62,20 @@ const covers = (halves, flight) =>
  * @param {Effect[][]} drafts
  * @returns {Band[]}
  */
-export function bandsOf(flights, drafts) {
+function bandsOf(flights, drafts) {
   const isCrowded = drafts.some((halves) =>
     flights.some((one) => covers(halves, one)),
   );
   return [
     ...flights
-      .filter((one) => !isDropped(one))
-      .map(({legs}) => legs.at(-1))
-      .filter((leg) => !isGivenUp(leg))
+      .filter((one) => !isDropped(one) && !isGivenUp(one.legs.at(-1)))
       .map(
-        /** @returns {Band} */ ({start, end}) => ({kind: "stay", start, end}),
+        /** @returns {Band} */ ({id, legs}) => ({
+          kind: "stay",
+          start: legs.at(-1).start,
+          end: legs.at(-1).end,
+          bar: id,
+        }),
       ),
     ...drafts
       .filter(
@@ -134,4 +92,58 @@ export function bandsOf(flights, drafts) {
         }),
       ),
   ];
+}
+
+/**
+ * @typedef {object} Scene
+ * @property {string[]} fleet the aircraft that get a row also without a flight
+ * @property {Flight[]} flights of all days
+ * @property {Effect[][]} drafts
+ * @property {Map<Flight, Risk[]>} risks of each flight in the range
+ * @property {Set<Flight>} marked
+ * @property {(flight: Flight) => boolean} isUrgent
+ * @property {(aircraft: string) => Child} headShape
+ * @property {boolean} mayBook
+ * @property {boolean} isStale a flight's state may have changed
+ */
+
+/**
+ * @param {Period} range
+ * @param {Scene} scene
+ * @returns {Track[]}
+ */
+export function tracksOf(range, scene) {
+  const {fleet, flights, drafts, risks, marked, mayBook, isStale} = scene;
+  // A flight before the axis can still hold its pad.
+  const own = groupBy(
+    flights.filter(
+      (one) =>
+        isWithin(one.legs, range) ||
+        (!isDropped(one) && isWithin(one.legs.slice(-1), range)),
+    ),
+    ({legs}) => legs[0].aircraft ?? "",
+  );
+  const planned = groupBy(
+    drafts.filter((halves) => isWithin(halves, range)),
+    ([{aircraft}]) => aircraft ?? "",
+  );
+  const unknown = say("status unknown");
+  /** @param {Flight} flight */
+  const shownBar = (flight) => ({
+    ...barOf(flight, risks.get(flight).filter(needsAttention), mayBook),
+    ...(isStale && {state: unknown, card: unknown, mood: "stale"}),
+    ...(scene.isUrgent(flight) && {mood: "bad"}),
+    isMarked: marked.has(flight),
+  });
+
+  return [...new Set([...fleet, ...own.keys(), ...planned.keys()])]
+    .sort(new Intl.Collator("en", {numeric: true}).compare)
+    .map((aircraft) => ({
+      name: aircraft || say("No aircraft"),
+      head: aircraft ? scene.headShape(aircraft) : undefined,
+      bars: (own.get(aircraft) ?? [])
+        .filter(({legs}) => isWithin(legs, range))
+        .map(shownBar),
+      bands: bandsOf(own.get(aircraft) ?? [], planned.get(aircraft) ?? []),
+    }));
 }

@@ -3,9 +3,10 @@
 import {get} from "../../common/api.js";
 import {el} from "../../common/dom.js";
 import {NC_, N_, say, sayWord} from "../../common/words.js";
+import {rangeAround} from "../axis.js";
 import {DAY, HOUR, clockOf} from "../local.js";
 import {lastKnownShape} from "../stale.js";
-import {createTimeline, daysShape, rangeAround} from "../timeline.js";
+import {createTimeline, daysShape} from "../timeline.js";
 import {createLoader} from "./loader.js";
 import {barOf, movementShape} from "./movements.js";
 import {field} from "./parts.js";
@@ -149,7 +150,9 @@ export function createBoard(root, {port, redraw}, pads) {
       attributes: {"data-pad": pad.name},
       head: pads.headShape(pad, day),
       foot: pads.footShape(pad, day),
-      bars: day.movements.filter((one) => one.pad === pad.name).map(barOf),
+      bars: day.movements
+        .filter((one) => one.pad === pad.name)
+        .map((one) => barOf(one, day.isStale)),
       bands: [
         ...bandsOf(
           "shut",
@@ -325,7 +328,11 @@ export function createBoard(root, {port, redraw}, pads) {
       pager(day, isCurrent),
       el(
         "div",
-        {key: "picture", id: "port-pads", "aria-busy": !isCurrent || Boolean(day.isStale)},
+        {
+          key: "picture",
+          id: "port-pads",
+          "aria-busy": !isCurrent || Boolean(day.isStale),
+        },
         timeline.shape({
           label,
           clock,

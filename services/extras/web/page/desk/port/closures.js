@@ -60,7 +60,10 @@ export const closedText = (fields, {ended, diverted, left, isFinished}) =>
   [
     isFinished
       ? say("You have closed {0} {1}.", whereText(fields), periodText(fields))
-      : say("The closure of {0} is not finished. Press “Finish closing”.", whereText(fields)),
+      : say(
+          "The closure of {0} is not finished. Press “Finish closing”.",
+          whereText(fields),
+        ),
     countText(
       ended,
       N_("1 reservation was revoked, with the rest of its flight."),

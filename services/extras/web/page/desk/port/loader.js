@@ -58,8 +58,7 @@ export function createLoader(redraw, pauseMs) {
     loadedAt = Date.now();
 
     if (question?.name !== name) plan(0);
-    else if (isOld || answer.error)
-      plan(answer.error ? RETRY_MS : pauseMs);
+    else if (isOld || answer.error) plan(answer.error ? RETRY_MS : pauseMs);
     redraw();
   }
 

@@ -401,7 +401,12 @@ export function createLocks(view, padForms) {
       el(
         "section",
         {key: "locks", id: "port-locks", class: "stack"},
-        el("h3", {tabindex: -1}, lastKnownShape(day.isStale), say("Locks and emergencies")),
+        el(
+          "h3",
+          {tabindex: -1},
+          lastKnownShape(day.isStale),
+          say("Locks and emergencies"),
+        ),
         task &&
           (signer.isBusy() || !isGone(task, day)
             ? taskShape()

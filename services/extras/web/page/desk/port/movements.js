@@ -142,16 +142,22 @@ export function nextText(one, now) {
 
 /**
  * @param {Reservation} one
+ * @param {boolean} isStale
  * @returns {Bar}
  */
-export const barOf = (one) => ({
+export const barOf = (one, isStale) => ({
   id: one.reservation,
   start: one.start,
   // An aircraft that overstays still takes its pad.
   end: isOnPad(one) ? Math.max(one.end, Date.now()) : one.end,
   title: `${sayWord(MOVEMENTS, one.movement)} · ${whoText(one)}`,
   text: ARROWS[one.movement] + (one.aircraft || operatorText(one)),
-  state: [stateText(one), requestText(one), airText(one)]
+  state: [
+    isStale && say("last known"),
+    stateText(one),
+    requestText(one),
+    airText(one),
+  ]
     .filter(Boolean)
     .join(" · "),
   mood: barMood(one),
@@ -203,7 +209,12 @@ export function requestsShape({coming, isStale}) {
     el(
       "section",
       {key: "requests", id: "port-requests", class: "stack"},
-      el("h3", {}, lastKnownShape(isStale), say("Waiting for a clearance ({0})", waiting.length)),
+      el(
+        "h3",
+        {},
+        lastKnownShape(isStale),
+        say("Waiting for a clearance ({0})", waiting.length),
+      ),
       el(
         "ul",
         {class: "rows"},

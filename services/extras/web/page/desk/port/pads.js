@@ -406,7 +406,10 @@ export function createPads(view, controllerState) {
         lastKnownShape(day.isStale),
         !pad && [say("Pads {0}:", pads.join(", ")), " "],
         isOthers
-          ? say("Closed by the authority {0}. Only the authority can end this closure.", period)
+          ? say(
+              "Closed by the authority {0}. Only the authority can end this closure.",
+              period,
+            )
           : say("Closed {0}.", period),
         reason && [" ", say("Reason: “{0}”.", isolated(reason))],
         isHalf &&
@@ -513,7 +516,7 @@ export function createPads(view, controllerState) {
       trouble &&
         (aircraft || !["free", "unknown", "due"].includes(kind)) &&
         [traffic, aircraft].filter(Boolean).join(": "),
-      next && nextText(next, now),
+      next && !day.isStale && nextText(next, now),
       !next &&
         kind === "free" &&
         (until === Infinity
@@ -522,25 +525,29 @@ export function createPads(view, controllerState) {
     ];
 
     return el(
-        "button",
-        {
-          type: "button",
-          class: "pad",
-          "aria-expanded": opened === pad.name,
-          onclick: () => toggle(pad.name),
-        },
-        el(
-          "span",
-          {},
-          el("b", {}, say("Pad {0}", pad.name)),
-          el("span", {class: "badge " + mood}, text),
-          !trouble &&
-            aircraft &&
-            (!isComing || aircraft !== next.aircraft) &&
-            el("span", {class: "cut"}, aircraft),
-        ),
-        lines.map((line) => line && el("small", {}, day.isStale ? say("Last known: {0}", line) : line)),
-      );
+      "button",
+      {
+        type: "button",
+        class: "pad",
+        "aria-expanded": opened === pad.name,
+        onclick: () => toggle(pad.name),
+      },
+      el(
+        "span",
+        {},
+        el("b", {}, say("Pad {0}", pad.name)),
+        el("span", {class: "badge " + mood}, text),
+        !trouble &&
+          aircraft &&
+          (!isComing || aircraft !== next.aircraft) &&
+          el("span", {class: "cut"}, aircraft),
+      ),
+      lines.map(
+        (line) =>
+          line &&
+          el("small", {}, day.isStale ? say("Last known: {0}", line) : line),
+      ),
+    );
   }
 
   /**

@@ -288,7 +288,12 @@ export function createPolicy(view) {
     el(
       "section",
       {id: "port-settings", key: "settings", class: "stack"},
-      el("h3", {tabindex: -1}, lastKnownShape(isStale), say("Present settings")),
+      el(
+        "h3",
+        {tabindex: -1},
+        lastKnownShape(isStale),
+        say("Present settings"),
+      ),
       listShape("hours", policy.hours, policy),
       listShape("price", policy.prices, policy),
       el(
@@ -564,7 +569,9 @@ export function createPolicy(view) {
               port,
             ),
           ),
-        draft ? draftShape(pads, found) : settingsShape(present.policy, isStale),
+        draft
+          ? draftShape(pads, found)
+          : settingsShape(present.policy, isStale),
         el(
           "div",
           {

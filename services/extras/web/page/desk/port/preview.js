@@ -243,7 +243,10 @@ function reservationShape(one) {
     el(
       "small",
       {},
-      listText([`${time(one.start)}–${time(one.end)}`, say("Pad {0}", one.pad)]),
+      listText([
+        `${time(one.start)}–${time(one.end)}`,
+        say("Pad {0}", one.pad),
+      ]),
     ),
   );
 }

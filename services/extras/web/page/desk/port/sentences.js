@@ -85,12 +85,19 @@ export function periodText({port, from, until}) {
     hasTwoZones ? `${text} (${clock.zone(time)})` : clock.withZone(text, time);
 
   const start = from
-    ? say("from {0}", end && !hasTwoZones ? dated(from) : zoned(dated(from), from))
+    ? say(
+        "from {0}",
+        end && !hasTwoZones ? dated(from) : zoned(dated(from), from),
+      )
     : say("from now");
   if (!end) return say("{0} until further notice", start);
 
   const isSameDay = from && clock.date(from) === clock.date(end);
-  return say("{0} until {1}", start, zoned(isSameDay ? clock.time(end) : dated(end), end));
+  return say(
+    "{0} until {1}",
+    start,
+    zoned(isSameDay ? clock.time(end) : dated(end), end),
+  );
 }
 
 const EVENT_NAMES = {
@@ -212,7 +219,9 @@ addSentences({
       ? say("Finish closing {0}.", signedWhere(op))
       : say("Close {0} {1}.", signedWhere(op), periodText(op)),
     ...(op.reason ? [say("Reason: “{0}”.", op.reason)] : []),
-    say("Flights during the closure move to their alternates, or are revoked permanently."),
+    say(
+      "Flights during the closure move to their alternates, or are revoked permanently.",
+    ),
     closureSentence(op),
     {
       detail: say(

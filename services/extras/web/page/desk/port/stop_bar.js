@@ -35,8 +35,7 @@ export function createStopBar(desk, {stop, progressOf}) {
       day.port.pads
         .filter(({name}) => !pad || name === pad)
         .every((one) => one.stops.some(({key}) => key === desk.party.key.hex));
-    const word =
-      progressOf(pad)?.word || (isOwnStop && NC_("pad", "stopped"));
+    const word = progressOf(pad)?.word || (isOwnStop && NC_("pad", "stopped"));
     return el(
       "button",
       {

@@ -172,7 +172,8 @@ export function createStops(view, overrideButton) {
         key: "release",
         "data-task": pad ? "release" : "release-all",
         "aria-disabled": !isReady,
-        onclick: ({detail}) => isReady && detail <= 1 && release(pad, record, targets),
+        onclick: ({detail}) =>
+          isReady && detail <= 1 && release(pad, record, targets),
       },
       pad
         ? say("Release my stop of {0}", pad)
@@ -263,7 +264,9 @@ export function createStops(view, overrideButton) {
       const records = ownRecords(pad.name, pad.stops, sharedStops(pads));
       return [
         progressShape(pad.name),
-        records.map((record) => recordShape([pad.name], record, [pad.name], isStale)),
+        records.map((record) =>
+          recordShape([pad.name], record, [pad.name], isStale),
+        ),
         records.length > 0 && watchShape(),
       ];
     },
@@ -272,7 +275,9 @@ export function createStops(view, overrideButton) {
       const shared = sharedStops(pads);
       return [
         progressShape(""),
-        shared.map((one) => recordShape(one.pads, one.record, one.targets, isStale)),
+        shared.map((one) =>
+          recordShape(one.pads, one.record, one.targets, isStale),
+        ),
         shared.length > 0 && watchShape(),
       ];
     },

@@ -126,7 +126,12 @@ export function aged(day, isFollowed, now) {
   if (isFollowed && Math.abs(now - askedAt) < FRESH_MS) return day;
 
   const until = Math.max(known.from, Math.min(known.until, askedAt, now));
-  return {...day, known: {from: known.from, until}, comingUntil: 0, isStale: true};
+  return {
+    ...day,
+    known: {from: known.from, until},
+    comingUntil: 0,
+    isStale: true,
+  };
 }
 
 /**
