@@ -30,7 +30,8 @@ IN_REACH = """return [...document.querySelectorAll("[data-bar]")].filter((bar) =
 STOPS = """return [...document.querySelectorAll("[data-task^=stop]")].map((button) => {
     const {x, y, width, height} = button.getBoundingClientRect();
     const middle = [x + width / 2, y + height / 2];
-    return button.contains(document.elementFromPoint(...middle)) ? [...middle, width, height] : null;
+    const isOnTop = button.contains(document.elementFromPoint(...middle));
+    return isOnTop ? [...middle, width, height] : null;
 })"""
 # Like Safari, the page has no scroll anchoring. `seen` collects the boxes of each frame.
 WATCH = f"""document.documentElement.style.overflowAnchor = "none";

@@ -505,17 +505,6 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     desk.press("[data-task=release-all]")
     until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
 
-    # The joint release leaves the earlier stop of one pad.
-    desk.press("[data-task=stop][value=A]")
-    desk.has("[data-pad=A] .stopped")
-    desk.press("[data-task=stop-all]")
-    desk.sees("#port-whole .stopped", "Pads B, C are stopped by you")
-    desk.press("[data-task=release-all]")
-    until(lambda: not desk.read("#port-whole .stopped"), 20, "the joint stop is gone")
-    assert [stops(pad) for pad in range(3)] == [["keep clear"], ["a light"], []]
-    desk.press("[data-task=release]")
-    until(lambda: len(desk.read(".stopped")) == 1, 20, "only ben's stop is left")
-
     # An override does not end the colleague's later stop.
     desk.press("[data-task=override]")
     desk.press("[name=sure]")
@@ -531,6 +520,20 @@ def test_each_worker_has_a_stop(cluster, web, desk, is_accessible):
     until(lambda: not desk.read(".stopped"), 20, "the stop is gone")
     assert stops() == []
     ben.close()
+
+
+def test_the_joint_release_leaves_an_earlier_stop(web, desk):
+    desk.become("kansai")
+    desk.press("[data-task=stop][value=A]")
+    desk.has("[data-pad=A] .stopped")
+    desk.press("[data-task=stop-all]")
+    desk.sees("#port-whole .stopped", "Pads B, C are stopped by you")
+    desk.press("[data-task=release-all]")
+    until(lambda: not desk.read("#port-whole .stopped"), 20, "the joint stop is gone")
+    pads = get(web, "ports?prefix=kansai")["ports"][0]["pads"]
+    assert [len(pad["stops"]) for pad in pads] == [1, 0, 0]
+    desk.press("[data-task=release]")
+    until(lambda: not desk.read(".stopped"), 20, "the earlier stop is gone")
 
 
 def test_half_a_closure_is_not_closed(cluster, web, desk):
