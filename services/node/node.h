@@ -210,6 +210,9 @@ enum err serve_evidence(struct node_chain *chain, const struct query *query);
 void answer_certificates(
 	struct node_chain *chain, const struct replica_effect *effect);
 
+/* ---- locate.c: the height of a block hash or a transaction id ---- */
+enum err serve_locate(struct node_chain *chain, const struct query *query);
+
 /* ---- tx_status.c: the status of a transaction ---- */
 void answer_tx_status(struct node_chain *chain, const struct origin *origin,
 	const struct key *wallet, const struct id *id);

@@ -301,6 +301,8 @@ enum err query_decode(struct query *query)
 		return submit_decode(&query->submit, body);
 	case MESSAGE_TX_QUERY:
 		return tx_query_decode(&query->tx, body);
+	case MESSAGE_LOCATE_QUERY:
+		return locate_query_decode(&query->locate, body);
 	case MESSAGE_HEAD_QUERY:
 		return head_query_decode(&query->head, body);
 	case MESSAGE_BLOCKS_QUERY:

@@ -71,6 +71,7 @@ struct query {
 		uint64_t chain; /* first member of each query about one chain */
 		struct submit submit;
 		struct tx_query tx;
+		struct locate_query locate;
 		struct head_query head;
 		struct blocks_query blocks;
 		struct next_query next; /* begins as `blocks` does */

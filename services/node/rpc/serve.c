@@ -262,6 +262,7 @@ static const struct {
 } handlers[] = {
 	{MESSAGE_SUBMIT, true, serve_submit},
 	{MESSAGE_TX_QUERY, true, serve_tx},
+	{MESSAGE_LOCATE_QUERY, true, serve_locate},
 	{MESSAGE_HEAD_QUERY, true, serve_head},
 	{MESSAGE_BLOCKS_QUERY, true, serve_blocks},
 	{MESSAGE_NEXT_QUERY, true, serve_next},
