@@ -4,8 +4,10 @@
 #include <perch/policy.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "client/host.h"
 #include "client/internal.h"
+#include "client/prove.h"
 #include "clock/clock.h"
 #include "ledger/dry_run.h"
 #include "wire/aircraft_id.h"
@@ -337,6 +339,18 @@ enum perch_err perch_ask_certified(
 	if (err == PERCH_OK)
 		request_find(client, *request)->height = height;
 	return err;
+}
+
+struct perch_block perch_certified_block(struct perch *client)
+{
+	struct perch_block block;
+	struct block_ref ref;
+	enum err err = block_check(
+		client, &ref, client->block, client->decoded->certified.block);
+
+	CHECK(err == ERR_OK); /* prove_block has checked it */
+	block_export(client, &ref, ref.header.height, &block);
+	return block;
 }
 
 enum perch_err perch_ask_evidence(

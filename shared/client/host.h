@@ -128,6 +128,8 @@ enum perch_err perch_ask_names(struct perch *client,
  * hold is dropped for the next one. */
 enum perch_err perch_ask_certified(
 	struct perch *client, uint64_t height, uint64_t *request);
+/* Return the block of the last event, which was PERCH_EVENT_CERTIFIED. */
+struct perch_block perch_certified_block(struct perch *client);
 /* Return all known changes of the members, in the format of GENESIS.members.
  * The bytes are valid until the next call of perch_next. */
 struct perch_bytes perch_member_changes(const struct perch *client);

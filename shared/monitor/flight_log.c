@@ -211,7 +211,7 @@ enum perch_err flight_log_ask(const struct flight_log_reader *reader,
 		listing_next(&reader->place), request);
 }
 
-static bool is_readable(
+bool flight_log_is_readable(
 	const struct viewer *viewer, const struct perch_logged_flight *line)
 {
 	const struct logged_flight fields = {
@@ -243,7 +243,7 @@ bool flight_log_take(struct flight_log_reader *reader,
 		if (local < reader->days.from || local >= reader->days.until)
 			continue;
 		if (viewer != NULL && reader->aircraft != NULL &&
-			!is_readable(viewer, line))
+			!flight_log_is_readable(viewer, line))
 			continue;
 		write_line(out, line);
 		write_signers(out, part, i);

@@ -34,6 +34,9 @@ enum flight_log_fault flight_log_set_days(
 /* Ask for the next part. The errors are those of perch_ask_flight_log. */
 enum perch_err flight_log_ask(const struct flight_log_reader *reader,
 	struct perch *client, uint64_t *request);
+/* True if `viewer` may read this line of an aircraft's log. */
+bool flight_log_is_readable(
+	const struct viewer *viewer, const struct perch_logged_flight *line);
 /* Write the lines of an answer. Of an aircraft's log, write only those that
  * `viewer` may read, unless that is NULL. Return true if more parts follow. */
 bool flight_log_take(struct flight_log_reader *reader,

@@ -19,6 +19,7 @@
 #include "web/api/archive.h"
 #include "web/api/basemap.h"
 #include "web/api/demo.h"
+#include "web/api/explorer.h"
 #include "web/exports/downloads.h"
 #include "web/events/events.h"
 #include "web/api/flight_stream.h"
@@ -114,7 +115,8 @@ static bool load_genesis(struct genesis *genesis, char *why)
 	const char *path = options_text(&options, "genesis");
 
 	return zpl_read(&web.genesis_text, path, why) == ERR_OK &&
-	       genesis_parse(genesis, path, web.genesis_text, why) == ERR_OK;
+	       genesis_parse(genesis, path, web.genesis_text, why) == ERR_OK &&
+	       perch_genesis_read(path, &web.network, why) == PERCH_OK;
 }
 
 static void read_evaluator(void)
@@ -191,6 +193,7 @@ static void take_event(const struct perch_event *event)
 	events_take(&web, event);
 	transactions_take(&web, event);
 	proofs_take(&web, event);
+	explorer_take(&web, event);
 	flights_take(&web, event);
 	flight_stream_take(&web, event);
 	downloads_take(&web, event);
@@ -213,7 +216,7 @@ static time_ms next_timeout(void)
 	if (wait_ms > tick_ms)
 		wait_ms = tick_ms;
 	if ((archive_is_busy(&web) || downloads_are_busy(&web) ||
-		    plans_are_busy(&web)) &&
+		    plans_are_busy(&web) || explorer_is_busy(&web)) &&
 		wait_ms > ARCHIVE_MS)
 		wait_ms = ARCHIVE_MS;
 	if (web.controller != NULL && wait_ms > CONTROL_MS)
@@ -259,6 +262,7 @@ static void run(int signal_fd, int wake_fd)
 		monitor_tick(&web.monitor);
 		access_work(&web);
 		archive_work(&web);
+		explorer_work(&web);
 		downloads_work(&web);
 		plans_work(&web);
 		probes_work(&web);
@@ -331,6 +335,7 @@ int main(int argc, char **argv)
 	log_info("web", "stopping");
 	downloads_close(&web);
 	http_server_close(&web.server);
+	perch_close(&web.other_client);
 	monitor_close(&web.monitor);
 	feed_clear(&web.blocks);
 	feed_clear(&web.live);

@@ -698,6 +698,152 @@ paths:
         "410": {$ref: "#/components/responses/Error"}
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
+  /api/v1/blocks/{height}:
+    get:
+      summary: One final block of any chain, with its signers
+      description: >-
+        perch-web fetches the block and its certificate from a node, and verifies both.
+        404: no final block has this height yet. 410: the nodes that respond have deleted the block.
+      parameters:
+        - {name: height, in: path, required: true, schema: {type: integer}, description: height of the block}
+        - {name: chain, in: query, schema: {type: string}, description: "name of a chain of the genesis; default: the chain of this server"}
+      responses:
+        "200":
+          description: the block, without `changes`
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SignedBlock"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "410": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
+  /api/v1/locate/{id}:
+    get:
+      summary: The height of a block hash or of a transaction id
+      description: >-
+        The response comes from a node's index, and is not verified: fetch the block to confirm it.
+        Several keys can use the same transaction id, so there can be several heights.
+        In a network with many keys, the search for an id takes several requests.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}, description: "the hash of a final block (64 hexadecimal digits), or the id of a transaction (32)"}
+        - {name: chain, in: query, schema: {type: string}, description: "name of a chain of the genesis; default: the chain of this server"}
+        - {name: next, in: query, schema: {type: integer}, description: "`next` of the previous response, to continue the search"}
+      responses:
+        "200":
+          description: the matches, if any
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [heights, next, since]
+                properties:
+                  heights: {type: array, items: {type: integer}, description: "one for each match. The block of a transaction may not be final; 0: the transaction waits for a block"}
+                  next: {type: integer, description: "cursor for the next request; 0: the search is complete"}
+                  since: {type: integer, description: "the node has searched the blocks after this time, in ms since 1970; 1: all blocks; 0: unknown"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
+  /api/v1/history/{id}:
+    get:
+      summary: All changes of one reservation, live or ended
+      description: The changes come from the evaluator, and are not verified. Each names its block. An unknown id has no changes.
+      parameters:
+        - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}, description: id of the reservation}
+        - {name: next, in: query, schema: {type: integer}, description: "`next` of the previous response, to continue a long list"}
+      responses:
+        "200":
+          description: up to 64 changes
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [chain, height, has_gaps, changes, next]
+                properties:
+                  chain: {$ref: "#/components/schemas/Chain", description: the chain that the evaluator executes}
+                  height: {type: integer, description: height of the evaluator's newest block}
+                  has_gaps: {type: boolean, description: "the list may be incomplete, because the evaluator lacks blocks or the ledger was restored from a backup"}
+                  changes:
+                    type: array
+                    description: the changes, oldest first
+                    items:
+                      allOf:
+                        - $ref: "#/components/schemas/Change"
+                        - type: object
+                          required: [height, time]
+                          properties:
+                            height: {type: integer, description: height of the block that made the change}
+                            time: {type: integer, description: "time of that block, in ms since 1970"}
+                  next: {type: integer, description: "cursor for the next request; 0: the list is complete"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "501": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
+  /api/v1/aircraft/{id}:
+    get:
+      summary: An aircraft's operator and live reservations
+      description: An unknown aircraft has no operator and no reservations.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}, description: "id of the aircraft, in either letter case"}
+      responses:
+        "200":
+          description: the aircraft
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [as_of, aircraft, operator, reservations]
+                properties:
+                  as_of: {$ref: "#/components/schemas/AsOf", description: the block from whose state the answer was read}
+                  aircraft: {type: string, description: the id as the ledger writes it}
+                  operator: {type: string, nullable: true, description: "name of the operator that has registered the aircraft, or else has a live reservation for it"}
+                  reservations: {type: array, items: {$ref: "#/components/schemas/Reservation"}, description: "up to 1,000 live reservations, in any order"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+  /api/v1/aircraft-log/{id}:
+    get:
+      summary: An aircraft's reservations, also ended ones
+      description: The list comes from the evaluator's flight log, and is not verified. In a closed network, it has only the reservations that concern the token's party.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}, description: "id of the aircraft, in either letter case"}
+        - {name: from, in: query, schema: {type: integer}, description: "only reservations that start at this time or later, in ms since 1970"}
+        - {name: next, in: query, schema: {type: string}, description: "`next` of the previous response, to continue a long list"}
+      responses:
+        "200":
+          description: up to 64 reservations
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [chain, height, has_gaps, reservations, next]
+                properties:
+                  chain: {$ref: "#/components/schemas/Chain", description: the chain that the evaluator executes}
+                  height: {type: integer, description: height of the evaluator's newest block}
+                  has_gaps: {type: boolean, description: "the list may be incomplete, because the evaluator lacks blocks or the ledger was restored from a backup"}
+                  reservations:
+                    type: array
+                    description: the reservations, in order of start
+                    items:
+                      type: object
+                      required: [reservation, port, pad, start, end, state]
+                      properties:
+                        reservation: {$ref: "#/components/schemas/Id", description: id of the reservation}
+                        port: {type: string, description: name of the port}
+                        pad: {type: string, description: name of the pad}
+                        start: {type: integer, description: "start of the slot, in ms since 1970"}
+                        end: {type: integer, description: "end of the slot, in ms since 1970"}
+                        state: {$ref: "#/components/schemas/State", description: state of the reservation}
+                  next: {type: string, description: "cursor for the next request; empty: the list is complete"}
+        "400": {$ref: "#/components/responses/Error"}
+        "401": {$ref: "#/components/responses/Error"}
+        "501": {$ref: "#/components/responses/Error"}
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
   /api/v1/statement.csv:
     get:
       summary: The prices of a month, as `perch-wallet statement --csv` prints them
@@ -1845,6 +1991,21 @@ components:
           description: "how the block has changed reservations; null: unknown, for a block that is older than the event stream, or shortened"
           items: {$ref: "#/components/schemas/Change"}
         changes_left_out: {type: integer, description: "`changes` has the first 2,048; this is the number of the others"}
+    SignedBlock:
+      allOf:
+        - $ref: "#/components/schemas/Block"
+        - type: object
+          required: [signers]
+          properties:
+            signers:
+              type: array
+              description: the nodes in the certificate that perch-web has verified. They are a quorum; further nodes may have signed the block
+              items:
+                type: object
+                required: [key, name]
+                properties:
+                  key: {$ref: "#/components/schemas/Hash", description: public key of the node}
+                  name: {type: string, nullable: true, description: "name of the node; null: unknown"}
     Node:
       type: object
       description: a node's report about itself

@@ -4,6 +4,7 @@
 #ifndef PERCH_WEB_REQUEST_H
 #define PERCH_WEB_REQUEST_H
 
+#include "web/api/explorer.h"
 #include "web/planning/past.h"
 #include "web.h"
 
@@ -35,6 +36,7 @@ struct web_request {
 	bool has_reader;   /* a closed network has admitted it */
 	struct key reader; /* the key of its token */
 	struct plan_past past; /* plan.c; web_release clears it */
+	struct lookup lookup;  /* explorer.c */
 };
 
 static inline struct web *web_of(const struct http_request *request)

@@ -69,7 +69,7 @@ struct evaluator_probe {
 struct web {
 	struct monitor monitor;
 	struct replay replay;
-	struct perch_network network; /* for the clients of archive.c */
+	struct perch_network network; /* as in the genesis */
 	struct view genesis_text;     /* the bytes of its file */
 	const uint8_t *seed;
 	struct http_server *server; /* owned */
@@ -110,6 +110,8 @@ struct web {
 	uint64_t posted[POSTED_MAX];
 	/* archive.c */
 	struct archive_reader readers[ARCHIVE_READERS_MAX];
+	/* explorer.c: a client of the chain that the monitor does not follow */
+	struct perch *other_client; /* owned, or NULL */
 	/* proofs.c */
 	uint64_t answered_height; /* newest block of a final transaction */
 	/* downloads.c */

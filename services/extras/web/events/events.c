@@ -31,10 +31,9 @@ enum {
 
 /* ---- blocks ---- */
 
-const char *events_block(struct web *web, const struct perch_block *block,
-	const struct transitions *changes)
+void events_describe_block(struct json *json, struct web *web,
+	const struct perch_block *block, const struct transitions *changes)
 {
-	struct json *json = json_start();
 	size_t granted, refused;
 
 	monitor_count_ops(block, NULL, &granted, &refused);
@@ -62,6 +61,14 @@ const char *events_block(struct web *web, const struct perch_block *block,
 	/* A block can have a million changes, which no message has room for. */
 	json_number(json, "changes_left_out",
 		changes == NULL ? 0 : (int64_t)changes->lost);
+}
+
+const char *events_block(struct web *web, const struct perch_block *block,
+	const struct transitions *changes)
+{
+	struct json *json = json_start();
+
+	events_describe_block(json, web, block, changes);
 	json_end(json);
 
 	const char *line = json_line(json);

@@ -16,6 +16,9 @@ time_ms events_pause(const struct web *web);
  * it has changed reservations; NULL: unknown. */
 const char *events_block(struct web *web, const struct perch_block *block,
 	const struct transitions *changes);
+/* Add the same fields to an open object. */
+void events_describe_block(struct json *json, struct web *web,
+	const struct perch_block *block, const struct transitions *changes);
 /* Write the state of all nodes and the last happenings as server-sent events,
  * for a new reader. The caller frees the text. */
 char *events_greeting(const struct web *web);

@@ -130,7 +130,7 @@ static void refuse_gap(
 }
 
 /* For a silent peer, libperch's texts speak of other nodes and transactions. */
-static void refuse_failure(
+void refuse_evaluator_failure(
 	struct http_request *request, const struct perch_event *event)
 {
 	bool is_silent = event->err == PERCH_ERR_TIMEOUT ||
@@ -138,8 +138,8 @@ static void refuse_failure(
 
 	if (event->err == PERCH_ERR_CONFIG) {
 		web_refuse(request, HTTP_NOT_IMPLEMENTED, "no_evaluator",
-			"statements and flight logs come from an evaluator, "
-			"but %s",
+			"histories, statements and flight logs come from an "
+			"evaluator, but %s",
 			event->failure->text);
 		return;
 	}
@@ -193,7 +193,7 @@ static bool take(struct download *download, const struct perch_event *event)
 	struct http_request *request = download->request;
 
 	if (event->failure != NULL) {
-		refuse_failure(request, event);
+		refuse_evaluator_failure(request, event);
 		return false;
 	}
 

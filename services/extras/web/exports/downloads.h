@@ -7,6 +7,9 @@
 
 void serve_statement(struct http_request *request);
 void serve_flight_log(struct http_request *request);
+/* Answer with the cause and the fix of a failed question to the evaluator. */
+void refuse_evaluator_failure(
+	struct http_request *request, const struct perch_event *event);
 void downloads_take(struct web *web, const struct perch_event *event);
 /* Ask an evaluator again that was behind. Call this every few ms while
  * downloads_are_busy. */

@@ -238,6 +238,8 @@ def lists_are_for_the_parties_concerned(site, phone):
             assert status == (403 if is_refused else 200), (name, path, body)
             assert ("PRIVATE1" in str(body)) == may_read, (name, path)
         assert "PRIVATE1" in str(site.get("reservations?port=naha", token)[1])
+        is_concerned = name in own | port | {"authority", "page"}
+        assert (made.hex() in str(site.get("aircraft-log/PRIVATE1", token)[1])) == is_concerned
 
         try:
             plan = site.post("plan", cancel_all, token)
