@@ -222,7 +222,7 @@ def test_api():
 
 
 def search(view, text):
-    field = view.driver.find_element("css selector", "#search input")
+    field = view.driver.find_element("css selector", "#find input")
     field.clear()
     field.send_keys(text)
 

@@ -157,7 +157,7 @@ def rules_are_shown(view):
     view.click("#language")
     view.sees("#pads .forbidden", WORDS_JA)
     view.click("#traffic .by-rule button")
-    view.sees("#sheet h2", WORDS_JA)
+    view.sees("#sheet .outcome", WORDS_JA)
     view.click("#language")
     view.click("#pads .forbidden")
     view.sees("#sheet li", "show: " + WORDS)

@@ -32,8 +32,8 @@ import {addBlockSteps, addChangeSteps} from "./movements.js";
 /**
  * An operation, with what the log shows of it.
  * @typedef {Partial<Omit<Reservation, keyof Operation>> & Operation & {key:
- *   string, time: number, height: number, flies_to?: string, device?: string
- *   | null}} Traffic
+ *   string, tx: string, time: number, height: number, flies_to?: string,
+ *   device?: string | null}} Traffic
  */
 
 /**
@@ -428,6 +428,7 @@ function operations(state, block) {
         flies_to: state.reservations.get(op.contradicts)?.port,
         ...op,
         key: tx.hash + i,
+        tx: tx.id,
         operator: tx.operator,
         device: tx.device,
         time: block.time,

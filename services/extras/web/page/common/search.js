@@ -37,9 +37,9 @@ export function hasWord(name, word) {
  *   clear(): empty the field, because the viewer looks at the map now
  * @param {HTMLElement} root
  * @param {(search: Search) => void} look
+ * @param {HTMLInputElement} [input] the field, if it is outside `root`
  */
-export function createSearch(root, look) {
-  const input = root.querySelector("input");
+export function createSearch(root, look, input = root.querySelector("input")) {
   const output = root.querySelector("output");
   const [back, forward] = root.querySelectorAll("button");
 

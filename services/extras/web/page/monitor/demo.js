@@ -7,13 +7,21 @@ import {say} from "../common/words.js";
 /** @import {Text} from "../common/words.js" */
 /** @import {Commands} from "./nodes.js" */
 
-const token = decodeURIComponent(location.hash.slice(1));
+/** @type {string} */
+const token =
+  decodeURIComponent(location.hash.slice(1)) || (history.state?.token ?? "");
 const NOTICE_MS = 6000;
 /** @type {(text: Text | null, failed: boolean) => void} */
 let tell = () => {};
 /** @type {number | null} */
 let timer = null;
 let queue = Promise.resolve(); // the server runs one command at a time
+
+// The explorer's addresses are for sharing, so they have no token. Their entries
+// in the tab's history keep it across a reload.
+export const tabState = {token};
+export const homeAddress =
+  location.pathname + (token && "#" + encodeURIComponent(token));
 
 // The desk needs the token, too: with it, the viewer gets a party's key.
 export const deskAddress =

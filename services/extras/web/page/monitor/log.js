@@ -1,6 +1,7 @@
 // The log: forks, elections and alarms stay at the top, and transactions pass
 // below. The list of transactions pauses while the viewer chooses a row.
 import {classes, el, fill} from "../common/dom.js";
+import {link} from "./explorer/address.js";
 import {markOf} from "./marks.js";
 import {actorName, kindText, signerText} from "./operations.js";
 import {portName} from "../common/names.js";
@@ -59,6 +60,21 @@ function happeningText(item) {
 }
 
 /**
+ * Describe the link to the first block that an item is about, if there is one.
+ * @param {News} item
+ * @param {NetworkState} state
+ */
+export function newsLink(item, {network}) {
+  const block = {
+    fork: item.height,
+    reorganisation: item.above + 1,
+    engine: item.from,
+  }[item.kind];
+  const chain = item.chain === network?.chain ? "" : item.chain;
+  return block > 0 && link({block, chain}, "#" + block);
+}
+
+/**
  * Return the nodes that an item is about.
  * @param {Partial<News>} item
  */
@@ -79,7 +95,7 @@ const orNote = (rows, note) =>
 /**
  * onMoment(time): show the past moment of an item that has an `at`. text(item)
  * and when(item) return its sentence and its time. none: the note of an empty list.
- * @template {Partial<News>} Item
+ * @template {Partial<News> & {link?: Child}} Item
  * @param {HTMLElement} list
  * @param {{news: Item[]}} state
  * @param {(time: number) => void} onMoment
@@ -112,6 +128,7 @@ export function drawNews(
             text(item),
           ),
       el("span", {class: "chips"}, concerned(item).map(chip)),
+      item.link,
     );
 
   fill(list, orNote(state.news.map(row), none));

@@ -1,13 +1,16 @@
 // The page: takes the server's events, and draws the pictures of the moment
 // that the time line shows.
 import {loadRefusals, setSignIn} from "../common/api.js";
-import {createChain, describeChain, labelChain} from "./chain.js";
+import {createChain, describeChain} from "./chain.js";
 import {drawTotals, meaning} from "./compare.js";
 import {allowDemo, commands, deskAddress, isDemo, onDemo, run} from "./demo.js";
 import {fill, onResize, set} from "../common/dom.js";
+import {addressOf} from "./explorer/address.js";
+import {createExplorer} from "./explorer/explorer.js";
+import {parseQuery} from "./explorer/query.js";
 import {describeFleet, drawFleet} from "./fleet.js";
 import {createHistory} from "./history.js";
-import {drawNews, drawTraffic, newsText} from "./log.js";
+import {drawNews, drawTraffic, newsLink, newsText} from "./log.js";
 import {createMap} from "../common/map.js";
 import {setMarks} from "./marks.js";
 import {
@@ -25,13 +28,7 @@ import {drawProposals} from "./proposals.js";
 import {createSearch} from "../common/search.js";
 import {serverText} from "./server_text.js";
 import {offerUpdates} from "../common/updates.js";
-import {
-  showBlock,
-  showForbidden,
-  showOperation,
-  showPort,
-  showReservation,
-} from "./sheet.js";
+import {showForbidden, showPort} from "./sheet.js";
 import {summary} from "./summary.js";
 import {follow} from "../common/stream.js";
 import {createTimeline} from "./timeline.js";
@@ -50,7 +47,8 @@ import {
 } from "../common/words.js";
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Status} from "../common/feed.js" */
-/** @import {ModelEvent, NetworkState, Stamped} from "../common/model.js" */
+/** @import {ChainBlock, ModelEvent, NetworkState, Stamped} from "../common/model.js" */
+/** @import {Place} from "./explorer/address.js" */
 /** @import {LoadedView, Search} from "../common/view.js" */
 
 const OPERATORS_MAX = 256; // whose names are loaded ahead
@@ -70,7 +68,6 @@ const history = createHistory();
 let skew = 0; // how far this machine's clock is ahead of the server's
 /** @type {Answer<"refusals">} */
 let sentences = {};
-let shown = live;
 /** @type {Search | null} */
 let sought = null; // the search whose answer has not come yet
 let frame = 0,
@@ -119,7 +116,7 @@ function takeLink(why, code) {
     take("outage", why === null ? null : {code, message: why, since});
   }
   find("closed").hidden = !isClosed;
-  for (const part of ["main", "#timeline", ".skip"])
+  for (const part of ["main", "#find", "#timeline", ".skip"])
     document.querySelector(part).hidden = isClosed;
   if (why === null && Object.keys(sentences).length === 0)
     loadRefusals().then(
@@ -135,12 +132,18 @@ function takeLink(why, code) {
 // ---- pictures ----
 
 const timeline = createTimeline(find("timeline"), history, () => draw(true));
-const drawChain = createChain(picture("chain-picture"), (block) =>
-  showBlock(shown, block, refusals),
-);
-// The server has no details of the other chain's blocks.
-const drawOther = createChain(picture("other-picture"), () => {});
-const search = createSearch(find("search"), showPorts);
+const explorer = createExplorer(find("find"), live, refusals, followPlace);
+/** @param {ChainBlock} block */
+const showBlock = ({height, hash}) => explorer.go({block: height, hash});
+/** @param {ChainBlock} block */
+const showOtherBlock = ({height, hash}) =>
+  explorer.go({block: height, chain: otherChain(live).network.chain, hash});
+/** @param {{reservation: string}} slot */
+const showReservation = ({reservation}) => explorer.go({reservation});
+const drawChain = createChain(picture("chain-picture"), showBlock);
+const drawOther = createChain(picture("other-picture"), showOtherBlock);
+const field = find("find").querySelector("input");
+const search = createSearch(find("search"), filterPorts, field);
 const map = createMap(find("map"), {
   onPick: showPort,
   onLook(box) {
@@ -158,6 +161,24 @@ function showPorts(wanted) {
   find("pads").scrollTop = 0;
   sought = wanted;
   look(wanted);
+}
+
+/**
+ * A large network's timetable shows the ports whose name is being typed.
+ * @param {Search} wanted
+ */
+function filterPorts(wanted) {
+  const isName = !wanted.search || parseQuery(String(wanted.search)).name;
+  if (isLarge(live)) showPorts(isName ? wanted : {});
+}
+
+/**
+ * The typed text may have named an aircraft or a block, and so no port.
+ * @param {Place} place
+ */
+function followPlace({q, port}) {
+  if (port) filterPorts({search: port});
+  else if (!q && live.view.found === 0) filterPorts({});
 }
 
 /**
@@ -222,10 +243,11 @@ function drawFigures(state) {
 function drawComparison(state) {
   const other = otherChain(state);
   document.querySelector("main").classList.toggle("compares", other !== null);
-  for (const name of ["other", "chain-totals", "meaning"])
+  for (const name of ["other", "other-text", "chain-totals", "meaning"])
     find(name).hidden = other === null;
   // Each chain has its own title then, but none for a planned change.
-  find("chain-title").hidden = other !== null && !state.network.next_engine;
+  const isUntitled = other !== null && !state.network.next_engine;
+  find("chain-title").classList.toggle("unseen", isUntitled);
   if (other === null) return;
 
   const {chains, chain: own} = state.network;
@@ -236,7 +258,15 @@ function drawComparison(state) {
     );
   find("meaning").textContent = meaning(chains);
   drawOther(other);
-  labelChain(picture("other-picture"), other);
+  set(find("other-older"), {
+    href: addressOf({block: other.verified || 1, chain: other.network.chain}),
+  });
+  describeChain(
+    picture("other-picture"),
+    find("other-text"),
+    other,
+    showOtherBlock,
+  );
 }
 
 /**
@@ -280,12 +310,14 @@ function drawSlowly(state, time) {
   find("topology").textContent = topologyText(state, isDemo());
   drawScores(find("scores"), state, allowed);
   drawMovements(find("movements"), state, time, refusals);
-  const news = state.news.map((item) =>
-    hasMoment(item) ? item : {...item, at: undefined},
-  );
+  const news = state.news.map((item) => ({
+    ...item,
+    at: hasMoment(item) ? item.at : undefined,
+    link: newsLink(item, state),
+  }));
   drawNews(find("news"), {news}, (at) => timeline.show(at));
   drawTraffic(find("traffic"), state, refusals, (op) =>
-    showOperation(op, refusals),
+    explorer.go({block: op.height, tx: op.tx}),
   );
   find("sample").hidden = !isBusy(state);
   document.querySelector("main").classList.toggle("large", isLarge(state));
@@ -304,14 +336,16 @@ function drawSlowly(state, time) {
     picture("chain-picture"),
     find("chain-text").querySelector("ol"),
     state,
-    (block) => showBlock(state, block, refusals),
+    showBlock,
   );
+  set(find("chain-older"), {href: addressOf({block: state.verified || 1})});
+  explorer.draw();
   timeline.draw(live.news.filter(hasMoment), live.outage);
 }
 
 function drawNow() {
   const past = timeline.now();
-  const state = (shown = past === null ? live : history.at(past));
+  const state = past === null ? live : history.at(past);
   const {mood, text} = summary(state);
   find("state").textContent =
     past === null ? text : say("You see the past: {0}", text);
@@ -367,6 +401,7 @@ function drawNotice() {
 
 function translate() {
   translatePage();
+  field.placeholder = say("Id, block, port or aircraft");
   drawNotice();
   find("announce").textContent = ""; // a screen reader has said it
   find("utc").setAttribute("aria-pressed", String(settings.utc));
@@ -420,4 +455,5 @@ const look = follow((...event) => {
   takePolicy(...event);
   if (type === "view") takeView(data);
   if (type === "view" || type === "start") takePastMovements(data, before);
+  if (type === "start") explorer.start();
 }, takeLink);

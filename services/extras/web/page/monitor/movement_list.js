@@ -6,6 +6,7 @@ import {movementsOf} from "../common/movements.js";
 import {portName} from "../common/names.js";
 import {named} from "../common/view.js";
 import {N_, NC_, clock, number, say, sayWord} from "../common/words.js";
+import {link} from "./explorer/address.js";
 import {refusalText} from "./log.js";
 /** @import {Port} from "#openapi" */
 /** @import {Changes, NetworkState} from "../common/model.js" */
@@ -88,7 +89,8 @@ const stepShape = ({kind, height, time}) =>
   el(
     "li",
     {title: say("In block {0}", number(height)) + ", " + clock(time, true)},
-    `${sayWord(STEPS, kind)} #${height}`,
+    sayWord(STEPS, kind) + " ",
+    link({block: height}, "#" + height),
   );
 
 /**
@@ -96,7 +98,7 @@ const stepShape = ({kind, height, time}) =>
  * @param {Refusals} refusals
  */
 function rowShape(movement, refusals) {
-  const {key, status, steps, last} = movement;
+  const {key, reservation, status, steps, last} = movement;
   const warning = last.incursion
     ? say("The aircraft had no clearance.")
     : last.refusal && refusalText(last.refusal, refusals);
@@ -106,9 +108,8 @@ function rowShape(movement, refusals) {
     {key, class: last.incursion ? "red" : (COLOURS[status] ?? "amber")},
     el("b", {class: "cut"}, last.aircraft || say("unknown")),
     el("strong", {}, statusText(movement)),
-    el(
-      "span",
-      {},
+    link(
+      {reservation},
       sayWord(PLACES, last.movement, portName(last.port), last.pad),
     ),
     el("time", {}, clock(last.time, true)),

@@ -1,17 +1,14 @@
-// Explanations of what somebody clicks: a block, an operation, a reservation,
-// a forbidden time, a port.
+// Explanations of what somebody clicks: an operation, a reservation, a forbidden
+// time, a port. explorer/ has the sheets with an address.
 import {get} from "../common/api.js";
 import {el, fill} from "../common/dom.js";
 import {percentOf} from "../common/geometry.js";
 import {pairs} from "../common/lists.js";
-import {ancestors} from "../common/model.js";
-import {actorName, kindText, signerText} from "./operations.js";
 import {errorText} from "./server_text.js";
 import {dial, operatorName, portName, profileOf} from "../common/names.js";
 import {
   NC_,
   N_,
-  clock,
   dateAt,
   dayAt,
   money,
@@ -24,10 +21,9 @@ import {
   stateName,
   stateText,
 } from "../common/words.js";
-/** @import {Policy, Reservation, Terms} from "#openapi" */
+/** @import {Operation, Policy, Reservation, Terms} from "#openapi" */
 /** @import {Answer} from "../common/answers.d.ts" */
 /** @import {Child} from "../common/dom.js" */
-/** @import {ChainBlock, NetworkState, Traffic} from "../common/model.js" */
 /** @import {ForbiddenPart} from "../common/timetable.js" */
 
 /**
@@ -104,7 +100,7 @@ const titledList = (title, rows) =>
   ];
 
 /** @param {string} port */
-const portButton = (port) =>
+export const portButton = (port) =>
   el(
     "button",
     {class: "port", onclick: () => showPort(port)},
@@ -114,7 +110,7 @@ const portButton = (port) =>
 /**
  * Show the expression of an operation, with its wrong part marked. The ledger
  * counts bytes.
- * @param {Traffic} op
+ * @param {Operation} op
  * @param {Refusals} refusals
  */
 function expression(op, refusals) {
@@ -162,18 +158,12 @@ const termRows = (title, terms) =>
       ];
 
 /**
- * The sentence for a refusal explains it; below are the reservations that are
- * in the way, and the next free slots.
- * @param {Traffic} op
+ * Describe the outcome of an operation. A refusal has its sentence, the
+ * reservations that are in the way, and the next free slots.
+ * @param {Operation} op
  * @param {Refusals} refusals
  */
-export function showOperation(op, refusals) {
-  const granted = op.code === "granted";
-  const title = granted
-    ? kindText(op)
-    : op.rule
-      ? ownerWords(op.rule)
-      : refusals(op.code);
+export function explainOperation(op, refusals) {
   const {rule, name, price} = op;
   const conflicts = (op.conflicts ?? []).map(
     (c) =>
@@ -183,20 +173,12 @@ export function showOperation(op, refusals) {
       )} (${stateName(c.state)})`,
   );
 
-  open(
-    title,
-    op.start > 0 &&
-      el(
-        "p",
-        {},
-        say(
-          "{0} asked for {1} {2}, {3}",
-          actorName(op.operator, op.port) ?? say("unknown"),
-          portName(op.port),
-          op.pad,
-          span(op.start, op.end),
-        ),
-      ),
+  const refusal = rule ? ownerWords(rule) : refusals(op.code);
+
+  return [
+    op.code === "granted"
+      ? note(say("Granted"))
+      : el("p", {class: "outcome"}, el("b", {}, say("Refused: {0}", refusal))),
     (rule || name || price !== undefined) &&
       facts([
         [say("Port"), portName(rule?.port ?? (name && op.port))],
@@ -224,24 +206,32 @@ export function showOperation(op, refusals) {
       ),
     ),
     rule && portButton(rule.port),
-    note(say("In block {0}", number(op.height)) + ", " + clock(op.time, true)),
-  );
+  ];
 }
 
-/** @param {Reservation} r */
+/**
+ * Return the facts of a reservation, other than its slot and its state.
+ * @param {Reservation} r
+ * @param {Child} [aircraft]
+ */
+export const reservationRows = (r, aircraft = r.aircraft) => [
+  [say("Operator"), operatorName(r.operator)],
+  [say("Aircraft"), aircraft],
+  [
+    say("In doubt"),
+    r.disputed && say("a port reports that it is on the ground there"),
+  ],
+  ...termRows(say("Price"), r.terms),
+];
+
+/**
+ * Show a reservation without its history, for the laboratory.
+ * @param {Reservation} r
+ */
 export function showReservation(r) {
   open(
     `${portName(r.port)} ${r.pad}, ${span(r.start, r.end)}`,
-    facts([
-      [say("State"), stateText(r)],
-      [say("Operator"), operatorName(r.operator)],
-      [say("Aircraft"), r.aircraft],
-      [
-        say("In doubt"),
-        r.disputed && say("a port reports that it is on the ground there"),
-      ],
-      ...termRows(say("Price"), r.terms),
-    ]),
+    facts([[say("State"), stateText(r)], ...reservationRows(r)]),
   );
 }
 
@@ -498,56 +488,5 @@ export function showPort(port) {
         ]),
       ),
     (error) => fill(body, el("p", {}, errorText(error))),
-  );
-}
-
-/**
- * @param {NetworkState} state
- * @param {ChainBlock} block
- * @param {Refusals} refusals
- */
-export function showBlock(state, block, refusals) {
-  const full = state.details.get(block.height);
-  const details = full?.hash.startsWith(block.hash) ? full : null;
-  const isProved = ancestors(state, state.verifiedHash).has(block.hash);
-  const rows = (details?.transactions ?? []).flatMap((tx) =>
-    tx.ops.map((op) =>
-      [
-        signerText(actorName(tx.operator, op.port), tx.device),
-        kindText(op),
-        portName(op.port),
-        op.pad,
-        op.name,
-        op.start && span(op.start, op.end),
-        op.code === "granted"
-          ? ""
-          : "– " + (op.rule ? ruleText(op.rule) : refusals(op.code)),
-      ]
-        .filter(Boolean)
-        .join(" "),
-    ),
-  );
-
-  open(
-    say("Block {0} by {1}", number(block.height), block.by ?? say("unknown")),
-    facts([
-      [
-        say("Proof"),
-        isProved
-          ? say("signed by a quorum, verified by this server")
-          : say("none yet: a node reports this block"),
-      ],
-      [say("Time"), details && clock(details.time, true)],
-      [say("Hash"), details?.hash ?? block.hash + "…"],
-    ]),
-    titledList(say("Transactions"), rows),
-    details?.txs > details?.transactions.length &&
-      note(
-        say(
-          "{0} of the block's {1} transactions",
-          number(details.transactions.length),
-          number(details.txs),
-        ),
-      ),
   );
 }
