@@ -123,7 +123,8 @@ def has_title(page, title):
 def a_paste_shows_the_history(page, made, check):
     paste(page, f"  reservation {made.reservation.upper()} ")
     page.sees("#sheet .history li:last-child", "cancelled")
-    assert len(page.read("#sheet .history li")) == 3
+    page.driver.switch_to.active_element.send_keys("\n")
+    assert len(page.read("#sheet[open] .history li")) == 3, "Enter does not close the sheet"
     assert page.read("#sheet dd .unverified"), "only the evaluator has an ended reservation"
     check(page)
 

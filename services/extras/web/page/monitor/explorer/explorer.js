@@ -40,7 +40,8 @@ export function createExplorer(form, state, refusals, onPlace) {
    */
   async function show(place) {
     open("", el("p", {role: "status"}), el("div", {class: "explorer"}));
-    const [title, message, body] = dialog.children;
+    const [, message, body] = dialog.children;
+    const title = dialog.querySelector("h2");
     const isShown = () => dialog.open && body.isConnected;
 
     /** @param {View} view */
@@ -55,6 +56,9 @@ export function createExplorer(form, state, refusals, onPlace) {
     }
 
     showView({message: () => say("Loading…")});
+    // People press Enter after a paste, so Close must not have the focus.
+    title.tabIndex = -1;
+    title.focus();
     onPlace(place);
 
     // A later preview would replace the whole view by a part of it.
