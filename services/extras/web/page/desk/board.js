@@ -1,7 +1,6 @@
 // The view "My flights": a day or a week with a row for each aircraft. Beside it is the chosen
 // flight, or a task that changes many flights (board/README.md).
 import {classes, el, fill} from "../common/dom.js";
-import {groupBy} from "../common/lists.js";
 import {watchNames} from "../common/names.js";
 import {N_, number, say, sayStored} from "../common/words.js";
 import {isInAir} from "./airborne.js";
