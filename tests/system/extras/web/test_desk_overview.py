@@ -46,7 +46,7 @@ dispatchEvent(new Event("online"))"""
 BEHIND = """const load = fetch;
 window.isBehind = true;
 window.fetch = async (url, options) =>
-    window.isBehind && /v1.(days|reservations|flights|ports|controllers)/.test(url.pathname)
+    window.isBehind && /v1.(days|reservations|flights|ports|controllers|parties)/.test(url.pathname)
         ? Response.json({error: "behind", text: "catching up"}, {status: 503})
         : load(url, options)"""
 

@@ -416,7 +416,8 @@ async function findParty() {
     if (!stored || !location.hash.startsWith("#pilot"))
       return storeParty(await loadParty(key));
   } catch (error) {
-    if (!stored || !error.isUnanswered) throw error;
+    if (!stored || !(error.isUnanswered || error.code === "behind"))
+      throw error;
   }
   return stored; // followParty() renews it
 }

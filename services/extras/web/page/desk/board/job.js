@@ -67,7 +67,8 @@ export function openJobs(desk, redraw, isShown) {
       try {
         return await simulateSeries(desk, [ops]);
       } catch (error) {
-        if (!error.isUnanswered && error.code !== "busy") throw error;
+        if (!error.isUnanswered && !["busy", "behind"].includes(error.code))
+          throw error;
         unanswered = error;
         redraw();
       }
