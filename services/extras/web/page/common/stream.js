@@ -159,11 +159,11 @@ export function listenAlone(path, takers, signal) {
 
 /**
  * @param {ReturnType<typeof createView>} view
+ * @param {Answer<"status">} status
  * @param {boolean} hadBlocks
  * @returns {Promise<Start>}
  */
-async function loadState(view, hadBlocks) {
-  const status = await get("status");
+async function loadState(view, status, hadBlocks) {
   // A new network has nodes, but no final block yet. A restarted server that
   // reaches no node looks the same, and must not replace the tab's last data.
   const isNew =
@@ -219,7 +219,10 @@ export function follow(onEvent, onLink) {
     early = [];
     for (let state = null; !state;) {
       try {
-        state = await loadState(view, height > 0);
+        const status = await get("status");
+        // After an invalid block, the server has an alarm, but no state.
+        if (height === 0 && status.alarms > 0) onEvent("network", status);
+        state = await loadState(view, status, height > 0);
       } catch (error) {
         onLink(reason(error), error.code);
         await wait(AGAIN_MS);
