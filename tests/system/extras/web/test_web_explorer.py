@@ -200,7 +200,10 @@ def a_missing_evaluator_is_no_missing_id(cluster, page, made):
 def explore(check):
     # With the demo's target, the nodes also mine on a busy machine.
     options = {"engine": "compare", "interval": "1s", "bits": "1e3fffff", "web": True}
-    with Cluster(nodes=3, chaos=True, **options) as cluster, browser("--force-prefers-reduced-motion") as driver:
+    with (
+        Cluster(nodes=3, chaos=True, **options) as cluster,
+        browser("--force-prefers-reduced-motion") as driver,
+    ):
         made = make_ledger(cluster)
         cluster.script("stop", "web")
         cluster.script("restart", "web")
