@@ -6,7 +6,10 @@ import test from "node:test";
 
 import {addNews} from "../../../../services/extras/web/page/common/news.js";
 
-const fork = (node, height, chain = "main") => ["fork", {node, height, chain}];
+const fork = (node, height, chain = "main") => [
+  "fork",
+  {node, height, chain, hash: node.toUpperCase()},
+];
 const revert = (node, height, depth, left, chain = "main") => [
   "reorganisation",
   {node, above: height - 1, depth, left, chain},
@@ -35,8 +38,8 @@ test("two losing branches are two items", () => {
       revert("b", 20, 40, "B"),
     ),
     [
-      [20, 31, ["c"]],
       [20, 40, ["b"]],
+      [20, 31, ["c"]],
     ],
   );
 });

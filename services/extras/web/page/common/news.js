@@ -40,9 +40,11 @@ function addReorganisation(news, item) {
   const forks = news.filter(
     (had) => had.kind === "fork" && had.chain === chain,
   );
+  const open = forks.filter((fork) => !fork.losers && fork.height === height);
   const own =
     forks.find((fork) => fork.left === left) ??
-    forks.findLast((fork) => !fork.losers && fork.height === height);
+    open.find((fork) => fork.hash === left) ??
+    open.at(-1);
 
   // A fork within the abandoned branch ends with that branch.
   const inner = forks.filter(
