@@ -240,6 +240,28 @@ def server_returns(cluster, page):
     assert page.read("#live") == ["Live"] and not page.read("[data-stale]")
 
 
+# After an invalid block, the server has an alarm, and refuses to serve its state.
+INVALID_BLOCK = """{
+const load = fetch;
+window.fetch = async (url, options) =>
+    url.pathname?.endsWith("/status")
+        ? Response.json({...await (await load(url, options)).json(), alarms: 1, alarm: "invalid"})
+        : Response.json({error: "behind", text: "catching up"}, {status: 503});
+}"""
+
+
+def alarm_needs_no_state(page):
+    script = page.driver.execute_cdp_cmd(
+        "Page.addScriptToEvaluateOnNewDocument", {"source": INVALID_BLOCK}
+    )
+    page.driver.refresh()
+    page.sees("#alarm", "Alarm: invalid")
+    page.sees("#state", "Status unknown")
+    page.driver.execute_cdp_cmd("Page.removeScriptToEvaluateOnNewDocument", script)
+    page.driver.refresh()
+    page.sees("#state", "All 3 nodes")
+
+
 def reason_is_translated(page):
     page.click("#scores li:last-child .life")
     page.click("#language")
@@ -266,6 +288,7 @@ def test_page():
         worker_does_not_load(view)
         earlier_news_have_no_moment(view)
         server_returns(cluster, view)
+        alarm_needs_no_state(view)
         reason_is_translated(view)
         errors = [
             row
