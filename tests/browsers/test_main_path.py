@@ -116,6 +116,7 @@ def the_pilot_flies(phone):
         if report == "op_departed":
             two_taps_divert(phone, second.hex())
     phone.shows("state", "has landed")
+    return second.hex()
 
 
 def a_dispatcher_books(office):
@@ -125,11 +126,18 @@ def a_dispatcher_books(office):
     office.sees("#booked", "Reserved")
 
 
-def the_network_is_shown(office):
+def the_network_is_shown(office, landing):
     office.driver.get(address(office.cluster))
     office.sees("#map .label", "haneda")
     office.has("#chain .block.final")
+    office.sees("#movements", "Landed")
     photograph(office, "network")
+
+    office.driver.find_element("css selector", "#find input").send_keys(landing + "\n")
+    office.sees("#sheet[open] .history", "cleared")
+    photograph(office, "history")
+    office.driver.find_element("css selector", "#sheet .history a").click()
+    office.sees("#sheet dt", "Signers")
 
 
 def the_desk_opens_without_its_server(phone):
@@ -150,7 +158,7 @@ def test_main_path(browser):
     with Cluster(nodes=1, web=True) as cluster, browser() as first, browser() as second:
         office = PlainTab(first, cluster, "alice")
         phone = a_pilot_joins(office, second)
-        the_pilot_flies(phone)
+        landing = the_pilot_flies(phone)
         a_dispatcher_books(office)
-        the_network_is_shown(office)
+        the_network_is_shown(office, landing)
         the_desk_opens_without_its_server(phone)
